@@ -56,7 +56,7 @@ func crowd(b *testing.B) *teststorage.TestStorage {
 	var each []*series
 	for i := range costContainers {
 		name, throttled := fmt.Sprintf("w%d", i/2), i/2%4 == 0
-		own := []string{"namespace", fmt.Sprintf("ns%d", i%50), "pod", fmt.Sprintf("%s-%d", name, i), "container", "app", "instance", fmt.Sprintf("node-%d", i%8), "job", "kernel-gossip"}
+		own := []string{"namespace", fmt.Sprintf("ns%d", i/2%50), "pod", fmt.Sprintf("%s-%d", name, i), "container", "app", "instance", fmt.Sprintf("node-%d", i%8), "job", "kernel-gossip"}
 		add := func(metric string, start, step float64, more ...string) *series {
 			s := &series{Labels: labels.FromStrings(append(append([]string{model.MetricNameLabel, "kernel_gossip_" + metric}, own...), more...)...), start: start, step: step}
 			each = append(each, s)
@@ -206,7 +206,8 @@ func BenchmarkCost(b *testing.B) {
 	for _, f := range figures {
 		require.NotContains(b, f.GetName(), "failures", "%v", f.GetMetric())
 	}
-	b.Logf("%d alerts fire, %d findings", alerts, len(*found))
+	require.Len(b, *found, costContainers/2/4, "a quarter of the workloads")
+	b.Logf("%d alerts fire", alerts)
 }
 
 // findings is a store of findings that begin.
