@@ -1,6 +1,6 @@
 // Command exporters runs the exporter, cAdvisor as in the kubelet, and node_exporter on the same
 // containers at the same time, and writes the resources that they use into
-// docs/development/benchmarks.md. Run it as root in e2e/.
+// docs/development/benchmarks.md. With flags it only prints them. Run it as root in e2e/.
 package main
 
 import (
@@ -30,7 +30,7 @@ const (
 func main() {
 	numbers := flag.String("containers", "20,250,1000", "numbers of containers")
 	churns := flag.String("churn", "0,10", "numbers of further containers that are created and removed a second")
-	baseline := flag.String("baseline", "", "another version of the exporter to measure beside this one; the results are only printed")
+	baseline := flag.String("baseline", "", "another version of the exporter to measure beside this one")
 	flag.Parse()
 	program.Main("exporters", func(ctx context.Context) error {
 		return run(ctx, strings.Split(*numbers, ","), strings.Split(*churns, ","), *baseline)
@@ -108,7 +108,7 @@ func run(ctx context.Context, numbers, churns []string, baseline string) error {
 		}
 	}
 	fmt.Print("\n", table(results))
-	if baseline != "" {
+	if flag.NFlag() > 0 { // a part must not replace the whole table
 		return nil
 	}
 	return performance.Update("exporters", fmt.Sprintf("On %s.\n\n%s", performance.Machine(), table(results)))
