@@ -55,6 +55,7 @@ type Needs struct {
 
 	recent      Needed        // Running, with decay
 	tried       float64       // highest limit, in cores, at which the need was unknown
+	sliced      bool          // a limit of all its CPUs stopped it often: each needs a slice more
 	recommended float64       // cores
 	proven      time.Duration // see recommend
 	ended       time.Duration // start of the last window's last period
@@ -235,7 +236,11 @@ func (n *Needs) recommend() {
 	default:
 		n.proven = 0
 	}
-	limit := n.enough()
+	limit, cpus := n.enough(), float64(n.bounds.CPUs)
+	n.sliced = n.sliced || n.last.Cores == cpus && n.last.Measured > often
+	if n.sliced && limit == cpus { // the histograms end here
+		limit = typed((1 + brief) * cpus)
+	}
 	if n.last.Cores > 0 && n.last.Enough {
 		limit = min(limit, max(n.last.Cores, n.recommended))
 	}

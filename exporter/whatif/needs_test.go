@@ -169,7 +169,6 @@ func TestRecommendationIsSteady(t *testing.T) {
 	}
 }
 
-// A quiet night must not outweigh the startup: the next one needs as much again.
 // One busy thread at a limit of one CPU, as recorded on Kubernetes: 2 % of its periods end a moment early.
 func TestBriefStopsRaiseNoLimit(t *testing.T) {
 	const period = 100 * time.Millisecond
@@ -188,6 +187,23 @@ func TestBriefStopsRaiseNoLimit(t *testing.T) {
 	}
 }
 
+// Two threads on two CPUs, as measured: stops of 1.7 ms in 14 % of the periods at 2000m, and none at 2100m.
+func TestFrequentStopsAtAllCPUs(t *testing.T) {
+	var n Needs
+	for i := range 6000 {
+		p := trace.Period{Start: time.Duration(i) * 100 * ms, Quota: 200 * ms, Length: 100 * ms, Used: 199 * ms}
+		if p.Throttled = i%7 == 0; p.Throttled {
+			p.Denied = 1700 * time.Microsecond
+		}
+		n.Add(p, false, Bounds{CPUs: 2})
+	}
+	assert.InDelta(t, 2.1, n.Recommended(), 1e-9)
+	at := 10 * time.Minute
+	lasting(&n, &at, time.Second, 72*3600, 2100*ms, 1990*ms, false)
+	assert.InDelta(t, 2.1, n.Recommended(), 1e-9, "it does not turn round")
+}
+
+// A quiet night must not outweigh the startup: the next one needs as much again.
 func TestStartupIsNotForgotten(t *testing.T) {
 	for name, want := range map[string]time.Duration{"known": 85 * ms, "throttled throughout": 100 * ms} {
 		t.Run(name, func(t *testing.T) {
