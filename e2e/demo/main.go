@@ -144,9 +144,9 @@ func open(o options, dir string, out *screen) (source, error) {
 		var w *throttled.Group
 		if w, why = newWorkload(); why == nil {
 			out.title("on this machine's own kernel", platform(), fmt.Sprintf(
-				"A service with a CPU limit of %dm: %d threads work %.1f s and rest %.1f s, over and over,\n"+
+				"A service with a CPU limit of %dm: a thread works %.1f s and rests %.1f s, over and over,\n"+
 					"as one that serves batches does. It runs in a cgroup of its own, %s.",
-				1000*quota/throttled.Period, threads, busy.Seconds(), idle.Seconds(), w.Path()))
+				1000*quota/throttled.Period, busy.Seconds(), idle.Seconds(), w.Path()))
 			return w, nil
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"os"
 	"runtime"
 	"strings"
-	"sync"
 	"syscall"
 	"time"
 
@@ -17,28 +16,20 @@ import (
 const (
 	groupName  = "kernel-gossip-demo"
 	quota      = 20 * time.Millisecond // of each period: a limit of 200m
-	threads    = 2
 	busy       = 3600 * time.Millisecond
 	idle       = 3900 * time.Millisecond
 	burstArg   = "burst"
 	cgroupRoot = "/sys/fs/cgroup"
 )
 
-// burst is the workload: two threads work, like on a batch of requests, and pause a little longer.
+// burst is the workload: one thread works, like on a batch of requests, and pauses a little longer.
 // While it works it is throttled in every period; over 15 s, which are two cycles, it uses less than
 // half of its limit.
 func burst() {
 	for {
-		end := time.Now().Add(busy)
-		var working sync.WaitGroup
-		for range threads {
-			working.Go(func() {
-				for time.Now().Before(end) {
-					syscall.Getppid()
-				}
-			})
+		for end := time.Now().Add(busy); time.Now().Before(end); {
+			syscall.Getppid()
 		}
-		working.Wait()
 		time.Sleep(idle)
 	}
 }
