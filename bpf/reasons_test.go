@@ -114,7 +114,8 @@ func TestNeedlessThrottling(t *testing.T) {
 	}{
 		{name: "alone", least: 95, most: 100},
 		{name: "next to a full hog", busy: time.Second, most: 5},
-		{name: "next to one that runs half of the time", busy: 10 * time.Millisecond, rest: 10 * time.Millisecond, least: 35, most: 55}, // its wake-ups take an emulator long
+		// Not in step with the period and the kernel's tick: an error at one phase would repeat in each period.
+		{name: "next to one that runs half of the time", busy: 11300 * time.Microsecond, rest: 11300 * time.Microsecond, least: 35, most: 55}, // its wake-ups take an emulator long
 		{name: "alone, with the limit of the pod", pod: true, least: 95, most: 100},
 	} {
 		t.Run(c.name, func(t *testing.T) {
