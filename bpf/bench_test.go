@@ -75,17 +75,22 @@ func BenchmarkProbe(b *testing.B) {
 }
 
 // BenchmarkRequests measures the cost of a request, both ends included, and that of two context switches,
-// while their container is followed and while another one is.
+// while their container is followed and while another one is. With nobody followed, the result is the
+// error of the measurement.
 func BenchmarkRequests(b *testing.B) {
-	for _, command := range []string{"exchange", "pingpong"} {
-		for i, followed := range []string{"itself", "another"} {
+	for _, command := range []string{"exchange", "http", "pingpong"} {
+		for i, followed := range []string{"itself", "another", "nobody"} {
 			b.Run(command+"/followed="+followed, func(b *testing.B) {
 				tracer, groups := attachRequests(b), []*group{newGroup(b), newGroup(b)}
 				groups[0].limit(b, 400*time.Millisecond, 100*time.Millisecond)
 				servers := []*process{groups[0].startAlone(b), groups[1].startAlone(b)}
 				servers[0].pin(b)
-				added(b, groups[0], servers[0], command+" %d", 2000, func(on bool) error {
-					if !on {
+				n := 2000
+				if command == "http" {
+					n = 500
+				}
+				added(b, groups[0], servers[0], command+" %d", n, func(on bool) error {
+					if !on || followed == "nobody" {
 						return tracer.FollowRequests(nil)
 					}
 					groups[i].follow(b, tracer, func() { servers[i].do(b, "exchange 1") })

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"io"
 	"net"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"runtime"
 	"testing"
@@ -27,6 +29,7 @@ func trafficKinds(n func(int) int) map[string]func() {
 		"flood":      func() { upLoopback(); openMailbox(); mail(n(1), loopback(mailboxPort)) },
 		"unanswered": func() { upLoopback(); mail(n(1), loopback(closedPort)) },
 		"exchange":   func() { exchange(n(1)) },
+		"http":       func() { requestPages(n(1)) },
 
 		"plug":   func() { plugIn(n(1)) },
 		"bridge": bridgePorts,
@@ -114,6 +117,22 @@ func exchange(n int) {
 			must(unix.Write(pass[0], b))
 			must(unix.Read(pass[1], b))
 		}
+	}
+}
+
+// requestPages requests an empty page from a server in the same process, over one connection.
+func requestPages(n int) {
+	upLoopback()
+	server := &httptest.Server{
+		Listener: must(net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: servedPort})),
+		Config:   &http.Server{Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}), ReadHeaderTimeout: time.Minute},
+	}
+	server.Start()
+	defer server.Close()
+	for range n {
+		answer, err := server.Client().Get(server.URL)
+		check(err)
+		check(answer.Body.Close())
 	}
 }
 
