@@ -62,9 +62,13 @@ func (b *Births) Run(ctx context.Context, every time.Duration, handle func(*trac
 	}
 	clock, began := monotonic(), time.Now() // time.Now costs no system call
 	next := began.Add(every)
+	defer context.AfterFunc(ctx, func() { _ = reader.Flush() })() // it fails if the ring is closed, which wakes Run, too
 	for ctx.Err() == nil {
-		reader.SetDeadline(next)
 		asked := time.Now()
+		if b.tallies != nil && next.Sub(asked) > every {
+			next = asked.Add(every)
+		}
+		reader.SetDeadline(next)
 		if asked.Sub(next) > every { // the ring has not been empty
 			tick(b.handled)
 			next = asked.Add(every)
@@ -77,7 +81,9 @@ func (b *Births) Run(ctx context.Context, every time.Duration, handle func(*trac
 				next = asked
 			}
 			tick(clock + next.Sub(began))
-			next = asked.Add(every)
+			if next = asked.Add(every); b.tallies == nil {
+				next = time.Now().Add(idleTicks * every)
+			}
 		case errors.Is(err, ringbuf.ErrFlushed): // by Count
 		case errors.Is(err, ringbuf.ErrClosed):
 			return nil
@@ -94,6 +100,9 @@ func (b *Births) Run(ctx context.Context, every time.Duration, handle func(*trac
 	}
 	return nil
 }
+
+// idleTicks is how many times as long the interval of Run is while nothing is counted.
+const idleTicks = 5
 
 // disorder is the greatest time by which an event may be in the ring behind a later one: a virtual
 // CPU can stop between reading the clock and writing.

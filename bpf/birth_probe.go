@@ -131,6 +131,10 @@ type counted struct {
 // daemons that are already running.
 func openBirth(p *probe, s *settings) (err error) {
 	b := &Births{log: s.log, lineage: p.coll, names: syscallNames(), relay: s.host.relay}
+	if b.relay != nil && b.relay.skipped { // counts are to be exact, and two programs in one are preempted more often
+		b.relay, s = nil, new(*s)
+		s.host.relay = nil
+	}
 	p.companion = b
 	// Each child of a daemon starts a lineage, and so does a runtime process itself.
 	daemons := []string{"kubelet", "containerd", "crio", "dockerd"}
@@ -262,7 +266,7 @@ func (b *Births) addTallies() error {
 func (b *Births) removeTallies() error {
 	errs := []error{
 		b.calls.coll.Maps[birthCallsMapCounts].Delete(uint32(0)), // waits until no program uses them
-		b.tallies.Close(),
+		b.tallies.Close(), b.calls.indexes.unmap(),
 	}
 	b.tallies = nil
 	ids, err := b.calls.indexes.ids()

@@ -23,6 +23,8 @@ const (
 	// overruns is the number of seconds in a row in which a program's mean run time must be over the
 	// bound. One run that was interrupted raises the mean of its second only.
 	overruns = 4
+	// calm is the number of seconds between checks before the first of these.
+	calm = 3
 
 	firstPause, longestPause = time.Minute, time.Hour
 )
@@ -73,12 +75,23 @@ func (t *Tracer) watch(ctx context.Context, b *breaker, every time.Duration) err
 				err := t.check(b, p, now)
 				history := b.probes[p]
 				if err != nil && !history.failing {
-					t.log.Warn("Can't check how long a probe's programs run; trying again each second", "probe", p.name, "err", err)
+					t.log.Warn("Can't check how long a probe's programs run; trying again", "probe", p.name, "err", err)
 				}
 				history.failing = err != nil
 			}
+			ticker.Reset(b.interval(every))
 		}
 	}
+}
+
+// interval returns the time until the next check: longer while no program is over its bound.
+func (b *breaker) interval(every time.Duration) time.Duration {
+	for _, w := range b.programs {
+		if w.over > 0 {
+			return every
+		}
+	}
+	return calm * every
 }
 
 // check pauses or resumes a probe if it is time to.

@@ -85,7 +85,7 @@ func TestSlowProgramIsPaused(t *testing.T) {
 			}()
 			require.False(t, work(6*time.Second, paused), "it is fast enough")
 
-			slow(256)
+			slow(255)
 			require.True(t, work(soon, paused))
 			status := tracer.Status()[0]
 			assert.False(t, status.Attached)

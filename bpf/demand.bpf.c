@@ -177,6 +177,12 @@ static __always_inline bool is_fair(struct task_struct *task)
 	return task->prio >= MAX_RT_PRIO && task->policy != SCHED_EXT;
 }
 
+/* Whether it is known that no ancestor has a limit. Before 6.6 the field says so of every cgroup of v2. */
+static __always_inline bool none_above(struct task_group *tg)
+{
+	return core_field_exists(((struct cfs_rq *)0)->throttled_clock_self_time) && tg->cfs_bandwidth.hierarchical_quota == UNLIMITED;
+}
+
 PROGRAM("tp_btf/sched_stat_runtime", sched_stat_runtime)
 {
 	struct task_struct *task = (void *)ctx[0];
@@ -191,6 +197,8 @@ PROGRAM("tp_btf/sched_stat_runtime", sched_stat_runtime)
 			if (!clock) /* as the scheduler has just read it to charge this time */
 				clock = task->se.cfs_rq->rq->clock;
 			charge(cpu, tg, clock, runtime);
+		} else if (none_above(tg)) {
+			break;
 		}
 		tg = tg->parent;
 	}

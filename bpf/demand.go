@@ -148,11 +148,11 @@ type series struct {
 
 // advance appends the periods that ended up to now (CLOCK_MONOTONIC, ns).
 func (s *series) advance(complete []trace.Period, d *demandDemand, now uint64) []trace.Period {
-	ring := make([]demandPeriod, 0, len(d.Ring))
-	for _, p := range d.Ring {
+	used, ring := d.Used, make([]demandPeriod, 0, len(d.Ring))
+	for i := range d.Ring {
 		// The counters at the start of a period settle during its first quarter.
-		if p.Start >= s.last.Start && p.Start > 0 && now > p.Start+p.Length/4 {
-			ring = append(ring, p)
+		if p := &d.Ring[i]; p.Start >= s.last.Start && p.Start > 0 && now > p.Start+p.Length/4 {
+			ring = append(ring, *p)
 		}
 	}
 	slices.SortFunc(ring, func(a, b demandPeriod) int { return cmp.Compare(a.Start, b.Start) })
@@ -167,7 +167,7 @@ func (s *series) advance(complete []trace.Period, d *demandDemand, now uint64) [
 		complete = s.close(complete, next)
 	}
 	if !s.closed && now > s.last.Start+quiet*s.last.Length {
-		last := s.last.period(0, d.Used-s.last.Used)
+		last := s.last.period(0, used-s.last.Used)
 		// Denied time that was counted late, for a period that was closed in this way before.
 		last.Denied, s.denied = time.Duration(s.denied), 0
 		if s.flags > 0 {
@@ -175,7 +175,7 @@ func (s *series) advance(complete []trace.Period, d *demandDemand, now uint64) [
 			s.flags--
 		}
 		complete = append(complete, last)
-		s.last.Used, s.closed = d.Used, true
+		s.last.Used, s.closed = used, true
 	}
 	return complete
 }

@@ -2,10 +2,13 @@ package bpf
 
 import (
 	enc "encoding/binary"
+	"errors"
 	"fmt"
 	"sync"
+	"unsafe"
 
 	"github.com/cilium/ebpf"
+	"golang.org/x/sys/unix"
 )
 
 // Names shared with headers/index.h.
@@ -28,8 +31,10 @@ func (p *probe) sizeIndex(spec *ebpf.CollectionSpec, maxGroups int) error {
 		spec.Maps[name].MaxEntries = uint32(maxGroups)
 	}
 	spec.Maps[p.indexed].MaxEntries = uint32(maxGroups) * parts
+	spec.Maps[p.indexed].Flags |= unix.BPF_F_MMAPABLE
 	if p.paired != "" {
 		spec.Maps[p.paired].MaxEntries = uint32(maxGroups)
+		spec.Maps[p.paired].Flags |= unix.BPF_F_MMAPABLE
 	}
 	return set(spec, cpusVar, parts)
 }
@@ -49,6 +54,8 @@ type indexes struct {
 	mu    sync.Mutex
 	known map[uint32]uint64 // IDs by index, never modified; nil: to be read
 	given uint32            // the programs' count as known was read
+	// arrays holds the kernel's memory of each. Reading it takes no system call and no copy.
+	arrays map[*ebpf.Map][]byte
 }
 
 // openIndexes marks all indexes as free. The lowest are assigned first, so that the used ones are
@@ -60,7 +67,30 @@ func openIndexes(coll *ebpf.Collection) (*indexes, error) {
 			return nil, fmt.Errorf("filling the stack of indexes: %w", err)
 		}
 	}
-	return &indexes{coll: coll}, nil
+	return &indexes{coll: coll, arrays: make(map[*ebpf.Map][]byte)}, nil
+}
+
+// memory returns the memory of an array, and the size of an index's values. The caller holds x.mu.
+func (x *indexes) memory(array *ebpf.Map) (all []byte, size int, err error) {
+	if all = x.arrays[array]; all == nil {
+		all, err = unix.Mmap(array.FD(), 0, int(array.MaxEntries())*int(array.ValueSize()), unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED)
+		if err != nil {
+			return nil, 0, fmt.Errorf("mapping the memory of an array: %w", err)
+		}
+		x.arrays[array] = all
+	}
+	return all, len(all) / int(x.coll.Maps[unusedMap].MaxEntries()), nil
+}
+
+// unmap lets the kernel free the arrays once they are closed.
+func (x *indexes) unmap() (err error) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	for _, memory := range x.arrays {
+		err = errors.Join(err, unix.Munmap(memory))
+	}
+	clear(x.arrays)
+	return err
 }
 
 // forget frees the index of an ID and resets its values to zero.
@@ -80,12 +110,11 @@ func (x *indexes) forget(id uint64, arrays ...*ebpf.Map) error {
 		return fmt.Errorf("making found indexes void: %w", err)
 	}
 	for _, values := range arrays {
-		zero, parts := make([]byte, values.ValueSize()), partsOf(coll, values)
-		for part := range parts {
-			if err := values.Update(index*parts+part, zero, ebpf.UpdateAny); err != nil {
-				return fmt.Errorf("clearing an index: %w", err)
-			}
+		all, size, err := x.memory(values)
+		if err != nil {
+			return err
 		}
+		clear(all[int(index)*size:][:size])
 	}
 	if err := coll.Maps[unusedMap].Update(nil, index, ebpf.UpdateAny); err != nil {
 		return fmt.Errorf("freeing an index: %w", err)
@@ -115,11 +144,6 @@ func forgetFound(coll *ebpf.Collection) error {
 	})
 }
 
-// partsOf returns the number of values per index: one, or one per CPU.
-func partsOf(coll *ebpf.Collection, values *ebpf.Map) uint32 {
-	return values.MaxEntries() / coll.Maps[unusedMap].MaxEntries()
-}
-
 // ids returns the ID for each index. The map is shared.
 func (x *indexes) ids() (map[uint32]uint64, error) {
 	x.mu.Lock()
@@ -130,7 +154,14 @@ func (x *indexes) ids() (map[uint32]uint64, error) {
 	}
 	if x.known == nil || given != x.given {
 		ids := make(map[uint32]uint64, len(x.known))
-		if err := readMap(x.coll.Maps[indexMap], func(id uint64, index []uint32) { ids[index[0]] = id }); err != nil {
+		m := x.coll.Maps[indexMap]
+		err := readBatches(m, m.BatchLookup, 8*usual, 1, func(found []uint64, indexes []uint32) bool {
+			for i, id := range found {
+				ids[indexes[i]] = id
+			}
+			return true
+		})
+		if err != nil {
 			return nil, err
 		}
 		x.known, x.given = ids, given
@@ -138,23 +169,22 @@ func (x *indexes) ids() (map[uint32]uint64, error) {
 	return x.known, nil
 }
 
-// readIndexed calls visit for each ID with its values, which are valid only during the call.
+// readIndexed calls visit for each ID with its values, one or one per CPU. They are valid only during the
+// call, and programs go on changing them.
 func readIndexed[V any](x *indexes, values *ebpf.Map, visit func(id uint64, parts []V)) error {
 	ids, err := x.ids()
 	if err != nil {
 		return err
 	}
-	parts, left := int(partsOf(x.coll, values)), len(ids)
-	if left == 0 {
-		return nil
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	all, size, err := x.memory(values)
+	if err != nil {
+		return err
 	}
-	return readBatches(values, values.BatchLookup, usual*parts, 1, func(keys []uint32, all []V) bool {
-		for i := 0; i < len(keys); i += parts {
-			if id, used := ids[keys[i]/uint32(parts)]; used {
-				visit(id, all[i:i+parts])
-				left--
-			}
-		}
-		return left > 0
-	})
+	for index, id := range ids {
+		first := (*V)(unsafe.Pointer(&all[int(index)*size]))
+		visit(id, unsafe.Slice(first, size/int(unsafe.Sizeof(*first))))
+	}
+	return nil
 }

@@ -23,7 +23,7 @@ func readGroups[V, T any](t *Tracer, name Probe, values string, figure func(id u
 		all = make(map[uint64]T, len(ids))
 		err = readIndexed(p.indexes, m, visit)
 	} else {
-		err = readMap(m, visit)
+		err = readMap(p.coll, values, visit)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("reading the map %s of the %s probe: %w", values, name, err)
@@ -34,13 +34,17 @@ func readGroups[V, T any](t *Tracer, name Probe, values string, figure func(id u
 // readMap calls visit for each entry with its value, or for a per-CPU map with the values of all
 // CPUs. They are valid only during the call. Entries may be added and deleted meanwhile; each
 // remaining one is visited exactly once.
-func readMap[V any](m *ebpf.Map, visit func(id uint64, values []V)) error {
-	per := 1
+func readMap[V any](coll *ebpf.Collection, name string, visit func(id uint64, values []V)) error {
+	if untouched(coll, name) {
+		return nil
+	}
+	m, per := coll.Maps[name], 1
 	if m.Type() == ebpf.PerCPUHash {
 		per = ebpf.MustPossibleCPU()
 	}
 	seen := make(map[uint64]bool) // a bucket can be read again after its entries moved
-	return readBatches(m, m.BatchLookup, usual, per, func(ids []uint64, values []V) bool {
+	size := min(max(batchBytes/(per*int(m.ValueSize())), 8), 8*usual)
+	return readBatches(m, m.BatchLookup, size, per, func(ids []uint64, values []V) bool {
 		for i, id := range ids {
 			if !seen[id] {
 				seen[id] = true
@@ -50,6 +54,17 @@ func readMap[V any](m *ebpf.Map, visit func(id uint64, values []V)) error {
 		return true
 	})
 }
+
+// untouched reports whether no program has ever added to a hash: headers/insert.h. Most are for rare
+// events, and reading one takes the kernel a look at each of its buckets.
+func untouched(coll *ebpf.Collection, name string) bool {
+	var state uint64
+	v := coll.Variables[name+"_full"]
+	return v != nil && v.Get(&state) == nil && state == 0
+}
+
+// batchBytes is the size of a batch's values, where these are small enough.
+const batchBytes = 2048
 
 // usual is the number of entries in a batch: a hash map has as many buckets as its maximum number
 // of entries.

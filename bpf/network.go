@@ -192,7 +192,7 @@ func (t *Tracer) Network() (map[uint64]Network, error) {
 		return nil, fmt.Errorf("collecting what listeners turned away: %w", err)
 	}
 	all := make(map[uint64]Network)
-	err = readMap(p.coll.Maps[networkMapNetworks], func(id uint64, v []networkCounts) {
+	err = readMap(p.coll, networkMapNetworks, func(id uint64, v []networkCounts) {
 		n := Network{Drops: v[0].Drops}
 		// The order of network.bpf.c, after the segments.
 		for i, to := range []*uint64{
@@ -205,7 +205,7 @@ func (t *Tracer) Network() (map[uint64]Network, error) {
 	if err != nil {
 		return nil, fmt.Errorf("reading network counts: %w", err)
 	}
-	err = readMap(p.coll.Maps[networkMapTraffic], func(id uint64, cpus []networkSegments) {
+	err = readMap(p.coll, networkMapTraffic, func(id uint64, cpus []networkSegments) {
 		n := all[id]
 		for _, cpu := range cpus {
 			n.SegmentsSent += cpu.N[0]
@@ -216,7 +216,7 @@ func (t *Tracer) Network() (map[uint64]Network, error) {
 	if err != nil {
 		return nil, fmt.Errorf("reading TCP segments: %w", err)
 	}
-	err = readMap(p.coll.Maps[networkMapFloods], func(key uint64, cpus []uint64) {
+	err = readMap(p.coll, networkMapFloods, func(key uint64, cpus []uint64) {
 		id, reason := key>>floodBits, key%(1<<floodBits)
 		n := all[id]
 		for _, drops := range cpus {
@@ -237,7 +237,7 @@ func collectOverflows(coll *ebpf.Collection) error {
 		return nil
 	}
 	var listeners []uint64
-	if err := readMap(coll.Maps[networkMapListeners], func(socket uint64, _ []networkListener) { listeners = append(listeners, socket) }); err != nil {
+	if err := readMap(coll, networkMapListeners, func(socket uint64, _ []networkListener) { listeners = append(listeners, socket) }); err != nil {
 		return err
 	}
 	for some := range slices.Chunk(listeners, len(networkSockets{})) {

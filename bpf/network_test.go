@@ -189,7 +189,7 @@ func TestNetworkAgreesWithTheKernel(t *testing.T) {
 			assert.GreaterOrEqual(t, dropsOf(t, n, DropNotSpecified), uint64(flood))
 		}
 		var apart uint64
-		require.NoError(t, readMap(tracer.probes[0].coll.Maps[networkMapFloods], func(_ uint64, cpus []uint64) { apart += slices.Max(cpus) }))
+		require.NoError(t, readMap(tracer.probes[0].coll, networkMapFloods, func(_ uint64, cpus []uint64) { apart += slices.Max(cpus) }))
 		assert.NotZero(t, apart, "under a flood all CPUs add to one counter")
 		tracer.Forget(g.id)
 		all := reading(t, tracer.Network)

@@ -210,6 +210,9 @@ func (p *probe) try(v variant, s *settings) (err error) {
 		}
 	}
 	p.hooks, p.specs = v.programs, spec.Programs
+	for _, program := range p.specs {
+		program.Instructions = nil // with their types and source lines they take megabytes
+	}
 	if p.name == ProbeRequests {
 		p.callers = maps.Clone(s.callers)
 	}
@@ -321,6 +324,9 @@ func (p *probe) maps() []MapStats {
 
 // entries returns the number of entries in one of the probe's maps.
 func (p *probe) entries(name string) (int, error) {
+	if untouched(p.coll, name) {
+		return 0, nil
+	}
 	if name != indexMap {
 		return entries[uint64](p.coll.Maps[name])
 	}
@@ -346,7 +352,9 @@ func (p *probe) forgetGroup(id uint64) error {
 		errs = append(errs, p.indexes.forget(id, arrays...))
 	}
 	for _, name := range p.groups {
-		errs = append(errs, p.coll.Maps[name].Delete(id))
+		if !untouched(p.coll, name) {
+			errs = append(errs, p.coll.Maps[name].Delete(id))
+		}
 	}
 	errs = slices.DeleteFunc(errs, func(err error) bool { return errors.Is(err, ebpf.ErrKeyNotExist) })
 	return errors.Join(errs...)
@@ -361,6 +369,9 @@ func (p *probe) close() error {
 	if p.coll != nil {
 		p.coll.Close()
 		p.coll = nil
+	}
+	if p.indexes != nil {
+		err = errors.Join(err, p.indexes.unmap())
 	}
 	return err
 }

@@ -14,6 +14,7 @@ type relay struct {
 	program *ebpf.Program
 	next    *ebpf.Map
 	coll    *ebpf.Collection
+	skipped bool // the kernel skips it on a CPU while a thread is preempted in it
 }
 
 func newRelay(syscalls *ebpf.Collection) *relay {

@@ -18,7 +18,9 @@ func TestSystemCallsArePassedOn(t *testing.T) {
 	tracer := attachAll(t, Config{SyscallNames: []string{"getppid"}}, ProbeSyscalls, ProbeBirth, ProbeSecurity)
 	births := reading(t, tracer.Births)
 	if lost := tracer.Status()[0].Lost; lost != "" && !guest() {
-		assert.Nil(t, births.relay, "the other probes would miss the same: %s", lost)
+		assert.Nil(t, births.relay, "it would miss the same: %s", lost)
+		links := tracer.probes[2].links
+		assert.IsType(t, relayed{}, links[len(links)-1], "the security probe needs no hook of its own")
 		return
 	}
 	require.NotNil(t, births.relay)

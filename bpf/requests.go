@@ -108,6 +108,9 @@ func (f *followed) set(ids []uint64) error {
 // filter makes the programs measure the servers that they have found, and look for more.
 func (f *followed) filter() error {
 	p, places := f.probe, f.probe.coll.Maps[requestsMapPlaces]
+	if untouched(p.coll, requestsMapPlaces) {
+		return clearCPUs(p.coll)
+	}
 	bits := requestsCpu{}.Servers
 	err := readBatches(places, places.BatchLookup, usual, 1, func(_ []requestsPlace, servers []requestsServer) bool {
 		for _, s := range servers {

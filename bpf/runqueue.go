@@ -145,7 +145,7 @@ func (r *runqueue) takePairs(p *probe) error {
 		}
 		return true
 	})
-	if err = errors.Join(err, p.coll.Variables[runqueueVarPairsFull].Set(uint64(0))); err != nil {
+	if err = errors.Join(err, p.coll.Variables[runqueueVarPairsFull].Set(uint64(1))); err != nil { // ROOM
 		return fmt.Errorf("reading who ran: %w", err)
 	}
 	return nil

@@ -477,6 +477,19 @@ struct arguments {
 	u64 a[4];
 };
 
+/* 32-bit callers have it in the same register. */
+static __always_inline u64 third_argument(struct pt_regs *regs)
+{
+	u64 argument = 0;
+
+#if defined(__TARGET_ARCH_x86)
+	core_read(&argument, &regs->dx);
+#else
+	core_read(&argument, &regs->regs[2]);
+#endif
+	return argument;
+}
+
 static __always_inline void arguments_of(struct arguments *args, struct pt_regs *regs, bool compat)
 {
 #if defined(__TARGET_ARCH_x86)
@@ -598,8 +611,7 @@ static __always_inline int looked_at(struct task_struct *task, u64 id, u32 call,
 			writes(id, args->a[1]);
 		return 0;
 	case ON_OPENAT:
-		if (args->a[2] & O_ACCMODE)
-			writes(id, args->a[1]);
+		writes(id, args->a[1]);
 		return 0;
 	case ON_CREAT:
 		writes(id, args->a[0]);
@@ -630,12 +642,12 @@ static __always_inline int enters(struct pt_regs *regs, u64 number)
 	if (!call)
 		return 0;
 	task = (void *)bpf_get_current_task();
-	id = task_group_id(task);
-	if (id <= ROOT)
-		return 0;
 	core_read(&compat, &COMPAT(task->thread_info));
 	call = compat & IS_COMPAT ? call >> 8 : call & 0xff;
-	if (!call || runtime_of(task))
+	if (!call || (call == ON_OPENAT && !(third_argument(regs) & O_ACCMODE))) /* nearly all */
+		return 0;
+	id = task_group_id(task);
+	if (id <= ROOT || runtime_of(task))
 		return 0;
 	arguments_of(&args, regs, compat & IS_COMPAT);
 	return looked_at(task, id, call, &args);

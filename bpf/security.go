@@ -166,7 +166,7 @@ func (t *Tracer) Security() (map[uint64]Security, error) {
 	}
 	last := make(map[uint64]map[SecurityEvent]SecurityEvidence)
 	// Read before the counts, so that each event with evidence is also counted.
-	err = readMap(p.coll.Maps[securityMapEvidences], func(key uint64, v []securityEvidence) {
+	err = readMap(p.coll, securityMapEvidences, func(key uint64, v []securityEvidence) {
 		id, event := key>>4, SecurityEvent(key&15)
 		if event >= SecurityEvents {
 			return
@@ -186,6 +186,9 @@ func (t *Tracer) Security() (map[uint64]Security, error) {
 
 // forgetEvidence deletes the evidence of a cgroup.
 func forgetEvidence(p *probe, id uint64) (errs []error) {
+	if err := p.coll.Maps[securityMapSecurities].Lookup(id, new(securityCounts)); err != nil { // most had no event
+		return []error{err}
+	}
 	for e := range SecurityEvents {
 		errs = append(errs, p.coll.Maps[securityMapEvidences].Delete(id<<4|uint64(e)))
 	}

@@ -49,9 +49,8 @@ func syscallsProbe() definition {
 			return set(spec, syscallsVarSlots, uint32(slots))
 		},
 		opened: func(p *probe, s *settings) error {
-			if p.status.Lost == "" { // otherwise other probes would miss the same calls
-				s.host.relay = newRelay(p.coll)
-			}
+			s.host.relay = newRelay(p.coll)
+			s.host.relay.skipped = p.status.Lost != ""
 			return nil
 		},
 	}

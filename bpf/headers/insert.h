@@ -10,8 +10,9 @@
 
 #define PAUSE 1000000000 /* ns */
 
-/* Declared for each hash that programs add to: until when it is left alone. User space that has
- * made room may set it to 0. */
+/* Declared for each hash that programs add to: until when it is left alone, or ROOM. It is 0 before
+ * the first entry, so that user space need not look through an empty hash. Go: maps.go */
+#define ROOM 1
 #define ADDED_TO(map) volatile u64 map##_full
 
 /* 0, or a negative error. With BPF_NOEXIST or without flags. */
@@ -21,7 +22,9 @@ static __always_inline s32 insert_into(void *map, volatile u64 *full, const void
 {
 	s32 failed; /* an int: before 6.4 the upper half of the result is undefined */
 
-	if (*full && bpf_ktime_get_ns() < *full && (flags == BPF_NOEXIST || !bpf_map_lookup_elem(map, key)))
+	if (!*full)
+		*full = ROOM;
+	if (*full > ROOM && bpf_ktime_get_ns() < *full && (flags == BPF_NOEXIST || !bpf_map_lookup_elem(map, key)))
 		return -E2BIG;
 	failed = bpf_map_update_elem(map, key, value, flags);
 	if (failed == -E2BIG)

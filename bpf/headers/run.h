@@ -58,16 +58,29 @@ static __always_inline struct cpu *this_cpu(void)
 
 static RARELY int times(struct run *run, u32 slowed)
 {
-	if (!(run->runs % TIMED))
-		run->start = bpf_ktime_get_ns();
-	for (u32 i = 0; i < 256 && i < slowed; i++)
-		bpf_ktime_get_ns();
+	s64 i = -1; /* the first reading brings the clock's code into the caches */
+
+#pragma clang loop unroll(disable)
+	do {
+		u64 now = bpf_ktime_get_ns();
+
+		if (!(run->runs % TIMED | i))
+			run->start = now;
+	} while (i++ < (u8)slowed);
 	return 0;
 }
 
+/* A timed run includes a reading of the clock. Where that is a device or emulated, it takes longer
+ * than most programs, and is subtracted. A fast one is not: the processor overlaps it with the program. */
+#define SLOW_CLOCK 64 /* ns */
+
 static RARELY int timed(struct run *run)
 {
-	run->ns += bpf_ktime_get_ns() - run->start;
+	u64 end = bpf_ktime_get_ns();
+	s64 took = end - (bpf_ktime_get_ns() - end) / SLOW_CLOCK * SLOW_CLOCK - run->start;
+
+	if (took > 0)
+		run->ns += took;
 	run->timed++;
 	run->start = 0;
 	return 0;
