@@ -65,12 +65,13 @@ const (
 	bufferSize = 4096
 )
 
-// Reader reads the control files of cgroups. It keeps up to maxOpen frequently read files open and
-// opens the others for each read. It is safe for concurrent use.
+// Reader reads the control files of cgroups. It keeps up to maxOpen frequently read files open. On all
+// but small nodes it opens the others for each read. It is safe for concurrent use.
 type Reader struct {
 	mounts  Mounts
 	sysfs   string // has the online CPUs, for machines without a cpuset hierarchy
 	maxOpen int
+	spare   int         // number of descriptors up to which all files stay open
 	gone    chan string // gets the paths of cgroups that turn out to be removed
 
 	mu   sync.Mutex // held while one cgroup is read
@@ -111,7 +112,7 @@ func newReader(m Mounts, sysfs string) *Reader {
 	files := unix.Rlimit{Cur: 1024} // if the limit can't be read
 	_ = unix.Getrlimit(unix.RLIMIT_NOFILE, &files)
 	return &Reader{
-		mounts: m, sysfs: sysfs, maxOpen: int(min(files.Cur/2, 16384)),
+		mounts: m, sysfs: sysfs, maxOpen: int(min(files.Cur/2, 16384)), spare: 512,
 		gone: make(chan string, 64), buf: make([]byte, bufferSize), sets: map[string]*fileSet{},
 	}
 }
@@ -423,7 +424,7 @@ func (r *Reader) locate(k fileKind) (dir, name string) {
 // a system error.
 func (s *fileSet) read(k fileKind) ([]byte, error) {
 	f, now := &s.files[k], time.Since(s.since)+1
-	keep := f.read == 0 || now-f.read < often
+	keep := s.r.open < s.r.spare || f.read > 0 && now-f.read < often
 	if f.opened {
 		b, err := pread(int(f.fd), &s.r.buf)
 		if !errors.Is(err, unix.ENODEV) {

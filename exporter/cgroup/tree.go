@@ -180,8 +180,12 @@ func (t *Tree) Run(ctx context.Context) error {
 		go t.listen(ctx, events)
 	}
 	next := time.NewTimer(t.walkInterval())
-	sweep := time.Tick(time.Second)
+	seconds := time.Tick(time.Second)
 	for !t.isClosed() {
+		sweep := seconds
+		if len(t.removed) == 0 && events != nil { // Close ends the events
+			sweep = nil
+		}
 		select {
 		case <-ctx.Done():
 			return nil
