@@ -71,6 +71,10 @@ func (s *Sampler) readInstruments() (unowned int) {
 	if s.Tracer == nil {
 		return 0
 	}
+	for _, t := range s.totals {
+		t.attached = s.attached(t.probe)
+		t.overflowed = slices.ContainsFunc(s.maps, func(m bpf.MapStats) bool { return m.Probe == t.probe && m.Lost > 0 })
+	}
 	if raw, err := s.Tracer.Syscalls(); s.readable(readerOf(bpf.ProbeSyscalls), err) {
 		for id, counts := range raw {
 			s.syscalls.add(id, counts, s.Tree.Owner)
@@ -154,14 +158,11 @@ func (s *Sampler) attached(p bpf.Probe) bool {
 // total returns a group's total, or nil if it is not measured. A missing entry means zero, unless
 // the probe's map was full at some time: then this group may have been left out.
 func (s *Sampler) total(t *totals, group cgroup.ID) []uint64 {
-	total := t.owned[group]
-	switch {
-	case !s.attached(t.probe):
+	if !t.attached {
 		return nil
-	case total != nil:
+	}
+	if total := t.owned[group]; total != nil || t.overflowed {
 		return total
-	case slices.ContainsFunc(s.maps, func(m bpf.MapStats) bool { return m.Probe == t.probe && m.Lost > 0 }):
-		return nil
 	}
 	return t.none
 }

@@ -137,7 +137,7 @@ func (s *Sampler) readNeighbours() {
 	}
 	for id, ran := range raw {
 		st := s.owner(id)
-		if st == nil {
+		if st == nil || st.ended {
 			continue
 		}
 		for other, d := range ran {

@@ -38,8 +38,10 @@ type totals struct {
 	owned map[cgroup.ID][]uint64
 
 	// Of the last reading:
-	unowned int      // number of IDs without an owner
-	forget  []uint64 // IDs to delete from the BPF map
+	attached   bool
+	overflowed bool     // the map was full at some time
+	unowned    int      // number of IDs without an owner
+	forget     []uint64 // IDs to delete from the BPF map
 }
 
 type reading struct {
