@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"runtime/debug"
+	"runtime"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -28,6 +28,9 @@ const shutdownGrace = 3 * time.Second
 
 func run(ctx context.Context, o *options) error {
 	o.log.Info("Starting "+programName, "version", version.Info(), "build", version.BuildContext())
+	if !o.pprof {
+		runtime.MemProfileRate = 0 // its tables take a megabyte
+	}
 	sender, err := o.newSender()
 	if err != nil {
 		return err
@@ -41,9 +44,6 @@ func run(ctx context.Context, o *options) error {
 		return err
 	}
 	defer p.close(o.log)
-	// Attaching takes more memory than everything after it, above all for the kernel's types. The
-	// runtime would keep that memory for a while.
-	debug.FreeOSMemory()
 
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(
@@ -75,10 +75,13 @@ func run(ctx context.Context, o *options) error {
 	if err != nil {
 		return err
 	}
+	shrink(o.log)
 	p.start(ctx, group)
 	engine := whisper.NewEngine(o.findings(p.informer != nil, records))
 	group.Go(func() error {
+		var heap pacer
 		p.sampler.Run(ctx, func(snap *sampler.Snapshot) {
+			heap.observe()
 			landing.Observe(snap)
 			records.Observe(snap)
 			if sender != nil {

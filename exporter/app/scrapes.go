@@ -2,13 +2,15 @@ package app
 
 import (
 	"context"
+	"iter"
 	"net"
 	"net/http"
 	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/promhttp"
+	dto "github.com/prometheus/client_model/go"
+	"github.com/prometheus/common/expfmt"
 
 	"github.com/kernel-gossip/kernel-gossip/exporter/doctor"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
@@ -35,11 +37,14 @@ func observeScrapes(last *prometheus.GaugeVec, next http.Handler) http.Handler {
 // the counters of an ended container once does not get them again.
 type scrapes struct {
 	snapshot   func() *sampler.Snapshot
-	own        prometheus.TransactionalGatherer
-	containers func(last time.Time) prometheus.Gatherer // these bypass the registry: see collector.Exposition
+	own        http.Handler     // it negotiates the format
+	containers containerMetrics // these bypass the registry: see collector.Exposition
 	running    chan struct{}
-	options    promhttp.HandlerOpts
+	errors     scrapeErrors
 }
+
+// containerMetrics returns the metrics for a client that has those of the given time.
+type containerMetrics func(last time.Time) iter.Seq[*dto.MetricFamily]
 
 func (s *scrapes) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	select {
@@ -57,8 +62,14 @@ func (s *scrapes) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if c == nil {
 		c = &client{}
 	}
-	all := prometheus.NewMultiTRegistry(s.own, prometheus.ToTransactionalGatherer(s.containers(c.last(r))))
-	promhttp.HandlerForTransactional(all, s.options).ServeHTTP(w, r)
+	s.own.ServeHTTP(w, r)
+	encoder := expfmt.NewEncoder(w, expfmt.Format(w.Header().Get("Content-Type")))
+	for family := range s.containers(c.last(r)) {
+		if err := encoder.Encode(family); err != nil {
+			s.errors.Println("sending", family.GetName()+":", err)
+			return
+		}
+	}
 	c.answered(r, at)
 }
 

@@ -126,7 +126,7 @@ func (l scrapeErrors) Println(v ...any) {
 	l.log.Error("A scrape is incomplete", "err", message)
 }
 
-func (o *options) handler(p *parts, registry *prometheus.Registry, containers func(last time.Time) prometheus.Gatherer, landing http.Handler) (http.Handler, error) {
+func (o *options) handler(p *parts, registry *prometheus.Registry, containers containerMetrics, landing http.Handler) (http.Handler, error) {
 	// Prometheus requests gzip. With the client library's own compression, that takes as long as
 	// the rest of a scrape.
 	compressed, err := gzhttp.NewWrapper(gzhttp.CompressionLevel(gzip.BestSpeed), gzhttp.EnableZstd(false))
@@ -138,9 +138,8 @@ func (o *options) handler(p *parts, registry *prometheus.Registry, containers fu
 	last := newLastScrape()
 	registry.MustRegister(last)
 	mux.Handle(o.metricsPath, observeScrapes(last, compressed(&scrapes{
-		snapshot: p.sampler.Snapshot, own: prometheus.ToTransactionalGatherer(registry), containers: containers,
-		running: make(chan struct{}, maxScrapes),
-		options: promhttp.HandlerOpts{ErrorLog: scrapeErrors{o.log}, ErrorHandling: promhttp.ContinueOnError, Registry: registry, DisableCompression: true},
+		snapshot: p.sampler.Snapshot, containers: containers, running: make(chan struct{}, maxScrapes), errors: scrapeErrors{o.log},
+		own: promhttp.HandlerFor(registry, promhttp.HandlerOpts{ErrorLog: scrapeErrors{o.log}, ErrorHandling: promhttp.ContinueOnError, Registry: registry, DisableCompression: true}),
 	})))
 	mux.HandleFunc("/-/healthy", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, "healthy") })
 	mux.HandleFunc("/-/ready", func(w http.ResponseWriter, _ *http.Request) {

@@ -5,6 +5,7 @@ import (
 	"compress/gzip"
 	"fmt"
 	"io"
+	"iter"
 	"log/slog"
 	"net"
 	"net/http"
@@ -16,6 +17,8 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promhttp"
+	dto "github.com/prometheus/client_model/go"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
@@ -37,7 +40,7 @@ func serve(t *testing.T, b bounds, registry *prometheus.Registry) (string, <-cha
 	landing, err := page.New(t.Context(), page.Config{Snapshot: func() *sampler.Snapshot { return snap }, MetricsPath: "/metrics", Log: log})
 	require.NoError(t, err)
 	o := &options{metricsPath: "/metrics", log: log, pprof: true}
-	real, err := o.handler(&parts{sampler: s}, registry, func(time.Time) prometheus.Gatherer { return prometheus.Gatherers{} }, landing)
+	real, err := o.handler(&parts{sampler: s}, registry, noContainers, landing)
 	require.NoError(t, err)
 	ended := make(chan struct{}, 1000)
 	server := newServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -259,10 +262,10 @@ func TestClientsAreToldApart(t *testing.T) {
 	var asked []time.Time
 	at := time.Now()
 	handler := &scrapes{
-		snapshot: func() *sampler.Snapshot { return &sampler.Snapshot{At: at} }, own: prometheus.ToTransactionalGatherer(prometheus.NewRegistry()),
-		containers: func(last time.Time) prometheus.Gatherer {
+		snapshot: func() *sampler.Snapshot { return &sampler.Snapshot{At: at} }, own: promhttp.HandlerFor(prometheus.NewRegistry(), promhttp.HandlerOpts{}),
+		containers: func(last time.Time) iter.Seq[*dto.MetricFamily] {
 			asked = append(asked, last)
-			return prometheus.Gatherers{}
+			return noContainers(last)
 		},
 		running: make(chan struct{}, 1),
 	}
@@ -288,4 +291,8 @@ func TestClientsAreToldApart(t *testing.T) {
 	assert.Zero(t, scrape(one, "10.0.0.1"))
 	assert.Zero(t, scrape(one, "10.0.0.2"))
 	assert.Equal(t, at, scrape(one, "10.0.0.2"))
+}
+
+func noContainers(time.Time) iter.Seq[*dto.MetricFamily] {
+	return func(func(*dto.MetricFamily) bool) {}
 }

@@ -5,6 +5,7 @@ package collector
 
 import (
 	"errors"
+	"iter"
 	"log/slog"
 	"slices"
 	"strings"
@@ -132,42 +133,47 @@ func newScrapes(m *families) (duration, success *Family) {
 // maps are read each second.
 const complete = 2 * time.Second
 
-// Since returns the metrics for a client that already has those of that time: without the
-// containers that had ended.
-func (s *Set) Since(last time.Time) prometheus.Gatherer {
-	return prometheus.GathererFunc(func() ([]*dto.MetricFamily, error) { return s.gather(last) })
+// Gather implements prometheus.Gatherer.
+func (s *Set) Gather() ([]*dto.MetricFamily, error) {
+	return slices.SortedFunc(s.Since(time.Time{}), func(a, b *dto.MetricFamily) int { return strings.Compare(a.GetName(), b.GetName()) }), nil
 }
 
-// Gather implements prometheus.Gatherer.
-func (s *Set) Gather() ([]*dto.MetricFamily, error) { return s.gather(time.Time{}) }
-
-// gather converts the last Snapshot. A collector's failure is reported by
-// exporter_collector_success and in the log, and does not affect the others. All fail rather than
-// repeat an outdated Snapshot.
-func (s *Set) gather(last time.Time) ([]*dto.MetricFamily, error) {
-	snap := s.snapshot()
-	outdated := snap.Outdated(s.now())
-	if snap == nil {
-		snap = &sampler.Snapshot{}
-	}
-	out := newExposition(snap, last, len(s.families), s.classic)
-	for _, c := range s.collectors {
-		begin := time.Now()
-		err := outdated
-		if err == nil {
-			c.update(out)
-			err = errors.Join(out.errs...)
-			out.errs = nil
+// Since converts the last Snapshot for a client that already has the metrics of that time: without the
+// containers that had ended. It builds those of one collector at a time, because all of them take about as
+// much memory as the rest of the exporter.
+//
+// A collector's failure is reported by exporter_collector_success and in the log, and does not affect the
+// others. All fail rather than repeat an outdated Snapshot.
+func (s *Set) Since(last time.Time) iter.Seq[*dto.MetricFamily] {
+	return func(yield func(*dto.MetricFamily) bool) {
+		snap := s.snapshot()
+		outdated := snap.Outdated(s.now())
+		if snap == nil {
+			snap = &sampler.Snapshot{}
 		}
-		ok := 1.0
-		if err != nil {
-			ok = 0
-			s.log.Error("Collector failed; its metrics are missing from this scrape", "collector", c.name, "err", err)
+		out := newExposition(snap, last, len(s.families), s.classic)
+		own := newExposition(&sampler.Snapshot{}, last, s.success.number+1, s.classic)
+		for _, c := range s.collectors {
+			begin := time.Now()
+			err := outdated
+			if err == nil {
+				c.update(out)
+				err = errors.Join(out.errs...)
+				out.errs = nil
+			}
+			ok := 1.0
+			if err != nil {
+				ok = 0
+				s.log.Error("Collector failed; its metrics are missing from this scrape", "collector", c.name, "err", err)
+			}
+			own.node(s.duration, time.Since(begin).Seconds(), c.name)
+			own.node(s.success, ok, c.name)
+			if !out.flush(yield) {
+				return
+			}
 		}
-		out.node(s.duration, time.Since(begin).Seconds(), c.name)
-		out.node(s.success, ok, c.name)
+		own.flush(yield)
 	}
-	return out.sorted(), nil
 }
 
 // Info describes one metric for the documentation.

@@ -338,7 +338,7 @@ func TestTheEndedGoOnceScraped(t *testing.T) {
 	snap.Containers[1].Group.Gone = at
 	set := set(snap, everything)
 	for last, want := range map[time.Time]bool{{}: true, at: true, at.Add(complete): true, at.Add(complete + 1): false} {
-		text := scrape(t, set.Since(last))
+		text := scrape(t, prometheus.GathererFunc(func() ([]*dto.MetricFamily, error) { return slices.Collect(set.Since(last)), nil }))
 		assert.Equal(t, want, strings.Contains(text, "cart-ended"), "scraped at %s", last)
 		assert.Contains(t, text, "cart-7d9f")
 	}

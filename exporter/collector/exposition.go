@@ -3,8 +3,6 @@ package collector
 import (
 	"fmt"
 	"math"
-	"slices"
-	"strings"
 	"time"
 	"unicode/utf8"
 
@@ -24,7 +22,7 @@ type Exposition struct {
 	Snapshot   *sampler.Snapshot
 	Containers []*Subject
 
-	families []dto.MetricFamily // indexed by Family.number, empty without a series
+	families []*dto.MetricFamily // indexed by Family.number, nil without a series
 	labels   map[word]*dto.LabelPair
 	since    *timestamppb.Timestamp
 	classic  bool
@@ -43,7 +41,6 @@ type Exposition struct {
 	texts      slab[string]
 	pairs      slab[*dto.LabelPair]
 	ends       slab[*dto.Bucket]
-	members    slab[*dto.Metric]
 }
 
 // Subject is a container with its names as labels.
@@ -58,7 +55,7 @@ type word struct{ name, value string }
 
 func newExposition(snap *sampler.Snapshot, last time.Time, families int, classic bool) *Exposition {
 	e := &Exposition{
-		Snapshot: snap, Containers: make([]*Subject, 0, len(snap.Containers)), families: make([]dto.MetricFamily, families),
+		Snapshot: snap, Containers: make([]*Subject, 0, len(snap.Containers)), families: make([]*dto.MetricFamily, families),
 		labels: make(map[word]*dto.LabelPair, len(snap.Containers)), since: timestamppb.New(snap.Since), classic: classic,
 	}
 	names := containerLabels()
@@ -151,11 +148,11 @@ func (e *Exposition) series(g *Subject, f *Family, labels []string) *dto.Metric 
 	}
 	m := e.metrics.one()
 	m.Label = pairs
-	family := &e.families[f.number]
-	if family.Metric == nil {
-		family.Name, family.Help, family.Type = &f.name, &f.help, f.messageType
-		if g != nil {
-			family.Metric = e.members.take(len(e.Containers))[:0]
+	family := e.families[f.number]
+	if family == nil {
+		family = &dto.MetricFamily{Name: &f.name, Help: &f.help, Type: f.messageType}
+		if e.families[f.number] = family; g != nil {
+			family.Metric = make([]*dto.Metric, 0, len(e.Containers))
 		}
 	}
 	family.Metric = append(family.Metric, m)
@@ -267,16 +264,14 @@ func (e *Exposition) classicBuckets(h *dto.Histogram, d *distribution, at bounds
 	}
 }
 
-// sorted returns the families with series, by name.
-func (e *Exposition) sorted() []*dto.MetricFamily {
-	all := make([]*dto.MetricFamily, 0, len(e.families))
-	for i := range e.families {
-		if f := &e.families[i]; f.Metric != nil {
-			all = append(all, f)
+// flush passes on the families with series, and forgets them. It stops when yield returns false.
+func (e *Exposition) flush(yield func(*dto.MetricFamily) bool) bool {
+	for i, f := range e.families {
+		if e.families[i] = nil; f != nil && !yield(f) {
+			return false
 		}
 	}
-	slices.SortFunc(all, func(a, b *dto.MetricFamily) int { return strings.Compare(a.GetName(), b.GetName()) })
-	return all
+	return true
 }
 
 // slab returns slices of larger allocations, each twice as large as the one before.

@@ -1,0 +1,84 @@
+package app
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"runtime/debug"
+	"runtime/metrics"
+	"strings"
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// timerSlack is how late the kernel may wake a thread. While any goroutine runs, a thread of Go's runtime
+// wakes every 20 µs, which takes a sixth of the exporter's CPU time on a small node.
+const timerSlack = 2 * time.Millisecond
+
+// shrink lowers the cost of the process once it has started. Starting takes more memory than everything
+// after it, above all for the kernel's types.
+func shrink(log *slog.Logger) {
+	debug.FreeOSMemory()
+	if err := releaseProgram(); err != nil {
+		log.Debug("Can't release the unused parts of the program's file", "err", err)
+	}
+	if _, _, errno := syscall.AllThreadsSyscall(unix.SYS_PRCTL, unix.PR_SET_TIMERSLACK, uintptr(timerSlack), 0); errno != 0 {
+		log.Debug("Can't set the timer slack", "err", errno) // built with cgo
+	}
+}
+
+// garbage is the room for garbage in the heap. By default it is as large as the live heap, which wastes CPU
+// time on small nodes and memory on large ones.
+const garbage = 5 << 20
+
+// gcPercent returns the GOGC for a live heap, in steps of 10.
+func gcPercent(live uint64) int { return 10 * int(min(max(10*garbage/(live+1), 3), 20)) } //nolint:gosec // at most 20
+
+// pacer keeps GOGC in agreement with the live heap, unless the user has set it.
+type pacer struct{ samples, percent int }
+
+// observe is called with each sample.
+func (p *pacer) observe() {
+	if p.samples++; p.samples%10 != 0 || os.Getenv("GOGC") != "" {
+		return
+	}
+	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	metrics.Read(live)
+	if percent := gcPercent(live[0].Value.Uint64()); percent != p.percent {
+		p.percent = percent
+		debug.SetGCPercent(percent)
+	}
+}
+
+// releaseProgram takes the program's file out of memory. Most of it was read ahead or needed only for the
+// start. The kernel reads a page again when it is used.
+func releaseProgram() error {
+	path, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	mappings, err := os.ReadFile("/proc/self/maps")
+	if err != nil {
+		return err
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	for line := range strings.Lines(string(mappings)) {
+		var from, to uintptr
+		if _, other := fmt.Sscanf(line, "%x-%x r-", &from, &to); other != nil || !strings.HasSuffix(line, " "+path+"\n") {
+			continue
+		}
+		for _, advice := range []uintptr{unix.MADV_RANDOM, unix.MADV_PAGEOUT} {
+			if _, _, errno := unix.Syscall(unix.SYS_MADVISE, from, to-from, advice); errno != 0 {
+				err = os.NewSyscallError("madvise", errno)
+			}
+		}
+	}
+	return errors.Join(err, os.NewSyscallError("fadvise", unix.Fadvise(int(file.Fd()), 0, 0, unix.FADV_DONTNEED)))
+}

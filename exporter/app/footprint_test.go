@@ -1,0 +1,24 @@
+package app
+
+import (
+	"os"
+	"regexp"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+func TestGCPercent(t *testing.T) {
+	for live, want := range map[uint64]int{0: 200, 2 << 20: 200, 4 << 20: 120, 12 << 20: 40, 1 << 30: 30} {
+		assert.Equal(t, want, gcPercent(live), "%d bytes", live)
+	}
+}
+
+// How much the kernel releases depends on the file system. The program's code must not be read ahead again.
+func TestReleaseProgram(t *testing.T) {
+	require.NoError(t, releaseProgram())
+	mappings, err := os.ReadFile("/proc/self/smaps")
+	require.NoError(t, err)
+	assert.Contains(t, regexp.MustCompile(`VmFlags: rd ex .*`).FindString(string(mappings)), " rr")
+}
