@@ -145,9 +145,9 @@ dashboards-pictures: ## draw every dashboard panel with Grafana's libraries into
 	cd e2e && go run ./cmd/dashboards $(if $(RUN),-run '$(RUN)') $(if $(IMAGES),-images ../docs/images)
 
 .PHONY: latency
-latency: ## benchmark the time from throttling to the KernelWhisper in an API server, among 250 cgroups (CONTAINERS=0)
+latency: ## benchmark the time from throttling to the KernelWhisper in an API server, among 250 cgroups (CONTAINERS=0; QUIET=10m lets them idle first)
 	$(call need,etcd-server)
-	cd e2e && $(AS_ROOT) go test ./bench/latency -bench . -benchtime 13x -timeout 0 $(if $(CONTAINERS),-containers $(CONTAINERS))
+	cd e2e && $(AS_ROOT) go test ./bench/latency -bench . -benchtime 13x -timeout 0 $(if $(CONTAINERS),-containers $(CONTAINERS)) $(if $(QUIET),-quiet $(QUIET))
 
 # In rounds, not by -count, so that all variants meet the same noise.
 .PHONY: bench

@@ -21,6 +21,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/apiserver"
+	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/program"
 	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/program/programtest"
 	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/throttled"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -34,7 +35,10 @@ const (
 	minPeriods = 20
 )
 
-var containers = flag.Int("containers", 250, "other cgroups that the exporter reads meanwhile")
+var (
+	containers = flag.Int("containers", 250, "other cgroups that the exporter reads meanwhile")
+	quiet      = flag.Duration("quiet", 0, "measure containers that were idle for so long, instead of new ones")
+)
 
 func BenchmarkWhisper(b *testing.B) {
 	ctx, stop := signal.NotifyContext(b.Context(), os.Interrupt, syscall.SIGTERM) // so that no cgroup is left
@@ -47,9 +51,14 @@ func BenchmarkWhisper(b *testing.B) {
 	api, err := server.Client()
 	require.NoError(b, err)
 	operator := programtest.Start(b, programtest.Build(b, "cmd/kernel-gossip-operator"), "--kubeconfig="+server.Kubeconfig(), "--whisper.max-per-namespace=0")
-	programtest.Start(b, programtest.Build(b, "cmd/kernel-gossip-exporter"), "--kubernetes=off", "--whisper.url="+operator.URL)
+	exporter := programtest.Start(b, programtest.Build(b, "cmd/kernel-gossip-exporter"), "--kubernetes=off", "--whisper.url="+operator.URL)
+	var idle []*throttled.Group
 	for i := range *containers {
-		programtest.Container(b, i, quota)
+		idle = append(idle, programtest.Container(b, i, quota))
+	}
+	select {
+	case <-ctx.Done():
+	case <-time.After(*quiet):
 	}
 
 	var fromStart, fromCrossing []time.Duration
@@ -58,7 +67,17 @@ func BenchmarkWhisper(b *testing.B) {
 		var running errgroup.Group
 		for i := range runs {
 			g := programtest.Container(b, *containers+len(fromStart)+i, quota)
-			running.Go(func() error { return runs[i].measure(ctx, api, g) })
+			if *quiet > 0 {
+				require.NotEmpty(b, idle, "raise -containers")
+				g, idle = idle[0], idle[1:]
+			}
+			running.Go(func() error {
+				defer g.Close()
+				if err := runs[i].measure(ctx, api, g); err != nil || *quiet == 0 {
+					return err
+				}
+				return checkPeriods(ctx, exporter.URL, g)
+			})
 		}
 		require.NoError(b, running.Wait())
 		for _, r := range runs {
@@ -79,7 +98,6 @@ func BenchmarkWhisper(b *testing.B) {
 type run struct{ began, crossed, arrived time.Time }
 
 func (r *run) measure(ctx context.Context, api client.WithWatch, g *throttled.Group) error {
-	defer g.Close()
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
 	whispers, err := api.Watch(ctx, &v1alpha1.KernelWhisperList{})
@@ -110,4 +128,26 @@ func (r *run) measure(ctx context.Context, api client.WithWatch, g *throttled.Gr
 		})
 	})
 	return waiting.Wait()
+}
+
+// checkPeriods ends the throttling, and checks that the counter and the histogram have each throttled period.
+func checkPeriods(ctx context.Context, exporter string, g *throttled.Group) error {
+	if err := g.Limit(2 * throttled.Period); err != nil {
+		return err
+	}
+	time.Sleep(3 * time.Second)
+	stat, err := g.Stat()
+	if err != nil {
+		return err
+	}
+	metrics, err := program.Scrape(ctx, exporter+"/metrics")
+	if err != nil {
+		return err
+	}
+	counter := uint64(metrics.Find("kernel_gossip_cpu_throttled_periods_total", "container", g.Path()).GetCounter().GetValue())
+	histogram := metrics.Find("kernel_gossip_cpu_denied_period_seconds", "container", g.Path()).GetHistogram().GetSampleCount()
+	if counter != stat.Throttled || histogram != stat.Throttled {
+		return fmt.Errorf("%s was throttled in %d periods: the counter has %d, the histogram %d", g.Path(), stat.Throttled, counter, histogram)
+	}
+	return nil
 }

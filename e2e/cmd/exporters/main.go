@@ -22,8 +22,8 @@ import (
 )
 
 const (
-	settle = time.Minute      // before each measurement: the programs release what they needed to start
-	length = 45 * time.Second // of a measurement
+	settle = 65 * time.Second // before each measurement: the programs release what they needed to start
+	length = time.Minute      // of a measurement: whole cycles of the programs' periodic work
 	every  = 15 * time.Second // each is scraped
 )
 
@@ -71,7 +71,7 @@ func newGroup(path string) (*throttled.Group, error) {
 func rivals(baseline string) []*rival {
 	exporter := func(name, program, address string) *rival {
 		return &rival{name: name, url: "http://" + address + "/metrics", command: []string{
-			program, "--web.listen-address=" + address, "--kubernetes=off", "--log.level=error", "--web.enable-pprof"}}
+			program, "--web.listen-address=" + address, "--kubernetes=off", "--log.level=error"}}
 	}
 	all := []*rival{
 		exporter("**kernel-gossip**", "../bin/kernel-gossip-exporter", "127.0.0.1:19955"),
