@@ -18,6 +18,7 @@ const (
 	quota      = 20 * time.Millisecond // of each period: a limit of 200m
 	busy       = 3600 * time.Millisecond
 	idle       = 3900 * time.Millisecond
+	request    = 10 * time.Millisecond
 	burstArg   = "burst"
 	cgroupRoot = "/sys/fs/cgroup"
 )
@@ -28,7 +29,10 @@ const (
 func burst() {
 	for {
 		for end := time.Now().Add(busy); time.Now().Before(end); {
-			syscall.Getppid()
+			for done := time.Now().Add(request); time.Now().Before(done); {
+				syscall.Getppid()
+			}
+			time.Sleep(request / 10) // as for a database
 		}
 		time.Sleep(idle)
 	}
