@@ -81,19 +81,27 @@ func BenchmarkRequests(b *testing.B) {
 	for _, command := range []string{"exchange", "http", "pingpong"} {
 		for i, followed := range []string{"itself", "another", "nobody"} {
 			b.Run(command+"/followed="+followed, func(b *testing.B) {
-				tracer, groups := attachRequests(b), []*group{newGroup(b), newGroup(b)}
+				tracer, pod := attachRequests(b), newGroup(b)
+				groups := []*group{newGroupIn(b, pod), newGroup(b)}
 				groups[0].limit(b, 400*time.Millisecond, 100*time.Millisecond)
 				servers := []*process{groups[0].startAlone(b), groups[1].startAlone(b)}
 				servers[0].pin(b)
-				n := 2000
-				if command == "http" {
-					n = 500
+				client, request := servers[0], func() { servers[i].do(b, "exchange 1") }
+				if command == "http" { // from another container
+					servers[0].do(b, "httpd")
+					cmd := orders()
+					cmd.Env = append(cmd.Env, fmt.Sprint(inNamespaceOf, "=", servers[0].pid))
+					client = newGroupIn(b, pod).run(b, cmd)
+					client.pin(b)
+					if followed == "itself" {
+						request = func() { client.do(b, "http 1") }
+					}
 				}
-				added(b, groups[0], servers[0], command+" %d", n, func(on bool) error {
+				added(b, pod, client, command+" %d", 500, func(on bool) error {
 					if !on || followed == "nobody" {
 						return tracer.FollowRequests(nil)
 					}
-					groups[i].follow(b, tracer, func() { servers[i].do(b, "exchange 1") })
+					groups[i].follow(b, tracer, request)
 					return nil
 				})
 			})

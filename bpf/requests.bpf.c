@@ -67,13 +67,12 @@ struct sock___accepted {
 #define TOGETHER 2000000 /* ns */
 #define ASIDE 32 /* requests */
 
-/* The followed cgroups, and a number that is new each time: what was noted of threads under another
- * one is void. */
+/* The followed cgroups. When user space removes one, it deletes its threads and connections. */
 struct {
 	__uint(type, BPF_MAP_TYPE_HASH);
 	__uint(max_entries, 4096);
 	__type(key, u64);
-	__type(value, u64);
+	__type(value, u8);
 } followed SEC(".maps");
 
 /* Where a followed container was seen to read from accepted connections. */
@@ -156,8 +155,8 @@ struct streak {
 };
 
 struct thread {
-	u64 group, seen; /* as in followed */
-	u64 run_delay;   /* at its last arrival */
+	u64 group;
+	u64 run_delay; /* at its last arrival */
 	struct began began;
 	u64 stopped, waited;             /* totals */
 	u32 reads;                       /* requests that it read */
@@ -246,6 +245,8 @@ static __always_inline u64 waited_since(struct thread *t, u64 from)
 {
 	u64 sum = 0;
 
+	if (t->recent[t->next % RECENT].end <= from) /* the last one */
+		return 0;
 	for (u32 i = 0; i < RECENT; i++) {
 		struct streak *s = &t->recent[i];
 
@@ -272,23 +273,22 @@ static __always_inline void note_wait(struct thread *t, u64 start, u64 end, u64 
 	s->waited += waited;
 }
 
-static __always_inline void follow(struct thread *t, u64 id, u64 since)
+/* Begins to track a thread, if its cgroup is followed. */
+static __always_inline struct thread *track(u32 pid, u64 id, u64 run_delay)
 {
-	t->group = id;
-	t->seen = since;
-	t->began.queue = t->lag = 0;
-}
+	struct thread *t = 0;
 
-static __always_inline struct thread *thread_of(u32 pid)
-{
-	struct thread *t = bpf_map_lookup_elem(&threads, &pid);
-
-	if (t)
-		return t;
+	if (!bpf_map_lookup_elem(&followed, &id))
+		return 0;
 	if (insert(threads, &pid, &no_thread, BPF_NOEXIST) != -E2BIG)
 		t = bpf_map_lookup_elem(&threads, &pid);
-	if (!t)
+	if (!t) {
 		count_lost();
+		return 0;
+	}
+	t->group = id;
+	t->run_delay = run_delay;
+	t->began.queue = t->lag = 0;
 	return t;
 }
 
@@ -330,27 +330,10 @@ static __always_inline int discover(struct cpu *cpu, struct sock *sk)
 static __always_inline struct thread *new_reader(void)
 {
 	struct task_struct *task = (void *)bpf_get_current_task();
-	u64 id = copied_group_id(current_group()), *since = bpf_map_lookup_elem(&followed, &id);
-	struct thread *t = since ? thread_of(bpf_get_current_pid_tgid()) : 0;
+	u64 run_delay = 0;
 
-	if (t) {
-		core_read(&t->run_delay, &task->sched_info.run_delay);
-		follow(t, id, *since);
-	}
-	return t;
-}
-
-/* The running thread, if it is tracked. */
-static __always_inline struct thread *reader(void)
-{
-	u32 pid = bpf_get_current_pid_tgid();
-	struct thread *t = bpf_map_lookup_elem(&threads, &pid);
-	u64 *since;
-
-	if (!t)
-		return 0;
-	since = bpf_map_lookup_elem(&followed, &t->group);
-	return since && *since == t->seen ? t : 0;
+	core_read(&run_delay, &task->sched_info.run_delay);
+	return track(bpf_get_current_pid_tgid(), copied_group_id(current_group()), run_delay);
 }
 
 /* A child keeps the length of its listener's queue; a socket that connected has none. */
@@ -403,10 +386,6 @@ static __always_inline int arrives(struct sock *sk, struct sk_buff *skb)
 
 	if (!is_accepted(sk))
 		return 0;
-	place = place_of(sk);
-	server = bpf_map_lookup_elem(&places, &place);
-	if (!server)
-		return 0;
 	bytes = data_in(skb);
 	if (!bytes)
 		return 0;
@@ -416,6 +395,10 @@ static __always_inline int arrives(struct sock *sk, struct sk_buff *skb)
 	if (c && c->start && !c->read && has_unread(sk)) /* more of the same request */
 		return 0;
 	if (!c) {
+		place = place_of(sk);
+		server = bpf_map_lookup_elem(&places, &place);
+		if (!server)
+			return 0;
 		if (insert(conns, &key, &no_conn, BPF_NOEXIST) != -E2BIG)
 			c = bpf_map_lookup_elem(&conns, &key);
 		if (!c) {
@@ -445,6 +428,7 @@ static __always_inline int reads(struct cpu *cpu, struct sock *sk)
 	u64 key = (u64)sk, now, ahead, lost;
 	struct thread *t;
 	struct conn *c;
+	u32 pid;
 
 	if (!is_accepted(sk))
 		return 0;
@@ -452,7 +436,8 @@ static __always_inline int reads(struct cpu *cpu, struct sock *sk)
 	c = is_served(cpu, sk) ? bpf_map_lookup_elem(&conns, &key) : 0;
 	if (!c || !c->start || c->read)
 		return 0;
-	t = reader() ?: new_reader();
+	pid = bpf_get_current_pid_tgid();
+	t = bpf_map_lookup_elem(&threads, &pid) ?: new_reader();
 	if (!t)
 		return 0;
 	if (c->flights < FLIGHTS) {
@@ -467,7 +452,7 @@ static __always_inline int reads(struct cpu *cpu, struct sock *sk)
 	now = bpf_ktime_get_ns();
 	c->sent = sent_on(sk);
 	c->group = t->group;
-	c->stopped = stopped_between(c->group, c->start, now);
+	c->stopped = now - c->start < SHORT ? 0 : stopped_between(c->group, c->start, now);
 	c->waited = waited_since(t, c->start);
 	/* What the thread did until then, and how much earlier it would have been done without a
 	 * limit: it was late by lag at an earlier arrival, and by what it was stopped since. */
@@ -484,7 +469,7 @@ static __always_inline int reads(struct cpu *cpu, struct sock *sk)
 	c->behind = t->lag;
 	c->own_stopped = t->stopped;
 	c->own_waited = t->waited;
-	c->reader = bpf_get_current_pid_tgid();
+	c->reader = pid;
 	c->reads = ++t->reads;
 	c->woken = t->woken;
 	c->read = now;
@@ -533,7 +518,7 @@ static __always_inline int sends(struct sock *sk)
 	if (!r)
 		return 0;
 	pid = bpf_get_current_pid_tgid();
-	t = reader();
+	t = bpf_map_lookup_elem(&threads, &pid);
 	waited = c->waited;
 	if (t && pid == c->reader && t->reads == c->reads && t->woken == c->woken) {
 		stopped = c->stopped + t->stopped - c->own_stopped;
@@ -627,17 +612,11 @@ static __always_inline void leaves(struct task_struct *task)
 
 static __always_inline int runs(struct task_struct *task)
 {
-	u64 id, now, total, wait, here = 0, throttled, queued, time, *since;
+	u64 id, now, total, wait, here = 0, throttled, queued, time;
 	struct cfs_rq *cfs_rq = task->se.cfs_rq;
+	u32 pid = task->pid;
 	struct thread *t;
 
-	id = group_id(task->sched_task_group);
-	since = bpf_map_lookup_elem(&followed, &id);
-	if (!since)
-		return 0;
-	t = thread_of(task->pid);
-	if (!t)
-		return 0;
 	now = cfs_rq->rq->clock;
 	queued = task->sched_info.last_queued;
 	if (queued > now) /* the clock was behind */
@@ -645,12 +624,14 @@ static __always_inline int runs(struct task_struct *task)
 	if (queued)
 		here = now - queued;
 	total = task->sched_info.run_delay + here;
-	wait = total - t->run_delay;
-	t->run_delay = total;
-	if (t->seen != *since) { /* its first wait began before */
-		follow(t, id, *since);
+	id = group_id(task->sched_task_group);
+	t = bpf_map_lookup_elem(&threads, &pid);
+	if (!t || t->group != id) { /* its first wait began before */
+		track(pid, id, total);
 		return 0;
 	}
+	wait = total - t->run_delay;
+	t->run_delay = total;
 	throttled = throttled_part(cfs_rq, &t->began, wait, here);
 	t->began.queue = 0;
 	t->stopped += throttled;

@@ -41,7 +41,7 @@ func requestsProbe() definition {
 			return nil
 		},
 		opened: func(p *probe, _ *settings) error {
-			p.companion = &followed{probe: p, since: make(map[uint64]uint64)}
+			p.companion = &followed{probe: p, ids: make(map[uint64]bool)}
 			return p.detach() // until a cgroup is followed
 		},
 		resumed: func(p *probe) error { return p.companion.(*followed).renew() },
@@ -52,8 +52,7 @@ func requestsProbe() definition {
 type followed struct {
 	probe *probe
 	mu    sync.Mutex
-	last  uint64
-	since map[uint64]uint64 // by cgroup ID, as in the kernel's map
+	ids   map[uint64]bool // as in the kernel's map
 }
 
 func (f *followed) part() *probe     { return nil }
@@ -64,40 +63,39 @@ func (f *followed) close() error     { return nil }
 func (f *followed) renew() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	ids := slices.Collect(maps.Keys(f.since))
+	ids := slices.Collect(maps.Keys(f.ids))
 	return errors.Join(f.set(nil), f.set(ids))
 }
 
 // set follows exactly the given cgroups. What was measured of others stays.
 func (f *followed) set(ids []uint64) error {
-	p, known := f.probe, len(f.since)
+	p, known := f.probe, len(f.ids)
 	var errs []error
 	ids = slices.Sorted(slices.Values(ids))
-	for id := range f.since {
+	for id := range f.ids {
 		if _, stays := slices.BinarySearch(ids, id); !stays {
-			delete(f.since, id)
+			delete(f.ids, id)
 			errs = append(errs, p.coll.Maps[requestsMapFollowed].Delete(id))
 		}
 	}
 	if len(ids) == 0 {
 		errs = append(errs, p.detach())
 	}
-	if len(f.since) < known { // make room for others
+	if len(f.ids) < known { // make room for others
 		errs = append(errs,
-			deleteWhere[uint32](p.coll.Maps[requestsMapThreads], func(t requestsThread) bool { return f.since[t.Group] == 0 }),
-			deleteWhere[requestsPlace](p.coll.Maps[requestsMapPlaces], func(s requestsServer) bool { return f.since[s.Group] == 0 }),
-			deleteWhere[uint64](p.coll.Maps[requestsMapConns], func(c requestsConn) bool { return f.since[c.Group] == 0 }))
+			deleteWhere[uint32](p.coll.Maps[requestsMapThreads], func(t requestsThread) bool { return !f.ids[t.Group] }),
+			deleteWhere[requestsPlace](p.coll.Maps[requestsMapPlaces], func(s requestsServer) bool { return !f.ids[s.Group] }),
+			deleteWhere[uint64](p.coll.Maps[requestsMapConns], func(c requestsConn) bool { return !f.ids[c.Group] }))
 	}
 	for _, id := range ids {
-		if f.since[id] != 0 {
+		if f.ids[id] {
 			continue
 		}
-		f.last++
-		if err := p.coll.Maps[requestsMapFollowed].Put(id, f.last); err != nil {
+		if err := p.coll.Maps[requestsMapFollowed].Put(id, true); err != nil {
 			errs = append(errs, err)
 			break
 		}
-		f.since[id] = f.last
+		f.ids[id] = true
 	}
 	if len(ids) > 0 && p.links == nil {
 		errs = append(errs, p.attach(nil))

@@ -89,7 +89,6 @@ type requestsServer struct {
 type requestsThread struct {
 	_        structs.HostLayout
 	Group    uint64
-	Seen     uint64
 	RunDelay uint64
 	Began    struct {
 		_     structs.HostLayout

@@ -5,9 +5,9 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"runtime"
+	"runtime/debug"
 	"testing"
 	"time"
 
@@ -29,6 +29,7 @@ func trafficKinds(n func(int) int) map[string]func() {
 		"flood":      func() { upLoopback(); openMailbox(); mail(n(1), loopback(mailboxPort)) },
 		"unanswered": func() { upLoopback(); mail(n(1), loopback(closedPort)) },
 		"exchange":   func() { exchange(n(1)) },
+		"httpd":      servePages,
 		"http":       func() { requestPages(n(1)) },
 
 		"plug":   func() { plugIn(n(1)) },
@@ -44,6 +45,7 @@ const (
 	servedPort  = 7000
 	closedPort  = 7001
 	mailboxPort = 7002
+	httpPort    = 7003
 )
 
 func device(name string) netlink.Link { return must(netlink.LinkByName(name)) }
@@ -120,19 +122,24 @@ func exchange(n int) {
 	}
 }
 
-// requestPages requests an empty page from a server in the same process, over one connection.
-func requestPages(n int) {
+// servePages answers HTTP requests with an empty page, as a container with one CPU does.
+func servePages() {
 	upLoopback()
-	server := &httptest.Server{
-		Listener: must(net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: servedPort})),
-		Config:   &http.Server{Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}), ReadHeaderTimeout: time.Minute},
-	}
-	server.Start()
-	defer server.Close()
+	runtime.GOMAXPROCS(1)
+	debug.SetGCPercent(100)
+	listener := must(net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: httpPort}))
+	server := &http.Server{Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}), ReadHeaderTimeout: time.Minute}
+	go func() { check(server.Serve(listener)) }()
+}
+
+// requestPages sends it requests over one connection.
+func requestPages(n int) {
+	fd, answer := socket(unix.SOCK_STREAM), make([]byte, 1024)
+	defer unix.Close(fd)
+	check(unix.Connect(fd, loopback(httpPort)))
 	for range n {
-		answer, err := server.Client().Get(server.URL)
-		check(err)
-		check(answer.Body.Close())
+		must(unix.Write(fd, []byte("GET / HTTP/1.1\r\nHost: test\r\n\r\n")))
+		must(unix.Read(fd, answer))
 	}
 }
 
