@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
 	"strings"
@@ -21,6 +22,9 @@ const timerSlack = 2 * time.Millisecond
 // shrink lowers the cost of the process once it has started. Starting takes more memory than everything
 // after it, above all for the kernel's types.
 func shrink(log *slog.Logger) {
+	if os.Getenv("GOMAXPROCS") == "" { // as node_exporter: otherwise each timer wakes a second CPU
+		runtime.GOMAXPROCS(1)
+	}
 	debug.FreeOSMemory()
 	if err := releaseProgram(); err != nil {
 		log.Debug("Can't release the unused parts of the program's file", "err", err)
