@@ -34,12 +34,15 @@ func shrink(log *slog.Logger) {
 	}
 }
 
-// garbage is the room for garbage in the heap. By default it is as large as the live heap, which wastes CPU
-// time on small nodes and memory on large ones.
-const garbage = 5 << 20
+// By default there is as much room for garbage as the live heap takes, which wastes CPU time on small nodes
+// and memory on usual ones. Here it is the live heap less saved, and garbage at least.
+const garbage, saved = 4 << 20, 12 << 20
 
 // gcPercent returns the GOGC for a live heap, in steps of 10.
-func gcPercent(live uint64) int { return 10 * int(min(max(10*garbage/(live+1), 3), 20)) } //nolint:gosec // at most 20
+func gcPercent(live uint64) int {
+	room := max(live, garbage+saved) - saved
+	return 10 * int(min((10*room+live)/(live+1), 20)) //nolint:gosec // at most 20
+}
 
 // pacer keeps GOGC in agreement with the live heap, unless the user has set it.
 type pacer struct{ samples, percent int }
