@@ -250,3 +250,20 @@ func TestShortRunsStayWithTheirCPU(t *testing.T) {
 	}
 	assert.True(t, kept)
 }
+
+// The search for limits goes on through cgroups without one, also if the limit is set later.
+func TestLimitFarAbove(t *testing.T) {
+	tracer, pod := attachAll(t, Config{}, ProbeDemand), newGroup(t)
+	early := newGroupIn(t, newGroupIn(t, pod))
+	pod.limit(t, 400*time.Millisecond, 100*time.Millisecond)
+	var before time.Duration
+	for _, g := range []*group{early, newGroupIn(t, newGroupIn(t, pod))} {
+		g.start(t).do(t, "burn 1 200ms")
+		reading(t, tracer.Demand)
+		charge, _ := tracer.Charged(pod.id)
+		assert.Greater(t, charge.Used-before, g.stat(t).used/2)
+		before = charge.Used
+		_, charged := tracer.Charged(g.id)
+		assert.False(t, charged)
+	}
+}

@@ -63,6 +63,10 @@ func TestLimitNeeded(t *testing.T) {
 	n = second(0)
 	assert.Equal(t, 100, all(n.Startup))
 	assert.Equal(t, 10, all(&n.Running), "it is gone")
+	for range 10 {
+		assert.Equal(t, n, second(0), "its last figures stay")
+	}
+	assert.Nil(t, s.groups[7].needs, "and nothing else")
 }
 
 func TestPredictions(t *testing.T) {
