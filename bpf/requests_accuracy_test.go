@@ -83,7 +83,7 @@ func TestAccuracyOfRequests(t *testing.T) {
 		{"one thread, event loop", exec.Command(c, "loop"), false, 0.1},
 		{"worker computes, loop answers", exec.Command(c, "offload"), false, 0.25}, // docs/requests.md names it, and Python
 		{"Go", own, false, 0.15},
-		{"Java", exec.Command("java", "-Dsun.net.httpserver.nodelay=true", "testdata/Server.java"), false, 0.1},
+		{"Java", exec.Command("java", "-Dsun.net.httpserver.nodelay=true", "-Dsun.net.httpserver.idleInterval=600", "testdata/Server.java"), false, 0.1},
 		{"Node.js", exec.Command("node", "testdata/server.js"), false, 0.1},
 		{"Python", exec.Command("python3", "testdata/server.py"), false, 0.25},
 	} {

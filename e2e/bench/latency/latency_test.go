@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/errgroup"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -100,7 +101,8 @@ type run struct{ began, crossed, arrived time.Time }
 func (r *run) measure(ctx context.Context, api client.WithWatch, g *throttled.Group) error {
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
-	whispers, err := api.Watch(ctx, &v1alpha1.KernelWhisperList{})
+	// From any version: with an old etcd, a watch from the newest one fails if nothing was written lately.
+	whispers, err := api.Watch(ctx, &v1alpha1.KernelWhisperList{}, &client.ListOptions{Raw: &metav1.ListOptions{ResourceVersion: "0"}})
 	if err != nil {
 		return fmt.Errorf("watching KernelWhispers: %w", err)
 	}
@@ -108,6 +110,9 @@ func (r *run) measure(ctx context.Context, api client.WithWatch, g *throttled.Gr
 	var waiting errgroup.Group
 	waiting.Go(func() error {
 		for event := range whispers.ResultChan() {
+			if status, failed := event.Object.(*metav1.Status); failed {
+				return fmt.Errorf("watching for the KernelWhisper about %s: %s", g.Path(), status.Message)
+			}
 			if w, ok := event.Object.(*v1alpha1.KernelWhisper); ok && "/"+w.Spec.PodName == g.Path() {
 				r.arrived = time.Now()
 				return nil
