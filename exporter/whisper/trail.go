@@ -12,12 +12,16 @@ const (
 	longest = time.Minute
 )
 
-// trail holds a container's recent counters, oldest first.
+// trail holds a container's recent counters, oldest first. Of a run of equal samples it keeps the first
+// and the last: most never change.
 type trail[T counters[T]] []point[T]
 
 // counters are cumulative. follows reports whether they may come after last: in one container, no
 // counter decreases, appears or disappears.
-type counters[T any] interface{ follows(last T) bool }
+type counters[T any] interface {
+	comparable
+	follows(last T) bool
+}
 
 type point[T any] struct {
 	at time.Time
@@ -28,11 +32,18 @@ type point[T any] struct {
 // are dropped.
 func (t *trail[T]) add(now time.Time, is T) {
 	points := *t
-	if n := len(points); n > 0 && !is.follows(points[n-1].is) {
+	if n := len(points); n > 0 && is != points[n-1].is && !is.follows(points[n-1].is) {
 		points = points[:0]
 	}
 	for len(points) > 0 && now.Sub(points[0].at) > longest {
+		if len(points) > 1 && points[0].is == points[1].is && now.Sub(points[1].at) < longest {
+			points[0].at = now.Add(-longest)
+			break
+		}
 		points = slices.Delete(points, 0, 1)
+	}
+	if n := len(points); n > 1 && points[n-2].is == is && points[n-1].is == is {
+		points = points[:n-1]
 	}
 	points = append(points, point[T]{now, is})
 	*t = points

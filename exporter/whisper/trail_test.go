@@ -1,0 +1,28 @@
+package whisper
+
+import (
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+// The ends are those of all samples, although equal ones are not kept.
+func TestTrailOfEqualSamples(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	var kept trail[stalls]
+	var all []stalls
+	var now stalls
+	for second := range 5000 {
+		if random.IntN(30) == 0 {
+			now.refaults++
+		}
+		all = append(all, now)
+		kept.add(time.Unix(int64(second), 0), now)
+		first, last, took := kept.ends()
+		require.Equal(t, []stalls{all[max(second-60, 0)], now}, []stalls{first, last})
+		require.Equal(t, time.Duration(min(second, 60))*time.Second, took)
+		require.LessOrEqual(t, uint64(len(kept)), 2*(last.refaults-first.refaults+1))
+	}
+}
