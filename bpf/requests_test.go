@@ -336,7 +336,7 @@ func TestALimitThatDoesNotBindIsNeverBlamed(t *testing.T) {
 	}
 	r := requestsOf(t, tracer, g)
 	assert.InEpsilon(t, n, r.Slower(0).Count, 0.02)
-	assert.Zero(t, r.Throttled)
+	assert.Zero(t, r.Throttled, "the kernel throttled it for %v", g.stat(t).throttled)
 }
 
 func TestMoreConnectionsThanRoom(t *testing.T) {
