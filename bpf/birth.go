@@ -65,7 +65,7 @@ func (b *Births) Run(ctx context.Context, every time.Duration, handle func(*trac
 	defer context.AfterFunc(ctx, func() { _ = reader.Flush() })() // it fails if the ring is closed, which wakes Run, too
 	for ctx.Err() == nil {
 		asked := time.Now()
-		if b.tallies != nil && next.Sub(asked) > every {
+		if next.Sub(asked) > every && b.counting() {
 			next = asked.Add(every)
 		}
 		reader.SetDeadline(next)
@@ -81,7 +81,7 @@ func (b *Births) Run(ctx context.Context, every time.Duration, handle func(*trac
 				next = asked
 			}
 			tick(clock + next.Sub(began))
-			if next = asked.Add(every); b.tallies == nil {
+			if next = asked.Add(every); !b.counting() {
 				next = time.Now().Add(idleTicks * every)
 			}
 		case errors.Is(err, ringbuf.ErrFlushed): // by Count
@@ -99,6 +99,12 @@ func (b *Births) Run(ctx context.Context, every time.Duration, handle func(*trac
 		}
 	}
 	return nil
+}
+
+func (b *Births) counting() bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.tallies != nil
 }
 
 // idleTicks is how many times as long the interval of Run is while nothing is counted.
