@@ -120,7 +120,7 @@ func TestNeedlessThrottling(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			g, other := newGroup(t), newGroup(t)
-			g.limit(t, 20*time.Millisecond, 100*time.Millisecond)
+			g.limit(t, 20*time.Millisecond, 101300*time.Microsecond) // not in step with the tick either
 			g.favour(t)
 			home := g
 			if c.pod {
