@@ -14,7 +14,7 @@
  * it slept.
  *
  * Behind: the request was read late because the thread was still busy with earlier work, and the
- * limit had delayed that.
+ * limit had delayed that. The sign of earlier work is an answer between the arrival and the read.
  *
  * User space says which containers are followed, and attaches the programs only while there are any.
  * Once one has read from an accepted connection, user space adds it to the filter of headers/servers.h.
@@ -63,6 +63,7 @@ struct sock___accepted {
 #define STOPS 64    /* about as many periods: 6.4 s */
 #define RECENT 8
 #define SHORT 50000 /* ns: waits below are only summed up */
+#define LATE 1000000 /* ns: waking a thread or accepting a connection takes less */
 #define STREAK 50000000
 #define TOGETHER 2000000 /* ns */
 #define ASIDE 32 /* requests */
@@ -129,6 +130,7 @@ struct answers {
 };
 
 struct requests {
+	u64 answered; /* when the last one was */
 	struct answers answers[QUARTERS]; /* by duration */
 	u64 stopped; /* answers that a limit delayed */
 	u64 aside; /* requests that are left out */
@@ -288,7 +290,7 @@ static __always_inline struct thread *track(u32 pid, u64 id, u64 run_delay)
 	}
 	t->group = id;
 	t->run_delay = run_delay;
-	t->began.queue = t->lag = 0;
+	t->began.queue = t->lag = t->lag_at = 0;
 	return t;
 }
 
@@ -423,9 +425,27 @@ static __always_inline int arrives(struct sock *sk, struct sk_buff *skb)
 	return 0;
 }
 
+/* How much earlier a thread would have read a request without a limit, apart from the request's own stops:
+ * it was late by lag at an earlier arrival, and by what it was stopped since. That is at most the
+ * time that it worked on others in between. */
+static __always_inline u64 behind(struct thread *t, struct conn *c, u64 now)
+{
+	u64 worked = now - c->start - c->stopped - c->waited, lag = t->lag;
+	struct requests *r;
+
+	if ((s64)worked < LATE || !t->lag_at)
+		return 0;
+	r = bpf_map_lookup_elem(&requests, &c->group);
+	if (!r || r->answered < c->start)
+		return 0;
+	if (c->start > t->lag_at)
+		lag += stopped_between(c->group, t->lag_at, c->start);
+	return lag < worked ? lag : worked;
+}
+
 static __always_inline int reads(struct cpu *cpu, struct sock *sk)
 {
-	u64 key = (u64)sk, now, ahead, lost;
+	u64 key = (u64)sk, now;
 	struct thread *t;
 	struct conn *c;
 	u32 pid;
@@ -454,19 +474,8 @@ static __always_inline int reads(struct cpu *cpu, struct sock *sk)
 	c->group = t->group;
 	c->stopped = now - c->start < SHORT ? 0 : stopped_between(c->group, c->start, now);
 	c->waited = waited_since(t, c->start);
-	/* What the thread did until then, and how much earlier it would have been done without a
-	 * limit: it was late by lag at an earlier arrival, and by what it was stopped since. */
-	lost = c->stopped + c->waited;
-	ahead = now - c->start;
-	ahead = ahead > lost ? ahead - lost : 0;
-	if (ahead < SHORT)
-		ahead = 0;
-	lost = t->lag;
-	if (ahead && c->start > t->lag_at)
-		lost += stopped_between(c->group, t->lag_at, c->start);
-	t->lag = lost < ahead ? lost : ahead;
+	c->behind = t->lag = behind(t, c, now);
 	t->lag_at = c->start;
-	c->behind = t->lag;
 	c->own_stopped = t->stopped;
 	c->own_waited = t->waited;
 	c->reader = pid;
@@ -517,6 +526,7 @@ static __always_inline int sends(struct sock *sk)
 	r = bpf_map_lookup_elem(&requests, &c->group);
 	if (!r)
 		return 0;
+	r->answered = now;
 	pid = bpf_get_current_pid_tgid();
 	t = bpf_map_lookup_elem(&threads, &pid);
 	waited = c->waited;

@@ -339,6 +339,29 @@ func TestALimitThatDoesNotBindIsNeverBlamed(t *testing.T) {
 	assert.Zero(t, r.Throttled, "the kernel throttled it for %v", g.stat(t).throttled)
 }
 
+// A request on a new connection is always read a little late. That is no delay by a limit that stopped
+// earlier ones.
+func TestEarlierStopsAreNotBlamed(t *testing.T) {
+	tracer, g := attachRequests(t), newGroup(t)
+	g.limit(t, 10*time.Millisecond, 100*time.Millisecond)
+	c := &client{port: g.serve(t, tracer).port, once: true}
+	for range 10 {
+		c.get(t, "/15000/0")
+	}
+	require.Positive(t, requestsOf(t, tracer, g).Throttled)
+
+	g.limit(t, time.Minute, 100*time.Millisecond)
+	time.Sleep(time.Second)
+	before := requestsOf(t, tracer, g)
+	for range 100 {
+		c.get(t, "/0/0")
+		time.Sleep(5 * time.Millisecond)
+	}
+	r := requestsOf(t, tracer, g).since(before)
+	assert.InDelta(t, 100, r.Slower(0).Count, 2)
+	assert.Zero(t, r.Throttled)
+}
+
 func TestMoreConnectionsThanRoom(t *testing.T) {
 	tracer := attachAll(t, Config{MaxConnections: 4}, ProbeRequests)
 	g := newGroup(t)

@@ -59,8 +59,9 @@ type requestsPlace struct {
 }
 
 type requestsRequests struct {
-	_       structs.HostLayout
-	Answers [61]struct {
+	_        structs.HostLayout
+	Answered uint64
+	Answers  [61]struct {
 		_        structs.HostLayout
 		N        uint64
 		Duration uint64
