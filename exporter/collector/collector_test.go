@@ -344,6 +344,33 @@ func TestTheEndedGoOnceScraped(t *testing.T) {
 	}
 }
 
+// Of an ended container, a client that has scraped before gets exactly the series that counted something.
+func TestEndedContainersHaveNoZeros(t *testing.T) {
+	snap := fixture()
+	c := full(3)
+	c.Group.Gone, c.Syscalls[0], c.Network, c.Runqueue = at, 0, &sampler.Network{}, &bpf.RunqueueWait{}
+	snap.Containers = []sampler.Container{c}
+	series := func(last time.Time) (counted []string, zeros int) {
+		for family := range set(snap, everything).Since(last) {
+			for _, m := range family.GetMetric() {
+				switch {
+				case !strings.Contains(m.String(), c.Pod):
+				case m.GetCounter().GetValue()+m.GetGauge().GetValue() == 0 && m.GetHistogram().GetSampleCount() == 0:
+					zeros++
+				default:
+					counted = append(counted, family.GetName()+m.String())
+				}
+			}
+		}
+		return counted, zeros
+	}
+	first, zeros := series(time.Time{})
+	assert.GreaterOrEqual(t, zeros, 6)
+	later, zeros := series(at)
+	assert.Zero(t, zeros)
+	assert.Equal(t, first, later)
+}
+
 // Removed containers keep their counters, so that a later scrape gets all counts, but have no
 // gauges.
 func TestTheGoneHaveNoGauges(t *testing.T) {

@@ -3,6 +3,7 @@ package collector
 import (
 	"fmt"
 	"math"
+	"slices"
 	"time"
 	"unicode/utf8"
 
@@ -49,6 +50,13 @@ type Subject struct {
 	names [3]*dto.LabelPair
 	pairs [3]*dto.LabelPair // names as sorted for series without further labels
 	err   error             // reason why it can have no series
+	final bool              // it has ended, and the client has scraped before
+}
+
+// omits reports whether a series is left out. Gauges describe the present, so an ended container has none.
+// Its counters stay for the next scrape, but those that never counted add nothing to any rate.
+func (g *Subject) omits(f *Family, zero bool) bool {
+	return g != nil && (f.kind == gauge && !g.Group.Gone.IsZero() || g.final && zero)
 }
 
 type word struct{ name, value string }
@@ -61,10 +69,12 @@ func newExposition(snap *sampler.Snapshot, last time.Time, families int, classic
 	names := containerLabels()
 	for i := range snap.Containers {
 		c := &snap.Containers[i]
-		if gone := c.Group.Gone; !gone.IsZero() && gone.Add(complete).Before(last) {
+		ended := !c.Group.Gone.IsZero()
+		if ended && c.Group.Gone.Add(complete).Before(last) {
 			continue
 		}
 		s := e.subjects.one()
+		s.final = ended && !last.IsZero()
 		s.Container, e.Containers = c, append(e.Containers, s)
 		for at, value := range [...]string{c.Namespace, c.Pod, c.Container} {
 			if s.names[at], s.err = e.label(&names[at], value); s.err != nil {
@@ -90,10 +100,9 @@ func (e *Exposition) label(name *string, value string) (*dto.LabelPair, error) {
 	return pair, nil
 }
 
-// of adds a series of a container. Gauges describe the present, so a removed container has none.
-// Its counters stay for the next scrapes.
+// of adds a series of a container.
 func (e *Exposition) of(g *Subject, f *Family, v float64, labels ...string) {
-	if f.kind == gauge && g != nil && !g.Group.Gone.IsZero() {
+	if g.omits(f, v == 0) {
 		return
 	}
 	m := e.series(g, f, labels)
@@ -190,6 +199,9 @@ type distribution struct {
 type bounds struct{ from, to, step int }
 
 func (e *Exposition) histogram(g *Subject, f *Family, d distribution, labels ...string) {
+	if g.omits(f, slices.Max(d.counts) == 0) {
+		return
+	}
 	m := e.series(g, f, labels)
 	switch {
 	case m == nil:
