@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 )
 
 // SlowBirth is the duration from which a pod start is a warning. Kubernetes' SLO for pods whose
@@ -20,6 +21,7 @@ const (
 	unseenAtLeast = 200 * time.Millisecond
 	waitAtLeast   = 2 * time.Second // the API's times are truncated to the second
 	mostFailures  = 8               // listed individually
+	maxStageName  = 64              // bytes, in a column
 )
 
 // Birth describes the cost of a pod start, its failures, and its slowest parts.
@@ -107,6 +109,21 @@ func whereTheTimeWent(c *event.Birth) []string {
 			short(from), short(gap), share(gap)))
 	}
 	return lines
+}
+
+// LongestStage names the part of a pod start that took longest, with its duration; "" if none is known.
+func LongestStage(c *event.Birth) string {
+	name, took := "", time.Duration(0)
+	if s, ok := longest(c); ok {
+		name, took = printable.Line(s.Action), event.Duration(*s.DurationMs)
+	}
+	if _, gap := unseen(c); gap >= unseenAtLeast && gap > took {
+		name, took = "image pull or other wait", gap
+	}
+	if name == "" {
+		return ""
+	}
+	return event.Truncate(name, maxStageName) + ", " + short(took).String()
 }
 
 // measured reports whether a stage was measured in the kernel after the start began.

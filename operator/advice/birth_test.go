@@ -106,6 +106,14 @@ func TestBirth(t *testing.T) {
 	}
 }
 
+func TestLongestStage(t *testing.T) {
+	birth := aBirth()
+	assert.Equal(t, "runc create, 273ms", LongestStage(birth))
+	birth.Containers[0].EntrypointMs, birth.DurationNs = new(12_923.0), 12_923_000_000
+	assert.Equal(t, "image pull or other wait, 12s", LongestStage(birth))
+	assert.Empty(t, LongestStage(&event.Birth{}))
+}
+
 // Every accepted event yields insights that fit into the object.
 func TestBirthInsightsAreBounded(t *testing.T) {
 	c := &event.Birth{Failed: true, Complete: new(false), Failure: strings.Repeat("é", event.MaxDetailsBytes/2)}

@@ -39,6 +39,7 @@ func certificate(old *v1alpha1.PodBirthCertificate, name string, p Pod, s event.
 		Unverified: s.Unverified, PodName: s.PodName, PodUID: cmp.Or(p.UID, b.Spec.PodUID), NodeName: s.NodeName,
 		DetectedAt:          &metav1.Time{Time: s.Timestamp.UTC().Truncate(time.Second)},
 		Insights:            advice.Birth(c, s.Unverified).Insights,
+		LongestStage:        advice.LongestStage(c),
 		Complete:            c.Complete,
 		IncompleteReasons:   c.IncompleteReasons,
 		Failed:              c.Failed,

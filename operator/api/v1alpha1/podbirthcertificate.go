@@ -90,6 +90,9 @@ type PodBirthCertificateSpec struct {
 	// last stage if no entrypoint was reached.
 	Duration metav1.Duration `json:"duration,omitempty,omitzero"`
 
+	// LongestStage names the step that took longest and its duration, e.g. "runc create, 273ms".
+	// +kubebuilder:validation:MaxLength=128
+	LongestStage string `json:"longestStage,omitempty"`
 	// Stages are the steps of the start.
 	//
 	// +listType=atomic
@@ -249,11 +252,12 @@ type BirthRole struct {
 // +kubebuilder:object:root=true
 // +kubebuilder:resource:shortName=pbc;podstarts,categories=kernel-gossip
 // +kubebuilder:printcolumn:name="Pod",type=string,JSONPath=`.spec.podName`
+// +kubebuilder:printcolumn:name="Duration",type=string,JSONPath=`.spec.duration`
+// +kubebuilder:printcolumn:name="Longest stage",type=string,JSONPath=`.spec.longestStage`
 // +kubebuilder:printcolumn:name="Syscalls",type=integer,JSONPath=`.spec.totalSyscalls`
 // +kubebuilder:printcolumn:name="Set-up",type=integer,JSONPath=`.spec.setupSyscalls`,priority=1
-// +kubebuilder:printcolumn:name="Namespaces",type=integer,JSONPath=`.spec.namespaceOperations`
-// +kubebuilder:printcolumn:name="Cgroup writes",type=integer,JSONPath=`.spec.cgroupWrites`
-// +kubebuilder:printcolumn:name="Duration",type=string,JSONPath=`.spec.duration`
+// +kubebuilder:printcolumn:name="Namespaces",type=integer,JSONPath=`.spec.namespaceOperations`,priority=1
+// +kubebuilder:printcolumn:name="Cgroup writes",type=integer,JSONPath=`.spec.cgroupWrites`,priority=1
 // +kubebuilder:printcolumn:name="Failed",type=boolean,JSONPath=`.spec.failed`
 // +kubebuilder:printcolumn:name="Complete",type=boolean,JSONPath=`.spec.complete`
 // +kubebuilder:printcolumn:name="Failure",type=string,JSONPath=`.spec.failure`,priority=1

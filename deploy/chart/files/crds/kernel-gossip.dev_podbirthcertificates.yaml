@@ -23,6 +23,12 @@ spec:
     - jsonPath: .spec.podName
       name: Pod
       type: string
+    - jsonPath: .spec.duration
+      name: Duration
+      type: string
+    - jsonPath: .spec.longestStage
+      name: Longest stage
+      type: string
     - jsonPath: .spec.totalSyscalls
       name: Syscalls
       type: integer
@@ -32,13 +38,12 @@ spec:
       type: integer
     - jsonPath: .spec.namespaceOperations
       name: Namespaces
+      priority: 1
       type: integer
     - jsonPath: .spec.cgroupWrites
       name: Cgroup writes
+      priority: 1
       type: integer
-    - jsonPath: .spec.duration
-      name: Duration
-      type: string
     - jsonPath: .spec.failed
       name: Failed
       type: boolean
@@ -192,6 +197,11 @@ spec:
                 maxItems: 32
                 type: array
                 x-kubernetes-list-type: atomic
+              longestStage:
+                description: LongestStage names the step that took longest and its
+                  duration, e.g. "runc create, 273ms".
+                maxLength: 128
+                type: string
               mounts:
                 description: Mounts is the number of mounts.
                 format: int64
