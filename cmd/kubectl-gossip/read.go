@@ -40,6 +40,8 @@ type Workload struct {
 	SetTo string `json:"setCPULimitTo,omitempty"`
 	// Since is when the finding began.
 	Since *time.Time `json:"since,omitempty"`
+	// Updated is when its figures were last written.
+	Updated *time.Time `json:"updated,omitempty"`
 	// Trend is that of the throttling: rising, steady or falling.
 	Trend string `json:"trend,omitempty"`
 	// Neighbours says whether others needed the CPU meanwhile.
@@ -78,6 +80,9 @@ func (w *Workload) begin(finding string, st v1alpha1.FindingStatus) {
 		w.Since = &c.LastTransitionTime.Time
 	} else if st.FirstSeen != nil {
 		w.Since = &st.FirstSeen.Time
+	}
+	if st.LastSeen != nil {
+		w.Updated = &st.LastSeen.Time
 	}
 	if r := w.advice(); r != nil {
 		w.SetTo = r.SuggestedValue

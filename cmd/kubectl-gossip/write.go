@@ -179,6 +179,9 @@ func (w *Workload) facts() []fact {
 		}
 		all = append(all, fact{"Since", []string{since}})
 	}
+	if w.Updated != nil {
+		all = append(all, fact{"Updated", []string{duration.HumanDuration(time.Since(*w.Updated)) + " ago"}})
+	}
 	if r := w.advice(); r != nil {
 		if effect := workload.Effect(*r); effect != "" {
 			all = append(all, fact{"If you do", []string{effect}})

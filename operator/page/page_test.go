@@ -61,7 +61,7 @@ func TestPage(t *testing.T) {
 	limit := &v1alpha1.WorkloadWhisper{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "deployment.web.app"}}
 	limit.Spec = v1alpha1.WorkloadWhisperSpec{WorkloadKind: "Deployment", WorkloadName: "web", ContainerName: "app", Evidence: v1alpha1.WorkloadEvidence{
 		ThrottlePercentage: new(19.2), CPULimitCores: new(0.5), NeededCPULimitCores: new(1.2)}}
-	limit.Status.Patch = "kind: Deployment\n"
+	limit.Status.Patch, limit.Status.LastSeen = "kind: Deployment\n", &metav1.Time{Time: time.Now().Add(-40 * time.Minute)}
 	limit.Spec.Evidence.Curve = []v1alpha1.CurvePoint{{LimitCores: 0.8, ThrottlePercentage: 5}}
 	limit.Status.Recommendations = []v1alpha1.Recommendation{
 		{Action: "increase_cpu_limits", SuggestedValue: "1200m", Reason: "Enough.", Command: "kubectl patch deployment web", Predicted: &v1alpha1.PredictedRatio{AfterRatio: 0.005}},
@@ -82,7 +82,7 @@ func TestPage(t *testing.T) {
 		"http://localhost:9955/container?container=app&amp;namespace=shop&amp;pod=web-7d4b9c5f6-x2x4q", "--field-selector spec.nodeName=node-1) 9955",
 		"https://grafana/d/kernel-gossip-container?var-container=app&amp;var-namespace=shop&amp;var-pod=web-7d4b9c5f6-x2x4q\"",
 		"https://grafana/d/kernel-gossip-workload?var-container=app&amp;var-namespace=shop&amp;var-workload=web&amp;var-workload_kind=Deployment",
-		"<li>web-7d4b9c5f6-b2b4b 60%",
+		"<li>web-7d4b9c5f6-b2b4b 60%", "<dt>Measured</dt><dd>40 minutes ago</dd>",
 		"../birth/shop/web-7d4b9c5f6-x2x4q",
 	} {
 		assert.Contains(t, body, want)

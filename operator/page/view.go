@@ -77,8 +77,10 @@ type view struct {
 	Critical  int  // those with a critical finding
 	First     int  // number of the first row
 	Rows      []row
+	Pages     int
 	Previous  string
 	Next      string
+	now       time.Time
 }
 
 // OtherPhase is the URL that also shows resolved findings, or hides them.
@@ -119,6 +121,7 @@ type limit struct {
 	Command       string
 	Effect        string // of the command
 	Neighbours    string // whether they needed the CPU
+	Measured      string // the age of the figures
 	Bars          []bar
 	Affected      []finding // pods
 	Forwards      []string  // commands that make the URLs of their nodes work
@@ -141,6 +144,7 @@ type bar struct {
 type finding struct {
 	*v1alpha1.KernelWhisper
 	Headline        string
+	Measured        string // the age of the figures
 	Insights        []string
 	Recommendations []v1alpha1.Recommendation
 	Resolved        bool
@@ -182,18 +186,18 @@ func (v *view) fill(ctx context.Context, all []*ranking.Workload, allowed *ident
 		found = append(found, w)
 	}
 	v.Total = len(found)
-	pages := max(1, (v.Total+rowsPerPage-1)/rowsPerPage)
-	v.Page = min(v.Page, pages)
+	v.Pages, v.now = max(1, (v.Total+rowsPerPage-1)/rowsPerPage), now
+	v.Page = min(v.Page, v.Pages)
 	from := (v.Page - 1) * rowsPerPage
 	v.First = from + 1
 	for _, w := range found[from:min(from+rowsPerPage, v.Total)] {
-		v.Rows = append(v.Rows, v.row(w, now))
+		v.Rows = append(v.Rows, v.row(w))
 	}
 	other := v.query
 	if other.Page = v.Page - 1; other.Page > 0 {
 		v.Previous = other.url()
 	}
-	if other.Page = v.Page + 1; other.Page <= pages {
+	if other.Page = v.Page + 1; other.Page <= v.Pages {
 		v.Next = other.url()
 	}
 	return nil
@@ -247,7 +251,7 @@ func severityOf(w *ranking.Workload) v1alpha1.Severity {
 	return order[highest]
 }
 
-func (v *view) row(w *ranking.Workload, now time.Time) row {
+func (v *view) row(w *ranking.Workload) row {
 	r := row{
 		ID: url.PathEscape(w.Namespace) + "/" + url.PathEscape(w.Name), Namespace: w.Namespace, Kind: w.Kind, Name: w.Name, Severity: severityOf(w),
 		InNamespace: query{Namespace: w.Namespace, Resolved: v.Resolved, Page: 1}.url(),
@@ -303,10 +307,16 @@ func (v *view) row(w *ranking.Workload, now time.Time) row {
 			r.Sentences, since = []string{"Resolved: " + first.Title()}, first.since
 		}
 	}
-	if since != nil {
-		r.Since = lasted(now.Sub(since.Time)) + " ago"
-	}
+	r.Since = v.ago(since)
 	return r
+}
+
+// ago says how long ago something was; "" if that is not known.
+func (v *view) ago(t *metav1.Time) string {
+	if t == nil {
+		return ""
+	}
+	return lasted(v.now.Sub(t.Time)) + " ago"
 }
 
 // about returns the findings about the pods of a workload that are about one container.
@@ -335,7 +345,7 @@ func (l *limit) order() int {
 // limit returns the finding about all replicas of a workload.
 func (v *view) limit(w *v1alpha1.WorkloadWhisper) *limit {
 	e := &w.Spec.Evidence
-	l := newLimit(w.Spec.ContainerName, w.Status.FindingStatus, w.Spec.Unverified, e.Curve, e.ThrottlePercentage, e.CPULimitCores)
+	l := v.newLimit(w.Spec.ContainerName, w.Status.FindingStatus, w.Spec.Unverified, e.Curve, e.ThrottlePercentage, e.CPULimitCores)
 	l.lower, l.Patch, l.Evidence = w.Spec.Finding == v1alpha1.LimitTooHigh, w.Status.Patch, slices.Clone(w.Spec.Insights)
 	if e.Replicas != nil {
 		l.Pods = int(*e.Replicas)
@@ -347,11 +357,12 @@ func (v *view) limit(w *v1alpha1.WorkloadWhisper) *limit {
 }
 
 // newLimit returns the columns, the recommendation that they are of, and the throttling at other limits.
-func newLimit(container string, st v1alpha1.FindingStatus, unverified bool, curve []v1alpha1.CurvePoint, share, cores *float64) *limit {
+func (v *view) newLimit(container string, st v1alpha1.FindingStatus, unverified bool, curve []v1alpha1.CurvePoint, share, cores *float64) *limit {
 	if st.Columns == (v1alpha1.Columns{}) { // an earlier release stored it
 		st.SetColumns(share, cores)
 	}
 	l := &limit{Columns: st.Columns, Container: container, Resolved: st.Phase == v1alpha1.Resolved, Unverified: unverified, since: st.FirstSeen, pods: map[string]bool{}}
+	l.Measured = v.ago(st.LastSeen)
 	advice := v1alpha1.ForCPULimit(st.Recommendations)
 	for i := range st.Recommendations {
 		r := &st.Recommendations[i]
@@ -392,7 +403,7 @@ func (v *view) addPod(r *row, k *v1alpha1.KernelWhisper) {
 			curve = append(curve, v1alpha1.CurvePoint{LimitCores: p.LimitCores, ThrottlePercentage: 100 * p.ThrottleRatio})
 		}
 		i = len(r.Limits)
-		r.Limits = append(r.Limits, newLimit(k.Spec.ContainerName, k.Status.FindingStatus, k.Spec.Unverified, curve, e.ThrottlePercentage, e.CPULimitCores))
+		r.Limits = append(r.Limits, v.newLimit(k.Spec.ContainerName, k.Status.FindingStatus, k.Spec.Unverified, curve, e.ThrottlePercentage, e.CPULimitCores))
 	}
 	r.Limits[i].add(f)
 }
@@ -450,6 +461,7 @@ func (l *limit) Stopped() string {
 func (v *view) finding(k *v1alpha1.KernelWhisper) finding {
 	f := finding{
 		KernelWhisper: k, Headline: marked(k.Spec.Unverified, headline(k)), Resolved: k.Status.Phase == v1alpha1.Resolved,
+		Measured:        v.ago(k.Status.LastSeen),
 		Insights:        slices.Clone(k.Spec.Insights[:min(len(k.Spec.Insights), maxInsights)]),
 		Recommendations: k.Status.Recommendations[:min(len(k.Status.Recommendations), maxDetails)],
 	}

@@ -104,6 +104,7 @@ func TestOperatorPage(t *testing.T) {
 	// It searches and turns the pages.
 	b.click(`a[rel=next]`)
 	b.await(`document.querySelectorAll(".findings > li").length === 10 && ` + live)
+	assert.Equal(t, "page 2 of 2", eval[string](b, `document.querySelector("#live nav span").textContent`))
 	eval[bool](b, `document.querySelector("input[name=q]").value = "shop critical", true`)
 	b.click(`form button`)
 	b.await(`document.querySelector(".verdict")?.textContent.startsWith("1 workload,") && ` + live)
