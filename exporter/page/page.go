@@ -50,7 +50,7 @@ type Page struct {
 func New(ctx context.Context, cfg Config) (*Page, error) {
 	cfg.MetricsPath = strings.TrimPrefix(cfg.MetricsPath, "/") // relative, for proxies that serve the page below a path
 	p := &Page{Config: cfg, trail: newTrail()}
-	templates, err := live.Parse(files, template.FuncMap{"cores": cores, "percent": percent, "short": rank.Short})
+	templates, err := live.Parse(files, template.FuncMap{"cores": cores, "percent": percent, "short": rank.Short, "typed": rank.Typed})
 	if err != nil {
 		return nil, err
 	}

@@ -426,7 +426,7 @@ func TestVerdict(t *testing.T) {
 		of   sampler.Container
 		want []string
 	}{
-		{"needless", throttled(47*time.Second, new(time.Minute)), []string{stopped, "94 % of the time that it was stopped, its CPU was idle: the limit protected nobody."}},
+		{"needless", throttled(47*time.Second, new(time.Minute)), []string{stopped, "94 % of the time that it was stopped, its CPU was idle: nobody else needed it."}},
 		{"in part", throttled(20*time.Second, new(time.Minute)), []string{stopped, "60 % of the time that it was stopped, others used its CPU."}},
 		{"needed", throttled(0, new(time.Minute)), []string{stopped, "100 % of the time that it was stopped, others used its CPU."}},
 		{"not measured", throttled(0, nil), []string{stopped}},

@@ -186,10 +186,10 @@ func Columns() []Column {
 		{ByGap, "Gap", "cores that it wanted, less those reported", func(r *Row) *float64 { return r.Gap }},
 		{"share", "Reported of limit", "what a dashboard shows", func(r *Row) *float64 { return r.ReportedShare }},
 		{"throttled", "Periods throttled", "what the kernel did", func(r *Row) *float64 { return r.ThrottleRatio }},
-		{"needless", "Needless", "share of the throttled time in which its CPU was idle, so that the limit protected nobody", func(r *Row) *float64 { return r.Needless }},
+		{"needless", "Needless", "share of the throttled time in which nobody else needed the CPU", func(r *Row) *float64 { return r.Needless }},
 		{"reported", "Reported", "cores, as kubectl top shows them", func(r *Row) *float64 { return r.Reported }},
 		{"used", "Used", "cores, by the kernel's count", func(r *Row) *float64 { return r.Used }},
-		{"limit", "Limit", "cores, as the kernel enforces it", func(r *Row) *float64 { return r.Limit }},
+		{"limit", "Limit", "the CPU limit that the kernel enforces", func(r *Row) *float64 { return r.Limit }},
 		{"set", "Set to", "the limit that is enough for this container; other replicas of its workload may need more", func(r *Row) *float64 { return r.SetTo }},
 		{"wanted", "Wanted", "cores: used, throttled and waited for", func(r *Row) *float64 { return r.Demand }},
 	}
@@ -226,12 +226,12 @@ func Sort(rows []Row, key string, ascending bool) {
 	})
 }
 
-// Advice returns SetTo as people type it; "" if there is none.
-func (r *Row) Advice() string {
-	if r.SetTo == nil {
+// Typed returns a limit as people type it; "" if there is none.
+func Typed(cores *float64) string {
+	if cores == nil {
 		return ""
 	}
-	return Millicores(*r.SetTo)
+	return Millicores(*cores)
 }
 
 // Millicores formats a CPU limit.

@@ -112,10 +112,10 @@ func columnsFor(rows []rank.Row, look content) []column {
 		}},
 		column{"REPORTED", "reported", false, func(r *rank.Row) span { return figure(r.Reported) }},
 		column{"USED", "used", false, func(r *rank.Row) span { return figure(r.Used) }},
-		column{"LIMIT", "limit", false, func(r *rank.Row) span { return figure(r.Limit) }},
+		column{"LIMIT", "limit", false, func(r *rank.Row) span { return measured(cmp.Or(rank.Typed(r.Limit), unmeasured), plain) }},
 	)
 	if slices.ContainsFunc(rows, func(r rank.Row) bool { return r.SetTo != nil }) {
-		out = append(out, column{"SET TO", "set", false, func(r *rank.Row) span { return measured(cmp.Or(r.Advice(), unmeasured), strong) }})
+		out = append(out, column{"SET TO", "set", false, func(r *rank.Row) span { return measured(cmp.Or(rank.Typed(r.SetTo), unmeasured), strong) }})
 	}
 	out = append(out, column{"WANTED", "wanted", false, func(r *rank.Row) span { return figure(r.Demand) }})
 	if look.extras && slices.ContainsFunc(rows, func(r rank.Row) bool { return r.Needless != nil }) {

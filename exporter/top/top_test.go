@@ -58,7 +58,7 @@ func TestTable(t *testing.T) {
 CPU in cores, throttled over the last 60 s
 
 NAMESPACE  POD     CONTAINER    GAP  OF LIMIT  THROTTLED  REPORTED   USED  LIMIT  WANTED
-shop       cart-1  app        0.960    48.0 %     92.0 %     0.240  0.250  0.500   1.200
+shop       cart-1  app        0.960    48.0 %     92.0 %     0.240  0.250   500m   1.200
 shop       cart-1  idle           -         -          -         -      -      -       -
 
 Not measured: the durations (no BTF).
@@ -68,7 +68,7 @@ Not measured: the durations (no BTF).
 func TestTheLimitToSet(t *testing.T) {
 	snap := ranked("shop", "cart-1", "app")
 	snap.Containers[1].Needed = &sampler.LimitNeeded{Recommended: 1}
-	assert.Regexp(t, `(?s) 0.500 +1000m .*other replicas`, table(t, snap))
+	assert.Regexp(t, `(?s) 500m +1000m .*other replicas`, table(t, snap))
 }
 
 func TestTableOffCluster(t *testing.T) {
@@ -79,7 +79,7 @@ func TestTableOffCluster(t *testing.T) {
 CPU in cores, throttled over the last 60 s
 
 CONTAINER             GAP  OF LIMIT  THROTTLED  REPORTED   USED  LIMIT  WANTED
-/docker/0123456789ab    -         -     92.0 %         -  0.250  0.500   1.200
+/docker/0123456789ab    -         -     92.0 %         -  0.250   500m   1.200
 idle                    -         -          -         -      -      -       -
 
 Nothing is reported yet: a reported figure is the mean of some 15 s.
@@ -200,7 +200,7 @@ func TestScreen(t *testing.T) {
 		"kernel-gossip  03:04:05  2 containers, 1 with hidden throttling: it looks healthy and is throttled",
 		"CPU in cores, throttled over the last 60 s; most hidden throttling first",
 		"NAMESPACE  POD     CONTAINER    GAP           OF LIMIT          THROTTLED  REPORTED   USED  LIMIT  WANTED",
-		"shop       cart-1  app        0.960  █████░░░░░ 48.0 %  █████████░ 92.0 %     0.240  0.250  0.500   1.200",
+		"shop       cart-1  app        0.960  █████░░░░░ 48.0 %  █████████░ 92.0 %     0.240  0.250   500m   1.200",
 		"shop       cart-1  idle           -                  -                  -         -      -      -       -",
 		"",
 		"Not measured: the durations (no BTF).",
@@ -237,7 +237,7 @@ func TestExtraColumns(t *testing.T) {
 	wide := texts(v.draw(150, 30))
 	assert.Equal(t, "NAMESPACE  POD     CONTAINER    GAP           OF LIMIT          THROTTLED  REPORTED   USED  LIMIT  WANTED  NEEDLESS  CPU TAKEN BY", wide[2])
 	assert.True(t, strings.HasSuffix(wide[3], "    90.0 %  ci/build-1/make"), wide[3])
-	assert.Contains(t, texts(v.draw(120, 30))[3], "48.0 %     92.0 %     0.240  0.250  0.500   1.200    90.0 %  ci/build-1/make", "before the bars")
+	assert.Contains(t, texts(v.draw(120, 30))[3], "48.0 %     92.0 %     0.240  0.250   500m   1.200    90.0 %  ci/build-1/make", "before the bars")
 	narrow := texts(v.draw(90, 30))
 	assert.NotContains(t, narrow[2], "NEEDLESS")
 	assert.True(t, strings.HasSuffix(narrow[3], "1.200"), narrow[3])

@@ -188,7 +188,7 @@ func idle(e *v1alpha1.Evidence) []string {
 		return nil
 	}
 	if *e.ThrottledIdlePercent >= event.NeedlessPercent {
-		return []string{fmt.Sprintf("%.0f%% of the time that it was stopped, its CPU was idle: the limit protected nobody", *e.ThrottledIdlePercent)}
+		return []string{fmt.Sprintf("%.0f%% of the time that it was stopped, its CPU was idle: nobody else needed it", *e.ThrottledIdlePercent)}
 	}
 	return []string{fmt.Sprintf("%.0f%% of the time that it was stopped, others used its CPU", 100-*e.ThrottledIdlePercent)}
 }

@@ -257,8 +257,8 @@ func TestNeedlessThrottling(t *testing.T) {
 		insight    string
 		actions    []string
 	}{
-		{94, 0.9, "94% of the time that it was stopped, its CPU was idle: the limit protected nobody", []string{IncreaseCPULimits, ReviewResourceRequests}},
-		{50, 0.2, "50% of the time that it was stopped, its CPU was idle: the limit protected nobody", []string{IncreaseCPULimits, ReduceParallelism, AllowBurst, RemoveCPULimit, ReviewResourceRequests}},
+		{94, 0.9, "94% of the time that it was stopped, its CPU was idle: nobody else needed it", []string{IncreaseCPULimits, ReviewResourceRequests}},
+		{50, 0.2, "50% of the time that it was stopped, its CPU was idle: nobody else needed it", []string{IncreaseCPULimits, ReduceParallelism, AllowBurst, RemoveCPULimit, ReviewResourceRequests}},
 		{49, 0.2, "51% of the time that it was stopped, others used its CPU", []string{IncreaseCPULimits, ReduceParallelism, AllowBurst, RemoveCPULimit, ReviewResourceRequests, SpreadLoad}},
 	} {
 		a := adviceOn(cpu(event.CPU{ThrottlePercentage: 80, CPULimit: new(1.0), ActualCPUUsage: &c.used, ThrottledIdlePercent: &c.idle}))
