@@ -136,6 +136,18 @@ func (s *Sampler) readable(reader string, err error) bool {
 	return false
 }
 
+// release drops the totals of groups, and deletes all their cgroups from the BPF maps.
+func (s *Sampler) release(groups []uint64) {
+	if s.Tracer == nil || len(groups) == 0 {
+		return
+	}
+	ids := slices.Clone(groups)
+	for _, t := range s.totals {
+		ids = append(ids, t.drop(groups)...)
+	}
+	s.forget(ids)
+}
+
 // forget deletes cgroups from the BPF maps.
 func (s *Sampler) forget(ids []uint64) {
 	if len(ids) > 0 {
@@ -170,6 +182,9 @@ func (s *Sampler) total(t *totals, group cgroup.ID) []uint64 {
 // join sets the probes' totals. They also grow after a group's removal: its last second is in the
 // BPF maps, not in its files.
 func (s *Sampler) join(st *state) {
+	if st.ended {
+		return
+	}
 	id := st.out.Group.ID
 	s.joinNetwork(st)
 	st.out.Requests = figure[bpf.Requests](s.total(s.requests, id))

@@ -525,6 +525,24 @@ func TestTombstonesKeepFiguresAndThenAreForgotten(t *testing.T) {
 	assert.Empty(t, s.syscalls.owned)
 }
 
+// Where many containers come and go, a minute of ended ones would fill the BPF maps.
+func TestEndedContainersLeaveTheMapsEarly(t *testing.T) {
+	m := newMachine()
+	m.group(1, "/a")
+	m.owners[11] = 1
+	m.syscalls = map[uint64][]uint64{1: {5, 1}, 11: {3, 0}}
+	s := m.sampler(Config{Tracer: m})
+	s.Sample()
+	m.groups[0].Gone = m.wall
+	for range 10 {
+		assert.Equal(t, []uint64{8, 1}, find(t, s.next(), "/a").Syscalls)
+	}
+	assert.ElementsMatch(t, []uint64{1, 11}, m.forgotten)
+
+	m.groups[0].Gone, m.syscalls[1] = time.Time{}, []uint64{2, 0}
+	assert.Equal(t, []uint64{2, 0}, find(t, s.next(), "/a").Syscalls, "another cgroup with its ID")
+}
+
 func TestIdleUnownedIDsAreForgotten(t *testing.T) {
 	m := newMachine()
 	m.group(1, "/a")
