@@ -13,7 +13,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/exporter/whatif"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/prometheus"
 	"github.com/kernel-gossip/kernel-gossip/operator/ranking"
@@ -99,8 +98,8 @@ func (w *Workload) resolve() {
 	if n := len(w.Changes); n > 0 && w.Changes[n-1].MeasuredPercentage != nil {
 		last := w.Changes[n-1]
 		w.LimitCores, w.ThrottlePercentage = &last.LimitCores, last.MeasuredPercentage
-		if *last.MeasuredPercentage <= 100*whatif.Target {
-			w.NeededLimitCores = &last.LimitCores // it is enough
+		if workload.Enough(last) {
+			w.NeededLimitCores = &last.LimitCores
 		}
 	}
 }

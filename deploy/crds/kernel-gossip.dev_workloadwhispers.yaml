@@ -310,6 +310,11 @@ spec:
                       description: MeasuredPercentage is the measured share at the
                         new limit.
                       type: number
+                    measuredStopSeconds:
+                      description: |-
+                        MeasuredStopSeconds is the mean time for which a throttled period was stopped at the new limit,
+                        summed over CPUs.
+                      type: number
                     observedAt:
                       description: ObservedAt is the time at which the new limit was
                         first reported.

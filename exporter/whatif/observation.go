@@ -123,6 +123,13 @@ func Bound(limit, throttled, denied float64) float64 {
 	return max(math.Floor(limit)+1, typed(wholeCPUs(limit+denied/throttled, limit)))
 }
 
+// Enough reports whether a limit is enough for a container of which only totals are known: the share of
+// throttled periods, and the mean time for which each was stopped; 0 if that is unknown.
+func Enough(throttled float64, stop time.Duration) bool {
+	const period = 100 * time.Millisecond // the kubelet's default
+	return throttled <= Target || throttled <= often && stop > 0 && stop.Seconds() < brief*period.Seconds()
+}
+
 // At predicts the ratio at another limit.
 func (o *Observation) At(cores float64) Prediction {
 	p := Prediction{Cores: cores, Outcome: KnifeEdge}

@@ -203,7 +203,7 @@ func (p *Poller) compare(c container, f *figures, w *v1alpha1.WorkloadWhisper, n
 	report.Firing, report.Started, report.Evidence = true, now, f.evidence(found, p.Window)
 	if w != nil && f.lately != nil && workload.Unmeasured(w, now.Add(-p.effectAfter())) {
 		effect := report // without a finding, it measures the change
-		effect.Evidence.ThrottlePercentage = f.lately
+		effect.Evidence.ThrottlePercentage, effect.StopSeconds = f.lately, f.stop
 		reports = append(reports, effect)
 	}
 	if report.Finding = found; found == "" && w != nil {

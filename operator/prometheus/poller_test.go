@@ -64,6 +64,8 @@ func (m *mock) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		put(m.hours)
 	case strings.HasPrefix(q, "100 * sum"):
 		put(80)
+	case strings.Contains(q, "_throttled_seconds_total"):
+		put(0.0024)
 	case strings.HasPrefix(q, "ALERTS"):
 		put(1, "alertname", "CPUThrottlingHigh", "pod", "web-0", "alertstate", "firing")
 	}
@@ -211,6 +213,7 @@ func TestChangesOfTheLimit(t *testing.T) {
 	b.pass(2, nil)
 	require.Len(t, b.finding().Status.Changes, 1)
 	assert.Equal(t, new(80.0), b.finding().Status.Changes[0].MeasuredPercentage)
+	assert.Equal(t, new(0.0024), b.finding().Status.Changes[0].MeasuredStopSeconds)
 	assert.Equal(t, "LimitTooLow Resolved", b.phase)
 	b.limit = 2
 	b.pass(1, nil)

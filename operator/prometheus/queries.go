@@ -23,6 +23,7 @@ type container struct{ namespace, kind, workload, name string }
 type figures struct {
 	v1alpha1.WorkloadEvidence
 	lately     *float64 // ThrottlePercentage since a change of the limit
+	stop       *float64 // the mean stop of a throttled period since then, in seconds
 	untold     *float64 // the share of periods in the last ten minutes whose demand is not known
 	saturated  bool     // there were such periods in the last week
 	knownHours float64  // of the last week, in which the needed limit is known
@@ -138,7 +139,7 @@ func (s selection) details() []query {
 			take: bytes(func(f *figures) **float64 { return &f.NeededMemoryRequestBytes })},
 	}
 	if s.lately != "" {
-		all = append(all, s.throttling(s.lately, func(f *figures) **float64 { return &f.lately }))
+		all = append(all, s.throttling(s.lately, func(f *figures) **float64 { return &f.lately }), s.stops(s.lately))
 	}
 	return all
 }
@@ -163,6 +164,15 @@ func (s selection) periods(window string) (throttled, all string) {
 func (s selection) throttling(window string, to func(*figures) **float64) query {
 	throttled, periods := s.periods(window)
 	return query{about: "throttling", expr: "100 * sum by (" + byContainer + ") (" + throttled + s.joined + ") / (sum by (" + byContainer + ") (" + periods + s.joined + ") > 0)", take: percent(to)}
+}
+
+// stops asks for the mean time for which the throttled periods of all replicas were stopped.
+func (s selection) stops(window string) query {
+	sum := func(metric string) string {
+		return "sum by (" + byContainer + ") (rate(kernel_gossip_cpu_throttled_" + metric + "_total{" + s.own + "}" + window + ")" + s.joined + ")"
+	}
+	return query{about: "length of stops", expr: sum("seconds") + " / (" + sum("periods") + " > 0)", optional: true,
+		take: number(func(f *figures) **float64 { return &f.stop }, workload.MaxCores)} // a second on each CPU
 }
 
 // lastHour asks for the histograms of needed limits of workloads for which there are no hourly records yet.

@@ -134,7 +134,7 @@ func addChange(w *v1alpha1.WorkloadWhisper, r Report, now time.Time) (measured *
 	if last.MeasuredPercentage == nil {
 		measured = last
 	}
-	last.MeasuredPercentage = r.Evidence.ThrottlePercentage
+	last.MeasuredPercentage, last.MeasuredStopSeconds = r.Evidence.ThrottlePercentage, r.StopSeconds
 	return measured
 }
 
@@ -171,5 +171,17 @@ func Summary(c v1alpha1.WorkloadChange) string {
 			s += ", " + fmt.Sprintf(f.words, *f.value)
 		}
 	}
+	if c.MeasuredStopSeconds != nil {
+		s += fmt.Sprintf(", each stopped for %.1f ms on average", 1000*(*c.MeasuredStopSeconds))
+	}
 	return s
+}
+
+// Enough reports whether the new limit of a change was measured, and is enough.
+func Enough(c v1alpha1.WorkloadChange) bool {
+	var stop time.Duration
+	if c.MeasuredStopSeconds != nil {
+		stop = time.Duration(*c.MeasuredStopSeconds * float64(time.Second))
+	}
+	return c.MeasuredPercentage != nil && whatif.Enough(*c.MeasuredPercentage/100, stop)
 }

@@ -35,6 +35,8 @@ type Report struct {
 	Firing   bool
 	Started  time.Time
 	Evidence v1alpha1.WorkloadEvidence
+	// StopSeconds is the mean stop of a throttled period since the last change of the limit, or nil.
+	StopSeconds *float64
 }
 
 // Decode reads an alert. It returns false if the alert is not about a workload's limit. Errors

@@ -200,3 +200,22 @@ func TestDecimal(t *testing.T) {
 		assert.Error(t, err, text)
 	}
 }
+
+// A thread that never waits has brief stops at a limit of one core. They are no reason for more.
+func TestEnough(t *testing.T) {
+	brief := v1alpha1.WorkloadChange{FromCores: 0.2, LimitCores: 1, MeasuredPercentage: new(5.5), MeasuredStopSeconds: new(0.0024)}
+	assert.Equal(t, "the CPU limit went from 200m to 1000m, 5.5% are measured, each stopped for 2.4 ms on average", Summary(brief))
+	for name, c := range map[string]struct {
+		percent, stop *float64
+		want          bool
+	}{
+		"not measured":         {nil, nil, false},
+		"within the budget":    {new(0.9), new(0.08), true},
+		"brief stops":          {brief.MeasuredPercentage, brief.MeasuredStopSeconds, true},
+		"long stops":           {new(5.5), new(0.006), false},
+		"stops of any length":  {new(5.5), nil, false},
+		"frequent brief stops": {new(11.0), new(0.001), false},
+	} {
+		assert.Equal(t, c.want, Enough(v1alpha1.WorkloadChange{MeasuredPercentage: c.percent, MeasuredStopSeconds: c.stop}), name)
+	}
+}

@@ -155,6 +155,9 @@ type WorkloadChange struct {
 	PredictedPercentage *float64 `json:"predictedPercentage,omitempty"`
 	// MeasuredPercentage is the measured share at the new limit.
 	MeasuredPercentage *float64 `json:"measuredPercentage,omitempty"`
+	// MeasuredStopSeconds is the mean time for which a throttled period was stopped at the new limit,
+	// summed over CPUs.
+	MeasuredStopSeconds *float64 `json:"measuredStopSeconds,omitempty"`
 }
 
 // WorkloadWhisper is a finding about a workload's CPU limit. It remains when pods are deleted.
