@@ -47,11 +47,24 @@ func testAccess(t *testing.T, e *env) {
 
 // request returns the status of an answer. The token may be empty, or as kubectl prints it.
 func request(method, url, token, body string) (int, error) {
+	status, _, err := answerTo(method, url, token, body)
+	return status, err
+}
+
+// get returns a page.
+func get(t T, url, token string) string {
+	status, page, err := answerTo(http.MethodGet, url, token, "")
+	require.NoError(t, err)
+	require.Equal(t, http.StatusOK, status, url)
+	return page
+}
+
+func answerTo(method, url, token, body string) (status int, answer string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, method, url, strings.NewReader(body))
 	if err != nil {
-		return 0, err
+		return 0, "", err
 	}
 	req.Header.Set("Content-Type", "application/json")
 	if token != "" {
@@ -59,9 +72,9 @@ func request(method, url, token, body string) (int, error) {
 	}
 	resp, err := http.DefaultClient.Do(req)
 	if err != nil {
-		return 0, err
+		return 0, "", err
 	}
 	defer resp.Body.Close()
-	_, _ = io.Copy(io.Discard, resp.Body)
-	return resp.StatusCode, nil
+	text, err := io.ReadAll(resp.Body)
+	return resp.StatusCode, string(text), err
 }

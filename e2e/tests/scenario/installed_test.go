@@ -1,44 +1,165 @@
 package scenario
 
 import (
+	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/kernel-gossip/kernel-gossip/exporter/whatif"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
-// testInstalled checks the installation by the README's command, at real speed: a Deployment that is
-// throttled in most of its periods has a finding about its pods within a minute, and one about itself
-// within ten minutes.
+// slowed is a Deployment that its CPU limit throttles in most periods, in a namespace of its name.
+type slowed struct {
+	name, limit string
+	load        []string
+	enough      string // the limit to set
+
+	*env
+	deployment *appsv1.Deployment
+}
+
+// testInstalled checks the installation by the README's command, at real speed: every place names the same
+// limit for a throttled Deployment, and that limit is enough.
 func testInstalled(t *testing.T, e *env) {
 	e.Patience = 1
-	operator := must(e.Set.AppsV1().Deployments(System).Get(ctx, "kernel-gossip-operator", metav1.GetOptions{}))(t)
-	c := load("app", "200m", "-busy=1s", "-idle=3s", "-threads=1")
-	c.Resources.Requests[corev1.ResourceCPU] = resource.MustParse("50m")
-	d := e.deploymentOf("checkout", replicas, c)
-	e.create(t, d)
-	names, _ := e.runningOf(t, d)
-	running := time.Now()
-	e.until(t, time.Minute, "a KernelWhisper for each pod", func(t T) {
-		for _, name := range names {
-			require.Len(t, e.signalsOf(t, name, throttle), 1)
+	all := []*slowed{
+		{name: "threads", limit: "200m", load: []string{"-busy=1s", "-idle=3s", "-threads=8"}, enough: "2000m"},
+		{name: "loop", limit: "100m", load: []string{"-shape=closed-loop"}, enough: "1000m"},
+		{name: "checkout", limit: "200m", load: []string{"-busy=1s", "-idle=3s", "-threads=1"}, enough: "1000m"},
+	}
+	for _, s := range all {
+		c := load("app", s.limit, s.load...)
+		c.Resources.Requests[corev1.ResourceCPU] = resource.MustParse("50m")
+		s.env = e.in(t, s.name)
+		s.deployment = s.deploymentOf(s.name, replicas, c)
+		s.create(t, s.deployment)
+	}
+	each(t, all, func(t *testing.T, s *slowed) { s.namesOneLimit(t) })
+	for _, s := range all { // in turn: threads that wait for a CPU are not throttled
+		s.setLimit(t)
+		if s.name == "checkout" {
+			s.comparesWithPrediction(t)
+		}
+		s.remove(t, s.deployment)
+	}
+}
+
+// place is where people see the limit to set.
+type place struct {
+	name   string
+	within time.Duration // after the pods run
+	read   func(T) string
+	limit  string // a regular expression for the text before the limit
+}
+
+func (s *slowed) places(t T) []place {
+	const pods, whole, column = 5 * time.Minute, 10 * time.Minute, `% +\d+m +`
+	kubectl := func(args ...string) func(T) string {
+		return func(t T) string { return s.kubectl(t, append(args, "-n", s.name)...) }
+	}
+	s.kubectl(t, "-n", s.name, "create", "rolebinding", "view", "--clusterrole=view", "--serviceaccount="+s.name+":default")
+	token := s.kubectl(t, "-n", s.name, "create", "token", "default", "--audience=kernel-gossip")
+	page := func(p corev1.Pod, path string) func(T) string {
+		return func(t T) string { return get(t, "http://"+p.Status.PodIP+path+"?namespace="+s.name, token) }
+	}
+	exporter, operator := s.exporters(t)[0], s.pods(t, System, "kernel-gossip-operator")[0]
+	return []place{
+		{"kubectl get kw", pods, kubectl("get", "kw"), column},
+		{"kubectl get ww", whole, kubectl("get", "ww"), column},
+		{"kubectl gossip", pods, kubectl("gossip"), column},
+		{"kubectl gossip show", pods, kubectl("gossip", "show", "deployment/"+s.name), `container app to |--limits=cpu=`},
+		{"the patch", whole, kubectl("get", "ww", "-o", "jsonpath={.items[*].status.patch}"), `cpu: `},
+		{"Events", pods, kubectl("get", "events"), `set it to `},
+		{"the page of findings", pods, page(operator, ":8080/whispers/"), `set to </small><b>|--limits=cpu=`},
+		{"the node's page", pods, page(exporter, ":9955/"), `"Set to"><b>`},
+		{"top", pods, func(t T) string {
+			return s.kubectl(t, "-n", Nodes, "exec", exporter.Name, "--", "/kernel-gossip-exporter", "top", "--url=http://127.0.0.1:9955")
+		}, `(?m)^` + s.name + ` .* \d+m +`},
+		{"the dashboard", whole, func(t T) (text string) {
+			for _, v := range instant(t, s.Prometheus, `workload:kernel_gossip_cpu_limit_enough_cores:max7d{namespace="`+s.name+`"}`) {
+				text += fmt.Sprintf("%.0fm\n", 1000*v.Value)
+			}
+			return text
+		}, ``},
+		{"alerts", whole, func(t T) (text string) {
+			for _, a := range must(s.Prometheus.Alerts(ctx))(t).Alerts {
+				if string(a.Labels["namespace"]) == s.name {
+					text += fmt.Sprintln(a.Annotations["summary"], a.Annotations["description"])
+				}
+			}
+			return text
+		}, `(?i)set it to `},
+	}
+}
+
+// namesOneLimit reads all places until each has named a limit. None may ever name another one.
+func (s *slowed) namesOneLimit(t *testing.T) {
+	pods, _ := s.runningOf(t, s.deployment)
+	began, places := time.Now(), s.places(t)
+	s.until(t, time.Minute, "a KernelWhisper for each pod", func(t T) {
+		for _, name := range pods {
+			require.Len(t, s.signalsOf(t, name, throttle), 1)
 		}
 	})
-	note(t, "%d pods have a KernelWhisper %.0f s after they run", len(names), time.Since(running).Seconds())
+	named, times := map[string]bool{}, []string{fmt.Sprintf("each pod has a KernelWhisper after %.0f s", time.Since(began).Seconds())}
+	for len(named) < len(places) {
+		time.Sleep(15 * time.Second)
+		for _, p := range places {
+			var text string
+			s.asked(t, p.name, func(t T) { text = p.read(t) })
+			for _, match := range regexp.MustCompile(`(?:`+p.limit+`)(\d+m)\b`).FindAllStringSubmatch(text, -1) {
+				assert.Equal(t, s.enough, match[1], "%s, in %s after %s", s.name, p.name, time.Since(began))
+				if !named[p.name] {
+					named[p.name], times = true, append(times, fmt.Sprintf("%s %.0f s", p.name, time.Since(began).Seconds()))
+				}
+			}
+			require.True(t, named[p.name] || time.Since(began) < p.within, "%s names no limit for %s:\n%s", p.name, s.name, text)
+		}
+	}
+	note(t, "%s at %s, to be set to %s: %s", s.name, s.limit, s.enough, strings.Join(times, ", "))
+}
 
-	w := &v1alpha1.WorkloadWhisper{}
-	left := time.Until(operator.CreationTimestamp.Add(10 * time.Minute))
-	e.until(t, left, "a WorkloadWhisper within ten minutes of the installation", func(t T) {
-		e.get(t, "deployment."+d.Name+".app", w)
-		require.True(t, w.Status.Phase == v1alpha1.Active && len(w.Status.Recommendations) > 0, "its phase is %q", w.Status.Phase)
+// setLimit runs the printed command, and measures the throttling of the new pods.
+func (s *slowed) setLimit(t *testing.T) {
+	command := regexp.MustCompile(`kubectl set resources .*`).FindString(s.kubectl(t, "gossip", "show", "deployment/"+s.name, "-n", s.name))
+	require.Contains(t, command, "--limits=cpu="+s.enough)
+	must(s.Shell(ctx, root, command))(t)
+	s.kubectl(t, "-n", s.name, "rollout", "status", "deployment/"+s.name, "--timeout=5m")
+	pods, _ := s.runningOf(t, s.deployment)
+	s.workloadWhisper(t, s.name, "Resolved", func(t T, w *v1alpha1.WorkloadWhisper) { require.Equal(t, v1alpha1.Resolved, w.Status.Phase) })
+	var periods, throttled, stopped float64
+	s.until(t, 10*time.Minute, "1,500 periods at the new limit", func(t T) {
+		scraped := s.scrape(t)
+		periods, throttled, stopped = 0, 0, 0
+		for _, pod := range pods {
+			periods += scraped.need(t, "kernel_gossip_cpu_periods_total", labels{s.name, pod, "app"})
+			throttled += scraped.need(t, "kernel_gossip_cpu_throttled_periods_total", labels{s.name, pod, "app"})
+			stopped += scraped.need(t, "kernel_gossip_cpu_throttled_seconds_total", labels{s.name, pod, "app"})
+		}
+		require.GreaterOrEqual(t, periods, 1500.0)
 	})
-	r := w.Status.Recommendations[0]
-	note(t, "%s %.0f s after the installation: %s; %s to %s: %s", w.Name, w.CreationTimestamp.Sub(operator.CreationTimestamp.Time).Seconds(),
-		strings.Join(w.Spec.Insights, "; "), r.Action, r.SuggestedValue, r.Reason)
+	note(t, "%s: Resolved, and throttled in %.0f of %.0f periods, for %.0f ms in all", command, throttled, periods, 1000*stopped)
+	assert.True(t, whatif.Enough(throttled/periods, time.Duration(stopped/max(throttled, 1)*float64(time.Second))), s.name)
+}
+
+// comparesWithPrediction waits for the operator's measurement of the new limit, which takes ten minutes.
+func (s *slowed) comparesWithPrediction(t *testing.T) {
+	w := s.workloadWhisper(t, s.name, "predicted and measured", func(t T, w *v1alpha1.WorkloadWhisper) {
+		require.True(t, len(w.Status.Changes) > 0 && w.Status.Changes[0].MeasuredPercentage != nil, "its changes are %v", w.Status.Changes)
+	})
+	change := w.Status.Changes[0]
+	require.NotNil(t, change.PredictedPercentage)
+	note(t, "%s: %s", s.name, workload.Summary(change))
+	assert.Equal(t, v1alpha1.Resolved, w.Status.Phase)
+	assert.Contains(t, s.kubectl(t, "gossip", "show", "deployment/"+s.name, "-n", s.name), "is enough (now "+s.enough+")")
 }
