@@ -142,6 +142,9 @@ struct {
 
 ADDED_TO(listeners);
 
+/* How many were added. User space reads the hash only after a change. */
+volatile u32 listeners_added = 0;
+
 /* How long a namespace is nobody's after two cgroups were seen in it: a container that
  * was restarted is alone in its pod's again. */
 #define RIVALRY (600 * 1000000000ULL)
@@ -326,6 +329,8 @@ static __always_inline void listens(struct sock *sk, u64 id)
 	core_read(&l.drops, &sk->sk_drops.counter);
 	if (insert(listeners, &key, &l, BPF_NOEXIST))
 		count_lost();
+	else
+		add(&listeners_added, 1);
 }
 
 static __always_inline void collect(struct sock *sk, struct listener *l)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/cilium/ebpf"
 	"github.com/cilium/ebpf/btf"
@@ -25,7 +26,14 @@ func networkProbe() definition {
 		passing: true,
 		needs:   "one of the tracepoints inet_sock_set_state, tcp_retransmit_skb, tcp_retransmit_synack, tcp_receive_reset, tcp_send_reset, tcp_probe, net_dev_queue and kfree_skb (CONFIG_INET)",
 		prepare: prepareNetwork,
+		opened: func(p *probe, _ *settings) error {
+			p.companion = &listeners{}
+			return nil
+		},
 		forget: func(p *probe, id uint64) (errs []error) {
+			if untouched(p.coll, networkMapFloods) {
+				return nil
+			}
 			for reason := range uint64(DropReasonCount) {
 				errs = append(errs, p.coll.Maps[networkMapFloods].Delete(id<<floodBits|reason))
 			}
@@ -188,7 +196,7 @@ func (t *Tracer) Network() (map[uint64]Network, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := collectOverflows(p.coll); err != nil {
+	if err := p.companion.(*listeners).collectOverflows(p.coll); err != nil {
 		return nil, fmt.Errorf("collecting what listeners turned away: %w", err)
 	}
 	all := make(map[uint64]Network)
@@ -230,17 +238,34 @@ func (t *Tracer) Network() (map[uint64]Network, error) {
 	return all, nil
 }
 
+// listeners holds the addresses of the listening sockets. The program skips those that were closed since.
+type listeners struct {
+	noParts
+	mu      sync.Mutex
+	sockets []uint64
+	added   uint32 // the programs' count as they were read
+}
+
 // collectOverflows makes the kernel side count the connections rejected by the known listeners.
-func collectOverflows(coll *ebpf.Collection) error {
+func (l *listeners) collectOverflows(coll *ebpf.Collection) error {
 	prog := coll.Programs[networkProgCollectOverflows]
 	if prog == nil {
 		return nil
 	}
-	var listeners []uint64
-	if err := readMap(coll, networkMapListeners, func(socket uint64, _ []networkListener) { listeners = append(listeners, socket) }); err != nil {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	var added uint32
+	if err := coll.Variables[networkVarListenersAdded].Get(&added); err != nil {
 		return err
 	}
-	for some := range slices.Chunk(listeners, len(networkSockets{})) {
+	if added != l.added {
+		l.sockets = l.sockets[:0]
+		if err := readMap(coll, networkMapListeners, func(socket uint64, _ []networkListener) { l.sockets = append(l.sockets, socket) }); err != nil {
+			return err
+		}
+		l.added = added
+	}
+	for some := range slices.Chunk(l.sockets, len(networkSockets{})) {
 		var sockets networkSockets
 		copy(sockets[:], some)
 		if _, err := prog.Run(&ebpf.RunOptions{Context: sockets}); err != nil {

@@ -100,6 +100,7 @@ const (
 	networkVarKfreeSkbReasonRawNumber      = "kfree_skb_reason_raw_number"
 	networkVarKfreeSkbReceiverNumber       = "kfree_skb_receiver_number"
 	networkVarKfreeSkbReceiverRawNumber    = "kfree_skb_receiver_raw_number"
+	networkVarListenersAdded               = "listeners_added"
 	networkVarListenersFull                = "listeners_full"
 	networkVarNetDevQueueNumber            = "net_dev_queue_number"
 	networkVarNetDevQueueRawNumber         = "net_dev_queue_raw_number"
@@ -216,6 +217,7 @@ type networkVariableSpecs struct {
 	KfreeSkbReasonRawNumber      *ebpf.VariableSpec `ebpf:"kfree_skb_reason_raw_number"`
 	KfreeSkbReceiverNumber       *ebpf.VariableSpec `ebpf:"kfree_skb_receiver_number"`
 	KfreeSkbReceiverRawNumber    *ebpf.VariableSpec `ebpf:"kfree_skb_receiver_raw_number"`
+	ListenersAdded               *ebpf.VariableSpec `ebpf:"listeners_added"`
 	ListenersFull                *ebpf.VariableSpec `ebpf:"listeners_full"`
 	NetDevQueueNumber            *ebpf.VariableSpec `ebpf:"net_dev_queue_number"`
 	NetDevQueueRawNumber         *ebpf.VariableSpec `ebpf:"net_dev_queue_raw_number"`
@@ -298,6 +300,7 @@ type networkVariables struct {
 	KfreeSkbReasonRawNumber      *ebpf.Variable `ebpf:"kfree_skb_reason_raw_number"`
 	KfreeSkbReceiverNumber       *ebpf.Variable `ebpf:"kfree_skb_receiver_number"`
 	KfreeSkbReceiverRawNumber    *ebpf.Variable `ebpf:"kfree_skb_receiver_raw_number"`
+	ListenersAdded               *ebpf.Variable `ebpf:"listeners_added"`
 	ListenersFull                *ebpf.Variable `ebpf:"listeners_full"`
 	NetDevQueueNumber            *ebpf.Variable `ebpf:"net_dev_queue_number"`
 	NetDevQueueRawNumber         *ebpf.Variable `ebpf:"net_dev_queue_raw_number"`

@@ -121,6 +121,13 @@ type companion interface {
 	close() error
 }
 
+// noParts is embedded in a companion that only holds state.
+type noParts struct{}
+
+func (noParts) part() *probe     { return nil }
+func (noParts) maps() []MapStats { return nil }
+func (noParts) close() error     { return nil }
+
 func newProbe(name Probe) *probe {
 	p := &probe{status: Status{Probe: name, Lost: "everything"}}
 	all := definitions()

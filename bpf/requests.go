@@ -50,14 +50,11 @@ func requestsProbe() definition {
 
 // followed holds the cgroups whose requests are measured. The programs are attached while there are any.
 type followed struct {
+	noParts
 	probe *probe
 	mu    sync.Mutex
 	ids   map[uint64]bool // as in the kernel's map
 }
-
-func (f *followed) part() *probe     { return nil }
-func (f *followed) maps() []MapStats { return nil }
-func (f *followed) close() error     { return nil }
 
 // renew makes void what is known of threads and connections.
 func (f *followed) renew() error {
@@ -83,9 +80,9 @@ func (f *followed) set(ids []uint64) error {
 	}
 	if len(f.ids) < known { // make room for others
 		errs = append(errs,
-			deleteWhere[uint32](p.coll.Maps[requestsMapThreads], func(t requestsThread) bool { return !f.ids[t.Group] }),
-			deleteWhere[requestsPlace](p.coll.Maps[requestsMapPlaces], func(s requestsServer) bool { return !f.ids[s.Group] }),
-			deleteWhere[uint64](p.coll.Maps[requestsMapConns], func(c requestsConn) bool { return !f.ids[c.Group] }))
+			deleteWhere[uint32](p.coll, requestsMapThreads, func(t requestsThread) bool { return !f.ids[t.Group] }),
+			deleteWhere[requestsPlace](p.coll, requestsMapPlaces, func(s requestsServer) bool { return !f.ids[s.Group] }),
+			deleteWhere[uint64](p.coll, requestsMapConns, func(c requestsConn) bool { return !f.ids[c.Group] }))
 	}
 	for _, id := range ids {
 		if f.ids[id] {
@@ -125,7 +122,11 @@ func (f *followed) filter() error {
 }
 
 // deleteWhere deletes the entries of a hash whose values match.
-func deleteWhere[K, V any](m *ebpf.Map, matches func(V) bool) error {
+func deleteWhere[K, V any](coll *ebpf.Collection, name string, matches func(V) bool) error {
+	if untouched(coll, name) {
+		return nil
+	}
+	m := coll.Maps[name]
 	var found []K
 	err := readBatches(m, m.BatchLookup, usual, 1, func(keys []K, values []V) bool {
 		for i, v := range values {

@@ -103,15 +103,12 @@ func maxThreads(procfs string) uint32 {
 
 // runqueue accumulates values that the kernel side keeps only for a while.
 type runqueue struct {
+	noParts
 	mu     sync.Mutex
 	ran    map[uint64]map[uint64]time.Duration // since the last call of WaitedFor
 	waited map[uint64]time.Duration            // contention, as last read by RunqueueWait
 	named  map[uint64]time.Duration            // the part of it that WaitedFor has returned
 }
-
-func (r *runqueue) part() *probe     { return nil }
-func (r *runqueue) maps() []MapStats { return nil }
-func (r *runqueue) close() error     { return nil }
 
 func (r *runqueue) forget(id uint64) {
 	r.mu.Lock()

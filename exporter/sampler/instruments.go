@@ -136,14 +136,16 @@ func (s *Sampler) readable(reader string, err error) bool {
 	return false
 }
 
-// release drops the totals of groups, and deletes all their cgroups from the BPF maps.
-func (s *Sampler) release(groups []uint64) {
-	if s.Tracer == nil || len(groups) == 0 {
+// release drops the totals of groups, and deletes their cgroups from the BPF maps. Of a group that was
+// released before, only late events can be there, such as those of its sockets.
+func (s *Sampler) release(groups, again []uint64) {
+	all := slices.Concat(groups, again)
+	if s.Tracer == nil || len(all) == 0 {
 		return
 	}
 	ids := slices.Clone(groups)
 	for _, t := range s.totals {
-		ids = append(ids, t.drop(groups)...)
+		ids = append(ids, t.drop(all)...)
 	}
 	s.forget(ids)
 }

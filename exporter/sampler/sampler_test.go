@@ -541,6 +541,16 @@ func TestEndedContainersLeaveTheMapsEarly(t *testing.T) {
 
 	m.groups[0].Gone, m.syscalls[1] = time.Time{}, []uint64{2, 0}
 	assert.Equal(t, []uint64{2, 0}, find(t, s.next(), "/a").Syscalls, "another cgroup with its ID")
+
+	m.groups[0].Gone = m.wall
+	for range 10 {
+		s.next()
+	}
+	m.syscalls[11], m.forgotten = []uint64{1, 0}, nil // a late event
+	assert.Equal(t, []uint64{2, 0}, find(t, s.next(), "/a").Syscalls)
+	m.groups = nil
+	s.next()
+	assert.Equal(t, []uint64{11}, m.forgotten)
 }
 
 func TestIdleUnownedIDsAreForgotten(t *testing.T) {
