@@ -27,6 +27,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/exporter/record"
 	"github.com/kernel-gossip/kernel-gossip/exporter/reported"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
+	"github.com/kernel-gossip/kernel-gossip/exporter/whatif"
 	"github.com/kernel-gossip/kernel-gossip/internal/live"
 )
 
@@ -435,4 +436,21 @@ func TestVerdict(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) { assert.Equal(t, tc.want, verdict(&tc.of)) })
 	}
+}
+
+func TestThrottlingAtOtherLimits(t *testing.T) {
+	predicted := func(cores, ratio float64) whatif.Prediction {
+		return whatif.Prediction{Outcome: whatif.Predicted, Cores: cores, Ratio: ratio}
+	}
+	s := limit(&sampler.Container{WhatIf: &whatif.Result{
+		Outcome: whatif.Predicted, Cores: 0.5, Measured: 0.3, Recommended: 1, AtRecommended: predicted(1, 0.01),
+		At: []whatif.Prediction{{Outcome: whatif.KnifeEdge, Cores: 0.25}, predicted(0.75, 0.08), predicted(1, 0.01)},
+	}})
+	var got []string
+	for _, f := range s.Facts {
+		got = append(got, f.Name+": "+f.Value)
+	}
+	assert.Equal(t, []string{
+		"set to: 1000m", "at 500m: 30 % of periods throttled", "at 750m: 8 % of periods throttled", "at 1000m: 1 % of periods throttled",
+	}, got)
 }
