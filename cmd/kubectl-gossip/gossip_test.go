@@ -32,7 +32,8 @@ func cluster(t *testing.T) client.Client {
 		w.Status.Phase, w.Status.Patch = v1alpha1.Active, "kind: Deployment # "+name+"\n"
 		w.Status.FirstSeen = &metav1.Time{Time: time.Now().Add(-16 * time.Minute)}
 		w.Status.Recommendations = []v1alpha1.Recommendation{{Action: "increase_cpu_limits", SuggestedValue: "1200m", Reason: "It keeps to the budget.", Confidence: "high",
-			Command: "kubectl set resources deployment/" + name + " -n shop -c app --limits=cpu=1200m"}}
+			Predicted: &v1alpha1.PredictedRatio{AfterRatio: 0.005},
+			Command:   "kubectl set resources deployment/" + name + " -n shop -c app --limits=cpu=1200m"}}
 		return w
 	}
 	whisper := func(pod string) *v1alpha1.KernelWhisper {
@@ -118,6 +119,7 @@ It keeps to the budget.
    LIMIT  THROTTLED
     500m    19%  ████  now
     800m   5.0%  █
+   1200m   0.5%  █  then
 
 Measured    web-7d4b9c5f6-x2x4q is throttled in 61.0% of periods
 Since       TIME (16m), rising

@@ -274,10 +274,12 @@ func writeFacts(b *strings.Builder, facts []fact, markdown bool) error {
 func (w *Workload) chart() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%8s  THROTTLED\n", "LIMIT")
-	for _, p := range w.Curve {
+	for _, p := range v1alpha1.WithPrediction(w.Curve, w.advice()) {
 		line := fmt.Sprintf("%8s  %5s  %s", cores(&p.LimitCores), percent(&p.ThrottlePercentage), strings.Repeat("█", int(math.Ceil(p.ThrottlePercentage/5))))
 		if w.LimitCores != nil && p.LimitCores == *w.LimitCores {
 			line += "  now"
+		} else if cores(&p.LimitCores) == w.SetTo {
+			line += "  then"
 		}
 		b.WriteString(strings.TrimRight(line, " ") + "\n")
 	}

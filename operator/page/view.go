@@ -11,7 +11,6 @@ import (
 	"time"
 	"unicode"
 
-	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
@@ -368,9 +367,7 @@ func (v *view) newLimit(container string, st v1alpha1.FindingStatus, unverified 
 		r := &st.Recommendations[i]
 		if r == advice && r.SuggestedValue == l.SetTo {
 			l.Reason, l.Command, l.Effect = r.Reason, r.Command, workload.Effect(*r)
-			if q, err := resource.ParseQuantity(r.SuggestedValue); err == nil && r.Predicted != nil {
-				curve = append(slices.Clone(curve), v1alpha1.CurvePoint{LimitCores: q.AsApproximateFloat64(), ThrottlePercentage: 100 * r.Predicted.AfterRatio})
-			}
+			curve = v1alpha1.WithPrediction(curve, r)
 		} else if len(l.Others) < maxChanges {
 			l.Others = append(l.Others, *r)
 		}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
@@ -94,6 +95,23 @@ func WithPresent(curve []CurvePoint, throttled, limit *float64) []CurvePoint {
 	if len(curve) == 0 {
 		return nil
 	}
+	return withPoint(curve, throttled, limit)
+}
+
+// WithPrediction returns a curve with the throttling that a recommendation predicts for its CPU limit, by
+// limit. r may be nil.
+func WithPrediction(curve []CurvePoint, r *Recommendation) []CurvePoint {
+	if r == nil || r.Predicted == nil {
+		return curve
+	}
+	q, err := resource.ParseQuantity(r.SuggestedValue)
+	if err != nil {
+		return curve
+	}
+	return withPoint(curve, new(100*r.Predicted.AfterRatio), new(float64(q.MilliValue())/1000))
+}
+
+func withPoint(curve []CurvePoint, throttled, limit *float64) []CurvePoint {
 	points := slices.Clone(curve)
 	if limit != nil && throttled != nil {
 		points = slices.DeleteFunc(points, func(p CurvePoint) bool { return p.LimitCores == *limit })
