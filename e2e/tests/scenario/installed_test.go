@@ -112,13 +112,17 @@ func (s *slowed) namesOneLimit(t *testing.T) {
 		}
 	})
 	named, times := map[string]bool{}, []string{fmt.Sprintf("each pod has a KernelWhisper after %.0f s", time.Since(began).Seconds())}
+	wrong := map[string]bool{}
 	for len(named) < len(places) {
 		time.Sleep(15 * time.Second)
 		for _, p := range places {
 			var text string
 			s.asked(t, p.name, func(t T) { text = p.read(t) })
 			for _, match := range regexp.MustCompile(`(?:`+p.limit+`)(\d+m)\b`).FindAllStringSubmatch(text, -1) {
-				assert.Equal(t, s.enough, match[1], "%s, in %s after %s", s.name, p.name, time.Since(began))
+				if match[1] != s.enough && !wrong[p.name] {
+					wrong[p.name] = true
+					t.Errorf("%s names %s for %s after %s, not %s", p.name, match[1], s.name, time.Since(began), s.enough)
+				}
 				if !named[p.name] {
 					named[p.name], times = true, append(times, fmt.Sprintf("%s %.0f s", p.name, time.Since(began).Seconds()))
 				}
