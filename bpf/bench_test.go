@@ -86,7 +86,7 @@ func BenchmarkRequests(b *testing.B) {
 				groups[0].limit(b, 400*time.Millisecond, 100*time.Millisecond)
 				servers := []*process{groups[0].startAlone(b), groups[1].startAlone(b)}
 				servers[0].pin(b)
-				client, request := servers[0], func() { servers[min(i, 1)].do(b, "exchange 1") }
+				client, request := servers[0], func() { servers[i].do(b, "exchange 1") }
 				if command == "http" { // from another container
 					servers[0].do(b, "httpd")
 					cmd := orders()
@@ -98,8 +98,8 @@ func BenchmarkRequests(b *testing.B) {
 					}
 				}
 				added(b, pod, client, command+" %d", 500, func(on bool) error {
+					defer time.Sleep(20 * time.Millisecond) // attaching slows the machine for a moment
 					if !on || followed == "nobody" {
-						defer request() // in both turns: the server's runtime stays awake for a while, and slows the client
 						return tracer.FollowRequests(nil)
 					}
 					groups[i].follow(b, tracer, request)
