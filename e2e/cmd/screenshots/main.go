@@ -41,8 +41,8 @@ func run(ctx context.Context) (err error) {
 	}
 	err = errors.Join(
 		save("gossip.svg", gossip),
-		save("findings.png", func(ctx context.Context) ([]byte, error) { return findingsPage(ctx, 640) }),
-		save("finding.png", func(ctx context.Context) ([]byte, error) { return findingsPage(ctx, 416) })) // the README's: the first workload
+		save("findings.png", func(ctx context.Context) ([]byte, error) { return findingsPage(ctx, 630) }),
+		save("finding.png", func(ctx context.Context) ([]byte, error) { return findingsPage(ctx, 470) })) // the README's: the first workload
 	if err != nil || slices.Contains(os.Args[1:], "findings") {
 		return err
 	}
