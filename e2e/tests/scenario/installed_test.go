@@ -153,7 +153,7 @@ func (s *slowed) setLimit(t *testing.T) {
 		require.GreaterOrEqual(t, periods, 1500.0)
 	})
 	note(t, "%s: Resolved, and throttled in %.0f of %.0f periods, for %.0f ms in all", command, throttled, periods, 1000*stopped)
-	assert.True(t, whatif.Enough(throttled/periods, time.Duration(stopped/max(throttled, 1)*float64(time.Second))), s.name)
+	assert.Less(t, throttled/periods, whatif.Target, s.name)
 }
 
 // comparesWithPrediction waits for the operator's measurement of the new limit, which takes ten minutes.
@@ -164,6 +164,7 @@ func (s *slowed) comparesWithPrediction(t *testing.T) {
 	change := w.Status.Changes[0]
 	require.NotNil(t, change.PredictedPercentage)
 	note(t, "%s: %s", s.name, workload.Summary(change))
+	assert.Less(t, *change.MeasuredPercentage/100, whatif.Target)
 	assert.Equal(t, v1alpha1.Resolved, w.Status.Phase)
 	assert.Contains(t, s.kubectl(t, "gossip", "show", "deployment/"+s.name, "-n", s.name), "is enough (now "+s.enough+")")
 }
