@@ -2,16 +2,20 @@ package bpf
 
 import (
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"testing"
 	"time"
+	"unsafe"
 
 	"github.com/cilium/ebpf"
 	"github.com/cilium/ebpf/btf"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"golang.org/x/sys/unix"
 )
 
 // added reports the CPU time of a child's command, and how much longer it takes while something is on.
@@ -32,10 +36,19 @@ func added(b *testing.B, g *group, p *process, command string, n int, turn func(
 			usual, more = append(usual, took[false]), append(more, took[true]-took[false])
 		}
 	}
+	reportAdded(b, usual, more)
+}
+
+// reportAdded reports the medians of the usual times and of the additions, and half of the 95 % confidence
+// interval of the latter.
+func reportAdded(b *testing.B, usual, more []float64) {
 	slices.Sort(usual)
 	slices.Sort(more)
-	b.ReportMetric(usual[len(usual)/2], "ns/op")
-	b.ReportMetric(more[len(more)/2], "added-ns/op")
+	n := len(more)
+	ranks := min(int(math.Sqrt(float64(n))), (n-1)/2)
+	b.ReportMetric(usual[n/2], "ns/op")
+	b.ReportMetric(more[n/2], "added-ns/op")
+	b.ReportMetric((more[n/2+ranks]-more[n/2-ranks])/2, "error-ns/op")
 }
 
 // BenchmarkProbe measures the CPU time that a probe adds to the operations of a container with a limit.
@@ -74,38 +87,92 @@ func BenchmarkProbe(b *testing.B) {
 	}
 }
 
-// BenchmarkRequests measures the cost of a request, both ends included, and that of two context switches,
-// while their container is followed and while another one is. With nobody followed, the result is the
+// BenchmarkRequests measures the cost of a byte and its answer, both ends included, and that of two context
+// switches, while their container is followed and while another one is. With nobody followed, the result is the
 // error of the measurement.
 func BenchmarkRequests(b *testing.B) {
-	for _, command := range []string{"exchange", "http", "pingpong"} {
+	for _, command := range []string{"exchange", "pingpong"} {
 		for i, followed := range []string{"itself", "another", "nobody"} {
 			b.Run(command+"/followed="+followed, func(b *testing.B) {
-				tracer, pod := attachRequests(b), newGroup(b)
-				groups := []*group{newGroupIn(b, pod), newGroup(b)}
+				tracer, groups := attachRequests(b), []*group{newGroup(b), newGroup(b)}
 				groups[0].limit(b, 400*time.Millisecond, 100*time.Millisecond)
 				servers := []*process{groups[0].startAlone(b), groups[1].startAlone(b)}
 				servers[0].pin(b)
-				client, request := servers[0], func() { servers[i].do(b, "exchange 1") }
-				if command == "http" { // from another container
-					servers[0].do(b, "httpd")
-					cmd := orders()
-					cmd.Env = append(cmd.Env, fmt.Sprint(inNamespaceOf, "=", servers[0].pid))
-					client = newGroupIn(b, pod).run(b, cmd)
-					client.pin(b)
-					if followed == "itself" {
-						request = func() { client.do(b, "http 1") }
-					}
-				}
-				added(b, pod, client, command+" %d", 500, func(on bool) error {
+				added(b, groups[0], servers[0], command+" %d", 500, func(on bool) error {
 					defer time.Sleep(20 * time.Millisecond) // attaching slows the machine for a moment
 					if !on || followed == "nobody" {
 						return tracer.FollowRequests(nil)
 					}
-					groups[i].follow(b, tracer, request)
+					groups[i].follow(b, tracer, func() { servers[i].do(b, "exchange 1") })
 					return nil
 				})
 			})
+		}
+	}
+}
+
+// BenchmarkRequestsOfHTTP measures the cost of a request to a Go server in two parts. Every server pays for the
+// attached programs, and a followed one for its measurement, too. A request varies by much more than either, so
+// the turns are short and many, and the client never rests.
+func BenchmarkRequestsOfHTTP(b *testing.B) {
+	for _, part := range []string{"attached", "measured", "nothing"} {
+		b.Run(part, func(b *testing.B) {
+			tracer, g := attachRequests(b), newGroup(b)
+			g.limit(b, 400*time.Millisecond, 100*time.Millisecond)
+			server := g.startAlone(b)
+			server.do(b, "httpd")
+			server.pin(b)
+			request, p := pagesOf(server), must(tracer.attached(ProbeRequests))
+			g.follow(b, tracer, func() { request(1) })
+			filter, none := make([]byte, unsafe.Sizeof(requestsCpu{}.Servers)), make([]byte, unsafe.Sizeof(requestsCpu{}.Servers))
+			must(must(p.coll.Maps[cpusMap].Memory()).ReadAt(filter, serversAt))
+			check(p.setFilter(none))
+
+			var usual, more []float64
+			for i := 0; b.Loop(); i++ {
+				took := map[bool]float64{}
+				for _, on := range []bool{i%2 == 0, i%2 == 1} {
+					switch part {
+					case "attached":
+						if check(p.detach()); on {
+							check(p.attach(nil))
+						}
+						request(200) // attaching slows the machine for a moment
+					case "measured":
+						check(p.setFilter(map[bool][]byte{true: filter, false: none}[on]))
+					}
+					request(2)
+					began := time.Now()
+					request(20)
+					took[on] = float64(time.Since(began)) / 20
+				}
+				usual, more = append(usual, took[false]), append(more, took[true]-took[false])
+			}
+			reportAdded(b, usual, more)
+			if part == "measured" {
+				all := requestsOf(b, tracer, g)
+				assert.InEpsilon(b, 22*b.N, all.Slower(0).Count, 0.01, "measured requests")
+			}
+		})
+	}
+}
+
+// pagesOf returns a function that sends requests to a process's servePages over one connection. The calling
+// goroutine's thread stays on the CPU and in the network namespace of that process.
+func pagesOf(server *process) func(n int) {
+	runtime.LockOSThread()
+	namespace := must(os.Open(fmt.Sprintf("/proc/%d/ns/net", server.pid)))
+	defer namespace.Close()
+	check(unix.Setns(int(namespace.Fd()), unix.CLONE_NEWNET))
+	var cpus unix.CPUSet
+	check(unix.SchedGetaffinity(server.pid, &cpus))
+	check(unix.SchedSetaffinity(0, &cpus))
+	fd, request, answer := socket(unix.SOCK_STREAM), []byte("GET / HTTP/1.1\r\nHost: test\r\n\r\n"), make([]byte, 1024)
+	check(unix.Connect(fd, loopback(httpPort)))
+	return func(n int) {
+		for range n {
+			must(unix.Write(fd, request))
+			must(unix.Read(fd, answer))
 		}
 	}
 }

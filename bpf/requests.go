@@ -114,11 +114,16 @@ func (f *followed) filter() error {
 		}
 		return true
 	})
-	raw := slices.Concat(bits.Groups[:], bits.Places[:])
+	return errors.Join(err, p.setFilter(slices.Concat(bits.Groups[:], bits.Places[:])), clearCPUs(p.coll))
+}
+
+// setFilter writes struct servers for the probe and for those that call it.
+func (p *probe) setFilter(servers []byte) error {
+	err := writeCPUs(p.coll, serversAt, servers)
 	for _, r := range p.callers {
-		err = errors.Join(err, writeCPUs(r.coll, serversAt, raw))
+		err = errors.Join(err, writeCPUs(r.coll, serversAt, servers))
 	}
-	return errors.Join(err, writeCPUs(p.coll, serversAt, raw), clearCPUs(p.coll))
+	return err
 }
 
 // deleteWhere deletes the entries of a hash whose values match.

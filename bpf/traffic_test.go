@@ -30,7 +30,6 @@ func trafficKinds(n func(int) int) map[string]func() {
 		"unanswered": func() { upLoopback(); mail(n(1), loopback(closedPort)) },
 		"exchange":   func() { exchange(n(1)) },
 		"httpd":      servePages,
-		"http":       func() { requestPages(n(1)) },
 
 		"plug":   func() { plugIn(n(1)) },
 		"bridge": bridgePorts,
@@ -130,17 +129,6 @@ func servePages() {
 	listener := must(net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: httpPort}))
 	server := &http.Server{Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}), ReadHeaderTimeout: time.Minute}
 	go func() { check(server.Serve(listener)) }()
-}
-
-// requestPages sends it requests over one connection.
-func requestPages(n int) {
-	fd, answer := socket(unix.SOCK_STREAM), make([]byte, 1024)
-	defer unix.Close(fd)
-	check(unix.Connect(fd, loopback(httpPort)))
-	for range n {
-		must(unix.Write(fd, []byte("GET / HTTP/1.1\r\nHost: test\r\n\r\n")))
-		must(unix.Read(fd, answer))
-	}
 }
 
 // overflowQueue connects to a listener that accepts nothing until it has rejected at least n
