@@ -108,21 +108,6 @@ func TestResolved(t *testing.T) {
 	assert.Equal(t, "The CPU limit of container app is enough (now 1200m).", all[i].headline())
 }
 
-// Until there is a finding about the workload, its limit is the highest of its pods.
-func TestTheHighestLimitOfThePods(t *testing.T) {
-	api := cluster(t)
-	for pod, limit := range map[string]string{"a": "1000m", "b": "2000m", "c": "1000m"} {
-		k := &v1alpha1.KernelWhisper{ObjectMeta: metav1.ObjectMeta{Namespace: "new", Name: pod}}
-		k.Spec = v1alpha1.KernelWhisperSpec{SignalType: "cpu_throttle", PodName: pod, ContainerName: "app", Workload: "Deployment/pool"}
-		k.Status.Phase, k.Status.Recommendations = v1alpha1.Active, []v1alpha1.Recommendation{{Action: "raise_and_remeasure", SuggestedValue: limit}}
-		require.NoError(t, api.Create(t.Context(), k))
-	}
-	all, err := read(t.Context(), api, "new")
-	require.NoError(t, err)
-	require.Len(t, all, 1)
-	assert.Equal(t, "2000m", all[0].SetTo)
-}
-
 func TestShowAndPatch(t *testing.T) {
 	out := output(t, "show", "deployment/web")
 	assert.Equal(t, `Set the CPU limit of container app to 1200m (now 500m).

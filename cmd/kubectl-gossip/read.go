@@ -150,7 +150,6 @@ func read(ctx context.Context, api client.Reader, namespace string) ([]*Workload
 	if err := api.List(ctx, whispers, client.InNamespace(namespace)); err != nil {
 		return nil, fmt.Errorf("listing KernelWhispers: %w; is the operator installed?", err)
 	}
-	slices.SortStableFunc(whispers.Items, func(a, b v1alpha1.KernelWhisper) int { return ranking.ByLimitToSet(&a, &b) })
 	for i := range whispers.Items {
 		o := &whispers.Items[i]
 		if o.Spec.SignalType != "cpu_throttle" || o.Status.Phase != v1alpha1.Active {

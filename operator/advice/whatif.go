@@ -6,6 +6,7 @@ import (
 	"math"
 	"path"
 	"regexp"
+	"slices"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -28,6 +29,19 @@ func raise(f Finding, v view) (Recommendation, bool) {
 	}
 	r.Command = resizeCommand(f, r.SuggestedValue)
 	return r, ok
+}
+
+// ForReplicas returns the recommendations for a throttled pod, with the higher CPU limit that is recommended
+// for its workload or for another replica in place of its own.
+func ForReplicas(f Finding, shared Recommendation) []Recommendation {
+	all := For(f).Recommendations
+	if own := v1alpha1.ForCPULimit(all); own != nil && own.SuggestedValue == shared.SuggestedValue {
+		return all
+	}
+	return slices.Insert(slices.DeleteFunc(all, Recommendation.SetsCPULimit), 0, Recommendation{
+		Action: shared.Action, SuggestedValue: shared.SuggestedValue, Confidence: shared.Confidence, Command: resizeCommand(f, shared.SuggestedValue),
+		Reason: "The limit for all replicas of " + f.Workload + ". It covers the one that needs most.",
+	})
 }
 
 // decrease suggests a lower limit if the current one is far too high.

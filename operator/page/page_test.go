@@ -117,15 +117,6 @@ func TestHeadline(t *testing.T) {
 	}
 }
 
-// Until there is a finding about the workload, its limit is the highest of its pods.
-func TestTheHighestLimitOfThePods(t *testing.T) {
-	worst, neediest := whisper("shop", "web-0", 95, 90), whisper("shop", "web-1", 60, 90)
-	neediest.Status.Recommendations[0].SuggestedValue = "2000m"
-	_, body := get(t, Config{}, "", store.Findings{Whispers: []*v1alpha1.KernelWhisper{worst, neediest}})
-	assert.Contains(t, body, "<small>set to </small><b>2000m</b>")
-	assert.NotContains(t, body, "750m")
-}
-
 func TestPageWithoutFindings(t *testing.T) {
 	_, body := get(t, Config{Cluster: true, ExporterNamespace: "kg"}, "", store.Findings{})
 	assert.Contains(t, body, "There are no findings.")

@@ -259,13 +259,10 @@ func (v *view) row(w *ranking.Workload) row {
 		r.Limits = append(r.Limits, v.limit(l))
 	}
 	var since *metav1.Time
-	for _, k := range slices.SortedStableFunc(slices.Values(w.Whispers), activeByLimit) {
-		if throttled(k) {
-			v.addPod(&r, k) // the first pod of a container gives its limit
-		}
-	}
 	for _, k := range w.Whispers {
-		if r.Cgroup = k.Spec.CgroupPath != ""; throttled(k) {
+		r.Cgroup = k.Spec.CgroupPath != ""
+		if throttled(k) {
+			v.addPod(&r, k)
 			continue
 		}
 		if t := k.Status.FirstSeen; t != nil && (since == nil || t.Before(since)) {
@@ -319,11 +316,6 @@ func (v *view) ago(t *metav1.Time) string {
 		return ""
 	}
 	return lasted(v.now.Sub(t.Time)) + " ago"
-}
-
-// activeByLimit orders findings by the limit to set, and resolved ones last.
-func activeByLimit(a, b *v1alpha1.KernelWhisper) int {
-	return cmp.Or(cmp.Compare(a.Status.Phase, b.Status.Phase), ranking.ByLimitToSet(a, b)) // "Active" < "Resolved"
 }
 
 // about returns the findings about the pods of a workload that are about one container.

@@ -8,8 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/resource"
-
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
@@ -131,20 +129,6 @@ func Group(whispers []*v1alpha1.KernelWhisper, limits []*v1alpha1.WorkloadWhispe
 			strings.Compare(a.Namespace, b.Namespace), strings.Compare(a.Name, b.Name))
 	})
 	return all
-}
-
-// ByLimitToSet orders findings about pods by their recommended CPU limit, the highest first: that one is
-// enough for all replicas.
-func ByLimitToSet(a, b *v1alpha1.KernelWhisper) int {
-	millicores := func(k *v1alpha1.KernelWhisper) int64 {
-		r := v1alpha1.ForCPULimit(k.Status.Recommendations)
-		if r == nil {
-			return 0
-		}
-		q, _ := resource.ParseQuantity(r.SuggestedValue) // 0 if it is none
-		return q.MilliValue()
-	}
-	return cmp.Compare(millicores(b), millicores(a))
 }
 
 // ownerAmong returns a pod's workload. If the finding does not name it, its name is derived from the

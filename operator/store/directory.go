@@ -114,19 +114,20 @@ func (d *Directory) list(_ context.Context, kind, namespace string, limit int) (
 	return all, more, err
 }
 
-// Reconcile deletes expired objects, ends reports that were not repeated, and analyses whispers
-// written by people, like the controller in a cluster. An object that can't be read or written
-// does not stop the others.
+// Reconcile deletes expired objects, ends reports that were not repeated, analyses whispers written by
+// people, and gives replicas one limit, like the controller in a cluster. An object that can't be read or
+// written does not stop the others.
 func (d *Directory) Reconcile(ctx context.Context, keep finding.Retention) error {
 	now := d.opts.Now().UTC()
-	var errs []error
+	all, err := d.Findings(ctx)
+	errs := []error{err}
 	for _, kind := range []string{v1alpha1.KernelWhisperKind, v1alpha1.PodBirthCertificateKind, v1alpha1.WorkloadWhisperKind} {
-		errs = append(errs, d.each(kind, "", func(file string) error { return d.reconcile(ctx, kind, file, keep, now) }))
+		errs = append(errs, d.each(kind, "", func(file string) error { return d.reconcile(ctx, kind, file, all, keep, now) }))
 	}
 	return errors.Join(errs...)
 }
 
-func (d *Directory) reconcile(ctx context.Context, kind, file string, keep finding.Retention, now time.Time) error {
+func (d *Directory) reconcile(ctx context.Context, kind, file string, all Findings, keep finding.Retention, now time.Time) error {
 	defer d.hold()()
 	o, err := d.load(kind, file)
 	if o == nil || err != nil {
@@ -145,10 +146,12 @@ func (d *Directory) reconcile(ctx context.Context, kind, file string, keep findi
 	if at := keep.ExpiresAt(o); !at.IsZero() && !now.Before(at) {
 		return d.expire(file, kind)
 	}
-	if !keep.EndSilent(o, now) {
+	ended := keep.EndSilent(o, now)
+	shared := w != nil && finding.ShareLimit(w, all.Workloads, all.Whispers)
+	if !ended && !shared {
 		return nil
 	}
-	if err = d.save(o); err == nil && finding.StatusOf(o).Phase == v1alpha1.Resolved {
+	if err = d.save(o); err == nil && (shared || finding.StatusOf(o).Phase == v1alpha1.Resolved) {
 		d.opts.Recorder.Changed(ctx, o)
 	}
 	return err

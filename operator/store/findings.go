@@ -24,9 +24,11 @@ type Findings struct {
 var ErrNotRead = errors.New("the operator has not read the findings yet")
 
 // Findings returns all whispers.
-func (s *storage) Findings(ctx context.Context) (f Findings, err error) {
+func (s *storage) Findings(ctx context.Context) (Findings, error) { return s.findingsIn(ctx, "") }
+
+func (s *storage) findingsIn(ctx context.Context, namespace string) (f Findings, err error) {
 	for _, kind := range []string{v1alpha1.KernelWhisperKind, v1alpha1.WorkloadWhisperKind} {
-		whispers, err := s.backend.whispers(ctx, kind, "")
+		whispers, err := s.backend.whispers(ctx, kind, namespace)
 		if err != nil {
 			return Findings{}, err
 		}

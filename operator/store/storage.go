@@ -143,7 +143,7 @@ func (s *storage) writeOnce(ctx context.Context, id finding.Key, signals []event
 	if signals, err = s.explained(ctx, signals); err != nil {
 		return nil, err
 	}
-	old, next, err := s.writeWhisper(ctx, p, s.withWorkloadLimit(ctx, p.Complete(signals)), behind)
+	old, next, err := s.writeWhisper(ctx, p, p.Complete(signals), behind)
 	if err == nil && id.Signal == event.TypeAlert && old != nil && len(next.Status.Alerts) > len(old.Status.Alerts) {
 		var own client.Object // the alert may have had an object of its own until now
 		if own, _, err = s.find(ctx, id, signals, true); own != nil {
@@ -189,6 +189,9 @@ func (s *storage) writeWhisper(ctx context.Context, p finding.Pod, signals []eve
 	}
 	old, _ = current.(*v1alpha1.KernelWhisper)
 	next = finding.MergeWhisper(old, name, p, signals, s.opts.Now().UTC())
+	if _, err := s.ShareLimit(ctx, next, cmp.Or(old, next)); err != nil && !errors.Is(err, ErrNotRead) {
+		return nil, nil, err
+	}
 	return old, next, s.update(ctx, current, next, signals[0])
 }
 

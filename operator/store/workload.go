@@ -1,12 +1,10 @@
 package store
 
 import (
-	"cmp"
 	"context"
 	"math"
 	"slices"
 
-	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -58,39 +56,14 @@ func (s *storage) writeWorkload(ctx context.Context, r workload.Report) (client.
 	return next, nil
 }
 
-// withWorkloadLimit returns signals that recommend the CPU limit of the container's workload, if that has a
-// finding: all replicas have one limit.
-func (s *storage) withWorkloadLimit(ctx context.Context, signals []event.Signal) []event.Signal {
-	last := signals[len(signals)-1]
-	if last.CPU == nil || last.CPU.RecommendedCPULimit == nil || last.WorkloadName == "" || last.ContainerName == "" {
-		return signals
+// ShareLimit applies finding.ShareLimit with the whispers of w's namespace, and with earlier versions of w.
+// With an error, such as ErrNotRead, only the latter count.
+func (s *storage) ShareLimit(ctx context.Context, w *v1alpha1.KernelWhisper, earlier ...*v1alpha1.KernelWhisper) (changed bool, err error) {
+	if !finding.IsReplica(w) {
+		return false, nil
 	}
-	r := workload.Report{Namespace: last.Namespace, Kind: last.WorkloadKind, Name: last.WorkloadName, Container: last.ContainerName}
-	current, err := s.backend.get(ctx, v1alpha1.WorkloadWhisperKind, r.Namespace, r.ObjectName())
-	w, _ := current.(*v1alpha1.WorkloadWhisper)
-	if err != nil || w == nil || w.Status.Phase != v1alpha1.Active || w.Spec.Unverified { // the replica's own limit is known
-		return signals
-	}
-	limit := cmp.Or(w.Spec.Evidence.NeededCPULimitCores, w.Spec.Evidence.NextCPULimitCores)
-	if q, err := resource.ParseQuantity(w.Status.Columns.SetTo); err == nil { // it may be bounded by the namespace
-		limit = new(q.AsApproximateFloat64())
-	}
-	if limit == nil {
-		return signals
-	}
-	signals = slices.Clone(signals)
-	for i := range signals {
-		if signals[i].CPU == nil {
-			continue
-		}
-		cpu := *signals[i].CPU
-		cpu.RecommendedCPULimit = limit
-		if cpu.Prediction != nil && cpu.Prediction.NextCPULimit != nil {
-			prediction := *cpu.Prediction
-			prediction.NextCPULimit = limit
-			cpu.Prediction = &prediction
-		}
-		signals[i].CPU = &cpu
-	}
-	return signals
+	f, err := s.findingsIn(ctx, w.Namespace)
+	// The cache may still have w as it was before it was resolved.
+	others := slices.DeleteFunc(f.Whispers, func(x *v1alpha1.KernelWhisper) bool { return x.Name == w.Name })
+	return finding.ShareLimit(w, f.Workloads, append(others, earlier...)), err
 }

@@ -16,7 +16,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
-	"github.com/kernel-gossip/kernel-gossip/event"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
@@ -170,18 +169,4 @@ func TestWhatDecidesAboutResources(t *testing.T) {
 			assert.Equal(t, c.want, got)
 		})
 	}
-}
-
-// A replica's finding names the limit of its workload, not one of its own.
-func TestReplicasHaveTheLimitOfTheirWorkload(t *testing.T) {
-	web := deployment(corev1.Container{Name: "app"})
-	b := inCluster(t, interceptor.Funcs{}, web, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web-0", UID: "u0"}})
-	b.sendWorkload(tooLow(t))
-	s := throttled(noon())
-	s.WorkloadName, s.WorkloadKind = "web", "Deployment"
-	s.CPU = &event.CPU{ThrottlePercentage: 82, CPULimit: new(0.5), RecommendedCPULimit: new(0.7)}
-	w := b.send(s)
-	assert.Equal(t, "deployment/web", w.Spec.Workload)
-	assert.Equal(t, v1alpha1.Columns{Throttled: "82%", Limit: "500m", SetTo: "1200m"}, w.Status.Columns)
-	assert.Equal(t, 0.7, *s.CPU.RecommendedCPULimit, "the signal is not changed")
 }

@@ -22,6 +22,16 @@ func amounts(quantity string) corev1.ResourceList {
 	return corev1.ResourceList{corev1.ResourceCPU: resource.MustParse(quantity), corev1.ResourceMemory: resource.MustParse("64Mi")}
 }
 
+func deploymentIn(namespace string) *appsv1.Deployment {
+	labels := map[string]string{"app": "web"}
+	return &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "web"}, Spec: appsv1.DeploymentSpec{
+		Selector: &metav1.LabelSelector{MatchLabels: labels},
+		Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: corev1.PodSpec{Containers: []corev1.Container{
+			{Name: "proxy", Image: "app"}, {Name: "app", Image: "app", Resources: corev1.ResourceRequirements{Limits: amounts("500m"), Requests: amounts("250m")}},
+		}}},
+	}}
+}
+
 // Each command that a recommendation prints is accepted by the API server, and does it.
 func TestPrintedCommands(t *testing.T) {
 	t.Parallel()
@@ -78,13 +88,7 @@ func TestPrintedCommands(t *testing.T) {
 	}
 
 	t.Run("a workload's template", func(t *testing.T) {
-		labels := map[string]string{"app": "web"}
-		web := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "web"}, Spec: appsv1.DeploymentSpec{
-			Selector: &metav1.LabelSelector{MatchLabels: labels},
-			Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: corev1.PodSpec{Containers: []corev1.Container{
-				{Name: "proxy", Image: "app"}, {Name: "app", Image: "app", Resources: corev1.ResourceRequirements{Limits: amounts("500m"), Requests: amounts("250m")}},
-			}}},
-		}}
+		web := deploymentIn(ns)
 		require.NoError(t, b.api.Create(t.Context(), web))
 		about := fmt.Sprintf(`"namespace":%q,"workload":"web","workload_kind":"Deployment","container":"app"`, ns)
 		o.alert(t, `"alertname":"KernelGossipWorkloadLimitTooLow",`+about,

@@ -111,6 +111,32 @@ func TestController(t *testing.T) {
 		o.stop(t)
 	})
 
+	t.Run("replicas have one limit, without another report", func(t *testing.T) {
+		ns := b.namespace(t, "replicas")
+		b.manifests(t)
+		o := b.start(t)
+		o.token = b.exporterToken(t)
+		require.NoError(t, b.api.Create(t.Context(), deploymentIn(ns)))
+		pods := []*corev1.Pod{b.pod(t, ns, "web-0"), b.pod(t, ns, "web-1")}
+		all := func(limit string) {
+			for _, p := range pods {
+				b.await(t, ns, p.Name+"-kw", soon, func(w *v1alpha1.KernelWhisper) bool { return w.Status.Columns.SetTo == limit })
+			}
+		}
+		for i, p := range pods {
+			s := throttledPod(ns, p.Name, "app", string(p.UID))
+			s.WorkloadName, s.WorkloadKind, s.RecommendedCPULimit = "web", "Deployment", new(float64(1+i))
+			o.send(t, s)
+		}
+		all("2000m")
+		o.tooLow(t, ns, "Deployment", "1.2")
+		all("1200m")
+		assert.Eventually(t, func() bool {
+			return strings.Count(b.kubectl(t, "get", "events", "-n", ns), "set it to 1200m") == len(pods)
+		}, soon, 100*time.Millisecond, "an Event on each pod")
+		o.stop(t)
+	})
+
 	t.Run("kubectl get shows every column", func(t *testing.T) {
 		ns := b.namespace(t, "columns")
 		o := b.start(t)

@@ -278,7 +278,7 @@ type Evidence struct {
 	CPULimitCores *Cores `json:"cpuLimitCores,omitempty"`
 
 	// RecommendedCPULimitCores is the smallest CPU limit in cores whose predicted throttling
-	// is acceptable.
+	// is acceptable for this pod. The recommendations have the limit for all replicas.
 	RecommendedCPULimitCores *Cores `json:"recommendedCPULimitCores,omitempty"`
 
 	// PeriodSeconds is the length of the measured window in seconds.

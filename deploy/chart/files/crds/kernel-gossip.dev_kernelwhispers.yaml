@@ -306,7 +306,7 @@ spec:
                   recommendedCPULimitCores:
                     description: |-
                       RecommendedCPULimitCores is the smallest CPU limit in cores whose predicted throttling
-                      is acceptable.
+                      is acceptable for this pod. The recommendations have the limit for all replicas.
                     maximum: 8192
                     minimum: 0
                     type: number

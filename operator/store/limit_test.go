@@ -1,0 +1,83 @@
+package store
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/finding"
+	"github.com/kernel-gossip/kernel-gossip/operator/workload"
+)
+
+// replica returns an exporter's report on a pod of Deployment web, with a limit of 500m.
+func replica(pod string, recommended float64) event.Signal {
+	s := about(pod)
+	s.WorkloadName, s.WorkloadKind, s.Reporter = "web", "Deployment", "exporter"
+	s.CPU = &event.CPU{ThrottlePercentage: 82, CPULimit: new(0.5), RecommendedCPULimit: &recommended, QOSClass: "Burstable"}
+	return s
+}
+
+// A report that recommends 700m follows another one.
+func TestReplicasHaveOneLimit(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(first, second *event.Signal)
+		want   string
+	}{
+		"another replica needs more":  {func(_, _ *event.Signal) {}, "2000m"},
+		"it needed more itself":       {func(s, _ *event.Signal) { s.PodName = "web-1" }, "2000m"},
+		"it has no figure yet":        {func(_, s *event.Signal) { s.CPU.RecommendedCPULimit = nil }, "2000m"},
+		"another replica needs less":  {func(s, _ *event.Signal) { s.CPU.RecommendedCPULimit = new(0.6) }, "700m"},
+		"another replica has a bound": {func(s, _ *event.Signal) { s.CPU.RecommendedCPULimit = nil }, "700m"},
+		"another present limit":       {func(s, _ *event.Signal) { s.CPU.CPULimit = new(0.2) }, "700m"},
+		"another container":           {func(s, _ *event.Signal) { s.ContainerName = "proxy" }, "700m"},
+		"another workload":            {func(s, _ *event.Signal) { s.WorkloadKind = "StatefulSet" }, "700m"},
+		"another namespace":           {func(s, _ *event.Signal) { s.Namespace = "other" }, "700m"},
+		"no workload":                 {func(a, b *event.Signal) { a.WorkloadName, b.WorkloadName = "", "" }, "700m"},
+		"an unknown sender":           {func(s, _ *event.Signal) { s.Reporter = "" }, "700m"},
+		"an unverified sender":        {func(a, b *event.Signal) { a.Unverified, a.Reporter, b.Reporter = true, "", "" }, "700m"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inBoth(t, func(t *testing.T, b *bed) {
+				first, second := replica("web-0", 2), replica("web-1", 0.7)
+				c.change(&first, &second)
+				w := b.send(first, second)
+				assert.Equal(t, v1alpha1.Columns{Throttled: "82%", Limit: "500m", SetTo: c.want}, w.Status.Columns)
+				assert.Contains(t, w.Status.Recommendations[0].Command, `{"cpu":"`+c.want+`"}`)
+				assert.Equal(t, second.CPU.RecommendedCPULimit, w.Spec.Evidence.RecommendedCPULimitCores, "the pod's own figure")
+			})
+		})
+	}
+}
+
+func TestReplicasFollowTheirWorkload(t *testing.T) {
+	b := inDirectory(t)
+	b.send(replica("web-0", 0.7), replica("web-1", 2))
+	b.told()
+	follows := func(want string, events int) {
+		t.Helper()
+		require.NoError(t, b.directory.Reconcile(t.Context(), finding.Retention{}))
+		for _, name := range []string{"web-0-kw", "web-1-kw"} {
+			assert.Equal(t, want, b.whisper(name).Status.Columns.SetTo, name)
+		}
+		assert.Len(t, b.told(), events)
+	}
+	report := func(r workload.Report) {
+		r.Reporter = "prometheus"
+		b.sendWorkload(r)
+		b.told()
+	}
+	follows("2000m", 1)
+	follows("2000m", 0)
+
+	report(tooLow(t))
+	follows("1200m", 2)
+	assert.Equal(t, "1200m", b.send(replica("web-1", 2)).Status.Columns.SetTo)
+	follows("1200m", 0)
+
+	raised := replica("web-1", 2)
+	raised.CPU.CPULimit = new(1.2)
+	assert.Equal(t, "2000m", b.send(raised).Status.Columns.SetTo, "the workload's limit was not enough")
+}
