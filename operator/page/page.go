@@ -48,6 +48,9 @@ type Visible = func(ctx context.Context, namespace string) (bool, error)
 // Config of the page.
 type Config struct {
 	Findings func(context.Context) (store.Findings, error)
+	// Containers returns the number of containers in Prometheus and the time of the last scrape. It is nil
+	// without Prometheus.
+	Containers func(context.Context) (n int, scraped time.Time, err error)
 	// Visible returns nil for an unknown user, after writing the response.
 	Visible func(http.ResponseWriter, *http.Request) Visible
 	// Cluster reports whether the findings are about a cluster.
@@ -73,6 +76,8 @@ type Page struct {
 
 	reads singleflight.Group
 	last  atomic.Pointer[[]*ranking.Workload] // read within updateEvery
+
+	lastWatched atomic.Pointer[string] // within watchedEvery
 }
 
 // New returns the page. Live views end with ctx.
@@ -124,6 +129,8 @@ func (p *Page) serve(w http.ResponseWriter, r *http.Request) {
 			}
 			v.Problem = "The findings can't be read; the operator's log says why. This page retries."
 			return v, http.StatusServiceUnavailable
+		case v.Empty && v.Namespace == "":
+			v.Watched = p.watched(ctx, allowed)
 		}
 		return v, http.StatusOK
 	})

@@ -117,6 +117,29 @@ func TestHeadline(t *testing.T) {
 	}
 }
 
+func TestWatchedContainers(t *testing.T) {
+	tenant := func(http.ResponseWriter, *http.Request) Visible {
+		return func(_ context.Context, namespace string) (bool, error) { return namespace == "shop", nil }
+	}
+	for want, c := range map[string]struct {
+		n   int
+		err error
+	}{
+		"Containers watched: 42. Prometheus last scraped an exporter at 12:00:07 UTC.": {n: 42},
+		"Prometheus has no figures of the exporters.":                                  {},
+		"Prometheus does not say how many":                                             {err: errors.New("refused")},
+	} {
+		cfg := Config{Containers: func(context.Context) (int, time.Time, error) {
+			return c.n, time.Date(2026, 3, 1, 12, 0, 7, 0, time.UTC), c.err
+		}}
+		_, body := get(t, cfg, "", store.Findings{})
+		assert.Contains(t, body, want)
+		cfg.Visible = tenant
+		_, body = get(t, cfg, "", store.Findings{})
+		assert.NotContains(t, body, "Prometheus", "other namespaces count, too")
+	}
+}
+
 func TestPageWithoutFindings(t *testing.T) {
 	_, body := get(t, Config{Cluster: true, ExporterNamespace: "kg"}, "", store.Findings{})
 	assert.Contains(t, body, "There are no findings.")

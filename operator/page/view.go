@@ -69,6 +69,7 @@ type view struct {
 	Config
 	query
 	Problem string // why there are no findings to show
+	Watched string // the number of containers, if there are no findings
 
 	Empty     bool // there are no findings at all, as far as the viewer may see
 	Unchecked bool // some namespaces were left out, because they are too many

@@ -98,11 +98,11 @@ func (c *Client) read(ctx context.Context, s selection, at time.Time, wanted fun
 
 // read returns the figures of this cluster's workloads.
 func (p *Poller) read(ctx context.Context, at time.Time, changed bool, wanted func(container, figures) bool) (map[container]*figures, error) {
-	cluster, err := p.cluster(ctx, at)
-	if err != nil {
+	var err error
+	if p.Cluster, err = p.Client.cluster(ctx, p.Cluster, p.PodUID, at); err != nil {
 		return nil, err
 	}
-	s := selectSeries(cluster, "", p.Window)
+	s := selectSeries(p.Cluster, "", p.Window)
 	if changed {
 		s.lately = span(p.effectAfter())
 	}
@@ -118,27 +118,46 @@ func (c container) report() workload.Report {
 	return workload.Report{Namespace: c.namespace, Kind: c.kind, Name: c.workload, Container: c.name, Measured: true, Sender: event.Sender{Reporter: event.Operator}}
 }
 
-// cluster returns the label cluster of this cluster's series, which is empty where Prometheus has none. Names
-// of workloads can be the same in several clusters.
-func (p *Poller) cluster(ctx context.Context, at time.Time) (string, error) {
-	if p.Cluster != "" {
-		return p.Cluster, nil
+// Containers returns the number of this cluster's containers, and the time of the last scrape of any. cluster and
+// podUID are as in Options.
+func (c *Client) Containers(ctx context.Context, cluster, podUID string, at time.Time) (n int, scraped time.Time, err error) {
+	if cluster, err = c.cluster(ctx, cluster, podUID, at); err != nil {
+		return 0, scraped, err
 	}
-	all, err := p.Client.clusters(ctx, "", at)
+	info := "kernel_gossip_container_info{" + selectSeries(cluster, "", 0).own + "}"
+	var values [2]float64
+	for i, expr := range []string{"count(group by (" + byPod + ") (" + info + "))", "max(timestamp(" + info + "))"} {
+		found, err := c.Query(ctx, expr, at)
+		if err != nil {
+			return 0, scraped, fmt.Errorf("asking Prometheus about containers: %w", err)
+		}
+		for _, v := range found {
+			values[i] = float64(v.Value)
+		}
+	}
+	return int(values[0]), time.Unix(int64(values[1]), 0), nil
+}
+
+// cluster returns the label cluster of this cluster's series: the known one, or else that of the operator's pod. It
+// is empty where Prometheus has none. Names of workloads can be the same in several clusters.
+func (c *Client) cluster(ctx context.Context, known, podUID string, at time.Time) (string, error) {
+	if known != "" {
+		return known, nil
+	}
+	all, err := c.clusters(ctx, "", at)
 	if len(all) == 0 || err != nil {
 		return "", err
 	}
 	var own []string
-	if p.PodUID != "" {
-		if own, err = p.Client.clusters(ctx, p.PodUID, at); err != nil {
+	if podUID != "" {
+		if own, err = c.clusters(ctx, podUID, at); err != nil {
 			return "", err
 		}
 	}
 	if len(own) != 1 {
 		return "", errors.New("the series in Prometheus have the label cluster, and none is about the operator's own pod: set --prometheus.cluster")
 	}
-	p.Cluster = own[0]
-	return p.Cluster, nil
+	return own[0], nil
 }
 
 // clusters returns the labels cluster of all series, or of those about a pod.

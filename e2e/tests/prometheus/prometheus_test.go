@@ -213,3 +213,18 @@ func TestSeveralClusters(t *testing.T) {
 		assert.Equal(t, want, found.Workloads[0].Status.Columns.SetTo)
 	}
 }
+
+// The page without findings shows the containers of the operator's own cluster, and the last scrape.
+func TestContainers(t *testing.T) {
+	t.Parallel()
+	t0 := start()
+	client, err := polled.NewClient(serve(t, history(t0, 10, "west", "east")).url, "")
+	require.NoError(t, err)
+	n, scraped, err := client.Containers(t.Context(), "", "eastweb-1", t0.Add(20*time.Minute+7*time.Second))
+	require.NoError(t, err)
+	assert.Equal(t, 3, n)
+	assert.WithinDuration(t, t0.Add(20*time.Minute), scraped, 0)
+	n, _, err = client.Containers(t.Context(), "", "", t0)
+	require.NoError(t, err)
+	assert.Zero(t, n, "before the first scrape")
+}

@@ -1,0 +1,44 @@
+package page
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/identity"
+)
+
+// watchedEvery is the shortest time between two queries for the number of containers.
+const watchedEvery = 30 * time.Second
+
+// watched says how many containers the exporters report, so that people can tell a quiet cluster from a broken
+// installation. It is empty if that is unknown, or the viewer may not see all namespaces.
+func (p *Page) watched(ctx context.Context, allowed *identity.View) string {
+	if all, _, _ := allowed.Sees(ctx, ""); !all || p.Containers == nil {
+		return ""
+	}
+	if last := p.lastWatched.Load(); last != nil {
+		return *last
+	}
+	select {
+	case r := <-p.reads.DoChan("containers", func() (any, error) { return p.count(), nil }):
+		return r.Val.(string)
+	case <-ctx.Done():
+		return ""
+	}
+}
+
+func (p *Page) count() (text string) {
+	switch n, scraped, err := p.Containers(p.ctx); {
+	case err != nil:
+		p.Log.Warn("Can't show the number of containers", "err", err)
+		text = "Prometheus does not say how many containers are watched; the operator's log says why."
+	case n == 0:
+		text = "Prometheus has no figures of the exporters."
+	default:
+		text = fmt.Sprintf("Containers watched: %d. Prometheus last scraped an exporter at %s.", n, scraped.UTC().Format("15:04:05 MST"))
+	}
+	p.lastWatched.Store(&text)
+	time.AfterFunc(watchedEvery, func() { p.lastWatched.Store(nil) })
+	return text
+}
