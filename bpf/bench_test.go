@@ -111,36 +111,33 @@ func BenchmarkRequests(b *testing.B) {
 	}
 }
 
-// BenchmarkRequestsOfHTTP measures the cost of a request to a Go server in two parts. Every server pays for the
-// attached programs, and a followed one for its measurement, too. A request varies by much more than either, so
-// the turns are short and many, and the client never rests.
+// BenchmarkRequestsOfHTTP measures the cost of a request to a Go server, while it is followed and while another
+// one is. A request varies by much more than that, so the turns are short and many, and the client never rests.
+// They only switch the filter: nothing else of the probe is on a hook that a request passes.
 func BenchmarkRequestsOfHTTP(b *testing.B) {
-	for _, part := range []string{"attached", "measured", "nothing"} {
-		b.Run(part, func(b *testing.B) {
+	for _, followed := range []string{"itself", "another"} {
+		b.Run("followed="+followed, func(b *testing.B) {
 			tracer, g := attachRequests(b), newGroup(b)
 			g.limit(b, 400*time.Millisecond, 100*time.Millisecond)
 			server := g.startAlone(b)
 			server.do(b, "httpd")
 			server.pin(b)
+			other := newGroup(b)
+			neighbour := other.startAlone(b)
 			request, p := pagesOf(server), must(tracer.attached(ProbeRequests))
-			g.follow(b, tracer, func() { request(1) })
+			if followed == "itself" {
+				g.follow(b, tracer, func() { request(1) })
+			} else {
+				other.follow(b, tracer, func() { neighbour.do(b, "exchange 1") })
+			}
 			filter, none := make([]byte, unsafe.Sizeof(requestsCpu{}.Servers)), make([]byte, unsafe.Sizeof(requestsCpu{}.Servers))
 			must(must(p.coll.Maps[cpusMap].Memory()).ReadAt(filter, serversAt))
-			check(p.setFilter(none))
 
 			var usual, more []float64
 			for i := 0; b.Loop(); i++ {
 				took := map[bool]float64{}
 				for _, on := range []bool{i%2 == 0, i%2 == 1} {
-					switch part {
-					case "attached":
-						if check(p.detach()); on {
-							check(p.attach(nil))
-						}
-						request(200) // attaching slows the machine for a moment
-					case "measured":
-						check(p.setFilter(map[bool][]byte{true: filter, false: none}[on]))
-					}
+					check(p.setFilter(map[bool][]byte{true: filter, false: none}[on]))
 					request(2)
 					began := time.Now()
 					request(20)
@@ -149,7 +146,7 @@ func BenchmarkRequestsOfHTTP(b *testing.B) {
 				usual, more = append(usual, took[false]), append(more, took[true]-took[false])
 			}
 			reportAdded(b, usual, more)
-			if part == "measured" {
+			if followed == "itself" {
 				all := requestsOf(b, tracer, g)
 				assert.InEpsilon(b, 22*b.N, all.Slower(0).Count, 0.01, "measured requests")
 			}

@@ -30,7 +30,7 @@ func TestNothingBlocksWhileTheRunQueueIsLocked(t *testing.T) {
 		asm.FnMapLookupElem, asm.FnMapUpdateElem, asm.FnKtimeGetNs, asm.FnGetSmpProcessorId, asm.FnProbeReadKernel,
 		asm.FnTaskStorageGet,                // only on kernels with memory set aside for it: storageIsSafe
 		asm.FnMapPopElem, asm.FnMapPushElem, // once for each new cgroup: headers/index.h
-		asm.FnGetCurrentPidTgid, asm.FnTailCall,
+		asm.FnGetCurrentPidTgid, asm.FnGetCurrentTask, asm.FnGetCurrentTaskBtf, asm.FnTaskPtRegs, asm.FnTailCall,
 	}
 	found := make(map[string]bool)
 	for _, d := range definitions() {

@@ -18,6 +18,9 @@
  * accept queue has none; the kernel counts what it turned away in the listener itself
  * (sk_drops, and ListenDrops in the same breath), which a program run for the known
  * listeners collects, less what is dropped there for another reason. */
+#define MORE_OF_A_CPU u32 seen[256]; /* see is_first_answer */
+#define A_CPU_IS_ALIGNED __attribute__((aligned(2048)))
+
 #include "headers/group.h"
 #include "headers/servers.h"
 
@@ -496,15 +499,16 @@ static __always_inline int drop(struct sk_buff *skb, u32 reason, struct sock *re
 #define HOOK(name, hook, body) \
 	PROGRAM("tp_btf/" hook, name) { return body; } \
 	PROGRAM("raw_tp/" hook, name##_raw) { return body; }
-#define PASSING_HOOK(name, body, sk) \
-	PASSING("tp_btf/" #name, name, body, is_served(cpu, sk)) \
+#define PASSING_HOOK(name, body, wanted) \
+	PASSING("tp_btf/" #name, name, body, wanted) \
 	PROGRAM("raw_tp/" #name, name##_raw) { return body; }
 
-HOOK(inet_sock_set_state, "inet_sock_set_state", set_state((void *)ctx[0], ctx[1], ctx[2]))
+PASSING_HOOK(inet_sock_set_state, set_state((void *)ctx[0], ctx[1], ctx[2]), ctx[2] == TCP_CLOSE && is_accepted((void *)ctx[0]))
 HOOK(tcp_retransmit_skb, "tcp_retransmit_skb", retransmit((void *)ctx[0], (void *)ctx[1], retransmit_errors ? ctx[2] : 0))
 HOOK(tcp_receive_reset, "tcp_receive_reset", receive_reset((void *)ctx[0]))
 HOOK(tcp_send_reset, "tcp_send_reset", send_reset((void *)ctx[0], (void *)ctx[1]))
-PASSING_HOOK(net_dev_queue, transmit((void *)ctx[0]), ((struct sk_buff *)ctx[0])->sk)
+PASSING_HOOK(net_dev_queue, transmit((void *)ctx[0]),
+	     is_served(cpu, ((struct sk_buff *)ctx[0])->sk) || is_first_answer(cpu->seen, (void *)ctx[0]))
 
 static __always_inline int again(struct sock *listener)
 {
@@ -524,7 +528,7 @@ static __always_inline int receive(struct sock *sk, struct sk_buff *skb)
 }
 
 HOOK(tcp_retransmit_synack, "tcp_retransmit_synack", again((void *)ctx[0]))
-PASSING_HOOK(tcp_probe, receive((void *)ctx[0], (void *)ctx[1]), (void *)ctx[0])
+PASSING_HOOK(tcp_probe, receive((void *)ctx[0], (void *)ctx[1]), is_served(cpu, (void *)ctx[0]))
 
 /* The reason came with 5.17, the receiving socket with 6.11. */
 HOOK(kfree_skb, "kfree_skb", drop((void *)ctx[0], 0, 0))

@@ -35,6 +35,8 @@ type networkCpu struct {
 		Groups [32]uint8
 		Places [32]uint8
 	}
+	Seen [256]uint32
+	_    [184]byte
 }
 
 type networkListener struct {
@@ -59,6 +61,7 @@ type networkSegments struct {
 //
 // Used for safe lookups in a Collection or CollectionSpec.
 const (
+	networkMapAfterInetSockSetState        = "after_inet_sock_set_state"
 	networkMapAfterNetDevQueue             = "after_net_dev_queue"
 	networkMapAfterTcpProbe                = "after_tcp_probe"
 	networkMapCpuStates                    = "cpu_states"
@@ -191,16 +194,17 @@ type networkProgramSpecs struct {
 //
 // It can be passed ebpf.CollectionSpec.Assign.
 type networkMapSpecs struct {
-	AfterNetDevQueue *ebpf.MapSpec `ebpf:"after_net_dev_queue"`
-	AfterTcpProbe    *ebpf.MapSpec `ebpf:"after_tcp_probe"`
-	CpuStates        *ebpf.MapSpec `ebpf:"cpu_states"`
-	Floods           *ebpf.MapSpec `ebpf:"floods"`
-	Listeners        *ebpf.MapSpec `ebpf:"listeners"`
-	Lost             *ebpf.MapSpec `ebpf:"lost"`
-	Networks         *ebpf.MapSpec `ebpf:"networks"`
-	Owners           *ebpf.MapSpec `ebpf:"owners"`
-	Reasons          *ebpf.MapSpec `ebpf:"reasons"`
-	Traffic          *ebpf.MapSpec `ebpf:"traffic"`
+	AfterInetSockSetState *ebpf.MapSpec `ebpf:"after_inet_sock_set_state"`
+	AfterNetDevQueue      *ebpf.MapSpec `ebpf:"after_net_dev_queue"`
+	AfterTcpProbe         *ebpf.MapSpec `ebpf:"after_tcp_probe"`
+	CpuStates             *ebpf.MapSpec `ebpf:"cpu_states"`
+	Floods                *ebpf.MapSpec `ebpf:"floods"`
+	Listeners             *ebpf.MapSpec `ebpf:"listeners"`
+	Lost                  *ebpf.MapSpec `ebpf:"lost"`
+	Networks              *ebpf.MapSpec `ebpf:"networks"`
+	Owners                *ebpf.MapSpec `ebpf:"owners"`
+	Reasons               *ebpf.MapSpec `ebpf:"reasons"`
+	Traffic               *ebpf.MapSpec `ebpf:"traffic"`
 }
 
 // networkVariableSpecs contains global variables before they are loaded into the kernel.
@@ -259,20 +263,22 @@ func (o *networkObjects) Close() error {
 //
 // It can be passed to loadNetworkObjects or ebpf.CollectionSpec.LoadAndAssign.
 type networkMaps struct {
-	AfterNetDevQueue *ebpf.Map `ebpf:"after_net_dev_queue"`
-	AfterTcpProbe    *ebpf.Map `ebpf:"after_tcp_probe"`
-	CpuStates        *ebpf.Map `ebpf:"cpu_states"`
-	Floods           *ebpf.Map `ebpf:"floods"`
-	Listeners        *ebpf.Map `ebpf:"listeners"`
-	Lost             *ebpf.Map `ebpf:"lost"`
-	Networks         *ebpf.Map `ebpf:"networks"`
-	Owners           *ebpf.Map `ebpf:"owners"`
-	Reasons          *ebpf.Map `ebpf:"reasons"`
-	Traffic          *ebpf.Map `ebpf:"traffic"`
+	AfterInetSockSetState *ebpf.Map `ebpf:"after_inet_sock_set_state"`
+	AfterNetDevQueue      *ebpf.Map `ebpf:"after_net_dev_queue"`
+	AfterTcpProbe         *ebpf.Map `ebpf:"after_tcp_probe"`
+	CpuStates             *ebpf.Map `ebpf:"cpu_states"`
+	Floods                *ebpf.Map `ebpf:"floods"`
+	Listeners             *ebpf.Map `ebpf:"listeners"`
+	Lost                  *ebpf.Map `ebpf:"lost"`
+	Networks              *ebpf.Map `ebpf:"networks"`
+	Owners                *ebpf.Map `ebpf:"owners"`
+	Reasons               *ebpf.Map `ebpf:"reasons"`
+	Traffic               *ebpf.Map `ebpf:"traffic"`
 }
 
 func (m *networkMaps) Close() error {
 	return _NetworkClose(
+		m.AfterInetSockSetState,
 		m.AfterNetDevQueue,
 		m.AfterTcpProbe,
 		m.CpuStates,

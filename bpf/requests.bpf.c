@@ -9,21 +9,23 @@
  * pause after data that needs no answer.
  *
  * Stopped: each container remembers when its limit last held a thread back (stops). What of that
- * lies within the request counts, unless one thread is known to do all of the work: the reader, or
- * one that the reader woke to do it. Then its own waits count, so that a limit is not blamed while
- * it slept.
+ * lies within the request counts, until the thread that answers takes the request up. From then on
+ * its own waits count, so that a limit is not blamed while it slept. It takes a request up at its
+ * previous answer, when a thread of its own container wakes it, or at the end of a wait for a lock or a
+ * condition, whichever is last.
  *
- * Behind: the request was read late because the thread was still busy with earlier work, and the
- * limit had delayed that. The sign of earlier work is an answer between the arrival and the read.
+ * Behind: the thread was still busy with earlier work, and the limit had delayed that. The sign of
+ * a queue is that the thread has sent another answer since the arrival, and has not slept.
  *
  * User space says which containers are followed, and attaches the programs only while there are any.
- * Once one has read from an accepted connection, user space adds it to the filter of headers/servers.h.
+ * Once one has answered on an accepted connection, user space adds it to the filter of headers/servers.h.
  *
- * Why these hooks: all are tracepoints, so that a kernel without fentry has them. With cgroup v1 a
- * socket does not know its container, so that is the one of the thread that reads. */
+ * Why these hooks: all are tracepoints, so that a kernel without fentry has them, and other probes are
+ * on the frequent ones anyway. A hook on reads would slow down all TCP sockets of the machine: the
+ * socket's counters show that it was read. With cgroup v1 a socket does not know its container, so
+ * that is the one of a thread that answers at the same port. */
 
-/* The places at which a CPU has looked for a followed container. User space clears them now and then. */
-#define MORE_OF_A_CPU u32 seen[256];
+#define MORE_OF_A_CPU u32 seen[256]; /* see is_first_answer */
 #define A_CPU_IS_ALIGNED __attribute__((aligned(2048)))
 
 #include "headers/group.h"
@@ -41,7 +43,6 @@ struct tcp_skb_cb___seq {
 };
 
 struct tcp_sock {
-	u32 rcv_nxt;
 	u32 copied_seq;
 	u64 bytes_sent;
 	u64 bytes_retrans;
@@ -49,10 +50,6 @@ struct tcp_sock {
 
 struct cfs_rq___limit {
 	s32 runtime_enabled;
-};
-
-struct sock___accepted {
-	u32 sk_max_ack_backlog;
 };
 
 #pragma clang attribute pop
@@ -63,7 +60,7 @@ struct sock___accepted {
 #define STOPS 64    /* about as many periods: 6.4 s */
 #define RECENT 8
 #define SHORT 50000 /* ns: waits below are only summed up */
-#define LATE 1000000 /* ns: waking a thread or accepting a connection takes less */
+#define LATE 1000000 /* ns: less work on other requests does not count */
 #define STREAK 50000000
 #define TOGETHER 2000000 /* ns */
 #define ASIDE 32 /* requests */
@@ -76,7 +73,7 @@ struct {
 	__type(value, u8);
 } followed SEC(".maps");
 
-/* Where a followed container was seen to read from accepted connections. */
+/* Where a followed container was seen to answer on accepted connections. */
 struct server {
 	u64 group;
 	u8 group_bit, place_bit; /* in struct servers */
@@ -92,17 +89,16 @@ struct {
 
 ADDED_TO(places);
 
+/* What a connection's next answer may be. */
+enum { ANY, HANDSHAKE_ENDS, HANDSHAKE_IS_READ, ANSWER };
+
 struct conn {
 	u64 start; /* 0: no request is open */
-	u64 read;
 	u64 sent;  /* bytes, until it was read */
 	u64 group;
-	u64 stopped, waited, behind; /* until it was read */
-	u64 own_stopped, own_waited; /* the reader's totals then */
-	u32 reader;
-	u32 reads, woken;
-	u16 aside;  /* requests that are left out yet */
-	u8 flights; /* messages that were looked at for a TLS handshake */
+	u32 first; /* the sequence number of its first byte */
+	u16 aside; /* requests that are left out yet */
+	u8 next;
 	u8 tls;
 };
 
@@ -130,7 +126,6 @@ struct answers {
 };
 
 struct requests {
-	u64 answered; /* when the last one was */
 	struct answers answers[QUARTERS]; /* by duration */
 	u64 stopped; /* answers that a limit delayed */
 	u64 aside; /* requests that are left out */
@@ -160,14 +155,14 @@ struct thread {
 	u64 group;
 	u64 run_delay; /* at its last arrival */
 	struct began began;
-	u64 stopped, waited;             /* totals */
-	u32 reads;                       /* requests that it read */
-	u32 woken;                       /* by threads of its own container, how often */
-	u32 waker;                       /* the last of them, and what was then */
-	u32 next;                        /* of recent, in use */
-	u64 woken_at;
-	u64 before_stopped, before_waited; /* the waker's totals less its own */
-	u64 lag, lag_at;
+	u64 stopped, waited;           /* totals */
+	u64 took;                      /* when it last may have taken a request up */
+	u64 took_stopped, took_waited; /* the totals then */
+	u64 answered;                  /* when it last did */
+	u64 woke;                      /* since when it has not slept */
+	u64 lag, lag_at;               /* how far behind it was when a request arrived, or 0 when it woke */
+	u32 waker;                     /* the last thread of its container that woke it since, or 0 */
+	u32 next;                      /* of recent, in use */
 	struct streak recent[RECENT];
 };
 
@@ -182,6 +177,9 @@ struct {
 } threads SEC(".maps");
 
 ADDED_TO(threads);
+
+static __always_inline u64 lesser(u64 a, u64 b) { return a < b ? a : b; }
+static __always_inline u64 greater(u64 a, u64 b) { return a > b ? a : b; }
 
 static __always_inline u32 bucket_of_request(u64 ns)
 {
@@ -198,7 +196,7 @@ static __always_inline u32 bucket_of_request(u64 ns)
 
 /* For how long the container was stopped between two times. Stops are nearly in order. Global, so
  * that the verifier looks at it once. */
-__noinline u64 stopped_between(u64 id, u64 from, u64 to)
+__noinline u64 sum_stops(u64 id, u64 from, u64 to)
 {
 	struct requests *r = bpf_map_lookup_elem(&requests, &id);
 	u64 sum = 0, until = to;
@@ -209,7 +207,7 @@ __noinline u64 stopped_between(u64 id, u64 from, u64 to)
 	next = r->next;
 	for (u32 i = 1; i <= STOPS && until > from; i++) {
 		struct span *s = &r->stops[(next - i) % STOPS];
-		u64 start = s->start > from ? s->start : from;
+		u64 start = greater(s->start, from);
 
 		if (s->end <= from)
 			break;
@@ -221,6 +219,11 @@ __noinline u64 stopped_between(u64 id, u64 from, u64 to)
 		until = start;
 	}
 	return sum;
+}
+
+static __always_inline u64 stopped_between(struct requests *r, u64 id, u64 from, u64 to)
+{
+	return r->stops[(r->next - 1) % STOPS].end > from ? sum_stops(id, from, to) : 0;
 }
 
 static __always_inline void note_stop(u64 id, u64 start, u64 end)
@@ -243,23 +246,25 @@ static __always_inline void note_stop(u64 id, u64 start, u64 end)
 	last->end = end;
 }
 
-static __always_inline u64 waited_since(struct thread *t, u64 from)
+/* For how long a thread waited for a CPU between two times. Global, too. */
+__noinline u64 sum_waits(u32 pid, u64 from, u64 to)
 {
+	struct thread *t = bpf_map_lookup_elem(&threads, &pid);
 	u64 sum = 0;
 
-	if (t->recent[t->next % RECENT].end <= from) /* the last one */
-		return 0;
-	for (u32 i = 0; i < RECENT; i++) {
+	for (u32 i = 0; t && i < RECENT; i++) {
 		struct streak *s = &t->recent[i];
+		u64 start = greater(s->start, from), end = lesser(s->end, to);
 
-		if (s->end <= from)
-			continue;
-		if (s->start >= from)
-			sum += s->waited;
-		else /* a part of it, in µs: a product of ns overflows */
-			sum += s->waited * ((s->end - from) >> 10) / (((s->end - s->start) >> 10) + 1);
+		if (start < end) /* its part, in µs: a product of ns overflows */
+			sum += s->waited * (((end - start) >> 10) + 1) / (((s->end - s->start) >> 10) + 1);
 	}
 	return sum;
+}
+
+static __always_inline u64 waited_between(struct thread *t, u32 pid, u64 from, u64 to)
+{
+	return t->recent[t->next % RECENT].end > from ? sum_waits(pid, from, to) : 0;
 }
 
 static __always_inline void note_wait(struct thread *t, u64 start, u64 end, u64 waited)
@@ -275,73 +280,50 @@ static __always_inline void note_wait(struct thread *t, u64 start, u64 end, u64 
 	s->waited += waited;
 }
 
+static __always_inline void takes_up(struct thread *t, u64 now)
+{
+	t->took = now;
+	t->took_stopped = t->stopped;
+	t->took_waited = t->waited;
+}
+
 /* Begins to track a thread, if its cgroup is followed. */
-static __always_inline struct thread *track(u32 pid, u64 id, u64 run_delay)
+static __always_inline void track(u32 pid, u64 id, u64 run_delay)
 {
 	struct thread *t = 0;
 
 	if (!bpf_map_lookup_elem(&followed, &id))
-		return 0;
+		return;
 	if (insert(threads, &pid, &no_thread, BPF_NOEXIST) != -E2BIG)
 		t = bpf_map_lookup_elem(&threads, &pid);
 	if (!t) {
 		count_lost();
-		return 0;
+		return;
 	}
 	t->group = id;
 	t->run_delay = run_delay;
-	t->began.queue = t->lag = t->lag_at = 0;
-	return t;
-}
-
-static __always_inline struct task_group *current_group(void)
-{
-	struct task_struct *task = (void *)bpf_get_current_task();
-	struct task_group *tg = 0;
-
-	core_read(&tg, &task->sched_task_group);
-	return tg;
+	t->began.queue = t->lag = 0;
+	t->lag_at = t->woke = bpf_ktime_get_ns();
+	takes_up(t, t->woke);
 }
 
 /* Notes that the running thread's container serves at a socket's place, if it is followed. */
-static __always_inline int discover(struct cpu *cpu, struct sock *sk)
+static __always_inline void discover(struct sock *sk)
 {
+	struct task_struct *task = (void *)bpf_get_current_task();
 	struct place place = place_of(sk);
-	struct server server = {};
-	struct task_group *tg;
-	u32 *seen, tag = hash_of(place);
+	struct server server = {.place_bit = hash_of(place) >> 24};
+	struct task_group *tg = 0;
 	u64 serial = 0;
 
-	server.place_bit = tag >> 24;
-	seen = &cpu->seen[server.place_bit];
-	if (*seen == tag)
-		return 0;
-	*seen = tag;
-	tg = current_group();
+	core_read(&tg, &task->sched_task_group);
 	server.group = copied_group_id(tg);
 	if (!bpf_map_lookup_elem(&followed, &server.group) || !entry(requests, server.group, &no_requests))
-		return 0;
+		return;
 	core_read(&serial, &tg->css.serial_nr);
 	server.group_bit = serial;
 	if (insert(places, &place, &server, 0) == -E2BIG)
 		count_lost();
-	return 0;
-}
-
-/* Begins to track the running thread, which has not been switched in since its container is followed. */
-static __always_inline struct thread *new_reader(void)
-{
-	struct task_struct *task = (void *)bpf_get_current_task();
-	u64 run_delay = 0;
-
-	core_read(&run_delay, &task->sched_info.run_delay);
-	return track(bpf_get_current_pid_tgid(), copied_group_id(current_group()), run_delay);
-}
-
-/* A child keeps the length of its listener's queue; a socket that connected has none. */
-static __always_inline bool is_accepted(struct sock *sk)
-{
-	return ((struct sock___accepted *)sk)->sk_max_ack_backlog;
 }
 
 /* New data that was sent, in bytes. */
@@ -355,64 +337,72 @@ static __always_inline u64 sent_on(struct sock *sk)
 	return sent - again;
 }
 
-static __always_inline u32 data_in(struct sk_buff *skb)
+/* The sequence number of the first byte that the server has not read. */
+static __always_inline u32 unread_from(struct sock *sk)
 {
-	struct tcp_skb_cb___seq *cb = (void *)&skb->cb;
-	u32 seq = 0, end = 0;
-	u8 flags = 0;
+	u32 read = 0;
 
-	core_read(&seq, &cb->seq);
-	core_read(&end, &cb->end_seq);
-	if (end - seq == 1)
-		core_read(&flags, &cb->tcp_flags);
-	return end - seq - (flags & FIN);
+	core_read(&read, &((struct tcp_sock *)sk)->copied_seq);
+	return read;
 }
 
-static __always_inline bool has_unread(struct sock *sk)
+/* The length of a segment's data, and its sequence number. */
+static __always_inline u32 data_in(struct sk_buff *skb, u32 *seq)
 {
-	struct tcp_sock *tp = (void *)sk;
-	u32 next = 0, read = 0;
+	struct tcp_skb_cb___seq *cb = (void *)&skb->cb;
+	u32 end = 0;
+	u8 flags = 0;
 
-	core_read(&next, &tp->rcv_nxt);
-	core_read(&read, &tp->copied_seq);
-	return next != read;
+	core_read(seq, &cb->seq);
+	core_read(&end, &cb->end_seq);
+	if (end - *seq == 1)
+		core_read(&flags, &cb->tcp_flags);
+	return end - *seq - (flags & FIN);
+}
+
+static __always_inline struct conn *new_conn(struct sock *sk)
+{
+	struct place place = place_of(sk);
+	struct server *server = bpf_map_lookup_elem(&places, &place);
+	struct conn *c = 0;
+	u64 key = (u64)sk;
+
+	if (!server)
+		return 0;
+	if (insert(conns, &key, &no_conn, BPF_NOEXIST) != -E2BIG)
+		c = bpf_map_lookup_elem(&conns, &key);
+	if (c)
+		c->group = server->group;
+	else
+		count_lost();
+	return c;
 }
 
 static __always_inline int arrives(struct sock *sk, struct sk_buff *skb)
 {
 	u64 key = (u64)sk, now;
-	struct server *server;
-	struct place place;
+	u32 bytes, read, seq = 0;
 	struct conn *c;
-	u32 bytes;
 
 	if (!is_accepted(sk))
 		return 0;
-	bytes = data_in(skb);
-	if (!bytes)
+	bytes = data_in(skb, &seq);
+	read = bytes ? unread_from(sk) : 0;
+	if (!bytes || (s32)(seq + bytes - read) <= 0) /* or it was sent again */
 		return 0;
-	c = bpf_map_lookup_elem(&conns, &key);
-	if (c && c->tls && bytes <= ALERT_BYTES)
+	c = bpf_map_lookup_elem(&conns, &key) ?: new_conn(sk);
+	if (!c || (c->tls && bytes <= ALERT_BYTES))
 		return 0;
-	if (c && c->start && !c->read && has_unread(sk)) /* more of the same request */
+	if (c->start && read != seq) /* more of the same request */
 		return 0;
-	if (!c) {
-		place = place_of(sk);
-		server = bpf_map_lookup_elem(&places, &place);
-		if (!server)
-			return 0;
-		if (insert(conns, &key, &no_conn, BPF_NOEXIST) != -E2BIG)
-			c = bpf_map_lookup_elem(&conns, &key);
-		if (!c) {
-			count_lost();
-			return 0;
-		}
-		c->group = server->group;
-	}
 	now = bpf_ktime_get_ns();
 	/* Data between a read and the answer: the rest of a request follows at once. Otherwise there
 	 * are several requests at a time, whose answers can't be told apart. */
-	if (c->start && c->read && now - c->read > TOGETHER)
+	if (c->next == HANDSHAKE_ENDS)
+		c->next = HANDSHAKE_IS_READ;
+	else if (c->next == HANDSHAKE_IS_READ)
+		c->next = ANY;
+	else if (c->start && now - c->start > TOGETHER)
 		c->aside = ASIDE;
 	if (c->aside && --c->aside) {
 		struct requests *r = bpf_map_lookup_elem(&requests, &c->group);
@@ -420,69 +410,48 @@ static __always_inline int arrives(struct sock *sk, struct sk_buff *skb)
 		if (r)
 			add(&r->aside, 1);
 	}
-	c->read = 0;
+	c->first = seq;
+	c->sent = sent_on(sk);
 	c->start = now;
 	return 0;
 }
 
-/* How much earlier a thread would have read a request without a limit, apart from the request's own stops:
- * it was late by lag at an earlier arrival, and by what it was stopped since. That is at most the
- * time that it worked on others in between. */
-static __always_inline u64 behind(struct thread *t, struct conn *c, u64 now)
+/* How much earlier a thread would have been free for a request without a limit, apart from the request's
+ * own stops: it was late by lag at an earlier arrival, and by what it was stopped since. That is at most
+ * the time that it worked on others in between. */
+static __always_inline u64 behind(struct requests *r, struct thread *t, u32 pid, u64 start)
 {
-	u64 worked = now - c->start - c->stopped - c->waited, lag = t->lag;
-	struct requests *r;
+	u64 worked, lag = t->lag;
 
-	if ((s64)worked < LATE || !t->lag_at)
+	if (t->answered <= start || t->woke > start)
 		return 0;
-	r = bpf_map_lookup_elem(&requests, &c->group);
-	if (!r || r->answered < c->start)
+	worked = t->answered - start - stopped_between(r, t->group, start, t->answered) - waited_between(t, pid, start, t->answered);
+	if ((s64)worked < LATE)
 		return 0;
-	if (c->start > t->lag_at)
-		lag += stopped_between(c->group, t->lag_at, c->start);
-	return lag < worked ? lag : worked;
+	return lesser(lag + stopped_between(r, t->group, t->lag_at, start), worked);
 }
 
-static __always_inline int reads(struct cpu *cpu, struct sock *sk)
+/* For how long the limit delayed a request that a thread answers. */
+static __always_inline u64 stopped_for(struct requests *r, struct thread *t, u64 start, u64 now)
 {
-	u64 key = (u64)sk, now;
-	struct thread *t;
-	struct conn *c;
-	u32 pid;
+	u64 own = t->stopped - t->took_stopped;
 
-	if (!is_accepted(sk))
-		return 0;
-	discover(cpu, sk);
-	c = is_served(cpu, sk) ? bpf_map_lookup_elem(&conns, &key) : 0;
-	if (!c || !c->start || c->read)
-		return 0;
-	pid = bpf_get_current_pid_tgid();
-	t = bpf_map_lookup_elem(&threads, &pid) ?: new_reader();
-	if (!t)
-		return 0;
-	if (c->flights < FLIGHTS) {
-		c->flights++;
-		if (reads_handshake()) {
-			c->tls = 1;
-			c->start = 0;
-			return 0;
-		}
-		c->flights = FLIGHTS;
-	}
-	now = bpf_ktime_get_ns();
-	c->sent = sent_on(sk);
-	c->group = t->group;
-	c->stopped = now - c->start < SHORT ? 0 : stopped_between(c->group, c->start, now);
-	c->waited = waited_since(t, c->start);
-	c->behind = t->lag = behind(t, c, now);
-	t->lag_at = c->start;
-	c->own_stopped = t->stopped;
-	c->own_waited = t->waited;
-	c->reader = pid;
-	c->reads = ++t->reads;
-	c->woken = t->woken;
-	c->read = now;
-	return 0;
+	if (t->took < start) /* some may be from before the arrival */
+		return lesser(own, stopped_between(r, t->group, start, now));
+	return stopped_between(r, t->group, start, t->took) + own;
+}
+
+/* For how long that request waited for a CPU. Until it was taken up, the waker may have had it. */
+static __always_inline u64 waited_for(struct thread *t, u32 pid, u64 start, u64 now)
+{
+	u64 before;
+
+	if (t->took < start)
+		return waited_between(t, pid, start, now);
+	before = waited_between(t, pid, start, t->took);
+	if (t->waker)
+		before = greater(before, sum_waits(t->waker, start, t->took));
+	return before + t->waited - t->took_waited;
 }
 
 static __always_inline void count_answer(struct requests *r, u64 duration, u64 stopped, u64 waited)
@@ -503,50 +472,58 @@ static __always_inline void count_answer(struct requests *r, u64 duration, u64 s
 		add(&a->waited, waited);
 }
 
+/* Whether what is being sent belongs to a TLS handshake. */
+static __always_inline bool shakes_hands(struct conn *c, struct sock *sk)
+{
+	bool was_read = c->next == HANDSHAKE_IS_READ;
+	int record;
+
+	if (c->next == ANSWER)
+		return 0;
+	record = is_held(sk) ? written_record() : OTHER;
+	c->next = record == SERVER_HELLO ? HANDSHAKE_ENDS : ANSWER;
+	c->tls |= record != OTHER;
+	return was_read || record != OTHER;
+}
+
 static __always_inline int sends(struct sock *sk)
 {
-	u64 key, sent, now, duration, stopped, waited;
+	u64 key = (u64)sk, sent, start, now, stopped, waited = 0;
 	struct requests *r;
 	struct thread *t;
 	struct conn *c;
 	u32 pid;
 
-	key = (u64)sk;
 	c = bpf_map_lookup_elem(&conns, &key);
-	if (!c || !c->start || !c->read)
+	if (!c || !c->start)
 		return 0;
 	sent = sent_on(sk);
 	if (sent == c->sent) /* no data, or none that is new */
 		return 0;
-	now = bpf_ktime_get_ns();
-	duration = now - c->start;
-	c->start = 0;
-	if (c->aside)
+	c->sent = sent;
+	if ((s32)(unread_from(sk) - c->first) <= 0)
 		return 0;
-	r = bpf_map_lookup_elem(&requests, &c->group);
+	start = c->start;
+	c->start = 0;
+	r = shakes_hands(c, sk) || c->aside ? 0 : bpf_map_lookup_elem(&requests, &c->group);
 	if (!r)
 		return 0;
-	r->answered = now;
+	now = bpf_ktime_get_ns();
 	pid = bpf_get_current_pid_tgid();
 	t = bpf_map_lookup_elem(&threads, &pid);
-	waited = c->waited;
-	if (t && pid == c->reader && t->reads == c->reads && t->woken == c->woken) {
-		stopped = c->stopped + t->stopped - c->own_stopped;
-		waited += t->waited - c->own_waited;
-	} else if (t && t->waker == c->reader && t->woken_at >= c->read) { /* handed over, and not back */
-		stopped = c->stopped + t->stopped + t->before_stopped - c->own_stopped;
-		waited += t->waited + t->before_waited - c->own_waited;
-	} else {
-		stopped = stopped_between(c->group, now - duration, now);
-		if (t)
-			waited += pid == c->reader ? t->waited - c->own_waited : waited_since(t, c->read);
+	if (t && t->group == c->group) {
+		t->lag = behind(r, t, pid, start);
+		stopped = stopped_for(r, t, start, now) + t->lag;
+		waited = waited_for(t, pid, start, now);
+		t->lag_at = greater(start, t->woke);
+		t->answered = now;
+		t->waker = 0;
+		takes_up(t, now);
+	} else { /* the kernel sends what it has held back */
+		stopped = stopped_between(r, c->group, start, now);
 	}
-	stopped += c->behind;
-	if (stopped > duration)
-		stopped = duration;
-	if (waited > duration - stopped)
-		waited = duration - stopped;
-	count_answer(r, duration, stopped, waited);
+	stopped = lesser(stopped, now - start);
+	count_answer(r, now - start, stopped, lesser(waited, now - start - stopped));
 	return 0;
 }
 
@@ -555,15 +532,15 @@ PROGRAM("tp_btf/tcp_probe", tcp_probe)
 	return is_served(cpu, (void *)ctx[0]) && arrives((void *)ctx[0], (void *)ctx[1]);
 }
 
-PROGRAM("tp_btf/tcp_rcv_space_adjust", tcp_rcv_space_adjust)
-{
-	return reads(cpu, (void *)ctx[0]);
-}
-
 PROGRAM("tp_btf/net_dev_queue", net_dev_queue)
 {
-	struct sock *sk = ((struct sk_buff *)ctx[0])->sk;
+	struct sk_buff *skb = (void *)ctx[0];
+	struct sock *sk = skb->sk;
 
+	if (!sk)
+		return 0;
+	if (is_first_answer(cpu->seen, skb))
+		discover(sk);
 	return is_served(cpu, sk) && sends(sk);
 }
 
@@ -593,15 +570,17 @@ static __always_inline int wakes(struct task_struct *task)
 		return 0;
 	if (clock)
 		t->began = (struct began){clock, (u64)cfs_rq};
+	t->lag = 0;
+	t->lag_at = t->woke = bpf_ktime_get_ns();
 	by = bpf_get_current_pid_tgid();
 	waker = bpf_map_lookup_elem(&threads, &by);
-	if (!waker || waker->group != t->group)
+	if (waker && waker->group == t->group && in_system_call()) /* else a timer or a device interrupted it */
+		t->waker = by;
+	else if (number_of(registers_of(task)) == FUTEX) /* an idle CPU wakes a thread itself, for an unknown waker */
+		t->waker = 0;
+	else
 		return 0;
-	t->woken++;
-	t->waker = by;
-	t->woken_at = bpf_ktime_get_ns();
-	t->before_stopped = waker->stopped - t->stopped;
-	t->before_waited = waker->waited - t->waited;
+	takes_up(t, t->woke);
 	return 0;
 }
 

@@ -27,13 +27,13 @@ func requestsProbe() definition {
 		ways: func(host) []variant {
 			return []variant{{mode: "tp_btf", programs: []string{
 				requestsProgSchedProcessFree, requestsProgSchedWakeup, requestsProgSchedSwitch, requestsProgInetSockSetState,
-				requestsProgNetDevQueue, requestsProgTcpRcvSpaceAdjust, requestsProgTcpProbe,
+				requestsProgNetDevQueue, requestsProgTcpProbe,
 			}}}
 		},
 		groups: []string{requestsMapRequests},
 		more:   []string{requestsMapConns},
 		lost:   "duration of requests, and how long throttling stopped them",
-		needs:  "the tracepoints tcp_probe, tcp_rcv_space_adjust, net_dev_queue and inet_sock_set_state (CONFIG_INET), sched_switch and sched_wakeup, or CONFIG_SCHED_INFO",
+		needs:  "the tracepoints tcp_probe, net_dev_queue and inet_sock_set_state (CONFIG_INET), sched_switch and sched_wakeup, or CONFIG_SCHED_INFO",
 		prepare: func(spec *ebpf.CollectionSpec, s *settings) error {
 			spec.Maps[requestsMapFollowed].MaxEntries = uint32(s.maxGroups)       //nolint:gosec // positive
 			spec.Maps[requestsMapRequests].MaxEntries = uint32(s.maxGroups+1) / 2 //nolint:gosec // pods and sandboxes serve nothing
@@ -104,7 +104,7 @@ func (f *followed) set(ids []uint64) error {
 func (f *followed) filter() error {
 	p, places := f.probe, f.probe.coll.Maps[requestsMapPlaces]
 	if untouched(p.coll, requestsMapPlaces) {
-		return clearCPUs(p.coll)
+		return p.lookAgain()
 	}
 	bits := requestsCpu{}.Servers
 	err := readBatches(places, places.BatchLookup, usual, 1, func(_ []requestsPlace, servers []requestsServer) bool {
@@ -114,7 +114,16 @@ func (f *followed) filter() error {
 		}
 		return true
 	})
-	return errors.Join(err, p.setFilter(slices.Concat(bits.Groups[:], bits.Places[:])), clearCPUs(p.coll))
+	return errors.Join(err, p.setFilter(slices.Concat(bits.Groups[:], bits.Places[:])), p.lookAgain())
+}
+
+// lookAgain makes the programs forget where they have looked for servers: is_first_answer.
+func (p *probe) lookAgain() error {
+	err := clearCPUs(p.coll)
+	if r := p.callers[requestsProgNetDevQueue]; r != nil {
+		err = errors.Join(err, clearCPUs(r.coll))
+	}
+	return err
 }
 
 // setFilter writes struct servers for the probe and for those that call it.
@@ -150,7 +159,7 @@ func deleteWhere[K, V any](coll *ebpf.Collection, name string, matches func(V) b
 }
 
 // FollowRequests sets the cgroups whose requests are measured. Call it regularly: a server is measured
-// from the call after its first request. The measurements of others stay until Forget.
+// from the call after its first answer. The measurements of others stay until Forget.
 func (t *Tracer) FollowRequests(ids []uint64) error {
 	p, err := t.attached(ProbeRequests)
 	if err != nil {

@@ -6,14 +6,12 @@ import (
 	"math"
 	"math/rand"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 )
 
 var accuracy = flag.Int("requests", 0, "measure the accuracy of the requests probe with so many requests for each server")
@@ -68,9 +66,8 @@ func TestAccuracyOfRequests(t *testing.T) {
 	if n == 0 {
 		t.Skip("measures only with -requests=N, on a quiet machine")
 	}
-	own, c := orders(), filepath.Join(t.TempDir(), "server")
+	own, c := orders(), serverInC(t)
 	own.Env = append(own.Env, asChild+"=answer")
-	require.NoError(t, exec.Command("cc", "-pthread", "-o", c, "testdata/server.c").Run())
 	for _, server := range []struct {
 		name string
 		*exec.Cmd

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os/exec"
+	"path/filepath"
 	"runtime"
 	"strconv"
 	"sync"
@@ -360,6 +361,84 @@ func TestEarlierStopsAreNotBlamed(t *testing.T) {
 	r := requestsOf(t, tracer, g).since(before)
 	assert.InDelta(t, 100, r.Slower(0).Count, 2)
 	assert.Zero(t, r.Throttled)
+}
+
+// Requests that wait for something else overlap without standing in a queue. They don't pass on the delay of a
+// stop to each other.
+func TestOverlappingRequestsAreNotBehind(t *testing.T) {
+	tracer, g := attachRequests(t), newGroup(t)
+	c := g.serveWith(t, tracer, exec.Command(serverInC(t), "offload"))
+	g.limit(t, 10*time.Millisecond, 100*time.Millisecond)
+	var clients sync.WaitGroup
+	for i := range 60 {
+		clients.Go(func() {
+			time.Sleep(time.Duration(i) * 100 * time.Millisecond)
+			c.get(t, "/0/300000")
+		})
+	}
+	c.get(t, "/50000/0")
+	g.limit(t, time.Minute, 100*time.Millisecond)
+	time.Sleep(3 * time.Second)
+	before := requestsOf(t, tracer, g)
+	require.Positive(t, before.Throttled)
+	clients.Wait()
+	r := requestsOf(t, tracer, g).since(before)
+	assert.Positive(t, r.Slower(0).Count)
+	assert.Zero(t, r.Throttled)
+}
+
+// serverInC compiles testdata/server.c.
+func serverInC(t *testing.T) string {
+	t.Helper()
+	if _, err := exec.LookPath("cc"); err != nil {
+		t.Skip(err)
+	}
+	binary := filepath.Join(t.TempDir(), "server")
+	out, err := exec.Command("cc", "-pthread", "-o", binary, "testdata/server.c").CombinedOutput()
+	require.NoError(t, err, string(out))
+	return binary
+}
+
+// A request sleeps for two seconds, in which other work keeps its container stopped for 1.6 s. It loses
+// only the few stops that it runs into.
+func TestStopsDuringASleepAreNotBlamed(t *testing.T) {
+	tracer, binary := attachRequests(t), serverInC(t)
+	for _, kind := range []string{"threads", "loop", "handoff"} {
+		g, cmd := newGroup(t), exec.Command(binary, kind)
+		kept := g.serveWith(t, tracer, cmd)
+		(&process{pid: cmd.Process.Pid}).pinTo(t, 0) // so that the timer interrupts the other work
+		g.limit(t, 20*time.Millisecond, 100*time.Millisecond)
+		busy := g.duty(t, 0, time.Second, 0)
+		for _, c := range []*client{kept, {port: kept.port, once: true}} {
+			c.get(t, "/100/0")
+			before := requestsOf(t, tracer, g)
+			c.get(t, "/100/2000000")
+			r := requestsOf(t, tracer, g).since(before)
+			all := r.Slower(0)
+			assert.EqualValues(t, 1, all.Count, kind)
+			assert.LessOrEqual(t, all.Throttled, all.Duration-1900*time.Millisecond, kind)
+		}
+		busy.kill()
+	}
+}
+
+// The kernel sends most of a long answer when acknowledgements arrive, whichever thread runs then. That does
+// not make the thread's container a server: here the client, which is followed.
+func TestOnlyTheSenderServes(t *testing.T) {
+	tracer, g := attachRequests(t), newGroup(t)
+	listener := must(net.Listen("tcp4", "127.0.0.1:0"))
+	defer listener.Close()
+	p := g.start(t)
+	require.NoError(t, tracer.FollowRequests([]uint64{g.id}))
+	p.order(t, "download %d", listener.Addr().(*net.TCPAddr).Port)
+	conn := must(listener.Accept())
+	for range 50 {
+		must(conn.Write(make([]byte, megabyte)))
+		require.NoError(t, tracer.FollowRequests([]uint64{g.id}))
+	}
+	require.NoError(t, conn.Close())
+	p.answer(t)
+	assert.Empty(t, reading(t, tracer.Requests))
 }
 
 func TestMoreConnectionsThanRoom(t *testing.T) {

@@ -14,22 +14,14 @@ import (
 )
 
 type requestsConn struct {
-	_          structs.HostLayout
-	Start      uint64
-	Read       uint64
-	Sent       uint64
-	Group      uint64
-	Stopped    uint64
-	Waited     uint64
-	Behind     uint64
-	OwnStopped uint64
-	OwnWaited  uint64
-	Reader     uint32
-	Reads      uint32
-	Woken      uint32
-	Aside      uint16
-	Flights    uint8
-	Tls        uint8
+	_     structs.HostLayout
+	Start uint64
+	Sent  uint64
+	Group uint64
+	First uint32
+	Aside uint16
+	Next  uint8
+	Tls   uint8
 }
 
 type requestsCpu struct {
@@ -59,9 +51,8 @@ type requestsPlace struct {
 }
 
 type requestsRequests struct {
-	_        structs.HostLayout
-	Answered uint64
-	Answers  [61]struct {
+	_       structs.HostLayout
+	Answers [61]struct {
 		_        structs.HostLayout
 		N        uint64
 		Duration uint64
@@ -96,18 +87,18 @@ type requestsThread struct {
 		Clock uint64
 		Queue uint64
 	}
-	Stopped       uint64
-	Waited        uint64
-	Reads         uint32
-	Woken         uint32
-	Waker         uint32
-	Next          uint32
-	WokenAt       uint64
-	BeforeStopped uint64
-	BeforeWaited  uint64
-	Lag           uint64
-	LagAt         uint64
-	Recent        [8]struct {
+	Stopped     uint64
+	Waited      uint64
+	Took        uint64
+	TookStopped uint64
+	TookWaited  uint64
+	Answered    uint64
+	Woke        uint64
+	Lag         uint64
+	LagAt       uint64
+	Waker       uint32
+	Next        uint32
+	Recent      [8]struct {
 		_      structs.HostLayout
 		Start  uint64
 		End    uint64
@@ -119,35 +110,33 @@ type requestsThread struct {
 //
 // Used for safe lookups in a Collection or CollectionSpec.
 const (
-	requestsMapConns                   = "conns"
-	requestsMapCpuStates               = "cpu_states"
-	requestsMapFollowed                = "followed"
-	requestsMapLost                    = "lost"
-	requestsMapPlaces                  = "places"
-	requestsMapRequests                = "requests"
-	requestsMapThreads                 = "threads"
-	requestsProgInetSockSetState       = "inet_sock_set_state"
-	requestsProgNetDevQueue            = "net_dev_queue"
-	requestsProgSchedProcessFree       = "sched_process_free"
-	requestsProgSchedSwitch            = "sched_switch"
-	requestsProgSchedWakeup            = "sched_wakeup"
-	requestsProgTcpProbe               = "tcp_probe"
-	requestsProgTcpRcvSpaceAdjust      = "tcp_rcv_space_adjust"
-	requestsVarConnsFull               = "conns_full"
-	requestsVarInetSockSetStateNumber  = "inet_sock_set_state_number"
-	requestsVarNetDevQueueNumber       = "net_dev_queue_number"
-	requestsVarNoConn                  = "no_conn"
-	requestsVarNoRequests              = "no_requests"
-	requestsVarNoThread                = "no_thread"
-	requestsVarPasses                  = "passes"
-	requestsVarPlacesFull              = "places_full"
-	requestsVarRequestsFull            = "requests_full"
-	requestsVarSchedProcessFreeNumber  = "sched_process_free_number"
-	requestsVarSchedSwitchNumber       = "sched_switch_number"
-	requestsVarSchedWakeupNumber       = "sched_wakeup_number"
-	requestsVarTcpProbeNumber          = "tcp_probe_number"
-	requestsVarTcpRcvSpaceAdjustNumber = "tcp_rcv_space_adjust_number"
-	requestsVarThreadsFull             = "threads_full"
+	requestsMapConns                  = "conns"
+	requestsMapCpuStates              = "cpu_states"
+	requestsMapFollowed               = "followed"
+	requestsMapLost                   = "lost"
+	requestsMapPlaces                 = "places"
+	requestsMapRequests               = "requests"
+	requestsMapThreads                = "threads"
+	requestsProgInetSockSetState      = "inet_sock_set_state"
+	requestsProgNetDevQueue           = "net_dev_queue"
+	requestsProgSchedProcessFree      = "sched_process_free"
+	requestsProgSchedSwitch           = "sched_switch"
+	requestsProgSchedWakeup           = "sched_wakeup"
+	requestsProgTcpProbe              = "tcp_probe"
+	requestsVarConnsFull              = "conns_full"
+	requestsVarInetSockSetStateNumber = "inet_sock_set_state_number"
+	requestsVarNetDevQueueNumber      = "net_dev_queue_number"
+	requestsVarNoConn                 = "no_conn"
+	requestsVarNoRequests             = "no_requests"
+	requestsVarNoThread               = "no_thread"
+	requestsVarPasses                 = "passes"
+	requestsVarPlacesFull             = "places_full"
+	requestsVarRequestsFull           = "requests_full"
+	requestsVarSchedProcessFreeNumber = "sched_process_free_number"
+	requestsVarSchedSwitchNumber      = "sched_switch_number"
+	requestsVarSchedWakeupNumber      = "sched_wakeup_number"
+	requestsVarTcpProbeNumber         = "tcp_probe_number"
+	requestsVarThreadsFull            = "threads_full"
 )
 
 // loadRequests returns the embedded CollectionSpec for requests.
@@ -192,13 +181,12 @@ type requestsSpecs struct {
 //
 // It can be passed ebpf.CollectionSpec.Assign.
 type requestsProgramSpecs struct {
-	InetSockSetState  *ebpf.ProgramSpec `ebpf:"inet_sock_set_state"`
-	NetDevQueue       *ebpf.ProgramSpec `ebpf:"net_dev_queue"`
-	SchedProcessFree  *ebpf.ProgramSpec `ebpf:"sched_process_free"`
-	SchedSwitch       *ebpf.ProgramSpec `ebpf:"sched_switch"`
-	SchedWakeup       *ebpf.ProgramSpec `ebpf:"sched_wakeup"`
-	TcpProbe          *ebpf.ProgramSpec `ebpf:"tcp_probe"`
-	TcpRcvSpaceAdjust *ebpf.ProgramSpec `ebpf:"tcp_rcv_space_adjust"`
+	InetSockSetState *ebpf.ProgramSpec `ebpf:"inet_sock_set_state"`
+	NetDevQueue      *ebpf.ProgramSpec `ebpf:"net_dev_queue"`
+	SchedProcessFree *ebpf.ProgramSpec `ebpf:"sched_process_free"`
+	SchedSwitch      *ebpf.ProgramSpec `ebpf:"sched_switch"`
+	SchedWakeup      *ebpf.ProgramSpec `ebpf:"sched_wakeup"`
+	TcpProbe         *ebpf.ProgramSpec `ebpf:"tcp_probe"`
 }
 
 // requestsMapSpecs contains maps before they are loaded into the kernel.
@@ -218,21 +206,20 @@ type requestsMapSpecs struct {
 //
 // It can be passed ebpf.CollectionSpec.Assign.
 type requestsVariableSpecs struct {
-	ConnsFull               *ebpf.VariableSpec `ebpf:"conns_full"`
-	InetSockSetStateNumber  *ebpf.VariableSpec `ebpf:"inet_sock_set_state_number"`
-	NetDevQueueNumber       *ebpf.VariableSpec `ebpf:"net_dev_queue_number"`
-	NoConn                  *ebpf.VariableSpec `ebpf:"no_conn"`
-	NoRequests              *ebpf.VariableSpec `ebpf:"no_requests"`
-	NoThread                *ebpf.VariableSpec `ebpf:"no_thread"`
-	Passes                  *ebpf.VariableSpec `ebpf:"passes"`
-	PlacesFull              *ebpf.VariableSpec `ebpf:"places_full"`
-	RequestsFull            *ebpf.VariableSpec `ebpf:"requests_full"`
-	SchedProcessFreeNumber  *ebpf.VariableSpec `ebpf:"sched_process_free_number"`
-	SchedSwitchNumber       *ebpf.VariableSpec `ebpf:"sched_switch_number"`
-	SchedWakeupNumber       *ebpf.VariableSpec `ebpf:"sched_wakeup_number"`
-	TcpProbeNumber          *ebpf.VariableSpec `ebpf:"tcp_probe_number"`
-	TcpRcvSpaceAdjustNumber *ebpf.VariableSpec `ebpf:"tcp_rcv_space_adjust_number"`
-	ThreadsFull             *ebpf.VariableSpec `ebpf:"threads_full"`
+	ConnsFull              *ebpf.VariableSpec `ebpf:"conns_full"`
+	InetSockSetStateNumber *ebpf.VariableSpec `ebpf:"inet_sock_set_state_number"`
+	NetDevQueueNumber      *ebpf.VariableSpec `ebpf:"net_dev_queue_number"`
+	NoConn                 *ebpf.VariableSpec `ebpf:"no_conn"`
+	NoRequests             *ebpf.VariableSpec `ebpf:"no_requests"`
+	NoThread               *ebpf.VariableSpec `ebpf:"no_thread"`
+	Passes                 *ebpf.VariableSpec `ebpf:"passes"`
+	PlacesFull             *ebpf.VariableSpec `ebpf:"places_full"`
+	RequestsFull           *ebpf.VariableSpec `ebpf:"requests_full"`
+	SchedProcessFreeNumber *ebpf.VariableSpec `ebpf:"sched_process_free_number"`
+	SchedSwitchNumber      *ebpf.VariableSpec `ebpf:"sched_switch_number"`
+	SchedWakeupNumber      *ebpf.VariableSpec `ebpf:"sched_wakeup_number"`
+	TcpProbeNumber         *ebpf.VariableSpec `ebpf:"tcp_probe_number"`
+	ThreadsFull            *ebpf.VariableSpec `ebpf:"threads_full"`
 }
 
 // requestsObjects contains all objects after they have been loaded into the kernel.
@@ -280,34 +267,32 @@ func (m *requestsMaps) Close() error {
 //
 // It can be passed to loadRequestsObjects or ebpf.CollectionSpec.LoadAndAssign.
 type requestsVariables struct {
-	ConnsFull               *ebpf.Variable `ebpf:"conns_full"`
-	InetSockSetStateNumber  *ebpf.Variable `ebpf:"inet_sock_set_state_number"`
-	NetDevQueueNumber       *ebpf.Variable `ebpf:"net_dev_queue_number"`
-	NoConn                  *ebpf.Variable `ebpf:"no_conn"`
-	NoRequests              *ebpf.Variable `ebpf:"no_requests"`
-	NoThread                *ebpf.Variable `ebpf:"no_thread"`
-	Passes                  *ebpf.Variable `ebpf:"passes"`
-	PlacesFull              *ebpf.Variable `ebpf:"places_full"`
-	RequestsFull            *ebpf.Variable `ebpf:"requests_full"`
-	SchedProcessFreeNumber  *ebpf.Variable `ebpf:"sched_process_free_number"`
-	SchedSwitchNumber       *ebpf.Variable `ebpf:"sched_switch_number"`
-	SchedWakeupNumber       *ebpf.Variable `ebpf:"sched_wakeup_number"`
-	TcpProbeNumber          *ebpf.Variable `ebpf:"tcp_probe_number"`
-	TcpRcvSpaceAdjustNumber *ebpf.Variable `ebpf:"tcp_rcv_space_adjust_number"`
-	ThreadsFull             *ebpf.Variable `ebpf:"threads_full"`
+	ConnsFull              *ebpf.Variable `ebpf:"conns_full"`
+	InetSockSetStateNumber *ebpf.Variable `ebpf:"inet_sock_set_state_number"`
+	NetDevQueueNumber      *ebpf.Variable `ebpf:"net_dev_queue_number"`
+	NoConn                 *ebpf.Variable `ebpf:"no_conn"`
+	NoRequests             *ebpf.Variable `ebpf:"no_requests"`
+	NoThread               *ebpf.Variable `ebpf:"no_thread"`
+	Passes                 *ebpf.Variable `ebpf:"passes"`
+	PlacesFull             *ebpf.Variable `ebpf:"places_full"`
+	RequestsFull           *ebpf.Variable `ebpf:"requests_full"`
+	SchedProcessFreeNumber *ebpf.Variable `ebpf:"sched_process_free_number"`
+	SchedSwitchNumber      *ebpf.Variable `ebpf:"sched_switch_number"`
+	SchedWakeupNumber      *ebpf.Variable `ebpf:"sched_wakeup_number"`
+	TcpProbeNumber         *ebpf.Variable `ebpf:"tcp_probe_number"`
+	ThreadsFull            *ebpf.Variable `ebpf:"threads_full"`
 }
 
 // requestsPrograms contains all programs after they have been loaded into the kernel.
 //
 // It can be passed to loadRequestsObjects or ebpf.CollectionSpec.LoadAndAssign.
 type requestsPrograms struct {
-	InetSockSetState  *ebpf.Program `ebpf:"inet_sock_set_state"`
-	NetDevQueue       *ebpf.Program `ebpf:"net_dev_queue"`
-	SchedProcessFree  *ebpf.Program `ebpf:"sched_process_free"`
-	SchedSwitch       *ebpf.Program `ebpf:"sched_switch"`
-	SchedWakeup       *ebpf.Program `ebpf:"sched_wakeup"`
-	TcpProbe          *ebpf.Program `ebpf:"tcp_probe"`
-	TcpRcvSpaceAdjust *ebpf.Program `ebpf:"tcp_rcv_space_adjust"`
+	InetSockSetState *ebpf.Program `ebpf:"inet_sock_set_state"`
+	NetDevQueue      *ebpf.Program `ebpf:"net_dev_queue"`
+	SchedProcessFree *ebpf.Program `ebpf:"sched_process_free"`
+	SchedSwitch      *ebpf.Program `ebpf:"sched_switch"`
+	SchedWakeup      *ebpf.Program `ebpf:"sched_wakeup"`
+	TcpProbe         *ebpf.Program `ebpf:"tcp_probe"`
 }
 
 func (p *requestsPrograms) Close() error {
@@ -318,7 +303,6 @@ func (p *requestsPrograms) Close() error {
 		p.SchedSwitch,
 		p.SchedWakeup,
 		p.TcpProbe,
-		p.TcpRcvSpaceAdjust,
 	)
 }
 

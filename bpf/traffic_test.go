@@ -30,6 +30,7 @@ func trafficKinds(n func(int) int) map[string]func() {
 		"unanswered": func() { upLoopback(); mail(n(1), loopback(closedPort)) },
 		"exchange":   func() { exchange(n(1)) },
 		"httpd":      servePages,
+		"download":   func() { download(n(1)) },
 
 		"plug":   func() { plugIn(n(1)) },
 		"bridge": bridgePorts,
@@ -118,6 +119,16 @@ func exchange(n int) {
 			must(unix.Write(pass[0], b))
 			must(unix.Read(pass[1], b))
 		}
+	}
+}
+
+// download reads all that a port sends, more slowly than it comes.
+func download(port int) {
+	fd, b := socket(unix.SOCK_STREAM), make([]byte, 4096)
+	defer unix.Close(fd)
+	check(unix.Connect(fd, loopback(port)))
+	for n := 1; n > 0; {
+		n = must(unix.Read(fd, b))
 	}
 }
 

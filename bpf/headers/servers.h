@@ -41,6 +41,31 @@ static __always_inline bool is_serving(struct cpu *cpu, struct task_struct *task
 	return task->pid && has(cpu->servers.groups, task->sched_task_group->css.serial_nr);
 }
 
+/* A child keeps the length of its listener's queue; a socket that connected has none. */
+static __always_inline bool is_accepted(struct sock *sk) { return sk->sk_max_ack_backlog; }
+
+/* Whether a thread holds the socket. If so, what it sends is sent by that thread, not by an interrupt. */
+static __always_inline bool is_held(struct sock *sk) { return sk->sk_lock.owned; }
+
+/* Whether the running thread sends data on an accepted connection, as the first at its place on this CPU.
+ * Takes the 256 places that the CPU has seen, which user space clears now and then. */
+static __always_inline bool is_first_answer(u32 *seen, struct sk_buff *skb)
+{
+	struct sock *sk = skb->sk;
+	struct place place;
+	u32 tag;
+
+	if (!sk || !skb->data_len || !is_accepted(sk))
+		return 0;
+	place = place_of(sk);
+	tag = hash_of(place);
+	seen += tag >> 24;
+	if (*seen == tag || !is_held(sk) || skb->dev->nd_net.net->ns.inum != place.net) /* or it is forwarded */
+		return 0;
+	*seen = tag;
+	return 1;
+}
+
 /* Whether events are passed on. Not on kernels that refuse tail calls in programs with functions. */
 const volatile u8 passes = 0;
 

@@ -14,6 +14,7 @@
 #define NUMBER(regs) ((regs)->orig_ax)
 #define FIRST_ARGUMENT 14 /* of a probed function, in words of struct pt_regs: rdi */
 #define RESULT(left) ((left)->ax)
+#define FUTEX 202
 #define ENTER "trace_syscall_enter"
 #define LEAVE "trace_syscall_exit"
 #elif defined(__TARGET_ARCH_arm64)
@@ -22,6 +23,7 @@
 #define NUMBER(regs) ((regs)->syscallno)
 #define FIRST_ARGUMENT 0 /* x0 */
 #define RESULT(left) ((left)->regs[0])
+#define FUTEX 98
 #define ENTER "invoke_syscall"
 #define LEAVE "syscall_trace_exit"
 #else
@@ -36,3 +38,26 @@ static __always_inline u64 number_of(struct pt_regs *regs)
 	core_read(&number, &NUMBER(regs));
 	return number;
 }
+
+#define THREAD_SIZE 16384 /* of a kernel stack, unless built for debugging or with pages of 64 KiB */
+
+static __always_inline struct pt_regs *registers_of(struct task_struct *task)
+{
+	void *stack = 0;
+
+	if (core_enum_exists(bpf_func_id, BPF_FUNC_task_pt_regs)) /* 5.15 */
+		return bpf_task_pt_regs(task);
+	core_read(&stack, &task->stack);
+	return stack + THREAD_SIZE - core_type_size(struct pt_regs);
+}
+
+/* Those of the running thread. */
+static __always_inline struct pt_regs *user_registers(void)
+{
+	if (core_enum_exists(bpf_func_id, BPF_FUNC_task_pt_regs))
+		return registers_of(bpf_get_current_task_btf());
+	return registers_of((void *)bpf_get_current_task());
+}
+
+/* Whether the running thread is in a system call. It is not if an interrupt found it in user space. */
+static __always_inline bool in_system_call(void) { return (s64)number_of(user_registers()) >= 0; }

@@ -1,4 +1,4 @@
-/* Answers /CPU after that much CPU time, in µs. Its first line of output is the port.
+/* Answers /CPU/SLEEP after that much CPU time and sleep, in µs. Its first line of output is the port.
  * Its argument says which threads read, compute and answer:
  *
  *   threads  one for each connection does all
@@ -14,7 +14,7 @@
 #include <unistd.h>
 
 struct job {
-	int fd, cpu;
+	int fd, cpu, sleep;
 };
 
 static int listener, todo[2], done[2], offload;
@@ -31,7 +31,7 @@ static int receive(struct job *j)
 {
 	char request[1024] = "";
 
-	if (read(j->fd, request, sizeof(request) - 1) > 0 && sscanf(request, "GET /%d", &j->cpu) == 1)
+	if (read(j->fd, request, sizeof(request) - 1) > 0 && sscanf(request, "GET /%d/%d", &j->cpu, &j->sleep) == 2)
 		return 1;
 	close(j->fd);
 	return 0;
@@ -42,6 +42,8 @@ static struct job *compute(struct job *j)
 	for (long end = used() + j->cpu; used() < end;)
 		for (volatile int i = 0; i < 2000; i++)
 			;
+	if (j->sleep)
+		usleep(j->sleep);
 	return j;
 }
 

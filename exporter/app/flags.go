@@ -93,7 +93,7 @@ func newApp() (*kingpin.Application, *options) {
 	app.Flag("throttle.window", "Trailing window of the throttle ratio.").Default("60s").DurationVar(&o.window)
 
 	app.Flag("whatif.unlimited", "With --collector.whatif, also estimate a sufficient CPU limit for containers without one. Each of them that uses CPU then costs as much as a container with a limit.").BoolVar(&o.unlimited)
-	app.Flag("requests.max-connections", "Maximum number of open connections whose requests are measured. Memory is allocated at startup: 0.2 KiB per connection.").Default(strconv.Itoa(bpf.DefaultMaxConnections)).IntVar(&o.maxConns)
+	app.Flag("requests.max-connections", "Maximum number of open connections whose requests are measured. Memory is allocated at startup: 0.1 KiB per connection.").Default(strconv.Itoa(bpf.DefaultMaxConnections)).IntVar(&o.maxConns)
 	app.Flag("birth.count-always", "Count the system calls of pod starts from the first one, with hooks that stay attached. By default they are attached when a pod's cgroup is created, or off-cluster when a container runtime is executed, so the first moments are not counted.").BoolVar(&o.birthAlways)
 
 	app.Flag("kubernetes", "Get the names of containers from the API server: on, off, or auto (on in a cluster).").Default("auto").EnumVar(&o.kubernetes, "auto", "on", "off")
