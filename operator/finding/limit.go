@@ -45,8 +45,8 @@ func ShareLimit(w *v1alpha1.KernelWhisper, workloads []*v1alpha1.WorkloadWhisper
 	var shared *v1alpha1.Recommendation
 	container, present := ContainerIn(w), *w.Spec.Evidence.CPULimitCores
 	highest := present
-	// Limits are raised automatically by verified reports, so these take no figure of others. Figures come
-	// from the status, which users can't write.
+	// A finding with a known reporter can resize its pod, so it accepts no limit from a finding without one.
+	// Limits come from the status, which users can't write.
 	offer := func(st *v1alpha1.FindingStatus) {
 		r := v1alpha1.ForCPULimit(st.Recommendations)
 		if r == nil || st.Reporter == "" && w.Status.Reporter != "" {
