@@ -94,13 +94,15 @@ func span(d time.Duration) string { return "[" + model.Duration(d).String() + "]
 // deciding has the queries whose answers begin and end findings. The first one says which containers there
 // are. The first three need no rule.
 func (s selection) deciding() []query {
+	limit := "workload:kernel_gossip_cpu_limit_cores:min{" + s.own + "}"
 	return []query{
 		{about: "replicas", expr: "count by (" + byContainer + ") (max by (cluster, namespace, pod, container, workload, workload_kind) (" + s.info + "))",
 			take: func(f *figures, v *model.Sample) { f.Replicas = new(int64(v.Value)) }},
 		{about: "limit", expr: s.ofReplicas("min", "cpu_limit_cores"), take: cores(func(f *figures) **float64 { return &f.CPULimitCores })},
 		{about: "recommended limit", expr: s.ofReplicas("max", "cpu_recommended_limit_cores"), take: takeRecommended},
 		{about: "needed limit", expr: "max by (" + byContainer + ", budget, source) (workload:kernel_gossip_cpu_limit_enough_cores:max7d{" + s.own + "})", take: takeNeeded},
-		{about: "periods of unknown demand", expr: "max by (" + byContainer + ") (workload:kernel_gossip_cpu_limit_untold_periods:ratio_rate10m{" + s.own + "})",
+		// For ten minutes after a change of the limit, the share includes periods at the earlier one.
+		{about: "periods of unknown demand", expr: "max by (" + byContainer + ") (workload:kernel_gossip_cpu_limit_untold_periods:ratio_rate10m{" + s.own + "} unless " + limit + " != " + limit + " offset 10m)",
 			take: func(f *figures, v *model.Sample) { f.untold = new(float64(v.Value)) }},
 		{about: "periods of unknown demand in the last week", expr: s.week("max_over_time", "cpu_limit_untold_periods:increase1h") + " > 0",
 			take: func(f *figures, _ *model.Sample) { f.saturated = true }},

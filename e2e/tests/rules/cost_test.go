@@ -2,16 +2,12 @@ package rules_test
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"log/slog"
 	"math"
-	"net/http"
-	"net/http/httptest"
 	"net/url"
 	"path/filepath"
 	"runtime"
-	"strings"
 	"testing"
 	"time"
 
@@ -28,11 +24,9 @@ import (
 	"github.com/prometheus/prometheus/util/teststorage"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	polled "github.com/kernel-gossip/kernel-gossip/operator/prometheus"
-	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
 const (
@@ -164,27 +158,12 @@ func BenchmarkCost(b *testing.B) {
 	}
 
 	answering := 0.0 // CPU time; the operator asks one question after another
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if !strings.HasSuffix(r.URL.Path, "/query") {
-			http.NotFound(w, r)
-			return
-		}
+	client := serve(b, func(ctx context.Context, expr string) (promql.Vector, error) {
 		runtime.LockOSThread()
 		defer runtime.UnlockOSThread()
 		defer func(before float64) { answering += cpuSeconds(b, unix.RUSAGE_THREAD) - before }(cpuSeconds(b, unix.RUSAGE_THREAD))
-		found, err := query(r.Context(), r.FormValue("query"), end)
-		if err != nil {
-			http.Error(w, err.Error(), http.StatusBadRequest)
-			return
-		}
-		if found == nil {
-			found = promql.Vector{}
-		}
-		_ = json.NewEncoder(w).Encode(map[string]any{"status": "success", "data": map[string]any{"resultType": "vector", "result": found}})
-	}))
-	b.Cleanup(server.Close)
-	client, err := polled.NewClient(server.URL, "")
-	require.NoError(b, err)
+		return query(ctx, expr, end)
+	})
 	registry := prometheus.NewRegistry()
 	alerts, found := 0, &findings{}
 	poller := polled.New(polled.Options{
@@ -208,14 +187,4 @@ func BenchmarkCost(b *testing.B) {
 	}
 	require.Len(b, *found, costContainers/2/4, "a quarter of the workloads")
 	b.Logf("%d alerts fire", alerts)
-}
-
-// findings is a store of findings that begin.
-type findings []*v1alpha1.WorkloadWhisper
-
-func (f *findings) AcceptWorkload(_ context.Context, r workload.Report) error {
-	w := &v1alpha1.WorkloadWhisper{Spec: v1alpha1.WorkloadWhisperSpec{WorkloadKind: r.Kind, WorkloadName: r.Name, ContainerName: r.Container, Finding: r.Finding, Evidence: r.Evidence}}
-	w.Namespace, w.Status.Phase, w.Status.LastSeen = r.Namespace, v1alpha1.Active, &metav1.Time{Time: r.Started}
-	*f = append(*f, w)
-	return nil
 }
