@@ -43,6 +43,8 @@ type instruments struct {
 	network, security          *totals
 	requests                   *totals
 	totals                     []*totals // all of them
+
+	unpaired map[uint64]trace.Period // see withNested
 }
 
 func newInstruments() (in instruments) {

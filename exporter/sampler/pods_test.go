@@ -7,7 +7,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/kernel-gossip/kernel-gossip/bpf/trace"
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
 	"github.com/kernel-gossip/kernel-gossip/exporter/pods"
 )
@@ -89,31 +88,4 @@ func TestWithoutTheCPUControllerCountsAreAbsent(t *testing.T) {
 	assert.Nil(t, c.Memory.Reclaim)
 	assert.Nil(t, c.Memory.OOM)
 	assert.NotNil(t, c.Network, "a socket knows its own cgroup")
-}
-
-// crun sets a container's quota on two cgroups. Any other nested quota was set by the container
-// itself.
-func TestPeriodsOfBothQuotas(t *testing.T) {
-	const ms = time.Millisecond
-	period := func(start, denied, quota time.Duration) trace.Period {
-		return trace.Period{Start: start, Used: 20 * ms, Denied: denied, Throttled: denied > 0, Quota: quota, Length: 100 * ms}
-	}
-	m := newMachine()
-	m.group(1, "/a")
-	m.owners[2], m.owners[3] = 1, 1
-	s := m.sampler(Config{Tracer: m})
-	s.Sample()
-	m.periods = map[uint64][]trace.Period{
-		1: {period(1000*ms, 30*ms, 20*ms), period(1100*ms, 0, 20*ms), period(1200*ms, 0, 20*ms)},
-		2: {period(1040*ms, 50*ms, 20*ms), period(1140*ms, 70*ms, 20*ms), period(1240*ms, 0, 20*ms)},
-		3: {period(1240*ms, 50*ms, 10*ms)},
-	}
-	denied := find(t, s.next(), "/a").Denied
-	assert.EqualValues(t, 2, denied.Count())
-	assert.Equal(t, 120*ms, denied.Sum, "both stop the threads for the same time")
-
-	// crun rounds the outer quota up: the inner one, of 125m, throttles more.
-	own := []trace.Period{period(2000*ms, 0, 13*ms), period(2100*ms, 0, 13*ms)}
-	joinNested(own, []trace.Period{period(2040*ms, 80*ms, 12500*time.Microsecond), period(2140*ms, 80*ms, 11*ms)})
-	assert.Equal(t, []trace.Period{period(2000*ms, 80*ms, 13*ms), period(2100*ms, 0, 13*ms)}, own)
 }

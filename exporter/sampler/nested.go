@@ -1,0 +1,69 @@
+package sampler
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kernel-gossip/kernel-gossip/bpf/trace"
+	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
+)
+
+// withNested joins the periods of nested cgroups to those of their containers. It changes periods.
+//
+// The two period timers are out of phase, so a read can fall between the ends of two periods that belong
+// together. The earlier one then waits for the next read, once.
+func (s *Sampler) withNested(periods map[uint64][]trace.Period) map[uint64][]trace.Period {
+	waited := s.unpaired
+	s.unpaired = map[uint64]trace.Period{}
+	if periods == nil {
+		periods = map[uint64][]trace.Period{}
+	}
+	for id, p := range waited {
+		periods[id] = slices.Insert(periods[id], 0, p)
+	}
+	postponeLast := func(id uint64) {
+		ps := periods[id]
+		last := ps[len(ps)-1]
+		if _, one := s.unpaired[id]; one || last == waited[id] {
+			return
+		}
+		if s.unpaired[id], periods[id] = last, ps[:len(ps)-1]; len(ps) == 1 {
+			delete(periods, id)
+		}
+	}
+	for id, nested := range periods {
+		group, ok := s.Tree.Owner(cgroup.ID(id))
+		owner := uint64(group)
+		if !ok || owner == id {
+			continue
+		}
+		own, last := periods[owner], nested[len(nested)-1]
+		switch {
+		case len(own) == 0 || last.Start-own[len(own)-1].Start >= last.Length/2:
+			postponeLast(id)
+		case own[len(own)-1].Start-last.Start > last.Length/2 && limitOf(own[len(own)-1]).Rounds(limitOf(last)):
+			postponeLast(owner)
+		}
+		joinNested(periods[owner], periods[id])
+	}
+	return periods
+}
+
+// joinNested adds to a container's periods the throttling by the same limit on a nested cgroup,
+// as set by crun: either quota stops all threads, and both for the same time. Any other nested
+// quota was set by the container itself and throttles only a part of it.
+func joinNested(own, nested []trace.Period) {
+	i := 0
+	for _, n := range nested {
+		if !n.Throttled {
+			continue
+		}
+		for i+1 < len(own) && (own[i+1].Start-n.Start).Abs() <= (own[i].Start-n.Start).Abs() {
+			i++
+		}
+		if i < len(own) && limitOf(own[i]).Rounds(limitOf(n)) && (own[i].Start-n.Start).Abs() < n.Length+time.Millisecond {
+			own[i].Throttled = true
+			own[i].Denied = max(own[i].Denied, n.Denied)
+		}
+	}
+}

@@ -1,0 +1,77 @@
+package sampler
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/kernel-gossip/kernel-gossip/bpf/trace"
+)
+
+// crun sets a container's quota on two cgroups. Any other nested quota was set by the container
+// itself.
+func TestPeriodsOfBothQuotas(t *testing.T) {
+	const ms = time.Millisecond
+	period := func(start, denied, quota time.Duration) trace.Period {
+		return trace.Period{Start: start, Used: 20 * ms, Denied: denied, Throttled: denied > 0, Quota: quota, Length: 100 * ms}
+	}
+	m := newMachine()
+	m.group(1, "/a")
+	m.owners[2], m.owners[3] = 1, 1
+	s := m.sampler(Config{Tracer: m})
+	s.Sample()
+	m.periods = map[uint64][]trace.Period{
+		1: {period(1000*ms, 30*ms, 20*ms), period(1100*ms, 0, 20*ms), period(1200*ms, 0, 20*ms)},
+		2: {period(1040*ms, 50*ms, 20*ms), period(1140*ms, 70*ms, 20*ms), period(1240*ms, 0, 20*ms)},
+		3: {period(1240*ms, 50*ms, 10*ms)},
+	}
+	denied := find(t, s.next(), "/a").Denied
+	assert.EqualValues(t, 2, denied.Count())
+	assert.Equal(t, 120*ms, denied.Sum, "both stop the threads for the same time")
+
+	// crun rounds the outer quota up: the inner one, of 125m, throttles more.
+	own := []trace.Period{period(2000*ms, 0, 13*ms), period(2100*ms, 0, 13*ms)}
+	joinNested(own, []trace.Period{period(2040*ms, 80*ms, 12500*time.Microsecond), period(2140*ms, 80*ms, 11*ms)})
+	assert.Equal(t, []trace.Period{period(2000*ms, 80*ms, 13*ms), period(2100*ms, 0, 13*ms)}, own)
+}
+
+// Each throttled period counts once, wherever a read falls between the ends of the two cgroups' periods.
+func TestPeriodsOfBothQuotasAcrossReads(t *testing.T) {
+	const ms, length, periods = time.Millisecond, 100 * time.Millisecond, 60
+	for _, c := range []struct {
+		name         string
+		outer, inner int // each n-th period is throttled
+		want         int
+	}{
+		{"only the inner one", periods + 1, 1, periods},
+		{"only the outer one", 1, periods + 1, periods},
+		{"both, now and then", 3, 3, periods / 3},
+	} {
+		for offset := -length / 2; offset < length/2; offset += 10 * ms {
+			for phase := 5 * ms; phase < length; phase += 10 * ms {
+				m := newMachine()
+				m.group(1, "/a")
+				m.owners[2] = 1
+				s := m.sampler(Config{Tracer: m})
+				s.Sample()
+				reads := make([]map[uint64][]trace.Period, periods/10+3)
+				add := func(id uint64, start, quota time.Duration, throttled bool) {
+					read := (start + length + phase) / time.Second
+					if reads[read] == nil {
+						reads[read] = map[uint64][]trace.Period{}
+					}
+					reads[read][id] = append(reads[read][id], trace.Period{Start: start, Quota: quota, Length: length, Throttled: throttled})
+				}
+				for i := 1; i <= periods; i++ {
+					add(1, time.Duration(i)*length, 13*ms, i%c.outer == 0)
+					add(2, time.Duration(i)*length+offset, 12500*time.Microsecond, i%c.inner == 0)
+				}
+				for _, m.periods = range reads {
+					s.next()
+				}
+				assert.EqualValues(t, c.want, find(t, s.Snapshot(), "/a").Denied.Count(), "%s, offset %s, phase %s", c.name, offset, phase)
+			}
+		}
+	}
+}
