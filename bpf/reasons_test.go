@@ -175,7 +175,11 @@ func TestNeedlessThrottlingInAPod(t *testing.T) {
 		t.Skip("before Linux 6.6 a container's own limit counts alone")
 	}
 	tracer := attachAll(t, Config{}, ProbeRunqueue)
-	const cpu, within = 0, 100 * time.Millisecond
+	const cpu = 0
+	if !guest() {
+		// Some hosts' kernels don't report each switch to idle. The time until the next switch is then lost.
+		defer newGroup(t).duty(t, cpu, 100*time.Microsecond, 5*time.Millisecond).kill()
+	}
 	for range 3 {
 		pod := newGroup(t)
 		container := newGroupIn(t, pod)
@@ -189,22 +193,13 @@ func TestNeedlessThrottlingInAPod(t *testing.T) {
 			return idleTime(t, cpu), all[container.id]
 		}
 		time.Sleep(300 * time.Millisecond)
-		// Some hosts' kernels don't report each switch to idle. Another round keeps the cgroups, and so the
-		// phases of their periods.
-		var idle, needless time.Duration
-		for range 3 {
-			idleBefore, needlessBefore := read()
-			time.Sleep(3 * time.Second)
-			idle, needless = read()
-			idle, needless = idle-idleBefore, needless-needlessBefore
-			t.Logf("the CPU was idle for %s, the container needlessly throttled for %s", idle, needless)
-			if guest() || (idle-needless).Abs() <= within {
-				break
-			}
-		}
+		idle, needless := read()
+		time.Sleep(3 * time.Second)
+		idleLater, needlessLater := read()
 		process.kill()
-		assert.InDelta(t, idle, needless, float64(within))
-		report(tracer, ProbeRunqueue, "needless throttling in a pod with the same limit, idle time", agreement(needless, idle))
+		t.Logf("the CPU was idle for %s, the container needlessly throttled for %s", idleLater-idle, needlessLater-needless)
+		assert.InDelta(t, idleLater-idle, needlessLater-needless, float64(100*time.Millisecond))
+		report(tracer, ProbeRunqueue, "needless throttling in a pod with the same limit, idle time", agreement(needlessLater-needless, idleLater-idle))
 	}
 }
 
