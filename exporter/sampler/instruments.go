@@ -44,7 +44,7 @@ type instruments struct {
 	requests                   *totals
 	totals                     []*totals // all of them
 
-	unpaired map[uint64]trace.Period // see withNested
+	unpaired map[uint64]trace.Period // by cgroup, the period that withNested keeps for the next read
 }
 
 func newInstruments() (in instruments) {

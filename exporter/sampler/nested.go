@@ -24,10 +24,11 @@ func (s *Sampler) withNested(periods map[uint64][]trace.Period) map[uint64][]tra
 	postponeLast := func(id uint64) {
 		ps := periods[id]
 		last := ps[len(ps)-1]
-		if _, one := s.unpaired[id]; one || last == waited[id] {
+		if _, taken := s.unpaired[id]; taken || last == waited[id] {
 			return
 		}
-		if s.unpaired[id], periods[id] = last, ps[:len(ps)-1]; len(ps) == 1 {
+		s.unpaired[id], periods[id] = last, ps[:len(ps)-1]
+		if len(periods[id]) == 0 {
 			delete(periods, id)
 		}
 	}

@@ -101,7 +101,7 @@ func (s selection) deciding() []query {
 		{about: "limit", expr: s.ofReplicas("min", "cpu_limit_cores"), take: cores(func(f *figures) **float64 { return &f.CPULimitCores })},
 		{about: "recommended limit", expr: s.ofReplicas("max", "cpu_recommended_limit_cores"), take: takeRecommended},
 		{about: "needed limit", expr: "max by (" + byContainer + ", budget, source) (workload:kernel_gossip_cpu_limit_enough_cores:max7d{" + s.own + "})", take: takeNeeded},
-		// For ten minutes after a change of the limit, the share includes periods at the earlier one.
+		// Left out for ten minutes after the limit changes: the share still includes periods at the old limit.
 		{about: "periods of unknown demand", expr: "max by (" + byContainer + ") (workload:kernel_gossip_cpu_limit_untold_periods:ratio_rate10m{" + s.own + "} unless " + limit + " != " + limit + " offset 10m)",
 			take: func(f *figures, v *model.Sample) { f.untold = new(float64(v.Value)) }},
 		{about: "periods of unknown demand in the last week", expr: s.week("max_over_time", "cpu_limit_untold_periods:increase1h") + " > 0",
