@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
@@ -107,16 +108,31 @@ func readable(ms *float64) *metav1.Duration {
 	return &metav1.Duration{Duration: time.Duration(math.Round(10*(*ms))) * 100 * time.Microsecond}
 }
 
+// OnlyAddsStages reports whether the new version (next) describes the same pod start as the old
+// version, with more stages. That happens if the Event about an image pull arrives late.
+func OnlyAddsStages(old, next *v1alpha1.PodBirthCertificate) bool {
+	if old == nil || len(next.Spec.Stages) <= len(old.Spec.Stages) {
+		return false
+	}
+	rest := next.Spec
+	rest.Stages = old.Spec.Stages
+	return equality.Semantic.DeepEqual(old.Spec, rest)
+}
+
 // supersedes reports whether a report of a pod start replaces the previous report. A pod starts
 // only once, but a restarted exporter may mistake the restart of one container for the pod's start.
-// An exporter's report is therefore kept, unless it is incomplete and the new report is complete. A
-// report that does not state whether it is complete is replaced by any newer report.
+// An exporter's report is therefore kept, unless the new report only adds stages, or unless only
+// the new report is complete. A report that does not state whether it is complete is replaced by
+// any newer report.
 func supersedes(old, next *v1alpha1.PodBirthCertificate) bool {
 	if SameSpec(old, next) {
 		return false
 	}
 	if old.Spec.Unverified != next.Spec.Unverified {
 		return old.Spec.Unverified
+	}
+	if OnlyAddsStages(old, next) {
+		return true
 	}
 	if was := old.Spec.Complete; was != nil {
 		now := next.Spec.Complete

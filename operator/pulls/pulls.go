@@ -4,17 +4,16 @@ package pulls
 
 import (
 	"context"
-	"fmt"
 	"log/slog"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/cache"
 
@@ -25,16 +24,30 @@ import (
 const (
 	reason = "Pulled" // The kubelet defines this reason in pkg/kubelet/events/event.go.
 	byPod  = "pod"
-	// resolution is the precision of an Event's time, which is truncated to the second.
-	resolution = time.Second
+	// sandbox is the name of a pod's sandbox in a report. The sandbox has no Event.
+	sandbox = "sandbox"
+	// The kubelet sends its Events one at a time, so on a busy node they arrive after the exporter's
+	// report. The cache is therefore checked again, maxChecks times at recheckInterval.
+	maxChecks, recheckInterval = 30, 2 * time.Second
+	// maxPending is the number of reports that can wait for Events. Further reports keep the pulls
+	// that were known when they arrived.
+	maxPending = 250
 )
 
 // Sink adds image pulls and passes all signals on to the next sink.
 type Sink struct {
-	next   intake.Sink
-	events cache.Indexer
-	run    func(ctx context.Context)
-	log    *slog.Logger
+	next    intake.Sink
+	events  cache.Indexer
+	run     func(ctx context.Context)
+	pending chan pending
+	log     *slog.Logger
+}
+
+// pending is a stored report whose Events may still arrive.
+type pending struct {
+	report event.Signal // as the exporter sent it
+	stored int          // the number of stages that were stored
+	checks int          // the number of remaining checks
 }
 
 // New returns a Sink that passes signals on to the next sink. It caches the Events about pulls for
@@ -46,7 +59,7 @@ func New(next intake.Sink, core rest.Interface, log *slog.Logger) *Sink {
 		ListerWatcher: list, ObjectType: &corev1.Event{}, Handler: cache.ResourceEventHandlerFuncs{}, Transform: trim,
 		Indexers: cache.Indexers{byPod: func(o any) ([]string, error) { return []string{string(o.(*corev1.Event).InvolvedObject.UID)}, nil }},
 	})
-	return &Sink{next: next, events: kept.(cache.Indexer), run: informer.RunWithContext, log: log}
+	return &Sink{next: next, events: kept.(cache.Indexer), run: informer.RunWithContext, pending: make(chan pending, maxPending), log: log}
 }
 
 // trim removes the fields of an Event that this package does not use, to save memory.
@@ -62,80 +75,90 @@ func trim(o any) (any, error) {
 	}, nil
 }
 
-// Run watches the Events until ctx ends.
-func (s *Sink) Run(ctx context.Context) { s.run(ctx) }
+// Run watches the Events, and adds those that arrive after a report, until ctx ends.
+func (s *Sink) Run(ctx context.Context) {
+	var watching sync.WaitGroup
+	defer watching.Wait()
+	watching.Go(func() { s.run(ctx) })
+	wait.UntilWithContext(ctx, s.recheck, recheckInterval)
+}
 
 // Accept adds the known image pulls of a pod to the report of its start. Other signals are passed
-// on unchanged.
+// on unchanged. Accept never waits for a missing Event, because a timeout would make the exporter
+// pause all reports from its node.
 func (s *Sink) Accept(ctx context.Context, signal event.Signal) error {
 	if signal.Type != event.TypePodCreation || signal.Birth == nil || signal.PodUID == "" {
 		return s.next.Accept(ctx, signal)
 	}
-	events, err := s.events.ByIndex(byPod, signal.PodUID)
-	if err != nil {
-		s.log.WarnContext(ctx, "Failed to add image pulls to a PodBirthCertificate", "namespace", signal.Namespace, "pod", signal.PodName, "err", err)
+	events := s.eventsOf(ctx, signal)
+	completed := withPulls(signal, events)
+	if err := s.next.Accept(ctx, completed); err != nil {
+		return err
 	}
-	if len(events) > 0 {
-		creation := *signal.Birth
-		creation.Timeline = slices.Clone(creation.Timeline)
-		began := signal.Timestamp.Add(-creation.Duration())
-		for _, o := range events {
-			if step, ok := stepOf(o.(*corev1.Event), began); ok && len(creation.Timeline) < event.MaxTimeline {
-				creation.Timeline = append(creation.Timeline, step)
+	s.await(pending{report: signal, stored: len(completed.Birth.Timeline), checks: maxChecks}, events)
+	return nil
+}
+
+// await queues a report for another check, unless each of its containers has an Event.
+func (s *Sink) await(p pending, events []*corev1.Event) {
+	missing := slices.ContainsFunc(p.report.Birth.Containers, func(c event.BirthContainer) bool {
+		return c.Name != sandbox && !slices.ContainsFunc(events, func(e *corev1.Event) bool { return containerOf(e) == c.Name })
+	})
+	if missing && p.checks > 0 {
+		select {
+		case s.pending <- p:
+		default:
+		}
+	}
+}
+
+// recheck stores each pending report again if it has gained an image pull.
+func (s *Sink) recheck(ctx context.Context) {
+	for range len(s.pending) {
+		p := <-s.pending
+		p.checks--
+		events := s.eventsOf(ctx, p.report)
+		if completed := withPulls(p.report, events); len(completed.Birth.Timeline) > p.stored {
+			if err := s.next.Accept(ctx, completed); err != nil {
+				s.warn(ctx, p.report, err)
+				events = nil // so that the next check tries again
+			} else {
+				p.stored = len(completed.Birth.Timeline)
 			}
 		}
-		signal.Birth = &creation
+		s.await(p, events)
 	}
-	return s.next.Accept(ctx, signal)
 }
 
-// pulled matches the kubelet's message from pkg/kubelet/images/image_manager.go. The message
-// includes the image size since Kubernetes 1.30.
-var pulled = regexp.MustCompile(`^Successfully pulled image "([^"]+)" in (\S+)(?: \((\S+) including waiting\))?(?:\. Image size: (\d+) bytes)?`)
-
-// stepOf converts an image pull to a stage of a pod start. The second argument is the time at which
-// the start began. stepOf returns false if the image was already present.
-func stepOf(e *corev1.Event, began time.Time) (event.Step, bool) {
-	m := pulled.FindStringSubmatch(e.Message)
-	if m == nil {
-		return event.Step{}, false
+// eventsOf returns the cached Events of a report's pod, sorted by name.
+func (s *Sink) eventsOf(ctx context.Context, signal event.Signal) (events []*corev1.Event) {
+	cached, err := s.events.ByIndex(byPod, signal.PodUID)
+	if err != nil {
+		s.warn(ctx, signal, err)
 	}
-	took, err := time.ParseDuration(m[2])
-	if err != nil || took < 0 {
-		return event.Step{}, false
+	for _, o := range cached {
+		events = append(events, o.(*corev1.Event))
 	}
-	whole, err := time.ParseDuration(m[3])
-	if err != nil || whole < took {
-		whole = took
-	}
-	ended := e.LastTimestamp.Time
-	if ended.IsZero() {
-		ended = e.EventTime.Truncate(resolution)
-	}
-	precision, length := event.Milliseconds(resolution), event.Milliseconds(whole)
-	step := event.Step{
-		TimestampMs: event.Milliseconds(ended.Add(-whole).Sub(began)), PrecisionMs: &precision, DurationMs: &length,
-		Actor: "kubelet", Action: "pulled the image", Details: m[1],
-	}
-	if size, err := strconv.ParseUint(m[4], 10, 64); err == nil {
-		step.Details += ", " + megabytes(size)
-	}
-	if waited := whole - took; waited >= 100*time.Millisecond {
-		step.Details += fmt.Sprintf(", after waiting for %s", waited)
-	}
-	step.Details = event.Truncate(step.Details, event.MaxDetailsBytes)
-	// The field path has the form spec.containers{app} or spec.initContainers{app}.
-	if _, name, ok := strings.Cut(e.InvolvedObject.FieldPath, "ontainers{"); ok {
-		step.Container = strings.TrimSuffix(name, "}")
-	}
-	return step, true
+	slices.SortFunc(events, func(a, b *corev1.Event) int { return strings.Compare(a.Name, b.Name) })
+	return events
 }
 
-// megabytes formats a size in decimal units, as image registries do.
-func megabytes(n uint64) string {
-	const mega, kilo = 1e6, 1e3
-	if n < mega {
-		return fmt.Sprintf("%.1f kB", float64(n)/kilo)
+func (s *Sink) warn(ctx context.Context, signal event.Signal, err error) {
+	s.log.WarnContext(ctx, "Failed to add image pulls to a PodBirthCertificate", "namespace", signal.Namespace, "pod", signal.PodName, "err", err)
+}
+
+// withPulls returns a copy of a report that includes the image pulls among the Events.
+func withPulls(signal event.Signal, events []*corev1.Event) event.Signal {
+	creation := *signal.Birth
+	creation.Timeline = slices.Clone(creation.Timeline)
+	began := signal.Timestamp.Add(-creation.Duration())
+	for _, e := range events {
+		step, ok := stepOf(e, began)
+		// A pull that began after the start had ended belongs to a restart.
+		if ok && event.Duration(step.TimestampMs) <= creation.Duration() && len(creation.Timeline) < event.MaxTimeline {
+			creation.Timeline = append(creation.Timeline, step)
+		}
 	}
-	return fmt.Sprintf("%.1f MB", float64(n)/mega)
+	signal.Birth = &creation
+	return signal
 }

@@ -3,6 +3,7 @@ package pulls
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
@@ -19,11 +20,17 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 )
 
-type sink struct{ last event.Signal }
+type sink struct {
+	last     event.Signal
+	accepted int
+	err      error
+}
 
 func (s *sink) Accept(_ context.Context, signal event.Signal) error {
-	s.last = signal
-	return nil
+	if s.err == nil {
+		s.last, s.accepted = signal, s.accepted+1
+	}
+	return s.err
 }
 
 func kubeEvent(name, message, path string, at time.Time) *corev1.Event {
@@ -51,7 +58,7 @@ func following(t *testing.T, next *sink, events ...*corev1.Event) *Sink {
 	}))
 	t.Cleanup(server.Close)
 	s := New(next, corev1client.NewForConfigOrDie(&rest.Config{Host: server.URL}).RESTClient(), slog.New(slog.DiscardHandler))
-	go s.Run(t.Context())
+	go s.run(t.Context())
 	require.Eventually(t, func() bool { return len(s.events.List()) == len(events) }, time.Minute, 20*time.Millisecond)
 	return s
 }
@@ -65,6 +72,7 @@ func TestPullsAreStages(t *testing.T) {
 		kubeEvent("b", `Container image "shop/log:2" already present on machine`, "spec.containers{log}", second),
 		kubeEvent("c", `Successfully pulled image "shop/migrate:1" in 300ms (1.3s including waiting). Image size: 4200 bytes.`, "spec.initContainers{migrate}", second.Add(time.Second)),
 		kubeEvent("d", `Successfully pulled image "old" in 40ms`, "", second.Add(time.Second)),
+		kubeEvent("f", `Successfully pulled image "shop/cart:1" in 90ms (90ms including waiting)`, "spec.containers{app}", second.Add(15*time.Second)), // a restart
 		kubeEvent("e", `Successfully pulled image "odd" in ages`, "", second),
 	)
 	creation := &event.Birth{DurationNs: 5e9, Timeline: []event.Step{{Actor: "kubelet", Action: "made the pod's cgroup"}}}
@@ -90,6 +98,51 @@ func TestPullsAreStages(t *testing.T) {
 	signal.PodUID, signal.Birth = "u-1", &full
 	require.NoError(t, s.Accept(t.Context(), signal))
 	assert.Len(t, next.last.Birth.Timeline, event.MaxTimeline)
+}
+
+// startOf returns the report of a start whose containers are the sandbox, app and log.
+func startOf(began time.Time) event.Signal {
+	return event.Signal{
+		Head:  event.Head{Type: event.TypePodCreation, PodUID: "u-1", Timestamp: began.Add(5 * time.Second)},
+		Birth: &event.Birth{DurationNs: 5e9, Containers: []event.BirthContainer{{Name: "sandbox"}, {Name: "app"}, {Name: "log"}}},
+	}
+}
+
+func TestEventsThatArriveAfterTheReport(t *testing.T) {
+	began, next := time.Date(2026, 11, 1, 12, 0, 0, 0, time.UTC), &sink{}
+	s := New(next, nil, slog.New(slog.DiscardHandler))
+	require.NoError(t, s.Accept(t.Context(), startOf(began)))
+	s.recheck(t.Context())
+	assert.Equal(t, 1, next.accepted, "the report is stored at once, and is not repeated without a new pull")
+
+	require.NoError(t, s.events.Add(kubeEvent("a", `Successfully pulled image "shop/cart:1" in 575ms`, "spec.containers{app}", began.Add(3*time.Second))))
+	next.err = errors.New("the API server is unreachable")
+	s.recheck(t.Context())
+	next.err = nil
+	s.recheck(t.Context())
+	s.recheck(t.Context())
+	assert.Equal(t, 2, next.accepted, "the pull is stored once")
+	require.Len(t, next.last.Birth.Timeline, 1)
+	assert.Equal(t, "app", next.last.Birth.Timeline[0].Container)
+
+	require.NoError(t, s.events.Add(kubeEvent("b", `Container image "shop/log:2" already present on machine`, "spec.containers{log}", began)))
+	s.recheck(t.Context())
+	assert.Equal(t, 2, next.accepted, "an image that was present adds no stage")
+	assert.Empty(t, s.pending, "each container has its Event")
+}
+
+func TestWaitingForEventsIsBounded(t *testing.T) {
+	next := &sink{}
+	s := New(next, nil, slog.New(slog.DiscardHandler))
+	for range 2 * maxPending {
+		require.NoError(t, s.Accept(t.Context(), startOf(time.Unix(0, 0))))
+	}
+	assert.Equal(t, 2*maxPending, next.accepted)
+	for range maxChecks {
+		assert.Len(t, s.pending, maxPending)
+		s.recheck(t.Context())
+	}
+	assert.Empty(t, s.pending)
 }
 
 func FuzzStepOf(f *testing.F) {

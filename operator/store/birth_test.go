@@ -93,6 +93,18 @@ func TestOneCertificatePerPod(t *testing.T) {
 	}
 }
 
+// The kubelet's Event about an image pull can arrive after the exporter's report.
+func TestLateImagePullIsAdded(t *testing.T) {
+	inBoth(t, func(t *testing.T, b *bed) {
+		first, second := podStart(noon()), podStart(noon())
+		first.Birth.Complete, second.Birth.Complete = new(true), new(true)
+		second.Birth.Timeline = append(second.Birth.Timeline, event.Step{PrecisionMs: new(1000.0), DurationMs: new(575.0), Actor: "kubelet", Action: "pulled the image"})
+		got := b.sendBirths(first, second, first)
+		assert.Len(t, got.Spec.Stages, len(second.Birth.Timeline))
+		assert.EqualValues(t, 2, b.writes("file")+b.writes("spec"))
+	})
+}
+
 func TestLateBirths(t *testing.T) {
 	inBoth(t, func(t *testing.T, b *bed) {
 		first := b.sendBirths(podStart(noon()))

@@ -211,7 +211,7 @@ func (s *storage) writeWhisper(ctx context.Context, p finding.Pod, signals []eve
 }
 
 // writeBirth merges signals into their PodBirthCertificate and writes the object. It returns the
-// object only if the object changed.
+// object only if users should be notified of the change.
 func (s *storage) writeBirth(ctx context.Context, id finding.Key, p finding.Pod, signals []event.Signal) (client.Object, error) {
 	current, err := s.backend.get(ctx, v1alpha1.PodBirthCertificateKind, id.Namespace, id.BirthName())
 	if err != nil {
@@ -221,11 +221,13 @@ func (s *storage) writeBirth(ctx context.Context, id finding.Key, p finding.Pod,
 		return nil, err
 	}
 	old, _ := current.(*v1alpha1.PodBirthCertificate)
-	switch next := finding.MergeBirth(old, id.BirthName(), p, signals); next {
-	case nil:
+	switch next := finding.MergeBirth(old, id.BirthName(), p, signals); {
+	case next == nil:
 		return nil, errIgnored
-	case old:
+	case next == old:
 		return nil, nil
+	case finding.OnlyAddsStages(old, next):
+		return nil, s.update(ctx, current, next, signals[0])
 	default:
 		return next, s.update(ctx, current, next, signals[0])
 	}
