@@ -39,8 +39,12 @@ func (s *Sampler) addThrottledIntervals(periods map[uint64][]trace.Period) {
 		for _, p := range ps {
 			// crun repeats the container's limit on a nested cgroup. Any other nested limit throttles
 			// only a part of the container.
-			if !nested || st.out.Limit.Rounds(limitOf(p)) {
-				st.delay.intervals.Add(p, s.elapsed)
+			if nested && !st.out.Limit.Rounds(limitOf(p)) {
+				continue
+			}
+			st.delay.intervals.Add(p, s.elapsed)
+			if st.needs != nil && !st.needs.coarse {
+				st.needs.AddInterval(p)
 			}
 		}
 	}

@@ -49,6 +49,7 @@ type Needs struct {
 
 	// The following fields describe the open window.
 	own, pod periodLog // the container's periods, and the throttled periods of the pod's cgroup
+	union    intervals
 	bounds   Bounds
 	startup  bool // the window belongs to the startup
 	coarse   bool // the window is built from one-second values of cpu.stat
@@ -64,8 +65,14 @@ func (n *Needs) Add(p trace.Period, startup bool, b Bounds) { n.add(p, startup, 
 func (n *Needs) AddPod(p trace.Period) {
 	if p.Throttled && n.Open() && p.Length == n.own.length && event.SameLimit(float64(p.Quota)/float64(p.Length), n.own.cores()) {
 		n.pod.add(p)
+		n.union.add(p)
 	}
 }
+
+// AddInterval adds the throttled interval of a completed period. Call it with the unmerged periods
+// of the container's cgroup, and of a nested cgroup with the same limit. Without intervals, a
+// period's denied time is the largest that one cgroup counted, which can be half of the true time.
+func (n *Needs) AddInterval(p trace.Period) { n.union.add(p) }
 
 // AddSecond adds one second of cpu.stat values. It is used if single periods are not available. It
 // assumes that the throttled periods come first within the second. It also assumes that each
@@ -167,7 +174,7 @@ func (n *Needs) End() {
 // close ends the current window. An incomplete window yields no prediction, because a few
 // consecutive periods are not representative.
 func (n *Needs) close(whole bool) {
-	o := observe(n.own.periods(), n.pod.periods(), n.bounds)
+	o := observe(n.own.periods(), n.pod.periods(), n.union.take(n.own.latest+n.own.length), n.bounds)
 	o.uncertain = o.uncertain || n.coarse && !o.Enough && !o.Backlog // one-second values hide the size of bursts
 	n.own.reset()
 	n.pod.reset()

@@ -71,11 +71,12 @@ type Observation struct {
 // not be empty. The resulting histogram matches a replay: at any limit, the replay throttles the
 // share of periods that needed more than that limit. A higher limit never throttles more than a
 // lower limit, and a limit below the mean usage eventually throttles every period.
-func Observe(ps []trace.Period, b Bounds) Observation { return observe(ps, nil, b) }
+func Observe(ps []trace.Period, b Bounds) Observation { return observe(ps, nil, nil, b) }
 
-// observe is like Observe, but also takes the throttled periods of the pod's cgroup.
-func observe(ps, pod []trace.Period, b Bounds) Observation {
-	t, last := gridInPod(ps, pod), ps[len(ps)-1]
+// observe is like Observe, but also takes the throttled periods of the pod's cgroup, and the
+// throttled intervals of all cgroups that enforce the limit.
+func observe(ps, pod []trace.Period, union intervals, b Bounds) Observation {
+	t, last := gridInPod(ps, pod, union), ps[len(ps)-1]
 	length, quota := float64(last.Length), float64(last.Quota)
 	o := Observation{
 		Backlog: t.clear < minClear, Cores: quota / length, Periods: t.counted, Window: last.Start + last.Length - ps[0].Start,

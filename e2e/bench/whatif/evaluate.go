@@ -3,6 +3,7 @@ package whatif
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"fmt"
 	"io"
@@ -96,11 +97,12 @@ func (t *Traces) add(line string) error {
 func readPeriods(fields []string, start, quota time.Duration) (periods []trace.Period, _ error) {
 	for _, text := range fields {
 		p := trace.Period{Quota: quota, Length: length}
-		text, p.Throttled = strings.CutSuffix(text, "!")
-		var slot, used, denied int64
-		if _, err := fmt.Sscanf(text, "%d:%d:%d", &slot, &used, &denied); err != nil {
+		counters, interval, throttled := strings.Cut(text, "!")
+		var slot, used, denied, throttledFor int64
+		if _, err := fmt.Sscanf(counters+":"+cmp.Or(interval, "0"), "%d:%d:%d:%d", &slot, &used, &denied, &throttledFor); err != nil {
 			return nil, fmt.Errorf("period %q: %w", text, err)
 		}
+		p.Throttled, p.ThrottledFor = throttled, time.Duration(throttledFor)*time.Microsecond
 		p.Start, p.Used, p.Denied = start+time.Duration(slot)*length, time.Duration(used)*time.Microsecond, time.Duration(denied)*time.Microsecond
 		periods = append(periods, p)
 	}

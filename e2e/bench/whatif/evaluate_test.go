@@ -27,6 +27,7 @@ func TestReadParsesWhatWriteWrote(t *testing.T) {
 	require.NoError(t, Begin(&b, "2 CPUs"))
 	want := run(60*ms, 30*ms, 3)
 	want.Pod, want.Waited = run(60*ms, 30*ms, 5).Trace[2:], 7*ms
+	want.Trace[1].ThrottledFor = 40 * ms
 	require.NoError(t, want.Write(&b))
 	require.NoError(t, run(20*ms, 20*ms, 100).Write(&b))
 	var got Traces

@@ -20,6 +20,7 @@ func (r *Run) needs(cpus int) *whatif.Needs {
 	var n whatif.Needs
 	pod := r.Pod
 	for _, p := range r.Trace {
+		n.AddInterval(p)
 		n.Add(p, false, whatif.Bounds{CPUs: cpus})
 		for ; len(pod) > 0 && pod[0].Start < p.Start+p.Length/2; pod = pod[1:] {
 			n.AddPod(pod[0])

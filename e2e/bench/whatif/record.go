@@ -163,6 +163,7 @@ func Begin(w io.Writer, machine string) error {
 // Write appends a run to a trace file as one line. The line begins with the shape, the seed, the
 // limit in ms, nr_periods and nr_throttled. The periods follow. Each period has an index that
 // counts from the first period, the used and denied CPU time in µs, and a "!" if it was throttled.
+// The length of the throttled interval in µs follows the "!", if that length is known.
 // For a run in a pod, the line continues with "pod", the run-queue wait in µs, an offset in µs, and
 // the pod's periods. The offset is the time from the container's first period to the pod's first
 // period.
@@ -185,6 +186,9 @@ func writePeriods(b *strings.Builder, periods []trace.Period) {
 		fmt.Fprintf(b, " %d:%d:%d", slot, p.Used.Microseconds(), p.Denied.Microseconds())
 		if p.Throttled {
 			b.WriteByte('!')
+		}
+		if p.Throttled && p.ThrottledFor > 0 {
+			fmt.Fprint(b, p.ThrottledFor.Microseconds())
 		}
 	}
 }
