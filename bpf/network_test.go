@@ -23,6 +23,14 @@ func (g *group) startAlone(t testing.TB) *process {
 	return g.run(t, cmd)
 }
 
+// startBeside starts a child in the network namespace of another child, like a pod's second container.
+func (g *group) startBeside(t testing.TB, first *process) *process {
+	t.Helper()
+	cmd := orders()
+	cmd.Env = append(cmd.Env, inNamespaceOf+"="+strconv.Itoa(first.pid))
+	return g.run(t, cmd)
+}
+
 // unanswered waits until n datagrams have arrived at a port without a socket in the child's network
 // namespace. A busy kernel defers datagrams to ksoftirqd, so they can arrive long after they were
 // sent.
@@ -215,10 +223,7 @@ func TestPodOfTwoContainers(t *testing.T) {
 	tracer := attachAll(t, Config{}, ProbeNetwork)
 	app, sidecar := newGroup(t), newGroup(t)
 	p := app.startAlone(t)
-	cmd := orders()
-	cmd.Args = []string{"/proc/self/exe"}
-	cmd.Env = append(cmd.Env, inNamespaceOf+"="+strconv.Itoa(p.pid))
-	q := sidecar.run(t, cmd)
+	q := sidecar.startBeside(t, p)
 	before := reading(t, tracer.Network)
 	p.do(t, "exchange 10")
 	q.do(t, "refuse 7")
@@ -242,10 +247,7 @@ func TestSegmentsOfContainersInOnePod(t *testing.T) {
 	tracer := attachAll(t, Config{}, ProbeNetwork)
 	app, sidecar := newGroup(t), newGroup(t)
 	p := app.startAlone(t)
-	cmd := orders()
-	cmd.Args = []string{"/proc/self/exe"}
-	cmd.Env = append(cmd.Env, inNamespaceOf+"="+strconv.Itoa(p.pid))
-	q := sidecar.run(t, cmd)
+	q := sidecar.startBeside(t, p)
 	for range rounds {
 		p.do(t, "exchange %d", appExchanges)
 		q.do(t, "exchange %d", sidecarExchanges)
