@@ -21,9 +21,9 @@ func (i interval) start() time.Duration { return i.end - time.Duration(i.length)
 // intervals holds the throttled intervals of all cgroups that enforce a container's limit.
 //
 // Since Linux 6.4, the period timers of these cgroups are out of phase. Two cgroups can therefore
-// throttle the threads at the same time, or one after the other. The sum of their throttled times
-// is up to twice too high in the first case, and the maximum is up to twice too low in the second.
-// Only the union of the intervals is the time that the threads lost.
+// throttle the threads at the same time, or one after the other. In the first case, the sum of
+// their throttled times is too high. In the second case, the larger of the two times is too low.
+// The union of the intervals covers both cases.
 type intervals []interval
 
 // add records a period's throttled interval, if the period has one.

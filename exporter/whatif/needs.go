@@ -49,7 +49,7 @@ type Needs struct {
 
 	// The following fields describe the open window.
 	own, pod periodLog // the container's periods, and the throttled periods of the pod's cgroup
-	union    intervals
+	union    intervals // the throttled intervals of all cgroups that enforce the limit
 	bounds   Bounds
 	startup  bool // the window belongs to the startup
 	coarse   bool // the window is built from one-second values of cpu.stat

@@ -26,8 +26,8 @@ const (
 	byPod  = "pod"
 	// sandbox is the name of a pod's sandbox in a report. The sandbox has no Event.
 	sandbox = "sandbox"
-	// The kubelet sends its Events one at a time, so on a busy node they arrive after the exporter's
-	// report. The cache is therefore checked again, maxChecks times at recheckInterval.
+	// The kubelet sends its Events one at a time, so on a busy node they can arrive after the
+	// exporter's report. The cache is therefore checked again, maxChecks times at recheckInterval.
 	maxChecks, recheckInterval = 30, 2 * time.Second
 	// maxPending is the number of reports that can wait for Events. Further reports keep the pulls
 	// that were known when they arrived.
@@ -95,12 +95,12 @@ func (s *Sink) Accept(ctx context.Context, signal event.Signal) error {
 	if err := s.next.Accept(ctx, completed); err != nil {
 		return err
 	}
-	s.await(pending{report: signal, stored: len(completed.Birth.Timeline), checks: maxChecks}, events)
+	s.await(ctx, pending{report: signal, stored: len(completed.Birth.Timeline), checks: maxChecks}, events)
 	return nil
 }
 
 // await queues a report for another check, unless each of its containers has an Event.
-func (s *Sink) await(p pending, events []*corev1.Event) {
+func (s *Sink) await(ctx context.Context, p pending, events []*corev1.Event) {
 	missing := slices.ContainsFunc(p.report.Birth.Containers, func(c event.BirthContainer) bool {
 		return c.Name != sandbox && !slices.ContainsFunc(events, func(e *corev1.Event) bool { return containerOf(e) == c.Name })
 	})
@@ -108,6 +108,8 @@ func (s *Sink) await(p pending, events []*corev1.Event) {
 		select {
 		case s.pending <- p:
 		default:
+			s.log.InfoContext(ctx, "Too many pod starts are waiting for Events; a PodBirthCertificate may lack its image pulls",
+				"namespace", p.report.Namespace, "pod", p.report.PodName, "limit", maxPending)
 		}
 	}
 }
@@ -126,7 +128,7 @@ func (s *Sink) recheck(ctx context.Context) {
 				p.stored = len(completed.Birth.Timeline)
 			}
 		}
-		s.await(p, events)
+		s.await(ctx, p, events)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 	"time"
 
@@ -132,12 +133,14 @@ func TestEventsThatArriveAfterTheReport(t *testing.T) {
 }
 
 func TestWaitingForEventsIsBounded(t *testing.T) {
+	var log strings.Builder
 	next := &sink{}
-	s := New(next, nil, slog.New(slog.DiscardHandler))
+	s := New(next, nil, slog.New(slog.NewTextHandler(&log, nil)))
 	for range 2 * maxPending {
 		require.NoError(t, s.Accept(t.Context(), startOf(time.Unix(0, 0))))
 	}
 	assert.Equal(t, 2*maxPending, next.accepted)
+	assert.Equal(t, maxPending, strings.Count(log.String(), "may lack its image pulls"))
 	for range maxChecks {
 		assert.Len(t, s.pending, maxPending)
 		s.recheck(t.Context())
