@@ -3,7 +3,9 @@
 package dashboards
 
 import (
+	"bytes"
 	"embed"
+	"encoding/json"
 	"fmt"
 	"io/fs"
 
@@ -19,9 +21,23 @@ var files embed.FS
 // Files returns the dashboards in the format that Grafana imports.
 func Files() fs.FS { return files }
 
+// Compact returns a dashboard's JSON on one line. Generated copies use this form, because nobody
+// reads them and indentation doubles their size.
+func Compact(file []byte) ([]byte, error) {
+	var out bytes.Buffer
+	if err := json.Compact(&out, file); err != nil {
+		return nil, err
+	}
+	return append(out.Bytes(), '\n'), nil
+}
+
 // ConfigMap wraps a dashboard's JSON in a ConfigMap, under the key NAME.json. The sidecar of
 // Grafana's Helm chart loads the ConfigMap because it has the label grafana_dashboard.
 func ConfigMap(name string, file []byte) ([]byte, error) {
+	file, err := Compact(file)
+	if err != nil {
+		return nil, fmt.Errorf("reading dashboard %s: %w", name, err)
+	}
 	out, err := yaml.Marshal(map[string]any{
 		"apiVersion": "v1",
 		"kind":       "ConfigMap",

@@ -17,6 +17,8 @@ import (
 	chartv2 "helm.sh/helm/v4/pkg/chart/v2"
 	"helm.sh/helm/v4/pkg/chart/v2/loader"
 	"helm.sh/helm/v4/pkg/engine"
+
+	"github.com/kernel-gossip/kernel-gossip/dashboards"
 )
 
 const (
@@ -83,7 +85,6 @@ func Generate(ctx context.Context, root string) error {
 		{"rules/manifests", "*.yaml", "rules"}, // Copy the manifests, because YAML merges in the rule files repeat keys.
 		{"rules/manifests/native-histograms", "*.yaml", "native-rules"},
 		{"rules/manifests/lean", "*.yaml", "lean-rules"},
-		{"dashboards", "*.json", "dashboards"},
 	} {
 		files, err := read(os.DirFS(filepath.Join(root, c.from)), c.pattern)
 		if err != nil {
@@ -92,6 +93,9 @@ func Generate(ctx context.Context, root string) error {
 		if err := write(filepath.Join(dir, "files", c.to), c.pattern, files); err != nil {
 			return err
 		}
+	}
+	if err := copyDashboards(filepath.Join(root, "dashboards"), filepath.Join(dir, "files", "dashboards")); err != nil {
+		return err
 	}
 	flags, err := flagNames(root)
 	if err != nil {
@@ -129,6 +133,22 @@ func Generate(ctx context.Context, root string) error {
 		}
 	}
 	return nil
+}
+
+// copyDashboards writes compact copies of the dashboards.
+func copyDashboards(from, to string) error {
+	files, err := read(os.DirFS(from), dashboards.Pattern)
+	if err != nil {
+		return err
+	}
+	for name, text := range files {
+		compact, err := dashboards.Compact([]byte(text))
+		if err != nil {
+			return fmt.Errorf("reading %s: %w", filepath.Join(from, name), err)
+		}
+		files[name] = string(compact)
+	}
+	return write(to, dashboards.Pattern, files)
 }
 
 // flagNames lists the flags of each program, one per line, from the tables in docs/flags.md.

@@ -194,7 +194,9 @@ func TestFilesAreCurrent(t *testing.T) {
 		}
 		require.NoError(t, yaml.Unmarshal(files["manifests/"+d.UID+".yaml"], &got))
 		assert.Equal(t, []string{"ConfigMap", d.UID, "1"}, []string{got.Kind, got.Metadata.Name, got.Metadata.Labels["grafana_dashboard"]})
-		assert.Equal(t, map[string]string{d.UID + ".json": string(d.file)}, got.Data, "run make generate")
+		assert.Len(t, got.Data, 1)
+		assert.JSONEq(t, string(d.file), got.Data[d.UID+".json"], "run make generate")
+		assert.Equal(t, 1, strings.Count(got.Data[d.UID+".json"], "\n"), "the copy is compact")
 	}
 }
 
