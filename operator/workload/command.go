@@ -120,6 +120,11 @@ func (x *recommender) obstacle(c change.Change) string {
 	return ""
 }
 
+// pending explains why the pods don't have the CPU limit that is written in their template.
+func (x *recommender) pending(written int64) string {
+	return fmt.Sprintf("The pod template already has a CPU limit of %s, but not all pods have it yet. %s", admission.Format(cpu, written), x.cluster.Rollout.Describe())
+}
+
 // where returns instructions for making a change by hand, if a command would not be safe. It
 // returns "" if a command is safe.
 func (x *recommender) where(c change.Change) string {

@@ -65,8 +65,7 @@ func (x *recommender) cpuLimit(r v1alpha1.Recommendation, target float64) (chang
 		x.whisper.Spec.Insights = append(x.whisper.Spec.Insights, insight)
 		return plan, false
 	case written != running && written > 0 && (raises && written >= want || !raises && written <= want):
-		plan = change.Plan{Change: plan.Change, Value: want, Obstacle: fmt.Sprintf(
-			"The pod template already has a CPU limit of %s, but not all pods have it yet. %s", admission.Format(cpu, written), x.cluster.Rollout.Describe())}
+		plan = change.Plan{Change: plan.Change, Value: want, Obstacle: x.pending(written)}
 	}
 	if _, request := x.planner.Present(cpu); plan.Value < request && e.CPUWaitPercentage == nil {
 		plan.Notes = append(plan.Notes, unknownWaitNote)
@@ -171,35 +170,4 @@ func (x *recommender) due(present, need, value int64, mayLower bool) bool {
 // would override any recommended request.
 func (x *recommender) verticallyScaled(name corev1.ResourceName) bool {
 	return slices.ContainsFunc(x.cluster.Vertical, func(v podtemplate.VerticalAutoscaler) bool { return v.Resource == name })
-}
-
-// autoscalers recommends new targets for HorizontalPodAutoscalers if the plan changes a request,
-// because their targets are percentages of that request.
-func (x *recommender) autoscalers(plan change.Plan) {
-	if plan.Request == nil {
-		return
-	}
-	const maxRecommendations = 16 // the maximum that the CRD allows
-	name, st := plan.Resource, &x.whisper.Status
-	for _, a := range x.cluster.Horizontal {
-		_, from := x.planner.Present(name)
-		to := *plan.Request
-		if a.WholePod {
-			from, to = x.planner.PodRequest(name), x.planner.PodRequestAfter(plan.Change)
-		}
-		if a.Resource != name || from == to || from == 0 || to == 0 || len(st.Recommendations) >= maxRecommendations {
-			continue
-		}
-		threshold := func(request int64) string {
-			if name == memory {
-				return admission.Format(name, wholeMebibytes(float64(request)*float64(a.Percent)/100))
-			}
-			return admission.Format(name, request*int64(a.Percent)/100)
-		}
-		st.Recommendations = append(st.Recommendations, v1alpha1.Recommendation{
-			Action: ReviewAutoscaler, SuggestedValue: fmt.Sprintf("averageUtilization: %d", max(1, (int64(a.Percent)*from+to/2)/to)), Confidence: "high",
-			Reason: fmt.Sprintf("%s adds replicas at %d%% of the %s request. That threshold is %s per pod, and would become %s. To keep the threshold, change the percentage together with the request.",
-				a.Object, a.Percent, admission.Noun(name), threshold(from), threshold(to)),
-		})
-	}
 }
