@@ -2,6 +2,7 @@ package explain
 
 import (
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -48,6 +49,9 @@ type HTTP struct {
 	Namespace string
 	// Token is the path of the file with the bearer token. If it is empty, no token is sent.
 	Token string
+	// CA is the path of the CA that signed the exporters' certificates. If it is set, the exporters
+	// in Namespace are queried over HTTPS. The file is reloaded when it changes.
+	CA string
 
 	client    *http.Client
 	exporters *cache.LRUExpireCache // URLs by node
@@ -60,8 +64,10 @@ func (h HTTP) Open() (*HTTP, error) {
 			return nil, fmt.Errorf("--exporter.url %q is not of the form http://host:port", h.URL)
 		}
 	}
-	transport := http.DefaultTransport.(*http.Transport).Clone()
-	transport.MaxConnsPerHost, transport.MaxIdleConnsPerHost = connections, connections
+	transport, err := h.transport()
+	if err != nil {
+		return nil, fmt.Errorf("--exporter.ca-file: %w", err)
+	}
 	h.client = &http.Client{
 		Transport:     transport,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }, // a redirect would send the token to another host
@@ -71,6 +77,27 @@ func (h HTTP) Open() (*HTTP, error) {
 	}
 	h.exporters = cache.NewLRUExpireCache(maxAddresses)
 	return &h, nil
+}
+
+func (h *HTTP) transport() (http.RoundTripper, error) {
+	with := func(config *tls.Config) (http.RoundTripper, error) {
+		transport := http.DefaultTransport.(*http.Transport).Clone()
+		transport.MaxConnsPerHost, transport.MaxIdleConnsPerHost, transport.TLSClientConfig = connections, connections, config
+		return transport, nil
+	}
+	if h.CA == "" {
+		return with(nil)
+	}
+	settings := promconfig.TLSConfig{CAFile: h.CA}
+	if h.URL == "" {
+		// The exporters are reached by their pods' addresses, which no certificate can list in advance.
+		settings.ServerName = "kernel-gossip-exporter." + h.Namespace + ".svc"
+	}
+	config, err := promconfig.NewTLSConfig(&settings)
+	if err != nil {
+		return nil, err
+	}
+	return promconfig.NewTLSRoundTripper(config, promconfig.TLSRoundTripperSettings{CA: promconfig.NewFileSecret(h.CA)}, with)
 }
 
 // Record implements Exporters.
@@ -216,6 +243,10 @@ func (h *HTTP) find(ctx context.Context, node string) (map[string]string, error)
 	if err != nil {
 		return nil, fmt.Errorf("looking up the exporter of %s failed: %w", where, err)
 	}
+	scheme := "http://"
+	if h.CA != "" {
+		scheme = "https://"
+	}
 	found := map[string]string{}
 	for i := range pods.Items {
 		p := &pods.Items[i]
@@ -225,7 +256,7 @@ func (h *HTTP) find(ctx context.Context, node string) (map[string]string, error)
 		for _, c := range p.Spec.Containers {
 			for _, port := range c.Ports {
 				if port.Name == exporterPort {
-					found[p.Spec.NodeName] = "http://" + net.JoinHostPort(p.Status.PodIP, fmt.Sprint(port.ContainerPort))
+					found[p.Spec.NodeName] = scheme + net.JoinHostPort(p.Status.PodIP, fmt.Sprint(port.ContainerPort))
 				}
 			}
 		}
