@@ -33,10 +33,11 @@ type Pods struct {
 // pods, or nil if the pods would be accepted. Both specs must have their defaults applied (see
 // [Cluster.Default]).
 func (c Cluster) Admit(before, after *corev1.PodSpec, pods Pods) *Rejection {
-	return cmp.Or(validate(after), c.checkRanges(after), c.checkQuotas(before, after, pods))
+	return cmp.Or(Validate(after), c.checkRanges(after), c.checkQuotas(before, after, pods))
 }
 
-func validate(spec *corev1.PodSpec) *Rejection {
+// Validate returns why the resources of a pod contradict each other, or nil.
+func Validate(spec *corev1.PodSpec) *Rejection {
 	for _, name := range Resources() {
 		exceeds := func(what string, value int64, bound string, list corev1.ResourceList) *Rejection {
 			if _, set := list[name]; !set || value <= Amount(list, name) {

@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"iter"
 	"maps"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -32,7 +33,30 @@ func Resources() []corev1.ResourceName {
 }
 
 // Default returns a copy of spec with the requests and limits that the API server adds to a new pod.
+// It follows Kubernetes 1.37, which derives missing pod-level values last.
 func (c Cluster) Default(spec *corev1.PodSpec) *corev1.PodSpec {
+	spec = c.defaultContainers(spec)
+	if hasPodLevel(spec) {
+		defaultPodLevel(spec)
+	}
+	return spec
+}
+
+// DefaultBefore137 is like Default, but follows Kubernetes 1.34 to 1.36. These versions derive the
+// pod-level requests before LimitRanges apply and before webhooks inject the given containers. They
+// derive no pod-level limits.
+func (c Cluster) DefaultBefore137(spec *corev1.PodSpec, injected []string) *corev1.PodSpec {
+	result := c.defaultContainers(spec)
+	if pod := result.Resources; pod != nil && len(pod.Limits) > 0 {
+		written := Cluster{}.defaultContainers(spec)
+		isInjected := func(c corev1.Container) bool { return slices.Contains(injected, c.Name) }
+		written.Containers, written.InitContainers = slices.DeleteFunc(written.Containers, isInjected), slices.DeleteFunc(written.InitContainers, isInjected)
+		pod.Requests = withDefaults(pod.Requests, ContainerRequests(written), pod.Limits)
+	}
+	return result
+}
+
+func (c Cluster) defaultContainers(spec *corev1.PodSpec) *corev1.PodSpec {
 	spec = spec.DeepCopy()
 	for container := range Containers(spec) {
 		r := &container.Resources
@@ -45,9 +69,6 @@ func (c Cluster) Default(spec *corev1.PodSpec) *corev1.PodSpec {
 				r.Requests = withDefaults(r.Requests, item.DefaultRequest, item.Default, item.Max, item.Min)
 			}
 		}
-	}
-	if hasPodLevel(spec) {
-		defaultPodLevel(spec)
 	}
 	return spec
 }
@@ -131,6 +152,44 @@ func Container(spec *corev1.PodSpec, name string) *corev1.Container {
 		}
 	}
 	return nil
+}
+
+// ResourcesOf returns the resources of a container. For the empty name, it returns the pod-level
+// resources. It returns nil if the spec has no such container or no pod-level resources.
+func ResourcesOf(spec *corev1.PodSpec, container string) *corev1.ResourceRequirements {
+	if container == "" {
+		return spec.Resources
+	}
+	if c := Container(spec, container); c != nil {
+		return &c.Resources
+	}
+	return nil
+}
+
+// Running yields the containers that run for the whole life of a pod: the regular containers and
+// the sidecars.
+func Running(spec *corev1.PodSpec) iter.Seq[*corev1.Container] {
+	return Containers(&corev1.PodSpec{Containers: spec.Containers, InitContainers: slices.DeleteFunc(slices.Clone(spec.InitContainers), func(c corev1.Container) bool {
+		return c.RestartPolicy == nil || *c.RestartPolicy != corev1.ContainerRestartPolicyAlways
+	})})
+}
+
+// AutoscaledRequest returns the request of a whole pod that a HorizontalPodAutoscaler's percentage
+// refers to (pkg/controller/podautoscaler/replica_calculator.go). It returns 0 if a request is
+// missing, because the autoscaler can't compute a percentage then. The spec must have its defaults
+// applied.
+func AutoscaledRequest(spec *corev1.PodSpec, name corev1.ResourceName) int64 {
+	if helpers.IsPodLevelRequestsSet(&corev1.Pod{Spec: *spec}) {
+		return Amount(Requests(spec), name)
+	}
+	var sum int64
+	for c := range Running(spec) {
+		if _, set := c.Resources.Requests[name]; !set {
+			return 0
+		}
+		sum += Amount(c.Resources.Requests, name)
+	}
+	return sum
 }
 
 // Requests returns the resources that the scheduler reserves for a pod. The spec must have its

@@ -7,7 +7,6 @@ package change
 
 import (
 	"encoding/json"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -16,10 +15,13 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/internal/admission"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 )
 
 // Change holds the fields to set for one resource. A nil field is left unchanged.
 type Change struct {
+	// Container is empty for a change of the pod-level resources. Limit and Request then apply to
+	// spec.resources.
 	Container string
 	// Init reports that the container is an init container or a native sidecar.
 	Init bool
@@ -29,11 +31,13 @@ type Change struct {
 	Resource  corev1.ResourceName
 
 	Limit, Request *int64
-	// PodLimit and PodRequest are the pod-level values in spec.resources.
+	// PodLimit and PodRequest are the pod-level values that must change together with a container's
+	// values. They are nil if Container is empty.
 	PodLimit, PodRequest *int64
 }
 
-// PodLevel reports whether the change includes pod-level values, which kubectl set resources can't set.
+// PodLevel reports whether the change of a container also needs a change of pod-level values. Such a
+// change has no command.
 func (c Change) PodLevel() bool { return c.PodLimit != nil || c.PodRequest != nil }
 
 // Apply returns a copy of spec with the change applied.
@@ -48,7 +52,7 @@ func (c Change) Apply(spec *corev1.PodSpec) *corev1.PodSpec {
 		}
 		(*list)[c.Resource] = admission.Quantity(c.Resource, *amount)
 	}
-	r := &admission.Container(spec, c.Container).Resources
+	r := admission.ResourcesOf(spec, c.Container)
 	set(&r.Limits, c.Limit)
 	set(&r.Requests, c.Request)
 	if c.PodLevel() {
@@ -58,8 +62,7 @@ func (c Change) Apply(spec *corev1.PodSpec) *corev1.PodSpec {
 	return spec
 }
 
-// Workload identifies an object with a pod template. Its names must be valid in Kubernetes, so that they need
-// no quoting in a shell.
+// Workload identifies an object with a pod template.
 type Workload struct{ Kind, Namespace, Name string }
 
 // apiVersion returns the workload's API version, or "" if its template can't be patched. A Job's
@@ -85,15 +88,18 @@ func TemplatePath(kind string) []string {
 	return []string{"spec", "template"}
 }
 
-// Paths returns the path of each container field that the change sets. The paths apply to an object
+// Paths returns the path of each field that the change sets. The paths apply to an object
 // of the given kind, and have the format that [owner.ApplierOf] expects.
 func (c Change) Paths(kind string) [][]string {
-	containers := "containers"
-	if c.Init {
-		containers = "initContainers"
+	var container []string
+	switch {
+	case c.Init:
+		container = []string{"initContainers", owner.Named(c.Container)}
+	case c.Container != "":
+		container = []string{"containers", owner.Named(c.Container)}
 	}
 	path := func(list string) []string {
-		return append(TemplatePath(kind), "spec", containers, owner.Named(c.Container), "resources", list, string(c.Resource))
+		return slices.Concat(TemplatePath(kind), []string{"spec"}, container, []string{"resources", list, string(c.Resource)})
 	}
 	var paths [][]string
 	if c.Limit != nil {
@@ -110,14 +116,22 @@ func (c Change) Command(w Workload) string {
 	if !w.Patchable() || c.PodLevel() {
 		return ""
 	}
-	s := fmt.Sprintf("kubectl set resources %s/%s -n %s -c %s", strings.ToLower(w.Kind), w.Name, w.Namespace, c.Container)
+	object := strings.ToLower(w.Kind) + "/" + w.Name
+	if c.Container == "" { // kubectl set resources can't set pod-level values
+		patch, err := json.Marshal(inTemplate(w.Kind, c.specPatch()))
+		if err != nil {
+			return ""
+		}
+		return printable.Command("kubectl", "patch", object, "-n", w.Namespace, "--patch", string(patch))
+	}
+	words := []string{"kubectl", "set", "resources", object, "-n", w.Namespace, "-c", c.Container}
 	if c.Limit != nil {
-		s += fmt.Sprintf(" --limits=%s=%s", c.Resource, c.format(*c.Limit))
+		words = append(words, "--limits="+string(c.Resource)+"="+c.format(*c.Limit))
 	}
 	if c.Request != nil {
-		s += fmt.Sprintf(" --requests=%s=%s", c.Resource, c.format(*c.Request))
+		words = append(words, "--requests="+string(c.Resource)+"="+c.format(*c.Request))
 	}
-	return s
+	return printable.Command(words...)
 }
 
 // ResizeCommand returns the command that resizes a running pod, or "" if there is none.
@@ -128,7 +142,7 @@ func (c Change) ResizeCommand(namespace, pod string) string {
 	if err != nil || c.PodLevel() {
 		return ""
 	}
-	return fmt.Sprintf("kubectl patch pod %s --namespace %s --subresource resize --patch '%s'", pod, namespace, patch)
+	return printable.Command("kubectl", "patch", "pod", pod, "--namespace", namespace, "--subresource", "resize", "--patch", string(patch))
 }
 
 // Patch returns the change of a workload as a strategic merge patch in YAML, or "" if there is none.
@@ -138,10 +152,7 @@ func (c Change) Patch(w Workload) string {
 	}
 	// List the preceding containers too, because Kustomize moves the containers of a patch to the
 	// front. A new order would change the default container and the order of init containers.
-	patch := map[string]any{"spec": c.specPatch(c.Preceding...)}
-	for _, field := range slices.Backward(TemplatePath(w.Kind)) {
-		patch = map[string]any{field: patch}
-	}
+	patch := inTemplate(w.Kind, c.specPatch(c.Preceding...))
 	patch["apiVersion"], patch["kind"] = w.apiVersion(), w.Kind
 	patch["metadata"] = map[string]string{"name": w.Name, "namespace": w.Namespace}
 	content, err := yaml.Marshal(patch)
@@ -149,6 +160,15 @@ func (c Change) Patch(w Workload) string {
 		return ""
 	}
 	return string(content)
+}
+
+// inTemplate returns a patch that applies spec to the pod template of an object of the given kind.
+func inTemplate(kind string, spec specPatch) map[string]any {
+	patch := map[string]any{"spec": spec}
+	for _, field := range slices.Backward(TemplatePath(kind)) {
+		patch = map[string]any{field: patch}
+	}
+	return patch
 }
 
 // These types describe a patch. The Kubernetes API types are not used, because they would write
@@ -175,6 +195,9 @@ func (c Change) specPatch(preceding ...string) specPatch {
 			return nil
 		}
 		return map[corev1.ResourceName]string{c.Resource: c.format(*amount)}
+	}
+	if c.Container == "" {
+		return specPatch{Resources: resourcesPatch{list(c.Limit), list(c.Request)}}
 	}
 	var containers []containerPatch
 	for _, name := range preceding {

@@ -15,7 +15,7 @@ import (
 // notes describes the consequences of a change that the user may not expect.
 func (p *Planner) notes(c Change, after *corev1.PodSpec) []string {
 	var notes []string
-	name, noun := c.Resource, admission.Noun(c.Resource)
+	name, noun := c.Resource, c.noun()
 	_, from := p.Present(name)
 	switch to := admission.Amount(p.resources(after).Requests, name); {
 	case to > from:
@@ -26,7 +26,10 @@ func (p *Planner) notes(c Change, after *corev1.PodSpec) []string {
 	if _, forRequest := p.limits[name]; forRequest && c.Limit != nil {
 		notes = append(notes, fmt.Sprintf("This request needs the recommended limit of %s, so the change also sets that limit.", c.format(*c.Limit)))
 	}
-	if pod := p.before.Resources; pod != nil {
+	if own := containerLimits(after, name); c.Container == "" && c.Limit != nil && own > 0 && own < *c.Limit {
+		notes = append(notes, fmt.Sprintf("The containers remain bound by their own limits, which add up to %s.", c.format(own)))
+	}
+	if pod := p.before.Resources; pod != nil && c.Container != "" {
 		podLimit := admission.Amount(pod.Limits, name)
 		switch _, written := p.Spec.Resources.Limits[name]; {
 		case c.PodLimit != nil:
@@ -42,6 +45,14 @@ func (p *Planner) notes(c Change, after *corev1.PodSpec) []string {
 		notes = append(notes, Reserves(name, growth, p.Pods))
 	}
 	return notes
+}
+
+// noun returns the name of the changed resource for use in a sentence.
+func (c Change) noun() string {
+	if c.Container == "" {
+		return "pod-level " + admission.Noun(c.Resource)
+	}
+	return admission.Noun(c.Resource)
 }
 
 // why returns a clause that explains why the request changes together with the limit, or "".
@@ -83,7 +94,7 @@ func Reserves(name corev1.ResourceName, growth int64, pods admission.Pods) strin
 
 // summary returns a sentence that states which fields a change sets, and which keep their values.
 func (p *Planner) summary(c Change, after *corev1.PodSpec) string {
-	noun := admission.Noun(c.Resource)
+	noun := c.noun()
 	_, present := p.Present(c.Resource)
 	request := admission.Amount(p.resources(after).Requests, c.Resource)
 	switch {

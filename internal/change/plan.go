@@ -18,7 +18,8 @@ import (
 type Target struct {
 	// Spec is the spec of the pod template. For an in-place resize, it is the spec of the pod. Spec
 	// must contain the container.
-	Spec      *corev1.PodSpec
+	Spec *corev1.PodSpec
+	// Container is empty if the pod-level resources in spec.resources are to be changed.
 	Container string
 	// Injected holds the names of the containers in Spec that a webhook adds to each pod.
 	Injected []string
@@ -71,6 +72,10 @@ type Planner struct {
 
 // NewPlanner returns a planner for a container.
 func NewPlanner(t Target) *Planner {
+	if t.Container == "" && t.Spec.Resources == nil {
+		t.Spec = t.Spec.DeepCopy()
+		t.Spec.Resources = &corev1.ResourceRequirements{}
+	}
 	p := &Planner{Target: t, states: []*corev1.PodSpec{t.Spec}, limits: map[corev1.ResourceName]int64{}}
 	p.before = p.effective(t.Spec)
 	return p
@@ -108,6 +113,16 @@ func (p *Planner) PodRequestAfter(c Change) int64 {
 	return admission.Amount(admission.Requests(p.effective(c.Apply(p.Spec))), c.Resource)
 }
 
+// Autoscaled returns the request that a HorizontalPodAutoscaler's percentage refers to, before and
+// after a change. If wholePod is false, the autoscaler looks only at the target's container.
+func (p *Planner) Autoscaled(c Change, wholePod bool) (from, to int64) {
+	after := p.effective(c.Apply(p.Spec))
+	if wholePod {
+		return admission.AutoscaledRequest(p.before, c.Resource), admission.AutoscaledRequest(after, c.Resource)
+	}
+	return admission.Amount(p.resources(p.before).Requests, c.Resource), admission.Amount(p.resources(after).Requests, c.Resource)
+}
+
 // Guaranteed reports whether the pod has the QoS class Guaranteed.
 func (p *Planner) Guaranteed() bool { return admission.QOS(p.before) == corev1.PodQOSGuaranteed }
 
@@ -115,14 +130,13 @@ func (p *Planner) Guaranteed() bool { return admission.QOS(p.before) == corev1.P
 // LimitRange requires it.
 func (p *Planner) Limit(name corev1.ResourceName, want int64, o Options) Plan {
 	present, request := p.Present(name)
-	if pod := p.Spec.Resources; pod != nil && admission.Amount(pod.Limits, name) > 0 && present == 0 {
-		return Plan{Change: p.newChange(name), Value: want, Obstacle: fmt.Sprintf(
-			"Container %s has no %s limit of its own. Change the pod-level limit of %s in spec.resources, which all containers share.",
-			p.Container, admission.Noun(name), admission.Format(name, admission.Amount(pod.Limits, name)))}
+	if obstacle := p.wrongLevel(name, want); obstacle != "" {
+		return Plan{Change: p.newChange(name), Value: want, Obstacle: obstacle}
 	}
 	var notes []string
 	step := stepOf(name)
-	if name == corev1.ResourceCPU && p.Guaranteed() && present > 0 && present%1000 == 0 {
+	// The static CPU manager gives no exclusive cores for a pod-level limit.
+	if name == corev1.ResourceCPU && p.Container != "" && p.Guaranteed() && present > 0 && present%1000 == 0 {
 		step = 1000
 		if whole := WholeCPUs(present, want); whole != want {
 			want, notes = whole, append(notes, WholeCPUsNote)
@@ -255,6 +269,14 @@ func (p *Planner) withRequest(name corev1.ResourceName, limit *int64, value int6
 func (p *Planner) build(name corev1.ResourceName, limit *int64, request int64) Change {
 	c := p.newChange(name)
 	c.Limit = limit
+	if p.Container == "" {
+		// A missing pod-level request follows the containers' requests. Leave it out if that keeps
+		// its value, because a written request would restrict later changes of the containers.
+		if _, present := p.Present(name); request != present || admission.Amount(p.effective(c.Apply(p.Spec)).Resources.Requests, name) != present {
+			c.Request = &request
+		}
+		return c
+	}
 	// If the spec has no request, set the request explicitly. Kubernetes would otherwise use the
 	// new limit as the request.
 	if written, set := p.resources(p.Spec).Requests[name]; !set || written.Cmp(admission.Quantity(name, request)) != 0 {
@@ -287,7 +309,10 @@ func (p *Planner) build(name corev1.ResourceName, limit *int64, request int64) C
 func (p *Planner) newChange(name corev1.ResourceName) Change {
 	isInit := slices.ContainsFunc(p.Spec.InitContainers, func(c corev1.Container) bool { return c.Name == p.Container })
 	change, list := Change{Container: p.Container, Init: isInit, Resource: name}, p.Spec.Containers
-	if isInit {
+	switch {
+	case p.Container == "":
+		return change
+	case isInit:
 		list = p.Spec.InitContainers
 	}
 	for _, c := range list {
@@ -318,7 +343,7 @@ func (p *Planner) admit(c Change) *admission.Rejection {
 	if _, request := p.Present(name); admission.Amount(p.resources(after).Requests, name) >= request && p.PodRequestAfter(c) < p.PodRequest(name) {
 		return &admission.Rejection{Reason: fmt.Sprintf("The pod-level %s request would shrink, because spec.resources does not set it.", admission.Noun(name))}
 	}
-	return nil
+	return p.admitBefore137(c)
 }
 
 func (p *Planner) changesClass(c Change) bool {
@@ -362,5 +387,5 @@ func with(list corev1.ResourceList, name corev1.ResourceName, q resource.Quantit
 }
 
 func (p *Planner) resources(spec *corev1.PodSpec) *corev1.ResourceRequirements {
-	return &admission.Container(spec, p.Container).Resources
+	return admission.ResourcesOf(spec, p.Container)
 }

@@ -114,6 +114,9 @@ func (r *Reader) autoscalers(ctx context.Context, id change.Workload, container 
 			horizontal = append(horizontal, targetsOf(h, container)...)
 		}
 	}
+	if container == "" { // a VerticalPodAutoscaler sets only the resources of containers
+		return horizontal, nil, hpasErr
+	}
 	vpas := &unstructured.UnstructuredList{}
 	vpas.SetAPIVersion("autoscaling.k8s.io/v1")
 	vpas.SetKind("VerticalPodAutoscalerList")

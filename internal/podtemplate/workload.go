@@ -34,7 +34,8 @@ type Workload struct {
 	Reference *metav1.OwnerReference
 	// Target is nil if the template is unknown or does not have the container.
 	Target *change.Target
-	// Lacks reports that the template does not have the container.
+	// Lacks reports that the template does not have the container. For the empty container name, it
+	// reports that the template has no pod-level CPU limit.
 	Lacks   bool
 	Rollout rollout.Rollout
 
@@ -88,9 +89,9 @@ func apiVersion(kind string) string {
 	return ""
 }
 
-// Read returns the information about one container of a workload. The last argument is the observed
-// number of pods, or 0 if that number is unknown. The result keeps ctx and reads nodes on demand,
-// so use the result before ctx ends.
+// Read returns the information about one container of a workload. The empty container name stands
+// for the pod-level resources. The last argument is the observed number of pods, or 0 if that
+// number is unknown. The result keeps ctx and reads nodes on demand, so use the result before ctx ends.
 func (r *Reader) Read(ctx context.Context, id change.Workload, container string, replicas int64) (Workload, error) {
 	w := Workload{Rollout: rollout.Rollout{Kind: id.Kind, Replicas: max(1, replicas)}}
 	if apiVersion(id.Kind) == "" {
@@ -126,7 +127,8 @@ func (r *Reader) Read(ctx context.Context, id change.Workload, container string,
 		w.Unknown = cmp.Or(w.Unknown, errors.New("the workload has no readable pod template"))
 		return w, nil
 	}
-	if w.Lacks = admission.Container(&template.Spec, container) == nil; w.Lacks {
+	written := admission.ResourcesOf(&template.Spec, container)
+	if w.Lacks = written == nil || container == "" && written.Limits.Cpu().IsZero(); w.Lacks {
 		return w, nil
 	}
 	pods, podsErr := r.podsOf(ctx, id, selectorOf(u, template))
@@ -235,14 +237,14 @@ func addAdmitted(t *change.Target, pod *corev1.PodSpec) {
 	t.Spec.Containers = append(t.Spec.Containers, injected(pod.Containers)...)
 	t.Spec.InitContainers = append(injected(pod.InitContainers), t.Spec.InitContainers...)
 	t.Spec.Overhead, t.Spec.PriorityClassName = pod.Overhead, cmp.Or(t.Spec.PriorityClassName, pod.PriorityClassName)
-	if c := admission.Container(pod, t.Container); c != nil {
-		t.Observed = c.Resources
+	if r := admission.ResourcesOf(pod, t.Container); r != nil {
+		t.Observed = *r
 	}
 }
 
 func oomKilled(p *corev1.Pod, container string) bool {
 	return slices.ContainsFunc(slices.Concat(p.Status.ContainerStatuses, p.Status.InitContainerStatuses), func(s corev1.ContainerStatus) bool {
-		return s.Name == container && slices.ContainsFunc([]*corev1.ContainerStateTerminated{s.State.Terminated, s.LastTerminationState.Terminated},
+		return (container == "" || s.Name == container) && slices.ContainsFunc([]*corev1.ContainerStateTerminated{s.State.Terminated, s.LastTerminationState.Terminated},
 			func(t *corev1.ContainerStateTerminated) bool { return t != nil && t.Reason == "OOMKilled" })
 	})
 }

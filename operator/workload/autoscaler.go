@@ -17,11 +17,7 @@ func (x *recommender) autoscalers(plan change.Plan) {
 	const maxRecommendations = 16 // the maximum that the CRD allows
 	name, st := plan.Resource, &x.whisper.Status
 	for _, a := range x.cluster.Horizontal {
-		_, from := x.planner.Present(name)
-		to := *plan.Request
-		if a.WholePod {
-			from, to = x.planner.PodRequest(name), x.planner.PodRequestAfter(plan.Change)
-		}
+		from, to := x.planner.Autoscaled(plan.Change, a.WholePod)
 		if a.Resource != name || from == to || from == 0 || to == 0 || len(st.Recommendations) >= maxRecommendations {
 			continue
 		}

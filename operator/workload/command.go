@@ -106,6 +106,9 @@ func cleaned(m owner.Manager) owner.Manager {
 // change is made. It returns "" if the change would work.
 func (x *recommender) obstacle(c change.Change) string {
 	id := x.id()
+	if x.cluster.Lacks && c.Container == "" {
+		return fmt.Sprintf("The template of %s %s has no pod-level CPU limit, so a webhook sets that limit, or Kubernetes derives it from the containers' limits.", id.Kind, id.Name)
+	}
 	if x.cluster.Lacks {
 		return fmt.Sprintf("The template of %s %s has no container %s, so the container was either injected by a webhook or renamed.%s", id.Kind, id.Name, c.Container, injectionHint(c.Container))
 	}
@@ -146,7 +149,7 @@ func (x *recommender) where(c change.Change) string {
 	case !id.Patchable():
 		return fmt.Sprintf("kubectl can't set the resources of %s. Make the change in its manifest. If the workload has an owner, change the owner instead.", name)
 	case c.PodLevel():
-		return "There is no command for pod-level resources, so make the whole change in the manifest."
+		return "There is no command that changes a container together with pod-level resources, so make the whole change in the manifest."
 	}
 	return ""
 }
@@ -155,20 +158,24 @@ func (x *recommender) where(c change.Change) string {
 // checkout of the workload's source. It has placeholders, so it is not used as the recommendation's
 // command.
 func (x *recommender) fixHint(m owner.Manager) string {
-	source := "PATH"
+	id := x.id()
+	words := []string{"kubectl", "gossip", "fix", strings.ToLower(id.Kind) + "/" + id.Name, "-n", id.Namespace}
+	if container := x.whisper.Spec.ContainerName; container != "" {
+		words = append(words, "-c", container)
+	}
 	switch {
 	case m.Tool == owner.Helm:
 		release := m.Name
-		if len(validation.IsDNS1123Subdomain(release)) > 0 { // The name comes from an annotation, so guard against shell injection.
+		if len(validation.IsDNS1123Subdomain(release)) > 0 { // The name comes from an annotation, so Helm may not accept it.
 			release = "RELEASE"
 		}
-		source = "-- helm template " + release + " CHART -f VALUES"
+		words = append(words, "--", "helm", "template", release, "CHART", "-f", "VALUES")
 	case m.Kind == "HelmRelease":
-		source = "FILE --chart CHART"
+		words = append(words, "FILE", "--chart", "CHART")
+	default:
+		words = append(words, "PATH")
 	}
-	id := x.id()
-	return fmt.Sprintf("In a checkout of the source, `kubectl gossip fix %s/%s -n %s -c %s %s` finds the value and prints the diff.",
-		strings.ToLower(id.Kind), id.Name, id.Namespace, x.whisper.Spec.ContainerName, source)
+	return "In a checkout of the source, " + printable.Code(printable.Command(words...)) + " finds the value and prints the diff."
 }
 
 // injectionHint explains how to set the CPU limit of a container that a known webhook injects. It

@@ -155,7 +155,10 @@ func (t Template) assumed(container string, r corev1.ResourceRequirements, pods 
 		}
 	}
 	spec := &corev1.PodSpec{Containers: []corev1.Container{{Name: container, Resources: r}}}
-	if t.Sidecar {
+	switch {
+	case container == "":
+		spec = &corev1.PodSpec{Resources: &r}
+	case t.Sidecar:
 		spec.Containers[0].RestartPolicy = new(corev1.ContainerRestartPolicyAlways)
 		spec.Containers, spec.InitContainers = nil, spec.Containers
 	}
