@@ -37,9 +37,9 @@ func generateWorkloadRules() ([]byte, error) {
 	}
 	var out bytes.Buffer
 	err = t.Execute(&out, struct {
-		Budgets                                                 []float64
-		Budget, NegligibleSlowdown, PeriodSeconds, BacklogShare float64
-	}{limit.Budgets(), limit.Budget, limit.NegligibleSlowdown, limit.Period.Seconds(), limit.BacklogShare})
+		Budgets                                                            []float64
+		Budget, NegligibleSlowdown, PeriodSeconds, BacklogShare, WeekHours float64
+	}{limit.Budgets(), limit.Budget, limit.NegligibleSlowdown, limit.Period.Seconds(), limit.BacklogShare, 156})
 	if err != nil {
 		return nil, fmt.Errorf("generating %s: %w", workloadRules, err)
 	}

@@ -137,10 +137,23 @@ tests:
         exp_samples:
           - {labels: '{source="replicas"}', value: 1}
 
-  # The limit is twice the recommended 1100m, and the demand has been known for a day.
+  # The limit is twice the recommended 1100m, and the demand has been known for a day. history_test.yml
+  # covers the week of history.
   - name: a limit that is too high
     interval: 5m
     input_series:
+      - series: workload:kernel_gossip_week_covered:bool{cluster="a",namespace="shop",workload="web",workload_kind="Deployment",container="app"}
+        values: 1x340
+      - series: workload:kernel_gossip_observed_hours:count7d{cluster="a",namespace="shop",workload="web",workload_kind="Deployment",container="app"}
+        values: 168x340
+      - series: workload:kernel_gossip_week_covered:bool{cluster="a",namespace="shop",workload="at",workload_kind="Deployment",container="app"}
+        values: 1x340
+      - series: workload:kernel_gossip_observed_hours:count7d{cluster="a",namespace="shop",workload="at",workload_kind="Deployment",container="app"}
+        values: 168x340
+      - series: workload:kernel_gossip_week_covered:bool{cluster="a",namespace="shop",workload="saturated",workload_kind="Deployment",container="app"}
+        values: 1x340
+      - series: workload:kernel_gossip_observed_hours:count7d{cluster="a",namespace="shop",workload="saturated",workload_kind="Deployment",container="app"}
+        values: 168x340
       - series: kernel_gossip_container_info{cluster="a",instance="node-1",namespace="shop",pod="web-1",container="app",workload="web",workload_kind="Deployment"}
         values: 1x340
       - series: kernel_gossip_cpu_limit_cores{cluster="a",instance="node-1",namespace="shop",pod="web-1",container="app"}
