@@ -75,9 +75,8 @@ func TestTwoExportersOnANode(t *testing.T) {
 	c.kill()
 	g.settled()
 	periods, throttled, _, _ := g.kernel()
-	now := time.Now()
 	for i, e := range both {
-		s := e.scrapeAfter(now)
+		s := e.scrapePeriods(g, periods)
 		assert.Equal(t, float64(calls), s[g.series("syscalls_total", "syscall", "getppid")], "exporter %d", i)
 		assert.Equal(t, periods, s[g.series("cpu_periods_total")], "exporter %d", i)
 		assert.Equal(t, throttled, s[g.series("cpu_throttled_periods_total")], "exporter %d", i)
@@ -98,6 +97,7 @@ func TestMapsThatAreFull(t *testing.T) {
 		groups = append(groups, g)
 	}
 	e.scrapeUntil(`kernel_gossip_exporter_events_lost_total{probe="syscalls",reason="map_full"}`, 0, time.Minute)
+	e.eventually(groups[len(groups)-1].series("cpu_limit_cores"), time.Minute)
 	s := e.scrapeAfter(time.Now())
 	counted := 0
 	for _, g := range groups {

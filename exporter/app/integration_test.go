@@ -220,10 +220,20 @@ func (e *instance) scrapeUntil(series string, above float64, within time.Duratio
 	}
 }
 
-// scrapeAfter waits for a sample that began after the given time.
+// scrapeAfter waits for a sample that began after the given time. That sample has the probes' current
+// counters. Its values from cgroup files can be older, because the exporter reads the files less
+// often if they take long to read, for example while another test has a thousand cgroups.
 func (e *instance) scrapeAfter(at time.Time) map[string]float64 {
 	e.t.Helper()
 	return e.scrapeUntil("kernel_gossip_exporter_last_sample_timestamp_seconds", float64(at.UnixNano())/1e9, time.Minute)
+}
+
+// scrapePeriods waits until the exporter has read the group's files with at least that many periods.
+// It gives up before the 30 s after which the exporter would correct a stale counter anyway.
+func (e *instance) scrapePeriods(g *group, periods float64) map[string]float64 {
+	e.t.Helper()
+	e.scrapeAfter(time.Now())
+	return e.scrapeUntil(g.series("cpu_periods_total"), periods-1, 20*time.Second)
 }
 
 // eventually waits for a series and returns its value.
@@ -482,7 +492,7 @@ func TestCountersEqualTheKernels(t *testing.T) {
 	hog.kill()
 	g.settled()
 	periods, throttled, throttledSeconds, usage := g.kernel()
-	s = e.scrapeAfter(time.Now())
+	s = e.scrapePeriods(g, periods)
 	assert.Equal(t, periods, s[g.series("cpu_periods_total")])
 	assert.Equal(t, throttled, s[g.series("cpu_throttled_periods_total")])
 	assert.InDelta(t, throttledSeconds, s[g.series("cpu_throttled_seconds_total")], 1e-9)

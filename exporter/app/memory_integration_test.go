@@ -86,6 +86,9 @@ func TestMemoryPressureOfARealWorkload(t *testing.T) {
 	assert.Zero(t, *first.OOMKills)
 
 	idling.count() // wait until the child has allocated all its memory
+	oomKills := doomed.series("memory_events_total", "event", "oom_kill", "scope", doomed.byVersion("group", "own"))
+	e.scrapeUntil(oomKills, 0, time.Minute)
+	e.scrapeUntil(quiet.series("memory_working_set_bytes"), 96*megabyte-1, time.Minute)
 	s := e.scrapeAfter(time.Now())
 	stall := func(g *group, suffix string) string {
 		return g.series("memory_reclaim_stall_seconds"+suffix, "kind", "memcg")
@@ -93,7 +96,7 @@ func TestMemoryPressureOfARealWorkload(t *testing.T) {
 	assert.Equal(t, 1.0, s[doomed.series("oom_kills_total")])
 	assert.Equal(t, 0.0, s[short.series("oom_kills_total")])
 	assert.Equal(t, 0.0, s[quiet.series("oom_kills_total")])
-	assert.Equal(t, 1.0, s[doomed.series("memory_events_total", "event", "oom_kill", "scope", doomed.byVersion("group", "own"))])
+	assert.Equal(t, 1.0, s[oomKills])
 	assert.NotZero(t, s[stall(short, "_count")])
 	assert.NotZero(t, s[stall(short, "_sum")])
 	assert.NotContains(t, s, stall(quiet, "_count"), "a cgroup with enough memory does not stall")

@@ -219,10 +219,10 @@ func (r *Reader) Rested(g Group) (CPUStat, bool) {
 	return s.reuse(now.At), true
 }
 
-// idle reports whether the last result is still valid. The result is valid if the counters have
-// settled, the result is not too old, and the new reading has the same values.
+// idle reports whether the last result is still valid. The result is valid if a reading has shown
+// that the counters have settled, the result is not too old, and the new reading has the same values.
 func (s *fileSet) idle(now CPUStat) bool {
-	return s.err == nil && now.At.Sub(s.moved) >= settled && now.At.Sub(s.last.At) < idleAge &&
+	return s.err == nil && s.last.At.Sub(s.moved) >= settled && now.At.Sub(s.last.At) < idleAge &&
 		now.HasUsage && s.last.HasUsage && now.Usage == s.last.Usage &&
 		(!now.HasBandwidth || now.Periods == s.last.Periods && now.Throttled == s.last.Throttled)
 }

@@ -23,7 +23,7 @@ func readAll(tree *Tree, g Group) error {
 // pass simulates the passing of time by moving the Reader's timestamps back by d.
 func pass(tree *Tree, d time.Duration) {
 	for _, s := range tree.sets {
-		s.since, s.moved = s.since.Add(-d), s.moved.Add(-d)
+		s.since, s.moved, s.last.At = s.since.Add(-d), s.moved.Add(-d), s.last.At.Add(-d)
 	}
 }
 
@@ -180,6 +180,10 @@ func TestIdleCPU(t *testing.T) {
 			tree, g, dir := openGroup(t, c.fixture, cid("burstable/app"))
 			first := must(tree.CPU(g))
 			assert.Positive(t, tree.open)
+			pass(tree, settled)
+			_, ok := tree.Rested(g)
+			assert.False(t, ok, "a period may have ended after the only reading")
+			must(tree.CPU(g))
 			pass(tree, settled)
 			write(t, dir+c.throttling, fmt.Sprintf(c.throttled, time.Hour.Microseconds()))
 			rested, ok := tree.Rested(g)
