@@ -25,29 +25,37 @@ func TestShortPeriodsAreAllRead(t *testing.T) {
 				g.favour(t)
 				p := g.start(t)
 				p.do(t, "burn 1 50ms") // The tracer learns the length of the group's periods.
-				periods := 0
+				var periods, throttled int
 				var denied time.Duration
 				collect := func() {
 					demand := reading(t, tracer.Demand)
+					periods += len(demand[g.id])
 					for _, p := range demand[g.id] {
 						denied += p.Denied
 						if p.Throttled {
-							periods++
+							throttled++
 						}
 					}
 				}
+				// The kernel counts idle periods after a load, which the probe reports only with the next
+				// load. These periods cancel out, because both readings are taken while the group is idle.
+				awaitIdle(t, length, g)
 				collect()
+				unseen := g.stat(t).periods - periods
 				p.order(t, "burn 1 1500ms")
 				for range 2 {
 					time.Sleep(time.Second) // the sampler's interval
 					collect()
 				}
 				p.answer(t)
+				awaitIdle(t, length, g)
+				collect()
 				kernel := g.stat(t)
-				t.Logf("%d of %d throttled periods, %v of %v denied", periods, kernel.throttledPeriods, denied, kernel.throttled)
-				return min(agreement(denied, kernel.throttled), agreement(time.Duration(periods), time.Duration(kernel.throttledPeriods)))
+				t.Logf("%d of %d periods, %d of %d throttled, %v of %v denied", periods, kernel.periods-unseen, throttled, kernel.throttledPeriods, denied, kernel.throttled)
+				return min(agreement(denied, kernel.throttled), agreement(time.Duration(throttled), time.Duration(kernel.throttledPeriods)),
+					agreement(time.Duration(periods), time.Duration(kernel.periods-unseen)))
 			})
-			report(tracer, ProbeDemand, "short periods, nr_throttled and throttled time", agreed)
+			report(tracer, ProbeDemand, "short periods, nr_periods, nr_throttled and throttled time", agreed)
 		})
 	}
 }

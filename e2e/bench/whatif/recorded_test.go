@@ -56,6 +56,10 @@ func TestOneStepOnRecordedRuns(t *testing.T) {
 	assert.GreaterOrEqual(t, ours.Enough, formula.Enough)
 	assert.Equal(t, ours.Runs, ours.Tolerable)
 	assert.Less(t, ours.Mean(), formula.Mean())
+	// README.md quotes these numbers.
+	assert.Equal(t, 141, ours.Enough)
+	assert.InDelta(t, 1.6, ours.Mean(), 0.05)
+	assert.InDelta(t, 6, slices.Max(ours.Sizes), 0.5)
 	assertClaimsHold(t, ours.Claims)
 }
 
@@ -64,7 +68,7 @@ func TestOneStepOnRecordedRuns(t *testing.T) {
 func TestOneStepInPods(t *testing.T) {
 	traces := recorded(t, "testdata/pod")
 	ours, formula := OneStep(Advisors()[0], minThrottled, 1, traces), OneStep(Advisors()[1], minThrottled, 1, traces)
-	require.Greater(t, ours.Runs, 50)
+	assert.Equal(t, []int{60, 61}, []int{ours.Enough, ours.Runs}, "README.md quotes these numbers")
 	assert.GreaterOrEqual(t, ours.Enough, formula.Enough)
 	assert.Equal(t, ours.Runs, ours.Tolerable)
 	assert.Less(t, ours.Mean(), 1.7)

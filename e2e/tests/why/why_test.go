@@ -356,4 +356,5 @@ func TestSpikes(t *testing.T) {
 	}
 	t.Logf("the right cause came first for %d of %d spikes, and in %d of %d rounds", rightSpikes, *spikes, rightRounds, allRounds)
 	assert.GreaterOrEqual(t, float64(rightSpikes), 0.95*float64(*spikes))
+	assert.GreaterOrEqual(t, rightRounds, allRounds*95/100, "the majorities must not hide more than 5% of wrong answers, rounded up")
 }
