@@ -22,11 +22,16 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/stages"
 )
 
+// resultsFile is relative to the module's directory.
+const resultsFile = "testbed/kernels/RESULTS.md"
+
 func main() { program.Main("kernels", matrix) }
 
 func matrix(ctx context.Context) error {
 	var (
 		chosen   = flag.String("kernels", os.Getenv("KERNELS"), "boots to run, separated by spaces or commas: names from the matrix, oldest, middle, newest, or another kernel series (default: $KERNELS, or the whole matrix)")
+		unless   = flag.String("unless-current", "", "further boots, each of which is skipped if "+resultsFile+" shows that it passed with the current eBPF code")
+		check    = flag.Bool("check", false, "boot nothing, and fail if a row of "+resultsFile+" tested other eBPF code than the current code")
 		markdown = flag.String("markdown", "", "file to write the tables to, as Markdown")
 		tests    = flag.String("run", "", "tests to run, as for go test -run, without spaces")
 		bench    = flag.String("bench", "", "benchmarks to run instead of tests, as for go test -bench; they run on one CPU, and each instruction counts as 1 ns")
@@ -40,7 +45,23 @@ func matrix(ctx context.Context) error {
 		again    = flag.String("failed", "", "file to write the failed boots and tests to, as make variables")
 	)
 	flag.Parse()
-	boots, err := kernels.Select(*chosen)
+	module, err := program.Module(ctx)
+	if err != nil {
+		return err
+	}
+	code, err := kernels.Code(os.DirFS(filepath.Join(module, "..", "bpf")))
+	if err != nil {
+		return err
+	}
+	page, err := os.ReadFile(filepath.Join(module, resultsFile))
+	if err != nil {
+		return err
+	}
+	published := kernels.ReadPublished(string(page))
+	if *check {
+		return published.Check(os.Stdout, code)
+	}
+	boots, err := published.Select(os.Stdout, code, *chosen, *unless)
 	if err != nil {
 		return err
 	}
@@ -61,10 +82,6 @@ func matrix(ctx context.Context) error {
 	}
 	log := stages.New(os.Stderr, time.Now())
 
-	module, err := program.Module(ctx)
-	if err != nil {
-		return err
-	}
 	logs := filepath.Join(module, ".cache", "kernels")
 	if err := os.MkdirAll(logs, 0o755); err != nil {
 		return fmt.Errorf("making the log directory: %w", err)
@@ -75,7 +92,7 @@ func matrix(ctx context.Context) error {
 		runner := runners[boot.Arch]
 		if runner == nil {
 			runner = &kernels.Runner{
-				Modules: kernels.TestModules(), Logs: logs, Run: *tests, Bench: *bench, CPUs: *cpus,
+				Modules: kernels.TestModules(), Code: code, Logs: logs, Run: *tests, Bench: *bench, CPUs: *cpus,
 				Silence: *silence, Timeout: *timeout, Single: !emulator.PatchesText(), Short: *short, Progress: os.Stderr,
 			}
 			runners[boot.Arch] = runner

@@ -18,6 +18,7 @@ type Runner struct {
 	Cache     *Cache
 	Initramfs Initramfs     // without modules, which depend on the kernel
 	Loads     Initramfs     // the initramfs for boots with a load
+	Code      string        // identifies the eBPF code in both
 	Short     bool          // whether stress tests run for a shorter time
 	Modules   []string      // names of the modules to load before the tests
 	Logs      string        // directory for one console log per attempt
@@ -44,6 +45,7 @@ type Attempt struct {
 type Result struct {
 	Boot     Boot
 	Package  Package
+	Code     string // the result of the function Code
 	Attempts []Attempt
 	Problems []string // why the boot failed
 }
@@ -87,7 +89,7 @@ func (r *Runner) Do(ctx context.Context, boot Boot) (Result, error) {
 	if err := content.Write(initramfs); err != nil {
 		return Result{}, err
 	}
-	result := Result{Boot: boot, Package: p}
+	result := Result{Boot: boot, Package: p, Code: r.Code}
 	try := func(threads string, bare bool) (lived bool, err error) {
 		n := len(result.Attempts) + 1
 		attempt, err := r.attempt(ctx, boot, image, initramfs, threads, bare, n)

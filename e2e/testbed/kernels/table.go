@@ -14,7 +14,7 @@ import (
 
 // bootRows returns the cells of the table of boots, with the headings in the first row.
 func bootRows(results []Result) [][]string {
-	rows := [][]string{{"boot", "kernel", "cgroup", "BTF", "tests passed", "skipped", "time", "emulator", "result"}}
+	rows := [][]string{{"boot", "kernel", codeHeading, "cgroup", "BTF", "tests passed", "skipped", "time", "emulator", "result"}}
 	for _, r := range results {
 		if r.Boot.Load != (Load{}) {
 			continue
@@ -25,7 +25,7 @@ func bootRows(results []Result) [][]string {
 			btf = "hidden by a mount"
 		}
 		rows = append(rows, []string{
-			r.Boot.Name, cmp.Or(last.Console.Release, "-"), r.Boot.Cgroup(), btf,
+			r.Boot.Name, cmp.Or(last.Console.Release, "-"), r.Code, r.Boot.Cgroup(), btf,
 			fmt.Sprint(last.Console.Passed), cmp.Or(strings.Join(last.Console.Skipped, ", "), "-"), last.Took.Round(time.Second).String(),
 			runs(r.Attempts), outcome(r),
 		})
@@ -33,10 +33,10 @@ func bootRows(results []Result) [][]string {
 	return rows
 }
 
-func outcome(r Result) string { return cmp.Or(strings.Join(r.Problems, "; "), "ok") }
+func outcome(r Result) string { return cmp.Or(strings.Join(r.Problems, "; "), passed) }
 
 func loadRows(results []Result) [][]string {
-	rows := [][]string{{"boot", "kernel", "CPUs", "memory", "measured", "time", "emulator", "result"}}
+	rows := [][]string{{"boot", "kernel", codeHeading, "CPUs", "memory", "measured", "time", "emulator", "result"}}
 	for _, r := range results {
 		load, last := r.Boot.Load, r.Last()
 		if load == (Load{}) {
@@ -47,7 +47,7 @@ func loadRows(results []Result) [][]string {
 			cpus += fmt.Sprintf(" of %d possible", load.Possible)
 		}
 		rows = append(rows, []string{
-			r.Boot.Name, cmp.Or(last.Console.Release, "-"), cpus, fmt.Sprintf("%d MiB", load.MemoryMiB),
+			r.Boot.Name, cmp.Or(last.Console.Release, "-"), r.Code, cpus, fmt.Sprintf("%d MiB", load.MemoryMiB),
 			cmp.Or(strings.Join(last.Console.Loads, "; "), "-"), last.Took.Round(time.Second).String(), runs(r.Attempts), outcome(r),
 		})
 	}
@@ -58,17 +58,10 @@ func loadRows(results []Result) [][]string {
 // previous version of the document.
 func tables(results []Result, page string) (all [][][]string) {
 	for _, rows := range [][][]string{bootRows(results), loadRows(results), probeRows(results)} {
-		_, earlier, _ := strings.Cut(page, "\n| "+strings.Join(rows[0], " | ")+" |\n")
-		earlier, _, _ = strings.Cut(earlier, "\n\n")
-		for line := range strings.Lines(earlier) {
-			cells := strings.Split(strings.TrimSuffix(strings.TrimPrefix(strings.TrimSuffix(line, "\n"), "| "), " |"), " | ")
-			if len(cells) != len(rows[0]) || slices.ContainsFunc(results, func(r Result) bool { return r.Boot.Name == cells[0] }) {
-				continue
+		for _, cells := range readRows(page, rows[0]) {
+			if !slices.ContainsFunc(results, func(r Result) bool { return r.Boot.Name == cells[0] }) {
+				rows = append(rows, cells)
 			}
-			for i := range cells {
-				cells[i] = strings.ReplaceAll(cells[i], `\|`, "|")
-			}
-			rows = append(rows, cells)
 		}
 		slices.SortStableFunc(rows[1:], func(a, b []string) int { return place(a[0]) - place(b[0]) })
 		if len(rows) > 1 {
@@ -76,6 +69,23 @@ func tables(results []Result, page string) (all [][][]string) {
 		}
 	}
 	return all
+}
+
+// readRows returns the rows of the document's table that has these headings.
+func readRows(page string, headings []string) (rows [][]string) {
+	_, table, _ := strings.Cut(page, "\n| "+strings.Join(headings, " | ")+" |\n")
+	table, _, _ = strings.Cut(table, "\n\n")
+	for line := range strings.Lines(table) {
+		cells := strings.Split(strings.TrimSuffix(strings.TrimPrefix(strings.TrimSuffix(line, "\n"), "| "), " |"), " | ")
+		if len(cells) != len(headings) {
+			continue
+		}
+		for i := range cells {
+			cells[i] = strings.ReplaceAll(cells[i], `\|`, "|")
+		}
+		rows = append(rows, cells)
+	}
+	return rows
 }
 
 // place returns the index of a boot in Matrix. Other boots sort last.
@@ -154,6 +164,8 @@ limits, and [a load](../../tests/loads) that could hang a machine. Their kernels
 warning, stall or hung task. With one CPU, their clock advances by 8 ns per instruction, as on
 a slow CPU. The load "groups" measures the exporter's CPU time, and uses 1 ns per instruction.
 
+- eBPF code: a hash of the programs and their loader in the directory bpf. The target verify fails if the code
+  has changed since. A row marked "earlier" is from before this column, and says nothing about the current code.
 - skipped: tests that need a feature that this kernel or configuration lacks.
 - emulator: how the boot was run, and every attempt before it that crashed or hung.
   Before 8.1 QEMU may execute breakpoints that the kernel has removed from its text when

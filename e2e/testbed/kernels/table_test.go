@@ -11,7 +11,7 @@ import (
 
 func TestTablesHideNothing(t *testing.T) {
 	results := []Result{{
-		Boot: Boot{Name: "6.1", Kernel: "6.1"},
+		Boot: Boot{Name: "6.1", Kernel: "6.1"}, Code: "c0de",
 		Attempts: []Attempt{
 			{Threads: "multi", Fault: "hung: silent for 3m0s"},
 			{Threads: "single", Took: 22400 * time.Millisecond, Console: Console{Release: "6.1.0-56", Passed: 9, Probes: []Probe{
@@ -20,7 +20,7 @@ func TestTablesHideNothing(t *testing.T) {
 			}}},
 		},
 	}, {
-		Boot: Boot{Name: "6.1-no-btf", Kernel: "6.1", NoBTF: true, V1: true}, Problems: []string{"failed: TestX", "not attached: demand"},
+		Boot: Boot{Name: "6.1-no-btf", Kernel: "6.1", NoBTF: true, V1: true}, Code: "c0de", Problems: []string{"failed: TestX", "not attached: demand"},
 		Attempts: []Attempt{{Threads: "multi", Console: Console{Probes: []Probe{{Name: "demand", Reason: "there is no kernel BTF", Check: "attach"}}}}},
 	}}
 	var b strings.Builder
@@ -32,10 +32,10 @@ func TestTablesHideNothing(t *testing.T) {
 		assert.Equal(t, b.String(), again.String(), "a boot that was not run again keeps its rows")
 	}
 	_, tables, _ := strings.Cut(b.String(), "\n| boot")
-	assert.Equal(t, ` | kernel | cgroup | BTF | tests passed | skipped | time | emulator | result |
-|---|---|---|---|---|---|---|---|---|
-| 6.1 | 6.1.0-56 | v2 | yes | 9 | - | 22s | attempt 1 (multi-threaded): hung: silent for 3m0s; attempt 2 (single-threaded): ran | ok |
-| 6.1-no-btf | - | v1 | hidden by a mount | 0 | - | 0s | multi-threaded | failed: TestX; not attached: demand |
+	assert.Equal(t, ` | kernel | eBPF code | cgroup | BTF | tests passed | skipped | time | emulator | result |
+|---|---|---|---|---|---|---|---|---|---|
+| 6.1 | 6.1.0-56 | c0de | v2 | yes | 9 | - | 22s | attempt 1 (multi-threaded): hung: silent for 3m0s; attempt 2 (single-threaded): ran | ok |
+| 6.1-no-btf | - | c0de | v1 | hidden by a mount | 0 | - | 0s | multi-threaded | failed: TestX; not attached: demand |
 
 | boot | probe | attached | compared | agreement | why not attached |
 |---|---|---|---|---|---|
