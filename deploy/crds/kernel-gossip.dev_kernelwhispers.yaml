@@ -181,6 +181,29 @@ spec:
                     maximum: 604800
                     minimum: 0
                     type: number
+                  podLimit:
+                    description: PodLimit is present if cpuLimitCores is a pod-level
+                      limit, which the pod's containers share.
+                    properties:
+                      busiest:
+                        description: Busiest is the container that uses most of the
+                          limit.
+                        maxLength: 63
+                        pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?)?$
+                        type: string
+                      victims:
+                        description: Victims are the quiet containers that are throttled
+                          because of the busiest container.
+                        items:
+                          description: OptionalLabel is empty or a DNS label, such
+                            as the name of a container.
+                          maxLength: 63
+                          pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?)?$
+                          type: string
+                        maxItems: 16
+                        type: array
+                        x-kubernetes-list-type: atomic
+                    type: object
                   prediction:
                     description: |-
                       Prediction holds the outcome of predicting the throttling at other CPU limits, and the
@@ -432,7 +455,7 @@ spec:
                   throttlePercentage:
                     description: |-
                       ThrottlePercentage is the share of CFS periods in which the container was throttled,
-                      in percent: 100 · Δnr_throttled / Δnr_periods of cpu.stat.
+                      in percent. Throttling by the quota of the container's pod counts too.
                     maximum: 100
                     minimum: 0
                     type: number
@@ -552,6 +575,10 @@ spec:
                           maximum: 8192
                           minimum: 0
                           type: number
+                        cpuLimitInherited:
+                          description: CPULimitInherited is true if cpuLimitCores
+                            is a pod-level limit, which the pod's containers share.
+                          type: boolean
                         cpuTakenBy:
                           description: |-
                             CPUTakenBy lists the containers that used the CPU while this container

@@ -87,11 +87,11 @@ spec:
               replicas, including deleted replicas.
             properties:
               containerName:
-                description: ContainerName is the name of the container in the pod
-                  template.
+                description: |-
+                  ContainerName is the name of the container in the pod template. It is empty if the finding is
+                  about the pod-level limit in spec.resources.
                 maxLength: 63
-                minLength: 1
-                pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?)?$
                 type: string
               detectedAt:
                 description: DetectedAt is the time at which the finding began.
@@ -205,8 +205,9 @@ spec:
                     minimum: 0
                     type: number
                   neededMemoryLimitBytes:
-                    description: NeededMemoryLimitBytes is the recommended memory
-                      limit in bytes.
+                    description: |-
+                      NeededMemoryLimitBytes is the largest working set with a margin, in bytes. It is recommended
+                      only if it is above the current memory limit.
                     minimum: 0
                     type: number
                   neededMemoryRequestBytes:
@@ -238,6 +239,29 @@ spec:
                       in seconds.
                     minimum: 0
                     type: number
+                  podLimit:
+                    description: PodLimit shows how the containers share a pod-level
+                      CPU limit.
+                    properties:
+                      busiest:
+                        description: Busiest is the container that uses most of the
+                          limit.
+                        maxLength: 63
+                        pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?)?$
+                        type: string
+                      victims:
+                        description: Victims are the quiet containers that are throttled
+                          because of the busiest container.
+                        items:
+                          description: OptionalLabel is empty or a DNS label, such
+                            as the name of a container.
+                          maxLength: 63
+                          pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?)?$
+                          type: string
+                        maxItems: 16
+                        type: array
+                        x-kubernetes-list-type: atomic
+                    type: object
                   recommendedIsStep:
                     description: |-
                       RecommendedIsStep is true if neededCPULimitCores or nextCPULimitCores is only an intermediate
@@ -288,6 +312,11 @@ spec:
                     maximum: 100
                     minimum: 0
                     type: number
+                  weekCovered:
+                    description: |-
+                      WeekCovered is true if the data behind the recommended values covers a week. Otherwise, no
+                      lower limit or request is recommended.
+                    type: boolean
                   worstPod:
                     description: WorstPod is the name of the replica with the most
                       throttling.

@@ -20,9 +20,13 @@ import (
 const maxName = 240
 
 // ObjectName returns <kind>.<workload>.<container>. Kinds and container names have no dots, so the
-// result is unique.
+// result is unique. For a pod-level limit, it returns pod-level.<kind>.<workload>, which is unique
+// because kinds have no dashes.
 func (r Report) ObjectName() string {
 	name := strings.ToLower(r.Kind) + "." + r.Name + "." + r.Container
+	if r.Container == "" {
+		name = "pod-level." + strings.ToLower(r.Kind) + "." + r.Name
+	}
 	if len(name) <= maxName {
 		return name
 	}

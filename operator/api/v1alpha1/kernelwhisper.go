@@ -231,6 +231,8 @@ type RecordedContainer struct {
 	Name string `json:"name"`
 	// CPULimitCores is the CPU limit in cores.
 	CPULimitCores *Cores `json:"cpuLimitCores,omitempty"`
+	// CPULimitInherited is true if cpuLimitCores is a pod-level limit, which the pod's containers share.
+	CPULimitInherited bool `json:"cpuLimitInherited,omitempty"`
 	// MemoryLimitBytes is the memory limit in bytes.
 	MemoryLimitBytes *Amount `json:"memoryLimitBytes,omitempty"`
 	// CPUTakenBy lists the containers that used the CPU while this container
@@ -251,7 +253,7 @@ type RecordedContainer struct {
 // Evidence holds the measured values. A value that was not measured is absent, not 0.
 type Evidence struct {
 	// ThrottlePercentage is the share of CFS periods in which the container was throttled,
-	// in percent: 100 · Δnr_throttled / Δnr_periods of cpu.stat.
+	// in percent. Throttling by the quota of the container's pod counts too.
 	ThrottlePercentage *Percent `json:"throttlePercentage,omitempty"`
 
 	// ActualCPUCores is the CPU usage in cores as the kernel measured it.
@@ -279,6 +281,9 @@ type Evidence struct {
 	// CPULimitCores is the CPU limit in cores that the kernel enforces: quota divided by
 	// period.
 	CPULimitCores *Cores `json:"cpuLimitCores,omitempty"`
+
+	// PodLimit is present if cpuLimitCores is a pod-level limit, which the pod's containers share.
+	PodLimit *PodLimit `json:"podLimit,omitempty"`
 
 	// RecommendedCPULimitCores is the recommended CPU limit in cores for this pod,
 	// including a margin. The limit for all replicas is in status.recommendations.
@@ -379,6 +384,17 @@ type Evidence struct {
 	// Process is the process that caused the last security event or terminated the
 	// container. Its strings come from the process itself and cannot be trusted.
 	Process *Process `json:"process,omitempty"`
+}
+
+// PodLimit shows how the containers of a pod share its pod-level CPU limit.
+type PodLimit struct {
+	// Busiest is the container that uses most of the limit.
+	Busiest OptionalLabel `json:"busiest,omitempty"`
+	// Victims are the quiet containers that are throttled because of the busiest container.
+	//
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=16
+	Victims []OptionalLabel `json:"victims,omitempty"`
 }
 
 // Neighbour is a container that ran while the affected container waited for the CPU.

@@ -28,12 +28,9 @@ type WorkloadWhisperSpec struct {
 	WorkloadKind string `json:"workloadKind"`
 	// WorkloadName is the name of the pods' owner, in this object's namespace.
 	WorkloadName ObjectName `json:"workloadName"`
-	// ContainerName is the name of the container in the pod template.
-	//
-	// +kubebuilder:validation:MinLength=1
-	// +kubebuilder:validation:MaxLength=63
-	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?$`
-	ContainerName string `json:"containerName"`
+	// ContainerName is the name of the container in the pod template. It is empty if the finding is
+	// about the pod-level limit in spec.resources.
+	ContainerName OptionalLabel `json:"containerName"`
 
 	// Unverified is true if the sender did not prove with a token that it may send reports. The
 	// recommendations of such a finding have no commands, because anyone could have sent the
@@ -83,6 +80,9 @@ type WorkloadEvidence struct {
 	// ObservedHours is how many hours of the last week have data. The recommended values are based
 	// on these hours.
 	ObservedHours *Amount `json:"observedHours,omitempty"`
+	// WeekCovered is true if the data behind the recommended values covers a week. Otherwise, no
+	// lower limit or request is recommended.
+	WeekCovered bool `json:"weekCovered,omitempty"`
 	// LastRunAt is the time at which the last replica ended, accurate to a few minutes. The
 	// measured window ends at this time. LastRunAt is absent while a replica runs.
 	LastRunAt *metav1.Time `json:"lastRunAt,omitempty"`
@@ -91,6 +91,8 @@ type WorkloadEvidence struct {
 
 	// CPULimitCores is the current CPU limit in cores.
 	CPULimitCores *Cores `json:"cpuLimitCores,omitempty"`
+	// PodLimit shows how the containers share a pod-level CPU limit.
+	PodLimit *PodLimit `json:"podLimit,omitempty"`
 	// NeededCPULimitCores is the recommended CPU limit in cores. It includes a margin, and keeps
 	// throttling within the budget unless recommendedIsStep is true.
 	NeededCPULimitCores *Cores `json:"neededCPULimitCores,omitempty"`
@@ -133,7 +135,8 @@ type WorkloadEvidence struct {
 
 	// MemoryLimitBytes is the current memory limit in bytes.
 	MemoryLimitBytes *Amount `json:"memoryLimitBytes,omitempty"`
-	// NeededMemoryLimitBytes is the recommended memory limit in bytes.
+	// NeededMemoryLimitBytes is the largest working set with a margin, in bytes. It is recommended
+	// only if it is above the current memory limit.
 	NeededMemoryLimitBytes *Amount `json:"neededMemoryLimitBytes,omitempty"`
 	// MemoryRequestBytes is the current memory request in bytes.
 	MemoryRequestBytes *Amount `json:"memoryRequestBytes,omitempty"`
