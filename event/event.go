@@ -360,6 +360,9 @@ type ContainerRestart struct {
 	// DefinitionChanged is 1 if the spec of the running container changed in a way that requires a
 	// restart.
 	DefinitionChanged *uint64 `json:"definition_changed,omitempty"`
+	// AllRestarted is 1 if the kubelet restarted all containers of the pod, because of a restart
+	// rule with the action RestartAllContainers.
+	AllRestarted *uint64 `json:"all_restarted,omitempty"`
 
 	// Signal is the number of the signal that ended the container, if a process outside the
 	// container sent it. Signal is 0 if there was no such signal, and nil if that is unknown.

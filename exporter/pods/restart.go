@@ -55,6 +55,8 @@ func (r *Restart) setEnd(last *corev1.ContainerStateTerminated) {
 		r.OutOfMemory = true
 	case "StartError", "ContainerCannotRun": // the reasons that containerd and Docker use, respectively
 		r.StartFailed, r.StartError = true, event.Truncate(printable.Line(last.Message), maxStartError)
+	case "RestartingAllContainers": // the exit code is a placeholder
+		r.AllRestarted, r.ExitCode = true, ExitUnknown
 	case "ContainerStatusUnknown", "Unknown": // the exit code is a placeholder: 137 from the kubelet, 255 from containerd
 		r.ExitCode = ExitUnknown
 	}

@@ -26,6 +26,7 @@ func TestHowAContainerEnded(t *testing.T) {
 			&corev1.ContainerStateTerminated{Reason: "StartError", ExitCode: 128, Message: "exec:\n not found", StartedAt: metav1.Unix(0, 0), FinishedAt: finished},
 			Restart{ExitCode: 128, StartFailed: true, StartError: "exec: not found", Ended: ended},
 		},
+		"all containers":    {&corev1.ContainerStateTerminated{Reason: "RestartingAllContainers", ExitCode: 137}, Restart{ExitCode: ExitUnknown, AllRestarted: true}},
 		"made-up exit code": {&corev1.ContainerStateTerminated{Reason: "ContainerStatusUnknown", ExitCode: 137}, Restart{ExitCode: ExitUnknown}},
 	} {
 		c.want.Count, c.want.Grace = 1, 30*time.Second

@@ -55,6 +55,8 @@ type Restart struct {
 	// StartFailed reports that the runtime could not start the process. StartError is its message.
 	StartFailed bool
 	StartError  string
+	// AllRestarted reports that the kubelet restarted all containers of the pod.
+	AllRestarted bool
 	// Liveness and Startup are the container's probes, or nil.
 	Liveness, Startup *Probe
 	// Grace is the pod's termination grace period.

@@ -103,7 +103,7 @@ func (r *restarted) event(head event.Head, c *sampler.Container) event.Event {
 	}
 	i := r.ended()
 	i.addEnd(&out, end, c.Memory.OOM)
-	out.DefinitionChanged = flag(i.replaced())
+	out.DefinitionChanged, out.AllRestarted = flag(i.replaced()), flag(end.AllRestarted)
 	out.WorkingSetBytes, out.MemoryLimitBytes = positive(float64(i.workingSet)), positive(float64(i.memoryLimit))
 	out.CPULimit, out.PodCPULimit, out.RecommendedCPULimit = positive(i.cpuLimit), positive(end.PodCPULimitCores), positive(i.recommended)
 	out.Guaranteed = flag(i.group.QoS == cgroup.QoSGuaranteed)

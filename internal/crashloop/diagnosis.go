@@ -88,7 +88,7 @@ func Diagnose(r evidence.Restart) Diagnosis {
 		return probeFailure(r)
 	case r.PostStartFailed == evidence.Yes:
 		return Diagnosis{Cause: StartFailed}
-	case r.DefinitionChanged == evidence.Yes, r.SandboxChanged == evidence.Yes:
+	case r.DefinitionChanged == evidence.Yes, r.SandboxChanged == evidence.Yes, r.AllRestarted == evidence.Yes:
 		return Diagnosis{Cause: Kubelet}
 	case likelyKilledByProbe(r):
 		d := probeFailure(r)

@@ -27,6 +27,7 @@ type Restart struct {
 	PostStartFailed   Truth `key:"post_start_failed"`
 	DefinitionChanged Truth `key:"definition_changed"`
 	SandboxChanged    Truth `key:"sandbox_changed"`
+	AllRestarted      Truth `key:"all_restarted"`
 
 	OutOfMemory       Truth  `key:"out_of_memory"`
 	NodeOutOfMemory   Truth  `key:"oom_node"`

@@ -96,6 +96,8 @@ func describeEnd(r evidence.Restart, d crashloop.Diagnosis, p *v1alpha1.Process)
 		return describeOOMKill(r, p)
 	case d.Cause == crashloop.Kubelet && r.DefinitionChanged == evidence.Yes:
 		return "Replaced by the kubelet because the container's definition changed"
+	case d.Cause == crashloop.Kubelet && r.AllRestarted == evidence.Yes:
+		return "Restarted by the kubelet with all containers of the pod, because the exit of one container matched a RestartAllContainers rule"
 	case d.Cause == crashloop.Kubelet:
 		return "Replaced by the kubelet because the pod's sandbox had ended, for example in a reboot of the node"
 	case d.Cause == crashloop.Signal:

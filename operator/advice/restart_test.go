@@ -99,6 +99,8 @@ func TestRestartWithoutAFailedProbe(t *testing.T) {
 		{RestartByMemory, merged(oom, values{"oom_node": 1}), java, "Killed because the node ran out of memory: its process java used 60 MiB."},
 		{RestartByKubelet, values{"exit_code": 137, "definition_changed": 1}, nil, "Replaced by the kubelet because the container's definition changed."},
 		{RestartByKubelet, values{"sandbox_changed": 1}, nil, "Replaced by the kubelet because the pod's sandbox had ended, for example in a reboot of the node."},
+		{RestartByKubelet, values{"all_restarted": 1}, nil,
+			"Restarted by the kubelet with all containers of the pod, because the exit of one container matched a RestartAllContainers rule."},
 		{RestartByItself, values{"exit_code": 139}, nil, "The container's process crashed (SIGSEGV). See kubectl logs --previous."},
 		{RestartByItself, values{"exit_code": 3, "stopped_percent": 90}, nil, "The container's process exited with exit code 3. See kubectl logs --previous."},
 		{RestartByItself, values{"exit_code": 0, "signal": 0, "probe_failures": 3}, nil, "The container's process exited with exit code 0. See kubectl logs --previous."},

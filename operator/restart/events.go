@@ -115,6 +115,8 @@ func addEvent(r *evidence.Restart, e *corev1.Event, life lifetime) {
 	case life.atStart(at):
 	case killing && replaced.MatchString(message):
 		r.DefinitionChanged = evidence.Yes
+	case killing && message == "killing": // the message for the action RestartAllContainers
+		r.AllRestarted = evidence.Yes
 	case killing && killedByProbe.MatchString(message):
 		r.Probe.Killed = evidence.Yes
 		setProbeKind(&r.Probe, strings.Contains(message, "startup probe"))
