@@ -110,6 +110,9 @@ func Decode(body []byte, source Source, now time.Time, ahead time.Duration) ([]S
 		wrapper, err := s.decode(item)
 		if err == nil {
 			s.shift(-ahead)
+			if !IsWorkload(s.WorkloadKind, s.WorkloadName) { // The pod still gets its finding.
+				s.WorkloadKind, s.WorkloadName = "", ""
+			}
 			err = s.Validate(now)
 		}
 		if err != nil {

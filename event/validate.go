@@ -156,3 +156,10 @@ func IsName(s string) bool {
 		return r != '_' && (r < 'a' || r > 'z') && (r < '0' || r > '9')
 	})
 }
+
+// IsWorkload reports whether a kind and a name can identify a workload. The API server accepts any
+// text in an owner reference, so a pod's owner may be no valid object at all.
+func IsWorkload(kind, name string) bool {
+	return len(validation.IsDNS1035Label(strings.ToLower(kind))) == 0 && !strings.ContainsFunc(kind, func(r rune) bool { return r == '-' || r > unicode.MaxASCII }) &&
+		len(validation.IsDNS1123Subdomain(name)) == 0
+}

@@ -23,10 +23,9 @@ func writeAnswer(out io.Writer, a *why.Answer, q why.Question, zone *time.Locati
 	clock := func(t time.Time) string { return t.In(zone).Format("15:04:05") }
 	subject := q.Kind + "/" + q.Name
 	if markdown {
-		fmt.Fprintf(&b, "### Why %s was slow\n\n%s\n\n", printable.Markdown(subject), printable.Markdown(a.Summary))
-	} else {
-		fmt.Fprintf(&b, "%s\n\n", a.Summary)
+		fmt.Fprintf(&b, "### Why %s was slow\n\n", printable.Markdown(subject))
 	}
+	b.WriteString(paragraph(a.Summary, markdown) + "\n\n")
 	facts := []fact{{"When", describeSpan(a, zone)}}
 	if a.Pod != "" {
 		where := fmt.Sprintf("container %s of pod %s in %s", a.Container, a.Pod, a.Namespace)
@@ -70,7 +69,7 @@ func writeAnswer(out io.Writer, a *why.Answer, q why.Question, zone *time.Locati
 		return err
 	}
 	if len(commands) > 0 {
-		fmt.Fprintf(&b, "\n```\n%s\n```\n", strings.Join(commands, "\n"))
+		b.WriteString("\n" + printable.CodeBlock("", strings.Join(commands, "\n")))
 	}
 	if err := writeSeconds(&b, a, clock, markdown); err != nil {
 		return err
@@ -159,7 +158,7 @@ func writeSeconds(b *strings.Builder, a *why.Answer, clock func(time.Time) strin
 	}
 	table := "Per second, summed over threads\n" + text.String()
 	if markdown {
-		table = "```\n" + table + "```\n"
+		table = printable.CodeBlock("", table)
 	}
 	b.WriteString("\n" + table)
 	return nil

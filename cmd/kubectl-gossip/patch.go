@@ -16,7 +16,7 @@ import (
 func (o *options) patch(ctx context.Context, api client.Reader, t target, out io.Writer) error {
 	all, err := o.selected(ctx, api)
 	if errors.Is(err, errNotInstalled) {
-		return fmt.Errorf("there is no patch for %.80s because %w. For an estimated limit, run: kubectl gossip show %.80[1]s", t, err)
+		return fmt.Errorf("there is no patch for %.80s because %w. For an estimated limit, run: %s", t, err, printable.Command("kubectl", "gossip", "show", t.String()))
 	}
 	if err != nil {
 		return err

@@ -256,7 +256,7 @@ func read(ctx context.Context, api client.Reader, namespace string) ([]*Workload
 		}
 		w.takeDelay(e)
 		w.begin(throttledPods, o.Status.FindingStatus)
-		if kind, name, ok := strings.Cut(o.Spec.Workload, "/"); ok { // further pods of the workload join this row
+		if kind, name, ok := workloadOf(o); ok { // further pods of the workload join this row
 			w.Kind, w.Name = kind, name
 		}
 		all = append(all, w)
@@ -270,6 +270,13 @@ func read(ctx context.Context, api client.Reader, namespace string) ([]*Workload
 	return all, nil
 }
 
+// workloadOf returns the workload of a finding's pod, if it is known. Earlier releases stored the
+// pod's owner without validating it.
+func workloadOf(o *v1alpha1.KernelWhisper) (kind, name string, ok bool) {
+	kind, name, _ = strings.Cut(o.Spec.Workload, "/")
+	return kind, name, event.IsWorkload(kind, name)
+}
+
 // addRestart adds the cause of a restart to the container's workload.
 func addRestart(all []*Workload, o *v1alpha1.KernelWhisper) []*Workload {
 	w := ownerOf(all, o)
@@ -280,7 +287,7 @@ func addRestart(all []*Workload, o *v1alpha1.KernelWhisper) []*Workload {
 	}
 	if w == nil {
 		w = &Workload{Namespace: o.Namespace, Kind: "Pod", Name: o.Spec.PodName, Container: o.Spec.ContainerName, Unverified: o.Spec.Unverified}
-		if kind, name, ok := strings.Cut(o.Spec.Workload, "/"); ok {
+		if kind, name, ok := workloadOf(o); ok {
 			w.Kind, w.Name = kind, name
 		}
 		if limit, ok := evidence.DecodeRestart(o.Spec.Evidence.Values).CPULimit.Positive(); ok {
@@ -338,7 +345,7 @@ func pointers[T any](items []T) []*T {
 
 // ownerOf finds a pod's workload.
 func ownerOf(all []*Workload, o *v1alpha1.KernelWhisper) *Workload {
-	kind, name, named := strings.Cut(o.Spec.Workload, "/")
+	kind, name, named := workloadOf(o)
 	i := slices.IndexFunc(all, func(w *Workload) bool {
 		if w.Kind == "Pod" || w.Namespace != o.Namespace || w.Container != o.Spec.ContainerName {
 			return false

@@ -145,7 +145,7 @@ func (w *Workload) name() string { return strings.ToLower(w.Kind) + "/" + w.Name
 // command returns the command line that runs the given subcommand of kubectl gossip on this
 // workload.
 func (w *Workload) command(name string) string {
-	return fmt.Sprintf("kubectl gossip %s %s -n %s", name, w.name(), w.Namespace)
+	return printable.Command("kubectl", "gossip", name, w.name(), "-n", w.Namespace)
 }
 
 func (w *Workload) age() string {
@@ -266,21 +266,17 @@ func (o *options) writeOne(out io.Writer, w *Workload) error {
 	markdown := o.output == "markdown"
 	block := func(text string) {
 		if markdown {
-			text = "```\n" + text + "```\n"
+			text = printable.CodeBlock("", text)
 		}
 		b.WriteString("\n" + text)
 	}
 	if markdown {
-		fmt.Fprintf(&b, "### %s in %s\n\n", w.name(), w.Namespace)
+		fmt.Fprintf(&b, "### %s\n\n", printable.Markdown(w.name()+" in "+w.Namespace))
 	}
-	b.WriteString(w.marked(w.headline()) + "\n")
+	b.WriteString(paragraph(w.marked(w.headline()), markdown) + "\n")
 	if last := w.advice(); last != nil {
 		for _, r := range append(slices.Clone(ranking.Preferred(w.Recommendations)), *last) {
-			reason := printable.Line(r.Reason)
-			if markdown {
-				reason = printable.Markdown(r.Reason)
-			}
-			fmt.Fprintf(&b, "\n%s\n", reason)
+			fmt.Fprintf(&b, "\n%s\n", paragraph(r.Reason, markdown))
 			if r.Command != "" {
 				block("  " + r.Command + "\n")
 			}
@@ -297,10 +293,18 @@ func (o *options) writeOne(out io.Writer, w *Workload) error {
 		return err
 	}
 	if markdown && w.Patch != "" {
-		fmt.Fprintf(&b, "\n```yaml\n%s```\n", w.Patch)
+		b.WriteString("\n" + printable.CodeBlock("yaml", w.Patch))
 	}
 	_, err := io.WriteString(out, printable.Text(b.String()))
 	return err
+}
+
+// paragraph returns text as one line that is safe for a terminal or for Markdown.
+func paragraph(text string, markdown bool) string {
+	if markdown {
+		return printable.Markdown(text)
+	}
+	return printable.Line(text)
 }
 
 func writeFacts(b *strings.Builder, facts []fact, markdown bool) error {

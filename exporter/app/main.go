@@ -14,6 +14,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/exporter/doctor"
 	"github.com/kernel-gossip/kernel-gossip/internal/cli"
+	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 )
 
 // Main runs the command and exits if it fails.
@@ -45,7 +46,7 @@ func Main() {
 	}
 	stop()
 	if err != nil {
-		fmt.Fprintf(os.Stderr, "%s: %v\n", app.Name, err)
+		fmt.Fprintf(os.Stderr, "%s: %s\n", app.Name, printable.Text(err.Error()))
 		os.Exit(exitCode(err))
 	}
 }

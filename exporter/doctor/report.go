@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"text/tabwriter"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 )
 
 // printFindings prints the table of checks, each distinct fix, and a summary.
@@ -31,7 +33,7 @@ func printFindings(out io.Writer, findings []finding) error {
 	if err := w.Flush(); err != nil {
 		return err
 	}
-	_, err := io.WriteString(out, b.String()+fixes(findings)+summary(findings))
+	_, err := io.WriteString(out, printable.Text(b.String()+fixes(findings)+summary(findings)))
 	return err
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/alecthomas/kingpin/v2"
 
 	"github.com/kernel-gossip/kernel-gossip/exporter/rank"
+	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 )
 
 const (
@@ -244,7 +245,7 @@ func notes(ranking *rank.Ranking) []string {
 		out = append(out, "SET TO is the recommended limit for this container; other replicas of its workload may need more.")
 	}
 	for _, m := range ranking.Missing {
-		out = append(out, fmt.Sprintf("Not measured: %s (%s).", m.What, m.Why))
+		out = append(out, printable.Line(fmt.Sprintf("Not measured: %s (%s).", m.What, m.Why)))
 	}
 	return out
 }

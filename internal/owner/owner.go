@@ -10,10 +10,12 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
 )
 
 // Workload is the object from whose template a pod was created. Kind is the Kubernetes kind, such
-// as Deployment. For a pod without a template, Kind is Pod or StaticPod.
+// as Deployment. For a pod without a template or with an invalid owner, Kind is Pod or StaticPod.
 type Workload struct{ Name, Kind string }
 
 // Labels that controllers set on the pods of a template.
@@ -44,20 +46,20 @@ func Of(p *corev1.Pod) Workload {
 	if StaticHash(p) != "" {
 		return Workload{strings.TrimSuffix(p.Name, "-"+p.Spec.NodeName), "StaticPod"}
 	}
-	if owner == nil {
+	if owner == nil || !event.IsWorkload(owner.Kind, owner.Name) {
 		return Workload{p.Name, "Pod"}
 	}
 	switch owner.Kind {
 	case "ReplicaSet":
 		for _, o := range []struct{ label, kind string }{{labelRolloutHash, "Rollout"}, {labelTemplateHash, "Deployment"}} {
 			if hash := p.Labels[o.label]; hash != "" {
-				if name, ok := strings.CutSuffix(owner.Name, "-"+hash); ok {
+				if name, ok := strings.CutSuffix(owner.Name, "-"+hash); ok && event.IsWorkload(o.kind, name) {
 					return Workload{name, o.kind}
 				}
 			}
 		}
 	case "Job":
-		if name, ok := cronJobOf(owner.Name, p.CreationTimestamp.Time); ok {
+		if name, ok := cronJobOf(owner.Name, p.CreationTimestamp.Time); ok && event.IsWorkload("CronJob", name) {
 			return Workload{name, "CronJob"}
 		}
 	}

@@ -31,6 +31,8 @@ func TestOf(t *testing.T) {
 		"Job with a date":          {owner("Job", "import-20260102"), nil, false, Workload{"import-20260102", "Job"}},
 		"CronJob":                  {owner("Job", "backup-29455380"), nil, false, Workload{"backup", "CronJob"}},
 		"a custom resource":        {owner("StrimziPodSet", "kafka"), nil, false, Workload{"kafka", "StrimziPodSet"}},
+		"shell code as the kind":   {owner("x;touch ran;#", "web"), nil, false, Workload{"web-0-node-1", "Pod"}},
+		"a flag as the name":       {owner("StatefulSet", "--server=x"), nil, false, Workload{"web-0-node-1", "Pod"}},
 		"a plain pod":              {nil, nil, false, Workload{"web-0-node-1", "Pod"}},
 		"a static pod":             {owner("Node", "node-1"), nil, true, Workload{"web-0", "StaticPod"}},
 	}

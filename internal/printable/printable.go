@@ -30,7 +30,8 @@ func Line(s string) string { return strings.Join(strings.Fields(Text(s)), " ") }
 
 // Markdown is like Line, but also escapes the characters that have a meaning in Markdown or HTML.
 func Markdown(s string) string {
-	return strings.NewReplacer(`\`, `\\`, "`", "\\`", "*", `\*`, "_", `\_`, "[", `\[`, "]", `\]`, "<", "&lt;", ">", "&gt;", "|", `\|`, "#", `\#`).Replace(Line(s))
+	return strings.NewReplacer(`\`, `\\`, "`", "\\`", "*", `\*`, "_", `\_`, "[", `\[`, "]", `\]`, "<", "&lt;", ">", "&gt;", "|", `\|`, "#", `\#`,
+		"~", `\~`, "&", "&amp;").Replace(Line(s))
 }
 
 func hidden(r rune) bool {

@@ -11,6 +11,7 @@ func TestUntrustedText(t *testing.T) {
 	assert.Equal(t, "A\\u001b[31mRED\\u001b]0;title\\u0007 \\u202eback\n| fake | <b>row</b> | [link](http://a) `x`", Text(hostile))
 	assert.Equal(t, "A\\u001b[31mRED\\u001b]0;title\\u0007 \\u202eback | fake | <b>row</b> | [link](http://a) `x`", Line(hostile))
 	assert.Equal(t, "A\\\\u001b\\[31mRED\\\\u001b\\]0;title\\\\u0007 \\\\u202eback \\| fake \\| &lt;b&gt;row&lt;/b&gt; \\| \\[link\\](http://a) \\`x\\`", Markdown(hostile))
+	assert.Equal(t, `\~\~a\~\~ &amp;rlm;`, Markdown("~~a~~ &rlm;"))
 	const plain = "CPU throttling detected: 92.3% throttled – größer"
 	assert.Equal(t, plain, Text(plain))
 }

@@ -1,7 +1,6 @@
 package advice
 
 import (
-	"encoding/json"
 	"fmt"
 	"math"
 	"path"
@@ -13,6 +12,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/admission"
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 )
 
 // harmless corrects or drops the CPU recommendations that would harm the pod. A Guaranteed
@@ -91,7 +91,7 @@ func ContainerPatch(container string, sidecar bool, limits, requests map[string]
 }
 
 // resizeCommand returns a command that sets the limit in place, or "" if the evidence is not
-// sufficient to build a valid command. The names were validated, so they need no shell quoting.
+// sufficient to build a valid command.
 func resizeCommand(f Finding, value string) string {
 	var milli int64
 	if _, err := fmt.Sscanf(value, "%dm", &milli); err != nil {
@@ -108,12 +108,11 @@ func resizeCommand(f Finding, value string) string {
 	if fillsNode(e, float64(milli)/1000) {
 		return ""
 	}
-	r := Resources{Guaranteed: e.QOSClass == string(corev1.PodQOSGuaranteed), RequestMilli: millicores(e.CPURequestCores), Sidecar: e.Sidecar}
-	patch, err := json.Marshal(ResizePatch(f.ContainerName, milli, r))
-	if err != nil {
-		return ""
+	c := change.Change{Container: f.ContainerName, Init: e.Sidecar, Resource: corev1.ResourceCPU, Limit: &milli}
+	if e.QOSClass == string(corev1.PodQOSGuaranteed) || millicores(e.CPURequestCores) > milli {
+		c.Request = &milli
 	}
-	return fmt.Sprintf("kubectl patch pod %s --namespace %s --subresource resize --patch '%s'", f.PodName, f.Namespace, patch)
+	return c.ResizeCommand(f.Namespace, f.PodName)
 }
 
 // quotaCommand returns the command that sets the CPU quota of a systemd unit on the host. It
@@ -124,5 +123,5 @@ func quotaCommand(cgroup string, milli int64) string {
 	if !regexp.MustCompile(`^/([A-Za-z0-9:_.@-]+\.slice/)*[A-Za-z0-9:_.@][A-Za-z0-9:_.@-]*\.(service|slice|scope)$`).MatchString(cgroup) {
 		return ""
 	}
-	return fmt.Sprintf("systemctl set-property %s CPUQuota=%d%%", path.Base(cgroup), (milli+9)/10)
+	return printable.Command("systemctl", "set-property", path.Base(cgroup), fmt.Sprintf("CPUQuota=%d%%", (milli+9)/10))
 }

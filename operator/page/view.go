@@ -491,8 +491,9 @@ func (v *view) finding(k *v1alpha1.KernelWhisper) finding {
 	if base == "" {
 		base = portForward
 		if v.Cluster && k.Spec.NodeName != "" {
-			f.Forward = fmt.Sprintf("kubectl -n %[1]s port-forward $(kubectl -n %[1]s get pod -o name -l app.kubernetes.io/name=kernel-gossip-exporter --field-selector spec.nodeName=%[2]s) 9955",
-				v.ExporterNamespace, k.Spec.NodeName)
+			pod := printable.Command("kubectl", "-n", v.ExporterNamespace, "get", "pod", "-o", "name",
+				"-l", "app.kubernetes.io/name=kernel-gossip-exporter", "--field-selector", "spec.nodeName="+k.Spec.NodeName)
+			f.Forward = printable.Command("kubectl", "-n", v.ExporterNamespace, "port-forward") + " $(" + pod + ") 9955"
 		}
 	}
 	if f.Forward != "" || !v.Cluster || v.ExporterURL != "" {
