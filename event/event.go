@@ -109,7 +109,7 @@ type CPUThrottle struct {
 
 // CPU is the evidence of throttling.
 type CPU struct {
-	// ThrottlePercentage is 100 · Δnr_throttled / Δnr_periods.
+	// ThrottlePercentage is the percentage of periods in which any quota throttled the container.
 	ThrottlePercentage float64 `json:"throttle_percentage" max:"100"`
 	// ActualCPUUsage and ReportedCPUUsage are in cores. They are nil if not yet known, as in the
 	// first seconds of a container.
@@ -142,6 +142,8 @@ type CPU struct {
 	CPURequest *float64 `json:"cpu_request,omitempty" max:"8192"`
 	// Sidecar reports an init container with restartPolicy Always.
 	Sidecar bool `json:"sidecar,omitempty"`
+	// PodLimit is set if the event is about a pod-level limit. Such an event has no container name.
+	PodLimit *PodLimit `json:"pod_limit,omitempty"`
 	// QOSClass is the pod's QoS class, as Kubernetes spells it.
 	QOSClass string `json:"qos_class,omitempty" is:"Guaranteed|Burstable|BestEffort"`
 	// RunqueueWaitPercent is defined in CPUStarvation.
@@ -168,6 +170,17 @@ type CPU struct {
 	// value per observer.
 	Others []Reported `json:"-"`
 }
+
+// PodLimit describes how a pod's containers share its pod-level CPU limit.
+type PodLimit struct {
+	// Busiest is the container that uses most of the limit.
+	Busiest string `json:"busiest,omitempty" is:"label"`
+	// Victims lists the quiet containers that are throttled because of the busiest container.
+	Victims []string `json:"victims,omitempty" is:"label" max:"16" items:"63"`
+}
+
+// MaxVictims is the maximum length of [PodLimit.Victims].
+const MaxVictims = 16
 
 // NeedlessPercent is the value of ThrottledIdlePercent at which a container counts as throttled
 // while the CPU was idle. At or above this threshold, a higher limit mostly uses CPU time that

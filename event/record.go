@@ -73,6 +73,8 @@ type ContainerRecord struct {
 	// CPULimit (in cores) and MemoryLimitBytes are the last known limits. Nil means no limit.
 	CPULimit         *float64 `json:"cpu_limit,omitempty"`
 	MemoryLimitBytes *float64 `json:"memory_limit_bytes,omitempty"`
+	// CPULimitInherited reports that CPULimit is a pod-level limit, which all containers share.
+	CPULimitInherited bool `json:"cpu_limit_inherited,omitempty"`
 	// Earlier lists the previous limits in chronological order.
 	Earlier []RecordedLimits `json:"earlier_limits,omitempty" max:"8"`
 	// Steps are in chronological order and do not overlap.

@@ -252,14 +252,14 @@ func TestFallbackWhereDurationsCannotBeMeasured(t *testing.T) {
 	assert.Len(t, names["kernel_gossip_cpu_denied_period_seconds"].GetMetric(), 1)
 }
 
-// With default settings, a container has at most 94 series in the text format. For a Prometheus
+// With default settings, a container has at most 95 series in the text format. For a Prometheus
 // with default settings, each of three histograms has four classic buckets, a sum and a count. (A
 // Prometheus that scrapes native histograms stores only one series per histogram.) Eight series
 // describe the needed limit, and are absent without a limit. Six series describe the network. Five
 // series show the neighbors that ran while the container waited for a CPU. Each drop reason, kind
 // of reset and security event adds a series when it first occurs.
 func TestSeriesPerContainer(t *testing.T) {
-	const budget = 94
+	const budget = 95
 	snap := node(1)
 	snap.Containers[0].Requests = nil        // only for throttled or starved servers; see docs/requests.md
 	snap.Containers[0].DelayLowerBound = nil // only for throttled containers

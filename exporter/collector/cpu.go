@@ -4,13 +4,21 @@ func newCPU(m *families) update {
 	periods := m.perContainer(counter, "cpu_periods_total",
 		"CFS bandwidth periods in which the container was active, plus one idle period after each burst of activity (nr_periods of cpu.stat). Absent without a CPU limit.")
 	throttled := m.perContainer(counter, "cpu_throttled_periods_total",
-		"Periods in which the container was throttled (nr_throttled of cpu.stat). Absent without a CPU limit.")
+		"Periods in which the container's own quota ran out (nr_throttled of cpu.stat). It misses throttling by the pod's quota, so prefer cpu_effective_throttled_periods_total. Absent without a CPU limit.")
+	effective := m.perContainer(counter, "cpu_effective_throttled_periods_total",
+		"Periods in which any quota throttled the container, including the quota of its pod's cgroup. It is counted from the exporter's start. If the kernel is older than 6.6 and BPF is unavailable, it is a lower bound. Absent without a CPU limit.")
+	effectivePeriods := m.perContainer(counter, "cpu_effective_periods_total",
+		"Periods of the busiest container of a pod with a pod-level CPU limit. For such a pod, it replaces cpu_periods_total as the divisor of cpu_effective_throttled_periods_total. Absent otherwise.")
+	inherited := m.perContainer(fact, "cpu_limit_inherited",
+		"1 if the container has no CPU limit of its own and inherits a pod-level limit. The pod's series, which have no container label, then hold the recommended limit. Absent otherwise.")
+	byPod := m.perContainer(fact, "cpu_throttled_by_pod",
+		"1 while the container is throttled mostly by its pod's quota, so that raising its own limit is not the fix. If the container is quiet, cause is the container that uses up that quota. Absent otherwise.", "cause")
 	throttledTime := m.perContainer(counter, "cpu_throttled_seconds_total",
 		"Time in seconds for which the container was throttled, summed over CPUs, so it can grow by more than one second per second. On Linux 6.6 or newer, it is read from cpu.stat.local and includes throttling by the pod's limit. On older kernels, it is read from cpu.stat. Absent without a CPU limit.")
 	hierarchical := m.perContainer(counter, "cpu_hierarchical_throttled_seconds_total",
 		"The same throttled time in seconds as cpu_throttled_seconds_total, but also present for containers that have no CPU limit and are throttled by a parent cgroup's limit (cpu.stat.local, Linux 6.6 or newer).")
 	ratio := m.perContainer(gauge, "cpu_throttle_ratio",
-		"Share of periods in which the container was throttled, 0 to 1, over the trailing window (--throttle.window): increase of nr_throttled divided by increase of nr_periods. Absent if no period elapsed.")
+		"Share of periods in which the container was throttled, 0 to 1, over the trailing window (--throttle.window). It counts the same periods as cpu_effective_throttled_periods_total. Absent if no period elapsed.")
 	usage := m.perContainer(counter, "cpu_usage_seconds_total",
 		"CPU time used in seconds (usage_usec of cpu.stat, or cpuacct.usage).")
 	request := m.perContainer(gauge, "cpu_request_cores",
@@ -25,6 +33,12 @@ func newCPU(m *families) update {
 			if limited {
 				out.of(g, limit, cores)
 				out.of(g, burst, float64(g.Limit.Burst)/float64(g.Limit.Period))
+			}
+			if g.Inherits {
+				out.of(g, inherited, 1)
+			}
+			if g.ByPod {
+				out.of(g, byPod, 1, g.Busiest)
 			}
 			if g.Request != nil {
 				out.of(g, request, *g.Request)
@@ -43,6 +57,10 @@ func newCPU(m *families) update {
 			if g.CPU.HasBandwidth && (limited || g.CPU.Periods > 0) {
 				out.of(g, periods, float64(g.CPU.Periods))
 				out.of(g, throttled, float64(g.CPU.Throttled))
+				out.of(g, effective, float64(g.EffectiveCPU().Throttled-g.Uncounted))
+				if g.PodLevel && g.Effective != nil {
+					out.of(g, effectivePeriods, float64(g.Effective.Periods))
+				}
 				out.of(g, throttledTime, g.CPU.ThrottledTime.Seconds())
 			}
 			if g.CPU.Hierarchical {

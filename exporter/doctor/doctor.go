@@ -137,7 +137,8 @@ func (c Config) examineCgroups() []finding {
 			s, err := tree.CPU(g)
 			return err == nil && s.Hierarchical
 		},
-			"cpu_hierarchical_throttled_seconds_total", "Use Linux 6.6 or later, which provides cpu.stat.local.", true},
+			"cpu_hierarchical_throttled_seconds_total; without the runqueue probe, cpu_effective_throttled_periods_total is only a lower bound",
+			"Use Linux 6.6 or later, which provides cpu.stat.local.", true},
 		{"memory", func(g cgroup.Group) bool { _, ok, err := tree.Memory(g); return err == nil && ok },
 			"memory_usage_bytes, memory_working_set_bytes, memory_events_total",
 			"Enable the memory controller in cgroup.subtree_control. If the kernel disables the controller, boot with cgroup_enable=memory.", false},

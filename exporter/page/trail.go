@@ -56,9 +56,9 @@ func (t *trail) observe(snap *sampler.Snapshot) {
 			if len(tr.points) == trailLength {
 				tr.points = slices.Delete(tr.points, 0, 1)
 			}
-			tr.points = append(tr.points, between(tr.last, *c.CPU, c))
+			tr.points = append(tr.points, between(tr.last, *c.EffectiveCPU(), c))
 		}
-		tr.last, tr.at = *c.CPU, snap
+		tr.last, tr.at = *c.EffectiveCPU(), snap
 	}
 	maps.DeleteFunc(t.tracks, func(_ cgroup.ID, tr *track) bool { return tr.at != snap })
 	close(t.changed)

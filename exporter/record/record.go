@@ -230,7 +230,7 @@ func (r *Recorder) forget(before time.Time) {
 func (c *container) describe(s *sampler.Container, at time.Time) {
 	a := &c.about
 	a.Namespace, a.PodName, a.PodUID, a.ContainerName, a.ContainerID = s.Namespace, s.Pod, s.PodUID, s.Container, s.Group.ContainerID
-	a.Revision = owner.Revision(s.Labels)
+	a.Revision, a.CPULimitInherited = owner.Revision(s.Labels), s.Inherits
 	if s.Workload != nil {
 		a.Workload = strings.ToLower(s.Workload.Kind) + "/" + s.Workload.Name
 	}

@@ -38,8 +38,6 @@ const maxBehind = 8
 type counters struct {
 	values [fields]float64
 	has    uint16
-	// pod is the throttling that the pod's cgroup caused. The field "values" does not include it.
-	pod sampler.PodThrottling
 }
 
 func (c *counters) set(field int, v float64) {
@@ -48,7 +46,7 @@ func (c *counters) set(field int, v float64) {
 }
 
 func countersOf(s *sampler.Container) (c counters) {
-	if cpu := s.CPU; cpu != nil {
+	if cpu := s.EffectiveCPU(); cpu != nil {
 		if cpu.HasUsage {
 			c.set(cpuTime, cpu.Usage.Seconds())
 		}
@@ -56,9 +54,6 @@ func countersOf(s *sampler.Container) (c counters) {
 			c.set(periods, float64(cpu.Periods))
 			c.set(throttledPeriods, float64(cpu.Throttled))
 			c.set(throttledTime, cpu.ThrottledTime.Seconds())
-			if c.pod = s.PodThrottling; cpu.Hierarchical {
-				c.pod.Time = 0
-			}
 			if s.ThrottledIdle != nil {
 				c.set(throttledIdle, s.ThrottledIdle.Seconds())
 			}
@@ -123,13 +118,6 @@ func (i *interval) until(at time.Time, last *counters) (step, bool) {
 		if s.has&(1<<f) != 0 {
 			s.values[f] = max(last.values[f]-i.base.values[f], 0) // a counter that decreased was reset
 		}
-	}
-	if s.has&(1<<throttledPeriods) != 0 && last.pod.Periods > i.base.pod.Periods {
-		// The container's quota and the pod's quota can run out in the same period, so their
-		// throttled periods are not added up.
-		byPod := min(float64(last.pod.Periods-i.base.pod.Periods), s.values[periods])
-		s.values[throttledPeriods] = max(s.values[throttledPeriods], byPod)
-		s.values[throttledTime] += max(last.pod.Time-i.base.pod.Time, 0).Seconds()
 	}
 	if last.has&(1<<workingSet) != 0 {
 		s.has |= 1 << workingSet

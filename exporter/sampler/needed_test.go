@@ -145,5 +145,4 @@ func TestThrottlingByThePodCountsForItsContainer(t *testing.T) {
 	}
 	assert.InDelta(t, 2.1, s.groups[8].out.Needed.Recommended, 1e-9, "two threads, of which the container's own counters show one")
 	assert.Equal(t, 4, s.Snapshot().CPUs)
-	assert.Equal(t, PodThrottling{Periods: 620, Time: 620 * 3 * length / 2}, s.groups[8].out.PodThrottling)
 }

@@ -191,7 +191,10 @@ func (s *Sampler) throttledIdle(st *state) *time.Duration {
 	if cpu := st.out.CPU; cpu == nil || cpu.Periods == 0 || !st.scheduled() || idle == nil {
 		return nil
 	}
-	return shared(st.out.ThrottledIdle, min(*idle, st.out.CPU.ThrottledTime))
+	if st.out.PodLevel { // the probe counts the time for the containers
+		return shared(st.out.ThrottledIdle, st.effective.total.idle)
+	}
+	return shared(st.out.ThrottledIdle, min(*idle, st.out.CPU.ThrottledTime+st.effective.total.time))
 }
 
 // readSteal returns the time in which the hypervisor ran other guests on this machine's CPUs.

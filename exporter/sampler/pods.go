@@ -22,7 +22,7 @@ func (s *Sampler) name(st *state, now time.Time) bool {
 	if g.Kind == cgroup.KindPod {
 		if p, ok := s.Pods.ByPodUID(g.PodUID); ok {
 			out.Namespace, out.Pod, out.PodUID, out.Labels, st.named = p.Namespace, p.Pod, p.PodUID, p.Labels, true
-			out.Request, out.Workload, st.running = p.CPURequestCores, p.Workload, p.Running
+			out.Request, out.Workload, st.running, st.specLimit = p.CPURequestCores, p.Workload, p.Running, p.CPULimitCores != nil
 		}
 		return st.named
 	}
@@ -95,9 +95,10 @@ func (p podGroups) note(st *state, now time.Time) {
 // exist.
 func (p podGroup) sandboxed() bool { return p.ran && !p.used && (p.running || !p.otherUsed) }
 
-// choose drops each pod's cgroup, because it only adds up its containers. There are two exceptions:
+// choose drops each pod's cgroup, because it only adds up its containers. There are three exceptions:
+//   - The pod has a pod-level limit; see Container.PodLevel.
 //   - The pod is sandboxed, so its cgroup has all the counters. The containers are dropped instead.
-//   - Only the pod has a limit (pod-level resources, KEP-2837), so the kernel throttles the pod
+//   - Only the pod's cgroup has a quota, so the kernel throttles the pod
 //     and not the container. This can be decided only once a container exists. On a slow node,
 //     the kernel throttles the creation of the sandbox, seconds before the container has its
 //     cgroup and its limit.
@@ -107,7 +108,7 @@ func (p podGroups) choose(cs []*Container) []*Container {
 		switch c.Group.Kind {
 		case cgroup.KindPod:
 			_, limited := c.LimitCores()
-			return !pod.sandboxed() && (!limited || pod.limited || !pod.containers)
+			return !pod.sandboxed() && !c.PodLevel && (!limited || pod.limited || !pod.containers)
 		case cgroup.KindContainer:
 			return c.Group.PodUID != "" && pod.sandboxed()
 		}

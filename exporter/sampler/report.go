@@ -17,7 +17,7 @@ func (s *Sampler) report(st *state, now time.Time, elapsed time.Duration) {
 	key := st.out.Key()
 	usages := s.usages[:0]
 	for _, r := range s.Reporters {
-		if u, ok := r.Usage(key); ok {
+		if u, ok := st.reportedBy(r); ok {
 			usages = append(usages, u)
 		}
 	}
@@ -42,6 +42,21 @@ func (s *Sampler) report(st *state, now time.Time, elapsed time.Duration) {
 		st.out.Throttling = st.ratio(since, s.Interval) // ignore the throttling at the previous limit
 	}
 	st.split(s, now, elapsed)
+}
+
+// reportedBy returns a group's usage according to a reporter. Like kubectl top, it adds up the
+// containers of a pod.
+func (st *state) reportedBy(r Reporter) (reported.Usage, bool) {
+	if !st.out.PodLevel || st.busiest == nil {
+		return r.Usage(st.out.Key())
+	}
+	sum, ok := r.Usage(st.busiest.out.Key())
+	for _, m := range st.members {
+		if u, found := r.Usage(m.out.Key()); found && m != st.busiest {
+			sum.Cores += u.Cores
+		}
+	}
+	return sum, ok
 }
 
 // split computes the gap over the window of the preferred report. The gap stays the same until the

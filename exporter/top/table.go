@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/kernel-gossip/kernel-gossip/exporter/rank"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 )
 
@@ -101,7 +102,7 @@ func columnsFor(rows []rank.Row, look content) []column {
 			column{"POD", "", true, func(r *rank.Row) span { return name(r.Pod) }})
 	}
 	out = append(out,
-		column{"CONTAINER", rank.ByName, true, func(r *rank.Row) span { return name(shorten(r.Container)) }},
+		column{"CONTAINER", rank.ByName, true, func(r *rank.Row) span { return name(cmp.Or(shorten(r.Container), limit.WholePod)) }},
 		column{"GAP", rank.ByGap, false, func(r *rank.Row) span { return measured(cores(r.Gap), strong) }},
 		column{"OF LIMIT", "share", false, func(r *rank.Row) span { return share(r.ReportedShare, plain) }},
 		column{"THROTTLED", "throttled", false, func(r *rank.Row) span {

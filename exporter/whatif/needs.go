@@ -48,25 +48,36 @@ type Needs struct {
 	pending, check *Check       // n.pending becomes n.check once the new limit has been measured
 
 	// The following fields describe the open window.
-	own, pod periodLog // the container's periods, and the throttled periods of the pod's cgroup
-	union    intervals // the throttled intervals of all cgroups that enforce the limit
-	bounds   Bounds
-	startup  bool // the window belongs to the startup
-	coarse   bool // the window is built from one-second values of cpu.stat
+	own, pod  periodLog // the periods of the container's cgroup and of the pod's cgroup
+	podShared bool      // other containers have a part of the pod's quota
+	union     intervals // the throttled intervals of all cgroups that enforce the limit
+	bounds    Bounds
+	startup   bool // the window belongs to the startup
+	coarse    bool // the window is built from one-second values of cpu.stat
 }
 
 // Add adds a completed period. Periods must be added in order.
 func (n *Needs) Add(p trace.Period, startup bool, b Bounds) { n.add(p, startup, false, b) }
 
 // AddPod adds a completed period of the pod's cgroup. Add the container's periods up to the same
-// time first. If a pod has a single container, Kubernetes sets the container's limit on the pod
-// too. The two period timers are offset, so a part of the container's denied time appears in the
-// pod's counters.
+// time first. Kubernetes sets the sum of the containers' limits on the pod's cgroup, whose period
+// timer is offset. If that sum is higher than the container's limit, the period is scaled down to
+// the container's part of the sum.
 func (n *Needs) AddPod(p trace.Period) {
-	if p.Throttled && n.Open() && p.Length == n.own.length && event.SameLimit(float64(p.Quota)/float64(p.Length), n.own.cores()) {
-		n.pod.add(p)
-		n.union.add(p)
+	if !n.Open() || p.Length != n.own.length || p.Quota == 0 || n.own.quota == 0 || n.pod.count > 0 && p.Start < n.pod.latest+p.Length/2 {
+		return
 	}
+	if cores := float64(p.Quota) / float64(p.Length); !event.SameLimit(cores, n.own.cores()) {
+		if cores < n.own.cores() {
+			return
+		}
+		part := n.own.cores() / cores
+		p.Used, p.Denied = time.Duration(part*float64(p.Used)), time.Duration(part*float64(p.Denied))
+		n.podShared = true
+	}
+	p.Quota = n.own.quota
+	n.pod.add(p)
+	n.union.add(p)
 }
 
 // AddInterval adds the throttled interval of a completed period. Call it with the unmerged periods
@@ -174,7 +185,11 @@ func (n *Needs) End() {
 // close ends the current window. An incomplete window yields no prediction, because a few
 // consecutive periods are not representative.
 func (n *Needs) close(whole bool) {
-	o := observe(n.own.periods(), n.pod.periods(), n.union.take(n.own.latest+n.own.length), n.bounds)
+	if n.podShared && n.pod.throttled == 0 { // the pod's periods show the usage of other containers too
+		n.pod.reset()
+	}
+	n.podShared = false
+	o := observeInPod(n.own.periods(), n.pod.periods(), n.union.take(n.own.latest+n.own.length), n.bounds)
 	o.uncertain = o.uncertain || n.coarse && !o.Enough && !o.Backlog // one-second values hide the size of bursts
 	n.own.reset()
 	n.pod.reset()

@@ -73,10 +73,35 @@ type Observation struct {
 // lower limit, and a limit below the mean usage eventually throttles every period.
 func Observe(ps []trace.Period, b Bounds) Observation { return observe(ps, nil, nil, b) }
 
-// observe is like Observe, but also takes the throttled periods of the pod's cgroup, and the
-// throttled intervals of all cgroups that enforce the limit.
-func observe(ps, pod []trace.Period, union intervals, b Bounds) Observation {
-	t, last := gridInPod(ps, pod, union), ps[len(ps)-1]
+// observeInPod is like Observe, but also takes the periods of the pod's cgroup, and the throttled
+// intervals of all cgroups that enforce the limit. A burst can be split between two periods of one
+// cgroup, and fall into a single period of the other cgroup. The periods of both cgroups are
+// therefore replayed, and the higher need counts.
+func observeInPod(ps, pod []trace.Period, union intervals, b Bounds) Observation {
+	o := observe(ps, pod, union, b)
+	if len(pod) <= min(len(ps)/2, minPeriods) { // too few periods to be representative
+		return o
+	}
+	other := observe(pod, ps, union, b)
+	if other.need() > o.need() {
+		o, other = other, o
+	}
+	if other.Measured > o.Measured {
+		o.Measured, o.Enough, o.brief = other.Measured, o.Enough && other.Enough, other.brief*o.Periods/other.Periods
+	}
+	return o
+}
+
+// need returns the limit that the observation alone would lead to, in cores.
+func (o *Observation) need() float64 {
+	var p phase
+	p.add(o, 1)
+	return p.recommend(Target).cores
+}
+
+// observe replays the periods of one cgroup. The second argument holds the other cgroup's periods.
+func observe(ps, other []trace.Period, union intervals, b Bounds) Observation {
+	t, last := gridInPod(ps, other, union), ps[len(ps)-1]
 	length, quota := float64(last.Length), float64(last.Quota)
 	o := Observation{
 		Backlog: t.clear < minClear, Cores: quota / length, Periods: t.counted, Window: last.Start + last.Length - ps[0].Start,

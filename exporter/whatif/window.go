@@ -13,9 +13,10 @@ type periodLog struct {
 	quota, length    time.Duration
 	first, latest    time.Duration // starts of the first and the last period
 	count, throttled int
-	// encoded holds up to three varints for each period. The first is the number of slots since the
+	// encoded holds up to four varints for each period. The first is the number of slots since the
 	// previous period. The second is the used time in µs, with the throttled flag in the lowest
-	// bit. Only a throttled period has the third, which is the denied time in µs.
+	// bit. Only a throttled period has the other two, which are the denied time and the length of the
+	// throttled interval, both in µs.
 	encoded []byte
 }
 
@@ -40,6 +41,7 @@ func (l *periodLog) add(p trace.Period) {
 	if p.Throttled {
 		l.throttled++
 		l.encoded = binary.AppendUvarint(l.encoded, micros(p.Denied))
+		l.encoded = binary.AppendUvarint(l.encoded, micros(p.ThrottledFor))
 	}
 	l.latest = p.Start
 	l.count++
@@ -60,6 +62,7 @@ func (l *periodLog) periods() []trace.Period {
 		p := trace.Period{Start: start, Quota: l.quota, Length: l.length, Used: used >> 1 * time.Microsecond, Throttled: used&1 > 0}
 		if p.Throttled {
 			p.Denied = next() * time.Microsecond
+			p.ThrottledFor = next() * time.Microsecond
 		}
 		all = append(all, p)
 	}

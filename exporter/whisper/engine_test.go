@@ -332,3 +332,15 @@ func TestThrottledRequests(t *testing.T) {
 		assert.Equal(t, tc.seconds, got.ThrottledRequestSeconds)
 	}
 }
+
+func TestPodLevelLimitHasOneEvent(t *testing.T) {
+	pod, app, proxy := seen(100, 80), seen(100, 80), seen(100, 60)
+	pod.Container, pod.PodLevel, pod.Busiest, pod.Victims = "", true, "app", []string{"proxy"}
+	app.Container, app.Inherits = "app", true
+	proxy.Container, proxy.ByPod = "proxy", true
+	_, events := observe(DefaultConfig(), 1, func(int) []sampler.Container { return []sampler.Container{pod, app, proxy} })
+	require.Len(t, events, 1)
+	got := events[0].(event.CPUThrottle)
+	assert.Empty(t, got.ContainerName)
+	assert.Equal(t, &event.PodLimit{Busiest: "app", Victims: []string{"proxy"}}, got.PodLimit)
+}

@@ -87,12 +87,6 @@ func estimate(c *sampler.Container) (cores float64, ok bool) {
 	current, _ := c.LimitCores()
 	t := c.Throttling
 	counters := limit.Counters{Limit: current, Periods: float64(t.Periods), ThrottledPeriods: float64(t.Throttled), ThrottledSeconds: t.ThrottledTime.Seconds()}
-	if cpu := c.CPU; cpu != nil && cpu.Hierarchical && c.PodThrottling.Periods > cpu.Throttled {
-		// Most of the throttled time falls into periods that were counted as throttled only in the
-		// pod's cgroup.
-		counters.Periods, counters.ThrottledSeconds = float64(cpu.Periods), cpu.ThrottledTime.Seconds()
-		counters.ThrottledPeriods = float64(min(c.PodThrottling.Periods, cpu.Periods))
-	}
 	if current == 0 || counters.ThrottledPeriods == 0 {
 		return 0, false
 	}

@@ -225,16 +225,11 @@ func TestRestartAfterAStartupProbe(t *testing.T) {
 // The pod's cgroup has the same limit as its only container. Which quota runs out first depends on the phase of
 // their period timers.
 func TestThrottlingByThePodsCgroupCounts(t *testing.T) {
-	for _, hierarchical := range []bool{true, false} {
-		got := reportOf(t, pods.Restart{ExitCode: 143, Liveness: defaultProbe()}, always(0.9), func(s int, c *sampler.Container) {
-			c.PodThrottling = sampler.PodThrottling{Periods: c.CPU.Throttled, Time: c.CPU.ThrottledTime}
-			c.CPU.Throttled, c.CPU.Hierarchical = 0, hierarchical
-			if !hierarchical { // before Linux 6.6
-				c.CPU.ThrottledTime = 0
-			}
-		})
-		assert.InDelta(t, 90, *got.StoppedPercent, 1, "hierarchical: %t", hierarchical)
-	}
+	got := reportOf(t, pods.Restart{ExitCode: 143, Liveness: defaultProbe()}, always(0.9), func(_ int, c *sampler.Container) {
+		c.Effective = new(*c.CPU)
+		c.CPU.Throttled, c.CPU.ThrottledTime = 0, 0
+	})
+	assert.InDelta(t, 90, *got.StoppedPercent, 1)
 }
 
 func TestRestartWithAPreStopHook(t *testing.T) {

@@ -23,7 +23,7 @@ type startup struct {
 	starting bool
 
 	checked     time.Time
-	throttled   uint64        // nr_throttled at the last check
+	throttled   uint64        // throttled periods at the last check
 	unthrottled time.Duration // total time without throttling since the container was first throttled
 
 	settled   time.Time // when startup finished; zero until then
@@ -35,22 +35,23 @@ func (s *startup) update(now time.Time, c *sampler.Container, window time.Durati
 	if s.checked.IsZero() || c.Group.ID != s.id {
 		*s = startup{id: c.Group.ID, checked: now, starting: now.Sub(c.Started) < limit.Startup}
 	}
+	cpu := c.EffectiveCPU()
 	restartedEarly := c.Restart != nil && c.Restart.Lived < limit.Startup
-	if !s.starting || c.CPU == nil || restartedEarly || c.IsBatch() {
+	if !s.starting || cpu == nil || restartedEarly || c.IsBatch() {
 		s.starting = false
 		return
 	}
-	if s.throttled > 0 && c.CPU.Throttled == s.throttled {
+	if s.throttled > 0 && cpu.Throttled == s.throttled {
 		s.unthrottled += now.Sub(s.checked)
 	}
-	s.checked, s.throttled = now, c.CPU.Throttled
+	s.checked, s.throttled = now, cpu.Throttled
 	if s.settled.IsZero() {
 		if s.unthrottled >= settleTime || now.Sub(c.Started) >= limit.Startup {
-			s.settled, s.atSettled = now, *c.CPU
+			s.settled, s.atSettled = now, *cpu
 		}
 		return
 	}
-	since := sampler.Throttling{Window: now.Sub(s.settled), Periods: c.CPU.Periods - s.atSettled.Periods, Throttled: c.CPU.Throttled - s.atSettled.Throttled}
+	since := sampler.Throttling{Window: now.Sub(s.settled), Periods: cpu.Periods - s.atSettled.Periods, Throttled: cpu.Throttled - s.atSettled.Throttled}
 	persists := since.Window >= confirmTime && since.Periods >= minPeriods && ratio(&since) >= threshold
 	s.starting = !persists && since.Window < window
 }

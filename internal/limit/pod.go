@@ -8,26 +8,35 @@ import (
 // WholePod is shown in place of a container's name if a limit is a pod-level limit.
 const WholePod = "(pod)"
 
-// Sharer is a container of a pod with a pod-level limit.
+// Sharer is a container that shares its pod's quota with other containers.
 type Sharer struct {
 	Name      string
 	Usage     float64 // in any unit that is the same for all containers
 	Throttled float64 // share of the container's periods, from 0 to 1
 }
 
+// Load ranks the containers by how much of the pod's quota they use when that quota runs out. Average
+// usage would not do, because a steady sidecar can use as much as an application's rare bursts.
+func (s Sharer) Load() float64 { return s.Usage * (Budget + s.Throttled) }
+
+// Quiet reports whether the container contributes little to the throttling of the busiest container.
+func (s Sharer) Quiet(busiest Sharer) bool { return s.Load() < busiest.Load()/4 }
+
+// Affected reports whether the container is throttled often enough to count as a victim.
+func (s Sharer) Affected() bool { return s.Throttled > 0.05 }
+
 // Sharing returns the container that uses most of a pod-level limit, and the sorted names of its
-// victims. A victim is throttled beyond [Budget], although it uses at most a quarter as much CPU.
+// victims. A victim is a quiet container that is throttled nevertheless.
 func Sharing(all []Sharer) (busiest string, victims []string) {
-	const quiet = 0.25
 	if len(all) == 0 {
 		return "", nil
 	}
-	most := slices.MaxFunc(all, func(a, b Sharer) int { return cmp.Or(cmp.Compare(a.Usage, b.Usage), cmp.Compare(b.Name, a.Name)) })
+	most := slices.MaxFunc(all, func(a, b Sharer) int { return cmp.Or(cmp.Compare(a.Load(), b.Load()), cmp.Compare(b.Name, a.Name)) })
 	if !(most.Usage > 0) {
 		return "", nil
 	}
 	for _, c := range all {
-		if c.Usage <= quiet*most.Usage && c.Throttled > Budget {
+		if c.Quiet(most) && c.Affected() {
 			victims = append(victims, c.Name)
 		}
 	}
