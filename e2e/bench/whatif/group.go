@@ -4,21 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
-	"runtime"
 	"time"
 
 	"golang.org/x/sys/unix"
 
-	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/shape"
 	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/throttled"
-)
-
-// These are the CPU weights of a pod that requests 250m and of a neighbor that requests 100m. Each
-// is given as cgroup v1 shares and as a cgroup v2 weight.
-const (
-	podShares, podWeight           = 256, 25
-	neighborShares, neighborWeight = 102, 10
 )
 
 // group holds a cgroup and the ID that the probe uses for it.
@@ -40,8 +30,8 @@ func makeGroup(path string) (*group, error) {
 	return &group{Group: g, id: st.Ino}, nil
 }
 
-// newGroup creates the cgroup to record. Unless the new cgroup is inside a pod's cgroup, it gets
-// the highest weight, so that other work hardly delays it.
+// newGroup creates the cgroup to record. Unless the Recorder is Busy, the new cgroup gets the highest
+// weight, so that other work hardly delays it.
 func (r *Recorder) newGroup(limit time.Duration) (*group, error) {
 	top, err := makeGroup(fmt.Sprintf("kernel-gossip-whatif-%d", os.Getpid()))
 	if err != nil {
@@ -52,9 +42,10 @@ func (r *Recorder) newGroup(limit time.Duration) (*group, error) {
 		if g, err = makeGroup(top.Path() + "/container"); err != nil {
 			return nil, errors.Join(err, top.Close())
 		}
-		g.pod, err = top, top.Weigh(podShares, podWeight)
-	} else {
-		err = g.Prefer()
+		g.pod = top
+	}
+	if !r.Busy {
+		err = top.Prefer()
 	}
 	if err := errors.Join(err, g.raise(limit)); err != nil {
 		return nil, errors.Join(err, g.Close())
@@ -71,40 +62,4 @@ func (g *group) raise(limit time.Duration) error {
 		}
 	}
 	return g.Limit(limit)
-}
-
-// StartNeighbor starts a process in a separate cgroup. The process keeps every CPU busy until the
-// cgroup is closed.
-func StartNeighbor() (*throttled.Group, error) {
-	g, err := throttled.Make(fmt.Sprintf("kernel-gossip-whatif-neighbor-%d", os.Getpid()))
-	if err != nil {
-		return nil, err
-	}
-	self, err := os.Executable()
-	if err == nil {
-		err = g.Weigh(neighborShares, neighborWeight)
-	}
-	if err == nil {
-		err = g.Run(exec.Command(self, AsNeighbor))
-	}
-	if err != nil {
-		return nil, errors.Join(err, g.Close())
-	}
-	return g, nil
-}
-
-// AsNeighbor is a command-line argument. If the calling program is started with it, the program
-// must run [Spin].
-const AsNeighbor = "neighbor"
-
-// Spin keeps every CPU busy until the channel is closed.
-func Spin(done <-chan struct{}) {
-	for range runtime.NumCPU() {
-		go func() {
-			for {
-				shape.Burn(time.Second)
-			}
-		}()
-	}
-	<-done
 }

@@ -35,6 +35,8 @@ type Recorder struct {
 	Log    *slog.Logger
 	// InPod nests the recorded cgroup in a parent with the same limit, as Kubernetes does.
 	InPod bool
+	// Busy leaves the cgroup at the default weight, so that it competes with other work on the machine.
+	Busy bool
 }
 
 // Run is one shape at one limit, as measured by the probe and cpu.stat.
@@ -73,7 +75,7 @@ func (r *Recorder) Record(ctx context.Context, work shape.Shape, seed uint64, ru
 		limits, run = []time.Duration{10 * ms, 30 * ms, 65 * ms, 100 * ms, 110 * ms}, 2*run
 	}
 	tries := maxTries
-	if r.InPod { // The neighbor always adds overhead, so retrying would not help.
+	if r.InPod { // The runs are published as they come.
 		tries = 1
 	}
 	g, err := r.newGroup(limits[0])

@@ -28,15 +28,16 @@ const (
 	asService = "serve"
 
 	length = 12 * time.Second // per run
+	phases = 4                // recordings of each periodic shape
 )
 
 func main() { program.Main("whatif", run) }
 
 // options are the flags.
 type options struct {
-	out, shapes             string
-	seed                    uint64
-	programs, pod, neighbor bool
+	out, shapes         string
+	seed                uint64
+	programs, pod, busy bool
 }
 
 func run(ctx context.Context) error {
@@ -44,8 +45,8 @@ func run(ctx context.Context) error {
 	flag.StringVar(&o.out, "traces", "traces.txt", "file that the runs are written to")
 	flag.Uint64Var(&o.seed, "seed", 1, "seed of the shapes")
 	flag.BoolVar(&o.programs, "programs", false, "record real programs instead of shapes")
-	flag.BoolVar(&o.pod, "pod", false, "record inside a parent cgroup with the same limit, and add the timed shapes")
-	flag.BoolVar(&o.neighbor, "neighbor", false, "keep all CPUs busy from another cgroup")
+	flag.BoolVar(&o.pod, "pod", false, "record inside a parent cgroup with the same limit, and add the timed and the periodic shapes")
+	flag.BoolVar(&o.busy, "busy", false, "compete with the machine's other work, instead of taking precedence over it")
 	flag.StringVar(&o.shapes, "shapes", "", "regular expression that selects shapes by name")
 	flag.Parse()
 	switch flag.Arg(0) {
@@ -53,9 +54,6 @@ func run(ctx context.Context) error {
 		return whatif.Child(ctx, flag.Args()[1:])
 	case asService:
 		return whatif.ServeGo(flag.Arg(1))
-	case whatif.AsNeighbor:
-		whatif.Spin(ctx.Done())
-		return nil
 	case "evaluate":
 		return errors.Join(
 			evaluate("steps", whatif.StepTable, ".", "programs"),
@@ -108,13 +106,6 @@ func record(ctx context.Context, o options) (err error) {
 	if o.pod {
 		shapes, probes = append(shapes, shape.Timed()...), append(probes, bpf.ProbeRunqueue)
 	}
-	if o.neighbor {
-		neighbor, failed := whatif.StartNeighbor()
-		if failed != nil {
-			return failed
-		}
-		defer func() { err = errors.Join(err, neighbor.Close()) }()
-	}
 	log := slog.New(slog.NewTextHandler(os.Stderr, nil))
 	tracer := bpf.Open(ctx, bpf.Config{Log: log, Probes: probes})
 	defer func() { err = errors.Join(err, tracer.Close()) }()
@@ -122,7 +113,7 @@ func record(ctx context.Context, o options) (err error) {
 	if err != nil {
 		return err
 	}
-	r := &whatif.Recorder{Tracer: tracer, Self: []string{self, asChild}, Log: log, InPod: o.pod}
+	r := &whatif.Recorder{Tracer: tracer, Self: []string{self, asChild}, Log: log, InPod: o.pod, Busy: o.busy}
 	f, err := os.Create(o.out)
 	if err != nil {
 		return err
@@ -145,13 +136,21 @@ func record(ctx context.Context, o options) (err error) {
 		}
 		return nil
 	}
-	for _, s := range shapes {
-		if !selected.MatchString(s.Name) {
-			continue
+	each := func(shapes []shape.Shape, seed uint64) error {
+		for _, s := range shapes {
+			if !selected.MatchString(s.Name) {
+				continue
+			}
+			if err := write(r.Record(ctx, s, seed, length)); err != nil {
+				return err
+			}
 		}
-		if err := write(r.Record(ctx, s, o.seed, length)); err != nil {
-			return err
-		}
+		return nil
 	}
-	return nil
+	err = each(shapes, o.seed)
+	// Each recording has new cgroups, and so new phases of their timers.
+	for i := uint64(0); o.pod && err == nil && i < phases; i++ {
+		err = each(shape.Periodic(), 10*o.seed+i)
+	}
+	return err
 }

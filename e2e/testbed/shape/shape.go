@@ -47,17 +47,28 @@ const (
 	period = 100 * ms
 )
 
+// every returns jobs that arrive at a fixed interval, with a random phase.
+func every(interval, work time.Duration, threads int) func(*rand.Rand, time.Duration) []Job {
+	return func(rnd *rand.Rand, until time.Duration) (jobs []Job) {
+		phase := time.Duration(rnd.Int64N(int64(interval)))
+		for at := phase; at < until; at += interval {
+			jobs = append(jobs, Job{at, threads, work})
+		}
+		return jobs
+	}
+}
+
+// Periodic returns shapes whose interval is a multiple of the CFS period. Their bursts keep their
+// position relative to the period timers, so the phases of those timers decide which cgroup throttles.
+func Periodic() []Shape {
+	return []Shape{
+		{Name: "tick-30", Threads: 1, jobs: every(300*ms, 30*ms, 1)},
+		{Name: "tick-70", Threads: 1, jobs: every(300*ms, 70*ms, 1)},
+	}
+}
+
 // All returns the twelve shapes that do a fixed amount of work.
 func All() []Shape {
-	every := func(interval, work time.Duration, threads int) func(*rand.Rand, time.Duration) []Job {
-		return func(rnd *rand.Rand, until time.Duration) (jobs []Job) {
-			phase := time.Duration(rnd.Int64N(int64(interval)))
-			for at := phase; at < until; at += interval {
-				jobs = append(jobs, Job{at, threads, work})
-			}
-			return jobs
-		}
-	}
 	arrivals := func(mean time.Duration, work func(*rand.Rand) time.Duration) func(*rand.Rand, time.Duration) []Job {
 		return func(rnd *rand.Rand, until time.Duration) (jobs []Job) {
 			for at := time.Duration(0); at < until; at += time.Duration(rnd.ExpFloat64() * float64(mean)) {
@@ -152,7 +163,7 @@ func (s Shape) runTimed(ctx context.Context) time.Duration {
 
 // ByName finds a shape.
 func ByName(name string) (Shape, error) {
-	for _, s := range append(All(), Timed()...) {
+	for _, s := range slices.Concat(All(), Timed(), Periodic()) {
 		if s.Name == name {
 			return s, nil
 		}
