@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -13,7 +14,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -215,6 +215,9 @@ func (r *reconciler) step(ctx context.Context, w *v1alpha1.KernelWhisper, pod *c
 	err := r.setLimit(ctx, pod, w.Spec.ContainerName, d.Milli)
 	switch {
 	case err == nil:
+	case doing == resize.Applying && errors.Is(err, errSideEffect):
+		done = resize.Refused
+		d.Message = fmt.Sprintf("the change to %s was not made, because %v", milli(d.Milli), err)
 	case doing == resize.Applying && (apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) || apierrors.IsNotFound(err)):
 		// The cause may be RBAC, a quota, a LimitRange, or a Kubernetes version before 1.33.
 		done = resize.Refused
@@ -250,7 +253,7 @@ func (r *reconciler) setLimit(ctx context.Context, pod *corev1.Pod, container st
 	if err != nil {
 		return fmt.Errorf("writing the patch of container %s: %w", container, err)
 	}
-	return r.client.SubResource("resize").Patch(ctx, pod, client.RawPatch(types.StrategicMergePatchType, body))
+	return r.patchExactly(ctx, pod, body)
 }
 
 // condition stores the decision in the Resized condition, and reports whether the condition

@@ -3,6 +3,7 @@ package controller
 import (
 	"context"
 	"errors"
+	"fmt"
 	"testing"
 	"time"
 
@@ -37,6 +38,23 @@ func raisable() (*v1alpha1.KernelWhisper, *corev1.Pod, *corev1.Namespace) {
 	return w, p, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "shop"}}
 }
 
+// respond stores the API server's response to a patch of a pod in the given object. admit may be nil.
+func respond(pod *corev1.Pod, into client.Object, patch client.Patch, admit func(*corev1.PodSpec)) error {
+	body, err := patch.Data(nil)
+	if err != nil {
+		return err
+	}
+	result, err := patched(pod, body)
+	if err != nil {
+		return err
+	}
+	if admit != nil {
+		admit(&result.Spec)
+	}
+	result.DeepCopyInto(into.(*corev1.Pod))
+	return nil
+}
+
 // This test covers failed resizes. The tests in e2e/tests/operator check how a real API server
 // handles the patch.
 func TestResizeFaults(t *testing.T) {
@@ -45,27 +63,40 @@ func TestResizeFaults(t *testing.T) {
 		answer error
 		phase  resize.Phase
 		fails  bool
+		admit  func(*corev1.PodSpec)
 	}{
-		"done":                      {nil, resize.Applied, false},
-		"no permission":             {forbidden, resize.Refused, false},
-		"an old Kubernetes":         {apierrors.NewNotFound(schema.GroupResource{}, ""), resize.Refused, false},
-		"the pod changed":           {apierrors.NewConflict(schema.GroupResource{Resource: "pods"}, "web-0", errors.New("modified")), resize.Applying, false},
-		"the server is unreachable": {errors.New("connection refused"), resize.Applying, true},
+		"done":                      {nil, resize.Applied, false, nil},
+		"no permission":             {forbidden, resize.Refused, false, nil},
+		"an old Kubernetes":         {apierrors.NewNotFound(schema.GroupResource{}, ""), resize.Refused, false, nil},
+		"the pod changed":           {apierrors.NewConflict(schema.GroupResource{Resource: "pods"}, "web-0", errors.New("modified")), resize.Applying, false, nil},
+		"the server is unreachable": {errors.New("connection refused"), resize.Applying, true, nil},
+		"admission adds a limit": {nil, resize.Refused, false, func(s *corev1.PodSpec) {
+			s.Containers[0].Resources.Limits[corev1.ResourceMemory] = resource.MustParse("256Mi")
+		}},
+		"admission resets the limit": {nil, resize.Refused, false, func(s *corev1.PodSpec) {
+			s.Containers[0].Resources.Limits[corev1.ResourceCPU] = resource.MustParse("200m")
+		}},
+		"admission changes another field": {nil, resize.Refused, false, func(s *corev1.PodSpec) { s.Containers[0].ResizePolicy = make([]corev1.ContainerResizePolicy, 1) }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w, p, ns := raisable()
 			var asked []string
-			b := newBed(t, interceptor.Funcs{SubResourcePatch: func(_ context.Context, _ client.Client, sub string, _ client.Object, patch client.Patch, _ ...client.SubResourcePatchOption) error {
+			b := newBed(t, interceptor.Funcs{SubResourcePatch: func(_ context.Context, _ client.Client, sub string, o client.Object, patch client.Patch, opts ...client.SubResourcePatchOption) error {
 				body, err := patch.Data(nil)
-				asked = append(asked, sub+" "+string(body))
-				return errors.Join(err, c.answer)
+				asked = append(asked, fmt.Sprint(sub, (&client.SubResourcePatchOptions{}).ApplyOptions(opts).DryRun, string(body)))
+				return errors.Join(err, c.answer, respond(p, o, patch, c.admit))
 			}}, w, p, ns)
 			b.look(w)
 			require.Empty(t, asked, "resizing is off by default")
 			b.Resize = &resize.Config{MaxMilli: 4000, MaxFactor: 4, CoolDown: time.Minute, Verify: time.Minute}
 			_, err := b.try(w)
 			assert.Equal(t, c.fails, err != nil, err)
-			assert.Equal(t, []string{`resize {"metadata":{"resourceVersion":"999","uid":"p"},"spec":{"containers":[{"name":"app","resources":{"limits":{"cpu":"750m"}}}]}}`}, asked)
+			const body = `{"metadata":{"resourceVersion":"999","uid":"p"},"spec":{"containers":[{"name":"app","resources":{"limits":{"cpu":"750m"}}}]}}`
+			want := []string{"resize[All]" + body}
+			if c.phase == resize.Applied {
+				want = append(want, "resize[]"+body)
+			}
+			assert.Equal(t, want, asked)
 			require.True(t, b.exists(w))
 			require.NotNil(t, w.Status.Resize)
 			assert.Equal(t, string(c.phase), w.Status.Resize.Phase)
@@ -105,9 +136,9 @@ func TestReplicasAreResizedOneAtATime(t *testing.T) {
 			other.Status.Resize = &v1alpha1.Resize{Phase: string(c.phase), At: *at(-time.Minute), From: "200m", To: "750m"}
 			otherPod.Name, otherPod.UID, otherPod.OwnerReferences = "web-1", "p1", ownedBy(c.owner)
 			raised := false
-			b := newBed(t, interceptor.Funcs{SubResourcePatch: func(context.Context, client.Client, string, client.Object, client.Patch, ...client.SubResourcePatchOption) error {
+			b := newBed(t, interceptor.Funcs{SubResourcePatch: func(_ context.Context, _ client.Client, _ string, o client.Object, patch client.Patch, _ ...client.SubResourcePatchOption) error {
 				raised = true
-				return nil
+				return respond(p, o, patch, nil)
 			}}, w, p, ns, other, otherPod)
 			b.Resize = &resize.Config{MaxMilli: 4000, MaxFactor: 4, CoolDown: time.Minute, Verify: time.Minute}
 			b.look(w)
