@@ -33,7 +33,20 @@ type Pods struct {
 // pods, or nil if the pods would be accepted. Both specs must have their defaults applied (see
 // [Cluster.Default]).
 func (c Cluster) Admit(before, after *corev1.PodSpec, pods Pods) *Rejection {
-	return cmp.Or(Validate(after), c.checkRanges(after), c.checkQuotas(before, after, pods))
+	return cmp.Or(Validate(after), c.checkResize(after, pods), c.checkRanges(after), c.checkQuotas(before, after, pods))
+}
+
+// checkResize rejects an in-place resize that would add defaults to the pod. The API server applies
+// the current defaults to a resized pod, even if the pod is older than these defaults.
+func (c Cluster) checkResize(spec *corev1.PodSpec, pods Pods) *Rejection {
+	if !pods.InPlace {
+		return nil
+	}
+	if added := Differences(Cluster{}.defaultContainers(spec), c.Default(spec)); len(added) > 0 {
+		return &Rejection{Reason: fmt.Sprintf("A resize would also change %s, because the API server applies current defaults, such as those of a LimitRange. "+
+			"Change the pod template instead.", added[0])}
+	}
+	return nil
 }
 
 // Validate returns why the resources of a pod contradict each other, or nil.

@@ -46,7 +46,7 @@ func checkCompute(q *corev1.ResourceQuota, key, name corev1.ResourceName, before
 		if isLimit {
 			list = c.Resources.Limits
 		}
-		if _, set := list[name]; !set && !hasPodLevel(after) && !pods.InPlace {
+		if _, set := list[name]; !set && !hasPodLevel(after) {
 			return reject(by, "requires %s for container %s", key, c.Name)
 		}
 	}

@@ -63,11 +63,18 @@ func (c Change) Apply(spec *corev1.PodSpec) *corev1.PodSpec {
 }
 
 // Workload identifies an object with a pod template.
-type Workload struct{ Kind, Namespace, Name string }
+type Workload struct {
+	Kind, Namespace, Name string
+	// Custom reports that the object is a custom resource, even if a built-in kind has the same name.
+	Custom bool
+}
 
 // apiVersion returns the workload's API version, or "" if its template can't be patched. A Job's
 // template is immutable, and the API server does not merge lists in custom resources.
 func (w Workload) apiVersion() string {
+	if w.Custom {
+		return ""
+	}
 	switch w.Kind {
 	case "Deployment", "StatefulSet", "DaemonSet", "ReplicaSet":
 		return "apps/v1"

@@ -356,7 +356,7 @@ func (p *Planner) changesClass(c Change) bool {
 // defaults and observed values.
 func (p *Planner) effective(template *corev1.PodSpec) *corev1.PodSpec {
 	if p.Pods.InPlace {
-		return template // the pod got its defaults when it was created
+		return template // admission rejects a resize that would add defaults
 	}
 	spec := p.Cluster.Default(template)
 	if spec.Resources != nil {

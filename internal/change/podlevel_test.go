@@ -66,7 +66,7 @@ func TestPodLevelResources(t *testing.T) {
 			}
 			require.Empty(t, plan.Obstacle)
 			assert.Contains(t, Explain(plan.Summary, plan.Notes...), c.says)
-			web := Workload{"Deployment", "shop", "web"}
+			web := Workload{Kind: "Deployment", Namespace: "shop", Name: "web"}
 			spec := `"spec":{"template":{"spec":{"resources":` + c.resources + `}}}`
 			assert.Equal(t, "kubectl patch deployment/web -n shop --patch '{"+spec+"}'", plan.Command(web))
 			assert.YAMLEq(t, `{apiVersion: apps/v1, kind: Deployment, metadata: {name: web, namespace: shop}, `+spec+"}", plan.Patch(web))

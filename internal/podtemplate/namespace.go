@@ -136,7 +136,9 @@ func refersTo(ref autoscalingv2.CrossVersionObjectReference, id change.Workload)
 
 func targetsOf(h *autoscalingv2.HorizontalPodAutoscaler, container string) []HorizontalAutoscaler {
 	object := "HorizontalPodAutoscaler " + h.Name
-	if ref := metav1.GetControllerOfNoCopy(h); ref != nil {
+	if source, found := flaggerSource(h); found {
+		object = "HorizontalPodAutoscaler " + source
+	} else if ref := metav1.GetControllerOfNoCopy(h); ref != nil {
 		object = ref.Kind + " " + ref.Name
 	} else if name := h.Labels["scaledobject.keda.sh/name"]; name != "" {
 		object = "ScaledObject " + name

@@ -137,7 +137,7 @@ func (r *Reader) residents(ctx context.Context, node string) ([]resident, error)
 			return nil, keepFailure(err), r.failed(ctx, "the pods of a node", "", err)
 		}
 		for i := range pods.Items {
-			if p := &pods.Items[i]; p.Status.Phase != corev1.PodSucceeded && p.Status.Phase != corev1.PodFailed {
+			if p := &pods.Items[i]; !hasEnded(p) {
 				kind := owner.Of(p).Kind
 				all = append(all, resident{client.ObjectKeyFromObject(p), admission.Requests(&p.Spec), kind == "DaemonSet" || kind == "StaticPod"})
 			}

@@ -38,6 +38,9 @@ type Workload struct {
 	// reports that the template has no pod-level CPU limit.
 	Lacks   bool
 	Rollout rollout.Rollout
+	Drift   Drift
+	// Custom reports that the workload is a custom resource whose template is unknown.
+	Custom bool
 
 	// Manager is the tool or controller that manages the whole object. For a chain of controllers,
 	// it is the outermost known owner.
@@ -93,17 +96,14 @@ func apiVersion(kind string) string {
 // for the pod-level resources. The last argument is the observed number of pods, or 0 if that
 // number is unknown. The result keeps ctx and reads nodes on demand, so use the result before ctx ends.
 func (r *Reader) Read(ctx context.Context, id change.Workload, container string, replicas int64) (Workload, error) {
-	w := Workload{Rollout: rollout.Rollout{Kind: id.Kind, Replicas: max(1, replicas)}}
 	if apiVersion(id.Kind) == "" {
-		// The pods' labels may still show which operator generated the workload. An error is
-		// ignored, because it only makes the advice less specific.
-		if pods, _ := r.podsOf(ctx, id, labels.Everything()); len(pods) > 0 {
-			w.Manager = owner.GeneratorOf(pods[0].Labels)
-		}
-		return w, nil
+		return r.readCustom(ctx, id, replicas), nil
 	}
+	w := Workload{Rollout: rollout.Rollout{Kind: id.Kind, Replicas: max(1, replicas)}}
 	u, err := r.get(ctx, id)
 	switch {
+	case apierrors.IsNotFound(err) && r.isCustom(ctx, id):
+		return r.readCustom(ctx, id, replicas), nil
 	case apierrors.IsNotFound(err):
 		return w, ErrGone
 	case meta.IsNoMatchError(err), apierrors.IsForbidden(err):
@@ -132,6 +132,9 @@ func (r *Reader) Read(ctx context.Context, id change.Workload, container string,
 		return w, nil
 	}
 	pods, podsErr := r.podsOf(ctx, id, selectorOf(u, template))
+	if len(pods) > 0 && hasCustomOwner(&pods[0]) { // the built-in object is a leftover of a migration
+		return r.readCustom(ctx, id, replicas), nil
+	}
 	cluster, clusterErr := r.namespace(ctx, id.Namespace)
 	w.Unknown = cmp.Or(w.Unknown, clusterErr, podsErr)
 	w.Target = &change.Target{Spec: &template.Spec, Container: container, Pods: w.Rollout.Pods(), Cluster: cluster}
@@ -139,8 +142,20 @@ func (r *Reader) Read(ctx context.Context, id change.Workload, container string,
 	if len(pods) > 0 {
 		addAdmitted(w.Target, &pods[0].Spec)
 	}
+	w.Drift = w.drift(pods)
 	w.OOMKilled = slices.ContainsFunc(pods, func(p corev1.Pod) bool { return oomKilled(&p, container) })
 	return w, nil
+}
+
+// readCustom returns what the pods reveal about a workload whose object can't be read.
+func (r *Reader) readCustom(ctx context.Context, id change.Workload, replicas int64) Workload {
+	w := Workload{Rollout: rollout.Rollout{Kind: id.Kind, Replicas: max(1, replicas)}, Custom: true}
+	// The pods' labels may show which operator generated the workload. An error is ignored, because
+	// it only makes the advice less specific.
+	if pods, _ := r.podsOf(ctx, id, labels.Everything()); len(pods) > 0 {
+		w.Manager = owner.GeneratorOf(pods[0].Labels)
+	}
+	return w
 }
 
 // ReadPod returns a container of a running pod as the target of an in-place resize. The error says what could
@@ -170,6 +185,10 @@ func (r *Reader) findManager(ctx context.Context, u *unstructured.Unstructured, 
 	const maxDepth = 4 // owner references can form a cycle
 	for range maxDepth {
 		m, ref := owner.ManagerOf(u), metav1.GetControllerOfNoCopy(u)
+		if source, found := flaggerSource(u); found {
+			ref = &metav1.OwnerReference{APIVersion: u.GetAPIVersion(), Kind: u.GetKind(), Name: source}
+			m = owner.Manager{Tool: owner.Controller, Kind: ref.Kind, Name: ref.Name}
+		}
 		if w.Manager.Tool == owner.Controller && m.Tool != owner.Controller {
 			w.OwnersManager = m
 			return

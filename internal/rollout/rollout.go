@@ -4,6 +4,7 @@ package rollout
 import (
 	"cmp"
 	"fmt"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -20,11 +21,15 @@ type Rollout struct {
 	// Replicas is the number of pods. For a CronJob, it is the number of pods that run at the same
 	// time.
 	Replicas int64
+	// Finished reports that all pods are known to come from the current template.
+	Finished bool
 
 	strategy           string
 	paused             bool
 	surge, unavailable int64
 	partition          int64
+	// waits reports that the controller replaces no pod, because a pod is not ready.
+	waits bool
 }
 
 const (
@@ -36,18 +41,25 @@ const (
 // object holds the relevant fields of all built-in kinds of workloads.
 type object struct {
 	Spec struct {
-		Replicas       *int64   `json:"replicas"`
-		Paused         bool     `json:"paused"`
-		Strategy       strategy `json:"strategy"`
-		UpdateStrategy strategy `json:"updateStrategy"`
-		JobTemplate    struct {
+		PodManagementPolicy string   `json:"podManagementPolicy"`
+		Replicas            *int64   `json:"replicas"`
+		Paused              bool     `json:"paused"`
+		Strategy            strategy `json:"strategy"`
+		UpdateStrategy      strategy `json:"updateStrategy"`
+		JobTemplate         struct {
 			Spec struct {
 				Parallelism *int64 `json:"parallelism"`
 			} `json:"spec"`
 		} `json:"jobTemplate"`
 	} `json:"spec"`
 	Status struct {
+		ObservedGeneration     int64 `json:"observedGeneration"`
+		Replicas               int64 `json:"replicas"`
+		UpdatedReplicas        int64 `json:"updatedReplicas"`
+		ReadyReplicas          int64 `json:"readyReplicas"`
 		DesiredNumberScheduled int64 `json:"desiredNumberScheduled"`
+		CurrentNumberScheduled int64 `json:"currentNumberScheduled"`
+		UpdatedNumberScheduled int64 `json:"updatedNumberScheduled"`
 	} `json:"status"`
 }
 
@@ -91,6 +103,10 @@ func Of(u *unstructured.Unstructured, observed int64) Rollout {
 		return r
 	}
 	r.strategy, r.surge = cmp.Or(s.Type, rollingUpdate), min(r.surge, r.Replicas)
+	status := o.Status
+	existing, updated := cmp.Or(status.Replicas, status.CurrentNumberScheduled), cmp.Or(status.UpdatedReplicas, status.UpdatedNumberScheduled)
+	r.Finished = status.ObservedGeneration >= u.GetGeneration() && updated > 0 && updated >= existing
+	r.waits = r.Kind == "StatefulSet" && r.strategy == rollingUpdate && o.Spec.PodManagementPolicy != "Parallel" && status.ReadyReplicas < existing
 	if r.strategy != rollingUpdate {
 		r.surge = 0
 	} else if r.surge == 0 {
@@ -145,8 +161,17 @@ func (r Rollout) pace() string {
 	return fmt.Sprintf("with up to %d extra and %d unavailable at a time", r.surge, unavailable)
 }
 
-// Warning returns a warning if the rollout can leave the workload without a ready pod, or "".
+// Warning returns a warning if the rollout can get stuck or leave the workload without a ready pod,
+// or "".
 func (r Rollout) Warning() string {
+	if !r.waits {
+		return r.downtime()
+	}
+	return strings.TrimSpace("Warning: a pod of the StatefulSet is not ready, and the policy OrderedReady replaces no pod until all pods are ready. " +
+		"If the pod stays unready, delete it after the change. " + r.downtime())
+}
+
+func (r Rollout) downtime() string {
 	switch {
 	case r.Replicas == 0:
 		return ""

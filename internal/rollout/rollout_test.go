@@ -31,6 +31,9 @@ func TestRollout(t *testing.T) {
 		{"StatefulSet", "{replicas: 1, updateStrategy: {type: OnDelete}}", 1, 0, "only after you delete it", ""},
 		{"StatefulSet", "{replicas: 3, updateStrategy: {rollingUpdate: {partition: 2}}}", 3, 0, "ordinal of 2 or higher", ""},
 		{"StatefulSet", "{replicas: 3, updateStrategy: {rollingUpdate: {partition: 3}}}", 3, 0, "no pod is replaced", ""},
+		{"StatefulSet", "{replicas: 3}, status: {replicas: 3, readyReplicas: 2}", 3, 0, "one at a time", "delete it after the change"},
+		{"StatefulSet", "{replicas: 3}, status: {replicas: 3, readyReplicas: 3}", 3, 0, "one at a time", ""},
+		{"StatefulSet", "{replicas: 3, podManagementPolicy: Parallel}, status: {replicas: 3}", 3, 0, "one at a time", ""},
 		{"DaemonSet", "{}", observed, 0, "one at a time", ""},
 		{"DaemonSet", "{updateStrategy: {rollingUpdate: {maxUnavailable: 30%}}}", observed, 0, "up to 2 at a time", ""},
 		{"DaemonSet", "{updateStrategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}}", observed, 1, "after its replacement is ready", ""},
@@ -47,5 +50,21 @@ func TestRollout(t *testing.T) {
 			assert.Contains(t, r.Warning(), c.warning)
 			assert.Equal(t, c.warning == "", r.Warning() == "", r.Warning())
 		})
+	}
+}
+
+func TestFinished(t *testing.T) {
+	for fields, want := range map[string]bool{
+		"kind: Deployment, status: {observedGeneration: 2, replicas: 3, updatedReplicas: 3}":                     true,
+		"kind: Deployment, status: {observedGeneration: 1, replicas: 3, updatedReplicas: 3}":                     false,
+		"kind: Deployment, status: {observedGeneration: 2, replicas: 4, updatedReplicas: 3}":                     false,
+		"kind: StatefulSet, status: {observedGeneration: 2}":                                                     false,
+		"kind: DaemonSet, status: {observedGeneration: 2, currentNumberScheduled: 3, updatedNumberScheduled: 3}": true,
+		"kind: DaemonSet, status: {observedGeneration: 2, currentNumberScheduled: 3, updatedNumberScheduled: 2}": false,
+		"kind: ReplicaSet, status: {observedGeneration: 2, replicas: 3}":                                         false,
+	} {
+		u := &unstructured.Unstructured{}
+		require.NoError(t, yaml.Unmarshal([]byte("{apiVersion: apps/v1, metadata: {generation: 2}, "+fields+"}"), u))
+		assert.Equal(t, want, Of(u, 0).Finished, fields)
 	}
 }

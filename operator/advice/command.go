@@ -35,7 +35,7 @@ func harmless(f Finding, all []Recommendation) []Recommendation {
 			continue // Usage under throttling is only a lower bound, so never lower the request.
 		case r.SetsCPULimit() && waits && value < request:
 			continue
-		case r.SetsCPULimit() && e.QOSClass == string(corev1.PodQOSGuaranteed) && limit.IsWhole(*e.CPULimitCores):
+		case r.SetsCPULimit() && e.PodLimit == nil && e.QOSClass == string(corev1.PodQOSGuaranteed) && limit.IsWhole(*e.CPULimitCores):
 			whole := change.WholeCPUs(present, value)
 			if whole == present {
 				continue
@@ -65,13 +65,23 @@ type Resources struct {
 	Sidecar      bool  // an init container with restartPolicy Always
 }
 
+// withLimit returns the change that sets a CPU limit in millicores. It also sets the request to the
+// limit if the pod must stay Guaranteed, or if the request would exceed the limit.
+func (r Resources) withLimit(container string, milli int64) change.Change {
+	c := change.Change{Container: container, Init: r.Sidecar, Resource: corev1.ResourceCPU, Limit: &milli}
+	if r.Guaranteed || r.RequestMilli > milli {
+		c.Request = &milli
+	}
+	return c
+}
+
 // ResizePatch returns a strategic merge patch that sets a container's CPU limit in millicores. The
 // patch is for the pod's resize subresource (KEP-1287). It also sets the request to the limit if
 // the pod must stay Guaranteed, or if the request would exceed the limit.
 func ResizePatch(container string, milli int64, r Resources) map[string]any {
 	limits := map[string]string{"cpu": fmt.Sprintf("%dm", milli)}
 	var requests map[string]string
-	if r.Guaranteed || r.RequestMilli > milli {
+	if r.withLimit(container, milli).Request != nil {
 		requests = limits
 	}
 	return map[string]any{"spec": ContainerPatch(container, r.Sidecar, limits, requests)}
@@ -102,17 +112,14 @@ func resizeCommand(f Finding, value string) string {
 	}
 	e := &f.Evidence
 	lower := e.CPULimitCores == nil || float64(milli) < 1000*(*e.CPULimitCores)
-	if f.ContainerName == "" || e.QOSClass == "" || lower && e.CPURequestCores == nil {
+	if f.ContainerName == "" && e.PodLimit == nil || e.QOSClass == "" || lower && e.CPURequestCores == nil {
 		return ""
 	}
 	if fillsNode(e, float64(milli)/1000) {
 		return ""
 	}
-	c := change.Change{Container: f.ContainerName, Init: e.Sidecar, Resource: corev1.ResourceCPU, Limit: &milli}
-	if e.QOSClass == string(corev1.PodQOSGuaranteed) || millicores(e.CPURequestCores) > milli {
-		c.Request = &milli
-	}
-	return c.ResizeCommand(f.Namespace, f.PodName)
+	r := Resources{Guaranteed: e.QOSClass == string(corev1.PodQOSGuaranteed), RequestMilli: millicores(e.CPURequestCores), Sidecar: e.Sidecar}
+	return r.withLimit(f.ContainerName, milli).ResizeCommand(f.Namespace, f.PodName)
 }
 
 // quotaCommand returns the command that sets the CPU quota of a systemd unit on the host. It

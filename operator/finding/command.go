@@ -34,8 +34,7 @@ func WithholdResizeCommand(w *v1alpha1.KernelWhisper, why error) {
 // w. The argument server is nil if the version of Kubernetes is unknown.
 func CheckResizeCommand(w *v1alpha1.KernelWhisper, pod *corev1.Pod, target change.Target, server *version.Version) {
 	r := v1alpha1.ForCPULimit(w.Status.Recommendations)
-	c, _ := ContainerOf(pod, w.Spec.ContainerName)
-	if obstacle := resizeObstacle(pod, c, server); obstacle != "" {
+	if obstacle := resizeObstacle(pod, w.Spec.ContainerName, server); obstacle != "" {
 		withhold(r, obstacle)
 		return
 	}
@@ -43,11 +42,12 @@ func CheckResizeCommand(w *v1alpha1.KernelWhisper, pod *corev1.Pod, target chang
 	if err != nil {
 		return
 	}
-	if present := c.Resources.Limits.Cpu(); r.Action != advice.DecreaseCPULimits && present.Cmp(want) >= 0 {
-		withhold(r, "The pod already has a CPU limit of "+admission.Format(corev1.ResourceCPU, present.MilliValue())+".")
+	planner := change.NewPlanner(target)
+	if present, _ := planner.Present(corev1.ResourceCPU); r.Action != advice.DecreaseCPULimits && present >= want.MilliValue() {
+		withhold(r, "The pod already has a CPU limit of "+admission.Format(corev1.ResourceCPU, present)+".")
 		return
 	}
-	plan := change.NewPlanner(target).Limit(corev1.ResourceCPU, want.MilliValue(), change.Options{Exact: true})
+	plan := planner.Limit(corev1.ResourceCPU, want.MilliValue(), change.Options{Exact: true})
 	switch {
 	case plan.Obstacle != "":
 		withhold(r, plan.Obstacle)
@@ -60,27 +60,48 @@ func CheckResizeCommand(w *v1alpha1.KernelWhisper, pod *corev1.Pod, target chang
 		r.SuggestedValue, r.Predicted = admission.Format(corev1.ResourceCPU, plan.Value), nil
 		w.Status.Columns.SetTo = r.SuggestedValue
 	}
-	how := "The container is resized without a restart."
-	if RestartsOnResize(c) {
-		how = "The container restarts."
-		plan.Notes = append(plan.Notes, "Warning: the container's resizePolicy makes the resize restart it.")
-	}
+	how, warning := restarts(pod, w.Spec.ContainerName)
+	plan.Notes = append(plan.Notes, warning)
 	r.Reason = change.Explain(r.Reason, slices.DeleteFunc(plan.Notes, func(note string) bool { return strings.Contains(r.Reason, note) })...)
 	r.Command, r.Effect = plan.ResizeCommand(pod.Namespace, pod.Name), plan.Summary+" "+how+" Other pods and the pod template stay unchanged."
 }
 
-// resizeObstacle returns why a container can't be resized in place, or "" if it can. c is nil if
-// the container is neither a regular container nor a sidecar.
-func resizeObstacle(pod *corev1.Pod, c *corev1.Container, server *version.Version) string {
+// restarts says whether a resize of the CPU limit restarts a container, and returns a warning if it
+// does. A pod-level limit concerns the containers that have no limit of their own.
+func restarts(pod *corev1.Pod, container string) (how, warning string) {
+	for c := range admission.Running(&pod.Spec) {
+		switch {
+		case !RestartsOnResize(c):
+		case c.Name == container:
+			return "The container restarts.", "Warning: the container's resizePolicy makes the resize restart it."
+		case container == "" && c.Resources.Limits.Cpu().IsZero():
+			return "Container " + c.Name + " restarts.", "Warning: the resizePolicy of container " + c.Name + " makes the resize restart it."
+		}
+	}
+	if container == "" {
+		return "The pod is resized without a restart.", ""
+	}
+	return "The container is resized without a restart.", ""
+}
+
+// resizeObstacle returns why a container can't be resized in place, or "" if it can. The empty name
+// stands for the pod-level resources.
+func resizeObstacle(pod *corev1.Pod, container string, server *version.Version) string {
+	c, _ := ContainerOf(pod, container)
+	podLevel := pod.Spec.Resources != nil && len(pod.Spec.Resources.Limits)+len(pod.Spec.Resources.Requests) > 0
+	running := slices.IndexFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool { return s.State.Running != nil })
 	switch {
 	case server != nil && server.LessThan(version.MajorMinor(1, 33)):
 		return "Kubernetes before 1.33 can't resize a running pod, so change the pod template."
-	case c == nil:
+	case c == nil && container != "":
 		return "Only regular containers and sidecars can be resized in place, so change the pod template."
 	case owner.StaticHash(pod) != "":
 		return "A static pod can't be resized, so change its manifest on the node."
-	case pod.Spec.Resources != nil && len(pod.Spec.Resources.Limits)+len(pod.Spec.Resources.Requests) > 0 && (server == nil || server.LessThan(version.MajorMinor(1, 36))):
+	case podLevel && (server == nil || server.LessThan(version.MajorMinor(1, 36))):
 		return "The pod has pod-level resources, which prevent a resize before Kubernetes 1.36, so change the pod template."
+	// A kubelet reports the resources in the status only if it can resize them.
+	case running >= 0 && (pod.Status.ContainerStatuses[running].Resources == nil || podLevel && pod.Status.Resources == nil):
+		return "The kubelet on the pod's node can't resize this pod, so change the pod template."
 	}
 	return ""
 }

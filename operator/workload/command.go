@@ -73,16 +73,18 @@ func (x *recommender) add(r v1alpha1.Recommendation, plan change.Plan, main bool
 	if m := x.manager(plan.Change); main && m.HasSource() && !x.blocked && !plan.PodLevel() {
 		where += " " + x.fixHint(m)
 	}
-	if !main && x.blocked {
+	if main {
+		plan.Notes = append(plan.Notes, x.driftNote(plan.Change))
+	} else if x.blocked {
 		obstacle = "" // The recommendation for the CPU limit already explains the obstacle.
 	}
-	r.Reason = change.Explain(r.Reason, slices.Concat(plan.Notes, []string{plan.Obstacle, obstacle, where, x.cluster.Rollout.Warning()})...)
+	r.Reason = change.Explain(r.Reason, slices.Compact(slices.Concat(plan.Notes, []string{plan.Obstacle, obstacle, where, x.cluster.Rollout.Warning()}))...)
 	x.planner.Offer(plan)
 	x.whisper.Status.Recommendations = append(x.whisper.Status.Recommendations, r)
 }
 
 func (x *recommender) id() change.Workload {
-	return change.Workload{Kind: x.whisper.Spec.WorkloadKind, Namespace: x.whisper.Namespace, Name: x.whisper.Spec.WorkloadName}
+	return change.Workload{Kind: x.whisper.Spec.WorkloadKind, Namespace: x.whisper.Namespace, Name: x.whisper.Spec.WorkloadName, Custom: x.cluster.Custom}
 }
 
 // manager returns the tool that manages the workload. If no tool manages the whole workload, it
@@ -120,12 +122,7 @@ func (x *recommender) obstacle(c change.Change) string {
 	if x.cluster.Unknown != nil && id.Patchable() {
 		return change.Unchecked(x.cluster.Unknown)
 	}
-	return ""
-}
-
-// pending explains why the pods don't have the CPU limit that is written in their template.
-func (x *recommender) pending(written int64) string {
-	return fmt.Sprintf("The pod template already has a CPU limit of %s, but not all pods have it yet. %s", admission.Format(cpu, written), x.cluster.Rollout.Describe())
+	return x.driftObstacle(c)
 }
 
 // where returns instructions for making a change by hand, if a command would not be safe. It
@@ -144,7 +141,7 @@ func (x *recommender) where(c change.Change) string {
 		return fmt.Sprintf("%s is managed by %s. Make the change in the release's values, because the next helm upgrade would fail on a direct change or revert it.", name, m)
 	case m.HasSource():
 		return fmt.Sprintf("%s is managed by %s. Make the change in its source, because the next apply would fail on a direct change or revert it.", name, m)
-	case id.Kind == "Job":
+	case id.Kind == "Job" && !id.Custom:
 		return fmt.Sprintf("The template of %s is immutable. Make the change where the Job is created.", name)
 	case !id.Patchable():
 		return fmt.Sprintf("kubectl can't set the resources of %s. Make the change in its manifest. If the workload has an owner, change the owner instead.", name)

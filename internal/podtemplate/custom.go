@@ -1,0 +1,52 @@
+package podtemplate
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/change"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+)
+
+// hasCustomOwner reports whether a custom resource controls a pod. The API group of every custom
+// resource contains a dot, and the groups of the built-in workloads don't.
+func hasCustomOwner(p *corev1.Pod) bool {
+	ref := metav1.GetControllerOfNoCopy(p)
+	return ref != nil && strings.Contains(ref.APIVersion, ".")
+}
+
+// isCustom reports whether a workload is a custom resource with the same kind as a built-in
+// workload, such as a StatefulSet of OpenKruise or a Job of Volcano. It returns false if the pods
+// can't be read.
+func (r *Reader) isCustom(ctx context.Context, id change.Workload) bool {
+	all, _ := cached(r, listKey{"custom workloads", id.Namespace}, func() (map[owner.Workload]bool, time.Duration, error) {
+		all := map[owner.Workload]bool{}
+		for next, first := "", true; first || next != ""; first = false {
+			var page corev1.PodList
+			if err := r.client.List(ctx, &page, client.InNamespace(id.Namespace), client.Limit(maxPods), client.Continue(next)); err != nil {
+				return nil, keepFailure(err), r.failed(ctx, "pods", id.Namespace, err)
+			}
+			for i := range page.Items {
+				if p := &page.Items[i]; hasCustomOwner(p) {
+					all[owner.Of(p)] = true
+				}
+			}
+			next = page.Continue
+		}
+		return all, keepLists, nil
+	})
+	return all[owner.Workload{Name: id.Name, Kind: id.Kind}]
+}
+
+// flaggerSource returns the name of the object that Flagger copies an object from. The copy's owner
+// is a Canary, but a Canary has neither resources nor autoscaling targets.
+func flaggerSource(o metav1.Object) (name string, found bool) {
+	ref := metav1.GetControllerOfNoCopy(o)
+	name, isCopy := strings.CutSuffix(o.GetName(), "-primary")
+	return name, isCopy && ref != nil && ref.Kind == "Canary" && strings.HasPrefix(ref.APIVersion, "flagger.app/")
+}
