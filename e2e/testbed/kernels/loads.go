@@ -25,6 +25,7 @@ var Loads = []Load{
 	{Name: "limit", Run: "TestMapsFitIntoTheLimit", CPUs: 1, Possible: 255, MemoryMiB: 1536, Kernels: "6.1"},
 	{Name: "crowd", Run: "TestCrowd", CPUs: 1, MemoryMiB: 1024, Kernels: "5.10 newest"},
 	{Name: "groups", Run: "TestManyCgroups", CPUs: 1, Fast: true, MemoryMiB: 1536, Kernels: "6.1 newest"},
+	{Name: "quota", Run: "TestPodQuota", CPUs: 1, MemoryMiB: 512, Kernels: "5.10 6.1 newest"},
 }
 
 // loadBoots returns the boots of all loads.

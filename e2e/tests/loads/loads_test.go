@@ -32,6 +32,8 @@ func TestMain(m *testing.M) {
 		}
 		fmt.Fprintln(os.Stderr, "executing the exporter:", err)
 		os.Exit(1)
+	case "bursts":
+		fmt.Println(bursts(os.Args[1:]))
 	case "":
 		if bootSetting("load") == "" {
 			fmt.Println("skipped: these loads are for the guests of make kernels")
