@@ -1,5 +1,6 @@
-# Inhibitions between kernel-gossip's alerts, and a route to the operator. The route is only needed
-# if the operator cannot read from Prometheus. This file is a complete, valid configuration.
+# Inhibitions between the classic alerts, and a route to the operator. The route is only needed if
+# the operator cannot read from Prometheus. This file is a complete, valid configuration. The alerts
+# in by-workload/ need none of it.
 #
 # To add it to your own configuration, copy the receivers, the inhibit_rules and all three routes.
 # Put the first two routes before your own routes, and the last route after them. Replace "default"
@@ -66,15 +67,34 @@ receivers:
           authorization:
             credentials_file: /var/run/secrets/kernel-gossip/token
 
-# If several alerts fire for one container, only the most severe alert is sent.
+# Of the alerts about one container's throttling, only the most severe alert is sent. If the alert about the
+# workload's limit fires, it replaces the alerts about all replicas, unless they are critical. Alerts that report
+# harm, such as delayed requests or restarts, are never inhibited.
 inhibit_rules:
-  - source_matchers:
-      - alertname =~ "KernelGossipMetricsLie|KernelGossipMetricsLieBurn"
-      - severity = "critical"
+  - source_matchers: [alertname =~ "KernelGossipWorkloadLimitTooLow|KernelGossipWorkloadLimitUntold"]
     target_matchers:
-      - alertname =~ "KernelGossipCPUThrottled|KernelGossipCPUThrottledNeedlessly|KernelGossipMetricsLie|KernelGossipMetricsLieBurn"
-      - severity =~ "warning|info"
+      - &throttling alertname =~ "KernelGossipCPUThrottled|KernelGossipCPUThrottledNeedlessly|KernelGossipMetricsLie|KernelGossipMetricsLieBurn"
+      - severity != "critical"
+    equal: [cluster, namespace, workload, workload_kind, container]
+  - source_matchers: [alertname = "KernelGossipMetricsLieBurn", window = "1h"]
+    target_matchers: [*throttling, window != "1h"]
     equal: [cluster, namespace, pod, container, instance]
+  - source_matchers: [alertname = "KernelGossipMetricsLieBurn", window = "6h"]
+    target_matchers: [*throttling, window !~ "1h|6h"]
+    equal: [cluster, namespace, pod, container, instance]
+  - source_matchers: [alertname = "KernelGossipMetricsLie"]
+    target_matchers: [*throttling, window !~ "1h|6h", alertname != "KernelGossipMetricsLie"]
+    equal: [cluster, namespace, pod, container, instance]
+  - source_matchers: [alertname = "KernelGossipCPUThrottledNeedlessly"]
+    target_matchers: [alertname =~ "KernelGossipCPUThrottled|KernelGossipMetricsLieBurn", window !~ "1h|6h"]
+    equal: [cluster, namespace, pod, container, instance]
+  - source_matchers: [alertname = "KernelGossipMetricsLieBurn", window = "1d"]
+    target_matchers: [alertname =~ "KernelGossipCPUThrottled|KernelGossipMetricsLieBurn", window !~ "1h|6h|1d"]
+    equal: [cluster, namespace, pod, container, instance]
+  - source_matchers: [alertname = "KernelGossipCPUThrottled"]
+    target_matchers: [alertname = "KernelGossipMetricsLieBurn", window = "3d"]
+    equal: [cluster, namespace, pod, container, instance]
+  # Of the security alerts about one container, only the most severe alert is sent.
   - source_matchers:
       - alertname = "KernelGossipSecurityEvent"
       - severity = "critical"
@@ -87,12 +107,5 @@ inhibit_rules:
       - severity = "warning"
     target_matchers:
       - alertname = "KernelGossipSecurityEvent"
-      - severity = "info"
-    equal: [cluster, namespace, pod, container, instance]
-  - source_matchers:
-      - alertname =~ "KernelGossipCPUThrottledNeedlessly|KernelGossipMetricsLie|KernelGossipMetricsLieBurn"
-      - severity = "warning"
-    target_matchers:
-      - alertname =~ "KernelGossipCPUThrottled|KernelGossipCPUThrottledNeedlessly|KernelGossipMetricsLie|KernelGossipMetricsLieBurn"
       - severity = "info"
     equal: [cluster, namespace, pod, container, instance]

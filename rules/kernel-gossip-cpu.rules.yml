@@ -1,3 +1,5 @@
+# Generated from rules/cpu.rules.tmpl by make generate. Do not edit.
+#
 # CPU throttling and starvation, compared with the reported CPU usage.
 #
 # Ratios are quotients of sums, never means of quotients. nr_periods counts only the periods in which a cgroup ran,
@@ -7,32 +9,89 @@
 # Rates over an hour or more are written as increase() divided by the window. VictoriaMetrics divides the rate() of
 # a young series by its age, which would let new pods pass that requirement.
 #
+# A pod with a pod-level limit has series without the label container, and gets the throttling alerts instead of its
+# containers. These alerts have the workload's labels, so that an alert about the workload can inhibit them.
+#
 # Relabel `instance` to the node's name on Kubernetes, so that a restarted exporter continues its series.
 groups:
   - name: kernel-gossip-cpu
     rules:
-      # CPU periods per second in which the container ran.
+      # CPU periods per second in which the container ran. A pod with a pod-level limit has the periods of its busiest
+      # container.
       - record: container:kernel_gossip_cpu_periods:rate5m
-        expr: sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[5m]))
+        expr: |
+          sum by (cluster, namespace, pod, container, instance) (
+            rate(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[5m])
+              or
+            rate(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[5m])
+          )
       - record: container:kernel_gossip_cpu_periods:rate1h
-        expr: sum by (cluster, namespace, pod, container, instance) (increase(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[1h])) / 3600
+        expr: |
+          sum by (cluster, namespace, pod, container, instance) (
+            increase(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[1h])
+              or
+            increase(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[1h])
+          ) / 3600
 
-      # The share of its CPU periods in which the container was throttled.
+      # The share of its CPU periods in which any quota throttled the container. The quota of the pod's cgroup counts too.
+      # The raw counter is the fallback for older exporters.
       - record: container:kernel_gossip_cpu_throttled_periods:ratio_rate5m
         expr: |
-          sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[5m]))
-            /
-          (sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[5m])) > 0)
+          clamp_max(
+            sum by (cluster, namespace, pod, container, instance) (
+              max without (counter) (
+                label_replace(rate(kernel_gossip_cpu_effective_throttled_periods_total{exported_container="",exported_pod=""}[5m]), "counter", "effective", "", "")
+                  or
+                rate(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[5m])
+                  unless
+                rate(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[5m])
+              )
+            )
+              /
+            (sum by (cluster, namespace, pod, container, instance) (
+              rate(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[5m])
+                or
+              rate(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[5m])
+            ) > 0)
+          , 1)
       - record: container:kernel_gossip_cpu_throttled_periods:ratio_rate30m
         expr: |
-          sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[30m]))
-            /
-          (sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[30m])) > 0)
+          clamp_max(
+            sum by (cluster, namespace, pod, container, instance) (
+              max without (counter) (
+                label_replace(rate(kernel_gossip_cpu_effective_throttled_periods_total{exported_container="",exported_pod=""}[30m]), "counter", "effective", "", "")
+                  or
+                rate(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[30m])
+                  unless
+                rate(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[30m])
+              )
+            )
+              /
+            (sum by (cluster, namespace, pod, container, instance) (
+              rate(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[30m])
+                or
+              rate(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[30m])
+            ) > 0)
+          , 1)
       - record: container:kernel_gossip_cpu_throttled_periods:ratio_rate1h
         expr: |
-          sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[1h]))
-            /
-          (sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[1h])) > 0)
+          clamp_max(
+            sum by (cluster, namespace, pod, container, instance) (
+              max without (counter) (
+                label_replace(rate(kernel_gossip_cpu_effective_throttled_periods_total{exported_container="",exported_pod=""}[1h]), "counter", "effective", "", "")
+                  or
+                rate(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[1h])
+                  unless
+                rate(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[1h])
+              )
+            )
+              /
+            (sum by (cluster, namespace, pod, container, instance) (
+              rate(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[1h])
+                or
+              rate(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[1h])
+            ) > 0)
+          , 1)
 
       # The share of the throttled time in which the CPU was idle, so that the limit protected no other container.
       - record: container:kernel_gossip_cpu_throttled_idle:ratio_rate5m
@@ -106,11 +165,25 @@ groups:
           )
       - alert: KernelGossipCPUThrottled
         expr: |
-          container:kernel_gossip_cpu_throttled_periods:ratio_rate5m > 0.25
-            and
-          container:kernel_gossip_cpu_periods:rate5m >= 1
+          (
+            container:kernel_gossip_cpu_throttled_periods:ratio_rate5m > 0.25
+              and
+            container:kernel_gossip_cpu_periods:rate5m >= 1
+          )
+            * on (cluster, namespace, pod, container, instance) group_left (workload, workload_kind)
+          (
+            topk by (cluster, namespace, pod, container, instance) (1, group by (cluster, namespace, pod, container, instance, workload, workload_kind) (
+              last_over_time(kernel_gossip_container_info{exported_container="",exported_pod=""}[5m])
+            ))
+              or on (cluster, namespace, pod, container, instance)
+            group by (cluster, namespace, pod, container, instance) (container:kernel_gossip_cpu_periods:rate5m or container:kernel_gossip_cpu_limit_cores:max)
+          )
             unless on (cluster, namespace, pod, container)
           container:kernel_gossip_cpu_throttle_budget_off:info
+            unless on (cluster, namespace, pod, container)
+          kernel_gossip_cpu_limit_inherited{exported_container="",exported_pod=""}
+            unless on (cluster, namespace, pod, container)
+          last_over_time(kernel_gossip_cpu_throttled_by_pod{exported_container="",exported_pod=""}[5m])
         for: 15m
         labels:
           severity: info
@@ -123,31 +196,45 @@ groups:
           # The path is relative to Grafana's URL.
           dashboard_url: '/d/kernel-gossip-container?var-cluster={{ .Labels.cluster | urlquery }}&var-instance={{ .Labels.instance | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-pod={{ .Labels.pod | urlquery }}&var-container={{ .Labels.container | urlquery }}&viewPanel=8'
           runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPUThrottled.md
-          summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} (container {{ .Labels.container }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} is throttled in {{ $value | humanizePercentage }} of CPU periods.'
-          description: 'The container used up its CPU quota in {{ $value | humanizePercentage }} of the periods in which it ran during the last 5m. Throttling alone is not an incident. Check whether latency is affected.{{ with printf "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})" .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance | query }} The recommended CPU limit is {{ . | first | value | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m.{{ end }}'
+          summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} is throttled in {{ $value | humanizePercentage }} of CPU periods.'
+          description: 'The {{ if .Labels.container }}container{{ else }}pod{{ end }} used up its CPU quota in {{ $value | humanizePercentage }} of the periods in which it ran during the last 5m. Throttling alone is not an incident. Check whether latency is affected.{{ with printf "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})" .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance | query }} The recommended CPU limit is {{ . | first | value | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m.{{ end }}'
 
   - name: kernel-gossip-cpu-needless
     rules:
       # Throttling while the CPU is idle can be removed at no cost to other containers.
       - alert: KernelGossipCPUThrottledNeedlessly
         expr: |
-          container:kernel_gossip_cpu_throttled_periods:ratio_rate1h > 0.25
-            and
-          container:kernel_gossip_cpu_throttled_periods:ratio_rate5m > 0.25
-            and
-          container:kernel_gossip_cpu_throttled_idle:ratio_rate1h >= 0.5
-            and
-          container:kernel_gossip_cpu_periods:rate1h >= 1
+          (
+            container:kernel_gossip_cpu_throttled_periods:ratio_rate1h > 0.25
+              and
+            container:kernel_gossip_cpu_throttled_periods:ratio_rate5m > 0.25
+              and
+            container:kernel_gossip_cpu_throttled_idle:ratio_rate1h >= 0.5
+              and
+            container:kernel_gossip_cpu_periods:rate1h >= 1
+          )
+            * on (cluster, namespace, pod, container, instance) group_left (workload, workload_kind)
+          (
+            topk by (cluster, namespace, pod, container, instance) (1, group by (cluster, namespace, pod, container, instance, workload, workload_kind) (
+              last_over_time(kernel_gossip_container_info{exported_container="",exported_pod=""}[5m])
+            ))
+              or on (cluster, namespace, pod, container, instance)
+            group by (cluster, namespace, pod, container, instance) (container:kernel_gossip_cpu_periods:rate5m or container:kernel_gossip_cpu_limit_cores:max)
+          )
             unless on (cluster, namespace, pod, container)
           container:kernel_gossip_cpu_throttle_budget_off:info
+            unless on (cluster, namespace, pod, container)
+          kernel_gossip_cpu_limit_inherited{exported_container="",exported_pod=""}
+            unless on (cluster, namespace, pod, container)
+          last_over_time(kernel_gossip_cpu_throttled_by_pod{exported_container="",exported_pod=""}[5m])
         for: 30m
         labels:
           severity: warning
         annotations:
           <<: *evidence
           runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPUThrottledNeedlessly.md
-          summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} (container {{ .Labels.container }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} is throttled in {{ $value | humanizePercentage }} of CPU periods, mostly while the CPU is idle.'
-          description: 'The container was throttled in {{ $value | humanizePercentage }} of the periods in which it ran during the last 1h. The CPU was idle for most of the throttled time, so the limit protects no other container. Raise or remove the limit.{{ with printf "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})" .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance | query }} The recommended CPU limit is {{ . | first | value | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m.{{ end }}'
+          summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} is throttled in {{ $value | humanizePercentage }} of CPU periods, mostly while the CPU is idle.'
+          description: 'The {{ if .Labels.container }}container{{ else }}pod{{ end }} was throttled in {{ $value | humanizePercentage }} of the periods in which it ran during the last 1h. The CPU was idle for most of the throttled time, so the limit protects no other container. Raise or remove the limit.{{ with printf "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})" .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance | query }} The recommended CPU limit is {{ . | first | value | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m.{{ end }}'
 
   - name: kernel-gossip-cpu-neighbours
     rules:
@@ -188,28 +275,42 @@ groups:
           cpu_taken_by_percent: '{{ with printf "100 * container:kernel_gossip_cpu_wait_by_most:ratio_rate5m{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}" .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance | query }}{{ . | first | value | printf "%.0f" }}{{ end }}'
           dashboard_url: '/d/kernel-gossip-container?var-cluster={{ .Labels.cluster | urlquery }}&var-instance={{ .Labels.instance | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-pod={{ .Labels.pod | urlquery }}&var-container={{ .Labels.container | urlquery }}&viewPanel=14'
           runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPUStarved.md
-          summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} (container {{ .Labels.container }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} waits for a CPU for {{ $value | humanizePercentage }} of its runnable time.'
+          summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} waits for a CPU for {{ $value | humanizePercentage }} of its runnable time.'
           description: 'Threads of the container waited for a CPU for {{ $value | humanizePercentage }} of the time in which they were runnable during the last 5m. The CPU limit is not the main cause. The node probably has more work than CPUs.{{ with printf "100 * container:kernel_gossip_cpu_wait_by_most:ratio_rate5m{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}" .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance | query }} The largest CPU consumer during the waits was {{ with first . }}{{ if .Labels.by_pod }}{{ .Labels.by_namespace }}/{{ .Labels.by_pod }}/{{ end }}{{ .Labels.by_container }}{{ end }}.{{ end }}'
 
   - name: kernel-gossip-cpu-hidden
     rules:
       - alert: KernelGossipMetricsLie
         expr: |
-          container:kernel_gossip_cpu_throttled_periods:ratio_rate5m > 0.25
-            and
-          container:kernel_gossip_cpu_reported:ratio_limit_avg5m < 0.6
-            and
-          container:kernel_gossip_cpu_periods:rate5m >= 1
+          (
+            container:kernel_gossip_cpu_throttled_periods:ratio_rate5m > 0.25
+              and
+            container:kernel_gossip_cpu_reported:ratio_limit_avg5m < 0.6
+              and
+            container:kernel_gossip_cpu_periods:rate5m >= 1
+          )
+            * on (cluster, namespace, pod, container, instance) group_left (workload, workload_kind)
+          (
+            topk by (cluster, namespace, pod, container, instance) (1, group by (cluster, namespace, pod, container, instance, workload, workload_kind) (
+              last_over_time(kernel_gossip_container_info{exported_container="",exported_pod=""}[5m])
+            ))
+              or on (cluster, namespace, pod, container, instance)
+            group by (cluster, namespace, pod, container, instance) (container:kernel_gossip_cpu_periods:rate5m or container:kernel_gossip_cpu_limit_cores:max)
+          )
             unless on (cluster, namespace, pod, container)
           container:kernel_gossip_cpu_throttle_budget_off:info
+            unless on (cluster, namespace, pod, container)
+          kernel_gossip_cpu_limit_inherited{exported_container="",exported_pod=""}
+            unless on (cluster, namespace, pod, container)
+          last_over_time(kernel_gossip_cpu_throttled_by_pod{exported_container="",exported_pod=""}[5m])
         for: 10m
         labels:
           severity: warning
         annotations:
           <<: *evidence
           runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipMetricsLie.md
-          summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} (container {{ .Labels.container }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} is throttled in {{ $value | humanizePercentage }} of CPU periods despite low CPU usage.'
-          description: 'The reported CPU usage is below 60% of the limit, but the container was throttled in {{ $value | humanizePercentage }} of the periods in which it ran. The container works in bursts that are shorter than the window over which usage is averaged.{{ with printf "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})" .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance | query }} The recommended CPU limit is {{ . | first | value | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m.{{ end }}'
+          summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} is throttled in {{ $value | humanizePercentage }} of CPU periods despite low CPU usage.'
+          description: 'The reported CPU usage is below 60% of the limit, but the {{ if .Labels.container }}container{{ else }}pod{{ end }} was throttled in {{ $value | humanizePercentage }} of the periods in which it ran. The {{ if .Labels.container }}container{{ else }}pod{{ end }} works in bursts that are shorter than the window over which usage is averaged.{{ with printf "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})" .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance | query }} The recommended CPU limit is {{ . | first | value | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m.{{ end }}'
 
   - name: kernel-gossip-cpu-budget
     rules:
@@ -219,17 +320,31 @@ groups:
       # neighbors. KernelGossipMetricsLie covers that case.
       - alert: KernelGossipMetricsLieBurn
         expr: |
-          container:kernel_gossip_cpu_throttled_periods:ratio_rate1h > 14.4 * 0.05
-            and
-          container:kernel_gossip_cpu_throttled_periods:ratio_rate5m > 14.4 * 0.05
-            and
-          container:kernel_gossip_cpu_reported:ratio_limit_avg1h < 0.6
-            and
-          container:kernel_gossip_cpu_periods:rate1h >= 1
-            unless
-          container:kernel_gossip_cpu_throttled_idle:ratio_rate1h < 0.5
+          (
+            container:kernel_gossip_cpu_throttled_periods:ratio_rate1h > 14.4 * 0.05
+              and
+            container:kernel_gossip_cpu_throttled_periods:ratio_rate5m > 14.4 * 0.05
+              and
+            container:kernel_gossip_cpu_reported:ratio_limit_avg1h < 0.6
+              and
+            container:kernel_gossip_cpu_periods:rate1h >= 1
+              unless
+            container:kernel_gossip_cpu_throttled_idle:ratio_rate1h < 0.5
+          )
+            * on (cluster, namespace, pod, container, instance) group_left (workload, workload_kind)
+          (
+            topk by (cluster, namespace, pod, container, instance) (1, group by (cluster, namespace, pod, container, instance, workload, workload_kind) (
+              last_over_time(kernel_gossip_container_info{exported_container="",exported_pod=""}[5m])
+            ))
+              or on (cluster, namespace, pod, container, instance)
+            group by (cluster, namespace, pod, container, instance) (container:kernel_gossip_cpu_periods:rate5m or container:kernel_gossip_cpu_limit_cores:max)
+          )
             unless on (cluster, namespace, pod, container)
           container:kernel_gossip_cpu_throttle_budget_off:info
+            unless on (cluster, namespace, pod, container)
+          kernel_gossip_cpu_limit_inherited{exported_container="",exported_pod=""}
+            unless on (cluster, namespace, pod, container)
+          last_over_time(kernel_gossip_cpu_throttled_by_pod{exported_container="",exported_pod=""}[5m])
         for: 2m
         labels:
           severity: critical
@@ -238,8 +353,35 @@ groups:
           <<: *evidence
           period_seconds: "3600"
           runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipMetricsLieBurn.md
-          summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} (container {{ .Labels.container }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} was throttled in {{ $value | humanizePercentage }} of CPU periods during the last 1h despite low CPU usage.'
-          description: 'The container is throttled in {{ $value | humanizePercentage }} of the periods in which it runs, against a budget of 5%, and the throttling continues. Usage dashboards do not show this, because the reported CPU usage averages less than 60% of the limit.{{ with printf "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})" .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance | query }} The recommended CPU limit is {{ . | first | value | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m.{{ end }}'
+          summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} was throttled in {{ $value | humanizePercentage }} of CPU periods during the last 1h despite low CPU usage.'
+          description: 'The {{ if .Labels.container }}container{{ else }}pod{{ end }} is throttled in {{ $value | humanizePercentage }} of the periods in which it runs, against a budget of 5%, and the throttling continues. Usage dashboards do not show this, because the reported CPU usage averages less than 60% of the limit.{{ with printf "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})" .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance | query }} The recommended CPU limit is {{ . | first | value | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m.{{ end }}'
+
+  # The windows of one and three days read these records, because there are far fewer of them than scraped samples.
+  - name: kernel-gossip-cpu-hour
+    interval: 1h
+    rules:
+      # The number of CPU periods in which the container ran.
+      - record: container:kernel_gossip_cpu_periods:increase1h
+        expr: |
+          sum by (cluster, namespace, pod, container, instance) (
+            increase(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[1h])
+              or
+            increase(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[1h])
+          )
+      # The number of CPU periods in which the container was throttled.
+      - record: container:kernel_gossip_cpu_throttled_periods:increase1h
+        expr: |
+          sum by (cluster, namespace, pod, container, instance) (
+            max without (counter) (
+              label_replace(increase(kernel_gossip_cpu_effective_throttled_periods_total{exported_container="",exported_pod=""}[1h]), "counter", "effective", "", "")
+                or
+              increase(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[1h])
+                unless
+              increase(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[1h])
+            )
+          )
+      - record: container:kernel_gossip_cpu_reported_cores:avg1h
+        expr: max by (cluster, namespace, pod, container, instance) (avg_over_time(kernel_gossip_cpu_reported_cores{exported_container="",exported_pod=""}[1h]))
 
   # Long windows are expensive and change slowly. An interval of 5m would equal the lookback of queries and leave gaps,
   # each of which would reset the "for" of an alert.
@@ -247,36 +389,63 @@ groups:
     interval: 3m
     rules:
       - record: container:kernel_gossip_cpu_periods:rate6h
-        expr: sum by (cluster, namespace, pod, container, instance) (increase(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[6h])) / 21600
+        expr: |
+          sum by (cluster, namespace, pod, container, instance) (
+            increase(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[6h])
+              or
+            increase(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[6h])
+          ) / 21600
       - record: container:kernel_gossip_cpu_periods:rate1d
-        expr: sum by (cluster, namespace, pod, container, instance) (increase(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[1d])) / 86400
+        expr: sum_over_time(container:kernel_gossip_cpu_periods:increase1h[1d]) / 86400
       - record: container:kernel_gossip_cpu_periods:rate3d
-        expr: sum by (cluster, namespace, pod, container, instance) (increase(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[3d])) / 259200
+        expr: sum_over_time(container:kernel_gossip_cpu_periods:increase1h[3d]) / 259200
       - record: container:kernel_gossip_cpu_throttled_periods:ratio_rate2h
         expr: |
-          sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[2h]))
-            /
-          (sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[2h])) > 0)
+          clamp_max(
+            sum by (cluster, namespace, pod, container, instance) (
+              max without (counter) (
+                label_replace(rate(kernel_gossip_cpu_effective_throttled_periods_total{exported_container="",exported_pod=""}[2h]), "counter", "effective", "", "")
+                  or
+                rate(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[2h])
+                  unless
+                rate(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[2h])
+              )
+            )
+              /
+            (sum by (cluster, namespace, pod, container, instance) (
+              rate(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[2h])
+                or
+              rate(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[2h])
+            ) > 0)
+          , 1)
       - record: container:kernel_gossip_cpu_throttled_periods:ratio_rate6h
         expr: |
           clamp_max(
-            sum by (cluster, namespace, pod, container, instance) (increase(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[6h])) / 21600
+            sum by (cluster, namespace, pod, container, instance) (
+              max without (counter) (
+                label_replace(increase(kernel_gossip_cpu_effective_throttled_periods_total{exported_container="",exported_pod=""}[6h]), "counter", "effective", "", "")
+                  or
+                increase(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[6h])
+                  unless
+                increase(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[6h])
+              )
+            ) / 21600
               /
             (container:kernel_gossip_cpu_periods:rate6h > 0)
           , 1)
       - record: container:kernel_gossip_cpu_throttled_periods:ratio_rate1d
         expr: |
           clamp_max(
-            sum by (cluster, namespace, pod, container, instance) (increase(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[1d])) / 86400
+            sum_over_time(container:kernel_gossip_cpu_throttled_periods:increase1h[1d])
               /
-            (container:kernel_gossip_cpu_periods:rate1d > 0)
+            (sum_over_time(container:kernel_gossip_cpu_periods:increase1h[1d]) > 0)
           , 1)
       - record: container:kernel_gossip_cpu_throttled_periods:ratio_rate3d
         expr: |
           clamp_max(
-            sum by (cluster, namespace, pod, container, instance) (increase(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[3d])) / 259200
+            sum_over_time(container:kernel_gossip_cpu_throttled_periods:increase1h[3d])
               /
-            (container:kernel_gossip_cpu_periods:rate3d > 0)
+            (sum_over_time(container:kernel_gossip_cpu_periods:increase1h[3d]) > 0)
           , 1)
       - record: container:kernel_gossip_cpu_reported:ratio_limit_avg6h
         expr: |
@@ -284,29 +453,37 @@ groups:
             /
           container:kernel_gossip_cpu_limit_cores:max
       - record: container:kernel_gossip_cpu_reported:ratio_limit_avg1d
-        expr: |
-          max by (cluster, namespace, pod, container, instance) (avg_over_time(kernel_gossip_cpu_reported_cores{exported_container="",exported_pod=""}[1d]))
-            /
-          container:kernel_gossip_cpu_limit_cores:max
+        expr: avg_over_time(container:kernel_gossip_cpu_reported_cores:avg1h[1d]) / container:kernel_gossip_cpu_limit_cores:max
       - record: container:kernel_gossip_cpu_reported:ratio_limit_avg3d
-        expr: |
-          max by (cluster, namespace, pod, container, instance) (avg_over_time(kernel_gossip_cpu_reported_cores{exported_container="",exported_pod=""}[3d]))
-            /
-          container:kernel_gossip_cpu_limit_cores:max
+        expr: avg_over_time(container:kernel_gossip_cpu_reported_cores:avg1h[3d]) / container:kernel_gossip_cpu_limit_cores:max
 
       - alert: KernelGossipMetricsLieBurn
         expr: |
-          container:kernel_gossip_cpu_throttled_periods:ratio_rate6h > 6 * 0.05
-            and
-          container:kernel_gossip_cpu_throttled_periods:ratio_rate30m > 6 * 0.05
-            and
-          container:kernel_gossip_cpu_reported:ratio_limit_avg6h < 0.6
-            and
-          container:kernel_gossip_cpu_periods:rate6h >= 1
-            unless
-          container:kernel_gossip_cpu_throttled_idle:ratio_rate1h < 0.5
+          (
+            container:kernel_gossip_cpu_throttled_periods:ratio_rate6h > 6 * 0.05
+              and
+            container:kernel_gossip_cpu_throttled_periods:ratio_rate30m > 6 * 0.05
+              and
+            container:kernel_gossip_cpu_reported:ratio_limit_avg6h < 0.6
+              and
+            container:kernel_gossip_cpu_periods:rate6h >= 1
+              unless
+            container:kernel_gossip_cpu_throttled_idle:ratio_rate1h < 0.5
+          )
+            * on (cluster, namespace, pod, container, instance) group_left (workload, workload_kind)
+          (
+            topk by (cluster, namespace, pod, container, instance) (1, group by (cluster, namespace, pod, container, instance, workload, workload_kind) (
+              last_over_time(kernel_gossip_container_info{exported_container="",exported_pod=""}[5m])
+            ))
+              or on (cluster, namespace, pod, container, instance)
+            group by (cluster, namespace, pod, container, instance) (container:kernel_gossip_cpu_periods:rate5m or container:kernel_gossip_cpu_limit_cores:max)
+          )
             unless on (cluster, namespace, pod, container)
           container:kernel_gossip_cpu_throttle_budget_off:info
+            unless on (cluster, namespace, pod, container)
+          kernel_gossip_cpu_limit_inherited{exported_container="",exported_pod=""}
+            unless on (cluster, namespace, pod, container)
+          last_over_time(kernel_gossip_cpu_throttled_by_pod{exported_container="",exported_pod=""}[30m])
         for: 15m
         labels:
           severity: critical
@@ -314,18 +491,32 @@ groups:
         annotations:
           <<: *burn
           period_seconds: "21600"
-          summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} (container {{ .Labels.container }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} was throttled in {{ $value | humanizePercentage }} of CPU periods during the last 6h despite low CPU usage.'
+          summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} was throttled in {{ $value | humanizePercentage }} of CPU periods during the last 6h despite low CPU usage.'
       - alert: KernelGossipMetricsLieBurn
         expr: |
-          container:kernel_gossip_cpu_throttled_periods:ratio_rate1d > 3 * 0.05
-            and
-          container:kernel_gossip_cpu_throttled_periods:ratio_rate2h > 3 * 0.05
-            and
-          container:kernel_gossip_cpu_reported:ratio_limit_avg1d < 0.6
-            and
-          container:kernel_gossip_cpu_periods:rate1d >= 1
+          (
+            container:kernel_gossip_cpu_throttled_periods:ratio_rate1d > 3 * 0.05
+              and
+            container:kernel_gossip_cpu_throttled_periods:ratio_rate2h > 3 * 0.05
+              and
+            container:kernel_gossip_cpu_reported:ratio_limit_avg1d < 0.6
+              and
+            container:kernel_gossip_cpu_periods:rate1d >= 1
+          )
+            * on (cluster, namespace, pod, container, instance) group_left (workload, workload_kind)
+          (
+            topk by (cluster, namespace, pod, container, instance) (1, group by (cluster, namespace, pod, container, instance, workload, workload_kind) (
+              last_over_time(kernel_gossip_container_info{exported_container="",exported_pod=""}[5m])
+            ))
+              or on (cluster, namespace, pod, container, instance)
+            group by (cluster, namespace, pod, container, instance) (container:kernel_gossip_cpu_periods:rate5m or container:kernel_gossip_cpu_limit_cores:max)
+          )
             unless on (cluster, namespace, pod, container)
           container:kernel_gossip_cpu_throttle_budget_off:info
+            unless on (cluster, namespace, pod, container)
+          kernel_gossip_cpu_limit_inherited{exported_container="",exported_pod=""}
+            unless on (cluster, namespace, pod, container)
+          last_over_time(kernel_gossip_cpu_throttled_by_pod{exported_container="",exported_pod=""}[2h])
         for: 1h
         labels:
           severity: warning
@@ -333,18 +524,32 @@ groups:
         annotations:
           <<: *burn
           period_seconds: "86400"
-          summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} (container {{ .Labels.container }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} was throttled in {{ $value | humanizePercentage }} of CPU periods during the last 1d despite low CPU usage.'
+          summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} was throttled in {{ $value | humanizePercentage }} of CPU periods during the last 1d despite low CPU usage.'
       - alert: KernelGossipMetricsLieBurn
         expr: |
-          container:kernel_gossip_cpu_throttled_periods:ratio_rate3d > 1 * 0.05
-            and
-          container:kernel_gossip_cpu_throttled_periods:ratio_rate6h > 1 * 0.05
-            and
-          container:kernel_gossip_cpu_reported:ratio_limit_avg3d < 0.6
-            and
-          container:kernel_gossip_cpu_periods:rate3d >= 1
+          (
+            container:kernel_gossip_cpu_throttled_periods:ratio_rate3d > 1 * 0.05
+              and
+            container:kernel_gossip_cpu_throttled_periods:ratio_rate6h > 1 * 0.05
+              and
+            container:kernel_gossip_cpu_reported:ratio_limit_avg3d < 0.6
+              and
+            container:kernel_gossip_cpu_periods:rate3d >= 1
+          )
+            * on (cluster, namespace, pod, container, instance) group_left (workload, workload_kind)
+          (
+            topk by (cluster, namespace, pod, container, instance) (1, group by (cluster, namespace, pod, container, instance, workload, workload_kind) (
+              last_over_time(kernel_gossip_container_info{exported_container="",exported_pod=""}[5m])
+            ))
+              or on (cluster, namespace, pod, container, instance)
+            group by (cluster, namespace, pod, container, instance) (container:kernel_gossip_cpu_periods:rate5m or container:kernel_gossip_cpu_limit_cores:max)
+          )
             unless on (cluster, namespace, pod, container)
           container:kernel_gossip_cpu_throttle_budget_off:info
+            unless on (cluster, namespace, pod, container)
+          kernel_gossip_cpu_limit_inherited{exported_container="",exported_pod=""}
+            unless on (cluster, namespace, pod, container)
+          last_over_time(kernel_gossip_cpu_throttled_by_pod{exported_container="",exported_pod=""}[6h])
         for: 3h
         labels:
           severity: info
@@ -352,4 +557,4 @@ groups:
         annotations:
           <<: *burn
           period_seconds: "259200"
-          summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} (container {{ .Labels.container }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} was throttled in {{ $value | humanizePercentage }} of CPU periods during the last 3d despite low CPU usage.'
+          summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} was throttled in {{ $value | humanizePercentage }} of CPU periods during the last 3d despite low CPU usage.'

@@ -2,6 +2,9 @@
 #
 # On cgroup v2, the stalled time is "some" in memory.pressure. On cgroup v1, it is the time that threads spent in
 # reclaim, capped at the elapsed time.
+#
+# A pod with a pod-level CPU limit has its own series, which repeat the stalls and kills of its containers. Only such a
+# pod has effective periods.
 groups:
   - name: kernel-gossip-memory
     rules:
@@ -22,6 +25,8 @@ groups:
               or
             clamp_max(container:kernel_gossip_memory_reclaim_stall:ratio_rate5m, 1)
           )
+            unless on (cluster, namespace, pod, container, instance)
+          last_over_time(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[5m])
 
       # The memory limit.
       - record: container:kernel_gossip_memory_limit_bytes:max
@@ -40,27 +45,31 @@ groups:
       # it has been scraped. The factor after increase() is needed because VictoriaMetrics counts a first value from 0.
       - record: container:kernel_gossip_oom_kills:increase10m
         expr: |
-          sum by (cluster, namespace, pod, container, instance) (
-            (
-              kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}
-                unless
-              kernel_gossip_oom_kills_total{exported_container="",exported_pod=""} offset 10m
-                unless
-              (kernel_gossip_oom_kills_total{exported_container="",exported_pod=""} <= last_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[1h] offset 10m)
-                unless on (cluster, job, instance) time() - process_start_time_seconds < 4200)
-                unless on (cluster, job, instance)
-              (time() - process_start_time_seconds > 600
-                unless on (cluster, job, instance) kernel_gossip_exporter_build_info offset 10m)
+          (
+            sum by (cluster, namespace, pod, container, instance) (
+              (
+                kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}
+                  unless
+                kernel_gossip_oom_kills_total{exported_container="",exported_pod=""} offset 10m
+                  unless
+                (kernel_gossip_oom_kills_total{exported_container="",exported_pod=""} <= last_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[1h] offset 10m)
+                  unless on (cluster, job, instance) time() - process_start_time_seconds < 4200)
+                  unless on (cluster, job, instance)
+                (time() - process_start_time_seconds > 600
+                  unless on (cluster, job, instance) kernel_gossip_exporter_build_info offset 10m)
+              )
+                or
+              increase(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m])
+                * (max_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m]) > bool min_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m]))
             )
               or
-            increase(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m])
-              * (max_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m]) > bool min_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m]))
+            max by (cluster, namespace, pod, container, instance) (
+              increase(kernel_gossip_memory_events_total{event="oom_kill",exported_container="",exported_pod=""}[10m])
+                * (max_over_time(kernel_gossip_memory_events_total{event="oom_kill",exported_container="",exported_pod=""}[10m]) > bool min_over_time(kernel_gossip_memory_events_total{event="oom_kill",exported_container="",exported_pod=""}[10m]))
+            )
           )
-            or
-          max by (cluster, namespace, pod, container, instance) (
-            increase(kernel_gossip_memory_events_total{event="oom_kill",exported_container="",exported_pod=""}[10m])
-              * (max_over_time(kernel_gossip_memory_events_total{event="oom_kill",exported_container="",exported_pod=""}[10m]) > bool min_over_time(kernel_gossip_memory_events_total{event="oom_kill",exported_container="",exported_pod=""}[10m]))
-          )
+            unless on (cluster, namespace, pod, container, instance)
+          last_over_time(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[10m])
 
       - alert: KernelGossipMemoryStalled
         expr: container:kernel_gossip_memory_stalled:ratio_rate5m > 0.1

@@ -1,7 +1,8 @@
 # CPU and memory contention on nodes.
 #
 # Linux's pressure metrics also rise when a container reaches its own limit. These records exclude that, so they
-# can be used to compare nodes. They are absent if the probe is not attached.
+# can be used to compare nodes. They are absent if the probe is not attached. Series without the label container
+# belong to a whole pod, and would count its containers twice.
 groups:
   - name: kernel-gossip-node
     rules:
@@ -16,7 +17,7 @@ groups:
         expr: |
           node:kernel_gossip_cpu_contention_seconds:rate5m
             /
-          (node:kernel_gossip_cpu_contention_seconds:rate5m + sum by (cluster, instance) (container:kernel_gossip_cpu_usage_cores:rate5m) > 0)
+          (node:kernel_gossip_cpu_contention_seconds:rate5m + sum by (cluster, instance) (container:kernel_gossip_cpu_usage_cores:rate5m{container!=""}) > 0)
 
       # Seconds per second that threads spent reclaiming memory because the whole node was short of memory.
       - record: node:kernel_gossip_memory_contention_seconds:rate5m
@@ -31,4 +32,4 @@ groups:
         expr: |
           node:kernel_gossip_memory_contention_seconds:rate5m
             /
-          (node:kernel_gossip_memory_contention_seconds:rate5m + sum by (cluster, instance) (container:kernel_gossip_cpu_usage_cores:rate5m) > 0)
+          (node:kernel_gossip_memory_contention_seconds:rate5m + sum by (cluster, instance) (container:kernel_gossip_cpu_usage_cores:rate5m{container!=""}) > 0)

@@ -136,10 +136,24 @@ groups:
             / on (cluster, namespace, workload, workload_kind, container) group_left ()
           (0.01 * workload:kernel_gossip_requests_slower:rate5m{than="0"})
 
-      # The alert fires if the limit delays the slowest requests by more than 50 ms and by a
-      # quarter of their duration. At least one replica must get 0.5 requests per second besides
-      # its health checks. Scrapes and load balancer checks rarely reach that rate.
-      - alert: KernelGossipRequestsThrottled
+      # 1 if the pod's quota is the limit that throttles the container. Alerts about such a container
+      # are about the pod.
+      - record: workload:kernel_gossip_cpu_limited_by_pod:bool
+        expr: |
+          group by (cluster, namespace, workload, workload_kind, container) (
+            kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""}
+              and on (cluster, instance, namespace, pod, container)
+            group by (cluster, instance, namespace, pod, container) (
+              kernel_gossip_cpu_limit_inherited{exported_container="",exported_pod=""}
+                or
+              last_over_time(kernel_gossip_cpu_throttled_by_pod{exported_container="",exported_pod=""}[5m])
+            )
+          )
+
+      # The throttled time of the slowest 1% of requests, if it is more than 50 ms and a quarter of
+      # their duration. At least one replica must get 0.5 requests per second besides its health
+      # checks. Scrapes and load balancer checks rarely reach that rate.
+      - record: workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
         expr: |
           sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.05
             and
@@ -151,6 +165,15 @@ groups:
               * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
             max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
           ) >= 0.5
+      - alert: KernelGossipRequestsThrottled
+        expr: |
+          max by (cluster, namespace, workload, workload_kind, container) (
+            workload:kernel_gossip_requests_harmful_delay_seconds:mean5m unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
+              or
+            max by (cluster, namespace, workload, workload_kind) (
+              workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
+            )
+          )
         for: 15m
         labels:
           severity: warning
@@ -158,8 +181,8 @@ groups:
           # The path is relative to Grafana's URL.
           dashboard_url: &dashboard '/d/kernel-gossip-workload?var-cluster={{ .Labels.cluster | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{ .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery }}&var-container={{ .Labels.container | urlquery }}&viewPanel=14'
           runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipRequestsThrottled.md
-          summary: '{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }} (container {{ .Labels.container }}) has a CPU limit that delays its slowest requests by {{ $value | humanizeDuration }}.'
-          description: 'The slowest 1% of requests to {{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }} (container {{ .Labels.container }}) are throttled for {{ $value | humanizeDuration }} on average. A sufficient CPU limit is likely to make them that much faster.'
+          summary: '{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}) has a CPU limit that delays its slowest requests by {{ $value | humanizeDuration }}.'
+          description: 'The slowest 1% of requests to {{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}) are throttled for {{ $value | humanizeDuration }} on average. A sufficient CPU limit is likely to make them that much faster.'
 
       # A lower bound on the delay that throttling adds, for any protocol. The median ignores a
       # single bad minute.
@@ -174,10 +197,10 @@ groups:
             max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
           )
 
-      # This alert replaces KernelGossipRequestsThrottled for servers whose requests are skipped.
+      # The lower bound on the delay, if it is more than 30 ms and the server's requests are skipped.
       # The lower bound is typically half of the real delay. A gRPC health check can count as six
       # requests, because each of its TCP segments counts as a request.
-      - alert: KernelGossipIncomingWorkDelayed
+      - record: container:kernel_gossip_work_harmful_delay_seconds:median5m
         expr: |
           (
             container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m > 0.03
@@ -188,11 +211,21 @@ groups:
           )
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
           max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
+      # This alert replaces KernelGossipRequestsThrottled for servers whose requests are skipped.
+      - alert: KernelGossipIncomingWorkDelayed
+        expr: |
+          max by (cluster, instance, namespace, pod, workload, workload_kind, container) (
+            container:kernel_gossip_work_harmful_delay_seconds:median5m unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
+              or
+            max by (cluster, instance, namespace, pod, workload, workload_kind) (
+              container:kernel_gossip_work_harmful_delay_seconds:median5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
+            )
+          )
         for: 15m
         labels:
           severity: warning
         annotations:
           dashboard_url: *dashboard
           runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipIncomingWorkDelayed.md
-          summary: '{{ .Labels.namespace }}/{{ .Labels.pod }} (container {{ .Labels.container }}) has a CPU limit that delays the slowest 1% of incoming work by at least {{ $value | humanizeDuration }}.'
-          description: 'The requests to {{ .Labels.namespace }}/{{ .Labels.pod }} (container {{ .Labels.container }}) cannot be measured individually, as with gRPC or long polls. The lengths of its throttled intervals show that the CPU limit delays the slowest 1% of incoming work by at least {{ $value | humanizeDuration }}. This is a lower bound: queues can make the real delay several times as long.'
+          summary: '{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}) has a CPU limit that delays the slowest 1% of incoming work by at least {{ $value | humanizeDuration }}.'
+          description: 'The requests to {{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}) cannot be measured individually, as with gRPC or long polls. The lengths of its throttled intervals show that the CPU limit delays the slowest 1% of incoming work by at least {{ $value | humanizeDuration }}. This is a lower bound: queues can make the real delay several times as long.'

@@ -9,41 +9,22 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-const cpuRules = "kernel-gossip-cpu.rules.yml"
-
 const leanHeader = `# Generated from ../` + cpuRules + ` by make generate. Do not edit.
 # Load this file instead of that one. It has the same alerts, and stores fewer series.
 `
 
 // leanRecords returns the CPU recording rules that the lean profile keeps. A rule is kept if a
 // dashboard, an annotation or another rule file reads its result. A rule is also kept if its range
-// is too long to query twice.
+// is too long to query twice, or if it is an hourly record.
 func leanRecords() []string {
 	const of = "container:kernel_gossip_cpu_"
 	return []string{
 		of + "periods:rate5m", of + "periods:rate1d", of + "periods:rate3d",
+		of + "periods:increase1h", of + "throttled_periods:increase1h", of + "reported_cores:avg1h",
 		of + "throttled_periods:ratio_rate5m", of + "usage_cores:rate5m", of + "limit_cores:max",
 		of + "reported_cores:avg5m", of + "reported:ratio_limit_avg5m", of + "runqueue_wait_seconds:rate5m",
 		of + "wait_by_most:ratio_rate5m", of + "throttle_budget_off:info",
 	}
-}
-
-// ruleFile holds the fields of a rule file that the CPU rules use.
-type ruleFile struct {
-	Groups []struct {
-		Name     string     `json:"name"`
-		Interval string     `json:"interval,omitempty"`
-		Rules    []fileRule `json:"rules"`
-	} `json:"groups"`
-}
-
-type fileRule struct {
-	Record      string            `json:"record,omitempty"`
-	Alert       string            `json:"alert,omitempty"`
-	Expr        string            `json:"expr"`
-	For         string            `json:"for,omitempty"`
-	Labels      map[string]string `json:"labels,omitempty"`
-	Annotations map[string]string `json:"annotations,omitempty"`
 }
 
 // generateLeanRules removes all recording rules except for leanRecords. It inlines each removed
@@ -57,7 +38,7 @@ func generateLeanRules(text []byte) ([]byte, error) {
 	record := regexp.MustCompile(`container:kernel_gossip_[a-z0-9_:]+`)
 	removed := map[string]string{}
 	for i, group := range file.Groups {
-		var kept []fileRule
+		var kept []rule
 		for _, r := range group.Rules {
 			r.Expr = record.ReplaceAllStringFunc(r.Expr, func(name string) string {
 				if expr, ok := removed[name]; ok {

@@ -6,49 +6,23 @@ import (
 	"path"
 	"slices"
 	"strings"
-
-	"sigs.k8s.io/yaml"
 )
-
-type rule struct {
-	Alert       string            `json:"alert"`
-	For         string            `json:"for"`
-	Labels      map[string]string `json:"labels"`
-	Annotations map[string]string `json:"annotations"`
-
-	file string
-}
 
 // runbook returns the file name at the end of the alert's runbook_url.
 func (r rule) runbook() string { return path.Base(r.Annotations["runbook_url"]) }
 
-// rulesOf returns the rules of a file in their order.
-func rulesOf(name string, text []byte) (all []rule, err error) {
-	var f struct{ Groups []struct{ Rules []rule } }
-	if err := yaml.Unmarshal(text, &f); err != nil {
-		return nil, fmt.Errorf("reading %s: %w", name, err)
-	}
-	for _, g := range f.Groups {
-		for _, r := range g.Rules {
-			r.file = name
-			all = append(all, r)
-		}
-	}
-	return all, nil
-}
-
-// tables returns two Markdown tables, one for the alerts about containers and one for the alerts
-// about kernel-gossip. Each row shows an alert's severities, its "for" durations, and the first
-// sentence of its runbook.
+// tables returns three Markdown tables: the alerts of the set "workload", the classic alerts about
+// containers, and the classic alerts about kernel-gossip. Each row shows an alert's severities, its
+// "for" durations, and the first sentence of its runbook.
 func tables(rules []rule, root fs.FS) (map[string]string, error) {
 	out := map[string]string{}
 	for i, r := range rules {
-		if r.Alert == "" || slices.ContainsFunc(rules[:i], func(x rule) bool { return x.Alert == r.Alert }) {
+		if r.Alert == "" || slices.ContainsFunc(rules[:i], func(x rule) bool { return x.Alert == r.Alert && x.file == r.file }) {
 			continue
 		}
 		var severities, waits []string
 		for _, same := range rules[i:] {
-			if same.Alert == r.Alert {
+			if same.Alert == r.Alert && same.file == r.file {
 				severities, waits = append(severities, same.Labels["severity"]), append(waits, same.For)
 			}
 		}
@@ -57,7 +31,10 @@ func tables(rules []rule, root fs.FS) (map[string]string, error) {
 			return nil, err
 		}
 		of := "containers"
-		if r.file == "kernel-gossip-exporter.rules.yml" {
+		switch r.file {
+		case alertRules:
+			of = "workloads"
+		case "kernel-gossip-exporter.rules.yml":
 			of = "kernel-gossip"
 		}
 		if out[of] == "" {

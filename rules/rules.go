@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -33,46 +34,81 @@ const NativeHistograms = "native-histograms/kernel-gossip-native.rules.yml"
 // and replaces the file with the same base name.
 const Lean = "lean/" + cpuRules
 
-//go:embed *.rules.yml lean/*.rules.yml native-histograms/*.rules.yml alertmanager.yml
+// ByWorkload matches the rule files of the set "workload" in Files. They replace all files that
+// Pattern matches, in both profiles of the exporter.
+const ByWorkload = byWorkloadDir + Pattern
+
+//go:embed *.rules.yml by-workload/*.rules.yml lean/*.rules.yml native-histograms/*.rules.yml alertmanager.yml
 var files embed.FS
 
 // Files returns the rule files and the Alertmanager fragment, in the formats that Prometheus and
 // Alertmanager load.
 func Files() fs.FS { return files }
 
-// Generate returns the generated files by their path relative to rules/. They are the workload
-// rules, the lean rules, the PrometheusRules, docs/alerts.md, and the Alertmanager fragment with
-// the names of the operator's alerts. root is the repository's root directory.
+// Generate returns the generated files by their path relative to rules/. They are the rule files
+// that come from templates or from other rule files, the PrometheusRules, two pages of the docs, and
+// the Alertmanager fragment with the names of the operator's alerts. root is the repository's root
+// directory.
 func Generate(root fs.FS) (map[string][]byte, error) {
-	names, err := fs.Glob(files, Pattern)
-	generated := map[string][]byte{}
-	var all []rule
-	texts := map[string][]byte{}
-	for _, file := range append(names, NativeHistograms) {
-		name := strings.TrimSuffix(file, ".rules.yml")
-		text, unread := files.ReadFile(file)
-		if file == workloadRules {
-			text, unread = generateWorkloadRules()
-			generated[file] = text
-		}
-		if file != NativeHistograms {
-			texts[file] = text
-		}
-		rules, invalid := rulesOf(file, text)
-		manifest, unwritten := PrometheusRule(name, text)
-		generated["manifests/"+name+".yaml"], all = manifest, append(all, rules...)
-		err = errors.Join(err, unread, invalid, unwritten)
+	classic, err := classicFiles()
+	if err != nil {
+		return nil, err
 	}
-	lean, invalid := generateLeanRules(texts[cpuRules])
-	name := strings.TrimSuffix(Lean, ".rules.yml")
-	manifest, unwritten := PrometheusRule(name, lean)
-	generated[Lean], generated["manifests/"+name+".yaml"] = lean, manifest
-	err = errors.Join(err, invalid, unwritten)
-	page, unwritten := markdownPage(all, root)
-	generated["../docs/recording-rules.md"] = recordsPage(texts)
-	fragment, unread := routed(all)
-	generated["../docs/alerts.md"], generated[Alertmanager] = page, fragment
-	return generated, errors.Join(err, unwritten, unread)
+	classicRules, err := rulesOf(classic)
+	if err != nil {
+		return nil, err
+	}
+	alerts, err := render("alerts.rules.tmpl", classicRules)
+	if err != nil {
+		return nil, err
+	}
+	generated, err := generateByWorkload(classic, alerts, root)
+	if err != nil {
+		return nil, err
+	}
+	generated[cpuRules], generated[workloadRules] = classic[cpuRules], classic[workloadRules]
+	lean, leanErr := generateLeanRules(classic[cpuRules])
+	generated[Lean] = lean
+
+	native, nativeErr := files.ReadFile(NativeHistograms)
+	all := map[string][]byte{NativeHistograms: native}
+	maps.Copy(all, classic)
+	maps.Copy(all, generated)
+	err = errors.Join(leanErr, nativeErr)
+	for file, text := range all {
+		name := strings.TrimSuffix(file, ".rules.yml")
+		manifest, unwritten := PrometheusRule(name, text)
+		generated["manifests/"+name+".yaml"], err = manifest, errors.Join(err, unwritten)
+	}
+
+	documented := maps.Clone(classic)
+	documented[alertRules] = alerts
+	documentedRules, invalid := rulesOf(documented)
+	page, unwritten := markdownPage(documentedRules, root)
+	fragment, unread := routed(classicRules)
+	generated["../docs/alerts.md"], generated["../docs/recording-rules.md"], generated[Alertmanager] = page, recordsPage(documented), fragment
+	return generated, errors.Join(err, invalid, unwritten, unread)
+}
+
+// classicFiles returns the up-to-date text of the files that Pattern matches.
+func classicFiles() (map[string][]byte, error) {
+	names, err := fs.Glob(files, Pattern)
+	if err != nil {
+		return nil, err
+	}
+	templateOf := map[string]string{cpuRules: "cpu.rules.tmpl", workloadRules: "workload.rules.tmpl"}
+	texts := map[string][]byte{}
+	for _, name := range names {
+		if template, ok := templateOf[name]; ok {
+			texts[name], err = render(template, nil)
+		} else {
+			texts[name], err = files.ReadFile(name)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return texts, nil
 }
 
 // routed returns the Alertmanager fragment with an up-to-date route to the operator. The route
@@ -138,9 +174,9 @@ func Scale(file []byte, factor int) ([]byte, error) {
 		}
 		return append(append([]byte{}, parts[1]...), model.Duration(short).String()...)
 	})
-	// Some durations are plain numbers of seconds. They appear in an annotation, and as the divisor
-	// of an increase().
-	seconds := regexp.MustCompile(`(period_seconds: "|[smhd]\]\)+ / )(\d+)\b`)
+	// Some durations are plain numbers of seconds. They appear in an annotation, as the divisor of
+	// an increase(), and as the age of an event.
+	seconds := regexp.MustCompile(`(period_seconds: "|[smhd]\][)\s]+/ |time\(\) - )(\d+)\b`)
 	out = seconds.ReplaceAllFunc(out, func(match []byte) []byte {
 		parts := seconds.FindSubmatch(match)
 		n, err := strconv.Atoi(string(parts[2]))

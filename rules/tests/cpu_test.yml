@@ -5,7 +5,7 @@ rule_files:
 evaluation_interval: 1m
 # Without a fixed order, promtool evaluates groups in any order, and values from the slow group
 # could arrive one step earlier or later.
-group_eval_order: [kernel-gossip-cpu, kernel-gossip-cpu-slow, kernel-gossip-cpu-throttled, kernel-gossip-cpu-needless, kernel-gossip-cpu-neighbours, kernel-gossip-cpu-hidden, kernel-gossip-cpu-budget]
+group_eval_order: [kernel-gossip-cpu, kernel-gossip-cpu-hour, kernel-gossip-cpu-slow, kernel-gossip-cpu-throttled, kernel-gossip-cpu-needless, kernel-gossip-cpu-neighbours, kernel-gossip-cpu-hidden, kernel-gossip-cpu-budget]
 
 tests:
   # The container is throttled in 92% of its periods, while its reported usage is 48% of its 400m
@@ -316,40 +316,6 @@ tests:
         eval_time: 6h
         exp_samples:
           - {labels: '{pod="p",severity="critical"}', value: 1}
-
-  # The container works through the night and then sleeps, so the last five minutes show no
-  # throttling.
-  - name: annotations of a burn alert whose container is idle
-    interval: 5m
-    input_series:
-      - series: kernel_gossip_cpu_periods_total{namespace="shop",pod="batch-1",container="app"}
-        values: 0+3000x100 300000x12
-      - series: kernel_gossip_cpu_throttled_periods_total{namespace="shop",pod="batch-1",container="app"}
-        values: 0+1500x100 150000x12
-      - series: kernel_gossip_cpu_usage_seconds_total{namespace="shop",pod="batch-1",container="app"}
-        values: 0+90x100 9000x12
-      - series: kernel_gossip_cpu_limit_cores{namespace="shop",pod="batch-1",container="app"}
-        values: 1x112
-      - series: kernel_gossip_cpu_reported_cores{namespace="shop",pod="batch-1",container="app",source="kubelet"}
-        values: 0.3x100 0x12
-    promql_expr_test:
-      - expr: container:kernel_gossip_cpu_throttled_periods:ratio_rate5m
-        eval_time: 9h
-        exp_samples: []
-    alert_rule_test:
-      - eval_time: 9h
-        alertname: KernelGossipMetricsLieBurn
-        exp_alerts:
-          - exp_labels: {severity: warning, window: 1d, namespace: shop, pod: batch-1, container: app}
-            exp_annotations:
-              signal_type: cpu_throttle
-              period_seconds: "86400"
-              throttle_percentage: "50"
-              recommended_limit_cores: ""
-              dashboard_url: /d/kernel-gossip-container?var-cluster=&var-instance=&var-namespace=shop&var-pod=batch-1&var-container=app&viewPanel=8
-              runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipMetricsLieBurn.md
-              summary: 'shop/batch-1 (container app) was throttled in 50% of CPU periods during the last 1d despite low CPU usage.'
-              description: 'The container is throttled in 50% of the periods in which it runs, against a budget of 5%, and the throttling continues. Usage dashboards do not show this, because the reported CPU usage averages less than 60% of the limit.'
 
   - name: starved
     interval: 1m

@@ -72,12 +72,14 @@ func (s *Server) Replay(ctx context.Context, files [][]byte, interval time.Durat
 			}
 		}
 	}
-	record := regexp.MustCompile(`\w+:\w+:\w+`)
+	input := regexp.MustCompile(`\w+:\w+:\w+|KernelGossip\w+`) // a record, or an alert in a selector of ALERTS
 	for len(waiting) > 0 {
 		var ready, blocked []group
 		for _, g := range waiting {
-			inputs := record.FindAllString(g.Rules[0].Expr, -1)
-			if slices.ContainsFunc(waiting, func(other group) bool { return other.Name != g.Name && slices.Contains(inputs, other.Rules[0].Record) }) {
+			inputs := input.FindAllString(g.Rules[0].Expr, -1)
+			if slices.ContainsFunc(waiting, func(other group) bool {
+				return other.Name != g.Name && slices.Contains(inputs, cmp.Or(other.Rules[0].Record, other.Rules[0].Alert))
+			}) {
 				blocked = append(blocked, g)
 			} else {
 				ready = append(ready, g)

@@ -2,9 +2,11 @@ package rules_test
 
 import (
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -21,9 +23,15 @@ import (
 
 const runbookURL = "https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/"
 
+// ruleFiles returns the files of the classic set.
 func ruleFiles(t *testing.T) map[string][]byte {
 	t.Helper()
-	names, err := fs.Glob(rules.Files(), rules.Pattern)
+	return filesOf(t, rules.Pattern)
+}
+
+func filesOf(t *testing.T, pattern string) map[string][]byte {
+	t.Helper()
+	names, err := fs.Glob(rules.Files(), pattern)
 	require.NoError(t, err)
 	require.NotEmpty(t, names)
 	files := map[string][]byte{}
@@ -34,10 +42,28 @@ func ruleFiles(t *testing.T) map[string][]byte {
 	return files
 }
 
+// byWorkloadFiles returns the files of the set "workload".
+func byWorkloadFiles(t *testing.T) map[string][]byte {
+	t.Helper()
+	return filesOf(t, rules.ByWorkload)
+}
+
+func bothSets(t *testing.T) map[string][]byte {
+	t.Helper()
+	files := ruleFiles(t)
+	maps.Copy(files, byWorkloadFiles(t))
+	return files
+}
+
 func allRules(t *testing.T) []rulefmt.Rule {
 	t.Helper()
+	return rulesIn(t, bothSets(t))
+}
+
+func rulesIn(t *testing.T, files map[string][]byte) []rulefmt.Rule {
+	t.Helper()
 	var all []rulefmt.Rule
-	for name, text := range ruleFiles(t) {
+	for name, text := range files {
 		groups, errs := rulefmt.Parse(text, false, model.LegacyValidation, parser.NewParser(parser.Options{}), promslog.NewNopLogger())
 		require.Empty(t, errs, name)
 		for _, group := range groups.Groups {
@@ -96,7 +122,7 @@ func TestSummariesNameTheirSubject(t *testing.T) {
 // Mimir rejects groups with more than 20 rules. Queries in annotations are expensive, because they
 // run for each alert at each evaluation.
 func TestRulesAreCheap(t *testing.T) {
-	for name, text := range ruleFiles(t) {
+	for name, text := range bothSets(t) {
 		groups, errs := rulefmt.Parse(text, false, model.LegacyValidation, parser.NewParser(parser.Options{}), promslog.NewNopLogger())
 		require.Empty(t, errs, name)
 		for _, group := range groups.Groups {
@@ -134,25 +160,29 @@ func selectors(t *testing.T, rule rulefmt.Rule) []string {
 }
 
 func TestEveryRecordReadIsWritten(t *testing.T) {
-	written, read := map[string]bool{}, map[string]bool{}
-	for _, rule := range allRules(t) {
-		if rule.Record != "" {
-			written[rule.Record] = true
-		}
-		for _, name := range selectors(t, rule) {
-			if strings.Contains(name, ":") {
-				read[name] = true
-			}
-		}
+	dashboards, err := filepath.Glob("../../../dashboards/*.json")
+	require.NoError(t, err)
+	var drawn []string
+	for _, name := range dashboards {
+		text, err := os.ReadFile(name)
+		require.NoError(t, err)
+		drawn = append(drawn, regexp.MustCompile(`\w+:kernel_gossip_[\w:]+`).FindAllString(string(text), -1)...)
 	}
-	for name := range read {
-		assert.True(t, written[name], "%s is read and not recorded", name)
+	require.NotEmpty(t, drawn)
+	for set, files := range map[string]map[string][]byte{"classic": ruleFiles(t), "workload": byWorkloadFiles(t)} {
+		written, read := map[string]bool{}, slices.Clone(drawn)
+		for _, rule := range rulesIn(t, files) {
+			written[rule.Record], read = true, append(read, selectors(t, rule)...)
+		}
+		for _, name := range read {
+			assert.True(t, written[name] || !strings.Contains(name, ":"), "%s is read and not recorded in the set %s", name, set)
+		}
 	}
 }
 
 func TestManifestsAreCurrent(t *testing.T) {
 	var want []string
-	files := ruleFiles(t)
+	files := bothSets(t)
 	lean, err := fs.ReadFile(rules.Files(), rules.Lean)
 	require.NoError(t, err)
 	files[rules.Lean] = lean
@@ -227,9 +257,12 @@ func TestAlertmanagerFragmentNamesOurAlerts(t *testing.T) {
 	require.NotEmpty(t, routes)
 	assert.Equal(t, signals, names(routes[0].Matchers), "the operator gets every alert that carries a signal, and no other")
 	assert.Equal(t, routes[0].Matchers, routes[len(routes)-1].Matchers, "people get the same alerts")
-	require.Len(t, fragment.InhibitRules, 4)
-	for _, rule := range fragment.InhibitRules {
-		assert.Equal(t, []string{"cluster", "namespace", "pod", "container", "instance"}, rule.Equal)
+	require.NotEmpty(t, fragment.InhibitRules)
+	assert.Equal(t, []string{"cluster", "namespace", "workload", "workload_kind", "container"}, fragment.InhibitRules[0].Equal)
+	for i, rule := range fragment.InhibitRules {
+		if i > 0 {
+			assert.Equal(t, []string{"cluster", "namespace", "pod", "container", "instance"}, rule.Equal)
+		}
 		for name := range names(append(rule.SourceMatchers, rule.TargetMatchers...)) {
 			assert.True(t, signals[name], name)
 			assert.False(t, others[name], name)
@@ -240,22 +273,23 @@ func TestAlertmanagerFragmentNamesOurAlerts(t *testing.T) {
 func TestScale(t *testing.T) {
 	t.Run("durations and the record names that contain them", func(t *testing.T) {
 		out, err := rules.Scale([]byte(`- record: container:x:ratio_rate5m
-  expr: rate(x_total[5m]) > 14.4 * 0.05 and container:x:avg1h > 120 and sum(increase(x_total[1h])) / 3600
+  expr: rate(x_total[5m]) > 14.4 * 0.05 and container:x:avg1h > 120 and sum(increase(x_total[1h]) ) / 3600 and y > time() - 1800
   for: 10m
   annotations: {period_seconds: "300", text: 'over the last 1h {{ printf "%.1f" 5 }}'}
 `), 20)
 		require.NoError(t, err)
 		assert.Equal(t, `- record: container:x:ratio_rate15s
-  expr: rate(x_total[15s]) > 14.4 * 0.05 and container:x:avg3m > 120 and sum(increase(x_total[3m])) / 180
+  expr: rate(x_total[15s]) > 14.4 * 0.05 and container:x:avg3m > 120 and sum(increase(x_total[3m]) ) / 180 and y > time() - 90
   for: 30s
   annotations: {period_seconds: "15", text: 'over the last 3m {{ printf "%.1f" 5 }}'}
 `, string(out))
 	})
 	t.Run("scaled files are valid and record every series that they read", func(t *testing.T) {
 		records, read := map[string]bool{}, map[string]string{}
-		for name, text := range ruleFiles(t) {
+		for name, text := range bothSets(t) {
 			out, err := rules.Scale(text, 20)
 			require.NoError(t, err, name)
+			assert.NotRegexp(t, `/\s+(3600|21600|86400|259200)\b|time\(\) - 1800`, string(out), name)
 			groups, errs := rulefmt.Parse(out, false, model.LegacyValidation, parser.NewParser(parser.Options{}), promslog.NewNopLogger())
 			require.Empty(t, errs, name)
 			for _, group := range groups.Groups {

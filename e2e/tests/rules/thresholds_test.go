@@ -101,7 +101,7 @@ func TestAlertsCompareWithTheThresholds(t *testing.T) {
 			want["KernelGossipMetricsLieBurn/"+window][container+"throttled_idle:ratio_rate1h"] = rules.NeedlessRatio
 		}
 	}
-	for _, rule := range allRules(t) {
+	for _, rule := range rulesIn(t, ruleFiles(t)) {
 		name := rule.Alert
 		if window := rule.Labels["window"]; window != "" {
 			name += "/" + window

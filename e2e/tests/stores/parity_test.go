@@ -71,7 +71,7 @@ func TestRecording(t *testing.T) {
 		assert.InDeltaMapValues(t, wantThrottled, throttled, 2, name)
 	}
 	t.Run("dashboards", func(t *testing.T) { checkDashboards(t, vm, classic) })
-	t.Run("live vmalert", func(t *testing.T) { checkLiveAlerter(t, server) })
+	t.Run("live vmalert", func(t *testing.T) { checkLiveAlerter(t, server, ruleFiles(t), `The recommended CPU limit is \d+m\.`) })
 }
 
 // checkDashboards sends every query of the dashboards to the store.
@@ -97,9 +97,9 @@ func checkDashboards(t *testing.T, s store, r play.Recording) {
 }
 
 // checkLiveAlerter starts vmalert with the unchanged rule files. Unlike a replay, a live vmalert
-// also expands the annotations.
-func checkLiveAlerter(t *testing.T, server *victoria.Server) {
-	process, address, err := server.StartAlerter(t.Context(), ruleFiles(t))
+// also expands the annotations. One alert's description must match the given expression.
+func checkLiveAlerter(t *testing.T, server *victoria.Server, files []string, description string) {
+	process, address, err := server.StartAlerter(t.Context(), files)
 	require.NoError(t, err)
 	defer func() { require.NoError(t, process.Kill()) }()
 	require.EventuallyWithT(t, func(c *assert.CollectT) {
@@ -129,7 +129,7 @@ func checkLiveAlerter(t *testing.T, server *victoria.Server) {
 				}
 			}
 		}
-		assert.True(c, slices.ContainsFunc(descriptions, regexp.MustCompile(`The recommended CPU limit is \d+m\.`).MatchString), "an annotation with a query")
+		assert.True(c, slices.ContainsFunc(descriptions, regexp.MustCompile(description).MatchString), "an annotation with a query")
 	}, 2*time.Minute, 200*time.Millisecond)
 }
 

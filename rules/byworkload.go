@@ -1,0 +1,84 @@
+package rules
+
+import (
+	"fmt"
+	"io/fs"
+	"regexp"
+	"slices"
+
+	"sigs.k8s.io/yaml"
+)
+
+const byWorkloadDir = "by-workload/"
+
+const byWorkloadHeader = `# Generated from ../%s by make generate. Do not edit.
+# It has the records that the alerts in this directory, the operator and the dashboards read.
+`
+
+// generateByWorkload returns the rule files of the set "workload": the given alerts, and the classic
+// files with only the records that have a reader.
+func generateByWorkload(classic map[string][]byte, alerts []byte, root fs.FS) (map[string][]byte, error) {
+	read, err := readRecords(classic, alerts, root)
+	if err != nil {
+		return nil, err
+	}
+	generated := map[string][]byte{alertRules: alerts}
+	for name, text := range classic {
+		var file ruleFile
+		if err := yaml.Unmarshal(text, &file); err != nil {
+			return nil, fmt.Errorf("reading %s: %w", name, err)
+		}
+		for i, g := range file.Groups {
+			file.Groups[i].Rules = slices.DeleteFunc(g.Rules, func(r rule) bool { return !read[r.Record] })
+		}
+		file.Groups = slices.DeleteFunc(file.Groups, func(g group) bool { return len(g.Rules) == 0 })
+		if len(file.Groups) == 0 {
+			continue
+		}
+		out, err := yaml.Marshal(file)
+		if err != nil {
+			return nil, fmt.Errorf("writing %s: %w", byWorkloadDir+name, err)
+		}
+		generated[byWorkloadDir+name] = append(fmt.Appendf(nil, byWorkloadHeader, name), out...)
+	}
+	return generated, nil
+}
+
+// readRecords returns the names of the records that the alerts, the operator or the dashboards read,
+// directly or through other records. The operator reads the records of workloadRules.
+func readRecords(classic map[string][]byte, alerts []byte, root fs.FS) (map[string]bool, error) {
+	all, err := rulesOf(classic)
+	if err != nil {
+		return nil, err
+	}
+	record := regexp.MustCompile(`\w+:kernel_gossip_\w+:\w+`)
+	read := map[string]bool{}
+	var follow func(text string)
+	follow = func(text string) {
+		for _, name := range record.FindAllString(text, -1) {
+			if read[name] {
+				continue
+			}
+			read[name] = true
+			for _, r := range all {
+				if r.Record == name {
+					follow(r.Expr)
+				}
+			}
+		}
+	}
+	follow(string(alerts))
+	follow(string(classic[workloadRules]))
+	dashboards, err := fs.Glob(root, "dashboards/*.json")
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range dashboards {
+		text, err := fs.ReadFile(root, name)
+		if err != nil {
+			return nil, err
+		}
+		follow(string(text))
+	}
+	return read, nil
+}

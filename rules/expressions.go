@@ -1,0 +1,61 @@
+package rules
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+)
+
+// This file holds the PromQL expressions that several templates use.
+
+const (
+	maxByWorkload    = "max by (cluster, namespace, workload, workload_kind, container) "
+	recentLimit      = "workload:kernel_gossip_cpu_limit_cores:recent"
+	recommendedLimit = maxByWorkload + "(workload:kernel_gossip_cpu_limit_enough_cores:max7d)"
+)
+
+// growth applies rate or increase to one of the exporter's CPU counters.
+func growth(function, counter, window string) string {
+	return fmt.Sprintf(`%s(kernel_gossip_cpu_%s_total{exported_container="",exported_pod=""}[%s])`, function, counter, window)
+}
+
+// periods returns the divisor of throttledPeriods. Only a pod with a pod-level limit has effective
+// periods.
+func periods(function, window string) string {
+	return growth(function, "effective_periods", window) + "\n  or\n" + growth(function, "periods", window)
+}
+
+// throttledPeriods returns the periods in which any quota throttled a container.
+//
+// Older exporters have only the raw counter. After an upgrade, the effective counter covers only a
+// part of the window, so the larger count is closer to the truth. The raw counter of a pod with a
+// pod-level limit is ignored, because it has a different divisor.
+func throttledPeriods(function, window string) string {
+	return strings.Join([]string{
+		"max without (counter) (",
+		"  label_replace(" + growth(function, "effective_throttled_periods", window) + `, "counter", "effective", "", "")`,
+		"    or",
+		"  " + growth(function, "throttled_periods", window),
+		"    unless",
+		"  " + growth(function, "effective_periods", window),
+		")",
+	}, "\n")
+}
+
+// limitTooLow returns the recommended limit of the containers whose throttling costs time at their
+// current limit. Throttling during startup counts only if a container terminated during its startup.
+func limitTooLow() string {
+	const costly = maxByWorkload + "(workload:kernel_gossip_cpu_limit_costly_cores:max7d"
+	return strings.Join([]string{
+		limit.TooLowPromQL(recentLimit, recommendedLimit),
+		"  and",
+		"(",
+		"  " + limit.TooLowPromQL(recentLimit, maxByWorkload+`(workload:kernel_gossip_cpu_limit_enough_by_phase_cores:max7d{phase="running"})`),
+		"    and",
+		"  " + costly + ") >= " + recentLimit,
+		"    or",
+		"  " + costly + `{run="short"}) >= ` + recentLimit,
+		")",
+	}, "\n")
+}

@@ -1,0 +1,66 @@
+package rules
+
+import (
+	"bytes"
+	"embed"
+	"fmt"
+	"slices"
+	"strings"
+	"text/template"
+	"time"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+)
+
+// Some rule files come from templates, so that each definition exists once, and so that their
+// arithmetic comes from package limit.
+//
+//go:embed *.rules.tmpl
+var templates embed.FS
+
+// render expands a template. The template can refer to the alerts among the given rules.
+func render(name string, classic []rule) ([]byte, error) {
+	alert := func(name string) (rule, error) {
+		i := slices.IndexFunc(classic, func(r rule) bool { return r.Alert == name })
+		if i < 0 {
+			return rule{}, fmt.Errorf("there is no classic alert %s", name)
+		}
+		return classic[i], nil
+	}
+	t, err := template.New(name).Delims("<%", "%>").Funcs(template.FuncMap{
+		"tooLow":           limit.TooLowPromQL,
+		"tooHigh":          limit.TooHighPromQL,
+		"withMargin":       limit.WithMarginPromQL,
+		"periods":          periods,
+		"throttledPeriods": throttledPeriods,
+		"classic":          alert,
+		"indent": func(spaces int, text string) string {
+			return strings.ReplaceAll(strings.TrimSpace(text), "\n", "\n"+strings.Repeat(" ", spaces))
+		},
+		"quantile": func(budget float64) string { return fmt.Sprintf("%.6g", 1-budget) },
+		// negligibleSeconds is the throttled time that limit.Negligible accepts in a window.
+		"negligibleSeconds": func(window string) (string, error) {
+			d, err := time.ParseDuration(window)
+			return fmt.Sprintf("%.6g", limit.NegligibleThrottledShare*d.Seconds()), err
+		},
+		// These two functions return parts of annotations.
+		"container":  func() string { return "({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }})" },
+		"millicores": func() string { return `printf "%.3f" | reReplaceAll "^0[.]0*|[.]" ""` },
+	}).ParseFS(templates, name)
+	if err != nil {
+		return nil, fmt.Errorf("parsing %s: %w", name, err)
+	}
+	var out bytes.Buffer
+	err = t.Execute(&out, struct {
+		Budgets                                                            []float64
+		Budget, NegligibleSlowdown, PeriodSeconds, BacklogShare, WeekHours float64
+		RecentLimit, Recommended, LimitTooLow                              string
+	}{
+		limit.Budgets(), limit.Budget, limit.NegligibleSlowdown, limit.Period.Seconds(), limit.BacklogShare, limit.WeekHours,
+		recentLimit, recommendedLimit, limitTooLow(),
+	})
+	if err != nil {
+		return nil, fmt.Errorf("expanding %s: %w", name, err)
+	}
+	return out.Bytes(), nil
+}
