@@ -34,7 +34,7 @@ const (
 
 // All returns all dashboards.
 func All() []Dashboard {
-	return []Dashboard{lying(), workload(), container(), node(), births(), self()}
+	return []Dashboard{lying().clusterWide(), workload(), container(), node().clusterWide(), births().clusterWide(), self().clusterWide()}
 }
 
 // Generate returns the dashboards and the ConfigMaps that provision them, by their path under dashboards/.
@@ -66,6 +66,12 @@ func newDashboard(uid, title, description string, variables []variable, annotati
 		Templating: object{"list": append([]variable{datasource, cluster()}, variables...)},
 		Panels:     lay(sections...),
 	}
+}
+
+// clusterWide slows the refresh of a dashboard whose queries read the whole cluster.
+func (d Dashboard) clusterWide() Dashboard {
+	d.Refresh = "5m"
+	return d
 }
 
 // cluster returns a single-choice variable, so that data from two clusters in one store is never
@@ -116,18 +122,6 @@ func workloadChoice(selector string) variable {
 	return choice("workload", "Workload", "kernel_gossip_container_info{"+selector+"}", ".*")
 }
 
-// The constant "by" lists the labels that identify a container.
-const by = "namespace, pod, container, instance"
-
-// filtered removes the containers of unselected workloads from an expression. It must consult
-// kernel_gossip_container_info, because only that metric has the workload label. If All is
-// selected, the filter matches no series and costs nothing.
-func filtered(containers string) string { return "(" + containers + otherWorkloads(by) + ")" }
-
-func otherWorkloads(by string) string {
-	return " unless on (" + by + ") last_over_time(kernel_gossip_container_info{" + inCluster + `instance=~"$instance", workload!~"$workload"}[$__range] @ end())`
-}
-
 // An annotation shades the graphs for as long as its condition lasts. Annotations are off by
 // default, because several at once would hide the lines. Switches at the top of the dashboard turn
 // them on.
@@ -142,18 +136,41 @@ func whispers(selector string) annotation {
 	}
 }
 
-// alerts marks the times at which an alert about the selected containers fires.
-func alerts(selector string) annotation {
+// alerts marks the times at which one of the given alerts fires.
+func alerts(alerts ...string) annotation {
 	return annotation{
 		Name: "Alerts", Datasource: prometheus(), IconColor: "red", Step: "60s",
-		Expr:        `ALERTS{alertname=~"KernelGossip.+", alertstate="firing", ` + selector + `}`,
-		TitleFormat: "{{alertname}}", TextFormat: "{{severity}}: {{namespace}}/{{pod}} {{container}}", TagKeys: "alertname,severity",
+		// Grafana would print the name of a label that an alert lacks, so the query joins the labels.
+		Expr: "label_join(" + strings.Join(alerts, " or ") +
+			`, "subject", " ", "namespace", "workload_kind", "workload", "pod", "container", "reason")`,
+		TitleFormat: "{{alertname}}", TextFormat: "{{severity}}: {{subject}}", TagKeys: "alertname,severity",
 	}
 }
 
-// toContainer returns a link from a table row to its container's dashboard.
+// firing returns a query for the firing alerts that match a selector.
+func firing(selector string) string {
+	return `ALERTS{alertname=~"KernelGossip.+", alertstate="firing", ` + selector + `}`
+}
+
+// firingForWorkloads returns a query for the alerts about the workloads of the selected containers.
+// These alerts have no pod and no instance.
+func firingForWorkloads(containers string) string {
+	return firing(inCluster+`namespace=~"$namespace", workload!="", instance=""`) +
+		" and on (namespace, workload_kind, workload) kernel_gossip_container_info{" + containers + "}"
+}
+
+// alertsOfSelection marks the alerts about the selected nodes, namespaces and workloads.
+func alertsOfSelection() annotation {
+	return alerts(ofSelectedWorkloads(firing(selected)), firingForWorkloads(selected+`, workload=~"$workload"`))
+}
+
+// clickedContainer is the container label in a link of the column Container. The column's text would
+// be "(pod)" where the label is empty.
+const clickedContainer = "__value.raw"
+
+// toContainer returns a link from a table's column Container to the container's dashboard.
 func toContainer() *link {
-	return containerLink("__data.fields.Node", "__data.fields.Namespace", "__data.fields.Pod", "__data.fields.Container")
+	return containerLink("__data.fields.Node", "__data.fields.Namespace", "__data.fields.Pod", clickedContainer)
 }
 
 func containerLink(node, namespace, pod, container string) *link {
@@ -164,12 +181,19 @@ func containerLink(node, namespace, pod, container string) *link {
 	}
 }
 
+// toWorkload returns a link from a table row to its workload's dashboard.
 func toWorkload() *link {
 	return &link{
 		Title: "Open the workload",
 		URL: "/d/" + UIDWorkload + "?${datasource:queryparam}&${cluster:queryparam}&var-namespace=${__data.fields.Namespace}" +
-			"&var-workload_kind=${__data.fields.Kind}&var-workload=${__data.fields.Workload}&var-container=${__data.fields.Container}",
+			"&var-workload_kind=${__data.fields.Kind}&var-workload=${__data.fields.Workload}",
 	}
+}
+
+// with adds a query parameter to a link.
+func (l *link) with(parameter string) *link {
+	l.URL += "&" + parameter
+	return l
 }
 
 // toNode returns a link from a table row to its node's dashboard.
@@ -198,8 +222,13 @@ func linksOf(queries []query) []link {
 
 // ofWorkload omits the annotations of workloads that are not selected.
 func (a annotation) ofWorkload() annotation {
-	a.Expr += otherWorkloads("namespace, pod, container")
+	a.Expr = ofSelectedWorkloads(a.Expr)
 	return a
+}
+
+// ofSelectedWorkloads is like filtered for alerts and findings, whose instance may not be a node.
+func ofSelectedWorkloads(expr string) string {
+	return expr + otherWorkloads("namespace, pod, container", wholeRange)
 }
 
 // throttledLines returns the color thresholds for a throttle ratio. Values start green, turn orange

@@ -17,9 +17,17 @@ func container() Dashboard {
 		limit     = "sum(" + metric + "limit_cores" + of + ")"
 		wait      = metric + "runqueue_wait_seconds"
 		info      = "kernel_gossip_container_info"
-		there     = inCluster + `instance=~"$instance", namespace=~"$namespace"`
+		there     = selected
+		ofPods    = "{" + there + `, pod=~"$pod", container=""}`
 	)
-	ratio := "sum(rate(" + metric + "throttled_periods_total" + rated + ")) / sum(rate(" + metric + "periods_total" + rated + "))"
+	// rateOf prefers a counter's effective form. Older exporters lack that form.
+	rateOf := func(counter string) string {
+		each := func(name string) string { return "sum by (" + by + ") (rate(" + metric + name + rated + "))" }
+		return "sum(" + each("effective_"+counter) + " or " + each(counter) + ")"
+	}
+	ratio := rateOf("throttled_periods_total") + " / " + rateOf("periods_total")
+	const periods = "container:" + metric + "periods:rate5m" + of
+	recent := "sum(container:" + metric + "throttled_periods:ratio_rate5m" + of + " * " + periods + ") / sum(" + periods + ")"
 	whileIdle := "sum(rate(" + metric + "throttled_idle_seconds_total" + rated + ")) / (sum(rate(" + metric + "throttled_seconds_total" + rated + ")) > 0)"
 	used := "sum(rate(" + metric + "usage_seconds_total" + rated + "))"
 	whatIf := func(end string) string {
@@ -35,15 +43,15 @@ func container() Dashboard {
 			"pods, the values are sums.",
 		[]variable{instance(usage), namespace(), workloadChoice(there), pod,
 			choice("container", "Container", usage+"{"+there+`, pod=~"$pod"}`, "")},
-		[]annotation{whispers(whispered), alerts(selector)},
+		[]annotation{whispers(whispered), alerts(firing(selector), firingForWorkloads(selector))},
 		section{title: "Now", panels: []*Panel{
 			stat(1, "CPU reported, of limit", "percentunit",
 				"CPU usage as kubectl top shows it, divided by the CPU limit. It is an average over 15 s or more, which hides shorter bursts.",
 				"sum(max by ("+by+") ("+metric+"reported_cores"+of+")) / "+limit),
 			stat(2, "Throttled", "percentunit",
-				"Share of CPU periods in which the container used up its CPU quota and was throttled until the next "+
-					"period. A period usually lasts 100 ms.",
-				ratio).lines(throttledLines()...),
+				"Share of CPU periods in the last 5 minutes in which the container was throttled, by its own CPU quota or by "+
+					"its pod's quota. A period usually lasts 100 ms.",
+				recent).lines(throttledLines()...),
 			stat(3, "CPU denied", cores,
 				"CPU that the container was ready to use but did not get.",
 				"sum("+metric+`gap_cores{`+selector+`, kind=~"throttled|contended"})`),
@@ -52,23 +60,25 @@ func container() Dashboard {
 				limit),
 			stat(5, "Recommended CPU limit", cores,
 				"The CPU limit that is expected to throttle at most 1% of periods, including a margin. It is an estimate. "+
-					"If the container's demand is unknown because of heavy throttling, it is only the next limit to try.",
+					"If the container's demand is unknown because of heavy throttling, it is only the next limit to try. "+
+					"If the pod has a pod-level limit, open the row (pod) in the table below.",
 				"sum("+metric+"recommended_limit_cores"+of+")"),
 			stat(19, "Throttled while idle", "percentunit",
 				"Share of the throttled time in which the CPU was idle. If it is high, the limit protects no other "+
 					"container, and raising or removing it costs the neighbors little. It is only measured while the container "+
 					"is throttled.",
 				whileIdle).lines(above(0.5, "orange")...),
-			table(18, "Containers shown", "The pods and nodes that this dashboard shows, and their workloads.",
+			table(18, "Containers shown", "The pods and nodes that this dashboard shows, and their workloads. If a pod has a pod-level CPU limit, "+
+				"the additional row (pod) opens that limit.",
 				column{label: "namespace", title: "Namespace"},
 				column{label: "workload_kind", title: "Kind"},
-				column{label: "workload", title: "Workload", link: toWorkload()},
+				column{label: "workload", title: "Workload", link: toWorkload().with("${container:queryparam}")},
 				column{label: "pod", title: "Pod"},
-				column{label: "container", title: "Container"},
+				column{label: "container", title: "Container", link: toContainer()},
 				column{label: "instance", title: "Node", link: toNode()},
 				column{label: "qos", title: "QoS"},
-				column{title: "Series", expr: "label_replace(count by (" + by + ", workload_kind, workload, qos) (" + info + of + `), "workload", "", "workload_kind", "Pod|StaticPod")`, hidden: true},
-			).size(gridWidth, 4),
+				column{title: "Series", expr: "label_replace(count by (" + by + ", workload_kind, workload, qos) (" + info + of + " or " + info + ofPods + `), "workload", "", "workload_kind", "Pod|StaticPod")`, hidden: true},
+			).size(gridWidth, 5),
 		}},
 		section{title: "CPU", panels: []*Panel{
 			series(7, "CPU usage and demand", cores,
@@ -89,7 +99,7 @@ func container() Dashboard {
 				q("", native(distribution(metric+"throttle_duration_seconds", rated), distribution(metric+"denied_period_seconds", rated)))).whenEmpty("The container was not throttled."),
 			series(panelStarved, "Time spent waiting for a CPU", "percentunit",
 				fmt.Sprintf("Share of their runnable time in which threads waited for a CPU, including throttled time. The line shows "+
-					"the threshold of %.0f%% at which KernelGossipCPUStarved fires if the container is not throttled.", 100*rules.StarvedRatio),
+					"the threshold of %.0f%% above which a container that is not throttled counts as starved.", 100*rules.StarvedRatio),
 				q("waiting", waited+" / ("+waited+" + "+used+")")).share().drawn(rules.StarvedRatio),
 		}},
 		section{title: "Memory", panels: []*Panel{

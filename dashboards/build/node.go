@@ -10,15 +10,20 @@ import (
 func node() Dashboard {
 	const (
 		ofNode   = "{" + inCluster + `instance=~"$instance"}`
-		selector = inCluster + `instance=~"$instance", namespace=~"$namespace"`
+		selector = selected
 		of       = "{" + selector + "}"
 		rated    = of + "[$__rate_interval]"
 		metric   = "kernel_gossip_cpu_"
-		periods  = "sum by (" + by + ") (rate(" + metric + "periods_total" + rated + "))"
+		record   = "container:kernel_gossip_"
+		periods  = record + "cpu_periods:rate5m" + of
 		name     = "{{namespace}}/{{pod}} {{container}}"
 	)
-	ratio := filtered("sum by ("+by+") (rate("+metric+"throttled_periods_total"+rated+"))") + " / (" + periods + " > 0)"
-	used := filtered("sum by (" + by + ") (rate(" + usage + rated + "))")
+	ratio := filtered(record + "cpu_throttled_periods:ratio_rate5m" + of)
+	// A rate includes the pods that were deleted within its window, so the workload filter needs that window too.
+	rate := func(labels, counter string) string {
+		return "(sum by (" + labels + ") (rate(" + counter + rated + "))" + otherWorkloads(by, "[$__rate_interval]") + ")"
+	}
+	used := rate(by, usage)
 	reported := filtered("max by (" + by + ") (" + metric + "reported_cores" + of + ")")
 	limit := filtered("max by (" + by + ") (" + metric + "limit_cores" + of + ")")
 	// highest selects the containers with the highest values of a gauge or a recording rule.
@@ -26,34 +31,34 @@ func node() Dashboard {
 		return most(by, "max by ("+by+") ("+series+of+")", filtered(peak(by, series, of)))
 	}
 	gap := func(kind string) string { return highest(metric+"gap_cores", "{"+selector+`, kind="`+kind+`"}`) }
-	const record = "container:kernel_gossip_"
 	const pressure = "kernel_gossip_pressure_seconds_total{" + selector + `, kind="some"}`
 	const taken = by + ", by_namespace, by_pod, by_container"
 	return newDashboard(UIDNode, "kernel-gossip / Node",
 		"Shows which containers of a node are throttled by their limits, which wait for each other, and how much "+
 			"CPU demand the usual metrics miss.",
 		[]variable{instance(usage), namespace(), workloadChoice(selector)},
-		[]annotation{alerts(selector).ofWorkload()},
+		[]annotation{alertsOfSelection()},
 		section{title: "Now", panels: []*Panel{
 			stat(1, "Containers monitored", count, "Containers and services that are monitored on the selected nodes.",
-				"count(kernel_gossip_container_info{"+selector+`, workload=~"$workload"})`),
+				"count("+withoutPods("kernel_gossip_container_info{"+selector+`, workload=~"$workload"}`)+")"),
 			stat(2, "Containers throttled", count,
-				fmt.Sprintf("Containers that are throttled in more than %.0f%% of their active CPU periods.", 100*rules.ThrottledRatio),
-				fmt.Sprintf("count((%s > %s) and %s >= %s) or 0 * count(%s)", ratio, num(rules.ThrottledRatio), periods, num(rules.ActivePeriods), filtered(periods))).
+				fmt.Sprintf("Containers that are throttled in more than %.0f%% of their active CPU periods. A pod with a pod-level CPU limit counts once.", 100*rules.ThrottledRatio),
+				fmt.Sprintf("count((%s > %s) and %s >= %s) or 0 * count(%s)", responsible(ratio), num(rules.ThrottledRatio), periods, num(rules.ActivePeriods), filtered(periods))).
 				lines(above(1, "orange")...),
-			stat(3, "CPU used", cores, "Total CPU usage of all containers, as the kernel counts it.", "sum("+used+")"),
+			stat(3, "CPU used", cores, "Total CPU usage of all containers, as the kernel counts it.", "sum("+withoutPods(used)+")"),
 			stat(4, "CPU denied", cores, "CPU that containers were ready to use but did not get, because they were throttled or waited for each other.",
-				"sum("+filtered(metric+"gap_cores{"+selector+`, kind=~"throttled|contended"}`)+")"),
+				"sum("+filtered(withoutPods(metric+"gap_cores{"+selector+`, kind=~"throttled|contended"}`))+")"),
 			stat(5, "CPU limits", cores, "Sum of the CPU limits that the kernel enforces. It often exceeds the node's CPUs, because containers "+
 				"rarely peak at the same time.",
-				"sum("+limit+")"),
+				"sum("+filtered(outermost(record+"cpu_limit_cores:max"))+")"),
 			stat(13, "OOM kills", count, "Processes that the OOM killer killed in the last 10 minutes.",
-				"sum("+filtered("container:kernel_gossip_oom_kills:increase10m"+of)+")").lines(above(1, "red")...),
+				"sum("+filtered(withoutPods("container:kernel_gossip_oom_kills:increase10m"+of))+")").lines(above(1, "red")...),
 		}},
 		section{title: "Containers", panels: []*Panel{
-			table(12, "Containers", "One row per container, the most throttled first. Click a row to open the container's dashboard.",
+			table(12, "Containers", "One row per container, the most throttled first. A pod-level CPU limit is shown as the container (pod). "+
+				"Click a container to open its dashboard.",
 				column{label: "namespace", title: "Namespace"},
-				column{label: "pod", title: "Pod", link: toContainer()},
+				column{label: "pod", title: "Pod"},
 				column{label: "container", title: "Container", link: toContainer()},
 				column{label: "instance", title: "Node"},
 				column{title: "Throttled periods", expr: ratio, unit: "percentunit", lines: throttledLines()},
@@ -67,9 +72,9 @@ func node() Dashboard {
 			series(6, "CPU usage and demand", cores,
 				"Sums over the containers with a reported usage. reported: usage as kubectl top shows it. used: usage as "+
 					"the kernel counts it. demand: used plus denied.",
-				q("reported", "sum("+reported+")"),
-				q("used", "sum("+used+" and on ("+by+") "+metric+"reported_cores"+of+")"),
-				q("demand", "sum("+metric+"demand_cores"+of+" and on ("+by+") "+reported+")")),
+				q("reported", "sum("+withoutPods(reported)+")"),
+				q("used", "sum("+withoutPods(used)+" and on ("+by+") "+metric+"reported_cores"+of+")"),
+				q("demand", "sum("+metric+"demand_cores"+of+" and on ("+by+") "+withoutPods(reported)+")")),
 			series(7, "Throttled periods", "percentunit",
 				fmt.Sprintf("Share of active CPU periods that were throttled, for the most throttled containers. The line shows the "+
 					"alert threshold of %.0f%%.", 100*rules.ThrottledRatio),
@@ -85,10 +90,10 @@ func node() Dashboard {
 					"the wait. The 50 rows with the most CPU time per second are shown. Raise the CPU request of the waiting "+
 					"container, or move one of the two containers to another node.",
 				column{label: "namespace", title: "Namespace"},
-				column{label: "pod", title: "Pod", link: toContainer()},
-				column{label: "container", title: "Container"},
+				column{label: "pod", title: "Pod"},
+				column{label: "container", title: "Container", link: toContainer()},
 				column{label: "instance", title: "Node"},
-				column{title: "CPU taken", expr: "topk(50, " + filtered("sum by ("+taken+") (rate("+metric+"wait_by_seconds_total"+rated+"))") + " > 0)", unit: cores},
+				column{title: "CPU taken", expr: "topk(50, " + withoutPods(rate(taken, metric+"wait_by_seconds_total")) + " > 0)", unit: cores},
 				column{label: "by_namespace", title: "By namespace"},
 				column{label: "by_pod", title: "By pod"},
 				column{label: "by_container", title: "By container"},
@@ -123,6 +128,9 @@ func node() Dashboard {
 			series(25, "Packets dropped outside containers, per second", "short", "Dropped packets that cannot be attributed to a container, by drop reason. These packets have no socket "+
 				"and are in a shared network namespace, such as the node's.",
 				q("{{reason}}", happened("reason", "kernel_gossip_node_network_drops_total", ofNode))).rare(),
+			series(29, "Connections dropped by a full accept queue", "percentunit", fmt.Sprintf("The containers that dropped the largest share of their "+
+				"incoming connections in the last 5 minutes. The line shows the alert threshold of %.0f%%.", 100*rules.NetworkRatio),
+				q(name, highest(record+"network_accept_overflows:ratio_rate5m", of))).few().drawn(rules.NetworkRatio).whenEmpty("No accept queue was full."),
 		),
 		details("Security",
 			series(26, "Suspicious actions", count,

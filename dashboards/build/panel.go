@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 )
 
 const (
@@ -126,6 +128,10 @@ func series(id int, title, unit, description string, queries ...query) *Panel {
 		p.FieldConfig.Defaults.Decimals = decimals(unit)
 	}
 	p.FieldConfig.Overrides = looks(queries)
+	if slices.ContainsFunc(queries, func(q query) bool { return strings.HasSuffix(q.legend, "/{{pod}} {{container}}") }) {
+		// The series of a whole pod has no container label.
+		p.Transformations = []object{{"id": "renameByRegex", "options": object{"regex": `^(\S+/\S+) $`, "renamePattern": "$1 " + limit.WholePod}}}
+	}
 	p.FieldConfig.Defaults.Links = linksOf(queries)
 	p.FieldConfig.Defaults.Min = new(0.0)
 	p.Options = object{
@@ -291,6 +297,9 @@ func table(id int, title, description string, columns ...column) *Panel {
 		}
 		// Without this setting, every empty cell would show the panel's "no data" text.
 		properties := []property{{"noValue", "–"}}
+		if c.label == "container" {
+			properties = []property{{"noValue", limit.WholePod}}
+		}
 		if c.unit != "" {
 			properties = append(properties, property{"unit", c.unit})
 			if d := decimals(c.unit); d != nil {
@@ -335,6 +344,7 @@ func (p *Panel) size(w, h int) *Panel {
 // now turns the panel's queries into instant queries.
 func (p *Panel) now(format string) *Panel {
 	for i := range p.Targets {
+		p.Targets[i].Expr = filteredNow(p.Targets[i].Expr)
 		p.Targets[i].Instant, p.Targets[i].Range, p.Targets[i].Format = true, false, format
 	}
 	return p

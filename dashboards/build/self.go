@@ -23,7 +23,7 @@ func self() Dashboard {
 	return newDashboard(UIDSelf, "kernel-gossip / Exporter and operator",
 		"The cost of kernel-gossip, the health of its parts, and lost events. This dashboard explains why metrics are absent elsewhere.",
 		[]variable{instance(`{__name__=~"kernel_gossip_(exporter|operator)_build_info"}`)},
-		[]annotation{alerts(selector)},
+		[]annotation{alerts(firing(selector), firing(inCluster+`instance="", namespace=""`))},
 		section{title: "Now", panels: []*Panel{
 			stat(1, "Exporters", count, "Exporters that are scraped. There is one per node.", "count("+exporter+"build_info"+of+")"),
 			stat(2, "Probes not attached", count,
@@ -124,6 +124,9 @@ func self() Dashboard {
 				"alerts that Alertmanager truncated from its notifications.",
 				q("refused, {{scope}}", "sum by (scope) (increase("+operator+"store_capped_total"+rated+"))"),
 				q("alerts truncated", "sum(increase("+operator+"intake_truncated_alerts_total"+rated+"))")).rare(),
+			series(34, "Age of the findings about workloads", "s", "Time since the operator last got a complete response from Prometheus. "+
+				"The operator polls once a minute. While this value grows, findings about workloads are not updated.",
+				q("age", "time() - max("+operator+"prometheus_last_answer_timestamp_seconds"+of+" > 0)")).whenEmpty("The operator has had no response from Prometheus."),
 			series(33, "Error of predictions for workloads", "percentunit", "Mean difference between the predicted and the measured share of throttled periods, over all changes of "+
 				"workloads' CPU limits so far.",
 				q("error", "sum("+predictionError+"_sum"+of+") / (sum("+predictionError+"_count"+of+") > 0)"+

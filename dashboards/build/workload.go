@@ -66,14 +66,14 @@ func workload() Dashboard {
 	beyondBudget[0].Color = "text"
 	return newDashboard(UIDWorkload, "kernel-gossip / Workload",
 		"The CPU limit that a workload needs, over all its replicas and for every hour of a week. This dashboard "+
-			"needs the recording rules of kernel-gossip-workload.",
+			"needs the recording rules of kernel-gossip-workload. For a pod-level CPU limit, the variable Container is empty.",
 		[]variable{
 			choice("namespace", "Namespace", record+"limit_cores:min{"+strings.TrimSuffix(inCluster, ", ")+"}", ""),
 			choice("workload_kind", "Kind", record+"limit_cores:min{"+inCluster+`namespace="$namespace"}`, ""),
 			choice("workload", "Workload", record+"limit_cores:min{"+inCluster+`namespace="$namespace", workload_kind="$workload_kind"}`, ""),
 			choice("container", "Container", record+"limit_cores:min{"+inCluster+`namespace="$namespace", workload_kind="$workload_kind", workload="$workload"}`, ""),
 		},
-		nil,
+		[]annotation{alerts(firing(inCluster + `namespace="$namespace", workload_kind="$workload_kind", workload="$workload"`))},
 		section{title: "Now", panels: []*Panel{
 			stat(1, "CPU limit", cores, "The CPU limit that the kernel enforces for a replica. If replicas differ, the lowest limit is shown.", limit),
 			stat(2, "Recommended", cores,
@@ -123,8 +123,8 @@ func workload() Dashboard {
 				"pod's periods. If the rows differ widely, the load is spread unevenly, and a higher limit helps only a "+
 				"few pods.",
 				column{label: "namespace", title: "Namespace"},
-				column{label: "pod", title: "Pod", link: toContainer()},
-				column{label: "container", title: "Container"},
+				column{label: "pod", title: "Pod"},
+				column{label: "container", title: "Container", link: toContainer()},
 				column{label: "instance", title: "Node", link: toNode()},
 				column{title: "Throttled periods", expr: each(cpu + "throttled_periods:ratio_rate5m"), unit: "percentunit", lines: throttledLines()},
 				column{title: "Reported", expr: each(cpu + "reported_cores:avg5m"), unit: cores},
@@ -164,7 +164,7 @@ func workloads(id int) *Panel {
 		column{label: "namespace", title: "Namespace"},
 		column{label: "workload_kind", title: "Kind"},
 		column{label: "workload", title: "Workload", link: toWorkload()},
-		column{label: "container", title: "Container"},
+		column{label: "container", title: "Container", link: toWorkload().with("var-container=${" + clickedContainer + "}")},
 		column{title: "To add", expr: "clamp_min(" + enough + " - " + limit + ", 0) * " + replicas, unit: cores},
 		column{title: "To free", expr: "clamp_min(max by (" + byWorkload + ") (" + request + ") - " + enough + ", 0) * " + replicas, unit: cores},
 		column{title: "Throttled periods", expr: "max by (" + byWorkload + ") (" + record + "throttled_periods:ratio_rate1h" + of + ")", unit: "percentunit", lines: throttledLines()},

@@ -11,6 +11,9 @@ image:
   # Names of docker-registry Secrets; each must exist in both namespaces.
   pullSecrets: []
 
+# Labels for all objects and pods of the chart. They are not added to selectors.
+commonLabels: {}
+
 # The release's namespace, where the operator runs.
 namespace:
   # Render the Namespace, labeled for the Pod Security level "restricted". Use this only with
@@ -42,6 +45,13 @@ token:
   reporters: []
   # Secret with the key "token", for senders without a ServiceAccount. It must exist in
   # both namespaces.
+  secretName: ""
+
+# Serve all ports of both programs over TLS. See docs/security-model.md.
+tls:
+  # Secret with the keys tls.crt, tls.key and ca.crt. It must exist in both namespaces, with the same CA.
+  # The certificates must be valid for kernel-gossip-operator.NAMESPACE.svc and
+  # kernel-gossip-exporter.NAMESPACE.svc, where NAMESPACE is the program's namespace.
   secretName: ""
 
 exporter:
@@ -78,6 +88,10 @@ exporter:
   whisperURL: ""
   # Additional flags, e.g. ["--log.level=debug"].
   extraArgs: []
+  # Additional environment variables, volumes and volume mounts, in the format of a pod's spec.
+  extraEnv: []
+  extraVolumes: []
+  extraVolumeMounts: []
   # The exporter's capabilities. All others are dropped. templates/exporter.yaml explains each one.
   # Kernels before 5.11 charge BPF maps to RLIMIT_MEMLOCK. On those kernels, add SYS_RESOURCE if
   # the container runtime's limit is too low.
@@ -156,6 +170,10 @@ operator:
     cluster: ""
   # Additional flags, e.g. ["--whisper.ttl=72h"].
   extraArgs: []
+  # Additional environment variables, volumes and volume mounts, in the format of a pod's spec.
+  extraEnv: []
+  extraVolumes: []
+  extraVolumeMounts: []
   resources:
     requests: {cpu: 20m, memory: 48Mi}
     limits: {memory: 256Mi}
@@ -192,14 +210,32 @@ monitoring:
     # remote write destination gets no histograms, unless the Prometheus object sets
     # sendNativeHistograms for it.
     scrapeClassicHistograms: true
+    # Relabeling before ingestion, e.g. [{action: drop, sourceLabels: [__name__], regex: kernel_gossip_syscalls_total}].
+    metricRelabelings: []
   serviceMonitor:
     enabled: false
     interval: 30s
+    metricRelabelings: []
   prometheusRule:
     enabled: false
     # Add the rules for a Prometheus that stores native histograms: true, false, or auto, which adds them if
     # the settings above or a Prometheus object call for them. vmalert rejects these rules.
     nativeHistograms: auto
+  # The alerts in the PrometheusRules. docs/alerts.md lists the alerts of each set.
+  alerts:
+    # workload (recommended): one alert for each problem of a workload, and a warning only with evidence of harm.
+    # classic: alerts for each container, some of them critical. none: only the recording rules.
+    set: classic
+    # Alerts to leave out, e.g. {KernelGossipWaitingForCPU: true}.
+    disabled: {}
+    # Another severity or duration for an alert, e.g. {KernelGossipCPULimitHarmful: {severity: critical, for: 5m}}.
+    # A single OOM kill or security event counts for 10m, and a restart for at most 30m. With a longer
+    # duration, the alert fires only if the event repeats.
+    overrides: {}
+    # Labels to add to every alert, e.g. {team: platform}.
+    labels: {}
+    # Namespaces for which no alert fires. Their workloads still get findings.
+    excludeNamespaces: []
   # Name of the label that identifies a cluster in a shared store, such as k8s_cluster_name. The rules, the
   # dashboards and the operator use it. By default, rules and dashboards use "cluster", and the operator accepts any
   # label with that word in its name.

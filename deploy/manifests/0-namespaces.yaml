@@ -4,8 +4,8 @@ kind: Namespace
 metadata:
   name: "kernel-gossip"
   labels:
-    app.kubernetes.io/part-of: kernel-gossip
     # The operator complies with the level "restricted".
+    app.kubernetes.io/part-of: kernel-gossip
     pod-security.kubernetes.io/enforce: restricted
     pod-security.kubernetes.io/warn: restricted
 ---
@@ -14,9 +14,9 @@ kind: Namespace
 metadata:
   name: "kernel-gossip-node"
   labels:
-    app.kubernetes.io/part-of: kernel-gossip
     # The exporter reads the node's cgroups (a hostPath) and loads BPF programs
     # (CAP_BPF, CAP_PERFMON), which "baseline" forbids. Nothing else runs in this namespace.
-    pod-security.kubernetes.io/enforce: privileged
-    # This level is not enforced. Violations are recorded in the audit log.
+    # Violations of "baseline" are recorded in the audit log.
+    app.kubernetes.io/part-of: kernel-gossip
     pod-security.kubernetes.io/audit: baseline
+    pod-security.kubernetes.io/enforce: privileged

@@ -15,6 +15,7 @@ import (
 	"helm.sh/helm/v4/pkg/chart/v2/lint"
 	"helm.sh/helm/v4/pkg/chart/v2/lint/support"
 	"helm.sh/helm/v4/pkg/strvals"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
 	"github.com/kernel-gossip/kernel-gossip/bpf"
@@ -33,8 +34,8 @@ type values = map[string]any
 func everything() values {
 	return values{
 		"token":      values{"secretName": "kernel-gossip-token", "required": true, "metrics": true},
-		"dashboards": values{"enabled": true},
-		"image":      values{"registry": "registry.example/team/", "tag": "v1", "pullSecrets": []any{"pull"}},
+		"dashboards": values{"enabled": true}, "tls": values{"secretName": "kernel-gossip-tls"}, "commonLabels": values{"team": "platform"},
+		"image": values{"registry": "registry.example/team/", "tag": "v1", "pullSecrets": []any{"pull"}},
 		"exporter": values{
 			"security":   values{"allow": []any{values{"namespaces": []any{"ci"}, "labels": values{"app": "builder"}, "events": []any{"unshare", "mount"}}}},
 			"collectors": values{"syscalls": false, "whatif": true}, "kubelet": values{"insecureSkipVerify": true},
@@ -42,11 +43,15 @@ func everything() values {
 			"extraArgs":      []any{"--log.level=debug"}, "capabilities": []any{"BPF", "PERFMON", "SYS_RESOURCE"},
 			"seccompProfile": values{"type": "Localhost", "localhostProfile": "kernel-gossip-exporter.json"},
 			"podAnnotations": values{"a": "b"}, "podLabels": values{"c": "d"}, "nodeSelector": values{"e": "f"}, "maxUnavailable": 1,
+			"extraEnv":     []any{values{"name": "NO_PROXY", "value": ".svc"}},
+			"extraVolumes": []any{values{"name": "kubelet-ca", "configMap": values{"name": "kubelet-ca"}}}, "extraVolumeMounts": []any{values{"name": "kubelet-ca", "mountPath": "/etc/kubelet-ca"}},
 		},
 		"operator": values{
 			"replicas": 3, "extraArgs": []any{"--whisper.ttl=72h"}, "priorityClassName": "system-cluster-critical",
 			"podAnnotations": values{"a": "b"}, "podLabels": values{"c": "d"}, "nodeSelector": values{"e": "f"},
 			"tolerations": []any{values{"operator": "Exists"}}, "resize": values{"enabled": true, "maxCPU": 1.5},
+			"extraEnv":     []any{values{"name": "HTTPS_PROXY", "valueFrom": values{"secretKeyRef": values{"name": "proxy", "key": "url"}}}},
+			"extraVolumes": []any{values{"name": "store-ca", "secret": values{"secretName": "store-ca"}}}, "extraVolumeMounts": []any{values{"name": "store-ca", "mountPath": "/etc/store-ca"}},
 		},
 	}
 }
@@ -113,6 +118,9 @@ func TestSchema(t *testing.T) {
 		{"/operator/resize/coolDown", values{"operator": values{"resize": values{"coolDown": "soon"}}}},
 		{"/networkPolicy/from", values{"networkPolicy": values{"from": []any{}}}},
 		{"/monitoring/podMonitor/interval", values{"monitoring": values{"podMonitor": values{"interval": "fast"}}}},
+		{"/operator/extraEnv/0", values{"operator": values{"extraEnv": []any{values{"HTTPS_PROXY": "proxy"}}}}},
+		{"/exporter/extraVolumeMounts/0", values{"exporter": values{"extraVolumeMounts": []any{values{"name": "ca"}}}}},
+		{"another value of the chart sets --web.config.file", set(t, "tls.secretName=tls,exporter.extraArgs={--web.config.file=/web.yml}")},
 	} {
 		_, err := Render(t.Context(), dir, c.v)
 		assert.ErrorContains(t, err, c.field)
@@ -168,10 +176,12 @@ func TestRender(t *testing.T) {
 		for _, want := range []string{
 			`image: "registry.example/team/kernel-gossip-exporter:v1"`, "--no-collector.syscalls", "--collector.whatif", "--kubelet.insecure-skip-verify",
 			"WHISPER_TOKEN_FILE, value: /var/run/secrets/kernel-gossip/token", "add: [BPF, PERFMON, SYS_RESOURCE]", "localhostProfile: kernel-gossip-exporter.json\n", "type: spc_t\n", "maxUnavailable: 1", `"--log.level=debug"`,
+			"- name: NO_PROXY\n", "- mountPath: /etc/kubelet-ca\n", "- configMap:\n            name: kubelet-ca\n",
 		} {
 			assert.Contains(t, out["exporter.yaml"], want)
 		}
-		for _, want := range []string{"replicas: 3", "--web.bearer-token-file=", "fsGroup: 65532", `priorityClassName: "system-cluster-critical"`, "--resize.enabled", `--resize.max-cpu=1.5"`} {
+		for _, want := range []string{"replicas: 3", "--web.bearer-token-file=", "fsGroup: 65532", `priorityClassName: "system-cluster-critical"`, "--resize.enabled", `--resize.max-cpu=1.5"`,
+			"- name: HTTPS_PROXY\n", "- mountPath: /etc/store-ca\n", "secretName: store-ca\n"} {
 			assert.Contains(t, out["operator.yaml"], want)
 		}
 	})
@@ -209,6 +219,26 @@ func TestRender(t *testing.T) {
 			assert.Contains(t, out[name], "release: prometheus")
 			objects(t, out[name])
 		}
+	})
+	t.Run("common labels reach every object and pod, but no selector", func(t *testing.T) {
+		v := everything()
+		v["monitoring"], v["namespace"] = values{"enabled": true}, values{"create": true}
+		v["commonLabels"] = values{"team": "platform", "app.kubernetes.io/part-of": "other"}
+		for name, o := range objects(t, strings.Join(slices.Collect(maps.Values(render(t, v))), "\n---\n")) {
+			labels, _, _ := unstructured.NestedStringMap(o.(values), "metadata", "labels")
+			assert.Equal(t, "platform", labels["team"], name)
+			if labels, ok, _ := unstructured.NestedStringMap(o.(values), "spec", "template", "metadata", "labels"); ok {
+				assert.Subset(t, labels, map[string]string{"team": "platform", "app.kubernetes.io/part-of": "kernel-gossip"}, name)
+			}
+			selector, _, _ := unstructured.NestedFieldNoCopy(o.(values), "spec", "selector")
+			assert.NotContains(t, fmt.Sprint(selector), "team", name)
+		}
+	})
+	t.Run("metric relabelings", func(t *testing.T) {
+		out := render(t, set(t, "monitoring.enabled=true,monitoring.podMonitor.metricRelabelings[0].regex=a,monitoring.serviceMonitor.metricRelabelings[0].regex=b"))
+		exporter, operator := endpoints(t, out)
+		assert.Equal(t, []relabeling{{Regex: "a"}}, exporter.MetricRelabelings)
+		assert.Equal(t, []relabeling{{Regex: "b"}}, operator.MetricRelabelings)
 	})
 	t.Run("one value for all monitoring", func(t *testing.T) {
 		out := render(t, values{"monitoring": values{"enabled": true}})

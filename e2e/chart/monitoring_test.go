@@ -14,6 +14,16 @@ import (
 // operatorModule is the Go module that contains the CRDs of the Prometheus operator.
 const operatorModule = "github.com/prometheus-operator/prometheus-operator@v0.93.0"
 
+// operatorCRDs returns the directory with the CRDs of operatorModule.
+func operatorCRDs(t *testing.T) string {
+	t.Helper()
+	var module struct{ Dir string }
+	out, err := exec.CommandContext(t.Context(), "go", "mod", "download", "-json", operatorModule).Output()
+	require.NoError(t, err)
+	require.NoError(t, json.Unmarshal(out, &module))
+	return filepath.Join(module.Dir, "example", "prometheus-operator-crd")
+}
+
 // kubePrometheusStack is the Prometheus object that kube-prometheus-stack creates. It assumes the
 // usual release name and the default values (prometheusSpec.*SelectorNilUsesHelmValues: true).
 const kubePrometheusStack = `
@@ -51,15 +61,16 @@ func TestPrometheusOperator(t *testing.T) {
 
 	assert.Contains(t, upgrade("monitoring.enabled=false"), "does not configure Prometheus to scrape the exporters")
 
-	var module struct{ Dir string }
-	out, err := exec.CommandContext(t.Context(), "go", "mod", "download", "-json", operatorModule).Output()
-	require.NoError(t, err)
-	require.NoError(t, json.Unmarshal(out, &module))
-	c.kubectl("", "apply", "--server-side", "-f", filepath.Join(module.Dir, "example", "prometheus-operator-crd"))
+	c.kubectl("", "apply", "--server-side", "-f", operatorCRDs(t))
 	c.kubectl("", "wait", "crd", "--all", "--for=condition=Established", "--timeout=30s")
 	notes := upgrade("monitoring.enabled=true")
 	assert.Contains(t, notes, "No Prometheus object was found")
 	assert.Contains(t, notes, "--set operator.prometheus.url=http://HOST:PORT")
+
+	// The CRDs accept the monitors and rules with all optional fields.
+	out := render(t, set(t, "monitoring.enabled=true,tls.secretName=tls,monitoring.podMonitor.metricRelabelings[0].action=drop,"+
+		"monitoring.alerts.set=workload,monitoring.alerts.overrides.KernelGossipDegraded.for=1d12h,monitoring.alerts.labels.team=a"))
+	c.kubectl(out["monitors.yaml"]+"---\n"+out["prometheus-rules.yaml"], "apply", "--server-side", "--force-conflicts", "--dry-run=server", "--validate=strict", "-f", "-")
 
 	c.kubectl("", "create", "namespace", "monitoring")
 	c.kubectl(kubePrometheusStack, "apply", "-f", "-")

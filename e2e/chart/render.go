@@ -76,14 +76,15 @@ func documents(text string) string {
 	return text + "\n"
 }
 
-// Generate copies the CRDs, rules and dashboards into the chart, and writes the manifests that are
-// rendered from the chart. The argument root is the repository's directory.
+// Generate copies the CRDs, rules and dashboards into the chart. It also writes the manifests that are
+// rendered from the chart, and the Kustomizations for monitoring. The argument root is the repository's directory.
 func Generate(ctx context.Context, root string) error {
 	dir := filepath.Join(root, "deploy", "chart")
 	for _, c := range []struct{ from, pattern, to string }{
 		{"deploy/crds", "*.yaml", "crds"},
 		{"rules/manifests", "*.yaml", "rules"}, // Copy the manifests, because YAML merges in the rule files repeat keys.
 		{"rules/manifests/native-histograms", "*.yaml", "native-rules"},
+		{"rules/manifests/by-workload", "*.yaml", "by-workload-rules"},
 		{"rules/manifests/lean", "*.yaml", "lean-rules"},
 	} {
 		files, err := read(os.DirFS(filepath.Join(root, c.from)), c.pattern)
@@ -132,7 +133,7 @@ func Generate(ctx context.Context, root string) error {
 			return err
 		}
 	}
-	return nil
+	return writeKustomizations(root)
 }
 
 // copyDashboards writes compact copies of the dashboards.

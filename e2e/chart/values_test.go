@@ -101,6 +101,10 @@ var open = map[string]any{
 	"namespaceSelector": values{"matchLabels": values{"kubernetes.io/metadata.name": "1234"}},
 	"podSelector":       values{"matchExpressions": []any{values{"key": "on", "operator": "Exists"}}},
 	"httpConfig":        values{"http_headers": values{"X-Scope-OrgID": values{"values": []any{"1234"}}}},
+	"extraEnv":          values{"name": "on", "value": "1234"},
+	"extraVolumes":      values{"name": "1234", "secret": values{"secretName": "true", "defaultMode": 288}},
+	"extraVolumeMounts": values{"name": "1234", "mountPath": "/on"},
+	"metricRelabelings": values{"action": "drop", "sourceLabels": []any{"on"}, "regex": "1234"},
 	"ipBlock":           values{"cidr": "10.0.0.0/8", "except": []any{"10.1.0.0/16"}},
 }
 
@@ -186,6 +190,12 @@ func (g generator) object(t *rapid.T, path string, s map[string]any) map[string]
 	case anyName:
 		// Use the chart's own label and annotation names, because they could cause a duplicate key.
 		names := []string{"app.kubernetes.io/part-of", "kubernetes.io/os", "kernel-gossip.dev/security-rules", "app.kubernetes.io/name", "1234", "on", "cpu"}
+		switch path {
+		case ".monitoring.alerts.disabled", ".monitoring.alerts.overrides":
+			names = []string{"KernelGossipCPULimitHarmful", "KernelGossipExporterAbsent", "KernelGossipMetricsLieBurn", "KernelGossipPodBirthsFail"}
+		case ".monitoring.alerts.labels":
+			names = []string{"on", "window"}
+		}
 		for _, name := range names {
 			if rapid.Bool().Draw(t, path+" has "+name) {
 				out[name] = g.value(t, path+"."+name, others)

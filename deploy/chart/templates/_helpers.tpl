@@ -1,18 +1,14 @@
-{{- /* Returns the labels of a component's objects.
-Usage: include "kernel-gossip.labels" "exporter" */ -}}
+{{- /* Returns the labels of an object. In order of precedence, they are the component's name, which
+selectors depend on, the optional extra labels, the label part-of, and commonLabels. If the component
+is "", the name label is omitted.
+Usage: include "kernel-gossip.labels" (list $ "exporter" .Values.exporter.podLabels) */ -}}
 {{- define "kernel-gossip.labels" -}}
-app.kubernetes.io/name: kernel-gossip-{{ . }}
-app.kubernetes.io/part-of: kernel-gossip
+{{- $labels := dict }}
+{{- range list (index . 0).Values.commonLabels (dict "app.kubernetes.io/part-of" "kernel-gossip") (first (slice . 2)) }}
+{{- range $key, $value := . }}{{ $_ := set $labels $key $value }}{{ end }}
 {{- end }}
-
-{{- /* Returns a component's labels merged with extra labels. The extra labels can override any label
-except the component's name, which selectors depend on. If the component is "", the name label is
-omitted.
-Usage: include "kernel-gossip.labels-and" (list "exporter" .Values.exporter.podLabels) */ -}}
-{{- define "kernel-gossip.labels-and" -}}
-{{- $name := dict }}
-{{- with index . 0 }}{{ $name = dict "app.kubernetes.io/name" (printf "kernel-gossip-%s" .) }}{{ end }}
-{{- merge $name (index . 1) (dict "app.kubernetes.io/part-of" "kernel-gossip") | toYaml }}
+{{- with index . 1 }}{{ $_ := set $labels "app.kubernetes.io/name" (printf "kernel-gossip-%s" .) }}{{ end }}
+{{- toYaml $labels }}
 {{- end }}
 
 {{- /* Returns the image reference of a component.

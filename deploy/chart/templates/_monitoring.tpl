@@ -44,7 +44,7 @@ given kind.
 Usage: include "kernel-gossip.unselected" (list $ "podMonitor" "PodMonitor") */ -}}
 {{- define "kernel-gossip.unselected" -}}
 {{- $root := index . 0 }}{{ $kind := index . 1 }}{{ $name := index . 2 }}
-{{- $labels := include "kernel-gossip.selected" (list $root $kind) | fromYaml }}
+{{- $labels := include "kernel-gossip.labels" (list $root "" (include "kernel-gossip.selected" (list $root $kind) | fromYaml)) | fromYaml }}
 {{- $namespace := ternary $root.Values.exporter.namespace.name $root.Release.Namespace (eq $kind "podMonitor") }}
 {{- $there := merge (dict "kubernetes.io/metadata.name" $namespace) (dig "metadata" "labels" dict (lookup "v1" "Namespace" "" $namespace)) }}
 {{- range (include "kernel-gossip.prometheuses" $root | fromJson).items }}

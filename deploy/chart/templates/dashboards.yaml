@@ -8,7 +8,7 @@ metadata:
   name: kernel-gossip-dashboard-{{ $name }}
   namespace: {{ $.Values.dashboards.namespace | default $.Release.Namespace | quote }}
   labels:
-    {{- include "kernel-gossip.labels-and" (list "" $.Values.dashboards.labels) | nindent 4 }}
+    {{- include "kernel-gossip.labels" (list $ "" $.Values.dashboards.labels) | nindent 4 }}
   {{- with $.Values.dashboards.annotations }}
   annotations:
     {{- toYaml . | nindent 4 }}

@@ -5,7 +5,7 @@ metadata:
   name: kernel-gossip-exporter
   namespace: {{ .Values.exporter.namespace.name | quote }}
   labels:
-    {{- include "kernel-gossip.labels" "exporter" | nindent 4 }}
+    {{- include "kernel-gossip.labels" (list $ "exporter") | nindent 4 }}
 automountServiceAccountToken: false
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -13,7 +13,7 @@ kind: ClusterRole
 metadata:
   name: kernel-gossip-exporter
   labels:
-    {{- include "kernel-gossip.labels" "exporter" | nindent 4 }}
+    {{- include "kernel-gossip.labels" (list $ "exporter") | nindent 4 }}
 rules:
   # To read the names of the containers on the exporter's node. RBAC cannot restrict this to one
   # node, but the exporter selects only its own node's pods with a field selector.
@@ -49,7 +49,7 @@ kind: ClusterRoleBinding
 metadata:
   name: kernel-gossip-exporter
   labels:
-    {{- include "kernel-gossip.labels" "exporter" | nindent 4 }}
+    {{- include "kernel-gossip.labels" (list $ "exporter") | nindent 4 }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: kernel-gossip-exporter}
 subjects:
   - {kind: ServiceAccount, name: kernel-gossip-exporter, namespace: {{ .Values.exporter.namespace.name | quote }}}

@@ -1,5 +1,6 @@
 {{- if .Values.exporter.enabled }}
 {{- $e := .Values.exporter }}
+{{- $tls := include "kernel-gossip.tls" . }}
 {{- /* An external operator may not be able to verify this cluster's ServiceAccounts, so the exporters use
 the shared token. */}}
 {{- $shared := and .Values.token.secretName $e.whisperURL }}
@@ -11,7 +12,13 @@ the shared token. */}}
 {{- if $e.whisperURL }}
 {{- $args = append $args (printf "--whisper.url=%s" $e.whisperURL) }}
 {{- else if .Values.operator.enabled }}
-{{- $args = append $args (printf "--whisper.url=http://kernel-gossip-operator.%s.svc:8080" .Release.Namespace) }}
+{{- $args = append $args (printf "--whisper.url=%s://kernel-gossip-operator.%s.svc:8080" (include "kernel-gossip.scheme" .) .Release.Namespace) }}
+{{- if $tls }}
+{{- $args = append $args "--whisper.ca-file=/etc/kernel-gossip-tls/ca.crt" }}
+{{- end }}
+{{- end }}
+{{- if $tls }}
+{{- $args = append $args "--web.config.file=/etc/kernel-gossip-tls/web.yml" }}
 {{- end }}
 {{- $args = append $args (printf "--whisper.namespace=%s" .Release.Namespace) }}
 {{- if $shared }}
@@ -44,7 +51,7 @@ metadata:
   name: kernel-gossip-exporter
   namespace: {{ $e.namespace.name | quote }}
   labels:
-    {{- include "kernel-gossip.labels" "exporter" | nindent 4 }}
+    {{- include "kernel-gossip.labels" (list $ "exporter") | nindent 4 }}
 spec:
   selector:
     matchLabels: {app.kubernetes.io/name: kernel-gossip-exporter}
@@ -54,7 +61,7 @@ spec:
   template:
     metadata:
       labels:
-        {{- include "kernel-gossip.labels-and" (list "exporter" $e.podLabels) | nindent 8 }}
+        {{- include "kernel-gossip.labels" (list $ "exporter" $e.podLabels) | nindent 8 }}
       {{- if or $e.podAnnotations $rules }}
       annotations:
         {{- with omit $e.podAnnotations "kernel-gossip.dev/security-rules" }}
@@ -110,21 +117,24 @@ spec:
             - {name: GOMEMLIMIT, value: {{ $e.goMemLimit | quote }}}
             # The flag --whisper.token-file overrides this variable.
             - {name: WHISPER_TOKEN_FILE, value: /var/run/secrets/kernel-gossip/token}
+            {{- with $e.extraEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
           ports:
             - {name: metrics, containerPort: 9955}
           # The exporter responds once its BPF probes are attached. That usually takes a second, but
           # can take minutes on an overloaded node, where a restart would only delay it further.
           startupProbe:
-            httpGet: {path: /-/healthy, port: metrics}
+            {{ include "kernel-gossip.http-get" (list . "/-/healthy" "metrics") }}
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 150
           readinessProbe:
-            httpGet: {path: /-/ready, port: metrics}
+            {{ include "kernel-gossip.http-get" (list . "/-/ready" "metrics") }}
             periodSeconds: 5
             timeoutSeconds: 5
           livenessProbe:
-            httpGet: {path: /-/healthy, port: metrics}
+            {{ include "kernel-gossip.http-get" (list . "/-/healthy" "metrics") }}
             periodSeconds: 20
             timeoutSeconds: 10
             failureThreshold: 15
@@ -162,6 +172,12 @@ spec:
               mountPath: /etc/kernel-gossip-security
               readOnly: true
             {{- end }}
+            {{- if $tls }}
+            - {name: tls, mountPath: /etc/kernel-gossip-tls, readOnly: true}
+            {{- end }}
+            {{- with $e.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
       volumes:
         - name: cgroup
           hostPath: {path: /sys/fs/cgroup, type: Directory}
@@ -179,6 +195,12 @@ spec:
         - name: security
           configMap: {name: kernel-gossip-exporter-security}
         {{- end }}
+        {{- if $tls }}
+        {{- include "kernel-gossip.tls-volume" . | nindent 8 }}
+        {{- end }}
+        {{- with $e.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
 {{- if $rules }}
 ---
 apiVersion: v1
@@ -187,7 +209,7 @@ metadata:
   name: kernel-gossip-exporter-security
   namespace: {{ $e.namespace.name | quote }}
   labels:
-    {{- include "kernel-gossip.labels" "exporter" | nindent 4 }}
+    {{- include "kernel-gossip.labels" (list $ "exporter") | nindent 4 }}
 data:
   allow.yaml: |
     {{- $rules | nindent 4 }}

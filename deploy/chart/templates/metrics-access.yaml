@@ -5,7 +5,8 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: kernel-gossip-metrics
-  labels: {app.kubernetes.io/part-of: kernel-gossip}
+  labels:
+    {{- include "kernel-gossip.labels" (list $ "") | nindent 4 }}
 rules:
   - apiGroups: [kernel-gossip.dev]
     resources: [kernelwhispers/metrics]
@@ -15,7 +16,8 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
   name: kernel-gossip-metrics
-  labels: {app.kubernetes.io/part-of: kernel-gossip}
+  labels:
+    {{- include "kernel-gossip.labels" (list $ "") | nindent 4 }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: kernel-gossip-metrics}
 subjects:
   {{- range list .Values.exporter.namespace.name .Release.Namespace }}
@@ -28,7 +30,8 @@ kind: ServiceAccount
 metadata:
   name: kernel-gossip-metrics
   namespace: {{ . | quote }}
-  labels: {app.kubernetes.io/part-of: kernel-gossip}
+  labels:
+    {{- include "kernel-gossip.labels" (list $ "") | nindent 4 }}
 automountServiceAccountToken: false
 ---
 # PodMonitors and ServiceMonitors can read a token only from a Secret.
@@ -37,7 +40,8 @@ kind: Secret
 metadata:
   name: kernel-gossip-metrics
   namespace: {{ . | quote }}
-  labels: {app.kubernetes.io/part-of: kernel-gossip}
+  labels:
+    {{- include "kernel-gossip.labels" (list $ "") | nindent 4 }}
   annotations: {kubernetes.io/service-account.name: kernel-gossip-metrics}
 type: kubernetes.io/service-account-token
 {{- end }}

@@ -6,7 +6,7 @@ metadata:
   name: kernel-gossip-exporter
   namespace: {{ .Values.exporter.namespace.name | quote }}
   labels:
-    {{- include "kernel-gossip.labels-and" (list "exporter" (include "kernel-gossip.selected" (list . "podMonitor") | fromYaml)) | nindent 4 }}
+    {{- include "kernel-gossip.labels" (list $ "exporter" (include "kernel-gossip.selected" (list . "podMonitor") | fromYaml)) | nindent 4 }}
 spec:
   selector: {matchLabels: {app.kubernetes.io/name: kernel-gossip-exporter}}
   {{- if include "kernel-gossip.native-histograms" . }}
@@ -22,6 +22,13 @@ spec:
       {{- if .Values.token.metrics }}
       authorization: {credentials: {name: kernel-gossip-metrics, key: token}}
       {{- end }}
+      {{- if include "kernel-gossip.tls" . }}
+      {{- include "kernel-gossip.tls-endpoint" (list . "exporter" .Values.exporter.namespace.name) | nindent 6 }}
+      {{- end }}
+      {{- with $m.podMonitor.metricRelabelings }}
+      metricRelabelings:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
       relabelings:
         # Use the node's name, so that a restarted exporter continues its series.
         - {sourceLabels: [__meta_kubernetes_pod_node_name], targetLabel: instance}
@@ -34,7 +41,7 @@ metadata:
   name: kernel-gossip-operator
   namespace: {{ .Release.Namespace | quote }}
   labels:
-    {{- include "kernel-gossip.labels-and" (list "operator" (include "kernel-gossip.selected" (list . "serviceMonitor") | fromYaml)) | nindent 4 }}
+    {{- include "kernel-gossip.labels" (list $ "operator" (include "kernel-gossip.selected" (list . "serviceMonitor") | fromYaml)) | nindent 4 }}
 spec:
   selector: {matchLabels: {app.kubernetes.io/name: kernel-gossip-operator}}
   endpoints:
@@ -44,5 +51,12 @@ spec:
       interval: {{ $m.serviceMonitor.interval | quote }}
       {{- if .Values.token.metrics }}
       authorization: {credentials: {name: kernel-gossip-metrics, key: token}}
+      {{- end }}
+      {{- if include "kernel-gossip.tls" . }}
+      {{- include "kernel-gossip.tls-endpoint" (list . "operator" .Release.Namespace) | nindent 6 }}
+      {{- end }}
+      {{- with $m.serviceMonitor.metricRelabelings }}
+      metricRelabelings:
+        {{- toYaml . | nindent 8 }}
       {{- end }}
 {{- end }}

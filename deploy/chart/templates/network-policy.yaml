@@ -8,7 +8,7 @@ metadata:
   name: kernel-gossip-operator
   namespace: {{ .Release.Namespace | quote }}
   labels:
-    {{- include "kernel-gossip.labels" "operator" | nindent 4 }}
+    {{- include "kernel-gossip.labels" (list $ "operator") | nindent 4 }}
 spec:
   podSelector: {matchLabels: {app.kubernetes.io/name: kernel-gossip-operator}}
   policyTypes: [Ingress]
@@ -33,7 +33,7 @@ metadata:
   name: kernel-gossip-exporter
   namespace: {{ .Values.exporter.namespace.name | quote }}
   labels:
-    {{- include "kernel-gossip.labels" "exporter" | nindent 4 }}
+    {{- include "kernel-gossip.labels" (list $ "exporter") | nindent 4 }}
 spec:
   podSelector: {matchLabels: {app.kubernetes.io/name: kernel-gossip-exporter}}
   policyTypes: [Ingress]

@@ -5,7 +5,7 @@ metadata:
   name: kernel-gossip-operator
   namespace: {{ .Release.Namespace | quote }}
   labels:
-    {{- include "kernel-gossip.labels" "operator" | nindent 4 }}
+    {{- include "kernel-gossip.labels" (list $ "operator") | nindent 4 }}
 automountServiceAccountToken: false
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -13,7 +13,7 @@ kind: ClusterRole
 metadata:
   name: kernel-gossip-operator
   labels:
-    {{- include "kernel-gossip.labels" "operator" | nindent 4 }}
+    {{- include "kernel-gossip.labels" (list $ "operator") | nindent 4 }}
 rules:
   # Server-side apply needs create and patch.
   - apiGroups: [kernel-gossip.dev]
@@ -84,7 +84,7 @@ kind: ClusterRoleBinding
 metadata:
   name: kernel-gossip-operator
   labels:
-    {{- include "kernel-gossip.labels" "operator" | nindent 4 }}
+    {{- include "kernel-gossip.labels" (list $ "operator") | nindent 4 }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: kernel-gossip-operator}
 subjects:
   - {kind: ServiceAccount, name: kernel-gossip-operator, namespace: {{ .Release.Namespace | quote }}}
@@ -96,7 +96,7 @@ kind: ClusterRole
 metadata:
   name: kernel-gossip-reporter
   labels:
-    {{- include "kernel-gossip.labels" "operator" | nindent 4 }}
+    {{- include "kernel-gossip.labels" (list $ "operator") | nindent 4 }}
 rules:
   - apiGroups: [kernel-gossip.dev]
     resources: [kernelwhispers/report]
@@ -109,7 +109,7 @@ kind: ClusterRoleBinding
 metadata:
   name: kernel-gossip-reporter
   labels:
-    {{- include "kernel-gossip.labels" "operator" | nindent 4 }}
+    {{- include "kernel-gossip.labels" (list $ "operator") | nindent 4 }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: kernel-gossip-reporter}
 subjects:
   {{- if .Values.exporter.enabled }}
@@ -132,7 +132,7 @@ metadata:
   name: {{ printf "kernel-gossip-%s" .name | trunc 253 | trimSuffix "." | trimSuffix "-" | quote }}
   namespace: {{ .namespace | quote }}
   labels:
-    {{- include "kernel-gossip.labels" "operator" | nindent 4 }}
+    {{- include "kernel-gossip.labels" (list $ "operator") | nindent 4 }}
   annotations:
     kubernetes.io/service-account.name: {{ .name | quote }}
 type: kubernetes.io/service-account-token
@@ -145,8 +145,7 @@ kind: ClusterRole
 metadata:
   name: kernel-gossip-viewer
   labels:
-    {{- include "kernel-gossip.labels" "operator" | nindent 4 }}
-    rbac.authorization.k8s.io/aggregate-to-view: "true"
+    {{- include "kernel-gossip.labels" (list $ "operator" (dict "rbac.authorization.k8s.io/aggregate-to-view" "true")) | nindent 4 }}
 rules:
   - apiGroups: [kernel-gossip.dev]
     resources: [kernelwhispers, podbirthcertificates, workloadwhispers]
@@ -159,7 +158,7 @@ metadata:
   name: kernel-gossip-operator
   namespace: {{ .Release.Namespace | quote }}
   labels:
-    {{- include "kernel-gossip.labels" "operator" | nindent 4 }}
+    {{- include "kernel-gossip.labels" (list $ "operator") | nindent 4 }}
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -179,7 +178,7 @@ metadata:
   name: kernel-gossip-operator
   namespace: {{ .Release.Namespace | quote }}
   labels:
-    {{- include "kernel-gossip.labels" "operator" | nindent 4 }}
+    {{- include "kernel-gossip.labels" (list $ "operator") | nindent 4 }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: kernel-gossip-operator}
 subjects:
   - {kind: ServiceAccount, name: kernel-gossip-operator, namespace: {{ .Release.Namespace | quote }}}

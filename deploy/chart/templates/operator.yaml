@@ -1,6 +1,10 @@
 {{- if .Values.operator.enabled }}
 {{- $o := .Values.operator }}
+{{- $tls := include "kernel-gossip.tls" . }}
 {{- $args := list "--exporter.token-file=/var/run/secrets/kernel-gossip/token" }}
+{{- if $tls }}
+{{- $args = concat $args (list "--web.config.file=/etc/kernel-gossip-tls/web.yml" "--exporter.ca-file=/etc/kernel-gossip-tls/ca.crt") }}
+{{- end }}
 {{- if $o.otlp.enabled }}
 {{- $args = append $args "--otlp.listen-address=:4317" }}
 {{- end }}
@@ -40,7 +44,7 @@ metadata:
   name: kernel-gossip-operator
   namespace: {{ .Release.Namespace | quote }}
   labels:
-    {{- include "kernel-gossip.labels" "operator" | nindent 4 }}
+    {{- include "kernel-gossip.labels" (list $ "operator") | nindent 4 }}
 spec:
   # All replicas accept events. The replica that holds the lease reconciles the objects.
   replicas: {{ toJson $o.replicas }}
@@ -52,7 +56,7 @@ spec:
   template:
     metadata:
       labels:
-        {{- include "kernel-gossip.labels-and" (list "operator" $o.podLabels) | nindent 8 }}
+        {{- include "kernel-gossip.labels" (list $ "operator" $o.podLabels) | nindent 8 }}
       {{- with $o.podAnnotations }}
       annotations:
         {{- toYaml . | nindent 8 }}
@@ -92,7 +96,7 @@ spec:
         runAsNonRoot: true
         runAsUser: 65532
         runAsGroup: 65532
-        {{- if or .Values.token.secretName $settings }}
+        {{- if or .Values.token.secretName $settings $tls $o.extraVolumes }}
         fsGroup: 65532
         {{- end }}
         seccompProfile: {type: RuntimeDefault}
@@ -108,6 +112,9 @@ spec:
             - name: POD_UID
               valueFrom: {fieldRef: {fieldPath: metadata.uid}}
             - {name: GOMEMLIMIT, value: {{ $o.goMemLimit | quote }}}
+            {{- with $o.extraEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
           ports:
             - {name: http, containerPort: 8080}
             {{- if $o.otlp.enabled }}
@@ -115,11 +122,11 @@ spec:
             {{- end }}
           # The operator is ready if the API server responds and the CRDs are installed.
           readinessProbe:
-            httpGet: {path: /-/ready, port: http}
+            {{ include "kernel-gossip.http-get" (list . "/-/ready" "http") }}
             periodSeconds: 5
             timeoutSeconds: 6
           livenessProbe:
-            httpGet: {path: /-/healthy, port: http}
+            {{ include "kernel-gossip.http-get" (list . "/-/healthy" "http") }}
             initialDelaySeconds: 10
             periodSeconds: 10
             timeoutSeconds: 5
@@ -138,6 +145,12 @@ spec:
             {{- if $settings }}
             - {name: prometheus, mountPath: /etc/kernel-gossip-prometheus, readOnly: true}
             {{- end }}
+            {{- if $tls }}
+            - {name: tls, mountPath: /etc/kernel-gossip-tls, readOnly: true}
+            {{- end }}
+            {{- with $o.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
       volumes:
         # This token identifies the operator to the exporters. The API server does not accept it.
         - name: identity
@@ -152,6 +165,12 @@ spec:
         - name: prometheus
           secret: {secretName: {{ $settings | quote }}, defaultMode: 0440}
         {{- end }}
+        {{- if $tls }}
+        {{- include "kernel-gossip.tls-volume" . | nindent 8 }}
+        {{- end }}
+        {{- with $o.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
 {{- if and $settings (not $o.prometheus.secretName) }}
 ---
 apiVersion: v1
@@ -160,7 +179,7 @@ metadata:
   name: {{ $settings | quote }}
   namespace: {{ .Release.Namespace | quote }}
   labels:
-    {{- include "kernel-gossip.labels" "operator" | nindent 4 }}
+    {{- include "kernel-gossip.labels" (list $ "operator") | nindent 4 }}
 stringData:
   http_config.yml: {{ toYaml $o.prometheus.httpConfig | quote }}
 {{- end }}
@@ -171,7 +190,7 @@ metadata:
   name: kernel-gossip-operator
   namespace: {{ .Release.Namespace | quote }}
   labels:
-    {{- include "kernel-gossip.labels" "operator" | nindent 4 }}
+    {{- include "kernel-gossip.labels" (list $ "operator") | nindent 4 }}
 spec:
   selector: {app.kubernetes.io/name: kernel-gossip-operator}
   ports:
@@ -188,7 +207,7 @@ metadata:
   name: kernel-gossip-operator
   namespace: {{ .Release.Namespace | quote }}
   labels:
-    {{- include "kernel-gossip.labels" "operator" | nindent 4 }}
+    {{- include "kernel-gossip.labels" (list $ "operator") | nindent 4 }}
 spec:
   maxUnavailable: {{ toJson $o.podDisruptionBudget.maxUnavailable }}
   unhealthyPodEvictionPolicy: AlwaysAllow

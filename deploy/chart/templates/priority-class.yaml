@@ -4,7 +4,7 @@ kind: PriorityClass
 metadata:
   name: {{ .Values.priorityClass.name | quote }}
   labels:
-    {{- include "kernel-gossip.labels" "exporter" | nindent 4 }}
+    {{- include "kernel-gossip.labels" (list $ "exporter") | nindent 4 }}
 value: {{ int64 .Values.priorityClass.value }}
 preemptionPolicy: {{ .Values.priorityClass.preemptionPolicy }}
 description: Exporters of kernel-gossip, above workloads that name no class.

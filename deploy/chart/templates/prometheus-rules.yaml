@@ -1,20 +1,30 @@
+{{- include "kernel-gossip.check-alerts" . }}
 {{- if or .Values.monitoring.enabled .Values.monitoring.prometheusRule.enabled }}
 {{- $labels := include "kernel-gossip.selected" (list . "rule") }}
-{{- $files := ternary "files/rules/*.yaml" "files/{rules,native-rules}/*.yaml" (empty (include "kernel-gossip.native-rules" .)) }}
-{{- range $path, $_ := .Files.Glob $files }}
-{{- if and (eq (toString $.Values.exporter.profile) "lean") (eq (base $path) "kernel-gossip-cpu.yaml") }}
-{{- $path = "files/lean-rules/kernel-gossip-cpu.yaml" }}
+{{- $set := (include "kernel-gossip.alerts" . | fromJson).set }}
+{{- $folders := list (ternary "rules" "by-workload-rules" (eq $set "classic")) }}
+{{- if and (eq $set "classic") (eq (toString .Values.exporter.profile) "lean") }}{{ $folders = append $folders "lean-rules" }}{{ end }}
+{{- if include "kernel-gossip.native-rules" . }}{{ $folders = append $folders "native-rules" }}{{ end }}
+{{- /* A file replaces the file with the same name in an earlier folder. */}}
+{{- $files := dict }}
+{{- range $folders }}
+{{- range $path, $_ := $.Files.Glob (printf "files/%s/*.yaml" .) }}{{ $_ := set $files (base $path | trimSuffix ".yaml") $path }}{{ end }}
 {{- end }}
+{{- if eq $set "none" }}{{ $_ := unset $files "kernel-gossip-alerts" }}{{ end }}
+{{- range $name, $path := $files }}
+{{- $spec := include "kernel-gossip.with-cluster-label" (list $ (toJson ($.Files.Get $path | fromYaml).spec)) | fromJson }}
+{{- $spec = include "kernel-gossip.with-alert-values" (list $ $spec) | fromJson }}
+{{- if $spec.groups }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
-  name: {{ base $path | trimSuffix ".yaml" }}
+  name: {{ $name }}
   namespace: {{ $.Release.Namespace | quote }}
   labels:
-    {{- include "kernel-gossip.labels-and" (list "" ($labels | fromYaml)) | nindent 4 }}
+    {{- include "kernel-gossip.labels" (list $ "" ($labels | fromYaml)) | nindent 4 }}
 spec:
-  {{- $json := toJson ($.Files.Get $path | fromYaml).spec }}
-  {{- include "kernel-gossip.with-cluster-label" (list $ $json) | fromJson | toYaml | nindent 2 }}
+  {{- toYaml $spec | nindent 2 }}
+{{- end }}
 {{- end }}
 {{- end }}

@@ -3,6 +3,7 @@ package dashboards_test
 import (
 	"maps"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -44,7 +45,8 @@ func (c catalog) addHistogram(name string, labels ...string) {
 }
 
 // everything returns all known metrics. A metric is known if a collector of the exporter declares
-// it, a recording contains it, or a rule records it.
+// it, a recording contains it, or a rule records it. A metric of the operator is also known if a rule
+// reads it.
 func everything(t *testing.T) catalog {
 	t.Helper()
 	c := catalog{}
@@ -63,9 +65,12 @@ func everything(t *testing.T) catalog {
 			c.add(s.Name(), names...)
 		}
 	}
-	for _, r := range allRules(t) {
+	for _, r := range rulesOf(t, slices.Concat(ruleFiles(t, rules.ByWorkload), ruleFiles(t, rules.Pattern))) {
 		expr, err := parser.NewParser(parser.Options{}).ParseExpr(r.Expr)
 		require.NoError(t, err)
+		for _, name := range regexp.MustCompile(`\bkernel_gossip_operator_\w+`).FindAllString(r.Expr, -1) {
+			c.add(name)
+		}
 		labels := slices.AppendSeq(grouping(expr), maps.Keys(r.Labels))
 		if r.Record != "" {
 			// A rule drops the target's labels unless it groups by them.
@@ -104,10 +109,10 @@ func grouping(expr parser.Node) []string {
 	return labels
 }
 
-func allRules(t *testing.T) []rulefmt.Rule {
+func rulesOf(t *testing.T, files []string) []rulefmt.Rule {
 	t.Helper()
 	var all []rulefmt.Rule
-	for _, name := range ruleFiles(t) {
+	for _, name := range files {
 		groups, errs := rulefmt.ParseFile(name, false, model.LegacyValidation, parser.NewParser(parser.Options{}), promslog.NewNopLogger())
 		require.Empty(t, errs, name)
 		for _, g := range groups.Groups {
@@ -117,10 +122,10 @@ func allRules(t *testing.T) []rulefmt.Rule {
 	return all
 }
 
-// ruleFiles returns the paths of the shipped rules.
-func ruleFiles(t *testing.T) []string {
+// ruleFiles returns the paths of the rules that match the pattern of an alert set.
+func ruleFiles(t *testing.T, pattern string) []string {
 	t.Helper()
-	names, err := filepath.Glob("../../../rules/" + rules.Pattern)
+	names, err := filepath.Glob("../../../rules/" + pattern)
 	require.NoError(t, err)
 	require.NotEmpty(t, names)
 	return append(names, "../../../rules/"+rules.NativeHistograms)

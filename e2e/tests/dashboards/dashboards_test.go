@@ -181,7 +181,7 @@ func overridden[T any](t *testing.T, p panel, id string) (values []T) {
 func TestFilesAreCurrent(t *testing.T) {
 	files, err := build.Generate()
 	require.NoError(t, err)
-	manifests, _ := filepath.Glob("../../../dashboards/manifests/*")
+	manifests, _ := filepath.Glob("../../../dashboards/manifests/*.yaml")
 	assert.Len(t, files, len(all(t))+len(manifests))
 	for _, d := range all(t) {
 		var got struct {

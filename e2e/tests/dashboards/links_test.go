@@ -11,6 +11,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/kernel-gossip/kernel-gossip/rules"
 )
 
 // follow returns the dashboard that a link points to, and the link's query parameters.
@@ -68,7 +70,14 @@ func TestLinksResolve(t *testing.T) {
 // Each alert links to a panel that shows the alert's metric.
 func TestAlertsLeadToPanels(t *testing.T) {
 	template := regexp.MustCompile(`{{.*?}}`)
-	for _, r := range allRules(t) {
+	// These alerts read records that combine several metrics.
+	titles := map[string]string{
+		"KernelGossipCPULimitHarmful": "Throttled periods", "KernelGossipCPULimitLow": "Throttled periods",
+		"KernelGossipWaitingForCPU": "CPU denied by other containers", "KernelGossipDroppingConnections": "Connections dropped by a full accept queue",
+		"KernelGossipShortOfMemory": "OOM kills by container", "KernelGossipHostTampering": "Suspicious actions",
+		"KernelGossipFindingsStale": "Age of the findings about workloads",
+	}
+	for _, r := range rulesOf(t, slices.Concat(ruleFiles(t, rules.Pattern), ruleFiles(t, rules.ByWorkload))) {
 		if r.Alert == "" {
 			continue
 		}
@@ -79,6 +88,10 @@ func TestAlertsLeadToPanels(t *testing.T) {
 		require.NoError(t, err, "%s: %s", r.Alert, link)
 		shown := panelOf(t, d.UID, id)
 
+		if title, ok := titles[r.Alert]; ok {
+			assert.Equal(t, title, shown.Title, r.Alert)
+			continue
+		}
 		if r.Alert == "KernelGossipLabelsOverwritten" {
 			continue // This alert is about labels, which no panel shows.
 		}

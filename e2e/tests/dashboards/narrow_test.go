@@ -75,3 +75,15 @@ func TestWorkloadsAddUp(t *testing.T) {
 		assert.InDeltaMapValues(t, whole, sum, 1e-6, d.UID)
 	}
 }
+
+// Selecting a workload must not make a current value read the other containers for the whole time
+// range. For a week, that costs a hundred times as much.
+func TestCurrentValuesIgnoreTheTimeRange(t *testing.T) {
+	for _, uid := range []string{"kernel-gossip-lying", "kernel-gossip-node"} {
+		for _, p := range dashboardOf(t, uid).content() {
+			for _, q := range p.Targets {
+				assert.False(t, q.Instant && strings.Contains(q.Expr, "$__range"), "%s %s %s", uid, p, q.RefID)
+			}
+		}
+	}
+}

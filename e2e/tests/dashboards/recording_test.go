@@ -10,11 +10,18 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/play"
+	"github.com/kernel-gossip/kernel-gossip/rules"
 )
 
+// open evaluates the classic rules over a recording.
 func open(t *testing.T, r play.Recording) *play.Player {
 	t.Helper()
-	p, err := play.Open(t.Context(), r, ruleFiles(t))
+	return openWith(t, r, ruleFiles(t, rules.Pattern))
+}
+
+func openWith(t *testing.T, r play.Recording, ruleFiles []string) *play.Player {
+	t.Helper()
+	p, err := play.Open(t.Context(), r, ruleFiles)
 	require.NoError(t, err)
 	t.Cleanup(func() { assert.NoError(t, p.Close()) })
 	return p
@@ -63,8 +70,8 @@ func TestEveryPanelReturnsData(t *testing.T) {
 				assert.True(t, slices.ContainsFunc(whole.Answers[p.ID][q.RefID], hasData), "%s %s returns no data:\n%s", d.UID, p, q.Expr)
 			}
 		}
-		if d.UID == "kernel-gossip-self" {
-			continue // The recording contains no failure of kernel-gossip, so this annotation has no data.
+		if d.UID == "kernel-gossip-self" || d.UID == "kernel-gossip-workload" {
+			continue // The recording has no alert about kernel-gossip or about a workload. See TestAlertsAreMarked.
 		}
 		for _, a := range d.Annotations.List {
 			marks, err := player.Range(t.Context(), player.Fill(a.Expr, everyValue(d)))

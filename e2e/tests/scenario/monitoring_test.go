@@ -69,13 +69,14 @@ func parse(t T, name string) (out map[string]any) {
 }
 
 // helmInstall installs kernel-gossip from the checkout with the README's command. That installation
-// requires a token from each sender. Unless -real-speed is set, helmInstall also enables resizing.
+// requires a token from each sender. Unless -real-speed is set, helmInstall also enables resizing, and
+// chooses the classic alerts, because the scenarios follow the alerts about single pods to the operator.
 func (e *env) helmInstall(t T) {
 	chart := filepath.Join(e.Dir, "chart")
 	require.NoError(t, os.CopyFS(chart, os.DirFS(filepath.Join(root, "deploy", "chart"))))
 	set := " --set image.registry=,image.tag=dev,exporter.profile=" + *profile
 	if !*realSpeed {
-		set += ",monitoring.podMonitor.interval=5s,operator.resize.enabled=true --set 'operator.extraArgs={--prometheus.window=5m}'"
+		set += ",monitoring.alerts.set=classic,monitoring.podMonitor.interval=5s,operator.resize.enabled=true --set 'operator.extraArgs={--prometheus.window=5m}'"
 		for _, file := range must(fs.Glob(os.DirFS(chart), "files/*rules/*.yaml"))(t) {
 			name := "chart/" + file
 			rules := read(t, "deploy/"+name)
