@@ -27,7 +27,7 @@ func (o *options) target() (target, error) {
 // among returns the workloads that match the target.
 func (t target) among(all []*Workload) []*Workload {
 	return slices.DeleteFunc(slices.Clone(all), func(w *Workload) bool {
-		return !isKind(w.Kind, t.kind) || w.Name != t.name || t.container != "" && w.Container != t.container
+		return !isKind(w.Kind, t.kind) || w.Name != t.name || t.container != "" && !w.concerns(t.container)
 	})
 }
 
@@ -35,7 +35,7 @@ func (t target) among(all []*Workload) []*Workload {
 func (t target) ambiguous(found []*Workload) error {
 	var names []string
 	for _, w := range found {
-		names = append(names, w.Namespace+"/"+w.Container)
+		names = append(names, w.Namespace+"/"+w.containerName())
 	}
 	return fmt.Errorf("%s matches several containers (%s); select one with --namespace and --container", t, strings.Join(names, ", "))
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -22,6 +23,9 @@ func (o *options) patch(ctx context.Context, api client.Reader, t target, out io
 		return err
 	}
 	found := t.among(all)
+	if slices.ContainsFunc(found, func(w *Workload) bool { return w.PodLimit != nil && w.Finding != "" }) {
+		found = slices.DeleteFunc(found, func(w *Workload) bool { return w.Finding == "" }) // The containers may have had their own limits earlier.
+	}
 	switch {
 	case len(found) > 1:
 		return t.ambiguous(found)

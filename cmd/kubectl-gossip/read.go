@@ -16,6 +16,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 	"github.com/kernel-gossip/kernel-gossip/internal/survey"
+	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/prometheus"
 	"github.com/kernel-gossip/kernel-gossip/operator/ranking"
@@ -28,7 +29,10 @@ type Workload struct {
 	Namespace string `json:"namespace"`
 	Kind      string `json:"kind"`
 	Name      string `json:"name"`
+	// Container is empty in a finding about a pod-level limit. The output shows "(pod)" instead.
 	Container string `json:"container"`
+	// PodLimit is set in a finding about a pod-level limit.
+	PodLimit *v1alpha1.PodLimit `json:"podLimit,omitempty"`
 
 	Finding string `json:"finding,omitempty"` // empty after the finding is resolved
 	// Unverified reports that the sender of the finding was not authenticated.
@@ -112,7 +116,7 @@ func (w *Workload) begin(finding string, st v1alpha1.FindingStatus) {
 }
 
 func (w *Workload) title() string {
-	return fmt.Sprintf("%s/%s in %s, container %s", strings.ToLower(w.Kind), w.Name, w.Namespace, w.Container)
+	return fmt.Sprintf("%s/%s in %s, container %s", strings.ToLower(w.Kind), w.Name, w.Namespace, w.containerName())
 }
 
 // resolve marks the finding as resolved and removes its advice. It then takes the limit and the
@@ -168,6 +172,9 @@ func (w *Workload) take(e v1alpha1.WorkloadEvidence) {
 	w.ThrottlePercentage, w.LimitCores = cmp.Or(e.ThrottlePercentage, w.ThrottlePercentage), cmp.Or(e.CPULimitCores, w.LimitCores)
 	w.NeededLimitCores, w.RequestCores = cmp.Or(e.NeededCPULimitCores, w.NeededLimitCores), cmp.Or(e.CPURequestCores, w.RequestCores)
 	w.Step, w.resolved = e.RecommendedIsStep, false
+	if w.Container == "" {
+		w.PodLimit = cmp.Or(e.PodLimit, w.PodLimit, &v1alpha1.PodLimit{})
+	}
 	if e.ObservedHours != nil && *e.ObservedHours >= workload.Day {
 		w.NeededRequestCores = e.NeededCPURequestCores
 	}
@@ -230,6 +237,10 @@ func read(ctx context.Context, api client.Reader, namespace string) ([]*Workload
 	if err := api.List(ctx, whispers, client.InNamespace(namespace)); err != nil {
 		return nil, listError("kernelwhispers", namespace, err)
 	}
+	// The finding about a pod-level limit comes before the findings of the containers that inherit it.
+	slices.SortStableFunc(whispers.Items, func(a, b v1alpha1.KernelWhisper) int {
+		return cmp.Compare(min(len(a.Spec.ContainerName), 1), min(len(b.Spec.ContainerName), 1))
+	})
 	for i := range whispers.Items {
 		o := &whispers.Items[i]
 		if o.Spec.SignalType != "cpu_throttle" || o.Status.Phase != v1alpha1.Active {
@@ -247,10 +258,11 @@ func read(ctx context.Context, api client.Reader, namespace string) ([]*Workload
 			w.Whispers = append(w.Whispers, line)
 			w.takeDelay(e)
 			w.resume(o)
+			w.takeVictims(e.PodLimit)
 			continue
 		}
 		w := &Workload{
-			Namespace: o.Namespace, Kind: "Pod", Name: o.Spec.PodName, Container: o.Spec.ContainerName, Unverified: o.Spec.Unverified, Insights: o.Spec.Insights,
+			Namespace: o.Namespace, Kind: "Pod", Name: o.Spec.PodName, Container: advice.LimitOwner(o), PodLimit: e.PodLimit, Unverified: o.Spec.Unverified, Insights: o.Spec.Insights,
 			ThrottlePercentage: e.ThrottlePercentage, LimitCores: e.CPULimitCores, NeededLimitCores: e.RecommendedCPULimitCores, RequestCores: e.CPURequestCores,
 			Recommendations: o.Status.Recommendations, Step: e.RecommendedIsStep,
 		}
@@ -279,14 +291,17 @@ func workloadOf(o *v1alpha1.KernelWhisper) (kind, name string, ok bool) {
 
 // addRestart adds the cause of a restart to the container's workload.
 func addRestart(all []*Workload, o *v1alpha1.KernelWhisper) []*Workload {
-	w := ownerOf(all, o)
+	w, container := ownerOf(all, o), advice.LimitOwner(o)
 	if i := slices.IndexFunc(all, func(w *Workload) bool {
-		return w.Kind == "Pod" && w.Namespace == o.Namespace && w.Name == o.Spec.PodName && w.Container == o.Spec.ContainerName
+		return w.Kind == "Pod" && w.Namespace == o.Namespace && w.Name == o.Spec.PodName && w.Container == container
 	}); i >= 0 {
 		w = all[i]
 	}
 	if w == nil {
-		w = &Workload{Namespace: o.Namespace, Kind: "Pod", Name: o.Spec.PodName, Container: o.Spec.ContainerName, Unverified: o.Spec.Unverified}
+		w = &Workload{Namespace: o.Namespace, Kind: "Pod", Name: o.Spec.PodName, Container: container, Unverified: o.Spec.Unverified}
+		if container != o.Spec.ContainerName {
+			w.PodLimit = &v1alpha1.PodLimit{}
+		}
 		if kind, name, ok := workloadOf(o); ok {
 			w.Kind, w.Name = kind, name
 		}
@@ -301,7 +316,11 @@ func addRestart(all []*Workload, o *v1alpha1.KernelWhisper) []*Workload {
 	if r := v1alpha1.ForCPULimit(o.Status.Recommendations); r != nil && w.LimitCores != nil && event.SameLimit(then, *w.LimitCores) && o.Spec.Unverified == w.Unverified {
 		w.restartLimit = cmp.Or(w.restartLimit, r.SuggestedValue)
 	}
-	w.Restarts = append(w.Restarts, o.Spec.PodName+": "+o.Spec.Insights[0])
+	subject := o.Spec.PodName
+	if container != o.Spec.ContainerName {
+		subject += ", container " + o.Spec.ContainerName
+	}
+	w.Restarts = append(w.Restarts, subject+": "+o.Spec.Insights[0])
 	return all
 }
 
@@ -310,17 +329,13 @@ func rank(all []*Workload, whispers []v1alpha1.KernelWhisper, limits []v1alpha1.
 	type name struct{ namespace, kind, name string }
 	groups := map[name]*ranking.Workload{}
 	for _, w := range ranking.Group(pointers(whispers), pointers(limits)) {
-		groups[name{w.Namespace, "", w.Name}] = w
+		groups[name{w.Namespace, strings.ToLower(w.Kind), w.Name}] = w
 		for _, k := range w.Whispers {
-			groups[name{w.Namespace, "Pod", k.Spec.PodName}] = w
+			groups[name{w.Namespace, "pod", k.Spec.PodName}] = w
 		}
 	}
 	for _, w := range all {
-		of := name{w.Namespace, "", w.Name}
-		if w.Kind == "Pod" {
-			of.kind = w.Kind
-		}
-		group := groups[of]
+		group := groups[name{w.Namespace, strings.ToLower(w.Kind), w.Name}]
 		if group == nil {
 			continue
 		}
@@ -347,7 +362,7 @@ func pointers[T any](items []T) []*T {
 func ownerOf(all []*Workload, o *v1alpha1.KernelWhisper) *Workload {
 	kind, name, named := workloadOf(o)
 	i := slices.IndexFunc(all, func(w *Workload) bool {
-		if w.Kind == "Pod" || w.Namespace != o.Namespace || w.Container != o.Spec.ContainerName {
+		if w.Kind == "Pod" || w.Namespace != o.Namespace || w.Container != advice.LimitOwner(o) {
 			return false
 		}
 		return named && w.Name == name && strings.EqualFold(w.Kind, kind) || !named && ranking.Belongs(o.Spec.PodName, w.Name)

@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/timeparse"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -125,8 +126,13 @@ func (o *options) advise(ctx context.Context, api client.Reader, a *why.Answer) 
 	if err != nil {
 		return // keep the limit that was recommended for the single pod
 	}
+	container := a.Container
+	if a.PodLimit != nil {
+		container = ""
+	}
 	for _, w := range all {
-		if a.Workload != w.name() || w.Container != a.Container {
+		ofPod := w.PodLimit != nil && w.Kind == "Pod" && w.Name == a.Pod // The pod's finding has the only value for a pod-level limit.
+		if a.Workload != w.name() && !ofPod || w.Container != container {
 			continue
 		}
 		if r := w.advice(); r != nil && r.Action != advice.DecreaseCPULimits && w.SetTo != "" {
@@ -159,10 +165,11 @@ func fromFindings(ctx context.Context, api client.Reader, q why.Question) (*why.
 			continue
 		}
 		r := why.Kept(w)
-		if q.Container != "" {
-			r.Containers = slices.DeleteFunc(r.Containers, func(c event.ContainerRecord) bool { return c.ContainerName != q.Container })
+		pod := []event.Record{r}
+		if q.Container != "" && q.Container != limit.WholePod {
+			r.Containers = slices.DeleteFunc(slices.Clone(r.Containers), func(c event.ContainerRecord) bool { return c.ContainerName != q.Container })
 		}
-		a := why.Explain(r, nil, q.Span, func(namespace string) bool { return namespace == q.Namespace })
+		a := why.Explain(r, pod, q.Span, func(namespace string) bool { return namespace == q.Namespace })
 		if a.KnownSeconds > 0 && (best == nil || a.Lost()*a.RunningSeconds > best.Lost()*best.RunningSeconds) {
 			best = &a
 		}

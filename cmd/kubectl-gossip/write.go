@@ -32,7 +32,7 @@ func columns(all bool) []column {
 	list := []column{
 		{"NAMESPACE", func(w *Workload) string { return w.Namespace }},
 		{"WORKLOAD", (*Workload).name},
-		{"CONTAINER", func(w *Workload) string { return w.Container }},
+		{"CONTAINER", (*Workload).containerName},
 		{"THROTTLED", func(w *Workload) string { return percent(w.ThrottlePercentage) }},
 		{"LIMIT", func(w *Workload) string { return cores(w.LimitCores) }},
 		{"SET TO", func(w *Workload) string { return dash(w.marked(w.SetTo)) }},
@@ -160,46 +160,49 @@ func (w *Workload) headline() string {
 	if w.Survey != nil {
 		return w.surveyHeadline()
 	}
-	current, container := cores(w.LimitCores), w.Container
+	current := cores(w.LimitCores)
+	cpuLimit, limited := w.subjects()
+	subject := strings.ToUpper(limited[:1]) + limited[1:]
 	switch need := w.NeededLimitCores; {
 	case w.SetTo != "" && len(ranking.Preferred(w.Recommendations)) > 0:
-		return fmt.Sprintf("Run fewer threads in container %s, or remove its CPU limit. Otherwise, set the limit to %s (now %s).", container, w.SetTo, current)
+		return fmt.Sprintf("Run fewer threads in %s, or remove its CPU limit. Otherwise, set the limit to %s (now %s).", limited, w.SetTo, current)
 	case w.SetTo != "":
-		return fmt.Sprintf("Set the CPU limit of container %s to %s (now %s).", container, w.SetTo, current)
+		return fmt.Sprintf("Set the %s to %s (now %s).", cpuLimit, w.SetTo, current)
 	case w.restartLimit != "":
-		return fmt.Sprintf("Container %s was throttled before a restart. The next CPU limit to try is %s (now %s).", container, w.restartLimit, current)
+		return fmt.Sprintf("%s was throttled before a restart. The next CPU limit to try is %s (now %s).", subject, w.restartLimit, current)
 	case w.resolved:
 		return w.resolvedHeadline()
 	case w.LimitCores == nil:
-		return fmt.Sprintf("The findings do not report a CPU limit for container %s.", container)
+		return fmt.Sprintf("The findings do not report a CPU limit for %s.", limited)
 	case need == nil, w.Step && w.ThrottlePercentage == nil && !limit.TooLow(*w.LimitCores, *need, false):
-		return fmt.Sprintf("It is unknown whether the CPU limit of container %s is enough (now %s).", container, current)
+		return fmt.Sprintf("It is unknown whether the %s is enough (now %s).", cpuLimit, current)
 	case limit.TooLow(*w.LimitCores, *need, false) && w.Step:
-		return fmt.Sprintf("The next CPU limit to try for container %s is %s (now %s).", container, cores(need), current)
+		return fmt.Sprintf("The next CPU limit to try for %s is %s (now %s).", limited, cores(need), current)
 	case limit.TooLow(*w.LimitCores, *need, false):
-		return fmt.Sprintf("Container %s needs a CPU limit of %s (now %s).", container, cores(need), current)
+		return fmt.Sprintf("%s needs a CPU limit of %s (now %s).", subject, cores(need), current)
 	case w.ThrottlePercentage != nil && *w.ThrottlePercentage > 100*limit.Budget:
-		return fmt.Sprintf("Container %s is throttled in %s of periods by its CPU limit (now %s).", container, percent(w.ThrottlePercentage), current)
+		return fmt.Sprintf("%s is throttled in %s of periods by its CPU limit (now %s).", subject, percent(w.ThrottlePercentage), current)
 	}
-	return fmt.Sprintf("The CPU limit of container %s is enough (now %s).", container, current)
+	return fmt.Sprintf("The %s is enough (now %s).", cpuLimit, current)
 }
 
 // resolvedHeadline describes what is known since the finding was resolved. It calls a limit
 // sufficient only after the final measurement.
 func (w *Workload) resolvedHeadline() string {
-	current, container := cores(w.LimitCores), w.Container
+	current := cores(w.LimitCores)
+	cpuLimit, _ := w.subjects()
 	if len(w.Changes) == 0 {
-		return fmt.Sprintf("The finding about the CPU limit of container %s has ended (now %s).", container, current)
+		return fmt.Sprintf("The finding about the %s has ended (now %s).", cpuLimit, current)
 	}
 	switch last := w.Changes[len(w.Changes)-1]; {
 	case w.LimitCores == nil:
-		return fmt.Sprintf("The CPU limit of container %s was removed.", container)
+		return fmt.Sprintf("The %s was removed.", cpuLimit)
 	case workload.Enough(last):
-		return fmt.Sprintf("The CPU limit of container %s is enough (now %s).", container, current)
+		return fmt.Sprintf("The %s is enough (now %s).", cpuLimit, current)
 	case w.ThrottlePercentage == nil:
-		return fmt.Sprintf("The CPU limit of container %s has changed (now %s). Its throttling has not been measured yet.", container, current)
+		return fmt.Sprintf("The %s has changed (now %s). Its throttling has not been measured yet.", cpuLimit, current)
 	}
-	return fmt.Sprintf("The CPU limit of container %s has changed (now %s). Since then, %s of periods were throttled.", container, current, percent(w.ThrottlePercentage))
+	return fmt.Sprintf("The %s has changed (now %s). Since then, %s of periods were throttled.", cpuLimit, current, percent(w.ThrottlePercentage))
 }
 
 // fact is a label and its lines of text.

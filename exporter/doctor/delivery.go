@@ -78,6 +78,8 @@ func examinePrometheus(ctx context.Context, sender *whisper.Sender) finding {
 	body, err := io.ReadAll(io.LimitReader(resp.Body, 4096))
 	how, fix, two := strings.Cut(strings.TrimSpace(string(body)), "\n")
 	switch {
+	case err == nil && resp.StatusCode == http.StatusOK && two:
+		f.How, f.Fix, f.Lost = how, fix, "recommendations to lower a limit or a request"
 	case err == nil && resp.StatusCode == http.StatusOK:
 		f.OK, f.How = true, how
 	case err == nil && resp.StatusCode == http.StatusServiceUnavailable && two:

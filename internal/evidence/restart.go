@@ -103,3 +103,11 @@ var runtimeName = regexp.MustCompile(`^(runc|crun|youki|containerd|conmon|crio$|
 // IsRuntime reports whether a process name belongs to a container runtime, which terminates
 // containers for the kubelet.
 func IsRuntime(comm string) bool { return runtimeName.MatchString(comm) }
+
+// InheritsCPULimit reports whether the container's only CPU limit is its pod's limit. The kubelet
+// copies a pod-level limit to each container that has no limit.
+func (r Restart) InheritsCPULimit() bool {
+	const rounding = 0.001
+	pod, ok := r.PodCPULimit.Positive()
+	return ok && r.CPULimit.Or(pod) > pod-rounding
+}

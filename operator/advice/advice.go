@@ -100,8 +100,8 @@ type Advice struct {
 }
 
 // For returns the advice for a finding. It never fails, but gives less advice if the evidence is
-// sparse. A resolved finding gets no recommendation, except for lowering a limit that is far too
-// high. Advice on an unverified report is marked as unverified and has no commands.
+// sparse. A resolved finding gets no recommendation. No limit is ever lowered, because a pod's
+// evidence covers less than a week. Advice on an unverified report is marked as unverified and has no commands.
 func For(f Finding) Advice {
 	a := interpret(f)
 	a.Recommendations = harmless(f, a.Recommendations)
@@ -137,9 +137,6 @@ func throttle(f Finding) Advice {
 	a := Advice{Severity: Info, ReportedPercent: v.reported, ReportedPercentOfLimit: v.reportedOfLimit}
 	if f.Resolved || v.throttled == 0 {
 		a.Insights = append([]string{fmt.Sprintf("CPU throttling has ended: %.1f%% throttled", v.throttled)}, changed(f.LimitChange)...)
-		if r, ok := decrease(f, v); ok {
-			a.Recommendations = append(a.Recommendations, r)
-		}
 		return a
 	}
 	a.Insights = append(delayed(e), fmt.Sprintf("CPU throttling detected: %.1f%% throttled", v.throttled))
@@ -150,6 +147,7 @@ func throttle(f Finding) Advice {
 	default:
 		a.Insights = append(a.Insights, fmt.Sprintf("Metrics show %.0f%% usage, kernel shows %.0f%% throttled", *v.reported, v.throttled))
 	}
+	a.Insights = append(a.Insights, PodLimitInsights(e.PodLimit)...)
 	a.Insights = append(a.Insights, secondOpinions(e, v)...)
 	a.Insights = append(a.Insights, changed(f.LimitChange)...)
 	switch {
@@ -206,8 +204,14 @@ func nodeIsBusy(e *v1alpha1.Evidence) bool {
 // the load on the node. The exception is a limit that would take a large part of a large node.
 func limits(f Finding, v view) []Recommendation {
 	e := &f.Evidence
+	if f.inherits() {
+		return []Recommendation{{Action: IncreaseCPULimits, Confidence: Medium, Reason: InheritedLimit}}
+	}
 	all := largeNode(f, v)
 	if r, ok := raise(f, v); ok {
+		if e.PodLimit != nil {
+			r.Reason += " " + sharedLimit
+		}
 		all = append(all, r)
 	}
 	for _, r := range bursts(f, v) {

@@ -71,7 +71,14 @@ func Causes(f Finding) (all []Cause) {
 	}
 	if evidence.Optional(f.Evidence.ThrottlePercentage).AtLeast(minThrottled) == evidence.Yes {
 		throttled := Stopped(&f.Evidence)
-		add(ByLimit, throttled, throttle(f), "its CPU limit stopped it for %.0f ms of each second", 1000*throttled)
+		switch p := f.Evidence.PodLimit; {
+		case p == nil:
+			add(ByLimit, throttled, throttle(f), "its CPU limit stopped it for %.0f ms of each second", 1000*throttled)
+		case slices.Contains(p.Victims, f.ContainerName):
+			add(ByLimit, throttled, throttle(f), "its pod-level CPU limit throttled container %s for %.0f ms of each second, because container %s used most of that limit", f.ContainerName, 1000*throttled, p.Busiest)
+		default:
+			add(ByLimit, throttled, throttle(f), "its pod-level CPU limit throttled it for %.0f ms of each second", 1000*throttled)
+		}
 	}
 	if seconds := min(1, w.CPUWaitPerSecond().Or(0)); 100*seconds >= minCPUWait && w.CPUWait.Percent.AtLeast(minCPUWait) == evidence.Yes {
 		name, behind := ByNeighbour, ""

@@ -61,6 +61,9 @@ func (f *Finding) addCPU(c *event.CPU) {
 	e.ReportedCPUCores = round(c.ReportedCPUUsage, 4)
 	e.ReportedPercentOfLimit = round(c.ReportedPercentOfLimit, 2)
 	e.CPULimitCores = round(c.CPULimit, 4)
+	if p := c.PodLimit; p != nil {
+		e.PodLimit = podLimit(p.Busiest, p.Victims)
+	}
 	e.RecommendedCPULimitCores = round(c.RecommendedCPULimit, 4)
 	e.StartupCPULimitCores, e.RunningCPULimitCores = round(c.StartupCPULimit, 4), round(c.RunningCPULimit, 4)
 	e.RecommendedIsStep, e.Starting, e.NodeCPUs = c.RecommendedIsStep, c.Starting, event.Int64(c.NodeCPUs)

@@ -18,7 +18,7 @@ func probeFailure(f Finding, r evidence.Restart, d crashloop.Diagnosis) Advice {
 	switch {
 	case d.Cause == crashloop.CPULimit:
 		fix := raiseForProbe(r)
-		verdict = fmt.Sprintf("%s, so the CPU limit is the likely cause: %s", throttledMeanwhile(r), limitToSet(fix))
+		verdict = fmt.Sprintf("%s, so the CPU limit is the likely cause: %s", throttledMeanwhile(r), limitToSet(r, fix))
 		caveat, fix.Confidence = hangCaveat(r)
 		a.Recommendations = []Recommendation{fix}
 	case d.Cause == crashloop.Neighbor:
@@ -32,7 +32,7 @@ func probeFailure(f Finding, r evidence.Restart, d crashloop.Diagnosis) Advice {
 		a.Recommendations = starved(f).Recommendations
 	case d.Throttling == crashloop.Contributed:
 		fix := raiseForProbe(r)
-		verdict = fmt.Sprintf("%s, so the CPU limit likely contributed but may not be the only cause. To rule it out, %s", throttledMeanwhile(r), limitToSet(fix))
+		verdict = fmt.Sprintf("%s, so the CPU limit likely contributed but may not be the only cause. To rule it out, %s", throttledMeanwhile(r), limitToSet(r, fix))
 		caveat, _ = hangCaveat(r)
 		a.Recommendations = []Recommendation{fix}
 	case d.ApplicationAtFault():
@@ -80,6 +80,10 @@ func raiseForProbe(r evidence.Restart) Recommendation {
 	if r.Probe.Startup == evidence.Yes {
 		fix.Reason = "A higher limit shortens the start. If a slow start is acceptable, raise the startup probe's failureThreshold instead."
 	}
+	if r.InheritsCPULimit() { // The value is shown in the insight, so that nobody takes it for the container's limit.
+		fix.Reason = raisePodLimit + " " + fix.Reason
+		return fix
+	}
 	present := r.CPULimit.Or(0)
 	enough, ok := r.RecommendedCPULimit.Positive()
 	if ok && r.Guaranteed == evidence.Yes && limit.IsWhole(present) {
@@ -94,7 +98,13 @@ func raiseForProbe(r evidence.Restart) Recommendation {
 	return fix
 }
 
-func limitToSet(fix Recommendation) string {
+func limitToSet(r evidence.Restart, fix Recommendation) string {
+	if r.InheritsCPULimit() {
+		if enough := r.RecommendedCPULimit.Or(0); enough > r.PodCPULimit.Or(0) {
+			return "set the pod-level CPU limit to " + Quantity(enough)
+		}
+		return "raise the pod-level CPU limit"
+	}
 	if fix.SuggestedValue == "" {
 		return "raise the CPU limit"
 	}

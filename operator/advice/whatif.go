@@ -13,10 +13,6 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
-// farLess is the threshold for recommending a lower limit. The current limit must exceed the
-// recommended limit by this factor.
-const farLess = 1.5
-
 // raise suggests a higher limit. It returns false if the current limit is sufficient.
 func raise(f Finding, v view) (Recommendation, bool) {
 	e, p := &f.Evidence, f.Evidence.Prediction
@@ -40,12 +36,12 @@ func raise(f Finding, v view) (Recommendation, bool) {
 	case backlog:
 		r = Recommendation{Action: RaiseAndRemeasure, SuggestedValue: Quantity(*target), Confidence: Medium, Reason: limit.BacklogReason}
 	case p != nil && p.Outcome == event.OutcomePredicted:
-		r = predicted(f, IncreaseCPULimits)
+		r = predicted(f)
 	default:
 		r = withoutPrediction(e, v)
 	}
 	if sentence := startupSentence(e); sentence != "" && r.SuggestedValue != "" {
-		if r.Reason == limit.BacklogReason { // Omit the advice to run for a day, because a day of running shows nothing about the next startup.
+		if r.Reason == limit.BacklogReason { // Omit the advice to run for a week, because running shows nothing about the next startup.
 			r.Reason = limit.WaitingThreadsReason
 		}
 		r.Reason += " " + sentence
@@ -131,20 +127,13 @@ func ForReplicas(f Finding, shared Recommendation) []Recommendation {
 	default:
 		reason += "It is based on the replica that needs the most."
 	}
+	if f.Evidence.PodLimit != nil {
+		reason += " " + sharedLimit
+	}
 	at := max(0, slices.IndexFunc(all, Recommendation.SetsCPULimit))
 	return slices.Insert(slices.DeleteFunc(all, Recommendation.SetsCPULimit), at, Recommendation{
 		Action: shared.Action, SuggestedValue: shared.SuggestedValue, Confidence: shared.Confidence, Command: resizeCommand(f, shared.SuggestedValue), Reason: reason,
 	})
-}
-
-// decrease recommends a lower limit if the current limit is far too high.
-func decrease(f Finding, v view) (Recommendation, bool) {
-	e, p := &f.Evidence, f.Evidence.Prediction
-	if p == nil || p.Outcome != event.OutcomePredicted || e.RecommendedCPULimitCores == nil || v.limit == nil || *e.RecommendedCPULimitCores*farLess > *v.limit {
-		return Recommendation{}, false
-	}
-	r := predicted(f, DecreaseCPULimits)
-	return r, r.Predicted != nil
 }
 
 // atRecommended returns the prediction for the recommended limit, or nil.
@@ -160,9 +149,9 @@ func atRecommended(e *v1alpha1.Evidence) *v1alpha1.WhatIf {
 
 // predicted recommends the model's limit. It compares the measured share of throttled periods with the
 // prediction for that limit.
-func predicted(f Finding, action string) Recommendation {
+func predicted(f Finding) Recommendation {
 	e, p := &f.Evidence, f.Evidence.Prediction
-	r := Recommendation{Action: action, SuggestedValue: Quantity(*e.RecommendedCPULimitCores), Confidence: p.Confidence}
+	r := Recommendation{Action: IncreaseCPULimits, SuggestedValue: Quantity(*e.RecommendedCPULimitCores), Confidence: p.Confidence}
 	r.Command = resizeCommand(f, r.SuggestedValue)
 	r.Reason = fmt.Sprintf("The container is throttled in %s of %d periods", percent(p.ThrottleRatio), p.Periods)
 	if e.CPULimitCores != nil {

@@ -94,15 +94,7 @@ func TestAfterTheLimitChanged(t *testing.T) {
 		"CPU throttling has ended: 0.4% throttled",
 		"The limit went from 100m to 2000m: 95.0% of periods were throttled before, and 0.4% after. The prediction was 1.0% (likely 0.0% to 3.0%)",
 	}, a.Insights)
-	assert.Equal(t, []Recommendation{{
-		Action: DecreaseCPULimits, SuggestedValue: "700m", Confidence: High,
-		Reason:    "The container is throttled in 0.4% of 1200 periods at 2000m. At 700m, the prediction is 0.8% (likely 0.0% to 2.0%).",
-		Predicted: &Predicted{BeforeRatio: 0.004, AfterRatio: 0.008, Low: new(0.0), High: new(0.02)},
-		Command:   `kubectl patch pod web-0 --namespace shop --subresource resize --patch '{"spec":{"containers":[{"name":"app","resources":{"limits":{"cpu":"700m"},"requests":{"cpu":"700m"}}}]}}'`,
-	}}, a.Recommendations)
-
-	s.CPU.CPULimit = new(1.0)
-	assert.Empty(t, adviceOn(s).Recommendations, "a limit with a little room is left alone")
+	assert.Empty(t, a.Recommendations, "a pod's evidence covers less than a week, so no limit is lowered")
 
 	check.Predicted = nil
 	s.CPU.ThrottlePercentage, s.Resolved = 60, false

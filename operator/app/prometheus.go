@@ -48,6 +48,12 @@ func (o *prometheusOptions) check(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, strings.Join(strings.Fields(problem.What), " ")+"\n"+problem.Remedy, http.StatusServiceUnavailable)
 		return
 	}
+	if o.polling != nil {
+		if short := o.polling.CheckRetention(r.Context()); short != nil {
+			fmt.Fprintln(w, short.What+"\n"+short.Remedy)
+			return
+		}
+	}
 	fmt.Fprintln(w, "Prometheus answers the operator's queries")
 }
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/operator/why"
 )
 
@@ -56,7 +57,9 @@ func parse(r *http.Request, now time.Time) (q why.Question, _ *event.Problem) {
 	if q.Name == "" {
 		return reject("", "the name is missing")
 	}
-	q.Container = r.FormValue("container")
+	if q.Container = r.FormValue("container"); q.Container == limit.WholePod {
+		q.Container = ""
+	}
 	for field, at := range map[string]*time.Time{"start": &q.Start, "end": &q.End} {
 		var err error
 		if *at, err = time.Parse(time.RFC3339, r.FormValue(field)); err != nil {
@@ -95,20 +98,26 @@ func (h Why) answer(ctx context.Context, q why.Question, visible func(namespace 
 		a.Missing = missing
 		return a
 	}
-	fine := event.Record{}
+	fine, workload := event.Record{}, records
 	if worst, node, ok := why.Worst(records, q.Span); ok {
 		seconds, failed := h.Exporters.Records(ctx, &Query{
 			Namespace: q.Namespace, Pod: Pod{Name: worst.PodName, Node: node}, Container: worst.ContainerName,
 			Start: q.Start.Add(-why.Before), End: q.End, Step: time.Second,
 		})
 		missing = append(missing, failed...)
+		if worst.CPULimitInherited && q.Container != "" { // The other containers of the pod show who used up the limit.
+			ask.Container = ""
+			if all, _ := h.Exporters.Records(ctx, &ask); len(all) > 0 {
+				workload = all
+			}
+		}
 		if len(seconds) > 0 {
 			fine = seconds[0]
 		} else { // Without per-second values, the totals still show the cause.
 			fine = records[slices.IndexFunc(records, func(r event.Record) bool { return r.Node == node })]
 		}
 	}
-	a = why.Explain(fine, records, q.Span, visible)
+	a = why.Explain(fine, workload, q.Span, visible)
 	a.Missing = missing
 	if len(missing) > 0 && len(a.Causes) == 0 && a.KnownSeconds > 0 {
 		a.Summary = fmt.Sprintf("The cause is unknown. No delay of %s was found, but some exporters did not respond, so a delay on their nodes is not ruled out.", a.Pod)

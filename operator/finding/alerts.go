@@ -18,6 +18,9 @@ func Explains(w *v1alpha1.KernelWhisper, alert event.Signal) bool {
 		return false
 	}
 	container := cmp.Or(alert.ContainerName, alert.Alert.Container)
+	if alert.Alert.Cause == event.TypeCPUThrottle && alert.CPU != nil && alert.CPU.PodLimit != nil {
+		container = "" // The pod's finding explains the throttling of all containers that share its limit.
+	}
 	return slices.Contains(w.Status.Alerts, alert.Alert.Name) ||
 		string(w.Spec.SignalType) == alert.Alert.Cause && (container == "" || container == w.Spec.ContainerName)
 }

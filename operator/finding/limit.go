@@ -12,10 +12,11 @@ import (
 )
 
 // IsReplica reports whether w is a throttling finding about a replica of a workload. The finding
-// must be active, verified, and created by the operator.
+// must be active, verified, and created by the operator. It must be about a container's own limit or
+// about the pod-level limit.
 func IsReplica(w *v1alpha1.KernelWhisper) bool {
 	return w.Spec.SignalType == event.TypeCPUThrottle && w.Status.Phase == v1alpha1.Active && w.Spec.Source != v1alpha1.SourceManual &&
-		w.Spec.Workload != "" && w.Spec.ContainerName != "" && w.Spec.Evidence.CPULimitCores != nil && !w.Spec.Unverified
+		w.Spec.Workload != "" && (w.Spec.ContainerName == "") == (w.Spec.Evidence.PodLimit != nil) && w.Spec.Evidence.CPULimitCores != nil && !w.Spec.Unverified
 }
 
 // Container identifies a container of a workload.

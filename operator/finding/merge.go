@@ -130,8 +130,8 @@ func apply(w *v1alpha1.KernelWhisper, s event.Signal, crashLoop bool, now time.T
 		addLimitChange(st, *f.LimitChange)
 	}
 	if p := f.Evidence.Prediction; s.Resolved && p != nil && p.Outcome == event.OutcomePredicted {
-		// The problem has ended, so show the recommendations for the current, sufficient limit.
-		st.Recommendations, st.Reporter = advice.For(f).Recommendations, s.Reporter
+		// The problem has ended, so drop the recommendations and show the current, sufficient limit.
+		st.Recommendations, st.Reporter = nil, s.Reporter
 		st.SetColumns(f.Evidence.ThrottlePercentage, f.Evidence.CPULimitCores)
 	}
 	setSource(st, s.Source, !s.Resolved, observed)

@@ -42,7 +42,7 @@ func (p Pod) setMetadata(m *metav1.ObjectMeta, name string, s event.Signal) {
 // NeedsSpec reports whether the pod's resources must be looked up to give advice on the signal.
 // Only the exporter includes the resources in its reports.
 func NeedsSpec(s event.Signal) bool {
-	return s.CPU != nil && s.ContainerName != "" && (s.CPU.QOSClass == "" || s.CPU.CPURequest == nil)
+	return s.CPU != nil && s.CgroupPath == "" && (s.CPU.QOSClass == "" || s.CPU.CPURequest == nil)
 }
 
 // Complete returns the signals with their container's resources filled in from the pod's spec.
@@ -56,13 +56,23 @@ func (p Pod) Complete(signals []event.Signal) []event.Signal {
 		if !NeedsSpec(*s) {
 			continue
 		}
+		cpu, pod := *s.CPU, p.Spec.Spec.Resources
+		hasPodLimit := pod != nil && !pod.Limits.Cpu().IsZero()
 		c, sidecar := ContainerOf(p.Spec, s.ContainerName)
-		if c == nil {
+		var resources *corev1.ResourceRequirements
+		switch {
+		case c != nil:
+			resources = &c.Resources
+		case s.ContainerName == "" && s.Alert == nil && hasPodLimit:
+			resources = pod
+		default:
 			continue
 		}
-		cpu := *s.CPU
+		if hasPodLimit && cpu.PodLimit == nil && (c == nil || c.Resources.Limits.Cpu().IsZero()) {
+			cpu.PodLimit = &event.PodLimit{}
+		}
 		cpu.QOSClass, cpu.Sidecar = string(p.Spec.Status.QOSClass), sidecar
-		cpu.CPURequest = new(c.Resources.Requests.Cpu().AsApproximateFloat64())
+		cpu.CPURequest = new(resources.Requests.Cpu().AsApproximateFloat64())
 		s.CPU = &cpu
 	}
 	return signals

@@ -76,7 +76,11 @@ func (r *Recorder) whisper(ctx context.Context, w *v1alpha1.KernelWhisper) {
 	}
 	log.InfoContext(ctx, found, append(fields, evidence(&w.Spec.Evidence)...)...)
 	if c := w.Status.Columns; c.Throttled != "" && c.SetTo != "" && c.Limit != "" {
-		found = fmt.Sprintf("Throttled in %s of periods at a CPU limit of %s; set it to %s", c.Throttled, c.Limit, c.SetTo)
+		limit := "CPU limit"
+		if w.Spec.Evidence.PodLimit != nil {
+			limit = "pod-level CPU limit"
+		}
+		found = fmt.Sprintf("Throttled in %s of periods at a %s of %s; set it to %s", c.Throttled, limit, c.Limit, c.SetTo)
 	}
 	r.event(ctx, regarding, related, eventType(w.Spec.Severity), "KernelWhisper", "Observe", found)
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/identity"
 	cpulimit "github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
+	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/ranking"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
@@ -116,25 +117,28 @@ type row struct {
 type limit struct {
 	v1alpha1.Columns
 	ID, Container string
-	Resolved      bool
-	Unverified    bool
-	Pods          int                       // number of replicas, or of pods with a finding
-	Preferred     []v1alpha1.Recommendation // fixes to consider before the limit
-	Reason        string
-	Command       string
-	Effect        string // what Command changes
-	Neighbours    string // whether other containers needed the CPU
-	Measured      string // the age of the evidence
-	Bars          []bar
-	Affected      []finding // the findings of the throttled pods
-	Forwards      []string  // port-forward commands to run before opening the links to the exporters
-	Evidence      []string
-	Others        []v1alpha1.Recommendation
-	Patch         string
-	Dashboard     string
-	since         *metav1.Time
-	lower         bool // The limit is higher than needed.
-	pods          map[string]bool
+	podLevel      bool // The limit is the pod-level limit.
+	// Sharing says which container uses up a pod-level limit, and which containers are its victims.
+	Sharing    []string
+	Resolved   bool
+	Unverified bool
+	Pods       int                       // number of replicas, or of pods with a finding
+	Preferred  []v1alpha1.Recommendation // fixes to consider before the limit
+	Reason     string
+	Command    string
+	Effect     string // what Command changes
+	Neighbours string // whether other containers needed the CPU
+	Measured   string // the age of the evidence
+	Bars       []bar
+	Affected   []finding // the findings of the throttled pods
+	Forwards   []string  // port-forward commands to run before opening the links to the exporters
+	Evidence   []string
+	Others     []v1alpha1.Recommendation
+	Patch      string
+	Dashboard  string
+	since      *metav1.Time
+	lower      bool // The limit is higher than needed.
+	pods       map[string]bool
 }
 
 // bar is the share of throttled periods at a CPU limit.
@@ -259,6 +263,9 @@ func (v *view) row(w *ranking.Workload) row {
 		ID: url.PathEscape(w.Namespace) + "/" + url.PathEscape(w.Name), Namespace: w.Namespace, Kind: w.Kind, Name: w.Name, Severity: severityOf(w),
 		InNamespace: query{Namespace: w.Namespace, Resolved: v.Resolved, Page: 1}.url(),
 	}
+	if slices.ContainsFunc(v.Rows, func(other row) bool { return other.ID == r.ID }) { // Workloads of different kinds can have the same name.
+		r.ID += "/" + url.PathEscape(w.Kind)
+	}
 	for _, l := range w.Limits {
 		r.Limits = append(r.Limits, v.limit(l))
 	}
@@ -294,7 +301,7 @@ func (v *view) row(w *ranking.Workload) row {
 	for i, l := range r.Limits {
 		l.ID, l.Neighbours = fmt.Sprintf("%s/%d", r.ID, i), ranking.Neighbours(about(w, l.Container))
 		for j := range r.Findings { // Show only one recommended CPU limit per container.
-			if f := &r.Findings[j]; f.Spec.ContainerName == l.Container && l.SetTo != "" && !l.Resolved && !l.Unverified {
+			if f := &r.Findings[j]; advice.LimitOwner(f.KernelWhisper) == l.Container && l.SetTo != "" && !l.Resolved && !l.Unverified {
 				f.Recommendations = slices.DeleteFunc(slices.Clone(f.Recommendations), v1alpha1.Recommendation.SetsCPULimit)
 			}
 		}
@@ -352,6 +359,7 @@ func (v *view) limit(w *v1alpha1.WorkloadWhisper) *limit {
 	e := &w.Spec.Evidence
 	l := v.newLimit(w.Spec.ContainerName, w.Status.FindingStatus, w.Spec.Unverified, e.Curve, e.ThrottlePercentage, e.CPULimitCores)
 	l.lower, l.Patch, l.Evidence = w.Spec.Finding == v1alpha1.LimitTooHigh, w.Status.Patch, slices.Clone(w.Spec.Insights)
+	l.podLevel, l.Sharing = w.Spec.ContainerName == "", advice.PodLimitInsights(e.PodLimit)
 	if e.Replicas != nil {
 		l.Pods = int(*e.Replicas)
 	}
@@ -369,11 +377,11 @@ func (v *view) newLimit(container string, st v1alpha1.FindingStatus, unverified 
 	}
 	l := &limit{Columns: st.Columns, Container: container, Resolved: st.Phase == v1alpha1.Resolved, Unverified: unverified, since: st.FirstSeen, pods: map[string]bool{}}
 	l.Measured = v.ago(st.LastSeen)
-	advice := v1alpha1.ForCPULimit(st.Recommendations)
+	main := v1alpha1.ForCPULimit(st.Recommendations)
 	l.Preferred = ranking.Preferred(st.Recommendations)
 	for i := len(l.Preferred); i < len(st.Recommendations); i++ {
 		r := &st.Recommendations[i]
-		if r == advice && r.SuggestedValue == l.SetTo {
+		if r == main && r.SuggestedValue == l.SetTo {
 			l.Reason, l.Command, l.Effect = r.Reason, r.Command, workload.Effect(*r)
 			curve = v1alpha1.WithPrediction(curve, r)
 		} else if len(l.Others) < maxChanges {
@@ -397,9 +405,9 @@ func (v *view) newLimit(container string, st v1alpha1.FindingStatus, unverified 
 
 // addPod adds a throttled pod to the row, under the limit of the pod's container.
 func (v *view) addPod(r *row, k *v1alpha1.KernelWhisper) {
-	f := v.finding(k)
+	f, container := v.finding(k), advice.LimitOwner(k)
 	i := slices.IndexFunc(r.Limits, func(l *limit) bool {
-		return l.Container == k.Spec.ContainerName && l.Unverified == k.Spec.Unverified && (f.Resolved || !l.Resolved)
+		return l.Container == container && l.Unverified == k.Spec.Unverified && (f.Resolved || !l.Resolved)
 	})
 	if i < 0 {
 		e := &k.Spec.Evidence
@@ -408,7 +416,10 @@ func (v *view) addPod(r *row, k *v1alpha1.KernelWhisper) {
 			curve = append(curve, v1alpha1.CurvePoint{LimitCores: p.LimitCores, ThrottlePercentage: 100 * p.ThrottleRatio})
 		}
 		i = len(r.Limits)
-		r.Limits = append(r.Limits, v.newLimit(k.Spec.ContainerName, k.Status.FindingStatus, k.Spec.Unverified, curve, e.ThrottlePercentage, e.CPULimitCores))
+		r.Limits = append(r.Limits, v.newLimit(container, k.Status.FindingStatus, k.Spec.Unverified, curve, e.ThrottlePercentage, e.CPULimitCores))
+	}
+	if l, shared := r.Limits[i], k.Spec.Evidence.PodLimit; shared != nil && len(l.Sharing) == 0 {
+		l.podLevel, l.Sharing = true, advice.PodLimitInsights(shared)
 	}
 	r.Limits[i].add(f)
 }
@@ -440,7 +451,10 @@ func (l *limit) add(f finding) {
 // Title returns the heading with the recommended limit.
 func (l *limit) Title() string {
 	of := "the CPU limit"
-	if l.Container != "" {
+	switch {
+	case l.podLevel:
+		of = "the pod-level CPU limit"
+	case l.Container != "":
 		of += " of container " + l.Container
 	}
 	switch {

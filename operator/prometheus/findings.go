@@ -147,6 +147,8 @@ func (p *Poller) end(c container, r workload.Report, v verdict, m *measurements,
 		wait = beginsAfter
 	case m.budgetOff, v.raised && v.fits: // A user has fixed the problem, so resolve it at once.
 		wait = 0
+	case m.inherits, v.active == v1alpha1.LimitTooHigh && !w.Spec.Evidence.WeekCovered: // The stored advice is not safe to follow.
+		wait = 0
 	}
 	if !p.lasts(c, "", wait, now) {
 		return nil
@@ -201,7 +203,7 @@ func outdated(w *v1alpha1.WorkloadWhisper, m *measurements, now time.Time) bool 
 	}
 	return age(w, now) >= maxAge || differ(e.CPULimitCores, m.CPULimitCores, 0.02) ||
 		differ(cmp.Or(e.NeededCPULimitCores, e.NextCPULimitCores), m.NeededCPULimitCores, 0) || differ(e.RunningCPULimitCores, m.RunningCPULimitCores, 0) ||
-		e.RecommendedIsStep != m.RecommendedIsStep || e.StartupOnly != m.StartupOnly
+		e.RecommendedIsStep != m.RecommendedIsStep || e.StartupOnly != m.StartupOnly || e.WeekCovered != m.WeekCovered
 }
 
 // age returns the time since the finding in w was last written.

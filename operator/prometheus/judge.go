@@ -5,6 +5,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
@@ -36,7 +37,7 @@ func (m *measurements) judge(w *v1alpha1.WorkloadWhisper) verdict {
 		v.active, v.raised = w.Spec.Finding, before != nil && !covers(*before, current)
 		m.keep(w.Spec.Evidence)
 	}
-	if current == 0 || m.budgetOff {
+	if current == 0 || m.budgetOff || m.inherits {
 		return v
 	}
 	stillTooLow := !v.raised && (v.active == v1alpha1.LimitTooLow || v.active == v1alpha1.LimitUntold)
@@ -79,7 +80,7 @@ func covers(cores, other float64) bool { return cores >= other || event.SameLimi
 func (m *measurements) mayLower() bool {
 	stricterBudget := m.UnappliedBudgetPercentage != nil && *m.UnappliedBudgetPercentage < value(m.BudgetPercentage)
 	step := m.RecommendedIsStep || slices.ContainsFunc(m.recorded, func(r recommendation) bool { return r.step })
-	return m.knownHours >= workload.Day && !m.recentBacklog && !step && !stricterBudget
+	return m.WeekCovered && m.knownHours >= limit.WeekHours && !m.recentBacklog && !step && !stricterBudget
 }
 
 // negligible reports whether the throttling at the current limit is known to cost almost no time.
@@ -118,6 +119,9 @@ func (m *measurements) keep(e v1alpha1.WorkloadEvidence) {
 // in.
 func (m *measurements) evidence(finding v1alpha1.Finding) v1alpha1.WorkloadEvidence {
 	e := m.WorkloadEvidence
+	if m.podLevel {
+		e.PodLimit = advice.PodLimitOf(m.sharers, m.heirs)
+	}
 	if e.NeededMemoryRequestBytes != nil {
 		e.NeededMemoryLimitBytes = new(memoryMargin * *e.NeededMemoryRequestBytes)
 	}

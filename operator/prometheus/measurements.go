@@ -10,7 +10,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
-// container is a container of a workload.
+// container is a container of a workload. An empty name stands for the pod-level limit.
 type container struct{ namespace, kind, workload, name string }
 
 // owner returns the container's workload.
@@ -25,6 +25,11 @@ type measurements struct {
 	// separate entries.
 	present, recorded []recommendation
 	stepCores         float64 // the highest provisional limit in m.present
+
+	podLevel bool           // whether the measurements are about a pod-level limit
+	sharers  []limit.Sharer // the containers that share the pod-level limit
+	heirs    []string       // the containers that inherit the pod-level limit
+	inherits bool           // whether the container's only limit is the pod-level limit
 
 	budgetOff       bool
 	requestedBudget *float64 // in percent; nil for the default

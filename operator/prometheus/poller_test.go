@@ -263,3 +263,17 @@ func TestMissingSeriesDoNotResolveFindings(t *testing.T) {
 	assert.False(t, p.lasts(c, "", endsAfter, now.Add(time.Hour)))
 	assert.True(t, p.lasts(c, "", endsAfter, now.Add(time.Hour+endsAfter)))
 }
+
+// An earlier release recommended a lower limit after a day. Such a finding ends with the first poll.
+func TestALowerLimitWithoutAWeekIsWithdrawn(t *testing.T) {
+	b := newBed(t)
+	b.limit, b.enough = 4, 1
+	r := container{"shop", "Deployment", "web", "app"}.report()
+	r.Finding, r.Firing = v1alpha1.LimitTooHigh, true
+	r.Evidence = v1alpha1.WorkloadEvidence{ThrottlePercentage: new(0.0), CPULimitCores: new(4.0), NeededCPULimitCores: new(1.0), ObservedHours: new(25.0)}
+	require.NoError(t, b.dir.AcceptWorkload(t.Context(), r))
+	b.pass(1, nil)
+	assert.Equal(t, "LimitTooHigh Resolved", b.phase)
+	b.pass(5, nil)
+	assert.Equal(t, "LimitTooHigh Resolved", b.phase)
+}

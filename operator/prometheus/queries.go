@@ -52,7 +52,7 @@ func (s selection) containers() []query {
 }
 
 // deciding returns the remaining queries that decide whether a finding begins or ends. The first
-// three queries work without the recording rules.
+// four queries work without the recording rules.
 func (s selection) deciding() []query {
 	recommended, current := s.metric("cpu_recommended_limit_cores"), s.record("cpu_limit_cores:min")
 	byPhase := s.metric("cpu_recommended_limit_by_phase_cores") + " or label_replace(" + recommended + " unless on (" + byPod + ") " +
@@ -66,6 +66,7 @@ func (s selection) deciding() []query {
 			}},
 		{about: "steps", expr: "max by (" + byContainer + ") (" + s.withWorkload(recommended+" and on ("+byPod+") "+s.metric("cpu_recommended_limit_is_step")) + ")",
 			take: func(m *measurements, v *model.Sample) { m.stepCores = value(inRange(v, workload.MaxCores)) }},
+		{about: "inherited limits", expr: s.ofReplicas("max", "cpu_limit_inherited"), take: func(m *measurements, _ *model.Sample) { m.inherits = true }},
 		{about: "budgets", perOwner: true, expr: "group by (" + byOwner + ", budget) (" + s.metric("operator_workload_throttle_budget") + ")",
 			take: func(m *measurements, v *model.Sample) {
 				m.budgetOff, m.requestedBudget = v.Metric["budget"] == "off", budgetOf(v)
@@ -90,8 +91,11 @@ func (s selection) deciding() []query {
 			take: func(m *measurements, _ *model.Sample) { m.recentBacklog = true }},
 		{about: "known hours", expr: s.week("count_over_time", "cpu_limit_known_periods:increase1h") + " or " + s.week("count_over_time", "cpu_limit_needed_cores:quantile1h", `phase="running"`),
 			take: func(m *measurements, v *model.Sample) { m.knownHours = float64(v.Value) }},
-		{about: "observed hours", expr: s.week("count_over_time", "cpu_usage_cores:max1h"),
+		// The rules count the hours, because a central store can have more history than the server that
+		// computed the recommended limit. The rules of the previous release don't count them.
+		{about: "observed hours", expr: s.observedHours() + " or " + s.storedHours(),
 			take: func(m *measurements, v *model.Sample) { m.ObservedHours = new(float64(v.Value)) }},
+		{about: "covered week", expr: s.coveredWeek(), take: func(m *measurements, _ *model.Sample) { m.WeekCovered = true }},
 	}
 }
 

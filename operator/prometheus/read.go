@@ -15,7 +15,8 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
-// Workload is a container of a workload with its measurements.
+// Workload is a container of a workload with its measurements. Container is empty for a pod-level
+// limit.
 type Workload struct {
 	Namespace, Kind, Name, Container string
 	Evidence                         v1alpha1.WorkloadEvidence
@@ -43,6 +44,9 @@ func (c *Client) workloads(ctx context.Context, of cluster, namespace string, at
 	found, err := c.read(ctx, selectSeries(of, namespace, time.Hour), at, nil, nil)
 	var all []Workload
 	for id, m := range found {
+		if m.inherits {
+			continue
+		}
 		m.judge(nil) // The call to judge sets StartupOnly as a side effect.
 		all = append(all, Workload{id.namespace, id.kind, id.workload, id.name, m.evidence("")})
 	}
@@ -111,7 +115,7 @@ func (r reader) run(ctx context.Context, at time.Time, into map[container]*measu
 		for _, v := range found {
 			id := container{string(v.Metric["namespace"]), string(v.Metric["workload_kind"]), string(v.Metric["workload"]), string(v.Metric["container"])}
 			if q.discovers && into[id] == nil && id.report().Validate() == nil {
-				into[id] = &measurements{}
+				into[id] = &measurements{podLevel: id.name == ""}
 			}
 			if q.perOwner {
 				byOwner[id.owner()] = v
@@ -151,6 +155,9 @@ func (r reader) details(ctx context.Context, s selection, at time.Time, some map
 	for _, m := range some {
 		m.takeCounts()
 		m.detailed = true
+	}
+	if err := runFor(func(m *measurements) bool { return m.podLevel }, selection.sharers); err != nil {
+		return err
 	}
 	young := func(m *measurements) bool { return value(m.ObservedHours) < 2 }
 	return runFor(young, func(s selection) []query { return []query{s.lastHour()} })

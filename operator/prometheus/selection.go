@@ -17,8 +17,8 @@ const (
 )
 
 // maxNames is the maximum length in bytes of a list of names in a query. A query repeats a list up
-// to eight times, and proxies accept URLs of up to 8 kB.
-const maxNames = 450
+// to fourteen times, and proxies accept URLs of up to 8 kB.
+const maxNames = 280
 
 // selection selects the series of a cluster and a namespace, and builds the parts of queries.
 type selection struct {

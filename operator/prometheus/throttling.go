@@ -7,8 +7,10 @@ import (
 	"time"
 
 	"github.com/prometheus/common/model"
+	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
@@ -36,10 +38,11 @@ func (s selection) throttling(window time.Duration) []query {
 	increase := func(name string) string { return "increase(" + s.metric(name) + over + ")" }
 	// For a replica that started and ended within the window, use the counter's last value.
 	// increase() would miss everything before the first scrape, which is most of a short run.
-	total := func(name string) string {
+	growth := func(name string) string {
 		counter := s.metric(name)
-		return aggregate("sum", "max_over_time("+counter+over+") unless "+counter+" unless "+counter+" offset "+model.Duration(window).String()+" or "+increase(name))
+		return "(max_over_time(" + counter + over + ") unless " + counter + " unless " + counter + " offset " + model.Duration(window).String() + " or " + increase(name) + ")"
 	}
+	total := func(name string) string { return aggregate("sum", growth(name)) }
 	firstSample := "min_over_time(timestamp(" + limits + ")" + strings.TrimSuffix(over, "]") + ":" + model.Duration(spanStep).String() + "])"
 	all := []query{
 		{about: "measured time", expr: "time() - " + aggregate("min", firstSample), take: func(m *measurements, v *model.Sample) {
@@ -49,14 +52,14 @@ func (s selection) throttling(window time.Duration) []query {
 			}
 			m.PeriodSeconds = new(float64(int(seconds)))
 		}},
-		{about: "throttling", expr: total("cpu_periods_total"), take: func(m *measurements, v *model.Sample) { m.counts.periods = float64(v.Value) }},
-		{about: "throttling", expr: total("cpu_throttled_periods_total"), take: func(m *measurements, v *model.Sample) { m.counts.throttledPeriods = float64(v.Value) }},
+		{about: "throttling", expr: aggregate("sum", s.effective("periods_total", window, growth)), take: func(m *measurements, v *model.Sample) { m.counts.periods = float64(v.Value) }},
+		{about: "throttling", expr: aggregate("sum", s.effective("throttled_periods_total", window, growth)), take: func(m *measurements, v *model.Sample) { m.counts.throttledPeriods = float64(v.Value) }},
 		{about: "throttled time", expr: total("cpu_throttled_seconds_total"), optional: true,
 			take: func(m *measurements, v *model.Sample) { m.counts.throttledSeconds = new(float64(v.Value)) }},
 		{about: "CPU time", expr: total("cpu_usage_seconds_total"), optional: true,
 			take: func(m *measurements, v *model.Sample) { m.counts.usedSeconds = new(float64(v.Value)) }},
 		{about: "most throttled pod", optional: true,
-			expr: "topk by (" + byContainer + ", limit) (1, (100 * (" + increase("cpu_throttled_periods_total") + " > 0) / (" + increase("cpu_periods_total") + " > 0) and " + limits + ")" + withLimit + ")",
+			expr: "topk by (" + byContainer + ", limit) (1, (100 * (" + s.effective("throttled_periods_total", window, increase) + " > 0) / (" + s.effective("periods_total", window, increase) + " > 0) and " + limits + ")" + withLimit + ")",
 			take: func(m *measurements, v *model.Sample) {
 				m.WorstPod, m.WorstThrottlePercentage = string(v.Metric["pod"]), percentage(float64(v.Value))
 			}},
@@ -69,6 +72,40 @@ func (s selection) throttling(window time.Duration) []query {
 		}
 	}
 	return all
+}
+
+// effective applies a function to the effective variant of a counter of periods, such as
+// cpu_effective_periods_total for "periods_total". It uses the raw counter for replicas that have no
+// effective counter, or got it only during the window because their exporter was upgraded.
+func (s selection) effective(counter string, window time.Duration, apply func(name string) string) string {
+	raw, effective, before := "cpu_"+counter, "cpu_effective_"+counter, " offset "+model.Duration(window).String()
+	upgraded := s.metric(raw) + before + " unless on (" + byPod + ") " + s.metric(effective) + before
+	return "(" + apply(effective) + " unless on (" + byPod + ") (" + upgraded + ") or on (" + byPod + ") " + apply(raw) + ")"
+}
+
+// sharers returns the queries for the containers that share a pod-level limit. The container's name
+// moves to the label "sharer", so that the results belong to the pod's measurements.
+func (s selection) sharers() []query {
+	increase := func(name string) string { return "increase(" + s.metric(name, `container!=""`) + span(s.window) + ")" }
+	sum := func(series string) string {
+		return "sum by (" + byOwner + ", sharer) (label_replace(" + s.withWorkload(series) + `, "sharer", "$1", "container", "(.+)"))`
+	}
+	return []query{
+		{about: "containers of the pod", optional: true, expr: sum(increase("cpu_usage_seconds_total")), take: func(m *measurements, v *model.Sample) {
+			if name := string(v.Metric["sharer"]); len(validation.IsDNS1123Label(name)) == 0 {
+				m.sharers = append(m.sharers, limit.Sharer{Name: name, Usage: float64(v.Value)})
+			}
+		}},
+		{about: "containers of the pod", optional: true, expr: sum(s.latest(s.metric("cpu_limit_inherited"))),
+			take: func(m *measurements, v *model.Sample) { m.heirs = append(m.heirs, string(v.Metric["sharer"])) }},
+		{about: "containers of the pod", optional: true,
+			expr: sum(increase("cpu_effective_throttled_periods_total")) + " / (" + sum(increase("cpu_periods_total")) + " > 0)",
+			take: func(m *measurements, v *model.Sample) {
+				if i := slices.IndexFunc(m.sharers, func(c limit.Sharer) bool { return c.Name == string(v.Metric["sharer"]) }); i >= 0 {
+					m.sharers[i].Throttled = float64(v.Value)
+				}
+			}},
+	}
 }
 
 // takeCounts computes the share of throttled periods from m.counts.

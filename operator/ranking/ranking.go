@@ -91,26 +91,35 @@ type Workload struct {
 
 // Group returns the workloads of all findings, the worst first.
 func Group(whispers []*v1alpha1.KernelWhisper, limits []*v1alpha1.WorkloadWhisper) []*Workload {
-	type name struct{ namespace, name string }
+	type name struct{ namespace, kind, name string }
 	known := map[name]*Workload{}
-	of := func(namespace, workload string) *Workload {
-		n := name{namespace, workload}
+	// kinds holds the first kind that is known for each name. It applies to findings without a kind.
+	kinds := map[name]string{}
+	of := func(namespace, kind, workload string) *Workload {
+		anyKind := name{namespace, "", workload}
+		kind = cmp.Or(kind, kinds[anyKind])
+		kinds[anyKind] = cmp.Or(kinds[anyKind], kind)
+		n := name{namespace, strings.ToLower(kind), workload}
 		if known[n] == nil {
-			known[n] = &Workload{Namespace: namespace, Name: workload}
+			known[n] = &Workload{Namespace: namespace, Kind: kind, Name: workload}
 		}
 		return known[n]
 	}
 	for _, l := range limits {
-		w := of(l.Namespace, l.Spec.WorkloadName)
-		w.Kind, w.Limits = l.Spec.WorkloadKind, append(w.Limits, l)
+		w := of(l.Namespace, l.Spec.WorkloadKind, l.Spec.WorkloadName)
+		w.Limits = append(w.Limits, l)
 	}
 	harm := make(map[*v1alpha1.KernelWhisper]float64, len(whispers))
-	for _, k := range whispers {
-		kind, owner := ownerAmong(limits, k)
-		w := of(k.Namespace, cmp.Or(k.Spec.CgroupPath, owner))
-		w.Kind = cmp.Or(w.Kind, kind)
-		harm[k] = Harm(k)
-		w.Whispers, w.Harm = append(w.Whispers, k), max(w.Harm, harm[k])
+	for _, withKind := range []bool{true, false} {
+		for _, k := range whispers {
+			if strings.Contains(k.Spec.Workload, "/") != withKind {
+				continue
+			}
+			kind, owner := ownerAmong(limits, k)
+			w := of(k.Namespace, kind, cmp.Or(k.Spec.CgroupPath, owner))
+			harm[k] = Harm(k)
+			w.Whispers, w.Harm = append(w.Whispers, k), max(w.Harm, harm[k])
+		}
 	}
 	all := make([]*Workload, 0, len(known))
 	for _, w := range known {
@@ -127,7 +136,7 @@ func Group(whispers []*v1alpha1.KernelWhisper, limits []*v1alpha1.WorkloadWhispe
 	}
 	slices.SortFunc(all, func(a, b *Workload) int {
 		return cmp.Or(cmp.Compare(b.Harm, a.Harm), cmp.Compare(len(b.Whispers), len(a.Whispers)),
-			strings.Compare(a.Namespace, b.Namespace), strings.Compare(a.Name, b.Name))
+			strings.Compare(a.Namespace, b.Namespace), strings.Compare(a.Name, b.Name), strings.Compare(a.Kind, b.Kind))
 	})
 	return all
 }

@@ -107,3 +107,22 @@ func TestGroup(t *testing.T) {
 	all = Group([]*v1alpha1.KernelWhisper{whisper("useful-0", "info", time.Minute, throttled(50, new(0.0)))}, []*v1alpha1.WorkloadWhisper{limit("useful", 50), limit("unknown", 20)})
 	assert.Equal(t, "unknown", all[0].Name)
 }
+
+func TestGroupRespectsTheKind(t *testing.T) {
+	limit := func(kind string) *v1alpha1.WorkloadWhisper {
+		return &v1alpha1.WorkloadWhisper{Spec: v1alpha1.WorkloadWhisperSpec{WorkloadKind: kind, WorkloadName: "redis"}}
+	}
+	pod := func(name, workload string) *v1alpha1.KernelWhisper {
+		return &v1alpha1.KernelWhisper{Spec: v1alpha1.KernelWhisperSpec{PodName: name, Workload: workload}}
+	}
+	pods := map[string][]string{}
+	for _, w := range Group(
+		[]*v1alpha1.KernelWhisper{pod("web-1", ""), pod("web-0", "statefulset/web"), pod("redis-0", "statefulset/redis"), pod("redis-7d4b9c5f6-x2x4q", "deployment/redis")},
+		[]*v1alpha1.WorkloadWhisper{limit("Deployment"), limit("StatefulSet")},
+	) {
+		for _, k := range w.Whispers {
+			pods[w.Kind+"/"+w.Name] = append(pods[w.Kind+"/"+w.Name], k.Spec.PodName)
+		}
+	}
+	assert.Equal(t, map[string][]string{"Deployment/redis": {"redis-7d4b9c5f6-x2x4q"}, "StatefulSet/redis": {"redis-0"}, "statefulset/web": {"web-0", "web-1"}}, pods)
+}

@@ -47,13 +47,13 @@ func (s *storage) starved(ctx context.Context, r workload.Report) bool {
 	return slices.ContainsFunc(whispers, func(o runtime.Object) bool {
 		w, ok := o.(*v1alpha1.KernelWhisper)
 		return ok && w.Spec.SignalType == event.TypeCPUStarvation && w.Status.Phase == v1alpha1.Active &&
-			w.Spec.Workload == strings.ToLower(r.Kind)+"/"+r.Name && (w.Spec.ContainerName == r.Container || w.Spec.ContainerName == "")
+			w.Spec.Workload == strings.ToLower(r.Kind)+"/"+r.Name && (w.Spec.ContainerName == r.Container || w.Spec.ContainerName == "" || r.Container == "")
 	})
 }
 
 // recommendsResources reports whether the advice on a signal must be checked against the pod's spec.
 func recommendsResources(s event.Signal) bool {
-	return s.ContainerName != "" && (s.CPU != nil || s.Type == event.TypeMemoryPressure)
+	return s.ContainerName != "" && (s.CPU != nil || s.Type == event.TypeMemoryPressure) || s.CPU != nil && s.CPU.PodLimit != nil
 }
 
 // CheckAdvice adjusts a finding's recommendations to the pod's actual configuration in the cluster.

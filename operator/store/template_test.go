@@ -86,7 +86,7 @@ func clusterWith(t *testing.T, objects []string, unreadable string, err error) *
 // is based on a week of data.
 func needing(t *testing.T, change func(*workload.Report)) workload.Report {
 	t.Helper()
-	r := alert(t, workload.AlertTooLow, map[string]string{"throttle_percentage": "40", "limit_cores": "0.5", "needed_limit_cores": "1.2", "observed_hours": "168"})
+	r := alert(t, workload.AlertTooLow, map[string]string{"throttle_percentage": "40", "limit_cores": "0.5", "needed_limit_cores": "1.2", "observed_hours": "168", "week_covered": "1"})
 	if change != nil {
 		change(&r)
 	}
@@ -154,7 +154,6 @@ func TestCommandForTheCPULimit(t *testing.T) {
 
 		"within a pod-level limit": {objects: []string{web(app(burstable) + ", resources: {limits: {cpu: 2}}")}, flags: limit},
 		"above a pod-level limit":  {objects: []string{web(app(burstable) + ", resources: {limits: {cpu: 1}}")}, says: "from 1000m to 1700m", patch: "      resources:\n        limits:\n          cpu: 1700m"},
-		"only a pod-level limit":   {objects: []string{web(app("{}") + ", resources: {limits: {cpu: 500m}}")}, says: "no CPU limit of its own"},
 
 		"a node with room":      {objects: []string{web(app(guaranteed)), podOfWeb(app(guaranteed), ""), node("small", "2")}, flags: both},
 		"a small node":          {objects: []string{web(app(guaranteed)), podOfWeb(app(guaranteed), ""), node("small", "1"), node("large", "8")}, says: "Node small has 1000m"},
@@ -235,14 +234,16 @@ func TestRequestsAndMemory(t *testing.T) {
 			r.Evidence.NeededMemoryLimitBytes = nil
 		},
 			[]string{"--requests=cpu=500m", "--requests=memory=1023Mi"}},
-		"less memory":                       {[]string{plain}, memory(600, never), []string{"--limits=memory=750Mi", "--requests=memory=612Mi"}},
-		"no less memory after a hit":        {[]string{plain}, memory(100, new(int64(1))), nil},
-		"no less memory without data":       {[]string{plain}, memory(100, nil), nil},
-		"no less memory after OOM kill":     {[]string{plain, podOfWeb(app(burstable), "containerStatuses: [{name: app, lastState: {terminated: {reason: OOMKilled}}}]")}, memory(100, never), nil},
-		"a defaulted memory request":        {[]string{web(app("{limits: {cpu: 500m, memory: 1G}, requests: {cpu: 100m}}"))}, memory(1000, nil), []string{"--limits=memory=1250Mi --requests=memory=1G"}},
-		"a maximum of memory":               {[]string{web(app(guaranteed)), limitRange("{type: Container, max: {memory: 1100Mi}}")}, memory(1000, nil), []string{"--limits=memory=1100Mi --requests=memory=1100Mi"}},
-		"more memory than a node has":       {[]string{web(app(guaranteed)), node("small", "8")}, memory(2000, nil), []string{"2500Mi"}},
-		"memory of a VerticalPodAutoscaler": {[]string{plain, vertical("resourcePolicy: {containerPolicies: [{containerName: app, controlledResources: [memory]}]}")}, memory(1000, nil), nil},
+		"no lower memory limit":                      {[]string{plain}, memory(600, never), []string{"--requests=memory=612Mi"}},
+		"a lower memory request, but the same limit": {[]string{plain}, memory(100, never), []string{"--requests=memory=112Mi"}},
+		"no less memory for a Guaranteed pod":        {[]string{web(app(guaranteed))}, memory(100, never), nil},
+		"no less memory after a hit":                 {[]string{plain}, memory(100, new(int64(1))), nil},
+		"no less memory without data":                {[]string{plain}, memory(100, nil), nil},
+		"no less memory after OOM kill":              {[]string{plain, podOfWeb(app(burstable), "containerStatuses: [{name: app, lastState: {terminated: {reason: OOMKilled}}}]")}, memory(100, never), nil},
+		"a defaulted memory request":                 {[]string{web(app("{limits: {cpu: 500m, memory: 1G}, requests: {cpu: 100m}}"))}, memory(1000, nil), []string{"--limits=memory=1250Mi --requests=memory=1G"}},
+		"a maximum of memory":                        {[]string{web(app(guaranteed)), limitRange("{type: Container, max: {memory: 1100Mi}}")}, memory(1000, nil), []string{"--limits=memory=1100Mi --requests=memory=1100Mi"}},
+		"more memory than a node has":                {[]string{web(app(guaranteed)), node("small", "8")}, memory(2000, nil), []string{"2500Mi"}},
+		"memory of a VerticalPodAutoscaler":          {[]string{plain, vertical("resourcePolicy: {containerPolicies: [{containerName: app, controlledResources: [memory]}]}")}, memory(1000, nil), nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var got []string
@@ -258,25 +259,6 @@ func TestAWaitingGuaranteedContainerKeepsItsLimit(t *testing.T) {
 	w := clusterWith(t, []string{web(app(fourCPUs))}, "", nil).sendWorkload(needing(t, lowering(40)))
 	assert.Empty(t, w.Status.Recommendations)
 	assert.Contains(t, strings.Join(w.Spec.Insights, " "), "The CPU limit stays 4000m")
-}
-
-func TestALowerRequestWarnsIfTheCPUWaitIsUnknown(t *testing.T) {
-	const warning = "It is unknown whether the container waits for a CPU."
-	for _, c := range []struct {
-		name, resources string
-		wait            *float64
-		warns           bool
-	}{
-		{"the request shrinks and the wait is unknown", fourCPUs, nil, true},
-		{"the request shrinks and the wait is known", fourCPUs, new(0.0), false},
-		{"the request stays", "{limits: {cpu: 4}, requests: {cpu: 100m}}", nil, false},
-	} {
-		report := needing(t, lowering(0))
-		report.Evidence.CPUWaitPercentage = c.wait
-		r := v1alpha1.ForCPULimit(clusterWith(t, []string{web(app(c.resources))}, "", nil).sendWorkload(report).Status.Recommendations)
-		require.NotNil(t, r, c.name)
-		assert.Equal(t, c.warns, strings.Contains(r.Reason, warning), "%s: %s", c.name, r.Reason)
-	}
 }
 
 func TestADirectoryHasNoCommandForAWorkload(t *testing.T) {

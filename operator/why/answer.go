@@ -65,6 +65,8 @@ type Answer struct {
 	// PerSecond holds the lost time per second for every measured cause, including delays that are
 	// too small to be listed in Causes.
 	PerSecond map[string]float64 `json:"lostSecondsPerSecond,omitempty"`
+	// PodLimit is set if the container's CPU limit is a pod-level limit.
+	PodLimit *v1alpha1.PodLimit `json:"podLimit,omitempty"`
 	// TakenBy lists the neighbors that ran most while the container waited for a CPU.
 	TakenBy         []v1alpha1.Neighbour      `json:"cpuTakenBy,omitempty"`
 	Changes         []Change                  `json:"changes,omitempty"`
@@ -127,6 +129,10 @@ func Explain(record event.Record, workload []event.Record, of Span, visible func
 		return a
 	}
 	a.KnownSeconds, a.RunningSeconds = w.CoveredSeconds.Or(0), w.RunningSeconds.Or(0)
+	if f.Evidence.PodLimit != nil {
+		f.Evidence.PodLimit = p.sharing(workload, of)
+		a.PodLimit = f.Evidence.PodLimit
+	}
 	a.PerSecond, a.TakenBy = lost(f), f.Evidence.CPUTakenBy
 	a.Changes, a.Steps = changes(p, workload, of, visible), p.steps(of, visible)
 	causes := advice.Causes(f)
@@ -194,7 +200,7 @@ func Node(record event.Record, of Span) Answer {
 			throttled++
 		}
 		if len(causes) > 0 && len(a.Containers) < listed {
-			one := Explain(p.Record, nil, of, everywhere)
+			one := Explain(p.Record, []event.Record{record}, of, everywhere)
 			one.Steps, one.Changes, one.Recommendations = nil, nil, nil
 			a.Containers = append(a.Containers, one)
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
+	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
 const (
@@ -76,6 +77,18 @@ func (p *part) finding(of Span, visible func(string) bool) advice.Finding {
 	s := event.Signal{Head: event.Head{Namespace: p.namespace, PodName: p.pod, ContainerName: p.container}}
 	Summarize(&s, p.Record, of, visible)
 	return advice.Of(s)
+}
+
+// sharing returns how the containers of p's pod share its pod-level limit. It takes the containers
+// from the given records.
+func (p *part) sharing(records []event.Record, of Span) *v1alpha1.PodLimit {
+	var pod event.Record
+	for _, other := range split(records) {
+		if other.namespace == p.namespace && other.pod == p.pod && other.Node == p.Node {
+			pod.Containers = append(pod.Containers, other.Containers...)
+		}
+	}
+	return podLimit(totalsOf(pod, of))
 }
 
 // lost returns the time per second that a container lost, by cause. Causes that were not measured are absent.

@@ -62,7 +62,10 @@ func Keep(r event.Record, of Span) *v1alpha1.Recording {
 
 func (p *part) keep(of Span, step time.Duration) v1alpha1.RecordedContainer {
 	last := p.Containers[0]
-	out := v1alpha1.RecordedContainer{Name: p.container, CPULimitCores: last.CPULimit, MemoryLimitBytes: last.MemoryLimitBytes, Series: map[string]string{}}
+	out := v1alpha1.RecordedContainer{
+		Name: p.container, Series: map[string]string{},
+		CPULimitCores: last.CPULimit, CPULimitInherited: last.CPULimitInherited, MemoryLimitBytes: last.MemoryLimitBytes,
+	}
 	for _, n := range p.finding(of, func(namespace string) bool { return namespace == p.namespace }).Evidence.CPUTakenBy {
 		out.CPUTakenBy = append(out.CPUTakenBy, v1alpha1.Neighbour{Name: n.Name, WaitPercent: math.Round(n.WaitPercent)})
 	}
@@ -161,7 +164,8 @@ func Kept(w *v1alpha1.KernelWhisper) (r event.Record) {
 	step := time.Duration(kept.StepSeconds) * time.Second
 	for _, c := range kept.Containers {
 		container := event.ContainerRecord{
-			Namespace: w.Namespace, PodName: w.Spec.PodName, ContainerName: c.Name, Workload: w.Spec.Workload, CPULimit: c.CPULimitCores, MemoryLimitBytes: c.MemoryLimitBytes,
+			Namespace: w.Namespace, PodName: w.Spec.PodName, ContainerName: c.Name, Workload: w.Spec.Workload,
+			CPULimit: c.CPULimitCores, CPULimitInherited: c.CPULimitInherited, MemoryLimitBytes: c.MemoryLimitBytes,
 		}
 		var steps []event.RecordedStep
 		var known []bool

@@ -30,6 +30,10 @@ func Summarize(e *event.Signal, r event.Record, of Span, visible func(namespace 
 	}
 	throttled := slices.MaxFunc(totals, func(a, b *total) int { return cmp.Compare(a.throttledTime(), b.throttledTime()) })
 	e.CPU = throttled.cpu()
+	if e.CPU != nil && throttled.inherits {
+		shared := podLimit(totals)
+		e.CPU.PodLimit = &event.PodLimit{Busiest: shared.Busiest, Victims: shared.Victims}
+	}
 	w.ThrottledIdlePercent = percent(throttled.throttledIdleSeconds, throttled.throttledSeconds)
 	if e.Alert != nil && e.ContainerName == "" && len(totals) > 1 && e.CPU != nil {
 		e.Alert.Container = throttled.name

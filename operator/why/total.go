@@ -7,6 +7,9 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/operator/advice"
+	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
 // total holds the sums over all steps of one container, across the container's restarts.
@@ -17,6 +20,8 @@ type total struct {
 	// start of that step.
 	limits event.RecordedLimits
 	latest time.Time
+	// inherits is true if the CPU limit is a pod-level limit.
+	inherits bool
 
 	periods, throttledPeriods, throttledSeconds, throttledIdleSeconds evidence.Number
 	cpuSeconds, waitSeconds, memoryStallSeconds, ioStallSeconds       evidence.Number
@@ -30,7 +35,7 @@ type total struct {
 func (t *total) add(c *event.ContainerRecord, s *event.RecordedStep, part float64) {
 	t.seconds += part * s.Seconds
 	if !s.Start.Before(t.latest) {
-		t.limits, t.latest = limitsAt(c, s.Start), s.Start
+		t.limits, t.latest, t.inherits = limitsAt(c, s.Start), s.Start, c.CPULimitInherited
 	}
 	sum := func(to *evidence.Number, v evidence.Number) { *to = to.Plus(v.Times(part)) }
 	sum(&t.periods, evidence.Optional(s.Periods))
@@ -94,6 +99,23 @@ func (t *total) cpu() *event.CPU {
 		c.ThrottledIdlePercent = &idle
 	}
 	return c
+}
+
+// podLimit returns how the containers of a pod share its pod-level limit. A single container shows
+// nothing about the others, so the result is then empty.
+func podLimit(totals []*total) *v1alpha1.PodLimit {
+	if len(totals) < 2 {
+		return &v1alpha1.PodLimit{}
+	}
+	var sharers []limit.Sharer
+	var inheriting []string
+	for _, t := range totals {
+		sharers = append(sharers, limit.Sharer{Name: t.name, Usage: t.cpuSeconds.Or(0), Throttled: t.throttledPeriods.Over(t.periods).Or(0)})
+		if t.inherits {
+			inheriting = append(inheriting, t.name)
+		}
+	}
+	return advice.PodLimitOf(sharers, inheriting)
 }
 
 // addTo adds the container's values to the pod's totals in w.

@@ -48,6 +48,9 @@ func Merge(old *v1alpha1.WorkloadWhisper, t Template, r Report, now time.Time) (
 		addChange(w, r, now) // This does nothing for a resolved alert, which has no evidence.
 		if r.Finding != "" && r.Finding == w.Spec.Finding {
 			setPhase(w, v1alpha1.Resolved, r, now)
+			if r.Finding == v1alpha1.LimitTooHigh { // The lower limit may no longer be enough.
+				w.Status.Recommendations, w.Status.Patch, w.Status.Columns.SetTo = nil, "", ""
+			}
 		}
 		return w, nil
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
+	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
@@ -38,37 +39,72 @@ func recommend(w *v1alpha1.WorkloadWhisper, t Template, r v1alpha1.Recommendatio
 	cluster := t.resolve(w.Spec)
 	x := &recommender{whisper: w, evidence: w.Spec.Evidence, template: t, cluster: cluster, planner: change.NewPlanner(*cluster.Target)}
 	w.Status.Recommendations, w.Status.ManagedBy = nil, nil
-	if plan, ok := x.cpuLimit(r, target); ok {
+	if x.inheritsLimit() {
+		x.note(advice.InheritedLimit)
+		return
+	}
+	plan, ok := x.cpuLimit(r, target)
+	if w.Spec.ContainerName == "" { // A pod-level limit gets no advice on requests or memory.
+		x.autoscalers(plan)
+		return
+	}
+	if ok {
 		x.autoscalers(x.cpuRequest(plan))
 	}
 	x.autoscalers(x.memory())
 }
 
-// unknownWaitNote is added to a recommendation that lowers the request together with the limit. The
-// note is needed because waiting for a CPU can make the usage look low.
-const unknownWaitNote = "It is unknown whether the container waits for a CPU. Check that first with kubectl gossip why, and keep the request if the container waits."
+// note adds an insight, unless the finding already has it.
+func (x *recommender) note(insight string) {
+	if !slices.Contains(x.whisper.Spec.Insights, insight) {
+		x.whisper.Spec.Insights = append(x.whisper.Spec.Insights, insight)
+	}
+}
+
+// inheritsLimit reports whether the container has no CPU limit other than the pod-level limit.
+func (x *recommender) inheritsLimit() bool {
+	own, _ := x.planner.Present(cpu)
+	pod := x.planner.Spec.Resources
+	return x.whisper.Spec.ContainerName != "" && !x.cluster.Lacks && own == 0 && pod != nil && admission.Amount(pod.Limits, cpu) > 0
+}
 
 // cpuLimit recommends the CPU limit. If the limit must stay as it is, cpuLimit adds the reason to
 // the insights and returns false.
 func (x *recommender) cpuLimit(r v1alpha1.Recommendation, target float64) (change.Plan, bool) {
 	e := x.evidence
-	want := millicores(max(limit.Round(target), x.template.CPU.Least))
-	plan := x.planner.Limit(cpu, want, change.Options{KeepRequest: x.waitsForCPU() && !x.raises(want)})
+	estimate := millicores(max(limit.Round(target), x.template.CPU.Least))
 	written, _ := x.planner.Present(cpu)
 	running := written
 	if e.CPULimitCores != nil {
 		running = millicores(*e.CPULimitCores)
 	}
-	switch raises := x.raises(want); {
-	case plan.Value == running && want != running && plan.Obstacle == "":
-		insight := change.Explain(fmt.Sprintf("The CPU limit stays %s, although the estimate is %s.", admission.Format(cpu, running), admission.Format(cpu, want)), plan.Notes...)
-		x.whisper.Spec.Insights = append(x.whisper.Spec.Insights, insight)
-		return plan, false
+	stays := func(notes ...string) (change.Plan, bool) {
+		x.note(change.Explain(fmt.Sprintf("The CPU limit stays %s, although the estimate is %s.", admission.Format(cpu, running), admission.Format(cpu, estimate)), notes...))
+		return change.Plan{}, false
+	}
+	want, notes := estimate, []string(nil)
+	if want < running {
+		if x.whisper.Spec.Finding != v1alpha1.LimitTooHigh { // The limit was raised after the evidence was measured.
+			return stays()
+		}
+		if !e.WeekCovered {
+			x.note(shortHistory(e))
+			return change.Plan{}, false
+		}
+		if least, why := x.leastCPURequest(); want < least {
+			want, notes = least, []string{why + " The limit can't be lower than the request."}
+		}
+	}
+	plan := x.planner.Limit(cpu, want, change.Options{})
+	plan.Notes = append(notes, plan.Notes...)
+	switch raises := x.raises(estimate); {
+	case plan.Value == running && estimate != running && plan.Obstacle == "":
+		return stays(plan.Notes...)
 	case written != running && written > 0 && (raises && written >= want || !raises && written <= want):
 		plan = change.Plan{Change: plan.Change, Value: want, Obstacle: x.pending(written)}
 	}
-	if _, request := x.planner.Present(cpu); plan.Value < request && e.CPUWaitPercentage == nil {
-		plan.Notes = append(plan.Notes, unknownWaitNote)
+	if plan.Value < running {
+		plan.Notes = append(plan.Notes, x.runtimeWarning(running, plan.Value))
 	}
 	if after := predict(e, float64(plan.Value)/1000); after != nil {
 		r.Predicted = &v1alpha1.PredictedRatio{BeforeRatio: *e.ThrottlePercentage / 100, AfterRatio: *after / 100}
@@ -79,11 +115,6 @@ func (x *recommender) cpuLimit(r v1alpha1.Recommendation, target float64) (chang
 
 func (x *recommender) raises(millicoresWanted int64) bool {
 	return x.evidence.CPULimitCores == nil || millicoresWanted > millicores(*x.evidence.CPULimitCores)
-}
-
-func (x *recommender) waitsForCPU() bool {
-	wait := x.evidence.CPUWaitPercentage
-	return x.template.Starved || wait != nil && *wait >= change.WaitingPercent
 }
 
 // cpuRequest recommends a CPU request in addition to the plan for the limit. If it recommends a
@@ -98,13 +129,15 @@ func (x *recommender) cpuRequest(forLimit change.Plan) change.Plan {
 		need = min(need, millicores(most))
 	}
 	_, present := x.planner.Present(cpu)
-	// Do not lower the request of a container that waits for a CPU, because its usage understates
-	// its need.
-	if !x.due(present, need, need, e.CPUWaitPercentage != nil && !x.waitsForCPU()) {
+	reason := "This request covers the busiest ten minutes of any replica."
+	if least, why := x.leastCPURequest(); need < least {
+		need, reason = least, reason+" "+why
+	}
+	if !shouldRaise(present, need, need) && !x.shouldLower(present, need) {
 		return forLimit
 	}
 	plan := x.planner.Request(cpu, need)
-	if !x.addOther(SetCPURequests, "This request covers the busiest ten minutes of any replica.", plan, present) {
+	if !x.addOther(SetCPURequests, reason, plan, present) {
 		return forLimit
 	}
 	return plan
@@ -116,12 +149,13 @@ func (x *recommender) cpuRequest(forLimit change.Plan) change.Plan {
 const runtimeBytes = 12 << 20
 
 // memory recommends a memory limit and request. It returns the last plan that changes the request, if any.
+// The limit is never lowered, because runtimes size their heaps from it.
 func (x *recommender) memory() (last change.Plan) {
 	e := x.evidence
 	if e.NeededMemoryRequestBytes == nil || x.verticallyScaled(memory) {
 		return last
 	}
-	// Lower the memory only if the container never reached its limit, because samples of the
+	// Lower the request only if the container never reached its limit, because samples of the
 	// working set miss short peaks.
 	mayLower := e.MemoryLimitHits != nil && *e.MemoryLimitHits == 0 && !x.cluster.OOMKilled
 	workingSet := *e.NeededMemoryRequestBytes
@@ -129,7 +163,7 @@ func (x *recommender) memory() (last change.Plan) {
 	presentLimit, presentRequest := x.planner.Present(memory)
 	most := presentLimit
 	if need := e.NeededMemoryLimitBytes; presentLimit > 0 && need != nil {
-		if value := max(wholeMebibytes(*need), least); x.due(presentLimit, int64(*need), value, mayLower) {
+		if value := max(wholeMebibytes(*need), least); shouldRaise(presentLimit, int64(*need), value) {
 			plan := x.planner.Limit(memory, value, change.Options{})
 			if x.addOther(SetMemoryLimits, "This limit covers the largest working set of any replica, with a margin and room for the container runtime.", plan, presentLimit) {
 				last, most = plan, plan.Value
@@ -139,7 +173,7 @@ func (x *recommender) memory() (last change.Plan) {
 	if most > 0 {
 		least = min(least, most)
 	}
-	if !x.planner.Guaranteed() && (most == 0 || presentRequest <= most) && x.due(presentRequest, int64(workingSet), least, mayLower) {
+	if !x.planner.Guaranteed() && (shouldRaise(presentRequest, int64(workingSet), least) || mayLower && workingSet > 0 && x.shouldLower(presentRequest, least)) {
 		plan := x.planner.Request(memory, least)
 		if x.addOther(SetMemoryRequests, "This request covers the largest working set of any replica, with room for the container runtime.", plan, presentRequest) {
 			last = plan
@@ -152,18 +186,10 @@ func wholeMebibytes(bytes float64) int64 {
 	return int64(math.Ceil(bytes/admission.Mebibyte)) * admission.Mebibyte
 }
 
-// due reports whether a request or a limit should change from its present value to a new value. An
-// increase is due if the needed amount exceeds the present value by more than 10%. A decrease is
-// due if the new value is more than 10% below the present value, and there is a day of data.
-func (x *recommender) due(present, need, value int64, mayLower bool) bool {
-	hours := x.evidence.ObservedHours
-	switch {
-	case need <= 0:
-		return false
-	case 10*need > 11*present:
-		return value > present
-	}
-	return mayLower && 10*value < 9*present && hours != nil && *hours >= Day
+// shouldRaise reports whether a request or a limit should rise from its present value to a new
+// value. The needed amount must exceed the present value by more than 10%.
+func shouldRaise(present, need, value int64) bool {
+	return 10*need > 11*present && value > present
 }
 
 // verticallyScaled reports whether a VerticalPodAutoscaler sets the request. Such an autoscaler

@@ -28,6 +28,7 @@ const (
 
 // Report holds the data about a container of a workload, from a Prometheus query or from an alert.
 type Report struct {
+	// Container is empty if the report is about the pod-level limit.
 	Namespace, Kind, Name, Container string
 	// Finding is empty if the report only has the throttling since the last change of the limit.
 	Finding v1alpha1.Finding
@@ -79,7 +80,12 @@ func (r Report) Validate() error {
 	}{
 		{"namespace", r.Namespace, validation.IsDNS1123Label},
 		{"workload", r.Name, validation.IsDNS1123Subdomain},
-		{"container", r.Container, validation.IsDNS1123Label},
+		{"container", r.Container, func(s string) []string {
+			if s == "" {
+				return nil
+			}
+			return validation.IsDNS1123Label(s)
+		}},
 		{"workload_kind", strings.ToLower(r.Kind), func(s string) []string {
 			if s == "" || len(s) > validation.DNS1123LabelMaxLength || strings.Trim(s, "abcdefghijklmnopqrstuvwxyz0123456789") != "" {
 				return []string{"want a kind, e.g. Deployment"}
@@ -153,6 +159,7 @@ func evidence(annotations map[string]string) (v1alpha1.WorkloadEvidence, error) 
 	if annotations["needed_limit_source"] == FromReplicas {
 		e.NeededCPULimitSource = FromReplicas
 	}
+	e.WeekCovered = annotations["week_covered"] == "1"
 	var err error
 	if e.Curve, err = curve(annotations["curve"]); err != nil {
 		return e, err

@@ -106,7 +106,7 @@ func TestRequestsOfATemplate(t *testing.T) {
 	assert.Empty(t, w.Status.Recommendations[0].Command+w.Status.Patch, "a Job's template can't change")
 }
 
-// In most cases, the container has a memory limit of 64Mi and has used 3 MiB for a day.
+// In most cases, the container has a memory limit of 64Mi and has used 3 MiB for a week.
 func TestTheCPULimitLeavesMemoryAlone(t *testing.T) {
 	const mib = 1 << 20
 	for name, c := range map[string]struct {
@@ -115,10 +115,10 @@ func TestTheCPULimitLeavesMemoryAlone(t *testing.T) {
 		held                   float64
 		wantLimit, wantRequest string
 	}{
-		"what the runtime needs":   {Template{}, 64, 64, 3, "--limits=memory=15Mi --requests=memory=15Mi", ""},
-		"the floor":                {Template{MemoryFloorBytes: 32 * mib}, 64, 0, 3, "--limits=memory=32Mi", "--requests=memory=32Mi"},
-		"the working set":          {Template{}, 1000, 1000, 300, "--limits=memory=360Mi --requests=memory=360Mi", ""},
-		"Guaranteed":               {Template{Guaranteed: true}, 64, 64, 3, "--limits=memory=15Mi --requests=memory=15Mi", ""},
+		"what the runtime needs":   {Template{}, 64, 64, 3, "", "--requests=memory=15Mi"},
+		"the floor":                {Template{MemoryFloorBytes: 32 * mib}, 64, 0, 3, "", "--requests=memory=32Mi"},
+		"the working set":          {Template{}, 1000, 1000, 300, "", "--requests=memory=312Mi"},
+		"Guaranteed":               {Template{Guaranteed: true}, 64, 64, 3, "", ""},
 		"only the request":         {Template{}, 400, 400, 300, "", "--requests=memory=312Mi"},
 		"nothing":                  {Template{}, 56, 52, 40, "", ""},
 		"a request that is enough": {Template{}, 15, 8, 3, "", ""},
@@ -128,7 +128,7 @@ func TestTheCPULimitLeavesMemoryAlone(t *testing.T) {
 			r := low(t)
 			e := &r.Evidence
 			e.NeededCPURequestCores = nil
-			e.MemoryLimitBytes, e.ObservedHours, e.MemoryLimitHits = new(c.limit*mib), new(24.0), new(int64(0))
+			e.MemoryLimitBytes, e.WeekCovered, e.MemoryLimitHits = new(c.limit*mib), true, new(int64(0))
 			if c.request > 0 {
 				e.MemoryRequestBytes = new(c.request * mib)
 			}
@@ -232,6 +232,7 @@ func TestNames(t *testing.T) {
 	other := long
 	other.Container = "web"
 	assert.NotEqual(t, long.ObjectName(), other.ObjectName())
+	assert.Equal(t, "pod-level.deployment.web.app", Report{Kind: "Deployment", Name: "web.app"}.ObjectName(), "it differs from container app of web")
 }
 
 func TestDecimal(t *testing.T) {

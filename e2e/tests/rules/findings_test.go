@@ -276,9 +276,8 @@ func TestADayAtTheLimitShowsTheNeed(t *testing.T) {
 			l.holds(t, 126, proved-6, "Resolved")
 			assert.InDelta(t, 1.1, l[proved-6].recorded, 1e-9)
 			assert.InDelta(t, 0.3, l[proved+6].recorded, 1e-9)
-			l.holds(t, proved+9, proved+120, "LimitTooHigh info 300m")
-			assert.Equal(t, []string{"LimitTooHigh"}, l[proved+120].alerts)
-			assert.Contains(t, l[proved+120].advice().Reason, "expected to be enough")
+			l.holds(t, proved+9, proved+120, "Resolved") // A day is too short to recommend a lower limit.
+			assert.Empty(t, l[proved+120].alerts)
 		})
 	}
 }

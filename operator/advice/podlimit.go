@@ -1,0 +1,65 @@
+package advice
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+const raisePodLimit = "Raise the pod-level limit in spec.resources, which all containers share."
+
+// InheritedLimit explains why a container gets no recommended CPU limit of its own.
+const InheritedLimit = "The container has no CPU limit of its own. " + raisePodLimit
+
+// sharedLimit is added to the reason for a new pod-level limit.
+const sharedLimit = "This is the pod-level limit in spec.resources, which all containers share."
+
+// PodLimitOf returns the evidence about how containers share a pod-level limit. Only the containers
+// that inherit the limit count as victims, because the others may be throttled by their own limits.
+func PodLimitOf(containers []limit.Sharer, inheriting []string) *v1alpha1.PodLimit {
+	busiest, victims := limit.Sharing(containers)
+	return podLimit(busiest, slices.DeleteFunc(victims, func(name string) bool { return !slices.Contains(inheriting, name) }))
+}
+
+func podLimit(busiest string, victims []string) *v1alpha1.PodLimit {
+	return &v1alpha1.PodLimit{Busiest: busiest, Victims: slices.Clone(victims[:min(len(victims), event.MaxVictims)])}
+}
+
+// PodLimitInsights says which container uses up a pod-level limit, and which containers are its
+// victims. p may be nil.
+func PodLimitInsights(p *v1alpha1.PodLimit) []string {
+	const listed = 5
+	if p == nil || p.Busiest == "" {
+		return nil
+	}
+	switch n := len(p.Victims); {
+	case n == 0:
+		return []string{fmt.Sprintf("Container %s uses most of the pod-level CPU limit", p.Busiest)}
+	case n == 1:
+		return []string{fmt.Sprintf("Container %s is a victim. It is throttled because container %s uses most of the pod-level CPU limit", p.Victims[0], p.Busiest)}
+	case n > listed:
+		return []string{fmt.Sprintf("Containers %s and others are victims. They are throttled because container %s uses most of the pod-level CPU limit", strings.Join(p.Victims[:listed], ", "), p.Busiest)}
+	}
+	return []string{fmt.Sprintf("Containers %s are victims. They are throttled because container %s uses most of the pod-level CPU limit", strings.Join(p.Victims, ", "), p.Busiest)}
+}
+
+// inherits reports whether the throttling was measured in a container that only inherits its pod's
+// limit. Such measurements don't show which limit the pod needs.
+func (f *Finding) inherits() bool {
+	return f.Evidence.PodLimit != nil && (f.ContainerName != "" || f.AlertName != "")
+}
+
+// LimitOwner returns the container whose CPU limit a finding is about. The result is empty if that
+// limit is the pod-level limit, even if the finding is about one container.
+func LimitOwner(w *v1alpha1.KernelWhisper) string {
+	restart := w.Spec.SignalType == event.TypeContainerRestart && evidence.DecodeRestart(w.Spec.Evidence.Values).InheritsCPULimit()
+	if restart || w.Spec.Evidence.PodLimit != nil {
+		return ""
+	}
+	return w.Spec.ContainerName
+}
