@@ -3,6 +3,7 @@ package operator
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -23,6 +24,9 @@ type generated struct {
 	*rand.Rand
 	namespace string
 
+	// container is the container that the advice is about, or "" for the pod-level limit.
+	container string
+
 	kind     string
 	object   client.Object
 	template *corev1.PodTemplateSpec // points into the field object
@@ -37,6 +41,8 @@ type generated struct {
 	// applier is the field manager that creates the workload through server-side apply, or "" for a
 	// plain create.
 	applier string
+	// autoscaled is true if a HorizontalPodAutoscaler scales the workload by its CPU usage.
+	autoscaled bool
 	// constrained is true if a constraint, such as a quota, may justify advice that has no command.
 	constrained bool
 }
@@ -57,7 +63,7 @@ func compute(cpu, memory string) corev1.ResourceList {
 }
 
 func generate(seed uint64, podLevel bool) *generated {
-	g := &generated{Rand: rand.New(rand.NewPCG(seed, 0)), namespace: fmt.Sprint("seed-", seed)}
+	g := &generated{Rand: rand.New(rand.NewPCG(seed, 0)), namespace: fmt.Sprint("seed-", seed), container: "app"}
 	g.generateKind()
 	g.generatePod(podLevel)
 	g.generateBounds()
@@ -109,6 +115,9 @@ func (g *generated) generatePod(podLevel bool) {
 	cpu, memory := oneOf(g, "300m", "500m", "1", "2", "4"), oneOf(g, "256Mi", "500M", "1Gi")
 	app := corev1.Container{Name: "app", Image: "app", Resources: corev1.ResourceRequirements{Limits: compute(cpu, memory)}}
 	other := corev1.Container{Name: "other", Image: "app", Resources: corev1.ResourceRequirements{Limits: compute("200m", "64Mi")}}
+	if g.oneIn(4) {
+		other.Resources.Limits = oneOf(g, nil, compute("200m", ""))
+	}
 	switch g.IntN(7) {
 	case 0: // a Guaranteed pod that sets only limits
 	case 1:
@@ -137,7 +146,20 @@ func (g *generated) generatePod(podLevel bool) {
 	default:
 		spec.Containers = []corev1.Container{app}
 	}
-	if g.oneIn(5) {
+	if g.autoscaled = (g.kind == "Deployment" || g.kind == "StatefulSet") && g.oneIn(2); g.autoscaled && !g.oneIn(4) {
+		spec.InitContainers = append(spec.InitContainers, corev1.Container{
+			Name: "migrate", Image: "app", Resources: corev1.ResourceRequirements{Limits: compute(oneOf(g, "600m", "1200m"), "128Mi")},
+		})
+	}
+	switch {
+	case g.oneIn(6) && podLevel: // the containers share the pod-level limit
+		limits := compute(cpu, oneOf(g, "", "1200Mi"))
+		spec.Resources = &corev1.ResourceRequirements{Limits: limits, Requests: oneOf(g, nil, nil, limits, compute("250m", ""))}
+		containerApp(spec).Resources = corev1.ResourceRequirements{Requests: oneOf(g, nil, nil, compute("20m", ""))}
+		g.container = ""
+		// Other containers and LimitRanges can make the pod invalid or the pod-level limit ineffective.
+		g.constrained = len(spec.Containers)+len(spec.InitContainers) > 1 || len(g.limitRange) > 0
+	case g.oneIn(5):
 		limits := compute(oneOf(g, "1500m", "4500m", "16"), oneOf(g, "", "1200Mi", "8Gi"))
 		requests := oneOf(g, nil, limits, compute("1400m", ""))
 		if g.constrained = true; podLevel {
@@ -172,7 +194,7 @@ func (g *generated) generateBounds() {
 }
 
 func (g *generated) generateManager() {
-	switch g.IntN(20) {
+	switch g.IntN(28) {
 	case 0:
 		g.manager = "Helm release charts/store"
 		g.object.SetAnnotations(map[string]string{"meta.helm.sh/release-name": "store", "meta.helm.sh/release-namespace": "charts"})
@@ -185,16 +207,36 @@ func (g *generated) generateManager() {
 	case 3:
 		g.manager = "Flux Kustomization flux/store"
 		g.object.SetLabels(map[string]string{"kustomize.toolkit.fluxcd.io/name": "store", "kustomize.toolkit.fluxcd.io/namespace": "flux"})
+	case 6:
+		g.manager = "Helm release"
+		g.object.SetAnnotations(map[string]string{"meta.helm.sh/release-name": g.hostile(), "meta.helm.sh/release-namespace": g.hostile()})
+	case 7:
+		g.manager = "Argo CD Application"
+		g.object.SetAnnotations(map[string]string{"argocd.argoproj.io/tracking-id": g.hostile()})
+	case 8:
+		g.manager = "is generated from"
+		g.object.SetOwnerReferences(g.hostileOwner())
 	case 4, 5:
 		// A field manager owns only the fields that it sets. If a LimitRange supplies the
 		// resources, the field manager therefore causes no conflict.
-		switch r := containerApp(&g.template.Spec).Resources; {
+		switch r := g.resources(&g.template.Spec); {
 		case len(r.Limits) > 0:
 			g.manager, g.applier = "field manager deployer", "deployer"
 		case len(r.Requests) == 0:
 			g.applier = "deployer"
 		}
 	}
+}
+
+// hostile returns text that a shell, a terminal, Markdown or YAML would interpret.
+func (g *generated) hostile() string {
+	return oneOf(g, "x;echo ran;#", "$(echo ran)", "x` `echo ran", "x'; echo ran; '", "--server=x", "x\nkind: Secret", "x\x1b[2J\u202e")
+}
+
+func (g *generated) hostileOwner() []metav1.OwnerReference {
+	ref := metav1.OwnerReference{APIVersion: "example.com/v1", Kind: "Shop", Name: "web", UID: "owner", Controller: new(true)}
+	*oneOf(g, &ref.Kind, &ref.Name) = g.hostile()
+	return []metav1.OwnerReference{ref}
 }
 
 func (g *generated) create(t *testing.T, api client.Client) {
@@ -219,9 +261,17 @@ func (g *generated) pod() *corev1.Pod {
 	return &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: g.namespace, GenerateName: "web-", Labels: g.template.Labels}, Spec: *g.template.Spec.DeepCopy()}
 }
 
+// resources returns the resources that the advice is about.
+func (g *generated) resources(spec *corev1.PodSpec) *corev1.ResourceRequirements {
+	if g.container == "" {
+		return spec.Resources
+	}
+	return &containerApp(spec).Resources
+}
+
 func containerApp(spec *corev1.PodSpec) *corev1.Container {
-	if len(spec.InitContainers) > 0 {
-		return &spec.InitContainers[0]
+	if i := slices.IndexFunc(spec.InitContainers, func(c corev1.Container) bool { return c.Name == "app" }); i >= 0 {
+		return &spec.InitContainers[i]
 	}
 	return &spec.Containers[len(spec.Containers)-1]
 }

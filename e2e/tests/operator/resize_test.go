@@ -2,6 +2,9 @@ package operator
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"os/exec"
 	"strings"
 	"testing"
 	"time"
@@ -80,12 +83,36 @@ func (b *bed) reasonIs(t *testing.T, p *corev1.Pod, reason string) {
 
 // run executes a recommendation's command.
 func (b *bed) run(ctx context.Context, command string) (string, error) {
-	words, patch, patched := strings.Cut(command, " --patch ")
-	args := strings.Fields(words)[1:]
-	if patched {
-		args = append(args, "--patch", strings.Trim(patch, "'"))
+	args, err := kubectlArgs(ctx, command)
+	if err != nil {
+		return "", err
 	}
 	return b.server.Kubectl(ctx, nil, args...)
+}
+
+// kubectlArgs returns the arguments that a shell passes to kubectl. It fails if the command line
+// prints anything else.
+func kubectlArgs(ctx context.Context, command string) ([]string, error) {
+	out, err := exec.CommandContext(ctx, "bash", "-c", `kubectl() { printf '%s\0' kubectl "$@"; }; `+command).CombinedOutput()
+	words := strings.Split(string(out), "\x00")
+	if err != nil || words[0] != "kubectl" || words[len(words)-1] != "" {
+		return nil, errors.Join(err, fmt.Errorf("%s does more than run kubectl: %q", command, out))
+	}
+	return words[1 : len(words)-1], nil
+}
+
+// addMemoryDefault creates a LimitRange with a default memory limit, and waits until admission uses it.
+func (b *bed) addMemoryDefault(t *testing.T, namespace string) {
+	t.Helper()
+	require.NoError(t, b.api.Create(t.Context(), &corev1.LimitRange{
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "newer"},
+		Spec:       corev1.LimitRangeSpec{Limits: []corev1.LimitRangeItem{{Type: corev1.LimitTypeContainer, Default: compute("", "300Mi")}}},
+	}))
+	require.EventuallyWithT(t, func(c *assert.CollectT) {
+		p := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "probe"}, Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "app", Image: "app"}}}}
+		require.NoError(c, b.api.Create(t.Context(), p, client.DryRunAll))
+		assert.NotEmpty(c, p.Spec.Containers[0].Resources.Limits)
+	}, 20*time.Second, 50*time.Millisecond)
 }
 
 func TestResize(t *testing.T) {
@@ -131,6 +158,20 @@ func TestResize(t *testing.T) {
 	})
 
 	o := b.start(t, "--resize.enabled", "--resize.cool-down=5m", "--resize.verify=5m", "--resize.max-cpu=2").as(exporter)
+
+	t.Run("a step with a side effect is not made", func(t *testing.T) {
+		ns := b.namespace(t, "side-effect")
+		p := b.pod(t, ns, "web", func(p *corev1.Pod) {
+			p.Annotations, p.Spec.Containers[0].Resources.Limits = opted, compute("200m", "")
+		})
+		b.addMemoryDefault(t, ns)
+		o.send(t, predicted(p))
+		w := b.comesTo(t, p, resize.Refused)
+		assert.Contains(t, meta.FindStatusCondition(w.Status.Conditions, v1alpha1.ConditionResized).Message, "the memory limit of container app from none to 300Mi")
+		before := p.Spec.DeepCopy()
+		require.NoError(t, b.api.Get(t.Context(), client.ObjectKeyFromObject(p), p))
+		assert.Equal(t, *before, p.Spec)
+	})
 
 	t.Run("a step that helps is kept", func(t *testing.T) {
 		ns := b.namespace(t, "helps")

@@ -1,8 +1,13 @@
 package operator
 
 import (
+	"cmp"
+	"encoding/json"
 	"flag"
 	"fmt"
+	"math"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -11,13 +16,17 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	autoscalingv1 "k8s.io/api/autoscaling/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	helpers "k8s.io/component-helpers/resource"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
 
+	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 )
 
 var (
@@ -29,14 +38,16 @@ var (
 var smallNode = compute("1500m", "1500Mi")
 
 // TestCommandsAreSafe generates workloads and runs each command that the operator prints for them.
-// The API server must then admit the pods of the changed template.
+// The API server must then admit the pods of the changed template, and these pods must differ from
+// the running pods only as announced.
 func TestCommandsAreSafe(t *testing.T) {
 	t.Parallel()
 	b := setUp(t)
 	b.manifests(t)
 	for size, allocatable := range map[string]corev1.ResourceList{"small": smallNode, "large": compute("100k", "1Pi")} {
 		require.NoError(t, b.api.Create(t.Context(), &corev1.Node{
-			ObjectMeta: metav1.ObjectMeta{Name: size, Labels: map[string]string{"size": size}}, Status: corev1.NodeStatus{Capacity: allocatable, Allocatable: allocatable},
+			ObjectMeta: metav1.ObjectMeta{Name: size, Labels: map[string]string{"size": size}},
+			Status:     corev1.NodeStatus{Capacity: allocatable, Allocatable: allocatable, DeclaredFeatures: []string{"InPlacePodLevelResourcesVerticalScaling"}},
 		}))
 	}
 	shipped, err := b.server.UserKubeconfig("system:serviceaccount:kernel-gossip:kernel-gossip-operator", "system:serviceaccounts")
@@ -44,13 +55,16 @@ func TestCommandsAreSafe(t *testing.T) {
 	o := b.startWith(t, shipped, freeAddress(t), "--namespace="+namespace).as(b.exporterToken(t))
 	podLevel := b.atLeast(t, 34)
 
-	var judged, commands, managed, withheld atomic.Uint64
+	var judged, commands, resizes, managed, withheld atomic.Uint64
 	t.Run("seed", func(t *testing.T) {
 		for seed := *firstSeed; seed < *firstSeed+*workloads; seed++ {
 			t.Run(fmt.Sprint(seed), func(t *testing.T) {
 				t.Parallel()
 				c := &trial{t: t, bed: b, generated: generate(seed, podLevel)}
 				c.setUp()
+				if c.running != nil && c.resize(o) {
+					resizes.Add(1)
+				}
 				ran := c.follow(c.advice(o))
 				judged.Add(1)
 				commands.Add(ran)
@@ -62,9 +76,11 @@ func TestCommandsAreSafe(t *testing.T) {
 			})
 		}
 	})
-	t.Logf("%d workloads: %d commands were run; %d workloads have a manager, and %d others got no command", judged.Load(), commands.Load(), managed.Load(), withheld.Load())
+	t.Logf("%d workloads: %d commands and %d resizes were run; %d workloads have a manager, and %d others got no command",
+		judged.Load(), commands.Load(), resizes.Load(), managed.Load(), withheld.Load())
 	if judged.Load() >= 50 { // Skip this check if -run selects a single seed.
 		assert.Greater(t, commands.Load(), judged.Load()/2, "too few commands were checked")
+		assert.Equal(t, b.atLeast(t, 33), resizes.Load() > judged.Load()/10, "%d resizes were checked", resizes.Load())
 	}
 }
 
@@ -76,6 +92,7 @@ type trial struct {
 
 	original corev1.PodTemplateSpec
 	before   *corev1.Pod           // the pod that the API server admits from the original template
+	running  *corev1.Pod           // nil if no pod exists
 	quota    *corev1.ResourceQuota // nil if there is no quota
 	used     corev1.ResourceList   // the quota's usage before any change
 }
@@ -95,24 +112,42 @@ func (c *trial) setUp() {
 	}
 	c.create(t, api)
 	c.original = *c.template.DeepCopy()
-	if c.oneIn(2) {
-		running := c.pod()
-		running.Spec.NodeName = running.Spec.NodeSelector["size"]
-		require.NoError(t, api.Create(t.Context(), running))
+	if c.autoscaled {
+		c.addAutoscaler()
+	}
+	if !c.oneIn(3) {
+		c.running = c.pod()
+		c.running.Spec.NodeName = c.running.Spec.NodeSelector["size"]
+		require.NoError(t, api.Create(t.Context(), c.running))
+	}
+	// The remaining constraints are newer than the pod.
+	if c.running != nil && len(c.limitRange) == 0 && c.oneIn(3) {
+		c.bed.addMemoryDefault(t, c.namespace)
+		c.constrained = true
 	}
 	if c.oneIn(3) {
 		c.addQuota()
 	}
 }
 
+// targetPercent is the autoscaler's target for the CPU usage.
+const targetPercent = 80
+
+func (c *trial) addAutoscaler() {
+	require.NoError(c.t, c.bed.api.Create(c.t.Context(), &autoscalingv1.HorizontalPodAutoscaler{
+		ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "web"},
+		Spec: autoscalingv1.HorizontalPodAutoscalerSpec{
+			ScaleTargetRef: autoscalingv1.CrossVersionObjectReference{APIVersion: "apps/v1", Kind: c.kind, Name: "web"},
+			MaxReplicas:    10, TargetCPUUtilizationPercentage: new(int32(targetPercent)),
+		},
+	}))
+}
+
 // addQuota adds a quota that applies to the workload's pods. Its headroom is random, and ranges
 // from none to plenty.
 func (c *trial) addQuota() {
 	key := oneOf[corev1.ResourceName](c.generated, "limits.cpu", "limits.cpu", "requests.cpu", "cpu", "limits.memory", "requests.memory")
-	each := usage(c.before, key)
-	if each == 0 {
-		return // The quota would reject the existing pods.
-	}
+	each := cmp.Or(usage(c.before, key), 1000) // If the pods lack the value, the quota rejects new pods.
 	hard := c.replicas*each + each*oneOf[int64](c.generated, 0, 1, 2, 3, 6, 12, 40)
 	c.constrained, c.used = true, corev1.ResourceList{key: *resource.NewMilliQuantity(c.replicas*each, resource.DecimalSI)}
 	c.quota = &corev1.ResourceQuota{
@@ -145,13 +180,13 @@ func usage(p *corev1.Pod, key corev1.ResourceName) int64 {
 
 // advice posts an alert with a random demand, and returns the operator's recommendations.
 func (c *trial) advice(o *process) []v1alpha1.Recommendation {
-	r := containerApp(&c.before.Spec).Resources
+	r := c.resources(&c.before.Spec)
 	limit := r.Limits.Cpu().AsApproximateFloat64()
 	alert, need := "TooLow", limit*(1.4+3*c.Float64())
 	if limit >= 2 && c.oneIn(2) {
 		alert, need = "TooHigh", limit*(0.05+0.4*c.Float64())
 	}
-	annotations := fmt.Sprintf(`"throttle_percentage":"40","observed_hours":"168","replicas":"%d","limit_cores":"%g","request_cores":"%g","needed_limit_cores":"%.3f"`,
+	annotations := fmt.Sprintf(`"throttle_percentage":"40","observed_hours":"168","week_covered":"1","replicas":"%d","limit_cores":"%g","request_cores":"%g","needed_limit_cores":"%.3f"`,
 		c.replicas, limit, r.Requests.Cpu().AsApproximateFloat64(), need)
 	if c.oneIn(2) {
 		annotations += fmt.Sprintf(`,"needed_request_cores":"%.3f"`, need*oneOf(c.generated, 0.2, 0.6, 1))
@@ -160,10 +195,74 @@ func (c *trial) advice(o *process) []v1alpha1.Recommendation {
 		workingSet := memory * oneOf(c.generated, 0.1, 0.7, 0.9, 0.99)
 		annotations += fmt.Sprintf(`,"memory_limit_bytes":"%.0f","needed_memory_request_bytes":"%.0f","needed_memory_limit_bytes":"%.0f"`, memory, workingSet, 1.2*workingSet)
 	}
-	o.alert(c.t, fmt.Sprintf(`"alertname":"KernelGossipWorkloadLimit%s","namespace":%q,"workload":"web","workload_kind":%q,"container":"app"`, alert, c.namespace, c.kind), annotations)
+	o.alert(c.t, fmt.Sprintf(`"alertname":"KernelGossipWorkloadLimit%s","namespace":%q,"workload":"web","workload_kind":%q,"container":%q`, alert, c.namespace, c.kind, c.container), annotations)
 	w := &v1alpha1.WorkloadWhisper{}
-	require.NoError(c.t, c.bed.api.Get(c.t.Context(), client.ObjectKey{Namespace: c.namespace, Name: strings.ToLower(c.kind) + ".web.app"}, w))
+	name := strings.ToLower(c.kind) + ".web.app"
+	if c.container == "" {
+		name = "pod-level." + strings.ToLower(c.kind) + ".web"
+	}
+	require.NoError(c.t, c.bed.api.Get(c.t.Context(), client.ObjectKey{Namespace: c.namespace, Name: name}, w))
+	c.checkText(w.Status)
 	return w.Status.Recommendations
+}
+
+// checkText checks that text from the workload's metadata stays text.
+func (c *trial) checkText(status v1alpha1.WorkloadWhisperStatus) {
+	t := c.t
+	for _, r := range status.Recommendations {
+		assert.NotRegexp(t, `[\pC]`, r.Reason)
+		if hint := regexp.MustCompile("source, `(.*)` finds").FindStringSubmatch(r.Reason); hint != nil {
+			args, err := kubectlArgs(t.Context(), hint[1])
+			require.NoError(t, err)
+			assert.NotRegexp(t, "ran|--server", args)
+		}
+	}
+	if status.Patch != "" {
+		var patch metav1.TypeMeta
+		require.NoError(t, yaml.Unmarshal([]byte(status.Patch), &patch))
+		assert.Equal(t, c.kind, patch.Kind)
+		assert.Equal(t, 1, strings.Count(status.Patch, "\nkind: "), status.Patch)
+	}
+}
+
+// resize reports the running pod as throttled, and tries the command of its finding in a dry run. It
+// returns false if there is no command.
+func (c *trial) resize(o *process) bool {
+	t, p := c.t, c.running
+	from := c.resources(&p.Spec)
+	e := predicted(p)
+	e.ContainerName, e.CPULimit, e.CPURequest = c.container, new(from.Limits.Cpu().AsApproximateFloat64()), new(from.Requests.Cpu().AsApproximateFloat64())
+	e.RecommendedCPULimit = new(2 * *e.CPULimit)
+	e.WhatIf[0].LimitCores = *e.RecommendedCPULimit
+	if c.container == "" {
+		e.PodLimit = &event.PodLimit{Busiest: "app"}
+	}
+	if c.oneIn(4) {
+		owner := c.hostileOwner()[0]
+		e.WorkloadKind, e.WorkloadName = owner.Kind, owner.Name
+	}
+	o.send(t, e)
+	findings := c.bed.whispers(t, c.namespace)
+	require.Len(t, findings, 1)
+	assert.Empty(t, findings[0].Spec.Workload)
+	r := v1alpha1.ForCPULimit(findings[0].Status.Recommendations)
+	require.NotNil(t, r)
+	if r.Command == "" {
+		_, sidecar := finding.ContainerOf(p, "app")
+		isInit := !sidecar && len(p.Spec.InitContainers) > 0 && p.Spec.InitContainers[0].Name == "app"
+		assert.True(t, c.constrained || isInit || !c.bed.atLeast(t, 33) || p.Spec.Resources != nil && !c.bed.atLeast(t, 36), "no command: %+v", r)
+		return false
+	}
+	out, err := c.bed.run(t.Context(), r.Command+" --dry-run=server -o json")
+	require.NoError(t, err, r.Command)
+	after := &corev1.Pod{}
+	require.NoError(t, json.Unmarshal([]byte(out), after))
+	to := c.resources(&after.Spec)
+	assert.True(t, to.Limits.Cpu().Equal(resource.MustParse(r.SuggestedValue)), r.Command)
+	assert.Equal(t, !to.Requests.Cpu().Equal(*from.Requests.Cpu()), strings.Contains(r.Effect, "limit and request change"), r.Effect)
+	to.Limits[corev1.ResourceCPU], to.Requests[corev1.ResourceCPU] = *from.Limits.Cpu(), *from.Requests.Cpu()
+	assert.Equal(t, p.Spec, after.Spec, "the resize changed something else")
+	return true
 }
 
 // follow runs each recommended command on its own, and then runs all commands together in a random
@@ -172,23 +271,59 @@ func (c *trial) follow(all []v1alpha1.Recommendation) uint64 {
 	t, main := c.t, v1alpha1.ForCPULimit(all)
 	require.NotNil(t, main, all)
 	var commands []string
+	var target string
+	var after *corev1.Pod
+	complete := true
 	for _, r := range all {
 		switch {
+		case r.Action == "review_horizontal_pod_autoscaler":
+			target = r.SuggestedValue
 		case c.manager != "":
 			assert.Empty(t, r.Command)
 		case r.Command == "":
 			assert.True(t, c.constrained, "no command: %+v", r)
+			complete = false
 		default:
 			commands = append(commands, r.Command)
-			c.checkAnnounced(r, c.run(r.Command))
+			after = c.run(r.Command)
+			c.checkAnnounced(r, after)
 		}
 	}
 	assert.Contains(t, main.Reason, c.manager)
 	if len(commands) > 1 {
 		c.Shuffle(len(commands), func(i, j int) { commands[i], commands[j] = commands[j], commands[i] })
-		c.run(commands...)
+		after = c.run(commands...)
+	}
+	if c.autoscaled && complete && after != nil {
+		c.checkAutoscaler(target, after)
 	}
 	return uint64(len(commands))
+}
+
+// checkAutoscaler checks that the recommended target keeps the usage at which the autoscaler adds
+// replicas. target is empty if no target is recommended.
+func (c *trial) checkAutoscaler(target string, after *corev1.Pod) {
+	// request follows calculateRequests in pkg/controller/podautoscaler/replica_calculator.go.
+	request := func(p *corev1.Pod) (sum float64) {
+		if helpers.IsPodLevelRequestsSet(p) {
+			return float64(usage(p, "cpu"))
+		}
+		for i, x := range slices.Concat(p.Spec.Containers, p.Spec.InitContainers) {
+			if i >= len(p.Spec.Containers) && x.RestartPolicy == nil {
+				continue
+			}
+			if x.Resources.Requests.Cpu().IsZero() {
+				return 0
+			}
+			sum += float64(x.Resources.Requests.Cpu().MilliValue())
+		}
+		return sum
+	}
+	want := ""
+	if from, to := request(c.before), request(after); from != to && from > 0 {
+		want = fmt.Sprint("averageUtilization: ", max(1, math.Round(targetPercent*from/to)))
+	}
+	assert.Equal(c.t, want, target)
 }
 
 // run runs commands on the original workload, checks that its pods can be replaced, and returns a new pod.
@@ -204,7 +339,7 @@ func (c *trial) run(commands ...string) *corev1.Pod {
 		require.NoError(t, api.Get(t.Context(), client.ObjectKeyFromObject(c.object), c.object))
 		after = c.rollOut()
 		assert.Equal(t, c.before.Status.QOSClass, after.Status.QOSClass)
-		if isWhole := func(p *corev1.Pod) bool { return containerApp(&p.Spec).Resources.Limits.Cpu().MilliValue()%1000 == 0 }; after.Status.QOSClass == corev1.PodQOSGuaranteed && isWhole(c.before) {
+		if isWhole := func(p *corev1.Pod) bool { return containerApp(&p.Spec).Resources.Limits.Cpu().MilliValue()%1000 == 0 }; c.container != "" && after.Status.QOSClass == corev1.PodQOSGuaranteed && isWhole(c.before) {
 			assert.True(t, isWhole(after), "the container loses its whole CPUs")
 		}
 		for name, allocatable := range smallNode {
@@ -214,8 +349,15 @@ func (c *trial) run(commands ...string) *corev1.Pod {
 		}
 	}
 	rest, want := c.template.DeepCopy(), c.original.DeepCopy()
-	containerApp(&rest.Spec).Resources, containerApp(&want.Spec).Resources = corev1.ResourceRequirements{}, corev1.ResourceRequirements{}
+	*c.resources(&rest.Spec), *c.resources(&want.Spec) = corev1.ResourceRequirements{}, corev1.ResourceRequirements{}
 	assert.Equal(t, want, rest, "the template changed outside of the container's resources")
+	for _, old := range slices.Concat(c.before.Spec.Containers, c.before.Spec.InitContainers) {
+		for _, next := range slices.Concat(after.Spec.Containers, after.Spec.InitContainers) {
+			if old.Name == next.Name && old.Name != c.container {
+				assert.Equal(t, old.Resources, next.Resources, "container %s changed", old.Name)
+			}
+		}
+	}
 	return after
 }
 
@@ -251,7 +393,7 @@ func (c *trial) rollOut() (p *corev1.Pod) {
 // says.
 func (c *trial) checkAnnounced(r v1alpha1.Recommendation, after *corev1.Pod) {
 	t, text := c.t, r.Reason+" "+r.Effect
-	from, to := containerApp(&c.before.Spec).Resources, containerApp(&after.Spec).Resources
+	from, to := c.resources(&c.before.Spec), c.resources(&after.Spec)
 	changed, other := corev1.ResourceCPU, corev1.ResourceMemory
 	if strings.Contains(r.Action, "memory") {
 		changed, other = other, changed
