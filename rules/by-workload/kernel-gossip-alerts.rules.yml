@@ -254,7 +254,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          dashboard_url: '/d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery }}&viewPanel=9'
+          dashboard_url: '/d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery }}&viewPanel=34'
           runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipFindingsStale.md
           summary: 'The findings of kernel-gossip about workloads are not updated.'
           description: 'The operator is down, or has had no complete response from Prometheus for more than ten minutes. Findings may show old values, and new problems get no finding.'

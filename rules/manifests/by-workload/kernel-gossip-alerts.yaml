@@ -392,7 +392,7 @@ spec:
     - alert: KernelGossipFindingsStale
       annotations:
         dashboard_url: /d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery
-          }}&viewPanel=9
+          }}&viewPanel=34
         description: The operator is down, or has had no complete response from Prometheus
           for more than ten minutes. Findings may show old values, and new problems
           get no finding.
