@@ -45,6 +45,9 @@ const (
 	// backlogShare is a threshold for the share of throttled periods. Above it, work carries over
 	// from one period to the next.
 	backlogShare = 0.5
+	// backlogUsage is the same threshold for the part of the CPU time that those periods account
+	// for. It finds short bursts, whose share is low because idle periods follow each burst.
+	backlogUsage = 2.0 / 3
 )
 
 // Verdict classifies the container.
@@ -113,7 +116,8 @@ func (c *Container) Estimate() (limit.Estimate, bool) {
 	if !ok {
 		return limit.Estimate{}, false
 	}
-	if c.Recent.Share() > backlogShare {
+	throttledUsage := c.Recent.Throttled() * c.Limit * c.periodLength().Seconds()
+	if c.Recent.Share() > backlogShare || c.Recent.CPUSeconds != nil && throttledUsage > backlogUsage**c.Recent.CPUSeconds {
 		// A thread that always has work uses a whole CPU if a CPU is free. On a busy node, the
 		// thread spends part of each period waiting for a CPU instead of being throttled, so the
 		// throttled seconds understate its demand.

@@ -188,6 +188,11 @@ func (c *Counts) addPod(pod *counters) {
 	}
 }
 
+// AddPod records the throttling of the cgroup of a pod that has no other container.
+func (c *Counts) AddPod(pod *Counts) {
+	c.addPod(&counters{periods: &pod.Periods, throttled: &pod.ThrottledPeriods, throttledSeconds: pod.ThrottledSeconds})
+}
+
 // cgroup identifies a container's cgroup by cAdvisor's labels. For the pod's own cgroup, container
 // is WholePod.
 type cgroup struct{ namespace, pod, container string }

@@ -7,8 +7,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kernel-gossip/kernel-gossip/bpf/trace"
 	"github.com/kernel-gossip/kernel-gossip/exporter/whatif"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/internal/survey"
 	"github.com/kernel-gossip/kernel-gossip/operator/markdown"
 )
 
@@ -40,21 +42,42 @@ type Advisor struct {
 	Next func(r *Run, cpus int) limit.Estimate
 }
 
-// Advisors returns three methods: the exporter's model, a formula that uses the kubelet's counters,
-// and doubling the limit. No method recommends more cores than there are CPUs. The formula is
-// bounded and rounded in the same way as the exporter's steps.
+// estimated returns the limit that the plugin estimates from the counters of a run. If the plugin
+// has no estimate, the limit stays as it is. A run that is shorter than the plugin's window counts
+// as if it had been repeated to fill that window.
+func (r *Run) estimated(cpus int) float64 {
+	repeats := max(1, survey.DefaultWindow.Seconds()/countsOf(r.Trace, 1).Seconds)
+	c := survey.Container{Limit: r.Cores(), NodeCPUs: cpus, Recent: countsOf(r.Trace, repeats)}
+	c.Recent.Periods, c.Recent.ThrottledPeriods = repeats*float64(r.Periods), repeats*float64(r.Throttled)
+	c.Recent.AddPod(countsOf(r.Pod, repeats))
+	estimate, _ := c.Estimate()
+	return max(estimate.Cores, c.Limit)
+}
+
+// countsOf returns what cAdvisor would report about a cgroup's periods, if they were repeated.
+func countsOf(periods []trace.Period, repeats float64) *survey.Counts {
+	c := &survey.Counts{Periods: repeats * float64(len(periods)), ThrottledSeconds: new(0.0), CPUSeconds: new(0.0)}
+	for _, p := range periods {
+		c.Seconds = repeats * (p.Start + p.Length - periods[0].Start).Seconds()
+		*c.ThrottledSeconds += repeats * p.Denied.Seconds()
+		*c.CPUSeconds += repeats * p.Used.Seconds()
+		if p.Throttled {
+			c.ThrottledPeriods += repeats
+		}
+	}
+	return c
+}
+
+// Advisors returns three methods: the exporter's model, the plugin's estimate from the kubelet's
+// counters, and doubling the limit. No method recommends more cores than there are CPUs.
 func Advisors() []Advisor {
 	return []Advisor{
 		{"kernel-gossip", func(r *Run, cpus int) limit.Estimate {
 			n := r.needs(cpus)
 			return limit.Estimate{Cores: n.Recommended(), Step: n.IsStep()}
 		}},
-		{"formula", func(r *Run, cpus int) limit.Estimate {
-			c := limit.Counters{Limit: r.Cores(), Periods: float64(r.Periods), ThrottledPeriods: float64(r.Throttled)}
-			for _, p := range r.Trace {
-				c.ThrottledSeconds += p.Denied.Seconds()
-			}
-			return limit.Estimate{Cores: limit.Bounded(c.Limit, limit.CountersFactor*c.Wanted(), cpus).Cores, Step: true}
+		{"plugin", func(r *Run, cpus int) limit.Estimate {
+			return limit.Estimate{Cores: r.estimated(cpus), Step: true}
 		}},
 		{"doubling", func(r *Run, cpus int) limit.Estimate {
 			return limit.Estimate{Cores: min(2*r.Cores(), limit.Highest(cpus)), Step: true}
