@@ -10,25 +10,76 @@ spec:
   groups:
   - name: kernel-gossip-cpu
     rules:
-    - expr: sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[5m]))
+    - expr: |
+        sum by (cluster, namespace, pod, container, instance) (
+          rate(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[5m])
+            or
+          rate(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[5m])
+        )
       record: container:kernel_gossip_cpu_periods:rate5m
-    - expr: sum by (cluster, namespace, pod, container, instance) (increase(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[1h]))
-        / 3600
+    - expr: |
+        sum by (cluster, namespace, pod, container, instance) (
+          increase(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[1h])
+            or
+          increase(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[1h])
+        ) / 3600
       record: container:kernel_gossip_cpu_periods:rate1h
     - expr: |
-        sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[5m]))
-          /
-        (sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[5m])) > 0)
+        clamp_max(
+          sum by (cluster, namespace, pod, container, instance) (
+            max without (counter) (
+              label_replace(rate(kernel_gossip_cpu_effective_throttled_periods_total{exported_container="",exported_pod=""}[5m]), "counter", "effective", "", "")
+                or
+              rate(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[5m])
+                unless
+              rate(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[5m])
+            )
+          )
+            /
+          (sum by (cluster, namespace, pod, container, instance) (
+            rate(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[5m])
+              or
+            rate(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[5m])
+          ) > 0)
+        , 1)
       record: container:kernel_gossip_cpu_throttled_periods:ratio_rate5m
     - expr: |
-        sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[30m]))
-          /
-        (sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[30m])) > 0)
+        clamp_max(
+          sum by (cluster, namespace, pod, container, instance) (
+            max without (counter) (
+              label_replace(rate(kernel_gossip_cpu_effective_throttled_periods_total{exported_container="",exported_pod=""}[30m]), "counter", "effective", "", "")
+                or
+              rate(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[30m])
+                unless
+              rate(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[30m])
+            )
+          )
+            /
+          (sum by (cluster, namespace, pod, container, instance) (
+            rate(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[30m])
+              or
+            rate(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[30m])
+          ) > 0)
+        , 1)
       record: container:kernel_gossip_cpu_throttled_periods:ratio_rate30m
     - expr: |
-        sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[1h]))
-          /
-        (sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[1h])) > 0)
+        clamp_max(
+          sum by (cluster, namespace, pod, container, instance) (
+            max without (counter) (
+              label_replace(rate(kernel_gossip_cpu_effective_throttled_periods_total{exported_container="",exported_pod=""}[1h]), "counter", "effective", "", "")
+                or
+              rate(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[1h])
+                unless
+              rate(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[1h])
+            )
+          )
+            /
+          (sum by (cluster, namespace, pod, container, instance) (
+            rate(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[1h])
+              or
+            rate(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[1h])
+          ) > 0)
+        , 1)
       record: container:kernel_gossip_cpu_throttled_periods:ratio_rate1h
     - expr: |
         sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_throttled_idle_seconds_total{exported_container="",exported_pod=""}[5m]))
@@ -88,9 +139,10 @@ spec:
           urlquery }}&var-instance={{ .Labels.instance | urlquery }}&var-namespace={{
           .Labels.namespace | urlquery }}&var-pod={{ .Labels.pod | urlquery }}&var-container={{
           .Labels.container | urlquery }}&viewPanel=8
-        description: The container used up its CPU quota in {{ $value | humanizePercentage
-          }} of the periods in which it ran during the last 5m. Throttling alone is
-          not an incident. Check whether latency is affected.{{ with printf "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})"
+        description: The {{ if .Labels.container }}container{{ else }}pod{{ end }}
+          used up its CPU quota in {{ $value | humanizePercentage }} of the periods
+          in which it ran during the last 5m. Throttling alone is not an incident.
+          Check whether latency is affected.{{ with printf "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})"
           .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
           | query }} The recommended CPU limit is {{ . | first | value | printf "%.3f"
           | reReplaceAll "^0[.]0*|[.]" "" }}m.{{ end }}
@@ -100,17 +152,32 @@ spec:
           | query }}{{ . | first | value | printf "%.3f" }}{{ end }}'
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPUThrottled.md
         signal_type: cpu_throttle
-        summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} (container
-          {{ .Labels.container }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance
-          }}{{ end }} is throttled in {{ $value | humanizePercentage }} of CPU periods.'
+        summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{
+          with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{
+          else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} is throttled
+          in {{ $value | humanizePercentage }} of CPU periods.'
         throttle_percentage: '{{ $value | humanizePercentage | reReplaceAll "%" ""
           }}'
       expr: |
-        container:kernel_gossip_cpu_throttled_periods:ratio_rate5m > 0.25
-          and
-        container:kernel_gossip_cpu_periods:rate5m >= 1
+        (
+          container:kernel_gossip_cpu_throttled_periods:ratio_rate5m > 0.25
+            and
+          container:kernel_gossip_cpu_periods:rate5m >= 1
+        )
+          * on (cluster, namespace, pod, container, instance) group_left (workload, workload_kind)
+        (
+          topk by (cluster, namespace, pod, container, instance) (1, group by (cluster, namespace, pod, container, instance, workload, workload_kind) (
+            last_over_time(kernel_gossip_container_info{exported_container="",exported_pod=""}[5m])
+          ))
+            or on (cluster, namespace, pod, container, instance)
+          group by (cluster, namespace, pod, container, instance) (container:kernel_gossip_cpu_periods:rate5m or container:kernel_gossip_cpu_limit_cores:max)
+        )
           unless on (cluster, namespace, pod, container)
         container:kernel_gossip_cpu_throttle_budget_off:info
+          unless on (cluster, namespace, pod, container)
+        kernel_gossip_cpu_limit_inherited{exported_container="",exported_pod=""}
+          unless on (cluster, namespace, pod, container)
+        last_over_time(kernel_gossip_cpu_throttled_by_pod{exported_container="",exported_pod=""}[5m])
       for: 15m
       labels:
         severity: info
@@ -122,10 +189,11 @@ spec:
           urlquery }}&var-instance={{ .Labels.instance | urlquery }}&var-namespace={{
           .Labels.namespace | urlquery }}&var-pod={{ .Labels.pod | urlquery }}&var-container={{
           .Labels.container | urlquery }}&viewPanel=8
-        description: The container was throttled in {{ $value | humanizePercentage
-          }} of the periods in which it ran during the last 1h. The CPU was idle for
-          most of the throttled time, so the limit protects no other container. Raise
-          or remove the limit.{{ with printf "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})"
+        description: The {{ if .Labels.container }}container{{ else }}pod{{ end }}
+          was throttled in {{ $value | humanizePercentage }} of the periods in which
+          it ran during the last 1h. The CPU was idle for most of the throttled time,
+          so the limit protects no other container. Raise or remove the limit.{{ with
+          printf "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})"
           .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
           | query }} The recommended CPU limit is {{ . | first | value | printf "%.3f"
           | reReplaceAll "^0[.]0*|[.]" "" }}m.{{ end }}
@@ -135,22 +203,37 @@ spec:
           | query }}{{ . | first | value | printf "%.3f" }}{{ end }}'
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPUThrottledNeedlessly.md
         signal_type: cpu_throttle
-        summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} (container
-          {{ .Labels.container }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance
-          }}{{ end }} is throttled in {{ $value | humanizePercentage }} of CPU periods,
-          mostly while the CPU is idle.'
+        summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{
+          with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{
+          else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} is throttled
+          in {{ $value | humanizePercentage }} of CPU periods, mostly while the CPU
+          is idle.'
         throttle_percentage: '{{ $value | humanizePercentage | reReplaceAll "%" ""
           }}'
       expr: |
-        container:kernel_gossip_cpu_throttled_periods:ratio_rate1h > 0.25
-          and
-        container:kernel_gossip_cpu_throttled_periods:ratio_rate5m > 0.25
-          and
-        container:kernel_gossip_cpu_throttled_idle:ratio_rate1h >= 0.5
-          and
-        container:kernel_gossip_cpu_periods:rate1h >= 1
+        (
+          container:kernel_gossip_cpu_throttled_periods:ratio_rate1h > 0.25
+            and
+          container:kernel_gossip_cpu_throttled_periods:ratio_rate5m > 0.25
+            and
+          container:kernel_gossip_cpu_throttled_idle:ratio_rate1h >= 0.5
+            and
+          container:kernel_gossip_cpu_periods:rate1h >= 1
+        )
+          * on (cluster, namespace, pod, container, instance) group_left (workload, workload_kind)
+        (
+          topk by (cluster, namespace, pod, container, instance) (1, group by (cluster, namespace, pod, container, instance, workload, workload_kind) (
+            last_over_time(kernel_gossip_container_info{exported_container="",exported_pod=""}[5m])
+          ))
+            or on (cluster, namespace, pod, container, instance)
+          group by (cluster, namespace, pod, container, instance) (container:kernel_gossip_cpu_periods:rate5m or container:kernel_gossip_cpu_limit_cores:max)
+        )
           unless on (cluster, namespace, pod, container)
         container:kernel_gossip_cpu_throttle_budget_off:info
+          unless on (cluster, namespace, pod, container)
+        kernel_gossip_cpu_limit_inherited{exported_container="",exported_pod=""}
+          unless on (cluster, namespace, pod, container)
+        last_over_time(kernel_gossip_cpu_throttled_by_pod{exported_container="",exported_pod=""}[5m])
       for: 30m
       labels:
         severity: warning
@@ -194,10 +277,10 @@ spec:
         runqueue_wait_percent: '{{ $value | humanizePercentage | reReplaceAll "%"
           "" }}'
         signal_type: cpu_starvation
-        summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} (container
-          {{ .Labels.container }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance
-          }}{{ end }} waits for a CPU for {{ $value | humanizePercentage }} of its
-          runnable time.'
+        summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{
+          with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{
+          else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} waits
+          for a CPU for {{ $value | humanizePercentage }} of its runnable time.'
       expr: |
         container:kernel_gossip_cpu_runqueue_wait:ratio_rate5m > 0.5
           and
@@ -219,10 +302,12 @@ spec:
           urlquery }}&var-instance={{ .Labels.instance | urlquery }}&var-namespace={{
           .Labels.namespace | urlquery }}&var-pod={{ .Labels.pod | urlquery }}&var-container={{
           .Labels.container | urlquery }}&viewPanel=8
-        description: The reported CPU usage is below 60% of the limit, but the container
-          was throttled in {{ $value | humanizePercentage }} of the periods in which
-          it ran. The container works in bursts that are shorter than the window over
-          which usage is averaged.{{ with printf "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})"
+        description: The reported CPU usage is below 60% of the limit, but the {{
+          if .Labels.container }}container{{ else }}pod{{ end }} was throttled in
+          {{ $value | humanizePercentage }} of the periods in which it ran. The {{
+          if .Labels.container }}container{{ else }}pod{{ end }} works in bursts that
+          are shorter than the window over which usage is averaged.{{ with printf
+          "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})"
           .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
           | query }} The recommended CPU limit is {{ . | first | value | printf "%.3f"
           | reReplaceAll "^0[.]0*|[.]" "" }}m.{{ end }}
@@ -232,20 +317,34 @@ spec:
           | query }}{{ . | first | value | printf "%.3f" }}{{ end }}'
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipMetricsLie.md
         signal_type: cpu_throttle
-        summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} (container
-          {{ .Labels.container }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance
-          }}{{ end }} is throttled in {{ $value | humanizePercentage }} of CPU periods
-          despite low CPU usage.'
+        summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{
+          with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{
+          else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} is throttled
+          in {{ $value | humanizePercentage }} of CPU periods despite low CPU usage.'
         throttle_percentage: '{{ $value | humanizePercentage | reReplaceAll "%" ""
           }}'
       expr: |
-        container:kernel_gossip_cpu_throttled_periods:ratio_rate5m > 0.25
-          and
-        container:kernel_gossip_cpu_reported:ratio_limit_avg5m < 0.6
-          and
-        container:kernel_gossip_cpu_periods:rate5m >= 1
+        (
+          container:kernel_gossip_cpu_throttled_periods:ratio_rate5m > 0.25
+            and
+          container:kernel_gossip_cpu_reported:ratio_limit_avg5m < 0.6
+            and
+          container:kernel_gossip_cpu_periods:rate5m >= 1
+        )
+          * on (cluster, namespace, pod, container, instance) group_left (workload, workload_kind)
+        (
+          topk by (cluster, namespace, pod, container, instance) (1, group by (cluster, namespace, pod, container, instance, workload, workload_kind) (
+            last_over_time(kernel_gossip_container_info{exported_container="",exported_pod=""}[5m])
+          ))
+            or on (cluster, namespace, pod, container, instance)
+          group by (cluster, namespace, pod, container, instance) (container:kernel_gossip_cpu_periods:rate5m or container:kernel_gossip_cpu_limit_cores:max)
+        )
           unless on (cluster, namespace, pod, container)
         container:kernel_gossip_cpu_throttle_budget_off:info
+          unless on (cluster, namespace, pod, container)
+        kernel_gossip_cpu_limit_inherited{exported_container="",exported_pod=""}
+          unless on (cluster, namespace, pod, container)
+        last_over_time(kernel_gossip_cpu_throttled_by_pod{exported_container="",exported_pod=""}[5m])
       for: 10m
       labels:
         severity: warning
@@ -257,10 +356,11 @@ spec:
           urlquery }}&var-instance={{ .Labels.instance | urlquery }}&var-namespace={{
           .Labels.namespace | urlquery }}&var-pod={{ .Labels.pod | urlquery }}&var-container={{
           .Labels.container | urlquery }}&viewPanel=8
-        description: The container is throttled in {{ $value | humanizePercentage
-          }} of the periods in which it runs, against a budget of 5%, and the throttling
-          continues. Usage dashboards do not show this, because the reported CPU usage
-          averages less than 60% of the limit.{{ with printf "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})"
+        description: The {{ if .Labels.container }}container{{ else }}pod{{ end }}
+          is throttled in {{ $value | humanizePercentage }} of the periods in which
+          it runs, against a budget of 5%, and the throttling continues. Usage dashboards
+          do not show this, because the reported CPU usage averages less than 60%
+          of the limit.{{ with printf "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})"
           .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
           | query }} The recommended CPU limit is {{ . | first | value | printf "%.3f"
           | reReplaceAll "^0[.]0*|[.]" "" }}m.{{ end }}
@@ -270,64 +370,126 @@ spec:
           | query }}{{ . | first | value | printf "%.3f" }}{{ end }}'
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipMetricsLieBurn.md
         signal_type: cpu_throttle
-        summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} (container
-          {{ .Labels.container }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance
-          }}{{ end }} was throttled in {{ $value | humanizePercentage }} of CPU periods
-          during the last 1h despite low CPU usage.'
+        summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{
+          with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{
+          else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} was throttled
+          in {{ $value | humanizePercentage }} of CPU periods during the last 1h despite
+          low CPU usage.'
         throttle_percentage: '{{ $value | humanizePercentage | reReplaceAll "%" ""
           }}'
       expr: |
-        container:kernel_gossip_cpu_throttled_periods:ratio_rate1h > 14.4 * 0.05
-          and
-        container:kernel_gossip_cpu_throttled_periods:ratio_rate5m > 14.4 * 0.05
-          and
-        container:kernel_gossip_cpu_reported:ratio_limit_avg1h < 0.6
-          and
-        container:kernel_gossip_cpu_periods:rate1h >= 1
-          unless
-        container:kernel_gossip_cpu_throttled_idle:ratio_rate1h < 0.5
+        (
+          container:kernel_gossip_cpu_throttled_periods:ratio_rate1h > 14.4 * 0.05
+            and
+          container:kernel_gossip_cpu_throttled_periods:ratio_rate5m > 14.4 * 0.05
+            and
+          container:kernel_gossip_cpu_reported:ratio_limit_avg1h < 0.6
+            and
+          container:kernel_gossip_cpu_periods:rate1h >= 1
+            unless
+          container:kernel_gossip_cpu_throttled_idle:ratio_rate1h < 0.5
+        )
+          * on (cluster, namespace, pod, container, instance) group_left (workload, workload_kind)
+        (
+          topk by (cluster, namespace, pod, container, instance) (1, group by (cluster, namespace, pod, container, instance, workload, workload_kind) (
+            last_over_time(kernel_gossip_container_info{exported_container="",exported_pod=""}[5m])
+          ))
+            or on (cluster, namespace, pod, container, instance)
+          group by (cluster, namespace, pod, container, instance) (container:kernel_gossip_cpu_periods:rate5m or container:kernel_gossip_cpu_limit_cores:max)
+        )
           unless on (cluster, namespace, pod, container)
         container:kernel_gossip_cpu_throttle_budget_off:info
+          unless on (cluster, namespace, pod, container)
+        kernel_gossip_cpu_limit_inherited{exported_container="",exported_pod=""}
+          unless on (cluster, namespace, pod, container)
+        last_over_time(kernel_gossip_cpu_throttled_by_pod{exported_container="",exported_pod=""}[5m])
       for: 2m
       labels:
         severity: critical
         window: 1h
+  - interval: 1h
+    name: kernel-gossip-cpu-hour
+    rules:
+    - expr: |
+        sum by (cluster, namespace, pod, container, instance) (
+          increase(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[1h])
+            or
+          increase(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[1h])
+        )
+      record: container:kernel_gossip_cpu_periods:increase1h
+    - expr: |
+        sum by (cluster, namespace, pod, container, instance) (
+          max without (counter) (
+            label_replace(increase(kernel_gossip_cpu_effective_throttled_periods_total{exported_container="",exported_pod=""}[1h]), "counter", "effective", "", "")
+              or
+            increase(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[1h])
+              unless
+            increase(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[1h])
+          )
+        )
+      record: container:kernel_gossip_cpu_throttled_periods:increase1h
+    - expr: max by (cluster, namespace, pod, container, instance) (avg_over_time(kernel_gossip_cpu_reported_cores{exported_container="",exported_pod=""}[1h]))
+      record: container:kernel_gossip_cpu_reported_cores:avg1h
   - interval: 3m
     name: kernel-gossip-cpu-slow
     rules:
-    - expr: sum by (cluster, namespace, pod, container, instance) (increase(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[6h]))
-        / 21600
+    - expr: |
+        sum by (cluster, namespace, pod, container, instance) (
+          increase(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[6h])
+            or
+          increase(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[6h])
+        ) / 21600
       record: container:kernel_gossip_cpu_periods:rate6h
-    - expr: sum by (cluster, namespace, pod, container, instance) (increase(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[1d]))
-        / 86400
+    - expr: sum_over_time(container:kernel_gossip_cpu_periods:increase1h[1d]) / 86400
       record: container:kernel_gossip_cpu_periods:rate1d
-    - expr: sum by (cluster, namespace, pod, container, instance) (increase(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[3d]))
-        / 259200
+    - expr: sum_over_time(container:kernel_gossip_cpu_periods:increase1h[3d]) / 259200
       record: container:kernel_gossip_cpu_periods:rate3d
     - expr: |
-        sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[2h]))
-          /
-        (sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[2h])) > 0)
+        clamp_max(
+          sum by (cluster, namespace, pod, container, instance) (
+            max without (counter) (
+              label_replace(rate(kernel_gossip_cpu_effective_throttled_periods_total{exported_container="",exported_pod=""}[2h]), "counter", "effective", "", "")
+                or
+              rate(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[2h])
+                unless
+              rate(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[2h])
+            )
+          )
+            /
+          (sum by (cluster, namespace, pod, container, instance) (
+            rate(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[2h])
+              or
+            rate(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[2h])
+          ) > 0)
+        , 1)
       record: container:kernel_gossip_cpu_throttled_periods:ratio_rate2h
     - expr: |
         clamp_max(
-          sum by (cluster, namespace, pod, container, instance) (increase(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[6h])) / 21600
+          sum by (cluster, namespace, pod, container, instance) (
+            max without (counter) (
+              label_replace(increase(kernel_gossip_cpu_effective_throttled_periods_total{exported_container="",exported_pod=""}[6h]), "counter", "effective", "", "")
+                or
+              increase(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[6h])
+                unless
+              increase(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[6h])
+            )
+          ) / 21600
             /
           (container:kernel_gossip_cpu_periods:rate6h > 0)
         , 1)
       record: container:kernel_gossip_cpu_throttled_periods:ratio_rate6h
     - expr: |
         clamp_max(
-          sum by (cluster, namespace, pod, container, instance) (increase(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[1d])) / 86400
+          sum_over_time(container:kernel_gossip_cpu_throttled_periods:increase1h[1d])
             /
-          (container:kernel_gossip_cpu_periods:rate1d > 0)
+          (sum_over_time(container:kernel_gossip_cpu_periods:increase1h[1d]) > 0)
         , 1)
       record: container:kernel_gossip_cpu_throttled_periods:ratio_rate1d
     - expr: |
         clamp_max(
-          sum by (cluster, namespace, pod, container, instance) (increase(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[3d])) / 259200
+          sum_over_time(container:kernel_gossip_cpu_throttled_periods:increase1h[3d])
             /
-          (container:kernel_gossip_cpu_periods:rate3d > 0)
+          (sum_over_time(container:kernel_gossip_cpu_periods:increase1h[3d]) > 0)
         , 1)
       record: container:kernel_gossip_cpu_throttled_periods:ratio_rate3d
     - expr: |
@@ -335,14 +497,10 @@ spec:
           /
         container:kernel_gossip_cpu_limit_cores:max
       record: container:kernel_gossip_cpu_reported:ratio_limit_avg6h
-    - expr: |
-        max by (cluster, namespace, pod, container, instance) (avg_over_time(kernel_gossip_cpu_reported_cores{exported_container="",exported_pod=""}[1d]))
-          /
+    - expr: avg_over_time(container:kernel_gossip_cpu_reported_cores:avg1h[1d]) /
         container:kernel_gossip_cpu_limit_cores:max
       record: container:kernel_gossip_cpu_reported:ratio_limit_avg1d
-    - expr: |
-        max by (cluster, namespace, pod, container, instance) (avg_over_time(kernel_gossip_cpu_reported_cores{exported_container="",exported_pod=""}[3d]))
-          /
+    - expr: avg_over_time(container:kernel_gossip_cpu_reported_cores:avg1h[3d]) /
         container:kernel_gossip_cpu_limit_cores:max
       record: container:kernel_gossip_cpu_reported:ratio_limit_avg3d
     - alert: KernelGossipMetricsLieBurn
@@ -351,10 +509,11 @@ spec:
           urlquery }}&var-instance={{ .Labels.instance | urlquery }}&var-namespace={{
           .Labels.namespace | urlquery }}&var-pod={{ .Labels.pod | urlquery }}&var-container={{
           .Labels.container | urlquery }}&viewPanel=8
-        description: The container is throttled in {{ $value | humanizePercentage
-          }} of the periods in which it runs, against a budget of 5%, and the throttling
-          continues. Usage dashboards do not show this, because the reported CPU usage
-          averages less than 60% of the limit.{{ with printf "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})"
+        description: The {{ if .Labels.container }}container{{ else }}pod{{ end }}
+          is throttled in {{ $value | humanizePercentage }} of the periods in which
+          it runs, against a budget of 5%, and the throttling continues. Usage dashboards
+          do not show this, because the reported CPU usage averages less than 60%
+          of the limit.{{ with printf "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})"
           .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
           | query }} The recommended CPU limit is {{ . | first | value | printf "%.3f"
           | reReplaceAll "^0[.]0*|[.]" "" }}m.{{ end }}
@@ -364,24 +523,39 @@ spec:
           | query }}{{ . | first | value | printf "%.3f" }}{{ end }}'
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipMetricsLieBurn.md
         signal_type: cpu_throttle
-        summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} (container
-          {{ .Labels.container }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance
-          }}{{ end }} was throttled in {{ $value | humanizePercentage }} of CPU periods
-          during the last 6h despite low CPU usage.'
+        summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{
+          with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{
+          else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} was throttled
+          in {{ $value | humanizePercentage }} of CPU periods during the last 6h despite
+          low CPU usage.'
         throttle_percentage: '{{ $value | humanizePercentage | reReplaceAll "%" ""
           }}'
       expr: |
-        container:kernel_gossip_cpu_throttled_periods:ratio_rate6h > 6 * 0.05
-          and
-        container:kernel_gossip_cpu_throttled_periods:ratio_rate30m > 6 * 0.05
-          and
-        container:kernel_gossip_cpu_reported:ratio_limit_avg6h < 0.6
-          and
-        container:kernel_gossip_cpu_periods:rate6h >= 1
-          unless
-        container:kernel_gossip_cpu_throttled_idle:ratio_rate1h < 0.5
+        (
+          container:kernel_gossip_cpu_throttled_periods:ratio_rate6h > 6 * 0.05
+            and
+          container:kernel_gossip_cpu_throttled_periods:ratio_rate30m > 6 * 0.05
+            and
+          container:kernel_gossip_cpu_reported:ratio_limit_avg6h < 0.6
+            and
+          container:kernel_gossip_cpu_periods:rate6h >= 1
+            unless
+          container:kernel_gossip_cpu_throttled_idle:ratio_rate1h < 0.5
+        )
+          * on (cluster, namespace, pod, container, instance) group_left (workload, workload_kind)
+        (
+          topk by (cluster, namespace, pod, container, instance) (1, group by (cluster, namespace, pod, container, instance, workload, workload_kind) (
+            last_over_time(kernel_gossip_container_info{exported_container="",exported_pod=""}[5m])
+          ))
+            or on (cluster, namespace, pod, container, instance)
+          group by (cluster, namespace, pod, container, instance) (container:kernel_gossip_cpu_periods:rate5m or container:kernel_gossip_cpu_limit_cores:max)
+        )
           unless on (cluster, namespace, pod, container)
         container:kernel_gossip_cpu_throttle_budget_off:info
+          unless on (cluster, namespace, pod, container)
+        kernel_gossip_cpu_limit_inherited{exported_container="",exported_pod=""}
+          unless on (cluster, namespace, pod, container)
+        last_over_time(kernel_gossip_cpu_throttled_by_pod{exported_container="",exported_pod=""}[30m])
       for: 15m
       labels:
         severity: critical
@@ -392,10 +566,11 @@ spec:
           urlquery }}&var-instance={{ .Labels.instance | urlquery }}&var-namespace={{
           .Labels.namespace | urlquery }}&var-pod={{ .Labels.pod | urlquery }}&var-container={{
           .Labels.container | urlquery }}&viewPanel=8
-        description: The container is throttled in {{ $value | humanizePercentage
-          }} of the periods in which it runs, against a budget of 5%, and the throttling
-          continues. Usage dashboards do not show this, because the reported CPU usage
-          averages less than 60% of the limit.{{ with printf "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})"
+        description: The {{ if .Labels.container }}container{{ else }}pod{{ end }}
+          is throttled in {{ $value | humanizePercentage }} of the periods in which
+          it runs, against a budget of 5%, and the throttling continues. Usage dashboards
+          do not show this, because the reported CPU usage averages less than 60%
+          of the limit.{{ with printf "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})"
           .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
           | query }} The recommended CPU limit is {{ . | first | value | printf "%.3f"
           | reReplaceAll "^0[.]0*|[.]" "" }}m.{{ end }}
@@ -405,22 +580,37 @@ spec:
           | query }}{{ . | first | value | printf "%.3f" }}{{ end }}'
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipMetricsLieBurn.md
         signal_type: cpu_throttle
-        summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} (container
-          {{ .Labels.container }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance
-          }}{{ end }} was throttled in {{ $value | humanizePercentage }} of CPU periods
-          during the last 1d despite low CPU usage.'
+        summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{
+          with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{
+          else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} was throttled
+          in {{ $value | humanizePercentage }} of CPU periods during the last 1d despite
+          low CPU usage.'
         throttle_percentage: '{{ $value | humanizePercentage | reReplaceAll "%" ""
           }}'
       expr: |
-        container:kernel_gossip_cpu_throttled_periods:ratio_rate1d > 3 * 0.05
-          and
-        container:kernel_gossip_cpu_throttled_periods:ratio_rate2h > 3 * 0.05
-          and
-        container:kernel_gossip_cpu_reported:ratio_limit_avg1d < 0.6
-          and
-        container:kernel_gossip_cpu_periods:rate1d >= 1
+        (
+          container:kernel_gossip_cpu_throttled_periods:ratio_rate1d > 3 * 0.05
+            and
+          container:kernel_gossip_cpu_throttled_periods:ratio_rate2h > 3 * 0.05
+            and
+          container:kernel_gossip_cpu_reported:ratio_limit_avg1d < 0.6
+            and
+          container:kernel_gossip_cpu_periods:rate1d >= 1
+        )
+          * on (cluster, namespace, pod, container, instance) group_left (workload, workload_kind)
+        (
+          topk by (cluster, namespace, pod, container, instance) (1, group by (cluster, namespace, pod, container, instance, workload, workload_kind) (
+            last_over_time(kernel_gossip_container_info{exported_container="",exported_pod=""}[5m])
+          ))
+            or on (cluster, namespace, pod, container, instance)
+          group by (cluster, namespace, pod, container, instance) (container:kernel_gossip_cpu_periods:rate5m or container:kernel_gossip_cpu_limit_cores:max)
+        )
           unless on (cluster, namespace, pod, container)
         container:kernel_gossip_cpu_throttle_budget_off:info
+          unless on (cluster, namespace, pod, container)
+        kernel_gossip_cpu_limit_inherited{exported_container="",exported_pod=""}
+          unless on (cluster, namespace, pod, container)
+        last_over_time(kernel_gossip_cpu_throttled_by_pod{exported_container="",exported_pod=""}[2h])
       for: 1h
       labels:
         severity: warning
@@ -431,10 +621,11 @@ spec:
           urlquery }}&var-instance={{ .Labels.instance | urlquery }}&var-namespace={{
           .Labels.namespace | urlquery }}&var-pod={{ .Labels.pod | urlquery }}&var-container={{
           .Labels.container | urlquery }}&viewPanel=8
-        description: The container is throttled in {{ $value | humanizePercentage
-          }} of the periods in which it runs, against a budget of 5%, and the throttling
-          continues. Usage dashboards do not show this, because the reported CPU usage
-          averages less than 60% of the limit.{{ with printf "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})"
+        description: The {{ if .Labels.container }}container{{ else }}pod{{ end }}
+          is throttled in {{ $value | humanizePercentage }} of the periods in which
+          it runs, against a budget of 5%, and the throttling continues. Usage dashboards
+          do not show this, because the reported CPU usage averages less than 60%
+          of the limit.{{ with printf "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})"
           .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
           | query }} The recommended CPU limit is {{ . | first | value | printf "%.3f"
           | reReplaceAll "^0[.]0*|[.]" "" }}m.{{ end }}
@@ -444,22 +635,37 @@ spec:
           | query }}{{ . | first | value | printf "%.3f" }}{{ end }}'
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipMetricsLieBurn.md
         signal_type: cpu_throttle
-        summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} (container
-          {{ .Labels.container }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance
-          }}{{ end }} was throttled in {{ $value | humanizePercentage }} of CPU periods
-          during the last 3d despite low CPU usage.'
+        summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{
+          with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{
+          else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} was throttled
+          in {{ $value | humanizePercentage }} of CPU periods during the last 3d despite
+          low CPU usage.'
         throttle_percentage: '{{ $value | humanizePercentage | reReplaceAll "%" ""
           }}'
       expr: |
-        container:kernel_gossip_cpu_throttled_periods:ratio_rate3d > 1 * 0.05
-          and
-        container:kernel_gossip_cpu_throttled_periods:ratio_rate6h > 1 * 0.05
-          and
-        container:kernel_gossip_cpu_reported:ratio_limit_avg3d < 0.6
-          and
-        container:kernel_gossip_cpu_periods:rate3d >= 1
+        (
+          container:kernel_gossip_cpu_throttled_periods:ratio_rate3d > 1 * 0.05
+            and
+          container:kernel_gossip_cpu_throttled_periods:ratio_rate6h > 1 * 0.05
+            and
+          container:kernel_gossip_cpu_reported:ratio_limit_avg3d < 0.6
+            and
+          container:kernel_gossip_cpu_periods:rate3d >= 1
+        )
+          * on (cluster, namespace, pod, container, instance) group_left (workload, workload_kind)
+        (
+          topk by (cluster, namespace, pod, container, instance) (1, group by (cluster, namespace, pod, container, instance, workload, workload_kind) (
+            last_over_time(kernel_gossip_container_info{exported_container="",exported_pod=""}[5m])
+          ))
+            or on (cluster, namespace, pod, container, instance)
+          group by (cluster, namespace, pod, container, instance) (container:kernel_gossip_cpu_periods:rate5m or container:kernel_gossip_cpu_limit_cores:max)
+        )
           unless on (cluster, namespace, pod, container)
         container:kernel_gossip_cpu_throttle_budget_off:info
+          unless on (cluster, namespace, pod, container)
+        kernel_gossip_cpu_limit_inherited{exported_container="",exported_pod=""}
+          unless on (cluster, namespace, pod, container)
+        last_over_time(kernel_gossip_cpu_throttled_by_pod{exported_container="",exported_pod=""}[6h])
       for: 3h
       labels:
         severity: info

@@ -23,6 +23,8 @@ spec:
             or
           clamp_max(container:kernel_gossip_memory_reclaim_stall:ratio_rate5m, 1)
         )
+          unless on (cluster, namespace, pod, container, instance)
+        last_over_time(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[5m])
       record: container:kernel_gossip_memory_stalled:ratio_rate5m
     - expr: max by (cluster, namespace, pod, container, instance) (kernel_gossip_memory_limit_bytes{exported_container="",exported_pod=""})
       record: container:kernel_gossip_memory_limit_bytes:max
@@ -31,27 +33,31 @@ spec:
     - expr: max by (cluster, namespace, pod, container, instance) (kernel_gossip_memory_reported_bytes{exported_container="",exported_pod=""})
       record: container:kernel_gossip_memory_reported_bytes:max
     - expr: |
-        sum by (cluster, namespace, pod, container, instance) (
-          (
-            kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}
-              unless
-            kernel_gossip_oom_kills_total{exported_container="",exported_pod=""} offset 10m
-              unless
-            (kernel_gossip_oom_kills_total{exported_container="",exported_pod=""} <= last_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[1h] offset 10m)
-              unless on (cluster, job, instance) time() - process_start_time_seconds < 4200)
-              unless on (cluster, job, instance)
-            (time() - process_start_time_seconds > 600
-              unless on (cluster, job, instance) kernel_gossip_exporter_build_info offset 10m)
+        (
+          sum by (cluster, namespace, pod, container, instance) (
+            (
+              kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}
+                unless
+              kernel_gossip_oom_kills_total{exported_container="",exported_pod=""} offset 10m
+                unless
+              (kernel_gossip_oom_kills_total{exported_container="",exported_pod=""} <= last_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[1h] offset 10m)
+                unless on (cluster, job, instance) time() - process_start_time_seconds < 4200)
+                unless on (cluster, job, instance)
+              (time() - process_start_time_seconds > 600
+                unless on (cluster, job, instance) kernel_gossip_exporter_build_info offset 10m)
+            )
+              or
+            increase(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m])
+              * (max_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m]) > bool min_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m]))
           )
             or
-          increase(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m])
-            * (max_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m]) > bool min_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m]))
+          max by (cluster, namespace, pod, container, instance) (
+            increase(kernel_gossip_memory_events_total{event="oom_kill",exported_container="",exported_pod=""}[10m])
+              * (max_over_time(kernel_gossip_memory_events_total{event="oom_kill",exported_container="",exported_pod=""}[10m]) > bool min_over_time(kernel_gossip_memory_events_total{event="oom_kill",exported_container="",exported_pod=""}[10m]))
+          )
         )
-          or
-        max by (cluster, namespace, pod, container, instance) (
-          increase(kernel_gossip_memory_events_total{event="oom_kill",exported_container="",exported_pod=""}[10m])
-            * (max_over_time(kernel_gossip_memory_events_total{event="oom_kill",exported_container="",exported_pod=""}[10m]) > bool min_over_time(kernel_gossip_memory_events_total{event="oom_kill",exported_container="",exported_pod=""}[10m]))
-        )
+          unless on (cluster, namespace, pod, container, instance)
+        last_over_time(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[10m])
       record: container:kernel_gossip_oom_kills:increase10m
     - alert: KernelGossipMemoryStalled
       annotations:

@@ -117,21 +117,18 @@ spec:
           / on (cluster, namespace, workload, workload_kind, container) group_left ()
         (0.01 * workload:kernel_gossip_requests_slower:rate5m{than="0"})
       record: workload:kernel_gossip_requests_slowest_seconds:mean5m
-    - alert: KernelGossipRequestsThrottled
-      annotations:
-        dashboard_url: /d/kernel-gossip-workload?var-cluster={{ .Labels.cluster |
-          urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{
-          .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery
-          }}&var-container={{ .Labels.container | urlquery }}&viewPanel=14
-        description: The slowest 1% of requests to {{ .Labels.workload_kind }} {{
-          .Labels.namespace }}/{{ .Labels.workload }} (container {{ .Labels.container
-          }}) are throttled for {{ $value | humanizeDuration }} on average. A sufficient
-          CPU limit is likely to make them that much faster.
-        runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipRequestsThrottled.md
-        summary: '{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload
-          }} (container {{ .Labels.container }}) has a CPU limit that delays its slowest
-          requests by {{ $value | humanizeDuration }}.'
-      expr: |
+    - expr: |
+        group by (cluster, namespace, workload, workload_kind, container) (
+          kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""}
+            and on (cluster, instance, namespace, pod, container)
+          group by (cluster, instance, namespace, pod, container) (
+            kernel_gossip_cpu_limit_inherited{exported_container="",exported_pod=""}
+              or
+            last_over_time(kernel_gossip_cpu_throttled_by_pod{exported_container="",exported_pod=""}[5m])
+          )
+        )
+      record: workload:kernel_gossip_cpu_limited_by_pod:bool
+    - expr: |
         sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.05
           and
         sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"})
@@ -142,6 +139,30 @@ spec:
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
           max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
         ) >= 0.5
+      record: workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
+    - alert: KernelGossipRequestsThrottled
+      annotations:
+        dashboard_url: /d/kernel-gossip-workload?var-cluster={{ .Labels.cluster |
+          urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{
+          .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery
+          }}&var-container={{ .Labels.container | urlquery }}&viewPanel=14
+        description: The slowest 1% of requests to {{ .Labels.workload_kind }} {{
+          .Labels.namespace }}/{{ .Labels.workload }} ({{ with .Labels.container }}container
+          {{ . }}{{ else }}pod level{{ end }}) are throttled for {{ $value | humanizeDuration
+          }} on average. A sufficient CPU limit is likely to make them that much faster.
+        runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipRequestsThrottled.md
+        summary: '{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload
+          }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end
+          }}) has a CPU limit that delays its slowest requests by {{ $value | humanizeDuration
+          }}.'
+      expr: |
+        max by (cluster, namespace, workload, workload_kind, container) (
+          workload:kernel_gossip_requests_harmful_delay_seconds:mean5m unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
+            or
+          max by (cluster, namespace, workload, workload_kind) (
+            workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
+          )
+        )
       for: 15m
       labels:
         severity: warning
@@ -155,23 +176,7 @@ spec:
           max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
         )
       record: workload:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
-    - alert: KernelGossipIncomingWorkDelayed
-      annotations:
-        dashboard_url: /d/kernel-gossip-workload?var-cluster={{ .Labels.cluster |
-          urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{
-          .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery
-          }}&var-container={{ .Labels.container | urlquery }}&viewPanel=14
-        description: 'The requests to {{ .Labels.namespace }}/{{ .Labels.pod }} (container
-          {{ .Labels.container }}) cannot be measured individually, as with gRPC or
-          long polls. The lengths of its throttled intervals show that the CPU limit
-          delays the slowest 1% of incoming work by at least {{ $value | humanizeDuration
-          }}. This is a lower bound: queues can make the real delay several times
-          as long.'
-        runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipIncomingWorkDelayed.md
-        summary: '{{ .Labels.namespace }}/{{ .Labels.pod }} (container {{ .Labels.container
-          }}) has a CPU limit that delays the slowest 1% of incoming work by at least
-          {{ $value | humanizeDuration }}.'
-      expr: |
+    - expr: |
         (
           container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m > 0.03
             and
@@ -181,6 +186,32 @@ spec:
         )
           * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
         max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
+      record: container:kernel_gossip_work_harmful_delay_seconds:median5m
+    - alert: KernelGossipIncomingWorkDelayed
+      annotations:
+        dashboard_url: /d/kernel-gossip-workload?var-cluster={{ .Labels.cluster |
+          urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{
+          .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery
+          }}&var-container={{ .Labels.container | urlquery }}&viewPanel=14
+        description: 'The requests to {{ .Labels.namespace }}/{{ .Labels.pod }} ({{
+          with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }})
+          cannot be measured individually, as with gRPC or long polls. The lengths
+          of its throttled intervals show that the CPU limit delays the slowest 1%
+          of incoming work by at least {{ $value | humanizeDuration }}. This is a
+          lower bound: queues can make the real delay several times as long.'
+        runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipIncomingWorkDelayed.md
+        summary: '{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container
+          }}container {{ . }}{{ else }}pod level{{ end }}) has a CPU limit that delays
+          the slowest 1% of incoming work by at least {{ $value | humanizeDuration
+          }}.'
+      expr: |
+        max by (cluster, instance, namespace, pod, workload, workload_kind, container) (
+          container:kernel_gossip_work_harmful_delay_seconds:median5m unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
+            or
+          max by (cluster, instance, namespace, pod, workload, workload_kind) (
+            container:kernel_gossip_work_harmful_delay_seconds:median5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
+          )
+        )
       for: 15m
       labels:
         severity: warning

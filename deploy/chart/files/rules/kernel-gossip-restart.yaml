@@ -12,9 +12,20 @@ spec:
     rules:
     - expr: |
         sum by (cluster, namespace, cause) (
-          (kernel_gossip_operator_container_restarts_total unless kernel_gossip_operator_container_restarts_total offset 10m)
+          (
+            kernel_gossip_operator_container_restarts_total
+              unless
+            kernel_gossip_operator_container_restarts_total offset 10m
+              unless
+            (kernel_gossip_operator_container_restarts_total <= last_over_time(kernel_gossip_operator_container_restarts_total[1h] offset 10m)
+              unless on (cluster, job, instance) time() - process_start_time_seconds < 4200)
+              unless on (cluster, job, instance)
+            (time() - process_start_time_seconds > 600
+              unless on (cluster, job, instance) process_start_time_seconds offset 10m)
+          )
             or
           increase(kernel_gossip_operator_container_restarts_total[10m])
+            * (max_over_time(kernel_gossip_operator_container_restarts_total[10m]) > bool min_over_time(kernel_gossip_operator_container_restarts_total[10m]))
         )
       record: namespace:kernel_gossip_container_restarts:increase10m
     - alert: KernelGossipRestartedByCPULimit

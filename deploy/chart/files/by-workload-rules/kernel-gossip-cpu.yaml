@@ -1,0 +1,66 @@
+# Generated from rules/by-workload/kernel-gossip-cpu.rules.yml by make generate. Do not edit.
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  labels:
+    app.kubernetes.io/part-of: kernel-gossip
+  name: kernel-gossip-cpu
+  namespace: kernel-gossip
+spec:
+  groups:
+  - name: kernel-gossip-cpu
+    rules:
+    - expr: |
+        sum by (cluster, namespace, pod, container, instance) (
+          rate(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[5m])
+            or
+          rate(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[5m])
+        )
+      record: container:kernel_gossip_cpu_periods:rate5m
+    - expr: |
+        clamp_max(
+          sum by (cluster, namespace, pod, container, instance) (
+            max without (counter) (
+              label_replace(rate(kernel_gossip_cpu_effective_throttled_periods_total{exported_container="",exported_pod=""}[5m]), "counter", "effective", "", "")
+                or
+              rate(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[5m])
+                unless
+              rate(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[5m])
+            )
+          )
+            /
+          (sum by (cluster, namespace, pod, container, instance) (
+            rate(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[5m])
+              or
+            rate(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[5m])
+          ) > 0)
+        , 1)
+      record: container:kernel_gossip_cpu_throttled_periods:ratio_rate5m
+    - expr: sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_usage_seconds_total{exported_container="",exported_pod=""}[5m]))
+      record: container:kernel_gossip_cpu_usage_cores:rate5m
+    - expr: max by (cluster, namespace, pod, container, instance) (kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""})
+      record: container:kernel_gossip_cpu_limit_cores:max
+    - expr: |
+        max by (cluster, namespace, pod, container, instance) (
+          avg_over_time(kernel_gossip_cpu_reported_cores{exported_container="",exported_pod=""}[5m])
+            unless
+          kernel_gossip_cpu_reported_age_seconds{exported_container="",exported_pod=""} > 120
+        )
+      record: container:kernel_gossip_cpu_reported_cores:avg5m
+    - expr: container:kernel_gossip_cpu_reported_cores:avg5m / container:kernel_gossip_cpu_limit_cores:max
+      record: container:kernel_gossip_cpu_reported:ratio_limit_avg5m
+    - expr: |
+        sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_runqueue_wait_seconds_sum{exported_container="",exported_pod=""}[5m]))
+          or
+        container:kernel_gossip_cpu_runqueue_wait_seconds_native:rate5m
+      record: container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m
+    - expr: |
+        container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m
+          /
+        (container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m + container:kernel_gossip_cpu_usage_cores:rate5m > 0)
+      record: container:kernel_gossip_cpu_runqueue_wait:ratio_rate5m
+    - expr: |
+        sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_wait_by_seconds_total{exported_container="",exported_pod=""}[5m]))
+          /
+        (container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m > 0)
+      record: container:kernel_gossip_cpu_wait_by:ratio_rate5m

@@ -1,0 +1,147 @@
+# Generated from rules/by-workload/kernel-gossip-requests.rules.yml by make generate. Do not edit.
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  labels:
+    app.kubernetes.io/part-of: kernel-gossip
+  name: kernel-gossip-requests
+  namespace: kernel-gossip
+spec:
+  groups:
+  - name: kernel-gossip-requests
+    rules:
+    - expr: sum by (cluster, instance, namespace, pod, container) (rate(kernel_gossip_requests_slower_total{than="0",exported_container="",exported_pod=""}[5m]))
+      record: container:kernel_gossip_requests_measured:rate5m
+    - expr: sum by (cluster, instance, namespace, pod, container) (rate(kernel_gossip_requests_skipped_total{exported_container="",exported_pod=""}[5m]))
+      record: container:kernel_gossip_requests_skipped:rate5m
+    - expr: |
+        max by (cluster, instance, namespace, pod, container) (
+          (container:kernel_gossip_requests_measured:rate5m + container:kernel_gossip_requests_skipped:rate5m)
+            or container:kernel_gossip_requests_measured:rate5m
+            or container:kernel_gossip_requests_skipped:rate5m
+        )
+      record: container:kernel_gossip_requests:rate5m
+    - expr: |
+        max by (cluster, instance, namespace, pod, container) (kernel_gossip_requests_health_checks_per_second{exported_container="",exported_pod=""})
+          or
+        0 * container:kernel_gossip_requests:rate5m + 2
+      record: container:kernel_gossip_requests_health_checks:rate
+    - expr: |
+        sum by (cluster, namespace, workload, workload_kind, container) (
+          container:kernel_gossip_requests_skipped:rate5m
+            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+          max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
+        )
+          /
+        (sum by (cluster, namespace, workload, workload_kind, container) (
+          container:kernel_gossip_requests:rate5m
+            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+          max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
+        ) > 0)
+      record: workload:kernel_gossip_requests_skipped:ratio_rate5m
+    - expr: |
+        sum by (cluster, namespace, workload, workload_kind, container, than) (
+          rate(kernel_gossip_requests_slower_total{exported_container="",exported_pod=""}[5m])
+            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+            max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
+        )
+          unless on (cluster, namespace, workload, workload_kind, container)
+        workload:kernel_gossip_requests_skipped:ratio_rate5m > 0.1
+      record: workload:kernel_gossip_requests_slower:rate5m
+    - expr: |
+        workload:kernel_gossip_requests_slower:rate5m
+          / on (cluster, namespace, workload, workload_kind, container) group_left ()
+        (workload:kernel_gossip_requests_slower:rate5m{than="0"} > 0)
+      record: workload:kernel_gossip_requests_slower:ratio_rate5m
+    - expr: |
+        sum by (cluster, namespace, workload, workload_kind, container, than, spent) (
+          rate(kernel_gossip_requests_slower_seconds_total{exported_container="",exported_pod=""}[5m])
+            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+            max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
+        )
+          unless on (cluster, namespace, workload, workload_kind, container)
+        workload:kernel_gossip_requests_skipped:ratio_rate5m > 0.1
+      record: workload:kernel_gossip_requests_slower_seconds:rate5m
+    - expr: |
+        sum by (cluster, namespace, workload, workload_kind, container) (
+          rate(kernel_gossip_requests_throttled_total{exported_container="",exported_pod=""}[5m])
+            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+            max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
+        )
+          unless on (cluster, namespace, workload, workload_kind, container)
+        workload:kernel_gossip_requests_skipped:ratio_rate5m > 0.1
+      record: workload:kernel_gossip_requests_throttled:rate5m
+    - expr: workload:kernel_gossip_requests_throttled:rate5m / ignoring (than) (workload:kernel_gossip_requests_slower:rate5m{than="0"}
+        > 0)
+      record: workload:kernel_gossip_requests_throttled:ratio_rate5m
+    - expr: |
+        (0.01 - (
+          max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slower:ratio_rate5m < 0.01)
+            or
+          sum by (cluster, namespace, workload, workload_kind, container) (0 * workload:kernel_gossip_requests_slower:ratio_rate5m{than="0"})
+        ))
+          /
+        (min by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slower:ratio_rate5m >= 0.01) - (
+          max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slower:ratio_rate5m < 0.01)
+            or
+          sum by (cluster, namespace, workload, workload_kind, container) (0 * workload:kernel_gossip_requests_slower:ratio_rate5m{than="0"})
+        ))
+      record: workload:kernel_gossip_requests_slowest:place5m
+    - expr: |
+        (
+          min by (cluster, namespace, workload, workload_kind, container, spent) (
+            workload:kernel_gossip_requests_slower_seconds:rate5m
+              and on (cluster, namespace, workload, workload_kind, container, than)
+            workload:kernel_gossip_requests_slower:ratio_rate5m >= 0.01
+          )
+            * on (cluster, namespace, workload, workload_kind, container) group_left ()
+          workload:kernel_gossip_requests_slowest:place5m
+            +
+          (
+            max by (cluster, namespace, workload, workload_kind, container, spent) (
+              workload:kernel_gossip_requests_slower_seconds:rate5m
+                and on (cluster, namespace, workload, workload_kind, container, than)
+              workload:kernel_gossip_requests_slower:ratio_rate5m < 0.01
+            )
+              or
+            sum by (cluster, namespace, workload, workload_kind, container, spent) (0 * workload:kernel_gossip_requests_slower_seconds:rate5m{than="0"})
+          )
+            * on (cluster, namespace, workload, workload_kind, container) group_left ()
+          (1 - workload:kernel_gossip_requests_slowest:place5m)
+        )
+          / on (cluster, namespace, workload, workload_kind, container) group_left ()
+        (0.01 * workload:kernel_gossip_requests_slower:rate5m{than="0"})
+      record: workload:kernel_gossip_requests_slowest_seconds:mean5m
+    - expr: |
+        sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.05
+          and
+        sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"})
+          / sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"}) > 0.25
+          and
+        max by (cluster, namespace, workload, workload_kind, container) (
+          (container:kernel_gossip_requests_measured:rate5m - container:kernel_gossip_requests_health_checks:rate)
+            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+          max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
+        ) >= 0.5
+      record: workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
+    - expr: max by (cluster, instance, namespace, pod, container) (quantile_over_time(0.5,
+        kernel_gossip_cpu_throttle_delay_lower_bound_seconds{exported_container="",exported_pod=""}[5m]))
+      record: container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
+    - expr: |
+        max by (cluster, namespace, workload, workload_kind, container) (
+          container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
+            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+          max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
+        )
+      record: workload:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
+    - expr: |
+        (
+          container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m > 0.03
+            and
+          container:kernel_gossip_requests_skipped:rate5m / (container:kernel_gossip_requests:rate5m > 0) > 0.1
+            and
+          container:kernel_gossip_requests:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate >= 0.5
+        )
+          * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+        max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
+      record: container:kernel_gossip_work_harmful_delay_seconds:median5m

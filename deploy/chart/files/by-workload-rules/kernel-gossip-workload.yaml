@@ -1,0 +1,385 @@
+# Generated from rules/by-workload/kernel-gossip-workload.rules.yml by make generate. Do not edit.
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  labels:
+    app.kubernetes.io/part-of: kernel-gossip
+  name: kernel-gossip-workload
+  namespace: kernel-gossip
+spec:
+  groups:
+  - interval: 1h
+    name: kernel-gossip-workload-hour
+    rules:
+    - expr: sum by (cluster, namespace, workload, workload_kind, container, phase)
+        (increase(kernel_gossip_cpu_limit_needed_cores{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[1h]))
+      record: workload:kernel_gossip_cpu_limit_needed_cores:increase1h
+    - expr: sum by (cluster, namespace, workload, workload_kind, container) (increase(kernel_gossip_cpu_limit_untold_periods_total{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[1h]))
+      record: workload:kernel_gossip_cpu_limit_untold_periods:increase1h
+    - expr: |
+        sum by (cluster, namespace, workload, workload_kind, container, phase) (increase(kernel_gossip_cpu_limit_needed_cores_count{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[1h]))
+          or
+        workload:kernel_gossip_cpu_limit_needed_periods_native:increase1h
+      record: workload:kernel_gossip_cpu_limit_needed_periods:increase1h
+    - expr: |
+        sum by (cluster, namespace, workload, workload_kind, container) (
+          sum by (cluster, namespace, workload, workload_kind, container, phase) (increase(kernel_gossip_cpu_limit_needed_cores_count{phase="running",workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[1h]))
+            or
+          workload:kernel_gossip_cpu_limit_needed_periods_native:increase1h{phase="running"}
+        ) >= 600
+      record: workload:kernel_gossip_cpu_limit_known_periods:increase1h
+    - expr: |
+        histogram_quantile(0.999, workload:kernel_gossip_cpu_limit_needed_cores:increase1h)
+          and
+        workload:kernel_gossip_cpu_limit_needed_periods:increase1h >= 600
+      labels:
+        budget: "0.001"
+      record: workload:kernel_gossip_cpu_limit_needed_cores:quantile1h
+    - expr: |
+        histogram_quantile(0.995, workload:kernel_gossip_cpu_limit_needed_cores:increase1h)
+          and
+        workload:kernel_gossip_cpu_limit_needed_periods:increase1h >= 600
+      labels:
+        budget: "0.005"
+      record: workload:kernel_gossip_cpu_limit_needed_cores:quantile1h
+    - expr: |
+        histogram_quantile(0.99, workload:kernel_gossip_cpu_limit_needed_cores:increase1h)
+          and
+        workload:kernel_gossip_cpu_limit_needed_periods:increase1h >= 600
+      labels:
+        budget: "0.01"
+      record: workload:kernel_gossip_cpu_limit_needed_cores:quantile1h
+    - expr: |
+        histogram_quantile(0.95, workload:kernel_gossip_cpu_limit_needed_cores:increase1h)
+          and
+        workload:kernel_gossip_cpu_limit_needed_periods:increase1h >= 600
+      labels:
+        budget: "0.05"
+      record: workload:kernel_gossip_cpu_limit_needed_cores:quantile1h
+    - expr: |
+        max by (cluster, namespace, workload, workload_kind, container) (
+          max_over_time(rate(kernel_gossip_cpu_usage_seconds_total{exported_container="",exported_pod=""}[10m])[1h:5m])
+            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+          topk by (cluster, instance, namespace, pod, container) (1, group by (cluster, instance, namespace, pod, container, workload, workload_kind) (last_over_time(kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[1h])))
+        )
+      record: workload:kernel_gossip_cpu_usage_cores:max1h
+    - expr: |
+        max by (cluster, namespace, workload, workload_kind, container) (
+          max_over_time(kernel_gossip_memory_working_set_bytes{exported_container="",exported_pod=""}[1h])
+            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+          topk by (cluster, instance, namespace, pod, container) (1, group by (cluster, instance, namespace, pod, container, workload, workload_kind) (last_over_time(kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[1h])))
+        )
+      record: workload:kernel_gossip_memory_working_set_bytes:max1h
+    - expr: |
+        max by (cluster, namespace, workload, workload_kind, container) (
+          (
+            1 - sum by (cluster, instance, namespace, pod, container) (increase(kernel_gossip_cpu_usage_seconds_total{exported_container="",exported_pod=""}[1h]))
+              /
+            (
+              sum by (cluster, instance, namespace, pod, container) (increase(kernel_gossip_cpu_usage_seconds_total{exported_container="",exported_pod=""}[1h]))
+                +
+              sum by (cluster, instance, namespace, pod, container) (increase(kernel_gossip_cpu_wait_by_seconds_total{exported_container="",exported_pod=""}[1h]))
+                > 0
+            )
+          )
+            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+          topk by (cluster, instance, namespace, pod, container) (1, group by (cluster, instance, namespace, pod, container, workload, workload_kind) (last_over_time(kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[1h])))
+        )
+      record: workload:kernel_gossip_cpu_wait:max_ratio1h
+    - expr: min_over_time(workload:kernel_gossip_cpu_limit_cores:min[8d])
+      record: workload:kernel_gossip_cpu_limit_cores:min8d
+  - interval: 3m
+    name: kernel-gossip-workload
+    rules:
+    - expr: |
+        min by (cluster, namespace, workload, workload_kind, container) (
+          (kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""} unless kernel_gossip_cpu_limit_inherited{exported_container="",exported_pod=""})
+            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+          topk by (cluster, instance, namespace, pod, container) (1, group by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}))
+        )
+      record: workload:kernel_gossip_cpu_limit_cores:min
+    - expr: |
+        min by (cluster, namespace, workload, workload_kind, container) (
+          (last_over_time(kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""}[4m]) unless last_over_time(kernel_gossip_cpu_limit_inherited{exported_container="",exported_pod=""}[4m]))
+            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+          topk by (cluster, instance, namespace, pod, container) (1, group by (cluster, instance, namespace, pod, container, workload, workload_kind) (last_over_time(kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[4m])))
+        )
+          unless
+        group by (cluster, namespace, workload, workload_kind, container) (
+          (kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""} unless kernel_gossip_cpu_limit_inherited{exported_container="",exported_pod=""})
+            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+          topk by (cluster, instance, namespace, pod, container) (1, group by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}))
+        )
+          or
+        0 * group by (cluster, namespace, workload, workload_kind, container) (last_over_time(kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[4m]))
+          unless
+        group by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""})
+          unless
+        group by (cluster, namespace, workload, workload_kind, container) (
+          (last_over_time(kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""}[7m]) unless last_over_time(kernel_gossip_cpu_limit_inherited{exported_container="",exported_pod=""}[7m]))
+            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+          topk by (cluster, instance, namespace, pod, container) (1, group by (cluster, instance, namespace, pod, container, workload, workload_kind) (last_over_time(kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[4m])))
+        )
+      record: workload:kernel_gossip_cpu_limit_cores:ended
+    - expr: 0 * workload:kernel_gossip_cpu_limit_cores:ended + time()
+      record: workload:kernel_gossip_run_timestamp_seconds:ended
+    - expr: |
+        max by (cluster, namespace, workload, workload_kind, container) (
+          workload:kernel_gossip_cpu_limit_cores:min
+            or
+          last_over_time(workload:kernel_gossip_cpu_limit_cores:ended{workload_kind="CronJob"}[1h]) > 0
+            or
+          last_over_time(workload:kernel_gossip_cpu_limit_cores:ended[7m]) > 0
+        )
+      record: workload:kernel_gossip_cpu_limit_cores:recent
+    - expr: |
+        sum by (cluster, namespace, workload, workload_kind, container) (
+          max without (counter) (
+            label_replace(increase(kernel_gossip_cpu_effective_throttled_periods_total{exported_container="",exported_pod=""}[1h]), "counter", "effective", "", "")
+              or
+            increase(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[1h])
+              unless
+            increase(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[1h])
+          )
+            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+          topk by (cluster, instance, namespace, pod, container) (1, group by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""} or last_over_time(kernel_gossip_container_info{workload_kind=~"CronJob|Job",exported_container="",exported_pod=""}[1h])))
+        )
+          /
+        (sum by (cluster, namespace, workload, workload_kind, container) (
+          (
+            increase(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[1h])
+              or
+            increase(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[1h])
+          )
+            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+          topk by (cluster, instance, namespace, pod, container) (1, group by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""} or last_over_time(kernel_gossip_container_info{workload_kind=~"CronJob|Job",exported_container="",exported_pod=""}[1h])))
+        ) > 0)
+      record: workload:kernel_gossip_cpu_throttled_periods:ratio_rate1h
+    - expr: |
+        sum by (cluster, namespace, workload, workload_kind, container) (rate(kernel_gossip_cpu_limit_untold_periods_total{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[10m]))
+          /
+        (
+          sum by (cluster, namespace, workload, workload_kind, container) (rate(kernel_gossip_cpu_limit_untold_periods_total{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[10m]))
+            +
+          (
+            sum by (cluster, namespace, workload, workload_kind, container) (rate(kernel_gossip_cpu_limit_needed_cores_count{phase!="backlog",workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[10m]))
+              or
+            sum by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_needed_periods_native:rate10m{phase!="backlog"})
+          )
+            > 0
+        )
+      record: workload:kernel_gossip_cpu_limit_untold_periods:ratio_rate10m
+    - expr: |
+        label_replace(max by (cluster, namespace, workload, workload_kind, container) (
+          (
+            last_over_time(kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""}[6m])
+              and on (cluster, instance, namespace, pod, container)
+            (last_over_time(kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[4m]) unless kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""} unless kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""} offset 6m)
+              and
+            (
+              max_over_time(kernel_gossip_cpu_throttled_seconds_total{exported_container="",exported_pod=""}[6m]) >= 7.2
+                or
+              max_over_time(kernel_gossip_cpu_throttled_seconds_total{exported_container="",exported_pod=""}[6m]) > 0.5 * max_over_time(kernel_gossip_cpu_usage_seconds_total{exported_container="",exported_pod=""}[6m])
+            )
+          )
+            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+          topk by (cluster, instance, namespace, pod, container) (1, group by (cluster, instance, namespace, pod, container, workload, workload_kind) (last_over_time(kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[4m])))
+        ), "run", "short", "", "")
+          or
+        label_replace(max by (cluster, namespace, workload, workload_kind, container) (
+          (
+            min_over_time(kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""}[4m]) > min_over_time(kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""}[1h])
+              and
+            (
+              increase(kernel_gossip_cpu_throttled_seconds_total{exported_container="",exported_pod=""}[4m])
+                or
+              0.1 * max without (counter) (
+                label_replace(increase(kernel_gossip_cpu_effective_throttled_periods_total{exported_container="",exported_pod=""}[4m]), "counter", "effective", "", "")
+                  or
+                increase(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[4m])
+                  unless
+                increase(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[4m])
+              )
+            ) >= 0.48
+              or
+            min_over_time(kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""}[1h])
+              and
+            (
+              (
+                increase(kernel_gossip_cpu_throttled_seconds_total{exported_container="",exported_pod=""}[1h])
+                  or
+                0.1 * max without (counter) (
+                  label_replace(increase(kernel_gossip_cpu_effective_throttled_periods_total{exported_container="",exported_pod=""}[1h]), "counter", "effective", "", "")
+                    or
+                  increase(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[1h])
+                    unless
+                  increase(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[1h])
+                )
+              ) >= 7.2
+                or
+              increase(kernel_gossip_cpu_throttled_seconds_total{exported_container="",exported_pod=""}[1h]) > 0.5 * increase(kernel_gossip_cpu_usage_seconds_total{exported_container="",exported_pod=""}[1h])
+            )
+              and
+            max without (counter) (
+              label_replace(increase(kernel_gossip_cpu_effective_throttled_periods_total{exported_container="",exported_pod=""}[1h]), "counter", "effective", "", "")
+                or
+              increase(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[1h])
+                unless
+              increase(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[1h])
+            ) > 0.01 * (
+              increase(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[1h])
+                or
+              increase(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[1h])
+            )
+              unless on (cluster, instance, namespace, pod, container)
+            last_over_time(kernel_gossip_cpu_throttled_by_pod{exported_container="",exported_pod=""}[1h])
+              or
+            kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""} unless kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}
+          )
+            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+          topk by (cluster, instance, namespace, pod, container) (1, group by (cluster, instance, namespace, pod, container, workload, workload_kind) (last_over_time(kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[4m])))
+            or
+          workload:kernel_gossip_cpu_limit_cores:min
+            and
+          workload:kernel_gossip_cpu_throttled_periods:ratio_rate1h > 0.001
+            and on (cluster, namespace, workload, workload_kind)
+          kernel_gossip_operator_workload_throttle_budget{budget="0.001"}
+            or
+          workload:kernel_gossip_cpu_limit_cores:min
+            and
+          workload:kernel_gossip_cpu_throttled_periods:ratio_rate1h > 0.005
+            and on (cluster, namespace, workload, workload_kind)
+          kernel_gossip_operator_workload_throttle_budget{budget="0.005"}
+        ), "run", "long", "", "")
+      record: workload:kernel_gossip_cpu_limit_costly_cores:max4m
+    - expr: |
+        max by (cluster, namespace, workload, workload_kind, container, run) (
+          max_over_time(workload:kernel_gossip_cpu_limit_costly_cores:max4m[7d])
+            unless on (cluster, namespace, workload, workload_kind, container)
+          (max_over_time(workload:kernel_gossip_cpu_throttled_periods:ratio_rate1h[7d]) <= 0.05 and on (cluster, namespace, workload, workload_kind) kernel_gossip_operator_workload_throttle_budget{budget="0.05"})
+            or
+          label_replace(0 * (workload:kernel_gossip_cpu_limit_cores:min or last_over_time(workload:kernel_gossip_cpu_limit_cores:ended[7d])), "run", "long", "", "")
+        )
+      record: workload:kernel_gossip_cpu_limit_costly_cores:max7d
+    - expr: |
+        max by (cluster, namespace, workload, workload_kind, container) (
+          kernel_gossip_cpu_recommended_limit_cores{exported_container="",exported_pod=""}
+            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+          topk by (cluster, instance, namespace, pod, container) (1, group by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}))
+        )
+      record: workload:kernel_gossip_cpu_recommended_limit_cores:max
+    - expr: |
+        max by (cluster, namespace, workload, workload_kind, container, phase, step) (
+          (
+            max_over_time(kernel_gossip_cpu_recommended_limit_by_phase_cores{exported_container="",exported_pod=""}[4m])
+              or
+            label_replace(
+              last_over_time(kernel_gossip_cpu_recommended_limit_cores{exported_container="",exported_pod=""}[4m])
+                unless on (cluster, instance, namespace, pod, container)
+              kernel_gossip_cpu_recommended_limit_by_phase_cores{phase="startup",exported_container="",exported_pod=""}
+            , "phase", "running", "", "")
+          )
+            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind, step)
+          topk by (cluster, instance, namespace, pod, container) (1, group by (cluster, instance, namespace, pod, container, workload, workload_kind, step) (
+            label_replace(last_over_time(kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[4m]), "step", "true", "", "")
+              and on (cluster, instance, namespace, pod, container)
+            last_over_time(kernel_gossip_cpu_recommended_limit_is_step{exported_container="",exported_pod=""}[4m])
+              unless on (cluster, instance, namespace, pod, container)
+            (
+              kernel_gossip_cpu_recommended_limit_cores{exported_container="",exported_pod=""} unless kernel_gossip_cpu_recommended_limit_is_step{exported_container="",exported_pod=""}
+                or on (cluster, instance, namespace, pod, container)
+              kernel_gossip_cpu_recommended_limit_by_phase_cores{phase="running",exported_container="",exported_pod=""}
+                unless on (cluster, instance, namespace, pod, container)
+              kernel_gossip_cpu_recommended_limit_by_phase_cores{phase="startup",exported_container="",exported_pod=""}
+            )
+              or on (cluster, instance, namespace, pod, container)
+            last_over_time(kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[4m])
+          ))
+        )
+      record: workload:kernel_gossip_cpu_recommended_limit_by_phase_cores:max4m
+    - expr: max_over_time(workload:kernel_gossip_cpu_limit_needed_cores:quantile1h{phase!="backlog"}[7d])
+      record: workload:kernel_gossip_cpu_limit_needed_by_phase_cores:max7d
+    - expr: |
+        max by (cluster, namespace, workload, workload_kind, container, budget) (workload:kernel_gossip_cpu_limit_needed_by_phase_cores:max7d)
+          or on (cluster, namespace, workload, workload_kind, container)
+        label_replace(label_replace(workload:kernel_gossip_cpu_recommended_limit_cores:max, "budget", "0.01", "", ""), "source", "replicas", "", "")
+      record: workload:kernel_gossip_cpu_limit_needed_cores:max7d
+    - expr: |
+        group by (cluster, namespace, workload, workload_kind, container) (
+          min_over_time(workload:kernel_gossip_cpu_limit_cores:min[1d]) > last_over_time(workload:kernel_gossip_cpu_limit_cores:min8d[3h])
+            and on (cluster, namespace, workload, workload_kind, container)
+          (
+            max_over_time(workload:kernel_gossip_cpu_limit_untold_periods:increase1h[8d]) > 0
+              or
+            max_over_time(workload:kernel_gossip_cpu_recommended_limit_by_phase_cores:max4m{step="true"}[8d])
+          )
+        )
+      record: workload:kernel_gossip_history_shortened:bool
+    - expr: |
+        max by (cluster, namespace, workload, workload_kind, container) (
+          count_over_time(workload:kernel_gossip_cpu_usage_cores:max1h[1d]) and workload:kernel_gossip_history_shortened:bool
+            or
+          count_over_time(workload:kernel_gossip_cpu_usage_cores:max1h[7d])
+        )
+      record: workload:kernel_gossip_observed_hours:count7d
+    - expr: |
+        group by (cluster, namespace, workload, workload_kind, container) (count_over_time(workload:kernel_gossip_cpu_usage_cores:max1h[12h] offset 156h))
+          unless
+        workload:kernel_gossip_history_shortened:bool
+      record: workload:kernel_gossip_week_covered:bool
+    - expr: |
+        (
+          (
+            ceil(110 * workload:kernel_gossip_cpu_limit_needed_by_phase_cores:max7d - 0.01) / 100 <= 0.1
+              or
+            ceil(22 * workload:kernel_gossip_cpu_limit_needed_by_phase_cores:max7d - 0.01) / 20 < 1
+              or
+            ceil(11 * workload:kernel_gossip_cpu_limit_needed_by_phase_cores:max7d - 0.01) / 10 < clamp_min(ceil(workload:kernel_gossip_cpu_limit_needed_by_phase_cores:max7d - 0.05), 1)
+              or
+            ceil(10.5 * clamp_min(ceil(workload:kernel_gossip_cpu_limit_needed_by_phase_cores:max7d - 0.05), 1) - 0.01) / 10
+          )
+            and on (cluster, namespace, workload, workload_kind, budget)
+          kernel_gossip_operator_workload_throttle_budget
+            unless on (cluster, namespace, workload, workload_kind, container)
+          workload:kernel_gossip_cpu_limit_untold_periods:ratio_rate10m > 0.25
+            or on (cluster, namespace, workload, workload_kind, container)
+          label_replace(label_replace(
+            max_over_time(workload:kernel_gossip_cpu_recommended_limit_by_phase_cores:max4m[1d])
+              and on (cluster, namespace, workload, workload_kind, container)
+            workload:kernel_gossip_history_shortened:bool
+              or on (cluster, namespace, workload, workload_kind, container)
+            max_over_time(workload:kernel_gossip_cpu_recommended_limit_by_phase_cores:max4m[7d])
+          , "budget", "0.01", "", ""), "source", "replicas", "", "")
+            or on (cluster, namespace, workload, workload_kind, container)
+          (
+            ceil(110 * workload:kernel_gossip_cpu_limit_needed_by_phase_cores:max7d{budget="0.01"} - 0.01) / 100 <= 0.1
+              or
+            ceil(22 * workload:kernel_gossip_cpu_limit_needed_by_phase_cores:max7d{budget="0.01"} - 0.01) / 20 < 1
+              or
+            ceil(11 * workload:kernel_gossip_cpu_limit_needed_by_phase_cores:max7d{budget="0.01"} - 0.01) / 10 < clamp_min(ceil(workload:kernel_gossip_cpu_limit_needed_by_phase_cores:max7d{budget="0.01"} - 0.05), 1)
+              or
+            ceil(10.5 * clamp_min(ceil(workload:kernel_gossip_cpu_limit_needed_by_phase_cores:max7d{budget="0.01"} - 0.05), 1) - 0.01) / 10
+          )
+        )
+          unless on (cluster, namespace, workload, workload_kind)
+        kernel_gossip_operator_workload_throttle_budget{budget="off"}
+          unless on (cluster, namespace, workload, workload_kind, container)
+        (kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""} and on (cluster, instance, namespace, pod, container) kernel_gossip_cpu_limit_inherited{exported_container="",exported_pod=""})
+      record: workload:kernel_gossip_cpu_limit_enough_by_phase_cores:max7d
+    - expr: max by (cluster, namespace, workload, workload_kind, container, budget,
+        source) (workload:kernel_gossip_cpu_limit_enough_by_phase_cores:max7d)
+      record: workload:kernel_gossip_cpu_limit_enough_cores:max7d
+  - interval: 3m
+    name: kernel-gossip-workload-rest
+    rules:
+    - expr: |
+        max by (cluster, namespace, workload, workload_kind, container) (
+          max by (cluster, instance, namespace, pod, container) (
+            max_over_time(kernel_gossip_memory_events_total{event=~"max|failcnt|oom|oom_kill",exported_container="",exported_pod=""}[4m])
+              or
+            max_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[4m])
+          )
+            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+          topk by (cluster, instance, namespace, pod, container) (1, group by (cluster, instance, namespace, pod, container, workload, workload_kind) (last_over_time(kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[4m])))
+        )
+      record: workload:kernel_gossip_memory_limit_hits:max4m
