@@ -207,6 +207,12 @@ bench-whatif: ## measure the accuracy of predicted limits on this kernel and wri
 	for seed in $(or $(SEEDS),1 2); do $(SUDO) bin/whatif -traces bin/traces-$$seed.txt -seed $$seed && gzip -9nc bin/traces-$$seed.txt >$(TRACES)/$$seed.txt.gz || exit 1; done
 	@$(MAKE) --no-print-directory eval-whatif
 
+.PHONY: bench-whatif-pod
+bench-whatif-pod: ## measure that accuracy in a pod, with periodic loads too; takes 50 minutes (SEED=21, BUSY=1 competes with the machine's other work)
+	cd e2e && go build -o ../bin/whatif ./cmd/whatif
+	$(SUDO) bin/whatif -pod $(if $(BUSY),-busy) -seed $(or $(SEED),21) -traces bin/pod.txt && gzip -9nc bin/pod.txt >$(TRACES)/$(if $(BUSY),busy,pod)/$(or $(SEED),21).txt.gz
+	@$(MAKE) --no-print-directory eval-whatif
+
 .PHONY: bench-whatif-programs
 bench-whatif-programs: ## measure that accuracy with PostgreSQL, nginx, Redis, Java, Python and Go under load; takes ten minutes
 	$(call need,postgresql nginx redis-server default-jdk-headless)

@@ -109,12 +109,18 @@ func readPeriods(fields []string, start, quota time.Duration) (periods []trace.P
 	return periods, nil
 }
 
-// Ratio returns the share of throttled periods, according to cpu.stat.
+// Ratio returns the share of throttled periods. In a pod, it takes the cgroup that counted more.
 func (r *Run) Ratio() float64 {
 	if r.Periods == 0 {
 		return 0
 	}
-	return float64(r.Throttled) / float64(r.Periods)
+	var byPod uint64
+	for _, p := range r.Pod {
+		if p.Throttled {
+			byPod++
+		}
+	}
+	return min(1, float64(max(r.Throttled, byPod))/float64(r.Periods))
 }
 
 // Pair holds two runs of the same work at different limits. The run From is used to predict the

@@ -56,23 +56,28 @@ func TestOneStepOnRecordedRuns(t *testing.T) {
 	assert.GreaterOrEqual(t, ours.Enough, formula.Enough)
 	assert.Equal(t, ours.Runs, ours.Tolerable)
 	assert.Less(t, ours.Mean(), formula.Mean())
-	// README.md quotes these numbers.
 	assert.Equal(t, 141, ours.Enough)
 	assert.InDelta(t, 1.6, ours.Mean(), 0.05)
 	assert.InDelta(t, 6, slices.Max(ours.Sizes), 0.5)
 	assertClaimsHold(t, ours.Claims)
 }
 
-// These runs were recorded inside a pod's cgroup and next to a busy neighbor. No threshold was
-// tuned on them.
+// These runs were recorded inside a pod's cgroup. No threshold was tuned on them. README.md quotes
+// the numbers.
 func TestOneStepInPods(t *testing.T) {
-	traces := recorded(t, "testdata/pod")
-	ours, formula := OneStep(Advisors()[0], minThrottled, 1, traces), OneStep(Advisors()[1], minThrottled, 1, traces)
-	assert.Equal(t, []int{60, 61}, []int{ours.Enough, ours.Runs}, "README.md quotes these numbers")
-	assert.GreaterOrEqual(t, ours.Enough, formula.Enough)
-	assert.Equal(t, ours.Runs, ours.Tolerable)
-	assert.Less(t, ours.Mean(), 1.7)
-	assertClaimsHold(t, ours.Claims)
+	for dir, want := range map[string]struct{ runs, ours, plugin int }{"testdata/pod": {108, 106, 101}, "testdata/busy": {76, 75, 73}} {
+		traces := recorded(t, dir)
+		ours, plugin := OneStep(Advisors()[0], minThrottled, 1, traces), OneStep(Advisors()[1], minThrottled, 1, traces)
+		assert.Equal(t, []int{want.runs, want.ours, want.plugin}, []int{ours.Runs, ours.Enough, plugin.Enough}, dir)
+		assert.InDelta(t, 1.5, ours.Mean(), 0.05, dir)
+		assert.Less(t, slices.Max(ours.Sizes), 6.5, dir)
+		assertClaimsHold(t, ours.Claims)
+		for _, r := range traces.Runs {
+			if r.Ratio() > 0.3 {
+				assert.Greater(t, r.Recommended(traces.CPUs), r.Cores(), "%s %d at %s", r.Shape, r.Seed, r.Limit)
+			}
+		}
+	}
 }
 
 func assertClaimsHold(t *testing.T, c Claims) {

@@ -56,8 +56,8 @@ func run(ctx context.Context) error {
 		return whatif.ServeGo(flag.Arg(1))
 	case "evaluate":
 		return errors.Join(
-			evaluate("steps", whatif.StepTable, ".", "programs"),
-			evaluate("confirmation", whatif.StepTable, "pod"),
+			evaluate("pod", whatif.StepTable, "pod"),
+			evaluate("busy", whatif.StepTable, "busy"),
 			evaluate("many", first(whatif.ManyCPUsTable), "many"),
 			evaluate("accuracy", first(whatif.Accuracy, whatif.SumAccuracy), "."),
 			evaluate("programs", first(whatif.ProgramAccuracy), "programs"))
