@@ -66,8 +66,9 @@ type display struct {
 func (s *slowed) displays(t T) []display {
 	const pods, whole, column = 5 * time.Minute, 10 * time.Minute, `% +\d+m +`
 	// Throttling during startup alone raises no alert. Data about the throttling after startup is
-	// available by minute 8, and the rules are evaluated every three minutes.
-	const afterStart = 12 * time.Minute
+	// available by minute 8. The workload's records and the alert that reads them are in two groups,
+	// and each group is evaluated every three minutes.
+	const afterStart = 15 * time.Minute
 	kubectl := func(args ...string) func(T) string {
 		return func(t T) string { return s.kubectl(t, append(args, "-n", s.name)...) }
 	}

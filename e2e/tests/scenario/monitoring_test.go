@@ -118,9 +118,9 @@ func alertmanagerConfig(t T) string {
 }
 
 // plainPrometheus runs a Prometheus without the Prometheus Operator. It uses the configuration in
-// deploy/prometheus, and the unchanged rule files.
+// deploy/prometheus, and the unchanged files of the alert set by workload, as docs/install.md says.
 func (e *env) plainPrometheus(t *testing.T) promv1.API {
-	rules := fmt.Sprintf("global: {evaluation_interval: 5s}\nrule_files: [%q]\n", filepath.Join(root, "rules", "*.rules.yml"))
+	rules := fmt.Sprintf("global: {evaluation_interval: 5s}\nrule_files: [%q]\n", filepath.Join(root, "rules", "by-workload", "*.rules.yml"))
 	config := must(e.WriteFile("plain/prometheus.yml", rules+read(t, "deploy/prometheus/scrape.yml")))(t)
 	server, api, err := e.StartPrometheus(ctx, "prometheus-plain", config, "9091")
 	t.Cleanup(func() { assert.NoError(t, server.Kill()) })
@@ -158,11 +158,12 @@ func TestHurried(t *testing.T) {
 
 // The scenario waits for only a few minutes, so the rules must not keep any one-hour window.
 func TestHurriedWorkload(t *testing.T) {
-	rules, err := os.ReadFile("../../../rules/" + WorkloadRules)
-	require.NoError(t, err)
-	hours := regexp.MustCompile(`\[(1h|10m)\b|(offset|interval:) (1h|10m|75m)\b|"3600"`)
-	require.Regexp(t, hours, string(rules))
-	assert.NotRegexp(t, hours, hurriedWorkload(string(rules)))
+	hours := regexp.MustCompile(`\[(1h|10m)\b|(offset|interval:)\s+(1h|10m|75m)\b|"3600"`)
+	for _, name := range []string{"rules/" + WorkloadRules, "deploy/chart/files/rules/kernel-gossip-workload.yaml"} {
+		rules := read(t, name)
+		require.Regexp(t, hours, rules, name)
+		assert.NotRegexp(t, hours, hurriedWorkload(rules), name)
+	}
 }
 
 func TestAlertmanagerRoutesTheApplicationsAlert(t *testing.T) {
