@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
@@ -17,6 +18,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/internal/cli"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/prometheus"
 )
 
 // addKubectlFlags adds the flags with which kubectl selects a cluster, a user and a namespace.
@@ -43,14 +45,18 @@ func (o *options) clientConfig() clientcmd.ClientConfig {
 func (o *options) connect() (client.Client, error) {
 	config := o.clientConfig()
 	rest, err := config.ClientConfig()
+	if clientcmd.IsEmptyConfig(err) {
+		return nil, errors.New("no cluster is configured; set KUBECONFIG or --kubeconfig to the path of a kubeconfig, or select one of its contexts with --context")
+	}
 	if err != nil {
 		return nil, fmt.Errorf("reading the kubeconfig: %w", err)
 	}
+	o.survey.timeout = rest.Timeout
 	if o.namespace, _, err = config.Namespace(); err != nil {
 		return nil, fmt.Errorf("reading the namespace of the kubeconfig: %w", err)
 	}
 	scheme := runtime.NewScheme()
-	if err := errors.Join(v1alpha1.AddToScheme(scheme), corev1.AddToScheme(scheme), autoscalingv2.AddToScheme(scheme)); err != nil {
+	if err := errors.Join(v1alpha1.AddToScheme(scheme), corev1.AddToScheme(scheme), autoscalingv2.AddToScheme(scheme), batchv1.AddToScheme(scheme)); err != nil {
 		return nil, fmt.Errorf("building the scheme: %w", err)
 	}
 	rest.QPS = -1 // the default of 5 requests per second is too slow for 200 nodes; the plugin limits concurrency instead
@@ -66,4 +72,25 @@ func (o *options) connect() (client.Client, error) {
 		return nil, fmt.Errorf("connecting to %s: %w", rest.Host, err)
 	}
 	return api, nil
+}
+
+// connectPrometheus returns a client for --prometheus-url.
+func (o *options) connectPrometheus() (*prometheus.Client, error) {
+	api, err := prometheus.NewClientWithOptions(o.prometheus.url,
+		prometheus.ClientOptions{HTTPConfig: o.prometheus.httpConfig, Timeout: o.survey.timeout, ProxyFromEnvironment: true})
+	if err != nil {
+		return nil, err
+	}
+	if err := api.SetClusterOptions(prometheus.ClusterOptions{Label: o.prometheus.clusterLabel}); err != nil {
+		return nil, fmt.Errorf("--prometheus-cluster-label: %w", err)
+	}
+	return api, nil
+}
+
+// prometheusError adds the address to an error of the client, and the flags that can help.
+func (o *options) prometheusError(err error) error {
+	if errors.Is(err, prometheus.ErrClusters) {
+		return fmt.Errorf("asking Prometheus at %s: %w: select one with --prometheus-cluster, or set the right label with --prometheus-cluster-label", o.prometheus.url, err)
+	}
+	return fmt.Errorf("at %s: %w", o.prometheus.url, err)
 }

@@ -18,7 +18,6 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/survey"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
-	"github.com/kernel-gossip/kernel-gossip/operator/prometheus"
 	"github.com/kernel-gossip/kernel-gossip/operator/ranking"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
@@ -379,19 +378,14 @@ var errNoExporterSeries = errors.New("the server at --prometheus-url has no seri
 // addMetrics queries Prometheus for the exporter's metrics, and adds their values to the workloads.
 // If the error is errNoExporterSeries, the workloads are returned unchanged.
 func (o *options) addMetrics(ctx context.Context, all []*Workload) ([]*Workload, error) {
-	client, err := prometheus.NewClient(o.prometheus.url, o.prometheus.httpConfig)
+	client, err := o.connectPrometheus()
 	if err != nil {
 		return nil, err
 	}
-	if err := client.SetClusterOptions(prometheus.ClusterOptions{Label: o.prometheus.clusterLabel}); err != nil {
-		return nil, fmt.Errorf("--prometheus-cluster-label: %w", err)
-	}
 	found, err := client.Workloads(ctx, o.prometheus.cluster, o.namespace, time.Now())
 	switch {
-	case errors.Is(err, prometheus.ErrClusters):
-		return nil, fmt.Errorf("asking Prometheus at %s: %w: select one with --prometheus-cluster, or set the right label with --prometheus-cluster-label", o.prometheus.url, err)
 	case err != nil:
-		return nil, fmt.Errorf("at %s: %w", o.prometheus.url, err)
+		return nil, o.prometheusError(err)
 	case len(found) == 0:
 		return all, errNoExporterSeries
 	}

@@ -121,7 +121,7 @@ It also predicts the effect of a new limit, and shows the latency that throttlin
 		assert.Regexp(t, `about 1400m +- +db-5d4f-0 +n1\n`, c.output(t, "-o wide"))
 		assert.Contains(t, c.output(t, "-l app=calm"), "No measured container in namespace shop is significantly throttled.")
 		assert.Contains(t, c.output(t, "-l app=none"), "No pods found in namespace shop.")
-		assert.Contains(t, c.output(t, "--window 5s"), "- (too few periods)")
+		assert.Contains(t, c.output(t, "--window 5s"), "about 1400m (since start)")
 		assert.Contains(t, c.output(t, "--prometheus-url http://prometheus.test"), "Prometheus was not queried because the kubelets responded.")
 	})
 }

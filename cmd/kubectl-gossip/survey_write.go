@@ -1,11 +1,13 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -28,7 +30,7 @@ func exporterAdds() []string {
 	}
 }
 
-func surveyColumns(wide bool) []column {
+func surveyColumns(listed []*Workload, wide bool) []column {
 	list := []column{
 		{"NAMESPACE", func(w *Workload) string { return w.Namespace }},
 		{"WORKLOAD", (*Workload).name},
@@ -48,10 +50,15 @@ func surveyColumns(wide bool) []column {
 			return text
 		}},
 	}
+	if slices.ContainsFunc(listed, func(w *Workload) bool { return w.RestartCount != nil }) {
+		list = slices.Insert(list, len(list)-1, column{"RESTARTS", func(w *Workload) string { return strconv.Itoa(w.row.Restarts) }})
+	}
 	if wide {
 		list = append(list,
 			column{"REQUEST", func(w *Workload) string { return cores(w.RequestCores) }},
-			column{"WORST POD", func(w *Workload) string { return w.Pods[0].Name }},
+			column{"WORST POD", func(w *Workload) string {
+				return cmp.Or(cmp.Or(w.Pods[0].Counters, &survey.Counts{}).EarlierPod, w.Pods[0].Name)
+			}},
 			column{"NODE", func(w *Workload) string { return dash(w.Pods[0].Node) }})
 	}
 	return list
@@ -80,18 +87,27 @@ func (w *Workload) caveats() []caveat {
 			all = append(all, caveat{label, text})
 		}
 	}
-	add(w.EstimateIncludesStartup, "(startup)", "The measurement includes the container's first five minutes. The container may need less CPU later.")
+	r, earlier := w.row, w.row.Verdict == survey.ThrottledEarlier
+	add(r.Restarting, "(restarts)", "The container is restarting. Throttling can cause that, because it makes probes time out.")
+	add(earlier, "(earlier)", "The container was throttled outside of the measurement, perhaps only during its startup.")
+	add(r.SinceStart && !earlier, "(since start)", "The measurement covers too few CPU periods, so the estimate uses the counters since the start, including the startup.")
+	add(r.DuringStartup && !r.SinceStart, "(startup)", "The measurement includes the container's first five minutes. The container may need less CPU later.")
+	add(r.Verdict == survey.BrieflyThrottled, "(few periods)", fmt.Sprintf("The container ran in fewer than %d CPU periods, so the values are rough.", limit.EstimateMinPeriods))
+	add(r.ShortHistory, "(short history)", shortHistory+".")
+	add(r.PodOnly, "(lower bound)", "Only the pod's cgroup has counters for this time. The container may be throttled more, and may need more than the estimate.")
+	add(r.Summed, "(sum)", "The values are for all containers of the pod together. The counters do not show which container needs the higher limit.")
 	add(w.EstimateIsStep, "(step)", "The estimate is capped, and may not be enough. Measure again after you raise the limit.")
-	add(w.row.LargeShare, "(large)", "The estimate is at least half of the node's CPUs. Fewer threads, or no CPU limit, may be the better fix.")
-	add(w.LimitLowerBoundCores != nil && w.Pods[0].Counters.ThrottledSeconds == nil, "",
+	add(r.RequestEqualsLimit, "(request)", "The CPU request equals the limit. A higher request needs room on the node, and a Guaranteed pod becomes Burstable if only the limit rises.")
+	add(r.AbovePodLimit, "(pod limit)", "The estimate exceeds the pod-level CPU limit. Raise that limit in spec.resources too.")
+	add(r.AboveNode, "(node)", "The estimate exceeds the node's allocatable CPUs, so a pod that requests as much cannot be scheduled there.")
+	add(r.NodeUnknown, "(node unknown)", "The node's number of CPUs is unknown, so the estimate may exceed that number.")
+	add(r.LargeShare, "(large)", "The estimate is at least half of the node's CPUs. Fewer threads, or no CPU limit, may be the better fix.")
+	add(w.LimitLowerBoundCores != nil && cmp.Or(r.Replicas[0].Recent, r.Replicas[0].Lifetime).ThrottledSeconds == nil, "",
 		"Above 50% throttling, an estimate needs container_cpu_cfs_throttled_seconds_total, which kube-prometheus-stack drops by default.")
-	add(w.row.Verdict == survey.BrieflyThrottled && w.Source == fromKubelets, "(too few periods)",
-		fmt.Sprintf("For an estimate, the container must run in at least %d CPU periods. Measure for longer, for example with --window 3m.", limit.EstimateMinPeriods))
-	add(w.row.Verdict == survey.BrieflyThrottled && w.Source == fromPrometheus, "(too few periods)",
-		fmt.Sprintf("For an estimate, the container must run in at least %d CPU periods per hour.", limit.EstimateMinPeriods))
-	add(w.row.Verdict == survey.ThrottledEarlier, "(earlier)", "The container was throttled outside of the measurement, perhaps only during its startup.")
 	return all
 }
+
+const shortHistory = "Prometheus has at most 12 hours of data about the current limit, so a daily peak may be missing"
 
 const aboutEstimates = "is an estimate from cAdvisor's counters. It is usually enough, and often more than is needed."
 
@@ -135,7 +151,7 @@ func (o *options) writeSurveyText(out io.Writer, s surveyResult, listed []*Workl
 	}
 	switch {
 	case len(listed) > 0:
-		if err := o.writeTable(&b, surveyColumns(o.output == "wide"), listed); err != nil {
+		if err := o.writeTable(&b, surveyColumns(listed, o.output == "wide"), listed); err != nil {
 			return err
 		}
 		if o.output == "markdown" {
@@ -188,7 +204,7 @@ func legend(listed []*Workload) (lines []string) {
 	return lines
 }
 
-func isMeasured(_ *survey.Row, c *survey.Container) bool { return c.Recent != nil }
+func isMeasured(_ *survey.Row, c *survey.Container) bool { return c.Verdict() < survey.Unknown }
 
 // containers counts the containers for which the given function returns true.
 func (s surveyResult) containers(matches func(*survey.Row, *survey.Container) bool) (n int) {
@@ -214,7 +230,17 @@ func (s surveyResult) notListed() []string {
 	if len(parts) == 0 {
 		return nil
 	}
-	return []string{"Not listed: " + strings.Join(parts, ", and ") + "."}
+	lines := []string{"Not listed: " + strings.Join(parts, ", and ") + "."}
+	var short []string
+	for _, r := range s.rows {
+		if r.ShortHistory && !r.Verdict.Listed() {
+			short = append(short, r.Namespace+"/"+strings.ToLower(r.Workload.Kind)+"/"+r.Workload.Name)
+		}
+	}
+	if short = slices.Compact(slices.Sorted(slices.Values(short))); len(short) > 0 {
+		lines = append(lines, fmt.Sprintf("%s, for %s: %s.", shortHistory, count(len(short), "unlisted workload"), examples(short)))
+	}
+	return lines
 }
 
 // problems returns a sentence for each reason why containers were not measured.
@@ -222,7 +248,9 @@ func (s surveyResult) problems() (lines []string) {
 	byProblem := map[survey.Problem][]*survey.Container{}
 	for _, r := range s.rows {
 		for _, c := range r.Replicas {
-			if c.Problem != "" && c.Pod != "" {
+			// The row of a restarting container says why its measurement is incomplete.
+			explained := r.Restarting && c.Verdict().Listed() && c.Problem != survey.NodeUnreachable
+			if c.Problem != "" && c.Pod != "" && !explained {
 				byProblem[c.Problem] = append(byProblem[c.Problem], c)
 			}
 		}
@@ -254,6 +282,15 @@ func (w *Workload) surveyHeadline() string {
 		usage = ", usage " + cores(w.UsageCores)
 	}
 	state := "is throttled in " + percent(w.ThrottlePercentage) + " of CPU periods"
+	if w.ThrottlingIsLowerBound {
+		state = "is throttled in at least " + percent(w.ThrottlePercentage) + " of CPU periods"
+	}
+	if w.row.Verdict == survey.ThrottledEarlier || w.ThrottlePercentage == nil {
+		state = "was throttled in " + percent(w.ThrottlePercentageSinceStart) + " of CPU periods since its start"
+	}
+	if w.row.Restarting && w.row.Restarts > 0 {
+		state += " and has had " + count(w.row.Restarts, "restart")
+	}
 	switch w.row.Verdict {
 	case survey.Unlimited:
 		return fmt.Sprintf("Container %s has no CPU limit%s.", w.Container, usage)
@@ -261,8 +298,6 @@ func (w *Workload) surveyHeadline() string {
 		state = "is not throttled"
 	case survey.SlightlyThrottled:
 		state = "is only slightly throttled"
-	case survey.ThrottledEarlier:
-		state = "was throttled in " + percent(w.ThrottlePercentageSinceStart) + " of CPU periods since its start"
 	case survey.Unknown:
 		if state = "was not measured"; len(w.Pods) == 0 {
 			state = "is not running"
@@ -284,7 +319,7 @@ func (w *Workload) surveyFacts() []fact {
 	}
 	for _, p := range w.Pods {
 		if c := p.Counters; c != nil {
-			line := fmt.Sprintf("%s: %.0f of %.0f periods throttled in %s", p.Name, c.Throttled(), c.Periods, duration.HumanDuration(time.Duration(c.Seconds)*time.Second))
+			line := fmt.Sprintf("%s: %.0f of %.0f periods throttled in %s", cmp.Or(c.EarlierPod, p.Name), c.Throttled(), c.Periods, duration.HumanDuration(time.Duration(c.Seconds)*time.Second))
 			if time.Since(c.End) > 30*time.Minute && w.Source == fromPrometheus {
 				line += " until " + c.End.Local().Format("2006-01-02 15:04 -0700")
 			}

@@ -3,6 +3,7 @@ package main
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -32,10 +33,11 @@ func (o *options) ask(ctx context.Context, q why.Question) (a why.Answer, err er
 		defer end()
 		base = forwarded
 	}
-	httpClient, err := httpconfig.NewClient(o.why.operator.httpConfig, "operator")
+	httpClient, err := httpconfig.NewProxiedClient(o.why.operator.httpConfig, "operator")
 	if err != nil {
 		return a, fmt.Errorf("--operator-http-config: %w", err)
 	}
+	httpClient.Timeout = cmp.Or(o.survey.timeout, httpClient.Timeout)
 	path := why.Path + url.PathEscape(q.Name)
 	if q.Kind != "node" {
 		path = why.Path + strings.Join([]string{url.PathEscape(q.Namespace), url.PathEscape(q.Kind), url.PathEscape(q.Name)}, "/")

@@ -19,7 +19,13 @@ import (
 // NewClient returns a client with the settings from the given file. If the file name is empty, the
 // client uses the defaults. The second argument identifies the server in traces. The client does
 // not follow redirects, because a redirect could send the credentials to another host.
-func NewClient(file, name string) (*http.Client, error) {
+func NewClient(file, name string) (*http.Client, error) { return newClient(file, name, false) }
+
+// NewProxiedClient is like NewClient. Unless the file sets a proxy, the client honors HTTPS_PROXY,
+// HTTP_PROXY and NO_PROXY, as kubectl does.
+func NewProxiedClient(file, name string) (*http.Client, error) { return newClient(file, name, true) }
+
+func newClient(file, name string, proxied bool) (*http.Client, error) {
 	settings := &config.HTTPClientConfig{EnableHTTP2: true}
 	if file != "" {
 		content, err := os.ReadFile(file)
@@ -30,6 +36,9 @@ func NewClient(file, name string) (*http.Client, error) {
 			return nil, fmt.Errorf("reading the http_config %s: %w", file, err)
 		}
 		settings.SetDirectory(filepath.Dir(file))
+	}
+	if proxied && settings.ProxyURL.URL == nil {
+		settings.ProxyFromEnvironment = true
 	}
 	client, err := FromSettings(settings, name)
 	if err != nil {

@@ -3,8 +3,12 @@ package survey
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"fmt"
 	"io"
+	"math"
+	"slices"
+	"strings"
 	"time"
 
 	dto "github.com/prometheus/client_model/go"
@@ -18,14 +22,14 @@ const maxPageBytes = 32 << 20
 
 // reading is one parsed response of a kubelet's /metrics/cadvisor.
 type reading struct {
-	cgroups map[cgroup]*sample
+	samples map[series]*sample
 	cpus    int
 }
 
 // sample holds the values of one cgroup.
 type sample struct {
 	counters
-	id string // the cgroup's path, which changes when the container restarts
+	series
 	// The field "at" is when cAdvisor read the counters. That is up to 20 seconds before the
 	// kubelet serves them.
 	at, started   time.Time
@@ -44,11 +48,7 @@ func parseReading(page io.Reader, now time.Time) (*reading, error) {
 	if err != nil {
 		return nil, fmt.Errorf("parsing the kubelet's metrics: %w", err)
 	}
-	type instance struct {
-		cgroup
-		id string
-	}
-	r, instances := &reading{cgroups: map[cgroup]*sample{}}, map[instance]*sample{}
+	r := &reading{samples: map[series]*sample{}}
 	for name, family := range families {
 		for _, m := range family.GetMetric() {
 			value := m.GetUntyped().GetValue()
@@ -59,20 +59,14 @@ func parseReading(page io.Reader, now time.Time) (*reading, error) {
 				r.cpus = int(value)
 				continue
 			}
-			group, ok := cgroupOf(label(m, "namespace"), label(m, "pod"), label(m, "container"), label(m, "name"))
+			key, ok := seriesOf(func(name string) string { return label(m, name) })
 			if !ok {
 				continue
 			}
-			key := instance{group, label(m, "id")}
-			if instances[key] == nil {
-				instances[key] = &sample{id: key.id, at: now}
+			if r.samples[key] == nil {
+				r.samples[key] = &sample{series: key, at: now}
 			}
-			instances[key].set(name, value, m.TimestampMs)
-		}
-	}
-	for key, s := range instances {
-		if other := r.cgroups[key.cgroup]; other == nil || s.replaces(other) {
-			r.cgroups[key.cgroup] = s
+			r.samples[key].set(name, value, m)
 		}
 	}
 	return r, nil
@@ -87,7 +81,7 @@ func surveyedLines(page io.Reader) (*bytes.Buffer, error) {
 	for lines.Scan() {
 		line := lines.Bytes()
 		switch string(line[:max(0, bytes.IndexAny(line, "{ "))]) {
-		case periodsMetric, throttledMetric, throttledSecondsMetric, usageMetric, periodMetric, quotaMetric, startMetric, cpusMetric:
+		case PeriodsMetric, throttledMetric, throttledSecondsMetric, usageMetric, periodMetric, quotaMetric, startMetric, cpusMetric:
 			kept.Write(line)
 			kept.WriteByte('\n')
 		}
@@ -110,7 +104,7 @@ func label(m *dto.Metric, name string) string {
 	return ""
 }
 
-func (s *sample) set(metric string, value float64, timestampMs *int64) {
+func (s *sample) set(metric string, value float64, m *dto.Metric) {
 	switch metric {
 	case periodMetric:
 		s.period = time.Duration(value) * time.Microsecond
@@ -120,29 +114,67 @@ func (s *sample) set(metric string, value float64, timestampMs *int64) {
 		s.started = time.Unix(int64(value), 0)
 	default:
 		field := s.field(metric)
-		if metric == usageMetric && *field != nil {
+		if *field != nil && strings.HasPrefix(label(m, "cpu"), "cpu") {
 			value += **field // cAdvisor can report one series per CPU
 		}
 		*field = &value
-		if timestampMs != nil {
-			s.at = time.UnixMilli(*timestampMs)
+		if m.TimestampMs != nil {
+			s.at = time.UnixMilli(m.GetTimestampMs())
 		}
 	}
 }
 
-// replaces reports whether s belongs to a later instance of the container than the given sample.
-// After a restart, cAdvisor briefly reports both instances.
-func (s *sample) replaces(other *sample) bool {
-	if !s.started.Equal(other.started) {
-		return s.started.After(other.started)
+// snapshot holds the samples that one reading has about each cgroup of some pods.
+type snapshot map[*Container][]*sample
+
+// snapshot keeps only the latest instance of each container. After a restart, cAdvisor briefly
+// reports both instances. The sample that has counted the most comes first.
+func (r *reading) snapshot(containers []*Container) snapshot {
+	known, all := newCatalog(r.samples), snapshot{}
+	for _, measured := range containers {
+		for _, c := range measured.pod.cgroups() {
+			byID, byLabels := known.find(c)
+			var samples []*sample
+			for _, key := range slices.Concat(byID, byLabels) {
+				if s := r.samples[key]; c.isCurrent(key) || c.mayBe(s) && (c.Name != WholePod || byID == nil) {
+					samples = append(samples, s)
+				}
+			}
+			if samples == nil {
+				continue
+			}
+			slices.SortFunc(samples, func(a, b *sample) int { return cmp.Or(b.compare(a.counters), cmp.Compare(a.id, b.id)) })
+			latest := samples[0]
+			for _, s := range samples {
+				if s.runtimeID != latest.runtimeID && s.started.After(latest.started) {
+					latest = s
+				}
+			}
+			all[c] = slices.DeleteFunc(samples, func(s *sample) bool { return s.runtimeID != latest.runtimeID })
+		}
 	}
-	return s.at.After(other.at)
+	return all
+}
+
+// mayBe reports whether a sample with the container's labels can be about its current limit. It
+// could also be about another pod with the same name.
+func (c *Container) mayBe(s *sample) bool {
+	const tolerance = 0.01 // in cores; the kubelet never sets a quota below 1 ms
+	return s.quota == 0 || s.period == 0 || math.Abs(s.quota.Seconds()/s.period.Seconds()-cmp.Or(c.Limit, c.pod.limit())) <= tolerance
+}
+
+// best returns the sample that has counted the most, or nil.
+func (s snapshot) best(c *Container) *sample {
+	if len(s[c]) == 0 {
+		return nil
+	}
+	return s[c][0]
 }
 
 // since returns the increase of the counters since an earlier sample. The second result is false if
 // the two samples belong to different instances of the container.
 func (s *sample) since(earlier *sample) (increase counters, same bool) {
-	same = s.id == earlier.id
+	same = s.instance() == earlier.instance()
 	subtract := func(now, before *float64) *float64 {
 		if now == nil || before == nil {
 			return nil

@@ -35,6 +35,8 @@ type Kubelets struct {
 	Get func(ctx context.Context, path string) (io.ReadCloser, error)
 	// Window is the time between the two readings of each kubelet.
 	Window time.Duration
+	// Timeout limits each request. It defaults to 15 seconds.
+	Timeout time.Duration
 	// SkipIfNeverThrottled skips a node's second reading if all of its containers have finished
 	// starting and were never throttled. The counters since each container's start are then used as
 	// the measurement.
@@ -114,8 +116,8 @@ func (k *Kubelets) measureNode(ctx context.Context, slots *semaphore.Weighted, n
 	if err != nil {
 		return err
 	}
-	for _, c := range containers {
-		c.takeTotals(first)
+	for _, c := range withSums(containers) {
+		c.Lifetime = c.combine(first.totals)
 	}
 	if k.SkipIfNeverThrottled && !slices.ContainsFunc(containers, (*Container).mayBeThrottled) {
 		for _, c := range containers {
@@ -132,22 +134,18 @@ func (k *Kubelets) measureNode(ctx context.Context, slots *semaphore.Weighted, n
 	if err != nil {
 		return err
 	}
-	for _, c := range containers {
-		c.takeTotals(second)
-		c.Recent, c.Problem = c.between(first, second)
-		if c.Problem == LimitChanged {
-			c.Lifetime = nil
-		}
+	for _, c := range withSums(containers) {
+		c.takeInterval(interval{first, second})
 	}
 	return nil
 }
 
 func (c *Container) mayBeThrottled() bool {
-	return c.Lifetime == nil || c.Lifetime.Throttled() > 0 || c.Lifetime.Seconds < limit.Startup.Seconds()
+	return c.Lifetime == nil || c.restarting || c.Lifetime.Throttled() > 0 || c.Lifetime.Seconds < limit.Startup.Seconds()
 }
 
 // read returns the samples of the containers and their pods.
-func (k *Kubelets) read(ctx context.Context, slots *semaphore.Weighted, node string, containers []*Container) (*reading, error) {
+func (k *Kubelets) read(ctx context.Context, slots *semaphore.Weighted, node string, containers []*Container) (snapshot, error) {
 	if err := slots.Acquire(ctx, 1); err != nil {
 		return nil, err
 	}
@@ -156,9 +154,13 @@ func (k *Kubelets) read(ctx context.Context, slots *semaphore.Weighted, node str
 	if k.denied.Load() >= Concurrency && k.responses.Load() == 0 {
 		return nil, errDenied // stop trying, because more denied requests would only fill the audit log
 	}
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	timeout := cmp.Or(k.Timeout, requestTimeout)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	whole, err := k.fetch(ctx, node)
+	if err != nil && ctx.Err() == nil && !apierrors.IsForbidden(err) { // one broken connection should not waste the window
+		whole, err = k.fetch(ctx, node)
+	}
 	switch {
 	// An "unexpected" 403 means that the kubelet rejected the API server's request. It does not
 	// mean that the user lacks a permission.
@@ -166,20 +168,19 @@ func (k *Kubelets) read(ctx context.Context, slots *semaphore.Weighted, node str
 		k.denied.Add(1)
 		return nil, errDenied
 	case err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded):
-		return nil, fmt.Errorf("no response within %s", requestTimeout)
+		return nil, fmt.Errorf("no response within %s", timeout)
 	case err != nil:
 		return nil, err
 	}
 	k.responses.Add(1)
-	r := &reading{cgroups: map[cgroup]*sample{}, cpus: whole.cpus}
-	for _, c := range containers {
-		for _, group := range []cgroup{c.cgroup(), c.podCgroup()} {
-			if s := whole.cgroups[group]; s != nil {
-				r.cgroups[group] = s
-			}
+	samples := whole.snapshot(containers)
+	for _, c := range withSums(containers) {
+		c.NodeCPUs = whole.cpus
+		if s := cmp.Or(samples.best(c), samples.best(c.pod.whole)); s != nil {
+			c.period = s.period
 		}
 	}
-	return r, nil
+	return samples, nil
 }
 
 func (k *Kubelets) fetch(ctx context.Context, node string) (*reading, error) {
@@ -189,56 +190,4 @@ func (k *Kubelets) fetch(ctx context.Context, node string) (*reading, error) {
 	}
 	defer page.Close()
 	return parseReading(page, time.Now())
-}
-
-// takeTotals records the container's cumulative counters and settings from one reading.
-func (c *Container) takeTotals(r *reading) {
-	c.NodeCPUs = r.cpus
-	if s := r.cgroups[c.cgroup()]; s != nil {
-		c.period, c.started = s.period, cmp.Or(s.started, c.started)
-		var pod *counters
-		if podSample := r.cgroups[c.podCgroup()]; podSample != nil {
-			pod = &podSample.counters
-		}
-		c.setLifetime(s.counters, pod, s.at)
-	}
-}
-
-// between returns the increase of the container's counters, or why it is unknown.
-func (c *Container) between(first, second *reading) (*Counts, Problem) {
-	before, after := first.cgroups[c.cgroup()], second.cgroups[c.cgroup()]
-	switch {
-	case before == nil && after == nil:
-		return nil, c.missing()
-	case before == nil:
-		return nil, JustStarted
-	case after == nil:
-		return nil, Restarted
-	}
-	increase, same := after.since(before)
-	switch {
-	case !same:
-		return nil, Restarted
-	case after.quota != before.quota:
-		return nil, LimitChanged
-	case after.periods == nil && after.period > 0 && after.quota == 0:
-		return nil, NotEnforced
-	case before.periods == nil && after.periods != nil:
-		return nil, JustStarted // cAdvisor knew the cgroup, but had not read it yet
-	}
-	counts := increase.counts(after.at, after.at.Sub(before.at).Seconds())
-	switch {
-	case counts == nil:
-		return nil, NoCounters
-	case counts.Seconds <= 0:
-		return nil, StaleCounters
-	case c.resized.After(before.at):
-		return nil, LimitChanged // the first reading shows the new quota, but its counters are from before the resize
-	}
-	if podBefore, podAfter := first.cgroups[c.podCgroup()], second.cgroups[c.podCgroup()]; c.alone && podBefore != nil && podAfter != nil {
-		if pod, same := podAfter.since(podBefore); same {
-			counts.addPod(&pod)
-		}
-	}
-	return counts, ""
 }

@@ -69,11 +69,12 @@ func TestEstimateFromKubelet(t *testing.T) {
 		"short bursts":                     {func(l *load) { l.Share, l.Wanted = 0.3, 0.55 }, 8, Throttled, limit.Estimate{Cores: 0.7}},
 		"bounded by a small node":          {func(l *load) { l.Limit, l.Wanted = 0.5, 2 }, 2, Throttled, limit.Estimate{Cores: 2.1}},
 		"a thread pool on a large node":    {func(l *load) { l.Limit, l.Wanted = 2.7, 60 }, 64, Throttled, limit.Estimate{Cores: 8.1, Step: true}},
-		"too few periods":                  {func(l *load) { l.PeriodsPerSecond = 1 }, 8, BrieflyThrottled, limit.Estimate{}},
+		"too few periods in the window":    {func(l *load) { l.PeriodsPerSecond = 1 }, 8, Throttled, limit.Estimate{Cores: 1.3}},
+		"too few periods since the start":  {func(l *load) { l.PeriodsPerSecond, l.Started = 1, time.Now().Add(-time.Second) }, 8, BrieflyThrottled, limit.Estimate{Cores: 1.3}},
 		"under 5%":                         {func(l *load) { l.Share = 0.03 }, 8, SlightlyThrottled, limit.Estimate{}},
 		"throttling that costs no time":    {func(l *load) { l.Share, l.Wanted = 0.1, 0.201 }, 8, SlightlyThrottled, limit.Estimate{}},
 		"not throttled":                    {func(l *load) { l.Share = 0 }, 8, NotThrottled, limit.Estimate{}},
-		"idle, without a period to report": {func(l *load) { l.Share, l.Usage, l.PeriodsPerSecond = 0, 0, 1e-9 }, 8, NotThrottled, limit.Estimate{}},
+		"idle, without a period to report": {func(l *load) { l.Share, l.Usage, l.PeriodsPerSecond = 0, 0, 1.0/3000 }, 8, NotThrottled, limit.Estimate{}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -143,19 +144,20 @@ func TestProblemsAreNeverZero(t *testing.T) {
 		"restarted, and the old instance is still shown": {func(l load, reading int) string {
 			next := l
 			next.Started = time.Now().Add(-time.Duration(reading) * time.Second)
-			return page(time.Now(), 8, next, l)
+			return without(`container=""`, page(time.Now(), 8, next, l))
 		}, Restarted},
-		"counters fell":        {second(func(l *load) { l.PeriodsPerSecond = 1 }), Restarted},
-		"ended":                {second(func(l *load) { l.Deployment = "other" }), Restarted},
-		"resized":              {second(func(l *load) { l.Limit, l.Wanted = 0.5, 2 }), LimitChanged},
-		"started":              {func(l load, reading int) string { return strings.Repeat(page(time.Now(), 8, l), reading) }, JustStarted},
-		"no series":            {func(load, int) string { return "<html>Not a kubelet</html>" }, NoCounters},
-		"no periods":           {func(l load, _ int) string { return without("cfs_", page(time.Now(), 8, l)) }, NoCounters},
-		"no throttled periods": {func(l load, _ int) string { return without("throttled_periods", page(time.Now(), 8, l)) }, NoCounters},
-		"no quota":             {func(l load, _ int) string { return without("cfs_|quota", page(time.Now(), 8, l)) }, NotEnforced},
-		"stale":                {func(l load, _ int) string { return page(l.Started.Add(time.Minute), 8, l) }, StaleCounters},
-		"constant zeros":       {func(l load, _ int) string { l.PeriodsPerSecond = 1e-9; return page(time.Now(), 8, l) }, NoCounters},
-		"negative values":      {func(l load, _ int) string { l.Share = -1; return page(time.Now(), 8, l) }, NoCounters},
+		"counters fell":          {second(func(l *load) { l.PeriodsPerSecond = 1 }), Restarted},
+		"ended":                  {second(func(l *load) { l.Deployment = "other" }), Restarted},
+		"resized":                {second(func(l *load) { l.Limit, l.Wanted = 0.5, 2 }), LimitChanged},
+		"started":                {func(l load, reading int) string { return strings.Repeat(page(time.Now(), 8, l), reading) }, JustStarted},
+		"no series":              {func(load, int) string { return "<html>Not a kubelet</html>" }, NoCounters},
+		"no periods":             {func(l load, _ int) string { return without("cfs_", page(time.Now(), 8, l)) }, NoCounters},
+		"no throttled periods":   {func(l load, _ int) string { return without("throttled_periods", page(time.Now(), 8, l)) }, NoCounters},
+		"no quota":               {func(l load, _ int) string { return without("cfs_|quota", page(time.Now(), 8, l)) }, NotEnforced},
+		"stale":                  {func(l load, _ int) string { return page(l.Started.Add(time.Minute), 8, l) }, StaleCounters},
+		"constant zeros":         {func(l load, _ int) string { l.PeriodsPerSecond = 1e-9; return page(time.Now(), 8, l) }, NoCounters},
+		"the zeros of a sandbox": {func(l load, _ int) string { l.Usage, l.PeriodsPerSecond = 0, 1e-9; return page(time.Now(), 8, l) }, NoCounters},
+		"negative values":        {func(l load, _ int) string { l.Share = -1; return page(time.Now(), 8, l) }, NoCounters},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -166,7 +168,13 @@ func TestProblemsAreNeverZero(t *testing.T) {
 				row := Rows([]*Container{got})[0]
 				assert.Nil(t, row.Share)
 				assert.Nil(t, row.Usage)
-				assert.Nil(t, row.Estimate)
+				if c.want == Restarted || c.want == JustStarted || c.want == StaleCounters { // one reading has the counters since the start
+					assert.True(t, row.SinceStart)
+					assert.Equal(t, Throttled, row.Verdict)
+					assert.Equal(t, &limit.Estimate{Cores: 1.3}, row.Estimate)
+				} else {
+					assert.Nil(t, row.Estimate)
+				}
 			})
 		})
 	}
@@ -281,7 +289,7 @@ func FuzzParseReading(f *testing.F) {
 			return
 		}
 		assert.GreaterOrEqual(t, r.cpus, 0)
-		for _, s := range r.cgroups {
+		for _, s := range r.samples {
 			if counts := s.counts(s.at, 1); counts != nil {
 				assert.True(t, counts.Share() >= 0 && counts.Share() <= 1, "share %g", counts.Share())
 			}

@@ -1,11 +1,15 @@
 package survey
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -15,8 +19,13 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 )
 
-// pageSize is the number of pods per list request. It limits the memory that full pod objects take.
-const pageSize = 500
+const (
+	// pageSize is the number of pods per list request. It limits the memory that full pod objects
+	// take.
+	pageSize = 500
+	// crashLoopTime is how long a container must run before the kubelet resets its back-off.
+	crashLoopTime = 10 * time.Minute
+)
 
 // ListContainers returns the containers of all pods that have not terminated. An empty namespace
 // selects all namespaces.
@@ -45,47 +54,135 @@ func ListContainers(ctx context.Context, api client.Reader, namespace string, se
 	}
 }
 
+// IdleCronJobs returns the containers of the CronJobs that have no pod among the given containers.
+func IdleCronJobs(ctx context.Context, api client.Reader, namespace string, selector labels.Selector, running []*Container) ([]*Container, error) {
+	var list batchv1.CronJobList
+	if err := api.List(ctx, &list, client.InNamespace(namespace)); err != nil {
+		return nil, fmt.Errorf("listing CronJobs: %w", err)
+	}
+	var all []*Container
+	for i := range list.Items {
+		job := &list.Items[i]
+		workload, template := owner.Workload{Name: job.Name, Kind: "CronJob"}, &job.Spec.JobTemplate.Spec.Template
+		runs := slices.ContainsFunc(running, func(c *Container) bool { return c.Workload == workload && c.Namespace == job.Namespace })
+		if runs || !selector.Matches(labels.Set(template.Labels)) {
+			continue
+		}
+		template.Spec.NodeName = ""
+		for _, c := range limited(ContainersOf(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: job.Namespace}, Spec: template.Spec})) {
+			c.Workload, all = workload, append(all, c)
+		}
+	}
+	return all, nil
+}
+
 // ContainersOf returns a pod's containers and sidecars. If the pod has a pod-level CPU limit, a
 // single entry named [WholePod] replaces all containers that have no container-level limit.
 func ContainersOf(p *corev1.Pod) []*Container {
+	shared := &pod{
+		uid: cmp.Or(owner.StaticHash(p), string(p.UID)), created: p.CreationTimestamp.Time, guaranteed: p.Status.QOSClass == corev1.PodQOSGuaranteed,
+		alwaysRestarts: cmp.Or(p.Spec.RestartPolicy, corev1.RestartPolicyAlways) == corev1.RestartPolicyAlways,
+	}
+	if controller := metav1.GetControllerOfNoCopy(p); controller != nil {
+		shared.controller = owner.Workload{Name: controller.Name, Kind: controller.Kind}
+	}
+	statuses := map[string]*corev1.ContainerStatus{}
+	for _, s := range slices.Concat(p.Status.ContainerStatuses, p.Status.InitContainerStatuses) {
+		statuses[s.Name] = &s
+	}
 	specs := slices.Clone(p.Spec.Containers)
 	for _, c := range p.Spec.InitContainers {
 		if c.RestartPolicy != nil && *c.RestartPolicy == corev1.ContainerRestartPolicyAlways {
 			specs = append(specs, c)
+			continue
+		}
+		shared.hasInit = true
+		if s := statuses[c.Name]; s != nil && s.State.Terminated != nil && s.State.Terminated.ExitCode == 0 {
+			shared.initialized = s.State.Terminated.FinishedAt.Time
+		} else if s != nil {
+			shared.initialized = time.Now().AddDate(1, 0, 0) // not within any measurement
 		}
 	}
-	base := Container{Namespace: p.Namespace, Pod: p.Name, Node: p.Spec.NodeName, Workload: owner.Of(p), created: p.CreationTimestamp.Time}
-	base.guaranteed = p.Status.QOSClass == corev1.PodQOSGuaranteed
-	if controller := metav1.GetControllerOfNoCopy(p); controller != nil {
-		base.controller = owner.Workload{Name: controller.Name, Kind: controller.Kind}
-	}
-	for _, f := range p.ManagedFields { // a pod has no other record of when it was resized
-		if f.Subresource == "resize" && f.Time != nil && f.Time.After(base.resized) {
-			base.resized = f.Time.Time
-		}
-	}
-	var all []*Container
-	statuses := slices.Concat(p.Status.ContainerStatuses, p.Status.InitContainerStatuses)
+	base := Container{Namespace: p.Namespace, Pod: p.Name, Node: p.Spec.NodeName, Workload: owner.Of(p), pod: shared, running: p.Status.Phase == corev1.PodRunning}
+	whole := new(base)
+	whole.Name, whole.started = WholePod, cmp.Or(p.Status.StartTime, &p.CreationTimestamp).Time
+	whole.setResources(p.Spec.Resources)
+	whole.resized, whole.summed = limitResized(p, WholePod), whole.Limit == 0
+	shared.whole = whole
 	for _, spec := range specs {
-		c := base
-		c.Name, c.alone = spec.Name, len(specs) == 1
+		c := new(base)
+		c.Name, c.resized = spec.Name, limitResized(p, spec.Name)
 		c.setResources(&spec.Resources)
-		if i := slices.IndexFunc(statuses, func(s corev1.ContainerStatus) bool { return s.Name == spec.Name }); i >= 0 {
-			c.setStatus(&statuses[i])
-		} else {
-			c.running = p.Status.Phase == corev1.PodRunning
+		if s := statuses[spec.Name]; s != nil {
+			c.setStatus(s)
 		}
-		all = append(all, &c)
+		shared.add(c)
 	}
-	pod := base
-	if pod.setResources(p.Spec.Resources); pod.Limit == 0 {
+	all := slices.Clone(shared.members)
+	if whole.summed {
 		return all
 	}
-	pod.Name, pod.running = WholePod, p.Status.Phase == corev1.PodRunning
-	if p.Status.StartTime != nil {
-		pod.started = p.Status.StartTime.Time
+	return append(slices.DeleteFunc(all, func(c *Container) bool { return c.Limit == 0 }), whole)
+}
+
+// add adds a container to the pod.
+func (p *pod) add(c *Container) {
+	p.members = append(p.members, c)
+	switch whole := p.whole; {
+	case whole.summed:
+		whole.Limit, whole.Request = whole.Limit+c.Limit, whole.Request+c.Request
+		if c.resized.After(whole.resized) {
+			whole.resized = c.resized
+		}
+	case c.Limit == 0:
+		c.resized = whole.resized
+		whole.restarts, whole.restarting = whole.restarts+c.restarts, whole.restarting || c.restarting
 	}
-	return append(slices.DeleteFunc(all, func(c *Container) bool { return c.Limit == 0 }), &pod)
+}
+
+// limit returns the pod-level CPU limit, or 0.
+func (p *pod) limit() float64 {
+	if p.whole.summed {
+		return 0
+	}
+	return p.whole.Limit
+}
+
+// cgroups returns the pod's containers, and the entry for the pod's own cgroup.
+func (p *pod) cgroups() []*Container { return append(slices.Clone(p.members), p.whole) }
+
+// limitResized returns when the CPU limit of a container, or of [WholePod], was last resized in
+// place. A pod records that only in its managed fields.
+func limitResized(p *corev1.Pod, name string) (at time.Time) {
+	type resources struct {
+		Resources struct {
+			Limits struct {
+				CPU *struct{} `json:"f:cpu"`
+			} `json:"f:limits"`
+		} `json:"f:resources"`
+	}
+	for _, entry := range p.ManagedFields {
+		if entry.Subresource != "resize" || entry.Time == nil || !entry.Time.After(at) {
+			continue
+		}
+		var fields struct {
+			Spec struct {
+				resources
+				Containers     map[string]resources `json:"f:containers"`
+				InitContainers map[string]resources `json:"f:initContainers"`
+			} `json:"f:spec"`
+		}
+		known := entry.FieldsV1 != nil && json.Unmarshal(entry.FieldsV1.GetRawBytes(), &fields) == nil
+		key := fmt.Sprintf(`k:{"name":%q}`, name)
+		changed := cmp.Or(fields.Spec.Containers[key], fields.Spec.InitContainers[key])
+		if name == WholePod {
+			changed = fields.Spec.resources
+		}
+		if !known || changed.Resources.Limits.CPU != nil {
+			at = entry.Time.Time
+		}
+	}
+	return at
 }
 
 func (c *Container) setResources(r *corev1.ResourceRequirements) {
@@ -96,8 +193,13 @@ func (c *Container) setResources(r *corev1.ResourceRequirements) {
 
 func (c *Container) setStatus(s *corev1.ContainerStatus) {
 	_, c.id, _ = strings.Cut(s.ContainerID, "://")
-	if s.State.Running != nil {
-		c.running, c.started = true, s.State.Running.StartedAt.Time
+	if c.running = s.State.Running != nil; c.running {
+		c.started = s.State.Running.StartedAt.Time
+	}
+	c.restarts = int(s.RestartCount)
+	c.restarting = s.State.Waiting != nil && s.State.Waiting.Reason == "CrashLoopBackOff"
+	if last := s.LastTerminationState.Terminated; last != nil && last.FinishedAt.Sub(last.StartedAt.Time) < crashLoopTime {
+		c.restarting = c.restarting || time.Since(last.FinishedAt.Time) < crashLoopTime
 	}
 	if c.Limit > 0 && s.Resources != nil && !s.Resources.Limits.Cpu().IsZero() {
 		c.setResources(s.Resources) // use the status, because the spec may hold a resize that is not applied yet
@@ -106,10 +208,23 @@ func (c *Container) setStatus(s *corev1.ContainerStatus) {
 
 // Owners returns the objects that the container belongs to: its workload, its pod's direct owner, and its pod.
 func (c *Container) Owners() []owner.Workload {
-	return []owner.Workload{c.Workload, c.controller, {Name: c.Pod, Kind: "Pod"}}
+	return []owner.Workload{c.Workload, c.pod.controller, {Name: c.Pod, Kind: "Pod"}}
 }
 
 // limited returns the containers that have a CPU limit.
 func limited(all []*Container) []*Container {
 	return slices.DeleteFunc(slices.Clone(all), func(c *Container) bool { return c.Limit == 0 })
+}
+
+// withSums adds an entry for each pod that has several containers, all with a limit. The pod's
+// quota is then the sum of those limits. That entry is measured if only the pod has counters.
+func withSums(all []*Container) []*Container {
+	all, seen := slices.Clone(all), map[*pod]bool{nil: true}
+	for _, c := range all {
+		if p := c.pod; !seen[p] && p.whole.summed && len(p.members) > 1 && len(limited(p.members)) == len(p.members) {
+			p.whole.Workload = c.Workload
+			seen[p], all = true, append(all, p.whole)
+		}
+	}
+	return all
 }

@@ -40,7 +40,7 @@ func TestLimitsOfAPod(t *testing.T) {
 			got[container.Name] = container.Limit
 		}
 		assert.Equal(t, c.want, got, name)
-		assert.Equal(t, c.alone, all[0].alone, name)
+		assert.Equal(t, c.alone, len(all[0].pod.members) == 1, name)
 	}
 }
 
@@ -48,11 +48,10 @@ func TestCountersSinceStartAreDroppedAfterAResize(t *testing.T) {
 	p := web().Pod()
 	total := counters{periods: new(1000.0), throttled: new(800.0)}
 	c := ContainersOf(p)[0]
-	c.setLifetime(total, nil, time.Now())
+	c.Recent, c.Lifetime = &Counts{Seconds: 40, Periods: 400}, c.sinceStart(total, c.started, time.Now())
 	assert.Equal(t, ThrottledEarlier, c.Verdict())
 
 	p.ManagedFields = []metav1.ManagedFieldsEntry{{Subresource: "resize", Time: new(metav1.Now())}}
 	c = ContainersOf(p)[0]
-	c.setLifetime(total, nil, time.Now())
-	assert.Nil(t, c.Lifetime)
+	assert.Nil(t, c.sinceStart(total, c.started, time.Now()))
 }

@@ -1,243 +1,182 @@
 package survey
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"maps"
 	"regexp"
 	"slices"
-	"strings"
 	"time"
 
-	"github.com/prometheus/common/model"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 )
 
 const (
+	// ShortHistory is the time below which data covers much less than a day.
+	ShortHistory = 12 * time.Hour
 	// historyHours is how far back Prometheus is searched for the most throttled hour.
 	historyHours = 24
 	// afterResize is the length of the queried range for a container that was resized within the
 	// last hour. This range replaces the last hour.
 	afterResize = 5 * time.Minute
-	// maxNamedPods is the maximum number of pods that a query selects by name.
-	maxNamedPods = 50
+	// parallelQueries is how many queries run at the same time.
+	parallelQueries = 4
 )
-
-// Querier runs instant queries.
-type Querier interface {
-	Query(ctx context.Context, expr string, at time.Time) (model.Vector, error)
-}
 
 // Prometheus reads cAdvisor's series from Prometheus or a compatible server.
 type Prometheus struct {
 	Client Querier
-	// Cluster is the value of the cluster label. It is required if Prometheus has series from
-	// several clusters.
+	// Cluster holds the label matchers that select this cluster's series. It may be empty.
 	Cluster string
-	// ClusterLabel is the name of the cluster label. If it is empty, the usual names for that label
-	// are tried, and the first name that occurs in the series is used.
-	ClusterLabel string
 	// Namespace restricts the queries to one namespace. If it is empty, all namespaces are queried.
 	Namespace string
 }
 
-// Measure fills in each container's counters from its most throttled hour of the last day. Only the
-// running instance of a container counts, because an earlier instance may have had a different
-// limit.
+// Measure fills in each container's counters from its most throttled hour of the last day. That
+// includes its earlier instances, and earlier pods of its template.
 func (p *Prometheus) Measure(ctx context.Context, all []*Container, now time.Time) error {
-	containers := limited(all)
+	containers := withSums(limited(all))
 	if len(containers) == 0 {
 		return nil
 	}
-	for _, c := range containers { // discard the results of an earlier attempt to read the kubelets
-		c.Recent, c.Lifetime, c.Problem = nil, nil, ""
-	}
-	if err := p.checkCluster(ctx, now); err != nil {
-		return err
-	}
-	q := queries{p.Client, p.matchers(containers)}
-	totals, err := q.counters(ctx, now, q.current)
+	h, err := p.read(ctx, containers, now)
 	if err != nil {
 		return err
 	}
-	hours, err := q.hours(ctx, now)
-	if err != nil {
-		return err
-	}
-	periods, err := q.values(ctx, q.current(periodMetric), now)
-	if err != nil {
-		return err
-	}
-	cpus, err := p.nodeCPUs(ctx, now)
-	if err != nil {
-		return err
-	}
-	instances := map[cgroup][]series{}
-	for s := range totals {
-		instances[s.cgroup] = append(instances[s.cgroup], s)
-	}
-	var lastMinutes *span
 	for _, c := range containers {
-		c.NodeCPUs = cpus[c.Node]
-		s, ok := c.instanceAmong(instances[c.cgroup()])
-		if !ok {
-			continue
-		}
-		c.period = time.Duration(periods[s]) * time.Microsecond
-		var pod series // the zero value has no counters
-		if pods := instances[c.podCgroup()]; c.alone && len(pods) == 1 {
-			pod = pods[0]
-		}
-		c.setLifetime(*totals[s], totals[pod], now)
-		spans, since := hours, c.sameLimitSince(s)
-		if since.After(now.Add(-time.Hour)) {
-			if lastMinutes == nil {
-				if lastMinutes, err = q.recent(ctx, now, afterResize); err != nil {
-					return err
-				}
-			}
-			spans = []*span{lastMinutes}
-		}
-		c.takeWorst(spans, s, pod, since)
-		if c.Recent == nil {
-			c.Problem = c.whyNoSpan(totals[s], now)
-		}
+		h.measure(c)
 	}
 	return nil
 }
 
-// checkCluster fails if Prometheus has no counters of the cluster, or if it is unclear which cluster is meant.
-// It sets ClusterLabel.
-func (p *Prometheus) checkCluster(ctx context.Context, now time.Time) error {
-	labels := []string{"cluster", "cluster_name", "cluster_id", "k8s_cluster", "k8s_cluster_name", "kubernetes_cluster"}
-	if p.ClusterLabel != "" {
-		if !model.LegacyValidation.IsValidLabelName(p.ClusterLabel) {
-			return fmt.Errorf("--prometheus-cluster-label: %q is not a label name", p.ClusterLabel)
-		}
-		labels = []string{p.ClusterLabel}
-	}
-	found, err := p.Client.Query(ctx, "group by ("+strings.Join(labels, ", ")+") ("+periodsMetric+")", now)
-	if err != nil {
-		return fmt.Errorf("querying Prometheus: %w", err)
-	}
-	p.ClusterLabel = labels[max(0, slices.IndexFunc(labels, func(name string) bool {
-		return slices.ContainsFunc(found, func(s *model.Sample) bool { return s.Metric[model.LabelName(name)] != "" })
-	}))]
-	var clusters []string
-	for _, s := range found {
-		clusters = append(clusters, string(s.Metric[model.LabelName(p.ClusterLabel)]))
-	}
-	slices.Sort(clusters)
-	clusters = slices.Compact(clusters)
-	switch {
-	case len(clusters) == 0:
-		return errors.New("the server at --prometheus-url has no series " + periodsMetric + "; it must scrape the kubelets' /metrics/cadvisor")
-	case p.Cluster == "" && len(clusters) > 1:
-		return fmt.Errorf("the server at --prometheus-url has the series of several clusters, %q; select one with --prometheus-cluster", clusters)
-	case p.Cluster != "" && !slices.Contains(clusters, p.Cluster):
-		return fmt.Errorf("the server at --prometheus-url has no series of cluster %q, only of %q", p.Cluster, clusters)
-	}
-	return nil
+// selection holds the queries that cover some containers.
+type selection struct {
+	cluster queries
+	// The field "pods" selects by the label pod. The field "unnamed" selects the containers whose
+	// series lack that label.
+	pods    queries
+	unnamed []queries
 }
 
-func (p *Prometheus) matchers(containers []*Container) string {
-	pods := map[string]bool{}
-	for _, c := range containers {
-		pods[regexp.QuoteMeta(c.Pod)] = true
-	}
-	matchers := `pod!=""`
-	if len(pods) <= maxNamedPods {
-		matchers = fmt.Sprintf("pod=~%q", strings.Join(slices.Sorted(maps.Keys(pods)), "|"))
-	}
+func (p *Prometheus) selection(containers []*Container) selection {
+	s := selection{cluster: queries{client: p.Client}.and(p.Cluster)}
+	s.pods = s.cluster.and(`pod!=""`)
 	if p.Namespace != "" {
-		matchers += fmt.Sprintf(",namespace=%q", p.Namespace)
+		s.pods = s.pods.and(fmt.Sprintf("namespace=%q", p.Namespace))
 	}
-	if p.Cluster != "" {
-		matchers += fmt.Sprintf(",%s=%q", p.ClusterLabel, p.Cluster)
+	var patterns []string
+	for _, c := range containers {
+		patterns = append(patterns, c.template().pods)
 	}
-	return matchers
+	if batches := s.pods.batches("pod", patterns); len(batches) == 1 {
+		s.pods = batches[0]
+	}
+	return s
+}
+
+// read runs all queries.
+func (p *Prometheus) read(ctx context.Context, containers []*Container, now time.Time) (h *history, err error) {
+	s := p.selection(containers)
+	h = &history{now: now, totals: map[series]*counters{}, hours: make([]*span, historyHours)}
+	if err := s.addTotals(ctx, h.totals, containers, now); err != nil {
+		return nil, err
+	}
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(parallelQueries)
+	group.Go(func() (err error) {
+		h.periods, err = s.pods.values(ctx, current(s.pods, periodMetric), now)
+		return err
+	})
+	group.Go(func() (err error) { h.cpus, err = s.nodeCPUs(ctx, now); return err })
+	group.Go(func() (err error) {
+		h.live, err = s.pods.perPod(ctx, "count_over_time("+s.pods.selector(PeriodsMetric)+"[2m])", now)
+		return err
+	})
+	if slices.ContainsFunc(containers, func(c *Container) bool { return c.sameLimitSince().After(now.Add(-time.Hour)) }) {
+		group.Go(func() (err error) { h.lastMinutes, err = s.span(ctx, now, afterResize, true); return err })
+	}
+	for i := range h.hours {
+		group.Go(func() (err error) {
+			h.hours[i], err = s.span(ctx, now.Add(-time.Duration(i)*time.Hour), time.Hour, i == 0)
+			return err
+		})
+	}
+	if err := group.Wait(); err != nil {
+		return nil, err
+	}
+	h.index(containers)
+	return h, nil
+}
+
+// addTotals reads the cumulative counters. It searches by ID for the containers that have no series
+// with their labels, and adds those containers to the selection.
+func (s *selection) addTotals(ctx context.Context, totals map[series]*counters, containers []*Container, now time.Time) error {
+	if err := s.pods.addCounters(ctx, totals, now, current); err != nil {
+		return err
+	}
+	const shortID = 12 // the length at which Docker considers an ID unique
+	var ids []string
+	known := newCatalog(totals)
+	for _, c := range containers {
+		for _, member := range c.pod.members {
+			if byID, byLabels := known.find(member); len(byID)+len(byLabels) == 0 && member.running && runtimeIDPattern.MatchString(member.id) && (member == c || c.Name == WholePod) {
+				ids = append(ids, ".*"+regexp.QuoteMeta(member.id[:shortID])+".*")
+			}
+		}
+	}
+	for _, q := range s.cluster.and(`pod=""`).batches("id", ids) {
+		before := len(totals)
+		if err := q.addCounters(ctx, totals, now, current); err != nil {
+			return err
+		}
+		if len(totals) > before {
+			s.unnamed = append(s.unnamed, q)
+		}
+	}
+	return nil
+}
+
+// span reads the increase of the counters over one interval. Unless all pods are wanted, it reads
+// only the pods that were throttled.
+func (s selection) span(ctx context.Context, end time.Time, length time.Duration, allPods bool) (in *span, err error) {
+	in = &span{end: end, length: length, values: map[series]*counters{}, usage: map[series]float64{}}
+	expr := increase(length)
+	if in.shares, err = s.pods.perPod(ctx, expr(s.pods, throttledMetric)+" / clamp_min("+expr(s.pods, PeriodsMetric)+", 1)", end); err != nil {
+		return nil, err
+	}
+	selected := []queries{s.pods}
+	if !allPods {
+		var throttled []string
+		for pod, share := range in.shares {
+			if share >= limit.EstimateMinShare {
+				throttled = append(throttled, regexp.QuoteMeta(pod.name))
+			}
+		}
+		selected = s.pods.batches("pod", throttled)
+	}
+	for _, q := range append(selected, s.unnamed...) {
+		if err := q.addCounters(ctx, in.values, end, expr); err != nil {
+			return nil, err
+		}
+		if err := q.addPartialUsage(ctx, in.usage, end, length); err != nil {
+			return nil, err
+		}
+	}
+	return in, nil
 }
 
 // nodeCPUs returns the number of CPUs by node name. The label that holds the node name depends on
 // the scrape configuration.
-func (p *Prometheus) nodeCPUs(ctx context.Context, now time.Time) (map[string]int, error) {
-	selector := cpusMetric
-	if p.Cluster != "" {
-		selector += fmt.Sprintf("{%s=%q}", p.ClusterLabel, p.Cluster)
-	}
-	found, err := p.Client.Query(ctx, "max by (node, instance, kubernetes_io_hostname) ("+selector+")", now)
-	if err != nil {
-		return nil, fmt.Errorf("querying Prometheus: %w", err)
-	}
+func (s selection) nodeCPUs(ctx context.Context, now time.Time) (map[string]int, error) {
+	found, err := s.cluster.query(ctx, "max by (node, instance, kubernetes_io_hostname) ("+s.cluster.selector(cpusMetric)+")", now)
 	cpus := map[string]int{}
-	for _, s := range found {
-		for _, name := range s.Metric {
-			if isCount(float64(s.Value)) {
-				cpus[string(name)] = int(s.Value)
+	for _, sample := range found {
+		for _, name := range sample.Metric {
+			if isCount(float64(sample.Value)) {
+				cpus[string(name)] = int(sample.Value)
 			}
 		}
 	}
-	return cpus, nil
-}
-
-var containerID = regexp.MustCompile(`[0-9a-f]{64}`)
-
-// instanceAmong returns the series of the container's running instance. If there is no such series,
-// it sets c.Problem and returns false.
-func (c *Container) instanceAmong(candidates []series) (series, bool) {
-	if i := slices.IndexFunc(candidates, func(s series) bool { return c.id != "" && strings.Contains(s.id, c.id) }); i >= 0 {
-		return candidates[i], true
-	}
-	switch {
-	case len(candidates) == 0 || !c.running:
-		c.Problem = c.missing()
-	case len(candidates) > 1 || c.id != "" && containerID.MatchString(candidates[0].id):
-		c.Problem = Restarted
-	default:
-		return candidates[0], true
-	}
-	return series{}, false
-}
-
-// sameLimitSince returns the time from which the series is known to describe the current limit. It
-// returns the zero time if the whole series describes the current limit.
-func (c *Container) sameLimitSince(s series) time.Time {
-	nameIsReused := c.Workload.Kind == "StatefulSet" || c.Workload.Kind == "Pod" || c.Workload.Kind == "StaticPod"
-	if s.id == "" && nameIsReused {
-		return cmp.Or(c.resized, c.created)
-	}
-	return c.resized
-}
-
-// takeWorst sets c.Recent to the counts of the most throttled span. It skips spans that begin
-// before the given time.
-func (c *Container) takeWorst(spans []*span, s, pod series, since time.Time) {
-	for _, in := range spans {
-		if in.values[s] == nil || in.end.Add(-in.length).Before(since) {
-			continue
-		}
-		counts := in.values[s].counts(in.end, in.length.Seconds())
-		if counts == nil {
-			continue
-		}
-		if usage := in.usage[s]; usage > 0 && counts.CPUSeconds != nil {
-			counts.Seconds = min(counts.Seconds, *counts.CPUSeconds/usage)
-		}
-		counts.addPod(in.values[pod])
-		if c.Recent == nil || c.compareCounts(counts, c.Recent) < 0 {
-			c.Recent = counts
-		}
-	}
-}
-
-// whyNoSpan returns why a container that has series could not be measured in any span.
-func (c *Container) whyNoSpan(total *counters, now time.Time) Problem {
-	switch {
-	case c.resized.After(now.Add(-afterResize)):
-		return LimitChanged
-	case total.counts(now, 0) != nil && c.started.After(now.Add(-afterResize)):
-		return JustStarted
-	}
-	return NoCounters
+	return cpus, err
 }

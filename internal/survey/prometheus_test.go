@@ -2,7 +2,6 @@ package survey
 
 import (
 	"context"
-	"strings"
 	"testing"
 	"time"
 
@@ -11,37 +10,21 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// sharedStore is a fake Prometheus with two clusters, which differ in one label. It has no counters
-// for any pod.
-type sharedStore struct {
-	label   model.LabelName
-	queries chan string
+// emptyStore is a fake Prometheus that records the queries, and has no series.
+type emptyStore chan string
+
+func (s emptyStore) Query(_ context.Context, expr string, _ time.Time) (model.Vector, error) {
+	s <- expr
+	return nil, nil
 }
 
-func (s sharedStore) Query(_ context.Context, expr string, _ time.Time) (model.Vector, error) {
-	switch {
-	case !strings.HasPrefix(expr, "group by"):
-		s.queries <- expr
-		return nil, nil
-	case strings.Contains(expr, string(s.label)):
-		return model.Vector{{Metric: model.Metric{s.label: "prod"}}, {Metric: model.Metric{s.label: "test"}}}, nil
-	}
-	return model.Vector{{}}, nil
-}
-
-func TestClusterLabelWithAnotherName(t *testing.T) {
-	for label, flag := range map[string]string{"k8s_cluster_name": "", "site": "site"} {
-		store := sharedStore{model.LabelName(label), make(chan string, 1000)}
-		measure := func(cluster string) error {
-			p := Prometheus{Client: store, Cluster: cluster, ClusterLabel: flag}
-			return p.Measure(t.Context(), []*Container{{Pod: "db-0", Limit: 1, Node: "n1", running: true}}, time.Now())
-		}
-		require.ErrorContains(t, measure(""), "several clusters", label)
-		require.NoError(t, measure("prod"), label)
-		close(store.queries)
-		require.NotEmpty(t, store.queries)
-		for expr := range store.queries {
-			assert.Contains(t, expr, label+`="prod"`)
-		}
+func TestEveryQuerySelectsTheCluster(t *testing.T) {
+	store := make(emptyStore, 1000)
+	p := Prometheus{Client: store, Cluster: `site="prod"`}
+	require.NoError(t, p.Measure(t.Context(), ContainersOf(web().Pod()), time.Now()))
+	close(store)
+	require.NotEmpty(t, store)
+	for expr := range store {
+		assert.Contains(t, expr, p.Cluster)
 	}
 }

@@ -3,42 +3,49 @@ package survey
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/prometheus/common/model"
-	"golang.org/x/sync/errgroup"
-
-	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 )
 
-// byInstance lists the labels that identify one run of a container. Aggregating by these labels
-// removes the duplicate series of a kubelet that is scraped twice.
-const byInstance = "namespace, pod, container, id, name"
+const (
+	// byInstance lists the labels that identify one run of a container. Aggregating by these labels
+	// removes the duplicate series of a kubelet that is scraped twice.
+	byInstance = "namespace, pod, container, id, name"
+	// maxAlternatives is the maximum number of names or patterns in one matcher.
+	maxAlternatives = 50
+)
 
-// series identifies one run of a container. Its id field is empty if relabeling has dropped the
-// labels "id" and "name".
-type series struct {
-	cgroup
-	id string
+// Querier runs instant queries.
+type Querier interface {
+	Query(ctx context.Context, expr string, at time.Time) (model.Vector, error)
 }
 
-// span holds the increase of the counters over one interval.
-type span struct {
-	end    time.Time
-	length time.Duration
-	values map[series]*counters
-	// usage is the CPU usage, in cores, of the series that began within the interval. For those
-	// series, dividing the CPU time by the interval's length would understate the usage.
-	usage map[series]float64
-}
-
-// queries builds and runs the queries about the selected pods.
+// queries builds and runs the queries about the selected series.
 type queries struct {
 	client   Querier
-	matchers string
+	matchers []string
 }
 
-func (q queries) selector(metric string) string { return metric + "{" + q.matchers + "}" }
+// and narrows the selection.
+func (q queries) and(matchers ...string) queries {
+	return queries{q.client, slices.DeleteFunc(slices.Concat(q.matchers, matchers), func(m string) bool { return m == "" })}
+}
+
+// batches returns selections that together cover all series whose label matches a pattern.
+func (q queries) batches(label string, patterns []string) (all []queries) {
+	for batch := range slices.Chunk(slices.Compact(slices.Sorted(slices.Values(patterns))), maxAlternatives) {
+		all = append(all, q.and(fmt.Sprintf("%s=~%q", label, strings.Join(batch, "|"))))
+	}
+	return all
+}
+
+func (q queries) selector(metric string) string {
+	return metric + "{" + strings.Join(q.matchers, ",") + "}"
+}
 
 // perInstance wraps an expression over a metric, so that it yields one value per run of a
 // container.
@@ -49,86 +56,78 @@ func perInstance(metric, expr string) string {
 	return fmt.Sprintf("max by (%s) (%s)", byInstance, expr)
 }
 
-func (q queries) current(metric string) string { return perInstance(metric, q.selector(metric)) }
+// expression returns a query about a metric of the selected series.
+type expression func(q queries, metric string) string
 
-// hours returns one span for each of the past hours. The latest span covers all containers, and the
-// earlier spans cover only throttled containers.
-func (q queries) hours(ctx context.Context, now time.Time) ([]*span, error) {
-	// Subtracting two samples is far cheaper than increase(), which loads every sample of the day.
-	difference := func(metric string) string {
-		return perInstance(metric, fmt.Sprintf("%s - %[1]s offset 1h", q.selector(metric)))
+func current(q queries, metric string) string { return perInstance(metric, q.selector(metric)) }
+
+// increase also covers containers that lived so briefly that their series has a single sample.
+func increase(length time.Duration) expression {
+	return func(q queries, metric string) string {
+		each := func(format string) string {
+			return perInstance(metric, fmt.Sprintf(format, q.selector(metric), model.Duration(length)))
+		}
+		return fmt.Sprintf("(%s or (%s unless %s))", each("increase(%s[%s])"), each("last_over_time(%s[%s])"), each("%s offset %s"))
 	}
-	ifThrottled := func(metric string) string {
-		return fmt.Sprintf("%s and on (namespace, pod) (%s / %s >= %g)",
-			difference(metric), difference(throttledMetric), difference(periodsMetric), limit.EstimateMinShare)
-	}
-	spans := make([]*span, historyHours)
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(4)
-	for i := range spans {
-		group.Go(func() (err error) {
-			if i == 0 {
-				spans[i], err = q.recent(ctx, now, time.Hour)
-				return err
-			}
-			spans[i] = &span{end: now.Add(-time.Duration(i) * time.Hour), length: time.Hour}
-			spans[i].values, err = q.counters(ctx, spans[i].end, ifThrottled)
-			return err
-		})
-	}
-	return spans, group.Wait()
 }
 
-// recent returns the span that ends now. It includes series that began within it.
-func (q queries) recent(ctx context.Context, now time.Time, length time.Duration) (s *span, err error) {
-	s, window := &span{end: now, length: length}, model.Duration(length)
-	s.values, err = q.counters(ctx, now, func(metric string) string {
-		return perInstance(metric, fmt.Sprintf("increase(%s[%s])", q.selector(metric), window))
-	})
-	if err != nil {
-		return nil, err
-	}
-	// rate() would spread the CPU time of a young series over the whole window. deriv() does not.
-	young := fmt.Sprintf("deriv(%s[%s]) unless %[1]s offset %[2]s", q.selector(usageMetric), window)
-	s.usage, err = q.values(ctx, perInstance(usageMetric, young), now)
-	return s, err
-}
-
-// counters evaluates an expression for each of the counters. Series without CPU periods are left
+// addCounters evaluates an expression for each of the counters. Series without CPU periods are left
 // out.
-func (q queries) counters(ctx context.Context, at time.Time, expr func(metric string) string) (map[series]*counters, error) {
-	all := map[series]*counters{}
-	for _, metric := range []string{periodsMetric, throttledMetric, throttledSecondsMetric, usageMetric} {
-		values, err := q.values(ctx, expr(metric), at)
-		if err != nil {
-			return nil, err
+func (q queries) addCounters(ctx context.Context, to map[series]*counters, at time.Time, expr expression) error {
+	for _, metric := range counterMetrics() {
+		values, err := q.values(ctx, expr(q, metric), at)
+		if err != nil || len(values) == 0 && metric == PeriodsMetric {
+			return err
 		}
 		for s, value := range values {
-			if metric == periodsMetric {
-				all[s] = &counters{}
+			if metric == PeriodsMetric {
+				to[s] = &counters{}
 			}
-			if all[s] != nil {
-				*all[s].field(metric) = &value
+			if to[s] != nil {
+				*to[s].field(metric) = &value
 			}
-		}
-		if len(all) == 0 {
-			break
 		}
 	}
-	return all, nil
+	return nil
+}
+
+// addPartialUsage adds the CPU usage, in cores, of the series that began or ended within an
+// interval. Dividing their CPU time by the interval's length would understate the usage.
+func (q queries) addPartialUsage(ctx context.Context, to map[series]float64, end time.Time, length time.Duration) error {
+	partial := fmt.Sprintf("deriv(%s[%s]) unless (%[1]s and %[1]s offset %[2]s)", q.selector(usageMetric), model.Duration(length))
+	values, err := q.values(ctx, perInstance(usageMetric, partial), end)
+	maps.Copy(to, values)
+	return err
+}
+
+// podName identifies a pod by its labels.
+type podName struct{ namespace, name string }
+
+// perPod returns the highest value of an expression for each pod.
+func (q queries) perPod(ctx context.Context, expr string, at time.Time) (map[podName]float64, error) {
+	found, err := q.query(ctx, "max by (namespace, pod) ("+expr+")", at)
+	values := map[podName]float64{}
+	for _, s := range found {
+		values[podName{string(s.Metric["namespace"]), string(s.Metric["pod"])}] = float64(s.Value)
+	}
+	return values, err
 }
 
 func (q queries) values(ctx context.Context, expr string, at time.Time) (map[series]float64, error) {
+	found, err := q.query(ctx, expr, at)
+	values := map[series]float64{}
+	for _, s := range found {
+		if key, ok := seriesOf(func(name string) string { return string(s.Metric[model.LabelName(name)]) }); ok && isCount(float64(s.Value)) {
+			values[key] = float64(s.Value)
+		}
+	}
+	return values, err
+}
+
+func (q queries) query(ctx context.Context, expr string, at time.Time) (model.Vector, error) {
 	found, err := q.client.Query(ctx, expr, at)
 	if err != nil {
 		return nil, fmt.Errorf("querying Prometheus: %w", err)
 	}
-	values := map[series]float64{}
-	for _, s := range found {
-		m := s.Metric
-		if group, ok := cgroupOf(string(m["namespace"]), string(m["pod"]), string(m["container"]), string(m["name"])); ok && isCount(float64(s.Value)) {
-			values[series{group, string(m["id"] + m["name"])}] = float64(s.Value)
-		}
-	}
-	return values, nil
+	return found, nil
 }

@@ -3,131 +3,10 @@ package survey
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 )
-
-// Verdict classifies a container. Lower values are worse.
-type Verdict int
-
-const (
-	// Throttled means that the container was throttled in at least 5% of at least 100 periods.
-	Throttled Verdict = iota
-	// BrieflyThrottled is like Throttled, but the container ran in too few periods for an estimate.
-	BrieflyThrottled
-	// ThrottledEarlier means that the counters since the container's start show significant
-	// throttling, but the measured interval does not.
-	ThrottledEarlier
-	// SlightlyThrottled means that the throttling is under 5% of periods, or costs almost no time.
-	SlightlyThrottled
-	// NotThrottled means that no period of the measurement was throttled.
-	NotThrottled
-	// Unknown means that the container was not measured.
-	Unknown
-	// Unlimited means that the container has no CPU limit.
-	Unlimited
-)
-
-// String returns the name that appears in the plugin's JSON output.
-func (v Verdict) String() string {
-	return [...]string{"Throttled", "BrieflyThrottled", "ThrottledEarlier", "SlightlyThrottled", "NotThrottled", "Unknown", "Unlimited"}[v]
-}
-
-// Listed reports whether the verdict deserves a row in the list of throttled workloads.
-func (v Verdict) Listed() bool { return v <= ThrottledEarlier }
-
-const (
-	// minThrottledPeriods keeps nearly idle containers off the list. Their throttle ratio can be
-	// high although they ran in only a few periods.
-	minThrottledPeriods = 10
-	// backlogShare is a threshold for the share of throttled periods. Above it, work carries over
-	// from one period to the next.
-	backlogShare = 0.5
-	// backlogUsage is the same threshold for the part of the CPU time that those periods account
-	// for. It finds short bursts, whose share is low because idle periods follow each burst.
-	backlogUsage = 2.0 / 3
-)
-
-// Verdict classifies the container.
-func (c *Container) Verdict() Verdict {
-	if c.Limit == 0 {
-		return Unlimited
-	}
-	recent := c.verdictOf(c.Recent)
-	if recent > ThrottledEarlier && c.verdictOf(c.Lifetime) == Throttled {
-		return ThrottledEarlier
-	}
-	return recent
-}
-
-func (c *Container) verdictOf(counts *Counts) Verdict {
-	switch {
-	case counts == nil:
-		return Unknown
-	case counts.Throttled() == 0:
-		return NotThrottled
-	case counts.Share() < limit.EstimateMinShare || counts.Throttled() < minThrottledPeriods || c.negligible(counts):
-		return SlightlyThrottled
-	case counts.Periods < limit.EstimateMinPeriods:
-		return BrieflyThrottled
-	}
-	return Throttled
-}
-
-// negligible reports whether the throttling costs almost no time. If the throttled seconds are
-// missing, it assumes that each throttled period was throttled for its whole length.
-func (c *Container) negligible(counts *Counts) bool {
-	usage := counts.Usage()
-	if usage == nil {
-		return false
-	}
-	seconds := cmp.Or(counts.allThrottledSeconds(), counts.Throttled()*c.periodLength().Seconds())
-	return limit.Negligible(seconds/counts.Seconds, *usage)
-}
-
-// allThrottledSeconds returns the throttled time of the container and its pod, or 0 if it is unknown.
-func (c *Counts) allThrottledSeconds() float64 {
-	if c.ThrottledSeconds == nil {
-		return 0
-	}
-	return *c.ThrottledSeconds + *cmp.Or(c.PodThrottledSeconds, new(0.0))
-}
-
-func (c *Container) periodLength() time.Duration { return cmp.Or(c.period, limit.Period) }
-
-// compareCounts orders two measurements of the container, so that the more throttled measurement
-// comes first.
-func (c *Container) compareCounts(a, b *Counts) int {
-	return cmp.Or(cmp.Compare(c.verdictOf(a), c.verdictOf(b)), cmp.Compare(b.Share(), a.Share()))
-}
-
-// Estimate returns a limit to try. It returns false if the counters do not justify a limit above
-// the current limit.
-func (c *Container) Estimate() (limit.Estimate, bool) {
-	if c.Verdict() != Throttled {
-		return limit.Estimate{}, false
-	}
-	estimate, ok := limit.Counters{
-		Limit: c.Limit, Periods: c.Recent.Periods, ThrottledPeriods: c.Recent.Throttled(),
-		ThrottledSeconds: c.Recent.allThrottledSeconds() * limit.Period.Seconds() / c.periodLength().Seconds(),
-	}.Estimate(c.NodeCPUs)
-	if !ok {
-		return limit.Estimate{}, false
-	}
-	throttledUsage := c.Recent.Throttled() * c.Limit * c.periodLength().Seconds()
-	if c.Recent.Share() > backlogShare || c.Recent.CPUSeconds != nil && throttledUsage > backlogUsage**c.Recent.CPUSeconds {
-		// A thread that always has work uses a whole CPU if a CPU is free. On a busy node, the
-		// thread spends part of each period waiting for a CPU instead of being throttled, so the
-		// throttled seconds understate its demand.
-		estimate.Cores = max(estimate.Cores, limit.Bounded(c.Limit, 1, c.NodeCPUs).Cores)
-	}
-	if c.guaranteed {
-		estimate.Cores = limit.ForGuaranteed(c.Limit, estimate.Cores, c.NodeCPUs)
-	}
-	return estimate, estimate.Cores > c.Limit
-}
 
 // Row summarizes one container of a workload, over all replicas that have the same CPU limit. A nil
 // field means that the value is unknown.
@@ -146,16 +25,44 @@ type Row struct {
 	Share, LifetimeShare *float64
 	// Usage is the average CPU usage of the measured replicas, in cores.
 	Usage *float64
-	// Estimate is the highest estimate of any replica. It is nil if a Throttled replica has no
-	// estimate. In that case, the workload needs more than Limit, but the counters do not show how
-	// much more.
+	// Restarts counts the restarts of all replicas.
+	Restarts int
+	// Restarting reports that a throttled replica is in a crash loop, or restarted during the
+	// measurement.
+	Restarting bool
+	// PodOnly reports that a throttled replica has counters only in its pod's cgroup, so the
+	// throttling is a lower bound.
+	PodOnly bool
+	// Summed reports that the row stands for all containers of a pod, and that Limit is the sum of
+	// their limits.
+	Summed bool
+	// ShortHistory reports that no replica has data for [ShortHistory] in Prometheus.
+	ShortHistory bool
+
+	// Estimate is the highest estimate of any replica with the row's verdict. It is nil if such a
+	// replica has no estimate. In that case, the workload needs more than Limit, but the counters
+	// do not show how much more.
 	Estimate *limit.Estimate
+	Caveats
+}
+
+// Caveats qualifies an estimate.
+type Caveats struct {
+	// SinceStart reports that the estimate uses the counters since a container's start.
+	SinceStart bool
 	// DuringStartup reports that the estimate is partly based on the first minutes after a
 	// container's start.
 	DuringStartup bool
 	// LargeShare reports that the estimate takes up much of a node with many CPUs. See
 	// limit.LargeShare.
 	LargeShare bool
+	// RequestEqualsLimit reports that a new limit changes either the request or the QoS class.
+	RequestEqualsLimit bool
+	// AbovePodLimit reports that the estimate exceeds the pod-level limit.
+	AbovePodLimit bool
+	// AboveNode reports that the node cannot allocate the estimate. NodeUnknown reports that this
+	// could not be checked.
+	AboveNode, NodeUnknown bool
 }
 
 // Rows groups containers by workload, the most throttled first. If the replicas have different
@@ -168,10 +75,13 @@ func Rows(all []*Container) []*Row {
 	}
 	var rows []*Row
 	byKey := map[key]*Row{}
-	for _, c := range all {
+	for _, c := range withSums(all) {
+		if c.summed && !c.Verdict().Listed() {
+			continue
+		}
 		k := key{c.Namespace, c.Name, c.Workload, c.Limit}
 		if byKey[k] == nil {
-			byKey[k] = &Row{Namespace: c.Namespace, Container: c.Name, Workload: c.Workload, Limit: c.Limit, Request: c.Request}
+			byKey[k] = &Row{Namespace: c.Namespace, Container: c.Name, Workload: c.Workload, Limit: c.Limit, Request: c.Request, Summed: c.summed}
 			rows = append(rows, byKey[k])
 		}
 		byKey[k].Replicas = append(byKey[k].Replicas, c)
@@ -181,19 +91,27 @@ func Rows(all []*Container) []*Row {
 		r.estimate()
 	}
 	slices.SortFunc(rows, func(a, b *Row) int {
-		return cmp.Or(cmp.Compare(a.Verdict, b.Verdict), cmp.Compare(b.rank(), a.rank()), cmp.Compare(a.Namespace, b.Namespace),
+		return cmp.Or(cmp.Compare(a.class(), b.class()), cmp.Compare(b.rank(), a.rank()), cmp.Compare(a.Namespace, b.Namespace),
 			cmp.Compare(a.Workload.Name, b.Workload.Name), cmp.Compare(a.Workload.Kind, b.Workload.Kind),
 			cmp.Compare(a.Container, b.Container), cmp.Compare(a.Limit, b.Limit))
 	})
 	return rows
 }
 
-// rank orders the rows that have the same verdict.
+// class orders the rows by severity. Restarts are worse than any verdict.
+func (r *Row) class() Verdict {
+	if r.Restarting {
+		return Throttled - 1
+	}
+	return r.Verdict
+}
+
+// rank orders the rows of one class.
 func (r *Row) rank() float64 {
 	if r.Verdict == ThrottledEarlier {
 		return *r.LifetimeShare
 	}
-	return *cmp.Or(r.Share, new(0.0))
+	return orZero(cmp.Or(r.Share, r.LifetimeShare))
 }
 
 func (r *Row) sum() {
@@ -204,8 +122,14 @@ func (r *Row) sum() {
 	r.Verdict = r.Replicas[0].Verdict()
 	r.Share = r.pooledShare(func(c *Container) *Counts { return c.Recent })
 	r.LifetimeShare = r.pooledShare(func(c *Container) *Counts { return c.Lifetime })
+	r.ShortHistory = !slices.ContainsFunc(r.Replicas, func(c *Container) bool { return c.Recent != nil && !c.short }) && r.Share != nil
 	var cores, measured float64
 	for _, c := range r.Replicas {
+		r.Restarts += c.restarts
+		if c.Verdict().Listed() {
+			r.Restarting = r.Restarting || c.restarting
+			r.PodOnly = r.PodOnly || cmp.Or(c.Recent, c.Lifetime).PodOnly
+		}
 		if c.Recent != nil && c.Recent.Usage() != nil {
 			cores, measured = cores+*c.Recent.Usage(), measured+1
 		}
@@ -231,17 +155,29 @@ func (r *Row) pooledShare(of func(*Container) *Counts) *float64 {
 
 func (r *Row) estimate() {
 	for _, c := range r.Replicas {
-		if c.Verdict() != Throttled {
-			return // the replicas are sorted, so no later replica is Throttled
+		if verdict := c.Verdict(); !verdict.Listed() || verdict != r.Verdict && !c.restarting {
+			continue
 		}
 		estimate, ok := c.Estimate()
 		if !ok {
-			r.Estimate, r.DuringStartup, r.LargeShare = nil, false, false
+			r.Estimate, r.Caveats = nil, Caveats{}
 			return
 		}
 		if r.Estimate == nil || estimate.Cores > r.Estimate.Cores {
-			r.Estimate, r.LargeShare = &estimate, limit.LargeShare(estimate.Cores, c.NodeCPUs)
-			r.DuringStartup = c.Recent.End.Sub(c.started).Seconds()-c.Recent.Seconds < limit.Startup.Seconds()
+			r.Estimate, r.Caveats = &estimate, c.caveats(estimate.Cores)
 		}
+	}
+}
+
+func (c *Container) caveats(cores float64) Caveats {
+	_, sinceStart := c.judge()
+	return Caveats{
+		SinceStart:         sinceStart,
+		DuringStartup:      sinceStart || c.Recent.EarlierPod == "" && c.Recent.End.After(c.started) && c.Recent.End.Sub(c.started).Seconds()-c.Recent.Seconds < limit.Startup.Seconds(),
+		LargeShare:         limit.LargeShare(cores, c.NodeCPUs),
+		RequestEqualsLimit: c.Request == c.Limit,
+		AbovePodLimit:      c.pod != nil && c.Name != WholePod && c.pod.limit() > 0 && cores > c.pod.limit(),
+		AboveNode:          c.allocatable > 0 && cores > c.allocatable || c.allocatable == 0 && c.NodeCPUs > 0 && cores >= float64(c.NodeCPUs),
+		NodeUnknown:        c.NodeCPUs == 0 && cores > limit.Highest(1),
 	}
 }

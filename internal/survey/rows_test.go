@@ -73,6 +73,6 @@ func TestCaveatsOfAnEstimate(t *testing.T) {
 	row := Rows([]*Container{pool})[0]
 	assert.True(t, row.LargeShare)
 	assert.Equal(t, 8.4, row.Estimate.Cores)
-	pool.guaranteed = true
+	pool.pod = &pod{guaranteed: true, whole: &Container{}}
 	assert.Equal(t, 8.0, Rows([]*Container{pool})[0].Estimate.Cores, "a request above the node's CPUs cannot be scheduled")
 }

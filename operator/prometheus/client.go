@@ -3,11 +3,10 @@
 package prometheus
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"maps"
-	"net/http"
 	"net/url"
 	"strings"
 	"time"
@@ -19,7 +18,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/httpconfig"
 )
 
-// timeout limits each request.
+// timeout is the default limit for a request, including its retries.
 const timeout = 20 * time.Second
 
 // Client is a client of the HTTP API.
@@ -27,6 +26,7 @@ type Client struct {
 	client  api.Client
 	api     promv1.API
 	locator *locator
+	timeout time.Duration
 	// filtered is true if the URL has parameters that make VictoriaMetrics filter the series of
 	// every query.
 	filtered bool
@@ -36,6 +36,22 @@ type Client struct {
 // request. The second argument is the optional path of a file in the format of Prometheus's
 // http_config. That file can set a token, a CA and headers.
 func NewClient(address, file string) (*Client, error) {
+	return NewClientWithOptions(address, ClientOptions{HTTPConfig: file})
+}
+
+// ClientOptions holds the optional settings of a Client.
+type ClientOptions struct {
+	// HTTPConfig is the path of a file in the format of Prometheus's http_config.
+	HTTPConfig string
+	// Timeout limits each query, including its retries. It defaults to 20 seconds.
+	Timeout time.Duration
+	// ProxyFromEnvironment makes the client honor HTTPS_PROXY, HTTP_PROXY and NO_PROXY, unless
+	// HTTPConfig sets a proxy.
+	ProxyFromEnvironment bool
+}
+
+// NewClientWithOptions is like NewClient, but has more settings.
+func NewClientWithOptions(address string, o ClientOptions) (*Client, error) {
 	to, err := url.Parse(strings.TrimSpace(address))
 	if err != nil || to.Host == "" || to.Scheme != "http" && to.Scheme != "https" {
 		return nil, fmt.Errorf("the address of Prometheus, %q, is not of the form http://host:port", address)
@@ -49,38 +65,24 @@ func NewClient(address, file string) (*Client, error) {
 			return nil, fmt.Errorf("the address of Prometheus has the parameter %q, which would replace a part of each query; remove it", reserved)
 		}
 	}
-	// Thanos and VictoriaMetrics clusters return partial results unless these parameters forbid it.
-	// The client library does not notice a partial result from VictoriaMetrics. Other servers
-	// ignore the parameters.
-	values := url.Values{"partial_response": {"false"}, "deny_partial_response": {"1"}}
-	maps.Copy(values, given)
 	to.RawQuery = ""
-	httpClient, err := httpconfig.NewClient(file, "prometheus")
+	newHTTPClient := httpconfig.NewClient
+	if o.ProxyFromEnvironment {
+		newHTTPClient = httpconfig.NewProxiedClient
+	}
+	httpClient, err := newHTTPClient(o.HTTPConfig, "prometheus")
 	if err != nil {
 		return nil, fmt.Errorf("configuring the client for Prometheus: %w", err)
 	}
-	httpClient.Transport = parameters{values.Encode(), httpClient.Transport}
 	client, err := api.NewClient(api.Config{Address: to.String(), Client: httpClient})
 	if err != nil {
 		return nil, fmt.Errorf("configuring the client for Prometheus: %w", err)
 	}
+	client = &requester{Client: client, given: given, pause: firstPause}
 	return &Client{
-		client: client, api: promv1.NewAPI(client), locator: &locator{verified: map[model.Fingerprint]bool{}},
+		client: client, api: promv1.NewAPI(client), timeout: cmp.Or(o.Timeout, timeout), locator: &locator{verified: map[model.Fingerprint]bool{}},
 		filtered: given.Has("extra_label") || given.Has("extra_filters") || given.Has("extra_filters[]"),
 	}, nil
-}
-
-// parameters adds query parameters to each request. The client library would drop them from its base address when it
-// falls back from POST to GET.
-type parameters struct {
-	encoded string
-	next    http.RoundTripper
-}
-
-func (p parameters) RoundTrip(r *http.Request) (*http.Response, error) {
-	r = r.Clone(r.Context())
-	r.URL.RawQuery = strings.TrimSuffix(p.encoded+"&"+r.URL.RawQuery, "&")
-	return p.next.RoundTrip(r)
 }
 
 // errPartial reports a result that may lack series. Thanos returns such a result if a store is
@@ -89,7 +91,7 @@ var errPartial = errors.New("the result may be partial")
 
 // Query returns the result of an instant query. It fails if the result may be partial.
 func (c *Client) Query(ctx context.Context, expr string, at time.Time) (model.Vector, error) {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
+	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
 	result, warnings, _, err := c.api.Query(ctx, expr, at) // Ignore the info annotations, which only comment on metric names.
 	var rejected *promv1.Error

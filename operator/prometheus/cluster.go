@@ -65,12 +65,14 @@ type cluster struct {
 }
 
 // matchers returns the PromQL matchers for the cluster's series, without braces.
-func (c cluster) matchers() string {
-	all := honored
+func (c cluster) matchers() string { return strings.TrimSuffix(honored+","+c.labelMatchers(), ",") }
+
+func (c cluster) labelMatchers() string {
+	var all []string
 	for _, name := range slices.Sorted(maps.Keys(c.selector)) {
-		all += fmt.Sprintf(",%s=%q", name, c.selector[name])
+		all = append(all, fmt.Sprintf("%s=%q", name, c.selector[name]))
 	}
-	return all
+	return strings.Join(all, ",")
 }
 
 // identity is what a caller knows about its cluster.

@@ -111,6 +111,7 @@ func (b *bed) start() {
 	b.Cleanup(server.Close)
 	client, err := NewClient(server.URL, "")
 	require.NoError(b, err)
+	client.client.(*requester).pause = 0 // the minutes are simulated
 	b.poller = New(Options{
 		Client: client, Window: time.Hour, Workloads: b.workloads, Store: b.dir, Registerer: prometheus.NewRegistry(), Logger: slog.New(slog.DiscardHandler), Now: func() time.Time { return b.now },
 		Alerts: func(_ context.Context, firing []Alert) error { b.alerts = firing; return nil },

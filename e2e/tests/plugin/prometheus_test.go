@@ -107,13 +107,13 @@ func testHistory(t *testing.T, b *bed) {
 	flags := " -n history --from prometheus --prometheus-url " + startPrometheus(t, "global: {}\n", history)
 
 	_, _, err := b.run(t, b.Kubeconfig(), flags)
-	require.ErrorContains(t, err, `several clusters, ["eu" "us"]; select one with --prometheus-cluster`)
+	require.ErrorContains(t, err, "several clusters: eu, us: select one with --prometheus-cluster")
 	flags += " --prometheus-cluster eu"
 	out := b.output(t, flags)
 	assert.ElementsMatch(t, []string{"deployment/noon", "deployment/resized"}, column(out, "WORKLOAD"), out)
 	assert.Equal(t, []string{"80%", "80%"}, column(out, "THROTTLED"))
 	assert.Equal(t, []string{"100m", "100m"}, column(out, "USAGE"))
-	assert.Equal(t, []string{"about 1300m", "about 1300m"}, column(out, "LIMIT TO TRY"))
+	assert.Equal(t, []string{"about 1300m (short history)", "about 1300m (short history)"}, column(out, "LIMIT TO TRY"))
 	assert.Contains(t, out, "Could not measure 1 container because the throttling counters are missing: history/absent-5d4f-0 (app).")
 	assert.Contains(t, b.output(t, "show deploy/recreated"+flags), "Container app is not throttled, limit 2000m, usage 100m.", "an earlier pod of that name had another limit")
 

@@ -1,0 +1,226 @@
+package survey
+
+import (
+	"cmp"
+	"math"
+	"time"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+)
+
+// Counts is the increase of a container's counters over some time. A nil value is unknown.
+type Counts struct {
+	End              time.Time `json:"end"`
+	Seconds          float64   `json:"seconds"`
+	Periods          float64   `json:"periods"`
+	ThrottledPeriods float64   `json:"throttledPeriods"`
+	// ThrottledSeconds is summed over CPUs.
+	ThrottledSeconds *float64 `json:"throttledSeconds,omitempty"`
+	// PodThrottledPeriods and PodThrottledSeconds are the counters of the pod's cgroup. They are
+	// set only if the pod has no other container, or for a pod-level limit. Both cgroups then have
+	// the same quota, and the kernel counts the throttling for the cgroup that runs out first.
+	PodThrottledPeriods *float64 `json:"podThrottledPeriods,omitempty"`
+	PodThrottledSeconds *float64 `json:"podThrottledSeconds,omitempty"`
+	CPUSeconds          *float64 `json:"cpuSeconds,omitempty"`
+	// PodOnly reports that all values come from the pod's cgroup, so the throttling is a lower
+	// bound.
+	PodOnly bool `json:"podOnly,omitempty"`
+	// EarlierPod is the name of the pod that had these counts, if that pod no longer runs.
+	EarlierPod string `json:"earlierPod,omitempty"`
+}
+
+// Throttled returns the periods in which the container or its pod was throttled. Both can count the same
+// period, so it returns the higher count instead of the sum.
+func (c *Counts) Throttled() float64 { return max(c.ThrottledPeriods, orZero(c.PodThrottledPeriods)) }
+
+// Share returns the share of periods that were throttled. It is 0 for an idle container, which has
+// no periods.
+func (c *Counts) Share() float64 {
+	if c.Periods == 0 {
+		return 0
+	}
+	return c.Throttled() / c.Periods
+}
+
+// Usage returns the average CPU usage in cores, or nil.
+func (c *Counts) Usage() *float64 {
+	if c.CPUSeconds == nil || c.Seconds <= 0 {
+		return nil
+	}
+	return new(*c.CPUSeconds / c.Seconds)
+}
+
+// allThrottledSeconds returns the throttled time of the container and its pod, or 0 if it is unknown.
+func (c *Counts) allThrottledSeconds() float64 {
+	if c.ThrottledSeconds == nil {
+		return 0
+	}
+	return *c.ThrottledSeconds + orZero(c.PodThrottledSeconds)
+}
+
+// AddPod records the throttling of the cgroup of a pod that has no other container. cAdvisor reads
+// the two cgroups at different times, so the pod's values are scaled to the container's number of
+// periods.
+func (c *Counts) AddPod(pod *Counts) {
+	if pod.Periods > 0 {
+		c.addScaledPod(pod, c.Periods/pod.Periods)
+	}
+}
+
+func (c *Counts) addScaledPod(pod *Counts, scale float64) {
+	c.PodThrottledPeriods = new(min(math.Round(pod.ThrottledPeriods*scale), c.Periods))
+	if pod.ThrottledSeconds != nil {
+		c.PodThrottledSeconds = new(*pod.ThrottledSeconds * scale)
+	}
+}
+
+func orZero(v *float64) float64 { return *cmp.Or(v, new(0.0)) }
+
+// cgroupCounts returns a new copy of the counts of a single cgroup, or nil if they are unknown.
+type cgroupCounts func(*Container) *Counts
+
+// combine returns the throttling of a container by its own quota and by the quota of its pod. It
+// returns nil if the counters neither show throttling nor rule it out.
+func (c *Container) combine(of cgroupCounts) *Counts {
+	// If a pod ran in many more periods than its containers, the containers' cgroups missed most of
+	// the work. That happens after a restart, and in sandboxed runtimes.
+	const missedFactor = 4
+	var own *Counts
+	pod := of(c.pod.whole)
+	switch {
+	case c.summed: // this entry is only a substitute for the pod's containers
+	case c.Name == WholePod:
+		own = c.pod.ofBusiest(of, pod)
+	case len(c.pod.members) > 1:
+		return of(c)
+	default:
+		if own = of(c); own != nil && pod != nil {
+			own.AddPod(pod)
+		}
+	}
+	if pod == nil || c.verdictOf(own).Listed() {
+		return own
+	}
+	var seen float64
+	for _, member := range c.pod.members {
+		seen += cmp.Or(of(member), &Counts{}).Periods
+	}
+	if pod.PodOnly = true; (own == nil && !c.summed || missedFactor*seen < pod.Periods) && c.verdictOf(pod).Listed() {
+		return pod
+	}
+	return own
+}
+
+// ofBusiest returns the throttling by a pod-level limit, as the pod's busiest container
+// experiences it. The pod's own share would be too low, because its periods include those in which
+// only a quiet container ran. The pod's counts may be nil.
+func (p *pod) ofBusiest(of cgroupCounts, pod *Counts) *Counts {
+	var sharers []limit.Sharer
+	byName := map[string]*Counts{}
+	var usage, throttled float64 // of all containers, in seconds per second
+	for _, member := range p.members {
+		counts := of(member)
+		if counts == nil || counts.Seconds <= 0 {
+			continue
+		}
+		if member.Limit > 0 { // the container's own counters are about its own limit
+			counts.ThrottledPeriods, counts.ThrottledSeconds = 0, nil
+		}
+		usage, throttled = usage+orZero(counts.Usage()), throttled+orZero(counts.ThrottledSeconds)/counts.Seconds
+		sharers = append(sharers, limit.Sharer{Name: member.Name, Usage: cmp.Or(orZero(counts.Usage()), counts.Share()), Throttled: counts.Share()})
+		byName[member.Name] = counts
+	}
+	if len(sharers) == 0 {
+		return nil
+	}
+	name, _ := limit.Sharing(sharers)
+	busiest := byName[cmp.Or(name, sharers[0].Name)]
+	if pod != nil && pod.Seconds > 0 {
+		// The two intervals differ, and can contain a different number of bursts. The container's
+		// CPU time in each interval shows that difference better than the intervals' lengths do.
+		scale := busiest.Seconds / pod.Seconds
+		inPod := orZero(pod.CPUSeconds) - (usage-orZero(busiest.Usage()))*pod.Seconds
+		if byUsage := orZero(busiest.CPUSeconds) / inPod; byUsage > scale/2 && byUsage < 2*scale {
+			scale = byUsage
+		}
+		busiest.addScaledPod(pod, scale)
+	}
+	if busiest.ThrottledSeconds != nil || busiest.PodThrottledSeconds != nil {
+		busiest.ThrottledSeconds = new(throttled * busiest.Seconds)
+	}
+	if busiest.CPUSeconds != nil {
+		busiest.CPUSeconds = new(usage * busiest.Seconds)
+	}
+	return busiest
+}
+
+// counters holds the values of one cgroup, or their increase. A nil value is missing.
+type counters struct{ periods, throttled, throttledSeconds, cpuSeconds *float64 }
+
+// counterMetrics lists the metrics that have a field in counters.
+func counterMetrics() []string {
+	return []string{PeriodsMetric, throttledMetric, throttledSecondsMetric, usageMetric}
+}
+
+// field returns a pointer to the field that holds a metric's value, or nil for other metrics.
+func (c *counters) field(metric string) **float64 {
+	switch metric {
+	case PeriodsMetric:
+		return &c.periods
+	case throttledMetric:
+		return &c.throttled
+	case throttledSecondsMetric:
+		return &c.throttledSeconds
+	case usageMetric:
+		return &c.cpuSeconds
+	}
+	return nil
+}
+
+// compare orders two reports about the same container by how much they have counted. A runtime can
+// create several cgroups for a container, of which only one has the quota.
+func (c counters) compare(other counters) int {
+	for _, metric := range []string{throttledMetric, PeriodsMetric, usageMetric} {
+		if order := cmp.Compare(orZero(*c.field(metric)), orZero(*other.field(metric))); order != 0 {
+			return order
+		}
+	}
+	return 0
+}
+
+// counts converts an increase to Counts. It returns nil if the period counters are missing or
+// implausible.
+func (c counters) counts(end time.Time, seconds float64) *Counts {
+	// If a cgroup has used CPU time, its period count must be above 0. Some sandboxed runtimes
+	// report the usage, but always report 0 for the other counters.
+	const cpuSecondsWithoutPeriod = 1
+	if c.periods == nil || c.throttled == nil || *c.periods == 0 && orZero(c.cpuSeconds) > cpuSecondsWithoutPeriod {
+		return nil
+	}
+	return &Counts{
+		End: end, Seconds: seconds, Periods: *c.periods, ThrottledPeriods: min(*c.throttled, *c.periods),
+		ThrottledSeconds: c.throttledSeconds, CPUSeconds: c.cpuSeconds,
+	}
+}
+
+// neverRan reports whether cumulative counters have no period. In a sandboxed runtime, the
+// processes run outside of the container's cgroup, so its zeros say nothing about throttling.
+func (c counters) neverRan() bool { return orZero(c.periods) == 0 }
+
+// sinceStart converts the cumulative counters of the container's cgroup to Counts. It returns nil
+// if the counters include time at another limit, or an init container.
+func (c *Container) sinceStart(total counters, started, at time.Time) *Counts {
+	if total.neverRan() || started.IsZero() || !c.describes(started) || c.Name == WholePod && (c.pod.hasInit || !c.resized.IsZero()) {
+		return nil
+	}
+	return total.counts(at, max(0, at.Sub(started).Seconds()))
+}
+
+// describes reports whether the counters of the container's cgroup have been about its current
+// limit since the given time.
+func (c *Container) describes(since time.Time) bool {
+	return !c.resized.After(since) && (c.Name != WholePod || !c.pod.initialized.After(since))
+}
+
+// isCount rejects NaN, infinite and negative values.
+func isCount(v float64) bool { return v >= 0 && v < 1e18 }

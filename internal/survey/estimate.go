@@ -1,0 +1,165 @@
+package survey
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+)
+
+// Verdict classifies a container. Lower values are worse.
+type Verdict int
+
+const (
+	// Throttled means that the container was throttled in at least 5% of at least 100 periods.
+	Throttled Verdict = iota
+	// BrieflyThrottled is like Throttled, but the container ran in fewer periods.
+	BrieflyThrottled
+	// ThrottledEarlier means that the counters since the container's start show significant
+	// throttling, but the measured interval does not.
+	ThrottledEarlier
+	// SlightlyThrottled means that the throttling is under 5% of periods, or costs almost no time.
+	SlightlyThrottled
+	// NotThrottled means that no period of the measurement was throttled.
+	NotThrottled
+	// Unknown means that the container was not measured.
+	Unknown
+	// Unlimited means that the container has no CPU limit.
+	Unlimited
+)
+
+// String returns the name that appears in the plugin's JSON output.
+func (v Verdict) String() string {
+	return [...]string{"Throttled", "BrieflyThrottled", "ThrottledEarlier", "SlightlyThrottled", "NotThrottled", "Unknown", "Unlimited"}[v]
+}
+
+// Listed reports whether the verdict deserves a row in the list of throttled workloads.
+func (v Verdict) Listed() bool { return v <= ThrottledEarlier }
+
+const (
+	// minThrottledPeriods keeps nearly idle containers off the list. Their throttle ratio can be
+	// high although they ran in only a few periods.
+	minThrottledPeriods = 10
+	// Work carries over from one period to the next if more than backlogShare of the periods are
+	// throttled, or if those periods account for more than backlogUsage of the CPU time. The second
+	// condition finds short bursts, whose share is low because the kernel counts up to two idle
+	// periods after each burst.
+	backlogShare = 0.5
+	backlogUsage = 2.0 / 3
+	// saturatedUsage is the part of its quota above which a cgroup is assumed to be throttled.
+	saturatedUsage = 0.9
+)
+
+// Verdict classifies the container.
+func (c *Container) Verdict() Verdict {
+	verdict, _ := c.judge()
+	return verdict
+}
+
+// judge classifies the container, and reports whether that takes the counters since its start.
+func (c *Container) judge() (verdict Verdict, sinceStart bool) {
+	if c.Limit == 0 {
+		return Unlimited, false
+	}
+	recent, lifetime := c.verdictOf(c.Recent), c.verdictOf(c.Lifetime)
+	inconclusive := c.Recent == nil || c.restarting || c.Recent.Periods < limit.EstimateMinPeriods && c.Recent.Share() >= limit.EstimateMinShare
+	switch {
+	case recent == Throttled:
+	case inconclusive && lifetime.Listed():
+		return lifetime, true
+	case !recent.Listed() && lifetime == Throttled:
+		return ThrottledEarlier, true
+	}
+	return recent, false
+}
+
+func (c *Container) verdictOf(counts *Counts) Verdict {
+	switch {
+	case counts == nil:
+		return Unknown
+	case c.saturated(counts):
+	case counts.Throttled() == 0:
+		return NotThrottled
+	case counts.Share() < limit.EstimateMinShare || counts.Throttled() < minThrottledPeriods || c.negligible(counts):
+		return SlightlyThrottled
+	}
+	if counts.Periods < limit.EstimateMinPeriods {
+		return BrieflyThrottled
+	}
+	return Throttled
+}
+
+// saturated reports whether a pod used nearly all of its quota whenever it ran. Its cgroup can then
+// count almost no throttling, because the container's cgroup always runs out first.
+func (c *Container) saturated(counts *Counts) bool {
+	return counts.PodOnly && counts.Periods >= limit.EstimateMinPeriods && counts.Throttled() > 0 &&
+		orZero(counts.CPUSeconds) >= saturatedUsage*c.quotaSeconds(counts.Periods)
+}
+
+// negligible reports whether the throttling costs almost no time. If the throttled seconds are
+// missing, it assumes that each throttled period was throttled for its whole length.
+func (c *Container) negligible(counts *Counts) bool {
+	usage := counts.Usage()
+	if usage == nil {
+		return false
+	}
+	seconds := cmp.Or(counts.allThrottledSeconds(), counts.Throttled()*c.periodLength().Seconds())
+	return limit.Negligible(seconds/counts.Seconds, *usage)
+}
+
+func (c *Container) periodLength() time.Duration { return cmp.Or(c.period, limit.Period) }
+
+// quotaSeconds returns the CPU time that the limit allows in some periods.
+func (c *Container) quotaSeconds(periods float64) float64 {
+	return periods * c.Limit * c.periodLength().Seconds()
+}
+
+// worse returns the more throttled of two measurements of the container. Both may be nil.
+func (c *Container) worse(a, b *Counts) *Counts {
+	if a == nil || b == nil {
+		return cmp.Or(a, b)
+	}
+	if cmp.Or(cmp.Compare(c.verdictOf(a), c.verdictOf(b)), cmp.Compare(b.Share(), a.Share())) <= 0 {
+		return a
+	}
+	return b
+}
+
+// Estimate returns a limit to try. It returns false if the counters do not justify a limit above
+// the current limit.
+func (c *Container) Estimate() (limit.Estimate, bool) {
+	estimate := c.estimateFrom(c.Recent)
+	if _, sinceStart := c.judge(); sinceStart {
+		if other := c.estimateFrom(c.Lifetime); other.Cores > estimate.Cores {
+			estimate = other
+		}
+	}
+	if c.pod != nil && c.pod.guaranteed {
+		estimate.Cores = limit.ForGuaranteed(c.Limit, estimate.Cores, c.NodeCPUs)
+	}
+	if estimate.Cores <= c.Limit {
+		return limit.Estimate{}, false
+	}
+	return estimate, true
+}
+
+// estimateFrom returns the zero value if the counts are not sufficient for an estimate.
+func (c *Container) estimateFrom(counts *Counts) limit.Estimate {
+	if !c.verdictOf(counts).Listed() {
+		return limit.Estimate{}
+	}
+	// The verdict has judged the number of periods, and the formula needs only their proportions.
+	scale := limit.EstimateMinPeriods / counts.Periods
+	estimate, ok := limit.Counters{
+		Limit: c.Limit, Periods: limit.EstimateMinPeriods, ThrottledPeriods: scale * counts.Throttled(),
+		ThrottledSeconds: scale * counts.allThrottledSeconds() * limit.Period.Seconds() / c.periodLength().Seconds(),
+	}.Estimate(c.NodeCPUs)
+	// A thread that always has work uses a whole CPU if a CPU is free. On a busy node, the thread
+	// spends part of each period waiting for a CPU instead of being throttled, so the throttled
+	// seconds understate its demand. A container that is killed early never shows its full demand.
+	backlog := counts.Share() > backlogShare || counts.CPUSeconds != nil && c.quotaSeconds(counts.Throttled()) > backlogUsage**counts.CPUSeconds
+	if ok && backlog || c.restarting || c.saturated(counts) {
+		estimate.Cores = max(estimate.Cores, limit.Bounded(c.Limit, 1, c.NodeCPUs).Cores)
+	}
+	return estimate
+}
