@@ -237,7 +237,8 @@ func TestExcludedNamespaces(t *testing.T) {
 		test := fmt.Sprintf(`
 rule_files: [rules.yml]
 tests:
-  - input_series: %s
+  - interval: 1m
+    input_series: %s
     promql_expr_test:
       - expr: count by (namespace) (ALERTS{alertname=%q})
         eval_time: 10m

@@ -75,7 +75,7 @@ func TestAlertsLeadToPanels(t *testing.T) {
 		"KernelGossipCPULimitHarmful": "Throttled periods", "KernelGossipCPULimitLow": "Throttled periods",
 		"KernelGossipWaitingForCPU": "CPU denied by other containers", "KernelGossipDroppingConnections": "Connections dropped by a full accept queue",
 		"KernelGossipShortOfMemory": "OOM kills by container", "KernelGossipHostTampering": "Suspicious actions",
-		"KernelGossipFindingsStale": "Age of the findings about workloads",
+		"KernelGossipFindingsStale": "Age of the findings about workloads", "KernelGossipIncomingWorkDelayed": "Slowest 1% of requests",
 	}
 	for _, r := range rulesOf(t, slices.Concat(ruleFiles(t, rules.Pattern), ruleFiles(t, rules.ByWorkload))) {
 		if r.Alert == "" {
