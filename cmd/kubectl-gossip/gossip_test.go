@@ -170,6 +170,9 @@ func TestSeveralClusters(t *testing.T) {
 		if !strings.Contains(expr, `cluster="eu"`) {
 			eu += "," + strings.ReplaceAll(eu, "eu", "us")
 		}
+		if strings.Contains(expr, "cpu_limit_inherited") {
+			eu = ""
+		}
 		fmt.Fprintf(w, `{"status":"success","data":{"resultType":"vector","result":[%s]}}`, eu)
 	}))
 	t.Cleanup(server.Close)
@@ -186,6 +189,9 @@ func TestPrometheus(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		value, expr := "0", r.FormValue("query")
 		switch {
+		case strings.Contains(expr, "cpu_limit_inherited"):
+			fmt.Fprint(w, `{"status":"success","data":{"resultType":"vector","result":[]}}`)
+			return
 		case strings.Contains(expr, "cpu_limit_cores"):
 			value = "0.5"
 		case strings.Contains(expr, "limit_needed_cores:max7d"):

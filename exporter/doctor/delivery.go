@@ -79,6 +79,7 @@ func examinePrometheus(ctx context.Context, sender *whisper.Sender) finding {
 	how, fix, two := strings.Cut(strings.TrimSpace(string(body)), "\n")
 	switch {
 	case err == nil && resp.StatusCode == http.StatusOK && two:
+		f.OK, f.Warning = true, true
 		f.How, f.Fix, f.Lost = how, fix, "recommendations to lower a limit or a request"
 	case err == nil && resp.StatusCode == http.StatusOK:
 		f.OK, f.How = true, how

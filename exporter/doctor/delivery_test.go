@@ -118,6 +118,14 @@ func TestExaminePrometheus(t *testing.T) {
 		return examine(t, "", operator.URL+"/webhook/ebpf")["Prometheus for the operator"]
 	}
 	assert.True(t, check().OK)
+
+	body = "Prometheus has a retention of 1d\nset the retention to 8d\n"
+	short := []finding{check()}
+	require.NoError(t, outcome(short, true), "a short retention does not change the exit code, even with --strict")
+	var out strings.Builder
+	require.NoError(t, printFindings(&out, short))
+	assert.Regexp(t, `(?s)warning +Prometheus has a retention of 1d\n +missing: recommendations to lower.*set the retention to 8d`, out.String())
+
 	status, body = http.StatusServiceUnavailable, "no address\nset operator.prometheus.url\n"
 	assert.Equal(t, finding{What: "Prometheus for the operator", How: "no address", Fix: "set operator.prometheus.url", Lost: "findings about workloads, and explanations for your own alerts"}, check())
 	status = http.StatusNotFound

@@ -31,6 +31,8 @@ type finding struct {
 	OK   bool   `json:"ok"`
 	// Untried reports that the check could not run.
 	Untried bool `json:"untried,omitempty"`
+	// Warning reports that the check passed, but that an optional feature is missing.
+	Warning bool `json:"warning,omitempty"`
 
 	How  string `json:"how"`            // the details, or the reason for the failure
 	Lost string `json:"lost,omitempty"` // what is missing because of the failure

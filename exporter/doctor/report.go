@@ -19,6 +19,8 @@ func printFindings(out io.Writer, findings []finding) error {
 		switch {
 		case f.Untried:
 			mark = "?"
+		case f.Warning:
+			mark = "warning"
 		case f.failed():
 			mark = "FAILED"
 			if first := slices.IndexFunc(findings[:i], func(g finding) bool { return g.How == f.How && g.Fix == f.Fix }); first >= 0 {
