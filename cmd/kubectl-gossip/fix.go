@@ -28,6 +28,7 @@ type fixOptions struct {
 	limit         *resource.Quantity // nil without --limit
 	format        string
 	write, shared bool
+	allowDrift    bool
 }
 
 func (o *options) fixCommand() *cobra.Command { return (&fixOptions{options: o}).command() }
@@ -50,6 +51,9 @@ Reference: https://github.com/kernel-gossip/kernel-gossip/blob/main/docs/fix.md`
   # Choose the limit yourself, in a Flux HelmRelease or an Argo CD Application
   kubectl gossip fix deploy/web --limit 750m ./web.yaml --chart ./chart
 
+  # Render a Flux overlay with its base, and then the chart of its HelmRelease
+  kubectl gossip fix deploy/web ./apps/prod --chart ./chart
+
   # Handle all findings, and describe the change for a pull request
   kubectl gossip fix ./overlays/prod --write -o markdown`,
 		Args: func(c *cobra.Command, args []string) error {
@@ -63,7 +67,15 @@ Reference: https://github.com/kernel-gossip/kernel-gossip/blob/main/docs/fix.md`
 			if err != nil {
 				return err
 			}
-			return f.run(c.Context(), api, c.OutOrStdout())
+			ctx, stop := surviveHangup(c.Context())
+			defer stop()
+			if api != nil && f.source.Chart != "" {
+				f.readCapabilities()
+			}
+			if err = f.run(ctx, api, c.OutOrStdout()); err != nil && ctx.Err() != nil {
+				return errors.New("interrupted")
+			}
+			return err
 		},
 	}
 	flags := c.Flags()
@@ -71,6 +83,10 @@ Reference: https://github.com/kernel-gossip/kernel-gossip/blob/main/docs/fix.md`
 	flags.StringVar(&f.limitText, "limit", "", "CPU limit to use instead of the recommended limit, such as 750m or 2. Needs neither the operator nor a cluster.")
 	flags.BoolVar(&f.write, "write", false, "Apply the change to the files.")
 	flags.BoolVar(&f.shared, "shared", false, "Change the value where it is set, even in a base or a values file that other environments use.")
+	flags.StringVar(&f.source.File, "file", "", "The only file that may change, such as one of several values files.")
+	flags.BoolVar(&f.allowDrift, "allow-drift", false, "Edit the files even if the rendered resources differ from those in the cluster.")
+	flags.StringSliceVar(&f.source.APIVersions, "api-versions", nil, "API versions for --chart, in addition to those of the cluster, such as monitoring.coreos.com/v1.")
+	flags.StringVar(&f.source.KubeVersion, "kube-version", "", "Kubernetes version for --chart. The default is the version of the cluster.")
 	flags.StringVar(&f.source.Chart, "chart", "", "Chart of the Flux HelmRelease or Argo CD Application at PATH: a directory, an archive or a Helm reference.")
 	flags.StringVar(&f.source.Release, "release", "", "Name of the HelmRelease or Application, if PATH has several.")
 	flags.VarP(choice(&f.format, "diff", "markdown"), "output", "o", "Output format: diff, or markdown for the description of a pull request.")
@@ -107,10 +123,8 @@ func (f *fixOptions) parseArgs(args []string, dash int) error {
 	switch {
 	case f.limit != nil && f.name == "":
 		return errors.New("--limit needs a workload and a source, such as: deployment/web ./overlays/prod")
-	case f.source.Chart != "" && f.source.Path == "":
-		return errors.New("--chart needs the path of a HelmRelease or an Application instead of a command")
-	case f.source.Release != "" && f.source.Chart == "":
-		return errors.New("--release needs --chart")
+	case f.source.Chart == "" && (f.source.Release != "" || f.source.APIVersions != nil || f.source.KubeVersion != ""):
+		return errors.New("--release, --api-versions and --kube-version need --chart")
 	}
 	return nil
 }
@@ -121,16 +135,19 @@ func (f *fixOptions) run(ctx context.Context, api client.Reader, out io.Writer) 
 	if _, err := os.Stat(f.source.Path); f.source.Path != "" && err != nil {
 		return fmt.Errorf("the last argument must be a directory or a manifest, or a command must follow --: %w", err)
 	}
-	f.source.Namespace = f.namespace
+	f.source.Namespace, f.source.Progress = f.namespace, &source.Progress{}
+	stop := f.showRendering()
 	src, err := source.Open(ctx, f.source)
 	if err != nil {
+		stop()
 		return err
 	}
 	defer src.Close()
+	checkout, err := fix.Render(ctx, src)
+	stop()
 	for _, warning := range src.Warnings {
 		f.warn(warning)
 	}
-	checkout, err := fix.Render(ctx, src)
 	if err != nil {
 		return err
 	}
@@ -138,7 +155,9 @@ func (f *fixOptions) run(ctx context.Context, api client.Reader, out io.Writer) 
 	if err := selection.choose(ctx); err != nil {
 		return err
 	}
+	stop = f.showRendering()
 	plan, err := checkout.Plan(ctx, selection.targets, fix.Options{Shared: f.shared, Recommended: selection.recommended, Live: selection.liveWorkloads(ctx)})
+	stop()
 	if err != nil {
 		return err
 	}
@@ -154,9 +173,12 @@ func (f *fixOptions) run(ctx context.Context, api client.Reader, out io.Writer) 
 // print writes the diff, or its description in Markdown. Nothing else is written to the same
 // writer, so that the user can redirect the output to a file.
 func (f *fixOptions) print(out io.Writer, plan *fix.Plan, evidence map[manifest.ID][]string) error {
-	text, summary := plan.Diff(), plan.Summary()
+	var text string
+	summary := plan.Summary()
 	if f.format == "markdown" {
 		text = plan.Markdown(evidence)
+	} else if text = plan.Diff(); plan.DiffIsFromRoot() && !f.write {
+		summary += "The names in the diff are relative to the root of the repository.\n"
 	}
 	if _, err := io.WriteString(out, text); err != nil {
 		return err

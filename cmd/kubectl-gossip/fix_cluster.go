@@ -1,16 +1,19 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
+	"runtime"
+	"slices"
 	"time"
 
 	"go.yaml.in/yaml/v3"
 	"k8s.io/apimachinery/pkg/api/meta"
-	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -75,12 +78,74 @@ func (s *fixSelection) liveObject(ctx context.Context, o *manifest.Object) (*uns
 	return nil, fmt.Errorf("reading %s: %w", o.ObjectID, err)
 }
 
-// liveLimit returns the CPU limit in the pod template of an object, or nil.
-func liveLimit(live *unstructured.Unstructured, container string) *resource.Quantity {
+// liveContainer returns a container in the pod template of an object, or nil.
+func liveContainer(live *unstructured.Unstructured, container string) *manifest.Container {
 	var root yaml.Node
 	if root.Encode(live.Object) != nil {
 		return nil
 	}
 	id := manifest.ID{ObjectID: manifest.ObjectID{Kind: live.GetKind(), Namespace: live.GetNamespace(), Name: live.GetName()}, Container: container}
-	return manifest.Read([]*yaml.Node{&root}).Find(id).CPU(manifest.Limits)
+	return manifest.Read([]*yaml.Node{&root}).Find(id)
+}
+
+const causesOfDrift = "the checkout may be out of date or belong to another environment"
+
+// checkDrift reports whether a rendered container has the same CPU and memory in the cluster. A
+// difference is an error, unless the user has allowed it. The live container may be nil.
+func (s *fixSelection) checkDrift(rendered, live *manifest.Container) (matches bool, err error) {
+	live = cmp.Or(live, &manifest.Container{})
+	for _, r := range []struct{ name, noun string }{{"cpu", "CPU"}, {"memory", "memory"}} {
+		for _, section := range []string{"limit", "request"} {
+			text := yamledit.Text(rendered.Resources, section+"s", r.name)
+			want, got := manifest.Quantity(text), manifest.Quantity(yamledit.Text(live.Resources, section+"s", r.name))
+			// A later step substitutes a variable. The API server adds defaults to a pod, but not to
+			// a template.
+			if manifest.Same(want, got) || want == nil && (text != "" || rendered.Kind == "Pod") {
+				continue
+			}
+			difference := fmt.Sprintf("the rendered %s %s is %s, but the %[2]s in the cluster is %[4]s", r.noun, section, manifest.Format(want), manifest.Format(got))
+			if !s.allowDrift {
+				return false, fmt.Errorf("%s; %s. If the checkout is right, add --allow-drift", difference, causesOfDrift)
+			}
+			s.warn(fmt.Sprintf("For %s, %s.", rendered.ID, difference))
+			return false, nil
+		}
+	}
+	return true, nil
+}
+
+// readCapabilities adds what Helm would learn from the cluster to the flags. If the cluster is
+// unreachable, a later request reports that.
+func (f *fixOptions) readCapabilities() {
+	config, err := f.clientConfig().ClientConfig()
+	if err != nil {
+		return
+	}
+	api, err := discovery.NewDiscoveryClientForConfig(config)
+	if err != nil {
+		return
+	}
+	version, err := api.ServerVersion()
+	if err != nil {
+		return
+	}
+	f.source.KubeVersion = cmp.Or(f.source.KubeVersion, version.GitVersion)
+	_, lists, _ := api.ServerGroupsAndResources() // The list is useful even if an aggregated API is down.
+	var versions, kinds []string
+	for _, list := range lists {
+		versions = append(versions, list.GroupVersion)
+		for _, r := range list.APIResources {
+			kinds = append(kinds, list.GroupVersion+"/"+r.Kind)
+		}
+	}
+	slices.Sort(kinds)
+	room := 512 << 10 // for the command line
+	if runtime.GOOS == "windows" {
+		room = 24 << 10
+	}
+	for _, name := range append(versions, slices.Compact(kinds)...) {
+		if room -= len("--api-versions= ") + len(name); room > 0 {
+			f.source.APIVersions = append(f.source.APIVersions, name)
+		}
+	}
 }

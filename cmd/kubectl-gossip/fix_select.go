@@ -63,9 +63,12 @@ func (s *fixSelection) namespaceOf(id manifest.ObjectID) string {
 
 func (s *fixSelection) isSelected(c *manifest.Container) bool {
 	namespace := s.kubectl.Context.Namespace // Only --namespace filters containers. The context's namespace is just a default.
-	return (s.name == "" || c.Name == s.name && isKind(c.Kind, s.kind)) && (s.container == "" || c.Container == s.container) &&
+	return (s.name == "" || c.Name == s.name && isKind(c.Kind, s.kind)) && (s.container == "" || containerName(c.ID) == s.container) &&
 		(namespace == "" || s.all || s.namespaceOf(c.ObjectID) == namespace)
 }
+
+// containerName returns the name by which the user selects a container or the pod-level resources.
+func containerName(id manifest.ID) string { return cmp.Or(id.Container, limit.WholePod) }
 
 // errNotRendered returns the error for a selected container that is missing from the rendered
 // manifests. The error lists the containers that were rendered.
@@ -84,8 +87,8 @@ func (s *fixSelection) errNotRendered() error {
 	if all := s.checkout.Rendering.Containers(); len(all) > 0 {
 		message += ". They have:" + s.list(all)
 	}
-	if slices.ContainsFunc(s.checkout.Rendering, func(o *manifest.Object) bool { return o.Kind == "HelmRelease" || o.Kind == "Application" }) {
-		message += "\nFor a workload of a HelmRelease or an Application, pass its file and --chart."
+	if s.checkout.Advice != "" && s.source.Chart == "" {
+		message += "\n" + s.checkout.Advice
 	}
 	return errors.New(message)
 }
@@ -95,7 +98,7 @@ func (s *fixSelection) list(containers []*manifest.Container) string {
 	const most = 20
 	var b strings.Builder
 	for _, c := range containers[:min(len(containers), most)] {
-		fmt.Fprintf(&b, "\n  %s -n %s -c %s", c.ObjectID, s.namespaceOf(c.ObjectID), c.Container)
+		b.WriteString("\n  " + printable.Command(c.ObjectID.String(), "-n", s.namespaceOf(c.ObjectID), "-c", containerName(c.ID)))
 	}
 	if len(containers) > most {
 		fmt.Fprintf(&b, "\n  and %d more", len(containers)-most)
@@ -106,6 +109,14 @@ func (s *fixSelection) list(containers []*manifest.Container) string {
 func (s *fixSelection) chooseByHand(ctx context.Context, selected []*manifest.Container) error {
 	if s.container == "" && slices.ContainsFunc(selected, func(c *manifest.Container) bool { return !c.Init }) {
 		selected = slices.DeleteFunc(selected, func(c *manifest.Container) bool { return c.Init })
+	}
+	if s.container == "" {
+		// The pod-level limit is meant only if no container has a CPU limit of its own.
+		limited := slices.DeleteFunc(slices.Clone(selected), func(c *manifest.Container) bool { return c.CPU(manifest.Limits) == nil })
+		meansPod := len(limited) > 0 && !slices.ContainsFunc(limited, func(c *manifest.Container) bool { return !c.IsPod() })
+		if meansPod || !slices.ContainsFunc(limited, (*manifest.Container).IsPod) {
+			selected = slices.DeleteFunc(selected, func(c *manifest.Container) bool { return c.IsPod() != meansPod })
+		}
 	}
 	c := selected[0]
 	if slices.ContainsFunc(selected, func(other *manifest.Container) bool { return other.ID != c.ID }) {
@@ -122,9 +133,10 @@ func (s *fixSelection) chooseByHand(ctx context.Context, selected []*manifest.Co
 		s.warn(fmt.Sprintf("The change is not checked against the cluster: %v.", err))
 	case live == nil:
 		s.api = nil // The workload runs in another cluster, so this cluster's constraints do not apply.
-	default:
-		if err := compareLimits(c, liveLimit(live, c.Container)); err != nil {
-			s.warn(fmt.Sprintf("For %s, %v.", c.ID, err))
+		s.warn(fmt.Sprintf("The change is not checked against the cluster, because namespace %s has no %s.", s.namespaceOf(c.ObjectID), c.ObjectID))
+	case !manifest.Same(c.CPU(manifest.Limits), s.limit): // Otherwise, the plan reports that nothing needs to change.
+		if s.targets[0].MatchesCluster, err = s.checkDrift(c, liveContainer(live, c.Container)); err != nil {
+			s.targets, s.refused = nil, []fix.Result{{ID: c.ID, Outcome: fix.Refused, Reason: err}}
 		}
 	}
 	return nil
@@ -156,12 +168,12 @@ func (s *fixSelection) chooseByFindings(ctx context.Context) error {
 			continue
 		}
 		seen[c.ID], s.namespaces[c.ObjectID] = true, found[0].Namespace
-		limit, err := s.recommendedLimit(ctx, c, found)
+		target, err := s.recommendedTarget(ctx, c, found)
 		switch {
 		case err == nil && s.isSelected(c):
-			s.targets, s.evidence[c.ID] = append(s.targets, fix.Target{ID: c.ID, Limit: *limit}), found[0].fixEvidence()
+			s.targets, s.evidence[c.ID] = append(s.targets, *target), found[0].fixEvidence()
 		case err == nil:
-			s.recommended = append(s.recommended, fix.Target{ID: c.ID, Limit: *limit})
+			s.recommended = append(s.recommended, *target)
 		case s.isSelected(c):
 			s.refused = append(s.refused, fix.Result{ID: c.ID, Outcome: fix.Refused, Reason: err})
 		}
@@ -169,9 +181,9 @@ func (s *fixSelection) chooseByFindings(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// recommendedLimit returns the limit that a container's finding recommends. If that limit must not
+// recommendedTarget returns the limit that a container's finding recommends. If that limit must not
 // be applied to this checkout, the error explains why.
-func (s *fixSelection) recommendedLimit(ctx context.Context, c *manifest.Container, found []*Workload) (*resource.Quantity, error) {
+func (s *fixSelection) recommendedTarget(ctx context.Context, c *manifest.Container, found []*Workload) (*fix.Target, error) {
 	w := found[0]
 	limit, rendered := manifest.Quantity(w.SetTo), c.CPU(manifest.Limits)
 	switch {
@@ -184,30 +196,30 @@ func (s *fixSelection) recommendedLimit(ctx context.Context, c *manifest.Contain
 	case w.Finding == throttledPods && w.Kind != "Pod":
 		return nil, fmt.Errorf("only individual pods have a finding so far, so the limit for all replicas is not known; to use their recommendation, add --limit %s", limit)
 	case manifest.Same(rendered, limit), rendered == nil && c.CPUText(manifest.Limits) != "":
-		return limit, nil // The plan reports both cases to the user.
+		return &fix.Target{ID: c.ID, Limit: *limit}, nil // The plan reports both cases to the user.
 	}
 	var inCluster *resource.Quantity
-	if live, err := s.liveObject(ctx, c.Object); live != nil {
-		inCluster = liveLimit(live, c.Container)
+	live, err := s.liveObject(ctx, c.Object)
+	if live != nil {
+		inCluster = liveContainer(live, c.Container).CPU(manifest.Limits)
 	} else if w.LimitCores != nil { // The user may be allowed to read only the findings.
 		inCluster = manifest.Quantity(fmt.Sprintf("%.3f", *w.LimitCores))
 	} else {
 		return nil, fmt.Errorf("the CPU limit in the cluster is not known: %w", cmp.Or(err, errors.New("the workload does not exist")))
 	}
-	if err := compareLimits(c, inCluster); err != nil {
-		return nil, fmt.Errorf("%w; the checkout may be out of date or belong to another environment", err)
+	if !manifest.Same(rendered, inCluster) {
+		return nil, fmt.Errorf("the rendered CPU limit is %s, but the limit in the cluster is %s; %s", manifest.Format(rendered), manifest.Format(inCluster), causesOfDrift)
 	}
 	if lowers := w.Finding == string(v1alpha1.LimitTooHigh); rendered != nil && lowers != (limit.Cmp(*rendered) < 0) {
 		return nil, fmt.Errorf("the finding recommends %s and does not reflect the present limit of %s yet", limit, rendered)
 	}
-	return limit, nil
-}
-
-func compareLimits(c *manifest.Container, inCluster *resource.Quantity) error {
-	if rendered := c.CPU(manifest.Limits); !manifest.Same(rendered, inCluster) {
-		return fmt.Errorf("the rendered CPU limit is %s, but the limit in the cluster is %s", manifest.Format(rendered), manifest.Format(inCluster))
+	target := &fix.Target{ID: c.ID, Limit: *limit}
+	if live != nil {
+		if target.MatchesCluster, err = s.checkDrift(c, liveContainer(live, c.Container)); err != nil {
+			return nil, err
+		}
 	}
-	return nil
+	return target, nil
 }
 
 // fixEvidence returns sentences that justify the change, for use in a pull request.

@@ -79,6 +79,7 @@ func TestFixFollowsFindings(t *testing.T) {
 	shared := deploymentManifest("web", "&r "+burstable, "        - name: proxy\n          resources: *r\n")
 	guaranteed := deploymentManifest("web", "{limits: {cpu: 200m, memory: 1Gi}, requests: {cpu: 200m, memory: 1Gi}}")
 	limitOnly := deploymentManifest("web", "{limits: {cpu: 200m}}")
+	podLevel := deploymentManifest("web", "{}", "      resources: {limits: {cpu: 300m, memory: 1Gi}, requests: {cpu: 100m, memory: 512Mi}}\n")
 	tooLow := func(container, limit string) *v1alpha1.WorkloadWhisper {
 		return limitFinding("web", container, v1alpha1.LimitTooLow, limit)
 	}
@@ -127,7 +128,16 @@ func TestFixFollowsFindings(t *testing.T) {
 		{name: "a shared value is lowered for all", text: shared, objects: objects{tooHigh("app", "120m"), tooHigh("proxy", "150m")}, replaced: []string{"200m", "150m"}},
 
 		{name: "another environment", text: web, live: strings.Replace(web, "200m", "300m", 1), objects: objects{tooLow("app", "750m")}, output: "the rendered CPU limit is 200m, but the limit in the cluster is 300m"},
-		{name: "another environment with --limit", text: web, live: strings.Replace(web, "200m", "300m", 1), line: "deploy/web . --write --limit 0.75", replaced: []string{"200m", "750m"}, output: "Warning: For deployment/web"},
+		{name: "another environment with --limit", text: web, live: strings.Replace(web, "200m", "300m", 1), line: "deploy/web . --write --limit 0.75", output: "add --allow-drift"},
+		{name: "allowed drift", text: web, live: strings.Replace(web, "200m", "300m", 1), line: "deploy/web . --write --limit 0.75 --allow-drift", replaced: []string{"200m", "750m"}, output: "Warning: For deployment/web"},
+		{name: "another memory limit", text: guaranteed, live: strings.ReplaceAll(guaranteed, "1Gi", "4Gi"), objects: objects{tooLow("app", "750m")}, output: "the rendered memory limit is 1Gi, but the limit in the cluster is 4Gi"},
+		{name: "another request", text: limitOnly, live: web, line: "deploy/web . --write --limit 1", output: "the rendered CPU request is none, but the request in the cluster is 100m"},
+		{name: "memory from a variable", text: strings.ReplaceAll(guaranteed, "1Gi", "'${MEMORY}'"), live: guaranteed, line: "deploy/web . --limit 1", output: "Verified by rendering"},
+
+		{name: "pod-level limit", text: podLevel, objects: objects{tooLow("", "750m")}, replaced: []string{"300m", "750m"}, output: "deployment/web (pod): The CPU limit changes from 300m to 750m.\n"},
+		{name: "pod-level limit with --limit", text: podLevel, line: "deploy/web . --write --limit 750m", replaced: []string{"300m", "750m"}},
+		{name: "pod-level limit by name", text: podLevel, line: "deploy/web . -c (pod) --write --limit 750m", replaced: []string{"300m", "750m"}},
+		{name: "a container that inherits the limit", text: podLevel, line: "deploy/web . -c app --write --limit 750m", output: "pod-level limit"},
 		{name: "merged and not yet deployed", text: strings.Replace(web, "200m", "750m", 1), live: web, objects: objects{tooLow("app", "750m")}, output: "already has a CPU limit of 750m.\n"},
 		{name: "finding from before a change", text: strings.Replace(web, "200m", "4", 1), objects: objects{tooLow("app", "750m")}, output: "does not reflect the present limit of 4"},
 		{name: "unverified finding", text: web, objects: objects{unverified}, output: "the finding is unverified"},
@@ -147,6 +157,14 @@ func TestFixFollowsFindings(t *testing.T) {
 	}
 }
 
+func TestFixKeepsTextFromTheClusterInert(t *testing.T) {
+	web := deploymentManifest("web", "{limits: {cpu: 200m}, requests: {cpu: 100m}}")
+	w := limitFinding("web", "app", v1alpha1.LimitTooLow, "750m")
+	w.Spec.Insights = []string{"<img src=x>\n# [link](x) \x1b[2J"}
+	_, output := runFix(t, web, ". -o markdown", w, deployed(t, web))
+	assert.Contains(t, output, `- &lt;img src=x&gt; \# \[link\](x) \\u001b\[2J.`)
+}
+
 func TestFixKeepsTheFormOfFiles(t *testing.T) {
 	block := deploymentManifest("web", "\n            limits:\n              cpu: 200m # tuned\n            requests:\n              cpu: 100m")
 	json, err := yaml.YAMLToJSON([]byte(strings.Replace(block, "200m", "2", 1)))
@@ -155,6 +173,8 @@ func TestFixKeepsTheFormOfFiles(t *testing.T) {
 		{name: "CRLF and a byte-order mark", text: "\ufeff" + strings.ReplaceAll(block, "\n", "\r\n"), old: "200m", next: "750m"},
 		{name: "no final line break", text: strings.TrimSpace(block), old: "200m", next: "750m"},
 		{name: "several documents", text: "# 200m\n---\n" + strings.ReplaceAll(strings.Replace(block, "web", "api", 1), "tuned", "api") + "---\n" + block + "---\n", old: "200m # tuned", next: "750m # tuned"},
+		{name: "byte-order mark in a later document", text: "kind: Service\n---\n\ufeff# web\n" + block, old: "200m", next: "750m"},
+		{name: "Windows-1252", text: "kind: Service\n---\n# gr\xf6\xdfer\n" + block, refusal: "line 3 is not encoded in UTF-8"},
 		{name: "list", text: "kind: List\nitems:\n- " + strings.ReplaceAll(block, "\n", "\n  "), old: "200m", next: "750m"},
 		{name: "JSON", text: string(json), old: `"cpu":2`, next: `"cpu":"750m"`},
 		{name: "anchor", text: "x-size: &size '0.2'\n" + strings.Replace(block, "200m", "*size", 1), old: "'0.2'", next: "'750m'"},

@@ -26,6 +26,9 @@ type Target struct {
 	// ByHand reports that the user chose the limit. Such a limit is never adjusted, so the edit is
 	// refused if the exact value is not safe.
 	ByHand bool
+	// MatchesCluster reports that the container has the rendered resources in the cluster. Values
+	// that are missing from the checkout then do not affect its resources.
+	MatchesCluster bool
 }
 
 // Options configure Checkout.Plan.
@@ -63,6 +66,9 @@ type Result struct {
 	// Patch is a strategic merge patch for a post-renderer. It is set if none of the chart's values
 	// can set the limit.
 	Patch string
+	// Values are the keys to add to a release by hand. They are set if the release has further
+	// values that are not in the checkout.
+	Values []string
 	// Change holds the target container as it is before the plan's first edit and after its last
 	// edit.
 	Change manifest.ContainerChange
@@ -77,6 +83,8 @@ type Result struct {
 type Plan struct {
 	Results []Result
 	Edits   []Edit
+	// Warnings say how the rendering may differ from what the cluster gets.
+	Warnings []string
 }
 
 // Edit is the new content of a file.
@@ -89,6 +97,8 @@ type Edit struct {
 type Checkout struct {
 	Source    *source.Source
 	Rendering manifest.Rendering
+	// Advice says how to reach workloads that the source only refers to. It may be empty.
+	Advice string
 }
 
 // Render renders a source without changes.
@@ -97,7 +107,7 @@ func Render(ctx context.Context, src *source.Source) (*Checkout, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Checkout{src, manifest.Read(documents)}, nil
+	return &Checkout{src, manifest.Read(documents), source.Advice(documents)}, nil
 }
 
 // state is the checkout after some edits.
@@ -113,21 +123,29 @@ type planner struct {
 	Options
 	needs   map[manifest.ID]resource.Quantity
 	current *state
+	// traced answers the traces of all searches in a batch. It is nil outside of a batch.
+	traced *traced
+	live   map[manifest.ID]podtemplate.Workload
 }
 
 // Plan finds and verifies the edits for targets. It changes no file. A target
 // without a safe edit yields a refused Result. Plan only returns an error if
 // the context ends.
 func (c *Checkout) Plan(ctx context.Context, targets []Target, options Options) (*Plan, error) {
-	p := &planner{c, options, map[manifest.ID]resource.Quantity{}, &state{changes: source.Changes{}, rendering: c.Rendering}}
+	p := &planner{Checkout: c, Options: options, needs: map[manifest.ID]resource.Quantity{}, live: map[manifest.ID]podtemplate.Workload{}}
+	p.current = &state{changes: source.Changes{}, rendering: c.Rendering}
 	for _, t := range slices.Concat(options.Recommended, targets) {
 		p.needs[t.ID] = t.Limit
 	}
-	plan := &Plan{}
+	plan, done := &Plan{Warnings: c.Source.Warnings}, p.fixTogether(ctx, targets)
 	// Handle the highest limit first, so that a shared value is enough for all containers that use
 	// it.
 	for _, t := range slices.SortedStableFunc(slices.Values(targets), func(a, b Target) int { return b.Limit.Cmp(a.Limit) }) {
-		plan.Results = append(plan.Results, p.fix(ctx, t))
+		result, isDone := done[t.ID]
+		if !isDone {
+			result = p.fix(ctx, t)
+		}
+		plan.Results = append(plan.Results, result)
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
@@ -161,7 +179,7 @@ func (p *planner) fix(ctx context.Context, t Target) Result {
 		return refusal
 	}
 	if other, need := p.highestNeed(found); !t.ByHand && need.Cmp(t.Limit) > 0 {
-		if raised, _ := p.search(ctx, Target{ID: t.ID, Limit: need}); raised != nil {
+		if raised, _ := p.search(ctx, Target{ID: t.ID, Limit: need, MatchesCluster: t.MatchesCluster}); raised != nil {
 			found = raised
 			found.notes = append(found.notes, fmt.Sprintf("The limit is %s instead of %s because %s shares the value and needs that much.", &need, &t.Limit, other))
 		}
@@ -178,6 +196,9 @@ func (p *planner) checkTarget(id manifest.ID) error {
 		return fmt.Errorf("the rendered manifests have no %s", id)
 	case len(found) > 1:
 		return fmt.Errorf("the manifests define this container %d times; pass only the files of one environment", len(found))
+	}
+	if file := p.Source.PatchedLater(id.ObjectID); file != "" {
+		return fmt.Errorf("a patch in %s may change the resources after these files are rendered; change the limit there, or pass the Kustomize directory that has the patch", file)
 	}
 	for _, section := range []manifest.Section{manifest.Limits, manifest.Requests} {
 		if text := found[0].CPUText(section); text != "" && found[0].CPU(section) == nil {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"iter"
 	"maps"
-	"slices"
 
 	"go.yaml.in/yaml/v3"
 
@@ -17,7 +16,8 @@ import (
 // so the edit first copies the list into the environment's values.
 func (s *search) addToDefaultList(ctx context.Context, from *state) iter.Seq[proposal] {
 	return func(yield func(proposal) bool) {
-		if s.foundConfined {
+		places := s.ownValues()
+		if s.foundConfined || len(places) == 0 {
 			return
 		}
 		merged, _ := s.Source.Helm.MergedValues(ctx, from.changes) // If this call fails, overrideValues reports the error.
@@ -28,14 +28,12 @@ func (s *search) addToDefaultList(ctx context.Context, from *state) iter.Seq[pro
 		var blocks []yamledit.Path
 		yamledit.Walk(documents[0], nil, func(path yamledit.Path, n *yaml.Node) {
 			// A list in another values file is not copied, because it may contain secrets.
-			if isNestedBlock(path, n) && !s.setByUser(from, path.LeadingKeys()) {
+			if isNestedBlock(path, n) && !s.Source.Helm.SetByUser(from.changes, path.LeadingKeys()) {
 				blocks = append(blocks, path)
 			}
 		})
-		own, section := *s.Source.Helm.OwnValues, s.pending(from)[0].section
-		at := func(path yamledit.Path) source.Location {
-			return source.Location{File: own.File, Document: own.Document, Path: slices.Concat(own.Path, path)}
-		}
+		own, section := places[0], s.pending(from)[0].section
+		at := own.Below
 		copyList := func(text string, block yamledit.Path) (string, error) {
 			list := block.LeadingKeys()
 			return setDetached(text, at(list), yamledit.Copy(list.In(documents[0])))

@@ -12,18 +12,19 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/fix/manifest"
+	"github.com/kernel-gossip/kernel-gossip/internal/fix/source"
 	"github.com/kernel-gossip/kernel-gossip/internal/fix/yamledit"
 )
 
 // patchOverlay proposes to add an inline patch to the kustomization of the rendered directory.
 func (s *search) patchOverlay(_ context.Context, from *state) iter.Seq[proposal] {
 	file, settings := s.Source.Kustomization, s.pending(from)
-	documents, _ := yamledit.Parse(from.changes.Text(file)) // The rendering has succeeded, so the file is valid.
-	root := append(documents, nil)[0]
-	// Kustomize applies a kustomization's patches before it adds that kustomization's prefix,
-	// suffix and namespace.
-	id := s.before.ObjectID
-	id.Name = strings.TrimSuffix(strings.TrimPrefix(id.Name, yamledit.Text(root, "namePrefix")), yamledit.Text(root, "nameSuffix"))
+	if !s.claim(file) {
+		return func(func(proposal) bool) {}
+	}
+	// Kustomize applies a kustomization's patches before it adds that kustomization's namespace.
+	id, root := s.before.ObjectID, s.Source.Node(source.Location{File: file}, nil)
+	id.Name = s.Source.NameInPatches(id.Name)
 	if yamledit.Text(root, "namespace") != "" {
 		id.Namespace = ""
 	}
@@ -54,7 +55,8 @@ func (s *search) patchOverlay(_ context.Context, from *state) iter.Seq[proposal]
 				if v.target != nil {
 					entry.Content = slices.Insert(entry.Content, 0, yamledit.String("target"), v.target)
 				}
-				return yamledit.Set(text, 0, yamledit.Keys("patches").Index(len(yamledit.Items(yamledit.Get(root, "patches")))), entry)
+				present := yamledit.Items(yamledit.Get(yamledit.Structure(text), "patches"))
+				return yamledit.Set(text, 0, yamledit.Keys("patches").Index(len(present)), entry)
 			}
 			if !yield(proposal{file: file, edit: edit, exclusive: true}) {
 				return
@@ -68,8 +70,7 @@ func (s *search) patchOverlay(_ context.Context, from *state) iter.Seq[proposal]
 func (s *search) originalName(id manifest.ObjectID) string {
 	var longest string
 	for _, f := range s.Source.Files {
-		documents, _ := yamledit.Parse(f.Text) // Not every input is YAML.
-		for _, o := range manifest.Read(documents) {
+		for _, o := range manifest.Read(s.Source.Documents(f, nil)) {
 			if o.Kind == id.Kind && strings.Contains(id.Name, o.Name) && len(o.Name) > len(longest) {
 				longest = o.Name
 			}
@@ -79,19 +80,7 @@ func (s *search) originalName(id manifest.ObjectID) string {
 }
 
 func patchTarget(id manifest.ObjectID) *yaml.Node {
-	return stringMapping("kind", id.Kind, "name", regexp.QuoteMeta(id.Name), "namespace", id.Namespace)
-}
-
-// stringMapping builds a mapping from alternating keys and values. It omits keys whose value is
-// empty.
-func stringMapping(content ...string) *yaml.Node {
-	m := yamledit.Mapping()
-	for pair := range slices.Chunk(content, 2) {
-		if pair[1] != "" {
-			m.Content = append(m.Content, yamledit.String(pair[0]), yamledit.String(pair[1]))
-		}
-	}
-	return m
+	return yamledit.Strings("kind", id.Kind, "name", regexp.QuoteMeta(id.Name), "namespace", id.Namespace)
 }
 
 // mergePatch returns a strategic merge patch. Kustomize moves the containers of a patch to the front, so
@@ -100,18 +89,22 @@ func (s *search) mergePatch(id manifest.ObjectID, settings []setting, spell spel
 	c, list, resources := s.before, yamledit.List(), yamledit.Mapping()
 	for _, other := range c.Object.Containers[:slices.Index(c.Object.Containers, c)+1] {
 		if other.Init == c.Init {
-			list.Content = append(list.Content, stringMapping("name", other.Container))
+			list.Content = append(list.Content, yamledit.Strings("name", other.Container))
 		}
 	}
 	for _, want := range settings {
 		resources.Content = append(resources.Content, yamledit.Nest(yamledit.Keys(string(want.section), "cpu"), spell(want.value)).Content...)
 	}
-	last := list.Content[len(list.Content)-1]
-	last.Content = append(last.Content, yamledit.String("resources"), resources)
-	patch := stringMapping("apiVersion", yamledit.Text(c.Object.Root, "apiVersion"), "kind", id.Kind)
+	body := yamledit.Nest(c.Path.Key("resources"), resources)
+	if !c.IsPod() {
+		last := list.Content[len(list.Content)-1]
+		last.Content = append(last.Content, yamledit.String("resources"), resources)
+		body = yamledit.Nest(c.Path.LeadingKeys(), list)
+	}
+	patch := yamledit.Strings("apiVersion", yamledit.Text(c.Object.Root, "apiVersion"), "kind", id.Kind)
 	patch.Content = slices.Concat(patch.Content,
-		yamledit.Nest(yamledit.Keys("metadata"), stringMapping("name", id.Name, "namespace", id.Namespace)).Content,
-		yamledit.Nest(c.Path.LeadingKeys(), list).Content)
+		yamledit.Nest(yamledit.Keys("metadata"), yamledit.Strings("name", id.Name, "namespace", id.Namespace)).Content,
+		body.Content)
 	text, _ := yamledit.Encode(patch) // A tree of strings always encodes.
 	return text
 }
@@ -119,10 +112,13 @@ func (s *search) mergePatch(id manifest.ObjectID, settings []setting, spell spel
 // jsonPatch returns a JSON patch. Its first operation fails if the container moves to another index.
 func (s *search) jsonPatch(from *state, settings []setting, spell spelling) string {
 	c := from.rendering.Find(s.before.ID)
-	container := fmt.Sprintf("/%s/%d", strings.ReplaceAll(c.Path.LeadingKeys().String(), ".", "/"), c.Path[len(c.Path)-1].Index)
-	patch := yamledit.List(stringMapping("op", "test", "path", container+"/name", "value", c.Container))
+	container, patch := "/"+strings.ReplaceAll(c.Path.LeadingKeys().String(), ".", "/"), yamledit.List()
+	if !c.IsPod() {
+		container += fmt.Sprintf("/%d", c.Path[len(c.Path)-1].Index)
+		patch = yamledit.List(yamledit.Strings("op", "test", "path", container+"/name", "value", c.Container))
+	}
 	add := func(path string, value *yaml.Node) {
-		op := stringMapping("op", "add", "path", container+path)
+		op := yamledit.Strings("op", "add", "path", container+path)
 		op.Content = append(op.Content, yamledit.String("value"), value)
 		patch.Content = append(patch.Content, op)
 	}

@@ -6,8 +6,11 @@ import (
 	"fmt"
 	"strings"
 
+	"go.yaml.in/yaml/v3"
+
 	"github.com/kernel-gossip/kernel-gossip/internal/fix/manifest"
 	"github.com/kernel-gossip/kernel-gossip/internal/fix/source"
+	"github.com/kernel-gossip/kernel-gossip/internal/fix/yamledit"
 )
 
 // refusal explains why the search found nothing.
@@ -16,6 +19,10 @@ func (s *search) refusal(ctx context.Context) Result {
 	helm := s.Source.Helm
 	if key := s.overridingKey(); key != "" && s.rank < harmfulEffect {
 		r.Reason = fmt.Errorf("%s is set on the command line or as a parameter, which takes precedence over all values files; set it to %s there", key, &s.settings[0].value)
+		return r
+	}
+	if s.blocked != nil && s.rank < harmfulEffect {
+		r.Reason = s.blockedReason()
 		return r
 	}
 	if s.rank > renderingFails {
@@ -27,7 +34,8 @@ func (s *search) refusal(ctx context.Context) Result {
 	}
 	switch section, template := s.traceTemplates(ctx); {
 	case s.isIncomplete():
-		r.Reason = fmt.Errorf("the chart was rendered without %s, which a new key could override; pass a helm template command with all values instead", helm.Incomplete)
+		r.Values = s.valuesToAdd(ctx)
+		r.Reason = fmt.Errorf("the chart was rendered without %s, which a new key could override; run the command with access to the cluster, so that it can compare the resources", helm.Incomplete)
 	case template == nil && helm != nil && helm.OwnValues == nil:
 		r.Reason = errors.New("the Helm command has no local values file to write the limit to; add one with -f")
 	case template != nil:
@@ -42,6 +50,44 @@ func (s *search) refusal(ctx context.Context) Result {
 		r.Reason = fmt.Errorf("no edit of the files gives the container %s", s.describeSettings())
 	}
 	return r
+}
+
+// blockedReason explains why the file that the edit belongs in must not change.
+func (s *search) blockedReason() error {
+	const maxUsers = 3
+	switch f, at := s.blocked, s.protectedPlace; {
+	case at != nil:
+		return fmt.Errorf("the value is set at %s, but that file %s; set %s there by hand", at, f.Protected, s.describeSettings())
+	case f.Protected != "" && s.Source.Helm != nil:
+		return fmt.Errorf("%s %s, so it is not changed; name a plain values file of this environment with --file", f.Name, f.Protected)
+	case f.Protected != "":
+		return fmt.Errorf("%s %s, so it is not changed; set %s there by hand", f.Name, f.Protected, s.describeSettings())
+	default:
+		users := strings.Join(f.UsedBy[:min(len(f.UsedBy), maxUsers)], ", ")
+		if len(f.UsedBy) > maxUsers {
+			users += fmt.Sprintf(" and %d more", len(f.UsedBy)-maxUsers)
+		}
+		return fmt.Errorf("%s is shared with other environments through %s; pass the files of one environment, or add --shared to change all of them", f.Name, users)
+	}
+}
+
+// valuesToAdd returns the keys that would set the limit if the missing values set no resources.
+func (s *search) valuesToAdd(ctx context.Context) []string {
+	s.trustsRendering, s.renderings = true, 0
+	found := s.solve(ctx, s.current)
+	if found == nil {
+		return nil
+	}
+	var all []string
+	for _, at := range s.Source.Helm.OwnValues {
+		before := s.Source.Node(at, s.current.changes)
+		yamledit.Walk(s.Source.Node(at, found.changes), nil, func(path yamledit.Path, n *yaml.Node) {
+			if was := path.In(before); n.Kind == yaml.ScalarNode && (was == nil || was.Value != n.Value) {
+				all = append(all, path.String()+": "+n.Value)
+			}
+		})
+	}
+	return all
 }
 
 // traceTemplates returns the place where a chart's template hard-codes the present limit or

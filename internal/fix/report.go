@@ -1,11 +1,13 @@
 package fix
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/fix/manifest"
+	"github.com/kernel-gossip/kernel-gossip/internal/fix/source"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 )
 
@@ -24,9 +26,9 @@ func (p *Plan) Count(outcome Outcome) int {
 func (p *Plan) Summary() string {
 	var b strings.Builder
 	for _, r := range p.Results {
-		fmt.Fprintf(&b, "%s: %s\n", r.ID, strings.ReplaceAll(r.headline(), "\n", "\n  "))
+		fmt.Fprintf(&b, "%s: %s\n", printable.Line(r.ID.String()), strings.ReplaceAll(r.headline(), "\n", "\n  "))
 		for _, line := range r.details() {
-			fmt.Fprintf(&b, "  %s\n", line)
+			fmt.Fprintf(&b, "  %s\n", printable.Line(line))
 		}
 		if r.Patch != "" {
 			fmt.Fprintf(&b, "  %s\n\n", patchIntroduction)
@@ -42,46 +44,63 @@ func (p *Plan) Summary() string {
 const patchIntroduction = "Change the chart, or apply this patch with a post-renderer:"
 
 // Markdown returns the description for a pull request. The argument holds sentences about each
-// container's measurements.
+// container's measurements. The description has no diff, because the lines around an edit may hold
+// secrets, and because the pull request shows the diff anyway.
 func (p *Plan) Markdown(evidence map[manifest.ID][]string) string {
+	const maxResults, maxLine, maxItems = 48_000, 500, 10 // GitHub accepts 65,536 characters.
 	if len(p.Results) == 0 {
 		return ""
 	}
 	var b strings.Builder
-	for _, r := range p.Results {
-		headline := r.headline()
-		if r.Outcome == Refused {
-			// The error message from a failed rendering can quote Helm values, which do not belong
-			// in a pull request.
-			headline, _, _ = strings.Cut(headline, " failed: ")
+	for i, r := range p.Results {
+		section := r.markdown(evidence[r.ID])
+		if b.Len()+len(section) > maxResults {
+			fmt.Fprintf(&b, "### Further containers\n\nThis description has no room for %d more. The command's standard error describes all containers.\n\n", len(p.Results)-i)
+			break
 		}
-		fmt.Fprintf(&b, "### %s\n\n%s\n\n", printable.Markdown(r.ID.String()), printable.Markdown(headline))
-		lines := slices.Concat(evidence[r.ID], r.details())
-		for _, line := range lines {
-			fmt.Fprintf(&b, "- %s\n", printable.Markdown(line))
-		}
-		if len(lines) > 0 {
-			b.WriteString("\n")
-		}
-		if r.Patch != "" {
-			fmt.Fprintf(&b, "%s\n\n%s\n", patchIntroduction, fenced("yaml", r.Patch))
-		}
+		b.WriteString(section)
 	}
 	if len(p.Edits) > 0 {
-		b.WriteString("### Verification\n\n`kubectl gossip fix` rendered the manifests with and without this change, and compared all fields. Every difference is listed above.\n\n")
-		b.WriteString(fenced("diff", strings.NewReplacer("\r\n", "\n", "\ufeff", "").Replace(p.Diff())))
+		b.WriteString("### Verification\n\n`kubectl gossip fix` rendered the manifests with and without this change, and compared all fields.\n\n")
+		var lines []string
+		for _, warning := range p.Warnings {
+			lines = append(lines, prose(warning))
+		}
+		for _, e := range p.Edits {
+			lines = append(lines, "The change is in "+printable.Code(e.File.Name)+".")
+		}
+		lines = slices.DeleteFunc(lines, func(line string) bool { return len(line) > maxLine })
+		for _, line := range lines[:min(len(lines), maxItems)] {
+			b.WriteString("- " + line + "\n")
+		}
 	}
 	return strings.TrimRight(b.String(), "\n") + "\n"
 }
 
-// fenced returns text as a Markdown code block. The fence is made long enough that the text cannot
-// close it.
-func fenced(language, text string) string {
-	fence := "```"
-	for strings.Contains(text, fence) {
-		fence += "`"
+func (r Result) markdown(evidence []string) string {
+	var b strings.Builder
+	headline := r.headline()
+	if failure := (*source.ProgramError)(nil); errors.As(r.Reason, &failure) {
+		headline = "Not changed: " + failure.Command + " failed. The command's standard error has the message, which may quote secret values."
 	}
-	return fence + language + "\n" + printable.Text(text) + fence + "\n"
+	fmt.Fprintf(&b, "### %s\n\n%s\n\n", prose(r.ID.String()), prose(headline))
+	lines := slices.Concat(evidence, r.details())
+	for _, line := range lines {
+		fmt.Fprintf(&b, "- %s\n", prose(line))
+	}
+	if len(lines) > 0 {
+		b.WriteString("\n")
+	}
+	if r.Patch != "" {
+		fmt.Fprintf(&b, "%s\n\n%s\n", patchIntroduction, printable.CodeBlock("yaml", r.Patch))
+	}
+	return b.String()
+}
+
+// prose escapes text for Markdown. A zero-width space keeps GitHub from notifying the user whose
+// name follows an at sign.
+func prose(text string) string {
+	return strings.ReplaceAll(printable.Markdown(text), "@", "@&#8203;")
 }
 
 func (r Result) headline() string {
@@ -100,6 +119,9 @@ func (r Result) headline() string {
 func (r Result) details() []string {
 	const maxFields = 10
 	lines := slices.Clone(r.Notes)
+	if r.Values != nil {
+		lines = append(lines, "If the missing values set no resources, you can instead add this to the release's values: "+strings.Join(r.Values, ", "))
+	}
 	for _, other := range r.Others {
 		lines = append(lines, fmt.Sprintf("This also affects %s: its %s.", other.Before.ID, describe(other)))
 	}

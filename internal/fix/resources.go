@@ -19,6 +19,12 @@ import (
 // setDetached sets a value at a location. If the path leads through a YAML alias, the anchored
 // value is left unchanged.
 func setDetached(text string, at source.Location, value *yaml.Node, keys ...string) (string, error) {
+	if at.Scaffold != nil && at.Scaffold.Path.In(yamledit.Structure(text)) == nil {
+		var err error
+		if text, err = yamledit.Set(text, at.Document, at.Scaffold.Path, at.Scaffold.Node); err != nil {
+			return "", err
+		}
+	}
 	path := at.Path.Key(keys...)
 	return yamledit.Set(yamledit.Detach(text, at.Document, path), at.Document, path, value)
 }
@@ -35,7 +41,7 @@ func (s *search) setResources(at source.Location, settings []setting) proposal {
 	}
 	return proposal{file: at.File, edit: write, fallback: func(got *manifest.Container) proposal {
 		lost, gained := differingResources(s.before, got), s.gainedResources(got)
-		p := proposal{file: at.File, edit: func(text string, spell spelling) (_ string, err error) {
+		p := proposal{file: at.File, copiesDefaults: true, edit: func(text string, spell spelling) (_ string, err error) {
 			for _, r := range slices.Concat(lost, gained) {
 				if want := s.settingAt(r.keys); want != nil {
 					r.value = spell(want.value)
@@ -46,9 +52,13 @@ func (s *search) setResources(at source.Location, settings []setting) proposal {
 			}
 			return write(text, spell)
 		}}
-		p.note = fmt.Sprintf("Setting %s replaces the container's default resources, so the edit also copies the unchanged default values.", at.Path)
+		key := at.Path
+		if i := slices.Index(key, yamledit.Step{Kind: yamledit.EmbeddedStep}); at.Scaffold != nil {
+			key = key[i+1:]
+		}
+		p.note = fmt.Sprintf("Setting %s replaces the container's default resources, so the edit also copies the unchanged default values.", key)
 		if len(gained) > 0 {
-			p.note = fmt.Sprintf("Setting %s would bring back default resources that the container does not have, so the edit sets them to null.", at.Path)
+			p.note = fmt.Sprintf("Setting %s would bring back default resources that the container does not have, so the edit sets them to null.", key)
 		}
 		return p
 	}}
@@ -118,8 +128,7 @@ func (s *search) addToNestedBlock(ctx context.Context, from *state) iter.Seq[pro
 			if !s.mayEdit(f) {
 				continue
 			}
-			documents, _ := yamledit.Parse(from.changes.Text(f)) // Not every input is YAML.
-			for i, root := range documents {
+			for i, root := range s.Source.Documents(f, from.changes) {
 				yamledit.Walk(root, nil, func(path yamledit.Path, n *yaml.Node) {
 					if isNestedBlock(path, n) {
 						blocks = append(blocks, source.Location{File: f, Document: i, Path: path})
@@ -154,13 +163,12 @@ func (s *search) addToContainer(_ context.Context, from *state) iter.Seq[proposa
 	}
 	var all []candidate
 	for _, f := range s.Source.Files {
-		if !s.mayEdit(f) {
+		if !s.mayEdit(f) && f.Protected == "" && f.UsedBy == nil {
 			continue
 		}
-		documents, _ := yamledit.Parse(from.changes.Text(f)) // Not every input is YAML.
-		for i, root := range documents {
+		for i, root := range s.Source.Documents(f, from.changes) {
 			yamledit.Walk(root, nil, func(path yamledit.Path, n *yaml.Node) {
-				if distance, ok := s.resemblesContainer(root, path, n); ok {
+				if distance, ok := s.resemblesContainer(root, path, n); ok && s.claim(f) {
 					all = append(all, candidate{source.Location{File: f, Document: i, Path: path.Key("resources")}, distance})
 				}
 			})
@@ -183,6 +191,12 @@ func (s *search) addToContainer(_ context.Context, from *state) iter.Seq[proposa
 // resemblesContainer reports whether a node may define the container. A lower distance means a more
 // likely match.
 func (s *search) resemblesContainer(root *yaml.Node, path yamledit.Path, n *yaml.Node) (distance int, ok bool) {
+	if s.before.IsPod() {
+		if s.Source.Helm != nil || path.Last() != "spec" || !hasKey(n, "containers", "resources") {
+			return 0, false
+		}
+		return s.resemblesObject(root, path)
+	}
 	if len(path) < 2 || path[len(path)-1].Kind != yamledit.IndexStep {
 		return 0, false
 	}
@@ -198,15 +212,34 @@ func (s *search) resemblesContainer(root *yaml.Node, path yamledit.Path, n *yaml
 	if name != id.Container || list != "containers" && list != "initContainers" {
 		return 0, false
 	}
-	kind, object, namespace := yamledit.Text(root, "kind"), yamledit.Text(root, "metadata", "name"), yamledit.Text(root, "metadata", "namespace")
-	if s.Source.Kustomization == nil {
-		return 0, strings.HasSuffix(kind, "List") || kind == id.Kind && object == id.Name && namespace == id.Namespace
+	return s.resemblesObject(root, path)
+}
+
+// resemblesObject reports whether a path is inside a definition or a patch of the container's object.
+func (s *search) resemblesObject(root *yaml.Node, path yamledit.Path) (distance int, ok bool) {
+	id := s.before.ObjectID
+	kind, name, namespace := yamledit.Text(root, "kind"), yamledit.Text(root, "metadata", "name"), yamledit.Text(root, "metadata", "namespace")
+	switch embedded := slices.Index(path, yamledit.Step{Kind: yamledit.EmbeddedStep}); {
+	case strings.HasSuffix(kind, "List") && len(path) > 2 && path[0].Key == "items":
+		return s.resemblesObject(path[:2].In(root), path[2:])
+	case s.Source.Kustomization == nil:
+		return 0, id == manifest.ObjectID{Kind: kind, Namespace: namespace, Name: name}
+	case embedded > 0: // An inline patch gets the largest distance.
+		patch := path[:embedded+1].In(root)
+		kind, name = yamledit.Text(patch, "kind"), yamledit.Text(patch, "metadata", "name")
+		if target := yamledit.Get(path[:embedded-1].In(root), "target"); target != nil {
+			kind, name = cmp.Or(yamledit.Text(target, "kind"), id.Kind), strings.ReplaceAll(yamledit.Text(target, "name"), `\`, "")
+		}
+		return len(id.Name), name != "" && kind == id.Kind && s.mayBeNamed(name)
 	}
-	// Match the object's name loosely, because Kustomize adds prefixes and suffixes. An inline
-	// patch gets the largest distance, because its kind and name are not at the root of the
-	// document.
-	if len(path.LeadingKeys()) < len(path)-1 {
-		return len(id.Name), true
-	}
-	return len(id.Name) - len(object), kind == id.Kind && strings.Contains(id.Name, object)
+	return len(id.Name) - len(name), kind == id.Kind && s.mayBeNamed(name)
+}
+
+// mayBeNamed reports whether the object may have had a name before Kustomize added prefixes and
+// suffixes. That is unlikely if the name fits another object better.
+func (s *search) mayBeNamed(name string) bool {
+	id := s.before.ObjectID
+	return strings.Contains(id.Name, name) && !slices.ContainsFunc(s.Rendering, func(o *manifest.Object) bool {
+		return o.Kind == id.Kind && len(o.Name) < len(id.Name) && strings.Contains(o.Name, name)
+	})
 }

@@ -30,9 +30,10 @@ type safeValues struct {
 // safeValues applies the rules of package change to a rendered container. It returns the values
 // that set the limit without side effects. If there are no such values, the error explains why.
 func (p *planner) safeValues(c *manifest.Container, limit resource.Quantity) (safeValues, error) {
-	var live podtemplate.Workload
-	if p.Live != nil {
+	live, known := p.live[c.ID]
+	if !known && p.Live != nil {
 		live = p.Live(c.ID)
+		p.live[c.ID] = live
 	}
 	for _, v := range live.Vertical {
 		if v.Resource == corev1.ResourceCPU && v.Limits {
@@ -68,10 +69,10 @@ func (p *planner) safeValues(c *manifest.Container, limit resource.Quantity) (sa
 		if target.Pods == (admission.Pods{}) { // Without the number of pods, the total reserved CPU is unknown.
 			values.notes = slices.DeleteFunc(values.notes, func(note string) bool { return note == change.Reserves(corev1.ResourceCPU, growth, target.Pods) })
 		}
-		for _, h := range live.Horizontal {
-			if h.Resource == corev1.ResourceCPU {
-				values.notes = append(values.notes, fmt.Sprintf("%s scales at %d%% of the CPU request, so review that percentage with the new request.", h.Object, h.Percent))
-			}
+	}
+	for _, h := range live.Horizontal {
+		if from, to := rules.Autoscaled(plan.Change, h.WholePod); h.Resource == corev1.ResourceCPU && from != to {
+			values.notes = append(values.notes, fmt.Sprintf("%s scales at %d%% of the CPU request, so review that percentage with the new request.", h.Object, h.Percent))
 		}
 	}
 	if warning := live.Rollout.Warning(); warning != "" {
@@ -86,7 +87,7 @@ func (p *planner) safeValues(c *manifest.Container, limit resource.Quantity) (sa
 func planLimit(target change.Target, millicores int64) change.Plan {
 	rules := change.NewPlanner(target)
 	before := target.Cluster.Default(target.Spec)
-	_, hasRequest := admission.Container(before, target.Container).Resources.Requests[corev1.ResourceCPU]
+	_, hasRequest := admission.ResourcesOf(before, target.Container).Requests[corev1.ResourceCPU]
 	if limit, request := rules.Present(corev1.ResourceCPU); limit > 0 || request > 0 || hasRequest || target.Spec.Resources != nil {
 		return rules.Limit(corev1.ResourceCPU, millicores, change.Options{Exact: true})
 	}
@@ -113,6 +114,9 @@ func (p *planner) changeTarget(c *manifest.Container, live podtemplate.Workload)
 		t.Observed, t.Pods, t.Cluster, t.Spec.Overhead = l.Observed, l.Pods, l.Cluster, l.Spec.Overhead
 		injected := func(all []corev1.Container) []corev1.Container {
 			return slices.DeleteFunc(slices.Clone(all), func(c corev1.Container) bool { return admission.Container(t.Spec, c.Name) != nil })
+		}
+		for _, c := range injected(slices.Concat(l.Spec.InitContainers, l.Spec.Containers)) {
+			t.Injected = append(t.Injected, c.Name)
 		}
 		t.Spec.Containers = append(t.Spec.Containers, injected(l.Spec.Containers)...)
 		t.Spec.InitContainers = append(injected(l.Spec.InitContainers), t.Spec.InitContainers...)

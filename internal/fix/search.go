@@ -2,14 +2,13 @@ package fix
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"iter"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
-	"strings"
 
 	"go.yaml.in/yaml/v3"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -60,13 +59,26 @@ type proposal struct {
 	isGuess bool
 	// numberFirst tries to write the value as a number before writing it as a string.
 	numberFirst bool
+	// hidesTraced marks a key that takes precedence over the key that has the present value. If the
+	// edit has to copy defaults, the search also tries the key with the present value.
+	hidesTraced, isTraced bool
+	// copiesDefaults marks an edit that also writes the container's unchanged resources.
+	copiesDefaults bool
+}
+
+func (p proposal) spellings() []spelling {
+	if p.numberFirst {
+		return []spelling{asNumber, asString}
+	}
+	return []spelling{asString, asNumber}
 }
 
 // solution is a state that has passed verification, together with its side effects.
 type solution struct {
 	*state
-	others []manifest.ContainerChange
-	fields []manifest.Field
+	others         []manifest.ContainerChange
+	fields         []manifest.Field
+	copiesDefaults bool
 }
 
 // obstacle ranks the reasons for which a proposal can fail. If no proposal succeeds, the reason
@@ -84,15 +96,22 @@ const (
 type search struct {
 	*planner
 	// before is the container as it is rendered without the edit.
-	before     *manifest.Container
-	settings   []setting
-	renderings int
-	tried      map[string]bool
-	reason     error
-	rank       obstacle
+	before   *manifest.Container
+	settings []setting
+	notes    []string // about the settings
+	// trustsRendering reports that no values outside of the checkout affect the container's resources.
+	trustsRendering bool
+	renderings      int
+	tried           map[[sha256.Size]byte]bool
+	// blocked is a file that the edit belongs in, but that must not change. It may be nil.
+	blocked *source.File
+	reason  error
+	rank    obstacle
 	// sharedPlace is the position of the limit if the limit is set in a shared file that the search
 	// must not change. Otherwise it is nil.
 	sharedPlace *place
+	// protectedPlace is the position of the limit if the limit is set in a file that is never changed.
+	protectedPlace *place
 	// foundConfined reports that the search has found a solution that leaves all other workloads
 	// unchanged.
 	foundConfined bool
@@ -103,7 +122,21 @@ type search struct {
 
 // search returns the solution for a target, or a refusal.
 func (p *planner) search(ctx context.Context, t Target) (*solution, Result) {
-	s := &search{planner: p, before: p.current.rendering.Find(t.ID), tried: map[string]bool{}}
+	s, result := p.newSearch(t)
+	if s == nil {
+		return nil, result
+	}
+	if found := s.solve(ctx, p.current); found != nil {
+		found.notes = slices.Concat(s.notes, slices.Compact(found.notes))
+		return found, Result{}
+	}
+	return nil, s.refusal(ctx)
+}
+
+// newSearch returns the search for a target, or the result if there is nothing to search for.
+func (p *planner) newSearch(t Target) (*search, Result) {
+	s := &search{planner: p, before: p.current.rendering.Find(t.ID), tried: map[[sha256.Size]byte]bool{}}
+	s.trustsRendering = t.MatchesCluster || p.Source.Helm == nil || p.Source.Helm.Incomplete == ""
 	values, err := p.safeValues(s.before, t.Limit)
 	if err == nil && t.ByHand && values.limit.Cmp(t.Limit) != 0 {
 		err = fmt.Errorf("a limit of %s would cost the pod its whole CPUs or change its QoS class; use --limit %s", &t.Limit, &values.limit)
@@ -111,18 +144,14 @@ func (p *planner) search(ctx context.Context, t Target) (*solution, Result) {
 	if err != nil {
 		return nil, Result{ID: t.ID, Outcome: Refused, Reason: err}
 	}
-	s.settings = []setting{{manifest.Limits, values.limit}}
+	s.settings, s.notes = []setting{{manifest.Limits, values.limit}}, values.notes
 	if values.request != nil {
 		s.settings = append(s.settings, setting{manifest.Requests, *values.request})
 	}
 	if len(s.pending(p.current)) == 0 {
 		return nil, Result{ID: t.ID, Outcome: AlreadySet}
 	}
-	if found := s.solve(ctx, p.current); found != nil {
-		found.notes = slices.Concat(values.notes, slices.Compact(found.notes))
-		return found, Result{}
-	}
-	return nil, s.refusal(ctx)
+	return s, Result{}
 }
 
 // pending returns the settings that the container does not have yet in the given state.
@@ -137,9 +166,15 @@ func (s *search) pending(at *state) []setting {
 func (s *search) solve(ctx context.Context, from *state) *solution {
 	var best *solution
 	for p := range s.proposals(ctx, from) {
+		if best != nil && len(best.others) == 0 && !p.isTraced {
+			break
+		}
 		found := s.attempt(ctx, from, p)
 		switch {
 		case found == nil, p.exclusive && len(found.others) > 0:
+		case best != nil && len(best.others) == 0 && found.copiesDefaults:
+		case len(found.others) == 0 && found.copiesDefaults && p.hidesTraced:
+			best, s.foundConfined = found, true
 		case len(found.others) == 0 || p.inPlace:
 			return found
 		case best == nil || len(found.others) < len(best.others):
@@ -159,7 +194,7 @@ func (s *search) proposals(ctx context.Context, from *state) iter.Seq[proposal] 
 	switch helm := s.Source.Helm; {
 	case s.isIncomplete():
 		strategies = strategies[:1]
-	case helm != nil && helm.OwnValues != nil:
+	case helm != nil:
 		strategies = append(strategies, s.overrideValues, s.addToNestedBlock, s.addToDefaultList)
 	case s.Source.Kustomization != nil:
 		strategies = append(strategies, s.patchOverlay, s.addToNestedBlock)
@@ -175,17 +210,11 @@ func (s *search) proposals(ctx context.Context, from *state) iter.Seq[proposal] 
 	}
 }
 
-var sopsMetadata = regexp.MustCompile(`(?m)^\s*"?mac"?: "?ENC\[`)
-
 // attempt applies a proposal, completes it with the settings that remain, and verifies the result.
 func (s *search) attempt(ctx context.Context, from *state, p proposal) *solution {
-	spellings := []spelling{asString, asNumber}
-	if p.numberFirst {
-		slices.Reverse(spellings)
-	}
 	needsFallback := true
 	var got *manifest.Container
-	for _, spell := range spellings {
+	for _, spell := range p.spellings() {
 		next := s.apply(ctx, from, p, spell)
 		if next == nil {
 			continue
@@ -206,7 +235,9 @@ func (s *search) attempt(ctx context.Context, from *state, p proposal) *solution
 		found, err := s.verify(ctx, next)
 		if err != nil {
 			s.reject(harmfulEffect, fmt.Errorf("the edit of %s %w", p.file.Name, err))
+			return nil
 		}
+		found.copiesDefaults = p.copiesDefaults
 		return found
 	}
 	if needsFallback && p.fallback != nil {
@@ -221,35 +252,41 @@ func (s *search) attempt(ctx context.Context, from *state, p proposal) *solution
 // before.
 func (s *search) apply(ctx context.Context, from *state, p proposal, spell spelling) *state {
 	text, err := p.edit(from.changes.Text(p.file), spell)
-	if err == nil && sopsMetadata.MatchString(text) {
-		err = errors.New("the file is encrypted with SOPS, and an edit would invalidate its checksum")
-	}
 	if err != nil {
 		s.reject(cannotEdit, fmt.Errorf("%s: %w", p.file.Name, err))
 		return nil
 	}
-	next := &state{changes: maps.Clone(from.changes), notes: slices.Clip(from.notes)}
+	next := &state{changes: maps.Clone(from.changes), notes: s.withNotes(from.notes, p)}
 	next.changes[p.file] = text
-	var key strings.Builder
+	hash := sha256.New()
 	for _, f := range s.Source.Files {
-		key.WriteString(next.changes[f] + "\x00")
+		hash.Write([]byte(next.changes[f] + "\x00"))
 	}
-	if s.tried[key.String()] {
+	key := [sha256.Size]byte(hash.Sum(nil))
+	if s.tried[key] {
 		return nil
 	}
-	s.tried[key.String()] = true
-	if next.rendering, err = s.render(ctx, source.Input{Changes: next.changes}); err != nil {
-		if !p.isGuess {
-			s.reject(renderingFails, fmt.Errorf("the edit of %s does not render: %w", p.file.Name, err))
-		}
-		return nil
+	s.tried[key] = true
+	var other *source.OtherWorkloadError
+	switch next.rendering, err = s.render(ctx, source.Input{Changes: next.changes}); {
+	case err == nil:
+		return next
+	case errors.As(err, &other):
+		s.reject(harmfulEffect, fmt.Errorf("the edit of %s %w", p.file.Name, err))
+	case !p.isGuess:
+		s.reject(renderingFails, fmt.Errorf("the edit of %s does not render: %w", p.file.Name, err))
 	}
+	return nil
+}
+
+// withNotes returns notes with those of a proposal added.
+func (s *search) withNotes(notes []string, p proposal) []string {
 	for _, note := range []string{p.note, s.noteOnScope(p.file)} {
-		if note != "" && !slices.Contains(next.notes, note) {
-			next.notes = append(next.notes, note)
+		if note != "" && !slices.Contains(notes, note) {
+			notes = append(slices.Clip(notes), note)
 		}
 	}
-	return next
+	return notes
 }
 
 func (s *search) noteOnScope(f *source.File) string {
@@ -271,13 +308,27 @@ func (s *search) render(ctx context.Context, in source.Input) (manifest.Renderin
 }
 
 func (s *search) mayEdit(f *source.File) bool {
-	return f.Scope == source.Own || f.Scope == source.Shared && s.Shared && !s.isIncomplete()
+	return f.Protected == "" && (f.Scope == source.Own || f.Scope == source.Shared && s.Shared && !s.isIncomplete())
+}
+
+// claim reports whether a file that the edit belongs in may change. If not, the first such file is
+// kept for the refusal.
+func (s *search) claim(f *source.File) bool {
+	if s.blocked == nil && !s.mayEdit(f) && (f.Protected != "" || f.UsedBy != nil) {
+		s.blocked = f
+	}
+	return s.mayEdit(f)
+}
+
+// ownValues returns the places at which the search may add Helm values.
+func (s *search) ownValues() []source.Location {
+	return slices.DeleteFunc(slices.Clone(s.Source.Helm.OwnValues), func(at source.Location) bool { return !s.claim(at.File) })
 }
 
 // isIncomplete reports whether the deployed release uses Helm values that are not available for the
 // rendering. Those unknown values may override shared files, and a new key may override the unknown
 // values. So the only safe edit is to change a value that the release itself already sets.
-func (s *search) isIncomplete() bool { return s.Source.Helm != nil && s.Source.Helm.Incomplete != "" }
+func (s *search) isIncomplete() bool { return !s.trustsRendering }
 
 // reject records why a proposal failed.
 func (s *search) reject(rank obstacle, reason error) {

@@ -2,6 +2,7 @@ package fix
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"iter"
 	"maps"
@@ -57,14 +58,20 @@ func (s *search) arrival(ctx context.Context, m *markers, candidates []int) (int
 		}
 		return s.arrival(ctx, m, candidates[len(candidates)/2:])
 	}
-	if got := rendering.Find(s.before.ID).CPU(m.section); got != nil {
-		for _, number := range []int64{got.MilliValue(), got.Value()} {
-			if i := int(number - firstMarker); slices.Contains(candidates, i) {
-				return i, true
-			}
-		}
+	i := s.markerIn(rendering, m.section)
+	return i, slices.Contains(candidates, i)
+}
+
+// markerIn returns the candidate whose marker the container has, or a negative number.
+func (s *search) markerIn(rendering manifest.Rendering, section manifest.Section) int {
+	got := rendering.Find(s.before.ID).CPU(section)
+	switch {
+	case got == nil:
+		return -1
+	case got.Value() >= firstMarker:
+		return int(got.Value() - firstMarker)
 	}
-	return 0, false
+	return int(got.MilliValue() - firstMarker)
 }
 
 func indices(n int) []int {
@@ -81,7 +88,6 @@ type span struct{ from, to int }
 func (s span) replace(text, with string) string { return text[:s.from] + with + text[s.to:] }
 
 var (
-	word = regexp.MustCompile(`[\w.+/-]+`)
 	// cpuKey matches the text that precedes a number. A match means that the number is probably a
 	// CPU quantity, or has a YAML anchor.
 	cpuKey = regexp.MustCompile(`(?i)cpu|core|limit|request|&`)
@@ -90,21 +96,36 @@ var (
 	genericKey = regexp.MustCompile(`(?i)value|max|^\W*$`)
 )
 
-// occurrences searches a text for quantities that equal the given value and may refer to CPU. It
+// numbers returns the words of a text that start like a number.
+func numbers(text string) iter.Seq[span] {
+	startsNumber := func(c byte) bool { return c == '.' || '0' <= c && c <= '9' }
+	inWord := func(c byte) bool {
+		return startsNumber(c) || 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || c == '_' || c == '+' || c == '/' || c == '-'
+	}
+	return func(yield func(span) bool) {
+		for from, to := 0, 0; from < len(text); from = to + 1 {
+			for to = from; to < len(text) && inWord(text[to]); {
+				to++
+			}
+			if startsNumber(text[from]) && !yield(span{from, to}) {
+				return
+			}
+		}
+	}
+}
+
+// occurrences searches a text for quantities that equal a given value and may refer to CPU. It
 // returns their positions. It searches the raw text rather than a YAML tree, so it also finds
 // quantities in inline patches, strings and env files.
-func occurrences(text string, value *resource.Quantity) []span {
-	const keyLength, nearby = 40, 200
+func occurrences(text string, values ...*resource.Quantity) []span {
+	const keyLength, nearby, longestLine = 40, 200, 4096
 	var all []span
-	if value == nil {
-		return nil
-	}
-	for _, match := range word.FindAllStringIndex(text, -1) {
-		at := span{match[0], match[1]}
-		if c := text[at.from]; c != '.' && (c < '0' || c > '9') || !manifest.Same(manifest.Quantity(text[at.from:at.to]), value) {
+	for at := range numbers(text) {
+		if q := manifest.Quantity(text[at.from:at.to]); q == nil || !slices.ContainsFunc(values, func(value *resource.Quantity) bool { return manifest.Same(q, value) }) {
 			continue
 		}
-		line := text[strings.LastIndexAny(text[:at.from], "\r\n")+1 : at.from]
+		line := text[max(0, at.from-longestLine):at.from]
+		line = line[strings.LastIndexAny(line, "\r\n")+1:]
 		key, around := line[max(0, len(line)-keyLength):], text[max(0, at.from-nearby):min(len(text), at.to+nearby)]
 		isCPU := text[at.to-1] == 'm' || cpuKey.MatchString(key) || genericKey.MatchString(key) && strings.Contains(strings.ToLower(around), "cpu")
 		if isCPU && !strings.HasPrefix(strings.TrimSpace(line), "#") {
@@ -128,24 +149,14 @@ func (p *place) String() string {
 // trace returns the place that sets the container's present limit or request, or nil. It searches
 // only the files that the given filter accepts.
 func (s *search) trace(ctx context.Context, from *state, section manifest.Section, include func(*source.File) bool) *place {
-	var places []*place
-	present := from.rendering.Find(s.before.ID).CPU(section)
-	for _, f := range s.Source.Files {
-		if include(f) {
-			text := from.changes.Text(f)
-			for _, at := range occurrences(text, present) {
-				places = append(places, &place{f, text, at})
-			}
+	if t := s.traced; t != nil && t.from == from {
+		if i := s.markerIn(t.rendering, section); 0 <= i && i < len(t.places) {
+			return t.places[i]
 		}
+		return nil
 	}
-	mark := func(candidates []int) source.Input {
-		marked := maps.Clone(from.changes)
-		for _, i := range slices.Backward(candidates) {
-			p := places[i]
-			marked[p.file] = p.replace(marked.Text(p.file), marker(i, p.text[p.from:p.to]))
-		}
-		return source.Input{Changes: marked}
-	}
+	places := s.placesOf(from, include, from.rendering.Find(s.before.ID).CPU(section))
+	mark := func(candidates []int) source.Input { return markPlaces(from, places, candidates) }
 	i, ok := s.arrival(ctx, &markers{section: section, mark: mark}, indices(len(places)))
 	if !ok {
 		return nil
@@ -153,15 +164,64 @@ func (s *search) trace(ctx context.Context, from *state, section manifest.Sectio
 	return places[i]
 }
 
+func isInput(f *source.File) bool { return f.Scope != source.ReadOnly }
+
+// traced is a rendering with a marker at each of the places.
+type traced struct {
+	from      *state
+	places    []*place
+	rendering manifest.Rendering
+}
+
+// traceAll traces several values with one rendering.
+func (p *planner) traceAll(ctx context.Context, from *state, values []*resource.Quantity) error {
+	places := p.placesOf(from, isInput, values...)
+	documents, err := p.Source.Render(ctx, markPlaces(from, places, indices(len(places))))
+	p.traced = &traced{from, places, manifest.Read(documents)}
+	return err
+}
+
+// placesOf returns the places that have one of the values.
+func (p *planner) placesOf(from *state, include func(*source.File) bool, values ...*resource.Quantity) []*place {
+	var places []*place
+	for _, f := range p.Source.Files {
+		if text := from.changes.Text(f); include(f) {
+			for _, at := range occurrences(text, values...) {
+				places = append(places, &place{f, text, at})
+			}
+		}
+	}
+	return places
+}
+
+// markPlaces sets the markers of the candidates, which must be in ascending order.
+func markPlaces(from *state, places []*place, candidates []int) source.Input {
+	marked := maps.Clone(from.changes)
+	var b strings.Builder
+	done := 0
+	for n, i := range candidates {
+		p := places[i]
+		b.WriteString(p.text[done:p.from] + marker(i, p.text[p.from:p.to]))
+		if done = p.to; n+1 == len(candidates) || places[candidates[n+1]].file != p.file {
+			marked[p.file], done = b.String()+p.text[done:], 0
+			b.Reset()
+		}
+	}
+	return source.Input{Changes: marked, Trial: true}
+}
+
 // scalarAt returns the path of the YAML scalar that contains a span of a text. The last result
 // reports whether the span covers the whole scalar. The node is nil if the text is not YAML.
 func scalarAt(text string, at span) (document int, path yamledit.Path, node *yaml.Node, whole bool) {
 	const sentinel = "7000170001m"
-	documents, _ := yamledit.Parse(at.replace(text, sentinel))
+	text = at.replace(text, sentinel)
+	parts := yamledit.Split(text)
+	first := max(0, slices.IndexFunc(parts, func(p yamledit.Part) bool { return at.from < p.To }))
+	documents, _ := parts[first].Parse(text)
 	for i, root := range documents {
 		yamledit.Walk(root, nil, func(p yamledit.Path, n *yaml.Node) {
 			if !whole && n.Kind == yaml.ScalarNode && strings.Contains(n.Value, sentinel) && (node == nil || n.Value == sentinel) {
-				document, path, node, whole = i, p, n, n.Value == sentinel
+				document, path, node, whole = first+i, p, n, n.Value == sentinel
 			}
 		})
 	}
@@ -177,12 +237,17 @@ func (s *search) replaceValue(ctx context.Context, from *state) iter.Seq[proposa
 		if from.rendering.Find(s.before.ID).CPU(section) == nil && !s.isIncomplete() {
 			section = manifest.Limits
 		}
-		at := s.trace(ctx, from, section, func(f *source.File) bool { return f.Scope != source.ReadOnly })
+		at := s.trace(ctx, from, section, isInput)
 		if at == nil {
 			return
 		}
 		if !s.mayEdit(at.file) {
-			if s.sharedPlace == nil {
+			switch {
+			case at.file.Protected != "" && at.file.InChart: // Any values file can override the default.
+			case at.file.Protected != "":
+				s.blocked, s.protectedPlace = at.file, at
+			case s.sharedPlace == nil:
+				s.claim(at.file)
 				s.sharedPlace = at
 			}
 			return
@@ -200,6 +265,9 @@ func (s *search) replaceValue(ctx context.Context, from *state) iter.Seq[proposa
 				if edited, err := yamledit.Set(text, document, path, spell(want.value)); err == nil {
 					return edited, nil
 				}
+			}
+			if text != at.text {
+				return "", errors.New("the value has moved")
 			}
 			// The quantity is part of a longer string, or the file is not YAML. Replace the raw
 			// text, and rely on the rendering to verify the edit.

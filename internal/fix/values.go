@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"iter"
 	"slices"
-	"strings"
 
 	"go.yaml.in/yaml/v3"
 
@@ -32,6 +31,10 @@ type valueKey struct {
 func (s *search) overrideValues(ctx context.Context, from *state) iter.Seq[proposal] {
 	const maxRounds, maxRejected = 3, 3
 	return func(yield func(proposal) bool) {
+		places := s.ownValues()
+		if len(places) == 0 {
+			return
+		}
 		text, err := s.Source.Helm.MergedValues(ctx, from.changes)
 		var documents []*yaml.Node
 		if err == nil {
@@ -57,8 +60,13 @@ func (s *search) overrideValues(ctx context.Context, from *state) iter.Seq[propo
 				if !ok {
 					break
 				}
-				if arrived = true; !yield(s.setValue(keys[k], from)) {
-					return
+				arrived = true
+				for _, at := range places {
+					p := s.setValue(at, keys[k], from)
+					p.isTraced = group == 0 && k < len(present)
+					if p.hidesTraced = group == 0 && !p.isTraced && candidates[0] < len(present); !yield(p) {
+						return
+					}
 				}
 				candidates = slices.DeleteFunc(candidates, func(other int) bool {
 					return other == k || slices.Contains(m.rejected, other) || keys[other].isBlock && keys[k].isBlock && slices.Equal(keys[other].path, keys[k].path)
@@ -70,7 +78,7 @@ func (s *search) overrideValues(ctx context.Context, from *state) iter.Seq[propo
 			// Also try the keys whose markers were rejected. A template that enforces a maximum, or
 			// requires a complete block, may reject a marker but accept the real edit.
 			for _, k := range m.rejected[:min(len(m.rejected), maxRejected)] {
-				p := s.setValue(keys[k], from)
+				p := s.setValue(places[0], keys[k], from)
 				if p.isGuess = k >= len(present); !yield(p) {
 					return
 				}
@@ -118,9 +126,8 @@ func addMarker(to, from *yaml.Node, marker string) {
 }
 
 // setValue proposes to set a key in the environment's values.
-func (s *search) setValue(key valueKey, from *state) proposal {
-	at := *s.Source.Helm.OwnValues
-	at.Path = slices.Concat(at.Path, key.path)
+func (s *search) setValue(values source.Location, key valueKey, from *state) proposal {
+	at := values.Below(key.path)
 	if key.isBlock {
 		return s.setResources(at, s.pending(from))
 	}
@@ -158,7 +165,7 @@ func (s *search) presentKeys(text string, root *yaml.Node, from *state, want set
 			// could appear only if the template mixes up limits and requests.
 		case whole && len(keys) == len(path):
 			all = append(all, valueKey{path: path})
-		case !s.setByUser(from, keys):
+		case !s.Source.Helm.SetByUser(from.changes, keys):
 			// Copy only the chart's own defaults. A list from another values file may contain
 			// secrets.
 			all = append(all, valueKey{path: keys, within: func(quantity *yaml.Node) *yaml.Node {
@@ -174,25 +181,4 @@ func (s *search) presentKeys(text string, root *yaml.Node, from *state, want set
 		}
 	}
 	return all
-}
-
-// setByUser reports whether a key is set outside of the chart.
-func (s *search) setByUser(from *state, key yamledit.Path) bool {
-	// A --set flag has several syntaxes for a path, so any mention of the last key counts.
-	if slices.ContainsFunc(s.Source.Helm.Overrides, func(flag string) bool { return strings.Contains(flag, key.Last()) }) {
-		return true
-	}
-	own := s.Source.Helm.OwnValues
-	for _, f := range s.Source.Files {
-		if f.InChart && f != own.File {
-			continue
-		}
-		documents, _ := yamledit.Parse(from.changes.Text(f)) // The rendering has succeeded, so the values are valid.
-		for _, root := range documents {
-			if key.In(root) != nil || f == own.File && key.In(own.Path.In(root)) != nil {
-				return true
-			}
-		}
-	}
-	return false
 }

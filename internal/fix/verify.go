@@ -42,8 +42,13 @@ func (s *search) verify(ctx context.Context, next *state) (*solution, error) {
 	}
 	found := &solution{state: next}
 	for _, f := range d.Fields {
-		if f.Removed {
+		switch {
+		case f.Removed:
 			return nil, fmt.Errorf("would remove %s", f.Field)
+		case f.LosesSettings():
+			return nil, fmt.Errorf("would remove or replace settings in %s", f.Field)
+		case manifest.IsMemory(f.Path):
+			return nil, fmt.Errorf("would also change %s", f.Field)
 		}
 		found.fields = append(found.fields, f.Field)
 	}
@@ -65,20 +70,15 @@ func (s *search) verify(ctx context.Context, next *state) (*solution, error) {
 // has advanced in the edited rendering, it has therefore advanced in the unchanged rendering too.
 func (s *search) stableDifference(ctx context.Context, next *state) (manifest.Difference, error) {
 	d := manifest.Compare(s.current.rendering, next.rendering)
-	dropUnstable := func() {
-		d.Objects = slices.DeleteFunc(d.Objects, func(id manifest.ObjectID) bool { return slices.Contains(s.unstable.Objects, id) })
-		d.Fields = slices.DeleteFunc(d.Fields, func(f manifest.FieldChange) bool { return slices.Contains(s.unstable.Fields, f) })
-	}
-	if dropUnstable(); len(d.Objects)+len(d.Fields) == 0 {
-		return d, nil
+	if rest := d.Without(s.unstable); len(rest.Objects)+len(rest.Fields) == 0 {
+		return rest, nil
 	}
 	again, err := s.render(ctx, source.Input{Changes: s.current.changes})
 	if err != nil {
 		return d, err
 	}
 	s.unstable = manifest.Compare(s.current.rendering, again)
-	dropUnstable()
-	return d, nil
+	return d.Without(s.unstable), nil
 }
 
 // checkOther checks an edit's side effect on another container. It returns an error unless the same

@@ -39,39 +39,67 @@ func (f Field) String() string { return f.Path + " of " + f.Object.String() }
 type FieldChange struct {
 	Field
 	Removed bool
+	// lost identifies the settings that have disappeared from the field's text. They may be secret.
+	lost []string
+}
+
+// LosesSettings reports whether a setting has disappeared from the field's text, such as a key of
+// a configuration file or a command-line flag.
+func (f FieldChange) LosesSettings() bool { return len(f.lost) > 0 }
+
+// Without returns the difference without the objects, fields and settings of another difference.
+// Both must start from the same rendering.
+func (d Difference) Without(noise Difference) Difference {
+	rest := Difference{Containers: d.Containers}
+	rest.Objects = slices.DeleteFunc(slices.Clone(d.Objects), func(id ObjectID) bool { return slices.Contains(noise.Objects, id) })
+	for _, f := range d.Fields {
+		if i := slices.IndexFunc(noise.Fields, func(n FieldChange) bool { return n.Field == f.Field && n.Removed == f.Removed }); i >= 0 {
+			if f.lost = missingFrom(noise.Fields[i].lost, f.lost); !f.LosesSettings() {
+				continue
+			}
+		}
+		rest.Fields = append(rest.Fields, f)
+	}
+	return rest
 }
 
 // Compare returns the difference between two renderings.
 func Compare(before, after Rendering) Difference {
 	var d Difference
-	unpaired := slices.Clone(after)
-	pairs := map[*Object]*Object{}
+	pairs, paired := map[*Object]*Object{}, map[*Object]bool{}
 	// Pair objects by ID first. Then pair the rest by kind, because names can be random or contain
 	// a hash.
-	for _, matches := range []func(a, b *Object) bool{
-		func(a, b *Object) bool { return a.ObjectID == b.ObjectID },
-		func(a, b *Object) bool { return a.Kind == b.Kind },
+	for _, key := range []func(*Object) ObjectID{
+		func(o *Object) ObjectID { return o.ObjectID },
+		func(o *Object) ObjectID { return ObjectID{Kind: o.Kind} },
 	} {
-		for _, a := range before {
-			if pairs[a] != nil {
-				continue
+		waiting := map[ObjectID][]*Object{}
+		for _, b := range after {
+			if !paired[b] {
+				waiting[key(b)] = append(waiting[key(b)], b)
 			}
-			if i := slices.IndexFunc(unpaired, func(b *Object) bool { return matches(a, b) }); i >= 0 {
-				pairs[a] = unpaired[i]
-				unpaired = slices.Delete(unpaired, i, i+1)
+		}
+		for _, a := range before {
+			if queue := waiting[key(a)]; pairs[a] == nil && len(queue) > 0 {
+				pairs[a], paired[queue[0]], waiting[key(a)] = queue[0], true, queue[1:]
 			}
 		}
 	}
 	for _, a := range before {
 		d.compareObjects(a, pairs[a])
 	}
-	for _, b := range unpaired {
-		d.Objects = append(d.Objects, b.ObjectID)
+	for _, b := range after {
+		if !paired[b] {
+			d.Objects = append(d.Objects, b.ObjectID)
+		}
 	}
 	return d
 }
 
 func (d *Difference) compareObjects(a, b *Object) {
+	if b != nil && a.Root == b.Root {
+		return
+	}
 	// If the object's name differs, ignore the container names. The containers of a Helm test pod
 	// can have the pod's random name.
 	if b == nil || !slices.EqualFunc(a.Containers, b.Containers, func(x, y *Container) bool { return x.Container == y.Container || a.Name != b.Name }) {
@@ -83,10 +111,14 @@ func (d *Difference) compareObjects(a, b *Object) {
 			d.Containers = append(d.Containers, ContainerChange{c, b.Containers[i]})
 		}
 	}
-	was, is := a.otherFields(), b.otherFields()
+	was, is := a.otherFields(a.Name != b.Name), b.otherFields(a.Name != b.Name)
 	for _, path := range changedKeys(was, is, func(x, y string) bool { return x == y }) {
-		_, remains := is[path]
-		d.Fields = append(d.Fields, FieldChange{Field{a.ObjectID, path}, !remains})
+		text, remains := is[path]
+		change := FieldChange{Field: Field{a.ObjectID, path}, Removed: !remains}
+		if remains {
+			change.lost = lostSettings(a.decoded(path, was[path]), a.decoded(path, text))
+		}
+		d.Fields = append(d.Fields, change)
 	}
 }
 
@@ -97,7 +129,7 @@ func (c ContainerChange) OtherResources() []string {
 }
 
 func changedResources(a, b *Container) []string {
-	return changedKeys(fields(a.Resources), fields(b.Resources), func(x, y string) bool {
+	return changedKeys(fields(a.Resources, false), fields(b.Resources, false), func(x, y string) bool {
 		return x == y || Quantity(x) != nil && Same(Quantity(x), Quantity(y))
 	})
 }
@@ -114,20 +146,25 @@ func changedKeys(a, b map[string]string, same func(x, y string) bool) []string {
 }
 
 // otherFields returns all fields except for the resources of containers.
-func (o *Object) otherFields() map[string]string {
-	all := fields(o.Root)
+func (o *Object) otherFields(byIndex bool) map[string]string {
+	all := fields(o.Root, byIndex)
 	for _, c := range o.Containers {
-		for path := range fields(c.Resources) {
-			delete(all, fmt.Sprintf("%s[%s].resources.%s", c.Path.LeadingKeys(), c.Container, path))
+		container := c.Path.String()
+		if !byIndex && !c.IsPod() {
+			container = fmt.Sprintf("%s[%s]", c.Path.LeadingKeys(), c.Container)
+		}
+		for path := range fields(c.Resources, byIndex) {
+			delete(all, container+".resources."+path)
 		}
 	}
 	return all
 }
 
 // fields returns the scalars below a node by their paths. It treats null as absent, as Kubernetes
-// does. A list item is identified by its name if it has one, so that inserting an item does not
-// change the paths of the other items.
-func fields(root *yaml.Node) map[string]string {
+// does. Unless byIndex is set, a list item is identified by its name if it has one, so that
+// inserting an item does not change the paths of the other items. For the same reason, a list of
+// scalars counts as one text.
+func fields(root *yaml.Node, byIndex bool) map[string]string {
 	all := map[string]string{}
 	var visit func(*yaml.Node, string)
 	visit = func(n *yaml.Node, path string) {
@@ -137,14 +174,22 @@ func fields(root *yaml.Node) map[string]string {
 		for key, value := range yamledit.Entries(n) {
 			visit(value, path+"."+key)
 		}
+		var scalars []string
 		used := map[string]bool{"": true}
 		for i, item := range yamledit.Items(n) {
+			if item.Kind == yaml.ScalarNode {
+				scalars = append(scalars, item.Value+"\n")
+				continue
+			}
 			name := yamledit.Text(item, "name")
-			if used[name] {
+			if used[name] || byIndex {
 				name = strconv.Itoa(i)
 			}
 			used[name] = true
 			visit(item, path+"["+name+"]")
+		}
+		if len(scalars) > 0 {
+			all[strings.TrimPrefix(path, ".")] = strings.Join(scalars, "")
 		}
 	}
 	visit(root, "")

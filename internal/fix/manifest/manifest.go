@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/fix/yamledit"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 )
 
 // ObjectID identifies an object. Namespace is empty if the manifest has none.
@@ -18,13 +19,22 @@ type ObjectID struct{ Kind, Namespace, Name string }
 // String returns the form that kubectl prints, such as deployment/web.
 func (id ObjectID) String() string { return strings.ToLower(id.Kind) + "/" + id.Name }
 
-// ID identifies a container of a workload.
+// ID identifies a container of a workload. The empty container name stands for the pod-level
+// resources.
 type ID struct {
 	ObjectID
 	Container string
 }
 
-func (id ID) String() string { return id.ObjectID.String() + " (container " + id.Container + ")" }
+// IsPod reports whether the ID stands for the pod-level resources.
+func (id ID) IsPod() bool { return id.Container == "" }
+
+func (id ID) String() string {
+	if id.IsPod() {
+		return id.ObjectID.String() + " " + limit.WholePod
+	}
+	return id.ObjectID.String() + " (container " + id.Container + ")"
+}
 
 // Rendering is the output of Helm or Kustomize, or the content of plain manifests.
 type Rendering []*Object
@@ -33,7 +43,8 @@ type Rendering []*Object
 type Object struct {
 	ObjectID
 	Root *yaml.Node
-	// Containers lists the init containers first, and then the regular containers.
+	// Containers lists the init containers first, and then the regular containers. If the pod has
+	// pod-level resources, they are the last item.
 	Containers []*Container
 	podSpec    *yaml.Node
 }
@@ -88,8 +99,13 @@ func readObject(kind string, root *yaml.Node) *Object {
 			c := &Container{ID: ID{o.ObjectID, yamledit.Text(n, "name")}, Object: o, Path: path.Key(list).Index(i), Resources: yamledit.Get(n, "resources")}
 			c.Init = list == "initContainers"
 			c.Sidecar = c.Init && yamledit.Text(n, "restartPolicy") == string(corev1.ContainerRestartPolicyAlways)
-			o.Containers = append(o.Containers, c)
+			if !c.IsPod() {
+				o.Containers = append(o.Containers, c)
+			}
 		}
+	}
+	if resources := yamledit.Get(o.podSpec, "resources"); len(o.Containers) > 0 && len(fields(resources, false)) > 0 {
+		o.Containers = append(o.Containers, &Container{ID: ID{ObjectID: o.ObjectID}, Object: o, Path: path, Resources: resources})
 	}
 	return o
 }
@@ -105,9 +121,11 @@ func (r Rendering) Containers() []*Container {
 
 // Find returns a container, or nil.
 func (r Rendering) Find(id ID) *Container {
-	for _, c := range r.Containers() {
-		if c.ID == id {
-			return c
+	for _, o := range r {
+		for _, c := range o.Containers {
+			if c.ID == id {
+				return c
+			}
 		}
 	}
 	return nil
@@ -154,17 +172,17 @@ func Same(a, b *resource.Quantity) bool {
 // PodSpec returns the parts of the pod template that affect resources.
 func (o *Object) PodSpec() *corev1.PodSpec {
 	spec := &corev1.PodSpec{PriorityClassName: yamledit.Text(o.podSpec, "priorityClassName")}
-	if r := requirements(yamledit.Get(o.podSpec, "resources")); len(r.Limits)+len(r.Requests) > 0 {
-		spec.Resources = &r
-	}
 	for _, c := range o.Containers {
 		container := corev1.Container{Name: c.Container, Resources: requirements(c.Resources)}
 		if c.Sidecar {
 			container.RestartPolicy = new(corev1.ContainerRestartPolicyAlways)
 		}
-		if c.Init {
+		switch {
+		case c.IsPod():
+			spec.Resources = &container.Resources
+		case c.Init:
 			spec.InitContainers = append(spec.InitContainers, container)
-		} else {
+		default:
 			spec.Containers = append(spec.Containers, container)
 		}
 	}

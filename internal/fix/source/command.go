@@ -68,6 +68,11 @@ func (c command) with(name, value string) command {
 	return c
 }
 
+// withFile returns the Helm command with the content of a file as the value of a key.
+func (c command) withFile(key, path string) command {
+	return c.with("--set-file", key+"="+strings.NewReplacer(`\`, `\\`, ",", `\,`).Replace(path))
+}
+
 // without returns the command without the named flags.
 func (c command) without(names ...string) command {
 	c.flags = slices.DeleteFunc(slices.Clone(c.flags), func(f flag) bool { return slices.Contains(names, f.name) })

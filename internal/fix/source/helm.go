@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -18,28 +19,23 @@ import (
 
 // Helm holds the fields of a Source that apply only to Helm charts.
 type Helm struct {
-	// OwnValues is the location of the environment's own values. It is nil if there is no file to
-	// which values can be added.
-	OwnValues *Location
+	// OwnValues lists the places at which the environment's own values can be added, the best one
+	// first.
+	OwnValues []Location
 	// Incomplete describes the values that the deployed release uses but that are not available for
 	// the rendering. It is empty if all values are available.
 	Incomplete string
 	// Overrides are the assignments of --set and similar flags, which take precedence over all files.
 	Overrides []string
 
-	source  *Source
-	command command
-	chart   string // the directory of the chart's copy
-	// inline reports that OwnValues is part of a HelmRelease or an Application, not a values file.
-	inline        bool
+	source      *Source
+	command     command
+	chart       string // the directory of the chart's copy
+	valuesFiles []*File
+	// release is nil unless the values come from a HelmRelease or an Application.
+	release       *releaseStep
+	releaseValues []*yaml.Node
 	canSkipSchema bool
-}
-
-// Location is a place in a file.
-type Location struct {
-	File     *File
-	Document int
-	Path     yamledit.Path
 }
 
 const (
@@ -73,58 +69,18 @@ func (s *Source) openHelmCommand(ctx context.Context, args []string) error {
 	}
 	h := s.Helm
 	h.command = h.command.without("--values")
-	var own *File
 	for _, list := range c.values("--values") {
 		for name := range strings.SplitSeq(list, ",") {
-			f, err := h.addValuesFile(ctx, name)
-			if err != nil {
-				return err
+			if !strings.Contains(name, "://") {
+				s.noteRepository(name)
 			}
-			own = cmp.Or(f, own)
-		}
-	}
-	if own == nil && c.values("--values") == nil {
-		if i := slices.IndexFunc(s.Files, func(f *File) bool {
-			return f.Scope == Shared && s.copy.path(f.Path) == filepath.Join(h.chart, "values.yaml")
-		}); i >= 0 {
-			own = s.Files[i]
-		}
-	}
-	if own != nil {
-		own.Scope, h.OwnValues = Own, &Location{File: own}
-		// Helm 4 merges all documents of a values file, and the last document takes precedence.
-		documents, _ := yamledit.Parse(own.Text) // Helm itself reports an invalid file.
-		for i, root := range documents {
-			if !yamledit.IsNull(root) {
-				h.OwnValues.Document = i
+			if err := h.addValuesFile(ctx, name); err != nil {
+				return err
 			}
 		}
 	}
 	return nil
 }
-
-// addValuesFile copies a values file and adds it to the command. It returns nil for a URL.
-func (h *Helm) addValuesFile(ctx context.Context, name string) (*File, error) {
-	if strings.Contains(name, "://") {
-		h.command = h.command.with("--values", name)
-		return nil, nil
-	}
-	if info, err := os.Stat(name); name == "-" || err == nil && !info.Mode().IsRegular() {
-		return nil, fmt.Errorf("the values in %s must be in a regular file, because they are read several times", name)
-	}
-	path, err := realPath(name)
-	if err == nil {
-		_, err = h.source.copy.add(ctx, path)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("reading the values file %s: %w", name, err)
-	}
-	// Helm reads the value of --values as CSV, and the path of the copy may contain commas.
-	h.command = h.command.with("--values", csvField(h.source.copy.path(path)))
-	return h.source.addFile(path, Shared)
-}
-
-func csvField(s string) string { return `"` + strings.ReplaceAll(s, `"`, `""`) + `"` }
 
 // openChart copies, unpacks or downloads the chart, which is the last word of the command.
 func (s *Source) openChart(ctx context.Context, c command) error {
@@ -156,6 +112,9 @@ func (s *Source) openChart(ctx context.Context, c command) error {
 	case isFile(path):
 		err = h.unpackChart(path, reference)
 	default:
+		if s.spec.Chart == "" {
+			s.noteRepository(reference)
+		}
 		err = h.copyChart(ctx, path, c.values("--dependency-update") != nil)
 	}
 	if err != nil {
@@ -210,7 +169,7 @@ func (h *Helm) copyChart(ctx context.Context, dir string, withDependencies bool)
 	if err != nil {
 		return err
 	}
-	files, err := h.source.copy.add(ctx, dir)
+	files, err := h.source.copy.add(ctx, dir, helmIgnore(dir))
 	if err != nil {
 		return err
 	}
@@ -249,18 +208,39 @@ func (h *Helm) addChartFile(path string) (*File, error) {
 }
 
 func (h *Helm) render(ctx context.Context, in Input) ([]*yaml.Node, error) {
-	return h.run(ctx, h.command, in)
+	documents, err := h.run(ctx, h.command, in)
+	if h.release == nil {
+		return documents, err
+	}
+	if isFirst := len(in.Changes) == 0 && !in.Trial; err != nil && isFirst {
+		if !h.release.usesPlaceholders && slices.ContainsFunc(h.release.singleValues, func(v singleValue) bool { return v.text == nil }) {
+			h.release.usesPlaceholders = true
+			return h.render(ctx, in)
+		}
+		return nil, fmt.Errorf("%w\nIf the chart needs APIs of the cluster, add --api-versions. If it needs values that are not in the checkout, %s", err, helmForm)
+	}
+	if err != nil {
+		return nil, err
+	}
+	r, err := h.release.current(ctx, in)
+	for i := 0; err == nil && i < len(r.postRenderers); i++ {
+		documents, err = h.source.postRender(ctx, documents, r.postRenderers[i])
+	}
+	return documents, err
 }
 
+// typedValue matches the values that Helm's --set does not read as strings.
+var typedValue = regexp.MustCompile(`^(true|false|null|\d{1,9})$`)
+
 func (h *Helm) run(ctx context.Context, c command, in Input) ([]*yaml.Node, error) {
-	var inline *yaml.Node
-	if h.inline {
+	r := &release{}
+	if h.release != nil {
 		var err error
-		if inline, err = h.inlineValues(in.Changes); err != nil {
+		if r, err = h.release.current(ctx, in); err != nil {
 			return nil, err
 		}
 	}
-	for i, values := range []*yaml.Node{inline, in.Values} {
+	for i, values := range append(slices.Clip(r.values), in.Values) {
 		if yamledit.IsNull(values) {
 			continue
 		}
@@ -274,10 +254,25 @@ func (h *Helm) run(ctx context.Context, c command, in Input) ([]*yaml.Node, erro
 		}
 		c = c.with("--values", csvField(path))
 	}
+	for i, v := range r.singleValues {
+		switch {
+		case v.text == nil && h.release.usesPlaceholders:
+			c = c.with("--set", v.key+"=placeholder")
+		case v.text == nil:
+		case typedValue.MatchString(*v.text):
+			c = c.with("--set", v.key+"="+*v.text)
+		default: // Other users of the machine could read a secret in an argument.
+			path, err := h.source.copy.write(fmt.Sprintf("value-%d", i), *v.text)
+			if err != nil {
+				return nil, err
+			}
+			c = c.withFile(v.key, path)
+		}
+	}
 	if in.Trial && h.canSkipSchema {
 		c = c.with("--skip-schema-validation", "true")
 	}
-	return h.source.runRenderer(ctx, in.Changes, c.program, c.args()...)
+	return h.source.runRenderer(ctx, in, c)
 }
 
 // MergedValues returns, as YAML, the values that the templates receive, including the values of all

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
@@ -29,14 +30,24 @@ func kustomizationIn(dir string) string {
 	return ""
 }
 
-func (s *Source) openKustomizeDirectory(ctx context.Context, dir string) error {
-	c := command{program: "kubectl", words: []string{"kustomize"}}
+// installedKustomize returns the command that renders a directory if the user gives no command.
+func installedKustomize() command {
 	if _, err := exec.LookPath("kubectl"); err != nil {
 		if _, err := exec.LookPath("kustomize"); err == nil {
-			c = command{program: "kustomize", words: []string{"build"}}
+			return command{program: "kustomize", words: []string{"build"}}
 		}
 	}
-	return s.openKustomize(ctx, c, dir)
+	return command{program: "kubectl", words: []string{"kustomize"}}
+}
+
+// NameInPatches returns the name that an object has for the patches of the rendered directory.
+// Kustomize applies these patches before it adds the directory's prefix and suffix.
+func (s *Source) NameInPatches(name string) string {
+	if s.Kustomization == nil {
+		return name
+	}
+	root := s.Node(Location{File: s.Kustomization}, nil)
+	return strings.TrimSuffix(strings.TrimPrefix(name, yamledit.Text(root, "namePrefix")), yamledit.Text(root, "nameSuffix"))
 }
 
 func (s *Source) openKustomizeCommand(ctx context.Context, args []string, subcommand string) error {
@@ -53,7 +64,9 @@ func (s *Source) openKustomizeCommand(ctx context.Context, args []string, subcom
 	case len(c.words) > 2:
 		return fmt.Errorf("%s %s takes one directory, not %q", c.program, subcommand, c.words[1:])
 	}
-	dir, err := realPath(filepath.Join(append([]string{""}, c.words[1:]...)...))
+	given := filepath.Join(append([]string{""}, c.words[1:]...)...)
+	s.noteRepository(given)
+	dir, err := realPath(given)
 	if err != nil {
 		return fmt.Errorf("the Kustomize directory must be local: %w", err)
 	}
@@ -71,7 +84,7 @@ func (s *Source) openKustomize(ctx context.Context, c command, dir string) (err 
 	}
 	c.words = append(c.words, s.copy.path(dir))
 	s.render = func(ctx context.Context, in Input) ([]*yaml.Node, error) {
-		documents, err := s.runRenderer(ctx, in.Changes, c.program, c.args()...)
+		documents, err := s.runRenderer(ctx, in, c)
 		if err != nil && len(c.flags) == 0 && (strings.Contains(err.Error(), "--enable-") || strings.Contains(err.Error(), "security; file")) {
 			err = fmt.Errorf("%w\nTo render with flags, pass the whole command: -- kubectl kustomize FLAGS %s", err, displayName(dir))
 		}
@@ -105,7 +118,7 @@ func (k kustomizeReader) readDirectory(ctx context.Context, dir string) (*File, 
 				return nil, err
 			}
 		}
-		if err := k.readReferences(ctx, dir, root); err != nil {
+		if err := k.readReferences(ctx, dir, root, false); err != nil {
 			return nil, err
 		}
 	}
@@ -117,7 +130,7 @@ func (k kustomizeReader) readCharts(ctx context.Context, home string, kustomizat
 	for _, chart := range yamledit.Items(yamledit.Get(kustomization, "helmCharts")) {
 		name := yamledit.Text(chart, "name")
 		for _, dir := range []string{name, name + "-" + yamledit.Text(chart, "version")} {
-			if _, err := k.copy.add(ctx, filepath.Join(home, dir)); err != nil && !errors.Is(err, os.ErrNotExist) {
+			if _, err := k.copy.add(ctx, filepath.Join(home, dir), nil); err != nil && !errors.Is(err, os.ErrNotExist) {
 				return err
 			}
 		}
@@ -126,33 +139,53 @@ func (k kustomizeReader) readCharts(ctx context.Context, home string, kustomizat
 }
 
 func (k kustomizeReader) readFile(ctx context.Context, path string) (*File, error) {
-	if _, err := k.copy.add(ctx, path); err != nil {
-		return nil, err
-	}
-	path, err := filepath.EvalSymlinks(path)
+	resolved, err := filepath.EvalSymlinks(path)
 	if err != nil {
 		return nil, err
 	}
-	if isInside(path, k.top) {
-		return k.addFile(path, Own)
+	scope := Shared
+	if isInside(resolved, k.top) {
+		scope = Own
 	}
-	return k.addFile(path, Shared)
+	f, err := k.addFile(resolved, scope)
+	if err == nil {
+		_, err = k.copy.add(ctx, path, nil)
+	}
+	return f, err
 }
 
-func (k kustomizeReader) readReferences(ctx context.Context, dir string, root *yaml.Node) error {
+// readReferences copies the files that a kustomization or the configuration of a plugin refers to.
+func (k kustomizeReader) readReferences(ctx context.Context, dir string, root *yaml.Node, inPlugin bool) error {
 	var errs []error
-	yamledit.Walk(root, nil, func(_ yamledit.Path, n *yaml.Node) {
+	yamledit.Walk(root, nil, func(at yamledit.Path, n *yaml.Node) {
+		isPlugin := len(at) > 0 && slices.Contains([]string{"generators", "transformers", "validators"}, at[0].Key)
+		if at.Last() == functionAnnotation { // It may name an executable and its arguments.
+			errs = append(errs, k.readReferences(ctx, dir, yamledit.Structure(n.Value), true))
+		}
 		_, afterKey, _ := strings.Cut(n.Value, "=") // Generators accept key=path.
 		for _, name := range []string{n.Value, afterKey} {
-			if name != "" && !filepath.IsAbs(name) {
-				errs = append(errs, k.readReference(ctx, dir, filepath.Join(dir, name)))
+			if name == "" || filepath.IsAbs(name) {
+				continue
+			}
+			path := filepath.Join(dir, name)
+			errs = append(errs, k.readReference(ctx, dir, path, isPlugin))
+			if inPlugin && !isInside(dir, path) { // A plugin may also read directories and patterns.
+				matches, _ := filepath.Glob(path)
+				for _, match := range matches {
+					if kustomizationIn(match) == "" && (isFile(match) || !isInside(dir, match)) && strings.ContainsAny(name, "/.") {
+						_, err := k.copy.add(ctx, match, nil)
+						errs = append(errs, err)
+					}
+				}
 			}
 		}
 	})
 	return errors.Join(errs...)
 }
 
-func (k kustomizeReader) readReference(ctx context.Context, dir, path string) error {
+const functionAnnotation = "config.kubernetes.io/function"
+
+func (k kustomizeReader) readReference(ctx context.Context, dir, path string, isPlugin bool) error {
 	if kustomizationIn(path) != "" {
 		path, err := k.copy.link(path)
 		if err == nil && !k.visited[path] {
@@ -165,14 +198,16 @@ func (k kustomizeReader) readReference(ctx context.Context, dir, path string) er
 	}
 	k.visited[path] = true
 	f, err := k.readFile(ctx, path)
-	if err != nil || !strings.Contains(f.Text, "builtin") {
+	if err != nil || !isPlugin && !strings.Contains(f.Text, "builtin") && !strings.Contains(f.Text, functionAnnotation) {
 		return err
 	}
-	// The configuration of a built-in transformer or generator refers to more files.
-	documents, _ := yamledit.Parse(f.Text) // Kustomize itself reports an invalid file.
-	for _, root := range documents {
-		if yamledit.Text(root, "apiVersion") == "builtin" {
-			err = errors.Join(err, k.readReferences(ctx, dir, root))
+	// The configuration of a transformer or a generator refers to more files.
+	for _, root := range k.Documents(f, nil) {
+		isBuiltin := yamledit.Text(root, "apiVersion") == "builtin"
+		if isPlugin || isBuiltin || yamledit.Get(root, "metadata", "annotations", functionAnnotation) != nil {
+			for _, base := range slices.Compact([]string{dir, filepath.Dir(path)}) {
+				err = errors.Join(err, k.readReferences(ctx, base, root, !isBuiltin))
+			}
 		}
 	}
 	return err

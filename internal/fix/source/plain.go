@@ -2,6 +2,7 @@ package source
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io/fs"
 	"path/filepath"
@@ -9,8 +10,6 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
-
-	"github.com/kernel-gossip/kernel-gossip/internal/fix/yamledit"
 )
 
 // openPlain reads a file, or all manifests below a directory. Plain manifests are rendered by
@@ -20,9 +19,9 @@ func (s *Source) openPlain(path string) error {
 	if err != nil {
 		return err
 	}
-	parsed := map[*File][]*yaml.Node{}
 	for _, p := range paths {
 		switch dir := displayName(filepath.Dir(p)); {
+		case s.spec.Chart != "": // Only the file of the release counts.
 		case filepath.Base(p) == "Chart.yaml":
 			return fmt.Errorf("%s is a Helm chart; pass the command that renders it: -- helm template RELEASE ./%[1]s -f VALUES", dir)
 		case slices.Contains(kustomizationNames(), filepath.Base(p)):
@@ -30,31 +29,53 @@ func (s *Source) openPlain(path string) error {
 		}
 	}
 	for _, p := range paths {
-		f, err := s.addFile(p, Own)
-		if err != nil {
+		scope := Own
+		if !isInside(p, path) { // A link leads out of the directory.
+			scope = Shared
+		}
+		f, err := s.addFile(p, scope)
+		if err == nil {
+			if _, err = s.parseFile(f, nil); err != nil {
+				err = fmt.Errorf("%s: %w", f.Name, err)
+			}
+		} else if !errors.Is(err, errTooLarge) {
 			return err
 		}
-		if parsed[f], err = yamledit.Parse(f.Text); err != nil {
-			if len(paths) == 1 {
-				return fmt.Errorf("%s: %w", f.Name, err)
-			}
-			s.Warnings = append(s.Warnings, fmt.Sprintf("%s was skipped because it is not valid YAML: %v.", f.Name, err))
+		switch {
+		case err != nil && len(paths) == 1:
+			return fmt.Errorf("%w%s", err, adviceOnTemplate(p))
+		case err != nil && s.spec.Chart == "":
+			s.Warnings = append(s.Warnings, fmt.Sprintf("Skipped %v.", err))
 		}
 	}
+	files := slices.Clone(s.Files)
 	s.render = func(_ context.Context, in Input) ([]*yaml.Node, error) {
 		var all []*yaml.Node
-		for _, f := range s.Files {
-			documents := parsed[f]
-			if text, changed := in.Changes[f]; changed {
-				if documents, err = yamledit.Parse(text); err != nil {
-					return nil, fmt.Errorf("%s: %w", f.Name, err)
-				}
+		for _, f := range files {
+			documents, err := s.parseFile(f, in.Changes)
+			if _, changed := in.Changes[f]; changed && err != nil {
+				return nil, fmt.Errorf("%s: %w", f.Name, err)
 			}
 			all = append(all, documents...)
 		}
 		return all, nil
 	}
 	return nil
+}
+
+// adviceOnTemplate returns a line of advice if a file that is not YAML belongs to an unsupported tool.
+func adviceOnTemplate(path string) string {
+	switch name := filepath.Base(path); {
+	case strings.HasPrefix(name, "helmfile"), strings.HasSuffix(name, ".gotmpl"):
+		return "\n" + helmfileAdvice
+	case strings.HasSuffix(name, "sonnet"):
+		return "\nJsonnet is not supported."
+	}
+	return ""
+}
+
+func hasManifestExtension(path string) bool {
+	return slices.Contains([]string{".yaml", ".yml", ".json"}, strings.ToLower(filepath.Ext(path)))
 }
 
 // manifestsAt returns the real path of the given file. For a directory, it returns the real paths
@@ -68,7 +89,7 @@ func manifestsAt(root string) ([]string, error) {
 		case entry.IsDir() && path != root && strings.HasPrefix(entry.Name(), "."):
 			return filepath.SkipDir
 		case !isFile(path):
-		case path == root, entry.Name() == "Kustomization", slices.Contains([]string{".yaml", ".yml", ".json"}, strings.ToLower(filepath.Ext(path))):
+		case path == root, entry.Name() == "Kustomization", hasManifestExtension(path):
 			path, err = filepath.EvalSymlinks(path)
 			all = append(all, path)
 		}

@@ -4,16 +4,14 @@
 package source
 
 import (
-	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"go.yaml.in/yaml/v3"
 
@@ -27,12 +25,19 @@ type Spec struct {
 	// Command is a command line with its arguments. The command is "helm template", "kustomize
 	// build" or "kubectl kustomize".
 	Command []string
-	// Chart is the chart of the HelmRelease or Application at Path.
+	// Chart is the chart of the HelmRelease or Application that Path or Command yields.
 	Chart string
-	// Release selects one of several HelmReleases or Applications at Path.
+	// Release selects one of several HelmReleases or Applications.
 	Release string
 	// Namespace is the default namespace, which is used if the source does not set one.
 	Namespace string
+	// APIVersions and KubeVersion describe the cluster to Chart.
+	APIVersions []string
+	KubeVersion string
+	// File is the only file that may change. If it is empty, the source chooses.
+	File string
+	// Progress may be nil.
+	Progress *Progress
 }
 
 // Scope says whether a file may be changed.
@@ -57,6 +62,47 @@ type File struct {
 	Scope Scope
 	// InChart reports that the file is part of a chart, such as its default values.
 	InChart bool
+	// NameInRepository is the path below the root of the Git checkout, if there is one.
+	NameInRepository string
+	// Protected says why the file must never be written, such as "is ignored by Git". It is empty
+	// for other files.
+	Protected string
+	// UsedBy lists the files through which other environments use a file that would otherwise
+	// belong to the rendered environment.
+	UsedBy []string
+
+	isParsed  bool
+	documents []*yaml.Node
+	invalid   error
+}
+
+// Location is a place in a file.
+type Location struct {
+	File     *File
+	Document int
+	Path     yamledit.Path
+	// Scaffold is set if the place is inside a patch that may not exist yet.
+	Scaffold *Scaffold
+}
+
+// Scaffold is a node that must exist before values can be set below it.
+type Scaffold struct {
+	Path yamledit.Path
+	Node *yaml.Node
+}
+
+// Below returns the location of a path below the location.
+func (l Location) Below(path yamledit.Path) Location {
+	l.Path = slices.Concat(l.Path, path)
+	return l
+}
+
+// Node returns the node at a location after the changes, or nil.
+func (s *Source) Node(at Location, changes Changes) *yaml.Node {
+	if documents := s.Documents(at.File, changes); at.Document < len(documents) {
+		return at.Path.In(documents[at.Document])
+	}
+	return nil
 }
 
 // Changes holds new contents of files.
@@ -92,8 +138,18 @@ type Source struct {
 	// source uses Kustomize.
 	Kustomization *File
 
-	copy   *workspace
-	render func(context.Context, Input) ([]*yaml.Node, error)
+	spec     Spec
+	copy     *workspace
+	progress *Progress
+	render   func(context.Context, Input) ([]*yaml.Node, error)
+	byPath   map[string]*File
+	size     int                     // of all Files
+	parsed   map[string][]*yaml.Node // by the text of a document
+	// roots are the Git checkouts of the paths that the user has named.
+	roots      []string
+	references *references
+	// above holds the references through which the rendered environment is deployed.
+	above []reference
 }
 
 // Open reads the files of a source and copies them.
@@ -102,37 +158,90 @@ func Open(ctx context.Context, spec Spec) (*Source, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Source{Namespace: spec.Namespace, copy: w}
-	if err := s.open(ctx, spec); err != nil {
+	s := &Source{Namespace: spec.Namespace, spec: spec, copy: w, progress: cmp.Or(spec.Progress, &Progress{}), byPath: map[string]*File{}, parsed: map[string][]*yaml.Node{}}
+	if err := s.open(ctx); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
 	return s, nil
 }
 
-func (s *Source) open(ctx context.Context, spec Spec) error {
-	if len(spec.Command) > 0 {
-		switch program := strings.ToLower(filepath.Base(spec.Command[0])); {
-		case strings.HasPrefix(program, "helm") && !strings.HasPrefix(program, "helmfile"):
-			return s.openHelmCommand(ctx, spec.Command)
-		case strings.HasPrefix(program, "kustomize"):
-			return s.openKustomizeCommand(ctx, spec.Command, "build")
-		case strings.HasPrefix(program, "kubectl"), strings.TrimSuffix(program, ".exe") == "oc":
-			return s.openKustomizeCommand(ctx, spec.Command, "kustomize")
-		}
-		return errUnsafeCommand(spec.Command[0])
+func (s *Source) open(ctx context.Context) (err error) {
+	if len(s.spec.Command) > 0 {
+		err = s.openCommand(ctx, s.spec.Command)
+	} else {
+		err = s.openPath(ctx)
 	}
-	path, err := realPath(spec.Path)
+	if err == nil && s.spec.Chart != "" {
+		err = s.openRelease(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	s.protectFiles(ctx)
+	named, err := s.namedFile()
+	if err != nil {
+		return err
+	}
+	if s.Helm != nil {
+		s.Helm.chooseValuesFile(ctx, named)
+	}
+	s.markSharedFiles(ctx)
+	for _, f := range s.Files {
+		if named != nil && f != named {
+			f.Protected = cmp.Or(f.Protected, "is not the file that --file selects")
+		}
+	}
+	return ctx.Err()
+}
+
+func (s *Source) openCommand(ctx context.Context, args []string) error {
+	switch program := strings.ToLower(filepath.Base(args[0])); {
+	case strings.HasPrefix(program, "helm") && !strings.HasPrefix(program, "helmfile"):
+		if s.spec.Chart != "" {
+			return errors.New("--chart needs the path of a HelmRelease or an Application, or a Kustomize command, instead of a Helm command")
+		}
+		return s.openHelmCommand(ctx, args)
+	case strings.HasPrefix(program, "kustomize"):
+		return s.openKustomizeCommand(ctx, args, "build")
+	case strings.HasPrefix(program, "kubectl"), strings.TrimSuffix(program, ".exe") == "oc":
+		return s.openKustomizeCommand(ctx, args, "kustomize")
+	}
+	return errUnsafeCommand(args[0])
+}
+
+func (s *Source) openPath(ctx context.Context) error {
+	s.noteRepository(s.spec.Path)
+	path, err := realPath(s.spec.Path)
 	switch {
 	case err != nil:
 		return err
-	case spec.Chart != "":
-		return s.openRelease(ctx, path, spec)
 	case slices.Contains(kustomizationNames(), filepath.Base(path)):
-		return s.openKustomizeDirectory(ctx, filepath.Dir(path))
+		return s.openKustomize(ctx, installedKustomize(), filepath.Dir(path))
 	case kustomizationIn(path) != "":
-		return s.openKustomizeDirectory(ctx, path)
+		return s.openKustomize(ctx, installedKustomize(), path)
 	}
-	return s.openPlain(path)
+	if err := s.openPlain(path); err != nil {
+		return err
+	}
+	file := s.byPath[path]
+	if s.spec.Chart != "" {
+		if file, err = s.findReleaseFile(); err != nil {
+			return err
+		}
+	}
+	if file == nil {
+		return nil
+	}
+	dir, err := s.kustomizationFor(ctx, file.Path)
+	if dir == "" {
+		return err
+	}
+	s.Files, s.byPath, s.size = nil, map[string]*File{}, 0
+	if err := s.openKustomize(ctx, installedKustomize(), dir); err != nil {
+		return err
+	}
+	_, err = s.addFile(file.Path, Own)
+	return err
 }
 
 func errUnsafeCommand(name string) error {
@@ -153,65 +262,39 @@ func (s *Source) Close() error { return os.RemoveAll(s.copy.root) }
 // addFile reads a file and adds it to the source with the given scope. If the file was added
 // before, only its scope is updated.
 func (s *Source) addFile(path string, scope Scope) (*File, error) {
-	if i := slices.IndexFunc(s.Files, func(f *File) bool { return f.Path == path }); i >= 0 {
-		s.Files[i].Scope = scope
-		return s.Files[i], nil
+	if f := s.byPath[path]; f != nil {
+		f.Scope = scope
+		return f, nil
 	}
-	text, err := os.ReadFile(path)
+	text, err := readText(path, maxTextSize)
 	if err != nil {
 		return nil, err
 	}
-	f := &File{Path: path, Name: displayName(path), Text: string(text), Scope: scope}
-	s.Files = append(s.Files, f)
+	if s.size += len(text); s.size > maxTotalSize {
+		return nil, fmt.Errorf("with %s, the input files are larger than %d MiB; pass a smaller part of the repository", displayName(path), maxTotalSize>>20)
+	}
+	f := &File{Path: path, Name: displayName(path), Text: text, Scope: scope}
+	s.Files, s.byPath[path] = append(s.Files, f), f
 	return f, nil
-}
-
-// run runs a program and returns its standard output. If the program fails, the error includes the
-// program's message. That message shows the original paths instead of the paths of the copies.
-func (s *Source) run(ctx context.Context, program string, args ...string) (string, error) {
-	var stdout, stderr bytes.Buffer
-	cmd := exec.CommandContext(ctx, program, args...)
-	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = &stdout, &stderr, time.Second
-	err := cmd.Run()
-	var exit *exec.ExitError
-	switch {
-	case ctx.Err() != nil:
-		return "", ctx.Err()
-	case errors.As(err, &exit) && stderr.Len() > 0:
-		return "", fmt.Errorf("%s %s failed: %s", filepath.Base(program), args[0], strings.TrimSpace(s.copy.withOriginalPaths(stderr.String())))
-	case err != nil:
-		return "", fmt.Errorf("running %s: %w", program, err)
-	}
-	return stdout.String(), nil
-}
-
-// runRenderer applies changes to the copy, and parses the output of a program.
-func (s *Source) runRenderer(ctx context.Context, changes Changes, program string, args ...string) ([]*yaml.Node, error) {
-	if err := s.copy.apply(changes); err != nil {
-		return nil, err
-	}
-	out, err := s.run(ctx, program, args...)
-	if err != nil {
-		return nil, err
-	}
-	documents, err := yamledit.Parse(out)
-	if err != nil {
-		return nil, fmt.Errorf("reading the output of %s: %w", program, err)
-	}
-	return documents, nil
 }
 
 // realPath returns the absolute path without symbolic links.
 func realPath(path string) (string, error) {
-	if !filepath.IsAbs(path) {
-		// filepath.Abs would remove ".." before the links in the working directory are resolved.
-		dir, err := workingDirectory()
-		if err != nil {
-			return "", err
-		}
-		path = filepath.Join(dir, path)
+	path, err := absolutePath(path)
+	if err != nil {
+		return "", err
 	}
 	return filepath.EvalSymlinks(path)
+}
+
+// absolutePath differs from filepath.Abs, which would remove ".." before the links in the working
+// directory are resolved.
+func absolutePath(path string) (string, error) {
+	if filepath.IsAbs(path) {
+		return path, nil
+	}
+	dir, err := workingDirectory()
+	return filepath.Join(dir, path), err
 }
 
 func workingDirectory() (string, error) {
@@ -224,10 +307,13 @@ func workingDirectory() (string, error) {
 
 // displayName returns a path relative to the working directory, with forward slashes.
 func displayName(path string) string {
-	if dir, err := workingDirectory(); err == nil {
-		if relative, err := filepath.Rel(dir, path); err == nil {
-			path = relative
-		}
+	dir, _ := workingDirectory() // Without a working directory, the path stays absolute.
+	return relativeName(dir, path)
+}
+
+func relativeName(dir, path string) string {
+	if relative, err := filepath.Rel(dir, path); err == nil {
+		path = relative
 	}
 	return filepath.ToSlash(path)
 }

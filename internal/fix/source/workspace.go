@@ -21,6 +21,18 @@ type workspace struct {
 	root    string
 	copied  map[string]bool
 	applied Changes
+	size    int64 // of all copies
+}
+
+// maxCopySize limits the disk space of a workspace. Helm rejects charts above 100 MiB.
+const maxCopySize = 256 << 20
+
+// reserve accounts for the copy of a file.
+func (w *workspace) reserve(name string, size int64) error {
+	if w.size += size; w.size > maxCopySize {
+		return fmt.Errorf("with %s, the files to copy are larger than %d MiB; list unused files of a chart in .helmignore", name, maxCopySize>>20)
+	}
+	return nil
 }
 
 func newWorkspace() (*workspace, error) {
@@ -52,8 +64,11 @@ func (w *workspace) withOriginalPaths(message string) string {
 // returns the resolved path.
 func (w *workspace) link(path string) (string, error) {
 	target, err := filepath.EvalSymlinks(path)
-	if err != nil || target == path {
-		return target, err
+	if err != nil {
+		return "", fmt.Errorf("resolving %s: %w", displayName(path), err)
+	}
+	if target == path {
+		return target, nil
 	}
 	dir, err := w.link(filepath.Dir(path))
 	if err != nil {
@@ -69,8 +84,9 @@ func (w *workspace) link(path string) (string, error) {
 	return target, os.Symlink(w.path(target), w.path(path))
 }
 
-// add copies a file or a directory, and returns the real paths of the files that it copied.
-func (w *workspace) add(ctx context.Context, path string) ([]string, error) {
+// add copies a file or a directory, and returns the real paths of the files that it copied. The
+// filter for the entries of directories may be nil.
+func (w *workspace) add(ctx context.Context, path string, skip func(string, fs.DirEntry) bool) ([]string, error) {
 	path, err := w.link(path)
 	if err != nil || w.copied[path] || path == w.root {
 		return nil, err
@@ -81,6 +97,9 @@ func (w *workspace) add(ctx context.Context, path string) ([]string, error) {
 	case err != nil || ctx.Err() != nil:
 		return nil, errors.Join(err, ctx.Err())
 	case info.Mode().IsRegular():
+		if err := w.reserve(displayName(path), info.Size()); err != nil {
+			return nil, err
+		}
 		in, err := os.Open(path)
 		if err != nil {
 			return nil, err
@@ -96,10 +115,10 @@ func (w *workspace) add(ctx context.Context, path string) ([]string, error) {
 	}
 	var all []string
 	for _, entry := range entries {
-		if entry.Name() == ".git" {
+		if entry.Name() == ".git" || skip != nil && skip(filepath.Join(path, entry.Name()), entry) {
 			continue
 		}
-		files, err := w.add(ctx, filepath.Join(path, entry.Name()))
+		files, err := w.add(ctx, filepath.Join(path, entry.Name()), skip)
 		if err != nil && !errors.Is(err, fs.ErrNotExist) { // A dangling link is not an error.
 			return nil, err
 		}
@@ -165,6 +184,9 @@ func (w *workspace) unpack(archive string) (dir string, files []string, err erro
 		_, name, _ := strings.Cut(header.Name, "/")
 		if header.Typeflag != tar.TypeReg || !filepath.IsLocal(name) || name == ".helmignore" {
 			continue
+		}
+		if err := w.reserve(name, header.Size); err != nil {
+			return "", nil, err
 		}
 		files = append(files, filepath.Join(dir, name))
 		if err := create(files[len(files)-1], entries, 0); err != nil {

@@ -12,10 +12,15 @@ import (
 // and only the entries on the path are copied. If the layout does not allow that, Detach returns
 // the text unchanged, and Set returns an error about the alias.
 func Detach(text string, document int, path Path) string {
+	text, _ = inDocument(text, document, func(text string, document int) (string, error) { return detachInStream(text, document, path), nil })
+	return text
+}
+
+func detachInStream(text string, document int, path Path) string {
 	body := strings.TrimPrefix(text, byteOrderMark)
 	mark := text[:len(text)-len(body)]
 	for {
-		roots, err := Parse(body)
+		roots, err := parseStream(body)
 		if err != nil || document < 0 || document >= len(roots) {
 			return text
 		}
@@ -25,7 +30,7 @@ func Detach(text string, document int, path Path) string {
 			return mark + body
 		}
 		i := slices.IndexFunc(attempts, func(attempt string) bool {
-			got, err := Parse(attempt)
+			got, err := parseStream(attempt)
 			return err == nil && slices.EqualFunc(got, roots, func(a, b *yaml.Node) bool { return equal(Copy(a), Copy(b)) })
 		})
 		if i < 0 {

@@ -64,7 +64,7 @@ func (p Path) LeadingKeys() Path {
 	return p
 }
 
-// In returns the node at the path below a root, or nil. It does not enter literal blocks.
+// In returns the node at the path below a root, or nil.
 func (p Path) In(n *yaml.Node) *yaml.Node {
 	for _, s := range p {
 		switch items := Items(n); {
@@ -72,6 +72,8 @@ func (p Path) In(n *yaml.Node) *yaml.Node {
 			n = Get(n, s.Key)
 		case s.Kind == IndexStep && s.Index < len(items):
 			n = items[s.Index]
+		case s.Kind == EmbeddedStep:
+			n = Structure(Text(n))
 		default:
 			return nil
 		}
@@ -117,3 +119,14 @@ func Mapping(content ...*yaml.Node) *yaml.Node {
 
 // List returns a list.
 func List(items ...*yaml.Node) *yaml.Node { return &yaml.Node{Kind: yaml.SequenceNode, Content: items} }
+
+// Strings returns a mapping of alternating keys and values. It omits keys whose value is empty.
+func Strings(content ...string) *yaml.Node {
+	m := Mapping()
+	for pair := range slices.Chunk(content, 2) {
+		if pair[1] != "" {
+			m.Content = append(m.Content, String(pair[0]), String(pair[1]))
+		}
+	}
+	return m
+}

@@ -20,8 +20,12 @@ func Set(text string, document int, path Path, value *yaml.Node) (string, error)
 	if !utf8.ValidString(text) {
 		return "", errors.New("the file is not encoded in UTF-8")
 	}
+	return inDocument(text, document, func(text string, document int) (string, error) { return setInStream(text, document, path, value) })
+}
+
+func setInStream(text string, document int, path Path, value *yaml.Node) (string, error) {
 	body := strings.TrimPrefix(text, byteOrderMark)
-	roots, err := Parse(body)
+	roots, err := parseStream(body)
 	if err != nil {
 		return "", err
 	}
@@ -39,7 +43,7 @@ func Set(text string, document int, path Path, value *yaml.Node) (string, error)
 	// The call of e.set has changed the parsed documents to the intended tree. Use the first
 	// attempt that parses to that tree.
 	for _, attempt := range attempts {
-		if got, err := Parse(attempt); err == nil && slices.EqualFunc(got, roots, equal) {
+		if got, err := parseStream(attempt); err == nil && slices.EqualFunc(got, roots, equal) {
 			return text[:len(text)-len(body)] + attempt, nil
 		}
 	}

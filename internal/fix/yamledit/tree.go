@@ -6,21 +6,63 @@
 package yamledit
 
 import (
+	"cmp"
 	"errors"
+	"fmt"
 	"io"
 	"iter"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"go.yaml.in/yaml/v3"
 )
+
+// MaxDocumentSize limits the memory for a tree, which is about 15 times as large as its text.
+const MaxDocumentSize = 8 << 20
 
 // maxNodes limits the size of a document after its aliases are expanded. Callers can therefore walk
 // a document without enforcing a limit themselves.
 const maxNodes = 5_000_000
 
-// Parse returns the root node of each document.
+// Parse returns the root node of each document. A node's line is relative to its document.
 func Parse(text string) ([]*yaml.Node, error) {
+	var roots []*yaml.Node
+	for _, p := range Split(text) {
+		some, err := p.Parse(text)
+		if err != nil {
+			return nil, err
+		}
+		roots = append(roots, some...)
+	}
+	return roots, nil
+}
+
+// Parse returns the root node of each document in the part.
+func (p Part) Parse(text string) ([]*yaml.Node, error) {
+	if p.To-p.From > MaxDocumentSize {
+		return nil, fmt.Errorf("a document is larger than %d MiB", MaxDocumentSize>>20)
+	}
+	roots, err := parseStream(p.In(text))
+	if err != nil {
+		_, located := parseStream(p.padded(text))
+		return nil, locateEncoding(p.padded(text), cmp.Or(located, err))
+	}
+	if len(roots) == 0 && p.From > 0 {
+		roots = []*yaml.Node{{Kind: yaml.ScalarNode, Tag: "!!null"}}
+	}
+	return roots, nil
+}
+
+// locateEncoding adds the first line that is not UTF-8 to an error, because the parser reports none.
+func locateEncoding(text string, err error) error {
+	if i := slices.IndexFunc(strings.Split(text, "\n"), func(line string) bool { return !utf8.ValidString(line) }); i >= 0 {
+		return fmt.Errorf("line %d is not encoded in UTF-8: %w", i+1, err)
+	}
+	return err
+}
+
+func parseStream(text string) ([]*yaml.Node, error) {
 	var roots []*yaml.Node
 	for in := yaml.NewDecoder(strings.NewReader(text)); ; {
 		var document yaml.Node
@@ -149,10 +191,16 @@ func Walk(n *yaml.Node, path Path, visit func(Path, *yaml.Node)) {
 		Walk(item, path.Index(i), visit)
 	}
 	if n.Style&yaml.LiteralStyle != 0 {
-		if inner, err := Parse(n.Value); err == nil && len(inner) == 1 && inner[0].Kind != yaml.ScalarNode {
-			Walk(inner[0], path.Embedded(), visit)
-		}
+		Walk(Structure(n.Value), path.Embedded(), visit)
 	}
+}
+
+// Structure returns the mapping or list that a string holds as YAML or JSON, or nil.
+func Structure(text string) *yaml.Node {
+	if roots, err := Parse(text); err == nil && len(roots) == 1 && roots[0].Kind != yaml.ScalarNode {
+		return roots[0]
+	}
+	return nil
 }
 
 // Copy returns a node with its aliases and merge keys resolved, and without anchors and comments.

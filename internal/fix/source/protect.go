@@ -1,0 +1,100 @@
+package source
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+var sopsMetadata = regexp.MustCompile(`(?m)(^\s*|[{,]\s*|")(sops_)?mac"?\s*[:=]\s*["']?ENC\[`)
+
+// protectFiles marks the files that must never be written, because they hold secrets or because
+// Git could not show or revert the change.
+func (s *Source) protectFiles(ctx context.Context) {
+	byRoot, rootOf := map[string]map[string]*File{}, map[string]string{}
+	for _, f := range s.Files {
+		if f.Scope == ReadOnly {
+			continue
+		}
+		dir := filepath.Dir(f.Path)
+		if _, known := rootOf[dir]; !known {
+			rootOf[dir] = repositoryRoot(dir)
+		}
+		switch root := rootOf[dir]; {
+		case strings.Contains(f.Text, "ENC[") && sopsMetadata.MatchString(f.Text):
+			f.Protected = "is encrypted with SOPS"
+		case s.isOutside(f):
+			f.Protected = "is outside of the repository"
+		case root != "":
+			if byRoot[root] == nil {
+				byRoot[root] = map[string]*File{}
+			}
+			f.NameInRepository = relativeName(root, f.Path)
+			byRoot[root][f.NameInRepository] = f
+		}
+	}
+	for root, files := range byRoot {
+		if err := protectByGit(ctx, root, files); err != nil {
+			s.Warnings = append(s.Warnings, fmt.Sprintf("It was not checked whether Git ignores or filters the files: %v.", err))
+		}
+	}
+}
+
+// noteRepository records the repository of a path that the user has named. A link in the path does
+// not make its target a part of that repository.
+func (s *Source) noteRepository(path string) {
+	if path, err := absolutePath(path); err == nil {
+		if root := repositoryRoot(path); root != "" {
+			s.roots = append(s.roots, root)
+		}
+	}
+}
+
+func (s *Source) isOutside(f *File) bool {
+	if named, err := absolutePath(s.spec.File); err == nil && named == f.Path {
+		return false
+	}
+	return len(s.roots) > 0 && !slices.ContainsFunc(s.roots, func(root string) bool { return isInside(f.Path, root) })
+}
+
+func protectByGit(ctx context.Context, root string, files map[string]*File) error {
+	names := slices.Sorted(maps.Keys(files))
+	ignored, err := git(ctx, root, names, "check-ignore", "-z", "--stdin")
+	if err != nil {
+		return err
+	}
+	for _, name := range ignored {
+		if f := files[name]; f != nil {
+			f.Protected = "is ignored by Git"
+		}
+	}
+	attributes, err := git(ctx, root, names, "check-attr", "-z", "--stdin", "filter")
+	for a := range slices.Chunk(attributes, 3) { // the path, the attribute and its value
+		if f := files[a[0]]; f != nil && !slices.Contains([]string{"unspecified", "unset"}, a[len(a)-1]) {
+			f.Protected = "passes through a Git filter"
+		}
+	}
+	return err
+}
+
+// namedFile returns the input file that Spec.File names, or nil if Spec.File is empty.
+func (s *Source) namedFile() (*File, error) {
+	if s.spec.File == "" {
+		return nil, nil
+	}
+	path, err := realPath(s.spec.File)
+	switch f := s.byPath[path]; {
+	case err != nil:
+		return nil, fmt.Errorf("--file: %w", err)
+	case f == nil || f.Scope == ReadOnly:
+		return nil, fmt.Errorf("--file %s is not among the values files and manifests that are rendered", s.spec.File)
+	case f.Protected != "":
+		return nil, fmt.Errorf("--file %s %s, so it is never changed", s.spec.File, f.Protected)
+	default:
+		return f, nil
+	}
+}

@@ -1,0 +1,245 @@
+package source
+
+import (
+	"context"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/fix/yamledit"
+)
+
+// route is the way in which one file uses another.
+type route int
+
+const (
+	included   route = iota // A kustomization lists the file.
+	patching                // A kustomization lists the file as a patch.
+	deployed                // A Flux Kustomization or an Argo CD Application deploys the file.
+	asValues                // A release lists the file as Helm values.
+	duplicated              // A symbolic link or an ApplicationSet gives the file to further environments.
+)
+
+// reference is one use of a file.
+type reference struct {
+	from  string // the real path of the file that has the reference
+	route route
+	// kustomization holds the changes that the user of the file makes to it. It may be nil.
+	kustomization *yaml.Node
+	// dir is the directory to which the paths in the kustomization are relative.
+	dir string
+	// later lists the values files that take precedence over the file.
+	later []string
+	// recursive reports that a deployed directory includes its subdirectories.
+	recursive bool
+}
+
+// references is an index of the files in a repository that use other files.
+type references struct {
+	root string
+	// to holds the references to each file. A reference to a Kustomize directory counts as a
+	// reference to its kustomization file.
+	to map[string][]reference
+	// toDirectory holds the references to directories of plain manifests.
+	toDirectory    map[string][]reference
+	kustomizations map[string]bool // by directory
+}
+
+var mayRefer = regexp.MustCompile(`toolkit\.fluxcd\.io/|argoproj\.io/|(?m:^releases:)`)
+
+// readReferences indexes the repository that contains a path. Outside of Git, the working directory
+// stands in for the repository.
+func readReferences(ctx context.Context, path string) *references {
+	const maxSize = 2 << 20 // Larger files are generated manifests.
+	r := &references{root: repositoryRoot(path), to: map[string][]reference{}, toDirectory: map[string][]reference{}, kustomizations: map[string]bool{}}
+	for _, path := range r.listFiles(ctx, path) {
+		info, err := os.Lstat(path)
+		isKustomization := slices.Contains(kustomizationNames(), filepath.Base(path))
+		if err != nil || ctx.Err() != nil {
+			continue
+		}
+		if info.Mode()&fs.ModeSymlink != 0 {
+			r.addLink(path)
+		}
+		if !isKustomization && (!info.Mode().IsRegular() || !hasManifestExtension(path)) {
+			continue
+		}
+		text, err := readText(path, maxSize)
+		if err != nil || !isKustomization && !mayRefer.MatchString(text) {
+			continue
+		}
+		documents, _ := yamledit.Parse(text) // A file that is not YAML refers to nothing.
+		for _, root := range documents {
+			if isKustomization && typeOf(root) != fluxKustomization {
+				r.addKustomization(path, root)
+			} else {
+				r.addObject(path, root)
+			}
+		}
+	}
+	return r
+}
+
+func (r *references) listFiles(ctx context.Context, near string) []string {
+	const maxWalked = 50_000
+	var all []string
+	if r.root == "" {
+		if r.root, _ = workingDirectory(); !isInside(near, r.root) {
+			r.root = filepath.Dir(near)
+		}
+	} else if names, err := git(ctx, r.root, nil, "ls-files", "-z", "--cached", "--others", "--exclude-standard", "--deduplicate"); err == nil {
+		for _, name := range names {
+			all = append(all, filepath.Join(r.root, name))
+		}
+		return all
+	}
+	_ = filepath.WalkDir(r.root, func(path string, entry fs.DirEntry, err error) error {
+		switch {
+		case len(all) >= maxWalked || ctx.Err() != nil:
+			return filepath.SkipAll
+		case err == nil && entry.IsDir() && path != r.root && strings.HasPrefix(entry.Name(), "."):
+			return filepath.SkipDir
+		}
+		all = append(all, path)
+		return nil
+	})
+	return all
+}
+
+// add records a reference to a file or a directory, if that path exists.
+func (r *references) add(path string, ref reference) {
+	path, err := filepath.EvalSymlinks(path)
+	if err != nil {
+		return
+	}
+	index := r.to
+	if kustomization := kustomizationIn(path); kustomization != "" {
+		path = kustomization
+	} else if !isFile(path) {
+		if index = r.toDirectory; ref.route == included || ref.route == patching {
+			return
+		}
+	}
+	index[path] = append(index[path], ref)
+}
+
+// addLink records a link to a file, or to a directory beside the link. Links to other directories
+// are a way to include them, and the references that pass through those links are recorded.
+func (r *references) addLink(path string) {
+	if target, err := filepath.EvalSymlinks(path); err == nil && (isFile(target) || filepath.Dir(target) == filepath.Dir(path)) {
+		r.add(target, reference{from: path, route: duplicated, recursive: true})
+	}
+}
+
+func (r *references) addKustomization(path string, root *yaml.Node) {
+	dir, routes := filepath.Dir(path), map[string]route{}
+	r.kustomizations[dir] = true
+	yamledit.Walk(root, nil, func(at yamledit.Path, n *yaml.Node) {
+		if n.Kind == yaml.ScalarNode && slices.Contains([]string{"", "path", "env", "valuesFile"}, at.Last()) && !strings.Contains(n.Value, "\n") {
+			routes[filepath.Join(dir, n.Value[strings.Index(n.Value, "=")+1:])] = included // Generators accept key=path.
+		}
+	})
+	for _, p := range patchesIn(root) {
+		routes[filepath.Join(dir, p.path)] = patching
+	}
+	delete(routes, dir)
+	for target, route := range routes {
+		r.add(target, reference{from: path, route: route, kustomization: root, dir: dir})
+	}
+}
+
+func (r *references) addObject(path string, root *yaml.Node) {
+	spec := yamledit.Get(root, "spec")
+	switch typeOf(root) {
+	case fluxKustomization:
+		dir := filepath.Join(r.root, yamledit.Text(spec, "path"))
+		r.addDeployed(dir, reference{from: path, route: deployed, kustomization: spec, dir: dir, recursive: true})
+		for _, component := range scalars(spec, "components") {
+			r.add(filepath.Join(dir, component), reference{from: path, route: deployed})
+		}
+	case fluxRelease:
+		chart := yamledit.Get(spec, "chart", "spec")
+		files := []string{filepath.Join(yamledit.Text(chart, "chart"), "values.yaml")}
+		r.addValues(reference{from: path, route: asValues}, r.root, append(files, scalars(chart, "valuesFiles")...))
+	case argoApplication:
+		r.addApplication(path, spec, deployed, asValues)
+	case argoApplicationSet:
+		r.addApplication(path, yamledit.Get(spec, "template", "spec"), duplicated, duplicated)
+	default:
+		for _, release := range yamledit.Items(yamledit.Get(root, "releases")) { // Helmfile
+			r.addValues(reference{from: path, route: asValues}, filepath.Dir(path), scalars(release, "values"))
+		}
+	}
+}
+
+func (r *references) addApplication(path string, spec *yaml.Node, manifests, values route) {
+	for _, source := range append(yamledit.Items(yamledit.Get(spec, "sources")), yamledit.Get(spec, "source")) {
+		dir := filepath.Join(r.root, yamledit.Text(source, "path"))
+		var files []string
+		if isFile(filepath.Join(dir, "Chart.yaml")) {
+			files = append(files, filepath.Join(dir, "values.yaml"))
+		} else {
+			r.addDeployed(dir, reference{from: path, route: manifests, kustomization: yamledit.Get(source, "kustomize"), dir: dir, recursive: yamledit.Text(source, "directory", "recurse") == "true"})
+		}
+		for _, name := range scalars(source, "helm", "valueFiles") {
+			if name, fromRoot := argoPath(name); fromRoot {
+				files = append(files, filepath.Join(r.root, name))
+			} else if yamledit.Get(source, "chart") == nil {
+				files = append(files, filepath.Join(dir, name))
+			}
+		}
+		r.addValues(reference{from: path, route: values}, "", files)
+	}
+}
+
+// addDeployed records a deployed directory. The root directory is usually that of another repository.
+func (r *references) addDeployed(dir string, ref reference) {
+	if dir != r.root {
+		r.add(dir, ref)
+	}
+}
+
+func (r *references) addValues(ref reference, dir string, names []string) {
+	var files []string
+	for _, name := range names {
+		if path, err := filepath.EvalSymlinks(filepath.Join(dir, name)); err == nil && isFile(path) && !slices.Contains(files, path) {
+			files = append(files, path)
+		}
+	}
+	for i, path := range files {
+		ref.later = files[i+1:]
+		r.add(path, ref)
+	}
+}
+
+// of returns the references to a file, including those to a directory that contains the file.
+func (r *references) of(path string) []reference {
+	all, dir := slices.Clone(r.to[path]), filepath.Dir(path)
+	if slices.Contains(kustomizationNames(), filepath.Base(path)) {
+		dir = filepath.Dir(dir)
+	}
+	for ; isInside(dir, r.root) && dir != r.root && !r.kustomizations[dir]; dir = filepath.Dir(dir) {
+		for _, ref := range r.toDirectory[dir] {
+			if ref.recursive || dir == filepath.Dir(path) {
+				all = append(all, ref)
+			}
+		}
+	}
+	return slices.DeleteFunc(all, func(ref reference) bool { return ref.from == path })
+}
+
+// scalars returns the strings in the list below nested keys.
+func scalars(n *yaml.Node, keys ...string) []string {
+	var all []string
+	for _, item := range yamledit.Items(yamledit.Get(n, keys...)) {
+		if item.Kind == yaml.ScalarNode {
+			all = append(all, item.Value)
+		}
+	}
+	return all
+}

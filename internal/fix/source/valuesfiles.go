@@ -1,0 +1,143 @@
+package source
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/fix/yamledit"
+)
+
+// addValuesFile copies a values file and adds it to the command.
+func (h *Helm) addValuesFile(ctx context.Context, name string) error {
+	if strings.Contains(name, "://") {
+		h.command = h.command.with("--values", name)
+		return nil
+	}
+	if info, err := os.Stat(name); name == "-" || err == nil && !info.Mode().IsRegular() {
+		return fmt.Errorf("the values in %s must be in a regular file, because they are read several times", name)
+	}
+	s := h.source
+	path, err := realPath(name)
+	var f *File
+	switch {
+	case err != nil:
+	case isInside(path, s.copy.root): // The file is part of a packaged chart.
+		f, err = s.addFile(path, ReadOnly)
+	default:
+		if f, err = s.addFile(path, Shared); err == nil {
+			_, err = s.copy.add(ctx, path, nil)
+		}
+	}
+	if err != nil {
+		return fmt.Errorf("reading the values file %s: %w", name, err)
+	}
+	// Helm reads the value of --values as CSV, and the path of the copy may contain commas.
+	h.command, h.valuesFiles = h.command.with("--values", csvField(s.copy.path(path))), append(h.valuesFiles, f)
+	return nil
+}
+
+func csvField(s string) string { return `"` + strings.ReplaceAll(s, `"`, `""`) + `"` }
+
+// chooseValuesFile selects the file to which new values are added.
+func (h *Helm) chooseValuesFile(ctx context.Context, named *File) {
+	own := named
+	switch {
+	case named != nil:
+		if named.InChart && !slices.Contains(h.valuesFiles, named) && named != h.defaults() || h.release != nil && !slices.Contains(h.valuesFiles, named) {
+			return
+		}
+	case h.release != nil:
+		return
+	case h.command.values("--values") == nil:
+		own = h.defaults()
+	default:
+		own = h.lastPlainFile(ctx)
+	}
+	if own == nil || own.Scope == ReadOnly {
+		return
+	}
+	// Helm 4 merges all documents of a values file, and the last document takes precedence.
+	at := Location{File: own}
+	for i, root := range h.source.Documents(own, nil) {
+		if !yamledit.IsNull(root) {
+			at.Document = i
+		}
+	}
+	own.Scope, h.OwnValues = Own, []Location{at}
+}
+
+// defaults returns the values.yaml of the chart, or nil.
+func (h *Helm) defaults() *File {
+	for _, f := range h.source.Files {
+		if h.source.copy.path(f.Path) == filepath.Join(h.chart, "values.yaml") {
+			return f
+		}
+	}
+	return nil
+}
+
+var (
+	secretName = regexp.MustCompile(`(?i)^(secrets?|credentials)\b|\.(secrets?|dec|decrypted)\b`)
+	commonName = regexp.MustCompile(`(?i)(^|[^a-z])(common|base|shared|global|defaults?)([^a-z]|$)`)
+)
+
+// lastPlainFile returns the last values file that does not hold secrets, because that file belongs
+// to the environment. If the names suggest that only the secrets belong to the environment, it
+// returns the last file.
+func (h *Helm) lastPlainFile(ctx context.Context) *File {
+	if len(h.valuesFiles) == 0 {
+		return nil
+	}
+	last := h.valuesFiles[len(h.valuesFiles)-1]
+	for _, f := range slices.Backward(h.valuesFiles) {
+		if f.Protected != "" || len(h.valuesFiles) > 1 && secretName.MatchString(filepath.Base(f.Path)) && isUntracked(ctx, f) {
+			continue
+		}
+		isGeneral := commonName.MatchString(filepath.Base(f.Path)) || commonName.MatchString(filepath.Base(filepath.Dir(f.Name))) || f.InChart ||
+			stageOf(last.Name) != "" && stageOf(f.Name) != stageOf(last.Name)
+		if f == last || !isGeneral {
+			return f
+		}
+		break
+	}
+	if last.Protected == "" {
+		last.Protected = "is not tracked by Git and seems to hold secrets"
+	}
+	return last
+}
+
+func isUntracked(ctx context.Context, f *File) bool {
+	if f.NameInRepository == "" {
+		return false
+	}
+	tracked, err := git(ctx, repositoryRoot(f.Path), nil, "ls-files", "-z", "--", ":(literal)"+f.NameInRepository)
+	return err == nil && len(tracked) == 0
+}
+
+// SetByUser reports whether a key is set outside of the chart.
+func (h *Helm) SetByUser(changes Changes, key yamledit.Path) bool {
+	// A --set flag has several syntaxes for a path, so any mention of the last key counts.
+	if slices.ContainsFunc(h.Overrides, func(flag string) bool { return strings.Contains(flag, key.Last()) }) {
+		return true
+	}
+	values := slices.Clone(h.releaseValues)
+	for _, f := range h.valuesFiles {
+		if f != h.defaults() {
+			values = append(values, h.source.Documents(f, changes)...)
+		}
+	}
+	for _, at := range h.OwnValues {
+		values = append(values, h.source.Node(at, changes))
+	}
+	for _, root := range values {
+		if key.In(root) != nil {
+			return true
+		}
+	}
+	return false
+}

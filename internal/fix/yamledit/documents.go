@@ -1,0 +1,76 @@
+package yamledit
+
+import (
+	"regexp"
+	"strings"
+)
+
+// Part is a range of bytes that holds whole documents.
+type Part struct{ From, To int }
+
+// In returns the text of the part.
+func (p Part) In(text string) string { return text[p.From:p.To] }
+
+// padded returns the text of the part at its original line, so that errors have the file's line
+// numbers.
+func (p Part) padded(text string) string {
+	return strings.Repeat("\n", strings.Count(text[:p.From], "\n")) + p.In(text)
+}
+
+var (
+	separator     = regexp.MustCompile(`^---(\s|$)`)
+	bareSeparator = regexp.MustCompile(`^---\s*(#.*)?\n$`)
+)
+
+// Split returns one part for each document, so that a large file can be handled one document at a
+// time. As in kubectl, each document may start with a byte-order mark. If the text uses directives,
+// end markers or rare line breaks, the only part is the whole text.
+func Split(text string) []Part {
+	whole := []Part{{0, len(text)}}
+	for _, rare := range []string{"\n%", "\n...", "\r---", "\u0085---", "\u2028---", "\u2029---"} {
+		if strings.Contains(text, rare) {
+			return whole
+		}
+	}
+	afterMark := func(at int) int { return len(text) - len(strings.TrimPrefix(text[at:], byteOrderMark)) }
+	var parts []Part
+	at := afterMark(0)
+	from, isDocument := at, false
+	for line := range strings.Lines(text[at:]) {
+		switch content := strings.TrimSpace(line); {
+		case line[0] == '%':
+			return whole
+		case line[0] == '-' && separator.MatchString(line):
+			if isDocument {
+				parts = append(parts, Part{from, at})
+			}
+			if from, isDocument = at, true; bareSeparator.MatchString(line) {
+				from = afterMark(at + len(line))
+			}
+		case content != "" && content[0] != '#':
+			isDocument = true
+		}
+		at += len(line)
+	}
+	if !isDocument {
+		return whole
+	}
+	return append(parts, Part{from, len(text)})
+}
+
+// inDocument applies an edit to the part of a text that holds a document.
+func inDocument(text string, document int, edit func(text string, document int) (string, error)) (string, error) {
+	parts := Split(text)
+	if document < 0 || document >= len(parts) {
+		return edit(text, document)
+	}
+	p := parts[document]
+	edited, err := edit(p.In(text), 0)
+	if err != nil {
+		if _, located := edit(p.padded(text), 0); located != nil {
+			err = located
+		}
+		return "", err
+	}
+	return text[:p.From] + edited + text[p.To:], nil
+}
