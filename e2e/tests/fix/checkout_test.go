@@ -24,6 +24,15 @@ func archive(t *testing.T, name string) *txtar.Archive {
 	return a
 }
 
+// writeScript creates a shell script, and returns its path.
+func writeScript(t *testing.T, name, script string) string {
+	path := filepath.Join(t.TempDir(), name)
+	syscall.ForkLock.RLock() // If a forked child inherited the open file, running the script would fail with ETXTBSY.
+	defer syscall.ForkLock.RUnlock()
+	require.NoError(t, os.WriteFile(path, []byte("#!/bin/sh\n"+script), 0o755))
+	return path
+}
+
 func TestCheckouts(t *testing.T) {
 	b := buildTools(t)
 
@@ -59,17 +68,30 @@ func TestCheckouts(t *testing.T) {
 		assert.Equal(t, before, contents(t, dir))
 	})
 
+	for changed, other := range map[string]string{"staging": "production", "production": "staging"} {
+		t.Run("a limit for "+changed+" does not reach "+other, func(t *testing.T) {
+			dir := b.checkout(t, archive(t, "flux-environments"), "")
+			render := func(environment string) string {
+				out, err := exec.Command(b.kubectl, "kustomize", filepath.Join(dir, "apps", environment)).Output()
+				require.NoError(t, err)
+				return string(out)
+			}
+			before, otherBefore := render(changed), render(other)
+			require.Contains(t, before, "cpu: 300m")
+
+			_, stderr, code := b.run(t, dir, "fix deploy/web --limit 750m --write --chart ./chart apps/"+changed)
+			require.Zero(t, code, stderr)
+			assert.Equal(t, strings.Replace(before, "cpu: 300m", "cpu: 750m", 1), render(changed))
+			assert.Equal(t, otherBefore, render(other))
+		})
+	}
+
 	t.Run("an interrupted run changes nothing", func(t *testing.T) {
 		dir, temporary := b.checkout(t, archive(t, "helm-values"), ""), t.TempDir()
 		before := contents(t, dir)
 		// This wrapper around Helm signals the plugin as soon as the plugin's copy of the checkout
 		// contains a marker. The wrapper then hangs.
-		wrapper := filepath.Join(t.TempDir(), "helm")
-		script := "#!/bin/sh\nPATH=/usr/bin:/bin\nif grep -rq 70001 \"$TMPDIR\"; then kill -TERM $PPID; exec sleep 60; fi\nexec " + b.helm + " \"$@\"\n"
-		syscall.ForkLock.RLock() // If a forked child inherited the open file, running the script would fail with ETXTBSY.
-		err := os.WriteFile(wrapper, []byte(script), 0o755)
-		syscall.ForkLock.RUnlock()
-		require.NoError(t, err)
+		wrapper := writeScript(t, "helm", "PATH=/usr/bin:/bin\nif grep -rq 70001 \"$TMPDIR\"; then kill -TERM $PPID; exec sleep 60; fi\nexec "+b.helm+" \"$@\"\n")
 
 		cmd := exec.Command(b.plugin, "fix", "deploy/web", "--limit=750m", "--write", "--", wrapper, "template", "web", "./chart", "-f", "own.yaml")
 		cmd.Dir, cmd.Env = dir, append([]string{"TMPDIR=" + temporary}, b.env...)

@@ -24,11 +24,11 @@ import (
 
 var update = flag.Bool("update", false, "write the output of the commands to the sessions in testdata")
 
-// tools holds the paths of the plugin and Helm. It also holds an environment in which Helm and
-// kubectl are available, but no cluster is.
+// tools holds the paths of the programs. It also holds an environment in which Helm and kubectl are
+// available, but no cluster is.
 type tools struct {
-	plugin, helm string
-	env          []string
+	plugin, helm, kubectl string
+	env                   []string
 }
 
 func buildTools(t *testing.T) tools {
@@ -39,7 +39,7 @@ func buildTools(t *testing.T) tools {
 	home := t.TempDir()
 	plugin := filepath.Join(home, "kubectl-gossip")
 	require.NoError(t, program.Run(exec.Command("go", "build", "-C", "../../..", "-o", plugin, "./cmd/kubectl-gossip")))
-	return tools{plugin, filepath.Join(helm, "helm"), []string{"PATH=" + helm + ":" + kubectl, "HOME=" + home}}
+	return tools{plugin, filepath.Join(helm, "helm"), filepath.Join(kubectl, "kubectl"), []string{"PATH=" + helm + ":" + kubectl, "HOME=" + home}}
 }
 
 // checkout extracts an archive. If a command uses a packaged chart, it also packages the chart.
