@@ -116,7 +116,7 @@ func (p *Player) evaluate(ctx context.Context, files []string, interval time.Dur
 		}
 	}
 	names := slices.Sorted(maps.Keys(groups)) // The order is fixed, because a group may read series that another group records.
-	for at := p.Start(); !at.After(p.End()); at = at.Add(p.Interval) {
+	for at := p.Start().Add(p.History); !at.After(p.End()); at = at.Add(p.Interval) {
 		for _, name := range names {
 			if interval == 0 || at.Sub(p.Start())%groups[name].Interval() == 0 {
 				groups[name].Eval(ctx, at)

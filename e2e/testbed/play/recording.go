@@ -23,6 +23,9 @@ type Recording struct {
 	Interval time.Duration
 	Scrapes  int
 	Series   []Series
+	// History is the time at the beginning that holds only results of earlier evaluations. No rules
+	// are evaluated for it.
+	History time.Duration
 }
 
 // Series is one series of a recording, with one value per scrape.

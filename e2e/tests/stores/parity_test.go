@@ -172,16 +172,32 @@ func recordingOf(t *testing.T, replicas ...replica) play.Recording {
 	return parse(t, text)
 }
 
-// Advice to lower a limit requires that the demand was known for a day. It does not require native
+// hourly returns an hourly record of a workload, for the first hours of a recording.
+func hourly(t *testing.T, record, workload string, value float64, hours int) []play.Series {
+	t.Helper()
+	return parse(t, fmt.Sprintf("load 1m\n"+`  workload:kernel_gossip_%s{namespace="shop",workload=%q,workload_kind="Deployment",container="app"} %s`,
+		record, workload, strings.Repeat(fmt.Sprintf("%g _x59 ", value), hours))).Series
+}
+
+// Advice to lower a limit requires that the demand was known for a week. It does not require native
 // histograms. The burn rate alerts with long windows must not fire for a young pod.
-func TestMoreThanADay(t *testing.T) {
+func TestMoreThanAWeek(t *testing.T) {
 	t.Parallel()
-	const end = 28 * 60
+	const (
+		history = 6 * 24 // hours
+		begin   = history * 60
+		end     = begin + 28*60
+	)
 	r := recordingOf(t,
-		replica{workload: "high", pod: "high-0", until: end, limit: 4, recommended: 0.5},
-		replica{workload: "new", pod: "new-0", from: end - 5*60, until: end, limit: 4, recommended: 0.5},
-		replica{workload: "low", pod: "low-0", until: end, limit: 0.2, recommended: 0.8, throttled: 0.1},
+		replica{workload: "high", pod: "high-0", from: begin, until: end, limit: 4, recommended: 0.5},
+		replica{workload: "new", pod: "new-0", from: begin, until: end, limit: 4, recommended: 0.5},
+		replica{workload: "low", pod: "low-0", from: begin, until: end, limit: 0.2, recommended: 0.8, throttled: 0.1},
 		replica{workload: "low", pod: "low-young", from: end - 30, until: end, limit: 0.2, recommended: 0.9, throttled: 0.5},
+	)
+	r.History = history * time.Hour
+	r.Series = slices.Concat(r.Series,
+		hourly(t, "cpu_usage_cores:max1h", "high", 1, history),
+		hourly(t, "cpu_limit_known_periods:increase1h", "high", 36000, history),
 	)
 	files := slices.DeleteFunc(ruleFiles(t), func(file string) bool { return !regexp.MustCompile(`-(cpu|workload)\.`).MatchString(file) })
 	vm, _ := inVictoriaMetrics(t, r, 3*time.Minute, read(t, files...))

@@ -72,7 +72,7 @@ func inVictoriaMetrics(t *testing.T, r play.Recording, interval time.Duration, f
 	end := time.Now().Add(-time.Minute).Truncate(time.Second) // VictoriaMetrics hides the last 30 seconds from queries.
 	s := store{server.URL, end.Add(-r.End().Sub(r.Start())), end}
 	require.NoError(t, server.Write(t.Context(), r, s.start))
-	require.NoError(t, server.Replay(t.Context(), files, interval, s.start, s.end))
+	require.NoError(t, server.Replay(t.Context(), files, interval, s.start.Add(r.History), s.end))
 	return s, server
 }
 
