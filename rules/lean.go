@@ -14,13 +14,12 @@ const leanHeader = `# Generated from ../` + cpuRules + ` by make generate. Do no
 `
 
 // leanRecords returns the CPU recording rules that the lean profile keeps. A rule is kept if a
-// dashboard, an annotation or another rule file reads its result. A rule is also kept if its range
-// is too long to query twice, or if it is an hourly record.
+// dashboard, an annotation or another rule file reads its result. The hourly records are kept too,
+// because other rules read ranges of them.
 func leanRecords() []string {
 	const of = "container:kernel_gossip_cpu_"
 	return []string{
-		of + "periods:rate5m", of + "periods:rate1d", of + "periods:rate3d",
-		of + "periods:increase1h", of + "throttled_periods:increase1h", of + "reported_cores:avg1h",
+		of + "periods:rate5m", of + "periods:increase1h", of + "throttled_periods:increase1h", of + "reported_cores:avg1h",
 		of + "throttled_periods:ratio_rate5m", of + "usage_cores:rate5m", of + "limit_cores:max",
 		of + "reported_cores:avg5m", of + "reported:ratio_limit_avg5m", of + "runqueue_wait_seconds:rate5m",
 		of + "wait_by_most:ratio_rate5m", of + "throttle_budget_off:info",
