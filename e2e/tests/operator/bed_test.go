@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -39,10 +40,30 @@ type bed struct {
 	binary string
 }
 
-// build builds a binary of kernel-gossip.
+// binaries holds the programs that the tests share.
+var binaries struct {
+	sync.Mutex
+	dir string
+}
+
+func TestMain(m *testing.M) {
+	var err error
+	if binaries.dir, err = os.MkdirTemp("", "kernel-gossip-binaries-"); err != nil {
+		panic(err)
+	}
+	defer os.RemoveAll(binaries.dir)
+	m.Run()
+}
+
+// build builds a binary of kernel-gossip, unless an earlier test has built it.
 func build(t *testing.T, name string) string {
 	t.Helper()
-	binary := filepath.Join(t.TempDir(), name)
+	binaries.Lock()
+	defer binaries.Unlock()
+	binary := filepath.Join(binaries.dir, name)
+	if _, err := os.Stat(binary); err == nil {
+		return binary
+	}
 	// Use the same flags as `make build`, so that both share the build cache.
 	cmd := exec.Command("go", "build", "-trimpath", "-o", binary, "./"+name)
 	cmd.Dir = "../../.." // Build in the root module, because the released binary uses that module's go.mod.

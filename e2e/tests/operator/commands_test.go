@@ -45,16 +45,10 @@ func TestPrintedCommands(t *testing.T) {
 	for name, c := range map[string]struct {
 		resources corev1.ResourceRequirements
 		sidecar   bool
-		// If the field lower is true, the advice lowers the limit from 2 cores to 700m after the
-		// throttling ends. Otherwise, the advice raises the limit. That advice is based on an
-		// alert, which does not carry the QoS class.
-		lower bool
 	}{
-		"raised":             {resources: corev1.ResourceRequirements{Limits: amounts("1"), Requests: amounts("200m")}},
-		"raised-guaranteed":  {resources: corev1.ResourceRequirements{Limits: amounts("1")}},
-		"raised-sidecar":     {resources: corev1.ResourceRequirements{Limits: amounts("1"), Requests: amounts("200m")}, sidecar: true},
-		"lowered":            {resources: corev1.ResourceRequirements{Limits: amounts("2"), Requests: amounts("200m")}, lower: true},
-		"lowered-to-request": {resources: corev1.ResourceRequirements{Limits: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("2")}}, lower: true},
+		"raised":            {resources: corev1.ResourceRequirements{Limits: amounts("1"), Requests: amounts("200m")}},
+		"raised-guaranteed": {resources: corev1.ResourceRequirements{Limits: amounts("1")}},
+		"raised-sidecar":    {resources: corev1.ResourceRequirements{Limits: amounts("1"), Requests: amounts("200m")}, sidecar: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			app := corev1.Container{Name: "app", Image: "app", Resources: c.resources}
@@ -68,19 +62,9 @@ func TestPrintedCommands(t *testing.T) {
 			if p.Status.QOSClass == corev1.PodQOSGuaranteed {
 				want = 2000 // A limit in whole CPUs gets no margin.
 			}
-			if c.lower {
-				want = 700
-				e := throttledPod(ns, name, "app", string(p.UID))
-				o.send(t, e)
-				e.Resolved, e.ThrottlePercentage, e.CPULimit, e.RecommendedCPULimit = true, 0, new(2.0), new(0.7)
-				e.Timestamp = time.Now().Add(time.Second)
-				e.WhatIf = []event.WhatIf{{LimitCores: 0.7, ThrottleRatio: 0}}
-				e.Prediction = &event.Prediction{Outcome: "predicted", Confidence: "high", Periods: 1200, WindowSeconds: 120}
-				o.send(t, e)
-			} else {
-				o.alert(t, fmt.Sprintf(`"alertname":"KernelGossipCPUThrottled","namespace":%q,"pod":%q,"container":"app"`, ns, name),
-					`"throttle_percentage":"50","limit_cores":"1"`)
-			}
+			// An alert does not carry the QoS class.
+			o.alert(t, fmt.Sprintf(`"alertname":"KernelGossipCPUThrottled","namespace":%q,"pod":%q,"container":"app"`, ns, name),
+				`"throttle_percentage":"50","limit_cores":"1"`)
 			w := b.whisper(t, ns, name+"-kw")
 			require.NotEmpty(t, w.Status.Recommendations)
 			command := w.Status.Recommendations[0].Command
@@ -99,6 +83,20 @@ func TestPrintedCommands(t *testing.T) {
 			assert.Equal(t, want, changed.Resources.Limits.Cpu().MilliValue(), command)
 		})
 	}
+
+	t.Run("a pod's evidence lowers no limit", func(t *testing.T) {
+		p := b.pod(t, ns, "roomy", func(p *corev1.Pod) {
+			p.Spec.Containers[0].Resources = corev1.ResourceRequirements{Limits: amounts("2"), Requests: amounts("200m")}
+		})
+		e := throttledPod(ns, p.Name, "app", string(p.UID))
+		o.send(t, e)
+		e.Resolved, e.ThrottlePercentage, e.CPULimit, e.RecommendedCPULimit = true, 0, new(2.0), new(0.7)
+		e.Timestamp = time.Now().Add(time.Second)
+		e.WhatIf = []event.WhatIf{{LimitCores: 0.7, ThrottleRatio: 0}}
+		e.Prediction = &event.Prediction{Outcome: "predicted", Confidence: "high", Periods: 1200, WindowSeconds: 120}
+		o.send(t, e)
+		assert.Empty(t, b.await(t, ns, "roomy-kw", soon, resolved).Status.Recommendations)
+	})
 
 	t.Run("the runbook's command that removes a limit", func(t *testing.T) {
 		web := deploymentIn(b.namespace(t, "unlimited"))

@@ -151,8 +151,9 @@ func TestPodLevelLimit(t *testing.T) {
 	whisper := b.await(t, ns, sharingPod+"-kw", soon, func(w *v1alpha1.KernelWhisper) bool { return w.Status.Columns.SetTo == "1100m" })
 
 	o.send(t, event.ContainerRestart{
-		Head:            event.Head{Type: event.TypeContainerRestart, Namespace: ns, PodName: sharingPod, PodUID: string(pod.UID), ContainerName: "log", WorkloadKind: "Deployment", WorkloadName: "web", Timestamp: now},
-		Restarts: 1, ExitCode: new(uint64(137)), ProbeTimeoutSeconds: new(1.0), ProbeFailures: new(uint64(3)), Signal: new(uint64(15)), RuntimeSignal: new(uint64(1)),
+		Head:     event.Head{Type: event.TypeContainerRestart, Namespace: ns, PodName: sharingPod, PodUID: string(pod.UID), ContainerName: "log", WorkloadKind: "Deployment", WorkloadName: "web", Timestamp: now},
+		Restarts: 1, ExitCode: new(uint64(137)), ProbeTimeoutSeconds: new(1.0), ProbeFailures: new(uint64(3)), Signal: new(uint64(15)),
+		Process:       &event.Process{Event: "kill", Comm: "runc"},
 		PeriodSeconds: new(30.0), StoppedPercent: new(85.0), CPULimit: new(0.15), PodCPULimit: new(0.15), RecommendedCPULimit: new(1.1),
 	})
 	var restart v1alpha1.KernelWhisper

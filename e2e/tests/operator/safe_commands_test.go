@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
+	"log/slog"
 	"math"
 	"regexp"
 	"slices"
@@ -27,6 +28,8 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
+	"github.com/kernel-gossip/kernel-gossip/operator/store"
+	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
 var (
@@ -54,8 +57,9 @@ func TestCommandsAreSafe(t *testing.T) {
 	require.NoError(t, err)
 	o := b.startWith(t, shipped, freeAddress(t), "--namespace="+namespace).as(b.exporterToken(t))
 	podLevel := b.atLeast(t, 34)
+	findings := store.NewKubernetes(t.Context(), b.api, store.Options{Logger: slog.New(slog.DiscardHandler)})
 
-	var judged, commands, resizes, managed, withheld atomic.Uint64
+	var judged, commands, resizes, lowered, managed, withheld atomic.Uint64
 	t.Run("seed", func(t *testing.T) {
 		for seed := *firstSeed; seed < *firstSeed+*workloads; seed++ {
 			t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -65,9 +69,10 @@ func TestCommandsAreSafe(t *testing.T) {
 				if c.running != nil && c.resize(o) {
 					resizes.Add(1)
 				}
-				ran := c.follow(c.advice(o))
+				ran := c.follow(c.advice(o, findings))
 				judged.Add(1)
 				commands.Add(ran)
+				lowered.Add(c.lowered)
 				if c.manager != "" {
 					managed.Add(1)
 				} else if ran == 0 {
@@ -76,10 +81,11 @@ func TestCommandsAreSafe(t *testing.T) {
 			})
 		}
 	})
-	t.Logf("%d workloads: %d commands and %d resizes were run; %d workloads have a manager, and %d others got no command",
-		judged.Load(), commands.Load(), resizes.Load(), managed.Load(), withheld.Load())
+	t.Logf("%d workloads: %d commands (%d lower a value) and %d resizes were run; %d workloads have a manager, and %d others got no command",
+		judged.Load(), commands.Load(), lowered.Load(), resizes.Load(), managed.Load(), withheld.Load())
 	if judged.Load() >= 50 { // Skip this check if -run selects a single seed.
 		assert.Greater(t, commands.Load(), judged.Load()/2, "too few commands were checked")
+		assert.Greater(t, lowered.Load(), judged.Load()/20, "too few commands that lower a value were checked")
 		assert.Equal(t, b.atLeast(t, 33), resizes.Load() > judged.Load()/10, "%d resizes were checked", resizes.Load())
 	}
 }
@@ -95,6 +101,10 @@ type trial struct {
 	running  *corev1.Pod           // nil if no pod exists
 	quota    *corev1.ResourceQuota // nil if there is no quota
 	used     corev1.ResourceList   // the quota's usage before any change
+
+	week     bool   // the history covers a week
+	measured bool   // the evidence includes the CPU wait and the memory limit hits
+	lowered  uint64 // the number of commands that lowered a value
 }
 
 func (c *trial) setUp() {
@@ -115,7 +125,7 @@ func (c *trial) setUp() {
 	if c.autoscaled {
 		c.addAutoscaler()
 	}
-	if !c.oneIn(3) {
+	if !c.oneIn(3) && c.fitsOnItsNode() {
 		c.running = c.pod()
 		c.running.Spec.NodeName = c.running.Spec.NodeSelector["size"]
 		require.NoError(t, api.Create(t.Context(), c.running))
@@ -128,6 +138,16 @@ func (c *trial) setUp() {
 	if c.oneIn(3) {
 		c.addQuota()
 	}
+}
+
+// fitsOnItsNode reports whether a kubelet would run the original pod.
+func (c *trial) fitsOnItsNode() bool {
+	for name, allocatable := range smallNode {
+		if c.before.Spec.NodeSelector["size"] == "small" && usage(c.before, name) > allocatable.MilliValue() {
+			return false
+		}
+	}
+	return true
 }
 
 // targetPercent is the autoscaler's target for the CPU usage.
@@ -178,15 +198,19 @@ func usage(p *corev1.Pod, key corev1.ResourceName) int64 {
 	return new(list[corev1.ResourceName(name)]).MilliValue()
 }
 
-// advice posts an alert with a random demand, and returns the operator's recommendations.
-func (c *trial) advice(o *process) []v1alpha1.Recommendation {
+// advice reports a random demand, and returns the recommendations.
+func (c *trial) advice(o *process, findings *store.Kubernetes) []v1alpha1.Recommendation {
 	r := c.resources(&c.before.Spec)
 	limit := r.Limits.Cpu().AsApproximateFloat64()
 	alert, need := "TooLow", limit*(1.4+3*c.Float64())
 	if limit >= 2 && c.oneIn(2) {
 		alert, need = "TooHigh", limit*(0.05+0.4*c.Float64())
 	}
-	annotations := fmt.Sprintf(`"throttle_percentage":"40","observed_hours":"168","week_covered":"1","replicas":"%d","limit_cores":"%g","request_cores":"%g","needed_limit_cores":"%.3f"`,
+	history := `"observed_hours":"25"`
+	if c.week = alert == "TooHigh" || !c.oneIn(4); c.week {
+		history = `"observed_hours":"168","week_covered":"1"`
+	}
+	annotations := history + fmt.Sprintf(`,"throttle_percentage":"40","replicas":"%d","limit_cores":"%g","request_cores":"%g","needed_limit_cores":"%.3f"`,
 		c.replicas, limit, r.Requests.Cpu().AsApproximateFloat64(), need)
 	if c.oneIn(2) {
 		annotations += fmt.Sprintf(`,"needed_request_cores":"%.3f"`, need*oneOf(c.generated, 0.2, 0.6, 1))
@@ -195,15 +219,34 @@ func (c *trial) advice(o *process) []v1alpha1.Recommendation {
 		workingSet := memory * oneOf(c.generated, 0.1, 0.7, 0.9, 0.99)
 		annotations += fmt.Sprintf(`,"memory_limit_bytes":"%.0f","needed_memory_request_bytes":"%.0f","needed_memory_limit_bytes":"%.0f"`, memory, workingSet, 1.2*workingSet)
 	}
-	o.alert(c.t, fmt.Sprintf(`"alertname":"KernelGossipWorkloadLimit%s","namespace":%q,"workload":"web","workload_kind":%q,"container":%q`, alert, c.namespace, c.kind, c.container), annotations)
+	labels := fmt.Sprintf(`"alertname":"KernelGossipWorkloadLimit%s","namespace":%q,"workload":"web","workload_kind":%q,"container":%q`, alert, c.namespace, c.kind, c.container)
+	if c.measured = alert == "TooHigh" || c.oneIn(3); c.measured {
+		require.NoError(c.t, findings.AcceptWorkload(c.t.Context(), c.measurement(labels, annotations)))
+	} else {
+		o.alert(c.t, labels, annotations)
+	}
 	w := &v1alpha1.WorkloadWhisper{}
 	name := strings.ToLower(c.kind) + ".web.app"
 	if c.container == "" {
 		name = "pod-level." + strings.ToLower(c.kind) + ".web"
 	}
 	require.NoError(c.t, c.bed.api.Get(c.t.Context(), client.ObjectKey{Namespace: c.namespace, Name: name}, w))
+	c.t.Log(w.Spec.Insights)
 	c.checkText(w.Status)
 	return w.Status.Recommendations
+}
+
+// measurement returns an alert's report with the evidence that only a query of Prometheus provides.
+// Without that evidence, no request is lowered.
+func (c *trial) measurement(labels, annotations string) workload.Report {
+	decode := func(members string) (m map[string]string) {
+		require.NoError(c.t, json.Unmarshal([]byte("{"+members+"}"), &m))
+		return m
+	}
+	r, _, err := workload.Decode(decode(labels), decode(annotations), true, time.Now())
+	require.NoError(c.t, err)
+	r.Measured, r.Evidence.CPUWaitPercentage, r.Evidence.MemoryLimitHits = true, new(oneOf(c.generated, 0.1, 4)), new(int64(0))
+	return r
 }
 
 // checkText checks that text from the workload's metadata stays text.
@@ -272,7 +315,7 @@ func (c *trial) follow(all []v1alpha1.Recommendation) uint64 {
 	require.NotNil(t, main, all)
 	var commands []string
 	var target string
-	var after *corev1.Pod
+	var after *corev1.Pod // the pod after the last command about CPU, which decides the request
 	complete := true
 	for _, r := range all {
 		switch {
@@ -285,14 +328,17 @@ func (c *trial) follow(all []v1alpha1.Recommendation) uint64 {
 			complete = false
 		default:
 			commands = append(commands, r.Command)
-			after = c.run(r.Command)
-			c.checkAnnounced(r, after)
+			p := c.run(r.Command)
+			c.checkAnnounced(r, p)
+			if !strings.Contains(r.Action, "memory") {
+				after = p
+			}
 		}
 	}
 	assert.Contains(t, main.Reason, c.manager)
 	if len(commands) > 1 {
 		c.Shuffle(len(commands), func(i, j int) { commands[i], commands[j] = commands[j], commands[i] })
-		after = c.run(commands...)
+		c.run(commands...)
 	}
 	if c.autoscaled && complete && after != nil {
 		c.checkAutoscaler(target, after)
@@ -418,8 +464,12 @@ func (c *trial) checkAnnounced(r v1alpha1.Recommendation, after *corev1.Pod) {
 	if growth > 0 && changed == corev1.ResourceCPU {
 		assert.Contains(t, r.Reason, "reserve "+strconv.FormatFloat(float64(c.replicas*growth)/1000, 'f', -1, 64)+" more core")
 	}
-	if changed == corev1.ResourceMemory {
-		assert.GreaterOrEqual(t, direction, 0, "less memory is recommended although OOM kills are unknown")
+	lowersLimit := new(to.Limits[changed]).Cmp(from.Limits[changed]) < 0
+	assert.False(t, lowersLimit && changed == corev1.ResourceMemory, "the memory limit is lowered")
+	assert.False(t, direction < 0 && !c.measured, "a request is lowered although the CPU wait and OOM kills are unknown")
+	if lowersLimit || direction < 0 {
+		assert.True(t, c.week, "a value is lowered without a week of history")
+		c.lowered++
 	}
 	assert.Equal(t, c.recreates, strings.Contains(r.Reason, "Recreate"), text)
 }
