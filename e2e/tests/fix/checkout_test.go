@@ -86,6 +86,8 @@ func TestCheckouts(t *testing.T) {
 		})
 	}
 
+	t.Run("the documented job pushes only changes", b.testDocumentedJob)
+
 	t.Run("an interrupted run changes nothing", func(t *testing.T) {
 		dir, temporary := b.checkout(t, archive(t, "helm-values"), ""), t.TempDir()
 		before := contents(t, dir)
