@@ -61,6 +61,7 @@ var inlineCommand = regexp.MustCompile("[^[]`((?:make|kubectl|helm|go|git|sudo) 
 
 // commandsToTest returns the commands in a page's code blocks and sentences, except for those that need a release.
 func commandsToTest(page string) []string {
+	page = strings.ReplaceAll(page, "\\\n", "") // A backslash continues a command on the next line.
 	lines := slices.DeleteFunc(strings.Split(page, "\n"), func(line string) bool { return strings.HasSuffix(line, needsRelease) })
 	page = strings.Join(lines, "\n")
 	all := slices.Concat(commands(page), captured(inlineCommand, fence.ReplaceAllString(page, "")))
@@ -68,7 +69,7 @@ func commandsToTest(page string) []string {
 }
 
 func TestCommandsToTest(t *testing.T) {
-	page := "Run `make a`, not [`make b`](b.md).\n```\nkubectl c  # why\nhelm d  # needs a release\n```\n```text\noutput\n```\n"
+	page := "Run `make a`, not [`make b`](b.md).\n```\nkubectl c  # why\nhelm d \\\n  --e  # needs a release\n```\n```text\noutput\n```\n"
 	assert.Equal(t, []string{"kubectl c", "make a"}, commandsToTest(page))
 }
 
