@@ -30,8 +30,8 @@ func examine(t *testing.T, metrics, operator string) map[string]finding {
 	findings := map[string]finding{}
 	for _, f := range c.examineDelivery(t.Context()) {
 		findings[f.What] = f
-		assert.False(t, f.OK && (f.Lost != "" || f.Fix != ""), "%+v", f)
-		assert.True(t, f.OK || f.Untried || f.Lost != "" && f.Fix != "", "a failure has an effect and a fix: %+v", f)
+		assert.False(t, f.OK && !f.Warning && (f.Lost != "" || f.Fix != ""), "%+v", f)
+		assert.True(t, f.OK && !f.Warning || f.Untried || f.Lost != "" && f.Fix != "", "a failure or a warning has an effect and a fix: %+v", f)
 	}
 	return findings
 }

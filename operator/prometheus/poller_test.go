@@ -270,7 +270,7 @@ func TestALowerLimitWithoutAWeekIsWithdrawn(t *testing.T) {
 	b := newBed(t)
 	b.limit, b.enough = 4, 1
 	r := container{"shop", "Deployment", "web", "app"}.report()
-	r.Finding, r.Firing = v1alpha1.LimitTooHigh, true
+	r.Finding, r.Firing, r.Started = v1alpha1.LimitTooHigh, true, b.now
 	r.Evidence = v1alpha1.WorkloadEvidence{ThrottlePercentage: new(0.0), CPULimitCores: new(4.0), NeededCPULimitCores: new(1.0), ObservedHours: new(25.0)}
 	require.NoError(t, b.dir.AcceptWorkload(t.Context(), r))
 	b.pass(1, nil)
