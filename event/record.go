@@ -75,6 +75,9 @@ type ContainerRecord struct {
 	MemoryLimitBytes *float64 `json:"memory_limit_bytes,omitempty"`
 	// CPULimitInherited reports that CPULimit is a pod-level limit, which all containers share.
 	CPULimitInherited bool `json:"cpu_limit_inherited,omitempty"`
+	// ThrottledByPod lists the latest intervals in which mostly the pod's quota throttled the
+	// container, in chronological order.
+	ThrottledByPod []Span `json:"throttled_by_pod,omitempty" max:"8"`
 	// Earlier lists the previous limits in chronological order.
 	Earlier []RecordedLimits `json:"earlier_limits,omitempty" max:"8"`
 	// Steps are in chronological order and do not overlap.

@@ -106,6 +106,9 @@ func (r *Recorder) Observe(snap *sampler.Snapshot) {
 			r.replace(c, now.values[oomKills])
 		}
 		known.describe(c, snap.At)
+		if c.ByPod {
+			known.throttledByPod(snap.At)
+		}
 		known.last, known.seen = now, snap.At
 		if c.Group.Gone.IsZero() {
 			r.close(known, snap.At, c.Behind)
@@ -248,6 +251,17 @@ func (c *container) describe(s *sampler.Container, at time.Time) {
 	}
 	settled := at.Sub(s.Group.Seen) >= settling
 	c.limited, c.bounded = c.limited || settled && s.Limit != nil, c.bounded || settled && s.Memory.Stat != nil
+}
+
+// throttledByPod notes that the pod's quota throttled the container in the second before a sample.
+func (c *container) throttledByPod(at time.Time) {
+	const maxSpans = 8
+	all := slices.Clone(c.about.ThrottledByPod) // clone, because earlier responses share the old slice
+	if n := len(all); n == 0 || at.Sub(all[n-1].End) > event.RecordStep {
+		all = append(all[max(0, n+1-maxSpans):], event.Span{Start: at.Add(-time.Second).UTC()})
+	}
+	all[len(all)-1].End = at.UTC()
+	c.about.ThrottledByPod = all
 }
 
 // limit returns a pointer to the current value of a limit. If the value has not changed, it returns

@@ -66,6 +66,18 @@ func TestSteps(t *testing.T) {
 	assert.Empty(t, r.Record(Query{Namespace: "shop", Pod: "cart-2"}).Containers)
 }
 
+func TestThrottledByPod(t *testing.T) {
+	r := New("node-1")
+	record(r, 0, 400, func(s int) []sampler.Container {
+		c := limited(7, s)
+		c.ByPod = s%40 > 20
+		return one(c)
+	})
+	spans := r.Record(Query{Namespace: "shop", Pod: "cart-1"}).Containers[0].ThrottledByPod
+	require.Len(t, spans, 8, "only the latest intervals are kept")
+	assert.Equal(t, event.Span{Start: began().Add(380 * time.Second), End: began().Add(399 * time.Second)}, spans[7])
+}
+
 // If a container is delayed for a few seconds, each second is a separate step that lists the
 // competing containers.
 func TestDelayedContainerHasOneSecondSteps(t *testing.T) {

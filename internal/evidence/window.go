@@ -19,6 +19,9 @@ type Window struct {
 	// Limited is Yes if a container has a CPU limit. In that case, a missing throttle ratio means
 	// that throttling is unknown, not that there was none.
 	Limited Truth `key:"cpu_limited"`
+	// ThrottledByPod is Yes if the container has its own CPU limit, but mostly its pod's quota
+	// throttled it.
+	ThrottledByPod Truth `key:"throttled_by_pod"`
 
 	CPUSeconds           Number `key:"cpu_seconds"`
 	ThrottledIdlePercent Number `key:"throttled_idle_percent"`

@@ -70,6 +70,7 @@ const (
 	DecreaseCPULimits      = "decrease_cpu_limits"
 	SpreadLoad             = "spread_load"
 	ReviewDisk             = "review_disk"
+	ReviewPodQuota         = "review_pod_quota"
 )
 
 // Thresholds, in percent.
@@ -206,6 +207,9 @@ func limits(f Finding, v view) []Recommendation {
 	e := &f.Evidence
 	if f.inherits() {
 		return []Recommendation{{Action: IncreaseCPULimits, Confidence: Medium, Reason: InheritedLimit}}
+	}
+	if f.throttledByPod() {
+		return []Recommendation{{Action: ReviewPodQuota, Confidence: Medium, Reason: podQuota}}
 	}
 	all := largeNode(f, v)
 	if r, ok := raise(f, v); ok {

@@ -72,6 +72,8 @@ func Causes(f Finding) (all []Cause) {
 	if evidence.Optional(f.Evidence.ThrottlePercentage).AtLeast(minThrottled) == evidence.Yes {
 		throttled := Stopped(&f.Evidence)
 		switch p := f.Evidence.PodLimit; {
+		case f.throttledByPod():
+			add(ByLimit, throttled, throttle(f), "its pod's CPU quota throttled it for %.0f ms of each second", 1000*throttled)
 		case p == nil:
 			add(ByLimit, throttled, throttle(f), "its CPU limit stopped it for %.0f ms of each second", 1000*throttled)
 		case slices.Contains(p.Victims, f.ContainerName):

@@ -16,6 +16,10 @@ const raisePodLimit = "Raise the pod-level limit in spec.resources, which all co
 // InheritedLimit explains why a container gets no recommended CPU limit of its own.
 const InheritedLimit = "The container has no CPU limit of its own. " + raisePodLimit
 
+// podQuota explains why a container that is throttled by its pod's quota gets no recommended limit.
+const podQuota = "The pod's CPU quota ran out before the container's own limit. Raise the pod-level limit if the pod has one. " +
+	"Otherwise, follow the advice for the pod's busiest container."
+
 // sharedLimit is added to the reason for a new pod-level limit.
 const sharedLimit = "This is the pod-level limit in spec.resources, which all containers share."
 
@@ -52,6 +56,11 @@ func PodLimitInsights(p *v1alpha1.PodLimit) []string {
 // limit. Such measurements don't show which limit the pod needs.
 func (f *Finding) inherits() bool {
 	return f.Evidence.PodLimit != nil && (f.ContainerName != "" || f.AlertName != "")
+}
+
+// throttledByPod reports whether mostly the pod's quota throttled a container that has its own limit.
+func (f *Finding) throttledByPod() bool {
+	return evidence.DecodeWindow(f.Evidence.Values).ThrottledByPod == evidence.Yes
 }
 
 // LimitOwner returns the container whose CPU limit a finding is about. The result is empty if that

@@ -96,6 +96,22 @@ func TestAnswers(t *testing.T) {
 	}
 }
 
+// A container's own limit is blamed only for the times when its pod's quota was not the cause.
+func TestThrottledByThePodsQuota(t *testing.T) {
+	r := recorded("web-0", 200, func(_ int, s *event.RecordedStep) {
+		s.ThrottledPeriods, s.ThrottledSeconds = new(uint64(4)), new(0.131)
+	})
+	r.Containers[0].ThrottledByPod = []event.Span{{Start: at(125), End: at(200)}}
+	a := Explain(r, nil, asked(), everywhere)
+	assert.Equal(t, "web-0 was throttled: its pod's CPU quota throttled it for 131 ms of each second.", a.Summary)
+	require.Len(t, a.Recommendations, 1)
+	assert.Equal(t, advice.ReviewPodQuota, a.Recommendations[0].Action)
+
+	earlier := Explain(r, nil, Span{at(110), at(130)}, everywhere)
+	assert.Contains(t, earlier.Summary, "its CPU limit stopped it")
+	assert.NotNil(t, v1alpha1.ForCPULimit(earlier.Recommendations))
+}
+
 func TestUnknown(t *testing.T) {
 	partly := recorded("web-0", 200, func(_ int, s *event.RecordedStep) { s.IOStallSeconds, s.SegmentsSent = nil, nil })
 	assert.Contains(t, Explain(partly, nil, asked(), everywhere).Summary, " Not measured: waiting for a disk, the network.")

@@ -34,6 +34,9 @@ func Summarize(e *event.Signal, r event.Record, of Span, visible func(namespace 
 		shared := podLimit(totals)
 		e.CPU.PodLimit = &event.PodLimit{Busiest: shared.Busiest, Victims: shared.Victims}
 	}
+	if !throttled.inherits && 2*throttled.byPodPeriods > throttled.throttledPeriods.Or(0) {
+		w.ThrottledByPod = evidence.Yes
+	}
 	w.ThrottledIdlePercent = percent(throttled.throttledIdleSeconds, throttled.throttledSeconds)
 	if e.Alert != nil && e.ContainerName == "" && len(totals) > 1 && e.CPU != nil {
 		e.Alert.Container = throttled.name

@@ -22,6 +22,8 @@ type total struct {
 	latest time.Time
 	// inherits is true if the CPU limit is a pod-level limit.
 	inherits bool
+	// byPodPeriods counts the throttled periods at times when the pod's quota was the main cause.
+	byPodPeriods float64
 
 	periods, throttledPeriods, throttledSeconds, throttledIdleSeconds evidence.Number
 	cpuSeconds, waitSeconds, memoryStallSeconds, ioStallSeconds       evidence.Number
@@ -40,6 +42,7 @@ func (t *total) add(c *event.ContainerRecord, s *event.RecordedStep, part float6
 	sum := func(to *evidence.Number, v evidence.Number) { *to = to.Plus(v.Times(part)) }
 	sum(&t.periods, evidence.Optional(s.Periods))
 	sum(&t.throttledPeriods, evidence.Optional(s.ThrottledPeriods))
+	t.byPodPeriods += part * evidence.Optional(s.ThrottledPeriods).Or(0) * min(1, shareWithin(c.ThrottledByPod, s))
 	sum(&t.throttledSeconds, evidence.Optional(s.ThrottledSeconds))
 	sum(&t.throttledIdleSeconds, evidence.Optional(s.ThrottledIdleSeconds))
 	sum(&t.cpuSeconds, evidence.Optional(s.CPUSeconds))
@@ -57,6 +60,14 @@ func (t *total) add(c *event.ContainerRecord, s *event.RecordedStep, part float6
 	for _, n := range s.WaitedFor {
 		t.waitedFor[n.Name] += part * n.Seconds
 	}
+}
+
+// shareWithin returns the fraction of a step that lies within the spans.
+func shareWithin(spans []event.Span, s *event.RecordedStep) (sum float64) {
+	for _, span := range spans {
+		sum += Span(span).share(s)
+	}
+	return sum
 }
 
 // limitsAt returns the limits that a container had at a time.
