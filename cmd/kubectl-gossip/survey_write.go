@@ -90,7 +90,7 @@ func (w *Workload) caveats() []caveat {
 	r, earlier := w.row, w.row.Verdict == survey.ThrottledEarlier
 	add(r.Restarting, "(restarts)", "The container is restarting. Throttling can cause that, because it makes probes time out.")
 	add(earlier, "(earlier)", "The container was throttled outside of the measurement, perhaps only during its startup.")
-	add(r.SinceStart && !earlier, "(since start)", "The measurement covers too few CPU periods, so the estimate uses the counters since the start, including the startup.")
+	add(r.SinceStart && !earlier, "(since start)", "The measurement is incomplete or has too few CPU periods, so the estimate uses the counters since the start, including the startup.")
 	add(r.DuringStartup && !r.SinceStart, "(startup)", "The measurement includes the container's first five minutes. The container may need less CPU later.")
 	add(r.Verdict == survey.BrieflyThrottled, "(few periods)", fmt.Sprintf("The container ran in fewer than %d CPU periods, so the values are rough.", limit.EstimateMinPeriods))
 	add(r.ShortHistory, "(short history)", shortHistory+".")

@@ -63,6 +63,7 @@ func TestWithoutInstallation(t *testing.T) {
 		require.EventuallyWithT(t, func(c *assert.CollectT) { // Retry until Prometheus has scraped 100 periods.
 			out, _, _ = b.run(t, b.Kubeconfig(), "-A --from prometheus"+prometheus)
 			assert.Equal(c, 2, strings.Count(out, "  about "), out)
+			assert.NotContains(c, out, "(since start)")
 		}, 2*time.Minute, time.Second)
 		t.Log(out)
 		assert.Equal(t, ranking, column(out, "WORKLOAD"))

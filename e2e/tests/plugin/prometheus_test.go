@@ -12,6 +12,9 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -89,6 +92,25 @@ func record(l surveytest.Load, now time.Time, from, until float64, labels string
 	return out.String()
 }
 
+// addEarlierPods creates a Deployment and an idle CronJob. It returns samples in which only their
+// earlier pods are throttled.
+func addEarlierPods(t *testing.T, b *bed, now time.Time) string {
+	t.Helper()
+	const labels = `,cluster="eu"`
+	ended := now.Add(-2 * time.Hour)
+	old := surveytest.Load{Namespace: "earlier", Deployment: "replaced", Replica: 10000, Node: "n1", Started: ended.Add(-time.Hour), Limit: 0.2, Usage: 0.18, Share: 0.8, Wanted: 1}
+	current, run := old, old
+	current.Replica, current.Started = 10001, ended
+	run.Deployment, run.Share, run.Started = "nightly", 0.9, ended.Add(-20*time.Minute)
+	b.addPods(t, []surveytest.Load{current}, true)
+
+	job := &batchv1.CronJob{ObjectMeta: metav1.ObjectMeta{Namespace: run.Namespace, Name: run.Deployment}, Spec: batchv1.CronJobSpec{Schedule: "@daily"}}
+	job.Spec.JobTemplate.Spec.Template.Spec = corev1.PodSpec{Containers: run.Pod().Spec.Containers, RestartPolicy: corev1.RestartPolicyNever}
+	require.NoError(t, b.api.Create(t.Context(), job))
+	return record(old, ended, 1, 0, labels) + record(current, now, 0, 0, labels) +
+		strings.ReplaceAll(record(run, ended, 1.0/3, 0, labels), run.Name(), "nightly-29000000-abcde")
+}
+
 // testHistory reads a day of history from Prometheus. This Prometheus keeps the counter of
 // throttled seconds, and scrapes each kubelet twice.
 func testHistory(t *testing.T, b *bed) {
@@ -104,7 +126,9 @@ func testHistory(t *testing.T, b *bed) {
 		history += record(noon, now, 7, 4, job) + record(resized, now, 3, 0, job) + record(recreated, now, 0, 0, job) + record(before, now.Add(-time.Hour), 2, 0, job)
 	}
 	history += record(absent, now, 3, 0, `,cluster="us"`)
-	flags := " -n history --from prometheus --prometheus-url " + startPrometheus(t, "global: {}\n", history)
+	history += addEarlierPods(t, b, now)
+	source := " --from prometheus --prometheus-url " + startPrometheus(t, "global: {}\n", history)
+	flags := " -n history" + source
 
 	_, _, err := b.run(t, b.Kubeconfig(), flags)
 	require.ErrorContains(t, err, "several clusters: eu, us: select one with --prometheus-cluster")
@@ -116,6 +140,11 @@ func testHistory(t *testing.T, b *bed) {
 	assert.Equal(t, []string{"about 1300m (short history)", "about 1300m (short history)"}, column(out, "LIMIT TO TRY"))
 	assert.Contains(t, out, "Could not measure 1 container because the throttling counters are missing: history/absent-5d4f-0 (app).")
 	assert.Contains(t, b.output(t, "show deploy/recreated"+flags), "Container app is not throttled, limit 2000m, usage 100m.", "an earlier pod of that name had another limit")
+
+	out = b.output(t, "-n earlier -o wide --prometheus-cluster eu"+source)
+	assert.Equal(t, []string{"cronjob/nightly", "deployment/replaced"}, column(out, "WORKLOAD"), out)
+	assert.Equal(t, []string{"nightly-29000000-abcde", "replaced-5d4f-10000"}, column(out, "WORST POD"), out)
+	assert.Equal(t, 2, strings.Count(out, "  about 1300m"), out)
 
 	hasResize, err := b.AtLeast(33)
 	require.NoError(t, err)
