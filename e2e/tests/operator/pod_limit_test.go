@@ -186,7 +186,7 @@ func TestPodLevelLimit(t *testing.T) {
 		assert.Equal(t, container != "log", strings.Contains(why, "80.0% throttled"))
 	}
 	assert.Contains(t, gossip("patch", "deployment/web"), "    spec:\n      resources:\n        limits:\n          cpu: 1100m\n")
-	_, page := o.ask(t, http.MethodGet, "/findings/", "", "")
+	_, page := o.ask(t, http.MethodGet, "/whispers/", "", "")
 	assert.Equal(t, 1, strings.Count(page, "Set the pod-level CPU limit to 1100m"), page)
 	assert.NotContains(t, page, "CPU limit of container")
 	assert.Contains(t, page, victim)
