@@ -200,11 +200,12 @@ func (s *fixSelection) recommendedTarget(ctx context.Context, c *manifest.Contai
 	}
 	var inCluster *resource.Quantity
 	live, err := s.liveObject(ctx, c.Object)
-	if live != nil {
+	switch {
+	case live != nil:
 		inCluster = liveContainer(live, c.Container).CPU(manifest.Limits)
-	} else if w.LimitCores != nil { // The user may be allowed to read only the findings.
+	case w.LimitCores != nil: // The user may be allowed to read only the findings.
 		inCluster = manifest.Quantity(fmt.Sprintf("%.3f", *w.LimitCores))
-	} else {
+	default:
 		return nil, fmt.Errorf("the CPU limit in the cluster is not known: %w", cmp.Or(err, errors.New("the workload does not exist")))
 	}
 	if !manifest.Same(rendered, inCluster) {

@@ -67,11 +67,11 @@ func compareLines(old, next []string) []diffLine {
 		}
 		return reach[d-1][i], false
 	}
-	d, i := 0, 0
+	var d, i int
 forward:
 	for ; ; d++ {
 		reach = append(reach, make([]int, d+1))
-		for i = 0; i <= d; i++ {
+		for i = range d + 1 {
 			x := 0
 			if d > 0 {
 				x, _ = step(d, i)

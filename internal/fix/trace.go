@@ -103,13 +103,15 @@ func numbers(text string) iter.Seq[span] {
 		return startsNumber(c) || 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || c == '_' || c == '+' || c == '/' || c == '-'
 	}
 	return func(yield func(span) bool) {
-		for from, to := 0, 0; from < len(text); from = to + 1 {
-			for to = from; to < len(text) && inWord(text[to]); {
+		for from := 0; from < len(text); {
+			to := from
+			for to < len(text) && inWord(text[to]) {
 				to++
 			}
 			if startsNumber(text[from]) && !yield(span{from, to}) {
 				return
 			}
+			from = to + 1
 		}
 	}
 }

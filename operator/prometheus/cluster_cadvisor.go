@@ -20,7 +20,7 @@ func (c *Client) CAdvisorMatchers(ctx context.Context, metric, name string, at t
 		return "", fmt.Errorf("asking Prometheus about clusters: %w", err)
 	}
 	if len(all) == 0 {
-		return "", fmt.Errorf("Prometheus has no series %s; it must scrape the kubelets' /metrics/cadvisor", metric)
+		return "", fmt.Errorf("there is no series %s in Prometheus, which must scrape the kubelets' /metrics/cadvisor", metric)
 	}
 	found, _, err := choose(targetsOf(all), nil, c.locator.Label, identity{name: name, acceptOnly: true})
 	if err != nil || c.locator.Label != "" || len(found.names) > 0 {
