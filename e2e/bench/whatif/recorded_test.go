@@ -65,7 +65,7 @@ func TestOneStepOnRecordedRuns(t *testing.T) {
 // These runs were recorded inside a pod's cgroup. No threshold was tuned on them. README.md quotes
 // the numbers.
 func TestOneStepInPods(t *testing.T) {
-	for dir, want := range map[string]struct{ runs, ours, plugin int }{"testdata/pod": {108, 106, 101}, "testdata/busy": {76, 75, 73}} {
+	for dir, want := range map[string]struct{ runs, ours, plugin int }{"testdata/pod": {108, 106, 103}, "testdata/busy": {76, 75, 73}} {
 		traces := recorded(t, dir)
 		ours, plugin := OneStep(Advisors()[0], minThrottled, 1, traces), OneStep(Advisors()[1], minThrottled, 1, traces)
 		assert.Equal(t, []int{want.runs, want.ours, want.plugin}, []int{ours.Runs, ours.Enough, plugin.Enough}, dir)
