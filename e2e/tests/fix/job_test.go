@@ -22,7 +22,8 @@ func (b tools) testDocumentedJob(t *testing.T) {
 	dir := b.checkout(t, archive(t, "helm-values"), "")
 	shell := func(script string, env ...string) string {
 		cmd := exec.Command("sh", "-ec", script)
-		cmd.Dir, cmd.Env = dir, append(env, "PATH="+filepath.Dir(b.helm)+":"+os.Getenv("PATH"), "HOME="+t.TempDir(), "RUNNER_TEMP="+t.TempDir(), "PLUGIN="+b.plugin)
+		env = append(env, "PATH="+filepath.Dir(b.helm)+":"+os.Getenv("PATH"), "HOME="+t.TempDir(), "RUNNER_TEMP="+t.TempDir(), "PLUGIN="+b.plugin)
+		cmd.Dir, cmd.Env = dir, env
 		out, err := cmd.CombinedOutput()
 		require.NoError(t, err, "%s", out)
 		return string(out)
