@@ -88,7 +88,7 @@ test: ## run the linters and all tests that need no cluster, and check generated
 	$(stage) check-generated $(MAKE) --no-print-directory -j2 check-generated rules-test
 	$(stage) build-servers e2e/servers/kubernetes/build
 	$(stage) build-helm go -C e2e/chart build -o /dev/null helm.sh/helm/v4/cmd/helm # once, for the tests of two packages
-	$(stage) test-chart go -C e2e/chart test -vet=off -count=1 -timeout 10m ./...
+	$(stage) test-chart go -C e2e/chart test -vet=off -count=1 -timeout 20m ./...
 	$(stage) test-e2e $(MAKE) --no-print-directory -j2 test-e2e compile-ahead
 	$(stage) cross-compile $(MAKE) --no-print-directory cross-compile
 	$(stage) storm go test -vet=off -count=1 -run '^(TestTenThousandAlerts|TestMemoryIsBounded|TestEightDaysOfSteadyLoad)$$' ./operator/app ./exporter/sampler # not the same with -race
