@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"slices"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -219,8 +220,9 @@ func TestWhoRanMeanwhile(t *testing.T) {
 			waiter, big, small := newGroup(t), newGroup(t), newGroup(t)
 			p := waiter.duty(t, cpu, time.Second, 0)
 			defer p.kill()
-			for range map[int]int{0: 1, -1: 2}[cpu] {
-				defer big.duty(t, cpu, time.Second, 0).kill()
+			// The big cgroup runs on each CPU that the waiter may use. Otherwise the scheduler could keep them apart.
+			for i := range map[int]int{0: 1, -1: runtime.NumCPU()}[cpu] {
+				defer big.duty(t, i, time.Second, 0).kill()
 			}
 			defer small.duty(t, cpu, 5*time.Millisecond, 60*time.Millisecond).kill() // In an emulator, each wake-up costs another 5 ms.
 			read := func() map[uint64]time.Duration {
