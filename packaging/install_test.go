@@ -67,12 +67,12 @@ func TestCommandsForASingleMachine(t *testing.T) {
 	script := []string{"sudo() { \"$@\"; }"}
 	for _, command := range block(t, "A single machine") {
 		command = strings.ReplaceAll(command, "_amd64", "_"+runtime.GOARCH)
-		switch name, _, _ := strings.Cut(command, " "); name {
+		switch words := strings.Fields(strings.TrimPrefix(command, "sudo ")); words[0] {
 		case "curl":
 			assert.True(t, strings.HasSuffix(command, "/"+file), "it downloads the file that a release has: %s", command)
 			continue
 		case "systemctl": // systemd does not run in the overlay
-			for _, unit := range strings.Fields(command)[2:] {
+			for _, unit := range words[2:] {
 				script = append(script, "test -L /etc/systemd/system/multi-user.target.wants/"+unit+".service")
 			}
 			continue

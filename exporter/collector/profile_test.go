@@ -82,3 +82,9 @@ func TestDescribeKnowsWhatProfilesOmit(t *testing.T) {
 		}
 	}
 }
+
+func TestProfileFromTheEnvironment(t *testing.T) {
+	t.Setenv("KERNEL_GOSSIP_PROFILE", "production")
+	assert.False(t, selection().AllSyscalls())
+	assert.True(t, selection("--profile=full").AllSyscalls(), "the flag overrides the variable")
+}

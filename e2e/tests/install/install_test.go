@@ -57,6 +57,12 @@ const findings = `sed 's/orders/web/g; s/namespace: shop/namespace: default/g' e
 kubectl create -f /run/findings.yaml
 kubectl replace --subresource=status -f /run/findings.yaml`
 
+// profileOutlastsUpgrade is a script that applies the manifests again, checks the profile, and uninstalls.
+const profileOutlastsUpgrade = `manifests=https://github.com/kernel-gossip/kernel-gossip/releases/latest/download/kernel-gossip.yaml
+kubectl apply -f $manifests
+kubectl -n kernel-gossip-node set env daemonset/kernel-gossip-exporter --list | grep -x KERNEL_GOSSIP_PROFILE=production
+kubectl delete -f $manifests`
+
 func steps() []step {
 	uninstall := []step{
 		{"", "helm uninstall", "gone -n kernel-gossip deployment kernel-gossip-operator && kubectl get crd kernelwhispers.kernel-gossip.dev"},
@@ -79,7 +85,8 @@ func steps() []step {
 		}, uninstall, []step{
 			{"", "--set 'token.required=true", "images ghcr.io/kernel-gossip v1.0.0 && kubectl -n kernel-gossip get networkpolicy -o yaml | grep 'kubernetes.io/metadata.name: monitoring'"},
 		}, uninstall, []step{
-			{"", "kubectl apply -f https://github.com", "images ghcr.io/kernel-gossip v1.0.0 && kubectl delete -f https://github.com/kernel-gossip/kernel-gossip/releases/latest/download/kernel-gossip.yaml"},
+			{"", "kubectl apply -f https://github.com", "images ghcr.io/kernel-gossip v1.0.0"},
+			{"", "kubectl -n kernel-gossip-node set env", profileOutlastsUpgrade},
 			{"", "skopeo copy --all docker://ghcr.io/kernel-gossip/kernel-gossip-exporter", ""},
 			{"", "skopeo copy --all docker://ghcr.io/kernel-gossip/kernel-gossip-operator", ""},
 			{"", "helm pull", "ls kernel-gossip-1.0.0.tgz"},
