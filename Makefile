@@ -7,8 +7,8 @@ FIND := '$(CURDIR)/e2e/servers/find'
 BENCHSTAT := go run golang.org/x/perf/cmd/benchstat@v0.0.0-20260908200009-22c9c6c9d4da
 CONTROLLER_GEN := go run sigs.k8s.io/controller-tools/cmd/controller-gen@v0.23.0
 # One way of building for programs, tests and linters, so that each package is compiled once. One
-# thread for each compiler, and no debugging information, save 15% of the CPU time.
-BUILD_FLAGS := -trimpath -gcflags=all=-dwarf=false '-toolexec=env GOMAXPROCS=1'
+# thread for each compiler, fewer garbage collections and no debugging information save CPU time.
+BUILD_FLAGS := -trimpath -gcflags=all=-dwarf=false '-toolexec=env GOMAXPROCS=1 GOGC=400 GOMEMLIMIT=2GiB'
 export CGO_ENABLED := 0
 export GOFLAGS := $(strip $(filter-out $(BUILD_FLAGS),$(GOFLAGS)) $(BUILD_FLAGS))
 SUDO := $(shell [ "$$(id -u)" = 0 ] || echo sudo)
@@ -80,7 +80,7 @@ check: ## check formatting and the released Go API, and run the quick tests; nee
 test: ## run the unit, rules, chart, fix and API server tests; needs no root
 	@.ci/stages test-tools test-unit rules-test test-chart test-servers
 verify: ## run the linters and the race detector, and check generated files, other platforms and the builds
-	@.ci/stages lint check-api check-generated cross-compile test-race test-builds
+	@.ci/stages lint check-api check-generated check-platforms test-race test-builds
 test-root: root-packages test-tools ## run the eBPF, browser and measuring tests on this kernel; needs root
 	@.ci/stages test-exporter test-programs test-measuring
 test-all: ## run test, verify and test-root
@@ -110,12 +110,11 @@ test-chart: # Go's cache of results misses changes outside of the module, so -co
 test-servers: # The longest package starts first.
 	$(with_servers); cd e2e; $(call except,$(E2E_NEED_ROOT) $(E2E_BUILDS) tests/operator); $(GO_TEST) -count=1 ./tests/operator $$packages
 
-.PHONY: check-api cross-compile test-race test-builds
+.PHONY: check-api check-platforms test-race test-builds
 check-api:
 	go run ./internal/apiguard
-cross-compile:
-	GOOS=windows GOARCH=amd64 go build -o /dev/null ./cmd/kubectl-gossip
-	GOOS=darwin GOARCH=arm64 go build -o /dev/null ./cmd/kubectl-gossip
+check-platforms: # A release links the plugin for these platforms.
+	go run ./internal/typecheck ./cmd/kubectl-gossip windows/amd64 darwin/arm64
 test-race: # The stage test-exporter runs the other packages with the race detector.
 	$(call need,gcc libc6-dev)
 	$(call except,$(NEED_ROOT)); $(RACE) $(GO_TEST) -race $$packages
