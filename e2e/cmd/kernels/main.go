@@ -172,10 +172,10 @@ func build(ctx context.Context, runner *kernels.Runner, boot kernels.Boot, modul
 	var err error
 	switch {
 	case boot.Load == kernels.Load{} && runner.Initramfs.Test == "":
-		runner.Initramfs.Test, err = guest("probes.test", "../bpf", "test", "-c")
+		runner.Initramfs.Test, err = guest("probes.test", "../bpf", "test", "-c", "-vet=off")
 	case boot.Load != kernels.Load{} && runner.Loads.Test == "":
 		runner.Loads = kernels.Initramfs{Busybox: runner.Initramfs.Busybox, Exporter: exporter}
-		if runner.Loads.Test, err = guest("loads.test", "tests/loads", "test", "-c"); err == nil && exporter == "" {
+		if runner.Loads.Test, err = guest("loads.test", "tests/loads", "test", "-c", "-vet=off"); err == nil && exporter == "" {
 			runner.Loads.Exporter, err = guest("exporter", "../cmd/kernel-gossip-exporter", "build")
 		}
 	}
