@@ -100,6 +100,7 @@ func TestEarlierValuesKeepTheirAlerts(t *testing.T) {
 }
 
 func TestAlertsInUpgrades(t *testing.T) {
+	t.Parallel()
 	old := released(t, beforeAlertSets)
 	c := start(t)
 	c.kubectl("", "apply", "--server-side", "-f", filepath.Join(operatorCRDs(t), "monitoring.coreos.com_prometheusrules.yaml"))

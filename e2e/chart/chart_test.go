@@ -276,6 +276,7 @@ func TestFlags(t *testing.T) {
 
 // TestServer applies the rendered chart to a real API server.
 func TestServer(t *testing.T) {
+	t.Parallel()
 	c := start(t)
 	c.kubectl("", "apply", "-f", root+"/deploy/manifests/0-namespaces.yaml")
 

@@ -97,6 +97,7 @@ func objects(t *testing.T, text string) map[string]any {
 // TestLife upgrades from the first release's chart to the current chart, uninstalls it, and
 // installs it again.
 func TestLife(t *testing.T) {
+	t.Parallel()
 	c := start(t)
 	const crd = "crd/kernelwhispers.kernel-gossip.dev"
 	column := func() string {

@@ -50,6 +50,7 @@ spec: {serviceAccountName: kube-prometheus-stack-alertmanager}
 // TestPrometheusOperator installs the chart on an API server that has the Prometheus operator's
 // CRDs.
 func TestPrometheusOperator(t *testing.T) {
+	t.Parallel()
 	c := start(t)
 	upgrade := func(set string) string {
 		t.Helper()
