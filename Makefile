@@ -137,10 +137,10 @@ test-measuring:
 	exit $$status
 
 .PHONY: test-accuracy
-test-accuracy: ## measure the causes of 20 spikes, and the reported latency of nine kinds of servers; takes 25 minutes on a quiet machine, as root
+test-accuracy: ## measure the causes of 20 spikes and of waits for a CPU, and the reported latency of nine kinds of servers; takes 25 minutes on a quiet machine, as root
 	$(call need,gcc libc6-dev default-jdk-headless python3)
 	@command -v node >/dev/null || .ci/need nodejs
-	$(AS_ROOT) go -C e2e test ./tests/why -count=1 -v -timeout 20m -run '^TestSpikes$$' -spikes 20
+	$(AS_ROOT) go -C e2e test ./tests/why -count=1 -v -timeout 20m -run '^Test(Spikes|Groups)$$' -spikes 20 -groups
 	$(AS_ROOT) go test ./bpf -count=1 -v -timeout 30m -run '^TestAccuracyOfRequests$$' -requests 1000
 
 # .ci/run prepares later stages with these targets while tests wait.

@@ -4,7 +4,6 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"strings"
 	"testing"
 	"time"
 
@@ -16,7 +15,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/why"
 )
 
-var allGroups = flag.Bool("all-groups", false, "run all cases of TestGroups instead of two")
+var groups = flag.Bool("groups", false, "run TestGroups")
 
 // weigh sets the CPU weight of a container's pod, as the kubelet does for a request.
 func (c *container) weigh(t *testing.T, millicores int) {
@@ -32,20 +31,23 @@ func (c *container) weigh(t *testing.T, millicores int) {
 
 // The answer must show the group that caused the waiting, and a culprit only if there is just one.
 func TestGroups(t *testing.T) {
+	if !*groups {
+		t.Skip("measures only with -groups; TestRecordedGroups in operator/explain replays a recording")
+	}
 	const mostNeighbors = 10
 	cases := []struct {
-		name, does     string
-		request        int
-		neighbor       string
-		neighbors      int
-		service        bool
-		group, culprit string
+		name, does string
+		request    int
+		neighbor   string
+		neighbors  int
+		service    bool
+		group      string
 	}{
 		{name: "many small neighbors", does: "serve:20", request: 10, neighbor: "serve:6", neighbors: mostNeighbors, group: string(waiting.Pods)},
 		{name: "many neighbors with short turns", does: "serve:20", request: 10, neighbor: "tick:300", neighbors: mostNeighbors, group: string(waiting.Pods)},
-		{name: "one large neighbor", does: "serve:20", request: 100, neighbor: "loop", neighbors: 1, group: string(waiting.Pods), culprit: "shop/"},
-		{name: "no request", does: "serve:20", neighbor: "loop", neighbors: 1, group: string(waiting.Pods), culprit: "shop/"},
-		{name: "a system service", does: "serve:20", request: 100, neighbor: "loop", neighbors: 1, service: true, group: string(waiting.System), culprit: top() + "/backup.service"},
+		{name: "one large neighbor", does: "serve:20", request: 100, neighbor: "loop", neighbors: 1, group: string(waiting.Pods)},
+		{name: "no request", does: "serve:20", neighbor: "loop", neighbors: 1, group: string(waiting.Pods)},
+		{name: "a system service", does: "serve:20", request: 100, neighbor: "loop", neighbors: 1, service: true, group: string(waiting.System)},
 		{name: "four threads", does: "spin:4", request: 100, group: string(waiting.Own)},
 	}
 	n := names{}
@@ -54,17 +56,19 @@ func TestGroups(t *testing.T) {
 	}
 	node, next := newNode(t, n), 0
 	for _, c := range cases {
-		if !*allGroups && c.neighbor != "tick:300" && !c.service {
-			continue
-		}
 		right := 0
 		for round := 0; round < rounds && right <= rounds/2; round++ {
-			pod := n[id(next)].Pod
+			pod, culprit := n[id(next)].Pod, ""
+			if c.service {
+				culprit = top() + "/backup.service"
+			} else if c.neighbors == 1 {
+				culprit = "shop/" + n[id(next+1)].Pod + "/app"
+			}
 			all := []*container{start(t, next, c.does, 0, 0)}
 			all[0].weigh(t, c.request)
 			for i := range c.neighbors {
 				if c.service {
-					all = append(all, startIn(t, top()+"/backup.service", c.neighbor, 0, 0))
+					all = append(all, startIn(t, culprit, c.neighbor, 0, 0))
 					continue
 				}
 				all = append(all, start(t, next+1+i, c.neighbor, 0, 0))
@@ -79,14 +83,16 @@ func TestGroups(t *testing.T) {
 			time.Sleep(3 * time.Second)
 			span.End = time.Now()
 			a := node.ask(pod, span)
+			node.tape.add(recordedRound{Pod: pod, Span: span, Group: c.group, Culprit: culprit})
 			for _, one := range all {
 				one.end()
 			}
 			t.Logf("%s: %+v: %s", c.name, a.CPUWait, a.Summary)
-			if w := a.CPUWait; w != nil && w.Group == c.group && (w.Culprit == "") == (c.culprit == "") && strings.HasPrefix(w.Culprit, c.culprit) {
+			if w := a.CPUWait; w != nil && w.Group == c.group && w.Culprit == culprit {
 				right++
 			}
 		}
 		assert.Greater(t, right, rounds/2, c.name)
 	}
+	node.tape.save(t, "groups.json.gz")
 }

@@ -15,18 +15,19 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/why"
 )
 
-const recordingFile = "../../../operator/explain/testdata/spikes.json.gz"
+const recordings = "../../../operator/explain/testdata/"
 
-var recordSpikes = flag.Bool("record", false, "write every round of TestSpikes to "+recordingFile)
+var recordRounds = flag.Bool("record", false, "write every round of TestSpikes and TestGroups to "+recordings)
 
 // recordedRound holds a spike, its known cause, and the samples since the previous round.
 type recordedRound struct {
 	Pod, Cause, Neighbor string
+	Group, Culprit       string // who made the pod wait for a CPU
 	Span                 why.Span
 	Samples              []sampler.Snapshot
 }
 
-// tape collects the rounds that TestRecordedSpikes replays.
+// tape collects the rounds that the tests of operator/explain replay.
 type tape struct {
 	mu      sync.Mutex
 	samples []sampler.Snapshot
@@ -53,13 +54,13 @@ func (t *tape) add(round recordedRound) {
 	t.rounds = append(t.rounds, round)
 }
 
-func (t *tape) save(test *testing.T) {
-	if !*recordSpikes {
+func (t *tape) save(test *testing.T, name string) {
+	if !*recordRounds {
 		return
 	}
 	var file bytes.Buffer
 	zipped := gzip.NewWriter(&file)
 	require.NoError(test, json.NewEncoder(zipped).Encode(t.rounds))
 	require.NoError(test, zipped.Close())
-	require.NoError(test, os.WriteFile(recordingFile, file.Bytes(), 0o644))
+	require.NoError(test, os.WriteFile(recordings+name, file.Bytes(), 0o644))
 }

@@ -2,9 +2,9 @@
 // this machine's kernel, with real cgroups, probes, records and requests, but no cluster. Run it as
 // root:
 //
-//	go test ./tests/why                                      contention, and its causes
+//	go test ./tests/why                                      contention
 //	go test ./tests/why -run Spikes -spikes 20 -timeout 20m  20 spikes of eight kinds
-//	go test ./tests/why -run Groups -all-groups              six kinds of neighbors
+//	go test ./tests/why -run Groups -groups                  six kinds of neighbors
 package why
 
 import (
@@ -376,7 +376,7 @@ func TestSpikes(t *testing.T) {
 			assert.Empty(t, k.neighbor, "spike %d was not attributed to its neighbor", i)
 		}
 	}
-	node.tape.save(t)
+	node.tape.save(t, "spikes.json.gz")
 	t.Logf("the right cause came first for %d of %d spikes, and in %d of %d rounds", rightSpikes, *spikes, rightRounds, allRounds)
 	assert.GreaterOrEqual(t, float64(rightSpikes), 0.95*float64(*spikes))
 	assert.GreaterOrEqual(t, rightRounds, allRounds*95/100, "the majorities must not hide more than 5% of wrong answers, rounded up")
