@@ -73,14 +73,7 @@ func (e *env) raiseWorkloadLimit(t *testing.T) *v1alpha1.WorkloadWhisper {
 	var why string
 	e.asked(t, "kubectl gossip why", func(t T) {
 		why = e.kubectl(t, "gossip", "why", "deployment/"+workloadName, "--namespace", e.Namespace)
-		_, perSecond, _ := strings.Cut(why, "\nPer second")
-		var throttled, waiting int
-		_, err := fmt.Sscanf(perSecond, "%d ms throttled, %d ms waiting for a CPU", &throttled, &waiting)
-		require.NoError(t, err, why)
-		require.Positive(t, throttled, why)
-		if waiting < throttled { // On a busy machine, waiting can be the larger cause.
-			require.Contains(t, why, "its CPU limit throttled it for")
-		}
+		require.Contains(t, why, "its CPU limit throttled it for")
 	})
 	note(t, "kubectl gossip why: %s", strings.Split(why, "\n")[0])
 
