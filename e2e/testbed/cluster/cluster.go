@@ -232,6 +232,11 @@ func (c *Cluster) writeFiles() error {
 func (c *Cluster) node() NodeConfig {
 	return NodeConfig{
 		Name: NodeName, IP: nodeIP, PodCIDR: podCIDR, Dir: c.Dir, Bin: c.bin.Node, CNI: filepath.Join(c.bin.Node, "cni"),
-		Groups: "/" + groupName, Traces: c.Traces(), Kubelet: "failCgroupV1: false\nmaxPods: 200\nfeatureGates: {KubeletInUserNamespace: true}\n",
+		Groups: "/" + groupName, Traces: c.Traces(), Kubelet: `failCgroupV1: false
+maxPods: 200
+featureGates: {KubeletInUserNamespace: true}
+nodeStatusUpdateFrequency: 2s
+syncFrequency: 5s
+`,
 	}
 }

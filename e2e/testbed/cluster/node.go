@@ -89,8 +89,6 @@ enforceNodeAllocatable: [pods]
 imageGCHighThresholdPercent: 100 # deleted images could not be pulled again
 singleProcessOOMKill: true # also with cgroup v2, because a restart would reset the container's counters
 evictionHard: {memory.available: 50Mi, nodefs.available: 1%%, imagefs.available: 1%%, nodefs.inodesFree: 1%%}
-nodeStatusUpdateFrequency: 2s
-syncFrequency: 5s
 shutdownGracePeriod: 0s
 crashLoopBackOff: {maxContainerRestartPeriod: 10s} # shortens crash loops; Events are rate-limited as usual
 %[8]s`, n.Groups, dnsIP, filepath.Join(n.Dir, "manifests"), filepath.Join(n.Dir, "pods"), filepath.Join(pki, "ca.crt"), filepath.Join(pki, "kubelet.crt"), filepath.Join(pki, "kubelet.key"), n.Kubelet),

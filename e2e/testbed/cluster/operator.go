@@ -51,7 +51,9 @@ func (c *Cluster) StartPrometheusOperator(ctx context.Context, objects string) e
 		}
 	}
 	c.PrometheusOperator = program.NewProcess(c.Logs, "prometheus-operator", operator, []string{"KUBECONFIG=" + c.Kubeconfig},
-		"--kubelet-service=kube-system/kube-prometheus-stack-kubelet", "--web.listen-address=127.0.0.1:8087")
+		"--kubelet-service=kube-system/kube-prometheus-stack-kubelet", "--web.listen-address=127.0.0.1:8087",
+		// An emulated node would need most of each scrape interval to report cAdvisor's metrics.
+		"--kubelet-selector=kubernetes.io/hostname="+NodeName)
 	if err := c.PrometheusOperator.Start(); err != nil {
 		return err
 	}

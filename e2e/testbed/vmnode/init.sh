@@ -25,6 +25,13 @@ ip route add default via 10.0.2.2
 echo 1 >/proc/sys/net/ipv4/ip_forward
 while sleep 10; do echo "KG-ALIVE $(uptime)"; done &
 
+# As with systemd, the daemons share one cgroup. In the root cgroup, each of their threads would have
+# more CPU weight than all pods together.
+mkdir /sys/fs/cgroup/system.slice
+echo $$ >/sys/fs/cgroup/system.slice/cgroup.procs
+# Garbage collections and signals are slow in the emulator.
+export GOGC=400 GODEBUG=asyncpreemptoff=1
+
 containerd --config /node/containerd.toml >/dev/ttyS1 2>&1 &
 until ctr version >/dev/null 2>&1; do sleep 0.5; done
 echo "KG-NODE $(uptime) containerd answers"

@@ -41,6 +41,10 @@ const (
 	memoryMiB = 2048
 	diskMiB   = 1500
 
+	// commandLine avoids what is slow in the emulator and frequent in Go programs: reading the HPET,
+	// sleeps of a few microseconds, and saving the AVX registers.
+	commandLine = "tsc=reliable highres=off nohz=off noxsave"
+
 	silence = 90 * time.Second // The guest prints a heartbeat every 10 s.
 	patient = 5 * time.Minute  // the timeout from boot to Ready
 )
@@ -93,6 +97,14 @@ func (p Parts) Threads() string {
 		return "multi"
 	}
 	return "single"
+}
+
+// cpus returns the number of emulated CPUs. Two CPUs that share one thread are slower than one CPU.
+func (p Parts) cpus() int {
+	if p.Emulator.PatchesText() {
+		return 2
+	}
+	return 1
 }
 
 // Node is the running node.
@@ -189,7 +201,8 @@ func (n *Node) boot(ctx context.Context) error {
 	}
 	n.console = kernels.Console{}
 	n.machine, err = kernels.Machine{
-		Arch: kernels.AMD64, Kernel: n.parts.Kernel, Initrd: n.initrd(), MemoryMiB: memoryMiB, Threads: n.parts.Threads(),
+		Arch: kernels.AMD64, Kernel: n.parts.Kernel, Initrd: n.initrd(), CommandLine: commandLine,
+		MemoryMiB: memoryMiB, CPUs: n.parts.cpus(), Threads: n.parts.Threads(),
 		Devices: []string{
 			"-drive", "file=" + disk + ",if=virtio,format=raw,cache=unsafe",
 			"-nic", "tap,ifname=" + cluster.Tap + ",script=no,downscript=no,model=virtio-net-pci",
@@ -269,5 +282,5 @@ func (n *Node) Fault() error {
 // Describe returns a description of the node for the results page. Call it after the machine has
 // ended.
 func (n *Node) Describe() string {
-	return fmt.Sprintf("Debian's %s in %s (TCG, %s-threaded, two CPUs, %d MiB)", n.console.Release, n.parts.Emulator, n.parts.Threads(), memoryMiB)
+	return fmt.Sprintf("Debian's %s in %s (TCG, %d vCPU, %d MiB)", n.console.Release, n.parts.Emulator, n.parts.cpus(), memoryMiB)
 }
