@@ -123,6 +123,8 @@ func (b *Follower) containerNames(c *birth.Certificate) map[string]string {
 		if b.Pods != nil {
 			if known, ok := b.Pods.ByContainerID(x.ID); ok && known.Container != "" {
 				name = known.Container
+			} else if !x.Sandbox {
+				name = cmp.Or(b.soleRestarted(c), name)
 			}
 		}
 		plain := name
@@ -133,6 +135,19 @@ func (b *Follower) containerNames(c *birth.Certificate) map[string]string {
 		names[x.ID] = name
 	}
 	return names
+}
+
+// soleRestarted returns the name of the pod's only container if that container has restarted, and
+// otherwise "". A busy kubelet merges status updates, so it may never publish the ID of a container
+// that crashed at once.
+func (b *Follower) soleRestarted(c *birth.Certificate) string {
+	pod, _ := b.Pods.Birth(c.PodUID)
+	// An unknown ID could also belong to a sandbox that was not recognized.
+	hasSandbox := slices.ContainsFunc(c.Containers, func(x birth.Container) bool { return x.Sandbox })
+	if !hasSandbox || len(pod.Containers) != 1 || pod.Containers[0].Restarts == 0 {
+		return ""
+	}
+	return pod.Containers[0].Name
 }
 
 // label converts a container ID to a valid Kubernetes name. It shortens 64-character IDs to 12

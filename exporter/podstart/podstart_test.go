@@ -14,6 +14,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/bpf/trace"
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/exporter/birth"
+	"github.com/kernel-gossip/kernel-gossip/exporter/pods"
 )
 
 // crowd returns a synthetic birth certificate with the given numbers of steps, roles, containers
@@ -99,6 +100,35 @@ func TestContainersAreNamedByTheirIDs(t *testing.T) {
 		c.Containers = append(c.Containers, birth.Container{ID: id})
 	}
 	assert.Equal(t, want, (&Follower{}).containerNames(c))
+}
+
+// withoutIDs knows a pod's containers, but none of their IDs.
+type withoutIDs struct {
+	pods.Index
+	containers []pods.ContainerBirth
+}
+
+func (withoutIDs) ByContainerID(string) (pods.Container, bool) { return pods.Container{}, false }
+func (w withoutIDs) Birth(string) (pods.Birth, bool) {
+	return pods.Birth{Containers: w.containers}, true
+}
+
+func TestNameOfAContainerWhoseIDWasNeverPublished(t *testing.T) {
+	restarted := pods.ContainerBirth{Name: "app", Restarts: 1}
+	for name, c := range map[string]struct {
+		containers []pods.ContainerBirth
+		sandbox    bool
+		want       map[string]string
+	}{
+		"the only container":      {[]pods.ContainerBirth{restarted}, true, map[string]string{"a1": "sandbox", "b2": "app"}},
+		"one of two containers":   {[]pods.ContainerBirth{restarted, {Name: "proxy"}}, true, map[string]string{"a1": "sandbox", "b2": "b2"}},
+		"no restart":              {[]pods.ContainerBirth{{Name: "app"}}, true, map[string]string{"a1": "sandbox", "b2": "b2"}},
+		"an unrecognized sandbox": {[]pods.ContainerBirth{restarted}, false, map[string]string{"a1": "a1", "b2": "b2"}},
+	} {
+		follower := &Follower{Config: Config{Pods: withoutIDs{containers: c.containers}}}
+		started := &birth.Certificate{Containers: []birth.Container{{ID: "a1", Sandbox: c.sandbox}, {ID: "b2"}}}
+		assert.Equal(t, c.want, follower.containerNames(started), name)
+	}
 }
 
 // Sending a birth certificate causes a write to the API server, which takes CPU time. Certificates
