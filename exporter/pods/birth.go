@@ -138,6 +138,13 @@ func describeBirth(p *corev1.Pod) Birth {
 			restarted = restarted || s.RestartCount > 0
 		}
 	}
+	if len(b.Containers) == 0 { // A busy kubelet starts containers before it publishes the pod's first status.
+		for n, list := range [][]corev1.Container{p.Spec.InitContainers, p.Spec.Containers} {
+			for _, c := range list {
+				b.Containers = append(b.Containers, ContainerBirth{Name: c.Name, Init: n == 0})
+			}
+		}
+	}
 	if restarted {
 		b.Ready = time.Time{} // the Ready condition refers to a restart, not to the first start
 	}

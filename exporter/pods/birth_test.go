@@ -40,6 +40,14 @@ func readyPod() *corev1.Pod {
 	return p
 }
 
+func TestContainersAreKnownBeforeTheFirstStatus(t *testing.T) {
+	birth := describeBirth(&corev1.Pod{Spec: corev1.PodSpec{
+		InitContainers: []corev1.Container{{Name: "migrate"}}, Containers: []corev1.Container{{Name: "app"}},
+	}})
+	assert.Equal(t, []ContainerBirth{{Name: "migrate", Init: true}, {Name: "app"}}, birth.Containers)
+	assert.False(t, birth.StartedBy(noon))
+}
+
 func TestBirthSteps(t *testing.T) {
 	b := newBed(t, readyPod())
 	birth, ok := b.Birth("uid-web")
