@@ -193,19 +193,31 @@ func TestNeedlessThrottlingInAPod(t *testing.T) {
 		for _, g := range []*group{pod, container} {
 			g.limit(t, 20*time.Millisecond, 100*time.Millisecond)
 		}
-		process := container.duty(t, cpu, time.Second, 0)
+		pod.favour(t)
+		defer container.duty(t, cpu, time.Second, 0).kill()
 		read := func() (idle, needless time.Duration) {
 			container.awaitRun(t)
 			all := reading(t, tracer.ThrottledIdle)
 			return idleTime(t, cpu), all[container.id]
 		}
 		pod.awaitPeriods(t, 3)
+		// While other programs occupy the CPU, the kernel's idle time is mostly steal time. A round therefore
+		// waits for periods in which the kernel or the probe reports an idle CPU.
+		var kernels, ours time.Duration
 		idle, needless := read()
-		pod.awaitPeriods(t, 20)
-		idleLater, needlessLater := read()
-		process.kill()
-		t.Logf("the CPU was idle for %s, and the probe reports %s", idleLater-idle, needlessLater-needless)
-		return agreement(needlessLater-needless, idleLater-idle)
+		for periods, end := 0, time.Now().Add(3*time.Minute); periods < 20; {
+			require.True(t, time.Now().Before(end), "CPU %d was idle in only %d periods. End other work on this machine.", cpu, periods)
+			pod.awaitPeriods(t, 1)
+			idleLater, needlessLater := read()
+			if guest() || max(idleLater-idle, needlessLater-needless) > 40*time.Millisecond {
+				kernels += idleLater - idle
+				ours += needlessLater - needless
+				periods++
+			}
+			idle, needless = idleLater, needlessLater
+		}
+		t.Logf("the CPU was idle for %s, and the probe reports %s", kernels, ours)
+		return agreement(ours, kernels)
 	})
 	report(tracer, ProbeRunqueue, "throttled while the CPU was idle, in a pod with the same limit, idle time", agreed)
 }
