@@ -97,6 +97,9 @@ with_servers = PATH=$$($(FIND) etcd-and-prometheus):$$PATH; PATH=$$($(FIND) aler
 RACE := CGO_ENABLED=1 GOFLAGS="$(filter-out -trimpath,$(GOFLAGS))"
 # go vet is among the linters. The measuring tests have their own stage.
 GO_TEST := go test -vet=off -timeout 20m -skip '^($(shell grep '^Test' .ci/measuring-tests | paste -sd '|'))$$'
+# These stages measure no memory, so their programs can save CPU time with fewer garbage collections.
+rules-test test-chart test-servers lint: export GOGC := 400
+rules-test test-chart test-servers lint: export GOMEMLIMIT := 3GiB
 
 .PHONY: test-tools test-unit test-chart test-servers
 test-tools: # 16 downloads at a time; a build alone downloads as many modules as there are CPUs
