@@ -44,17 +44,24 @@ func idleTime(t testing.TB, cpu int) time.Duration {
 		require.NoError(t, err)
 		return time.Duration(now.Nano() - ran)
 	}
+	idle, _ := procStat(t, cpu)
+	return idle
+}
+
+// procStat returns the idle time and the steal time of a CPU, in steps of 10 ms.
+func procStat(t testing.TB, cpu int) (idle, stolen time.Duration) {
+	t.Helper()
 	b, err := os.ReadFile("/proc/stat")
 	require.NoError(t, err)
 	for line := range strings.Lines(string(b)) {
-		var cpu string
-		var user, nice, system, idle, iowait int64
-		if n, _ := fmt.Sscan(line, &cpu, &user, &nice, &system, &idle, &iowait); n == 6 && cpu == name {
-			return time.Duration(idle+iowait) * 10 * time.Millisecond
+		var name string
+		var user, nice, system, idle, iowait, irq, softirq, steal int64
+		if n, _ := fmt.Sscan(line, &name, &user, &nice, &system, &idle, &iowait, &irq, &softirq, &steal); n == 9 && name == fmt.Sprint("cpu", cpu) {
+			return time.Duration(idle+iowait) * 10 * time.Millisecond, time.Duration(steal) * 10 * time.Millisecond
 		}
 	}
 	require.Fail(t, "no such CPU")
-	return 0
+	return 0, 0
 }
 
 // unthrottled waits until a throttled interval ends, because only then does the kernel add the
@@ -195,26 +202,29 @@ func TestNeedlessThrottlingInAPod(t *testing.T) {
 		}
 		pod.favour(t)
 		defer container.duty(t, cpu, time.Second, 0).kill()
-		read := func() (idle, needless time.Duration) {
+		read := func() (idle, needless, stolen time.Duration) {
 			container.awaitRun(t)
 			all := reading(t, tracer.ThrottledIdle)
-			return idleTime(t, cpu), all[container.id]
+			idle = idleTime(t, cpu)
+			_, stolen = procStat(t, cpu)
+			return idle, all[container.id], stolen
 		}
 		pod.awaitPeriods(t, 3)
-		// While other programs occupy the CPU, the kernel's idle time is mostly steal time. A round therefore
-		// waits for periods in which the kernel or the probe reports an idle CPU.
+		// On a host, other programs may occupy the CPU, and idleTime may include steal time. A round
+		// therefore waits for periods without steal time in which either source reports an idle CPU.
 		var kernels, ours time.Duration
-		idle, needless := read()
+		idle, needless, stolen := read()
 		for periods, end := 0, time.Now().Add(3*time.Minute); periods < 20; {
 			require.True(t, time.Now().Before(end), "CPU %d was idle in only %d periods. End other work on this machine.", cpu, periods)
 			pod.awaitPeriods(t, 1)
-			idleLater, needlessLater := read()
-			if guest() || max(idleLater-idle, needlessLater-needless) > 40*time.Millisecond {
+			idleLater, needlessLater, stolenLater := read()
+			usable := stolenLater == stolen && max(idleLater-idle, needlessLater-needless) > 20*time.Millisecond
+			if usable || guest() {
 				kernels += idleLater - idle
 				ours += needlessLater - needless
 				periods++
 			}
-			idle, needless = idleLater, needlessLater
+			idle, needless, stolen = idleLater, needlessLater, stolenLater
 		}
 		t.Logf("the CPU was idle for %s, and the probe reports %s", kernels, ours)
 		return agreement(ours, kernels)
