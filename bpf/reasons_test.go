@@ -194,6 +194,7 @@ func TestNeedlessThrottlingInAPod(t *testing.T) {
 		// time until the next switch. A process that wakes up often keeps this error small.
 		defer newGroup(t).duty(t, cpu, 100*time.Microsecond, 5*time.Millisecond).kill()
 	}
+	deadline := time.Now().Add(12 * time.Minute) // Beside a compiler, the CPU is idle in about 2% of the periods.
 	agreed := assertMedian(t, atLeast(96, "agreement with the idle time, in percent"), func() float64 {
 		pod := newGroup(t)
 		container := newGroupIn(t, pod)
@@ -214,8 +215,8 @@ func TestNeedlessThrottlingInAPod(t *testing.T) {
 		// therefore waits for periods without steal time in which either source reports an idle CPU.
 		var kernels, ours time.Duration
 		idle, needless, stolen := read()
-		for periods, end := 0, time.Now().Add(3*time.Minute); periods < 20; {
-			require.True(t, time.Now().Before(end), "CPU %d was idle in only %d periods. End other work on this machine.", cpu, periods)
+		for periods := 0; periods < 20; {
+			require.True(t, time.Now().Before(deadline), "CPU %d is too rarely idle. End other work on this machine.", cpu)
 			pod.awaitPeriods(t, 1)
 			idleLater, needlessLater, stolenLater := read()
 			usable := stolenLater == stolen && max(idleLater-idle, needlessLater-needless) > 20*time.Millisecond
