@@ -194,7 +194,7 @@ func TestNeedlessThrottlingInAPod(t *testing.T) {
 		// time until the next switch. A process that wakes up often keeps this error small.
 		defer newGroup(t).duty(t, cpu, 100*time.Microsecond, 5*time.Millisecond).kill()
 	}
-	deadline := time.Now().Add(12 * time.Minute) // Beside a compiler, the CPU is idle in about 2% of the periods.
+	deadline := time.Now().Add(12 * time.Minute) // Beside a compiler, the CPU is rarely idle.
 	agreed := assertMedian(t, atLeast(96, "agreement with the idle time, in percent"), func() float64 {
 		pod := newGroup(t)
 		container := newGroupIn(t, pod)
@@ -203,7 +203,7 @@ func TestNeedlessThrottlingInAPod(t *testing.T) {
 		}
 		pod.favour(t)
 		defer container.duty(t, cpu, time.Second, 0).kill()
-		read := func() (idle, needless, stolen time.Duration) {
+		read := func() (idle, reported, stolen time.Duration) {
 			container.awaitRun(t)
 			all := reading(t, tracer.ThrottledIdle)
 			idle = idleTime(t, cpu)
@@ -214,18 +214,18 @@ func TestNeedlessThrottlingInAPod(t *testing.T) {
 		// On a host, other programs may occupy the CPU, and idleTime may include steal time. A round
 		// therefore waits for periods without steal time in which either source reports an idle CPU.
 		var kernels, ours time.Duration
-		idle, needless, stolen := read()
+		idle, reported, stolen := read()
 		for periods := 0; periods < 20; {
 			require.True(t, time.Now().Before(deadline), "CPU %d is too rarely idle. End other work on this machine.", cpu)
 			pod.awaitPeriods(t, 1)
-			idleLater, needlessLater, stolenLater := read()
-			usable := stolenLater == stolen && max(idleLater-idle, needlessLater-needless) > 20*time.Millisecond
+			idleLater, reportedLater, stolenLater := read()
+			usable := stolenLater == stolen && max(idleLater-idle, reportedLater-reported) > 20*time.Millisecond
 			if usable || guest() {
 				kernels += idleLater - idle
-				ours += needlessLater - needless
+				ours += reportedLater - reported
 				periods++
 			}
-			idle, needless, stolen = idleLater, needlessLater, stolenLater
+			idle, reported, stolen = idleLater, reportedLater, stolenLater
 		}
 		t.Logf("the CPU was idle for %s, and the probe reports %s", kernels, ours)
 		return agreement(ours, kernels)
