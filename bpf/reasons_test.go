@@ -17,53 +17,6 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// idleTime returns the time for which a CPU did not run threads. It prefers /proc/schedstat, which
-// needs CONFIG_SCHEDSTATS. The second choice is the CPU usage of the cgroup v1 root. The last
-// resort is the idle time in /proc/stat, which excludes interrupts and can miss milliseconds at
-// each wake-up.
-func idleTime(t testing.TB, cpu int) time.Duration {
-	t.Helper()
-	var now unix.Timespec
-	require.NoError(t, unix.ClockGettime(unix.CLOCK_MONOTONIC, &now))
-	name := fmt.Sprint("cpu", cpu)
-	stat, _ := os.ReadFile("/proc/schedstat")
-	for line := range strings.Lines(string(stat)) {
-		if f := strings.Fields(line); len(f) >= 10 && f[0] == name {
-			var ran int64
-			_, err := fmt.Sscan(f[7], &ran)
-			require.NoError(t, err)
-			return time.Duration(now.Nano() - ran)
-		}
-	}
-	const root = "/sys/fs/cgroup/cpuacct/"
-	if _, err := os.Stat(root + "release_agent"); err == nil { // Only the real root cgroup has this file.
-		usage, err := os.ReadFile(root + "cpuacct.usage_percpu")
-		require.NoError(t, err)
-		var ran int64
-		_, err = fmt.Sscan(strings.Fields(string(usage))[cpu], &ran)
-		require.NoError(t, err)
-		return time.Duration(now.Nano() - ran)
-	}
-	idle, _ := procStat(t, cpu)
-	return idle
-}
-
-// procStat returns the idle time and the steal time of a CPU, in steps of 10 ms.
-func procStat(t testing.TB, cpu int) (idle, stolen time.Duration) {
-	t.Helper()
-	b, err := os.ReadFile("/proc/stat")
-	require.NoError(t, err)
-	for line := range strings.Lines(string(b)) {
-		var name string
-		var user, nice, system, idle, iowait, irq, softirq, steal int64
-		if n, _ := fmt.Sscan(line, &name, &user, &nice, &system, &idle, &iowait, &irq, &softirq, &steal); n == 9 && name == fmt.Sprint("cpu", cpu) {
-			return time.Duration(idle+iowait) * 10 * time.Millisecond, time.Duration(steal) * 10 * time.Millisecond
-		}
-	}
-	require.Fail(t, "no such CPU")
-	return 0, 0
-}
-
 // unthrottled waits until a throttled interval ends, because only then does the kernel add the
 // interval to cpu.stat. It returns the group's total throttled time.
 func (g *group) unthrottled(t testing.TB) time.Duration {
@@ -154,11 +107,12 @@ func TestNeedlessThrottling(t *testing.T) {
 			if c.busy != 0 {
 				defer other.duty(t, cpu, c.busy, c.rest).kill()
 			}
+			idleTime := idleClock(t, cpu)
 			read := func() (throttled, idle, needless time.Duration) {
 				g.awaitRun(t)
 				throttled = g.unthrottled(t)
 				all := reading(t, tracer.ThrottledIdle)
-				return throttled, idleTime(t, cpu), all[g.id]
+				return throttled, idleTime(), all[g.id]
 			}
 			g.awaitPeriods(t, 3)
 			want := []bounds{atMost(3, "difference from the idle time, in percentage points")}
@@ -194,6 +148,7 @@ func TestNeedlessThrottlingInAPod(t *testing.T) {
 		// time until the next switch. A process that wakes up often keeps this error small.
 		defer newGroup(t).duty(t, cpu, 100*time.Microsecond, 5*time.Millisecond).kill()
 	}
+	idleTime := idleClock(t, cpu)
 	deadline := time.Now().Add(12 * time.Minute) // Beside a compiler, the CPU is rarely idle.
 	agreed := assertMedian(t, atLeast(96, "agreement with the idle time, in percent"), func() float64 {
 		pod := newGroup(t)
@@ -203,29 +158,26 @@ func TestNeedlessThrottlingInAPod(t *testing.T) {
 		}
 		pod.favour(t)
 		defer container.duty(t, cpu, time.Second, 0).kill()
-		read := func() (idle, reported, stolen time.Duration) {
+		read := func() (idle, reported time.Duration) {
 			container.awaitRun(t)
 			all := reading(t, tracer.ThrottledIdle)
-			idle = idleTime(t, cpu)
-			_, stolen = procStat(t, cpu)
-			return idle, all[container.id], stolen
+			return idleTime(), all[container.id]
 		}
 		pod.awaitPeriods(t, 3)
-		// On a host, other programs may occupy the CPU, and idleTime may include steal time. A round
-		// therefore waits for periods without steal time in which either source reports an idle CPU.
+		// On a host, other programs may occupy the CPU. A round therefore waits for periods in which
+		// either source reports an idle CPU.
 		var kernels, ours time.Duration
-		idle, reported, stolen := read()
+		idle, reported := read()
 		for periods := 0; periods < 20; {
 			require.True(t, time.Now().Before(deadline), "CPU %d is too rarely idle. End other work on this machine.", cpu)
 			pod.awaitPeriods(t, 1)
-			idleLater, reportedLater, stolenLater := read()
-			usable := stolenLater == stolen && max(idleLater-idle, reportedLater-reported) > 20*time.Millisecond
-			if usable || guest() {
+			idleLater, reportedLater := read()
+			if guest() || max(idleLater-idle, reportedLater-reported) > 20*time.Millisecond {
 				kernels += idleLater - idle
 				ours += reportedLater - reported
 				periods++
 			}
-			idle, reported, stolen = idleLater, reportedLater, stolenLater
+			idle, reported = idleLater, reportedLater
 		}
 		t.Logf("the CPU was idle for %s, and the probe reports %s", kernels, ours)
 		return agreement(ours, kernels)
