@@ -71,6 +71,10 @@ func (c *connections) renew() error {
 	if c.forever {
 		return nil
 	}
+	// A read removes the closed connections, which would hide new connections at the same addresses.
+	if _, err := c.read(); err != nil {
+		return err
+	}
 	return c.search()
 }
 

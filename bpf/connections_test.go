@@ -125,6 +125,34 @@ func TestSegmentsAfterAPause(t *testing.T) {
 	compare("after the pause")
 }
 
+// The kernel reuses the memory of sockets that were closed during a pause. Another container's
+// connections at those addresses must be counted, and not for the previous owner.
+func TestSocketsReusedAfterAPause(t *testing.T) {
+	for name, c := range map[string]struct{ during, after int }{
+		"opened during the pause": {during: 100},
+		"opened after the pause":  {after: 100},
+	} {
+		t.Run(name, func(t *testing.T) {
+			tracer, first, second := attachAll(t, Config{}, ProbeNetwork), newGroup(t), newGroup(t)
+			closer, opener := first.startAlone(t), second.startAlone(t)
+			opener.do(t, "keep 1")
+			closer.do(t, "keep 100")
+			require.NoError(t, tracer.probes[0].setPaused("by the test"))
+			closer.do(t, "hangup 100")
+			closer.settled(t)
+			opener.do(t, "keep %d", c.during)
+			require.NoError(t, tracer.resume(tracer.probes[0]))
+			opener.do(t, "keep %d", c.after)
+
+			compare := segmentsSince(t, tracer, second, opener)
+			before := reading(t, tracer.Network)[first.id]
+			opener.do(t, "talk 2")
+			compare("by the new owner")
+			assert.Equal(t, before.SegmentsSent, reading(t, tracer.Network)[first.id].SegmentsSent, "sent by the previous owner")
+		})
+	}
+}
+
 // On cgroup v2, a container without TCP sockets gets the drops at its full receive buffer.
 func TestDropsOfAContainerWithoutTCP(t *testing.T) {
 	tracer, g := attachAll(t, Config{}, ProbeNetwork), newGroup(t)

@@ -186,6 +186,8 @@ static __always_inline int set_state(struct sock *sk, u32 from, u32 to)
 	if (!is_tcp(sk))
 		return 0;
 	if (to == TCP_ESTABLISHED) {
+		if (from == TCP_SYN_RECV) /* the probe may have missed the close of the previous socket */
+			disown(sk);
 		id = owner_of(sk);
 		count(id, CONNECTIONS, 1);
 		if (from == TCP_SYN_RECV) {
@@ -225,8 +227,8 @@ static __always_inline int set_state(struct sock *sk, u32 from, u32 to)
 		if (to == TCP_SYN_SENT && entry(networks, id, &no_counts))
 			track(sk, id, sent_by(sk), IS_CONNECTING);
 	}
-	if (cgroup_v1 && to == TCP_CLOSE)
-		bpf_map_delete_elem(&owners, &key);
+	if (to == TCP_CLOSE)
+		disown(sk);
 	return 0;
 }
 
@@ -432,6 +434,7 @@ __noinline int read_one(u32 i)
 	if (read_segments(sk, &s)) {
 		if (was_closed(sk)) {
 			finish(sk);
+			disown(sk);
 		} else if (cgroup_v1 && s.owner <= ROOT && owner_of(sk) > ROOT) { /* the owner has become known */
 			finish(sk);
 			adopt(sk);

@@ -108,6 +108,15 @@ static __always_inline void learn(u64 key, u64 id)
 	bpf_map_update_elem(&owners, &key, &new, 0);
 }
 
+/* Forgets the owner of a socket's address, so that the next socket there does not inherit it. */
+static __always_inline void disown(struct sock *sk)
+{
+	u64 key = (u64)sk;
+
+	if (cgroup_v1)
+		bpf_map_delete_elem(&owners, &key);
+}
+
 static __always_inline void claim(u64 net, u64 id)
 {
 	struct owner *o = bpf_map_lookup_elem(&owners, &net);
