@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -121,14 +122,15 @@ const megabyte = 1 << 20
 func TestReclaimStallsAgreeWithTheKernel(t *testing.T) {
 	tracer := attachAll(t, Config{}, ProbeReclaim)
 	// The first group reclaims memory alone. The two groups of the pair reclaim memory at the same
-	// time.
+	// time, on different CPUs. If they take turns on one CPU, Linux 6.12 counts up to 18% more "max"
+	// events than reclaims.
 	alone, roomy := newMemoryGroup(t, 48*megabyte), newMemoryGroup(t, 512*megabyte)
 	pair := []memoryGroup{newMemoryGroup(t, 48*megabyte), newMemoryGroup(t, 32*megabyte)}
 	for _, together := range [][]memoryGroup{{alone}, {roomy}, pair} {
 		var processes []*process
 		for i, g := range together {
 			p := g.start(t)
-			p.pin(t)
+			p.pinTo(t, i%runtime.NumCPU())
 			p.order(t, "churn %d", 256/(1+i)*megabyte)
 			processes = append(processes, p)
 		}
@@ -151,13 +153,12 @@ func TestReclaimStallsAgreeWithTheKernel(t *testing.T) {
 		return
 	}
 	// If a charge reaches the limit, the kernel counts a "max" event and reclaims once. Kernels after
-	// 5.10 also count charges that can't wait for reclaim. Those charges grow with the elapsed time, so
-	// the tolerance is wider for the two groups that run at the same time.
+	// 5.10 also count charges that can't wait for reclaim.
 	for i, g := range pair {
 		got, hits := stalls[g.id].Memcg, g.counter(t, "memory.events", "max")
 		t.Logf("group %d of the pair: %d reclaims, %d times at the limit", i, got.Count(), hits)
 		assert.LessOrEqual(t, got.Count(), hits)
-		assert.InEpsilon(t, hits, got.Count(), 0.1)
+		assert.InEpsilon(t, hits, got.Count(), 0.02)
 	}
 	got, hits := stalls[alone.id].Memcg, alone.counter(t, "memory.events", "max")
 	assert.LessOrEqual(t, got.Count(), hits)
