@@ -122,15 +122,19 @@ const megabyte = 1 << 20
 func TestReclaimStallsAgreeWithTheKernel(t *testing.T) {
 	tracer := attachAll(t, Config{}, ProbeReclaim)
 	// The first group reclaims memory alone. The two groups of the pair reclaim memory at the same
-	// time, on different CPUs. If they take turns on one CPU, Linux 6.12 counts up to 18% more "max"
-	// events than reclaims.
+	// time, on different CPUs. The rivals do the same work, but take turns on one CPU.
 	alone, roomy := newMemoryGroup(t, 48*megabyte), newMemoryGroup(t, 512*megabyte)
 	pair := []memoryGroup{newMemoryGroup(t, 48*megabyte), newMemoryGroup(t, 32*megabyte)}
-	for _, together := range [][]memoryGroup{{alone}, {roomy}, pair} {
+	rivals := []memoryGroup{newMemoryGroup(t, 48*megabyte), newMemoryGroup(t, 32*megabyte)}
+	for _, together := range [][]memoryGroup{{alone}, {roomy}, pair, rivals} {
 		var processes []*process
 		for i, g := range together {
 			p := g.start(t)
-			p.pinTo(t, i%runtime.NumCPU())
+			if g == pair[1] {
+				p.pinTo(t, runtime.NumCPU()-1)
+			} else {
+				p.pin(t)
+			}
 			p.order(t, "churn %d", 256/(1+i)*megabyte)
 			processes = append(processes, p)
 		}
@@ -140,7 +144,7 @@ func TestReclaimStallsAgreeWithTheKernel(t *testing.T) {
 	}
 	stalls := reading(t, tracer.ReclaimStalls)
 	assert.Zero(t, stalls[roomy.id], "a cgroup below its limit must not reclaim")
-	for _, g := range append(pair, alone) {
+	for _, g := range append(slices.Concat(pair, rivals), alone) {
 		got := stalls[g.id].Memcg
 		require.NotZero(t, got.Count())
 		assert.NotZero(t, got.Sum)
@@ -159,6 +163,11 @@ func TestReclaimStallsAgreeWithTheKernel(t *testing.T) {
 		t.Logf("group %d of the pair: %d reclaims, %d times at the limit", i, got.Count(), hits)
 		assert.LessOrEqual(t, got.Count(), hits)
 		assert.InEpsilon(t, hits, got.Count(), 0.02)
+		// On a shared CPU, Linux 6.12 counts more "max" events for the same work, so the reference for
+		// a rival is the pair's count.
+		shared := stalls[rivals[i].id].Memcg
+		assert.LessOrEqual(t, shared.Count(), rivals[i].counter(t, "memory.events", "max"))
+		assert.InEpsilon(t, hits, shared.Count(), 0.1)
 	}
 	got, hits := stalls[alone.id].Memcg, alone.counter(t, "memory.events", "max")
 	assert.LessOrEqual(t, got.Count(), hits)
