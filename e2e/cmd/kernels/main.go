@@ -41,7 +41,7 @@ func matrix(ctx context.Context) error {
 		mirror   = flag.String("mirror", "", "root URL of Debian's main archive, which is the part before /dists (default: from this machine's apt sources)")
 		security = flag.String("security-mirror", "", "root URL of Debian's security archive (default: from this machine's apt sources)")
 		silence  = flag.Duration("silence", 90*time.Second, "how long a guest may print nothing before it counts as hung")
-		timeout  = flag.Duration("timeout", 25*time.Minute, "how long one attempt at a boot may take")
+		timeout  = flag.Duration("timeout", 40*time.Minute, "how long one attempt at a boot may take")
 		again    = flag.String("failed", "", "file to write the failed boots and tests to, as make variables")
 	)
 	flag.Parse()
