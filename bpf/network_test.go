@@ -94,6 +94,7 @@ func TestNetworkAgreesWithTheKernel(t *testing.T) {
 
 	calm := newGroup(t)
 	neighbour := calm.startAlone(t)
+	neighbour.pin(t) // A migration can reorder segments, which TCP then drops.
 	neighbour.do(t, "transfer %d 0", 1<<20)
 	read := func(t *testing.T, g *group) Network {
 		return reading(t, tracer.Network)[g.id]
