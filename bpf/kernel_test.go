@@ -318,21 +318,21 @@ func TestThrottling(t *testing.T) {
 	// more. Under emulation even that short run can be throttled, and then needs another event.
 	awaitIdle(t, 100*time.Millisecond, groups...)
 	collect()
-	for range 10 {
-		quiet := true
-		before := make([]stat, len(cases))
+	recorded := make([]int, len(cases)) // nr_throttled before each group's last run
+	for deadline := time.Now().Add(time.Minute); ; {
+		ran := false
 		for i, c := range cases {
-			before[i] = c.group.stat(t)
-			c.process.do(t, "burn 1 1ms")
+			if n := c.group.stat(t).throttledPeriods; n != recorded[i] {
+				recorded[i], ran = n, true
+				c.process.do(t, "burn 1 1ms")
+			}
 		}
-		awaitIdle(t, 100*time.Millisecond, groups...)
-		collect()
-		for i, c := range cases {
-			quiet = quiet && c.group.stat(t).throttledPeriods == before[i].throttledPeriods
-		}
-		if quiet {
+		if !ran {
 			break
 		}
+		require.True(t, time.Now().Before(deadline), "a group is throttled in every short run")
+		awaitIdle(t, 100*time.Millisecond, groups...)
+		collect()
 	}
 
 	t.Run("nothing is lost", func(t *testing.T) { checkNothingIsLost(t, tracer) })
