@@ -32,7 +32,7 @@ func TestRequestsAgreeWithTheClient(t *testing.T) {
 		run := func() (took time.Duration, r Requests) {
 			before := requestsOf(t, tracer, g)
 			var held uint64
-			for sent := uint64(0); sent < n+held; sent++ {
+			for measured := 0; measured < n; {
 				latency := c.get(t, "/20000/0")
 				time.Sleep(thinkTime) // The pause is part of the load.
 				// In an emulator, a request can take as long as a long poll. If the probe skips it for
@@ -44,6 +44,7 @@ func TestRequestsAgreeWithTheClient(t *testing.T) {
 					continue
 				}
 				took += latency
+				measured++
 			}
 			r = requestsOf(t, tracer, g).since(before)
 			assert.Equal(t, held, r.Skipped)
