@@ -94,7 +94,6 @@ func TestNetworkAgreesWithTheKernel(t *testing.T) {
 
 	calm := newGroup(t)
 	neighbour := calm.startAlone(t)
-	neighbour.pin(t) // A migration can reorder segments, which TCP then drops.
 	neighbour.do(t, "transfer %d 0", 1<<20)
 	read := func(t *testing.T, g *group) Network {
 		return reading(t, tracer.Network)[g.id]
@@ -295,9 +294,6 @@ func TestLossAndDropsBetweenNamespaces(t *testing.T) {
 	p.do(t, "plug 1")
 	q.do(t, "plug 2")
 	q.do(t, "serve")
-	// Loopback has a queue per CPU, so a migration can reorder segments. TCP then drops those with an
-	// older timestamp (PAWS).
-	neighbour.pin(t)
 	neighbour.do(t, "transfer %d 0", 1<<20)
 	hasNetem := p.do(t, "lossy 10") > 0
 	p.do(t, "send %d", 2<<20) // About 150 segments are lost.

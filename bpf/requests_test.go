@@ -22,7 +22,6 @@ import (
 func TestRequestsAgreeWithTheClient(t *testing.T) {
 	tracer := attachRequests(t)
 	const n, thinkTime = 30, 7 * time.Millisecond
-	const hold = 450 * time.Millisecond // HOLD in requests.bpf.c
 	want := []bounds{atLeast(90, "agreement of the added latency, in percent"), atLeast(95, "agreement of the duration, in percent")}
 	delay := assertMedians(t, want, func() []float64 {
 		g := newGroup(t)
@@ -31,23 +30,12 @@ func TestRequestsAgreeWithTheClient(t *testing.T) {
 		defer c.server.kill()
 		run := func() (took time.Duration, r Requests) {
 			before := requestsOf(t, tracer, g)
-			var held uint64
-			for measured := 0; measured < n; {
-				latency := c.get(t, "/20000/0")
+			for range n {
+				took += c.get(t, "/20000/0")
 				time.Sleep(thinkTime) // The pause is part of the load.
-				// In an emulator, a request can take as long as a long poll. If the probe skips it for
-				// that reason, the client sends another.
-				if latency >= hold && requestsOf(t, tracer, g).Held > before.Held+held {
-					held++
-					t.Logf("the probe skipped a request of %v as held", latency)
-					require.Less(t, held, uint64(n), "half of the requests were skipped")
-					continue
-				}
-				took += latency
-				measured++
 			}
 			r = requestsOf(t, tracer, g).since(before)
-			assert.Equal(t, held, r.Skipped)
+			assert.Zero(t, r.Skipped)
 			assert.EqualValues(t, n, r.Slower(0).Count)
 			return took, r
 		}
