@@ -91,6 +91,7 @@ func TestContention(t *testing.T) {
 	measure := func(number int, pod, does string, quota time.Duration, compare func(ours, kernels times) float64) float64 {
 		c := start(t, number, does, quota, 0)
 		defer c.end()
+		n.awaitSamples(pod)
 		c.begin()
 		n.over(12*time.Second, pod) // After this time, the sampler lists the pod's neighbors by name.
 		var results []float64
