@@ -40,6 +40,11 @@ type Report struct {
 	// FromPods is true if the report is based on the findings of the workload's pods. Measured is then
 	// false.
 	FromPods bool
+	// Alert is the name of an alert of the set "workload". Several such alerts can fire for a container,
+	// and their evidence may be empty. Alert is empty for the classic alerts, which replace each other.
+	Alert string
+	// UnknownContainer is true if such an alert does not say which container it is about.
+	UnknownContainer bool
 	// Confidence replaces the confidence of the recommended limit, unless it is empty.
 	Confidence v1alpha1.Confidence
 	Firing     bool
