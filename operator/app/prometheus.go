@@ -25,7 +25,7 @@ import (
 // prometheusOptions configure reading from Prometheus.
 type prometheusOptions struct {
 	url, httpConfig, cluster, clusterLabel, podUID string
-	window                                         time.Duration
+	window, interval                               time.Duration
 
 	client  *poll.Client                  // nil without --prometheus.url
 	polling *poll.Poller                  // nil without --prometheus.url
@@ -67,14 +67,25 @@ func (o *prometheusOptions) isOfOtherCluster(ctx context.Context, labels map[str
 }
 
 func addPrometheus(app *kingpin.Application, o *prometheusOptions) {
-	app.Flag("prometheus.url", "URL of Prometheus or a compatible server. The operator reads workload metrics and firing alerts from it "+
-		"every minute. The URL's query parameters are sent with every request. Without this flag, alerts must be "+
+	app.Flag("prometheus.url", "URL of Prometheus or a compatible server. The operator reads workload metrics and firing alerts from it. "+
+		"The URL's query parameters are sent with every request. Without this flag, alerts must be "+
 		"sent to the operator.").StringVar(&o.url)
 	app.Flag("prometheus.http-config", "File with a token, a CA and headers for --prometheus.url, in the format of Prometheus's http_config.").StringVar(&o.httpConfig)
 	app.Flag("prometheus.cluster", "This cluster's value of the cluster label, if several clusters share a store. Default: the label's value in the metrics of the operator's own pod.").StringVar(&o.cluster)
 	app.Flag("prometheus.cluster-label", `Name of the label that identifies a cluster in a shared store. Default: any label with "cluster" in its name.`).StringVar(&o.clusterLabel)
 	app.Flag("prometheus.window", "Time over which the throttling of workloads is averaged.").Default("1h").DurationVar(&o.window)
+	app.Flag("prometheus.interval", "Time between two polls of Prometheus, from 1m to 10m. A longer interval costs fewer queries, and delays findings.").
+		Default("1m").Action(o.checkInterval).DurationVar(&o.interval)
 	app.Flag("pod-uid", "UID of the operator's pod.").Envar("POD_UID").Hidden().StringVar(&o.podUID)
+}
+
+// checkInterval validates --prometheus.interval. Above the maximum, the alert
+// KernelGossipFindingsStale would count the findings as stale between two polls.
+func (o *prometheusOptions) checkInterval(*kingpin.ParseContext) error {
+	if o.interval < time.Minute || o.interval > 10*time.Minute {
+		return fmt.Errorf("--prometheus.interval is %s, but must be between 1m and 10m", o.interval)
+	}
+	return nil
 }
 
 // poller returns the Prometheus poller, or nil if no address is set. pods is nil without a cluster.
@@ -100,7 +111,7 @@ func (o *prometheusOptions) poller(kept objects, pods corev1client.PodsGetter, r
 		return nil, fmt.Errorf("--prometheus.cluster-label: %w", err)
 	}
 	o.polling = poll.New(poll.Options{
-		Client: o.client, Cluster: o.cluster, PodUID: o.podUID, Window: o.window, Store: kept, Registerer: registry, Logger: log, Now: time.Now,
+		Client: o.client, Cluster: o.cluster, PodUID: o.podUID, Window: o.window, Interval: o.interval, Store: kept, Registerer: registry, Logger: log, Now: time.Now,
 		Workloads: func(ctx context.Context) ([]*v1alpha1.WorkloadWhisper, error) {
 			f, err := kept.Findings(ctx)
 			return f.Workloads, err

@@ -23,14 +23,19 @@ func (p *Poller) Poll(ctx context.Context) {
 		p.countFailure(ctx, "clusters")
 	}
 	// After a failure, the previous alerts are repeated so that their findings don't end.
-	p.warn(ctx, "Failed to update the findings about firing alerts; retrying in a minute", errors.Join(alertsErr, p.Alerts(ctx, slices.Collect(maps.Values(p.firing)))))
+	p.warn(ctx, "Failed to update the findings about firing alerts; retrying in the next poll", errors.Join(alertsErr, p.reportAlerts(ctx)))
 	if err == nil {
 		err = p.pollWorkloads(ctx, now)
 	}
-	p.warn(ctx, "Failed to update the findings about workloads; retrying in a minute", err)
+	p.warn(ctx, "Failed to update the findings about workloads; retrying in the next poll", err)
 	if ctx.Err() == nil {
 		p.outcome.Store(p.conclude(ctx, found, cmp.Or(err, alertsErr), now))
 	}
+}
+
+// reportAlerts passes on the alerts that were firing in the last successful poll.
+func (p *Poller) reportAlerts(ctx context.Context) error {
+	return p.Alerts(ctx, slices.Collect(maps.Values(p.firing)))
 }
 
 func (p *Poller) identity() identity { return identity{name: p.Cluster, podUID: p.PodUID} }

@@ -1,6 +1,7 @@
 package prometheus
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"sync"
@@ -15,6 +16,7 @@ import (
 )
 
 const (
+	// interval is the default of Options.Interval.
 	interval = time.Minute
 	// A finding begins or ends only after the measurements have shown the change for this long. The
 	// measurements themselves already cover at least ten minutes.
@@ -40,12 +42,14 @@ type Options struct {
 	Cluster, PodUID string
 	// Window is the time over which throttling is averaged.
 	Window time.Duration
+	// Interval is the time between two polls. It defaults to one minute.
+	Interval time.Duration
 	// Workloads returns the stored WorkloadWhispers.
 	Workloads func(context.Context) ([]*v1alpha1.WorkloadWhisper, error)
 	Store     interface {
 		AcceptWorkload(ctx context.Context, r workload.Report) error
 	}
-	// Alerts receives the firing alerts after each poll.
+	// Alerts receives the firing alerts after each poll, and once a minute between polls.
 	Alerts     func(ctx context.Context, firing []Alert) error
 	Registerer prometheus.Registerer
 	Logger     *slog.Logger
@@ -74,6 +78,7 @@ type Poller struct {
 
 // New returns a Poller and registers its metrics.
 func New(o Options) *Poller {
+	o.Interval = cmp.Or(o.Interval, interval)
 	factory := promauto.With(o.Registerer)
 	return &Poller{
 		Options: o, differing: map[container]difference{}, idle: map[container]idleState{}, firing: map[string]Alert{},
@@ -88,14 +93,18 @@ func New(o Options) *Poller {
 
 // Start polls until ctx ends. It implements manager.Runnable, and runs only on the leader.
 func (p *Poller) Start(ctx context.Context) error {
-	ticker := time.NewTicker(interval)
-	defer ticker.Stop()
+	polls := time.NewTicker(p.Interval)
+	defer polls.Stop()
+
+	p.Poll(ctx)
 	for {
-		p.Poll(ctx)
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-ticker.C:
+		case <-polls.C:
+			p.Poll(ctx)
+		case <-time.After(interval): // The finding about an alert expires unless the alert is repeated.
+			p.warn(ctx, "Failed to renew the findings about firing alerts", p.reportAlerts(ctx))
 		}
 	}
 }

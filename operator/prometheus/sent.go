@@ -19,14 +19,14 @@ type recentCluster struct {
 }
 
 // IsOfOtherCluster reports whether an alert's labels identify another cluster. Such alerts can come
-// from a central Alertmanager, for example. The method queries Prometheus at most once a minute.
+// from a central Alertmanager, for example. The method queries Prometheus at most once per interval.
 func (p *Poller) IsOfOtherCluster(ctx context.Context, labels map[string]string) bool {
 	const syncWait = time.Second // Prometheus waits two seconds for the operator's response
 	r := &p.recent
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if now := p.Now(); now.After(r.expires) {
-		r.expires = now.Add(interval)
+		r.expires = now.Add(p.Interval)
 		done := make(chan struct{})
 		go func() {
 			defer close(done)
