@@ -60,3 +60,13 @@ func TestChanges(t *testing.T) {
 		})
 	}
 }
+
+func TestAdditionsMustBeListed(t *testing.T) {
+	baseline := []string{"p.G func()", "p.F func()"}
+	grown := []string{"p.F func()", "p.G func()", "p.H func()"}
+
+	assert.NoError(t, compareAPI(baseline, grown[:2], false))
+	assert.ErrorContains(t, compareAPI(baseline, grown, false), "are not in .ci/api.txt:\n\tp.H func()\n")
+	assert.NoError(t, compareAPI(baseline, grown, true))
+	assert.ErrorContains(t, compareAPI(baseline, grown[1:], true), "removed or changed:\n\tp.F func()\n")
+}

@@ -1,7 +1,8 @@
 // Command apiguard checks that the released Go API of this module still exists.
 //
 // The file .ci/api.txt lists the API with one feature per line, like the api directory of the Go
-// repository. The check fails if a listed feature was removed or changed. Additions are allowed.
+// repository. The check fails if a listed feature was removed or changed. It also fails for an
+// unlisted feature, because every addition must stay compatible from its release on.
 // Run it in the module's root directory. With -release, it adds the current API to the file.
 package main
 
@@ -42,14 +43,29 @@ func run(release bool) error {
 		return err
 	}
 	current := features(public)
-	if lost := missing(baseline, current); len(lost) > 0 {
-		return fmt.Errorf("these parts of the released Go API were removed or changed:\n\t%s\nRestore them, and add the new form under a new name (see docs/compatibility.md)",
-			strings.Join(lost, "\n\t"))
+	if err := compareAPI(baseline, current, release); err != nil {
+		return err
 	}
+
 	if release {
 		return os.WriteFile(baselineFile, []byte(strings.Join(current, "\n")+"\n"), 0o644)
 	}
 	fmt.Printf("All %d features of the released Go API exist.\n", len(baseline))
+	return nil
+}
+
+// compareAPI fails if the current API, which must be sorted, differs from the baseline.
+func compareAPI(baseline, current []string, allowAdditions bool) error {
+	if lost := missing(baseline, current); len(lost) > 0 {
+		return fmt.Errorf("these parts of the released Go API were removed or changed:\n\t%s\nRestore them, and add the new form under a new name (see docs/compatibility.md)",
+			strings.Join(lost, "\n\t"))
+	}
+
+	added := missing(current, slices.Sorted(slices.Values(baseline)))
+	if len(added) > 0 && !allowAdditions {
+		return fmt.Errorf("these exported declarations are not in %s:\n\t%s\nUnexport them, or move them below internal/. To support them in every later release, run: go run ./internal/apiguard -release",
+			baselineFile, strings.Join(added, "\n\t"))
+	}
 	return nil
 }
 
@@ -71,11 +87,10 @@ func importablePackages() ([]*types.Package, error) {
 	return public, nil
 }
 
-// missing returns the features that are in the baseline but not in the current API. The current
-// list must be sorted.
-func missing(baseline, current []string) []string {
-	return slices.DeleteFunc(slices.Clone(baseline), func(feature string) bool {
-		_, found := slices.BinarySearch(current, feature)
+// missing returns the wanted features that the sorted list lacks.
+func missing(wanted, sorted []string) []string {
+	return slices.DeleteFunc(slices.Clone(wanted), func(feature string) bool {
+		_, found := slices.BinarySearch(sorted, feature)
 		return found
 	})
 }
