@@ -123,12 +123,18 @@ func whispers(t *testing.T, dir string) map[string]*v1alpha1.KernelWhisper {
 	return out
 }
 
+const mountDenied = "this user may not mount a file system; make test-root runs this test"
+
 // ownMounts runs the calling test again in a child process with a separate mount namespace. It
 // returns false in the parent and true in the child. The mounts disappear when the child exits.
 func ownMounts(t *testing.T) bool {
 	t.Helper()
 	if os.Getenv(mountsVariable) != "" {
-		require.NoError(t, unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, ""))
+		err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, "")
+		if errors.Is(err, fs.ErrPermission) { // On Ubuntu, AppArmor permits the namespace, but no mount in it.
+			t.Skipf("%s: %v", mountDenied, err)
+		}
+		require.NoError(t, err)
 		return true
 	}
 	again := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$", "-test.v")
@@ -141,9 +147,13 @@ func ownMounts(t *testing.T) bool {
 	}
 	out, err := again.CombinedOutput()
 	if errors.Is(err, fs.ErrPermission) {
-		t.Skipf("this test mounts a file system of its own and may not here: %v", err)
+		t.Skipf("%s: %v", mountDenied, err)
 	}
 	require.NoError(t, err, "%s", out)
+	if strings.Contains(string(out), mountDenied) {
+		t.Skip(mountDenied)
+	}
+
 	t.Logf("in a mount namespace of its own:\n%s", out)
 	return false
 }
