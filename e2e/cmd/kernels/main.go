@@ -94,7 +94,7 @@ func matrix(ctx context.Context) error {
 		if runner == nil {
 			runner = &kernels.Runner{
 				Modules: kernels.TestModules(), Code: code, Logs: logs, Run: *tests, Bench: *bench, CPUs: *cpus,
-				Silence: *silence, Timeout: *timeout, Single: !emulator.PatchesText(), Short: *short, Progress: os.Stderr,
+				Silence: *silence, Timeout: *timeout, Single: !emulator.PatchesText(), KVM: kernels.HasKVM(boot.Arch), Short: *short, Progress: os.Stderr,
 			}
 			runners[boot.Arch] = runner
 			if runner.Cache, err = kernels.UserCache(ctx, boot.Arch, kernels.Mirrors{Main: strings.Fields(*mirror), Security: strings.Fields(*security)}, os.Stderr); err != nil {
@@ -123,7 +123,7 @@ func matrix(ctx context.Context) error {
 	}
 	built()
 	parallel := min(runtime.NumCPU(), 4) // Each guest needs 1 GiB.
-	if emulator.PatchesText() {
+	if emulator.PatchesText() || kernels.HasKVM(kernels.AMD64) {
 		parallel = max(1, parallel/2)
 	}
 	results, err := run(ctx, runners, boots, parallel, log)

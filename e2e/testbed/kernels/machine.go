@@ -55,15 +55,15 @@ func parseEmulator(said string) (Emulator, error) {
 	return e, nil
 }
 
-// Machine is a virtual machine with emulated CPUs. Its first serial port is its console.
+// Machine is a virtual machine. Its first serial port is its console.
 type Machine struct {
 	Arch           Arch
 	Kernel, Initrd string // paths
 	CommandLine    string // extra kernel arguments, appended to the default arguments
 	MemoryMiB      int
-	CPUs           int      // default: 2
-	Possible       int      // the number of possible CPUs; default: CPUs
-	Threads        string   // the emulator's thread mode: multi or single
+	CPUs           int // default: 2
+	Possible       int // the number of possible CPUs; default: CPUs
+	Accelerator    Accelerator
 	Devices        []string // further arguments of QEMU
 	Monitor        string   // path for the emulator's control socket
 	Silence        time.Duration
@@ -97,7 +97,7 @@ func (m Machine) Start(ctx context.Context) (*Running, error) {
 	ctx, stop := context.WithCancelCause(ctx)
 	hardware, cpus := machines[m.Arch], cmp.Or(m.CPUs, 2)
 	cmd := exec.CommandContext(ctx, hardware.qemu, append([]string{
-		"-accel", "tcg,thread=" + m.Threads, "-machine", hardware.machine, "-cpu", hardware.cpu, "-smp", fmt.Sprintf("%d,maxcpus=%d", cpus, max(cpus, m.Possible)), "-m", fmt.Sprint(m.MemoryMiB),
+		"-accel", string(m.Accelerator), "-machine", hardware.machine, "-cpu", hardware.cpu, "-smp", fmt.Sprintf("%d,maxcpus=%d", cpus, max(cpus, m.Possible)), "-m", fmt.Sprint(m.MemoryMiB),
 		"-nodefaults", "-nographic", "-no-reboot", "-serial", "stdio", "-monitor", "unix:" + m.Monitor + ",server=on,wait=off",
 		"-kernel", m.Kernel, "-initrd", m.Initrd, "-append", hardware.console + " " + commandLine + " " + m.CommandLine,
 	}, m.Devices...)...)

@@ -7,14 +7,18 @@ import (
 	"io/fs"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 )
 
 // These are cells of the published table.
 const (
-	codeHeading = "eBPF code"
-	older       = "older" // The row tested other code than the last run did.
-	passed      = "ok"
+	codeHeading     = "eBPF code"
+	attemptsHeading = "attempts"
+	older           = "older" // The row tested other code than the last run did.
+	passed          = "ok"
+	passedShort     = "ok, shortened"
+	notRun          = "not run"
 )
 
 // Code returns a hash of the eBPF code in the directory of package bpf. It covers the compiled
@@ -45,13 +49,24 @@ type Published []publishedBoot
 type publishedBoot struct {
 	name, code string
 	passed     bool
+	attempts   int
 }
 
-// ReadPublished reads the table of boots.
+// ReadPublished reads the boots that were run from the table.
 func ReadPublished(page string) (p Published) {
-	headings := publishedRows(nil, "", "")[0]
-	for _, cells := range readRows(page, headings) {
-		p = append(p, publishedBoot{cells[0], cells[slices.Index(headings, codeHeading)], cells[len(cells)-1] == passed})
+	for _, cells := range readRows(page, publishedHeadings) {
+		result := cells[len(cells)-1]
+		if result == notRun {
+			continue
+		}
+
+		attempts, _ := strconv.Atoi(cells[slices.Index(publishedHeadings, attemptsHeading)]) // Markdown wrote a number.
+		p = append(p, publishedBoot{
+			name:     cells[0],
+			code:     cells[slices.Index(publishedHeadings, codeHeading)],
+			passed:   result == passed || result == passedShort,
+			attempts: attempts,
+		})
 	}
 	return p
 }
@@ -71,14 +86,33 @@ func (p Published) Check(code string) error {
 }
 
 func (p Published) hasPassed(boot Boot, code string) bool {
-	return slices.Contains(p, publishedBoot{boot.Name, code, true})
+	return p.find(boot, code).passed
+}
+
+// failedAttempts returns how often a boot has been started with this code since its last pass.
+func (p Published) failedAttempts(boot Boot, code string) int {
+	if row := p.find(boot, code); !row.passed {
+		return row.attempts
+	}
+	return 0
+}
+
+// find returns the zero value unless the boot was run with this code.
+func (p Published) find(boot Boot, code string) publishedBoot {
+	for _, row := range p {
+		if row.name == boot.Name && row.code == code {
+			return row
+		}
+	}
+	return publishedBoot{}
 }
 
 // markOlder marks the rows of a table that tested other code. The first row has the headings.
 func markOlder(rows [][]string, code string) {
 	column := slices.Index(rows[0], codeHeading)
 	for _, row := range rows[1:] {
-		if row[column] != code && !strings.HasSuffix(row[column], older) {
+		wasRun := row[len(row)-1] != notRun
+		if wasRun && row[column] != code && !strings.HasSuffix(row[column], older) {
 			row[column] += ", " + older
 		}
 	}

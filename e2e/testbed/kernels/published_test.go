@@ -28,7 +28,7 @@ func TestCodeCoversProgramsAndLoader(t *testing.T) {
 func publish(t *testing.T, earlier string, results ...Result) string {
 	t.Helper()
 	for i := range results {
-		results[i].Attempts = []Attempt{{Threads: "single"}}
+		results[i].Attempts = []Attempt{{Accelerator: SingleThreaded}}
 	}
 	var page strings.Builder
 	require.NoError(t, Markdown(&page, Emulator{7, 2}, results, "c0ffee", earlier))
@@ -48,12 +48,22 @@ func TestReleaseNeedsEveryBoot(t *testing.T) {
 	require.ErrorContains(t, ReadPublished(publish(t, page, failed)).Check("c0de"), "KERNELS='5.10'")
 }
 
+func TestRowsShowRerunsAndShortLoads(t *testing.T) {
+	boot := Boot{Name: "6.1-memory", Load: Loads[0]}
+	failed := publish(t, "", Result{Boot: boot, Code: "c0de", Problems: []string{"failed: TestX"}})
+
+	rerun := publish(t, failed, Result{Boot: boot, Code: "c0de", Short: true})
+	assert.Contains(t, rerun, "| c0de | 2 | ok, shortened |")
+	assert.Contains(t, publish(t, rerun, Result{Boot: boot, Code: "c0de"}), "| c0de | 1 | ok |")
+	assert.Contains(t, publish(t, failed, Result{Boot: boot, Code: "f1xed"}), "| f1xed | 1 | ok |")
+}
+
 func TestOnlyCurrentResultsCount(t *testing.T) {
 	page := publish(t, "", Result{Boot: Boot{Name: "6.1"}, Code: "01d"}, Result{Boot: Boot{Name: "6.1-memory", Load: Loads[0]}, Code: "01d"})
 	page = publish(t, page, Result{Boot: Boot{Name: "6.12"}, Code: "c0de"})
 	page = publish(t, page, Result{Boot: Boot{Name: "newest"}, Code: "c0de", Problems: []string{"failed: TestX"}})
 	published := ReadPublished(page)
-	assert.Equal(t, Published{{"6.1", "01d, older", true}, {"6.12", "c0de", true}, {"newest", "c0de", false}, {"6.1-memory", "01d, older", true}}, published)
+	assert.Equal(t, Published{{"6.1", "01d, older", true, 1}, {"6.12", "c0de", true, 1}, {"newest", "c0de", false, 1}, {"6.1-memory", "01d, older", true, 1}}, published)
 
 	for code, want := range map[string][]string{
 		"c0de":  {"newest", "6.1", "5.10"},

@@ -28,17 +28,18 @@ type Runner struct {
 	Silence   time.Duration // a guest that prints nothing for this long counts as hung
 	Timeout   time.Duration // per attempt
 	Single    bool          // emulate all CPUs on one thread, from the first attempt on
+	KVM       bool          // use KVM for the first attempt, if the boot allows it
 	Progress  io.Writer
 }
 
 // Attempt is one start of the emulator.
 type Attempt struct {
-	Threads string // the emulator's thread mode: multi or single
-	Bare    bool   // the load ran without the exporter, to rule out an emulator fault
-	Log     string // path of the console's log
-	Took    time.Duration
-	Console Console
-	Fault   string // why the emulator or the kernel failed; "" if the tests finished
+	Accelerator Accelerator
+	Bare        bool   // the load ran without the exporter, to rule out an emulator fault
+	Log         string // path of the console's log
+	Took        time.Duration
+	Console     Console
+	Fault       string // why the emulator or the kernel failed; "" if the tests finished
 }
 
 // Result is the outcome of a boot. Its method Last returns the deciding attempt.
@@ -46,6 +47,7 @@ type Result struct {
 	Boot     Boot
 	Package  Package
 	Code     string // the result of the function Code
+	Short    bool   // the load ran for a shorter time
 	Attempts []Attempt
 	Problems []string // why the boot failed
 }
@@ -58,14 +60,6 @@ func (r Result) Last() Attempt {
 		last = r.Attempts[len(r.Attempts)-2]
 	}
 	return last
-}
-
-// attempts returns the emulator's thread modes in the order in which they are tried.
-func (r *Runner) attempts() []string {
-	if r.Single || r.Bench != "" {
-		return []string{"single", "single", "single"}
-	}
-	return []string{"multi", "single", "single"}
 }
 
 // Do boots one kernel and runs the tests in it. It retries if the emulator crashes or hangs. It
@@ -89,23 +83,23 @@ func (r *Runner) Do(ctx context.Context, boot Boot) (Result, error) {
 	if err := content.Write(initramfs); err != nil {
 		return Result{}, err
 	}
-	result := Result{Boot: boot, Package: p, Code: r.Code}
-	try := func(threads string, bare bool) (lived bool, err error) {
+	result := Result{Boot: boot, Package: p, Code: r.Code, Short: r.Short && boot.Load != (Load{})}
+	try := func(accelerator Accelerator, bare bool) (lived bool, err error) {
 		n := len(result.Attempts) + 1
-		attempt, err := r.attempt(ctx, boot, image, initramfs, threads, bare, n)
+		attempt, err := r.attempt(ctx, boot, image, initramfs, accelerator, bare, n)
 		if err != nil {
 			return false, fmt.Errorf("booting %s: %w", boot.Name, err)
 		}
 		result.Attempts = append(result.Attempts, attempt)
 		if attempt.Fault != "" {
-			_, _ = fmt.Fprintf(r.Progress, "%s: attempt %d with %s-threaded TCG: %s (%s)\n", boot.Name, n, threads, attempt.Fault, attempt.Log)
+			_, _ = fmt.Fprintf(r.Progress, "%s: attempt %d with %s: %s (%s)\n", boot.Name, n, accelerator, attempt.Fault, attempt.Log)
 		}
 		return attempt.Fault == "", nil
 	}
-	for _, threads := range r.attempts() {
-		lived, err := try(threads, false)
+	for _, accelerator := range r.accelerators(boot) {
+		lived, err := try(accelerator, false)
 		if err == nil && !lived && boot.Load != (Load{}) {
-			lived, err = try(threads, true) // If the load passes without the exporter, the exporter is at fault.
+			lived, err = try(accelerator, true) // If the load passes without the exporter, the exporter is at fault.
 		}
 		if err != nil {
 			return result, err
@@ -118,8 +112,8 @@ func (r *Runner) Do(ctx context.Context, boot Boot) (Result, error) {
 	return result, nil
 }
 
-func (r *Runner) attempt(ctx context.Context, boot Boot, image, initramfs, threads string, bare bool, n int) (Attempt, error) {
-	a := Attempt{Threads: threads, Bare: bare, Log: filepath.Join(r.Logs, fmt.Sprintf("%s-%d.log", boot.Name, n))}
+func (r *Runner) attempt(ctx context.Context, boot Boot, image, initramfs string, accelerator Accelerator, bare bool, n int) (Attempt, error) {
+	a := Attempt{Accelerator: accelerator, Bare: bare, Log: filepath.Join(r.Logs, fmt.Sprintf("%s-%d.log", boot.Name, n))}
 	log, err := os.Create(a.Log)
 	if err != nil {
 		return a, fmt.Errorf("making the console's log: %w", err)
@@ -159,7 +153,7 @@ func (r *Runner) attempt(ctx context.Context, boot Boot, image, initramfs, threa
 	}
 	began := time.Now()
 	machine, err := Machine{
-		Arch: boot.Arch, Kernel: image, Initrd: initramfs, CommandLine: line, MemoryMiB: memory, CPUs: cpus, Possible: boot.Load.Possible, Threads: threads, Devices: devices,
+		Arch: boot.Arch, Kernel: image, Initrd: initramfs, CommandLine: line, MemoryMiB: memory, CPUs: cpus, Possible: boot.Load.Possible, Accelerator: accelerator, Devices: devices,
 		Monitor: filepath.Join(r.Logs, fmt.Sprintf("monitor.%d.%s", os.Getpid(), boot.Name)),
 		Silence: r.Silence, Timeout: r.Timeout, Log: log,
 		Line: func(text string) {

@@ -26,6 +26,23 @@ func TestParseEmulator(t *testing.T) {
 	assert.ErrorContains(t, err, `"bash: not found"`)
 }
 
+func TestOnlyTheFirstAttemptUsesTheFastestAccelerator(t *testing.T) {
+	for name, c := range map[string]struct {
+		runner Runner
+		load   Load
+		first  Accelerator
+	}{
+		"KVM":              {Runner{KVM: true, Single: true}, Load{}, KVM},
+		"load on two CPUs": {Runner{KVM: true}, Load{CPUs: 2}, KVM},
+		"load on one CPU":  {Runner{KVM: true}, Load{CPUs: 1}, SingleThreaded},
+		"benchmark":        {Runner{KVM: true, Bench: "."}, Load{}, SingleThreaded},
+		"new QEMU":         {Runner{}, Load{}, MultiThreaded},
+		"old QEMU":         {Runner{Single: true}, Load{}, SingleThreaded},
+	} {
+		assert.Equal(t, []Accelerator{c.first, SingleThreaded, SingleThreaded}, c.runner.accelerators(Boot{Load: c.load}), name)
+	}
+}
+
 func TestVisible(t *testing.T) {
 	assert.Equal(t, "KG-UP 3.76 5.10.0", Visible("SeaBIOS\x1bc\x1b[2JKG-UP 3.76 5.10.0"))
 	assert.Equal(t, "plain", Visible("plain"))

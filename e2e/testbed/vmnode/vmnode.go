@@ -91,12 +91,12 @@ func Fetch(ctx context.Context, progress io.Writer) (Parts, error) {
 	return p, nil
 }
 
-// Threads returns the emulator's thread mode: multi or single.
-func (p Parts) Threads() string {
+// accelerator returns the fastest way of emulating the CPUs that is reliable.
+func (p Parts) accelerator() kernels.Accelerator {
 	if p.Emulator.PatchesText() {
-		return "multi"
+		return kernels.MultiThreaded
 	}
-	return "single"
+	return kernels.SingleThreaded
 }
 
 // cpus returns the number of emulated CPUs. Two CPUs that share one thread are slower than one CPU.
@@ -202,7 +202,7 @@ func (n *Node) boot(ctx context.Context) error {
 	n.console = kernels.Console{}
 	n.machine, err = kernels.Machine{
 		Arch: kernels.AMD64, Kernel: n.parts.Kernel, Initrd: n.initrd(), CommandLine: commandLine,
-		MemoryMiB: memoryMiB, CPUs: n.parts.cpus(), Threads: n.parts.Threads(),
+		MemoryMiB: memoryMiB, CPUs: n.parts.cpus(), Accelerator: n.parts.accelerator(),
 		Devices: []string{
 			"-drive", "file=" + disk + ",if=virtio,format=raw,cache=unsafe",
 			"-nic", "tap,ifname=" + cluster.Tap + ",script=no,downscript=no,model=virtio-net-pci",

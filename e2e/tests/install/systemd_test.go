@@ -72,7 +72,7 @@ func boot(t *testing.T) shell {
 	require.NoError(t, err)
 	machine, err := kernels.Machine{
 		Arch: kernels.Arch(runtime.GOARCH), Kernel: filepath.Join(dir, "vmlinuz"), Initrd: filepath.Join(dir, "initrd.img"),
-		CommandLine: "root=/dev/vda rw softlockup_panic=0", MemoryMiB: 1024, CPUs: 1, Threads: "single",
+		CommandLine: "root=/dev/vda rw softlockup_panic=0", MemoryMiB: 1024, CPUs: 1, Accelerator: kernels.SingleThreaded,
 		Devices: []string{
 			"-drive", "file=" + filepath.Join(dir, "disk") + ",if=virtio,format=raw,snapshot=on",
 			"-nic", "user,model=virtio-net-pci,hostfwd=tcp:127.0.0.1:22-:22",
