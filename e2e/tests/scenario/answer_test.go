@@ -58,7 +58,6 @@ const installCheckout = "helm upgrade --install checkout ./web -n front"
 // testOneAnswer deploys twelve ordinary workloads. All interfaces must give the same answer about
 // each of them, and following that answer must end the throttling and the crash loops.
 func testOneAnswer(t *testing.T, e *env) {
-	e.chooseAlerts(t, "workload")
 	dir := filepath.Join(e.Dir, "twelve")
 	require.NoError(t, os.CopyFS(dir, os.DirFS("testdata/twelve")))
 	all := twelve()
@@ -69,7 +68,6 @@ func testOneAnswer(t *testing.T, e *env) {
 	must(e.Shell(ctx, dir, "kubectl apply -f workloads.yaml && "+installCheckout))(t)
 	defer func() {
 		if !*keep {
-			e.chooseAlerts(t, "classic")
 			must(e.Shell(ctx, dir, "kubectl delete -f workloads.yaml && helm uninstall checkout -n front"))(t)
 		}
 	}()

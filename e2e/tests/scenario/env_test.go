@@ -47,9 +47,10 @@ var ctx = context.Background()
 // env is the namespace and the node in which a scenario runs its pods.
 type env struct {
 	*cluster.Cluster
-	API        client.Client
-	Set        kubernetes.Interface
-	Prometheus promv1.API
+	API          client.Client
+	Set          kubernetes.Interface
+	Prometheus   promv1.API
+	Installation installation
 
 	NodeName, Namespace string
 	Load                []string // on a slow node, extra arguments for the workload that has hidden throttling

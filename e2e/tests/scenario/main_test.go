@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"errors"
 	"flag"
-	"maps"
 	"os"
 	"os/signal"
 	"path/filepath"
@@ -24,7 +23,7 @@ import (
 var (
 	withCluster = flag.Bool("cluster", false, "start a cluster for TestCluster; needs root")
 	realSpeed   = flag.Bool("real-speed", false, "install exactly as README.md describes, without shortened intervals and without sending alerts to the operator")
-	profile     = flag.String("profile", "full", "the exporter's profile: full or lean")
+	profile     = flag.String("profile", "", "the exporter's profile, instead of the one in README.md")
 	keep        = flag.Bool("keep", false, "leave the cluster up after the scenarios, until interrupted")
 	runs        = flag.Int("runs", 0, "how often the restart scenarios try each cause (default 2)")
 	starts      = flag.Int("starts", 0, "instead of running the scenarios, measure pod starts with and without the exporter in this many `rounds`")
@@ -42,7 +41,8 @@ var (
 // preparedEnv.
 var prepared struct {
 	Bin      cluster.Binaries
-	Guest    *vmnode.Parts     // nil if no scenario needs the virtual machine
+	Guest    *vmnode.Parts // nil if no scenario needs the virtual machine
+	Commit   string
 	Releases map[string]string // directories of the earlier releases, by commit
 }
 
@@ -71,6 +71,9 @@ func isolate() (err error) {
 	if os.Geteuid() != 0 {
 		return errors.New("this needs root to create namespaces and cgroups (run it with sudo)")
 	}
+	if *markdownTo != "" && *profile != "" {
+		return errors.New("published results describe the profile in README.md, so leave out either RESULTS or PROFILE")
+	}
 	if err := cluster.Lock(say); err != nil {
 		return err
 	}
@@ -87,7 +90,7 @@ func isolate() (err error) {
 			return err
 		}
 	}
-	if *recordTo != "" || selected(clockStep) || slices.ContainsFunc(slices.Collect(maps.Keys(guestScenarios)), selected) {
+	if slices.ContainsFunc(chosenStages(), stage.needsGuest) {
 		parts, err := vmnode.Fetch(ctx, os.Stderr)
 		if err != nil {
 			return err
@@ -95,6 +98,7 @@ func isolate() (err error) {
 		prepared.Guest = &parts
 	}
 	say("building the product and the workload")
+	prepared.Commit = program.Commit(ctx)
 	prepared.Releases = map[string]string{}
 	for _, commit := range releases {
 		if selected(upgradeFrom(commit)) {

@@ -2,7 +2,6 @@ package scenario
 
 import (
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -66,35 +65,6 @@ func stackObjects(t T) string {
 func parse(t T, name string) (out map[string]any) {
 	require.NoError(t, yaml.Unmarshal([]byte(read(t, name)), &out), name)
 	return out
-}
-
-// helmInstall installs kernel-gossip from the checkout with the README's command. That installation
-// requires a token from each sender. Unless -real-speed is set, helmInstall also enables resizing, and
-// chooses the classic alerts, because the scenarios follow the alerts about single pods to the operator.
-func (e *env) helmInstall(t T) {
-	chart := filepath.Join(e.Dir, "chart")
-	require.NoError(t, os.CopyFS(chart, os.DirFS(filepath.Join(root, "deploy", "chart"))))
-	set := " --set image.registry=,image.tag=dev,exporter.profile=" + *profile
-	if !*realSpeed {
-		set += ",monitoring.alerts.set=classic,monitoring.podMonitor.interval=5s,operator.resize.enabled=true --set 'operator.extraArgs={--prometheus.window=5m}'"
-		for _, file := range must(fs.Glob(os.DirFS(chart), "files/*rules/*.yaml"))(t) {
-			name := "chart/" + file
-			rules := read(t, "deploy/"+name)
-			if slices.Contains([]string{"kernel-gossip-workload.yaml", "kernel-gossip-alerts.yaml"}, filepath.Base(file)) {
-				rules = hurriedWorkload(rules)
-			}
-			must(e.WriteFile(name, rules))(t)
-		}
-	}
-	line := must(Commands(root, "README.md", "Install"))(t)[0]
-	line = regexp.MustCompile(`(oci://\S+|deploy/chart)`).ReplaceAllLiteralString(line, chart)
-	out := must(e.Shell(ctx, root, line+set))(t)
-	must(e.WriteFile("logs/helm.txt", out))(t)
-}
-
-// chooseAlerts upgrades the installation to another set of alerts.
-func (e *env) chooseAlerts(t T, set string) {
-	must(e.Shell(ctx, e.Dir, "helm upgrade kernel-gossip ./chart -n "+System+" --reuse-values --wait --set monitoring.alerts.set="+set))(t)
 }
 
 // alertmanagerConfig returns the Alertmanager configuration of kube-prometheus-stack. Unless

@@ -19,9 +19,16 @@ import (
 )
 
 // releases are the commits of the earlier releases.
-var releases = []string{"3c5cdba", "96d6e36"}
+var releases = []string{"3c5cdba", "96d6e36", "375753f5"}
 
 func upgradeFrom(commit string) string { return "an upgrade from " + commit + " loses no event" }
+
+func upgrades() (all []scenario) {
+	for _, commit := range releases {
+		all = append(all, scenario{upgradeFrom(commit), func(t *testing.T, e *env) { testUpgrade(t, e, commit) }})
+	}
+	return all
+}
 
 func tagged(text, commit string) string { return strings.ReplaceAll(text, ":dev", ":"+commit) }
 
@@ -88,9 +95,7 @@ func (e *env) uninstall(t T, manifests string) {
 // install applies manifests and waits until both programs are ready.
 func (e *env) install(t T, manifests string) {
 	must(e.Kubectl(ctx, manifests, "apply", "-f", "-"))(t)
-	for namespace, name := range map[string]string{System: "deployment/kernel-gossip-operator", Nodes: "daemonset/kernel-gossip-exporter"} {
-		e.kubectl(t, "-n", namespace, "rollout", "status", name, "--timeout=6m")
-	}
+	e.awaitRollout(t)
 }
 
 // sender sends events without a token, and retries each event until it is accepted.

@@ -58,7 +58,7 @@ func (e *env) raiseWorkloadLimit(t *testing.T) *v1alpha1.WorkloadWhisper {
 	busy := e.skew(t, d)
 	note(t, "%d replicas have a limit of 300m, and the load is on %s", replicas, busy)
 
-	const alert = "KernelGossipWorkloadLimitTooLow"
+	alert := e.Installation.limitAlert()
 	e.until(t, 15*time.Minute, alert+" in Alertmanager", func(t T) {
 		require.Equal(t, "active", e.stateOf(t, alert, "workload", workloadName))
 	})
@@ -91,10 +91,9 @@ func (e *env) raiseWorkloadLimit(t *testing.T) *v1alpha1.WorkloadWhisper {
 	return w
 }
 
-const withPrediction = "predicted and measured throttling after a new limit"
-
 // testPrediction includes testWorkload, and waits five more minutes for the measured throttling.
 func testPrediction(t *testing.T, e *env) {
+	e = e.in(t, "prediction")
 	w := e.raiseWorkloadLimit(t)
 	after := e.workloadWhisper(t, workloadName, "predicted and measured", func(t T, w *v1alpha1.WorkloadWhisper) {
 		n := len(w.Status.Changes)

@@ -1,0 +1,122 @@
+package scenario
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	promv1 "github.com/prometheus/client_golang/api/prometheus/v1"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// An installation is the README's helm command, with the further values that scenarios ask for.
+type installation struct {
+	name   string // for the table of results
+	values string
+}
+
+const classicAlerts = "monitoring.alerts.set=classic"
+
+var (
+	recommended       = installation{name: "recommended"}
+	withResizing      = installation{name: "resizing", values: "operator.resize.enabled=true"}
+	withClassicAlerts = installation{name: "classic alerts", values: classicAlerts}
+	withDefaults      = installation{name: "full, classic alerts", values: "exporter.profile=full," + classicAlerts}
+	// The scenarios with this installation replace the Helm release by themselves.
+	fromManifests = installation{name: "manifests"}
+)
+
+// limitAlert returns the alert that reports a workload whose CPU limit is too low.
+func (i installation) limitAlert() string {
+	if strings.Contains(i.values, classicAlerts) {
+		return "KernelGossipWorkloadLimitTooLow"
+	}
+	return "KernelGossipCPULimitLow"
+}
+
+// command returns the command that installs the chart in the given directory.
+func (i installation) command(t T, chart string) string {
+	line := must(Commands(root, "README.md", "Install"))(t)[0]
+	line = regexp.MustCompile(`(oci://\S+|deploy/chart)`).ReplaceAllLiteralString(line, chart)
+
+	line += " --set image.registry=,image.tag=dev"
+	if !*realSpeed {
+		line += " --set monitoring.podMonitor.interval=5s --set 'operator.extraArgs={--prometheus.window=5m}'"
+	}
+	if *profile != "" {
+		line += " --set exporter.profile=" + *profile
+	}
+	if i.values != "" {
+		line += " --set " + i.values
+	}
+	return line
+}
+
+func (e *env) chartDir() string { return filepath.Join(e.Dir, "chart") }
+
+// helmInstall installs a copy of the checkout's chart. That installation requires a token from each sender.
+func (e *env) helmInstall(t T) {
+	require.NoError(t, os.CopyFS(e.chartDir(), os.DirFS(filepath.Join(root, "deploy", "chart"))))
+	if !*realSpeed {
+		e.shortenRules(t)
+	}
+
+	out := must(e.Shell(ctx, root, recommended.command(t, e.chartDir())))(t)
+	must(e.WriteFile("logs/helm.txt", out))(t)
+	e.Installation = recommended
+}
+
+func (e *env) shortenRules(t T) {
+	for _, file := range must(fs.Glob(os.DirFS(e.chartDir()), "files/*rules/*.yaml"))(t) {
+		name := "chart/" + file
+		rules := read(t, "deploy/"+name)
+		if slices.Contains([]string{"kernel-gossip-workload.yaml", "kernel-gossip-alerts.yaml"}, filepath.Base(file)) {
+			rules = hurriedWorkload(rules)
+		}
+		must(e.WriteFile(name, rules))(t)
+	}
+}
+
+// switchInstallation upgrades the release to other values, and waits until they are in effect.
+func (e *env) switchInstallation(t T, wanted installation) {
+	needsUpgrade := wanted != e.Installation && wanted != fromManifests
+	e.Installation = wanted
+	if !needsUpgrade {
+		return
+	}
+
+	say("helm upgrade to the installation %q", wanted.name)
+	upgrade := strings.Replace(wanted.command(t, e.chartDir()), "helm install", "helm upgrade", 1)
+	must(e.Shell(ctx, root, upgrade))(t)
+
+	e.awaitRollout(t)
+	e.until(t, time.Minute, "the rules in Prometheus", func(t T) { require.Contains(t, e.loadedAlerts(t), wanted.limitAlert()) })
+}
+
+// awaitRollout waits until both programs are ready.
+func (e *env) awaitRollout(t T) {
+	e.kubectl(t, "-n", System, "rollout", "status", "deployment/kernel-gossip-operator", "--timeout=6m")
+	e.kubectl(t, "-n", Nodes, "rollout", "status", "daemonset/kernel-gossip-exporter", "--timeout=6m")
+}
+
+func (e *env) loadedAlerts(t T) (names []string) {
+	for _, group := range must(e.Prometheus.Rules(ctx, nil))(t).Groups {
+		for _, rule := range group.Rules {
+			if alert, ok := rule.(promv1.AlertingRule); ok {
+				names = append(names, alert.Name)
+			}
+		}
+	}
+	return names
+}
+
+func TestRecommendedInstallationKeepsTheValuesOfTheREADME(t *testing.T) {
+	chosen := regexp.MustCompile(`(exporter\.profile|monitoring\.alerts\.set)=\w+`).FindAllString(recommended.command(t, "chart"), -1)
+	assert.Equal(t, []string{"exporter.profile=production", "monitoring.alerts.set=workload"}, chosen)
+}
