@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/program"
+	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/program/programtest"
 )
 
 // beforeAlertSets is the last commit whose chart had only the classic alerts.
@@ -221,10 +222,7 @@ func TestInvalidAlertValues(t *testing.T) {
 
 // Containers in three namespaces are killed by the OOM killer. Only one namespace is not excluded.
 func TestExcludedNamespaces(t *testing.T) {
-	promtool, err := exec.LookPath("promtool")
-	if err != nil {
-		t.Skip("needs promtool, which make test provides")
-	}
+	promtool := programtest.Server(t, "promtool")
 	var input strings.Builder
 	for _, namespace := range []string{"ci", "dev", "ci-tools"} {
 		of := fmt.Sprintf(`namespace=%q,pod="web-0",container="app",instance="n"`, namespace)

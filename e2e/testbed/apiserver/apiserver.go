@@ -56,12 +56,12 @@ type Server struct {
 // Start runs etcd and kube-apiserver with their own TLS certificates, ports and directory. It
 // returns once /readyz succeeds and the CRDs are established. The caller must call Stop.
 // kube-apiserver and kubectl come from the directory $KUBEBUILDER_ASSETS. If that variable is not
-// set, servers/find provides them. etcd must be on the PATH.
+// set, servers/find provides them.
 func Start(ctx context.Context, opts Options) (_ *Server, err error) {
 	progress := stages.New(os.Stderr, time.Now())
-	etcd, err := exec.LookPath("etcd")
+	etcd, err := program.FindServer(ctx, "etcd")
 	if err != nil {
-		return nil, fmt.Errorf("finding etcd: %w; install it (Debian: apt-get install etcd-server)", err)
+		return nil, err
 	}
 	bin, err := program.BuildServers(ctx, os.Stderr, "kubernetes")
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/program"
+	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/program/programtest"
 )
 
 // History holds samples up to a given time. Labels are written as in a selector, without braces.
@@ -53,11 +54,11 @@ func (h *History) Serve(t *testing.T, config string, flags ...string) string {
 	require.NoError(t, os.WriteFile(samples, []byte(h.text.String()+"# EOF\n"), 0o600))
 	require.NoError(t, os.WriteFile(configFile, []byte(config), 0o600))
 	// Prometheus deletes whole blocks, so they must be shorter than a retention.
-	out, err := exec.CommandContext(t.Context(), "promtool", "tsdb", "create-blocks-from", "openmetrics", "--max-block-duration=18h", samples, data).CombinedOutput()
+	out, err := exec.CommandContext(t.Context(), programtest.Server(t, "promtool"), "tsdb", "create-blocks-from", "openmetrics", "--max-block-duration=18h", samples, data).CombinedOutput()
 	require.NoError(t, err, string(out))
 	address, err := program.FreeAddress()
 	require.NoError(t, err)
-	server := program.NewProcess(dir, "prometheus", "prometheus", nil, append(flags, "--config.file="+configFile, "--storage.tsdb.path="+data, "--web.listen-address="+address)...)
+	server := program.NewProcess(dir, "prometheus", programtest.Server(t, "prometheus"), nil, append(flags, "--config.file="+configFile, "--storage.tsdb.path="+data, "--web.listen-address="+address)...)
 	require.NoError(t, server.Start())
 	t.Cleanup(func() { _ = server.Kill() })
 	url := "http://" + address

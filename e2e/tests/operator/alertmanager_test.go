@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/program"
+	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/program/programtest"
 	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/throttled"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
@@ -62,7 +63,7 @@ func TestAlertmanagerDeliversThroughAnOutage(t *testing.T) {
 	require.NotEqual(t, string(shipped), route, "rules/alertmanager.yml does not contain the address of the operator's Service")
 	route = strings.Replace(route, "/var/run/secrets/kernel-gossip/token", write(t, "none"), 1)
 	exporter := launch(t, build(t, "exporter"), freeAddress(t), "--kubernetes=off").awaitReady(t, time.Minute)
-	alertmanager := launch(t, "prometheus-alertmanager", freeAddress(t), "--config.file="+write(t, route), "--storage.path="+t.TempDir(), "--cluster.listen-address=").awaitReady(t, time.Minute)
+	alertmanager := launch(t, programtest.Server(t, "prometheus-alertmanager"), freeAddress(t), "--config.file="+write(t, route), "--storage.path="+t.TempDir(), "--cluster.listen-address=").awaitReady(t, time.Minute)
 	startPrometheus(t, exporter.url, fmt.Sprintf(throttleRule, early.Path(), "early")+fmt.Sprintf(throttleRule, late.Path(), "late"), alertmanager)
 	const delivery = 3 * time.Minute // long enough for the route's group_interval and one retry
 

@@ -3,6 +3,7 @@ package operator
 
 import (
 	"encoding/json"
+	"flag"
 	"fmt"
 	"io"
 	"net"
@@ -10,6 +11,8 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
+	"strconv"
 	"strings"
 	"sync"
 	"syscall"
@@ -25,6 +28,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/apiserver"
 	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/program"
+	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/program/programtest"
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
@@ -52,6 +56,12 @@ func TestMain(m *testing.M) {
 		panic(err)
 	}
 	defer os.RemoveAll(binaries.dir)
+	defer stopSharedServer()
+
+	// The tests mostly wait, so more of them run at once than there are CPUs. The command line can override this default.
+	if err := flag.Set("test.parallel", strconv.Itoa(3*runtime.NumCPU())); err != nil {
+		panic(err)
+	}
 	m.Run()
 }
 
@@ -65,23 +75,12 @@ func build(t *testing.T, name string) string {
 		return binary
 	}
 	// Use the same flags as `make build`, so that both share the build cache.
-	cmd := exec.Command("go", "build", "-trimpath", "-o", binary, "./"+name)
+	cmd := exec.Command("go", "build", "-trimpath", "-ldflags=-s -w", "-o", binary, "./"+name)
 	cmd.Dir = "../../.." // Build in the root module, because the released binary uses that module's go.mod.
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
 	out, err := cmd.CombinedOutput()
 	require.NoError(t, err, string(out))
 	return binary
-}
-
-func setUp(t *testing.T) *bed {
-	t.Helper()
-	server, err := apiserver.Start(t.Context(), apiserver.Options{CRDs: []string{"../../../deploy/crds"}})
-	require.NoError(t, err)
-	t.Cleanup(func() { assert.NoError(t, server.Stop()) })
-	api, err := server.Client()
-	require.NoError(t, err)
-	require.NoError(t, api.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}}))
-	return &bed{server, api, build(t, "operator")}
 }
 
 func (b *bed) kubectl(t *testing.T, args ...string) string {
@@ -286,7 +285,7 @@ rule_files: [%q]
 alerting: {alertmanagers: [{static_configs: [{targets: [%q]}]}]}
 scrape_configs: [{job_name: target, static_configs: [{targets: [%q]}]}]
 `, write(t, "groups:\n  - name: test\n    rules:"+rules), strings.TrimPrefix(alertmanager.url, "http://"), strings.TrimPrefix(target, "http://")))
-	return launch(t, "prometheus", freeAddress(t), append(args, "--config.file="+config, "--storage.tsdb.path="+t.TempDir())...).awaitReady(t, time.Minute)
+	return launch(t, programtest.Server(t, "prometheus"), freeAddress(t), append(args, "--config.file="+config, "--storage.tsdb.path="+t.TempDir())...).awaitReady(t, time.Minute)
 }
 
 // kill sends SIGKILL and waits until the process has exited.

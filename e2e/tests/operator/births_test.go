@@ -41,13 +41,14 @@ func birthOf(pod *corev1.Pod) event.PodCreation {
 
 func TestBirths(t *testing.T) {
 	t.Parallel()
-	b := setUp(t)
+	b := borrow(t)
+	ns := b.namespace(t, "births")
 	o := b.start(t, "--whisper.max-per-namespace=3")
-	birth := birthOf(b.pod(t, namespace, "web-0"))
+	birth := birthOf(b.pod(t, ns, "web-0"))
 	o.send(t, birth)
 
 	got := &v1alpha1.PodBirthCertificate{}
-	key := client.ObjectKey{Namespace: namespace, Name: "web-0-birth"}
+	key := client.ObjectKey{Namespace: ns, Name: "web-0-birth"}
 	require.NoError(t, b.api.Get(t.Context(), key, got))
 	assert.EqualValues(t, 14918, got.Spec.TotalSyscalls)
 	assert.EqualValues(t, 8473, *got.Spec.SetupSyscalls)
@@ -59,7 +60,7 @@ func TestBirths(t *testing.T) {
 	assert.Equal(t, types.UID(birth.PodUID), got.OwnerReferences[0].UID)
 
 	// A slow start also creates an Event on the pod.
-	pod := b.pod(t, namespace, "slow-0")
+	pod := b.pod(t, ns, "slow-0")
 	slow := birthOf(pod)
 	slow.DurationNs = uint64(time.Minute)
 	o.send(t, slow)
@@ -67,7 +68,7 @@ func TestBirths(t *testing.T) {
 
 	// The operator serves the page of the PodBirthCertificate, and the list of all
 	// PodBirthCertificates.
-	for path, want := range map[string]string{namespace + "/web-0": "14,918", "": `href="` + namespace + `/web-0"`} {
+	for path, want := range map[string]string{ns + "/web-0": "14,918", "": `href="` + ns + `/web-0"`} {
 		code, body := o.ask(t, http.MethodGet, "/birth/"+path, "", "")
 		assert.Equal(t, http.StatusOK, code)
 		assert.Contains(t, body, want)
@@ -76,7 +77,7 @@ func TestBirths(t *testing.T) {
 	// If a namespace reaches its maximum number of PodBirthCertificates, only the newest are kept.
 	for i := range 4 {
 		time.Sleep(1100 * time.Millisecond) // The API server truncates timestamps to seconds.
-		o.send(t, birthOf(b.pod(t, namespace, fmt.Sprint("more-", 3-i))))
+		o.send(t, birthOf(b.pod(t, ns, fmt.Sprint("more-", 3-i))))
 	}
-	assert.Equal(t, "more-0-birth more-1-birth more-2-birth", b.kubectl(t, "-n", namespace, "get", "podbirthcertificates", "-o", "jsonpath={.items[*].metadata.name}"))
+	assert.Equal(t, "more-0-birth more-1-birth more-2-birth", b.kubectl(t, "-n", ns, "get", "podbirthcertificates", "-o", "jsonpath={.items[*].metadata.name}"))
 }

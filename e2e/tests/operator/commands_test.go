@@ -38,7 +38,7 @@ func deploymentIn(namespace string) *appsv1.Deployment {
 // advertised effect.
 func TestPrintedCommands(t *testing.T) {
 	t.Parallel()
-	b := setUp(t)
+	b := borrow(t)
 	b.manifests(t)
 	ns := b.namespace(t, "shop")
 	o := b.start(t).as(b.exporterToken(t)) // Findings from unverified senders have no commands.

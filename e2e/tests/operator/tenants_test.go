@@ -136,7 +136,7 @@ func TestTenants(t *testing.T) {
 // commands. Such a report cannot change what a verified sender has reported.
 func TestSendersWithoutAToken(t *testing.T) {
 	t.Parallel()
-	b := setUp(t)
+	b := borrow(t)
 	b.manifests(t)
 	exporter := b.exporterToken(t)
 	o := b.start(t)

@@ -28,13 +28,12 @@ func isolated(t *testing.T) bool {
 		setUpNetwork(t)
 		return true
 	}
-	if _, err := exec.LookPath("etcd"); err != nil {
-		t.Skip("etcd is not installed")
-	}
 	if os.Geteuid() != 0 {
 		t.Skip("needs root, for a network namespace")
 	}
 	_, err := program.BuildServers(t.Context(), os.Stderr, "kubernetes", "kube-apiserver", "kubectl") // needs the network
+	require.NoError(t, err)
+	_, err = program.FindServer(t.Context(), "etcd")
 	require.NoError(t, err)
 	cmd := exec.CommandContext(t.Context(), "/proc/self/exe", "-test.v", "-test.run=^"+t.Name()+"$")
 	cmd.Env = append(os.Environ(), pluginEnv+"="+programtest.Build(t, "cmd/kubectl-gossip"))

@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/program"
+	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/program/programtest"
 	"github.com/kernel-gossip/kernel-gossip/internal/survey/surveytest"
 )
 
@@ -26,21 +27,16 @@ import (
 // may hold samples in the OpenMetrics format, which Prometheus then has from the start.
 func startPrometheus(t *testing.T, config, history string) string {
 	t.Helper()
-	for _, name := range []string{"prometheus", "promtool"} {
-		if _, err := exec.LookPath(name); err != nil {
-			t.Skipf("%s is not installed", name)
-		}
-	}
 	dir := t.TempDir()
 	path := func(name string) string { return filepath.Join(dir, name) }
 	require.NoError(t, os.WriteFile(path("prometheus.yml"), []byte(config), 0o600))
 	if history != "" {
 		require.NoError(t, os.WriteFile(path("history"), []byte(history+"# EOF\n"), 0o600))
-		require.NoError(t, program.Run(exec.CommandContext(t.Context(), "promtool", "tsdb", "create-blocks-from", "openmetrics", "--max-block-duration=100h", path("history"), path("data"))))
+		require.NoError(t, program.Run(exec.CommandContext(t.Context(), programtest.Server(t, "promtool"), "tsdb", "create-blocks-from", "openmetrics", "--max-block-duration=100h", path("history"), path("data"))))
 	}
 	address, err := program.FreeAddress()
 	require.NoError(t, err)
-	server := program.NewProcess(dir, "prometheus", "prometheus", nil, "--config.file="+path("prometheus.yml"), "--storage.tsdb.path="+path("data"), "--web.listen-address="+address)
+	server := program.NewProcess(dir, "prometheus", programtest.Server(t, "prometheus"), nil, "--config.file="+path("prometheus.yml"), "--storage.tsdb.path="+path("data"), "--web.listen-address="+address)
 	require.NoError(t, server.Start())
 	t.Cleanup(func() { _ = server.Kill() })
 	require.Eventually(t, func() bool { _, err := program.Get(t.Context(), "http://"+address+"/-/ready"); return err == nil }, 2*time.Minute, 50*time.Millisecond)

@@ -23,6 +23,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/program"
+	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/program/programtest"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 	polled "github.com/kernel-gossip/kernel-gossip/operator/prometheus"
@@ -76,22 +77,17 @@ func history(t0 time.Time, from int, clusters ...string) string {
 // serve starts a Prometheus that already holds the given samples.
 func serve(t *testing.T, text string) *server {
 	t.Helper()
-	for _, name := range []string{"prometheus", "promtool"} {
-		if _, err := exec.LookPath(name); err != nil {
-			t.Skipf("%s is not installed", name)
-		}
-	}
 	dir := t.TempDir()
 	input, config := filepath.Join(dir, "history"), filepath.Join(dir, "prometheus.yml")
 	require.NoError(t, os.WriteFile(input, []byte(text), 0o600))
 	require.NoError(t, os.WriteFile(config, []byte("global: {}\n"), 0o600))
-	out, err := exec.CommandContext(t.Context(), "promtool", "tsdb", "create-blocks-from", "openmetrics", input, filepath.Join(dir, "data")).CombinedOutput()
+	out, err := exec.CommandContext(t.Context(), programtest.Server(t, "promtool"), "tsdb", "create-blocks-from", "openmetrics", input, filepath.Join(dir, "data")).CombinedOutput()
 	require.NoError(t, err, string(out))
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	address := l.Addr().String()
 	require.NoError(t, l.Close())
-	s := &server{t: t, url: "http://" + address, Process: program.NewProcess(dir, "prometheus", "prometheus", nil,
+	s := &server{t: t, url: "http://" + address, Process: program.NewProcess(dir, "prometheus", programtest.Server(t, "prometheus"), nil,
 		"--config.file="+config, "--storage.tsdb.path="+filepath.Join(dir, "data"), "--web.listen-address="+address)}
 	t.Cleanup(func() { _ = s.Kill() })
 	s.start()

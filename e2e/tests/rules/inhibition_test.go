@@ -8,7 +8,6 @@ import (
 	"maps"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"testing"
 	"time"
@@ -17,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/program"
+	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/program/programtest"
 	"github.com/kernel-gossip/kernel-gossip/rules"
 )
 
@@ -24,10 +24,7 @@ import (
 // returns the URL of its alerts.
 func startAlertmanager(t *testing.T) string {
 	t.Helper()
-	binary, err := exec.LookPath("prometheus-alertmanager")
-	if err != nil {
-		t.Skip("needs prometheus-alertmanager")
-	}
+	binary := programtest.Server(t, "prometheus-alertmanager")
 	shipped, err := fs.ReadFile(rules.Files(), rules.Alertmanager)
 	require.NoError(t, err)
 	_, inhibitions, found := bytes.Cut(shipped, []byte("\ninhibit_rules:"))

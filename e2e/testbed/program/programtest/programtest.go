@@ -29,6 +29,14 @@ func Build(t testing.TB, dir string) string {
 	return binary
 }
 
+// Server returns the path of another project's program. See [program.FindServer].
+func Server(t testing.TB, name string) string {
+	t.Helper()
+	path, err := program.FindServer(t.Context(), name)
+	require.NoError(t, err)
+	return path
+}
+
 // Start runs a binary on a free port, and returns when the binary is ready.
 func Start(t testing.TB, binary string, args ...string) *program.Program {
 	t.Helper()
