@@ -4,7 +4,6 @@ SHELL := /bin/bash
 PROGRESS := '$(CURDIR)/.ci/progress'
 MODULES := . e2e e2e/chart e2e/bench/cadvisor
 FIND := '$(CURDIR)/e2e/servers/find'
-BENCHSTAT := go run golang.org/x/perf/cmd/benchstat@v0.0.0-20260908200009-22c9c6c9d4da
 CONTROLLER_GEN := go run sigs.k8s.io/controller-tools/cmd/controller-gen@v0.23.0
 # One way of building for programs, tests and linters, so that each package is compiled once. One
 # thread for each compiler, fewer garbage collections and no debugging information save CPU time.
@@ -20,9 +19,18 @@ BPF_PACKAGES := clang-14 llvm-14 libbpf-dev
 CLUSTER_PACKAGES := etcd-server prometheus prometheus-alertmanager gcc libc6-dev libseccomp-dev pkg-config iptables iproute2 \
 	qemu-system-x86 debian-archive-keyring e2fsprogs strace busybox-static stress-ng xz-utils
 
+FIRST_TARGETS := demo build try check test lint generate test-root ci test-full
+# describe formats the targets on its input.
+describe = sed -nE 's/^([a-z0-9-]+):.*\#\# (.*)/  \1\t\2/p' | expand -t 26
+
 .PHONY: help
-help: ## list the targets
-	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z0-9-]+):.*## (.*)/  \1\t\2/' | expand -t 20
+help:
+	@echo 'Start with these targets:'
+	@for target in $(FIRST_TARGETS); do grep "^$$target:" Makefile; done | $(describe)
+	@printf '\nOther tests, and releases:\n'
+	@grep -v $(foreach target,$(FIRST_TARGETS),-e '^$(target):') Makefile | $(describe)
+	@printf '\nBenchmarks and pictures:\n'
+	@<e2e/bench.mk $(describe)
 
 VERSION := $(shell git describe --tags --always 2>/dev/null || echo unknown)
 LDFLAGS := -s -w -X github.com/prometheus/common/version.Version=$(VERSION) -X github.com/prometheus/common/version.Revision=$(VERSION)
@@ -86,6 +94,12 @@ test-root: root-packages test-tools ## run the eBPF, browser and measuring tests
 test-all: ## run test, verify and test-root
 	@.ci/stages test verify test-root
 
+.PHONY: ci test-full
+ci: ## run what every change must pass: test, test-root, the static checks, one boot and a few cluster scenarios
+	@.ci/run
+test-full: ## run every test, with all kernels and all cluster scenarios; takes hours (RESULTS=1 publishes the results)
+	@.ci/run --full
+
 # A package that is in none of these lists belongs to make test.
 NEED_ROOT := bpf exporter/app exporter/cgroup exporter/podstart packaging
 E2E_NEED_ROOT := tests/plugin demo tests/kills tests/page tests/privileges tests/why testbed/throttled
@@ -130,39 +144,29 @@ root-packages:
 	@.ci/need --optional runc crun strace busybox-static podman stress-ng xz-utils
 test-exporter: # These tests mostly wait, so one more package runs than there are CPUs.
 	$(AS_ROOT) $(RACE) $(GO_TEST) -race -count=1 -p $$(($$(nproc) + 1)) $(addprefix ./,$(NEED_ROOT))
-test-programs: # For an ordinary user, make test skips one test of the operator.
+test-programs: # For an ordinary user, make test may skip three tests of the operator.
 	cd e2e; $(AS_ROOT) $(GO_TEST) -count=1 $(addprefix ./,$(E2E_NEED_ROOT))
 	$(if $(SUDO),cd e2e; $(AS_ROOT) $(GO_TEST) -count=1 -run TestAlertmanagerDeliversThroughAnOutage ./tests/operator)
+	$(if $(SUDO),$(AS_ROOT) $(GO_TEST) -count=1 -run 'TestDiskFaults|TestTenThousandAlerts' ./operator/app)
 test-measuring:
 	@status=0; \
 	$(AS_ROOT) STAGES="$${STAGES-}" $(RACE) .ci/measure -race || status=1; \
 	cd e2e; $(AS_ROOT) STAGES="$${STAGES-}" ../.ci/measure || status=1; \
 	exit $$status
 
-.PHONY: test-accuracy
-test-accuracy: ## measure the causes of 20 spikes and of waits for a CPU, and the reported latency of nine kinds of servers; takes 25 minutes on a quiet machine, as root
-	$(call need,gcc libc6-dev default-jdk-headless python3)
-	@command -v node >/dev/null || .ci/need nodejs
-	$(AS_ROOT) go -C e2e test ./tests/why -count=1 -v -timeout 20m -run '^Test(Spikes|Groups)$$' -spikes 20 -groups
-	$(AS_ROOT) go test ./bpf -count=1 -v -timeout 30m -run '^TestAccuracyOfRequests$$' -requests 1000
-
 # .ci/run prepares later stages with these targets while tests wait.
 .PHONY: packages compile-race compile-cluster
 packages: root-packages
 	$(call need,$(BPF_PACKAGES) $(CLUSTER_PACKAGES))
 compile-race:
-	@$(RACE) go list -race -export -deps -test ./... >/dev/null
+	@$(RACE) go list -race -export -deps -test $(addprefix ./,$(NEED_ROOT)) >/dev/null
 compile-cluster:
 	@for server in newest-kubernetes node prometheus prometheus-operator; do $(FIND) $$server >/dev/null; done
 
-OLDEST_KUBERNETES ?= 1.29
 .PHONY: test-oldest-kubernetes
-test-oldest-kubernetes: ## run the operator's API server tests on the oldest supported Kubernetes, which micromamba installs from conda-forge
-	@command -v micromamba >/dev/null || { echo "This target needs micromamba: https://mamba.readthedocs.io"; exit 1; }
-	$(with_servers); prefix=$${XDG_CACHE_HOME:-$$HOME/.cache}/kernel-gossip/kubernetes-$(OLDEST_KUBERNETES); \
-	[ -x "$$prefix/bin/kube-apiserver" ] || micromamba create -q -y -p "$$prefix" -c conda-forge 'kubernetes-server=$(OLDEST_KUBERNETES)' 'kubernetes-client=$(OLDEST_KUBERNETES)'; \
-	"$$prefix/bin/kube-apiserver" --version; \
-	KUBEBUILDER_ASSETS="$$prefix/bin" go -C e2e test -vet=off -count=1 -timeout 20m ./tests/operator ./tests/deploy
+test-oldest-kubernetes: ## run the operator's API server tests on the oldest tested Kubernetes (OLDEST_KUBERNETES=1.29)
+	assets=$$($(FIND) oldest-kubernetes); \
+	KUBEBUILDER_ASSETS=$$assets go -C e2e test -vet=off -count=1 -timeout 20m ./tests/operator ./tests/deploy
 
 .PHONY: lint
 lint: ## run golangci-lint, including gofmt and go vet, and lint the workflows
@@ -199,87 +203,13 @@ e2e: ## run the scenarios on a cluster with the newest Kubernetes, as root (RUN=
 	$(call need,$(CLUSTER_PACKAGES))
 	$(if $(or $(findstring requests,$(RUN)),$(if $(RUN)$(KEEP),,all)),$(call need,nginx default-jdk-headless python3))
 	go -C e2e test -vet=off -c -o ../bin/cluster ./tests/scenario
-	cd e2e/tests/scenario && $(AS_ROOT) ../../../bin/cluster -cluster -test.v -test.timeout $$((60 + 4 * $(or $(STARTS),0)))m \
+	cd e2e/tests/scenario && $(AS_ROOT) ../../../bin/cluster -cluster -test.v -test.timeout $$((150 + 4 * $(or $(STARTS),0)))m \
 		$(if $(RUN)$(STARTS)$(RECORD)$(if $(KEEP),,all),-test.run 'TestCluster/($(RUN))',-test.run 'TestCluster/^$$' -real-speed) $(if $(filter README,$(RUN)),-real-speed) \
 		$(if $(FAILED),-failed '$(abspath $(FAILED))') $(if $(RUNS),-runs $(RUNS)) $(if $(STARTS),-starts $(STARTS)) $(if $(RECORD),-record '$(abspath $(RECORD))') $(if $(KEEP),-keep) $(if $(PROFILE),-profile $(PROFILE)) $(if $(RESULTS),-markdown RESULTS.md)
 
-.PHONY: screenshots
-screenshots: build ## draw the operator's page and the plugin's output for example findings into docs/images
-	$(call need,chromium etcd-server fonts-dejavu-core)
-	cd e2e && go build -o ../bin/ ./cmd/screenshots
-	bin/screenshots
-
-.PHONY: dashboards-pictures
-dashboards-pictures: ## draw every dashboard panel with Grafana's libraries into bin/dashboards, and list those that are cut, empty or unreadable (RUN=node selects, IMAGES=1 makes the picture in docs/images instead)
-	$(call need,chromium)
-	@command -v npm >/dev/null || .ci/need nodejs npm # it may be another than Debian's
-	cd e2e && go run ./cmd/dashboards $(if $(RUN),-run '$(RUN)') $(if $(IMAGES),-images ../docs/images)
-
-.PHONY: latency
-latency: ## benchmark the time from throttling to the KernelWhisper in an API server, among 250 cgroups (CONTAINERS=0; QUIET=10m lets them idle first)
-	$(call need,etcd-server)
-	cd e2e && $(AS_ROOT) go test ./bench/latency -bench . -benchtime 13x -timeout 0 $(if $(CONTAINERS),-containers $(CONTAINERS)) $(if $(QUIET),-quiet $(QUIET))
-
-# In rounds, not by -count, so that all variants meet the same noise.
-.PHONY: bench
-bench: ## benchmark the probes on this kernel into bin/bench.txt, as root (RUN=Read selects, ROUNDS=6, BENCHTIME=300ms, BASELINE=file compares with an earlier result)
-	go test -c -o bin/bpf.test ./bpf
-	for round in $$(seq $(or $(ROUNDS),6)); do $(SUDO) bin/bpf.test -test.run '^$$' -test.bench '$(or $(RUN),.)' -test.benchtime $(or $(BENCHTIME),300ms) || exit 1; done | tee bin/bench.txt
-	$(BENCHSTAT) $(BASELINE) bin/bench.txt
-
-.PHONY: bench-beside
-bench-beside: build ## benchmark the exporter, cAdvisor and node_exporter with 20 to 1,000 containers, as root (CONTAINERS=250 selects, BASELINE=path adds another version of the exporter)
-	$(call need,prometheus-node-exporter)
-	cd e2e && go build -o ../bin/ ./cmd/exporters ./cmd/load && go -C bench/cadvisor build -ldflags '-s -w' -o ../../../bin/cadvisor .
-	cd e2e && $(SUDO) ../bin/exporters $(if $(CONTAINERS),-containers $(CONTAINERS)) $(if $(BASELINE),-baseline '$(abspath $(BASELINE))')
-
-.PHONY: bench-busy
-bench-busy: ## benchmark the throughput that saturated Redis, nginx and PostgreSQL lose, as root (RUN=redis/short selects loads, VARIANTS="--profile=lean '--profile=production --no-collector.birth'" sets the exporters' flags, LENGTH=5m for each load and variant)
-	$(call need,redis-server nginx wrk postgresql iproute2 runc busybox-static)
-	cd e2e && go build -o ../bin/ ./cmd/busy
-	$(SUDO) env PATH="$$PATH:/usr/sbin" bin/busy $(if $(RUN),-run '$(RUN)') $(if $(LENGTH),-length $(LENGTH)) -- $(VARIANTS)
-
-.PHONY: soak
-soak: ## check that the exporter's memory stays flat while 10 cgroups per second are created and removed, as root (LENGTH=60m)
-	cd e2e && $(AS_ROOT) go test ./bench/soak -count=1 -v -timeout 0 -length $(or $(LENGTH),60m)
-
-.PHONY: kills
-kills: ## kill and upgrade both programs at random under load, and check that nothing is lost, as root (LENGTH=10m)
-	cd e2e && $(AS_ROOT) LENGTH=$(LENGTH) go test ./tests/kills -count=1 -v -timeout 60m
-
-TRACES := e2e/bench/whatif/testdata
-.PHONY: bench-whatif
-bench-whatif: ## measure the accuracy of predicted limits on this kernel and write docs/development/limit-accuracy.md; takes an hour on a quiet machine, as root (SEEDS=1)
-	cd e2e && go build -o ../bin/whatif ./cmd/whatif
-	for seed in $(or $(SEEDS),1 2); do $(SUDO) bin/whatif -traces bin/traces-$$seed.txt -seed $$seed && gzip -9nc bin/traces-$$seed.txt >$(TRACES)/$$seed.txt.gz || exit 1; done
-	@$(MAKE) --no-print-directory eval-whatif
-
-.PHONY: bench-whatif-pod
-bench-whatif-pod: ## measure that accuracy in a pod, with periodic loads too; takes 50 minutes (SEED=21, BUSY=1 competes with the machine's other work)
-	cd e2e && go build -o ../bin/whatif ./cmd/whatif
-	$(SUDO) bin/whatif -pod $(if $(BUSY),-busy) -seed $(or $(SEED),21) -traces bin/pod.txt && gzip -9nc bin/pod.txt >$(TRACES)/$(if $(BUSY),busy,pod)/$(or $(SEED),21).txt.gz
-	@$(MAKE) --no-print-directory eval-whatif
-
-.PHONY: bench-whatif-programs
-bench-whatif-programs: ## measure that accuracy with PostgreSQL, nginx, Redis, Java, Python and Go under load; takes ten minutes
-	$(call need,postgresql nginx redis-server default-jdk-headless)
-	cd e2e && go build -o ../bin/whatif ./cmd/whatif
-	$(SUDO) env PATH="$$PATH:/usr/sbin" bin/whatif -programs -traces bin/programs.txt && gzip -9nc bin/programs.txt >$(TRACES)/programs/1.txt.gz
-	@$(MAKE) --no-print-directory eval-whatif
-
-.PHONY: bench-nginx
-bench-nginx: build ## measure the latency of nginx before and after the recommended CPU limit, as README.md shows it; takes three minutes, as root
-	$(call need,nginx)
-	cd e2e && go build -o ../bin/whatif ./cmd/whatif
-	$(SUDO) env PATH="$$PATH:/usr/sbin" bin/whatif nginx bin/kernel-gossip-exporter
-
-.PHONY: eval-whatif
-eval-whatif: ## evaluate the recorded runs again
-	cd e2e && go run ./cmd/whatif evaluate
-
-.PHONY: record
-record: ## record five minutes of a cluster for the dashboards' tests, as root
-	@$(MAKE) --no-print-directory e2e RECORD=$(CURDIR)/dashboards/testdata
+.PHONY: e2e-real-speed
+e2e-real-speed:
+	@$(MAKE) --no-print-directory e2e RUN=README
 
 .PHONY: rules-test
 rules-test: ## test the rules with promtool and the Alertmanager route with amtool
@@ -298,3 +228,5 @@ generate: ## generate the BPF objects, CRDs, deep copies, PrometheusRules, dashb
 check-generated: ## list stale generated files; changes nothing
 	$(call need,$(BPF_PACKAGES))
 	@.ci/check-generated
+
+include e2e/bench.mk

@@ -12,27 +12,11 @@ defaults:
 
 jobs:
   test:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    uses: ./.github/workflows/tests.yml
+    with:
+      full: true
     permissions:
       contents: read
-    # The tests install Debian's packages, load eBPF programs and make cgroups.
-    container:
-      image: debian:12
-      options: --privileged --cgroupns=host --pid=host --volume /sys/fs/cgroup:/sys/fs/cgroup --volume /sys/kernel:/sys/kernel
-    steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl gcc git libc6-dev make procps
-      - uses: actions/checkout@93cb6efe18208431cddfb8368fd83d5badbf9bfd # v5.0.1
-        with:
-          persist-credentials: false
-          fetch-depth: 0 # a test upgrades from the chart of the first release
-      - uses: actions/setup-go@4a3601121dd01d1626a1e23e37211e3254c1c06c # v6.4.0
-        with:
-          go-version: "1.26"
-          check-latest: true # the newest patch release
-      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: make check-kernels
-      - run: make test-all
 
   publish:
     needs: test
@@ -53,6 +37,7 @@ jobs:
           check-latest: true # the newest patch release
           cache: false # nothing that another workflow wrote gets into a release
       - uses: sigstore/cosign-installer@d7543c93d881b35a8faa02e8e3605f69b7a1ce62 # v3.10.0
+      - run: make check-kernels # the published table must describe this release
       - run: make release VERSION="$GITHUB_REF_NAME"
       - name: Push images, chart and OLM bundle, and sign them
         env:

@@ -1,0 +1,64 @@
+# Runs the parts of .ci/run as parallel jobs. The other workflows call this one.
+name: tests
+on:
+  workflow_call:
+    inputs:
+      full:
+        description: Run every test, instead of what every change must pass.
+        type: boolean
+        default: false
+
+permissions:
+  contents: read
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  # This part runs as a newcomer would run it, on Ubuntu and without root.
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@93cb6efe18208431cddfb8368fd83d5badbf9bfd # v5.0.1
+        with:
+          persist-credentials: false
+          fetch-depth: 0 # tests upgrade from earlier releases
+      - uses: actions/setup-go@4a3601121dd01d1626a1e23e37211e3254c1c06c # v6.4.0
+        with:
+          go-version: "1.26"
+          check-latest: true
+      - run: .ci/run test
+
+  debian:
+    name: ${{ matrix.part }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: ${{ inputs.full && 300 || 60 }}
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [static, root, kernels, cluster, builds]
+        exclude:
+          - part: ${{ inputs.full && 'none' || 'builds' }}
+    # These parts install Debian's packages, load eBPF programs, make cgroups and use /dev/kvm.
+    container:
+      image: debian:12
+      options: --privileged --cgroupns=host --pid=host --volume /sys/fs/cgroup:/sys/fs/cgroup --volume /sys/kernel:/sys/kernel
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl gcc git libc6-dev make procps
+      - uses: actions/checkout@93cb6efe18208431cddfb8368fd83d5badbf9bfd # v5.0.1
+        with:
+          persist-credentials: false
+          fetch-depth: 0
+      # Each part compiles other packages, so each gets its own cache key.
+      - run: mkdir -p bin && echo ${{ matrix.part }} >bin/part
+      - uses: actions/setup-go@4a3601121dd01d1626a1e23e37211e3254c1c06c # v6.4.0
+        with:
+          go-version: "1.26"
+          check-latest: true
+          cache-dependency-path: |
+            **/go.sum
+            bin/part
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: .ci/run ${{ inputs.full && '--full' || '' }} ${{ matrix.part }}
