@@ -65,9 +65,12 @@ func TestFixRequest(t *testing.T) {
 }
 
 func TestShowComparesWaitingAfterANewRequest(t *testing.T) {
+	labels := map[string]string{"app": "web"}
+	web := deployed(t, deploymentManifest("web", "{}"))
+	web.Spec.Selector = &metav1.LabelSelector{MatchLabels: labels}
 	revision := func(name, resources string, age time.Duration) client.Object {
 		return &appsv1.ReplicaSet{
-			ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name, CreationTimestamp: metav1.NewTime(time.Now().Add(-age)),
+			ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name, Labels: labels, CreationTimestamp: metav1.NewTime(time.Now().Add(-age)),
 				OwnerReferences: []metav1.OwnerReference{{Kind: "Deployment", Name: "web", Controller: new(true)}}},
 			Spec: appsv1.ReplicaSetSpec{Template: deployed(t, deploymentManifest("web", resources)).Spec.Template},
 		}
@@ -80,7 +83,7 @@ func TestShowComparesWaitingAfterANewRequest(t *testing.T) {
 		scheme := runtime.NewScheme()
 		require.NoError(t, v1alpha1.AddToScheme(scheme))
 		require.NoError(t, clientgoscheme.AddToScheme(scheme))
-		api := fake.NewClientBuilder().WithScheme(scheme).WithObjects(waitingFinding(step()), revision("web-a", "{}", 24*time.Hour), newest).Build()
+		api := fake.NewClientBuilder().WithScheme(scheme).WithObjects(waitingFinding(step()), web.DeepCopy(), revision("web-a", "{}", 24*time.Hour), newest).Build()
 		out := (&bareCluster{Client: api, installed: true}).output(t, "show deploy/web --operator-url "+operator.URL)
 		return strings.Join(strings.Fields(out), " ")
 	}
@@ -92,4 +95,8 @@ func TestShowComparesWaitingAfterANewRequest(t *testing.T) {
 	assert.NotContains(t, out, "enough")
 	assert.NotContains(t, show(revision("web-b", small, time.Hour)), comparison, "the records of the old pods have expired")
 	assert.NotContains(t, show(revision("web-b", "{}", time.Minute)), comparison, "the request is unchanged")
+
+	unselected := revision("web-b", small, time.Minute)
+	unselected.SetLabels(nil)
+	assert.NotContains(t, show(unselected), comparison, "only the ReplicaSets that match the selector are downloaded")
 }
