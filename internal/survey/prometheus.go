@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -15,8 +16,8 @@ import (
 const (
 	// ShortHistory is the time below which data covers much less than a day.
 	ShortHistory = 12 * time.Hour
-	// historyHours is how far back Prometheus is searched for the most throttled hour.
-	historyHours = 24
+	// HistoryHours is how far back Prometheus is searched for the most throttled hour.
+	HistoryHours = 24
 	// afterResize is the length of the queried range for a container that was resized within the
 	// last hour. This range replaces the last hour.
 	afterResize = 5 * time.Minute
@@ -31,10 +32,16 @@ type Prometheus struct {
 	Cluster string
 	// Namespace restricts the queries to one namespace. If it is empty, all namespaces are queried.
 	Namespace string
+
+	hoursRead atomic.Int64
 }
 
+// HoursRead returns how many of the HistoryHours have been read. It may be called while Measure runs.
+func (p *Prometheus) HoursRead() int { return int(p.hoursRead.Load()) }
+
 // Measure fills in each container's counters from its most throttled hour of the last day. That
-// includes its earlier instances, and earlier pods of its template.
+// includes its earlier instances, and earlier pods of its template. The number of queries does not
+// depend on the number of pods.
 func (p *Prometheus) Measure(ctx context.Context, all []*Container, now time.Time) error {
 	containers := withSums(limited(all))
 	if len(containers) == 0 {
@@ -52,33 +59,33 @@ func (p *Prometheus) Measure(ctx context.Context, all []*Container, now time.Tim
 
 // selection holds the queries that cover some containers.
 type selection struct {
-	cluster queries
-	// The field "pods" selects by the label pod. The field "unnamed" selects the containers whose
-	// series lack that label.
-	pods    queries
-	unnamed []queries
+	// Each of these selections is narrower than the one before.
+	cluster, namespace, pods queries
+	// The field "unnamed" selects the containers whose series lack the label pod. It is nil if
+	// there are none.
+	unnamed *queries
 }
 
 func (p *Prometheus) selection(containers []*Container) selection {
 	s := selection{cluster: queries{client: p.Client}.and(p.Cluster)}
-	s.pods = s.cluster.and(`pod!=""`)
+	s.namespace = s.cluster.and(`pod!=""`)
 	if p.Namespace != "" {
-		s.pods = s.pods.and(fmt.Sprintf("namespace=%q", p.Namespace))
+		s.namespace = s.namespace.and(fmt.Sprintf("namespace=%q", p.Namespace))
 	}
-	var patterns []string
+
+	var prefixes []string
 	for _, c := range containers {
-		patterns = append(patterns, c.template().pods)
+		prefix, _ := regexp.MustCompile(c.template().pods).LiteralPrefix()
+		prefixes = append(prefixes, prefix)
 	}
-	if batches := s.pods.batches("pod", patterns); len(batches) == 1 {
-		s.pods = batches[0]
-	}
+	s.pods = s.namespace.andPods(prefixes)
 	return s
 }
 
 // read runs all queries.
 func (p *Prometheus) read(ctx context.Context, containers []*Container, now time.Time) (h *history, err error) {
 	s := p.selection(containers)
-	h = &history{now: now, totals: map[series]*counters{}, hours: make([]*span, historyHours)}
+	h = &history{now: now, totals: map[series]*counters{}, hours: make([]*span, HistoryHours)}
 	if err := s.addTotals(ctx, h.totals, containers, now); err != nil {
 		return nil, err
 	}
@@ -99,6 +106,7 @@ func (p *Prometheus) read(ctx context.Context, containers []*Container, now time
 	for i := range h.hours {
 		group.Go(func() (err error) {
 			h.hours[i], err = s.span(ctx, now.Add(-time.Duration(i)*time.Hour), time.Hour, i == 0)
+			p.hoursRead.Add(1)
 			return err
 		})
 	}
@@ -112,7 +120,7 @@ func (p *Prometheus) read(ctx context.Context, containers []*Container, now time
 // addTotals reads the cumulative counters. It searches by ID for the containers that have no series
 // with their labels, and adds those containers to the selection.
 func (s *selection) addTotals(ctx context.Context, totals map[series]*counters, containers []*Container, now time.Time) error {
-	if err := s.pods.addCounters(ctx, totals, now, current); err != nil {
+	if err := s.pods.addCounters(ctx, totals, s.pods.allCounters(current), now); err != nil {
 		return err
 	}
 	const shortID = 12 // the length at which Docker considers an ID unique
@@ -121,18 +129,21 @@ func (s *selection) addTotals(ctx context.Context, totals map[series]*counters, 
 	for _, c := range containers {
 		for _, member := range c.pod.members {
 			if byID, byLabels := known.find(member); len(byID)+len(byLabels) == 0 && member.running && runtimeIDPattern.MatchString(member.id) && (member == c || c.Name == WholePod) {
-				ids = append(ids, ".*"+regexp.QuoteMeta(member.id[:shortID])+".*")
+				ids = append(ids, member.id[:shortID])
 			}
 		}
 	}
-	for _, q := range s.cluster.and(`pod=""`).batches("id", ids) {
-		before := len(totals)
-		if err := q.addCounters(ctx, totals, now, current); err != nil {
-			return err
-		}
-		if len(totals) > before {
-			s.unnamed = append(s.unnamed, q)
-		}
+	if len(ids) == 0 {
+		return nil
+	}
+
+	unnamed := s.cluster.and(`pod=""`, fmt.Sprintf("id=~%q", ".*"+matchPrefixes(ids)))
+	before := len(totals)
+	if err := unnamed.addCounters(ctx, totals, unnamed.allCounters(current), now); err != nil {
+		return err
+	}
+	if len(totals) > before {
+		s.unnamed = &unnamed
 	}
 	return nil
 }
@@ -141,29 +152,42 @@ func (s *selection) addTotals(ctx context.Context, totals map[series]*counters, 
 // only the pods that were throttled.
 func (s selection) span(ctx context.Context, end time.Time, length time.Duration, allPods bool) (in *span, err error) {
 	in = &span{end: end, length: length, values: map[series]*counters{}, usage: map[series]float64{}}
-	expr := increase(length)
-	if in.shares, err = s.pods.perPod(ctx, expr(s.pods, throttledMetric)+" / clamp_min("+expr(s.pods, PeriodsMetric)+", 1)", end); err != nil {
+	in.shares, err = s.pods.perPod(ctx, s.pods.throttledShare(increase(length)), end)
+	if err != nil {
 		return nil, err
 	}
-	selected := []queries{s.pods}
-	if !allPods {
-		var throttled []string
-		for pod, share := range in.shares {
-			if share >= limit.EstimateMinShare {
-				throttled = append(throttled, regexp.QuoteMeta(pod.name))
-			}
-		}
-		selected = s.pods.batches("pod", throttled)
-	}
-	for _, q := range append(selected, s.unnamed...) {
-		if err := q.addCounters(ctx, in.values, end, expr); err != nil {
-			return nil, err
-		}
-		if err := q.addPartialUsage(ctx, in.usage, end, length); err != nil {
+
+	if s.unnamed != nil {
+		if err := in.read(ctx, *s.unnamed, ""); err != nil {
 			return nil, err
 		}
 	}
-	return in, nil
+	if allPods {
+		return in, in.read(ctx, s.pods, "")
+	}
+
+	var throttled []string
+	for pod, share := range in.shares {
+		if share >= limit.EstimateMinShare {
+			throttled = append(throttled, pod.name)
+		}
+	}
+	if len(throttled) == 0 {
+		return in, nil
+	}
+	// The names save work in the store. If there are too many names for a matcher, the filter still
+	// keeps the response small.
+	q := s.namespace.andPods(throttled)
+	filter := fmt.Sprintf(" and on (namespace, pod) (%s >= %g)", q.throttledShare(increase(length)), limit.EstimateMinShare)
+	return in, in.read(ctx, q, filter)
+}
+
+// read adds the selected series to the span. The filter is appended to the query about the counters.
+func (s *span) read(ctx context.Context, q queries, filter string) error {
+	if err := q.addCounters(ctx, s.values, q.allCounters(increase(s.length))+filter, s.end); err != nil {
+		return err
+	}
+	return q.addPartialUsage(ctx, s.usage, s.end, s.length)
 }
 
 // nodeCPUs returns the number of CPUs by node name. The label that holds the node name depends on

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -15,8 +16,11 @@ const (
 	// byInstance lists the labels that identify one run of a container. Aggregating by these labels
 	// removes the duplicate series of a kubelet that is scraped twice.
 	byInstance = "namespace, pod, container, id, name"
-	// maxAlternatives is the maximum number of names or patterns in one matcher.
-	maxAlternatives = 50
+	// counterLabel tells the metrics apart in a result that has several.
+	counterLabel = "counter"
+	// maxPatternBytes limits the list of names in a matcher. A query repeats the matcher up to 18
+	// times, and must fit into the 8 KiB that proxies usually allow for a URL.
+	maxPatternBytes = 150
 )
 
 // Querier runs instant queries.
@@ -35,12 +39,35 @@ func (q queries) and(matchers ...string) queries {
 	return queries{q.client, slices.DeleteFunc(slices.Concat(q.matchers, matchers), func(m string) bool { return m == "" })}
 }
 
-// batches returns selections that together cover all series whose label matches a pattern.
-func (q queries) batches(label string, patterns []string) (all []queries) {
-	for batch := range slices.Chunk(slices.Compact(slices.Sorted(slices.Values(patterns))), maxAlternatives) {
-		all = append(all, q.and(fmt.Sprintf("%s=~%q", label, strings.Join(batch, "|"))))
+// andPods narrows the selection to the pods whose names begin with one of the prefixes. A long list
+// selects more pods than necessary.
+func (q queries) andPods(prefixes []string) queries {
+	return q.and(fmt.Sprintf("pod=~%q", matchPrefixes(prefixes)))
+}
+
+// matchPrefixes returns a short regular expression that matches at least the texts that begin with one
+// of the prefixes. It shortens the prefixes until they fit.
+func matchPrefixes(prefixes []string) string {
+	prefixes = slices.Sorted(slices.Values(prefixes))
+	for length := maxPatternBytes; ; length-- {
+		for i, prefix := range prefixes {
+			prefixes[i] = prefix[:min(len(prefix), length)]
+		}
+		prefixes = slices.Compact(prefixes)
+
+		size := 0
+		for _, prefix := range prefixes {
+			size += len(prefix) + len("%7C") // the separator, as it appears in a URL
+		}
+		if size <= maxPatternBytes {
+			break
+		}
 	}
-	return all
+
+	for i, prefix := range prefixes {
+		prefixes[i] = regexp.QuoteMeta(prefix)
+	}
+	return "(" + strings.Join(prefixes, "|") + ").*"
 }
 
 func (q queries) selector(metric string) string {
@@ -71,24 +98,44 @@ func increase(length time.Duration) expression {
 	}
 }
 
-// addCounters evaluates an expression for each of the counters. Series without CPU periods are left
-// out.
-func (q queries) addCounters(ctx context.Context, to map[series]*counters, at time.Time, expr expression) error {
+// allCounters returns one query that evaluates an expression for each of the counters. Separate queries
+// could reach different replicas of Prometheus, and a gap in one replica would then distort the ratios.
+func (q queries) allCounters(expr expression) string {
+	var parts []string
 	for _, metric := range counterMetrics() {
-		values, err := q.values(ctx, expr(q, metric), at)
-		if err != nil || len(values) == 0 && metric == PeriodsMetric {
-			return err
+		parts = append(parts, fmt.Sprintf(`label_replace(%s, %q, %q, "", "")`, expr(q, metric), counterLabel, metric))
+	}
+	return "(" + strings.Join(parts, " or ") + ")"
+}
+
+// throttledShare returns a query for the share of throttled periods of each cgroup.
+func (q queries) throttledShare(expr expression) string {
+	return expr(q, throttledMetric) + " / clamp_min(" + expr(q, PeriodsMetric) + ", 1)"
+}
+
+// addCounters runs a query that is based on allCounters. Series without CPU periods are left out.
+func (q queries) addCounters(ctx context.Context, to map[series]*counters, query string, at time.Time) error {
+	found, err := q.query(ctx, query, at)
+	for _, sample := range found {
+		s, ok := identify(sample)
+		if !ok {
+			continue
 		}
-		for s, value := range values {
-			if metric == PeriodsMetric {
-				to[s] = &counters{}
-			}
-			if to[s] != nil {
-				*to[s].field(metric) = &value
-			}
+		if to[s] == nil {
+			to[s] = &counters{}
+		}
+		if field := to[s].field(string(sample.Metric[counterLabel])); field != nil {
+			*field = new(float64(sample.Value))
 		}
 	}
-	return nil
+	maps.DeleteFunc(to, func(_ series, c *counters) bool { return c.periods == nil })
+	return err
+}
+
+// identify returns the series of a sample. It returns false if the sample is of no use.
+func identify(sample *model.Sample) (series, bool) {
+	s, ok := seriesOf(func(name string) string { return string(sample.Metric[model.LabelName(name)]) })
+	return s, ok && isCount(float64(sample.Value))
 }
 
 // addPartialUsage adds the CPU usage, in cores, of the series that began or ended within an
@@ -117,7 +164,7 @@ func (q queries) values(ctx context.Context, expr string, at time.Time) (map[ser
 	found, err := q.query(ctx, expr, at)
 	values := map[series]float64{}
 	for _, s := range found {
-		if key, ok := seriesOf(func(name string) string { return string(s.Metric[model.LabelName(name)]) }); ok && isCount(float64(s.Value)) {
+		if key, ok := identify(s); ok {
 			values[key] = float64(s.Value)
 		}
 	}
