@@ -60,6 +60,7 @@ exporter:
   # It runs in its own namespace so that the operator's namespace can stay "restricted".
   namespace:
     name: kernel-gossip-node
+    # If you have created the namespace yourself, for example for a Secret, Helm leaves it as it is.
     create: true
   image:
     repository: kernel-gossip-exporter
@@ -157,7 +158,7 @@ operator:
     # Minimum time between two resizes of a container.
     coolDown: 10m
   # The operator reads workload metrics and your own alerts from Prometheus, or from a server with
-  # its HTTP API: Thanos, Mimir, VictoriaMetrics. docs/install.md has examples.
+  # its HTTP API: Thanos, Mimir, VictoriaMetrics. docs/stores.md has examples.
   prometheus:
     enabled: true
     # Default: the URL of the cluster's Prometheus object, if monitoring is enabled and there is exactly one.
@@ -166,10 +167,19 @@ operator:
     # {http_headers: {X-Scope-OrgID: {values: [team]}}}.
     httpConfig: {}
     # Name of a Secret that contains these settings under the key http_config.yml, instead of httpConfig.
+    # It must exist in the operator's namespace.
     secretName: ""
     # This cluster's value of monitoring.clusterLabel, if several clusters share a store. By default, the value is
     # taken from the series about the operator's own pod.
     cluster: ""
+    # Time between two polls, from 1m (the default) to 10m. Raise it if your store bills queries.
+    interval: ""
+  # Additional containers, such as a proxy that signs the queries to a hosted store. A container
+  # without a securityContext gets one that meets the Pod Security level "restricted".
+  extraContainers: []
+  serviceAccount:
+    # Annotations, e.g. {eks.amazonaws.com/role-arn: ARN} for the cloud identity of that proxy.
+    annotations: {}
   # Additional flags, e.g. ["--whisper.ttl=72h"].
   extraArgs: []
   # Additional environment variables, volumes and volume mounts, in the format of a pod's spec.

@@ -163,6 +163,20 @@ spec: {signalType: cpu_throttle, podName: web-0, severity: warning, source: manu
 	assert.False(t, requiresToken(), "an upgrade keeps tokens optional")
 	c.must("uninstall", Release)
 
+	t.Run("into namespaces that were created for Secrets", func(t *testing.T) {
+		const nodes, hint = "kernel-gossip-node", "pod-security.kubernetes.io/enforce=privileged"
+		finish()
+		c.kubectl("", "create", "namespace", nodes)
+
+		assert.Contains(t, c.must("install", Release, dir, "--set", "tls.secretName=tls,token.secretName=token,image.pullSecrets={pull}"), hint)
+		c.kubectl("", "label", "namespace", nodes, hint)
+		assert.NotContains(t, c.must("upgrade", Release, dir), hint)
+		c.must("uninstall", Release)
+
+		assert.Equal(t, "Active", c.kubectl("", "get", "namespace", nodes, "-o", "jsonpath={.status.phase}"), "the user's Secrets stay")
+		c.kubectl("", "delete", "namespace", nodes, "--wait=false")
+	})
+
 	t.Run("over CRDs that kubectl created", func(t *testing.T) {
 		finish()
 		c.kubectl("", "delete", "crd", "--all")

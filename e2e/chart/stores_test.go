@@ -1,11 +1,14 @@
 package chart
 
 import (
+	"os"
 	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"sigs.k8s.io/yaml"
 )
 
 func TestClusterLabelIsRenamedEverywhere(t *testing.T) {
@@ -55,4 +58,27 @@ func TestNativeHistogramRules(t *testing.T) {
 		assert.Equal(t, want, strings.Contains(rules, "histogram_sum"), settings)
 		assert.Contains(t, rules, "name: kernel-gossip-cpu\n", settings)
 	}
+}
+
+func TestRecipesForHostedStores(t *testing.T) {
+	page, err := os.ReadFile(root + "/docs/stores.md")
+	require.NoError(t, err)
+
+	var all string
+	for _, recipe := range regexp.MustCompile("(?s)```yaml\n(operator:.*?)```").FindAllSubmatch(page, -1) {
+		var v values
+		require.NoError(t, yaml.UnmarshalStrict(recipe[1], &v))
+		out := render(t, v)
+		all += "\n---\n" + out["operator.yaml"] + "\n---\n" + out["operator-rbac.yaml"]
+	}
+	for doc := range strings.SplitSeq(all, "\n---\n") {
+		_, err := strict([]byte(doc))
+		require.NoError(t, err, doc)
+	}
+	assert.Contains(t, all, "--prometheus.interval=5m")
+	assert.Contains(t, all, "eks.amazonaws.com/role-arn: ROLE_ARN")
+	assert.Regexp(t, `name: sigv4\s+securityContext:\s+allowPrivilegeEscalation: false`, all)
+
+	_, err = Render(t.Context(), dir, set(t, "operator.prometheus.url=http://store,operator.prometheus.httpConfig.sigv4.region=eu"))
+	require.ErrorContains(t, err, "sigv4 is not supported; run a signing proxy")
 }

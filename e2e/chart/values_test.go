@@ -101,6 +101,7 @@ var open = map[string]any{
 	"namespaceSelector": values{"matchLabels": values{"kubernetes.io/metadata.name": "1234"}},
 	"podSelector":       values{"matchExpressions": []any{values{"key": "on", "operator": "Exists"}}},
 	"httpConfig":        values{"http_headers": values{"X-Scope-OrgID": values{"values": []any{"1234"}}}},
+	"extraContainers":   values{"name": "on", "image": "1234"},
 	"extraEnv":          values{"name": "on", "value": "1234"},
 	"extraVolumes":      values{"name": "1234", "secret": values{"secretName": "true", "defaultMode": 288}},
 	"extraVolumeMounts": values{"name": "1234", "mountPath": "/on"},

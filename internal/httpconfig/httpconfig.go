@@ -9,12 +9,16 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"github.com/prometheus/common/config"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/textfile"
 )
+
+// cloudAuthentication matches the errors about settings that Prometheus accepts only in remote_write.
+var cloudAuthentication = regexp.MustCompile(`field (sigv4|azuread|google_iam) not found`)
 
 // NewClient returns a client with the settings from the given file. If the file name is empty, the
 // client uses the defaults. The second argument identifies the server in traces. The client does
@@ -31,6 +35,9 @@ func newClient(file, name string, proxied bool) (*http.Client, error) {
 		content, err := os.ReadFile(file)
 		if err == nil {
 			settings, err = config.LoadHTTPConfig(string(textfile.UTF8(content)))
+		}
+		if err != nil && cloudAuthentication.MatchString(err.Error()) {
+			return nil, fmt.Errorf("the http_config %s uses sigv4, azuread or google_iam, which are not supported; use a token or a signing proxy, as docs/stores.md describes", file)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("reading the http_config %s: %w", file, err)

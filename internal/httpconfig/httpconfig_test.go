@@ -62,3 +62,10 @@ func TestSecretsSavedOnWindows(t *testing.T) {
 		require.ErrorContains(t, err, "secret is not plain text", settings)
 	}
 }
+
+func TestSigningIsRejectedWithAnAlternative(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "http.yml")
+	require.NoError(t, os.WriteFile(file, []byte("sigv4: {region: eu-west-1}"), 0o600))
+	_, err := NewClient(file, "test")
+	require.ErrorContains(t, err, "use a token or a signing proxy")
+}

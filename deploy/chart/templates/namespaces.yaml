@@ -8,7 +8,7 @@ metadata:
     {{- $levels := dict "pod-security.kubernetes.io/enforce" "restricted" "pod-security.kubernetes.io/warn" "restricted" }}
     {{- include "kernel-gossip.labels" (list $ "" $levels) | nindent 4 }}
 {{- end }}
-{{- if and .Values.exporter.enabled .Values.exporter.namespace.create (ne .Values.exporter.namespace.name .Release.Namespace) }}
+{{- if and .Values.exporter.enabled .Values.exporter.namespace.create (ne .Values.exporter.namespace.name .Release.Namespace) (not (include "kernel-gossip.existing-namespace" .)) }}
 ---
 apiVersion: v1
 kind: Namespace

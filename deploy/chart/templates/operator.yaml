@@ -30,6 +30,14 @@
 {{- end }}
 {{- if $prometheus }}
 {{- $args = append $args (printf "--prometheus.url=%s" $prometheus) }}
+{{- with $o.prometheus.interval }}
+{{- $args = append $args (printf "--prometheus.interval=%s" .) }}
+{{- end }}
+{{- range list "sigv4" "azuread" "google_iam" }}
+{{- if hasKey ($o.prometheus.httpConfig | default dict) . }}
+{{- fail (printf "operator.prometheus.httpConfig: %s is not supported; run a signing proxy in operator.extraContainers, as docs/stores.md describes" .) }}
+{{- end }}
+{{- end }}
 {{- if or $o.prometheus.httpConfig $o.prometheus.secretName }}
 {{- $settings = $o.prometheus.secretName | default "kernel-gossip-operator-prometheus" }}
 {{- $args = append $args "--prometheus.http-config=/etc/kernel-gossip-prometheus/http_config.yml" }}
@@ -151,6 +159,10 @@ spec:
             {{- with $o.extraVolumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
+        {{- range $o.extraContainers }}
+        {{- $restricted := dict "allowPrivilegeEscalation" false "capabilities" (dict "drop" (list "ALL")) }}
+        {{- list (set (deepCopy .) "securityContext" (get . "securityContext" | default $restricted)) | toYaml | nindent 8 }}
+        {{- end }}
       volumes:
         # This token identifies the operator to the exporters. The API server does not accept it.
         - name: identity
