@@ -17,6 +17,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/plugin"
 	"github.com/kernel-gossip/kernel-gossip/internal/plugin/output"
 	"github.com/kernel-gossip/kernel-gossip/internal/plugin/source"
+	"github.com/kernel-gossip/kernel-gossip/internal/plugin/stores"
 	"github.com/kernel-gossip/kernel-gossip/internal/survey"
 )
 
@@ -42,14 +43,15 @@ func (o *options) rootCommand() *cobra.Command {
 	root.Long = `Lists workloads that are throttled by their CPU limits, and recommends new limits.
 
 If kernel-gossip is installed, the plugin shows its findings. Otherwise it measures for 40 seconds with the
-kubelets' counters, or reads them from Prometheus, and estimates a limit. It never writes to the cluster.
+kubelets' counters, and estimates a limit. If you may not read the kubelets, the plugin finds Prometheus in the
+cluster and reads the counters there. It never writes to the cluster.
 
 Reference: https://github.com/kernel-gossip/kernel-gossip/blob/main/docs/kubectl-gossip.md`
 	root.Example = `  # List the throttled workloads of all namespaces, worst first
   kubectl gossip -A
 
   # Do the same with cAdvisor's series of the last day
-  kubectl gossip -A --from prometheus --prometheus-url http://localhost:9090
+  kubectl gossip -A --from prometheus
 
   # Show whether the CPU limit of a workload is enough
   kubectl gossip show deployment/web -n shop
@@ -67,6 +69,7 @@ Reference: https://github.com/kernel-gossip/kernel-gossip/blob/main/docs/kubectl
 	f := root.PersistentFlags()
 	f.BoolVarP(&o.all, "all-namespaces", "A", false, "Look in all namespaces.")
 	f.StringVar(&o.cluster.Prometheus.URL, "prometheus-url", "", "URL of Prometheus or a compatible server, such as http://localhost:9090. Used for workloads without a finding.")
+	f.Func("prometheus-service", "Service of Prometheus, as `NAMESPACE/NAME:PORT[/PATH]`, to query through the API server instead of --prometheus-url.", o.setPrometheusService)
 	f.StringVar(&o.cluster.Prometheus.HTTPConfig, "prometheus-http-config", "", "File with a token, a CA and headers for --prometheus-url, in the format of Prometheus's http_config.")
 	f.StringVar(&o.cluster.Prometheus.Cluster, "prometheus-cluster", "", "Value of the cluster label. Required if Prometheus has the series of several clusters.")
 	f.StringVar(&o.cluster.Prometheus.ClusterLabel, "prometheus-cluster-label", "", `Name of the label that identifies a cluster. Defaults to any label with "cluster" in its name.`)
@@ -75,6 +78,12 @@ Reference: https://github.com/kernel-gossip/kernel-gossip/blob/main/docs/kubectl
 	root.AddCommand(o.listCommand(), o.showCommand(), o.patchCommand(), o.fixCommand(), o.whyCommand(), versionCommand(), manCommand())
 	o.completeFlags(root)
 	return root
+}
+
+func (o *options) setPrometheusService(text string) error {
+	service, err := stores.ParseService(text)
+	o.cluster.Prometheus.Service = &service
+	return err
 }
 
 func (o *options) listCommand() *cobra.Command {
@@ -162,7 +171,7 @@ func (o *options) addOperatorFlags(f *pflag.FlagSet) {
 
 func (o *options) addSourceFlags(f *pflag.FlagSet) {
 	f.Var(choice(&o.cluster.From, source.FromAuto, source.FromKubelets, source.FromPrometheus), "from",
-		"Source of the data: kubelets, prometheus (cAdvisor's series at --prometheus-url), or auto, which tries kernel-gossip's findings first and then the other two sources.")
+		"Source of the data: kubelets, prometheus (cAdvisor's series of the last day), or auto, which tries kernel-gossip's findings first and then the other two sources.")
 	f.DurationVar(&o.cluster.Window, "window", survey.DefaultWindow, "How long to measure on the kubelets. They refresh their counters every 10 to 20 seconds.")
 }
 
@@ -208,11 +217,13 @@ func (o *options) runner(command string) func(*cobra.Command, []string) error {
 
 // run executes the subcommands list, show, patch and why.
 func (o *options) run(ctx context.Context, command string, api client.Reader, out io.Writer) error {
+	store := o.cluster.Prometheus
+	connectsDirectly := store.URL != "" || store.HTTPConfig != ""
 	switch {
 	case o.cluster.Window <= 0:
 		return errors.New("--window must be positive")
-	case o.cluster.From == source.FromPrometheus && o.cluster.Prometheus.URL == "":
-		return errors.New("--from prometheus needs --prometheus-url")
+	case store.Service != nil && connectsDirectly:
+		return errors.New("--prometheus-service connects through the API server, so it can't be combined with --prometheus-url or --prometheus-http-config")
 	case o.all && command != "why":
 		o.cluster.Namespace = ""
 	}

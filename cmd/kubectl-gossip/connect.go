@@ -51,6 +51,7 @@ func (o *options) connect() (client.Client, error) {
 		return nil, fmt.Errorf("reading the kubeconfig: %w", err)
 	}
 	o.cluster.Timeout = rest.Timeout
+	o.cluster.Proxy.Config = rest
 	if o.cluster.Namespace, _, err = config.Namespace(); err != nil {
 		return nil, fmt.Errorf("reading the namespace of the kubeconfig: %w", err)
 	}

@@ -58,8 +58,11 @@ func newBareCluster(t *testing.T) *bareCluster {
 }
 
 func (c *bareCluster) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
-	if _, pods := list.(*corev1.PodList); !pods && !c.installed {
-		return &meta.NoKindMatchError{}
+	switch list.(type) {
+	case *v1alpha1.KernelWhisperList, *v1alpha1.WorkloadWhisperList:
+		if !c.installed {
+			return &meta.NoKindMatchError{}
+		}
 	}
 	return c.Client.List(ctx, list, opts...)
 }
@@ -104,24 +107,53 @@ func TestListWithoutInstallation(t *testing.T) {
 		c := newBareCluster(t)
 		assert.Equal(t, `kernel-gossip is not installed. Measured for 40s with the counters of 2 kubelets.
 
-NAMESPACE  WORKLOAD        CONTAINER  PODS  LIMIT  USAGE  THROTTLED  SINCE START  LIMIT TO TRY
-shop       deployment/web  app        2     200m   90m    80%        80%          about 1300m
-shop       deployment/db   app        1     600m   410m   25%        25%          about 1400m
+NAMESPACE  WORKLOAD        CONTAINER  PODS  LIMIT  USAGE  THROTTLED  LIMIT TO TRY
+shop       deployment/web  app        2     200m   90m    80%        1300m
+shop       deployment/db   app        1     600m   410m   25%        1400m
 
-LIMIT TO TRY is an estimate from cAdvisor's counters. It is usually enough, and often more than is needed.
-
+LIMIT TO TRY is an estimate. For the details, add -o wide or use `+"`kubectl gossip show`"+`.
 Not listed: 1 container with little or no throttling, and 1 container without a CPU limit.
-Could not measure 1 container because the node did not respond: down. The error for down: connection refused.
-
-The kernel-gossip exporter measures every CPU period, so it also detects short peaks that an estimate misses, and limits that are too high.
-It also predicts the effect of a new limit, and shows the latency that throttling adds. See https://github.com/kernel-gossip/kernel-gossip
+Could not measure 1 container because the node did not respond.
 `, c.output(t, "-A"))
-		assert.Contains(t, c.output(t, "-o markdown"), "|\n| shop | deployment/db | app | 1 | 600m | 410m | 25% | 25% | about 1400m |\n\nLIMIT TO TRY is")
-		assert.Regexp(t, `about 1400m +- +db-5d4f-0 +n1\n`, c.output(t, "-o wide"))
+		assert.Contains(t, c.output(t, "-o markdown"), "|\n| shop | deployment/db | app | 1 | 600m | 410m | 25% | 25% | 1400m | - |\n\nLIMIT TO TRY is")
+		assert.Regexp(t, `(?s) 1400m +- +db-5d4f-0 +n1 +-\n.*The error for down: connection refused.*The kernel-gossip exporter`, c.output(t, "-o wide"))
 		assert.Contains(t, c.output(t, "-l app=calm"), "No measured container in namespace shop is significantly throttled.")
 		assert.Contains(t, c.output(t, "-l app=none"), "No pods found in namespace shop.")
-		assert.Contains(t, c.output(t, "--window 5s"), "about 1400m (since start)")
+		assert.Contains(t, c.output(t, "--window 5s"), " ~1400m\n")
+		assert.Regexp(t, `(?s)~1400m .* \(since start\)\n.*\n\(since start\) The measurement`, c.output(t, "--window 5s -o wide"))
 		assert.Contains(t, c.output(t, "--prometheus-url http://prometheus.test"), "Prometheus was not queried because the kubelets responded.")
+	})
+}
+
+func TestListOrderAndSize(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newBareCluster(t)
+		add := func(name string, share float64, change func(*corev1.Pod)) {
+			load := surveytest.Load{Namespace: "shop", Deployment: name, Node: "n1", Limit: 0.05, Usage: 0.04, Share: share, Wanted: 4, Started: time.Now().Add(-time.Minute)}
+			pod := load.Pod()
+			change(pod)
+			c.loads = append(c.loads, load)
+			require.NoError(t, c.Create(t.Context(), pod))
+		}
+		add("migrate", 1, func(p *corev1.Pod) {
+			p.OwnerReferences[0].Kind = "Job"
+			p.Spec.RestartPolicy = corev1.RestartPolicyNever
+		})
+		add("crashing", 0.2, func(p *corev1.Pod) {
+			p.Status.ContainerStatuses[0].LastTerminationState.Terminated = &corev1.ContainerStateTerminated{StartedAt: metav1.Now(), FinishedAt: metav1.Now()}
+		})
+		add("node-exporter", 0.5, func(*corev1.Pod) {})
+		add("pending", 0, func(p *corev1.Pod) { p.Spec.NodeName = "" })
+
+		out := c.output(t, "-A")
+		assert.Regexp(t, `(?s)/crashing .*/web .*/node-exporter .*/db .*job/migrate`, out)
+		assert.Contains(t, out, "Could not measure 2 containers, 1 of them because")
+		assert.NotContains(t, out, "(")
+		assert.NotRegexp(t, `.{121}`, out)
+		assert.Regexp(t, `^.*\n\n(.+\n){6}\n(.+\n){1,4}$`, out)
+
+		assert.Regexp(t, `(?s)"crashing".*"migrate-5d4f".*"web"`, c.output(t, "-o json"), "JSON keeps its order")
+		assert.Regexp(t, `(?s)job/migrate.*/web .*/crashing `, c.output(t, "--sort throttling"))
 	})
 }
 
@@ -195,10 +227,13 @@ func TestSurveyErrors(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newBareCluster(t)
 		for line, want := range map[string]string{
-			"-l app=lost":              "no kubelet responded; use --prometheus-url",
-			"-l ==":                    "--selector: ",
-			"--sort cost":              "--sort cost needs kernel-gossip's findings",
-			"--from prometheus":        "--from prometheus needs --prometheus-url",
+			"-l app=lost":                 "no kubelet responded. Node down: connection refused.\nTried Prometheus instead",
+			"-l ==":                       "--selector: ",
+			"--sort cost":                 "--sort cost needs kernel-gossip's findings",
+			"--from prometheus":           "found no Service of Prometheus",
+			"-l app=lost --from kubelets": "use --from prometheus instead",
+			"--from prometheus --prometheus-http-config f":   "needs --prometheus-url",
+			"--prometheus-service a/b:80 --prometheus-url u": "can't be combined",
 			"--window 0s":              "--window must be positive",
 			"patch deploy/web":         "there is no patch for deploy/web because kernel-gossip is not installed",
 			"show deploy/none":         "deploy/none not found in namespace shop",
@@ -209,10 +244,11 @@ func TestSurveyErrors(t *testing.T) {
 		}
 
 		c.forbidden = true
-		const sentence = `you lack the permission "get nodes/proxy", which is needed to read the kubelets' counters; use --prometheus-url to read them from Prometheus instead`
+		const sentence = `you lack the permission "get nodes/proxy", which is needed to read the kubelets' counters.
+Tried Prometheus instead, but found no Service of Prometheus, Thanos or VictoriaMetrics; set --prometheus-service NAMESPACE/NAME:PORT or --prometheus-url`
 		out, _, err := c.run(t, "list")
 		require.EqualError(t, err, sentence)
 		assert.Empty(t, out)
-		assert.Equal(t, "Container app was not measured, limit 2000m, usage 17m.\n\nNotes  Throttling was not measured: "+sentence+".\n", c.output(t, "show deploy/calm"))
+		assert.Equal(t, "Container app was not measured, limit 2000m, usage 17m.\n\nNotes  Throttling was not measured: "+strings.ReplaceAll(sentence, "\n", " ")+".\n", c.output(t, "show deploy/calm"))
 	})
 }

@@ -50,7 +50,7 @@ func (p Plugin) List(ctx context.Context, order, selector string) error {
 	case "cost":
 		slices.SortStableFunc(all, func(a, b *source.Workload) int { return descending(a.NeedlessCores, b.NeedlessCores) })
 	}
-	return p.Printer.List(output.List{Workloads: all, Where: p.Where(), Complete: p.Prometheus.URL != "", Cost: order == "cost"})
+	return p.Printer.List(output.List{Workloads: all, Where: p.Where(), Complete: p.Prometheus.IsKnown(), Cost: order == "cost"})
 }
 
 // descending puts the larger value first, and an unknown value last.
@@ -70,6 +70,8 @@ func (p Plugin) survey(ctx context.Context, order, selector string, notInstalled
 	}
 	if order == "throttling" {
 		slices.SortStableFunc(result.Rows, func(a, b *survey.Row) int { return descending(a.Share, b.Share) })
+	} else if !p.Printer.Structured() { // Scripts may rely on the order in JSON.
+		survey.MoveBatchLast(result.Rows)
 	}
 	return p.Printer.Survey(output.Survey{Result: result, Cluster: p.Cluster, NotInstalled: notInstalled})
 }

@@ -92,9 +92,9 @@ func (k *Kubelets) Measure(ctx context.Context, all []*Container) ([]NodeError, 
 	case len(failed) == 0 || len(failed) < len(names):
 		return failed, nil
 	case errors.Is(failed[0].Err, errDenied):
-		return failed, &PermissionError{"get nodes/proxy", "read the kubelets' counters", "use --prometheus-url to read them from Prometheus instead"}
+		return failed, &PermissionError{Permission: "get nodes/proxy", Purpose: "read the kubelets' counters"}
 	}
-	return failed, fmt.Errorf("no kubelet responded; use --prometheus-url to read the counters from Prometheus instead. Node %s: %w", failed[0].Node, failed[0].Err)
+	return failed, fmt.Errorf("no kubelet responded. Node %s: %w", failed[0].Node, failed[0].Err)
 }
 
 var errDenied = errors.New("access to nodes/proxy was denied")

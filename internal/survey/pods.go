@@ -37,8 +37,7 @@ func ListContainers(ctx context.Context, api client.Reader, namespace string, se
 		err := api.List(ctx, page, &client.ListOptions{Namespace: namespace, LabelSelector: selector, Limit: pageSize, Continue: next})
 		switch {
 		case apierrors.IsForbidden(err) && namespace == "":
-			return nil, &PermissionError{"list pods", "look in all namespaces",
-				`select your namespace with --namespace, and add --prometheus-url if you also lack "get nodes/proxy"`}
+			return nil, &PermissionError{"list pods", "look in all namespaces", "select your namespace with --namespace"}
 		case apierrors.IsForbidden(err):
 			return nil, &PermissionError{"list pods", "read the CPU limits in namespace " + namespace, "select another namespace with --namespace"}
 		case err != nil:
@@ -58,7 +57,10 @@ func ListContainers(ctx context.Context, api client.Reader, namespace string, se
 // IdleCronJobs returns the containers of the CronJobs that have no pod among the given containers.
 func IdleCronJobs(ctx context.Context, api client.Reader, namespace string, selector labels.Selector, running []*Container) ([]*Container, error) {
 	var list batchv1.CronJobList
-	if err := api.List(ctx, &list, client.InNamespace(namespace)); err != nil {
+	switch err := api.List(ctx, &list, client.InNamespace(namespace)); {
+	case apierrors.IsForbidden(err):
+		return nil, &PermissionError{Permission: "list cronjobs", Purpose: "find them"}
+	case err != nil:
 		return nil, fmt.Errorf("listing CronJobs: %w", err)
 	}
 	var all []*Container

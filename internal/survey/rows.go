@@ -98,6 +98,20 @@ func Rows(all []*Container) []*Row {
 	return rows
 }
 
+// MoveBatchLast moves the pods that run to completion to the end, unless they are restarting. Their
+// throttling is often the highest, but no request waits for them.
+func MoveBatchLast(rows []*Row) {
+	var first, last []*Row
+	for _, r := range rows {
+		if r.Restarting || r.Replicas[0].pod.alwaysRestarts {
+			first = append(first, r)
+		} else {
+			last = append(last, r)
+		}
+	}
+	copy(rows, slices.Concat(first, last))
+}
+
 // class orders the rows by severity. Restarts are worse than any verdict.
 func (r *Row) class() Verdict {
 	if r.Restarting {

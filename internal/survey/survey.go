@@ -122,9 +122,13 @@ func (c *Container) missing() Problem {
 type PermissionError struct {
 	Permission  string // a verb and a resource, as for kubectl auth can-i
 	Purpose     string // the end of a sentence, which follows the words "which is needed to"
-	Alternative string
+	Alternative string // may be empty
 }
 
 func (e *PermissionError) Error() string {
-	return fmt.Sprintf("you lack the permission %q, which is needed to %s; %s", e.Permission, e.Purpose, e.Alternative)
+	text := fmt.Sprintf("you lack the permission %q, which is needed to %s", e.Permission, e.Purpose)
+	if e.Alternative != "" {
+		text += "; " + e.Alternative
+	}
+	return text
 }

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"net/url"
 	"strings"
 	"time"
@@ -48,6 +49,9 @@ type ClientOptions struct {
 	// ProxyFromEnvironment makes the client honor HTTPS_PROXY, HTTP_PROXY and NO_PROXY, unless
 	// HTTPConfig sets a proxy.
 	ProxyFromEnvironment bool
+	// Transport sends the requests. If it is set, HTTPConfig and ProxyFromEnvironment have no effect.
+	// The client never follows a redirect, so the transport gets requests only for the given address.
+	Transport http.RoundTripper
 }
 
 // NewClientWithOptions is like NewClient, but has more settings.
@@ -73,6 +77,9 @@ func NewClientWithOptions(address string, o ClientOptions) (*Client, error) {
 	httpClient, err := newHTTPClient(o.HTTPConfig, "prometheus")
 	if err != nil {
 		return nil, fmt.Errorf("configuring the client for Prometheus: %w", err)
+	}
+	if o.Transport != nil {
+		httpClient.Transport = o.Transport
 	}
 	client, err := api.NewClient(api.Config{Address: to.String(), Client: httpClient})
 	if err != nil {

@@ -92,6 +92,9 @@ func (a authority) kubeconfigFor(name, commonName string, organizations ...strin
 	return path, nil
 }
 
+// UserKubeconfig returns the path of a kubeconfig for a user who has no permissions yet.
+func (c *Cluster) UserKubeconfig(name string) (string, error) { return c.ca.kubeconfigFor(name, name) }
+
 // writeSelf writes the authority's own certificate to ca.crt.
 func (a authority) writeSelf() error {
 	return os.WriteFile(filepath.Join(a.dir, "ca.crt"), pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: a.cert.Raw}), 0o644)

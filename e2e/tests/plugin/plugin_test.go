@@ -43,7 +43,8 @@ func TestWithoutInstallation(t *testing.T) {
 		http.Error(w, "Forbidden (user=kube-apiserver, verb=get, resource=nodes, subresource=metrics)", http.StatusForbidden)
 	}))
 	b.addPods(t, loads, true)
-	prometheus := " --prometheus-url " + startPrometheus(t, scrapeLikeTheStack(t, kubelets), "")
+	store := startPrometheus(t, scrapeLikeTheStack(t, kubelets), "")
+	prometheus := " --prometheus-url " + store
 	ranking := []string{"deployment/web", "deployment/db", "deployment/index"}
 
 	t.Run("kubelets", func(t *testing.T) {
@@ -52,8 +53,9 @@ func TestWithoutInstallation(t *testing.T) {
 		t.Log(out)
 		assert.Empty(t, stderr, "progress is only for terminals")
 		assert.Equal(t, ranking, column(out, "WORKLOAD"))
-		assert.Equal(t, []string{"about 1300m", "about 1400m", "about 2500m"}, column(out, "LIMIT TO TRY"))
-		assert.Contains(t, out, "Could not measure 2 containers because the node did not respond: broken, locked.")
+		assert.Equal(t, []string{"1300m", "1400m", "2500m"}, column(out, "LIMIT TO TRY"))
+		assert.Contains(t, out, "Could not measure 2 containers because the node did not respond.")
+		assert.Contains(t, b.output(t, "-A -o wide --window 1s"), "did not respond: broken, locked.")
 		assert.Contains(t, b.output(t, "show deploy/calm -n shop"), "Container app is not throttled, limit 2000m, usage 16m.")
 		assert.Contains(t, b.output(t, "show deploy/free -n shop"), "Container app has no CPU limit.")
 	})
@@ -61,15 +63,16 @@ func TestWithoutInstallation(t *testing.T) {
 	t.Run("Prometheus without throttled seconds", func(t *testing.T) {
 		var out string
 		require.EventuallyWithT(t, func(c *assert.CollectT) { // Retry until Prometheus has scraped 100 periods.
-			out, _, _ = b.run(t, b.Kubeconfig(), "-A --from prometheus"+prometheus)
-			assert.Equal(c, 2, strings.Count(out, "  about "), out)
+			out, _, _ = b.run(t, b.Kubeconfig(), "-A -o wide --from prometheus"+prometheus)
+			assert.Equal(c, 2, strings.Count(out, "  ~"), out)
 			assert.NotContains(c, out, "(since start)")
 		}, 2*time.Minute, time.Second)
 		t.Log(out)
 		assert.Equal(t, ranking, column(out, "WORKLOAD"))
 		assert.Equal(t, []string{"90m", "410m", "500m"}, column(out, "USAGE"))
-		assert.Equal(t, "more than 200m (short history)", column(out, "LIMIT TO TRY")[0])
-		assert.Regexp(t, `^about 1[67]00m \(short history\)$`, column(out, "LIMIT TO TRY")[1])
+		assert.Equal(t, ">200m", column(out, "LIMIT TO TRY")[0])
+		assert.Regexp(t, `^~1[67]00m$`, column(out, "LIMIT TO TRY")[1])
+		assert.Equal(t, []string{"(short history) (missing metric)", "(short history)"}, column(out, "NOTES")[:2])
 		out = b.output(t, "show deploy/web -n shop -o json --from prometheus"+prometheus)
 		assert.Contains(t, out, `"cpuLimitLowerBoundCores": 0.2`)
 		assert.NotContains(t, out, "estimatedCPULimitCores")
@@ -88,9 +91,10 @@ func TestWithoutInstallation(t *testing.T) {
 			assert.Equal(c, ranking[:2], column(out, "WORKLOAD"), "the alternative works")
 		}, time.Minute, time.Second)
 		for args, sentence := range map[string]string{
-			"-n shop": `you lack the permission "get nodes/proxy", which is needed to read the kubelets' counters; use --prometheus-url to read them from Prometheus instead`,
-			"-A": `you lack the permission "list pods", which is needed to look in all namespaces; ` +
-				`select your namespace with --namespace, and add --prometheus-url if you also lack "get nodes/proxy"`,
+			"-n shop": `you lack the permission "get nodes/proxy", which is needed to read the kubelets' counters.
+Tried Prometheus instead, but you lack the permission "list services", which is needed to search all namespaces for Prometheus; ` +
+				`set --prometheus-service NAMESPACE/NAME:PORT or --prometheus-url`,
+			"-A": `you lack the permission "list pods", which is needed to look in all namespaces; select your namespace with --namespace`,
 		} {
 			stdout, stderr, err := b.run(t, developer, args)
 			assert.Error(t, err, args)
@@ -99,6 +103,8 @@ func TestWithoutInstallation(t *testing.T) {
 		}
 	})
 
+	t.Run("finding Prometheus", func(t *testing.T) { testDiscovery(t, b, store, ranking) })
+	t.Run("permissions for why", func(t *testing.T) { testWhyPermissions(t, b) })
 	t.Run("a day of history", func(t *testing.T) { testHistory(t, b) })
 
 	t.Run("text wraps on a terminal", func(t *testing.T) {

@@ -124,7 +124,7 @@ func testHistory(t *testing.T, b *bed) {
 	history += record(absent, now, 3, 0, `,cluster="us"`)
 	history += addEarlierPods(t, b, now)
 	source := " --from prometheus --prometheus-url " + startPrometheus(t, "global: {}\n", history)
-	flags := " -n history" + source
+	flags := " -n history -o wide" + source
 
 	_, _, err := b.run(t, b.Kubeconfig(), flags)
 	require.ErrorContains(t, err, "several clusters: eu, us: select one with --prometheus-cluster")
@@ -133,14 +133,14 @@ func testHistory(t *testing.T, b *bed) {
 	assert.ElementsMatch(t, []string{"deployment/noon", "deployment/resized"}, column(out, "WORKLOAD"), out)
 	assert.Equal(t, []string{"80%", "80%"}, column(out, "THROTTLED"))
 	assert.Equal(t, []string{"100m", "100m"}, column(out, "USAGE"))
-	assert.Equal(t, []string{"about 1300m (short history)", "about 1300m (short history)"}, column(out, "LIMIT TO TRY"))
+	assert.Equal(t, []string{"~1300m", "~1300m"}, column(out, "LIMIT TO TRY"))
 	assert.Contains(t, out, "Could not measure 1 container because the throttling counters are missing: history/absent-5d4f-0 (app).")
 	assert.Contains(t, b.output(t, "show deploy/recreated"+flags), "Container app is not throttled, limit 2000m, usage 100m.", "an earlier pod of that name had another limit")
 
 	out = b.output(t, "-n earlier -o wide --prometheus-cluster eu"+source)
-	assert.Equal(t, []string{"cronjob/nightly", "deployment/replaced"}, column(out, "WORKLOAD"), out)
-	assert.Equal(t, []string{"nightly-29000000-abcde", "replaced-5d4f-10000"}, column(out, "WORST POD"), out)
-	assert.Equal(t, 2, strings.Count(out, "  about 1300m"), out)
+	assert.Equal(t, []string{"deployment/replaced", "cronjob/nightly"}, column(out, "WORKLOAD"), out)
+	assert.Equal(t, []string{"replaced-5d4f-10000", "nightly-29000000-abcde"}, column(out, "WORST POD"), out)
+	assert.Equal(t, 2, strings.Count(out, "  ~1300m"), out)
 
 	hasResize, err := b.AtLeast(33)
 	require.NoError(t, err)

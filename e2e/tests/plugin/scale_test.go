@@ -11,6 +11,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/history"
+	"github.com/kernel-gossip/kernel-gossip/e2e/tests/terminal"
 	"github.com/kernel-gossip/kernel-gossip/internal/survey/surveytest"
 )
 
@@ -68,6 +70,54 @@ func TestTwoHundredNodes(t *testing.T) {
 	listed := column(out.String(), "WORKLOAD")
 	require.Len(t, listed, 100)
 	assert.Equal(t, "deployment/app-0", listed[0])
+}
+
+// TestThreeThousandPods counts the queries of one list. 900 of the pods were throttled all day,
+// except in the last hour.
+func TestThreeThousandPods(t *testing.T) {
+	if os.Getenv("SCALE") == "" {
+		t.Skip("set SCALE=1; loading a day of 3,000 pods takes minutes")
+	}
+	if !isolated(t) {
+		return
+	}
+	const pods, replicas, age = 3000, 3, 25 * time.Hour
+	b := newBed(t)
+	now := time.Now()
+	day := history.New(now)
+	loads := make([]surveytest.Load, pods)
+	for i := range loads {
+		deployment := i / replicas
+		l := surveytest.Load{Namespace: fmt.Sprint("team-", deployment%50), Deployment: fmt.Sprint("app-", deployment), Replica: i % replicas, Node: "n1", Started: now.Add(-age), Limit: 0.5}
+		if deployment%10 < 3 {
+			l.Share = 0.9 - float64(deployment)/1250
+		}
+		loads[i] = l
+
+		addCounter := func(name string, rate float64, until time.Duration) {
+			labels := fmt.Sprintf(`namespace=%q,pod=%q,container="app"`, l.Namespace, l.Name())
+			day.Add(name, labels, age, 20*time.Minute, func(ago time.Duration) float64 { return rate * (age - max(ago, until)).Seconds() })
+		}
+		addCounter("container_cpu_usage_seconds_total", 0.45, 0)
+		addCounter("container_cpu_cfs_periods_total", 10, 0)
+		addCounter("container_cpu_cfs_throttled_periods_total", 10*l.Share, time.Hour)
+		addCounter("container_cpu_cfs_throttled_seconds_total", l.Share/2, time.Hour)
+	}
+	b.addPods(t, loads, false)
+	store := day.Serve(t, "global: {}", "--query.lookback-delta=25m")
+	queries := b.addStore(t, "monitoring", "prometheus", store)
+
+	out := b.output(t, "-A --from prometheus")
+	t.Logf("%d queries", queries.Load())
+	assert.LessOrEqual(t, queries.Load(), int64(200))
+	require.Len(t, column(out, "WORKLOAD"), 300)
+	assert.Equal(t, "90%", column(out, "THROTTLED")[0])
+
+	screen, err := terminal.Start(b.command(t, b.Kubeconfig(), "-A --from prometheus"), 120, 24)
+	require.NoError(t, err)
+	require.NoError(t, screen.Wait(t.Context()))
+	assert.Regexp(t, `(?s)Read \d+ of 24 hours.*deployment/app-0 .*To see all rows`, screen.Output())
+	assert.Less(t, strings.Count(screen.Output(), "\n"), 24)
 }
 
 // peakMemory polls a process until it exits, and returns its peak resident memory. The value in

@@ -31,6 +31,7 @@ func TestCluster(t *testing.T) {
 	for _, image := range append(images(programs, false), stressImage(t), sampleImage(t)) {
 		require.NoError(t, e.Import(ctx, image))
 	}
+	e.installMonitoring(t)
 	for _, s := range beforeInstallation {
 		if selected(s.name) {
 			e.run(t, s)
@@ -144,15 +145,20 @@ func startCluster(t *testing.T) *env {
 	}.in(t, "shop")
 }
 
-// installAll installs kernel-gossip and the monitoring stack, and waits until they are ready.
-func (e *env) installAll(t T) {
+// installMonitoring starts the monitoring stack that a user has before the installation.
+func (e *env) installMonitoring(t T) {
 	say("Prometheus Operator and the objects of kube-prometheus-stack")
 	require.NoError(t, e.StartPrometheusOperator(ctx, stackObjects(t)))
-	say("kernel-gossip by the README's helm install")
-	e.helmInstall(t)
-	say("Prometheus, Alertmanager and metrics-server")
+	say("Prometheus and Alertmanager")
 	routes := must(e.WriteFile("alertmanager.yml", alertmanagerConfig(t)))(t)
 	e.Prometheus = must(e.StartMonitoring(ctx, routes))(t)
+}
+
+// installAll installs kernel-gossip and metrics-server, and waits until they are ready.
+func (e *env) installAll(t T) {
+	say("kernel-gossip by the README's helm install")
+	e.helmInstall(t)
+	say("metrics-server")
 	require.NoError(t, e.StartMetricsServer(ctx))
 	e.exporter(t, "")
 	e.awaitRollout(t)

@@ -27,8 +27,11 @@ func anySelected(scenarios []scenario) bool {
 	return slices.ContainsFunc(scenarios, func(s scenario) bool { return selected(s.name) })
 }
 
-// beforeInstallation runs on the empty cluster.
-var beforeInstallation = []scenario{{withoutInstallation, testWithoutInstallation}}
+// beforeInstallation runs while the cluster has only its monitoring stack.
+var beforeInstallation = []scenario{
+	{withoutInstallation, testWithoutInstallation},
+	{"a viewer finds Prometheus without an installation", testWithoutKubelets},
+}
 
 // atRealSpeed is the only scenario that runs with -real-speed.
 var atRealSpeed = scenario{"findings as installed by the README", testInstalled}

@@ -3,6 +3,7 @@ package output
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"unicode/utf8"
@@ -13,6 +14,9 @@ import (
 
 // minTextWidth is the narrowest column of text. In a narrower terminal, lines overflow.
 const minTextWidth = 20
+
+// minRows is the number of rows that a table keeps even on a small terminal.
+const minRows = 5
 
 // fact is a label and its text.
 type fact struct {
@@ -133,4 +137,40 @@ func (p Printer) table(columns []column, all []*source.Workload) string {
 		_ = t.Flush() // A strings.Builder cannot fail.
 	}
 	return b.String()
+}
+
+// fitTable drops the last rows of a table if the first rows would scroll off the terminal. The other
+// blocks of text share the screen with the table.
+func (p Printer) fitTable(table string, others ...string) string {
+	if p.Height == 0 || p.Width == 0 || p.detailed() {
+		return table
+	}
+
+	const promptLines = 2
+	room := p.Height - promptLines
+	for _, block := range others {
+		room -= p.countLines(block + "\n")
+	}
+	lines := slices.Collect(strings.Lines(table))
+	kept := 1 + minRows // with the header
+	if p.countLines(table) <= room || len(lines) <= kept {
+		return table
+	}
+
+	cutAt := func(n int) string {
+		return strings.Join(lines[:n], "") + fmt.Sprintf("... and %d more. To see all rows, add -o wide or pipe the output.\n", len(lines)-n)
+	}
+	for p.countLines(cutAt(kept+1)) <= room {
+		kept++
+	}
+	return cutAt(kept)
+}
+
+// countLines returns the number of lines that text takes on the terminal, which wraps long lines.
+func (p Printer) countLines(text string) (n int) {
+	for line := range strings.Lines(text) {
+		length := utf8.RuneCountInString(strings.TrimSuffix(line, "\n"))
+		n += max(1, (length+p.Width-1)/p.Width)
+	}
+	return n
 }

@@ -38,7 +38,8 @@ func (p Printer) List(l List) error {
 	if p.Format == Markdown {
 		return p.print(table)
 	}
-	return p.print(table, p.conclusion(l))
+	conclusion := p.conclusion(l)
+	return p.print(p.fitTable(table, conclusion), conclusion)
 }
 
 func (p Printer) columns(rows []*source.Workload, cost bool) []column {

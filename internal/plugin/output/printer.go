@@ -33,13 +33,15 @@ type Printer struct {
 	Format string
 	// Width is the column at which text wraps. Text does not wrap if Width is 0.
 	Width int
+	// Height is the number of lines of the terminal, or 0.
+	Height int
 }
 
 // NewPrinter returns a printer that wraps text if it writes to a terminal.
 func NewPrinter(out io.Writer, format string) Printer {
 	p := Printer{Out: out, Format: format}
 	if file, ok := out.(*os.File); ok && format != Markdown {
-		p.Width, _, _ = term.GetSize(int(file.Fd())) // The width is 0 if the file is not a terminal.
+		p.Width, p.Height, _ = term.GetSize(int(file.Fd())) // The size is 0 if the file is not a terminal.
 	}
 	return p
 }

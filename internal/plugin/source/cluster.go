@@ -3,7 +3,6 @@ package source
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"time"
@@ -12,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/kernel-gossip/kernel-gossip/operator/prometheus"
+	"github.com/kernel-gossip/kernel-gossip/internal/plugin/stores"
 )
 
 // The values of Cluster.From.
@@ -26,10 +25,11 @@ const (
 type Cluster struct {
 	API client.Reader
 	// Get fetches a path from the API server.
-	Get func(ctx context.Context, path string) (io.ReadCloser, error)
+	Get   func(ctx context.Context, path string) (io.ReadCloser, error)
+	Proxy stores.Proxy
 	// Namespace is empty for all namespaces.
 	Namespace  string
-	Prometheus struct{ URL, HTTPConfig, Cluster, ClusterLabel string }
+	Prometheus Prometheus
 	Operator   Operator
 	From       string
 	// Window is how long to measure on the kubelets.
@@ -58,25 +58,4 @@ func (c *Cluster) CheckNamespace(ctx context.Context) error {
 		return fmt.Errorf("namespace %q not found", c.Namespace)
 	}
 	return nil
-}
-
-// connectPrometheus returns a client for --prometheus-url.
-func (c *Cluster) connectPrometheus() (*prometheus.Client, error) {
-	api, err := prometheus.NewClientWithOptions(c.Prometheus.URL,
-		prometheus.ClientOptions{HTTPConfig: c.Prometheus.HTTPConfig, Timeout: c.Timeout, ProxyFromEnvironment: true})
-	if err != nil {
-		return nil, err
-	}
-	if err := api.SetClusterOptions(prometheus.ClusterOptions{Label: c.Prometheus.ClusterLabel}); err != nil {
-		return nil, fmt.Errorf("--prometheus-cluster-label: %w", err)
-	}
-	return api, nil
-}
-
-// prometheusError adds the address to an error of the client, and the flags that can help.
-func (c *Cluster) prometheusError(err error) error {
-	if errors.Is(err, prometheus.ErrClusters) {
-		return fmt.Errorf("asking Prometheus at %s: %w: select one with --prometheus-cluster, or set the right label with --prometheus-cluster-label", c.Prometheus.URL, err)
-	}
-	return fmt.Errorf("at %s: %w", c.Prometheus.URL, err)
 }

@@ -49,7 +49,7 @@ func listError(resource, namespace string, err error) error {
 		return &survey.PermissionError{Permission: "list " + resource, Purpose: "look in all namespaces", Alternative: "select your namespace with --namespace"}
 	case apierrors.IsForbidden(err):
 		return &survey.PermissionError{Permission: "list " + resource, Purpose: "read the findings in namespace " + namespace,
-			Alternative: "use --from prometheus with --prometheus-url for an estimate instead"}
+			Alternative: "use --from prometheus for an estimate instead"}
 	}
 	return fmt.Errorf("listing %s: %w", resource, err)
 }
@@ -84,14 +84,14 @@ func pointers[T any](items []T) []*T {
 // the workloads that the exporters report there.
 func (c *Cluster) Known(ctx context.Context) ([]*Workload, error) {
 	all, err := Findings(ctx, c.API, c.Namespace)
-	if err != nil || c.Prometheus.URL == "" {
+	if err != nil || !c.Prometheus.IsKnown() {
 		return all, err
 	}
 	return c.addMetrics(ctx, all)
 }
 
 // errNoExporterSeries reports that Prometheus has no exporter metrics for any selected workload.
-var errNoExporterSeries = errors.New("the server at --prometheus-url has no series kernel_gossip_container_info; add --from prometheus to use cAdvisor's series instead")
+var errNoExporterSeries = errors.New("the store has no series kernel_gossip_container_info; add --from prometheus to use cAdvisor's series instead")
 
 // addMetrics queries Prometheus for the exporter's metrics, and adds their values to the workloads.
 // If the error is errNoExporterSeries, the workloads are returned unchanged.

@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"net/url"
 	"os/exec"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -20,6 +21,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/httpconfig"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/internal/survey"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/why"
 )
@@ -117,6 +119,9 @@ func (o Operator) ask(ctx context.Context, q why.Question, timeout time.Duration
 		if response.StatusCode == http.StatusNotFound {
 			p.Message = "it is older than this plugin; upgrade it"
 		}
+		if strings.Contains(p.Message, "HTTP request to an HTTPS server") {
+			p.Message = "it uses TLS; set --operator-url to an https:// address, and put the CA into --operator-http-config"
+		}
 		return a, fmt.Errorf("the operator responded with %s: %s", response.Status, p.Message)
 	}
 	if err := json.Unmarshal(body, &a); err != nil {
@@ -151,5 +156,21 @@ func (o Operator) forward(ctx context.Context) (address string, end func(), err 
 		}
 	}
 	end()
-	return "", nil, fmt.Errorf("connecting to the operator with kubectl port-forward: %s. To connect directly, set --operator-url", strings.TrimSpace(problem.String()))
+	return "", nil, o.explainForwardError(problem.String())
+}
+
+// forbiddenPattern matches the verb and the resource in the API server's message about a denied request.
+var forbiddenPattern = regexp.MustCompile(`cannot (\w+) resource "([\w/]+)"`)
+
+// explainForwardError interprets the output of a failed kubectl port-forward. kubectl stops at the first
+// missing permission, so the error lists the other permissions too.
+func (o Operator) explainForwardError(stderr string) error {
+	if denied := forbiddenPattern.FindStringSubmatch(stderr); denied != nil {
+		return &survey.PermissionError{
+			Permission:  denied[1] + " " + denied[2],
+			Purpose:     "reach the operator in namespace " + o.Namespace,
+			Alternative: `ask for "get services", "get pods", "list pods" and "create pods/portforward" there, or set --operator-url`,
+		}
+	}
+	return fmt.Errorf("connecting to the operator with kubectl port-forward: %s. To connect directly, set --operator-url", strings.TrimSpace(stderr))
 }

@@ -15,6 +15,7 @@ type Result struct {
 	Rows   []*survey.Row
 	Source string // FromKubelets or FromPrometheus; empty if there was nothing to measure
 	Nodes  int    // how many kubelets responded
+	Store  string // identifies the store, if Source is FromPrometheus
 	failed []survey.NodeError
 }
 
@@ -48,7 +49,8 @@ type Survey struct {
 	Pods  []SurveyedPod `json:"pods,omitempty"`
 	Notes []string      `json:"notes,omitempty"`
 
-	Row *survey.Row `json:"-"`
+	Row   *survey.Row `json:"-"`
+	Store string      `json:"-"`
 }
 
 // SurveyedPod holds the counters of one replica, or the reason why they are missing.
@@ -80,7 +82,7 @@ func (s Result) Workloads(rows []*survey.Row) []*Workload {
 				Namespace: r.Namespace, Kind: r.Workload.Kind, Name: r.Workload.Name, Container: r.Container,
 				ThrottlePercentage: percentage(r.Share), LimitCores: ifSet(r.Limit), RequestCores: ifSet(r.Request),
 			},
-			Survey: &Survey{Source: s.Source, Verdict: r.Verdict.String(), UsageCores: r.Usage, ThrottlePercentageSinceStart: percentage(r.LifetimeShare), Row: r},
+			Survey: &Survey{Source: s.Source, Verdict: r.Verdict.String(), UsageCores: r.Usage, ThrottlePercentageSinceStart: percentage(r.LifetimeShare), Row: r, Store: s.Store},
 		}
 		w.ThrottlingIsLowerBound, w.ShortHistory = r.PodOnly, r.ShortHistory
 		if r.Restarting {
@@ -118,8 +120,8 @@ func obstacles(c survey.Caveats) (names []string) {
 	return names
 }
 
-// Problems returns a sentence for each reason why containers were not measured.
-func (s Result) Problems() (lines []string) {
+// unmeasured returns the containers that were not measured, by reason.
+func (s Result) unmeasured() map[survey.Problem][]*survey.Container {
 	byProblem := map[survey.Problem][]*survey.Container{}
 	for _, r := range s.Rows {
 		for _, c := range r.Replicas {
@@ -130,6 +132,34 @@ func (s Result) Problems() (lines []string) {
 			}
 		}
 	}
+	return byProblem
+}
+
+// SummarizeProblems is like Problems, but returns one sentence with the most frequent reason. It
+// returns "" if all containers were measured.
+func (s Result) SummarizeProblems() string {
+	byProblem := s.unmeasured()
+	var main survey.Problem
+	total := 0
+	for _, problem := range slices.Sorted(maps.Keys(byProblem)) {
+		total += len(byProblem[problem])
+		if len(byProblem[problem]) > len(byProblem[main]) {
+			main = problem
+		}
+	}
+
+	switch len(byProblem) {
+	case 0:
+		return ""
+	case 1:
+		return fmt.Sprintf("Could not measure %s because %s.", printable.Count(total, "container"), main.Reason())
+	}
+	return fmt.Sprintf("Could not measure %d containers, %d of them because %s.", total, len(byProblem[main]), main.Reason())
+}
+
+// Problems returns a sentence for each reason why containers were not measured.
+func (s Result) Problems() (lines []string) {
+	byProblem := s.unmeasured()
 	for _, problem := range slices.Sorted(maps.Keys(byProblem)) {
 		var names []string
 		for _, c := range byProblem[problem] {

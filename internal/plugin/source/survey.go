@@ -21,16 +21,14 @@ func (c *Cluster) Survey(ctx context.Context, selector labels.Selector) (Result,
 	stop := c.showProgress(func(time.Duration) string { return "Listing pods" })
 	containers, err := survey.ListContainers(ctx, c.API, c.Namespace, selector)
 	stop()
-	if err == nil && c.From == FromPrometheus {
-		containers = append(containers, c.idleCronJobs(ctx, selector, containers)...)
-	}
 	if err == nil && len(containers) == 0 {
 		err = c.CheckNamespace(ctx)
 	}
 	if err != nil {
 		return Result{}, err
 	}
-	result, err := c.measure(ctx, containers, false)
+
+	result, err := c.measureWith(ctx, containers, false, func() []*survey.Container { return c.idleCronJobs(ctx, selector, containers) })
 	result.Rows = slices.DeleteFunc(result.Rows, func(r *survey.Row) bool { return r.Replicas[0].Pod == "" && r.Verdict == survey.Unknown })
 	return result, err
 }
@@ -39,46 +37,52 @@ func (c *Cluster) Survey(ctx context.Context, selector labels.Selector) (Result,
 func (c *Cluster) idleCronJobs(ctx context.Context, selector labels.Selector, running []*survey.Container) []*survey.Container {
 	idle, err := survey.IdleCronJobs(ctx, c.API, c.Namespace, selector, running)
 	if err != nil && ctx.Err() == nil {
-		fmt.Fprintln(c.Stderr, "warning: CronJobs without a running pod are left out:", printable.Line(err.Error()))
+		fmt.Fprintln(c.Stderr, "warning: Idle CronJobs are left out:", printable.Line(err.Error()))
 	}
 	return idle
 }
 
 // measure reads the counters from the kubelets, or from Prometheus if no kubelet can be read. The
 // result contains the rows even if there is an error.
-func (c *Cluster) measure(ctx context.Context, containers []*survey.Container, quick bool) (result Result, err error) {
+func (c *Cluster) measure(ctx context.Context, containers []*survey.Container, quick bool) (Result, error) {
+	return c.measureWith(ctx, containers, quick, func() []*survey.Container { return nil })
+}
+
+// measureWith is like measure. If the source is Prometheus, it also measures the containers that
+// listIdle returns, about which the kubelets know nothing.
+func (c *Cluster) measureWith(ctx context.Context, containers []*survey.Container, quick bool, listIdle func() []*survey.Container) (result Result, err error) {
 	defer func() {
 		survey.AddNodes(ctx, c.Get, containers)
 		result.Rows = survey.Rows(containers)
 	}()
-	if c.From != FromPrometheus || !slices.ContainsFunc(containers, func(x *survey.Container) bool { return x.Limit > 0 }) {
-		nodes := len(survey.Nodes(containers))
-		result.failed, err = c.measureKubelets(ctx, containers, nodes, quick)
-		if result.Nodes = nodes - len(result.failed); result.Nodes > 0 {
-			result.Source = FromKubelets
-		}
-		if err == nil || ctx.Err() != nil || c.From == FromKubelets || c.Prometheus.URL == "" {
+
+	if c.From != FromPrometheus {
+		result, err = c.measureKubelets(ctx, containers, quick)
+		if err == nil || ctx.Err() != nil {
 			return result, err
 		}
+		if c.From == FromKubelets {
+			return result, fmt.Errorf("%w; use --from prometheus instead", err)
+		}
+		if notFound := c.findPrometheus(ctx); notFound != nil {
+			return result, fmt.Errorf("%w.\nTried Prometheus instead, but %w", err, notFound)
+		}
 	}
-	return Result{Source: FromPrometheus}, c.measurePrometheus(ctx, containers)
+
+	containers = slices.Concat(containers, listIdle())
+	if !slices.ContainsFunc(containers, func(x *survey.Container) bool { return x.Limit > 0 }) {
+		return Result{}, nil
+	}
+	result = Result{Source: FromPrometheus}
+	if err := c.findPrometheus(ctx); err != nil {
+		return result, err
+	}
+	result.Store = c.Prometheus.String()
+	return result, c.measurePrometheus(ctx, containers)
 }
 
-func (c *Cluster) measurePrometheus(ctx context.Context, containers []*survey.Container) error {
-	api, err := c.connectPrometheus()
-	if err != nil {
-		return err
-	}
-	defer c.showProgress(func(time.Duration) string { return "Querying Prometheus" })()
-	now := time.Now()
-	cluster, err := api.CAdvisorMatchers(ctx, survey.PeriodsMetric, c.Prometheus.Cluster, now)
-	if err != nil {
-		return c.prometheusError(err)
-	}
-	return (&survey.Prometheus{Client: api, Cluster: cluster, Namespace: c.Namespace}).Measure(ctx, containers, now)
-}
-
-func (c *Cluster) measureKubelets(ctx context.Context, containers []*survey.Container, nodes int, quick bool) ([]survey.NodeError, error) {
+func (c *Cluster) measureKubelets(ctx context.Context, containers []*survey.Container, quick bool) (Result, error) {
+	nodes := len(survey.Nodes(containers))
 	if nodes > manyNodes {
 		fmt.Fprintf(c.Stderr, "Reading the kubelets of %d nodes twice, %d at a time, through the API server. Each response can be several megabytes long, "+
 			"so this may take minutes.\nTo read fewer nodes, press Ctrl-C and add --namespace or --selector, or use --from prometheus.\n", nodes, survey.Concurrency)
@@ -91,5 +95,11 @@ func (c *Cluster) measureKubelets(ctx context.Context, containers []*survey.Cont
 		}
 		return status
 	})()
-	return kubelets.Measure(ctx, containers)
+
+	failed, err := kubelets.Measure(ctx, containers)
+	result := Result{Nodes: nodes - len(failed), failed: failed}
+	if result.Nodes > 0 {
+		result.Source = FromKubelets
+	}
+	return result, err
 }
