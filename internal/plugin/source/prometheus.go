@@ -84,6 +84,9 @@ func (c *Cluster) prometheusError(err error) error {
 	if errors.Is(err, prometheus.ErrClusters) {
 		return fmt.Errorf("asking Prometheus at %s: %w: select one with --prometheus-cluster, or set the right label with --prometheus-cluster-label", c.Prometheus, err)
 	}
+	if failed, ok := errors.AsType[*url.Error](err); ok { // Its URL can contain a query of several kilobytes.
+		return fmt.Errorf("asking Prometheus at %s: %w", c.Prometheus, failed.Err)
+	}
 	return fmt.Errorf("at %s: %w", c.Prometheus, err)
 }
 
