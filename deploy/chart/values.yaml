@@ -189,7 +189,8 @@ operator:
   resources:
     requests: {cpu: 20m, memory: 48Mi}
     limits: {memory: 256Mi}
-  goMemLimit: 200MiB
+  # GOMEMLIMIT, such as 200MiB. If it is empty, the operator uses 80% of its container's memory limit.
+  goMemLimit: ""
   tolerations: []
   nodeSelector: {}
   affinity: {}

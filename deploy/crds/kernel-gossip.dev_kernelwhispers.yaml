@@ -988,6 +988,12 @@ spec:
                         what happens to the pods.
                       maxLength: 1024
                       type: string
+                    explanation:
+                      description: |-
+                        Explanation is the reason without the warnings and the sourceCommand. It is absent if the
+                        reason contains neither.
+                      maxLength: 1024
+                      type: string
                     keepRequest:
                       description: |-
                         KeepRequest is a cheaper way to set the same CPU limit in a Guaranteed pod. It is present if

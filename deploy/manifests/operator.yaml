@@ -55,7 +55,6 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - name: POD_UID
               valueFrom: {fieldRef: {fieldPath: metadata.uid}}
-            - {name: GOMEMLIMIT, value: "200MiB"}
           ports:
             - {name: http, containerPort: 8080}
             - {name: otlp, containerPort: 4317}

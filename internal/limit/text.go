@@ -26,3 +26,8 @@ func StartupSentence(startup, running float64) string {
 	}
 	return fmt.Sprintf("The container needs %s to start and %s once it runs.", Format(startup), Format(running))
 }
+
+// ResizedInPlace explains that only the running pods have a higher limit. The limits are in cores.
+func ResizedInPlace(pods, template float64) string {
+	return fmt.Sprintf("The pods were resized in place to %s, but the pod template still has %s. The next rollout restores that limit", Format(pods), Format(template))
+}

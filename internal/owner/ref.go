@@ -1,6 +1,10 @@
 package owner
 
-import "strings"
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"strings"
+)
 
 // Ref refers to a workload in a cluster. Kind is in lower case, as in kubectl's arguments, so that
 // two references to one workload are equal. The zero value refers to nothing.
@@ -29,3 +33,17 @@ func (r Ref) IsBatch() bool { return r.Kind == "job" || r.Kind == "cronjob" }
 
 // IsPod reports whether the reference is to a pod that has no template.
 func (r Ref) IsPod() bool { return r.Kind == "pod" || r.Kind == "staticpod" }
+
+// IndexLabel is a label of findings. A client that needs the findings of one workload lists those with
+// the workload's [Ref.IndexValue], and those without the label.
+const IndexLabel = "kernel-gossip.dev/workload-hash"
+
+// IndexValue returns the value of [IndexLabel], or "" if the workload's findings may also concern a
+// workload with another name. A pod's owner may be unknown, and a Rollout can run another template.
+func (r Ref) IndexValue() string {
+	if r.IsPod() || r.Kind == "rollout" {
+		return ""
+	}
+	sum := sha256.Sum256([]byte(r.Name))
+	return hex.EncodeToString(sum[:5])
+}

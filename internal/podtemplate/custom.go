@@ -3,14 +3,11 @@ package podtemplate
 import (
 	"context"
 	"strings"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
-	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 )
 
 // hasCustomOwner reports whether a custom resource controls a pod. The API group of every custom
@@ -24,23 +21,8 @@ func hasCustomOwner(p *corev1.Pod) bool {
 // workload, such as a StatefulSet of OpenKruise or a Job of Volcano. It returns false if the pods
 // can't be read.
 func (r *Reader) isCustom(ctx context.Context, id change.Workload) bool {
-	all, _ := cached(r, listKey{"custom workloads", id.Namespace}, func() (map[owner.Workload]bool, time.Duration, error) {
-		all := map[owner.Workload]bool{}
-		for next, first := "", true; first || next != ""; first = false {
-			var page corev1.PodList
-			if err := r.client.List(ctx, &page, client.InNamespace(id.Namespace), client.Limit(maxPods), client.Continue(next)); err != nil {
-				return nil, keepFailure(err), r.failed(ctx, "pods", id.Namespace, err)
-			}
-			for i := range page.Items {
-				if p := &page.Items[i]; hasCustomOwner(p) {
-					all[owner.Of(p)] = true
-				}
-			}
-			next = page.Continue
-		}
-		return all, keepLists, nil
-	})
-	return all[owner.Workload{Name: id.Name, Kind: id.Kind}]
+	_, pod := r.findRunning(ctx, id, "")
+	return pod.custom
 }
 
 // flaggerSource returns the name of the object that Flagger copies an object from. The copy's owner

@@ -39,6 +39,11 @@ type Workload struct {
 	Lacks   bool
 	Rollout rollout.Rollout
 	Drift   Drift
+	Running Running
+	// Limited has the names of all containers with a CPU limit, and "" for a pod-level limit.
+	Limited []string
+	// Deleted reports that the workload does not exist. The error is then ErrGone.
+	Deleted bool
 	// Custom reports that the workload is a custom resource whose template is unknown.
 	Custom bool
 
@@ -97,14 +102,15 @@ func apiVersion(kind string) string {
 // number is unknown. The result keeps ctx and reads nodes on demand, so use the result before ctx ends.
 func (r *Reader) Read(ctx context.Context, id change.Workload, container string, replicas int64) (Workload, error) {
 	if apiVersion(id.Kind) == "" {
-		return r.readCustom(ctx, id, replicas), nil
+		return r.readCustom(ctx, id, container, replicas), nil
 	}
 	w := Workload{Rollout: rollout.Rollout{Kind: id.Kind, Replicas: max(1, replicas)}}
 	u, err := r.get(ctx, id)
 	switch {
 	case apierrors.IsNotFound(err) && r.isCustom(ctx, id):
-		return r.readCustom(ctx, id, replicas), nil
+		return r.readCustom(ctx, id, container, replicas), nil
 	case apierrors.IsNotFound(err):
+		w.Deleted = true
 		return w, ErrGone
 	case meta.IsNoMatchError(err), apierrors.IsForbidden(err):
 		w.Unknown = r.failed(ctx, id.Kind+" "+id.Name, id.Namespace, err)
@@ -125,15 +131,26 @@ func (r *Reader) Read(ctx context.Context, id change.Workload, container string,
 			w.Manager = owner.Manager{Tool: owner.Controller, Kind: kind, Name: name} // a Rollout can take its template from another object
 		}
 		w.Unknown = cmp.Or(w.Unknown, errors.New("the workload has no readable pod template"))
+		w.Running, _ = r.findRunning(ctx, id, container)
 		return w, nil
 	}
+	selector := selectorOf(u, template)
+	pods, podsErr := r.podsOf(ctx, id, selector)
+	if podsErr == nil {
+		w.Running = r.readRunning(ctx, id, container, selector, pods)
+	}
+
+	w.Limited = summarizePod(&corev1.Pod{Spec: template.Spec}).limited()
+	if len(pods) > 0 { // A pod also has the limits that are set on admission.
+		w.Limited = summarizePod(&pods[0]).limited()
+	}
+
 	written := admission.ResourcesOf(&template.Spec, container)
 	if w.Lacks = written == nil || container == "" && written.Limits.Cpu().IsZero(); w.Lacks {
 		return w, nil
 	}
-	pods, podsErr := r.podsOf(ctx, id, selectorOf(u, template))
 	if len(pods) > 0 && hasCustomOwner(&pods[0]) { // the built-in object is a leftover of a migration
-		return r.readCustom(ctx, id, replicas), nil
+		return r.readCustom(ctx, id, container, replicas), nil
 	}
 	cluster, clusterErr := r.namespace(ctx, id.Namespace)
 	w.Unknown = cmp.Or(w.Unknown, clusterErr, podsErr)
@@ -147,15 +164,11 @@ func (r *Reader) Read(ctx context.Context, id change.Workload, container string,
 	return w, nil
 }
 
-// readCustom returns what the pods reveal about a workload whose object can't be read.
-func (r *Reader) readCustom(ctx context.Context, id change.Workload, replicas int64) Workload {
-	w := Workload{Rollout: rollout.Rollout{Kind: id.Kind, Replicas: max(1, replicas)}, Custom: true}
-	// The pods' labels may show which operator generated the workload. An error is ignored, because
-	// it only makes the advice less specific.
-	if pods, _ := r.podsOf(ctx, id, labels.Everything()); len(pods) > 0 {
-		w.Manager = owner.GeneratorOf(pods[0].Labels)
-	}
-	return w
+// readCustom returns what the pods reveal about a workload whose object can't be read. Their labels
+// may show which operator generated the workload.
+func (r *Reader) readCustom(ctx context.Context, id change.Workload, container string, replicas int64) Workload {
+	running, pod := r.findRunning(ctx, id, container)
+	return Workload{Rollout: rollout.Rollout{Kind: id.Kind, Replicas: max(1, replicas)}, Custom: true, Running: running, Limited: pod.limited(), Manager: pod.generator}
 }
 
 // ReadPod returns a container of a running pod as the target of an in-place resize. The error says what could

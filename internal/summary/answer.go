@@ -45,25 +45,26 @@ type Action struct {
 	Brief string
 }
 
-// ActionOf returns the text of a recommendation. The stored reason is complete, because kubectl
-// describe shows it, so ActionOf removes what the other fields repeat. It never interprets the reason.
+// ActionOf returns the text of a recommendation.
 func ActionOf(r v1alpha1.Recommendation) Action {
-	a := Action{Title: Title(r), Change: workload.Effect(r), Command: cmp.Or(r.Command, r.SourceCommand)}
-	a.Reason, a.InCheckout = strings.Replace(r.Reason, workload.SourceSentence(r), "", 1), a.Command != r.Command
+	a := Action{Title: Title(r), Reason: cmp.Or(r.Explanation, r.Reason), Change: workload.Effect(r), Command: cmp.Or(r.Command, r.SourceCommand)}
+	a.InCheckout = a.Command != r.Command
+	a.Brief = a.Reason
+	if r.Explanation == "" && r.Warnings != "" { // An earlier release stored no text without the warnings.
+		return a
+	}
+
 	for line := range strings.Lines(r.Warnings) {
-		line = strings.TrimSpace(line)
-		a.Reason = strings.Replace(a.Reason, line, "", 1)
-		for warning := range strings.SplitSeq(line, "Warning: ") { // The output has its own label.
+		for warning := range strings.SplitSeq(strings.TrimSpace(line), "Warning: ") { // The output has its own label.
 			if warning != "" {
 				a.Warnings = append(a.Warnings, capitalized(strings.TrimSpace(warning)))
 			}
 		}
 	}
-	a.Reason = strings.Join(strings.Fields(a.Reason), " ")
-	a.Brief = a.Reason
-	if d, ok := r.Decision(); ok && r.LimitKind != "" { // Earlier releases stored their warnings only in the reason.
+	if d, ok := r.Decision(); ok && r.LimitKind != "" { // The first releases stored their warnings only in the reason.
 		a.Brief = d.Caveat()
 	}
+
 	return a
 }
 
@@ -114,11 +115,17 @@ func (s *Summary) AnswerAboutLimit() Answer {
 		return a
 	}
 	causes := advice.PodLimitInsights(s.PodLimit)
-	if s.Advice() == nil && len(s.Insights) > 0 { // The last insight says why no limit is recommended.
-		causes = slices.Compact(append(causes, s.Insights[max(1, len(s.Insights)-1):]...))
+	switch {
+	case s.withheld != "":
+		causes = append(causes, s.withheld)
+	case s.Advice() == nil && len(s.Insights) > 0: // The insights describe the problem, and say why no limit is recommended.
+		a.Problem = nil
+		causes = slices.DeleteFunc(slices.Clone(s.Insights), delay.IsInsight)
 	}
 	for _, cause := range causes {
-		a.Problem = append(a.Problem, Sentence(cause))
+		if !slices.ContainsFunc(a.Problem, func(line string) bool { return strings.Contains(line, cause) }) {
+			a.Problem = append(a.Problem, Sentence(cause))
+		}
 	}
 	a.Effect = Sentence(s.effect())
 	preferred, follows := len(ranking.Preferred(s.Recommendations)), false

@@ -55,6 +55,9 @@ func (s *Summary) now() string {
 	if s.LimitCores == nil {
 		return ""
 	}
+	if s.IsResizedInPlace() {
+		return " (the template has " + limit.Format(*s.LimitCores) + ")"
+	}
 	return " (now " + limit.Format(*s.LimitCores) + ")"
 }
 

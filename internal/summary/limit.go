@@ -16,23 +16,17 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
-// decideLimit sets the fields about the CPU limit. They come from the workload's finding, unless a
-// pod's finding overrules it.
-func (s *Summary) decideLimit() {
+// takeLimit sets the fields about the CPU limit.
+func (s *Summary) takeLimit() {
 	if s.Workload != nil {
 		s.takeWorkload(s.Workload)
 	}
+
 	throttled := s.active(Throttling)
-	candidates := slices.DeleteFunc(slices.Concat(throttled, s.active(Restart)), func(k *v1alpha1.KernelWhisper) bool {
-		return TypeOf(k) == Restart && v1alpha1.ForCPULimit(k.Status.Recommendations) == nil || !s.isOverruledBy(k)
-	})
-	if len(candidates) > 0 {
-		best := slices.MinFunc(candidates, compareAdvice)
-		s.takePod(best, candidates)
-		if s.Workload == nil {
-			throttled = slices.DeleteFunc(throttled, func(k *v1alpha1.KernelWhisper) bool { return k == best }) // Insights describes this pod.
-		}
+	if taken := s.fallBackToPods(); s.Workload == nil {
+		throttled = slices.DeleteFunc(throttled, func(k *v1alpha1.KernelWhisper) bool { return k == taken }) // Insights describes this pod.
 	}
+
 	for _, k := range throttled {
 		s.Whispers = append(s.Whispers, describePod(k))
 	}
@@ -45,52 +39,6 @@ func (s *Summary) decideLimit() {
 			s.Trend = ranking.Trend(s.ThrottlePercentage, own)
 		}
 	}
-}
-
-// isOverruledBy reports whether a pod's active finding says more about the current limit than the
-// workload's finding.
-func (s *Summary) isOverruledBy(k *v1alpha1.KernelWhisper) bool {
-	w, cores := s.Workload, limitOf(k)
-	switch {
-	case w == nil:
-		return true
-	case k.Spec.Unverified != w.Spec.Unverified:
-		return w.Spec.Unverified
-	case k.Spec.Severity == advice.Info:
-		return false
-	case s.LimitCores == nil || !event.SameLimit(*s.LimitCores, cores):
-		// During a rollout, pods still run with an earlier limit.
-		earlier := slices.ContainsFunc(s.Changes, func(c v1alpha1.WorkloadChange) bool { return event.SameLimit(c.FromCores, cores) })
-		return s.resolved && cores > 0 && !earlier && began(k.Status.FindingStatus).After(began(w.Status.FindingStatus))
-	case s.resolved:
-		return TypeOf(k) == Restart || began(k.Status.FindingStatus).After(began(w.Status.FindingStatus))
-	}
-	// Never advise a lower limit while the current limit harms a pod.
-	undecided := s.SetTo == "" && w.Spec.Evidence.NeededCPULimitCores == nil && w.Spec.Evidence.NextCPULimitCores == nil
-	return w.Spec.Finding == v1alpha1.LimitTooHigh || undecided && recommended(k) > 0
-}
-
-// compareAdvice orders the findings of pods by how well their advice suits all replicas, best first.
-func compareAdvice(a, b *v1alpha1.KernelWhisper) int {
-	first := func(applies func(*v1alpha1.KernelWhisper) bool) int {
-		switch {
-		case applies(a) == applies(b):
-			return 0
-		case applies(a):
-			return -1
-		}
-		return 1
-	}
-	return cmp.Or(
-		first(func(k *v1alpha1.KernelWhisper) bool { return !k.Spec.Unverified }),
-		cmp.Compare(limitOf(b), limitOf(a)), // A higher limit is the result of earlier advice.
-		cmp.Compare(recommended(b), recommended(a)),
-		first(func(k *v1alpha1.KernelWhisper) bool { return k.Spec.ContainerName == advice.LimitOwner(k) }),
-		first(func(k *v1alpha1.KernelWhisper) bool {
-			r := v1alpha1.ForCPULimit(k.Status.Recommendations)
-			return r != nil && r.Command != ""
-		}),
-	)
 }
 
 // limitOf returns the CPU limit with which a pod ran, in cores. It returns 0 if that is unknown.
@@ -123,6 +71,17 @@ func (s *Summary) takeWorkload(w *v1alpha1.WorkloadWhisper) {
 	} else {
 		s.Insights, s.Patch, s.severity = w.Spec.Insights, w.Status.Patch, w.Spec.Severity
 		s.takeAdvice(string(w.Spec.Finding), w.Status.FindingStatus)
+		s.withheld = w.Status.Withheld
+		if w.Spec.DetectedAt != nil {
+			s.Since = &w.Spec.DetectedAt.Time
+		}
+	}
+
+	if s.IsResizedInPlace() {
+		s.LimitCores = w.Status.TemplateLimitCores
+		s.ThrottlePercentage = nil
+		s.DelayLowerBoundSeconds = nil
+		return
 	}
 	if len(s.Changes) == 0 {
 		return
@@ -167,27 +126,6 @@ func (s *Summary) TakeEvidence(e v1alpha1.WorkloadEvidence) {
 	}
 }
 
-// takePod replaces the values about the CPU limit with those of a pod's finding. A restart has no
-// share of throttled periods, so the measurements then come from another finding at the same limit.
-func (s *Summary) takePod(best *v1alpha1.KernelWhisper, all []*v1alpha1.KernelWhisper) {
-	measured := best
-	if i := slices.IndexFunc(all, func(k *v1alpha1.KernelWhisper) bool { return event.SameLimit(limitOf(k), limitOf(best)) }); i >= 0 && TypeOf(best) == Restart {
-		measured = all[i]
-	}
-	e := &measured.Spec.Evidence
-	s.resolved, s.Unverified, s.severity, s.Patch, s.Insights = false, best.Spec.Unverified, best.Spec.Severity, "", measured.Spec.Insights
-	s.ThrottlePercentage, s.window, s.RequestCores = e.ThrottlePercentage, e.PeriodSeconds, cmp.Or(e.CPURequestCores, s.RequestCores)
-	s.NeededLimitCores, s.Step, s.NeedlessCores, s.LimitCores, s.Curve = e.RecommendedCPULimitCores, e.RecommendedIsStep, nil, nil, nil
-	if cores := limitOf(best); cores > 0 {
-		s.LimitCores = &cores
-	}
-	for _, p := range e.WhatIf {
-		s.Curve = append(s.Curve, v1alpha1.CurvePoint{LimitCores: p.LimitCores, ThrottlePercentage: 100 * p.ThrottleRatio})
-	}
-	s.Curve = v1alpha1.WithPresent(s.Curve, s.ThrottlePercentage, s.LimitCores)
-	s.takeAdvice(PodsThrottled, best.Status.FindingStatus)
-}
-
 func (s *Summary) takeAdvice(finding string, st v1alpha1.FindingStatus) {
 	s.Finding, s.Recommendations = finding, st.Recommendations
 	s.SetTo = cmp.Or(s.Advice(), &v1alpha1.Recommendation{}).SuggestedValue
@@ -211,7 +149,7 @@ func (s *Summary) addPod(k *v1alpha1.KernelWhisper) {
 	if s.Container != k.Spec.ContainerName || e.PodLimit != nil {
 		s.PodLimit = cmp.Or(s.PodLimit, &v1alpha1.PodLimit{})
 	}
-	if k.Status.Phase == v1alpha1.Resolved || s.resolved {
+	if k.Status.Phase == v1alpha1.Resolved || s.resolved || s.IsResizedInPlace() {
 		return
 	}
 	if cores := limitOf(k); cores > 0 && s.LimitCores == nil && s.Workload == nil {

@@ -48,7 +48,7 @@ func Of(w *ranking.Workload) (all []*Summary) {
 		s.PodFindings = append(s.PodFindings, k)
 	}
 	for _, s := range all {
-		s.decideLimit()
+		s.takeLimit()
 		s.listProblems()
 	}
 	slices.SortFunc(all, Compare)

@@ -3,13 +3,17 @@ package summary
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/ranking"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
@@ -140,7 +144,7 @@ func (s *Summary) listProblems() {
 	for _, k := range s.active(Restart) {
 		s.Restarts = append(s.Restarts, s.describeRestart(k))
 	}
-	if restart := s.Problem(Restart); s.Finding != "" && (s.ThrottlePercentage != nil || restart == nil || !restart.ByLimit) {
+	if restart := s.Problem(Restart); s.Finding != "" && (s.ThrottlePercentage != nil || s.IsResizedInPlace() || restart == nil || !restart.ByLimit) {
 		p := Problem{Type: Throttling, Severity: s.severity, Pods: countPods(s.active(Throttling)), Since: s.Since, Unverified: s.Unverified, ByLimit: true}
 		if s.Finding == string(v1alpha1.LimitTooHigh) {
 			p.Type = LimitTooHigh
@@ -193,8 +197,8 @@ func (s *Summary) describeThrottling(p Problem) string {
 	switch {
 	case p.Type == LimitTooHigh:
 		return "The CPU limit is much higher than the container needs"
-	case s.ThrottlePercentage == nil && len(s.Insights) > 0 && s.Finding != PodsThrottled: // a crash loop whose pods are gone
-		return s.Insights[0]
+	case s.ThrottlePercentage == nil && s.Finding != PodsThrottled && len(s.Insights) > 0: // a crash loop, an alert without numbers, or resized pods
+		return strings.Join(s.Insights, ". ")
 	case s.ThrottlePercentage == nil:
 		return "The CPU limit throttled the container"
 	}
@@ -233,4 +237,27 @@ func Percent(value float64) string {
 		return fmt.Sprintf("%.1f%%", value)
 	}
 	return fmt.Sprintf("%.0f%%", value)
+}
+
+// Unsummarized describes the active findings of a workload that summaries leave out, such as those
+// about the network. It returns one line for each type of finding, and for each alert.
+func Unsummarized(of owner.Ref, pods []*v1alpha1.KernelWhisper) (lines []string) {
+	byType := map[string][]*v1alpha1.KernelWhisper{}
+	for _, k := range pods {
+		if k.Ref() == of && k.Status.Phase == v1alpha1.Active && TypeOf(k) == "" {
+			name := cmp.Or(k.Spec.AlertName, string(k.Spec.SignalType))
+			byType[name] = append(byType[name], k)
+		}
+	}
+
+	for _, name := range slices.Sorted(maps.Keys(byType)) {
+		worst := slices.MaxFunc(byType[name], func(a, b *v1alpha1.KernelWhisper) int { return cmp.Compare(ranking.Harm(a), ranking.Harm(b)) })
+		line := Sentence(Headline(worst))
+		if n := countPods(byType[name]); n > 1 {
+			line += fmt.Sprintf(" %d pods are affected.", n)
+		}
+		lines = append(lines, Marked(worst.Spec.Unverified, line+" See finding "+worst.Name+"."))
+	}
+
+	return lines
 }

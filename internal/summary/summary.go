@@ -87,6 +87,7 @@ type Summary struct {
 	resolved bool     // the values come from a finding that has been resolved
 	window   *float64 // the seconds in which ThrottlePercentage was measured
 	severity v1alpha1.Severity
+	withheld string // why the workload's finding recommends no limit
 }
 
 // Ref returns the workload's name for kubectl, such as deployment/web.
@@ -109,10 +110,16 @@ func (s *Summary) Concerns(container string) bool {
 // Advice returns the recommendation for the CPU limit, or nil.
 func (s *Summary) Advice() *v1alpha1.Recommendation { return v1alpha1.ForCPULimit(s.Recommendations) }
 
+// IsResizedInPlace reports whether the running pods have a sufficient limit, and only the pod template
+// remains to be changed. LimitCores is then the template's limit.
+func (s *Summary) IsResizedInPlace() bool {
+	return s.Workload != nil && s.Workload.Status.Reason() == v1alpha1.ReasonResizedInPlace
+}
+
 // DescribesLimit reports whether the summary's values are about the current CPU limit.
 func (s *Summary) DescribesLimit() bool {
-	if s.resolved {
-		return len(s.Changes) > 0 // The operator tracks the limit and its effect.
+	if s.resolved { // The operator measures the effect of a change only if it has Prometheus.
+		return len(s.Changes) > 0 && s.ThrottlePercentage != nil
 	}
 	return s.Finding != "" || s.ThrottlePercentage != nil
 }

@@ -138,10 +138,19 @@ func TestFewerThreadsComeBeforeALargeLimit(t *testing.T) {
 
 func TestAnActionHasEachFactOnce(t *testing.T) {
 	a := ActionOf(v1alpha1.Recommendation{
-		Reason:   "It is enough. Helm manages it. In a checkout of the source, `kubectl gossip fix a.b PATH` finds the value and prints the diff. Warning: it is down. Warning: it waits.",
-		Warnings: "Helm manages it.\nWarning: it is down. Warning: it waits.", SourceCommand: "kubectl gossip fix a.b PATH",
+		Reason:      "It is enough. Helm manages it. In a checkout of the source, `kubectl gossip fix a.b PATH` finds the value and prints the diff. Warning: it is down. Warning: it waits.",
+		Explanation: "It is enough.",
+		Warnings:    "Helm manages it.\nWarning: it is down. Warning: it waits.", SourceCommand: "kubectl gossip fix a.b PATH",
 	})
 	assert.Equal(t, "It is enough.", a.Reason)
 	assert.Equal(t, []string{"Helm manages it.", "It is down.", "It waits."}, a.Warnings)
 	assert.Equal(t, "kubectl gossip fix a.b PATH", a.Command)
+}
+
+func TestAnEarlierReleasesWarningsAreNeverCut(t *testing.T) {
+	a := ActionOf(v1alpha1.Recommendation{
+		Action: "increase_cpu_limits", SuggestedValue: "1100m", LimitKind: "Enough", Reason: "It is enough. Warning: it is down.", Warnings: "Warning: it is down.",
+	})
+	assert.Equal(t, "It is enough. Warning: it is down.", a.Brief)
+	assert.Empty(t, a.Warnings, "the reason has them")
 }

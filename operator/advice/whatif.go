@@ -23,16 +23,17 @@ func (f *Finding) raise(d decision) Recommendation {
 	if d.Millicores > 0 && d.origin != fromReplicas {
 		r.Reason = change.Explain(r.Reason, startupSentence(e))
 	}
-	if d.Millicores > 0 && fillsNode(e, d.Cores()) {
-		const why = "There is no command, because a Guaranteed pod would then request all CPUs of its node. Use a larger node, fewer threads, or a request below the limit."
-		r.Reason = change.Explain(r.Reason, why)
-		r.Warn(why)
-	}
 	if e.PodLimit != nil {
 		r.Reason = change.Explain(r.Reason, sharedLimit)
 	}
 	if d.rounded {
 		r.Reason = change.Explain(r.Reason, change.WholeCPUsNote)
+	}
+	if d.Millicores > 0 && fillsNode(e, d.Cores()) {
+		const why = "There is no command, because a Guaranteed pod would then request all CPUs of its node. Use a larger node, fewer threads, or a request below the limit."
+		r.Explanation = r.Reason
+		r.Reason = change.Explain(r.Reason, why)
+		r.Warn(why)
 	}
 	return r
 }

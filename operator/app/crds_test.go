@@ -77,7 +77,8 @@ func fields(path string, s schema) [][]string {
 			kind += ", required"
 		}
 		rows = append(rows, []string{"`" + path + name + "`", kind, text(field.Description)})
-		if name != "conditions" { // Kubernetes documents the fields of a condition.
+		// Kubernetes documents the fields of a condition, and the evidence is listed under spec.
+		if name != "conditions" && path+name != "status.observations.evidence" {
 			rows = append(rows, fields(path+name+".", inner)...)
 		}
 	}

@@ -1,8 +1,8 @@
 package controller
 
 import (
+	"cmp"
 	"context"
-	"fmt"
 	"log/slog"
 	"maps"
 	"sync"
@@ -12,10 +12,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/operator/intake"
 )
 
-// budgetKinds maps each workload kind that can have a budget to its API version.
+// budgetKinds maps each workload kind whose annotation the operator reads to its API version.
+// All other kinds have the budget of their namespace.
 func budgetKinds() map[string]string {
 	return map[string]string{
 		"Deployment": "apps/v1", "StatefulSet": "apps/v1", "DaemonSet": "apps/v1", "CronJob": "batch/v1", "Job": "batch/v1", "Rollout": "argoproj.io/v1alpha1",
@@ -33,14 +35,19 @@ type BatchFilter struct {
 	Logger *slog.Logger
 	Now    func() time.Time
 
-	mu    sync.Mutex
-	known map[workloadName]knownBudget
+	mu     sync.Mutex
+	known  map[objectName]knownBudget
+	pruned time.Time
 }
 
-type workloadName struct{ namespace, kind, name string }
+// keepBudget is how long the annotation of an object is cached.
+const keepBudget = time.Minute
+
+// objectName identifies a workload, or a namespace if the kind is empty.
+type objectName struct{ namespace, kind, name string }
 
 type knownBudget struct {
-	off    bool
+	budget string // empty without a valid annotation
 	readAt time.Time
 }
 
@@ -52,55 +59,66 @@ func (f *BatchFilter) Accept(ctx context.Context, s event.Signal) error {
 	return f.Next.Accept(ctx, s)
 }
 
-// IsOff reports whether a workload's budget is BudgetOff.
+// IsOff reports whether a workload's budget is BudgetOff. The budget falls back to the namespace's
+// budget, and then to the default.
 func (f *BatchFilter) IsOff(ctx context.Context, namespace, kind, name string) bool {
-	return budgetKinds()[kind] != "" && f.isOff(ctx, workloadName{namespace, kind, name})
-}
-
-func (f *BatchFilter) isOff(ctx context.Context, w workloadName) bool {
-	now := f.Now()
-	expired := func(_ workloadName, b knownBudget) bool { return now.Sub(b.readAt) >= budgetsEvery }
-	f.mu.Lock()
-	last, ok := f.known[w]
-	f.mu.Unlock()
-	if ok && !expired(w, last) {
-		return last.off
-	}
-	off := last.off
-	if budget, err := f.read(ctx, w); err != nil {
-		f.Logger.WarnContext(ctx, "Failed to read a workload's throttle budget", "namespace", w.namespace, "kind", w.kind, "workload", w.name, "err", err)
-	} else {
-		off = budget == BudgetOff
-	}
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if f.known == nil {
-		f.known = map[workloadName]knownBudget{}
-	}
-	maps.DeleteFunc(f.known, expired)
-	f.known[w] = knownBudget{off, now}
-	return off
-}
-
-// read returns the workload's budget. It falls back to the namespace's budget, and then to the
-// default.
-func (f *BatchFilter) read(ctx context.Context, w workloadName) (string, error) {
-	object := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: budgetKinds()[w.kind], Kind: w.kind}}
-	if err := f.API.Get(ctx, client.ObjectKey{Namespace: w.namespace, Name: w.name}, object); client.IgnoreNotFound(err) != nil {
-		return "", fmt.Errorf("reading the workload: %w", err)
-	}
-	if budget, err := ParseBudget(object.Annotations[BudgetAnnotation]); err == nil {
-		return budget, nil
-	}
-	// Use List, because the operator's RBAC rules allow listing namespaces, but not getting them.
-	namespaces := &metav1.PartialObjectMetadataList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "NamespaceList"}}
-	if err := f.API.List(ctx, namespaces, client.MatchingFields{"metadata.name": w.namespace}); err != nil {
-		return "", fmt.Errorf("reading the namespace: %w", err)
-	}
-	for _, namespace := range namespaces.Items {
-		if budget, err := ParseBudget(namespace.Annotations[BudgetAnnotation]); err == nil {
-			return budget, nil
+	kind = owner.CanonicalKind(kind)
+	if budgetKinds()[kind] != "" {
+		if own := f.budgetOf(ctx, objectName{namespace, kind, name}); own != "" {
+			return own == BudgetOff
 		}
 	}
-	return f.Budget, nil
+	return cmp.Or(f.budgetOf(ctx, objectName{namespace: namespace}), f.Budget) == BudgetOff
+}
+
+// budgetOf returns the budget in an object's annotation, or "". After an error, the last result stays.
+func (f *BatchFilter) budgetOf(ctx context.Context, o objectName) string {
+	now := f.Now()
+	f.mu.Lock()
+	last := f.known[o]
+	f.mu.Unlock()
+	if now.Sub(last.readAt) < keepBudget {
+		return last.budget
+	}
+
+	text, err := f.readAnnotation(ctx, o)
+	budget, _ := ParseBudget(text) // The leader warns about invalid annotations.
+	if err != nil {
+		f.Logger.WarnContext(ctx, "Failed to read a throttle budget", "namespace", o.namespace, "kind", o.kind, "workload", o.name, "err", err)
+		budget = last.budget
+	}
+	f.remember(o, knownBudget{budget, now})
+
+	return budget
+}
+
+func (f *BatchFilter) remember(o objectName, b knownBudget) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+
+	if f.known == nil {
+		f.known = map[objectName]knownBudget{}
+	}
+	if b.readAt.Sub(f.pruned) >= keepBudget {
+		maps.DeleteFunc(f.known, func(_ objectName, old knownBudget) bool { return b.readAt.Sub(old.readAt) > 2*budgetsEvery })
+		f.pruned = b.readAt
+	}
+	f.known[o] = b
+}
+
+func (f *BatchFilter) readAnnotation(ctx context.Context, o objectName) (string, error) {
+	if o.kind != "" {
+		object := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: budgetKinds()[o.kind], Kind: o.kind}}
+		err := f.API.Get(ctx, client.ObjectKey{Namespace: o.namespace, Name: o.name}, object)
+		return object.Annotations[BudgetAnnotation], client.IgnoreNotFound(err)
+	}
+
+	// Use List, because the operator's RBAC rules allow listing namespaces, but not getting them.
+	namespaces := &metav1.PartialObjectMetadataList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "NamespaceList"}}
+	err := f.API.List(ctx, namespaces, client.MatchingFields{"metadata.name": o.namespace})
+	if err != nil || len(namespaces.Items) == 0 {
+		return "", err
+	}
+
+	return namespaces.Items[0].Annotations[BudgetAnnotation], nil
 }

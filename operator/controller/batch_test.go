@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"testing"
@@ -55,6 +56,9 @@ func TestBudgetOffEndsThePodsThrottlingFindings(t *testing.T) {
 			}
 			assert.Equal(t, c.ends, ends(event.TypeCPUThrottle))
 			assert.False(t, ends(event.TypeContainerRestart))
+			for _, kind := range []string{"Pod", "Workflow", "ReplicaSet"} {
+				assert.Equal(t, cmp.Or(c.namespace, c.cluster) == "off", f.IsOff(t.Context(), "shop", kind, "zip"), kind)
+			}
 
 			job.Annotations = budget("1%")
 			require.NoError(t, api.Update(t.Context(), job))

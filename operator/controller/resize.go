@@ -21,8 +21,8 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
+	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
 	"github.com/kernel-gossip/kernel-gossip/operator/resize"
-	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
 // resize manages the CPU limit of the finding's container if the pod opts in. It returns when to
@@ -139,16 +139,15 @@ func (r *reconciler) input(ctx context.Context, w *v1alpha1.KernelWhisper, pod *
 // replicas get the same limit. It does nothing if the pod's limit is already that high.
 func (r *reconciler) workload(ctx context.Context, w *v1alpha1.KernelWhisper, pod *corev1.Pod, in *resize.Input) error {
 	list := &v1alpha1.WorkloadWhisperList{}
-	if err := r.client.List(ctx, list, client.InNamespace(w.Namespace)); err != nil {
+	if err := r.client.List(ctx, list, client.InNamespace(w.Namespace), client.UnsafeDisableDeepCopy); err != nil {
 		return fmt.Errorf("listing WorkloadWhispers of %s: %w", w.Namespace, err)
 	}
 	for i := range list.Items {
 		x := &list.Items[i]
-		if x.Spec.ContainerName != w.Spec.ContainerName || x.Status.Phase != v1alpha1.Active || x.Status.Reporter == "" || !ownedBy(pod, x) || w.Spec.Evidence.ThrottlePercentage == nil {
+		if x.Spec.ContainerName != w.Spec.ContainerName || !ownedBy(pod, x) || w.Spec.Evidence.ThrottlePercentage == nil {
 			continue
 		}
-		// A finding that only repeats the pods' findings is no surer than they are.
-		if d, ok := x.Status.Decision(); ok && x.Spec.Finding != v1alpha1.LimitTooHigh && !workload.IsFromPods(x) && in.Container != nil && d.Millicores > in.Container.Milli {
+		if d, ok := verdict.LimitForResizing(x); ok && in.Container != nil && d.Millicores > in.Container.Milli {
 			in.Modelled, in.Sure, in.Target = true, true, d.Millicores
 			in.Ratio = *w.Spec.Evidence.ThrottlePercentage / 100
 		}

@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -18,8 +19,7 @@ const (
 	// BudgetAnnotation sets the share of throttled periods that a workload accepts, such as "0.1%"
 	// or "off". The annotation can be on the workload or on its namespace.
 	BudgetAnnotation = "kernel-gossip.dev/throttle-budget"
-	// unset is the budget that the recording rules assume by default, so the operator does not
-	// export this budget as a metric.
+	// unset is the budget that the recording rules assume by default.
 	unset = "0.01"
 
 	budgetsEvery = 5 * time.Minute
@@ -42,7 +42,7 @@ func newBudgets(o Options, api client.Reader) *budgets {
 	return &budgets{Options: o, api: api, warned: map[annotated]time.Time{}}
 }
 
-// annotated is an object and the text of its annotation.
+// annotated is an object and a warning about its annotation.
 type annotated struct {
 	object corev1.ObjectReference
 	text   string
@@ -51,6 +51,7 @@ type annotated struct {
 // Start implements manager.Runnable. Only the leader runs it.
 func (b *budgets) Start(ctx context.Context) error {
 	defer b.Metrics.Budgets.Reset()
+	defer b.Metrics.NamespaceBudgets.Reset()
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
 		if err := b.read(ctx); err != nil && ctx.Err() == nil {
 			b.Logger.WarnContext(ctx, "Failed to read throttle budgets; keeping the previous budgets", "err", err)
@@ -62,20 +63,30 @@ func (b *budgets) Start(ctx context.Context) error {
 // of returns the budget in an object's annotation. If the annotation is missing or invalid, it
 // returns the last argument, which is the fallback.
 func (b *budgets) of(ctx context.Context, version, kind string, m *metav1.ObjectMeta, otherwise string) string {
+	object := corev1.ObjectReference{APIVersion: version, Kind: kind, Namespace: m.Namespace, Name: m.Name, UID: m.UID}
 	text, ok := m.Annotations[BudgetAnnotation]
 	if !ok {
+		b.warn(ctx, object, b.findMisplaced(ctx, object, m))
 		return otherwise
 	}
+
 	budget, warning, err := InterpretBudget(text)
 	if err != nil {
-		budget, warning = otherwise, "the annotation is ignored because "+err.Error()
+		budget = otherwise
+		warning = "the annotation is ignored because " + err.Error()
 	}
-	key := annotated{corev1.ObjectReference{APIVersion: version, Kind: kind, Namespace: m.Namespace, Name: m.Name, UID: m.UID}, text}
+	b.warn(ctx, object, warning)
+
+	return budget
+}
+
+// warn does nothing if the warning is empty or was given recently.
+func (b *budgets) warn(ctx context.Context, object corev1.ObjectReference, warning string) {
+	key := annotated{object, warning}
 	if _, recently := b.warned[key]; warning != "" && !recently {
 		b.warned[key] = time.Now()
-		b.Recorder.BadAnnotation(ctx, key.object, BudgetAnnotation, warning)
+		b.Recorder.BadAnnotation(ctx, object, BudgetAnnotation, warning)
 	}
-	return budget
 }
 
 func (b *budgets) read(ctx context.Context) error {
@@ -88,12 +99,23 @@ func (b *budgets) read(ctx context.Context) error {
 	var all []workload
 	for kind, version := range budgetKinds() {
 		err := b.each(ctx, version, kind, func(m *metav1.ObjectMeta) {
-			if budget := b.of(ctx, version, kind, m, namespaces[m.Namespace]); budget != unset && budget != "" {
+			inherited := cmp.Or(namespaces[m.Namespace], unset)
+			budget := b.of(ctx, version, kind, m, inherited)
+			// The rules of earlier releases don't read the namespace's series. Jobs are too many to repeat it.
+			repeatsNamespace := budget != unset && kind != "Job"
+			if budget != inherited || repeatsNamespace {
 				all = append(all, workload{m.Namespace, m.Name, kind, budget})
 			}
 		})
 		if err != nil && !meta.IsNoMatchError(err) && !apierrors.IsNotFound(err) {
 			return err
+		}
+	}
+
+	b.Metrics.NamespaceBudgets.Reset()
+	for name, budget := range namespaces {
+		if budget != unset && budget != "" {
+			b.Metrics.NamespaceBudgets.WithLabelValues(name, budget).Set(1)
 		}
 	}
 	b.Metrics.Budgets.Reset()

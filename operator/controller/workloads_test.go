@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/tools/events"
@@ -17,6 +18,7 @@ import (
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 	"github.com/kernel-gossip/kernel-gossip/operator/notify"
+	"github.com/kernel-gossip/kernel-gossip/operator/store"
 )
 
 func TestInterpretBudget(t *testing.T) {
@@ -48,7 +50,7 @@ func TestBudgetsAreExported(t *testing.T) {
 	budget := func(text string) map[string]string { return map[string]string{BudgetAnnotation: text} }
 	b := newBed(t, interceptor.Funcs{}, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "shop", Annotations: budget("5%")}},
 		deployment("web", budget("0.1%")), deployment("batch", nil), deployment("plain", budget("1%")), deployment("typo", budget("some")),
-		deployment("cron", budget("off")))
+		deployment("cron", budget("off")), &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "build"}})
 	recorded := events.NewFakeRecorder(10)
 	b.Recorder = notify.New(slog.New(slog.DiscardHandler), recorded)
 	reader := newBudgets(b.Options, b.api)
@@ -57,21 +59,31 @@ func TestBudgetsAreExported(t *testing.T) {
 	}
 	require.Len(t, recorded.Events, 1)
 	assert.Contains(t, <-recorded.Events, `Warning InvalidAnnotation kernel-gossip.dev/throttle-budget: the annotation is ignored because "some" is not a share`)
-	for labels, want := range map[[2]string]float64{{"web", "0.001"}: 1, {"batch", "0.05"}: 1, {"typo", "0.05"}: 1, {"cron", "off"}: 1} {
+	for labels, want := range map[[2]string]float64{{"web", "0.001"}: 1, {"batch", "0.05"}: 1, {"typo", "0.05"}: 1, {"cron", "off"}: 1, {"plain", "0.01"}: 1} {
 		assert.Equal(t, want, testutil.ToFloat64(b.Metrics.Budgets.WithLabelValues("shop", labels[0], "Deployment", labels[1])), labels)
 	}
-	assert.Equal(t, 4, testutil.CollectAndCount(b.Metrics.Budgets))
+	assert.Equal(t, 5, testutil.CollectAndCount(b.Metrics.Budgets), "a Job that inherits its budget has no series")
+	assert.Equal(t, 1.0, testutil.ToFloat64(b.Metrics.NamespaceBudgets.WithLabelValues("shop", "0.05")))
 }
 
 func TestWorkloadsEndAndExpire(t *testing.T) {
 	w := &v1alpha1.WorkloadWhisper{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "deployment.web.app"}}
+	w.Spec = v1alpha1.WorkloadWhisperSpec{WorkloadKind: "Deployment", WorkloadName: "web", ContainerName: "app"}
 	w.Status.Phase, w.Status.LastSeen = v1alpha1.Active, at(-time.Hour)
-	b := newBed(t, interceptor.Funcs{}, w)
+	b := newBed(t, interceptor.Funcs{}, w, &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web"}})
 	b.Retention = finding.Retention{TTL: 24 * time.Hour, AlertSilence: 2 * time.Hour}
-	assert.Equal(t, time.Hour+time.Millisecond, b.look(w), "when the alert is to be repeated")
-	b.now = at(time.Hour).UTC
-	b.look(w)
-	require.True(t, b.exists(w))
+	b.Store = store.NewKubernetes(t.Context(), b.client, store.Options{Now: func() time.Time { return b.now() }})
+	b.Store.UseCache(b.client)
+	checkAt := func(d time.Duration) time.Duration {
+		b.now = at(d).UTC
+		result, err := containers{b.Options}.Reconcile(t.Context(), finding.ContainerIn(w))
+		require.NoError(t, err)
+		require.True(t, b.exists(w))
+		return result.RequeueAfter
+	}
+
+	assert.Equal(t, time.Minute+time.Second, checkAt(59*time.Minute), "when the alert is to be repeated")
+	checkAt(time.Hour)
 	assert.Equal(t, v1alpha1.Resolved, w.Status.Phase)
 	b.now = at(26 * time.Hour).UTC
 	b.look(w)

@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -63,8 +64,8 @@ func CheckResizeCommand(w *v1alpha1.KernelWhisper, pod *corev1.Pod, target chang
 	}
 	how, warning := restarts(pod, w.Spec.ContainerName)
 	if r.Effect == "" { // An effect shows that an earlier check has already added the notes.
-		r.Reason = change.Explain(r.Reason, append(plan.Notes, warning)...)
-		r.Warn(warning)
+		r.Reason = change.Explain(r.Reason, plan.Notes...)
+		addWarning(r, warning)
 	}
 	r.Command, r.Effect = plan.ResizeCommand(pod.Namespace, pod.Name), plan.Summary+" "+how+" Other pods and the pod template stay unchanged."
 }
@@ -115,8 +116,18 @@ func RestartsOnResize(c *corev1.Container) bool {
 }
 
 func withhold(r *v1alpha1.Recommendation, why string) {
-	r.Reason, r.Command, r.Effect = change.Explain(r.Reason, why), "", ""
-	r.Warn(why)
+	r.Command = ""
+	r.Effect = ""
+	addWarning(r, why)
+}
+
+func addWarning(r *v1alpha1.Recommendation, warning string) {
+	if warning == "" {
+		return
+	}
+	r.Explanation = cmp.Or(r.Explanation, r.Reason)
+	r.Reason = change.Explain(r.Reason, warning)
+	r.Warn(warning)
 }
 
 // KeepMemoryRequest removes a recommendation that would lower the container's memory request,

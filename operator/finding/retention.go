@@ -8,6 +8,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
@@ -71,8 +72,8 @@ func (r Retention) SilentAt(o client.Object) time.Time {
 			}
 		}
 	case *v1alpha1.WorkloadWhisper:
-		if r.AlertSilence > 0 && w.Status.Phase == v1alpha1.Active && w.Status.LastSeen != nil && !workload.IsFromPods(w) && (!r.Polled || !workload.IsMeasured(w)) {
-			first = w.Status.LastSeen.Add(r.AlertSilence)
+		if basis, active := verdict.Basis(w); active {
+			first = verdict.Config{Polled: r.Polled, AlertSilence: r.AlertSilence}.SilentAt(basis)
 		}
 	}
 	return first
@@ -85,7 +86,9 @@ func (r Retention) EndSilent(o client.Object, now time.Time) bool {
 		return false
 	}
 	if l, ok := o.(*v1alpha1.WorkloadWhisper); ok {
-		l.Status.SetPhase(v1alpha1.Resolved, v1alpha1.ReasonSilent, "Alertmanager has not repeated it", now)
+		in := verdict.Input{Config: verdict.Config{Polled: r.Polled, AlertSilence: r.AlertSilence}, Previous: l, Now: now}
+		next, _ := workload.Next(in, workload.Template{}, workload.Report{Kind: l.Spec.WorkloadKind, Firing: true})
+		*l = *next
 		return true
 	}
 	w, message := o.(*v1alpha1.KernelWhisper), ""

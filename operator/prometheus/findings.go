@@ -3,6 +3,7 @@ package prometheus
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"math"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
@@ -17,7 +19,7 @@ import (
 // does not prove that the workload's problem has ended.
 const absent v1alpha1.Finding = "absent"
 
-// difference records that the measurements show a different finding than the WorkloadWhisper does,
+// difference records that the measurements show a different finding than the last report does,
 // and when that began. An empty finding means that the measurements show no problem.
 type difference struct {
 	finding v1alpha1.Finding
@@ -33,8 +35,20 @@ type idleState struct {
 	recommended float64
 }
 
-func (m *measurements) idleState(v verdict) idleState {
+func (m *measurements) idleState(v reading) idleState {
 	return idleState{m.LastRunAt.Unix(), v.found, value(m.NeededCPULimitCores)}
+}
+
+// lastReport returns the problem that the poller last reported about a container, or nil. The poller
+// ignores the other sources, and whether the finding is active. w may be nil.
+func lastReport(w *v1alpha1.WorkloadWhisper) *v1alpha1.Observation {
+	all := verdict.Observations(w)
+	for i := range all {
+		if o := &all[i]; o.Source == v1alpha1.ObservedByPrometheus && o.EndsAt == nil {
+			return o
+		}
+	}
+	return nil
 }
 
 func (p *Poller) pollWorkloads(ctx context.Context, now time.Time) error {
@@ -42,54 +56,82 @@ func (p *Poller) pollWorkloads(ctx context.Context, now time.Time) error {
 	if err != nil {
 		return fmt.Errorf("reading the findings: %w", err)
 	}
-	objects := map[container]*v1alpha1.WorkloadWhisper{}
+	byName := map[container]*v1alpha1.WorkloadWhisper{}
 	for _, w := range stored {
-		objects[container{w.Namespace, w.Spec.WorkloadKind, w.Spec.WorkloadName, w.Spec.ContainerName}] = w
+		byName[container{w.Namespace, w.Spec.WorkloadKind, w.Spec.WorkloadName, w.Spec.ContainerName}.folded()] = w
 	}
-	all, err := p.read(ctx, now, func(c container, m measurements) bool { return p.needsDetails(c, &m, objects[c], now) })
+
+	all, err := p.read(ctx, now, func(c container, m measurements) bool { return p.needsDetails(c, &m, byName[c.folded()], now) })
 	if err != nil {
 		return err
 	}
 	p.last.Set(float64(now.Unix()))
+
+	missing := maps.Clone(byName)
 	for c, m := range all {
-		p.store(ctx, c, p.compare(c, m, objects[c], now)...)
+		delete(missing, c.folded())
+		p.store(ctx, c, now, p.compare(c, m, byName[c.folded()], now)...)
 	}
-	for c, w := range objects {
-		if len(all) > 0 && all[c] == nil && w.Status.Phase == v1alpha1.Active && p.lasts(c, absent, goneAfter, now) {
-			ended := c.report()
-			ended.Finding = w.Spec.Finding
-			p.store(ctx, c, ended)
-		}
+	maps.DeleteFunc(missing, func(_ container, w *v1alpha1.WorkloadWhisper) bool { return lastReport(w) == nil })
+	if len(all) > 0 {
+		p.endMissing(ctx, missing, now)
 	}
-	maps.DeleteFunc(p.differing, func(c container, _ difference) bool {
-		return all[c] == nil && (objects[c] == nil || objects[c].Status.Phase != v1alpha1.Active)
-	})
+
+	maps.DeleteFunc(p.differing, func(c container, _ difference) bool { return all[c] == nil && missing[c] == nil })
 	maps.DeleteFunc(p.idle, func(c container, _ idleState) bool { return all[c] == nil })
+	maps.DeleteFunc(p.reported, func(c container, _ time.Time) bool { return all[c] == nil })
+
 	return nil
 }
 
-func (p *Poller) store(ctx context.Context, c container, reports ...workload.Report) {
+// endMissing withdraws the reports about containers that Prometheus has not shown for a while.
+func (p *Poller) endMissing(ctx context.Context, missing map[container]*v1alpha1.WorkloadWhisper, now time.Time) {
+	for c, w := range missing {
+		wait := goneAfter
+		if !w.Ref().IsRecurring() {
+			wait = endsAfter
+		}
+		if p.lasts(c, absent, wait, now) {
+			ended := c.report()
+			ended.Finding = lastReport(w).Finding
+			p.store(ctx, c, now, ended)
+		}
+	}
+}
+
+func (p *Poller) store(ctx context.Context, c container, now time.Time, reports ...workload.Report) {
 	for _, r := range reports {
-		if err := p.Store.AcceptWorkload(ctx, r); err != nil {
+		switch err := p.Store.AcceptWorkload(ctx, r); {
+		case errors.Is(err, event.ErrCapacity): // The store has logged this. An idle workload is tried again after its next run.
+		case err != nil:
 			delete(p.idle, c)
 			p.Logger.WarnContext(ctx, "Failed to store a finding about a workload; retrying", "namespace", r.Namespace, "kind", r.Kind, "workload", r.Name, "err", err)
+		case r.Finding != "":
+			p.reported[c] = now
 		}
 	}
 }
 
 // needsDetails reports whether Poller.compare may return a report that needs the complete evidence.
 func (p *Poller) needsDetails(c container, m *measurements, w *v1alpha1.WorkloadWhisper, now time.Time) bool {
-	v := m.judge(w)
-	if m.idle() {
-		return p.idle[c] != m.idleState(v) && (v.found != "" || awaitsEffect(w, m))
+	last := lastReport(w)
+	v := m.judge(last)
+	switch {
+	case m.idle() && p.idle[c] == m.idleState(v):
+		return false
+	case awaitsEffect(w, m):
+		return true
+	case v.found == "":
+		return false
 	}
-	return awaitsEffect(w, m) || v.found != "" && (v.found != v.active || outdated(w, m, now))
+	return m.idle() || v.found != v.active || outdated(last, m, p.age(c, last, now))
 }
 
-// compare returns the reports that bring a WorkloadWhisper up to date with its container's
+// compare returns the reports that bring the poller's observation up to date with a container's
 // measurements. w is nil if the container has no WorkloadWhisper.
 func (p *Poller) compare(c container, m *measurements, w *v1alpha1.WorkloadWhisper, now time.Time) []workload.Report {
-	v := m.judge(w)
+	last := lastReport(w)
+	v := m.judge(last)
 	if m.idle() && m.detailed {
 		p.idle[c] = m.idleState(v)
 	}
@@ -116,14 +158,13 @@ func (p *Poller) compare(c container, m *measurements, w *v1alpha1.WorkloadWhisp
 		return reports
 	}
 	delete(p.differing, c)
-	if w.Spec.DetectedAt != nil {
-		base.Started = w.Spec.DetectedAt.Time
-	}
+	base.Started = last.Since.Time
+	age := p.age(c, last, now)
 	switch {
-	case complete && (m.idle() || outdated(w, m, now)):
+	case complete && (m.idle() || outdated(last, m, age)):
 		reports = append(reports, base)
-	case m.idle() && w.Spec.Evidence.ThrottlePercentage != nil && age(w, now) >= idleRefresh:
-		base.Evidence = w.Spec.Evidence
+	case m.idle() && last.Evidence.ThrottlePercentage != nil && age >= idleRefresh:
+		base.Evidence = last.Evidence
 		base.Evidence.LastRunAt = m.LastRunAt
 		reports = append(reports, base)
 	}
@@ -131,8 +172,8 @@ func (p *Poller) compare(c container, m *measurements, w *v1alpha1.WorkloadWhisp
 }
 
 // end handles a container whose measurements show no problem. Once the problem has been absent for
-// long enough, this method returns the report that resolves the WorkloadWhisper.
-func (p *Poller) end(c container, r workload.Report, v verdict, m *measurements, w *v1alpha1.WorkloadWhisper, now time.Time) []workload.Report {
+// long enough, this method returns the report that withdraws it.
+func (p *Poller) end(c container, r workload.Report, v reading, m *measurements, w *v1alpha1.WorkloadWhisper, now time.Time) []workload.Report {
 	if w == nil {
 		delete(p.differing, c)
 		return nil
@@ -147,14 +188,14 @@ func (p *Poller) end(c container, r workload.Report, v verdict, m *measurements,
 		wait = beginsAfter
 	case m.budgetOff, v.raised && v.fits: // A user has fixed the problem, so resolve it at once.
 		wait = 0
-	case m.inherits, v.active == v1alpha1.LimitTooHigh && !w.Spec.Evidence.WeekCovered: // The stored advice is not safe to follow.
+	case m.inherits, v.active == v1alpha1.LimitTooHigh && !lastReport(w).Evidence.WeekCovered: // The stored advice is not safe to follow.
 		wait = 0
 	}
 	if !p.lasts(c, "", wait, now) {
 		return nil
 	}
 	delete(p.differing, c)
-	r.Finding = w.Spec.Finding
+	r.Finding = cmp.Or(v.active, w.Spec.Finding)
 	return []workload.Report{r}
 }
 
@@ -188,28 +229,26 @@ func (p *Poller) lasts(c container, finding v1alpha1.Finding, wait time.Duration
 	return now.Sub(d.since) >= wait
 }
 
-// outdated reports whether an active finding's evidence must be written again. It applies only to
+// outdated reports whether a lasting problem must be reported again. It applies only to
 // running containers.
-func outdated(w *v1alpha1.WorkloadWhisper, m *measurements, now time.Time) bool {
+func outdated(last *v1alpha1.Observation, m *measurements, age time.Duration) bool {
 	differ := func(a, b *float64, share float64) bool {
 		return math.Abs(value(a)-value(b)) > share*max(value(a), value(b))
 	}
-	e := &w.Spec.Evidence
+	e := &last.Evidence
 	// The evidence of a new workload covers only a few minutes, so rewrite it whenever the measured
 	// time has doubled.
 	maxAge := max(idleRefresh, min(refresh, time.Duration(value(e.PeriodSeconds))*time.Second))
 	if e.LastRunAt != nil {
 		maxAge = idleRefresh
 	}
-	return age(w, now) >= maxAge || workload.IsFromPods(w) || differ(e.CPULimitCores, m.CPULimitCores, 0.02) ||
+	return age >= maxAge || differ(e.CPULimitCores, m.CPULimitCores, 0.02) ||
 		differ(cmp.Or(e.NeededCPULimitCores, e.NextCPULimitCores), m.NeededCPULimitCores, 0) || differ(e.RunningCPULimitCores, m.RunningCPULimitCores, 0) ||
 		e.RecommendedIsStep != m.RecommendedIsStep || e.StartupOnly != m.StartupOnly || e.WeekCovered != m.WeekCovered
 }
 
-// age returns the time since the finding in w was last written.
-func age(w *v1alpha1.WorkloadWhisper, now time.Time) time.Duration {
-	if w.Status.LastSeen == nil {
-		return math.MaxInt64
-	}
-	return now.Sub(w.Status.LastSeen.Time)
+// age returns the time since a problem was last reported. An unchanged report leaves the stored time
+// as it is.
+func (p *Poller) age(c container, last *v1alpha1.Observation, now time.Time) time.Duration {
+	return min(now.Sub(last.ObservedAt.Time), now.Sub(p.reported[c]))
 }

@@ -13,29 +13,30 @@ import (
 // memoryMargin is the factor between the largest working set and the needed memory limit.
 const memoryMargin = 1.2
 
-// verdict is the result of comparing a container's measurements with its WorkloadWhisper.
-type verdict struct {
-	active v1alpha1.Finding // the WorkloadWhisper's active finding, if any
-	found  v1alpha1.Finding // the finding that the measurements show; empty if the limit is fine
+// reading is what a container's measurements show. Package verdict decides whether a reported problem
+// becomes the workload's finding.
+type reading struct {
+	active v1alpha1.Finding // the problem that the poller last reported, if any
+	found  v1alpha1.Finding // the problem that the measurements show; empty if the limit is fine
 	known  bool             // false if the measurements are not sufficient
-	// raised is true if the current limit is higher than the limit in the WorkloadWhisper's
-	// evidence.
+	// raised is true if the current limit is higher than the limit in the last report.
 	raised bool
 	// fits is true if the current limit reaches the recommended limit, or is so close to it that no
 	// finding is justified.
 	fits bool
 }
 
-// judge returns the verdict about a container. w is the container's WorkloadWhisper, or nil. While
-// a finding is active and the limit has not been raised, lower thresholds apply. That keeps the
-// finding from flapping if a value is near a threshold.
-func (m *measurements) judge(w *v1alpha1.WorkloadWhisper) verdict {
-	v := verdict{known: true}
-	current := value(workload.CurrentLimit(w, m.WorkloadEvidence))
-	if w != nil && w.Status.Phase == v1alpha1.Active {
-		before := w.Spec.Evidence.CPULimitCores
-		v.active, v.raised = w.Spec.Finding, before != nil && !covers(*before, current)
-		m.keep(w.Spec.Evidence)
+// judge compares the measurements with the thresholds. The argument last is the problem that the
+// poller last reported, or nil. While that problem lasts and the limit has not been raised, lower
+// thresholds apply. That keeps the reports from flapping if a value is near a threshold.
+func (m *measurements) judge(last *v1alpha1.Observation) reading {
+	v := reading{known: true}
+	current := value(m.CPULimitCores)
+	if last != nil {
+		before := last.Evidence.CPULimitCores
+		v.active = last.Finding
+		v.raised = before != nil && !covers(*before, current)
+		m.keep(last.Evidence)
 	}
 	if current == 0 || m.budgetOff || m.inherits {
 		return v
@@ -63,7 +64,7 @@ func (m *measurements) judge(w *v1alpha1.WorkloadWhisper) verdict {
 		return v
 	}
 	running := m.RunningCPULimitCores
-	stillWarning := stillTooLow && !w.Spec.Evidence.StartupOnly
+	stillWarning := stillTooLow && !last.Evidence.StartupOnly
 	m.StartupOnly = m.StartupCPULimitCores != nil && !limit.TooLow(current, value(running), stillWarning) && !covers(m.costlyShortRunCores, current)
 	v.found = v1alpha1.LimitTooLow
 	if backlog && (!m.StartupOnly || running == nil) {
@@ -85,9 +86,6 @@ func (m *measurements) mayLower() bool {
 
 // negligible reports whether the throttling at the current limit is known to cost almost no time.
 func (m *measurements) negligible(current float64) bool {
-	if !event.SameLimit(current, value(m.CPULimitCores)) {
-		return false // no replica has run at this limit yet
-	}
 	if m.costlyCores != nil {
 		return !covers(*m.costlyCores, current)
 	}
@@ -102,7 +100,7 @@ func (m *measurements) negligible(current float64) bool {
 	return limit.Negligible(*c.throttledSeconds/seconds, *c.usedSeconds/seconds)
 }
 
-// keep retains the recommended limit from a WorkloadWhisper's evidence if that evidence covers more
+// keep retains the recommended limit from the last report's evidence if that evidence covers more
 // hours than the measurements do. That happens if Prometheus is new or has lost its data. The
 // operator must then not lower the limit or end the finding until Prometheus has a day of data.
 func (m *measurements) keep(e v1alpha1.WorkloadEvidence) {

@@ -2,6 +2,7 @@ package prometheus
 
 import (
 	"strconv"
+	"strings"
 
 	"github.com/prometheus/common/model"
 
@@ -15,6 +16,12 @@ type container struct{ namespace, kind, workload, name string }
 
 // owner returns the container's workload.
 func (c container) owner() container { return container{c.namespace, c.kind, c.workload, ""} }
+
+// folded returns the container with its kind in lower case, because some stores change the case.
+func (c container) folded() container {
+	c.kind = strings.ToLower(c.kind)
+	return c
+}
 
 // measurements holds everything that is known about one container of a workload.
 type measurements struct {

@@ -29,8 +29,7 @@ const (
 	// refresh is the age at which a finding's evidence is rewritten even if it has hardly changed.
 	refresh = time.Hour
 	// idleRefresh replaces refresh while a workload has no running replica. A new limit is then
-	// visible only in the pod template. The operator reads the template on each write, so it must
-	// write more often.
+	// visible only in the pod template. The operator reads the template for each report.
 	idleRefresh = 5 * time.Minute
 )
 
@@ -56,11 +55,10 @@ type Options struct {
 	Now        func() time.Time
 }
 
-// Poller keeps the findings up to date with the data in Prometheus. Missing data changes nothing.
+// Poller reports the problems that the data in Prometheus shows. Missing data changes nothing.
 //
-// The state of the findings is kept in the WorkloadWhispers. The threshold for ending a finding is
-// lower than the threshold for beginning it. A finding also ends only after its condition has been
-// false for a while.
+// Like an alerting rule, the poller reports the beginning or the end of a problem only after the
+// change has lasted for a while. Its last reports are kept in the WorkloadWhispers.
 type Poller struct {
 	Options
 	failures *prometheus.CounterVec
@@ -68,6 +66,7 @@ type Poller struct {
 
 	differing map[container]difference
 	idle      map[container]idleState // each idle container's state when its details were last read
+	reported  map[container]time.Time // when each container's problem was last reported
 	firing    map[string]Alert        // keyed by Alert.key
 
 	cluster  cluster // the cluster that the current poll identified
@@ -81,7 +80,7 @@ func New(o Options) *Poller {
 	o.Interval = cmp.Or(o.Interval, interval)
 	factory := promauto.With(o.Registerer)
 	return &Poller{
-		Options: o, differing: map[container]difference{}, idle: map[container]idleState{}, firing: map[string]Alert{},
+		Options: o, differing: map[container]difference{}, idle: map[container]idleState{}, reported: map[container]time.Time{}, firing: map[string]Alert{},
 		failures: factory.NewCounterVec(prometheus.CounterOpts{
 			Name: "kernel_gossip_operator_prometheus_query_failures_total", Help: "Queries for which Prometheus returned no complete response, by subject.",
 		}, []string{"about"}),

@@ -19,7 +19,8 @@ type query struct {
 	take        func(*measurements, *model.Sample)
 	// discovers is set if the query's results determine which containers exist.
 	discovers bool
-	// perOwner is set if a result applies to all containers of its workload.
+	// perOwner is set if a result applies to all containers of its workload. A result without a
+	// workload applies to the other workloads of its namespace.
 	perOwner bool
 	// optional is set if the query may fail without affecting which findings exist.
 	optional bool
@@ -48,7 +49,7 @@ func (s selection) containers() []query {
 	}
 	// If a CronJob runs whenever the rules are evaluated, the rules never see a run end. The limit that
 	// they last recorded then stands for the last run, as it does in the alerts.
-	running := s.record("cpu_limit_cores:min", `workload_kind="CronJob"`)
+	running := s.record("cpu_limit_cores:min", `workload_kind=~"(?i:CronJob)"`)
 	orEnded := func(expr, ended string) string { return "max by (" + byContainer + ") (" + expr + ") or " + ended }
 	return append(all,
 		query{about: "last run", discovers: true, take: takeRun, expr: orEnded("timestamp("+running+")", s.week("max_over_time", "run_timestamp_seconds:ended"))},
@@ -71,7 +72,7 @@ func (s selection) deciding() []query {
 		{about: "steps", expr: "max by (" + byContainer + ") (" + s.withWorkload(recommended+" and on ("+byPod+") "+s.metric("cpu_recommended_limit_is_step")) + ")",
 			take: func(m *measurements, v *model.Sample) { m.stepCores = value(inRange(v, workload.MaxCores)) }},
 		{about: "inherited limits", expr: s.ofReplicas("max", "cpu_limit_inherited"), take: func(m *measurements, _ *model.Sample) { m.inherits = true }},
-		{about: "budgets", perOwner: true, expr: "group by (" + byOwner + ", budget) (" + s.metric("operator_workload_throttle_budget") + ")",
+		{about: "budgets", perOwner: true, expr: "group by (" + byOwner + ", budget) (" + s.metric("operator_workload_throttle_budget") + " or " + s.metric("operator_namespace_throttle_budget") + ")",
 			take: func(m *measurements, v *model.Sample) {
 				m.budgetOff, m.requestedBudget = v.Metric["budget"] == "off", budgetOf(v)
 			}},
@@ -91,15 +92,21 @@ func (s selection) deciding() []query {
 		// ratio still includes periods at the old limit.
 		{about: "periods of unknown demand", expr: "max by (" + byContainer + ") (" + s.record("cpu_limit_untold_periods:ratio_rate10m") + " unless abs(" + current + " - " + current + " offset 10m) > 0)",
 			take: func(m *measurements, v *model.Sample) { m.backlogShare = float64(v.Value) }},
-		{about: "periods of unknown demand in the last day", expr: "max by (" + byContainer + ") (max_over_time(" + s.record("cpu_limit_untold_periods:increase1h") + "[1d])) > 0",
-			take: func(m *measurements, _ *model.Sample) { m.recentBacklog = true }},
-		{about: "known hours", expr: s.week("count_over_time", "cpu_limit_known_periods:increase1h") + " or " + s.week("count_over_time", "cpu_limit_needed_cores:quantile1h", `phase="running"`),
-			take: func(m *measurements, v *model.Sample) { m.knownHours = float64(v.Value) }},
 		// The rules count the hours, because a central store can have more history than the server that
 		// computed the recommended limit. The rules of the previous release don't count them.
 		{about: "observed hours", expr: s.observedHours() + " or " + s.storedHours(),
 			take: func(m *measurements, v *model.Sample) { m.ObservedHours = new(float64(v.Value)) }},
 		{about: "covered week", expr: s.coveredWeek(), take: func(m *measurements, _ *model.Sample) { m.WeekCovered = true }},
+	}
+}
+
+// lowering returns the queries that decide whether the history allows a lower limit.
+func (s selection) lowering() []query {
+	return []query{
+		{about: "periods of unknown demand in the last day", expr: s.history("max_over_time", "cpu_limit_untold_periods:increase1h", "[1d]") + " > 0",
+			take: func(m *measurements, _ *model.Sample) { m.recentBacklog = true }},
+		{about: "known hours", expr: s.week("count_over_time", "cpu_limit_known_periods:increase1h") + " or " + s.week("count_over_time", "cpu_limit_needed_cores:quantile1h", `phase="running"`),
+			take: func(m *measurements, v *model.Sample) { m.knownHours = float64(v.Value) }},
 	}
 }
 

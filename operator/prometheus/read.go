@@ -67,6 +67,11 @@ func (c *Client) read(ctx context.Context, s selection, at time.Time, wanted fun
 	if err := r.run(ctx, at, all, append(s.containers(), s.deciding()...)...); err != nil {
 		return nil, err
 	}
+	s = s.withLongLived(all)
+	if err := r.run(ctx, at, all, s.lowering()...); err != nil {
+		return nil, err
+	}
+
 	// The details of an idle container are queried at the time when its last run ended, so
 	// containers are grouped by that time. The key 0 is for running containers.
 	groups := map[int64]map[container]*measurements{}
@@ -114,7 +119,7 @@ func (r reader) run(ctx context.Context, at time.Time, into map[container]*measu
 		}
 		byOwner := map[container]*model.Sample{}
 		for _, v := range found {
-			id := container{string(v.Metric["namespace"]), string(v.Metric["workload_kind"]), string(v.Metric["workload"]), string(v.Metric["container"])}
+			id := container{string(v.Metric["namespace"]), owner.CanonicalKind(string(v.Metric["workload_kind"])), string(v.Metric["workload"]), string(v.Metric["container"])}
 			if q.discovers && into[id] == nil && id.report().Validate() == nil {
 				into[id] = &measurements{podLevel: id.name == "", batch: owner.NewRef(id.namespace, id.kind, id.workload).IsBatch()}
 			}
@@ -125,7 +130,7 @@ func (r reader) run(ctx context.Context, at time.Time, into map[container]*measu
 			}
 		}
 		for id, m := range into {
-			if v := byOwner[id.owner()]; v != nil {
+			if v := cmp.Or(byOwner[id.owner()], byOwner[container{namespace: id.namespace}]); v != nil {
 				q.take(m, v)
 			}
 		}

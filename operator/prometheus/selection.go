@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/prometheus/common/model"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 )
 
 const (
@@ -26,6 +28,9 @@ type selection struct {
 	own     string        // matchers for the exporters' series about containers
 	grouped string        // like s.own, but for series that have the label "workload"
 	window  time.Duration // the time over which throttling is averaged
+	// longLived has the matchers for the workloads that have a history, although their kind does not
+	// run again. It is empty if there are none.
+	longLived string
 	// If includeIdle is true, the selection includes containers that ran in the last week but have
 	// no running replica.
 	includeIdle bool
@@ -49,7 +54,7 @@ func (s selection) only(some []container) selection {
 		namespaces, workloads = append(namespaces, c.namespace), append(workloads, regexp.QuoteMeta(c.workload))
 	}
 	s.own += oneOf("namespace", namespaces)
-	s.grouped = `workload_kind!~"|Pod|StaticPod",` + s.own + oneOf("workload", workloads)
+	s.grouped = `workload_kind!~"(?i:|Pod|StaticPod)",` + s.own + oneOf("workload", workloads)
 	return s
 }
 
@@ -76,7 +81,41 @@ func (s selection) record(name string, matchers ...string) string {
 
 // week aggregates a recorded series over the last week.
 func (s selection) week(function, record string, matchers ...string) string {
-	return "max by (" + byContainer + ") (" + function + "(" + s.record(record, matchers...) + "[7d]))"
+	return s.history(function, record, "[7d]", matchers...)
+}
+
+// history aggregates a recorded series over days. It skips the runs that never come back, because a
+// week can have hundreds of thousands of them.
+func (s selection) history(function, record, over string, matchers ...string) string {
+	of := func(workloads string) string {
+		return function + "(" + s.record(record, append([]string{workloads}, matchers...)...) + over + ")"
+	}
+
+	series := of(fmt.Sprintf("workload_kind=~%q", owner.RecurringKindsPattern()))
+	if s.longLived != "" {
+		series += " or " + of(s.longLived) + " and on (" + byContainer + ") " + s.info()
+	}
+
+	return "max by (" + byContainer + ") (" + series + ")"
+}
+
+// withLongLived adds the history of other kinds of workloads if they have been running for hours, such
+// as the databases of an operator.
+func (s selection) withLongLived(all map[container]*measurements) selection {
+	const hours = 2
+	var kinds, names []string
+	for c, m := range all {
+		if !c.report().Ref().IsRecurring() && value(m.ObservedHours) >= hours {
+			kinds = append(kinds, "(?i:"+c.kind+")")
+			names = append(names, regexp.QuoteMeta(c.workload))
+		}
+	}
+
+	if len(names) > 0 {
+		s.longLived = `workload!=""` + oneOf("workload_kind", kinds) + oneOf("workload", names)
+	}
+
+	return s
 }
 
 func (s selection) info() string { return "kernel_gossip_container_info{" + s.grouped + "}" }

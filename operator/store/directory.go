@@ -117,6 +117,10 @@ func (d *Directory) Reconcile(ctx context.Context, keep finding.Retention) error
 	now := d.opts.Now().UTC()
 	all, err := d.Findings(ctx)
 	errs := []error{err}
+	for _, w := range all.Workloads {
+		_, err := d.ReconcileWorkload(ctx, finding.ContainerIn(w), keep)
+		errs = append(errs, err)
+	}
 	for _, kind := range []string{v1alpha1.KernelWhisperKind, v1alpha1.PodBirthCertificateKind, v1alpha1.WorkloadWhisperKind} {
 		errs = append(errs, d.each(kind, "", func(file string) error { return d.reconcile(ctx, kind, file, all, keep, now) }))
 	}
@@ -142,8 +146,11 @@ func (d *Directory) reconcile(ctx context.Context, kind, file string, all Findin
 	if at := keep.ExpiresAt(o); !at.IsZero() && !now.Before(at) {
 		return d.expire(file, kind)
 	}
-	ended := keep.EndSilent(o, now)
-	shared := w != nil && finding.ShareLimit(w, all.Workloads, all.Whispers)
+	if w == nil {
+		return nil
+	}
+	ended := keep.EndSilent(w, now)
+	shared := finding.ShareLimit(w, all.Workloads, all.Whispers)
 	if !ended && !shared {
 		return nil
 	}

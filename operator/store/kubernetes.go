@@ -57,7 +57,6 @@ type Kubernetes struct {
 	// result.
 	readVersion func() (string, error)
 	versions    *cache.LRUExpireCache
-	budgetIsOff func(ctx context.Context, namespace, kind, name string) bool // may be nil
 }
 
 // NewKubernetes returns a store. c must read from the API server, not from a cache, and its scheme
@@ -66,6 +65,7 @@ func NewKubernetes(ctx context.Context, c client.Client, opts Options) *Kubernet
 	k := &Kubernetes{client: c, nodes: cache.NewLRUExpireCache(maxNodes), versions: cache.NewLRUExpireCache(1)}
 	k.storage = newStorage(k, opts)
 	k.templates = podtemplate.NewReader(c, k.opts.Logger)
+	k.templates.UseClock(cacheClock(k.opts.Now))
 	k.queue = newQueue(ctx, kubernetesWriters, k.write)
 	return k
 }
@@ -184,6 +184,29 @@ func (k *Kubernetes) list(ctx context.Context, kind, namespace string, limit int
 	return all, int(ptr.Deref(list.RemainingItemCount, 0)), nil
 }
 
+// Births lists the newest 5,000 PodBirthCertificates. It uses the cache if that is ready, so that a
+// view of the page costs the API server nothing.
+func (k *Kubernetes) Births(ctx context.Context) ([]BirthEntry, error) {
+	cache := k.cache.Load()
+	if cache == nil {
+		return k.storage.Births(ctx)
+	}
+
+	list := &metav1.PartialObjectMetadataList{TypeMeta: typeOf(v1alpha1.PodBirthCertificateKind + "List")}
+	if err := (*cache).List(ctx, list, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("listing birth certificates: %w", err)
+	}
+
+	all := make([]BirthEntry, len(list.Items))
+	for i := range list.Items {
+		m := &list.Items[i]
+		all[i] = BirthEntry{Namespace: m.Namespace, Pod: strings.TrimSuffix(m.Name, finding.BirthTail), Created: m.CreationTimestamp.Time}
+	}
+	slices.SortFunc(all, func(a, b BirthEntry) int { return b.Created.Compare(a.Created) })
+
+	return all[:min(len(all), maxListed)], nil
+}
+
 func (k *Kubernetes) remove(ctx context.Context, kind string, m *metav1.ObjectMeta) error {
 	o := &metav1.PartialObjectMetadata{TypeMeta: typeOf(kind), ObjectMeta: metav1.ObjectMeta{Namespace: m.Namespace, Name: m.Name}}
 	only := client.Preconditions{UID: &m.UID}
@@ -191,7 +214,7 @@ func (k *Kubernetes) remove(ctx context.Context, kind string, m *metav1.ObjectMe
 		only.ResourceVersion = &m.ResourceVersion
 	}
 	if err := k.client.Delete(ctx, o, only); err != nil && !apierrors.IsNotFound(err) {
-		return fmt.Errorf("deleting %s %s/%s to make room: %w", kind, m.Namespace, m.Name, err)
+		return fmt.Errorf("deleting %s %s/%s: %w", kind, m.Namespace, m.Name, err)
 	}
 	return nil
 }
@@ -206,12 +229,15 @@ func (k *Kubernetes) applySpec(ctx context.Context, obj, written client.Object) 
 	}
 	labels, ownerKind := map[string]string{finding.LabelManagedBy: finding.ManagedBy}, "Pod"
 	if w, ok := obj.(*v1alpha1.WorkloadWhisper); ok {
-		ownerKind = w.Spec.WorkloadKind
+		ownerKind = owner.CanonicalKind(w.Spec.WorkloadKind)
 	} else {
 		labels[finding.LabelSignal] = obj.GetLabels()[finding.LabelSignal]
 	}
 	if unverified, ok := obj.GetLabels()[finding.LabelUnverified]; ok {
 		labels[finding.LabelUnverified] = unverified
+	}
+	if index := finding.ContainerIn(obj).Workload; index.Name != "" && index.IndexValue() != "" {
+		labels[owner.IndexLabel] = index.IndexValue()
 	}
 	u.SetLabels(labels)
 	u.SetOwnerReferences(slices.DeleteFunc(slices.Clone(obj.GetOwnerReferences()), func(r metav1.OwnerReference) bool { return r.Kind != ownerKind }))

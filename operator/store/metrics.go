@@ -2,12 +2,14 @@ package store
 
 import (
 	"errors"
+	"math"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/resize"
 )
 
@@ -29,6 +31,8 @@ type Metrics struct {
 	Active *ActiveWhispers
 	// Budgets are the shares of throttled periods that workloads accept.
 	Budgets *prometheus.GaugeVec
+	// NamespaceBudgets apply to the workloads that are not in Budgets.
+	NamespaceBudgets *prometheus.GaugeVec
 }
 
 // NewMetrics registers the metrics.
@@ -51,7 +55,7 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 		capped:   counter("store_capped_total", "Objects rejected because an object limit was reached, by the limit's scope.", "scope"),
 		expired:  counter("store_expired_total", "Objects deleted because their retention time expired.", "kind"),
 		evicted: counter("store_evicted_total", "Objects deleted because an object limit was reached. The oldest PodBirthCertificates and resolved "+
-			"KernelWhispers are deleted first.").WithLabelValues(),
+			"findings are deleted first.").WithLabelValues(),
 		resizes: counter("resizes_total", "In-place changes of CPU limits, by phase. Applied is followed by Kept, RolledBack, Unverified (no "+
 			"measurement arrived) or Superseded (someone else changed the limit). Refused means that the API server "+
 			"rejected the change.", "phase"),
@@ -64,9 +68,14 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 		Active: newActiveWhispers(),
 		Budgets: factory.NewGaugeVec(prometheus.GaugeOpts{
 			Name: metricPrefix + "workload_throttle_budget",
-			Help: "1 for each workload whose throttle budget differs from the default of 1%. The alerting rules read the budget from this metric. In a " +
-				"cluster, only the replica that holds the lease exposes it.",
+			Help: "1 for each workload whose throttle budget differs from the default of 1% or from its namespace's budget. A Job that only inherits its " +
+				"budget has no series. The alerting rules read the budget from this metric. In a cluster, only the replica that holds the lease exposes it.",
 		}, []string{"namespace", "workload", "workload_kind", "budget"}),
+		NamespaceBudgets: factory.NewGaugeVec(prometheus.GaugeOpts{
+			Name: metricPrefix + "namespace_throttle_budget",
+			Help: "1 for each namespace whose throttle budget differs from the default of 1%. It applies to all pods whose workload has no series in " +
+				"workload_throttle_budget. Only the replica that holds the lease exposes it.",
+		}, []string{"namespace", "budget"}),
 	}
 	r.MustRegister(m.Active)
 	for _, phase := range []resize.Phase{resize.Applied, resize.Kept, resize.RolledBack, resize.Unverified, resize.Superseded, resize.Refused} {
@@ -94,4 +103,11 @@ func (m *Metrics) observe(n int, began time.Time, err error) {
 		result = "ignored"
 	}
 	m.signals.WithLabelValues(result).Add(float64(n))
+}
+
+// observePrediction records the error of the prediction for a change of a limit. c may be nil.
+func (m *Metrics) observePrediction(c *v1alpha1.WorkloadChange) {
+	if c != nil && c.PredictedPercentage != nil && c.MeasuredPercentage != nil {
+		m.errors.Observe(math.Abs(*c.PredictedPercentage-*c.MeasuredPercentage) / 100)
+	}
 }

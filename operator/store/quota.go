@@ -127,8 +127,7 @@ func (s *storage) countAndEvict(ctx context.Context, kind string, of scope, limi
 }
 
 // expendable lists the objects that may be evicted: PodBirthCertificates and resolved
-// KernelWhispers. A verified sender may also evict unverified KernelWhispers. WorkloadWhispers are
-// never evicted, because they are few and are needed to compare rollouts.
+// findings. A verified sender may also evict unverified KernelWhispers.
 func (s *storage) expendable(ctx context.Context, kind string, of scope) (all []entry, err error) {
 	if kind == v1alpha1.PodBirthCertificateKind {
 		all, _, err = s.backend.list(ctx, kind, of.namespace, 0)
@@ -139,6 +138,9 @@ func (s *storage) expendable(ctx context.Context, kind string, of scope) (all []
 	}
 	whispers, err := s.backend.whispers(ctx, kind, of.namespace)
 	for _, o := range whispers {
+		if w, ok := o.(*v1alpha1.WorkloadWhisper); ok && w.Status.ResolvedAt != nil {
+			all = append(all, entry{w.ObjectMeta, w.Status.ResolvedAt.Time, w.Spec.Unverified})
+		}
 		w, _ := o.(*v1alpha1.KernelWhisper)
 		switch {
 		case w == nil:

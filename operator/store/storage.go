@@ -17,13 +17,15 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/utils/keymutex"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/change"
+	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 	"github.com/kernel-gossip/kernel-gossip/operator/notify"
-	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
 // backend reads and writes objects in an API server or a directory.
@@ -34,9 +36,12 @@ type backend interface {
 	get(ctx context.Context, kind, namespace, name string) (client.Object, error)
 	// knownAbsent reports whether a cache shows that no KernelWhisper has any of the names.
 	knownAbsent(ctx context.Context, namespace string, names []string) bool
-	// template returns the cluster's configuration of a workload, or errIgnored if the workload was
-	// deleted.
-	template(ctx context.Context, r workload.Report) (workload.Template, error)
+	// workload returns the cluster's configuration of a workload, as podtemplate.Reader.Read does.
+	workload(ctx context.Context, id change.Workload, container string, replicas int64) (podtemplate.Workload, error)
+	// confirmPod returns the kind of a pod's workload as Kubernetes spells it, and whether the pod runs.
+	// The kind is "" if the pod is gone, has another limit, or belongs to another workload. The argument
+	// old is the workload's finding, or nil.
+	confirmPod(ctx context.Context, c finding.Container, p finding.PodLimit, old *v1alpha1.WorkloadWhisper) (kind string, running bool, err error)
 	// checkAdvice adjusts a finding's recommendations to the pod's actual configuration in the
 	// cluster. The argument pod may be nil.
 	checkAdvice(ctx context.Context, w *v1alpha1.KernelWhisper, pod *corev1.Pod)
@@ -72,6 +77,9 @@ type storage struct {
 	// exclusive is held while objects are read and written. It is nil if the backend supports
 	// concurrent access.
 	exclusive *sync.Mutex
+	// reconciling is held while a workload's finding is read and written.
+	reconciling keymutex.KeyMutex
+	budgetIsOff func(ctx context.Context, namespace, kind, name string) bool // may be nil
 }
 
 func (s *storage) hold() (release func()) {
@@ -91,7 +99,7 @@ func newStorage(b backend, opts Options) storage {
 	if opts.Now == nil {
 		opts.Now = time.Now
 	}
-	return storage{backend: b, opts: opts, quotas: map[string]*quota{
+	return storage{backend: b, opts: opts, reconciling: keymutex.NewHashed(kubernetesWriters), quotas: map[string]*quota{
 		v1alpha1.KernelWhisperKind: newQuota(opts.Now), v1alpha1.PodBirthCertificateKind: newQuota(opts.Now), v1alpha1.WorkloadWhisperKind: newQuota(opts.Now),
 	}}
 }

@@ -35,6 +35,8 @@ type Options struct {
 	// Polled is true if the operator queries Prometheus for workload metrics. Alerts then do not
 	// change findings that are based on those metrics.
 	Polled bool
+	// AlertSilence is as in finding.Retention.
+	AlertSilence time.Duration
 	// Recorder is notified of changes. The default Recorder only logs the changes.
 	Recorder *notify.Recorder
 	Metrics  *Metrics

@@ -1,14 +1,13 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/version"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -22,32 +21,38 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
-func (k *Kubernetes) template(ctx context.Context, r workload.Report) (workload.Template, error) {
-	id := change.Workload{Kind: r.Kind, Namespace: r.Namespace, Name: r.Name}
-	w, err := k.templates.Read(ctx, id, r.Container, ptr.Deref(r.Evidence.Replicas, 0))
-	if errors.Is(err, podtemplate.ErrGone) {
-		k.opts.Logger.InfoContext(ctx, "Ignored a report about a deleted workload", "namespace", r.Namespace, "kind", r.Kind, "workload", r.Name)
-		err = errIgnored
+// readTemplate returns the configuration of a report's workload. The argument old may be nil.
+func (s *storage) readTemplate(ctx context.Context, r workload.Report, old *v1alpha1.WorkloadWhisper, pods podFindings) (workload.Template, error) {
+	replicas := r.Evidence.Replicas
+	if old != nil {
+		replicas = cmp.Or(replicas, old.Spec.Evidence.Replicas)
 	}
-	return workload.TemplateOf(w), err
+
+	id := change.Workload{Kind: r.Kind, Namespace: r.Namespace, Name: r.Name}
+	w, err := s.backend.workload(ctx, id, r.Container, ptr.Deref(replicas, 0))
+	if err != nil && !errors.Is(err, podtemplate.ErrGone) {
+		return workload.Template{}, err
+	}
+	if pods.running { // The list of pods may be cached, and so be older than this pod.
+		w.Running.LimitCores = append(w.Running.LimitCores, *pods.report.Evidence.CPULimitCores)
+	}
+
+	t := workload.TemplateOf(w)
+	t.MemoryFloorBytes = s.opts.MemoryFloorBytes
+	t.Starved = pods.starved
+
+	return t, nil
 }
 
-func (*Directory) template(_ context.Context, r workload.Report) (workload.Template, error) {
-	return workload.TemplateOf(podtemplate.Workload{
-		Rollout: rollout.Rollout{Kind: r.Kind, Replicas: max(1, ptr.Deref(r.Evidence.Replicas, 0))},
+func (k *Kubernetes) workload(ctx context.Context, id change.Workload, container string, replicas int64) (podtemplate.Workload, error) {
+	return k.templates.Read(ctx, id, container, replicas)
+}
+
+func (*Directory) workload(_ context.Context, id change.Workload, _ string, replicas int64) (podtemplate.Workload, error) {
+	return podtemplate.Workload{
+		Rollout: rollout.Rollout{Kind: id.Kind, Replicas: max(1, replicas)},
 		Unknown: errors.New("the operator runs without access to the cluster"),
-	}), nil
-}
-
-// starved reports whether a pod of the workload has an active finding about waiting for a CPU.
-func (s *storage) starved(ctx context.Context, r workload.Report) bool {
-	// Ignore an incomplete cache. The advice then depends only on the report's own evidence.
-	whispers, _ := s.backend.whispers(ctx, v1alpha1.KernelWhisperKind, r.Namespace)
-	return slices.ContainsFunc(whispers, func(o runtime.Object) bool {
-		w, ok := o.(*v1alpha1.KernelWhisper)
-		return ok && w.Spec.SignalType == event.TypeCPUStarvation && w.Status.Phase == v1alpha1.Active &&
-			w.Ref() == r.Ref() && (w.Spec.ContainerName == r.Container || w.Spec.ContainerName == "" || r.Container == "")
-	})
+	}, nil
 }
 
 // recommendsResources reports whether the advice on a signal must be checked against the pod's spec.

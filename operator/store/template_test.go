@@ -180,6 +180,7 @@ func TestCommandForTheCPULimit(t *testing.T) {
 		"the manager of an owner": {objects: []string{
 			webWith(app(burstable), "labels: {argocd.argoproj.io/instance: store}", ""),
 			strings.Replace(webWith(app(burstable), "ownerReferences: [{apiVersion: apps/v1, kind: Deployment, name: web, controller: true}]", ""), "kind: Deployment", "kind: ReplicaSet", 1),
+			strings.Replace(podOfWeb(app(burstable), ""), "web-abc", "web", 1),
 		}, report: func(r *workload.Report) { r.Kind = "ReplicaSet" }, says: "generated from Deployment web, which is managed by Argo CD Application store"},
 		"Strimzi": {objects: []string{`{apiVersion: v1, kind: Pod, metadata: {name: web-0, labels: {strimzi.io/cluster: events, strimzi.io/kind: Kafka},
 			ownerReferences: [{kind: StrimziPodSet, name: web, controller: true}]}}`}, report: func(r *workload.Report) { r.Kind = "StrimziPodSet" }, says: "generated from Kafka events"},

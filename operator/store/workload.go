@@ -1,17 +1,20 @@
 package store
 
 import (
+	"cmp"
 	"context"
-	"math"
+	"errors"
 	"slices"
+	"time"
 
-	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
+	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
@@ -19,63 +22,143 @@ import (
 func (s *storage) AcceptWorkload(ctx context.Context, r workload.Report) error {
 	ctx, cancel := context.WithTimeout(ctx, writeTimeout)
 	defer cancel()
-	return s.retry(ctx, 1, func(bool) (client.Object, error) { return s.writeWorkload(ctx, r) })
+
+	containers, err := s.containersOf(ctx, r)
+	if err != nil {
+		return classify(err)
+	}
+
+	config := verdict.Config{Polled: s.opts.Polled, AlertSilence: s.opts.AlertSilence}
+	var errs []error
+	for _, container := range containers {
+		r.Container = container
+		errs = append(errs, s.retry(ctx, 1, func(bool) (client.Object, error) {
+			result, err := s.reconcileWorkload(ctx, r, config)
+			return result.news, err
+		}))
+	}
+
+	return errors.Join(errs...)
 }
 
-func (s *storage) writeWorkload(ctx context.Context, r workload.Report) (client.Object, error) {
-	current, err := s.backend.get(ctx, v1alpha1.WorkloadWhisperKind, r.Namespace, r.ObjectName())
+// ReconcileWorkload brings the finding about a container up to date with the findings of its pods,
+// the cluster and the time. It returns the time until the next check, or 0 if no check is needed
+// until a source reports a problem.
+func (s *storage) ReconcileWorkload(ctx context.Context, c finding.Container, keep finding.Retention) (time.Duration, error) {
+	ctx, cancel := context.WithTimeout(ctx, writeTimeout)
+	defer cancel()
+	defer s.hold()()
+
+	result, err := s.reconcileWorkload(ctx, emptyReport(c), verdict.Config{Polled: keep.Polled, AlertSilence: keep.AlertSilence})
+	if err != nil && !errors.Is(err, errIgnored) {
+		return 0, err
+	}
+	s.opts.Recorder.Changed(ctx, result.news)
+
+	return result.checkAfter, nil
+}
+
+// emptyReport returns a report that identifies a container, and neither begins nor ends a problem.
+func emptyReport(c finding.Container) workload.Report {
+	return workload.Report{Namespace: c.Workload.Namespace, Kind: c.Workload.Kind, Name: c.Workload.Name, Container: c.Name, Firing: true}
+}
+
+// Workloads and pods are not watched, because a watch would keep all of them in memory.
+const (
+	checkOften = 2 * time.Minute
+	// checkRarely applies if a finding is resolved, or if the polls of Prometheus show changes.
+	checkRarely = 5 * time.Minute
+)
+
+type reconciled struct {
+	news       client.Object // the finding, if users should be notified of its change
+	checkAfter time.Duration
+}
+
+// reconcileWorkload is the only writer of a workload's finding. It reads what package verdict needs,
+// and writes the result if that differs from the stored finding.
+func (s *storage) reconcileWorkload(ctx context.Context, r workload.Report, config verdict.Config) (reconciled, error) {
+	key := r.Namespace + "/" + r.ObjectName()
+	s.reconciling.LockKey(key)
+	defer func() { _ = s.reconciling.UnlockKey(key) }()
+
+	stored, err := s.backend.get(ctx, v1alpha1.WorkloadWhisperKind, r.Namespace, r.ObjectName())
 	if err != nil {
-		return nil, err
+		return reconciled{}, err
 	}
-	old, _ := current.(*v1alpha1.WorkloadWhisper)
-	if old == nil && (!r.Firing || r.Finding == "") || old != nil && s.opts.Polled && !r.Measured && !r.FromPods && workload.IsMeasured(old) {
-		return nil, errIgnored
+	old, _ := stored.(*v1alpha1.WorkloadWhisper)
+	if old != nil {
+		r.Kind = old.Spec.WorkloadKind
 	}
-	if r.Yields(old) || old != nil && r.Unverified && finding.Verified(&old.Status.FindingStatus, old.Spec.Unverified) {
-		return nil, errIgnored
-	}
-	t, err := s.backend.template(ctx, r)
+
+	pods, err := s.readPods(ctx, finding.Container{Workload: r.Ref(), Name: r.Container}, old)
 	if err != nil {
-		return nil, err
+		return reconciled{}, err
 	}
-	t.MemoryFloorBytes, t.Starved = s.opts.MemoryFloorBytes, s.starved(ctx, r)
-	next, measured := workload.Merge(old, t, r, s.opts.Now().UTC())
+	if old == nil && !showsProblem(r) && !showsProblem(pods.report) {
+		return reconciled{checkAfter: pods.retryAfter()}, errIgnored
+	}
+
+	r.Kind = owner.CanonicalKind(cmp.Or(pods.kind, r.Kind))
+	t, err := s.readTemplate(ctx, r, old, pods)
+	if err != nil {
+		return reconciled{}, err
+	}
+
+	in := verdict.Input{Config: config, Previous: old, PodIsThrottled: pods.throttled, Now: s.opts.Now().UTC()}
+	in.BudgetOff = s.budgetIsOff != nil && s.budgetIsOff(ctx, r.Namespace, r.Kind, r.Name)
+	next, measured := workload.Next(in, t, r, pods.report)
+
+	switch {
+	case next == nil && old == nil:
+		return reconciled{checkAfter: checkOften}, errIgnored
+	case next == nil:
+		return reconciled{}, s.backend.remove(ctx, v1alpha1.WorkloadWhisperKind, &old.ObjectMeta)
+	}
+	if err := s.writeWorkload(ctx, stored, next, t.Owner); err != nil {
+		return reconciled{}, err
+	}
+	s.opts.Metrics.observePrediction(measured)
+
+	result := reconciled{checkAfter: cmp.Or(pods.retryAfter(), nextCheck(next, in))}
+	if measured != nil || activeFinding(old) != activeFinding(next) {
+		result.news = next
+	}
+
+	return result, nil
+}
+
+func showsProblem(r workload.Report) bool { return r.Firing && r.Finding != "" }
+
+func activeFinding(w *v1alpha1.WorkloadWhisper) v1alpha1.Finding {
+	basis, _ := verdict.Basis(w)
+	return basis.Finding
+}
+
+func (s *storage) writeWorkload(ctx context.Context, old client.Object, next *v1alpha1.WorkloadWhisper, parent *metav1.OwnerReference) error {
+	if next.Status.Phase == "" { // A user wrote the object, or another replica is about to write its status.
+		return nil
+	}
+
 	metav1.SetMetaDataLabel(&next.ObjectMeta, finding.LabelManagedBy, finding.ManagedBy)
-	if t.Owner != nil && !slices.ContainsFunc(next.OwnerReferences, func(o metav1.OwnerReference) bool { return o.UID == t.Owner.UID }) {
-		next.OwnerReferences = []metav1.OwnerReference{*t.Owner}
+	if parent != nil && !slices.ContainsFunc(next.OwnerReferences, func(o metav1.OwnerReference) bool { return o.UID == parent.UID }) {
+		next.OwnerReferences = []metav1.OwnerReference{*parent}
 	}
-	about := event.Signal{Head: event.Head{Namespace: r.Namespace, PodName: r.Name, ContainerName: r.Container, Type: "workload"}}
-	if err := s.update(ctx, current, next, about); err != nil {
-		return nil, err
-	}
-	if measured != nil && measured.PredictedPercentage != nil && measured.MeasuredPercentage != nil {
-		s.opts.Metrics.errors.Observe(math.Abs(*measured.PredictedPercentage-*measured.MeasuredPercentage) / 100)
-	}
-	if old != nil && measured == nil && old.Status.Phase == next.Status.Phase && old.Spec.Finding == next.Spec.Finding {
-		return nil, nil
-	}
-	return next, nil
+	about := event.Head{Namespace: next.Namespace, PodName: next.Spec.WorkloadName, ContainerName: next.Spec.ContainerName, Type: "workload"}
+
+	return s.update(ctx, old, next, event.Signal{Head: about})
 }
 
-// ShareLimit calls finding.ShareLimit with the findings in w's namespace and with the earlier
-// versions of w. If reading the findings fails, for example with ErrNotRead, only the earlier
-// versions are used.
-func (s *storage) ShareLimit(ctx context.Context, w *v1alpha1.KernelWhisper, earlier ...*v1alpha1.KernelWhisper) (changed bool, err error) {
-	before := w.Status.Recommendations
-	if changed, err = s.shareLimit(ctx, w, earlier...); changed {
-		s.backend.checkAdvice(ctx, w, nil)
-		changed = !equality.Semantic.DeepEqual(before, w.Status.Recommendations)
+func nextCheck(w *v1alpha1.WorkloadWhisper, in verdict.Input) time.Duration {
+	basis, active := verdict.Basis(w)
+	isTrackedByPolls := in.Polled && workload.IsMeasured(w) && w.Ref().IsRecurring()
+	if !active || isTrackedByPolls {
+		return checkRarely
 	}
-	return changed, err
-}
 
-func (s *storage) shareLimit(ctx context.Context, w *v1alpha1.KernelWhisper, earlier ...*v1alpha1.KernelWhisper) (changed bool, err error) {
-	if !finding.IsReplica(w) {
-		return false, nil
+	if left := in.SilentAt(basis).Sub(in.Now); left > 0 {
+		return min(checkOften, left+time.Second)
 	}
-	f, err := s.findingsIn(ctx, w.Namespace)
-	// Remove w from the list, because the cache may still have an old version in which w is not yet
-	// resolved.
-	others := slices.DeleteFunc(f.Whispers, func(x *v1alpha1.KernelWhisper) bool { return x.Name == w.Name })
-	return finding.ShareLimit(w, f.Workloads, append(others, earlier...)), err
+
+	return checkOften
 }

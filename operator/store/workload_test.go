@@ -14,6 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/kernel-gossip/kernel-gossip/event"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
@@ -100,4 +101,32 @@ func TestWorkloadsInADirectory(t *testing.T) {
 	b.pass(24 * time.Hour)
 	b.reconcile(keep)
 	assert.Nil(t, stored())
+}
+
+func TestAnAlertsContainerIsNotGuessed(t *testing.T) {
+	b := clusterWith(t, []string{web("containers: [{name: app, resources: " + burstable + "}, {name: proxy, resources: " + burstable + "}]")}, "", nil)
+	defer b.cluster.UseCache(b.cluster.client)()
+	r := workload.Report{Namespace: "shop", Kind: "Deployment", Name: "web", Alert: "Harmful", UnknownContainer: true, Finding: v1alpha1.LimitTooLow, Firing: true}
+	require.ErrorAs(t, b.AcceptWorkload(t.Context(), r), new(*event.InvalidError))
+
+	b.sendWorkload(tooLow(t))
+	b.sendWorkload(r)
+	assert.Equal(t, []string{"deployment.web.app"}, b.names(v1alpha1.WorkloadWhisperKind))
+	assert.Contains(t, read[*v1alpha1.WorkloadWhisper](b, "deployment.web.app").Spec.Insights, "The alert Harmful fires")
+}
+
+func TestAResolvedWorkloadMakesRoom(t *testing.T) {
+	b := inDirectory(t)
+	b.opts.Limits.PerNamespace = 1
+	first := tooLow(t)
+	second := tooLow(t)
+	second.Name = "cart"
+	b.sendWorkload(first)
+	require.ErrorIs(t, b.AcceptWorkload(t.Context(), second), event.ErrCapacity)
+
+	first.Firing = false
+	b.sendWorkload(first)
+	b.pass(time.Minute)
+	b.sendWorkload(second)
+	assert.Equal(t, []string{"deployment.cart.app"}, b.names(v1alpha1.WorkloadWhisperKind))
 }

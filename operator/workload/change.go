@@ -7,77 +7,66 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/exporter/whatif"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
 )
 
-const (
-	// maxChanges is the number of CPU limit changes that a WorkloadWhisper keeps.
-	maxChanges = 8
-	// lastRunPrecision is the maximum error of LastRunAt, which can be this much later than the
-	// real end of a run.
-	lastRunPrecision = 5 * time.Minute
-)
-
-func lastChange(w *v1alpha1.WorkloadWhisper) *v1alpha1.WorkloadChange {
-	if w == nil || len(w.Status.Changes) == 0 {
-		return nil
-	}
-	return &w.Status.Changes[len(w.Status.Changes)-1]
-}
+// maxChanges is the number of CPU limit changes that a WorkloadWhisper keeps.
+const maxChanges = 8
 
 // Limit returns the last known CPU limit in cores: 0 if it was removed, and nil if it is unknown.
 func Limit(w *v1alpha1.WorkloadWhisper) *float64 {
-	if c := lastChange(w); c != nil {
-		return &c.LimitCores
-	}
-	return w.Spec.Evidence.CPULimitCores
+	return verdict.LastLimit(w)
 }
 
 // CurrentLimit returns the CPU limit from the new evidence e. If e is about a run that ended before
 // w's last limit change, CurrentLimit returns the limit from that change instead. w may be nil.
 func CurrentLimit(w *v1alpha1.WorkloadWhisper, e v1alpha1.WorkloadEvidence) *float64 {
-	if c := lastChange(w); c != nil && e.LastRunAt != nil && c.ObservedAt.After(e.LastRunAt.Add(-lastRunPrecision)) {
-		return &c.LimitCores
-	}
-	return e.CPULimitCores
+	return verdict.ReportedLimit(w, e)
 }
 
 // Unmeasured reports whether the last limit change happened before the given time, and its effect
 // has not been measured yet.
 func Unmeasured(w *v1alpha1.WorkloadWhisper, before time.Time) bool {
-	c := lastChange(w)
+	c := verdict.LastChange(w)
 	return c != nil && c.LimitCores > 0 && c.MeasuredPercentage == nil && c.ObservedAt.Time.Before(before)
 }
 
-// addChange records a report's limit if the limit is new, and records the throttling measured at
-// that limit. If the report is the first final measurement of a change, addChange returns that
-// change.
-func addChange(w *v1alpha1.WorkloadWhisper, r Report, now time.Time) (measured *v1alpha1.WorkloadChange) {
-	cores := CurrentLimit(w, r.Evidence)
-	if r.NoLimit {
-		cores = new(0.0)
+// recordChange records the current limit if it is new, and the throttling that was measured at that
+// limit. If a report is the first final measurement of a change, recordChange returns that change.
+func recordChange(w *v1alpha1.WorkloadWhisper, v verdict.Verdict, now time.Time) (measured *v1alpha1.WorkloadChange) {
+	if v.LimitCores != nil {
+		setLimit(w, *v.LimitCores, now)
 	}
-	if cores == nil {
+	last := verdict.LastChange(w)
+	if last == nil {
 		return nil
 	}
-	setLimit(w, *cores, now)
-	last, throttled := lastChange(w), r.Evidence.ThrottlePercentage
-	if last == nil || r.Finding != "" || throttled == nil { // If a report has a finding, its throttling may include time before the change.
-		return nil
+
+	for _, r := range v.Reports {
+		throttled := r.Evidence.ThrottlePercentage
+		atLimit := event.SameLimit(last.LimitCores, ptr.Deref(r.Evidence.CPULimitCores, 0))
+		if throttled == nil || !atLimit || r.Finding != "" { // The throttling of a finding may include time before the change.
+			continue
+		}
+		if r.Interim {
+			last.InterimPercentage = throttled
+			continue
+		}
+
+		if last.MeasuredPercentage == nil {
+			measured = last
+		}
+		last.InterimPercentage = nil
+		last.MeasuredPercentage = throttled
+		last.MeasuredStopSeconds = r.StopSeconds
 	}
-	w.Status.SetColumns(throttled, cores)
-	if r.Interim {
-		last.InterimPercentage = throttled
-		return nil
-	}
-	if last.MeasuredPercentage == nil {
-		measured = last
-	}
-	last.InterimPercentage, last.MeasuredPercentage, last.MeasuredStopSeconds = nil, throttled, r.StopSeconds
+
 	return measured
 }
 
@@ -92,26 +81,11 @@ func setLimit(w *v1alpha1.WorkloadWhisper, cores float64, now time.Time) {
 	if event.SameLimit(c.FromCores, *before.CPULimitCores) {
 		c.BeforePercentage = before.ThrottlePercentage
 	}
-	w.Status.SetColumns(nil, nil)
 	if cores > 0 {
 		c.PredictedPercentage = predict(before, cores)
-		w.Status.SetColumns(nil, &cores)
 	}
 	w.Status.Changes = append(w.Status.Changes, c)
 	w.Status.Changes = w.Status.Changes[max(0, len(w.Status.Changes)-maxChanges):]
-}
-
-// followTemplate takes the limit from the pod template while a workload has no running replica,
-// because the metrics cannot show a new limit before the next run.
-func followTemplate(w *v1alpha1.WorkloadWhisper, t Template, now time.Time) {
-	if w.Spec.Evidence.LastRunAt == nil || t.CPULimitCores == nil || t.Vertical != nil && t.Vertical.Limits {
-		return
-	}
-	// Ignore the template's limit if measurements show that the pods moved from that limit to
-	// another. In that case, something overrides the limit on admission.
-	if c := lastChange(w); c == nil || !event.SameLimit(c.FromCores, *t.CPULimitCores) || c.MeasuredPercentage == nil && c.InterimPercentage == nil {
-		setLimit(w, *t.CPULimitCores, now)
-	}
 }
 
 // predict returns the percentage of throttled periods at a limit, or nil if the evidence does not

@@ -45,8 +45,13 @@ func (x *site) complete(r *v1alpha1.Recommendation, plan change.Plan, obstacle s
 			r.Effect += " Change the manifest too, or the next kubectl apply may revert the change."
 		}
 	}
+
+	earlier := r.Warnings
 	r.Warn(plan.Obstacle, obstacle, where, x.cluster.Rollout.Warning())
-	r.Reason = change.Explain(r.Reason, slices.Compact(slices.Concat(plan.Notes, []string{plan.Obstacle, obstacle, where, SourceSentence(*r), x.cluster.Rollout.Warning()}))...)
+	if r.Warnings != "" || r.SourceCommand != "" {
+		r.Explanation = change.Explain(r.Reason, slices.Compact(slices.Clone(plan.Notes))...)
+	}
+	r.Reason = change.Explain(r.Reason, slices.Compact(slices.Concat(plan.Notes, []string{earlier, plan.Obstacle, obstacle, where, SourceSentence(*r), x.cluster.Rollout.Warning()}))...)
 }
 
 // SourceSentence returns the sentence with which a recommendation's reason repeats its SourceCommand, or "".
@@ -83,7 +88,7 @@ func (x *recommender) addMain(d limit.Decision, plan change.Plan, warning string
 		r.KeepRequest.Reason += " To choose this, run kubectl gossip fix with --keep-request."
 	}
 	r.Warn(warning)
-	plan.Notes = append(plan.Notes, warning, x.cluster.Drift.Note(plan.Change))
+	plan.Notes = append(plan.Notes, x.cluster.Drift.Note(plan.Change))
 	x.add(r, plan, obstacle)
 }
 

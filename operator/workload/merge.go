@@ -2,110 +2,101 @@ package workload
 
 import (
 	"cmp"
-	"crypto/sha256"
-	"encoding/hex"
-	"slices"
-	"strings"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/kernel-gossip/kernel-gossip/operator/advice"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
 )
-
-// maxName is the maximum length of an object's name. It is below Kubernetes' 253 bytes, to leave
-// room for a file extension.
-const maxName = 240
-
-// ObjectName returns <kind>.<workload>.<container>. Kinds and container names have no dots, so the
-// result is unique. For a pod-level limit, it returns pod-level.<kind>.<workload>, which is unique
-// because kinds have no dashes.
-func (r Report) ObjectName() string {
-	name := strings.ToLower(r.Kind) + "." + r.Name + "." + r.Container
-	if r.Container == "" {
-		name = "pod-level." + strings.ToLower(r.Kind) + "." + r.Name
-	}
-	if len(name) <= maxName {
-		return name
-	}
-	sum := sha256.Sum256([]byte(name))
-	return strings.TrimRight(name[:maxName-11], "-.") + "-" + hex.EncodeToString(sum[:5])
-}
 
 // Merge applies a report to a copy of the existing WorkloadWhisper, and returns the copy. If the
 // report has the first final measurement of a limit change, Merge also returns that change. If old
 // == nil, Merge returns a new object, or nil if there is nothing to store.
 func Merge(old *v1alpha1.WorkloadWhisper, t Template, r Report, now time.Time) (*v1alpha1.WorkloadWhisper, *v1alpha1.WorkloadChange) {
-	if old == nil && (!r.Firing || r.Finding == "") {
+	return Next(verdict.Input{Previous: old, Now: now}, t, r)
+}
+
+// Next returns the next version of a finding, or nil if there should be no object. It completes the
+// input from the template and the reports, which must be about one container. The second result is as
+// for [Merge]. Next is for the operator's stores; other programs use Merge.
+func Next(in verdict.Input, t Template, r Report, more ...Report) (*v1alpha1.WorkloadWhisper, *v1alpha1.WorkloadChange) {
+	in.Now = in.Now.Truncate(time.Second) // Stored times have no fractions.
+	in.Workload = r.Ref()
+	in.Cluster = t.cluster()
+	for _, report := range append([]Report{r}, more...) {
+		in.Reports = append(in.Reports, report.receivedAt(in.Now))
+	}
+
+	v := verdict.Decide(in)
+	hasEvidence := v.Outcome.IsActive() || v.Outcome == verdict.Fixed
+	if v.Forget || (in.Previous == nil && !hasEvidence) {
 		return nil, nil
 	}
-	w := cmp.Or(old.DeepCopy(), &v1alpha1.WorkloadWhisper{})
-	w.Namespace, w.Name = r.Namespace, r.ObjectName()
-	w.Spec.WorkloadKind, w.Spec.WorkloadName, w.Spec.ContainerName = r.Kind, r.Name, r.Container
-	if r.FromPods && !r.Firing {
-		endWithoutPods(w, t, r, now)
-		return w, nil
+
+	w := in.Previous.DeepCopy()
+	if w == nil {
+		w = r.newFinding()
+		describe(w, t, v, in.Now) // A change of the limit is recorded with the evidence from before it.
 	}
-	if !r.Firing {
-		addChange(w, r, now) // This does nothing for a resolved alert, which has no evidence.
-		if r.Finding != "" && r.Finding == w.Spec.Finding {
-			setPhase(w, v1alpha1.Resolved, r, now)
-			if r.Finding == v1alpha1.LimitTooHigh { // The lower limit may no longer be enough.
-				w.Status.Recommendations, w.Status.Patch, w.Status.Columns.SetTo = nil, "", ""
-			}
-		}
-		return w, nil
+	measured := recordChange(w, v, in.Now)
+	if in.Previous != nil && v.Outcome.IsActive() {
+		describe(w, t, v, in.Now)
 	}
-	measured := addChange(w, r, now)
-	if r.Finding == "" {
-		return w, measured
-	}
-	w.Status.FirstSeen = cmp.Or(w.Status.FirstSeen, &metav1.Time{Time: now})
-	w.Status.LastSeen = &metav1.Time{Time: now}
-	w.Spec.Finding = r.Finding
-	w.Spec.DetectedAt = &metav1.Time{Time: r.Started.UTC().Truncate(time.Second)}
-	w.Spec.Evidence = r.Evidence
-	e := &w.Spec.Evidence
-	e.CPULimitCores, e.CPURequestCores = cmp.Or(e.CPULimitCores, t.CPULimitCores), cmp.Or(e.CPURequestCores, t.CPURequestCores)
-	e.MemoryRequestBytes = cmp.Or(e.MemoryRequestBytes, t.MemoryRequestBytes)
-	advise(w, t, r.Measured || r.FromPods)
-	if main := v1alpha1.ForCPULimit(w.Status.Recommendations); main != nil {
-		main.Confidence = cmp.Or(r.Confidence, main.Confidence)
-	}
-	followTemplate(w, t, now)
-	w.Spec.Unverified, w.Status.Reporter = r.Unverified, r.Reporter
-	if r.Unverified {
-		w.Spec.Insights, w.Status.Patch = slices.Insert(w.Spec.Insights, min(len(w.Spec.Insights), 1), advice.Unverified), ""
-		advice.DropCommands(w.Status.Recommendations)
-	}
-	setPhase(w, v1alpha1.Active, r, now)
+	setPhase(w, v, in.Now)
+	w.Status.Observations = v.Observations
+	w.Status.TemplateLimitCores = v.TemplateCores
+	setColumns(w)
+
 	return w, measured
 }
 
-func setPhase(w *v1alpha1.WorkloadWhisper, phase v1alpha1.Phase, r Report, now time.Time) {
-	reason, message := v1alpha1.ReasonSignalled, "an alert fires"
-	switch {
-	case r.FromPods && phase == v1alpha1.Active:
-		reason, message = v1alpha1.ReasonPodFindings, "the findings of the pods show the problem"
-	case r.FromPods:
-		reason, message = v1alpha1.ReasonPodFindings, "the findings of the pods no longer show the problem"
-	case r.Measured && phase == v1alpha1.Active:
-		reason, message = v1alpha1.ReasonMeasured, "the metrics in Prometheus show the problem"
-	case r.Measured:
-		reason, message = v1alpha1.ReasonMeasured, "the metrics in Prometheus no longer show the problem"
-	case phase == v1alpha1.Resolved:
-		reason, message = v1alpha1.ReasonRecovered, "the alert is resolved"
+func (r Report) newFinding() *v1alpha1.WorkloadWhisper {
+	return &v1alpha1.WorkloadWhisper{
+		ObjectMeta: metav1.ObjectMeta{Namespace: r.Namespace, Name: r.ObjectName()},
+		Spec:       v1alpha1.WorkloadWhisperSpec{WorkloadKind: owner.CanonicalKind(r.Kind), WorkloadName: r.Name, ContainerName: r.Container},
 	}
-	w.Status.SetPhase(phase, reason, message, now)
 }
 
-// IsMeasured reports whether w's last report was based on metrics that the operator queried, as
-// opposed to an alert.
-func IsMeasured(w *v1alpha1.WorkloadWhisper) bool { return hasReason(w, v1alpha1.ReasonMeasured) }
+func (r Report) receivedAt(now time.Time) verdict.Report {
+	o := v1alpha1.Observation{
+		Source:     v1alpha1.ObservedByAlert,
+		Alert:      r.Alert,
+		Finding:    r.Finding,
+		Since:      metav1.NewTime(cmp.Or(r.Started, now).UTC().Truncate(time.Second)),
+		ObservedAt: metav1.NewTime(now),
+		Reporter:   r.Reporter,
+		Unverified: r.Unverified,
+		Confidence: r.Confidence,
+		Evidence:   r.Evidence,
+	}
+	switch {
+	case r.FromPods:
+		o.Source = v1alpha1.ObservedByPods
+	case r.Measured:
+		o.Source = v1alpha1.ObservedByPrometheus
+	}
 
-func hasReason(w *v1alpha1.WorkloadWhisper, reason string) bool {
-	c := meta.FindStatusCondition(w.Status.Conditions, v1alpha1.ConditionActive)
-	return c != nil && c.Reason == reason
+	return verdict.Report{Observation: o, Firing: r.Firing, NoLimit: r.NoLimit, Interim: r.Interim, StopSeconds: r.StopSeconds}
+}
+
+// IsMeasured reports whether w is based on metrics that the operator queried.
+func IsMeasured(w *v1alpha1.WorkloadWhisper) bool {
+	return w.Status.Reason() == v1alpha1.ReasonMeasured
+}
+
+// IsFromPods reports whether w is active and based on the findings of its pods. w may be nil.
+func IsFromPods(w *v1alpha1.WorkloadWhisper) bool { return verdict.IsFromPods(w) }
+
+// Yields reports whether a finding is based on another source that takes precedence over the report.
+//
+// Deprecated: Pass every report to [Merge], which keeps the reports of all sources.
+func (r Report) Yields(w *v1alpha1.WorkloadWhisper) bool {
+	basis, active := verdict.Basis(w)
+	o := r.receivedAt(r.Started).Observation
+	if !active || r.Finding == "" || basis.Source == o.Source {
+		return false
+	}
+	return !r.Firing || verdict.Precedence(basis, o) < 0
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/admission"
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -36,11 +37,11 @@ type recommender struct {
 // patch and the recommendations for requests and memory.
 func recommend(w *v1alpha1.WorkloadWhisper, t Template, measured limit.Decision) {
 	cluster := t.resolve(w.Spec)
-	id := change.Workload{Kind: w.Spec.WorkloadKind, Namespace: w.Namespace, Name: w.Spec.WorkloadName, Custom: cluster.Custom}
+	id := change.Workload{Kind: owner.CanonicalKind(w.Spec.WorkloadKind), Namespace: w.Namespace, Name: w.Spec.WorkloadName, Custom: cluster.Custom}
 	x := &recommender{site: site{id, cluster}, whisper: w, evidence: w.Spec.Evidence, template: t, planner: change.NewPlanner(*cluster.Target)}
 	w.Status.Recommendations, w.Status.ManagedBy = nil, nil
 	if x.inheritsLimit() {
-		x.note(advice.InheritedLimit)
+		x.withhold(advice.InheritedLimit)
 		return
 	}
 	plan, ok := x.cpuLimit(measured)
@@ -59,6 +60,12 @@ func (x *recommender) note(insight string) {
 	if !slices.Contains(x.whisper.Spec.Insights, insight) {
 		x.whisper.Spec.Insights = append(x.whisper.Spec.Insights, insight)
 	}
+}
+
+// withhold explains why no CPU limit is recommended.
+func (x *recommender) withhold(why string) {
+	x.whisper.Status.Withheld = why
+	x.note(why)
 }
 
 // inheritsLimit reports whether the container has no CPU limit other than the pod-level limit.
@@ -80,7 +87,7 @@ func (x *recommender) cpuLimit(d limit.Decision) (change.Plan, bool) {
 		running = limit.Millicores(*e.CPULimitCores)
 	}
 	stays := func(notes ...string) (change.Plan, bool) {
-		x.note(change.Explain(fmt.Sprintf("The CPU limit stays %s, although the estimate is %s.", admission.Format(cpu, running), admission.Format(cpu, estimate)), notes...))
+		x.withhold(change.Explain(fmt.Sprintf("The CPU limit stays %s, although the estimate is %s.", admission.Format(cpu, running), admission.Format(cpu, estimate)), notes...))
 		return change.Plan{}, false
 	}
 	want, notes := estimate, []string(nil)
@@ -89,7 +96,7 @@ func (x *recommender) cpuLimit(d limit.Decision) (change.Plan, bool) {
 			return stays()
 		}
 		if !e.WeekCovered {
-			x.note(shortHistory(e))
+			x.withhold(shortHistory(e))
 			return change.Plan{}, false
 		}
 		if least, why := x.leastCPURequest(); want < least {

@@ -72,7 +72,7 @@ func Decode(labels, annotations map[string]string, firing bool, started time.Tim
 		return Report{}, false, nil
 	}
 	r = Report{
-		Namespace: labels["namespace"], Kind: labels["workload_kind"], Name: labels["workload"], Container: labels["container"],
+		Namespace: labels["namespace"], Kind: owner.CanonicalKind(labels["workload_kind"]), Name: labels["workload"], Container: labels["container"],
 		Finding: finding, Firing: firing, Started: started,
 	}
 	if err := r.Validate(); err != nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
 	"github.com/kernel-gossip/kernel-gossip/internal/rollout"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
 )
 
 // Template is the cluster's configuration of a workload. The zero value has no constraints.
@@ -102,6 +103,31 @@ func TemplateOf(w podtemplate.Workload) Template {
 	t.Guaranteed = p.Guaranteed()
 	t.Sidecar = slices.ContainsFunc(w.Target.Spec.InitContainers, func(c corev1.Container) bool { return c.Name == w.Target.Container })
 	return t
+}
+
+// cluster returns the part of the configuration that a verdict depends on.
+func (t Template) cluster() verdict.Cluster {
+	c := verdict.Cluster{TemplateCores: t.CPULimitCores}
+	autoscaled := t.Vertical != nil && t.Vertical.Limits
+
+	if w := t.read; w != nil {
+		c.Deleted = w.Deleted
+		c.PodsKnown = w.Running.Known
+		c.PodCores = w.Running.LimitCores
+		c.Resized = w.Drift.Resized
+		if w.Target != nil {
+			written := *w.Target
+			written.Observed = corev1.ResourceRequirements{} // A webhook's limit is not the template's.
+			millicores, _ := change.NewPlanner(written).Present(cpu)
+			c.TemplateCores = new(float64(millicores) / 1000)
+		}
+		autoscaled = slices.ContainsFunc(w.Vertical, func(v podtemplate.VerticalAutoscaler) bool { return v.Resource == cpu && v.Limits })
+	}
+	if autoscaled {
+		c.TemplateCores = nil
+	}
+
+	return c
 }
 
 // resolve returns the workload's configuration with Target set. If the pod template is unknown,

@@ -119,7 +119,9 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - name: POD_UID
               valueFrom: {fieldRef: {fieldPath: metadata.uid}}
-            - {name: GOMEMLIMIT, value: {{ $o.goMemLimit | quote }}}
+            {{- with $o.goMemLimit }}
+            - {name: GOMEMLIMIT, value: {{ . | quote }}}
+            {{- end }}
             {{- with $o.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}

@@ -251,7 +251,6 @@ func TestResize(t *testing.T) {
 
 	t.Run("replicas get their workload's limit, one after another, until it does not help", func(t *testing.T) {
 		ns := b.namespace(t, "replicas")
-		o.tooLow(t, ns, "CloneSet", "0.6")
 		report := func(p *corev1.Pod, limit, percent float64) {
 			e := throttledPod(ns, p.Name, "app", string(p.UID))
 			e.Timestamp, e.PeriodSeconds = time.Now().Add(2*time.Second), 1
@@ -259,6 +258,7 @@ func TestResize(t *testing.T) {
 			o.send(t, e)
 		}
 		pods := []*corev1.Pod{replica(t, ns, "web-0"), replica(t, ns, "web-1"), replica(t, ns, "web-2")}
+		o.tooLow(t, ns, "CloneSet", "0.6")
 		report(pods[0], 0.2, 80)
 		b.comesTo(t, pods[0], resize.Applied)
 		assert.Equal(t, "600m", b.limit(t, pods[0]))

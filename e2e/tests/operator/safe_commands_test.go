@@ -125,7 +125,11 @@ func (c *trial) setUp() {
 	if c.autoscaled {
 		c.addAutoscaler()
 	}
-	if !c.oneIn(3) && c.fitsOnItsNode() {
+	needsPod := !owner.NewRef(c.namespace, c.kind, "web").IsRecurring() // Without a pod, such a workload gets no finding.
+	if needsPod && !c.fitsOnItsNode() {
+		t.Skip("the generated workload can't run")
+	}
+	if (!c.oneIn(3) || needsPod) && c.fitsOnItsNode() {
 		c.running = c.pod()
 		c.running.Spec.NodeName = c.running.Spec.NodeSelector["size"]
 		require.NoError(t, api.Create(t.Context(), c.running))

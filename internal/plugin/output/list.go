@@ -101,7 +101,7 @@ func (p Printer) conclusion(l List) string {
 		switch ref, main := owner.NewRef(w.Namespace, w.Kind, w.Name), w.Main(); {
 		case main == nil, main.Type == summary.LimitTooHigh:
 			continue
-		case w.Finding != "" && w.Problem(summary.LimitTooHigh) == nil:
+		case w.Finding != "" && w.Problem(summary.LimitTooHigh) == nil && !w.IsResizedInPlace():
 			slowed[ref] = true
 		default:
 			other[ref] = true

@@ -111,7 +111,7 @@ func answerFacts(w *source.Workload, a summary.Answer) []fact {
 	if x := a.Cheaper; x != nil {
 		all = append(all, fact{"Cheaper", []string{x.Reason}, x.Command})
 	}
-	all = append(all, fact{label: "Also", lines: a.Also})
+	all = append(all, fact{label: "Also", lines: slices.Concat(a.Also, w.OtherFindings)})
 	switch {
 	case w.Survey == nil:
 		if text := w.LimitHeadline(); w.Finding == "" && w.DescribesLimit() && text != w.Headline() {

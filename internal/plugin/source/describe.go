@@ -23,9 +23,13 @@ import (
 // Describe returns the target's most urgent container. If no finding describes the target's CPU
 // limit, Describe measures the target's pods.
 func (c *Cluster) Describe(ctx context.Context, t Target) (_ *Workload, err error) {
-	var known []*Workload
+	var stored findings
 	if c.From == FromAuto {
-		known, err = c.Known(ctx)
+		stored, err = listFindings(ctx, c.API, c.Namespace, t.findingSelectors()...)
+	}
+	known := stored.summarize()
+	if c.From == FromAuto && err == nil && c.Prometheus.IsKnown() {
+		known, err = c.addMetrics(ctx, known)
 	}
 	installed := !errors.Is(err, ErrNotInstalled)
 	if err != nil && installed && !errors.Is(err, errNoExporterSeries) {
@@ -47,7 +51,16 @@ func (c *Cluster) Describe(ctx context.Context, t Target) (_ *Workload, err erro
 		c.addRequestChanges(ctx, found)
 	}
 	found[0].OtherContainers, found[0].Selected = found[1:], t.Container != ""
+	found[0].addOtherFindings(stored)
+
 	return found[0], ctx.Err()
+}
+
+func (w *Workload) addOtherFindings(stored findings) {
+	w.OtherFindings = summary.Unsummarized(owner.NewRef(w.Namespace, w.Kind, w.Name), stored.pods)
+	if w.Survey != nil && len(w.OtherFindings) > 0 {
+		w.Notes = slices.DeleteFunc(w.Notes, func(note string) bool { return note == noFinding })
+	}
 }
 
 const noFinding = "kernel-gossip has no finding for this workload."
@@ -62,7 +75,12 @@ func (c *Cluster) measureAgain(ctx context.Context, t Target, stored []*Workload
 	}
 	all[0].Notes = slices.DeleteFunc(all[0].Notes, func(note string) bool { return note == noFinding })
 	for _, w := range stored {
-		switch i := slices.IndexFunc(all, func(m *Workload) bool { return m.Container == w.ContainerName() }); {
+		i := slices.IndexFunc(all, func(m *Workload) bool { return m.Container == w.ContainerName() })
+		if i >= 0 {
+			all[i].Changes = w.Changes
+		}
+
+		switch {
 		case w.Main() == nil:
 		case i < 0:
 			all = append(all, w)
@@ -113,7 +131,7 @@ func (c *Cluster) withoutFinding(ctx context.Context, t Target, known []*Workloa
 
 // containersOf returns the containers of the target's pods, or of its pod template if it has no pods.
 func (c *Cluster) containersOf(ctx context.Context, t Target) ([]*survey.Container, error) {
-	all, err := survey.ListContainers(ctx, c.API, c.Namespace, nil)
+	all, err := survey.ListContainers(ctx, c.API, c.Namespace, c.selectorOf(ctx, c.Namespace, t.Kind, t.Name))
 	if err != nil {
 		return nil, err
 	}

@@ -11,6 +11,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/summary"
@@ -25,6 +26,8 @@ type Workload struct {
 	*Survey
 	// OtherContainers is set by Describe if the workload has several containers and none was selected.
 	OtherContainers []*Workload `json:"otherContainers,omitempty"`
+	// OtherFindings is set by Describe. It describes the active findings that Problems leaves out.
+	OtherFindings []string `json:"otherFindings,omitempty"`
 	// Selected reports that the user named the container, so the workload may have a more urgent container.
 	Selected bool `json:"-"`
 }
@@ -57,26 +60,61 @@ func listError(resource, namespace string, err error) error {
 // Findings returns the summaries of the findings in a namespace, worst first. The empty name stands
 // for all namespaces.
 func Findings(ctx context.Context, api client.Reader, namespace string) ([]*Workload, error) {
-	workloads := &v1alpha1.WorkloadWhisperList{}
-	if err := api.List(ctx, workloads, client.InNamespace(namespace)); err != nil && !meta.IsNoMatchError(err) {
-		return nil, listError("workloadwhispers", namespace, err)
+	found, err := listFindings(ctx, api, namespace, labels.Everything())
+	if err != nil {
+		return nil, err
 	}
-	pods := &v1alpha1.KernelWhisperList{}
-	if err := api.List(ctx, pods, client.InNamespace(namespace)); err != nil {
-		return nil, listError("kernelwhispers", namespace, err)
-	}
-	all := []*Workload{}
-	for _, s := range summary.All(pointers(pods.Items), pointers(workloads.Items)) {
-		all = append(all, &Workload{Summary: *s})
-	}
-	return all, nil
+	return found.summarize(), nil
 }
 
-func pointers[T any](items []T) []*T {
-	all := make([]*T, len(items))
-	for i := range items {
-		all[i] = &items[i]
+type findings struct {
+	pods      []*v1alpha1.KernelWhisper
+	workloads []*v1alpha1.WorkloadWhisper
+}
+
+// listFindings returns the findings that match one of the selectors.
+func listFindings(ctx context.Context, api client.Reader, namespace string, selectors ...labels.Selector) (found findings, err error) {
+	for _, selector := range selectors {
+		options := &client.ListOptions{Namespace: namespace, LabelSelector: selector}
+		workloads := &v1alpha1.WorkloadWhisperList{}
+		if err := api.List(ctx, workloads, options); err != nil && !meta.IsNoMatchError(err) {
+			return findings{}, listError("workloadwhispers", namespace, err)
+		}
+		pods := &v1alpha1.KernelWhisperList{}
+		if err := api.List(ctx, pods, options); err != nil {
+			return findings{}, listError("kernelwhispers", namespace, err)
+		}
+
+		found.workloads = appendNew(found.workloads, workloads.Items)
+		found.pods = appendNew(found.pods, pods.Items)
 	}
+	return found, nil
+}
+
+func (f findings) summarize() []*Workload {
+	all := []*Workload{}
+	for _, s := range summary.All(f.pods, f.workloads) {
+		all = append(all, &Workload{Summary: *s})
+	}
+	return all
+}
+
+// appendNew skips the objects of an earlier list, because an object can get a label between two lists.
+func appendNew[T any, P interface {
+	*T
+	client.Object
+}](all []P, items []T) []P {
+	known := map[client.ObjectKey]bool{}
+	for _, o := range all {
+		known[client.ObjectKeyFromObject(o)] = true
+	}
+
+	for i := range items {
+		if o := P(&items[i]); !known[client.ObjectKeyFromObject(o)] {
+			all = append(all, o)
+		}
+	}
+
 	return all
 }
 
@@ -114,7 +152,9 @@ func (c *Cluster) addMetrics(ctx context.Context, all []*Workload) ([]*Workload,
 		if i < 0 {
 			i, all = len(all), append(all, &Workload{Summary: summary.Summary{Namespace: f.Namespace, Kind: f.Kind, Name: f.Name, Container: f.Container}})
 		}
-		all[i].TakeEvidence(f.Evidence)
+		if !all[i].IsResizedInPlace() { // Prometheus does not know the template.
+			all[i].TakeEvidence(f.Evidence)
+		}
 	}
 	slices.SortFunc(all, compare)
 	return all, nil

@@ -10,7 +10,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -69,10 +68,7 @@ func (c *Cluster) revisions(ctx context.Context, w *Workload) (all []revision) {
 	default:
 		return nil
 	}
-	selector, err := c.readSelector(ctx, w)
-	if err != nil {
-		return nil
-	}
+	selector := c.selectorOf(ctx, w.Namespace, w.Kind, w.Name)
 	if c.API.List(ctx, list, &client.ListOptions{Namespace: w.Namespace, LabelSelector: selector}) != nil {
 		return nil
 	}
@@ -88,21 +84,4 @@ func (c *Cluster) revisions(ctx context.Context, w *Workload) (all []revision) {
 	}
 	slices.SortFunc(all, func(a, b revision) int { return b.created.Compare(a.created) })
 	return all
-}
-
-// readSelector returns the selector of a workload's pods, which also matches its revisions.
-func (c *Cluster) readSelector(ctx context.Context, w *Workload) (labels.Selector, error) {
-	kind, _ := BuiltinKind(w.Kind) // only built-in kinds have revisions
-	object := &unstructured.Unstructured{}
-	object.SetGroupVersionKind(kind.GroupVersionKind())
-	if err := c.API.Get(ctx, client.ObjectKey{Namespace: w.Namespace, Name: w.Name}, object); err != nil {
-		return nil, err
-	}
-
-	fields, _, _ := unstructured.NestedMap(object.Object, "spec", "selector") // the API server has validated the types
-	var selector metav1.LabelSelector
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(fields, &selector); err != nil {
-		return nil, err
-	}
-	return metav1.LabelSelectorAsSelector(&selector)
 }

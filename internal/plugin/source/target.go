@@ -42,8 +42,8 @@ func (t Target) Ambiguous(found []*Workload) error {
 // Elsewhere returns an error if the target has a finding in another namespace. It considers only
 // namespaces that the user is allowed to read.
 func (c *Cluster) Elsewhere(ctx context.Context, t Target) error {
-	everywhere, _ := Findings(ctx, c.API, "") // the hint is optional, and most users are not allowed to read all namespaces
-	if found := t.Among(everywhere); len(found) > 0 && c.Namespace != "" && found[0].Namespace != c.Namespace {
+	everywhere, _ := listFindings(ctx, c.API, "", t.findingSelectors()...) // the hint is optional, and most users are not allowed to read all namespaces
+	if found := t.Among(everywhere.summarize()); len(found) > 0 && c.Namespace != "" && found[0].Namespace != c.Namespace {
 		return fmt.Errorf("%.80s has no finding%s. It has one in %s: add --namespace %[3]s", t, c.Where(), found[0].Namespace)
 	}
 	return nil

@@ -59,6 +59,10 @@ const (
 	ReasonPodFindings = "PodFindings"
 	ReasonSilent      = "SourceSilent"
 	ReasonAdviceDone  = "AdviceGiven"
+
+	// Only WorkloadWhispers have these reasons.
+	ReasonResizedInPlace = "ResizedInPlace"
+	ReasonBudgetOff      = "BudgetOff"
 )
 
 // Types of numbers, with their valid ranges.
@@ -616,6 +620,9 @@ type Recommendation struct {
 	Action Word `json:"action"`
 	// Reason explains the recommendation.
 	Reason Text `json:"reason,omitempty"`
+	// Explanation is the reason without the warnings and the sourceCommand. It is absent if the
+	// reason contains neither.
+	Explanation Text `json:"explanation,omitempty"`
 	// SuggestedValue is the new value, usually a quantity such as 1500m. The field "reason"
 	// explains other kinds of values.
 	//

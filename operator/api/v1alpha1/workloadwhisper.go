@@ -186,6 +186,17 @@ type WorkloadWhisperStatus struct {
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=8
 	Changes []WorkloadChange `json:"changes,omitempty"`
+	// TemplateLimitCores is the CPU limit in the pod template, or 0 if that limit was removed. It is
+	// absent if the template is unknown, or does not determine the pods' limit.
+	TemplateLimitCores *float64 `json:"templateLimitCores,omitempty"`
+	// Withheld says why no CPU limit is recommended, if the reason is known.
+	Withheld Text `json:"withheld,omitempty"`
+	// Observations are the problems that the sources report. An active finding is based on the first
+	// observation.
+	//
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=8
+	Observations []Observation `json:"observations,omitempty"`
 }
 
 // Manager is a tool that applies a workload from a source, or an object that the workload is generated from.

@@ -572,6 +572,319 @@ spec:
                 required:
                 - tool
                 type: object
+              observations:
+                description: |-
+                  Observations are the problems that the sources report. An active finding is based on the first
+                  observation.
+                items:
+                  description: Observation is a problem with a workload's CPU limit,
+                    as one source last reported it.
+                  properties:
+                    alert:
+                      description: Alert is the name of the alert, if it belongs to
+                        the set "workload".
+                      maxLength: 253
+                      type: string
+                    confidence:
+                      description: Confidence is the reliability of the needed limit,
+                        if the source states it.
+                      enum:
+                      - high
+                      - medium
+                      - low
+                      type: string
+                    endsAt:
+                      description: |-
+                        EndsAt is the time at which the observation stops counting. It is absent while the source
+                        reports the problem, and between the runs of a workload.
+                      format: date-time
+                      type: string
+                    evidence:
+                      description: Evidence has the same fields as spec.evidence.
+                      properties:
+                        budgetPercentage:
+                          description: BudgetPercentage is the accepted share of throttled
+                            periods in percent.
+                          maximum: 100
+                          minimum: 0
+                          type: number
+                        cpuLimitCores:
+                          description: CPULimitCores is the current CPU limit in cores.
+                          maximum: 8192
+                          minimum: 0
+                          type: number
+                        cpuRequestCores:
+                          description: CPURequestCores is the current CPU request
+                            in cores.
+                          maximum: 8192
+                          minimum: 0
+                          type: number
+                        cpuUsageCores:
+                          description: CPUUsageCores is the average CPU usage of a
+                            replica in cores.
+                          maximum: 8192
+                          minimum: 0
+                          type: number
+                        cpuWaitPercentage:
+                          description: |-
+                            CPUWaitPercentage is the percentage of its runnable time that a replica spent waiting for a
+                            CPU. It is the highest value of any replica in any hour of the last week. Throttled time is
+                            not included.
+                          maximum: 100
+                          minimum: 0
+                          type: number
+                        curve:
+                          description: Curve is the predicted throttling at other
+                            CPU limits.
+                          items:
+                            description: CurvePoint is the predicted share of throttled
+                              periods at a CPU limit.
+                            properties:
+                              limitCores:
+                                description: LimitCores is the CPU limit in cores.
+                                maximum: 8192
+                                minimum: 0
+                                type: number
+                              throttlePercentage:
+                                description: ThrottlePercentage is the predicted share
+                                  of throttled periods in percent.
+                                maximum: 100
+                                minimum: 0
+                                type: number
+                            required:
+                            - limitCores
+                            - throttlePercentage
+                            type: object
+                          maxItems: 32
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        lastRunAt:
+                          description: |-
+                            LastRunAt is the time at which the last replica ended, accurate to a few minutes. The
+                            measured window ends at this time. LastRunAt is absent while a replica runs.
+                          format: date-time
+                          type: string
+                        memoryLimitBytes:
+                          description: MemoryLimitBytes is the current memory limit
+                            in bytes.
+                          minimum: 0
+                          type: number
+                        memoryLimitHits:
+                          description: |-
+                            MemoryLimitHits is how often a replica reached its memory limit or had an OOM kill. It is the
+                            highest count that any replica had in the last week.
+                          format: int64
+                          minimum: 0
+                          type: integer
+                        memoryRequestBytes:
+                          description: MemoryRequestBytes is the current memory request
+                            in bytes.
+                          minimum: 0
+                          type: number
+                        neededCPULimitCores:
+                          description: |-
+                            NeededCPULimitCores is the recommended CPU limit in cores. It includes a margin, and keeps
+                            throttling within the budget unless recommendedIsStep is true.
+                          maximum: 8192
+                          minimum: 0
+                          type: number
+                        neededCPULimitHighCores:
+                          description: |-
+                            NeededCPULimitHighCores is the upper bound of the likely interval of
+                            neededCPULimitCores.
+                          maximum: 8192
+                          minimum: 0
+                          type: number
+                        neededCPULimitLowCores:
+                          description: |-
+                            NeededCPULimitLowCores is the lower bound of the likely interval of
+                            neededCPULimitCores.
+                          maximum: 8192
+                          minimum: 0
+                          type: number
+                        neededCPULimitSource:
+                          description: |-
+                            NeededCPULimitSource is "replicas" if neededCPULimitCores is the highest limit that the
+                            exporters recommend for any replica. It is empty if the limit is computed from last week's
+                            CPU periods of all replicas. Budgets other than 1% use that method.
+                          maxLength: 63
+                          type: string
+                        neededCPURequestCores:
+                          description: NeededCPURequestCores is the recommended CPU
+                            request in cores.
+                          maximum: 8192
+                          minimum: 0
+                          type: number
+                        neededMemoryLimitBytes:
+                          description: |-
+                            NeededMemoryLimitBytes is the largest working set with a margin, in bytes. It is recommended
+                            only if it is above the current memory limit.
+                          minimum: 0
+                          type: number
+                        neededMemoryRequestBytes:
+                          description: NeededMemoryRequestBytes is the recommended
+                            memory request in bytes.
+                          minimum: 0
+                          type: number
+                        nextCPULimitCores:
+                          description: |-
+                            NextCPULimitCores is the CPU limit in cores to try next if the needed limit is unknown. The
+                            demand is measured again at that limit.
+                          maximum: 8192
+                          minimum: 0
+                          type: number
+                        nodeCPUs:
+                          description: NodeCPUs is the number of CPUs of the largest
+                            node that runs a replica.
+                          format: int64
+                          minimum: 0
+                          type: integer
+                        observedHours:
+                          description: |-
+                            ObservedHours is how many hours of the last week have data. The recommended values are based
+                            on these hours.
+                          minimum: 0
+                          type: number
+                        periodSeconds:
+                          description: PeriodSeconds is the length of the measured
+                            window in seconds.
+                          minimum: 0
+                          type: number
+                        podLimit:
+                          description: PodLimit shows how the containers share a pod-level
+                            CPU limit.
+                          properties:
+                            busiest:
+                              description: Busiest is the container that uses most
+                                of the limit.
+                              maxLength: 63
+                              pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?)?$
+                              type: string
+                            victims:
+                              description: Victims are the quiet containers that are
+                                throttled because of the busiest container.
+                              items:
+                                description: OptionalLabel is empty or a DNS label,
+                                  such as the name of a container.
+                                maxLength: 63
+                                pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?)?$
+                                type: string
+                              maxItems: 16
+                              type: array
+                              x-kubernetes-list-type: atomic
+                          type: object
+                        recommendedIsStep:
+                          description: |-
+                            RecommendedIsStep is true if neededCPULimitCores or nextCPULimitCores is only an intermediate
+                            step, which may be too low or too high. A step has no prediction of its throttling.
+                          type: boolean
+                        replicas:
+                          description: Replicas is the number of replicas.
+                          format: int64
+                          minimum: 0
+                          type: integer
+                        restarts:
+                          description: |-
+                            Restarts is how often a replica restarted, if its probe last failed while it was throttled. If
+                            restarts is present, throttlePercentage may be absent.
+                          format: int64
+                          minimum: 0
+                          type: integer
+                        runningCPULimitCores:
+                          description: |-
+                            RunningCPULimitCores is the CPU limit in cores that the container needs after its first five
+                            minutes. It is present only together with startupCPULimitCores.
+                          maximum: 8192
+                          minimum: 0
+                          type: number
+                        startupCPULimitCores:
+                          description: |-
+                            StartupCPULimitCores is the CPU limit in cores that the container needs in its first five
+                            minutes. It is present only if that is more than the container needs afterwards.
+                          maximum: 8192
+                          minimum: 0
+                          type: number
+                        startupOnly:
+                          description: |-
+                            StartupOnly is true if measurements show that the current limit is too low during the
+                            container's startup, but not afterward. It is false if a container restarted or ended during
+                            its startup.
+                          type: boolean
+                        throttleDelayLowerBoundSeconds:
+                          description: |-
+                            ThrottleDelayLowerBoundSeconds is a lower bound on how long the CPU limit delays the slowest
+                            1% of incoming work. It is the median of the last five minutes in the most affected replica.
+                          maximum: 604800
+                          minimum: 0
+                          type: number
+                        throttlePercentage:
+                          description: ThrottlePercentage is the share of throttled
+                            periods in percent.
+                          maximum: 100
+                          minimum: 0
+                          type: number
+                        unappliedBudgetPercentage:
+                          description: |-
+                            UnappliedBudgetPercentage is the budget that was set for the workload. It is present only if
+                            no limit could be computed for that budget.
+                          maximum: 100
+                          minimum: 0
+                          type: number
+                        weekCovered:
+                          description: |-
+                            WeekCovered is true if the data behind the recommended values covers a week. Otherwise, no
+                            lower limit or request is recommended.
+                          type: boolean
+                        worstPod:
+                          description: WorstPod is the name of the replica with the
+                            most throttling.
+                          maxLength: 253
+                          type: string
+                        worstThrottlePercentage:
+                          description: WorstThrottlePercentage is the share of throttled
+                            periods of worstPod, in percent.
+                          maximum: 100
+                          minimum: 0
+                          type: number
+                      type: object
+                    finding:
+                      description: Finding is the problem that the source reports.
+                      enum:
+                      - LimitTooLow
+                      - LimitTooHigh
+                      - LimitUntold
+                      type: string
+                    observedAt:
+                      description: ObservedAt is the time of the last stored report.
+                        Most repeated reports are not stored.
+                      format: date-time
+                      type: string
+                    reporter:
+                      description: Reporter is the sender's user name, as verified
+                        by the API server.
+                      maxLength: 512
+                      type: string
+                    since:
+                      description: Since is the time at which the source first saw
+                        the problem.
+                      format: date-time
+                      type: string
+                    source:
+                      description: |-
+                        Source is Prometheus for the operator's queries, Alert for an alert that was sent to the
+                        operator, and Pods for the findings of the workload's pods.
+                      maxLength: 63
+                      type: string
+                    unverified:
+                      description: Unverified is true if the sender did not prove
+                        with a token that it may send reports.
+                      type: boolean
+                  required:
+                  - source
+                  type: object
+                maxItems: 8
+                type: array
+                x-kubernetes-list-type: atomic
               observedGeneration:
                 description: ObservedGeneration is the generation of the spec that
                   the status is based on.
@@ -624,6 +937,12 @@ spec:
                     effect:
                       description: Effect says which fields the command changes, and
                         what happens to the pods.
+                      maxLength: 1024
+                      type: string
+                    explanation:
+                      description: |-
+                        Explanation is the reason without the warnings and the sourceCommand. It is absent if the
+                        reason contains neither.
                       maxLength: 1024
                       type: string
                     keepRequest:
@@ -722,6 +1041,16 @@ spec:
                 description: ResolvedAt is the time at which the problem ended. It
                   is absent while phase is Active.
                 format: date-time
+                type: string
+              templateLimitCores:
+                description: |-
+                  TemplateLimitCores is the CPU limit in the pod template, or 0 if that limit was removed. It is
+                  absent if the template is unknown, or does not determine the pods' limit.
+                type: number
+              withheld:
+                description: Withheld says why no CPU limit is recommended, if the
+                  reason is known.
+                maxLength: 1024
                 type: string
             type: object
         required:

@@ -1,0 +1,147 @@
+package podtemplate
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/util/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/admission"
+	"github.com/kernel-gossip/kernel-gossip/internal/change"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+)
+
+// Running describes a container in the pods of a workload that have not ended.
+type Running struct {
+	// Known is false if the pods could not be read.
+	Known bool
+	// LimitCores has the container's CPU limit in each pod. The value is 0 if a pod has no such limit.
+	LimitCores []float64
+}
+
+func runningOf(pods []corev1.Pod, container string) Running {
+	running := Running{Known: true}
+	for i := range pods {
+		if IsRunning(&pods[i]) {
+			running.LimitCores = append(running.LimitCores, CPULimitOf(&pods[i], container))
+		}
+	}
+	return running
+}
+
+// IsRunning reports whether a pod runs or will run.
+func IsRunning(p *corev1.Pod) bool { return !hasEnded(p) && p.DeletionTimestamp == nil }
+
+// CPULimitOf returns the CPU limit with which a container runs, in cores, or 0. The empty name stands
+// for the pod-level limit. A resize does not count while the kubelet defers or rejects it.
+func CPULimitOf(p *corev1.Pod, container string) float64 {
+	resources := admission.ResourcesOf(&p.Spec, container)
+
+	pending := slices.ContainsFunc(p.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodResizePending && c.Status == corev1.ConditionTrue
+	})
+	if pending {
+		resources = cmp.Or(appliedResources(p, container), resources)
+	}
+	if resources == nil {
+		return 0
+	}
+
+	return float64(resources.Limits.Cpu().MilliValue()) / 1000
+}
+
+func appliedResources(p *corev1.Pod, container string) *corev1.ResourceRequirements {
+	if container == "" {
+		return p.Status.Resources
+	}
+	for _, s := range slices.Concat(p.Status.ContainerStatuses, p.Status.InitContainerStatuses) {
+		if s.Name == container {
+			return s.Resources
+		}
+	}
+	return nil
+}
+
+// readRunning describes the pods of a workload. The argument pods is the result of podsOf for the
+// selector, which may be incomplete.
+func (r *Reader) readRunning(ctx context.Context, id change.Workload, container string, selector labels.Selector, pods []corev1.Pod) Running {
+	running := runningOf(pods, container)
+	mayBeIncomplete := selector.Empty() || id.Ref().IsBatch() || len(pods) == maxPods
+	if len(running.LimitCores) == 0 && mayBeIncomplete {
+		running, _ = r.findRunning(ctx, id, container)
+	}
+	return running
+}
+
+// runningPod is what is cached about each pod of a namespace.
+type runningPod struct {
+	limitCores map[string]float64 // by container
+	custom     bool
+	generator  owner.Manager
+}
+
+func (p runningPod) limited() []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(p.limitCores)), func(name string) bool { return p.limitCores[name] == 0 })
+}
+
+// findRunning describes the pods of a workload whose selector is unknown. It also returns one of them.
+func (r *Reader) findRunning(ctx context.Context, id change.Workload, container string) (running Running, example runningPod) {
+	all, err := cached(r, listKey{"running pods", id.Namespace}, func() (map[owner.Ref][]runningPod, time.Duration, error) {
+		all, err := r.listRunning(ctx, id.Namespace)
+		if err != nil {
+			return nil, keepFailure(err), r.failed(ctx, "pods", id.Namespace, err)
+		}
+		return all, keepLists, nil
+	})
+
+	running.Known = err == nil
+	for _, p := range all[id.Ref()] {
+		running.LimitCores = append(running.LimitCores, p.limitCores[container])
+		example = p
+	}
+
+	return running, example
+}
+
+func (r *Reader) listRunning(ctx context.Context, namespace string) (map[owner.Ref][]runningPod, error) {
+	// A namespace for CI can have far more finished pods than running pods.
+	options := &client.ListOptions{Namespace: namespace, Limit: maxPods, Raw: &metav1.ListOptions{FieldSelector: "status.phase!=Succeeded,status.phase!=Failed"}}
+	all := map[owner.Ref][]runningPod{}
+	for {
+		var page corev1.PodList
+		if err := r.client.List(ctx, &page, options); err != nil {
+			return nil, err
+		}
+
+		for i := range page.Items {
+			if p := &page.Items[i]; IsRunning(p) {
+				workload := owner.Of(p).In(namespace)
+				all[workload] = append(all[workload], summarizePod(p))
+			}
+		}
+		if page.Continue == "" {
+			return all, nil
+		}
+		options.Continue = page.Continue
+	}
+}
+
+func summarizePod(p *corev1.Pod) runningPod {
+	limits := map[string]float64{"": CPULimitOf(p, "")}
+	for _, c := range slices.Concat(p.Spec.Containers, p.Spec.InitContainers) {
+		limits[c.Name] = CPULimitOf(p, c.Name)
+	}
+	return runningPod{limitCores: limits, custom: hasCustomOwner(p), generator: owner.GeneratorOf(p.Labels)}
+}
+
+// UseClock sets the clock by which cached lists expire. Call UseClock before the first read.
+func (r *Reader) UseClock(clock cache.Clock) {
+	r.lists = cache.NewLRUExpireCacheWithClock(maxLists, clock)
+}

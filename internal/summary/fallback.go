@@ -1,0 +1,100 @@
+package summary
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/operator/advice"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+// fallBackToPods takes the values about the CPU limit from a pod's finding, and returns that finding
+// or nil. An active finding with observations is the operator's complete answer, and needs no fallback.
+// The fallback is for bare pods, for the minutes before a workload gets its finding, and for the
+// operators of earlier releases.
+func (s *Summary) fallBackToPods() *v1alpha1.KernelWhisper {
+	if w := s.Workload; w != nil && !s.resolved && len(w.Status.Observations) > 0 {
+		return nil
+	}
+
+	candidates := slices.DeleteFunc(slices.Concat(s.active(Throttling), s.active(Restart)), func(k *v1alpha1.KernelWhisper) bool {
+		hasOtherCause := TypeOf(k) == Restart && v1alpha1.ForCPULimit(k.Status.Recommendations) == nil
+		return hasOtherCause || !s.isOverruledBy(k)
+	})
+	if len(candidates) == 0 {
+		return nil
+	}
+
+	best := slices.MinFunc(candidates, compareAdvice)
+	s.takePod(best, candidates)
+
+	return best
+}
+
+// isOverruledBy reports whether a pod's active finding says more about the current limit than the
+// workload's finding.
+func (s *Summary) isOverruledBy(k *v1alpha1.KernelWhisper) bool {
+	w, cores := s.Workload, limitOf(k)
+	switch {
+	case w == nil:
+		return true
+	case k.Spec.Unverified != w.Spec.Unverified:
+		return w.Spec.Unverified
+	case k.Spec.Severity == advice.Info:
+		return false
+	case s.LimitCores == nil || !event.SameLimit(*s.LimitCores, cores):
+		// During a rollout, pods still run with an earlier limit.
+		earlier := slices.ContainsFunc(s.Changes, func(c v1alpha1.WorkloadChange) bool { return event.SameLimit(c.FromCores, cores) })
+		return s.resolved && cores > 0 && !earlier && began(k.Status.FindingStatus).After(began(w.Status.FindingStatus))
+	case s.resolved:
+		return TypeOf(k) == Restart || began(k.Status.FindingStatus).After(began(w.Status.FindingStatus))
+	}
+	// Never advise a lower limit while the current limit harms a pod.
+	undecided := s.SetTo == "" && w.Spec.Evidence.NeededCPULimitCores == nil && w.Spec.Evidence.NextCPULimitCores == nil
+	return w.Spec.Finding == v1alpha1.LimitTooHigh || undecided && recommended(k) > 0
+}
+
+// compareAdvice orders the findings of pods by how well their advice suits all replicas, best first.
+func compareAdvice(a, b *v1alpha1.KernelWhisper) int {
+	first := func(applies func(*v1alpha1.KernelWhisper) bool) int {
+		switch {
+		case applies(a) == applies(b):
+			return 0
+		case applies(a):
+			return -1
+		}
+		return 1
+	}
+	return cmp.Or(
+		first(func(k *v1alpha1.KernelWhisper) bool { return !k.Spec.Unverified }),
+		cmp.Compare(limitOf(b), limitOf(a)), // A higher limit is the result of earlier advice.
+		cmp.Compare(recommended(b), recommended(a)),
+		first(func(k *v1alpha1.KernelWhisper) bool { return k.Spec.ContainerName == advice.LimitOwner(k) }),
+		first(func(k *v1alpha1.KernelWhisper) bool {
+			r := v1alpha1.ForCPULimit(k.Status.Recommendations)
+			return r != nil && r.Command != ""
+		}),
+	)
+}
+
+// takePod replaces the values about the CPU limit with those of a pod's finding. A restart has no
+// share of throttled periods, so the measurements then come from another finding at the same limit.
+func (s *Summary) takePod(best *v1alpha1.KernelWhisper, all []*v1alpha1.KernelWhisper) {
+	measured := best
+	if i := slices.IndexFunc(all, func(k *v1alpha1.KernelWhisper) bool { return event.SameLimit(limitOf(k), limitOf(best)) }); i >= 0 && TypeOf(best) == Restart {
+		measured = all[i]
+	}
+	e := &measured.Spec.Evidence
+	s.resolved, s.Unverified, s.severity, s.Patch, s.Insights = false, best.Spec.Unverified, best.Spec.Severity, "", measured.Spec.Insights
+	s.ThrottlePercentage, s.window, s.RequestCores = e.ThrottlePercentage, e.PeriodSeconds, cmp.Or(e.CPURequestCores, s.RequestCores)
+	s.NeededLimitCores, s.Step, s.NeedlessCores, s.LimitCores, s.Curve = e.RecommendedCPULimitCores, e.RecommendedIsStep, nil, nil, nil
+	if cores := limitOf(best); cores > 0 {
+		s.LimitCores = &cores
+	}
+	for _, p := range e.WhatIf {
+		s.Curve = append(s.Curve, v1alpha1.CurvePoint{LimitCores: p.LimitCores, ThrottlePercentage: 100 * p.ThrottleRatio})
+	}
+	s.Curve = v1alpha1.WithPresent(s.Curve, s.ThrottlePercentage, s.LimitCores)
+	s.takeAdvice(PodsThrottled, best.Status.FindingStatus)
+}

@@ -1,0 +1,56 @@
+package v1alpha1
+
+import (
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// Observer is a source of observations about a workload.
+//
+// +kubebuilder:validation:MaxLength=63
+type Observer string
+
+// The observers.
+const (
+	ObservedByPrometheus Observer = "Prometheus"
+	ObservedByAlert      Observer = "Alert"
+	ObservedByPods       Observer = "Pods"
+)
+
+// Observation is a problem with a workload's CPU limit, as one source last reported it.
+type Observation struct {
+	// Source is Prometheus for the operator's queries, Alert for an alert that was sent to the
+	// operator, and Pods for the findings of the workload's pods.
+	Source Observer `json:"source"`
+	// Alert is the name of the alert, if it belongs to the set "workload".
+	//
+	// +kubebuilder:validation:MaxLength=253
+	Alert string `json:"alert,omitempty"`
+	// Finding is the problem that the source reports.
+	Finding Finding `json:"finding,omitempty"`
+	// Since is the time at which the source first saw the problem.
+	Since metav1.Time `json:"since,omitempty,omitzero"`
+	// ObservedAt is the time of the last stored report. Most repeated reports are not stored.
+	ObservedAt metav1.Time `json:"observedAt,omitempty,omitzero"`
+	// EndsAt is the time at which the observation stops counting. It is absent while the source
+	// reports the problem, and between the runs of a workload.
+	EndsAt *metav1.Time `json:"endsAt,omitempty"`
+	// Reporter is the sender's user name, as verified by the API server.
+	//
+	// +kubebuilder:validation:MaxLength=512
+	Reporter string `json:"reporter,omitempty"`
+	// Unverified is true if the sender did not prove with a token that it may send reports.
+	Unverified bool `json:"unverified,omitempty"`
+	// Confidence is the reliability of the needed limit, if the source states it.
+	Confidence Confidence `json:"confidence,omitempty"`
+	// Evidence has the same fields as spec.evidence.
+	Evidence WorkloadEvidence `json:"evidence,omitempty,omitzero"`
+}
+
+// Reason returns the reason of the condition Active, or "" if there is no such condition.
+func (s *FindingStatus) Reason() string {
+	if c := meta.FindStatusCondition(s.Conditions, ConditionActive); c != nil {
+		return c.Reason
+	}
+	return ""
+}

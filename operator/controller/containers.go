@@ -1,0 +1,79 @@
+package controller
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"sigs.k8s.io/controller-runtime/pkg/builder"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	ctrlcontroller "sigs.k8s.io/controller-runtime/pkg/controller"
+	ctrlevent "sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/manager"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/finding"
+	"github.com/kernel-gossip/kernel-gossip/operator/store"
+)
+
+const (
+	// containerWorkers lets new findings pass while the periodic checks wait for the API server.
+	containerWorkers = 4
+	// capacityRetry is the pause after a finding was rejected because there are too many.
+	capacityRetry = 5 * time.Minute
+)
+
+// containers asks the store to reconcile the finding about a workload's container when the evidence
+// of a pod changes, and when a check is due.
+type containers struct{ Options }
+
+func addContainers(mgr manager.Manager, o Options) error {
+	container := handler.TypedEnqueueRequestsFromMapFunc(func(_ context.Context, o client.Object) []finding.Container {
+		if w, ok := o.(*v1alpha1.KernelWhisper); ok && (w.Ref().IsPod() || !finding.IsReplica(w)) {
+			return nil
+		}
+		return []finding.Container{finding.ContainerIn(o)}
+	})
+
+	// The store's own results must not trigger it. They include the limit that is copied to the pods'
+	// findings. A workload's new reason only changes when the next check is due.
+	newEvidence := onStatusChange(func(before, after *v1alpha1.FindingStatus) bool {
+		return before.ObservedGeneration != after.ObservedGeneration || before.Phase != after.Phase
+	})
+	newSchedule := onStatusChange(func(before, after *v1alpha1.FindingStatus) bool {
+		return before.Phase != after.Phase || before.Reason() != after.Reason()
+	})
+
+	return builder.TypedControllerManagedBy[finding.Container](mgr).
+		Named("containers").
+		WithOptions(ctrlcontroller.TypedOptions[finding.Container]{MaxConcurrentReconciles: containerWorkers}).
+		Watches(&v1alpha1.KernelWhisper{}, container, newEvidence).
+		Watches(&v1alpha1.WorkloadWhisper{}, container, newSchedule).
+		Complete(containers{o})
+}
+
+// onStatusChange selects all creations and deletions, and the updates that the callback selects.
+func onStatusChange(matters func(before, after *v1alpha1.FindingStatus) bool) builder.Predicates {
+	return builder.WithPredicates(predicate.Funcs{UpdateFunc: func(e ctrlevent.UpdateEvent) bool {
+		return matters(finding.StatusOf(e.ObjectOld), finding.StatusOf(e.ObjectNew))
+	}})
+}
+
+// Reconcile implements reconcile.TypedReconciler.
+func (r containers) Reconcile(ctx context.Context, c finding.Container) (reconcile.Result, error) {
+	next, err := r.Store.ReconcileWorkload(ctx, c, r.Retention)
+	switch {
+	case store.IsConflict(err):
+		next = time.Second
+	case errors.Is(err, event.ErrCapacity):
+		next = capacityRetry
+	case err != nil && ctx.Err() == nil:
+		return reconcile.Result{}, fmt.Errorf("updating the finding about %s in %s: %w", c.Workload, c.Workload.Namespace, err)
+	}
+	return reconcile.Result{RequeueAfter: next}, nil
+}

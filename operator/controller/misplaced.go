@@ -1,0 +1,93 @@
+package controller
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/change"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+// findMisplaced returns a warning if a user likely meant to set a budget on an object that has none.
+func (b *budgets) findMisplaced(ctx context.Context, object corev1.ObjectReference, m *metav1.ObjectMeta) string {
+	if key := findBudgetKey(m.Annotations); key != "" {
+		return fmt.Sprintf("the annotation %q is ignored; check its spelling", key)
+	}
+	if findBudgetKey(m.Labels) != "" {
+		return "a label is ignored; use an annotation"
+	}
+
+	// The managed fields name all keys in the template, so only few objects need to be read whole. A
+	// generated Job only repeats the template of its owner.
+	mentioned := slices.ContainsFunc(m.ManagedFields, func(f metav1.ManagedFieldsEntry) bool {
+		return f.FieldsV1 != nil && resemblesBudget(string(f.FieldsV1.GetRawBytes()))
+	})
+	isGeneratedJob := object.Kind == "Job" && metav1.GetControllerOfNoCopy(m) != nil
+	if mentioned && !isGeneratedJob && b.templateHasBudget(ctx, object) {
+		return "the annotation is ignored in a template; annotate the " + object.Kind + " itself, or its namespace"
+	}
+
+	return ""
+}
+
+func (b *budgets) templateHasBudget(ctx context.Context, object corev1.ObjectReference) bool {
+	u := &unstructured.Unstructured{}
+	u.SetGroupVersionKind(object.GroupVersionKind())
+	if b.api.Get(ctx, client.ObjectKey{Namespace: object.Namespace, Name: object.Name}, u) != nil {
+		return false // The next listing tries again.
+	}
+
+	return slices.ContainsFunc([][]string{change.TemplatePath(object.Kind), {"spec", "jobTemplate"}}, func(path []string) bool {
+		annotations, _, _ := unstructured.NestedStringMap(u.Object, append(path, "metadata", "annotations")...)
+		return findBudgetKey(annotations) != ""
+	})
+}
+
+// warnAboutPodBudget warns about a budget on a newly throttled pod. It covers bare pods and custom
+// kinds, whose templates the operator does not read.
+func (r *reconciler) warnAboutPodBudget(ctx context.Context, w *v1alpha1.KernelWhisper) {
+	isNew := w.Status.Phase == v1alpha1.Active && w.Status.Occurrences == 1
+	hasReadableOwner := budgetKinds()[owner.CanonicalKind(w.Ref().Kind)] != ""
+	if !isNew || hasReadableOwner || w.Spec.Workload == "" || w.Spec.SignalType != event.TypeCPUThrottle {
+		return
+	}
+
+	pod := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}}
+	err := r.api.Get(ctx, client.ObjectKey{Namespace: w.Namespace, Name: w.Spec.PodName}, pod)
+	if err == nil && findBudgetKey(pod.Annotations) != "" {
+		object := corev1.ObjectReference{APIVersion: "v1", Kind: "Pod", Namespace: pod.Namespace, Name: pod.Name, UID: pod.UID}
+		r.Recorder.BadAnnotation(ctx, object, BudgetAnnotation, "the annotation is ignored on a pod; annotate the namespace")
+	}
+}
+
+// findBudgetKey returns a key that is BudgetAnnotation or resembles it, or "".
+func findBudgetKey(values map[string]string) string {
+	for _, key := range slices.Sorted(maps.Keys(values)) {
+		if resemblesBudget(key) {
+			return key
+		}
+	}
+	return ""
+}
+
+// resemblesBudget reports whether a text contains two of the three words of BudgetAnnotation.
+func resemblesBudget(text string) bool {
+	text = strings.ToLower(text)
+	found := 0
+	for _, word := range []string{"gossip", "throttl", "budget"} {
+		if strings.Contains(text, word) {
+			found++
+		}
+	}
+	return found >= 2
+}

@@ -1,0 +1,295 @@
+// Package verdict decides whether a container of a workload has a finding, and which evidence the
+// finding shows. The package does no I/O.
+//
+// Three sources report problems with a CPU limit. No source knows of the others.
+//
+//   - Prometheus: the limit differs from what all replicas needed in the last week.
+//   - Alerts: an alert about the limit was sent to the operator.
+//   - Pods: an exporter reports that the limit throttles a pod, or made a probe fail.
+//
+// The last report of each source is stored in the finding, as an observation. This file has all
+// rules that turn the observations into the finding.
+package verdict
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+const (
+	// grace is how long a finding outlasts its evidence from pods. Pods are replaced, and their
+	// throttling comes and goes.
+	grace = 10 * time.Minute
+	// prometheusLead is how long a throttled pod waits for Prometheus, which knows all replicas.
+	prometheusLead = 10 * time.Minute
+	// history is how long an observation counts while its workload does not run.
+	history = 7 * 24 * time.Hour
+)
+
+// Decide returns the verdict about a container. If the result is stored, and nothing else changes,
+// the next call returns the same verdict.
+func Decide(in Input) Verdict {
+	in.Cluster.TemplateCores = in.templateLimit()
+	reports := slices.DeleteFunc(slices.Clone(in.Reports), in.ignores)
+	observed := in.record(reports)
+	s := state{Input: in, limit: in.currentLimit(observed, reports)}
+
+	v := Verdict{Reports: reports, TemplateCores: in.Cluster.TemplateCores}
+	for _, o := range observed {
+		if kept, ok := s.age(o); ok {
+			v.Observations = append(v.Observations, kept)
+		}
+	}
+	slices.SortStableFunc(v.Observations, s.compare)
+
+	v.Outcome = s.conclude(v.Observations)
+	v.Since = s.since(v.Observations)
+	v.LimitCores = s.limitToRecord(v)
+	v.Forget = s.isOver() && s.hasBeenResolvedFor(grace)
+
+	return v
+}
+
+// state is the input together with the current limit.
+type state struct {
+	Input
+	limit *float64 // in cores; 0 if there is no limit, and nil if the limit is unknown
+}
+
+// conclude returns the outcome of the first rule that applies. The best observation is the first.
+func (s state) conclude(observed []v1alpha1.Observation) Outcome {
+	switch {
+	case s.isOver():
+		return Over
+	case s.BudgetOff:
+		return OptedOut
+	case len(observed) == 0 && s.hasFallenSilent():
+		return Silent
+	case len(observed) == 0:
+		return Recovered
+	}
+	return s.weigh(observed[0])
+}
+
+// weigh returns the outcome that one observation supports.
+func (s state) weigh(o v1alpha1.Observation) Outcome {
+	fixed := s.isFixed(o)
+	switch {
+	case s.onlyPodsWereResized(o) && (fixed || o.EndsAt != nil):
+		return ResizedInPlace
+	case fixed:
+		return Fixed
+	case o.Finding == v1alpha1.LimitTooHigh && s.PodIsThrottled:
+		return Recovered
+	case s.Polled && !s.wasActive() && Wait(o, s.Now) > 0:
+		return Recovered
+	}
+	return Reported
+}
+
+// isOver reports whether the workload will never run again under its name.
+func (s state) isOver() bool {
+	return s.Cluster.Deleted || (s.Cluster.isIdle() && !s.Workload.IsRecurring())
+}
+
+// isFixed reports whether a change of the limit has made an observation obsolete. Sources lag, and
+// can't see a change while no pod runs.
+func (s state) isFixed(o v1alpha1.Observation) bool {
+	measuredAt := o.Evidence.CPULimitCores
+	if s.limit == nil || measuredAt == nil || event.SameLimit(*s.limit, *measuredAt) {
+		return false
+	}
+
+	current := *s.limit
+	needed, known := NeededLimit(o.Finding, o.Evidence)
+	switch {
+	case current == 0:
+		return true
+	case o.Finding == v1alpha1.LimitTooHigh:
+		return known && !limit.TooHigh(current, needed.Cores(), true)
+	case current < *measuredAt:
+		return false
+	case o.Source == v1alpha1.ObservedByPods, !known:
+		return true // A few minutes of one pod don't show that a higher limit is too low as well.
+	}
+	return !limit.TooLow(current, needed.Cores(), false)
+}
+
+// onlyPodsWereResized reports whether the next rollout would bring back a limit that is too low.
+func (s state) onlyPodsWereResized(o v1alpha1.Observation) bool {
+	written := ptr.Deref(s.Cluster.TemplateCores, 0)
+	if !s.Cluster.Resized || !s.Workload.IsRecurring() || written == 0 || !raises(o) {
+		return false
+	}
+
+	needed, _ := NeededLimit(o.Finding, o.Evidence)
+	podsHaveMore := ptr.Deref(s.limit, 0) > written
+
+	return podsHaveMore && limit.TooLow(written, needed.Cores(), false)
+}
+
+// Wait returns how long an observation must still last to begin a finding if the operator queries
+// Prometheus. A restart can't wait, and Prometheus may never see a container that lives for seconds.
+func Wait(o v1alpha1.Observation, now time.Time) time.Duration {
+	if o.Source != v1alpha1.ObservedByPods || o.Evidence.Restarts != nil {
+		return 0
+	}
+	return max(0, o.Since.Add(prometheusLead).Sub(now))
+}
+
+// compare orders observations by their outcomes, and then by precedence.
+func (s state) compare(a, b v1alpha1.Observation) int {
+	return cmp.Or(cmp.Compare(s.weigh(a), s.weigh(b)), Precedence(a, b))
+}
+
+// Precedence returns a negative number if the finding should show a instead of b. Prometheus and the
+// alerts know all replicas and the last week, so they precede the pods if they have a higher limit to
+// recommend.
+func Precedence(a, b v1alpha1.Observation) int {
+	prefer := func(inA, inB bool) int {
+		switch {
+		case inA == inB:
+			return 0
+		case inA:
+			return -1
+		}
+		return 1
+	}
+
+	return cmp.Or(
+		prefer(!a.Unverified, !b.Unverified),
+		prefer(raises(a), raises(b)),
+		prefer(a.Finding != v1alpha1.LimitTooHigh, b.Finding != v1alpha1.LimitTooHigh),
+		prefer(a.EndsAt == nil, b.EndsAt == nil),
+		prefer(a.Source == v1alpha1.ObservedByPrometheus, b.Source == v1alpha1.ObservedByPrometheus),
+		prefer(a.Source == v1alpha1.ObservedByAlert, b.Source == v1alpha1.ObservedByAlert),
+		cmp.Compare(a.Alert, b.Alert),
+	)
+}
+
+// ignores reports whether a report has no say about the finding.
+func (in Input) ignores(r Report) bool {
+	w := in.Previous
+	if w == nil {
+		return false
+	}
+
+	wasVerified := w.Status.Reporter != "" && !w.Spec.Unverified
+
+	return (r.Unverified && wasVerified) || in.repeatsPoll(r.Observation)
+}
+
+// repeatsPoll reports whether an observation is a classic alert about a finding that the operator
+// measures itself. Such an alert has the same data, but later.
+func (in Input) repeatsPoll(o v1alpha1.Observation) bool {
+	isClassicAlert := o.Source == v1alpha1.ObservedByAlert && o.Alert == ""
+	return isClassicAlert && in.Polled && in.hadReason(v1alpha1.ReasonMeasured)
+}
+
+// age returns an observation as it is stored from now on, or false if it no longer counts.
+func (s state) age(o v1alpha1.Observation) (v1alpha1.Observation, bool) {
+	if o.Evidence.CPULimitCores == nil && ptr.Deref(s.limit, 0) > 0 {
+		o.Evidence.CPULimitCores = s.limit // An alert without numbers is about the limit at its start.
+	}
+
+	switch {
+	case s.repeatsPoll(o):
+		return o, false
+	case s.weigh(o) == ResizedInPlace:
+		return o, s.wasActive() || o.EndsAt == nil
+	case s.hadReason(v1alpha1.ReasonResizedInPlace) && o.EndsAt != nil:
+		o.EndsAt = new(metav1.NewTime(s.Now.Add(grace))) // The new pods have not been measured yet.
+	case o.Source == v1alpha1.ObservedByPods:
+		return s.agePods(o)
+	case s.Cluster.isIdle() && s.outlastedResize(o):
+		return o, true
+	case o.EndsAt == nil:
+		return o, !s.isSilent(o)
+	}
+
+	return o, !s.hasEnded(o)
+}
+
+// outlastedResize reports whether the finding is based on an observation that its source has withdrawn,
+// because the source saw only the resized pods.
+func (s state) outlastedResize(o v1alpha1.Observation) bool {
+	basis, _ := Basis(s.Previous)
+	return haveSameSource(basis, o) && basis.EndsAt != nil
+}
+
+// agePods keeps the evidence from pods while a workload is scaled to zero, and for all runs of a
+// CronJob. That evidence is the only history if there is no Prometheus.
+func (s state) agePods(o v1alpha1.Observation) (v1alpha1.Observation, bool) {
+	withdrawn := o.EndsAt != nil
+	if withdrawn && s.Polled && !IsFromPods(s.Previous) {
+		return o, false
+	}
+
+	awaitsNextRun := s.Cluster.isIdle() || (withdrawn && s.Workload.Kind == "cronjob")
+	if !awaitsNextRun {
+		return o, !s.hasEnded(o)
+	}
+
+	o.EndsAt = nil
+	o.Evidence.LastRunAt = cmp.Or(o.Evidence.LastRunAt, new(metav1.NewTime(s.Now)))
+
+	return o, s.Now.Sub(o.Evidence.LastRunAt.Time) < history
+}
+
+func (s state) hasEnded(o v1alpha1.Observation) bool {
+	return o.EndsAt != nil && !s.Now.Before(o.EndsAt.Time)
+}
+
+// SilentAt returns when an observation expires unless it is repeated. The zero time means never. An
+// outage of Prometheus ends nothing, and the findings of pods have their own timeout.
+func (c Config) SilentAt(o v1alpha1.Observation) time.Time {
+	isPolled := o.Source == v1alpha1.ObservedByPrometheus && c.Polled
+	if isPolled || o.Source == v1alpha1.ObservedByPods || c.AlertSilence == 0 || o.ObservedAt.IsZero() {
+		return time.Time{}
+	}
+	return o.ObservedAt.Add(c.AlertSilence)
+}
+
+func (s state) isSilent(o v1alpha1.Observation) bool {
+	at := s.SilentAt(o)
+	return !at.IsZero() && !s.Now.Before(at)
+}
+
+func (s state) hasFallenSilent() bool {
+	return slices.ContainsFunc(Observations(s.Previous), s.isSilent)
+}
+
+// since returns when the problem of the best observation began, whichever source saw it first.
+func (s state) since(observed []v1alpha1.Observation) time.Time {
+	if len(observed) == 0 {
+		return time.Time{}
+	}
+	isSameProblem := func(f v1alpha1.Finding) bool {
+		return (f == v1alpha1.LimitTooHigh) == (observed[0].Finding == v1alpha1.LimitTooHigh)
+	}
+
+	w := s.Previous
+	if s.wasActive() && isSameProblem(w.Spec.Finding) && w.Spec.DetectedAt != nil {
+		return w.Spec.DetectedAt.Time
+	}
+
+	first := observed[0].Since.Time
+	for _, o := range observed {
+		if isSameProblem(o.Finding) && s.weigh(o) != Fixed && o.Since.Time.Before(first) {
+			first = o.Since.Time
+		}
+	}
+	if w != nil && w.Status.ResolvedAt != nil && first.Before(w.Status.ResolvedAt.Time) {
+		return s.Now // An old observation counts again, for example after a rollback.
+	}
+
+	return first
+}

@@ -1,0 +1,75 @@
+package verdict
+
+import (
+	"time"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+// Input is everything that a verdict depends on.
+type Input struct {
+	Config
+	Workload owner.Ref
+	// Previous is the stored finding with the earlier observations, or nil.
+	Previous *v1alpha1.WorkloadWhisper
+	// Reports are new. A source without a report keeps its observation.
+	Reports []Report
+	Cluster Cluster
+	// BudgetOff is true if the workload accepts any throttling.
+	BudgetOff bool
+	// PodIsThrottled is true if a pod has a warning about throttling, with or without a limit to recommend.
+	PodIsThrottled bool
+	Now            time.Time
+}
+
+// Config is the operator's configuration.
+type Config struct {
+	// Polled is true if the operator queries Prometheus.
+	Polled bool
+	// AlertSilence is how long an alert counts without being repeated. 0 means forever.
+	AlertSilence time.Duration
+}
+
+// Report is a message from a source. If Finding is empty and Firing is true, the report has only the
+// throttling since the last change of the limit.
+type Report struct {
+	v1alpha1.Observation
+	// Firing is false if the source no longer sees the problem.
+	Firing bool
+	// NoLimit is true if the container is known to have no CPU limit.
+	NoLimit bool
+	// Interim is true if the throttling was measured too soon after a change to be final.
+	Interim bool
+	// StopSeconds is the mean throttled time of a throttled period, or nil.
+	StopSeconds *float64
+}
+
+// Cluster is what the API server shows. In the zero value, everything is unknown. A limit of 0 cores
+// means that there is no limit.
+type Cluster struct {
+	Deleted bool
+	// TemplateCores is the limit that new pods get from the template, or nil if that is unknown.
+	TemplateCores *float64
+	// PodsKnown is true if the pods were read.
+	PodsKnown bool
+	// PodCores has the limit of each pod that has not ended.
+	PodCores []float64
+	// Resized is true if all of those pods were resized in place.
+	Resized bool
+}
+
+func (c Cluster) isIdle() bool { return c.PodsKnown && len(c.PodCores) == 0 }
+
+func (in Input) wasActive() bool {
+	return in.Previous != nil && in.Previous.Status.Phase == v1alpha1.Active
+}
+
+func (in Input) hadReason(reason string) bool {
+	return in.Previous != nil && in.Previous.Status.Reason() == reason
+}
+
+func (in Input) hasBeenResolvedFor(d time.Duration) bool {
+	w := in.Previous
+	return w != nil && w.Status.ResolvedAt != nil && in.Now.Sub(w.Status.ResolvedAt.Time) >= d
+}

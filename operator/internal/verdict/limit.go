@@ -1,0 +1,143 @@
+package verdict
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+// lastRunPrecision is the maximum error of LastRunAt, which can be this much later than the real end
+// of a run.
+const lastRunPrecision = 5 * time.Minute
+
+// currentLimit returns the limit of the running pods, or the limit of the next run if no pod runs.
+// The API server is more recent than any report.
+func (in Input) currentLimit(observed []v1alpha1.Observation, reports []Report) *float64 {
+	if len(in.Cluster.PodCores) > 0 {
+		return new(lowestLimit(in.Cluster.PodCores))
+	}
+
+	cores := LastLimit(in.Previous)
+	running := slices.ContainsFunc(observed, in.showsRunningPods)
+	for _, r := range reports {
+		switch {
+		case r.NoLimit:
+			return new(0.0)
+		case r.Evidence.CPULimitCores != nil && !in.repeatsLimit(r):
+			cores = ReportedLimit(in.Previous, r.Evidence)
+			running = running || in.showsRunningPods(r.Observation)
+		}
+	}
+
+	templateApplies := cores == nil || (!running && !in.isTemplateOverridden())
+	if templateApplies {
+		return cmp.Or(in.Cluster.TemplateCores, cores)
+	}
+
+	return cores
+}
+
+// templateLimit returns nil if the template never had a limit. The limit was then not removed, but is
+// set on admission.
+func (in Input) templateLimit() *float64 {
+	hadLimit := in.Previous != nil && in.Previous.Status.TemplateLimitCores != nil
+	if !hadLimit && ptr.Deref(in.Cluster.TemplateCores, 0) == 0 {
+		return nil
+	}
+	return in.Cluster.TemplateCores
+}
+
+// lowestLimit returns 0 only if no pod has a limit.
+func lowestLimit(all []float64) (lowest float64) {
+	for _, cores := range all {
+		if lowest == 0 || (cores > 0 && cores < lowest) {
+			lowest = cores
+		}
+	}
+	return lowest
+}
+
+// outlastsPods reports whether a source keeps reporting a problem after the pods have ended or
+// changed, without saying so.
+func outlastsPods(o v1alpha1.Observation) bool {
+	return o.Source == v1alpha1.ObservedByPods || o.Alert != ""
+}
+
+func (in Input) showsRunningPods(o v1alpha1.Observation) bool {
+	if in.Cluster.PodsKnown && outlastsPods(o) {
+		return false
+	}
+	return o.EndsAt == nil && o.Evidence.LastRunAt == nil
+}
+
+// repeatsLimit reports whether a report's limit may be a leftover from before the last change.
+func (in Input) repeatsLimit(r Report) bool {
+	return outlastsPods(r.Observation) && slices.ContainsFunc(Observations(in.Previous), func(o v1alpha1.Observation) bool {
+		return haveSameSource(o, r.Observation) && haveSameLimit(o, r.Observation)
+	})
+}
+
+// isTemplateOverridden reports whether the pods were measured at another limit, although the template
+// has not changed. In that case, something sets the limit on admission.
+func (in Input) isTemplateOverridden() bool {
+	last := LastChange(in.Previous)
+	written := in.Cluster.TemplateCores
+	if last == nil || written == nil || in.hadReason(v1alpha1.ReasonResizedInPlace) {
+		return false
+	}
+
+	unchanged := ptr.Deref(in.Previous.Status.TemplateLimitCores, *written) == *written
+	measured := last.MeasuredPercentage != nil || last.InterimPercentage != nil
+
+	return unchanged && measured && event.SameLimit(last.FromCores, *written)
+}
+
+// limitToRecord returns the limit for the history of changes. During a rollout, the pods have several
+// limits, and the history follows the evidence.
+func (s state) limitToRecord(v Verdict) *float64 {
+	if v.Outcome != Reported {
+		return s.limit
+	}
+
+	shown := v.Observations[0].Evidence.CPULimitCores
+	isShown := func(cores float64) bool { return shown != nil && event.SameLimit(cores, *shown) }
+	if slices.ContainsFunc(s.Cluster.PodCores, isShown) {
+		return shown
+	}
+
+	return s.limit
+}
+
+// LastChange returns the newest change of a finding's limit, or nil. w may be nil.
+func LastChange(w *v1alpha1.WorkloadWhisper) *v1alpha1.WorkloadChange {
+	if w == nil || len(w.Status.Changes) == 0 {
+		return nil
+	}
+	return &w.Status.Changes[len(w.Status.Changes)-1]
+}
+
+// LastLimit returns the last stored limit in cores: 0 if it was removed, and nil if it is unknown.
+// w may be nil.
+func LastLimit(w *v1alpha1.WorkloadWhisper) *float64 {
+	if w == nil {
+		return nil
+	}
+	if c := LastChange(w); c != nil {
+		return &c.LimitCores
+	}
+	return w.Spec.Evidence.CPULimitCores
+}
+
+// ReportedLimit returns the limit in new evidence. If the evidence is about a run that ended before
+// w's last change, it returns the limit of that change instead. w may be nil.
+func ReportedLimit(w *v1alpha1.WorkloadWhisper, e v1alpha1.WorkloadEvidence) *float64 {
+	if c := LastChange(w); c != nil && e.LastRunAt != nil && c.ObservedAt.After(e.LastRunAt.Add(-lastRunPrecision)) {
+		return &c.LimitCores
+	}
+	return e.CPULimitCores
+}

@@ -1,0 +1,92 @@
+package verdict
+
+import (
+	"time"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+// Outcome says why a container has an active finding, or why it has none.
+type Outcome int
+
+// The outcomes. If observations support different outcomes, the earliest in this list applies.
+const (
+	Reported       Outcome = iota // a source reports the problem
+	ResizedInPlace                // the pods have a higher limit, but the template does not
+	Fixed                         // the limit was changed
+	Recovered                     // no source reports a problem that counts
+	Silent                        // an alert was neither repeated nor resolved
+	OptedOut                      // the budget is off
+	Over                          // the workload was deleted, or its only run has ended
+)
+
+// IsActive reports whether the container has an active finding.
+func (o Outcome) IsActive() bool { return o == Reported || o == ResizedInPlace }
+
+// Verdict is the result of [Decide].
+type Verdict struct {
+	Outcome Outcome
+	// Observations are to be stored. An active finding shows the first observation.
+	Observations []v1alpha1.Observation
+	// Reports are the new reports that were not ignored.
+	Reports []Report
+	// Since is the time at which the problem began.
+	Since time.Time
+	// LimitCores is the current limit. It is 0 if there is no limit, and nil if the limit is unknown.
+	LimitCores *float64
+	// TemplateCores is like LimitCores for the pod template.
+	TemplateCores *float64
+	// Forget is true if the finding is to be deleted.
+	Forget bool
+}
+
+// Basis returns the observation that a stored finding shows. It returns false unless the finding is
+// active. w may be nil.
+func Basis(w *v1alpha1.WorkloadWhisper) (v1alpha1.Observation, bool) {
+	if w == nil || w.Status.Phase != v1alpha1.Active {
+		return v1alpha1.Observation{}, false
+	}
+	return Observations(w)[0], true
+}
+
+// IsFromPods reports whether a finding is active and based on the findings of its pods. w may be nil.
+func IsFromPods(w *v1alpha1.WorkloadWhisper) bool {
+	basis, _ := Basis(w)
+	return basis.Source == v1alpha1.ObservedByPods
+}
+
+// LimitForResizing returns the higher limit that a finding recommends, if the operator may set that
+// limit by itself. A finding that only repeats the pods' findings is no surer than they are.
+func LimitForResizing(w *v1alpha1.WorkloadWhisper) (limit.Decision, bool) {
+	basis, active := Basis(w)
+	if !active || basis.Source == v1alpha1.ObservedByPods || basis.Finding == v1alpha1.LimitTooHigh || w.Status.Reporter == "" {
+		return limit.Decision{}, false
+	}
+	return w.Status.Decision()
+}
+
+// NeededLimit returns the limit that the evidence supports, before any rule of the cluster applies.
+func NeededLimit(finding v1alpha1.Finding, e v1alpha1.WorkloadEvidence) (limit.Decision, bool) {
+	cores := e.NeededCPULimitCores
+	kind := limit.Enough
+	if finding == v1alpha1.LimitUntold {
+		cores = e.NextCPULimitCores
+		kind = limit.Backlog
+	}
+	if cores == nil || *cores <= 0 {
+		return limit.Decision{}, false
+	}
+
+	if e.RecommendedIsStep {
+		kind = limit.Step
+	}
+
+	return limit.Decision{Millicores: limit.Millicores(limit.Round(*cores)), Kind: kind}, true
+}
+
+// raises reports whether an observation has a higher limit to recommend.
+func raises(o v1alpha1.Observation) bool {
+	_, known := NeededLimit(o.Finding, o.Evidence)
+	return known && o.Finding != v1alpha1.LimitTooHigh
+}

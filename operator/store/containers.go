@@ -1,0 +1,60 @@
+package store
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/change"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/workload"
+)
+
+// containersOf returns the containers that a report is about. An alert about a whole workload ends
+// for all containers, including those that it no longer mentions.
+func (s *storage) containersOf(ctx context.Context, r workload.Report) ([]string, error) {
+	endsEverywhere := !r.Firing && r.Alert != ""
+	if !endsEverywhere && !r.UnknownContainer {
+		return []string{r.Container}, nil
+	}
+
+	stored, err := s.findingsIn(ctx, r.Namespace)
+	if err != nil && !errors.Is(err, ErrNotRead) {
+		return nil, err
+	}
+
+	var all []string
+	if !r.UnknownContainer {
+		all = append(all, r.Container)
+	}
+	for _, w := range stored.Workloads {
+		isTooLow := w.Status.Phase == v1alpha1.Active && w.Spec.Finding != v1alpha1.LimitTooHigh
+		if w.Ref() == r.Ref() && (endsEverywhere || isTooLow) {
+			all = append(all, w.Spec.ContainerName)
+		}
+	}
+	if len(all) == 0 {
+		return s.findLimitedContainer(ctx, r)
+	}
+	slices.Sort(all)
+
+	return slices.Compact(all), nil
+}
+
+// findLimitedContainer returns a workload's only container with a CPU limit. It never guesses.
+func (s *storage) findLimitedContainer(ctx context.Context, r workload.Report) ([]string, error) {
+	w, err := s.backend.workload(ctx, change.Workload{Kind: owner.CanonicalKind(r.Kind), Namespace: r.Namespace, Name: r.Name}, "", 0)
+	switch {
+	case errors.Is(err, podtemplate.ErrGone):
+		return nil, nil
+	case err != nil:
+		return nil, err
+	case r.Firing && len(w.Limited) != 1:
+		return nil, &event.InvalidError{Field: "container", Problem: "is unknown, because " + r.Ref().String() +
+			" is not known to have exactly one CPU limit; send the alert with the annotations of kernel-gossip's rule"}
+	}
+	return w.Limited, nil
+}

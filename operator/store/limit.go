@@ -1,0 +1,34 @@
+package store
+
+import (
+	"context"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/finding"
+)
+
+// ShareLimit calls finding.ShareLimit with the findings in w's namespace and with the earlier
+// versions of w. If reading the findings fails, for example with ErrNotRead, only the earlier
+// versions are used.
+func (s *storage) ShareLimit(ctx context.Context, w *v1alpha1.KernelWhisper, earlier ...*v1alpha1.KernelWhisper) (changed bool, err error) {
+	before := w.Status.Recommendations
+	if changed, err = s.shareLimit(ctx, w, earlier...); changed {
+		s.backend.checkAdvice(ctx, w, nil)
+		changed = !equality.Semantic.DeepEqual(before, w.Status.Recommendations)
+	}
+	return changed, err
+}
+
+func (s *storage) shareLimit(ctx context.Context, w *v1alpha1.KernelWhisper, earlier ...*v1alpha1.KernelWhisper) (changed bool, err error) {
+	if !finding.IsReplica(w) {
+		return false, nil
+	}
+	f, err := s.findingsIn(ctx, w.Namespace)
+	// Remove w from the list, because the cache may still have an old version in which w is not yet
+	// resolved.
+	others := slices.DeleteFunc(f.Whispers, func(x *v1alpha1.KernelWhisper) bool { return x.Name == w.Name })
+	return finding.ShareLimit(w, f.Workloads, append(others, earlier...)), err
+}

@@ -1,0 +1,117 @@
+package store
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
+	"github.com/kernel-gossip/kernel-gossip/operator/advice"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/finding"
+	"github.com/kernel-gossip/kernel-gossip/operator/workload"
+)
+
+// podFindings is what the findings of a workload's pods say about one container.
+type podFindings struct {
+	// unread is true until the cache of findings is ready. The report is then empty.
+	unread bool
+	report workload.Report
+	// kind is the workload's kind as Kubernetes spells it, if a pod was read.
+	kind string
+	// running is true if the pod of the report runs.
+	running bool
+
+	throttled, starved bool
+}
+
+// retryAfter returns when to read the findings again, or 0 if they were read.
+func (p podFindings) retryAfter() time.Duration {
+	if p.unread {
+		return time.Second
+	}
+	return 0
+}
+
+// readPods reads only the pods' own evidence, and never the limit that was copied from the workload.
+func (s *storage) readPods(ctx context.Context, c finding.Container, old *v1alpha1.WorkloadWhisper) (podFindings, error) {
+	found := podFindings{report: emptyReport(c)}
+	whispers, err := s.podFindingsOf(ctx, c.Workload)
+	if errors.Is(err, ErrNotRead) {
+		found.unread = true
+		return found, nil
+	}
+	if err != nil {
+		return found, err
+	}
+
+	for i := range whispers {
+		w := &whispers[i]
+		found.starved = found.starved || showsWaiting(w, c)
+		found.throttled = found.throttled || (finding.IsReplica(w) && finding.ContainerIn(w) == c && w.Spec.Severity != advice.Info)
+	}
+
+	// The spec and the status of a finding are written one after the other.
+	isBeingWritten := func(w v1alpha1.KernelWhisper) bool { return finding.NeedsAnalysis(&w) }
+	found.report.FromPods = true
+	found.report.Firing = slices.ContainsFunc(whispers, isBeingWritten)
+
+	for limits := finding.PodLimits(c, whispers); len(limits) > 0; limits = limits[1:] {
+		found.kind, found.running, err = s.backend.confirmPod(ctx, c, limits[0], old)
+		if err != nil {
+			return found, err
+		}
+		if found.kind != "" {
+			found.report, _ = finding.FromPods(found.report, limits, nil)
+			break
+		}
+	}
+
+	return found, nil
+}
+
+func showsWaiting(w *v1alpha1.KernelWhisper, c finding.Container) bool {
+	concerns := w.Spec.ContainerName == c.Name || w.Spec.ContainerName == "" || c.Name == ""
+	return concerns && w.Spec.SignalType == event.TypeCPUStarvation && w.Status.Phase == v1alpha1.Active
+}
+
+// confirmPod implements backend. Reading the pod also keeps an exporter from reporting on a workload
+// that has no pod on its node.
+func (k *Kubernetes) confirmPod(ctx context.Context, c finding.Container, p finding.PodLimit, _ *v1alpha1.WorkloadWhisper) (kind string, running bool, err error) {
+	pod := &corev1.Pod{}
+	if err := k.client.Get(ctx, client.ObjectKey{Namespace: p.Whisper.Namespace, Name: p.Whisper.Spec.PodName}, pod); err != nil {
+		return "", false, client.IgnoreNotFound(err)
+	}
+
+	of := owner.Of(pod)
+	belongs := of.In(pod.Namespace) == c.Workload && !c.Workload.IsPod() && pod.DeletionTimestamp.IsZero()
+	if !belongs || !event.SameLimit(podtemplate.CPULimitOf(pod, c.Name), p.Current) {
+		return "", false, nil
+	}
+
+	return of.Kind, podtemplate.IsRunning(pod), nil
+}
+
+// confirmPod implements backend. A directory can't read pods, so they only join an existing finding.
+func (*Directory) confirmPod(_ context.Context, _ finding.Container, _ finding.PodLimit, old *v1alpha1.WorkloadWhisper) (kind string, running bool, err error) {
+	if old == nil {
+		return "", false, nil
+	}
+	return old.Spec.WorkloadKind, false, nil
+}
+
+func (s *storage) podFindingsOf(ctx context.Context, of owner.Ref) (found []v1alpha1.KernelWhisper, err error) {
+	all, err := s.backend.whispers(ctx, v1alpha1.KernelWhisperKind, of.Namespace)
+	for _, o := range all {
+		if w, ok := o.(*v1alpha1.KernelWhisper); ok && w.Ref() == of {
+			found = append(found, *w)
+		}
+	}
+	return found, err
+}

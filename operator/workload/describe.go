@@ -1,0 +1,120 @@
+package workload
+
+import (
+	"cmp"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/operator/advice"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
+)
+
+// describe writes the evidence of a verdict's best observation into a finding, with the advice.
+func describe(w *v1alpha1.WorkloadWhisper, t Template, v verdict.Verdict, now time.Time) {
+	basis := v.Observations[0]
+	w.Spec.Finding = basis.Finding
+	w.Spec.DetectedAt = &metav1.Time{Time: v.Since}
+	w.Spec.Unverified = basis.Unverified
+	w.Status.Reporter = basis.Reporter
+	w.Status.FirstSeen = cmp.Or(w.Status.FirstSeen, &metav1.Time{Time: now})
+	w.Status.LastSeen = &basis.ObservedAt
+
+	e := basis.Evidence
+	e.CPULimitCores = cmp.Or(e.CPULimitCores, t.CPULimitCores)
+	e.CPURequestCores = cmp.Or(e.CPURequestCores, t.CPURequestCores)
+	e.MemoryRequestBytes = cmp.Or(e.MemoryRequestBytes, t.MemoryRequestBytes)
+	w.Spec.Evidence = e
+
+	w.Spec.Severity = severity(w.Spec)
+	w.Spec.Insights = insights(w.Spec, v.Observations)
+	if v.Outcome == verdict.ResizedInPlace {
+		w.Spec.Severity = advice.Info
+		w.Spec.Insights = []string{limit.ResizedInPlace(*v.LimitCores, *v.TemplateCores)}
+	}
+
+	advise(w, t)
+	if main := v1alpha1.ForCPULimit(w.Status.Recommendations); main != nil {
+		main.Confidence = cmp.Or(basis.Confidence, main.Confidence)
+	}
+	if basis.Unverified {
+		w.Spec.Insights = append(w.Spec.Insights, advice.Unverified)
+		w.Status.Patch = ""
+		advice.DropCommands(w.Status.Recommendations)
+	}
+}
+
+// setPhase stores a verdict's outcome. A resolved finding keeps the reason for which it ended.
+func setPhase(w *v1alpha1.WorkloadWhisper, v verdict.Verdict, now time.Time) {
+	if v.Outcome.IsActive() {
+		reason, message := explainActive(v)
+		w.Status.SetPhase(v1alpha1.Active, reason, message, now)
+		return
+	}
+
+	last, wasActive := verdict.Basis(w)
+	isNew := w.Status.Phase == "" && len(v.Observations) > 0
+	if !wasActive && !isNew {
+		return
+	}
+
+	reason, message := explainEnd(v.Outcome, last.Source)
+	w.Status.SetPhase(v1alpha1.Resolved, reason, message, now)
+	if w.Spec.Finding == v1alpha1.LimitTooHigh { // The lower limit may no longer be enough.
+		w.Status.Recommendations = nil
+		w.Status.Patch = ""
+	}
+}
+
+func explainActive(v verdict.Verdict) (reason, message string) {
+	switch source := v.Observations[0].Source; {
+	case v.Outcome == verdict.ResizedInPlace:
+		return v1alpha1.ReasonResizedInPlace, "the pods were resized in place, but the limit in the pod template is still too low"
+	case source == v1alpha1.ObservedByPods:
+		return v1alpha1.ReasonPodFindings, "the findings of the pods show the problem"
+	case source == v1alpha1.ObservedByPrometheus:
+		return v1alpha1.ReasonMeasured, "the metrics in Prometheus show the problem"
+	}
+	return v1alpha1.ReasonSignalled, "an alert fires"
+}
+
+func explainEnd(outcome verdict.Outcome, source v1alpha1.Observer) (reason, message string) {
+	switch {
+	case outcome == verdict.Over:
+		return v1alpha1.ReasonPodGone, "the workload has ended or was deleted"
+	case outcome == verdict.OptedOut:
+		return v1alpha1.ReasonBudgetOff, "the throttle budget is off"
+	case outcome == verdict.Silent:
+		return v1alpha1.ReasonSilent, "Alertmanager has not repeated it"
+	case outcome == verdict.Fixed:
+		reason, _ = explainEnd(verdict.Recovered, source)
+		return reason, "the CPU limit was changed"
+	case source == v1alpha1.ObservedByPods:
+		return v1alpha1.ReasonPodFindings, "the findings of the pods no longer show the problem"
+	case source == v1alpha1.ObservedByPrometheus:
+		return v1alpha1.ReasonMeasured, "the metrics in Prometheus no longer show the problem"
+	}
+	return v1alpha1.ReasonRecovered, "the alert is resolved"
+}
+
+// setColumns shows the current limit, and only throttling that was measured at that limit.
+func setColumns(w *v1alpha1.WorkloadWhisper) {
+	st := &w.Status
+	e := w.Spec.Evidence
+	last := verdict.LastChange(w)
+
+	switch {
+	case st.Reason() == v1alpha1.ReasonResizedInPlace:
+		st.SetColumns(nil, st.TemplateLimitCores)
+	case last == nil, st.Phase == v1alpha1.Active && event.SameLimit(last.LimitCores, ptr.Deref(e.CPULimitCores, 0)):
+		st.SetColumns(e.ThrottlePercentage, e.CPULimitCores)
+	case last.LimitCores == 0:
+		st.SetColumns(nil, nil)
+	default:
+		st.SetColumns(cmp.Or(last.MeasuredPercentage, last.InterimPercentage), &last.LimitCores)
+	}
+}
