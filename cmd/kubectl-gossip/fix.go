@@ -15,12 +15,10 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/fix/manifest"
 	"github.com/kernel-gossip/kernel-gossip/internal/plugin"
 )
 
@@ -65,7 +63,7 @@ Reference: https://github.com/kernel-gossip/kernel-gossip/blob/main/docs/fix.md`
   # Handle all findings, and describe the change for a pull request
   kubectl gossip fix ./overlays/prod --write -o markdown`,
 		Args: func(c *cobra.Command, args []string) error {
-			if err := f.parseArgs(args, c.ArgsLenAtDash()); err != nil {
+			if err := cmp.Or(rejectEmptyCPU(c.Flags()), f.parseArgs(args, c.ArgsLenAtDash())); err != nil {
 				return usageError(c, err)
 			}
 			return nil
@@ -150,30 +148,6 @@ func (f *fixOptions) parseArgs(args []string, dash int) (err error) {
 		return errors.New("--release, --api-versions and --kube-version need --chart")
 	}
 	return nil
-}
-
-// takeRequest removes the value of "--request 400m" from the arguments. The flag's value is optional,
-// so pflag only accepts it after an equals sign.
-func (f *fixOptions) takeRequest(args []string, dash int) (_ []string, newDash int) {
-	i := slices.IndexFunc(args, func(arg string) bool { return manifest.Quantity(arg) != nil })
-	if f.requestText != recommendedRequest || i < 0 || dash >= 0 && i >= dash {
-		return args, dash
-	}
-	f.requestText = args[i]
-	return slices.Delete(slices.Clone(args), i, i+1), max(dash-1, -1)
-}
-
-// parseCPU reads the value of --limit or --request. It returns nil for an empty text.
-func parseCPU(flag, text string) (*resource.Quantity, error) {
-	if text == "" {
-		return nil, nil
-	}
-	q := manifest.Quantity(text)
-	// The upper bound catches a forgotten "m" suffix, or a memory quantity given by mistake.
-	if q == nil || q.Cmp(resource.MustParse("1m")) < 0 || q.Cmp(resource.MustParse("256")) > 0 {
-		return nil, fmt.Errorf("--%s %.80q is not a CPU %[1]s between 1m and 256 cores, such as 750m or 2", flag, text)
-	}
-	return resource.NewMilliQuantity(q.MilliValue(), resource.DecimalSI), nil
 }
 
 // optionalClusterTimeout limits the API requests of "fix --limit", because that command must also

@@ -15,6 +15,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -228,6 +229,7 @@ func TestFixRejectsArguments(t *testing.T) {
 		". --limit 1":                      "--limit needs a workload",
 		"deploy/web . --limit 1Gi":         "is not a CPU limit",
 		"deploy/web . --limit 750":         "is not a CPU limit",
+		"deploy/web . --limit=":            "--limit is empty",
 		"deploy/web . --limit 0":           "is not a CPU limit",
 		"deploy/web . --limit 1e999999999": "is not a CPU limit",
 		"--chart c -- helm template":       "--chart needs the path",
@@ -281,5 +283,54 @@ func TestFixIgnoresFindingsOfAnotherEnvironment(t *testing.T) {
 		f.Source.Path = "web"
 		require.NoError(t, f.Run(t.Context(), api, &out))
 		assert.Equal(t, changes, strings.Contains(out.String(), "from 200m to 150m"), out.String())
+	}
+}
+
+func TestFixSuggestsTheSpellingOfAQuantity(t *testing.T) {
+	web := deploymentManifest("web", "{requests: {cpu: 100m}}")
+	for typed, meant := range map[string]string{
+		"--request 250":      "--request 250m",
+		"--request=25":       "--request 25m",
+		"--request 500":      "--request 500m",
+		"--request 0,4":      "--request 0.4",
+		"--request 04":       "--request 0.4",
+		"--request cpu=400m": "--request 400m",
+		"--request 400Mi":    "--request 400m",
+		"--request 400mm":    "--request 400m",
+		"--request 0.5m":     "--request 0.5",
+		"--limit 64":         "--limit 64000m",
+		"--limit 750M":       "--limit 750m",
+		"--limit 2m":         "--limit 2",
+		"--limit 16cores":    "--limit 16",
+	} {
+		file, output := runFix(t, web, "deploy/web "+typed+" app.yaml --write")
+		assert.Equal(t, web, file, typed)
+		assert.Contains(t, output, meant, typed)
+
+		file, output = runFix(t, web, "deploy/web "+meant+" app.yaml --write")
+		assert.NotEqual(t, web, file, output)
+	}
+}
+
+func TestFixEditsTheSourceOfATemplate(t *testing.T) {
+	web := deploymentManifest("web", "{limits: {cpu: 200m}, requests: {cpu: 100m}}")
+	const canary = "ownerReferences: [{apiVersion: flagger.app/v1beta1, kind: Canary, name: release, controller: true}]"
+	for name, c := range map[string]struct{ running, want string }{
+		"Flagger":             {"{apiVersion: apps/v1, kind: Deployment, metadata: {name: web-primary, " + canary + "}}", "750m"},
+		"only a similar name": {"{apiVersion: apps/v1, kind: Deployment, metadata: {name: web-primary}}", "200m"},
+		"Argo Rollouts":       {"{apiVersion: argoproj.io/v1alpha1, kind: Rollout, metadata: {name: shop}, spec: {workloadRef: {kind: Deployment, name: web}}}", "750m"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			running := &unstructured.Unstructured{}
+			require.NoError(t, yaml.Unmarshal([]byte(c.running), running))
+			running.SetNamespace("shop")
+			finding := limitFinding(running.GetName(), "app", v1alpha1.LimitTooLow, "750m")
+			finding.Spec.WorkloadKind = running.GetKind()
+
+			for _, workload := range []string{"", "deploy/web", running.GetKind() + "/" + running.GetName()} {
+				file, output := runFix(t, web, workload+" app.yaml --write", deployed(t, web), running.DeepCopy(), finding.DeepCopy())
+				assert.Equal(t, strings.Replace(web, "200m", c.want, 1), file, output)
+			}
+		})
 	}
 }

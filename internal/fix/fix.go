@@ -138,6 +138,8 @@ type planner struct {
 	Options
 	needs   map[manifest.ID]resource.Quantity
 	current *state
+	// byHand reports that the user chose the values of the targets.
+	byHand bool
 	// traced answers the traces of all searches in a batch. It is nil outside of a batch.
 	traced *traced
 	live   map[manifest.ID]podtemplate.Workload
@@ -149,6 +151,7 @@ type planner struct {
 func (c *Checkout) Plan(ctx context.Context, targets []Target, options Options) (*Plan, error) {
 	p := &planner{Checkout: c, Options: options, needs: map[manifest.ID]resource.Quantity{}, live: map[manifest.ID]podtemplate.Workload{}}
 	p.current = &state{changes: source.Changes{}, rendering: c.Rendering}
+	p.byHand = slices.ContainsFunc(targets, func(t Target) bool { return t.ByHand })
 	for _, t := range slices.Concat(options.Recommended, targets) {
 		if t.Request == nil {
 			p.needs[t.ID] = t.Limit

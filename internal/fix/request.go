@@ -14,6 +14,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/admission"
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
 	"github.com/kernel-gossip/kernel-gossip/internal/fix/manifest"
+	"github.com/kernel-gossip/kernel-gossip/internal/fix/yamledit"
 	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
 )
 
@@ -57,10 +58,25 @@ func (p *planner) renderedAutoscalers(c *manifest.Container) (all []podtemplate.
 			target := autoscalingv2.MetricTarget{AverageUtilization: cmp.Or(old.Spec.TargetCPUUtilizationPercentage, new(int32(defaultPercent)))}
 			h.Spec.Metrics = []autoscalingv2.MetricSpec{{Resource: &autoscalingv2.ResourceMetricSource{Name: corev1.ResourceCPU, Target: target}}}
 		}
-		targets, scales := podtemplate.HorizontalFor(&h, change.Workload{Kind: c.Kind, Name: c.Name}, c.Container)
-		all, found = append(all, targets...), found || scales
+		for _, workload := range p.usersOfTemplate(c.ObjectID) {
+			targets, scales := podtemplate.HorizontalFor(&h, workload, c.Container)
+			all = append(all, targets...)
+			found = found || scales
+		}
 	}
 	return all, found
+}
+
+// usersOfTemplate returns a workload, and the rendered Rollouts that take their pod template from it.
+func (p *planner) usersOfTemplate(id manifest.ObjectID) []change.Workload {
+	all := []change.Workload{{Kind: id.Kind, Name: id.Name}}
+	for _, o := range p.renderedIn(id.Namespace, "Rollout") {
+		ref := yamledit.Get(o.Root, "spec", "workloadRef")
+		if yamledit.Text(ref, "kind") == id.Kind && yamledit.Text(ref, "name") == id.Name {
+			all = append(all, change.Workload{Kind: o.Kind, Name: o.Name})
+		}
+	}
+	return all
 }
 
 // checkOtherRequest is checkOther for the edit of a request. Another container may share a higher

@@ -82,7 +82,8 @@ func (p *planner) checkedTarget(c *manifest.Container) (change.Target, *podtempl
 		p.live[c.ID] = live
 	}
 	target := p.changeTarget(c, live)
-	if nodes := target.Cluster.Nodes; nodes != nil {
+	mustFit := c.Kind == "DaemonSet" && !p.byHand // Its pods can't move to a node with more room.
+	if nodes := target.Cluster.Nodes; nodes != nil && !mustFit {
 		// If the nodes can't be read, add a note instead of refusing the edit. Few users have
 		// permission to list nodes, and a change in Git is reviewed anyway.
 		target.Cluster.Nodes = func() ([]admission.Node, error) {

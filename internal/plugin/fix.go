@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"os"
 	"strings"
 	"sync"
@@ -17,6 +18,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/fix"
 	"github.com/kernel-gossip/kernel-gossip/internal/fix/manifest"
 	fixsource "github.com/kernel-gossip/kernel-gossip/internal/fix/source"
+	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 )
 
@@ -47,6 +49,12 @@ func (f *Fix) Run(ctx context.Context, api client.Reader, out io.Writer) error {
 	if _, err := os.Stat(f.Source.Path); f.Source.Path != "" && err != nil {
 		return fmt.Errorf("the last argument must be a directory or a manifest, or a command must follow --: %w", err)
 	}
+
+	templates := podtemplate.NewReader(api, slog.New(slog.DiscardHandler)) // The plan itself reports any objects that could not be read.
+	if api != nil {
+		f.followTemplate(ctx, templates)
+	}
+
 	f.Source.Namespace, f.Source.Progress = f.Namespace, &fixsource.Progress{}
 	stop := f.showRendering()
 	src, err := fixsource.Open(ctx, f.Source)
@@ -63,7 +71,7 @@ func (f *Fix) Run(ctx context.Context, api client.Reader, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	selection := &fixSelection{Fix: f, checkout: checkout, api: api, evidence: map[manifest.ID][]string{}}
+	selection := &fixSelection{Fix: f, checkout: checkout, api: api, templates: templates, evidence: map[manifest.ID][]string{}}
 	if err := selection.choose(ctx); err != nil {
 		return err
 	}

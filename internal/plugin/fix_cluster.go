@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 
 	"go.yaml.in/yaml/v3"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -15,8 +14,24 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
 	"github.com/kernel-gossip/kernel-gossip/internal/fix/manifest"
 	"github.com/kernel-gossip/kernel-gossip/internal/fix/yamledit"
+	"github.com/kernel-gossip/kernel-gossip/internal/plugin/source"
 	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
+	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 )
+
+// followTemplate replaces the named workload with the source of its pod template, because only that
+// source is in the checkout.
+func (f *Fix) followTemplate(ctx context.Context, templates *podtemplate.Reader) {
+	named := change.Workload{Kind: source.CanonicalKind(f.Kind), Namespace: f.Namespace, Name: f.Name}
+	origin := templates.TemplateSource(ctx, named)
+	if origin == named {
+		return
+	}
+
+	fmt.Fprintln(f.Stderr, printable.Line(fmt.Sprintf("%s takes its pod template from %s.", named.Ref(), origin.Ref())))
+	f.Kind = origin.Ref().Kind
+	f.Name = origin.Name
+}
 
 // liveWorkloads returns a function that reads a container's constraints from the cluster. It
 // returns nil if there is no cluster.
@@ -24,9 +39,9 @@ func (s *fixSelection) liveWorkloads(ctx context.Context) func(manifest.ID) podt
 	if s.api == nil {
 		return nil
 	}
-	reader := podtemplate.NewReader(s.api, slog.New(slog.DiscardHandler)) // The plan itself reports any objects that could not be read.
 	return func(id manifest.ID) podtemplate.Workload {
-		w, err := reader.Read(ctx, change.Workload{Kind: id.Kind, Namespace: s.namespaceOf(id.ObjectID), Name: id.Name}, id.Container, 0)
+		running := s.templates.RunningCopy(ctx, change.Workload{Kind: id.Kind, Namespace: s.namespaceOf(id.ObjectID), Name: id.Name})
+		w, err := s.templates.Read(ctx, running, id.Container, 0)
 		if err != nil && !errors.Is(err, podtemplate.ErrGone) {
 			w.Unknown = err
 		}

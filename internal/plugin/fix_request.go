@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/api/resource"
 
@@ -28,11 +26,11 @@ func (s *fixSelection) chooseRequests(ctx context.Context, selected []*manifest.
 			}
 			byNamespace[namespace] = all
 		}
-		i := slices.IndexFunc(byNamespace[namespace], func(w *source.Workload) bool { return describes(w, c) })
-		if i < 0 {
+		found := s.findingsAbout(ctx, c, byNamespace[namespace])
+		if len(found) == 0 {
 			continue
 		}
-		if err := s.addRequest(ctx, c, byNamespace[namespace][i]); err != nil {
+		if err := s.addRequest(ctx, c, found[0]); err != nil {
 			s.refused = append(s.refused, fix.Result{ID: c.ID, Outcome: fix.Refused, Reason: err})
 		}
 	}
@@ -41,11 +39,6 @@ func (s *fixSelection) chooseRequests(ctx context.Context, selected []*manifest.
 		return fmt.Errorf("no finding in namespace %s recommends a CPU request for %s; check --namespace, or choose the request yourself, such as --request 200m", s.namespaceOf(id), id)
 	}
 	return ctx.Err()
-}
-
-// describes reports whether a summary is about a rendered container.
-func describes(w *source.Workload, c *manifest.Container) bool {
-	return strings.EqualFold(w.Kind, c.Kind) && w.Name == c.Name && w.Container == c.Container
 }
 
 // addRequest adds the container's step to the targets. If the container waits but has no step, the

@@ -16,6 +16,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/plugin/output"
 	"github.com/kernel-gossip/kernel-gossip/internal/plugin/source"
+	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 	"github.com/kernel-gossip/kernel-gossip/internal/summary"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -24,8 +25,9 @@ import (
 // fixSelection matches the rendered containers with the arguments and with the findings in the cluster.
 type fixSelection struct {
 	*Fix
-	checkout *fix.Checkout
-	api      client.Reader // nil without a cluster
+	checkout  *fix.Checkout
+	api       client.Reader // nil without a cluster
+	templates *podtemplate.Reader
 
 	targets, recommended []fix.Target
 	refused              []fix.Result
@@ -176,7 +178,7 @@ func (s *fixSelection) chooseByFindings(ctx context.Context) error {
 			}
 			byNamespace[namespace] = all
 		}
-		found := slices.DeleteFunc(slices.Clone(byNamespace[namespace]), func(w *source.Workload) bool { return !describes(w, c) })
+		found := s.findingsAbout(ctx, c, byNamespace[namespace])
 		for _, w := range found {
 			step, _ := w.RequestStep()
 			s.hasRequestStep = s.hasRequestStep || step != nil && s.isSelected(c)
@@ -197,6 +199,12 @@ func (s *fixSelection) chooseByFindings(ctx context.Context) error {
 		}
 	}
 	return ctx.Err()
+}
+
+// findingsAbout returns the summaries that are about a rendered container.
+func (s *fixSelection) findingsAbout(ctx context.Context, c *manifest.Container, all []*source.Workload) []*source.Workload {
+	sameContainer := slices.DeleteFunc(slices.Clone(all), func(w *source.Workload) bool { return w.Container != c.Container })
+	return source.Target{Kind: c.Kind, Name: c.Name}.FindWith(ctx, s.templates, sameContainer)
 }
 
 // recommendedTarget returns the limit that a container's finding recommends. If that limit must not

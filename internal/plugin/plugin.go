@@ -95,7 +95,7 @@ func (p Plugin) Patch(ctx context.Context, t source.Target) error {
 	if err != nil {
 		return err
 	}
-	found := t.Among(all)
+	found := t.Find(ctx, p.API, all)
 	if limited := slices.DeleteFunc(slices.Clone(found), func(w *source.Workload) bool { return w.Finding == "" }); len(limited) > 0 {
 		found = limited
 	}

@@ -63,7 +63,7 @@ func (p Plugin) Why(ctx context.Context, t source.Target, flags Question, now ti
 	}
 	if q.Kind != "node" {
 		all, _ := source.Findings(ctx, p.API, p.Namespace) // The answer is useful without the findings too.
-		found := t.Among(all)
+		found := t.Find(ctx, p.API, all)
 		if ref, ok := owner.ParseRef(a.Namespace, a.Workload); ok && len(found) == 0 { // The target is a pod.
 			found = source.Target{Kind: ref.Kind, Name: ref.Name, Container: t.Container}.Among(all)
 		}

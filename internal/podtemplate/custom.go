@@ -24,11 +24,3 @@ func (r *Reader) isCustom(ctx context.Context, id change.Workload) bool {
 	_, pod := r.findRunning(ctx, id, "")
 	return pod.custom
 }
-
-// flaggerSource returns the name of the object that Flagger copies an object from. The copy's owner
-// is a Canary, but a Canary has neither resources nor autoscaling targets.
-func flaggerSource(o metav1.Object) (name string, found bool) {
-	ref := metav1.GetControllerOfNoCopy(o)
-	name, isCopy := strings.CutSuffix(o.GetName(), "-primary")
-	return name, isCopy && ref != nil && ref.Kind == "Canary" && strings.HasPrefix(ref.APIVersion, "flagger.app/")
-}

@@ -107,11 +107,14 @@ type VerticalAutoscaler struct {
 	Limits bool
 }
 
-func (r *Reader) autoscalers(ctx context.Context, id change.Workload, container string) (horizontal []HorizontalAutoscaler, vertical []VerticalAutoscaler, err error) {
+func (r *Reader) autoscalers(ctx context.Context, id change.Workload, known owners, container string) (horizontal []HorizontalAutoscaler, vertical []VerticalAutoscaler, err error) {
+	controlsPods := r.matchScaleTargets(ctx, id, known)
+
 	hpas, hpasErr := list(ctx, r, "HorizontalPodAutoscalers", id.Namespace, &autoscalingv2.HorizontalPodAutoscalerList{})
 	for i := range hpas.Items {
-		targets, _ := HorizontalFor(&hpas.Items[i], id, container)
-		horizontal = append(horizontal, targets...)
+		if h := &hpas.Items[i]; controlsPods(h.Spec.ScaleTargetRef) {
+			horizontal = append(horizontal, targetsOf(h, container)...)
+		}
 	}
 	if container == "" { // a VerticalPodAutoscaler sets only the resources of containers
 		return horizontal, nil, hpasErr
@@ -122,7 +125,7 @@ func (r *Reader) autoscalers(ctx context.Context, id change.Workload, container 
 	vpas, vpasErr := list(ctx, r, "VerticalPodAutoscalers", id.Namespace, vpas)
 	for i := range vpas.Items {
 		var spec verticalSpec
-		if decode(&vpas.Items[i], &spec, "spec") && refersTo(spec.TargetRef, id) {
+		if decode(&vpas.Items[i], &spec, "spec") && controlsPods(spec.TargetRef) {
 			vertical = append(vertical, spec.controls(vpas.Items[i].GetName(), container)...)
 		}
 	}

@@ -3,6 +3,8 @@ package podtemplate
 import (
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -26,6 +28,9 @@ const (
 	// maxInspected is the number of nodes for which the other pods' requests are read. The smallest
 	// nodes are inspected first.
 	maxInspected = 3
+	// maxDaemonNodes replaces maxInspected for a DaemonSet. All its nodes must be inspected, because
+	// a rollout deletes a pod even if the replacement does not fit. Each node costs one request.
+	maxDaemonNodes = 50
 )
 
 // nodesOf returns the nodes on which a workload's pods must fit. Normally, these are the nodes on
@@ -56,13 +61,25 @@ func (r *Reader) nodesOf(ctx context.Context, kind string, spec *corev1.PodSpec,
 			nodes = nodes[max(0, len(nodes)-1):]
 		}
 	}
+
+	inspected := maxInspected
+	if kind == "DaemonSet" {
+		inspected = maxDaemonNodes
+		switch {
+		case len(nodes) > maxDaemonNodes:
+			return nil, fmt.Errorf("the DaemonSet runs on more than %d nodes, which are too many to check", maxDaemonNodes)
+		case len(nodes) < len(used):
+			return nil, errors.New("a node of the DaemonSet was not found")
+		}
+	}
+
 	// If a pod can move to another node, it competes only with pods that run on every node, such as
 	// DaemonSet pods.
 	bound := kind == "DaemonSet" || kind == "Pod"
 	var result []admission.Node
 	for i, n := range nodes {
 		node := admission.Node{Name: n.Name, Allocatable: n.Status.Allocatable, Reserved: corev1.ResourceList{}}
-		if i < maxInspected {
+		if i < inspected {
 			residents, err := r.residents(ctx, n.Name)
 			if err != nil {
 				return nil, err

@@ -122,7 +122,7 @@ func (r *Reader) Read(ctx context.Context, id change.Workload, container string,
 	w.Rollout, w.ManagedFields = rollout.Of(u, replicas), u.GetManagedFields()
 	r.findManager(ctx, u, &w)
 	_, w.HasManifest = u.GetAnnotations()[corev1.LastAppliedConfigAnnotation]
-	w.Horizontal, w.Vertical, w.Unknown = r.autoscalers(ctx, id, container)
+	w.Horizontal, w.Vertical, w.Unknown = r.autoscalers(ctx, id, owners{owner.ManagerOf(u), u.GetOwnerReferences()}, container)
 
 	var template corev1.PodTemplateSpec
 	if !decode(u, &template, change.TemplatePath(id.Kind)...) {
@@ -168,7 +168,11 @@ func (r *Reader) Read(ctx context.Context, id change.Workload, container string,
 // may show which operator generated the workload.
 func (r *Reader) readCustom(ctx context.Context, id change.Workload, container string, replicas int64) Workload {
 	running, pod := r.findRunning(ctx, id, container)
-	return Workload{Rollout: rollout.Rollout{Kind: id.Kind, Replicas: max(1, replicas)}, Custom: true, Running: running, Limited: pod.limited(), Manager: pod.generator}
+	w := Workload{Rollout: rollout.Rollout{Kind: id.Kind, Replicas: max(1, replicas)}, Custom: true, Running: running, Limited: pod.limited(), Manager: pod.generator}
+
+	// An error is ignored, because a custom workload gets no command anyway.
+	w.Horizontal, w.Vertical, _ = r.autoscalers(ctx, id, owners{manager: w.Manager}, container)
+	return w
 }
 
 // ReadPod returns a container of a running pod as the target of an in-place resize. The error says what could

@@ -35,7 +35,7 @@ func (c *Cluster) Describe(ctx context.Context, t Target) (_ *Workload, err erro
 	if err != nil && installed && !errors.Is(err, errNoExporterSeries) {
 		return nil, err
 	}
-	found := t.Among(known)
+	found := t.Find(ctx, c.API, known)
 	if len(found) == 0 {
 		if found, err = c.withoutFinding(ctx, t, known, installed); err != nil {
 			return nil, err
