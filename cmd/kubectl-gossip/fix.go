@@ -19,6 +19,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	fixsource "github.com/kernel-gossip/kernel-gossip/internal/fix/source"
 	"github.com/kernel-gossip/kernel-gossip/internal/plugin"
 )
 
@@ -27,6 +28,7 @@ type fixOptions struct {
 	*options
 	plugin.Fix
 	limitText, requestText string
+	capabilities           fixsource.Capabilities
 }
 
 // recommendedRequest is the value of a bare --request.
@@ -52,13 +54,13 @@ Reference: https://github.com/kernel-gossip/kernel-gossip/blob/main/docs/fix.md`
   kubectl gossip fix deploy/web -n shop --write -- helm template web ./chart -f values-prod.yaml
 
   # Choose the limit yourself, in a Flux HelmRelease or an Argo CD Application
-  kubectl gossip fix deploy/web --limit 750m ./web.yaml --chart ./chart
+  kubectl gossip fix deploy/web --limit 750m ./web.yaml
 
   # Set the recommended CPU request of a container that waits for a CPU
   kubectl gossip fix deploy/web --request ./overlays/prod
 
-  # Render a Flux overlay with its base, and then the chart of its HelmRelease
-  kubectl gossip fix deploy/web ./apps/prod --chart ./chart
+  # Change one cluster through its Flux Kustomization
+  kubectl gossip fix deploy/web ./clusters/prod/apps.yaml
 
   # Handle all findings, and describe the change for a pull request
   kubectl gossip fix ./overlays/prod --write -o markdown`,
@@ -75,8 +77,11 @@ Reference: https://github.com/kernel-gossip/kernel-gossip/blob/main/docs/fix.md`
 			}
 			ctx, stop := surviveHangup(c.Context())
 			defer stop()
-			if api != nil && f.Source.Chart != "" {
-				f.readCapabilities()
+			f.Source.Capabilities = func() fixsource.Capabilities {
+				if api != nil {
+					f.readCapabilities()
+				}
+				return f.capabilities
 			}
 			if err = f.run(ctx, api, c.OutOrStdout()); err != nil && ctx.Err() != nil {
 				return errors.New("interrupted")
@@ -94,10 +99,10 @@ Reference: https://github.com/kernel-gossip/kernel-gossip/blob/main/docs/fix.md`
 	flags.BoolVar(&f.Shared, "shared", false, "Change the value where it is set, even in a base or a values file that other environments use.")
 	flags.StringVar(&f.Source.File, "file", "", "The only file that may change, such as one of several values files.")
 	flags.BoolVar(&f.AllowDrift, "allow-drift", false, "Edit the files even if the rendered resources differ from those in the cluster.")
-	flags.StringSliceVar(&f.Source.APIVersions, "api-versions", nil, "API versions for --chart, in addition to those of the cluster, such as monitoring.coreos.com/v1.")
-	flags.StringVar(&f.Source.KubeVersion, "kube-version", "", "Kubernetes version for --chart. The default is the version of the cluster.")
-	flags.StringVar(&f.Source.Chart, "chart", "", "Chart of the Flux HelmRelease or Argo CD Application at PATH: a directory, an archive or a Helm reference.")
-	flags.StringVar(&f.Source.Release, "release", "", "Name of the HelmRelease or Application, if PATH has several.")
+	flags.StringSliceVar(&f.capabilities.APIVersions, "api-versions", nil, "API versions for a release's chart, in addition to those of the cluster, such as monitoring.coreos.com/v1.")
+	flags.StringVar(&f.capabilities.KubeVersion, "kube-version", "", "Kubernetes version for a release's chart. The default is the version of the cluster.")
+	flags.StringVar(&f.Source.Chart, "chart", "", "Chart to render instead of the chart of the HelmRelease or Application: a directory, an archive or a Helm reference.")
+	flags.StringVar(&f.Source.Release, "release", "", "Name of the HelmRelease, Application or Flux Kustomization, if several may have the workload.")
 	flags.VarP(choice(&f.Format, "diff", "markdown"), "output", "o", "Output format: diff, or markdown for the description of a pull request.")
 	return c
 }
@@ -144,8 +149,6 @@ func (f *fixOptions) parseArgs(args []string, dash int) (err error) {
 		return errors.New("--limit needs a workload and a source, such as: deployment/web ./overlays/prod")
 	case f.Request != nil && f.Name == "":
 		return errors.New("--request with a value needs a workload and a source, such as: deployment/web ./overlays/prod")
-	case f.Source.Chart == "" && (f.Source.Release != "" || f.Source.APIVersions != nil || f.Source.KubeVersion != ""):
-		return errors.New("--release, --api-versions and --kube-version need --chart")
 	}
 	return nil
 }
@@ -190,7 +193,7 @@ func (f *fixOptions) readCapabilities() {
 	if err != nil {
 		return
 	}
-	f.Source.KubeVersion = cmp.Or(f.Source.KubeVersion, version.GitVersion)
+	f.capabilities.KubeVersion = cmp.Or(f.capabilities.KubeVersion, version.GitVersion)
 	_, lists, _ := api.ServerGroupsAndResources() // The list is useful even if an aggregated API is down.
 	var versions, kinds []string
 	for _, list := range lists {
@@ -206,7 +209,7 @@ func (f *fixOptions) readCapabilities() {
 	}
 	for _, name := range append(versions, slices.Compact(kinds)...) {
 		if room -= len("--api-versions= ") + len(name); room > 0 {
-			f.Source.APIVersions = append(f.Source.APIVersions, name)
+			f.capabilities.APIVersions = append(f.capabilities.APIVersions, name)
 		}
 	}
 }

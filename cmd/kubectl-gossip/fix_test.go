@@ -142,7 +142,7 @@ func TestFixFollowsFindings(t *testing.T) {
 		{name: "allowed drift", text: web, live: strings.Replace(web, "200m", "300m", 1), line: "deploy/web . --write --limit 0.75 --allow-drift", replaced: []string{"200m", "750m"}, output: "Warning: For deployment/web"},
 		{name: "another memory limit", text: guaranteed, live: strings.ReplaceAll(guaranteed, "1Gi", "4Gi"), objects: objects{tooLow("app", "750m")}, output: "the rendered memory limit is 1Gi, but the limit in the cluster is 4Gi"},
 		{name: "another request", text: limitOnly, live: web, line: "deploy/web . --write --limit 1", output: "the rendered CPU request is none, but the request in the cluster is 100m"},
-		{name: "memory from a variable", text: strings.ReplaceAll(guaranteed, "1Gi", "'${MEMORY}'"), live: guaranteed, line: "deploy/web . --limit 1", output: "Verified by rendering"},
+		{name: "memory from a variable", text: strings.ReplaceAll(guaranteed, "1Gi", "'${MEMORY}'"), live: guaranteed, line: "deploy/web . --limit 1", output: "and the request from 200m to 1"},
 
 		{name: "pod-level limit", text: podLevel, objects: objects{tooLow("", "750m")}, replaced: []string{"300m", "750m"}, output: "deployment/web (pod): The CPU limit changes from 300m to 750m.\n"},
 		{name: "pod-level limit with --limit", text: podLevel, line: "deploy/web . --write --limit 750m", replaced: []string{"300m", "750m"}},
@@ -232,7 +232,7 @@ func TestFixRejectsArguments(t *testing.T) {
 		"deploy/web . --limit=":            "--limit is empty",
 		"deploy/web . --limit 0":           "is not a CPU limit",
 		"deploy/web . --limit 1e999999999": "is not a CPU limit",
-		"--chart c -- helm template":       "--chart needs the path",
+		"--chart c app.yaml":               "--chart needs a Flux HelmRelease",
 		"deploy/web -- sh -c true":         `cannot run "sh"`,
 	} {
 		_, output := runFix(t, "", line)

@@ -18,6 +18,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/fix/manifest"
 	"github.com/kernel-gossip/kernel-gossip/internal/fix/source"
 	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
+	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 )
 
 // Target is a container and the CPU limit that it should get.
@@ -125,6 +126,15 @@ func Render(ctx context.Context, src *source.Source) (*Checkout, error) {
 	return &Checkout{src, manifest.Read(documents), source.Advice(documents)}, nil
 }
 
+// SuggestEnvironment advises to pass the path of one environment, if several environments use the
+// rendered path. Otherwise, it returns the given advice.
+func (c *Checkout) SuggestEnvironment(otherwise string) string {
+	if all := c.Source.Environments(); len(all) > 0 {
+		return "pass the path of one environment, such as " + printable.Command(all[0])
+	}
+	return otherwise
+}
+
 // state is the checkout after some edits.
 type state struct {
 	changes   source.Changes
@@ -219,12 +229,12 @@ func (p *planner) checkTarget(id manifest.ID) error {
 	case len(found) > 1:
 		return fmt.Errorf("the manifests define this container %d times; pass only the files of one environment", len(found))
 	}
-	if file := p.Source.PatchedLater(id.ObjectID); file != "" {
-		return fmt.Errorf("a patch in %s may change the resources after these files are rendered; change the value there, or pass the Kustomize directory that has the patch", file)
+	if files, _ := p.Source.PatchedLater(id.ObjectID); len(files) > 0 {
+		return fmt.Errorf("a patch in %s may change the resources after these files are rendered; change the value there", files[0])
 	}
 	for _, section := range []manifest.Section{manifest.Limits, manifest.Requests} {
 		if text := found[0].CPUText(section); text != "" && found[0].CPU(section) == nil {
-			return fmt.Errorf("the rendered %s.cpu is %q, which is not a quantity; if a later step substitutes it, change the value there", section, text)
+			return fmt.Errorf("the rendered %s.cpu is %q, which is not a quantity; %s", section, text, p.SuggestEnvironment("if a later step substitutes it, change the value there"))
 		}
 	}
 	return nil

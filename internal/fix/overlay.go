@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"iter"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -16,18 +15,22 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/fix/yamledit"
 )
 
-// patchOverlay proposes to add an inline patch to the kustomization of the rendered directory.
-func (s *search) patchOverlay(_ context.Context, from *state) iter.Seq[proposal] {
-	file, settings := s.Source.Kustomization, s.pending(from)
-	if !s.claim(file) {
-		return func(func(proposal) bool) {}
+// patchOverlays proposes to add an inline patch to one of the environment's overlays.
+func (s *search) patchOverlays(_ context.Context, from *state) iter.Seq[proposal] {
+	var all []proposal
+	for _, overlay := range s.Source.Overlays {
+		if s.claim(overlay.File) {
+			s.hasOwnPlace = true
+			all = append(all, s.patchOverlay(overlay, from)...)
+		}
 	}
-	// Kustomize applies a kustomization's patches before it adds that kustomization's namespace.
-	id, root := s.before.ObjectID, s.Source.Node(source.Location{File: file}, nil)
-	id.Name = s.Source.NameInPatches(id.Name)
-	if yamledit.Text(root, "namespace") != "" {
-		id.Namespace = ""
-	}
+	return slices.Values(all)
+}
+
+func (s *search) patchOverlay(overlay source.Overlay, from *state) []proposal {
+	settings := s.pending(from)
+	id := overlay.Target(s.before.ObjectID)
+	written, _ := s.Source.WrittenID(id)
 	unqualified := manifest.ObjectID{Kind: id.Kind, Name: id.Name}
 	original := manifest.ObjectID{Kind: id.Kind, Name: s.originalName(id)}
 	merge := func(id manifest.ObjectID) func(spelling) string {
@@ -37,32 +40,31 @@ func (s *search) patchOverlay(_ context.Context, from *state) iter.Seq[proposal]
 		target *yaml.Node
 		patch  func(spelling) string
 	}{
-		{patchTarget(id), merge(unqualified)},
+		{source.PatchTarget(id), merge(unqualified)},
 		// Try a patch without a target selector. A selector would also match objects that had this
 		// name before a base renamed them.
 		{nil, merge(id)},
 		// Try the original name, because a transformer may rename the object after the patches are
 		// applied.
-		{patchTarget(original), merge(original)},
+		{source.PatchTarget(original), merge(original)},
+		{source.PatchTarget(written), merge(unqualified)},
 		// Try a JSON patch, because a strategic merge patch would replace the whole list of
 		// containers in a custom resource.
-		{patchTarget(id), func(spell spelling) string { return s.jsonPatch(from, settings, spell) }},
+		{source.PatchTarget(id), func(spell spelling) string { return s.jsonPatch(from, settings, spell) }},
 	}
-	return func(yield func(proposal) bool) {
-		for _, v := range variants {
-			edit := func(text string, spell spelling) (string, error) {
-				entry := yamledit.Mapping(yamledit.String("patch"), yamledit.String(v.patch(spell)))
-				if v.target != nil {
-					entry.Content = slices.Insert(entry.Content, 0, yamledit.String("target"), v.target)
-				}
-				present := yamledit.Items(yamledit.Get(yamledit.Structure(text), "patches"))
-				return yamledit.Set(text, 0, yamledit.Keys("patches").Index(len(present)), entry)
+
+	var all []proposal
+	for _, v := range variants {
+		edit := func(text string, spell spelling) (string, error) {
+			entry := yamledit.Mapping(yamledit.String("patch"), yamledit.String(v.patch(spell)))
+			if v.target != nil {
+				entry.Content = slices.Insert(entry.Content, 0, yamledit.String("target"), v.target)
 			}
-			if !yield(proposal{file: file, edit: edit, exclusive: true}) {
-				return
-			}
+			return yamledit.Set(text, overlay.Document, overlay.NextPatch(text), entry)
 		}
+		all = append(all, proposal{file: overlay.File, edit: edit, exclusive: true})
 	}
+	return all
 }
 
 // originalName guesses an object's name before Kustomize added prefixes and suffixes. It looks for
@@ -77,10 +79,6 @@ func (s *search) originalName(id manifest.ObjectID) string {
 		}
 	}
 	return cmp.Or(longest, id.Name)
-}
-
-func patchTarget(id manifest.ObjectID) *yaml.Node {
-	return yamledit.Strings("kind", id.Kind, "name", regexp.QuoteMeta(id.Name), "namespace", id.Namespace)
 }
 
 // mergePatch returns a strategic merge patch. Kustomize moves the containers of a patch to the front, so

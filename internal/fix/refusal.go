@@ -21,7 +21,12 @@ func (s *search) refusal(ctx context.Context) Result {
 		r.Reason = fmt.Errorf("%s is set on the command line or as a parameter, which takes precedence over all values files; set it to %s there", key, &s.settings[0].value)
 		return r
 	}
-	if s.blocked != nil && s.rank < harmfulEffect {
+	if s.variablePlace != nil {
+		r.Reason = fmt.Errorf("the value at %s is a variable that other Flux Kustomizations may use too; to change it for all of them, add --shared", s.variablePlace)
+		return r
+	}
+	isBlocked := s.blocked != nil && (s.protectedPlace != nil || !s.hasOwnPlace)
+	if isBlocked && s.rank < harmfulEffect {
 		r.Reason = s.blockedReason()
 		return r
 	}
@@ -36,7 +41,9 @@ func (s *search) refusal(ctx context.Context) Result {
 	case s.isIncomplete():
 		r.Values = s.valuesToAdd(ctx)
 		r.Reason = fmt.Errorf("the chart was rendered without %s, which a new key could override; run the command with access to the cluster, so that it can compare the resources", helm.Incomplete)
-	case template == nil && helm != nil && helm.OwnValues == nil:
+	case template == nil && helm != nil && helm.IsNested():
+		r.Reason = fmt.Errorf("another chart renders the values of this release; set %s in the values of that chart by hand", s.describeSettings())
+	case template == nil && helm != nil && helm.OwnValues == nil && helm.IsCommand():
 		r.Reason = errors.New("the Helm command has no local values file that clearly belongs to this environment; add one with -f, or name one with --file")
 	case template != nil:
 		r.Reason, r.Patch = fmt.Errorf("%s.cpu is written in the template %s, and no value overrides it", section, template), s.postRendererPatch()
@@ -54,21 +61,30 @@ func (s *search) refusal(ctx context.Context) Result {
 
 // blockedReason explains why the file that the edit belongs in must not change.
 func (s *search) blockedReason() error {
-	const maxUsers = 3
 	switch f, at := s.blocked, s.protectedPlace; {
+	case f.IsGenerated:
+		return fmt.Errorf("%s is generated, so an edit would not last; set %s in the input of its generator", f.Name, s.describeSettings())
+	case f.Protected == source.NotSelected:
+		return fmt.Errorf("the change belongs in %s; remove --file", f.Name)
 	case at != nil:
 		return fmt.Errorf("the value is set at %s, but that file %s; set %s there by hand", at, f.Protected, s.describeSettings())
-	case f.Protected != "" && s.Source.Helm != nil:
+	case f.Protected != "" && s.Source.Helm != nil && s.Source.Helm.IsCommand():
 		return fmt.Errorf("%s %s, so it is not changed; name a plain values file of this environment with --file", f.Name, f.Protected)
 	case f.Protected != "":
 		return fmt.Errorf("%s %s, so it is not changed; set %s there by hand", f.Name, f.Protected, s.describeSettings())
 	default:
-		users := strings.Join(f.UsedBy[:min(len(f.UsedBy), maxUsers)], ", ")
-		if len(f.UsedBy) > maxUsers {
-			users += fmt.Sprintf(" and %d more", len(f.UsedBy)-maxUsers)
-		}
-		return fmt.Errorf("%s is shared with other environments through %s; pass the files of one environment, or add --shared to change all of them", f.Name, users)
+		return fmt.Errorf("%s is shared with other environments through %s; %s, or add --shared to change all of them",
+			f.Name, abridgeList(f.UsedBy), s.SuggestEnvironment("override the value for one environment by hand"))
 	}
+}
+
+// abridgeList joins the first few items.
+func abridgeList(items []string) string {
+	const most = 3
+	if len(items) <= most {
+		return strings.Join(items, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(items[:most], ", "), len(items)-most)
 }
 
 // valuesToAdd returns the keys that would set the limit if the missing values set no resources.

@@ -19,12 +19,16 @@ import (
 // setDetached sets a value at a location. If the path leads through a YAML alias, the anchored
 // value is left unchanged.
 func setDetached(text string, at source.Location, value *yaml.Node, keys ...string) (string, error) {
-	if at.Scaffold != nil && at.Scaffold.Path.In(yamledit.Structure(text)) == nil {
+	if at.Scaffold != nil && (source.Location{Document: at.Document, Path: at.Scaffold.Path}).In(text) == nil {
 		var err error
 		if text, err = yamledit.Set(text, at.Document, at.Scaffold.Path, at.Scaffold.Node); err != nil {
 			return "", err
 		}
 	}
+	if present := yamledit.Text(at.Below(yamledit.Keys(keys...)).In(text)); source.HasVariable(present) {
+		return "", fmt.Errorf("the value comes from %s; change that variable by hand", present)
+	}
+
 	path := at.Path.Key(keys...)
 	return yamledit.Set(yamledit.Detach(text, at.Document, path), at.Document, path, value)
 }
@@ -136,21 +140,31 @@ func (s *search) addToNestedBlock(ctx context.Context, from *state) iter.Seq[pro
 				})
 			}
 		}
-		section := s.pending(from)[0].section
-		mark := func(candidates []int) source.Input {
-			marked := maps.Clone(from.changes)
-			for _, i := range candidates {
-				at := blocks[i]
-				if text, err := setDetached(marked.Text(at.File), at, yamledit.String(marker(i, "")), string(section), "cpu"); err == nil {
-					marked[at.File] = text
-				}
-			}
-			return source.Input{Changes: marked}
-		}
-		if i, ok := s.arrival(ctx, &markers{section: section, mark: mark}, indices(len(blocks))); ok {
-			yield(s.setResources(blocks[i], s.pending(from)))
+		if p, found := s.addToTracedBlock(ctx, from, blocks); found {
+			yield(p)
 		}
 	}
+}
+
+// addToTracedBlock proposes to edit the block of resources whose marker reaches the container.
+func (s *search) addToTracedBlock(ctx context.Context, from *state, blocks []source.Location) (p proposal, found bool) {
+	section := s.pending(from)[0].section
+	mark := func(candidates []int) source.Input {
+		marked := maps.Clone(from.changes)
+		for _, i := range candidates {
+			at := blocks[i]
+			if text, err := setDetached(marked.Text(at.File), at, yamledit.String(marker(i, "")), string(section), "cpu"); err == nil {
+				marked[at.File] = text
+			}
+		}
+		return source.Input{Changes: marked}
+	}
+
+	i, found := s.arrival(ctx, &markers{section: section, mark: mark}, indices(len(blocks)))
+	if !found {
+		return proposal{}, false
+	}
+	return s.setResources(blocks[i], s.pending(from)), true
 }
 
 // addToContainer proposes to add resources to the list items that may define the container. Such an
@@ -207,7 +221,7 @@ func (s *search) resemblesContainer(root *yaml.Node, path yamledit.Path, n *yaml
 		}
 		// Some charts have a list of workers or jobs, with one item per workload.
 		isPart := name != "" && (name == id.Container || strings.HasSuffix("-"+id.Name, "-"+name))
-		return 1, isPart && !slices.ContainsFunc([]string{"port", "env", "volume", "secret"}, func(s string) bool { return strings.Contains(strings.ToLower(list), s) })
+		return 1, isPart && !slices.ContainsFunc([]string{"port", "env", "volume", "secret", "dependson", "healthchecks", "from", "generator"}, func(s string) bool { return strings.Contains(strings.ToLower(list), s) })
 	}
 	if name != id.Container || list != "containers" && list != "initContainers" {
 		return 0, false
@@ -222,7 +236,7 @@ func (s *search) resemblesObject(root *yaml.Node, path yamledit.Path) (distance 
 	switch embedded := slices.Index(path, yamledit.Step{Kind: yamledit.EmbeddedStep}); {
 	case strings.HasSuffix(kind, "List") && len(path) > 2 && path[0].Key == "items":
 		return s.resemblesObject(path[:2].In(root), path[2:])
-	case s.Source.Kustomization == nil:
+	case !s.Source.UsesKustomize():
 		return 0, id == manifest.ObjectID{Kind: kind, Namespace: namespace, Name: name}
 	case embedded > 0: // An inline patch gets the largest distance.
 		patch := path[:embedded+1].In(root)

@@ -61,6 +61,41 @@ func (p *planner) safeValues(c *manifest.Container, limit resource.Quantity) (sa
 	return values, nil
 }
 
+// checkUnknownQuantities returns an error if the pod's QoS class depends on a variable whose value is unknown.
+func (p *planner) checkUnknownQuantities(c *manifest.Container, want setting) error {
+	limit := c.CPU(manifest.Limits)
+	request := cmp.Or(c.CPU(manifest.Requests), limit)
+	mayBeGuaranteed := manifest.Same(request, limit) || manifest.Same(request, &want.value) || manifest.Same(limit, &want.value)
+	if _, live := p.checkedTarget(c); live.Target != nil || !mayBeGuaranteed {
+		return nil
+	}
+
+	for _, other := range c.Object.Containers {
+		if text := other.UnknownQuantity(); text != "" {
+			return fmt.Errorf("the pod's QoS class depends on %q, which is not a quantity; %s", text, p.SuggestEnvironment("run the command with access to the cluster"))
+		}
+	}
+	return nil
+}
+
+// fillUnknownQuantities takes the resources that depend on unknown variables from the cluster's template.
+func fillUnknownQuantities(o *manifest.Object, rendered, live *corev1.PodSpec) {
+	fill := func(to, from corev1.ResourceList) {
+		for name, value := range from {
+			if _, isKnown := to[name]; !isKnown {
+				to[name] = value
+			}
+		}
+	}
+	for _, c := range o.Containers {
+		if from := admission.ResourcesOf(live, c.Container); from != nil && c.UnknownQuantity() != "" {
+			to := admission.ResourcesOf(rendered, c.Container)
+			fill(to.Limits, from.Limits)
+			fill(to.Requests, from.Requests)
+		}
+	}
+}
+
 // driftObstacle returns why the running pods show that the settings would not work as intended, or "".
 func (s *search) driftObstacle() string {
 	c := change.Change{Resource: corev1.ResourceCPU}
@@ -148,6 +183,7 @@ func (p *planner) changeTarget(c *manifest.Container, live podtemplate.Workload)
 	t.Pods.Replicas, _ = strconv.ParseInt(yamledit.Text(c.Object.Root, "spec", "replicas"), 10, 64) // 0 if it is absent
 	if l := live.Target; l != nil {
 		t.Observed, t.Pods, t.Cluster, t.Spec.Overhead = l.Observed, l.Pods, l.Cluster, l.Spec.Overhead
+		fillUnknownQuantities(c.Object, t.Spec, l.Spec)
 		injected := func(all []corev1.Container) []corev1.Container {
 			return slices.DeleteFunc(slices.Clone(all), func(c corev1.Container) bool { return admission.Container(t.Spec, c.Name) != nil })
 		}

@@ -112,6 +112,10 @@ type search struct {
 	sharedPlace *place
 	// protectedPlace is the position of the limit if the limit is set in a file that is never changed.
 	protectedPlace *place
+	// variablePlace is the position of the limit if the limit is one of the cluster's variables for Flux.
+	variablePlace *place
+	// hasOwnPlace reports that the environment has a place for a new value or patch.
+	hasOwnPlace bool
 	// foundConfined reports that the search has found a solution that leaves all other workloads
 	// unchanged.
 	foundConfined bool
@@ -154,6 +158,9 @@ func (p *planner) newSearch(t Target) (*search, Result) {
 
 // chooseSettings decides which values give a target its limit or request without side effects.
 func (s *search) chooseSettings(t Target) (err error) {
+	if err := s.checkUnknownQuantities(s.before, t.setting()); err != nil {
+		return err
+	}
 	if t.Request != nil {
 		s.settings = []setting{t.setting()}
 		s.notes, err = s.safeRequest(s.before, *t.Request)
@@ -215,11 +222,14 @@ func (s *search) proposals(ctx context.Context, from *state) iter.Seq[proposal] 
 		strategies = strategies[:1]
 	case helm != nil:
 		strategies = append(strategies, s.overrideValues, s.addToNestedBlock, s.addToDefaultList)
-	case s.Source.Kustomization != nil:
-		strategies = append(strategies, s.patchOverlay, s.addToNestedBlock)
+	case s.Source.UsesKustomize():
+		strategies = append(strategies, s.addToInflatedChart, s.patchOverlays, s.addToNestedBlock)
 	}
 	return func(yield func(proposal) bool) {
 		for _, strategy := range strategies {
+			if s.variablePlace != nil { // Any other edit would hide the variable.
+				return
+			}
 			for p := range strategy(ctx, from) {
 				if !yield(p) {
 					return
@@ -300,7 +310,7 @@ func (s *search) apply(ctx context.Context, from *state, p proposal, spell spell
 
 // withNotes returns notes with those of a proposal added.
 func (s *search) withNotes(notes []string, p proposal) []string {
-	for _, note := range []string{p.note, s.noteOnScope(p.file)} {
+	for _, note := range slices.Concat([]string{p.note, s.noteOnScope(p.file)}, p.file.Caveats, s.notesOnLaterPatches()) {
 		if note != "" && !slices.Contains(notes, note) {
 			notes = append(slices.Clip(notes), note)
 		}
@@ -312,12 +322,21 @@ func (s *search) noteOnScope(f *source.File) string {
 	switch {
 	case f.Scope == source.Shared:
 		return f.Name + " is shared. Other environments that use it get the change too, and they were not rendered."
-	case f.InChart:
-		return f.Name + " has the chart's default values, so the change applies to every release of the chart. To change one environment, pass its values file with -f."
+	case s.protectedPlace != nil && s.protectedPlace.file.IsGenerated:
+		return fmt.Sprintf("The edit overrides the value at %s, because that file is generated.", s.protectedPlace)
 	case s.sharedPlace != nil:
 		return fmt.Sprintf("The edit overrides the value at %s. To change that line for all environments instead, add --shared.", s.sharedPlace)
 	}
 	return ""
+}
+
+// notesOnLaterPatches warns about the environments that an edit of a shared file may not reach.
+func (s *search) notesOnLaterPatches() []string {
+	_, files := s.Source.PatchedLater(s.before.ObjectID)
+	if len(files) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("The change may not reach every environment, because resources are patched in %s.", abridgeList(files))}
 }
 
 func (s *search) render(ctx context.Context, in source.Input) (manifest.Rendering, error) {
@@ -341,7 +360,9 @@ func (s *search) claim(f *source.File) bool {
 
 // ownValues returns the places at which the search may add Helm values.
 func (s *search) ownValues() []source.Location {
-	return slices.DeleteFunc(slices.Clone(s.Source.Helm.OwnValues), func(at source.Location) bool { return !s.claim(at.File) })
+	places := slices.DeleteFunc(slices.Clone(s.Source.Helm.OwnValues), func(at source.Location) bool { return !s.claim(at.File) })
+	s.hasOwnPlace = len(places) > 0
+	return places
 }
 
 // isIncomplete reports whether the deployed release uses Helm values that are not available for the

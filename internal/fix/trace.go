@@ -104,6 +104,10 @@ func numbers(text string) iter.Seq[span] {
 	}
 	return func(yield func(span) bool) {
 		for from := 0; from < len(text); {
+			if text[from] == '-' && from > 0 && text[from-1] == ':' { // a default, as in ${CPU:-500m}
+				from++
+				continue
+			}
 			to := from
 			for to < len(text) && inWord(text[to]) {
 				to++
@@ -243,6 +247,11 @@ func (s *search) replaceValue(ctx context.Context, from *state) iter.Seq[proposa
 		if at == nil {
 			return
 		}
+		document, path, node, whole := scalarAt(at.text, at.span)
+		if at.file.HoldsVariables(document) && section == want.section && !s.Shared {
+			s.variablePlace = at
+			return
+		}
 		if !s.mayEdit(at.file) {
 			switch {
 			case at.file.Protected != "" && at.file.InChart: // Any values file can override the default.
@@ -254,7 +263,6 @@ func (s *search) replaceValue(ctx context.Context, from *state) iter.Seq[proposa
 			}
 			return
 		}
-		document, path, node, whole := scalarAt(at.text, at.span)
 		if section != want.section {
 			if n := len(path) - 2; whole && n >= 0 && slices.Equal(path[n:], yamledit.Keys("limits", "cpu")) {
 				yield(s.setResources(source.Location{File: at.file, Document: document, Path: path[:n]}, []setting{want}))

@@ -1,6 +1,7 @@
 package fix
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"iter"
@@ -61,7 +62,7 @@ func (s *search) overrideValues(ctx context.Context, from *state) iter.Seq[propo
 					break
 				}
 				arrived = true
-				for _, at := range places {
+				for _, at := range s.nearestFirst(places, keys[k].path, from) {
 					p := s.setValue(at, keys[k], from)
 					p.isTraced = group == 0 && k < len(present)
 					if p.hidesTraced = group == 0 && !p.isTraced && candidates[0] < len(present); !yield(p) {
@@ -85,6 +86,21 @@ func (s *search) overrideValues(ctx context.Context, from *state) iter.Seq[propo
 			}
 		}
 	}
+}
+
+// nearestFirst moves the environment's places that already have more of a key's path to the front.
+func (s *search) nearestFirst(places []source.Location, key yamledit.Path, from *state) []source.Location {
+	missingKeys := func(at source.Location) int {
+		present := len(key)
+		for present > 0 && s.Source.Node(at.Below(key[:present]), from.changes) == nil {
+			present--
+		}
+		return len(key) - present
+	}
+
+	return slices.SortedStableFunc(slices.Values(places), func(a, b source.Location) int {
+		return cmp.Or(cmp.Compare(a.File.Scope, b.File.Scope), cmp.Compare(missingKeys(a), missingKeys(b)))
+	})
 }
 
 // markValues returns Helm values that set the marker of each candidate. If two keys conflict, only

@@ -40,6 +40,16 @@ func (s *search) verify(ctx context.Context, next *state) (*solution, error) {
 	if len(d.Objects) > 0 {
 		return nil, fmt.Errorf("would add or remove %s, or change its list of containers", d.Objects[0])
 	}
+	if len(d.Fields) > 0 {
+		dropped, err := s.Source.DroppedValues(ctx, next.changes)
+		if err != nil {
+			return nil, fmt.Errorf("cannot be verified: %w", err)
+		}
+		if len(dropped) > 0 {
+			return nil, fmt.Errorf("would also change %s, because Kustomize drops empty values when it applies a patch; first write null as the value of %s", d.Fields[0].Field, abridgeList(dropped))
+		}
+	}
+
 	found := &solution{state: next}
 	for _, f := range d.Fields {
 		switch {
@@ -73,7 +83,7 @@ func (s *search) stableDifference(ctx context.Context, next *state) (manifest.Di
 	if rest := d.Without(s.unstable); len(rest.Objects)+len(rest.Fields) == 0 {
 		return rest, nil
 	}
-	again, err := s.render(ctx, source.Input{Changes: s.current.changes})
+	again, err := s.render(ctx, source.Input{Changes: s.current.changes, Fresh: true})
 	if err != nil {
 		return d, err
 	}

@@ -55,7 +55,12 @@ func (f *Fix) Run(ctx context.Context, api client.Reader, out io.Writer) error {
 		f.followTemplate(ctx, templates)
 	}
 
-	f.Source.Namespace, f.Source.Progress = f.Namespace, &fixsource.Progress{}
+	f.Source.Workload = f.Name
+	f.Source.Namespace = f.Namespace
+	if !f.AllNamespaces {
+		f.Source.OnlyNamespace = f.OnlyNamespace
+	}
+	f.Source.Progress = &fixsource.Progress{}
 	stop := f.showRendering()
 	src, err := fixsource.Open(ctx, f.Source)
 	if err != nil {

@@ -92,7 +92,7 @@ func (s *fixSelection) checkDrift(rendered, live *manifest.Container) (matches b
 			}
 			difference := fmt.Sprintf("the rendered %s %s is %s, but the %[2]s in the cluster is %[4]s", r.noun, section, manifest.Format(want), manifest.Format(got))
 			if !s.AllowDrift {
-				return false, fmt.Errorf("%s; %s. If the checkout is right, add --allow-drift", difference, causesOfDrift)
+				return false, fmt.Errorf("%s; %s", difference, s.checkout.SuggestEnvironment(causesOfDrift+". If the checkout is right, add --allow-drift"))
 			}
 			s.Warn(fmt.Sprintf("For %s, %s.", rendered.ID, difference))
 			return false, nil

@@ -13,6 +13,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/internal/fix"
 	"github.com/kernel-gossip/kernel-gossip/internal/fix/manifest"
+	fixsource "github.com/kernel-gossip/kernel-gossip/internal/fix/source"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/plugin/output"
 	"github.com/kernel-gossip/kernel-gossip/internal/plugin/source"
@@ -40,7 +41,7 @@ type fixSelection struct {
 }
 
 func (s *fixSelection) choose(ctx context.Context) error {
-	selected := slices.DeleteFunc(s.checkout.Rendering.Containers(), func(c *manifest.Container) bool { return !s.isSelected(c) })
+	selected := slices.DeleteFunc(s.namedContainers(), func(c *manifest.Container) bool { return !s.isSelected(c) })
 	if len(selected) == 0 {
 		return s.errNotRendered()
 	}
@@ -69,8 +70,16 @@ func (s *fixSelection) choose(ctx context.Context) error {
 	return err
 }
 
+// namedContainers returns the rendered containers that come from the user's path or command.
+func (s *fixSelection) namedContainers() []*manifest.Container {
+	return slices.DeleteFunc(s.checkout.Rendering.Containers(), func(c *manifest.Container) bool { return !s.checkout.Source.IsNamed(c.ObjectID) })
+}
+
 // namespaceOf returns the namespace in which a rendered object is applied.
 func (s *fixSelection) namespaceOf(id manifest.ObjectID) string {
+	if s.checkout.Source.ForcesNamespace || fixsource.HasVariable(id.Namespace) {
+		id.Namespace = ""
+	}
 	return cmp.Or(id.Namespace, s.namespaces[id], s.checkout.Source.Namespace, "default")
 }
 
@@ -97,10 +106,10 @@ func (s *fixSelection) errNotRendered() error {
 		wanted += " in namespace " + namespace
 	}
 	message := "the rendered manifests have no " + wanted
-	if all := s.checkout.Rendering.Containers(); len(all) > 0 {
+	if all := s.namedContainers(); len(all) > 0 {
 		message += ". They have:" + s.list(all)
 	}
-	if s.checkout.Advice != "" && s.Source.Chart == "" {
+	if s.checkout.Advice != "" {
 		message += "\n" + s.checkout.Advice
 	}
 	return errors.New(message)
@@ -164,7 +173,7 @@ func (s *fixSelection) chooseByHand(ctx context.Context, selected []*manifest.Co
 func (s *fixSelection) chooseByFindings(ctx context.Context) error {
 	s.namespaces = map[manifest.ObjectID]string{}
 	byNamespace, seen := map[string][]*source.Workload{}, map[manifest.ID]bool{}
-	for _, c := range s.checkout.Rendering.Containers() {
+	for _, c := range s.namedContainers() {
 		namespace := s.namespaceOf(c.ObjectID)
 		if s.AllNamespaces && c.Namespace == "" && !s.checkout.Source.HasNamespace {
 			namespace = ""
@@ -233,7 +242,7 @@ func (s *fixSelection) recommendedTarget(ctx context.Context, c *manifest.Contai
 		return nil, fmt.Errorf("the CPU limit in the cluster is not known: %w", cmp.Or(err, errors.New("the workload does not exist")))
 	}
 	if !manifest.Same(rendered, inCluster) {
-		return nil, fmt.Errorf("the rendered CPU limit is %s, but the limit in the cluster is %s; %s", manifest.Format(rendered), manifest.Format(inCluster), causesOfDrift)
+		return nil, fmt.Errorf("the rendered CPU limit is %s, but the limit in the cluster is %s; %s", manifest.Format(rendered), manifest.Format(inCluster), s.checkout.SuggestEnvironment(causesOfDrift))
 	}
 	if lowers := w.Finding == string(v1alpha1.LimitTooHigh); rendered != nil && lowers != (limit.Cmp(*rendered) < 0) {
 		return nil, fmt.Errorf("the finding recommends %s and does not reflect the present limit of %s yet", limit, rendered)

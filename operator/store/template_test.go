@@ -172,7 +172,7 @@ func TestCommandForTheCPULimit(t *testing.T) {
 		"a line break in a release's name": {objects: []string{webWith(app(burstable), `annotations: {meta.helm.sh/release-name: "a\nb: c"}`, "")},
 			says: "-- helm template RELEASE CHART", patch: "# Managed by Helm release a b: c."},
 		"a Flux HelmRelease": {objects: []string{webWith(app(burstable), "labels: {helm.toolkit.fluxcd.io/name: store}", "")},
-			says: "kubectl gossip fix deployment/web -n shop -c app FILE --chart CHART", patch: "cpu: 1200m"},
+			says: "kubectl gossip fix deployment/web -n shop -c app --release store PATH", patch: "cpu: 1200m"},
 		"the order of the template's containers": {objects: []string{
 			web("containers: [{name: main}], initContainers: [{name: first}, {name: app, resources: " + burstable + "}]"), podOfWeb("initContainers: [{name: injected}]", ""),
 		}, flags: limit, patch: "initContainers:\n      - name: first\n      - name: app"},

@@ -193,8 +193,8 @@ func (x *site) fixCommand(m owner.Manager, container string, flags ...string) st
 			release = "RELEASE"
 		}
 		words = append(words, "--", "helm", "template", release, "CHART", "-f", "VALUES")
-	case m.Kind == "HelmRelease":
-		words = append(words, "FILE", "--chart", "CHART")
+	case m.Kind == "HelmRelease" && len(validation.IsDNS1123Subdomain(m.Name)) == 0:
+		words = append(words, "--release", m.Name, "PATH")
 	default:
 		words = append(words, "PATH")
 	}

@@ -145,6 +145,18 @@ func (c *Container) CPUText(section Section) string {
 // CPU returns the CPU limit or request, or nil if it is absent or not a quantity. The container may be nil.
 func (c *Container) CPU(section Section) *resource.Quantity { return Quantity(c.CPUText(section)) }
 
+// UnknownQuantity returns a CPU or memory value that is not a quantity, such as a variable, or "".
+func (c *Container) UnknownQuantity() string {
+	for _, section := range []Section{Limits, Requests} {
+		for _, name := range []string{"cpu", "memory"} {
+			if text := yamledit.Text(c.Resources, string(section), name); text != "" && Quantity(text) == nil {
+				return text
+			}
+		}
+	}
+	return ""
+}
+
 // Quantity parses a quantity. It returns nil for other text.
 func Quantity(text string) *resource.Quantity {
 	// Reject these inputs early. ParseQuantity takes minutes for an exponent such as 1e999999999,

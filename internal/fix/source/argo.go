@@ -2,37 +2,60 @@ package source
 
 import (
 	"cmp"
+	"errors"
+	"path/filepath"
+	"slices"
 	"strings"
+
+	"go.yaml.in/yaml/v3"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/fix/manifest"
 	"github.com/kernel-gossip/kernel-gossip/internal/fix/yamledit"
 )
 
 // readApplication translates the Helm sources of an Application.
-func readApplication(o *manifest.Object) []*release {
+func (s *Source) readApplication(o *manifest.Object) []*release {
 	var all []*release
 	sources := yamledit.Items(yamledit.Get(o.Root, "spec", "sources"))
-	for i, source := range sources {
-		if yamledit.Get(source, "helm") != nil || yamledit.Get(source, "chart") != nil {
-			r := readHelmSource(o, yamledit.Keys("spec", "sources").Index(i))
-			r.index, all = i, append(all, r)
+	for i := range sources {
+		if r := s.readHelmSource(o, yamledit.Keys("spec", "sources").Index(i)); !r.seemsPlain {
+			r.index = i
+			all = append(all, r)
 		}
 	}
 	if len(sources) == 0 && yamledit.Get(o.Root, "spec", "source") != nil {
-		all = append(all, readHelmSource(o, yamledit.Keys("spec", "source")))
+		all = append(all, s.readHelmSource(o, yamledit.Keys("spec", "source")))
 	}
 	return all
 }
 
-func readHelmSource(o *manifest.Object, path yamledit.Path) *release {
+// readArgoChart returns the chart of an Application's source.
+func (s *Source) readArgoChart(source *yaml.Node) chartSource {
+	url := yamledit.Text(source, "repoURL")
+	name := yamledit.Text(source, "chart")
+	revision := yamledit.Text(source, "targetRevision")
+	switch {
+	case strings.HasPrefix(url, "oci://") && slices.Contains([]string{"", filepath.Base(url)}, name):
+		return chartSource{name: url, reference: url, version: revision}
+	case name == "":
+		return s.localChart(yamledit.Text(source, "path"))
+	case url != "" && !strings.Contains(url, "://"):
+		url = "oci://" + url
+	}
+	return remoteChart(url, name, revision)
+}
+
+func (s *Source) readHelmSource(o *manifest.Object, path yamledit.Path) *release {
 	source, destination := path.In(o.Root), yamledit.Text(o.Root, "spec", "destination", "namespace")
 	helm := yamledit.Get(source, "helm")
 	r := &release{id: o.ObjectID, root: o.Root, name: cmp.Or(yamledit.Text(helm, "releaseName"), o.Name), namespace: cmp.Or(yamledit.Text(helm, "namespace"), destination)}
-	if r.chart = yamledit.Text(source, "chart"); r.chart != "" {
-		r.version = yamledit.Text(source, "targetRevision")
-	} else { // The revision belongs to a Git repository.
-		r.chart = yamledit.Text(source, "path")
+	r.cluster = cmp.Or(yamledit.Text(o.Root, "spec", "destination", "name"), yamledit.Text(o.Root, "spec", "destination", "server"))
+	r.chart = s.readArgoChart(source)
+	r.seemsPlain = helm == nil && cmp.Or(yamledit.Text(source, "chart"), r.chart.directory, r.chart.reference) == ""
+	if yamledit.Get(source, "plugin") != nil {
+		r.refusal = errors.New("a plugin of Argo CD renders it; " + helmForm)
 	}
+
 	// Argo CD ignores the field "values" if the field "valuesObject" is present. So do not add
 	// "valuesObject" to an Application that uses "values".
 	r.valuesPath = path.Key("helm", "valuesObject")

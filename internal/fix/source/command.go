@@ -68,6 +68,12 @@ func (c command) with(name, value string) command {
 	return c
 }
 
+// withWord returns the command with one more positional argument.
+func (c command) withWord(word string) command {
+	c.words = append(slices.Clip(c.words), word)
+	return c
+}
+
 // withFile returns the Helm command with the content of a file as the value of a key.
 func (c command) withFile(key, path string) command {
 	return c.with("--set-file", key+"="+strings.NewReplacer(`\`, `\\`, ",", `\,`).Replace(path))

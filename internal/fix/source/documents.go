@@ -5,12 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"iter"
 	"os"
 	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/kernel-gossip/kernel-gossip/internal/fix/manifest"
 	"github.com/kernel-gossip/kernel-gossip/internal/fix/yamledit"
 )
 
@@ -87,6 +89,38 @@ func abridge(root *yaml.Node, text string) {
 	for pair := range slices.Chunk(root.Content, 2) {
 		if pair[0].Value == "spec" {
 			pair[1] = yamledit.String(fmt.Sprintf("%x", sha256.Sum256([]byte(text))))
+		}
+	}
+}
+
+// objectsIn returns the objects of files, as they are written.
+func (s *Source) objectsIn(files ...*File) manifest.Rendering {
+	var all manifest.Rendering
+	for _, f := range files {
+		all = append(all, manifest.Read(s.Documents(f, nil))...)
+	}
+	return all
+}
+
+// definitions yields the objects of files with their locations, including list items and inline patches.
+func (s *Source) definitions(files []*File) iter.Seq2[Location, *yaml.Node] {
+	return func(yield func(Location, *yaml.Node) bool) {
+		continues := true
+		for _, f := range files {
+			for i, root := range s.Documents(f, nil) {
+				visit := func(path yamledit.Path, n *yaml.Node) {
+					if continues && yamledit.Get(n, "metadata") != nil && yamledit.Get(n, "kind") != nil {
+						continues = yield(Location{File: f, Document: i, Path: path}, n)
+					}
+				}
+
+				isList := strings.HasSuffix(yamledit.Text(root, "kind"), "List")
+				if isList || typeOf(root) == fluxKustomization || s.references.isKustomization(f.Path) {
+					yamledit.Walk(root, nil, visit)
+				} else {
+					visit(nil, root)
+				}
+			}
 		}
 	}
 }

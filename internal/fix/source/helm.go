@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -14,6 +15,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/kernel-gossip/kernel-gossip/internal/fix/manifest"
 	"github.com/kernel-gossip/kernel-gossip/internal/fix/yamledit"
 )
 
@@ -31,7 +33,13 @@ type Helm struct {
 	source      *Source
 	command     command
 	chart       string // the directory of the chart's copy
+	directory   string // the original of that copy, unless the chart is packaged
 	valuesFiles []*File
+	// decisiveFiles are the values files that no other rendered release lists, and that no missing values override.
+	decisiveFiles []*File
+	// parent is the chart that renders the release, as in an app of apps. It may be nil.
+	parent    *Helm
+	unchanged []*yaml.Node // the rendering without changes
 	// release is nil unless the values come from a HelmRelease or an Application.
 	release       *releaseStep
 	releaseValues []*yaml.Node
@@ -64,7 +72,7 @@ func (s *Source) openHelmCommand(ctx context.Context, args []string) error {
 	case c.values("--post-renderer") != nil:
 		return errors.New("remove --post-renderer from the Helm command, because a post-renderer would receive marker values and can write them to the checkout")
 	}
-	if err := s.openChart(ctx, c); err != nil {
+	if err := s.openChart(ctx, c, nil); err != nil {
 		return err
 	}
 	h := s.Helm
@@ -82,10 +90,29 @@ func (s *Source) openHelmCommand(ctx context.Context, args []string) error {
 	return nil
 }
 
-// openChart copies, unpacks or downloads the chart, which is the last word of the command.
-func (s *Source) openChart(ctx context.Context, c command) error {
-	h := &Helm{source: s}
-	s.Helm, s.render = h, h.render
+// asLayer returns the user's Helm command as the first layer. Its path is the last local values file.
+func (h *Helm) asLayer() *layer {
+	l := &layer{path: cmp.Or(h.directory, h.chart), files: slices.Clone(h.source.Files)}
+	for _, f := range prefer(h.valuesFiles, func(f *File) bool { return repositoryRoot(f.Path) != "" }) {
+		l.path = f.Path
+	}
+	l.build = func(ctx context.Context, in Input, _ manifest.Rendering) ([]*yaml.Node, error) {
+		return h.render(ctx, in)
+	}
+	return l
+}
+
+// IsNested reports whether another chart renders the release, as in an app of apps.
+func (h *Helm) IsNested() bool { return h.parent != nil }
+
+// IsCommand reports whether the values come from the user's Helm command instead of a release.
+func (h *Helm) IsCommand() bool { return h.release == nil }
+
+// openChart copies, unpacks or downloads the chart, which is the last word of the command. The
+// release may be nil.
+func (s *Source) openChart(ctx context.Context, c command, release *releaseStep) error {
+	h := &Helm{source: s, parent: s.Helm, release: release}
+	s.Helm = h
 	if given := c.values("--namespace"); given != nil {
 		s.Namespace, s.HasNamespace = given[len(given)-1], true
 	} else if s.Namespace = cmp.Or(os.Getenv("HELM_NAMESPACE"), s.Namespace); s.Namespace != "" {
@@ -112,10 +139,11 @@ func (s *Source) openChart(ctx context.Context, c command) error {
 	case isFile(path):
 		err = h.unpackChart(path, reference)
 	default:
-		if s.spec.Chart == "" {
+		if release == nil {
 			s.noteRepository(reference)
 		}
-		err = h.copyChart(ctx, path, c.values("--dependency-update") != nil)
+		h.directory = path
+		err = h.copyChart(ctx, path, release != nil || c.values("--dependency-update") != nil)
 	}
 	if err != nil {
 		return fmt.Errorf("reading the chart %s: %w", reference, err)
@@ -127,8 +155,8 @@ func (s *Source) openChart(ctx context.Context, c command) error {
 
 // download pulls a remote chart once, so that all renderings use the same version.
 func (s *Source) download(ctx context.Context, c command, reference string) (string, error) {
-	dir := filepath.Join(s.copy.root, "download")
-	if err := os.Mkdir(dir, 0o700); err != nil {
+	dir, err := os.MkdirTemp(s.copy.root, "download")
+	if err != nil {
 		return "", err
 	}
 	pull := c.only(strings.Fields(downloadFlags+" "+downloadSwitches)...).with("--destination", dir)
@@ -181,7 +209,7 @@ func (h *Helm) copyChart(ctx context.Context, dir string, withDependencies bool)
 	if documents, _ := yamledit.Parse(string(description)); withDependencies && len(files) > 0 && len(documents) > 0 {
 		for _, dependency := range yamledit.Items(yamledit.Get(documents[0], "dependencies")) {
 			if path, ok := strings.CutPrefix(yamledit.Text(dependency, "repository"), "file://"); ok && !filepath.IsAbs(path) {
-				if err := h.copyChart(ctx, filepath.Join(dir, path), true); err != nil {
+				if err := h.copyChart(ctx, filepath.Join(dir, path), true); err != nil && !errors.Is(err, fs.ErrNotExist) { // The chart may have a copy.
 					return err
 				}
 			}
@@ -207,21 +235,40 @@ func (h *Helm) addChartFile(path string) (*File, error) {
 	return f, err
 }
 
-func (h *Helm) render(ctx context.Context, in Input) ([]*yaml.Node, error) {
-	documents, err := h.run(ctx, h.command, in)
-	if h.release == nil {
-		return documents, err
+func (h *Helm) render(ctx context.Context, in Input) (_ []*yaml.Node, err error) {
+	if len(in.Changes) > 0 || in.Trial || in.Fresh {
+		return h.renderChanged(ctx, in)
 	}
-	if isFirst := len(in.Changes) == 0 && !in.Trial; err != nil && isFirst {
-		if !h.release.usesPlaceholders && slices.ContainsFunc(h.release.singleValues, func(v singleValue) bool { return v.text == nil }) {
-			h.release.usesPlaceholders = true
-			return h.render(ctx, in)
-		}
-		return nil, fmt.Errorf("%w\nIf the chart needs APIs of the cluster, add --api-versions. If it needs values that are not in the checkout, %s", err, helmForm)
+	if h.unchanged != nil {
+		return h.unchanged, nil
 	}
-	if err != nil {
+
+	h.unchanged, err = h.renderChanged(ctx, in)
+	r := h.release
+	if err == nil || r == nil {
+		return h.unchanged, err
+	}
+
+	lacksValues := r.hasVariables() || slices.ContainsFunc(r.singleValues, func(v singleValue) bool { return v.text == nil })
+	if lacksValues && !r.usesPlaceholders {
+		r.usesPlaceholders = true
+		return h.render(ctx, in)
+	}
+	if failure, ok := errors.AsType[*ProgramError](err); !ok || !strings.HasPrefix(failure.Command, "helm") {
 		return nil, err
 	}
+	if environments := h.source.Environments(); len(environments) > 0 {
+		return nil, fmt.Errorf("%w\nThe values may be incomplete, so pass the path of one environment, such as %s", err, environments[0])
+	}
+	return nil, fmt.Errorf("%w\nIf the chart needs APIs of the cluster, add --api-versions. If it needs values that are not in the checkout, make the change by hand", err)
+}
+
+func (h *Helm) renderChanged(ctx context.Context, in Input) ([]*yaml.Node, error) {
+	documents, err := h.run(ctx, h.command, in)
+	if err != nil || h.release == nil {
+		return documents, err
+	}
+
 	r, err := h.release.current(ctx, in)
 	for i := 0; err == nil && i < len(r.postRenderers); i++ {
 		documents, err = h.source.postRender(ctx, documents, r.postRenderers[i])
@@ -269,7 +316,8 @@ func (h *Helm) run(ctx context.Context, c command, in Input) ([]*yaml.Node, erro
 			c = c.withFile(v.key, path)
 		}
 	}
-	if in.Trial && h.canSkipSchema {
+	mayViolateSchema := h.release != nil && h.release.usesPlaceholders && r.hasVariables()
+	if h.canSkipSchema && (in.Trial || mayViolateSchema) {
 		c = c.with("--skip-schema-validation", "true")
 	}
 	return h.source.runRenderer(ctx, in, c)

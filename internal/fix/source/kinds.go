@@ -1,10 +1,12 @@
 package source
 
 import (
+	"cmp"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/kernel-gossip/kernel-gossip/internal/fix/manifest"
 	"github.com/kernel-gossip/kernel-gossip/internal/fix/yamledit"
 )
 
@@ -23,6 +25,18 @@ func typeOf(root *yaml.Node) objectType {
 	return objectType(group + " " + yamledit.Text(root, "kind"))
 }
 
+func isDeployer(o *manifest.Object) bool { return typeOf(o.Root) == fluxKustomization }
+
+func isFluxObject(o *manifest.Object) bool { return isDeployer(o) || typeOf(o.Root) == fluxRelease }
+
+func isRelease(o *manifest.Object) bool {
+	return typeOf(o.Root) == fluxRelease || typeOf(o.Root) == argoApplication
+}
+
+func leadsToPods(o *manifest.Object) bool {
+	return len(o.Containers) > 0 || isRelease(o) || isDeployer(o)
+}
+
 const (
 	helmForm       = "pass the command that renders one release: -- helm template RELEASE CHART -f VALUES"
 	helmfileAdvice = "A Helmfile is not supported. Instead, " + helmForm
@@ -34,12 +48,12 @@ func Advice(documents []*yaml.Node) string {
 	advice, hasObjects := "", false
 	for _, root := range documents {
 		switch t := typeOf(root); {
-		case t == fluxRelease, t == argoApplication:
-			return "For a workload of a HelmRelease or an Application, add --chart. If an Application has no chart, pass the directory that it deploys."
+		case t == argoApplication && yamledit.Text(root, "spec", "source", "path") != "":
+			advice = "For a workload of an Application, pass the directory that it deploys, such as " + yamledit.Text(root, "spec", "source", "path")
 		case t == argoApplicationSet:
 			advice = "An ApplicationSet is not supported. Pass the directory that it deploys, or " + helmForm
-		case t == fluxKustomization && advice == "":
-			advice = "For a workload of a Flux Kustomization, pass the directory in its spec.path."
+		case t == argoApplication:
+			advice = cmp.Or(advice, "For a workload of an Application, pass the directory that it deploys.")
 		case yamledit.Items(yamledit.Get(root, "releases")) != nil:
 			advice = helmfileAdvice
 		}

@@ -12,8 +12,11 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+	"k8s.io/utils/ptr"
 
+	"github.com/kernel-gossip/kernel-gossip/internal/fix/manifest"
 	"github.com/kernel-gossip/kernel-gossip/internal/fix/yamledit"
+	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 )
 
 func kustomizationNames() []string {
@@ -30,67 +33,70 @@ func kustomizationIn(dir string) string {
 	return ""
 }
 
-// installedKustomize returns the command that renders a directory if the user gives no command.
-func installedKustomize() command {
-	if _, err := exec.LookPath("kubectl"); err != nil {
-		if _, err := exec.LookPath("kustomize"); err == nil {
-			return command{program: "kustomize", words: []string{"build"}}
-		}
+// installedKustomize returns the command that renders a directory if the user gives no command. Like
+// Flux, the command loads files from other directories.
+func installedKustomize(inflatesCharts bool) command {
+	isInstalled := func(program string) bool {
+		_, err := exec.LookPath(program)
+		return err == nil
 	}
-	return command{program: "kubectl", words: []string{"kustomize"}}
+
+	c := command{program: "kubectl", words: []string{"kustomize"}}
+	avoidsKubectl := inflatesCharts || !isInstalled("kubectl") // The Kustomize in kubectl is often too old for Helm 4.
+	if avoidsKubectl && isInstalled("kustomize") {
+		c = command{program: "kustomize", words: []string{"build"}}
+	}
+	if inflatesCharts {
+		c = c.with("--enable-helm", "true")
+	}
+	return c.with("--load-restrictor", "LoadRestrictionsNone")
 }
 
-// NameInPatches returns the name that an object has for the patches of the rendered directory.
-// Kustomize applies these patches before it adds the directory's prefix and suffix.
-func (s *Source) NameInPatches(name string) string {
-	if s.Kustomization == nil {
-		return name
-	}
-	root := s.Node(Location{File: s.Kustomization}, nil)
-	return strings.TrimSuffix(strings.TrimPrefix(name, yamledit.Text(root, "namePrefix")), yamledit.Text(root, "nameSuffix"))
-}
-
-func (s *Source) openKustomizeCommand(ctx context.Context, args []string, subcommand string) error {
+func (s *Source) openKustomizeCommand(ctx context.Context, args []string, subcommand string) (*layer, error) {
 	c, err := parseCommand(args,
 		strings.Fields("--env --helm-api-versions --helm-command --helm-kube-version --load-restrictor --mount --network-name --output --reorder"),
 		map[string]string{"-e": "--env", "-o": "--output"})
 	switch {
 	case err != nil:
-		return err
+		return nil, err
 	case len(c.words) == 0 || c.words[0] != subcommand:
-		return errUnsafeCommand(strings.Join(args[:min(2, len(args))], " "))
+		return nil, errUnsafeCommand(strings.Join(args[:min(2, len(args))], " "))
 	case c.values("--output") != nil:
-		return errors.New("remove --output from the command, because it must print the manifests")
+		return nil, errors.New("remove --output from the command, because it must print the manifests")
 	case len(c.words) > 2:
-		return fmt.Errorf("%s %s takes one directory, not %q", c.program, subcommand, c.words[1:])
+		return nil, fmt.Errorf("%s %s takes one directory, not %q", c.program, subcommand, c.words[1:])
 	}
 	given := filepath.Join(append([]string{""}, c.words[1:]...)...)
 	s.noteRepository(given)
 	dir, err := realPath(given)
 	if err != nil {
-		return fmt.Errorf("the Kustomize directory must be local: %w", err)
+		return nil, fmt.Errorf("the Kustomize directory must be local: %w", err)
 	}
 	if kustomizationIn(dir) == "" {
-		return fmt.Errorf("%s has no kustomization.yaml", displayName(dir))
+		return nil, fmt.Errorf("%s has no kustomization.yaml", displayName(dir))
 	}
 	c.words = c.words[:1]
-	return s.openKustomize(ctx, c, dir)
+	return s.openKustomize(ctx, &c, dir)
 }
 
-func (s *Source) openKustomize(ctx context.Context, c command, dir string) (err error) {
-	k := kustomizeReader{Source: s, top: dir, visited: map[string]bool{}}
-	if s.Kustomization, err = k.readDirectory(ctx, dir); err != nil {
-		return err
+// openKustomize copies the files of a Kustomize directory. The user's command may be nil.
+func (s *Source) openKustomize(ctx context.Context, given *command, dir string) (_ *layer, err error) {
+	l := &layer{path: dir}
+	reader := s.newKustomizeReader(l)
+	if l.kustomization, err = reader.readDirectory(ctx, dir); err != nil {
+		return nil, err
 	}
-	c.words = append(c.words, s.copy.path(dir))
-	s.render = func(ctx context.Context, in Input) ([]*yaml.Node, error) {
-		documents, err := s.runRenderer(ctx, in, c)
-		if err != nil && len(c.flags) == 0 && (strings.Contains(err.Error(), "--enable-") || strings.Contains(err.Error(), "security; file")) {
-			err = fmt.Errorf("%w\nTo render with flags, pass the whole command: -- kubectl kustomize FLAGS %s", err, displayName(dir))
+
+	c := ptr.Deref(given, installedKustomize(reader.hasCharts))
+	l.build = func(ctx context.Context, in Input, _ manifest.Rendering) ([]*yaml.Node, error) {
+		documents, err := s.runRenderer(ctx, in, c.withWord(s.copy.path(dir)))
+		if err != nil && given == nil && strings.Contains(err.Error(), "plugins") {
+			words := slices.Concat([]string{"--", "kustomize", "build", "--enable-alpha-plugins", "--enable-exec"}, c.args()[1:], []string{displayName(dir)})
+			err = fmt.Errorf("%w\nIf you trust the plugins, pass the whole command: %s", err, printable.Command(words...))
 		}
 		return documents, err
 	}
-	return nil
+	return l, nil
 }
 
 // kustomizeReader copies the files that a kustomization refers to. It does not depend on
@@ -98,11 +104,16 @@ func (s *Source) openKustomize(ctx context.Context, c command, dir string) (err 
 // file or of another kustomization.
 type kustomizeReader struct {
 	*Source
-	top     string
-	visited map[string]bool
+	into      *layer
+	visited   map[string]bool
+	hasCharts bool
 }
 
-func (k kustomizeReader) readDirectory(ctx context.Context, dir string) (*File, error) {
+func (s *Source) newKustomizeReader(l *layer) *kustomizeReader {
+	return &kustomizeReader{Source: s, into: l, visited: map[string]bool{}}
+}
+
+func (k *kustomizeReader) readDirectory(ctx context.Context, dir string) (*File, error) {
 	k.visited[dir] = true
 	f, err := k.readFile(ctx, kustomizationIn(dir))
 	if err != nil {
@@ -113,10 +124,8 @@ func (k kustomizeReader) readDirectory(ctx context.Context, dir string) (*File, 
 		return nil, fmt.Errorf("%s: %w", f.Name, err)
 	}
 	for _, root := range documents {
-		if yamledit.Get(root, "helmCharts") != nil {
-			if err := k.readCharts(ctx, filepath.Join(dir, cmp.Or(yamledit.Text(root, "helmGlobals", "chartHome"), "charts")), root); err != nil {
-				return nil, err
-			}
+		if err := k.readCharts(ctx, dir, root); err != nil {
+			return nil, err
 		}
 		if err := k.readReferences(ctx, dir, root, false); err != nil {
 			return nil, err
@@ -126,11 +135,11 @@ func (k kustomizeReader) readDirectory(ctx context.Context, dir string) (*File, 
 }
 
 // readCharts copies the local charts that a kustomization inflates.
-func (k kustomizeReader) readCharts(ctx context.Context, home string, kustomization *yaml.Node) error {
+func (k *kustomizeReader) readCharts(ctx context.Context, dir string, kustomization *yaml.Node) error {
 	for _, chart := range yamledit.Items(yamledit.Get(kustomization, "helmCharts")) {
-		name := yamledit.Text(chart, "name")
-		for _, dir := range []string{name, name + "-" + yamledit.Text(chart, "version")} {
-			if _, err := k.copy.add(ctx, filepath.Join(home, dir), nil); err != nil && !errors.Is(err, os.ErrNotExist) {
+		k.hasCharts = true
+		for _, path := range chartDirectories(dir, kustomization, chart) {
+			if _, err := k.copy.add(ctx, path, nil); err != nil && !errors.Is(err, os.ErrNotExist) {
 				return err
 			}
 		}
@@ -138,26 +147,33 @@ func (k kustomizeReader) readCharts(ctx context.Context, home string, kustomizat
 	return nil
 }
 
-func (k kustomizeReader) readFile(ctx context.Context, path string) (*File, error) {
+// chartDirectories returns the directories in which Kustomize looks for an item of helmCharts.
+func chartDirectories(dir string, kustomization, chart *yaml.Node) []string {
+	home := filepath.Join(dir, cmp.Or(yamledit.Text(kustomization, "helmGlobals", "chartHome"), "charts"))
+	name := yamledit.Text(chart, "name")
+	return []string{filepath.Join(home, name), filepath.Join(home, name+"-"+yamledit.Text(chart, "version"), name)}
+}
+
+func (k *kustomizeReader) readFile(ctx context.Context, path string) (*File, error) {
 	resolved, err := filepath.EvalSymlinks(path)
 	if err != nil {
 		return nil, err
 	}
-	scope := Shared
-	if isInside(resolved, k.top) {
-		scope = Own
-	}
-	f, err := k.addFile(resolved, scope)
+	f, err := k.addFile(resolved, Shared)
 	if err == nil {
+		k.into.files = append(k.into.files, f)
 		_, err = k.copy.add(ctx, path, nil)
 	}
 	return f, err
 }
 
 // readReferences copies the files that a kustomization or the configuration of a plugin refers to.
-func (k kustomizeReader) readReferences(ctx context.Context, dir string, root *yaml.Node, inPlugin bool) error {
+func (k *kustomizeReader) readReferences(ctx context.Context, dir string, root *yaml.Node, inPlugin bool) error {
 	var errs []error
 	yamledit.Walk(root, nil, func(at yamledit.Path, n *yaml.Node) {
+		if !inPlugin && slices.Contains([]string{"name", "namespace"}, at.Last()) { // A directory often has the same name.
+			return
+		}
 		isPlugin := len(at) > 0 && slices.Contains([]string{"generators", "transformers", "validators"}, at[0].Key)
 		if at.Last() == functionAnnotation { // It may name an executable and its arguments.
 			errs = append(errs, k.readReferences(ctx, dir, yamledit.Structure(n.Value), true))
@@ -185,7 +201,7 @@ func (k kustomizeReader) readReferences(ctx context.Context, dir string, root *y
 
 const functionAnnotation = "config.kubernetes.io/function"
 
-func (k kustomizeReader) readReference(ctx context.Context, dir, path string, isPlugin bool) error {
+func (k *kustomizeReader) readReference(ctx context.Context, dir, path string, isPlugin bool) error {
 	if kustomizationIn(path) != "" {
 		path, err := k.copy.link(path)
 		if err == nil && !k.visited[path] {

@@ -102,9 +102,7 @@ func (s *Source) postRender(ctx context.Context, documents []*yaml.Node, patches
 	if err != nil {
 		return nil, err
 	}
-	c := installedKustomize()
-	c.words = append(c.words, filepath.Dir(path))
-	patched, err := s.runRenderer(ctx, Input{Trial: true}, c)
+	patched, err := s.runRenderer(ctx, Input{Trial: true}, installedKustomize(false).withWord(filepath.Dir(path)))
 	if err != nil {
 		return nil, fmt.Errorf("applying the post-renderer: %w", err)
 	}

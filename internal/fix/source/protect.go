@@ -12,8 +12,24 @@ import (
 
 var sopsMetadata = regexp.MustCompile(`(?m)(^\s*|[{,]\s*|")(sops_)?mac"?\s*[:=]\s*["']?ENC\[`)
 
-// protectFiles marks the files that must never be written, because they hold secrets or because
-// Git could not show or revert the change.
+// NotSelected is the reason for which --file protects all other files.
+const NotSelected = "is not the file that --file selects"
+
+var (
+	leadingComments = regexp.MustCompile(`^\x{feff}?(\s*(#.*|---.*)\n)*`)
+	generatedHeader = regexp.MustCompile(`(?im)` +
+		`do(n't| not) (manually )?(edit|modify)( this file| manually| by hand| directly|\s*[.!,;:#*-]|\s*$)|@generated|` +
+		`^\W*((warning|note|code|this|file|manifest|is|was|has been)\W+)*(auto\W?generated|automatically generated|generated (by|from|file|automatically))\b`)
+	helmOutputHeader = regexp.MustCompile(`(?m)^# Source: \S+/templates/`)
+)
+
+func (f *File) markGenerated() {
+	f.IsGenerated = true
+	f.Protected = "is generated"
+}
+
+// protectFiles marks the files that must never be written, because they hold secrets, because the
+// change would not last, or because Git could not show or revert the change.
 func (s *Source) protectFiles(ctx context.Context) {
 	byRoot, rootOf := map[string]map[string]*File{}, map[string]string{}
 	for _, f := range s.Files {
@@ -24,9 +40,15 @@ func (s *Source) protectFiles(ctx context.Context) {
 		if _, known := rootOf[dir]; !known {
 			rootOf[dir] = repositoryRoot(dir)
 		}
+		header := leadingComments.FindString(f.Text)
+		if helmOutputHeader.MatchString(header) {
+			f.Caveats = append(f.Caveats, f.Name+" is the output of helm template. If that command runs again, it reverts the change.")
+		}
 		switch root := rootOf[dir]; {
 		case strings.Contains(f.Text, "ENC[") && sopsMetadata.MatchString(f.Text):
 			f.Protected = "is encrypted with SOPS"
+		case generatedHeader.MatchString(header), filepath.Base(f.Path) == "gotk-components.yaml":
+			f.markGenerated()
 		case s.isOutside(f):
 			f.Protected = "is outside of the repository"
 		case root != "":
@@ -41,6 +63,9 @@ func (s *Source) protectFiles(ctx context.Context) {
 		if err := protectByGit(ctx, root, files); err != nil {
 			s.Warnings = append(s.Warnings, fmt.Sprintf("It was not checked whether Git ignores or filters the files: %v.", err))
 		}
+	}
+	for h := s.Helm; h != nil; h = h.parent {
+		h.protectChart(ctx)
 	}
 }
 
@@ -72,10 +97,14 @@ func protectByGit(ctx context.Context, root string, files map[string]*File) erro
 			f.Protected = "is ignored by Git"
 		}
 	}
-	attributes, err := git(ctx, root, names, "check-attr", "-z", "--stdin", "filter")
+	attributes, err := git(ctx, root, names, "check-attr", "-z", "--stdin", "filter", "linguist-generated")
 	for a := range slices.Chunk(attributes, 3) { // the path, the attribute and its value
-		if f := files[a[0]]; f != nil && !slices.Contains([]string{"unspecified", "unset"}, a[len(a)-1]) {
+		switch f := files[a[0]]; {
+		case f == nil, slices.Contains([]string{"unspecified", "unset", "false"}, a[len(a)-1]):
+		case slices.Contains(a, "filter"):
 			f.Protected = "passes through a Git filter"
+		default:
+			f.markGenerated()
 		}
 	}
 	return err

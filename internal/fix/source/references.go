@@ -12,6 +12,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/kernel-gossip/kernel-gossip/internal/fix/manifest"
 	"github.com/kernel-gossip/kernel-gossip/internal/fix/yamledit"
 )
 
@@ -19,17 +20,20 @@ import (
 type route int
 
 const (
-	included   route = iota // A kustomization lists the file.
-	patching                // A kustomization lists the file as a patch.
-	deployed                // A Flux Kustomization or an Argo CD Application deploys the file.
-	asValues                // A release lists the file as Helm values.
-	duplicated              // A symbolic link or an ApplicationSet gives the file to further environments.
+	included       route = iota // A kustomization lists the file.
+	patching                    // A kustomization lists the file as a patch.
+	deployedByFlux              // A Flux Kustomization deploys the file.
+	deployedByArgo              // An Argo CD Application deploys the file.
+	asValues                    // A release lists the file as Helm values.
+	duplicated                  // A symbolic link or an ApplicationSet gives the file to further environments.
 )
 
 // reference is one use of a file.
 type reference struct {
 	from  string // the real path of the file that has the reference
 	route route
+	// name is the name of the Flux Kustomization or the release that has the reference.
+	name string
 	// kustomization holds the changes that the user of the file makes to it. It may be nil.
 	kustomization *yaml.Node
 	// dir is the directory to which the paths in the kustomization are relative.
@@ -51,6 +55,50 @@ type references struct {
 	// toDirectory holds the references to directories of plain manifests.
 	toDirectory    map[string][]reference
 	kustomizations map[string]bool // by directory
+	// namesakes holds the Flux Kustomizations whose files are named like a kustomization.
+	namesakes map[string]bool
+	// computed holds the references whose paths are known only when they are deployed.
+	computed []computedReference
+	// valuesUsers holds the HelmReleases by the names in their valuesFrom.
+	valuesUsers map[string][]reference
+	fluxSources manifest.Rendering
+}
+
+// computedReference is a reference to some of the paths that match a pattern.
+type computedReference struct {
+	from  string
+	paths *regexp.Regexp
+}
+
+var (
+	placeholder = regexp.MustCompile(`\{\{.*?\}\}|\$\{.*?\}|\$ARGOCD_\w+`)
+	// patchedPath matches a patch that sets the path or the values files of a deployment.
+	patchedPath  = regexp.MustCompile(`/spec/(source/|sources/\d+/)?path\b|valueFiles`)
+	deployerKind = regexp.MustCompile(`(?m)^kind: *(Application|ApplicationSet|Kustomization)\s*$`)
+)
+
+// addComputed records a path with placeholders. The reference includes everything below that path.
+func (r *references) addComputed(path, from string) {
+	parts := placeholder.Split(strings.ToValidUTF8(filepath.ToSlash(path), ""), -1)
+	for i, part := range parts {
+		parts[i] = regexp.QuoteMeta(part)
+	}
+	if paths, err := regexp.Compile("^" + strings.Join(parts, ".*") + "(/|$)"); err == nil {
+		r.computed = append(r.computed, computedReference{from, paths})
+	}
+}
+
+// isKustomization reports whether a path is a kustomization file of Kustomize.
+func (r *references) isKustomization(path string) bool {
+	return slices.Contains(kustomizationNames(), filepath.Base(path)) && !r.namesakes[path]
+}
+
+// unitOf returns the directory of a kustomization file, and any other path unchanged.
+func (r *references) unitOf(path string) string {
+	if r.isKustomization(path) {
+		return filepath.Dir(path)
+	}
+	return path
 }
 
 var mayRefer = regexp.MustCompile(`toolkit\.fluxcd\.io/|argoproj\.io/|(?m:^releases:)`)
@@ -59,7 +107,10 @@ var mayRefer = regexp.MustCompile(`toolkit\.fluxcd\.io/|argoproj\.io/|(?m:^relea
 // stands in for the repository.
 func readReferences(ctx context.Context, path string) *references {
 	const maxSize = 2 << 20 // Larger files are generated manifests.
-	r := &references{root: repositoryRoot(path), to: map[string][]reference{}, toDirectory: map[string][]reference{}, kustomizations: map[string]bool{}}
+	r := &references{
+		root: repositoryRoot(path), to: map[string][]reference{}, toDirectory: map[string][]reference{},
+		kustomizations: map[string]bool{}, namesakes: map[string]bool{}, valuesUsers: map[string][]reference{},
+	}
 	for _, path := range r.listFiles(ctx, path) {
 		info, err := os.Lstat(path)
 		isKustomization := slices.Contains(kustomizationNames(), filepath.Base(path))
@@ -76,16 +127,33 @@ func readReferences(ctx context.Context, path string) *references {
 		if err != nil || !isKustomization && !mayRefer.MatchString(text) {
 			continue
 		}
-		documents, _ := yamledit.Parse(text) // A file that is not YAML refers to nothing.
-		for _, root := range documents {
-			if isKustomization && typeOf(root) != fluxKustomization {
-				r.addKustomization(path, root)
-			} else {
-				r.addObject(path, root)
-			}
-		}
+		r.addFile(path, text)
 	}
 	return r
+}
+
+func (r *references) addFile(path, text string) {
+	documents, err := yamledit.Parse(text)
+	if slices.ContainsFunc(manifest.Read(documents), isDeployer) {
+		r.namesakes[path] = r.isKustomization(path)
+	}
+
+	isTemplate := strings.Contains(text, "{{") && (err != nil || strings.Contains(relativeName(r.root, path), "templates/"))
+	if isTemplate && deployerKind.MatchString(text) {
+		r.addComputed(r.root, path)
+		return
+	}
+	if r.isKustomization(path) && patchedPath.MatchString(text) {
+		r.addComputed(r.root, path)
+	}
+
+	for _, root := range documents {
+		if r.isKustomization(path) {
+			r.addKustomization(path, root)
+		} else {
+			r.addObject(path, root)
+		}
+	}
 }
 
 func (r *references) listFiles(ctx context.Context, near string) []string {
@@ -116,6 +184,9 @@ func (r *references) listFiles(ctx context.Context, near string) []string {
 
 // add records a reference to a file or a directory, if that path exists.
 func (r *references) add(path string, ref reference) {
+	if ref.route > patching && placeholder.MatchString(path) {
+		r.addComputed(path, ref.from)
+	}
 	path, err := filepath.EvalSymlinks(path)
 	if err != nil {
 		return
@@ -158,21 +229,33 @@ func (r *references) addKustomization(path string, root *yaml.Node) {
 
 func (r *references) addObject(path string, root *yaml.Node) {
 	spec := yamledit.Get(root, "spec")
+	name := yamledit.Text(root, "metadata", "name")
+	if strings.HasPrefix(string(typeOf(root)), "source.toolkit.fluxcd.io ") {
+		r.fluxSources = append(r.fluxSources, manifest.Read([]*yaml.Node{root})...)
+	}
+	for _, item := range yamledit.Items(yamledit.Get(root, "items")) {
+		r.addObject(path, item)
+	}
+
 	switch typeOf(root) {
 	case fluxKustomization:
 		dir := filepath.Join(r.root, yamledit.Text(spec, "path"))
-		r.addDeployed(dir, reference{from: path, route: deployed, kustomization: spec, dir: dir, recursive: true, namespace: yamledit.Text(spec, "targetNamespace")})
+		r.addDeployed(dir, reference{from: path, name: name, route: deployedByFlux, kustomization: spec, dir: dir, recursive: true, namespace: yamledit.Text(spec, "targetNamespace")})
 		for _, component := range scalars(spec, "components") {
-			r.add(filepath.Join(dir, component), reference{from: path, route: deployed})
+			r.add(filepath.Join(dir, component), reference{from: path, name: name, route: deployedByFlux, dir: dir})
 		}
 	case fluxRelease:
 		chart := yamledit.Get(spec, "chart", "spec")
 		files := []string{filepath.Join(yamledit.Text(chart, "chart"), "values.yaml")}
-		r.addValues(reference{from: path, route: asValues}, r.root, append(files, scalars(chart, "valuesFiles")...))
+		r.addValues(reference{from: path, name: name, route: asValues}, r.root, append(files, scalars(chart, "valuesFiles")...))
+		for _, from := range yamledit.Items(yamledit.Get(spec, "valuesFrom")) {
+			id := referredID(from, yamledit.Text(root, "metadata", "namespace"))
+			r.valuesUsers[id.Name] = append(r.valuesUsers[id.Name], reference{from: path, name: name, namespace: id.Namespace})
+		}
 	case argoApplication:
-		r.addApplication(path, spec, deployed, asValues)
+		r.addApplication(path, name, spec, deployedByArgo, asValues)
 	case argoApplicationSet:
-		r.addApplication(path, yamledit.Get(spec, "template", "spec"), duplicated, duplicated)
+		r.addApplication(path, name, yamledit.Get(spec, "template", "spec"), duplicated, duplicated)
 	default:
 		for _, release := range yamledit.Items(yamledit.Get(root, "releases")) { // Helmfile
 			r.addValues(reference{from: path, route: asValues}, filepath.Dir(path), scalars(release, "values"))
@@ -180,7 +263,7 @@ func (r *references) addObject(path string, root *yaml.Node) {
 	}
 }
 
-func (r *references) addApplication(path string, spec *yaml.Node, manifests, values route) {
+func (r *references) addApplication(path, application string, spec *yaml.Node, manifests, values route) {
 	for _, source := range append(yamledit.Items(yamledit.Get(spec, "sources")), yamledit.Get(spec, "source")) {
 		dir := filepath.Join(r.root, yamledit.Text(source, "path"))
 		var files []string
@@ -200,7 +283,7 @@ func (r *references) addApplication(path string, spec *yaml.Node, manifests, val
 				files = append(files, filepath.Join(dir, name))
 			}
 		}
-		r.addValues(reference{from: path, route: values}, "", files)
+		r.addValues(reference{from: path, name: application, route: values}, "", files)
 	}
 }
 
@@ -214,8 +297,15 @@ func (r *references) addDeployed(dir string, ref reference) {
 func (r *references) addValues(ref reference, dir string, names []string) {
 	var files []string
 	for _, name := range names {
-		if path, err := filepath.EvalSymlinks(filepath.Join(dir, name)); err == nil && isFile(path) && !slices.Contains(files, path) {
-			files = append(files, path)
+		pattern := filepath.Join(dir, name)
+		if placeholder.MatchString(name) {
+			r.addComputed(pattern, ref.from)
+		}
+		matches, _ := filepath.Glob(pattern) // A name that is no valid pattern stands for itself.
+		for _, match := range append(matches, pattern) {
+			if path, err := filepath.EvalSymlinks(match); err == nil && isFile(path) && !slices.Contains(files, path) {
+				files = append(files, path)
+			}
 		}
 	}
 	for i, path := range files {
@@ -227,7 +317,7 @@ func (r *references) addValues(ref reference, dir string, names []string) {
 // of returns the references to a file, including those to a directory that contains the file.
 func (r *references) of(path string) []reference {
 	all, dir := slices.Clone(r.to[path]), filepath.Dir(path)
-	if slices.Contains(kustomizationNames(), filepath.Base(path)) {
+	if r.isKustomization(path) {
 		dir = filepath.Dir(dir)
 	}
 	for ; isInside(dir, r.root) && dir != r.root && !r.kustomizations[dir]; dir = filepath.Dir(dir) {

@@ -1,7 +1,6 @@
 package source
 
 import (
-	"context"
 	"fmt"
 	"path/filepath"
 	"regexp"
@@ -12,48 +11,96 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/fix/yamledit"
 )
 
-// referencesNear returns the index of the source's repository.
-func (s *Source) referencesNear(ctx context.Context, path string) *references {
-	if s.references == nil {
-		s.references = readReferences(ctx, path)
+// adoptNamespace takes the namespace from the Flux Kustomizations and Applications that deploy the
+// source without being rendered, if all of them agree.
+func (s *Source) adoptNamespace() {
+	if s.layer.deployer != nil {
+		return
 	}
-	return s.references
-}
 
-// deployedNamespace returns the namespace into which Flux or Argo CD deploys the source. It returns
-// "" unless all users of the source agree.
-func (s *Source) deployedNamespace(ctx context.Context) string {
-	files := s.Files
-	if s.Kustomization != nil {
-		files = []*File{s.Kustomization}
+	users := s.references.of(entryFile(s.layer.path))
+	users = slices.CompactFunc(users, func(a, b reference) bool { return a.namespace == b.namespace })
+	if len(users) != 1 || users[0].namespace == "" || placeholder.MatchString(users[0].namespace) {
+		return
 	}
-	var all []string
-	for _, f := range files {
-		for _, ref := range s.referencesNear(ctx, f.Path).of(f.Path) {
-			all = append(all, ref.namespace)
-		}
-	}
-	if all = slices.Compact(all); len(all) != 1 || strings.ContainsAny(all[0], "${") { // A later step substitutes variables.
-		return ""
-	}
-	return all[0]
+
+	s.Namespace = users[0].namespace
+	s.HasNamespace = true
+	s.ForcesNamespace = hasAny(users[0], "targetNamespace", "namespace")
 }
 
 // markSharedFiles changes the scope of the files that seem to belong to the rendered environment,
 // but that other environments use too.
-func (s *Source) markSharedFiles(ctx context.Context) {
+func (s *Source) markSharedFiles() {
 	known := map[string][]reference{}
 	for _, f := range s.Files {
 		if f.Scope != Own {
 			continue
 		}
-		s.referencesNear(ctx, f.Path)
-		for _, ref := range s.otherUsers(f.Path, known) {
-			f.Scope, f.UsedBy = Shared, append(f.UsedBy, displayName(ref.from))
+
+		f.shareWith(s.otherUsers(f.Path, known))
+		if user := s.findComputedUser(f.Path); user != "" && f.Scope == Own {
+			f.Caveats = append(f.Caveats, fmt.Sprintf("It is unknown whether other environments use %s too, because %s computes the paths that it deploys.", f.Name, displayName(user)))
 		}
-		slices.Sort(f.UsedBy)
-		f.UsedBy = slices.Compact(f.UsedBy)
 	}
+}
+
+func (f *File) shareWith(users []reference) {
+	for _, ref := range users {
+		f.Scope = Shared
+		f.UsedBy = append(f.UsedBy, displayName(ref.from))
+	}
+	slices.Sort(f.UsedBy)
+	f.UsedBy = slices.Compact(f.UsedBy)
+}
+
+// findComputedUser returns a file with a computed path that may lead to the given file, or "".
+func (s *Source) findComputedUser(path string) string {
+	paths := []string{path}
+	for _, ref := range s.references.allUsers(path, duplicated) {
+		paths = append(paths, ref.from)
+	}
+
+	for _, ref := range s.references.computed {
+		if slices.ContainsFunc(paths, func(path string) bool { return ref.paths.MatchString(filepath.ToSlash(path)) }) {
+			return ref.from
+		}
+	}
+	return ""
+}
+
+// allUsers returns the direct and indirect references to a file. It follows the routes up to the given one.
+func (r *references) allUsers(path string, followed route) []reference {
+	all := r.of(path)
+	visited := map[string]bool{path: true}
+	for i := 0; i < len(all); i++ {
+		if ref := all[i]; ref.route <= followed && !visited[ref.from] {
+			visited[ref.from] = true
+			all = append(all, r.of(ref.from)...)
+		}
+	}
+	return all
+}
+
+// isRendered reports whether a reference is part of the rendered environment.
+func (s *Source) isRendered(ref reference) bool {
+	f := s.byPath[ref.from]
+	switch {
+	case f == nil || f.isBystander:
+		return false
+	case ref.route == asValues:
+		return s.Helm != nil && s.Helm.release != nil && s.Helm.release.id.Name == ref.name
+	case ref.route != deployedByFlux:
+		return ref.route <= patching
+	}
+
+	dir, _ := filepath.EvalSymlinks(ref.dir) // The index has only paths that exist.
+	for l := range s.layer.upward {
+		if l.deployer != nil && l.path == dir && slices.Contains(l.parent.files, f) {
+			return !l.hasTwin
+		}
+	}
+	return false
 }
 
 // otherUsers returns the references through which other environments use one of the source's files.
@@ -65,40 +112,69 @@ func (s *Source) otherUsers(path string, known map[string][]reference) []referen
 	var others []reference
 	isIncluded := false
 	for _, ref := range s.references.of(path) {
-		if ref.route <= patching && s.byPath[ref.from] != nil {
-			isIncluded, others = true, append(others, s.otherUsers(ref.from, known)...)
+		if s.isRendered(ref) {
+			isIncluded = true
+			others = append(others, s.otherUsers(ref.from, known)...)
 		} else {
 			others = append(others, ref)
 		}
 	}
-	if !isIncluded {
-		others = s.usersAbove(path)
+	if !isIncluded && s.isEntry(path) {
+		_, others = s.followUsers(path)
 	}
 	known[path] = others
 	return others
 }
 
-// usersAbove follows the references to a file that the user has passed. A single chain of users
+// isEntry reports whether the user has passed a file. If a release or a Flux Kustomization leads to
+// the file instead, even a single further user is another environment.
+func (s *Source) isEntry(path string) bool {
+	layers := slices.Collect(s.layer.upward)
+	return slices.Contains(layers[len(layers)-1].files, s.byPath[path])
+}
+
+// followUsers follows the references to a file that the user has passed. A single chain of users
 // deploys the rendered environment itself. If the chain forks or enters another environment,
-// usersAbove returns the references at that point.
-func (s *Source) usersAbove(path string) []reference {
-	var chain []reference
-	for isDeployed := false; ; {
+// followUsers also returns the references at that point.
+func (s *Source) followUsers(path string) (chain, fork []reference) {
+	isDeployed := false
+	for visited := map[string]bool{}; !visited[path]; {
+		visited[path] = true
 		refs := s.references.of(path)
-		if len(refs) == 0 || slices.ContainsFunc(chain, func(ref reference) bool { return ref.from == refs[0].from }) && len(refs) == 1 {
+		if len(refs) != 1 {
+			return chain, refs
+		}
+
+		ref := refs[0]
+		isOverridden := slices.ContainsFunc(ref.later, func(path string) bool { return s.byPath[path] == nil })
+		isBase := ref.route <= patching && !isDeployed && isOtherEnvironment(ref, path)
+		if ref.route == duplicated || isOverridden || isBase {
+			return chain, refs
+		}
+		if ref.route > patching && visited[ref.from] { // Flux deploys its own directory.
 			break
 		}
-		ref := refs[0]
-		overridden := slices.ContainsFunc(ref.later, func(path string) bool { return s.byPath[path] == nil })
-		if len(refs) > 1 || ref.route == duplicated || overridden || ref.route <= patching && !isDeployed && isOtherEnvironment(ref, path) {
-			return refs
-		}
-		if !isDeployed && !slices.ContainsFunc(s.above, func(other reference) bool { return other.kustomization == ref.kustomization }) {
-			s.above = append(s.above, ref)
-		}
-		chain, path, isDeployed = append(chain, ref), ref.from, isDeployed || ref.route > patching
+
+		chain = append(chain, ref)
+		path = ref.from
+		isDeployed = isDeployed || ref.route > patching
 	}
-	return nil
+	return chain, nil
+}
+
+// Environments returns the paths to pass instead of the user's path, if several environments use that path.
+func (s *Source) Environments() []string {
+	_, fork := s.followUsers(entryFile(s.environment.path))
+
+	var all []string
+	for _, ref := range fork {
+		isRelease := ref.route == asValues && ref.name != ""
+		if isRelease || ref.route <= deployedByFlux {
+			all = append(all, displayName(s.references.unitOf(ref.from)))
+		}
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
 }
 
 // isOtherEnvironment reports whether a kustomization derives an environment from a file. Otherwise,
@@ -138,45 +214,52 @@ func stageOf(path string) string {
 
 var setsResources = regexp.MustCompile(`\b(limits|requests)\b|[/\s{]resources\b`)
 
-// PatchedLater returns the name of a file whose patches may change a workload's resources after
-// the source is rendered, or "". A Flux Kustomization can have such patches.
-func (s *Source) PatchedLater(workload manifest.ObjectID) string {
+// PatchedLater returns the files whose patches may change a workload's resources after the source is
+// rendered. The first list belongs to the rendered environment, and the second to other environments.
+func (s *Source) PatchedLater(workload manifest.ObjectID) (own, others []string) {
+	if s.layer.deployer != nil {
+		return nil, nil
+	}
 	if s.Helm != nil && s.Helm.release != nil {
 		workload = s.Helm.release.id
 	}
-	for _, ref := range s.above {
-		patches := map[string][]patch{ref.dir: patchesIn(ref.kustomization)}
-		for _, name := range scalars(ref.kustomization, "components") {
-			dir := filepath.Join(ref.dir, name)
-			text, _ := readText(kustomizationIn(dir), maxTextSize) // A component may be remote.
-			patches[dir] = patchesIn(yamledit.Structure(text))
-		}
-		for dir, list := range patches {
-			for _, p := range list {
-				if p.path != "" {
-					p.text, _ = readText(filepath.Join(dir, p.path), maxTextSize) // Kustomize itself reports a missing file.
-				}
-				if setsResources.MatchString(p.text) && p.maySelect(workload) {
-					return displayName(ref.from)
-				}
+
+	entries := s.layer.files
+	if s.layer.kustomization != nil {
+		entries = []*File{s.layer.kustomization}
+	}
+	for _, f := range entries {
+		chain, _ := s.followUsers(f.Path)
+		for _, ref := range s.references.allUsers(f.Path, patching) {
+			switch name := displayName(ref.from); {
+			case slices.Contains(others, name) || !ref.mayPatchResources(workload):
+			case slices.ContainsFunc(chain, func(link reference) bool { return link.from == ref.from }):
+				own = append(own, name)
+			default:
+				others = append(others, name)
 			}
 		}
 	}
-	return ""
+	return own, others
 }
 
-// kustomizationFor returns the Kustomize directory that must be rendered instead of a single file,
-// or "". That is the case for a patch, and for a release that a kustomization completes.
-func (s *Source) kustomizationFor(ctx context.Context, file string) (string, error) {
-	refs := slices.DeleteFunc(s.referencesNear(ctx, file).of(file), func(ref reference) bool { return ref.route > patching })
-	isPatch := slices.ContainsFunc(refs, func(ref reference) bool { return ref.route == patching })
-	switch {
-	case len(refs) == 1 && isPatch:
-		return refs[0].dir, nil
-	case len(refs) == 1 && s.spec.Chart != "" && isInside(file, refs[0].dir) && (changesObjects(refs[0]) || hasAny(refs[0], "configMapGenerator", "secretGenerator")):
-		return refs[0].dir, nil
-	case isPatch:
-		return "", fmt.Errorf("%s is only a patch, and several kustomizations use it; pass the directory of one environment, such as %s", displayName(file), displayName(refs[0].dir))
+func (ref reference) mayPatchResources(workload manifest.ObjectID) bool {
+	patches := map[string][]patch{ref.dir: patchesIn(ref.kustomization)}
+	for _, name := range scalars(ref.kustomization, "components") {
+		dir := filepath.Join(ref.dir, name)
+		text, _ := readText(kustomizationIn(dir), maxTextSize) // A component may be remote.
+		patches[dir] = patchesIn(yamledit.Structure(text))
 	}
-	return "", nil
+
+	for dir, list := range patches {
+		for _, p := range list {
+			if p.path != "" {
+				p.text, _ = readText(filepath.Join(dir, p.path), maxTextSize) // Kustomize itself reports a missing file.
+			}
+			if setsResources.MatchString(p.text) && p.maySelect(workload) {
+				return true
+			}
+		}
+	}
+	return false
 }

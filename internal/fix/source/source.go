@@ -20,24 +20,32 @@ import (
 
 // Spec describes a source. Either Path or Command is set.
 type Spec struct {
-	// Path is a Kustomize directory, or a file or directory of plain manifests.
+	// Path is a Kustomize directory, or a file or directory of manifests.
 	Path string
 	// Command is a command line with its arguments. The command is "helm template", "kustomize
 	// build" or "kubectl kustomize".
 	Command []string
-	// Chart is the chart of the HelmRelease or Application that Path or Command yields.
+	// Workload and OnlyNamespace help to find the release or the Flux Kustomization to render. They
+	// may be empty.
+	Workload, OnlyNamespace string
+	// Chart replaces the chart of the HelmRelease or Application that Path or Command yields.
 	Chart string
-	// Release selects one of several HelmReleases or Applications.
+	// Release selects one of several HelmReleases, Applications or Flux Kustomizations.
 	Release string
 	// Namespace is the default namespace, which is used if the source does not set one.
 	Namespace string
-	// APIVersions and KubeVersion describe the cluster to Chart.
-	APIVersions []string
-	KubeVersion string
+	// Capabilities describes the cluster to the chart of a release. It may be nil.
+	Capabilities func() Capabilities
 	// File is the only file that may change. If it is empty, the source chooses.
 	File string
 	// Progress may be nil.
 	Progress *Progress
+}
+
+// Capabilities holds what Helm would learn from the cluster.
+type Capabilities struct {
+	APIVersions []string
+	KubeVersion string
 }
 
 // Scope says whether a file may be changed.
@@ -70,6 +78,15 @@ type File struct {
 	// UsedBy lists the files through which other environments use a file that would otherwise
 	// belong to the rendered environment.
 	UsedBy []string
+	// IsGenerated reports that a tool overwrites the file. Such a file is protected.
+	IsGenerated bool
+	// Caveats are sentences for the user who changes the file.
+	Caveats []string
+
+	// isBystander marks a file that is rendered only because it is deployed together with the user's path.
+	isBystander bool
+	// variables lists the documents that hold variables for Flux.
+	variables []int
 
 	isParsed  bool
 	documents []*yaml.Node
@@ -97,6 +114,9 @@ func (l Location) Below(path yamledit.Path) Location {
 	return l
 }
 
+// In returns the node at the location in a text of its file, or nil.
+func (l Location) In(text string) *yaml.Node { return l.Path.In(yamledit.Document(text, l.Document)) }
+
 // Node returns the node at a location after the changes, or nil.
 func (s *Source) Node(at Location, changes Changes) *yaml.Node {
 	if documents := s.Documents(at.File, changes); at.Document < len(documents) {
@@ -123,6 +143,8 @@ type Input struct {
 	Values *yaml.Node
 	// Trial is true if the values are markers, which may violate the chart's schema.
 	Trial bool
+	// Fresh renders again even if the result for these changes is known.
+	Fresh bool
 }
 
 // Source is an open checkout. Close removes its temporary copy.
@@ -133,26 +155,30 @@ type Source struct {
 	// HasNamespace reports that the command or the checkout sets Namespace. Otherwise, Namespace
 	// is only the user's default.
 	HasNamespace bool
+	// ForcesNamespace reports that Namespace also replaces the namespaces of the rendered objects.
+	ForcesNamespace bool
 	// Warnings describe inputs that are missing from the rendering.
 	Warnings []string
 	// Helm is nil unless the source is a Helm chart.
 	Helm *Helm
-	// Kustomization is the kustomization file of the rendered directory. It is nil unless the
-	// source uses Kustomize.
-	Kustomization *File
+	// Overlays lists the places for a new patch, the best one first.
+	Overlays []Overlay
+
+	environment environment
+	// layer is the last layer, which yields the workloads or their release.
+	layer *layer
+	// patched lists the names of the objects in the user's path, if that path is a patch.
+	patched []string
 
 	spec     Spec
 	copy     *workspace
 	progress *Progress
-	render   func(context.Context, Input) ([]*yaml.Node, error)
 	byPath   map[string]*File
 	size     int                     // of all Files
 	parsed   map[string][]*yaml.Node // by the text of a document
 	// roots are the Git checkouts of the paths that the user has named.
 	roots      []string
 	references *references
-	// above holds the references through which the rendered environment is deployed.
-	above []reference
 }
 
 // Open reads the files of a source and copies them.
@@ -170,86 +196,79 @@ func Open(ctx context.Context, spec Spec) (*Source, error) {
 
 func (s *Source) open(ctx context.Context) (err error) {
 	if len(s.spec.Command) > 0 {
-		err = s.openCommand(ctx, s.spec.Command)
+		s.environment, err = s.openCommand(ctx, s.spec.Command)
 	} else {
-		err = s.openPath(ctx)
-	}
-	if err == nil && s.Helm == nil {
-		if namespace := s.deployedNamespace(ctx); namespace != "" {
-			s.Namespace, s.HasNamespace = namespace, true
-		}
-	}
-	if err == nil && s.spec.Chart != "" {
-		err = s.openRelease(ctx)
+		s.environment, err = s.openPath(ctx)
 	}
 	if err != nil {
 		return err
 	}
+
+	found, err := s.findOrigin(ctx)
+	if err != nil {
+		return err
+	}
+	s.layer = found.layer
+	if s.Helm == nil {
+		s.adoptFiles()
+		s.adoptNamespace()
+		s.markVariables()
+		s.Overlays = s.findOverlays()
+	}
+	if found.release != nil {
+		if err := s.openRelease(ctx, found.release); err != nil {
+			return err
+		}
+	}
+
+	return cmp.Or(s.restrictFiles(ctx), ctx.Err())
+}
+
+// restrictFiles decides which files may change.
+func (s *Source) restrictFiles(ctx context.Context) error {
 	s.protectFiles(ctx)
 	named, err := s.namedFile()
 	if err != nil {
 		return err
 	}
-	if s.Helm != nil {
-		s.Helm.chooseValuesFile(ctx, named)
+
+	for h := s.Helm; h != nil; h = h.parent {
+		h.chooseValuesFile(ctx, named)
 	}
-	s.markSharedFiles(ctx)
+	s.markSharedFiles()
+	if s.Helm != nil {
+		slices.SortStableFunc(s.Helm.OwnValues, func(a, b Location) int { return cmp.Compare(a.File.Scope, b.File.Scope) })
+	}
+
 	for _, f := range s.Files {
 		if named != nil && f != named {
-			f.Protected = cmp.Or(f.Protected, "is not the file that --file selects")
+			f.Protected = cmp.Or(f.Protected, NotSelected)
 		}
 	}
-	return ctx.Err()
+	return nil
 }
 
-func (s *Source) openCommand(ctx context.Context, args []string) error {
+func (s *Source) openCommand(ctx context.Context, args []string) (_ environment, err error) {
+	var l *layer
 	switch program := strings.ToLower(filepath.Base(args[0])); {
 	case strings.HasPrefix(program, "helm") && !strings.HasPrefix(program, "helmfile"):
-		if s.spec.Chart != "" {
-			return errors.New("--chart needs the path of a HelmRelease or an Application, or a Kustomize command, instead of a Helm command")
+		if err = s.openHelmCommand(ctx, args); err == nil {
+			l = s.Helm.asLayer()
 		}
-		return s.openHelmCommand(ctx, args)
 	case strings.HasPrefix(program, "kustomize"):
-		return s.openKustomizeCommand(ctx, args, "build")
+		l, err = s.openKustomizeCommand(ctx, args, "build")
 	case strings.HasPrefix(program, "kubectl"), strings.TrimSuffix(program, ".exe") == "oc":
-		return s.openKustomizeCommand(ctx, args, "kustomize")
+		l, err = s.openKustomizeCommand(ctx, args, "kustomize")
+	default:
+		err = errUnsafeCommand(args[0])
 	}
-	return errUnsafeCommand(args[0])
-}
+	if err != nil {
+		return environment{}, err
+	}
 
-func (s *Source) openPath(ctx context.Context) error {
-	s.noteRepository(s.spec.Path)
-	path, err := realPath(s.spec.Path)
-	switch {
-	case err != nil:
-		return err
-	case slices.Contains(kustomizationNames(), filepath.Base(path)):
-		return s.openKustomize(ctx, installedKustomize(), filepath.Dir(path))
-	case kustomizationIn(path) != "":
-		return s.openKustomize(ctx, installedKustomize(), path)
-	}
-	if err := s.openPlain(path); err != nil {
-		return err
-	}
-	file := s.byPath[path]
-	if s.spec.Chart != "" {
-		if file, err = s.findReleaseFile(); err != nil {
-			return err
-		}
-	}
-	if file == nil {
-		return nil
-	}
-	dir, err := s.kustomizationFor(ctx, file.Path)
-	if dir == "" {
-		return err
-	}
-	s.Files, s.byPath, s.size = nil, map[string]*File{}, 0
-	if err := s.openKustomize(ctx, installedKustomize(), dir); err != nil {
-		return err
-	}
-	_, err = s.addFile(file.Path, Own)
-	return err
+	s.references = readReferences(ctx, entryFile(l.path))
+	_, err = l.render(ctx, Input{})
+	return environment{path: l.path, layer: l}, err
 }
 
 func errUnsafeCommand(name string) error {
@@ -261,8 +280,22 @@ func (s *Source) Render(ctx context.Context, in Input) ([]*yaml.Node, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	return s.render(ctx, in)
+	if s.Helm != nil {
+		return s.Helm.render(ctx, in)
+	}
+
+	out, err := s.layer.render(ctx, in)
+	if err != nil {
+		return nil, err
+	}
+	if !in.Trial {
+		err = checkUnchanged(s.surroundings(nil, s.layer.unchanged), s.surroundings(nil, out))
+	}
+	return out.documents, err
 }
+
+// UsesKustomize reports whether Kustomize renders the workloads or their release.
+func (s *Source) UsesKustomize() bool { return s.layer.kustomization != nil || s.layer.deployer != nil }
 
 // Close removes the temporary copy.
 func (s *Source) Close() error { return os.RemoveAll(s.copy.root) }

@@ -78,6 +78,7 @@ func TestNamespaceComesFromTheDeployingObject(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			enterRepository(t, map[string]string{"users.yaml": c.users, "web/web.yaml": "kind: Deployment\n"})
+			t.Setenv("PATH", "") // Kustomize would put the namespace into the rendered objects instead.
 			s, err := Open(t.Context(), Spec{Path: "web", Namespace: "context"})
 			require.NoError(t, err)
 			defer s.Close()

@@ -45,15 +45,14 @@ func csvField(s string) string { return `"` + strings.ReplaceAll(s, `"`, `""`) +
 
 // chooseValuesFile selects the file to which new values are added.
 func (h *Helm) chooseValuesFile(ctx context.Context, named *File) {
-	own := named
+	var own *File
 	switch {
-	case named != nil:
-		if named.InChart && !slices.Contains(h.valuesFiles, named) && named != h.defaults() || h.release != nil && !slices.Contains(h.valuesFiles, named) {
-			return
-		}
+	case slices.Contains(h.valuesFiles, named):
+		own = named
 	case h.release != nil:
-		return
-	case h.command.values("--values") == nil:
+		h.chooseReleaseFiles()
+	case named != nil && named != h.defaults():
+	case named != nil, h.command.values("--values") == nil:
 		own = h.defaults()
 	default:
 		own = h.lastPlainFile(ctx)
@@ -61,14 +60,24 @@ func (h *Helm) chooseValuesFile(ctx context.Context, named *File) {
 	if own == nil || own.Scope == ReadOnly {
 		return
 	}
-	// Helm 4 merges all documents of a values file, and the last document takes precedence.
-	at := Location{File: own}
-	for i, root := range h.source.Documents(own, nil) {
+
+	own.Scope = Own
+	h.OwnValues = []Location{h.source.valuesIn(own)}
+	if own.InChart && h.release == nil {
+		own.Caveats = append(own.Caveats, own.Name+" has the chart's default values, so the change applies to every release of the chart. To change one environment, pass its values file with -f.")
+	}
+}
+
+// valuesIn returns the place for new keys in a values file. Helm 4 merges all documents of a values
+// file, and the last document takes precedence.
+func (s *Source) valuesIn(f *File) Location {
+	at := Location{File: f}
+	for i, root := range s.Documents(f, nil) {
 		if !yamledit.IsNull(root) {
 			at.Document = i
 		}
 	}
-	own.Scope, h.OwnValues = Own, []Location{at}
+	return at
 }
 
 // defaults returns the values.yaml of the chart, or nil.

@@ -147,7 +147,7 @@ func (w *workspace) write(name, text string) (string, error) {
 
 // apply writes changes to the copy, and reverts the changes of the previous call.
 func (w *workspace) apply(changes Changes) error {
-	for _, files := range []Changes{changes, w.applied} {
+	for _, files := range []Changes{w.applied, changes} {
 		for f := range files {
 			if text := changes.Text(f); text != w.applied.Text(f) {
 				if err := create(w.path(f.Path), strings.NewReader(text), 0); err != nil {
@@ -171,7 +171,10 @@ func (w *workspace) unpack(archive string) (dir string, files []string, err erro
 	if err != nil {
 		return "", nil, err
 	}
-	dir = filepath.Join(w.root, "chart")
+	dir, err = os.MkdirTemp(w.root, "chart")
+	if err != nil {
+		return "", nil, err
+	}
 	for entries := tar.NewReader(unzipped); ; {
 		header, err := entries.Next()
 		if errors.Is(err, io.EOF) {

@@ -3,6 +3,8 @@ package yamledit
 import (
 	"regexp"
 	"strings"
+
+	"go.yaml.in/yaml/v3"
 )
 
 // Part is a range of bytes that holds whole documents.
@@ -56,6 +58,18 @@ func Split(text string) []Part {
 		return whole
 	}
 	return append(parts, Part{from, len(text)})
+}
+
+// Document returns the root of one document of a text, or nil if that document is absent or invalid.
+func Document(text string, document int) *yaml.Node {
+	if parts := Split(text); document < len(parts) {
+		text = parts[document].In(text)
+		document = 0
+	}
+	if roots, err := Parse(text); err == nil && document < len(roots) {
+		return roots[document]
+	}
+	return nil
 }
 
 // inDocument applies an edit to the part of a text that holds a document.

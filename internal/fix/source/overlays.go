@@ -1,0 +1,103 @@
+package source
+
+import (
+	"cmp"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/fix/manifest"
+	"github.com/kernel-gossip/kernel-gossip/internal/fix/yamledit"
+)
+
+// Overlay is a kustomization, or the spec of a Flux Kustomization, to which a patch can be added.
+type Overlay struct {
+	Location
+	// later holds the overlay and the overlays that follow it. They rename objects after the patch.
+	later []*yaml.Node
+}
+
+// Target returns the name and the namespace by which the overlay's patches select a rendered object.
+func (o Overlay) Target(id manifest.ObjectID) manifest.ObjectID {
+	for _, n := range slices.Backward(o.later) {
+		id.Name = strings.TrimPrefix(id.Name, yamledit.Text(n, "namePrefix"))
+		id.Name = strings.TrimSuffix(id.Name, yamledit.Text(n, "nameSuffix"))
+		setsNamespace := yamledit.Text(n, "namespace") != "" || yamledit.Text(n, "targetNamespace") != ""
+		if setsNamespace {
+			id.Namespace = ""
+		}
+	}
+	return id
+}
+
+// NextPatch returns the path of a new patch in a text of the overlay's file.
+func (o Overlay) NextPatch(text string) yamledit.Path {
+	list := o.Path.Key("patches")
+	return list.Index(len(yamledit.Items(o.Below(yamledit.Keys("patches")).In(text))))
+}
+
+// PatchTarget returns the selector of a patch for one object.
+func PatchTarget(id manifest.ObjectID) *yaml.Node {
+	return yamledit.Strings("kind", id.Kind, "name", regexp.QuoteMeta(id.Name), "namespace", id.Namespace)
+}
+
+// findOverlays returns the overlays of the last layer, the innermost first.
+func (s *Source) findOverlays() []Overlay {
+	var deployer []*yaml.Node
+	if d := s.layer.deployer; d != nil {
+		deployer = append(deployer, yamledit.Get(d.Root, "spec"))
+	}
+
+	var all []Overlay
+	later := deployer
+	for _, f := range slices.Backward(s.enclosingKustomizations()) {
+		at := Location{File: f}
+		later = slices.Concat([]*yaml.Node{s.Node(at, nil)}, later)
+		all = slices.Insert(all, 0, Overlay{at, later})
+	}
+	for _, at := range s.deployerSpecs() {
+		all = append(all, Overlay{at, deployer})
+	}
+	return all
+}
+
+// enclosingKustomizations returns the kustomizations of the last layer that lead to the user's path.
+func (s *Source) enclosingKustomizations() []*File {
+	var all []*File
+	if e := s.environment; e.layer == s.layer {
+		all = append(all, s.byPath[kustomizationIn(e.path)])
+		for _, ref := range e.chain {
+			if ref.route == deployedByFlux {
+				break
+			}
+			all = append(all, s.byPath[ref.from])
+		}
+	}
+
+	// After flux bootstrap, the cluster's directory has no kustomization of its own.
+	bootstrapped := s.byPath[kustomizationIn(filepath.Join(s.layer.path, "flux-system"))]
+	all = append(all, cmp.Or(s.layer.kustomization, bootstrapped))
+	return slices.Compact(keep(all, func(f *File) bool { return f != nil }))
+}
+
+// deployerSpecs returns the definitions and patches of the last layer's Flux Kustomization. A new
+// list of patches would replace the list of another file, so only a file with that list counts.
+func (s *Source) deployerSpecs() []Location {
+	deployer := s.layer.deployer
+	if deployer == nil {
+		return nil
+	}
+	hasPatches := func(n *yaml.Node) bool { return len(yamledit.Items(yamledit.Get(n, "spec", "patches"))) > 0 }
+
+	var all []Location
+	for at, n := range s.definitions(s.layer.parent.files) {
+		isDeployer := typeOf(n) == fluxKustomization && yamledit.Text(n, "metadata", "name") == deployer.Name
+		if isDeployer && hasPatches(n) == hasPatches(deployer.Root) {
+			all = append(all, at.Below(yamledit.Keys("spec")))
+		}
+	}
+	return all
+}

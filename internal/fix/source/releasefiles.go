@@ -1,0 +1,110 @@
+package source
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// addReleaseFiles adds the files that a release lists to the command.
+func (h *Helm) addReleaseFiles(ctx context.Context, r *release) error {
+	s := h.source
+	chart := cmp.Or(r.chart.directory, h.directory, h.chart)
+	for _, name := range []string{".argocd-source.yaml", ".argocd-source-" + r.id.Name + ".yaml"} {
+		if text, _ := readText(filepath.Join(chart, name), maxTextSize); typeOf(r.root) == argoApplication && aboutResources.MatchString(text) {
+			return fmt.Errorf("the chart's %s overrides the resources of %s; change the limit there", name, r.id)
+		}
+	}
+	roots := keep([]string{s.references.root, repositoryRoot(chart)}, func(dir string) bool { return dir != "" })
+	lacksLaterValues := len(r.missing) > 0
+	for _, file := range r.valuesFiles {
+		switch paths, isAbsent := file.find(chart, roots); {
+		case len(paths) == 0 && file.optional && isAbsent:
+		case len(paths) == 0:
+			r.missing = append(r.missing, file.name)
+			h.decisiveFiles = nil
+		case file.key != "":
+			h.command = h.command.withFile(file.key, paths[0])
+		default:
+			for _, path := range paths {
+				if err := h.addValuesFile(ctx, path); err != nil {
+					return err
+				}
+			}
+			if !lacksLaterValues && !s.isListedByOthers(r, file) {
+				h.decisiveFiles = append(h.decisiveFiles, h.valuesFiles[len(h.valuesFiles)-len(paths):]...)
+			}
+		}
+	}
+	if defaults := h.defaults(); r.replacesDefaults && len(r.missing) == 0 && defaults != nil && !slices.Contains(h.valuesFiles, defaults) {
+		defaults.Scope = ReadOnly
+		return create(s.copy.path(defaults.Path), strings.NewReader(""), 0)
+	}
+	return nil
+}
+
+// find returns the paths that match the name. If there are none, isAbsent reports that the file
+// does not exist for the release either. Otherwise, it may be in another repository.
+func (f valuesFile) find(chart string, roots []string) (paths []string, isAbsent bool) {
+	var dirs []string
+	if f.inChart {
+		dirs = append(dirs, chart)
+	}
+	if f.inRepository {
+		dirs = append(dirs, roots...)
+	}
+	for _, dir := range dirs {
+		if path := filepath.Join(dir, f.name); isFile(path) {
+			return []string{path}, false
+		}
+		if paths, _ := filepath.Glob(filepath.Join(dir, f.name)); len(paths) > 0 {
+			return paths, false
+		}
+		top, _, isNested := strings.Cut(f.name, "/")
+		exists, _ := filepath.Glob(filepath.Join(dir, top))
+		isAbsent = isAbsent || dir == chart || !isNested || len(exists) > 0
+	}
+	return nil, isAbsent && !strings.Contains(f.name, "://") && !strings.Contains(f.name, "$")
+}
+
+// isListedByOthers reports whether another rendered release has the same values file.
+func (s *Source) isListedByOthers(r *release, file valuesFile) bool {
+	out := s.layer.unchanged
+	return slices.ContainsFunc(s.releasesIn(out.objects, out.visible), func(other *release) bool {
+		hasSameBase := file.inRepository || other.chart.name == r.chart.name
+		return !r.is(other) && hasSameBase && slices.ContainsFunc(other.valuesFiles, func(f valuesFile) bool { return f.name == file.name })
+	})
+}
+
+// chooseReleaseFiles prefers the release's own values files to its inline values, which would hide
+// those files. The function markSharedFiles later withdraws the files that have other users.
+func (h *Helm) chooseReleaseFiles() {
+	s := h.source
+	r := h.release
+	files := keep(h.decisiveFiles, func(f *File) bool {
+		return f.Scope != ReadOnly && f.Protected == "" && !secretName.MatchString(filepath.Base(f.Path))
+	})
+
+	// An Application often deploys a small chart that only holds the values for its dependency.
+	hasNoValues := len(r.valuesFiles)+len(r.values) == 0
+	if defaults := h.defaults(); hasNoValues && typeOf(r.root) == argoApplication && defaults != nil && defaults.Scope != ReadOnly {
+		files = append(files, defaults)
+	}
+
+	for i, f := range files {
+		isLast := i == len(files)-1
+		isGeneric := f.InChart || hasCommonName(f)
+		isIndexed := slices.ContainsFunc(s.references.of(f.Path), s.isRendered)
+		isOwn := isLast && !isGeneric
+		if isIndexed { // The index then knows the other users too.
+			isOwn = isLast || !isGeneric
+		}
+		if isOwn {
+			f.Scope = Own
+			h.OwnValues = slices.Insert(h.OwnValues, 0, s.valuesIn(f))
+		}
+	}
+}
