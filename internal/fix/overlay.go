@@ -56,11 +56,8 @@ func (s *search) patchOverlay(overlay source.Overlay, from *state) []proposal {
 	var all []proposal
 	for _, v := range variants {
 		edit := func(text string, spell spelling) (string, error) {
-			entry := yamledit.Mapping(yamledit.String("patch"), yamledit.String(v.patch(spell)))
-			if v.target != nil {
-				entry.Content = slices.Insert(entry.Content, 0, yamledit.String("target"), v.target)
-			}
-			return yamledit.Set(text, overlay.Document, overlay.NextPatch(text), entry)
+			added := overlay.NewPatch(text, v.target, v.patch(spell)).Scaffold
+			return yamledit.Set(text, overlay.Document, added.Path, added.Node)
 		}
 		all = append(all, proposal{file: overlay.File, edit: edit, exclusive: true})
 	}

@@ -26,7 +26,8 @@ func (s *search) refusal(ctx context.Context) Result {
 		return r
 	}
 	isBlocked := s.blocked != nil && (s.protectedPlace != nil || !s.hasOwnPlace)
-	if isBlocked && s.rank < harmfulEffect {
+	needsOnlyValues := isBlocked && s.blocked.Protected == "" && s.isIncomplete() // Even --shared would not allow the edit.
+	if isBlocked && !needsOnlyValues && s.rank < harmfulEffect {
 		r.Reason = s.blockedReason()
 		return r
 	}
@@ -40,7 +41,8 @@ func (s *search) refusal(ctx context.Context) Result {
 	switch section, template := s.traceTemplates(ctx); {
 	case s.isIncomplete():
 		r.Values = s.valuesToAdd(ctx)
-		r.Reason = fmt.Errorf("the chart was rendered without %s, which a new key could override; run the command with access to the cluster, so that it can compare the resources", helm.Incomplete)
+		r.Reason = fmt.Errorf("the chart was rendered without %s, which a new key could override; %s",
+			helm.Incomplete, s.SuggestEnvironment("run the command with access to the cluster, so that it can compare the resources"))
 	case template == nil && helm != nil && helm.IsNested():
 		r.Reason = fmt.Errorf("another chart renders the values of this release; set %s in the values of that chart by hand", s.describeSettings())
 	case template == nil && helm != nil && helm.OwnValues == nil && helm.IsCommand():

@@ -352,7 +352,8 @@ func (s *search) mayEdit(f *source.File) bool {
 // claim reports whether a file that the edit belongs in may change. If not, the first such file is
 // kept for the refusal.
 func (s *search) claim(f *source.File) bool {
-	if s.blocked == nil && !s.mayEdit(f) && (f.Protected != "" || f.UsedBy != nil) {
+	isOverridable := f.InChart && f.Protected != "" && f.Scope != source.Own // by any values file
+	if s.blocked == nil && !s.mayEdit(f) && !isOverridable && (f.Protected != "" || f.UsedBy != nil) {
 		s.blocked = f
 	}
 	return s.mayEdit(f)

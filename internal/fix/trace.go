@@ -248,7 +248,7 @@ func (s *search) replaceValue(ctx context.Context, from *state) iter.Seq[proposa
 			return
 		}
 		document, path, node, whole := scalarAt(at.text, at.span)
-		if at.file.HoldsVariables(document) && section == want.section && !s.Shared {
+		if at.file.IsClusterVariable(document, path) && section == want.section && !s.Shared {
 			s.variablePlace = at
 			return
 		}

@@ -18,6 +18,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/fix"
 	"github.com/kernel-gossip/kernel-gossip/internal/fix/manifest"
 	fixsource "github.com/kernel-gossip/kernel-gossip/internal/fix/source"
+	"github.com/kernel-gossip/kernel-gossip/internal/plugin/source"
 	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 )
@@ -56,6 +57,7 @@ func (f *Fix) Run(ctx context.Context, api client.Reader, out io.Writer) error {
 	}
 
 	f.Source.Workload = f.Name
+	f.Source.IsKind = func(kind string) bool { return source.IsKind(kind, f.Kind) }
 	f.Source.Namespace = f.Namespace
 	if !f.AllNamespaces {
 		f.Source.OnlyNamespace = f.OnlyNamespace

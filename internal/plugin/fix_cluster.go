@@ -22,7 +22,7 @@ import (
 // followTemplate replaces the named workload with the source of its pod template, because only that
 // source is in the checkout.
 func (f *Fix) followTemplate(ctx context.Context, templates *podtemplate.Reader) {
-	named := change.Workload{Kind: source.CanonicalKind(f.Kind), Namespace: f.Namespace, Name: f.Name}
+	named := change.Workload{Kind: source.KindOf(f.Kind), Namespace: f.Namespace, Name: f.Name}
 	origin := templates.TemplateSource(ctx, named)
 	if origin == named {
 		return

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"syscall"
 	"testing"
+	"testing/fstest"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -54,6 +55,20 @@ func TestCheckouts(t *testing.T) {
 		require.Zero(t, code, stderr)
 		assert.Equal(t, map[string]string{"/prod.yaml": "resources:\n  limits:\n    cpu: 750m\n"}, contents(t, dir))
 		assert.EqualValues(t, 1, downloads.Load())
+
+		require.NoError(t, os.CopyFS(dir, fstest.MapFS{
+			"argo.yaml": {Data: []byte("apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: web}\n" +
+				"spec: {source: {chart: web, targetRevision: 1.0.0, repoURL: '" + server.URL + "'}}\n")},
+			"apps/flux.yaml": {Data: []byte("apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: {name: web}\n" +
+				"spec: {chart: {spec: {chart: web, version: 1.0.0, sourceRef: {kind: HelmRepository, name: shop}}}}\n")},
+			"sources/shop.yaml": {Data: []byte("apiVersion: source.toolkit.fluxcd.io/v1\nkind: HelmRepository\nmetadata: {name: shop}\nspec: {url: '" + server.URL + "'}\n")},
+		}))
+		for _, release := range []string{"argo.yaml", "apps/flux.yaml"} {
+			stdout, stderr, _ := b.run(t, dir, "fix deploy/web --limit 750m "+release)
+			assert.Contains(t, stdout, "+++ b/"+release, stderr)
+			assert.NotContains(t, stderr, "Warning")
+		}
+		assert.EqualValues(t, 3, downloads.Load())
 	})
 
 	t.Run("markers do not pass through symbolic links", func(t *testing.T) {
@@ -85,6 +100,21 @@ func TestCheckouts(t *testing.T) {
 			assert.Equal(t, otherBefore, render(other))
 		})
 	}
+
+	t.Run("a limit for one Flux cluster does not reach the others", b.testOneClusterChanges)
+
+	t.Run("a chart in a kustomization gets the key in its values file", func(t *testing.T) {
+		dir := b.checkout(t, archive(t, "flux"), "")
+		require.NoError(t, os.CopyFS(dir, fstest.MapFS{
+			"kustomization.yaml": {Data: []byte("helmGlobals: {chartHome: .}\nhelmCharts: [{name: chart, releaseName: web, valuesFile: prod.yaml}]\n")},
+			"prod.yaml":          {Data: []byte("replicas: 2\n")},
+		}))
+		// Before version 5.8, Kustomize rejects the version number of Helm 4.
+		helm := writeScript(t, "helm", "[ \"$1\" = version ] && echo v3.0.0 || exec "+b.helm+" \"$@\"\n")
+
+		_, stderr, _ := b.run(t, dir, "fix deploy/web --limit 750m --write -- kubectl kustomize --enable-helm --helm-command "+helm)
+		assert.Equal(t, "replicas: 2\nresources:\n  limits:\n    cpu: 750m\n", contents(t, dir)["/prod.yaml"], stderr)
+	})
 
 	t.Run("the documented job pushes only changes", b.testDocumentedJob)
 

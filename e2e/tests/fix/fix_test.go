@@ -96,7 +96,7 @@ func TestSessions(t *testing.T) {
 			var got []string
 			for line := range strings.Lines(string(session.Data)) {
 				if command, ok := strings.CutPrefix(line, "$ "); ok {
-					got = append(got, line+b.try(t, archive, command))
+					got = append(got, line+b.try(t, archive, command, len(got) == 0))
 				}
 			}
 			if *update {
@@ -110,11 +110,14 @@ func TestSessions(t *testing.T) {
 
 // try runs a command in a new checkout and returns its output. If the command prints a diff, try
 // checks that git can apply the diff, and that the diff sets the value.
-func (b tools) try(t *testing.T, archive *txtar.Archive, line string) string {
+func (b tools) try(t *testing.T, archive *txtar.Archive, line string, isFirst bool) string {
 	dir := b.checkout(t, archive, line)
 	before := contents(t, dir)
 	stdout, stderr, code := b.run(t, dir, line)
 	assert.Equal(t, before, contents(t, dir), "without --write, %s", line)
+	if code != 0 || isFirst { // Most edits have the same hint about --shared.
+		b.followSuggestions(t, dir, line, stderr, 2)
+	}
 	if code != 0 {
 		return fmt.Sprintf("%s%s[exit code %d]\n", stdout, stderr, code)
 	}

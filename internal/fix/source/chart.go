@@ -115,7 +115,7 @@ func (h *Helm) protectChart(ctx context.Context) {
 	for _, f := range h.source.Files {
 		isListedByRelease := h.release != nil && slices.Contains(h.valuesFiles, f)
 		switch {
-		case !f.InChart && !isListedByRelease:
+		case f.Scope == ReadOnly, !f.InChart && !isListedByRelease:
 		case isDownloaded && isInside(f.Path, h.directory):
 			f.InChart = true
 			f.Protected = cmp.Or(f.Protected, "belongs to a downloaded chart")

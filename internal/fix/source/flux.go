@@ -21,7 +21,7 @@ import (
 func (s *Source) openDeployed(ctx context.Context, parent *layer, deployer *manifest.Object) (*layer, error) {
 	dir := s.deployedDirectory(parent, deployer)
 	if dir == "" {
-		return nil, fmt.Errorf("%s deploys the path %q of the source %q, which is not in this checkout; pass that directory in a checkout of that source",
+		return nil, fmt.Errorf("%s deploys the path %q of the source %q, which was not found in this checkout; pass the directory that has those files",
 			deployer.ObjectID, yamledit.Text(deployer.Root, "spec", "path"), yamledit.Text(deployer.Root, "spec", "sourceRef", "name"))
 	}
 
@@ -52,7 +52,7 @@ func (s *Source) openDeployed(ctx context.Context, parent *layer, deployer *mani
 // not in the checkout.
 func (s *Source) deployedDirectory(parent *layer, deployer *manifest.Object) string {
 	root := s.references.root
-	dir, err := filepath.EvalSymlinks(filepath.Join(root, yamledit.Text(deployer.Root, "spec", "path")))
+	dir, err := filepath.EvalSymlinks(s.references.deployedPath(yamledit.Get(deployer.Root, "spec")))
 	if err != nil || dir == root || !isInside(dir, root) { // The root directory is usually that of another repository.
 		return ""
 	}

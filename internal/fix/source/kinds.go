@@ -16,6 +16,7 @@ type objectType string
 const (
 	fluxRelease        objectType = "helm.toolkit.fluxcd.io HelmRelease"
 	fluxKustomization  objectType = "kustomize.toolkit.fluxcd.io Kustomization"
+	fluxArtifacts      objectType = "source.extensions.fluxcd.io ArtifactGenerator"
 	argoApplication    objectType = "argoproj.io Application"
 	argoApplicationSet objectType = "argoproj.io ApplicationSet"
 )

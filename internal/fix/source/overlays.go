@@ -18,6 +18,8 @@ type Overlay struct {
 	Location
 	// later holds the overlay and the overlays that follow it. They rename objects after the patch.
 	later []*yaml.Node
+	// through is set if the overlay does not render the object, but the object's Flux Kustomization.
+	through *manifest.Object
 }
 
 // Target returns the name and the namespace by which the overlay's patches select a rendered object.
@@ -33,10 +35,29 @@ func (o Overlay) Target(id manifest.ObjectID) manifest.ObjectID {
 	return id
 }
 
-// NextPatch returns the path of a new patch in a text of the overlay's file.
-func (o Overlay) NextPatch(text string) yamledit.Path {
-	list := o.Path.Key("patches")
-	return list.Index(len(yamledit.Items(o.Below(yamledit.Keys("patches")).In(text))))
+// NewPatch returns the location of a new patch's content in a text of the overlay's file. The
+// location's scaffold adds the patch. The target may be nil.
+func (o Overlay) NewPatch(text string, target *yaml.Node, content string) Location {
+	at := o.Below(yamledit.Keys("patches"))
+	at.Path = at.Path.Index(len(yamledit.Items(at.In(text))))
+	at.Scaffold = &Scaffold{at.Path, patch{target: target, text: content}.entry()}
+	at.Path = at.Path.Key("patch").Embedded()
+	if o.through == nil {
+		return at
+	}
+
+	operation := yamledit.Strings("op", "add", "path", "/spec/patches/-")
+	entry := yamledit.Keys("value")
+	if !hasPatches(o.through.Root) {
+		operation = yamledit.Strings("op", "add", "path", "/spec/patches")
+		entry = entry.Index(0)
+	}
+	operation.Content = append(operation.Content, yamledit.Nest(entry, at.Scaffold.Node).Content...)
+	encoded, _ := yamledit.Encode(yamledit.List(operation)) // A tree of strings always encodes.
+
+	at.Scaffold.Node = patch{target: PatchTarget(manifest.ObjectID{Kind: o.through.Kind, Name: o.through.Name}), text: encoded}.entry()
+	at.Path = slices.Concat(at.Path.Index(0), entry).Key("patch").Embedded()
+	return at
 }
 
 // PatchTarget returns the selector of a patch for one object.
@@ -56,10 +77,21 @@ func (s *Source) findOverlays() []Overlay {
 	for _, f := range slices.Backward(s.enclosingKustomizations()) {
 		at := Location{File: f}
 		later = slices.Concat([]*yaml.Node{s.Node(at, nil)}, later)
-		all = slices.Insert(all, 0, Overlay{at, later})
+		all = slices.Insert(all, 0, Overlay{Location: at, later: later})
 	}
-	for _, at := range s.deployerSpecs() {
-		all = append(all, Overlay{at, deployer})
+	for _, at := range s.deployerSpecs(s.layer) {
+		all = append(all, Overlay{Location: at, later: deployer})
+	}
+
+	// Several clusters may share the Flux Kustomization too.
+	if parent := s.layer.parent; parent != nil && !s.layer.deploysItself() {
+		above := s.deployerSpecs(parent)
+		if parent.kustomization != nil {
+			above = slices.Insert(above, 0, Location{File: parent.kustomization})
+		}
+		for _, at := range above {
+			all = append(all, Overlay{Location: at, later: deployer, through: s.layer.deployer})
+		}
 	}
 	return all
 }
@@ -83,21 +115,24 @@ func (s *Source) enclosingKustomizations() []*File {
 	return slices.Compact(keep(all, func(f *File) bool { return f != nil }))
 }
 
-// deployerSpecs returns the definitions and patches of the last layer's Flux Kustomization. A new
+// deployerSpecs returns the definitions and patches of a layer's Flux Kustomization. A new
 // list of patches would replace the list of another file, so only a file with that list counts.
-func (s *Source) deployerSpecs() []Location {
-	deployer := s.layer.deployer
+func (s *Source) deployerSpecs(l *layer) []Location {
+	deployer := l.deployer
 	if deployer == nil {
 		return nil
 	}
-	hasPatches := func(n *yaml.Node) bool { return len(yamledit.Items(yamledit.Get(n, "spec", "patches"))) > 0 }
 
 	var all []Location
-	for at, n := range s.definitions(s.layer.parent.files) {
+	for at, n := range s.definitions(l.parent.files) {
 		isDeployer := typeOf(n) == fluxKustomization && yamledit.Text(n, "metadata", "name") == deployer.Name
 		if isDeployer && hasPatches(n) == hasPatches(deployer.Root) {
 			all = append(all, at.Below(yamledit.Keys("spec")))
 		}
 	}
 	return all
+}
+
+func hasPatches(deployer *yaml.Node) bool {
+	return len(yamledit.Items(yamledit.Get(deployer, "spec", "patches"))) > 0
 }

@@ -64,11 +64,7 @@ func newReleasePatch(r *release, overlay Overlay, target manifest.ObjectID) Loca
 	body.Content = append(body.Content, yamledit.String("metadata"), yamledit.Strings("name", overlay.Target(r.id).Name))
 	encoded, _ := yamledit.Encode(body) // A tree of strings always encodes.
 
-	entry := overlay.NextPatch(overlay.File.Text)
-	at := overlay.Location
-	at.Path = slices.Concat(entry.Key("patch").Embedded(), r.valuesPath)
-	at.Scaffold = &Scaffold{entry, patch{target: PatchTarget(target), text: encoded}.entry()}
-	return at
+	return overlay.NewPatch(overlay.File.Text, PatchTarget(target), encoded).Below(r.valuesPath)
 }
 
 // placesBehindValuesFrom returns the environment's sources of a release's valuesFrom, the last one first.
@@ -123,9 +119,10 @@ func (s *Source) findData(id manifest.ObjectID) []dataEntry {
 		}
 	}
 	for _, f := range s.Files {
-		for _, generator := range yamledit.Items(s.Node(Location{File: f, Path: yamledit.Keys(fields.generator)}, nil)) {
+		list := Location{File: f, Path: yamledit.Keys(fields.generator)}
+		for _, generator := range yamledit.Items(s.Node(list, nil)) {
 			name := yamledit.Text(generator, "name")
-			byName[name] = append(byName[name], s.generatorInputs(f, generator)...)
+			byName[name] = append(byName[name], s.generatorInputs(list, generator)...)
 		}
 	}
 
@@ -138,7 +135,9 @@ func (s *Source) findData(id manifest.ObjectID) []dataEntry {
 	return byName[longest]
 }
 
-func (s *Source) generatorInputs(kustomization *File, generator *yaml.Node) []dataEntry {
+// generatorInputs returns the sources of an item in a list of generators.
+func (s *Source) generatorInputs(list Location, generator *yaml.Node) []dataEntry {
+	kustomization := list.File
 	var all []dataEntry
 	add := func(key, name string) {
 		if f := s.fileBeside(kustomization, name); f != nil {
@@ -157,7 +156,7 @@ func (s *Source) generatorInputs(kustomization *File, generator *yaml.Node) []da
 		add("", name)
 	}
 	if yamledit.Get(generator, "literals") != nil {
-		add("", filepath.Base(kustomization.Path))
+		all = append(all, dataEntry{Location: list, definedIn: kustomization})
 	}
 	return all
 }

@@ -32,7 +32,7 @@ const (
 type reference struct {
 	from  string // the real path of the file that has the reference
 	route route
-	// name is the name of the Flux Kustomization or the release that has the reference.
+	// name is the name of the release that has the reference.
 	name string
 	// kustomization holds the changes that the user of the file makes to it. It may be nil.
 	kustomization *yaml.Node
@@ -62,6 +62,9 @@ type references struct {
 	// valuesUsers holds the HelmReleases by the names in their valuesFrom.
 	valuesUsers map[string][]reference
 	fluxSources manifest.Rendering
+	artifacts   []artifactCopy
+	// deployers holds the Flux Kustomizations, whose paths are resolved last.
+	deployers []reference
 }
 
 // computedReference is a reference to some of the paths that match a pattern.
@@ -101,7 +104,7 @@ func (r *references) unitOf(path string) string {
 	return path
 }
 
-var mayRefer = regexp.MustCompile(`toolkit\.fluxcd\.io/|argoproj\.io/|(?m:^releases:)`)
+var mayRefer = regexp.MustCompile(`\.fluxcd\.io/|argoproj\.io/|(?m:^releases:)`)
 
 // readReferences indexes the repository that contains a path. Outside of Git, the working directory
 // stands in for the repository.
@@ -128,6 +131,10 @@ func readReferences(ctx context.Context, path string) *references {
 			continue
 		}
 		r.addFile(path, text)
+	}
+
+	for _, ref := range r.deployers {
+		r.addDeployer(ref)
 	}
 	return r
 }
@@ -239,11 +246,9 @@ func (r *references) addObject(path string, root *yaml.Node) {
 
 	switch typeOf(root) {
 	case fluxKustomization:
-		dir := filepath.Join(r.root, yamledit.Text(spec, "path"))
-		r.addDeployed(dir, reference{from: path, name: name, route: deployedByFlux, kustomization: spec, dir: dir, recursive: true, namespace: yamledit.Text(spec, "targetNamespace")})
-		for _, component := range scalars(spec, "components") {
-			r.add(filepath.Join(dir, component), reference{from: path, name: name, route: deployedByFlux, dir: dir})
-		}
+		r.deployers = append(r.deployers, reference{from: path, route: deployedByFlux, kustomization: spec, recursive: true, namespace: yamledit.Text(spec, "targetNamespace")})
+	case fluxArtifacts:
+		r.addArtifacts(root)
 	case fluxRelease:
 		chart := yamledit.Get(spec, "chart", "spec")
 		files := []string{filepath.Join(yamledit.Text(chart, "chart"), "values.yaml")}

@@ -84,15 +84,16 @@ func (s *Source) isListedByOthers(r *release, file valuesFile) bool {
 func (h *Helm) chooseReleaseFiles() {
 	s := h.source
 	r := h.release
-	files := keep(h.decisiveFiles, func(f *File) bool {
-		return f.Scope != ReadOnly && f.Protected == "" && !secretName.MatchString(filepath.Base(f.Path))
-	})
+	files := h.decisiveFiles
 
 	// An Application often deploys a small chart that only holds the values for its dependency.
 	hasNoValues := len(r.valuesFiles)+len(r.values) == 0
-	if defaults := h.defaults(); hasNoValues && typeOf(r.root) == argoApplication && defaults != nil && defaults.Scope != ReadOnly {
-		files = append(files, defaults)
+	if defaults := h.defaults(); hasNoValues && typeOf(r.root) == argoApplication && defaults != nil {
+		files = []*File{defaults}
 	}
+	files = keep(files, func(f *File) bool {
+		return f.Scope != ReadOnly && f.Protected == "" && !secretName.MatchString(filepath.Base(f.Path))
+	})
 
 	for i, f := range files {
 		isLast := i == len(files)-1

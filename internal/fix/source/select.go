@@ -56,7 +56,13 @@ func (s *Source) namedObjects(l *layer) manifest.Rendering {
 func (s *Source) hasWorkload(l *layer) bool {
 	return slices.ContainsFunc(s.namedObjects(l), func(o *manifest.Object) bool {
 		isInNamespace := l.deployer == nil || sameNamespace(o.Namespace, s.spec.OnlyNamespace)
-		return len(o.Containers) > 0 && isInNamespace && slices.Contains([]string{"", o.Name}, s.spec.Workload)
+		if len(o.Containers) == 0 || !isInNamespace {
+			return false
+		}
+		if s.spec.Workload == "" {
+			return true
+		}
+		return o.Name == s.spec.Workload && s.spec.IsKind(o.Kind)
 	})
 }
 

@@ -40,7 +40,7 @@ func (s *Source) markSharedFiles() {
 
 		f.shareWith(s.otherUsers(f.Path, known))
 		if user := s.findComputedUser(f.Path); user != "" && f.Scope == Own {
-			f.Caveats = append(f.Caveats, fmt.Sprintf("It is unknown whether other environments use %s too, because %s computes the paths that it deploys.", f.Name, displayName(user)))
+			f.Caveats = append(f.Caveats, fmt.Sprintf("It is unknown whether other environments use %s too, because the paths that %s deploys could not be resolved.", f.Name, displayName(user)))
 		}
 	}
 }
@@ -62,6 +62,10 @@ func (s *Source) findComputedUser(path string) string {
 	}
 
 	for _, ref := range s.references.computed {
+		isInputOfTemplate := s.byPath[ref.from] != nil && s.byPath[ref.from].InChart && s.isEntry(path)
+		if isInputOfTemplate {
+			continue
+		}
 		if slices.ContainsFunc(paths, func(path string) bool { return ref.paths.MatchString(filepath.ToSlash(path)) }) {
 			return ref.from
 		}

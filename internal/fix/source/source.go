@@ -28,6 +28,8 @@ type Spec struct {
 	// Workload and OnlyNamespace help to find the release or the Flux Kustomization to render. They
 	// may be empty.
 	Workload, OnlyNamespace string
+	// IsKind reports whether a kind is the kind of Workload. It is required if Workload is set.
+	IsKind func(kind string) bool
 	// Chart replaces the chart of the HelmRelease or Application that Path or Command yields.
 	Chart string
 	// Release selects one of several HelmReleases, Applications or Flux Kustomizations.
@@ -85,8 +87,8 @@ type File struct {
 
 	// isBystander marks a file that is rendered only because it is deployed together with the user's path.
 	isBystander bool
-	// variables lists the documents that hold variables for Flux.
-	variables []int
+	// variables lists the places that hold variables for Flux.
+	variables []Location
 
 	isParsed  bool
 	documents []*yaml.Node

@@ -96,6 +96,10 @@ var aboutSize = regexp.MustCompile(`(?i)cpu|mem(ory|_)|resources`)
 // substituteLine keeps the variables whose values are unknown, so that no edit relies on them. If the
 // cluster may override a default, the default is good enough for anything but resources.
 func (v variables) substituteLine(line string) string {
+	if !HasVariable(line) {
+		return line
+	}
+
 	distrustsDefault := v.isPartial && aboutSize.MatchString(line)
 	substituted, err := envsubst.Eval(line, func(name string) (string, bool) {
 		value, isKnown := v.values[name]
@@ -113,7 +117,7 @@ func (v variables) substituteLine(line string) string {
 	return substituted
 }
 
-// markVariables marks the documents behind substituteFrom.
+// markVariables marks the places behind substituteFrom.
 func (s *Source) markVariables() {
 	for l := range s.layer.upward {
 		if l.deployer == nil {
@@ -121,12 +125,15 @@ func (s *Source) markVariables() {
 		}
 		for _, id := range variableSources(l.deployer) {
 			for _, entry := range s.findData(id) {
-				entry.File.variables = append(entry.File.variables, entry.Document)
+				entry.File.variables = append(entry.File.variables, entry.Location)
 			}
 		}
 	}
 }
 
-// HoldsVariables reports whether a document of the file has variables that any Flux Kustomization of
-// the cluster may use.
-func (f *File) HoldsVariables(document int) bool { return slices.Contains(f.variables, document) }
+// IsClusterVariable reports whether a value is a variable that any Flux Kustomization of the cluster may use.
+func (f *File) IsClusterVariable(document int, path yamledit.Path) bool {
+	return slices.ContainsFunc(f.variables, func(at Location) bool {
+		return at.Document == document && strings.HasPrefix(path.String(), at.Path.String())
+	})
+}

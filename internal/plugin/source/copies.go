@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
 )
 
@@ -23,7 +24,7 @@ func (t Target) Find(ctx context.Context, api client.Reader, all []*Workload) []
 func (t Target) FindWith(ctx context.Context, templates *podtemplate.Reader, all []*Workload) []*Workload {
 	found := t.Among(all)
 	for _, w := range all {
-		kind := CanonicalKind(w.Kind)
+		kind := owner.CanonicalKind(w.Kind)
 		mayBeCopy := kind == "Rollout" || strings.HasPrefix(w.Name, t.Name+"-")
 		isSelected := t.Container == "" || w.Concerns(t.Container)
 		if !mayBeCopy || !isSelected || w.Main() == nil {
@@ -45,9 +46,9 @@ func (t Target) FindWith(ctx context.Context, templates *podtemplate.Reader, all
 	return found
 }
 
-// CanonicalKind returns the kind for a type name, such as Deployment for deploy. It returns an
+// KindOf returns the kind for a type name, such as Deployment for deploy. It returns an
 // unknown name unchanged.
-func CanonicalKind(typeName string) string {
+func KindOf(typeName string) string {
 	if IsKind("Rollout", typeName) {
 		return "Rollout"
 	}
