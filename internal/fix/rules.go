@@ -61,6 +61,21 @@ func (p *planner) safeValues(c *manifest.Container, limit resource.Quantity) (sa
 	return values, nil
 }
 
+// acceptedLimit returns a limit that safeValues leaves as it is, given a limit that it has adjusted. If
+// only the CPU request keeps a pod Burstable, every limit up to that request would be adjusted again.
+func (p *planner) acceptedLimit(c *manifest.Container, adjusted resource.Quantity) *resource.Quantity {
+	request := c.CPU(manifest.Requests)
+	if again, _ := p.safeValues(c, adjusted); again.limit.Cmp(adjusted) == 0 || request == nil {
+		return &adjusted
+	}
+
+	above, err := p.safeValues(c, *request)
+	if err != nil {
+		return &adjusted
+	}
+	return &above.limit
+}
+
 // checkUnknownQuantities returns an error if the pod's QoS class depends on a variable whose value is unknown.
 func (p *planner) checkUnknownQuantities(c *manifest.Container, want setting) error {
 	limit := c.CPU(manifest.Limits)

@@ -171,7 +171,7 @@ func (s *search) chooseSettings(t Target) (err error) {
 		return err
 	}
 	if t.ByHand && values.limit.Cmp(t.Limit) != 0 {
-		return fmt.Errorf("a limit of %s would cost the pod its whole CPUs or change its QoS class; use --limit %s", &t.Limit, &values.limit)
+		return fmt.Errorf("a limit of %s would cost the pod its whole CPUs or change its QoS class; use --limit %s", &t.Limit, s.acceptedLimit(s.before, values.limit))
 	}
 	s.settings, s.notes = []setting{{manifest.Limits, values.limit}}, values.notes
 	if values.request != nil {
@@ -310,7 +310,7 @@ func (s *search) apply(ctx context.Context, from *state, p proposal, spell spell
 
 // withNotes returns notes with those of a proposal added.
 func (s *search) withNotes(notes []string, p proposal) []string {
-	for _, note := range slices.Concat([]string{p.note, s.noteOnScope(p.file)}, p.file.Caveats, s.notesOnLaterPatches()) {
+	for _, note := range slices.Concat([]string{p.note, s.noteOnScope(p.file)}, p.file.Caveats, s.notesOnLaterPatches(p.file)) {
 		if note != "" && !slices.Contains(notes, note) {
 			notes = append(slices.Clip(notes), note)
 		}
@@ -331,7 +331,11 @@ func (s *search) noteOnScope(f *source.File) string {
 }
 
 // notesOnLaterPatches warns about the environments that an edit of a shared file may not reach.
-func (s *search) notesOnLaterPatches() []string {
+func (s *search) notesOnLaterPatches(edited *source.File) []string {
+	if edited.Scope != source.Shared {
+		return nil
+	}
+
 	_, files := s.Source.PatchedLater(s.before.ObjectID)
 	if len(files) == 0 {
 		return nil

@@ -282,9 +282,13 @@ func (r *references) addApplication(path, application string, spec *yaml.Node, m
 			})
 		}
 		for _, name := range scalars(source, "helm", "valueFiles") {
-			if name, fromRoot := argoPath(name); fromRoot {
+			switch name, fromRoot := argoPath(name); {
+			case fromRoot:
 				files = append(files, filepath.Join(r.root, name))
-			} else if yamledit.Get(source, "chart") == nil {
+			case yamledit.Get(source, "chart") != nil:
+			case yamledit.Get(source, "path") == nil: // A patch leaves the path to its base.
+				files = append(files, filepath.Join(r.root, "${PATH}", filepath.Base(name)))
+			default:
 				files = append(files, filepath.Join(dir, name))
 			}
 		}
