@@ -81,7 +81,7 @@ func (m *mock) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_ = json.NewEncoder(w).Encode(answer)
 }
 
-// bed polls a mock Prometheus once per simulated minute, and counts the changes of the only
+// bed polls a mock Prometheus once per simulated interval, and counts the changes of the only
 // finding.
 type bed struct {
 	*testing.T
@@ -130,7 +130,9 @@ func (b *bed) pass(minutes int, step func(minute int)) {
 		if step != nil {
 			step(i)
 		}
-		b.poller.Poll(b.Context())
+		if b.now.Truncate(b.poller.Interval).Equal(b.now) {
+			b.poller.Poll(b.Context())
+		}
 		require.NoError(b, b.dir.Reconcile(b.Context(), finding.Retention{AlertSilence: 135 * time.Minute, Polled: true}))
 		b.now = b.now.Add(time.Minute)
 		phase := ""

@@ -1,0 +1,66 @@
+package prometheus
+
+import (
+	"context"
+	"log/slog"
+	"net/http"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/pipetest"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+const longInterval = 10 * time.Minute
+
+func TestFindingsWithALongInterval(t *testing.T) {
+	b := newBed(t)
+	b.poller.Interval = longInterval
+
+	b.pass(11, nil)
+	require.Equal(t, "LimitTooLow Active", b.phase)
+	b.pass(180, nil)
+	assert.Equal(t, 1, b.changes, "the finding stays active between polls")
+
+	b.limit = 1
+	b.pass(10, nil)
+	assert.Equal(t, "LimitTooLow Resolved", b.phase)
+	b.pass(20, nil)
+	require.Len(t, b.finding().Status.Changes, 1)
+	assert.NotNil(t, b.finding().Status.Changes[0].MeasuredPercentage)
+	assert.Equal(t, 2, b.changes)
+}
+
+func TestAlertsAreRepeatedBetweenPolls(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		server := pipetest.Serve(t, &http.Server{Handler: &mock{limit: 1, enough: 1, rules: "{}"}})
+		client, err := NewClientWithOptions("http://store.test", ClientOptions{Transport: server.Client().Transport})
+		require.NoError(t, err)
+
+		polls := 0
+		lastReport := time.Now()
+		poller := New(Options{
+			Client: client, Window: time.Hour, Interval: longInterval, Registerer: prometheus.NewRegistry(), Logger: slog.New(slog.DiscardHandler), Now: time.Now,
+			Workloads: func(context.Context) ([]*v1alpha1.WorkloadWhisper, error) {
+				polls++
+				return nil, nil
+			},
+			Alerts: func(_ context.Context, firing []Alert) error {
+				assert.Len(t, firing, 1)
+				assert.LessOrEqual(t, time.Since(lastReport), time.Minute)
+				lastReport = time.Now()
+				return nil
+			},
+		})
+
+		ctx, cancel := context.WithTimeout(t.Context(), 25*time.Minute)
+		defer cancel()
+		require.NoError(t, poller.Start(ctx))
+		assert.Equal(t, 3, polls)
+	})
+}
