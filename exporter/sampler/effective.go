@@ -128,7 +128,7 @@ func (s *Sampler) addPodsPart(st *state, cpu cgroup.CPUStat, g *growth) {
 	g.byPod = min(part*float64(pod.Throttled-before.Throttled), g.periods)
 	g.throttled = max(g.own, g.byPod)
 	// Run-queue waits are summed over threads, so they can exceed the time that the quotas counted.
-	missing := min(max(local-g.time, 0), podTime)
+	missing := max(min(local, podTime)-g.time, 0)
 	g.time += missing
 	e.total.add(growth{throttled: g.throttled - g.own, time: missing})
 }

@@ -160,3 +160,16 @@ func TestWhichLimitIsResponsible(t *testing.T) {
 		}
 	}
 }
+
+// Before Linux 6.6, the throttled time comes from the threads' waits, which grow with the number of threads.
+func TestThrottledTimeDoesNotGrowWithThreads(t *testing.T) {
+	for _, threads := range []time.Duration{1, 2, 8} {
+		for _, own := range []time.Duration{0, 50, 150} {
+			pod := member{"", 0, 0.5, activity{10, 3, 230, 150, 150}}
+			app := member{"app", 0.5, 0.5, activity{10, uint64(own / 50), 230, own, threads * 150}}
+
+			rows := samplePod(kernel{bpf: true}, true, pod, app)
+			assert.Equal(t, 1500*time.Millisecond, rows["app"].Trailing.ThrottledTime, "%d threads, %d ms in cpu.stat", threads, own)
+		}
+	}
+}
