@@ -56,7 +56,7 @@ type rule struct {
 	events [bpf.SecurityEvents]bool
 }
 
-// Defaults returns the rules for the cluster's own agents. CNI agents, storage agents and
+// Defaults returns the rules for the cluster's own agents. CNI agents, storage agents, GPU drivers and
 // kube-proxy need to create and enter namespaces, mount file systems, and load kernel modules and
 // BPF programs. The rules don't allow ptrace, gaining privileges, or writing the files from which
 // the kernel starts programs (release_agent and core_pattern).
@@ -67,6 +67,17 @@ func Defaults() []Rule {
 	}
 	return []Rule{
 		{Namespaces: []string{"kube-system", "kube-flannel", "calico-system", "cilium", "longhorn-system", "rook-ceph"}, Events: agents},
+		{Namespaces: []string{"gpu-operator", "nvidia-gpu-operator"}, Events: agents},
+		{
+			Namespaces: []string{
+				"openshift-ovn-kubernetes", "openshift-sdn", "openshift-multus", "openshift-network-operator", "openshift-cluster-csi-drivers",
+				"openshift-storage", "openshift-machine-config-operator", "openshift-cluster-node-tuning-operator",
+			},
+			Events: agents,
+		},
+		// Istio's gateways share this namespace, and are not exempt because they face the internet.
+		{Namespaces: []string{"istio-system"}, Labels: map[string]string{"k8s-app": "istio-cni-node"}, Events: agents},
+		{Namespaces: []string{"istio-system"}, Labels: map[string]string{"app": "ztunnel"}, Events: []string{bpf.SecuritySetns.String()}},
 		{
 			Namespaces: []string{"kernel-gossip", "kernel-gossip-node"},
 			Labels:     map[string]string{"app.kubernetes.io/name": "kernel-gossip-exporter"},

@@ -124,3 +124,13 @@ func FuzzParse(f *testing.F) {
 		}
 	})
 }
+
+func TestDefaultsCoverThePlatformsAgents(t *testing.T) {
+	l, err := Read("")
+	require.NoError(t, err)
+
+	assert.True(t, l.Events("gpu-operator", nil)[bpf.SecurityModuleLoad])
+	assert.True(t, l.Events("openshift-multus", nil)[bpf.SecuritySetns])
+	assert.True(t, l.Events("istio-system", map[string]string{"k8s-app": "istio-cni-node"})[bpf.SecuritySetns])
+	assert.False(t, l.Events("istio-system", map[string]string{"app": "istio-ingressgateway"})[bpf.SecuritySetns])
+}

@@ -45,11 +45,18 @@ func (st *state) keepEvidence(last map[bpf.SecurityEvent]bpf.SecurityEvidence) {
 	}
 }
 
+// isHostService reports whether a group holds a daemon of the host. Without systemd, as on Talos, the
+// daemons' cgroups have no known name. Outside of Kubernetes, such a cgroup may also be a container.
+func (s *Sampler) isHostService(g cgroup.Group) bool {
+	unnamedOnNode := g.Kind == cgroup.KindOther && s.Pods != nil
+	return g.Kind == cgroup.KindService || unnamedOnNode
+}
+
 // joinSecurity sets a container's security events. The container must already have its name. Host
 // services are left out, because the administrator controls what they do, and because a service's
 // startup can't be distinguished from normal operation.
 func (s *Sampler) joinSecurity(st *state) {
-	if g := st.out.Group; g.Kind == cgroup.KindService || !s.attached(bpf.ProbeSecurity) {
+	if s.isHostService(st.out.Group) || !s.attached(bpf.ProbeSecurity) {
 		return
 	}
 	id := st.out.Group.ID

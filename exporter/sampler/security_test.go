@@ -61,3 +61,13 @@ func TestAContainerHasItsPodsLabels(t *testing.T) {
 	assert.True(t, got.Security.Allowed[bpf.SecurityMount])
 	assert.False(t, got.Security.Allowed[bpf.SecurityBPF])
 }
+
+func TestDaemonsOfANodeWithoutSystemdHaveNoSecurityEvents(t *testing.T) {
+	const path = "/podruntime/runtime"
+	identity, _ := cgroup.Identify(path)
+	m := newMachine()
+	m.groups = []cgroup.Group{{ID: 3, Path: path, Seen: m.wall, Identity: identity}}
+
+	assert.Nil(t, find(t, m.sampler(Config{Tracer: m, Pods: m}).Sample(), path).Security)
+	assert.NotNil(t, find(t, m.sampler(Config{Tracer: m}).Sample(), path).Security, "outside of Kubernetes, the cgroup may be a container")
+}
