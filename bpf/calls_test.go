@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"math"
 	"os"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -12,6 +13,7 @@ import (
 	"unsafe"
 
 	"github.com/cilium/ebpf/btf"
+	"github.com/cilium/ebpf/features"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
@@ -86,7 +88,13 @@ func openInMode(t *testing.T, mode string) *Tracer {
 func TestSingleSyscallsEqualAllSyscalls(t *testing.T) {
 	chosen := attachAll(t, Config{SyscallNames: countedNames(), SingleSyscalls: true}, ProbeSyscalls, ProbeSecurity)
 	require.Equal(t, countedNames(), chosen.SyscallNames())
+	// On arm64 before Linux 6.4, only plain kprobes can hook single calls.
+	onlyKprobes := runtime.GOARCH == "arm64" && must(features.LinuxVersionCode()) < 6<<16|4<<8
 	for _, p := range chosen.probes {
+		if onlyKprobes && guest() {
+			require.Equal(t, everyCall, p.status.Overhead)
+			continue
+		}
 		if p.status.Overhead != "" && !guest() {
 			t.Skip("this kernel has neither fentry nor kprobes")
 		}

@@ -18,7 +18,18 @@ const (
 	maxSearchRuns = 1 << 16
 	// readBatch is BATCH in network.bpf.c.
 	readBatch = 128
+	// nodeConnections is enough for a usual ingress or mesh node. The map then takes 6 MiB.
+	nodeConnections = 1 << 16
 )
+
+// connectionSlots returns the size of the map of connections for a value of Config.MaxConnections. This map
+// needs more room than the map of ProbeRequests, because it holds all of the node's connections.
+func connectionSlots(maxConnections int) int {
+	if maxConnections < DefaultMaxConnections { // the user wants to save memory
+		return maxConnections
+	}
+	return max(maxConnections, nodeConnections)
+}
 
 // perPacketPrograms returns the programs that count the segments of untracked connections.
 func perPacketPrograms() []string { return []string{networkProgNetDevQueue, networkProgTcpProbe} }
@@ -30,12 +41,13 @@ type connections struct {
 	probe *probe
 	log   *slog.Logger
 
-	mu        sync.Mutex
-	totals    map[uint64]*[2]growing // sent and received segments, by owner
-	addresses []uint64               // a buffer that each read reuses
-	perPacket []io.Closer
-	forever   bool   // the per-packet programs stay attached
-	untracked uint32 // the value of the variable untracked before the last search
+	mu              sync.Mutex
+	totals          map[uint64]*[2]growing // sent and received segments, by owner
+	addresses       []uint64               // a buffer that each read reuses
+	perPacket       []io.Closer
+	perPacketReason string
+	forever         bool   // the per-packet programs stay attached
+	untracked       uint32 // the value of the variable untracked before the last search
 }
 
 // growing extends a count modulo 2^32 to a total that never decreases. A reading is too low if a
@@ -102,12 +114,15 @@ func (c *connections) search() error {
 	}
 	overflowed, err := c.overflowed()
 	if err != nil || overflowed {
-		return errors.Join(err, c.countPerPacket(crowded))
+		return errors.Join(err, c.countPerPacket(c.describeFullMap()))
 	}
 	return errors.Join(c.close(), coll.Variables[networkVarPerPacket].Set(uint32(0)))
 }
 
-const crowded = "the node has too many open connections; raise --requests.max-connections"
+func (c *connections) describeFullMap() string {
+	slots := c.probe.coll.Maps[networkMapConnections].MaxEntries()
+	return fmt.Sprintf("the node has too many open connections for %d map slots (--requests.max-connections)", slots)
+}
 
 // overflowed reports whether a connection has found no room since the last search began.
 func (c *connections) overflowed() (bool, error) {
@@ -120,7 +135,8 @@ func (c *connections) countPerPacket(reason string) error {
 	if c.perPacket != nil {
 		return nil
 	}
-	c.log.Info("Counting TCP segments per packet, which costs more CPU time", "reason", reason)
+	c.perPacketReason = reason
+	c.log.Warn("Counting TCP segments per packet, which costs more CPU time", "reason", reason)
 	for _, name := range perPacketPrograms() {
 		l, err := attach(c.probe.coll, name, c.probe.specs[name])
 		if err != nil {
@@ -149,7 +165,7 @@ func (c *connections) adapt(open int) error {
 	case err != nil, c.forever:
 		return err
 	case c.perPacket == nil && (overflowed || 10*open > 9*room):
-		return c.countPerPacket(crowded)
+		return c.countPerPacket(c.describeFullMap())
 	case c.perPacket != nil && 10*open < 7*room:
 		return c.search()
 	}

@@ -101,6 +101,7 @@ func TestSegmentsWithAFullMap(t *testing.T) {
 	p.do(t, "talk 2")
 	compare("with a full map")
 	require.NotZero(t, packetRuns(t, tracer))
+	assert.Contains(t, tracer.Status()[0].Overhead, "too many open connections")
 
 	p.do(t, "hangup %d", room-5) // The remaining connections were opened last, so they are not tracked.
 	compare = segmentsSince(t, tracer, g, p)
@@ -108,6 +109,38 @@ func TestSegmentsWithAFullMap(t *testing.T) {
 	p.do(t, "talk 2")
 	compare("after the map had room again")
 	assert.Equal(t, runs, packetRuns(t, tracer))
+	assert.Empty(t, tracer.Status()[0].Overhead)
+}
+
+func TestConnectionSlots(t *testing.T) {
+	for configured, want := range map[int]int{100: 100, DefaultMaxConnections: 65_536, 20_000: 65_536, 1_000_000: 1_000_000} {
+		assert.Equal(t, want, connectionSlots(configured), configured)
+	}
+}
+
+// A listener that is opened during a pause can have the address of another container's closed listener.
+// The test can't choose addresses, so it gives the listener's entry another owner.
+func TestListenerReusedDuringAPause(t *testing.T) {
+	tracer := attachAll(t, Config{}, ProbeNetwork)
+	network := tracer.probes[0]
+	previous := newGroup(t)
+	g := newGroup(t)
+	p := g.startAlone(t)
+	p.do(t, "deaf")
+
+	require.NoError(t, network.setPaused("by the test"))
+	require.NoError(t, readMap(network.coll, networkMapListeners, func(socket uint64, l []networkListener) {
+		if l[0].Id == g.id {
+			require.NoError(t, network.coll.Maps[networkMapListeners].Put(socket, networkListener{Id: previous.id}))
+		}
+	}))
+	require.NoError(t, tracer.resume(network))
+
+	p.do(t, "knock 5")
+	p.settled(t)
+	counts := reading(t, tracer.Network)
+	assert.Zero(t, counts[previous.id].AcceptOverflows)
+	assert.GreaterOrEqual(t, counts[g.id].AcceptOverflows, uint64(3))
 }
 
 // The probe misses the connections that are opened and closed while it is paused.

@@ -11,11 +11,10 @@ import (
 
 // host describes the features of the machine that probes depend on.
 type host struct {
-	procfs   string
-	types    *btf.Cache // the kernel's types, decoded once for all probes
-	btf      bool
-	bpf      bool // the process has CAP_BPF and CAP_PERFMON, or CAP_SYS_ADMIN
-	lockdown string
+	procfs string
+	types  *btf.Cache // the kernel's types, decoded once for all probes
+	btf    bool
+	bpf    bool // the process has CAP_BPF and CAP_PERFMON, or CAP_SYS_ADMIN
 	// preemptsSyscallPrograms is true if the kernel can preempt programs on the system call
 	// tracepoints, which is the case since about Linux 7.0. See syscalls.bpf.c.
 	preemptsSyscallPrograms bool
@@ -33,8 +32,6 @@ func examine(procfs string) host {
 	h.bpf = mayTrace(status)
 	paranoid, _ := os.ReadFile(filepath.Join(procfs, "sys/kernel/perf_event_paranoid"))
 	h.kprobeNeeds = kprobeNeeds(paranoid, status)
-	lockdown, _ := os.ReadFile("/sys/kernel/security/lockdown")
-	h.lockdown = lockdownMode(string(lockdown))
 	h.preemptsSyscallPrograms = kernelType(h.types, faultableCaller, new(*btf.Func))
 	h.cgroupV1 = cpuOnV1(procfs)
 	h.taskStorage = storageIsSafe(h.types)

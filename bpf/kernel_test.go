@@ -105,7 +105,8 @@ func attached(t testing.TB, tracer *Tracer, p Probe) bool {
 			require.Contains(t, s.Reason, btfPath)
 		} else {
 			require.Equal(t, ProbeThrottle, p, "not attached: %s", s.Reason)
-			require.Contains(t, s.Reason, "fentry programs ")
+			require.Regexp(t, "(fentry|fexit) programs ", s.Reason)
+			require.True(t, s.Unsupported)
 		}
 		report(tracer, p, "attach", math.NaN())
 		return false
@@ -136,6 +137,18 @@ func agreement(ours, kernels time.Duration) float64 {
 		return 100
 	}
 	return 100 * (1 - math.Abs(float64(ours-kernels))/math.Max(float64(ours), float64(kernels)))
+}
+
+// The production profile hooks single system calls, and the full profile hooks all of them.
+func TestAllProbesLoad(t *testing.T) {
+	for profile, single := range map[string]bool{"production": true, "full": false} {
+		t.Run(profile, func(t *testing.T) {
+			tracer := open(t, Config{SyscallNames: []string{"clone"}, SingleSyscalls: single})
+			for _, probe := range AllProbes() {
+				attached(t, tracer, probe) // fails the test unless the probe's absence is expected
+			}
+		})
+	}
 }
 
 func TestSyscallsAreCountedExactly(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/cilium/ebpf"
 	"github.com/cilium/ebpf/btf"
@@ -31,7 +32,13 @@ func networkProbe() definition {
 			p.companion = open
 			return open.begin()
 		},
-		resumed: func(p *probe) error { return p.companion.(*sockets).renew() },
+		resumed: func(p *probe) error {
+			if err := forgetListeners(p.coll); err != nil {
+				return fmt.Errorf("forgetting the listeners: %w", err)
+			}
+			return p.companion.(*sockets).renew()
+		},
+		overhead: func(p *probe) string { return p.companion.(*sockets).describeOverhead() },
 		forget: func(p *probe, id uint64) (errs []error) {
 			p.companion.(*sockets).forget(id)
 			if untouched(p.coll, networkMapFloods) {
@@ -85,7 +92,7 @@ const (
 	DropNoSocket = "no_socket"
 	// DropSocketFilter is a packet rejected by the socket's own filter.
 	DropSocketFilter = "socket_filter"
-	// DropOther stands for all reasons that are not listed here.
+	// DropOther stands for all reasons that are not listed here. Many of them are harmless.
 	DropOther = "other"
 )
 
@@ -107,7 +114,22 @@ func noLoss(reason string) bool {
 	return slices.Contains([]string{
 		"consumed", "otherhost", "tcp_ofomerge", "tcp_old_data", "tcp_old_ack", "tcp_old_sequence",
 		"socket_close", "queue_purge", "tcp_close", "tcp_reset", "tcp_abort_on_data", "tcp_listen_overflow",
+		"tcp_invalid_sequence", // every keepalive, on kernels that lack tcp_old_sequence
+		"tcp_rfc7323_paws_ack", // an acknowledgment that a newer one has overtaken
 	}, reason)
+}
+
+// generalReason returns the reason under which a drop is counted. The kernel has several reasons for a
+// loss in a queueing discipline, and for a neighbor that can't be resolved.
+func generalReason(reason string) string {
+	subsystem, _, _ := strings.Cut(reason, "_")
+	switch subsystem {
+	case "qdisc", "fq", "cake":
+		return "qdisc_drop"
+	case "neigh":
+		return "neigh_failed"
+	}
+	return reason
 }
 
 const (
@@ -130,10 +152,7 @@ func dropPlaces(reasons []btf.EnumValue) []ebpf.MapKV {
 			continue
 		}
 		name := strings.ToLower(strings.TrimPrefix(r.Name, "SKB_DROP_REASON_"))
-		if strings.HasPrefix(name, "qdisc_") {
-			name = "qdisc_drop" // split by cause since 6.14
-		}
-		i := slices.Index(names[:], name)
+		i := slices.Index(names[:], generalReason(name))
 		switch {
 		case i >= 0:
 			places[r.Value] = uint32(i)
@@ -192,7 +211,7 @@ func prepareNetwork(spec *ebpf.CollectionSpec, s *settings) error {
 	reasons := &btf.Enum{}
 	kernelType(s.host.types, "skb_drop_reason", &reasons)
 	spec.Maps[networkMapReasons].Contents = dropPlaces(reasons.Values)
-	spec.Maps[networkMapConnections].MaxEntries = uint32(s.maxConns)
+	spec.Maps[networkMapConnections].MaxEntries = uint32(connectionSlots(s.maxConns))
 	return errors.Join(
 		set(spec, networkVarCgroupV1, s.host.cgroupV1),
 		set(spec, networkVarRetransmitErrors, len(tracepoint(s.host.types, "tcp_retransmit_skb")) >= 3),
@@ -227,7 +246,9 @@ func (t *Tracer) Network() (map[uint64]Network, error) {
 	if err := open.addSegments(all); err != nil {
 		return nil, fmt.Errorf("reading TCP segments: %w", err)
 	}
+	var floods uint32
 	err = readMap(p.coll, networkMapFloods, func(key uint64, cpus []uint64) {
+		floods++
 		id, reason := key>>floodBits, key%(1<<floodBits)
 		n := all[id]
 		for _, drops := range cpus {
@@ -238,13 +259,41 @@ func (t *Tracer) Network() (map[uint64]Network, error) {
 	if err != nil {
 		return nil, fmt.Errorf("reading frequent drops: %w", err)
 	}
+	open.floodsFull.Store(floods >= p.coll.Maps[networkMapFloods].MaxEntries())
 	return all, nil
 }
 
 // sockets is the network probe's companion.
 type sockets struct {
 	connections
-	listeners listeners
+	listeners  listeners
+	floodsFull atomic.Bool // the per-CPU map of frequent drops had no room at the last read
+}
+
+// describeOverhead returns why packets update counters that all CPUs share, or "" if they do not.
+func (s *sockets) describeOverhead() string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	switch {
+	case s.perPacket != nil:
+		return "counts TCP segments per packet, because " + s.perPacketReason
+	case s.floodsFull.Load():
+		return "counts frequent drops in counters that all CPUs share, because too many containers drop packets"
+	}
+	return ""
+}
+
+// forgetListeners deletes all listeners and their owners. During a pause, another container's listener
+// may have taken the address of a closed listener.
+func forgetListeners(coll *ebpf.Collection) error {
+	var errs []error
+	err := readMap(coll, networkMapListeners, func(socket uint64, _ []networkListener) {
+		errs = append(errs, coll.Maps[networkMapListeners].Delete(socket), coll.Maps[networkMapOwners].Delete(socket))
+	})
+
+	errs = slices.DeleteFunc(errs, func(err error) bool { return errors.Is(err, ebpf.ErrKeyNotExist) })
+	return errors.Join(append(errs, err)...)
 }
 
 // listeners holds the kernel addresses of the listening sockets. The BPF program skips any socket

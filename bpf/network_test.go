@@ -423,11 +423,15 @@ func TestDropPlaces(t *testing.T) {
 		{Name: "SKB_NOT_DROPPED_YET", Value: 0}, {Name: "SKB_CONSUMED", Value: 1}, {Name: "SKB_DROP_REASON_NOT_SPECIFIED", Value: 2},
 		{Name: "SKB_DROP_REASON_NO_SOCKET", Value: 3}, {Name: "SKB_DROP_REASON_QDISC_OVERLIMIT", Value: 4},
 		{Name: "SKB_DROP_REASON_OTHERHOST", Value: 5}, {Name: "SKB_DROP_REASON_BRAND_NEW", Value: 6}, {Name: "SKB_DROP_REASON_SUBSYS_MASK", Value: 0xffff0000},
+		{Name: "SKB_DROP_REASON_TCP_INVALID_SEQUENCE", Value: 7}, {Name: "SKB_DROP_REASON_TCP_RFC7323_PAWS_ACK", Value: 8},
+		{Name: "SKB_DROP_REASON_FQ_FLOW_LIMIT", Value: 9}, {Name: "SKB_DROP_REASON_NEIGH_QUEUEFULL", Value: 10},
 	}
-	for n, want := range map[uint32]string{2: DropNotSpecified, 3: "no_socket", 4: "qdisc_drop", 6: DropOther, 255: DropOther} {
+	for n, want := range map[uint32]string{2: DropNotSpecified, 3: "no_socket", 4: "qdisc_drop", 6: DropOther, 9: "qdisc_drop", 10: "neigh_failed", 255: DropOther} {
 		assert.Equal(t, want, names[place(values, n)], n)
 	}
-	assert.EqualValues(t, ignoredDrop, place(values, 5))
+	for _, harmless := range []uint32{5, 7, 8} {
+		assert.EqualValues(t, ignoredDrop, place(values, harmless), harmless)
+	}
 	assert.Equal(t, DropOther, names[len(names)-1])
 	sorted := slices.Sorted(slices.Values(names[:]))
 	assert.Len(t, slices.Compact(sorted), len(names), "each once")

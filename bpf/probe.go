@@ -44,6 +44,8 @@ type definition struct {
 	drain   func(*probe) error                          // called before cgroups are forgotten, to read data that uses their indexes
 	forget  func(p *probe, id uint64) []error           // deletes the probe's other data about a cgroup; missing data is not an error
 	resumed func(*probe) error                          // called before a pause ends, to discard the state of unfinished events
+
+	overhead func(*probe) string // returns the current Status.Overhead; nil if the overhead never changes
 }
 
 // definitions returns all probes, in the order of attachment.

@@ -2,7 +2,6 @@ package bpf
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 
 	"github.com/cilium/ebpf"
@@ -10,17 +9,41 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Older arm64 kernels and locked-down kernels reject fentry programs in different ways.
-func TestReasonsWithoutFentry(t *testing.T) {
+func TestExplain(t *testing.T) {
 	refused := fmt.Errorf("loading: %w", unix.EPERM)
 	lacking := fmt.Errorf("attaching: %w", ebpf.ErrNotSupported)
-	h := host{bpf: true}
-	assert.Contains(t, h.explain(throttleProbe(), refused), "denies fentry programs")
-	assert.Contains(t, h.explain(throttleProbe(), lacking), "CONFIG_DYNAMIC_FTRACE_WITH_DIRECT_CALLS")
-	for victimIsTask, fentry := range map[bool]bool{true: false, false: true} { // If the tracepoint passes the task, the probe needs no fentry program.
-		oom := oomProbe()
-		oom.ways = func(host) []variant { return oomVariants(victimIsTask) }
-		assert.Equal(t, fentry, strings.Contains(h.explain(oom, lacking), "fentry"))
+	rejected := func(line string) error {
+		return &ebpf.VerifierError{Cause: unix.EINVAL, Log: []string{"7: (85) call bpf_probe_read#4", line, "processed 8 insns"}}
+	}
+	oom := func(victimIsTask bool) definition {
+		probe := oomProbe()
+		probe.ways = func(host) []variant { return oomVariants(victimIsTask) }
+		return probe
+	}
+
+	for name, c := range map[string]struct {
+		probe       definition
+		err         error
+		reason      string
+		unsupported bool
+	}{
+		"fentry is denied":          {throttleProbe(), refused, "denies fentry programs", true},
+		"no fentry":                 {throttleProbe(), lacking, "CONFIG_DYNAMIC_FTRACE_WITH_DIRECT_CALLS", true},
+		"arm64 before 6.11":         {throttleProbe(), errShortPointer, "before Linux 6.11", true},
+		"an old real-time kernel":   {birthProbe(), errRingMaySleep, "PREEMPT_RT", true},
+		"oom needs fentry":          {oom(false), lacking, "fentry", true},
+		"oom could do without":      {oom(true), lacking, "does not support the probe", true},
+		"no tracepoint":             {reclaimProbe(), unix.ENOENT, "lacks what the reclaim probe attaches to", true},
+		"seccomp":                   {demandProbe(), refused, "seccomp", false},
+		"no memory":                 {demandProbe(), unix.ENOMEM, "memory", false},
+		"no BTF":                    {demandProbe(), errNoBTF, "CONFIG_DEBUG_INFO_BTF", false},
+		"lockdown":                  {runqueueProbe(), rejected("program of this type cannot use helper bpf_probe_read#4"), "locked down", false},
+		"lockdown on older kernels": {runqueueProbe(), rejected("unknown func bpf_probe_read_kernel#113"), "locked down", false},
+		"a defect of the probe":     {requestsProbe(), rejected("R1 invalid mem access 'rcu_ptr_or_null_'"), "verifier rejected", false},
+	} {
+		reason, unsupported := host{bpf: true}.explain(c.probe, c.err)
+		assert.Contains(t, reason, c.reason, name)
+		assert.Equal(t, c.unsupported, unsupported, name)
 	}
 }
 

@@ -173,7 +173,7 @@ ADDED_TO(requests);
 
 struct thread {
 	u64 group;
-	u64 run_delay; /* the thread's run_delay when it last got a CPU */
+	u64 run_delay; /* the thread's run_delay when its current wait began */
 	struct began began;
 	u64 throttled, waited;           /* totals of throttled time and of all other waits for a CPU */
 	u64 took;                      /* the last time at which the thread may have picked up a request */
@@ -666,15 +666,34 @@ PROGRAM("tp_btf/net_dev_queue", net_dev_queue)
 	return is_served(cpu, sk) && sends(sk);
 }
 
+static __always_inline void forget_conn(struct sock *sk)
+{
+	u64 key = (u64)sk;
+
+	if (bpf_map_lookup_elem(&conns, &key)) /* look up first, because deleting takes a lock */
+		bpf_map_delete_elem(&conns, &key);
+}
+
 PROGRAM("tp_btf/inet_sock_set_state", inet_sock_set_state)
 {
-	u64 key = ctx[0];
+	struct sock *sk = (void *)ctx[0];
 
-	if (ctx[2] == TCP_CLOSE && bpf_map_lookup_elem(&conns, &key)) /* look up first, because deleting takes a lock */
-		bpf_map_delete_elem(&conns, &key);
-	if (ctx[1] == TCP_SYN_RECV && ctx[2] == TCP_ESTABLISHED && is_served(cpu, (void *)ctx[0]))
-		established((void *)ctx[0]);
+	if (ctx[2] == TCP_CLOSE)
+		forget_conn(sk);
+	if (ctx[1] == TCP_SYN_RECV && ctx[2] == TCP_ESTABLISHED && is_served(cpu, sk)) {
+		forget_conn(sk); /* the probe may have missed the close of the previous socket at this address */
+		established(sk);
+	}
 	return 0;
+}
+
+static __always_inline void exclude_sleep(struct task_struct *task)
+{
+	u32 pid = task->pid;
+	struct thread *t = bpf_map_lookup_elem(&threads, &pid);
+
+	if (t)
+		t->run_delay = run_delay_until_now(task);
 }
 
 /* The next three functions record when each thread was throttled or waited for a CPU. runqueue.bpf.c
@@ -686,6 +705,8 @@ static __always_inline int wakes(struct task_struct *task)
 	u32 pid = task->pid, by;
 	u64 clock;
 
+	if (was_queued_asleep(task))
+		exclude_sleep(task);
 	clock = throttled_clock(cfs_rq);
 	/* Record wake-ups in every cgroup with a limit, even if this run queue was never throttled,
 	 * because the cgroup may have been throttled on another CPU. */

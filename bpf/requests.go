@@ -17,7 +17,7 @@ import (
 // much of that time they are throttled. Only the cgroups given to FollowRequests are measured.
 const ProbeRequests Probe = "requests"
 
-// DefaultMaxConnections is the default number of connections that ProbeNetwork and ProbeRequests each have room for.
+// DefaultMaxConnections is the default number of connections that ProbeRequests has room for.
 const DefaultMaxConnections = 10_000
 
 func requestsProbe() definition {

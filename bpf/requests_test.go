@@ -443,3 +443,45 @@ func TestMoreConnectionsThanMapSlots(t *testing.T) {
 		return r.Slower(0).Count == 9
 	}, time.Minute, 100*time.Millisecond, "closed connections make room")
 }
+
+// If the probe misses the close of a connection, the next socket at that address must not inherit its owner.
+func TestSocketsReusedAfterAMissedClose(t *testing.T) {
+	const connections = 50
+	tracer := attachAll(t, Config{}, ProbeRequests)
+	first := newGroup(t)
+	second := newGroup(t)
+	next := second.serve(t, tracer)
+	previous := first.serve(t, tracer)
+	both := []uint64{first.id, second.id}
+	require.NoError(t, tracer.FollowRequests(both))
+	next.get(t, "/100/0")
+	require.NoError(t, tracer.FollowRequests(both))
+
+	// The kernel reuses a socket's memory on the CPU that has freed it.
+	runtime.LockOSThread() // The thread exits with the test.
+	require.NoError(t, unix.SchedSetaffinity(0, &unix.CPUSet{1}))
+	previous.server.pinTo(t, 0)
+	connect := func(port int) (open []*kept) {
+		for range connections {
+			c := &client{port: port}
+			c.get(t, "/100/0")
+			open = append(open, c.idle...)
+		}
+		return open
+	}
+
+	open := connect(previous.port)
+	require.NoError(t, tracer.probes[0].setPaused("by the test"))
+	previous.server.kill()
+	for _, conn := range open {
+		_, err := conn.answers.ReadByte()
+		require.Error(t, err, "the server closes the connection")
+		require.NoError(t, conn.Close())
+	}
+	require.NoError(t, tracer.probes[0].setPaused("")) // Unlike resume, this keeps the entries.
+
+	before := requestsOf(t, tracer, second)
+	connect(next.port)
+	r := requestsOf(t, tracer, second).since(before)
+	assert.EqualValues(t, connections, r.Slower(0).Count)
+}

@@ -8,7 +8,8 @@
  * plus (rq->clock - last_queued) is what /proc/PID/schedstat will show a moment later. The wait is
  * the growth of that value since the thread last got a CPU. It includes time spent waiting on other
  * CPUs before a migration. No clock is read, and the sums agree with the kernel's to the
- * nanosecond.
+ * nanosecond. The exception is sleep that the kernel counts as waiting since Linux 6.12, which the
+ * probe leaves out (see was_queued_asleep).
  *
  * Throttling: each cfs_rq has a clock that runs while the cfs_rq is throttled, by its cgroup's
  * limit or by an ancestor's limit. The growth of that clock during a wait is the throttled part of
@@ -48,7 +49,7 @@ struct thread {
 	u32 takers;
 	u32 seen;  /* the global epoch when the thread last got a CPU */
 	u32 unused;
-	u64 run_delay; /* the thread's run_delay when it last got a CPU */
+	u64 run_delay; /* the thread's run_delay when its current wait began */
 	u64 charged;   /* the run_delay up to which the wait is already attributed to other cgroups */
 	struct began began;
 	u64 room[2];
@@ -228,7 +229,7 @@ static __always_inline int moves(struct cpu *cpu, struct task_struct *task, bool
 	u64 before, wait, now;
 	u32 index;
 
-	if (!task->on_rq)
+	if (!task->on_rq || sleeps_on_queue(task))
 		return 0;
 	index = INDEX(cpu, tg->css.serial_nr, group_id(tg));
 	if (index >= NOT_COUNTED)
@@ -246,22 +247,42 @@ static __always_inline int moves(struct cpu *cpu, struct task_struct *task, bool
 	return 0;
 }
 
-static __always_inline void look_for_limit(struct task_struct *task)
+static __noinline void note_limit(struct task_struct *task)
 {
 	struct sched_entity *above;
 	struct cfs_rq *cfs_rq;
 
-	if (!task->se.cfs_rq->throttle_count)
-		return;
 	core_read(&cfs_rq, &task->se.cfs_rq); /* copy the pointers, because global functions take only scalars */
 	core_read(&above, &task->se.parent);
 	note_throttled((u64)cfs_rq, (u64)above, task->se.cfs_rq->rq->cpu);
 }
 
+static __always_inline void look_for_limit(struct task_struct *task)
+{
+	if (task->se.cfs_rq->throttle_count)
+		note_limit(task);
+}
+
+static __always_inline void exclude_sleep(struct task_struct *task, bool storage)
+{
+	struct thread *thread = thread_of(task, storage);
+
+	if (!thread)
+		return;
+	thread->run_delay = run_delay_until_now(task);
+	thread->seen = epoch;
+}
+
+/* These two functions are not inlined, because few wake-ups need them. */
+static __noinline void exclude_sleep_stored(struct task_struct *task) { exclude_sleep(task, 1); }
+static __noinline void exclude_sleep_hashed(struct task_struct *task) { exclude_sleep(task, 0); }
+
 /* A thread may wake up in a throttled cgroup. On Linux 6.17 and earlier, such a wake-up leaves an
  * idle CPU idle. */
 static __always_inline int wakes(struct task_struct *task, bool storage)
 {
+	if (was_queued_asleep(task))
+		storage ? exclude_sleep_stored(task) : exclude_sleep_hashed(task);
 	wait_begins(task, storage);
 	look_for_limit(task);
 	return 0;

@@ -174,9 +174,9 @@ func (w *RunqueueWait) Count() uint64 {
 }
 
 // RunqueueWait returns the waits that ended since the probe was attached. Their sums equal the
-// second field of /proc/PID/schedstat, summed over a cgroup's threads. For the accuracy of the
-// throttled part, see runqueue.bpf.c. The BPF counters have 32 bits, so call RunqueueWait at least
-// once per 2^32 waits of a cgroup.
+// second field of /proc/PID/schedstat, summed over a cgroup's threads, without any sleep that the
+// kernel has counted there. For the accuracy of the throttled part, see runqueue.bpf.c. The BPF
+// counters have 32 bits, so call RunqueueWait at least once per 2^32 waits of a cgroup.
 func (t *Tracer) RunqueueWait() (map[uint64]RunqueueWait, error) {
 	p, err := t.attached(ProbeRunqueue)
 	if err != nil {

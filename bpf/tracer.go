@@ -21,7 +21,7 @@ var ErrNotAttached = errors.New("probe is not attached")
 // hundred cgroups, for containers, sandboxes, pods with a limit, and system services.
 //
 // The maps are preallocated. They take 7 KiB per cgroup (15 KiB while a pod starts), plus 0.3 KiB
-// per cgroup and CPU, plus a fixed 13 MiB.
+// per cgroup and CPU, plus a fixed 18 MiB.
 const DefaultMaxGroups = 1024
 
 // Config configures a Tracer.
@@ -35,7 +35,8 @@ type Config struct {
 	// ProbeSecurity watches, if the kernel can. There is then no count of "other".
 	SingleSyscalls bool
 	// MaxConnections is the number of connections that ProbeNetwork and ProbeRequests each have room
-	// for; default: DefaultMaxConnections.
+	// for; default: DefaultMaxConnections. Unless the number is below the default, ProbeNetwork has
+	// room for at least 65,536 connections.
 	MaxConnections int
 	ProcFS         string // where proc is mounted; default: /proc
 	// MaxRun is the bound on a program's mean run time. If a program exceeds it, Watch pauses the
@@ -96,7 +97,7 @@ func Open(ctx context.Context, cfg Config) *Tracer {
 			err = p.open(s)
 		}
 		if err != nil {
-			p.status.Reason = s.host.explain(p.definition, err)
+			p.status.Reason, p.status.Unsupported = s.host.explain(p.definition, err)
 			cfg.Log.Warn("Failed to attach probe", "probe", name, "reason", p.status.Reason, "lost", p.status.Lost, "err", err)
 			continue
 		}
@@ -127,6 +128,9 @@ func (t *Tracer) Status() []Status {
 	all := make([]Status, len(t.probes))
 	for i, p := range t.probes {
 		all[i] = p.status
+		if p.overhead != nil && p.companion != nil {
+			all[i].Overhead = p.overhead(p)
+		}
 		if reason := p.paused.Load(); reason != nil {
 			all[i].Attached, all[i].Paused, all[i].Reason, all[i].Lost = false, true, *reason, p.lost
 		}

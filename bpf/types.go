@@ -16,12 +16,15 @@ type Status struct {
 	Mode     string // how it is attached: tp_btf, raw_tp, kprobe, fentry, …
 	Reason   string // why it is not attached, in a sentence that states the requirement
 	Lost     string // the data that is missing because the probe is not attached or is in a fallback mode
-	// Overhead describes what an attached probe costs because the kernel lacks cheaper hooks. It is
-	// usually empty.
+	// Overhead describes what an attached probe costs because the kernel lacks cheaper hooks, or
+	// because a map is full. It is usually empty.
 	Overhead string
 	// Paused is true while the probe's programs are disabled because they took too long. Attached
 	// is then false.
 	Paused bool
+	// Unsupported is true if the probe is not attached because the kernel lacks a feature that only
+	// this probe needs. No setting can fix that.
+	Unsupported bool
 }
 
 // Histogram counts durations in the buckets of a Prometheus native histogram with schema 0.

@@ -16,9 +16,13 @@ struct place {
 	u32 port;
 };
 
+/* The kernel marks pointers to a namespace as __rcu. If the kernel was built with Clang, its BTF keeps
+ * that mark, and the verifier requires the check for NULL. */
+static __always_inline u32 inode_of(struct net *net) { return net ? net->ns.inum : 0; }
+
 static __always_inline struct place place_of(struct sock *sk)
 {
-	return (struct place){sk->__sk_common.skc_net.net->ns.inum, sk->__sk_common.skc_num};
+	return (struct place){inode_of(sk->__sk_common.skc_net.net), sk->__sk_common.skc_num};
 }
 
 static __always_inline u32 hash_of(struct place place)
@@ -66,7 +70,7 @@ static __always_inline bool is_first_answer(u32 *seen, struct sk_buff *skb)
 	seen += tag >> 24;
 	/* If the device and the socket are in different network namespaces, the packet is being
 	 * forwarded. */
-	if (*seen == tag || !is_held(sk) || skb->dev->nd_net.net->ns.inum != place.net)
+	if (*seen == tag || !is_held(sk) || inode_of(skb->dev->nd_net.net) != place.net)
 		return 0;
 	*seen = tag;
 	return 1;

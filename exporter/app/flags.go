@@ -99,7 +99,7 @@ func newApp() (*kingpin.Application, *options) {
 	app.Flag("throttle.window", "Trailing window of the throttle ratio.").Default("60s").DurationVar(&o.window)
 
 	app.Flag("whatif.unlimited", "With --collector.whatif, also estimate a sufficient CPU limit for containers without a limit. The exporter's overhead for such a container is then the same as for a container with a limit, unless the container is idle.").BoolVar(&o.unlimited)
-	app.Flag("requests.max-connections", "Maximum number of open connections whose requests are measured. If the node has more open TCP connections, their segments are counted per packet, which costs more CPU time. Memory is allocated at startup: 0.2 KiB per connection.").Default(strconv.Itoa(bpf.DefaultMaxConnections)).IntVar(&o.maxConns)
+	app.Flag("requests.max-connections", "Maximum number of open connections whose requests are measured. The network probe tracks this many of the node's TCP connections, but at least 65,536 unless the value is below the default. It counts further connections per packet, which costs more CPU time. Memory is allocated at startup: 0.2 KiB per connection.").Default(strconv.Itoa(bpf.DefaultMaxConnections)).IntVar(&o.maxConns)
 	app.Flag("birth.count-always", "Keep the system call hooks attached at all times, so that every system call of a pod start is counted. By default, the first calls are missed, because the hooks are attached only when a pod's cgroup is created. Outside Kubernetes, they are attached when a container runtime starts.").BoolVar(&o.birthAlways)
 
 	app.Flag("kubernetes", "Get the names of containers from the API server: on, off, or auto (on in a cluster).").Default("auto").EnumVar(&o.kubernetes, "auto", "on", "off")

@@ -140,8 +140,8 @@ func fixture() *sampler.Snapshot {
 		At: at, Took: 2500 * time.Microsecond, FilesSpaced: time.Second, Window: time.Minute, Since: since,
 		Containers: []sampler.Container{bare, full(3), unlimited, unread}, SyscallNames: names, Births: births,
 		Probes: []bpf.Status{
-			{Probe: bpf.ProbeThrottle, Attached: true, Mode: "fentry"}, {Probe: bpf.ProbeSyscalls, Attached: true},
-			{Probe: bpf.ProbeRunqueue, Reason: "no", Lost: "waits"},
+			{Probe: bpf.ProbeThrottle, Attached: true, Mode: "fentry"}, {Probe: bpf.ProbeSyscalls, Attached: true, Overhead: "hooks every call"},
+			{Probe: bpf.ProbeRunqueue, Reason: "no", Lost: "waits", Unsupported: true},
 		},
 		Programs: []bpf.ProgramStats{{Probe: bpf.ProbeSyscalls, Program: "sys_enter", Runs: 1000, RunTime: time.Millisecond, Missed: 7}, {Probe: bpf.ProbeThrottle, Program: "unthrottle_enter"}},
 		Maps: []bpf.MapStats{

@@ -3,6 +3,10 @@ package collector
 func newExporter(m *families) update {
 	attached := m.perNode(gauge, "exporter_probe_attached",
 		"1 if the probe is attached, 0 if the kernel rejected it; the log and the doctor command show the reason.", "probe")
+	unsupported := m.perNode(gauge, "exporter_probe_unsupported",
+		"1 if the probe is not attached because the kernel lacks a feature that only this probe needs. Otherwise absent.", "probe")
+	costly := m.perNode(gauge, "exporter_probe_costly",
+		"1 while a probe falls back to a mode that slows down every packet or every system call; the doctor command shows the fix. Otherwise absent.", "probe")
 	paused := m.perNode(gauge, "exporter_probe_paused",
 		"1 while a probe is paused because one of its BPF programs took too long (--bpf.max-run-time). The probe's metrics are absent during the pause.", "probe")
 	runTime := m.perNode(counter, "exporter_bpf_run_seconds_total",
@@ -37,6 +41,12 @@ func newExporter(m *families) update {
 			out.node(attached, number(p.Attached || p.Paused), string(p.Probe))
 			if p.Attached || p.Paused {
 				out.node(paused, number(p.Paused), string(p.Probe))
+			}
+			if p.Unsupported {
+				out.node(unsupported, 1, string(p.Probe))
+			}
+			if p.Attached && p.Overhead != "" {
+				out.node(costly, 1, string(p.Probe))
 			}
 		}
 		missed := make(map[[2]string]uint64) // by probe and reason

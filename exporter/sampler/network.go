@@ -43,15 +43,31 @@ func (n Network) Since(earlier Network) (Network, bool) {
 	return n, same
 }
 
-// HarmlessDrops is the index of the last reason in bpf.DropReasons that does not count as packet
-// loss. A packet that was dropped without a reason has often been processed. A packet to a port
+// HarmlessDrops is the index of the last of the leading reasons in bpf.DropReasons, which do not count
+// as packet loss. A packet that was dropped without a reason has often been processed. A packet to a port
 // without a listener is the sender's mistake. A packet that the socket's own filter rejected is
 // unwanted.
 const HarmlessDrops = 2
 
+// LossesByReason returns the drops that count as packet loss, or nil if there are none. An unknown
+// reason does not count, because kernels keep adding reasons for harmless drops.
+func (n *Network) LossesByReason() map[string]uint64 {
+	var losses map[string]uint64
+	for i, reason := range bpf.DropReasons() {
+		if i <= HarmlessDrops || reason == bpf.DropOther || n.Drops[i] == 0 {
+			continue
+		}
+		if losses == nil {
+			losses = make(map[string]uint64)
+		}
+		losses[reason] = n.Drops[i]
+	}
+	return losses
+}
+
 // Losses returns the number of dropped and missed packets.
 func (n *Network) Losses() (sum uint64) {
-	for _, count := range n.Drops[HarmlessDrops+1:] {
+	for _, count := range n.LossesByReason() {
 		sum += count
 	}
 	return sum

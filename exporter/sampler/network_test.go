@@ -61,3 +61,14 @@ func TestHarmlessDrops(t *testing.T) {
 	reasons := bpf.DropReasons()
 	assert.Equal(t, []string{bpf.DropNotSpecified, bpf.DropNoSocket, bpf.DropSocketFilter}, reasons[:HarmlessDrops+1])
 }
+
+func TestUnknownDropReasonIsNoLoss(t *testing.T) {
+	drops := map[string]uint64{bpf.DropOther: 100, bpf.DropNotSpecified: 10, "qdisc_drop": 2, "xdp": 1}
+	var n Network
+	for i, reason := range bpf.DropReasons() {
+		n.Drops[i] = drops[reason]
+	}
+
+	assert.Equal(t, map[string]uint64{"qdisc_drop": 2, "xdp": 1}, n.LossesByReason())
+	assert.EqualValues(t, 3, n.Losses())
+}

@@ -3,7 +3,6 @@ package whisper
 import (
 	"time"
 
-	"github.com/kernel-gossip/kernel-gossip/bpf"
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
@@ -75,15 +74,6 @@ func (f *failing) event(head event.Head, _ *sampler.Container) event.Event {
 		out.AcceptQueueOverflows = &n.AcceptOverflows
 	}
 	out.PeriodSeconds = positive(took.Seconds())
-	reasons := bpf.DropReasons()
-	for i, count := range n.Drops {
-		if i <= sampler.HarmlessDrops || count == 0 {
-			continue
-		}
-		if out.DropReasons == nil {
-			out.DropReasons = map[string]uint64{}
-		}
-		out.DropReasons[reasons[i]] = count
-	}
+	out.DropReasons = n.LossesByReason()
 	return out
 }
