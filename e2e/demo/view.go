@@ -296,8 +296,8 @@ func printMissingProbes(ctx context.Context, bin string, out *screen) {
 	defer cancel()
 	b, err := exec.CommandContext(ctx, filepath.Join(bin, "kernel-gossip-exporter"), "--kubernetes=off", "doctor", "--json").Output()
 	var findings []struct {
-		What string
-		OK   bool
+		What     string
+		OK, Note bool
 	}
 	if err == nil {
 		err = json.Unmarshal(b, &findings)
@@ -308,7 +308,8 @@ func printMissingProbes(ctx context.Context, bin string, out *screen) {
 	}
 	var missing []string
 	for _, f := range findings {
-		if probe, ok := strings.CutPrefix(f.What, "probe "); ok && !f.OK {
+		attached := f.OK && !f.Note
+		if probe, ok := strings.CutPrefix(f.What, "probe "); ok && !attached {
 			missing = append(missing, probe)
 		}
 	}

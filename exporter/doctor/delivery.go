@@ -25,6 +25,8 @@ const (
 	// LastScrape is the name of the metric that holds the time of the last scrape.
 	LastScrape = "kernel_gossip_exporter_last_scrape_timestamp_seconds"
 
+	// patience is how long the exporter and the operator may take to respond.
+	patience = 20 * time.Second
 	// scrapeAge is the longest time without a scrape that still passes the check.
 	scrapeAge = 5 * time.Minute
 	// reportedAge is how long a new exporter may take to obtain the CPU usage that the kubelet
@@ -37,7 +39,7 @@ const (
 
 // examineDelivery checks whether the local exporter's data reaches Prometheus and the operator.
 func (c Config) examineDelivery(ctx context.Context) []finding {
-	ctx, cancel := context.WithTimeout(ctx, 20*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	var findings []finding
 	if metrics, err := c.fetchMetrics(ctx); err != nil {
@@ -129,7 +131,7 @@ func (c Config) fetchMetrics(ctx context.Context) (families, error) {
 		return nil, fmt.Errorf("creating the request to the exporter: %w", err)
 	}
 	req.Header.Set("User-Agent", UserAgent)
-	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true}} // a new Transport also ignores proxy settings
+	client := http.Client{Timeout: patience, Transport: &http.Transport{DisableKeepAlives: true}} // a new Transport also ignores proxy settings
 	resp, err := client.Do(req)
 	if err != nil {
 		return nil, fmt.Errorf("the exporter is unreachable: %w", err)
@@ -150,7 +152,13 @@ func (c Config) fetchMetrics(ctx context.Context) (families, error) {
 }
 
 // sum adds up the samples of a counter or gauge. An optional label name and value select the samples.
-func (f families) sum(name string, label ...string) (sum float64) {
+func (f families) sum(name string, label ...string) float64 {
+	sum, _ := f.find(name, label...)
+	return sum
+}
+
+// find is like sum, and also reports whether there is any such sample.
+func (f families) find(name string, label ...string) (sum float64, found bool) {
 	for _, m := range f[name].GetMetric() {
 		matches := len(label) == 0
 		for _, l := range m.GetLabel() {
@@ -158,9 +166,10 @@ func (f families) sum(name string, label ...string) (sum float64) {
 		}
 		if matches {
 			sum += m.GetCounter().GetValue() + m.GetGauge().GetValue() + m.GetUntyped().GetValue()
+			found = true
 		}
 	}
-	return sum
+	return sum, found
 }
 
 // since returns the age of a timestamp metric, or 0 if the metric is absent.

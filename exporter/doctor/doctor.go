@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"slices"
@@ -33,6 +32,8 @@ type finding struct {
 	Untried bool `json:"untried,omitempty"`
 	// Warning reports that the check passed, but that an optional feature is missing or has an avoidable cost.
 	Warning bool `json:"warning,omitempty"`
+	// Note reports that the machine lacks a feature, and that nothing is broken. The check counts as passed.
+	Note bool `json:"note,omitempty"`
 
 	How  string `json:"how"`            // the details, or the reason for the failure
 	Lost string `json:"lost,omitempty"` // what is missing because of the failure
@@ -106,14 +107,7 @@ func (c Config) examineCgroups() []finding {
 	}
 	defer tree.Close()
 	mounts, groups := tree.Mounts(), tree.Groups()
-	found := finding{What: "cgroups", OK: mounts.Partial == "",
-		How: fmt.Sprintf("%s at %s, %d containers and services", mounts.Layout(), mounts.CPU, len(groups))}
-	if mounts.Partial != "" {
-		found.How = mounts.Partial
-		found.Lost = "all containers outside the visible part of the cgroup tree"
-		found.Fix = "Mount the host's whole cgroup tree (hostPath /sys/fs/cgroup) and set --cgroup.root to its path."
-	}
-	findings := []finding{found}
+	findings := []finding{judgeVisibility(mounts, groups)}
 
 	count := func(has func(cgroup.Group) bool) (n int) {
 		for _, g := range groups {
@@ -129,24 +123,41 @@ func (c Config) examineCgroups() []finding {
 		what               string
 		has                func(cgroup.Group) bool
 		lost, fix          string
+		needsFeature       string // the optional kernel feature whose absence is only a note
 		needsCPUController bool
 	}{
-		{"CPU usage", func(g cgroup.Group) bool { s, err := tree.CPU(g); return err == nil && s.HasUsage },
-			"cpu_usage_seconds_total, cpu_gap_cores", "On cgroup v1, also create each cgroup in the cpuacct hierarchy, as container runtimes do.", false},
-		{"throttle counters", func(g cgroup.Group) bool { s, err := tree.CPU(g); return err == nil && s.HasBandwidth },
-			"cpu_periods_total, cpu_throttled_*", "Enable the cpu controller in cgroup.subtree_control. The kernel must be built with CONFIG_CFS_BANDWIDTH.", true},
-		{"throttling by an ancestor", func(g cgroup.Group) bool {
-			s, err := tree.CPU(g)
-			return err == nil && s.Hierarchical
+		{
+			what: "CPU usage",
+			has:  func(g cgroup.Group) bool { s, err := tree.CPU(g); return err == nil && s.HasUsage },
+			lost: "cpu_usage_seconds_total, cpu_gap_cores",
+			fix:  "On cgroup v1, also create each cgroup in the cpuacct hierarchy, as container runtimes do.",
 		},
-			"cpu_hierarchical_throttled_seconds_total; without the runqueue probe, cpu_effective_throttled_periods_total is only a lower bound",
-			"Use Linux 6.6 or later, which provides cpu.stat.local.", true},
-		{"memory", func(g cgroup.Group) bool { _, ok, err := tree.Memory(g); return err == nil && ok },
-			"memory_usage_bytes, memory_working_set_bytes, memory_events_total",
-			"Enable the memory controller in cgroup.subtree_control. If the kernel disables the controller, boot with cgroup_enable=memory.", false},
-		{"pressure", func(g cgroup.Group) bool { p, err := tree.Pressure(g); return err == nil && p.Memory.HasSome },
-			"pressure_seconds_total; memory stalls are detected only from reclaim time",
-			"Use cgroup v2 and a kernel built with CONFIG_PSI. If PSI is disabled by default, boot with psi=1.", false},
+		{
+			what:               "throttle counters",
+			has:                func(g cgroup.Group) bool { s, err := tree.CPU(g); return err == nil && s.HasBandwidth },
+			lost:               "cpu_periods_total, cpu_throttled_*",
+			fix:                "Enable the cpu controller in cgroup.subtree_control. The kernel must be built with CONFIG_CFS_BANDWIDTH.",
+			needsCPUController: true,
+		},
+		{
+			what:               "throttling by an ancestor",
+			has:                func(g cgroup.Group) bool { s, err := tree.CPU(g); return err == nil && s.Hierarchical },
+			lost:               "cpu_hierarchical_throttled_seconds_total; without the runqueue probe, cpu_effective_throttled_periods_total is only a lower bound",
+			needsFeature:       "cpu.stat.local, which exists since Linux 6.6",
+			needsCPUController: true,
+		},
+		{
+			what: "memory",
+			has:  func(g cgroup.Group) bool { _, ok, err := tree.Memory(g); return err == nil && ok },
+			lost: "memory_usage_bytes, memory_working_set_bytes, memory_events_total",
+			fix:  "Enable the memory controller in cgroup.subtree_control. If the kernel disables the controller, boot with cgroup_enable=memory.",
+		},
+		{
+			what:         "pressure",
+			has:          func(g cgroup.Group) bool { p, err := tree.Pressure(g); return err == nil && p.Memory.HasSome },
+			lost:         "pressure_seconds_total; memory stalls are detected only from reclaim time",
+			needsFeature: "cgroup v2 and CONFIG_PSI, and on some kernels the boot option psi=1",
+		},
 	} {
 		n := count(check.has)
 		f := finding{What: check.what, OK: n > 0, How: fmt.Sprintf("for %d of %d cgroups", n, len(groups))}
@@ -155,6 +166,8 @@ func (c Config) examineCgroups() []finding {
 			f.Untried, f.How = true, "no container or service is running"
 		case n == 0 && check.needsCPUController && unlimited:
 			f.Untried, f.How = true, "no cgroup has a CPU limit; systemd enables the cpu controller when the first limit is set"
+		case n == 0 && check.needsFeature != "":
+			f = finding{What: check.what, OK: true, Note: true, How: "needs " + check.needsFeature, Lost: check.lost}
 		case n == 0:
 			f.Lost, f.Fix = check.lost, check.fix
 		}
@@ -170,78 +183,22 @@ func (c Config) examineCgroups() []finding {
 	return append(findings, finding{What: "CPU limits", OK: true, How: fmt.Sprintf("%d of %d cgroups have their own CPU limit", limited, len(groups))})
 }
 
-func (c Config) examineProbes(ctx context.Context) []finding {
-	probes, err := c.Probes()
-	if err != nil {
-		return []finding{{What: "probes", How: err.Error(), Lost: "all metrics from probes", Fix: "Mount the host's /sys."}}
-	}
-	// Discard the log, because the results already contain the reason for each failure.
-	probes.Log = slog.New(slog.DiscardHandler)
-	tracer := bpf.Open(ctx, probes)
-	defer tracer.Close()
-	var findings []finding
-	for _, s := range tracer.Status() {
-		findings = append(findings, probeFinding(s))
-	}
-	return append(findings, examineRuns(ctx, tracer))
-}
+// judgeVisibility checks whether the exporter sees all containers. If the node is itself a container, as on
+// kind, the node's cgroup tree is a subtree of the machine's tree.
+func judgeVisibility(mounts cgroup.Mounts, groups []cgroup.Group) finding {
+	how := fmt.Sprintf("%s at %s, %d containers and services", mounts.Layout(), mounts.CPU, len(groups))
+	seesAllPods := slices.ContainsFunc(groups, func(g cgroup.Group) bool {
+		return strings.Contains(g.Path, "kubepods/") || strings.Contains(g.Path, "kubepods.slice/")
+	})
 
-func probeFinding(s bpf.Status) finding {
-	f := finding{What: "probe " + string(s.Probe), OK: s.Attached, How: s.Mode, Lost: s.Lost}
 	switch {
-	case !s.Attached:
-		f.How, f.Fix = s.Reason, fixFor(s)
-	case s.Overhead != "":
-		f.Warning, f.How = true, s.Mode+"; "+s.Overhead
-		f.Fix = "Use a kernel that allows fentry or kprobes, and list only system calls that the kernel has in --syscalls.names. " +
-			"The exporter's log shows why these hooks failed. Otherwise, avoid the cost with --no-collector.syscalls and --no-collector.security."
+	case mounts.Partial == "":
+		return finding{What: "cgroups", OK: true, How: how}
+	case seesAllPods:
+		return finding{What: "cgroups", OK: true, Note: true, How: how + "; this is a part of the machine's tree, and contains the node's pods"}
 	}
-	return f
-}
-
-// examineRuns returns how long the BPF programs take on average. Only one run in a thousand is
-// timed, so examineRuns waits for samples first.
-func examineRuns(ctx context.Context, tracer *bpf.Tracer) finding {
-	f := finding{What: "run time of the probes"}
-	if !slices.ContainsFunc(tracer.Status(), func(s bpf.Status) bool { return s.Attached }) {
-		f.Untried, f.How = true, "no probe is attached"
-		return f
-	}
-	select {
-	case <-ctx.Done():
-	case <-time.After(2 * time.Second):
-	}
-	var means []string
-	for _, p := range tracer.Programs() {
-		if p.Mean > 0 {
-			means = append(means, fmt.Sprintf("%s/%s %v", p.Probe, p.Program, p.Mean))
-		}
-	}
-	f.OK, f.How = true, "on average "+strings.Join(means, ", ")
-	if means == nil {
-		f.OK, f.Untried, f.How = false, true, "no program ran often enough to be measured"
-	}
-	return f
-}
-
-// fixFor returns the fix for a probe that is not attached.
-func fixFor(s bpf.Status) string {
-	reason := s.Reason
-	switch {
-	case strings.Contains(reason, "CAP_BPF"):
-		return "Run as root, or grant CAP_BPF and CAP_PERFMON (in Kubernetes, with securityContext.capabilities.add)."
-	case strings.Contains(reason, "BTF"):
-		return "Use a kernel built with CONFIG_DEBUG_INFO_BTF. Most distribution kernels since 5.10 have this option."
-	case strings.Contains(reason, "lockdown") || strings.Contains(reason, "locked down"):
-		return "Boot with lockdown=integrity or without lockdown."
-	case strings.Contains(reason, "fentry"):
-		return "This kernel does not allow fentry programs, so there is no fix. Throttling is still counted, but the durations of throttled intervals are missing."
-	case strings.Contains(reason, "seccomp"):
-		return "Allow the bpf system call in the seccomp profile and the LSM policy. On kernels before 5.11, also raise RLIMIT_MEMLOCK."
-	case strings.Contains(reason, "memory"):
-		return "Lower --bpf.max-cgroups."
-	}
-	return "Use a kernel that supports this probe. The other probes work without it."
+	return finding{What: "cgroups", How: mounts.Partial, Lost: "all containers outside the visible part of the cgroup tree",
+		Fix: "Mount the host's whole cgroup tree (hostPath /sys/fs/cgroup) and set --cgroup.root to its path."}
 }
 
 func (c Config) examineKubernetes(ctx context.Context) []finding {

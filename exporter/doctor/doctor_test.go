@@ -6,8 +6,11 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
+	"github.com/prometheus/common/expfmt"
+	"github.com/prometheus/common/model"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/tools/txtar"
@@ -76,13 +79,12 @@ func TestRunTimeIsUnknownWithoutProbes(t *testing.T) {
 	assert.Equal(t, finding{What: "run time of the probes", Untried: true, How: "no probe is attached"}, examineRuns(t.Context(), tracer))
 }
 
-// For every reason why a probe is not attached, fixFor returns a fix or states that there is none.
+// For every reason why a probe is not attached, fixFor returns a fix.
 func TestFixFor(t *testing.T) {
 	for reason, want := range map[string]string{
 		"needs CAP_BPF and CAP_PERFMON":  "Run as root",
 		"this kernel has no BTF":         "CONFIG_DEBUG_INFO_BTF",
 		"the kernel is locked down":      "lockdown",
-		"denies fentry programs (EPERM)": "there is no fix",
 		"bpf() is forbidden by seccomp":  "seccomp profile",
 		"not enough memory for the maps": "--bpf.max-cgroups",
 		"an unforeseen reason":           "other probes work",
@@ -135,10 +137,13 @@ func TestDoctorWithoutCPULimits(t *testing.T) {
 		}
 		assert.True(t, found["CPU usage"].OK, "%+v", found)
 		for _, what := range []string{"throttle counters", "throttling by an ancestor"} {
-			assert.False(t, found[what].OK)
 			assert.Equal(t, untried, found[what].Untried, "%+v", found[what])
-			assert.Equal(t, untried, found[what].Fix == "", "%+v", found[what])
 		}
+		assert.False(t, found["throttle counters"].OK)
+		assert.Equal(t, untried, found["throttle counters"].Fix == "")
+		assert.Equal(t, !untried, found["throttling by an ancestor"].Note, "the kernel has no cpu.stat.local")
+		assert.True(t, found["pressure"].Note, "the kernel has no PSI")
+		assert.NoError(t, outcome([]finding{found["throttling by an ancestor"], found["pressure"]}, true))
 	}
 }
 
@@ -151,4 +156,48 @@ func TestCostOfHookingEverySystemCallIsAWarning(t *testing.T) {
 	assert.Equal(t, "tp_btf; hooks every call", costly.How)
 	assert.Contains(t, costly.Fix, "--no-collector.security")
 	assert.NoError(t, outcome([]finding{costly}, true))
+}
+
+func TestJudgeProbe(t *testing.T) {
+	const metric = "kernel_gossip_exporter_probe_"
+	attached := bpf.Status{Probe: bpf.ProbeNetwork, Attached: true, Mode: "tp_btf"}
+	crowded := attached
+	crowded.Overhead = "counts per packet"
+
+	for name, c := range map[string]struct {
+		status        bpf.Status
+		metrics, want string
+	}{
+		"no exporter runs":            {attached, "", `ok +tp_btf\n\nAll 1`},
+		"another probe has a problem": {attached, metric + `attached{probe="oom"} 0`, `ok +tp_btf\n\nAll 1`},
+		"only the exporter failed":    {attached, metric + `attached{probe="network"} 0`, `FAILED .*exporter's log.*1 of 1`},
+		"too many connections":        {crowded, "", `warning .*per packet.*--requests.max-connections.*All 1`},
+		"only the exporter fell back": {attached, metric + `costly{probe="network"} 1`, `warning .*--requests.max-connections.*All 1`},
+		"a missing capability":        {bpf.Status{Reason: "needs CAP_BPF"}, "", `FAILED .*Run as root.*1 of 1`},
+		"the kernel lacks a feature": {
+			bpf.Status{Probe: bpf.ProbeThrottle, Unsupported: true, Reason: "no fentry", Lost: "durations"},
+			metric + `attached{probe="throttle"} 0`, `note +no fentry\n +missing: durations\n\nAll 1`,
+		},
+	} {
+		parser := expfmt.NewTextParser(model.UTF8Validation)
+		running, err := parser.TextToMetricFamilies(strings.NewReader(c.metrics + "\n"))
+		require.NoError(t, err, name)
+
+		var out strings.Builder
+		require.NoError(t, printFindings(&out, []finding{families(running).judgeProbe(c.status)}))
+		assert.Regexp(t, "(?s)"+c.want, out.String(), name)
+	}
+}
+
+func TestSubtreeFailsUnlessItHasAllPods(t *testing.T) {
+	for path, passes := range map[string]bool{
+		"/kubelet.slice/kubelet-kubepods.slice/kubelet-kubepods-pod1.slice": true, // kind
+		"/kubepods/burstable/pod1":       true, // k3d
+		"/kubepods-burstable-pod1.slice": false,
+		"/init.scope":                    false,
+	} {
+		f := judgeVisibility(cgroup.Mounts{Partial: "a subtree"}, []cgroup.Group{{Path: path}})
+		assert.Equal(t, passes, f.Note, path)
+		assert.Equal(t, !passes, f.failed(), path)
+	}
 }

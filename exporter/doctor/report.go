@@ -19,6 +19,8 @@ func printFindings(out io.Writer, findings []finding) error {
 		switch {
 		case f.Untried:
 			mark = "?"
+		case f.Note:
+			mark = "note"
 		case f.Warning:
 			mark = "warning"
 		case f.failed():

@@ -1,0 +1,130 @@
+package doctor
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kernel-gossip/kernel-gossip/bpf"
+)
+
+// doctor usually runs in the exporter's container and shares its memory limit. These limits keep
+// doctor's own BPF maps small, even on a node with hundreds of CPUs.
+const (
+	maxGroups      = 32
+	maxConnections = 1 << 17
+)
+
+func (c Config) examineProbes(ctx context.Context) []finding {
+	probes, err := c.Probes()
+	if err != nil {
+		return []finding{{What: "probes", How: err.Error(), Lost: "all metrics from probes", Fix: "Mount the host's /sys."}}
+	}
+	running, _ := c.fetchMetrics(ctx) // examineDelivery reports the error
+
+	small := probes
+	small.MaxGroups = min(probes.MaxGroups, maxGroups)
+	small.MaxConnections = min(probes.MaxConnections, maxConnections)
+	small.Log = slog.New(slog.DiscardHandler) // the results already contain the reason for each failure
+	tracer := bpf.Open(ctx, small)
+	defer tracer.Close()
+
+	var findings []finding
+	for _, s := range tracer.Status() {
+		if s.Probe == bpf.ProbeNetwork && small.MaxConnections < probes.MaxConnections {
+			s.Overhead = "" // the exporter's larger map may have room
+		}
+		findings = append(findings, running.judgeProbe(s))
+	}
+	return append(findings, examineRuns(ctx, tracer))
+}
+
+// judgeProbe returns the result for a probe that doctor has tried. It also reports the problems that only
+// the running exporter has, whose maps are larger and have been in use for longer.
+func (f families) judgeProbe(s bpf.Status) finding {
+	const prefix = "kernel_gossip_exporter_probe_"
+
+	if s.Overhead == "" && f.sum(prefix+"costly", "probe", string(s.Probe)) > 0 {
+		s.Overhead = "the running exporter has fallen back to a mode that costs more CPU time"
+	}
+	result := probeFinding(s)
+
+	attached, enabled := f.find(prefix+"attached", "probe", string(s.Probe))
+	if s.Attached && enabled && attached == 0 {
+		return finding{What: result.What, How: "works here, but the running exporter could not attach it", Lost: "the metrics of this probe",
+			Fix: "Look for the reason in the exporter's log. If the exporter lacked memory, raise its limit or lower --bpf.max-cgroups."}
+	}
+	return result
+}
+
+func probeFinding(s bpf.Status) finding {
+	f := finding{What: "probe " + string(s.Probe), OK: s.Attached || s.Unsupported, How: s.Mode, Lost: s.Lost}
+	switch {
+	case s.Unsupported:
+		f.Note = true
+		f.How = s.Reason
+	case !s.Attached:
+		f.How = s.Reason
+		f.Fix = fixFor(s)
+	case s.Overhead != "":
+		f.Warning = true
+		f.How = s.Mode + "; " + s.Overhead
+		f.Fix = fixForOverhead(s.Probe)
+	}
+	return f
+}
+
+func fixForOverhead(probe bpf.Probe) string {
+	if probe == bpf.ProbeNetwork {
+		return "If the node has too many open TCP connections, set --requests.max-connections to 1.5 times their number, " +
+			"and raise the memory limit by 20 MiB for every 100,000. Otherwise, avoid the cost with --no-collector.network."
+	}
+	return "Use a kernel that allows fentry or kprobes, and list only system calls that the kernel has in --syscalls.names. " +
+		"The exporter's log shows why these hooks failed. Otherwise, avoid the cost with --no-collector.syscalls and --no-collector.security."
+}
+
+// examineRuns returns how long the BPF programs take on average. Only one run in a thousand is
+// timed, so examineRuns waits for samples first.
+func examineRuns(ctx context.Context, tracer *bpf.Tracer) finding {
+	f := finding{What: "run time of the probes"}
+	if !slices.ContainsFunc(tracer.Status(), func(s bpf.Status) bool { return s.Attached }) {
+		f.Untried, f.How = true, "no probe is attached"
+		return f
+	}
+	select {
+	case <-ctx.Done():
+	case <-time.After(2 * time.Second):
+	}
+	var means []string
+	for _, p := range tracer.Programs() {
+		if p.Mean > 0 {
+			means = append(means, fmt.Sprintf("%s/%s %v", p.Probe, p.Program, p.Mean))
+		}
+	}
+	f.OK, f.How = true, "on average "+strings.Join(means, ", ")
+	if means == nil {
+		f.OK, f.Untried, f.How = false, true, "no program ran often enough to be measured"
+	}
+	return f
+}
+
+// fixFor returns the fix for a probe that is not attached.
+func fixFor(s bpf.Status) string {
+	reason := s.Reason
+	switch {
+	case strings.Contains(reason, "CAP_BPF"):
+		return "Run as root, or grant CAP_BPF and CAP_PERFMON (in Kubernetes, with securityContext.capabilities.add)."
+	case strings.Contains(reason, "BTF"):
+		return "Use a kernel built with CONFIG_DEBUG_INFO_BTF. Most distribution kernels since 5.10 have this option."
+	case strings.Contains(reason, "locked down"):
+		return "Boot with lockdown=integrity or without lockdown."
+	case strings.Contains(reason, "seccomp"):
+		return "Allow the bpf system call in the seccomp profile and the LSM policy. On kernels before 5.11, also raise RLIMIT_MEMLOCK."
+	case strings.Contains(reason, "memory"):
+		return "Lower --bpf.max-cgroups."
+	}
+	return "Use a kernel that supports this probe. The other probes work without it."
+}
