@@ -105,7 +105,7 @@ exporter:
   # {type: Localhost, localhostProfile: kernel-gossip-exporter.json}.
   seccompProfile: {type: RuntimeDefault}
   # Nodes that enforce SELinux (Fedora, RHEL, OpenShift) allow BPF only for a few types.
-  # On those nodes, set {type: spc_t}.
+  # On those nodes, set {type: spc_t}. On OpenShift, that is the default.
   seLinuxOptions: {}
   # docs/overhead.md lists the measured resource usage.
   # There is no CPU limit, because a throttled exporter would miss data.

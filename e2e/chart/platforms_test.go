@@ -7,8 +7,10 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"helm.sh/helm/v4/pkg/chart/v2/loader"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"sigs.k8s.io/yaml"
@@ -63,4 +65,43 @@ func TestTokenThatDoesNotExpire(t *testing.T) {
 
 	_, err = Render(t.Context(), dir, values{"token": values{"reporters": []any{values{"namespace": "pl", "secret": true}}}})
 	assert.ErrorContains(t, err, "/token/reporters/0")
+}
+
+func TestOpenShift(t *testing.T) {
+	const (
+		scc       = "kernel-gossip-exporter has system:openshift:scc:privileged in "
+		discovery = "prometheus-k8s has kernel-gossip-discovery in "
+	)
+	chart, err := loader.LoadDir(dir)
+	require.NoError(t, err)
+	on := values{"enabled": true}
+	assert.NotContains(t, render(t, values{"monitoring": on}), "openshift.yaml")
+
+	for name, c := range map[string]struct {
+		values values
+		want   []string
+	}{
+		"a mounted Secret": {values{"token": values{"secretName": "token"}}, []string{scc + "kernel-gossip-node"}},
+		"monitoring":       {values{"monitoring": on}, []string{scc + "kernel-gossip-node", discovery + "kernel-gossip-node", discovery + Namespace}},
+		"one namespace": {
+			values{"monitoring": on, "exporter": values{"namespace": values{"name": Namespace}}}, []string{scc + Namespace, discovery + Namespace},
+		},
+	} {
+		out, err := renderInto(t.Context(), chart, Namespace, c.values, "security.openshift.io/v1")
+		require.NoError(t, err, name)
+		assert.NotRegexp(t, "runAsUser|runAsGroup|fsGroup", out["operator.yaml"], name)
+		assert.Contains(t, out["exporter.yaml"], "seLinuxOptions: {type: spc_t}", name)
+
+		var granted []string
+		for doc := range strings.SplitSeq(out["openshift.yaml"], "\n---\n") {
+			if strings.Contains(doc, "\nkind: Role\n") {
+				require.NoError(t, yaml.UnmarshalStrict([]byte(doc), &rbacv1.Role{}), name)
+				continue
+			}
+			var binding rbacv1.RoleBinding
+			require.NoError(t, yaml.UnmarshalStrict([]byte(doc), &binding), name)
+			granted = append(granted, binding.Subjects[0].Name+" has "+binding.RoleRef.Name+" in "+binding.Namespace)
+		}
+		assert.Equal(t, c.want, granted, name)
+	}
 }

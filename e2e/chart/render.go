@@ -43,10 +43,13 @@ func RenderChart(ctx context.Context, c *chartv2.Chart, values map[string]any) (
 	return renderInto(ctx, c, Namespace, values)
 }
 
-func renderInto(ctx context.Context, c *chartv2.Chart, namespace string, values map[string]any) (map[string]string, error) {
+func renderInto(ctx context.Context, c *chartv2.Chart, namespace string, values map[string]any, extraAPIs ...string) (map[string]string, error) {
+	capabilities := common.DefaultCapabilities.Copy()
+	capabilities.APIVersions = slices.Concat(capabilities.APIVersions, extraAPIs)
+
 	merged, err := util.ToRenderValues(c, values, common.ReleaseOptions{
 		Name: Release, Namespace: namespace, Revision: 1, IsInstall: true,
-	}, common.DefaultCapabilities)
+	}, capabilities)
 	if err != nil {
 		return nil, fmt.Errorf("merging the values of the chart: %w", err)
 	}

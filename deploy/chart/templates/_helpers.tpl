@@ -42,3 +42,8 @@ the namespace is not the user's, because an upgrade deletes a namespace that is 
 {{- end }}
 {{- end }}
 {{- end }}
+
+{{- /* Returns "true" if the cluster is OpenShift. */ -}}
+{{- define "kernel-gossip.openshift" -}}
+{{- if .Capabilities.APIVersions.Has "security.openshift.io/v1" }}true{{ end }}
+{{- end }}

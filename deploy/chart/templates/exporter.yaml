@@ -154,6 +154,10 @@ spec:
             {{- with $e.seLinuxOptions }}
             seLinuxOptions:
               {{- toYaml . | nindent 14 }}
+            {{- else }}
+            {{- if include "kernel-gossip.openshift" . }}
+            seLinuxOptions: {type: spc_t}
+            {{- end }}
             {{- end }}
           volumeMounts:
             - name: cgroup

@@ -101,11 +101,12 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
           labelSelector: {matchLabels: {app.kubernetes.io/name: kernel-gossip-operator}}
       securityContext:
+        # The image sets the user, because OpenShift rejects a pod that chooses its own IDs.
         runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
+        {{- if not (include "kernel-gossip.openshift" .) }}
         {{- if or .Values.token.secretName $settings $tls $o.extraVolumes }}
         fsGroup: 65532
+        {{- end }}
         {{- end }}
         seccompProfile: {type: RuntimeDefault}
       containers:
