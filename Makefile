@@ -191,7 +191,7 @@ fuzz: ## run each fuzz target of both modules (FUZZTIME=60s, FUZZ=CPU selects by
 
 .PHONY: kernels
 kernels: ## run the BPF tests and stress tests in QEMU, on kernels from 5.10 to the newest (KERNELS="oldest 6.1-memory" and RUN=TestX select, UNLESS_CURRENT=newest adds boots unless they have passed with this eBPF code, SHORT=1 shortens the stress tests, BENCH=Probe counts the instructions of benchmarks instead, CPUS=16 uses 16 CPUs instead of 2, RESULTS=1 writes the tables)
-	$(call need,qemu-system-x86 $(if $(findstring arm64,$(or $(KERNELS),arm64) $(UNLESS_CURRENT)),qemu-system-arm) debian-archive-keyring xz-utils)
+	$(call need,qemu-system-x86 $(if $(findstring arm64,$(or $(KERNELS),arm64) $(UNLESS_CURRENT)),qemu-system-arm) debian-archive-keyring xz-utils zstd)
 	cd e2e && go run ./cmd/kernels $(if $(UNLESS_CURRENT),-unless-current '$(UNLESS_CURRENT)') $(if $(RUN),-run '$(RUN)') $(if $(BENCH),-bench '$(BENCH)') $(if $(CPUS),-cpus $(CPUS)) $(if $(SHORT),-short) $(if $(EXPORTER),-exporter '$(abspath $(EXPORTER))') $(if $(FAILED),-failed '$(FAILED)') $(if $(RESULTS),-markdown testbed/kernels/RESULTS.md)
 
 .PHONY: check-kernels

@@ -39,7 +39,7 @@ func HasKVM(arch Arch) bool {
 // accelerators returns the accelerator for each attempt at a boot. The first is the fastest, and the
 // others are the most reliable.
 func (r *Runner) accelerators(boot Boot) []Accelerator {
-	countsInstructions := r.Bench != "" || boot.Load.CPUs == 1
+	countsInstructions := r.Bench != "" || boot.Load.countsInstructions()
 
 	first := SingleThreaded
 	switch {

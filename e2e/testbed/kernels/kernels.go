@@ -13,6 +13,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/kernel-gossip/kernel-gossip/bpf"
 )
 
 // Newest selects the newest kernel that the Debian suites offer.
@@ -38,9 +40,11 @@ type Boot struct {
 	// selects PREEMPT_RT.
 	Kernel string
 	Arch   Arch
-	V1     bool // V1 puts the cpu, cpuacct and memory controllers on cgroup v1, and mounts cgroup v2 without controllers.
-	NoBTF  bool // NoBTF hides /sys/kernel/btf under an empty mount. The kernel itself still has its BTF.
-	Load   Load // If Load is the zero value, the tests of package bpf run.
+	V1     bool      // V1 puts the cpu, cpuacct and memory controllers on cgroup v1, and mounts cgroup v2 without controllers.
+	NoBTF  bool      // NoBTF hides /sys/kernel/btf under an empty mount. The kernel itself still has its BTF.
+	Tagged bool      // Tagged adds the type tags of a kernel that was built with Clang to the BTF.
+	Lacks  bpf.Probe // Lacks is a probe that this kernel does not support.
+	Load   Load      // If Load is the zero value, the tests of package bpf run.
 }
 
 // Matrix lists every boot. The oldest kernel comes first, and the stress tests come last.
@@ -49,7 +53,9 @@ var Matrix = append([]Boot{
 	{Name: "5.10-cgroup-v1", Kernel: "5.10", Arch: AMD64, V1: true},
 	{Name: "6.1", Kernel: "6.1", Arch: AMD64},
 	{Name: "6.1-no-btf", Kernel: "6.1", Arch: AMD64, NoBTF: true},
+	{Name: "6.1-arm64", Kernel: "6.1", Arch: ARM64, Lacks: bpf.ProbeThrottle},
 	{Name: "6.12", Kernel: "6.12", Arch: AMD64},
+	{Name: "6.12-clang-tags", Kernel: "6.12", Arch: AMD64, Tagged: true},
 	{Name: "6.12-arm64", Kernel: "6.12", Arch: ARM64},
 	{Name: "6.18", Kernel: "6.18", Arch: AMD64},
 	{Name: Newest, Kernel: Newest, Arch: AMD64},
@@ -64,7 +70,7 @@ func Select(list string) ([]Boot, error) {
 	if len(names) == 0 {
 		return Matrix, nil
 	}
-	plain := slices.DeleteFunc(slices.Clone(Matrix), func(b Boot) bool { return b.V1 || b.NoBTF || b.Load != Load{} || b.Arch != AMD64 })
+	plain := slices.DeleteFunc(slices.Clone(Matrix), func(b Boot) bool { return b.V1 || b.NoBTF || b.Tagged || b.Load != Load{} || b.Arch != AMD64 })
 	known := map[string]Boot{"oldest": plain[0], "middle": plain[len(plain)/2]}
 	for _, boot := range Matrix {
 		known[boot.Name] = boot

@@ -13,9 +13,15 @@ type Load struct {
 	// Fast advances the clock of a single-CPU guest by 1 ns per instruction instead of 8 ns. That
 	// speed is close to a real CPU's. Use Fast only if the CPU is mostly idle, because the run
 	// otherwise takes too long.
-	Fast    bool
+	Fast bool
+	// Idle is true if the CPUs sleep most of the time.
+	Idle    bool
 	Kernels string // the kernels of the matrix to run on, separated by spaces
 }
+
+// countsInstructions reports whether instructions drive the guest's clock. The CPUs then take turns, so a
+// busy CPU makes the others wait for a whole tick.
+func (l Load) countsInstructions() bool { return l.CPUs == 1 || l.Idle }
 
 // Loads lists all stress tests.
 var Loads = []Load{
@@ -26,6 +32,9 @@ var Loads = []Load{
 	{Name: "crowd", Run: "TestCrowd", CPUs: 1, MemoryMiB: 1024, Kernels: "5.10 newest"},
 	{Name: "groups", Run: "TestManyCgroups", CPUs: 1, Fast: true, MemoryMiB: 1536, Kernels: "6.1 newest"},
 	{Name: "quota", Run: "TestPodQuota", CPUs: 1, MemoryMiB: 512, Kernels: "5.10 6.1 newest"},
+	{Name: "healthy", Run: "TestHealthy|TestDoctor", CPUs: 1, MemoryMiB: 1024, Kernels: "5.10 6.1"},
+	// Since Linux 6.12, sleeping threads can migrate. Linux 5.10 does not boot on two CPUs that take turns.
+	{Name: "healthy-2cpus", Run: "TestHealthy|TestDoctor", CPUs: 2, Idle: true, MemoryMiB: 1024, Kernels: "6.12 6.18 newest"},
 }
 
 // loadBoots returns the boots of all loads.

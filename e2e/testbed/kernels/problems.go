@@ -46,7 +46,7 @@ func problems(r Result, all bool) []string {
 		switch {
 		case !reported:
 			lacking[silent] = append(lacking[silent], string(probe))
-		case !attached && !r.Boot.NoBTF:
+		case !attached && !r.Boot.NoBTF && probe != r.Boot.Lacks:
 			lacking[missing] = append(lacking[missing], string(probe))
 		case attached && !compared:
 			lacking[unmeasured] = append(lacking[unmeasured], string(probe))

@@ -56,6 +56,10 @@ func TestProblems(t *testing.T) {
 		"a probe is absent": {attempt: Attempt{Console: with(func(c *Console) { c.Probes = c.Probes[1:] })}, want: []string{"the tests said nothing of throttle"}},
 		"not attached":      {attempt: Attempt{Console: with(func(c *Console) { c.Probes = everything(false) })}, want: []string{"not attached: " + names(bpf.AllProbes())}},
 		"not compared":      {attempt: Attempt{Console: with(func(c *Console) { c.Probes = everything(true); c.Probes[0].Agreement = "" })}, want: []string{"attached, but compared with nothing: throttle"}},
+		"the kernel lacks only one probe": {
+			boot: Boot{Lacks: bpf.ProbeThrottle}, attempt: Attempt{Console: with(func(c *Console) { c.Probes = everything(false) })},
+			want: []string{"not attached: " + names(bpf.AllProbes()[1:])},
+		},
 		"not attached without BTF, as expected": {
 			boot: Boot{NoBTF: true}, attempt: Attempt{Console: with(func(c *Console) { c.Probes = everything(false) })},
 		},

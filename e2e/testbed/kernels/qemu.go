@@ -70,6 +70,14 @@ func (r *Runner) Do(ctx context.Context, boot Boot) (Result, error) {
 	if err != nil {
 		return Result{}, fmt.Errorf("fetching kernel %s: %w", boot.Kernel, err)
 	}
+	if boot.Tagged {
+		tagged := filepath.Join(r.Logs, fmt.Sprintf("vmlinux.%d.%s", os.Getpid(), boot.Name))
+		defer os.Remove(tagged)
+		if err := writeTaggedKernel(ctx, image, tagged); err != nil {
+			return Result{}, fmt.Errorf("adding Clang's tags to %s: %w", image, err)
+		}
+		image = tagged
+	}
 	content := r.Initramfs
 	if boot.Load != (Load{}) {
 		content = r.Loads
@@ -127,10 +135,9 @@ func (r *Runner) attempt(ctx context.Context, boot Boot, image, initramfs string
 	var line string
 	if load := boot.Load; load != (Load{}) {
 		run, cpus, memory = cmp.Or(r.Run, load.Run), load.CPUs, load.MemoryMiB
-		if cpus == 1 {
+		if load.countsInstructions() {
 			// Drive the guest's clock by counting instructions, at 8 ns each, so that load on the
-			// host causes no stalls in the guest. The guest must then have a single CPU. With
-			// several CPUs, one CPU would wait a whole tick for another.
+			// host causes no stalls in the guest.
 			devices = []string{"-icount", "shift=3,sleep=off"}
 			if load.Fast {
 				devices[1] = "shift=0,sleep=off"

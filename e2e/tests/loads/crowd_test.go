@@ -19,7 +19,7 @@ import (
 // TestCrowd runs far more busy containers than the machine has CPUs, so the exporter gets hardly
 // any CPU time. The containers must still lose little time to the exporter and its BPF programs.
 func TestCrowd(t *testing.T) {
-	e := start(t).ready(t).serve(t)
+	e := start(t, everySyscall).ready(t).serve(t)
 	write(t, "/proc/sys/kernel/bpf_stats_enabled", "1")
 	for _, size := range []int{60, 300} {
 		c := newCrowd(t, fmt.Sprint("crowd", size), size, 2000)

@@ -18,6 +18,10 @@ import (
 const (
 	groups   = "/sys/fs/cgroup"
 	patience = 2 * time.Minute // An emulated CPU takes seconds for work that a real CPU does in 50 ms.
+
+	operatorAddress = "127.0.0.1:8080"
+	// everySyscall selects the hooks of the full profile, which run for every system call.
+	everySyscall = "--collector.syscalls"
 )
 
 // exporter is the exporter's process, with the cgroup limits, capabilities and flags that the chart
@@ -26,6 +30,14 @@ type exporter struct {
 	cmd   *exec.Cmd
 	group string
 	ended chan error
+}
+
+// exporterCommand returns a command that runs the exporter with the recommended profile.
+func exporterCommand(args ...string) *exec.Cmd {
+	cmd := exec.Command("/proc/self/exe", "/exporter", "--profile=production", "--cgroup.root="+groups)
+	cmd.Args = append(cmd.Args, args...)
+	cmd.Env = append(os.Environ(), role+"=exporter", "GOMEMLIMIT=160MiB")
+	return cmd
 }
 
 // start starts the exporter without waiting for it. If the runner asks for a run without the
@@ -39,12 +51,9 @@ func start(t *testing.T, flags ...string) *exporter {
 	e := &exporter{group: newGroup(t, "exporter"), ended: make(chan error, 1)}
 	write(t, e.group+"/memory.max", fmt.Sprint(384<<20))
 	write(t, e.group+"/cpu.weight", "2") // the weight for a request of 50m
-	e.cmd = exec.Command("/proc/self/exe", "/exporter", "--kubernetes=off", "--cgroup.root="+groups,
-		// No operator listens at this address. The flag only enables the same probes as the chart
-		// does.
-		"--whisper.url=http://127.0.0.1:8080")
-	e.cmd.Args = append(e.cmd.Args, flags...)
-	e.cmd.Env = append(os.Environ(), role+"=exporter", "GOMEMLIMIT=160MiB")
+	e.cmd = exporterCommand(flags...)
+	// Even if no operator listens, this flag enables the same probes as the chart does.
+	e.cmd.Args = append(e.cmd.Args, "--whisper.url=http://"+operatorAddress)
 	e.cmd.Stdout, e.cmd.Stderr = os.Stdout, os.Stderr
 	e.cmd.SysProcAttr = into(t, e.group)
 	require.NoError(t, e.cmd.Start())

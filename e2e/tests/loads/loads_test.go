@@ -1,7 +1,7 @@
 // Package loads tests that the exporter does no harm. Each test is a load under which a BPF program
-// could hang a CPU, a node or its containers. `make kernels` runs the tests in virtual machines
-// whose kernels panic at the first warning, stall or hung task. On any other machine, the tests are
-// skipped.
+// could hang a CPU, a node or its containers, or under which a kernel could cause false findings.
+// `make kernels` runs the tests in virtual machines whose kernels panic at the first warning, stall or
+// hung task. On any other machine, the tests are skipped.
 package loads
 
 import (
@@ -34,6 +34,12 @@ func TestMain(m *testing.M) {
 		os.Exit(1)
 	case "bursts":
 		fmt.Println(bursts(os.Args[1:]))
+	case "pool":
+		runPool(os.Args[1])
+	case "hog":
+		hogCPU()
+	case "keepalives":
+		keepConnectionsAlive()
 	case "":
 		if bootSetting("load") == "" {
 			fmt.Println("skipped: these loads are for the guests of make kernels")

@@ -32,13 +32,21 @@ func TestMapsFitIntoTheLimit(t *testing.T) {
 	assert.Empty(t, regexp.MustCompile(`probe_attached\{.*\} 0`).FindAllString(metrics, -1))
 	assert.Less(t, e.peak(t), 300<<20, "the exporter also needs memory for the containers")
 	report("with --bpf.max-cgroups=8192, the exporter uses %d MiB of its 384 MiB", e.peak(t)>>20)
+
+	doctor := exporterCommand("doctor", "--bpf.max-cgroups=8192")
+	doctor.SysProcAttr = into(t, e.group)
+	out, err := doctor.CombinedOutput()
+	require.NoError(t, err, "%s", out)
+	assert.NotRegexp(t, `probe \w+ +FAILED`, string(out))
+	assert.Zero(t, field(t, e.group+"/memory.events", "max"), "doctor fits into the exporter's container")
+	report("with doctor, the container uses %d MiB", e.peak(t)>>20)
 }
 
 // TestFullMaps fills all BPF maps, as a crowded node would, and compares the programs' run times
 // before and after. To find a free slot in a full map, a program might walk over all possible CPUs
 // or wait for a shared lock. That is dangerous while the run queue is locked.
 func TestFullMaps(t *testing.T) {
-	e := start(t).ready(t).serve(t)
+	e := start(t, everySyscall).ready(t).serve(t)
 	if e == nil {
 		t.Skip("there are no maps")
 	}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -62,12 +61,7 @@ func TestPodQuota(t *testing.T) {
 		require.NoError(t, err)
 		pauses, err := strconv.ParseFloat(strings.TrimSpace(paused.String()), 64)
 		require.NoError(t, err)
-		metrics, err := get("http://127.0.0.1:9955/metrics")
-		require.NoError(t, err)
-		found := regexp.MustCompile(`cpu_effective_throttled_periods_total\{container="/` + containers[0] + `".*\} (\S+)`).FindStringSubmatch(metrics)
-		require.NotNil(t, found, c.name)
-		counted, err := strconv.ParseFloat(found[1], 64)
-		require.NoError(t, err)
+		counted := readMetric(t, "cpu_effective_throttled_periods_total", containers[0])
 		percent := func(periods float64) float64 { return min(100, 100*periods/float64(stat.Periods)) }
 		report("with %s, the thread paused in %.0f%% of periods, the exporter counted %.0f%% and nr_throttled %.0f%%",
 			c.name, percent(pauses), percent(counted), percent(float64(stat.Throttled)))

@@ -33,7 +33,11 @@ func TestRestarts(t *testing.T) {
 	var toStart, longest time.Duration
 	for round := range rounds {
 		began := time.Now()
-		e := start(t)
+		var flags []string
+		if round%3 == 2 { // Three is odd, so these hooks get both complete and interrupted startups.
+			flags = append(flags, everySyscall)
+		}
+		e := start(t, flags...)
 		if round%2 == 0 {
 			e.ready(t)
 			toStart = time.Since(began)
