@@ -39,9 +39,8 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
           labelSelector: {matchLabels: {app.kubernetes.io/name: kernel-gossip-operator}}
       securityContext:
+        # The image sets the user, because OpenShift rejects a pod that chooses its own IDs.
         runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: operator
