@@ -61,16 +61,21 @@ func napAndMigrate() time.Duration {
 		check(unix.SchedSetaffinity(thread, &set))
 	}
 
-	var sleeper, awake atomic.Int64
+	var started, sleeper, awake atomic.Int64
 	began := time.Now()
 	inThreads(6, func() {
 		pin(0, 0)
-		for end := threadTime() + 15*time.Millisecond; threadTime() < end; {
+		work := time.Duration(started.Add(1)) * 5 * time.Millisecond
+		for end := threadTime() + work; threadTime() < end; {
 			if thread := sleeper.Swap(0); thread != 0 {
 				pin(int(thread), 1)
 			}
 		}
 
+		// Only a thread that has exceeded its share stays on the run queue. Unlike threadTime, this clock does
+		// not make the kernel end the time slice.
+		for last := time.Now(); time.Since(last) < 2*time.Millisecond; {
+		}
 		sleeper.Store(int64(unix.Gettid()))
 		left := unix.NsecToTimespec(int64(nap))
 		for unix.Nanosleep(&left, &left) != nil { // a signal has interrupted the sleep
