@@ -37,6 +37,10 @@ bench-busy: ## benchmark the throughput that saturated Redis, nginx and PostgreS
 	cd e2e && go build -o ../bin/ ./cmd/busy
 	$(SUDO) env PATH="$$PATH:/usr/sbin" bin/busy $(if $(RUN),-run '$(RUN)') $(if $(LENGTH),-length $(LENGTH)) -- $(VARIANTS)
 
+.PHONY: bench-churn
+bench-churn: ## benchmark the operator with 1,000 Deployments, after three hours and after a week of 2,000 Jobs an hour; takes 17 minutes (OPERATOR=path measures another version)
+	cd e2e && go test ./bench/churn -bench . -benchtime 1x -timeout 0 $(if $(OPERATOR),-operator '$(abspath $(OPERATOR))')
+
 .PHONY: soak
 soak: ## check that the exporter's memory stays flat while 10 cgroups per second are created and removed, as root (LENGTH=60m)
 	cd e2e && $(AS_ROOT) go test ./bench/soak -count=1 -v -timeout 0 -length $(or $(LENGTH),60m)

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
@@ -96,5 +97,32 @@ func TestOneAnswerEverywhere(t *testing.T) {
 				assert.Equal(t, "kind: Deployment # "+name+"\n", patch)
 			}
 		}
+	})
+}
+
+func TestShowMeasuresAChangeThatTheOperatorHasNotMeasured(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newBareCluster(t)
+		c.installed = true
+		require.NoError(t, c.Create(t.Context(), endedFinding("db", v1alpha1.WorkloadChange{FromCores: 0.1, LimitCores: 1.1})))
+
+		assert.Contains(t, c.output(t, "show deploy/db"), "Container app is throttled in 25% of CPU periods, limit 600m")
+	})
+}
+
+func TestShowMentionsFindingsOfOtherTypes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newBareCluster(t)
+		c.installed = true
+		for _, name := range []string{"calm", "db"} {
+			w := podFinding("network_issue", name)
+			w.Labels = map[string]string{owner.IndexLabel: w.Ref().IndexValue()}
+			require.NoError(t, c.Create(t.Context(), w))
+		}
+
+		out := c.output(t, "show deploy/calm")
+		assert.Regexp(t, "Also +The diagnosis. See finding calm-kw.", out)
+		assert.NotContains(t, out, "db-kw")
+		assert.NotContains(t, out, "has no finding")
 	})
 }

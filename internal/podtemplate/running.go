@@ -9,7 +9,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -26,13 +25,17 @@ type Running struct {
 	LimitCores []float64
 }
 
-func runningOf(pods []corev1.Pod, container string) Running {
-	running := Running{Known: true}
+// runningOf describes a result of podsOf. An incomplete list can't show that no pod runs.
+func runningOf(kind string, pods []corev1.Pod, complete bool, container string) (running Running) {
 	for i := range pods {
-		if IsRunning(&pods[i]) {
-			running.LimitCores = append(running.LimitCores, CPULimitOf(&pods[i], container))
+		p := &pods[i]
+		isStranger := kind == "CronJob" && metav1.GetControllerOfNoCopy(p) == nil // A CronJob adopts no pods.
+		if IsRunning(p) && !isStranger {
+			running.LimitCores = append(running.LimitCores, CPULimitOf(p, container))
 		}
 	}
+	running.Known = complete || len(running.LimitCores) > 0
+
 	return running
 }
 
@@ -67,17 +70,6 @@ func appliedResources(p *corev1.Pod, container string) *corev1.ResourceRequireme
 		}
 	}
 	return nil
-}
-
-// readRunning describes the pods of a workload. The argument pods is the result of podsOf for the
-// selector, which may be incomplete.
-func (r *Reader) readRunning(ctx context.Context, id change.Workload, container string, selector labels.Selector, pods []corev1.Pod) Running {
-	running := runningOf(pods, container)
-	mayBeIncomplete := selector.Empty() || id.Ref().IsBatch() || len(pods) == maxPods
-	if len(running.LimitCores) == 0 && mayBeIncomplete {
-		running, _ = r.findRunning(ctx, id, container)
-	}
-	return running
 }
 
 // runningPod is what is cached about each pod of a namespace.

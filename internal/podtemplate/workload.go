@@ -134,12 +134,9 @@ func (r *Reader) Read(ctx context.Context, id change.Workload, container string,
 		w.Running, _ = r.findRunning(ctx, id, container)
 		return w, nil
 	}
-	selector := selectorOf(u, template)
-	pods, podsErr := r.podsOf(ctx, id, selector)
-	if podsErr == nil {
-		w.Running = r.readRunning(ctx, id, container, selector, pods)
-	}
 
+	pods, complete, podsErr := r.podsOf(ctx, id, selectorOf(u, template))
+	w.Running = runningOf(id.Kind, pods, complete, container)
 	w.Limited = summarizePod(&corev1.Pod{Spec: template.Spec}).limited()
 	if len(pods) > 0 { // A pod also has the limits that are set on admission.
 		w.Limited = summarizePod(&pods[0]).limited()
@@ -239,11 +236,11 @@ func selectorOf(u *unstructured.Unstructured, template corev1.PodTemplateSpec) l
 // many pods are examined.
 const maxPods = 500
 
-// podsOf returns the pods of a workload, the newest first.
-func (r *Reader) podsOf(ctx context.Context, id change.Workload, selector labels.Selector) ([]corev1.Pod, error) {
+// podsOf returns the pods of a workload, the newest first, and whether the list is complete.
+func (r *Reader) podsOf(ctx context.Context, id change.Workload, selector labels.Selector) (_ []corev1.Pod, complete bool, _ error) {
 	var list corev1.PodList
 	if err := r.client.List(ctx, &list, client.InNamespace(id.Namespace), client.MatchingLabelsSelector{Selector: selector}, client.Limit(maxPods)); err != nil {
-		return nil, r.failed(ctx, "pods", id.Namespace, err)
+		return nil, false, r.failed(ctx, "pods", id.Namespace, err)
 	}
 	pods := slices.DeleteFunc(list.Items, func(p corev1.Pod) bool {
 		if metav1.GetControllerOfNoCopy(&p) == nil {
@@ -255,7 +252,7 @@ func (r *Reader) podsOf(ctx context.Context, id change.Workload, selector labels
 		return of != owner.Workload{Name: id.Name, Kind: id.Kind} && (selector.Empty() || of.Kind != "ReplicaSet" && id.Kind != "ReplicaSet")
 	})
 	slices.SortStableFunc(pods, func(a, b corev1.Pod) int { return b.CreationTimestamp.Compare(a.CreationTimestamp.Time) })
-	return pods, nil
+	return pods, list.Continue == "", nil
 }
 
 // addAdmitted finds the additions that admission controllers made to a pod, such as injected

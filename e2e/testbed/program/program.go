@@ -85,3 +85,6 @@ func (p *Program) End(signal os.Signal) error {
 
 // Stop terminates the program if it is running, and waits until it has exited.
 func (p *Program) Stop() { _ = p.End(syscall.SIGTERM) }
+
+// PID returns the ID of the process that was last started.
+func (p *Program) PID() int { return p.cmd.Process.Pid }

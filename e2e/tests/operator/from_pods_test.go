@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -16,6 +17,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/controller"
 	"github.com/kernel-gossip/kernel-gossip/operator/store"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
@@ -70,13 +72,70 @@ func (b *bed) removePod(t *testing.T, p *corev1.Pod) {
 	require.NoError(t, b.api.DeleteAllOf(t.Context(), &v1alpha1.KernelWhisper{}, client.InNamespace(p.Namespace)))
 }
 
+func (b *bed) misplaceBudgets(t *testing.T, ns string) {
+	t.Helper()
+	b.namespace(t, ns)
+	off := map[string]string{controller.BudgetAnnotation: "off"}
+	for name, annotate := range map[string]func(*appsv1.Deployment){
+		"right": func(d *appsv1.Deployment) { d.Annotations = off },
+		"unrelated": func(d *appsv1.Deployment) {
+			d.Annotations = map[string]string{"finance/budget": "1", "kernel-gossip.dev/resize": "true"}
+		},
+		"label":    func(d *appsv1.Deployment) { d.Labels = off },
+		"template": func(d *appsv1.Deployment) { d.Spec.Template.Annotations = off },
+		"typo": func(d *appsv1.Deployment) {
+			d.Annotations = map[string]string{"kernel-gossip.dev/throtle-budget": "off"}
+		},
+	} {
+		d := deploymentIn(ns)
+		d.Name = name
+		d.Spec.Template.Spec.Containers = []corev1.Container{{Name: "app", Image: "app"}}
+		annotate(d)
+		require.NoError(t, b.api.Create(t.Context(), d))
+	}
+}
+
 const webApp = "deployment.web.app"
 
 func TestWorkloadsWithoutPrometheus(t *testing.T) {
 	t.Parallel()
 	b := setUp(t)
 	b.manifests(t)
+	b.misplaceBudgets(t, "budgets") // The operator lists the annotations when it starts.
 	o := b.startAsShipped(t).as(b.exporterToken(t))
+
+	t.Run("a budget in the wrong place gets a warning", func(t *testing.T) {
+		pod := b.pod(t, "budgets", "bare", func(p *corev1.Pod) { p.Annotations = map[string]string{controller.BudgetAnnotation: "off"} })
+		e := throttledPod("budgets", pod.Name, "app", string(pod.UID))
+		e.WorkloadKind = "Pod"
+		e.WorkloadName = pod.Name
+		o.send(t, e)
+
+		require.EventuallyWithT(t, func(c *assert.CollectT) {
+			var events corev1.EventList
+			require.NoError(c, b.api.List(t.Context(), &events, client.InNamespace("budgets"), client.MatchingFields{"reason": "InvalidAnnotation"}))
+			warned := map[string]bool{}
+			for _, e := range events.Items {
+				warned[e.InvolvedObject.Name] = true
+			}
+			assert.Equal(c, map[string]bool{"bare": true, "label": true, "template": true, "typo": true}, warned)
+		}, soon, 100*time.Millisecond)
+	})
+
+	t.Run("the advice for the template outlasts a resize", func(t *testing.T) {
+		if !b.atLeast(t, 33) {
+			t.Skip("pods can't be resized")
+		}
+		pod := b.web(t, "resized", "10m", "60m", nil)
+		o.send(t, killedByProbe(pod, 1, 1.1))
+		b.awaitWorkload(t, "resized", webApp, recommends("1100m"))
+
+		b.kubectl(t, "-n", "resized", "patch", "pod", pod.Name, "--subresource=resize", "-p", `{"spec":{"containers":[{"name":"app","resources":{"limits":{"cpu":"1100m"}}}]}}`)
+		require.NoError(t, b.api.DeleteAllOf(t.Context(), &v1alpha1.KernelWhisper{}, client.InNamespace("resized")))
+		w := b.awaitWorkload(t, "resized", webApp, func(w *v1alpha1.WorkloadWhisper) bool { return w.Status.Reason() == v1alpha1.ReasonResizedInPlace })
+		assert.Equal(t, v1alpha1.Columns{Limit: "60m", SetTo: "1100m"}, w.Status.Columns)
+		assert.Contains(t, w.Status.Patch, "cpu: 1100m")
+	})
 
 	t.Run("a crash loop keeps its limit until the command ends it", func(t *testing.T) {
 		pod := b.web(t, "loop", "10m", "60m", nil)

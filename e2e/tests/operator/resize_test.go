@@ -215,8 +215,8 @@ func TestResize(t *testing.T) {
 
 	t.Run("an unverified report neither applies a verified workload recommendation nor rolls a step back", func(t *testing.T) {
 		ns := b.namespace(t, "triggered")
-		o.tooLow(t, ns, "CloneSet", "0.75")
 		p := replica(t, ns, "web-0")
+		o.tooLow(t, ns, "CloneSet", "0.75")
 		o.as("").send(t, predicted(p))
 		b.reasonIs(t, p, "UnverifiedReporter")
 		assert.Equal(t, "200m", b.limit(t, p))
