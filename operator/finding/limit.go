@@ -42,7 +42,7 @@ func ContainerIn(whisper any) Container {
 
 // ShareLimit makes a replica's finding recommend the same CPU limit as the other replicas, and
 // reports whether the status changed. The evidence keeps the limit that was computed for the pod
-// alone.
+// alone. The workload's finding reads only that evidence, so a shared limit never flows back.
 //
 // The limit comes from the workload's finding. Until that finding recommends more than the pod's
 // current limit, ShareLimit uses the highest recommendation of any replica with the same current

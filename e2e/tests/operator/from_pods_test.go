@@ -17,7 +17,6 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
-	"github.com/kernel-gossip/kernel-gossip/operator/controller"
 	"github.com/kernel-gossip/kernel-gossip/operator/store"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
@@ -75,7 +74,7 @@ func (b *bed) removePod(t *testing.T, p *corev1.Pod) {
 func (b *bed) misplaceBudgets(t *testing.T, ns string) {
 	t.Helper()
 	b.namespace(t, ns)
-	off := map[string]string{controller.BudgetAnnotation: "off"}
+	off := map[string]string{"kernel-gossip.dev/throttle-budget": "off"}
 	for name, annotate := range map[string]func(*appsv1.Deployment){
 		"right": func(d *appsv1.Deployment) { d.Annotations = off },
 		"unrelated": func(d *appsv1.Deployment) {
@@ -105,7 +104,7 @@ func TestWorkloadsWithoutPrometheus(t *testing.T) {
 	o := b.startAsShipped(t).as(b.exporterToken(t))
 
 	t.Run("a budget in the wrong place gets a warning", func(t *testing.T) {
-		pod := b.pod(t, "budgets", "bare", func(p *corev1.Pod) { p.Annotations = map[string]string{controller.BudgetAnnotation: "off"} })
+		pod := b.pod(t, "budgets", "bare", func(p *corev1.Pod) { p.Annotations = map[string]string{"kernel-gossip.dev/throttle-budget": "off"} })
 		e := throttledPod("budgets", pod.Name, "app", string(pod.UID))
 		e.WorkloadKind = "Pod"
 		e.WorkloadName = pod.Name

@@ -16,13 +16,14 @@ import (
 // findingSelectors returns selectors for the findings that may concern the target. A pod, a ReplicaSet
 // or a Job can belong to a workload with any name, so all findings may concern such a target.
 func (t Target) findingSelectors() []labels.Selector {
-	kind, _ := BuiltinKind(t.Kind)
+	kind, builtin := BuiltinKind(t.Kind)
 	own := owner.NewRef("", kind.Kind, t.Name)
 	flaggersCopy := owner.NewRef("", kind.Kind, t.Name+"-primary")
 
 	unlabeled, unlabeledErr := labels.NewRequirement(owner.IndexLabel, selection.DoesNotExist, nil)
 	labeled, labeledErr := labels.NewRequirement(owner.IndexLabel, selection.In, []string{own.IndexValue(), flaggersCopy.IndexValue()})
-	if !own.IsRecurring() || unlabeledErr != nil || labeledErr != nil {
+	mayHaveOwner := builtin && !own.IsRecurring()
+	if mayHaveOwner || unlabeledErr != nil || labeledErr != nil {
 		return []labels.Selector{labels.Everything()}
 	}
 
