@@ -27,9 +27,7 @@ const (
 // counter counts each restart once, under the cause that its finding shows.
 type counter struct {
 	restarts *prometheus.CounterVec
-	// latest has one series per namespace, so that an alert about the namespace can show an example
-	// pod.
-	latest *prometheus.GaugeVec
+	latest   *latestRestarts
 
 	mu         sync.Mutex
 	namespaces map[string]bool
@@ -49,15 +47,12 @@ type loop struct {
 	counted [8]evidence.Number
 }
 
-func newCounter(registry prometheus.Registerer) *counter {
+func newCounter(registry prometheus.Registerer, now func() time.Time) *counter {
 	c := &counter{namespaces: map[string]bool{}, loops: cache.NewLRUExpireCache(maxLoops), restarts: prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "kernel_gossip_operator_container_restarts_total",
 		Help: "Restarts of containers, by the container's namespace and the cause: " + strings.Join(advice.RestartCauses(), ", ") + ".",
 	}, []string{"namespace", "cause"})}
-	c.latest = prometheus.NewGaugeVec(prometheus.GaugeOpts{
-		Name: "kernel_gossip_operator_last_cpu_limit_restart_timestamp_seconds",
-		Help: "Time of each namespace's latest restart with the cause cpu_limit. The labels identify the container.",
-	}, []string{"namespace", "pod", "container"})
+	c.latest = newLatestRestarts(now)
 	registry.MustRegister(c.restarts, c.latest)
 	return c
 }
@@ -81,13 +76,11 @@ func (c *counter) count(e event.Signal, r evidence.Restart) {
 	if !c.namespaces[e.Namespace] && len(c.namespaces) == maxNamespaces {
 		clear(c.namespaces) // Start over, to drop the counters of deleted namespaces.
 		c.restarts.Reset()
-		c.latest.Reset()
 	}
 	c.namespaces[e.Namespace] = true
 	cause := string(crashloop.Diagnose(l.shown).Cause)
 	c.restarts.WithLabelValues(e.Namespace, cause).Inc()
 	if cause == advice.RestartByLimit {
-		c.latest.DeletePartialMatch(prometheus.Labels{"namespace": e.Namespace})
-		c.latest.WithLabelValues(e.Namespace, e.PodName, e.ContainerName).Set(float64(e.Timestamp.Unix()))
+		c.latest.add(e)
 	}
 }

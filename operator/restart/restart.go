@@ -50,7 +50,7 @@ type pending struct {
 // New returns a Sink that passes signals on to the next sink. Call Run to pick up Events that
 // arrive after a report.
 func New(next intake.Sink, events corev1client.EventsGetter, now func() time.Time, registry prometheus.Registerer, log *slog.Logger) *Sink {
-	return &Sink{counter: newCounter(registry), next: next, events: events, pending: make(chan pending, maxPending), now: now, log: log}
+	return &Sink{counter: newCounter(registry, now), next: next, events: events, pending: make(chan pending, maxPending), now: now, log: log}
 }
 
 // Accept adds the kubelet's Events to a restart. Other signals are passed on unchanged. Accept
