@@ -39,7 +39,7 @@ func metricsTable(t *testing.T) string {
 			}
 		}
 		rows = append(rows, []string{
-			"`" + strings.TrimPrefix(m.Name, "kernel_gossip_") + "`", m.Type, strings.Join(labels, ", "), markdown.Cell(m.Help), m.Collector,
+			"`" + strings.TrimPrefix(m.Name, "kernel_gossip_") + "`", m.Type, strings.Join(labels, ", "), markdown.Cell(m.Help), m.Collector, strings.Join(m.OmittedBy, ", "),
 		})
 	}
 	kubelet, err := reported.NewKubelet(reported.KubeletConfig{URL: "http://localhost", Log: slog.New(slog.DiscardHandler)})
@@ -49,7 +49,7 @@ func metricsTable(t *testing.T) string {
 	others, err := markdown.Metrics("kernel_gossip_", []prometheus.Collector{kubelet, sender, newLastScrape(), versioncollector.NewCollector("kernel_gossip_exporter")})
 	require.NoError(t, err)
 	for _, row := range others {
-		rows = append(rows, append(row, "–"))
+		rows = append(rows, append(row, "–", ""))
 	}
-	return markdown.Table([]string{"`kernel_gossip_` +", "type", "labels", "description", "collector"}, rows)
+	return markdown.Table([]string{"`kernel_gossip_` +", "type", "labels", "description", "collector", "omitted by profile"}, rows)
 }

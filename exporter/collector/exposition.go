@@ -109,7 +109,7 @@ func (e *Exposition) label(name *string, value string) (*dto.LabelPair, error) {
 
 // The method of adds one series for a container.
 func (e *Exposition) of(g *Subject, f *Family, v float64, labels ...string) {
-	if g.omits(f, v == 0) || f.drops(v, labels) {
+	if g.omits(f, v == 0) || f.drops(g, v, labels) {
 		return
 	}
 	m := e.series(g, f, labels)
@@ -210,7 +210,7 @@ type distribution struct {
 type bounds struct{ from, to, step int }
 
 func (e *Exposition) histogram(g *Subject, f *Family, d distribution, labels ...string) {
-	if g.omits(f, slices.Max(d.counts) == 0) || f.drops(0, labels) {
+	if g.omits(f, slices.Max(d.counts) == 0) || f.drops(g, 0, labels) {
 		return
 	}
 	m := e.series(g, f, labels)

@@ -35,10 +35,10 @@ type Family struct {
 	number     int   // index of this Family in families
 
 	ofContainers bool
-	// keeps selects the series to expose. It receives the value of a series (0 for a histogram) and
+	// keeps selects the series to expose. It receives the container, the value (0 for a histogram) and
 	// the series' labels other than namespace, pod and container. If keeps is nil, all series are
 	// exposed.
-	keeps func(value float64, labels []string) bool
+	keeps func(g *Subject, value float64, labels []string) bool
 
 	messageType *dto.MetricType // the same kind as a type of the client library
 }
@@ -73,6 +73,6 @@ func sorted(names []string) []int {
 
 // drops reports whether the profile leaves a series out. It copies the label slice, because every
 // caller's slice would otherwise escape to the heap.
-func (f *Family) drops(value float64, labels []string) bool {
-	return f.keeps != nil && !f.keeps(value, slices.Clone(labels))
+func (f *Family) drops(g *Subject, value float64, labels []string) bool {
+	return f.keeps != nil && !f.keeps(g, value, slices.Clone(labels))
 }

@@ -75,11 +75,11 @@ func (r registration) in(p profile, m *families) update {
 	for _, f := range (*m)[first:] {
 		switch name := strings.TrimPrefix(f.name, prefix); {
 		case f.ofContainers && p.omits(name):
-			f.keeps = func(float64, []string) bool { return false }
+			f.keeps = func(*Subject, float64, []string) bool { return false }
 		case name == "memory_events_total":
 			f.keeps = isLimitHit
 		case name == "pressure_seconds_total":
-			f.keeps = func(_ float64, labels []string) bool { return labels[0] == "memory" && labels[1] == "some" }
+			f.keeps = func(_ *Subject, _ float64, labels []string) bool { return labels[0] == "memory" && labels[1] == "some" }
 		}
 	}
 	if r.name != "runqueue" {
@@ -94,10 +94,13 @@ func (r registration) in(p profile, m *families) update {
 
 // isLimitHit selects the memory event series that show a lack of memory. The rules use the largest
 // count, so one series with the value 0 is enough to show that memory was never short.
-func isLimitHit(count float64, labels []string) bool {
+func isLimitHit(g *Subject, count float64, labels []string) bool {
 	switch labels[0] {
 	case cgroup.EventMax.String(), cgroup.EventFailcnt.String():
 		return true
+	case cgroup.EventOOMKill.String():
+		// Without the probe, the rules need the 0 to see the first kill as an increase.
+		return count > 0 || g.Memory.OOM == nil
 	case cgroup.EventHigh.String():
 		return false
 	}
