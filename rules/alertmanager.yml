@@ -1,6 +1,6 @@
-# Inhibitions between the classic alerts, and a route to the operator. The route is only needed if
-# the operator cannot read from Prometheus. This file is a complete, valid configuration. The alerts
-# in by-workload/ need none of it.
+# A route that turns the alerts of both sets into findings, and inhibitions between the classic alerts.
+# The route is only needed if the operator cannot read from Prometheus. The set "workload" needs no
+# inhibit_rules. This file is a complete, valid configuration.
 #
 # To add it to your own configuration, copy the receivers, the inhibit_rules and all three routes.
 # Put the first two routes before your own routes, and the last route after them. Replace "default"
@@ -14,7 +14,7 @@
 # Alertmanager reports neither the beginning nor the end of an alert that is silenced, muted by a
 # time interval or inhibited. By default, kube-prometheus-stack inhibits:
 #  - every alert of severity "info", by its alert InfoInhibitor, while its namespace has no warning.
-#    So KernelGossipCPUThrottled, KernelGossipConnectionsRefused and others of severity "info"
+#    So KernelGossipCPULimitLow, KernelGossipCPUThrottled and others of severity "info"
 #    don't reach the operator this way;
 #  - a warning, while the same alert is critical for another pod of the namespace.
 # The exporters report directly to the operator, but they do not report throttling in less than half
@@ -23,12 +23,12 @@
 route:
   receiver: default
   routes:
-    # The operator writes a KernelWhisper for each container. Alerts are grouped by container, so
+    # The operator writes a finding for each workload or container. Alerts are grouped the same way, so
     # that a resolved alert never hides an alert that still fires.
     - receiver: kernel-gossip-operator
       matchers: &for-the-operator
         # make generate fills this list from the rules. Add the names of your own alerts here.
-        - alertname =~ "KernelGossipCPUThrottled|KernelGossipCPUThrottledNeedlessly|KernelGossipCPUStarved|KernelGossipMetricsLie|KernelGossipMetricsLieBurn|KernelGossipMemoryStalled|KernelGossipOOMKilled|KernelGossipTCPRetransmits|KernelGossipAcceptQueueFull|KernelGossipConnectionsRefused|KernelGossipPacketsDropped|KernelGossipSecurityEvent|KernelGossipWorkloadLimitTooLow|KernelGossipWorkloadLimitTooHigh|KernelGossipWorkloadLimitUntold|KernelGossipWorkloadLimitChanged"
+        - alertname =~ "KernelGossipCPULimitHarmful|KernelGossipCPULimitLow|KernelGossipWaitingForCPU|KernelGossipDroppingConnections|KernelGossipShortOfMemory|KernelGossipHostTampering|KernelGossipCPUThrottled|KernelGossipCPUThrottledNeedlessly|KernelGossipCPUStarved|KernelGossipMetricsLie|KernelGossipMetricsLieBurn|KernelGossipMemoryStalled|KernelGossipOOMKilled|KernelGossipTCPRetransmits|KernelGossipAcceptQueueFull|KernelGossipConnectionsRefused|KernelGossipPacketsDropped|KernelGossipSecurityEvent|KernelGossipWorkloadLimitTooLow|KernelGossipWorkloadLimitUntold|KernelGossipWorkloadLimitTooHigh|KernelGossipWorkloadLimitChanged"
       group_by: [cluster, namespace, workload, workload_kind, pod, container]
       group_wait: 5s
       group_interval: 30s

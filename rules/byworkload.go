@@ -17,7 +17,7 @@ const byWorkloadDir = "by-workload/"
 const byWorkloadInterval = "1m"
 
 const byWorkloadHeader = `# Generated from ../%s by make generate. Do not edit.
-# It has the records that the alerts in this directory, the operator and the dashboards read.
+# It has the records that the alerts in this directory, the operator, the dashboards and the manual read.
 `
 
 // generateByWorkload returns the rule files of the set "workload": the given alerts, and the classic
@@ -50,8 +50,8 @@ func generateByWorkload(classic map[string][]byte, alerts []byte, root fs.FS) (m
 	return generated, nil
 }
 
-// readRecords returns the names of the records that the alerts, the operator or the dashboards read,
-// directly or through other records. The operator reads the records of workloadRules.
+// readRecords returns the names of the records that the alerts, the operator, the dashboards or the
+// manual read, directly or through other records. The operator reads the records of workloadRules.
 func readRecords(classic map[string][]byte, alerts []byte, root fs.FS) (map[string]bool, error) {
 	all, err := rulesOf(classic)
 	if err != nil {
@@ -75,11 +75,12 @@ func readRecords(classic map[string][]byte, alerts []byte, root fs.FS) (map[stri
 	}
 	follow(string(alerts))
 	follow(string(classic[workloadRules]))
-	dashboards, err := fs.Glob(root, "dashboards/*.json")
+
+	readers, err := listReaders(root)
 	if err != nil {
 		return nil, err
 	}
-	for _, name := range dashboards {
+	for _, name := range readers {
 		text, err := fs.ReadFile(root, name)
 		if err != nil {
 			return nil, err
@@ -87,4 +88,18 @@ func readRecords(classic map[string][]byte, alerts []byte, root fs.FS) (map[stri
 		follow(string(text))
 	}
 	return read, nil
+}
+
+// listReaders returns the paths of the dashboards, the guides and the runbooks.
+func listReaders(root fs.FS) ([]string, error) {
+	var paths []string
+	for _, pattern := range []string{"dashboards/*.json", "README.md", "docs/*.md", "rules/runbooks/*.md"} {
+		matches, err := fs.Glob(root, pattern)
+		if err != nil {
+			return nil, err
+		}
+		paths = append(paths, matches...)
+	}
+
+	return slices.DeleteFunc(paths, func(path string) bool { return path == recordsReference }), nil
 }

@@ -2,9 +2,11 @@ package rules
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 )
 
 // This file holds the PromQL expressions that several templates use.
@@ -14,6 +16,49 @@ const (
 	recentLimit      = "workload:kernel_gossip_cpu_limit_cores:recent"
 	recommendedLimit = maxByWorkload + "(workload:kernel_gossip_cpu_limit_enough_cores:max7d)"
 )
+
+// These are patterns for the label workload_kind. Other kinds can be services or batch work.
+const (
+	// serviceKinds keep their pods running.
+	serviceKinds = "DaemonSet|Deployment|ReplicaSet|ReplicationController|Rollout|StatefulSet|StaticPod"
+	// runKinds get a new name for each run, so a week can have hundreds of thousands of them.
+	runKinds = "EphemeralRunner|Job|TaskRun|Workflow"
+)
+
+// history applies a function to a long range of a record about workloads. A workload that can't run
+// again has a result only while it has pods.
+func history(function, record, window string, matchers ...string) string {
+	read := func(kinds, window string) string {
+		selector := strings.Join(append([]string{kinds}, matchers...), ",")
+		return fmt.Sprintf("%s(workload:kernel_gossip_%s{%s}[%s])", function, record, selector, window)
+	}
+	recurring := owner.RecurringKindsPattern()
+
+	return strings.Join([]string{
+		"(",
+		"  " + read(`workload_kind=~"`+recurring+`"`, window),
+		"    or",
+		"  (",
+		"    " + read(`workload_kind=~"`+runKinds+`"`, "3h"),
+		"      or",
+		"    " + read(`workload_kind!~"`+recurring+"|"+runKinds+`"`, window),
+		"  )",
+		"    and on (cluster, namespace, workload, workload_kind)",
+		`  last_over_time(kernel_gossip_container_info{workload_kind!~"` + recurring + `",exported_container="",exported_pod=""}[10m])`,
+		")",
+	}, "\n")
+}
+
+// current selects the series that were scraped in the last minute. Without staleness markers, a plain
+// selector returns an ended series for five more minutes.
+func current(selector string) string {
+	return "timestamp(" + selector + ") > time() - 60"
+}
+
+// withoutCount removes the aggregation from an expression that counts nodes.
+func withoutCount(expr string) string {
+	return regexp.MustCompile(`^count by \([^)]*\) `).ReplaceAllString(expr, "")
+}
 
 // growth applies rate or increase to one of the exporter's CPU counters.
 func growth(function, counter, window string) string {

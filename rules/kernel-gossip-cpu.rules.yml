@@ -155,13 +155,20 @@ groups:
   # each group below one second with hundreds of throttled containers.
   - name: kernel-gossip-cpu-throttled
     rules:
-      # Containers of workloads whose throttle budget is "off". No throttling alert fires for them.
+      # Containers of workloads whose throttle budget is "off". No throttling alert fires for them. A workload without
+      # a budget of its own has the budget of its namespace.
       - record: container:kernel_gossip_cpu_throttle_budget_off:info
         expr: |
           group by (cluster, namespace, pod, container) (
             kernel_gossip_container_info{exported_container="",exported_pod=""}
               and on (cluster, namespace, workload, workload_kind)
             kernel_gossip_operator_workload_throttle_budget{budget="off"}
+              or
+            kernel_gossip_container_info{exported_container="",exported_pod=""}
+              and on (cluster, namespace)
+            kernel_gossip_operator_namespace_throttle_budget{budget="off"}
+              unless on (cluster, namespace, workload, workload_kind)
+            kernel_gossip_operator_workload_throttle_budget
           )
       - alert: KernelGossipCPUThrottled
         expr: |
@@ -251,12 +258,14 @@ groups:
             )
           )
       # Threads of a throttled container wait, too. The throttling alerts cover that case, unless other containers
-      # cause most of the waiting.
+      # cause most of the waiting. If that share is unknown, the share of throttled periods decides.
       - alert: KernelGossipCPUStarved
         expr: |
           container:kernel_gossip_cpu_runqueue_wait:ratio_rate5m > 0.5
             and
           container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m >= 0.1
+            unless
+          container:kernel_gossip_cpu_wait_by:ratio_rate5m <= 0.5
             unless
           (
             container:kernel_gossip_cpu_throttled_periods:ratio_rate5m > 0.25

@@ -14,12 +14,19 @@ groups:
           summary: 'No kernel-gossip exporter is scraped.'
           description: 'This Prometheus has had no sample of any kernel-gossip exporter for 10m. The other alerts can''t fire until this is fixed.'
 
-      # The target is still discovered, is down, and was a kernel-gossip exporter within the last day.
+      # The target is still discovered, is down, and was a kernel-gossip exporter within the last day. A target
+      # that has never responded counts if all targets of its job that respond are exporters.
       - alert: KernelGossipExporterDown
         expr: |
           up == 0
             and on (cluster, job, instance)
           last_over_time(kernel_gossip_exporter_build_info[1d])
+            or
+          up == 0
+            and on (cluster, job)
+          kernel_gossip_exporter_build_info
+            unless on (cluster, job)
+          (up == 1 unless on (cluster, job, instance) kernel_gossip_exporter_build_info)
         for: 10m
         labels:
           severity: warning
@@ -29,8 +36,9 @@ groups:
           summary: 'The kernel-gossip exporter at {{ .Labels.instance }} cannot be scraped.'
           description: 'Throttling on {{ .Labels.instance }} has not been measured for 10m.'
 
+      # If the kernel lacks a feature, the user has nothing to fix.
       - alert: KernelGossipProbeNotAttached
-        expr: count by (cluster, probe) (kernel_gossip_exporter_probe_attached == 0)
+        expr: count by (cluster, probe) (kernel_gossip_exporter_probe_attached == 0 unless kernel_gossip_exporter_probe_unsupported == 1)
         for: 15m
         labels:
           severity: info
@@ -38,7 +46,7 @@ groups:
           dashboard_url: '/d/kernel-gossip-self?viewPanel=11'
           runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipProbeNotAttached.md
           summary: 'The kernel-gossip probe {{ .Labels.probe }} is not attached on {{ $value }} node(s).'
-          description: 'The kernels of {{ $value }} node(s) reject the {{ .Labels.probe }} probe or lack a feature that it needs, so its metrics are absent there. The exporter''s log and `kernel-gossip-exporter doctor` show the reason.'
+          description: 'The kernels of {{ $value }} node(s) reject the {{ .Labels.probe }} probe, so its metrics are absent there. The exporter''s log and `kernel-gossip-exporter doctor` show the reason.'
 
       # The alert uses a range, because a pause may be shorter than the interval between two
       # evaluations.
@@ -75,8 +83,9 @@ groups:
           summary: 'The kernel-gossip BPF map {{ .Labels.map }} on {{ .Labels.instance }} is {{ $value | humanizePercentage }} full.'
           description: 'Once the map is full, BPF programs do not count new containers on {{ .Labels.instance }}. Counters from cpu.stat are not affected.'
 
+      # No setting keeps the kernel from skipping a BPF program.
       - alert: KernelGossipEventsLost
-        expr: rate(kernel_gossip_exporter_events_lost_total[5m]) > 0
+        expr: rate(kernel_gossip_exporter_events_lost_total{reason!="skipped"}[5m]) > 0
         for: 15m
         labels:
           severity: warning

@@ -39,7 +39,7 @@ groups:
 
       # Packets dropped per second.
       - record: container:kernel_gossip_network_drops:rate5m
-        expr: sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_network_drops_total{reason!~"not_specified|no_socket|socket_filter",exported_container="",exported_pod=""}[5m]))
+        expr: sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_network_drops_total{reason!~"not_specified|no_socket|socket_filter|other",exported_container="",exported_pod=""}[5m]))
       # Dropped packets, divided by the sum of dropped packets and TCP segments.
       - record: container:kernel_gossip_network_drops:ratio_rate5m
         expr: |

@@ -197,7 +197,8 @@ groups:
             max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
           )
 
-      # The lower bound on the delay, if it is more than 30 ms and the server's requests are skipped.
+      # The lower bound on the delay, if it is more than 30 ms and the container is a server.
+      # It also covers work that the measured requests miss, such as TLS handshakes.
       # The real delay can be several times the lower bound. A gRPC health check can count as six
       # requests, because each of its TCP segments counts as a request.
       - record: container:kernel_gossip_work_harmful_delay_seconds:median5m
@@ -205,20 +206,20 @@ groups:
           (
             container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m > 0.03
               and
-            container:kernel_gossip_requests_skipped:rate5m / (container:kernel_gossip_requests:rate5m > 0) > 0.1
-              and
             container:kernel_gossip_requests:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate >= 0.5
           )
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
           max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
-      # This alert replaces KernelGossipRequestsThrottled for servers whose requests are skipped.
+      # This alert replaces KernelGossipRequestsThrottled if the measured requests do not show the delay.
       - alert: KernelGossipIncomingWorkDelayed
         expr: |
           max by (cluster, instance, namespace, pod, workload, workload_kind, container) (
             container:kernel_gossip_work_harmful_delay_seconds:median5m unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
+              unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
               or
             max by (cluster, instance, namespace, pod, workload, workload_kind) (
               container:kernel_gossip_work_harmful_delay_seconds:median5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
+                unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
             )
           )
         for: 15m
@@ -228,4 +229,4 @@ groups:
           dashboard_url: *dashboard
           runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipIncomingWorkDelayed.md
           summary: '{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}) has a CPU limit that delays the slowest 1% of incoming work by at least {{ $value | humanizeDuration }}.'
-          description: 'The requests to {{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}) cannot be measured individually, as with gRPC or long polls. The lengths of its throttled intervals show that the CPU limit delays the slowest 1% of incoming work by at least {{ $value | humanizeDuration }}. This is a lower bound: queues can make the real delay several times as long.'
+          description: 'The requests to {{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}) cannot be measured completely, as with gRPC or TLS handshakes. The lengths of its throttled intervals show that the CPU limit delays the slowest 1% of incoming work by at least {{ $value | humanizeDuration }}. This is a lower bound: queues can make the real delay several times as long.'

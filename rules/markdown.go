@@ -4,12 +4,22 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 )
 
 // runbook returns the file name at the end of the alert's runbook_url.
 func (r rule) runbook() string { return path.Base(r.Annotations["runbook_url"]) }
+
+// wait returns how long an alert's condition must hold.
+func (r rule) wait() string {
+	if minutes := regexp.MustCompile(`(\d+) # minutes to begin`).FindStringSubmatch(r.Expr); minutes != nil {
+		return minutes[1] + "m of 1h"
+	}
+
+	return r.For
+}
 
 // tables returns three Markdown tables: the alerts of the set "workload", the classic alerts about
 // containers, and the classic alerts about kernel-gossip. Each row shows an alert's severities, its
@@ -23,7 +33,7 @@ func tables(rules []rule, root fs.FS) (map[string]string, error) {
 		var severities, waits []string
 		for _, same := range rules[i:] {
 			if same.Alert == r.Alert && same.file == r.file {
-				severities, waits = append(severities, same.Labels["severity"]), append(waits, same.For)
+				severities, waits = append(severities, same.Labels["severity"]), append(waits, same.wait())
 			}
 		}
 		meaning, err := meaning(root, r.runbook())

@@ -1,12 +1,16 @@
 package rules
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"regexp"
 	"slices"
 	"strings"
 )
+
+// recordsReference is the page that lists all records.
+const recordsReference = "docs/recording-rules.md"
 
 const recordsIntroduction = `# Recording rules
 
@@ -21,12 +25,13 @@ The first part of a record's name is its level. The level determines the record'
 | node, instance | cluster, instance |
 
 Some records have more labels. The last part of the name is the operation and its time window. Ratios range from 0 to 1.
+The columns workload and classic show which windows each [alert set](alerts.md) records. The classic set has [fewer CPU records](../rules/lean) with the lean profile.
 `
 
 // recordsPage returns docs/recording-rules.md. Recording rules share a row if they differ only in
 // their window. The row's description comes from the comment above the first of these rules, and is
 // that comment's first sentence.
-func recordsPage(files map[string][]byte) []byte {
+func recordsPage(files map[string][]byte, workloadSet, classicSet []rule) []byte {
 	record := regexp.MustCompile(`(?m)((?:^ +#.*\n)*)^ +- record: (\S+?)(\d+[mhd])?$`)
 	type row struct {
 		name, meaning string
@@ -49,10 +54,23 @@ func recordsPage(files map[string][]byte) []byte {
 		if len(rows) == 0 {
 			continue
 		}
-		page = fmt.Appendf(page, "\n## [%s](../rules/%[1]s)\n\n| record | other windows | meaning |\n|---|---|---|\n", file)
+		page = fmt.Appendf(page, "\n## [%s](../rules/%[1]s)\n\n| record | workload | classic | meaning |\n|---|---|---|---|\n", file)
 		for _, r := range rows {
-			page = fmt.Appendf(page, "| `%s%s` | %s | %s |\n", r.name, r.windows[0], strings.Join(r.windows[1:], ", "), r.meaning)
+			page = fmt.Appendf(page, "| `%s%s` | %s | %s | %s |\n", r.name, r.windows[0],
+				listWindows(workloadSet, r.name, r.windows), listWindows(classicSet, r.name, r.windows), r.meaning)
 		}
 	}
 	return page
+}
+
+// listWindows returns the windows of a record that a set has. A record without a window gets "yes".
+func listWindows(set []rule, name string, windows []string) string {
+	var recorded []string
+	for _, window := range windows {
+		if slices.ContainsFunc(set, func(r rule) bool { return r.Record == name+window }) {
+			recorded = append(recorded, cmp.Or(window, "yes"))
+		}
+	}
+
+	return cmp.Or(strings.Join(recorded, ", "), "no")
 }

@@ -66,6 +66,11 @@ func Generate(root fs.FS) (map[string][]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	workloadSet, err := rulesOf(generated)
+	if err != nil {
+		return nil, err
+	}
+
 	generated[cpuRules], generated[workloadRules] = classic[cpuRules], classic[workloadRules]
 	lean, leanErr := generateLeanRules(classic[cpuRules])
 	generated[Lean] = lean
@@ -85,8 +90,11 @@ func Generate(root fs.FS) (map[string][]byte, error) {
 	documented[alertRules] = alerts
 	documentedRules, invalid := rulesOf(documented)
 	page, unwritten := markdownPage(documentedRules, root)
-	fragment, unread := routed(classicRules)
-	generated["../docs/alerts.md"], generated["../docs/recording-rules.md"], generated[Alertmanager] = page, recordsPage(documented), fragment
+	fragment, unread := routed(documentedRules)
+	generated["../docs/alerts.md"] = page
+	generated["../"+recordsReference] = recordsPage(documented, workloadSet, classicRules)
+	generated[Alertmanager] = fragment
+
 	return generated, errors.Join(err, invalid, unwritten, unread)
 }
 
@@ -116,7 +124,9 @@ func classicFiles() (map[string][]byte, error) {
 func routed(rules []rule) ([]byte, error) {
 	var names []string
 	for _, r := range rules {
-		if (r.Annotations["signal_type"] != "" || strings.HasPrefix(r.Alert, "KernelGossipWorkload")) && !slices.Contains(names, r.Alert) {
+		ofWorkloadSet := r.file == alertRules && strings.Contains(r.Annotations["summary"], ".Labels.workload")
+		becomesFinding := ofWorkloadSet || r.Annotations["signal_type"] != "" || strings.HasPrefix(r.Alert, "KernelGossipWorkload")
+		if becomesFinding && !slices.Contains(names, r.Alert) {
 			names = append(names, r.Alert)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 )
 
 // Some rule files come from templates, so that each definition exists once, and so that their
@@ -18,11 +19,15 @@ import (
 //go:embed *.rules.tmpl
 var templates embed.FS
 
-// rankedAlert is an alert that yields to all ranked alerts before it in the template.
-type rankedAlert struct {
+// lastingHarm is the argument of the template "lasting".
+type lastingHarm struct {
 	Alert    string
 	Evidence string // a selector
-	Above    string // a regular expression for the names of the higher alerts
+	Minutes  int
+}
+
+func newLastingHarm(alert, evidence string, minutes int) lastingHarm {
+	return lastingHarm{alert, evidence, minutes}
 }
 
 // render expands a template. The template can refer to the alerts among the given rules.
@@ -34,12 +39,6 @@ func render(name string, classic []rule) ([]byte, error) {
 		}
 		return classic[i], nil
 	}
-	var ranked []string
-	rank := func(alert, evidence string) rankedAlert {
-		above := strings.Join(ranked, "|")
-		ranked = append(ranked, alert)
-		return rankedAlert{alert, evidence, above}
-	}
 	t, err := template.New(name).Delims("<%", "%>").Funcs(template.FuncMap{
 		"tooLow":           limit.TooLowPromQL,
 		"tooHigh":          limit.TooHighPromQL,
@@ -47,7 +46,10 @@ func render(name string, classic []rule) ([]byte, error) {
 		"periods":          periods,
 		"throttledPeriods": throttledPeriods,
 		"classic":          alert,
-		"rank":             rank,
+		"history":          history,
+		"current":          current,
+		"withoutCount":     withoutCount,
+		"lasting":          newLastingHarm,
 		"indent": func(spaces int, text string) string {
 			return strings.ReplaceAll(strings.TrimSpace(text), "\n", "\n"+strings.Repeat(" ", spaces))
 		},
@@ -69,9 +71,11 @@ func render(name string, classic []rule) ([]byte, error) {
 		Budgets                                                            []float64
 		Budget, NegligibleSlowdown, PeriodSeconds, BacklogShare, WeekHours float64
 		RecentLimit, Recommended, LimitTooLow                              string
+		RecurringKinds, ServiceKinds, RunKinds                             string
 	}{
 		limit.Budgets(), limit.Budget, limit.NegligibleSlowdown, limit.Period.Seconds(), limit.BacklogShare, limit.WeekHours,
 		recentLimit, recommendedLimit, limitTooLow(),
+		owner.RecurringKindsPattern(), serviceKinds, runKinds,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("expanding %s: %w", name, err)

@@ -237,10 +237,15 @@ func ofSelectedWorkloads(expr string) string {
 	return expr + otherWorkloads("namespace, pod, container", wholeRange)
 }
 
-// throttledLines returns the color thresholds for a throttle ratio. Values start green, turn orange
-// at the alert threshold, and turn red at the threshold of the fastest burn rate.
+// throttledLines returns the color thresholds for a throttle ratio. Values turn orange at the alert
+// threshold, and red at the threshold of the fastest burn rate. Lower values are not green, because they
+// may exceed the workload's budget.
 func throttledLines() []step {
-	return append(above(rules.ThrottledRatio, "orange"), step{Color: "red", Value: new(rules.BurnRates()["1h"] * rules.BurnBudget)})
+	return []step{
+		{Color: "text"},
+		{Color: "orange", Value: new(rules.ThrottledRatio)},
+		{Color: "red", Value: new(rules.BurnRates()["1h"] * rules.BurnBudget)},
+	}
 }
 
 // native returns an expression over a native histogram, with a fallback to the

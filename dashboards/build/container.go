@@ -92,11 +92,6 @@ func container() Dashboard {
 			series(panelThrottled, "Throttled periods", "percentunit",
 				fmt.Sprintf("Share of the container's active CPU periods in which it was throttled. The line shows the alert threshold of %.0f%%.", 100*rules.ThrottledRatio),
 				q("throttled", ratio)).share().drawn(rules.ThrottledRatio),
-			heat(11, "Duration of throttling", "s",
-				"Distribution of the length of throttled intervals. Brighter cells contain more intervals. If the kernel "+
-					"does not allow measuring each interval, the panel shows the CPU time denied in each throttled period. A "+
-					"request that is in progress during an interval is delayed by at least its length.",
-				q("", native(distribution(metric+"throttle_duration_seconds", rated), distribution(metric+"denied_period_seconds", rated)))).whenEmpty("The container was not throttled."),
 			series(panelStarved, "Time spent waiting for a CPU", "percentunit",
 				fmt.Sprintf("Share of their runnable time in which threads waited for a CPU, including throttled time. The line shows "+
 					"the threshold of %.0f%% above which a container that is not throttled counts as starved.", 100*rules.StarvedRatio),
@@ -159,14 +154,19 @@ func container() Dashboard {
 			series(6, "Burst", cores,
 				"CPU that the container may use beyond its limit, from quota that it saved in earlier periods "+
 					"(cpu.max.burst). Kubernetes does not set this value.",
-				q("burst", "sum("+metric+"burst_cores"+of+")")).rare().whenEmpty("The container has no CPU limit."),
+				q("burst", "sum("+metric+"burst_cores"+of+")")).rare(),
 			series(21, "CPU used by others during waits", cores,
 				"CPU time of the containers that ran while this container waited for a CPU without being throttled. node: "+
 					"kernel threads. other: all containers except the top three. CPU requests determine each container's "+
 					"share, so raise this container's request or spread the load.",
 				q("{{by_namespace}} {{by_pod}} {{by_container}}", most("by_namespace, by_pod, by_container",
 					"sum by (by_namespace, by_pod, by_container) (rate("+metric+"wait_by_seconds_total"+rated+"))",
-					grown("by_namespace, by_pod, by_container", metric+"wait_by_seconds_total", of)))).whenEmpty("No container took the CPU for long.").size(gridWidth, 8),
+					grown("by_namespace, by_pod, by_container", metric+"wait_by_seconds_total", of)))).whenEmpty(notRecorded).size(gridWidth, 8),
+			heat(11, "Duration of throttling", "s",
+				"Distribution of the length of throttled intervals. Brighter cells contain more intervals. If the kernel "+
+					"does not allow measuring each interval, the panel shows the CPU time denied in each throttled period. A "+
+					"request that is in progress during an interval is delayed by at least its length.",
+				q("", native(distribution(metric+"throttle_duration_seconds", rated), distribution(metric+"denied_period_seconds", rated)))).whenEmpty(notRecorded),
 			heat(15, "Run queue latency", "s",
 				"Distribution of the time that runnable threads waited for a CPU. Brighter cells contain more waits. "+
 					"Throttling appears as a band at tens of milliseconds. Contention appears as waits of up to a few "+
@@ -181,7 +181,7 @@ func container() Dashboard {
 				fmt.Sprintf("Share of the last 5 minutes in which at least one task waited for memory (PSI). On cgroup v1, it is "+
 					"computed from the waits of the container's threads. Such stalls can occur while usage is below the limit. "+
 					"The line shows the alert threshold of %.0f%%.", 100*rules.StalledRatio),
-				q("waiting", "max(container:kernel_gossip_memory_stalled:ratio_rate5m"+of+")")).few().drawn(rules.StalledRatio).whenEmpty("No task waited for memory."),
+				q("waiting", "max(container:kernel_gossip_memory_stalled:ratio_rate5m"+of+")")).few().drawn(rules.StalledRatio).whenEmpty(notRecorded),
 			series(36, "Memory limits hit", "ops",
 				"high: the container was slowed down at memory.high. max (failcnt on cgroup v1): the container reached its "+
 					"limit, and the kernel had to reclaim memory. oom: no memory could be reclaimed. The scope group includes "+
@@ -190,7 +190,7 @@ func container() Dashboard {
 			heat(32, "Memory reclaim latency", "s",
 				"Distribution of the time that allocations waited while the kernel reclaimed memory. Brighter cells "+
 					"contain more waits. These waits delay requests, but no usage metric shows them.",
-				q("", distribution("kernel_gossip_memory_reclaim_stall_seconds", rated))).whenEmpty("No allocation waited."),
+				q("", distribution("kernel_gossip_memory_reclaim_stall_seconds", rated))).whenEmpty(notRecorded),
 			series(33, "Page faults", "ops",
 				"all: accesses to pages that were not mapped, which is normal and cheap. major: faults that waited for a "+
 					"disk. refault: pages that were evicted while in use and had to be read again. A container with refaults "+
@@ -200,7 +200,7 @@ func container() Dashboard {
 			series(34, "Pressure", "percentunit",
 				"Pressure stall information (PSI): the share of time in which tasks waited for CPU, memory or I/O. some: "+
 					"at least one task waited. full: all non-idle tasks waited. cgroup v1 has no PSI per container. The production profile has only the pressure of memory.",
-				q("{{resource}}, {{kind}}", "avg by (resource, kind) (rate(kernel_gossip_pressure_seconds_total"+rated+"))")).few().whenEmpty("No pressure data for this container (cgroup v1, or PSI is disabled).").size(gridWidth, 8),
+				q("{{resource}}, {{kind}}", "avg by (resource, kind) (rate(kernel_gossip_pressure_seconds_total"+rated+"))")).few().whenEmpty("This panel needs cgroup v2 with PSI.").size(gridWidth, 8),
 		),
 		details("Network",
 			series(panelNetwork, "Network errors", "percentunit",
@@ -211,7 +211,7 @@ func container() Dashboard {
 				q("retransmitted", "max(container:kernel_gossip_network_retransmits:ratio_rate5m"+of+")"),
 				q("accept queue full", "max(container:kernel_gossip_network_accept_overflows:ratio_rate5m"+of+")"),
 				q("refused", "max(container:kernel_gossip_network_refused:ratio_rate5m"+of+")"),
-				q("dropped", "max(container:kernel_gossip_network_drops:ratio_rate5m"+of+")")).few().drawn(rules.NetworkRatio).whenEmpty("No traffic seen."),
+				q("dropped", "max(container:kernel_gossip_network_drops:ratio_rate5m"+of+")")).few().drawn(rules.NetworkRatio).whenEmpty(notRecorded),
 			series(panelDrops, "Packets dropped per second", "short",
 				"Packets of the container that the kernel dropped, by drop reason. not_specified is not always a loss, and "+
 					"is the only reason that kernels before 5.17 report. no_socket means that nothing was listening on the "+

@@ -44,7 +44,7 @@ func lying() Dashboard {
 		[]variable{instance(usage), namespace(), workloadChoice(selector)},
 		[]annotation{whispers(inCluster + `namespace=~"$namespace"`).ofWorkload(), alertsOfSelection()},
 		section{title: "Now", panels: []*Panel{
-			stat(1, "Hidden throttling", count,
+			stat(1, "Hidden cases", count,
 				fmt.Sprintf("Containers whose reported CPU usage is below %.0f%% of their limit while they are throttled in more than "+
 					"%.0f%% of their active periods. This is the condition of the classic alert KernelGossipMetricsLie.", 100*rules.ReportedRatio, 100*rules.ThrottledRatio),
 				// Show 0 only if some containers were measured. Otherwise the panel has no data.
@@ -76,6 +76,7 @@ func lying() Dashboard {
 				"Nodes whose exporter is scraped. Containers on other nodes are not on this dashboard.",
 				"count(count by (instance) (kernel_gossip_exporter_build_info{"+inCluster+`instance=~"$instance"}))`),
 		}}.each(3, 4),
+		section{title: "Workloads", panels: []*Panel{workloads(16)}},
 		section{title: "Containers", panels: []*Panel{
 			table(7, "Containers by hidden throttling",
 				"One row per container. Hidden throttling is the unused share of the limit multiplied by the share of "+
@@ -93,7 +94,7 @@ func lying() Dashboard {
 				column{title: "Reported", expr: worst(reported), unit: cores},
 				column{title: "Demand", expr: worst(demand), unit: cores},
 				column{title: "Limit", expr: worst(limit), unit: cores},
-			).whenEmpty("No container is throttled despite low CPU usage."),
+			).whenEmpty(notRecorded),
 			series(8, "CPU usage and demand", cores,
 				"Sums over the selected containers. reported: usage as kubectl top shows it. used: usage as the kernel "+
 					"counts it. demand: used plus denied. If used is above reported, the reported value is late or averaged. "+
@@ -104,10 +105,9 @@ func lying() Dashboard {
 			series(10, "Most throttled containers", "percentunit",
 				fmt.Sprintf("Share of each container's active CPU periods in which it was throttled, over 5 minutes. The line shows "+
 					"the alert threshold of %.0f%%.", 100*rules.ThrottledRatio),
-				q("{{namespace}}/{{pod}} {{container}}", most(by, record+"throttled_periods:ratio_rate5m"+of, filtered(peak(by, record+"throttled_periods:ratio_rate5m", of))))).whenEmpty("No container was throttled.").share().drawn(rules.ThrottledRatio),
+				q("{{namespace}}/{{pod}} {{container}}", most(by, record+"throttled_periods:ratio_rate5m"+of, filtered(peak(by, record+"throttled_periods:ratio_rate5m", of))))).whenEmpty(notRecorded).share().drawn(rules.ThrottledRatio),
 		}},
 		section{title: "Requests and limits", panels: []*Panel{
-			workloads(16),
 			table(11, "CPU by namespace",
 				"Sums over the containers that have a CPU limit. Requests: reserved by the scheduler (Kubernetes only). "+
 					"Limits: enforced by the kernel. Reported: shown by usage metrics. Used: counted by the kernel. Denied: "+

@@ -97,7 +97,7 @@ func node() Dashboard {
 				column{label: "by_namespace", title: "By namespace"},
 				column{label: "by_pod", title: "By pod"},
 				column{label: "by_container", title: "By container"},
-			).whenEmpty("No container took the CPU from another for long.").size(gridWidth, 7),
+			).whenEmpty(notRecorded).size(gridWidth, 7),
 		}},
 		details("CPU in detail",
 			series(10, "Threads waiting", "short",
@@ -116,10 +116,10 @@ func node() Dashboard {
 			series(21, "OOM kills by container", count, "Processes that the OOM killer killed in the last 10 minutes. This includes child processes, which Kubernetes does not report.",
 				q(name, highest(record+"oom_kills:increase10m", of))).rare(),
 			series(22, "Time lost waiting for memory", "percentunit", "Share of the last 5 minutes in which a container's tasks waited for memory, for the most affected containers.",
-				q(name, highest(record+"memory_stalled:ratio_rate5m", of))).few().whenEmpty("No container waited for memory."),
+				q(name, highest(record+"memory_stalled:ratio_rate5m", of))).few().whenEmpty(notRecorded),
 			series(23, "Pressure", "percentunit", "Pressure stall information (PSI) of the most affected containers: the share of time in which at least one "+
 				"task waited for a resource. cgroup v1 has no PSI per container. The production profile has only the pressure of memory.",
-				q(name+" {{resource}}", most(by+", resource", "sum by ("+by+", resource) (rate("+pressure+"[$__rate_interval]))", filtered(grown(by+", resource", pressure, ""))))).few().whenEmpty("No pressure data per container (cgroup v1, or PSI is disabled)."),
+				q(name+" {{resource}}", most(by+", resource", "sum by ("+by+", resource) (rate("+pressure+"[$__rate_interval]))", filtered(grown(by+", resource", pressure, ""))))).few().whenEmpty("This panel needs cgroup v2 with PSI."),
 		),
 		details("Network",
 			series(24, "TCP segments retransmitted", "percentunit", fmt.Sprintf("The containers that retransmitted the largest share of their TCP segments in the last 5 minutes. The line "+
@@ -130,7 +130,7 @@ func node() Dashboard {
 				q("{{reason}}", happened("reason", "kernel_gossip_node_network_drops_total", ofNode))).rare(),
 			series(29, "Connections dropped by a full accept queue", "percentunit", fmt.Sprintf("The containers that dropped the largest share of their "+
 				"incoming connections in the last 5 minutes. The line shows the alert threshold of %.0f%%.", 100*rules.NetworkRatio),
-				q(name, highest(record+"network_accept_overflows:ratio_rate5m", of))).few().drawn(rules.NetworkRatio).whenEmpty("No accept queue was full."),
+				q(name, highest(record+"network_accept_overflows:ratio_rate5m", of))).few().drawn(rules.NetworkRatio).whenEmpty(notRecorded),
 		),
 		details("Security",
 			series(26, "Suspicious actions", count,

@@ -381,7 +381,7 @@ func (p *Panel) share() *Panel {
 // otherwise reach 100.
 func (p *Panel) rare() *Panel {
 	p.FieldConfig.Defaults.Custom["axisSoftMax"] = 1
-	return p.whenEmpty("None in this time range.")
+	return p.whenEmpty(notRecorded)
 }
 
 // exact removes the fixed number of decimals, so that small values are not rounded to 0.
@@ -395,6 +395,10 @@ func (p *Panel) few() *Panel {
 	p.FieldConfig.Defaults.Custom["axisSoftMax"] = 0.2
 	return p
 }
+
+// notRecorded is the usual text of an empty panel. It makes no claim about containers, because a missing
+// probe, scrape or rule also leaves a panel empty.
+const notRecorded = "Nothing was recorded in this time range."
 
 // whenEmpty sets the text that the panel shows if there is no data.
 func (p *Panel) whenEmpty(reason string) *Panel {

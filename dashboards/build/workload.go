@@ -20,6 +20,7 @@ func workload() Dashboard {
 		limit    = "min(" + record + "limit_cores:min" + of + ")"
 		chosen   = "{" + inCluster + `namespace="$namespace", container="$container"}`
 		cpu      = "container:kernel_gossip_cpu_"
+		info     = "kernel_gossip_container_info"
 		replica  = "{{pod}}"
 		slowest  = "workload:kernel_gossip_requests_slowest_seconds:mean5m"
 
@@ -60,17 +61,14 @@ func workload() Dashboard {
 		q("needed for 5%", needed("0.05")))
 	limits.FieldConfig.Overrides = append(limits.FieldConfig.Overrides,
 		override("byRegexp", "/by replica$/", fixed("light-blue")))
-	// A value below the alert threshold may still exceed the workload's budget, so
-	// it is not green.
-	beyondBudget := throttledLines()
-	beyondBudget[0].Color = "text"
+
 	return newDashboard(UIDWorkload, "kernel-gossip / Workload",
 		"The CPU limit that a workload needs, over all its replicas and for every hour of a week. This dashboard "+
 			"needs the recording rules of kernel-gossip-workload. For a pod-level CPU limit, the variable Container is empty.",
 		[]variable{
-			choice("namespace", "Namespace", record+"limit_cores:min{"+strings.TrimSuffix(inCluster, ", ")+"}", ""),
-			choice("workload_kind", "Kind", record+"limit_cores:min{"+inCluster+`namespace="$namespace"}`, ""),
-			choice("workload", "Workload", record+"limit_cores:min{"+inCluster+`namespace="$namespace", workload_kind="$workload_kind"}`, ""),
+			choice("namespace", "Namespace", info+"{"+inCluster+`workload_kind!=""}`, ""),
+			choice("workload_kind", "Kind", info+"{"+inCluster+`namespace="$namespace"}`, ""),
+			choice("workload", "Workload", info+"{"+inCluster+`namespace="$namespace", workload_kind="$workload_kind"}`, ""),
 			choice("container", "Container", record+"limit_cores:min{"+inCluster+`namespace="$namespace", workload_kind="$workload_kind", workload="$workload"}`, ""),
 		},
 		[]annotation{alerts(firing(inCluster + `namespace="$namespace", workload_kind="$workload_kind", workload="$workload"`))},
@@ -81,7 +79,7 @@ func workload() Dashboard {
 					"gossip show the same value.",
 				enough),
 			stat(3, "Throttled periods", "percentunit", "Share of the periods of the last hour in which a replica was throttled, over all replicas.",
-				"max("+record+"throttled_periods:ratio_rate1h"+of+")").lines(beyondBudget...),
+				"max("+record+"throttled_periods:ratio_rate1h"+of+")").lines(throttledLines()...),
 			stat(4, "Throttling budget", "percentunit", "Share of CPU periods that may be throttled. It is 1%, unless the annotation "+
 				"kernel-gossip.dev/throttle-budget is set on the workload or its namespace.",
 				strings.Join(budgets, " or ")),
@@ -137,10 +135,42 @@ func workload() Dashboard {
 			series(12, "Throttled periods by replica", "percentunit",
 				fmt.Sprintf("Share of throttled periods over 5 minutes, for the eight most throttled replicas. The line shows the "+
 					"alert threshold of %.0f%%.", 100*rules.ThrottledRatio),
-				q(replica, most(by, ours(cpu+"throttled_periods:ratio_rate5m"), peak(by, cpu+"throttled_periods:ratio_rate5m", chosen)+" and on ("+by+") kernel_gossip_container_info"+of))).share().drawn(rules.ThrottledRatio).whenEmpty("No replica ran in a period."),
+				q(replica, most(by, ours(cpu+"throttled_periods:ratio_rate5m"), peak(by, cpu+"throttled_periods:ratio_rate5m", chosen)+" and on ("+by+") kernel_gossip_container_info"+of))).share().drawn(rules.ThrottledRatio).whenEmpty(notRecorded),
 			series(13, "CPU demand by replica", cores, "CPU that each replica used or was denied, for the eight replicas with the highest demand.",
 				q(replica, most(by, ours("kernel_gossip_cpu_demand_cores"), peak(by, "kernel_gossip_cpu_demand_cores", chosen)+" and on ("+by+") kernel_gossip_container_info"+of))),
 		}},
+		otherProblems(),
+	)
+}
+
+// otherProblems returns the panels for the alerts about a workload that do not concern its CPU limit.
+func otherProblems() section {
+	const (
+		inNamespace = inCluster + `namespace="$namespace"`
+		replicas    = "last_over_time(kernel_gossip_container_info{" + inNamespace + `, workload_kind="$workload_kind", workload="$workload"}[15m])`
+		scope       = " Each container shows its worst replica."
+	)
+	worst := func(labels, record string) string {
+		return "max by (" + labels + ") (container:kernel_gossip_" + record + "{" + inNamespace + "} and on (" + by + ") " + replicas + ")"
+	}
+
+	memory := series(18, "Memory stalls and OOM kills", "percentunit",
+		"Share of the last 5 minutes in which tasks waited for memory, and the OOM kills of the last 10 minutes."+scope,
+		q("{{container}} stalled", worst("container", "memory_stalled:ratio_rate5m")),
+		q("{{container}} OOM kills", worst("container", "oom_kills:increase10m"))).rare()
+	memory.FieldConfig.Overrides = append(memory.FieldConfig.Overrides, override("byRegexp", "/OOM kills$/", property{"unit", count}))
+
+	return details("Other problems of all containers",
+		series(16, "Threads waiting for a CPU", "short",
+			"Average number of threads that were runnable but not running, including throttled threads."+scope,
+			q("{{container}}", worst("container", "cpu_runqueue_wait_seconds:rate5m"))),
+		series(17, "Connections dropped by a full accept queue", "percentunit",
+			"Share of the incoming connections that were dropped in the last 5 minutes."+scope,
+			q("{{container}}", worst("container", "network_accept_overflows:ratio_rate5m"))).few().drawn(rules.NetworkRatio).whenEmpty(notRecorded),
+		memory,
+		series(19, "Suspicious actions", count,
+			"Security events of the last 10 minutes, by kind. Attempts are included."+scope,
+			q("{{container}} {{event}}", worst("container, event", "security_events:increase10m"))).rare(),
 	)
 }
 
@@ -171,5 +201,5 @@ func workloads(id int) *Panel {
 		column{title: "Limit", expr: limit, unit: cores},
 		column{title: "Recommended limit", expr: enough, unit: cores},
 		column{title: "Replicas", expr: replicas, unit: count},
-	).whenEmpty("No workload has a CPU limit.").size(gridWidth, 7)
+	).whenEmpty(notRecorded).size(gridWidth, 7)
 }

@@ -242,10 +242,10 @@ monitoring:
     # Alerts to leave out, e.g. {KernelGossipWaitingForCPU: true}.
     disabled: {}
     # Another severity or duration for an alert, e.g. {KernelGossipCPULimitHarmful: {severity: critical, for: 5m}}.
-    # A single OOM kill or security event counts for 10m, and a restart for at most 30m. With a longer
-    # duration, the alert fires only if the event repeats.
+    # In the set workload, an OOM kill or a restart fires its warning at once, whatever the duration is. In other
+    # alerts, a single event counts for 10m, so with a longer duration the event must repeat.
     overrides: {}
-    # Labels to add to every alert, e.g. {team: platform}.
+    # Labels to add to every alert, e.g. {team: platform}. Prometheus expands the values as templates.
     labels: {}
     # Namespaces for which no alert fires. Their workloads still get findings.
     excludeNamespaces: []

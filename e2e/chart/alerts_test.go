@@ -185,7 +185,11 @@ func TestAlertValues(t *testing.T) {
 		for i, r := range want {
 			r.Labels["team"] = "(cluster)" // clusterLabel must not rename this text
 			if r.Alert == c.overridden {
-				r.Labels["severity"], want[i].For = "page", "1h30m"
+				r.Labels["severity"] = "page"
+				want[i].Expr = strings.Replace(r.Expr, "[1h]) >= 15 #", "[180m]) >= 90 #", 1)
+				if r.For != "" {
+					want[i].For = "1h30m"
+				}
 			}
 		}
 		got := rulesOf(t, fmt.Sprintf("%s,%[2]s.disabled.%[3]s=true,%[2]s.disabled.%[4]s=false,%[2]s.overrides.%[4]s.severity=page,%[2]s.overrides.%[4]s.for=1h30m,%[2]s.labels.team=(cluster)",
@@ -197,6 +201,26 @@ func TestAlertValues(t *testing.T) {
 				assert.Equal(t, r.Alert != "", r.Labels["team"] != "", "only alerts get the label: %s%s", r.Alert, r.Record)
 			}
 		}
+	}
+}
+
+func TestOnlyALessSevereAlertIsHidden(t *testing.T) {
+	for _, c := range []struct {
+		harmful, low string
+		hidden       bool
+	}{
+		{"warning", "info", true},
+		{"critical", "warning", true},
+		{"page", "info", true},
+		{"warning", "warning", false},
+		{"warning", "critical", false},
+		{"critical", "page", false},
+		{"none", "info", false},
+	} {
+		alerts := alertsOf(rulesOf(t, fmt.Sprintf("monitoring.alerts.set=workload,%[1]sHarmful.severity=%[2]s,%[1]sLow.severity=%[3]s",
+			"monitoring.alerts.overrides.KernelGossipCPULimit", c.harmful, c.low)))
+		low := alerts[slices.IndexFunc(alerts, func(r rule) bool { return r.Alert == "KernelGossipCPULimitLow" })]
+		assert.Equal(t, c.hidden, strings.Contains(low.Expr, "unless"), "%+v: %s", c, low.Expr)
 	}
 }
 

@@ -2,207 +2,266 @@
 #
 # The alert set "workload". Load the files of this directory instead of the files one level up.
 #
-# An alert identifies only the workload, so that replicas, containers and rollouts add no alerts. A warning needs
-# evidence of harm. A workload has at most one alert about its resources, whose description lists all the evidence.
+# Each problem of a workload has one alert. The alert identifies only the workload, so that replicas, containers and
+# rollouts add no alerts.
 #
-# These alerts are ranked. They are in one group, in the order of their rank, and read ALERTS, so that the ranking also
-# holds if an alert is removed or gets another duration.
-# - An alert ends in the evaluation in which a higher alert fires.
-# - A pending higher alert delays a warning, because the effects of one cause do not begin together. The delay ends
-#   after 15m, because the higher alert may never fire.
-# - A warning lasts 30m longer than its evidence, which bridges pauses in the load and the time between two restarts.
-#   keep_firing_for can't do this, because it would also keep an alert that was replaced.
+# Two records have a sample for each minute with harm. A warning begins when the last hour has enough of these minutes,
+# or at once after an OOM kill or a restart. It ends 30m after the last harm. The warnings do not use "for", which starts
+# again after each pause in the load, and can expire after the problem was fixed.
 groups:
   - name: kernel-gossip-harm
-    interval: 1m
+    interval: 1m # The alerts count samples as minutes.
     rules:
-      # The harm that was measured in the worst replica, by the label evidence. The value is a delay in seconds
-      # (requests_delayed, work_delayed), a number of events (oom_killed, host_tampering), the time of a restart
-      # (restarted), or a ratio. The range of container_info covers containers that have ended or wait for a restart.
-      # The run queue wait includes throttled time, so a replica is not starved if most of its wait is throttled time.
-      # Before Linux 6.6, only the pod's series has the time for which a pod-level limit throttled a container.
-      - record: workload:kernel_gossip_harm:max
+      # The harm to a replica, by the label evidence. The value is a number of events (oom_killed, host_tampering), the
+      # time of a restart (restarted), or a ratio. The ranges of 3m show that the harm continues, because an average
+      # outlasts a fix, especially in a store without staleness markers.
+      - record: container:kernel_gossip_harm:max
         expr: |
-          max by (cluster, namespace, workload, workload_kind, container, evidence) (
-            (
-              label_replace(workload:kernel_gossip_requests_harmful_delay_seconds:mean5m, "evidence", "requests_delayed", "", "")
-                or
-              label_replace(container:kernel_gossip_work_harmful_delay_seconds:median5m, "evidence", "work_delayed", "", "")
-            )
-              unless on (cluster, namespace, workload, workload_kind)
-            kernel_gossip_operator_workload_throttle_budget{budget="off"}
-              or
-            (
-              label_replace(
-                max_over_time(kernel_gossip_operator_last_cpu_limit_restart_timestamp_seconds[30m]) > time() - 1800
-              , "evidence", "restarted", "", "")
-                or
-              label_replace(
+          max by (cluster, namespace, pod, container, evidence) (
+            label_replace(
+              (
                 container:kernel_gossip_cpu_runqueue_wait:ratio_rate5m > 0.5
                   and
                 container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m >= 0.1
+                  unless
+                container:kernel_gossip_cpu_wait_by:ratio_rate5m <= 0.5
                   unless
                 (
                   container:kernel_gossip_cpu_throttled_periods:ratio_rate5m > 0.25
                     unless
                   container:kernel_gossip_cpu_wait_by:ratio_rate5m > 0.5
                 )
+              )
+                # This factor removes the throttled time from the wait.
+                * clamp_max(container:kernel_gossip_cpu_wait_by:ratio_rate5m, 1)
+                and
+              sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_wait_by_seconds_total{exported_container="",exported_pod=""}[3m]))
+                > 0.5 * container:kernel_gossip_cpu_usage_cores:rate5m
+                # Batch work may wait. A pod of any kind is a service if it serves requests.
+                unless on (cluster, namespace, pod, container)
+              (
+                last_over_time(kernel_gossip_container_info{workload_kind!~"DaemonSet|Deployment|ReplicaSet|ReplicationController|Rollout|StatefulSet|StaticPod",exported_container="",exported_pod=""}[3m])
                   unless on (cluster, namespace, pod, container)
-                max by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_throttled_seconds_total{exported_container="",exported_pod=""}[5m]) > 0)
-                  > 0.5 * container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m
-                  unless on (cluster, namespace, pod, container)
-                0.5 * container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m
-                  < on (cluster, namespace, pod) group_left ()
-                max by (cluster, namespace, pod) (rate(kernel_gossip_cpu_throttled_seconds_total{container="",pod!="",exported_container="",exported_pod=""}[5m]))
-              , "evidence", "starved", "", "")
-                or
-              label_replace(
-                container:kernel_gossip_network_accept_overflows:ratio_rate5m > 0.05
-                  and
-                container:kernel_gossip_network_accept_overflows:rate5m > 0.05
-              , "evidence", "accept_queue_full", "", "")
-                or
-              label_replace(container:kernel_gossip_memory_stalled:ratio_rate5m > 0.1, "evidence", "memory_stalled", "", "")
-                or
-              label_replace(container:kernel_gossip_oom_kills:increase10m > 0, "evidence", "oom_killed", "", "")
-                or
-              label_replace(
-                sum by (cluster, namespace, pod, container, instance) (container:kernel_gossip_security_events:increase10m{event=~"module_load|release_agent_write|core_pattern_write"}) > 0
-              , "evidence", "host_tampering", "", "")
-            )
-              * on (cluster, namespace, pod, container) group_left (workload, workload_kind)
-            topk by (cluster, namespace, pod, container) (1, group by (cluster, namespace, pod, container, workload, workload_kind) (last_over_time(kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""}[30m])))
-          )
-
-      - alert: KernelGossipShortOfMemory
-        expr: |
-          group by (cluster, namespace, workload, workload_kind) (
-            workload:kernel_gossip_harm:max{evidence=~"memory_stalled|oom_killed"}
+                container:kernel_gossip_requests:rate5m - container:kernel_gossip_requests_health_checks:rate >= 0.5
+              )
+                unless on (cluster, namespace, pod, container)
+              last_over_time(container:kernel_gossip_cpu_throttle_budget_off:info[3m])
+            , "evidence", "starved", "", "")
               or
-            last_over_time(workload:kernel_gossip_harm:max{evidence=~"memory_stalled|oom_killed"}[30m])
-              and on (cluster, namespace, workload, workload_kind)
-            ALERTS{alertname="KernelGossipShortOfMemory",alertstate="firing"}
+            label_replace(
+              container:kernel_gossip_network_accept_overflows:ratio_rate5m > 0.05
+                and
+              container:kernel_gossip_network_accept_overflows:rate5m > 0.05
+                and on (cluster, namespace, pod, container)
+              rate(kernel_gossip_network_accept_queue_overflows_total{exported_container="",exported_pod=""}[3m]) > 0.05
+            , "evidence", "accept_queue_full", "", "")
+              or
+            label_replace(
+              container:kernel_gossip_memory_stalled:ratio_rate5m > 0.1
+                and on (cluster, namespace, pod, container)
+              sum by (cluster, namespace, pod, container) (
+                rate(kernel_gossip_pressure_seconds_total{resource="memory",kind="some",exported_container="",exported_pod=""}[3m])
+                  or on (cluster, namespace, pod, container)
+                rate(kernel_gossip_memory_reclaim_stall_seconds_sum{exported_container="",exported_pod=""}[3m])
+                  or on (cluster, namespace, pod, container)
+                container:kernel_gossip_memory_reclaim_stall_seconds_native:rate5m
+              ) > 0.1
+            , "evidence", "memory_stalled", "", "")
+              or
+            label_replace(
+              last_over_time(container:kernel_gossip_oom_kills:increase10m[2m]) > 0
+            , "evidence", "oom_killed", "", "")
+              or
+            label_replace(
+              max_over_time(kernel_gossip_operator_last_cpu_limit_restart_timestamp_seconds[30m]) > time() - 1800
+            , "evidence", "restarted", "", "")
+              or
+            label_replace(
+              sum by (cluster, namespace, pod, container, instance) (container:kernel_gossip_security_events:increase10m{event=~"module_load|release_agent_write|core_pattern_write"}) > 0
+            , "evidence", "host_tampering", "", "")
           )
-        for: 5m
-        labels:
-          severity: warning
-        annotations:
-          dashboard_url: '/d/kernel-gossip-node?var-cluster={{ .Labels.cluster | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload={{ .Labels.workload | urlquery }}&viewPanel=21'
-          runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipShortOfMemory.md
-          summary: '{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }} is stalled on memory or had an OOM kill.'
-          # The command has only the namespace, because other labels can contain any text.
-          description: &evidence >-
-            {{ $all := printf "max by (container, evidence) (last_over_time(workload:kernel_gossip_harm:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) or workload:kernel_gossip_cpu_limit_evidence:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q})" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
-            {{- range $all }}{{ $e := .Labels.evidence }}{{ $c := .Labels.container }}{{ if not (match "reported|recommended|step" $e) }}
-            {{- if $c }}Container {{ $c }}{{ else }}The pod{{ end }}
-            {{ if eq $e "requests_delayed" }}is throttled for {{ .Value | humanizeDuration }} in the slowest 1% of its requests
-            {{- else if eq $e "work_delayed" }}is throttled for at least {{ .Value | humanizeDuration }} in the slowest 1% of its incoming work
-            {{- else if eq $e "restarted" }}was restarted because a probe failed while the container was throttled
-            {{- else if eq $e "starved" }}waits for a CPU for {{ .Value | humanizePercentage }} of its runnable time
-            {{- else if eq $e "accept_queue_full" }}drops {{ .Value | humanizePercentage }} of its connections because its accept queue is full
-            {{- else if eq $e "memory_stalled" }}is stalled on memory for {{ .Value | humanizePercentage }} of the time
-            {{- else if eq $e "oom_killed" }}had a process killed by the OOM killer
-            {{- else if eq $e "host_tampering" }}tried to load a kernel module, or to write release_agent or core_pattern
-            {{- else }}was throttled in {{ .Value | humanizePercentage }} of CPU periods during the last 1h
-            {{- range $all }}{{ if and (eq .Labels.evidence "reported") (eq .Labels.container $c) }}, at a reported CPU usage of {{ .Value | humanizePercentage }} of its limit{{ end }}{{ end }}
-            {{- end }}. {{ end }}{{ end }}
-            {{- range $all }}{{ if match "recommended|step" .Labels.evidence }}The
-            {{ with .Labels.container }}CPU limit of container {{ . }}{{ else }}pod-level CPU limit{{ end }} is too low: set it to {{ .Value | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m
-            {{- if eq .Labels.evidence "step" }} as a first step, because the demand is unknown{{ end }}. {{ end }}{{ end -}}
-            For details, run: kubectl describe findings,workloadlimits -n {{ .Labels.namespace }}
+            # The range covers containers that have ended or wait for a restart.
+            * on (cluster, namespace, pod, container) group_left (workload, workload_kind)
+          topk by (cluster, namespace, pod, container) (1, group by (cluster, namespace, pod, container, workload, workload_kind) (last_over_time(kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""}[30m])))
 
+      # The harm to the worst replica, by the label evidence. It also has the delays that the CPU limit adds, in seconds
+      # (requests_delayed, work_delayed).
+      - record: workload:kernel_gossip_harm:max
+        expr: |
+          max by (cluster, namespace, workload, workload_kind, container, evidence) (
+            container:kernel_gossip_harm:max
+              or
+            label_replace(
+              workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
+                and on (cluster, namespace, workload, workload_kind, container)
+              (
+                kernel_gossip_container_info{exported_container="",exported_pod=""}
+                  and on (cluster, namespace, pod, container)
+                rate(kernel_gossip_requests_slower_seconds_total{than="0",spent="throttled",exported_container="",exported_pod=""}[3m]) > 0
+                  unless on (cluster, namespace, pod, container)
+                container:kernel_gossip_cpu_throttle_budget_off:info
+              )
+            , "evidence", "requests_delayed", "", "")
+              or
+            label_replace(
+              container:kernel_gossip_work_harmful_delay_seconds:median5m
+                and on (cluster, namespace, pod, container)
+              max_over_time(kernel_gossip_cpu_throttle_delay_lower_bound_seconds{exported_container="",exported_pod=""}[3m]) > 0.03
+                unless on (cluster, namespace, pod, container)
+              last_over_time(container:kernel_gossip_cpu_throttle_budget_off:info[3m])
+            , "evidence", "work_delayed", "", "")
+          )
+
+      # The evidence of a restart already lasts for 30m.
       - alert: KernelGossipCPULimitHarmful
         expr: |
           group by (cluster, namespace, workload, workload_kind) (
-            workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|restarted"}
-              unless on (cluster, namespace, workload, workload_kind)
-            (ALERTS{alertname=~"KernelGossipShortOfMemory"} unless on (cluster, namespace, workload, workload_kind) last_over_time(ALERTS{alertname=~"KernelGossipShortOfMemory",alertstate="pending"}[15m] offset 15m))
+            last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed"}[30m])
+              and
+            (
+              count_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed"}[1h]) >= 15 # minutes to begin
+                or
+              count_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed"}[1h]) >= 5 # minutes to continue
+                and on (cluster, namespace, workload, workload_kind)
+              ALERTS{alertname="KernelGossipCPULimitHarmful",alertstate="firing"}
+            )
               or
-            last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|restarted"}[30m])
-              and on (cluster, namespace, workload, workload_kind)
-            ALERTS{alertname="KernelGossipCPULimitHarmful",alertstate="firing"}
+            last_over_time(container:kernel_gossip_harm:max{evidence="restarted"}[2m])
           )
-            unless on (cluster, namespace, workload, workload_kind)
-          ALERTS{alertname=~"KernelGossipShortOfMemory",alertstate="firing"}
-        for: 15m
         labels:
           severity: warning
-        annotations:
+        annotations: &limit
           # The path is relative to Grafana's URL.
-          dashboard_url: '/d/kernel-gossip-node?var-cluster={{ .Labels.cluster | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload={{ .Labels.workload | urlquery }}&viewPanel=7'
+          dashboard_url: '/d/kernel-gossip-workload?var-cluster={{ .Labels.cluster | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{ .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery }}&var-container={{ with printf "max by (container, evidence) (max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) or workload:kernel_gossip_cpu_limit_evidence:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q})" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}{{ first . | label "container" | urlquery }}{{ end }}'
           runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPULimitHarmful.md
-          summary: '{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }} is slowed down or restarted because of its CPU limit.'
-          description: *evidence
+          summary: '{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }} was slowed down or restarted because of its CPU limit.'
+          description: >-
+            {{ $values := printf "max by (container, evidence) (max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) or workload:kernel_gossip_cpu_limit_evidence:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q})" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
+            {{- range $values }}{{ $e := .Labels.evidence }}
+            {{- if eq $e "requests_delayed" }}{{ with .Labels.container }}Container {{ . }}{{ else }}The pod{{ end }} was throttled for up to {{ .Value | humanizeDuration }} in the slowest 1% of its requests. {{ end }}
+            {{- if eq $e "work_delayed" }}{{ with .Labels.container }}Container {{ . }}{{ else }}The pod{{ end }} was throttled for at least {{ .Value | humanizeDuration }} in the slowest 1% of its incoming work. {{ end }}
+            {{- if eq $e "restarted" }}{{ with .Labels.container }}Container {{ . }}{{ else }}The pod{{ end }} was restarted because a probe failed while the container was throttled. {{ end }}
+            {{- end }}
+            {{- range $values }}{{ $e := .Labels.evidence }}
+            {{- if eq $e "reported" }}{{ with .Labels.container }}Container {{ . }}{{ else }}The pod{{ end }} had a reported CPU usage of {{ .Value | humanizePercentage }} of its limit. {{ end }}
+            {{- if eq $e "throttled" }}{{ with .Labels.container }}Container {{ . }}{{ else }}The pod{{ end }} was throttled in {{ .Value | humanizePercentage }} of CPU periods during the last 1h. {{ end }}
+            {{- end }}
+            {{- range $values }}{{ $e := .Labels.evidence }}
+            {{- if eq $e "recommended" }}{{ with .Labels.container }}Container {{ . }}{{ else }}The pod{{ end }} needs a CPU limit of about {{ .Value | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m. {{ end }}
+            {{- if eq $e "step" }}{{ with .Labels.container }}Container {{ . }}{{ else }}The pod{{ end }} has an unknown demand, so a CPU limit of about {{ .Value | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m is a first step. {{ end }}
+            {{- end -}}
+            {{ $target := printf "%s/%s -n %s" (toLower .Labels.workload_kind) .Labels.workload .Labels.namespace }}{{ if match "^[a-z0-9]+/[a-z0-9.-]+ -n [a-z0-9-]+$" $target }}For details, run: kubectl gossip show {{ $target }}{{ end }}
+          # The operator reads these values, such as "app/recommended=1.1 app/throttled=0.35".
+          evidence: '{{ range $i, $v := printf "max by (container, evidence) (max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) or workload:kernel_gossip_cpu_limit_evidence:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q})" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}{{ if $i }} {{ end }}{{ .Labels.container }}/{{ .Labels.evidence }}={{ .Value | printf "%.3f" }}{{ end }}'
 
-      - alert: KernelGossipWaitingForCPU
-        expr: |
-          group by (cluster, namespace, workload, workload_kind) (
-            workload:kernel_gossip_harm:max{evidence="starved"}
-              unless on (cluster, namespace, workload, workload_kind)
-            (ALERTS{alertname=~"KernelGossipShortOfMemory|KernelGossipCPULimitHarmful"} unless on (cluster, namespace, workload, workload_kind) last_over_time(ALERTS{alertname=~"KernelGossipShortOfMemory|KernelGossipCPULimitHarmful",alertstate="pending"}[15m] offset 15m))
-              or
-            last_over_time(workload:kernel_gossip_harm:max{evidence="starved"}[30m])
-              and on (cluster, namespace, workload, workload_kind)
-            ALERTS{alertname="KernelGossipWaitingForCPU",alertstate="firing"}
-          )
-            unless on (cluster, namespace, workload, workload_kind)
-          ALERTS{alertname=~"KernelGossipShortOfMemory|KernelGossipCPULimitHarmful",alertstate="firing"}
-        for: 15m
-        labels:
-          severity: warning
-        annotations:
-          dashboard_url: '/d/kernel-gossip-node?var-cluster={{ .Labels.cluster | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload={{ .Labels.workload | urlquery }}&viewPanel=9'
-          runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipWaitingForCPU.md
-          summary: '{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }} waits for a CPU.'
-          description: *evidence
-
-      - alert: KernelGossipDroppingConnections
-        expr: |
-          group by (cluster, namespace, workload, workload_kind) (
-            workload:kernel_gossip_harm:max{evidence="accept_queue_full"}
-              unless on (cluster, namespace, workload, workload_kind)
-            (ALERTS{alertname=~"KernelGossipShortOfMemory|KernelGossipCPULimitHarmful|KernelGossipWaitingForCPU"} unless on (cluster, namespace, workload, workload_kind) last_over_time(ALERTS{alertname=~"KernelGossipShortOfMemory|KernelGossipCPULimitHarmful|KernelGossipWaitingForCPU",alertstate="pending"}[15m] offset 15m))
-              or
-            last_over_time(workload:kernel_gossip_harm:max{evidence="accept_queue_full"}[30m])
-              and on (cluster, namespace, workload, workload_kind)
-            ALERTS{alertname="KernelGossipDroppingConnections",alertstate="firing"}
-          )
-            unless on (cluster, namespace, workload, workload_kind)
-          ALERTS{alertname=~"KernelGossipShortOfMemory|KernelGossipCPULimitHarmful|KernelGossipWaitingForCPU",alertstate="firing"}
-        for: 10m
-        labels:
-          severity: warning
-        annotations:
-          dashboard_url: '/d/kernel-gossip-node?var-cluster={{ .Labels.cluster | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload={{ .Labels.workload | urlquery }}&viewPanel=29'
-          runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipDroppingConnections.md
-          summary: '{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }} drops connections because its accept queue is full.'
-          description: *evidence
-
+      # The warning is about the same limit. No other alert is ever hidden.
       - alert: KernelGossipCPULimitLow
         expr: |
           group by (cluster, namespace, workload, workload_kind) (workload:kernel_gossip_cpu_limit_to_raise_cores:max)
             unless on (cluster, namespace, workload, workload_kind)
-          ALERTS{alertname=~"KernelGossipShortOfMemory|KernelGossipCPULimitHarmful|KernelGossipWaitingForCPU|KernelGossipDroppingConnections",alertstate="firing"}
+          ALERTS{alertname="KernelGossipCPULimitHarmful",alertstate="firing"}
         for: 1h
         labels:
           severity: info
         annotations:
-          dashboard_url: '/d/kernel-gossip-node?var-cluster={{ .Labels.cluster | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload={{ .Labels.workload | urlquery }}&viewPanel=7'
+          <<: *limit
           runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPULimitLow.md
           summary: '{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }} has a CPU limit that is too low.'
-          description: *evidence
 
-      # This alert is not ranked, because a security event must neither hide another problem nor be hidden.
+      # The next three alerts count the minutes of each replica, so that brief problems on different nodes do not add up.
+      - alert: KernelGossipWaitingForCPU
+        expr: |
+          group by (cluster, namespace, workload, workload_kind) (
+            last_over_time(container:kernel_gossip_harm:max{evidence="starved"}[30m])
+              and
+            (
+              count_over_time(container:kernel_gossip_harm:max{evidence="starved"}[1h]) >= 15 # minutes to begin
+                or
+              count_over_time(container:kernel_gossip_harm:max{evidence="starved"}[1h]) >= 5 # minutes to continue
+                and on (cluster, namespace, workload, workload_kind)
+              ALERTS{alertname="KernelGossipWaitingForCPU",alertstate="firing"}
+            )
+          )
+        labels:
+          severity: warning
+        annotations:
+          dashboard_url: '/d/kernel-gossip-workload?var-cluster={{ .Labels.cluster | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{ .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery }}&viewPanel=16'
+          runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipWaitingForCPU.md
+          summary: '{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }} waited for a CPU.'
+          description: >-
+            {{ range printf "max_over_time(workload:kernel_gossip_harm:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m])" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
+            {{- if eq .Labels.evidence "starved" }}{{ with .Labels.container }}Container {{ . }}{{ else }}The pod{{ end }} waited for a CPU for up to {{ .Value | humanizePercentage }} of its runnable time. {{ end }}
+            {{- end -}}
+            {{ $target := printf "%s/%s -n %s" (toLower .Labels.workload_kind) .Labels.workload .Labels.namespace }}{{ if match "^[a-z0-9]+/[a-z0-9.-]+ -n [a-z0-9-]+$" $target }}For details, run: kubectl gossip show {{ $target }}{{ end }}
+
+      - alert: KernelGossipDroppingConnections
+        expr: |
+          group by (cluster, namespace, workload, workload_kind) (
+            last_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[30m])
+              and
+            (
+              count_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[1h]) >= 10 # minutes to begin
+                or
+              count_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[1h]) >= 5 # minutes to continue
+                and on (cluster, namespace, workload, workload_kind)
+              ALERTS{alertname="KernelGossipDroppingConnections",alertstate="firing"}
+            )
+          )
+        labels:
+          severity: warning
+        annotations:
+          dashboard_url: '/d/kernel-gossip-workload?var-cluster={{ .Labels.cluster | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{ .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery }}&viewPanel=17'
+          runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipDroppingConnections.md
+          summary: '{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }} dropped connections because its accept queue was full.'
+          description: >-
+            {{ range printf "max_over_time(workload:kernel_gossip_harm:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m])" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
+            {{- if eq .Labels.evidence "accept_queue_full" }}{{ with .Labels.container }}Container {{ . }}{{ else }}The pod{{ end }} dropped up to {{ .Value | humanizePercentage }} of its connections. {{ end }}
+            {{- end -}}
+            {{ $target := printf "%s/%s -n %s" (toLower .Labels.workload_kind) .Labels.workload .Labels.namespace }}{{ if match "^[a-z0-9]+/[a-z0-9.-]+ -n [a-z0-9-]+$" $target }}For details, run: kubectl gossip show {{ $target }}{{ end }}
+
+      # The evidence of an OOM kill already lasts for almost 10m.
+      - alert: KernelGossipShortOfMemory
+        expr: |
+          group by (cluster, namespace, workload, workload_kind) (
+            last_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[30m])
+              and
+            (
+              count_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[1h]) >= 5 # minutes to begin
+                or
+              count_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[1h]) >= 5 # minutes to continue
+                and on (cluster, namespace, workload, workload_kind)
+              ALERTS{alertname="KernelGossipShortOfMemory",alertstate="firing"}
+            )
+              or
+            last_over_time(container:kernel_gossip_harm:max{evidence="oom_killed"}[22m])
+          )
+        labels:
+          severity: warning
+        annotations:
+          dashboard_url: '/d/kernel-gossip-workload?var-cluster={{ .Labels.cluster | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{ .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery }}&viewPanel=18'
+          runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipShortOfMemory.md
+          summary: '{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }} was stalled on memory or had an OOM kill.'
+          description: >-
+            {{ range printf "max_over_time(workload:kernel_gossip_harm:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m])" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
+            {{- if eq .Labels.evidence "memory_stalled" }}{{ with .Labels.container }}Container {{ . }}{{ else }}The pod{{ end }} was stalled on memory for up to {{ .Value | humanizePercentage }} of the time. {{ end }}
+            {{- if eq .Labels.evidence "oom_killed" }}{{ with .Labels.container }}Container {{ . }}{{ else }}The pod{{ end }} had a process killed by the OOM killer. {{ end }}
+            {{- end -}}
+            {{ $target := printf "%s/%s -n %s" (toLower .Labels.workload_kind) .Labels.workload .Labels.namespace }}{{ if match "^[a-z0-9]+/[a-z0-9.-]+ -n [a-z0-9-]+$" $target }}For details, run: kubectl gossip show {{ $target }}{{ end }}
+
       - alert: KernelGossipHostTampering
-        expr: group by (cluster, namespace, workload, workload_kind) (workload:kernel_gossip_harm:max{evidence="host_tampering"})
+        expr: group by (cluster, namespace, workload, workload_kind) (container:kernel_gossip_harm:max{evidence="host_tampering"})
         for: 1m
         labels:
           severity: warning
         annotations:
-          dashboard_url: '/d/kernel-gossip-node?var-cluster={{ .Labels.cluster | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload={{ .Labels.workload | urlquery }}&viewPanel=26'
+          dashboard_url: '/d/kernel-gossip-workload?var-cluster={{ .Labels.cluster | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{ .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery }}&viewPanel=19'
           runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipHostTampering.md
           summary: '{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }} tried to load a kernel module or to register a helper program on the host.'
-          description: *evidence
+          description: >-
+            {{ range printf "max_over_time(workload:kernel_gossip_harm:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m])" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
+            {{- if eq .Labels.evidence "host_tampering" }}{{ with .Labels.container }}Container {{ . }}{{ else }}The pod{{ end }} tried to load a kernel module, or to write release_agent or core_pattern. {{ end }}
+            {{- end -}}
+            {{ $target := printf "%s/%s -n %s" (toLower .Labels.workload_kind) .Labels.workload .Labels.namespace }}{{ if match "^[a-z0-9]+/[a-z0-9.-]+ -n [a-z0-9-]+$" $target }}For details, run: kubectl gossip show {{ $target }}{{ end }}
 
   - name: kernel-gossip-limit
     interval: 3m
@@ -231,7 +290,7 @@ groups:
             )
           )
             and on (cluster, namespace, workload, workload_kind)
-          workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|restarted"}
+          last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|restarted"}[30m])
       # The values that alerts show about a limit that is too low, by the label evidence. They are the new limit in cores
       # (recommended, step), the share of throttled periods (throttled), and the reported usage as a share of the limit
       # (reported).
@@ -264,6 +323,7 @@ groups:
           )
 
   - name: kernel-gossip-health
+    interval: 1m
     rules:
       - alert: KernelGossipExporterAbsent
         expr: |
@@ -305,46 +365,66 @@ groups:
           summary: 'The findings of kernel-gossip about workloads are not updated.'
           description: 'The operator is down, or has had no complete response from Prometheus for more than ten minutes. Findings may show old values, and new problems get no finding.'
 
-      # The reason is the name of the classic alert that has the same condition.
-      - alert: KernelGossipDegraded
+      # 1 if measurements are missing on a node. The label reason is the name of the classic alert with the same condition.
+      - record: instance:kernel_gossip_degraded:bool
         expr: |
-          label_replace(count by (cluster) (
+          group by (cluster, instance) (
             up == 0
               and on (cluster, job, instance)
             last_over_time(kernel_gossip_exporter_build_info[1d])
-          ), "reason", "ExporterDown", "", "")
-            or
-          label_replace(count by (cluster) (
-            count by (cluster, probe) (kernel_gossip_exporter_probe_attached == 0)
-          ), "reason", "ProbeNotAttached", "", "")
-            or
-          label_replace(count by (cluster) (
+              or
+            up == 0
+              and on (cluster, job)
+            kernel_gossip_exporter_build_info
+              unless on (cluster, job)
+            (up == 1 unless on (cluster, job, instance) kernel_gossip_exporter_build_info)
+          )
+        labels: {reason: ExporterDown}
+      - record: instance:kernel_gossip_degraded:bool
+        expr: |
+          group by (cluster, instance) (
+            (kernel_gossip_exporter_probe_attached == 0 unless kernel_gossip_exporter_probe_unsupported == 1)
+          )
+        labels: {reason: ProbeNotAttached}
+      - record: instance:kernel_gossip_degraded:bool
+        expr: |
+          group by (cluster, instance) (
             max_over_time(kernel_gossip_exporter_probe_paused[10m]) > 0
-          ), "reason", "ProbePaused", "", "")
-            or
-          label_replace(count by (cluster) (
+          )
+        labels: {reason: ProbePaused}
+      - record: instance:kernel_gossip_degraded:bool
+        expr: |
+          group by (cluster, instance) (
             kernel_gossip_exporter_collector_success == 0
-          ), "reason", "CollectorFailing", "", "")
-            or
-          label_replace(count by (cluster) (
+          )
+        labels: {reason: CollectorFailing}
+      - record: instance:kernel_gossip_degraded:bool
+        expr: |
+          group by (cluster, instance) (
             kernel_gossip_exporter_map_entries / kernel_gossip_exporter_map_capacity > 0.9
-          ), "reason", "MapFull", "", "")
-            or
-          label_replace(count by (cluster) (
-            rate(kernel_gossip_exporter_events_lost_total[5m]) > 0
-          ), "reason", "EventsLost", "", "")
-            or
-          label_replace(count by (cluster) (
-            count by (cluster, result) (
+          )
+        labels: {reason: MapFull}
+      - record: instance:kernel_gossip_degraded:bool
+        expr: |
+          group by (cluster, instance) (
+            rate(kernel_gossip_exporter_events_lost_total{reason!="skipped"}[5m]) > 0
+          )
+        labels: {reason: EventsLost}
+      - record: instance:kernel_gossip_degraded:bool
+        expr: |
+          group by (cluster, instance) (
+            (
               sum by (cluster, job, instance, result) (rate(kernel_gossip_exporter_reported_polls_total{result!="success"}[10m])) > 0
                 unless on (cluster, job, instance)
               sum by (cluster, job, instance) (rate(kernel_gossip_exporter_reported_polls_total{result="success"}[10m])) > 0
                 and on (cluster, job, instance)
               kernel_gossip_exporter_build_info
             )
-          ), "reason", "ReportedUsageMissing", "", "")
-            or
-          label_replace(count by (cluster) (
+          )
+        labels: {reason: ReportedUsageMissing}
+      - record: instance:kernel_gossip_degraded:bool
+        expr: |
+          group by (cluster, instance) (
             sum by (cluster, job, instance) (rate(kernel_gossip_whisper_events_dropped_total{reason!="shutdown"}[15m])) > 0
               or
             (
@@ -352,8 +432,13 @@ groups:
                 unless
               sum by (cluster, job, instance) (rate(kernel_gossip_whisper_requests_total{outcome="ok"}[15m])) > 0
             )
-          ), "reason", "EventsNotAccepted", "", "")
-        for: 30m
+          )
+        labels: {reason: EventsNotAccepted}
+
+      # The problem must last on one node, so that the replacements of many nodes do not add up.
+      - alert: KernelGossipDegraded
+        expr: count by (cluster, reason) (instance:kernel_gossip_degraded:bool and instance:kernel_gossip_degraded:bool offset 15m)
+        for: 15m
         labels:
           severity: info
         annotations:

@@ -1,5 +1,5 @@
 # Generated from ../kernel-gossip-cpu.rules.yml by make generate. Do not edit.
-# It has the records that the alerts in this directory, the operator and the dashboards read.
+# It has the records that the alerts in this directory, the operator, the dashboards and the manual read.
 groups:
 - interval: 1m
   name: kernel-gossip-cpu
@@ -58,3 +58,19 @@ groups:
         /
       (container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m > 0)
     record: container:kernel_gossip_cpu_wait_by:ratio_rate5m
+- interval: 1m
+  name: kernel-gossip-cpu-throttled
+  rules:
+  - expr: |
+      group by (cluster, namespace, pod, container) (
+        kernel_gossip_container_info{exported_container="",exported_pod=""}
+          and on (cluster, namespace, workload, workload_kind)
+        kernel_gossip_operator_workload_throttle_budget{budget="off"}
+          or
+        kernel_gossip_container_info{exported_container="",exported_pod=""}
+          and on (cluster, namespace)
+        kernel_gossip_operator_namespace_throttle_budget{budget="off"}
+          unless on (cluster, namespace, workload, workload_kind)
+        kernel_gossip_operator_workload_throttle_budget
+      )
+    record: container:kernel_gossip_cpu_throttle_budget_off:info

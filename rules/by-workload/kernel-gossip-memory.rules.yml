@@ -1,5 +1,5 @@
 # Generated from ../kernel-gossip-memory.rules.yml by make generate. Do not edit.
-# It has the records that the alerts in this directory, the operator and the dashboards read.
+# It has the records that the alerts in this directory, the operator, the dashboards and the manual read.
 groups:
 - interval: 1m
   name: kernel-gossip-memory
@@ -24,11 +24,11 @@ groups:
       (
         sum by (cluster, namespace, pod, container, instance) (
           (
-            kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}
+            last_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m])
               unless
             kernel_gossip_oom_kills_total{exported_container="",exported_pod=""} offset 10m
               unless
-            (kernel_gossip_oom_kills_total{exported_container="",exported_pod=""} <= last_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[1h] offset 10m)
+            (last_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m]) <= last_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[1h] offset 10m)
               unless on (cluster, job, instance) time() - process_start_time_seconds < 4200)
               unless on (cluster, job, instance)
             (time() - process_start_time_seconds > 600

@@ -1,5 +1,5 @@
 # Generated from ../kernel-gossip-network.rules.yml by make generate. Do not edit.
-# It has the records that the alerts in this directory, the operator and the dashboards read.
+# It has the records that the alerts in this directory, the operator, the dashboards and the manual read.
 groups:
 - interval: 1m
   name: kernel-gossip-network
@@ -27,7 +27,7 @@ groups:
         /
       (container:kernel_gossip_network_refused:rate5m + container:kernel_gossip_network_connections:rate5m > 0)
     record: container:kernel_gossip_network_refused:ratio_rate5m
-  - expr: sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_network_drops_total{reason!~"not_specified|no_socket|socket_filter",exported_container="",exported_pod=""}[5m]))
+  - expr: sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_network_drops_total{reason!~"not_specified|no_socket|socket_filter|other",exported_container="",exported_pod=""}[5m]))
     record: container:kernel_gossip_network_drops:rate5m
   - expr: |
       container:kernel_gossip_network_drops:rate5m

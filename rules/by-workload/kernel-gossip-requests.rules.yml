@@ -1,5 +1,5 @@
 # Generated from ../kernel-gossip-requests.rules.yml by make generate. Do not edit.
-# It has the records that the alerts in this directory, the operator and the dashboards read.
+# It has the records that the alerts in this directory, the operator, the dashboards and the manual read.
 groups:
 - interval: 1m
   name: kernel-gossip-requests
@@ -69,6 +69,11 @@ groups:
       > 0)
     record: workload:kernel_gossip_requests_throttled:ratio_rate5m
   - expr: |
+      sum by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slower_seconds:rate5m{than="0",spent="throttled"})
+        /
+      (workload:kernel_gossip_requests_throttled:rate5m > 0)
+    record: workload:kernel_gossip_requests_throttled_seconds:mean5m
+  - expr: |
       (0.01 - (
         max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slower:ratio_rate5m < 0.01)
           or
@@ -131,8 +136,6 @@ groups:
   - expr: |
       (
         container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m > 0.03
-          and
-        container:kernel_gossip_requests_skipped:rate5m / (container:kernel_gossip_requests:rate5m > 0) > 0.1
           and
         container:kernel_gossip_requests:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate >= 0.5
       )

@@ -54,6 +54,12 @@ groups:
         kernel_gossip_container_info{exported_container="",exported_pod=""}
           and on (cluster, namespace, workload, workload_kind)
         kernel_gossip_operator_workload_throttle_budget{budget="off"}
+          or
+        kernel_gossip_container_info{exported_container="",exported_pod=""}
+          and on (cluster, namespace)
+        kernel_gossip_operator_namespace_throttle_budget{budget="off"}
+          unless on (cluster, namespace, workload, workload_kind)
+        kernel_gossip_operator_workload_throttle_budget
       )
     record: container:kernel_gossip_cpu_throttle_budget_off:info
   - alert: KernelGossipCPUThrottled
@@ -206,6 +212,8 @@ groups:
       (container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m / (container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m + container:kernel_gossip_cpu_usage_cores:rate5m > 0)) > 0.5
         and
       container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m >= 0.1
+        unless
+      (sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_wait_by_seconds_total{exported_container="",exported_pod=""}[5m])) / (container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m > 0)) <= 0.5
         unless
       (
         container:kernel_gossip_cpu_throttled_periods:ratio_rate5m > 0.25

@@ -33,7 +33,7 @@ spec:
           /
         (container:kernel_gossip_network_refused:rate5m + container:kernel_gossip_network_connections:rate5m > 0)
       record: container:kernel_gossip_network_refused:ratio_rate5m
-    - expr: sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_network_drops_total{reason!~"not_specified|no_socket|socket_filter",exported_container="",exported_pod=""}[5m]))
+    - expr: sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_network_drops_total{reason!~"not_specified|no_socket|socket_filter|other",exported_container="",exported_pod=""}[5m]))
       record: container:kernel_gossip_network_drops:rate5m
     - expr: |
         container:kernel_gossip_network_drops:rate5m

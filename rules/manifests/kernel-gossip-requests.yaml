@@ -180,8 +180,6 @@ spec:
         (
           container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m > 0.03
             and
-          container:kernel_gossip_requests_skipped:rate5m / (container:kernel_gossip_requests:rate5m > 0) > 0.1
-            and
           container:kernel_gossip_requests:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate >= 0.5
         )
           * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
@@ -195,7 +193,7 @@ spec:
           }}&var-container={{ .Labels.container | urlquery }}&viewPanel=14
         description: 'The requests to {{ .Labels.namespace }}/{{ .Labels.pod }} ({{
           with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }})
-          cannot be measured individually, as with gRPC or long polls. The lengths
+          cannot be measured completely, as with gRPC or TLS handshakes. The lengths
           of its throttled intervals show that the CPU limit delays the slowest 1%
           of incoming work by at least {{ $value | humanizeDuration }}. This is a
           lower bound: queues can make the real delay several times as long.'
@@ -207,9 +205,11 @@ spec:
       expr: |
         max by (cluster, instance, namespace, pod, workload, workload_kind, container) (
           container:kernel_gossip_work_harmful_delay_seconds:median5m unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
+            unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
             or
           max by (cluster, instance, namespace, pod, workload, workload_kind) (
             container:kernel_gossip_work_harmful_delay_seconds:median5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
+              unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
           )
         )
       for: 15m

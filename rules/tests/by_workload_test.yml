@@ -1,8 +1,8 @@
-# The alert set "workload": when each alert begins and ends, what it says, and which alert wins.
+# The alert set "workload": when each alert begins and ends, and what it says.
 rule_files:
   - ../by-workload/*.rules.yml
 evaluation_interval: 1m
-group_eval_order: [kernel-gossip-cpu, kernel-gossip-memory, kernel-gossip-network, kernel-gossip-requests, kernel-gossip-security, kernel-gossip-workload, kernel-gossip-harm, kernel-gossip-limit]
+group_eval_order: [kernel-gossip-cpu, kernel-gossip-cpu-throttled, kernel-gossip-memory, kernel-gossip-network, kernel-gossip-requests, kernel-gossip-security, kernel-gossip-workload, kernel-gossip-harm, kernel-gossip-limit]
 
 tests:
   # The container "log" is healthy. The pod "shared" has a pod-level limit, and the recommendation for its container
@@ -81,19 +81,21 @@ tests:
         exp_alerts:
           - exp_labels: {severity: info, namespace: shop, workload: web, workload_kind: Deployment}
             exp_annotations:
-              dashboard_url: /d/kernel-gossip-node?var-cluster=&var-namespace=shop&var-workload=web&viewPanel=7
+              dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=web&var-container=app
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPULimitLow.md
               summary: Deployment shop/web has a CPU limit that is too low.
-              description: 'Container app was throttled in 35% of CPU periods during the last 1h, at a reported CPU usage of 40% of its limit. The CPU limit of container app is too low: set it to 1100m. For details, run: kubectl describe findings,workloadlimits -n shop'
+              description: 'Container app had a reported CPU usage of 40% of its limit. Container app was throttled in 35% of CPU periods during the last 1h. Container app needs a CPU limit of about 1100m. For details, run: kubectl gossip show deployment/web -n shop'
+              evidence: app/recommended=1.100 app/reported=0.400 app/throttled=0.350
           - exp_labels: {severity: info, namespace: shop, workload: shared, workload_kind: Deployment}
             exp_annotations:
-              dashboard_url: /d/kernel-gossip-node?var-cluster=&var-namespace=shop&var-workload=shared&viewPanel=7
+              dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=shared&var-container=
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPULimitLow.md
               summary: Deployment shop/shared has a CPU limit that is too low.
-              description: 'The pod was throttled in 35% of CPU periods during the last 1h, at a reported CPU usage of 40% of its limit. The pod-level CPU limit is too low: set it to 1100m as a first step, because the demand is unknown. For details, run: kubectl describe findings,workloadlimits -n shop'
+              description: 'The pod had a reported CPU usage of 40% of its limit. The pod was throttled in 35% of CPU periods during the last 1h. The pod has an unknown demand, so a CPU limit of about 1100m is a first step. For details, run: kubectl gossip show deployment/shared -n shop'
+              evidence: /reported=0.400 /step=1.100 /throttled=0.350
 
   # "web" has four problems, and its delay ends after 70 minutes. "bare" has no owner, and "batch" accepts throttling.
-  - name: harm by the limit replaces the other CPU alerts
+  - name: harm by the limit replaces only the info alert
     interval: 1m
     input_series:
       - series: kernel_gossip_container_info{namespace="shop",pod="web-1",container="app",workload="web",workload_kind="Deployment"}
@@ -160,20 +162,26 @@ tests:
         values: 1x130
     promql_expr_test:
       - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
-        eval_time: 15m
-        exp_samples: []
+        eval_time: 14m
+        exp_samples:
+          - {labels: '{alertname="KernelGossipDroppingConnections",workload="web"}', value: 1}
       - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
         eval_time: 17m
         exp_samples:
+          - {labels: '{alertname="KernelGossipDroppingConnections",workload="web"}', value: 1}
+          - {labels: '{alertname="KernelGossipWaitingForCPU",workload="web"}', value: 1}
           - {labels: '{alertname="KernelGossipCPULimitHarmful",workload="web"}', value: 1}
           - {labels: '{alertname="KernelGossipCPULimitHarmful",workload="bare"}', value: 1}
       - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
         eval_time: 100m
         exp_samples:
+          - {labels: '{alertname="KernelGossipDroppingConnections",workload="web"}', value: 1}
+          - {labels: '{alertname="KernelGossipWaitingForCPU",workload="web"}', value: 1}
           - {labels: '{alertname="KernelGossipCPULimitHarmful",workload="web"}', value: 1}
       - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
         eval_time: 125m
         exp_samples:
+          - {labels: '{alertname="KernelGossipDroppingConnections",workload="web"}', value: 1}
           - {labels: '{alertname="KernelGossipWaitingForCPU",workload="web"}', value: 1}
     alert_rule_test:
       - eval_time: 20m
@@ -181,16 +189,18 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, workload: web, workload_kind: Deployment}
             exp_annotations:
-              dashboard_url: /d/kernel-gossip-node?var-cluster=&var-namespace=shop&var-workload=web&viewPanel=7
+              dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=web&var-container=app
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPULimitHarmful.md
-              summary: Deployment shop/web is slowed down or restarted because of its CPU limit.
-              description: 'Container app drops 10% of its connections because its accept queue is full. Container app waits for a CPU for 75% of its runnable time. Container app was throttled in 35% of CPU periods during the last 1h, at a reported CPU usage of 40% of its limit. Container app is throttled for at least 50ms in the slowest 1% of its incoming work. The CPU limit of container app is too low: set it to 1100m. For details, run: kubectl describe findings,workloadlimits -n shop'
+              summary: Deployment shop/web was slowed down or restarted because of its CPU limit.
+              description: 'Container app was throttled for at least 50ms in the slowest 1% of its incoming work. Container app had a reported CPU usage of 40% of its limit. Container app was throttled in 35% of CPU periods during the last 1h. Container app needs a CPU limit of about 1100m. For details, run: kubectl gossip show deployment/web -n shop'
+              evidence: app/recommended=1.100 app/reported=0.400 app/throttled=0.350 app/work_delayed=0.050
           - exp_labels: {severity: warning, namespace: shop, workload: bare, workload_kind: Pod}
             exp_annotations:
-              dashboard_url: /d/kernel-gossip-node?var-cluster=&var-namespace=shop&var-workload=bare&viewPanel=7
+              dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Pod&var-workload=bare&var-container=app
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPULimitHarmful.md
-              summary: Pod shop/bare is slowed down or restarted because of its CPU limit.
-              description: 'Container app is throttled for at least 50ms in the slowest 1% of its incoming work. The CPU limit of container app is too low: set it to 1100m. For details, run: kubectl describe findings,workloadlimits -n shop'
+              summary: Pod shop/bare was slowed down or restarted because of its CPU limit.
+              description: 'Container app was throttled for at least 50ms in the slowest 1% of its incoming work. Container app had a reported CPU usage of 40% of its limit. Container app needs a CPU limit of about 1100m. For details, run: kubectl gossip show pod/bare -n shop'
+              evidence: app/recommended=1.100 app/reported=0.400 app/work_delayed=0.050
 
   # The container is absent while it waits for a restart. Its last restart is at 9m.
   - name: a crash loop
@@ -204,18 +214,18 @@ tests:
         values: 1x130
     promql_expr_test:
       - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
-        eval_time: 17m
+        eval_time: 2m
         exp_samples: []
       - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
-        eval_time: 18m
+        eval_time: 3m
         exp_samples:
           - {labels: '{alertname="KernelGossipCPULimitHarmful",workload="web"}', value: 1}
       - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
-        eval_time: 65m
+        eval_time: 39m
         exp_samples:
           - {labels: '{alertname="KernelGossipCPULimitHarmful",workload="web"}', value: 1}
       - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
-        eval_time: 70m
+        eval_time: 41m
         exp_samples: []
     alert_rule_test:
       - eval_time: 20m
@@ -223,10 +233,11 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, workload: web, workload_kind: Deployment}
             exp_annotations:
-              dashboard_url: /d/kernel-gossip-node?var-cluster=&var-namespace=shop&var-workload=web&viewPanel=7
+              dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=web&var-container=app
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPULimitHarmful.md
-              summary: Deployment shop/web is slowed down or restarted because of its CPU limit.
-              description: 'Container app was restarted because a probe failed while the container was throttled. For details, run: kubectl describe findings,workloadlimits -n shop'
+              summary: Deployment shop/web was slowed down or restarted because of its CPU limit.
+              description: 'Container app was restarted because a probe failed while the container was throttled. For details, run: kubectl gossip show deployment/web -n shop'
+              evidence: app/restarted=540.000
 
   # "at" stays below both alerts' thresholds.
   - name: starvation and dropped connections
@@ -238,10 +249,8 @@ tests:
         values: 0+12x130
       - series: kernel_gossip_cpu_runqueue_wait_seconds_sum{namespace="shop",pod="starved-1",container="app"}
         values: 0+36x130
-      - series: kernel_gossip_network_accept_queue_overflows_total{namespace="shop",pod="starved-1",container="app"}
-        values: 0+60x130
-      - series: kernel_gossip_network_tcp_connections_total{namespace="shop",pod="starved-1",container="app"}
-        values: 0+540x130
+      - series: kernel_gossip_cpu_wait_by_seconds_total{namespace="shop",pod="starved-1",container="app"}
+        values: 0+36x130
       - series: kernel_gossip_container_info{namespace="shop",pod="full-1",container="app",workload="full",workload_kind="Deployment"}
         values: 1x130
       - series: kernel_gossip_network_accept_queue_overflows_total{namespace="shop",pod="full-1",container="app"}
@@ -254,6 +263,8 @@ tests:
         values: 0+12x130
       - series: kernel_gossip_cpu_runqueue_wait_seconds_sum{namespace="shop",pod="at-1",container="app"}
         values: 0+12x130
+      - series: kernel_gossip_cpu_wait_by_seconds_total{namespace="shop",pod="at-1",container="app"}
+        values: 0+12x130
       - series: kernel_gossip_network_accept_queue_overflows_total{namespace="shop",pod="at-1",container="app"}
         values: 0+24x130
       - series: kernel_gossip_network_tcp_connections_total{namespace="shop",pod="at-1",container="app"}
@@ -262,10 +273,10 @@ tests:
         values: 1x130
     promql_expr_test:
       - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
-        eval_time: 10m
+        eval_time: 9m
         exp_samples: []
       - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
-        eval_time: 15m
+        eval_time: 14m
         exp_samples:
           - {labels: '{alertname="KernelGossipDroppingConnections",workload="full"}', value: 1}
       - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
@@ -279,19 +290,19 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, workload: starved, workload_kind: Deployment}
             exp_annotations:
-              dashboard_url: /d/kernel-gossip-node?var-cluster=&var-namespace=shop&var-workload=starved&viewPanel=9
+              dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=starved&viewPanel=16
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipWaitingForCPU.md
-              summary: Deployment shop/starved waits for a CPU.
-              description: 'Container app drops 10% of its connections because its accept queue is full. Container app waits for a CPU for 75% of its runnable time. For details, run: kubectl describe findings,workloadlimits -n shop'
+              summary: Deployment shop/starved waited for a CPU.
+              description: 'Container app waited for a CPU for up to 75% of its runnable time. For details, run: kubectl gossip show deployment/starved -n shop'
       - eval_time: 16m
         alertname: KernelGossipDroppingConnections
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, workload: full, workload_kind: Deployment}
             exp_annotations:
-              dashboard_url: /d/kernel-gossip-node?var-cluster=&var-namespace=shop&var-workload=full&viewPanel=29
+              dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=full&viewPanel=17
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipDroppingConnections.md
-              summary: Deployment shop/full drops connections because its accept queue is full.
-              description: 'Container app drops 10% of its connections because its accept queue is full. For details, run: kubectl describe findings,workloadlimits -n shop'
+              summary: Deployment shop/full dropped connections because its accept queue was full.
+              description: 'Container app dropped up to 10% of its connections. For details, run: kubectl gossip show deployment/full -n shop'
 
   # The OOM kills are 20 minutes apart, and give one alert without a break.
   - name: memory and security
@@ -317,7 +328,7 @@ tests:
         values: 1x130
     promql_expr_test:
       - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
-        eval_time: 7m
+        eval_time: 6m
         exp_samples: []
       - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
         eval_time: 8m
@@ -330,7 +341,7 @@ tests:
           - {labels: '{alertname="KernelGossipShortOfMemory",workload="killed"}', value: 1}
           - {labels: '{alertname="KernelGossipHostTampering",workload="rooted"}', value: 1}
       - expr: count_over_time(ALERTS{alertstate="firing",workload="killed"}[70m]) >= bool 70
-        eval_time: 90m
+        eval_time: 85m
         exp_samples:
           - {labels: '{alertname="KernelGossipShortOfMemory",alertstate="firing",severity="warning",namespace="shop",workload="killed",workload_kind="Deployment"}', value: 1}
       - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
@@ -342,25 +353,25 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, workload: killed, workload_kind: Deployment}
             exp_annotations:
-              dashboard_url: /d/kernel-gossip-node?var-cluster=&var-namespace=shop&var-workload=killed&viewPanel=21
+              dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=killed&viewPanel=18
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipShortOfMemory.md
-              summary: Deployment shop/killed is stalled on memory or had an OOM kill.
-              description: 'Container app had a process killed by the OOM killer. For details, run: kubectl describe findings,workloadlimits -n shop'
+              summary: Deployment shop/killed was stalled on memory or had an OOM kill.
+              description: 'Container app had a process killed by the OOM killer. For details, run: kubectl gossip show deployment/killed -n shop'
           - exp_labels: {severity: warning, namespace: shop, workload: stalled, workload_kind: Deployment}
             exp_annotations:
-              dashboard_url: /d/kernel-gossip-node?var-cluster=&var-namespace=shop&var-workload=stalled&viewPanel=21
+              dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=stalled&viewPanel=18
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipShortOfMemory.md
-              summary: Deployment shop/stalled is stalled on memory or had an OOM kill.
-              description: 'Container app is stalled on memory for 20% of the time. For details, run: kubectl describe findings,workloadlimits -n shop'
+              summary: Deployment shop/stalled was stalled on memory or had an OOM kill.
+              description: 'Container app was stalled on memory for up to 20% of the time. For details, run: kubectl gossip show deployment/stalled -n shop'
       - eval_time: 20m
         alertname: KernelGossipHostTampering
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, workload: rooted, workload_kind: Deployment}
             exp_annotations:
-              dashboard_url: /d/kernel-gossip-node?var-cluster=&var-namespace=shop&var-workload=rooted&viewPanel=26
+              dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=rooted&viewPanel=19
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipHostTampering.md
               summary: Deployment shop/rooted tried to load a kernel module or to register a helper program on the host.
-              description: 'Container app tried to load a kernel module, or to write release_agent or core_pattern. For details, run: kubectl describe findings,workloadlimits -n shop'
+              description: 'Container app tried to load a kernel module, or to write release_agent or core_pattern. For details, run: kubectl gossip show deployment/rooted -n shop'
 
   # The operator's leader disappears after 20 minutes.
   - name: problems of kernel-gossip
@@ -398,3 +409,102 @@ tests:
           - {labels: '{alertname="KernelGossipLabelsOverwritten"}', value: 1}
           - {labels: '{alertname="KernelGossipDegraded",reason="CollectorFailing"}', value: 1}
           - {labels: '{alertname="KernelGossipFindingsStale"}', value: 1}
+
+  # Throttling causes 60% of the wait of "limited", and 40% of the wait of "crowded".
+  - name: throttled time is not starvation
+    interval: 1m
+    input_series:
+      - series: kernel_gossip_container_info{namespace="shop",pod="limited-1",container="app",workload="limited",workload_kind="Deployment"}
+        values: 1x40
+      - series: kernel_gossip_cpu_usage_seconds_total{namespace="shop",pod="limited-1",container="app"}
+        values: 0+12x40
+      - series: kernel_gossip_cpu_runqueue_wait_seconds_sum{namespace="shop",pod="limited-1",container="app"}
+        values: 0+60x40
+      - series: kernel_gossip_cpu_wait_by_seconds_total{namespace="shop",pod="limited-1",container="app"}
+        values: 0+24x40
+      - series: kernel_gossip_container_info{namespace="shop",pod="crowded-1",container="app",workload="crowded",workload_kind="Deployment"}
+        values: 1x40
+      - series: kernel_gossip_cpu_usage_seconds_total{namespace="shop",pod="crowded-1",container="app"}
+        values: 0+12x40
+      - series: kernel_gossip_cpu_runqueue_wait_seconds_sum{namespace="shop",pod="crowded-1",container="app"}
+        values: 0+60x40
+      - series: kernel_gossip_cpu_wait_by_seconds_total{namespace="shop",pod="crowded-1",container="app"}
+        values: 0+36x40
+      - series: kernel_gossip_exporter_build_info{job="exporter",instance="a"}
+        values: 1x40
+    promql_expr_test:
+      - expr: round(100 * max by (workload) (workload:kernel_gossip_harm:max))
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{workload="crowded"}', value: 50}
+
+  # All requests are measured and fast, because TLS handshakes take the delay.
+  - name: the lower bound counts for every server
+    interval: 1m
+    input_series:
+      - series: kernel_gossip_container_info{namespace="shop",pod="proxy-1",container="app",workload="proxy",workload_kind="Deployment"}
+        values: 1x40
+      - series: kernel_gossip_requests_slower_total{namespace="shop",pod="proxy-1",container="app",than="0"}
+        values: 0+6000x40
+      - series: kernel_gossip_cpu_throttle_delay_lower_bound_seconds{namespace="shop",pod="proxy-1",container="app"}
+        values: 0.05x40
+      - series: kernel_gossip_exporter_build_info{job="exporter",instance="a"}
+        values: 1x40
+    promql_expr_test:
+      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="KernelGossipCPULimitHarmful",workload="proxy"}', value: 1}
+
+  # The run is scraped once.
+  - name: an OOM kill before the first scrape
+    interval: 1m
+    input_series:
+      - series: kernel_gossip_container_info{namespace="shop",pod="early-1",container="app",workload="early",workload_kind="CronJob"}
+        values: _x10 1 stale
+      - series: kernel_gossip_oom_kills_total{namespace="shop",pod="early-1",container="app"}
+        values: _x10 1 stale
+      - series: kernel_gossip_exporter_build_info{job="exporter",instance="a"}
+        values: 1x40
+    promql_expr_test:
+      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
+        eval_time: 39m
+        exp_samples:
+          - {labels: '{alertname="KernelGossipShortOfMemory",workload="early"}', value: 1}
+
+  # All responding targets of the job are exporters.
+  - name: an exporter that never starts
+    interval: 1m
+    input_series:
+      - series: up{job="exporter",instance="a"}
+        values: 1x40
+      - series: up{job="exporter",instance="new"}
+        values: 0x40
+      - series: kernel_gossip_exporter_build_info{job="exporter",instance="a"}
+        values: 1x40
+    promql_expr_test:
+      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="KernelGossipDegraded",reason="ExporterDown"}', value: 1}
+
+  # The job also scrapes other programs, the kernel lacks a feature, and the kernel skips events.
+  - name: nothing to fix in kernel-gossip
+    interval: 1m
+    input_series:
+      - series: up{job="exporter",instance="database-1"}
+        values: 1x40
+      - series: up{job="exporter",instance="database-2"}
+        values: 0x40
+      - series: kernel_gossip_exporter_probe_attached{probe="oom"}
+        values: 0x40
+      - series: kernel_gossip_exporter_probe_unsupported{probe="oom"}
+        values: 1x40
+      - series: kernel_gossip_exporter_events_lost_total{reason="skipped"}
+        values: 0+60x40
+      - series: kernel_gossip_exporter_build_info{job="exporter",instance="a"}
+        values: 1x40
+    promql_expr_test:
+      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: []

@@ -77,7 +77,7 @@ tests:
               dashboard_url: /d/kernel-gossip-self?viewPanel=11
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipProbeNotAttached.md
               summary: 'The kernel-gossip probe throttle is not attached on 2 node(s).'
-              description: 'The kernels of 2 node(s) reject the throttle probe or lack a feature that it needs, so its metrics are absent there. The exporter''s log and `kernel-gossip-exporter doctor` show the reason.'
+              description: 'The kernels of 2 node(s) reject the throttle probe, so its metrics are absent there. The exporter''s log and `kernel-gossip-exporter doctor` show the reason.'
 
   - name: paused probes
     interval: 1m

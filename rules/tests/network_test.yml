@@ -30,6 +30,8 @@ tests:
         values: 0+5000x30
       - series: kernel_gossip_network_drops_total{namespace="shop",pod="cart-1",container="cart",instance="node-1",reason="no_socket"}
         values: 0+5000x30
+      - series: kernel_gossip_network_drops_total{namespace="shop",pod="cart-1",container="cart",instance="node-1",reason="other"}
+        values: 0+5000x30
     alert_rule_test:
       - eval_time: 5m
         alertname: KernelGossipTCPRetransmits

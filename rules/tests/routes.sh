@@ -25,6 +25,12 @@ amtool check-config alertmanager.yml
 goes alertmanager.yml kernel-gossip-operator,default alertname=KernelGossipMetricsLie
 goes alertmanager.yml default                        alertname=KubePodCrashLooping
 
+for alert in CPULimitHarmful CPULimitLow WaitingForCPU DroppingConnections ShortOfMemory HostTampering; do
+	goes "$theirs" kernel-gossip-operator,pagerduty alertname=KernelGossip$alert
+done
+goes "$theirs" kernel-gossip-operator,chat      alertname=KernelGossipCPULimitHarmful team=shop
+goes "$theirs" pagerduty                        alertname=KernelGossipDegraded
+
 goes "$theirs" kernel-gossip-operator,pagerduty alertname=KernelGossipOOMKilled
 goes "$theirs" kernel-gossip-operator,pagerduty alertname=KernelGossipMetricsLieBurn
 goes "$theirs" kernel-gossip-operator,pagerduty alertname=KernelGossipSecurityEvent

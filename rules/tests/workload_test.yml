@@ -98,7 +98,7 @@ tests:
               needed_limit_cores: "2.100"
               dashboard_url: /d/kernel-gossip-workload?var-cluster=a&var-namespace=shop&var-workload_kind=Deployment&var-workload=web&var-container=app&viewPanel=9
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipWorkloadLimitTooLow.md
-              summary: 'Deployment shop/web (container app) has a CPU limit that is too low: set it to 2100m.'
+              summary: 'Deployment shop/web (container app) has a CPU limit that is too low: it needs about 2100m.'
               description: Deployment shop/web (container app) was throttled in more CPU periods than its budget allows. The recommended limit is 2100m, based on up to a week of data from all replicas.
 
   - name: the largest recommendation of the replicas counts

@@ -43,6 +43,36 @@ alerts apart. */ -}}
 {{- end }}
 {{- end }}
 
+{{- /* Sets how long the condition of a rule must hold. The warnings of the set workload have no "for". They
+count the minutes with harm, in a window of at least an hour and twice the duration.
+Usage: include "kernel-gossip.set-duration" (list $rule "1h30m") */ -}}
+{{- define "kernel-gossip.set-duration" -}}
+{{- $rule := index . 0 }}{{ $duration := index . 1 }}
+{{- if hasKey $rule "for" }}
+{{- $_ := set $rule "for" $duration }}
+{{- else }}
+{{- $seconds := 0 }}
+{{- range $unit, $length := dict "d" 86400 "h" 3600 "m" 60 "s" 1 }}
+{{- $seconds = regexFind (print "[0-9]+" $unit) $duration | trimSuffix $unit | atoi | mul $length | add $seconds }}
+{{- end }}
+{{- $minutes := div (add $seconds 59) 60 }}
+{{- $threshold := printf "[%dm]) >= %d # minutes to begin" (max 60 (mul 2 $minutes)) $minutes }}
+{{- $_ := set $rule "expr" (regexReplaceAllLiteral `\[1h\]\) >= \d+ # minutes to begin` $rule.expr $threshold) }}
+{{- end }}
+{{- end }}
+
+{{- /* Keeps KernelGossipCPULimitHarmful from hiding KernelGossipCPULimitLow, unless the hidden alert is less
+severe. A custom severity, such as page, hides only info and none, and is never hidden.
+Usage: include "kernel-gossip.respect-severities" (list $rule $overrides) */ -}}
+{{- define "kernel-gossip.respect-severities" -}}
+{{- $rule := index . 0 }}{{ $overrides := index . 1 | default dict }}
+{{- $ranks := dict "none" 0 "info" 1 "warning" 2 "critical" 3 }}
+{{- $harmful := get (get $overrides "KernelGossipCPULimitHarmful" | default dict) "severity" | default "warning" }}
+{{- if ge (dig $rule.labels.severity 3 $ranks) (dig $harmful 2 $ranks) }}
+{{- $_ := set $rule "expr" (regexReplaceAllLiteral `\s+unless on \(.*\)\s+ALERTS.*` $rule.expr "") }}
+{{- end }}
+{{- end }}
+
 {{- /* Applies monitoring.alerts to the groups of a PrometheusRule. Returns the spec as JSON, without
 the groups that have become empty.
 Usage: include "kernel-gossip.with-alert-values" (list $ $spec) */ -}}
@@ -61,7 +91,9 @@ Usage: include "kernel-gossip.with-alert-values" (list $ $spec) */ -}}
 {{- $rules = append $rules $rule }}
 {{- else if not (get $v.disabled $name) }}
 {{- $override := get $v.overrides $name | default dict }}
-{{- $_ := mergeOverwrite $rule (pick $override "for") (dict "labels" (merge (pick $override "severity") $rule.labels $v.labels)) }}
+{{- $_ := mergeOverwrite $rule (dict "labels" (merge (pick $override "severity") $rule.labels $v.labels)) }}
+{{- with get $override "for" }}{{ include "kernel-gossip.set-duration" (list $rule .) }}{{ end }}
+{{- if eq $name "KernelGossipCPULimitLow" }}{{ include "kernel-gossip.respect-severities" (list $rule $v.overrides) }}{{ end }}
 {{- $identity := toJson (list $name $rule.labels) }}
 {{- if has $identity $seen }}
 {{- fail (printf "monitoring.alerts.overrides.%s.severity: this alert has several rules that differ only in their severity. Remove the override, and route the severities in Alertmanager." $name) }}

@@ -72,10 +72,9 @@ func TestAlertsLeadToPanels(t *testing.T) {
 	template := regexp.MustCompile(`{{.*?}}`)
 	// These alerts read records that combine several metrics.
 	titles := map[string]string{
-		"KernelGossipCPULimitHarmful": "Throttled periods", "KernelGossipCPULimitLow": "Throttled periods",
-		"KernelGossipWaitingForCPU": "CPU denied by other containers", "KernelGossipDroppingConnections": "Connections dropped by a full accept queue",
-		"KernelGossipShortOfMemory": "OOM kills by container", "KernelGossipHostTampering": "Suspicious actions",
-		"KernelGossipFindingsStale": "Age of the findings about workloads", "KernelGossipIncomingWorkDelayed": "Slowest 1% of requests",
+		"KernelGossipWaitingForCPU": "Threads waiting for a CPU", "KernelGossipDroppingConnections": "Connections dropped by a full accept queue",
+		"KernelGossipShortOfMemory": "Memory stalls and OOM kills", "KernelGossipHostTampering": "Suspicious actions",
+		"KernelGossipDegraded": "Exporters", "KernelGossipFindingsStale": "Age of the findings about workloads", "KernelGossipIncomingWorkDelayed": "Slowest 1% of requests",
 	}
 	for _, r := range rulesOf(t, slices.Concat(ruleFiles(t, rules.Pattern), ruleFiles(t, rules.ByWorkload))) {
 		if r.Alert == "" {
@@ -84,6 +83,12 @@ func TestAlertsLeadToPanels(t *testing.T) {
 		link := r.Annotations["dashboard_url"]
 		require.NotEmpty(t, link, "%s has no dashboard_url", r.Alert)
 		d, query := follow(t, template.ReplaceAllString(link, "x"))
+		if strings.HasPrefix(r.Alert, "KernelGossipCPULimit") {
+			assert.Equal(t, "kernel-gossip-workload", d.UID, "the whole dashboard is about the limit")
+			assert.True(t, query.Has("var-container"), r.Alert)
+			continue
+		}
+
 		id, err := strconv.Atoi(query.Get("viewPanel"))
 		require.NoError(t, err, "%s: %s", r.Alert, link)
 		shown := panelOf(t, d.UID, id)

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/modeled"
 	"github.com/kernel-gossip/kernel-gossip/exporter/collector"
 	"github.com/kernel-gossip/kernel-gossip/rules"
 )
@@ -68,5 +69,16 @@ func TestProductionProfileKeepsWhatTheRulesRead(t *testing.T) {
 			read := regexp.MustCompile(`[^:]` + m.Name + `(_bucket|_count)?\b`).Match(text)
 			assert.False(t, read && slices.Contains(m.OmittedBy, "production"), "%s reads %s", name, m.Name)
 		}
+	}
+}
+
+// Without the OOM probe, the first kill is an increase only if the kernel's counter was exposed at 0.
+func TestEveryProfileShowsTheFirstOOMKill(t *testing.T) {
+	container := modeled.Healthy("web", time.Hour)
+	container.Memory.OOM = nil
+	for _, profile := range []string{"full", "production", "lean"} {
+		samples, err := modeled.Scrape(profile, textparse.ParserOptions{}, time.Hour, container)
+		require.NoError(t, err)
+		assert.Contains(t, samples.String(), `event="oom_kill"`, profile)
 	}
 }

@@ -8,6 +8,20 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
+// Only the startup is throttled. A second replica is deleted before its startup has ended.
+func TestAReplacedYoungPodFiresNoAlert(t *testing.T) {
+	starting := busy(0.5, 2.2, 0.4)
+	starting.startup = 2.2
+	started := busy(0.5, 2.2, 0)
+	started.startup = 2.2
+	started.running = 0.4
+
+	s := &story{end: 40 * minute}
+	s.run("web-0", 0, forever, until(5*minute, starting, started))
+	s.run("web-1", 10*minute, 14*minute, always(starting))
+	require.Empty(t, s.play(t).fired())
+}
+
 // The rules are evaluated every three minutes, so a CronJob with the same interval may run at every
 // evaluation, or at none.
 func TestCronJobWithTheIntervalOfTheRules(t *testing.T) {

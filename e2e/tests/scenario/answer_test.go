@@ -170,8 +170,8 @@ func (w *ordinary) views(t T, show, alert string) []view {
 		{"kubectl get workloadlimits", w.kubectl(t, "-n", w.namespace, "get", "workloadlimits"), `(?m)^\S*` + w.kind + `\.` + name + `\b.* \d+m +(\d+m) .* Active`},
 	}
 	// The rules have no limit for a container that never lives for a minute.
-	if !w.crashes || strings.Contains(alert, "set it to") {
-		views = append(views, view{"the alert", alert, `set it to (\d+m)`})
+	if !w.crashes || strings.Contains(alert, "CPU limit of about") {
+		views = append(views, view{"the alert", alert, `CPU limit of about (\d+m)`})
 	}
 	if !w.helm { // A patch would make the next helm upgrade fail.
 		views = append(views, view{"patch", w.gossip(t, "patch "+w.ref()), `limits:\s+cpu: (\d+m)`})

@@ -85,6 +85,7 @@ func (in incident) series(cluster string) string {
 			add("cpu_effective_throttled_periods_total", row, values(0, 600*share))
 			add("cpu_throttled_seconds_total", row, values(0, 40*share))
 			add("cpu_runqueue_wait_seconds_sum", row, values(0, waiting))
+			add("cpu_wait_by_seconds_total", row, values(0, waiting))
 			if in.delayed && row != pod {
 				add("requests_skipped_total", row, values(0, 6000))
 				add("cpu_throttle_delay_lower_bound_seconds", row, values(0.05, 0))
@@ -169,5 +170,5 @@ func TestOneAlertForEachIncident(t *testing.T) {
 		hurried[i] = filepath.Join(t.TempDir(), filepath.Base(files[i]))
 		require.NoError(t, os.WriteFile(hurried[i], bytes.ReplaceAll(text, []byte("interval: 1m"), []byte("interval: 1s")), 0o600))
 	}
-	checkLiveAlerter(t, server, hurried, `Container app was throttled in 35% of CPU periods during the last 1h, at a reported CPU usage of 40% of its limit\. .*set it to 1100m\.`)
+	checkLiveAlerter(t, server, hurried, `40% of its limit\. .*35% of CPU periods .*about 1100m\. For details, run: kubectl gossip show deployment/web -n shop`)
 }

@@ -65,3 +65,19 @@ spec:
           /
         (container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m > 0)
       record: container:kernel_gossip_cpu_wait_by:ratio_rate5m
+  - interval: 1m
+    name: kernel-gossip-cpu-throttled
+    rules:
+    - expr: |
+        group by (cluster, namespace, pod, container) (
+          kernel_gossip_container_info{exported_container="",exported_pod=""}
+            and on (cluster, namespace, workload, workload_kind)
+          kernel_gossip_operator_workload_throttle_budget{budget="off"}
+            or
+          kernel_gossip_container_info{exported_container="",exported_pod=""}
+            and on (cluster, namespace)
+          kernel_gossip_operator_namespace_throttle_budget{budget="off"}
+            unless on (cluster, namespace, workload, workload_kind)
+          kernel_gossip_operator_workload_throttle_budget
+        )
+      record: container:kernel_gossip_cpu_throttle_budget_off:info

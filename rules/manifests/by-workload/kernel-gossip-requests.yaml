@@ -76,6 +76,11 @@ spec:
         > 0)
       record: workload:kernel_gossip_requests_throttled:ratio_rate5m
     - expr: |
+        sum by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slower_seconds:rate5m{than="0",spent="throttled"})
+          /
+        (workload:kernel_gossip_requests_throttled:rate5m > 0)
+      record: workload:kernel_gossip_requests_throttled_seconds:mean5m
+    - expr: |
         (0.01 - (
           max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slower:ratio_rate5m < 0.01)
             or
@@ -138,8 +143,6 @@ spec:
     - expr: |
         (
           container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m > 0.03
-            and
-          container:kernel_gossip_requests_skipped:rate5m / (container:kernel_gossip_requests:rate5m > 0) > 0.1
             and
           container:kernel_gossip_requests:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate >= 0.5
         )

@@ -31,11 +31,11 @@ spec:
         (
           sum by (cluster, namespace, pod, container, instance) (
             (
-              kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}
+              last_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m])
                 unless
               kernel_gossip_oom_kills_total{exported_container="",exported_pod=""} offset 10m
                 unless
-              (kernel_gossip_oom_kills_total{exported_container="",exported_pod=""} <= last_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[1h] offset 10m)
+              (last_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m]) <= last_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[1h] offset 10m)
                 unless on (cluster, job, instance) time() - process_start_time_seconds < 4200)
                 unless on (cluster, job, instance)
               (time() - process_start_time_seconds > 600

@@ -33,6 +33,12 @@ spec:
         up == 0
           and on (cluster, job, instance)
         last_over_time(kernel_gossip_exporter_build_info[1d])
+          or
+        up == 0
+          and on (cluster, job)
+        kernel_gossip_exporter_build_info
+          unless on (cluster, job)
+        (up == 1 unless on (cluster, job, instance) kernel_gossip_exporter_build_info)
       for: 10m
       labels:
         severity: warning
@@ -40,12 +46,13 @@ spec:
       annotations:
         dashboard_url: /d/kernel-gossip-self?viewPanel=11
         description: The kernels of {{ $value }} node(s) reject the {{ .Labels.probe
-          }} probe or lack a feature that it needs, so its metrics are absent there.
-          The exporter's log and `kernel-gossip-exporter doctor` show the reason.
+          }} probe, so its metrics are absent there. The exporter's log and `kernel-gossip-exporter
+          doctor` show the reason.
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipProbeNotAttached.md
         summary: The kernel-gossip probe {{ .Labels.probe }} is not attached on {{
           $value }} node(s).
-      expr: count by (cluster, probe) (kernel_gossip_exporter_probe_attached == 0)
+      expr: count by (cluster, probe) (kernel_gossip_exporter_probe_attached == 0
+        unless kernel_gossip_exporter_probe_unsupported == 1)
       for: 15m
       labels:
         severity: info
@@ -98,7 +105,8 @@ spec:
           too low.
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipEventsLost.md
         summary: The kernel-gossip exporter at {{ .Labels.instance }} loses events.
-      expr: rate(kernel_gossip_exporter_events_lost_total[5m]) > 0
+      expr: rate(kernel_gossip_exporter_events_lost_total{reason!="skipped"}[5m])
+        > 0
       for: 15m
       labels:
         severity: warning
