@@ -27,10 +27,10 @@ func self() Dashboard {
 		section{title: "Now", panels: []*Panel{
 			stat(1, "Exporters", count, "Exporters that are scraped. There is one per node.", "count("+exporter+"build_info"+of+")"),
 			stat(2, "Probes not attached", count,
-				"BPF probes that a kernel rejects or does not support, summed over nodes. Their metrics are absent on "+
+				"BPF probes that a kernel supports but rejects, summed over nodes. Their metrics are absent on "+
 					"those nodes. The table below lists the probes, and `kernel-gossip-exporter doctor` on the node shows the "+
 					"reason and the fix.",
-				"count("+exporter+"probe_attached"+of+" == 0) or 0 * count("+exporter+"probe_attached"+of+")").lines(above(1, "orange")...),
+				"count("+exporter+"probe_attached"+of+" == 0 unless "+exporter+"probe_unsupported"+of+" == 1) or 0 * count("+exporter+"probe_attached"+of+")").lines(above(1, "orange")...),
 			stat(3, "Collectors failing", count, "Collectors that failed to produce metrics from the last sample. Their metrics are absent.",
 				"count("+exporter+"collector_success"+of+" == 0) or 0 * count("+exporter+"collector_success"+of+")").lines(above(1, "red")...),
 			stat(4, "CPU of an exporter", cores, "CPU usage of the busiest exporter process, excluding its BPF programs.",

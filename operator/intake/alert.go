@@ -30,7 +30,7 @@ func (in *Intake) alerts(ctx context.Context, endpoint, field string, items []js
 	for i, item := range items {
 		var a alert
 		var s event.Signal
-		var about *workload.Report
+		var about []workload.Report
 		err := event.Unmarshal(item, &a)
 		if err == nil && in.opts.IsOfOtherCluster != nil && in.opts.IsOfOtherCluster(ctx, a.Labels) {
 			err = errUnwanted
@@ -56,9 +56,11 @@ func (in *Intake) alerts(ctx context.Context, endpoint, field string, items []js
 		}
 		switch {
 		case err == nil && about != nil:
-			about.Sender = s.Sender
-			in.record(firingAlert{workloadSubject(*about), a.labelSet()}, &a, by)
-			workloads = append(workloads, *about)
+			for _, r := range about {
+				r.Sender = s.Sender
+				in.record(firingAlert{workloadSubject(r), a.labelSet()}, &a, by)
+				workloads = append(workloads, r)
+			}
 		case errors.Is(err, errUnwanted):
 			ignored++
 		case err != nil:
@@ -82,7 +84,7 @@ func (in *Intake) alerts(ctx context.Context, endpoint, field string, items []js
 	ignored += reports - len(workloads)
 	in.metrics.events.WithLabelValues(endpoint, resultIgnored).Add(float64(ignored))
 	in.metrics.events.WithLabelValues(endpoint, event.ResultInvalid).Add(float64(invalid))
-	t := in.storeRest(ctx, endpoint, batch, workloads)
+	t := in.storeRest(ctx, endpoint, batch, firingFirst(workloads))
 	for _, err := range []error{t.errs[event.ResultInvalid], t.errs[event.ResultCapped]} {
 		if err != nil {
 			in.opts.Logger.Warn("Rejected an alert; the sender must not retry it", "err", err)
@@ -98,14 +100,34 @@ func (in *Intake) alerts(ctx context.Context, endpoint, field string, items []js
 	return answer, nil
 }
 
-// read converts an alert to a signal. If the alert is about a workload's limit, read returns a
-// report instead, and the signal has only its namespace set.
-func (in *Intake) read(a *alert) (event.Signal, *workload.Report, error) {
-	if in.opts.Workloads != nil {
-		if r, ours, err := workload.Decode(a.Labels, a.Annotations, a.Status == "firing", a.StartsAt); ours {
-			return event.Signal{Head: event.Head{Namespace: r.Namespace}}, &r, err
+// firingFirst orders reports so that a finding continues if one alert replaces another.
+func firingFirst(reports []workload.Report) []workload.Report {
+	var firing, resolved []workload.Report
+	for _, r := range reports {
+		if r.Firing {
+			firing = append(firing, r)
+		} else {
+			resolved = append(resolved, r)
 		}
 	}
+
+	return append(firing, resolved...)
+}
+
+// read converts an alert to a signal. If the alert is about a workload's limit, read returns
+// reports instead, and the signal has only its namespace set.
+func (in *Intake) read(a *alert) (event.Signal, []workload.Report, error) {
+	if in.opts.Workloads != nil {
+		inNamespace := event.Signal{Head: event.Head{Namespace: a.Labels["namespace"]}}
+		if a.isAboutLimit() && a.hasTemplate() {
+			reports, err := a.limitReports()
+			return inNamespace, reports, err
+		}
+		if r, ours, err := workload.Decode(a.Labels, a.Annotations, a.Status == "firing", a.StartsAt); ours {
+			return inNamespace, []workload.Report{r}, err
+		}
+	}
+
 	s, err := a.signal(in.opts.HostNamespace, in.opts.Now())
 	return s, nil, err
 }
@@ -142,6 +164,10 @@ func subjectOf(s event.Signal) subjectKey {
 }
 
 func workloadSubject(r workload.Report) subjectKey {
+	if r.Alert != "" { // An alert of the set "workload" ends for all containers at once.
+		return subjectKey{Subject: event.Subject{Namespace: r.Namespace, Pod: r.Name}, kind: r.Kind, alert: r.Alert, unverified: r.Unverified}
+	}
+
 	return subjectKey{Subject: event.Subject{Namespace: r.Namespace, Pod: r.Name, Container: r.Container}, kind: r.Kind, alert: string(r.Finding), unverified: r.Unverified}
 }
 
@@ -183,7 +209,7 @@ func (a *alert) signal(hostNamespace string, now time.Time) (event.Signal, error
 	}
 	if s.Type != "" {
 		s.PodUID, s.NodeName = a.Labels["uid"], a.Labels["node"]
-	} else if explainable(a.Labels) {
+	} else if explainable(a.Labels) || a.isOfWorkloadSet() {
 		name := a.Labels["alertname"]
 		if strings.ContainsFunc(name, unicode.IsControl) {
 			name = printable.Line(name)
@@ -206,7 +232,7 @@ func (a *alert) signal(hostNamespace string, now time.Time) (event.Signal, error
 			s.Timestamp = now
 		}
 	default:
-		return s, &event.InvalidError{Field: "status", Problem: fmt.Sprintf("want firing or resolved, got %.40q", a.Status)}
+		return s, a.invalidStatus()
 	}
 	switch {
 	case s.Resolved, s.Alert != nil:
@@ -231,6 +257,10 @@ func (a *alert) signal(hostNamespace string, now time.Time) (event.Signal, error
 		}
 	}
 	return s, s.Validate(now)
+}
+
+func (a *alert) invalidStatus() error {
+	return &event.InvalidError{Field: "status", Problem: fmt.Sprintf("want firing or resolved, got %.40q", a.Status)}
 }
 
 // workloadName returns the name of the workload in an alert's labels. It recognizes the labels of
