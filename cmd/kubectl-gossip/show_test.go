@@ -8,7 +8,9 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"go.yaml.in/yaml/v3"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -125,4 +127,25 @@ func TestShowMentionsFindingsOfOtherTypes(t *testing.T) {
 		assert.NotContains(t, out, "db-kw")
 		assert.NotContains(t, out, "has no finding")
 	})
+}
+
+func TestShowLeadsToTheCopyThatRuns(t *testing.T) {
+	for _, text := range []string{
+		"{apiVersion: apps/v1, kind: Deployment, metadata: {name: cart-primary, ownerReferences: [{apiVersion: flagger.app/v1beta1, kind: Canary, controller: true}]}}",
+		"{apiVersion: argoproj.io/v1alpha1, kind: Rollout, metadata: {name: store}, spec: {workloadRef: {kind: Deployment, name: cart}}}",
+	} {
+		running := &unstructured.Unstructured{}
+		require.NoError(t, yaml.Unmarshal([]byte(text), &running.Object))
+		running.SetNamespace("shop")
+		finding := limitFinding(running.GetName(), "app", v1alpha1.LimitTooLow, "1100m")
+		finding.Spec.WorkloadKind = running.GetKind()
+		finding.Labels = map[string]string{owner.IndexLabel: owner.NewRef("", running.GetKind(), running.GetName()).IndexValue()}
+
+		c := newBareCluster(t)
+		c.installed = true
+		require.NoError(t, c.Create(t.Context(), running))
+		require.NoError(t, c.Create(t.Context(), finding))
+
+		assert.Contains(t, c.output(t, "show deploy/cart"), "1100m")
+	}
 }

@@ -67,7 +67,7 @@ func (s *search) blockedReason() error {
 	case f.IsGenerated:
 		return fmt.Errorf("%s is generated, so an edit would not last; set %s in the input of its generator", f.Name, s.describeSettings())
 	case f.Protected == source.NotSelected:
-		return fmt.Errorf("the change belongs in %s; remove --file", f.Name)
+		return fmt.Errorf("the file that --file selects can't give this environment %s; remove --file", s.describeSettings())
 	case at != nil:
 		return fmt.Errorf("the value is set at %s, but that file %s; set %s there by hand", at, f.Protected, s.describeSettings())
 	case f.Protected != "" && s.Source.Helm != nil && s.Source.Helm.IsCommand():

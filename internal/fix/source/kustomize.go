@@ -90,13 +90,24 @@ func (s *Source) openKustomize(ctx context.Context, given *command, dir string) 
 	c := ptr.Deref(given, installedKustomize(reader.hasCharts))
 	l.build = func(ctx context.Context, in Input, _ manifest.Rendering) ([]*yaml.Node, error) {
 		documents, err := s.runRenderer(ctx, in, c.withWord(s.copy.path(dir)))
-		if err != nil && given == nil && strings.Contains(err.Error(), "plugins") {
-			words := slices.Concat([]string{"--", "kustomize", "build", "--enable-alpha-plugins", "--enable-exec"}, c.args()[1:], []string{displayName(dir)})
-			err = fmt.Errorf("%w\nIf you trust the plugins, pass the whole command: %s", err, printable.Command(words...))
+		if err != nil {
+			return nil, adviseOnFlags(err, c, dir)
 		}
-		return documents, err
+		return documents, nil
 	}
 	return l, nil
+}
+
+// adviseOnFlags adds a next step to an error if Kustomize lacks a flag.
+func adviseOnFlags(err error, c command, dir string) error {
+	switch message := err.Error(); {
+	case strings.Contains(message, "security; file"):
+		return fmt.Errorf("%w\nAdd --load-restrictor=LoadRestrictionsNone to the Kustomize command", err)
+	case strings.Contains(message, "plugins") && c.values("--enable-alpha-plugins") == nil:
+		words := slices.Concat([]string{"--", "kustomize", "build", "--enable-alpha-plugins", "--enable-exec"}, c.args()[1:], []string{displayName(dir)})
+		return fmt.Errorf("%w\nIf you trust the plugins, pass the whole command: %s", err, printable.Command(words...))
+	}
+	return err
 }
 
 // kustomizeReader copies the files that a kustomization refers to. It does not depend on

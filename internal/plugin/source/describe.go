@@ -25,7 +25,7 @@ import (
 func (c *Cluster) Describe(ctx context.Context, t Target) (_ *Workload, err error) {
 	var stored findings
 	if c.From == FromAuto {
-		stored, err = listFindings(ctx, c.API, c.Namespace, t.findingSelectors()...)
+		stored, err = listFindings(ctx, c.API, c.Namespace, t.findingSelectors(c.findRollouts(ctx, t)...)...)
 	}
 	known := stored.summarize()
 	if c.From == FromAuto && err == nil && c.Prometheus.IsKnown() {
@@ -36,6 +36,9 @@ func (c *Cluster) Describe(ctx context.Context, t Target) (_ *Workload, err erro
 		return nil, err
 	}
 	found := t.Find(ctx, c.API, known)
+	if len(t.Among(found)) < len(found) { // A copy runs the target's pods.
+		t = Target{found[0].Kind, found[0].Name, t.Container}
+	}
 	if len(found) == 0 {
 		if found, err = c.withoutFinding(ctx, t, known, installed); err != nil {
 			return nil, err
