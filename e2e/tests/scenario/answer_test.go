@@ -125,6 +125,9 @@ func (w *ordinary) hasOneAnswer(t *testing.T) {
 		time.Sleep(2 * time.Second) // leaves the CPUs to the workloads
 		show = w.gossip(t, "show "+w.ref())
 		firing := w.alerts(t)
+		if w.throttled {
+			delete(firing, "KernelGossipWaitingForCPU") // Twelve workloads compete for two CPUs, which is a separate problem.
+		}
 		alerts = slices.Sorted(maps.Keys(firing))
 		if !w.throttled {
 			require.NotContains(t, show, "the CPU limit of")
