@@ -216,6 +216,9 @@ func (a *alert) signal(hostNamespace string, now time.Time) (event.Signal, error
 		}
 		s.Type, s.Alert = event.TypeAlert, &event.Alert{Name: event.Truncate(name, 253), Polled: a.polled}
 		s.PodName, s.ContainerName, s.Alert.Workload = resolveSubject(a.Labels, s.PodName, s.ContainerName)
+		if a.isOfWorkloadSet() && a.Labels["workload_kind"] == "Pod" {
+			s.Alert.Workload = false // A pod without an owner is its own workload.
+		}
 		if s.Alert.Workload {
 			s.Namespace = cmp.Or(a.Labels["exported_namespace"], s.Namespace)
 		}

@@ -75,7 +75,7 @@ func TestOtherAlertsOfTheSetAreExplained(t *testing.T) {
 		b.alerts(t, PathAlertmanager, workloadAlert("firing", name, kind, ""))
 
 		require.Len(t, b.got, 1, name)
-		assert.Equal(t, &event.Alert{Name: "KernelGossip" + name, Workload: true}, b.got[0].Alert)
+		assert.Equal(t, &event.Alert{Name: "KernelGossip" + name, Workload: kind != "Pod"}, b.got[0].Alert)
 		assert.Empty(t, stored, name)
 	}
 }

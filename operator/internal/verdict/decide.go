@@ -103,6 +103,11 @@ func (s state) isOver() bool {
 // isFixed reports whether a change of the limit has made an observation obsolete. Sources lag, and
 // can't see a change while no pod runs.
 func (s state) isFixed(o v1alpha1.Observation) bool {
+	hasNoLimit := s.limit != nil && *s.limit == 0
+	if o.Alert != "" && hasNoLimit {
+		return true // A warning outlasts the limit, or shows a container that its pod's limit throttled.
+	}
+
 	measuredAt := o.Evidence.CPULimitCores
 	if s.limit == nil || measuredAt == nil || event.SameLimit(*s.limit, *measuredAt) {
 		return false
