@@ -27,6 +27,8 @@ type Counts struct {
 	PodOnly bool `json:"podOnly,omitempty"`
 	// EarlierPod is the name of the pod that had these counts, if that pod no longer runs.
 	EarlierPod string `json:"earlierPod,omitempty"`
+	// LengthUnknown reports that a series had a single sample, so Seconds is only an upper bound.
+	LengthUnknown bool `json:"-"`
 }
 
 // Throttled returns the periods in which the container or its pod was throttled. Both can count the same

@@ -133,6 +133,23 @@ func (c *Container) Estimate() (limit.Estimate, bool) {
 			estimate = other
 		}
 	}
+	return c.adaptToPod(estimate)
+}
+
+// firstStep returns a limit to try for a throttled container whose throttled seconds are missing.
+func (c *Container) firstStep() (limit.Estimate, bool) {
+	counts := c.Recent
+	if _, sinceStart := c.judge(); sinceStart {
+		counts = c.Lifetime
+	}
+	if counts.ThrottledSeconds != nil {
+		return limit.Estimate{}, false
+	}
+	return c.adaptToPod(limit.Counters{Limit: c.Limit, Periods: counts.Periods, ThrottledPeriods: counts.Throttled()}.NextLimit(c.NodeCPUs))
+}
+
+// adaptToPod rounds a limit for the pod's QoS class. It returns false if the result is no increase.
+func (c *Container) adaptToPod(estimate limit.Estimate) (limit.Estimate, bool) {
 	if c.pod != nil && c.pod.guaranteed {
 		estimate.Cores = limit.ForGuaranteed(c.Limit, estimate.Cores, c.NodeCPUs)
 	}

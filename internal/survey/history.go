@@ -255,10 +255,13 @@ func (s *span) sum(all []series) (total *Counts) {
 		if counts == nil {
 			continue
 		}
-		if usage := s.usage[one]; usage > 0 && counts.CPUSeconds != nil {
+		usage, partial := s.usage[one]
+		counts.LengthUnknown = partial && usage == 0 && orZero(counts.CPUSeconds) > 0
+		if usage > 0 && counts.CPUSeconds != nil {
 			counts.Seconds = min(counts.Seconds, *counts.CPUSeconds/usage)
 		}
 		if total != nil {
+			counts.LengthUnknown = counts.LengthUnknown || total.LengthUnknown
 			counts.Seconds = min(counts.Seconds+total.Seconds, s.length.Seconds())
 			counts.Periods, counts.ThrottledPeriods = counts.Periods+total.Periods, counts.ThrottledPeriods+total.ThrottledPeriods
 			counts.ThrottledSeconds, counts.CPUSeconds = add(counts.ThrottledSeconds, total.ThrottledSeconds), add(counts.CPUSeconds, total.CPUSeconds)

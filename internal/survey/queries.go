@@ -139,9 +139,10 @@ func identify(sample *model.Sample) (series, bool) {
 }
 
 // addPartialUsage adds the CPU usage, in cores, of the series that began or ended within an
-// interval. Dividing their CPU time by the interval's length would understate the usage.
+// interval. Dividing their CPU time by the interval's length would understate the usage. The value is 0
+// for a series with a single sample.
 func (q queries) addPartialUsage(ctx context.Context, to map[series]float64, end time.Time, length time.Duration) error {
-	partial := fmt.Sprintf("deriv(%s[%s]) unless (%[1]s and %[1]s offset %[2]s)", q.selector(usageMetric), model.Duration(length))
+	partial := fmt.Sprintf("(deriv(%s[%s]) or 0 * last_over_time(%[1]s[%[2]s])) unless (%[1]s and %[1]s offset %[2]s)", q.selector(usageMetric), model.Duration(length))
 	values, err := q.values(ctx, perInstance(usageMetric, partial), end)
 	maps.Copy(to, values)
 	return err

@@ -43,6 +43,8 @@ type Row struct {
 	// replica has no estimate. In that case, the workload needs more than Limit, but the counters
 	// do not show how much more.
 	Estimate *limit.Estimate
+	// FirstStep is a limit to try if there is no estimate because the throttled seconds are missing.
+	FirstStep *float64
 	Caveats
 }
 
@@ -144,7 +146,7 @@ func (r *Row) sum() {
 			r.Restarting = r.Restarting || c.restarting
 			r.PodOnly = r.PodOnly || cmp.Or(c.Recent, c.Lifetime).PodOnly
 		}
-		if c.Recent != nil && c.Recent.Usage() != nil {
+		if c.Recent != nil && c.Recent.Usage() != nil && !c.Recent.LengthUnknown {
 			cores, measured = cores+*c.Recent.Usage(), measured+1
 		}
 	}
@@ -168,11 +170,16 @@ func (r *Row) pooledShare(of func(*Container) *Counts) *float64 {
 }
 
 func (r *Row) estimate() {
+	isStep := false
 	for _, c := range r.Replicas {
 		if verdict := c.Verdict(); !verdict.Listed() || verdict != r.Verdict && !c.restarting {
 			continue
 		}
 		estimate, ok := c.Estimate()
+		if !ok {
+			isStep = true
+			estimate, ok = c.firstStep()
+		}
 		if !ok {
 			r.Estimate, r.Caveats = nil, Caveats{}
 			return
@@ -180,6 +187,11 @@ func (r *Row) estimate() {
 		if r.Estimate == nil || estimate.Cores > r.Estimate.Cores {
 			r.Estimate, r.Caveats = &estimate, c.caveats(estimate.Cores)
 		}
+	}
+
+	if isStep {
+		r.FirstStep = &r.Estimate.Cores
+		r.Estimate = nil
 	}
 }
 

@@ -64,13 +64,13 @@ func TestWithoutInstallation(t *testing.T) {
 		var out string
 		require.EventuallyWithT(t, func(c *assert.CollectT) { // Retry until Prometheus has scraped 100 periods.
 			out, _, _ = b.run(t, b.Kubeconfig(), "-A -o wide --from prometheus"+prometheus)
-			assert.Equal(c, 2, strings.Count(out, "  ~"), out)
+			assert.Equal(c, 3, strings.Count(out, "  ~"), out)
 			assert.NotContains(c, out, "(since start)")
 		}, 2*time.Minute, time.Second)
 		t.Log(out)
 		assert.Equal(t, ranking, column(out, "WORKLOAD"))
 		assert.Equal(t, []string{"90m", "410m", "500m"}, column(out, "USAGE"))
-		assert.Equal(t, ">200m", column(out, "LIMIT TO TRY")[0])
+		assert.Equal(t, "~1100m", column(out, "LIMIT TO TRY")[0])
 		assert.Regexp(t, `^~1[67]00m$`, column(out, "LIMIT TO TRY")[1])
 		assert.Equal(t, []string{"(short history) (missing metric)", "(short history)"}, column(out, "NOTES")[:2])
 		out = b.output(t, "show deploy/web -n shop -o json --from prometheus"+prometheus)

@@ -122,6 +122,11 @@ func testHistory(t *testing.T, b *bed) {
 		history += record(noon, now, 7, 4, job) + record(resized, now, 3, 0, job) + record(recreated, now, 0, 0, job) + record(before, now.Add(-time.Hour), 2, 0, job)
 	}
 	history += record(absent, now, 3, 0, `,cluster="us"`)
+	young := load("young", 0)
+	young.Namespace = "young"
+	young.Started = now.Add(-time.Minute)
+	b.addPods(t, []surveytest.Load{young}, true)
+	history += record(young, now, 1.0/60, 0, `,cluster="eu"`)
 	history += addEarlierPods(t, b, now)
 	source := " --from prometheus --prometheus-url " + startPrometheus(t, "global: {}\n", history)
 	flags := " -n history -o wide" + source
@@ -141,6 +146,9 @@ func testHistory(t *testing.T, b *bed) {
 	assert.Equal(t, []string{"deployment/replaced", "cronjob/nightly"}, column(out, "WORKLOAD"), out)
 	assert.Equal(t, []string{"replaced-5d4f-10000", "nightly-29000000-abcde"}, column(out, "WORST POD"), out)
 	assert.Equal(t, 2, strings.Count(out, "  ~1300m"), out)
+
+	out = b.output(t, "-n young --prometheus-cluster eu"+source)
+	assert.Equal(t, []string{"-"}, column(out, "USAGE"), "one sample does not show the usage")
 
 	hasResize, err := b.AtLeast(33)
 	require.NoError(t, err)

@@ -17,6 +17,8 @@ func limitToTry(w *source.Workload) string {
 	switch {
 	case w.EstimatedLimitCores != nil:
 		return "about " + cores(w.EstimatedLimitCores)
+	case hasFirstStep(w):
+		return "about " + cores(w.Row.FirstStep)
 	case w.LimitLowerBoundCores != nil:
 		return "more than " + cores(w.LimitLowerBoundCores)
 	}
@@ -49,15 +51,15 @@ func caveats(w *source.Workload) []caveat {
 	add(r.AboveNode, "(node)", "The estimate exceeds the node's allocatable CPUs, so a pod that requests as much cannot be scheduled there.")
 	add(r.NodeUnknown, "(node unknown)", "The node's number of CPUs is unknown, so the estimate may exceed that number.")
 	add(r.LargeShare, "(large)", "The estimate is at least half of the node's CPUs. Fewer threads, or no CPU limit, may be the better fix.")
-	add(lacksThrottledSeconds(w), "(missing metric)",
-		"Above 50% throttling, an estimate needs container_cpu_cfs_throttled_seconds_total, which kube-prometheus-stack drops by default.")
+	add(hasFirstStep(w), "(missing metric)",
+		"This limit is only a first step, so measure again after you set it. Above 50% throttling, an estimate needs container_cpu_cfs_throttled_seconds_total, which kube-prometheus-stack drops by default.")
 	return all
 }
 
-// hasRoughEstimate reports whether there is an estimate that is capped, or is based on little or untypical data.
+// hasRoughEstimate reports whether the limit to try is a step, or is based on little or untypical data.
 func hasRoughEstimate(w *source.Workload) bool {
 	if w.EstimatedLimitCores == nil {
-		return false
+		return hasFirstStep(w)
 	}
 
 	r := w.Row
@@ -67,11 +69,7 @@ func hasRoughEstimate(w *source.Workload) bool {
 	return w.EstimateIsStep || littleData || untypical
 }
 
-// lacksThrottledSeconds reports whether a missing metric is the reason why there is no estimate.
-func lacksThrottledSeconds(w *source.Workload) bool {
-	worst := w.Row.Replicas[0]
-	return w.LimitLowerBoundCores != nil && cmp.Or(worst.Recent, worst.Lifetime).ThrottledSeconds == nil
-}
+func hasFirstStep(w *source.Workload) bool { return w.Row.FirstStep != nil }
 
 const shortHistory = "Prometheus has at most 12 hours of data about the current limit, so a daily peak may be missing"
 
@@ -110,7 +108,7 @@ func surveyHeadline(w *source.Workload) string {
 
 func surveyFacts(w *source.Workload) []fact {
 	var estimate, measured, notes []string
-	if w.HasEstimate() {
+	if w.HasEstimate() || hasFirstStep(w) {
 		estimate = append(estimate, limitToTry(w))
 	}
 	if w.EstimatedLimitCores != nil {
@@ -121,7 +119,10 @@ func surveyFacts(w *source.Workload) []fact {
 	}
 	for _, p := range w.Pods {
 		if c := p.Counters; c != nil {
-			line := fmt.Sprintf("%s: %.0f of %.0f periods throttled in %s", cmp.Or(c.EarlierPod, p.Name), c.Throttled(), c.Periods, duration.HumanDuration(time.Duration(c.Seconds)*time.Second))
+			line := fmt.Sprintf("%s: %.0f of %.0f periods throttled", cmp.Or(c.EarlierPod, p.Name), c.Throttled(), c.Periods)
+			if !c.LengthUnknown {
+				line += " in " + duration.HumanDuration(time.Duration(c.Seconds)*time.Second)
+			}
 			if time.Since(c.End) > 30*time.Minute && w.Source == source.FromPrometheus {
 				line += " until " + c.End.Local().Format(timeLayout)
 			}

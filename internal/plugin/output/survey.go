@@ -53,10 +53,10 @@ func isListedForItsPast(w *source.Workload) bool {
 // estimateCell returns one number, with at most one mark.
 func estimateCell(w *source.Workload) string {
 	switch {
+	case hasRoughEstimate(w):
+		return "~" + cores(cmp.Or(w.EstimatedLimitCores, w.Row.FirstStep))
 	case w.LimitLowerBoundCores != nil:
 		return ">" + cores(w.LimitLowerBoundCores)
-	case hasRoughEstimate(w):
-		return "~" + cores(w.EstimatedLimitCores)
 	}
 	return cores(w.EstimatedLimitCores)
 }
@@ -151,8 +151,8 @@ func explainMarks(listed []*source.Workload) []string {
 	}
 	lines := []string{text + ". For the details, add -o wide or use `kubectl gossip show`."}
 
-	if slices.ContainsFunc(listed, lacksThrottledSeconds) {
-		lines = append(lines, "Rows with > have no estimate, because the metric container_cpu_cfs_throttled_seconds_total is missing.")
+	if slices.ContainsFunc(listed, hasFirstStep) {
+		lines = append(lines, "Some limits are only a first step. For better estimates, collect container_cpu_cfs_throttled_seconds_total.")
 	}
 	return lines
 }
