@@ -17,6 +17,7 @@ const (
 
 // product describes the Services that the usual charts and operators create for one kind of store.
 type product struct {
+	name string
 	// A Service must have one of these sets among its labels and its selector.
 	labels []labels.Set
 	// ports holds the names and numbers of the HTTP API's port, the most likely first.
@@ -24,41 +25,47 @@ type product struct {
 	path  string
 }
 
-var products = []*product{
-	{
-		labels: []labels.Set{
-			{nameLabel: "prometheus"},       // the pods of the Prometheus Operator and the community chart
-			{"operated-prometheus": "true"}, // the Prometheus Operator's own Service
-			{"app": "kube-prometheus-stack-prometheus"},
-			{"app": "prometheus"},
-			{"app": "prometheus-server"},
+func knownProducts() []product {
+	return []product{
+		{
+			name: "Prometheus",
+			labels: []labels.Set{
+				{nameLabel: "prometheus"},       // the pods of the Prometheus Operator and the community chart
+				{"operated-prometheus": "true"}, // the Prometheus Operator's own Service
+				{"app": "kube-prometheus-stack-prometheus"},
+				{"app": "prometheus"},
+				{"app": "prometheus-server"},
+			},
+			ports: []string{"9090", "web", "http-web", "80"}, // "http" would also match the Thanos sidecar
 		},
-		ports: []string{"9090", "web", "http-web", "80"}, // "http" would also match the Thanos sidecar
-	},
-	{
-		labels: []labels.Set{
-			{nameLabel: "thanos", componentLabel: "query"},
-			{nameLabel: "thanos-query"},
-			{"app": "thanos-query"},
-			{"app": "thanos-querier"},
+		{
+			name: "Thanos",
+			labels: []labels.Set{
+				{nameLabel: "thanos", componentLabel: "query"},
+				{nameLabel: "thanos-query"},
+				{"app": "thanos-query"},
+				{"app": "thanos-querier"},
+			},
+			ports: []string{"http", "web", "9090", "10902"},
 		},
-		ports: []string{"http", "web", "9090", "10902"},
-	},
-	{
-		labels: []labels.Set{{nameLabel: "vmsingle"}, {nameLabel: "victoria-metrics-single"}},
-		ports:  []string{"http", "8428", "8429"},
-	},
-	{
-		labels: []labels.Set{{nameLabel: "vmselect"}, {componentLabel: "vmselect"}, {"app": "vmselect"}},
-		ports:  []string{"http", "8481"},
-		path:   "/select/0/prometheus",
-	},
+		{
+			name:   "VictoriaMetrics",
+			labels: []labels.Set{{nameLabel: "vmsingle"}, {nameLabel: "victoria-metrics-single"}},
+			ports:  []string{"http", "8428", "8429"},
+		},
+		{
+			name:   "VictoriaMetrics cluster",
+			labels: []labels.Set{{nameLabel: "vmselect"}, {componentLabel: "vmselect"}, {"app": "vmselect"}},
+			ports:  []string{"http", "8481"},
+			path:   "/select/0/prometheus",
+		},
+	}
 }
 
 // candidate is a Service that looks like a store.
 type candidate struct {
 	Service
-	product  *product
+	product  string
 	selector labels.Set
 	headless bool
 }
@@ -68,7 +75,7 @@ func recognize(service *corev1.Service) (candidate, bool) {
 	all := labels.Merge(service.Labels, service.Spec.Selector)
 	matches := func(set labels.Set) bool { return set.AsSelectorPreValidated().Matches(all) }
 
-	for _, p := range products {
+	for _, p := range knownProducts() {
 		if !slices.ContainsFunc(p.labels, matches) {
 			continue
 		}
@@ -76,7 +83,7 @@ func recognize(service *corev1.Service) (candidate, bool) {
 			tls := port.Name == "https" || ptr.Deref(port.AppProtocol, "") == "https"
 			return candidate{
 				Service:  Service{Namespace: service.Namespace, Name: service.Name, Port: strconv.Itoa(int(port.Port)), Path: p.path, TLS: tls},
-				product:  p,
+				product:  p.name,
 				selector: service.Spec.Selector,
 				headless: service.Spec.ClusterIP == corev1.ClusterIPNone,
 			}, true
