@@ -77,7 +77,7 @@ func (r *Reader) followOwners(ctx context.Context, namespace string, known owner
 	}
 
 	refs := slices.Clone(known.references)
-	for i := 0; i < min(len(refs), maxOwners); i++ {
+	for i := 0; i < len(refs) && i < maxOwners; i++ { // The list grows in the loop.
 		all = append(all, change.Workload{Kind: refs[i].Kind, Name: refs[i].Name})
 		refs = append(refs, r.readOwnerReferences(ctx, namespace, refs[i])...)
 	}
