@@ -43,7 +43,7 @@ func BenchmarkChurn(b *testing.B) {
 	}
 	clusters := map[string]*cluster{"3h": newCluster(b, 3*time.Hour), "week": newCluster(b, 7*24*time.Hour)}
 	for _, c := range clusters {
-		c.operator = programtest.Start(b, *binary, "--kubeconfig="+c.kubeconfig, "--prometheus.url="+c.serve(b), "--log.level=warn")
+		c.operator = programtest.Start(b, *binary, "--kubeconfig="+c.kubeconfig, "--prometheus.url="+c.serve(b))
 	}
 	run := func(d time.Duration) {
 		for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(time.Second) {

@@ -221,7 +221,7 @@ func TestAlerts(t *testing.T) {
 		"an alert precedes the pods":      {{setCalm(false), throttled}, {fire("Low", new(1.5)), "200m to 1500m"}, {resolve("Low"), throttled}},
 		"an alert outlasts the fix":       {{fire("Harmful", nil), "200m to unknown"}, {rollOut(1.1), fixed}, {fire("Harmful", nil), fixed}},
 		"an alert is not repeated":        {{fire("Low", new(1.1)), throttled}, {wait(2 * time.Hour), throttled}, {wait(time.Hour), ended}},
-		"resized in place":                {{fire("Low", new(1.1)), throttled}, {resize(1.1), onlyResized}, {resolve("Low"), onlyResized}, {wait(5 * time.Hour), onlyResized}},
+		"resized in place":                {{fire("Low", new(1.1)), throttled}, {resize(1.1), onlyResized}, {fire("Low", nil), onlyResized}, {resolve("Low"), onlyResized}, {wait(5 * time.Hour), onlyResized}},
 		"opted out":                       {{budget("off"), "none"}, {fire("Low", new(1.1)), "none"}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -112,6 +112,12 @@ func (in Input) withdraw(stored, ended v1alpha1.Observation) v1alpha1.Observatio
 func (in Input) update(stored, next v1alpha1.Observation) v1alpha1.Observation {
 	age := in.Now.Sub(stored.ObservedAt.Time)
 	next.Evidence.CPULimitCores = cmp.Or(next.Evidence.CPULimitCores, stored.Evidence.CPULimitCores)
+	if next.Alert != "" && raises(stored) && !raises(next) { // After a resize, an alert loses its numbers before it ends.
+		next.Finding = stored.Finding
+		next.Evidence = stored.Evidence
+		next.Reporter = stored.Reporter
+		next.Unverified = next.Unverified || stored.Unverified
+	}
 
 	if next.Source == v1alpha1.ObservedByPods && haveSameLimit(stored, next) {
 		if in.Cluster.isIdle() && !next.Since.After(stored.ObservedAt.Time) { // The pod of a finished run still exists.
