@@ -21,7 +21,10 @@ type installation struct {
 	values string
 }
 
-const classicAlerts = "monitoring.alerts.set=classic"
+const (
+	classicAlerts = "monitoring.alerts.set=classic"
+	limitLowAlert = "KernelGossipCPULimitLow"
+)
 
 var (
 	recommended       = installation{name: "recommended"}
@@ -37,7 +40,7 @@ func (i installation) limitAlert() string {
 	if strings.Contains(i.values, classicAlerts) {
 		return "KernelGossipWorkloadLimitTooLow"
 	}
-	return "KernelGossipCPULimitLow"
+	return limitLowAlert
 }
 
 // command returns the command that installs the chart in the given directory.
