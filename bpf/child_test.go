@@ -106,8 +106,6 @@ func execute(words []string) int {
 			for time.Now().Before(end) {
 			}
 		})
-	case "naps":
-		return int(napAndMigrate())
 	case "pingpong":
 		pingpong(n(1))
 	case "kill":
