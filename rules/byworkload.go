@@ -16,6 +16,9 @@ const byWorkloadDir = "by-workload/"
 // the cost, although the records cover at least five minutes.
 const byWorkloadInterval = "1m"
 
+// detailInterval is for the records about nodes and network errors that no alert of this set reads.
+const detailInterval = "3m"
+
 const byWorkloadHeader = `# Generated from ../%s by make generate. Do not edit.
 # It has the records that the alerts in this directory, the operator, the dashboards and the manual read.
 `
@@ -33,11 +36,13 @@ func generateByWorkload(classic map[string][]byte, alerts []byte, root fs.FS) (m
 		if err := yaml.Unmarshal(text, &file); err != nil {
 			return nil, fmt.Errorf("reading %s: %w", name, err)
 		}
-		for i, g := range file.Groups {
-			file.Groups[i].Rules = slices.DeleteFunc(g.Rules, func(r rule) bool { return !read[r.Record] })
-			file.Groups[i].Interval = cmp.Or(g.Interval, byWorkloadInterval)
+
+		var groups []group
+		for _, g := range file.Groups {
+			g.Rules = slices.DeleteFunc(g.Rules, func(r rule) bool { return !read[r.Record] })
+			groups = append(groups, splitDetails(g)...)
 		}
-		file.Groups = slices.DeleteFunc(file.Groups, func(g group) bool { return len(g.Rules) == 0 })
+		file.Groups = slices.DeleteFunc(groups, func(g group) bool { return len(g.Rules) == 0 })
 		if len(file.Groups) == 0 {
 			continue
 		}
@@ -48,6 +53,22 @@ func generateByWorkload(classic map[string][]byte, alerts []byte, root fs.FS) (m
 		generated[byWorkloadDir+name] = append(fmt.Appendf(nil, byWorkloadHeader, name), out...)
 	}
 	return generated, nil
+}
+
+// splitDetails moves the records that get detailInterval to a second group.
+func splitDetails(g group) []group {
+	isDetail := regexp.MustCompile(`^node:|_network_(retransmits|refused|drops):`).MatchString
+	frequent := group{Name: g.Name, Interval: cmp.Or(g.Interval, byWorkloadInterval)}
+	details := group{Name: g.Name + "-details", Interval: detailInterval}
+	for _, r := range g.Rules {
+		if isDetail(r.Record) {
+			details.Rules = append(details.Rules, r)
+		} else {
+			frequent.Rules = append(frequent.Rules, r)
+		}
+	}
+
+	return []group{frequent, details}
 }
 
 // readRecords returns the names of the records that the alerts, the operator, the dashboards or the

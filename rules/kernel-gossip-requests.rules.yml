@@ -22,6 +22,15 @@ groups:
               or container:kernel_gossip_requests_measured:rate5m
               or container:kernel_gossip_requests_skipped:rate5m
           )
+      # 1 for a container that gets requests, with the labels of its workload. Joins with this record are cheap, because few
+      # containers have it.
+      - record: container:kernel_gossip_server:info
+        expr: |
+          max by (cluster, instance, namespace, pod, container, workload, workload_kind) (
+            kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""}
+              and on (cluster, instance, namespace, pod, container)
+            container:kernel_gossip_requests:rate5m
+          )
       # Health checks per second. If an exporter does not report this rate, assume the highest
       # possible rate, which is one liveness and one readiness probe per second.
       - record: container:kernel_gossip_requests_health_checks:rate
@@ -37,13 +46,13 @@ groups:
           sum by (cluster, namespace, workload, workload_kind, container) (
             container:kernel_gossip_requests_skipped:rate5m
               * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-            max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
+            container:kernel_gossip_server:info
           )
             /
           (sum by (cluster, namespace, workload, workload_kind, container) (
             container:kernel_gossip_requests:rate5m
               * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-            max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
+            container:kernel_gossip_server:info
           ) > 0)
       # Requests per second that took longer than the number of seconds in the label "than".
       - record: workload:kernel_gossip_requests_slower:rate5m
@@ -51,7 +60,7 @@ groups:
           sum by (cluster, namespace, workload, workload_kind, container, than) (
             rate(kernel_gossip_requests_slower_total{exported_container="",exported_pod=""}[5m])
               * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-              max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
+              container:kernel_gossip_server:info
           )
             unless on (cluster, namespace, workload, workload_kind, container)
           workload:kernel_gossip_requests_skipped:ratio_rate5m > 0.1
@@ -67,7 +76,7 @@ groups:
           sum by (cluster, namespace, workload, workload_kind, container, than, spent) (
             rate(kernel_gossip_requests_slower_seconds_total{exported_container="",exported_pod=""}[5m])
               * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-              max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
+              container:kernel_gossip_server:info
           )
             unless on (cluster, namespace, workload, workload_kind, container)
           workload:kernel_gossip_requests_skipped:ratio_rate5m > 0.1
@@ -78,19 +87,13 @@ groups:
           sum by (cluster, namespace, workload, workload_kind, container) (
             rate(kernel_gossip_requests_throttled_total{exported_container="",exported_pod=""}[5m])
               * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-              max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
+              container:kernel_gossip_server:info
           )
             unless on (cluster, namespace, workload, workload_kind, container)
           workload:kernel_gossip_requests_skipped:ratio_rate5m > 0.1
       # The share of requests that the CPU limit delayed.
       - record: workload:kernel_gossip_requests_throttled:ratio_rate5m
         expr: workload:kernel_gossip_requests_throttled:rate5m / ignoring (than) (workload:kernel_gossip_requests_slower:rate5m{than="0"} > 0)
-      # The mean throttled time of the requests that the CPU limit delayed.
-      - record: workload:kernel_gossip_requests_throttled_seconds:mean5m
-        expr: |
-          sum by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slower_seconds:rate5m{than="0",spent="throttled"})
-            /
-          (workload:kernel_gossip_requests_throttled:rate5m > 0)
 
       # A helper value for interpolating the 99th percentile of request duration. The percentile lies
       # between two thresholds of the label "than". The value is 0 at the longer threshold and 1 at
@@ -163,7 +166,7 @@ groups:
           max by (cluster, namespace, workload, workload_kind, container) (
             (container:kernel_gossip_requests_measured:rate5m - container:kernel_gossip_requests_health_checks:rate)
               * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-            max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
+            container:kernel_gossip_server:info
           ) >= 0.5
       - alert: KernelGossipRequestsThrottled
         expr: |
@@ -209,7 +212,7 @@ groups:
             container:kernel_gossip_requests:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate >= 0.5
           )
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-          max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
+          container:kernel_gossip_server:info
       # This alert replaces KernelGossipRequestsThrottled if the measured requests do not show the delay.
       - alert: KernelGossipIncomingWorkDelayed
         expr: |
@@ -230,3 +233,13 @@ groups:
           runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipIncomingWorkDelayed.md
           summary: '{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}) has a CPU limit that delays the slowest 1% of incoming work by at least {{ $value | humanizeDuration }}.'
           description: 'The requests to {{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}) cannot be measured completely, as with gRPC or TLS handshakes. The lengths of its throttled intervals show that the CPU limit delays the slowest 1% of incoming work by at least {{ $value | humanizeDuration }}. This is a lower bound: queues can make the real delay several times as long.'
+
+  # Mimir accepts at most 20 rules in a group. The rules above do not read this result.
+  - name: kernel-gossip-requests-rest
+    rules:
+      # The mean throttled time of the requests that the CPU limit delayed.
+      - record: workload:kernel_gossip_requests_throttled_seconds:mean5m
+        expr: |
+          sum by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slower_seconds:rate5m{than="0",spent="throttled"})
+            /
+          (workload:kernel_gossip_requests_throttled:rate5m > 0)

@@ -36,12 +36,12 @@ groups:
           )
             or
           increase(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m])
-            * (max_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m]) > bool min_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m]))
+            * (stddev_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m]) > bool 0)
         )
           or
         max by (cluster, namespace, pod, container, instance) (
           increase(kernel_gossip_memory_events_total{event="oom_kill",exported_container="",exported_pod=""}[10m])
-            * (max_over_time(kernel_gossip_memory_events_total{event="oom_kill",exported_container="",exported_pod=""}[10m]) > bool min_over_time(kernel_gossip_memory_events_total{event="oom_kill",exported_container="",exported_pod=""}[10m]))
+            * (stddev_over_time(kernel_gossip_memory_events_total{event="oom_kill",exported_container="",exported_pod=""}[10m]) > bool 0)
         )
       )
         unless on (cluster, namespace, pod, container, instance)

@@ -1,8 +1,8 @@
 # Generated from ../kernel-gossip-node.rules.yml by make generate. Do not edit.
 # It has the records that the alerts in this directory, the operator, the dashboards and the manual read.
 groups:
-- interval: 1m
-  name: kernel-gossip-node
+- interval: 3m
+  name: kernel-gossip-node-details
   rules:
   - expr: |
       sum by (cluster, instance) (rate(kernel_gossip_cpu_wait_by_seconds_total{exported_container="",exported_pod=""}[5m]))

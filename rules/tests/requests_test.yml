@@ -4,6 +4,7 @@
 rule_files:
   - ../kernel-gossip-requests.rules.yml
 evaluation_interval: 1m
+group_eval_order: [kernel-gossip-requests, kernel-gossip-requests-rest]
 
 tests:
   - name: the slowest requests of a workload

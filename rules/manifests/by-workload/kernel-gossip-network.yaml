@@ -11,13 +11,6 @@ spec:
   - interval: 1m
     name: kernel-gossip-network
     rules:
-    - expr: sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_network_tcp_retransmits_total{exported_container="",exported_pod=""}[5m]))
-      record: container:kernel_gossip_network_retransmits:rate5m
-    - expr: |
-        container:kernel_gossip_network_retransmits:rate5m
-          /
-        (sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_network_tcp_segments_total{direction="sent",exported_container="",exported_pod=""}[5m])) > 0)
-      record: container:kernel_gossip_network_retransmits:ratio_rate5m
     - expr: sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_network_tcp_connections_total{exported_container="",exported_pod=""}[5m]))
       record: container:kernel_gossip_network_connections:rate5m
     - expr: sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_network_accept_queue_overflows_total{exported_container="",exported_pod=""}[5m]))
@@ -27,6 +20,16 @@ spec:
           /
         (container:kernel_gossip_network_accept_overflows:rate5m + container:kernel_gossip_network_connections:rate5m > 0)
       record: container:kernel_gossip_network_accept_overflows:ratio_rate5m
+  - interval: 3m
+    name: kernel-gossip-network-details
+    rules:
+    - expr: sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_network_tcp_retransmits_total{exported_container="",exported_pod=""}[5m]))
+      record: container:kernel_gossip_network_retransmits:rate5m
+    - expr: |
+        container:kernel_gossip_network_retransmits:rate5m
+          /
+        (sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_network_tcp_segments_total{direction="sent",exported_container="",exported_pod=""}[5m])) > 0)
+      record: container:kernel_gossip_network_retransmits:ratio_rate5m
     - expr: sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_network_tcp_resets_total{kind="refused",exported_container="",exported_pod=""}[5m]))
       record: container:kernel_gossip_network_refused:rate5m
     - expr: |

@@ -77,7 +77,7 @@ spec:
         )
           # The range covers containers that have ended or wait for a restart.
           * on (cluster, namespace, pod, container) group_left (workload, workload_kind)
-        topk by (cluster, namespace, pod, container) (1, group by (cluster, namespace, pod, container, workload, workload_kind) (last_over_time(kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""}[30m])))
+        topk by (cluster, namespace, pod, container) (1, last_over_time(kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""}[30m]))
       record: container:kernel_gossip_harm:max
     - expr: |
         max by (cluster, namespace, workload, workload_kind, container, evidence) (
@@ -87,7 +87,7 @@ spec:
             workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
               and on (cluster, namespace, workload, workload_kind, container)
             (
-              kernel_gossip_container_info{exported_container="",exported_pod=""}
+              container:kernel_gossip_server:info
                 and on (cluster, namespace, pod, container)
               rate(kernel_gossip_requests_slower_seconds_total{than="0",spent="throttled",exported_container="",exported_pod=""}[3m]) > 0
                 unless on (cluster, namespace, pod, container)
@@ -364,7 +364,7 @@ spec:
           max by (cluster, namespace, workload, workload_kind, container) (
             (kernel_gossip_cpu_recommended_limit_cores{exported_container="",exported_pod=""} > 1.1 * kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""} + 0.000001)
               * on (cluster, namespace, pod, container) group_left (workload, workload_kind)
-            topk by (cluster, namespace, pod, container) (1, group by (cluster, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind=~"Pod|StaticPod",exported_container="",exported_pod=""}))
+            topk by (cluster, namespace, pod, container) (1, kernel_gossip_container_info{workload_kind=~"Pod|StaticPod",exported_container="",exported_pod=""})
           )
         )
           and on (cluster, namespace, workload, workload_kind)
@@ -390,7 +390,7 @@ spec:
             label_replace(avg by (cluster, namespace, workload, workload_kind, container) (
               avg_over_time(container:kernel_gossip_cpu_reported:ratio_limit_avg5m[1h])
                 * on (cluster, namespace, pod, container) group_left (workload, workload_kind)
-              topk by (cluster, namespace, pod, container) (1, group by (cluster, namespace, pod, container, workload, workload_kind) (last_over_time(kernel_gossip_container_info{exported_container="",exported_pod=""}[1h])))
+              topk by (cluster, namespace, pod, container) (1, last_over_time(kernel_gossip_container_info{exported_container="",exported_pod=""}[1h]))
             ), "evidence", "reported", "", "")
           , 0.001)
             and on (cluster, namespace, workload, workload_kind, container)

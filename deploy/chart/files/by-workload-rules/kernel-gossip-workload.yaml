@@ -60,14 +60,14 @@ spec:
         max by (cluster, namespace, workload, workload_kind, container) (
           max_over_time(rate(kernel_gossip_cpu_usage_seconds_total{exported_container="",exported_pod=""}[10m])[1h:5m])
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-          topk by (cluster, instance, namespace, pod, container) (1, group by (cluster, instance, namespace, pod, container, workload, workload_kind) (last_over_time(kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[1h])))
+          topk by (cluster, instance, namespace, pod, container) (1, last_over_time(kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[1h]))
         )
       record: workload:kernel_gossip_cpu_usage_cores:max1h
     - expr: |
         max by (cluster, namespace, workload, workload_kind, container) (
           max_over_time(kernel_gossip_memory_working_set_bytes{exported_container="",exported_pod=""}[1h])
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-          topk by (cluster, instance, namespace, pod, container) (1, group by (cluster, instance, namespace, pod, container, workload, workload_kind) (last_over_time(kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[1h])))
+          topk by (cluster, instance, namespace, pod, container) (1, last_over_time(kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[1h]))
         )
       record: workload:kernel_gossip_memory_working_set_bytes:max1h
     - expr: |
@@ -83,7 +83,7 @@ spec:
             )
           )
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-          topk by (cluster, instance, namespace, pod, container) (1, group by (cluster, instance, namespace, pod, container, workload, workload_kind) (last_over_time(kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[1h])))
+          topk by (cluster, instance, namespace, pod, container) (1, last_over_time(kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[1h]))
         )
       record: workload:kernel_gossip_cpu_wait:max_ratio1h
     - expr: |
@@ -106,20 +106,20 @@ spec:
         min by (cluster, namespace, workload, workload_kind, container) (
           (kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""} unless kernel_gossip_cpu_limit_inherited{exported_container="",exported_pod=""})
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-          topk by (cluster, instance, namespace, pod, container) (1, group by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}))
+          topk by (cluster, instance, namespace, pod, container) (1, kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""})
         )
       record: workload:kernel_gossip_cpu_limit_cores:min
     - expr: |
         min by (cluster, namespace, workload, workload_kind, container) (
           (last_over_time(kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""}[4m]) unless last_over_time(kernel_gossip_cpu_limit_inherited{exported_container="",exported_pod=""}[4m]))
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-          topk by (cluster, instance, namespace, pod, container) (1, group by (cluster, instance, namespace, pod, container, workload, workload_kind) (last_over_time(kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[4m])))
+          topk by (cluster, instance, namespace, pod, container) (1, last_over_time(kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[4m]))
         )
           unless
         group by (cluster, namespace, workload, workload_kind, container) (
           (timestamp(kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""}) > time() - 60 unless kernel_gossip_cpu_limit_inherited{exported_container="",exported_pod=""})
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-          topk by (cluster, instance, namespace, pod, container) (1, group by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}))
+          topk by (cluster, instance, namespace, pod, container) (1, kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""})
         )
           or
         0 * group by (cluster, namespace, workload, workload_kind, container) (last_over_time(kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[4m]))
@@ -129,7 +129,7 @@ spec:
         group by (cluster, namespace, workload, workload_kind, container) (
           (last_over_time(kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""}[7m]) unless last_over_time(kernel_gossip_cpu_limit_inherited{exported_container="",exported_pod=""}[7m]))
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-          topk by (cluster, instance, namespace, pod, container) (1, group by (cluster, instance, namespace, pod, container, workload, workload_kind) (last_over_time(kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[4m])))
+          topk by (cluster, instance, namespace, pod, container) (1, last_over_time(kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[4m]))
         )
       record: workload:kernel_gossip_cpu_limit_cores:ended
     - expr: 0 * workload:kernel_gossip_cpu_limit_cores:ended{workload_kind=~"(?i:CronJob|DaemonSet|Deployment|Rollout|StatefulSet)"}
@@ -165,7 +165,7 @@ spec:
             increase(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[1h])
           )
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-          topk by (cluster, instance, namespace, pod, container) (1, group by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""} or last_over_time(kernel_gossip_container_info{workload_kind=~"CronJob|Job",exported_container="",exported_pod=""}[1h])))
+          topk by (cluster, instance, namespace, pod, container) (1, kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""} or last_over_time(kernel_gossip_container_info{workload_kind=~"CronJob|Job",exported_container="",exported_pod=""}[1h]))
         )
           /
         (sum by (cluster, namespace, workload, workload_kind, container) (
@@ -175,7 +175,7 @@ spec:
             increase(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[1h])
           )
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-          topk by (cluster, instance, namespace, pod, container) (1, group by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""} or last_over_time(kernel_gossip_container_info{workload_kind=~"CronJob|Job",exported_container="",exported_pod=""}[1h])))
+          topk by (cluster, instance, namespace, pod, container) (1, kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""} or last_over_time(kernel_gossip_container_info{workload_kind=~"CronJob|Job",exported_container="",exported_pod=""}[1h]))
         ) > 0), 1)
       record: workload:kernel_gossip_cpu_throttled_periods:ratio_rate1h
     - expr: |
@@ -214,7 +214,7 @@ spec:
             )
           )
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-          topk by (cluster, instance, namespace, pod, container) (1, group by (cluster, instance, namespace, pod, container, workload, workload_kind) (last_over_time(kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[4m])))
+          topk by (cluster, instance, namespace, pod, container) (1, last_over_time(kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[4m]))
         ), "run", "short", "", "")
           or
         label_replace(max by (cluster, namespace, workload, workload_kind, container) (
@@ -268,7 +268,7 @@ spec:
             kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""} unless kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}
           )
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-          topk by (cluster, instance, namespace, pod, container) (1, group by (cluster, instance, namespace, pod, container, workload, workload_kind) (last_over_time(kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[4m])))
+          topk by (cluster, instance, namespace, pod, container) (1, last_over_time(kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[4m]))
             or
           workload:kernel_gossip_cpu_limit_cores:min
             and
@@ -324,7 +324,7 @@ spec:
         max by (cluster, namespace, workload, workload_kind, container) (
           kernel_gossip_cpu_recommended_limit_cores{exported_container="",exported_pod=""}
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-          topk by (cluster, instance, namespace, pod, container) (1, group by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}))
+          topk by (cluster, instance, namespace, pod, container) (1, kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""})
         )
       record: workload:kernel_gossip_cpu_recommended_limit_cores:max
     - expr: |
@@ -472,6 +472,6 @@ spec:
             max_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[4m])
           )
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-          topk by (cluster, instance, namespace, pod, container) (1, group by (cluster, instance, namespace, pod, container, workload, workload_kind) (last_over_time(kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[4m])))
+          topk by (cluster, instance, namespace, pod, container) (1, last_over_time(kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[4m]))
         )
       record: workload:kernel_gossip_memory_limit_hits:max4m

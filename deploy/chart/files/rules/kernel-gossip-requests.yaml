@@ -22,6 +22,13 @@ spec:
         )
       record: container:kernel_gossip_requests:rate5m
     - expr: |
+        max by (cluster, instance, namespace, pod, container, workload, workload_kind) (
+          kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""}
+            and on (cluster, instance, namespace, pod, container)
+          container:kernel_gossip_requests:rate5m
+        )
+      record: container:kernel_gossip_server:info
+    - expr: |
         max by (cluster, instance, namespace, pod, container) (kernel_gossip_requests_health_checks_per_second{exported_container="",exported_pod=""})
           or
         0 * container:kernel_gossip_requests:rate5m + 2
@@ -30,20 +37,20 @@ spec:
         sum by (cluster, namespace, workload, workload_kind, container) (
           container:kernel_gossip_requests_skipped:rate5m
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-          max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
+          container:kernel_gossip_server:info
         )
           /
         (sum by (cluster, namespace, workload, workload_kind, container) (
           container:kernel_gossip_requests:rate5m
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-          max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
+          container:kernel_gossip_server:info
         ) > 0)
       record: workload:kernel_gossip_requests_skipped:ratio_rate5m
     - expr: |
         sum by (cluster, namespace, workload, workload_kind, container, than) (
           rate(kernel_gossip_requests_slower_total{exported_container="",exported_pod=""}[5m])
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-            max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
+            container:kernel_gossip_server:info
         )
           unless on (cluster, namespace, workload, workload_kind, container)
         workload:kernel_gossip_requests_skipped:ratio_rate5m > 0.1
@@ -57,7 +64,7 @@ spec:
         sum by (cluster, namespace, workload, workload_kind, container, than, spent) (
           rate(kernel_gossip_requests_slower_seconds_total{exported_container="",exported_pod=""}[5m])
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-            max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
+            container:kernel_gossip_server:info
         )
           unless on (cluster, namespace, workload, workload_kind, container)
         workload:kernel_gossip_requests_skipped:ratio_rate5m > 0.1
@@ -66,7 +73,7 @@ spec:
         sum by (cluster, namespace, workload, workload_kind, container) (
           rate(kernel_gossip_requests_throttled_total{exported_container="",exported_pod=""}[5m])
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-            max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
+            container:kernel_gossip_server:info
         )
           unless on (cluster, namespace, workload, workload_kind, container)
         workload:kernel_gossip_requests_skipped:ratio_rate5m > 0.1
@@ -74,11 +81,6 @@ spec:
     - expr: workload:kernel_gossip_requests_throttled:rate5m / ignoring (than) (workload:kernel_gossip_requests_slower:rate5m{than="0"}
         > 0)
       record: workload:kernel_gossip_requests_throttled:ratio_rate5m
-    - expr: |
-        sum by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slower_seconds:rate5m{than="0",spent="throttled"})
-          /
-        (workload:kernel_gossip_requests_throttled:rate5m > 0)
-      record: workload:kernel_gossip_requests_throttled_seconds:mean5m
     - expr: |
         (0.01 - (
           max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slower:ratio_rate5m < 0.01)
@@ -137,7 +139,7 @@ spec:
         max by (cluster, namespace, workload, workload_kind, container) (
           (container:kernel_gossip_requests_measured:rate5m - container:kernel_gossip_requests_health_checks:rate)
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-          max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
+          container:kernel_gossip_server:info
         ) >= 0.5
       record: workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
     - alert: KernelGossipRequestsThrottled
@@ -183,7 +185,7 @@ spec:
           container:kernel_gossip_requests:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate >= 0.5
         )
           * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-        max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
+        container:kernel_gossip_server:info
       record: container:kernel_gossip_work_harmful_delay_seconds:median5m
     - alert: KernelGossipIncomingWorkDelayed
       annotations:
@@ -215,3 +217,10 @@ spec:
       for: 15m
       labels:
         severity: warning
+  - name: kernel-gossip-requests-rest
+    rules:
+    - expr: |
+        sum by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slower_seconds:rate5m{than="0",spent="throttled"})
+          /
+        (workload:kernel_gossip_requests_throttled:rate5m > 0)
+      record: workload:kernel_gossip_requests_throttled_seconds:mean5m
