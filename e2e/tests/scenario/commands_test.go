@@ -73,7 +73,7 @@ func testRunbooks(t *testing.T, e *env) {
 			if strings.Contains(line, Nodes) {
 				pod = e.exporters(t)[0].Name
 			}
-			line, _, _ = strings.Cut(strings.NewReplacer("NAMESPACE", e.Namespace, "CONTAINER", "app", "POD", pod).Replace(line), " | ")
+			line, _, _ = strings.Cut(strings.NewReplacer("NAMESPACE", e.Namespace, "NAME", d.Name, "CONTAINER", "app", "POD", pod).Replace(line), " | ")
 			if ran[line] || regexp.MustCompile(`^journalctl|port-forward|--previous|podstarts `+pod).MatchString(line) {
 				continue
 			}
