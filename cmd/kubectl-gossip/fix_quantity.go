@@ -26,7 +26,9 @@ var (
 	// cpuQuantity matches whole millicores, and cores with at most three decimals.
 	cpuQuantity = regexp.MustCompile(`^(\d+m|\d+|\d*\.\d{1,3})$`)
 	// mistypedQuantity matches a number with other text around it, as in cpu=400m, 0,4 or 250Mi.
-	mistypedQuantity = regexp.MustCompile(`^(?i:cpu[=:] ?)?\+?(\d*[.,]?\d+)[^/]*$`)
+	mistypedQuantity = regexp.MustCompile(`^(?i:cpu[=:] ?)?\+?(\d*[.,]?\d+)([^/]*)$`)
+	// mistypedUnit matches the text after a complete number. In 5OOm or 1e3, the number itself is mistyped.
+	mistypedUnit = regexp.MustCompile(`^(?i) ?([mcv][a-z]*)?\W*$`)
 )
 
 // takeRequest removes the value of "--request 400m" from the arguments. The flag's value is optional,
@@ -103,7 +105,7 @@ func isPlausibleCPU(flag, text string) bool {
 // guessSpelling returns the quantity that a mistyped text probably stands for, or "".
 func guessSpelling(flag, text string) string {
 	match := mistypedQuantity.FindStringSubmatch(text)
-	if match == nil {
+	if match == nil || !mistypedUnit.MatchString(match[2]) {
 		return ""
 	}
 

@@ -229,6 +229,8 @@ func TestFixRejectsArguments(t *testing.T) {
 		". --limit 1":                      "--limit needs a workload",
 		"deploy/web . --limit 1Gi":         "is not a CPU limit",
 		"deploy/web . --limit 750":         "is not a CPU limit",
+		"deploy/web . --limit 5OOm":        "write millicores or cores",
+		"deploy/web . --request 1O0m":      "write millicores or cores",
 		"deploy/web . --limit=":            "--limit is empty",
 		"deploy/web . --limit 0":           "is not a CPU limit",
 		"deploy/web . --limit 1e999999999": "is not a CPU limit",
