@@ -51,13 +51,13 @@ func (s *Source) openDeployed(ctx context.Context, parent *layer, deployer *mani
 // deployedDirectory returns the real path that a Flux Kustomization deploys, or "" if that path is
 // not in the checkout.
 func (s *Source) deployedDirectory(parent *layer, deployer *manifest.Object) string {
-	root := s.references.root
-	dir, err := filepath.EvalSymlinks(s.references.deployedPath(yamledit.Get(deployer.Root, "spec")))
-	if err != nil || dir == root || !isInside(dir, root) { // The root directory is usually that of another repository.
+	spec := yamledit.Get(deployer.Root, "spec")
+	dir, err := filepath.EvalSymlinks(s.references.deployedPath(spec))
+	if err != nil || s.references.isOtherRoot(dir, spec) || !isInside(dir, s.references.root) {
 		return ""
 	}
 
-	origin := referredID(yamledit.Get(deployer.Root, "spec", "sourceRef"), deployer.Namespace)
+	origin := referredID(yamledit.Get(spec, "sourceRef"), deployer.Namespace)
 	if s.isOtherRepository(origin, parent.unchanged.visible) {
 		return ""
 	}

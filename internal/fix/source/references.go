@@ -296,11 +296,23 @@ func (r *references) addApplication(path, application string, spec *yaml.Node, m
 	}
 }
 
-// addDeployed records a deployed directory. The root directory is usually that of another repository.
+// addDeployed records a deployed directory.
 func (r *references) addDeployed(dir string, ref reference) {
-	if dir != r.root {
+	if !r.isOtherRoot(dir, ref.kustomization) {
 		r.add(dir, ref)
 	}
+}
+
+// isOtherRoot reports whether a deployed directory is probably the root of another repository. That is
+// assumed for any root, unless Flux deploys the kustomization of the bootstrapped repository.
+func (r *references) isOtherRoot(dir string, spec *yaml.Node) bool {
+	if dir != r.root {
+		return false
+	}
+
+	isBootstrapped := yamledit.Text(spec, "sourceRef", "name") == "flux-system"
+	mayBePatch := yamledit.Get(spec, "path") == nil
+	return !isBootstrapped || mayBePatch || kustomizationIn(dir) == ""
 }
 
 func (r *references) addValues(ref reference, dir string, names []string) {

@@ -119,6 +119,10 @@ func (s *Source) openRelease(ctx context.Context, r *release) error {
 }
 
 func (s *Source) releaseCommand(r *release) (command, error) {
+	if strings.HasPrefix(r.name, "-") {
+		return command{}, fmt.Errorf("%s has the release name %.80q, which Helm would read as a flag; correct that name", r.id, r.name)
+	}
+
 	reference := cmp.Or(s.spec.Chart, r.chart.directory, r.chart.reference)
 	if reference == "" || strings.HasPrefix(reference, "-") || HasVariable(reference) {
 		return command{}, fmt.Errorf("the checkout has neither the chart of %s nor its address; add --chart with a directory, an archive or a Helm reference", r.id)
