@@ -60,6 +60,7 @@ func TestRequestStep(t *testing.T) {
 		{name: "a HorizontalPodAutoscaler", objects: deployed(small, hpa), action: advice.RaiseCPURequest, value: "400m", text: "with averageValue: 70m"},
 		{name: "an idle HorizontalPodAutoscaler", objects: deployed("{}", hpa), action: advice.RaiseCPURequest, value: "100m", text: "would activate it at 70m"},
 		{name: "a full quota", objects: deployed(small, resourceQuota("requests.cpu", "700m", "400m", "")), action: advice.SpreadLoad, text: "ResourceQuota team"},
+		{name: "a small node", objects: []string{web(app(small)), podOfWeb(app(small), ""), node("small", "300m")}, action: advice.ReviewResourceRequests, text: "400m is not recommended yet"},
 		{name: "a VerticalPodAutoscaler", objects: deployed(small, vertical("")), action: advice.ReviewResourceRequests, text: "minAllowed"},
 		{name: "Guaranteed", objects: deployed("{limits: {cpu: 100m, memory: 1Gi}, requests: {cpu: 100m, memory: 1Gi}}"), action: advice.SpreadLoad, text: "Guaranteed"},
 		{name: "a large request", objects: deployed("{requests: {cpu: 400m}}"), action: advice.SpreadLoad, text: "already requests 400m"},

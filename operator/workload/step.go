@@ -60,7 +60,11 @@ func RequestStep(w *v1alpha1.KernelWhisper, p WaitingPod) v1alpha1.Recommendatio
 			Reason: fmt.Sprintf("The pod template already has a CPU request of %s, but this pod does not have it yet.", admission.Format(cpu, written))}
 	}
 	plan := planner.CPURequest(next, change.Options{})
-	if plan.Obstacle == "" && !causes.Gains(container, plan.Value) {
+	if plan.Obstacle != "" {
+		reason := change.Explain("A CPU request of "+admission.Format(cpu, plan.Value)+" is not recommended yet.", plan.Obstacle)
+		return v1alpha1.Recommendation{Action: advice.ReviewResourceRequests, Confidence: advice.Medium, Reason: reason}
+	}
+	if !causes.Gains(container, plan.Value) {
 		r := withoutStep(waiting.SmallGain, container)
 		if plan.Capped {
 			r.Reason = change.Explain(r.Reason, plan.Notes[0])
@@ -76,7 +80,7 @@ func RequestStep(w *v1alpha1.KernelWhisper, p WaitingPod) v1alpha1.Recommendatio
 	if x.cluster.Lacks {
 		obstacle = fmt.Sprintf("The template of %s %s has no container %s, so set the request where the container is injected.", x.id.Kind, x.id.Name, name)
 	}
-	if m := x.manager(plan.Change); m.HasSource() && plan.Obstacle == "" && obstacle == "" {
+	if m := x.manager(plan.Change); m.HasSource() && obstacle == "" {
 		r.SourceCommand = x.fixCommand(m, name, "--request", r.SuggestedValue)
 	}
 	x.complete(&r, plan, obstacle, false)
