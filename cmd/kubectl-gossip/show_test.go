@@ -139,7 +139,9 @@ func TestShowLeadsToTheCopyThatRuns(t *testing.T) {
 		running.SetNamespace("shop")
 		finding := limitFinding(running.GetName(), "app", v1alpha1.LimitTooLow, "1100m")
 		finding.Spec.WorkloadKind = running.GetKind()
-		finding.Labels = map[string]string{owner.IndexLabel: owner.NewRef("", running.GetKind(), running.GetName()).IndexValue()}
+		if value := finding.Ref().IndexValue(); value != "" {
+			finding.Labels = map[string]string{owner.IndexLabel: value}
+		}
 
 		c := newBareCluster(t)
 		c.installed = true

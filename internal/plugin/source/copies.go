@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
@@ -45,24 +44,6 @@ func (t Target) FindWith(ctx context.Context, templates *podtemplate.Reader, all
 		found = append(found, w)
 	}
 	return found
-}
-
-// findRollouts returns the names of the Rollouts that take their pod template from the target.
-func (c *Cluster) findRollouts(ctx context.Context, t Target) []string {
-	rollouts := &unstructured.UnstructuredList{}
-	rollouts.SetAPIVersion("argoproj.io/v1alpha1")
-	rollouts.SetKind("RolloutList")
-	if !IsKind("Deployment", t.Kind) || c.API.List(ctx, rollouts, client.InNamespace(c.Namespace)) != nil {
-		return nil // Most clusters don't have Argo Rollouts.
-	}
-
-	var names []string
-	for _, rollout := range rollouts.Items {
-		if name, _, _ := unstructured.NestedString(rollout.Object, "spec", "workloadRef", "name"); name == t.Name {
-			names = append(names, rollout.GetName())
-		}
-	}
-	return names
 }
 
 // KindOf returns the kind for a type name, such as Deployment for deploy. It returns an

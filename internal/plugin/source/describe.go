@@ -25,7 +25,7 @@ import (
 func (c *Cluster) Describe(ctx context.Context, t Target) (_ *Workload, err error) {
 	var stored findings
 	if c.From == FromAuto {
-		stored, err = listFindings(ctx, c.API, c.Namespace, t.findingSelectors(c.findRollouts(ctx, t)...)...)
+		stored, err = listFindings(ctx, c.API, c.Namespace, t.findingSelectors()...)
 	}
 	known := stored.summarize()
 	if c.From == FromAuto && err == nil && c.Prometheus.IsKnown() {

@@ -15,15 +15,12 @@ import (
 
 // findingSelectors returns selectors for the findings that may concern the target. A pod, a ReplicaSet
 // or a Job can belong to a workload with any name, so all findings may concern such a target. The
-// arguments are the Rollouts that run the target's pod template.
-func (t Target) findingSelectors(rollouts ...string) []labels.Selector {
+// findings of Rollouts have no label, so they are always selected.
+func (t Target) findingSelectors() []labels.Selector {
 	kind, builtin := BuiltinKind(t.Kind)
 	own := owner.NewRef("", kind.Kind, t.Name)
 	flaggersCopy := owner.NewRef("", kind.Kind, t.Name+"-primary")
 	values := []string{own.IndexValue(), flaggersCopy.IndexValue()}
-	for _, name := range rollouts {
-		values = append(values, owner.NewRef("", "Rollout", name).IndexValue())
-	}
 
 	unlabeled, unlabeledErr := labels.NewRequirement(owner.IndexLabel, selection.DoesNotExist, nil)
 	labeled, labeledErr := labels.NewRequirement(owner.IndexLabel, selection.In, values)
