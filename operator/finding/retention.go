@@ -121,6 +121,9 @@ func (r Retention) ExpiresAt(o metav1.Object) time.Time {
 			from, ttl = o.Status.ResolvedAt.Time, r.ResolvedTTL
 		}
 	case *v1alpha1.WorkloadWhisper: // ResolvedTTL does not apply, so that later rollouts can be compared.
+		if o.Status.Reason() == v1alpha1.ReasonResizedInPlace {
+			return time.Time{} // No source reports the template's limit, but the next rollout would restore it.
+		}
 		for _, t := range []*metav1.Time{o.Status.LastSeen, o.Status.ResolvedAt} {
 			if t != nil && t.After(from) {
 				from = t.Time

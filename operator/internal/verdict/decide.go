@@ -183,13 +183,21 @@ func Precedence(a, b v1alpha1.Observation) int {
 // ignores reports whether a report has no say about the finding.
 func (in Input) ignores(r Report) bool {
 	w := in.Previous
-	if w == nil {
+	if w == nil || in.endsUnverifiedAlert(r) {
 		return false
 	}
 
 	wasVerified := w.Status.Reporter != "" && !w.Spec.Unverified
 
 	return (r.Unverified && wasVerified) || in.repeatsPoll(r.Observation)
+}
+
+// endsUnverifiedAlert reports whether a report only withdraws an alert of the set "workload" that was
+// sent without a token. If that report were ignored, the alert would outlast the verified evidence.
+func (in Input) endsUnverifiedAlert(r Report) bool {
+	return !r.Firing && r.Alert != "" && slices.ContainsFunc(Observations(in.Previous), func(o v1alpha1.Observation) bool {
+		return o.Unverified && haveSameSource(o, r.Observation)
+	})
 }
 
 // repeatsPoll reports whether an observation is a classic alert about a finding that the operator

@@ -14,6 +14,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
@@ -168,6 +169,19 @@ func TestAnUnchangedFindingIsNotWrittenAgain(t *testing.T) {
 	}
 }
 
+func TestALastingProblemOutlivesTheTTL(t *testing.T) {
+	keep := finding.Retention{TTL: 24 * time.Hour}
+	for name, s := range map[string]step{"between runs": {(*world).deletePods, throttled}, "resized": {resize(1.1), onlyResized}} {
+		w := newWorld(t, "CronJob", time.Minute)
+		w.check(step{wait(0), throttled}, name)
+		w.check(s, name)
+		w.check(step{wait(keep.TTL), s.want}, name)
+
+		expires := keep.ExpiresAt(w.finding())
+		assert.True(t, expires.IsZero() || expires.After(w.now), name)
+	}
+}
+
 func TestTheStartSurvivesAChangeOfSource(t *testing.T) {
 	w := newWorld(t, "Deployment", time.Minute)
 	began := w.now
@@ -232,6 +246,21 @@ func TestAlerts(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAnUnverifiedSenderEndsOnlyUnverifiedAlerts(t *testing.T) {
+	verified := v1alpha1.Observation{Source: v1alpha1.ObservedByAlert, Alert: "Low", Reporter: "alertmanager"}
+	unverified := v1alpha1.Observation{Source: v1alpha1.ObservedByAlert, Alert: "Harmful", Unverified: true}
+	in := verdict.Input{Previous: &v1alpha1.WorkloadWhisper{}, Now: time.Now()}
+	in.Previous.Status.Reporter = verified.Reporter
+	in.Previous.Status.Observations = []v1alpha1.Observation{verified, unverified}
+
+	for _, ended := range in.Previous.Status.Observations {
+		ended.Unverified = true
+		in.Reports = append(in.Reports, verdict.Report{Observation: ended})
+	}
+
+	assert.Equal(t, []v1alpha1.Observation{verified}, verdict.Decide(in).Observations)
 }
 
 // A verified finding can trigger a resize, and users can edit the spec.

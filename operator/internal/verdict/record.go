@@ -21,6 +21,8 @@ const (
 	// renewAfter is the age at which a repeated report is stored again, so that the finding of a
 	// lasting problem does not expire.
 	renewAfter = time.Hour
+	// renewIdleAfter replaces renewAfter between runs. It must be shorter than the TTL of findings.
+	renewIdleAfter = 6 * time.Hour
 	// podsRefresh is the shortest time between two writes that only update the pods' measurements.
 	podsRefresh = 5 * time.Minute
 )
@@ -147,7 +149,7 @@ func (in Input) renewal(o v1alpha1.Observation) time.Duration {
 	case o.Source == v1alpha1.ObservedByAlert:
 		return in.AlertSilence / 20 // The timeout counts from the stored time, so that time must be close.
 	case o.Evidence.LastRunAt != nil:
-		return history
+		return renewIdleAfter
 	}
 	return renewAfter
 }
