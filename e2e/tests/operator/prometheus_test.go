@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -71,8 +72,13 @@ func TestPrometheusSendsItsAlerts(t *testing.T) {
         annotations: {summary: "{{ $value }} s"}
 `, operator, "--rules.alert.resend-delay=2s")
 
+	// On a slow machine, the finding exists before the exporter has responded.
+	explained := func(w *v1alpha1.KernelWhisper) bool {
+		return active(w) && !strings.Contains(strings.Join(w.Spec.Insights, "\n"), "has not responded yet")
+	}
+
 	app.latency.Store(3)
-	slow := b.await(t, ns, "slow-appslow-kw", soon, active)
+	slow := b.await(t, ns, "slow-appslow-kw", soon, explained)
 	assert.Equal(t, v1alpha1.SignalType("alert"), slow.Spec.SignalType)
 	assert.Equal(t, "AppSlow", slow.Spec.AlertName)
 	assert.Equal(t, "n1", slow.Spec.NodeName)
@@ -81,7 +87,7 @@ func TestPrometheusSendsItsAlerts(t *testing.T) {
 	assert.NotEmpty(t, slow.Status.Recommendations)
 	require.NotNil(t, slow.Spec.Recording, "the minutes around the alert")
 	assert.Contains(t, slow.Spec.Recording.Containers[0].Series["throttledPeriods"], "92")
-	assert.Contains(t, b.await(t, ns, "calm-appslow-kw", soon, active).Spec.Insights[0], "no delay was found, but the measurements are incomplete: 0.0% of periods throttled")
+	assert.Contains(t, b.await(t, ns, "calm-appslow-kw", soon, explained).Spec.Insights[0], "no delay was found, but the measurements are incomplete: 0.0% of periods throttled")
 
 	// The finding is resolved when Prometheus resolves the alert, or stops sending it.
 	app.latency.Store(0)

@@ -24,9 +24,15 @@ func setUp(t *testing.T) *bed {
 	return b
 }
 
+// starting lets one API server start at a time, because a start keeps a CPU busy and has a timeout.
+var starting sync.Mutex
+
 func startBed(t *testing.T) *bed {
 	t.Helper()
 	binary := build(t, "operator")
+
+	starting.Lock()
+	defer starting.Unlock()
 	server, err := apiserver.Start(t.Context(), apiserver.Options{CRDs: []string{"../../../deploy/crds"}})
 	require.NoError(t, err)
 
