@@ -23,6 +23,8 @@ type chartSource struct {
 	directory string
 	// reference and repository are the arguments with which Helm downloads the chart, if they are known.
 	reference, repository string
+	// hasDigest reports that the reference pins the chart by its digest, so the version is unknown.
+	hasDigest bool
 	// needsNewVersion reports that Flux ignores changes of the chart until its version changes.
 	needsNewVersion bool
 }
@@ -61,7 +63,7 @@ func (h *Helm) checkVersion(r *release) {
 	s := h.source
 	rendered := yamledit.Text(h.description(), "version")
 	switch {
-	case r.chart.name == "", HasVariable(r.chart.version):
+	case r.chart.name == "", HasVariable(r.chart.version), r.chart.hasDigest && s.spec.Chart != "":
 		s.Warnings = append(s.Warnings, fmt.Sprintf("It is unknown which version of the chart %s asks for. Version %s was rendered.", r.id.Name, rendered))
 	case excludes(r.chart.version, rendered):
 		s.Warnings = append(s.Warnings, fmt.Sprintf("%s asks for version %s of the chart, but version %s was rendered. Their values may differ.", r.id.Name, r.chart.version, rendered))

@@ -30,9 +30,7 @@ func (s *Source) readHelmRelease(o *manifest.Object, objects manifest.Rendering)
 
 	switch ref := yamledit.Get(spec, "chartRef"); {
 	case yamledit.Text(ref, "kind") == "OCIRepository":
-		repository := s.findFluxSource(referredID(ref, o.Namespace), objects)
-		url := yamledit.Text(repository, "spec", "url")
-		r.chart = chartSource{name: url, reference: url, version: pinnedVersion(repository)}
+		r.chart = readOCIRepository(s.findFluxSource(referredID(ref, o.Namespace), objects))
 	case ref != nil:
 		id := referredID(ref, o.Namespace)
 		chart = yamledit.Get(s.findFluxSource(id, objects), "spec")
@@ -78,10 +76,19 @@ func (s *Source) readHelmChart(spec *yaml.Node, namespace string, objects manife
 	return c
 }
 
-// pinnedVersion returns the version that an OCIRepository or a HelmChart asks for, or "".
+// readOCIRepository translates an OCIRepository. As in Flux, a digest takes precedence over a version.
+func readOCIRepository(root *yaml.Node) chartSource {
+	url := yamledit.Text(root, "spec", "url")
+	if digest := yamledit.Text(root, "spec", "ref", "digest"); digest != "" {
+		return chartSource{name: url, reference: url + "@" + digest, hasDigest: true}
+	}
+	return chartSource{name: url, reference: url, version: pinnedVersion(root)}
+}
+
+// pinnedVersion returns the digest or the version that an OCIRepository or a HelmChart asks for, or "".
 func pinnedVersion(root *yaml.Node) string {
 	spec := yamledit.Get(root, "spec")
-	return cmp.Or(yamledit.Text(spec, "ref", "semver"), yamledit.Text(spec, "ref", "tag"), yamledit.Text(spec, "version"))
+	return cmp.Or(yamledit.Text(spec, "ref", "digest"), yamledit.Text(spec, "ref", "semver"), yamledit.Text(spec, "ref", "tag"), yamledit.Text(spec, "version"))
 }
 
 // addValuesFrom adds an item of valuesFrom. The ConfigMap or Secret is looked up among the objects.

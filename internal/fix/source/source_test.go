@@ -132,3 +132,18 @@ func TestChartComesFromTheRelease(t *testing.T) {
 		assert.Equal(t, []string{"template", "web", "oci://charts.example/web", "--version=2.0.0"}, c.args(), text)
 	}
 }
+
+func TestDigestTakesPrecedenceOverVersions(t *testing.T) {
+	documents, err := yamledit.Parse(`
+{apiVersion: helm.toolkit.fluxcd.io/v2, kind: HelmRelease, metadata: {name: web}, spec: {chartRef: {kind: OCIRepository, name: shop}}}
+---
+{kind: OCIRepository, metadata: {name: shop}, spec: {url: 'oci://charts.example/web', ref: {tag: 2.0.0, semver: 2.x, digest: 'sha256:abc'}}}`)
+	require.NoError(t, err)
+	objects := manifest.Read(documents)
+	s := &Source{}
+
+	c, err := s.releaseCommand(s.releasesIn(objects, objects)[0])
+
+	require.NoError(t, err)
+	assert.Equal(t, []string{"template", "web", "oci://charts.example/web@sha256:abc"}, c.args())
+}
