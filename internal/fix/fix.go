@@ -230,7 +230,11 @@ func (p *planner) checkTarget(id manifest.ID) error {
 		return fmt.Errorf("the manifests define this container %d times; pass only the files of one environment", len(found))
 	}
 	if files, _ := p.Source.PatchedLater(id.ObjectID); len(files) > 0 {
-		return fmt.Errorf("a patch in %s may change the resources after these files are rendered; change the value there", files[0])
+		advice := "change the value there"
+		if cluster := p.Source.SuggestCluster(); cluster != "" {
+			advice += ", or pass the path of the cluster that deploys them, such as " + printable.Command(cluster)
+		}
+		return fmt.Errorf("a patch in %s may change the resources after these files are rendered; %s", files[0], advice)
 	}
 	for _, section := range []manifest.Section{manifest.Limits, manifest.Requests} {
 		if text := found[0].CPUText(section); text != "" && found[0].CPU(section) == nil {

@@ -56,7 +56,7 @@ func (r *references) addDeployer(ref reference) {
 	_, err := os.Stat(ref.dir)
 	isUnresolved := err != nil || ref.dir == r.root
 	if isUnresolved && !slices.Contains([]string{"", "GitRepository"}, yamledit.Text(spec, "sourceRef", "kind")) {
-		r.addComputed(filepath.Join(r.root, "${ARTIFACT}", yamledit.Text(spec, "path")), ref.from)
+		r.addComputed(filepath.Join(r.root, "${ARTIFACT}", yamledit.Text(spec, "path")), reference{from: ref.from})
 	}
 	if ref.dir == "" {
 		return

@@ -32,7 +32,7 @@ const (
 type reference struct {
 	from  string // the real path of the file that has the reference
 	route route
-	// name is the name of the release that has the reference.
+	// name is the name of the release or the Flux Kustomization that has the reference.
 	name string
 	// kustomization holds the changes that the user of the file makes to it. It may be nil.
 	kustomization *yaml.Node
@@ -69,7 +69,7 @@ type references struct {
 
 // computedReference is a reference to some of the paths that match a pattern.
 type computedReference struct {
-	from  string
+	reference
 	paths *regexp.Regexp
 }
 
@@ -81,13 +81,13 @@ var (
 )
 
 // addComputed records a path with placeholders. The reference includes everything below that path.
-func (r *references) addComputed(path, from string) {
+func (r *references) addComputed(path string, ref reference) {
 	parts := placeholder.Split(strings.ToValidUTF8(filepath.ToSlash(path), ""), -1)
 	for i, part := range parts {
 		parts[i] = regexp.QuoteMeta(part)
 	}
 	if paths, err := regexp.Compile("^" + strings.Join(parts, ".*") + "(/|$)"); err == nil {
-		r.computed = append(r.computed, computedReference{from, paths})
+		r.computed = append(r.computed, computedReference{ref, paths})
 	}
 }
 
@@ -147,11 +147,11 @@ func (r *references) addFile(path, text string) {
 
 	isTemplate := strings.Contains(text, "{{") && (err != nil || strings.Contains(relativeName(r.root, path), "templates/"))
 	if isTemplate && deployerKind.MatchString(text) {
-		r.addComputed(r.root, path)
+		r.addComputed(r.root, reference{from: path})
 		return
 	}
 	if r.isKustomization(path) && patchedPath.MatchString(text) {
-		r.addComputed(r.root, path)
+		r.addComputed(r.root, reference{from: path})
 	}
 
 	for _, root := range documents {
@@ -192,7 +192,7 @@ func (r *references) listFiles(ctx context.Context, near string) []string {
 // add records a reference to a file or a directory, if that path exists.
 func (r *references) add(path string, ref reference) {
 	if ref.route > patching && placeholder.MatchString(path) {
-		r.addComputed(path, ref.from)
+		r.addComputed(path, ref)
 	}
 	path, err := filepath.EvalSymlinks(path)
 	if err != nil {
@@ -246,7 +246,7 @@ func (r *references) addObject(path string, root *yaml.Node) {
 
 	switch typeOf(root) {
 	case fluxKustomization:
-		r.deployers = append(r.deployers, reference{from: path, route: deployedByFlux, kustomization: spec, recursive: true, namespace: yamledit.Text(spec, "targetNamespace")})
+		r.deployers = append(r.deployers, reference{from: path, name: name, route: deployedByFlux, kustomization: spec, recursive: true, namespace: yamledit.Text(spec, "targetNamespace")})
 	case fluxArtifacts:
 		r.addArtifacts(root)
 	case fluxRelease:
@@ -320,7 +320,7 @@ func (r *references) addValues(ref reference, dir string, names []string) {
 	for _, name := range names {
 		pattern := filepath.Join(dir, name)
 		if placeholder.MatchString(name) {
-			r.addComputed(pattern, ref.from)
+			r.addComputed(pattern, ref)
 		}
 		matches, _ := filepath.Glob(pattern) // A name that is no valid pattern stands for itself.
 		for _, match := range append(matches, pattern) {

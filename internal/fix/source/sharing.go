@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/fix/manifest"
 	"github.com/kernel-gossip/kernel-gossip/internal/fix/yamledit"
 )
 
@@ -57,7 +56,7 @@ func (f *File) shareWith(users []reference) {
 // findComputedUser returns a file with a computed path that may lead to the given file, or "".
 func (s *Source) findComputedUser(path string) string {
 	paths := []string{path}
-	for _, ref := range s.references.allUsers(path, duplicated) {
+	for _, ref := range s.references.allUsers(path) {
 		paths = append(paths, ref.from)
 	}
 
@@ -73,12 +72,12 @@ func (s *Source) findComputedUser(path string) string {
 	return ""
 }
 
-// allUsers returns the direct and indirect references to a file. It follows the routes up to the given one.
-func (r *references) allUsers(path string, followed route) []reference {
+// allUsers returns the direct and indirect references to a file.
+func (r *references) allUsers(path string) []reference {
 	all := r.of(path)
 	visited := map[string]bool{path: true}
 	for i := 0; i < len(all); i++ {
-		if ref := all[i]; ref.route <= followed && !visited[ref.from] {
+		if ref := all[i]; !visited[ref.from] {
 			visited[ref.from] = true
 			all = append(all, r.of(ref.from)...)
 		}
@@ -167,8 +166,10 @@ func (s *Source) followUsers(path string) (chain, fork []reference) {
 }
 
 // Environments returns the paths to pass instead of the user's path, if several environments use that path.
-func (s *Source) Environments() []string {
-	_, fork := s.followUsers(entryFile(s.environment.path))
+func (s *Source) Environments() []string { return s.environmentsOf(entryFile(s.environment.path)) }
+
+func (s *Source) environmentsOf(path string) []string {
+	_, fork := s.followUsers(path)
 
 	var all []string
 	for _, ref := range fork {
@@ -214,56 +215,4 @@ func stageOf(path string) string {
 		return ""
 	}
 	return strings.NewReplacer("prd", "pr", "pro", "pr", "stg", "st", "sta", "st").Replace(match[1][:min(3, len(match[1]))])
-}
-
-var setsResources = regexp.MustCompile(`\b(limits|requests)\b|[/\s{]resources\b`)
-
-// PatchedLater returns the files whose patches may change a workload's resources after the source is
-// rendered. The first list belongs to the rendered environment, and the second to other environments.
-func (s *Source) PatchedLater(workload manifest.ObjectID) (own, others []string) {
-	if s.layer.deployer != nil {
-		return nil, nil
-	}
-	if s.Helm != nil && s.Helm.release != nil {
-		workload = s.Helm.release.id
-	}
-
-	entries := s.layer.files
-	if s.layer.kustomization != nil {
-		entries = []*File{s.layer.kustomization}
-	}
-	for _, f := range entries {
-		chain, _ := s.followUsers(f.Path)
-		for _, ref := range s.references.allUsers(f.Path, patching) {
-			switch name := displayName(ref.from); {
-			case slices.Contains(others, name) || !ref.mayPatchResources(workload):
-			case slices.ContainsFunc(chain, func(link reference) bool { return link.from == ref.from }):
-				own = append(own, name)
-			default:
-				others = append(others, name)
-			}
-		}
-	}
-	return own, others
-}
-
-func (ref reference) mayPatchResources(workload manifest.ObjectID) bool {
-	patches := map[string][]patch{ref.dir: patchesIn(ref.kustomization)}
-	for _, name := range scalars(ref.kustomization, "components") {
-		dir := filepath.Join(ref.dir, name)
-		text, _ := readText(kustomizationIn(dir), maxTextSize) // A component may be remote.
-		patches[dir] = patchesIn(yamledit.Structure(text))
-	}
-
-	for dir, list := range patches {
-		for _, p := range list {
-			if p.path != "" {
-				p.text, _ = readText(filepath.Join(dir, p.path), maxTextSize) // Kustomize itself reports a missing file.
-			}
-			if setsResources.MatchString(p.text) && p.maySelect(workload) {
-				return true
-			}
-		}
-	}
-	return false
 }
