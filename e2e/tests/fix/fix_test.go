@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -65,8 +66,11 @@ func (b tools) run(t *testing.T, dir, line string) (stdout, stderr string, code 
 		require.ErrorAs(t, err, new(*exec.ExitError))
 	}
 	assert.Empty(t, contents(t, temporary), "temporary files")
-	return out.String(), errOut.String(), cmd.ProcessState.ExitCode()
+	return out.String(), progressLine.ReplaceAllString(errOut.String(), ""), cmd.ProcessState.ExitCode()
 }
+
+// progressLine appears only if rendering is slow, which depends on the machine.
+var progressLine = regexp.MustCompile(`(?m)^Running .* \(run \d+, \w+\)\n`)
 
 func contents(t *testing.T, dir string) map[string]string {
 	all := map[string]string{}
