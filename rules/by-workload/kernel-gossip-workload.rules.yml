@@ -327,7 +327,14 @@ groups:
           label_replace(
             last_over_time(kernel_gossip_cpu_recommended_limit_cores{exported_container="",exported_pod=""}[4m])
               unless on (cluster, instance, namespace, pod, container)
-            last_over_time(kernel_gossip_cpu_recommended_limit_by_phase_cores{phase="startup",exported_container="",exported_pod=""}[4m])
+            kernel_gossip_cpu_recommended_limit_by_phase_cores{phase="startup",exported_container="",exported_pod=""}
+              # A replica that ended during its startup had no running phase.
+              unless on (cluster, instance, namespace, pod, container)
+            (
+              last_over_time(kernel_gossip_cpu_recommended_limit_by_phase_cores{phase="startup",exported_container="",exported_pod=""}[4m])
+                unless on (cluster, instance, namespace, pod, container)
+              kernel_gossip_cpu_recommended_limit_cores{exported_container="",exported_pod=""}
+            )
           , "phase", "running", "", "")
         )
           * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind, step)

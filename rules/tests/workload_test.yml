@@ -210,3 +210,19 @@ tests:
         exp_samples:
           - {labels: '{workload="raised"}', value: 1}
       - {expr: 'count(ALERTS{alertname="KernelGossipWorkloadLimitChanged"})', eval_time: 107m, exp_samples: []}
+
+  # The exporter drops the series of the startup once the running phase needs as much.
+  - name: the running phase counts at once, but not for a replica that ended during its startup
+    interval: 1m
+    input_series:
+      - {series: 'kernel_gossip_container_info{namespace="shop",pod="stays-0",container="app",workload="stays",workload_kind="Deployment"}', values: 1x7}
+      - {series: 'kernel_gossip_cpu_recommended_limit_cores{namespace="shop",pod="stays-0",container="app"}', values: 2x7}
+      - {series: 'kernel_gossip_cpu_recommended_limit_by_phase_cores{namespace="shop",pod="stays-0",container="app",phase="startup"}', values: 2x4 stale}
+      - {series: 'kernel_gossip_container_info{namespace="shop",pod="ends-0",container="app",workload="ends",workload_kind="Deployment"}', values: 1x4 stale}
+      - {series: 'kernel_gossip_cpu_recommended_limit_cores{namespace="shop",pod="ends-0",container="app"}', values: 2x4 stale}
+      - {series: 'kernel_gossip_cpu_recommended_limit_by_phase_cores{namespace="shop",pod="ends-0",container="app",phase="startup"}', values: 2x4 stale}
+    promql_expr_test:
+      - expr: max by (workload) (workload:kernel_gossip_cpu_recommended_limit_by_phase_cores:max4m{phase="running"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{workload="stays"}', value: 2}
