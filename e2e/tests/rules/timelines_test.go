@@ -192,7 +192,7 @@ func renderRules(t *testing.T, settings []string) []string {
 
 	var files []string
 	dir := t.TempDir()
-	for i, manifest := range strings.Split(string(manifests), "\n---\n") {
+	for i, manifest := range strings.Split(manifests, "\n---\n") {
 		_, spec, _ := strings.Cut(manifest, "\nspec:\n")
 		files = append(files, filepath.Join(dir, fmt.Sprint(i, ".yml")))
 		require.NoError(t, os.WriteFile(files[i], []byte(spec), 0o600))
