@@ -40,8 +40,11 @@ func FindEmulator(ctx context.Context, arch Arch) (Emulator, error) {
 // emulator down and don't matter to the tests. With ERMS, x86 kernels copy and clear memory byte by
 // byte. With LA57, page tables have a fifth level. Arm's real pointer authentication algorithm
 // takes longer than the functions that it protects.
+//
+// Without tsc=reliable, a guest with two CPUs reads the time from an emulated device, and its scheduler's
+// clock jumps. A request of 20 ms is then charged 70 ms of CPU time.
 var machines = map[Arch]struct{ qemu, debian, machine, cpu, console string }{
-	AMD64: {"qemu-system-x86_64", "qemu-system-x86", "pc", "max,erms=off,fsrm=off,la57=off,smap=off", "console=ttyS0 no_timer_check unknown_nmi_panic"},
+	AMD64: {"qemu-system-x86_64", "qemu-system-x86", "pc", "max,erms=off,fsrm=off,la57=off,smap=off", "console=ttyS0 no_timer_check tsc=reliable unknown_nmi_panic"},
 	ARM64: {"qemu-system-aarch64", "qemu-system-arm", "virt", "max,pauth-impdef=on", "console=ttyAMA0"},
 }
 
