@@ -134,8 +134,11 @@ type CPU struct {
 	// measured. Its value is the main reason why those requests could not be measured.
 	RequestsWithheld string `json:"requests_withheld,omitempty" is:"multiplexed|held"`
 	// ThrottleDelayLowerBoundSeconds is a lower bound on how long the limit delayed the slowest 1%
-	// of incoming work.
+	// of incoming work. The exporter sends it only together with Requests.
 	ThrottleDelayLowerBoundSeconds *float64 `json:"throttle_delay_lower_bound_seconds,omitempty" max:"604800"`
+	// Requests covers up to five minutes at the current limit. It is nil unless the container serves
+	// more than health checks and scrapes.
+	Requests *Requests `json:"requests,omitempty"`
 
 	CPULimit *float64 `json:"cpu_limit,omitempty" above:"0" max:"8192"` // cores
 	// CPURequest is the container's CPU request in cores, or 0 if it has no request.

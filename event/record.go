@@ -133,6 +133,9 @@ type RecordedStep struct {
 	AcceptQueueOverflows *uint64 `json:"accept_queue_overflows,omitempty"`
 	ConnectionsRefused   *uint64 `json:"connections_refused,omitempty"`
 	Drops                *uint64 `json:"drops,omitempty"`
+
+	// Requests is nil if the container is not a server, or if its requests were not traced.
+	Requests *RecordedRequests `json:"requests,omitempty"`
 }
 
 // RecordedNeighbour is like Neighbour, but has a duration instead of a share.

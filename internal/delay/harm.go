@@ -1,0 +1,74 @@
+package delay
+
+import (
+	"time"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+)
+
+// The exporter, the operator and the Prometheus rules share these thresholds.
+const (
+	// Window is the time over which requests are judged.
+	Window = 5 * time.Minute
+	// HarmfulSeconds is the throttled time above which the slowest 1% of requests count as delayed. The
+	// throttled time must also exceed HarmfulShare of their duration.
+	HarmfulSeconds = 0.05
+	HarmfulShare   = 0.25
+	// HarmfulBoundSeconds is lower than HarmfulSeconds, because the real delay is typically twice the bound.
+	HarmfulBoundSeconds = 0.03
+
+	// MinRequestsPerSecond is the rate, besides health checks, at which a container counts as a server.
+	// Scrapes and the checks of load balancers rarely reach it.
+	MinRequestsPerSecond = 0.5
+	// SegmentsPerHealthCheck is how many requests one gRPC health check can count as.
+	SegmentsPerHealthCheck = 6
+	// MaxSkippedShare is the share of skipped requests above which the others are not representative.
+	MaxSkippedShare = 0.1
+)
+
+// stillHarmfulFactor lowers the thresholds for harm that was already reported, so that findings do not flap.
+const stillHarmfulFactor = 0.7
+
+// Evidence describes the slowest 1% of a server's requests. A nil value was not measured.
+type Evidence struct {
+	SlowestSeconds    *float64 // their mean duration
+	ThrottledSeconds  *float64 // the part of that duration that the CPU limit caused
+	LowerBoundSeconds *float64 // see LowerBound
+}
+
+// EvidenceOf returns the evidence in an event. It is empty unless the container is known to be a server.
+func EvidenceOf(c *event.CPU) Evidence {
+	if c.Requests == nil {
+		return Evidence{}
+	}
+	return Evidence{c.Requests.SlowestSeconds, c.Requests.SlowestThrottledSeconds, c.ThrottleDelayLowerBoundSeconds}
+}
+
+// Delay is the time that a CPU limit adds to the slowest 1% of requests.
+type Delay struct {
+	Seconds float64
+	AtLeast bool // Seconds is the lower bound
+}
+
+// Harm returns the higher of the measured delay and the lower bound, and whether either is harmful. The
+// bound can be higher because tracing misses some work. Set active if the harm was already reported.
+func (e Evidence) Harm(active bool) (d Delay, harmful bool) {
+	factor := 1.0
+	if active {
+		factor = stillHarmfulFactor
+	}
+
+	if e.SlowestSeconds != nil && e.ThrottledSeconds != nil {
+		d.Seconds = *e.ThrottledSeconds
+		harmful = d.Seconds > factor*max(HarmfulSeconds, *e.SlowestSeconds*HarmfulShare)
+	}
+	if e.LowerBoundSeconds == nil {
+		return d, harmful
+	}
+
+	bound := *e.LowerBoundSeconds
+	if bound > d.Seconds {
+		d = Delay{Seconds: bound, AtLeast: true}
+	}
+	return d, harmful || bound > factor*HarmfulBoundSeconds
+}

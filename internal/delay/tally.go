@@ -1,0 +1,99 @@
+package delay
+
+import (
+	"math"
+	"slices"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+)
+
+// The groups of a Tally end at the powers of two from 1 ms to 8 s. One more group holds all longer requests.
+const (
+	firstExponent = -10
+	groups        = 15
+)
+
+// minRequests is the least number of requests that is summarized.
+const minRequests = 20
+
+// Tally adds up requests over time, or over the replicas of a workload. The zero value is empty.
+type Tally struct {
+	tracedSeconds float64
+	skipped       uint64
+	measured      [groups]event.RequestGroup
+}
+
+// Add adds the requests of a step. It ignores nil.
+func (t *Tally) Add(r *event.RecordedRequests) {
+	if r == nil {
+		return
+	}
+	t.tracedSeconds += r.TracedSeconds
+	t.skipped += r.Skipped
+
+	for _, g := range r.Measured {
+		if g.Count == 0 {
+			continue
+		}
+		exponent := math.Ceil(math.Log2(g.Seconds / float64(g.Count)))
+		sum := &t.measured[int(min(max(exponent-firstExponent, 0), groups-1))]
+		sum.Count += g.Count
+		sum.Seconds += g.Seconds
+		sum.ThrottledSeconds += g.ThrottledSeconds
+	}
+}
+
+// Recorded returns the sum as one step, or nil if the Tally is empty.
+func (t *Tally) Recorded() *event.RecordedRequests {
+	if *t == (Tally{}) {
+		return nil
+	}
+	r := &event.RecordedRequests{TracedSeconds: t.tracedSeconds, Skipped: t.skipped}
+	for _, g := range t.measured {
+		if g.Count > 0 {
+			r.Measured = append(r.Measured, g)
+		}
+	}
+	return r
+}
+
+// Requests summarizes the Tally. The window is the traced time, so the rate is per replica. Requests returns
+// nil if there are too few requests.
+func (t *Tally) Requests() *event.Requests {
+	all := float64(t.countMeasured() + t.skipped)
+	if all < minRequests || t.tracedSeconds == 0 {
+		return nil
+	}
+
+	r := &event.Requests{WindowSeconds: t.tracedSeconds, PerSecond: all / t.tracedSeconds}
+	if float64(t.skipped) <= MaxSkippedShare*all {
+		duration, throttled := t.averageSlowest()
+		r.SlowestSeconds = &duration
+		r.SlowestThrottledSeconds = &throttled
+	}
+	return r
+}
+
+func (t *Tally) countMeasured() (n uint64) {
+	for _, g := range t.measured {
+		n += g.Count
+	}
+	return n
+}
+
+// averageSlowest returns the means of the slowest 1% of requests. Like the recording rules, it takes a
+// proportional part of the group that contains the 99th percentile.
+func (t *Tally) averageSlowest() (seconds, throttledSeconds float64) {
+	wanted := float64(t.countMeasured()) / slowest
+	missing := wanted
+	for _, g := range slices.Backward(t.measured[:]) {
+		if g.Count == 0 {
+			continue
+		}
+		taken := min(missing, float64(g.Count))
+		seconds += g.Seconds * taken / float64(g.Count)
+		throttledSeconds += g.ThrottledSeconds * taken / float64(g.Count)
+		missing -= taken
+	}
+	return seconds / wanted, throttledSeconds / wanted
+}
