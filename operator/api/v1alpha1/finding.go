@@ -14,6 +14,8 @@ import (
 type FindingStatus struct {
 	// Phase is Active while at least one source reports the problem, then Resolved.
 	Phase Phase `json:"phase,omitempty"`
+	// Impact is the worst harm that the problem causes. It is absent after the problem has ended.
+	Impact *Impact `json:"impact,omitempty"`
 	// Recommendations are possible fixes, with the best fix first.
 	//
 	// +listType=atomic
@@ -47,6 +49,14 @@ type FindingStatus struct {
 
 // Columns are values formatted for display.
 type Columns struct {
+	// Impact is the impact in a few words, e.g. requests +195ms.
+	//
+	// +kubebuilder:validation:MaxLength=32
+	Impact string `json:"impact,omitempty"`
+	// Usage is the CPU usage of a replica, e.g. 53m.
+	//
+	// +kubebuilder:validation:MaxLength=16
+	Usage string `json:"usage,omitempty"`
 	// Throttled is the share of throttled periods, e.g. 82%.
 	//
 	// +kubebuilder:validation:MaxLength=16
@@ -130,6 +140,8 @@ func (s *FindingStatus) SetPhase(phase Phase, reason, message string, now time.T
 		s.ResolvedAt = nil
 	} else {
 		status = metav1.ConditionFalse
+		s.Impact = nil
+		s.Columns.Impact = ""
 	}
 	s.SetCondition(ConditionActive, status, reason, message, now)
 }

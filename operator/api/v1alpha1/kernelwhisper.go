@@ -336,6 +336,9 @@ type Evidence struct {
 	// the affected requests.
 	ThrottledRequestSeconds *Seconds `json:"throttledRequestSeconds,omitempty"`
 
+	// Requests describes the recent requests at the current limit. It is present only for a server.
+	Requests *Requests `json:"requests,omitempty"`
+
 	// RequestsWithheld is the reason why the request measurements are absent. It is set if more
 	// than 10% of the requests could not be measured. The reason is "multiplexed" (HTTP/2, gRPC) or
 	// "held" (long polls, long waits for a lock).
@@ -573,6 +576,8 @@ type LimitChange struct {
 	Low *float64 `json:"low,omitempty"`
 	// High is the upper bound of the predicted interval.
 	High *float64 `json:"high,omitempty"`
+
+	Comparison `json:",inline"`
 }
 
 // Resize is the operator's last change of the container's CPU limit.
@@ -692,6 +697,8 @@ type PredictedRatio struct {
 // +kubebuilder:resource:shortName=kw;findings,categories=kernel-gossip
 // +kubebuilder:printcolumn:name="Workload",type=string,JSONPath=`.spec.workload`
 // +kubebuilder:printcolumn:name="Problem",type=string,JSONPath=`.spec.signalType`
+// +kubebuilder:printcolumn:name="Impact",type=string,JSONPath=`.status.columns.impact`
+// +kubebuilder:printcolumn:name="Usage",type=string,JSONPath=`.status.columns.usage`
 // +kubebuilder:printcolumn:name="Throttled",type=string,JSONPath=`.status.columns.throttled`
 // +kubebuilder:printcolumn:name="Limit",type=string,JSONPath=`.status.columns.limit`
 // +kubebuilder:printcolumn:name="Set to",type=string,JSONPath=`.status.columns.setTo`

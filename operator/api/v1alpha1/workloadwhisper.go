@@ -73,6 +73,10 @@ type WorkloadEvidence struct {
 	// ThrottleDelayLowerBoundSeconds is a lower bound on how long the CPU limit delays the slowest
 	// 1% of incoming work. It is the median of the last five minutes in the most affected replica.
 	ThrottleDelayLowerBoundSeconds *Seconds `json:"throttleDelayLowerBoundSeconds,omitempty"`
+	// Requests describes the recent requests at the current limit. It is present only for a server.
+	Requests *Requests `json:"requests,omitempty"`
+	// AlertImpact is the harm that an alert states. An alert has no measurements of requests.
+	AlertImpact *Impact `json:"alertImpact,omitempty"`
 	// Replicas is the number of replicas.
 	Replicas *Count `json:"replicas,omitempty"`
 	// PeriodSeconds is the length of the measured window in seconds.
@@ -91,6 +95,14 @@ type WorkloadEvidence struct {
 
 	// CPUUsageCores is the average CPU usage of a replica in cores.
 	CPUUsageCores *Cores `json:"cpuUsageCores,omitempty"`
+	// RecentCPUUsageCores is the CPU usage of the busiest replica in the last five minutes. It is
+	// present only if that usage is at the limit.
+	RecentCPUUsageCores *Cores `json:"recentCPUUsageCores,omitempty"`
+	// EarlierCPUUsageCores is the median CPU usage in the last day while the usage was below the limit.
+	// It is present only together with recentCPUUsageCores.
+	EarlierCPUUsageCores *Cores `json:"earlierCPUUsageCores,omitempty"`
+	// ReadyCPUs is the number of CPUs on which a replica's threads were ready to run in throttled periods.
+	ReadyCPUs *Cores `json:"readyCPUs,omitempty"`
 	// Restarts is how often a replica restarted, if its probe last failed while it was throttled. If
 	// restarts is present, throttlePercentage may be absent.
 	Restarts *Count `json:"restarts,omitempty"`
@@ -234,6 +246,8 @@ type WorkloadChange struct {
 	// MeasuredStopSeconds is the mean throttled time of a throttled period at the new limit,
 	// summed over CPUs.
 	MeasuredStopSeconds *float64 `json:"measuredStopSeconds,omitempty"`
+
+	Comparison `json:",inline"`
 }
 
 // WorkloadWhisper is a finding about a workload's CPU limit. It remains when pods are deleted.
@@ -241,6 +255,8 @@ type WorkloadChange struct {
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
 // +kubebuilder:resource:shortName=ww;workloadlimits,categories=kernel-gossip
+// +kubebuilder:printcolumn:name="Impact",type=string,JSONPath=`.status.columns.impact`
+// +kubebuilder:printcolumn:name="Usage",type=string,JSONPath=`.status.columns.usage`
 // +kubebuilder:printcolumn:name="Throttled",type=string,JSONPath=`.status.columns.throttled`
 // +kubebuilder:printcolumn:name="Limit",type=string,JSONPath=`.status.columns.limit`
 // +kubebuilder:printcolumn:name="Set to",type=string,JSONPath=`.status.columns.setTo`

@@ -1,0 +1,64 @@
+package v1alpha1
+
+// ImpactType is the kind of harm that a problem causes. Later releases may add types.
+//
+// +kubebuilder:validation:MaxLength=63
+type ImpactType string
+
+// The types of impact.
+const (
+	ImpactRestarts           ImpactType = "Restarts"
+	ImpactOOMKills           ImpactType = "OOMKills"
+	ImpactDelayedRequests    ImpactType = "DelayedRequests"
+	ImpactDroppedConnections ImpactType = "DroppedConnections"
+	ImpactStalled            ImpactType = "Stalled"
+	ImpactSlowerBatch        ImpactType = "SlowerBatch"
+	ImpactNoMeasuredHarm     ImpactType = "NoMeasuredHarm"
+)
+
+// Impact is the worst harm that a problem is measured to cause.
+type Impact struct {
+	// Type is Restarts, OOMKills, DelayedRequests, DroppedConnections, Stalled (on memory or waiting
+	// for a CPU), SlowerBatch or NoMeasuredHarm. NoMeasuredHarm does not mean harmless, because some
+	// latency can't be measured, such as the latency of a queue consumer.
+	Type ImpactType `json:"type"`
+	// Count is the number of restarts or OOM kills in the most affected pod, if it is known.
+	Count Count `json:"count,omitempty"`
+	// DelaySeconds is how long the CPU limit delays the slowest 1% of requests.
+	DelaySeconds Seconds `json:"delaySeconds,omitempty"`
+	// LowerBound is true if delaySeconds is computed from the throttled intervals, and not from traced
+	// requests. The real delay can then be several times as long.
+	LowerBound bool `json:"lowerBound,omitempty"`
+	// Percentage is the share of dropped connections, or of the time in which the container was stalled.
+	Percentage Percent `json:"percentage,omitempty"`
+}
+
+// Requests describes the requests to a server. A container that only answers health checks is no server.
+type Requests struct {
+	// PerSecond is the rate of requests to a replica.
+	PerSecond Amount `json:"perSecond,omitempty"`
+	// SlowestSeconds is the mean duration of the slowest 1% of requests.
+	SlowestSeconds *Seconds `json:"slowestSeconds,omitempty"`
+	// SlowestThrottledSeconds is the part of slowestSeconds in which the container was throttled.
+	SlowestThrottledSeconds *Seconds `json:"slowestThrottledSeconds,omitempty"`
+}
+
+// Comparison shows how a container ran before and after a change of its CPU limit.
+type Comparison struct {
+	// Before was measured at the old limit.
+	Before Performance `json:"before,omitempty,omitzero"`
+	// After was measured at the new limit.
+	After Performance `json:"after,omitempty,omitzero"`
+}
+
+// Performance describes a container at one CPU limit. A value that was not measured is absent.
+type Performance struct {
+	// SlowestRequestsSeconds is the mean duration of the slowest 1% of requests.
+	SlowestRequestsSeconds *Seconds `json:"slowestRequestsSeconds,omitempty"`
+	// RequestsPerSecond is the rate of requests to a replica.
+	RequestsPerSecond *Amount `json:"requestsPerSecond,omitempty"`
+	// Restarts is the number of restarts in the most affected pod.
+	Restarts *Count `json:"restarts,omitempty"`
+	// CPUUsageCores is the average CPU usage of a replica in cores.
+	CPUUsageCores *Cores `json:"cpuUsageCores,omitempty"`
+}
