@@ -178,24 +178,41 @@ static __always_inline bool by_owner(u32 from, u32 to)
 	       (from == TCP_CLOSE_WAIT && to == TCP_LAST_ACK);
 }
 
+static __always_inline void connected(struct sock *sk)
+{
+	count(owner_of(sk), CONNECTIONS, 1);
+	begin_receiving(sk);
+}
+
+static __always_inline void accepted(struct sock *sk)
+{
+	struct counts *c;
+	u64 id;
+
+	disown(sk); /* the probe may have missed the close of the previous socket */
+	id = owner_of(sk);
+	c = entry(networks, id, &no_counts);
+	if (c) {
+		add(&c->events[CONNECTIONS], 1);
+		add(&c->events[SENT], 1); /* the listener sent the SYN-ACK */
+	}
+	track(sk, id, 0, IS_ESTABLISHED);
+}
+
 static __always_inline int set_state(struct sock *sk, u32 from, u32 to)
 {
 	u64 key = (u64)sk, id, net;
 	u16 port = 0;
 
+	if (to == TCP_SYN_RECV || to == TCP_FIN_WAIT2) /* these frequent changes affect no count */
+		return 0;
 	if (!is_tcp(sk))
 		return 0;
 	if (to == TCP_ESTABLISHED) {
-		if (from == TCP_SYN_RECV) /* the probe may have missed the close of the previous socket */
-			disown(sk);
-		id = owner_of(sk);
-		count(id, CONNECTIONS, 1);
-		if (from == TCP_SYN_RECV) {
-			count(id, SENT, 1); /* the listener sent the SYN-ACK */
-			track(sk, id, 0, IS_ESTABLISHED);
-		} else {
-			begin_receiving(sk);
-		}
+		if (from == TCP_SYN_RECV)
+			accepted(sk);
+		else
+			connected(sk);
 		return 0;
 	}
 	if (to == TCP_CLOSE)
@@ -218,7 +235,7 @@ static __always_inline int set_state(struct sock *sk, u32 from, u32 to)
 			if (from == TCP_CLOSE)
 				learn(key, id);
 			if (port && (to == TCP_LISTEN || known(key) <= ROOT))
-				learn(port_key(net, port), id);
+				learn_port(net, port, id);
 		}
 		if (to == TCP_LISTEN) {
 			bpf_map_delete_elem(&listeners, &key);

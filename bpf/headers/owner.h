@@ -108,12 +108,21 @@ static __always_inline void learn(u64 key, u64 id)
 	bpf_map_update_elem(&owners, &key, &new, 0);
 }
 
+/* A server confirms its port whenever it closes a connection. Unlike an update, a lookup takes no lock. */
+static __always_inline void learn_port(u64 net, u16 port, u64 id)
+{
+	u64 key = port_key(net, port);
+
+	if (known(key) != id)
+		learn(key, id);
+}
+
 /* Forgets the owner of a socket's address, so that the next socket there does not inherit it. */
 static __always_inline void disown(struct sock *sk)
 {
 	u64 key = (u64)sk;
 
-	if (cgroup_v1)
+	if (cgroup_v1 && bpf_map_lookup_elem(&owners, &key)) /* look up first, because deleting takes a lock */
 		bpf_map_delete_elem(&owners, &key);
 }
 
@@ -140,18 +149,20 @@ static __always_inline u64 owner_of(struct sock *sk)
 		if (!sk)
 			return ROOT;
 	}
+	if (cgroup_v1)
+		id = known((u64)sk);
+	else if (state != TCP_TIME_WAIT) /* a TIME_WAIT socket is a reduced structure without a cgroup */
+		id = cgroup_of(sk);
+	if (id > ROOT)
+		return id;
+
 	net = namespace_of(&sk->__sk_common.skc_net);
 	if (cgroup_v1) {
 		u16 port = 0;
 
-		id = known((u64)sk);
-		if (id <= ROOT) {
-			core_read(&port, &sk->__sk_common.skc_num);
-			if (port)
-				id = known(port_key(net, port));
-		}
-	} else if (state != TCP_TIME_WAIT) { /* a TIME_WAIT socket is a reduced structure without a cgroup */
-		id = cgroup_of(sk);
+		core_read(&port, &sk->__sk_common.skc_num);
+		if (port)
+			id = known(port_key(net, port));
 	}
 	return id > ROOT ? id : alone(net);
 }
