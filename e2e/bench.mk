@@ -32,10 +32,11 @@ bench-beside: build ## benchmark the exporter, cAdvisor and node_exporter with 2
 	cd e2e && $(SUDO) ../bin/exporters $(if $(CONTAINERS),-containers $(CONTAINERS)) $(if $(BASELINE),-baseline '$(abspath $(BASELINE))')
 
 .PHONY: bench-busy
-bench-busy: ## benchmark the throughput that saturated Redis, nginx and PostgreSQL lose, as root (RUN=redis/short selects loads, VARIANTS="--profile=lean '--profile=production --no-collector.birth'" sets the exporters' flags, LENGTH=5m for each load and variant)
+bench-busy: ## benchmark the throughput that saturated Redis, nginx and PostgreSQL lose, as root (RUN=redis/short selects loads, VARIANTS="--profile=lean '--profile=production --no-collector.birth'" sets the exporters' flags, LENGTH=5m for each load and variant, BASELINE=directory adds the exporter of another checkout)
 	$(call need,redis-server nginx wrk postgresql iproute2 runc busybox-static)
 	cd e2e && go build -o ../bin/ ./cmd/busy
-	$(SUDO) env PATH="$$PATH:/usr/sbin" bin/busy $(if $(RUN),-run '$(RUN)') $(if $(LENGTH),-length $(LENGTH)) -- $(VARIANTS)
+	$(if $(BASELINE),go -C '$(BASELINE)/e2e' build -o '$(CURDIR)/bin/busy-baseline' ./cmd/busy)
+	$(SUDO) env PATH="$$PATH:/usr/sbin" bin/busy $(if $(BASELINE),-baseline bin/busy-baseline) $(if $(RUN),-run '$(RUN)') $(if $(LENGTH),-length $(LENGTH)) -- $(VARIANTS)
 
 .PHONY: bench-churn
 bench-churn: ## benchmark the operator with 1,000 Deployments, after three hours and after a week of 2,000 Jobs an hour; takes 17 minutes (OPERATOR=path measures another version)

@@ -25,13 +25,9 @@ type exporter struct {
 	replies *bufio.Reader
 }
 
-// startExporter runs this program as an exporter, in a cgroup that has the same CPU weight as the
+// startExporter runs a variant as an exporter, in a cgroup that has the same CPU weight as the
 // servers.
-func (b *testbed) startExporter(ctx context.Context, flags []string) (*exporter, error) {
-	self, err := os.Executable()
-	if err != nil {
-		return nil, err
-	}
+func (b *testbed) startExporter(ctx context.Context, v variant) (*exporter, error) {
 	socket := filepath.Join(b.bundle, "switch")
 	listener, err := net.Listen("unix", socket)
 	if err != nil {
@@ -39,7 +35,7 @@ func (b *testbed) startExporter(ctx context.Context, flags []string) (*exporter,
 	}
 	defer listener.Close()
 	const join = `while [ "$1" != -- ]; do echo $$ >"$1/cgroup.procs" || exit; shift; done; shift; exec "$@"`
-	cmd := exec.Command("sh", slices.Concat([]string{"-c", join, "sh"}, b.exporter.Dirs(), []string{"--", self, "--kubernetes=off", "--log.level=error"}, flags)...)
+	cmd := exec.Command("sh", slices.Concat([]string{"-c", join, "sh"}, b.exporter.Dirs(), []string{"--", v.program, "--kubernetes=off", "--log.level=error"}, v.flags)...)
 	cmd.Stderr, cmd.Env = os.Stderr, append(os.Environ(), switchSocket+"="+socket)
 	p, err := program.StartCommand(ctx, cmd)
 	if err != nil {

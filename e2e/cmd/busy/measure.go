@@ -19,8 +19,8 @@ const (
 )
 
 // measure runs one load and a new exporter. The exporter is scraped, and a pod starts every minute.
-func (b *testbed) measure(ctx context.Context, l *load, flags []string, length time.Duration) (r result, err error) {
-	e, err := b.startExporter(ctx, flags)
+func (b *testbed) measure(ctx context.Context, l *load, v variant, length time.Duration) (r result, err error) {
+	e, err := b.startExporter(ctx, v)
 	if err != nil {
 		return r, err
 	}
