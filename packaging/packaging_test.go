@@ -2,9 +2,11 @@
 package packaging
 
 import (
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -47,7 +49,7 @@ func TestContents(t *testing.T) {
 			files[f[5]] = f[0]
 		}
 	}
-	assert.Equal(t, map[string]string{
+	want := map[string]string{
 		"./etc/default/kernel-gossip-exporter":                           "-rw-r--r--",
 		"./etc/default/kernel-gossip-operator":                           "-rw-r--r--",
 		"./usr/bin/kernel-gossip-exporter":                               "-rwxr-xr-x",
@@ -63,7 +65,16 @@ func TestContents(t *testing.T) {
 		"./usr/share/zsh/vendor-completions/_kernel-gossip-operator":     "-rw-r--r--",
 		"./usr/share/doc/kernel-gossip/changelog.gz":                     "-rw-r--r--",
 		"./usr/share/doc/kernel-gossip/copyright":                        "-rw-r--r--",
-	}, files)
+	}
+	for _, pattern := range []string{"rules/*.rules.yml", "dashboards/*.json"} {
+		names, err := fs.Glob(os.DirFS(".."), pattern)
+		require.NoError(t, err)
+		require.NotEmpty(t, names)
+		for _, name := range names {
+			want["./usr/share/kernel-gossip/"+name] = "-rw-r--r--"
+		}
+	}
+	assert.Equal(t, want, files)
 
 	info := output(t, "dpkg-deb", "--info", file)
 	for _, want := range []string{"Package: kernel-gossip\n", "Version: 1.2.3\n", "Architecture: arm64\n", " conffiles ", " postinst ", " prerm ", " postrm "} {
@@ -94,15 +105,18 @@ func TestReproducible(t *testing.T) {
 
 // dpkg must sort the package versions in the order of the releases.
 func TestVersion(t *testing.T) {
-	previous := "0~"
-	for _, c := range []struct{ described, want string }{
-		{"9281a77", "0~9281a77"}, // a clone without tags
+	previous := "0~dde09d8e" // Installed packages may have a version without a time.
+	for second, c := range []struct{ described, want string }{
+		{"f281a77", "0.0~git19700101000000.f281a77"}, // a clone without tags
+		{"1281a77", "0.0~git19700101000001.1281a77"},
+		{"v0.0.1", "0.0.1"},
 		{"v1.0.0-rc.1", "1.0.0~rc.1"},
 		{"v1.0.0-rc.1-2-g0281a77", "1.0.0~rc.1+2+g0281a77"},
 		{"v1.0.0", "1.0.0"},
 		{"v1.0.0-3-g0281a77", "1.0.0+3+g0281a77"},
 		{"v1.0.1", "1.0.1"},
 	} {
+		t.Setenv("SOURCE_DATE_EPOCH", strconv.Itoa(second))
 		version := strings.TrimSpace(output(t, "dpkg-deb", "--field", deb(t, c.described), "Version"))
 		assert.Equal(t, c.want, version)
 		output(t, "dpkg", "--compare-versions", previous, "lt", version)
