@@ -16,7 +16,7 @@ AS_ROOT := $(SUDO) env PATH="$$PATH" HOME="$$HOME" GOFLAGS="$$GOFLAGS"
 # need installs the named Debian packages where one of them is missing.
 need = @.ci/need $(1)
 BPF_PACKAGES := clang-14 llvm-14 libbpf-dev
-CLUSTER_PACKAGES := etcd-server prometheus prometheus-alertmanager gcc libc6-dev libseccomp-dev pkg-config iptables iproute2 \
+CLUSTER_PACKAGES := curl etcd-server prometheus prometheus-alertmanager gcc libc6-dev libseccomp-dev pkg-config iptables iproute2 \
 	qemu-system-x86 debian-archive-keyring e2fsprogs strace busybox-static stress-ng xz-utils
 
 FIRST_TARGETS := demo build try check test lint generate test-root ci test-full
@@ -64,7 +64,7 @@ install-commands: ## test the documented installation commands against a local r
 
 .PHONY: demo
 demo: build ## throttle a workload on this kernel, show the finding, and apply the recommended limit (KEEP=1 keeps it running, REPLAY=1 replays a recording)
-	@.ci/need --optional prometheus prometheus-alertmanager runc
+	$(if $(REPLAY),,@.ci/need --optional prometheus prometheus-alertmanager runc)
 	@cd e2e && go build -o ../bin/demo ./demo
 	@root=; [ -n "$(REPLAY)" ] || [ "$$(id -u)" = 0 ] || ! command -v sudo >/dev/null || ! sudo -v || root=sudo; \
 	exec $$root bin/demo $(if $(KEEP),-keep) $(if $(REPLAY),-replay)
