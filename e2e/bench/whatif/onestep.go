@@ -85,6 +85,23 @@ func Advisors() []Advisor {
 	}
 }
 
+// baselines returns methods that need no measurement. Their limits suit the recordings on two CPUs.
+func baselines() []Advisor {
+	const oneThread = 1.1
+	return []Advisor{
+		{"doubling, at least 1100m", func(r *Run, cpus int) limit.Estimate {
+			doubled := min(2*r.Cores(), limit.Highest(cpus))
+			return limit.Estimate{Cores: max(doubled, oneThread), Step: true}
+		}},
+		{"always 1100m", func(*Run, int) limit.Estimate {
+			return limit.Estimate{Cores: oneThread, Step: true}
+		}},
+		{"always the whole machine", func(_ *Run, cpus int) limit.Estimate {
+			return limit.Estimate{Cores: float64(cpus), Step: true}
+		}},
+	}
+}
+
 // Sizes lists recommended limits, each divided by the smallest sufficient limit.
 type Sizes []float64
 
@@ -170,6 +187,8 @@ type Steps struct {
 	// Enough counts the runs that are throttled in at most 1% of the periods at the new limit.
 	// Tolerable does the same for 5%.
 	Runs, Enough, Tolerable int
+	// WholeMachine counts the limits that cover all CPUs, and so are enough by definition.
+	WholeMachine int
 	Sizes
 	Claims
 }
@@ -184,6 +203,9 @@ func OneStep(a Advisor, low, high float64, traces ...Traces) (s Steps) {
 				if r.Ratio() > low && r.Ratio() <= high {
 					next := a.Next(r, t.CPUs)
 					s.add(next, w.at(next.Cores), smallest)
+					if next.Cores >= float64(t.CPUs) {
+						s.WholeMachine++
+					}
 				}
 			}
 		}
@@ -202,19 +224,29 @@ func (s *Steps) add(next limit.Estimate, throttled, smallest float64) {
 	}
 }
 
-// StepTable compares the advisors after one step.
+// StepTable compares the advisors and the baselines after one step.
 func StepTable(traces ...Traces) string {
-	var rows [][]string
-	for _, from := range []struct {
+	groups := []struct {
 		name      string
 		low, high float64
-	}{{"over 50%", 0.5, 1}, {"5% to 50%", minThrottled, 0.5}, {"both", minThrottled, 1}} {
-		for _, a := range Advisors() {
+		methods   []Advisor
+	}{
+		{"over 5%", minThrottled, 1, slices.Concat(Advisors(), baselines())},
+		{"over 50%", 0.5, 1, Advisors()},
+		{"5% to 50%", minThrottled, 0.5, Advisors()},
+	}
+
+	var rows [][]string
+	for _, from := range groups {
+		for _, a := range from.methods {
 			s := OneStep(a, from.low, from.high, traces...)
-			if s.Runs > 0 {
-				rows = append(rows, []string{from.name, a.Name, fmt.Sprintf("%d of %d", s.Enough, s.Runs), fmt.Sprint(s.Tolerable), s.Sizes.String(), s.Claims.String()})
+			if s.Runs == 0 {
+				continue
 			}
+			enough := fmt.Sprintf("%d of %d", s.Enough, s.Runs)
+			rows = append(rows, []string{from.name, a.Name, enough, fmt.Sprint(s.WholeMachine), fmt.Sprint(s.Tolerable), s.Sizes.String(), s.Claims.String()})
 		}
 	}
-	return markdown.Table([]string{"throttled before", "advice", "at most 1% after", "at most 5% after", "size", `"enough" was true`}, rows)
+
+	return markdown.Table([]string{"throttled before", "advice", "at most 1% after", "whole machine", "at most 5% after", "size", `"enough" was true`}, rows)
 }

@@ -62,8 +62,7 @@ func TestOneStepOnRecordedRuns(t *testing.T) {
 	assertClaimsHold(t, ours.Claims)
 }
 
-// These runs were recorded inside a pod's cgroup. No threshold was tuned on them. README.md quotes
-// the numbers.
+// These runs were recorded inside a pod's cgroup. No threshold was tuned on them.
 func TestOneStepInPods(t *testing.T) {
 	for dir, want := range map[string]struct{ runs, ours, plugin int }{"testdata/pod": {108, 106, 103}, "testdata/busy": {76, 75, 73}} {
 		traces := recorded(t, dir)
@@ -78,6 +77,18 @@ func TestOneStepInPods(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestBaselines(t *testing.T) {
+	traces := recorded(t, "testdata/pod")
+
+	oneThread := OneStep(baselines()[1], minThrottled, 1, traces)
+	assert.Equal(t, 73, oneThread.Enough)
+	assert.Zero(t, oneThread.WholeMachine)
+
+	allCPUs := OneStep(baselines()[2], minThrottled, 1, traces)
+	assert.Equal(t, allCPUs.Runs, allCPUs.Enough)
+	assert.Equal(t, allCPUs.Runs, allCPUs.WholeMachine)
 }
 
 func assertClaimsHold(t *testing.T, c Claims) {
