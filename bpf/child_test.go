@@ -106,6 +106,8 @@ func execute(words []string) int {
 			for time.Now().Before(end) {
 			}
 		})
+	case "mix":
+		startMixedThreads()
 	case "pingpong":
 		pingpong(n(1))
 	case "kill":

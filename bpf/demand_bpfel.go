@@ -40,6 +40,7 @@ type demandCpu struct {
 type demandDemand struct {
 	_         structs.HostLayout
 	Used      uint64
+	NextMark  uint64
 	Settled   uint64
 	Rest      uint64
 	Ran       uint64
@@ -60,6 +61,27 @@ type demandPeriod struct {
 	Ran           uint64
 }
 
+type demandSampleRing struct {
+	_       structs.HostLayout
+	Written uint64
+	Samples [512]struct {
+		_           structs.HostLayout
+		At          uint64
+		Limited     uint64
+		Group       uint64
+		Quota       uint64
+		Ns          uint64
+		Entered     uint64
+		NrPeriods   uint32
+		NrThrottled uint32
+		Tid         uint32
+		Terminal    bool
+		Thread      [16]uint8
+		Process     [16]uint8
+		_           [3]byte
+	}
+}
+
 type demandShare struct {
 	_     structs.HostLayout
 	Whose uint32
@@ -74,6 +96,7 @@ const (
 	demandMapDemands                = "demands"
 	demandMapIndexes                = "indexes"
 	demandMapLost                   = "lost"
+	demandMapSampleRings            = "sample_rings"
 	demandMapShares                 = "shares"
 	demandMapUnused                 = "unused"
 	demandProgSchedStatRuntime      = "sched_stat_runtime"
@@ -134,12 +157,13 @@ type demandProgramSpecs struct {
 //
 // It can be passed ebpf.CollectionSpec.Assign.
 type demandMapSpecs struct {
-	CpuStates *ebpf.MapSpec `ebpf:"cpu_states"`
-	Demands   *ebpf.MapSpec `ebpf:"demands"`
-	Indexes   *ebpf.MapSpec `ebpf:"indexes"`
-	Lost      *ebpf.MapSpec `ebpf:"lost"`
-	Shares    *ebpf.MapSpec `ebpf:"shares"`
-	Unused    *ebpf.MapSpec `ebpf:"unused"`
+	CpuStates   *ebpf.MapSpec `ebpf:"cpu_states"`
+	Demands     *ebpf.MapSpec `ebpf:"demands"`
+	Indexes     *ebpf.MapSpec `ebpf:"indexes"`
+	Lost        *ebpf.MapSpec `ebpf:"lost"`
+	SampleRings *ebpf.MapSpec `ebpf:"sample_rings"`
+	Shares      *ebpf.MapSpec `ebpf:"shares"`
+	Unused      *ebpf.MapSpec `ebpf:"unused"`
 }
 
 // demandVariableSpecs contains global variables before they are loaded into the kernel.
@@ -174,12 +198,13 @@ func (o *demandObjects) Close() error {
 //
 // It can be passed to loadDemandObjects or ebpf.CollectionSpec.LoadAndAssign.
 type demandMaps struct {
-	CpuStates *ebpf.Map `ebpf:"cpu_states"`
-	Demands   *ebpf.Map `ebpf:"demands"`
-	Indexes   *ebpf.Map `ebpf:"indexes"`
-	Lost      *ebpf.Map `ebpf:"lost"`
-	Shares    *ebpf.Map `ebpf:"shares"`
-	Unused    *ebpf.Map `ebpf:"unused"`
+	CpuStates   *ebpf.Map `ebpf:"cpu_states"`
+	Demands     *ebpf.Map `ebpf:"demands"`
+	Indexes     *ebpf.Map `ebpf:"indexes"`
+	Lost        *ebpf.Map `ebpf:"lost"`
+	SampleRings *ebpf.Map `ebpf:"sample_rings"`
+	Shares      *ebpf.Map `ebpf:"shares"`
+	Unused      *ebpf.Map `ebpf:"unused"`
 }
 
 func (m *demandMaps) Close() error {
@@ -188,6 +213,7 @@ func (m *demandMaps) Close() error {
 		m.Demands,
 		m.Indexes,
 		m.Lost,
+		m.SampleRings,
 		m.Shares,
 		m.Unused,
 	)

@@ -55,6 +55,8 @@ type Tracer struct {
 	mu     sync.Mutex
 	series map[uint64]*series // read position of Demand in each cgroup's ring
 	ahead  *time.Timer        // the timer of readAhead, or nil
+
+	sampledUntil time.Duration // read position of ThreadSamples
 }
 
 // Open attaches the probes that this kernel supports, and always returns a Tracer. If a probe can't

@@ -147,6 +147,8 @@ type CPU struct {
 	Sidecar bool `json:"sidecar,omitempty"`
 	// PodLimit is set if the event is about a pod-level limit. Such an event has no container name.
 	PodLimit *PodLimit `json:"pod_limit,omitempty"`
+	// QuotaUse is nil if there are too few samples.
+	QuotaUse *QuotaUse `json:"quota_use,omitempty"`
 	// QOSClass is the pod's QoS class, as Kubernetes spells it.
 	QOSClass string `json:"qos_class,omitempty" is:"Guaranteed|Burstable|BestEffort"`
 	// RunqueueWaitPercent is defined in CPUStarvation.

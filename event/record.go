@@ -81,6 +81,8 @@ type ContainerRecord struct {
 	// ThrottledByPod lists the latest intervals in which mostly the pod's quota throttled the
 	// container, in chronological order.
 	ThrottledByPod []Span `json:"throttled_by_pod,omitempty" max:"8"`
+	// QuotaUse covers the requested range. It is nil if there are too few samples.
+	QuotaUse *QuotaUse `json:"quota_use,omitempty"`
 	// Earlier lists the previous limits in chronological order.
 	Earlier []RecordedLimits `json:"earlier_limits,omitempty" max:"8"`
 	// Steps are in chronological order and do not overlap.

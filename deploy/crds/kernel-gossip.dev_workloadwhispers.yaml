@@ -1166,6 +1166,75 @@ spec:
                 - Active
                 - Resolved
                 type: string
+              quotaUse:
+                description: QuotaUse shows what used the CPU time of one replica
+                  in throttled periods.
+                properties:
+                  gcPercent:
+                    description: GCPercent is the share of a JVM's GC and VM threads
+                      in all periods, whether throttled or not.
+                    maximum: 100
+                    minimum: 0
+                    type: number
+                  groups:
+                    description: Groups lists the largest groups of threads, in descending
+                      order.
+                    items:
+                      description: QuotaGroup is a group of threads with the same
+                        name or purpose.
+                      properties:
+                        kind:
+                          description: |-
+                            Kind is threads, exec_probe, exec, jvm_gc or jvm_compiler. The kind exec is a command that was
+                            started from outside of the container, but not on a probe's schedule.
+                          maxLength: 128
+                          type: string
+                        name:
+                          description: Name is the name of the threads or of the program.
+                            The container chooses this name.
+                          maxLength: 128
+                          type: string
+                        percent:
+                          description: Percent is the group's share of the CPU time
+                            in throttled periods.
+                          maximum: 100
+                          minimum: 0
+                          type: number
+                        threads:
+                          description: Threads is a lower bound, because it counts
+                            only sampled threads. It is absent for commands.
+                          format: int64
+                          minimum: 0
+                          type: integer
+                      required:
+                      - kind
+                      - percent
+                      type: object
+                    maxItems: 3
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  probePercent:
+                    description: ProbePercent is the share of all exec probes.
+                    maximum: 100
+                    minimum: 0
+                    type: number
+                  probes:
+                    description: 'Probes lists the exec probes whose schedule the
+                      commands match: liveness, readiness or startup.'
+                    items:
+                      maxLength: 128
+                      type: string
+                    maxItems: 3
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  samples:
+                    description: Samples is the number of samples in throttled periods.
+                    format: int64
+                    minimum: 0
+                    type: integer
+                required:
+                - samples
+                type: object
               recommendations:
                 description: Recommendations are possible fixes, with the best fix
                   first.

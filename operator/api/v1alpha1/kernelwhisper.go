@@ -289,6 +289,8 @@ type Evidence struct {
 	// period.
 	CPULimitCores *Cores `json:"cpuLimitCores,omitempty"`
 
+	// QuotaUse shows what used the CPU time in throttled periods.
+	QuotaUse *QuotaUse `json:"quotaUse,omitempty"`
 	// PodLimit is present if cpuLimitCores is a pod-level limit, which the pod's containers share.
 	PodLimit *PodLimit `json:"podLimit,omitempty"`
 

@@ -201,6 +201,8 @@ type WorkloadWhisperStatus struct {
 	// TemplateLimitCores is the CPU limit in the pod template, or 0 if that limit was removed. It is
 	// absent if the template is unknown, or does not determine the pods' limit.
 	TemplateLimitCores *float64 `json:"templateLimitCores,omitempty"`
+	// QuotaUse shows what used the CPU time of one replica in throttled periods.
+	QuotaUse *QuotaUse `json:"quotaUse,omitempty"`
 	// Withheld says why no CPU limit is recommended, if the reason is known.
 	Withheld Text `json:"withheld,omitempty"`
 	// Observations are the problems that the sources report. An active finding is based on the first
