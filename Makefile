@@ -199,7 +199,7 @@ check-kernels: ## fail unless every boot in the published kernel table has passe
 	cd e2e && go run ./cmd/kernels -check
 
 .PHONY: e2e
-e2e: ## run the scenarios on a cluster with the newest Kubernetes, as root (RUN="static|guest: loss" selects, KEEP=1 keeps the cluster running, and without RUN only installs as README.md describes, PROFILE=lean installs the lean profile, RESULTS=1 writes the table, RUNS=20 tries each cause of a restart 20 times, STARTS=8 measures pod starts instead)
+e2e: ## run the scenarios on a cluster with the newest Kubernetes, as root (RUN="static|guest: loss" selects, KEEP=1 keeps the cluster running, and without RUN only installs with the recommended values, PROFILE=lean installs the lean profile, RESULTS=1 writes the table, RUNS=20 tries each cause of a restart 20 times, STARTS=8 measures pod starts instead)
 	$(call need,$(CLUSTER_PACKAGES))
 	$(if $(or $(findstring requests,$(RUN)),$(if $(RUN)$(KEEP),,all)),$(call need,nginx default-jdk-headless python3))
 	go -C e2e test -vet=off -c -o ../bin/cluster ./tests/scenario

@@ -13,10 +13,6 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// needsRelease is a shell comment. It marks the commands that can't work until a release is
-// published.
-const needsRelease = "# needs a release"
-
 // testedCommands lists the commands in the README and the tutorial. Each entry gives the file and
 // the test function that run those commands.
 var testedCommands = []struct {
@@ -24,8 +20,6 @@ var testedCommands = []struct {
 	commands       []string
 }{
 	{"e2e/tests/install/source_test.go", "TestInstallFromSource", []string{
-		"go install github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip@latest",
-		"git clone https://github.com/kernel-gossip/kernel-gossip && cd kernel-gossip",
 		"make try",
 		"make try REGISTRY=registry.example/team",
 		"make try-clean",
@@ -37,10 +31,6 @@ var testedCommands = []struct {
 	{"e2e/demo/demo_test.go", "TestReplay", []string{"make demo REPLAY=1"}},
 	{".ci/run", "", []string{"make test"}},
 	{"e2e/tests/scenario/estimate_test.go", "testWithoutInstallation", []string{"kubectl gossip -A"}},
-	{"e2e/tests/scenario/commands_test.go", "testDocumented", []string{
-		"kubectl apply -f deploy/sample.yaml",
-		"kubectl get findings -A",
-	}},
 	{"e2e/tests/scenario/tutorial_test.go", "testTutorial", []string{
 		"kubectl -n kernel-gossip rollout status deployment/kernel-gossip-operator",
 		"kubectl create namespace tutorial",
@@ -58,18 +48,16 @@ var testedCommands = []struct {
 // refers to a command.
 var inlineCommand = regexp.MustCompile("[^[]`((?:make|kubectl|helm|go|git|sudo) [^`\n]+)`")
 
-// commandsToTest returns the commands in a page's code blocks and sentences, except for those that need a release.
+// commandsToTest returns the commands in a page's code blocks and sentences.
 func commandsToTest(page string) []string {
 	page = strings.ReplaceAll(page, "\\\n", "") // A backslash continues a command on the next line.
-	lines := slices.DeleteFunc(strings.Split(page, "\n"), func(line string) bool { return strings.HasSuffix(line, needsRelease) })
-	page = strings.Join(lines, "\n")
 	all := slices.Concat(commands(page), captured(inlineCommand, fence.ReplaceAllString(page, "")))
 	return slices.DeleteFunc(all, func(command string) bool { return command == "" })
 }
 
 func TestCommandsToTest(t *testing.T) {
-	page := "Run `make a`, not [`make b`](b.md).\n```\nkubectl c  # why\nhelm d \\\n  --e  # needs a release\n```\n```text\noutput\n```\n"
-	assert.Equal(t, []string{"kubectl c", "make a"}, commandsToTest(page))
+	page := "Run `make a`, not [`make b`](b.md).\n```\nkubectl c  # why\nhelm d \\\n--e\n```\n```text\noutput\n```\n"
+	assert.Equal(t, []string{"kubectl c", "helm d --e", "make a"}, commandsToTest(page))
 }
 
 func TestEachCommandOfReadmeAndTutorialIsTested(t *testing.T) {
@@ -90,5 +78,29 @@ func TestEachCommandOfReadmeAndTutorialIsTested(t *testing.T) {
 			delete(shown, command)
 		}
 	}
-	assert.Empty(t, slices.Sorted(maps.Keys(shown)), "run these commands in a test and add them to testedCommands, or mark them with %q", needsRelease)
+	assert.Empty(t, slices.Sorted(maps.Keys(shown)), "run these commands in a test and add them to testedCommands")
+}
+
+func TestOnlyTheInstallationGuideNeedsARelease(t *testing.T) {
+	for page, text := range files(t, ".md") {
+		if page == "docs/install.md" {
+			continue
+		}
+		for _, command := range commandsToTest(text) {
+			assert.NotRegexp(t, `(github\.com|ghcr\.io)/kernel-gossip`, command, page)
+		}
+	}
+}
+
+func TestEachHelmInstallationUsesTheRecommendedValues(t *testing.T) {
+	checked := 0
+	for page, text := range files(t, ".md") {
+		for _, command := range commandsToTest(text) {
+			if strings.HasPrefix(command, "helm install kernel-gossip ") {
+				assert.Regexp(t, ` -f \S+/values-recommended\.yaml`, command, page)
+				checked++
+			}
+		}
+	}
+	assert.Positive(t, checked)
 }

@@ -1,4 +1,5 @@
 # This file lists every value with its default. values.schema.json rejects unknown values.
+# For a new installation, also pass values-recommended.yaml.
 # Install only one release per cluster. Object names are fixed, CRDs are cluster-wide, and a
 # second exporter on a node would duplicate every series.
 
@@ -107,7 +108,7 @@ exporter:
   # Nodes that enforce SELinux (Fedora, RHEL, OpenShift) allow BPF only for a few types.
   # On those nodes, set {type: spc_t}. On OpenShift, that is the default.
   seLinuxOptions: {}
-  # docs/overhead.md lists the measured resource usage.
+  # docs/overhead.md says when to raise these values.
   # There is no CPU limit, because a throttled exporter would miss data.
   resources:
     requests: {cpu: 50m, memory: 96Mi}

@@ -7,7 +7,21 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"helm.sh/helm/v4/pkg/chart/v2/loader"
+	"sigs.k8s.io/yaml"
 )
+
+const recommendedFile = "values-recommended.yaml"
+
+func readRecommended(t *testing.T) values {
+	t.Helper()
+	text, err := os.ReadFile(dir + "/" + recommendedFile)
+	require.NoError(t, err)
+
+	var recommended values
+	require.NoError(t, yaml.Unmarshal(text, &recommended))
+	return recommended
+}
 
 // example returns the objects in the YAML block below a heading of the production checklist.
 func example(t *testing.T, heading string) map[string]any {
@@ -38,14 +52,19 @@ func TestArgoCDExample(t *testing.T) {
 	var application struct {
 		Spec struct {
 			Source struct {
-				Helm struct{ ValuesObject values }
+				Helm struct {
+					ValueFiles   []string
+					ValuesObject values
+				}
 			}
 			Destination struct{ Namespace string }
 		}
 	}
 	decode(t, example(t, "Argo CD")["Application argocd/"+Release], &application)
 	assert.Equal(t, Namespace, application.Spec.Destination.Namespace)
-	out := checkProduction(t, application.Spec.Source.Helm.ValuesObject)
+	helm := application.Spec.Source.Helm
+	assert.Equal(t, []string{recommendedFile}, helm.ValueFiles)
+	out := checkProduction(t, loader.MergeMaps(readRecommended(t), helm.ValuesObject))
 
 	// The chart can't look these up under Argo CD.
 	assert.Contains(t, objects(t, out["namespaces.yaml"]), "Namespace /"+Namespace)
@@ -67,4 +86,5 @@ func TestFluxExample(t *testing.T) {
 	assert.Contains(t, all, release.Spec.ChartRef.Kind+" "+Namespace+"/"+release.Spec.ChartRef.Name)
 	assert.Contains(t, all, "Namespace /"+Namespace)
 	checkProduction(t, release.Spec.Values)
+	assert.EqualValues(t, release.Spec.Values, loader.MergeMaps(release.Spec.Values, readRecommended(t)), "the example repeats %s", recommendedFile)
 }

@@ -105,7 +105,7 @@ func (t *trial) run(ctx context.Context) error {
 // install installs the chart and starts the sample. Before that, it records what it is about to
 // create, so that -clean can remove those objects.
 func (t *trial) install(ctx context.Context) error {
-	values := []string{"image.tag=" + tag, "image.registry=" + cmp.Or(t.registry, local), "exporter.profile=production", "monitoring.alerts.set=workload"}
+	values := []string{"image.tag=" + tag, "image.registry=" + cmp.Or(t.registry, local)}
 	if t.registry != "" {
 		values = append(values, "image.pullPolicy=Always") // An earlier run of this command used the same tag.
 	}
@@ -116,8 +116,8 @@ func (t *trial) install(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if strings.Contains(there, "podmonitors") {
-		values = append(values, "monitoring.enabled=true")
+	if !strings.Contains(there, "podmonitors") {
+		values = append(values, "monitoring.enabled=false")
 	}
 	makes := []string{"release"}
 	if strings.Contains(there, "kernelwhispers") {
@@ -138,8 +138,11 @@ func (t *trial) install(ctx context.Context) error {
 	if _, err := t.kubectl(ctx, "annotate", "namespace", sample, made+"="+strings.Join(makes, ",")); err != nil {
 		return err
 	}
-	t.say("installing the chart with " + strings.Join(values, ","))
-	if err := t.helm(ctx, "install", release, filepath.Join(t.root, "deploy", "chart"), "--create-namespace", "--wait", "--timeout", "5m", "--set", strings.Join(values, ",")); err != nil {
+
+	chart := filepath.Join(t.root, "deploy", "chart")
+	recommended := filepath.Join(chart, "values-recommended.yaml")
+	t.say("installing the chart with its recommended values and " + strings.Join(values, ","))
+	if err := t.helm(ctx, "install", release, chart, "--create-namespace", "--wait", "--timeout", "5m", "-f", recommended, "--set", strings.Join(values, ",")); err != nil {
 		return err
 	}
 	_, err = t.kubectl(ctx, "apply", "-n", sample, "-f", filepath.Join(t.root, "deploy", "sample.yaml"))

@@ -82,7 +82,8 @@ func TestLocalClusters(t *testing.T) {
 		assert.Equal(t, "kubectl create namespace kernel-gossip-try", did[1])
 		assert.Equal(t, "kubectl annotate namespace kernel-gossip-try kernel-gossip.dev/made=release,crds,namespace", did[2])
 		assert.Contains(t, did[3], "helm install kernel-gossip /checkout/deploy/chart --create-namespace")
-		assert.Contains(t, did[3], "image.tag=try,image.registry=kernel-gossip.test,exporter.profile=production,monitoring.alerts.set=workload")
+		assert.Contains(t, did[3], "-f /checkout/deploy/chart/values-recommended.yaml --set image.tag=try,image.registry=kernel-gossip.test")
+		assert.Contains(t, did[3], "monitoring.enabled=false", "the cluster has no Prometheus Operator")
 		assert.Contains(t, did[3], "--namespace kernel-gossip --kube-context somewhere")
 		assert.Equal(t, node != k3dNode, strings.Contains(did[3], "insecureSkipVerify=true"), "whether kubeadm created the cluster")
 		assert.Equal(t, "kubectl apply -n kernel-gossip-try -f /checkout/deploy/sample.yaml", did[4])
@@ -90,6 +91,13 @@ func TestLocalClusters(t *testing.T) {
 		assert.Contains(t, out.String(), "SET TO\n")
 		assert.Contains(t, out.String(), "The recommended CPU limit is 1000m: Enough.\n  kubectl set resources x\n")
 	}
+}
+
+func TestMonitoringStaysEnabledWithThePrometheusOperator(t *testing.T) {
+	trial, _, calls := begin(t, "get nodes => "+kindNode, "get crds => podmonitors.monitoring.coreos.com")
+	require.NoError(t, trial.install(t.Context()))
+	assert.Contains(t, calls(), "values-recommended.yaml")
+	assert.NotContains(t, calls(), "monitoring.enabled")
 }
 
 func TestKubeadmIsRecognizedByItsConfigMap(t *testing.T) {

@@ -45,6 +45,7 @@ images() {
 			[ "$(skopeo inspect --raw "docker://$image" | grep -o '"architecture":"a[a-z0-9]*64"' | wc -l)" = 2 ] || return 1
 	done
 }
+monitored() { kubectl -n kernel-gossip-node get podmonitor kernel-gossip-exporter && kubectl -n kernel-gossip get prometheusrule kernel-gossip-alerts; }
 gone() { ! kubectl get "$@" 2>/dev/null; }
 # docker prompts for the name and the password, so it needs a terminal.
 docker() { printf 'somebody\nsecret\n' | script --quiet --return --command "docker $*" /dev/null; }
@@ -74,9 +75,9 @@ func steps() []step {
 			{"", "make release VERSION=v0.0.1", "ls bin/release/files/kernel-gossip-0.0.1.tgz"},
 			{"", "docker login REGISTRY", "grep registry.example ~/.docker/config.json"},
 			{"", "go -C e2e run ./cmd/publish", "skopeo list-tags docker://registry.example/kernel-gossip-operator | grep v0.0.1"},
-			{"", "helm install kernel-gossip oci://REGISTRY", "images registry.example v0.0.1"},
+			{"", "helm install kernel-gossip oci://REGISTRY", "images registry.example v0.0.1 && monitored"},
 		}, uninstall, []step{
-			{"bin/publish -dir bin/release/images", "helm install kernel-gossip oci://ghcr.io", "images ghcr.io/kernel-gossip v0.0.1 && kubectl -n kernel-gossip-node get podmonitor kernel-gossip-exporter"},
+			{"bin/publish -dir bin/release/images", "helm install kernel-gossip oci://ghcr.io", "images ghcr.io/kernel-gossip v0.0.1 && monitored"},
 			{"", "kubectl apply -f deploy/sample.yaml", "kubectl get deployment sample"},
 			{"", "kubectl get findings -A", ""},
 			{"", "kubectl get kernelwhispers -A", ""},
@@ -89,8 +90,8 @@ func steps() []step {
 			{"", "kubectl -n kernel-gossip-node set env", profileOutlastsUpgrade},
 			{"", "skopeo copy --all docker://ghcr.io/kernel-gossip/kernel-gossip-exporter", ""},
 			{"", "skopeo copy --all docker://ghcr.io/kernel-gossip/kernel-gossip-operator", ""},
-			{"", "helm pull", "ls kernel-gossip-1.0.0.tgz"},
-			{"", "helm install kernel-gossip kernel-gossip-1.0.0.tgz", "images registry.example v1.0.0"},
+			{"", "helm pull", "ls kernel-gossip/Chart.yaml"},
+			{"", "helm install kernel-gossip ./kernel-gossip", "images registry.example v1.0.0 && monitored"},
 
 			{"", "kubectl krew install", ""},
 			{`mkdir -p "$(go env GOPATH)/bin"`, "ln -sf", `PATH=$PATH:$(go env GOPATH)/bin kubectl __complete gossip sh | grep show`},
@@ -121,7 +122,8 @@ func elsewhere() map[string]string {
 		"kubectl -n kernel-gossip-node rollout": cluster,
 		"kubectl gossip why":                    cluster,
 		"go install github.com/kernel-gossip":   source,
-		"git clone":                             source,
+		"go install ./cmd/kubectl-gossip":       source,
+		"export PATH=":                          source,
 		"make demo":                             "the tests of e2e/demo run it",
 		"make try":                              source,
 		"make test":                             ".ci/run runs it",

@@ -41,6 +41,10 @@ git add --all --force
 git -c user.name=test -c user.email=test@localhost commit -qm Source
 `
 
+// clone creates the checkout in which a reader starts.
+const clone = `git clone -q "$WORK/origin" "$WORK/kernel-gossip"
+cd "$WORK/kernel-gossip"`
+
 // TestInstallFromSource runs the commands that the README and the tutorial give for installing
 // without a release. It builds the real images and the real plugin. A local repository replaces
 // GitHub, and a script replaces the cluster's tools.
@@ -73,7 +77,7 @@ func TestInstallFromSource(t *testing.T) {
 		require.NoError(t, err)
 		block := regexp.MustCompile("(?s)```sh\n(.*?)```").FindStringSubmatch(string(page))
 		require.NotNil(t, block, "the tutorial has no installation commands")
-		out := here().run(t, `cd "$WORK"`, block[1], "command -v kubectl-gossip", "kubectl-gossip version", "make try-clean", `cat "$WORK/tools/calls"`)
+		out := here().run(t, clone, block[1], "command -v kubectl-gossip", "kubectl-gossip version", "make try-clean", `cat "$WORK/tools/calls"`)
 		assert.Contains(t, out, "The recommended CPU limit is 1100m")
 		assert.Contains(t, out, filepath.Join(gopath, "bin", "kubectl-gossip"))
 		assert.Regexp(t, `(?s)kind load [^\n]*exporter.tar.*helm install kernel-gossip .*helm uninstall kernel-gossip `, out)

@@ -156,7 +156,7 @@ func (e *env) installMonitoring(t T) {
 
 // installAll installs kernel-gossip and metrics-server, and waits until they are ready.
 func (e *env) installAll(t T) {
-	say("kernel-gossip by the README's helm install")
+	say("kernel-gossip with the recommended values")
 	e.helmInstall(t)
 	say("metrics-server")
 	require.NoError(t, e.StartMetricsServer(ctx))

@@ -20,22 +20,17 @@ import (
 // pod. testPanels checks the rules instead. One command waits until all exporters are ready, which
 // takes minutes in the virtual machine.
 func testDocumented(t *testing.T, e *env) {
-	for _, page := range []struct {
-		name, heading string
-	}{{"README.md", "Install"}, {"docs/install.md", "Is it working?"}} {
-		for _, line := range must(Commands(root, page.name, page.heading))(t) {
-			if strings.HasPrefix(line, "helm install ") {
-				continue
+	for _, line := range must(Commands(root, installPage, "Is it working?"))(t) {
+		var out string
+		e.until(t, time.Minute, line, func(t T) {
+			out = must(e.Shell(ctx, root, line))(t)
+			healthy(t, line, out)
+			if line == "kubectl get kernelwhispers -A" {
+				require.Contains(t, out, "sample-", "there is no finding about the sample")
 			}
-			var out string
-			e.until(t, time.Minute, page.name, func(t T) {
-				out = must(e.Shell(ctx, root, line))(t)
-				healthy(t, line, out)
-				require.True(t, line != "kubectl get findings -A" || strings.Contains(out, "sample-"), "no finding about the sample of the README: %s", out)
-			})
-			all := strings.Split(strings.TrimSpace(out), "\n")
-			note(t, "%s: %s: %s", page.name, line, all[len(all)-1])
-		}
+		})
+		all := strings.Split(strings.TrimSpace(out), "\n")
+		note(t, "%s: %s", line, all[len(all)-1])
 	}
 	must(e.Shell(ctx, root, "kubectl delete -f deploy/sample.yaml"))(t)
 }
@@ -91,12 +86,12 @@ func testRunbooks(t *testing.T, e *env) {
 
 // The scenarios install and check kernel-gossip with these commands.
 func TestCommandsOfPages(t *testing.T) {
-	install, err := Commands(root, "README.md", "Install")
+	install, err := Commands(root, installPage, "Helm")
 	require.NoError(t, err)
 	assert.True(t, strings.HasPrefix(install[0], "helm install kernel-gossip "), install[0])
-	check, err := Commands(root, "docs/install.md", "Is it working?")
+	check, err := Commands(root, installPage, "Is it working?")
 	require.NoError(t, err)
-	assert.Len(t, check, 3)
+	assert.Len(t, check, 4)
 	_, err = Commands(root, "README.md", "No such heading")
 	assert.ErrorContains(t, err, "No such heading")
 }

@@ -10,7 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// testWithoutKubelets runs the README's first command as a user who may not read the kubelets.
+// testWithoutKubelets runs the plugin as a user who may not read the kubelets.
 func testWithoutKubelets(t *testing.T, e *env) {
 	require.NotContains(t, e.kubectl(t, "get", "crd"), "kernel-gossip")
 

@@ -15,13 +15,14 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// An installation is the README's helm command, with the further values that scenarios ask for.
+// An installation is the installation guide's helm command, with the further values that scenarios ask for.
 type installation struct {
 	name   string // for the table of results
 	values string
 }
 
 const (
+	installPage   = "docs/install.md"
 	classicAlerts = "monitoring.alerts.set=classic"
 	limitLowAlert = "KernelGossipCPULimitLow"
 )
@@ -45,8 +46,9 @@ func (i installation) limitAlert() string {
 
 // command returns the command that installs the chart in the given directory.
 func (i installation) command(t T, chart string) string {
-	line := must(Commands(root, "README.md", "Install"))(t)[0]
-	line = regexp.MustCompile(`(oci://\S+|deploy/chart)`).ReplaceAllLiteralString(line, chart)
+	line := must(Commands(root, installPage, "Helm"))(t)[0]
+	line = regexp.MustCompile(`oci://\S+`).ReplaceAllLiteralString(line, chart)
+	line = regexp.MustCompile(`https://\S+/download`).ReplaceAllLiteralString(line, chart) // A release has a copy of the chart's file.
 
 	line += " --set image.registry=,image.tag=dev"
 	if !*realSpeed {
@@ -119,7 +121,8 @@ func (e *env) loadedAlerts(t T) (names []string) {
 	return names
 }
 
-func TestRecommendedInstallationKeepsTheValuesOfTheREADME(t *testing.T) {
-	chosen := regexp.MustCompile(`(exporter\.profile|monitoring\.alerts\.set)=\w+`).FindAllString(recommended.command(t, "chart"), -1)
-	assert.Equal(t, []string{"exporter.profile=production", "monitoring.alerts.set=workload"}, chosen)
+func TestRecommendedInstallationKeepsTheRecommendedValues(t *testing.T) {
+	command := recommended.command(t, "chart")
+	assert.Contains(t, command, " -f chart/values-recommended.yaml ")
+	assert.NotRegexp(t, `://|exporter\.profile|monitoring\.(enabled|alerts)`, command)
 }

@@ -22,8 +22,8 @@ import (
 
 var (
 	withCluster = flag.Bool("cluster", false, "start a cluster for TestCluster; needs root")
-	realSpeed   = flag.Bool("real-speed", false, "install exactly as README.md describes, without shortened intervals and without sending alerts to the operator")
-	profile     = flag.String("profile", "", "the exporter's profile, instead of the one in README.md")
+	realSpeed   = flag.Bool("real-speed", false, "install exactly as docs/install.md describes, without shortened intervals and without sending alerts to the operator")
+	profile     = flag.String("profile", "", "the exporter's profile, instead of the recommended one")
 	keep        = flag.Bool("keep", false, "leave the cluster up after the scenarios, until interrupted")
 	runs        = flag.Int("runs", 0, "how often the restart scenarios try each cause (default 2)")
 	starts      = flag.Int("starts", 0, "instead of running the scenarios, measure pod starts with and without the exporter in this many `rounds`")
@@ -72,7 +72,7 @@ func isolate() (err error) {
 		return errors.New("this needs root to create namespaces and cgroups (run it with sudo)")
 	}
 	if *markdownTo != "" && *profile != "" {
-		return errors.New("published results describe the profile in README.md, so leave out either RESULTS or PROFILE")
+		return errors.New("published results describe the recommended profile, so leave out either RESULTS or PROFILE")
 	}
 	if err := cluster.Lock(say); err != nil {
 		return err

@@ -59,6 +59,7 @@ var plan = []stage{{
 		{"operator killed", testOperatorKilled},
 		{"exporter restarted", testExporterRestart},
 		{"documented commands", testDocumented},
+		{"examples for users of Prometheus", testPrometheusPage},
 		{"the tutorial", testTutorial},
 		{"60 more pods at once", testCrowd},
 		{"API server down for a minute", testOutage}, // For a minute afterwards, the kubelet notices new pods late.

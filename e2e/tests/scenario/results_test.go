@@ -131,7 +131,7 @@ The cluster has one control plane. One kubelet runs on the test machine's own ke
 second node in QEMU, with Debian's Linux 6.1, only cgroup v2, and fentry. metrics-server, Prometheus and Alertmanager run as
 kube-prometheus-stack configures them by default: the Prometheus Operator selects the objects and generates the configuration.
 
-- installation: "recommended" is the README's ` + "`helm install`" + `, with the profile production and the alert set workload. The other
+- installation: "recommended" is the documented ` + "`helm install`" + `, with the chart's values-recommended.yaml. The other
   entries say what differs.
 - intervals: if they are shortened, ` + "`for`" + ` is 10 s, windows of 5 minutes are 30 s, and windows of an hour are 5 minutes. Rules are
   evaluated and the exporter is scraped every 5 s. Alertmanager's group_wait and group_interval are 1 s and 5 s, and alerts are
