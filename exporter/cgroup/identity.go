@@ -18,83 +18,110 @@ func Identify(path string) (id Identity, owner string) {
 	if !strings.HasPrefix(path, "/") || strings.Trim(path, "/") == "" {
 		return Identity{}, ""
 	}
+
 	var (
-		end     int
-		qos     QoS // set once the path has passed the cgroupfs driver's kubepods directory
-		monitor bool
+		end       int // path[:end] is the path of the current directory
+		qos       QoS // set once the path has passed the cgroupfs driver's kubepods directory
+		inMonitor bool
 	)
+
 	for name := range strings.SplitSeq(path[1:], "/") {
 		end += len("/") + len(name)
-		container, isContainer := containerName(name)
+		containerID, isContainer := parseContainerName(name)
 		if id.Kind == KindPod { // a direct child of a pod is a container, or else is counted as part of the pod
 			if isContainer && !isMonitor(name) {
-				id.Kind, id.ContainerID, owner = KindContainer, container, path[:end]
+				id.Kind = KindContainer
+				id.ContainerID = containerID
+				owner = path[:end]
 			}
 			return id, owner
 		}
-		slice, _, _ := strings.Cut(name, ":") // see containerName
-		pod, isPod := podSlice(slice)
+
+		slice, _, _ := strings.Cut(name, ":") // see parseContainerName
+		pod, isPod := parsePodSlice(slice)
 		if !isPod {
-			pod, isPod = podDirectory(name, qos)
+			pod, isPod = parsePodDirectory(name, qos)
 		}
+
 		switch {
 		case isPod && isContainer:
-			pod.Kind, pod.ContainerID = KindContainer, container
+			pod.Kind = KindContainer
+			pod.ContainerID = containerID
 			return pod, path[:end]
 		case isPod:
-			id, owner = pod, path[:end]
+			id = pod
+			owner = path[:end]
 		case name == "kubepods":
 			qos = QoSGuaranteed
 		case qos != "" && (name == string(QoSBurstable) || name == string(QoSBestEffort)):
 			qos = QoS(name)
-		case id.Kind == KindContainer || monitor: // the outermost container or monitor takes precedence
+		case id.Kind == KindContainer || inMonitor: // the outermost container or monitor takes precedence
 		case isMonitor(name):
-			id, owner, monitor = Identity{}, "", true
+			id = Identity{}
+			owner = ""
+			inMonitor = true
 		case isContainer:
-			id, owner = Identity{Kind: KindContainer, ContainerID: container}, path[:end]
+			id = Identity{Kind: KindContainer, ContainerID: containerID}
+			owner = path[:end]
 		case isUnit(name):
-			id, owner = Identity{Kind: KindService}, path[:end]
+			id = Identity{Kind: KindService}
+			owner = path[:end]
 		}
 	}
-	if id.Kind == "" && !monitor {
+
+	if id.Kind == "" && !inMonitor {
 		return Identity{Kind: KindOther}, path
 	}
+
 	return id, owner
 }
 
-// podSlice parses a pod's slice as named by the kubelet's systemd driver:
+// parsePodSlice parses a pod's slice as named by the kubelet's systemd driver:
 // [prefix-]kubepods[-burstable|-besteffort]-pod<uid with underscores>.slice.
-func podSlice(name string) (pod Identity, ok bool) {
+func parsePodSlice(name string) (pod Identity, ok bool) {
 	base, ok := strings.CutSuffix(name, ".slice")
 	i := strings.LastIndex(base, "-pod")
 	if !ok || i < 0 {
 		return Identity{}, false
 	}
-	parent, uid, qos := base[:i], base[i+len("-pod"):], QoSGuaranteed
+
+	parent := base[:i]
+	uid := base[i+len("-pod"):]
+	qos := QoSGuaranteed
 	for _, class := range []QoS{QoSBurstable, QoSBestEffort} {
 		if above, ok := strings.CutSuffix(parent, "-"+string(class)); ok {
-			parent, qos = above, class
+			parent = above
+			qos = class
 		}
 	}
-	if !isUID(uid) || parent != "kubepods" && !strings.HasSuffix(parent, "-kubepods") {
+
+	inKubepods := parent == "kubepods" || strings.HasSuffix(parent, "-kubepods")
+	if !inKubepods || !isUID(uid) {
 		return Identity{}, false
 	}
+
 	return Identity{Kind: KindPod, PodUID: strings.ReplaceAll(uid, "_", "-"), QoS: qos}, true
 }
 
-// podDirectory parses pod<uid>, the name used by the kubelet's cgroupfs driver. If the path has no
+// parsePodDirectory parses pod<uid>, the name used by the kubelet's cgroupfs driver. If the path has no
 // kubepods directory, as when only a subtree is mounted, the UID must be a UUID or a config hash.
-func podDirectory(name string, qos QoS) (pod Identity, ok bool) {
+func parsePodDirectory(name string, qos QoS) (pod Identity, ok bool) {
 	uid, ok := strings.CutPrefix(name, "pod")
-	if !ok || !isUID(uid) || qos == "" && !isUsualUID(uid) {
+	if !ok || !isUID(uid) {
 		return Identity{}, false
 	}
+
+	inKubepods := qos != ""
+	if !inKubepods && !isUsualUID(uid) {
+		return Identity{}, false
+	}
+
 	return Identity{Kind: KindPod, PodUID: uid, QoS: qos}, true
 }
 
-// containerName parses <64hex>, <runtime>-<64hex> and <runtime>-<64hex>.scope. It also parses
+// parseContainerName parses <64hex>, <runtime>-<64hex> and <runtime>-<64hex>.scope. It also parses
 // <slice>:<runtime>:<64hex>, which a cgroupfs runtime creates if it is given a systemd-style name.
-func containerName(name string) (id string, ok bool) {
+func parseContainerName(name string) (id string, ok bool) {
 	id = strings.TrimSuffix(name, ".scope")
 	if i := strings.LastIndexAny(id, "-:"); i > 0 {
 		id = id[i+1:]
@@ -126,7 +153,9 @@ func isUsualUID(s string) bool {
 // that a static pod's manifest can set.
 func isUID(s string) bool {
 	return s != "" && !strings.ContainsFunc(s, func(r rune) bool {
-		return (r < '0' || r > '9') && (r < 'a' || r > 'z') && (r < 'A' || r > 'Z') && r != '-' && r != '_'
+		isDigit := r >= '0' && r <= '9'
+		isLetter := (r >= 'a' && r <= 'z') || (r >= 'A' && r <= 'Z')
+		return !isDigit && !isLetter && r != '-' && r != '_'
 	})
 }
 

@@ -68,7 +68,7 @@ func (c live) child(t testing.TB, name string) live {
 
 func (c live) remove(t testing.TB) {
 	for _, dir := range c.dirs() { // the last task may still be exiting
-		assert.Eventually(t, func() bool { return os.Remove(dir) == nil || !exists(dir) }, time.Minute, tick, dir)
+		assert.Eventually(t, func() bool { return os.Remove(dir) == nil || !pathExists(dir) }, time.Minute, tick, dir)
 	}
 }
 
@@ -135,7 +135,7 @@ func TestLiveReadingsAreTheKernels(t *testing.T) {
 			assert.IsNonDecreasing(t, []uint64{1, before[i], got, after[i]}, "counter %d lies between two direct reads", i)
 		}
 		assert.True(t, s.HasBandwidth && s.HasUsage)
-		assert.Equal(t, exists(c.CPU+c.path+"/cpu.stat.local"), s.Hierarchical)
+		assert.Equal(t, pathExists(c.CPU+c.path+"/cpu.stat.local"), s.Hierarchical)
 		assert.LessOrEqual(t, s.Usage, time.Since(start)/5+50*time.Millisecond, "with some slack at each end")
 	}
 	assert.Positive(t, must(tree.CPUs(g)))
@@ -160,7 +160,7 @@ func TestLiveMemoryIsTheKernels(t *testing.T) {
 	write(t, files+map[int]string{1: "limit_in_bytes", 2: "max"}[c.Version], strconv.Itoa(limit))
 	// Disable swap, so that exceeding the limit causes an OOM kill. On v2, the file exists only with
 	// swap accounting.
-	if swap := files + map[int]string{1: "swappiness", 2: "swap.max"}[c.Version]; exists(swap) {
+	if swap := files + map[int]string{1: "swappiness", 2: "swap.max"}[c.Version]; pathExists(swap) {
 		write(t, swap, "0")
 	}
 	tree := openTree(t, Config{})
@@ -193,7 +193,7 @@ func TestLiveMemoryIsTheKernels(t *testing.T) {
 	want := events(n["high"], n["max"], n["oom"], n["oom_kill"])
 	assert.Equal(t, MemoryCounts{Group: want, Own: want}, counts, "the cgroup has no children, so both counts are equal")
 	assert.NotZero(t, counts.Own.Count[EventMax])
-	if p := must(tree.Pressure(g)); exists("/proc/pressure/memory") {
+	if p := must(tree.Pressure(g)); pathExists("/proc/pressure/memory") {
 		assert.True(t, p.Memory.HasSome && p.Memory.HasFull && p.CPU.HasSome && p.IO.HasSome)
 		assert.NotZero(t, p.Memory.Some, "the child reclaimed memory before it was killed")
 	}

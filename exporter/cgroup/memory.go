@@ -3,7 +3,6 @@ package cgroup
 import (
 	"bytes"
 	"math"
-	"slices"
 	"time"
 )
 
@@ -80,18 +79,24 @@ func (r *Reader) Memory(g Group) (MemoryStat, bool, error) {
 	if r.mounts.Memory == "" {
 		return MemoryStat{}, false, nil
 	}
-	s := r.lock(g)
+
+	files := r.lockFiles(g)
 	defer r.mu.Unlock()
-	usage, hasUsage := value(s, fileMemory, parseNumber)
-	limit, hasLimit := value(s, fileMemoryMax, parseNumber) // the root cgroup of v2 has no limit file
+
+	usage, hasUsage := readValue(files, fileMemory, parseNumber)
+	limit, hasLimit := readValue(files, fileMemoryMax, parseNumber) // the root cgroup of v2 has no limit file
 	m := MemoryStat{At: time.Now(), Usage: usage, Limit: limit}
-	inactive, hasStat := value(s, fileMemoryStat, func(b []byte) (uint64, error) { return parseMemoryStat(b, r.mounts.Version, &m) })
+	inactive, hasStat := readValue(files, fileMemoryStat, func(b []byte) (uint64, error) {
+		return parseMemoryStat(b, r.mounts.Version, &m)
+	})
 	if !hasUsage || !hasLimit || !hasStat {
-		return MemoryStat{}, false, s.err
+		return MemoryStat{}, false, files.err
 	}
+
 	if m.Limit >= unlimited {
 		m.Limit = 0
 	}
+
 	// The files are read one after the other, so the inactive pages can exceed the usage.
 	m.WorkingSet = m.Usage - min(inactive, m.Usage)
 	return m, true, nil
@@ -102,25 +107,29 @@ func (r *Reader) Memory(g Group) (MemoryStat, bool, error) {
 const unlimited = 1 << 62
 
 // MemoryCounts reads the cgroup's events. Without a memory controller the result is empty.
-func (r *Reader) MemoryCounts(g Group) (c MemoryCounts, err error) {
+func (r *Reader) MemoryCounts(g Group) (counts MemoryCounts, err error) {
 	if r.mounts.Memory == "" {
-		return c, nil
+		return counts, nil
 	}
-	s := r.lock(g)
+
+	files := r.lockFiles(g)
 	defer r.mu.Unlock()
-	c.Group, _ = value(s, fileMemoryEvents, parseMemoryEvents)
+
+	counts.Group, _ = readValue(files, fileMemoryEvents, parseMemoryEvents)
 	if r.mounts.Version == 1 {
-		c.Group.Count[EventFailcnt], c.Group.Known[EventFailcnt] = value(s, fileFailcnt, parseNumber)
-		return c, s.err
+		counts.Group.Count[EventFailcnt], counts.Group.Known[EventFailcnt] = readValue(files, fileFailcnt, parseNumber)
+		return counts, files.err
 	}
-	c.Own, _ = value(s, fileMemoryEventsLocal, parseMemoryEvents)
+
+	counts.Own, _ = readValue(files, fileMemoryEventsLocal, parseMemoryEvents)
 	if r.mayNest(g) {
-		nested, _ := value(s, fileNestedMemoryEventsLocal, parseMemoryEvents)
+		nested, _ := readValue(files, fileNestedMemoryEventsLocal, parseMemoryEvents)
 		for kind, n := range nested.Count {
-			c.Own.Count[kind] += n
+			counts.Own.Count[kind] += n
 		}
 	}
-	return c, s.err
+
+	return counts, files.err
 }
 
 // Pressure reads the cgroup's PSI totals. cgroup v1 has none.
@@ -128,17 +137,19 @@ func (r *Reader) Pressure(g Group) (p Pressure, err error) {
 	if r.mounts.Version == 1 {
 		return p, nil
 	}
-	s := r.lock(g)
+
+	files := r.lockFiles(g)
 	defer r.mu.Unlock()
-	p.CPU, _ = value(s, fileCPUPressure, parsePressure)
-	p.Memory, _ = value(s, fileMemoryPressure, parsePressure)
-	p.IO, _ = value(s, fileIOPressure, parsePressure)
-	return p, s.err
+
+	p.CPU, _ = readValue(files, fileCPUPressure, parsePressure)
+	p.Memory, _ = readValue(files, fileMemoryPressure, parsePressure)
+	p.IO, _ = readValue(files, fileIOPressure, parsePressure)
+	return p, files.err
 }
 
 // parseNumber parses a file that contains one number or "max".
 func parseNumber(b []byte) (uint64, error) {
-	line, err := oneLine(b)
+	line, err := parseSingleLine(b)
 	if err != nil {
 		return 0, err
 	}
@@ -153,38 +164,47 @@ func parseKeyed(b []byte, visit func(key, value []byte) error) error {
 	if len(b) > 0 && b[len(b)-1] != '\n' {
 		return errTruncated
 	}
+
 	for line := range bytes.Lines(b) {
 		key, value, _ := bytes.Cut(line[:len(line)-1], []byte{' '})
 		if err := visit(key, value); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
 // parseMemoryStat parses memory.stat into m. It returns the inactive file pages, which are not part
 // of the working set.
 func parseMemoryStat(b []byte, version int, m *MemoryStat) (inactive uint64, err error) {
-	prefix, anon := "", "anon"
+	prefix := ""
+	anon := "anon"
 	if version == 1 {
-		prefix, anon = "total_", "rss" // on v1, values without this prefix exclude the descendants
+		prefix = "total_" // on v1, values without this prefix exclude the descendants
+		anon = "rss"
 	}
-	var refaults [3]uint64
+
+	var refaults, anonRefaults, fileRefaults uint64
 	fields := []field{
 		{name: prefix + "inactive_file", number: &inactive},
 		{name: prefix + "pgfault", number: &m.Faults},
 		{name: prefix + "pgmajfault", number: &m.Major},
 		{name: prefix + anon, number: &m.Anon},
-		{name: prefix + "workingset_refault", number: &refaults[0]}, // before Linux 5.9
-		{name: prefix + "workingset_refault_anon", number: &refaults[1]},
-		{name: prefix + "workingset_refault_file", number: &refaults[2]},
+		{name: prefix + "workingset_refault", number: &refaults}, // before Linux 5.9
+		{name: prefix + "workingset_refault_anon", number: &anonRefaults},
+		{name: prefix + "workingset_refault_file", number: &fileRefaults},
 	}
+	requiredFields := fields[:2]
+	refaultFields := fields[4:]
+
 	if err := parseFields(b, fields); err != nil {
 		return 0, err
 	}
-	m.Refaults = refaults[0] + refaults[1] + refaults[2]
-	m.HasRefaults = slices.ContainsFunc(fields[4:], func(f field) bool { return f.found })
-	return inactive, required(fields[:2])
+
+	m.Refaults = refaults + anonRefaults + fileRefaults
+	m.HasRefaults = anyFound(refaultFields)
+	return inactive, requireFields(requiredFields)
 }
 
 // parseMemoryEvents parses memory.events, memory.events.local or v1's memory.oom_control.
@@ -193,10 +213,12 @@ func parseMemoryEvents(b []byte) (e MemoryEvents, err error) {
 	for kind := range MemoryEventKinds {
 		fields[kind] = field{name: kind.String(), number: &e.Count[kind]}
 	}
+
 	err = parseFields(b, fields[:])
 	for kind, f := range fields {
 		e.Known[kind] = f.found
 	}
+
 	return e, err
 }
 
@@ -214,7 +236,9 @@ func parsePressure(b []byte) (s Stall, err error) {
 			s.HasFull = true
 			s.Full, err = parseDuration("total of full", total, time.Microsecond)
 		}
+
 		return err
 	})
+
 	return s, err
 }

@@ -57,28 +57,34 @@ type Mount struct {
 // ParseMountinfo parses /proc/<pid>/mountinfo.
 func ParseMountinfo(r io.Reader) ([]Mount, error) {
 	var mounts []Mount
-	sc := bufio.NewScanner(r)
-	sc.Buffer(nil, 1<<20) // overlay mounts have long option lists
-	for n := 1; sc.Scan(); n++ {
-		left, right, ok := strings.Cut(sc.Text(), " - ")
-		l, s := strings.Fields(left), strings.Fields(right)
-		if !ok || len(l) < 6 || len(s) < 2 {
-			return nil, fmt.Errorf("mountinfo line %d: %q is not a mount", n, sc.Text())
+	scanner := bufio.NewScanner(r)
+	scanner.Buffer(nil, 1<<20) // overlay mounts have long option lists
+	for lineNumber := 1; scanner.Scan(); lineNumber++ {
+		// The format is "ID PARENT DEVICE ROOT MOUNTPOINT OPTIONS [TAGS] - FSTYPE SOURCE OPTIONS".
+		left, right, ok := strings.Cut(scanner.Text(), " - ")
+		mountFields := strings.Fields(left)
+		fsFields := strings.Fields(right)
+		if !ok || len(mountFields) < 6 || len(fsFields) < 2 {
+			return nil, fmt.Errorf("mountinfo line %d: %q is not a mount", lineNumber, scanner.Text())
 		}
-		m := Mount{Root: unescape(l[3]), MountPoint: unescape(l[4]), FSType: s[0]}
-		if len(s) > 2 {
-			m.Options = strings.Split(s[len(s)-1], ",")
+
+		m := Mount{Root: unescapeMountPath(mountFields[3]), MountPoint: unescapeMountPath(mountFields[4]), FSType: fsFields[0]}
+		if len(fsFields) > 2 {
+			m.Options = strings.Split(fsFields[len(fsFields)-1], ",")
 		}
+
 		mounts = append(mounts, m)
 	}
-	if err := sc.Err(); err != nil {
+
+	if err := scanner.Err(); err != nil {
 		return nil, fmt.Errorf("mountinfo: %w", err)
 	}
+
 	return mounts, nil
 }
 
-// unescape decodes the characters that the kernel escapes (fs/proc_namespace.c, mangle).
-func unescape(s string) string {
+// unescapeMountPath decodes the characters that the kernel escapes (fs/proc_namespace.c, mangle).
+func unescapeMountPath(s string) string {
 	return strings.NewReplacer(`\040`, " ", `\011`, "\t", `\012`, "\n", `\134`, `\`, `\043`, "#").Replace(s)
 }
 
@@ -92,17 +98,20 @@ func FindMounts(root, procfs string) (Mounts, error) {
 	case root != "":
 		// The given directory need not be a mount point, so mountinfo is used only to find out how
 		// much of the tree is visible.
-		if m, err = probeRoot(root); err != nil {
+		m, err = probeRoot(root)
+		if err != nil {
 			return Mounts{}, err
 		}
 	case err != nil:
 		return Mounts{}, err
 	default:
-		if m, err = selectMounts(info, isWholeTree, controllersAt); err != nil {
+		m, err = selectMounts(info, isWholeTree, readControllersAt)
+		if err != nil {
 			return Mounts{}, fmt.Errorf("%w (looked in %s)", err, filepath.Join(procfs, "self/mountinfo"))
 		}
 	}
-	m.Partial = partial(m.CPU, info)
+
+	m.Partial = whyPartial(m.CPU, info)
 	return m, nil
 }
 
@@ -116,38 +125,51 @@ func readMountinfo(procfs string) ([]Mount, error) {
 }
 
 // selectMounts picks one mount for each controller. It prefers a mount that shows the whole tree.
-func selectMounts(mounts []Mount, whole func(dir string) bool, controllers func(dir string) ([]string, error)) (Mounts, error) {
+func selectMounts(mounts []Mount, showsWholeTree func(dir string) bool, readControllers func(dir string) ([]string, error)) (Mounts, error) {
 	pick := func(match func(Mount) bool) string {
 		var found string
 		for _, m := range mounts {
 			if !match(m) {
 				continue
 			}
-			if whole(m.MountPoint) {
+			if showsWholeTree(m.MountPoint) {
 				return m.MountPoint
 			}
 			found = cmp.Or(found, m.MountPoint)
 		}
+
 		return found
 	}
-	v1 := func(controller string) string {
+
+	pickV1 := func(controller string) string {
 		return pick(func(m Mount) bool { return m.FSType == "cgroup" && slices.Contains(m.Options, controller) })
 	}
+
 	unified := pick(func(m Mount) bool { return m.FSType == "cgroup2" })
-	if cpu := v1("cpu"); cpu != "" {
-		m := Mounts{Version: 1, CPU: cpu, CPUAcct: v1("cpuacct"), CPUSet: v1("cpuset"), Memory: v1("memory"), Unified: unified}
+	if cpu := pickV1("cpu"); cpu != "" {
+		m := Mounts{
+			Version: 1,
+			CPU:     cpu,
+			CPUAcct: pickV1("cpuacct"),
+			CPUSet:  pickV1("cpuset"),
+			Memory:  pickV1("memory"),
+			Unified: unified,
+		}
 		if m.CPUAcct == "" {
 			return Mounts{}, fmt.Errorf("%w: cgroup v1's cpu is mounted at %s but cpuacct, which counts the usage, is not: mount it too", ErrNoHierarchy, cpu)
 		}
 		return m, nil
 	}
+
 	if unified == "" {
 		return Mounts{}, fmt.Errorf("%w: %s", ErrNoHierarchy, howToMount)
 	}
-	available, err := controllers(unified)
+
+	available, err := readControllers(unified)
 	if err != nil {
 		return Mounts{}, err
 	}
+
 	return unifiedMounts(unified, available)
 }
 
@@ -159,7 +181,7 @@ func unifiedMounts(dir string, available []string) (Mounts, error) {
 	return Mounts{Version: 2, CPU: dir, CPUSet: dir, Memory: dir, Unified: dir}, nil
 }
 
-func controllersAt(dir string) ([]string, error) {
+func readControllersAt(dir string) ([]string, error) {
 	b, err := os.ReadFile(filepath.Join(dir, "cgroup.controllers"))
 	if err != nil {
 		return nil, fmt.Errorf("reading cgroup v2's controllers: %w", err)
@@ -170,43 +192,58 @@ func controllersAt(dir string) ([]string, error) {
 // probeRoot detects the cgroup layout from the files in the given directory.
 func probeRoot(root string) (Mounts, error) {
 	root = filepath.Clean(root)
-	if available, err := controllersAt(root); err == nil {
+	available, err := readControllersAt(root)
+	if err == nil {
 		return unifiedMounts(root, available)
-	} else if !errors.Is(err, os.ErrNotExist) {
+	}
+	if !errors.Is(err, os.ErrNotExist) {
 		return Mounts{}, err
 	}
+
+	// Only cgroup v2 has the file cgroup.controllers, so look for the hierarchies of v1.
 	entries, err := os.ReadDir(root)
 	if err != nil {
 		return Mounts{}, fmt.Errorf("cgroup root: %w", err)
 	}
-	if exists(filepath.Join(root, "cpu.cfs_quota_us")) || exists(filepath.Join(root, "cpu.shares")) {
+	if pathExists(filepath.Join(root, "cpu.cfs_quota_us")) || pathExists(filepath.Join(root, "cpu.shares")) {
 		return Mounts{}, fmt.Errorf("%w: %s is a single cgroup v1 hierarchy; use its parent directory, which contains cpu and cpuacct", ErrNoHierarchy, root)
 	}
-	var empty error
-	find := func(controller string) string {
+
+	var errNoSubmounts error
+	findHierarchy := func(controller string) string {
 		for _, e := range entries { // the entries are named like "cpu,cpuacct", with "cpu" as a symlink
 			if !slices.Contains(strings.Split(e.Name(), ","), controller) {
 				continue
 			}
+
 			dir := filepath.Join(root, e.Name())
-			if exists(filepath.Join(dir, "cgroup.procs")) {
+			if pathExists(filepath.Join(dir, "cgroup.procs")) {
 				return withoutSymlinks(dir)
 			}
 			if below, err := os.ReadDir(dir); err == nil && len(below) == 0 {
-				empty = fmt.Errorf("%w: %s is empty because its submounts are missing: %s", ErrNoHierarchy, dir, howToMount)
+				errNoSubmounts = fmt.Errorf("%w: %s is empty because its submounts are missing: %s", ErrNoHierarchy, dir, howToMount)
 			}
 		}
+
 		return ""
 	}
-	m := Mounts{Version: 1, CPU: find("cpu"), CPUAcct: find("cpuacct"), CPUSet: find("cpuset"), Memory: find("memory")}
-	if dir := filepath.Join(root, "unified"); exists(filepath.Join(dir, "cgroup.controllers")) {
+
+	m := Mounts{
+		Version: 1,
+		CPU:     findHierarchy("cpu"),
+		CPUAcct: findHierarchy("cpuacct"),
+		CPUSet:  findHierarchy("cpuset"),
+		Memory:  findHierarchy("memory"),
+	}
+	if dir := filepath.Join(root, "unified"); pathExists(filepath.Join(dir, "cgroup.controllers")) {
 		m.Unified = dir
 	}
+
 	switch {
 	case m.CPU != "" && m.CPUAcct != "":
 		return m, nil
-	case empty != nil:
-		return Mounts{}, empty
+	case errNoSubmounts != nil:
+		return Mounts{}, errNoSubmounts
 	case m.CPU != "":
 		return Mounts{}, fmt.Errorf("%w: %s has cgroup v1's cpu but not cpuacct, which counts the usage: mount it too", ErrNoHierarchy, root)
 	default:
@@ -220,23 +257,25 @@ func withoutSymlinks(dir string) string {
 	return cmp.Or(real, dir)
 }
 
-func exists(path string) bool {
+func pathExists(path string) bool {
 	_, err := os.Stat(path)
 	return err == nil
 }
 
-// partial returns the reason why dir shows only a part of the host's tree, or "". The root of a
+// whyPartial returns the reason why dir shows only a part of the host's tree, or "". The root of a
 // cgroup hierarchy always has inode 1 (fs/kernfs), so a directory with any other inode is a
 // subtree.
-func partial(dir string, mounts []Mount) string {
+func whyPartial(dir string, mounts []Mount) string {
 	if !isCgroupFS(dir) || isWholeTree(dir) {
 		return ""
 	}
-	real := withoutSymlinks(dir)
-	i := slices.IndexFunc(mounts, func(m Mount) bool { return m.MountPoint == real && strings.HasPrefix(m.FSType, "cgroup") })
+
+	resolved := withoutSymlinks(dir)
+	i := slices.IndexFunc(mounts, func(m Mount) bool { return m.MountPoint == resolved && strings.HasPrefix(m.FSType, "cgroup") })
 	if i < 0 {
 		return describePartial(dir, "")
 	}
+
 	return describePartial(dir, mounts[i].Root)
 }
 
@@ -258,7 +297,7 @@ func describePartial(dir, root string) string {
 
 // isWholeTree reports whether dir is the root of its hierarchy, which has kernfs ID 1.
 func isWholeTree(dir string) bool {
-	id, err := stat(dir)
+	id, err := readDirectoryID(dir)
 	return err == nil && id == 1
 }
 

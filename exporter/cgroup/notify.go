@@ -24,9 +24,9 @@ func newNotifier() (*notifier, error) {
 	return &notifier{fd: fd, file: os.NewFile(uintptr(fd), "inotify")}, nil
 }
 
-// add watches dir. If modify is set, writes to the files in dir are reported too. A second call
+// addWatch watches dir. If modify is set, writes to the files in dir are reported too. A second call
 // updates the watch.
-func (n *notifier) add(dir string, modify bool) (int, error) {
+func (n *notifier) addWatch(dir string, modify bool) (int, error) {
 	mask := created | deleted | unix.IN_ONLYDIR | unix.IN_DONT_FOLLOW | unix.IN_EXCL_UNLINK
 	if modify {
 		mask |= modified
@@ -34,31 +34,39 @@ func (n *notifier) add(dir string, modify bool) (int, error) {
 	return unix.InotifyAddWatch(n.fd, dir, uint32(mask))
 }
 
-func (n *notifier) remove(wd int) {
+func (n *notifier) removeWatch(wd int) {
 	// The error is ignored. EINVAL means that the watch was removed together with its directory.
 	_, _ = unix.InotifyRmWatch(n.fd, uint32(wd))
 }
 
-// wait blocks until there are events or the file is closed.
-func (n *notifier) wait() ([]event, error) {
+// readEvents blocks until there are events or the file is closed.
+func (n *notifier) readEvents() ([]event, error) {
 	size, err := n.file.Read(n.buf[:])
 	if err != nil {
 		return nil, err
 	}
+
 	var events []event
 	for b := n.buf[:size]; len(b) >= unix.SizeofInotifyEvent; {
+		// struct inotify_event has the 32-bit fields wd, mask, cookie and len, followed by the name.
 		wd := int(int32(binary.NativeEndian.Uint32(b)))
-		what := change(binary.NativeEndian.Uint32(b[4:]))
-		end := unix.SizeofInotifyEvent + int(binary.NativeEndian.Uint32(b[12:]))
+		mask := change(binary.NativeEndian.Uint32(b[4:]))
+		nameLength := int(binary.NativeEndian.Uint32(b[12:]))
+		end := unix.SizeofInotifyEvent + nameLength
 		if end > len(b) {
 			return events, fmt.Errorf("inotify: an event has %d bytes, but only %d remain in the buffer", end, len(b))
 		}
+
 		name, _, _ := bytes.Cut(b[unix.SizeofInotifyEvent:end], []byte{0})
 		b = b[end:]
-		if isFile := what&unix.IN_ISDIR == 0; isFile && what&(created|deleted) != 0 {
+
+		isFile := mask&unix.IN_ISDIR == 0
+		if isFile && mask&(created|deleted) != 0 {
 			continue // a controller was enabled or disabled
 		}
-		events = append(events, event{wd, string(name), what})
+
+		events = append(events, event{wd, string(name), mask})
 	}
+
 	return events, nil
 }

@@ -57,10 +57,10 @@ const (
 	// read and its CPU periods have ended, its counters can't have changed. The cached result is
 	// then reused.
 	idleAge = 30 * time.Second
-	// settled is how long the counters must stay unchanged before the cgroup's CPU periods are
+	// settleTime is how long the counters must stay unchanged before the cgroup's CPU periods are
 	// assumed to have ended. The longest possible period is one second (kernel/sched/core.c,
 	// max_cfs_quota_period).
-	settled = 3 * time.Second
+	settleTime = 3 * time.Second
 	// keepOpenInterval decides which files stay open. A file that is read less often than this is
 	// closed, because each open file costs the kernel at least one page of memory.
 	keepOpenInterval = 2 * time.Second
@@ -72,11 +72,11 @@ const (
 // maxOpen. Other files are opened for each read, except on small nodes, where all files stay open.
 // Reader is safe for concurrent use.
 type Reader struct {
-	mounts  Mounts
-	sysfs   string // path of sysfs, which lists the online CPUs; used if there is no cpuset hierarchy
-	maxOpen int
-	spare   int         // while fewer descriptors than this are open, all files stay open
-	gone    chan string // receives a cgroup's path when a read finds that the cgroup was removed
+	mounts       Mounts
+	sysfs        string // path of sysfs, which lists the online CPUs; used if there is no cpuset hierarchy
+	maxOpen      int
+	keepAllBelow int         // while fewer descriptors than this are open, all files stay open
+	gone         chan string // receives a cgroup's path when a read finds that the cgroup was removed
 
 	mu   sync.Mutex // held while one cgroup is read
 	open int        // number of open descriptors
@@ -86,15 +86,15 @@ type Reader struct {
 
 // fileSet holds the open files of one cgroup.
 type fileSet struct {
-	r     *Reader
-	err   error // first error since Reader.lock; no further file is read after an error
-	path  string
-	id    ID // 0 for an ancestor that is known only by its path
-	since time.Time
-	files [fileKinds]openFile
-	dirs  []openDir
-	last  CPUStat   // last complete result
-	moved time.Time // when a complete result last differed from the previous result
+	reader    *Reader
+	err       error // first error since Reader.lockFiles; no further file is read after an error
+	path      string
+	id        ID // 0 for an ancestor that is known only by its path
+	createdAt time.Time
+	files     [fileKinds]openFile
+	dirs      []openDir
+	last      CPUStat   // last complete result
+	changedAt time.Time // when a complete result last differed from the previous result
 }
 
 // openDir is the cgroup's directory in a hierarchy. The directory stays open because it costs the
@@ -106,95 +106,115 @@ type openDir struct {
 
 // openFile is a control file. Its times are relative to the creation of the set.
 type openFile struct {
-	fd     int32 // valid if opened
-	opened bool
-	read   time.Duration // time of the last read
-	absent time.Duration // when the file was last found missing; 0 if it is not missing
+	fd       int32 // valid if opened
+	opened   bool
+	readAt   time.Duration // time of the last read
+	absentAt time.Duration // when the file was last found missing; 0 if it is not missing
 }
 
 func newReader(m Mounts, sysfs string) *Reader {
 	files := unix.Rlimit{Cur: 1024} // fallback in case Getrlimit fails
 	_ = unix.Getrlimit(unix.RLIMIT_NOFILE, &files)
+
 	return &Reader{
-		mounts: m, sysfs: sysfs, maxOpen: int(min(files.Cur/2, 16384)), spare: 512,
-		gone: make(chan string, 64), buf: make([]byte, bufferSize), sets: map[string]*fileSet{},
+		mounts:       m,
+		sysfs:        sysfs,
+		maxOpen:      int(min(files.Cur/2, 16384)),
+		keepAllBelow: 512,
+		gone:         make(chan string, 64),
+		buf:          make([]byte, bufferSize),
+		sets:         map[string]*fileSet{},
 	}
 }
 
 // CPU reads the cgroup's cpu.stat. It also reads cpu.stat.local if the kernel has that file, and
 // cpuacct.usage on cgroup v1. It returns ErrGone for a removed cgroup.
 func (r *Reader) CPU(g Group) (CPUStat, error) {
-	s := r.lock(g)
+	files := r.lockFiles(g)
 	defer r.mu.Unlock()
+
 	version := r.mounts.Version
-	stat := s.usage()
-	if version == 1 && !s.idle(stat) {
-		s.cpuStat(fileStat, &stat) // a kernel without CFS bandwidth control has no cpu.stat
+	stat := files.readUsage()
+	if version == 1 && !files.isIdle(stat) {
+		files.readCPUStat(fileStat, &stat) // a kernel without CFS bandwidth control has no cpu.stat
 	}
 	stat.NoController = version == 2 && !stat.HasBandwidth
-	local := fileStatLocal
+
+	localStatFile := fileStatLocal
 	var nested CPUStat
-	if r.mayNest(g) && s.cpuStat(fileNestedStat, &nested) && nested.HasBandwidth {
+	if r.mayNest(g) && files.readCPUStat(fileNestedStat, &nested) && nested.HasBandwidth {
 		// The nested cgroup contains all threads, so either quota can throttle them. The two quotas run
 		// out together and the kernel counts the same time for each, so the counters must not be added.
 		stat.Periods = max(stat.Periods, nested.Periods)
 		stat.Throttled = max(stat.Throttled, nested.Throttled)
 		stat.ThrottledTime = max(stat.ThrottledTime, nested.ThrottledTime)
-		local = fileNestedStatLocal // includes throttling by all ancestors
+		localStatFile = fileNestedStatLocal // includes throttling by all ancestors
 	}
-	if s.idle(stat) {
-		return s.reuse(stat.At), nil
+
+	if files.isIdle(stat) {
+		return files.reuseLastResult(stat.At), nil
 	}
 	if !stat.HasBandwidth { // without the controller, cpu.stat.local exists but is empty
-		return s.result(stat)
+		return files.storeResult(stat)
 	}
-	if throttledTime, found := value(s, local, func(b []byte) (time.Duration, error) { return parseCPUStatLocal(b, version) }); found {
+
+	throttledTime, found := readValue(files, localStatFile, func(b []byte) (time.Duration, error) {
+		return parseCPUStatLocal(b, version)
+	})
+	if found {
 		stat.Hierarchical = true
 		// The throttled time must never decrease. A nested cgroup can report less time, because it
 		// may have started counting later.
-		stat.ThrottledTime = max(throttledTime, s.last.ThrottledTime)
+		stat.ThrottledTime = max(throttledTime, files.last.ThrottledTime)
 	}
-	return s.result(stat)
+
+	return files.storeResult(stat)
 }
 
 // CPUTime returns the last result of [Reader.CPU], updated with the current usage. It reads only
 // one file.
 func (r *Reader) CPUTime(g Group) (CPUStat, error) {
-	s := r.lock(g)
+	files := r.lockFiles(g)
 	defer r.mu.Unlock()
-	stat, now := s.last, s.usage()
-	if !now.HasUsage {
-		s.fail(fileUsage, errAbsent)
+
+	stat := files.last
+	current := files.readUsage()
+	if !current.HasUsage {
+		files.recordError(fileUsage, errAbsent)
 	}
-	stat.At, stat.Usage = now.At, now.Usage
-	return s.result(stat)
+
+	stat.At = current.At
+	stat.Usage = current.Usage
+	return files.storeResult(stat)
 }
 
-// usage reads the one file that has the CPU time.
-func (s *fileSet) usage() CPUStat {
+// readUsage reads the one file that has the CPU time.
+func (s *fileSet) readUsage() CPUStat {
 	stat := CPUStat{At: time.Now()}
-	if s.r.mounts.Version == 1 {
-		stat.Usage, stat.HasUsage = value(s, fileUsage, parseUsage)
-	} else if !s.cpuStat(fileStat, &stat) {
-		s.fail(fileStat, errAbsent)
+	if s.reader.mounts.Version == 1 {
+		stat.Usage, stat.HasUsage = readValue(s, fileUsage, parseUsage)
+	} else if !s.readCPUStat(fileStat, &stat) {
+		s.recordError(fileStat, errAbsent)
 	}
 	return stat
 }
 
-func (s *fileSet) cpuStat(k fileKind, into *CPUStat) bool {
-	return s.parse(k, func(b []byte) error { return parseCPUStat(b, s.r.mounts.Version, into) })
+func (s *fileSet) readCPUStat(kind fileKind, into *CPUStat) bool {
+	return s.parseFile(kind, func(b []byte) error { return parseCPUStat(b, s.reader.mounts.Version, into) })
 }
 
-// result stores stat as the last result and returns it. If a read failed, it returns that error.
-func (s *fileSet) result(stat CPUStat) (CPUStat, error) {
+// storeResult stores stat as the last result and returns it. If a read failed, it returns that error.
+func (s *fileSet) storeResult(stat CPUStat) (CPUStat, error) {
 	if s.err != nil {
 		return CPUStat{}, s.err
 	}
+
 	// A period can end after the last CPU usage, and a throttled interval can last for several
 	// periods. A new period or more throttled time therefore counts as a change too.
 	if stat.Usage != s.last.Usage || stat.Periods != s.last.Periods || stat.ThrottledTime != s.last.ThrottledTime {
-		s.moved = stat.At
+		s.changedAt = stat.At
 	}
+
 	s.last = stat
 	return stat, nil
 }
@@ -210,33 +230,42 @@ func (r *Reader) mayNest(g Group) bool {
 // only if the cgroup's threads have not run since that result. If the counters changed recently or
 // the result is too old, Rested returns false, and the cgroup must be read again.
 func (r *Reader) Rested(g Group) (CPUStat, bool) {
-	s := r.lock(g)
+	files := r.lockFiles(g)
 	defer r.mu.Unlock()
-	now := CPUStat{At: time.Now(), Usage: s.last.Usage, HasUsage: true}
-	if !s.idle(now) {
+
+	unchanged := CPUStat{At: time.Now(), Usage: files.last.Usage, HasUsage: true}
+	if !files.isIdle(unchanged) {
 		return CPUStat{}, false
 	}
-	return s.reuse(now.At), true
+	return files.reuseLastResult(unchanged.At), true
 }
 
-// idle reports whether the last result is still valid. The result is valid if a reading has shown
+// isIdle reports whether the last result is still valid. The result is valid if a reading has shown
 // that the counters have settled, the result is not too old, and the new reading has the same values.
-func (s *fileSet) idle(now CPUStat) bool {
-	return s.err == nil && s.last.At.Sub(s.moved) >= settled && now.At.Sub(s.last.At) < idleAge &&
-		now.HasUsage && s.last.HasUsage && now.Usage == s.last.Usage &&
-		(!now.HasBandwidth || now.Periods == s.last.Periods && now.Throttled == s.last.Throttled)
+func (s *fileSet) isIdle(current CPUStat) bool {
+	if s.err != nil {
+		return false
+	}
+
+	settled := s.last.At.Sub(s.changedAt) >= settleTime
+	recent := current.At.Sub(s.last.At) < idleAge
+	sameUsage := current.HasUsage && s.last.HasUsage && current.Usage == s.last.Usage
+	samePeriods := current.Periods == s.last.Periods && current.Throttled == s.last.Throttled
+
+	return settled && recent && sameUsage && (samePeriods || !current.HasBandwidth)
 }
 
-// reuse returns the last result of an idle cgroup with the current time. It closes the cgroup's
+// reuseLastResult returns the last result of an idle cgroup with the current time. It closes the cgroup's
 // directories. It also closes each file that was not read recently.
-func (s *fileSet) reuse(now time.Time) CPUStat {
-	recently := now.Sub(s.since) - keepOpenInterval
-	for k := range fileKinds {
-		if s.files[k].read < recently {
-			s.closeFile(k)
+func (s *fileSet) reuseLastResult(now time.Time) CPUStat {
+	recently := now.Sub(s.createdAt) - keepOpenInterval
+	for kind := range fileKinds {
+		if s.files[kind].readAt < recently {
+			s.closeFile(kind)
 		}
 	}
 	s.closeDirs()
+
 	stat := s.last
 	stat.At = now
 	return stat
@@ -246,46 +275,69 @@ func (s *fileSet) reuse(now time.Time) CPUStat {
 // container that crun started, Limit returns the exact limit of the nested cgroup, because the
 // limit of the systemd scope is rounded up.
 func (r *Reader) Limit(g Group) (CPULimit, error) {
-	s := r.lock(g)
+	files := r.lockFiles(g)
 	defer r.mu.Unlock()
-	var l CPULimit
-	var found bool
-	if r.mounts.Version == 2 {
-		l, found = value(s, fileMax, parseCPUMax)
-	} else if l.Quota, found = value(s, fileMax, parseQuota); found {
-		if l.Period, found = value(s, filePeriod, parsePeriod); !found {
-			s.fail(filePeriod, errAbsent)
-		}
-	}
+
+	limit, found := files.readQuotaAndPeriod()
 	if !found { // if there is no error, the cpu controller is not enabled for this cgroup
-		return CPULimit{}, s.err
+		return CPULimit{}, files.err
 	}
-	l.Burst, _ = value(s, fileBurst, parseBurst) // the file exists since Linux 5.14
-	if r.mayNest(g) && l.Quota > 0 {
-		if nested, _ := value(s, fileNestedMax, parseCPUMax); l.Rounds(nested) {
-			l.Quota = nested.Quota
+
+	limit.Burst, _ = readValue(files, fileBurst, parseBurst) // the file exists since Linux 5.14
+	if r.mayNest(g) && limit.Quota > 0 {
+		if nested, _ := readValue(files, fileNestedMax, parseCPUMax); limit.Rounds(nested) {
+			limit.Quota = nested.Quota
 		}
 	}
-	return l, s.err
+
+	return limit, files.err
+}
+
+// readQuotaAndPeriod reads a limit without its burst. cgroup v2 has one file for both values, and
+// v1 has two.
+func (s *fileSet) readQuotaAndPeriod() (limit CPULimit, found bool) {
+	if s.reader.mounts.Version == 2 {
+		return readValue(s, fileMax, parseCPUMax)
+	}
+
+	limit.Quota, found = readValue(s, fileMax, parseQuota)
+	if !found {
+		return limit, false
+	}
+
+	limit.Period, found = readValue(s, filePeriod, parsePeriod)
+	if !found {
+		s.recordError(filePeriod, errAbsent)
+	}
+	return limit, found
 }
 
 // CPUs returns the number of CPUs that the cgroup may run on. The number comes from the cgroup's
 // cpuset, or else from the nearest ancestor that has a cpuset. Without a cpuset controller it
 // returns the number of online CPUs.
 func (r *Reader) CPUs(g Group) (int, error) {
-	for at := g; r.mounts.CPUSet != ""; at = (Group{Path: filepath.Dir(at.Path)}) {
-		if n, err := r.cpuset(at); n > 0 || err != nil {
+	if r.mounts.CPUSet == "" {
+		return r.countOnlineCPUs()
+	}
+
+	for {
+		if n, err := r.readCPUSet(g); n > 0 || err != nil {
 			return n, err
 		}
-		if at.Path == "/" {
-			break
+		if g.Path == "/" {
+			return r.countOnlineCPUs()
 		}
+		g = Group{Path: filepath.Dir(g.Path)}
 	}
+}
+
+func (r *Reader) countOnlineCPUs() (int, error) {
 	file := filepath.Join(r.sysfs, "devices/system/cpu/online")
 	b, err := os.ReadFile(file)
 	if err != nil {
 		return 0, fmt.Errorf("counting the CPUs online: %w", err)
 	}
+
 	n, err := parseCPUList(b)
 	if err == nil && n == 0 {
 		err = errEmpty
@@ -293,15 +345,16 @@ func (r *Reader) CPUs(g Group) (int, error) {
 	if err != nil {
 		return 0, fmt.Errorf("%s: %w", file, err)
 	}
+
 	return n, nil
 }
 
-// cpuset returns the number of CPUs in the cgroup's own cpuset, or 0.
-func (r *Reader) cpuset(g Group) (int, error) {
-	s := r.lock(g)
+// readCPUSet returns the number of CPUs in the cgroup's own cpuset, or 0.
+func (r *Reader) readCPUSet(g Group) (int, error) {
+	files := r.lockFiles(g)
 	defer r.mu.Unlock()
-	n, _ := value(s, fileCPUs, parseCPUList)
-	return n, s.err
+	n, _ := readValue(files, fileCPUs, parseCPUList)
+	return n, files.err
 }
 
 // close closes all files. Later reads fail with fs.ErrClosed.
@@ -320,8 +373,8 @@ func (r *Reader) isClosed() bool {
 	return r.sets == nil
 }
 
-// forget closes the files of a removed cgroup.
-func (r *Reader) forget(path string) {
+// closeFilesOf closes the files of a removed cgroup.
+func (r *Reader) closeFilesOf(path string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if s := r.sets[path]; s != nil {
@@ -331,75 +384,78 @@ func (r *Reader) forget(path string) {
 
 // drop removes the set and closes its files.
 func (s *fileSet) drop() {
-	delete(s.r.sets, s.path)
+	delete(s.reader.sets, s.path)
 	for k := range fileKinds {
 		s.closeFile(k)
 	}
 	s.closeDirs()
 }
 
-// lock locks the Reader and returns the cgroup's set.
-func (r *Reader) lock(g Group) *fileSet {
+// lockFiles locks the Reader and returns the cgroup's files. The caller must unlock r.mu.
+func (r *Reader) lockFiles(g Group) *fileSet {
 	r.mu.Lock()
 	s := r.sets[g.Path]
 	switch {
 	case r.sets == nil:
-		return &fileSet{r: r, err: fmt.Errorf("reading cgroup %s: %w", g.Path, fs.ErrClosed)}
+		return &fileSet{reader: r, err: fmt.Errorf("reading cgroup %s: %w", g.Path, fs.ErrClosed)}
 	case s != nil && (g.ID == 0 || g.ID == s.id):
 		s.err = nil
 		return s
 	case s != nil:
 		s.drop() // the path has a new directory, or the set was created without an ID
 	}
-	s = &fileSet{r: r, path: g.Path, id: g.ID, since: time.Now()}
+
+	s = &fileSet{reader: r, path: g.Path, id: g.ID, createdAt: time.Now()}
 	r.sets[g.Path] = s
 	return s
 }
 
-// parse reads a file and passes its content to the given parser. It returns false if the file does
+// parseFile reads a file and passes its content to the given parser. It returns false if the file does
 // not exist or an error has occurred.
-func (s *fileSet) parse(k fileKind, parser func([]byte) error) bool {
+func (s *fileSet) parseFile(kind fileKind, parser func([]byte) error) bool {
 	if s.err != nil {
 		return false
 	}
-	b, err := s.read(k)
+
+	b, err := s.readFile(kind)
 	switch {
 	case err == nil:
 		err = parser(b)
 	case errors.Is(err, errAbsent), errors.Is(err, unix.EOPNOTSUPP): // EOPNOTSUPP: the kernel was booted with psi=0
 		return false
-	case errors.Is(err, ErrGone) && k >= fileNestedStat: // only the nested cgroup was removed
+	case errors.Is(err, ErrGone) && kind >= fileNestedStat: // only the nested cgroup was removed
 		return false
 	case errors.Is(err, ErrGone):
 		s.drop()
 		select {
-		case s.r.gone <- s.path:
+		case s.reader.gone <- s.path:
 		default: // the channel is full; inotify or the next walk will find the removal
 		}
 	}
-	s.fail(k, err)
+
+	s.recordError(kind, err)
 	return err == nil
 }
 
-// value is like fileSet.parse, but for a parser that returns a value.
-func value[T any](s *fileSet, k fileKind, parser func([]byte) (T, error)) (v T, found bool) {
-	found = s.parse(k, func(b []byte) (err error) {
+// readValue is like fileSet.parseFile, but for a parser that returns a value.
+func readValue[T any](s *fileSet, kind fileKind, parser func([]byte) (T, error)) (v T, found bool) {
+	found = s.parseFile(kind, func(b []byte) (err error) {
 		v, err = parser(b)
 		return err
 	})
 	return v, found
 }
 
-// fail records the first error and adds the file's path to it.
-func (s *fileSet) fail(k fileKind, err error) {
+// recordError records the first error and adds the file's path to it.
+func (s *fileSet) recordError(kind fileKind, err error) {
 	if err != nil && s.err == nil {
-		dir, name := s.r.locate(k)
+		dir, name := s.reader.locateFile(kind)
 		s.err = fmt.Errorf("reading %s: %w", filepath.Join(dir, s.path, name), err)
 	}
 }
 
-// locate returns the hierarchy and name of a file.
-func (r *Reader) locate(k fileKind) (dir, name string) {
+// locateFile returns the hierarchy and name of a file.
+func (r *Reader) locateFile(kind fileKind) (dir, name string) {
 	m := &r.mounts
 	file := [...]struct{ dir, v1, v2 string }{ // v2 is empty where both names are the same
 		fileStat:                    {m.CPU, "cpu.stat", ""},
@@ -422,72 +478,93 @@ func (r *Reader) locate(k fileKind) (dir, name string) {
 		fileNestedStatLocal:         {m.CPU, "container/cpu.stat.local", ""},
 		fileNestedMax:               {m.CPU, "container/cpu.max", ""},
 		fileNestedMemoryEventsLocal: {m.Memory, "container/memory.events.local", ""},
-	}[k]
+	}[kind]
+
 	if m.Version == 2 && file.v2 != "" {
 		return file.dir, file.v2
 	}
+
 	return file.dir, file.v1
 }
 
-// read returns the file's content, which stays valid until the next read. The error is errAbsent,
+// readFile returns the file's content, which stays valid until the next read. The error is errAbsent,
 // ErrGone or a system error.
-func (s *fileSet) read(k fileKind) ([]byte, error) {
-	f, now := &s.files[k], time.Since(s.since)+1
-	keep := s.r.open < s.r.spare || f.read > 0 && now-f.read < keepOpenInterval
+func (s *fileSet) readFile(kind fileKind) ([]byte, error) {
+	f := &s.files[kind]
+	now := time.Since(s.createdAt) + 1 // never 0, which means "not set"
+	readOften := f.readAt > 0 && now-f.readAt < keepOpenInterval
+	keepOpen := readOften || s.reader.open < s.reader.keepAllBelow
+
 	if f.opened {
-		b, err := pread(int(f.fd), &s.r.buf)
+		b, err := preadAll(int(f.fd), &s.reader.buf)
 		if !errors.Is(err, unix.ENODEV) {
-			if f.read = now; !keep {
-				s.closeFile(k)
+			f.readAt = now
+			if !keepOpen {
+				s.closeFile(kind)
 			}
 			return b, err
 		}
+
 		// Either the directory was removed, or the controller was disabled for this cgroup.
-		s.closeFile(k)
-	} else if f.absent > 0 && now-f.absent < min(absentRetry, max(time.Second, f.absent)) {
+		s.closeFile(kind)
+	} else if f.isAssumedAbsent(now) {
 		return nil, errAbsent
 	}
-	fd, err := s.openFile(k)
+
+	fd, err := s.openFile(kind)
 	if err != nil {
 		if errors.Is(err, errAbsent) {
-			f.absent = now
+			f.absentAt = now
 		}
 		return nil, err
 	}
-	b, err := pread(fd, &s.r.buf)
-	f.read, f.absent = now, 0
-	if err != nil || !keep || s.r.open >= s.r.maxOpen {
+
+	b, err := preadAll(fd, &s.reader.buf)
+	f.readAt = now
+	f.absentAt = 0
+	if err != nil || !keepOpen || s.reader.open >= s.reader.maxOpen {
 		_ = unix.Close(fd)
 		if errors.Is(err, unix.ENODEV) {
 			err = ErrGone
 		}
 		return b, err
 	}
-	f.fd, f.opened = int32(fd), true
-	s.r.open++
+
+	f.fd = int32(fd)
+	f.opened = true
+	s.reader.open++
 	return b, nil
 }
 
+// isAssumedAbsent reports whether the file was missing, and it is too early to try again. The delay
+// is the set's age at the last attempt, so it doubles from one second up to absentRetry.
+func (f *openFile) isAssumedAbsent(now time.Duration) bool {
+	retryDelay := min(absentRetry, max(time.Second, f.absentAt))
+	return f.absentAt > 0 && now-f.absentAt < retryDelay
+}
+
 // openFile opens the file relative to its directory.
-func (s *fileSet) openFile(k fileKind) (int, error) {
-	hierarchy, name := s.r.locate(k)
+func (s *fileSet) openFile(kind fileKind) (int, error) {
+	hierarchy, name := s.reader.locateFile(kind)
 	dir, err := s.openDir(hierarchy)
 	if err != nil {
 		return -1, err
 	}
-	if s.r.open > s.r.maxOpen {
+	if s.reader.open > s.reader.maxOpen {
 		defer s.closeDirs()
 	}
+
 	fd, err := openat(dir, name, unix.O_RDONLY|unix.O_CLOEXEC)
 	switch {
 	case errors.Is(err, unix.ENOENT):
-		if hierarchy != s.r.mounts.CPU {
+		if hierarchy != s.reader.mounts.CPU {
 			s.closeDirs() // the directory may have been replaced since it was opened
 		}
 		return -1, s.absentUnlessGone()
 	case errors.Is(err, unix.ENODEV):
 		return -1, ErrGone
 	}
+
 	return fd, os.NewSyscallError("open", err)
 }
 
@@ -499,26 +576,29 @@ func (s *fileSet) openDir(hierarchy string) (int, error) {
 			return d.fd, nil
 		}
 	}
+
 	path := filepath.Join(hierarchy, s.path)
-	inCPU := hierarchy == s.r.mounts.CPU
+	isCPUHierarchy := hierarchy == s.reader.mounts.CPU
 	dir, err := openat(unix.AT_FDCWD, path, unix.O_PATH|unix.O_DIRECTORY|unix.O_CLOEXEC)
 	switch {
-	case errors.Is(err, unix.ENOENT) && inCPU:
+	case errors.Is(err, unix.ENOENT) && isCPUHierarchy:
 		return -1, ErrGone
 	case errors.Is(err, unix.ENOENT):
 		return -1, s.absentUnlessGone()
 	case err != nil:
 		return -1, &fs.PathError{Op: "open", Path: path, Err: err}
 	}
-	if inCPU && s.id != 0 {
+
+	if isCPUHierarchy && s.id != 0 {
 		var st unix.Stat_t
 		if err := unix.Fstat(dir, &st); err != nil || ID(st.Ino) != s.id {
 			_ = unix.Close(dir)
 			return -1, cmp.Or(os.NewSyscallError("fstat", err), ErrGone)
 		}
 	}
+
 	s.dirs = append(s.dirs, openDir{hierarchy, dir})
-	s.r.open++
+	s.reader.open++
 	return dir, nil
 }
 
@@ -526,15 +606,17 @@ func (s *fileSet) closeDirs() {
 	for _, d := range s.dirs {
 		_ = unix.Close(d.fd)
 	}
-	s.r.open -= len(s.dirs)
+	s.reader.open -= len(s.dirs)
 	s.dirs = nil
 }
 
 // absentUnlessGone distinguishes a missing control file (errAbsent) from a removed cgroup
 // (ErrGone).
 func (s *fileSet) absentUnlessGone() error {
-	id, err := stat(filepath.Join(s.r.mounts.CPU, s.path))
-	if errors.Is(err, fs.ErrNotExist) || err == nil && s.id != 0 && id != s.id {
+	id, err := readDirectoryID(filepath.Join(s.reader.mounts.CPU, s.path))
+	removed := errors.Is(err, fs.ErrNotExist)
+	replaced := err == nil && s.id != 0 && id != s.id
+	if removed || replaced {
 		return ErrGone
 	}
 	return errAbsent
@@ -544,17 +626,18 @@ func (s *fileSet) closeFile(k fileKind) {
 	if f := &s.files[k]; f.opened {
 		_ = unix.Close(int(f.fd))
 		f.opened = false
-		s.r.open--
+		s.reader.open--
 	}
 }
 
-// pread reads the whole file. The kernel generates a control file's content when offset 0 is read.
+// preadAll reads the whole file. The kernel generates a control file's content when offset 0 is read.
 // If the buffer is larger than the content, one read returns all of it.
-func pread(fd int, buf *[]byte) ([]byte, error) {
+func preadAll(fd int, buf *[]byte) ([]byte, error) {
 	for {
 		n, err := unix.Pread(fd, *buf, 0)
 		switch {
 		case errors.Is(err, unix.EINTR):
+			continue
 		case err != nil:
 			return nil, err
 		case n < len(*buf):
@@ -565,6 +648,7 @@ func pread(fd int, buf *[]byte) ([]byte, error) {
 	}
 }
 
+// openat is unix.Openat, but retries if a signal interrupts the call.
 func openat(dir int, path string, flags int) (int, error) {
 	for {
 		fd, err := unix.Openat(dir, path, flags, 0)

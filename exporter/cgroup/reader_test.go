@@ -23,7 +23,7 @@ func readAll(tree *Tree, g Group) error {
 // pass simulates the passing of time by moving the Reader's timestamps back by d.
 func pass(tree *Tree, d time.Duration) {
 	for _, s := range tree.sets {
-		s.since, s.moved, s.last.At = s.since.Add(-d), s.moved.Add(-d), s.last.At.Add(-d)
+		s.createdAt, s.changedAt, s.last.At = s.createdAt.Add(-d), s.changedAt.Add(-d), s.last.At.Add(-d)
 	}
 }
 
@@ -49,7 +49,7 @@ func TestBothQuotasOfCrunCount(t *testing.T) {
 	}
 
 	require.NoError(t, os.Remove(filepath.Join(dir, "container/cpu.stat.local"))) // kernels before 6.6 lack this file
-	tree.forget(g.Path)
+	tree.closeFilesOf(g.Path)
 	s = must(tree.CPU(g))
 	assert.Equal(t, 4150*time.Microsecond, s.ThrottledTime)
 	assert.False(t, s.Hierarchical)
@@ -61,7 +61,7 @@ func TestBothQuotasOfCrunCount(t *testing.T) {
 	assert.Equal(t, [MemoryEventKinds]uint64{EventMax: 5, EventOOM: 2, EventOOMKill: 2}, counts.Own.Count)
 
 	require.NoError(t, os.RemoveAll(filepath.Join(dir, "container")))
-	tree.forget(g.Path) // unlike a cgroup file, an open regular file is still readable after its removal
+	tree.closeFilesOf(g.Path) // unlike a cgroup file, an open regular file is still readable after its removal
 	s = must(tree.CPU(g))
 	assert.Equal(t, uint64(80), s.Throttled, "runc has one quota")
 }
@@ -108,7 +108,7 @@ func TestReaderGone(t *testing.T) {
 	assert.ErrorIs(t, ErrGone, fs.ErrNotExist)
 	require.NoError(t, os.Rename(dir, dir+".old"))
 	fails(ErrGone, "removed")
-	tree.check(<-tree.gone)
+	tree.refreshPath(<-tree.gone)
 	dead(t, tree, g.Path)
 
 	write(t, dir+"/cpu.stat", "usage_usec 1\n")
@@ -180,11 +180,11 @@ func TestIdleCPU(t *testing.T) {
 			tree, g, dir := openGroup(t, c.fixture, cid("burstable/app"))
 			first := must(tree.CPU(g))
 			assert.Positive(t, tree.open)
-			pass(tree, settled)
+			pass(tree, settleTime)
 			_, ok := tree.Rested(g)
 			assert.False(t, ok, "a period may have ended after the only reading")
 			must(tree.CPU(g))
-			pass(tree, settled)
+			pass(tree, settleTime)
 			write(t, dir+c.throttling, fmt.Sprintf(c.throttled, time.Hour.Microseconds()))
 			rested, ok := tree.Rested(g)
 			assert.True(t, ok)

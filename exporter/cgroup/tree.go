@@ -39,7 +39,7 @@ const (
 type event struct {
 	wd   int
 	name string
-	what change
+	mask change
 }
 
 // change is an inotify mask.
@@ -61,14 +61,14 @@ type Tree struct {
 	notifier *notifier // nil if inotify is not available
 
 	// These fields are used by Open, and after that only by Run.
-	root       *node
-	watches    map[int]*node
-	removed    map[ID]time.Time // when each cgroup was removed
-	limited    bool             // some directories have no watch
-	warned     bool             // the warning about missing watches was logged
-	noInotify  bool             // inotify failed or is not available
-	maxWatches int              // maximum number of watches
-	walked     time.Duration    // how long the last walk took
+	root           *node
+	watches        map[int]*node
+	removed        map[ID]time.Time // when each cgroup was removed
+	missingWatches bool             // some directories have no watch
+	warned         bool             // the warning about missing watches was logged
+	noInotify      bool             // inotify failed or is not available
+	maxWatches     int              // maximum number of watches
+	walkDuration   time.Duration    // how long the last walk took
 
 	walks, overflows atomic.Uint64
 
@@ -91,33 +91,43 @@ type node struct {
 
 // Open finds the hierarchies and all cgroups in them. Run then tracks later changes; Close releases the files.
 // The error wraps ErrNoHierarchy if no usable hierarchy is visible.
-func Open(cfg Config) (*Tree, error) { return open(cfg, newNotifier) }
+func Open(cfg Config) (*Tree, error) { return openWithNotifier(cfg, newNotifier) }
 
-func open(cfg Config, notify func() (*notifier, error)) (*Tree, error) {
+func openWithNotifier(cfg Config, openNotifier func() (*notifier, error)) (*Tree, error) {
 	procfs := cmp.Or(cfg.ProcFS, "/proc")
-	m, err := FindMounts(cfg.Root, procfs)
+	mounts, err := FindMounts(cfg.Root, procfs)
 	if err != nil {
 		return nil, err
 	}
-	root, err := stat(m.CPU)
+
+	rootID, err := readDirectoryID(mounts.CPU)
 	if err != nil {
 		return nil, fmt.Errorf("cgroup root: %w", err)
 	}
+
 	log := cmp.Or(cfg.Log, slog.Default()).With("component", "cgroup")
-	log.Info("Found the cgroup hierarchies", "layout", m.Layout(), "cpu", m.CPU, "cpuacct", m.CPUAcct, "cpuset", m.CPUSet)
-	if m.Partial != "" {
-		log.Warn("Some of the host's cgroups are not visible", "reason", m.Partial)
+	log.Info("Found the cgroup hierarchies", "layout", mounts.Layout(), "cpu", mounts.CPU, "cpuacct", mounts.CPUAcct, "cpuset", mounts.CPUSet)
+	if mounts.Partial != "" {
+		log.Warn("Some of the host's cgroups are not visible", "reason", mounts.Partial)
 	}
-	n, err := notify()
+
+	inotify, err := openNotifier()
 	if err != nil {
 		log.Warn("Failed to watch cgroups; falling back to periodic scans", "interval", fallbackEvery, "err", err)
 	}
+
 	t := &Tree{
-		Reader: newReader(m, cmp.Or(cfg.SysFS, "/sys")),
-		log:    log, notifier: n, noInotify: n == nil, maxWatches: watchBudget(procfs),
-		root:    &node{path: "/", id: root, children: map[string]*node{}},
-		watches: map[int]*node{}, removed: map[ID]time.Time{}, owners: map[ID]ID{},
+		Reader:     newReader(mounts, cmp.Or(cfg.SysFS, "/sys")),
+		log:        log,
+		notifier:   inotify,
+		noInotify:  inotify == nil,
+		maxWatches: watchBudget(procfs),
+		root:       &node{path: "/", id: rootID, children: map[string]*node{}},
+		watches:    map[int]*node{},
+		removed:    map[ID]time.Time{},
+		owners:     map[ID]ID{},
 	}
+
 	t.walk()
 	return t, nil
 }
@@ -150,12 +160,14 @@ func (t *Tree) Owner(id ID) (ID, bool) {
 func (t *Tree) Stats() Stats {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	s := Stats{Walks: t.walks.Load(), Overflows: t.overflows.Load()}
 	for i := range t.groups {
 		if t.groups[i].Gone.IsZero() {
 			s.Groups++
 		}
 	}
+
 	s.Tombstones = len(t.groups) - s.Groups
 	return s
 }
@@ -174,55 +186,63 @@ func (t *Tree) Close() error {
 func (t *Tree) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+
 	var events chan []event
 	if t.notifier != nil {
 		events = make(chan []event)
-		go t.listen(ctx, events)
+		go t.forwardEvents(ctx, events)
 	}
-	next := time.NewTimer(t.walkInterval())
-	seconds := time.Tick(time.Second)
+
+	nextWalk := time.NewTimer(t.walkInterval())
+	everySecond := time.Tick(time.Second)
 	for !t.isClosed() {
-		sweep := seconds
 		// No sweep is needed if nothing can expire. Close still wakes the loop, because it closes
 		// the events channel.
+		sweep := everySecond
 		if len(t.removed) == 0 && events != nil {
 			sweep = nil
 		}
+
 		select {
 		case <-ctx.Done():
 			return nil
 		case batch, ok := <-events:
-			if !ok {
-				events, t.noInotify = nil, true // Tree.listen has logged the reason
-				next.Reset(0)
+			if !ok { // forwardEvents has logged the reason
+				events = nil
+				t.noInotify = true
+				nextWalk.Reset(0)
 				continue
 			}
-			if lost := t.apply(batch); lost {
-				next.Reset(0)
+
+			if lost := t.applyEvents(batch); lost {
+				nextWalk.Reset(0)
 			}
 		case path := <-t.gone:
-			t.check(path)
-		case <-next.C:
+			t.refreshPath(path)
+		case <-nextWalk.C:
 			t.walk()
-			next.Reset(t.walkInterval())
+			nextWalk.Reset(t.walkInterval())
 		case now := <-sweep:
-			t.sweep(now)
+			t.dropExpired(now)
 		}
 	}
+
 	return nil
 }
 
-// listen forwards events until the notifier fails, then closes the channel.
-func (t *Tree) listen(ctx context.Context, events chan<- []event) {
+// forwardEvents forwards events until the notifier fails, then closes the channel.
+func (t *Tree) forwardEvents(ctx context.Context, events chan<- []event) {
 	defer close(events)
+
 	for {
-		batch, err := t.notifier.wait()
+		batch, err := t.notifier.readEvents()
 		if err != nil {
 			if !errors.Is(err, fs.ErrClosed) {
 				t.log.Error("The cgroup watch failed; falling back to periodic scans", "interval", fallbackEvery, "err", err)
 			}
 			return
 		}
+
 		select {
 		case events <- batch:
 		case <-ctx.Done():
@@ -234,102 +254,117 @@ func (t *Tree) listen(ctx context.Context, events chan<- []event) {
 // walkInterval returns the time until the next walk. It adds jitter so that the exporters of a
 // cluster don't walk at the same time.
 func (t *Tree) walkInterval() time.Duration {
-	d := walkEvery
-	if t.limited {
-		d = min(d, max(fallbackEvery, 50*t.walked)) // walks use at most 2% of a CPU
+	interval := walkEvery
+	if t.missingWatches {
+		interval = min(interval, max(fallbackEvery, 50*t.walkDuration)) // walks use at most 2% of a CPU
 	}
-	return time.Duration(float64(d) * (0.9 + 0.2*rand.Float64()))
+
+	jitter := 0.9 + 0.2*rand.Float64()
+	return time.Duration(float64(interval) * jitter)
 }
 
-// apply updates the tree from a batch of events and reports whether events were lost. The events
+// applyEvents updates the tree from a batch of events and reports whether events were lost. The events
 // are only hints, so the actual state is read from the directory.
-func (t *Tree) apply(batch []event) (lost bool) {
+func (t *Tree) applyEvents(batch []event) (lost bool) {
 	for _, e := range batch {
-		if e.what&overflow != 0 {
+		if e.mask&overflow != 0 {
 			lost = true
 			t.log.Warn("Lost cgroup change notifications; rescanning the tree", "overflows", t.overflows.Add(1))
 			continue
 		}
+
 		n := t.watches[e.wd]
 		if n == nil {
 			continue // the directory was removed after the event
 		}
+
 		switch {
-		case e.what&created != 0:
-			t.refresh(n, e.name)
-		case e.what&deleted != 0:
+		case e.mask&created != 0:
+			t.refreshChild(n, e.name)
+		case e.mask&deleted != 0:
 			// If a directory with this name exists again, it is a new cgroup, even if its inode is the
 			// same.
-			if c := n.children[e.name]; c != nil {
-				t.remove(c)
+			if child := n.children[e.name]; child != nil {
+				t.removeSubtree(child)
 			}
-			t.refresh(n, e.name)
-		case e.what&modified != 0:
-			t.changed(n, e.name)
-		case e.what&unwatched != 0:
+			t.refreshChild(n, e.name)
+		case e.mask&modified != 0:
+			t.handleWrite(n, e.name)
+		case e.mask&unwatched != 0:
 			delete(t.watches, e.wd)
 			n.wd = 0
 		}
 	}
+
 	return lost
 }
 
-// refresh compares the named child of n with the file system, and adds, replaces or removes it.
-func (t *Tree) refresh(n *node, name string) {
-	id, err := stat(t.dir(n) + "/" + name)
-	c := n.children[name]
-	if c != nil && (err != nil || c.id != id) {
-		t.remove(c)
-		c = nil
+// refreshChild compares the named child of n with the file system, and adds, replaces or removes it.
+func (t *Tree) refreshChild(n *node, name string) {
+	id, err := readDirectoryID(t.directoryOf(n) + "/" + name)
+	exists := err == nil
+
+	if child := n.children[name]; child != nil {
+		if exists && child.id == id {
+			return
+		}
+		t.removeSubtree(child)
 	}
-	if err == nil && c == nil {
-		t.add(n, name, id)
+
+	if exists {
+		t.addSubtree(n, name, id)
 	}
 }
 
-// check refreshes each directory along the given path. Run calls it when a read finds that the
+// refreshPath refreshes each directory along the given path. Run calls it when a read finds that the
 // cgroup was removed.
-func (t *Tree) check(path string) {
+func (t *Tree) refreshPath(path string) {
 	n := t.root
 	for name := range strings.SplitSeq(path[1:], "/") {
 		if name == "" { // the root
 			return
 		}
-		t.refresh(n, name)
-		if n = n.children[name]; n == nil {
+		t.refreshChild(n, name)
+		n = n.children[name]
+		if n == nil {
 			return
 		}
 	}
 }
 
-// add adds a directory and everything below it to the tree.
-func (t *Tree) add(parent *node, name string, id ID) {
+// addSubtree adds a directory and everything below it to the tree.
+func (t *Tree) addSubtree(parent *node, name string, id ID) {
 	n := &node{parent: parent, children: map[string]*node{}, path: filepath.Join(parent.path, name), id: id}
-	var owner string
-	n.identity, owner = Identify(n.path)
+
+	var ownerPath string
+	n.identity, ownerPath = Identify(n.path)
 	n.owner = n
-	for n.owner != nil && n.owner.path != owner {
+	for n.owner != nil && n.owner.path != ownerPath {
 		n.owner = n.owner.parent
 	}
+
 	parent.children[name] = n
 	if _, reused := t.removed[id]; reused {
 		t.forgetRemoved(func(old ID, _ time.Time) bool { return old == id })
 	}
+
 	t.mu.Lock()
 	if n.owner != nil && n.owner.listed {
 		t.owners[id] = n.owner.id
 	}
 	t.mu.Unlock()
+
 	// Watch the directory before listing it, so that no change is missed in between.
-	t.visit(n)
+	t.scanSubtree(n)
 }
 
-// visit watches n's directory, and lists n's owner as a Group if the owner qualifies. It then
+// scanSubtree watches n's directory, and lists n's owner as a Group if the owner qualifies. It then
 // updates n's children recursively.
-func (t *Tree) visit(n *node) {
-	t.watch(n)
-	t.qualify(n)
-	names, err := subdirectories(t.dir(n))
+func (t *Tree) scanSubtree(n *node) {
+	t.watchDirectory(n)
+	t.listOwnerIfQualified(n)
+
+	names, err := listSubdirectories(t.directoryOf(n))
 	switch {
 	case errors.Is(err, fs.ErrNotExist), errors.Is(err, unix.ENODEV):
 		names = nil
@@ -337,16 +372,20 @@ func (t *Tree) visit(n *node) {
 		t.log.Warn("Failed to read a cgroup directory", "path", n.path, "err", err)
 		return
 	}
-	for name, c := range n.children {
-		if _, there := slices.BinarySearch(names, name); !there {
-			t.remove(c)
+
+	for name, child := range n.children {
+		if _, exists := slices.BinarySearch(names, name); !exists {
+			t.removeSubtree(child)
 		}
 	}
+
 	for _, name := range names {
 		before := n.children[name]
-		t.refresh(n, name)
-		if c := n.children[name]; c != nil && c == before {
-			t.visit(c)
+		t.refreshChild(n, name)
+
+		// refreshChild has already scanned a child that is new or was replaced.
+		if child := n.children[name]; child != nil && child == before {
+			t.scanSubtree(child)
 		}
 	}
 }
@@ -354,18 +393,19 @@ func (t *Tree) visit(n *node) {
 // walk compares the whole tree with the file system.
 func (t *Tree) walk() {
 	start := time.Now()
-	t.limited = t.noInotify
-	t.visit(t.root)
-	if t.warned && !t.limited {
+	t.missingWatches = t.noInotify
+	t.scanSubtree(t.root)
+	if t.warned && !t.missingWatches {
 		t.warned = false
 		t.log.Info("All cgroups are watched again")
 	}
-	t.walked = time.Since(start)
+
+	t.walkDuration = time.Since(start)
 	t.walks.Add(1)
 }
 
-// errShare means that the tree has used up its share of the inotify watches.
-var errShare = errors.New("the exporter uses at most a quarter of the inotify watches")
+// errWatchBudget means that the tree has used up its share of the inotify watches.
+var errWatchBudget = errors.New("the exporter uses at most a quarter of the inotify watches")
 
 // watchBudget returns a quarter of the per-user limit on inotify watches. All processes that run as
 // root share that limit, including the kubelet.
@@ -378,114 +418,134 @@ func watchBudget(procfs string) int {
 	return limit / 4
 }
 
-// watch adds an inotify watch for n. If that fails, the tree is walked more often instead.
-func (t *Tree) watch(n *node) {
+// watchDirectory adds an inotify watch for n. If that fails, the tree is walked more often instead.
+func (t *Tree) watchDirectory(n *node) {
 	if t.noInotify || n.wd != 0 {
 		return
 	}
-	wd, err := 0, errShare
+
+	wd := 0
+	err := errWatchBudget
 	if len(t.watches) < t.maxWatches {
-		wd, err = t.notifier.add(t.dir(n), n.undecided())
+		wd, err = t.notifier.addWatch(t.directoryOf(n), n.hasUnlistedOwner())
 	}
+
 	switch {
 	case err == nil:
 		n.wd = wd
 		t.watches[wd] = n
 	case errors.Is(err, unix.ENOENT), errors.Is(err, unix.ENOTDIR):
+		// The directory was removed in the meantime.
 	default:
 		if !t.warned {
 			t.log.Warn("Failed to watch some cgroups; scanning them periodically instead. To watch more cgroups, raise fs.inotify.max_user_watches",
 				"watches", len(t.watches), "interval", fallbackEvery, "err", err)
 		}
-		t.limited, t.warned = true, true
+		t.missingWatches = true
+		t.warned = true
 	}
 }
 
-// undecided reports whether n has an owner that is not yet a Group. A write to n's files can then
+// hasUnlistedOwner reports whether n has an owner that is not yet a Group. A write to n's files can then
 // make the owner a Group.
-func (n *node) undecided() bool { return n.owner != nil && !n.owner.listed }
+func (n *node) hasUnlistedOwner() bool { return n.owner != nil && !n.owner.listed }
 
-// qualify lists n's owner as a Group if the owner qualifies. Containers and pods always qualify. A
+// listOwnerIfQualified lists n's owner as a Group if the owner qualifies. Containers and pods always qualify. A
 // service or other cgroup qualifies as soon as it has a process or a quota, and then stays a Group.
-func (t *Tree) qualify(n *node) {
-	o := n.owner
-	if !n.undecided() {
+func (t *Tree) listOwnerIfQualified(n *node) {
+	if !n.hasUnlistedOwner() || !t.qualifiesOwner(n) {
 		return
 	}
-	always := o.identity.Kind == KindContainer || o.identity.Kind == KindPod
-	if qualifies := always || hasProcesses(t.dir(n)) || n == o && t.hasQuota(n); !qualifies {
-		return
-	}
-	o.listed = true
-	g := Group{ID: o.id, Path: o.path, Identity: o.identity, Seen: time.Now()}
+
+	owner := n.owner
+	owner.listed = true
+	g := Group{ID: owner.id, Path: owner.path, Identity: owner.identity, Seen: time.Now()}
+
 	t.mu.Lock()
 	i, _ := slices.BinarySearchFunc(t.groups, g, func(a, b Group) int {
 		return cmp.Or(cmp.Compare(a.Path, b.Path), a.Seen.Compare(b.Seen))
 	})
-	t.groups, t.shared = slices.Insert(t.groups, i, g), nil
-	t.own(o, o)
+	t.groups = slices.Insert(t.groups, i, g)
+	t.shared = nil
+	t.recordOwner(owner, owner)
 	t.mu.Unlock()
-	t.unwatch(o)
+
+	t.unwatchWrites(owner)
 }
 
-// own records the owner of n and of all cgroups below it, once the owner has become a Group.
-func (t *Tree) own(n, owner *node) {
+// qualifiesOwner reports whether n is a reason to list n's owner as a Group.
+func (t *Tree) qualifiesOwner(n *node) bool {
+	if kind := n.owner.identity.Kind; kind == KindContainer || kind == KindPod {
+		return true
+	}
+	if hasProcesses(t.directoryOf(n)) {
+		return true
+	}
+	return n == n.owner && t.hasQuota(n)
+}
+
+// recordOwner records the owner of n and of all cgroups below it, once the owner has become a Group.
+func (t *Tree) recordOwner(n, owner *node) {
 	if n.owner == owner {
 		t.owners[n.id] = owner.id
 	}
-	for _, c := range n.children {
-		t.own(c, owner)
+	for _, child := range n.children {
+		t.recordOwner(child, owner)
 	}
 }
 
-// unwatch stops watching for writes to n's files, which do not matter once n's owner is a Group.
-func (t *Tree) unwatch(n *node) {
+// unwatchWrites stops watching for writes to n's files, which do not matter once n's owner is a Group.
+func (t *Tree) unwatchWrites(n *node) {
 	if n.wd != 0 {
-		_, _ = t.notifier.add(t.dir(n), false) // this fails for a removed directory, which has no watch anyway
+		_, _ = t.notifier.addWatch(t.directoryOf(n), false) // this fails for a removed directory, which has no watch anyway
 	}
 }
 
-// changed handles a write to one of the files in n's directory.
-func (t *Tree) changed(n *node, file string) {
+// handleWrite handles a write to one of the files in n's directory.
+func (t *Tree) handleWrite(n *node, file string) {
 	switch file {
 	case "cgroup.procs", "tasks", "cgroup.threads", "cgroup.events", "cpu.max", "cpu.cfs_quota_us":
-		if n.undecided() {
-			t.qualify(n)
+		if n.hasUnlistedOwner() {
+			t.listOwnerIfQualified(n)
 		} else {
-			t.unwatch(n)
+			t.unwatchWrites(n)
 		}
 	}
 }
 
-// remove removes n and everything below it. A removed Group leaves a tombstone, and the IDs of its
+// removeSubtree removes n and everything below it. A removed Group leaves a tombstone, and the IDs of its
 // cgroups remain known for the grace period.
-func (t *Tree) remove(n *node) {
-	for _, c := range n.children {
-		t.remove(c)
+func (t *Tree) removeSubtree(n *node) {
+	for _, child := range n.children {
+		t.removeSubtree(child)
 	}
+
 	delete(n.parent.children, filepath.Base(n.path))
 	if n.wd != 0 {
 		delete(t.watches, n.wd)
-		t.notifier.remove(n.wd)
+		t.notifier.removeWatch(n.wd)
 	}
-	t.forget(n.path)
+	t.closeFilesOf(n.path)
+
 	now := time.Now()
 	if n.listed {
 		t.mu.Lock()
 		for i := range t.groups {
 			if t.groups[i].ID == n.id {
-				t.groups[i].Gone, t.shared = now, nil
+				t.groups[i].Gone = now
+				t.shared = nil
 			}
 		}
 		t.mu.Unlock()
 	}
+
 	if n.owner != nil && n.owner.listed {
 		t.removed[n.id] = now
 	}
 }
 
-// sweep drops tombstones and removed IDs after the grace period.
-func (t *Tree) sweep(now time.Time) {
+// dropExpired drops tombstones and removed IDs after the grace period.
+func (t *Tree) dropExpired(now time.Time) {
 	t.forgetRemoved(func(_ ID, gone time.Time) bool { return now.Sub(gone) >= grace })
 }
 
@@ -494,6 +554,7 @@ func (t *Tree) sweep(now time.Time) {
 func (t *Tree) forgetRemoved(match func(id ID, gone time.Time) bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	for id, gone := range t.removed {
 		if match(id, gone) {
 			delete(t.removed, id)
@@ -501,30 +562,33 @@ func (t *Tree) forgetRemoved(match func(id ID, gone time.Time) bool) {
 			t.shared = nil
 		}
 	}
+
 	t.groups = slices.DeleteFunc(t.groups, func(g Group) bool { return !g.Gone.IsZero() && match(g.ID, g.Gone) })
 }
 
-func (t *Tree) dir(n *node) string { return filepath.Join(t.mounts.CPU, n.path) }
+func (t *Tree) directoryOf(n *node) string { return filepath.Join(t.mounts.CPU, n.path) }
 
 func (t *Tree) hasQuota(n *node) bool {
 	l, err := t.Limit(Group{ID: n.id, Path: n.path})
 	if err != nil && !errors.Is(err, ErrGone) {
 		t.log.Warn("Failed to read a cgroup's limit", "path", n.path, "err", err)
 	}
+
 	_, limited := l.Cores()
 	if !limited {
-		t.forget(n.path) // close the files, which are not needed until the cgroup is a Group
+		t.closeFilesOf(n.path) // close the files, which are not needed until the cgroup is a Group
 	}
+
 	return limited
 }
 
 // hasProcesses reports whether the cgroup itself has processes. Its descendants do not count.
 func hasProcesses(dir string) bool {
-	some, err := hasContent(filepath.Join(dir, "cgroup.procs"))
+	found, err := hasContent(filepath.Join(dir, "cgroup.procs"))
 	if errors.Is(err, unix.EOPNOTSUPP) { // a threaded cgroup
-		some, _ = hasContent(filepath.Join(dir, "cgroup.threads"))
+		found, _ = hasContent(filepath.Join(dir, "cgroup.threads"))
 	}
-	return some
+	return found
 }
 
 func hasContent(file string) (bool, error) {
@@ -533,13 +597,14 @@ func hasContent(file string) (bool, error) {
 		return false, err
 	}
 	defer f.Close()
+
 	var b [1]byte
 	n, err := f.Read(b[:])
 	return n > 0, err
 }
 
-// stat returns the directory's ID. For a file the error is fs.ErrNotExist.
-func stat(dir string) (ID, error) {
+// readDirectoryID returns the directory's ID. For a file the error is fs.ErrNotExist.
+func readDirectoryID(dir string) (ID, error) {
 	var st unix.Stat_t
 	if err := unix.Lstat(dir, &st); err != nil {
 		return 0, &fs.PathError{Op: "lstat", Path: dir, Err: err}
@@ -550,14 +615,15 @@ func stat(dir string) (ID, error) {
 	return ID(st.Ino), nil
 }
 
-// subdirectories returns the sorted names of the subdirectories of dir. A directory with a link
+// listSubdirectories returns the sorted names of the subdirectories of dir. A directory with a link
 // count of 2 has no subdirectories (kernfs maintains the count), so most cgroups need not be
 // listed.
-func subdirectories(dir string) ([]string, error) {
+func listSubdirectories(dir string) ([]string, error) {
 	var st unix.Stat_t
 	if unix.Lstat(dir, &st) == nil && st.Nlink == 2 {
 		return nil, nil
 	}
+
 	entries, err := os.ReadDir(dir)
 	var names []string
 	for _, e := range entries {
@@ -565,5 +631,6 @@ func subdirectories(dir string) ([]string, error) {
 			names = append(names, e.Name())
 		}
 	}
+
 	return names, err
 }

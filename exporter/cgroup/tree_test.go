@@ -68,7 +68,7 @@ func TestTreeFollowsInotify(t *testing.T) {
 
 	// Create a whole branch at once: the container and a cgroup nested in it.
 	mkdir(t, root+app+"/init")
-	g, nested := alive(t, tree, app), must(stat(root+app+"/init"))
+	g, nested := alive(t, tree, app), must(readDirectoryID(root+app+"/init"))
 	require.Eventually(t, func() bool { return owns(tree, g, nested) }, soon, tick)
 	assert.Equal(t, Stats{Groups: 1, Walks: 1}, tree.Stats())
 
@@ -81,11 +81,11 @@ func TestTreeFollowsInotify(t *testing.T) {
 func TestTreeWalksWithoutInotify(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		root := plainTree(t)
-		tree := must(open(Config{Root: root, Log: quiet}, func() (*notifier, error) { return nil, unix.EMFILE }))
+		tree := must(openWithNotifier(Config{Root: root, Log: quiet}, func() (*notifier, error) { return nil, unix.EMFILE }))
 		var running sync.WaitGroup
 		running.Go(func() { assert.NoError(t, tree.Run(t.Context())) })
 		mkdir(t, root+app+"/init")
-		g, nested := alive(t, tree, app), must(stat(root+app+"/init"))
+		g, nested := alive(t, tree, app), must(readDirectoryID(root+app+"/init"))
 		require.NoError(t, os.RemoveAll(root+app))
 		dead(t, tree, app)
 
@@ -139,13 +139,13 @@ func TestTreeLeavesWatchesToOthers(t *testing.T) {
 	tree.walk()
 	assert.Len(t, tree.watches, 4)
 	assert.Len(t, tree.Groups(), 10, "the walk finds the rest")
-	assert.True(t, tree.limited)
+	assert.True(t, tree.missingWatches)
 	assert.Equal(t, 1, strings.Count(log.String(), "max_user_watches"), "one log line, however many walks")
 
 	tree.maxWatches = 100
 	tree.walk()
 	assert.Len(t, tree.watches, 12)
-	assert.False(t, tree.limited)
+	assert.False(t, tree.missingWatches)
 	assert.Equal(t, 1, strings.Count(log.String(), "All cgroups are watched again"))
 }
 
@@ -196,7 +196,7 @@ func TestReplacedDirectories(t *testing.T) {
 
 	// inotify reports the directory as removed, but a new directory has the same name and inode
 	// number.
-	tree.apply([]event{{wd: tree.root.children["docker"].wd, name: cid("app"), what: deleted}})
+	tree.applyEvents([]event{{wd: tree.root.children["docker"].wd, name: cid("app"), mask: deleted}})
 	second := alive(t, tree, app)
 	assert.True(t, second.Seen.After(first.Seen), "a new Group")
 	assert.Len(t, tree.Groups(), 1, "an ID is listed once")
@@ -253,11 +253,11 @@ func churn(t *testing.T, tree *Tree, base string) {
 			ids[g.ID] = true
 			if g.Gone.IsZero() {
 				names = append(names, filepath.Base(g.Path))
-				nested, _ := stat(tree.mounts.CPU + g.Path + "/nested")
+				nested, _ := readDirectoryID(tree.mounts.CPU + g.Path + "/nested")
 				assert.True(t, owns(tree, g, nested), g.Path)
 			}
 		}
-		assert.Equal(t, must(subdirectories(tree.mounts.CPU+base)), names)
+		assert.Equal(t, must(listSubdirectories(tree.mounts.CPU+base)), names)
 	}, soon, tick)
 }
 

@@ -89,7 +89,12 @@ func (l CPULimit) Cores() (float64, bool) {
 // systemd accepts no finer limit, so crun sets the rounded limit on the systemd scope and the exact
 // limit on the cgroup inside the scope.
 func (l CPULimit) Rounds(exact CPULimit) bool {
-	return exact.Quota > 0 && l.Period == exact.Period && l.Quota >= exact.Quota && l.Quota-exact.Quota < l.Period/100
+	if exact.Quota <= 0 || l.Period != exact.Period {
+		return false
+	}
+
+	onePercent := l.Period / 100
+	return l.Quota >= exact.Quota && l.Quota-exact.Quota < onePercent
 }
 
 // Stats holds statistics about the tree.

@@ -80,25 +80,28 @@ type Parts struct {
 
 // At interpolates all counters at t. It returns false if the points don't cover t.
 func (s Series) At(t time.Duration) (Point, bool) {
-	p := s.Points
-	i := sort.Search(len(p), func(i int) bool { return p[i].At >= t })
+	points := s.Points
+	i := sort.Search(len(points), func(i int) bool { return points[i].At >= t })
 	switch {
-	case i == len(p):
+	case i == len(points):
 		return Point{}, false
-	case p[i].At == t:
-		return p[i], true
+	case points[i].At == t:
+		return points[i], true
 	case i == 0:
 		return Point{}, false
 	}
-	a, b := p[i-1], p[i]
-	f := float64(t-a.At) / float64(b.At-a.At)
-	mix := func(x, y time.Duration) time.Duration { return x + time.Duration(f*float64(y-x)) }
+
+	before := points[i-1]
+	after := points[i]
+	fraction := float64(t-before.At) / float64(after.At-before.At)
+	interpolate := func(x, y time.Duration) time.Duration { return x + time.Duration(fraction*float64(y-x)) }
+
 	return Point{
 		At:              t,
-		Used:            mix(a.Used, b.Used),
-		Throttled:       mix(a.Throttled, b.Throttled),
-		Waited:          mix(a.Waited, b.Waited),
-		WaitedThrottled: mix(a.WaitedThrottled, b.WaitedThrottled),
+		Used:            interpolate(before.Used, after.Used),
+		Throttled:       interpolate(before.Throttled, after.Throttled),
+		Waited:          interpolate(before.Waited, after.Waited),
+		WaitedThrottled: interpolate(before.WaitedThrottled, after.WaitedThrottled),
 	}, true
 }
 
@@ -107,44 +110,51 @@ func (s Series) At(t time.Duration) (Point, bool) {
 // Parts returns false if the points don't cover the window.
 func (s Series) Parts(w Window, cpus float64, reported *float64) (Parts, bool) {
 	length := w.Length().Seconds()
-	first, began := s.At(w.From)
-	last, ended := s.At(w.To)
-	if length <= 0 || !began || !ended {
+	first, coversStart := s.At(w.From)
+	last, coversEnd := s.At(w.To)
+	if length <= 0 || !coversStart || !coversEnd {
 		return Parts{}, false
 	}
 	rate := func(d time.Duration) float64 { return d.Seconds() / length }
 
-	out := Parts{Window: w}
+	parts := Parts{Window: w}
 	if s.HasThrottled {
-		out.Throttled = new(rate(last.Throttled - first.Throttled))
+		parts.Throttled = new(rate(last.Throttled - first.Throttled))
 	}
 	if !s.HasUsed {
-		return out, true
+		return parts, true
 	}
+
 	used := rate(last.Used - first.Used)
-	out.Used = &used
+	parts.Used = &used
 	if reported != nil {
-		out.Accounting = new(used - *reported)
+		parts.Accounting = new(used - *reported)
 	}
 	if peak, ok := s.busiestSecond(w, last.Used-first.Used); ok {
 		// If the window is not a whole number of seconds, the window's mean can be slightly above
 		// the mean of each full second.
-		out.Averaging = new(math.Max(0, peak-used))
+		parts.Averaging = new(math.Max(0, peak-used))
 	}
+
 	if s.HasWaited {
-		wait := rate((last.Waited - first.Waited) - (last.WaitedThrottled - first.WaitedThrottled))
-		out.Contended = new(min(max(wait, 0), max(0, cpus-used)))
+		waited := last.Waited - first.Waited
+		waitedThrottled := last.WaitedThrottled - first.WaitedThrottled
+		contended := max(rate(waited-waitedThrottled), 0)
+		unusedCPUs := max(0, cpus-used)
+		parts.Contended = new(min(contended, unusedCPUs))
 	}
-	if out.Throttled != nil {
-		want := used + *out.Throttled
-		if out.Contended != nil {
-			want += *out.Contended
+
+	if parts.Throttled != nil {
+		demand := used + *parts.Throttled
+		if parts.Contended != nil {
+			demand += *parts.Contended
 		}
 		// Interpolation can put the usage slightly above the number of CPUs. Even then, the demand
 		// must not be below the usage.
-		out.Demand = new(math.Max(used, math.Min(want, cpus)))
+		parts.Demand = new(math.Max(used, math.Min(demand, cpus)))
 	}
-	return out, true
+
+	return parts, true
 }
 
 // busiestSecond returns the highest mean, in cores, of any one second within the window. The
@@ -157,37 +167,43 @@ func (s Series) busiestSecond(w Window, used time.Duration) (float64, bool) {
 		return 0, false
 	case used == 0:
 		return 0, true
-	case s.spacing(w) > maxSpacing:
+	case s.widestSpacing(w) > maxSpacing:
 		return 0, false
 	}
+
 	var peak time.Duration
-	try := func(from time.Duration) {
+	trySecondFrom := func(from time.Duration) {
 		from = min(max(from, w.From), w.To-second)
-		a, okA := s.At(from)
-		b, okB := s.At(from + second)
-		if okA && okB {
-			peak = max(peak, b.Used-a.Used)
+		start, hasStart := s.At(from)
+		end, hasEnd := s.At(from + second)
+		if hasStart && hasEnd {
+			peak = max(peak, end.Used-start.Used)
 		}
 	}
-	try(w.From)
-	try(w.To)
+
+	trySecondFrom(w.From)
+	trySecondFrom(w.To)
 	for _, p := range s.Points {
 		if p.At >= w.From && p.At <= w.To {
-			try(p.At)
-			try(p.At - second)
+			trySecondFrom(p.At)
+			trySecondFrom(p.At - second)
 		}
 	}
+
 	return peak.Seconds(), true
 }
 
-// spacing returns the longest distance between neighboring points that overlap the window. It skips
+// widestSpacing returns the longest distance between neighboring points that overlap the window. It skips
 // two neighboring points if their usage counters are equal. No CPU was used between such points, so
 // their distance does not matter.
-func (s Series) spacing(w Window) time.Duration {
+func (s Series) widestSpacing(w Window) time.Duration {
 	var widest time.Duration
 	for i := 1; i < len(s.Points); i++ {
-		if s.Points[i].At > w.From && s.Points[i-1].At < w.To && s.Points[i].Used != s.Points[i-1].Used {
-			widest = max(widest, s.Points[i].At-s.Points[i-1].At)
+		previous := &s.Points[i-1]
+		current := &s.Points[i]
+		overlapsWindow := current.At > w.From && previous.At < w.To
+		if overlapsWindow && current.Used != previous.Used {
+			widest = max(widest, current.At-previous.At)
 		}
 	}
 	return widest

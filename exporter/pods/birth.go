@@ -64,7 +64,7 @@ var _ Births = (*Informer)(nil)
 // Birth returns what is known so far about a pod's startup. The kubelet's status updates arrive
 // with a delay of a few hundred milliseconds to several seconds.
 func (i *Informer) Birth(uid string) (Birth, bool) {
-	e, ok := i.pod(uid)
+	e, ok := i.lookUpPod(uid)
 	return e.birth, ok
 }
 

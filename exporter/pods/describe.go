@@ -1,7 +1,6 @@
 package pods
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 )
@@ -16,32 +16,35 @@ import (
 // Workload is the object whose template a pod was created from.
 type Workload = owner.Workload
 
-// known is the part of a pod that the informer caches. All other fields are dropped, so a node's
+// cachedPod is the part of a pod that the informer caches. All other fields are dropped, so a node's
 // pods take only a few kilobytes, even if their specs are large.
-type known struct {
+type cachedPod struct {
 	metav1.ObjectMeta // the fields that the informer uses
 
 	node       string
-	static     string // see owner.StaticHash
-	self       entry
+	staticHash string // see owner.StaticHash
+	podEntry   entry
 	containers []Container
 }
 
-func describe(p *corev1.Pod) *known {
+func newCachedPod(p *corev1.Pod) *cachedPod {
 	pod := describePod(p)
-	return &known{
+	return &cachedPod{
 		ObjectMeta: metav1.ObjectMeta{Namespace: p.Namespace, Name: p.Name, UID: p.UID, ResourceVersion: p.ResourceVersion},
-		node:       p.Spec.NodeName, static: owner.StaticHash(p), self: entry{Container: pod, birth: describeBirth(p)}, containers: describeContainers(p, pod),
+		node:       p.Spec.NodeName,
+		staticHash: owner.StaticHash(p),
+		podEntry:   entry{Container: pod, birth: describeBirth(p)},
+		containers: describeContainers(p, pod),
 	}
 }
 
-// keep is the informer's transform function. The informer may pass it an object that was already
+// transformPod is the informer's transform function. The informer may pass it an object that was already
 // transformed.
-func keep(obj any) (any, error) {
+func transformPod(obj any) (any, error) {
 	switch o := obj.(type) {
 	case *corev1.Pod:
-		return describe(o), nil
-	case *known:
+		return newCachedPod(o), nil
+	case *cachedPod:
 		return o, nil
 	default:
 		return nil, fmt.Errorf("pod informer got a %T", obj)
@@ -51,9 +54,13 @@ func keep(obj any) (any, error) {
 func describePod(p *corev1.Pod) Container {
 	c := Container{Namespace: p.Namespace, Pod: p.Name, PodUID: string(p.UID), Labels: p.Labels, Workload: new(owner.Of(p))}
 	if r := p.Spec.Resources; r != nil { // pod-level resources (KEP-2837)
-		c.CPULimitCores, c.CPURequestCores = cores(r.Limits), cores(r.Requests)
+		c.CPULimitCores = cpuCores(r.Limits)
+		c.CPURequestCores = cpuCores(r.Requests)
 	}
-	c.Running = slices.ContainsFunc(p.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool { return s.State.Running != nil })
+
+	c.Running = slices.ContainsFunc(p.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool {
+		return s.State.Running != nil
+	})
 	return c
 }
 
@@ -65,53 +72,66 @@ func describeContainers(p *corev1.Pod, pod Container) []Container {
 		corev1.Container
 		sidecar bool
 	}
+
 	spec := make(map[string]declared, len(p.Spec.Containers)+len(p.Spec.InitContainers))
-	for n, list := range [][]corev1.Container{p.Spec.InitContainers, p.Spec.Containers} {
-		for _, c := range list {
-			always := c.RestartPolicy != nil && *c.RestartPolicy == corev1.ContainerRestartPolicyAlways
-			spec[c.Name] = declared{c, n == 0 && always}
-		}
+	for _, c := range p.Spec.InitContainers {
+		keepsRunning := c.RestartPolicy != nil && *c.RestartPolicy == corev1.ContainerRestartPolicyAlways
+		spec[c.Name] = declared{Container: c, sidecar: keepsRunning}
 	}
-	var out []Container
-	add := func(name, id string, started time.Time) {
-		if id = bareID(id); id == "" {
-			return
+	for _, c := range p.Spec.Containers {
+		spec[c.Name] = declared{Container: c}
+	}
+
+	var containers []Container
+	add := func(name, id string, started time.Time) (added bool) {
+		id = bareID(id)
+		if id == "" {
+			return false
 		}
+
 		c := pod
-		c.Running, c.Started = false, started
-		c.Container, c.ContainerID = name, id
+		c.Running = false
+		c.Started = started
+		c.Container = name
+		c.ContainerID = id
 		c.ProbesPerSecond = probesPerSecond(p, name)
-		c.CPULimitCores, c.CPURequestCores, c.Sidecar = cores(spec[name].Resources.Limits), cores(spec[name].Resources.Requests), spec[name].sidecar
-		out = append(out, c)
+		c.CPULimitCores = cpuCores(spec[name].Resources.Limits)
+		c.CPURequestCores = cpuCores(spec[name].Resources.Requests)
+		c.Sidecar = spec[name].sidecar
+		containers = append(containers, c)
+		return true
 	}
+
 	for _, list := range [][]corev1.ContainerStatus{
 		p.Status.InitContainerStatuses, p.Status.ContainerStatuses, p.Status.EphemeralContainerStatuses,
 	} {
-		for _, s := range list {
-			for _, t := range []*corev1.ContainerStateTerminated{s.LastTerminationState.Terminated, s.State.Terminated} {
+		for _, status := range list {
+			for _, t := range []*corev1.ContainerStateTerminated{status.LastTerminationState.Terminated, status.State.Terminated} {
 				if t != nil {
-					add(s.Name, t.ContainerID, t.StartedAt.Time)
+					add(status.Name, t.ContainerID, t.StartedAt.Time)
 				}
 			}
-			running := cmp.Or(s.State.Running, &corev1.ContainerStateRunning{})
-			before := len(out)
-			add(s.Name, s.ContainerID, running.StartedAt.Time)
-			if len(out) > before {
-				c := spec[s.Name].Container
-				out[before].Restart, out[before].Lifecycle = restartOf(p, &c, &s), lifecycleOf(&c, &s)
+
+			running := ptr.Deref(status.State.Running, corev1.ContainerStateRunning{})
+			if add(status.Name, status.ContainerID, running.StartedAt.Time) {
+				containerSpec := spec[status.Name].Container
+				current := &containers[len(containers)-1]
+				current.Restart = restartOf(p, &containerSpec, &status)
+				current.Lifecycle = lifecycleOf(&containerSpec, &status)
 			}
 		}
 	}
-	return out
+
+	return containers
 }
 
 // bareID removes the runtime's prefix, such as containerd://, from a container ID.
 func bareID(id string) string { return id[strings.LastIndexByte(id, '/')+1:] }
 
-func cores(l corev1.ResourceList) *float64 {
-	q, ok := l[corev1.ResourceCPU]
+func cpuCores(resources corev1.ResourceList) *float64 {
+	quantity, ok := resources[corev1.ResourceCPU]
 	if !ok {
 		return nil
 	}
-	return new(q.AsApproximateFloat64())
+	return new(quantity.AsApproximateFloat64())
 }

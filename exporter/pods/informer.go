@@ -75,11 +75,13 @@ func New(client Client, nodeName string, log *slog.Logger) (*Informer, error) {
 		return nil, fmt.Errorf("node name %q is not valid in Kubernetes (%s): pass --node-name as `kubectl get nodes` prints it",
 			nodeName, strings.Join(problems, "; "))
 	}
+
 	i := &Informer{
 		node:    nodeName,
 		log:     log.With("component", "pods", "node", nodeName),
 		entries: map[string]entry{},
 	}
+
 	selector := fields.OneTermEqualSelector("spec.nodeName", nodeName).String()
 	i.informer = cache.NewSharedIndexInformer(cache.ToListWatcherWithWatchListSemantics(&cache.ListWatch{
 		ListWithContextFunc: func(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) {
@@ -91,18 +93,21 @@ func New(client Client, nodeName string, log *slog.Logger) (*Informer, error) {
 			return client.Watch(ctx, o)
 		},
 	}, client), &corev1.Pod{}, 0, cache.Indexers{})
-	err := errors.Join(i.informer.SetTransform(keep), i.informer.SetWatchErrorHandlerWithContext(i.watchFailed))
+
+	err := errors.Join(i.informer.SetTransform(transformPod), i.informer.SetWatchErrorHandlerWithContext(i.logWatchError))
 	if err != nil {
 		return nil, fmt.Errorf("setting the pod informer's transform and error handler: %w", err)
 	}
+
 	reg, err := i.informer.AddEventHandler(cache.ResourceEventHandlerFuncs{
-		AddFunc:    func(obj any) { i.changed(nil, obj) },
-		UpdateFunc: i.changed,
-		DeleteFunc: i.deleted,
+		AddFunc:    func(obj any) { i.handleUpdate(nil, obj) },
+		UpdateFunc: i.handleUpdate,
+		DeleteFunc: i.handleDelete,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("adding the pod informer's handler: %w", err)
 	}
+
 	i.synced = reg.HasSynced
 	return i, nil
 }
@@ -116,7 +121,7 @@ func (i *Informer) Run(ctx context.Context) error {
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	wg.Go(func() { i.informer.RunWithContext(ctx) })
-	wait.UntilWithContext(ctx, func(context.Context) { i.sweep() }, sweepEvery)
+	wait.UntilWithContext(ctx, func(context.Context) { i.dropExpired() }, sweepEvery)
 	return nil
 }
 
@@ -125,8 +130,8 @@ func (i *Informer) Run(ctx context.Context) error {
 // UID.
 func staticKey(hash string) string { return "static/" + hash }
 
-// pod returns the pod whose cgroup path contains uid.
-func (i *Informer) pod(uid string) (entry, bool) {
+// lookUpPod returns the pod whose cgroup path contains uid.
+func (i *Informer) lookUpPod(uid string) (entry, bool) {
 	i.mu.RLock()
 	defer i.mu.RUnlock()
 	e, ok := i.entries[uid]
@@ -147,7 +152,7 @@ func (i *Informer) ByContainerID(id string) (Container, bool) {
 
 // ByPodUID returns the pod whose cgroup path contains uid.
 func (i *Informer) ByPodUID(uid string) (Container, bool) {
-	e, ok := i.pod(uid)
+	e, ok := i.lookUpPod(uid)
 	return e.Container, ok
 }
 
@@ -155,50 +160,56 @@ func (i *Informer) ByPodUID(uid string) (Container, bool) {
 func (i *Informer) Namespaces() []string {
 	i.mu.RLock()
 	defer i.mu.RUnlock()
+
 	namespaces := sets.New[string]()
 	for _, e := range i.entries {
 		if e.gone.IsZero() {
 			namespaces.Insert(e.Namespace)
 		}
 	}
+
 	return namespaces.UnsortedList()
 }
 
-func (i *Informer) changed(old, obj any) {
-	pod, ok := obj.(*known)
+func (i *Informer) handleUpdate(old, obj any) {
+	pod, ok := obj.(*cachedPod)
 	if !ok || pod.node != i.node {
 		return
 	}
+
 	i.mu.Lock()
 	defer i.mu.Unlock()
+
 	// If a pod was deleted and recreated, the watch may have missed both events. The new pod then
 	// arrives as an update with a different UID.
-	if was, ok := old.(*known); ok && was.UID != pod.UID {
-		i.forget(string(was.UID))
+	if oldPod, ok := old.(*cachedPod); ok && oldPod.UID != pod.UID {
+		i.markDeleted(string(oldPod.UID))
 	}
-	i.forget(pod.self.PodUID) // expire the entries of the pod's earlier containers
-	i.entries[pod.self.PodUID] = pod.self
-	if pod.static != "" {
-		i.entries[staticKey(pod.static)] = pod.self
+
+	i.markDeleted(pod.podEntry.PodUID) // expire the entries of the pod's earlier containers
+	i.entries[pod.podEntry.PodUID] = pod.podEntry
+	if pod.staticHash != "" {
+		i.entries[staticKey(pod.staticHash)] = pod.podEntry
 	}
+
 	for _, c := range pod.containers {
 		i.entries[c.ContainerID] = entry{Container: c}
 	}
 }
 
-func (i *Informer) deleted(obj any) {
-	if d, ok := obj.(cache.DeletedFinalStateUnknown); ok {
-		obj = d.Obj
+func (i *Informer) handleDelete(obj any) {
+	if tombstone, ok := obj.(cache.DeletedFinalStateUnknown); ok {
+		obj = tombstone.Obj
 	}
-	if pod, ok := obj.(*known); ok {
+	if pod, ok := obj.(*cachedPod); ok {
 		i.mu.Lock()
 		defer i.mu.Unlock()
-		i.forget(string(pod.UID))
+		i.markDeleted(string(pod.UID))
 	}
 }
 
-// forget marks all entries of the pod as deleted. They expire after keepGone.
-func (i *Informer) forget(uid string) {
+// markDeleted marks all entries of the pod as deleted. They expire after keepGone.
+func (i *Informer) markDeleted(uid string) {
 	now := time.Now()
 	for key, e := range i.entries {
 		if e.PodUID == uid && e.gone.IsZero() {
@@ -208,31 +219,35 @@ func (i *Informer) forget(uid string) {
 	}
 }
 
-func (i *Informer) sweep() {
+func (i *Informer) dropExpired() {
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	before := time.Now().Add(-keepGone)
-	maps.DeleteFunc(i.entries, func(_ string, e entry) bool { return !e.gone.IsZero() && e.gone.Before(before) })
+	cutoff := time.Now().Add(-keepGone)
+	maps.DeleteFunc(i.entries, func(_ string, e entry) bool { return !e.gone.IsZero() && e.gone.Before(cutoff) })
 }
 
-// watchFailed logs each kind of watch failure once, together with its fix. The informer retries
+// logWatchError logs each kind of watch failure once, together with its fix. The informer retries
 // with backoff by itself.
-func (i *Informer) watchFailed(_ context.Context, _ *cache.Reflector, err error) {
+func (i *Informer) logWatchError(_ context.Context, _ *cache.Reflector, err error) {
 	if err == nil || errors.Is(err, context.Canceled) || apierrors.IsResourceExpired(err) || apierrors.IsGone(err) {
 		return
 	}
-	what := "Failed to watch this node's pods; retrying. Until then, new containers have no namespace, pod or container name"
+
+	message := "Failed to watch this node's pods; retrying. Until then, new containers have no namespace, pod or container name"
 	kind := string(apierrors.ReasonForError(err))
 	switch {
 	case apierrors.IsForbidden(err):
-		what = `Not allowed to list and watch pods; retrying. Grant the service account the verbs "list" and "watch" on resource "pods" (API group "") in a ClusterRole`
+		message = `Not allowed to list and watch pods; retrying. Grant the service account the verbs "list" and "watch" on resource "pods" (API group "") in a ClusterRole`
 	case apierrors.IsUnauthorized(err):
-		what = "The API server rejected the service account's token; retrying. Check that the token is mounted and has not expired"
+		message = "The API server rejected the service account's token; retrying. Check that the token is mounted and has not expired"
 	}
+
 	now := time.Now()
 	if kind == i.lastErr && now.Sub(i.loggedAt) < repeatError {
 		return
 	}
-	i.lastErr, i.loggedAt = kind, now
-	i.log.Error(what, "err", err)
+
+	i.lastErr = kind
+	i.loggedAt = now
+	i.log.Error(message, "err", err)
 }

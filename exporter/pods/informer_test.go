@@ -73,7 +73,7 @@ func newBed(t *testing.T, pods ...*corev1.Pod) *bed {
 	b.Informer, err = New(asked{b.client.CoreV1().Pods(metav1.NamespaceAll), b.client}, node, slog.New(slog.NewTextHandler(&b.log, nil)))
 	require.NoError(t, err)
 	for _, p := range pods {
-		b.changed(nil, describe(p))
+		b.handleUpdate(nil, newCachedPod(p))
 	}
 	return b
 }
@@ -275,22 +275,22 @@ func TestOnlyWhatIsNeededStaysInMemory(t *testing.T) {
 	require.Len(t, stored, 1)
 	after := fmt.Sprintf("%+v", stored[0])
 	assert.Less(t, len(after), 3000, after)
-	kept := stored[0].(*known)
+	kept := stored[0].(*cachedPod)
 	assert.Equal(t, describeContainers(big, describePod(big)), kept.containers)
 	assert.Len(t, kept.containers, 2)
-	assert.Equal(t, "abc", kept.static)
+	assert.Equal(t, "abc", kept.staticHash)
 }
 
 func TestKeep(t *testing.T) {
-	kept, err := keep(bigPod())
+	kept, err := transformPod(bigPod())
 	require.NoError(t, err)
-	again, err := keep(kept)
+	again, err := transformPod(kept)
 	require.NoError(t, err)
 	assert.Same(t, kept, again)
-	_, err = keep("nonsense")
+	_, err = transformPod("nonsense")
 	require.ErrorContains(t, err, "string")
 
 	b := newBed(t, bigPod())
-	b.deleted(cache.DeletedFinalStateUnknown{Key: "shop/web", Obj: kept})
+	b.handleDelete(cache.DeletedFinalStateUnknown{Key: "shop/web", Obj: kept})
 	assert.False(t, b.entries["uid-web"].gone.IsZero())
 }

@@ -19,11 +19,13 @@ func probesPerSecond(p *corev1.Pod, container string) (rate float64) {
 		if i < 0 {
 			continue
 		}
+
 		for _, probe := range []*corev1.Probe{list[i].LivenessProbe, list[i].ReadinessProbe} {
 			if probe != nil && probe.TCPSocket == nil {
 				rate += 1 / float64(cmp.Or(probe.PeriodSeconds, defaultProbePeriod))
 			}
 		}
 	}
+
 	return rate
 }

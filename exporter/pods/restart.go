@@ -1,12 +1,12 @@
 package pods
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
@@ -17,46 +17,60 @@ const maxStartError = 512
 
 // restartOf describes a container's last restart. It returns nil if the container was never
 // restarted.
-func restartOf(p *corev1.Pod, c *corev1.Container, s *corev1.ContainerStatus) *Restart {
-	if s.RestartCount == 0 {
+func restartOf(pod *corev1.Pod, container *corev1.Container, status *corev1.ContainerStatus) *Restart {
+	if status.RestartCount == 0 {
 		return nil
 	}
-	grace := *cmp.Or(p.Spec.TerminationGracePeriodSeconds, new(int64(corev1.DefaultTerminationGracePeriodSeconds)))
+
+	grace := ptr.Deref(pod.Spec.TerminationGracePeriodSeconds, corev1.DefaultTerminationGracePeriodSeconds)
 	r := &Restart{
-		Count: s.RestartCount, ExitCode: ExitUnknown, Grace: seconds(grace),
-		Liveness: probeOf(c.LivenessProbe, grace), Startup: probeOf(c.StartupProbe, grace),
+		Count:    status.RestartCount,
+		ExitCode: ExitUnknown,
+		Grace:    fromSeconds(grace),
+		Liveness: probeOf(container.LivenessProbe, grace),
+		Startup:  probeOf(container.StartupProbe, grace),
 	}
-	if c.Lifecycle != nil && c.Lifecycle.PreStop != nil {
+
+	if container.Lifecycle != nil && container.Lifecycle.PreStop != nil {
 		r.HasPreStop = true
-		if sleep := c.Lifecycle.PreStop.Sleep; sleep != nil {
-			r.PreStopSleep = seconds(sleep.Seconds)
+		if sleep := container.Lifecycle.PreStop.Sleep; sleep != nil {
+			r.PreStopSleep = fromSeconds(sleep.Seconds)
 		}
 	}
-	if p.Spec.Resources != nil {
-		r.PodCPULimitCores = p.Spec.Resources.Limits.Cpu().AsApproximateFloat64()
+
+	if pod.Spec.Resources != nil {
+		r.PodCPULimitCores = pod.Spec.Resources.Limits.Cpu().AsApproximateFloat64()
 	}
-	if last := s.LastTerminationState.Terminated; last != nil { // nil if the container was removed before the kubelet saw it
-		r.setEnd(last)
+	if last := status.LastTerminationState.Terminated; last != nil { // nil if the container was removed before the kubelet saw it
+		r.setTermination(last)
 	}
+
 	return r
 }
 
-func (r *Restart) setEnd(last *corev1.ContainerStateTerminated) {
-	r.ContainerID, r.ExitCode = bareID(last.ContainerID), last.ExitCode
+func (r *Restart) setTermination(last *corev1.ContainerStateTerminated) {
+	r.ContainerID = bareID(last.ContainerID)
+	r.ExitCode = last.ExitCode
+
 	// Runtimes report an unknown time as the Unix epoch.
-	if started, ended := last.StartedAt.Time, last.FinishedAt.Time; ended.Unix() > 0 {
+	started := last.StartedAt.Time
+	ended := last.FinishedAt.Time
+	if ended.Unix() > 0 {
 		r.Ended = ended
 		if started.Unix() > 0 {
 			r.Lived = max(ended.Sub(started), 0)
 		}
 	}
+
 	switch last.Reason {
 	case "OOMKilled":
 		r.OutOfMemory = true
 	case "StartError", "ContainerCannotRun": // the reasons that containerd and Docker use, respectively
-		r.StartFailed, r.StartError = true, event.Truncate(printable.Line(last.Message), maxStartError)
+		r.StartFailed = true
+		r.StartError = event.Truncate(printable.Line(last.Message), maxStartError)
 	case "RestartingAllContainers": // the exit code is a placeholder
-		r.AllRestarted, r.ExitCode = true, ExitUnknown
+		r.AllRestarted = true
+		r.ExitCode = ExitUnknown
 	case "ContainerStatusUnknown", "Unknown": // the exit code is a placeholder: 137 from the kubelet, 255 from containerd
 		r.ExitCode = ExitUnknown
 	}
@@ -67,25 +81,34 @@ func probeOf(p *corev1.Probe, podGrace int64) *Probe {
 		return nil
 	}
 	return &Probe{
-		Timeout: seconds(p.TimeoutSeconds), Period: seconds(p.PeriodSeconds), Failures: p.FailureThreshold,
-		Delay: seconds(p.InitialDelaySeconds), Grace: seconds(*cmp.Or(p.TerminationGracePeriodSeconds, &podGrace)),
+		Timeout:  fromSeconds(p.TimeoutSeconds),
+		Period:   fromSeconds(p.PeriodSeconds),
+		Failures: p.FailureThreshold,
+		Delay:    fromSeconds(p.InitialDelaySeconds),
+		Grace:    fromSeconds(ptr.Deref(p.TerminationGracePeriodSeconds, podGrace)),
 	}
 }
 
-func seconds[T int32 | int64](n T) time.Duration { return time.Duration(n) * time.Second }
+func fromSeconds[T int32 | int64](n T) time.Duration { return time.Duration(n) * time.Second }
 
+// lifecycleOf returns the state that determines why the kubelet might kill the container.
 func lifecycleOf(c *corev1.Container, s *corev1.ContainerStatus) Lifecycle {
-	l := Lifecycle{StartupPassed: c.StartupProbe != nil && s.Started != nil && *s.Started}
+	l := Lifecycle{StartupPassed: c.StartupProbe != nil && ptr.Deref(s.Started, false)}
 	if c.LivenessProbe == nil && c.StartupProbe == nil {
 		return l // Definition only serves to rule out a probe failure, so it is not needed here
 	}
+
+	// The kubelet restarts the container if one of these parts changes.
 	parts := []string{c.Image}
 	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory} {
-		if slices.Contains(c.ResizePolicy, corev1.ContainerResizePolicy{ResourceName: name, RestartPolicy: corev1.RestartContainer}) {
-			request, limit := c.Resources.Requests[name], c.Resources.Limits[name]
+		restartOnResize := corev1.ContainerResizePolicy{ResourceName: name, RestartPolicy: corev1.RestartContainer}
+		if slices.Contains(c.ResizePolicy, restartOnResize) {
+			request := c.Resources.Requests[name]
+			limit := c.Resources.Limits[name]
 			parts = append(parts, request.String(), limit.String())
 		}
 	}
+
 	l.Definition = strings.Join(parts, " ")
 	return l
 }

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/rules"
@@ -55,19 +57,22 @@ func Top(snap *sampler.Snapshot, n int) []Row {
 	if snap == nil {
 		return nil
 	}
+
 	rows := make([]Row, 0, len(snap.Containers))
 	for i := range snap.Containers {
 		if c := &snap.Containers[i]; c.Group.Gone.IsZero() {
-			rows = append(rows, row(c))
+			rows = append(rows, newRow(c))
 		}
 	}
+
 	slices.SortStableFunc(rows, func(a, b Row) int {
-		return cmp.Or(cmp.Compare(b.Lie, a.Lie), cmp.Compare(or0(b.Gap), or0(a.Gap)))
+		return cmp.Or(cmp.Compare(b.Lie, a.Lie), cmp.Compare(valueOrZero(b.Gap), valueOrZero(a.Gap)))
 	})
+
 	return rows[:min(n, len(rows))]
 }
 
-func row(c *sampler.Container) Row {
+func newRow(c *sampler.Container) Row {
 	r := Row{Namespace: c.Namespace, Pod: c.Pod, Container: c.Container, Sampled: c}
 	if cores, ok := c.LimitCores(); ok {
 		r.Limit = &cores
@@ -75,28 +80,37 @@ func row(c *sampler.Container) Row {
 			r.SetTo = &c.Needed.Recommended
 		}
 	}
+
 	if len(c.Reported) > 0 {
-		r.Reported, r.Source = &c.Reported[0].Cores, c.Reported[0].Source
+		r.Reported = &c.Reported[0].Cores
+		r.Source = c.Reported[0].Source
 		if r.Limit != nil {
 			r.ReportedShare = new(*r.Reported / *r.Limit)
 		}
 	}
+
 	if c.Gap != nil {
-		r.Used, r.Demand = c.Gap.Used, c.Gap.Demand
+		r.Used = c.Gap.Used
+		r.Demand = c.Gap.Demand
 	}
 	if r.Demand != nil && r.Reported != nil {
 		r.Gap = new(*r.Demand - *r.Reported)
 	}
+
 	if t := c.Throttling; t != nil {
-		r.Periods, r.Stopped, r.WindowSeconds = t.Periods, t.Throttled, t.Window.Seconds()
+		r.Periods = t.Periods
+		r.Stopped = t.Throttled
+		r.WindowSeconds = t.Window.Seconds()
 		if ratio, ok := t.Ratio(); ok {
 			r.ThrottleRatio = &ratio
-			r.Lie = ratio * (1 - math.Min(1, math.Max(0, or0(r.ReportedShare))))
+			usedShareOfLimit := math.Min(1, math.Max(0, valueOrZero(r.ReportedShare)))
+			r.Lie = ratio * (1 - usedShareOfLimit)
 		}
-		if needless, ok := c.Needless(); ok {
-			r.Needless = &needless
+		if idleShare, ok := c.Needless(); ok {
+			r.Needless = &idleShare
 		}
 	}
+
 	r.TakenBy = takenBy(c)
 	return r
 }
@@ -112,7 +126,7 @@ func takenBy(c *sampler.Container) string {
 }
 
 // Throttled reports whether the throttle ratio exceeds the alerts' threshold.
-func (r *Row) Throttled() bool { return or0(r.ThrottleRatio) > rules.ThrottledRatio }
+func (r *Row) Throttled() bool { return valueOrZero(r.ThrottleRatio) > rules.ThrottledRatio }
 
 // Hidden reports whether the container is throttled although its reported usage looks healthy. This
 // is the condition of the alert KernelGossipMetricsLie, but over a Row's shorter window.
@@ -121,22 +135,17 @@ func (r *Row) Hidden() bool {
 }
 
 // Count returns the number of rows that satisfy the given predicate.
-func Count(rows []Row, of func(*Row) bool) int {
+func Count(rows []Row, matches func(*Row) bool) int {
 	n := 0
 	for i := range rows {
-		if of(&rows[i]) {
+		if matches(&rows[i]) {
 			n++
 		}
 	}
 	return n
 }
 
-func or0(f *float64) float64 {
-	if f == nil {
-		return 0
-	}
-	return *f
-}
+func valueOrZero(f *float64) float64 { return ptr.Deref(f, 0) }
 
 // Ranking is the ranking of one sample as shown to people. The exporter's page returns it to
 // clients that accept application/json.
@@ -159,6 +168,7 @@ func Of(snap *sampler.Snapshot) *Ranking {
 	if snap == nil {
 		return nil
 	}
+
 	r := &Ranking{At: snap.At, Containers: Top(snap, math.MaxInt), Missing: []Unmeasured{}}
 	r.Total = len(r.Containers)
 	for _, p := range snap.Probes {
@@ -166,6 +176,7 @@ func Of(snap *sampler.Snapshot) *Ranking {
 			r.Missing = append(r.Missing, Unmeasured{What: p.Lost, Why: p.Reason})
 		}
 	}
+
 	return r
 }
 
@@ -204,28 +215,39 @@ func Sort(rows []Row, key string, ascending bool) {
 	if i < 0 {
 		return
 	}
+
+	direction := -1
+	if ascending {
+		direction = 1
+	}
+
 	value := Columns()[i].Value
 	slices.SortStableFunc(rows, func(a, b Row) int {
-		var c int
-		if value == nil {
-			c = cmp.Or(strings.Compare(a.Namespace, b.Namespace), strings.Compare(a.Pod, b.Pod), strings.Compare(a.Container, b.Container))
-		} else {
-			x, y := value(&a), value(&b)
-			switch {
-			case x == nil && y == nil:
-				return 0
-			case x == nil:
-				return 1
-			case y == nil:
-				return -1
-			}
-			c = cmp.Compare(*x, *y)
+		if value == nil { // the name column
+			return direction * compareNames(&a, &b)
 		}
-		if !ascending {
-			c = -c
+
+		x := value(&a)
+		y := value(&b)
+		switch {
+		case x == nil && y == nil:
+			return 0
+		case x == nil:
+			return 1
+		case y == nil:
+			return -1
+		default:
+			return direction * cmp.Compare(*x, *y)
 		}
-		return c
 	})
+}
+
+func compareNames(a, b *Row) int {
+	return cmp.Or(
+		strings.Compare(a.Namespace, b.Namespace),
+		strings.Compare(a.Pod, b.Pod),
+		strings.Compare(a.Container, b.Container),
+	)
 }
 
 // Typed formats a limit as in a manifest, such as "500m". It returns "" for nil.

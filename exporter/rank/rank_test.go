@@ -61,11 +61,11 @@ func TestTakenBy(t *testing.T) {
 	c.WaitedFor = []sampler.Culprit{{Neighbour: sampler.Neighbour{Namespace: "ci", Pod: "build-1", Container: "make"}, Time: time.Minute}}
 	c.Throttling.ThrottledTime, c.Throttling.Idle, c.ThrottledIdle = 10*time.Second, 9*time.Second, new(9*time.Second)
 	c.Throttling.Waited, c.Throttling.WaitedThrottled = 600*time.Millisecond, 9*time.Second
-	r := row(&c)
+	r := newRow(&c)
 	assert.Empty(t, r.TakenBy)
 	assert.InDelta(t, 0.9, *r.Needless, 1e-9)
 	c.Throttling.Waited = time.Second
-	assert.Equal(t, "ci/build-1/make", row(&c).TakenBy)
+	assert.Equal(t, "ci/build-1/make", newRow(&c).TakenBy)
 }
 
 func TestSort(t *testing.T) {
@@ -100,6 +100,6 @@ func TestSort(t *testing.T) {
 func TestRecommendedLimit(t *testing.T) {
 	for recommended, want := range map[float64]*float64{1: new(1.0), 0.2: nil, 0: nil} {
 		c := sampler.Container{Limit: &cgroup.CPULimit{Quota: 20 * time.Millisecond, Period: 100 * time.Millisecond}, Needed: &sampler.LimitNeeded{Recommended: recommended}}
-		assert.Equal(t, want, row(&c).SetTo)
+		assert.Equal(t, want, newRow(&c).SetTo)
 	}
 }

@@ -23,14 +23,14 @@ const (
 // The emulated values are more recent than real values. The kubelet reads its counters about every
 // 10 s, not exactly at the step, so real values are up to 10 s older.
 type Emulation struct {
-	group map[Key]*emulated
-	step  int64 // the last observed step, for pruning
+	containers map[Key]*emulatedContainer
+	step       int64 // the last observed step, for pruning
 }
 
-type emulated struct {
-	latched point // reading at the last step, or the first reading
-	last    point
-	usage   Usage // zero before the first window
+type emulatedContainer struct {
+	windowStart point // reading at the last step, or the first reading
+	last        point
+	usage       Usage // zero before the first window
 }
 
 type point struct {
@@ -41,7 +41,7 @@ type point struct {
 func (p point) step() int64 { return p.at.UnixNano() / int64(Resolution) }
 
 // NewEmulation returns an empty Emulation.
-func NewEmulation() *Emulation { return &Emulation{group: map[Key]*emulated{}} }
+func NewEmulation() *Emulation { return &Emulation{containers: map[Key]*emulatedContainer{}} }
 
 // Observe adds a reading of a container's cumulative CPU time, taken at the given time. Call it
 // once per sample.
@@ -49,36 +49,42 @@ func (e *Emulation) Observe(key Key, at time.Time, cumulative time.Duration) {
 	now := point{at, cumulative}
 	if step := now.step(); step != e.step {
 		e.step = step
-		maps.DeleteFunc(e.group, func(_ Key, g *emulated) bool { return at.Sub(g.last.at) > emulationKeep })
+		maps.DeleteFunc(e.containers, func(_ Key, container *emulatedContainer) bool {
+			return at.Sub(container.last.at) > emulationKeep
+		})
 	}
-	g, ok := e.group[key]
-	if !ok || cumulative < g.last.cpu || at.Before(g.last.at) {
+
+	container, ok := e.containers[key]
+	if !ok || cumulative < container.last.cpu || at.Before(container.last.at) {
 		// Start over, because the container is new or was restarted, or the clock was set back.
-		e.group[key] = &emulated{latched: now, last: now}
+		e.containers[key] = &emulatedContainer{windowStart: now, last: now}
 		return
 	}
-	g.last = now
-	if now.step() == g.latched.step() {
+
+	container.last = now
+	if now.step() == container.windowStart.step() {
 		return
 	}
+
 	// Even if a window is too short to publish, its last reading starts the next window.
 	// metrics-server does the same.
-	if window := at.Sub(g.latched.at); window >= MinWindow {
-		g.usage = Usage{
+	if window := at.Sub(container.windowStart.at); window >= MinWindow {
+		container.usage = Usage{
 			Source: SourceEmulation,
-			Cores:  float64(cumulative-g.latched.cpu) / float64(window),
+			Cores:  float64(cumulative-container.windowStart.cpu) / float64(window),
 			At:     at,
 			Window: window,
 		}
 	}
-	g.latched = now
+
+	container.windowStart = now
 }
 
 // Usage returns the value of the last step.
 func (e *Emulation) Usage(key Key) (Usage, bool) {
-	g, ok := e.group[key]
+	container, ok := e.containers[key]
 	if !ok {
 		return Usage{}, false
 	}
-	return g.usage, g.usage.Window > 0
+	return container.usage, container.usage.Window > 0
 }

@@ -75,5 +75,5 @@ func TestEmulationDropsUnobservedContainers(t *testing.T) {
 	assert.False(t, ok)
 	_, ok = e.Usage(stays)
 	assert.True(t, ok)
-	assert.Len(t, e.group, 1)
+	assert.Len(t, e.containers, 1)
 }

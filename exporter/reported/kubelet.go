@@ -62,10 +62,10 @@ type KubeletConfig struct {
 // value for four intervals. [Usage.At] shows the age of the value.
 type Kubelet struct {
 	*poller
-	cfg    KubeletConfig
-	client *http.Client
-	base   string // the URL returned by Resolve; used only by Run
-	window windows
+	cfg         KubeletConfig
+	client      *http.Client
+	resolvedURL string // the URL returned by Resolve; used only by Run
+	window      windows
 }
 
 var _ Source = (*Kubelet)(nil)
@@ -75,6 +75,7 @@ func NewKubelet(cfg KubeletConfig) (*Kubelet, error) {
 	if cfg.URL == "" && cfg.Resolve == nil {
 		return nil, errors.New("kubelet: the URL cannot be determined; pass --kubelet.url")
 	}
+
 	if cfg.URL != "" {
 		u, err := url.Parse(cfg.URL)
 		if err != nil {
@@ -84,17 +85,21 @@ func NewKubelet(cfg KubeletConfig) (*Kubelet, error) {
 			return nil, fmt.Errorf("kubelet: --kubelet.url %q is not of the form https://host:port", u.Redacted())
 		}
 	}
-	hc := promconfig.HTTPClientConfig{
+
+	settings := promconfig.HTTPClientConfig{
 		TLSConfig:   promconfig.TLSConfig{CAFile: cfg.CAFile, InsecureSkipVerify: cfg.InsecureSkipVerify},
 		EnableHTTP2: true,
 	}
+
 	if cfg.TokenFile != "" {
-		hc.Authorization = &promconfig.Authorization{Type: "Bearer", CredentialsFile: cfg.TokenFile}
+		settings.Authorization = &promconfig.Authorization{Type: "Bearer", CredentialsFile: cfg.TokenFile}
 	}
-	client, err := httpconfig.FromSettings(&hc, "kubelet", promconfig.WithUserAgent("kernel-gossip-exporter"))
+
+	client, err := httpconfig.FromSettings(&settings, "kubelet", promconfig.WithUserAgent("kernel-gossip-exporter"))
 	if err != nil {
 		return nil, fmt.Errorf("kubelet: setting up the HTTP client: %w", err)
 	}
+
 	k := &Kubelet{poller: newPoller(SourceKubelet, Resolution, cfg.Log), cfg: cfg, client: client}
 	k.fetch = k.fetchUsages
 	return k, nil
@@ -114,6 +119,7 @@ func NodeURL(nodes Nodes, nodeName string) func(context.Context) (string, error)
 		if err != nil {
 			return "", fmt.Errorf("looking up the kubelet's address in node %q (needs the verb get on nodes; or pass --kubelet.url): %w", nodeName, err)
 		}
+
 		port := cmp.Or(int(node.Status.DaemonEndpoints.KubeletEndpoint.Port), kubeletPort)
 		for _, kind := range []corev1.NodeAddressType{corev1.NodeInternalIP, corev1.NodeExternalIP, corev1.NodeHostName} {
 			for _, a := range node.Status.Addresses {
@@ -122,6 +128,7 @@ func NodeURL(nodes Nodes, nodeName string) func(context.Context) (string, error)
 				}
 			}
 		}
+
 		return "", fmt.Errorf("node %q has no address in its status: pass --kubelet.url", nodeName)
 	}
 }
@@ -132,27 +139,32 @@ func (k *Kubelet) Check(ctx context.Context) error { return k.poll(ctx) }
 func (k *Kubelet) fetchUsages(ctx context.Context) (map[target]Usage, error) {
 	ctx, cancel := context.WithTimeout(ctx, k.timeout)
 	defer cancel()
-	base := cmp.Or(k.cfg.URL, k.base)
-	if base == "" {
-		found, err := k.cfg.Resolve(ctx)
+
+	baseURL := cmp.Or(k.cfg.URL, k.resolvedURL)
+	if baseURL == "" {
+		resolved, err := k.cfg.Resolve(ctx)
 		if err != nil {
 			return nil, pollError{"resolve", err}
 		}
-		k.base, base = found, found
+		k.resolvedURL = resolved
+		baseURL = resolved
 	}
-	points, err := k.fetchPoints(ctx, strings.TrimSuffix(base, "/")+kubeletPath)
+
+	points, err := k.fetchPoints(ctx, strings.TrimSuffix(baseURL, "/")+kubeletPath)
 	if err != nil {
-		k.base = "" // the node's address may have changed
+		k.resolvedURL = "" // the node's address may have changed
 		return nil, err
 	}
-	return k.window.store(points), nil
+
+	return k.window.storePoints(points), nil
 }
 
-func (k *Kubelet) fetchPoints(ctx context.Context, from string) (map[target]sample, error) {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, from, nil)
+func (k *Kubelet) fetchPoints(ctx context.Context, endpoint string) (map[target]sample, error) {
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, endpoint, nil)
 	if err != nil {
 		return nil, pollError{"request", err}
 	}
+
 	req.Header.Set("Accept", "text/plain;version=0.0.4")
 	requestedAt := time.Now()
 	resp, err := k.client.Do(req)
@@ -160,6 +172,7 @@ func (k *Kubelet) fetchPoints(ctx context.Context, from string) (map[target]samp
 		return nil, pollError{"request", fmt.Errorf("querying the kubelet: %w", err)}
 	}
 	defer resp.Body.Close()
+
 	switch {
 	case resp.StatusCode == http.StatusUnauthorized, resp.StatusCode == http.StatusForbidden:
 		return nil, pollError{"denied", fmt.Errorf(
@@ -167,10 +180,12 @@ func (k *Kubelet) fetchPoints(ctx context.Context, from string) (map[target]samp
 	case resp.StatusCode != http.StatusOK:
 		return nil, pollError{"status", fmt.Errorf("the kubelet returned %s for %s", resp.Status, req.URL.Redacted())}
 	}
+
 	var points map[target]sample
-	err = k.read("the kubelet's response", resp.Body, func(r io.Reader) (bad int, err error) {
-		points, bad, err = parseResource(r, requestedAt)
-		return bad, err
+	err = k.parseResponse("the kubelet's response", resp.Body, func(r io.Reader) (invalid int, err error) {
+		points, invalid, err = parseResource(r, requestedAt)
+		return invalid, err
 	})
+
 	return points, err
 }

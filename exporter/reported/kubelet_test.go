@@ -132,7 +132,7 @@ func TestKubeletOverTLSWithARotatedToken(t *testing.T) {
 
 	_, ok = k.Usage(Key{Namespace: "shop", Pod: "other", Container: "app"})
 	assert.False(t, ok)
-	k.success = k.success.Add(-maxSilence*Resolution - time.Second)
+	k.lastSuccess = k.lastSuccess.Add(-maxSilence*Resolution - time.Second)
 	_, ok = k.Usage(appKey)
 	assert.False(t, ok, "the values are dropped after a minute without a successful poll")
 }
@@ -246,7 +246,7 @@ func TestKubeletRunCountsAndRecovers(t *testing.T) {
 	})
 	var out bytes.Buffer
 	k := kubelet(t, KubeletConfig{URL: url, Log: slog.New(slog.NewTextHandler(&out, nil))})
-	k.every = time.Millisecond
+	k.interval = time.Millisecond
 	require.NoError(t, k.Run(ctx))
 	assert.InDelta(t, 1, testutil.ToFloat64(k.outcomes.WithLabelValues(resultSuccess)), 0)
 	assert.InDelta(t, 2, testutil.ToFloat64(k.outcomes.WithLabelValues("status")), 0)

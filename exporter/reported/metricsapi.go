@@ -58,7 +58,9 @@ func (m *MetricsAPI) fetchUsages(ctx context.Context) (map[target]Usage, error) 
 func (m *MetricsAPI) fetchNamespace(ctx context.Context, ns string, into map[target]Usage) error {
 	ctx, cancel := context.WithTimeout(ctx, m.timeout)
 	defer cancel()
-	stream, err := m.cfg.REST.Get().AbsPath("/apis/metrics.k8s.io/v1beta1/namespaces/" + url.PathEscape(ns) + "/pods").Stream(ctx)
+
+	path := "/apis/metrics.k8s.io/v1beta1/namespaces/" + url.PathEscape(ns) + "/pods"
+	stream, err := m.cfg.REST.Get().AbsPath(path).Stream(ctx)
 	switch {
 	case apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err):
 		return pollError{"denied", fmt.Errorf(
@@ -68,8 +70,9 @@ func (m *MetricsAPI) fetchNamespace(ctx context.Context, ns string, into map[tar
 	case err != nil:
 		return pollError{"request", fmt.Errorf("querying metrics.k8s.io for namespace %q: %w", ns, err)}
 	}
-	return m.read(fmt.Sprintf("the response of metrics.k8s.io for namespace %q", ns), stream,
-		func(r io.Reader) (bad int, err error) { return parsePodMetrics(r, into) })
+
+	return m.parseResponse(fmt.Sprintf("the response of metrics.k8s.io for namespace %q", ns), stream,
+		func(r io.Reader) (invalid int, err error) { return parsePodMetrics(r, into) })
 }
 
 // podMetricsList is the subset of PodMetricsList (k8s.io/metrics) that the exporter reads.
@@ -88,38 +91,45 @@ type podMetricsList struct {
 	} `json:"items"`
 }
 
-func parsePodMetrics(r io.Reader, into map[target]Usage) (bad int, err error) {
+// parsePodMetrics adds the usages in a PodMetricsList to the given map. It skips invalid values,
+// and returns their number.
+func parsePodMetrics(r io.Reader, into map[target]Usage) (invalid int, err error) {
 	var list podMetricsList
 	if err := json.NewDecoder(r).Decode(&list); err != nil {
 		return 0, err
 	}
+
 	for _, item := range list.Items {
 		window, err := time.ParseDuration(item.Window)
-		if err != nil || window <= 0 || item.Timestamp.IsZero() || item.Metadata.Name == "" || item.Metadata.Namespace == "" {
-			bad++
+		hasWindow := err == nil && window > 0 && !item.Timestamp.IsZero()
+		hasName := item.Metadata.Name != "" && item.Metadata.Namespace != ""
+		if !hasWindow || !hasName {
+			invalid++
 			continue
 		}
+
 		for _, c := range item.Containers {
-			q, err := resource.ParseQuantity(c.Usage["cpu"])
-			v := q.AsApproximateFloat64()
-			if err != nil || c.Name == "" || !plausible(v) {
-				bad++
+			cpu, err := resource.ParseQuantity(c.Usage["cpu"])
+			cores := cpu.AsApproximateFloat64()
+			if err != nil || c.Name == "" || !isPlausibleSeconds(cores) {
+				invalid++
 				continue
 			}
-			memory, known := c.Usage["memory"]
-			var held *float64
-			if known {
-				q, err := resource.ParseQuantity(memory)
-				if v := q.AsApproximateFloat64(); err == nil && v >= 0 && v <= maxBytes {
-					held = &v
+
+			usage := Usage{Source: SourceMetrics, Cores: cores, At: item.Timestamp, Window: window}
+			if text, ok := c.Usage["memory"]; ok {
+				memory, err := resource.ParseQuantity(text)
+				bytes := memory.AsApproximateFloat64()
+				if err == nil && isPlausibleBytes(bytes) {
+					usage.MemoryBytes = &bytes
 				} else {
-					bad++
+					invalid++
 				}
 			}
-			into[target{item.Metadata.Namespace, item.Metadata.Name, c.Name}] = Usage{
-				Source: SourceMetrics, Cores: v, MemoryBytes: held, At: item.Timestamp, Window: window,
-			}
+
+			into[target{item.Metadata.Namespace, item.Metadata.Name, c.Name}] = usage
 		}
 	}
-	return bad, nil
+
+	return invalid, nil
 }

@@ -19,62 +19,74 @@ const (
 
 // parseResource parses the kubelet's text format. If a point has no timestamp, it gets the time of
 // the request. Points with impossible values are dropped, and the second result is their number.
-func parseResource(r io.Reader, requestedAt time.Time) (points map[target]sample, bad int, err error) {
+func parseResource(r io.Reader, requestedAt time.Time) (points map[target]sample, invalid int, err error) {
 	parser := expfmt.NewTextParser(model.UTF8Validation)
 	families, err := parser.TextToMetricFamilies(r)
 	if err != nil {
 		return nil, 0, err
 	}
+
 	points = map[target]sample{}
-	each := func(metric string, store func(m *dto.Metric, t target, v float64) (valid bool)) {
+	forEachSeries := func(metric string, store func(m *dto.Metric, t target, v float64) (valid bool)) {
 		for _, m := range families[metric].GetMetric() {
-			if t, ok := targetOf(m); !ok || !store(m, t, value(m)) {
-				bad++
+			if t, ok := targetOf(m); !ok || !store(m, t, metricValue(m)) {
+				invalid++
 			}
 		}
 	}
-	each(metricCPU, func(m *dto.Metric, t target, v float64) bool {
+
+	forEachSeries(metricCPU, func(m *dto.Metric, t target, v float64) bool {
 		at := requestedAt
 		if m.TimestampMs != nil {
 			at = time.UnixMilli(m.GetTimestampMs())
 		}
-		if _, dup := points[t]; dup || !plausible(v) || !plausible(seconds(at)) {
+		if _, duplicate := points[t]; duplicate || !isPlausibleSeconds(v) || !isPlausibleSeconds(unixSeconds(at)) {
 			return false
 		}
+
 		points[t] = sample{at: at, cpu: v}
 		return true
 	})
-	each(metricMemory, func(_ *dto.Metric, t target, v float64) bool {
+
+	forEachSeries(metricMemory, func(_ *dto.Metric, t target, v float64) bool {
 		p, known := points[t]
-		if !(v >= 0 && v <= maxBytes) || known && p.memory != nil {
+		duplicate := known && p.memory != nil
+		if duplicate || !isPlausibleBytes(v) {
 			return false
 		}
-		if p.memory = &v; known {
+
+		p.memory = &v
+		if known {
 			points[t] = p
 		}
+
 		return true
 	})
-	each(metricStart, func(_ *dto.Metric, t target, v float64) bool {
-		if p, known := points[t]; known && plausible(v) && v > 0 {
+
+	forEachSeries(metricStart, func(_ *dto.Metric, t target, v float64) bool {
+		if p, known := points[t]; known && isPlausibleSeconds(v) && v > 0 {
 			whole, frac := math.Modf(v)
 			p.start = time.Unix(int64(whole), int64(frac*1e9))
 			points[t] = p
 		}
-		return plausible(v)
+		return isPlausibleSeconds(v)
 	})
-	return points, bad, nil
+
+	return points, invalid, nil
 }
 
 // maxBytes is larger than any machine's memory.
 const maxBytes = 1 << 60
 
-// plausible reports whether a number of seconds is non-negative and fits into a time.Duration (292
+func isPlausibleBytes(v float64) bool { return v >= 0 && v <= maxBytes }
+
+// isPlausibleSeconds reports whether a number of seconds is non-negative and fits into a time.Duration (292
 // years). The number is a CPU time or a Unix time.
-func plausible(v float64) bool { return v >= 0 && v <= math.MaxInt64/1e9 }
+func isPlausibleSeconds(v float64) bool { return v >= 0 && v <= math.MaxInt64/1e9 }
 
-func seconds(t time.Time) float64 { return float64(t.UnixMilli()) / 1e3 }
+func unixSeconds(t time.Time) float64 { return float64(t.UnixMilli()) / 1e3 }
 
-func value(m *dto.Metric) float64 {
+func metricValue(m *dto.Metric) float64 {
 	switch {
 	case m.Counter != nil:
 		return m.Counter.GetValue()
@@ -99,5 +111,6 @@ func targetOf(m *dto.Metric) (target, bool) {
 			t.container = l.GetValue()
 		}
 	}
+
 	return t, t.namespace != "" && t.pod != "" && t.container != ""
 }

@@ -92,7 +92,7 @@ func FuzzParseResource(f *testing.F) {
 			if err != nil {
 				continue
 			}
-			usages := w.store(points)
+			usages := w.storePoints(points)
 			for c := range points {
 				if c.namespace == "" || c.pod == "" || c.container == "" {
 					t.Fatalf("point without a name: %+v", c)

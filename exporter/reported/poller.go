@@ -29,11 +29,11 @@ type poller struct {
 	outcomes *prometheus.CounterVec
 	invalid  prometheus.Counter
 	timeout  time.Duration // timeout of each request
-	every    time.Duration
+	interval time.Duration
 
-	mu      sync.RWMutex
-	success time.Time // time of the last successful poll
-	usages  map[target]Usage
+	mu          sync.RWMutex
+	lastSuccess time.Time // time of the last successful poll
+	usages      map[target]Usage
 }
 
 var _ prometheus.Collector = (*poller)(nil)
@@ -62,9 +62,11 @@ func pollResults() []string {
 	return []string{resultSuccess, "resolve", "request", "denied", "status", "too_large", "parse"}
 }
 
-func newPoller(source string, every time.Duration, log *slog.Logger) *poller {
+func newPoller(source string, interval time.Duration, log *slog.Logger) *poller {
 	p := &poller{
-		log: log.With("component", "reported", "reported_by", source), every: every, timeout: pollTimeout,
+		log:      log.With("component", "reported", "reported_by", source),
+		interval: interval,
+		timeout:  pollTimeout,
 		outcomes: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name:        "kernel_gossip_exporter_reported_polls_total",
 			Help:        "Polls of the source of reported CPU usage, by result: success, or the kind of failure.",
@@ -76,9 +78,11 @@ func newPoller(source string, every time.Duration, log *slog.Logger) *poller {
 			ConstLabels: prometheus.Labels{"source": source},
 		}),
 	}
+
 	for _, r := range pollResults() {
 		p.outcomes.WithLabelValues(r)
 	}
+
 	return p
 }
 
@@ -87,7 +91,7 @@ func newPoller(source string, every time.Duration, log *slog.Logger) *poller {
 func (p *poller) Usage(key Key) (Usage, bool) {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
-	if time.Since(p.success) > maxSilence*p.every {
+	if time.Since(p.lastSuccess) > maxSilence*p.interval {
 		return Usage{}, false
 	}
 	u, ok := p.usages[target{key.Namespace, key.Pod, key.Container}]
@@ -99,9 +103,12 @@ func (p *poller) poll(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.usages, p.success = usages, time.Now()
+
+	p.usages = usages
+	p.lastSuccess = time.Now()
 	return nil
 }
 
@@ -120,48 +127,55 @@ func (p *poller) Collect(ch chan<- prometheus.Metric) {
 // Run polls immediately and then at each interval until ctx ends.
 func (p *poller) Run(ctx context.Context) error {
 	var (
-		failing string
-		logged  time.Time
+		lastFailure string
+		loggedAt    time.Time
 	)
+
 	poll := func(ctx context.Context) {
 		err := p.poll(ctx)
 		if ctx.Err() != nil {
 			return
 		}
+
 		reason := resultOf(err)
 		p.outcomes.WithLabelValues(reason).Inc()
 		switch {
-		case err == nil && failing != "":
+		case err == nil && lastFailure != "":
 			p.log.Info("The reported CPU usage can be read again")
-			failing = ""
-		case err != nil && (failing != reason || time.Since(logged) >= repeatPollError):
+			lastFailure = ""
+		case err != nil && (lastFailure != reason || time.Since(loggedAt) >= repeatPollError):
 			p.log.Error("Failed to read the reported CPU usage; the metrics for reported usage and for the gap are absent until a read succeeds",
 				"reason", reason, "err", err)
-			failing, logged = reason, time.Now()
+			lastFailure = reason
+			loggedAt = time.Now()
 		}
 	}
+
 	// Shorten each interval by up to 10% at random, so that the nodes of a cluster don't poll at the
 	// same time.
-	wait.JitterUntilWithContext(ctx, poll, p.every*9/10, 1./9, false)
+	wait.JitterUntilWithContext(ctx, poll, p.interval*9/10, 1./9, false)
 	return nil
 }
 
-// read parses a response of at most maxBody bytes. The given parser returns the number of invalid
+// parseResponse parses a response of at most maxBody bytes. The given parser returns the number of invalid
 // data points.
-func (p *poller) read(what string, r io.ReadCloser, parse func(io.Reader) (bad int, err error)) error {
+func (p *poller) parseResponse(what string, r io.ReadCloser, parse func(io.Reader) (invalid int, err error)) error {
 	defer r.Close()
+
 	body, err := io.ReadAll(http.MaxBytesReader(nil, r, maxBody))
-	var large *http.MaxBytesError
+	var tooLarge *http.MaxBytesError
 	switch {
-	case errors.As(err, &large):
+	case errors.As(err, &tooLarge):
 		return pollError{"too_large", fmt.Errorf("%s is larger than %d bytes", what, maxBody)}
 	case err != nil:
 		return pollError{"request", fmt.Errorf("reading %s: %w", what, err)}
 	}
-	bad, err := parse(bytes.NewReader(body))
-	p.invalid.Add(float64(bad))
+
+	invalid, err := parse(bytes.NewReader(body))
+	p.invalid.Add(float64(invalid))
 	if err != nil {
 		return pollError{"parse", fmt.Errorf("parsing %s: %w", what, err)}
 	}
+
 	return nil
 }

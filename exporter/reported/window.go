@@ -17,10 +17,11 @@ type sample struct {
 // follows metrics-server's rules (pkg/storage/pod.go).
 type windows struct{ last, prev map[target]sample }
 
-// store replaces all points with the points of a new response, and returns each container's usage
+// storePoints replaces all points with the points of a new response, and returns each container's usage
 // since its previous point. Containers that are not in the response are dropped.
-func (w *windows) store(points map[target]sample) map[target]Usage {
-	prev, usages := make(map[target]sample, len(points)), make(map[target]Usage, len(points))
+func (w *windows) storePoints(points map[target]sample) map[target]Usage {
+	prev := make(map[target]sample, len(points))
+	usages := make(map[target]Usage, len(points))
 	for t, p := range points {
 		age := p.at.Sub(p.start)
 		last, known := w.last[t]
@@ -38,11 +39,20 @@ func (w *windows) store(points map[target]sample) map[target]Usage {
 				prev[t] = before
 			}
 		}
+
 		if before, ok := prev[t]; ok && p.at.After(before.at) {
 			window := p.at.Sub(before.at)
-			usages[t] = Usage{Source: SourceKubelet, Cores: (p.cpu - before.cpu) / window.Seconds(), MemoryBytes: p.memory, At: p.at, Window: window}
+			usages[t] = Usage{
+				Source:      SourceKubelet,
+				Cores:       (p.cpu - before.cpu) / window.Seconds(),
+				MemoryBytes: p.memory,
+				At:          p.at,
+				Window:      window,
+			}
 		}
 	}
-	w.last, w.prev = points, prev
+
+	w.last = points
+	w.prev = prev
 	return usages
 }

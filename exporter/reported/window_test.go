@@ -45,7 +45,7 @@ func TestWindows(t *testing.T) {
 			var w windows
 			var usages map[target]Usage
 			for _, p := range tc.polls {
-				usages = w.store(p)
+				usages = w.storePoints(p)
 			}
 			got, ok := usages[app]
 			if tc.want == nil {
