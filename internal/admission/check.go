@@ -15,7 +15,7 @@ type Rejection struct {
 	Reason string
 }
 
-func reject(by, format string, args ...any) *Rejection {
+func newRejection(by, format string, args ...any) *Rejection {
 	return &Rejection{By: by, Reason: by + " " + fmt.Sprintf(format, args...) + "."}
 }
 
@@ -42,39 +42,53 @@ func (c Cluster) checkResize(spec *corev1.PodSpec, pods Pods) *Rejection {
 	if !pods.InPlace {
 		return nil
 	}
-	if added := Differences(Cluster{}.defaultContainers(spec), c.Default(spec)); len(added) > 0 {
-		return &Rejection{Reason: fmt.Sprintf("A resize would also change %s, because the API server applies current defaults, such as those of a LimitRange. "+
-			"Change the pod template instead.", added[0])}
+
+	withoutDefaults := Cluster{}.defaultContainers(spec)
+	added := Differences(withoutDefaults, c.Default(spec))
+	if len(added) == 0 {
+		return nil
 	}
-	return nil
+
+	return &Rejection{Reason: fmt.Sprintf("A resize would also change %s, because the API server applies current defaults, such as those of a LimitRange. "+
+		"Change the pod template instead.", added[0])}
 }
 
 // Validate returns why the resources of a pod contradict each other, or nil.
 func Validate(spec *corev1.PodSpec) *Rejection {
 	for _, name := range Resources() {
-		exceeds := func(what string, value int64, bound string, list corev1.ResourceList) *Rejection {
-			if _, set := list[name]; !set || value <= Amount(list, name) {
-				return nil
-			}
-			return &Rejection{Reason: fmt.Sprintf("The %s %s (%s) would exceed %s (%s).", Noun(name), what, Format(name, value), bound, Format(name, Amount(list, name)))}
-		}
-		var first *Rejection
-		for c := range Containers(spec) {
-			first = cmp.Or(first, exceeds("request of container "+c.Name, Amount(c.Resources.Requests, name), "its limit", c.Resources.Limits))
-		}
-		if pod := spec.Resources; pod != nil {
-			for c := range Containers(spec) {
-				first = cmp.Or(first, exceeds("limit of container "+c.Name, Amount(c.Resources.Limits, name), "the pod-level limit", pod.Limits))
-			}
-			first = cmp.Or(first,
-				exceeds("requests of the containers", Amount(ContainerRequests(spec), name), "the pod-level request", pod.Requests),
-				exceeds("request of the pod", Amount(pod.Requests, name), "the pod-level limit", pod.Limits))
-		}
-		if first != nil {
-			return first
+		if rejection := validateResource(spec, name); rejection != nil {
+			return rejection
 		}
 	}
 	return nil
+}
+
+// validateResource returns the first contradiction among the requests and limits of one resource.
+func validateResource(spec *corev1.PodSpec, name corev1.ResourceName) *Rejection {
+	var first *Rejection
+	requireAtMost := func(valueName string, values corev1.ResourceList, boundName string, bounds corev1.ResourceList) {
+		value := Amount(values, name)
+		bound := Amount(bounds, name)
+		_, hasBound := bounds[name]
+		if first == nil && hasBound && value > bound {
+			first = &Rejection{Reason: fmt.Sprintf("The %s %s (%s) would exceed %s (%s).",
+				Noun(name), valueName, Format(name, value), boundName, Format(name, bound))}
+		}
+	}
+
+	for c := range Containers(spec) {
+		requireAtMost("request of container "+c.Name, c.Resources.Requests, "its limit", c.Resources.Limits)
+	}
+
+	if pod := spec.Resources; pod != nil {
+		for c := range Containers(spec) {
+			requireAtMost("limit of container "+c.Name, c.Resources.Limits, "the pod-level limit", pod.Limits)
+		}
+		requireAtMost("requests of the containers", ContainerRequests(spec), "the pod-level request", pod.Requests)
+		requireAtMost("request of the pod", pod.Requests, "the pod-level limit", pod.Limits)
+	}
+
+	return first
 }
 
 // Node is a node that a pod must fit on.
@@ -95,22 +109,29 @@ func (c Cluster) Schedule(before, after *corev1.PodSpec) *Rejection {
 		if c.Nodes == nil || request <= Amount(Requests(before), name) {
 			continue
 		}
+
 		nodes, err := c.Nodes()
 		if err != nil {
 			return &Rejection{By: "Node", Reason: fmt.Sprintf("It is unknown whether the larger %s request fits on the nodes (%v).", Noun(name), err)}
 		}
+
 		for _, n := range nodes {
 			_, known := n.Allocatable[name]
-			allocatable, reserved := Amount(n.Allocatable, name), Amount(n.Reserved, name)
+			allocatable := Amount(n.Allocatable, name)
+			reserved := Amount(n.Reserved, name)
 			if !known || request <= allocatable-reserved {
 				continue
 			}
+
 			others := ""
 			if reserved > 0 {
 				others = ", of which other pods reserve " + Format(name, reserved)
 			}
-			return reject("Node "+n.Name, "has %s of allocatable %s%s, so a pod that requests %s would not fit", Format(name, allocatable), Noun(name), others, Format(name, request))
+
+			return newRejection("Node "+n.Name, "has %s of allocatable %s%s, so a pod that requests %s would not fit",
+				Format(name, allocatable), Noun(name), others, Format(name, request))
 		}
 	}
+
 	return nil
 }

@@ -22,23 +22,30 @@ type Difference struct {
 // have.
 func Differences(from, to *corev1.PodSpec) []Difference {
 	var all []Difference
-	compareLists := func(container string, limit bool, a, b corev1.ResourceList) {
-		for _, name := range slices.Sorted(maps.Keys(withDefaults(a, b))) {
-			if d := (Difference{container, name, limit, Amount(a, name), Amount(b, name)}); d.From != d.To {
+	compareLists := func(container string, isLimit bool, a, b corev1.ResourceList) {
+		union := withDefaults(a, b)
+		for _, name := range slices.Sorted(maps.Keys(union)) {
+			d := Difference{Container: container, Resource: name, Limit: isLimit, From: Amount(a, name), To: Amount(b, name)}
+			if d.From != d.To {
 				all = append(all, d)
 			}
 		}
 	}
-	compare := func(container string) {
-		if a, b := ResourcesOf(from, container), ResourcesOf(to, container); a != nil && b != nil {
+
+	compareContainer := func(container string) {
+		a := ResourcesOf(from, container)
+		b := ResourcesOf(to, container)
+		if a != nil && b != nil {
 			compareLists(container, true, a.Limits, b.Limits)
 			compareLists(container, false, a.Requests, b.Requests)
 		}
 	}
+
 	for c := range Containers(from) {
-		compare(c.Name)
+		compareContainer(c.Name)
 	}
-	compare("")
+	compareContainer("") // the pod-level resources
+
 	return all
 }
 

@@ -25,15 +25,15 @@ func RangesOf(objects []corev1.LimitRange) []Range {
 	return all
 }
 
-// bounded returns the pod or the containers that the range applies to. If a container name is
+// subjectsIn returns the pod or the containers that the range applies to. If a container name is
 // given, the other containers are left out.
-func (r Range) bounded(spec *corev1.PodSpec, container string) []subject {
+func (r Range) subjectsIn(spec *corev1.PodSpec, container string) []subject {
 	var all []subject
 	switch r.Type {
 	case corev1.LimitTypePod:
 		pod := *spec
 		pod.Overhead = nil // LimitRanges ignore the pod overhead
-		all = append(all, subject{"the pod", Requests(&pod), limits(&pod)})
+		all = append(all, subject{"the pod", Requests(&pod), podLimits(&pod)})
 	case corev1.LimitTypeContainer:
 		for c := range Containers(spec) {
 			if container == "" || c.Name == container {
@@ -41,6 +41,7 @@ func (r Range) bounded(spec *corev1.PodSpec, container string) []subject {
 			}
 		}
 	}
+
 	return all
 }
 
@@ -53,45 +54,57 @@ type subject struct {
 func (c Cluster) checkRanges(spec *corev1.PodSpec) *Rejection {
 	var first *Rejection
 	for _, r := range c.LimitRanges {
-		for _, s := range r.bounded(spec, "") {
+		for _, s := range r.subjectsIn(spec, "") {
 			for _, name := range Resources() {
-				first = cmp.Or(first, r.check(s, name))
+				first = cmp.Or(first, r.checkSubject(s, name))
 			}
 		}
 	}
+
 	return first
 }
 
-func (r Range) check(s subject, name corev1.ResourceName) *Rejection {
-	request, limit := Amount(s.requests, name), Amount(s.limits, name)
-	_, limited := s.limits[name]
+// checkSubject returns why the range rejects one resource of a container or pod, or nil.
+func (r Range) checkSubject(s subject, name corev1.ResourceName) *Rejection {
+	request := Amount(s.requests, name)
+	limit := Amount(s.limits, name)
+	_, hasLimit := s.limits[name]
 	_, hasMax := r.Max[name]
 	_, hasRatio := r.MaxLimitRequestRatio[name]
-	switch least, most := Amount(r.Min, name), Amount(r.Max, name); {
-	case (hasMax || hasRatio) && !limited:
-		return reject(r.By, "requires a %s limit for %s", Noun(name), s.name)
-	case hasMax && max(limit, request) > most:
-		return reject(r.By, "allows at most %s of %s for %s", Format(name, most), Noun(name), s.name)
-	case request < least || limited && limit < least:
-		return reject(r.By, "requires at least %s of %s for %s", Format(name, least), Noun(name), s.name)
+	minimum := Amount(r.Min, name)
+	maximum := Amount(r.Max, name)
+
+	switch {
+	case (hasMax || hasRatio) && !hasLimit:
+		return newRejection(r.By, "requires a %s limit for %s", Noun(name), s.name)
+	case hasMax && max(limit, request) > maximum:
+		return newRejection(r.By, "allows at most %s of %s for %s", Format(name, maximum), Noun(name), s.name)
+	case request < minimum, hasLimit && limit < minimum:
+		return newRejection(r.By, "requires at least %s of %s for %s", Format(name, minimum), Noun(name), s.name)
 	case request < r.leastRequest(name, limit):
-		return reject(r.By, "allows %s a %s limit of at most %g times the request", s.name, Noun(name), new(r.MaxLimitRequestRatio[name]).AsApproximateFloat64())
+		ratio := r.MaxLimitRequestRatio[name]
+		return newRejection(r.By, "allows %s a %s limit of at most %g times the request", s.name, Noun(name), ratio.AsApproximateFloat64())
 	}
+
 	return nil
 }
 
 // leastRequest returns the smallest request that the range's maxLimitRequestRatio allows for the
 // given limit. It returns 0 if the range has no such ratio.
 func (r Range) leastRequest(name corev1.ResourceName, limit int64) int64 {
-	ratio := float64(new(r.MaxLimitRequestRatio[name]).MilliValue())
-	if ratio <= 0 {
+	ratio := r.MaxLimitRequestRatio[name]
+	milliRatio := float64(ratio.MilliValue())
+	if milliRatio <= 0 {
 		return 0
 	}
-	request := max(1, int64(math.Ceil(1000*float64(limit)/ratio)))
+
+	request := max(1, int64(math.Ceil(1000*float64(limit)/milliRatio)))
+
 	// The API server compares in floating point, so it can reject a ratio that is exactly the maximum.
-	if float64(limit)/float64(request)*1000 > ratio {
+	if float64(limit)/float64(request)*1000 > milliRatio {
 		request++
 	}
+
 	return request
 }
 
@@ -100,8 +113,9 @@ func (r Range) leastRequest(name corev1.ResourceName, limit int64) int64 {
 func (c Cluster) MissingRequest(spec *corev1.PodSpec, container string, name corev1.ResourceName) int64 {
 	var missing int64
 	for _, r := range c.LimitRanges {
-		for _, s := range r.bounded(spec, container) {
-			missing = max(missing, r.leastRequest(name, Amount(s.limits, name))-Amount(s.requests, name))
+		for _, s := range r.subjectsIn(spec, container) {
+			required := r.leastRequest(name, Amount(s.limits, name))
+			missing = max(missing, required-Amount(s.requests, name))
 		}
 	}
 	return missing

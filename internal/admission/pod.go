@@ -17,6 +17,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	helpers "k8s.io/component-helpers/resource"
+	"k8s.io/utils/ptr"
 )
 
 // Cluster holds the objects that decide whether a pod can run. The zero value has no constraints.
@@ -50,16 +51,20 @@ func (c Cluster) DefaultBefore137(spec *corev1.PodSpec, injected []string) *core
 	if pod := result.Resources; pod != nil && len(pod.Limits) > 0 {
 		written := Cluster{}.defaultContainers(spec)
 		isInjected := func(c corev1.Container) bool { return slices.Contains(injected, c.Name) }
-		written.Containers, written.InitContainers = slices.DeleteFunc(written.Containers, isInjected), slices.DeleteFunc(written.InitContainers, isInjected)
+		written.Containers = slices.DeleteFunc(written.Containers, isInjected)
+		written.InitContainers = slices.DeleteFunc(written.InitContainers, isInjected)
 		pod.Requests = withDefaults(pod.Requests, ContainerRequests(written), pod.Limits)
 	}
+
 	return result
 }
 
+// defaultContainers returns a copy of spec in which the containers have their defaults.
 func (c Cluster) defaultContainers(spec *corev1.PodSpec) *corev1.PodSpec {
 	spec = spec.DeepCopy()
 	for container := range Containers(spec) {
 		r := &container.Resources
+
 		// A missing request defaults to the container's own limit. The default request of a
 		// LimitRange applies only if the container has no limit.
 		r.Requests = withDefaults(r.Requests, r.Limits)
@@ -70,9 +75,11 @@ func (c Cluster) defaultContainers(spec *corev1.PodSpec) *corev1.PodSpec {
 			}
 		}
 	}
+
 	return spec
 }
 
+// withDefaults adds the missing resources to a copy of list. Earlier defaults take precedence.
 func withDefaults(list corev1.ResourceList, defaults ...corev1.ResourceList) corev1.ResourceList {
 	for _, d := range defaults {
 		merged := corev1.ResourceList{}
@@ -83,18 +90,21 @@ func withDefaults(list corev1.ResourceList, defaults ...corev1.ResourceList) cor
 	return list
 }
 
+// defaultPodLevel derives the missing pod-level requests and limits from the containers.
 func defaultPodLevel(spec *corev1.PodSpec) {
 	pod := spec.Resources
 	pod.Requests = withDefaults(pod.Requests, ContainerRequests(spec), pod.Limits)
-	sum := helpers.AggregateContainerLimits(&corev1.Pod{Spec: *spec}, helpers.PodResourcesOptions{})
+
+	containerLimits := helpers.AggregateContainerLimits(&corev1.Pod{Spec: *spec}, helpers.PodResourcesOptions{})
 	for _, name := range Resources() {
-		limited := true
+		allHaveLimits := true
 		for c := range Containers(spec) {
 			_, set := c.Resources.Limits[name]
-			limited = limited && set
+			allHaveLimits = allHaveLimits && set
 		}
-		if limited {
-			limit := max(Amount(sum, name), Amount(pod.Requests, name))
+
+		if allHaveLimits {
+			limit := max(Amount(containerLimits, name), Amount(pod.Requests, name))
 			pod.Limits = withDefaults(pod.Limits, corev1.ResourceList{name: Quantity(name, limit)})
 		}
 	}
@@ -114,20 +124,25 @@ func QOS(spec *corev1.PodSpec) corev1.PodQOSClass {
 			all = append(all, c.Resources)
 		}
 	}
-	guaranteed, bestEffort := true, true
+
+	guaranteed := true
+	bestEffort := true
 	for _, r := range all {
 		for _, name := range Resources() {
-			request, limit := Amount(r.Requests, name), Amount(r.Limits, name)
+			request := Amount(r.Requests, name)
+			limit := Amount(r.Limits, name)
 			guaranteed = guaranteed && limit > 0 && request == limit
 			bestEffort = bestEffort && limit == 0 && request == 0
 		}
 	}
+
 	switch {
 	case bestEffort:
 		return corev1.PodQOSBestEffort
 	case guaranteed:
 		return corev1.PodQOSGuaranteed
 	}
+
 	return corev1.PodQOSBurstable
 }
 
@@ -169,9 +184,10 @@ func ResourcesOf(spec *corev1.PodSpec, container string) *corev1.ResourceRequire
 // Running yields the containers that run for the whole life of a pod: the regular containers and
 // the sidecars.
 func Running(spec *corev1.PodSpec) iter.Seq[*corev1.Container] {
-	return Containers(&corev1.PodSpec{Containers: spec.Containers, InitContainers: slices.DeleteFunc(slices.Clone(spec.InitContainers), func(c corev1.Container) bool {
-		return c.RestartPolicy == nil || *c.RestartPolicy != corev1.ContainerRestartPolicyAlways
-	})})
+	sidecars := slices.DeleteFunc(slices.Clone(spec.InitContainers), func(c corev1.Container) bool {
+		return ptr.Deref(c.RestartPolicy, "") != corev1.ContainerRestartPolicyAlways
+	})
+	return Containers(&corev1.PodSpec{Containers: spec.Containers, InitContainers: sidecars})
 }
 
 // AutoscaledRequest returns the request of a whole pod that a HorizontalPodAutoscaler's percentage
@@ -182,6 +198,7 @@ func AutoscaledRequest(spec *corev1.PodSpec, name corev1.ResourceName) int64 {
 	if helpers.IsPodLevelRequestsSet(&corev1.Pod{Spec: *spec}) {
 		return Amount(Requests(spec), name)
 	}
+
 	var sum int64
 	for c := range Running(spec) {
 		if _, set := c.Resources.Requests[name]; !set {
@@ -189,6 +206,7 @@ func AutoscaledRequest(spec *corev1.PodSpec, name corev1.ResourceName) int64 {
 		}
 		sum += Amount(c.Resources.Requests, name)
 	}
+
 	return sum
 }
 
@@ -204,16 +222,16 @@ func ContainerRequests(spec *corev1.PodSpec) corev1.ResourceList {
 	return helpers.AggregateContainerRequests(&corev1.Pod{Spec: *spec}, helpers.PodResourcesOptions{})
 }
 
-func limits(spec *corev1.PodSpec) corev1.ResourceList {
+func podLimits(spec *corev1.PodSpec) corev1.ResourceList {
 	return helpers.PodLimits(&corev1.Pod{Spec: *spec}, helpers.PodResourcesOptions{})
 }
 
 // Amount returns the amount of a resource in a list, or 0.
 func Amount(list corev1.ResourceList, name corev1.ResourceName) int64 {
-	return amount(name, list[name])
+	return quantityToAmount(name, list[name])
 }
 
-func amount(name corev1.ResourceName, q resource.Quantity) int64 {
+func quantityToAmount(name corev1.ResourceName, q resource.Quantity) int64 {
 	if name == corev1.ResourceCPU {
 		return q.MilliValue()
 	}

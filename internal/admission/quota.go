@@ -15,13 +15,16 @@ func (c Cluster) checkQuotas(before, after *corev1.PodSpec, pods Pods) *Rejectio
 		if !inScope(q, after) {
 			continue
 		}
+
 		for _, name := range Resources() {
 			for _, key := range []corev1.ResourceName{"limits." + name, "requests." + name, name} {
 				first = cmp.Or(first, checkCompute(q, key, name, before, after, pods))
 			}
 		}
+
 		first = cmp.Or(first, checkCount(q, corev1.ResourcePods, pods), checkCount(q, "count/pods", pods))
 	}
+
 	return first
 }
 
@@ -31,44 +34,53 @@ func checkCompute(q *corev1.ResourceQuota, key, name corev1.ResourceName, before
 	_, specified := q.Spec.Hard[key]
 	hard, enforced := q.Status.Hard[key]
 	used, counted := q.Status.Used[key]
+
 	switch {
 	case !specified && !enforced:
 		return nil
 	case !enforced || !counted:
-		return reject(by, "does not report its usage of %s yet", key)
+		return newRejection(by, "does not report its usage of %s yet", key)
 	}
-	isLimit, usage := key == "limits."+name, Requests
+
+	isLimit := key == "limits."+name
+	usageOf := Requests
 	if isLimit {
-		usage = limits
+		usageOf = podLimits
 	}
+
 	for c := range Containers(after) {
 		list := c.Resources.Requests
 		if isLimit {
 			list = c.Resources.Limits
 		}
 		if _, set := list[name]; !set && !hasPodLevel(after) {
-			return reject(by, "requires %s for container %s", key, c.Name)
+			return newRejection(by, "requires %s for container %s", key, c.Name)
 		}
 	}
-	each := Amount(usage(after), name)
-	growth := each - Amount(usage(before), name)
-	if each == 0 || pods.InPlace && growth <= 0 {
+
+	perPod := Amount(usageOf(after), name)
+	growth := perPod - Amount(usageOf(before), name)
+	resizeNeedsNothing := pods.InPlace && growth <= 0
+	if perPod == 0 || resizeNeedsNothing {
 		return nil
 	}
+
 	// If the change raises the quota usage, that usage peaks at the end of the rollout. If the
 	// change lowers the quota usage, the peak is at the start.
-	needed := pods.Surge*each + pods.Replicas*max(0, growth)
+	needed := pods.Surge*perPod + pods.Replicas*max(0, growth)
 	if pods.Surge == 0 && growth < 0 {
 		needed = growth
 	}
-	free := amount(name, hard) - amount(name, used)
+
+	free := quantityToAmount(name, hard) - quantityToAmount(name, used)
 	switch {
 	case needed <= free:
 		return nil
 	case free < 0:
-		return reject(by, "is exceeded by %s of %s", Format(name, -free), key)
+		return newRejection(by, "is exceeded by %s of %s", Format(name, -free), key)
 	}
-	return reject(by, "has %s of %s left, but the change needs %s%s", Format(name, free), key, Format(name, needed), pods.surgeNote())
+
+	return newRejection(by, "has %s of %s left, but the change needs %s%s", Format(name, free), key, Format(name, needed), pods.surgeNote())
 }
 
 func (p Pods) surgeNote() string {
@@ -90,22 +102,28 @@ func checkCount(q *corev1.ResourceQuota, key corev1.ResourceName, pods Pods) *Re
 	if !enforced || pods.InPlace || pods.Replicas == 0 || pods.Surge <= free {
 		return nil
 	}
-	return reject("ResourceQuota "+q.Name, "has room for %d more pods, but the rollout needs %d", max(0, free), max(1, pods.Surge))
+	return newRejection("ResourceQuota "+q.Name, "has room for %d more pods, but the rollout needs %d", max(0, free), max(1, pods.Surge))
 }
 
 // inScope reports whether a quota applies to a pod.
 func inScope(q *corev1.ResourceQuota, spec *corev1.PodSpec) bool {
-	var all []corev1.ScopedResourceSelectorRequirement
+	var requirements []corev1.ScopedResourceSelectorRequirement
 	for _, scope := range q.Spec.Scopes {
-		all = append(all, corev1.ScopedResourceSelectorRequirement{ScopeName: scope, Operator: corev1.ScopeSelectorOpExists})
+		requirements = append(requirements, corev1.ScopedResourceSelectorRequirement{ScopeName: scope, Operator: corev1.ScopeSelectorOpExists})
 	}
 	if q.Spec.ScopeSelector != nil {
-		all = append(all, q.Spec.ScopeSelector.MatchExpressions...)
+		requirements = append(requirements, q.Spec.ScopeSelector.MatchExpressions...)
 	}
-	return !slices.ContainsFunc(all, func(s corev1.ScopedResourceSelectorRequirement) bool { return !matches(s, spec) })
+
+	for _, requirement := range requirements {
+		if !matchesScope(requirement, spec) {
+			return false
+		}
+	}
+	return true
 }
 
-func matches(s corev1.ScopedResourceSelectorRequirement, spec *corev1.PodSpec) bool {
+func matchesScope(s corev1.ScopedResourceSelectorRequirement, spec *corev1.PodSpec) bool {
 	switch s.ScopeName {
 	case corev1.ResourceQuotaScopeTerminating:
 		return spec.ActiveDeadlineSeconds != nil
@@ -123,10 +141,13 @@ func matches(s corev1.ScopedResourceSelectorRequirement, spec *corev1.PodSpec) b
 			return slices.Contains(s.Values, class)
 		case corev1.ScopeSelectorOpNotIn:
 			return !slices.Contains(s.Values, class)
-		default:
-			return (class != "") == (s.Operator == corev1.ScopeSelectorOpExists)
+		case corev1.ScopeSelectorOpExists:
+			return class != ""
+		default: // DoesNotExist
+			return class == ""
 		}
 	}
+
 	return false // the scope does not apply to pods
 }
 
@@ -134,10 +155,20 @@ func hasCrossNamespaceAffinity(a *corev1.Affinity) bool {
 	if a == nil {
 		return false
 	}
-	near, far := cmp.Or(a.PodAffinity, &corev1.PodAffinity{}), cmp.Or(a.PodAntiAffinity, &corev1.PodAntiAffinity{})
-	terms := slices.Concat(near.RequiredDuringSchedulingIgnoredDuringExecution, far.RequiredDuringSchedulingIgnoredDuringExecution)
-	for _, t := range slices.Concat(near.PreferredDuringSchedulingIgnoredDuringExecution, far.PreferredDuringSchedulingIgnoredDuringExecution) {
+
+	affinity := cmp.Or(a.PodAffinity, &corev1.PodAffinity{})
+	antiAffinity := cmp.Or(a.PodAntiAffinity, &corev1.PodAntiAffinity{})
+	terms := slices.Concat(
+		affinity.RequiredDuringSchedulingIgnoredDuringExecution,
+		antiAffinity.RequiredDuringSchedulingIgnoredDuringExecution,
+	)
+	preferred := slices.Concat(
+		affinity.PreferredDuringSchedulingIgnoredDuringExecution,
+		antiAffinity.PreferredDuringSchedulingIgnoredDuringExecution,
+	)
+	for _, t := range preferred {
 		terms = append(terms, t.PodAffinityTerm)
 	}
+
 	return slices.ContainsFunc(terms, func(t corev1.PodAffinityTerm) bool { return len(t.Namespaces) > 0 || t.NamespaceSelector != nil })
 }

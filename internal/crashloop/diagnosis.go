@@ -42,9 +42,9 @@ const (
 
 // These are short names for thresholds.
 const (
-	explains       = limit.ExplainsRestartPercent
-	negligible     = limit.ContributesToRestartPercent
-	negligibleWait = limit.WaitContributesToRestartPercent
+	explainsPercent       = limit.ExplainsRestartPercent
+	negligiblePercent     = limit.ContributesToRestartPercent
+	negligibleWaitPercent = limit.WaitContributesToRestartPercent
 )
 
 // Diagnosis is the conclusion from the evidence about a restart.
@@ -69,7 +69,8 @@ func (d Diagnosis) ProbeFailed() bool {
 
 // NeedsHigherLimit reports whether a higher CPU limit is the next thing to try.
 func (d Diagnosis) NeedsHigherLimit() bool {
-	return d.Cause == CPULimit || d.Cause == Probe && d.Throttling == Contributed
+	throttlingContributed := d.Cause == Probe && d.Throttling == Contributed
+	return d.Cause == CPULimit || throttlingContributed
 }
 
 // ApplicationAtFault reports whether the application is to blame for a failed probe. That is the
@@ -80,104 +81,124 @@ func (d Diagnosis) ApplicationAtFault() bool {
 
 // Diagnose determines the cause of a restart from the evidence.
 func Diagnose(r evidence.Restart) Diagnosis {
-	killed := r.Probe.Killed == evidence.Yes
+	killedByProbe := r.Probe.Killed == evidence.Yes
+
 	// Runtimes report OOMKilled after any OOM kill in the container, even if the main process
 	// survived that kill. Exporters of earlier releases forward that status unchecked.
-	survived := killed && r.ExitCode.Known() && !r.ExitCode.Is(exitCode(sigkill))
+	survivedOOMKill := killedByProbe && r.ExitCode.Known() && !r.ExitCode.Is(exitCode(sigkill))
+
 	switch {
 	case r.StartFailed == evidence.Yes:
 		return Diagnosis{Cause: StartFailed}
-	case r.OutOfMemory == evidence.Yes && !survived:
+	case r.OutOfMemory == evidence.Yes && !survivedOOMKill:
 		return Diagnosis{Cause: OutOfMemory}
-	case killed:
-		return probeFailure(r)
+	case killedByProbe:
+		return diagnoseProbeFailure(r)
 	case r.PostStartFailed == evidence.Yes:
 		return Diagnosis{Cause: StartFailed}
 	case r.DefinitionChanged == evidence.Yes, r.SandboxChanged == evidence.Yes, r.AllRestarted == evidence.Yes:
 		return Diagnosis{Cause: Kubelet}
 	case likelyKilledByProbe(r):
-		d := probeFailure(r)
+		d := diagnoseProbeFailure(r)
 		d.Inferred = true
 		return d
 	}
-	return otherEnd(r)
+
+	return diagnoseOtherEnd(r)
 }
 
-// probed reports whether the container had a probe that may have killed it.
-func probed(r evidence.Restart) bool {
-	return r.Probe.Killed == evidence.Unknown && (r.Probe.FailureThreshold.Known() || r.Probe.Failed.AtLeast(1) == evidence.Yes)
+// probeMayHaveKilled reports whether the container had a probe that may have killed it.
+func probeMayHaveKilled(r evidence.Restart) bool {
+	hasProbe := r.Probe.FailureThreshold.Known() || r.Probe.Failed.AtLeast(1) == evidence.Yes
+	return hasProbe && r.Probe.Killed == evidence.Unknown
 }
 
 // likelyKilledByProbe infers a probe failure if the kubelet's Killing Event is missing. The
 // kubelet's rate limit drops that Event after a few restarts.
 func likelyKilledByProbe(r evidence.Restart) bool {
-	if !probed(r) {
+	if !probeMayHaveKilled(r) {
 		return false
 	}
 	if r.Signal.Known() {
 		return r.RuntimeSignal == evidence.Yes
 	}
-	return r.ExitCode.Is(exitCode(sigterm)) || looksStopped(r) && r.Probe.Failed.AtLeast(1) == evidence.Yes
+	if r.ExitCode.Is(exitCode(sigterm)) {
+		return true
+	}
+
+	probeFailed := r.Probe.Failed.AtLeast(1) == evidence.Yes
+	return probeFailed && looksTerminated(r)
 }
 
-// looksStopped reports whether the exit code is unknown, or is typical of a termination by the
+// looksTerminated reports whether the exit code is unknown, or is typical of a termination by the
 // kubelet.
-func looksStopped(r evidence.Restart) bool {
+func looksTerminated(r evidence.Restart) bool {
 	return !r.ExitCode.Known() || r.ExitCode.Is(0) || r.ExitCode.Is(exitCode(sigterm)) || r.ExitCode.Is(exitCode(sigkill))
 }
 
-func probeFailure(r evidence.Restart) Diagnosis {
+func diagnoseProbeFailure(r evidence.Restart) Diagnosis {
 	d := Diagnosis{
-		Cause: Probe, Throttling: throttling(r), CPUWait: cpuWait(r.Failing),
-		MemoryStalled: r.Failing.MemoryStallPercent.AtLeast(negligible) == evidence.Yes,
+		Cause:         Probe,
+		Throttling:    roleOfThrottling(r),
+		CPUWait:       roleOfCPUWait(r.Failing),
+		MemoryStalled: r.Failing.MemoryStallPercent.AtLeast(negligiblePercent) == evidence.Yes,
 	}
+
 	switch {
 	case d.Throttling == Explains:
 		d.Cause = CPULimit
 	case d.CPUWait == Explains:
 		d.Cause = Neighbor
 	}
+
 	return d
 }
 
-func throttling(r evidence.Restart) Role {
-	switch percent, known := r.Failing.ThrottledPercent.Get(); {
-	case percent >= explains:
+// roleOfThrottling returns how much throttling contributed to the failure of a probe.
+func roleOfThrottling(r evidence.Restart) Role {
+	percent, known := r.Failing.ThrottledPercent.Get()
+	switch {
+	case percent >= explainsPercent:
 		return Explains
-	case percent >= negligible:
+	case percent >= negligiblePercent:
 		return Contributed
 	case !known, r.PodCPULimit.Known(): // throttling by the pod's limit is not in the container's counters
 		return Unmeasured
 	}
+
 	return RuledOut
 }
 
-func cpuWait(f evidence.Failing) Role {
-	share := f.CPUWaitSeconds.Over(f.Seconds).Times(100)
+// roleOfCPUWait returns how much waiting for a CPU contributed to the failure of a probe.
+func roleOfCPUWait(f evidence.Failing) Role {
+	summedWaitPercent := f.CPUWaitSeconds.Over(f.Seconds).Times(100)
 	switch {
-	case f.CPUWaitPercent.AtLeast(explains) == evidence.Yes:
+	case f.CPUWaitPercent.AtLeast(explainsPercent) == evidence.Yes:
 		return Explains
-	case f.CPUWaitPercent.AtLeast(negligibleWait) == evidence.Yes, share.AtLeast(negligibleWait) == evidence.Yes:
+	case f.CPUWaitPercent.AtLeast(negligibleWaitPercent) == evidence.Yes,
+		summedWaitPercent.AtLeast(negligibleWaitPercent) == evidence.Yes:
 		return Contributed
-	case f.CPUWaitPercent.Known(), share.Known():
+	case f.CPUWaitPercent.Known(), summedWaitPercent.Known():
 		return RuledOut
 	}
+
 	return Unmeasured
 }
 
-// otherEnd diagnoses the remaining restarts, for which the evidence points to neither the kubelet
+// diagnoseOtherEnd diagnoses the remaining restarts, for which the evidence points to neither the kubelet
 // nor the OOM killer.
-func otherEnd(r evidence.Restart) Diagnosis {
-	d := Diagnosis{Cause: Exit, ProbeNotRuledOut: probed(r) && !r.Signal.Known()}
+func diagnoseOtherEnd(r evidence.Restart) Diagnosis {
+	d := Diagnosis{Cause: Exit, ProbeNotRuledOut: probeMayHaveKilled(r) && !r.Signal.Known()}
 	_, signaled := r.Signal.Positive()
 	switch {
 	case signaled:
 		d.Cause = Signal
-	case !r.ExitCode.Known(), d.ProbeNotRuledOut && looksStopped(r):
+	case !r.ExitCode.Known(), d.ProbeNotRuledOut && looksTerminated(r):
 		d.Cause = Unknown
 	case sentByProcesses(ExitSignal(r)):
 		d.Cause = Signal
 	}
+
 	return d
 }
 
@@ -189,9 +210,12 @@ func ThrottledAsBefore(f evidence.Failing) evidence.Truth {
 	if !known || !knownBefore {
 		return evidence.Unknown
 	}
+
 	// Throttling counts as changed if it was negligible before, or if the container's unthrottled
 	// time fell below a third of its earlier value. Values above 90% are treated as 90%.
 	// Differences in that range only reflect the number of CPUs on which the threads were
 	// throttled.
-	return evidence.TruthOf(before >= negligible && 3*max(100-during, 10) >= 100-before)
+	unthrottledBefore := 100 - before
+	unthrottledDuring := max(100-during, 10)
+	return evidence.TruthOf(before >= negligiblePercent && 3*unthrottledDuring >= unthrottledBefore)
 }

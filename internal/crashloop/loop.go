@@ -10,19 +10,25 @@ import (
 // the report is inconclusive and does not contradict the earlier diagnosis, the earlier evidence is
 // kept. Continue then returns that evidence with the new restart count, and true.
 func Continue(earlier, report evidence.Restart) (shown evidence.Restart, kept bool) {
-	was, is := Diagnose(earlier), Diagnose(report)
+	earlierCertainty := certaintyOf(earlier)
+	newCertainty := certaintyOf(report)
+
 	if SameRestart(earlier, report) && !earlier.DiagnosedAt.Known() {
 		// The same restart was reported again. Keep the more certain version, because the kubelet's
 		// Events may have been unavailable the second time.
-		if certainty(is, report) < certainty(was, earlier) {
+		if newCertainty < earlierCertainty {
 			return earlier, true
 		}
 		return report, false
 	}
-	if certainty(is, report) > open || certainty(was, earlier) == open || !consistent(earlier, report, was, is) {
+
+	onlyEarlierIsConclusive := newCertainty == inconclusive && earlierCertainty != inconclusive
+	if !onlyEarlierIsConclusive || !mayHaveSameCause(earlier, report) {
 		return report, false
 	}
-	earlier.DiagnosedAt, earlier.Count = earlier.DiagnosedAt.Else(earlier.Count), report.Count
+
+	earlier.DiagnosedAt = earlier.DiagnosedAt.Else(earlier.Count)
+	earlier.Count = report.Count
 	return earlier, true
 }
 
@@ -30,10 +36,16 @@ func Continue(earlier, report evidence.Restart) (shown evidence.Restart, kept bo
 // the limit has changed or the report recommends much more. Each run is short, so its estimate varies.
 func KeepLimit(earlier, report evidence.Restart) (evidence.Restart, bool) {
 	before, known := earlier.RecommendedCPULimit.Positive()
-	if !known || !Diagnose(earlier).NeedsHigherLimit() || !event.SameLimit(earlier.CPULimit.Or(0), report.CPULimit.Or(0)) ||
-		report.RecommendedCPULimit.Or(0) > limit.NewEstimateFactor*before {
+	if !known || !Diagnose(earlier).NeedsHigherLimit() {
 		return report, false
 	}
+
+	limitChanged := !event.SameLimit(earlier.CPULimit.Or(0), report.CPULimit.Or(0))
+	recommendsMuchMore := report.RecommendedCPULimit.Or(0) > limit.NewEstimateFactor*before
+	if limitChanged || recommendsMuchMore {
+		return report, false
+	}
+
 	report.RecommendedCPULimit = earlier.RecommendedCPULimit
 	return report, true
 }
@@ -46,40 +58,48 @@ func SameRestart(a, b evidence.Restart) bool {
 
 // These levels describe how well the evidence supports a diagnosis.
 const (
-	open = iota
+	inconclusive = iota
 	inferred
 	confirmed
 )
 
-func certainty(d Diagnosis, r evidence.Restart) int {
+// certaintyOf returns how well the evidence supports its diagnosis.
+func certaintyOf(r evidence.Restart) int {
+	d := Diagnose(r)
+	runtimeMayHaveSignaled := r.RuntimeSignal == evidence.Yes || !r.Signal.Known()
+
 	switch {
 	case d.Cause == Unknown, d.ProbeNotRuledOut:
-		return open
-	case d.Cause == Signal && r.Probe.Killed == evidence.Unknown && (r.RuntimeSignal == evidence.Yes || !r.Signal.Known()):
-		return open // the signal may have been sent on behalf of the kubelet
+		return inconclusive
+	case d.Cause == Signal && r.Probe.Killed == evidence.Unknown && runtimeMayHaveSignaled:
+		return inconclusive // the signal may have been sent on behalf of the kubelet
 	case d.Cause == Probe && d.Throttling == Unmeasured:
-		return open
+		return inconclusive
 	case d.Inferred:
 		return inferred
 	}
+
 	return confirmed
 }
 
-// consistent reports whether an inconclusive report may have the same cause as the earlier report.
-func consistent(earlier, report evidence.Restart, was, is Diagnosis) bool {
-	before, knownBefore := earlier.CPULimit.Get()
-	now, known := report.CPULimit.Get()
+// mayHaveSameCause reports whether an inconclusive report may have the same cause as the earlier report.
+func mayHaveSameCause(earlier, report evidence.Restart) bool {
+	earlierDiagnosis := Diagnose(earlier)
+	earlierLimit, hadLimit := earlier.CPULimit.Get()
+	currentLimit, hasLimit := report.CPULimit.Get()
+	limitChanged := hadLimit && hasLimit && !event.SameLimit(earlierLimit, currentLimit)
+	limitRemoved := hadLimit && !hasLimit && report.Failing.ThrottledPercent.Known()
+
 	switch {
-	case was.Cause == Kubelet: // a changed definition or sandbox explains only one restart
+	case earlierDiagnosis.Cause == Kubelet: // a changed definition or sandbox explains only one restart
 		return false
-	case knownBefore && known && !event.SameLimit(before, now):
+	case limitChanged, limitRemoved:
 		return false
-	case knownBefore && !known && report.Failing.ThrottledPercent.Known(): // the limit was removed
-		return false
-	case is.ProbeFailed():
-		return was.ProbeFailed()
-	case was.ProbeFailed() && looksStopped(report):
+	case Diagnose(report).ProbeFailed():
+		return earlierDiagnosis.ProbeFailed()
+	case earlierDiagnosis.ProbeFailed() && looksTerminated(report):
 		return true
 	}
+
 	return !report.ExitCode.Known() || report.ExitCode == earlier.ExitCode
 }

@@ -41,14 +41,25 @@ func (m Manager) String() string {
 	if m.Name == "" {
 		return cmp.Or(tool, m.Kind)
 	}
-	return strings.TrimSpace(tool + " " + m.Kind + " " + strings.TrimPrefix(m.Namespace+"/"+m.Name, "/"))
+
+	qualifiedName := strings.TrimPrefix(m.Namespace+"/"+m.Name, "/")
+	return strings.TrimSpace(tool + " " + m.Kind + " " + qualifiedName)
 }
 
 // ManagerOf determines the manager of a whole object from the object's metadata. If several tools
 // are involved, it returns the outermost tool. For example, Flux and Fleet install Helm releases,
 // and Argo CD renders Helm charts.
 func ManagerOf(o metav1.Object) Manager {
-	return cmp.Or(GeneratorOf(o.GetLabels()), controllerOf(o), flux(o), argoCD(o), fleet(o), helm(o), otherTool(o), operatorOf(o))
+	return cmp.Or(
+		GeneratorOf(o.GetLabels()),
+		detectController(o),
+		detectFlux(o),
+		detectArgoCD(o),
+		detectFleet(o),
+		detectHelm(o),
+		detectOtherTool(o),
+		detectOperator(o),
+	)
 }
 
 // GeneratorOf returns the custom resource from which a well-known operator generated an object or
@@ -67,10 +78,11 @@ func GeneratorOf(labels map[string]string) Manager {
 			return Manager{Tool: Controller, Kind: g.kind, Name: name}
 		}
 	}
+
 	return Manager{}
 }
 
-func controllerOf(o metav1.Object) Manager {
+func detectController(o metav1.Object) Manager {
 	if ref := metav1.GetControllerOfNoCopy(o); ref != nil {
 		return Manager{Tool: Controller, Kind: ref.Kind, Name: ref.Name}
 	}
@@ -80,27 +92,33 @@ func controllerOf(o metav1.Object) Manager {
 	return Manager{}
 }
 
-// operatorOf recognizes operators that set no owner reference, or set one without marking it as the
+// detectOperator recognizes operators that set no owner reference, or set one without marking it as the
 // controller.
-func operatorOf(o metav1.Object) Manager {
+func detectOperator(o metav1.Object) Manager {
 	for _, ref := range o.GetOwnerReferences() {
 		// Skip owners that are built-in objects or Applications of app.k8s.io. Their owner
 		// references serve only for garbage collection.
-		if group, _, _ := strings.Cut(ref.APIVersion, "/"); strings.Contains(group, ".") && !strings.HasSuffix(group, ".k8s.io") {
+		group, _, _ := strings.Cut(ref.APIVersion, "/")
+		if strings.Contains(group, ".") && !strings.HasSuffix(group, ".k8s.io") {
 			return Manager{Tool: Controller, Kind: ref.Kind, Name: ref.Name}
 		}
 	}
+
 	if name := o.GetLabels()[managedByLabel]; strings.HasSuffix(strings.ToLower(name), "operator") {
 		return Manager{Tool: Controller, Kind: "a resource of " + name}
 	}
+
 	return Manager{}
 }
 
-func flux(o metav1.Object) Manager {
+func detectFlux(o metav1.Object) Manager {
 	labels := o.GetLabels()
-	for _, f := range []struct{ group, kind string }{{"helm.toolkit.fluxcd.io", "HelmRelease"}, {"kustomize.toolkit.fluxcd.io", "Kustomization"}} {
+	for _, f := range []struct{ group, kind string }{
+		{"helm.toolkit.fluxcd.io", "HelmRelease"},
+		{"kustomize.toolkit.fluxcd.io", "Kustomization"},
+	} {
 		if name := labels[f.group+"/name"]; name != "" {
-			return Manager{Flux, f.kind, labels[f.group+"/namespace"], name}
+			return Manager{Tool: Flux, Kind: f.kind, Namespace: labels[f.group+"/namespace"], Name: name}
 		}
 	}
 	return Manager{}
@@ -110,56 +128,65 @@ func flux(o metav1.Object) Manager {
 // manifests set it.
 const instanceLabel = "app.kubernetes.io/instance"
 
-func argoCD(o metav1.Object) Manager {
+func detectArgoCD(o metav1.Object) Manager {
 	name, _, _ := strings.Cut(o.GetAnnotations()["argocd.argoproj.io/tracking-id"], ":")
 	name = cmp.Or(name, o.GetLabels()["argocd.argoproj.io/instance"])
 	if name == "" && !writtenBy(o, "argocd") {
 		return Manager{}
 	}
+
 	m := Manager{Tool: ArgoCD, Kind: "Application", Name: cmp.Or(name, o.GetLabels()[instanceLabel])}
 	if namespace, name, found := strings.Cut(m.Name, "_"); found { // an Application outside of Argo CD's namespace
-		m.Namespace, m.Name = namespace, name
+		m.Namespace = namespace
+		m.Name = name
 	}
+
 	return m
 }
 
-func fleet(o metav1.Object) Manager {
-	if name := o.GetLabels()["fleet.cattle.io/bundle-name"]; name != "" {
-		return Manager{Other, "Fleet bundle", o.GetLabels()["fleet.cattle.io/bundle-namespace"], name}
+func detectFleet(o metav1.Object) Manager {
+	labels := o.GetLabels()
+	if name := labels["fleet.cattle.io/bundle-name"]; name != "" {
+		return Manager{Tool: Other, Kind: "Fleet bundle", Namespace: labels["fleet.cattle.io/bundle-namespace"], Name: name}
 	}
 	return Manager{}
 }
 
-func helm(o metav1.Object) Manager {
-	labels, annotations := o.GetLabels(), o.GetAnnotations()
+func detectHelm(o metav1.Object) Manager {
+	labels := o.GetLabels()
+	annotations := o.GetAnnotations()
 	if name := annotations["meta.helm.sh/release-name"]; name != "" {
-		return Manager{Helm, "release", annotations["meta.helm.sh/release-namespace"], name}
+		return Manager{Tool: Helm, Kind: "release", Namespace: annotations["meta.helm.sh/release-namespace"], Name: name}
 	}
+
 	// Objects that were rendered by helm template have the chart's labels, but no release
 	// annotations.
 	if strings.EqualFold(cmp.Or(labels[managedByLabel], labels["heritage"]), "Helm") || writtenBy(o, "helm") {
 		return Manager{Tool: Helm, Kind: "release", Name: cmp.Or(labels[instanceLabel], labels["release"])}
 	}
+
 	return Manager{}
 }
 
 const managedByLabel = "app.kubernetes.io/managed-by"
 
-// otherTool recognizes tools that do not always use server-side apply.
-func otherTool(o metav1.Object) Manager {
-	labels, annotations := o.GetLabels(), o.GetAnnotations()
-	is := func(tool string) bool {
+// detectOtherTool recognizes tools that do not always use server-side apply.
+func detectOtherTool(o metav1.Object) Manager {
+	labels := o.GetLabels()
+	annotations := o.GetAnnotations()
+	managedBy := func(tool string) bool {
 		return strings.HasPrefix(strings.ToLower(labels[managedByLabel]), tool) || writtenBy(o, tool)
 	}
+
 	for _, t := range []struct {
 		name  string
 		found bool
 	}{
-		{"Terraform", is("terraform") || writtenBy(o, "hashicorp")},
-		{"OpenTofu", is("opentofu")},
-		{"Pulumi", is("pulumi")},
-		{"Spinnaker", is("spinnaker")},
-		{"Skaffold", is("skaffold")},
+		{"Terraform", managedBy("terraform") || writtenBy(o, "hashicorp")},
+		{"OpenTofu", managedBy("opentofu")},
+		{"Pulumi", managedBy("pulumi")},
+		{"Spinnaker", managedBy("spinnaker")},
+		{"Skaffold", managedBy("skaffold")},
 		{"kapp", labels["kapp.k14s.io/app"] != ""},
 		{"Tanka", labels["tanka.dev/environment"] != ""},
 		{"Config Sync", annotations["configmanagement.gke.io/managed"] == "enabled"},
@@ -170,6 +197,7 @@ func otherTool(o metav1.Object) Manager {
 			return Manager{Tool: Other, Kind: t.name}
 		}
 	}
+
 	return Manager{}
 }
 
@@ -189,14 +217,19 @@ func writtenBy(o metav1.Object, prefix string) bool {
 // name or, for a list item, the result of [Named].
 func ApplierOf(entries []metav1.ManagedFieldsEntry, path ...string) Manager {
 	for _, e := range entries {
-		var owned fieldSet
-		if e.Operation != metav1.ManagedFieldsOperationApply || e.FieldsV1 == nil || json.Unmarshal(e.FieldsV1.GetRawBytes(), &owned) != nil {
+		if e.Operation != metav1.ManagedFieldsOperationApply || e.FieldsV1 == nil {
 			continue
 		}
-		if owned.has(path) {
+
+		var owned fieldSet
+		if err := json.Unmarshal(e.FieldsV1.GetRawBytes(), &owned); err != nil {
+			continue
+		}
+		if owned.containsPath(path) {
 			return Manager{Tool: Other, Kind: "field manager", Name: e.Manager}
 		}
 	}
+
 	return Manager{}
 }
 
@@ -206,15 +239,19 @@ func Named(name string) string { return `k:{"name":"` + name + `"}` }
 // fieldSet is a set of fields in the FieldsV1 format of managedFields.
 type fieldSet map[string]fieldSet
 
-func (s fieldSet) has(path []string) bool {
+func (s fieldSet) containsPath(path []string) bool {
 	for _, element := range path {
+		// The prefix "k:" marks the key of a list item, and "f:" marks a field.
 		if !strings.HasPrefix(element, "k:") {
 			element = "f:" + element
 		}
-		var found bool
-		if s, found = s[element]; !found {
+
+		children, found := s[element]
+		if !found {
 			return false
 		}
+		s = children
 	}
+
 	return true
 }

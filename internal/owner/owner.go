@@ -49,36 +49,53 @@ func Of(p *corev1.Pod) Workload {
 	if owner == nil || !event.IsWorkload(owner.Kind, owner.Name) {
 		return Workload{p.Name, "Pod"}
 	}
+
 	switch owner.Kind {
 	case "ReplicaSet":
-		for _, o := range []struct{ label, kind string }{{labelRolloutHash, "Rollout"}, {labelTemplateHash, "Deployment"}} {
-			if hash := p.Labels[o.label]; hash != "" {
-				if name, ok := strings.CutSuffix(owner.Name, "-"+hash); ok && event.IsWorkload(o.kind, name) {
-					return Workload{name, o.kind}
-				}
-			}
+		if workload, ok := replicaSetOwner(owner.Name, p.Labels); ok {
+			return workload
 		}
 	case "Job":
 		if name, ok := cronJobOf(owner.Name, p.CreationTimestamp.Time); ok && event.IsWorkload("CronJob", name) {
 			return Workload{name, "CronJob"}
 		}
 	}
+
 	return Workload{owner.Name, owner.Kind}
+}
+
+// replicaSetOwner returns the Rollout or Deployment that created a ReplicaSet. The ReplicaSet's name
+// is the owner's name followed by the template hash.
+func replicaSetOwner(replicaSet string, podLabels map[string]string) (Workload, bool) {
+	for _, candidate := range []struct{ hashLabel, kind string }{
+		{labelRolloutHash, "Rollout"},
+		{labelTemplateHash, "Deployment"},
+	} {
+		hash := podLabels[candidate.hashLabel]
+		name, endsWithHash := strings.CutSuffix(replicaSet, "-"+hash)
+		if hash != "" && endsWithHash && event.IsWorkload(candidate.kind, name) {
+			return Workload{Name: name, Kind: candidate.kind}, true
+		}
+	}
+
+	return Workload{}, false
 }
 
 // cronJobOf returns the name of the CronJob that created a Job. The Job's name is the CronJob's
 // name followed by the scheduled time, in minutes since 1970. That time may be up to 30 days before
 // the pod was created, because a Job can start late and its pods can be replaced.
 func cronJobOf(job string, created time.Time) (string, bool) {
-	const latest = 30 * 24 * time.Hour
+	const maxDelay = 30 * 24 * time.Hour
 	i := strings.LastIndexByte(job, '-')
 	if i <= 0 {
 		return "", false
 	}
+
 	minute, err := strconv.ParseInt(job[i+1:], 10, 64)
 	if err != nil {
 		return "", false
 	}
-	late := created.Sub(time.Unix(60*minute, 0))
-	return job[:i], late > -time.Hour && late < latest
+
+	delay := created.Sub(time.Unix(60*minute, 0))
+	return job[:i], delay > -time.Hour && delay < maxDelay
 }

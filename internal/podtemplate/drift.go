@@ -23,38 +23,68 @@ type Drift struct {
 	Resized bool
 }
 
-// drift compares the target's template with the newest running pod. pods has the newest pod first.
-func (w *Workload) drift(pods []corev1.Pod) Drift {
-	pods = slices.DeleteFunc(slices.Clone(pods), func(p corev1.Pod) bool { return hasEnded(&p) || p.DeletionTimestamp != nil })
+// findDrift compares the target's template with the newest running pod. pods has the newest pod first.
+func (w *Workload) findDrift(pods []corev1.Pod) Drift {
+	pods = slices.DeleteFunc(slices.Clone(pods), func(p corev1.Pod) bool { return !IsRunning(&p) })
 	if len(pods) == 0 {
 		return Drift{}
 	}
-	unresized := slices.IndexFunc(pods, func(p corev1.Pod) bool {
-		return !slices.ContainsFunc(p.ManagedFields, func(f metav1.ManagedFieldsEntry) bool { return f.Subresource == "resize" })
-	})
-	t, pod, drift := w.Target, &pods[max(0, unresized)].Spec, Drift{Resized: unresized < 0}
-	written := admission.Cluster{}.Default(t.Spec)
-	older := admission.Differences(pod, t.Cluster.DefaultBefore137(t.Spec, t.Injected))
-	for _, d := range admission.Differences(pod, t.Cluster.Default(t.Spec)) {
-		r := admission.ResourcesOf(written, d.Container)
-		list := r.Requests
-		if d.Limit {
-			list = r.Limits
-		}
-		_, isWritten := list[d.Resource]
+
+	// Prefer a pod that still has the values with which it was created.
+	firstUnresized := slices.IndexFunc(pods, func(p corev1.Pod) bool { return !wasResized(&p) })
+	pod := &pods[max(0, firstUnresized)].Spec
+	drift := Drift{Resized: firstUnresized < 0}
+
+	target := w.Target
+	written := admission.Cluster{}.Default(target.Spec) // without the defaults of LimitRanges
+	differences := admission.Differences(pod, target.Cluster.Default(target.Spec))
+	differencesBefore137 := admission.Differences(pod, target.Cluster.DefaultBefore137(target.Spec, target.Injected))
+
+	for _, d := range differences {
 		// A resize or a VerticalPodAutoscaler explains a different value, but not a missing one.
-		autoscaled := slices.ContainsFunc(w.Vertical, func(v VerticalAutoscaler) bool { return v.Resource == d.Resource && (v.Limits || !d.Limit) })
-		explained := d.From > 0 && (drift.Resized || autoscaled)
-		inAllVersions := slices.ContainsFunc(older, func(o admission.Difference) bool { return o.Field() == d.Field() })
+		explained := d.From > 0 && (drift.Resized || w.autoscalesField(d))
+		inAllVersions := slices.ContainsFunc(differencesBefore137, func(other admission.Difference) bool {
+			return other.Field() == d.Field()
+		})
+		if explained || !inAllVersions {
+			continue
+		}
+
+		isWritten := setsField(written, d)
+		concernsTarget := d.Container == target.Container && slices.Contains(admission.Resources(), d.Resource)
 		switch {
-		case explained, !inAllVersions:
-		case isWritten && d.Container == t.Container && w.Rollout.Finished && slices.Contains(admission.Resources(), d.Resource):
+		case isWritten && concernsTarget && w.Rollout.Finished:
 			drift.Overridden = append(drift.Overridden, d)
 		case !isWritten && d.To > 0 && d.Container != "":
 			drift.Defaulted = append(drift.Defaulted, d)
 		}
 	}
+
 	return drift
+}
+
+// autoscalesField reports whether a VerticalPodAutoscaler sets the request or limit that differs.
+func (w *Workload) autoscalesField(d admission.Difference) bool {
+	isRequest := !d.Limit
+	return slices.ContainsFunc(w.Vertical, func(v VerticalAutoscaler) bool {
+		return v.Resource == d.Resource && (isRequest || v.Limits)
+	})
+}
+
+// setsField reports whether a spec sets the request or limit that differs.
+func setsField(spec *corev1.PodSpec, d admission.Difference) bool {
+	resources := admission.ResourcesOf(spec, d.Container)
+	list := resources.Requests
+	if d.Limit {
+		list = resources.Limits
+	}
+
+	_, isSet := list[d.Resource]
+	return isSet
+}
+
+func wasResized(p *corev1.Pod) bool {
+	return slices.ContainsFunc(p.ManagedFields, func(f metav1.ManagedFieldsEntry) bool { return f.Subresource == "resize" })
 }
 
 func hasEnded(p *corev1.Pod) bool {
@@ -65,30 +95,40 @@ func hasEnded(p *corev1.Pod) bool {
 // returns "" if there is no such reason.
 func (f Drift) Obstacle(c change.Change) string {
 	for _, d := range f.Overridden {
-		if d.Resource == c.Resource && (d.Limit || c.Request != nil || c.Limit != nil && *c.Limit < d.From) {
+		if d.Resource != c.Resource {
+			continue
+		}
+
+		// An overridden limit is always an obstacle. An overridden request is one only if the change
+		// conflicts with that request.
+		changesRequest := c.Request != nil
+		limitBelowRequest := c.Limit != nil && *c.Limit < d.From
+		if d.Limit || changesRequest || limitBelowRequest {
 			return OverriddenObstacle(d)
 		}
 	}
+
 	if len(f.Defaulted) > 0 {
 		return fmt.Sprintf("A rollout would also change %s, because a LimitRange has that default now. First write the value that the container needs into the template.", f.Defaulted[0])
 	}
+
 	return ""
 }
 
 // Note describes the first value that something else sets, unless the change has an obstacle anyway.
 func (f Drift) Note(c change.Change) string {
 	if len(f.Overridden) > 0 && f.Obstacle(c) == "" {
-		return overridden(f.Overridden[0])
+		return describeOverride(f.Overridden[0])
 	}
 	return ""
 }
 
 // OverriddenObstacle explains why changing an element of Drift.Overridden in the template has no effect.
 func OverriddenObstacle(d admission.Difference) string {
-	return overridden(d) + " Change that setting instead of the template."
+	return describeOverride(d) + " Change that setting instead of the template."
 }
 
-func overridden(d admission.Difference) string {
+func describeOverride(d admission.Difference) string {
 	running, written := d.Values()
 	return fmt.Sprintf("The rollout has finished, but %s is %s in the pods and %s in the template. Something else sets that value, such as an admission webhook or a policy.",
 		d.Field(), running, written)

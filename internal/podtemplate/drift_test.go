@@ -33,6 +33,6 @@ func TestDriftIgnoresPodsThatSayNothingAboutTheTemplate(t *testing.T) {
 		require.NoError(t, yaml.Unmarshal([]byte("{containers: [{name: app, resources: {limits: {cpu: 400m}, requests: {cpu: 100m}}}]}"), &w.Target.Spec))
 		var all []corev1.Pod
 		require.NoError(t, yaml.Unmarshal([]byte("["+pods+"]"), &all))
-		assert.Equal(t, want, w.drift(all), pods)
+		assert.Equal(t, want, w.findDrift(all), pods)
 	}
 }

@@ -23,8 +23,8 @@ import (
 // Lists are cached briefly, because reports for all workloads in a namespace tend to arrive
 // together.
 const (
-	keepLists = 10 * time.Second
-	maxLists  = 4000
+	listTTL  = 10 * time.Second
+	maxLists = 4000
 )
 
 type listKey struct{ what, scope string }
@@ -34,44 +34,46 @@ type listResult[T any] struct {
 	err   error
 }
 
-// cached returns the cached result for a key. If there is none, it calls the given function, which
+// readCached returns the cached result for a key. If there is none, it calls the given function, which
 // returns a result and how long that result may be cached.
-func cached[T any](r *Reader, key listKey, read func() (T, time.Duration, error)) (T, error) {
-	if known, ok := r.lists.Get(key); ok {
-		result := known.(listResult[T])
+func readCached[T any](r *Reader, key listKey, read func() (T, time.Duration, error)) (T, error) {
+	if entry, ok := r.lists.Get(key); ok {
+		result := entry.(listResult[T])
 		return result.value, result.err
 	}
-	value, keep, err := read()
-	if keep > 0 {
-		r.lists.Add(key, listResult[T]{value, err}, keep)
+
+	value, ttl, err := read()
+	if ttl > 0 {
+		r.lists.Add(key, listResult[T]{value, err}, ttl)
 	}
+
 	return value, err
 }
 
-// list reads the objects of a namespace into the given empty list, and returns that list. If the
+// listCached reads the objects of a namespace into the given empty list, and returns that list. If the
 // cluster does not serve the kind, the list has no items.
-func list[L client.ObjectList](ctx context.Context, r *Reader, what, namespace string, empty L) (L, error) {
-	return cached(r, listKey{what, namespace}, func() (L, time.Duration, error) {
+func listCached[L client.ObjectList](ctx context.Context, r *Reader, what, namespace string, empty L) (L, error) {
+	return readCached(r, listKey{what, namespace}, func() (L, time.Duration, error) {
 		switch err := r.client.List(ctx, empty, client.InNamespace(namespace)); {
 		case err == nil, meta.IsNoMatchError(err), apierrors.IsNotFound(err):
-			return empty, keepLists, nil
+			return empty, listTTL, nil
 		default:
-			return empty, keepFailure(err), r.failed(ctx, what, namespace, err)
+			return empty, failureTTL(err), r.logReadFailure(ctx, what, namespace, err)
 		}
 	})
 }
 
-// keepFailure returns how long the error of a failed request is cached.
-func keepFailure(err error) time.Duration {
+// failureTTL returns how long the error of a failed request is cached.
+func failureTTL(err error) time.Duration {
 	if apierrors.IsForbidden(err) {
-		return keepLists
+		return listTTL
 	}
 	return 0
 }
 
-// failed logs a failed request, and returns an error for use in a recommendation. The error's text
+// logReadFailure logs a failed request, and returns an error for use in a recommendation. The error's text
 // is short and does not vary between attempts.
-func (r *Reader) failed(ctx context.Context, what, namespace string, err error) error {
+func (r *Reader) logReadFailure(ctx context.Context, what, namespace string, err error) error {
 	r.logger.WarnContext(ctx, "Failed to read from the API server; recommendations that depend on this object have no command", "object", what, "namespace", namespace, "err", err)
 	if apierrors.IsForbidden(err) {
 		return fmt.Errorf("kernel-gossip has no permission to read %s", what)
@@ -79,11 +81,11 @@ func (r *Reader) failed(ctx context.Context, what, namespace string, err error) 
 	return fmt.Errorf("kernel-gossip failed to read %s", what)
 }
 
-// namespace returns the LimitRanges and ResourceQuotas of a namespace. If one kind can't be read,
+// readNamespacePolicies returns the LimitRanges and ResourceQuotas of a namespace. If one kind can't be read,
 // it returns the other kind together with the error.
-func (r *Reader) namespace(ctx context.Context, name string) (admission.Cluster, error) {
-	ranges, rangesErr := list(ctx, r, "LimitRanges", name, &corev1.LimitRangeList{})
-	quotas, quotasErr := list(ctx, r, "ResourceQuotas", name, &corev1.ResourceQuotaList{})
+func (r *Reader) readNamespacePolicies(ctx context.Context, name string) (admission.Cluster, error) {
+	ranges, rangesErr := listCached(ctx, r, "LimitRanges", name, &corev1.LimitRangeList{})
+	quotas, quotasErr := listCached(ctx, r, "ResourceQuotas", name, &corev1.ResourceQuotaList{})
 	return admission.Cluster{LimitRanges: admission.RangesOf(ranges.Items), Quotas: quotas.Items}, cmp.Or(rangesErr, quotasErr)
 }
 
@@ -107,28 +109,32 @@ type VerticalAutoscaler struct {
 	Limits bool
 }
 
-func (r *Reader) autoscalers(ctx context.Context, id change.Workload, known owners, container string) (horizontal []HorizontalAutoscaler, vertical []VerticalAutoscaler, err error) {
+// findAutoscalers returns the autoscalers that use or set a container's resources. If one kind
+// can't be read, it returns the other kind together with the error.
+func (r *Reader) findAutoscalers(ctx context.Context, id change.Workload, known owners, container string) (horizontal []HorizontalAutoscaler, vertical []VerticalAutoscaler, err error) {
 	controlsPods := r.matchScaleTargets(ctx, id, known)
 
-	hpas, hpasErr := list(ctx, r, "HorizontalPodAutoscalers", id.Namespace, &autoscalingv2.HorizontalPodAutoscalerList{})
+	hpas, hpasErr := listCached(ctx, r, "HorizontalPodAutoscalers", id.Namespace, &autoscalingv2.HorizontalPodAutoscalerList{})
 	for i := range hpas.Items {
 		if h := &hpas.Items[i]; controlsPods(h.Spec.ScaleTargetRef) {
-			horizontal = append(horizontal, targetsOf(h, container)...)
+			horizontal = append(horizontal, utilizationTargetsOf(h, container)...)
 		}
 	}
 	if container == "" { // a VerticalPodAutoscaler sets only the resources of containers
 		return horizontal, nil, hpasErr
 	}
+
 	vpas := &unstructured.UnstructuredList{}
 	vpas.SetAPIVersion("autoscaling.k8s.io/v1")
 	vpas.SetKind("VerticalPodAutoscalerList")
-	vpas, vpasErr := list(ctx, r, "VerticalPodAutoscalers", id.Namespace, vpas)
+	vpas, vpasErr := listCached(ctx, r, "VerticalPodAutoscalers", id.Namespace, vpas)
 	for i := range vpas.Items {
 		var spec verticalSpec
-		if decode(&vpas.Items[i], &spec, "spec") && controlsPods(spec.TargetRef) {
-			vertical = append(vertical, spec.controls(vpas.Items[i].GetName(), container)...)
+		if decodeField(&vpas.Items[i], &spec, "spec") && controlsPods(spec.TargetRef) {
+			vertical = append(vertical, spec.controlledResources(vpas.Items[i].GetName(), container)...)
 		}
 	}
+
 	return horizontal, vertical, cmp.Or(hpasErr, vpasErr)
 }
 
@@ -136,25 +142,44 @@ func refersTo(ref autoscalingv2.CrossVersionObjectReference, id change.Workload)
 	return ref.Name == id.Name && strings.EqualFold(ref.Kind, id.Kind)
 }
 
-func targetsOf(h *autoscalingv2.HorizontalPodAutoscaler, container string) []HorizontalAutoscaler {
-	object := "HorizontalPodAutoscaler " + h.Name
+// editableSourceOf returns the object that a user edits in order to change an autoscaler.
+func editableSourceOf(h *autoscalingv2.HorizontalPodAutoscaler) string {
 	if source, found := flaggerSource(h); found {
-		object = "HorizontalPodAutoscaler " + source
-	} else if ref := metav1.GetControllerOfNoCopy(h); ref != nil {
-		object = ref.Kind + " " + ref.Name
-	} else if name := h.Labels["scaledobject.keda.sh/name"]; name != "" {
-		object = "ScaledObject " + name
+		return "HorizontalPodAutoscaler " + source
 	}
-	var all []HorizontalAutoscaler
+	if ref := metav1.GetControllerOfNoCopy(h); ref != nil {
+		return ref.Kind + " " + ref.Name
+	}
+	if name := h.Labels["scaledobject.keda.sh/name"]; name != "" {
+		return "ScaledObject " + name
+	}
+	return "HorizontalPodAutoscaler " + h.Name
+}
+
+// utilizationTargetsOf returns an autoscaler's percentage targets for the container and its pod.
+func utilizationTargetsOf(h *autoscalingv2.HorizontalPodAutoscaler, container string) []HorizontalAutoscaler {
+	object := editableSourceOf(h)
+
+	var targets []HorizontalAutoscaler
 	for _, m := range h.Spec.Metrics {
 		if pod := m.Resource; pod != nil && pod.Target.AverageUtilization != nil {
-			all = append(all, HorizontalAutoscaler{object, pod.Name, *pod.Target.AverageUtilization, true})
+			targets = append(targets, HorizontalAutoscaler{
+				Object:   object,
+				Resource: pod.Name,
+				Percent:  *pod.Target.AverageUtilization,
+				WholePod: true,
+			})
 		}
 		if c := m.ContainerResource; c != nil && c.Container == container && c.Target.AverageUtilization != nil {
-			all = append(all, HorizontalAutoscaler{object, c.Name, *c.Target.AverageUtilization, false})
+			targets = append(targets, HorizontalAutoscaler{
+				Object:   object,
+				Resource: c.Name,
+				Percent:  *c.Target.AverageUtilization,
+			})
 		}
 	}
-	return all
+
+	return targets
 }
 
 // verticalSpec holds the relevant fields of a VerticalPodAutoscaler.
@@ -175,21 +200,27 @@ type containerPolicy struct {
 	ControlledResources []corev1.ResourceName `json:"controlledResources"`
 }
 
-func (s verticalSpec) controls(name, container string) []VerticalAutoscaler {
+// controlledResources returns an entry for each resource of the container that the autoscaler sets.
+func (s verticalSpec) controlledResources(autoscaler, container string) []VerticalAutoscaler {
 	var policy containerPolicy
 	for _, p := range s.ResourcePolicy.ContainerPolicies {
-		if p.ContainerName == container || p.ContainerName == "*" && policy.ContainerName == "" {
+		isFallback := p.ContainerName == "*" && policy.ContainerName == ""
+		if p.ContainerName == container || isFallback {
 			policy = p
 		}
 	}
+
 	if s.UpdatePolicy.UpdateMode == "Off" || policy.Mode == "Off" {
 		return nil
 	}
+
+	scalesLimits := policy.ControlledValues != "RequestsOnly"
 	var all []VerticalAutoscaler
 	for _, resource := range admission.Resources() {
 		if policy.ControlledResources == nil || slices.Contains(policy.ControlledResources, resource) {
-			all = append(all, VerticalAutoscaler{name, resource, policy.ControlledValues != "RequestsOnly"})
+			all = append(all, VerticalAutoscaler{Name: autoscaler, Resource: resource, Limits: scalesLimits})
 		}
 	}
+
 	return all
 }

@@ -21,10 +21,10 @@ import (
 )
 
 const (
-	// keepPerNode is how long the node list is cached for each node in the list. The nodes of a
+	// ttlPerNode is how long the node list is cached for each node in the list. The nodes of a
 	// large cluster are therefore listed less often.
-	keepPerNode = 100 * time.Millisecond
-	nodesPage   = 200
+	ttlPerNode = 100 * time.Millisecond
+	nodesPage  = 200
 	// maxInspected is the number of nodes for which the other pods' requests are read. The smallest
 	// nodes are inspected first.
 	maxInspected = 3
@@ -37,29 +37,17 @@ const (
 // which the pods run. If no pod is running, nodesOf returns the largest node that the spec allows.
 // For a DaemonSet without running pods, it returns all nodes that the spec allows.
 func (r *Reader) nodesOf(ctx context.Context, kind string, spec *corev1.PodSpec, pods []corev1.Pod) ([]admission.Node, error) {
-	all, err := r.nodes(ctx)
+	usedNodes := map[string]bool{}
+	ownPods := map[client.ObjectKey]bool{}
+	for i := range pods {
+		usedNodes[pods[i].Spec.NodeName] = true
+		ownPods[client.ObjectKeyFromObject(&pods[i])] = true
+	}
+	delete(usedNodes, "")
+
+	nodes, err := r.selectNodes(ctx, kind, spec, usedNodes)
 	if err != nil {
 		return nil, err
-	}
-	used, own := map[string]bool{}, map[client.ObjectKey]bool{}
-	for i := range pods {
-		used[pods[i].Spec.NodeName], own[client.ObjectKeyFromObject(&pods[i])] = true, true
-	}
-	delete(used, "")
-	unused := func(n *corev1.Node) bool { return !used[n.Name] }
-	nodes := slices.DeleteFunc(slices.Clone(all), unused)
-	if len(nodes) < len(used) && len(all) < nodesPage { // the cached list lacks a node, and is small enough to reload
-		r.lists.Remove(listKey{what: "nodes"})
-		if all, err = r.nodes(ctx); err != nil {
-			return nil, err
-		}
-		nodes = slices.DeleteFunc(slices.Clone(all), unused)
-	}
-	if len(nodes) == 0 && kind != "Pod" {
-		nodes = slices.DeleteFunc(slices.Clone(all), func(n *corev1.Node) bool { return !allows(spec, n) })
-		if kind != "DaemonSet" {
-			nodes = nodes[max(0, len(nodes)-1):]
-		}
 	}
 
 	inspected := maxInspected
@@ -68,73 +56,117 @@ func (r *Reader) nodesOf(ctx context.Context, kind string, spec *corev1.PodSpec,
 		switch {
 		case len(nodes) > maxDaemonNodes:
 			return nil, fmt.Errorf("the DaemonSet runs on more than %d nodes, which are too many to check", maxDaemonNodes)
-		case len(nodes) < len(used):
+		case len(nodes) < len(usedNodes):
 			return nil, errors.New("a node of the DaemonSet was not found")
 		}
 	}
 
 	// If a pod can move to another node, it competes only with pods that run on every node, such as
 	// DaemonSet pods.
-	bound := kind == "DaemonSet" || kind == "Pod"
+	boundToNode := kind == "DaemonSet" || kind == "Pod"
 	var result []admission.Node
 	for i, n := range nodes {
 		node := admission.Node{Name: n.Name, Allocatable: n.Status.Allocatable, Reserved: corev1.ResourceList{}}
 		if i < inspected {
-			residents, err := r.residents(ctx, n.Name)
+			residents, err := r.listResidents(ctx, n.Name)
 			if err != nil {
 				return nil, err
 			}
 			for _, p := range residents {
-				if !own[p.key] && (bound || p.onEveryNode) {
-					add(node.Reserved, p.requests)
+				if !ownPods[p.key] && (boundToNode || p.onEveryNode) {
+					addResources(node.Reserved, p.requests)
 				}
 			}
 		}
 		result = append(result, node)
 	}
+
 	return result, nil
 }
 
-func add(sum, list corev1.ResourceList) {
+// selectNodes returns the nodes that are in use, or else the nodes that would be used.
+func (r *Reader) selectNodes(ctx context.Context, kind string, spec *corev1.PodSpec, used map[string]bool) ([]*corev1.Node, error) {
+	all, err := r.listNodes(ctx)
+	if err != nil {
+		return nil, err
+	}
+	isUnused := func(n *corev1.Node) bool { return !used[n.Name] }
+	nodes := slices.DeleteFunc(slices.Clone(all), isUnused)
+
+	cacheLacksNode := len(nodes) < len(used)
+	cheapToReload := len(all) < nodesPage
+	if cacheLacksNode && cheapToReload {
+		r.lists.Remove(listKey{what: "nodes"})
+		all, err = r.listNodes(ctx)
+		if err != nil {
+			return nil, err
+		}
+		nodes = slices.DeleteFunc(slices.Clone(all), isUnused)
+	}
+	if len(nodes) > 0 || kind == "Pod" {
+		return nodes, nil
+	}
+
+	allowed := slices.DeleteFunc(slices.Clone(all), func(n *corev1.Node) bool { return !allowsNode(spec, n) })
+	if kind == "DaemonSet" || len(allowed) == 0 {
+		return allowed, nil
+	}
+	return allowed[len(allowed)-1:], nil // the largest node
+}
+
+func addResources(sum, list corev1.ResourceList) {
 	for _, name := range admission.Resources() {
 		sum[name] = admission.Quantity(name, admission.Amount(sum, name)+admission.Amount(list, name))
 	}
 }
 
-// allows reports whether a pod may be scheduled on a node. It ignores the taints for temporary conditions.
-func allows(spec *corev1.PodSpec, n *corev1.Node) bool {
+// allowsNode reports whether a pod may be scheduled on a node. It ignores the taints for temporary conditions.
+func allowsNode(spec *corev1.PodSpec, n *corev1.Node) bool {
 	if spec.NodeName != "" {
 		return spec.NodeName == n.Name
 	}
-	_, repelled := scheduling.FindMatchingUntoleratedTaint(klog.Background(), n.Spec.Taints, spec.Tolerations, func(t *corev1.Taint) bool {
+
+	isLastingTaint := func(t *corev1.Taint) bool {
 		return t.Effect != corev1.TaintEffectPreferNoSchedule && !strings.HasPrefix(t.Key, "node.kubernetes.io/")
-	}, true)
+	}
+	_, repelled := scheduling.FindMatchingUntoleratedTaint(klog.Background(), n.Spec.Taints, spec.Tolerations, isLastingTaint, true)
 	matches, err := nodeaffinity.GetRequiredNodeAffinity(&corev1.Pod{Spec: *spec}).Match(n)
+
 	return err == nil && matches && !repelled
 }
 
-// nodes returns all nodes, reduced to the fields that scheduling depends on. The node with the
+// listNodes returns all nodes, reduced to the fields that scheduling depends on. The node with the
 // least CPU comes first.
-func (r *Reader) nodes(ctx context.Context) ([]*corev1.Node, error) {
-	return cached(r, listKey{what: "nodes"}, func() (all []*corev1.Node, _ time.Duration, _ error) {
-		for next, first := "", true; first || next != ""; first = false {
+func (r *Reader) listNodes(ctx context.Context) ([]*corev1.Node, error) {
+	return readCached(r, listKey{what: "nodes"}, func() (all []*corev1.Node, _ time.Duration, _ error) {
+		nextPage := ""
+		for {
 			var page corev1.NodeList
-			if err := r.client.List(ctx, &page, client.Limit(nodesPage), client.Continue(next)); err != nil {
-				return nil, keepFailure(err), r.failed(ctx, "nodes", "", err)
+			if err := r.client.List(ctx, &page, client.Limit(nodesPage), client.Continue(nextPage)); err != nil {
+				return nil, failureTTL(err), r.logReadFailure(ctx, "nodes", "", err)
 			}
+
 			for _, n := range page.Items {
 				all = append(all, &corev1.Node{
 					ObjectMeta: metav1.ObjectMeta{Name: n.Name, Labels: n.Labels},
-					Spec:       corev1.NodeSpec{Taints: n.Spec.Taints}, Status: corev1.NodeStatus{Allocatable: n.Status.Allocatable},
+					Spec:       corev1.NodeSpec{Taints: n.Spec.Taints},
+					Status:     corev1.NodeStatus{Allocatable: n.Status.Allocatable},
 				})
 			}
-			next = page.Continue
+
+			if page.Continue == "" {
+				break
+			}
+			nextPage = page.Continue
 		}
+
 		slices.SortFunc(all, func(a, b *corev1.Node) int {
-			x, y := a.Status.Allocatable, b.Status.Allocatable
+			x := a.Status.Allocatable
+			y := b.Status.Allocatable
 			return cmp.Or(x.Cpu().Cmp(*y.Cpu()), x.Memory().Cmp(*y.Memory()), cmp.Compare(a.Name, b.Name))
 		})
-		return all, time.Duration(len(all)) * keepPerNode, nil
+
+		return all, time.Duration(len(all)) * ttlPerNode, nil
 	})
 }
 
@@ -145,20 +177,28 @@ type resident struct {
 	onEveryNode bool
 }
 
-func (r *Reader) residents(ctx context.Context, node string) ([]resident, error) {
-	return cached(r, listKey{"pods", node}, func() (all []resident, _ time.Duration, _ error) {
+// listResidents returns the pods that reserve resources on a node.
+func (r *Reader) listResidents(ctx context.Context, node string) ([]resident, error) {
+	return readCached(r, listKey{"pods", node}, func() (all []resident, _ time.Duration, _ error) {
 		var pods corev1.PodList
+
 		// With this resource version, the API server uses its cache, which has an index by node.
 		fromCache := &client.ListOptions{Raw: &metav1.ListOptions{ResourceVersion: "0"}}
 		if err := r.client.List(ctx, &pods, fromCache, client.MatchingFields{"spec.nodeName": node}); err != nil {
-			return nil, keepFailure(err), r.failed(ctx, "the pods of a node", "", err)
+			return nil, failureTTL(err), r.logReadFailure(ctx, "the pods of a node", "", err)
 		}
+
 		for i := range pods.Items {
 			if p := &pods.Items[i]; !hasEnded(p) {
 				kind := owner.Of(p).Kind
-				all = append(all, resident{client.ObjectKeyFromObject(p), admission.Requests(&p.Spec), kind == "DaemonSet" || kind == "StaticPod"})
+				all = append(all, resident{
+					key:         client.ObjectKeyFromObject(p),
+					requests:    admission.Requests(&p.Spec),
+					onEveryNode: kind == "DaemonSet" || kind == "StaticPod",
+				})
 			}
 		}
-		return all, keepLists, nil
+
+		return all, listTTL, nil
 	})
 }

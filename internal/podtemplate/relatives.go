@@ -35,18 +35,18 @@ func (r *Reader) TemplateSource(ctx context.Context, id change.Workload) change.
 		return id
 	}
 
-	origin, _ := cached(r, listKey{"template of " + id.Ref().String(), id.Namespace}, func() (change.Workload, time.Duration, error) {
-		u, err := r.get(ctx, id)
+	origin, _ := readCached(r, listKey{"template of " + id.Ref().String(), id.Namespace}, func() (change.Workload, time.Duration, error) {
+		u, err := r.getObject(ctx, id)
 		if err != nil {
-			return id, keepFailure(err), err
+			return id, failureTTL(err), err
 		}
 
 		ref := autoscalingv2.CrossVersionObjectReference{Kind: id.Kind, Name: id.Name}
-		decode(u, &ref, "spec", "workloadRef")
+		decodeField(u, &ref, "spec", "workloadRef")
 		if name, found := flaggerSource(u); found {
 			ref.Name = name
 		}
-		return change.Workload{Kind: ref.Kind, Namespace: id.Namespace, Name: ref.Name}, keepLists, nil
+		return change.Workload{Kind: ref.Kind, Namespace: id.Namespace, Name: ref.Name}, listTTL, nil
 	})
 	return origin
 }
@@ -86,17 +86,17 @@ func (r *Reader) followOwners(ctx context.Context, namespace string, known owner
 
 // readOwnerReferences returns the owner references of an owner, or nil if the owner can't be read.
 func (r *Reader) readOwnerReferences(ctx context.Context, namespace string, of metav1.OwnerReference) []metav1.OwnerReference {
-	const keepOwners = 10 * time.Minute // Owners rarely change, and most custom kinds are forbidden.
+	const ownersTTL = 10 * time.Minute // Owners rarely change, and most custom kinds are forbidden.
 
-	refs, _ := cached(r, listKey{"owners of " + of.Kind + "/" + of.Name, namespace}, func() ([]metav1.OwnerReference, time.Duration, error) {
+	refs, _ := readCached(r, listKey{"owners of " + of.Kind + "/" + of.Name, namespace}, func() ([]metav1.OwnerReference, time.Duration, error) {
 		u := &unstructured.Unstructured{}
 		u.SetAPIVersion(of.APIVersion)
 		u.SetKind(of.Kind)
 		err := r.client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: of.Name}, u)
 		if err != nil && !apierrors.IsForbidden(err) {
-			return nil, keepLists, err
+			return nil, listTTL, err
 		}
-		return u.GetOwnerReferences(), keepOwners, nil
+		return u.GetOwnerReferences(), ownersTTL, nil
 	})
 	return refs
 }

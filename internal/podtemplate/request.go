@@ -16,7 +16,7 @@ func HorizontalFor(h *autoscalingv2.HorizontalPodAutoscaler, id change.Workload,
 	if !refersTo(h.Spec.ScaleTargetRef, id) {
 		return nil, false
 	}
-	return targetsOf(h, container), true
+	return utilizationTargetsOf(h, container), true
 }
 
 // RequestObstacle returns why an autoscaler forbids a change of the CPU request alone, or "". A
@@ -28,16 +28,23 @@ func (w *Workload) RequestObstacle(p *change.Planner, c change.Change) string {
 			return fmt.Sprintf("VerticalPodAutoscaler %s would override the request. Set its minAllowed instead.", v.Name)
 		}
 	}
+
 	for _, h := range w.Horizontal {
-		switch from, to := p.Autoscaled(c, h.WholePod); {
-		case h.Resource != cpu || from == to:
-		case from == 0:
-			return fmt.Sprintf("%s scales at %d%% of the CPU request, so a first request would activate it at %s per pod. First give it a target of type AverageValue.",
-				h.Object, h.Percent, admission.Format(cpu, to*int64(h.Percent)/100))
-		default:
-			return fmt.Sprintf("%s scales at %d%% of the CPU request, so a new request would change the number of replicas. First give it the equivalent target of type AverageValue, with averageValue: %s.",
-				h.Object, h.Percent, admission.Format(cpu, max(1, from*int64(h.Percent)/100)))
+		from, to := p.Autoscaled(c, h.WholePod)
+		if h.Resource != cpu || from == to {
+			continue
 		}
+
+		if from == 0 {
+			threshold := to * int64(h.Percent) / 100
+			return fmt.Sprintf("%s scales at %d%% of the CPU request, so a first request would activate it at %s per pod. First give it a target of type AverageValue.",
+				h.Object, h.Percent, admission.Format(cpu, threshold))
+		}
+
+		threshold := max(1, from*int64(h.Percent)/100)
+		return fmt.Sprintf("%s scales at %d%% of the CPU request, so a new request would change the number of replicas. First give it the equivalent target of type AverageValue, with averageValue: %s.",
+			h.Object, h.Percent, admission.Format(cpu, threshold))
 	}
+
 	return ""
 }

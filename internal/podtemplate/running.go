@@ -64,11 +64,13 @@ func appliedResources(p *corev1.Pod, container string) *corev1.ResourceRequireme
 	if container == "" {
 		return p.Status.Resources
 	}
+
 	for _, s := range slices.Concat(p.Status.ContainerStatuses, p.Status.InitContainerStatuses) {
 		if s.Name == container {
 			return s.Resources
 		}
 	}
+
 	return nil
 }
 
@@ -79,18 +81,19 @@ type runningPod struct {
 	generator  owner.Manager
 }
 
-func (p runningPod) limited() []string {
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(p.limitCores)), func(name string) bool { return p.limitCores[name] == 0 })
+func (p runningPod) limitedContainers() []string {
+	names := slices.Sorted(maps.Keys(p.limitCores))
+	return slices.DeleteFunc(names, func(name string) bool { return p.limitCores[name] == 0 })
 }
 
 // findRunning describes the pods of a workload whose selector is unknown. It also returns one of them.
 func (r *Reader) findRunning(ctx context.Context, id change.Workload, container string) (running Running, example runningPod) {
-	all, err := cached(r, listKey{"running pods", id.Namespace}, func() (map[owner.Ref][]runningPod, time.Duration, error) {
+	all, err := readCached(r, listKey{"running pods", id.Namespace}, func() (map[owner.Ref][]runningPod, time.Duration, error) {
 		all, err := r.listRunning(ctx, id.Namespace)
 		if err != nil {
-			return nil, keepFailure(err), r.failed(ctx, "pods", id.Namespace, err)
+			return nil, failureTTL(err), r.logReadFailure(ctx, "pods", id.Namespace, err)
 		}
-		return all, keepLists, nil
+		return all, listTTL, nil
 	})
 
 	running.Known = err == nil
@@ -104,7 +107,11 @@ func (r *Reader) findRunning(ctx context.Context, id change.Workload, container 
 
 func (r *Reader) listRunning(ctx context.Context, namespace string) (map[owner.Ref][]runningPod, error) {
 	// A namespace for CI can have far more finished pods than running pods.
-	options := &client.ListOptions{Namespace: namespace, Limit: maxPods, Raw: &metav1.ListOptions{FieldSelector: "status.phase!=Succeeded,status.phase!=Failed"}}
+	options := &client.ListOptions{
+		Namespace: namespace,
+		Limit:     maxPods,
+		Raw:       &metav1.ListOptions{FieldSelector: "status.phase!=Succeeded,status.phase!=Failed"},
+	}
 	all := map[owner.Ref][]runningPod{}
 	for {
 		var page corev1.PodList

@@ -94,6 +94,7 @@ func apiVersion(kind string) string {
 	case "Rollout":
 		return "argoproj.io/v1alpha1"
 	}
+
 	return ""
 }
 
@@ -104,8 +105,9 @@ func (r *Reader) Read(ctx context.Context, id change.Workload, container string,
 	if apiVersion(id.Kind) == "" {
 		return r.readCustom(ctx, id, container, replicas), nil
 	}
+
 	w := Workload{Rollout: rollout.Rollout{Kind: id.Kind, Replicas: max(1, replicas)}}
-	u, err := r.get(ctx, id)
+	object, err := r.getObject(ctx, id)
 	switch {
 	case apierrors.IsNotFound(err) && r.isCustom(ctx, id):
 		return r.readCustom(ctx, id, container, replicas), nil
@@ -113,118 +115,165 @@ func (r *Reader) Read(ctx context.Context, id change.Workload, container string,
 		w.Deleted = true
 		return w, ErrGone
 	case meta.IsNoMatchError(err), apierrors.IsForbidden(err):
-		w.Unknown = r.failed(ctx, id.Kind+" "+id.Name, id.Namespace, err)
+		w.Unknown = r.logReadFailure(ctx, id.Kind+" "+id.Name, id.Namespace, err)
 		return w, nil
 	case err != nil:
 		return w, fmt.Errorf("reading %s %s/%s: %w", id.Kind, id.Namespace, id.Name, err)
 	}
-	w.Reference = &metav1.OwnerReference{APIVersion: apiVersion(id.Kind), Kind: id.Kind, Name: id.Name, UID: u.GetUID()}
-	w.Rollout, w.ManagedFields = rollout.Of(u, replicas), u.GetManagedFields()
-	r.findManager(ctx, u, &w)
-	_, w.HasManifest = u.GetAnnotations()[corev1.LastAppliedConfigAnnotation]
-	w.Horizontal, w.Vertical, w.Unknown = r.autoscalers(ctx, id, owners{owner.ManagerOf(u), u.GetOwnerReferences()}, container)
+
+	w.Reference = &metav1.OwnerReference{APIVersion: apiVersion(id.Kind), Kind: id.Kind, Name: id.Name, UID: object.GetUID()}
+	w.Rollout = rollout.Of(object, replicas)
+	w.ManagedFields = object.GetManagedFields()
+	r.findManager(ctx, object, &w)
+	_, w.HasManifest = object.GetAnnotations()[corev1.LastAppliedConfigAnnotation]
+	knownOwners := owners{manager: owner.ManagerOf(object), references: object.GetOwnerReferences()}
+	w.Horizontal, w.Vertical, w.Unknown = r.findAutoscalers(ctx, id, knownOwners, container)
 
 	var template corev1.PodTemplateSpec
-	if !decode(u, &template, change.TemplatePath(id.Kind)...) {
-		if name, _, _ := unstructured.NestedString(u.Object, "spec", "workloadRef", "name"); name != "" && w.Manager.Tool == "" {
-			kind, _, _ := unstructured.NestedString(u.Object, "spec", "workloadRef", "kind")
-			w.Manager = owner.Manager{Tool: owner.Controller, Kind: kind, Name: name} // a Rollout can take its template from another object
+	if !decodeField(object, &template, change.TemplatePath(id.Kind)...) {
+		if source, found := workloadRefOf(object); found && w.Manager.Tool == "" {
+			w.Manager = source
 		}
 		w.Unknown = cmp.Or(w.Unknown, errors.New("the workload has no readable pod template"))
 		w.Running, _ = r.findRunning(ctx, id, container)
 		return w, nil
 	}
 
-	pods, complete, podsErr := r.podsOf(ctx, id, selectorOf(u, template))
+	pods, complete, podsErr := r.podsOf(ctx, id, selectorOf(object, template))
 	w.Running = runningOf(id.Kind, pods, complete, container)
-	w.Limited = summarizePod(&corev1.Pod{Spec: template.Spec}).limited()
+	w.Limited = summarizePod(&corev1.Pod{Spec: template.Spec}).limitedContainers()
 	if len(pods) > 0 { // A pod also has the limits that are set on admission.
-		w.Limited = summarizePod(&pods[0]).limited()
+		w.Limited = summarizePod(&pods[0]).limitedContainers()
 	}
 
-	written := admission.ResourcesOf(&template.Spec, container)
-	if w.Lacks = written == nil || container == "" && written.Limits.Cpu().IsZero(); w.Lacks {
+	w.Lacks = lacksContainer(&template.Spec, container)
+	if w.Lacks {
 		return w, nil
 	}
 	if len(pods) > 0 && hasCustomOwner(&pods[0]) { // the built-in object is a leftover of a migration
 		return r.readCustom(ctx, id, container, replicas), nil
 	}
-	cluster, clusterErr := r.namespace(ctx, id.Namespace)
+
+	cluster, clusterErr := r.readNamespacePolicies(ctx, id.Namespace)
 	w.Unknown = cmp.Or(w.Unknown, clusterErr, podsErr)
 	w.Target = &change.Target{Spec: &template.Spec, Container: container, Pods: w.Rollout.Pods(), Cluster: cluster}
-	w.Target.Cluster.Nodes = sync.OnceValues(func() ([]admission.Node, error) { return r.nodesOf(ctx, id.Kind, &template.Spec, pods) })
+	w.Target.Cluster.Nodes = sync.OnceValues(func() ([]admission.Node, error) {
+		return r.nodesOf(ctx, id.Kind, &template.Spec, pods)
+	})
 	if len(pods) > 0 {
 		addAdmitted(w.Target, &pods[0].Spec)
 	}
-	w.Drift = w.drift(pods)
-	w.OOMKilled = slices.ContainsFunc(pods, func(p corev1.Pod) bool { return oomKilled(&p, container) })
+
+	w.Drift = w.findDrift(pods)
+	w.OOMKilled = slices.ContainsFunc(pods, func(p corev1.Pod) bool { return wasOOMKilled(&p, container) })
 	return w, nil
+}
+
+// workloadRefOf returns the object from which a Rollout takes its template.
+func workloadRefOf(u *unstructured.Unstructured) (source owner.Manager, found bool) {
+	name, _, _ := unstructured.NestedString(u.Object, "spec", "workloadRef", "name")
+	kind, _, _ := unstructured.NestedString(u.Object, "spec", "workloadRef", "kind")
+	return owner.Manager{Tool: owner.Controller, Kind: kind, Name: name}, name != ""
+}
+
+// lacksContainer reports whether a spec has no such container. For the empty name, it reports
+// whether the spec has no pod-level CPU limit.
+func lacksContainer(spec *corev1.PodSpec, container string) bool {
+	resources := admission.ResourcesOf(spec, container)
+	if resources == nil {
+		return true
+	}
+	return container == "" && resources.Limits.Cpu().IsZero()
 }
 
 // readCustom returns what the pods reveal about a workload whose object can't be read. Their labels
 // may show which operator generated the workload.
 func (r *Reader) readCustom(ctx context.Context, id change.Workload, container string, replicas int64) Workload {
 	running, pod := r.findRunning(ctx, id, container)
-	w := Workload{Rollout: rollout.Rollout{Kind: id.Kind, Replicas: max(1, replicas)}, Custom: true, Running: running, Limited: pod.limited(), Manager: pod.generator}
+	w := Workload{
+		Rollout: rollout.Rollout{Kind: id.Kind, Replicas: max(1, replicas)},
+		Custom:  true,
+		Running: running,
+		Limited: pod.limitedContainers(),
+		Manager: pod.generator,
+	}
 
 	// An error is ignored, because a custom workload gets no command anyway.
-	w.Horizontal, w.Vertical, _ = r.autoscalers(ctx, id, owners{manager: w.Manager}, container)
+	w.Horizontal, w.Vertical, _ = r.findAutoscalers(ctx, id, owners{manager: w.Manager}, container)
 	return w
 }
 
 // ReadPod returns a container of a running pod as the target of an in-place resize. The error says what could
 // not be read.
 func (r *Reader) ReadPod(ctx context.Context, pod *corev1.Pod, container string) (change.Target, error) {
-	cluster, err := r.namespace(ctx, pod.Namespace)
-	cluster.Nodes = sync.OnceValues(func() ([]admission.Node, error) { return r.nodesOf(ctx, "Pod", &pod.Spec, []corev1.Pod{*pod}) })
-	return change.Target{Spec: &pod.Spec, Container: container, Pods: admission.Pods{Replicas: 1, InPlace: true}, Cluster: cluster}, err
+	cluster, err := r.readNamespacePolicies(ctx, pod.Namespace)
+	cluster.Nodes = sync.OnceValues(func() ([]admission.Node, error) {
+		return r.nodesOf(ctx, "Pod", &pod.Spec, []corev1.Pod{*pod})
+	})
+
+	return change.Target{
+		Spec:      &pod.Spec,
+		Container: container,
+		Pods:      admission.Pods{Replicas: 1, InPlace: true},
+		Cluster:   cluster,
+	}, err
 }
 
-func (r *Reader) get(ctx context.Context, id change.Workload) (*unstructured.Unstructured, error) {
+func (r *Reader) getObject(ctx context.Context, id change.Workload) (*unstructured.Unstructured, error) {
 	u := &unstructured.Unstructured{}
 	u.SetAPIVersion(apiVersion(id.Kind))
 	u.SetKind(id.Kind)
 	return u, r.client.Get(ctx, client.ObjectKey{Namespace: id.Namespace, Name: id.Name}, u)
 }
 
-// decode reads a field of an object, and reports whether the field exists.
-func decode[T any](u *unstructured.Unstructured, into *T, path ...string) bool {
+// decodeField reads a field of an object, and reports whether the field exists.
+func decodeField[T any](u *unstructured.Unstructured, into *T, path ...string) bool {
 	fields, _, _ := unstructured.NestedMap(u.Object, path...)
 	return fields != nil && runtime.DefaultUnstructuredConverter.FromUnstructured(fields, into) == nil
 }
 
 // findManager sets the manager fields of w by following the object's owner references, as far as
 // the owners can be read.
-func (r *Reader) findManager(ctx context.Context, u *unstructured.Unstructured, w *Workload) {
+func (r *Reader) findManager(ctx context.Context, object *unstructured.Unstructured, w *Workload) {
 	const maxDepth = 4 // owner references can form a cycle
 	for range maxDepth {
-		m, ref := owner.ManagerOf(u), metav1.GetControllerOfNoCopy(u)
-		if source, found := flaggerSource(u); found {
-			ref = &metav1.OwnerReference{APIVersion: u.GetAPIVersion(), Kind: u.GetKind(), Name: source}
-			m = owner.Manager{Tool: owner.Controller, Kind: ref.Kind, Name: ref.Name}
+		manager := owner.ManagerOf(object)
+		ref := metav1.GetControllerOfNoCopy(object)
+		if source, found := flaggerSource(object); found {
+			ref = &metav1.OwnerReference{APIVersion: object.GetAPIVersion(), Kind: object.GetKind(), Name: source}
+			manager = owner.Manager{Tool: owner.Controller, Kind: ref.Kind, Name: ref.Name}
 		}
-		if w.Manager.Tool == owner.Controller && m.Tool != owner.Controller {
-			w.OwnersManager = m
+
+		// A tool such as Helm ends a chain of controllers.
+		if w.Manager.Tool == owner.Controller && manager.Tool != owner.Controller {
+			w.OwnersManager = manager
 			return
 		}
-		w.Manager = m
-		if ref == nil || m.Kind != ref.Kind || m.Name != ref.Name {
+
+		w.Manager = manager
+		managerIsOwner := ref != nil && manager.Kind == ref.Kind && manager.Name == ref.Name
+		if !managerIsOwner {
 			return
 		}
-		if ref.APIVersion != apiVersion(ref.Kind) || ref.APIVersion == "" {
+
+		ownerIsReadable := ref.APIVersion != "" && ref.APIVersion == apiVersion(ref.Kind)
+		if !ownerIsReadable {
 			break
 		}
+
 		var err error
-		if u, err = r.get(ctx, change.Workload{Kind: ref.Kind, Namespace: u.GetNamespace(), Name: ref.Name}); err != nil {
+		object, err = r.getObject(ctx, change.Workload{Kind: ref.Kind, Namespace: object.GetNamespace(), Name: ref.Name})
+		if err != nil {
 			break
 		}
 	}
+
 	w.MayHaveOwner = true
 }
 
 func selectorOf(u *unstructured.Unstructured, template corev1.PodTemplateSpec) labels.Selector {
 	var written metav1.LabelSelector
-	if decode(u, &written, "spec", "selector") {
+	if decodeField(u, &written, "spec", "selector") {
 		if selector, err := metav1.LabelSelectorAsSelector(&written); err == nil {
 			return selector
 		}
@@ -239,45 +288,72 @@ const maxPods = 500
 // podsOf returns the pods of a workload, the newest first, and whether the list is complete.
 func (r *Reader) podsOf(ctx context.Context, id change.Workload, selector labels.Selector) (_ []corev1.Pod, complete bool, _ error) {
 	var list corev1.PodList
-	if err := r.client.List(ctx, &list, client.InNamespace(id.Namespace), client.MatchingLabelsSelector{Selector: selector}, client.Limit(maxPods)); err != nil {
-		return nil, false, r.failed(ctx, "pods", id.Namespace, err)
+	err := r.client.List(ctx, &list,
+		client.InNamespace(id.Namespace), client.MatchingLabelsSelector{Selector: selector}, client.Limit(maxPods))
+	if err != nil {
+		return nil, false, r.logReadFailure(ctx, "pods", id.Namespace, err)
 	}
-	pods := slices.DeleteFunc(list.Items, func(p corev1.Pod) bool {
-		if metav1.GetControllerOfNoCopy(&p) == nil {
-			return selector.Empty() // the workload adopts an ownerless pod that matches its selector
-		}
-		of := owner.Of(&p)
-		// If a ReplicaSet is involved, trust the selector. Without the label pod-template-hash, the
-		// name of a ReplicaSet does not reveal its Deployment.
-		return of != owner.Workload{Name: id.Name, Kind: id.Kind} && (selector.Empty() || of.Kind != "ReplicaSet" && id.Kind != "ReplicaSet")
-	})
+
+	pods := slices.DeleteFunc(list.Items, func(p corev1.Pod) bool { return !belongsTo(&p, id, selector) })
 	slices.SortStableFunc(pods, func(a, b corev1.Pod) int { return b.CreationTimestamp.Compare(a.CreationTimestamp.Time) })
 	return pods, list.Continue == "", nil
+}
+
+// belongsTo reports whether a pod that matches a workload's selector is a pod of that workload.
+func belongsTo(p *corev1.Pod, id change.Workload, selector labels.Selector) bool {
+	if metav1.GetControllerOfNoCopy(p) == nil {
+		return !selector.Empty() // the workload adopts an ownerless pod that matches its selector
+	}
+
+	podOwner := owner.Of(p)
+	if podOwner.Name == id.Name && podOwner.Kind == id.Kind {
+		return true
+	}
+
+	// If a ReplicaSet is involved, trust the selector. Without the label pod-template-hash, the
+	// name of a ReplicaSet does not reveal its Deployment.
+	involvesReplicaSet := podOwner.Kind == "ReplicaSet" || id.Kind == "ReplicaSet"
+	return involvesReplicaSet && !selector.Empty()
 }
 
 // addAdmitted finds the additions that admission controllers made to a pod, such as injected
 // sidecars, and copies them to the template. The controllers will make the same additions to the
 // next pod.
 func addAdmitted(t *change.Target, pod *corev1.PodSpec) {
-	injected := func(all []corev1.Container) (added []corev1.Container) {
+	collectInjected := func(all []corev1.Container) (added []corev1.Container) {
 		for _, c := range all {
 			if admission.Container(t.Spec, c.Name) == nil {
-				added, t.Injected = append(added, c), append(t.Injected, c.Name)
+				added = append(added, c)
+				t.Injected = append(t.Injected, c.Name)
 			}
 		}
 		return added
 	}
-	t.Spec.Containers = append(t.Spec.Containers, injected(pod.Containers)...)
-	t.Spec.InitContainers = append(injected(pod.InitContainers), t.Spec.InitContainers...)
-	t.Spec.Overhead, t.Spec.PriorityClassName = pod.Overhead, cmp.Or(t.Spec.PriorityClassName, pod.PriorityClassName)
+
+	t.Spec.Containers = append(t.Spec.Containers, collectInjected(pod.Containers)...)
+	t.Spec.InitContainers = append(collectInjected(pod.InitContainers), t.Spec.InitContainers...)
+	t.Spec.Overhead = pod.Overhead
+	t.Spec.PriorityClassName = cmp.Or(t.Spec.PriorityClassName, pod.PriorityClassName)
 	if r := admission.ResourcesOf(pod, t.Container); r != nil {
 		t.Observed = *r
 	}
 }
 
-func oomKilled(p *corev1.Pod, container string) bool {
-	return slices.ContainsFunc(slices.Concat(p.Status.ContainerStatuses, p.Status.InitContainerStatuses), func(s corev1.ContainerStatus) bool {
-		return (container == "" || s.Name == container) && slices.ContainsFunc([]*corev1.ContainerStateTerminated{s.State.Terminated, s.LastTerminationState.Terminated},
-			func(t *corev1.ContainerStateTerminated) bool { return t != nil && t.Reason == "OOMKilled" })
-	})
+// wasOOMKilled reports whether a pod's status shows an OOM kill of the container. The empty name
+// stands for any container.
+func wasOOMKilled(p *corev1.Pod, container string) bool {
+	isOOMKill := func(state corev1.ContainerState) bool {
+		return state.Terminated != nil && state.Terminated.Reason == "OOMKilled"
+	}
+
+	for _, status := range slices.Concat(p.Status.ContainerStatuses, p.Status.InitContainerStatuses) {
+		if container != "" && status.Name != container {
+			continue
+		}
+		if isOOMKill(status.State) || isOOMKill(status.LastTerminationState) {
+			return true
+		}
+	}
+
+	return false
 }

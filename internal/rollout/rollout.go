@@ -28,8 +28,8 @@ type Rollout struct {
 	paused             bool
 	surge, unavailable int64
 	partition          int64
-	// waits reports that the controller replaces no pod, because a pod is not ready.
-	waits bool
+	// waitsForReadyPod reports that the controller replaces no pod, because a pod is not ready.
+	waitsForReadyPod bool
 }
 
 const (
@@ -81,38 +81,58 @@ func Of(u *unstructured.Unstructured, observed int64) Rollout {
 	if runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &o) != nil {
 		return r
 	}
+
 	r.Replicas = ptr.Deref(o.Spec.Replicas, cmp.Or(o.Status.DesiredNumberScheduled, r.Replicas))
-	scaled := func(v *intstr.IntOrString, byDefault string, roundUp bool) int64 {
-		// The API server has validated the value.
-		n, _ := intstr.GetScaledValueFromIntOrPercent(cmp.Or(v, new(intstr.Parse(byDefault))), int(r.Replicas), roundUp)
-		return int64(n)
-	}
+
 	s := cmp.Or(o.Spec.Strategy, o.Spec.UpdateStrategy)
 	rolling := s.RollingUpdate
 	switch r.Kind {
 	case "Deployment":
-		r.paused, r.surge, r.unavailable = o.Spec.Paused, scaled(rolling.MaxSurge, "25%", true), scaled(rolling.MaxUnavailable, "25%", false)
+		r.paused = o.Spec.Paused
+		r.surge = r.countPods(rolling.MaxSurge, "25%", roundUp)
+		r.unavailable = r.countPods(rolling.MaxUnavailable, "25%", roundDown)
 	case "DaemonSet":
-		r.surge, r.unavailable = scaled(rolling.MaxSurge, "0", true), scaled(rolling.MaxUnavailable, "1", true)
+		r.surge = r.countPods(rolling.MaxSurge, "0", roundUp)
+		r.unavailable = r.countPods(rolling.MaxUnavailable, "1", roundUp)
 	case "StatefulSet":
-		r.partition, r.unavailable = rolling.Partition, scaled(rolling.MaxUnavailable, "1", false)
+		r.partition = rolling.Partition
+		r.unavailable = r.countPods(rolling.MaxUnavailable, "1", roundDown)
 	case "CronJob":
 		r.Replicas = max(1, ptr.Deref(o.Spec.JobTemplate.Spec.Parallelism, 1))
 		return r
 	default:
 		return r
 	}
-	r.strategy, r.surge = cmp.Or(s.Type, rollingUpdate), min(r.surge, r.Replicas)
-	status := o.Status
-	existing, updated := cmp.Or(status.Replicas, status.CurrentNumberScheduled), cmp.Or(status.UpdatedReplicas, status.UpdatedNumberScheduled)
-	r.Finished = status.ObservedGeneration >= u.GetGeneration() && updated > 0 && updated >= existing
-	r.waits = r.Kind == "StatefulSet" && r.strategy == rollingUpdate && o.Spec.PodManagementPolicy != "Parallel" && status.ReadyReplicas < existing
+
+	r.strategy = cmp.Or(s.Type, rollingUpdate)
+	r.surge = min(r.surge, r.Replicas)
 	if r.strategy != rollingUpdate {
 		r.surge = 0
 	} else if r.surge == 0 {
 		r.unavailable = max(1, r.unavailable)
 	}
+
+	status := o.Status
+	existing := cmp.Or(status.Replicas, status.CurrentNumberScheduled)
+	updated := cmp.Or(status.UpdatedReplicas, status.UpdatedNumberScheduled)
+	r.Finished = status.ObservedGeneration >= u.GetGeneration() && updated > 0 && updated >= existing
+	replacesInOrder := r.Kind == "StatefulSet" && r.strategy == rollingUpdate && o.Spec.PodManagementPolicy != "Parallel"
+	r.waitsForReadyPod = replacesInOrder && status.ReadyReplicas < existing
+
 	return r
+}
+
+// These are the ways to round a percentage of the replicas.
+const (
+	roundUp   = true
+	roundDown = false
+)
+
+// countPods converts a number or a percentage of the replicas, such as maxSurge, to a number of pods.
+func (r Rollout) countPods(setting *intstr.IntOrString, byDefault string, rounding bool) int64 {
+	value := ptr.Deref(setting, intstr.Parse(byDefault))
+	n, _ := intstr.GetScaledValueFromIntOrPercent(&value, int(r.Replicas), rounding) // The API server has validated the value.
+	return int64(n)
 }
 
 // Pods returns the pods that a quota must have room for.
@@ -143,12 +163,13 @@ func (r Rollout) Describe() string {
 	case r.partition >= r.Replicas:
 		return fmt.Sprintf("The partition of the rolling update is %d, so no pod is replaced until you lower it.", r.partition)
 	case r.partition > 0:
-		return fmt.Sprintf("A rolling update replaces only the pods with an ordinal of %d or higher (the partition), %s.", r.partition, r.pace())
+		return fmt.Sprintf("A rolling update replaces only the pods with an ordinal of %d or higher (the partition), %s.", r.partition, r.describePace())
 	}
-	return "A rolling update replaces the pods, " + r.pace() + "."
+
+	return "A rolling update replaces the pods, " + r.describePace() + "."
 }
 
-func (r Rollout) pace() string {
+func (r Rollout) describePace() string {
 	unavailable := min(r.unavailable, r.Replicas)
 	switch {
 	case r.surge == 0 && unavailable == 1:
@@ -158,20 +179,21 @@ func (r Rollout) pace() string {
 	case unavailable == 0:
 		return fmt.Sprintf("up to %d at a time, and terminates each pod after its replacement is ready", r.surge)
 	}
+
 	return fmt.Sprintf("with up to %d extra and %d unavailable at a time", r.surge, unavailable)
 }
 
 // Warning returns a warning if the rollout can get stuck or leave the workload without a ready pod,
 // or "".
 func (r Rollout) Warning() string {
-	if !r.waits {
-		return r.downtime()
+	if !r.waitsForReadyPod {
+		return r.downtimeWarning()
 	}
 	return strings.TrimSpace("Warning: a pod of the StatefulSet is not ready, and the policy OrderedReady replaces no pod until all pods are ready. " +
-		"If the pod stays unready, delete it after the change. " + r.downtime())
+		"If the pod stays unready, delete it after the change. " + r.downtimeWarning())
 }
 
-func (r Rollout) downtime() string {
+func (r Rollout) downtimeWarning() string {
 	switch {
 	case r.Replicas == 0:
 		return ""
@@ -182,5 +204,6 @@ func (r Rollout) downtime() string {
 	case r.Replicas == 1:
 		return "Warning: the rollout terminates the only pod before its replacement is ready, which causes downtime."
 	}
+
 	return "Warning: maxUnavailable lets the rollout terminate all pods at once, which causes downtime."
 }

@@ -29,14 +29,19 @@ type Subject struct{ Namespace, Pod, Container, CgroupPath string }
 
 // GroupOf returns the group of a neighbor.
 func (s Subject) GroupOf(name string) Group {
+	ownName := cmp.Or(s.CgroupPath, strings.TrimSuffix(s.Namespace+"/"+s.Pod+"/"+s.Container, "/"))
+	isPartOfSubject := s.Container == "" && s.sharesPod(name)
+	isCgroupOutsidePods := strings.HasPrefix(name, "/") && !strings.Contains(name, "kubepods")
+
 	switch {
-	case name == cmp.Or(s.CgroupPath, strings.TrimSuffix(s.Namespace+"/"+s.Pod+"/"+s.Container, "/")), s.Container == "" && s.sharesPod(name):
+	case name == ownName, isPartOfSubject:
 		return Own
 	case name == event.HiddenNeighbour: // The name can hide a pod or a service.
 		return Unknown
-	case name == event.NodeThreads, strings.HasPrefix(name, "/") && !strings.Contains(name, "kubepods"):
+	case name == event.NodeThreads, isCgroupOutsidePods:
 		return System
 	}
+
 	return Pods
 }
 
@@ -54,13 +59,15 @@ type Attribution struct {
 // Attribute interprets a measurement. Alerts and earlier releases report only the largest neighbors,
 // so the rest of the waiting is then unknown.
 func Attribute(s Subject, c event.Contention) Attribution {
-	a := Attribution{s, map[Group]float64{}, c.CPUTakenBy}
+	a := Attribution{subject: s, percent: map[Group]float64{}, largest: c.CPUTakenBy}
 	for _, n := range c.CPUTakenBy {
 		a.percent[s.GroupOf(n.Name)] += n.WaitPercent
 	}
+
 	if g := c.CPUWaitGroups; g != nil {
 		a.percent = map[Group]float64{Own: g.OwnPercent, Pods: g.PodsPercent, System: g.SystemPercent}
 	}
+
 	a.percent[Unknown] = max(0, 100-a.percent[Own]-a.percent[Pods]-a.percent[System])
 	return a
 }
@@ -84,7 +91,9 @@ func (a Attribution) Main() Group {
 // Culprit returns the one neighbor that caused most of the waiting, if there is such a neighbor.
 func (a Attribution) Culprit() (event.Neighbour, bool) {
 	for _, n := range a.largest {
-		if g := a.subject.GroupOf(n.Name); n.WaitPercent > limit.CulpritPercent && (g == Pods || g == System) {
+		group := a.subject.GroupOf(n.Name)
+		isOtherProcess := group == Pods || group == System
+		if isOtherProcess && n.WaitPercent > limit.CulpritPercent {
 			return n, true
 		}
 	}

@@ -26,6 +26,7 @@ func (a Attribution) Remedy() Remedy {
 	case a.percent[Pods] >= limit.RemedyPercent:
 		return HigherRequest
 	}
+
 	return Investigate
 }
 
@@ -92,6 +93,7 @@ func (a Attribution) NextRequest(c Container) (millicores int64, why Withheld) {
 	case c.Request > largestStepped:
 		return 0, LargeRequest
 	}
+
 	next := max(firstRequest, stepFactor*c.Request)
 	if c.Limit > 0 {
 		next = min(next, c.Limit)
@@ -99,6 +101,7 @@ func (a Attribution) NextRequest(c Container) (millicores int64, why Withheld) {
 	if !a.Gains(c, next) {
 		return 0, SmallGain
 	}
+
 	return next, Offered
 }
 
@@ -107,5 +110,8 @@ func (a Attribution) Gains(c Container, request int64) bool {
 	if a.culpritInPod() {
 		return request >= 2*c.Request
 	}
-	return request-c.Request >= max(c.PodRequest, 1) && !c.PodLevel
+
+	// Against other pods, the pod's request counts. Pod-level resources keep that request fixed.
+	increase := request - c.Request
+	return increase >= max(c.PodRequest, 1) && !c.PodLevel
 }

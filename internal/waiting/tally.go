@@ -41,14 +41,21 @@ func (t *Tally) AddNeighbor(name string, seconds float64) {
 }
 
 // AddStep adds a fraction of a recorded step.
-func (t *Tally) AddStep(s *event.RecordedStep, part float64) {
+func (t *Tally) AddStep(s *event.RecordedStep, fraction float64) {
 	if s.RunqueueWaitSeconds == nil {
 		return
 	}
-	g := s.WaitedForGroups
-	t.Add(part**s.RunqueueWaitSeconds, event.RecordedGroups{OwnSeconds: part * g.OwnSeconds, PodsSeconds: part * g.PodsSeconds, SystemSeconds: part * g.SystemSeconds})
+
+	groups := s.WaitedForGroups
+	waited := *s.RunqueueWaitSeconds
+	t.Add(fraction*waited, event.RecordedGroups{
+		OwnSeconds:    fraction * groups.OwnSeconds,
+		PodsSeconds:   fraction * groups.PodsSeconds,
+		SystemSeconds: fraction * groups.SystemSeconds,
+	})
+
 	for _, n := range s.WaitedFor {
-		t.AddNeighbor(n.Name, part*n.Seconds)
+		t.AddNeighbor(n.Name, fraction*n.Seconds)
 	}
 }
 
@@ -69,16 +76,24 @@ func (t *Tally) Contention() (c event.Contention) {
 	if total <= 0 {
 		return c
 	}
+
 	percent := func(seconds float64) float64 { return min(100, 100*seconds/total) }
 	if grouped > 0 {
-		c.CPUWaitGroups = &event.WaitGroups{OwnPercent: percent(t.groups.OwnSeconds), PodsPercent: percent(t.groups.PodsSeconds), SystemPercent: percent(t.groups.SystemSeconds)}
+		c.CPUWaitGroups = &event.WaitGroups{
+			OwnPercent:    percent(t.groups.OwnSeconds),
+			PodsPercent:   percent(t.groups.PodsSeconds),
+			SystemPercent: percent(t.groups.SystemSeconds),
+		}
 	}
+
 	for name, seconds := range t.named {
 		c.CPUTakenBy = append(c.CPUTakenBy, event.Neighbour{Name: name, WaitPercent: percent(seconds)})
 	}
+
 	slices.SortFunc(c.CPUTakenBy, func(a, b event.Neighbour) int {
 		return cmp.Or(cmp.Compare(b.WaitPercent, a.WaitPercent), cmp.Compare(a.Name, b.Name))
 	})
+
 	c.CPUTakenBy = c.CPUTakenBy[:min(len(c.CPUTakenBy), maxListed)]
 	return c
 }

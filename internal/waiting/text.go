@@ -23,6 +23,7 @@ func (s Subject) Name(neighbor string) string {
 	case s.GroupOf(neighbor) == Own:
 		return Own.noun()
 	}
+
 	return event.Truncate(neighbor, maxName)
 }
 
@@ -43,45 +44,53 @@ func (g Group) noun() string {
 func (a Attribution) Sentence() string {
 	const caused = "Most of the waiting (%.0f%%) was caused by %s"
 	main := a.Main()
-	culprit, single := a.Culprit()
-	hidden := slices.ContainsFunc(a.largest, func(n event.Neighbour) bool {
+	culprit, hasCulprit := a.Culprit()
+	culpritIsHidden := slices.ContainsFunc(a.largest, func(n event.Neighbour) bool {
 		return n.Name == event.HiddenNeighbour && n.WaitPercent > limit.CulpritPercent
 	})
-	named := slices.ContainsFunc(a.largest, func(n event.Neighbour) bool { return n.Name != event.NodeThreads && a.subject.GroupOf(n.Name) == main })
+	mainGroupHasNames := slices.ContainsFunc(a.largest, func(n event.Neighbour) bool {
+		return n.Name != event.NodeThreads && a.subject.GroupOf(n.Name) == main
+	})
+
 	switch {
 	case !a.Measured():
 		return ""
-	case single:
+	case hasCulprit:
 		return fmt.Sprintf(caused, culprit.WaitPercent, a.subject.Name(culprit.Name))
-	case main == Own, hidden && (main == Pods || main == System): // A hidden name can stand for one neighbor or for many.
+	case main == Own, culpritIsHidden && (main == Pods || main == System): // A hidden name can stand for one neighbor or for many.
 		return fmt.Sprintf(caused, a.percent[main], main.noun())
-	case hidden:
+	case culpritIsHidden:
 		return fmt.Sprintf(caused, a.largest[0].WaitPercent, a.subject.Name(event.HiddenNeighbour))
 	case main == Unknown:
-		return fmt.Sprintf("The cause of most of the waiting (%.0f%%) is unknown", a.percent[Unknown]) + a.listLargest("The largest known shares: ")
+		sentence := fmt.Sprintf("The cause of most of the waiting (%.0f%%) is unknown", a.percent[Unknown])
+		return sentence + a.listLargest("The largest known shares: ")
 	case main == Mixed:
 		return "Many processes competed for the CPU: " + a.listGroups() + a.listLargest("The largest shares: ")
-	case len(a.largest) < 2, !named: // The record has no names for short waits, or for services that the exporter can't see.
+	case len(a.largest) < 2, !mainGroupHasNames: // The record has no names for short waits, or for services that the exporter can't see.
 		return fmt.Sprintf(caused, a.percent[main], main.noun())
 	}
-	return fmt.Sprintf("Many processes competed for the CPU, and %s caused %.0f%% of the waiting", main.noun(), a.percent[main]) + a.listLargest("The largest shares: ")
+
+	sentence := fmt.Sprintf("Many processes competed for the CPU, and %s caused %.0f%% of the waiting", main.noun(), a.percent[main])
+	return sentence + a.listLargest("The largest shares: ")
 }
 
 // listGroups lists the groups with a share of at least 1%, the largest first.
 func (a Attribution) listGroups() string {
 	groups := []Group{Own, Pods, System, Unknown}
 	slices.SortStableFunc(groups, func(x, y Group) int { return cmp.Compare(a.percent[y], a.percent[x]) })
+
 	parts := []string{fmt.Sprintf("%s caused %.0f%% of the waiting", groups[0].noun(), a.percent[groups[0]])}
 	for _, g := range groups[1:] {
 		if a.percent[g] >= 1 {
 			parts = append(parts, fmt.Sprintf("%s %.0f%%", g.noun(), a.percent[g]))
 		}
 	}
+
 	return strings.Join(parts, ", ")
 }
 
 func (a Attribution) listLargest(introduction string) string {
-	if list := a.list(func(Group) bool { return true }); list != "" {
+	if list := a.listNeighbors(func(Group) bool { return true }); list != "" {
 		return ". " + introduction + list
 	}
 	return ""
@@ -89,10 +98,10 @@ func (a Attribution) listLargest(introduction string) string {
 
 // Services lists the largest system services with their shares. It is empty if none has a name.
 func (a Attribution) Services() string {
-	return a.list(func(g Group) bool { return g == System })
+	return a.listNeighbors(func(g Group) bool { return g == System })
 }
 
-func (a Attribution) list(include func(Group) bool) string {
+func (a Attribution) listNeighbors(include func(Group) bool) string {
 	var parts []string
 	for _, n := range a.largest {
 		if n.WaitPercent >= 1 && include(a.subject.GroupOf(n.Name)) {

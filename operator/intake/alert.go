@@ -19,85 +19,156 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
-// alerts validates and stores each alert separately. The callback complete fills in the fields that
-// the sender omits. The callback wanted reports whether an alert is new. It runs after the
-// permission check, so that a rejected alert does not affect other senders. The argument by
-// identifies the notification that contains the alerts, and may be nil.
-func (in *Intake) alerts(ctx context.Context, endpoint, field string, items []json.RawMessage, by *notified, complete func(*alert), wanted func(*alert, standing) bool) (string, error) {
-	batch := batch{}
-	var invalid, ignored, repeated int
-	var workloads []workload.Report
-	for i, item := range items {
-		var a alert
-		var s event.Signal
-		var about []workload.Report
-		err := event.Unmarshal(item, &a)
-		if err == nil && in.opts.IsOfOtherCluster != nil && in.opts.IsOfOtherCluster(ctx, a.Labels) {
-			err = errUnwanted
-		}
-		if err == nil {
-			complete(&a)
-			if s, about, err = in.read(&a); err == nil {
-				s.Sender, err = in.opts.Sender(ctx, s.Namespace)
-				if _, invalid := errors.AsType[*event.InvalidError](err); err != nil && !invalid {
-					return "", &Refusal{Status: http.StatusServiceUnavailable, Reason: "token", Retry: 5 * time.Second, Err: err}
-				}
-				if by != nil {
-					by.reporter = s.Reporter
-				}
-				if s.OnlyNode != "" {
-					err = &event.InvalidError{Problem: s.Reporter + " may report measurements but not alerts"}
-				}
-			}
-			if !wanted(&a, standing{err != nil, s.Unverified}) {
-				repeated++
-				continue
-			}
-		}
-		switch {
-		case err == nil && about != nil:
-			for _, r := range about {
-				r.Sender = s.Sender
-				in.record(firingAlert{workloadSubject(r), a.labelSet()}, &a, by)
-				workloads = append(workloads, r)
-			}
-		case errors.Is(err, errUnwanted):
-			ignored++
-		case err != nil:
-			invalid++
-			err = event.At(fmt.Sprintf("%s[%d]", field, i), err)
-			in.opts.Logger.Warn("Rejected an alert; the sender must not retry it", "err", err, "namespace", s.Namespace, "pod", s.PodName, "container", s.ContainerName, "signal", s.Type)
-		default:
-			in.record(firingAlert{subjectOf(s), a.labelSet()}, &a, by)
-			batch.add(s)
-		}
+// alertRequest holds the alerts of one request, and what differs between the kinds of senders.
+type alertRequest struct {
+	endpoint string
+	field    string // the JSON field that holds the items, for error messages
+	items    []json.RawMessage
+	// notification identifies the notification that contains the alerts. It may be nil.
+	notification *notificationID
+	// setDefaults fills in the fields that the sender omits.
+	setDefaults func(*alert)
+	// isNew reports whether an alert is not a repeat. It runs after the permission check, so that a
+	// rejected alert does not affect other senders.
+	isNew func(*alert, permission) bool
+}
+
+// sortedAlerts holds the alerts of a request that should be stored, and counts the other alerts.
+type sortedAlerts struct {
+	signals   batch
+	workloads []workload.Report
+
+	invalid, ignored, repeated int
+}
+
+// acceptAlerts validates and stores each alert separately. It returns the message for the response.
+func (in *Intake) acceptAlerts(ctx context.Context, request alertRequest) (string, error) {
+	sorted, err := in.sortAlerts(ctx, request)
+	if err != nil {
+		return "", err
 	}
-	firing := sync.OnceValue(func() map[subjectKey]bool { return in.firingSubjects(by) }) // Compute this lazily, because most requests resolve no alert.
-	for subject, m := range batch {
-		if m.Resolved && firing()[subject] {
-			ignored += m.alerts
-			delete(batch, subject)
-		}
-	}
-	reports := len(workloads)
-	workloads = slices.DeleteFunc(workloads, func(r workload.Report) bool { return !r.Firing && firing()[workloadSubject(r)] })
-	ignored += reports - len(workloads)
-	in.metrics.events.WithLabelValues(endpoint, resultIgnored).Add(float64(ignored))
-	in.metrics.events.WithLabelValues(endpoint, event.ResultInvalid).Add(float64(invalid))
-	t := in.storeRest(ctx, endpoint, batch, firingFirst(workloads))
-	for _, err := range []error{t.errs[event.ResultInvalid], t.errs[event.ResultCapped]} {
+
+	in.ignoreEarlyResolutions(sorted, request.notification)
+	in.metrics.events.WithLabelValues(request.endpoint, resultIgnored).Add(float64(sorted.ignored))
+	in.metrics.events.WithLabelValues(request.endpoint, event.ResultInvalid).Add(float64(sorted.invalid))
+
+	results := in.storeRest(ctx, request.endpoint, sorted.signals, firingFirst(sorted.workloads))
+	for _, err := range []error{results.firstErr[event.ResultInvalid], results.firstErr[event.ResultCapped]} {
 		if err != nil {
 			in.opts.Logger.Warn("Rejected an alert; the sender must not retry it", "err", err)
 		}
 	}
-	if t.n[event.ResultFailed] > 0 {
-		return "", t.failure(len(items))
+	if results.count[event.ResultFailed] > 0 {
+		return "", results.retryableError(len(request.items))
 	}
-	answer := fmt.Sprintf("%d alerts: %d stored, %d invalid, %d over the cap, %d ignored", len(items), t.n[event.ResultStored], invalid+t.n[event.ResultInvalid], t.n[event.ResultCapped], ignored)
-	if repeated > 0 {
-		answer += fmt.Sprintf(", %d repeated", repeated)
+
+	invalid := sorted.invalid + results.count[event.ResultInvalid]
+	message := fmt.Sprintf("%d alerts: %d stored, %d invalid, %d over the cap, %d ignored",
+		len(request.items), results.count[event.ResultStored], invalid, results.count[event.ResultCapped], sorted.ignored)
+	if sorted.repeated > 0 {
+		message += fmt.Sprintf(", %d repeated", sorted.repeated)
 	}
-	return answer, nil
+
+	return message, nil
+}
+
+// sortAlerts decides what to do with each alert of a request, and tracks which alerts are firing.
+// It fails only if the sender's permissions can't be checked.
+func (in *Intake) sortAlerts(ctx context.Context, request alertRequest) (*sortedAlerts, error) {
+	sorted := &sortedAlerts{signals: batch{}}
+	skip := func(index int, s event.Signal, err error) {
+		if errors.Is(err, errUnwanted) {
+			sorted.ignored++
+			return
+		}
+
+		sorted.invalid++
+		err = event.At(fmt.Sprintf("%s[%d]", request.field, index), err)
+		in.opts.Logger.Warn("Rejected an alert; the sender must not retry it",
+			"err", err, "namespace", s.Namespace, "pod", s.PodName, "container", s.ContainerName, "signal", s.Type)
+	}
+
+	for i, item := range request.items {
+		var a alert
+		if err := event.Unmarshal(item, &a); err != nil {
+			skip(i, event.Signal{}, err)
+			continue
+		}
+		if in.opts.IsOfOtherCluster != nil && in.opts.IsOfOtherCluster(ctx, a.Labels) {
+			sorted.ignored++
+			continue
+		}
+
+		request.setDefaults(&a)
+		signal, reports, err := in.convertAlert(&a)
+		if err == nil {
+			signal.Sender, err = in.authorizeAlert(ctx, signal.Namespace, request.notification)
+			if isTemporary(err) {
+				return nil, &Refusal{Status: http.StatusServiceUnavailable, Reason: "token", Retry: 5 * time.Second, Err: err}
+			}
+		}
+
+		isNew := request.isNew(&a, permission{refused: err != nil, unverified: signal.Unverified})
+		switch {
+		case !isNew:
+			sorted.repeated++
+		case err != nil:
+			skip(i, signal, err)
+		case reports != nil:
+			for _, report := range reports {
+				report.Sender = signal.Sender
+				in.trackFiring(firingAlert{workloadSubject(report), a.labelSet()}, &a, request.notification)
+				sorted.workloads = append(sorted.workloads, report)
+			}
+		default:
+			in.trackFiring(firingAlert{subjectOf(signal), a.labelSet()}, &a, request.notification)
+			sorted.signals.add(signal)
+		}
+	}
+
+	return sorted, nil
+}
+
+// authorizeAlert identifies the sender of an alert about a namespace, and records the sender in the
+// notification. It returns an *event.InvalidError if the sender has no permission.
+func (in *Intake) authorizeAlert(ctx context.Context, namespace string, notification *notificationID) (event.Sender, error) {
+	sender, err := in.opts.Sender(ctx, namespace)
+	if isTemporary(err) {
+		return sender, err
+	}
+
+	if notification != nil {
+		notification.reporter = sender.Reporter
+	}
+	if sender.OnlyNode != "" {
+		return sender, &event.InvalidError{Problem: sender.Reporter + " may report measurements but not alerts"}
+	}
+	return sender, err
+}
+
+// isTemporary reports whether a permission check failed without a decision.
+func isTemporary(err error) bool {
+	_, isDenial := errors.AsType[*event.InvalidError](err)
+	return err != nil && !isDenial
+}
+
+// ignoreEarlyResolutions drops each resolved alert whose finding has another alert that still fires.
+func (in *Intake) ignoreEarlyResolutions(sorted *sortedAlerts, notification *notificationID) {
+	// Compute this lazily, because most requests resolve no alert.
+	firing := sync.OnceValue(func() map[subjectKey]bool { return in.firingSubjects(notification) })
+
+	for subject, signal := range sorted.signals {
+		if signal.Resolved && firing()[subject] {
+			sorted.ignored += signal.alerts
+			delete(sorted.signals, subject)
+		}
+	}
+
+	before := len(sorted.workloads)
+	sorted.workloads = slices.DeleteFunc(sorted.workloads, func(r workload.Report) bool {
+		return !r.Firing && firing()[workloadSubject(r)]
+	})
+	sorted.ignored += before - len(sorted.workloads)
 }
 
 // firingFirst orders reports so that a finding continues if one alert replaces another.
@@ -114,35 +185,35 @@ func firingFirst(reports []workload.Report) []workload.Report {
 	return append(firing, resolved...)
 }
 
-// read converts an alert to a signal. If the alert is about a workload's limit, read returns
+// convertAlert converts an alert to a signal. If the alert is about a workload's limit, it returns
 // reports instead, and the signal has only its namespace set.
-func (in *Intake) read(a *alert) (event.Signal, []workload.Report, error) {
+func (in *Intake) convertAlert(a *alert) (event.Signal, []workload.Report, error) {
 	if in.opts.Workloads != nil {
 		inNamespace := event.Signal{Head: event.Head{Namespace: a.Labels["namespace"]}}
 		if a.isAboutLimit() && a.hasTemplate() {
 			reports, err := a.limitReports()
 			return inNamespace, reports, err
 		}
-		if r, ours, err := workload.Decode(a.Labels, a.Annotations, a.Status == "firing", a.StartsAt); ours {
+		if r, isWorkloadAlert, err := workload.Decode(a.Labels, a.Annotations, a.Status == "firing", a.StartsAt); isWorkloadAlert {
 			return inNamespace, []workload.Report{r}, err
 		}
 	}
 
-	s, err := a.signal(in.opts.HostNamespace, in.opts.Now())
+	s, err := a.toSignal(in.opts.HostNamespace, in.opts.Now())
 	return s, nil, err
 }
 
-// standing is the result of a sender's permission check. It is part of the key for detecting
+// permission is the result of a sender's permission check. It is part of the key for detecting
 // repeats. A rejected or unverified alert therefore does not suppress the same alert from another
 // sender.
-type standing struct{ refused, unverified bool }
+type permission struct{ refused, unverified bool }
 
 // batch merges a notification's alerts if they belong to the same finding, such as
 // KernelGossipCPUThrottled and KernelGossipMetricsLie for one container. The latest firing alert
 // wins. A resolved alert is used only if no alert is firing.
-type batch map[subjectKey]*merged
+type batch map[subjectKey]*mergedSignal
 
-type merged struct {
+type mergedSignal struct {
 	event.Signal
 	alerts int
 }
@@ -165,20 +236,33 @@ func subjectOf(s event.Signal) subjectKey {
 
 func workloadSubject(r workload.Report) subjectKey {
 	if r.Alert != "" { // An alert of the set "workload" ends for all containers at once.
-		return subjectKey{Subject: event.Subject{Namespace: r.Namespace, Pod: r.Name}, kind: r.Kind, alert: r.Alert, unverified: r.Unverified}
+		return subjectKey{
+			Subject:    event.Subject{Namespace: r.Namespace, Pod: r.Name},
+			kind:       r.Kind,
+			alert:      r.Alert,
+			unverified: r.Unverified,
+		}
 	}
 
-	return subjectKey{Subject: event.Subject{Namespace: r.Namespace, Pod: r.Name, Container: r.Container}, kind: r.Kind, alert: string(r.Finding), unverified: r.Unverified}
+	return subjectKey{
+		Subject:    event.Subject{Namespace: r.Namespace, Pod: r.Name, Container: r.Container},
+		kind:       r.Kind,
+		alert:      string(r.Finding),
+		unverified: r.Unverified,
+	}
 }
 
 func (b batch) add(s event.Signal) {
 	old := b[subjectOf(s)]
 	if old == nil {
-		b[subjectOf(s)] = &merged{s, 1}
+		b[subjectOf(s)] = &mergedSignal{Signal: s, alerts: 1}
 		return
 	}
+
 	old.alerts++
-	if old.Resolved && !s.Resolved || old.Resolved == s.Resolved && s.Timestamp.After(old.Timestamp) {
+	isFirstFiring := old.Resolved && !s.Resolved
+	isNewer := old.Resolved == s.Resolved && s.Timestamp.After(old.Timestamp)
+	if isFirstFiring || isNewer {
 		old.Signal = s
 	}
 }
@@ -195,71 +279,100 @@ type alert struct {
 	polled  bool      // The alert was polled from Prometheus, so its labels only identify the pod.
 }
 
-// signal returns a valid signal, errUnwanted, or an *event.InvalidError. With an error, the
+// toSignal returns a valid signal, errUnwanted, or an *event.InvalidError. With an error, the
 // signal has the fields that could be read.
-func (a *alert) signal(hostNamespace string, now time.Time) (event.Signal, error) {
+func (a *alert) toSignal(hostNamespace string, now time.Time) (event.Signal, error) {
 	s := event.Signal{Source: event.SourceAlertmanager, EndsAt: a.expires}
-	s.Namespace, s.PodName, s.ContainerName = subject(a.Labels)
-	if s.PodName == "" && strings.HasPrefix(s.ContainerName, "/") {
+	s.Namespace, s.PodName, s.ContainerName = containerFromLabels(a.Labels)
+	isHostCgroup := s.PodName == "" && strings.HasPrefix(s.ContainerName, "/")
+	if isHostCgroup {
 		s.CgroupPath = s.ContainerName
-		s.Namespace, s.PodName, s.ContainerName = hostNamespace, event.HostPod(hostNode(a.Labels), s.CgroupPath), ""
+		s.Namespace = hostNamespace
+		s.PodName = event.HostPod(hostNode(a.Labels), s.CgroupPath)
+		s.ContainerName = ""
 	}
+
 	if !a.polled {
 		s.Type = alertType(a.Labels, a.Annotations)
 	}
+
 	if s.Type != "" {
-		s.PodUID, s.NodeName = a.Labels["uid"], a.Labels["node"]
-	} else if explainable(a.Labels) || a.isOfWorkloadSet() {
-		name := a.Labels["alertname"]
-		if strings.ContainsFunc(name, unicode.IsControl) {
-			name = printable.Line(name)
-		}
-		s.Type, s.Alert = event.TypeAlert, &event.Alert{Name: event.Truncate(name, 253), Polled: a.polled}
-		s.PodName, s.ContainerName, s.Alert.Workload = resolveSubject(a.Labels, s.PodName, s.ContainerName)
-		if a.isOfWorkloadSet() && a.Labels["workload_kind"] == "Pod" {
-			s.Alert.Workload = false // A pod without an owner is its own workload.
-		}
-		if s.Alert.Workload {
-			s.Namespace = cmp.Or(a.Labels["exported_namespace"], s.Namespace)
-		}
+		s.PodUID = a.Labels["uid"]
+		s.NodeName = a.Labels["node"]
+	} else if isExplainable(a.Labels) || a.isOfWorkloadSet() {
+		a.markForExplanation(&s)
 	}
+
 	if s.PodName == "" || s.Type == "" {
 		return s, errUnwanted
 	}
+
 	switch a.Status {
 	case "firing":
 		s.Timestamp = a.StartsAt
 	case "resolved":
-		s.Resolved, s.Timestamp = true, a.EndsAt
+		s.Resolved = true
+		s.Timestamp = a.EndsAt
 		if a.EndsAt.IsZero() {
 			s.Timestamp = now
 		}
 	default:
 		return s, a.invalidStatus()
 	}
+
 	switch {
 	case s.Resolved, s.Alert != nil:
 		// Ignore the annotations. A resolved alert only repeats old values, and a user's alert has
 		// no evidence.
 	case s.Type == event.TypeCPUThrottle:
 		var err error
-		if s.CPU, err = throttleEvidence(a.Annotations); err != nil {
+		s.CPU, err = throttleEvidence(a.Annotations)
+		if err != nil {
 			return s, err
 		}
 	default:
-		s.Values = numericAnnotations(a.Annotations)
-		for _, field := range strings.Fields(a.Annotations["events"]) { // A security alert lists its events as "mount=3 ptrace=1".
-			name, count, _ := strings.Cut(field, "=")
-			maps.Copy(s.Values, numericAnnotations(map[string]string{name: count}))
-		}
-		if percent, ok := s.Values["cpu_taken_by_percent"]; ok {
-			delete(s.Values, "cpu_taken_by_percent")
-			if name := a.Annotations["cpu_taken_by"]; name != "" {
-				s.Contention.CPUTakenBy = []event.Neighbour{{Name: name, WaitPercent: min(percent, 100)}}
-			}
+		addAnnotatedValues(&s, a.Annotations)
+	}
+
+	return s, s.Validate(now)
+}
+
+// markForExplanation turns s into a signal that asks the operator to explain the alert.
+func (a *alert) markForExplanation(s *event.Signal) {
+	const maxNameLength = 253
+
+	name := a.Labels["alertname"]
+	if strings.ContainsFunc(name, unicode.IsControl) {
+		name = printable.Line(name)
+	}
+	s.Type = event.TypeAlert
+	s.Alert = &event.Alert{Name: event.Truncate(name, maxNameLength), Polled: a.polled}
+
+	s.PodName, s.ContainerName, s.Alert.Workload = resolveSubject(a.Labels, s.PodName, s.ContainerName)
+	if a.isOfWorkloadSet() && a.Labels["workload_kind"] == "Pod" {
+		s.Alert.Workload = false // A pod without an owner is its own workload.
+	}
+	if s.Alert.Workload {
+		s.Namespace = cmp.Or(a.Labels["exported_namespace"], s.Namespace)
+	}
+}
+
+// addAnnotatedValues copies the evidence from an alert's annotations to its signal.
+func addAnnotatedValues(s *event.Signal, annotations map[string]string) {
+	s.Values = numericAnnotations(annotations)
+
+	// A security alert lists its events as "mount=3 ptrace=1".
+	for _, field := range strings.Fields(annotations["events"]) {
+		name, count, _ := strings.Cut(field, "=")
+		maps.Copy(s.Values, numericAnnotations(map[string]string{name: count}))
+	}
+
+	if percent, ok := s.Values["cpu_taken_by_percent"]; ok {
+		delete(s.Values, "cpu_taken_by_percent")
+		if name := annotations["cpu_taken_by"]; name != "" {
+			s.Contention.CPUTakenBy = []event.Neighbour{{Name: name, WaitPercent: min(percent, 100)}}
 		}
 	}
-	return s, s.Validate(now)
 }
 
 func (a *alert) invalidStatus() error {
@@ -278,20 +391,23 @@ func workloadName(labels map[string]string) string {
 			return name
 		}
 	}
+
 	return ""
 }
 
-// explainable reports whether an alert may be about the pod that its labels identify. That can be
+// isExplainable reports whether an alert may be about the pod that its labels identify. That can be
 // true only for alerts from the user's own rules. It is false for kernel-gossip's alerts, and for
 // node_exporter's alerts about a node.
-func explainable(labels map[string]string) bool {
+func isExplainable(labels map[string]string) bool {
 	name := labels["alertname"]
-	return name != "" && !strings.HasPrefix(name, "KernelGossip") && labels["job"] != "node-exporter" && labels["container"] != "node-exporter"
+	isUsersAlert := name != "" && !strings.HasPrefix(name, "KernelGossip")
+	isAboutNode := labels["job"] == "node-exporter" || labels["container"] == "node-exporter"
+	return isUsersAlert && !isAboutNode
 }
 
-// subject returns the container that the alert is about. If the scrape does not set honor_labels,
+// containerFromLabels returns the container that the alert is about. If the scrape does not set honor_labels,
 // the label "pod" is the exporter's own pod, and "exported_pod" is the container's pod.
-func subject(labels map[string]string) (namespace, pod, container string) {
+func containerFromLabels(labels map[string]string) (namespace, pod, container string) {
 	get := func(name string) string {
 		if exported, ok := labels["exported_"+name]; ok && labels["exported_pod"] != "" {
 			return exported
@@ -320,34 +436,39 @@ func alertType(labels, annotations map[string]string) string {
 	if t := annotations["signal_type"]; t != "" {
 		return t
 	}
+
 	for _, t := range []string{labels["signal"], annotations["signal"]} {
 		if slices.Contains(event.Types(), t) {
 			return t
 		}
 	}
-	return knownAlert(labels["alertname"])
+
+	return signalTypeOfAlert(labels["alertname"])
 }
 
 // throttleEvidence reads the evidence from the annotations of a throttling alert. It also reads
 // annotations that only the rules of earlier releases send.
 func throttleEvidence(annotations map[string]string) (*event.CPU, error) {
-	var fault error
+	var firstErr error
 	get := func(name string) *float64 {
 		f, err := workload.Decimal(annotations[name])
-		if err != nil && fault == nil {
-			fault = &event.InvalidError{Field: "annotations." + name, Problem: err.Error()}
+		if err != nil && firstErr == nil {
+			firstErr = &event.InvalidError{Field: "annotations." + name, Problem: err.Error()}
 		}
 		return f
 	}
+
 	percent := get("throttle_percentage")
 	if percent == nil {
-		return nil, cmp.Or[error](fault, &event.InvalidError{Field: "annotations.throttle_percentage", Problem: "is required and must be a decimal number from 0 to 100"})
+		return nil, cmp.Or[error](firstErr, &event.InvalidError{Field: "annotations.throttle_percentage", Problem: "is required and must be a decimal number from 0 to 100"})
 	}
+
 	// The percentage is a quotient of two rates. Each rate() extrapolates separately, so the result
 	// may slightly exceed 100%.
 	if *percent > 100 && *percent < 101 {
 		*percent = 100
 	}
+
 	cpu := &event.CPU{
 		ThrottlePercentage:     *percent,
 		ActualCPUUsage:         get("actual_cores"),
@@ -358,10 +479,12 @@ func throttleEvidence(annotations map[string]string) (*event.CPU, error) {
 		RunqueueWaitPercent:    get("runqueue_wait_percent"),
 		ThrottledIdlePercent:   get("throttled_idle_percent"),
 	}
+
 	if seconds := get("period_seconds"); seconds != nil {
 		cpu.PeriodSeconds = *seconds
 	}
-	return cpu, fault
+
+	return cpu, firstErr
 }
 
 // numericAnnotations returns all numeric annotations.
@@ -375,9 +498,9 @@ func numericAnnotations(annotations map[string]string) map[string]float64 {
 	return values
 }
 
-// knownAlert returns the signal type for the name of an alert in rules/. These alerts need no
+// signalTypeOfAlert returns the signal type for the name of an alert in rules/. These alerts need no
 // signal_type annotation.
-func knownAlert(name string) string {
+func signalTypeOfAlert(name string) string {
 	switch name {
 	case "KernelGossipCPUThrottled", "KernelGossipCPUThrottledNeedlessly", "KernelGossipMetricsLie", "KernelGossipMetricsLieBurn":
 		return event.TypeCPUThrottle
@@ -390,6 +513,7 @@ func knownAlert(name string) string {
 	case "KernelGossipCPUStarved":
 		return event.TypeCPUStarvation
 	}
+
 	return ""
 }
 

@@ -119,6 +119,7 @@ func New(sink Sink, opts Options) *Intake {
 	if opts.Refusals == nil {
 		opts.Refusals = NewRefusals(opts.Logger, opts.Registerer)
 	}
+
 	return &Intake{
 		sink:    sink,
 		opts:    opts,
@@ -132,14 +133,15 @@ func New(sink Sink, opts Options) *Intake {
 // Handler serves all endpoints. Mount it at /webhook/ and PathPrometheus.
 func (in *Intake) Handler() http.Handler {
 	mux := http.NewServeMux()
-	mux.Handle(PathPixie, in.endpoint("pixie", in.events(event.SourcePixie)))
-	mux.Handle(PathEBPF, in.endpoint("ebpf", in.events(event.SourceEBPF)))
-	mux.Handle(PathAlertmanager, in.endpoint("alertmanager", in.alertmanager))
-	mux.Handle(PathPrometheus, in.endpoint("prometheus", in.prometheus))
+	mux.Handle(PathPixie, in.newEndpoint("pixie", in.newEventHandler(event.SourcePixie)))
+	mux.Handle(PathEBPF, in.newEndpoint("ebpf", in.newEventHandler(event.SourceEBPF)))
+	mux.Handle(PathAlertmanager, in.newEndpoint("alertmanager", in.handleAlertmanager))
+	mux.Handle(PathPrometheus, in.newEndpoint("prometheus", in.handlePrometheus))
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
 		writeReply(w, http.StatusNotFound, reply{Status: "error", Message: fmt.Sprintf(
 			"nothing is served at this path; POST to %s, %s, %s or %s", PathPixie, PathEBPF, PathAlertmanager, PathPrometheus)})
 	})
+
 	return mux
 }
 
@@ -148,82 +150,108 @@ type clock func() time.Time
 
 func (c clock) Now() time.Time { return c() }
 
-// handle stores the content of a body and returns a message for the response, or an error. The
+// bodyHandler stores the content of a body and returns a message for the response, or an error. The
 // argument ahead is how far the sender's clock is ahead of the operator's.
-type handle func(ctx context.Context, endpoint string, ahead time.Duration, body []byte) (message string, err error)
+type bodyHandler func(ctx context.Context, endpoint string, ahead time.Duration, body []byte) (message string, err error)
 
-func (in *Intake) endpoint(name string, take handle) http.Handler {
+func (in *Intake) newEndpoint(name string, handleBody bodyHandler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		start := time.Now()
-		message, err := in.serve(r, name, take)
+		message, err := in.serveRequest(r, name, handleBody)
+
+		// The response is written last, so that a client that has received it finds the metric updated.
 		status := http.StatusOK
 		if err != nil {
-			no := in.opts.Refusals.Note(r, name, err)
-			status = no.Status
-			defer no.Write(w)
+			refusal := in.opts.Refusals.Note(r, name, err)
+			status = refusal.Status
+			defer refusal.Write(w)
 		} else {
 			defer writeReply(w, status, reply{Status: "accepted", Message: message})
 		}
+
 		in.metrics.duration.WithLabelValues(name, strconv.Itoa(status)).Observe(time.Since(start).Seconds())
 	})
 }
 
-func (in *Intake) serve(r *http.Request, endpoint string, take handle) (string, error) {
-	if err := acceptable(r); err != nil {
+func (in *Intake) serveRequest(r *http.Request, endpoint string, handleBody bodyHandler) (string, error) {
+	if err := checkMethodAndHeaders(r); err != nil {
 		return "", err
 	}
+
 	body, err := io.ReadAll(r.Body)
 	if err != nil {
-		return "", &Refusal{Status: http.StatusBadRequest, Reason: "unreadable", Err: fmt.Errorf("reading the body: %w", err)}
+		return "", &Refusal{
+			Status: http.StatusBadRequest,
+			Reason: "unreadable",
+			Err:    fmt.Errorf("reading the body: %w", err),
+		}
 	}
+
 	ctx, cancel := context.WithTimeout(r.Context(), in.opts.Timeout)
 	defer cancel()
-	return take(ctx, endpoint, in.ahead(r), body)
+
+	return handleBody(ctx, endpoint, in.clockSkew(r), body)
 }
 
-// ahead uses the Date header to compute how far the sender's clock is ahead of the operator's
+// clockSkew uses the Date header to compute how far the sender's clock is ahead of the operator's
 // clock. The header has a resolution of one second. If the clocks differ by no more than
 // event.MaxSkew, the result is 0, because the sender's own timestamps are then valid and more
 // precise.
-func (in *Intake) ahead(r *http.Request) time.Duration {
+func (in *Intake) clockSkew(r *http.Request) time.Duration {
 	date, err := http.ParseTime(r.Header.Get("Date"))
 	if err != nil {
 		return 0
 	}
+
 	ahead := date.Sub(in.opts.Now())
 	if ahead.Abs() <= event.MaxSkew {
 		return 0
 	}
-	if in.opts.Refusals.logged.Allow() {
+	if in.opts.Refusals.logLimiter.Allow() {
 		in.opts.Logger.WarnContext(r.Context(), "Detected clock skew; using the operator's clock instead of the sender's clock", "remote", r.RemoteAddr, "ahead", ahead)
 	}
+
 	return ahead
 }
 
-// acceptable checks the method and headers of a request.
-func acceptable(r *http.Request) error {
+// checkMethodAndHeaders checks the method and headers of a request.
+func checkMethodAndHeaders(r *http.Request) error {
 	if r.Method != http.MethodPost {
-		return &Refusal{Status: http.StatusMethodNotAllowed, Reason: "method",
-			Err: fmt.Errorf("method %s is not allowed; POST a JSON event", r.Method)}
+		return &Refusal{
+			Status: http.StatusMethodNotAllowed,
+			Reason: "method",
+			Err:    fmt.Errorf("method %s is not allowed; POST a JSON event", r.Method),
+		}
 	}
+
 	if encoding := r.Header.Get("Content-Encoding"); encoding != "" && !strings.EqualFold(encoding, "identity") {
-		return &Refusal{Status: http.StatusUnsupportedMediaType, Reason: "encoding",
-			Err: fmt.Errorf("Content-Encoding %.40q is not supported; send uncompressed JSON", encoding)}
+		return &Refusal{
+			Status: http.StatusUnsupportedMediaType,
+			Reason: "encoding",
+			Err:    fmt.Errorf("Content-Encoding %.40q is not supported; send uncompressed JSON", encoding),
+		}
 	}
-	sent := r.Header.Get("Content-Type")
-	media, params, err := mime.ParseMediaType(sent)
-	if charset, ok := params["charset"]; err != nil || media != "application/json" || ok && !strings.EqualFold(charset, "utf-8") {
-		return &Refusal{Status: http.StatusUnsupportedMediaType, Reason: "media_type",
-			Err: fmt.Errorf("Content-Type is %.80q; want application/json in UTF-8", sent)}
+
+	contentType := r.Header.Get("Content-Type")
+	media, params, err := mime.ParseMediaType(contentType)
+	charset, hasCharset := params["charset"]
+	isUTF8 := !hasCharset || strings.EqualFold(charset, "utf-8")
+	if err != nil || media != "application/json" || !isUTF8 {
+		return &Refusal{
+			Status: http.StatusUnsupportedMediaType,
+			Reason: "media_type",
+			Err:    fmt.Errorf("Content-Type is %.80q; want application/json in UTF-8", contentType),
+		}
 	}
+
 	return nil
 }
 
 // tally holds the number of events and the first error for each result.
 type tally struct {
-	n    map[string]int
-	errs map[string]error
-	each []error // one entry per signal
+	count      map[string]int
+	firstErr   map[string]error
+	signalErrs []error // one entry per signal
 }
 
 // Store passes valid signals to a sink and returns an error or nil for each signal. Signals about
@@ -231,55 +259,66 @@ type tally struct {
 // each signal takes several round trips. Store continues after an error, because it does no harm if
 // the sender repeats signals that were already stored.
 func Store(ctx context.Context, sink Sink, signals []event.Signal) []error {
-	lines := map[event.Subject][]int{}
+	indexesBySubject := map[event.Subject][]int{}
 	for i, s := range signals {
-		lines[s.Subject()] = append(lines[s.Subject()], i)
+		indexesBySubject[s.Subject()] = append(indexesBySubject[s.Subject()], i)
 	}
+
 	errs := make([]error, len(signals))
 	var stores errgroup.Group
 	stores.SetLimit(storesPerRequest)
-	for _, line := range lines {
+	for _, indexes := range indexesBySubject {
 		stores.Go(func() error {
-			for _, i := range line {
-				if errs[i] = ctx.Err(); errs[i] == nil {
+			for _, i := range indexes {
+				errs[i] = ctx.Err()
+				if errs[i] == nil {
 					errs[i] = sink.Accept(ctx, signals[i])
 				}
 			}
 			return nil
 		})
 	}
+
 	_ = stores.Wait()
 	return errs
 }
 
-// store stores the signals and the workload reports, and counts the results. counts[i] is the
+// storeAndCount stores the signals and the workload reports, and counts the results. counts[i] is the
 // number of events that were merged into signals[i]. If counts is nil, each signal is one event.
-func (in *Intake) store(ctx context.Context, endpoint string, signals []event.Signal, counts []int, workloads ...workload.Report) tally {
-	t := tally{n: map[string]int{}, errs: map[string]error{}, each: Store(ctx, in.sink, signals)}
-	for i, err := range t.each {
+func (in *Intake) storeAndCount(ctx context.Context, endpoint string, signals []event.Signal, counts []int, workloads ...workload.Report) tally {
+	results := tally{count: map[string]int{}, firstErr: map[string]error{}, signalErrs: Store(ctx, in.sink, signals)}
+	for i, err := range results.signalErrs {
 		n := 1
 		if counts != nil {
 			n = counts[i]
 		}
-		t.add(err, n)
+		results.add(err, n)
 	}
+
 	for _, r := range workloads {
-		t.add(in.opts.Workloads.AcceptWorkload(ctx, r), 1)
+		results.add(in.opts.Workloads.AcceptWorkload(ctx, r), 1)
 	}
-	for result, n := range t.n {
+
+	for result, n := range results.count {
 		in.metrics.events.WithLabelValues(endpoint, result).Add(float64(n))
 	}
-	return t
+
+	return results
 }
 
 // add counts n events that all had the result err.
 func (t tally) add(err error, n int) {
 	result := event.ResultOf(err)
-	t.n[result], t.errs[result] = t.n[result]+n, cmp.Or(t.errs[result], err)
+	t.count[result] += n
+	t.firstErr[result] = cmp.Or(t.firstErr[result], err)
 }
 
-// failure returns the response for errors of the store.
-func (t tally) failure(total int) error {
-	return &Refusal{Status: http.StatusServiceUnavailable, Reason: "store", Retry: 5 * time.Second,
-		Err: fmt.Errorf("%d of %d could not be stored; retry the request: %w", t.n[event.ResultFailed], total, t.errs[event.ResultFailed])}
+// retryableError returns the response for errors of the store.
+func (t tally) retryableError(total int) error {
+	return &Refusal{
+		Status: http.StatusServiceUnavailable,
+		Reason: "store",
+		Retry:  5 * time.Second,
+		Err:    fmt.Errorf("%d of %d could not be stored; retry the request: %w", t.count[event.ResultFailed], total, t.firstErr[event.ResultFailed]),
+	}
 }

@@ -33,11 +33,13 @@ func newMetrics(registerer prometheus.Registerer) *metrics {
 		duration: factory.NewHistogramVec(Durations("kernel_gossip_operator_intake_request_duration_seconds",
 			"Time to handle a request, including storage, by endpoint and status code."), []string{"door", "code"}),
 	}
+
 	for _, endpoint := range []string{"pixie", "ebpf", "alertmanager", "prometheus"} {
 		for _, result := range []string{event.ResultStored, event.ResultInvalid, event.ResultCapped, event.ResultFailed} {
 			m.events.WithLabelValues(endpoint, result)
 		}
 	}
+
 	m.events.WithLabelValues("alertmanager", resultIgnored)
 	m.events.WithLabelValues("prometheus", resultIgnored)
 	return m
@@ -47,7 +49,11 @@ func newMetrics(registerer prometheus.Registerer) *metrics {
 // buckets.
 func Durations(name, help string) prometheus.HistogramOpts {
 	return prometheus.HistogramOpts{
-		Name: name, Help: help, Buckets: prometheus.DefBuckets,
-		NativeHistogramBucketFactor: 1.1, NativeHistogramMaxBucketNumber: 100, NativeHistogramMinResetDuration: time.Hour,
+		Name:                            name,
+		Help:                            help,
+		Buckets:                         prometheus.DefBuckets,
+		NativeHistogramBucketFactor:     1.1,
+		NativeHistogramMaxBucketNumber:  100,
+		NativeHistogramMinResetDuration: time.Hour,
 	}
 }

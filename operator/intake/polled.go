@@ -18,40 +18,47 @@ const polledFor = 10 * time.Minute
 // skips kernel-gossip's alerts, because the exporters report those problems directly.
 func (in *Intake) Polled(ctx context.Context, firing []prometheus.Alert) error {
 	now := in.opts.Now()
-	var taken []any
+	var newKeys []any
 	batch := batch{}
 	for _, f := range firing {
-		if !explainable(f.Labels) {
+		if !isExplainable(f.Labels) {
 			continue
 		}
+
 		a := alert{Status: "firing", Labels: f.Labels, StartsAt: f.Since, expires: now.Add(polledFor), polled: true}
-		s, err := a.signal(in.opts.HostNamespace, now)
+		s, err := a.toSignal(in.opts.HostNamespace, now)
 		if err != nil {
 			if !errors.Is(err, errUnwanted) {
 				in.opts.Logger.DebugContext(ctx, "Ignored an alert in Prometheus", "err", err, "alert", f.Labels["alertname"])
 			}
 			continue
 		}
-		key := [2]any{"polled", a.key(standing{})}
+
+		key := [2]any{"polled", a.repeatKey(permission{})}
 		if _, repeated := in.repeats.Get(key); repeated {
 			continue
 		}
+
 		in.repeats.Add(key, nil, polledFor/2)
-		taken = append(taken, key)
-		in.record(firingAlert{subjectOf(s), key}, &a, nil)
+		newKeys = append(newKeys, key)
+		in.trackFiring(firingAlert{subjectOf(s), key}, &a, nil)
 		batch.add(s)
 	}
+
 	var signals []event.Signal
 	var counts []int
 	for _, m := range batch {
-		signals, counts = append(signals, m.Signal), append(counts, m.alerts)
+		signals = append(signals, m.Signal)
+		counts = append(counts, m.alerts)
 	}
-	t := in.store(ctx, "prometheus", signals, counts)
-	if t.n[event.ResultFailed] > 0 {
-		for _, key := range taken {
+
+	results := in.storeAndCount(ctx, "prometheus", signals, counts)
+	if results.count[event.ResultFailed] > 0 {
+		for _, key := range newKeys {
 			in.repeats.Remove(key) // Let the next poll try to store the alert again.
 		}
-		return t.failure(len(firing))
+		return results.retryableError(len(firing))
 	}
+
 	return nil
 }

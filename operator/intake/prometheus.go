@@ -12,59 +12,76 @@ import (
 const (
 	// resolveTimeout is how long an alert without endsAt fires. Alertmanager has the same default.
 	resolveTimeout = 5 * time.Minute
-	// resent is how long Prometheus keeps repeating a resolved alert.
-	resent = 15 * time.Minute
+	// resolvedResendTime is how long Prometheus keeps repeating a resolved alert.
+	resolvedResendTime = 15 * time.Minute
 	// maxRepeats is the maximum number of alerts that are remembered in order to detect repeats.
 	maxRepeats = 20_000
 )
 
-// prometheus handles alerts that Prometheus and other rule evaluators send to the Alertmanager API
+// handlePrometheus handles alerts that Prometheus and other rule evaluators send to the Alertmanager API
 // (POST /api/v2/alerts). These senders repeat a firing alert every minute, with an endsAt a few
 // minutes in the future. If an alert is not repeated, it ends at endsAt.
-func (in *Intake) prometheus(ctx context.Context, endpoint string, _ time.Duration, body []byte) (string, error) {
-	items, array, err := event.Items(body)
-	if err == nil && !array {
+func (in *Intake) handlePrometheus(ctx context.Context, endpoint string, _ time.Duration, body []byte) (string, error) {
+	items, isArray, err := event.Items(body)
+	if err == nil && !isArray {
 		err = &event.InvalidError{Problem: "want an array of alerts"}
 	}
 	if err != nil {
 		return "", err
 	}
+
 	now := in.opts.Now()
-	var taken []any
-	message, err := in.alerts(ctx, endpoint, "", items, nil, func(a *alert) {
-		if a.StartsAt.IsZero() {
-			a.StartsAt = now
-		}
-		if a.EndsAt.IsZero() {
-			a.EndsAt = now.Add(resolveTimeout)
-		}
-		if a.Status = "resolved"; a.EndsAt.After(now) {
-			a.Status, a.expires = "firing", a.EndsAt
-		}
-	}, func(a *alert, by standing) bool {
-		known := resent
+	var newKeys []any
+	isNew := func(a *alert, sender permission) bool {
+		skipRepeatsFor := resolvedResendTime
 		if a.Status == "firing" {
-			known = a.EndsAt.Sub(now) / 2 // Skip repeats until half of the alert's remaining time has passed.
+			skipRepeatsFor = a.EndsAt.Sub(now) / 2 // Skip repeats until half of the alert's remaining time has passed.
 		}
-		key := a.key(by)
+
+		key := a.repeatKey(sender)
 		if _, repeated := in.repeats.Get(key); repeated {
 			return false
 		}
-		in.repeats.Add(key, nil, known)
-		taken = append(taken, key)
+
+		in.repeats.Add(key, nil, skipRepeatsFor)
+		newKeys = append(newKeys, key)
 		return true
+	}
+
+	message, err := in.acceptAlerts(ctx, alertRequest{
+		endpoint:    endpoint,
+		items:       items,
+		setDefaults: func(a *alert) { a.setTimesAndStatus(now) },
+		isNew:       isNew,
 	})
 	if err != nil {
-		for _, key := range taken {
+		for _, key := range newKeys {
 			in.repeats.Remove(key) // Let the next repeat try to store the alert again.
 		}
 	}
+
 	return message, err
 }
 
-// key returns a value that is equal for all repeats of an alert with the same status.
-func (a *alert) key(by standing) any {
-	return [3]any{a.labelSet(), a.Status + a.StartsAt.UTC().String(), by}
+// setTimesAndStatus fills in the fields that Prometheus may omit, as Alertmanager does.
+func (a *alert) setTimesAndStatus(now time.Time) {
+	if a.StartsAt.IsZero() {
+		a.StartsAt = now
+	}
+	if a.EndsAt.IsZero() {
+		a.EndsAt = now.Add(resolveTimeout)
+	}
+
+	a.Status = "resolved"
+	if a.EndsAt.After(now) {
+		a.Status = "firing"
+		a.expires = a.EndsAt
+	}
+}
+
+// repeatKey returns a value that is equal for all repeats of an alert with the same status.
+func (a *alert) repeatKey(sender permission) any {
+	return [3]any{a.labelSet(), a.Status + a.StartsAt.UTC().String(), sender}
 }
 
 // labelSet returns a comparable hash of the alert's labels.

@@ -27,37 +27,43 @@ func (r *Refusal) Error() string { return r.Err.Error() }
 
 // Refusals counts and logs rejected requests.
 type Refusals struct {
-	rejected *prometheus.CounterVec
-	log      *slog.Logger
-	logged   *rate.Limiter
+	rejected   *prometheus.CounterVec
+	log        *slog.Logger
+	logLimiter *rate.Limiter
 }
 
 // NewRefusals returns a Refusals and registers its metric. After a burst of 100, it logs at most
 // two warnings per second. All endpoints of a program share one Refusals.
 func NewRefusals(log *slog.Logger, registerer prometheus.Registerer) *Refusals {
-	return &Refusals{log: log, logged: rate.NewLimiter(2, 100), rejected: promauto.With(registerer).NewCounterVec(prometheus.CounterOpts{
-		Name: "kernel_gossip_operator_intake_rejected_total",
-		Help: "Rejected requests, by endpoint and reason.",
-	}, []string{"door", "reason"})}
+	return &Refusals{
+		log:        log,
+		logLimiter: rate.NewLimiter(2, 100),
+		rejected: promauto.With(registerer).NewCounterVec(prometheus.CounterOpts{
+			Name: "kernel_gossip_operator_intake_rejected_total",
+			Help: "Rejected requests, by endpoint and reason.",
+		}, []string{"door", "reason"}),
+	}
 }
 
 // Note counts and logs a request that failed with err, and returns the response. The status is 400
 // unless err is a *Refusal.
 func (s *Refusals) Note(r *http.Request, endpoint string, err error) *Refusal {
-	no := &Refusal{Status: http.StatusBadRequest, Reason: "invalid", Err: err}
-	errors.As(err, &no)
-	s.rejected.WithLabelValues(endpoint, no.Reason).Inc()
+	refusal := &Refusal{Status: http.StatusBadRequest, Reason: "invalid", Err: err}
+	errors.As(err, &refusal)
+	s.rejected.WithLabelValues(endpoint, refusal.Reason).Inc()
+
 	level := slog.LevelWarn
-	if !s.logged.Allow() { // The metric still counts every rejected request.
+	if !s.logLimiter.Allow() { // The metric still counts every rejected request.
 		level = slog.LevelDebug
 	}
-	s.log.Log(r.Context(), level, "Rejected a request", "endpoint", endpoint, "remote", r.RemoteAddr, "status", no.Status,
-		"reason", no.Reason, "field", no.field(), "err", no.Err)
-	return no
+
+	s.log.Log(r.Context(), level, "Rejected a request", "endpoint", endpoint, "remote", r.RemoteAddr, "status", refusal.Status,
+		"reason", refusal.Reason, "field", refusal.invalidField(), "err", refusal.Err)
+	return refusal
 }
 
-// field returns the name of the invalid field, or "" if the error is not about a field.
-func (r *Refusal) field() string {
+// invalidField returns the name of the invalid field, or "" if the error is not about a field.
+func (r *Refusal) invalidField() string {
 	if invalid, ok := errors.AsType[*event.InvalidError](r.Err); ok {
 		return invalid.Field
 	}
@@ -72,10 +78,12 @@ func (r *Refusal) Write(w http.ResponseWriter) {
 	case http.StatusUnauthorized:
 		w.Header().Set("WWW-Authenticate", "Bearer")
 	}
+
 	if r.Retry > 0 {
 		w.Header().Set("Retry-After", strconv.Itoa(int(r.Retry.Seconds())))
 	}
-	writeReply(w, r.Status, reply{Status: "error", Message: r.Error(), Field: r.field()})
+
+	writeReply(w, r.Status, reply{Status: "error", Message: r.Error(), Field: r.invalidField()})
 }
 
 // reply is the body of every response.

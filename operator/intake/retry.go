@@ -10,9 +10,9 @@ import (
 
 const (
 	maxPartial = 10_000
-	// retried is how long Alertmanager retries a notification. The value is Alertmanager's default
+	// retryWindow is how long Alertmanager retries a notification. The value is Alertmanager's default
 	// group_interval.
-	retried = 5 * time.Minute
+	retryWindow = 5 * time.Minute
 )
 
 // storedAlert identifies the signal of an alert across retries.
@@ -33,26 +33,31 @@ func storedAs(s event.Signal) storedAlert {
 func (in *Intake) storeRest(ctx context.Context, endpoint string, alerts batch, workloads []workload.Report) tally {
 	var signals []event.Signal
 	var counts []int
-	earlier := 0
+	storedEarlier := 0
 	for _, m := range alerts {
 		if _, stored := in.partial.Get(storedAs(m.Signal)); stored {
-			earlier += m.alerts
+			storedEarlier += m.alerts
 		} else {
-			signals, counts = append(signals, m.Signal), append(counts, m.alerts)
+			signals = append(signals, m.Signal)
+			counts = append(counts, m.alerts)
 		}
 	}
-	t := in.store(ctx, endpoint, signals, counts, workloads...)
-	t.n[event.ResultStored] += earlier
-	if t.n[event.ResultFailed] == 0 {
+
+	results := in.storeAndCount(ctx, endpoint, signals, counts, workloads...)
+	results.count[event.ResultStored] += storedEarlier
+	if results.count[event.ResultFailed] == 0 {
 		for _, m := range alerts {
 			in.partial.Remove(storedAs(m.Signal))
 		}
-		return t
+		return results
 	}
-	for i, err := range t.each {
+
+	// The sender will retry, so remember what the retry can skip.
+	for i, err := range results.signalErrs {
 		if err == nil {
-			in.partial.Add(storedAs(signals[i]), nil, retried)
+			in.partial.Add(storedAs(signals[i]), nil, retryWindow)
 		}
 	}
-	return t
+
+	return results
 }

@@ -13,15 +13,18 @@ func resolveSubject(labels map[string]string, pod, container string) (name, reso
 	isProxy := strings.HasPrefix(container, "kube-rbac-proxy")
 	isScrapedPod := strings.Contains(pod, stateMetrics)
 	isScrapedJob := strings.Contains(labels["job"], stateMetrics) || strings.Contains(labels["service"], stateMetrics)
+	isOtherWorkloadsPod := workload != "" && !strings.HasPrefix(pod, workload+"-")
+
 	switch {
 	case pod == "", container == stateMetrics:
 		return workload, "", true
-	case (isProxy || isScrapedPod) && workload != "" && !strings.HasPrefix(pod, workload+"-"):
+	case (isProxy || isScrapedPod) && isOtherWorkloadsPod:
 		return workload, "", true
 	case isProxy && isScrapedJob && (isScrapedPod || workload != ""):
 		return workload, "", true
 	case isProxy && isScrapedJob: // The pod is right, but the container may be the scrape target's.
 		return pod, "", false
 	}
+
 	return pod, container, false
 }

@@ -31,7 +31,7 @@ func TestAlertsFromKubeStateMetrics(t *testing.T) {
 			a.Labels[name] = value
 		}
 		got := "ignored"
-		if s, err := a.signal("kernel-gossip", now); err == nil && s.Alert.Workload {
+		if s, err := a.toSignal("kernel-gossip", now); err == nil && s.Alert.Workload {
 			got = "workload " + s.Namespace + "/" + s.PodName
 		} else if err == nil {
 			got = "pod " + s.Namespace + "/" + s.PodName + "/" + s.ContainerName

@@ -35,8 +35,13 @@ func (a *alert) hasTemplate() bool {
 // limitReports returns a report for each container that an alert about the CPU limit concerns.
 func (a *alert) limitReports() ([]workload.Report, error) {
 	report := workload.Report{
-		Namespace: a.Labels["namespace"], Kind: a.Labels["workload_kind"], Name: a.Labels["workload"],
-		Alert: a.Labels["alertname"], Finding: v1alpha1.LimitTooLow, Firing: a.Status == "firing", Started: a.StartsAt,
+		Namespace: a.Labels["namespace"],
+		Kind:      a.Labels["workload_kind"],
+		Name:      a.Labels["workload"],
+		Alert:     a.Labels["alertname"],
+		Finding:   v1alpha1.LimitTooLow,
+		Firing:    a.Status == "firing",
+		Started:   a.StartsAt,
 	}
 	if !report.Firing && a.Status != "resolved" {
 		return nil, a.invalidStatus()

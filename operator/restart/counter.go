@@ -48,39 +48,50 @@ type loop struct {
 }
 
 func newCounter(registry prometheus.Registerer, now func() time.Time) *counter {
-	c := &counter{namespaces: map[string]bool{}, loops: cache.NewLRUExpireCache(maxLoops), restarts: prometheus.NewCounterVec(prometheus.CounterOpts{
-		Name: "kernel_gossip_operator_container_restarts_total",
-		Help: "Restarts of containers, by the container's namespace and the cause: " + strings.Join(advice.RestartCauses(), ", ") + ".",
-	}, []string{"namespace", "cause"})}
+	c := &counter{
+		namespaces: map[string]bool{},
+		loops:      cache.NewLRUExpireCache(maxLoops),
+		restarts: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "kernel_gossip_operator_container_restarts_total",
+			Help: "Restarts of containers, by the container's namespace and the cause: " + strings.Join(advice.RestartCauses(), ", ") + ".",
+		}, []string{"namespace", "cause"}),
+	}
+
 	c.latest = newLatestRestarts(now)
 	registry.MustRegister(c.restarts, c.latest)
 	return c
 }
 
-func (c *counter) count(e event.Signal, r evidence.Restart) {
+// countRestart counts a restart, unless that restart has been counted before.
+func (c *counter) countRestart(signal event.Signal, restart evidence.Restart) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	key, l := containerKey{e.Subject(), e.PodUID}, &loop{shown: r}
-	if known, ok := c.loops.Get(key); ok {
-		l = known.(*loop)
-		l.shown, _ = crashloop.Continue(l.shown, r)
+
+	key := containerKey{signal.Subject(), signal.PodUID}
+	history := &loop{shown: restart}
+	if cached, ok := c.loops.Get(key); ok {
+		history = cached.(*loop)
+		history.shown, _ = crashloop.Continue(history.shown, restart)
 	}
-	c.loops.Add(key, l, loopTTL)
-	if number, ok := r.Count.Positive(); ok {
-		slot := &l.counted[uint64(number)%uint64(len(l.counted))]
+	c.loops.Add(key, history, loopTTL)
+
+	if number, ok := restart.Count.Positive(); ok {
+		slot := &history.counted[uint64(number)%uint64(len(history.counted))]
 		if slot.Is(number) {
 			return // the exporter sent the report again
 		}
-		*slot = r.Count
+		*slot = restart.Count
 	}
-	if !c.namespaces[e.Namespace] && len(c.namespaces) == maxNamespaces {
+
+	if !c.namespaces[signal.Namespace] && len(c.namespaces) == maxNamespaces {
 		clear(c.namespaces) // Start over, to drop the counters of deleted namespaces.
 		c.restarts.Reset()
 	}
-	c.namespaces[e.Namespace] = true
-	cause := string(crashloop.Diagnose(l.shown).Cause)
-	c.restarts.WithLabelValues(e.Namespace, cause).Inc()
+	c.namespaces[signal.Namespace] = true
+
+	cause := string(crashloop.Diagnose(history.shown).Cause)
+	c.restarts.WithLabelValues(signal.Namespace, cause).Inc()
 	if cause == advice.RestartByLimit {
-		c.latest.add(e)
+		c.latest.add(signal)
 	}
 }

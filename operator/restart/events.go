@@ -12,19 +12,20 @@ import (
 )
 
 const (
-	// recent applies if the container's lifetime is unknown. An Event is then attributed to a
+	// maxEventAge applies if the container's lifetime is unknown. An Event is then attributed to a
 	// restart only if the Event is at most this old.
-	recent = 10 * time.Minute
-	// early and late are tolerances. They define how long before and after the container's lifetime
-	// an Event may occur. The timestamps have a resolution of one second, and the kubelet records
-	// some Events after the container has ended.
-	early, late = 2 * time.Second, 5 * time.Second
+	maxEventAge = 10 * time.Minute
+	// These tolerances define how long before and after the container's lifetime an Event may occur.
+	// The timestamps have a resolution of one second, and the kubelet records some Events after the
+	// container has ended.
+	earlyTolerance = 2 * time.Second
+	lateTolerance  = 5 * time.Second
 	// eventBurst is how many Events about a pod the kubelet sends before its rate limit applies
 	// (defaultSpamBurst in client-go's tools/record). After that, it sends one Event every five
 	// minutes.
 	eventBurst = 25
-	// combined is the prefix of an Event that aggregates several Events with the same reason.
-	combined = "(combined from similar events): "
+	// combinedPrefix is the prefix of an Event that aggregates several Events with the same reason.
+	combinedPrefix = "(combined from similar events): "
 )
 
 // These patterns match the kubelet's messages, from pkg/kubelet/kuberuntime/kuberuntime_manager.go
@@ -45,74 +46,101 @@ func lifetimeOf(e event.Signal, r evidence.Restart, now time.Time) lifetime {
 	if !known {
 		return lifetime{end: now}
 	}
-	end := e.Timestamp.Add(-seconds(r.EndedSeconds.Or(0)))
-	return lifetime{end.Add(-seconds(lived)), end}
+	end := e.Timestamp.Add(-fromSeconds(r.EndedSeconds.Or(0)))
+	return lifetime{start: end.Add(-fromSeconds(lived)), end: end}
 }
 
-func seconds(s float64) time.Duration { return time.Duration(s * float64(time.Second)) }
+func fromSeconds(s float64) time.Duration { return time.Duration(s * float64(time.Second)) }
 
 func (l lifetime) contains(at time.Time) bool {
 	if l.start.IsZero() {
-		return l.end.Sub(at) <= recent
+		return l.end.Sub(at) <= maxEventAge
 	}
-	return at.After(l.start.Add(-early)) && at.Before(l.end.Add(late))
+	return at.After(l.start.Add(-earlyTolerance)) && at.Before(l.end.Add(lateTolerance))
 }
 
 // atStart reports whether an Event is so early that it must be about the previous container. The
 // kubelet may kill a container and start its replacement in the same second.
 func (l lifetime) atStart(at time.Time) bool { return at.Before(l.start.Add(time.Second / 2)) }
 
+// atOrAfterEnd reports whether an Event is late enough to be about the next container.
+func (l lifetime) atOrAfterEnd(at time.Time) bool {
+	return !l.start.IsZero() && at.After(l.end.Add(-time.Second/2)) && !l.atStart(at)
+}
+
+// isAboutOtherContainer reports whether an Event concerns neither the container nor its whole pod.
+func isAboutOtherContainer(e *corev1.Event, container string) bool {
+	// The path has the form spec.containers{app} or spec.initContainers{app}.
+	_, rest, isAboutContainer := strings.Cut(e.InvolvedObject.FieldPath, "ontainers{")
+	return isAboutContainer && rest != container+"}"
+}
+
 // addEvents searches a pod's Events for the reason why a container ended, and adds the evidence to
 // r.
 func addEvents(r *evidence.Restart, events []corev1.Event, container string, life lifetime) {
 	var sent int32
-	var restarted, killing bool
+	var sawNextStart, sawKilling bool
 	for i := range events {
 		e := &events[i]
 		at, count := lastOccurrence(e)
 		sent += count
-		if _, name, ok := strings.Cut(e.InvolvedObject.FieldPath, "ontainers{"); ok && name != container+"}" { // The path has the form spec.containers{app}.
+		if isAboutOtherContainer(e, container) {
 			continue
 		}
-		restarted = restarted || e.Reason == "Started" && !life.start.IsZero() && at.After(life.end.Add(-time.Second/2)) && !life.atStart(at)
+
+		if e.Reason == "Started" && life.atOrAfterEnd(at) {
+			sawNextStart = true
+		}
+
 		// A repeated Event has the time of its last occurrence, which may belong to a
 		// later restart.
-		killing = killing || e.Reason == "Killing" && at.After(life.start.Add(-early))
+		if e.Reason == "Killing" && at.After(life.start.Add(-earlyTolerance)) {
+			sawKilling = true
+		}
+
 		if life.contains(at) {
 			addEvent(r, e, life)
 		}
 	}
+
 	// The kubelet sends Events in order. If it has reported the next start and is not yet rate
 	// limited, no Event is missing. The absence of a Killing Event then rules out a failed probe as
 	// the cause.
-	if r.Probe.Killed == evidence.Unknown && restarted && !killing && sent < eventBurst {
+	if r.Probe.Killed == evidence.Unknown && sawNextStart && !sawKilling && sent < eventBurst {
 		r.Probe.Killed = evidence.No
 	}
 }
 
 func lastOccurrence(e *corev1.Event) (at time.Time, count int32) {
-	at, count = e.LastTimestamp.Time, e.Count
+	at = e.LastTimestamp.Time
+	count = e.Count
 	if e.Series != nil {
-		at, count = e.Series.LastObservedTime.Time, e.Series.Count
+		at = e.Series.LastObservedTime.Time
+		count = e.Series.Count
 	}
 	if at.IsZero() {
 		at = e.EventTime.Time
 	}
+
 	return at, max(count, 1)
 }
 
+// addEvent adds to r what one Event from the container's lifetime shows.
 func addEvent(r *evidence.Restart, e *corev1.Event, life lifetime) {
 	at, count := lastOccurrence(e)
-	message, isCombined := strings.CutPrefix(e.Message, combined)
+	message, isCombined := strings.CutPrefix(e.Message, combinedPrefix)
 	if isCombined {
 		count = 1 // The other aggregated Events may be about the readiness probe.
 	}
-	switch killing := e.Reason == "Killing"; {
+
+	killing := e.Reason == "Killing"
+	switch {
 	case e.Reason == "SandboxChanged" && !life.atStart(at):
 		r.SandboxChanged = evidence.Yes
 	case e.Reason == "FailedPostStartHook", killing && message == "FailedPostStartHook":
 		r.PostStartFailed = evidence.Yes
 	case life.atStart(at):
+		// The Event is about the previous container.
 	case killing && replaced.MatchString(message):
 		r.DefinitionChanged = evidence.Yes
 	case killing && message == "killing": // the message for the action RestartAllContainers
@@ -139,9 +167,13 @@ func addEvent(r *evidence.Restart, e *corev1.Event, life lifetime) {
 // exporter assumed the other probe, the probe settings from the exporter are discarded. Exporters
 // of earlier releases always assume the liveness probe.
 func setProbeKind(p *evidence.Probe, startup bool) {
-	if startup == (p.Startup == evidence.Yes) {
+	assumedStartup := p.Startup == evidence.Yes
+	if startup == assumedStartup {
 		return
 	}
+
 	p.Startup = evidence.TruthOf(startup)
-	p.TimeoutSeconds, p.FailureThreshold, p.AnsweredSeconds = evidence.Number{}, evidence.Number{}, evidence.Number{}
+	p.TimeoutSeconds = evidence.Number{}
+	p.FailureThreshold = evidence.Number{}
+	p.AnsweredSeconds = evidence.Number{}
 }

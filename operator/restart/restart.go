@@ -20,9 +20,10 @@ import (
 )
 
 const (
-	// After a report, the kubelet's Events are read again at every recheckInterval. The constant
-	// wait is how long these checks continue.
-	wait, recheckInterval = 30 * time.Second, 10 * time.Second
+	// After a report, the kubelet's Events are read again at every recheckInterval, for at most
+	// maxEventWait.
+	recheckInterval = 10 * time.Second
+	maxEventWait    = 30 * time.Second
 	// maxPending is the number of restarts that can wait for Events. Further restarts are counted
 	// immediately.
 	maxPending = 1000
@@ -35,13 +36,13 @@ type Sink struct {
 	*counter
 	next    intake.Sink
 	events  corev1client.EventsGetter // nil without a cluster
-	pending chan pending              // restarts to check again, in the order in which they are due
+	pending chan pendingRestart       // restarts to check again, in the order in which they are due
 	now     func() time.Time
 	log     *slog.Logger
 }
 
-// pending is a stored restart whose Events may still arrive.
-type pending struct {
+// pendingRestart is a stored restart whose Events may still arrive.
+type pendingRestart struct {
 	report event.Signal // as the exporter sent it
 	stored evidence.Restart
 	due    time.Time
@@ -50,21 +51,30 @@ type pending struct {
 // New returns a Sink that passes signals on to the next sink. Call Run to pick up Events that
 // arrive after a report.
 func New(next intake.Sink, events corev1client.EventsGetter, now func() time.Time, registry prometheus.Registerer, log *slog.Logger) *Sink {
-	return &Sink{counter: newCounter(registry, now), next: next, events: events, pending: make(chan pending, maxPending), now: now, log: log}
+	return &Sink{
+		counter: newCounter(registry, now),
+		next:    next,
+		events:  events,
+		pending: make(chan pendingRestart, maxPending),
+		now:     now,
+		log:     log,
+	}
 }
 
 // Accept adds the kubelet's Events to a restart. Other signals are passed on unchanged. Accept
 // never waits for a missing Event, because a timeout would make the exporter pause all reports from
 // its node.
-func (s *Sink) Accept(ctx context.Context, e event.Signal) error {
-	if e.Type != event.TypeContainerRestart || e.Resolved {
-		return s.next.Accept(ctx, e)
+func (s *Sink) Accept(ctx context.Context, signal event.Signal) error {
+	if signal.Type != event.TypeContainerRestart || signal.Resolved {
+		return s.next.Accept(ctx, signal)
 	}
-	r, final := s.complete(ctx, e)
-	if err := s.store(ctx, e, r); err != nil {
+
+	restart, final := s.gatherEvidence(ctx, signal)
+	if err := s.storeRestart(ctx, signal, restart); err != nil {
 		return err
 	}
-	s.finish(pending{report: e, stored: r}, final)
+
+	s.countOrRequeue(pendingRestart{report: signal, stored: restart}, final)
 	return nil
 }
 
@@ -79,58 +89,65 @@ func (s *Sink) Run(ctx context.Context) {
 			case <-ctx.Done():
 				return
 			case <-time.After(min(p.due.Sub(s.now()), recheckInterval)):
-				s.recheck(ctx, p)
+				s.recheckEvents(ctx, p)
 			}
 		}
 	}
 }
 
-func (s *Sink) recheck(ctx context.Context, p pending) {
-	r, final := s.complete(ctx, p.report)
-	if _, worse := crashloop.Continue(p.stored, r); !worse && r != p.stored {
-		if err := s.store(ctx, p.report, r); err != nil {
+// recheckEvents reads the Events of a pending restart again, and stores the evidence if it improved.
+func (s *Sink) recheckEvents(ctx context.Context, p pendingRestart) {
+	restart, final := s.gatherEvidence(ctx, p.report)
+	_, storedIsBetter := crashloop.Continue(p.stored, restart)
+	if !storedIsBetter && restart != p.stored {
+		if err := s.storeRestart(ctx, p.report, restart); err != nil {
 			s.log.WarnContext(ctx, "Failed to add the kubelet's Events to the finding about a restart", "namespace", p.report.Namespace, "pod", p.report.PodName, "err", err)
 			final = false
 		} else {
-			p.stored = r
+			p.stored = restart
 		}
 	}
-	s.finish(p, final)
+
+	s.countOrRequeue(p, final)
 }
 
-func (s *Sink) store(ctx context.Context, e event.Signal, r evidence.Restart) error {
+func (s *Sink) storeRestart(ctx context.Context, e event.Signal, r evidence.Restart) error {
 	e.Values = r.Update(e.Values)
 	return s.next.Accept(ctx, e)
 }
 
-// finish counts a restart. If the cause may still change, it queues the restart for another check
+// countOrRequeue counts a restart. If the cause may still change, it queues the restart for another check
 // instead.
-func (s *Sink) finish(p pending, final bool) {
-	if p.due = s.now().Add(recheckInterval); !final && p.due.Sub(p.report.Timestamp) <= wait {
+func (s *Sink) countOrRequeue(p pendingRestart, final bool) {
+	p.due = s.now().Add(recheckInterval)
+	if !final && p.due.Sub(p.report.Timestamp) <= maxEventWait {
 		select {
 		case s.pending <- p:
 			return
-		default:
+		default: // The queue is full.
 		}
 	}
-	s.count(p.report, p.stored)
+
+	s.countRestart(p.report, p.stored)
 }
 
-// complete adds the evidence from the pod's Events to the evidence of a report. The result final is
+// gatherEvidence adds the evidence from the pod's Events to the evidence of a report. The result final is
 // false if a later read may find more Events.
-func (s *Sink) complete(ctx context.Context, e event.Signal) (r evidence.Restart, final bool) {
-	r = evidence.DecodeRestart(e.Values)
-	if _, signaled := r.Signal.Positive(); signaled && e.Process != nil && evidence.IsRuntime(e.Process.Comm) {
+func (s *Sink) gatherEvidence(ctx context.Context, signal event.Signal) (r evidence.Restart, final bool) {
+	r = evidence.DecodeRestart(signal.Values)
+	if _, signaled := r.Signal.Positive(); signaled && signal.Process != nil && evidence.IsRuntime(signal.Process.Comm) {
 		r.RuntimeSignal = evidence.Yes
 	}
-	if s.events == nil || e.PodUID == "" {
+	if s.events == nil || signal.PodUID == "" {
 		return r, true
 	}
-	if err := s.readEvents(ctx, e, &r); err != nil {
+
+	if err := s.readEvents(ctx, signal, &r); err != nil {
 		s.log.WarnContext(ctx, "Failed to read the kubelet's Events; the cause of a restart is inferred without them",
-			"namespace", e.Namespace, "pod", e.PodName, "container", e.ContainerName, "err", err)
+			"namespace", signal.Namespace, "pod", signal.PodName, "container", signal.ContainerName, "err", err)
 		return r, false
 	}
+
 	d := crashloop.Diagnose(r)
 	unexplained := d.Cause == crashloop.Signal && r.RuntimeSignal == evidence.Yes && r.Probe.Killed == evidence.Unknown
 	return r, !unexplained && !d.Inferred && !d.ProbeNotRuledOut
@@ -139,6 +156,7 @@ func (s *Sink) complete(ctx context.Context, e event.Signal) (r evidence.Restart
 func (s *Sink) readEvents(ctx context.Context, e event.Signal, into *evidence.Restart) error {
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
+
 	found, err := s.events.Events(e.Namespace).List(ctx, metav1.ListOptions{FieldSelector: fields.AndSelectors(
 		fields.OneTermEqualSelector("involvedObject.kind", "Pod"),
 		fields.OneTermEqualSelector("involvedObject.name", e.PodName),
@@ -147,6 +165,7 @@ func (s *Sink) readEvents(ctx context.Context, e event.Signal, into *evidence.Re
 	if err != nil {
 		return fmt.Errorf("listing the Events of pod %s/%s: %w", e.Namespace, e.PodName, err)
 	}
+
 	addEvents(into, found.Items, e.ContainerName, lifetimeOf(e, *into, s.now()))
 	return nil
 }

@@ -111,7 +111,7 @@ func TestWhatEventsAdd(t *testing.T) {
 	}{
 		"none":                                  {nil, advice.RestartByLimit, "Stopped, likely because its liveness probe (1 s) failed 3 times"},
 		"the kill":                              {[]said{{60, "Killing", liveness}}, advice.RestartByLimit, "Killed by the kubelet. Its liveness probe (1 s) failed 3 times"},
-		"a combined kill":                       {[]said{{60, "Killing", combined + liveness}}, advice.RestartByLimit, "Killed by the kubelet"},
+		"a combined kill":                       {[]said{{60, "Killing", combinedPrefix + liveness}}, advice.RestartByLimit, "Killed by the kubelet"},
 		"another probe than assumed":            {[]said{{60, "Killing", "Container app failed startup probe, will be restarted"}}, advice.RestartByLimit, "Its startup probe failed."},
 		"an Event about the previous container": {[]said{{0, "Killing", liveness}, {61, "Started", "Container started"}}, advice.RestartByLimit, "Stopped, likely"},
 		"a new image":                           {[]said{{60, "Killing", "Container app definition changed, will be restarted"}}, advice.RestartByKubelet, "definition changed"},
@@ -143,7 +143,7 @@ func TestALateEventAmendsAStoredRestart(t *testing.T) {
 			if arrives {
 				k.say("Normal", "Killing", "Container app definition changed, will be restarted")
 			}
-			ctx, cancel := context.WithTimeout(t.Context(), 2*wait)
+			ctx, cancel := context.WithTimeout(t.Context(), 2*maxEventWait)
 			defer cancel()
 			s.Run(ctx)
 			assert.Equal(t, cause, advice.RestartCause(next.last.Values))
