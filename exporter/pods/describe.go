@@ -118,6 +118,7 @@ func describeContainers(p *corev1.Pod, pod Container) []Container {
 				current := &containers[len(containers)-1]
 				current.Restart = restartOf(p, &containerSpec, &status)
 				current.Lifecycle = lifecycleOf(&containerSpec, &status)
+				current.ExecProbes = listExecProbes(&containerSpec, current.Lifecycle.StartupPassed)
 			}
 		}
 	}

@@ -3,6 +3,7 @@ package pods
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 )
@@ -28,4 +29,28 @@ func probesPerSecond(p *corev1.Pod, container string) (rate float64) {
 	}
 
 	return rate
+}
+
+// ExecProbe is a probe that runs a command in the container.
+type ExecProbe struct {
+	Name   string // liveness, readiness or startup
+	Period time.Duration
+}
+
+// listExecProbes returns the exec probes that the kubelet currently runs.
+func listExecProbes(c *corev1.Container, startupPassed bool) (probes []ExecProbe) {
+	add := func(name string, p *corev1.Probe) {
+		if p != nil && p.Exec != nil {
+			probes = append(probes, ExecProbe{name, time.Duration(cmp.Or(p.PeriodSeconds, defaultProbePeriod)) * time.Second})
+		}
+	}
+
+	if c.StartupProbe != nil && !startupPassed {
+		add("startup", c.StartupProbe)
+		return probes
+	}
+	add("liveness", c.LivenessProbe)
+	add("readiness", c.ReadinessProbe)
+
+	return probes
 }

@@ -21,6 +21,8 @@ type Container struct {
 	// ProbesPerSecond is how often the liveness and readiness probes run. It counts only probes
 	// that can send a request to the container.
 	ProbesPerSecond float64
+	// ExecProbes is set only for the current container.
+	ExecProbes []ExecProbe
 	// Started is the container's start time, or zero if it is not running.
 	Started time.Time
 	// Workload is the workload that the pod belongs to.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
+	"github.com/kernel-gossip/kernel-gossip/exporter/internal/quotause"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 )
@@ -47,6 +48,7 @@ type container struct {
 	described bool                  // describe was called
 	about     event.ContainerRecord // metadata only; the steps are in blocks
 	blocks    []*block
+	quotaUse  *quotause.History
 	// The fields second and ten hold the unfinished one-second step and the unfinished ten-second
 	// step. The field mark is the position in the last block at which the current ten seconds
 	// begin. If the container was not delayed in those ten seconds, their one-second steps are
@@ -108,6 +110,7 @@ func (r *Recorder) Observe(snap *sampler.Snapshot) {
 			r.replace(c, now.values[oomKills])
 		}
 		known.describe(c, snap.At)
+		known.quotaUse = c.QuotaUse
 		if c.ByPod {
 			known.throttledByPod(snap.At)
 		}
@@ -336,6 +339,7 @@ func (r *Recorder) Record(q Query) event.Record {
 		record := c.about
 		record.Steps = c.between(&q)
 		if len(record.Steps) > 0 && (q.Namespace == "" || len(out.Containers) < event.MaxRecordContainers) {
+			record.QuotaUse = c.quotaUse.Between(q.Start, q.End)
 			out.Containers = append(out.Containers, record)
 		}
 	}

@@ -31,6 +31,7 @@ func (s *Sampler) name(st *state, now time.Time) bool {
 		out.Request, st.specLimit = c.CPURequestCores, c.CPULimitCores != nil
 		out.Labels, out.Sidecar, out.Workload, out.Restart = c.Labels, c.Sidecar, c.Workload, c.Restart
 		out.ProbesPerSecond, out.Lifecycle = c.ProbesPerSecond, c.Lifecycle
+		st.quota.probes = c.ExecProbes
 		if !c.Started.IsZero() {
 			st.started = c.Started
 		}

@@ -96,6 +96,7 @@ func (s *Sampler) readProbes() (unowned int) {
 	if periods, err := s.Tracer.Demand(); s.readable(readerOf(bpf.ProbeDemand), err) {
 		s.chargedAt = s.Clock.Now()
 		s.readPeriods(periods)
+		s.readThreadSamples()
 	}
 	var forget []uint64
 	for _, t := range s.totals {

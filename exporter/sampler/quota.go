@@ -1,0 +1,97 @@
+package sampler
+
+import (
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/kernel-gossip/kernel-gossip/bpf"
+	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
+	"github.com/kernel-gossip/kernel-gossip/exporter/internal/quotause"
+	"github.com/kernel-gossip/kernel-gossip/exporter/pods"
+)
+
+// startPrecision covers the rounding of a container's start time to whole seconds.
+const startPrecision = 2 * time.Second
+
+// threadSampler is not part of Tracer, because a released interface can't get new methods.
+type threadSampler interface {
+	ThreadSamples() ([]bpf.ThreadSample, error)
+}
+
+var _ threadSampler = (*bpf.Tracer)(nil)
+
+// quotaState is what a group needs to find out what uses its quota.
+type quotaState struct {
+	probes []pods.ExecProbe
+	own    quotause.Period
+	// nested belongs to the cgroup nestedID, which repeats the container's limit (see joinNested).
+	nested   quotause.Period
+	nestedID uint64
+}
+
+// readThreadSamples adds the new samples to the histories of their containers.
+func (s *Sampler) readThreadSamples() {
+	tracer, ok := s.Tracer.(threadSampler)
+	if !ok {
+		return
+	}
+	samples, err := tracer.ThreadSamples()
+	if !s.readable(readerOf(bpf.ProbeDemand), err) {
+		return
+	}
+
+	var uptime unix.Timespec
+	_ = unix.ClockGettime(unix.CLOCK_MONOTONIC, &uptime) // fails only for an unknown clock
+	boot := s.Clock.Now().Add(-time.Duration(uptime.Nano()))
+
+	for i := range samples {
+		sample := &samples[i]
+		owner, _ := s.Tree.Owner(cgroup.ID(sample.Cgroup))
+		if st := s.groups[owner]; st != nil {
+			st.addThreadSample(sample, boot)
+		}
+	}
+}
+
+func (st *state) addThreadSample(sample *bpf.ThreadSample, boot time.Time) {
+	period := st.findPeriod(sample)
+	if period == nil {
+		return
+	}
+
+	// In a shared PID namespace, only the start time distinguishes the entrypoint from a later command.
+	startIsKnown := st.named && !st.started.IsZero()
+	if !startIsKnown || boot.Add(sample.Entered).Before(st.started.Add(startPrecision)) {
+		sample.Entered = 0
+	}
+
+	if st.out.QuotaUse == nil {
+		st.out.QuotaUse = &quotause.History{}
+	}
+	st.out.QuotaUse.SetProbes(st.quota.probes)
+	period.Add(st.out.QuotaUse, sample, boot.Add(sample.At))
+}
+
+// findPeriod returns the open period of a sample's quota. It returns nil unless that quota is the
+// limit of the container or of its pod.
+func (st *state) findPeriod(sample *bpf.ThreadSample) *quotause.Period {
+	if sample.Limited == uint64(st.out.Group.ID) {
+		return &st.quota.own
+	}
+	if st.pod != nil && sample.Limited == uint64(st.pod.out.Group.ID) {
+		return &st.pod.quota.own
+	}
+
+	limit := st.out.Limit
+	repeatsLimit := limit != nil && limit.Rounds(cgroup.CPULimit{Quota: sample.Quota, Period: limit.Period})
+	if sample.Limited != sample.Cgroup || !repeatsLimit {
+		return nil
+	}
+	if st.quota.nestedID != sample.Limited {
+		st.quota.nestedID = sample.Limited
+		st.quota.nested = quotause.Period{}
+	}
+
+	return &st.quota.nested
+}
