@@ -1369,6 +1369,13 @@ spec:
                   verified reporters.
                 maxLength: 512
                 type: string
+              requestWithoutLimitCores:
+                description: |-
+                  RequestWithoutLimitCores is the CPU request to keep if you remove the CPU limit. It is absent if a
+                  LimitRange, a ResourceQuota or the pod's spec requires the limit, or if that is unknown.
+                maximum: 8192
+                minimum: 0
+                type: number
               resolvedAt:
                 description: ResolvedAt is the time at which the problem ended. It
                   is absent while phase is Active.

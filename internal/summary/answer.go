@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
 	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
-	"github.com/kernel-gossip/kernel-gossip/operator/ranking"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
@@ -18,14 +18,14 @@ type Answer struct {
 	Problem []string
 	// Effect says how much the problem delays the container's work. It is empty if that is unknown.
 	Effect string
-	// Preferred are fixes to consider before Action.
-	Preferred []Action
 	// Action is the recommended action, or nil. The headline contains its title.
 	Action *Action
 	// Together are changes that Action makes necessary.
 	Together []Action
 	// Cheaper is an alternative to Action that reserves less CPU, or nil.
 	Cheaper *Action
+	// Try lists fixes that may make Action unnecessary.
+	Try cheaper.List
 	// Also has one line for each of the other problems.
 	Also []string
 	// Others are the remaining recommendations.
@@ -72,7 +72,7 @@ func ActionOf(r v1alpha1.Recommendation) Action {
 func (s *Summary) Answer() Answer {
 	main := s.Main()
 	if main == nil {
-		return Answer{}
+		return Answer{Try: s.CheaperFixes}
 	}
 	a := s.AnswerAboutLimit()
 	if !main.ByLimit {
@@ -128,11 +128,11 @@ func (s *Summary) AnswerAboutLimit() Answer {
 		}
 	}
 	a.Effect = Sentence(s.effect())
-	preferred, follows := len(ranking.Preferred(s.Recommendations)), false
-	for i, r := range s.Recommendations {
+	a.Try = s.CheaperFixes
+	follows := false
+	for _, r := range s.Recommendations {
 		switch action := ActionOf(r); {
-		case i < preferred:
-			a.Preferred = append(a.Preferred, action)
+		case s.isDecidedByCheaperFixes(r):
 		case r.SetsCPULimit() && a.Action == nil:
 			a.Action, follows = &action, true
 			if k := r.KeepRequest; k != nil {
@@ -150,27 +150,30 @@ func (s *Summary) AnswerAboutLimit() Answer {
 	return a
 }
 
-// alternatives returns the fixes that only the finding of the worst pod has, such as removing the limit.
+// alternatives returns the fixes that only the finding of the worst pod has, such as spreading the load.
 func (s *Summary) alternatives() []v1alpha1.Recommendation {
 	throttled := s.active(Throttling)
 	if len(throttled) == 0 || throttled[0].Spec.Unverified || s.Problem(LimitTooHigh) != nil {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(throttled[0].Status.Recommendations), func(r v1alpha1.Recommendation) bool {
-		return r.SetsCPULimit() || r.Action == advice.ReviewResourceRequests ||
+		return r.SetsCPULimit() || r.Action == advice.ReviewResourceRequests || s.isDecidedByCheaperFixes(r) ||
 			slices.ContainsFunc(s.Recommendations, func(known v1alpha1.Recommendation) bool { return known.Action == r.Action })
 	})
 }
 
 // actions returns all actions of the answer.
 func (a Answer) actions() []Action {
-	all := slices.Clone(a.Preferred)
+	var all []Action
 	if a.Action != nil {
 		all = append(all, *a.Action)
 	}
 	all = append(all, a.Together...)
 	if a.Cheaper != nil {
 		all = append(all, *a.Cheaper)
+	}
+	for _, fix := range a.Try {
+		all = append(all, Action{Title: fix.Kind.Title(), Reason: fix.String()})
 	}
 	return append(all, a.Others...)
 }

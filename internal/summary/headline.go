@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
-	"github.com/kernel-gossip/kernel-gossip/operator/ranking"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
@@ -66,8 +65,6 @@ func (s *Summary) LimitHeadline() string {
 	cpuLimit, limited := s.subjects()
 	subject, now := capitalized(limited), s.now()
 	switch need := s.NeededLimitCores; {
-	case s.SetTo != "" && len(ranking.Preferred(s.Recommendations)) > 0:
-		return fmt.Sprintf("Run fewer threads in %s, or remove its CPU limit. Otherwise, set the limit to %s%s.", limited, s.SetTo, now)
 	case s.SetTo != "":
 		return fmt.Sprintf("Set the %s to %s%s.", cpuLimit, s.SetTo, now)
 	case s.resolved:

@@ -49,6 +49,7 @@ func Of(w *ranking.Workload) (all []*Summary) {
 	}
 	for _, s := range all {
 		s.takeLimit()
+		s.takeCheaperFixes()
 		s.listProblems()
 	}
 	slices.SortFunc(all, Compare)

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -76,6 +77,8 @@ type Summary struct {
 	Recommendations []v1alpha1.Recommendation `json:"recommendations,omitempty"`
 	Changes         []v1alpha1.WorkloadChange `json:"changes,omitempty"`
 	Patch           string                    `json:"patch,omitempty"`
+	// CheaperFixes may end the throttling without a higher limit.
+	CheaperFixes cheaper.List `json:"cheaperFixes,omitempty"`
 	// Whispers describes the active findings about the throttling of the workload's pods.
 	Whispers []string `json:"whispers,omitempty"`
 

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
@@ -127,13 +128,16 @@ func TestAnUnmeasuredStepIsNotCalledEnough(t *testing.T) {
 	assert.Contains(t, s.Headline(), "It is unknown whether")
 }
 
-func TestFewerThreadsComeBeforeALargeLimit(t *testing.T) {
+func TestCheaperFixesNeverReplaceTheLimit(t *testing.T) {
 	w := ofWorkload(v1alpha1.LimitTooLow, v1alpha1.Active, "")
 	w[0].Status.Recommendations = append([]v1alpha1.Recommendation{{Action: "reduce_parallelism"}, {Action: "remove_cpu_limit"}}, raise("12000m")...)
 	s := All(nil, w)[0]
-	assert.Equal(t, "Run fewer threads in container app, or remove its CPU limit. Otherwise, set the limit to 12000m (now 200m).", s.Headline())
-	assert.Len(t, s.Answer().Preferred, 2)
+	assert.Equal(t, "Set the CPU limit of container app to 12000m (now 200m).", s.Headline())
+	assert.Equal(t, cheaper.List{{Kind: cheaper.Threads}}, s.Answer().Try, "an earlier release did not check the removal")
 	assert.Empty(t, s.Answer().Others)
+
+	w[0].Status.RequestWithoutLimitCores = new(0.1)
+	assert.True(t, All(nil, w)[0].Answer().Try.Has(cheaper.RemoveLimit))
 }
 
 func TestAnActionHasEachFactOnce(t *testing.T) {

@@ -1,9 +1,11 @@
 package summary
 
 import (
+	"cmp"
 	"strings"
 	"unicode"
 
+	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
@@ -35,10 +37,6 @@ func Title(r v1alpha1.Recommendation) string {
 			return "Request at least " + value
 		}
 		title = "Check the pod's requests"
-	case advice.ReduceParallelism:
-		title = "Run fewer threads"
-	case advice.RemoveCPULimit:
-		title = "Remove the CPU limit"
 	case advice.AllowBurst:
 		title = "Allow CPU bursts"
 	case advice.SpreadLoad:
@@ -52,7 +50,7 @@ func Title(r v1alpha1.Recommendation) string {
 	case advice.ReviewSystemService:
 		title = "Check the node's system services"
 	default: // The actions about the network and security read as instructions.
-		title = words(r.Action)
+		title = cmp.Or(cheaper.Kind(r.Action).Title(), words(r.Action))
 	}
 	if value != "" {
 		title += " (" + value + ")"

@@ -120,8 +120,12 @@ func (h *history) measure(c *Container) {
 	if c.sameLimitSince().After(h.hours[0].start()) {
 		h.takeSpan(c, h.lastMinutes)
 	}
-	for _, in := range h.hours {
+	for i, in := range h.hours {
 		hasData, usable := h.takeSpan(c, in)
+		if i == 0 {
+			c.fromHistory = true
+			c.lastHour = c.Recent
+		}
 		if complete = complete && usable; complete && hasData {
 			since = in.start()
 		}

@@ -62,6 +62,9 @@ type Container struct {
 	// The field "short" reports that Prometheus has less than ShortHistory of data about the
 	// current limit.
 	short bool
+	// If the counts come from Prometheus, Recent is the worst hour, which may not be the last hour.
+	fromHistory bool
+	lastHour    *Counts
 }
 
 // pod holds what the containers of one pod share.

@@ -197,7 +197,7 @@ func nodeIsBusy(e *v1alpha1.Evidence) bool {
 }
 
 // limits returns the recommendations against throttling. A higher limit comes first, regardless of
-// the load on the node. The exception is a limit that would take a large part of a large node.
+// the load on the node.
 func limits(f Finding, v view) []Recommendation {
 	e := &f.Evidence
 	if f.inherits() {
@@ -206,15 +206,12 @@ func limits(f Finding, v view) []Recommendation {
 	if f.throttledByPod() {
 		return []Recommendation{{Action: ReviewPodQuota, Confidence: Medium, Reason: podQuota}}
 	}
-	all := largeNode(f, v)
+	var all []Recommendation
 	if d := f.decide(nil); d.origin != sufficient {
 		all = append(all, f.raise(d))
 	}
-	for _, r := range bursts(f, v) {
-		if !slices.ContainsFunc(all, func(earlier Recommendation) bool { return earlier.Action == r.Action }) {
-			all = append(all, r)
-		}
-	}
+	all = append(all, recommendFewerThreads(f, v)...)
+	all = append(all, bursts(f, v)...)
 	// A cgroup outside of pods has no requests. Usage under throttling is only a lower bound, so it
 	// never justifies a lower request.
 	if f.CgroupPath == "" && (v.kernelUsed == 0 || limit.Fine(v.kernelUsed) >= *cmp.Or(e.CPURequestCores, new(0.0))) {

@@ -190,9 +190,7 @@ func seconds(n uint64) *uint64 { n *= 1_000_000_000; return &n }
 
 func TestBursts(t *testing.T) {
 	a := adviceOn(cpu(event.CPU{ThrottlePercentage: 92, CPULimit: new(2.5), ActualCPUUsage: new(1.2)}))
-	assert.Equal(t, []string{IncreaseCPULimits, ReduceParallelism, AllowBurst, RemoveCPULimit, ReviewResourceRequests}, actions(t, a))
-	assert.Equal(t, "GOMAXPROCS=2", find(a, ReduceParallelism).SuggestedValue)
-	assert.Equal(t, Medium, find(a, ReduceParallelism).Confidence)
+	assert.Equal(t, []string{IncreaseCPULimits, AllowBurst, RemoveCPULimit, ReviewResourceRequests}, actions(t, a))
 
 	// With a limit of 0.2 cores, a single thread is throttled for at most 80% of a
 	// period.
@@ -202,7 +200,7 @@ func TestBursts(t *testing.T) {
 	assert.Nil(t, small(nil), "it is not known that several threads run")
 	assert.Nil(t, small(seconds(24)), "one thread")
 	require.NotNil(t, small(seconds(60)), "at least two")
-	assert.Equal(t, "GOMAXPROCS=1", small(seconds(60)).SuggestedValue)
+	assert.Contains(t, small(seconds(60)).Reason, "about 2 CPUs, but the limit is 200m")
 	assert.Equal(t, Low, small(seconds(60)).Confidence, "one thread exhausts a fifth of a core")
 
 	assert.Nil(t, find(adviceOn(cpu(event.CPU{ThrottlePercentage: 92, CPULimit: new(2.0), ActualCPUUsage: new(1.2)})), RemoveCPULimit), "use is not far below the limit")
@@ -261,8 +259,8 @@ func TestThrottlingWhileTheCPUIsIdle(t *testing.T) {
 		actions    []string
 	}{
 		{94, 0.9, "The CPU was idle for 94% of the throttled time", []string{IncreaseCPULimits, ReviewResourceRequests}},
-		{50, 0.2, "The CPU was idle for 50% of the throttled time", []string{IncreaseCPULimits, ReduceParallelism, AllowBurst, RemoveCPULimit, ReviewResourceRequests}},
-		{49, 0.2, "Other workloads used the CPU for 51% of the throttled time", []string{IncreaseCPULimits, ReduceParallelism, AllowBurst, ReviewResourceRequests, SpreadLoad}},
+		{50, 0.2, "The CPU was idle for 50% of the throttled time", []string{IncreaseCPULimits, AllowBurst, RemoveCPULimit, ReviewResourceRequests}},
+		{49, 0.2, "Other workloads used the CPU for 51% of the throttled time", []string{IncreaseCPULimits, AllowBurst, ReviewResourceRequests, SpreadLoad}},
 	} {
 		a := adviceOn(cpu(event.CPU{ThrottlePercentage: 80, CPULimit: new(1.0), ActualCPUUsage: &c.used, ThrottledIdlePercent: &c.idle}))
 		assert.Contains(t, a.Insights, c.insight)

@@ -2,14 +2,13 @@ package advice
 
 import (
 	"fmt"
-	"math"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 )
 
 // bursts returns recommendations for a container that needs more CPU only in short bursts, because
-// its average usage is far below its limit. Fewer threads and a CPU burst allowance are suggested
+// its average usage is far below its limit. A CPU burst allowance is suggested
 // only while there is no prediction for a higher limit. Removing the limit is suggested only if the
 // node has idle CPU.
 func bursts(f Finding, v view) []Recommendation {
@@ -22,33 +21,12 @@ func bursts(f Finding, v view) []Recommendation {
 	if e.Prediction != nil && e.Prediction.Outcome == event.OutcomePredicted {
 		peak = e.Prediction.PeakCores
 	} else {
-		if manyThreads(*v.limit, v) {
-			all = append(all, fewerThreads(*v.limit, *v.used))
-		}
 		all = append(all, allowBurst(f))
 	}
 	if !nodeIsBusy(e) {
 		all = append(all, removeLimit(f, *v.limit, peak))
 	}
 	return all
-}
-
-// manyThreads reports whether several threads are known to run concurrently. A single thread can't
-// exhaust a quota of one core or more. With a smaller quota, a single thread is throttled for at
-// most the rest of the period. Any additional throttled time proves that there are several threads.
-func manyThreads(cores float64, v view) bool {
-	const margin = 0.1
-	return cores >= 1 || v.denied != nil && *v.denied/(v.throttled/100) > 1-cores+margin
-}
-
-func fewerThreads(cores, used float64) Recommendation {
-	r := Recommendation{Action: ReduceParallelism, SuggestedValue: fmt.Sprintf("GOMAXPROCS=%.0f", max(1, math.Floor(cores))), Confidence: Medium,
-		Reason: fmt.Sprintf("The container uses %s of %s on average, but several threads run at once and exhaust the quota within a period. With fewer threads (pool sizes, or GOMAXPROCS in Go), the quota lasts longer.",
-			limit.Format(used), limit.Format(cores))}
-	if cores < 1 { // Even a single thread can exhaust a quota below one core.
-		r.Confidence = Low
-	}
-	return r
 }
 
 func allowBurst(f Finding) Recommendation {
@@ -73,7 +51,7 @@ func removeLimit(f Finding, cores float64, peak *float64) Recommendation {
 		reason += " Keep the limit if neighbors need strict isolation."
 	}
 	if f.CgroupPath == "" {
-		reason += " A Guaranteed pod becomes Burstable. A limit can't be removed in place, so change the pod template."
+		reason += " A LimitRange or a ResourceQuota may require a limit. A Guaranteed pod becomes Burstable. A limit can't be removed in place, so change the pod template."
 	}
 	return Recommendation{Action: RemoveCPULimit, Confidence: Low, Reason: reason + " " + adviceEnds}
 }

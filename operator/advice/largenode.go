@@ -11,6 +11,8 @@ import (
 // LargeNodeAdvice returns alternatives to a higher CPU limit if that limit would take a large part
 // of a large node. Otherwise, it returns nil. The alternatives should be listed before the limit.
 // The current limit and the recommended limit are in cores.
+//
+// Deprecated: [For] suggests fewer threads from [Finding.ReadyCPUs], on nodes of any size.
 func LargeNodeAdvice(current, recommended float64, nodeCPUs int, guaranteed bool) []Recommendation {
 	if recommended <= current || !limit.LargeShare(recommended, nodeCPUs) {
 		return nil
@@ -26,15 +28,6 @@ func LargeNodeAdvice(current, recommended float64, nodeCPUs int, guaranteed bool
 	remove := Recommendation{Action: RemoveCPULimit, Confidence: Medium, Reason: "A limit this high hardly protects other pods. Consider removing it and keeping the CPU request. " +
 		class + " " + adviceEnds}
 	return []Recommendation{threads, remove}
-}
-
-// largeNode returns [LargeNodeAdvice] for a pod's finding.
-func largeNode(f Finding, v view) []Recommendation {
-	e := &f.Evidence
-	if f.CgroupPath != "" || v.limit == nil || e.RecommendedCPULimitCores == nil || e.NodeCPUs == nil {
-		return nil
-	}
-	return LargeNodeAdvice(*v.limit, *e.RecommendedCPULimitCores, int(*e.NodeCPUs), e.QOSClass == "Guaranteed")
 }
 
 // fillsNode reports whether a limit in cores would make a Guaranteed pod request all CPUs of its node.

@@ -1,6 +1,7 @@
 package advice
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -51,18 +52,30 @@ func TestNoIncreaseIfOnlyTheMarginIsMissing(t *testing.T) {
 	assert.Nil(t, find(adviceOn(cpu(event.CPU{ThrottlePercentage: 30, CPULimit: new(1.0), RecommendedCPULimit: new(1.1)})), IncreaseCPULimits))
 }
 
-func TestFewerThreadsComeFirstOnALargeNode(t *testing.T) {
-	s := modelOf(event.CPU{RecommendedCPULimit: new(12.6), ActualCPUUsage: new(0.7), NodeCPUs: new(uint64(16)), QOSClass: "Guaranteed"}, event.Prediction{Outcome: event.OutcomePredicted, Confidence: "medium"})
-	s.CPU.CPULimit = new(2.5)
-	a := adviceOn(s)
-	require.Equal(t, []string{ReduceParallelism, RemoveCPULimit, IncreaseCPULimits, ReviewResourceRequests}, actions(t, a))
-	assert.Contains(t, a.Recommendations[0].Reason, "node's 16 CPUs")
-	assert.Contains(t, a.Recommendations[1].Reason, "from Guaranteed to Burstable")
-	assert.Contains(t, a.Recommendations[1].Reason, adviceEnds)
-	assert.Equal(t, ReduceParallelism, ForReplicas(Of(s), Recommendation{Action: IncreaseCPULimits, SuggestedValue: "14000m"})[0].Action)
+func TestFewerThreadsFollowTheLimitOnNodesOfAnySize(t *testing.T) {
+	for _, cpus := range []uint64{8, 16, 40, 64} {
+		s := cpu(event.CPU{ThrottlePercentage: 100, CPULimit: new(2.0), ActualCPUUsage: new(2.0), ThrottleNs: seconds(60 * (cpus - 2)), NodeCPUs: &cpus})
+		a := adviceOn(s)
 
-	s.CPU.NodeCPUs = new(uint64(64))
-	assert.Equal(t, IncreaseCPULimits, adviceOn(s).Recommendations[0].Action)
+		require.Equal(t, []string{IncreaseCPULimits, ReduceParallelism, ReviewResourceRequests}, actions(t, a))
+		assert.Contains(t, a.Recommendations[1].Reason, fmt.Sprintf("about %d CPUs, but the limit is 2000m", cpus))
+		assert.Equal(t, a.Recommendations[1], ForReplicas(Of(s), Recommendation{Action: IncreaseCPULimits, SuggestedValue: "14000m"})[1])
+	}
+}
+
+func TestTheBusiestPeriodShowsThreadsThatRunInShortBursts(t *testing.T) {
+	for peak, want := range map[float64]float64{1: 1, 1.8: 1.8, 30: 2} {
+		s := cpu(event.CPU{ThrottlePercentage: 50, CPULimit: new(0.5), ThrottleNs: seconds(15), Prediction: &event.Prediction{PeakCores: &peak}})
+		assert.Equal(t, &want, Of(s).ReadyCPUs())
+	}
+}
+
+func TestLargeNodeAdvice(t *testing.T) {
+	all := LargeNodeAdvice(2.5, 12.6, 16, true)
+	require.Len(t, all, 2)
+	assert.Contains(t, all[0].Reason, "node's 16 CPUs")
+	assert.Contains(t, all[1].Reason, "from Guaranteed to Burstable")
+	assert.Empty(t, LargeNodeAdvice(2.5, 12.6, 64, true))
 }
 
 func TestNoCommandRequestsAllCPUsOfTheNode(t *testing.T) {

@@ -123,6 +123,7 @@ func addPod(e *v1alpha1.WorkloadEvidence, p PodLimit) {
 		e.Restarts = new(max(int64(evidence.DecodeRestart(from.Values).Count.Or(1)), ptr.Deref(e.Restarts, 0)))
 	case e.ThrottlePercentage == nil || *from.ThrottlePercentage > *e.ThrottlePercentage:
 		e.ThrottlePercentage, e.PeriodSeconds, e.CPUUsageCores = from.ThrottlePercentage, from.PeriodSeconds, from.ActualCPUCores
+		e.ReadyCPUs = advice.OfWhisper(p.Whisper).ReadyCPUs()
 		e.PodLimit, e.ThrottleDelayLowerBoundSeconds = from.PodLimit, from.ThrottleDelayLowerBoundSeconds
 	}
 }

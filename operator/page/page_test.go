@@ -231,15 +231,13 @@ func BenchmarkPage(b *testing.B) {
 	}
 }
 
-// If fewer threads are recommended, the page shows that advice above the advice to set a large
-// limit.
-func TestFewerThreadsComeBeforeALargeLimit(t *testing.T) {
+func TestCheaperFixesFollowTheLimit(t *testing.T) {
 	limit := &v1alpha1.WorkloadWhisper{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "deployment.web.app"}}
 	limit.Spec = v1alpha1.WorkloadWhisperSpec{WorkloadKind: "Deployment", WorkloadName: "web", ContainerName: "app", Finding: v1alpha1.LimitTooLow}
 	limit.Status.Phase = v1alpha1.Active
-	limit.Status.Recommendations = []v1alpha1.Recommendation{{Action: "reduce_parallelism"}, {Action: "remove_cpu_limit"}, {Action: "increase_cpu_limits", SuggestedValue: "12000m"}}
+	limit.Status.Recommendations = []v1alpha1.Recommendation{{Action: "increase_cpu_limits", SuggestedValue: "12000m"}, {Action: "reduce_parallelism", Reason: "Fewer <threads>."}}
 	_, body := get(t, Config{}, "", store.Findings{Workloads: []*v1alpha1.WorkloadWhisper{limit}})
-	assert.Regexp(t, `(?s)Otherwise, set the limit to 12000m.*Run fewer threads\.</b>.*Remove the CPU limit`, body)
+	assert.Regexp(t, `(?s)app to 12000m.*Or try:</b> Fewer &lt;threads&gt;\. <a href="[^"]+/docs/threads.md">`, body)
 	assert.NotContains(t, body, "Alternatives")
 }
 

@@ -137,6 +137,7 @@ func (s selection) details() []query {
 		{about: "memory limit hits", expr: s.week("max_over_time", "memory_limit_hits:max4m"),
 			take: func(m *measurements, v *model.Sample) { m.MemoryLimitHits = count(v) }},
 		s.delayLowerBound(),
+		s.usageAtLimit(),
 	}
 	for i := range all {
 		all[i].optional = true

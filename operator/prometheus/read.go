@@ -160,9 +160,13 @@ func (r reader) details(ctx context.Context, s selection, at time.Time, some map
 	}
 	for _, m := range some {
 		m.takeCounts()
+		m.ReadyCPUs = m.readyCPUs()
 		m.detailed = true
 	}
 	if err := runFor(func(m *measurements) bool { return m.podLevel }, selection.sharers); err != nil {
+		return err
+	}
+	if err := runFor((*measurements).isServiceAtLimit, selection.earlierUsage); err != nil {
 		return err
 	}
 	young := func(m *measurements) bool { return value(m.ObservedHours) < 2 }

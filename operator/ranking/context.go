@@ -13,6 +13,8 @@ const steady = 10
 
 // Preferred returns the fixes that a finding recommends ahead of a new CPU limit, such as running
 // fewer threads.
+//
+// Deprecated: Only the findings of earlier releases have such fixes.
 func Preferred(all []v1alpha1.Recommendation) []v1alpha1.Recommendation {
 	before := all[:max(0, slices.IndexFunc(all, v1alpha1.Recommendation.SetsCPULimit))]
 	if len(before) > 0 && before[0].Action == "reduce_parallelism" {

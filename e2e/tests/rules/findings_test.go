@@ -304,7 +304,7 @@ func TestEvidenceAgainstLowering(t *testing.T) {
 	assert.Equal(t, new(25.0), w.Spec.Evidence.CPUWaitPercentage)
 	assert.Equal(t, new(int64(3)), w.Spec.Evidence.MemoryLimitHits)
 	assert.Equal(t, new(int64(16)), w.Spec.Evidence.NodeCPUs)
-	assert.Equal(t, "reduce_parallelism", w.Status.Recommendations[0].Action)
+	assert.Equal(t, "increase_cpu_limits", w.Status.Recommendations[0].Action)
 }
 
 func TestRulesComputeLikePackageLimit(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/duration"
 
+	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/plugin/source"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
@@ -50,7 +51,7 @@ func caveats(w *source.Workload) []caveat {
 	add(r.AbovePodLimit, "(pod limit)", "The estimate exceeds the pod-level CPU limit. Raise that limit in spec.resources too.")
 	add(r.AboveNode, "(node)", "The estimate exceeds the node's allocatable CPUs, so a pod that requests as much cannot be scheduled there.")
 	add(r.NodeUnknown, "(node unknown)", "The node's number of CPUs is unknown, so the estimate may exceed that number.")
-	add(r.LargeShare, "(large)", "The estimate is at least half of the node's CPUs. Fewer threads, or no CPU limit, may be the better fix.")
+	add(r.LargeShare, "(large)", "The estimate is at least half of the node's CPUs.")
 	add(hasFirstStep(w), "(missing metric)",
 		"This limit is only a first step, so measure again after you set it. Above 50% throttling, an estimate needs container_cpu_cfs_throttled_seconds_total, which kube-prometheus-stack drops by default.")
 	return all
@@ -106,7 +107,7 @@ func surveyHeadline(w *source.Workload) string {
 	return fmt.Sprintf("Container %s %s, limit %s%s.", w.Container, state, cores(w.LimitCores), usage)
 }
 
-func surveyFacts(w *source.Workload) []fact {
+func surveyFacts(w *source.Workload, fixes cheaper.List) []fact {
 	var estimate, measured, notes []string
 	if w.HasEstimate() || hasFirstStep(w) {
 		estimate = append(estimate, limitToTry(w))
@@ -135,5 +136,5 @@ func surveyFacts(w *source.Workload) []fact {
 	if len(measured) > 0 {
 		measured = append(measured, "Source: cAdvisor's counters, from "+cmp.Or(w.Store, "the kubelets")+".")
 	}
-	return []fact{{label: "Limit to try", lines: estimate}, {label: "Measured", lines: measured}, {label: "Notes", lines: append(notes, w.Notes...)}}
+	return []fact{{label: "Limit to try", lines: estimate}, tryFact(fixes), {label: "Measured", lines: measured}, {label: "Notes", lines: append(notes, w.Notes...)}}
 }

@@ -60,6 +60,8 @@ func (p Printer) shortAnswer(w *source.Workload) string {
 	for _, shorten := range []func(){
 		func() { a.Also = otherProblems(w) },
 		func() { action.Reason = action.Brief },
+		func() { w = shortenSurvey(w) },
+		func() { a.Try = shortenFixes(a.Try, 1) },
 		func() { a.Effect = "" },
 		func() {
 			for i := range a.Together {
@@ -68,7 +70,9 @@ func (p Printer) shortAnswer(w *source.Workload) string {
 		},
 		func() { a.Problem = a.Problem[:min(len(a.Problem), 1)] },
 		func() { action.Change = "" },
+		func() { a.Try = shortenFixes(a.Try, 0) },
 		func() { a.Also = nil },
+		func() { a.Try = nil },
 	} {
 		if strings.Count(text(measure), "\n") >= maxLines {
 			shorten()
@@ -98,9 +102,6 @@ func answerFacts(w *source.Workload, a summary.Answer) []fact {
 	if c := w.RequestChange; c != nil {
 		all = append(all, fact{label: "Request", lines: []string{c.Sentences()}})
 	}
-	for _, x := range a.Preferred[:min(len(a.Preferred), 1)] {
-		all = append(all, fact{label: "First", lines: []string{x.Reason}})
-	}
 	if x := a.Action; x != nil {
 		all = append(all, fact{label: "Reason", lines: []string{x.Reason}}, fact{label: "Change", lines: []string{x.Change}},
 			fact{label: "Warning", lines: x.Warnings}, fact{"Run", placeOf(*x), x.Command})
@@ -111,6 +112,9 @@ func answerFacts(w *source.Workload, a summary.Answer) []fact {
 	if x := a.Cheaper; x != nil {
 		all = append(all, fact{"Cheaper", []string{x.Reason}, x.Command})
 	}
+	if w.Survey == nil {
+		all = append(all, tryFact(a.Try))
+	}
 	all = append(all, fact{label: "Also", lines: slices.Concat(a.Also, w.OtherFindings)})
 	switch {
 	case w.Survey == nil:
@@ -120,7 +124,7 @@ func answerFacts(w *source.Workload, a summary.Answer) []fact {
 	case w.HasAction():
 		all = append(all, fact{label: "Limit", lines: []string{surveyHeadline(w), prefixed("Limit to try: ", limitToTry(w))}})
 	default:
-		all = append(all, surveyFacts(w)...)
+		all = append(all, surveyFacts(w, a.Try)...)
 	}
 	var others []string
 	for _, other := range w.OtherContainers {
@@ -179,7 +183,7 @@ func details(w *source.Workload, a summary.Answer) []fact {
 		changes = append(changes, c.ObservedAt.Local().Format(timeLayout+": ")+workload.Summary(c))
 	}
 	all = append(all, fact{label: "Changes", lines: changes})
-	for _, x := range slices.Concat(a.Preferred[min(len(a.Preferred), 1):], a.Others) {
+	for _, x := range a.Others {
 		all = append(all, titled("Consider", x))
 	}
 	if w.Patch != "" {

@@ -129,6 +129,7 @@ func (c *Cluster) withoutFinding(ctx context.Context, t Target, known []*Workloa
 		notes = append(notes, ExporterAdds()...)
 	}
 	found[0].Notes = notes
+	c.offerRemoval(ctx, found[0])
 	return found, nil
 }
 

@@ -85,6 +85,7 @@ func (s Result) Workloads(rows []*survey.Row) []*Workload {
 			Survey: &Survey{Source: s.Source, Verdict: r.Verdict.String(), UsageCores: r.Usage, ThrottlePercentageSinceStart: percentage(r.LifetimeShare), Row: r, Store: s.Store},
 		}
 		w.ThrottlingIsLowerBound, w.ShortHistory = r.PodOnly, r.ShortHistory
+		w.CheaperFixes = r.CheaperFixes()
 		if r.Restarting {
 			w.RestartCount = &r.Restarts
 		}

@@ -198,6 +198,9 @@ type WorkloadWhisperStatus struct {
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=8
 	Changes []WorkloadChange `json:"changes,omitempty"`
+	// RequestWithoutLimitCores is the CPU request to keep if you remove the CPU limit. It is absent if a
+	// LimitRange, a ResourceQuota or the pod's spec requires the limit, or if that is unknown.
+	RequestWithoutLimitCores *Cores `json:"requestWithoutLimitCores,omitempty"`
 	// TemplateLimitCores is the CPU limit in the pod template, or 0 if that limit was removed. It is
 	// absent if the template is unknown, or does not determine the pods' limit.
 	TemplateLimitCores *float64 `json:"templateLimitCores,omitempty"`

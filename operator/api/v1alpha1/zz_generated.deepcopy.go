@@ -1569,6 +1569,11 @@ func (in *WorkloadWhisperStatus) DeepCopyInto(out *WorkloadWhisperStatus) {
 			(*in)[i].DeepCopyInto(&(*out)[i])
 		}
 	}
+	if in.RequestWithoutLimitCores != nil {
+		in, out := &in.RequestWithoutLimitCores, &out.RequestWithoutLimitCores
+		*out = new(Cores)
+		**out = **in
+	}
 	if in.TemplateLimitCores != nil {
 		in, out := &in.TemplateLimitCores, &out.TemplateLimitCores
 		*out = new(float64)

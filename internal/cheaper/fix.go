@@ -1,0 +1,96 @@
+// Package cheaper decides which fixes for throttling may cost less than a higher CPU limit. None of
+// them is certain to help, so they appear beside the recommended limit and never replace it.
+package cheaper
+
+import (
+	"slices"
+	"strings"
+)
+
+// Kind identifies a fix. A finding stores the kind as the action of a recommendation.
+type Kind string
+
+// The kinds of fixes.
+const (
+	Probe       Kind = "use_cheaper_probe"
+	Heap        Kind = "check_heap_size"
+	Profile     Kind = "profile_cpu_usage"
+	Threads     Kind = "reduce_parallelism"
+	RemoveLimit Kind = "remove_cpu_limit"
+)
+
+// Kinds returns all kinds. A kind with more specific evidence comes first.
+func Kinds() []Kind { return []Kind{Probe, Heap, Profile, Threads, RemoveLimit} }
+
+// Title returns the fix as an instruction without a final period. It returns "" for an unknown kind.
+func (k Kind) Title() string {
+	switch k {
+	case Probe:
+		return "Use a cheaper probe"
+	case Heap:
+		return "Check the heap size"
+	case Profile:
+		return "Take a CPU profile"
+	case Threads:
+		return "Run fewer threads"
+	case RemoveLimit:
+		return "Remove the CPU limit"
+	}
+	return ""
+}
+
+// Link returns the page that explains how to apply the fix, or "".
+func (k Kind) Link() string {
+	if k == Threads {
+		return "https://github.com/kernel-gossip/kernel-gossip/blob/main/docs/threads.md"
+	}
+	return ""
+}
+
+// Fix is something to try.
+type Fix struct {
+	Kind Kind `json:"action"`
+	// Text says what was measured and what to try.
+	Text string `json:"text"`
+}
+
+// String returns the text and the link. A finding stores the result as the reason of a recommendation.
+func (f Fix) String() string { return strings.TrimSpace(f.Text + " " + f.Kind.Link()) }
+
+// FromRecommendation returns the fix that a finding has stored, or false if the action is not a cheaper fix.
+func FromRecommendation(action, reason string) (Fix, bool) {
+	kind := Kind(action)
+	text := strings.TrimSuffix(reason, " "+kind.Link())
+
+	return Fix{Kind: kind, Text: text}, slices.Contains(Kinds(), kind)
+}
+
+// List has at most one fix of each kind, in the order of [Kinds].
+type List []Fix
+
+// With returns a list that also has the given fixes. The first fix of each kind is kept.
+func (l List) With(fixes ...Fix) List {
+	candidates := slices.Concat(l, fixes)
+
+	var result List
+	for _, kind := range Kinds() {
+		if i := candidates.index(kind); i >= 0 {
+			result = append(result, candidates[i])
+		}
+	}
+
+	// Without a limit, a container that wastes its CPU time would waste more.
+	mayWasteCPU := result.Has(Heap) || result.Has(Profile)
+	if mayWasteCPU {
+		result = slices.DeleteFunc(result, func(f Fix) bool { return f.Kind == RemoveLimit })
+	}
+
+	return result
+}
+
+// Has reports whether the list has a fix of the given kind.
+func (l List) Has(kind Kind) bool { return l.index(kind) >= 0 }
+
+func (l List) index(kind Kind) int {
+	return slices.IndexFunc(l, func(f Fix) bool { return f.Kind == kind })
+}

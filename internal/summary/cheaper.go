@@ -1,0 +1,49 @@
+package summary
+
+import (
+	"k8s.io/utils/ptr"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+// AddCheaperFix adds something to try beside the recommended limit.
+func (s *Summary) AddCheaperFix(fixes ...cheaper.Fix) { s.CheaperFixes = s.CheaperFixes.With(fixes...) }
+
+// takeCheaperFixes collects the fixes of the finding about the limit, and of the pods that have this limit.
+func (s *Summary) takeCheaperFixes() {
+	if s.Finding == "" || s.Finding == string(v1alpha1.LimitTooHigh) || s.IsResizedInPlace() {
+		return
+	}
+
+	s.addRecommendedFixes(s.Recommendations)
+	for _, k := range s.active(Throttling) {
+		hasSameLimit := s.LimitCores != nil && event.SameLimit(*s.LimitCores, limitOf(k))
+		if hasSameLimit && !k.Spec.Unverified {
+			s.addRecommendedFixes(k.Status.Recommendations)
+		}
+	}
+
+	if s.Finding != PodsThrottled {
+		known := cheaper.Evidence{Limit: ptr.Deref(s.LimitCores, 0), RequestWithoutLimit: ptr.Deref(s.Workload.Status.RequestWithoutLimitCores, 0)}
+		s.AddCheaperFix(known.Fixes()...)
+	}
+}
+
+// addRecommendedFixes skips a recommendation to remove the limit, because nothing has checked that recommendation.
+func (s *Summary) addRecommendedFixes(all []v1alpha1.Recommendation) {
+	for _, r := range all {
+		if fix, ok := cheaper.FromRecommendation(r.Action, r.Reason); ok && fix.Kind != cheaper.RemoveLimit {
+			s.AddCheaperFix(fix)
+		}
+	}
+}
+
+// isDecidedByCheaperFixes reports whether CheaperFixes has a recommendation, or omits it on purpose.
+func (s *Summary) isDecidedByCheaperFixes(r v1alpha1.Recommendation) bool {
+	kind := cheaper.Kind(r.Action)
+	workloadDecides := kind == cheaper.RemoveLimit && s.Finding != PodsThrottled
+
+	return workloadDecides || s.CheaperFixes.Has(kind)
+}

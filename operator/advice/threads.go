@@ -1,0 +1,43 @@
+package advice
+
+import (
+	"k8s.io/utils/ptr"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
+)
+
+// ReadyCPUs returns the number of CPUs on which the container's threads were ready to run in throttled
+// periods, or nil if that is unknown.
+func (f Finding) ReadyCPUs() *float64 {
+	e := &f.Evidence
+	if e.ThrottlePercentage == nil {
+		return nil
+	}
+
+	v := viewOf(e)
+	if v.limit == nil || v.denied == nil || v.throttled == 0 {
+		return nil
+	}
+
+	// Work begins in the middle of a period on average, so the mean can be half of the true number.
+	// The busiest period shows whether that is the case.
+	cpus := countersOf(v).Wanted()
+	if p := e.Prediction; p != nil && p.PeakCores != nil {
+		cpus = max(cpus, min(2*cpus, *p.PeakCores))
+	}
+
+	const mostInAPI = 8192
+	return new(rounded(min(cpus, float64(ptr.Deref(e.NodeCPUs, mostInAPI)), mostInAPI), 2))
+}
+
+// recommendFewerThreads returns nil unless the threads could use several times the limit.
+func recommendFewerThreads(f Finding, v view) []Recommendation {
+	known := cheaper.Evidence{Limit: ptr.Deref(v.limit, 0), ReadyCPUs: ptr.Deref(f.ReadyCPUs(), 0)}
+
+	var all []Recommendation
+	for _, fix := range known.Fixes() {
+		all = append(all, Recommendation{Action: string(fix.Kind), Reason: fix.String(), Confidence: Low})
+	}
+
+	return all
+}
