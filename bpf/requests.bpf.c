@@ -19,8 +19,10 @@
  * delayed. The probe assumes such a queue if, since the request arrived, the thread has sent
  * another response and has not slept.
  *
+ * A TLS handshake is not a request, but its throttled time is added to the connection's first request.
+ *
  * A request is skipped if its connection is multiplexed, or if the server may have delayed the
- * response on purpose (see may_be_held).
+ * response on purpose (see explain_wait).
  *
  * User space selects the containers to trace, and attaches the programs only while at least one
  * container is selected. Once a container has responded on an accepted connection, user space adds
@@ -79,6 +81,7 @@ struct cfs_rq___limit {
 #define SKIP 32 /* requests that are skipped after each sign of multiplexing */
 #define PERIOD 100000000ULL /* ns: the default CFS period */
 #define HOLD 450000000      /* ns: below the 500 ms for which Kafka holds a fetch */
+#define SPREAD 4            /* a queued request can wait this many times the typical delay */
 #define TOLERANCE 10000000  /* ns of delay that may be uncertain in a measured request */
 
 /* The traced cgroups. When user space removes a cgroup, it also deletes the cgroup's threads and
@@ -114,6 +117,7 @@ struct conn {
 	u64 start; /* when the current request arrived, or 0 if there is none */
 	u64 sent;  /* the bytes that had been sent before the request was read */
 	u64 group;
+	u64 handshake; /* the throttled time of the TLS handshake, until the first response */
 	u32 first; /* the sequence number of the request's first byte */
 	u16 skip; /* requests that remain to be skipped */
 	u8 next;
@@ -154,6 +158,7 @@ struct requests {
 	u64 throttled;           /* responses that a limit delayed */
 	u64 multiplexed, held; /* skipped requests */
 	struct streak episode; /* the latest series of throttled intervals with gaps of under a period */
+	u64 typical;           /* the moving average of the requests' throttled time in that episode */
 	struct span intervals[INTERVALS];
 	u32 next; /* the next slot to write in the ring of intervals */
 	u32 unused;
@@ -181,6 +186,7 @@ struct thread {
 	u64 answered;                  /* when the thread last sent a response */
 	u64 woke;                      /* when the thread last woke up */
 	u64 elsewhere;                 /* the last wake-up, or the last answered request's arrival if that is later */
+	u64 idle;                      /* like elsewhere, but ignores brief waits for a lock */
 	u64 lag, lag_at;               /* the backlog that throttling caused (0 after a wake-up), and its timestamp */
 	u32 waker;                     /* the container's thread that woke this thread since its last response, or 0 */
 	u32 next;                      /* the current slot in the array below */
@@ -259,10 +265,14 @@ static __always_inline u64 throttled_between(struct requests *r, u64 id, u64 fro
 	return r->intervals[(r->next - 1) % INTERVALS].end > from ? sum_throttled(id, from, to) : 0;
 }
 
-static __always_inline void extend_episode(struct streak *e, u64 start, u64 end)
+static __always_inline void extend_episode(struct requests *r, u64 start, u64 end)
 {
-	if (start > e->end + PERIOD)
+	struct streak *e = &r->episode;
+
+	if (start > e->end + PERIOD) {
 		*e = (struct streak){start, start, 0};
+		r->typical = 0;
+	}
 	start = greater(start, e->end);
 	if (end > start) {
 		e->end = end;
@@ -277,7 +287,7 @@ static __always_inline void note_throttled(u64 id, u64 start, u64 end)
 
 	if (!r)
 		return;
-	extend_episode(&r->episode, start, end);
+	extend_episode(r, start, end);
 	last = &r->intervals[(r->next - 1) % INTERVALS];
 	if (start <= last->end && end >= last->start) { /* overlaps the interval of another thread */
 		if (start < last->start)
@@ -349,7 +359,7 @@ static __always_inline void track(u32 pid, u64 id, u64 run_delay)
 	t->group = id;
 	t->run_delay = run_delay;
 	t->began.queue = t->lag = 0;
-	t->lag_at = t->elsewhere = t->woke = bpf_ktime_get_ns();
+	t->lag_at = t->idle = t->elsewhere = t->woke = bpf_ktime_get_ns();
 	takes_up(t, t->woke);
 }
 
@@ -533,19 +543,29 @@ static __always_inline u64 waited_for(struct thread *t, u32 pid, u64 start, u64 
 	return before + t->waited - t->took_waited;
 }
 
-/* Whether the server may have delayed a response on purpose, as for a long poll. The third argument
- * is the last time at which the responding thread was asleep or free for a later request.
+enum wait {
+	ORDINARY,   /* the wait was short, or the request was in the queue of an overloaded server */
+	OWN_WORK,   /* the throttling began with the request, so another thread probably worked on it */
+	MAYBE_HELD, /* the server may have delayed the response on purpose, as for a long poll */
+};
+
+/* Explains why a request waited until the time "elsewhere", at which the responding thread was last
+ * asleep or free for a later request. "busy" means that the thread worked on earlier requests instead.
  *
- * A long wait for a lock or for a worker looks the same as a long poll, with one exception. If the
- * throttling began when the request arrived and recurred in every period since, the delay does not
- * count as intentional. */
-static __always_inline bool may_be_held(struct requests *r, u64 start, u64 elsewhere)
+ * A long wait for a lock or for a worker looks like a long poll. The limit is blamed only if it
+ * throttled the container in every period of the wait. That is not enough, because background work can
+ * use up the quota during a long poll. A queue also keeps the thread busy, or delays other requests. */
+static __always_inline enum wait explain_wait(struct requests *r, u64 start, u64 elsewhere, bool busy)
 {
 	struct streak *e = &r->episode;
 
 	if (elsewhere < start + HOLD)
-		return 0;
-	return e->start < start || e->start > start + 2 * PERIOD || e->end + PERIOD < elsewhere;
+		return ORDINARY;
+	if (e->start > start + 2 * PERIOD || e->end + PERIOD < elsewhere)
+		return MAYBE_HELD;
+	if (busy || elsewhere < start + SPREAD * r->typical)
+		return ORDINARY;
+	return e->start < start ? MAYBE_HELD : OWN_WORK;
 }
 
 /* Whether a request and its response have the sizes of an HTTP/2 PING and its acknowledgment. The
@@ -577,10 +597,11 @@ static __always_inline void count_response(struct requests *r, u64 duration, u64
 		add(&a->waited, waited);
 }
 
-/* Whether the data that is being sent belongs to a TLS handshake. */
-static __always_inline bool shakes_hands(struct conn *c, struct sock *sk)
+/* Whether the data that is being sent belongs to a TLS handshake. If the server has read more bytes
+ * than the end of the handshake has, it has also read the first request. */
+static __always_inline bool shakes_hands(struct conn *c, struct sock *sk, u32 read)
 {
-	bool was_read = c->next == HANDSHAKE_IS_READ;
+	bool was_read = c->next == HANDSHAKE_IS_READ && read <= FINISHED_BYTES;
 	int record;
 
 	if (c->next == ANSWER)
@@ -591,9 +612,22 @@ static __always_inline bool shakes_hands(struct conn *c, struct sock *sk)
 	return was_read || record != OTHER;
 }
 
+/* Ends a step of a TLS handshake. If the first request is already waiting to be read, that request
+ * continues the step. */
+static __always_inline void end_handshake_step(struct conn *c, struct sock *sk, u64 start)
+{
+	c->first = unread_from(sk);
+	if (c->next == ANSWER && has_received(sk, c->first + ALERT_BYTES + 1))
+		c->start = start;
+	else
+		c->handshake += sum_throttled(c->group, start, bpf_ktime_get_ns());
+}
+
 static __always_inline int sends(struct sock *sk)
 {
-	u64 key = (u64)sk, sent, written, start, now, elsewhere, throttled, waited = 0;
+	u64 key = (u64)sk, sent, written, start, now, elsewhere, handshake, throttled, waited = 0;
+	bool busy = 0;
+	enum wait wait;
 	struct requests *r;
 	struct thread *t;
 	struct conn *c;
@@ -614,7 +648,13 @@ static __always_inline int sends(struct sock *sk)
 		c->skip = SKIP;
 	start = c->start;
 	c->start = 0;
-	r = shakes_hands(c, sk) || c->skip ? 0 : bpf_map_lookup_elem(&requests, &c->group);
+	if (shakes_hands(c, sk, read)) {
+		end_handshake_step(c, sk, start);
+		return 0;
+	}
+	handshake = c->handshake;
+	c->handshake = 0;
+	r = c->skip ? 0 : bpf_map_lookup_elem(&requests, &c->group);
 	if (!r)
 		return 0;
 	now = bpf_ktime_get_ns();
@@ -627,6 +667,8 @@ static __always_inline int sends(struct sock *sk)
 		t->lag_at = greater(start, t->woke);
 		elsewhere = t->elsewhere;
 		t->elsewhere = greater(elsewhere, start);
+		busy = t->answered > start && t->idle < start + HOLD;
+		t->idle = greater(t->idle, start);
 		t->answered = now;
 		t->waker = 0;
 		takes_up(t, now);
@@ -634,7 +676,8 @@ static __always_inline int sends(struct sock *sk)
 		throttled = throttled_between(r, c->group, start, now);
 		elsewhere = now;
 	}
-	if (may_be_held(r, start, elsewhere)) {
+	wait = explain_wait(r, start, elsewhere, busy);
+	if (wait == MAYBE_HELD) {
 		/* Only a delay in reading the request or in sending the response is certain. */
 		u64 certain = sum_throttled(c->group, start, start + PERIOD) + sum_throttled(c->group, elsewhere, now);
 
@@ -645,7 +688,9 @@ static __always_inline int sends(struct sock *sk)
 		throttled = lesser(throttled, certain);
 	}
 	throttled = lesser(throttled, now - start);
-	count_response(r, now - start, throttled, lesser(waited, now - start - throttled));
+	if (wait == ORDINARY && (throttled || r->typical))
+		r->typical = (3 * r->typical + throttled) / 4;
+	count_response(r, now - start + handshake, throttled + handshake, lesser(waited, now - start - throttled));
 	return 0;
 }
 
@@ -703,7 +748,8 @@ static __always_inline int wakes(struct task_struct *task)
 	struct cfs_rq *cfs_rq = task->se.cfs_rq;
 	struct thread *t, *waker;
 	u32 pid = task->pid, by;
-	u64 clock;
+	u64 clock, now;
+	bool in_futex;
 
 	if (was_queued_asleep(task))
 		exclude_sleep(task);
@@ -718,14 +764,19 @@ static __always_inline int wakes(struct task_struct *task)
 	if (clock)
 		t->began = (struct began){clock, (u64)cfs_rq};
 	t->lag = 0;
-	t->lag_at = t->elsewhere = t->woke = bpf_ktime_get_ns();
+	now = bpf_ktime_get_ns();
+	in_futex = number_of(registers_of(task)) == FUTEX;
+	/* A busy thread also sleeps, for example while a garbage collector runs and is throttled. */
+	if (!in_futex || now > greater(t->woke, t->recent[t->next % RECENT].end) + HOLD)
+		t->idle = now;
+	t->lag_at = t->elsewhere = t->woke = now;
 	by = bpf_get_current_pid_tgid();
 	waker = bpf_map_lookup_elem(&threads, &by);
 	/* Outside of a system call, the wake-up comes from an interrupt, not from the running
 	 * thread. */
 	if (waker && waker->group == t->group && in_system_call())
 		t->waker = by;
-	else if (number_of(registers_of(task)) == FUTEX) /* a futex wait ended; the waker is unknown, as an idle CPU did the wake-up */
+	else if (in_futex) /* a futex wait ended; the waker is unknown, as an idle CPU did the wake-up */
 		t->waker = 0;
 	else
 		return 0;

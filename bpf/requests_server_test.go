@@ -46,6 +46,9 @@ func answer(options []string) {
 	check(server.Serve(l))
 }
 
+// worker is full while a request of the mode "queue" is being handled.
+var worker = make(chan struct{}, 1)
+
 func respond(w http.ResponseWriter, r *http.Request) {
 	_, _ = io.Copy(io.Discard, r.Body)
 	var cpu, sleep time.Duration
@@ -73,6 +76,10 @@ func respond(w http.ResponseWriter, r *http.Request) {
 		runtime.LockOSThread()
 		defer runtime.UnlockOSThread()
 		inThreads(1, work)
+	case "queue": // one request at a time
+		worker <- struct{}{}
+		work()
+		<-worker
 	default:
 		work()
 	}

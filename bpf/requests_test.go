@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"runtime"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -99,6 +100,71 @@ func TestHeldResponsesAreSkipped(t *testing.T) {
 			assert.Zero(t, r.Throttled)
 		})
 	}
+}
+
+// Requests wait for over a second in the queue of an overloaded server, whose threads also sleep briefly.
+func TestOverloadIsNotALongPoll(t *testing.T) {
+	tracer := attachRequests(t)
+	const n = 20
+	want := []bounds{atLeast(90, "measured requests, in percent"), atLeast(50, "throttled part of the client's latency, in percent")}
+	assertMedians(t, want, func() []float64 {
+		g := newGroup(t)
+		g.favour(t)
+		c := g.serve(t, tracer)
+		defer c.server.kill()
+		g.limit(t, 20*time.Millisecond, 100*time.Millisecond)
+
+		var took atomic.Int64
+		var clients sync.WaitGroup
+		for range n {
+			clients.Go(func() { took.Add(int64(c.get(t, "/20000/1000?queue"))) })
+			time.Sleep(30 * time.Millisecond) // The pause is part of the load.
+		}
+		clients.Wait()
+
+		r := requestsOf(t, tracer, g)
+		all := r.Slower(0)
+		return []float64{100 * float64(all.Count) / n, 100 * float64(all.Throttled) / float64(took.Load())}
+	})
+}
+
+// Each request has a new TLS connection, and follows the handshake at once. The handshakes use up the quota.
+func TestThrottledHandshakeDelaysTheFirstRequest(t *testing.T) {
+	tracer := attachRequests(t)
+	const n = 20
+	want := []bounds{atLeast(90, "measured requests, in percent"), atLeast(50, "agreement of the duration, in percent")}
+	assertMedians(t, want, func() []float64 {
+		g := newGroup(t)
+		g.favour(t)
+		p := g.run(t, serverInGo("tls"))
+		defer p.kill()
+		p.order(t, "go")
+		address := fmt.Sprint("127.0.0.1:", p.answer(t))
+		request := func() {
+			conn, err := tls.Dial("tcp4", address, &tls.Config{InsecureSkipVerify: true})
+			require.NoError(t, err)
+			defer conn.Close()
+			k := &kept{conn, bufio.NewReader(conn)}
+			k.send(t, "GET /0/0 HTTP/1.1\r\nHost: x\r\n\r\n")
+			k.receive(t)
+		}
+		g.follow(t, tracer, request)
+
+		// Allow about two handshakes per period, however fast the machine is.
+		used := g.stat(t).used
+		request()
+		g.limit(t, min(2*(g.stat(t).used-used)+time.Millisecond, 15*time.Millisecond), 100*time.Millisecond)
+
+		before := requestsOf(t, tracer, g)
+		began := time.Now()
+		for range n {
+			request()
+		}
+		took := time.Since(began)
+
+		r := requestsOf(t, tracer, g).since(before)
+		return []float64{100 * float64(r.Slower(0).Count) / n, agreement(r.Slower(0).Duration, took)}
+	})
 }
 
 // With TCP_DEFER_ACCEPT, a connection's first request arrives with the segment that establishes it.

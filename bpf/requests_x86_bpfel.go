@@ -14,14 +14,15 @@ import (
 )
 
 type requestsConn struct {
-	_     structs.HostLayout
-	Start uint64
-	Sent  uint64
-	Group uint64
-	First uint32
-	Skip  uint16
-	Next  uint8
-	Tls   uint8
+	_         structs.HostLayout
+	Start     uint64
+	Sent      uint64
+	Group     uint64
+	Handshake uint64
+	First     uint32
+	Skip      uint16
+	Next      uint8
+	Tls       uint8
 }
 
 type requestsCpu struct {
@@ -68,6 +69,7 @@ type requestsRequests struct {
 		End    uint64
 		Waited uint64
 	}
+	Typical   uint64
 	Intervals [64]struct {
 		_     structs.HostLayout
 		Start uint64
@@ -102,6 +104,7 @@ type requestsThread struct {
 	Answered      uint64
 	Woke          uint64
 	Elsewhere     uint64
+	Idle          uint64
 	Lag           uint64
 	LagAt         uint64
 	Waker         uint32

@@ -11,6 +11,7 @@
 #define HELLO 2
 #define MAJOR_VERSION 3
 #define ALERT_BYTES 31 /* the maximum size of the alert that closes a connection, with an AEAD cipher */
+#define FINISHED_BYTES 80 /* the maximum size of the last flight of a TLS 1.3 client without a certificate */
 
 #if defined(__TARGET_ARCH_x86)
 enum { WRITE = 1, WRITEV = 20, SENDTO = 44, SENDMSG = 46 };
