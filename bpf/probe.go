@@ -359,11 +359,15 @@ func (p *probe) entries(name string) (int, error) {
 	if untouched(p.coll, name) {
 		return 0, nil
 	}
-	if name != indexMap {
-		return entries[uint64](p.coll.Maps[name])
+	switch m := p.coll.Maps[name]; {
+	case name == indexMap:
+		ids, err := p.indexes.ids()
+		return len(ids), err
+	case m.KeySize() == 4: // thread IDs
+		return entries[uint32](m)
+	default:
+		return entries[uint64](m)
 	}
-	ids, err := p.indexes.ids()
-	return len(ids), err
 }
 
 // forgetGroup deletes the probe's data about a cgroup.

@@ -31,7 +31,7 @@ func requestsProbe() definition {
 			}}}
 		},
 		groups: []string{requestsMapRequests},
-		more:   []string{requestsMapConns},
+		more:   []string{requestsMapConns, requestsMapThreads},
 		lost:   "request durations, and how long throttling delayed requests",
 		needs:  "the tracepoints tcp_probe, net_dev_queue and inet_sock_set_state (CONFIG_INET), sched_switch and sched_wakeup, or CONFIG_SCHED_INFO",
 		prepare: func(spec *ebpf.CollectionSpec, s *settings) error {

@@ -51,7 +51,7 @@ func detailMetrics() []string {
 }
 
 // leanMetrics returns the metrics about containers that the lean profile keeps. The CPU rules, the
-// workload rules and the operator's queries read these metrics.
+// workload rules and the operator's queries read these metrics. A harmed server also keeps its request counters.
 func leanMetrics() []string {
 	return []string{
 		"container_info",
@@ -74,6 +74,8 @@ func (r registration) in(p profile, m *families) update {
 	}
 	for _, f := range (*m)[first:] {
 		switch name := strings.TrimPrefix(f.name, prefix); {
+		case p == profileLean && strings.HasPrefix(name, "requests_"):
+			f.keeps = func(g *Subject, _ float64, _ []string) bool { return g.RequestsHarmed }
 		case f.ofContainers && p.omits(name):
 			f.keeps = func(*Subject, float64, []string) bool { return false }
 		case name == "memory_events_total":

@@ -46,7 +46,7 @@ func unit(field int) float64 {
 }
 
 // add appends a step to the block. The encoding begins with the step's start and length in µs. Two
-// bit sets follow, which mark the measured fields and the nonzero fields. The nonzero values and
+// bit sets follow, which mark the measured fields and the nonzero fields. The nonzero values, the requests and
 // the neighbors come last.
 func (b *block) add(s *step) {
 	var set uint64
@@ -63,6 +63,7 @@ func (b *block) add(s *step) {
 	for ; set > 0; set &= set - 1 {
 		d = binary.AppendUvarint(d, values[bits.TrailingZeros64(set)])
 	}
+	d = appendRequests(d, s.requests)
 	d = append(d, byte(len(s.behind)))
 	for _, n := range s.behind {
 		i := slices.Index(b.names, n.Neighbour)
@@ -91,6 +92,7 @@ func (b *block) steps() iter.Seq[step] {
 				f := bits.TrailingZeros64(set)
 				s.values[f] = float64(next()) * unit(f)
 			}
+			s.requests = decodeRequests(next)
 			for n := next(); n > 0; n-- {
 				s.behind = append(s.behind, sampler.Culprit{Neighbour: b.names[next()], Time: time.Duration(next()) * time.Microsecond})
 			}

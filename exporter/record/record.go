@@ -65,8 +65,9 @@ type container struct {
 
 // interval is an unfinished step. It holds the start time and the counters at that time.
 type interval struct {
-	begin time.Time
-	base  counters
+	begin    time.Time
+	base     counters
+	requests *event.RecordedRequests // since the start time
 }
 
 // New returns an empty Recorder.
@@ -97,12 +98,12 @@ func (r *Recorder) Observe(snap *sampler.Snapshot) {
 			if !c.Group.Gone.IsZero() {
 				continue
 			}
-			known = &container{last: now, second: interval{snap.At, now}}
+			known = &container{last: now, second: interval{begin: snap.At, base: now}}
 			if since := c.Group.Seen; since.After(snap.Since) && snap.At.Sub(since) < time.Minute {
 				// The container started while the exporter was running, so its counters began at 0.
 				// The exception is the OOM kill counter, which is kept per container name.
 				known.about.Started = new(since.UTC())
-				known.second = interval{since, counters{has: now.has}}
+				known.second = interval{begin: since, base: counters{has: now.has}}
 				known.second.base.values[oomKills] = now.values[oomKills]
 			}
 			known.ten = known.second
@@ -111,6 +112,8 @@ func (r *Recorder) Observe(snap *sampler.Snapshot) {
 		}
 		known.describe(c, snap.At)
 		known.quotaUse = c.QuotaUse
+		known.second.requests = sumRequests(known.second.requests, c.Served)
+		known.ten.requests = sumRequests(known.ten.requests, c.Served)
 		if c.ByPod {
 			known.throttledByPod(snap.At)
 		}
@@ -188,7 +191,7 @@ func (r *Recorder) close(c *container, at time.Time, behind []sampler.Culprit) {
 		}
 		r.bytes += len(b.data)
 	}
-	c.second = interval{at, c.last}
+	c.second = interval{begin: at, base: c.last}
 	if c.ten.begin.IsZero() {
 		c.ten, c.delayed, c.behind = c.second, false, nil
 		if n := len(c.blocks); n > 0 {

@@ -246,3 +246,29 @@ func BenchmarkMemory(b *testing.B) {
 		})
 	}
 }
+
+func TestRequestsOfSteps(t *testing.T) {
+	served := func(seconds float64) *event.RecordedRequests {
+		n := uint64(seconds)
+		return &event.RecordedRequests{TracedSeconds: seconds, Skipped: n, Measured: []event.RequestGroup{
+			{Count: 50 * n, Seconds: seconds / 4},
+			{Count: n, Seconds: seconds / 2, ThrottledSeconds: seconds / 8},
+		}}
+	}
+	for name, throttled := range map[string]int{"steps of one second": 1, "steps of ten seconds": 0} {
+		r := New("node-1")
+		record(r, 0, 31, func(s int) []sampler.Container {
+			c := limited(7, s*throttled)
+			if s > 16 {
+				c.Served = served(1)
+			}
+			return one(c)
+		})
+
+		steps := r.Record(Query{}).Containers[0].Steps
+		require.Len(t, steps, 3, name)
+		assert.Nil(t, steps[0].Requests, name)
+		assert.Equal(t, served(4), steps[1].Requests, name)
+		assert.Equal(t, served(10), steps[2].Requests, name)
+	}
+}

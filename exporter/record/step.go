@@ -103,11 +103,12 @@ func countersOf(s *sampler.Container) (c counters) {
 
 // step is the growth of the counters in an interval.
 type step struct {
-	start  time.Time
-	length time.Duration
-	has    uint32
-	values [fields]float64
-	behind []sampler.Culprit // the neighbors that ran while the container waited
+	start    time.Time
+	length   time.Duration
+	has      uint32
+	values   [fields]float64
+	behind   []sampler.Culprit // the neighbors that ran while the container waited
+	requests *event.RecordedRequests
 }
 
 func (s *step) end() time.Time { return s.start.Add(s.length) }
@@ -119,7 +120,7 @@ func (i *interval) until(at time.Time, last *counters) (step, bool) {
 	if i.begin.IsZero() || took <= 0 || took >= time.Minute {
 		return step{}, false
 	}
-	s := step{start: i.begin, length: took, has: i.base.has & last.has}
+	s := step{start: i.begin, length: took, requests: i.requests, has: i.base.has & last.has}
 	for f := range s.values {
 		if s.has&(1<<f) != 0 {
 			s.values[f] = max(last.values[f]-i.base.values[f], 0) // a counter that decreased was reset
@@ -155,6 +156,7 @@ func (s *step) add(next *step) {
 	}
 	s.values[workingSet] = max(s.values[workingSet], next.values[workingSet])
 	s.behind = addBehind(slices.Clone(s.behind), next.behind)
+	s.requests = sumRequests(s.requests, next.requests)
 }
 
 // addBehind adds the times of neighbors to a list.
@@ -190,6 +192,7 @@ func (s *step) recorded() event.RecordedStep {
 		WorkingSetBytes: number(workingSet), OOMKills: count(oomKills),
 		SegmentsSent: count(segments), TCPRetransmits: count(retransmits), Connections: count(connections),
 		AcceptQueueOverflows: count(overflows), ConnectionsRefused: count(refused), Drops: count(drops),
+		Requests:        s.requests,
 		WaitedForGroups: event.RecordedGroups{OwnSeconds: s.values[waitedForOwn], PodsSeconds: s.values[waitedForPods], SystemSeconds: s.values[waitedForSystem]},
 	}
 	slices.SortFunc(s.behind, func(a, b sampler.Culprit) int { return cmp.Compare(b.Time, a.Time) })

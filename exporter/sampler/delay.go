@@ -77,7 +77,7 @@ func (s *Sampler) boundDelays() {
 }
 
 func (s *Sampler) delayWindowStart(st *state) time.Duration {
-	return max(s.elapsed-s.Window, st.delay.observedSince, st.limited)
+	return max(s.elapsed-s.Window, st.delay.observedSince, st.limitChangedAt())
 }
 
 func (s *Sampler) boundDelay(st *state, ofPod delay.Intervals) {

@@ -5,12 +5,12 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/bpf"
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 )
 
-// maxSkippedPercent is the highest acceptable share of skipped requests. Above this share, the
-// measured requests are not representative. rules/kernel-gossip-requests.rules.yml applies the same
-// threshold to workloads.
-const maxSkippedPercent = 10
+// drainTime is how long requests are ignored after a limit has changed, because they may have waited under
+// the earlier limit.
+const drainTime = 5 * time.Second
 
 // Delayed holds the measured requests of a window, and the delay that the CPU limit added to them.
 type Delayed struct {
@@ -47,7 +47,7 @@ func (c requestCounts) since(first requestCounts) requestCounts {
 
 func (c requestCounts) withheld() string {
 	switch {
-	case 100*c.skipped <= maxSkippedPercent*(c.Requests+c.skipped):
+	case float64(c.skipped) <= delay.MaxSkippedShare*float64(c.Requests+c.skipped):
 		return ""
 	case 2*c.held > c.skipped:
 		return event.RequestsHeld
@@ -58,6 +58,7 @@ func (c requestCounts) withheld() string {
 // requestState is the state from which a container's request values are computed.
 type requestState struct {
 	lastDelayed    time.Duration // Clock.Elapsed when the container was last throttled or starved; 0 if never
+	serving        bool          // the container is traced, and has responded to a request
 	starvation     starvation
 	readings       []requestReading
 	raw, published *bpf.Requests // totals as of the last sample; the two are equal until requests are first withheld
@@ -113,16 +114,55 @@ func (r *requestState) publish(raw *bpf.Requests, withheld string) *bpf.Requests
 	return next
 }
 
+// servedBetween returns the growth of the probe's totals in a traced time.
+func servedBetween(before, now *bpf.Requests, traced time.Duration) *event.RecordedRequests {
+	served := &event.RecordedRequests{TracedSeconds: traced.Seconds(), Skipped: now.Skipped - before.Skipped}
+	for i, b := range now.Buckets {
+		if old := before.Buckets[i]; b.Count > old.Count {
+			served.Measured = append(served.Measured, event.RequestGroup{
+				Count:            b.Count - old.Count,
+				Seconds:          (b.Duration - old.Duration).Seconds(),
+				ThrottledSeconds: (b.Throttled - old.Throttled).Seconds(),
+			})
+		}
+	}
+	return served
+}
+
+// limitChangedAt returns when the limit that throttles the group last changed, or 0.
+func (st *state) limitChangedAt() time.Duration {
+	limitedByPod := st.out.Inherits || st.out.ByPod
+	if limitedByPod && st.pod != nil {
+		return max(st.limited, st.pod.limited)
+	}
+	return st.limited
+}
+
+// isDraining reports whether the group's limit changed within drainTime.
+func (s *Sampler) isDraining(st *state) bool {
+	changed := st.limitChangedAt()
+	return changed > 0 && s.elapsed-changed < drainTime
+}
+
 // updateRequests replaces the probe's raw totals, which Sampler.join has set, with the totals to
-// publish. For a traced container, it also sets the requests of the trailing window.
-func (s *Sampler) updateRequests(st *state, traced bool) {
-	r, out := &st.requests, &st.out
-	out.Delayed, out.recentRequests = nil, nil
-	if !traced {
+// publish. For a traced container, it also sets the requests of the trailing window. measured is how long
+// the probe has measured the container since the previous sample.
+func (s *Sampler) updateRequests(st *state, traced bool, measured time.Duration) {
+	r := &st.requests
+	out := &st.out
+	out.Delayed = nil
+	out.recentRequests = nil
+	out.Served = nil
+	r.serving = traced && out.Requests != nil
+	if !traced || s.isDraining(st) {
 		r.readings = nil
 	}
 	if out.Requests == nil || st.ended || st.sum(s.alone) { // Sampler.join has not set any totals
 		return
+	}
+
+	if measured > 0 && r.raw != nil {
+		out.Served = servedBetween(r.raw, out.Requests, measured)
 	}
 	if traced {
 		recent := r.recent(requestReading{s.elapsed, countsOf(out.Requests)}, s.Window)
@@ -133,8 +173,13 @@ func (s *Sampler) updateRequests(st *state, traced bool) {
 			out.Delayed = &recent.Delayed
 		}
 	}
+
 	withheld := out.RequestsWithheld()
 	out.Requests = r.publish(out.Requests, withheld)
+	if r.lastDelayed == 0 { // a container that is traced only for a comparison gets no series
+		out.Requests = nil
+		return
+	}
 	if withheld != "" && withheld != r.logged {
 		r.logged = withheld
 		s.Log.Info("Withholding request metrics because more than 10% of requests were skipped",

@@ -12,6 +12,9 @@ import (
 const (
 	// traceFor is how long a container's requests are measured after it was last throttled or starved.
 	traceFor = 5 * time.Minute
+	// compareFor is how long requests are measured after a container's start or a change of its limit. Either
+	// may be a fix, whose result the operator reports.
+	compareFor = 15 * time.Minute
 	// tracingBudget is how often per second the requests probe may run on average. While any container
 	// is traced, the probe runs for every packet on the node. A run takes about 0.2 µs, so the budget
 	// is about 0.5% of one core.
@@ -29,6 +32,7 @@ type tracing struct {
 	began   time.Duration // the start of the current turn
 	runs    uint64        // the probe's runs before the current turn
 	gapEnd  time.Duration
+	crowded time.Duration // when a map of the probe was last over half full; 0 if never
 	logged  bool
 }
 
@@ -56,28 +60,67 @@ func (t *Throttling) wasThrottled() bool {
 	return t != nil && (t.Throttled > 0 || t.WaitedThrottled > 0)
 }
 
-// traceRequests makes the probe measure the requests of the containers that were recently throttled
-// or starved. Other containers are not traced, because their responses are not delayed by a lack of
-// CPU.
-func (s *Sampler) traceRequests(elapsed time.Duration) {
-	t, attached := &s.tracing, s.attached(bpf.ProbeRequests)
-	passed, missed := elapsed-t.sampled, t.sampled < t.gapEnd
+// wantsTracing reports whether a container was recently throttled or starved, or may just have been fixed.
+// The responses of other containers are not delayed by a lack of CPU.
+func (s *Sampler) wantsTracing(st *state, now time.Time) bool {
+	c := &st.out
+	if c.Group.Kind == cgroup.KindPod || !c.Group.Gone.IsZero() {
+		return false
+	}
+	if delayed := st.requests.lastDelayed; delayed > 0 && s.elapsed-delayed < traceFor {
+		return true
+	}
+	if c.IsBatch() {
+		return false
+	}
+
+	// If the maps fill up, the comparisons end, so that delayed containers have room.
+	recent := compareFor
+	if s.tracing.crowded > 0 {
+		recent = min(recent, s.elapsed-s.tracing.crowded)
+	}
+	resized := st.limitChangedAt() > 0 && s.elapsed-st.limitChangedAt() < recent
+	rolledOut := c.Workload != nil && now.Sub(st.started) < recent
+	return resized || rolledOut
+}
+
+func isCrowdedRequestMap(m bpf.MapStats) bool {
+	return m.Probe == bpf.ProbeRequests && m.Entries > m.Capacity/2
+}
+
+// traceRequests takes the requests that the probe has measured, and selects the containers to measure next.
+func (s *Sampler) traceRequests(now time.Time, elapsed time.Duration) {
+	t := &s.tracing
+	attached := s.attached(bpf.ProbeRequests)
+	passed := elapsed - t.sampled
+	missed := t.sampled < t.gapEnd
 	t.sampled = elapsed
+	if slices.ContainsFunc(s.maps, isCrowdedRequestMap) {
+		t.crowded = elapsed
+	}
+
 	var ids []uint64
 	for id, st := range s.groups {
-		r, g := &st.requests, st.out.Group
-		if starved := r.starvation.add(st.out.WaitedForGroups, passed, s.Window); starved || st.out.Trailing.wasThrottled() {
-			r.lastDelayed = elapsed
+		starved := st.requests.starvation.add(st.out.WaitedForGroups, passed, s.Window)
+		if starved || st.out.Trailing.wasThrottled() {
+			st.requests.lastDelayed = elapsed
 		}
-		wanted := attached && g.Kind != cgroup.KindPod && g.Gone.IsZero() && r.lastDelayed > 0 && elapsed-r.lastDelayed < traceFor
+
+		wanted := attached && s.wantsTracing(st, now)
 		if wanted {
 			ids = append(ids, uint64(id))
 		}
 		if wanted && missed {
 			st.out.RequestGaps += passed
 		}
-		s.updateRequests(st, wanted)
+
+		var measured time.Duration
+		if _, followed := slices.BinarySearch(t.ids, uint64(id)); followed && attached {
+			measured = passed
+		}
+		s.updateRequests(st, wanted, measured)
 	}
+
 	if len(ids) > 0 && !s.withinBudget(elapsed) {
 		ids = nil
 	}

@@ -1,6 +1,7 @@
 package whisper
 
 import (
+	"math"
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
@@ -11,11 +12,31 @@ import (
 // is reported. Health checks don't count.
 const minRequests = 20
 
+// An event is repeated if the harmful delay has changed by the share delayChange, but at most once per delayGap.
+const (
+	delayChange = 0.25
+	delayGap    = 30 * time.Second
+)
+
+// harmfulDelay returns the seconds that the limit adds to the slowest requests, or 0 if they are not harmed.
+func harmfulDelay(c *sampler.Container) float64 {
+	if d, harmful := c.Latency.Evidence().Harm(c.RequestsHarmed); harmful {
+		return d.Seconds
+	}
+	return 0
+}
+
+// delayChanged reports whether the delay in the last event is outdated.
+func (t *throttled) delayChanged(now time.Time, c *sampler.Container, was *condition) bool {
+	return now.Sub(was.sent) >= delayGap && math.Abs(harmfulDelay(c)-t.delay) > delayChange*t.delay
+}
+
 // addDelay extends the event with the latency that the CPU limit causes for the container's
 // clients.
 func addDelay(out *event.CPU, c *sampler.Container, window time.Duration) {
-	if c.DelayLowerBound != nil {
-		out.ThrottleDelayLowerBoundSeconds = new(c.DelayLowerBound.Seconds())
+	if l := c.Latency; l != nil {
+		out.Requests = &l.Requests
+		out.ThrottleDelayLowerBoundSeconds = l.LowerBoundSeconds
 	}
 	out.RequestsWithheld = c.RequestsWithheld()
 	// Require more requests than the health checks can explain. The health checks of a UDP server

@@ -13,14 +13,15 @@ import (
 
 func TestAddDelay(t *testing.T) {
 	bound := new(26 * time.Millisecond)
+	calls := event.Requests{PerSecond: 30}
 	for name, c := range map[string]struct {
 		container sampler.Container
 		want      event.CPU
 	}{
-		"a queue consumer": {sampler.Container{DelayLowerBound: bound}, event.CPU{ThrottleDelayLowerBoundSeconds: new(0.026)}},
+		"a queue consumer": {sampler.Container{DelayLowerBound: bound}, event.CPU{}},
 		"a gRPC server": {
-			sampler.Container{DelayLowerBound: bound, Requests: &bpf.Requests{Skipped: 2000}},
-			event.CPU{ThrottleDelayLowerBoundSeconds: new(0.026), RequestsWithheld: event.RequestsMultiplexed},
+			sampler.Container{Latency: &sampler.Latency{Requests: calls, LowerBoundSeconds: new(0.026)}, Requests: &bpf.Requests{Skipped: 2000}},
+			event.CPU{Requests: &calls, ThrottleDelayLowerBoundSeconds: new(0.026), RequestsWithheld: event.RequestsMultiplexed},
 		},
 		"only health checks": {sampler.Container{ProbesPerSecond: 2, Delayed: &sampler.Delayed{Requests: 124}}, event.CPU{}},
 		"requests besides health checks": {
@@ -31,4 +32,20 @@ func TestAddDelay(t *testing.T) {
 		addDelay(&got, &c.container, time.Minute)
 		assert.Equal(t, c.want, got, name)
 	}
+}
+
+func TestHarmedServerIsReportedAtAnyShare(t *testing.T) {
+	calm := seen(600, 12)
+	harmed := func(throttledPeriods uint64, seconds float64) sampler.Container {
+		c := seen(600, throttledPeriods)
+		c.RequestsHarmed = true
+		c.Latency = &sampler.Latency{Requests: event.Requests{SlowestSeconds: new(seconds + 0.02), SlowestThrottledSeconds: &seconds}}
+		return c
+	}
+
+	play(t, DefaultConfig(), []scenario{
+		{"harm at 2% of periods", 500, phases{0: calm, 10: harmed(12, 0.1), 400: calm}.at, []string{"10s active", "1m10s active", "6m10s active", "6m50s resolved"}},
+		{"the share falls, but the harm stays", 200, phases{0: harmed(330, 0.3), 100: harmed(60, 0.28)}.at, []string{"0s active", "1m0s active"}},
+		{"the delay doubles", 200, phases{0: harmed(12, 0.1), 100: harmed(12, 0.2)}.at, []string{"0s active", "1m0s active", "1m40s active"}},
+	})
 }

@@ -26,8 +26,25 @@ const (
 	MaxSkippedShare = 0.1
 )
 
-// stillHarmfulFactor lowers the thresholds for harm that was already reported, so that findings do not flap.
-const stillHarmfulFactor = 0.7
+// thresholdFactor lowers the thresholds for harm that was already reported, so that findings do not flap.
+func thresholdFactor(active bool) float64 {
+	if active {
+		return 0.7
+	}
+	return 1
+}
+
+// IsServer reports whether a container gets more requests than health checks and scrapes can explain. r may
+// be nil. Set active if harm to the container was already reported.
+func IsServer(r *event.Requests, healthChecksPerSecond float64, active bool) bool {
+	if r == nil {
+		return false
+	}
+	if r.SlowestSeconds == nil {
+		healthChecksPerSecond *= SegmentsPerHealthCheck
+	}
+	return r.PerSecond-healthChecksPerSecond >= thresholdFactor(active)*MinRequestsPerSecond
+}
 
 // Evidence describes the slowest 1% of a server's requests. A nil value was not measured.
 type Evidence struct {
@@ -53,11 +70,7 @@ type Delay struct {
 // Harm returns the higher of the measured delay and the lower bound, and whether either is harmful. The
 // bound can be higher because tracing misses some work. Set active if the harm was already reported.
 func (e Evidence) Harm(active bool) (d Delay, harmful bool) {
-	factor := 1.0
-	if active {
-		factor = stillHarmfulFactor
-	}
-
+	factor := thresholdFactor(active)
 	if e.SlowestSeconds != nil && e.ThrottledSeconds != nil {
 		d.Seconds = *e.ThrottledSeconds
 		harmful = d.Seconds > factor*max(HarmfulSeconds, *e.SlowestSeconds*HarmfulShare)

@@ -65,6 +65,8 @@ type Answer struct {
 	// PerSecond holds the lost time per second for every measured cause, including delays that are
 	// too small to be listed in Causes.
 	PerSecond map[string]float64 `json:"lostSecondsPerSecond,omitempty"`
+	// Requests is nil unless the container's requests were traced. It includes health checks.
+	Requests *event.Requests `json:"requests,omitempty"`
 	// PodLimit is set if the container's CPU limit is a pod-level limit.
 	PodLimit *v1alpha1.PodLimit `json:"podLimit,omitempty"`
 	// TakenBy lists the neighbors that ran most while the container waited for a CPU.
@@ -147,9 +149,11 @@ func Explain(record event.Record, workload []event.Record, of Span, visible func
 	a.RequestChange = requestChange(p, workload, of)
 	if len(causes) == 0 {
 		a.explainNoCause(p, f, visible)
+		a.addRequests()
 		return a
 	}
 	a.Summary = causes[0].Sentence(a.Pod) + "."
+	a.addRequests()
 	for _, c := range causes {
 		a.Causes = append(a.Causes, Cause{c.Name, c.PerSecond, c.Summary, c.Insights})
 		if then, now := f.Evidence.CPULimitCores, p.Containers[0].CPULimit; c.Name == advice.ByLimit && raised(then, now) {

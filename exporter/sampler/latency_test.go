@@ -1,0 +1,143 @@
+package sampler
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/kernel-gossip/kernel-gossip/bpf"
+	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
+	"github.com/kernel-gossip/kernel-gossip/exporter/pods"
+)
+
+const serverID = 2
+
+// traffic describes requests that take 10 ms plus a delay, and a throttled interval in each second.
+type traffic struct {
+	every             int // seconds between arrivals
+	measured, skipped uint64
+	delay, interval   time.Duration
+}
+
+func startServer(kind string, age time.Duration, probesPerSecond float64) sampling {
+	m := newMachine()
+	m.containers["c1"] = pods.Container{
+		Namespace: "shop", Pod: "web-0", PodUID: "uid-1", Container: "web",
+		Workload: &pods.Workload{Kind: kind, Name: "web"}, Started: m.wall.Add(-age), ProbesPerSecond: probesPerSecond,
+	}
+	m.inPod(serverID, "uid-1", "c1")
+	m.limit[serverID] = cgroup.CPULimit{Quota: 20 * time.Millisecond, Period: 100 * time.Millisecond}
+	m.requests = map[uint64]bpf.Requests{}
+	m.run(serverID, 0.1, 0, 0)
+
+	s := m.sampler(Config{Tracer: m, Pods: m})
+	s.Sample()
+	return s
+}
+
+func (s sampling) serve(t *testing.T, seconds int, load traffic) Container {
+	t.Helper()
+	for second := range seconds {
+		if len(s.m.traced) > 0 && second%max(load.every, 1) == 0 {
+			total := s.m.requests[serverID]
+			total.Skipped += load.skipped
+			total.Buckets[20].Count += load.measured
+			total.Buckets[20].Duration += time.Duration(load.measured) * (load.delay + 10*time.Millisecond)
+			total.Buckets[20].Throttled += time.Duration(load.measured) * load.delay
+			s.m.requests[serverID] = total
+		}
+		if load.interval > 0 {
+			s.throttle(1, throttledOncePerSecond{serverID, s.m.limit[serverID].Quota, 0, load.interval})
+			continue
+		}
+		s.m.run(serverID, 0.02, 1, 0)
+		s.next()
+	}
+	return find(t, s.Snapshot(), "web")
+}
+
+func slowTraffic() traffic {
+	return traffic{measured: 10, delay: 200 * time.Millisecond, interval: 80 * time.Millisecond}
+}
+
+func TestWhoseRequestsAreHarmed(t *testing.T) {
+	const ms = time.Millisecond
+	for name, c := range map[string]struct {
+		load           traffic
+		probes         float64
+		server, harmed bool
+	}{
+		"one slow request per second":    {traffic{measured: 1, delay: 80 * ms, interval: 20 * ms}, 0.2, true, true},
+		"a small delay":                  {traffic{measured: 10, delay: 20 * ms, interval: 20 * ms}, 0, true, false},
+		"gRPC":                           {traffic{skipped: 10, interval: 60 * ms}, 0.2, true, true},
+		"tracing misses the slow work":   {traffic{measured: 10, delay: ms, interval: 60 * ms}, 0, true, true},
+		"no requests":                    {traffic{interval: 90 * ms}, 0, false, false},
+		"a scrape in every fifth second": {traffic{every: 5, measured: 1, delay: 200 * ms, interval: 90 * ms}, 0, false, false},
+		"only health checks":             {traffic{measured: 2, delay: 80 * ms, interval: 90 * ms}, 2, false, false},
+		"only gRPC health checks":        {traffic{skipped: 6, interval: 90 * ms}, 1, false, false},
+	} {
+		got := startServer("Deployment", time.Hour, c.probes).serve(t, 120, c.load)
+		assert.Equal(t, c.server, got.Latency != nil, name)
+		assert.Equal(t, c.harmed, got.RequestsHarmed, name)
+	}
+}
+
+func TestHarmMustRecurAndEndsWithTheWindow(t *testing.T) {
+	s := startServer("Deployment", time.Hour, 0)
+	s.serve(t, 8, slowTraffic())
+	assert.False(t, s.serve(t, 90, traffic{measured: 10}).RequestsHarmed, "one burst")
+	assert.True(t, s.serve(t, 30, slowTraffic()).RequestsHarmed)
+	assert.True(t, s.serve(t, 120, traffic{measured: 10}).RequestsHarmed, "a pause in the bursts")
+	assert.False(t, s.serve(t, 200, traffic{measured: 10}).RequestsHarmed)
+}
+
+func TestLatencyCoversOnlyTheCurrentLimit(t *testing.T) {
+	s := startServer("Deployment", time.Hour, 0)
+	s.serve(t, 120, slowTraffic())
+
+	s.m.limit[serverID] = cgroup.CPULimit{Quota: 25 * time.Millisecond, Period: 100 * time.Millisecond}
+	for range 90 {
+		require.True(t, s.serve(t, 1, slowTraffic()).RequestsHarmed, "the new limit is too low as well")
+	}
+
+	s.m.limit[serverID] = cgroup.CPULimit{Quota: time.Second, Period: 100 * time.Millisecond}
+	c := s.serve(t, 50, traffic{measured: 10})
+	assert.False(t, c.RequestsHarmed)
+	assert.Zero(t, c.Delayed.Delay)
+	assert.Zero(t, *c.Latency.LowerBoundSeconds)
+	assert.InDelta(t, 0.01, *c.Latency.Requests.SlowestSeconds, 1e-9)
+	assert.InDelta(t, 10, c.Latency.Requests.PerSecond, 1e-9)
+
+	assert.NotNil(t, s.serve(t, 600, traffic{measured: 10}).Served, "tracing lasts until the result of the change is final")
+}
+
+func TestNewContainersAreTracedForAComparison(t *testing.T) {
+	healthy := traffic{measured: 10}
+	s := startServer("Deployment", 0, 0)
+	c := s.serve(t, 600, healthy)
+	assert.EqualValues(t, 10, c.Served.Measured[0].Count)
+	assert.Nil(t, c.Requests, "a healthy container gets no series")
+	assert.Nil(t, s.serve(t, 310, healthy).Served)
+
+	assert.Nil(t, startServer("Job", 0, 0).serve(t, 30, healthy).Served)
+
+	s = startServer("Deployment", 0, 0)
+	s.m.maps = []bpf.MapStats{{Probe: bpf.ProbeRequests, Entries: 6, Capacity: 10}}
+	s.serve(t, 30, healthy)
+	s.m.maps = nil
+	assert.Nil(t, s.serve(t, 30, healthy).Served, "the container would crowd the maps again")
+}
+
+func TestPodLevelLimitHasTheWorstLatency(t *testing.T) {
+	member := func(bound float64, inherits bool) *state {
+		return &state{out: Container{Inherits: inherits, RequestsHarmed: true, Latency: &Latency{LowerBoundSeconds: &bound}}}
+	}
+	var pod state
+	pod.members = []*state{member(0.04, true), member(0.06, true), member(0.09, false), {out: Container{Inherits: true}}}
+
+	pod.adoptWorstLatency()
+	assert.True(t, pod.out.RequestsHarmed)
+	assert.Same(t, pod.members[1].out.Latency, pod.out.Latency)
+}
