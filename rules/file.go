@@ -10,6 +10,7 @@ import (
 
 // These rule files are generated from templates.
 const (
+	requestRules  = "kernel-gossip-requests.rules.yml"
 	cpuRules      = "kernel-gossip-cpu.rules.yml"
 	workloadRules = "kernel-gossip-workload.rules.yml"
 	alertRules    = byWorkloadDir + "kernel-gossip-alerts.rules.yml"

@@ -1,3 +1,5 @@
+# Generated from rules/requests.rules.tmpl by make generate. Do not edit.
+#
 # The latency that throttling adds for clients. With the exporter's --no-collector.requests, only the
 # rules for the lower bound have results.
 #
@@ -81,20 +83,6 @@ groups:
             unless on (cluster, namespace, workload, workload_kind, container)
           workload:kernel_gossip_requests_skipped:ratio_rate5m > 0.1
 
-      # Requests per second that the CPU limit delayed.
-      - record: workload:kernel_gossip_requests_throttled:rate5m
-        expr: |
-          sum by (cluster, namespace, workload, workload_kind, container) (
-            rate(kernel_gossip_requests_throttled_total{exported_container="",exported_pod=""}[5m])
-              * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-              container:kernel_gossip_server:info
-          )
-            unless on (cluster, namespace, workload, workload_kind, container)
-          workload:kernel_gossip_requests_skipped:ratio_rate5m > 0.1
-      # The share of requests that the CPU limit delayed.
-      - record: workload:kernel_gossip_requests_throttled:ratio_rate5m
-        expr: workload:kernel_gossip_requests_throttled:rate5m / ignoring (than) (workload:kernel_gossip_requests_slower:rate5m{than="0"} > 0)
-
       # A helper value for interpolating the 99th percentile of request duration. The percentile lies
       # between two thresholds of the label "than". The value is 0 at the longer threshold and 1 at
       # the shorter threshold.
@@ -153,6 +141,17 @@ groups:
             )
           )
 
+      # 1 for a server whose CPU limit was changed or removed within 5m. Its averages still include the earlier limit.
+      - record: container:kernel_gossip_server_resized:info
+        expr: |
+          container:kernel_gossip_server:info
+            and on (cluster, instance, namespace, pod, container)
+          (
+            last_over_time(kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""}[5m])
+              unless on (cluster, instance, namespace, pod, container)
+            (kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""} and max_over_time(kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""}[5m]) == min_over_time(kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""}[5m]))
+          )
+
       # The throttled time of the slowest 1% of requests, if it is more than 50 ms and a quarter of
       # their duration. At least one replica must get 0.5 requests per second besides its health
       # checks. Scrapes and load balancer checks rarely reach that rate.
@@ -168,6 +167,8 @@ groups:
               * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
             container:kernel_gossip_server:info
           ) >= 0.5
+            unless on (cluster, namespace, workload, workload_kind, container)
+          container:kernel_gossip_server_resized:info
       - alert: KernelGossipRequestsThrottled
         expr: |
           max by (cluster, namespace, workload, workload_kind, container) (
@@ -191,28 +192,53 @@ groups:
       # single bad minute.
       - record: container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
         expr: max by (cluster, instance, namespace, pod, container) (quantile_over_time(0.5, kernel_gossip_cpu_throttle_delay_lower_bound_seconds{exported_container="",exported_pod=""}[5m]))
-      # The lower bound on the delay in the workload's most affected pod.
-      - record: workload:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
-        expr: |
-          max by (cluster, namespace, workload, workload_kind, container) (
-            container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
-              * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-            max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
-          )
 
       # The lower bound on the delay, if it is more than 30 ms and the container is a server.
-      # It also covers work that the measured requests miss, such as TLS handshakes.
-      # The real delay can be several times the lower bound. A gRPC health check can count as six
-      # requests, because each of its TCP segments counts as a request.
+      # It also covers work that the measured requests miss. The real delay can be several times the lower bound.
       - record: container:kernel_gossip_work_harmful_delay_seconds:median5m
         expr: |
           (
-            container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m > 0.03
+            container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
               and
-            container:kernel_gossip_requests:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate >= 0.5
+            (
+              container:kernel_gossip_requests_measured:rate5m - container:kernel_gossip_requests_health_checks:rate >= 0.5
+                or
+              container:kernel_gossip_requests:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate >= 0.5
+            )
           )
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-          container:kernel_gossip_server:info
+          (container:kernel_gossip_server:info unless container:kernel_gossip_server_resized:info) > 0.03
+      # The lower bound on the delay in the most affected pod that is a server, at its current limit.
+      - record: workload:kernel_gossip_server_delay_lower_bound_seconds:median5m
+        expr: |
+          max by (cluster, namespace, workload, workload_kind, container) (
+            (
+              container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
+                and
+              (
+                container:kernel_gossip_requests_measured:rate5m - container:kernel_gossip_requests_health_checks:rate >= 0.5
+                  or
+                container:kernel_gossip_requests:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate >= 0.5
+              )
+            )
+              * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+            (container:kernel_gossip_server:info unless container:kernel_gossip_server_resized:info)
+          )
+      # The time that the CPU limit adds to the slowest 1% of requests, if that time is harmful. It is the higher of the
+      # measurement (evidence="requests_delayed") and the lower bound (work_delayed).
+      - record: workload:kernel_gossip_harmful_delay_seconds:max5m
+        expr: |
+          topk by (cluster, namespace, workload, workload_kind, container) (1,
+            label_replace(
+              sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0
+                unless on (cluster, namespace, workload, workload_kind, container)
+              container:kernel_gossip_server_resized:info
+            , "evidence", "requests_delayed", "", "")
+              or
+            label_replace(workload:kernel_gossip_server_delay_lower_bound_seconds:median5m, "evidence", "work_delayed", "", "")
+          )
+            and on (cluster, namespace, workload, workload_kind, container)
+          (workload:kernel_gossip_requests_harmful_delay_seconds:mean5m or workload:kernel_gossip_server_delay_lower_bound_seconds:median5m > 0.03)
       # This alert replaces KernelGossipRequestsThrottled if the measured requests do not show the delay.
       - alert: KernelGossipIncomingWorkDelayed
         expr: |
@@ -234,9 +260,31 @@ groups:
           summary: '{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}) has a CPU limit that delays the slowest 1% of incoming work by at least {{ $value | humanizeDuration }}.'
           description: 'The requests to {{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}) cannot be measured completely, as with gRPC or TLS handshakes. The lengths of its throttled intervals show that the CPU limit delays the slowest 1% of incoming work by at least {{ $value | humanizeDuration }}. This is a lower bound: queues can make the real delay several times as long.'
 
-  # Mimir accepts at most 20 rules in a group. The rules above do not read this result.
+  # Mimir accepts at most 20 rules in a group. The rules above do not read these results.
   - name: kernel-gossip-requests-rest
     rules:
+      # The lower bound on the delay in the workload's most affected pod.
+      - record: workload:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
+        expr: |
+          max by (cluster, namespace, workload, workload_kind, container) (
+            container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
+              * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+            max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
+          )
+
+      # Requests per second that the CPU limit delayed.
+      - record: workload:kernel_gossip_requests_throttled:rate5m
+        expr: |
+          sum by (cluster, namespace, workload, workload_kind, container) (
+            rate(kernel_gossip_requests_throttled_total{exported_container="",exported_pod=""}[5m])
+              * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+              container:kernel_gossip_server:info
+          )
+            unless on (cluster, namespace, workload, workload_kind, container)
+          workload:kernel_gossip_requests_skipped:ratio_rate5m > 0.1
+      # The share of requests that the CPU limit delayed.
+      - record: workload:kernel_gossip_requests_throttled:ratio_rate5m
+        expr: workload:kernel_gossip_requests_throttled:rate5m / ignoring (than) (workload:kernel_gossip_requests_slower:rate5m{than="0"} > 0)
       # The mean throttled time of the requests that the CPU limit delayed.
       - record: workload:kernel_gossip_requests_throttled_seconds:mean5m
         expr: |

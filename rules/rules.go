@@ -71,7 +71,9 @@ func Generate(root fs.FS) (map[string][]byte, error) {
 		return nil, err
 	}
 
-	generated[cpuRules], generated[workloadRules] = classic[cpuRules], classic[workloadRules]
+	for name := range classicTemplates() {
+		generated[name] = classic[name]
+	}
 	lean, leanErr := generateLeanRules(classic[cpuRules])
 	generated[Lean] = lean
 
@@ -104,10 +106,9 @@ func classicFiles() (map[string][]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	templateOf := map[string]string{cpuRules: "cpu.rules.tmpl", workloadRules: "workload.rules.tmpl"}
 	texts := map[string][]byte{}
 	for _, name := range names {
-		if template, ok := templateOf[name]; ok {
+		if template, ok := classicTemplates()[name]; ok {
 			texts[name], err = render(template, nil)
 		} else {
 			texts[name], err = files.ReadFile(name)

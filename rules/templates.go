@@ -9,6 +9,7 @@ import (
 	"text/template"
 	"time"
 
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 )
@@ -18,6 +19,17 @@ import (
 //
 //go:embed *.rules.tmpl
 var templates embed.FS
+
+// classicTemplates returns the template of each classic rule file that has one.
+func classicTemplates() map[string]string {
+	return map[string]string{cpuRules: "cpu.rules.tmpl", workloadRules: "workload.rules.tmpl", requestRules: "requests.rules.tmpl"}
+}
+
+// harmThresholds holds the constants of package delay for the templates.
+type harmThresholds struct {
+	Seconds, Share, BoundSeconds                            float64
+	RequestsPerSecond, SegmentsPerHealthCheck, SkippedShare float64
+}
 
 // lastingHarm is the argument of the template "lasting".
 type lastingHarm struct {
@@ -72,10 +84,15 @@ func render(name string, classic []rule) ([]byte, error) {
 		Budget, NegligibleSlowdown, PeriodSeconds, BacklogShare, WeekHours float64
 		RecentLimit, Recommended, LimitTooLow                              string
 		RecurringKinds, ServiceKinds, RunKinds                             string
+		Harm                                                               harmThresholds
 	}{
 		limit.Budgets(), limit.Budget, limit.NegligibleSlowdown, limit.Period.Seconds(), limit.BacklogShare, limit.WeekHours,
 		recentLimit, recommendedLimit, limitTooLow(),
 		owner.RecurringKindsPattern(), serviceKinds, runKinds,
+		harmThresholds{
+			delay.HarmfulSeconds, delay.HarmfulShare, delay.HarmfulBoundSeconds,
+			delay.MinRequestsPerSecond, delay.SegmentsPerHealthCheck, delay.MaxSkippedShare,
+		},
 	})
 	if err != nil {
 		return nil, fmt.Errorf("expanding %s: %w", name, err)

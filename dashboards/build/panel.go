@@ -260,6 +260,7 @@ type column struct {
 	expr  string
 	unit  string
 	lines []step
+	texts []mapping // colored texts that replace the values
 	link  *link
 	// hidden hides the column. A table that shows only labels still needs a query, whose column is
 	// then hidden.
@@ -308,6 +309,10 @@ func table(id int, title, description string, columns ...column) *Panel {
 		}
 		if c.lines != nil {
 			properties = append(properties, property{"thresholds", absolute(c.lines)},
+				property{"custom.cellOptions", object{"type": "color-text"}})
+		}
+		if c.texts != nil {
+			properties = append(properties, property{"mappings", c.texts}, property{"custom.width", 130},
 				property{"custom.cellOptions", object{"type": "color-text"}})
 		}
 		if wide := 24 + 8*len(c.title); wide > columnWidth {

@@ -174,7 +174,7 @@ func otherProblems() section {
 	)
 }
 
-// workloads returns a table of the workloads whose CPU limits or requests need to change. The table
+// workloads returns a table of the workloads with their impact and their recommended limits. The table
 // covers all nodes.
 func workloads(id int) *Panel {
 	const (
@@ -185,21 +185,26 @@ func workloads(id int) *Panel {
 		enough   = "max by (" + byWorkload + ") (" + record + "limit_enough_cores:max7d" + of + ")"
 		owner    = `max by (` + by + `, workload, workload_kind) (kernel_gossip_container_info{` + selector + `, workload_kind!~"|Pod|StaticPod"})`
 		request  = "kernel_gossip_cpu_request_cores{" + inCluster + `namespace=~"$namespace"}` + " * on (" + by + ") group_left (workload, workload_kind) " + owner
+		used     = "container:kernel_gossip_cpu_usage_cores:rate5m{" + inCluster + `namespace=~"$namespace"}` + " * on (" + by + ") group_left (workload, workload_kind) " + owner
 		replicas = "count by (" + byWorkload + ") (" + owner + ")"
 	)
 	return table(id, "CPU limits of workloads",
-		"One row per container of a workload, such as a Deployment. The recommended limit keeps throttling within "+
+		"One row per container of a workload, the worst impact first. Some harm, such as a queue consumer's latency, can't be measured. "+
+			"Delay: what the limit adds to the slowest 1% of requests, or a lower bound. The recommended limit keeps throttling within "+
 			"the budget in all replicas. To add: cores by which the limits of all replicas fall short of it. To free: "+
 			"cores by which their requests exceed it.",
 		column{label: "namespace", title: "Namespace"},
 		column{label: "workload_kind", title: "Kind"},
 		column{label: "workload", title: "Workload", link: toWorkload()},
 		column{label: "container", title: "Container", link: toWorkload().with("var-container=${" + clickedContainer + "}")},
-		column{title: "To add", expr: "clamp_min(" + enough + " - " + limit + ", 0) * " + replicas, unit: cores},
-		column{title: "To free", expr: "clamp_min(max by (" + byWorkload + ") (" + request + ") - " + enough + ", 0) * " + replicas, unit: cores},
+		impactColumn(selector),
+		column{title: "Delay", expr: harmfulDelay(selector), unit: "s"},
+		column{title: "Usage", expr: "avg by (" + byWorkload + ") (" + used + ")", unit: cores},
 		column{title: "Throttled periods", expr: "max by (" + byWorkload + ") (" + record + "throttled_periods:ratio_rate1h" + of + ")", unit: "percentunit", lines: throttledLines()},
 		column{title: "Limit", expr: limit, unit: cores},
 		column{title: "Recommended limit", expr: enough, unit: cores},
+		column{title: "To add", expr: "clamp_min(" + enough + " - " + limit + ", 0) * " + replicas, unit: cores},
+		column{title: "To free", expr: "clamp_min(max by (" + byWorkload + ") (" + request + ") - " + enough + ", 0) * " + replicas, unit: cores},
 		column{title: "Replicas", expr: replicas, unit: count},
 	).whenEmpty(notRecorded).size(gridWidth, 7)
 }

@@ -310,3 +310,50 @@ tests:
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipIncomingWorkDelayed.md
               summary: shop/mixed-2 (container app) has a CPU limit that delays the slowest 1% of incoming work by at least 70ms.
               description: 'The requests to shop/mixed-2 (container app) cannot be measured completely, as with gRPC or TLS handshakes. The lengths of its throttled intervals show that the CPU limit delays the slowest 1% of incoming work by at least 70ms. This is a lower bound: queues can make the real delay several times as long.'
+
+  - name: the higher of the measurement and the bound counts, for servers at their current limit
+    interval: 1m
+    input_series:
+      - {series: 'kernel_gossip_container_info{namespace="shop",pod="traced-1",container="app",workload="traced",workload_kind="Deployment"}', values: 1x20}
+      - {series: 'kernel_gossip_cpu_limit_cores{namespace="shop",pod="traced-1",container="app"}', values: 0.2x20}
+      - {series: 'kernel_gossip_requests_slower_total{namespace="shop",pod="traced-1",container="app",than="0"}', values: 0+600x20}
+      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="traced-1",container="app",than="0",spent="all"}', values: 0+132x20}
+      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="traced-1",container="app",than="0",spent="throttled"}', values: 0+120x20}
+      - {series: 'kernel_gossip_cpu_throttle_delay_lower_bound_seconds{namespace="shop",pod="traced-1",container="app"}', values: 0.04x20}
+      - {series: 'kernel_gossip_container_info{namespace="shop",pod="missed-1",container="app",workload="missed",workload_kind="Deployment"}', values: 1x20}
+      - {series: 'kernel_gossip_cpu_limit_cores{namespace="shop",pod="missed-1",container="app"}', values: 0.2x20}
+      - {series: 'kernel_gossip_requests_slower_total{namespace="shop",pod="missed-1",container="app",than="0"}', values: 0+600x20}
+      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="missed-1",container="app",than="0",spent="all"}', values: 0+132x20}
+      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="missed-1",container="app",than="0",spent="throttled"}', values: 0+36x20}
+      - {series: 'kernel_gossip_cpu_throttle_delay_lower_bound_seconds{namespace="shop",pod="missed-1",container="app"}', values: 0.08x20}
+      - {series: 'kernel_gossip_container_info{namespace="shop",pod="scraped-1",container="app",workload="scraped",workload_kind="Deployment"}', values: 1x20}
+      - {series: 'kernel_gossip_cpu_limit_cores{namespace="shop",pod="scraped-1",container="app"}', values: 0.2x20}
+      - {series: 'kernel_gossip_requests_slower_total{namespace="shop",pod="scraped-1",container="app",than="0"}', values: 0+4x20}
+      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="scraped-1",container="app",than="0",spent="all"}', values: 0+0.88x20}
+      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="scraped-1",container="app",than="0",spent="throttled"}', values: 0+0.8x20}
+      - {series: 'kernel_gossip_cpu_throttle_delay_lower_bound_seconds{namespace="shop",pod="scraped-1",container="app"}', values: 0.08x20}
+      - {series: 'kernel_gossip_requests_health_checks_per_second{namespace="shop",pod="scraped-1",container="app"}', values: 0x20}
+      - {series: 'kernel_gossip_container_info{namespace="shop",pod="resized-1",container="app",workload="resized",workload_kind="Deployment"}', values: 1x20}
+      - {series: 'kernel_gossip_cpu_limit_cores{namespace="shop",pod="resized-1",container="app"}', values: 0.2x8 0.3x11}
+      - {series: 'kernel_gossip_requests_slower_total{namespace="shop",pod="resized-1",container="app",than="0"}', values: 0+600x20}
+      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="resized-1",container="app",than="0",spent="all"}', values: 0+132x20}
+      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="resized-1",container="app",than="0",spent="throttled"}', values: 0+120x20}
+      - {series: 'kernel_gossip_cpu_throttle_delay_lower_bound_seconds{namespace="shop",pod="resized-1",container="app"}', values: 0.08x20}
+      - {series: 'kernel_gossip_container_info{namespace="shop",pod="unlimited-1",container="app",workload="unlimited",workload_kind="Deployment"}', values: 1x11 stale}
+      - {series: 'kernel_gossip_cpu_limit_cores{namespace="shop",pod="unlimited-1",container="app"}', values: 0.2x8 stale}
+      - {series: 'kernel_gossip_requests_slower_total{namespace="shop",pod="unlimited-1",container="app",than="0"}', values: 0+600x20}
+      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="unlimited-1",container="app",than="0",spent="all"}', values: 0+132x20}
+      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="unlimited-1",container="app",than="0",spent="throttled"}', values: 0+120x20}
+      - {series: 'kernel_gossip_cpu_throttle_delay_lower_bound_seconds{namespace="shop",pod="unlimited-1",container="app"}', values: 0.08x20}
+    promql_expr_test:
+      - expr: round(1000 * sum by (workload, evidence) (workload:kernel_gossip_harmful_delay_seconds:max5m))
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{workload="traced",evidence="requests_delayed"}', value: 200}
+          - {labels: '{workload="missed",evidence="work_delayed"}', value: 80}
+      - expr: sum by (workload) (workload:kernel_gossip_server_delay_lower_bound_seconds:median5m)
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{workload="traced"}', value: 0.04}
+          - {labels: '{workload="missed"}', value: 0.08}
+          - {labels: '{workload="resized"}', value: 0.08}
