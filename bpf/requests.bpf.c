@@ -158,7 +158,8 @@ struct requests {
 	u64 throttled;           /* responses that a limit delayed */
 	u64 multiplexed, held; /* skipped requests */
 	struct streak episode; /* the latest series of throttled intervals with gaps of under a period */
-	u64 typical;           /* the moving average of the requests' throttled time in that episode */
+	u64 typical;           /* the moving average of the requests' throttled time */
+	u64 watched;           /* the socket of a recent request, or 0; see check_for_queue */
 	struct span intervals[INTERVALS];
 	u32 next; /* the next slot to write in the ring of intervals */
 	u32 unused;
@@ -186,7 +187,6 @@ struct thread {
 	u64 answered;                  /* when the thread last sent a response */
 	u64 woke;                      /* when the thread last woke up */
 	u64 elsewhere;                 /* the last wake-up, or the last answered request's arrival if that is later */
-	u64 idle;                      /* like elsewhere, but ignores brief waits for a lock */
 	u64 lag, lag_at;               /* the backlog that throttling caused (0 after a wake-up), and its timestamp */
 	u32 waker;                     /* the container's thread that woke this thread since its last response, or 0 */
 	u32 next;                      /* the current slot in the array below */
@@ -265,14 +265,10 @@ static __always_inline u64 throttled_between(struct requests *r, u64 id, u64 fro
 	return r->intervals[(r->next - 1) % INTERVALS].end > from ? sum_throttled(id, from, to) : 0;
 }
 
-static __always_inline void extend_episode(struct requests *r, u64 start, u64 end)
+static __always_inline void extend_episode(struct streak *e, u64 start, u64 end)
 {
-	struct streak *e = &r->episode;
-
-	if (start > e->end + PERIOD) {
+	if (start > e->end + PERIOD)
 		*e = (struct streak){start, start, 0};
-		r->typical = 0;
-	}
 	start = greater(start, e->end);
 	if (end > start) {
 		e->end = end;
@@ -287,7 +283,7 @@ static __always_inline void note_throttled(u64 id, u64 start, u64 end)
 
 	if (!r)
 		return;
-	extend_episode(r, start, end);
+	extend_episode(&r->episode, start, end);
 	last = &r->intervals[(r->next - 1) % INTERVALS];
 	if (start <= last->end && end >= last->start) { /* overlaps the interval of another thread */
 		if (start < last->start)
@@ -359,7 +355,7 @@ static __always_inline void track(u32 pid, u64 id, u64 run_delay)
 	t->group = id;
 	t->run_delay = run_delay;
 	t->began.queue = t->lag = 0;
-	t->lag_at = t->idle = t->elsewhere = t->woke = bpf_ktime_get_ns();
+	t->lag_at = t->elsewhere = t->woke = bpf_ktime_get_ns();
 	takes_up(t, t->woke);
 }
 
@@ -448,6 +444,7 @@ static __always_inline int arrives(struct sock *sk, struct sk_buff *skb)
 {
 	u64 key = (u64)sk, now;
 	u32 bytes, seq = 0;
+	struct requests *r;
 	struct conn *c;
 
 	if (!is_accepted(sk))
@@ -470,12 +467,11 @@ static __always_inline int arrives(struct sock *sk, struct sk_buff *skb)
 		c->next = ANY;
 	else if (c->start && now - c->start > TOGETHER)
 		c->skip = SKIP;
-	if (c->skip && --c->skip) {
-		struct requests *r = bpf_map_lookup_elem(&requests, &c->group);
-
-		if (r)
-			add(&r->multiplexed, 1);
-	}
+	r = bpf_map_lookup_elem(&requests, &c->group);
+	if (c->skip && --c->skip && r)
+		add(&r->multiplexed, 1);
+	if (r && !r->watched)
+		r->watched = key;
 	c->first = seq;
 	c->sent = sent_on(sk);
 	c->start = now;
@@ -549,23 +545,51 @@ enum wait {
 	MAYBE_HELD, /* the server may have delayed the response on purpose, as for a long poll */
 };
 
+/* The average falls more slowly than it rises, because cheap requests can overtake a queue. */
+static __always_inline void update_typical(struct requests *r, u64 throttled)
+{
+	u64 typical = r->typical;
+
+	if (throttled > typical)
+		r->typical = (3 * typical + throttled) / 4;
+	else if (typical)
+		r->typical = (15 * typical + throttled) / 16;
+}
+
+/* A server reads a long poll at once, so a request that stays unread proves that there is a queue. This
+ * reveals a queue that was already long when the tracing began. */
+static __always_inline void check_for_queue(struct requests *r, u64 now)
+{
+	u64 key = r->watched, delay;
+	struct conn *c = bpf_map_lookup_elem(&conns, &key);
+
+	if (!c || !c->start || c->skip || unread_from((void *)key) != c->first) {
+		r->watched = 0;
+		return;
+	}
+	delay = sum_throttled(c->group, c->start, now);
+	if (delay > greater(2 * PERIOD, r->typical))
+		r->typical = delay;
+}
+
 /* Explains why a request waited until the time "elsewhere", at which the responding thread was last
- * asleep or free for a later request. "busy" means that the thread worked on earlier requests instead.
+ * asleep or free for a later request.
  *
- * A long wait for a lock or for a worker looks like a long poll. The limit is blamed only if it
- * throttled the container in every period of the wait. That is not enough, because background work can
- * use up the quota during a long poll. A queue also keeps the thread busy, or delays other requests. */
-static __always_inline enum wait explain_wait(struct requests *r, u64 start, u64 elsewhere, bool busy)
+ * A long wait for a lock or for a worker looks like a long poll, and background work can use up the
+ * quota during a long poll. So the limit is blamed only if it delays other requests about as long, or
+ * if the throttling began when the request arrived and recurred in every period since. */
+static __always_inline enum wait explain_wait(struct requests *r, u64 start, u64 elsewhere, u64 now)
 {
 	struct streak *e = &r->episode;
 
 	if (elsewhere < start + HOLD)
 		return ORDINARY;
-	if (e->start > start + 2 * PERIOD || e->end + PERIOD < elsewhere)
-		return MAYBE_HELD;
-	if (busy || elsewhere < start + SPREAD * r->typical)
+	check_for_queue(r, now);
+	if (elsewhere < start + SPREAD * r->typical)
 		return ORDINARY;
-	return e->start < start ? MAYBE_HELD : OWN_WORK;
+	if (e->start < start || e->start > start + 2 * PERIOD || e->end + PERIOD < elsewhere)
+		return MAYBE_HELD;
+	return OWN_WORK;
 }
 
 /* Whether a request and its response have the sizes of an HTTP/2 PING and its acknowledgment. The
@@ -626,7 +650,6 @@ static __always_inline void end_handshake_step(struct conn *c, struct sock *sk, 
 static __always_inline int sends(struct sock *sk)
 {
 	u64 key = (u64)sk, sent, written, start, now, elsewhere, handshake, throttled, waited = 0;
-	bool busy = 0;
 	enum wait wait;
 	struct requests *r;
 	struct thread *t;
@@ -667,8 +690,6 @@ static __always_inline int sends(struct sock *sk)
 		t->lag_at = greater(start, t->woke);
 		elsewhere = t->elsewhere;
 		t->elsewhere = greater(elsewhere, start);
-		busy = t->answered > start && t->idle < start + HOLD;
-		t->idle = greater(t->idle, start);
 		t->answered = now;
 		t->waker = 0;
 		takes_up(t, now);
@@ -676,7 +697,7 @@ static __always_inline int sends(struct sock *sk)
 		throttled = throttled_between(r, c->group, start, now);
 		elsewhere = now;
 	}
-	wait = explain_wait(r, start, elsewhere, busy);
+	wait = explain_wait(r, start, elsewhere, now);
 	if (wait == MAYBE_HELD) {
 		/* Only a delay in reading the request or in sending the response is certain. */
 		u64 certain = sum_throttled(c->group, start, start + PERIOD) + sum_throttled(c->group, elsewhere, now);
@@ -688,8 +709,8 @@ static __always_inline int sends(struct sock *sk)
 		throttled = lesser(throttled, certain);
 	}
 	throttled = lesser(throttled, now - start);
-	if (wait == ORDINARY && (throttled || r->typical))
-		r->typical = (3 * r->typical + throttled) / 4;
+	if (wait == ORDINARY)
+		update_typical(r, throttled);
 	count_response(r, now - start + handshake, throttled + handshake, lesser(waited, now - start - throttled));
 	return 0;
 }
@@ -748,8 +769,7 @@ static __always_inline int wakes(struct task_struct *task)
 	struct cfs_rq *cfs_rq = task->se.cfs_rq;
 	struct thread *t, *waker;
 	u32 pid = task->pid, by;
-	u64 clock, now;
-	bool in_futex;
+	u64 clock;
 
 	if (was_queued_asleep(task))
 		exclude_sleep(task);
@@ -764,19 +784,14 @@ static __always_inline int wakes(struct task_struct *task)
 	if (clock)
 		t->began = (struct began){clock, (u64)cfs_rq};
 	t->lag = 0;
-	now = bpf_ktime_get_ns();
-	in_futex = number_of(registers_of(task)) == FUTEX;
-	/* A busy thread also sleeps, for example while a garbage collector runs and is throttled. */
-	if (!in_futex || now > greater(t->woke, t->recent[t->next % RECENT].end) + HOLD)
-		t->idle = now;
-	t->lag_at = t->elsewhere = t->woke = now;
+	t->lag_at = t->elsewhere = t->woke = bpf_ktime_get_ns();
 	by = bpf_get_current_pid_tgid();
 	waker = bpf_map_lookup_elem(&threads, &by);
 	/* Outside of a system call, the wake-up comes from an interrupt, not from the running
 	 * thread. */
 	if (waker && waker->group == t->group && in_system_call())
 		t->waker = by;
-	else if (in_futex) /* a futex wait ended; the waker is unknown, as an idle CPU did the wake-up */
+	else if (number_of(registers_of(task)) == FUTEX) /* a futex wait ended; the waker is unknown, as an idle CPU did the wake-up */
 		t->waker = 0;
 	else
 		return 0;

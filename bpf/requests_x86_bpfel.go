@@ -70,6 +70,7 @@ type requestsRequests struct {
 		Waited uint64
 	}
 	Typical   uint64
+	Watched   uint64
 	Intervals [64]struct {
 		_     structs.HostLayout
 		Start uint64
@@ -104,7 +105,6 @@ type requestsThread struct {
 	Answered      uint64
 	Woke          uint64
 	Elsewhere     uint64
-	Idle          uint64
 	Lag           uint64
 	LagAt         uint64
 	Waker         uint32

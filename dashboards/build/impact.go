@@ -34,8 +34,8 @@ func listHarms(selector string) []harm {
 	}
 
 	return []harm{
-		{"restarts", "red", countPods("kernel_gossip_operator_last_cpu_limit_restart_timestamp_seconds" + of + " > time() - 1800")},
 		{"OOM kills", "red", countPods("container:kernel_gossip_oom_kills:increase10m" + of + " > 0")},
+		{"restarts", "red", countPods("kernel_gossip_operator_last_cpu_limit_restart_timestamp_seconds" + of + " > time() - 1800")},
 		{"slow requests", "orange", harmfulDelay(selector)},
 		{"stalled", "orange", countPods("container:kernel_gossip_memory_stalled:ratio_rate5m" + of + " > " + num(rules.StalledRatio))},
 		{"runs longer", "blue", throttled(selector+", "+batch) + " > " + num(limit.Budget)},

@@ -83,25 +83,19 @@ spec:
         max by (cluster, namespace, workload, workload_kind, container, evidence) (
           container:kernel_gossip_harm:max
             or
-          label_replace(
-            workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
-              and on (cluster, namespace, workload, workload_kind, container)
-            (
-              container:kernel_gossip_server:info
-                and on (cluster, namespace, pod, container)
-              rate(kernel_gossip_requests_slower_seconds_total{than="0",spent="throttled",exported_container="",exported_pod=""}[3m]) > 0
-                unless on (cluster, namespace, pod, container)
-              container:kernel_gossip_cpu_throttle_budget_off:info
-            )
-          , "evidence", "requests_delayed", "", "")
-            or
-          label_replace(
-            container:kernel_gossip_work_harmful_delay_seconds:median5m
+          workload:kernel_gossip_harmful_delay_seconds:max5m
+            and on (cluster, namespace, workload, workload_kind, container)
+          (
+            container:kernel_gossip_server:info
               and on (cluster, namespace, pod, container)
-            max_over_time(kernel_gossip_cpu_throttle_delay_lower_bound_seconds{exported_container="",exported_pod=""}[3m]) > 0.03
+            (
+              rate(kernel_gossip_requests_slower_seconds_total{than="0",spent="throttled",exported_container="",exported_pod=""}[3m]) > 0
+                or
+              max_over_time(kernel_gossip_cpu_throttle_delay_lower_bound_seconds{exported_container="",exported_pod=""}[3m]) > 0.03
+            )
               unless on (cluster, namespace, pod, container)
             last_over_time(container:kernel_gossip_cpu_throttle_budget_off:info[3m])
-          , "evidence", "work_delayed", "", "")
+          )
         )
       record: workload:kernel_gossip_harm:max
     - alert: KernelGossipCPULimitHarmful

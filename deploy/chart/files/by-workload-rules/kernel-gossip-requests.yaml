@@ -71,18 +71,6 @@ spec:
         workload:kernel_gossip_requests_skipped:ratio_rate5m > 0.1
       record: workload:kernel_gossip_requests_slower_seconds:rate5m
     - expr: |
-        sum by (cluster, namespace, workload, workload_kind, container) (
-          rate(kernel_gossip_requests_throttled_total{exported_container="",exported_pod=""}[5m])
-            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-            container:kernel_gossip_server:info
-        )
-          unless on (cluster, namespace, workload, workload_kind, container)
-        workload:kernel_gossip_requests_skipped:ratio_rate5m > 0.1
-      record: workload:kernel_gossip_requests_throttled:rate5m
-    - expr: workload:kernel_gossip_requests_throttled:rate5m / ignoring (than) (workload:kernel_gossip_requests_slower:rate5m{than="0"}
-        > 0)
-      record: workload:kernel_gossip_requests_throttled:ratio_rate5m
-    - expr: |
         (0.01 - (
           max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slower:ratio_rate5m < 0.01)
             or
@@ -121,6 +109,15 @@ spec:
         (0.01 * workload:kernel_gossip_requests_slower:rate5m{than="0"})
       record: workload:kernel_gossip_requests_slowest_seconds:mean5m
     - expr: |
+        container:kernel_gossip_server:info
+          and on (cluster, instance, namespace, pod, container)
+        (
+          last_over_time(kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""}[5m])
+            unless on (cluster, instance, namespace, pod, container)
+          (kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""} and max_over_time(kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""}[5m]) == min_over_time(kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""}[5m]))
+        )
+      record: container:kernel_gossip_server_resized:info
+    - expr: |
         sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.05
           and
         sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"})
@@ -131,10 +128,43 @@ spec:
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
           container:kernel_gossip_server:info
         ) >= 0.5
+          unless on (cluster, namespace, workload, workload_kind, container)
+        container:kernel_gossip_server_resized:info
       record: workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
     - expr: max by (cluster, instance, namespace, pod, container) (quantile_over_time(0.5,
         kernel_gossip_cpu_throttle_delay_lower_bound_seconds{exported_container="",exported_pod=""}[5m]))
       record: container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
+    - expr: |
+        max by (cluster, namespace, workload, workload_kind, container) (
+          (
+            container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
+              and
+            (
+              container:kernel_gossip_requests_measured:rate5m - container:kernel_gossip_requests_health_checks:rate >= 0.5
+                or
+              container:kernel_gossip_requests:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate >= 0.5
+            )
+          )
+            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+          (container:kernel_gossip_server:info unless container:kernel_gossip_server_resized:info)
+        )
+      record: workload:kernel_gossip_server_delay_lower_bound_seconds:median5m
+    - expr: |
+        topk by (cluster, namespace, workload, workload_kind, container) (1,
+          label_replace(
+            sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0
+              unless on (cluster, namespace, workload, workload_kind, container)
+            container:kernel_gossip_server_resized:info
+          , "evidence", "requests_delayed", "", "")
+            or
+          label_replace(workload:kernel_gossip_server_delay_lower_bound_seconds:median5m, "evidence", "work_delayed", "", "")
+        )
+          and on (cluster, namespace, workload, workload_kind, container)
+        (workload:kernel_gossip_requests_harmful_delay_seconds:mean5m or workload:kernel_gossip_server_delay_lower_bound_seconds:median5m > 0.03)
+      record: workload:kernel_gossip_harmful_delay_seconds:max5m
+  - interval: 1m
+    name: kernel-gossip-requests-rest
+    rules:
     - expr: |
         max by (cluster, namespace, workload, workload_kind, container) (
           container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
@@ -143,17 +173,17 @@ spec:
         )
       record: workload:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
     - expr: |
-        (
-          container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m > 0.03
-            and
-          container:kernel_gossip_requests:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate >= 0.5
+        sum by (cluster, namespace, workload, workload_kind, container) (
+          rate(kernel_gossip_requests_throttled_total{exported_container="",exported_pod=""}[5m])
+            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+            container:kernel_gossip_server:info
         )
-          * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-        container:kernel_gossip_server:info
-      record: container:kernel_gossip_work_harmful_delay_seconds:median5m
-  - interval: 1m
-    name: kernel-gossip-requests-rest
-    rules:
+          unless on (cluster, namespace, workload, workload_kind, container)
+        workload:kernel_gossip_requests_skipped:ratio_rate5m > 0.1
+      record: workload:kernel_gossip_requests_throttled:rate5m
+    - expr: workload:kernel_gossip_requests_throttled:rate5m / ignoring (than) (workload:kernel_gossip_requests_slower:rate5m{than="0"}
+        > 0)
+      record: workload:kernel_gossip_requests_throttled:ratio_rate5m
     - expr: |
         sum by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slower_seconds:rate5m{than="0",spent="throttled"})
           /

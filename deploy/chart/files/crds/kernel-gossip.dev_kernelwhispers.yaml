@@ -26,6 +26,12 @@ spec:
     - jsonPath: .spec.signalType
       name: Problem
       type: string
+    - jsonPath: .status.columns.impact
+      name: Impact
+      type: string
+    - jsonPath: .status.columns.usage
+      name: Usage
+      type: string
     - jsonPath: .status.columns.throttled
       name: Throttled
       type: string
@@ -378,6 +384,76 @@ spec:
                     - Burstable
                     - BestEffort
                     type: string
+                  quotaUse:
+                    description: QuotaUse shows what used the CPU time in throttled
+                      periods.
+                    properties:
+                      gcPercent:
+                        description: GCPercent is the share of a JVM's GC and VM threads
+                          in all periods, whether throttled or not.
+                        maximum: 100
+                        minimum: 0
+                        type: number
+                      groups:
+                        description: Groups lists the largest groups of threads, in
+                          descending order.
+                        items:
+                          description: QuotaGroup is a group of threads with the same
+                            name or purpose.
+                          properties:
+                            kind:
+                              description: |-
+                                Kind is threads, exec_probe, exec, jvm_gc or jvm_compiler. The kind exec is a command that was
+                                started from outside of the container, but not on a probe's schedule.
+                              maxLength: 128
+                              type: string
+                            name:
+                              description: Name is the name of the threads or of the
+                                program. The container chooses this name.
+                              maxLength: 128
+                              type: string
+                            percent:
+                              description: Percent is the group's share of the CPU
+                                time in throttled periods.
+                              maximum: 100
+                              minimum: 0
+                              type: number
+                            threads:
+                              description: Threads is a lower bound, because it counts
+                                only sampled threads. It is absent for commands.
+                              format: int64
+                              minimum: 0
+                              type: integer
+                          required:
+                          - kind
+                          - percent
+                          type: object
+                        maxItems: 3
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      probePercent:
+                        description: ProbePercent is the share of all exec probes.
+                        maximum: 100
+                        minimum: 0
+                        type: number
+                      probes:
+                        description: 'Probes lists the exec probes whose schedule
+                          the commands match: liveness, readiness or startup.'
+                        items:
+                          maxLength: 128
+                          type: string
+                        maxItems: 3
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      samples:
+                        description: Samples is the number of samples in throttled
+                          periods.
+                        format: int64
+                        minimum: 0
+                        type: integer
+                    required:
+                    - samples
+                    type: object
                   recommendedCPULimitCores:
                     description: |-
                       RecommendedCPULimitCores is the recommended CPU limit in cores for this pod,
@@ -448,6 +524,27 @@ spec:
                       is absent if the limit is not known.
                     minimum: 0
                     type: number
+                  requests:
+                    description: Requests describes the recent requests at the current
+                      limit. It is present only for a server.
+                    properties:
+                      perSecond:
+                        description: PerSecond is the rate of requests to a replica.
+                        minimum: 0
+                        type: number
+                      slowestSeconds:
+                        description: SlowestSeconds is the mean duration of the slowest
+                          1% of requests.
+                        maximum: 604800
+                        minimum: 0
+                        type: number
+                      slowestThrottledSeconds:
+                        description: SlowestThrottledSeconds is the part of slowestSeconds
+                          in which the container was throttled.
+                        maximum: 604800
+                        minimum: 0
+                        type: number
+                    type: object
                   requestsWithheld:
                     description: |-
                       RequestsWithheld is the reason why the request measurements are absent. It is set if more
@@ -799,6 +896,11 @@ spec:
               columns:
                 description: Columns are the formatted values that kubectl get shows.
                 properties:
+                  impact:
+                    description: Impact is the impact in a few words, e.g. requests
+                      +195ms.
+                    maxLength: 32
+                    type: string
                   limit:
                     description: Limit is the current CPU limit, e.g. 200m. In a finding
                       about memory, it is the memory limit.
@@ -811,6 +913,10 @@ spec:
                   throttled:
                     description: Throttled is the share of throttled periods, e.g.
                       82%.
+                    maxLength: 16
+                    type: string
+                  usage:
+                    description: Usage is the CPU usage of a replica, e.g. 53m.
                     maxLength: 16
                     type: string
                 type: object
@@ -881,6 +987,43 @@ spec:
                 description: FirstSeen is the time of the first report.
                 format: date-time
                 type: string
+              impact:
+                description: Impact is the worst harm that the problem causes. It
+                  is absent after the problem has ended.
+                properties:
+                  count:
+                    description: Count is the number of restarts or OOM kills in the
+                      most affected pod, if it is known.
+                    format: int64
+                    minimum: 0
+                    type: integer
+                  delaySeconds:
+                    description: DelaySeconds is how long the CPU limit delays the
+                      slowest 1% of requests.
+                    maximum: 604800
+                    minimum: 0
+                    type: number
+                  lowerBound:
+                    description: |-
+                      LowerBound is true if delaySeconds is computed from the throttled intervals, and not from traced
+                      requests. The real delay can then be several times as long.
+                    type: boolean
+                  percentage:
+                    description: Percentage is the share of dropped connections, or
+                      of the time in which the container was stalled.
+                    maximum: 100
+                    minimum: 0
+                    type: number
+                  type:
+                    description: |-
+                      Type is Restarts, OOMKills, DelayedRequests, DroppedConnections, Stalled (on memory or waiting
+                      for a CPU), SlowerBatch or NoMeasuredHarm. NoMeasuredHarm does not mean harmless, because some
+                      latency can't be measured, such as the latency of a queue consumer.
+                    maxLength: 63
+                    type: string
+                required:
+                - type
+                type: object
               lastSeen:
                 description: LastSeen is the time of the last report.
                 format: date-time
@@ -894,6 +1037,60 @@ spec:
                     LimitChange is a change of the CPU limit and its effect, regardless of who made the change.
                     Ratios are shares of throttled periods, from 0 to 1.
                   properties:
+                    after:
+                      description: After was measured at the new limit.
+                      properties:
+                        cpuUsageCores:
+                          description: CPUUsageCores is the average CPU usage of a
+                            replica in cores.
+                          maximum: 8192
+                          minimum: 0
+                          type: number
+                        requestsPerSecond:
+                          description: RequestsPerSecond is the rate of requests to
+                            a replica.
+                          minimum: 0
+                          type: number
+                        restarts:
+                          description: Restarts is the number of restarts in the most
+                            affected pod.
+                          format: int64
+                          minimum: 0
+                          type: integer
+                        slowestRequestsSeconds:
+                          description: SlowestRequestsSeconds is the mean duration
+                            of the slowest 1% of requests.
+                          maximum: 604800
+                          minimum: 0
+                          type: number
+                      type: object
+                    before:
+                      description: Before was measured at the old limit.
+                      properties:
+                        cpuUsageCores:
+                          description: CPUUsageCores is the average CPU usage of a
+                            replica in cores.
+                          maximum: 8192
+                          minimum: 0
+                          type: number
+                        requestsPerSecond:
+                          description: RequestsPerSecond is the rate of requests to
+                            a replica.
+                          minimum: 0
+                          type: number
+                        restarts:
+                          description: Restarts is the number of restarts in the most
+                            affected pod.
+                          format: int64
+                          minimum: 0
+                          type: integer
+                        slowestRequestsSeconds:
+                          description: SlowestRequestsSeconds is the mean duration
+                            of the slowest 1% of requests.
+                          maximum: 604800
+                          minimum: 0
+                          type: number
+                      type: object
                     beforeRatio:
                       description: BeforeRatio is the measured share of throttled
                         periods at the old limit.

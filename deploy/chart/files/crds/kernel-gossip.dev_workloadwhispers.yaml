@@ -20,6 +20,12 @@ spec:
   scope: Namespaced
   versions:
   - additionalPrinterColumns:
+    - jsonPath: .status.columns.impact
+      name: Impact
+      type: string
+    - jsonPath: .status.columns.usage
+      name: Usage
+      type: string
     - jsonPath: .status.columns.throttled
       name: Throttled
       type: string
@@ -100,6 +106,43 @@ spec:
               evidence:
                 description: Evidence holds the measured and the estimated values.
                 properties:
+                  alertImpact:
+                    description: AlertImpact is the harm that an alert states. An
+                      alert has no measurements of requests.
+                    properties:
+                      count:
+                        description: Count is the number of restarts or OOM kills
+                          in the most affected pod, if it is known.
+                        format: int64
+                        minimum: 0
+                        type: integer
+                      delaySeconds:
+                        description: DelaySeconds is how long the CPU limit delays
+                          the slowest 1% of requests.
+                        maximum: 604800
+                        minimum: 0
+                        type: number
+                      lowerBound:
+                        description: |-
+                          LowerBound is true if delaySeconds is computed from the throttled intervals, and not from traced
+                          requests. The real delay can then be several times as long.
+                        type: boolean
+                      percentage:
+                        description: Percentage is the share of dropped connections,
+                          or of the time in which the container was stalled.
+                        maximum: 100
+                        minimum: 0
+                        type: number
+                      type:
+                        description: |-
+                          Type is Restarts, OOMKills, DelayedRequests, DroppedConnections, Stalled (on memory or waiting
+                          for a CPU), SlowerBatch or NoMeasuredHarm. NoMeasuredHarm does not mean harmless, because some
+                          latency can't be measured, such as the latency of a queue consumer.
+                        maxLength: 63
+                        type: string
+                    required:
+                    - type
+                    type: object
                   budgetPercentage:
                     description: BudgetPercentage is the accepted share of throttled
                       periods in percent.
@@ -154,6 +197,13 @@ spec:
                     maxItems: 32
                     type: array
                     x-kubernetes-list-type: atomic
+                  earlierCPUUsageCores:
+                    description: |-
+                      EarlierCPUUsageCores is the median CPU usage in the last day while the usage was below the limit.
+                      It is present only together with recentCPUUsageCores.
+                    maximum: 8192
+                    minimum: 0
+                    type: number
                   lastRunAt:
                     description: |-
                       LastRunAt is the time at which the last replica ended, accurate to a few minutes. The
@@ -268,6 +318,19 @@ spec:
                         type: array
                         x-kubernetes-list-type: atomic
                     type: object
+                  readyCPUs:
+                    description: ReadyCPUs is the number of CPUs on which a replica's
+                      threads were ready to run in throttled periods.
+                    maximum: 8192
+                    minimum: 0
+                    type: number
+                  recentCPUUsageCores:
+                    description: |-
+                      RecentCPUUsageCores is the CPU usage of the busiest replica in the last five minutes. It is
+                      present only if that usage is at the limit.
+                    maximum: 8192
+                    minimum: 0
+                    type: number
                   recommendedIsStep:
                     description: |-
                       RecommendedIsStep is true if neededCPULimitCores or nextCPULimitCores is only an intermediate
@@ -278,6 +341,27 @@ spec:
                     format: int64
                     minimum: 0
                     type: integer
+                  requests:
+                    description: Requests describes the recent requests at the current
+                      limit. It is present only for a server.
+                    properties:
+                      perSecond:
+                        description: PerSecond is the rate of requests to a replica.
+                        minimum: 0
+                        type: number
+                      slowestSeconds:
+                        description: SlowestSeconds is the mean duration of the slowest
+                          1% of requests.
+                        maximum: 604800
+                        minimum: 0
+                        type: number
+                      slowestThrottledSeconds:
+                        description: SlowestThrottledSeconds is the part of slowestSeconds
+                          in which the container was throttled.
+                        maximum: 604800
+                        minimum: 0
+                        type: number
+                    type: object
                   restarts:
                     description: |-
                       Restarts is how often a replica restarted, if its probe last failed while it was throttled. If
@@ -408,6 +492,60 @@ spec:
                     WorkloadChange is a change of the CPU limit in the pod template. Percentages are shares
                     of the CFS periods of all replicas.
                   properties:
+                    after:
+                      description: After was measured at the new limit.
+                      properties:
+                        cpuUsageCores:
+                          description: CPUUsageCores is the average CPU usage of a
+                            replica in cores.
+                          maximum: 8192
+                          minimum: 0
+                          type: number
+                        requestsPerSecond:
+                          description: RequestsPerSecond is the rate of requests to
+                            a replica.
+                          minimum: 0
+                          type: number
+                        restarts:
+                          description: Restarts is the number of restarts in the most
+                            affected pod.
+                          format: int64
+                          minimum: 0
+                          type: integer
+                        slowestRequestsSeconds:
+                          description: SlowestRequestsSeconds is the mean duration
+                            of the slowest 1% of requests.
+                          maximum: 604800
+                          minimum: 0
+                          type: number
+                      type: object
+                    before:
+                      description: Before was measured at the old limit.
+                      properties:
+                        cpuUsageCores:
+                          description: CPUUsageCores is the average CPU usage of a
+                            replica in cores.
+                          maximum: 8192
+                          minimum: 0
+                          type: number
+                        requestsPerSecond:
+                          description: RequestsPerSecond is the rate of requests to
+                            a replica.
+                          minimum: 0
+                          type: number
+                        restarts:
+                          description: Restarts is the number of restarts in the most
+                            affected pod.
+                          format: int64
+                          minimum: 0
+                          type: integer
+                        slowestRequestsSeconds:
+                          description: SlowestRequestsSeconds is the mean duration
+                            of the slowest 1% of requests.
+                          maximum: 604800
+                          minimum: 0
+                          type: number
+                      type: object
                     beforePercentage:
                       description: BeforePercentage is the measured share of throttled
                         periods at the old limit.
@@ -454,6 +592,11 @@ spec:
               columns:
                 description: Columns are the formatted values that kubectl get shows.
                 properties:
+                  impact:
+                    description: Impact is the impact in a few words, e.g. requests
+                      +195ms.
+                    maxLength: 32
+                    type: string
                   limit:
                     description: Limit is the current CPU limit, e.g. 200m. In a finding
                       about memory, it is the memory limit.
@@ -466,6 +609,10 @@ spec:
                   throttled:
                     description: Throttled is the share of throttled periods, e.g.
                       82%.
+                    maxLength: 16
+                    type: string
+                  usage:
+                    description: Usage is the CPU usage of a replica, e.g. 53m.
                     maxLength: 16
                     type: string
                 type: object
@@ -536,6 +683,43 @@ spec:
                 description: FirstSeen is the time of the first report.
                 format: date-time
                 type: string
+              impact:
+                description: Impact is the worst harm that the problem causes. It
+                  is absent after the problem has ended.
+                properties:
+                  count:
+                    description: Count is the number of restarts or OOM kills in the
+                      most affected pod, if it is known.
+                    format: int64
+                    minimum: 0
+                    type: integer
+                  delaySeconds:
+                    description: DelaySeconds is how long the CPU limit delays the
+                      slowest 1% of requests.
+                    maximum: 604800
+                    minimum: 0
+                    type: number
+                  lowerBound:
+                    description: |-
+                      LowerBound is true if delaySeconds is computed from the throttled intervals, and not from traced
+                      requests. The real delay can then be several times as long.
+                    type: boolean
+                  percentage:
+                    description: Percentage is the share of dropped connections, or
+                      of the time in which the container was stalled.
+                    maximum: 100
+                    minimum: 0
+                    type: number
+                  type:
+                    description: |-
+                      Type is Restarts, OOMKills, DelayedRequests, DroppedConnections, Stalled (on memory or waiting
+                      for a CPU), SlowerBatch or NoMeasuredHarm. NoMeasuredHarm does not mean harmless, because some
+                      latency can't be measured, such as the latency of a queue consumer.
+                    maxLength: 63
+                    type: string
+                required:
+                - type
+                type: object
               lastSeen:
                 description: LastSeen is the time of the last report.
                 format: date-time
@@ -602,6 +786,43 @@ spec:
                     evidence:
                       description: Evidence has the same fields as spec.evidence.
                       properties:
+                        alertImpact:
+                          description: AlertImpact is the harm that an alert states.
+                            An alert has no measurements of requests.
+                          properties:
+                            count:
+                              description: Count is the number of restarts or OOM
+                                kills in the most affected pod, if it is known.
+                              format: int64
+                              minimum: 0
+                              type: integer
+                            delaySeconds:
+                              description: DelaySeconds is how long the CPU limit
+                                delays the slowest 1% of requests.
+                              maximum: 604800
+                              minimum: 0
+                              type: number
+                            lowerBound:
+                              description: |-
+                                LowerBound is true if delaySeconds is computed from the throttled intervals, and not from traced
+                                requests. The real delay can then be several times as long.
+                              type: boolean
+                            percentage:
+                              description: Percentage is the share of dropped connections,
+                                or of the time in which the container was stalled.
+                              maximum: 100
+                              minimum: 0
+                              type: number
+                            type:
+                              description: |-
+                                Type is Restarts, OOMKills, DelayedRequests, DroppedConnections, Stalled (on memory or waiting
+                                for a CPU), SlowerBatch or NoMeasuredHarm. NoMeasuredHarm does not mean harmless, because some
+                                latency can't be measured, such as the latency of a queue consumer.
+                              maxLength: 63
+                              type: string
+                          required:
+                          - type
+                          type: object
                         budgetPercentage:
                           description: BudgetPercentage is the accepted share of throttled
                             periods in percent.
@@ -658,6 +879,13 @@ spec:
                           maxItems: 32
                           type: array
                           x-kubernetes-list-type: atomic
+                        earlierCPUUsageCores:
+                          description: |-
+                            EarlierCPUUsageCores is the median CPU usage in the last day while the usage was below the limit.
+                            It is present only together with recentCPUUsageCores.
+                          maximum: 8192
+                          minimum: 0
+                          type: number
                         lastRunAt:
                           description: |-
                             LastRunAt is the time at which the last replica ended, accurate to a few minutes. The
@@ -773,6 +1001,19 @@ spec:
                               type: array
                               x-kubernetes-list-type: atomic
                           type: object
+                        readyCPUs:
+                          description: ReadyCPUs is the number of CPUs on which a
+                            replica's threads were ready to run in throttled periods.
+                          maximum: 8192
+                          minimum: 0
+                          type: number
+                        recentCPUUsageCores:
+                          description: |-
+                            RecentCPUUsageCores is the CPU usage of the busiest replica in the last five minutes. It is
+                            present only if that usage is at the limit.
+                          maximum: 8192
+                          minimum: 0
+                          type: number
                         recommendedIsStep:
                           description: |-
                             RecommendedIsStep is true if neededCPULimitCores or nextCPULimitCores is only an intermediate
@@ -783,6 +1024,28 @@ spec:
                           format: int64
                           minimum: 0
                           type: integer
+                        requests:
+                          description: Requests describes the recent requests at the
+                            current limit. It is present only for a server.
+                          properties:
+                            perSecond:
+                              description: PerSecond is the rate of requests to a
+                                replica.
+                              minimum: 0
+                              type: number
+                            slowestSeconds:
+                              description: SlowestSeconds is the mean duration of
+                                the slowest 1% of requests.
+                              maximum: 604800
+                              minimum: 0
+                              type: number
+                            slowestThrottledSeconds:
+                              description: SlowestThrottledSeconds is the part of
+                                slowestSeconds in which the container was throttled.
+                              maximum: 604800
+                              minimum: 0
+                              type: number
+                          type: object
                         restarts:
                           description: |-
                             Restarts is how often a replica restarted, if its probe last failed while it was throttled. If
@@ -903,6 +1166,75 @@ spec:
                 - Active
                 - Resolved
                 type: string
+              quotaUse:
+                description: QuotaUse shows what used the CPU time of one replica
+                  in throttled periods.
+                properties:
+                  gcPercent:
+                    description: GCPercent is the share of a JVM's GC and VM threads
+                      in all periods, whether throttled or not.
+                    maximum: 100
+                    minimum: 0
+                    type: number
+                  groups:
+                    description: Groups lists the largest groups of threads, in descending
+                      order.
+                    items:
+                      description: QuotaGroup is a group of threads with the same
+                        name or purpose.
+                      properties:
+                        kind:
+                          description: |-
+                            Kind is threads, exec_probe, exec, jvm_gc or jvm_compiler. The kind exec is a command that was
+                            started from outside of the container, but not on a probe's schedule.
+                          maxLength: 128
+                          type: string
+                        name:
+                          description: Name is the name of the threads or of the program.
+                            The container chooses this name.
+                          maxLength: 128
+                          type: string
+                        percent:
+                          description: Percent is the group's share of the CPU time
+                            in throttled periods.
+                          maximum: 100
+                          minimum: 0
+                          type: number
+                        threads:
+                          description: Threads is a lower bound, because it counts
+                            only sampled threads. It is absent for commands.
+                          format: int64
+                          minimum: 0
+                          type: integer
+                      required:
+                      - kind
+                      - percent
+                      type: object
+                    maxItems: 3
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  probePercent:
+                    description: ProbePercent is the share of all exec probes.
+                    maximum: 100
+                    minimum: 0
+                    type: number
+                  probes:
+                    description: 'Probes lists the exec probes whose schedule the
+                      commands match: liveness, readiness or startup.'
+                    items:
+                      maxLength: 128
+                      type: string
+                    maxItems: 3
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  samples:
+                    description: Samples is the number of samples in throttled periods.
+                    format: int64
+                    minimum: 0
+                    type: integer
+                required:
+                - samples
+                type: object
               recommendations:
                 description: Recommendations are possible fixes, with the best fix
                   first.
@@ -1037,6 +1369,13 @@ spec:
                   verified reporters.
                 maxLength: 512
                 type: string
+              requestWithoutLimitCores:
+                description: |-
+                  RequestWithoutLimitCores is the CPU request to keep if you remove the CPU limit. It is absent if a
+                  LimitRange, a ResourceQuota or the pod's spec requires the limit, or if that is unknown.
+                maximum: 8192
+                minimum: 0
+                type: number
               resolvedAt:
                 description: ResolvedAt is the time at which the problem ended. It
                   is absent while phase is Active.

@@ -70,18 +70,6 @@ spec:
         workload:kernel_gossip_requests_skipped:ratio_rate5m > 0.1
       record: workload:kernel_gossip_requests_slower_seconds:rate5m
     - expr: |
-        sum by (cluster, namespace, workload, workload_kind, container) (
-          rate(kernel_gossip_requests_throttled_total{exported_container="",exported_pod=""}[5m])
-            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-            container:kernel_gossip_server:info
-        )
-          unless on (cluster, namespace, workload, workload_kind, container)
-        workload:kernel_gossip_requests_skipped:ratio_rate5m > 0.1
-      record: workload:kernel_gossip_requests_throttled:rate5m
-    - expr: workload:kernel_gossip_requests_throttled:rate5m / ignoring (than) (workload:kernel_gossip_requests_slower:rate5m{than="0"}
-        > 0)
-      record: workload:kernel_gossip_requests_throttled:ratio_rate5m
-    - expr: |
         (0.01 - (
           max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slower:ratio_rate5m < 0.01)
             or
@@ -131,6 +119,15 @@ spec:
         )
       record: workload:kernel_gossip_cpu_limited_by_pod:bool
     - expr: |
+        container:kernel_gossip_server:info
+          and on (cluster, instance, namespace, pod, container)
+        (
+          last_over_time(kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""}[5m])
+            unless on (cluster, instance, namespace, pod, container)
+          (kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""} and max_over_time(kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""}[5m]) == min_over_time(kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""}[5m]))
+        )
+      record: container:kernel_gossip_server_resized:info
+    - expr: |
         sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.05
           and
         sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"})
@@ -141,6 +138,8 @@ spec:
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
           container:kernel_gossip_server:info
         ) >= 0.5
+          unless on (cluster, namespace, workload, workload_kind, container)
+        container:kernel_gossip_server_resized:info
       record: workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
     - alert: KernelGossipRequestsThrottled
       annotations:
@@ -172,21 +171,46 @@ spec:
         kernel_gossip_cpu_throttle_delay_lower_bound_seconds{exported_container="",exported_pod=""}[5m]))
       record: container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
     - expr: |
-        max by (cluster, namespace, workload, workload_kind, container) (
-          container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
-            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-          max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
-        )
-      record: workload:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
-    - expr: |
         (
-          container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m > 0.03
+          container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
             and
-          container:kernel_gossip_requests:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate >= 0.5
+          (
+            container:kernel_gossip_requests_measured:rate5m - container:kernel_gossip_requests_health_checks:rate >= 0.5
+              or
+            container:kernel_gossip_requests:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate >= 0.5
+          )
         )
           * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-        container:kernel_gossip_server:info
+        (container:kernel_gossip_server:info unless container:kernel_gossip_server_resized:info) > 0.03
       record: container:kernel_gossip_work_harmful_delay_seconds:median5m
+    - expr: |
+        max by (cluster, namespace, workload, workload_kind, container) (
+          (
+            container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
+              and
+            (
+              container:kernel_gossip_requests_measured:rate5m - container:kernel_gossip_requests_health_checks:rate >= 0.5
+                or
+              container:kernel_gossip_requests:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate >= 0.5
+            )
+          )
+            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+          (container:kernel_gossip_server:info unless container:kernel_gossip_server_resized:info)
+        )
+      record: workload:kernel_gossip_server_delay_lower_bound_seconds:median5m
+    - expr: |
+        topk by (cluster, namespace, workload, workload_kind, container) (1,
+          label_replace(
+            sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0
+              unless on (cluster, namespace, workload, workload_kind, container)
+            container:kernel_gossip_server_resized:info
+          , "evidence", "requests_delayed", "", "")
+            or
+          label_replace(workload:kernel_gossip_server_delay_lower_bound_seconds:median5m, "evidence", "work_delayed", "", "")
+        )
+          and on (cluster, namespace, workload, workload_kind, container)
+        (workload:kernel_gossip_requests_harmful_delay_seconds:mean5m or workload:kernel_gossip_server_delay_lower_bound_seconds:median5m > 0.03)
+      record: workload:kernel_gossip_harmful_delay_seconds:max5m
     - alert: KernelGossipIncomingWorkDelayed
       annotations:
         dashboard_url: /d/kernel-gossip-workload?var-cluster={{ .Labels.cluster |
@@ -219,6 +243,25 @@ spec:
         severity: warning
   - name: kernel-gossip-requests-rest
     rules:
+    - expr: |
+        max by (cluster, namespace, workload, workload_kind, container) (
+          container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
+            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+          max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
+        )
+      record: workload:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
+    - expr: |
+        sum by (cluster, namespace, workload, workload_kind, container) (
+          rate(kernel_gossip_requests_throttled_total{exported_container="",exported_pod=""}[5m])
+            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+            container:kernel_gossip_server:info
+        )
+          unless on (cluster, namespace, workload, workload_kind, container)
+        workload:kernel_gossip_requests_skipped:ratio_rate5m > 0.1
+      record: workload:kernel_gossip_requests_throttled:rate5m
+    - expr: workload:kernel_gossip_requests_throttled:rate5m / ignoring (than) (workload:kernel_gossip_requests_slower:rate5m{than="0"}
+        > 0)
+      record: workload:kernel_gossip_requests_throttled:ratio_rate5m
     - expr: |
         sum by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slower_seconds:rate5m{than="0",spent="throttled"})
           /
