@@ -126,6 +126,15 @@ type Network struct {
 	DropReasons []DropReason
 }
 
+// OverflowPercent returns the share of connections that the accept queue dropped. The share is unknown
+// unless the accepted connections were counted too.
+func (n Network) OverflowPercent() Number {
+	if !n.Connections.Known() {
+		return n.AcceptOverflowPercent
+	}
+	return n.AcceptOverflowPercent.Else(n.AcceptOverflows.Over(n.Connections.Plus(n.AcceptOverflows)).Times(100))
+}
+
 // DropReason is the number of packets that the kernel dropped for one reason.
 type DropReason struct {
 	Name  string

@@ -4,7 +4,7 @@
 // The severity of throttling depends on the share of CFS periods that were throttled:
 //
 //	critical  80% and more; the application is starved
-//	warning   50% and more, or 25% while metrics report less than 60%
+//	warning   50% and more, 25% while metrics report less than 60%, or any share that delays requests
 //	info      less; also if throttling costs almost no time or may occur only at startup
 //
 // The load of other workloads on the node affects neither the severity nor the first
@@ -131,7 +131,8 @@ func throttle(f Finding) Advice {
 	e := &f.Evidence
 	v := viewOf(e)
 	a := Advice{Severity: Info, ReportedPercent: v.reported, ReportedPercentOfLimit: v.reportedOfLimit}
-	if f.Resolved || v.throttled == 0 {
+	isOver := v.throttled == 0 && !delaysRequests(e) // Requests are judged over a longer time.
+	if f.Resolved || isOver {
 		a.Insights = append([]string{fmt.Sprintf("CPU throttling has ended: %.1f%% throttled", v.throttled)}, changed(f.LimitChange)...)
 		return a
 	}
@@ -149,6 +150,8 @@ func throttle(f Finding) Advice {
 	switch {
 	case e.Starting:
 		a.Insights = append(a.Insights, "The container is starting. This becomes a warning if the throttling continues after the start, or if the container restarts.")
+	case v.throttled < starving && delaysRequests(e):
+		a.Severity = Warning
 	case v.denied != nil && *v.denied > 0 && v.used != nil && limit.Negligible(*v.denied, *v.used):
 		a.Insights = append(a.Insights, "The throttling costs almost no time")
 	case v.throttled >= starving:

@@ -74,6 +74,11 @@ func (f *Finding) addCPU(c *event.CPU) {
 	e.ThrottledRequestsPercent = round(c.ThrottledRequestsPercent, 2)
 	e.ThrottledRequestSeconds = round(c.ThrottledRequestSeconds, 4)
 	e.RequestsWithheld, e.ThrottleDelayLowerBoundSeconds = c.RequestsWithheld, round(c.ThrottleDelayLowerBoundSeconds, 4)
+	if r := c.Requests; r != nil {
+		e.Requests = &v1alpha1.Requests{
+			PerSecond: rounded(r.PerSecond, 2), SlowestSeconds: round(r.SlowestSeconds, 4), SlowestThrottledSeconds: round(r.SlowestThrottledSeconds, 4),
+		}
+	}
 	e.RunqueueWaitPercent = round(c.RunqueueWaitPercent, 2)
 	e.QOSClass, e.CPURequestCores, e.Sidecar = c.QOSClass, round(c.CPURequest, 4), c.Sidecar
 	e.PeriodSeconds = known(c.PeriodSeconds)

@@ -84,7 +84,7 @@ func networkIssues(n evidence.Network) []networkIssue {
 		fix: Recommendation{Action: CheckNetworkPath, Confidence: Medium,
 			Reason: "Segments or their acknowledgments are lost or arrive late. Look for drops on this node (node_network_*, tc -s qdisc), at the peer, and in between. An MTU that is too large for an overlay network loses only large packets. A throttled peer responds late, which also causes retransmits, so check the peer's findings too."},
 	}, {
-		percent: n.AcceptOverflowPercent.Else(percent(n.AcceptOverflows, n.Connections, n.AcceptOverflows)), count: n.AcceptOverflows,
+		percent: n.OverflowPercent(), count: n.AcceptOverflows,
 		format: "The accept queue overflows for %.1f%% of the connections",
 		fix: Recommendation{Action: AcceptFaster, Confidence: Medium,
 			Reason: "The kernel drops new connections, and clients retry a second later while the server sees no error. The process accepts too slowly, or its backlog is too short for bursts. If the process is throttled or starved of CPU, fix that first. Otherwise add replicas, or raise both the backlog of listen() and its cap, net.core.somaxconn."},

@@ -3,6 +3,7 @@ package advice
 import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/delay"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
@@ -25,7 +26,7 @@ func unmeasuredDelay(e *v1alpha1.Evidence) []string {
 	if e.ThrottledRequestsPercent != nil {
 		return nil
 	}
-	insights := delay.Insights(e.ThrottleDelayLowerBoundSeconds)
+	insights := delay.Insights(impact.DelayEvidence(e).LowerBoundSeconds)
 	switch e.RequestsWithheld {
 	case event.RequestsMultiplexed:
 		insights = append(insights, "Request latency is not measured because more than 10% of requests overlap on their connection (HTTP/2, gRPC) or arrive slowly")
@@ -33,4 +34,10 @@ func unmeasuredDelay(e *v1alpha1.Evidence) []string {
 		insights = append(insights, "Request latency is not measured because more than 10% of responses are held on purpose (long polls, WebSockets) or wait a long time for a lock")
 	}
 	return insights
+}
+
+// delaysRequests uses the thresholds at which the exporter ends its report, so that the severity does not flap.
+func delaysRequests(e *v1alpha1.Evidence) bool {
+	_, harmful := impact.DelayEvidence(e).Harm(true)
+	return harmful
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
@@ -38,6 +39,12 @@ func Explained(w *v1alpha1.KernelWhisper, signals []event.Signal) []event.Signal
 	return signals
 }
 
+// setImpact decides the impact of an active finding from its evidence.
+func setImpact(w *v1alpha1.KernelWhisper) {
+	w.Status.Impact = impact.OfPod(w)
+	w.Status.Columns.Impact = impact.Cell(w.Status.Impact)
+}
+
 // setColumns sets the values that kubectl get shows. For memory findings, the limits are memory
 // limits.
 func setColumns(w *v1alpha1.KernelWhisper) {
@@ -46,6 +53,7 @@ func setColumns(w *v1alpha1.KernelWhisper) {
 	if w.Spec.SignalType == event.TypeContainerRestart && w.Status.Columns.SetTo != "" {
 		w.Status.SetColumns(nil, advice.OfWhisper(w).CPULimit())
 	}
+	impact.AddColumns(&w.Status.Columns, w.Status.Impact, e.ActualCPUCores)
 	if w.Spec.SignalType != event.TypeMemoryPressure {
 		return
 	}

@@ -34,6 +34,9 @@ func AnalyseStatus(w *v1alpha1.KernelWhisper, now time.Time) {
 	} else if st.Phase == "" {
 		st.SetPhase(v1alpha1.Active, v1alpha1.ReasonSignalled, "observed in the kernel", now)
 	}
+	if st.Phase == v1alpha1.Active {
+		setImpact(w)
+	}
 	SetGeneration(w, now)
 }
 

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -121,19 +122,18 @@ func apply(w *v1alpha1.KernelWhisper, s event.Signal, crashLoop bool, now time.T
 	if crashLoop {
 		keepDiagnosis(w, &f)
 	}
+	recordLimitChange(w, f)
 	if !s.Resolved && (takesEvidence(w, s) || s.Unverified) {
 		setEvidence(w, s, f)
 	}
 	if s.Recorded != nil {
 		w.Spec.Recording = cmp.Or(why.Keep(*s.Recorded, why.Span(s.RecordedSpan)), w.Spec.Recording)
 	}
-	if f.LimitChange != nil {
-		addLimitChange(st, *f.LimitChange)
-	}
 	if p := f.Evidence.Prediction; s.Resolved && p != nil && p.Outcome == event.OutcomePredicted {
 		// The problem has ended, so drop the recommendations and show the current, sufficient limit.
 		st.Recommendations, st.Reporter = nil, s.Reporter
 		st.SetColumns(f.Evidence.ThrottlePercentage, f.Evidence.CPULimitCores)
+		impact.AddColumns(&st.Columns, nil, f.Evidence.ActualCPUCores)
 	}
 	setSource(st, s.Source, !s.Resolved, observed)
 	if !s.Resolved && !s.EndsAt.IsZero() {
@@ -158,6 +158,7 @@ func apply(w *v1alpha1.KernelWhisper, s event.Signal, crashLoop bool, now time.T
 	}
 	if active(st) {
 		st.SetPhase(v1alpha1.Active, v1alpha1.ReasonSignalled, "reported by at least one source and not resolved", now)
+		setImpact(w)
 	} else {
 		st.Alerts = nil
 		st.SetPhase(v1alpha1.Resolved, v1alpha1.ReasonRecovered, "all sources report that it has ended", now)
@@ -199,16 +200,6 @@ func lags(st *v1alpha1.KernelWhisperStatus, s event.Signal, now time.Time) bool 
 
 func active(st *v1alpha1.KernelWhisperStatus) bool {
 	return slices.ContainsFunc(st.Sources, func(x v1alpha1.SourceStatus) bool { return x.Active })
-}
-
-// addLimitChange records the effect of a CPU limit change. It ignores a change that is already
-// recorded, because later events repeat the change.
-func addLimitChange(st *v1alpha1.KernelWhisperStatus, c v1alpha1.LimitChange) {
-	if n := len(st.LimitChanges); n > 0 && !c.ObservedAt.After(st.LimitChanges[n-1].ObservedAt.Time) {
-		return
-	}
-	st.LimitChanges = append(st.LimitChanges, c)
-	st.LimitChanges = st.LimitChanges[max(0, len(st.LimitChanges)-limitChanges):]
 }
 
 func sourceOf(st *v1alpha1.KernelWhisperStatus, source event.Source) *v1alpha1.SourceStatus {

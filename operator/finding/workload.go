@@ -10,6 +10,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -101,11 +102,18 @@ func observePods(pods []PodLimit) v1alpha1.Observation {
 		}
 	}
 
+	var worstDelay *v1alpha1.Impact
 	for _, p := range pods {
 		if !event.SameLimit(p.Current, best.Current) {
 			continue
 		}
 		addPod(&o.Evidence, p)
+		if e := &p.Whisper.Spec.Evidence; e.Requests != nil && impact.Compare(p.Whisper.Status.Impact, worstDelay) < 0 {
+			worstDelay = p.Whisper.Status.Impact
+			o.Evidence.Requests = e.Requests
+			o.Evidence.ThrottleDelayLowerBoundSeconds = e.ThrottleDelayLowerBoundSeconds
+		}
+
 		active := meta.FindStatusCondition(p.Whisper.Status.Conditions, v1alpha1.ConditionActive)
 		if active != nil && (o.Since.IsZero() || active.LastTransitionTime.Before(&o.Since)) {
 			o.Since = active.LastTransitionTime
@@ -124,6 +132,6 @@ func addPod(e *v1alpha1.WorkloadEvidence, p PodLimit) {
 	case e.ThrottlePercentage == nil || *from.ThrottlePercentage > *e.ThrottlePercentage:
 		e.ThrottlePercentage, e.PeriodSeconds, e.CPUUsageCores = from.ThrottlePercentage, from.PeriodSeconds, from.ActualCPUCores
 		e.ReadyCPUs = advice.OfWhisper(p.Whisper).ReadyCPUs()
-		e.PodLimit, e.ThrottleDelayLowerBoundSeconds = from.PodLimit, from.ThrottleDelayLowerBoundSeconds
+		e.PodLimit = from.PodLimit
 	}
 }

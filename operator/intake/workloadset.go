@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
@@ -110,6 +111,8 @@ func parseLimitEvidence(text string) (map[string]v1alpha1.WorkloadEvidence, erro
 			}
 			e.ThrottlePercentage = new(workload.Round(100 * *value))
 			e.PeriodSeconds = new(time.Hour.Seconds())
+		default:
+			e.AlertImpact = impact.Worst(e.AlertImpact, impact.OfRule(name, *value))
 		}
 		all[container] = e
 

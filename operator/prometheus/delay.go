@@ -1,22 +1,64 @@
 package prometheus
 
-import "github.com/prometheus/common/model"
+import (
+	"fmt"
 
-// maxDelaySeconds is the longest possible CFS period. The lower bound of the delay cannot exceed
-// one period.
-const maxDelaySeconds = 1
+	"github.com/prometheus/common/model"
 
-// delayLowerBound returns the query for the lower bound of the throttling delay. The query selects
-// the most affected replica. Like the recording rule, it takes the median over five minutes. It
-// skips replicas whose limit changed in that time.
-func (s selection) delayLowerBound() query {
-	overTime := func(function, gauge string) string {
-		return "max by (" + byPod + ") (" + function + s.metric(gauge) + "[5m]))"
-	}
-	bound := overTime("quantile_over_time(0.5, ", "cpu_throttle_delay_lower_bound_seconds")
-	resized := overTime("max_over_time(", "cpu_limit_cores") + " != " + overTime("min_over_time(", "cpu_limit_cores")
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+// The highest valid values. The lower bound of the delay can't exceed the longest CFS period.
+const (
+	maxBoundSeconds      = 1
+	maxRequestSeconds    = 24 * 60 * 60
+	maxRequestsPerSecond = 1e9
+)
+
+// harmfulDelay returns the query for the delay that the alerts use. A delay by a pod-level limit also
+// belongs to the measurements of that limit.
+func (s selection) harmfulDelay() query {
+	delays := s.record("harmful_delay_seconds:max5m")
+	byPodLimit := delays + " and on (" + byContainer + ") " + s.record("cpu_limited_by_pod:bool")
+
 	return query{
-		about: "lower bound of the delay", expr: "max by (" + byContainer + ") (" + s.withWorkload("("+bound+" unless "+resized+")") + ")",
-		take: func(m *measurements, v *model.Sample) { m.ThrottleDelayLowerBoundSeconds = inRange(v, maxDelaySeconds) },
+		about: "harmful delay", optional: true,
+		expr: "max by (" + byContainer + ", evidence) (" + delays + ") or max by (" + byOwner + ", evidence) (" + byPodLimit + ")",
+		take: func(m *measurements, v *model.Sample) {
+			m.AlertImpact = impact.Worst(m.AlertImpact, impact.OfRule(string(v.Metric["evidence"]), float64(v.Value)))
+		},
+	}
+}
+
+// requests returns the queries about a server's requests at its current limit.
+func (s selection) requests() []query {
+	rates := "container:" + s.metric("requests:rate5m")
+	servers := fmt.Sprintf("%s - container:%s >= %g", rates, s.metric("requests_health_checks:rate"), delay.MinRequestsPerSecond)
+	limits := s.metric("cpu_limit_cores") + span(delay.Window)
+	resized := "max_over_time(" + limits + ") != min_over_time(" + limits + ")"
+	rate := "avg by (" + byContainer + ") (" + s.withWorkload(rates+" and "+servers) + ") unless on (" + byContainer + ") (" + s.withWorkload(resized) + ")"
+
+	return []query{
+		{about: "requests", expr: rate, take: func(m *measurements, v *model.Sample) {
+			m.Requests = &v1alpha1.Requests{PerSecond: value(inRange(v, maxRequestsPerSecond))}
+		}},
+		{about: "slowest requests", expr: "max by (" + byContainer + ", spent) (" + s.record("requests_slowest_seconds:mean5m") + ")", take: takeSlowest},
+		{about: "lower bound of the delay", expr: "max by (" + byContainer + ") (" + s.record("server_delay_lower_bound_seconds:median5m") + ")",
+			take: func(m *measurements, v *model.Sample) { m.ThrottleDelayLowerBoundSeconds = inRange(v, maxBoundSeconds) }},
+	}
+}
+
+func takeSlowest(m *measurements, v *model.Sample) {
+	if m.Requests == nil {
+		return
+	}
+
+	switch v.Metric["spent"] {
+	case "all":
+		m.Requests.SlowestSeconds = inRange(v, maxRequestSeconds)
+	case "throttled":
+		m.Requests.SlowestThrottledSeconds = inRange(v, maxRequestSeconds)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
@@ -242,7 +243,7 @@ func outdated(last *v1alpha1.Observation, m *measurements, age time.Duration) bo
 	if e.LastRunAt != nil {
 		maxAge = idleRefresh
 	}
-	return age >= maxAge || differ(e.CPULimitCores, m.CPULimitCores, 0.02) ||
+	return age >= maxAge || impact.HasChanged(e.AlertImpact, m.AlertImpact) || differ(e.CPULimitCores, m.CPULimitCores, 0.02) ||
 		differ(cmp.Or(e.NeededCPULimitCores, e.NextCPULimitCores), m.NeededCPULimitCores, 0) || differ(e.RunningCPULimitCores, m.RunningCPULimitCores, 0) ||
 		e.RecommendedIsStep != m.RecommendedIsStep || e.StartupOnly != m.StartupOnly || e.WeekCovered != m.WeekCovered
 }

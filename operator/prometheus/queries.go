@@ -97,6 +97,7 @@ func (s selection) deciding() []query {
 		{about: "observed hours", expr: s.observedHours() + " or " + s.storedHours(),
 			take: func(m *measurements, v *model.Sample) { m.ObservedHours = new(float64(v.Value)) }},
 		{about: "covered week", expr: s.coveredWeek(), take: func(m *measurements, _ *model.Sample) { m.WeekCovered = true }},
+		s.harmfulDelay(),
 	}
 }
 
@@ -136,9 +137,9 @@ func (s selection) details() []query {
 			take: func(m *measurements, v *model.Sample) { m.NeededMemoryRequestBytes = inRange(v, workload.MaxBytes) }},
 		{about: "memory limit hits", expr: s.week("max_over_time", "memory_limit_hits:max4m"),
 			take: func(m *measurements, v *model.Sample) { m.MemoryLimitHits = count(v) }},
-		s.delayLowerBound(),
 		s.usageAtLimit(),
 	}
+	all = append(all, s.requests()...)
 	for i := range all {
 		all[i].optional = true
 	}

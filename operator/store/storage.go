@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -80,6 +81,7 @@ type storage struct {
 	// reconciling is held while a workload's finding is read and written.
 	reconciling keymutex.KeyMutex
 	budgetIsOff func(ctx context.Context, namespace, kind, name string) bool // may be nil
+	readRecords atomic.Pointer[RecordReader]
 }
 
 func (s *storage) hold() (release func()) {

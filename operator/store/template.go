@@ -70,7 +70,8 @@ func (k *Kubernetes) checkAdvice(ctx context.Context, w *v1alpha1.KernelWhisper,
 		k.addRequestStep(ctx, w)
 		return
 	}
-	if pod != nil {
+	if pod != nil && w.Spec.SignalType == event.TypeMemoryPressure {
+		k.addMemoryCommand(ctx, w, pod)
 		finding.KeepMemoryRequest(w, pod)
 	}
 	if !finding.HasResizeCommand(w) {

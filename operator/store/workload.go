@@ -14,6 +14,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
+	"github.com/kernel-gossip/kernel-gossip/operator/internal/effect"
 	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
@@ -107,6 +108,9 @@ func (s *storage) reconcileWorkload(ctx context.Context, r workload.Report, conf
 
 	in := verdict.Input{Config: config, Previous: old, PodIsThrottled: pods.throttled, Now: s.opts.Now().UTC()}
 	in.BudgetOff = s.budgetIsOff != nil && s.budgetIsOff(ctx, r.Namespace, r.Kind, r.Name)
+	if isCheck := r.Finding == "" && !r.Measured; isCheck { // The sender of a report must not wait for exporters.
+		in.Effect = s.measureEffect(ctx, old)
+	}
 	next, measured := workload.Next(in, t, r, pods.report)
 
 	switch {
@@ -121,6 +125,9 @@ func (s *storage) reconcileWorkload(ctx context.Context, r workload.Report, conf
 	s.opts.Metrics.observePrediction(measured)
 
 	result := reconciled{checkAfter: cmp.Or(pods.retryAfter(), nextCheck(next, in))}
+	if s.awaitsEffect(next) {
+		result.checkAfter = min(result.checkAfter, effect.Interval)
+	}
 	if measured != nil || activeFinding(old) != activeFinding(next) {
 		result.news = next
 	}

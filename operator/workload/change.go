@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/exporter/whatif"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/internal/effect"
 	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
 )
 
@@ -54,20 +56,83 @@ func recordChange(w *v1alpha1.WorkloadWhisper, v verdict.Verdict, now time.Time)
 		if throttled == nil || !atLimit || r.Finding != "" { // The throttling of a finding may include time before the change.
 			continue
 		}
-		if r.Interim {
-			last.InterimPercentage = throttled
-			continue
+		if !effect.IsRecorded(last) {
+			last.After = effect.PerformanceOf(r.Evidence.Requests, r.Evidence.CPUUsageCores)
 		}
-
-		if last.MeasuredPercentage == nil {
+		if setThrottling(last, throttled, r.StopSeconds, !r.Interim) {
 			measured = last
 		}
-		last.InterimPercentage = nil
-		last.MeasuredPercentage = throttled
-		last.MeasuredStopSeconds = r.StopSeconds
 	}
 
 	return measured
+}
+
+// recordEffect stores a measurement from the exporters' records. Its result is as for recordChange.
+func recordEffect(w *v1alpha1.WorkloadWhisper, in verdict.Input) (measured *v1alpha1.WorkloadChange) {
+	e := in.Effect
+	last := verdict.LastChange(w)
+	if e == nil || last == nil || !event.SameLimit(e.LimitCores, last.LimitCores) {
+		return nil
+	}
+
+	// The last values stay if the run or the tracing has ended.
+	after := &last.After
+	after.Restarts = e.Restarts
+	after.CPUUsageCores = cmp.Or(e.CPUUsageCores, after.CPUUsageCores)
+	if e.RequestsPerSecond != nil {
+		after.RequestsPerSecond = e.RequestsPerSecond
+		after.SlowestRequestsSeconds = e.SlowestRequestsSeconds
+	}
+
+	leftToPrometheus := in.Polled && last.InterimPercentage != nil // Prometheus knows all replicas.
+	if e.ThrottlePercentage == nil || last.MeasuredPercentage != nil || leftToPrometheus {
+		return nil
+	}
+	if setThrottling(last, e.ThrottlePercentage, e.StopSeconds, e.Final) {
+		return last
+	}
+
+	return nil
+}
+
+// setThrottling stores the throttling at the new limit, and reports whether it is the first final value.
+func setThrottling(c *v1alpha1.WorkloadChange, percentage, stopSeconds *float64, final bool) bool {
+	if !final {
+		c.InterimPercentage = percentage
+		return false
+	}
+
+	first := c.MeasuredPercentage == nil
+	c.InterimPercentage = nil
+	c.MeasuredPercentage = percentage
+	c.MeasuredStopSeconds = stopSeconds
+
+	return first
+}
+
+// performanceAt returns what a finding has stored about a limit, from any source.
+func performanceAt(w *v1alpha1.WorkloadWhisper, cores float64) v1alpha1.Performance {
+	all := []v1alpha1.WorkloadEvidence{w.Spec.Evidence}
+	for _, o := range w.Status.Observations {
+		if o.Unverified == w.Spec.Unverified {
+			all = append(all, o.Evidence)
+		}
+	}
+	all = slices.DeleteFunc(all, func(e v1alpha1.WorkloadEvidence) bool { return !event.SameLimit(cores, ptr.Deref(e.CPULimitCores, 0)) })
+	if last := verdict.LastChange(w); last != nil && len(all) == 0 {
+		return last.After
+	}
+
+	var merged v1alpha1.WorkloadEvidence
+	for _, e := range all {
+		merged.Requests = cmp.Or(merged.Requests, e.Requests)
+		merged.CPUUsageCores = cmp.Or(merged.CPUUsageCores, e.CPUUsageCores)
+		merged.Restarts = cmp.Or(merged.Restarts, e.Restarts)
+	}
+	p := effect.PerformanceOf(merged.Requests, merged.CPUUsageCores)
+	p.Restarts = merged.Restarts
+
+	return p
 }
 
 // setLimit records a limit change and its predicted throttling, if the given limit differs from the
@@ -78,6 +143,7 @@ func setLimit(w *v1alpha1.WorkloadWhisper, cores float64, now time.Time) {
 		return
 	}
 	c := v1alpha1.WorkloadChange{ObservedAt: metav1.NewTime(now.UTC().Truncate(time.Second)), FromCores: *Limit(w), LimitCores: cores}
+	c.Before = performanceAt(w, c.FromCores)
 	if event.SameLimit(c.FromCores, *before.CPULimitCores) {
 		c.BeforePercentage = before.ThrottlePercentage
 	}

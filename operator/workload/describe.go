@@ -8,6 +8,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -20,6 +21,7 @@ func describe(w *v1alpha1.WorkloadWhisper, t Template, v verdict.Verdict, now ti
 	w.Spec.Finding = basis.Finding
 	w.Spec.DetectedAt = &metav1.Time{Time: v.Since}
 	w.Spec.Unverified = basis.Unverified
+	w.Status.Impact = v.Impact
 	w.Status.Reporter = basis.Reporter
 	w.Status.FirstSeen = cmp.Or(w.Status.FirstSeen, &metav1.Time{Time: now})
 	w.Status.LastSeen = &basis.ObservedAt
@@ -31,7 +33,7 @@ func describe(w *v1alpha1.WorkloadWhisper, t Template, v verdict.Verdict, now ti
 	w.Spec.Evidence = e
 
 	w.Spec.Severity = severity(w.Spec)
-	w.Spec.Insights = insights(w.Spec, v.Observations)
+	w.Spec.Insights = insights(w.Spec, v)
 	if v.Outcome == verdict.ResizedInPlace {
 		w.Spec.Severity = advice.Info
 		w.Spec.Insights = []string{limit.ResizedInPlace(*v.LimitCores, *v.TemplateCores)}
@@ -101,20 +103,24 @@ func explainEnd(outcome verdict.Outcome, source v1alpha1.Observer) (reason, mess
 	return v1alpha1.ReasonRecovered, "the alert is resolved"
 }
 
-// setColumns shows the current limit, and only throttling that was measured at that limit.
+// setColumns shows the current limit, and only values that were measured at that limit.
 func setColumns(w *v1alpha1.WorkloadWhisper) {
 	st := &w.Status
 	e := w.Spec.Evidence
 	last := verdict.LastChange(w)
 
+	var usage *float64
 	switch {
 	case st.Reason() == v1alpha1.ReasonResizedInPlace:
 		st.SetColumns(nil, st.TemplateLimitCores)
 	case last == nil, st.Phase == v1alpha1.Active && event.SameLimit(last.LimitCores, ptr.Deref(e.CPULimitCores, 0)):
 		st.SetColumns(e.ThrottlePercentage, e.CPULimitCores)
+		usage = performanceAt(w, ptr.Deref(e.CPULimitCores, 0)).CPUUsageCores
 	case last.LimitCores == 0:
 		st.SetColumns(nil, nil)
 	default:
 		st.SetColumns(cmp.Or(last.MeasuredPercentage, last.InterimPercentage), &last.LimitCores)
+		usage = last.After.CPUUsageCores
 	}
+	impact.AddColumns(&st.Columns, st.Impact, usage)
 }

@@ -40,7 +40,7 @@ func Next(in verdict.Input, t Template, r Report, more ...Report) (*v1alpha1.Wor
 		w = r.newFinding()
 		describe(w, t, v, in.Now) // A change of the limit is recorded with the evidence from before it.
 	}
-	measured := recordChange(w, v, in.Now)
+	measured := cmp.Or(recordChange(w, v, in.Now), recordEffect(w, in))
 	if in.Previous != nil && v.Outcome.IsActive() {
 		describe(w, t, v, in.Now)
 	}

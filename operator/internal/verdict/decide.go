@@ -7,8 +7,8 @@
 //   - Alerts: an alert about the limit was sent to the operator.
 //   - Pods: an exporter reports that the limit throttles a pod, or made a probe fail.
 //
-// The last report of each source is stored in the finding, as an observation. This file has all
-// rules that turn the observations into the finding.
+// The last report of each source is stored in the finding, as an observation. This file has the
+// rules that turn the observations into the finding, and impact.go selects the finding's impact.
 package verdict
 
 import (
@@ -20,6 +20,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
@@ -51,6 +52,7 @@ func Decide(in Input) Verdict {
 	slices.SortStableFunc(v.Observations, s.compare)
 
 	v.Outcome = s.conclude(v.Observations)
+	v.Impact = s.decideImpact(v)
 	v.Since = s.since(v.Observations)
 	v.LimitCores = s.limitToRecord(v)
 	v.Forget = s.isOver() && s.hasBeenResolvedFor(grace)
@@ -142,9 +144,9 @@ func (s state) onlyPodsWereResized(o v1alpha1.Observation) bool {
 }
 
 // Wait returns how long an observation must still last to begin a finding if the operator queries
-// Prometheus. A restart can't wait, and Prometheus may never see a container that lives for seconds.
+// Prometheus. Harm can't wait, and Prometheus may never see a container that lives for seconds.
 func Wait(o v1alpha1.Observation, now time.Time) time.Duration {
-	if o.Source != v1alpha1.ObservedByPods || o.Evidence.Restarts != nil {
+	if o.Source != v1alpha1.ObservedByPods || impact.IsHarm(harmIn(o)) {
 		return 0
 	}
 	return max(0, o.Since.Add(prometheusLead).Sub(now))

@@ -5,6 +5,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/internal/effect"
 )
 
 // Input is everything that a verdict depends on.
@@ -16,6 +17,8 @@ type Input struct {
 	// Reports are new. A source without a report keeps its observation.
 	Reports []Report
 	Cluster Cluster
+	// Effect is a new measurement of the last change of the limit, or nil.
+	Effect *effect.Effect
 	// BudgetOff is true if the workload accepts any throttling.
 	BudgetOff bool
 	// PodIsThrottled is true if a pod has a warning about throttling, with or without a limit to recommend.

@@ -10,6 +10,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -187,8 +188,9 @@ func SteadyPods(stored, next v1alpha1.Observation) (_ v1alpha1.Observation, news
 
 	restartedAgain := ptr.Deref(e.Restarts, 0) > ptr.Deref(was.Restarts, 0)
 	firstMeasurement := was.ThrottlePercentage == nil && e.ThrottlePercentage != nil
+	otherHarm := impact.HasChanged(harmIn(stored), harmIn(next))
 
-	return next, news || restartedAgain || firstMeasurement
+	return next, news || restartedAgain || firstMeasurement || otherHarm
 }
 
 // isEstimate reports whether a limit comes from a restart or from totals, and not from single CPU periods.

@@ -27,6 +27,8 @@ func (o Outcome) IsActive() bool { return o == Reported || o == ResizedInPlace }
 // Verdict is the result of [Decide].
 type Verdict struct {
 	Outcome Outcome
+	// Impact is nil unless the finding is active.
+	Impact *v1alpha1.Impact
 	// Observations are to be stored. An active finding shows the first observation.
 	Observations []v1alpha1.Observation
 	// Reports are the new reports that were not ignored.

@@ -1,0 +1,194 @@
+// Package impact decides which harm the evidence of a finding shows, and describes that harm. It uses the
+// thresholds of the alerts. The operator stores the result, and the plugin computes it for the findings of
+// earlier releases.
+package impact
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/crashloop"
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
+	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+// These are the thresholds of KernelGossipCPUStarved, KernelGossipMemoryStalled and
+// KernelGossipAcceptQueueFull.
+const (
+	waitingPercent     = 50
+	memoryStallPercent = 10
+	droppedPercent     = 5
+)
+
+// None returns the impact of a problem without measured harm.
+func None() *v1alpha1.Impact { return &v1alpha1.Impact{Type: v1alpha1.ImpactNoMeasuredHarm} }
+
+// OfPod returns the impact that the evidence in a pod's finding shows.
+func OfPod(k *v1alpha1.KernelWhisper) *v1alpha1.Impact {
+	e := &k.Spec.Evidence
+	if k.Spec.SignalType == event.TypeContainerRestart {
+		return ofRestart(evidence.DecodeRestart(e.Values))
+	}
+
+	// A finding about a user's alert can have evidence of every kind.
+	found := Worst(ofMemory(evidence.DecodeMemory(e.Values)), ofNetwork(evidence.DecodeNetwork(e.Values)))
+	if ptr.Deref(e.ThrottlePercentage, 0) > 0 || e.Requests != nil {
+		return Worst(found, ofThrottling(k.Ref(), DelayEvidence(e), k.Status.Impact))
+	}
+
+	return Worst(found, ofWaiting(k.Ref(), evidence.DecodeCPUWait(e.Values)))
+}
+
+// OfWorkload returns the impact that one source's evidence about a workload shows. The argument last is the
+// stored impact, or nil.
+func OfWorkload(of owner.Ref, finding v1alpha1.Finding, e v1alpha1.WorkloadEvidence, last *v1alpha1.Impact) *v1alpha1.Impact {
+	switch {
+	case finding == v1alpha1.LimitTooHigh:
+		return None()
+	case e.Restarts != nil:
+		return &v1alpha1.Impact{Type: v1alpha1.ImpactRestarts, Count: *e.Restarts}
+	case e.LastRunAt != nil: // No request can be delayed while no replica runs.
+		return ofThrottling(of, delay.Evidence{}, nil)
+	case e.AlertImpact != nil:
+		return e.AlertImpact
+	}
+	return ofThrottling(of, serverEvidence(e.Requests, e.ThrottleDelayLowerBoundSeconds), last)
+}
+
+// DelayEvidence returns a pod's evidence about its requests. The result is empty unless the pod is a server.
+func DelayEvidence(e *v1alpha1.Evidence) delay.Evidence {
+	// The exporters of earlier releases reported the bound for every container, and no slowest requests.
+	sawRequests := e.ThrottledRequestsPercent != nil || e.RequestsWithheld != ""
+	if e.Requests != nil || !sawRequests || e.ThrottleDelayLowerBoundSeconds == nil {
+		return serverEvidence(e.Requests, e.ThrottleDelayLowerBoundSeconds)
+	}
+
+	bound := *e.ThrottleDelayLowerBoundSeconds
+	if ptr.Deref(e.ThrottledRequestsPercent, 0) >= 1 { // The most delayed 1% exceed the mean of a larger share.
+		bound = max(bound, ptr.Deref(e.ThrottledRequestSeconds, 0))
+	}
+
+	return delay.Evidence{LowerBoundSeconds: &bound}
+}
+
+func serverEvidence(r *v1alpha1.Requests, boundSeconds *float64) delay.Evidence {
+	if r == nil {
+		return delay.Evidence{}
+	}
+	return delay.Evidence{SlowestSeconds: r.SlowestSeconds, ThrottledSeconds: r.SlowestThrottledSeconds, LowerBoundSeconds: boundSeconds}
+}
+
+// OfRule returns the impact that the Prometheus rules record with the given label "evidence" and the given
+// value. It returns nil if the record is not about harm by the CPU limit, or the value is out of range.
+func OfRule(label string, value float64) *v1alpha1.Impact {
+	const maxSeconds = 24 * 60 * 60
+	isDelay := label == "requests_delayed" || label == "work_delayed"
+
+	switch {
+	case label == "restarted":
+		return &v1alpha1.Impact{Type: v1alpha1.ImpactRestarts}
+	case isDelay && value > 0 && value <= maxSeconds:
+		return &v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: math.Round(value*1e4) / 1e4, LowerBound: label == "work_delayed"}
+	}
+	return nil
+}
+
+func ofThrottling(of owner.Ref, e delay.Evidence, last *v1alpha1.Impact) *v1alpha1.Impact {
+	d, harmful := e.Harm(TypeOf(last) == v1alpha1.ImpactDelayedRequests)
+	switch {
+	case harmful:
+		return &v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: d.Seconds, LowerBound: d.AtLeast}
+	case of.IsBatch():
+		return &v1alpha1.Impact{Type: v1alpha1.ImpactSlowerBatch}
+	}
+	return &v1alpha1.Impact{Type: v1alpha1.ImpactNoMeasuredHarm, DelaySeconds: d.Seconds, LowerBound: d.AtLeast}
+}
+
+func ofRestart(r evidence.Restart) *v1alpha1.Impact {
+	cause := crashloop.Diagnose(r).Cause
+	exitedCleanly := cause == crashloop.Exit && r.ExitCode.Is(0)
+
+	switch {
+	case cause == crashloop.OutOfMemory: // Earlier restarts may have had other causes, so the count is unknown.
+		return &v1alpha1.Impact{Type: v1alpha1.ImpactOOMKills}
+	case cause == crashloop.Kubelet, exitedCleanly:
+		return None()
+	}
+	return &v1alpha1.Impact{Type: v1alpha1.ImpactRestarts, Count: toCount(r.Count)}
+}
+
+func ofMemory(m evidence.Memory) *v1alpha1.Impact {
+	if kills := toCount(m.OOMKills); kills > 0 {
+		return &v1alpha1.Impact{Type: v1alpha1.ImpactOOMKills, Count: kills}
+	}
+	return ofShare(v1alpha1.ImpactStalled, m.StalledPercent(), memoryStallPercent)
+}
+
+func ofNetwork(n evidence.Network) *v1alpha1.Impact {
+	return ofShare(v1alpha1.ImpactDroppedConnections, n.OverflowPercent(), droppedPercent)
+}
+
+func ofWaiting(of owner.Ref, w evidence.CPUWait) *v1alpha1.Impact {
+	found := ofShare(v1alpha1.ImpactStalled, w.Percent, waitingPercent)
+	if IsHarm(found) && of.IsBatch() {
+		return &v1alpha1.Impact{Type: v1alpha1.ImpactSlowerBatch}
+	}
+	return found
+}
+
+func ofShare(t v1alpha1.ImpactType, percent evidence.Number, threshold float64) *v1alpha1.Impact {
+	if share := percent.Clamp(0, 100).Or(0); share > threshold {
+		return &v1alpha1.Impact{Type: t, Percentage: math.Round(share)}
+	}
+	return None()
+}
+
+func toCount(n evidence.Number) int64 { return int64(n.Clamp(0, math.MaxInt32).Or(0)) }
+
+// TypeOf returns the type of an impact, or "" for nil.
+func TypeOf(i *v1alpha1.Impact) v1alpha1.ImpactType { return ptr.Deref(i, v1alpha1.Impact{}).Type }
+
+// IsHarm reports whether an impact is of a type that the alerts warn about. i may be nil.
+func IsHarm(i *v1alpha1.Impact) bool {
+	return position(TypeOf(i)) < position(v1alpha1.ImpactSlowerBatch)
+}
+
+// position orders the types, the worst first. A type of a later release precedes all others.
+func position(t v1alpha1.ImpactType) int {
+	return slices.Index([]v1alpha1.ImpactType{
+		v1alpha1.ImpactOOMKills, v1alpha1.ImpactRestarts, v1alpha1.ImpactDelayedRequests, v1alpha1.ImpactDroppedConnections,
+		v1alpha1.ImpactStalled, v1alpha1.ImpactSlowerBatch, v1alpha1.ImpactNoMeasuredHarm, "",
+	}, t)
+}
+
+// Compare orders impacts, the worst first and nil last.
+func Compare(a, b *v1alpha1.Impact) int {
+	byType := cmp.Compare(position(TypeOf(a)), position(TypeOf(b)))
+	if a == nil || b == nil {
+		return byType
+	}
+	return cmp.Or(byType, cmp.Compare(b.Count, a.Count), cmp.Compare(b.DelaySeconds, a.DelaySeconds), cmp.Compare(b.Percentage, a.Percentage))
+}
+
+// Worst returns the worse of two impacts. Both may be nil.
+func Worst(a, b *v1alpha1.Impact) *v1alpha1.Impact {
+	if Compare(b, a) < 0 {
+		return b
+	}
+	return a
+}
+
+// HasChanged reports whether the difference between two impacts is worth a write. Both may be nil.
+func HasChanged(before, after *v1alpha1.Impact) bool {
+	const noise = 0.2
+	if TypeOf(before) != TypeOf(after) {
+		return true
+	}
+	return IsHarm(after) && math.Abs(after.DelaySeconds-before.DelaySeconds) > noise*before.DelaySeconds
+}

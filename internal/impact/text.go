@@ -1,0 +1,88 @@
+package impact
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/internal/printable"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+// Cell returns an impact in a few words for a table, or "" for nil.
+func Cell(i *v1alpha1.Impact) string {
+	switch TypeOf(i) {
+	case v1alpha1.ImpactOOMKills:
+		return "OOM kills"
+	case v1alpha1.ImpactRestarts:
+		if i.Count == 0 {
+			return "restarts"
+		}
+		return printable.Count(int(i.Count), "restart")
+	case v1alpha1.ImpactDelayedRequests:
+		added := "+" + strings.ReplaceAll(FormatSeconds(i.DelaySeconds), " ", "")
+		if i.LowerBound {
+			return "requests >" + added
+		}
+		return "requests " + added
+	case v1alpha1.ImpactDroppedConnections:
+		return fmt.Sprintf("%.0f%% not accepted", i.Percentage)
+	case v1alpha1.ImpactStalled:
+		return fmt.Sprintf("stalled %.0f%%", i.Percentage)
+	case v1alpha1.ImpactSlowerBatch:
+		return "runs longer"
+	case v1alpha1.ImpactNoMeasuredHarm:
+		return "none measured"
+	}
+	return string(TypeOf(i))
+}
+
+// Describe returns an impact as a sentence without the final period. It returns "" for nil, and for the
+// impacts that only repeat the description of their problem.
+func Describe(i *v1alpha1.Impact) string {
+	switch TypeOf(i) {
+	case v1alpha1.ImpactRestarts:
+		if i.Count <= 1 {
+			return "The container was restarted"
+		}
+		return fmt.Sprintf("The container was restarted %d times", i.Count)
+	case v1alpha1.ImpactDelayedRequests:
+		return describeDelay(i)
+	case v1alpha1.ImpactSlowerBatch:
+		return "The batch work takes longer. If it finishes in time, no action is needed"
+	case v1alpha1.ImpactNoMeasuredHarm:
+		if i.DelaySeconds >= 0.001 {
+			return describeDelay(i) + ", which is too little for an alert"
+		}
+		return "No harm was measured, but delays of queued work would not be visible"
+	default:
+		return ""
+	}
+}
+
+func describeDelay(i *v1alpha1.Impact) string {
+	amount := FormatSeconds(i.DelaySeconds)
+	if i.LowerBound {
+		amount = "at least " + amount
+	}
+	return "The CPU limit delays the slowest 1% of requests by " + amount
+}
+
+// FormatSeconds formats a latency, such as "0.4 ms", "195 ms" or "1.5 s".
+func FormatSeconds(seconds float64) string {
+	switch {
+	case seconds >= 1:
+		return fmt.Sprintf("%.1f s", seconds)
+	case seconds >= 0.001:
+		return fmt.Sprintf("%.0f ms", 1000*seconds)
+	}
+	return fmt.Sprintf("%.1f ms", 1000*seconds)
+}
+
+// AddColumns completes the columns of a table with an impact and the CPU usage. Both may be nil.
+func AddColumns(c *v1alpha1.Columns, i *v1alpha1.Impact, usageCores *float64) {
+	c.Impact = Cell(i)
+	if usageCores != nil {
+		c.Usage = limit.Format(*usageCores)
+	}
+}

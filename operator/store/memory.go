@@ -1,0 +1,39 @@
+package store
+
+import (
+	"context"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/change"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+	"github.com/kernel-gossip/kernel-gossip/operator/advice"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/finding"
+	"github.com/kernel-gossip/kernel-gossip/operator/workload"
+)
+
+// addMemoryCommand adds the command to a finding about memory that recommends a higher limit.
+func (k *Kubernetes) addMemoryCommand(ctx context.Context, w *v1alpha1.KernelWhisper, pod *corev1.Pod) {
+	all := finding.Advise(w).Recommendations // The stored text may have the notes of an earlier check.
+	i := slices.IndexFunc(all, func(r v1alpha1.Recommendation) bool { return r.Action == advice.IncreaseMemoryLimits })
+	if i < 0 || w.Spec.Unverified || w.Status.Phase != v1alpha1.Active {
+		return
+	}
+
+	of := owner.Of(pod)
+	id := change.Workload{Kind: of.Kind, Namespace: w.Namespace, Name: of.Name}
+	if id.Ref().IsPod() {
+		return
+	}
+	cluster, err := k.templates.Read(ctx, id, w.Spec.ContainerName, 0)
+	if err != nil {
+		k.opts.Logger.WarnContext(ctx, "Failed to read a pod's workload; the memory limit has no command", "namespace", w.Namespace, "pod", w.Spec.PodName, "err", err)
+		return
+	}
+
+	workload.AddMemoryCommand(&all[i], id, cluster)
+	w.Status.Recommendations = all
+	w.Status.Columns.SetTo = all[i].SuggestedValue
+}

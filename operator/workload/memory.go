@@ -1,0 +1,35 @@
+package workload
+
+import (
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/admission"
+	"github.com/kernel-gossip/kernel-gossip/internal/change"
+	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+// AddMemoryCommand completes a pod's recommendation of a higher memory limit with the command that changes
+// the workload's template, or with the reason why there is no command.
+func AddMemoryCommand(r *v1alpha1.Recommendation, id change.Workload, cluster podtemplate.Workload) {
+	want, err := resource.ParseQuantity(r.SuggestedValue)
+	if err != nil || cluster.Target == nil || cluster.Lacks {
+		return
+	}
+
+	planner := change.NewPlanner(*cluster.Target)
+	written, _ := planner.Present(memory)
+	if written == 0 { // The limit that was reached belongs to the pod.
+		return
+	}
+	if written >= want.Value() {
+		r.Reason = change.Explain(r.Reason, "The pod template already has a memory limit of "+admission.Format(memory, written)+".")
+		return
+	}
+
+	id.Custom = cluster.Custom
+	x := site{id, cluster}
+	plan := planner.Limit(memory, want.Value(), change.Options{Exact: true})
+	r.SuggestedValue = admission.Format(memory, plan.Value)
+	x.complete(r, plan, x.obstacle(plan.Change), false)
+}
