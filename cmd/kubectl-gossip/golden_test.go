@@ -73,9 +73,13 @@ func assertKeeps(t *testing.T, path string, want, got any) {
 	case []any:
 		items, _ := got.([]any)
 		if !strings.Contains(path, ".") { // a list of workloads
-			items = slices.DeleteFunc(items, func(item any) bool {
-				return !slices.ContainsFunc(want, func(w any) bool { return w.(map[string]any)["name"] == item.(map[string]any)["name"] })
-			})
+			position := func(item any) int {
+				return slices.IndexFunc(want, func(w any) bool { return w.(map[string]any)["name"] == item.(map[string]any)["name"] })
+			}
+			items = slices.DeleteFunc(items, func(item any) bool { return position(item) < 0 })
+			if path == "list" { // TestListPutsHarmFirst checks the order of findings.
+				slices.SortStableFunc(items, func(a, b any) int { return position(a) - position(b) })
+			}
 		}
 		require.Len(t, items, len(want), path)
 		for i := range want {

@@ -79,18 +79,18 @@ func TestRestarts(t *testing.T) {
 	assert.Regexp(t, "Also +alone-0: Its process ended by itself, with exit code 3.", printed(t, "show", "pod/alone-0"))
 }
 
-const leftOut = "Unless the operator uses Prometheus, this list omits workloads that are throttled in less than half of their CPU periods. To measure all workloads, add `--from kubelets`."
+const leftOut = "This list may omit workloads that have no measured harm and are throttled in less than half of their CPU periods. To measure all workloads, add `--from kubelets`."
 
 func TestList(t *testing.T) {
 	out := printed(t)
 	lines := strings.Split(out, "\n")
-	assert.Equal(t, strings.Fields("NAMESPACE WORKLOAD CONTAINER THROTTLED LIMIT SET TO PODS SINCE TREND PROBLEM"), strings.Fields(lines[0]))
-	assert.Equal(t, strings.Fields("shop pod/alone-0 app 61% - - 1 - - cpu_throttle"), strings.Fields(lines[1]))
-	assert.Equal(t, strings.Fields("shop deployment/web app 19% 500m 1200m 1 16m rising cpu_throttle"), strings.Fields(lines[2]))
-	assert.Equal(t, []string{"", "2 workloads are slowed down by their CPU limits.", "For the reason and the fix, run: kubectl gossip show pod/alone-0 -n shop", leftOut, ""}, lines[4:])
+	assert.Equal(t, strings.Fields("NAMESPACE WORKLOAD CONTAINER IMPACT USAGE THROTTLED LIMIT SET TO PODS SINCE"), strings.Fields(lines[0]))
+	assert.Equal(t, strings.Fields("shop pod/alone-0 app restarts - 61% - - 1 -"), strings.Fields(lines[1]))
+	assert.Equal(t, strings.Fields("shop deployment/web app none measured - 19% 500m 1200m 1 16m"), strings.Fields(lines[2]))
+	assert.Equal(t, []string{"", "2 workloads are slowed down by their CPU limits. Harm was measured in 1 workload.", "For the reason and the fix, run: kubectl gossip show pod/alone-0 -n shop", leftOut, ""}, lines[4:])
 
 	out = printed(t, "list", "--sort=cost", "-o", "markdown")
-	assert.Equal(t, "| shop | deployment/idle | app | 0% | 4000m | 1200m | 10 | 16m | - | cpu\\_limit\\_too\\_high | 500m | 2000m | 15000m | LimitTooHigh |", strings.Split(out, "\n")[2])
+	assert.Equal(t, "| shop | deployment/idle | app | none measured | - | 0% | 4000m | 1200m | 10 | 16m | - | cpu\\_limit\\_too\\_high | 500m | 2000m | 15000m | LimitTooHigh |", strings.Split(out, "\n")[2])
 
 	out = printed(t, "list", "-o", "json")
 	var all []source.Workload
@@ -117,6 +117,7 @@ func TestShowAndPatch(t *testing.T) {
 	out := printed(t, "show", "deployment/web", "-o", "wide")
 	assert.Equal(t, `Set the CPU limit of container app to 1200m (now 500m).
 
+Impact      No harm was measured, but delays of queued work would not be visible.
 Problem     Throttled in 19% of CPU periods.
 Reason      It keeps to the budget.
 Change      The pods are replaced according to the workload's update strategy.

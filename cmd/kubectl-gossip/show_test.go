@@ -82,16 +82,17 @@ func TestNewThrottlingReplacesAFindingThatHasEnded(t *testing.T) {
 func TestOneAnswerEverywhere(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := installedCluster(t)
-		list := c.output(t, "list")
+		list := c.output(t, "list -o wide")
 		for name, want := range map[string]struct{ row, headline, problem string }{
-			"checkout": {`app +81% +200m +1100m +2 .* cpu_throttle`, "Set the CPU limit of container app to 1100m (now 200m).", "Throttled in 81% of CPU periods in the last hour, across 2 pods."},
-			"podlevel": {`\(pod\) +81% +150m +1100m .* cpu_throttle`, "Set the pod-level CPU limit to 1100m (now 150m).", "Throttled in 81% of CPU periods."},
-			"probed":   {`app +- +60m +1100m +1 .* container_restart`, "Set the CPU limit of container app to 1100m (now 60m).", "probed-a: Killed by the kubelet."},
-			"free":     {`app +- +- +- +1 .* cpu_starvation`, "Container app waits for a CPU. Spread the load over more nodes.", "CPU starvation: threads waited"},
+			"checkout": {`app +none measured +- +81% +200m +1100m +2 .* cpu_throttle`, "Set the CPU limit of container app to 1100m (now 200m).", "Throttled in 81% of CPU periods in the last hour, across 2 pods."},
+			"podlevel": {`\(pod\) +none measured +- +81% +150m +1100m .* cpu_throttle`, "Set the pod-level CPU limit to 1100m (now 150m).", "Throttled in 81% of CPU periods."},
+			"probed":   {`app +restarts +- +- +60m +1100m +1 .* container_restart`, "Set the CPU limit of container app to 1100m (now 60m).", "probed-a: Killed by the kubelet."},
+			"free":     {`app +none measured +- +- +- +- +1 .* cpu_starvation`, "Container app waits for a CPU. Spread the load over more nodes.", "CPU starvation: threads waited"},
 		} {
-			assert.Regexp(t, "deployment/"+name+" +"+want.row+"\n", list)
+			assert.Regexp(t, "deployment/"+name+" +"+want.row+" ", list)
 			show := c.output(t, "show deploy/"+name)
-			assert.True(t, strings.HasPrefix(show, want.headline+"\n\nProblem  "+want.problem), show)
+			assert.True(t, strings.HasPrefix(show, want.headline+"\n\n"), show)
+			assert.Contains(t, show, "\nProblem  "+want.problem)
 			assert.NotContains(t, show, "no finding")
 			if patch, _, err := c.run(t, "patch deploy/"+name); err != nil {
 				assert.ErrorContains(t, err, want.headline)

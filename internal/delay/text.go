@@ -3,7 +3,6 @@ package delay
 import (
 	"fmt"
 	"math"
-	"strings"
 )
 
 const sentence = "The CPU limit delays the slowest 1% of incoming work by at least "
@@ -33,10 +32,7 @@ func OfRequests(percent, seconds float64) string {
 	return fmt.Sprintf("The CPU limit delayed %.1f%% of requests, by %.0f ms on average", percent, 1000*seconds)
 }
 
-// IsInsight reports whether a text is from Insights or WorkloadInsights.
-func IsInsight(text string) bool { return strings.HasPrefix(text, sentence) }
-
-// WorkloadInsights is like Insights, but describes the highest bound among a workload's pods.
+// WorkloadInsights is like Insights, but returns the text that earlier releases stored about a workload.
 func WorkloadInsights(seconds *float64) []string {
 	insights := Insights(seconds)
 	for i := range insights {

@@ -259,7 +259,7 @@ func (s *fixSelection) recommendedTarget(ctx context.Context, c *manifest.Contai
 // fixEvidence returns sentences that justify the change, for use in a pull request.
 func fixEvidence(w *source.Workload) []string {
 	a, r := w.AnswerAboutLimit(), w.Advice()
-	all := append(slices.Clone(a.Problem), a.Effect)
+	all := append([]string{a.Impact}, a.Problem...)
 	if r.Predicted != nil && !w.DemandIsUnknown() {
 		all = append(all, fmt.Sprintf("At a limit of %s, throttling is predicted in %s of CPU periods.", manifest.Quantity(w.SetTo), summary.Percent(100*r.Predicted.AfterRatio)))
 	}

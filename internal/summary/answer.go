@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
-	"github.com/kernel-gossip/kernel-gossip/internal/delay"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
@@ -15,9 +15,11 @@ import (
 
 // Answer is the text that follows the headline. Each fact appears in only one field.
 type Answer struct {
+	// Impact says what harm the problem causes. It is empty if Problem says so.
+	Impact  string
 	Problem []string
-	// Effect says how much the problem delays the container's work. It is empty if that is unknown.
-	Effect string
+	// Result compares the container before and after the last change of its CPU limit.
+	Result []string
 	// Action is the recommended action, or nil. The headline contains its title.
 	Action *Action
 	// Together are changes that Action makes necessary.
@@ -72,12 +74,15 @@ func ActionOf(r v1alpha1.Recommendation) Action {
 func (s *Summary) Answer() Answer {
 	main := s.Main()
 	if main == nil {
-		return Answer{Try: s.CheaperFixes}
+		return Answer{Result: s.Result(), Try: s.CheaperFixes}
 	}
 	a := s.AnswerAboutLimit()
 	if !main.ByLimit {
 		others := a.actions()
-		a = Answer{Problem: main.Describe()}
+		a = Answer{Problem: main.Describe(), Result: a.Result}
+		if impact.IsHarm(main.Impact) {
+			a.Impact = Sentence(impact.Describe(main.Impact))
+		}
 		for i, r := range main.Recommendations {
 			if i == 0 {
 				a.Action = new(ActionOf(r))
@@ -92,6 +97,9 @@ func (s *Summary) Answer() Answer {
 	}
 	for _, p := range s.OtherProblems() {
 		line := Marked(p.Unverified, Sentence(p.Description))
+		if text := impact.Describe(p.Impact); text != "" && impact.IsHarm(p.Impact) {
+			line += " " + Sentence(text)
+		}
 		if p.ByLimit && s.SetTo != "" {
 			line += " " + s.LimitHeadline()
 		}
@@ -105,10 +113,12 @@ func (s *Summary) Answer() Answer {
 
 // AnswerAboutLimit explains the problems that the CPU limit causes.
 func (s *Summary) AnswerAboutLimit() Answer {
-	var a Answer
+	a := Answer{Result: s.Result()}
+	var worst *v1alpha1.Impact
 	for _, p := range s.Problems {
 		if p.ByLimit {
 			a.Problem = append(a.Problem, p.Describe()...)
+			worst = impact.Worst(worst, p.Impact)
 		}
 	}
 	if len(a.Problem) == 0 {
@@ -120,14 +130,16 @@ func (s *Summary) AnswerAboutLimit() Answer {
 		causes = append(causes, s.withheld)
 	case s.Advice() == nil && len(s.Insights) > 0: // The insights describe the problem, and say why no limit is recommended.
 		a.Problem = nil
-		causes = slices.DeleteFunc(slices.Clone(s.Insights), delay.IsInsight)
+		causes = s.Measurements()
 	}
 	for _, cause := range causes {
 		if !slices.ContainsFunc(a.Problem, func(line string) bool { return strings.Contains(line, cause) }) {
 			a.Problem = append(a.Problem, Sentence(cause))
 		}
 	}
-	a.Effect = Sentence(s.effect())
+	if s.Problem(LimitTooHigh) == nil && !s.IsResizedInPlace() {
+		a.Impact = Sentence(impact.Describe(worst))
+	}
 	a.Try = s.CheaperFixes
 	follows := false
 	for _, r := range s.Recommendations {
@@ -176,16 +188,6 @@ func (a Answer) actions() []Action {
 		all = append(all, Action{Title: fix.Kind.Title(), Reason: fix.String()})
 	}
 	return append(all, a.Others...)
-}
-
-// effect prefers the measured delay of requests to the lower bound.
-func (s *Summary) effect() string {
-	for _, k := range s.active(Throttling) {
-		if e := &k.Spec.Evidence; e.ThrottledRequestSeconds != nil && *cmp.Or(e.ThrottledRequestsPercent, new(0.0)) > 0 {
-			return delay.OfRequests(*e.ThrottledRequestsPercent, *e.ThrottledRequestSeconds)
-		}
-	}
-	return cmp.Or(delay.Insights(s.DelayLowerBoundSeconds)...)
 }
 
 // Describe returns the sentences that explain the problem.

@@ -89,6 +89,7 @@ func (s *Summary) takePod(best *v1alpha1.KernelWhisper, all []*v1alpha1.KernelWh
 	s.resolved, s.Unverified, s.severity, s.Patch, s.Insights = false, best.Spec.Unverified, best.Spec.Severity, "", measured.Spec.Insights
 	s.ThrottlePercentage, s.window, s.RequestCores = e.ThrottlePercentage, e.PeriodSeconds, cmp.Or(e.CPURequestCores, s.RequestCores)
 	s.NeededLimitCores, s.Step, s.NeedlessCores, s.LimitCores, s.Curve = e.RecommendedCPULimitCores, e.RecommendedIsStep, nil, nil, nil
+	s.UsageCores = e.ActualCPUCores
 	if cores := limitOf(best); cores > 0 {
 		s.LimitCores = &cores
 	}

@@ -41,6 +41,8 @@ func (s *Summary) LimitName() string {
 // subjects returns the words for the CPU limit, and for what that limit applies to.
 func (s *Summary) subjects() (cpuLimit, limited string) {
 	switch {
+	case s.CgroupPath != "":
+		return "CPU limit of cgroup " + s.CgroupPath, "cgroup " + s.CgroupPath
 	case s.PodLimit != nil:
 		return "pod-level CPU limit", "the pod"
 	case s.Container == "":
@@ -99,6 +101,8 @@ func (s *Summary) resolvedHeadline() string {
 		return fmt.Sprintf("The %s was removed.", cpuLimit)
 	case workload.Enough(last):
 		return fmt.Sprintf("The %s is enough%s.", cpuLimit, now)
+	case len(s.Result()) > 0:
+		return fmt.Sprintf("The %s has changed%s.", cpuLimit, now)
 	case s.ThrottlePercentage == nil:
 		return fmt.Sprintf("The %s has changed%s. Its throttling has not been measured yet.", cpuLimit, now)
 	}

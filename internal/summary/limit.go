@@ -33,6 +33,9 @@ func (s *Summary) takeLimit() {
 	for _, k := range s.PodFindings {
 		s.addPod(k)
 	}
+	if s.Workload == nil {
+		s.takeResize()
+	}
 	if s.Finding != "" {
 		own := slices.DeleteFunc(s.active(Throttling), func(k *v1alpha1.KernelWhisper) bool { return k.Spec.ContainerName != s.Container })
 		if s.Neighbours = ranking.Neighbours(own); s.Finding != PodsThrottled {
@@ -80,6 +83,7 @@ func (s *Summary) takeWorkload(w *v1alpha1.WorkloadWhisper) {
 	if s.IsResizedInPlace() {
 		s.LimitCores = w.Status.TemplateLimitCores
 		s.ThrottlePercentage = nil
+		s.UsageCores = nil
 		s.DelayLowerBoundSeconds = nil
 		return
 	}
@@ -90,11 +94,21 @@ func (s *Summary) takeWorkload(w *v1alpha1.WorkloadWhisper) {
 	if !s.resolved && s.LimitCores != nil && event.SameLimit(*s.LimitCores, last.LimitCores) {
 		return // The finding's evidence is newer than the change.
 	}
-	s.LimitCores, s.ThrottlePercentage, s.window = &last.LimitCores, cmp.Or(last.MeasuredPercentage, last.InterimPercentage), nil
+	s.takeChange(*last)
+}
+
+// takeChange replaces the values from before a change of the limit.
+func (s *Summary) takeChange(last v1alpha1.WorkloadChange) {
+	s.LimitCores = &last.LimitCores
+	s.ThrottlePercentage = cmp.Or(last.MeasuredPercentage, last.InterimPercentage)
+	s.UsageCores = last.After.CPUUsageCores
+	s.DelayLowerBoundSeconds = nil
+	s.window = nil
+
 	if last.LimitCores == 0 {
 		s.LimitCores, s.Curve = nil, nil
 	}
-	if s.resolved && workload.Enough(*last) {
+	if s.resolved && workload.Enough(last) {
 		s.NeededLimitCores = &last.LimitCores
 	}
 }
@@ -104,6 +118,7 @@ func (s *Summary) TakeEvidence(e v1alpha1.WorkloadEvidence) {
 	s.ThrottlePercentage, s.LimitCores = cmp.Or(e.ThrottlePercentage, s.ThrottlePercentage), cmp.Or(e.CPULimitCores, s.LimitCores)
 	s.NeededLimitCores, s.RequestCores = cmp.Or(e.NeededCPULimitCores, s.NeededLimitCores), cmp.Or(e.CPURequestCores, s.RequestCores)
 	s.Step, s.resolved, s.window = e.RecommendedIsStep, false, e.PeriodSeconds
+	s.UsageCores = cmp.Or(e.CPUUsageCores, s.UsageCores)
 	if e.LastRunAt != nil {
 		s.window = nil // The window does not end now.
 	}
@@ -155,7 +170,10 @@ func (s *Summary) addPod(k *v1alpha1.KernelWhisper) {
 	if cores := limitOf(k); cores > 0 && s.LimitCores == nil && s.Workload == nil {
 		s.LimitCores = &cores
 	}
-	if e.ThrottledRequestsPercent == nil { // A measured delay is better than a lower bound.
+	if s.hasCurrentLimit(k) && s.Container == k.Spec.ContainerName {
+		s.UsageCores = cmp.Or(s.UsageCores, e.ActualCPUCores)
+	}
+	if s.hasCurrentLimit(k) && e.ThrottledRequestsPercent == nil { // A measured delay is better than a lower bound.
 		s.DelayLowerBoundSeconds = cmp.Or(s.DelayLowerBoundSeconds, e.ThrottleDelayLowerBoundSeconds)
 	}
 	if e.PodLimit != nil && s.PodLimit.Busiest == "" {

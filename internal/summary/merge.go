@@ -10,10 +10,10 @@ import (
 )
 
 // All returns the summaries of all findings, worst first. It omits a container if its only findings
-// are resolved findings of pods.
+// are resolved findings of pods that were not resized.
 func All(pods []*v1alpha1.KernelWhisper, workloads []*v1alpha1.WorkloadWhisper) (all []*Summary) {
 	for _, w := range ranking.Group(pods, workloads) {
-		all = append(all, slices.DeleteFunc(Of(w), func(s *Summary) bool { return s.Workload == nil && len(s.Problems) == 0 })...)
+		all = append(all, slices.DeleteFunc(Of(w), func(s *Summary) bool { return s.Workload == nil && len(s.Problems)+len(s.Changes) == 0 })...)
 	}
 	slices.SortFunc(all, Compare)
 	return all
@@ -44,13 +44,19 @@ func Of(w *ranking.Workload) (all []*Summary) {
 		if !named {
 			kind, name = "Pod", k.Spec.PodName
 		}
+		if k.Spec.CgroupPath != "" {
+			kind = CgroupKind
+		}
+
 		s := of(kind, name, advice.LimitOwner(k))
+		s.CgroupPath = k.Spec.CgroupPath
 		s.PodFindings = append(s.PodFindings, k)
 	}
 	for _, s := range all {
 		s.takeLimit()
 		s.takeCheaperFixes()
 		s.listProblems()
+		s.Impact = s.rank().Impact
 	}
 	slices.SortFunc(all, Compare)
 	return all

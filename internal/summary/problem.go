@@ -10,6 +10,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -62,6 +63,7 @@ func TypeOf(k *v1alpha1.KernelWhisper) Type {
 type Problem struct {
 	Type     Type              `json:"type"`
 	Severity v1alpha1.Severity `json:"severity,omitempty"`
+	Impact   *v1alpha1.Impact  `json:"impact,omitempty"`
 	// Description says what was measured, in one or a few sentences.
 	Description string `json:"description"`
 	// Pods is the number of pods that have a finding of this type.
@@ -123,7 +125,7 @@ func (p *Problem) order() int {
 		return 0
 	case p.Type == Restart && (p.ByLimit || len(p.Recommendations) > 0):
 		return 1
-	case p.Type == Throttling && p.Severity != advice.Info:
+	case p.Type == Throttling && p.Severity != advice.Info, p.Type == Throttling && impact.IsHarm(p.Impact):
 		return 2
 	case p.Type == Memory:
 		return 3
@@ -149,6 +151,7 @@ func (s *Summary) listProblems() {
 		if s.Finding == string(v1alpha1.LimitTooHigh) {
 			p.Type = LimitTooHigh
 		}
+		p.Impact = s.impactOfLimit()
 		p.Description = s.describeThrottling(p)
 		s.Problems = append(s.Problems, p)
 	}
@@ -162,14 +165,19 @@ func (s *Summary) listProblems() {
 func (s *Summary) problemOf(t Type, found []*v1alpha1.KernelWhisper) Problem {
 	all := make([]Problem, len(found))
 	for i, k := range found {
-		p := Problem{Type: t, Severity: k.Spec.Severity, Unverified: k.Spec.Unverified, Recommendations: k.Status.Recommendations, finding: k}
+		p := Problem{Type: t, Impact: impactOf(k), Severity: k.Spec.Severity, Unverified: k.Spec.Unverified, Recommendations: k.Status.Recommendations, finding: k}
 		if v1alpha1.ForCPULimit(p.Recommendations) != nil {
 			// If the limit has changed since the restart, the restart's advice is out of date.
 			p.ByLimit, p.Recommendations = s.Finding != "" && s.Finding != string(v1alpha1.LimitTooHigh), nil
+			if !p.ByLimit || s.IsResizedInPlace() {
+				p.Impact = impact.None()
+			}
 		}
 		all[i] = p
 	}
-	p := slices.MinFunc(all, func(a, b Problem) int { return cmp.Compare(a.order(), b.order()) })
+	p := slices.MinFunc(all, func(a, b Problem) int {
+		return cmp.Or(cmp.Compare(a.order(), b.order()), impact.Compare(a.Impact, b.Impact))
+	})
 	p.Pods, p.Description = countPods(found), Headline(p.finding)
 	p.Since, _ = times(p.finding.Status.FindingStatus)
 	if t == Restart {
@@ -197,8 +205,8 @@ func (s *Summary) describeThrottling(p Problem) string {
 	switch {
 	case p.Type == LimitTooHigh:
 		return "The CPU limit is much higher than the container needs"
-	case s.ThrottlePercentage == nil && s.Finding != PodsThrottled && len(s.Insights) > 0: // a crash loop, an alert without numbers, or resized pods
-		return strings.Join(s.Insights, ". ")
+	case s.ThrottlePercentage == nil && s.Finding != PodsThrottled && len(s.Measurements()) > 0: // a crash loop, an alert without numbers, or resized pods
+		return strings.Join(s.Measurements(), ". ")
 	case s.ThrottlePercentage == nil:
 		return "The CPU limit throttled the container"
 	}

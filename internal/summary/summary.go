@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -17,6 +18,9 @@ import (
 
 // PodsThrottled is the value of Summary.Finding if the advice comes from the findings of pods.
 const PodsThrottled = "Throttled"
+
+// CgroupKind is the value of Summary.Kind for a cgroup outside of pods.
+const CgroupKind = "Cgroup"
 
 // Summary describes one container of a workload. Its JSON form is the output of kubectl gossip. A
 // nil field means that the value is unknown.
@@ -29,6 +33,11 @@ type Summary struct {
 	// PodLimit is set if the summary is about a pod-level limit.
 	PodLimit *v1alpha1.PodLimit `json:"podLimit,omitempty"`
 
+	// CgroupPath is set if the summary is about a cgroup outside of pods. Kind is then CgroupKind.
+	CgroupPath string `json:"cgroupPath,omitempty"`
+
+	// Impact is the worst impact of the problems.
+	Impact *v1alpha1.Impact `json:"impact,omitempty"`
 	// Problems are sorted by urgency. The first problem determines the recommended action.
 	Problems []Problem `json:"problems,omitempty"`
 	// Harm is the score of the workload's worst finding; see package ranking.
@@ -60,6 +69,7 @@ type Summary struct {
 
 	ThrottlePercentage *float64 `json:"throttlePercentage,omitempty"` // share of CPU periods, over all replicas
 	Replicas           *float64 `json:"replicas,omitempty"`
+	UsageCores         *float64 `json:"cpuUsageCores,omitempty"` // of one replica
 	LimitCores         *float64 `json:"cpuLimitCores,omitempty"`
 	NeededLimitCores   *float64 `json:"neededCPULimitCores,omitempty"`
 	RequestCores       *float64 `json:"cpuRequestCores,omitempty"`
@@ -121,7 +131,7 @@ func (s *Summary) IsResizedInPlace() bool {
 
 // DescribesLimit reports whether the summary's values are about the current CPU limit.
 func (s *Summary) DescribesLimit() bool {
-	if s.resolved { // The operator measures the effect of a change only if it has Prometheus.
+	if s.resolved {
 		return len(s.Changes) > 0 && s.ThrottlePercentage != nil
 	}
 	return s.Finding != "" || s.ThrottlePercentage != nil
@@ -143,12 +153,16 @@ func (s *Summary) DemandIsUnknown() bool {
 }
 
 // Columns returns the values for a table. They are the values that kubectl get shows for the
-// finding about the CPU limit, or for the finding about the main problem if the limit causes none.
+// finding about the CPU limit, or for the finding about memory if that is the main problem.
 func (s *Summary) Columns() v1alpha1.Columns {
-	if p := s.Main(); s.Finding == "" && p != nil && p.Type == Memory {
-		return p.finding.Status.Columns
+	if p := s.Main(); p != nil && p.Type == Memory && p.finding.Status.Columns.Limit != "" {
+		c := p.finding.Status.Columns
+		impact.AddColumns(&c, s.Impact, nil)
+		return c
 	}
+
 	c := v1alpha1.Columns{SetTo: s.SetTo}
+	impact.AddColumns(&c, s.Impact, s.UsageCores)
 	if s.ThrottlePercentage != nil {
 		c.Throttled = Percent(*s.ThrottlePercentage)
 	}
@@ -170,9 +184,9 @@ func (s *Summary) PodCount() *float64 {
 // CompareUrgency orders summaries by their main problems.
 func CompareUrgency(a, b *Summary) int { return cmp.Compare(a.Main().order(), b.Main().order()) }
 
-// Compare orders summaries by harm, and the containers of one workload by urgency.
+// Compare orders summaries by impact. Equal impacts are ordered by the score of package ranking, and by urgency.
 func Compare(a, b *Summary) int {
 	share := func(s *Summary) float64 { return *cmp.Or(s.ThrottlePercentage, new(-1.0)) }
-	return cmp.Or(cmp.Compare(b.Harm, a.Harm), CompareUrgency(a, b), cmp.Compare(share(b), share(a)),
+	return cmp.Or(a.rank().Compare(b.rank()), cmp.Compare(b.Harm, a.Harm), CompareUrgency(a, b), cmp.Compare(share(b), share(a)),
 		cmp.Compare(a.Ref(), b.Ref()), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Container, b.Container))
 }

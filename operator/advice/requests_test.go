@@ -15,7 +15,8 @@ func TestLowerBoundIsReportedIfRequestsAreNotMeasured(t *testing.T) {
 		cpu        event.CPU
 		want, omit []string
 	}{
-		"UDP":           {event.CPU{ThrottleDelayLowerBoundSeconds: new(0.0264)}, []string{bound}, []string{"not measured"}},
+		"no server":     {event.CPU{ThrottleDelayLowerBoundSeconds: new(0.0264)}, nil, []string{bound}},
+		"a server":      {event.CPU{ThrottleDelayLowerBoundSeconds: new(0.0264), Requests: &event.Requests{PerSecond: 5}}, []string{bound}, []string{"not measured"}},
 		"gRPC":          {event.CPU{ThrottleDelayLowerBoundSeconds: new(0.026), RequestsWithheld: event.RequestsMultiplexed}, []string{bound, "gRPC"}, nil},
 		"long polls":    {event.CPU{RequestsWithheld: event.RequestsHeld}, []string{"long polls"}, []string{"at least 0"}},
 		"a bound of 0":  {event.CPU{ThrottleDelayLowerBoundSeconds: new(0.0)}, nil, []string{"incoming work", "delayed no"}},

@@ -11,6 +11,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -20,6 +21,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/identity"
 	"github.com/kernel-gossip/kernel-gossip/internal/live"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
+	"github.com/kernel-gossip/kernel-gossip/internal/summary"
 	"github.com/kernel-gossip/kernel-gossip/operator/ranking"
 	"github.com/kernel-gossip/kernel-gossip/operator/store"
 )
@@ -77,7 +79,7 @@ type Page struct {
 	now  func() time.Time
 
 	reads singleflight.Group
-	last  atomic.Pointer[[]*ranking.Workload] // cached for updateEvery
+	last  atomic.Pointer[[]rankedWorkload] // cached for updateEvery
 
 	lastWatched atomic.Pointer[string] // cached for watchedEvery
 }
@@ -140,10 +142,10 @@ func (p *Page) serve(w http.ResponseWriter, r *http.Request) {
 
 // read returns the ranked findings, which are cached for updateEvery. If ctx ends first, the read
 // continues in the background, so that the next request can use the result.
-func (p *Page) read(ctx context.Context) ([]*ranking.Workload, error) {
+func (p *Page) read(ctx context.Context) ([]rankedWorkload, error) {
 	select {
 	case r := <-p.reads.DoChan("findings", p.fetch):
-		ranked, _ := r.Val.([]*ranking.Workload)
+		ranked, _ := r.Val.([]rankedWorkload)
 		return ranked, r.Err
 	case <-ctx.Done():
 		return nil, store.ErrNotRead
@@ -160,8 +162,22 @@ func (p *Page) fetch() (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	ranked := ranking.Group(f.Whispers, f.Workloads)
+	ranked := rankByImpact(f)
 	p.last.Store(&ranked)
 	time.AfterFunc(updateEvery, func() { p.last.Store(nil) })
 	return ranked, nil
+}
+
+type rankedWorkload struct {
+	*ranking.Workload
+	rank summary.Rank
+}
+
+func rankByImpact(f store.Findings) (all []rankedWorkload) {
+	for _, w := range ranking.Group(f.Whispers, f.Workloads) {
+		all = append(all, rankedWorkload{w, summary.RankOf(w)})
+	}
+	slices.SortStableFunc(all, func(a, b rankedWorkload) int { return a.rank.Compare(b.rank) })
+
+	return all
 }

@@ -74,10 +74,10 @@ func TestPage(t *testing.T) {
 	status, body := get(t, Config{Cluster: true, ExporterNamespace: "kernel-gossip-node", GrafanaURL: "https://grafana/"}, "", all)
 	assert.Equal(t, http.StatusOK, status)
 	for _, want := range []string{
-		"2 workloads, <b class=\"hot\">2 critical</b>", `<span class="hot">19% of periods, 2 pods</span>`, "<small>limit </small>500m", "<small>set to </small><b>1200m</b>",
-		`<span class="hot">95% of periods, 1 pod</span>`, `<small class="since">3 hours ago</small>`,
-		"<b>Set the CPU limit of container app to 1200m (now 500m).</b> Throttled in 19% of CPU periods.</p>\n<p>Enough. </p>\n<pre>kubectl patch deployment web</pre>\n<table class=\"bars\">", "kind: Deployment\n",
-		"<b>Set the CPU request to 90m.</b>", "<b>Set the CPU limit of container app to 750m.</b> Throttled in 95% of CPU periods.</p>\n<p>It was denied. </p>\n<pre>kubectl patch pod needed-0</pre>",
+		"2 workloads</p>", `<span class="impact">none measured</span>`, `<span>19% of periods, 2 pods</span>`, "<small>limit </small>500m", "<small>set to </small><b>1200m</b>",
+		`<span>95% of periods, 1 pod</span>`, `<small class="since">3 hours ago</small>`,
+		"<b>Set the CPU limit of container app to 1200m (now 500m).</b> No harm was measured, but delays of queued work would not be visible. Throttled in 19% of CPU periods.</p>\n<p>Enough. </p>\n<pre>kubectl patch deployment web</pre>\n<table class=\"bars\">", "kind: Deployment\n",
+		"<b>Set the CPU request to 90m.</b>", "<b>Set the CPU limit of container app to 750m.</b> No harm was measured, but delays of queued work would not be visible. Throttled in 95% of CPU periods.</p>\n<p>It was denied. </p>\n<pre>kubectl patch pod needed-0</pre>",
 		`at 500m</th><td><svg viewBox="0 0 100 8" preserveAspectRatio="none" aria-hidden="true"><rect width="19.2" height="8"/></svg></td><td>19%</td><td>now</td>`,
 		`<rect width="5.0" height="8"/></svg></td><td>5%</td><td></td>`, `<rect width="0.5" height="8"/></svg></td><td>0%</td><td>recommended</td>`,
 		"http://localhost:9955/container?container=app&amp;namespace=shop&amp;pod=web-7d4b9c5f6-x2x4q", "--field-selector spec.nodeName=node-1) 9955",
@@ -94,7 +94,7 @@ func TestPage(t *testing.T) {
 	assert.NotContains(t, body, "%!")
 
 	for query, want := range map[string]string{
-		"?resolved=1": "3 workloads", "?namespace=bank": "1 workload,", "?q=web+critical": "1 workload,", "?q=node-1": "2 workloads",
+		"?resolved=1": "3 workloads", "?namespace=bank": "1 workload<", "?q=web+critical": "1 workload<", "?q=node-1": "2 workloads",
 		"?q=%3Cb%3E": "No finding matches", "?page=99": "2 workloads", "?page=x": "2 workloads",
 	} {
 		_, body := get(t, Config{}, query, all)
@@ -173,7 +173,7 @@ func TestPermissions(t *testing.T) {
 		return func(_ context.Context, namespace string) (bool, error) { asked++; return namespace == "shop", nil }
 	}
 	_, body := get(t, Config{Visible: only}, "", f)
-	assert.Contains(t, body, "1 workload,")
+	assert.Contains(t, body, "1 workload<")
 	assert.NotContains(t, body, "bank")
 	_, body = get(t, Config{Visible: only}, "?namespace=bank", f)
 	assert.Contains(t, body, "There are no findings")
@@ -262,7 +262,7 @@ func TestColumns(t *testing.T) {
 		{"workload", store.Findings{Workloads: []*v1alpha1.WorkloadWhisper{limit}, Whispers: []*v1alpha1.KernelWhisper{pod, killed}},
 			[]string{">82% of periods, 1 pod</span>", "<b>1000m</b>", `<span class="sentence">` + sentence}, []string{"750m"}},
 		{"pod", store.Findings{Whispers: []*v1alpha1.KernelWhisper{pod}}, []string{">92% of periods, 1 pod</span>", "<b>750m</b>"}, []string{sentence}},
-		{"memory", store.Findings{Whispers: []*v1alpha1.KernelWhisper{killed}}, []string{`<span class="sentence hot">` + sentence}, []string{"of periods"}},
+		{"memory", store.Findings{Whispers: []*v1alpha1.KernelWhisper{killed}}, []string{`<span class="impact hot">OOM kills`, `<span class="sentence">` + sentence}, []string{"of periods"}},
 	} {
 		_, body := get(t, Config{}, "", c.findings)
 		for _, want := range c.want {

@@ -8,11 +8,13 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/utils/ptr"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	cpulimit "github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 	"github.com/kernel-gossip/kernel-gossip/internal/summary"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
-	"github.com/kernel-gossip/kernel-gossip/operator/ranking"
 )
 
 // row is a workload with findings.
@@ -20,7 +22,8 @@ type row struct {
 	ID, Namespace, Kind, Name string
 	InNamespace               string // URL of the namespace's findings
 	Cgroup                    bool   // Name is a cgroup's path
-	Severity                  v1alpha1.Severity
+	Impact                    string
+	Hot                       bool         // the row needs attention
 	Problem                   summary.Type // the most urgent problem
 	Limit                     *limit       // the limit that the row's columns show
 	Sentences                 []string     // one sentence for each problem other than throttling
@@ -49,17 +52,18 @@ type bar struct {
 	Percent     float64
 }
 
-func (v *view) row(w *ranking.Workload) row {
-	shown := v.shown(w)
+func (v *view) row(w rankedWorkload) row {
+	shown := v.shown(w.Workload)
 	r := row{
-		ID: url.PathEscape(w.Namespace) + "/" + url.PathEscape(w.Name), Namespace: w.Namespace, Kind: strings.ToLower(w.Kind), Name: w.Name, Severity: severityOf(shown),
+		ID: url.PathEscape(w.Namespace) + "/" + url.PathEscape(w.Name), Namespace: w.Namespace, Kind: strings.ToLower(w.Kind), Name: w.Name,
+		Impact: impact.Cell(w.rank.Impact), Hot: w.rank.NeedsAttention(),
 		InNamespace: query{Namespace: w.Namespace, Resolved: v.Resolved, Page: 1}.url(),
 	}
 	if slices.ContainsFunc(v.Rows, func(other row) bool { return other.ID == r.ID }) { // Workloads of different kinds can have the same name.
 		r.ID += "/" + url.PathEscape(r.Kind)
 	}
 	var since *time.Time
-	for _, s := range summary.Of(w) {
+	for _, s := range summary.Of(w.Workload) {
 		for _, p := range s.Problems {
 			r.Problem, since = cmp.Or(r.Problem, p.Type), cmp.Or(since, p.Since)
 			if p.Type != summary.Throttling && p.Type != summary.LimitTooHigh {
@@ -89,6 +93,7 @@ func (v *view) row(w *ranking.Workload) row {
 	}
 	if r.Limit == nil && len(r.Sentences) == 0 && len(r.Limits) > 0 {
 		r.say(r.Limits[0].Title())
+		r.Sentences = append(r.Sentences, strings.Join(r.Limits[0].Text.Result, " "))
 	}
 	r.Since = v.ago(since)
 	return r
@@ -133,7 +138,8 @@ func (v *view) limit(s *summary.Summary) *limit {
 			l.Forwards = append(l.Forwards, f.Forward)
 		}
 	}
-	if s.Finding == "" && len(l.Affected) == 0 && (s.Workload == nil || !v.Resolved) {
+	showsResolved := s.Workload != nil && v.Resolved
+	if s.Finding == "" && len(l.Affected) == 0 && !showsResolved && !v.hasNewResult(s.Workload) {
 		return nil
 	}
 	if w := s.Workload; w != nil {
@@ -145,7 +151,7 @@ func (v *view) limit(s *summary.Summary) *limit {
 	for _, p := range s.Predictions() {
 		b := bar{Limit: cpulimit.Format(p.LimitCores), Percent: p.ThrottlePercentage}
 		switch b.Limit {
-		case s.Columns().Limit:
+		case cpulimit.Format(ptr.Deref(s.LimitCores, 0)):
 			b.Note = "now"
 		case s.SetTo:
 			b.Note = "recommended"
@@ -167,10 +173,12 @@ func (l *limit) Title() string {
 
 // Throttling describes the share of throttled periods and the number of pods.
 func (l *limit) Throttling() string {
-	text := "share unknown"
-	if share := l.Columns().Throttled; share != "" {
-		text = share + " of periods"
+	share := l.Columns().Throttled
+	if share == "" {
+		return summary.Marked(l.Unverified, "–")
 	}
+
+	text := share + " of periods"
 	if n := l.PodCount(); n != nil && *n > 0 {
 		text += ", " + printable.Count(int(*n), "pod")
 	}

@@ -10,7 +10,9 @@ import (
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/identity"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
 	"github.com/kernel-gossip/kernel-gossip/operator/ranking"
 )
 
@@ -67,7 +69,7 @@ type view struct {
 	Empty     bool // The viewer can see no findings at all.
 	Unchecked bool // Some namespaces were omitted, because there were too many to check.
 	Total     int  // number of matching workloads
-	Critical  int  // number of matching workloads with a critical finding
+	Harmed    int  // number of matching workloads with measured harm
 	First     int  // position of this page's first row among all rows
 	Rows      []row
 	Pages     int
@@ -89,9 +91,10 @@ func (v view) Everywhere() string {
 }
 
 // fill selects the page's rows.
-func (v *view) fill(ctx context.Context, all []*ranking.Workload, allowed *identity.View, now time.Time) error {
+func (v *view) fill(ctx context.Context, all []rankedWorkload, allowed *identity.View, now time.Time) error {
 	v.Empty = true
-	var found []*ranking.Workload
+	v.now = now
+	var found []rankedWorkload
 	for _, w := range all {
 		if v.Namespace != "" && w.Namespace != v.Namespace {
 			continue
@@ -104,7 +107,7 @@ func (v *view) fill(ctx context.Context, all []*ranking.Workload, allowed *ident
 		if !may {
 			continue
 		}
-		shown := v.shown(w)
+		shown := v.shown(w.Workload)
 		if shown == nil {
 			continue
 		}
@@ -112,13 +115,13 @@ func (v *view) fill(ctx context.Context, all []*ranking.Workload, allowed *ident
 		if v.Search != "" && !matches(shown, v.Search) {
 			continue
 		}
-		if severityOf(shown) == "critical" {
-			v.Critical++
+		if impact.IsHarm(w.rank.Impact) {
+			v.Harmed++
 		}
 		found = append(found, w)
 	}
 	v.Total = len(found)
-	v.Pages, v.now = max(1, (v.Total+rowsPerPage-1)/rowsPerPage), now
+	v.Pages = max(1, (v.Total+rowsPerPage-1)/rowsPerPage)
 	v.Page = min(v.Page, v.Pages)
 	from := (v.Page - 1) * rowsPerPage
 	v.First = from + 1
@@ -141,7 +144,9 @@ func (v *view) shown(w *ranking.Workload) *ranking.Workload {
 		return w
 	}
 	over := func(k *v1alpha1.KernelWhisper) bool { return k.Status.Phase == v1alpha1.Resolved }
-	done := func(l *v1alpha1.WorkloadWhisper) bool { return l.Status.Phase == v1alpha1.Resolved }
+	done := func(l *v1alpha1.WorkloadWhisper) bool {
+		return l.Status.Phase == v1alpha1.Resolved && !v.hasNewResult(l)
+	}
 	if slices.ContainsFunc(w.Whispers, over) || slices.ContainsFunc(w.Limits, done) {
 		c := *w
 		c.Whispers, c.Limits = slices.DeleteFunc(slices.Clone(w.Whispers), over), slices.DeleteFunc(slices.Clone(w.Limits), done)
@@ -151,6 +156,12 @@ func (v *view) shown(w *ranking.Workload) *ranking.Workload {
 		return nil
 	}
 	return w
+}
+
+// hasNewResult reports whether the user has just changed the limit, and so wants to see the result.
+func (v *view) hasNewResult(w *v1alpha1.WorkloadWhisper) bool {
+	last := verdict.LastChange(w)
+	return last != nil && last.After != (v1alpha1.Performance{}) && v.now.Sub(last.ObservedAt.Time) < time.Hour
 }
 
 // matches reports whether every search word occurs in the workload's names, signal types or
@@ -171,19 +182,6 @@ func matches(w *ranking.Workload, search string) bool {
 		}
 	}
 	return true
-}
-
-// severityOf returns the highest severity of a workload's findings.
-func severityOf(w *ranking.Workload) v1alpha1.Severity {
-	order := []v1alpha1.Severity{"", "info", "warning", "critical"}
-	highest := 0
-	for _, k := range w.Whispers {
-		highest = max(highest, slices.Index(order, k.Spec.Severity))
-	}
-	for _, l := range w.Limits {
-		highest = max(highest, slices.Index(order, l.Spec.Severity))
-	}
-	return order[highest]
 }
 
 // ago formats the age of t, such as "5 minutes ago". It returns "" if t is nil.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
@@ -243,7 +244,10 @@ func outdated(last *v1alpha1.Observation, m *measurements, age time.Duration) bo
 	if e.LastRunAt != nil {
 		maxAge = idleRefresh
 	}
-	return age >= maxAge || impact.HasChanged(e.AlertImpact, m.AlertImpact) || differ(e.CPULimitCores, m.CPULimitCores, 0.02) ||
+	reportedHarm := impact.OfWorkload(owner.Ref{}, last.Finding, *e, nil)
+	harmChanged := impact.HasChanged(reportedHarm, cmp.Or(m.AlertImpact, impact.None()))
+
+	return age >= maxAge || harmChanged || differ(e.CPULimitCores, m.CPULimitCores, 0.02) ||
 		differ(cmp.Or(e.NeededCPULimitCores, e.NextCPULimitCores), m.NeededCPULimitCores, 0) || differ(e.RunningCPULimitCores, m.RunningCPULimitCores, 0) ||
 		e.RecommendedIsStep != m.RecommendedIsStep || e.StartupOnly != m.StartupOnly || e.WeekCovered != m.WeekCovered
 }

@@ -45,7 +45,7 @@ func TestReplicasHaveOneLimit(t *testing.T) {
 				first, second := replica("web-0", 2), replica("web-1", 0.7)
 				c.change(&first, &second)
 				w := b.send(first, second)
-				assert.Equal(t, v1alpha1.Columns{Throttled: "82%", Limit: "500m", SetTo: c.want}, w.Status.Columns)
+				assert.Equal(t, v1alpha1.Columns{Impact: "none measured", Throttled: "82%", Limit: "500m", SetTo: c.want}, w.Status.Columns)
 				assert.Contains(t, w.Status.Recommendations[0].Command, `{"cpu":"`+c.want+`"}`)
 				assert.Equal(t, second.CPU.RecommendedCPULimit, w.Spec.Evidence.RecommendedCPULimitCores, "the evidence keeps the pod's own limit")
 			})

@@ -145,12 +145,9 @@ func TestController(t *testing.T) {
 		out := b.kubectl(t, "get", "kw", "-n", ns, "-o", "wide")
 		lines := strings.Split(strings.TrimSpace(out), "\n")
 		require.Len(t, lines, 2, out)
-		assert.Equal(t, strings.Fields("NAME WORKLOAD PROBLEM THROTTLED LIMIT SET TO STATE SINCE POD CONTAINER SEVERITY ALERTS SUMMARY"), strings.Fields(lines[0]))
-		cells := strings.Fields(lines[1]) // The WORKLOAD cell is empty, because the workload is unknown.
-		require.Greater(t, len(cells), 10, out)
-		assert.Equal(t, []string{"web-kw", "cpu_throttle", "92%", "500m", "1100m", "Active"}, cells[:6])
-		assert.Regexp(t, `^\d+s$`, cells[6])
-		assert.Equal(t, "web app critical CPU throttling detected: 92.3% throttled", strings.Join(cells[7:], " "))
+		assert.Equal(t, strings.Fields("NAME WORKLOAD PROBLEM IMPACT USAGE THROTTLED LIMIT SET TO STATE SINCE POD CONTAINER SEVERITY ALERTS SUMMARY"), strings.Fields(lines[0]))
+		// The WORKLOAD cell is empty, because the workload is unknown.
+		assert.Regexp(t, `^web-kw +cpu_throttle +none measured +\d+m +92% +500m +1100m +Active +\d+s +web +app +critical +CPU throttling detected: 92.3% throttled$`, lines[1])
 		t.Log("\n" + out)
 		for _, name := range []string{"kernelwhispers", "kernel-gossip"} { // the resource's plural name and its category
 			out := b.kubectl(t, "get", name, "-n", ns, "-o", "name")

@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/store"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
@@ -132,7 +133,7 @@ func TestWorkloadsWithoutPrometheus(t *testing.T) {
 		b.kubectl(t, "-n", "resized", "patch", "pod", pod.Name, "--subresource=resize", "-p", `{"spec":{"containers":[{"name":"app","resources":{"limits":{"cpu":"1100m"}}}]}}`)
 		require.NoError(t, b.api.DeleteAllOf(t.Context(), &v1alpha1.KernelWhisper{}, client.InNamespace("resized")))
 		w := b.awaitWorkload(t, "resized", webApp, func(w *v1alpha1.WorkloadWhisper) bool { return w.Status.Reason() == v1alpha1.ReasonResizedInPlace })
-		assert.Equal(t, v1alpha1.Columns{Limit: "60m", SetTo: "1100m"}, w.Status.Columns)
+		assert.Equal(t, v1alpha1.Columns{Impact: "none measured", Limit: "60m", SetTo: "1100m"}, w.Status.Columns)
 		assert.Contains(t, w.Status.Patch, "cpu: 1100m")
 	})
 
@@ -144,7 +145,7 @@ func TestWorkloadsWithoutPrometheus(t *testing.T) {
 			w = b.awaitWorkload(t, "loop", webApp, func(w *v1alpha1.WorkloadWhisper) bool {
 				return w.Spec.Evidence.Restarts != nil && *w.Spec.Evidence.Restarts == int64(i+1) && w.Status.ObservedGeneration == w.Generation
 			})
-			assert.Equal(t, v1alpha1.Columns{Limit: "60m", SetTo: "1100m"}, w.Status.Columns)
+			assert.Equal(t, v1alpha1.Columns{Impact: printable.Count(i+1, "restart"), Limit: "60m", SetTo: "1100m"}, w.Status.Columns)
 			assert.Equal(t, w.Status.Columns, b.whispers(t, "loop")[0].Status.Columns)
 		}
 		r := v1alpha1.ForCPULimit(w.Status.Recommendations)

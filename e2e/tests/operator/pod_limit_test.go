@@ -144,7 +144,7 @@ func TestPodLevelLimit(t *testing.T) {
 	findings := &v1alpha1.WorkloadWhisperList{}
 	require.NoError(t, b.api.List(t.Context(), findings))
 	require.Len(t, findings.Items, 1, "the containers get no findings")
-	assert.Regexp(t, `pod-level\.deployment\.web +80% +150m +1100m +1 +Active`, b.kubectl(t, "get", "workloadlimits", "-n", ns))
+	assert.Regexp(t, `pod-level\.deployment\.web +none measured +\d+m +80% +150m +1100m +1 +Active`, b.kubectl(t, "get", "workloadlimits", "-n", ns))
 	require.Len(t, findings.Items[0].Status.Recommendations, 1)
 	command := findings.Items[0].Status.Recommendations[0].Command
 	require.NotEmpty(t, command, findings.Items[0].Status.Recommendations[0].Reason)
@@ -169,7 +169,7 @@ func TestPodLevelLimit(t *testing.T) {
 	assert.Empty(t, restart.Status.Columns.SetTo)
 
 	list := gossip()
-	assert.Regexp(t, `deployment/web +\(pod\) +80% +150m +1100m`, list)
+	assert.Regexp(t, `deployment/web +\(pod\) +none measured +\d+m +80% +150m +1100m`, list)
 	assert.Contains(t, list, "1 workload is slowed down")
 	assert.Contains(t, gossip("-o", "json"), `"container": "(pod)"`)
 	for _, container := range []string{"", "(pod)", "app", "log"} {

@@ -146,7 +146,7 @@ func (s *slowed) setLimit(t *testing.T) {
 	s.kubectl(t, "-n", s.name, "rollout", "status", "deployment/"+s.name, "--timeout=5m")
 	pods, _ := s.runningOf(t, s.deployment)
 	took := s.until(t, 2*time.Minute, "the new limit and its throttling in kubectl gossip show", func(t T) {
-		require.Regexp(t, `\(now `+s.enough+`\)\. Since then, [\d.]+% of periods were throttled`, s.kubectl(t, "gossip", "show", "deployment/"+s.name, "-n", s.name))
+		require.Regexp(t, `\(now `+s.enough+`\)\.\n(?s:.*)Throttled periods went from [\d.]+% to [\d.]+%`, s.kubectl(t, "gossip", "show", "deployment/"+s.name, "-n", s.name))
 	})
 	note(t, "%s: kubectl gossip show has the new limit %.0f s after the rollout", s.name, took.Seconds())
 	s.workloadWhisper(t, s.name, "Resolved", func(t T, w *v1alpha1.WorkloadWhisper) { require.Equal(t, v1alpha1.Resolved, w.Status.Phase) })

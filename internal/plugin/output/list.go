@@ -10,12 +10,16 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/duration"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/delay"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/internal/plugin/source"
+	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 	"github.com/kernel-gossip/kernel-gossip/internal/summary"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
+
+// maxListWidth is the width at which the default list omits the columns PODS and SINCE.
+const maxListWidth = 120
 
 // List is the result of listing the findings.
 type List struct {
@@ -47,13 +51,20 @@ func (p Printer) columns(rows []*source.Workload, cost bool) []column {
 		{"NAMESPACE", func(w *source.Workload) string { return w.Namespace }},
 		{"WORKLOAD", (*source.Workload).Ref},
 		{"CONTAINER", func(w *source.Workload) string { return dash(w.ContainerName()) }},
+		{"IMPACT", func(w *source.Workload) string { return dash(w.Columns().Impact) }},
+		{"USAGE", func(w *source.Workload) string { return dash(w.Columns().Usage) }},
 		{"THROTTLED", func(w *source.Workload) string { return dash(w.Columns().Throttled) }},
 		{"LIMIT", func(w *source.Workload) string { return dash(w.Columns().Limit) }},
 		{"SET TO", func(w *source.Workload) string { return dash(marked(w, w.Columns().SetTo)) }},
 		{"PODS", func(w *source.Workload) string { return shown("%.0f", w.PodCount()) }},
 		{"SINCE", func(w *source.Workload) string { return dash(age(cmp.Or(w.Main(), &summary.Problem{}).Since)) }},
-		{"TREND", func(w *source.Workload) string { return dash(w.Trend) }},
-		{"PROBLEM", func(w *source.Workload) string { return dash(string(cmp.Or(w.Main(), &summary.Problem{}).Type)) }},
+	}
+	if p.detailed() {
+		all = append(all,
+			column{"TREND", func(w *source.Workload) string { return dash(w.Trend) }},
+			column{"PROBLEM", func(w *source.Workload) string { return dash(string(cmp.Or(w.Main(), &summary.Problem{}).Type)) }})
+	} else if header, _, _ := strings.Cut(p.table(all, rows), "\n"); len(header) >= maxListWidth {
+		all = all[:len(all)-2] // Names are never cut, because users copy them.
 	}
 	if p.Format == Wide || cost {
 		all = append(all,
@@ -62,19 +73,7 @@ func (p Printer) columns(rows []*source.Workload, cost bool) []column {
 			column{"NEEDLESS", func(w *source.Workload) string { return cores(w.NeedlessCores) }},
 			column{"FINDING", func(w *source.Workload) string { return dash(marked(w, w.Finding)) }})
 	}
-	if p.Format == Wide && slices.ContainsFunc(rows, func(w *source.Workload) bool { return delayCell(w) != "-" }) {
-		all = append(all, column{"DELAY", delayCell})
-	}
 	return all
-}
-
-// delayCell formats the lower bound on the delay for the list. The text has no spaces, so that
-// scripts can split the columns.
-func delayCell(w *source.Workload) string {
-	if text := delay.Format(w.DelayLowerBoundSeconds); text != "" {
-		return ">=" + strings.ReplaceAll(text, " ", "")
-	}
-	return "-"
 }
 
 // marked appends "(not verified)" to text if the finding's sender was not authenticated.
@@ -122,12 +121,27 @@ func (p Printer) conclusion(l List) string {
 	case len(other) > 1:
 		text += fmt.Sprintf(" %d workloads have other problems.", len(other))
 	}
-	text = p.paragraph(text)
+	text = p.paragraph(text + countHarmed(l.Workloads))
 	if first != nil {
 		text += "For the reason and the fix, run: " + Command("show", first) + "\n"
 	}
 	if !measured {
-		text += p.paragraph("Unless the operator uses Prometheus, this list omits workloads that are throttled in less than half of their CPU periods. To measure all workloads, add `--from kubelets`.")
+		text += p.paragraph("This list may omit workloads that have no measured harm and are throttled in less than half of their CPU periods. To measure all workloads, add `--from kubelets`.")
 	}
 	return text
+}
+
+// countHarmed returns a sentence to append, or "" if no harm was measured.
+func countHarmed(all []*source.Workload) string {
+	harmed := map[owner.Ref]bool{}
+	for _, w := range all {
+		if impact.IsHarm(w.Impact) {
+			harmed[owner.NewRef(w.Namespace, w.Kind, w.Name)] = true
+		}
+	}
+
+	if len(harmed) == 0 {
+		return ""
+	}
+	return " Harm was measured in " + printable.Count(len(harmed), "workload") + "."
 }

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/delay"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/plugin/source"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 	"github.com/kernel-gossip/kernel-gossip/internal/summary"
@@ -38,14 +38,14 @@ func (p Printer) Show(w *source.Workload) error {
 			patch = printable.CodeBlock("yaml", w.Patch)
 		}
 	}
-	a := w.Answer()
+	a := answerOf(w)
 	return p.print(heading, p.paragraph(headline(w)), p.facts(slices.Concat(answerFacts(w, a), details(w, a))), p.block(chart(w)), patch)
 }
 
-// shortAnswer returns the headline, the problem, its effect, and one action with its warnings. If
+// shortAnswer returns the headline, the impact, the problem, and one action with its warnings. If
 // that text is too long, shortAnswer drops the least important parts.
 func (p Printer) shortAnswer(w *source.Workload) string {
-	a := w.Answer()
+	a := answerOf(w)
 	text := func(p Printer) string {
 		facts := answerFacts(w, a)
 		if w.Main() != nil {
@@ -62,7 +62,12 @@ func (p Printer) shortAnswer(w *source.Workload) string {
 		func() { action.Reason = action.Brief },
 		func() { w = shortenSurvey(w) },
 		func() { a.Try = shortenFixes(a.Try, 1) },
-		func() { a.Effect = "" },
+		func() { a.Result = []string{strings.Join(a.Result, " ")} },
+		func() {
+			if !impact.IsHarm(w.Impact) {
+				a.Impact = ""
+			}
+		},
 		func() {
 			for i := range a.Together {
 				a.Together[i].Reason = ""
@@ -71,14 +76,29 @@ func (p Printer) shortAnswer(w *source.Workload) string {
 		func() { a.Problem = a.Problem[:min(len(a.Problem), 1)] },
 		func() { action.Change = "" },
 		func() { a.Try = shortenFixes(a.Try, 0) },
-		func() { a.Also = nil },
 		func() { a.Try = nil },
+		func() { a.Result = nil },
 	} {
 		if strings.Count(text(measure), "\n") >= maxLines {
 			shorten()
 		}
 	}
 	return strings.TrimSuffix(text(p), "\n") + "\n"
+}
+
+// answerOf prefers the command that changes several containers in one rollout.
+func answerOf(w *source.Workload) summary.Answer {
+	a := w.Answer()
+	if joint := w.JointCommand; joint != nil {
+		a.Action.Command = joint.Command
+		a.Action.Change += " The command also sets the recommended limit of " + strings.Join(joint.Containers, " and ") + "."
+	}
+	return a
+}
+
+// mentionContainer returns the headline of another container, and the problems that the headline leaves out.
+func mentionContainer(w *source.Workload) string {
+	return headline(w) + summary.Sentence(prefixed(" It also has findings about ", otherProblems(w)[0]))
 }
 
 // otherProblems only names the problems that have nothing to do with the main problem.
@@ -98,7 +118,7 @@ func headline(w *source.Workload) string {
 }
 
 func answerFacts(w *source.Workload, a summary.Answer) []fact {
-	all := []fact{{label: "Problem", lines: a.Problem}, {label: "Effect", lines: []string{a.Effect}}}
+	all := []fact{{label: "Impact", lines: []string{a.Impact}}, {label: "Problem", lines: a.Problem}, {label: "Result", lines: a.Result}}
 	if c := w.RequestChange; c != nil {
 		all = append(all, fact{label: "Request", lines: []string{c.Sentences()}})
 	}
@@ -128,7 +148,7 @@ func answerFacts(w *source.Workload, a summary.Answer) []fact {
 	}
 	var others []string
 	for _, other := range w.OtherContainers {
-		others = append(others, headline(other))
+		others = append(others, mentionContainer(other))
 	}
 	if n := len(others) - printable.MaxExamples; n > 0 {
 		others = append(others[:printable.MaxExamples], "For "+printable.Count(n, "more container")+", add --container.")
@@ -162,8 +182,8 @@ func placeOf(x summary.Action) []string {
 
 // details returns what a short answer omits.
 func details(w *source.Workload, a summary.Answer) []fact {
-	measured := slices.DeleteFunc(slices.Concat(w.Insights, w.Whispers), func(line string) bool {
-		return delay.IsInsight(line) && a.Effect != "" || summary.Sentence(line) == a.Effect || slices.Contains(a.Problem, summary.Sentence(line))
+	measured := slices.DeleteFunc(slices.Concat(w.Measurements(), w.Whispers), func(line string) bool {
+		return slices.Contains(a.Problem, summary.Sentence(line))
 	})
 	all := []fact{{label: "Measured", lines: measured}}
 	if len(w.Restarts) > 1 {

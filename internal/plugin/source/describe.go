@@ -47,7 +47,7 @@ func (c *Cluster) Describe(ctx context.Context, t Target) (_ *Workload, err erro
 	if slices.ContainsFunc(found, func(w *Workload) bool { return w.Namespace != found[0].Namespace }) {
 		return nil, t.Ambiguous(found)
 	}
-	if !slices.ContainsFunc(found, func(w *Workload) bool { return w.Survey != nil || w.DescribesLimit() }) {
+	if !slices.ContainsFunc(found, func(w *Workload) bool { return w.Survey != nil || w.DescribesLimit() || w.CgroupPath != "" }) {
 		found = c.measureAgain(ctx, t, found)
 	}
 	if c.From == FromAuto && installed {
@@ -55,12 +55,18 @@ func (c *Cluster) Describe(ctx context.Context, t Target) (_ *Workload, err erro
 	}
 	found[0].OtherContainers, found[0].Selected = found[1:], t.Container != ""
 	found[0].addOtherFindings(stored)
+	c.addJointCommand(ctx, found[0])
 
 	return found[0], ctx.Err()
 }
 
 func (w *Workload) addOtherFindings(stored findings) {
-	w.OtherFindings = summary.Unsummarized(owner.NewRef(w.Namespace, w.Kind, w.Name), stored.pods)
+	of := owner.NewRef(w.Namespace, w.Kind, w.Name)
+	if w.CgroupPath != "" {
+		of = w.PodFindings[0].Ref()
+	}
+
+	w.OtherFindings = summary.Unsummarized(of, stored.pods)
 	if w.Survey != nil && len(w.OtherFindings) > 0 {
 		w.Notes = slices.DeleteFunc(w.Notes, func(note string) bool { return note == noFinding })
 	}
@@ -89,6 +95,7 @@ func (c *Cluster) measureAgain(ctx context.Context, t Target, stored []*Workload
 			all = append(all, w)
 		default:
 			all[i].Problems, all[i].Restarts, all[i].Harm, all[i].Unverified = w.Problems, w.Restarts, w.Harm, w.Main().Unverified
+			all[i].Impact = w.Impact
 		}
 	}
 	slices.SortStableFunc(all, func(a, b *Workload) int { return summary.CompareUrgency(&a.Summary, &b.Summary) })

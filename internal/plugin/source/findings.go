@@ -26,6 +26,8 @@ type Workload struct {
 	*Survey
 	// OtherContainers is set by Describe if the workload has several containers and none was selected.
 	OtherContainers []*Workload `json:"otherContainers,omitempty"`
+	// JointCommand is set by Describe if one command can change the limits of several containers.
+	JointCommand *JointCommand `json:"jointCommand,omitempty"`
 	// OtherFindings is set by Describe. It describes the active findings that Problems leaves out.
 	OtherFindings []string `json:"otherFindings,omitempty"`
 	// Selected reports that the user named the container, so the workload may have a more urgent container.

@@ -25,7 +25,6 @@ type Survey struct {
 	Source  string `json:"source,omitempty"`
 	Verdict string `json:"verdict"`
 
-	UsageCores                   *float64 `json:"cpuUsageCores,omitempty"` // the average of the replicas
 	ThrottlePercentageSinceStart *float64 `json:"throttlePercentageSinceStart,omitempty"`
 	// RestartCount is set if the container is in a crash loop, or restarted during the measurement.
 	RestartCount *int `json:"restartCount,omitempty"`
@@ -80,9 +79,9 @@ func (s Result) Workloads(rows []*survey.Row) []*Workload {
 		w := &Workload{
 			Summary: summary.Summary{
 				Namespace: r.Namespace, Kind: r.Workload.Kind, Name: r.Workload.Name, Container: r.Container,
-				ThrottlePercentage: percentage(r.Share), LimitCores: ifSet(r.Limit), RequestCores: ifSet(r.Request),
+				ThrottlePercentage: percentage(r.Share), UsageCores: r.Usage, LimitCores: ifSet(r.Limit), RequestCores: ifSet(r.Request),
 			},
-			Survey: &Survey{Source: s.Source, Verdict: r.Verdict.String(), UsageCores: r.Usage, ThrottlePercentageSinceStart: percentage(r.LifetimeShare), Row: r, Store: s.Store},
+			Survey: &Survey{Source: s.Source, Verdict: r.Verdict.String(), ThrottlePercentageSinceStart: percentage(r.LifetimeShare), Row: r, Store: s.Store},
 		}
 		w.ThrottlingIsLowerBound, w.ShortHistory = r.PodOnly, r.ShortHistory
 		w.CheaperFixes = r.CheaperFixes()

@@ -26,7 +26,11 @@ func ParseTarget(args []string, container string) (Target, error) {
 // Among returns the workloads that match the target.
 func (t Target) Among(all []*Workload) []*Workload {
 	return slices.DeleteFunc(slices.Clone(all), func(w *Workload) bool {
-		return !IsKind(w.Kind, t.Kind) || w.Name != t.Name || t.Container != "" && !w.Concerns(t.Container)
+		isCgroupAsPod := w.CgroupPath != "" && IsKind("Pod", t.Kind) // Earlier releases listed cgroups as pods.
+		hasKind := IsKind(w.Kind, t.Kind) || isCgroupAsPod
+		hasContainer := t.Container == "" || w.Concerns(t.Container)
+
+		return !hasKind || w.Name != t.Name || !hasContainer
 	})
 }
 

@@ -1,0 +1,116 @@
+package summary
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/internal/printable"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+const (
+	// maxLoadFactor is how much the rate of requests may rise or fall in a fair comparison.
+	maxLoadFactor = 1.5
+	// resultLasts is how long an active finding shows the result of a change.
+	resultLasts = 24 * time.Hour
+)
+
+// Result compares the container before and after the last change of its CPU limit, with one sentence for
+// each value. It returns nil if nothing but the throttling has been measured since then.
+func (s *Summary) Result() []string {
+	if len(s.Changes) == 0 {
+		return nil
+	}
+	c := s.Changes[len(s.Changes)-1]
+	isOld := s.Updated != nil && s.Updated.Sub(c.ObservedAt.Time) > resultLasts
+	if isOld || c.After == (v1alpha1.Performance{}) {
+		return nil
+	}
+
+	var all []string
+	for _, sentence := range []string{
+		compareValues("The slowest 1% of requests", c.Before.SlowestRequestsSeconds, c.After.SlowestRequestsSeconds, impact.FormatSeconds),
+		compareRestarts(c.Comparison),
+		compareValues("Throttled periods", c.BeforePercentage, cmp.Or(c.MeasuredPercentage, c.InterimPercentage), Percent),
+		compareValues("CPU usage", c.Before.CPUUsageCores, c.After.CPUUsageCores, limit.Format),
+		compareLoad(c.Comparison),
+	} {
+		if sentence != "" {
+			all = append(all, sentence)
+		}
+	}
+
+	return all
+}
+
+func compareValues(subject string, before, after *float64, format func(float64) string) string {
+	switch {
+	case after == nil:
+		return ""
+	case before == nil:
+		return fmt.Sprintf("%s averaged %s after the change.", subject, format(*after))
+	case format(*before) == format(*after):
+		return fmt.Sprintf("%s stayed at %s.", subject, format(*after))
+	}
+	return fmt.Sprintf("%s went from %s to %s.", subject, format(*before), format(*after))
+}
+
+func compareRestarts(c v1alpha1.Comparison) string {
+	before := ptr.Deref(c.Before.Restarts, 0)
+	switch after := c.After.Restarts; {
+	case after == nil, before+*after == 0:
+		return ""
+	case c.Before.Restarts == nil:
+		return "The container has had " + printable.Count(int(*after), "restart") + " since the change."
+	default:
+		return fmt.Sprintf("Restarts went from %d to %d.", before, *after)
+	}
+}
+
+// compareLoad returns a caveat if a server's load differs too much, or is unknown.
+func compareLoad(c v1alpha1.Comparison) string {
+	before := ptr.Deref(c.Before.RequestsPerSecond, 0)
+	after := ptr.Deref(c.After.RequestsPerSecond, 0)
+
+	switch {
+	case before == 0:
+		return ""
+	case after == 0:
+		return "Too few requests were traced after the change to compare their latency."
+	case max(before, after) > maxLoadFactor*min(before, after):
+		return fmt.Sprintf("The load changed too much to compare, from %.1f to %.1f requests per second in each pod.", before, after)
+	}
+	return ""
+}
+
+// takeResize shows the last resize of a pod as the change of a container that has no workload's finding.
+func (s *Summary) takeResize() {
+	var last v1alpha1.LimitChange
+	for _, k := range s.PodFindings {
+		for _, c := range k.Status.LimitChanges {
+			if c.ObservedAt.After(last.ObservedAt.Time) && !k.Spec.Unverified {
+				last = c
+			}
+		}
+	}
+	isCurrent := s.LimitCores == nil || event.SameLimit(*s.LimitCores, last.LimitCores)
+	if !isCurrent || last.After == (v1alpha1.Performance{}) {
+		return
+	}
+
+	c := v1alpha1.WorkloadChange{
+		ObservedAt: last.ObservedAt, FromCores: last.FromCores, LimitCores: last.LimitCores, Comparison: last.Comparison,
+		BeforePercentage: new(100 * last.BeforeRatio), InterimPercentage: new(100 * last.MeasuredRatio),
+	}
+	s.Changes = []v1alpha1.WorkloadChange{c}
+	if s.Finding == "" {
+		s.resolved = true
+		s.takeChange(c)
+	}
+}
