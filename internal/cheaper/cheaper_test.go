@@ -1,0 +1,46 @@
+package cheaper
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+)
+
+func TestFixes(t *testing.T) {
+	for name, c := range map[string]struct {
+		Evidence
+		want []Kind
+		text string
+	}{
+		"a thread for each CPU":       {Evidence{Limit: 4, ReadyCPUs: 39.6}, []Kind{Threads}, "about 40 CPUs, but the limit is 4000m. Fewer threads may help, so try 4."},
+		"two threads":                 {Evidence{Limit: 0.5, ReadyCPUs: 1.8}, []Kind{Threads}, "so try 1."},
+		"one thread and helpers":      {Evidence{Limit: 0.05, ReadyCPUs: 1.3}, nil, ""},
+		"slightly too many threads":   {Evidence{Limit: 4, ReadyCPUs: 6}, nil, ""},
+		"an unknown limit":            {Evidence{ReadyCPUs: 40}, nil, ""},
+		"a busy loop keeps its limit": {Evidence{Limit: 0.5, RecentUsage: 0.498, EarlierUsage: new(0.02), RequestWithoutLimit: 0.1}, []Kind{Profile}, "from 20m to 498m"},
+		"always busy":                 {Evidence{Limit: 0.5, RecentUsage: 0.5, EarlierUsage: new(0.3)}, nil, ""},
+		"a rise below the limit":      {Evidence{Limit: 0.5, RecentUsage: 0.3, EarlierUsage: new(0.02)}, nil, ""},
+		"no history":                  {Evidence{Limit: 0.5, RecentUsage: 0.5, RequestWithoutLimit: 0.1}, []Kind{RemoveLimit}, "100m request"},
+	} {
+		var kinds []Kind
+		for _, fix := range c.Fixes() {
+			kinds = append(kinds, fix.Kind)
+			assert.Contains(t, fix.Text, c.text, name)
+
+			stored, _ := FromRecommendation(string(fix.Kind), fix.String())
+			assert.Equal(t, fix, stored, name)
+		}
+		assert.Equal(t, c.want, kinds, name)
+	}
+}
+
+func TestAListKeepsTheFirstFixOfEachKind(t *testing.T) {
+	list := List{{Threads, "first"}}.With(Fix{Threads, "second"}, Fix{Probe, "probe"})
+	assert.Equal(t, List{{Probe, "probe"}, {Threads, "first"}}, list)
+}
+
+func TestTheLinkedPageExists(t *testing.T) {
+	_, path, _ := strings.Cut(Threads.Link(), "/blob/main/")
+	assert.FileExists(t, "../../"+path)
+}
