@@ -43,33 +43,43 @@ func parseReading(page io.Reader, now time.Time) (*reading, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	parser := expfmt.NewTextParser(model.UTF8Validation)
 	families, err := parser.TextToMetricFamilies(lines)
 	if err != nil {
 		return nil, fmt.Errorf("parsing the kubelet's metrics: %w", err)
 	}
+
 	r := &reading{samples: map[series]*sample{}}
 	for name, family := range families {
 		for _, m := range family.GetMetric() {
-			value := m.GetUntyped().GetValue()
-			if !isCount(value) {
-				continue
-			}
-			if name == cpusMetric {
-				r.cpus = int(value)
-				continue
-			}
-			key, ok := seriesOf(func(name string) string { return label(m, name) })
-			if !ok {
-				continue
-			}
-			if r.samples[key] == nil {
-				r.samples[key] = &sample{series: key, at: now}
-			}
-			r.samples[key].set(name, value, m)
+			r.addMetric(name, m, now)
 		}
 	}
+
 	return r, nil
+}
+
+// addMetric adds one line of the response to the sample of its cgroup.
+func (r *reading) addMetric(name string, m *dto.Metric, now time.Time) {
+	value := m.GetUntyped().GetValue()
+	if !isCount(value) {
+		return
+	}
+	if name == cpusMetric {
+		r.cpus = int(value)
+		return
+	}
+
+	key, ok := seriesOf(func(name string) string { return labelValue(m, name) })
+	if !ok {
+		return
+	}
+
+	if r.samples[key] == nil {
+		r.samples[key] = &sample{series: key, at: now}
+	}
+	r.samples[key].setMetric(name, value, m)
 }
 
 // surveyedLines returns only the lines of the few metrics that a survey needs, because the response
@@ -78,24 +88,29 @@ func surveyedLines(page io.Reader) (*bytes.Buffer, error) {
 	var kept bytes.Buffer
 	lines := bufio.NewScanner(page)
 	lines.Buffer(make([]byte, 64<<10), 1<<20)
+
 	for lines.Scan() {
 		line := lines.Bytes()
-		switch string(line[:max(0, bytes.IndexAny(line, "{ "))]) {
+		nameLength := max(0, bytes.IndexAny(line, "{ "))
+		switch string(line[:nameLength]) {
 		case PeriodsMetric, throttledMetric, throttledSecondsMetric, usageMetric, periodMetric, quotaMetric, startMetric, cpusMetric:
 			kept.Write(line)
 			kept.WriteByte('\n')
 		}
+
 		if kept.Len() > maxPageBytes {
 			return nil, fmt.Errorf("the kubelet's CPU metrics exceed %d MiB", maxPageBytes>>20)
 		}
 	}
+
 	if err := lines.Err(); err != nil {
 		return nil, fmt.Errorf("reading the kubelet's metrics: %w", err)
 	}
+
 	return &kept, nil
 }
 
-func label(m *dto.Metric, name string) string {
+func labelValue(m *dto.Metric, name string) string {
 	for _, pair := range m.GetLabel() {
 		if pair.GetName() == name {
 			return pair.GetValue()
@@ -104,7 +119,7 @@ func label(m *dto.Metric, name string) string {
 	return ""
 }
 
-func (s *sample) set(metric string, value float64, m *dto.Metric) {
+func (s *sample) setMetric(metric string, value float64, m *dto.Metric) {
 	switch metric {
 	case periodMetric:
 		s.period = time.Duration(value) * time.Microsecond
@@ -113,8 +128,8 @@ func (s *sample) set(metric string, value float64, m *dto.Metric) {
 	case startMetric:
 		s.started = time.Unix(int64(value), 0)
 	default:
-		field := s.field(metric)
-		if *field != nil && strings.HasPrefix(label(m, "cpu"), "cpu") {
+		field := s.fieldOf(metric)
+		if *field != nil && strings.HasPrefix(labelValue(m, "cpu"), "cpu") {
 			value += **field // cAdvisor can report one series per CPU
 		}
 		*field = &value
@@ -127,54 +142,79 @@ func (s *sample) set(metric string, value float64, m *dto.Metric) {
 // snapshot holds the samples that one reading has about each cgroup of some pods.
 type snapshot map[*Container][]*sample
 
-// snapshot keeps only the latest instance of each container. After a restart, cAdvisor briefly
+// takeSnapshot keeps only the latest instance of each container. After a restart, cAdvisor briefly
 // reports both instances. The sample that has counted the most comes first.
-func (r *reading) snapshot(containers []*Container) snapshot {
-	known, all := newCatalog(r.samples), snapshot{}
+func (r *reading) takeSnapshot(containers []*Container) snapshot {
+	known := newCatalog(r.samples)
+	all := snapshot{}
 	for _, measured := range containers {
 		for _, c := range measured.pod.cgroups() {
-			byID, byLabels := known.find(c)
-			var samples []*sample
-			for _, key := range slices.Concat(byID, byLabels) {
-				if s := r.samples[key]; c.isCurrent(key) || c.mayBe(s) && (c.Name != WholePod || byID == nil) {
-					samples = append(samples, s)
-				}
+			if samples := r.findSamples(known, c); samples != nil {
+				all[c] = keepLatestInstance(samples)
 			}
-			if samples == nil {
-				continue
-			}
-			slices.SortFunc(samples, func(a, b *sample) int { return cmp.Or(b.compare(a.counters), cmp.Compare(a.id, b.id)) })
-			latest := samples[0]
-			for _, s := range samples {
-				if s.runtimeID != latest.runtimeID && s.started.After(latest.started) {
-					latest = s
-				}
-			}
-			all[c] = slices.DeleteFunc(samples, func(s *sample) bool { return s.runtimeID != latest.runtimeID })
 		}
 	}
+
 	return all
 }
 
-// mayBe reports whether a sample with the container's labels can be about its current limit. It
-// could also be about another pod with the same name.
-func (c *Container) mayBe(s *sample) bool {
-	const tolerance = 0.01 // in cores; the kubelet never sets a quota below 1 ms
-	return s.quota == 0 || s.period == 0 || math.Abs(s.quota.Seconds()/s.period.Seconds()-cmp.Or(c.Limit, c.pod.limit())) <= tolerance
+// findSamples returns the samples that can be about a container, including its other instances.
+func (r *reading) findSamples(known catalog, c *Container) []*sample {
+	byID, byLabels := known.findSeries(c)
+	labelsSuffice := c.Name != WholePod || byID == nil
+
+	var samples []*sample
+	for _, key := range slices.Concat(byID, byLabels) {
+		s := r.samples[key]
+		matchesByLabels := labelsSuffice && c.matchesQuota(s)
+		if c.isCurrent(key) || matchesByLabels {
+			samples = append(samples, s)
+		}
+	}
+
+	return samples
 }
 
-// best returns the sample that has counted the most, or nil.
-func (s snapshot) best(c *Container) *sample {
+// keepLatestInstance sorts the samples by how much they have counted, and drops the samples of older instances.
+func keepLatestInstance(samples []*sample) []*sample {
+	slices.SortFunc(samples, func(a, b *sample) int { return cmp.Or(b.compare(a.counters), cmp.Compare(a.id, b.id)) })
+
+	latest := samples[0]
+	for _, s := range samples {
+		if s.runtimeID != latest.runtimeID && s.started.After(latest.started) {
+			latest = s
+		}
+	}
+
+	return slices.DeleteFunc(samples, func(s *sample) bool { return s.runtimeID != latest.runtimeID })
+}
+
+// matchesQuota reports whether a sample with the container's labels can be about its current limit. It
+// could also be about another pod with the same name.
+func (c *Container) matchesQuota(s *sample) bool {
+	const tolerance = 0.01 // in cores; the kubelet never sets a quota below 1 ms
+	if s.quota == 0 || s.period == 0 {
+		return true
+	}
+
+	sampledLimit := s.quota.Seconds() / s.period.Seconds()
+	expectedLimit := cmp.Or(c.Limit, c.pod.limit())
+
+	return math.Abs(sampledLimit-expectedLimit) <= tolerance
+}
+
+// bestSample returns the sample that has counted the most, or nil.
+func (s snapshot) bestSample(c *Container) *sample {
 	if len(s[c]) == 0 {
 		return nil
 	}
 	return s[c][0]
 }
 
-// since returns the increase of the counters since an earlier sample. The second result is false if
+// increaseSince returns the increase of the counters since an earlier sample. The second result is false if
 // the two samples belong to different instances of the container.
-func (s *sample) since(earlier *sample) (increase counters, same bool) {
-	same = s.instance() == earlier.instance()
+func (s *sample) increaseSince(earlier *sample) (increase counters, same bool) {
+	same = s.instanceID() == earlier.instanceID()
 	subtract := func(now, before *float64) *float64 {
 		if now == nil || before == nil {
 			return nil
@@ -182,9 +222,13 @@ func (s *sample) since(earlier *sample) (increase counters, same bool) {
 		same = same && *now >= *before
 		return new(*now - *before)
 	}
+
 	increase = counters{
-		subtract(s.periods, earlier.periods), subtract(s.throttled, earlier.throttled),
-		subtract(s.throttledSeconds, earlier.throttledSeconds), subtract(s.cpuSeconds, earlier.cpuSeconds),
+		periods:          subtract(s.periods, earlier.periods),
+		throttled:        subtract(s.throttled, earlier.throttled),
+		throttledSeconds: subtract(s.throttledSeconds, earlier.throttledSeconds),
+		cpuSeconds:       subtract(s.cpuSeconds, earlier.cpuSeconds),
 	}
+
 	return increase, same
 }

@@ -24,10 +24,7 @@ func (r *Row) CheaperFixes() cheaper.List {
 // readyCPUs returns the number of CPUs on which a throttled container's threads were ready to run in
 // throttled periods. Without the throttled seconds, the result is the limit.
 func (c *Container) readyCPUs() float64 {
-	counts := c.Recent
-	if _, sinceStart := c.judge(); sinceStart {
-		counts = c.Lifetime
-	}
+	counts := c.decidingCounts()
 
 	// The container and its pod can throttle a thread at the same time. In the sum, one thread would look like two.
 	seconds := max(orZero(counts.ThrottledSeconds), orZero(counts.PodThrottledSeconds))

@@ -5,6 +5,8 @@ import (
 	"math"
 	"time"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 )
 
@@ -76,84 +78,115 @@ func (c *Counts) addScaledPod(pod *Counts, scale float64) {
 	}
 }
 
-func orZero(v *float64) float64 { return *cmp.Or(v, new(0.0)) }
+func orZero(v *float64) float64 { return ptr.Deref(v, 0) }
 
 // cgroupCounts returns a new copy of the counts of a single cgroup, or nil if they are unknown.
 type cgroupCounts func(*Container) *Counts
 
-// combine returns the throttling of a container by its own quota and by the quota of its pod. It
+// combineWithPod returns the throttling of a container by its own quota and by the quota of its pod. It
 // returns nil if the counters neither show throttling nor rule it out.
-func (c *Container) combine(of cgroupCounts) *Counts {
+func (c *Container) combineWithPod(countsOf cgroupCounts) *Counts {
 	// If a pod ran in many more periods than its containers, the containers' cgroups missed most of
 	// the work. That happens after a restart, and in sandboxed runtimes.
 	const missedFactor = 4
+
 	var own *Counts
-	pod := of(c.pod.whole)
+	pod := countsOf(c.pod.whole)
 	switch {
 	case c.summed: // this entry is only a substitute for the pod's containers
 	case c.Name == WholePod:
-		own = c.pod.ofBusiest(of, pod)
+		own = c.pod.countsOfBusiest(countsOf, pod)
 	case len(c.pod.members) > 1:
-		return of(c)
+		return countsOf(c)
 	default:
-		if own = of(c); own != nil && pod != nil {
+		own = countsOf(c)
+		if own != nil && pod != nil {
 			own.AddPod(pod)
 		}
 	}
+
 	if pod == nil || c.verdictOf(own).Listed() {
 		return own
 	}
-	var seen float64
+
+	var memberPeriods float64
 	for _, member := range c.pod.members {
-		seen += cmp.Or(of(member), &Counts{}).Periods
+		memberPeriods += cmp.Or(countsOf(member), &Counts{}).Periods
 	}
-	if pod.PodOnly = true; (own == nil && !c.summed || missedFactor*seen < pod.Periods) && c.verdictOf(pod).Listed() {
+
+	pod.PodOnly = true
+	lacksOwnCounts := own == nil && !c.summed
+	missedMostWork := missedFactor*memberPeriods < pod.Periods
+	if (lacksOwnCounts || missedMostWork) && c.verdictOf(pod).Listed() {
 		return pod
 	}
+
 	return own
 }
 
-// ofBusiest returns the throttling by a pod-level limit, as the pod's busiest container
+// countsOfBusiest returns the throttling by a pod-level limit, as the pod's busiest container
 // experiences it. The pod's own share would be too low, because its periods include those in which
 // only a quiet container ran. The pod's counts may be nil.
-func (p *pod) ofBusiest(of cgroupCounts, pod *Counts) *Counts {
+func (p *pod) countsOfBusiest(countsOf cgroupCounts, pod *Counts) *Counts {
 	var sharers []limit.Sharer
 	byName := map[string]*Counts{}
 	var usage, throttled float64 // of all containers, in seconds per second
 	for _, member := range p.members {
-		counts := of(member)
+		counts := countsOf(member)
 		if counts == nil || counts.Seconds <= 0 {
 			continue
 		}
 		if member.Limit > 0 { // the container's own counters are about its own limit
-			counts.ThrottledPeriods, counts.ThrottledSeconds = 0, nil
+			counts.ThrottledPeriods = 0
+			counts.ThrottledSeconds = nil
 		}
-		usage, throttled = usage+orZero(counts.Usage()), throttled+orZero(counts.ThrottledSeconds)/counts.Seconds
-		sharers = append(sharers, limit.Sharer{Name: member.Name, Usage: cmp.Or(orZero(counts.Usage()), counts.Share()), Throttled: counts.Share()})
+
+		usage += orZero(counts.Usage())
+		throttled += orZero(counts.ThrottledSeconds) / counts.Seconds
+		sharers = append(sharers, limit.Sharer{
+			Name:      member.Name,
+			Usage:     cmp.Or(orZero(counts.Usage()), counts.Share()),
+			Throttled: counts.Share(),
+		})
+
 		byName[member.Name] = counts
 	}
+
 	if len(sharers) == 0 {
 		return nil
 	}
+
 	name, _ := limit.Sharing(sharers)
 	busiest := byName[cmp.Or(name, sharers[0].Name)]
 	if pod != nil && pod.Seconds > 0 {
-		// The two intervals differ, and can contain a different number of bursts. The container's
-		// CPU time in each interval shows that difference better than the intervals' lengths do.
-		scale := busiest.Seconds / pod.Seconds
-		inPod := orZero(pod.CPUSeconds) - (usage-orZero(busiest.Usage()))*pod.Seconds
-		if byUsage := orZero(busiest.CPUSeconds) / inPod; byUsage > scale/2 && byUsage < 2*scale {
-			scale = byUsage
-		}
-		busiest.addScaledPod(pod, scale)
+		busiest.addScaledPod(pod, scaleToContainer(pod, busiest, usage))
 	}
+
 	if busiest.ThrottledSeconds != nil || busiest.PodThrottledSeconds != nil {
 		busiest.ThrottledSeconds = new(throttled * busiest.Seconds)
 	}
 	if busiest.CPUSeconds != nil {
 		busiest.CPUSeconds = new(usage * busiest.Seconds)
 	}
+
 	return busiest
+}
+
+// scaleToContainer returns the factor that converts a pod's counts to the interval of one of its
+// containers. totalUsage is the usage of all containers, in cores.
+func scaleToContainer(pod, container *Counts, totalUsage float64) float64 {
+	byLength := container.Seconds / pod.Seconds
+
+	// The two intervals differ, and can contain a different number of bursts. The container's
+	// CPU time in each interval shows that difference better than the intervals' lengths do.
+	usageOfOthers := totalUsage - orZero(container.Usage())
+	cpuSecondsInPodInterval := orZero(pod.CPUSeconds) - usageOfOthers*pod.Seconds
+	byUsage := orZero(container.CPUSeconds) / cpuSecondsInPodInterval
+
+	if isPlausible := byUsage > byLength/2 && byUsage < 2*byLength; isPlausible {
+		return byUsage
+	}
+	return byLength
 }
 
 // counters holds the values of one cgroup, or their increase. A nil value is missing.
@@ -164,8 +197,8 @@ func counterMetrics() []string {
 	return []string{PeriodsMetric, throttledMetric, throttledSecondsMetric, usageMetric}
 }
 
-// field returns a pointer to the field that holds a metric's value, or nil for other metrics.
-func (c *counters) field(metric string) **float64 {
+// fieldOf returns a pointer to the field that holds a metric's value, or nil for other metrics.
+func (c *counters) fieldOf(metric string) **float64 {
 	switch metric {
 	case PeriodsMetric:
 		return &c.periods
@@ -176,32 +209,41 @@ func (c *counters) field(metric string) **float64 {
 	case usageMetric:
 		return &c.cpuSeconds
 	}
+
 	return nil
 }
 
 // compare orders two reports about the same container by how much they have counted. A runtime can
 // create several cgroups for a container, of which only one has the quota.
 func (c counters) compare(other counters) int {
-	for _, metric := range []string{throttledMetric, PeriodsMetric, usageMetric} {
-		if order := cmp.Compare(orZero(*c.field(metric)), orZero(*other.field(metric))); order != 0 {
-			return order
-		}
-	}
-	return 0
+	return cmp.Or(
+		cmp.Compare(orZero(c.throttled), orZero(other.throttled)),
+		cmp.Compare(orZero(c.periods), orZero(other.periods)),
+		cmp.Compare(orZero(c.cpuSeconds), orZero(other.cpuSeconds)),
+	)
 }
 
 // counts converts an increase to Counts. It returns nil if the period counters are missing or
 // implausible.
 func (c counters) counts(end time.Time, seconds float64) *Counts {
+	if c.periods == nil || c.throttled == nil {
+		return nil
+	}
+
 	// If a cgroup has used CPU time, its period count must be above 0. Some sandboxed runtimes
 	// report the usage, but always report 0 for the other counters.
 	const cpuSecondsWithoutPeriod = 1
-	if c.periods == nil || c.throttled == nil || *c.periods == 0 && orZero(c.cpuSeconds) > cpuSecondsWithoutPeriod {
+	if *c.periods == 0 && orZero(c.cpuSeconds) > cpuSecondsWithoutPeriod {
 		return nil
 	}
+
 	return &Counts{
-		End: end, Seconds: seconds, Periods: *c.periods, ThrottledPeriods: min(*c.throttled, *c.periods),
-		ThrottledSeconds: c.throttledSeconds, CPUSeconds: c.cpuSeconds,
+		End:              end,
+		Seconds:          seconds,
+		Periods:          *c.periods,
+		ThrottledPeriods: min(*c.throttled, *c.periods),
+		ThrottledSeconds: c.throttledSeconds,
+		CPUSeconds:       c.cpuSeconds,
 	}
 }
 
@@ -212,16 +254,23 @@ func (c counters) neverRan() bool { return orZero(c.periods) == 0 }
 // sinceStart converts the cumulative counters of the container's cgroup to Counts. It returns nil
 // if the counters include time at another limit, or an init container.
 func (c *Container) sinceStart(total counters, started, at time.Time) *Counts {
-	if total.neverRan() || started.IsZero() || !c.describes(started) || c.Name == WholePod && (c.pod.hasInit || !c.resized.IsZero()) {
+	if total.neverRan() || started.IsZero() || !c.hasSameLimitSince(started) {
 		return nil
 	}
+
+	podHadOtherQuota := c.Name == WholePod && (c.pod.hasInit || !c.resized.IsZero())
+	if podHadOtherQuota {
+		return nil
+	}
+
 	return total.counts(at, max(0, at.Sub(started).Seconds()))
 }
 
-// describes reports whether the counters of the container's cgroup have been about its current
+// hasSameLimitSince reports whether the counters of the container's cgroup have been about its current
 // limit since the given time.
-func (c *Container) describes(since time.Time) bool {
-	return !c.resized.After(since) && (c.Name != WholePod || !c.pod.initialized.After(since))
+func (c *Container) hasSameLimitSince(since time.Time) bool {
+	includesInitContainer := c.Name == WholePod && c.pod.initialized.After(since)
+	return !c.resized.After(since) && !includesInitContainer
 }
 
 // isCount rejects NaN, infinite and negative values.

@@ -51,57 +51,82 @@ const (
 
 // Verdict classifies the container.
 func (c *Container) Verdict() Verdict {
-	verdict, _ := c.judge()
+	verdict, _ := c.decideVerdict()
 	return verdict
 }
 
-// judge classifies the container, and reports whether that takes the counters since its start.
-func (c *Container) judge() (verdict Verdict, sinceStart bool) {
+// decideVerdict classifies the container, and reports whether that takes the counters since its start.
+func (c *Container) decideVerdict() (verdict Verdict, sinceStart bool) {
 	if c.Limit == 0 {
 		return Unlimited, false
 	}
-	recent, lifetime := c.verdictOf(c.Recent), c.verdictOf(c.Lifetime)
-	inconclusive := c.Recent == nil || c.restarting || c.Recent.Periods < limit.EstimateMinPeriods && c.Recent.Share() >= limit.EstimateMinShare
+
+	recent := c.verdictOf(c.Recent)
+	lifetime := c.verdictOf(c.Lifetime)
+	tooFewPeriods := c.Recent != nil && c.Recent.Periods < limit.EstimateMinPeriods && c.Recent.Share() >= limit.EstimateMinShare
+	inconclusive := c.Recent == nil || c.restarting || tooFewPeriods
+
 	switch {
 	case recent == Throttled:
+		return Throttled, false
 	case inconclusive && lifetime.Listed():
 		return lifetime, true
 	case !recent.Listed() && lifetime == Throttled:
 		return ThrottledEarlier, true
 	}
+
 	return recent, false
 }
 
-func (c *Container) verdictOf(counts *Counts) Verdict {
-	switch {
-	case counts == nil:
-		return Unknown
-	case c.saturated(counts):
-	case counts.Throttled() == 0:
-		return NotThrottled
-	case counts.Share() < limit.EstimateMinShare || counts.Throttled() < minThrottledPeriods || c.negligible(counts):
-		return SlightlyThrottled
+// decidingCounts returns the counts on which the verdict is based.
+func (c *Container) decidingCounts() *Counts {
+	if _, sinceStart := c.decideVerdict(); sinceStart {
+		return c.Lifetime
 	}
+	return c.Recent
+}
+
+// verdictOf classifies one measurement, which may be nil.
+func (c *Container) verdictOf(counts *Counts) Verdict {
+	if counts == nil {
+		return Unknown
+	}
+
+	if !c.isSaturated(counts) {
+		if counts.Throttled() == 0 {
+			return NotThrottled
+		}
+
+		isRare := counts.Share() < limit.EstimateMinShare || counts.Throttled() < minThrottledPeriods
+		if isRare || c.isNegligible(counts) {
+			return SlightlyThrottled
+		}
+	}
+
 	if counts.Periods < limit.EstimateMinPeriods {
 		return BrieflyThrottled
 	}
+
 	return Throttled
 }
 
-// saturated reports whether a pod used nearly all of its quota whenever it ran. Its cgroup can then
+// isSaturated reports whether a pod used nearly all of its quota whenever it ran. Its cgroup can then
 // count almost no throttling, because the container's cgroup always runs out first.
-func (c *Container) saturated(counts *Counts) bool {
-	return counts.PodOnly && counts.Periods >= limit.EstimateMinPeriods && counts.Throttled() > 0 &&
-		orZero(counts.CPUSeconds) >= saturatedUsage*c.quotaSeconds(counts.Periods)
+func (c *Container) isSaturated(counts *Counts) bool {
+	enoughPeriods := counts.Periods >= limit.EstimateMinPeriods
+	usedQuota := orZero(counts.CPUSeconds) >= saturatedUsage*c.quotaSeconds(counts.Periods)
+
+	return counts.PodOnly && enoughPeriods && counts.Throttled() > 0 && usedQuota
 }
 
-// negligible reports whether the throttling costs almost no time. If the throttled seconds are
+// isNegligible reports whether the throttling costs almost no time. If the throttled seconds are
 // missing, it assumes that each throttled period was throttled for its whole length.
-func (c *Container) negligible(counts *Counts) bool {
+func (c *Container) isNegligible(counts *Counts) bool {
 	usage := counts.Usage()
 	if usage == nil {
 		return false
 	}
+
 	seconds := cmp.Or(counts.allThrottledSeconds(), counts.Throttled()*c.periodLength().Seconds())
 	return limit.Negligible(seconds/counts.Seconds, *usage)
 }
@@ -113,12 +138,15 @@ func (c *Container) quotaSeconds(periods float64) float64 {
 	return periods * c.Limit * c.periodLength().Seconds()
 }
 
-// worse returns the more throttled of two measurements of the container. Both may be nil.
-func (c *Container) worse(a, b *Counts) *Counts {
+// pickWorse returns the more throttled of two measurements of the container. Both may be nil.
+func (c *Container) pickWorse(a, b *Counts) *Counts {
 	if a == nil || b == nil {
 		return cmp.Or(a, b)
 	}
-	if cmp.Or(cmp.Compare(c.verdictOf(a), c.verdictOf(b)), cmp.Compare(b.Share(), a.Share())) <= 0 {
+
+	byVerdict := cmp.Compare(c.verdictOf(a), c.verdictOf(b))
+	byShare := cmp.Compare(b.Share(), a.Share())
+	if cmp.Or(byVerdict, byShare) <= 0 {
 		return a
 	}
 	return b
@@ -128,7 +156,7 @@ func (c *Container) worse(a, b *Counts) *Counts {
 // the current limit.
 func (c *Container) Estimate() (limit.Estimate, bool) {
 	estimate := c.estimateFrom(c.Recent)
-	if _, sinceStart := c.judge(); sinceStart {
+	if _, sinceStart := c.decideVerdict(); sinceStart {
 		if other := c.estimateFrom(c.Lifetime); other.Cores > estimate.Cores {
 			estimate = other
 		}
@@ -138,14 +166,13 @@ func (c *Container) Estimate() (limit.Estimate, bool) {
 
 // firstStep returns a limit to try for a throttled container whose throttled seconds are missing.
 func (c *Container) firstStep() (limit.Estimate, bool) {
-	counts := c.Recent
-	if _, sinceStart := c.judge(); sinceStart {
-		counts = c.Lifetime
-	}
+	counts := c.decidingCounts()
 	if counts.ThrottledSeconds != nil {
 		return limit.Estimate{}, false
 	}
-	return c.adaptToPod(limit.Counters{Limit: c.Limit, Periods: counts.Periods, ThrottledPeriods: counts.Throttled()}.NextLimit(c.NodeCPUs))
+
+	known := limit.Counters{Limit: c.Limit, Periods: counts.Periods, ThrottledPeriods: counts.Throttled()}
+	return c.adaptToPod(known.NextLimit(c.NodeCPUs))
 }
 
 // adaptToPod rounds a limit for the pod's QoS class. It returns false if the result is no increase.
@@ -164,18 +191,25 @@ func (c *Container) estimateFrom(counts *Counts) limit.Estimate {
 	if !c.verdictOf(counts).Listed() {
 		return limit.Estimate{}
 	}
+
 	// The verdict has judged the number of periods, and the formula needs only their proportions.
 	scale := limit.EstimateMinPeriods / counts.Periods
 	estimate, ok := limit.Counters{
-		Limit: c.Limit, Periods: limit.EstimateMinPeriods, ThrottledPeriods: scale * counts.Throttled(),
+		Limit:            c.Limit,
+		Periods:          limit.EstimateMinPeriods,
+		ThrottledPeriods: scale * counts.Throttled(),
 		ThrottledSeconds: scale * counts.allThrottledSeconds() * limit.Period.Seconds() / c.periodLength().Seconds(),
 	}.Estimate(c.NodeCPUs)
+
 	// A thread that always has work uses a whole CPU if a CPU is free. On a busy node, the thread
 	// spends part of each period waiting for a CPU instead of being throttled, so the throttled
 	// seconds understate its demand. A container that is killed early never shows its full demand.
-	backlog := counts.Share() > limit.CarryOverShare || counts.CPUSeconds != nil && c.quotaSeconds(counts.Throttled()) > backlogUsage**counts.CPUSeconds
-	if ok && backlog || c.restarting || c.saturated(counts) {
+	mostPeriodsThrottled := counts.Share() > limit.CarryOverShare
+	mostUsageThrottled := counts.CPUSeconds != nil && c.quotaSeconds(counts.Throttled()) > backlogUsage*(*counts.CPUSeconds)
+	hasBacklog := ok && (mostPeriodsThrottled || mostUsageThrottled)
+	if hasBacklog || c.restarting || c.isSaturated(counts) {
 		estimate.Cores = max(estimate.Cores, limit.Bounded(c.Limit, 1, c.NodeCPUs).Cores)
 	}
+
 	return estimate
 }

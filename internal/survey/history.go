@@ -45,45 +45,82 @@ type template struct {
 	fixed bool
 }
 
+// template returns the pattern for the names of the pods that have the same controller as c.
 func (c *Container) template() template {
-	const suffix, maxPrefix = "[a-z0-9]{5}", 58 // as in the API server's generated names
-	prefix := c.pod.controller.Name + "-"
-	switch kind := c.pod.controller.Kind; {
-	case c.Workload.Kind == "CronJob":
-		return template{c.Namespace, regexp.QuoteMeta(c.Workload.Name) + "-[0-9]{5,}-?([0-9]+-)?" + suffix, false}
-	case (kind == "ReplicaSet" || kind == "Job" || kind == "DaemonSet") && regexp.MustCompile("^"+regexp.QuoteMeta(prefix)+suffix+"$").MatchString(c.Pod) && len(prefix) <= maxPrefix:
-		return template{c.Namespace, regexp.QuoteMeta(prefix) + suffix, kind != "DaemonSet"}
+	// These values are those of the API server's generated names.
+	const (
+		suffix    = "[a-z0-9]{5}"
+		maxPrefix = 58
+	)
+
+	if c.Workload.Kind == "CronJob" {
+		const scheduleAndIndex = "-[0-9]{5,}-?([0-9]+-)?"
+		return template{namespace: c.Namespace, pods: regexp.QuoteMeta(c.Workload.Name) + scheduleAndIndex + suffix}
 	}
-	return template{c.Namespace, regexp.QuoteMeta(c.Pod), false}
+
+	kind := c.pod.controller.Kind
+	prefix := c.pod.controller.Name + "-"
+	generated := regexp.QuoteMeta(prefix) + suffix
+	generatesNames := kind == "ReplicaSet" || kind == "Job" || kind == "DaemonSet"
+	if generatesNames && len(prefix) <= maxPrefix && regexp.MustCompile("^"+generated+"$").MatchString(c.Pod) {
+		return template{namespace: c.Namespace, pods: generated, fixed: kind != "DaemonSet"}
+	}
+
+	return template{namespace: c.Namespace, pods: regexp.QuoteMeta(c.Pod)}
 }
 
-// index prepares the lookups.
-func (h *history) index(containers []*Container) {
-	h.known, h.earlier = newCatalog(h.totals), map[*pod][]podName{}
-	ended := map[podName]bool{}
-	for _, in := range append(slices.Clone(h.hours), cmp.Or(h.lastMinutes, &span{})) {
+// allSpans returns the hours and the last minutes.
+func (h *history) allSpans() []*span {
+	return append(slices.Clone(h.hours), cmp.Or(h.lastMinutes, &span{}))
+}
+
+// buildIndexes prepares the lookups.
+func (h *history) buildIndexes(containers []*Container) {
+	h.known = newCatalog(h.totals)
+	for _, in := range h.allSpans() {
 		maps.DeleteFunc(in.values, func(s series, _ *counters) bool { return h.totals[s] != nil && h.totals[s].neverRan() })
 		in.known = newCatalog(in.values)
+	}
+
+	h.assignEarlierPods(containers)
+}
+
+// findEndedPods returns the names of the pods that have data but no longer run, by namespace.
+func (h *history) findEndedPods(containers []*Container) map[string][]string {
+	ended := map[podName]bool{}
+	for _, in := range h.allSpans() {
 		for name := range in.shares {
 			ended[name] = h.live[name] == 0
 		}
 	}
-	youngest := map[template]*pod{}
 	for _, c := range containers {
 		ended[podName{c.Namespace, c.Pod}] = false
-		if t := c.template(); youngest[t] == nil || c.pod.created.After(youngest[t].created) {
-			youngest[t] = c.pod
-		}
 	}
+
 	byNamespace := map[string][]string{}
 	for name, hasEnded := range ended {
 		if hasEnded {
 			byNamespace[name.namespace] = append(byNamespace[name.namespace], name.name)
 		}
 	}
+
+	return byNamespace
+}
+
+// assignEarlierPods assigns each ended pod to the youngest pod of its template.
+func (h *history) assignEarlierPods(containers []*Container) {
+	youngest := map[template]*pod{}
+	for _, c := range containers {
+		if t := c.template(); youngest[t] == nil || c.pod.created.After(youngest[t].created) {
+			youngest[t] = c.pod
+		}
+	}
+
+	ended := h.findEndedPods(containers)
+	h.earlier = map[*pod][]podName{}
 	for t, heir := range youngest {
 		pattern := regexp.MustCompile("^(?:" + t.pods + ")$")
-		for _, name := range byNamespace[t.namespace] {
+		for _, name := range ended[t.namespace] {
 			if pattern.MatchString(name) {
 				h.earlier[heir] = append(h.earlier[heir], podName{t.namespace, name})
 			}
@@ -92,54 +129,76 @@ func (h *history) index(containers []*Container) {
 	}
 }
 
-// running returns the series of the container's running instance.
-func (h *history) running(c *Container) (series, bool) {
-	byID, byLabels := h.known.find(c)
+// findRunningSeries returns the series of the container's running instance.
+func (h *history) findRunningSeries(c *Container) (series, bool) {
+	byID, byLabels := h.known.findSeries(c)
 	if len(byID) > 0 {
 		return slices.MaxFunc(byID, func(a, b series) int { return h.totals[a].compare(*h.totals[b]) }), true
 	}
-	if len(byLabels) == 1 && (byLabels[0].runtimeID == "" || c.id == "") {
-		return byLabels[0], true
+	if len(byLabels) != 1 {
+		return series{}, false
 	}
-	return series{}, false
+
+	if hasOtherID := byLabels[0].runtimeID != "" && c.id != ""; hasOtherID {
+		return series{}, false
+	}
+	return byLabels[0], true
 }
 
-// measure sets the container's counts, or the reason why they are unknown.
-func (h *history) measure(c *Container) {
-	c.Recent, c.Problem, c.NodeCPUs = nil, "", h.cpus[c.Node] // discard the results of an attempt to read the kubelets
-	if s, ok := h.running(c); ok {
+// measureContainer sets the container's counts, or the reason why they are unknown.
+func (h *history) measureContainer(c *Container) {
+	// Discard the results of an attempt to read the kubelets.
+	c.Recent = nil
+	c.Problem = ""
+
+	c.NodeCPUs = h.cpus[c.Node]
+	if s, ok := h.findRunningSeries(c); ok {
 		c.period = time.Duration(h.periods[s]) * time.Microsecond
 	}
-	c.Lifetime = c.combine(func(of *Container) *Counts {
-		if s, ok := h.running(of); ok {
+
+	c.Lifetime = c.combineWithPod(func(of *Container) *Counts {
+		if s, ok := h.findRunningSeries(of); ok {
 			return of.sinceStart(*h.totals[s], of.started, h.now)
 		}
 		return nil
 	})
-	since, complete := h.now, true
+
+	coveredSince := h.takeWorstSpan(c)
+	c.short = h.now.Sub(coveredSince) <= ShortHistory
+	if c.Recent == nil {
+		c.Problem = h.whyNoSpan(c)
+	}
+}
+
+// takeWorstSpan sets c.Recent, and returns how far back the data about the current limit goes.
+func (h *history) takeWorstSpan(c *Container) time.Time {
 	if c.sameLimitSince().After(h.hours[0].start()) {
 		h.takeSpan(c, h.lastMinutes)
 	}
+
+	since := h.now
+	complete := true
 	for i, in := range h.hours {
 		hasData, usable := h.takeSpan(c, in)
 		if i == 0 {
 			c.fromHistory = true
 			c.lastHour = c.Recent
 		}
-		if complete = complete && usable; complete && hasData {
+
+		complete = complete && usable
+		if complete && hasData {
 			since = in.start()
 		}
 	}
-	c.short = h.now.Sub(since) <= ShortHistory
-	if c.Recent == nil {
-		c.Problem = h.whyNoSpan(c)
-	}
+
+	return since
 }
 
 // sameLimitSince returns the time from which the series with the container's labels are known to
 // describe the current limit.
 func (c *Container) sameLimitSince() time.Time {
-	if kind := c.Workload.Kind; kind == "StatefulSet" || kind == "Pod" || kind == "StaticPod" { // these pods' names are reused
+	kind := c.Workload.Kind
+	if reusesNames := kind == "StatefulSet" || kind == "Pod" || kind == "StaticPod"; reusesNames {
 		return cmp.Or(c.resized, c.pod.created)
 	}
 	return c.resized
@@ -152,40 +211,71 @@ func (h *history) takeSpan(c *Container, in *span) (hasData, usable bool) {
 	if c.resized.After(in.start()) {
 		return false, false
 	}
+
 	usable = true
 	for _, name := range append([]podName{{c.Namespace, c.Pod}}, h.earlier[c.pod]...) {
 		if _, ok := in.shares[name]; ok {
 			hasData = true
 		}
-		for uid, cgroups := range in.cgroups(c.pod, name) {
-			listed := name.name == c.Pod && (uid == "" && !c.sameLimitSince().After(in.start()) || uid != "" && h.hasUID(c, uid))
-			counts := c.combine(func(of *Container) *Counts {
-				if of.Name == WholePod && (listed && !of.describes(in.start()) || !listed && c.pod.hasInit) {
-					return nil
-				}
-				return in.sum(cgroups[of])
-			})
-			switch {
-			case counts == nil:
-			case listed:
-				c.Recent = c.worse(c.Recent, counts)
-			case c.hadSameLimit(counts) && (name.name != c.Pod || uid == "" || h.hasEnded(uid)):
-				if name.name != c.Pod || uid != "" {
-					counts.EarlierPod = name.name
-				}
-				c.Recent = c.worse(c.Recent, counts)
-			default:
+
+		for uid, cgroups := range in.findSeriesByUID(c.pod, name) {
+			if !h.takePod(c, in, name, uid, cgroups) {
 				usable = false
 			}
 		}
 	}
+
 	return hasData, usable
 }
 
-// hasUID reports whether a UID from a cgroup path belongs to the container's pod.
-func (h *history) hasUID(c *Container, uid string) bool {
-	return uid == c.pod.uid || slices.ContainsFunc(c.pod.members, func(member *Container) bool {
-		return member.id != "" && slices.ContainsFunc(h.known.byInstance[member.id], func(s series) bool { return s.podUID == uid })
+// takePod does the work of takeSpan for one pod, which is either c's pod or an earlier pod. The UID
+// may be empty. takePod returns false if the counts may be about another limit.
+func (h *history) takePod(c *Container, in *span, name podName, uid string, cgroups map[*Container][]series) bool {
+	sameName := name.name == c.Pod
+	isOwnPod := sameName && h.isOwnPod(c, in, uid)
+
+	podCountersApply := !c.pod.hasInit
+	if isOwnPod {
+		podCountersApply = c.pod.whole.hasSameLimitSince(in.start())
+	}
+
+	counts := c.combineWithPod(func(of *Container) *Counts {
+		if of.Name == WholePod && !podCountersApply {
+			return nil
+		}
+		return in.sumInstances(cgroups[of])
+	})
+	if counts == nil {
+		return true
+	}
+
+	if !isOwnPod {
+		isRunningNamesake := sameName && uid != "" && !h.hasEnded(uid)
+		if isRunningNamesake || !c.hadSameLimit(counts) {
+			return false
+		}
+		if !sameName || uid != "" {
+			counts.EarlierPod = name.name
+		}
+	}
+
+	c.Recent = c.pickWorse(c.Recent, counts)
+	return true
+}
+
+// isOwnPod reports whether series with the name of c's pod are about that pod, and not about a
+// namesake. The UID comes from a cgroup path, and may be empty.
+func (h *history) isOwnPod(c *Container, in *span, uid string) bool {
+	if uid == "" {
+		return !c.sameLimitSince().After(in.start())
+	}
+	if uid == c.pod.uid {
+		return true
+	}
+
+	hasUID := func(s series) bool { return s.podUID == uid }
+	return slices.ContainsFunc(c.pod.members, func(member *Container) bool {
+		return member.id != "" && slices.ContainsFunc(h.known.byInstance[member.id], hasUID)
 	})
 }
 
@@ -203,33 +293,45 @@ func (h *history) hasEnded(uid string) bool {
 // throttled period uses the whole quota, and no period uses more. Unless the pod is known to have
 // the same template, its usage must also be too close to the limit for a much lower limit to fit.
 func (c *Container) hadSameLimit(counts *Counts) bool {
-	const most, leastIfFixed, least, leastOfAllPeriods = 1.1, 0.5, 0.8, 0.5
-	fixed, used := c.template().fixed, orZero(counts.CPUSeconds)
-	switch all, throttled := c.quotaSeconds(counts.Periods), c.quotaSeconds(counts.Throttled()); {
+	// These are bounds on the CPU time, as shares of the quota of all periods or of the throttled periods.
+	const (
+		maxOfAll                     = 1.1
+		minOfAll                     = 0.5
+		minOfThrottled               = 0.8
+		minOfThrottledIfSameTemplate = 0.5
+	)
+
+	sameTemplate := c.template().fixed
+	used := orZero(counts.CPUSeconds)
+	quotaOfAll := c.quotaSeconds(counts.Periods)
+	quotaOfThrottled := c.quotaSeconds(counts.Throttled())
+
+	switch {
 	case !c.verdictOf(counts).Listed():
 		return true
 	case counts.CPUSeconds == nil:
-		return fixed
-	case used > most*all && c.Name != WholePod: // the periods of a pod-level limit are those of one container
+		return sameTemplate
+	case used > maxOfAll*quotaOfAll && c.Name != WholePod: // the periods of a pod-level limit are those of one container
 		return false
-	case fixed:
-		return used >= leastIfFixed*throttled
+	case sameTemplate:
+		return used >= minOfThrottledIfSameTemplate*quotaOfThrottled
 	default:
-		return used >= least*throttled && used >= leastOfAllPeriods*all
+		return used >= minOfThrottled*quotaOfThrottled && used >= minOfAll*quotaOfAll
 	}
 }
 
-// cgroups returns the series of the pods with the given name, by the pods' UIDs and by the
+// findSeriesByUID returns the series of the pods with the given name, by the pods' UIDs and by the
 // corresponding containers of p.
-func (s *span) cgroups(p *pod, name podName) map[string]map[*Container][]series {
+func (s *span) findSeriesByUID(p *pod, name podName) map[string]map[*Container][]series {
 	all := map[string]map[*Container][]series{}
 	for _, c := range p.cgroups() {
 		found := s.known.byLabels[cgroup{name.namespace, name.name, c.Name}]
 		if name.name == c.Pod {
-			found = slices.Concat(s.known.find(c))
+			found = slices.Concat(s.known.findSeries(c))
 		} else if name.name == "" {
 			continue
 		}
+
 		for _, one := range found {
 			if all[one.podUID] == nil {
 				all[one.podUID] = map[*Container][]series{}
@@ -237,42 +339,62 @@ func (s *span) cgroups(p *pod, name podName) map[string]map[*Container][]series 
 			all[one.podUID][c] = append(all[one.podUID][c], one)
 		}
 	}
+
 	return all
 }
 
-// sum adds up the instances of a container. It returns nil if none of them has counts.
-func (s *span) sum(all []series) (total *Counts) {
+// sumInstances adds up the instances of a container. It returns nil if none of them has counts.
+func (s *span) sumInstances(all []series) (total *Counts) {
 	instances := map[string]series{}
 	for _, one := range all {
-		if other, ok := instances[one.instance()]; !ok || s.values[one].compare(*s.values[other]) > 0 {
-			instances[one.instance()] = one
+		other, seen := instances[one.instanceID()]
+		if !seen || s.values[one].compare(*s.values[other]) > 0 {
+			instances[one.instanceID()] = one
 		}
 	}
-	add := func(a, b *float64) *float64 {
-		if a == nil || b == nil {
-			return nil
-		}
-		return new(*a + *b)
-	}
+
 	for _, one := range instances {
-		counts := s.values[one].counts(s.end, s.length.Seconds())
+		counts := s.countsOf(one)
 		if counts == nil {
 			continue
 		}
-		usage, partial := s.usage[one]
-		counts.LengthUnknown = partial && usage == 0 && orZero(counts.CPUSeconds) > 0
-		if usage > 0 && counts.CPUSeconds != nil {
-			counts.Seconds = min(counts.Seconds, *counts.CPUSeconds/usage)
-		}
+
 		if total != nil {
 			counts.LengthUnknown = counts.LengthUnknown || total.LengthUnknown
 			counts.Seconds = min(counts.Seconds+total.Seconds, s.length.Seconds())
-			counts.Periods, counts.ThrottledPeriods = counts.Periods+total.Periods, counts.ThrottledPeriods+total.ThrottledPeriods
-			counts.ThrottledSeconds, counts.CPUSeconds = add(counts.ThrottledSeconds, total.ThrottledSeconds), add(counts.CPUSeconds, total.CPUSeconds)
+			counts.Periods += total.Periods
+			counts.ThrottledPeriods += total.ThrottledPeriods
+			counts.ThrottledSeconds = addIfKnown(counts.ThrottledSeconds, total.ThrottledSeconds)
+			counts.CPUSeconds = addIfKnown(counts.CPUSeconds, total.CPUSeconds)
 		}
+
 		total = counts
 	}
+
 	return total
+}
+
+// countsOf returns the counts of one series, or nil. Their length is the time in which the series existed.
+func (s *span) countsOf(one series) *Counts {
+	counts := s.values[one].counts(s.end, s.length.Seconds())
+	if counts == nil {
+		return nil
+	}
+
+	usage, partial := s.usage[one]
+	counts.LengthUnknown = partial && usage == 0 && orZero(counts.CPUSeconds) > 0
+	if usage > 0 && counts.CPUSeconds != nil {
+		counts.Seconds = min(counts.Seconds, *counts.CPUSeconds/usage)
+	}
+
+	return counts
+}
+
+func addIfKnown(a, b *float64) *float64 {
+	if a == nil || b == nil {
+		return nil
+	}
+	return new(*a + *b)
 }
 
 // whyNoSpan returns why a container could not be measured in any span.
@@ -283,5 +405,5 @@ func (h *history) whyNoSpan(c *Container) Problem {
 	case c.running && c.started.After(recently):
 		return JustStarted
 	}
-	return c.missing()
+	return c.whyNoCounters()
 }

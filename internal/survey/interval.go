@@ -10,9 +10,9 @@ import (
 // interval is the time between two readings of a kubelet.
 type interval struct{ first, second snapshot }
 
-// totals returns the counts of a cgroup since its creation.
-func (s snapshot) totals(c *Container) *Counts {
-	sample := s.best(c)
+// totalsOf returns the counts of a cgroup since its creation.
+func (s snapshot) totalsOf(c *Container) *Counts {
+	sample := s.bestSample(c)
 	if sample == nil {
 		return nil
 	}
@@ -21,86 +21,119 @@ func (s snapshot) totals(c *Container) *Counts {
 
 // takeInterval sets the container's counts, or the reason why they are unknown.
 func (c *Container) takeInterval(in interval) {
-	_, problem := in.increase(c)
+	_, problem := in.increaseOf(c)
 	if problem == LimitChanged {
-		c.Lifetime, c.Problem = nil, problem
+		c.Lifetime = nil
+		c.Problem = problem
 		return
 	}
+
 	for _, member := range c.pod.members {
-		if member == c || c.Name == WholePod && member.Limit == 0 {
+		inheritsLimit := c.Name == WholePod && member.Limit == 0
+		if member == c || inheritsLimit {
 			c.noteRestart(member, in)
 		}
 	}
-	c.Recent = c.combine(func(of *Container) *Counts {
-		counts, problem := in.increase(of)
-		if (problem == Restarted || problem == JustStarted) && of.Name != WholePod && in.isNew(of) {
-			// An instance can also be old, and merely be missing from the first reading.
-			if totals := in.second.totals(of); totals != nil && totals.Seconds < limit.Startup.Seconds() {
-				return totals
-			}
-		}
-		return counts
-	})
-	if latest := c.combine(in.second.totals); problem == "" && !c.restarting {
+
+	c.Recent = c.combineWithPod(in.recentCounts)
+
+	latest := c.combineWithPod(in.second.totalsOf)
+	if problem == "" && !c.restarting {
 		c.Lifetime = latest
 	} else {
-		c.Lifetime = c.worse(latest, c.Lifetime) // the first reading may be all that is left of an instance
+		c.Lifetime = c.pickWorse(latest, c.Lifetime) // the first reading may be all that is left of an instance
 	}
+
 	// The first seconds of a new instance do not show that the container is not throttled.
 	if problem != "" && c.Name != WholePod && !c.verdictOf(c.Recent).Listed() {
 		c.Recent = nil
 	}
 	if c.Recent == nil {
-		c.Problem = cmp.Or(problem, c.missing())
+		c.Problem = cmp.Or(problem, c.whyNoCounters())
 	}
+}
+
+// recentCounts returns the increase of a cgroup's counters, or the totals of an instance that began in the interval.
+func (in interval) recentCounts(c *Container) *Counts {
+	counts, problem := in.increaseOf(c)
+	hasStarted := problem == Restarted || problem == JustStarted
+	if !hasStarted || c.Name == WholePod || !in.isNew(c) {
+		return counts
+	}
+
+	// An instance can also be old, and merely be missing from the first reading.
+	if totals := in.second.totalsOf(c); totals != nil && totals.Seconds < limit.Startup.Seconds() {
+		return totals
+	}
+	return counts
 }
 
 // isNew reports whether the second reading has an instance of the container that the first lacks.
 func (in interval) isNew(c *Container) bool {
-	before, after := in.first.best(c), in.second.best(c)
-	return after != nil && (before == nil || before.instance() != after.instance())
+	before := in.first.bestSample(c)
+	after := in.second.bestSample(c)
+	return after != nil && (before == nil || before.instanceID() != after.instanceID())
 }
 
 // noteRestart records whether a container of the pod restarted, or is about to restart.
 func (c *Container) noteRestart(member *Container, in interval) {
-	before, after := in.first.best(member), in.second.best(member)
-	podBefore, podAfter := in.first.best(c.pod.whole), in.second.best(c.pod.whole)
+	before := in.first.bestSample(member)
+	after := in.second.bestSample(member)
+	podBefore := in.first.bestSample(c.pod.whole)
+	podAfter := in.second.bestSample(c.pod.whole)
+
+	podWasDeleted := podBefore != nil && (podAfter == nil || podAfter.podUID != podBefore.podUID)
+	if podWasDeleted {
+		return
+	}
+
+	hasComparableIDs := after != nil && member.id != "" && after.runtimeID != ""
+	ranBefore := before != nil || hasComparableIDs
+	wasReplaced := in.isNew(member) && ranBefore && !member.isCurrent(after.series)
+	hasEnded := before != nil && after == nil && podAfter != nil
+
 	switch {
-	case podBefore != nil && (podAfter == nil || podAfter.podUID != podBefore.podUID): // the pod was deleted
-	case in.isNew(member) && (before != nil || member.id != "" && after.runtimeID != "") && !member.isCurrent(after.series):
-		c.restarts, c.restarting = c.restarts+1, true
-	case before != nil && after == nil && podAfter != nil && c.pod.alwaysRestarts:
+	case wasReplaced:
+		c.restarts++
+		c.restarting = true
+	case hasEnded && c.pod.alwaysRestarts:
 		c.restarting = true
 	}
 }
 
-// increase returns the increase of a cgroup's counters, or why it is unknown.
-func (in interval) increase(c *Container) (*Counts, Problem) {
-	before, after := in.first.best(c), in.second.best(c)
+// increaseOf returns the increase of a cgroup's counters, or why it is unknown.
+func (in interval) increaseOf(c *Container) (*Counts, Problem) {
+	before := in.first.bestSample(c)
+	after := in.second.bestSample(c)
 	switch {
 	case before == nil && after == nil:
-		return nil, c.missing()
+		return nil, c.whyNoCounters()
 	case before == nil:
 		return nil, JustStarted
 	case after == nil:
 		return nil, Restarted
 	}
+
+	// A container can have several cgroups, so compare the samples of the same cgroup.
 	if i := slices.IndexFunc(in.first[c], func(s *sample) bool { return s.series == after.series }); i >= 0 {
 		before = in.first[c][i]
 	}
-	increase, same := after.since(before)
+
+	increase, same := after.increaseSince(before)
+	ranWithoutQuota := after.periods == nil && after.period > 0 && after.quota == 0 && orZero(after.cpuSeconds) > 0
 	switch {
 	case !same:
 		return nil, Restarted
 	case after.quota != before.quota:
 		return nil, LimitChanged
-	case after.periods == nil && after.period > 0 && after.quota == 0 && orZero(after.cpuSeconds) > 0 && !in.podHasQuota(c):
+	case ranWithoutQuota && !in.podHasQuota(c):
 		return nil, NotEnforced
 	case after.neverRan():
 		return nil, NoCounters
 	case before.periods == nil:
 		return nil, JustStarted // cAdvisor knew the cgroup, but had not read it yet
 	}
+
 	counts := increase.counts(after.at, after.at.Sub(before.at).Seconds())
 	switch {
 	case counts == nil:
@@ -109,13 +142,14 @@ func (in interval) increase(c *Container) (*Counts, Problem) {
 		return nil, StaleCounters
 	case c.resized.After(before.at):
 		return nil, LimitChanged // the first reading shows the new quota, but its counters are from before the resize
-	case !c.describes(before.at):
+	case !c.hasSameLimitSince(before.at):
 		return nil, JustStarted
 	}
+
 	return counts, ""
 }
 
 func (in interval) podHasQuota(c *Container) bool {
-	pod := in.second.best(c.pod.whole)
+	pod := in.second.bestSample(c.pod.whole)
 	return pod != nil && pod.periods != nil
 }

@@ -52,11 +52,11 @@ type NodeError struct {
 }
 
 // Nodes returns the nodes that [Kubelets.Measure] reads: those that run a container with a CPU limit.
-func Nodes(all []*Container) []string { return slices.Sorted(maps.Keys(byNode(all))) }
+func Nodes(all []*Container) []string { return slices.Sorted(maps.Keys(groupByNode(all))) }
 
-func byNode(all []*Container) map[string][]*Container {
+func groupByNode(all []*Container) map[string][]*Container {
 	nodes := map[string][]*Container{}
-	for _, c := range limited(all) {
+	for _, c := range keepLimited(all) {
 		if c.Node != "" {
 			nodes[c.Node] = append(nodes[c.Node], c)
 		}
@@ -71,22 +71,33 @@ func (k *Kubelets) Requests() int { return int(k.requests.Load()) }
 // could not be read. If no node could be read, it also returns an error. That error is a
 // [PermissionError] if the user lacks the permission.
 func (k *Kubelets) Measure(ctx context.Context, all []*Container) ([]NodeError, error) {
-	for _, c := range limited(all) {
+	for _, c := range keepLimited(all) {
 		if c.Node == "" {
 			c.Problem = NotRunning
 		}
 	}
-	nodes, names := byNode(all), Nodes(all)
+
+	nodes := groupByNode(all)
+	names := Nodes(all)
 	results := make([]NodeError, len(names))
 	slots := semaphore.NewWeighted(Concurrency)
+
 	var group sync.WaitGroup
 	for i, name := range names {
-		group.Go(func() { results[i] = NodeError{name, k.measureNode(ctx, slots, name, nodes[name])} })
+		group.Go(func() {
+			err := k.measureNode(ctx, slots, name, nodes[name])
+			if err != nil {
+				markUnmeasured(nodes[name], err)
+			}
+			results[i] = NodeError{Node: name, Err: err}
+		})
 	}
+
 	group.Wait()
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
+
 	failed := slices.DeleteFunc(results, func(n NodeError) bool { return n.Err == nil })
 	switch {
 	case len(failed) == 0 || len(failed) < len(names):
@@ -94,73 +105,89 @@ func (k *Kubelets) Measure(ctx context.Context, all []*Container) ([]NodeError, 
 	case errors.Is(failed[0].Err, errDenied):
 		return failed, &PermissionError{Permission: "get nodes/proxy", Purpose: "read the kubelets' counters"}
 	}
+
 	return failed, fmt.Errorf("no kubelet responded. Node %s: %w", failed[0].Node, failed[0].Err)
 }
 
 var errDenied = errors.New("access to nodes/proxy was denied")
 
-func (k *Kubelets) measureNode(ctx context.Context, slots *semaphore.Weighted, node string, containers []*Container) (err error) {
-	defer func() {
-		if err == nil {
-			return
-		}
-		problem := NodeUnreachable
-		if errors.Is(err, errDenied) {
-			problem = Forbidden
-		}
-		for _, c := range containers {
-			c.Problem = problem
-		}
-	}()
-	first, err := k.read(ctx, slots, node, containers)
+// markUnmeasured records why the containers' node could not be read.
+func markUnmeasured(containers []*Container, err error) {
+	problem := NodeUnreachable
+	if errors.Is(err, errDenied) {
+		problem = Forbidden
+	}
+
+	for _, c := range containers {
+		c.Problem = problem
+	}
+}
+
+func (k *Kubelets) measureNode(ctx context.Context, slots *semaphore.Weighted, node string, containers []*Container) error {
+	first, err := k.readSnapshot(ctx, slots, node, containers)
 	if err != nil {
 		return err
 	}
+
 	for _, c := range withSums(containers) {
-		c.Lifetime = c.combine(first.totals)
+		c.Lifetime = c.combineWithPod(first.totalsOf)
 	}
+
 	if k.SkipIfNeverThrottled && !slices.ContainsFunc(containers, (*Container).mayBeThrottled) {
 		for _, c := range containers {
 			c.Recent = c.Lifetime
 		}
 		return nil
 	}
+
 	select {
 	case <-ctx.Done():
 		return ctx.Err()
 	case <-time.After(k.Window):
 	}
-	second, err := k.read(ctx, slots, node, containers)
+
+	second, err := k.readSnapshot(ctx, slots, node, containers)
 	if err != nil {
 		return err
 	}
+
 	for _, c := range withSums(containers) {
 		c.takeInterval(interval{first, second})
 	}
+
 	return nil
 }
 
 func (c *Container) mayBeThrottled() bool {
-	return c.Lifetime == nil || c.restarting || c.Lifetime.Throttled() > 0 || c.Lifetime.Seconds < limit.Startup.Seconds()
+	if c.Lifetime == nil || c.restarting {
+		return true
+	}
+
+	isStarting := c.Lifetime.Seconds < limit.Startup.Seconds()
+	return isStarting || c.Lifetime.Throttled() > 0
 }
 
-// read returns the samples of the containers and their pods.
-func (k *Kubelets) read(ctx context.Context, slots *semaphore.Weighted, node string, containers []*Container) (snapshot, error) {
+// readSnapshot returns the samples of the containers and their pods.
+func (k *Kubelets) readSnapshot(ctx context.Context, slots *semaphore.Weighted, node string, containers []*Container) (snapshot, error) {
 	if err := slots.Acquire(ctx, 1); err != nil {
 		return nil, err
 	}
 	defer slots.Release(1)
 	defer k.requests.Add(1)
+
 	if k.denied.Load() >= Concurrency && k.responses.Load() == 0 {
 		return nil, errDenied // stop trying, because more denied requests would only fill the audit log
 	}
+
 	timeout := cmp.Or(k.Timeout, requestTimeout)
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	whole, err := k.fetch(ctx, node)
+
+	response, err := k.fetchReading(ctx, node)
 	if err != nil && ctx.Err() == nil && !apierrors.IsForbidden(err) { // one broken connection should not waste the window
-		whole, err = k.fetch(ctx, node)
+		response, err = k.fetchReading(ctx, node)
 	}
+
 	switch {
 	// An "unexpected" 403 means that the kubelet rejected the API server's request. It does not
 	// mean that the user lacks a permission.
@@ -172,18 +199,20 @@ func (k *Kubelets) read(ctx context.Context, slots *semaphore.Weighted, node str
 	case err != nil:
 		return nil, err
 	}
+
 	k.responses.Add(1)
-	samples := whole.snapshot(containers)
+	samples := response.takeSnapshot(containers)
 	for _, c := range withSums(containers) {
-		c.NodeCPUs = whole.cpus
-		if s := cmp.Or(samples.best(c), samples.best(c.pod.whole)); s != nil {
+		c.NodeCPUs = response.cpus
+		if s := cmp.Or(samples.bestSample(c), samples.bestSample(c.pod.whole)); s != nil {
 			c.period = s.period
 		}
 	}
+
 	return samples, nil
 }
 
-func (k *Kubelets) fetch(ctx context.Context, node string) (*reading, error) {
+func (k *Kubelets) fetchReading(ctx context.Context, node string) (*reading, error) {
 	page, err := k.Get(ctx, "/api/v1/nodes/"+node+"/proxy/metrics/cadvisor")
 	if err != nil {
 		return nil, err

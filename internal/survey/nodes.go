@@ -17,25 +17,32 @@ import (
 func AddNodes(ctx context.Context, get func(ctx context.Context, path string) (io.ReadCloser, error), all []*Container) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
+
+	throttled := slices.DeleteFunc(withSums(all), func(c *Container) bool { return !c.Verdict().Listed() })
+
 	var group errgroup.Group
 	group.SetLimit(Concurrency)
-	for name, containers := range byNode(slices.DeleteFunc(withSums(all), func(c *Container) bool { return !c.Verdict().Listed() })) {
+	for name, containers := range groupByNode(throttled) {
 		group.Go(func() error {
 			body, err := get(ctx, "/api/v1/nodes/"+name)
 			if err != nil {
 				return err
 			}
 			defer body.Close()
+
 			var node corev1.Node
 			if err := json.NewDecoder(body).Decode(&node); err != nil {
 				return err
 			}
+
 			for _, c := range containers {
 				c.NodeCPUs = cmp.Or(c.NodeCPUs, int(node.Status.Capacity.Cpu().Value()))
 				c.allocatable = node.Status.Allocatable.Cpu().AsApproximateFloat64()
 			}
+
 			return nil
 		})
 	}
+
 	_ = group.Wait() // many users may not read Nodes
 }

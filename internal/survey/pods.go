@@ -14,6 +14,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/admission"
@@ -34,7 +35,13 @@ func ListContainers(ctx context.Context, api client.Reader, namespace string, se
 	var all []*Container
 	for next := ""; ; {
 		page := &corev1.PodList{}
-		err := api.List(ctx, page, &client.ListOptions{Namespace: namespace, LabelSelector: selector, Limit: pageSize, Continue: next})
+		err := api.List(ctx, page, &client.ListOptions{
+			Namespace:     namespace,
+			LabelSelector: selector,
+			Limit:         pageSize,
+			Continue:      next,
+		})
+
 		switch {
 		case apierrors.IsForbidden(err) && namespace == "":
 			return nil, &PermissionError{"list pods", "look in all namespaces", "select your namespace with --namespace"}
@@ -43,12 +50,17 @@ func ListContainers(ctx context.Context, api client.Reader, namespace string, se
 		case err != nil:
 			return nil, fmt.Errorf("listing pods: %w", err)
 		}
+
 		for i := range page.Items {
-			if p := &page.Items[i]; p.DeletionTimestamp == nil && p.Status.Phase != corev1.PodSucceeded && p.Status.Phase != corev1.PodFailed {
+			p := &page.Items[i]
+			hasTerminated := p.Status.Phase == corev1.PodSucceeded || p.Status.Phase == corev1.PodFailed
+			if p.DeletionTimestamp == nil && !hasTerminated {
 				all = append(all, ContainersOf(p)...)
 			}
 		}
-		if next = page.Continue; next == "" {
+
+		next = page.Continue
+		if next == "" {
 			return all, nil
 		}
 	}
@@ -63,21 +75,31 @@ func IdleCronJobs(ctx context.Context, api client.Reader, namespace string, sele
 	case err != nil:
 		return nil, fmt.Errorf("listing CronJobs: %w", err)
 	}
+
 	var all []*Container
 	for i := range list.Items {
 		job := &list.Items[i]
-		workload, template := owner.Workload{Name: job.Name, Kind: "CronJob"}, &job.Spec.JobTemplate.Spec.Template
+		workload := owner.Workload{Name: job.Name, Kind: "CronJob"}
+		template := &job.Spec.JobTemplate.Spec.Template
 		runs := slices.ContainsFunc(running, func(c *Container) bool { return c.Workload == workload && c.Namespace == job.Namespace })
 		if runs || !selector.Matches(labels.Set(template.Labels)) {
 			continue
 		}
+
 		spec := admission.Cluster{}.Default(&template.Spec) // a missing request defaults to the limit
 		spec.NodeName = ""
-		run := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: job.Namespace}, Spec: *spec, Status: corev1.PodStatus{QOSClass: admission.QOS(spec)}}
-		for _, c := range limited(ContainersOf(run)) {
-			c.Workload, all = workload, append(all, c)
+		run := &corev1.Pod{
+			ObjectMeta: metav1.ObjectMeta{Namespace: job.Namespace},
+			Spec:       *spec,
+			Status:     corev1.PodStatus{QOSClass: admission.QOS(spec)},
+		}
+
+		for _, c := range keepLimited(ContainersOf(run)) {
+			c.Workload = workload
+			all = append(all, c)
 		}
 	}
+
 	return all, nil
 }
 
@@ -85,63 +107,95 @@ func IdleCronJobs(ctx context.Context, api client.Reader, namespace string, sele
 // single entry named [WholePod] replaces all containers that have no container-level limit.
 func ContainersOf(p *corev1.Pod) []*Container {
 	shared := &pod{
-		uid: cmp.Or(owner.StaticHash(p), string(p.UID)), created: p.CreationTimestamp.Time, guaranteed: p.Status.QOSClass == corev1.PodQOSGuaranteed,
+		uid:            cmp.Or(owner.StaticHash(p), string(p.UID)),
+		created:        p.CreationTimestamp.Time,
+		guaranteed:     p.Status.QOSClass == corev1.PodQOSGuaranteed,
 		alwaysRestarts: cmp.Or(p.Spec.RestartPolicy, corev1.RestartPolicyAlways) == corev1.RestartPolicyAlways,
 	}
+
 	if controller := metav1.GetControllerOfNoCopy(p); controller != nil {
 		shared.controller = owner.Workload{Name: controller.Name, Kind: controller.Kind}
 	}
+
 	statuses := map[string]*corev1.ContainerStatus{}
 	for _, s := range slices.Concat(p.Status.ContainerStatuses, p.Status.InitContainerStatuses) {
 		statuses[s.Name] = &s
 	}
+
 	specs := slices.Clone(p.Spec.Containers)
 	for _, c := range p.Spec.InitContainers {
-		if c.RestartPolicy != nil && *c.RestartPolicy == corev1.ContainerRestartPolicyAlways {
+		if ptr.Deref(c.RestartPolicy, "") == corev1.ContainerRestartPolicyAlways { // a sidecar
 			specs = append(specs, c)
-			continue
-		}
-		shared.hasInit = true
-		if s := statuses[c.Name]; s != nil && s.State.Terminated != nil && s.State.Terminated.ExitCode == 0 {
-			shared.initialized = s.State.Terminated.FinishedAt.Time
-		} else if s != nil {
-			shared.initialized = time.Now().AddDate(1, 0, 0) // not within any measurement
+		} else {
+			shared.noteInitContainer(statuses[c.Name])
 		}
 	}
-	base := Container{Namespace: p.Namespace, Pod: p.Name, Node: p.Spec.NodeName, Workload: owner.Of(p), pod: shared, running: p.Status.Phase == corev1.PodRunning}
+
+	base := Container{
+		Namespace: p.Namespace,
+		Pod:       p.Name,
+		Node:      p.Spec.NodeName,
+		Workload:  owner.Of(p),
+		pod:       shared,
+		running:   p.Status.Phase == corev1.PodRunning,
+	}
+
 	whole := new(base)
-	whole.Name, whole.started = WholePod, cmp.Or(p.Status.StartTime, &p.CreationTimestamp).Time
+	whole.Name = WholePod
+	whole.started = cmp.Or(p.Status.StartTime, &p.CreationTimestamp).Time
 	whole.setResources(p.Spec.Resources)
-	whole.resized, whole.summed = limitResized(p, WholePod), whole.Limit == 0
+	whole.resized = findLastResize(p, WholePod)
+	whole.summed = whole.Limit == 0
 	shared.whole = whole
+
 	for _, spec := range specs {
 		c := new(base)
-		c.Name, c.resized = spec.Name, limitResized(p, spec.Name)
+		c.Name = spec.Name
+		c.resized = findLastResize(p, spec.Name)
 		c.setResources(&spec.Resources)
 		if s := statuses[spec.Name]; s != nil {
 			c.setStatus(s)
 		}
-		shared.add(c)
+		shared.addMember(c)
 	}
+
 	all := slices.Clone(shared.members)
 	if whole.summed {
 		return all
 	}
-	return append(slices.DeleteFunc(all, func(c *Container) bool { return c.Limit == 0 }), whole)
+
+	return append(keepLimited(all), whole)
 }
 
-// add adds a container to the pod.
-func (p *pod) add(c *Container) {
+// noteInitContainer records when an init container ended. The status may be nil.
+func (p *pod) noteInitContainer(status *corev1.ContainerStatus) {
+	p.hasInit = true
+	if status == nil {
+		return
+	}
+
+	if end := status.State.Terminated; end != nil && end.ExitCode == 0 {
+		p.initialized = end.FinishedAt.Time
+	} else {
+		p.initialized = time.Now().AddDate(1, 0, 0) // not within any measurement
+	}
+}
+
+// addMember adds a container to the pod, and updates the entry for the pod's own cgroup.
+func (p *pod) addMember(c *Container) {
 	p.members = append(p.members, c)
+
 	switch whole := p.whole; {
 	case whole.summed:
-		whole.Limit, whole.Request = whole.Limit+c.Limit, whole.Request+c.Request
+		whole.Limit += c.Limit
+		whole.Request += c.Request
 		if c.resized.After(whole.resized) {
 			whole.resized = c.resized
 		}
-	case c.Limit == 0:
+	case c.Limit == 0: // The container inherits the pod-level limit.
 		c.resized = whole.resized
-		whole.restarts, whole.restarting = whole.restarts+c.restarts, whole.restarting || c.restarting
+		whole.restarts += c.restarts
+		whole.restarting = whole.restarting || c.restarting
 	}
 }
 
@@ -156,9 +210,21 @@ func (p *pod) limit() float64 {
 // cgroups returns the pod's containers, and the entry for the pod's own cgroup.
 func (p *pod) cgroups() []*Container { return append(slices.Clone(p.members), p.whole) }
 
-// limitResized returns when the CPU limit of a container, or of [WholePod], was last resized in
+// findLastResize returns when the CPU limit of a container, or of [WholePod], was last resized in
 // place. A pod records that only in its managed fields.
-func limitResized(p *corev1.Pod, name string) (at time.Time) {
+func findLastResize(p *corev1.Pod, name string) (at time.Time) {
+	for _, entry := range p.ManagedFields {
+		isLaterResize := entry.Subresource == "resize" && entry.Time != nil && entry.Time.After(at)
+		if isLaterResize && mayOwnCPULimit(entry, name) {
+			at = entry.Time.Time
+		}
+	}
+
+	return at
+}
+
+// mayOwnCPULimit reports whether an entry has the CPU limit of a container or of [WholePod], or is unreadable.
+func mayOwnCPULimit(entry metav1.ManagedFieldsEntry, name string) bool {
 	type resources struct {
 		Resources struct {
 			Limits struct {
@@ -166,46 +232,49 @@ func limitResized(p *corev1.Pod, name string) (at time.Time) {
 			} `json:"f:limits"`
 		} `json:"f:resources"`
 	}
-	for _, entry := range p.ManagedFields {
-		if entry.Subresource != "resize" || entry.Time == nil || !entry.Time.After(at) {
-			continue
-		}
-		var fields struct {
-			Spec struct {
-				resources
-				Containers     map[string]resources `json:"f:containers"`
-				InitContainers map[string]resources `json:"f:initContainers"`
-			} `json:"f:spec"`
-		}
-		known := entry.FieldsV1 != nil && json.Unmarshal(entry.FieldsV1.GetRawBytes(), &fields) == nil
-		key := fmt.Sprintf(`k:{"name":%q}`, name)
-		changed := cmp.Or(fields.Spec.Containers[key], fields.Spec.InitContainers[key])
-		if name == WholePod {
-			changed = fields.Spec.resources
-		}
-		if !known || changed.Resources.Limits.CPU != nil {
-			at = entry.Time.Time
-		}
+
+	var fields struct {
+		Spec struct {
+			resources
+			Containers     map[string]resources `json:"f:containers"`
+			InitContainers map[string]resources `json:"f:initContainers"`
+		} `json:"f:spec"`
 	}
-	return at
+
+	if entry.FieldsV1 == nil || json.Unmarshal(entry.FieldsV1.GetRawBytes(), &fields) != nil {
+		return true
+	}
+
+	key := fmt.Sprintf(`k:{"name":%q}`, name)
+	changed := cmp.Or(fields.Spec.Containers[key], fields.Spec.InitContainers[key])
+	if name == WholePod {
+		changed = fields.Spec.resources
+	}
+
+	return changed.Resources.Limits.CPU != nil
 }
 
 func (c *Container) setResources(r *corev1.ResourceRequirements) {
 	if r != nil {
-		c.Limit, c.Request = float64(r.Limits.Cpu().MilliValue())/1000, float64(r.Requests.Cpu().MilliValue())/1000
+		c.Limit = float64(r.Limits.Cpu().MilliValue()) / 1000
+		c.Request = float64(r.Requests.Cpu().MilliValue()) / 1000
 	}
 }
 
 func (c *Container) setStatus(s *corev1.ContainerStatus) {
 	_, c.id, _ = strings.Cut(s.ContainerID, "://")
-	if c.running = s.State.Running != nil; c.running {
+	c.running = s.State.Running != nil
+	if c.running {
 		c.started = s.State.Running.StartedAt.Time
 	}
+
 	c.restarts = int(s.RestartCount)
-	c.restarting = s.State.Waiting != nil && s.State.Waiting.Reason == "CrashLoopBackOff"
-	if last := s.LastTerminationState.Terminated; last != nil && last.FinishedAt.Sub(last.StartedAt.Time) < crashLoopTime {
-		c.restarting = c.restarting || time.Since(last.FinishedAt.Time) < crashLoopTime
-	}
+	isBackingOff := s.State.Waiting != nil && s.State.Waiting.Reason == "CrashLoopBackOff"
+	last := s.LastTerminationState.Terminated
+	ranBriefly := last != nil && last.FinishedAt.Sub(last.StartedAt.Time) < crashLoopTime
+	crashedRecently := ranBriefly && time.Since(last.FinishedAt.Time) < crashLoopTime
+	c.restarting = isBackingOff || crashedRecently
+
 	if c.Limit > 0 && s.Resources != nil && !s.Resources.Limits.Cpu().IsZero() {
 		c.setResources(s.Resources) // use the status, because the spec may hold a resize that is not applied yet
 	}
@@ -216,20 +285,29 @@ func (c *Container) Owners() []owner.Workload {
 	return []owner.Workload{c.Workload, c.pod.controller, {Name: c.Pod, Kind: "Pod"}}
 }
 
-// limited returns the containers that have a CPU limit.
-func limited(all []*Container) []*Container {
+// keepLimited returns the containers that have a CPU limit.
+func keepLimited(all []*Container) []*Container {
 	return slices.DeleteFunc(slices.Clone(all), func(c *Container) bool { return c.Limit == 0 })
 }
 
 // withSums adds an entry for each pod that has several containers, all with a limit. The pod's
 // quota is then the sum of those limits. That entry is measured if only the pod has counters.
 func withSums(all []*Container) []*Container {
-	all, seen := slices.Clone(all), map[*pod]bool{nil: true}
+	all = slices.Clone(all)
+	seen := map[*pod]bool{}
 	for _, c := range all {
-		if p := c.pod; !seen[p] && p.whole.summed && len(p.members) > 1 && len(limited(p.members)) == len(p.members) {
+		p := c.pod
+		if p == nil || seen[p] {
+			continue
+		}
+
+		allHaveLimits := len(keepLimited(p.members)) == len(p.members)
+		if p.whole.summed && len(p.members) > 1 && allHaveLimits {
 			p.whole.Workload = c.Workload
-			seen[p], all = true, append(all, p.whole)
+			seen[p] = true
+			all = append(all, p.whole)
 		}
 	}
+
 	return all
 }

@@ -43,17 +43,20 @@ func (p *Prometheus) HoursRead() int { return int(p.hoursRead.Load()) }
 // includes its earlier instances, and earlier pods of its template. The number of queries does not
 // depend on the number of pods.
 func (p *Prometheus) Measure(ctx context.Context, all []*Container, now time.Time) error {
-	containers := withSums(limited(all))
+	containers := withSums(keepLimited(all))
 	if len(containers) == 0 {
 		return nil
 	}
-	h, err := p.read(ctx, containers, now)
+
+	h, err := p.readHistory(ctx, containers, now)
 	if err != nil {
 		return err
 	}
+
 	for _, c := range containers {
-		h.measure(c)
+		h.measureContainer(c)
 	}
+
 	return nil
 }
 
@@ -66,11 +69,11 @@ type selection struct {
 	unnamed *queries
 }
 
-func (p *Prometheus) selection(containers []*Container) selection {
-	s := selection{cluster: queries{client: p.Client}.and(p.Cluster)}
-	s.namespace = s.cluster.and(`pod!=""`)
+func (p *Prometheus) selectSeries(containers []*Container) selection {
+	s := selection{cluster: queries{client: p.Client}.andMatchers(p.Cluster)}
+	s.namespace = s.cluster.andMatchers(`pod!=""`)
 	if p.Namespace != "" {
-		s.namespace = s.namespace.and(fmt.Sprintf("namespace=%q", p.Namespace))
+		s.namespace = s.namespace.andMatchers(fmt.Sprintf("namespace=%q", p.Namespace))
 	}
 
 	var prefixes []string
@@ -82,64 +85,70 @@ func (p *Prometheus) selection(containers []*Container) selection {
 	return s
 }
 
-// read runs all queries.
-func (p *Prometheus) read(ctx context.Context, containers []*Container, now time.Time) (h *history, err error) {
-	s := p.selection(containers)
+// readHistory runs all queries.
+func (p *Prometheus) readHistory(ctx context.Context, containers []*Container, now time.Time) (h *history, err error) {
+	s := p.selectSeries(containers)
 	h = &history{now: now, totals: map[series]*counters{}, hours: make([]*span, HistoryHours)}
 	if err := s.addTotals(ctx, h.totals, containers, now); err != nil {
 		return nil, err
 	}
+
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(parallelQueries)
 	group.Go(func() (err error) {
-		h.periods, err = s.pods.values(ctx, current(s.pods, periodMetric), now)
+		h.periods, err = s.pods.queryPerSeries(ctx, currentValue(s.pods, periodMetric), now)
 		return err
 	})
-	group.Go(func() (err error) { h.cpus, err = s.nodeCPUs(ctx, now); return err })
 	group.Go(func() (err error) {
-		h.live, err = s.pods.perPod(ctx, "count_over_time("+s.pods.selector(PeriodsMetric)+"[2m])", now)
+		h.cpus, err = s.readNodeCPUs(ctx, now)
 		return err
 	})
-	if slices.ContainsFunc(containers, func(c *Container) bool { return c.sameLimitSince().After(now.Add(-time.Hour)) }) {
-		group.Go(func() (err error) { h.lastMinutes, err = s.span(ctx, now, afterResize, true); return err })
+	group.Go(func() (err error) {
+		h.live, err = s.pods.queryPerPod(ctx, "count_over_time("+s.pods.selector(PeriodsMetric)+"[2m])", now)
+		return err
+	})
+
+	hasNewLimit := func(c *Container) bool { return c.sameLimitSince().After(now.Add(-time.Hour)) }
+	if slices.ContainsFunc(containers, hasNewLimit) {
+		group.Go(func() (err error) {
+			h.lastMinutes, err = s.readSpan(ctx, now, afterResize, true)
+			return err
+		})
 	}
+
 	for i := range h.hours {
 		group.Go(func() (err error) {
-			h.hours[i], err = s.span(ctx, now.Add(-time.Duration(i)*time.Hour), time.Hour, i == 0)
+			end := now.Add(-time.Duration(i) * time.Hour)
+			allPods := i == 0
+			h.hours[i], err = s.readSpan(ctx, end, time.Hour, allPods)
 			p.hoursRead.Add(1)
 			return err
 		})
 	}
+
 	if err := group.Wait(); err != nil {
 		return nil, err
 	}
-	h.index(containers)
+
+	h.buildIndexes(containers)
 	return h, nil
 }
 
 // addTotals reads the cumulative counters. It searches by ID for the containers that have no series
 // with their labels, and adds those containers to the selection.
 func (s *selection) addTotals(ctx context.Context, totals map[series]*counters, containers []*Container, now time.Time) error {
-	if err := s.pods.addCounters(ctx, totals, s.pods.allCounters(current), now); err != nil {
+	if err := s.pods.addCounters(ctx, totals, s.pods.allCounters(currentValue), now); err != nil {
 		return err
 	}
-	const shortID = 12 // the length at which Docker considers an ID unique
-	var ids []string
-	known := newCatalog(totals)
-	for _, c := range containers {
-		for _, member := range c.pod.members {
-			if byID, byLabels := known.find(member); len(byID)+len(byLabels) == 0 && member.running && runtimeIDPattern.MatchString(member.id) && (member == c || c.Name == WholePod) {
-				ids = append(ids, member.id[:shortID])
-			}
-		}
-	}
+
+	ids := findIDsWithoutSeries(newCatalog(totals), containers)
 	if len(ids) == 0 {
 		return nil
 	}
 
-	unnamed := s.cluster.and(`pod=""`, fmt.Sprintf("id=~%q", ".*"+matchPrefixes(ids)))
+	unnamed := s.cluster.andMatchers(`pod=""`, fmt.Sprintf("id=~%q", ".*"+matchPrefixes(ids)))
 	before := len(totals)
-	if err := unnamed.addCounters(ctx, totals, unnamed.allCounters(current), now); err != nil {
+	if err := unnamed.addCounters(ctx, totals, unnamed.allCounters(currentValue), now); err != nil {
 		return err
 	}
 	if len(totals) > before {
@@ -148,22 +157,41 @@ func (s *selection) addTotals(ctx context.Context, totals map[series]*counters, 
 	return nil
 }
 
-// span reads the increase of the counters over one interval. Unless all pods are wanted, it reads
+// findIDsWithoutSeries returns the short IDs of the running containers that the catalog lacks.
+func findIDsWithoutSeries(known catalog, containers []*Container) []string {
+	const shortID = 12 // the length at which Docker considers an ID unique
+
+	var ids []string
+	for _, c := range containers {
+		for _, member := range c.pod.members {
+			byID, byLabels := known.findSeries(member)
+			isMissing := member.running && len(byID)+len(byLabels) == 0
+			isNeeded := member == c || c.Name == WholePod
+			if isMissing && isNeeded && runtimeIDPattern.MatchString(member.id) {
+				ids = append(ids, member.id[:shortID])
+			}
+		}
+	}
+
+	return ids
+}
+
+// readSpan reads the increase of the counters over one interval. Unless all pods are wanted, it reads
 // only the pods that were throttled.
-func (s selection) span(ctx context.Context, end time.Time, length time.Duration, allPods bool) (in *span, err error) {
+func (s selection) readSpan(ctx context.Context, end time.Time, length time.Duration, allPods bool) (in *span, err error) {
 	in = &span{end: end, length: length, values: map[series]*counters{}, usage: map[series]float64{}}
-	in.shares, err = s.pods.perPod(ctx, s.pods.throttledShare(increase(length)), end)
+	in.shares, err = s.pods.queryPerPod(ctx, s.pods.throttledShare(increaseOver(length)), end)
 	if err != nil {
 		return nil, err
 	}
 
 	if s.unnamed != nil {
-		if err := in.read(ctx, *s.unnamed, ""); err != nil {
+		if err := in.readCounters(ctx, *s.unnamed, ""); err != nil {
 			return nil, err
 		}
 	}
 	if allPods {
-		return in, in.read(ctx, s.pods, "")
+		return in, in.readCounters(ctx, s.pods, "")
 	}
 
 	var throttled []string
@@ -175,24 +203,25 @@ func (s selection) span(ctx context.Context, end time.Time, length time.Duration
 	if len(throttled) == 0 {
 		return in, nil
 	}
+
 	// The names save work in the store. If there are too many names for a matcher, the filter still
 	// keeps the response small.
 	q := s.namespace.andPods(throttled)
-	filter := fmt.Sprintf(" and on (namespace, pod) (%s >= %g)", q.throttledShare(increase(length)), limit.EstimateMinShare)
-	return in, in.read(ctx, q, filter)
+	filter := fmt.Sprintf(" and on (namespace, pod) (%s >= %g)", q.throttledShare(increaseOver(length)), limit.EstimateMinShare)
+	return in, in.readCounters(ctx, q, filter)
 }
 
-// read adds the selected series to the span. The filter is appended to the query about the counters.
-func (s *span) read(ctx context.Context, q queries, filter string) error {
-	if err := q.addCounters(ctx, s.values, q.allCounters(increase(s.length))+filter, s.end); err != nil {
+// readCounters adds the selected series to the span. The filter is appended to the query about the counters.
+func (s *span) readCounters(ctx context.Context, q queries, filter string) error {
+	if err := q.addCounters(ctx, s.values, q.allCounters(increaseOver(s.length))+filter, s.end); err != nil {
 		return err
 	}
 	return q.addPartialUsage(ctx, s.usage, s.end, s.length)
 }
 
-// nodeCPUs returns the number of CPUs by node name. The label that holds the node name depends on
+// readNodeCPUs returns the number of CPUs by node name. The label that holds the node name depends on
 // the scrape configuration.
-func (s selection) nodeCPUs(ctx context.Context, now time.Time) (map[string]int, error) {
+func (s selection) readNodeCPUs(ctx context.Context, now time.Time) (map[string]int, error) {
 	found, err := s.cluster.query(ctx, "max by (node, instance, kubernetes_io_hostname) ("+s.cluster.selector(cpusMetric)+")", now)
 	cpus := map[string]int{}
 	for _, sample := range found {
@@ -202,5 +231,6 @@ func (s selection) nodeCPUs(ctx context.Context, now time.Time) (map[string]int,
 			}
 		}
 	}
+
 	return cpus, err
 }

@@ -34,15 +34,18 @@ type queries struct {
 	matchers []string
 }
 
-// and narrows the selection.
-func (q queries) and(matchers ...string) queries {
-	return queries{q.client, slices.DeleteFunc(slices.Concat(q.matchers, matchers), func(m string) bool { return m == "" })}
+// andMatchers narrows the selection.
+func (q queries) andMatchers(matchers ...string) queries {
+	all := slices.Concat(q.matchers, matchers)
+	all = slices.DeleteFunc(all, func(m string) bool { return m == "" })
+
+	return queries{client: q.client, matchers: all}
 }
 
 // andPods narrows the selection to the pods whose names begin with one of the prefixes. A long list
 // selects more pods than necessary.
 func (q queries) andPods(prefixes []string) queries {
-	return q.and(fmt.Sprintf("pod=~%q", matchPrefixes(prefixes)))
+	return q.andMatchers(fmt.Sprintf("pod=~%q", matchPrefixes(prefixes)))
 }
 
 // matchPrefixes returns a short regular expression that matches at least the texts that begin with one
@@ -86,15 +89,20 @@ func perInstance(metric, expr string) string {
 // expression returns a query about a metric of the selected series.
 type expression func(q queries, metric string) string
 
-func current(q queries, metric string) string { return perInstance(metric, q.selector(metric)) }
+func currentValue(q queries, metric string) string { return perInstance(metric, q.selector(metric)) }
 
-// increase also covers containers that lived so briefly that their series has a single sample.
-func increase(length time.Duration) expression {
+// increaseOver also covers containers that lived so briefly that their series has a single sample.
+func increaseOver(length time.Duration) expression {
 	return func(q queries, metric string) string {
 		each := func(format string) string {
 			return perInstance(metric, fmt.Sprintf(format, q.selector(metric), model.Duration(length)))
 		}
-		return fmt.Sprintf("(%s or (%s unless %s))", each("increase(%s[%s])"), each("last_over_time(%s[%s])"), each("%s offset %s"))
+
+		growth := each("increase(%s[%s])")
+		lastValue := each("last_over_time(%s[%s])")
+		existedBefore := each("%s offset %s")
+
+		return fmt.Sprintf("(%s or (%s unless %s))", growth, lastValue, existedBefore)
 	}
 }
 
@@ -117,23 +125,24 @@ func (q queries) throttledShare(expr expression) string {
 func (q queries) addCounters(ctx context.Context, to map[series]*counters, query string, at time.Time) error {
 	found, err := q.query(ctx, query, at)
 	for _, sample := range found {
-		s, ok := identify(sample)
+		s, ok := identifySeries(sample)
 		if !ok {
 			continue
 		}
 		if to[s] == nil {
 			to[s] = &counters{}
 		}
-		if field := to[s].field(string(sample.Metric[counterLabel])); field != nil {
+		if field := to[s].fieldOf(string(sample.Metric[counterLabel])); field != nil {
 			*field = new(float64(sample.Value))
 		}
 	}
+
 	maps.DeleteFunc(to, func(_ series, c *counters) bool { return c.periods == nil })
 	return err
 }
 
-// identify returns the series of a sample. It returns false if the sample is of no use.
-func identify(sample *model.Sample) (series, bool) {
+// identifySeries returns the series of a sample. It returns false if the sample is of no use.
+func identifySeries(sample *model.Sample) (series, bool) {
 	s, ok := seriesOf(func(name string) string { return string(sample.Metric[model.LabelName(name)]) })
 	return s, ok && isCount(float64(sample.Value))
 }
@@ -142,8 +151,11 @@ func identify(sample *model.Sample) (series, bool) {
 // interval. Dividing their CPU time by the interval's length would understate the usage. The value is 0
 // for a series with a single sample.
 func (q queries) addPartialUsage(ctx context.Context, to map[series]float64, end time.Time, length time.Duration) error {
-	partial := fmt.Sprintf("(deriv(%s[%s]) or 0 * last_over_time(%[1]s[%[2]s])) unless (%[1]s and %[1]s offset %[2]s)", q.selector(usageMetric), model.Duration(length))
-	values, err := q.values(ctx, perInstance(usageMetric, partial), end)
+	counter := q.selector(usageMetric)
+	usage := fmt.Sprintf("(deriv(%s[%s]) or 0 * last_over_time(%[1]s[%[2]s]))", counter, model.Duration(length))
+	existedThroughout := fmt.Sprintf("(%s and %[1]s offset %s)", counter, model.Duration(length))
+
+	values, err := q.queryPerSeries(ctx, perInstance(usageMetric, usage+" unless "+existedThroughout), end)
 	maps.Copy(to, values)
 	return err
 }
@@ -151,8 +163,8 @@ func (q queries) addPartialUsage(ctx context.Context, to map[series]float64, end
 // podName identifies a pod by its labels.
 type podName struct{ namespace, name string }
 
-// perPod returns the highest value of an expression for each pod.
-func (q queries) perPod(ctx context.Context, expr string, at time.Time) (map[podName]float64, error) {
+// queryPerPod returns the highest value of an expression for each pod.
+func (q queries) queryPerPod(ctx context.Context, expr string, at time.Time) (map[podName]float64, error) {
 	found, err := q.query(ctx, "max by (namespace, pod) ("+expr+")", at)
 	values := map[podName]float64{}
 	for _, s := range found {
@@ -161,11 +173,11 @@ func (q queries) perPod(ctx context.Context, expr string, at time.Time) (map[pod
 	return values, err
 }
 
-func (q queries) values(ctx context.Context, expr string, at time.Time) (map[series]float64, error) {
+func (q queries) queryPerSeries(ctx context.Context, expr string, at time.Time) (map[series]float64, error) {
 	found, err := q.query(ctx, expr, at)
 	values := map[series]float64{}
 	for _, s := range found {
-		if key, ok := identify(s); ok {
+		if key, ok := identifySeries(s); ok {
 			values[key] = float64(s.Value)
 		}
 	}

@@ -75,29 +75,51 @@ func Rows(all []*Container) []*Row {
 		workload             owner.Workload
 		limit                float64
 	}
+
 	var rows []*Row
 	byKey := map[key]*Row{}
 	for _, c := range withSums(all) {
 		if c.summed && !c.Verdict().Listed() {
 			continue
 		}
+
 		k := key{c.Namespace, c.Name, c.Workload, c.Limit}
 		if byKey[k] == nil {
-			byKey[k] = &Row{Namespace: c.Namespace, Container: c.Name, Workload: c.Workload, Limit: c.Limit, Request: c.Request, Summed: c.summed}
+			byKey[k] = &Row{
+				Namespace: c.Namespace,
+				Container: c.Name,
+				Workload:  c.Workload,
+				Limit:     c.Limit,
+				Request:   c.Request,
+				Summed:    c.summed,
+			}
+
 			rows = append(rows, byKey[k])
 		}
+
 		byKey[k].Replicas = append(byKey[k].Replicas, c)
 	}
+
 	for _, r := range rows {
-		r.sum()
-		r.estimate()
+		r.sumReplicas()
+		r.estimateLimit()
 	}
-	slices.SortFunc(rows, func(a, b *Row) int {
-		return cmp.Or(cmp.Compare(a.class(), b.class()), cmp.Compare(b.rank(), a.rank()), cmp.Compare(a.Namespace, b.Namespace),
-			cmp.Compare(a.Workload.Name, b.Workload.Name), cmp.Compare(a.Workload.Kind, b.Workload.Kind),
-			cmp.Compare(a.Container, b.Container), cmp.Compare(a.Limit, b.Limit))
-	})
+
+	slices.SortFunc(rows, compareRows)
 	return rows
+}
+
+// compareRows puts the most throttled row first, and orders equal rows by name.
+func compareRows(a, b *Row) int {
+	return cmp.Or(
+		cmp.Compare(a.severityClass(), b.severityClass()),
+		cmp.Compare(b.rankInClass(), a.rankInClass()),
+		cmp.Compare(a.Namespace, b.Namespace),
+		cmp.Compare(a.Workload.Name, b.Workload.Name),
+		cmp.Compare(a.Workload.Kind, b.Workload.Kind),
+		cmp.Compare(a.Container, b.Container),
+		cmp.Compare(a.Limit, b.Limit),
+	)
 }
 
 // MoveBatchLast moves the pods that run to completion to the end, unless they are restarting. Their
@@ -111,34 +133,40 @@ func MoveBatchLast(rows []*Row) {
 			last = append(last, r)
 		}
 	}
+
 	copy(rows, slices.Concat(first, last))
 }
 
-// class orders the rows by severity. Restarts are worse than any verdict.
-func (r *Row) class() Verdict {
+// severityClass orders the rows by severity. Restarts are worse than any verdict.
+func (r *Row) severityClass() Verdict {
 	if r.Restarting {
 		return Throttled - 1
 	}
 	return r.Verdict
 }
 
-// rank orders the rows of one class.
-func (r *Row) rank() float64 {
+// rankInClass orders the rows of one class.
+func (r *Row) rankInClass() float64 {
 	if r.Verdict == ThrottledEarlier {
 		return *r.LifetimeShare
 	}
 	return orZero(cmp.Or(r.Share, r.LifetimeShare))
 }
 
-func (r *Row) sum() {
+// sumReplicas sorts the replicas, and computes the row's measurements from them.
+func (r *Row) sumReplicas() {
 	share := func(c *Container) float64 { return cmp.Or(c.Recent, &Counts{}).Share() }
 	slices.SortFunc(r.Replicas, func(a, b *Container) int {
 		return cmp.Or(cmp.Compare(a.Verdict(), b.Verdict()), cmp.Compare(share(b), share(a)), cmp.Compare(a.Pod, b.Pod))
 	})
+
 	r.Verdict = r.Replicas[0].Verdict()
 	r.Share = r.pooledShare(func(c *Container) *Counts { return c.Recent })
 	r.LifetimeShare = r.pooledShare(func(c *Container) *Counts { return c.Lifetime })
-	r.ShortHistory = !slices.ContainsFunc(r.Replicas, func(c *Container) bool { return c.Recent != nil && !c.short }) && r.Share != nil
+
+	hasLongHistory := func(c *Container) bool { return c.Recent != nil && !c.short }
+	r.ShortHistory = r.Share != nil && !slices.ContainsFunc(r.Replicas, hasLongHistory)
+
 	var cores, measured float64
 	for _, c := range r.Replicas {
 		r.Restarts += c.restarts
@@ -147,45 +175,59 @@ func (r *Row) sum() {
 			r.PodOnly = r.PodOnly || cmp.Or(c.Recent, c.Lifetime).PodOnly
 		}
 		if c.Recent != nil && c.Recent.Usage() != nil && !c.Recent.LengthUnknown {
-			cores, measured = cores+*c.Recent.Usage(), measured+1
+			cores += *c.Recent.Usage()
+			measured++
 		}
 	}
+
 	if measured > 0 {
 		r.Usage = new(cores / measured)
 	}
 }
 
-func (r *Row) pooledShare(of func(*Container) *Counts) *float64 {
+// pooledShare returns the share of throttled periods over all replicas that have counts, or nil.
+func (r *Row) pooledShare(countsOf func(*Container) *Counts) *float64 {
 	var sum Counts
 	measured := false
 	for _, c := range r.Replicas {
-		if counts := of(c); counts != nil {
-			sum.Periods, sum.ThrottledPeriods, measured = sum.Periods+counts.Periods, sum.ThrottledPeriods+counts.Throttled(), true
+		if counts := countsOf(c); counts != nil {
+			sum.Periods += counts.Periods
+			sum.ThrottledPeriods += counts.Throttled()
+			measured = true
 		}
 	}
+
 	if !measured {
 		return nil
 	}
+
 	return new(sum.Share())
 }
 
-func (r *Row) estimate() {
+// estimateLimit sets Estimate or FirstStep to the highest limit that the worst replicas need.
+func (r *Row) estimateLimit() {
 	isStep := false
 	for _, c := range r.Replicas {
-		if verdict := c.Verdict(); !verdict.Listed() || verdict != r.Verdict && !c.restarting {
+		verdict := c.Verdict()
+		isAmongWorst := verdict == r.Verdict || c.restarting
+		if !verdict.Listed() || !isAmongWorst {
 			continue
 		}
+
 		estimate, ok := c.Estimate()
 		if !ok {
 			isStep = true
 			estimate, ok = c.firstStep()
 		}
 		if !ok {
-			r.Estimate, r.Caveats = nil, Caveats{}
+			r.Estimate = nil
+			r.Caveats = Caveats{}
 			return
 		}
+
 		if r.Estimate == nil || estimate.Cores > r.Estimate.Cores {
-			r.Estimate, r.Caveats = &estimate, c.caveats(estimate.Cores)
+			r.Estimate = &estimate
+			r.Caveats = c.caveatsFor(estimate.Cores)
 		}
 	}
 
@@ -195,15 +237,30 @@ func (r *Row) estimate() {
 	}
 }
 
-func (c *Container) caveats(cores float64) Caveats {
-	_, sinceStart := c.judge()
+func (c *Container) caveatsFor(cores float64) Caveats {
+	_, sinceStart := c.decideVerdict()
 	return Caveats{
 		SinceStart:         sinceStart,
-		DuringStartup:      sinceStart || c.Recent.EarlierPod == "" && c.Recent.End.After(c.started) && c.Recent.End.Sub(c.started).Seconds()-c.Recent.Seconds < limit.Startup.Seconds(),
+		DuringStartup:      sinceStart || c.wasMeasuredDuringStartup(),
 		LargeShare:         limit.LargeShare(cores, c.NodeCPUs),
 		RequestEqualsLimit: c.Request == c.Limit,
 		AbovePodLimit:      c.pod != nil && c.Name != WholePod && c.pod.limit() > 0 && cores > c.pod.limit(),
-		AboveNode:          c.allocatable > 0 && cores > c.allocatable || c.allocatable == 0 && c.NodeCPUs > 0 && cores >= float64(c.NodeCPUs),
+		AboveNode:          c.exceedsNode(cores),
 		NodeUnknown:        c.NodeCPUs == 0 && cores > limit.Highest(1),
 	}
+}
+
+func (c *Container) wasMeasuredDuringStartup() bool {
+	isOwnInstance := c.Recent.EarlierPod == "" && c.Recent.End.After(c.started)
+	ageAtBeginning := c.Recent.End.Sub(c.started).Seconds() - c.Recent.Seconds
+
+	return isOwnInstance && ageAtBeginning < limit.Startup.Seconds()
+}
+
+// exceedsNode reports whether the container's node is known to be too small for a request.
+func (c *Container) exceedsNode(cores float64) bool {
+	if c.allocatable > 0 {
+		return cores > c.allocatable
+	}
+	return c.NodeCPUs > 0 && cores >= float64(c.NodeCPUs)
 }

@@ -29,35 +29,58 @@ type series struct {
 // seriesOf interprets cAdvisor's labels. It returns false for cgroups that belong to neither a
 // container nor a pod.
 func seriesOf(label func(name string) string) (series, bool) {
-	id, name := label("id"), label("name")
+	id := label("id")
+	name := label("name")
 	s := series{cgroup: cgroup{label("namespace"), label("pod"), label("container")}, id: id + " " + name}
-	below := id // the part of the path below the pod, because a node that is a container has an ID too
-	if found := podUIDPattern.FindAllStringSubmatchIndex(id, -1); found != nil {
-		last := found[len(found)-1]
-		s.podUID, below = strings.ReplaceAll(id[last[2]:last[3]], "_", "-"), id[last[1]:]
-	}
+
+	// Search only below the pod, because a node that is a container has an ID too.
+	podUID, below := cutAtPod(id)
+	s.podUID = podUID
 	if ids := runtimeIDPattern.FindAllString(name+" "+below, -1); ids != nil {
 		s.runtimeID = ids[len(ids)-1]
 	}
-	switch {
-	case s.container == "POD" || strings.Contains(path.Base(id), "conmon"): // a sandbox, or CRI-O's monitor process
+
+	isSandbox := s.container == "POD"
+	isCRIOMonitor := strings.Contains(path.Base(id), "conmon")
+	if isSandbox || isCRIOMonitor {
 		return s, false
-	case s.container == "" && s.runtimeID == "" && (s.podUID != "" && below == "" || s.podUID == "" && name == "" && s.pod != ""):
+	}
+
+	hasNoContainer := s.container == "" && s.runtimeID == ""
+	pathEndsAtPod := s.podUID != "" && below == ""
+	hasOnlyPodLabel := s.podUID == "" && name == "" && s.pod != ""
+	if hasNoContainer && (pathEndsAtPod || hasOnlyPodLabel) {
 		s.container = WholePod
 	}
-	return s, s.runtimeID != "" || s.container == WholePod || s.pod != "" && s.container != ""
+
+	hasLabels := s.pod != "" && s.container != ""
+	return s, s.runtimeID != "" || s.container == WholePod || hasLabels
 }
 
-// instance is the same for all series about one run of a container.
-func (s series) instance() string {
+// cutAtPod returns the last pod UID in a cgroup path, and the rest of the path. Without a UID, the rest
+// is the whole path.
+func cutAtPod(cgroupPath string) (uid, rest string) {
+	matches := podUIDPattern.FindAllStringSubmatchIndex(cgroupPath, -1)
+	if matches == nil {
+		return "", cgroupPath
+	}
+
+	last := matches[len(matches)-1]
+	uid = cgroupPath[last[2]:last[3]] // the pattern's group
+
+	return strings.ReplaceAll(uid, "_", "-"), cgroupPath[last[1]:]
+}
+
+// instanceID is the same for all series about one run of a container.
+func (s series) instanceID() string {
 	if s.container == WholePod {
 		return s.podUID
 	}
 	return cmp.Or(s.runtimeID, s.id)
 }
 
-// instance returns the value of series.instance that the API server reports for the container.
-func (c *Container) instance() string {
+// instanceID returns the value of series.instanceID that the API server reports for the container.
+func (c *Container) instanceID() string {
 	if c.Name == WholePod {
 		return c.pod.uid
 	}
@@ -66,7 +89,7 @@ func (c *Container) instance() string {
 
 // isCurrent reports whether an ID proves that the series is about the container's listed instance.
 func (c *Container) isCurrent(s series) bool {
-	return c.instance() != "" && c.instance() == s.instance()
+	return c.instanceID() != "" && c.instanceID() == s.instanceID()
 }
 
 // catalog finds the series about a container.
@@ -78,21 +101,23 @@ type catalog struct {
 func newCatalog[V any](all map[series]V) catalog {
 	k := catalog{map[string][]series{}, map[cgroup][]series{}}
 	for s := range all {
-		k.byInstance[s.instance()] = append(k.byInstance[s.instance()], s)
+		k.byInstance[s.instanceID()] = append(k.byInstance[s.instanceID()], s)
 		k.byLabels[s.cgroup] = append(k.byLabels[s.cgroup], s)
 	}
 	return k
 }
 
-// find returns the series that have the container's ID, and the other series that have its labels.
-func (k catalog) find(c *Container) (byID, byLabels []series) {
-	if c.instance() != "" {
-		byID = k.byInstance[c.instance()]
+// findSeries returns the series that have the container's ID, and the other series that have its labels.
+func (k catalog) findSeries(c *Container) (byID, byLabels []series) {
+	if c.instanceID() != "" {
+		byID = k.byInstance[c.instanceID()]
 	}
+
 	for _, s := range k.byLabels[c.cgroup()] {
 		if !c.isCurrent(s) && c.Pod != "" {
 			byLabels = append(byLabels, s)
 		}
 	}
+
 	return byID, byLabels
 }

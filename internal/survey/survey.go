@@ -113,8 +113,8 @@ func (p Problem) Reason() string {
 	}[p]
 }
 
-// missing returns the reason why a container has no counters.
-func (c *Container) missing() Problem {
+// whyNoCounters returns the reason why a container has no counters.
+func (c *Container) whyNoCounters() Problem {
 	if !c.running {
 		return NotRunning
 	}

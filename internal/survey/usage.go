@@ -14,11 +14,13 @@ import (
 func AddUsage(ctx context.Context, get func(ctx context.Context, path string) (io.ReadCloser, error), namespace string, rows []*Row) error {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
+
 	body, err := get(ctx, "/apis/metrics.k8s.io/v1beta1/namespaces/"+namespace+"/pods")
 	if err != nil {
 		return fmt.Errorf("reading the metrics API: %w", err)
 	}
 	defer body.Close()
+
 	var list struct {
 		Items []struct {
 			Metadata   struct{ Name string }
@@ -28,9 +30,11 @@ func AddUsage(ctx context.Context, get func(ctx context.Context, path string) (i
 			}
 		}
 	}
+
 	if err := json.NewDecoder(body).Decode(&list); err != nil {
 		return fmt.Errorf("decoding the response of the metrics API: %w", err)
 	}
+
 	usage := map[cgroup]float64{}
 	for _, pod := range list.Items {
 		for _, c := range pod.Containers {
@@ -40,16 +44,24 @@ func AddUsage(ctx context.Context, get func(ctx context.Context, path string) (i
 			}
 		}
 	}
+
+	fillUsage(rows, usage)
+	return nil
+}
+
+// fillUsage gives each row without a usage the average of its replicas.
+func fillUsage(rows []*Row, usage map[cgroup]float64) {
 	for _, r := range rows {
 		var cores, measured float64
 		for _, c := range r.Replicas {
 			if used, ok := usage[c.cgroup()]; ok {
-				cores, measured = cores+used, measured+1
+				cores += used
+				measured++
 			}
 		}
+
 		if r.Usage == nil && measured > 0 {
 			r.Usage = new(cores / measured)
 		}
 	}
-	return nil
 }
