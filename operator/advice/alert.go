@@ -21,43 +21,68 @@ func alert(f Finding) Advice {
 		a.Insights = []string{fmt.Sprintf("%s is firing. It is unknown whether the kernel delayed the pod, because %s", f.AlertName, reason)}
 		return a
 	}
+
 	causes := Causes(f)
 	if len(causes) == 0 {
 		a.Insights = []string{fmt.Sprintf("%s is firing. In %s, %s", f.AlertName, describeWindow(w), describeNoDelay(f, w))}
 		return a
 	}
+
 	a.Insights = []string{fmt.Sprintf("%s is firing. In %s, %s", f.AlertName, describeWindow(w), causes[0].Sentence("the pod"))}
 	if f.AlertContainer != "" && f.Evidence.ThrottlePercentage != nil {
 		a.Insights[0] += ". The throttling was measured in container " + f.AlertContainer
 	}
+
 	for _, c := range causes {
-		a.Insights = append(a.Insights, c.Insights...)
-		if rank(c.Severity) > rank(a.Severity) {
-			a.Severity = c.Severity
-		}
-		for _, r := range c.Recommendations {
-			if _, estimated := r.Decision(); estimated && f.CgroupPath == "" { // An estimate from the alert's minutes would contradict the other findings.
-				r = Recommendation{Action: IncreaseCPULimits, Confidence: r.Confidence,
-					Reason: "For the recommended limit, run " + printable.Code(printable.Command("kubectl", "gossip", "show", "pod/"+f.PodName, "-n", f.Namespace)) + "."}
-			}
-			if !slices.ContainsFunc(a.Recommendations, func(x Recommendation) bool { return x.Action == r.Action }) {
-				a.Recommendations = append(a.Recommendations, r)
-			}
-		}
-		if c.ReportedPercent != nil && a.ReportedPercent == nil {
-			a.ReportedPercent, a.ReportedPercentOfLimit = c.ReportedPercent, c.ReportedPercentOfLimit
-		}
+		a.addCause(f, c)
 	}
+
 	const most = 16 // The CRD allows at most this many items in each list.
 	a.Insights = a.Insights[:min(len(a.Insights), most)]
 	a.Recommendations = a.Recommendations[:min(len(a.Recommendations), most)]
+
 	return a
+}
+
+// addCause merges the advice about one cause into the advice about an alert.
+func (a *Advice) addCause(f Finding, c Cause) {
+	a.Insights = append(a.Insights, c.Insights...)
+	if rank(c.Severity) > rank(a.Severity) {
+		a.Severity = c.Severity
+	}
+
+	for _, r := range c.Recommendations {
+		// An estimate from the alert's minutes would contradict the other findings.
+		if _, estimated := r.Decision(); estimated && f.CgroupPath == "" {
+			command := printable.Command("kubectl", "gossip", "show", "pod/"+f.PodName, "-n", f.Namespace)
+			r = Recommendation{
+				Action:     IncreaseCPULimits,
+				Confidence: r.Confidence,
+				Reason:     "For the recommended limit, run " + printable.Code(command) + ".",
+			}
+		}
+
+		if !a.hasAction(r.Action) {
+			a.Recommendations = append(a.Recommendations, r)
+		}
+	}
+
+	if c.ReportedPercent != nil && a.ReportedPercent == nil {
+		a.ReportedPercent = c.ReportedPercent
+		a.ReportedPercentOfLimit = c.ReportedPercentOfLimit
+	}
+}
+
+func (a *Advice) hasAction(action string) bool {
+	return slices.ContainsFunc(a.Recommendations, func(r Recommendation) bool { return r.Action == action })
 }
 
 // describeWindow describes the time range that the measurements cover.
 func describeWindow(w evidence.Window) string {
-	window, covered := w.Seconds.Or(0), w.CoveredSeconds.Or(0)
+	window := w.Seconds.Or(0)
+	covered := w.CoveredSeconds.Or(0)
 	running := min(covered, w.RunningSeconds.Or(covered))
+
 	text := "the last " + roughly(window)
 	if running < 0.95*window {
 		text += fmt.Sprintf(" (recorded for %s)", roughly(running))
@@ -77,12 +102,14 @@ func describeNoDelay(f Finding, w evidence.Window) string {
 	if waited := BriefWaits(f); waited != "" {
 		return "the kernel may have delayed the pod: " + waited
 	}
+
 	var measured []string
 	if throttled := f.Evidence.ThrottlePercentage; throttled != nil {
 		measured = append(measured, fmt.Sprintf("%.1f%% of periods throttled", *throttled))
 	} else if w.Limited != evidence.Yes {
 		measured = append(measured, "no CPU limit")
 	}
+
 	add := func(n evidence.Number, format string) {
 		if v, ok := n.Get(); ok {
 			measured = append(measured, fmt.Sprintf(format, v))
@@ -94,8 +121,8 @@ func describeNoDelay(f Finding, w evidence.Window) string {
 	add(w.Network.Retransmits, "%.0f TCP retransmits")
 
 	text := "the kernel did not delay the pod"
-	missing, cpu := Unmeasured(f)
-	if cpu {
+	missing, lacksCPU := Unmeasured(f)
+	if lacksCPU {
 		text = "no delay was found, but the measurements are incomplete"
 	}
 	if len(measured) > 0 {
@@ -104,5 +131,6 @@ func describeNoDelay(f Finding, w evidence.Window) string {
 	if len(missing) > 0 {
 		text += ". Not measured: " + strings.Join(missing, ", ")
 	}
+
 	return text
 }

@@ -13,9 +13,11 @@ import (
 // node has idle CPU.
 func bursts(f Finding, v view) []Recommendation {
 	e := &f.Evidence
-	if v.limit == nil || v.used == nil || 100*(*v.used) >= healthy*(*v.limit) {
+	hasLowUsage := v.limit != nil && v.used != nil && 100*(*v.used) < healthy*(*v.limit)
+	if !hasLowUsage {
 		return nil
 	}
+
 	var all []Recommendation
 	var peak *float64
 	if e.Prediction != nil && e.Prediction.Outcome == event.OutcomePredicted {
@@ -23,18 +25,25 @@ func bursts(f Finding, v view) []Recommendation {
 	} else {
 		all = append(all, allowBurst(f))
 	}
+
 	if !nodeIsBusy(e) {
 		all = append(all, removeLimit(f, *v.limit, peak))
 	}
+
 	return all
 }
 
 func allowBurst(f Finding) Recommendation {
-	r := Recommendation{Action: AllowBurst, Confidence: Medium,
-		Reason: "On Linux 5.14 or newer, cpu.max.burst (cgroup v2) or cpu.cfs_burst_us (v1) lets busy periods use the quota that quiet periods left over."}
+	r := Recommendation{
+		Action:     AllowBurst,
+		Confidence: Medium,
+		Reason:     "On Linux 5.14 or newer, cpu.max.burst (cgroup v2) or cpu.cfs_burst_us (v1) lets busy periods use the quota that quiet periods left over.",
+	}
+
 	if f.CgroupPath == "" {
 		r.Reason += " Kubernetes has no field for this setting, so use the container runtime to set it."
 	}
+
 	return r
 }
 
@@ -45,13 +54,16 @@ func removeLimit(f Finding, cores float64, peak *float64) Recommendation {
 	if f.CgroupPath != "" {
 		reason = "Without a limit, bursts can use idle CPU. On a busy node, the weight (CPUWeight in systemd) sets the service's share, but a small weight can still mean long waits."
 	}
+
 	if peak != nil {
 		reason += fmt.Sprintf(" The container may then use about %s instead of %s in its busiest period, which can delay neighbors on a full node.", limit.Format(*peak), limit.Format(cores))
 	} else {
 		reason += " Keep the limit if neighbors need strict isolation."
 	}
+
 	if f.CgroupPath == "" {
 		reason += " A LimitRange or a ResourceQuota may require a limit. A Guaranteed pod becomes Burstable. A limit can't be removed in place, so change the pod template."
 	}
+
 	return Recommendation{Action: RemoveCPULimit, Confidence: Low, Reason: reason + " " + adviceEnds}
 }

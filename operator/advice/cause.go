@@ -53,6 +53,7 @@ func (c *Cause) Sentence(subject string) string {
 	case ByDisk:
 		what = "was delayed by I/O"
 	}
+
 	return fmt.Sprintf("%s %s: %s", subject, what, c.Summary)
 }
 
@@ -63,65 +64,127 @@ func Causes(f Finding) (all []Cause) {
 	if !w.Recorded() {
 		return nil
 	}
-	add := func(name string, perSecond float64, a Advice, format string, args ...any) {
-		all = append(all, Cause{name, perSecond, fmt.Sprintf(format, args...), a})
+
+	isThrottled := evidence.Optional(f.Evidence.ThrottlePercentage).AtLeast(limit.CauseThrottledPercent) == evidence.Yes
+	if isThrottled {
+		all = append(all, blameLimit(f))
 	}
-	if evidence.Optional(f.Evidence.ThrottlePercentage).AtLeast(limit.CauseThrottledPercent) == evidence.Yes {
-		throttled := Stopped(&f.Evidence)
-		switch p := f.Evidence.PodLimit; {
-		case f.throttledByPod():
-			add(ByLimit, throttled, throttle(f), "its pod's CPU quota throttled it for %.0f ms of each second", 1000*throttled)
-		case p == nil:
-			add(ByLimit, throttled, throttle(f), "its CPU limit throttled it for %.0f ms of each second", 1000*throttled)
-		case slices.Contains(p.Victims, f.ContainerName):
-			add(ByLimit, throttled, throttle(f), "its pod-level CPU limit throttled container %s for %.0f ms of each second, because container %s used most of that limit", f.ContainerName, 1000*throttled, p.Busiest)
-		default:
-			add(ByLimit, throttled, throttle(f), "its pod-level CPU limit throttled it for %.0f ms of each second", 1000*throttled)
+	for _, c := range []*Cause{blameWaiting(f, w, isThrottled), blameMemory(f, w), blameDisk(w), blameNetwork(f)} {
+		if c != nil {
+			all = append(all, *c)
 		}
 	}
-	if seconds := min(1, w.CPUWaitPerSecond().Or(0)); 100*seconds >= limit.CauseWaitPercent && w.CPUWait.Percent.AtLeast(limit.CauseWaitPercent) == evidence.Yes {
-		name, causes := ByNeighbour, f.Waiting()
-		if causes.Main() == waiting.Own {
-			name = ByItself
-		}
-		if used := f.Evidence.ActualCPUCores; causes.Remedy() == waiting.FewerThreads && used != nil && len(all) > 0 {
-			seconds = min(seconds, *used) // Cap the wait to make it comparable with throttling. Threads wait for each other only while one of them runs.
-		}
-		add(name, seconds, starved(f), "%s", andThen(fmt.Sprintf("it waited for a CPU for %.0f ms of each second", 1000*seconds), causes.Sentence()))
-	}
-	if kills, ok := w.Memory.OOMKills.Positive(); ok {
-		add(ByMemory, 1, memory(f), "the OOM killer killed %.0f of its processes", kills)
-	} else if stalled := w.Memory.SomePressurePercent.Or(0); stalled >= minMemoryStall {
-		add(ByMemory, stalled/100, memory(f), "it waited for memory for %.0f ms of each second", 10*stalled)
-	}
-	if disk := w.DiskWaitPercent().Or(0); disk >= minDiskWait {
-		add(ByDisk, disk/100, diskAdvice(disk), "it waited for a disk for %.0f ms of each second", 10*disk)
-	}
-	if n := network(f); len(n.Recommendations) > 0 {
-		first := n.Insights[0]
-		if rest, ok := strings.CutPrefix(first, "The "); ok {
-			first = "the " + rest
-		}
-		add(ByNetwork, 0, n, "%s", first)
-	}
+
 	slices.SortStableFunc(all, func(a, b Cause) int { return cmp.Compare(b.PerSecond, a.PerSecond) })
+	dropRepeatedInsights(f, all)
+
+	return all
+}
+
+// blameLimit says which limit throttled the container.
+func blameLimit(f Finding) Cause {
+	c := Cause{Name: ByLimit, PerSecond: Stopped(&f.Evidence), Advice: throttle(f)}
+	howLong := fmt.Sprintf("for %.0f ms of each second", 1000*c.PerSecond)
+
+	switch p := f.Evidence.PodLimit; {
+	case f.throttledByPod():
+		c.Summary = "its pod's CPU quota throttled it " + howLong
+	case p == nil:
+		c.Summary = "its CPU limit throttled it " + howLong
+	case slices.Contains(p.Victims, f.ContainerName):
+		c.Summary = fmt.Sprintf("its pod-level CPU limit throttled container %s %s, because container %s used most of that limit", f.ContainerName, howLong, p.Busiest)
+	default:
+		c.Summary = "its pod-level CPU limit throttled it " + howLong
+	}
+
+	return c
+}
+
+// blameWaiting returns nil unless the container waited for a CPU for long enough.
+func blameWaiting(f Finding, w evidence.Window, isThrottled bool) *Cause {
+	seconds := min(1, w.CPUWaitPerSecond().Or(0))
+	muchOfTheTime := 100*seconds >= limit.CauseWaitPercent
+	muchOfRunnableTime := w.CPUWait.Percent.AtLeast(limit.CauseWaitPercent) == evidence.Yes
+	if !muchOfTheTime || !muchOfRunnableTime {
+		return nil
+	}
+
+	name := ByNeighbour
+	causes := f.Waiting()
+	if causes.Main() == waiting.Own {
+		name = ByItself
+	}
+
+	// Cap the wait to make it comparable with throttling. Threads wait for each other only while one of them runs.
+	if used := f.Evidence.ActualCPUCores; isThrottled && used != nil && causes.Remedy() == waiting.FewerThreads {
+		seconds = min(seconds, *used)
+	}
+
+	summary := fmt.Sprintf("it waited for a CPU for %.0f ms of each second", 1000*seconds)
+	return &Cause{Name: name, PerSecond: seconds, Summary: andThen(summary, causes.Sentence()), Advice: starved(f)}
+}
+
+// blameMemory returns nil unless the container had an OOM kill or was stalled on memory.
+func blameMemory(f Finding, w evidence.Window) *Cause {
+	if kills, ok := w.Memory.OOMKills.Positive(); ok {
+		summary := fmt.Sprintf("the OOM killer killed %.0f of its processes", kills)
+		return &Cause{Name: ByMemory, PerSecond: 1, Summary: summary, Advice: memory(f)}
+	}
+
+	if stalledPercent := w.Memory.SomePressurePercent.Or(0); stalledPercent >= minMemoryStall {
+		summary := fmt.Sprintf("it waited for memory for %.0f ms of each second", 10*stalledPercent)
+		return &Cause{Name: ByMemory, PerSecond: stalledPercent / 100, Summary: summary, Advice: memory(f)}
+	}
+
+	return nil
+}
+
+// blameDisk returns nil unless the container waited for a disk for long enough.
+func blameDisk(w evidence.Window) *Cause {
+	if waitPercent := w.DiskWaitPercent().Or(0); waitPercent >= minDiskWait {
+		summary := fmt.Sprintf("it waited for a disk for %.0f ms of each second", 10*waitPercent)
+		return &Cause{Name: ByDisk, PerSecond: waitPercent / 100, Summary: summary, Advice: diskAdvice(waitPercent)}
+	}
+	return nil
+}
+
+// blameNetwork returns nil unless a network problem needs a fix.
+func blameNetwork(f Finding) *Cause {
+	a := network(f)
+	if len(a.Recommendations) == 0 {
+		return nil
+	}
+
+	summary := a.Insights[0]
+	if rest, ok := strings.CutPrefix(summary, "The "); ok {
+		summary = "the " + rest
+	}
+
+	return &Cause{Name: ByNetwork, Summary: summary, Advice: a}
+}
+
+// dropRepeatedInsights removes the insights that an earlier cause already has.
+func dropRepeatedInsights(f Finding, all []Cause) {
 	var said []string
 	if len(all) > 0 && all[0].Finding() == event.TypeCPUStarvation { // The first cause's summary is always shown.
 		said = append(said, f.Waiting().Sentence())
 	}
+
 	for i := range all {
 		all[i].Insights = slices.DeleteFunc(all[i].Insights, func(s string) bool { return slices.Contains(said, s) })
 		said = append(said, all[i].Insights...)
 	}
-	return all
 }
 
 // Finding returns the signal type of the findings that report this cause, or "" if there is no such
 // type.
 func (c *Cause) Finding() string {
 	return map[string]string{
-		ByLimit: event.TypeCPUThrottle, ByNeighbour: event.TypeCPUStarvation, ByItself: event.TypeCPUStarvation,
-		ByMemory: event.TypeMemoryPressure, ByNetwork: event.TypeNetworkIssue,
+		ByLimit:     event.TypeCPUThrottle,
+		ByNeighbour: event.TypeCPUStarvation,
+		ByItself:    event.TypeCPUStarvation,
+		ByMemory:    event.TypeMemoryPressure,
+		ByNetwork:   event.TypeNetworkIssue,
 	}[c.Name]
 }
 
@@ -151,13 +214,16 @@ func Lost(causes []Cause) (sum float64) {
 // a container that ran only briefly cannot outrank a container that was slow all the time. An OOM
 // kill counts as losing the whole time range, and a network problem counts as a minimal loss.
 func Impact(f Finding) float64 {
-	const least = 1e-6
-	w, causes := evidence.DecodeWindow(f.Evidence.Values), Causes(f)
+	const minLossPerCause = 1e-6
+	w := evidence.DecodeWindow(f.Evidence.Values)
+	causes := Causes(f)
+
 	seconds := w.RunningSeconds.Else(w.CoveredSeconds)
 	if _, killed := w.Memory.OOMKills.Positive(); killed {
 		seconds = seconds.Max(w.Seconds)
 	}
-	return Lost(causes)*seconds.Or(0) + least*float64(len(causes))
+
+	return Lost(causes)*seconds.Or(0) + minLossPerCause*float64(len(causes))
 }
 
 // Stopped returns the fraction of the time in which a container was throttled. The measured
@@ -166,8 +232,11 @@ func Stopped(e *v1alpha1.Evidence) float64 {
 	if e.ThrottlePercentage == nil {
 		return 0
 	}
+
 	share := *e.ThrottlePercentage / 100
-	return min(share, evidence.Optional(e.ThrottledSeconds).Over(evidence.Optional(e.PeriodSeconds)).Or(share))
+	secondsPerSecond := evidence.Optional(e.ThrottledSeconds).Over(evidence.Optional(e.PeriodSeconds))
+
+	return min(share, secondsPerSecond.Or(share))
 }
 
 // Disk returns the percentage of the time in which a pod waited for a disk, or 0 if that was not
@@ -187,21 +256,28 @@ func Unmeasured(f Finding) (names []string, cpu bool) {
 			names = append(names, name)
 		}
 	}
+
 	add(f.Evidence.ThrottlePercentage != nil || w.Limited != evidence.Yes, "throttling")
 	add(w.CPUWait.Seconds.Known(), "waiting for a CPU")
 	cpu = len(names) > 0
+
 	add(w.Memory.SomePressurePercent.Known(), "waiting for memory")
 	add(w.IOPressurePercent.Known(), "waiting for a disk")
 	add(w.Network.SegmentsSent.Known(), "the network")
+
 	return names, cpu
 }
 
 func diskAdvice(percent float64) Advice {
 	return Advice{
-		Severity: Info, Insights: []string{fmt.Sprintf("Threads waited for a disk %.1f%% of the time", percent)},
-		Recommendations: []Recommendation{{Action: ReviewDisk, Confidence: Low,
+		Severity: Info,
+		Insights: []string{fmt.Sprintf("Threads waited for a disk %.1f%% of the time", percent)},
+		Recommendations: []Recommendation{{
+			Action:     ReviewDisk,
+			Confidence: Low,
 			Reason: "The application waited for a slow disk or an I/O limit. Compare the volume's throughput and IOPS with " +
 				"what was provisioned, look for neighbors that write to the same disk, and check whether more files could " +
-				"stay in the page cache."}},
+				"stay in the page cache.",
+		}},
 	}
 }

@@ -1,12 +1,12 @@
 package advice
 
 import (
-	"cmp"
 	"fmt"
 	"path"
 	"regexp"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
@@ -48,10 +48,12 @@ func ContainerPatch(container string, sidecar bool, limits, requests map[string]
 	if len(requests) > 0 {
 		resources["requests"] = requests
 	}
+
 	list := "containers"
 	if sidecar {
 		list = "initContainers"
 	}
+
 	return map[string]any{list: []any{map[string]any{"name": container, "resources": resources}}}
 }
 
@@ -61,15 +63,24 @@ func resizeCommand(f Finding, milli int64) string {
 	if f.CgroupPath != "" {
 		return quotaCommand(f.CgroupPath, milli)
 	}
+
 	e := &f.Evidence
-	lower := e.CPULimitCores == nil || float64(milli) < 1000*(*e.CPULimitCores)
-	if f.ContainerName == "" && e.PodLimit == nil || e.QOSClass == "" || lower && e.CPURequestCores == nil {
+	mayLowerLimit := e.CPULimitCores == nil || float64(milli) < 1000*(*e.CPULimitCores)
+	mayFallBelowRequest := mayLowerLimit && e.CPURequestCores == nil
+	containerUnknown := f.ContainerName == "" && e.PodLimit == nil
+	if containerUnknown || e.QOSClass == "" || mayFallBelowRequest {
 		return ""
 	}
 	if fillsNode(e, float64(milli)/1000) {
 		return ""
 	}
-	r := Resources{Guaranteed: e.QOSClass == string(corev1.PodQOSGuaranteed), RequestMilli: limit.Millicores(*cmp.Or(e.CPURequestCores, new(0.0))), Sidecar: e.Sidecar}
+
+	r := Resources{
+		Guaranteed:   e.QOSClass == string(corev1.PodQOSGuaranteed),
+		RequestMilli: limit.Millicores(ptr.Deref(e.CPURequestCores, 0)),
+		Sidecar:      e.Sidecar,
+	}
+
 	return r.withLimit(f.ContainerName, milli).ResizeCommand(f.Namespace, f.PodName)
 }
 
@@ -78,8 +89,14 @@ func resizeCommand(f Finding, milli int64) string {
 // In the latter case, the unit belongs to a container or a user, and the host may have a different
 // unit with the same name.
 func quotaCommand(cgroup string, milli int64) string {
-	if !regexp.MustCompile(`^/([A-Za-z0-9:_.@-]+\.slice/)*[A-Za-z0-9:_.@][A-Za-z0-9:_.@-]*\.(service|slice|scope)$`).MatchString(cgroup) {
+	const (
+		parentSlices = `([A-Za-z0-9:_.@-]+\.slice/)*`
+		unit         = `[A-Za-z0-9:_.@][A-Za-z0-9:_.@-]*\.(service|slice|scope)`
+	)
+	if !regexp.MustCompile("^/" + parentSlices + unit + "$").MatchString(cgroup) {
 		return ""
 	}
-	return printable.Command("systemctl", "set-property", path.Base(cgroup), fmt.Sprintf("CPUQuota=%d%%", (milli+9)/10))
+
+	percentRoundedUp := (milli + 9) / 10
+	return printable.Command("systemctl", "set-property", path.Base(cgroup), fmt.Sprintf("CPUQuota=%d%%", percentRoundedUp))
 }

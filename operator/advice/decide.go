@@ -1,10 +1,10 @@
 package advice
 
 import (
-	"cmp"
 	"math"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
@@ -49,18 +49,28 @@ type Limit struct {
 // replicas. The limit belongs to the container that [LimitOwner] returns. OwnLimit returns false if
 // the finding recommends no higher limit.
 func (f Finding) OwnLimit() (Limit, bool) {
-	switch {
-	case f.SignalType == event.TypeContainerRestart && crashloop.Diagnose(evidence.DecodeRestart(f.Evidence.Values)).NeedsHigherLimit():
-	case f.SignalType == event.TypeCPUThrottle && f.Evidence.ThrottlePercentage != nil && !f.inherits() && !f.throttledByPod():
-	default:
+	if !f.blamesOwnLimit() {
 		return Limit{}, false
 	}
+
 	f = f.withLimits()
 	d := f.decide(nil)
 	if d.Millicores == 0 || f.Evidence.CPULimitCores == nil {
 		return Limit{}, false
 	}
-	return Limit{d.Decision, *f.Evidence.CPULimitCores, d.origin == fromModel}, true
+
+	return Limit{Decision: d.Decision, Current: *f.Evidence.CPULimitCores, Modeled: d.origin == fromModel}, true
+}
+
+// blamesOwnLimit reports whether the finding shows a problem with the limit at which it was measured.
+func (f *Finding) blamesOwnLimit() bool {
+	switch f.SignalType {
+	case event.TypeContainerRestart:
+		return crashloop.Diagnose(evidence.DecodeRestart(f.Evidence.Values)).NeedsHigherLimit()
+	case event.TypeCPUThrottle:
+		return f.Evidence.ThrottlePercentage != nil && !f.inherits() && !f.throttledByPod()
+	}
+	return false
 }
 
 // CPULimit returns the CPU limit in cores at which the evidence was measured, or nil.
@@ -72,10 +82,13 @@ func (f Finding) withLimits() Finding {
 	if f.SignalType != event.TypeContainerRestart {
 		return f
 	}
-	r, e := evidence.DecodeRestart(f.Evidence.Values), &f.Evidence
+
+	r := evidence.DecodeRestart(f.Evidence.Values)
+	e := &f.Evidence
 	current := r.CPULimit
 	if r.InheritsCPULimit() {
-		current, e.PodLimit = r.PodCPULimit, podLimit("", nil)
+		current = r.PodCPULimit
+		e.PodLimit = podLimit("", nil)
 	}
 	if cores, ok := current.Positive(); ok {
 		e.CPULimitCores = &cores
@@ -83,9 +96,12 @@ func (f Finding) withLimits() Finding {
 	if cores, ok := r.RecommendedCPULimit.Positive(); ok {
 		e.RecommendedCPULimitCores = &cores
 	}
-	if e.QOSClass = string(corev1.PodQOSBurstable); r.Guaranteed == evidence.Yes {
+
+	e.QOSClass = string(corev1.PodQOSBurstable)
+	if r.Guaranteed == evidence.Yes {
 		e.QOSClass = string(corev1.PodQOSGuaranteed)
 	}
+
 	return f
 }
 
@@ -99,40 +115,65 @@ func (f *Finding) decide(replicas *limit.Decision) decision {
 	return f.keepWholeCPUs(d)
 }
 
+// measured returns the limit that the report recommends, and says how reliable that limit is.
 func (f *Finding) measured() decision {
-	e, p := &f.Evidence, f.Evidence.Prediction
-	target, backlog := e.RecommendedCPULimitCores, p != nil && p.Outcome == event.OutcomeSaturated
+	e := &f.Evidence
+	p := f.Evidence.Prediction
+	target := e.RecommendedCPULimitCores
+	backlog := p != nil && p.Outcome == event.OutcomeSaturated
 	if backlog && p.NextCPULimitCores != nil {
 		target = p.NextCPULimitCores
 	}
-	restart, current := f.SignalType == event.TypeContainerRestart, e.CPULimitCores
+	if target == nil {
+		return f.decideWithoutTarget()
+	}
+
+	restart := f.SignalType == event.TypeContainerRestart
+	current := e.CPULimitCores
 	if e.ThrottlePercentage != nil {
 		current = viewOf(e).limit
 	}
-	// The run of a Job may end before the model has a result.
-	workload, _ := owner.ParseRef(f.Namespace, f.Workload)
-	switch {
-	case target == nil && (e.ThrottlePercentage == nil || p != nil && !workload.IsBatch()):
-		return decision{}
-	case target == nil:
-		return f.estimate()
-	case current != nil && *target <= *current, current != nil && !restart && !limit.TooLow(*current, *target, true):
-		return decision{origin: sufficient}
+
+	if current != nil {
+		lacksOnlyMargin := !restart && !limit.TooLow(*current, *target, true)
+		if *target <= *current || lacksOnlyMargin {
+			return decision{origin: sufficient}
+		}
 	}
-	d := decision{Decision: limit.Decision{Millicores: limit.Millicores(limit.Fine(*target)), Kind: limit.Enough}, origin: fromModel}
+
+	d := decision{origin: fromModel}
+	d.Millicores = limit.Millicores(limit.Fine(*target))
+	d.Kind = limit.Enough
+
+	isUnmarkedStep := backlog && current != nil && limit.ExceedsStep(*current, *target)
 	switch {
 	case restart:
-		d.Kind, d.origin = limit.Step, fromRestart
-	case e.RecommendedIsStep, backlog && current != nil && limit.ExceedsStep(*current, *target):
+		d.Kind = limit.Step
+		d.origin = fromRestart
+	case e.RecommendedIsStep, isUnmarkedStep:
 		d.Kind = limit.Step
 	case backlog:
 		d.Kind = limit.Backlog
 	case p == nil || p.Outcome != event.OutcomePredicted:
-		if d.origin = fromSender; *cmp.Or(e.ThrottlePercentage, new(0.0)) >= limit.SaturatedPercent {
+		d.origin = fromSender
+		if ptr.Deref(e.ThrottlePercentage, 0) >= limit.SaturatedPercent {
 			d.Kind = limit.Step
 		}
 	}
+
 	return d
+}
+
+// decideWithoutTarget either waits for the model's result, or estimates a limit.
+func (f *Finding) decideWithoutTarget() decision {
+	// The run of a Job may end before the model has a result.
+	workload, _ := owner.ParseRef(f.Namespace, f.Workload)
+	waitsForModel := f.Evidence.Prediction != nil && !workload.IsBatch()
+	if waitsForModel || f.Evidence.ThrottlePercentage == nil {
+		return decision{origin: notYet}
+	}
+
+	return f.estimate()
 }
 
 // estimate computes a limit from the totals of the measured window.
@@ -141,27 +182,34 @@ func (f *Finding) estimate() decision {
 	if c.Limit == 0 || c.ThrottledPeriods == 0 {
 		return decision{origin: fromTotals}
 	}
-	cores := c.NextLimit(int(*cmp.Or(f.Evidence.NodeCPUs, new(int64)))).Cores
+
+	nodeCPUs := int(ptr.Deref(f.Evidence.NodeCPUs, 0))
+	cores := c.NextLimit(nodeCPUs).Cores
 	if cores <= c.Limit { // The node has no more CPUs.
 		return decision{origin: sufficient}
 	}
+
 	return decision{Decision: limit.Decision{Millicores: limit.Millicores(cores), Kind: limit.Step}, origin: fromTotals}
 }
 
 // countersOf returns the counters of one second. Their limit is 0 if it is unknown.
 func countersOf(v view) limit.Counters {
-	share, perSecond := v.throttled/100, 1/limit.Period.Seconds()
-	c := limit.Counters{Periods: perSecond, ThrottledSeconds: *cmp.Or(v.denied, new(0.0))}
+	share := v.throttled / 100
+	perSecond := 1 / limit.Period.Seconds()
+	c := limit.Counters{Periods: perSecond, ThrottledSeconds: ptr.Deref(v.denied, 0)}
+
 	switch {
 	case v.limit != nil:
 		c.Limit = *v.limit
 	case v.kernelUsed > 0 && v.throttled >= severe:
 		c.Limit = v.kernelUsed / share // The container used its whole quota in each throttled period.
 	}
+
 	// The kernel counts no idle periods. The usage shows how many quotas can have run out.
 	if v.kernelUsed > 0 && c.Limit > 0 {
 		c.Periods = math.Min(perSecond, perSecond*v.kernelUsed/c.Limit/share)
 	}
+
 	c.ThrottledPeriods = share * c.Periods
 	return c
 }
@@ -169,14 +217,20 @@ func countersOf(v view) limit.Counters {
 // keepWholeCPUs rounds the limit of a Guaranteed container that may have exclusive CPUs.
 func (f *Finding) keepWholeCPUs(d decision) decision {
 	e := &f.Evidence
-	if d.Millicores == 0 || e.CPULimitCores == nil || !limit.IsWhole(*e.CPULimitCores) || e.PodLimit != nil || e.QOSClass != string(corev1.PodQOSGuaranteed) {
+	hasWholeCPUs := e.CPULimitCores != nil && limit.IsWhole(*e.CPULimitCores)
+	mayHaveExclusiveCPUs := hasWholeCPUs && e.PodLimit == nil && e.QOSClass == string(corev1.PodQOSGuaranteed)
+	if d.Millicores == 0 || !mayHaveExclusiveCPUs {
 		return d
 	}
+
 	present := limit.Millicores(*e.CPULimitCores)
 	whole := change.WholeCPUs(present, d.Millicores)
 	if whole == present {
 		return decision{origin: sufficient, rounded: true}
 	}
-	d.Millicores, d.rounded = whole, whole != d.Millicores
+
+	d.rounded = whole != d.Millicores
+	d.Millicores = whole
+
 	return d
 }

@@ -17,16 +17,28 @@ func LargeNodeAdvice(current, recommended float64, nodeCPUs int, guaranteed bool
 	if recommended <= current || !limit.LargeShare(recommended, nodeCPUs) {
 		return nil
 	}
-	threads := Recommendation{Action: ReduceParallelism, Confidence: Medium, Reason: fmt.Sprintf(
-		"The recommended limit of %s is a large part of the node's %d CPUs, because many threads run at once. Runtimes often size their thread pools for the node. "+
-			"If the work does not need that many CPUs, run about %s instead (GOMAXPROCS, -XX:ActiveProcessorCount, worker counts).",
-		limit.Format(recommended), nodeCPUs, counted(max(1, math.Floor(current)), "thread", "threads"))}
+
+	threads := Recommendation{
+		Action:     ReduceParallelism,
+		Confidence: Medium,
+		Reason: fmt.Sprintf(
+			"The recommended limit of %s is a large part of the node's %d CPUs, because many threads run at once. Runtimes often size their thread pools for the node. "+
+				"If the work does not need that many CPUs, run about %s instead (GOMAXPROCS, -XX:ActiveProcessorCount, worker counts).",
+			limit.Format(recommended), nodeCPUs, counted(max(1, math.Floor(current)), "thread", "threads")),
+	}
+
 	class := "The QoS class changes only if the pod is Guaranteed or has no other request or limit."
 	if guaranteed {
 		class = "The QoS class changes from Guaranteed to Burstable, so the pod can be evicted earlier and loses any exclusive CPUs."
 	}
-	remove := Recommendation{Action: RemoveCPULimit, Confidence: Medium, Reason: "A limit this high hardly protects other pods. Consider removing it and keeping the CPU request. " +
-		class + " " + adviceEnds}
+
+	remove := Recommendation{
+		Action:     RemoveCPULimit,
+		Confidence: Medium,
+		Reason: "A limit this high hardly protects other pods. Consider removing it and keeping the CPU request. " +
+			class + " " + adviceEnds,
+	}
+
 	return []Recommendation{threads, remove}
 }
 

@@ -34,13 +34,15 @@ const (
 func memory(f Finding) Advice {
 	m := evidence.DecodeMemory(f.Evidence.Values)
 	stalled, known := m.StalledPercent().Get()
-	kills, growth := orZero(m.OOMKills), orZero(m.GrowthBytesPerHour)
+	kills := orZero(m.OOMKills)
 	limit := orZero(m.LimitBytes)
 	reported := cmp.Or(orZero(m.ReportedBytes), orZero(m.WorkingSetBytes)) // Prefer the cluster's metrics to the kernel's value.
+
 	a := Advice{Severity: Info}
 	if limit > 0 && reported > 0 {
 		percent := 100 * reported / limit
-		a.ReportedPercent, a.ReportedPercentOfLimit = &percent, &percent
+		a.ReportedPercent = &percent
+		a.ReportedPercentOfLimit = &percent
 	}
 
 	if known {
@@ -49,12 +51,15 @@ func memory(f Finding) Advice {
 			a.Insights = append(a.Insights, fmt.Sprintf("Reported usage is %.0f%% of the limit, but the container spent %.0f%% of the time reclaiming memory", *p, stalled))
 		}
 	}
+
+	isThrashing := known && stalled >= thrashing
 	switch {
-	case kills > 0 || known && stalled >= thrashing:
+	case kills > 0 || isThrashing:
 		a.Severity = Critical
 	case known && stalled >= stalling:
 		a.Severity = Warning
 	}
+
 	if kills > 0 {
 		a.Insights = append(a.Insights, describeOOMKills(m, kills))
 	}
@@ -69,22 +74,42 @@ func memory(f Finding) Advice {
 		return named("Memory pressure", f.Evidence.Values)
 	}
 
+	a.addMemoryFixes(m)
+	return a
+}
+
+// addMemoryFixes adds the recommendations against memory pressure, and an insight if the memory leaks.
+func (a *Advice) addMemoryFixes(m evidence.Memory) {
+	kills := orZero(m.OOMKills)
+	growth := orZero(m.GrowthBytesPerHour)
+	limit := orZero(m.LimitBytes)
+
 	switch {
 	case m.NodeOutOfMemory == evidence.Yes:
-		a.Recommendations = append(a.Recommendations, Recommendation{Action: ReviewResourceRequests, Confidence: Medium,
-			Reason: "The node ran out of memory; the container did not reach its own limit. Requests decide how many pods share a node and which are killed first (oom_score_adj). Request what the pods really use, or spread them."})
-		return a
+		a.Recommendations = append(a.Recommendations, Recommendation{
+			Action:     ReviewResourceRequests,
+			Confidence: Medium,
+			Reason:     "The node ran out of memory; the container did not reach its own limit. Requests decide how many pods share a node and which are killed first (oom_score_adj). Request what the pods really use, or spread them.",
+		})
+		return
 	case growth > 0:
 		a.Insights = append(a.Insights, fmt.Sprintf("The working set grows steadily, by %s per hour", size(growth)))
-		a.Recommendations = append(a.Recommendations, Recommendation{Action: FindMemoryLeak, Confidence: Medium,
-			Reason: fmt.Sprintf("The working set grew steadily by %s per hour, so a higher limit would only delay the next OOM kill. Check heap profiles, unbounded caches, and files on tmpfs.", size(growth))})
+		a.Recommendations = append(a.Recommendations, Recommendation{
+			Action:     FindMemoryLeak,
+			Confidence: Medium,
+			Reason:     fmt.Sprintf("The working set grew steadily by %s per hour, so a higher limit would only delay the next OOM kill. Check heap profiles, unbounded caches, and files on tmpfs.", size(growth)),
+		})
 	case limit > 0:
 		a.Recommendations = append(a.Recommendations, increaseMemory(m, limit, kills))
 	default:
-		a.Recommendations = append(a.Recommendations, Recommendation{Action: IncreaseMemoryLimits, Confidence: Low,
+		a.Recommendations = append(a.Recommendations, Recommendation{
+			Action:     IncreaseMemoryLimits,
+			Confidence: Low,
 			Reason: "No value can be recommended, because the current limit is unknown. The effective limit may be the limit " +
-				"of a parent cgroup, or the node's memory."})
+				"of a parent cgroup, or the node's memory.",
+		})
 	}
+
 	// Consider the OOM victim too, because its memory is not part of the working set after the
 	// kill.
 	peak := max(orZero(m.WorkingSetBytes), orZero(m.OOMVictimRSSBytes))
@@ -92,29 +117,39 @@ func memory(f Finding) Advice {
 		peak = max(peak, limit) // the container had reached its limit
 	}
 	if peak > 0 {
-		a.Recommendations = append(a.Recommendations, Recommendation{Action: ReviewResourceRequests, SuggestedValue: memoryQuantity(peak), Confidence: Medium,
-			Reason: "Requests decide where the pod is scheduled and which pods are evicted first when the node runs out of memory. Request at least the container's peak usage."})
+		a.Recommendations = append(a.Recommendations, Recommendation{
+			Action:         ReviewResourceRequests,
+			SuggestedValue: memoryQuantity(peak),
+			Confidence:     Medium,
+			Reason:         "Requests decide where the pod is scheduled and which pods are evicted first when the node runs out of memory. Request at least the container's peak usage.",
+		})
 	}
-	return a
 }
 
 // orZero returns 0 for an unknown or negative value.
 func orZero(n evidence.Number) float64 { return max(0, n.Or(0)) }
 
 func describeOOMKills(m evidence.Memory, kills float64) string {
-	line, last := "The kernel killed a process because memory ran out", ". The process"
+	line := "The kernel killed a process because memory ran out"
+	last := ". The process"
 	if kills > 1 {
-		line, last = fmt.Sprintf("The kernel killed %.0f processes because memory ran out", kills), ". The last process"
+		line = fmt.Sprintf("The kernel killed %.0f processes because memory ran out", kills)
+		last = ". The last process"
 	}
+
 	if rss := orZero(m.OOMVictimRSSBytes); rss > 0 {
 		line += last + " used " + size(rss)
 		if limit := orZero(m.OOMLimitBytes); limit > 0 {
 			line += " under a limit of " + size(limit)
 		}
-		if pid, by := orZero(m.OOMVictimPID), orZero(m.OOMTriggerPID); pid > 0 && by > 0 {
-			line += fmt.Sprintf(" (pid %.0f, triggered by pid %.0f)", pid, by)
+
+		victim := orZero(m.OOMVictimPID)
+		trigger := orZero(m.OOMTriggerPID)
+		if victim > 0 && trigger > 0 {
+			line += fmt.Sprintf(" (pid %.0f, triggered by pid %.0f)", victim, trigger)
 		}
 	}
+
 	return line
 }
 
@@ -123,11 +158,13 @@ func describeOOMKills(m evidence.Memory, kills float64) string {
 // limit would have kept those pages. One step at most doubles the limit, because pages may be
 // counted repeatedly and the demand of a killed process is unknown.
 func increaseMemory(m evidence.Memory, limit, kills float64) Recommendation {
-	held, refaulted := orZero(m.WorkingSetBytes), orZero(m.RefaultedBytes)
+	held := orZero(m.WorkingSetBytes)
+	refaulted := orZero(m.RefaultedBytes)
 	r := Recommendation{Action: IncreaseMemoryLimits, Confidence: Low}
 	measured := m.RefaultedBytes.Known()
 	estimate := max(held, orZero(m.OOMVictimRSSBytes)) + refaulted
 	target := margin * estimate
+
 	switch {
 	case kills > 0 || target <= limit:
 		// The demand exceeded the limit by an unknown amount.
@@ -139,10 +176,12 @@ func increaseMemory(m evidence.Memory, limit, kills float64) Recommendation {
 			r.Confidence = Medium
 		}
 	}
+
 	if target > 2*limit {
 		target = 2 * limit
 		r.Reason += " A recommendation is capped at twice the current limit, so measure again after the change."
 	}
+
 	r.SuggestedValue = memoryQuantity(target)
 	return r
 }

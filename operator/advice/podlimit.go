@@ -27,7 +27,9 @@ const sharedLimit = "This is the pod-level limit in spec.resources, which all co
 // that inherit the limit count as victims, because the others may be throttled by their own limits.
 func PodLimitOf(containers []limit.Sharer, inheriting []string) *v1alpha1.PodLimit {
 	busiest, victims := limit.Sharing(containers)
-	return podLimit(busiest, slices.DeleteFunc(victims, func(name string) bool { return !slices.Contains(inheriting, name) }))
+	victims = slices.DeleteFunc(victims, func(name string) bool { return !slices.Contains(inheriting, name) })
+
+	return podLimit(busiest, victims)
 }
 
 func podLimit(busiest string, victims []string) *v1alpha1.PodLimit {
@@ -41,6 +43,7 @@ func PodLimitInsights(p *v1alpha1.PodLimit) []string {
 	if p == nil || p.Busiest == "" {
 		return nil
 	}
+
 	switch n := len(p.Victims); {
 	case n == 0:
 		return []string{fmt.Sprintf("Container %s uses most of the pod-level CPU limit", p.Busiest)}
@@ -49,6 +52,7 @@ func PodLimitInsights(p *v1alpha1.PodLimit) []string {
 	case n > listed:
 		return []string{fmt.Sprintf("Containers %s and others are victims. They are throttled because container %s uses most of the pod-level CPU limit", strings.Join(p.Victims[:listed], ", "), p.Busiest)}
 	}
+
 	return []string{fmt.Sprintf("Containers %s are victims. They are throttled because container %s uses most of the pod-level CPU limit", strings.Join(p.Victims, ", "), p.Busiest)}
 }
 
@@ -66,8 +70,8 @@ func (f *Finding) throttledByPod() bool {
 // LimitOwner returns the container whose CPU limit a finding is about. The result is empty if that
 // limit is the pod-level limit, even if the finding is about one container.
 func LimitOwner(w *v1alpha1.KernelWhisper) string {
-	restart := w.Spec.SignalType == event.TypeContainerRestart && evidence.DecodeRestart(w.Spec.Evidence.Values).InheritsCPULimit()
-	if restart || w.Spec.Evidence.PodLimit != nil {
+	restartedAtPodLimit := w.Spec.SignalType == event.TypeContainerRestart && evidence.DecodeRestart(w.Spec.Evidence.Values).InheritsCPULimit()
+	if restartedAtPodLimit || w.Spec.Evidence.PodLimit != nil {
 		return ""
 	}
 	return w.Spec.ContainerName

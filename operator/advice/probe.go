@@ -36,6 +36,7 @@ func probeFailure(f Finding, r evidence.Restart, d crashloop.Diagnosis) Advice {
 	default:
 		verdict = "The cause is unknown. " + strings.Join(openQuestions(r, d), ". ")
 	}
+
 	a.Insights = []string{describeKill(r.Probe, d) + ". " + verdict}
 	if caveat != "" {
 		a.Insights = append(a.Insights, caveat)
@@ -43,6 +44,7 @@ func probeFailure(f Finding, r evidence.Restart, d crashloop.Diagnosis) Advice {
 	if d.Inferred {
 		a.Insights = append(a.Insights, "The probe failure is inferred from how the container was stopped. The kubelet's Event is missing, which is normal in a crash loop because Events are rate-limited")
 	}
+
 	return a
 }
 
@@ -54,9 +56,11 @@ func describeKill(p evidence.Probe, d crashloop.Diagnosis) string {
 	} else if configured {
 		probe = "liveness probe"
 	}
+
 	if configured {
 		probe += fmt.Sprintf(" (%g s)", timeout)
 	}
+
 	probe += " failed"
 	if failures, ok := p.FailureThreshold.Positive(); ok {
 		probe += " " + counted(failures, "time", "times")
@@ -64,6 +68,7 @@ func describeKill(p evidence.Probe, d crashloop.Diagnosis) string {
 	if d.Inferred {
 		return "Stopped, likely because its " + probe
 	}
+
 	return "Killed by the kubelet. Its " + probe
 }
 
@@ -79,8 +84,10 @@ func raiseForProbe(f Finding) (fix Recommendation, clause string) {
 	if f.Evidence.PodLimit == nil {
 		return f.raise(f.decide(nil)), "raise the CPU limit"
 	}
+
 	// Only the workload's finding has a value, so that nobody takes it for the container's limit.
-	return Recommendation{Action: IncreaseCPULimits, Confidence: Low, Reason: raisePodLimit + " " + instead(&f)}, "raise the pod-level CPU limit"
+	fix = Recommendation{Action: IncreaseCPULimits, Confidence: Low, Reason: raisePodLimit + " " + instead(&f)}
+	return fix, "raise the pod-level CPU limit"
 }
 
 // instead says whether changing the probe is an alternative to a higher limit.
@@ -106,6 +113,7 @@ func hangCaveat(r evidence.Restart) (string, Confidence) {
 	case r.Probe.Failed.Known() && r.Probe.TimedOut.Or(0) == 0:
 		return fmt.Sprintf("While the probe still passed, the container was throttled %.0f%% of the time. The failures that the kubelet reported were errors, not timeouts, so throttling is a less likely cause. %s", before, test), Low
 	}
+
 	return fmt.Sprintf("While the probe still passed, the container was throttled %.0f%% of the time. %s", before, test), Medium
 }
 
@@ -120,6 +128,7 @@ func openQuestions(r evidence.Restart, d crashloop.Diagnosis) (sentences []strin
 	default:
 		sentences = append(sentences, "Throttling was not measured")
 	}
+
 	switch d.CPUWait {
 	case crashloop.Unmeasured:
 		sentences = append(sentences, "Waiting for a CPU was not measured")
@@ -131,8 +140,10 @@ func openQuestions(r evidence.Restart, d crashloop.Diagnosis) (sentences []strin
 		sentences = append(sentences, waited+", which may have contributed")
 	case crashloop.RuledOut, crashloop.Explains:
 	}
+
 	if d.MemoryStalled {
 		sentences = append(sentences, fmt.Sprintf("The container was stalled on memory %.0f%% of the time, which may have contributed", r.Failing.MemoryStallPercent.Or(0)))
 	}
+
 	return sentences
 }

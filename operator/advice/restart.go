@@ -49,9 +49,12 @@ func restarted(f Finding) Advice {
 	} else {
 		a.Insights = []string{describeEnd(r, d, f.Evidence.Process)}
 	}
-	if d.Cause == crashloop.Kubelet || d.Cause == crashloop.Exit && r.ExitCode.Is(0) {
+
+	exitedCleanly := d.Cause == crashloop.Exit && r.ExitCode.Is(0)
+	if d.Cause == crashloop.Kubelet || exitedCleanly {
 		a.Severity = Info
 	}
+
 	if d.ProbeNotRuledOut {
 		note := "A failed probe is not ruled out. The kubelet may have dropped the probe's Event, and the exporter did not record who stopped the container"
 		if throttled, ok := r.Failing.ThrottledPercent.Positive(); ok {
@@ -59,15 +62,19 @@ func restarted(f Finding) Advice {
 		}
 		a.Insights = append(a.Insights, note)
 	}
-	if d.Cause != crashloop.OutOfMemory && (r.SurvivedOOMKill == evidence.Yes || r.OutOfMemory == evidence.Yes) {
+
+	hadOOMKill := r.SurvivedOOMKill == evidence.Yes || r.OutOfMemory == evidence.Yes
+	if hadOOMKill && d.Cause != crashloop.OutOfMemory {
 		a.Insights = append(a.Insights, "Earlier, the OOM killer killed one of the container's processes, and the container kept running")
 	}
 	if history := describeHistory(r); history != "" {
 		a.Insights = append(a.Insights, history)
 	}
+
 	for i := range a.Insights {
 		a.Insights[i] += "."
 	}
+
 	return a
 }
 
@@ -76,12 +83,14 @@ func describeHistory(r evidence.Restart) string {
 	if lived, ok := r.LivedSeconds.Positive(); ok {
 		sentences = append(sentences, fmt.Sprintf("The container had run for %s", time.Duration(lived)*time.Second))
 	}
+
 	count, ok := r.Count.Positive()
 	if earlier, kept := r.DiagnosedAt.Get(); kept {
 		sentences = append(sentences, fmt.Sprintf("This diagnosis describes restart number %.0f, because the evidence about restart number %.0f is incomplete", earlier, count))
 	} else if ok {
 		sentences = append(sentences, fmt.Sprintf("This is restart %.0f of the container", count))
 	}
+
 	return strings.Join(sentences, ". ")
 }
 
@@ -109,6 +118,7 @@ func describeEnd(r evidence.Restart, d crashloop.Diagnosis, p *v1alpha1.Process)
 	case signal > 0:
 		return fmt.Sprintf("The container's process crashed (%s). %s", crashloop.SignalName(signal), previousLogs)
 	}
+
 	return fmt.Sprintf("The container's process exited with exit code %.0f. %s", code, previousLogs)
 }
 
@@ -123,6 +133,7 @@ func describeFailedStart(r evidence.Restart, p *v1alpha1.Process) string {
 	case p != nil && p.Detail != "":
 		return "The container runtime could not start the container: " + strings.TrimSuffix(p.Detail, ".")
 	}
+
 	return "The container runtime could not start the container. See kubectl describe pod"
 }
 
@@ -133,9 +144,11 @@ func describeOOMKill(r evidence.Restart, victim *v1alpha1.Process) string {
 	} else if limit, ok := r.MemoryLimitBytes.Positive(); ok {
 		text += ", at a limit of " + size(limit)
 	}
+
 	if used, ok := r.OOMVictimRSSBytes.Positive(); ok && victim != nil {
 		text += fmt.Sprintf(": its process %s used %s", victim.Comm, size(used))
 	}
+
 	return text
 }
 
@@ -148,27 +161,33 @@ func describeSignal(r evidence.Restart, sender *v1alpha1.Process) string {
 		}
 		return text
 	}
+
 	name := crashloop.SignalName(int(signal))
 	text := "Killed by " + name
 	if code, known := r.ExitCode.Get(); known && crashloop.ExitSignal(r) != int(signal) {
 		text = fmt.Sprintf("Exited with code %.0f after it was stopped by %s", code, name)
 	}
+
 	switch {
 	case sender == nil:
 		return text + " from another process"
 	case r.RuntimeSignal == evidence.Yes:
 		return fmt.Sprintf("%s from the container runtime (%s). The kubelet recorded no Event with a reason", text, sender.Comm)
 	}
-	where, process := "on the node", sender.Comm
+
+	where := "on the node"
+	process := sender.Comm
 	if sender.Detail != "" {
 		where = "in " + sender.Detail
 	}
 	if sender.PID != nil {
 		process += fmt.Sprintf(", PID %d", *sender.PID)
 	}
+
 	text += fmt.Sprintf(" from another process %s (%s)", where, process)
 	if r.Probe.Killed == evidence.No { // The traced signal already rules out an OOM kill.
 		text += ", not by a probe failure or the OOM killer"
 	}
+
 	return text
 }

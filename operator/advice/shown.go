@@ -14,7 +14,9 @@ const Unverified = "Not verified: the sender showed no token with the right to r
 func DropCommands(all []Recommendation) {
 	for i := range all {
 		r := &all[i]
-		r.Command, r.Effect, r.SourceCommand = "", "", ""
+		r.Command = ""
+		r.Effect = ""
+		r.SourceCommand = ""
 		if r.KeepRequest != nil {
 			r.KeepRequest.Command = ""
 		}
@@ -25,16 +27,20 @@ func DropCommands(all []Recommendation) {
 const maxInsights = 16
 
 // shown prepares advice for display. It makes the insights printable, because they quote the names
-// of processes and alerts. If the report is unverified, shown marks the advice as unverified and
+// of processes and alerts. If the report is unverified, it marks the advice as unverified and
 // removes the commands.
 func shown(a Advice, unverified bool) Advice {
 	a.Insights = slices.Clone(a.Insights)
 	for i := range a.Insights {
 		a.Insights[i] = printable.Text(a.Insights[i])
 	}
+
 	if unverified {
-		a.Insights = slices.Insert(a.Insights[:min(len(a.Insights), maxInsights-1)], min(len(a.Insights), 1), Unverified)
+		kept := a.Insights[:min(len(a.Insights), maxInsights-1)]
+		afterHeadline := min(len(kept), 1)
+		a.Insights = slices.Insert(kept, afterHeadline, Unverified)
 		DropCommands(a.Recommendations)
 	}
+
 	return a
 }

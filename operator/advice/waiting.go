@@ -20,11 +20,13 @@ const (
 
 // starved returns the advice for a container that waits for a CPU.
 func starved(f Finding) Advice {
-	wait, causes := evidence.DecodeCPUWait(f.Evidence.Values).Percent.Or(0), f.Waiting()
+	wait := evidence.DecodeCPUWait(f.Evidence.Values).Percent.Or(0)
+	causes := f.Waiting()
 	a := Advice{Severity: Info, Insights: []string{waitShare(wait)}, Recommendations: againstWaiting(causes)}
 	if causes.Measured() {
 		a.Insights = append(a.Insights, causes.Sentence())
 	}
+
 	switch {
 	case wait >= starving:
 		a.Severity = Critical
@@ -32,27 +34,41 @@ func starved(f Finding) Advice {
 	case wait >= severe:
 		a.Severity = Warning
 	}
+
 	return a
 }
 
 func againstWaiting(causes waiting.Attribution) []Recommendation {
 	switch causes.Remedy() {
 	case waiting.FewerThreads:
-		return []Recommendation{{Action: ReduceParallelism, Confidence: Medium,
-			Reason: "The container has more runnable threads than there are CPUs, so they wait for each other. Run fewer threads, or more replicas on other nodes. A higher CPU request would not help against that."}}
+		return []Recommendation{{
+			Action:     ReduceParallelism,
+			Confidence: Medium,
+			Reason:     "The container has more runnable threads than there are CPUs, so they wait for each other. Run fewer threads, or more replicas on other nodes. A higher CPU request would not help against that.",
+		}}
 	case waiting.RestrainService:
 		reason := "Processes outside of pods use the CPU"
 		if services := causes.Services(); services != "" {
 			reason += " (" + services + ")"
 		}
-		return []Recommendation{{Action: ReviewSystemService, Confidence: Medium,
-			Reason: reason + ". Restrict them on the node, for example with CPUWeight or CPUQuota in systemd, or move the pod to another node. A higher CPU request would not help, because it only divides the CPU among pods."}}
+
+		return []Recommendation{{
+			Action:     ReviewSystemService,
+			Confidence: Medium,
+			Reason:     reason + ". Restrict them on the node, for example with CPUWeight or CPUQuota in systemd, or move the pod to another node. A higher CPU request would not help, because it only divides the CPU among pods.",
+		}}
 	case waiting.HigherRequest:
-		return []Recommendation{{Action: ReviewResourceRequests, Confidence: Medium,
-			Reason: "Other pods use the CPU. The CPU request sets the container's share of a busy node, so compare it with their requests. A higher limit would not help."}, spread()}
+		return []Recommendation{{
+			Action:     ReviewResourceRequests,
+			Confidence: Medium,
+			Reason:     "Other pods use the CPU. The CPU request sets the container's share of a busy node, so compare it with their requests. A higher limit would not help.",
+		}, spread()}
 	default:
-		return []Recommendation{{Action: ReviewResourceRequests, Confidence: Low,
-			Reason: "Find out what uses the node's CPUs. A higher CPU request helps only against other pods, and a higher limit would not help."}, spread()}
+		return []Recommendation{{
+			Action:     ReviewResourceRequests,
+			Confidence: Low,
+			Reason:     "Find out what uses the node's CPUs. A higher CPU request helps only against other pods, and a higher limit would not help.",
+		}, spread()}
 	}
 }
 
@@ -65,10 +81,13 @@ func waitShare(percent float64) string {
 func BriefWaits(f Finding) string {
 	w := evidence.DecodeWindow(f.Evidence.Values)
 	percent := w.CPUWait.Percent.Or(0)
-	if percent < limit.BriefWaitPercent || w.CPUWait.Seconds.Or(0) < limit.BriefWaitSeconds {
+	seconds := w.CPUWait.Seconds.Or(0)
+	if percent < limit.BriefWaitPercent || seconds < limit.BriefWaitSeconds {
 		return ""
 	}
-	return andThen(fmt.Sprintf("it waited for a CPU %.0f%% of the time that it was runnable (%.1f s in total)", percent, w.CPUWait.Seconds.Or(0)), f.Waiting().Sentence())
+
+	waited := fmt.Sprintf("it waited for a CPU %.0f%% of the time that it was runnable (%.1f s in total)", percent, seconds)
+	return andThen(waited, f.Waiting().Sentence())
 }
 
 // andThen joins two sentences that have no final period. The second may be empty.
@@ -85,10 +104,17 @@ func (f *Finding) Waiting() waiting.Attribution {
 	for _, n := range f.Evidence.CPUTakenBy {
 		c.CPUTakenBy = append(c.CPUTakenBy, event.Neighbour{Name: n.Name, WaitPercent: n.WaitPercent})
 	}
+
 	if w := f.Evidence.CPUWait; w != nil {
-		c.CPUWaitGroups = &event.WaitGroups{OwnPercent: w.OwnPercent, PodsPercent: w.PodsPercent, SystemPercent: w.SystemPercent}
+		c.CPUWaitGroups = &event.WaitGroups{
+			OwnPercent:    w.OwnPercent,
+			PodsPercent:   w.PodsPercent,
+			SystemPercent: w.SystemPercent,
+		}
 	}
-	return waiting.Attribute(waiting.Subject{Namespace: f.Namespace, Pod: f.PodName, Container: f.ContainerName, CgroupPath: f.CgroupPath}, c)
+
+	subject := waiting.Subject{Namespace: f.Namespace, Pod: f.PodName, Container: f.ContainerName, CgroupPath: f.CgroupPath}
+	return waiting.Attribute(subject, c)
 }
 
 // addContention adds the causes of waiting to the evidence.
@@ -97,11 +123,18 @@ func (f *Finding) addContention(c event.Contention) {
 	for _, n := range c.CPUTakenBy {
 		e.CPUTakenBy = append(e.CPUTakenBy, v1alpha1.Neighbour{Name: n.Name, WaitPercent: rounded(n.WaitPercent, 2)})
 	}
+
 	if g := c.CPUWaitGroups; g != nil {
-		e.CPUWait = &v1alpha1.CPUWait{OwnPercent: rounded(g.OwnPercent, 2), PodsPercent: rounded(g.PodsPercent, 2), SystemPercent: rounded(g.SystemPercent, 2)}
+		e.CPUWait = &v1alpha1.CPUWait{
+			OwnPercent:    rounded(g.OwnPercent, 2),
+			PodsPercent:   rounded(g.PodsPercent, 2),
+			SystemPercent: rounded(g.SystemPercent, 2),
+		}
+
 		causes := f.Waiting()
 		culprit, _ := causes.Culprit()
-		e.CPUWait.Group, e.CPUWait.Culprit = string(causes.Main()), culprit.Name
+		e.CPUWait.Group = string(causes.Main())
+		e.CPUWait.Culprit = culprit.Name
 	}
 }
 
@@ -111,7 +144,10 @@ func Neighbour(namespace, pod, container, name string) string {
 }
 
 func spread() Recommendation {
-	return Recommendation{Action: SpreadLoad, Confidence: Medium,
+	return Recommendation{
+		Action:     SpreadLoad,
+		Confidence: Medium,
 		Reason: "Other workloads on the node use the CPU. Spread the load with topology spread constraints, pod " +
-			"anti-affinity, more replicas or more nodes."}
+			"anti-affinity, more replicas or more nodes.",
+	}
 }

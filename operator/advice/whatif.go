@@ -1,10 +1,11 @@
 package advice
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"slices"
+
+	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
@@ -20,6 +21,7 @@ func (f *Finding) raise(d decision) Recommendation {
 		r.SetDecision(d.Decision)
 		r.Command = resizeCommand(*f, d.Millicores)
 	}
+
 	if d.Millicores > 0 && d.origin != fromReplicas {
 		r.Reason = change.Explain(r.Reason, startupSentence(e))
 	}
@@ -29,19 +31,23 @@ func (f *Finding) raise(d decision) Recommendation {
 	if d.rounded {
 		r.Reason = change.Explain(r.Reason, change.WholeCPUsNote)
 	}
+
 	if d.Millicores > 0 && fillsNode(e, d.Cores()) {
 		const why = "There is no command, because a Guaranteed pod would then request all CPUs of its node. Use a larger node, fewer threads, or a request below the limit."
 		r.Explanation = r.Reason
 		r.Reason = change.Explain(r.Reason, why)
 		r.Warn(why)
 	}
+
 	return r
 }
 
 // explain returns the action, the confidence and the reason for a decision.
 func (f *Finding) explain(d decision) Recommendation {
-	e, p := &f.Evidence, f.Evidence.Prediction
+	e := &f.Evidence
+	p := f.Evidence.Prediction
 	r := Recommendation{Action: IncreaseCPULimits, Confidence: Medium, Reason: d.Caveat()}
+
 	switch {
 	case d.origin == fromReplicas:
 		if d.CappedBy == "" {
@@ -49,11 +55,14 @@ func (f *Finding) explain(d decision) Recommendation {
 		}
 		r.Reason = "This limit applies to all replicas of " + f.Workload + ". " + r.Reason
 	case f.SignalType == event.TypeContainerRestart:
-		r.Confidence, r.Reason = Low, change.Explain(r.Reason, instead(f))
+		r.Confidence = Low
+		r.Reason = change.Explain(r.Reason, instead(f))
 	case d.origin == notYet:
-		r.Confidence, r.Reason = Low, "The recommended limit is not known yet. A recommendation usually needs a minute of measurements at the current limit."
+		r.Confidence = Low
+		r.Reason = "The recommended limit is not known yet. A recommendation usually needs a minute of measurements at the current limit."
 	case d.origin == fromTotals:
-		r.Confidence, r.Reason = Low, change.Explain(describeTotals(viewOf(e)), r.Reason)
+		r.Confidence = Low
+		r.Reason = change.Explain(describeTotals(viewOf(e)), r.Reason)
 	case d.origin == fromSender && d.Kind == limit.Enough:
 		r.Reason = "This limit includes a margin and is expected to end the throttling."
 		if w := predictionAt(e, d); w != nil && w.High != nil {
@@ -62,7 +71,7 @@ func (f *Finding) explain(d decision) Recommendation {
 				r.Confidence = High
 			}
 		}
-	case d.origin == fromSender:
+	case d.origin == fromSender: // The caveat is the whole reason.
 	case d.Kind == limit.Enough:
 		return predicted(e, d)
 	default:
@@ -74,6 +83,7 @@ func (f *Finding) explain(d decision) Recommendation {
 			r.Reason = limit.WaitingThreadsReason
 		}
 	}
+
 	return r
 }
 
@@ -81,7 +91,9 @@ func (f *Finding) explain(d decision) Recommendation {
 // container was observed long enough at this limit, and the exporter recommends no higher limit.
 func enoughInThePast(e *v1alpha1.Evidence) bool {
 	measured := e.Prediction != nil && e.Prediction.Outcome != event.OutcomeTooShort
-	return measured && e.CPULimitCores != nil && e.RecommendedCPULimitCores != nil && *e.RecommendedCPULimitCores <= *e.CPULimitCores
+	limitsKnown := e.CPULimitCores != nil && e.RecommendedCPULimitCores != nil
+
+	return measured && limitsKnown && *e.RecommendedCPULimitCores <= *e.CPULimitCores
 }
 
 // startupSentence compares the limit needed during startup with the limit needed afterward. It
@@ -90,11 +102,13 @@ func startupSentence(e *v1alpha1.Evidence) string {
 	if e.StartupCPULimitCores == nil {
 		return ""
 	}
-	return limit.StartupSentence(*e.StartupCPULimitCores, *cmp.Or(e.RunningCPULimitCores, new(0.0)))
+	return limit.StartupSentence(*e.StartupCPULimitCores, ptr.Deref(e.RunningCPULimitCores, 0))
 }
 
 func describeTotals(v view) string {
-	c, text := countersOf(v), fmt.Sprintf("The container is throttled in %.1f%% of periods", v.throttled)
+	c := countersOf(v)
+	text := fmt.Sprintf("The container is throttled in %.1f%% of periods", v.throttled)
+
 	switch {
 	case v.limit != nil:
 		text += " at a limit of " + limit.Format(c.Limit) + "."
@@ -103,9 +117,11 @@ func describeTotals(v view) string {
 	default:
 		return text + ". No value can be recommended, because its limit is not known."
 	}
+
 	if c.ThrottledSeconds > 0 {
 		text += fmt.Sprintf(" In a throttled period, it would use about %s more.", limit.Format(c.Wanted()-c.Limit))
 	}
+
 	return text
 }
 
@@ -115,15 +131,26 @@ func describeTotals(v view) string {
 func ForReplicas(f Finding, shared Recommendation) []Recommendation {
 	all := For(f).Recommendations
 	replicas, ok := shared.Decision()
-	f = f.withLimits()
-	d := f.decide(&replicas)
-	if own, _ := (&v1alpha1.FindingStatus{Recommendations: all}).Decision(); !ok || d.Millicores == 0 || own.Millicores == d.Millicores {
+	if !ok {
 		return all
 	}
+
+	f = f.withLimits()
+	d := f.decide(&replicas)
+	status := v1alpha1.FindingStatus{Recommendations: all}
+	own, _ := status.Decision()
+	if d.Millicores == 0 || own.Millicores == d.Millicores {
+		return all
+	}
+
 	r := f.raise(d)
-	r.Action, r.Confidence = shared.Action, shared.Confidence
-	at := max(0, slices.IndexFunc(all, Recommendation.SetsCPULimit))
-	return slices.Insert(slices.DeleteFunc(all, Recommendation.SetsCPULimit), at, r)
+	r.Action = shared.Action
+	r.Confidence = shared.Confidence
+
+	position := max(0, slices.IndexFunc(all, Recommendation.SetsCPULimit))
+	others := slices.DeleteFunc(all, Recommendation.SetsCPULimit)
+
+	return slices.Insert(others, position, r)
 }
 
 // predictionAt returns the prediction for the recommended limit, or nil.
@@ -145,16 +172,19 @@ func predicted(e *v1alpha1.Evidence, d decision) Recommendation {
 	if e.CPULimitCores != nil {
 		r.Reason += " at " + limit.Format(*e.CPULimitCores)
 	}
+
 	w := predictionAt(e, d)
 	if w == nil {
 		r.Reason += fmt.Sprintf(". A limit of %s includes a margin and is expected to be enough.", d)
 		return r
 	}
+
 	r.Predicted = &Predicted{BeforeRatio: p.ThrottleRatio, AfterRatio: w.ThrottleRatio, Low: w.Low, High: w.High}
 	r.Reason += fmt.Sprintf(". At %s, the prediction is %s", d, percent(w.ThrottleRatio))
 	if w.Low != nil && w.High != nil {
 		r.Reason += fmt.Sprintf(" (likely %s to %s)", percent(*w.Low), percent(*w.High))
 	}
+
 	r.Reason += "."
 	return r
 }
@@ -165,16 +195,19 @@ func changed(c *v1alpha1.LimitChange) []string {
 	if c == nil {
 		return nil
 	}
+
 	line := fmt.Sprintf("The limit went from %s to %s: %s of periods were throttled before, and %s after", limit.Format(c.FromCores), limit.Format(c.LimitCores), percent(c.BeforeRatio), percent(c.MeasuredRatio))
 	if c.FromCores == 0 {
 		line = fmt.Sprintf("A limit of %s was set where there was none: %s of periods are throttled", limit.Format(c.LimitCores), percent(c.MeasuredRatio))
 	}
+
 	if c.PredictedRatio != nil {
 		line += fmt.Sprintf(". The prediction was %s", percent(*c.PredictedRatio))
 		if c.Low != nil && c.High != nil {
 			line += fmt.Sprintf(" (likely %s to %s)", percent(*c.Low), percent(*c.High))
 		}
 	}
+
 	return []string{line}
 }
 
