@@ -8,6 +8,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/quota"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
@@ -18,6 +19,8 @@ type Answer struct {
 	// Impact says what harm the problem causes. It is empty if Problem says so.
 	Impact  string
 	Problem []string
+	// QuotaUse says what used the CPU time in throttled periods.
+	QuotaUse string
 	// Result compares the container before and after the last change of its CPU limit.
 	Result []string
 	// Action is the recommended action, or nil. The headline contains its title.
@@ -140,6 +143,7 @@ func (s *Summary) AnswerAboutLimit() Answer {
 	if s.Problem(LimitTooHigh) == nil && !s.IsResizedInPlace() {
 		a.Impact = Sentence(impact.Describe(worst))
 	}
+	a.QuotaUse = quota.Describe(s.QuotaUse)
 	a.Try = s.CheaperFixes
 	follows := false
 	for _, r := range s.Recommendations {

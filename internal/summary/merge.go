@@ -55,6 +55,7 @@ func Of(w *ranking.Workload) (all []*Summary) {
 	for _, s := range all {
 		s.takeLimit()
 		s.takeCheaperFixes()
+		s.takeQuotaUse()
 		s.listProblems()
 		s.Impact = s.rank().Impact
 	}

@@ -87,6 +87,8 @@ type Summary struct {
 	Recommendations []v1alpha1.Recommendation `json:"recommendations,omitempty"`
 	Changes         []v1alpha1.WorkloadChange `json:"changes,omitempty"`
 	Patch           string                    `json:"patch,omitempty"`
+	// QuotaUse shows what used the CPU time of one replica in throttled periods.
+	QuotaUse *v1alpha1.QuotaUse `json:"quotaUse,omitempty"`
 	// CheaperFixes may end the throttling without a higher limit.
 	CheaperFixes cheaper.List `json:"cheaperFixes,omitempty"`
 	// Whispers describes the active findings about the throttling of the workload's pods.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+	"github.com/kernel-gossip/kernel-gossip/internal/quota"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
@@ -63,6 +64,7 @@ func (f *Finding) addCPU(c *event.CPU) {
 	e.ReportedCPUCores = round(c.ReportedCPUUsage, 4)
 	e.ReportedPercentOfLimit = round(c.ReportedPercentOfLimit, 2)
 	e.CPULimitCores = round(c.CPULimit, 4)
+	e.QuotaUse = quota.FromEvent(c.QuotaUse)
 	if p := c.PodLimit; p != nil {
 		e.PodLimit = podLimit(p.Busiest, p.Victims)
 	}

@@ -17,7 +17,14 @@ const maxRecordedNodes = 10
 
 // newRecordReader reads a workload's records only from nodes that run its pods.
 func newRecordReader(exporters *explain.HTTP) store.RecordReader {
-	return func(ctx context.Context, c finding.Container, span event.Span) ([]event.Record, error) {
+	return func(ctx context.Context, c finding.Container, pod string, span event.Span) ([]event.Record, error) {
+		if pod != "" {
+			q := explain.Query{Namespace: c.Workload.Namespace, Workload: c.Workload.String(), Container: c.Name, Pod: explain.Pod{Name: pod}, Start: span.Start, End: span.End}
+			if record, err := exporters.Record(ctx, &q); err == nil {
+				return []event.Record{record}, nil
+			}
+		}
+
 		nodes, err := findNodes(ctx, exporters, c, span.Start)
 		if err != nil {
 			return nil, err

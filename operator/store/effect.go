@@ -15,10 +15,11 @@ import (
 const recordsTimeout = 5 * time.Second
 
 // RecordReader returns the exporters' records of a workload's container. It may return some records together
-// with an error.
-type RecordReader func(context.Context, finding.Container, event.Span) ([]event.Record, error)
+// with an error. If a pod is given and still exists, only that pod is read.
+type RecordReader func(ctx context.Context, c finding.Container, pod string, span event.Span) ([]event.Record, error)
 
-// UseRecords lets the store measure the effect of a new CPU limit. It may be called while the store runs.
+// UseRecords lets the store measure the effect of a new CPU limit, and find what used the quota. It may be
+// called while the store runs.
 func (s *storage) UseRecords(read RecordReader) { s.readRecords.Store(&read) }
 
 // awaitsEffect reports whether the last change of a finding is still being measured. w may be nil.
@@ -37,7 +38,7 @@ func (s *storage) measureEffect(ctx context.Context, w *v1alpha1.WorkloadWhisper
 	change := *verdict.LastChange(w)
 	span := event.Span{Start: change.ObservedAt.Add(-checkOften), End: s.opts.Now()} // A change is noticed late.
 	read := *s.readRecords.Load()
-	records, err := read(ctx, finding.ContainerIn(w), span)
+	records, err := read(ctx, finding.ContainerIn(w), "", span)
 	if err != nil {
 		s.opts.Logger.WarnContext(ctx, "Failed to read the exporters' records; the result of a new CPU limit is incomplete", "namespace", w.Namespace, "workload", w.Ref().String(), "err", err)
 	}

@@ -82,6 +82,7 @@ type storage struct {
 	reconciling keymutex.KeyMutex
 	budgetIsOff func(ctx context.Context, namespace, kind, name string) bool // may be nil
 	readRecords atomic.Pointer[RecordReader]
+	quotaUse    *quotaUseQueries
 }
 
 func (s *storage) hold() (release func()) {
@@ -101,7 +102,7 @@ func newStorage(b backend, opts Options) storage {
 	if opts.Now == nil {
 		opts.Now = time.Now
 	}
-	return storage{backend: b, opts: opts, reconciling: keymutex.NewHashed(kubernetesWriters), quotas: map[string]*quota{
+	return storage{backend: b, opts: opts, reconciling: keymutex.NewHashed(kubernetesWriters), quotaUse: newQuotaUseQueries(), quotas: map[string]*quota{
 		v1alpha1.KernelWhisperKind: newQuota(opts.Now), v1alpha1.PodBirthCertificateKind: newQuota(opts.Now), v1alpha1.WorkloadWhisperKind: newQuota(opts.Now),
 	}}
 }

@@ -108,7 +108,8 @@ func (s *storage) reconcileWorkload(ctx context.Context, r workload.Report, conf
 
 	in := verdict.Input{Config: config, Previous: old, PodIsThrottled: pods.throttled, Now: s.opts.Now().UTC()}
 	in.BudgetOff = s.budgetIsOff != nil && s.budgetIsOff(ctx, r.Namespace, r.Kind, r.Name)
-	if isCheck := r.Finding == "" && !r.Measured; isCheck { // The sender of a report must not wait for exporters.
+	isCheck := r.Finding == "" && !r.Measured
+	if isCheck { // The sender of a report must not wait for exporters.
 		in.Effect = s.measureEffect(ctx, old)
 	}
 	next, measured := workload.Next(in, t, r, pods.report)
@@ -119,12 +120,20 @@ func (s *storage) reconcileWorkload(ctx context.Context, r workload.Report, conf
 	case next == nil:
 		return reconciled{}, s.backend.remove(ctx, v1alpha1.WorkloadWhisperKind, &old.ObjectMeta)
 	}
+
+	dropOutdatedQuotaUse(old, next)
+	if isCheck {
+		s.updateQuotaUse(ctx, next)
+	}
 	if err := s.writeWorkload(ctx, stored, next, t.Owner); err != nil {
 		return reconciled{}, err
 	}
 	s.opts.Metrics.observePrediction(measured)
 
 	result := reconciled{checkAfter: cmp.Or(pods.retryAfter(), nextCheck(next, in))}
+	if s.awaitsQuotaUse(next) {
+		result.checkAfter = min(result.checkAfter, quotaUseInterval)
+	}
 	if s.awaitsEffect(next) {
 		result.checkAfter = min(result.checkAfter, effect.Interval)
 	}

@@ -69,6 +69,8 @@ type Answer struct {
 	Requests *event.Requests `json:"requests,omitempty"`
 	// PodLimit is set if the container's CPU limit is a pod-level limit.
 	PodLimit *v1alpha1.PodLimit `json:"podLimit,omitempty"`
+	// QuotaUse shows what used the CPU time in throttled periods.
+	QuotaUse *v1alpha1.QuotaUse `json:"quotaUse,omitempty"`
 	// TakenBy lists the neighbors that ran most while the container waited for a CPU.
 	TakenBy []v1alpha1.Neighbour `json:"cpuTakenBy,omitempty"`
 	// CPUWait attributes all waiting for a CPU to groups of processes.
@@ -146,6 +148,7 @@ func Explain(record event.Record, workload []event.Record, of Span, visible func
 		competitors = a.TakenBy
 	}
 	a.Changes, a.Steps = changes(p, workload, of, competitors, visible), p.steps(of, visible)
+	a.QuotaUse = p.findQuotaUse(workload)
 	a.RequestChange = requestChange(p, workload, of)
 	if len(causes) == 0 {
 		a.explainNoCause(p, f, visible)

@@ -69,6 +69,7 @@ var plan = []stage{{
 	sideBySide: []scenario{
 		{"commands of the runbooks", testRunbooks},
 		{"crash loops up to the eighth restart", testCrashLoops},
+		{"an expensive exec probe", testExecProbe},
 		{"containers that fail to start", testFailedStarts},
 		{"predicted and measured throttling after a new limit", testPrediction},
 		{"CPU limit of a Deployment that is always throttled", testSaturated},

@@ -76,6 +76,7 @@ func (p Printer) shortAnswer(w *source.Workload) string {
 		func() { a.Problem = a.Problem[:min(len(a.Problem), 1)] },
 		func() { action.Change = "" },
 		func() { a.Try = shortenFixes(a.Try, 0) },
+		func() { a.QuotaUse = "" },
 		func() { a.Try = nil },
 		func() { a.Result = nil },
 	} {
@@ -118,7 +119,7 @@ func headline(w *source.Workload) string {
 }
 
 func answerFacts(w *source.Workload, a summary.Answer) []fact {
-	all := []fact{{label: "Impact", lines: []string{a.Impact}}, {label: "Problem", lines: a.Problem}, {label: "Result", lines: a.Result}}
+	all := []fact{{label: "Impact", lines: []string{a.Impact}}, {label: "Problem", lines: a.Problem}, quotaFact(a.QuotaUse), {label: "Result", lines: a.Result}}
 	if c := w.RequestChange; c != nil {
 		all = append(all, fact{label: "Request", lines: []string{c.Sentences()}})
 	}

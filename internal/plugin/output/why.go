@@ -89,6 +89,7 @@ func (p Printer) whyFacts(a Why, clock func(time.Time) string) []fact {
 			all = append(all, titled("To do", x))
 		}
 	}
+	all = append(all, a.quotaFacts()...)
 	return append(all, fact{label: "Missing", lines: a.Missing})
 }
 

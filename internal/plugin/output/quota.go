@@ -1,0 +1,24 @@
+package output
+
+import (
+	"slices"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
+	"github.com/kernel-gossip/kernel-gossip/internal/quota"
+)
+
+func quotaFact(line string) fact { return fact{label: "CPU time", lines: []string{line}} }
+
+// quotaFacts says what used the quota in the time range, without repeating the workload's short answer.
+func (a Why) quotaFacts() []fact {
+	line := quota.Describe(a.QuotaUse)
+	fixes := quota.Fixes(a.QuotaUse)
+	if w := a.Current; w != nil && w.Container == a.Container {
+		fixes = slices.DeleteFunc(fixes, func(f cheaper.Fix) bool { return w.CheaperFixes.Has(f.Kind) })
+		if sameShares := quota.Update(w.QuotaUse, a.QuotaUse) == w.QuotaUse; sameShares && !a.Past {
+			line = ""
+		}
+	}
+
+	return []fact{quotaFact(line), tryFact(fixes)}
+}

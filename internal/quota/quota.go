@@ -1,0 +1,79 @@
+// Package quota describes what used a container's CPU time in throttled periods, and decides which
+// cheaper fixes follow from that.
+package quota
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/printable"
+	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+// FromEvent converts an exporter's result, which may be nil.
+func FromEvent(from *event.QuotaUse) *v1alpha1.QuotaUse {
+	if from == nil {
+		return nil
+	}
+
+	use := &v1alpha1.QuotaUse{Samples: int64(from.Samples), ProbePercent: from.ProbePercent, Probes: slices.Clone(from.Probes), GCPercent: from.GCPercent}
+	for _, g := range from.Groups {
+		use.Groups = append(use.Groups, v1alpha1.QuotaGroup{Kind: g.Kind, Name: g.Name, Percent: g.Percent, Threads: int64(g.Threads)})
+	}
+
+	return use
+}
+
+// OfMostThrottled returns the result with the most samples, or nil if no container has a result.
+func OfMostThrottled(containers []event.ContainerRecord) *v1alpha1.QuotaUse {
+	var most *event.QuotaUse
+	for _, c := range containers {
+		if c.QuotaUse == nil {
+			continue
+		}
+		if most == nil || c.QuotaUse.Samples > most.Samples {
+			most = c.QuotaUse
+		}
+	}
+	return FromEvent(most)
+}
+
+// Describe returns one line with the groups and their shares. It returns "" for nil.
+func Describe(use *v1alpha1.QuotaUse) string {
+	if use == nil || len(use.Groups) == 0 {
+		return ""
+	}
+
+	var parts []string
+	for _, g := range use.Groups {
+		parts = append(parts, fmt.Sprintf("%.0f%% %s", g.Percent, describeGroup(g)))
+	}
+	line := strings.Join(parts, ", ") + " in throttled periods"
+	if !IsReliable(use) {
+		line += fmt.Sprintf(", from only %d samples", use.Samples)
+	}
+
+	return line + "."
+}
+
+func describeGroup(g v1alpha1.QuotaGroup) string {
+	name := cmp.Or(printable.Line(g.Name), "unnamed")
+	switch g.Kind {
+	case event.QuotaExecProbe:
+		return name + " (exec probe)"
+	case event.QuotaExec:
+		return name + " (started from outside)"
+	case event.QuotaJVMGC:
+		name = "JVM GC"
+	case event.QuotaJVMCompiler:
+		name = "JVM compiler"
+	}
+
+	if g.Threads > 1 {
+		return fmt.Sprintf("%s (%d+ threads)", name, g.Threads)
+	}
+	return name + " (1 thread)"
+}

@@ -1,0 +1,28 @@
+package summary
+
+import (
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/quota"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+// takeQuotaUse takes what used the quota from the workload's finding, or else from a pod that has the same limit.
+func (s *Summary) takeQuotaUse() {
+	if w := s.Workload; w != nil && w.Status.Phase == v1alpha1.Active {
+		s.QuotaUse = w.Status.QuotaUse
+	}
+
+	for _, k := range s.active(Throttling) {
+		use := k.Spec.Evidence.QuotaUse
+		hasSameLimit := s.LimitCores != nil && event.SameLimit(*s.LimitCores, limitOf(k))
+		if use == nil || k.Spec.Unverified || !hasSameLimit {
+			continue
+		}
+		isBetter := quota.IsReliable(use) && !quota.IsReliable(s.QuotaUse)
+		if s.QuotaUse == nil || isBetter {
+			s.QuotaUse = use
+		}
+	}
+
+	s.AddCheaperFix(quota.Fixes(s.QuotaUse)...)
+}

@@ -1,0 +1,108 @@
+package store
+
+import (
+	"context"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/time/rate"
+	"k8s.io/apimachinery/pkg/util/cache"
+	"k8s.io/utils/ptr"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	cpuquota "github.com/kernel-gossip/kernel-gossip/internal/quota"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/finding"
+)
+
+const (
+	// quotaUseInterval is the shortest time between two queries about one finding. It is needed
+	// because every event of every replica causes a check.
+	quotaUseInterval = 30 * time.Second
+	// quotaUseWait is how long a new finding is checked that often, while it has too few samples.
+	quotaUseWait = 3 * time.Minute
+	// quotaUseBackoff keeps unreachable exporters from delaying all findings. After a failed query
+	// that took d, the queries pause for 10×d.
+	quotaUseBackoff    = 10
+	maxQuotaUseResults = 10_000
+)
+
+// quotaUseQueries is the state of the queries about what used the CPU quota.
+type quotaUseQueries struct {
+	results     *cache.LRUExpireCache // by quotaUseKey
+	pausedUntil atomic.Pointer[time.Time]
+	warning     rate.Sometimes
+}
+
+type quotaUseKey struct {
+	container  finding.Container
+	limitCores float64
+}
+
+func newQuotaUseQueries() *quotaUseQueries {
+	return &quotaUseQueries{results: cache.NewLRUExpireCache(maxQuotaUseResults), warning: rate.Sometimes{Interval: time.Hour}}
+}
+
+func isThrottledContainer(w *v1alpha1.WorkloadWhisper) bool {
+	return w.Status.Phase == v1alpha1.Active && w.Spec.Finding != v1alpha1.LimitTooHigh && w.Spec.ContainerName != ""
+}
+
+func hasLimit(w *v1alpha1.WorkloadWhisper, cores *float64) bool {
+	return event.SameLimit(ptr.Deref(w.Spec.Evidence.CPULimitCores, 0), ptr.Deref(cores, 0))
+}
+
+// dropOutdatedQuotaUse removes the result for an ended problem or an earlier limit. old may be nil.
+func dropOutdatedQuotaUse(old, next *v1alpha1.WorkloadWhisper) {
+	if old == nil || !isThrottledContainer(next) || !hasLimit(next, old.Spec.Evidence.CPULimitCores) {
+		next.Status.QuotaUse = nil
+	}
+}
+
+// awaitsQuotaUse reports whether a new finding may soon have enough samples for advice.
+func (s *storage) awaitsQuotaUse(w *v1alpha1.WorkloadWhisper) bool {
+	isNew := w.Status.FirstSeen != nil && s.opts.Now().Sub(w.Status.FirstSeen.Time) < quotaUseWait
+	return s.readRecords.Load() != nil && isNew && isThrottledContainer(w) && !cpuquota.IsReliable(w.Status.QuotaUse)
+}
+
+// updateQuotaUse asks the exporters what used the quota, because most throttled containers stay
+// below the threshold for events.
+func (s *storage) updateQuotaUse(ctx context.Context, w *v1alpha1.WorkloadWhisper) {
+	if s.readRecords.Load() == nil || !isThrottledContainer(w) {
+		return
+	}
+
+	key := quotaUseKey{finding.ContainerIn(w), ptr.Deref(w.Spec.Evidence.CPULimitCores, 0)}
+	latest, ok := s.quotaUse.results.Get(key)
+	if !ok {
+		latest = s.readQuotaUse(ctx, w)
+		s.quotaUse.results.Add(key, latest, quotaUseInterval)
+	}
+
+	w.Status.QuotaUse = cpuquota.Update(w.Status.QuotaUse, latest.(*v1alpha1.QuotaUse).DeepCopy())
+}
+
+func (s *storage) readQuotaUse(ctx context.Context, w *v1alpha1.WorkloadWhisper) *v1alpha1.QuotaUse {
+	now := s.opts.Now()
+	if until := s.quotaUse.pausedUntil.Load(); until != nil && now.Before(*until) {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, recordsTimeout)
+	defer cancel()
+
+	read := *s.readRecords.Load()
+	records, err := read(ctx, finding.ContainerIn(w), w.Spec.Evidence.WorstPod, event.Span{Start: now.Add(-event.QuotaWindow), End: now})
+	if err != nil {
+		s.quotaUse.pausedUntil.Store(new(now.Add(quotaUseBackoff * s.opts.Now().Sub(now))))
+		s.quotaUse.warning.Do(func() {
+			s.opts.Logger.WarnContext(ctx, "Failed to read the exporters' records; findings may not show what used the CPU time", "namespace", w.Namespace, "workload", w.Ref().String(), "err", err)
+		})
+	}
+
+	var replicas []event.ContainerRecord
+	for _, r := range records {
+		replicas = append(replicas, r.Containers...)
+	}
+
+	return cpuquota.OfMostThrottled(slices.DeleteFunc(replicas, func(c event.ContainerRecord) bool { return !hasLimit(w, c.CPULimit) }))
+}

@@ -1,0 +1,59 @@
+package store
+
+import (
+	"context"
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/finding"
+)
+
+func TestFindingWithoutEventsShowsWhatUsedTheQuota(t *testing.T) {
+	b := inDirectory(t)
+	report := tooLow(t)
+	queries := 0
+	b.directory.UseRecords(func(context.Context, finding.Container, string, event.Span) ([]event.Record, error) {
+		queries++
+		return []event.Record{{Containers: []event.ContainerRecord{
+			{CPULimit: report.Evidence.CPULimitCores},
+			{CPULimit: report.Evidence.CPULimitCores, QuotaUse: &event.QuotaUse{Samples: 200}},
+			{CPULimit: new(0.001), QuotaUse: &event.QuotaUse{Samples: 900}},
+		}}}, nil
+	})
+
+	w := b.sendWorkload(report)
+	assert.Zero(t, queries, "a sender does not wait for exporters")
+
+	for range 3 {
+		_, err := b.directory.ReconcileWorkload(t.Context(), finding.ContainerIn(w), finding.Retention{})
+		require.NoError(t, err)
+	}
+	assert.Equal(t, 1, queries)
+	assert.Equal(t, &v1alpha1.QuotaUse{Samples: 200}, b.sendWorkload(report).Status.QuotaUse)
+
+	report.Firing = false
+	assert.Nil(t, b.sendWorkload(report).Status.QuotaUse)
+}
+
+func TestUnreachableExportersAreQueriedLessOften(t *testing.T) {
+	b := inDirectory(t)
+	queries := 0
+	b.directory.UseRecords(func(context.Context, finding.Container, string, event.Span) ([]event.Record, error) {
+		queries++
+		b.pass(5 * time.Second)
+		return nil, errors.New("timeout")
+	})
+
+	w := b.sendWorkload(tooLow(t))
+	for range 60 {
+		assert.Nil(t, b.directory.readQuotaUse(t.Context(), w))
+		b.pass(time.Second)
+	}
+	assert.Equal(t, 2, queries)
+}

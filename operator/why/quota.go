@@ -1,0 +1,19 @@
+package why
+
+import (
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/quota"
+	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+// findQuotaUse looks up the container in the given records. The part's own record does not serve,
+// because its shares include the time before the span.
+func (p *part) findQuotaUse(records []event.Record) *v1alpha1.QuotaUse {
+	for _, other := range split(records) {
+		samePod := other.Node == p.Node && other.namespace == p.namespace && other.pod == p.pod
+		if samePod && other.container == p.container {
+			return quota.OfMostThrottled(other.Containers)
+		}
+	}
+	return nil
+}
