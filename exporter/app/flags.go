@@ -80,13 +80,27 @@ func newApp() (*kingpin.Application, *options) {
 		cli.FlagGroup{Title: "Kubernetes flags", Prefixes: []string{"kube", "node-name", "reported."}},
 		cli.FlagGroup{Title: "Flags for reports to the operator", Prefixes: []string{"whisper.", "security."}})
 
+	o.addWebFlags(app)
+	o.collectors = collector.Flags(app)
+	o.addMeasurementFlags(app)
+	o.addKubernetesFlags(app)
+	o.addOperatorFlags(app)
+	promslogflag.AddFlags(app, &o.logging)
+	app.GetFlag(promslogflag.LevelFlagName).IsSetByUser(&o.levelSet)
+	o.addCommands(app)
+
+	return app, o
+}
+
+func (o *options) addWebFlags(app *kingpin.Application) {
 	o.web = kingpinflag.AddFlags(app, ":9955")
 	app.Flag("web.telemetry-path", "Path under which metrics are exposed.").Default("/metrics").StringVar(&o.metricsPath)
 	app.Flag("web.enable-pprof", "Serve profiles under /debug/pprof/.").BoolVar(&o.pprof)
 	app.Flag("web.require-token", "Show a container only to users who have permission to get its pod. With ?namespace=NAME, permission in that namespace is enough. Users send a bearer token or use kubectl port-forward. Metrics need no token.").BoolVar(&o.requireToken)
 	app.Flag("web.require-token-for-metrics", "With --web.require-token, also require a token for metrics. The token's user must have the ClusterRole kernel-gossip-metrics.").BoolVar(&o.metricsToken)
-	o.collectors = collector.Flags(app)
+}
 
+func (o *options) addMeasurementFlags(app *kingpin.Application) {
 	app.Flag("cgroup.root", "Directory that contains the cgroup hierarchies. In a container, use the path at which the host's directory is mounted. Default: the cgroup mount point.").PlaceHolder("DIR").StringVar(&o.cgroupRoot)
 	app.Flag("procfs", "Mount point of the host's /proc.").Default("/proc").StringVar(&o.procFS)
 	app.Flag("sysfs", "Mount point of the host's /sys.").Default("/sys").StringVar(&o.sysFS)
@@ -101,7 +115,9 @@ func newApp() (*kingpin.Application, *options) {
 	app.Flag("whatif.unlimited", "With --collector.whatif, also estimate a sufficient CPU limit for containers without a limit. The exporter's overhead for such a container is then the same as for a container with a limit, unless the container is idle.").BoolVar(&o.unlimited)
 	app.Flag("requests.max-connections", "Maximum number of open connections whose requests are measured. The network probe tracks this many of the node's TCP connections, but at least 65,536 unless the value is below the default. It counts further connections per packet, which costs more CPU time. Memory is allocated at startup: 0.2 KiB per connection.").Default(strconv.Itoa(bpf.DefaultMaxConnections)).IntVar(&o.maxConns)
 	app.Flag("birth.count-always", "Keep the system call hooks attached at all times, so that every system call of a pod start is counted. By default, the first calls are missed, because the hooks are attached only when a pod's cgroup is created. Outside Kubernetes, they are attached when a container runtime starts.").BoolVar(&o.birthAlways)
+}
 
+func (o *options) addKubernetesFlags(app *kingpin.Application) {
 	app.Flag("kubernetes", "Get the names of containers from the API server: on, off, or auto (on in a cluster).").Default("auto").EnumVar(&o.kubernetes, "auto", "on", "off")
 	app.Flag("kubeconfig", "Kubeconfig file or list of files, for running outside the cluster. Default: the service account, or else $KUBECONFIG if --node-name is set.").PlaceHolder("FILE").StringVar(&o.kubeconfig)
 	app.Flag("node-name", "Name of this node in Kubernetes.").PlaceHolder("NAME").Envar("NODE_NAME").StringVar(&o.node)
@@ -110,30 +126,34 @@ func newApp() (*kingpin.Application, *options) {
 	app.Flag("kubelet.ca-file", "CA that signed the kubelet's serving certificate. Default: the service account's.").PlaceHolder("FILE").StringVar(&o.kubelet.CAFile)
 	app.Flag("kubelet.insecure-skip-verify", "Do not verify the kubelet's serving certificate, which is self-signed on many clusters.").BoolVar(&o.kubelet.InsecureSkipVerify)
 	app.Flag("reported.metrics-api", "Also query metrics.k8s.io for the values that kubectl top shows. Costs one request per namespace.").BoolVar(&o.metricsAPI)
+}
 
+func (o *options) addOperatorFlags(app *kingpin.Application) {
 	app.Flag("whisper.url", "URL of the operator, which receives events about containers. Without it no events are sent.").PlaceHolder("URL").StringVar(&o.operator.URL)
 	app.Flag("whisper.token-file", "File with the bearer token for the operator.").Envar("WHISPER_TOKEN_FILE").PlaceHolder("FILE").StringVar(&o.operator.TokenFile)
 	app.Flag("whisper.ca-file", "CA that signed the operator's certificate. Default: the system's.").PlaceHolder("FILE").StringVar(&o.operator.CAFile)
 	app.Flag("whisper.insecure-skip-verify", "Do not verify the operator's certificate.").BoolVar(&o.operator.InsecureSkipVerify)
 	app.Flag("whisper.namespace", "Namespace of KernelWhispers about cgroups that belong to no pod. Must equal the operator's --namespace, so that alerts update the same objects.").Default(o.whisper.Namespace).StringVar(&o.whisper.Namespace)
-	share := func(name, help string, value *float64) {
+
+	addShareFlag := func(name, help string, value *float64) {
 		app.Flag(name, help).Default(fmt.Sprint(*value)).Float64Var(value)
 	}
-	share("whisper.threshold", "Report a container to the operator if it is throttled in at least this share of its CFS periods, 0 to 1.", &o.whisper.CPU)
-	share("whisper.starvation-threshold", "Report a container if, for 5 minutes, its threads spend at least this share of their runnable time (0 to 1) waiting for CPUs that other workloads use.", &o.whisper.Starvation)
-	share("whisper.memory-threshold", "Report a container if it waits for memory for at least this share of the time, 0 to 1. OOM kills are always reported.", &o.whisper.Memory)
-	share("whisper.network-threshold", "Report a container if at least this share of its traffic, 0 to 1, is retransmitted, dropped at the accept queue, refused or dropped by the kernel.", &o.whisper.Network)
-	app.Flag("security.allow-file", "YAML file that lists expected security events by pod namespace and label. These events are counted but not reported. Default: the expected events of common cluster agents.").PlaceHolder("FILE").StringVar(&o.allowFile)
-	promslogflag.AddFlags(app, &o.logging)
-	app.GetFlag(promslogflag.LevelFlagName).IsSetByUser(&o.levelSet)
+	addShareFlag("whisper.threshold", "Report a container to the operator if it is throttled in at least this share of its CFS periods, 0 to 1.", &o.whisper.CPU)
+	addShareFlag("whisper.starvation-threshold", "Report a container if, for 5 minutes, its threads spend at least this share of their runnable time (0 to 1) waiting for CPUs that other workloads use.", &o.whisper.Starvation)
+	addShareFlag("whisper.memory-threshold", "Report a container if it waits for memory for at least this share of the time, 0 to 1. OOM kills are always reported.", &o.whisper.Memory)
+	addShareFlag("whisper.network-threshold", "Report a container if at least this share of its traffic, 0 to 1, is retransmitted, dropped at the accept queue, refused or dropped by the kernel.", &o.whisper.Network)
 
+	app.Flag("security.allow-file", "YAML file that lists expected security events by pod namespace and label. These events are counted but not reported. Default: the expected events of common cluster agents.").PlaceHolder("FILE").StringVar(&o.allowFile)
+}
+
+func (o *options) addCommands(app *kingpin.Application) {
 	app.Command("run", "Serve metrics and send events.").Default()
 	o.top = top.Flags(app.Command("top", "Show the containers with the most hidden throttling."))
+
 	doctorCmd := app.Command("doctor", "Check what can be measured on this machine and whether the data reaches Prometheus and the operator, and print a fix for each problem. In the exporter's container, doctor uses the flags of the running exporter.\n\n"+
 		"The exit code is 1 if nothing can be measured or a flag is invalid, 2 if --strict is set and a check failed, and 0 otherwise.")
 	doctorCmd.Flag("json", "Print the results as JSON.").BoolVar(&o.doctorJSON)
 	doctorCmd.Flag("strict", "Exit with code 2 if any check fails. Checks that could not run do not count as failed.").BoolVar(&o.doctorStrict)
-	return app, o
 }
 
 // validate checks the flag values that kingpin cannot check. The error shows the flag, the problem
@@ -154,17 +174,23 @@ func (o *options) validate() error {
 	if err := cli.CheckWeb(o.web); err != nil {
 		return err
 	}
+
 	for flag, share := range map[string]float64{
-		"threshold": o.whisper.CPU, "starvation-threshold": o.whisper.Starvation, "memory-threshold": o.whisper.Memory, "network-threshold": o.whisper.Network,
+		"threshold":            o.whisper.CPU,
+		"starvation-threshold": o.whisper.Starvation,
+		"memory-threshold":     o.whisper.Memory,
+		"network-threshold":    o.whisper.Network,
 	} {
 		if !(share > 0 && share <= 1) {
 			return fmt.Errorf("--whisper.%s=%v: must be above 0 and at most 1", flag, share)
 		}
 	}
+
 	names := o.syscallNames()
 	if len(names) > bpf.MaxSyscallNames {
 		return fmt.Errorf("--syscalls.names: %d names, at most %d can be counted by name", len(names), bpf.MaxSyscallNames)
 	}
+
 	for _, n := range names {
 		// The default list may contain system calls that this architecture lacks, so only a list
 		// from the user is checked.
@@ -172,16 +198,23 @@ func (o *options) validate() error {
 			return fmt.Errorf("--syscalls.names: this architecture has no system call %q; names are as in syscalls(2), such as openat", n)
 		}
 	}
+
 	if o.operator.URL != "" {
-		if u, err := url.Parse(o.operator.URL); err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
+		u, err := url.Parse(o.operator.URL)
+		isHTTP := err == nil && (u.Scheme == "http" || u.Scheme == "https")
+		if !isHTTP || u.Host == "" {
 			return fmt.Errorf("--whisper.url=%q: must be a URL such as http://kernel-gossip-operator.kernel-gossip:8080", o.operator.URL)
 		}
 	}
+
 	return nil
 }
 
 // Across all BPF maps, each cgroup takes groupKiB of memory, plus groupCPUKiB for each CPU.
-const groupKiB, groupCPUKiB = 15, 0.3
+const (
+	groupKiB    = 15
+	groupCPUKiB = 0.3
+)
 
 // fitGroups lowers the maximum number of cgroups until the BPF maps fit into half of the available
 // memory (see memoryMiB). The maps are allocated at startup, with space for every possible CPU.
@@ -190,43 +223,65 @@ func (o *options) fitGroups() error {
 	if err != nil {
 		return fmt.Errorf("counting the possible CPUs: %w", err)
 	}
-	have := o.memoryMiB()
-	if fit := max(1, have/2*(1<<10)/(groupKiB+groupCPUKiB*float64(cpus))); fit < float64(o.maxGroups) {
+
+	memoryMiB := o.memoryMiB()
+	budgetKiB := memoryMiB / 2 * (1 << 10)
+	perGroupKiB := groupKiB + groupCPUKiB*float64(cpus)
+	fittingGroups := max(1, budgetKiB/perGroupKiB)
+	if fittingGroups < float64(o.maxGroups) {
 		o.log.Warn("Lowered --bpf.max-cgroups, so that the BPF maps take at most half of the memory; raise the memory limit to track more cgroups",
-			"from", o.maxGroups, "to", int(fit), "memory_mib", int(have), "possible_cpus", cpus)
-		o.maxGroups = int(fit)
+			"from", o.maxGroups, "to", int(fittingGroups), "memory_mib", int(memoryMiB), "possible_cpus", cpus)
+		o.maxGroups = int(fittingGroups)
 	}
+
 	return nil
 }
 
 // memoryMiB returns the machine's memory, or this process's limit if that is lower.
 func (o *options) memoryMiB() float64 {
-	have := math.Inf(1)
+	available := math.Inf(1)
 	if info, err := os.ReadFile(filepath.Join(o.procFS, "meminfo")); err == nil {
 		var kib float64
 		if _, err := fmt.Sscanf(string(info), "MemTotal: %f kB", &kib); err == nil {
-			have = kib / (1 << 10)
+			available = kib / (1 << 10)
 		}
 	}
-	limits := []string{"memory.max", "memory/memory.limit_in_bytes"} // paths inside a container, for cgroup v2 and v1
-	own, _ := os.ReadFile("/proc/self/cgroup")
-	for line := range strings.Lines(string(own)) {
-		switch f := strings.SplitN(strings.TrimSpace(line), ":", 3); {
-		case len(f) < 3:
-		case f[1] == "":
-			limits = append(limits, filepath.Join(f[2], "memory.max"))
-		case f[1] == "memory":
-			limits = append(limits, filepath.Join("memory", f[2], "memory.limit_in_bytes"))
+
+	for _, file := range ownMemoryLimitFiles() {
+		text, err := os.ReadFile(filepath.Join("/sys/fs/cgroup", file))
+		if err != nil {
+			continue
+		}
+		if bytes, err := strconv.ParseFloat(strings.TrimSpace(string(text)), 64); err == nil {
+			available = min(available, bytes/(1<<20))
 		}
 	}
-	for _, limit := range limits {
-		if text, err := os.ReadFile(filepath.Join("/sys/fs/cgroup", limit)); err == nil {
-			if bytes, err := strconv.ParseFloat(strings.TrimSpace(string(text)), 64); err == nil {
-				have = min(have, bytes/(1<<20))
-			}
+
+	return available
+}
+
+// ownMemoryLimitFiles returns the files below /sys/fs/cgroup that may hold this process's limit.
+func ownMemoryLimitFiles() []string {
+	files := []string{"memory.max", "memory/memory.limit_in_bytes"} // paths inside a container, for cgroup v2 and v1
+
+	ownCgroups, _ := os.ReadFile("/proc/self/cgroup")
+	for line := range strings.Lines(string(ownCgroups)) {
+		fields := strings.SplitN(strings.TrimSpace(line), ":", 3) // ID:controllers:path
+		if len(fields) < 3 {
+			continue
+		}
+
+		controllers := fields[1]
+		path := fields[2]
+		switch controllers {
+		case "": // cgroup v2
+			files = append(files, filepath.Join(path, "memory.max"))
+		case "memory":
+			files = append(files, filepath.Join("memory", path, "memory.limit_in_bytes"))
 		}
 	}
-	return have
+
+	return files
 }
 
 // syscallNames returns the system calls to count by name.
@@ -238,10 +293,13 @@ func (o *options) syscallNames() []string {
 			return names
 		}
 	}
+
 	for n := range strings.SplitSeq(o.syscalls, ",") {
-		if n = strings.TrimSpace(n); n != "" && !slices.Contains(names, n) {
+		n = strings.TrimSpace(n)
+		if n != "" && !slices.Contains(names, n) {
 			names = append(names, n)
 		}
 	}
+
 	return names
 }

@@ -47,7 +47,7 @@ func TestSyscallsOfProfiles(t *testing.T) {
 			require.NoError(t, err)
 			require.NoError(t, o.validate())
 			o.log = slog.New(slog.DiscardHandler)
-			cfg, err := o.probes()
+			cfg, err := o.probeConfig()
 			require.NoError(t, err)
 			assert.Equal(t, c.single, cfg.SingleSyscalls)
 			assert.Subset(t, cfg.SyscallNames, c.counted)

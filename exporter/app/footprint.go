@@ -20,13 +20,14 @@ import (
 // exporter's CPU time.
 const timerSlack = 2 * time.Millisecond
 
-// shrink reduces the CPU and memory usage of the process after startup. Startup needs more memory
+// reduceFootprint reduces the CPU and memory usage of the process after startup. Startup needs more memory
 // than normal operation, mostly to parse the kernel's BTF.
-func shrink(log *slog.Logger) {
+func reduceFootprint(log *slog.Logger) {
 	// Use one CPU, as node_exporter does, so that timers do not wake a second CPU.
 	if os.Getenv("GOMAXPROCS") == "" {
 		runtime.GOMAXPROCS(1)
 	}
+
 	debug.FreeOSMemory()
 	if err := releaseProgram(); err != nil {
 		log.Debug("Failed to release unused pages of the executable", "err", err)
@@ -37,25 +38,33 @@ func shrink(log *slog.Logger) {
 }
 
 // By default, Go lets the garbage grow as large as the live heap. That wastes CPU time on small
-// nodes and memory on typical nodes. The exporter instead lets the garbage grow to `max(live heap -
-// saved, garbage)` bytes, using these two constants.
-const garbage, saved = 4 << 20, 12 << 20
+// nodes and memory on typical nodes. The exporter allows savedBytes less garbage, but at least
+// minGarbageBytes.
+const (
+	minGarbageBytes = 4 << 20
+	savedBytes      = 12 << 20
+)
 
 // gcPercent returns the GOGC value for a live heap of the given size. The value is a multiple of
 // 10.
 func gcPercent(live uint64) int {
-	room := max(live, garbage+saved) - saved
-	return 10 * int(min((10*room+live)/(live+1), 20))
+	const maxTenths = 20
+
+	allowedGarbage := max(live, minGarbageBytes+savedBytes) - savedBytes
+	tenthsOfHeap := (10*allowedGarbage + live) / (live + 1) // rounded up
+	return 10 * int(min(tenthsOfHeap, maxTenths))
 }
 
-// pacer adjusts GOGC to the size of the live heap, unless the user has set GOGC.
-type pacer struct{ samples, percent int }
+// gcPacer adjusts GOGC to the size of the live heap, unless the user has set GOGC.
+type gcPacer struct{ samples, percent int }
 
-// observe is called with each sample.
-func (p *pacer) observe() {
-	if p.samples++; p.samples%10 != 0 || os.Getenv("GOGC") != "" {
+// adjustGOGC is called with each sample, and acts on every tenth call.
+func (p *gcPacer) adjustGOGC() {
+	p.samples++
+	if p.samples%10 != 0 || os.Getenv("GOGC") != "" {
 		return
 	}
+
 	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 	metrics.Read(live)
 	if percent := gcPercent(live[0].Value.Uint64()); percent != p.percent {
@@ -71,25 +80,33 @@ func releaseProgram() error {
 	if err != nil {
 		return err
 	}
+
 	mappings, err := os.ReadFile("/proc/self/maps")
 	if err != nil {
 		return err
 	}
+
 	file, err := os.Open(path)
 	if err != nil {
 		return err
 	}
 	defer file.Close()
+
 	for line := range strings.Lines(string(mappings)) {
 		var from, to uintptr
-		if _, other := fmt.Sscanf(line, "%x-%x r-", &from, &to); other != nil || !strings.HasSuffix(line, " "+path+"\n") {
+		_, scanErr := fmt.Sscanf(line, "%x-%x r-", &from, &to)
+		isReadOnly := scanErr == nil
+		if !isReadOnly || !strings.HasSuffix(line, " "+path+"\n") {
 			continue
 		}
+
 		for _, advice := range []uintptr{unix.MADV_RANDOM, unix.MADV_PAGEOUT} {
 			if _, _, errno := unix.Syscall(unix.SYS_MADVISE, from, to-from, advice); errno != 0 {
 				err = os.NewSyscallError("madvise", errno)
 			}
 		}
 	}
-	return errors.Join(err, os.NewSyscallError("fadvise", unix.Fadvise(int(file.Fd()), 0, 0, unix.FADV_DONTNEED)))
+
+	fadviseErr := unix.Fadvise(int(file.Fd()), 0, 0, unix.FADV_DONTNEED)
+	return errors.Join(err, os.NewSyscallError("fadvise", fadviseErr))
 }

@@ -23,6 +23,7 @@ func (o *options) kubernetesClient() (*kube.Client, error) {
 	if o.kubernetes == "off" {
 		return nil, nil
 	}
+
 	config, err := o.kubernetesConfig()
 	if errors.Is(err, rest.ErrNotInCluster) && o.kubernetes == "auto" {
 		return nil, nil
@@ -33,29 +34,40 @@ func (o *options) kubernetesClient() (*kube.Client, error) {
 	if o.node == "" {
 		return nil, errors.New("--node-name is empty: on Kubernetes the exporter must know its node; set NODE_NAME from the field spec.nodeName")
 	}
+
 	config.UserAgent = programName + "/" + version.Version
 	client, err := kube.New(config)
 	if err != nil {
 		return nil, fmt.Errorf("creating a Kubernetes client: %w", err)
 	}
+
 	return client, nil
 }
 
 func (o *options) kubernetesConfig() (*rest.Config, error) {
-	paths, source := o.kubeconfig, "--kubeconfig"
-	if paths == "" {
-		config, err := rest.InClusterConfig()
-		paths, source = os.Getenv(clientcmd.RecommendedConfigPathEnvVar), "$KUBECONFIG"
-		// Many shells set KUBECONFIG for a remote cluster. Use it only if a node name is set, which
-		// shows that this machine belongs to that cluster.
-		if !errors.Is(err, rest.ErrNotInCluster) || paths == "" || o.node == "" {
-			return config, err
-		}
+	if o.kubeconfig != "" {
+		return loadKubeconfig(o.kubeconfig, "--kubeconfig")
 	}
+
+	config, err := rest.InClusterConfig()
+
+	// Many shells set KUBECONFIG for a remote cluster. Use it only if a node name is set, which
+	// shows that this machine belongs to that cluster.
+	paths := os.Getenv(clientcmd.RecommendedConfigPathEnvVar)
+	if errors.Is(err, rest.ErrNotInCluster) && paths != "" && o.node != "" {
+		return loadKubeconfig(paths, "$KUBECONFIG")
+	}
+
+	return config, err
+}
+
+// loadKubeconfig reads a list of files. An error mentions the source of that list.
+func loadKubeconfig(paths, source string) (*rest.Config, error) {
 	config, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(cli.KubeconfigRules(paths), nil).ClientConfig()
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", source, err)
 	}
+
 	return config, nil
 }
 
@@ -64,32 +76,41 @@ func (o *options) openKubernetes(client *kube.Client) (*pods.Informer, []reporte
 	if err != nil {
 		return nil, nil, fmt.Errorf("watching this node's pods: %w", err)
 	}
+
 	kubelet, err := o.openKubelet(client)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	sources := []reported.Source{kubelet}
 	if o.metricsAPI {
 		sources = append(sources, reported.NewMetricsAPI(reported.MetricsAPIConfig{
-			REST: client.REST(), Namespaces: informer.Namespaces, Log: o.log,
+			REST:       client.REST(),
+			Namespaces: informer.Namespaces,
+			Log:        o.log,
 		}))
 	}
+
 	return informer, sources, nil
 }
 
 func (o *options) openKubelet(client *kube.Client) (*reported.Kubelet, error) {
 	cfg := o.kubelet
-	cfg.Resolve, cfg.Log = reported.NodeURL(client.Nodes(), o.node), o.log
-	cfg.TokenFile, cfg.CAFile = cmp.Or(cfg.TokenFile, ofServiceAccount("token")), cmp.Or(cfg.CAFile, ofServiceAccount("ca.crt"))
+	cfg.Resolve = reported.NodeURL(client.Nodes(), o.node)
+	cfg.Log = o.log
+	cfg.TokenFile = cmp.Or(cfg.TokenFile, serviceAccountFile("token"))
+	cfg.CAFile = cmp.Or(cfg.CAFile, serviceAccountFile("ca.crt"))
+
 	kubelet, err := reported.NewKubelet(cfg)
 	if err != nil {
 		return nil, fmt.Errorf("setting up the kubelet client: %w", err)
 	}
+
 	return kubelet, nil
 }
 
-// ofServiceAccount returns the path of a service account file, or "" if the file does not exist.
-func ofServiceAccount(name string) string {
+// serviceAccountFile returns the path of a service account file, or "" if the file does not exist.
+func serviceAccountFile(name string) string {
 	if _, err := os.Stat(serviceAccount + name); err != nil {
 		return ""
 	}

@@ -21,34 +21,44 @@ import (
 func Main() {
 	cli.SetVersion()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+
 	app, opts := newApp()
 	cmdline, _ := os.ReadFile(processOne) // if the file is unreadable, no flags are inherited
-	command, err := cli.Parse(app, withRunning(os.Args[1:], string(cmdline)))
+	command, err := cli.Parse(app, inheritRunningFlags(os.Args[1:], string(cmdline)))
 	if err != nil {
 		kingpin.Fatalf("%s. See %s --help.", err, app.Name)
 	}
+
 	if command != "run" && !opts.levelSet {
 		// The other subcommands print their own output, so they log only errors.
 		if err := opts.logging.Level.Set("error"); err != nil {
 			kingpin.Fatalf("%s", err)
 		}
 	}
+
 	opts.log = promslog.New(&opts.logging)
-	if err = opts.validate(); err == nil {
-		switch command {
-		case "run":
-			err = run(ctx, opts)
-		case "top":
-			err = opts.showTop(ctx, os.Stdout)
-		case "doctor":
-			err = doctor.Run(ctx, opts.doctor(), opts.doctorJSON, os.Stdout)
-		}
-	}
+	err = runCommand(ctx, command, opts)
 	stop()
 	if err != nil {
 		fmt.Fprintf(os.Stderr, "%s: %s\n", app.Name, printable.Text(err.Error()))
 		os.Exit(exitCode(err))
 	}
+}
+
+func runCommand(ctx context.Context, command string, opts *options) error {
+	if err := opts.validate(); err != nil {
+		return err
+	}
+
+	switch command {
+	case "run":
+		return runExporter(ctx, opts)
+	case "top":
+		return opts.showTop(ctx, os.Stdout)
+	case "doctor":
+		return doctor.Run(ctx, opts.doctorConfig(), opts.doctorJSON, os.Stdout)
+	}
+	return nil
 }
 
 // exitCode returns the exit code for an error, as documented in the help of doctor.

@@ -27,11 +27,13 @@ import (
 // termination signal.
 const shutdownGrace = 3 * time.Second
 
-func run(ctx context.Context, o *options) error {
+// runExporter samples the node, serves metrics and sends events until ctx ends.
+func runExporter(ctx context.Context, o *options) error {
 	o.log.Info("Starting "+programName, "version", version.Info(), "build", version.BuildContext())
 	if !o.pprof {
 		runtime.MemProfileRate = 0 // the memory profiler's tables take a megabyte
 	}
+
 	sender, err := o.newSender()
 	if err != nil {
 		return err
@@ -40,49 +42,45 @@ func run(ctx context.Context, o *options) error {
 	if sender != nil {
 		report = func(e event.Event) { sender.Enqueue(e) }
 	}
+
 	p, err := openUnlessStopped(ctx, o, report)
 	if p == nil || err != nil {
 		return err
 	}
 	defer p.close(o.log)
 
-	registry := prometheus.NewRegistry()
-	registry.MustRegister(
-		collectors.NewGoCollector(),
-		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
-		versioncollector.NewCollector("kernel_gossip_exporter"),
-	)
-	for _, r := range p.reporters {
-		if c, ok := r.(prometheus.Collector); ok {
-			registry.MustRegister(c)
-		}
-	}
-	if sender != nil {
-		registry.MustRegister(sender)
-	}
-
+	registry := newOwnRegistry(p, sender)
 	group, ctx := errgroup.WithContext(ctx)
-	records, pages := record.New(o.node), http.NewServeMux()
+	records := record.New(o.node)
+	pages := http.NewServeMux()
 	landing, err := page.New(ctx, page.Config{
-		Snapshot: p.sampler.Snapshot, Record: records.Record, MetricsPath: o.metricsPath, Version: version.Info(), Node: o.node,
-		CgroupMount: p.tree.Mounts().CPU, Log: o.log,
+		Snapshot:    p.sampler.Snapshot,
+		Record:      records.Record,
+		MetricsPath: o.metricsPath,
+		Version:     version.Info(),
+		Node:        o.node,
+		CgroupMount: p.tree.Mounts().CPU,
+		Log:         o.log,
 	})
 	if err != nil {
 		return err
 	}
+
 	pages.Handle("/", landing)
 	pages.Handle("GET "+event.PathRecord, records)
-	handler, err := o.handler(p, registry, collector.New(o.collectors, p.sampler.Snapshot, time.Now, o.log).Since, pages)
+	containers := collector.New(o.collectors, p.sampler.Snapshot, time.Now, o.log)
+	handler, err := o.newHandler(p, registry, containers.Since, pages)
 	if err != nil {
 		return err
 	}
-	shrink(o.log)
-	p.start(ctx, group)
-	engine := whisper.NewEngine(o.findings(p.informer != nil, records))
+
+	reduceFootprint(o.log)
+	p.startSources(ctx, group)
+	engine := whisper.NewEngine(o.engineConfig(p.informer != nil, records))
 	group.Go(func() error {
-		var heap pacer
+		var pacer gcPacer
 		p.sampler.Run(ctx, func(snap *sampler.Snapshot) {
-			heap.observe()
+			pacer.adjustGOGC()
 			landing.Observe(snap)
 			records.Observe(snap)
 			if sender != nil {
@@ -97,19 +95,51 @@ func run(ctx context.Context, o *options) error {
 	if p.births != nil {
 		group.Go(func() error { return p.births.Run(ctx) })
 	}
-	if handler, err = o.protect(handler); err != nil {
+
+	handler, err = o.withAuthentication(handler)
+	if err != nil {
 		return err
 	}
-	server := newServer(handler, defaultBounds(), o.log)
+	o.startServer(ctx, group, handler)
+
+	return group.Wait()
+}
+
+// newOwnRegistry returns a registry with the metrics about the exporter itself. sender may be nil.
+func newOwnRegistry(p *parts, sender *whisper.Sender) *prometheus.Registry {
+	registry := prometheus.NewRegistry()
+	registry.MustRegister(
+		collectors.NewGoCollector(),
+		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
+		versioncollector.NewCollector("kernel_gossip_exporter"),
+	)
+
+	for _, r := range p.reporters {
+		if c, ok := r.(prometheus.Collector); ok {
+			registry.MustRegister(c)
+		}
+	}
+	if sender != nil {
+		registry.MustRegister(sender)
+	}
+
+	return registry
+}
+
+// startServer serves HTTP requests until ctx ends, and then shuts the server down gracefully.
+func (o *options) startServer(ctx context.Context, group *errgroup.Group, handler http.Handler) {
+	server := newServer(handler, defaultServerLimits(), o.log)
 	group.Go(func() error {
 		if err := web.ListenAndServe(server, o.web, o.log); !errors.Is(err, http.ErrServerClosed) {
 			return fmt.Errorf("serving %v: %w", *o.web.WebListenAddresses, err)
 		}
 		return nil
 	})
+
 	group.Go(func() error {
 		<-ctx.Done()
 		o.log.Info("Stopping: finishing scrapes and sending the remaining events")
+
 		grace, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownGrace)
 		defer cancel()
 		if err := server.Shutdown(grace); err != nil {
@@ -118,10 +148,9 @@ func run(ctx context.Context, o *options) error {
 		}
 		return nil
 	})
-	return group.Wait()
 }
 
-// openUnlessStopped calls open, but returns nil as soon as ctx is canceled. On a busy node, the
+// openUnlessStopped calls openParts, but returns nil as soon as ctx is canceled. On a busy node, the
 // kernel can take many seconds to verify a BPF program, and only exiting the process interrupts the
 // verifier.
 func openUnlessStopped(ctx context.Context, o *options, report func(event.Event)) (*parts, error) {
@@ -129,7 +158,7 @@ func openUnlessStopped(ctx context.Context, o *options, report func(event.Event)
 	opened := make(chan error)
 	go func() {
 		var err error
-		p, err = open(ctx, o, report)
+		p, err = openParts(ctx, o, report)
 		select {
 		case opened <- err:
 		case <-ctx.Done():
@@ -138,6 +167,7 @@ func openUnlessStopped(ctx context.Context, o *options, report func(event.Event)
 			}
 		}
 	}()
+
 	select {
 	case err := <-opened:
 		return p, err
@@ -152,21 +182,27 @@ func (o *options) newSender() (*whisper.Sender, error) {
 	if o.operator.URL == "" {
 		return nil, nil
 	}
-	to := o.operator
-	to.Log = o.log
-	sender, err := whisper.NewSender(to)
+
+	cfg := o.operator
+	cfg.Log = o.log
+	sender, err := whisper.NewSender(cfg)
 	if err != nil {
 		return nil, fmt.Errorf("sending events: %w", err)
 	}
+
 	return sender, nil
 }
 
-// findings configures which containers are reported to the operator.
-func (o *options) findings(kubernetes bool, records *record.Recorder) whisper.Config {
+// engineConfig configures which containers are reported to the operator.
+func (o *options) engineConfig(kubernetes bool, records *record.Recorder) whisper.Config {
 	cfg := o.whisper
-	cfg.Node, cfg.Window, cfg.Kubernetes, cfg.Record = o.node, o.window, kubernetes, records.Record
+	cfg.Node = o.node
+	cfg.Window = o.window
+	cfg.Kubernetes = kubernetes
+	cfg.Record = records.Record
 	if !o.collectors.Enabled("memory") {
 		cfg.Memory = 0
 	}
+
 	return cfg
 }

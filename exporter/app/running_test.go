@@ -22,12 +22,12 @@ func TestWithRunning(t *testing.T) {
 		"no process":                           {"doctor", "", "doctor"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got := withRunning(strings.Fields(tc.args), strings.ReplaceAll(tc.running, " ", "\x00")+"\x00")
+			got := inheritRunningFlags(strings.Fields(tc.args), strings.ReplaceAll(tc.running, " ", "\x00")+"\x00")
 			assert.Equal(t, strings.Fields(tc.want), got)
 		})
 	}
 	app, o := newApp()
-	command, err := app.Parse(withRunning([]string{"doctor"}, strings.ReplaceAll(running, " ", "\x00")))
+	command, err := app.Parse(inheritRunningFlags([]string{"doctor"}, strings.ReplaceAll(running, " ", "\x00")))
 	require.NoError(t, err)
 	assert.Equal(t, "doctor", command)
 	assert.True(t, o.kubelet.InsecureSkipVerify)

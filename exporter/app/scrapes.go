@@ -34,13 +34,13 @@ func observeScrapes(last *prometheus.GaugeVec, next http.Handler) http.Handler {
 	})
 }
 
-// scrapes serves the exporter's own metrics and the containers' metrics. Each client receives the
+// scrapeHandler serves the exporter's own metrics and the containers' metrics. Each client receives the
 // final counters of a terminated container only once.
-type scrapes struct {
+type scrapeHandler struct {
 	snapshot   func() *sampler.Snapshot
 	own        http.Handler     // also negotiates the response format
 	containers containerMetrics // these metrics bypass the registry; see collector.Exposition
-	running    chan struct{}
+	inFlight   chan struct{}
 	errors     scrapeErrors
 }
 
@@ -48,39 +48,43 @@ type scrapes struct {
 // sample that this client received in its previous scrape.
 type containerMetrics func(last time.Time) iter.Seq[*dto.MetricFamily]
 
-func (s *scrapes) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (s *scrapeHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	select {
-	case s.running <- struct{}{}:
-		defer func() { <-s.running }()
+	case s.inFlight <- struct{}{}:
+		defer func() { <-s.inFlight }()
 	default:
 		http.Error(w, "too many simultaneous scrapes", http.StatusServiceUnavailable)
 		return
 	}
-	var at time.Time // the response is at least this recent
+
+	var sampledAt time.Time // the response is at least this recent
 	if snap := s.snapshot(); snap != nil {
-		at = snap.At
+		sampledAt = snap.At
 	}
+
 	c, _ := r.Context().Value(clientKey{}).(*client)
 	if c == nil {
 		c = &client{}
 	}
+
 	s.own.ServeHTTP(w, r)
 	encoder := expfmt.NewEncoder(w, expfmt.Format(w.Header().Get("Content-Type")))
-	for family := range s.containers(c.last(r)) {
+	for family := range s.containers(c.lastSampleTime(r)) {
 		if err := encoder.Encode(family); err != nil {
 			s.errors.Println("sending", family.GetName()+":", err)
 			return
 		}
 	}
-	c.answered(r, at)
+
+	c.recordScrape(r, sampledAt)
 }
 
 // client is the scrape state of one connection. Each Prometheus server keeps its own connection
 // open between scrapes. On a new connection, the client receives all series again.
 type client struct {
-	mu   sync.Mutex
-	from string    // X-Forwarded-For, because a proxy may use one connection for several clients
-	at   time.Time // time of the sample that the client last received
+	mu           sync.Mutex
+	forwardedFor string    // X-Forwarded-For, because a proxy may use one connection for several clients
+	sampledAt    time.Time // time of the sample that the client last received
 }
 
 type clientKey struct{}
@@ -89,19 +93,20 @@ func withClient(ctx context.Context, _ net.Conn) context.Context {
 	return context.WithValue(ctx, clientKey{}, &client{})
 }
 
-// last returns the time of the sample that the client last received. If the request comes from a
+// lastSampleTime returns the time of the sample that the client last received. If the request comes from a
 // different client on the same connection, it returns the zero time.
-func (c *client) last(r *http.Request) time.Time {
+func (c *client) lastSampleTime(r *http.Request) time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.from != r.Header.Get("X-Forwarded-For") {
+	if c.forwardedFor != r.Header.Get("X-Forwarded-For") {
 		return time.Time{}
 	}
-	return c.at
+	return c.sampledAt
 }
 
-func (c *client) answered(r *http.Request, at time.Time) {
+func (c *client) recordScrape(r *http.Request, sampledAt time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.from, c.at = r.Header.Get("X-Forwarded-For"), at
+	c.forwardedFor = r.Header.Get("X-Forwarded-For")
+	c.sampledAt = sampledAt
 }

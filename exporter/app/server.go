@@ -20,11 +20,11 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/identity"
 )
 
-// bounds limits the resources that one client can tie up by sending its request slowly, by not
+// serverLimits limits the resources that one client can tie up by sending its request slowly, by not
 // reading the response, or by sending large headers.
-type bounds struct {
-	header, request, answer, idle time.Duration
-	headerBytes                   int
+type serverLimits struct {
+	header, request, response, idle time.Duration
+	headerBytes                     int
 }
 
 const (
@@ -33,15 +33,22 @@ const (
 	pprofPath  = "/debug/pprof/"
 )
 
-func defaultBounds() bounds {
-	return bounds{header: 5 * time.Second, request: 15 * time.Second, answer: 30 * time.Second, idle: 2 * time.Minute, headerBytes: 16 << 10}
+func defaultServerLimits() serverLimits {
+	return serverLimits{
+		header:      5 * time.Second,
+		request:     15 * time.Second,
+		response:    30 * time.Second,
+		idle:        2 * time.Minute,
+		headerBytes: 16 << 10,
+	}
 }
 
-// protect requires a token for pages about containers if --web.require-token is set.
-func (o *options) protect(next http.Handler) (http.Handler, error) {
+// withAuthentication requires a token for pages about containers if --web.require-token is set.
+func (o *options) withAuthentication(next http.Handler) (http.Handler, error) {
 	if !o.requireToken {
 		return next, nil
 	}
+
 	client, err := o.kubernetesClient()
 	if err != nil {
 		return nil, err
@@ -49,13 +56,14 @@ func (o *options) protect(next http.Handler) (http.Handler, error) {
 	if client == nil {
 		return nil, errors.New("--web.require-token needs Kubernetes to verify tokens; outside Kubernetes, use basic_auth_users in --web.config.file")
 	}
-	return o.readable(identity.Readers{Reviewer: identity.NewReviewer(client.REST()), Logger: o.log}, next), nil
+
+	return o.withPermissionCheck(identity.Readers{Reviewer: identity.NewReviewer(client.REST()), Logger: o.log}, next), nil
 }
 
-// readable checks the client's permissions for all paths except health checks and static files.
+// withPermissionCheck checks the client's permissions for all paths except health checks and static files.
 // Metrics are checked only with --web.require-token-for-metrics. If the query parameter "namespace"
 // is set, a page shows only that namespace, so permission in that namespace is enough.
-func (o *options) readable(readers identity.Readers, next http.Handler) http.Handler {
+func (o *options) withPermissionCheck(readers identity.Readers, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		namespace := ""
 		switch r.URL.Path {
@@ -70,25 +78,29 @@ func (o *options) readable(readers identity.Readers, next http.Handler) http.Han
 		case "/", "/container", event.PathRecord:
 			namespace = r.URL.Query().Get("namespace")
 		}
+
 		if !readers.Allow(w, r, namespace) {
 			return
 		}
+
+		// A record shows the names of neighbors, which may be in other namespaces.
 		if r.URL.Path == event.PathRecord && namespace != "" {
 			reader := readers.Identify(w, r)
 			if reader == nil {
 				return
 			}
-			if all, err := reader.Sees(r.Context(), ""); err != nil || !all {
+			if seesAllNamespaces, err := reader.Sees(r.Context(), ""); err != nil || !seesAllNamespaces {
 				r = record.Only(r, namespace)
 			}
 		}
+
 		next.ServeHTTP(w, r)
 	})
 }
 
-// newServer returns a server that applies the given bounds to every request. There are two
+// newServer returns a server that applies the given limits to every request. There are two
 // exceptions: live views set their own deadlines, and a profile may take as long as requested.
-func newServer(handler http.Handler, b bounds, log *slog.Logger) *http.Server {
+func newServer(handler http.Handler, limits serverLimits, log *slog.Logger) *http.Server {
 	return &http.Server{
 		Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			control := http.NewResponseController(w)
@@ -97,16 +109,21 @@ func newServer(handler http.Handler, b bounds, log *slog.Logger) *http.Server {
 				// otherwise end a live view.
 				_ = control.SetReadDeadline(time.Time{})
 			}
-			answered := time.Now().Add(b.answer)
+
+			writeDeadline := time.Now().Add(limits.response)
 			if strings.HasPrefix(r.URL.Path, pprofPath) {
-				answered = time.Time{}
+				writeDeadline = time.Time{}
 			}
-			_ = control.SetWriteDeadline(answered)
+
+			_ = control.SetWriteDeadline(writeDeadline)
 			handler.ServeHTTP(w, r)
 		}),
 		ConnContext:       withClient,
-		ReadHeaderTimeout: b.header, ReadTimeout: b.request, IdleTimeout: b.idle, MaxHeaderBytes: b.headerBytes,
-		ErrorLog: slog.NewLogLogger(log.Handler(), slog.LevelDebug),
+		ReadHeaderTimeout: limits.header,
+		ReadTimeout:       limits.request,
+		IdleTimeout:       limits.idle,
+		MaxHeaderBytes:    limits.headerBytes,
+		ErrorLog:          slog.NewLogLogger(log.Handler(), slog.LevelDebug),
 	}
 }
 
@@ -120,38 +137,51 @@ var _ promhttp.Logger = scrapeErrors{}
 func (l scrapeErrors) Println(v ...any) {
 	message := strings.TrimSpace(fmt.Sprintln(v...))
 	for _, part := range v {
-		var gone *net.OpError
-		if err, ok := part.(error); ok && errors.As(err, &gone) {
+		var networkErr *net.OpError
+		if err, ok := part.(error); ok && errors.As(err, &networkErr) {
 			l.log.Debug("A client did not read the whole response to its scrape", "err", message)
 			return
 		}
 	}
+
 	l.log.Error("A scrape is incomplete", "err", message)
 }
 
-func (o *options) handler(p *parts, registry *prometheus.Registry, containers containerMetrics, landing http.Handler) (http.Handler, error) {
+func (o *options) newHandler(p *parts, registry *prometheus.Registry, containers containerMetrics, landing http.Handler) (http.Handler, error) {
 	// Prometheus requests gzip. Use gzhttp, because the compression in client_golang takes as long
 	// as the rest of the scrape.
 	compressed, err := gzhttp.NewWrapper(gzhttp.CompressionLevel(gzip.BestSpeed), gzhttp.EnableZstd(false))
 	if err != nil {
 		return nil, fmt.Errorf("setting up compression: %w", err)
 	}
+
 	mux := http.NewServeMux()
 	mux.Handle("/", landing)
-	last := newLastScrape()
-	registry.MustRegister(last)
-	mux.Handle(o.metricsPath, observeScrapes(last, compressed(&scrapes{
-		snapshot: p.sampler.Snapshot, containers: containers, running: make(chan struct{}, maxScrapes), errors: scrapeErrors{o.log},
-		own: promhttp.HandlerFor(registry, promhttp.HandlerOpts{ErrorLog: scrapeErrors{o.log}, ErrorHandling: promhttp.ContinueOnError, Registry: registry, DisableCompression: true}),
+
+	lastScrape := newLastScrape()
+	registry.MustRegister(lastScrape)
+	mux.Handle(o.metricsPath, observeScrapes(lastScrape, compressed(&scrapeHandler{
+		snapshot:   p.sampler.Snapshot,
+		containers: containers,
+		inFlight:   make(chan struct{}, maxScrapes),
+		errors:     scrapeErrors{o.log},
+		own: promhttp.HandlerFor(registry, promhttp.HandlerOpts{
+			ErrorLog:           scrapeErrors{o.log},
+			ErrorHandling:      promhttp.ContinueOnError,
+			Registry:           registry,
+			DisableCompression: true,
+		}),
 	})))
+
 	mux.HandleFunc("/-/healthy", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, "healthy") })
 	mux.HandleFunc("/-/ready", func(w http.ResponseWriter, _ *http.Request) {
-		if why := p.unready(time.Now()); why != "" {
+		if why := p.whyNotReady(time.Now()); why != "" {
 			http.Error(w, "not ready: "+why, http.StatusServiceUnavailable)
 			return
 		}
 		fmt.Fprintln(w, "ready")
 	})
+
 	if o.pprof {
 		mux.HandleFunc(pprofPath, pprof.Index)
 		mux.HandleFunc(pprofPath+"cmdline", pprof.Cmdline)
@@ -159,5 +189,6 @@ func (o *options) handler(p *parts, registry *prometheus.Registry, containers co
 		mux.HandleFunc(pprofPath+"symbol", pprof.Symbol)
 		mux.HandleFunc(pprofPath+"trace", pprof.Trace)
 	}
+
 	return mux, nil
 }

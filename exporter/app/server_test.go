@@ -39,13 +39,13 @@ func realServer(t *testing.T, registry *prometheus.Registry) (*http.Server, <-ch
 	landing, err := page.New(t.Context(), page.Config{Snapshot: func() *sampler.Snapshot { return snap }, MetricsPath: "/metrics", Log: log})
 	require.NoError(t, err)
 	o := &options{metricsPath: "/metrics", log: log, pprof: true}
-	real, err := o.handler(&parts{sampler: s}, registry, noContainers, landing)
+	real, err := o.newHandler(&parts{sampler: s}, registry, noContainers, landing)
 	require.NoError(t, err)
 	ended := make(chan struct{}, 1000)
 	return newServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		defer func() { ended <- struct{}{} }()
 		real.ServeHTTP(w, r)
-	}), defaultBounds(), log), ended
+	}), defaultServerLimits(), log), ended
 }
 
 // serve runs realServer on loopback, and returns its address.
@@ -168,7 +168,7 @@ func TestWhoMayReadPages(t *testing.T) {
 	const viewer = "system:serviceaccount:shop:viewer"
 	_, reviewer := identitytest.New(t, map[string][]string{viewer: {"get pods shop"}})
 	o := &options{metricsPath: "/metrics"}
-	handler := o.readable(identity.Readers{Reviewer: reviewer, Logger: slog.New(slog.DiscardHandler)}, http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	handler := o.withPermissionCheck(identity.Readers{Reviewer: reviewer, Logger: slog.New(slog.DiscardHandler)}, http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	for path, want := range map[string]struct{ viewer, nobody int }{
 		"/?namespace=shop":                {200, 401},
 		"/container?namespace=shop":       {200, 401},
@@ -197,13 +197,13 @@ func TestWhoMayReadPages(t *testing.T) {
 func TestScrapeStateIsPerClient(t *testing.T) {
 	var asked []time.Time
 	at := time.Now()
-	handler := &scrapes{
+	handler := &scrapeHandler{
 		snapshot: func() *sampler.Snapshot { return &sampler.Snapshot{At: at} }, own: promhttp.HandlerFor(prometheus.NewRegistry(), promhttp.HandlerOpts{}),
 		containers: func(last time.Time) iter.Seq[*dto.MetricFamily] {
 			asked = append(asked, last)
 			return noContainers(last)
 		},
-		running: make(chan struct{}, 1),
+		inFlight: make(chan struct{}, 1),
 	}
 	server := httptest.NewUnstartedServer(handler)
 	server.Config.ConnContext = withClient

@@ -27,7 +27,7 @@ func (e *endless) Read(p []byte) (int, error) {
 }
 
 func TestSlowClientsAreDisconnected(t *testing.T) {
-	b := defaultBounds()
+	b := defaultServerLimits()
 	for name, c := range map[string]struct {
 		request  string
 		endless  bool // the request continues forever
@@ -67,7 +67,7 @@ func TestUnreadResponseReleasesItsHandler(t *testing.T) {
 		began := time.Now()
 		pipetest.Serve(t, server).Send(strings.NewReader("GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n"))
 		<-ended
-		assert.Equal(t, defaultBounds().answer, time.Since(began))
+		assert.Equal(t, defaultServerLimits().response, time.Since(began))
 	})
 }
 
@@ -86,7 +86,7 @@ func TestTimeoutsExemptStreams(t *testing.T) {
 func TestTimeoutsExemptProfiles(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		slow := http.HandlerFunc(func(http.ResponseWriter, *http.Request) { time.Sleep(10 * time.Minute) })
-		client := pipetest.Serve(t, newServer(slow, defaultBounds(), slog.New(slog.DiscardHandler))).Client()
+		client := pipetest.Serve(t, newServer(slow, defaultServerLimits(), slog.New(slog.DiscardHandler))).Client()
 		for path, exempt := range map[string]bool{pprofPath + "profile": true, "/metrics": false} {
 			resp, err := client.Post("http://exporter"+path, "", http.NoBody)
 			if assert.Equal(t, exempt, err == nil, "%s: %v", path, err) && exempt {

@@ -17,32 +17,47 @@ func (o *options) showTop(ctx context.Context, out io.Writer) error {
 	if o.top.URL != "" {
 		return o.top.ShowOther(ctx, out)
 	}
-	p, err := open(ctx, o, nil)
+
+	p, err := openParts(ctx, o, nil)
 	if err != nil {
 		return err
 	}
 	defer p.close(o.log)
+
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
+
 	group, ctx := errgroup.WithContext(ctx)
-	p.start(ctx, group)
-	group.Go(func() error { p.sampler.Run(ctx, nil); return nil })
+	p.startSources(ctx, group)
+	group.Go(func() error {
+		p.sampler.Run(ctx, nil)
+		return nil
+	})
 	group.Go(func() error {
 		defer stop()
 		awaitFirstRanking(ctx, p.sampler)
 		return o.top.Show(ctx, out, func() (*rank.Ranking, error) { return rank.Of(p.sampler.Snapshot()), nil })
 	})
+
 	return group.Wait()
 }
 
 // awaitFirstRanking waits until containers can be ranked. Ranking needs three samples and two reads
 // of the cgroup files. These files are polled less often on a large node.
 func awaitFirstRanking(ctx context.Context, s *sampler.Sampler) {
-	const atLeast, atMost = 2 * time.Second, 30 * time.Second
-	for began := time.Now(); ctx.Err() == nil && time.Since(began) < atMost; {
-		if snap := s.Snapshot(); time.Since(began) > atLeast && snap != nil && snap.FilesSpaced > 0 {
+	const (
+		minWait = 2 * time.Second
+		maxWait = 30 * time.Second
+	)
+
+	began := time.Now()
+	for ctx.Err() == nil && time.Since(began) < maxWait {
+		snap := s.Snapshot()
+		filesReadTwice := snap != nil && snap.FilesSpaced > 0
+		if filesReadTwice && time.Since(began) > minWait {
 			return
 		}
+
 		select {
 		case <-ctx.Done():
 		case <-time.After(100 * time.Millisecond):

@@ -18,13 +18,13 @@ func newBirth(m *families) update {
 		if n == nil {
 			return
 		}
-		out.node(births, float64(n.Complete), "complete")
-		out.node(births, float64(n.Incomplete), "incomplete")
-		out.node(births, float64(n.Failed), "failed")
-		out.node(refused, float64(n.Refused))
-		out.node(inFlight, float64(n.InFlight))
+		out.addForNode(births, float64(n.Complete), "complete")
+		out.addForNode(births, float64(n.Incomplete), "incomplete")
+		out.addForNode(births, float64(n.Failed), "failed")
+		out.addForNode(refused, float64(n.Refused))
+		out.addForNode(inFlight, float64(n.InFlight))
 		for stage, h := range n.Durations {
-			out.durations(nil, duration, &h, stage)
+			out.addDurations(nil, duration, &h, stage)
 		}
 		out.numbers(syscalls, &n.Syscalls, "total")
 		out.numbers(syscalls, &n.Setup, "setup")
@@ -34,5 +34,5 @@ func newBirth(m *families) update {
 // numbers adds a histogram of integers. The histogram has no container labels.
 func (e *Exposition) numbers(f *Family, c *sampler.Counts, labels ...string) {
 	// The buckets range from 512 to 524,288.
-	e.histogram(nil, f, distribution{sum: float64(c.Sum), counts: c.Buckets[:], few: bounds{10, 18, 2}, all: bounds{9, 19, 1}}, labels...)
+	e.addHistogram(nil, f, distribution{sum: float64(c.Sum), counts: c.Buckets[:], few: bounds{10, 18, 2}, all: bounds{9, 19, 1}}, labels...)
 }

@@ -26,11 +26,11 @@ type update func(out *Exposition)
 
 // registration describes a collector and its command-line flag.
 type registration struct {
-	name   string
-	help   string
-	probes []bpf.Probe // probes that the collector's metrics need
-	make   func(*families) update
-	off    bool // the collector is disabled by default
+	name         string
+	help         string
+	probes       []bpf.Probe // probes that the collector's metrics need
+	newCollector func(*families) update
+	offByDefault bool // the collector is disabled by default
 }
 
 func registrations() []registration {
@@ -55,27 +55,31 @@ func registrations() []registration {
 
 // Selection holds the collectors enabled on the command line.
 type Selection struct {
-	classic bool // histograms have classic buckets instead of native buckets
-	profile string
-	enabled map[string]*bool
-	named   map[string]*bool // whether the collector's flag was given on the command line
+	classic   bool // histograms have classic buckets instead of native buckets
+	profile   string
+	enabled   map[string]*bool
+	setByUser map[string]*bool // whether the collector's flag was given on the command line
 }
 
 // Flags adds --collector.X for each collector, and the flags that apply to all collectors.
 func Flags(app *kingpin.Application) *Selection {
-	s := &Selection{enabled: map[string]*bool{}, named: map[string]*bool{}}
+	s := &Selection{enabled: map[string]*bool{}, setByUser: map[string]*bool{}}
 	for _, r := range registrations() {
-		help, def := r.help+" Turn off with --no-collector."+r.name+".", "true"
-		if r.off {
-			help, def = r.help, "false"
+		help := r.help + " Turn off with --no-collector." + r.name + "."
+		byDefault := "true"
+		if r.offByDefault {
+			help = r.help
+			byDefault = "false"
 		}
-		s.named[r.name] = new(bool)
-		s.enabled[r.name] = app.Flag("collector."+r.name, help).Default(def).IsSetByUser(s.named[r.name]).Bool()
+		s.setByUser[r.name] = new(bool)
+		s.enabled[r.name] = app.Flag("collector."+r.name, help).Default(byDefault).IsSetByUser(s.setByUser[r.name]).Bool()
 	}
+
 	app.Flag("profile", "Set of metrics: full, production or lean. production supports all findings and alerts, and hooks only the system calls that it counts or watches. "+
 		"lean keeps only the metrics for CPU alerts, findings and recommendations, and turns off the collectors syscalls, network and security. "+
 		"If you enable a collector with its flag, that collector keeps all of its metrics.").
 		Envar("KERNEL_GOSSIP_PROFILE").Default(string(profileFull)).EnumVar(&s.profile, string(profileFull), string(profileProduction), string(profileLean))
+
 	app.Flag("histogram.classic", "Expose classic histograms instead of native ones, for a Prometheus that does not scrape native histograms.").
 		BoolVar(&s.classic)
 	return s
@@ -88,7 +92,7 @@ func (s *Selection) Enabled(name string) bool {
 
 // profileOf returns the profile that applies to the named collector.
 func (s *Selection) profileOf(name string) profile {
-	if *s.named[name] {
+	if *s.setByUser[name] {
 		return profileFull
 	}
 	return profile(s.profile)
@@ -109,6 +113,7 @@ func (s *Selection) Probes() []bpf.Probe {
 			}
 		}
 	}
+
 	return probes
 }
 
@@ -119,12 +124,12 @@ type Set struct {
 	now               func() time.Time
 	log               *slog.Logger
 	classic           bool
-	collectors        []named
+	collectors        []namedCollector
 	families          families
 	duration, success *Family
 }
 
-type named struct {
+type namedCollector struct {
 	name string
 	update
 }
@@ -135,29 +140,32 @@ var _ prometheus.Gatherer = (*Set)(nil)
 // Snapshot.
 func New(s *Selection, snapshot func() *sampler.Snapshot, now func() time.Time, log *slog.Logger) *Set {
 	set := &Set{snapshot: snapshot, now: now, log: log, classic: s.classic}
-	set.duration, set.success = newScrapes(&set.families)
+	set.duration, set.success = newScrapeFamilies(&set.families)
 	for _, r := range registrations() {
 		if s.Enabled(r.name) {
-			set.collectors = append(set.collectors, named{r.name, r.in(s.profileOf(r.name), &set.families)})
+			collect := r.in(s.profileOf(r.name), &set.families)
+			set.collectors = append(set.collectors, namedCollector{name: r.name, update: collect})
 		}
 	}
 	return set
 }
 
-func newScrapes(m *families) (duration, success *Family) {
-	return m.perNode(gauge, "exporter_collector_duration_seconds",
-			"Time that a collector took to convert the last sample into metrics, in seconds.", "collector"),
-		m.perNode(gauge, "exporter_collector_success",
-			"1 if the collector succeeded, 0 if it failed or the last sample was too old.", "collector")
+func newScrapeFamilies(m *families) (duration, success *Family) {
+	duration = m.perNode(gauge, "exporter_collector_duration_seconds",
+		"Time that a collector took to convert the last sample into metrics, in seconds.", "collector")
+	success = m.perNode(gauge, "exporter_collector_success",
+		"1 if the collector succeeded, 0 if it failed or the last sample was too old.", "collector")
+	return duration, success
 }
 
-// complete is the time that passes between a container's end and the final value of its counters.
+// finalCountersDelay is the time that passes between a container's end and the final value of its counters.
 // The delay exists because the kernel's maps are read once per second.
-const complete = 2 * time.Second
+const finalCountersDelay = 2 * time.Second
 
 // Gather implements prometheus.Gatherer.
 func (s *Set) Gather() ([]*dto.MetricFamily, error) {
-	return slices.SortedFunc(s.Since(time.Time{}), func(a, b *dto.MetricFamily) int { return strings.Compare(a.GetName(), b.GetName()) }), nil
+	byName := func(a, b *dto.MetricFamily) int { return strings.Compare(a.GetName(), b.GetName()) }
+	return slices.SortedFunc(s.Since(time.Time{}), byName), nil
 }
 
 // Since converts the last Snapshot into metrics for one client. The argument is the time of the
@@ -175,8 +183,9 @@ func (s *Set) Since(last time.Time) iter.Seq[*dto.MetricFamily] {
 		if snap == nil {
 			snap = &sampler.Snapshot{}
 		}
+
 		out := newExposition(snap, last, len(s.families), s.classic)
-		own := newExposition(&sampler.Snapshot{}, last, s.success.number+1, s.classic)
+		scrapeStats := newExposition(&sampler.Snapshot{}, last, s.success.number+1, s.classic)
 		for _, c := range s.collectors {
 			begin := time.Now()
 			err := outdated
@@ -185,18 +194,18 @@ func (s *Set) Since(last time.Time) iter.Seq[*dto.MetricFamily] {
 				err = errors.Join(out.errs...)
 				out.errs = nil
 			}
-			ok := 1.0
 			if err != nil {
-				ok = 0
 				s.log.Error("Collector failed; its metrics are missing from this scrape", "collector", c.name, "err", err)
 			}
-			own.node(s.duration, time.Since(begin).Seconds(), c.name)
-			own.node(s.success, ok, c.name)
+
+			scrapeStats.addForNode(s.duration, time.Since(begin).Seconds(), c.name)
+			scrapeStats.addForNode(s.success, boolToFloat(err == nil), c.name)
 			if !out.flush(yield) {
 				return
 			}
 		}
-		own.flush(yield)
+
+		scrapeStats.flush(yield)
 	}
 }
 
@@ -213,25 +222,36 @@ type Info struct {
 
 // Describe returns every metric of every collector, in the order of the collectors.
 func Describe() []Info {
-	var out []Info
-	add := func(collector string, off bool, all families) {
+	var infos []Info
+	add := func(collector string, offByDefault bool, all families) {
 		for _, f := range all {
-			info := Info{Collector: collector, Name: f.name, Type: strings.ToLower(f.messageType.String()), Labels: f.labels, Help: f.help}
+			info := Info{
+				Collector: collector,
+				Name:      f.name,
+				Type:      strings.ToLower(f.messageType.String()),
+				Labels:    f.labels,
+				Help:      f.help,
+			}
+
 			for _, p := range []profile{profileProduction, profileLean} {
-				if !off && (p.turnsOff(collector) || f.ofContainers && p.omits(strings.TrimPrefix(f.name, prefix))) {
+				omitsMetric := f.ofContainers && p.omits(strings.TrimPrefix(f.name, prefix))
+				if !offByDefault && (p.turnsOff(collector) || omitsMetric) {
 					info.OmittedBy = append(info.OmittedBy, string(p))
 				}
 			}
-			out = append(out, info)
+
+			infos = append(infos, info)
 		}
 	}
+
 	for _, r := range registrations() {
 		var own families
-		r.make(&own)
-		add(r.name, r.off, own)
+		r.newCollector(&own)
+		add(r.name, r.offByDefault, own)
 	}
+
 	var scrapes families
-	newScrapes(&scrapes)
+	newScrapeFamilies(&scrapes)
 	add("exporter", false, scrapes)
-	return out
+	return infos
 }

@@ -304,7 +304,7 @@ func TestEveryCollectorCanBeTurnedOff(t *testing.T) {
 	for _, r := range registrations() {
 		want, got := maps.Clone(all), gather(t, set(fixture(), without(r.name)))
 		var own families
-		r.make(&own)
+		r.newCollector(&own)
 		for _, f := range own {
 			delete(want, f.name)
 		}
@@ -344,7 +344,7 @@ func TestEndedContainersAreDroppedOnceScraped(t *testing.T) {
 	snap.Containers[1].Pod = "cart-ended"
 	snap.Containers[1].Group.Gone = at
 	set := set(snap, everything)
-	for last, want := range map[time.Time]bool{{}: true, at: true, at.Add(complete): true, at.Add(complete + 1): false} {
+	for last, want := range map[time.Time]bool{{}: true, at: true, at.Add(finalCountersDelay): true, at.Add(finalCountersDelay + 1): false} {
 		text := scrape(t, prometheus.GathererFunc(func() ([]*dto.MetricFamily, error) { return slices.Collect(set.Since(last)), nil }))
 		assert.Equal(t, want, strings.Contains(text, "cart-ended"), "scraped at %s", last)
 		assert.Contains(t, text, "cart-7d9f")

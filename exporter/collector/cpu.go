@@ -27,44 +27,48 @@ func newCPU(m *families) update {
 		"CPU limit in cores that the kernel enforces: quota divided by period (cpu.max or cpu.cfs_quota_us). Absent without a CPU limit.")
 	burst := m.perContainer(gauge, "cpu_burst_cores",
 		"Unused CPU quota that can be added to a later period, in cores (cpu.max.burst or cpu.cfs_burst_us). Absent without a CPU limit.")
+
 	return func(out *Exposition) {
-		for _, g := range out.Containers {
-			cores, limited := g.LimitCores()
+		for _, c := range out.Containers {
+			cores, limited := c.LimitCores()
 			if limited {
-				out.of(g, limit, cores)
-				out.of(g, burst, float64(g.Limit.Burst)/float64(g.Limit.Period))
+				out.addFor(c, limit, cores)
+				out.addFor(c, burst, float64(c.Limit.Burst)/float64(c.Limit.Period))
 			}
-			if g.Inherits {
-				out.of(g, inherited, 1)
+			if c.Inherits {
+				out.addFor(c, inherited, 1)
 			}
-			if g.ByPod {
-				out.of(g, byPod, 1, g.Busiest)
+			if c.ByPod {
+				out.addFor(c, byPod, 1, c.Busiest)
 			}
-			if g.Request != nil {
-				out.of(g, request, *g.Request)
+			if c.Request != nil {
+				out.addFor(c, request, *c.Request)
 			}
-			if share, ok := g.Trailing.Ratio(); ok {
-				out.of(g, ratio, share)
+			if share, ok := c.Trailing.Ratio(); ok {
+				out.addFor(c, ratio, share)
 			}
-			if g.CPU == nil {
+
+			if c.CPU == nil {
 				continue
 			}
-			if g.CPU.HasUsage {
-				out.of(g, usage, g.CPU.Usage.Seconds())
+			if c.CPU.HasUsage {
+				out.addFor(c, usage, c.CPU.Usage.Seconds())
 			}
+
 			// Without a quota, the kernel counts no periods. If a quota was removed, the periods that
 			// were counted before are still exposed.
-			if g.CPU.HasBandwidth && (limited || g.CPU.Periods > 0) {
-				out.of(g, periods, float64(g.CPU.Periods))
-				out.of(g, throttled, float64(g.CPU.Throttled))
-				out.of(g, effective, float64(g.EffectiveCPU().Throttled-g.Uncounted))
-				if g.PodLevel && g.Effective != nil {
-					out.of(g, effectivePeriods, float64(g.Effective.Periods))
+			if c.CPU.HasBandwidth && (limited || c.CPU.Periods > 0) {
+				out.addFor(c, periods, float64(c.CPU.Periods))
+				out.addFor(c, throttled, float64(c.CPU.Throttled))
+				out.addFor(c, effective, float64(c.EffectiveCPU().Throttled-c.Uncounted))
+				if c.PodLevel && c.Effective != nil {
+					out.addFor(c, effectivePeriods, float64(c.Effective.Periods))
 				}
-				out.of(g, throttledTime, g.CPU.ThrottledTime.Seconds())
+				out.addFor(c, throttledTime, c.CPU.ThrottledTime.Seconds())
 			}
-			if g.CPU.Hierarchical {
-				out.of(g, hierarchical, g.CPU.ThrottledTime.Seconds())
+
+			if c.CPU.Hierarchical {
+				out.addFor(c, hierarchical, c.CPU.ThrottledTime.Seconds())
 			}
 		}
 	}

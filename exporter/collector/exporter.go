@@ -35,63 +35,71 @@ func newExporter(m *families) update {
 		"Full walks of the cgroup tree.")
 	overflows := m.perNode(counter, "exporter_cgroup_watch_overflows_total",
 		"Overflows of the kernel's queue of cgroup changes. Each one triggers a full walk.")
+
 	return func(out *Exposition) {
 		snap := out.Snapshot
 		for _, p := range snap.Probes {
-			out.node(attached, number(p.Attached || p.Paused), string(p.Probe))
+			out.addForNode(attached, boolToFloat(p.Attached || p.Paused), string(p.Probe))
 			if p.Attached || p.Paused {
-				out.node(paused, number(p.Paused), string(p.Probe))
+				out.addForNode(paused, boolToFloat(p.Paused), string(p.Probe))
 			}
 			if p.Unsupported {
-				out.node(unsupported, 1, string(p.Probe))
+				out.addForNode(unsupported, 1, string(p.Probe))
 			}
 			if p.Attached && p.Overhead != "" {
-				out.node(costly, 1, string(p.Probe))
+				out.addForNode(costly, 1, string(p.Probe))
 			}
 		}
-		missed := make(map[[2]string]uint64) // by probe and reason
+
+		type lossKey struct{ probe, reason string }
+		missed := make(map[lossKey]uint64)
 		for _, p := range snap.Programs {
-			missed[[2]string{string(p.Probe), "skipped"}] += p.Missed
-			out.node(runs, float64(p.Runs), string(p.Probe), p.Program)
+			missed[lossKey{string(p.Probe), "skipped"}] += p.Missed
+			out.addForNode(runs, float64(p.Runs), string(p.Probe), p.Program)
 			if p.RunTime > 0 { // 0 means that no run has been timed yet
-				out.node(runTime, p.RunTime.Seconds(), string(p.Probe), p.Program)
+				out.addForNode(runTime, p.RunTime.Seconds(), string(p.Probe), p.Program)
 			}
 		}
+
 		for _, m := range snap.Maps {
-			out.node(entries, float64(m.Entries), m.Map)
-			out.node(capacity, float64(m.Capacity), m.Map)
+			out.addForNode(entries, float64(m.Entries), m.Map)
+			out.addForNode(capacity, float64(m.Capacity), m.Map)
 			reason := "map_full"
 			if m.Ring {
 				reason = "ring_full"
 			}
-			missed[[2]string{string(m.Probe), reason}] += m.Lost
+			missed[lossKey{string(m.Probe), reason}] += m.Lost
 		}
+
 		for key, n := range missed {
-			out.node(lost, float64(n), key[0], key[1])
+			out.addForNode(lost, float64(n), key.probe, key.reason)
 		}
-		out.node(sampleTime, float64(snap.At.UnixNano())/1e9)
-		out.node(sampleDuration, snap.Took.Seconds())
+
+		out.addForNode(sampleTime, float64(snap.At.UnixNano())/1e9)
+		out.addForNode(sampleDuration, snap.Took.Seconds())
 		if snap.FilesSpaced > 0 {
-			out.node(fileInterval, snap.FilesSpaced.Seconds())
+			out.addForNode(fileInterval, snap.FilesSpaced.Seconds())
 		}
+
 		for reader, n := range snap.Errors {
-			out.node(sampleErrors, float64(n), reader)
+			out.addForNode(sampleErrors, float64(n), reader)
 		}
+
 		if snap.Probes != nil {
-			out.node(unowned, float64(snap.Unowned))
+			out.addForNode(unowned, float64(snap.Unowned))
 		}
+
 		if t := snap.Tree; t != nil {
-			out.node(groups, float64(t.Groups), "alive")
-			out.node(groups, float64(t.Tombstones), "gone")
-			out.node(walks, float64(t.Walks))
-			out.node(overflows, float64(t.Overflows))
+			out.addForNode(groups, float64(t.Groups), "alive")
+			out.addForNode(groups, float64(t.Tombstones), "gone")
+			out.addForNode(walks, float64(t.Walks))
+			out.addForNode(overflows, float64(t.Overflows))
 		}
 	}
 }
 
-// number returns 1 for true and 0 for false.
-func number(is bool) float64 {
-	if is {
+func boolToFloat(b bool) float64 {
+	if b {
 		return 1
 	}
 	return 0

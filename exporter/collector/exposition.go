@@ -29,164 +29,197 @@ type Exposition struct {
 	classic  bool
 	errs     []error
 
-	subjects   slab[Subject]
-	metrics    slab[dto.Metric]
-	counters   slab[dto.Counter]
-	gauges     slab[dto.Gauge]
-	histograms slab[nativeHistogram]
-	buckets    slab[dto.Bucket]
-	labelPairs slab[dto.LabelPair]
-	floats     slab[float64]
-	counts     slab[uint64]
-	deltas     slab[int64]
-	texts      slab[string]
-	pairs      slab[*dto.LabelPair]
-	ends       slab[*dto.Bucket]
+	subjects    slab[Subject]
+	metrics     slab[dto.Metric]
+	counters    slab[dto.Counter]
+	gauges      slab[dto.Gauge]
+	histograms  slab[nativeHistogram]
+	buckets     slab[dto.Bucket]
+	labelPairs  slab[dto.LabelPair]
+	floats      slab[float64]
+	counts      slab[uint64]
+	deltas      slab[int64]
+	texts       slab[string]
+	labelLists  slab[*dto.LabelPair]
+	bucketLists slab[*dto.Bucket]
 }
 
 // Subject is a container together with its namespace, pod and container labels.
 type Subject struct {
 	*sampler.Container
-	names [3]*dto.LabelPair
-	pairs [3]*dto.LabelPair // the same labels, sorted by name; shared by the series that have no other labels
-	err   error             // why the container can't have any series
-	final bool              // the container has ended, and the client has scraped before
+	names       [3]*dto.LabelPair
+	sortedNames [3]*dto.LabelPair // the same labels, sorted by name; shared by the series that have no other labels
+	err         error             // why the container can't have any series
+	final       bool              // the container has ended, and the client has scraped before
 }
 
-// omits reports whether a series is left out, which happens only for a container that has ended:
+// omitsSeries reports whether a series is left out, which happens only for a container that has ended:
 //   - Gauges are left out, because they describe the present. The results of a batch run stay,
 //     because they may be known only when the run ends.
 //   - Counters stay for the next scrape. If the client has scraped before, counters that are zero
 //     are left out, because they add nothing to any rate.
-func (g *Subject) omits(f *Family, zero bool) bool {
-	if g == nil {
+func (c *Subject) omitsSeries(f *Family, isZero bool) bool {
+	if c == nil {
 		return false
 	}
-	present := f.kind == gauge || f.kind == result && (g.Needed == nil || !g.Needed.Batch)
-	return present && !g.Group.Gone.IsZero() || g.final && zero
+
+	isBatchRun := c.Needed != nil && c.Needed.Batch
+	describesPresent := f.kind == gauge || (f.kind == result && !isBatchRun)
+	if describesPresent && !c.Group.Gone.IsZero() {
+		return true
+	}
+	return c.final && isZero
 }
 
 type labelKey struct{ name, value string }
 
-func newExposition(snap *sampler.Snapshot, last time.Time, families int, classic bool) *Exposition {
+func newExposition(snap *sampler.Snapshot, lastScrape time.Time, families int, classic bool) *Exposition {
 	e := &Exposition{
-		Snapshot: snap, Containers: make([]*Subject, 0, len(snap.Containers)), families: make([]*dto.MetricFamily, families),
-		labels: make(map[labelKey]*dto.LabelPair, len(snap.Containers)), since: timestamppb.New(snap.Since), classic: classic,
+		Snapshot:   snap,
+		Containers: make([]*Subject, 0, len(snap.Containers)),
+		families:   make([]*dto.MetricFamily, families),
+		labels:     make(map[labelKey]*dto.LabelPair, len(snap.Containers)),
+		since:      timestamppb.New(snap.Since),
+		classic:    classic,
 	}
+
 	names := containerLabels()
 	for i := range snap.Containers {
 		c := &snap.Containers[i]
 		ended := !c.Group.Gone.IsZero()
-		if ended && c.Group.Gone.Add(complete).Before(last) {
-			continue
+		if ended && c.Group.Gone.Add(finalCountersDelay).Before(lastScrape) {
+			continue // the client already has the final counters
 		}
-		s := e.subjects.one()
-		s.final = ended && !last.IsZero()
-		s.Container, e.Containers = c, append(e.Containers, s)
-		for at, value := range [...]string{c.Namespace, c.Pod, c.Container} {
-			if s.names[at], s.err = e.label(&names[at], value); s.err != nil {
+
+		subject := e.subjects.takeOne()
+		subject.final = ended && !lastScrape.IsZero()
+		subject.Container = c
+		e.Containers = append(e.Containers, subject)
+
+		for j, value := range [...]string{c.Namespace, c.Pod, c.Container} {
+			subject.names[j], subject.err = e.internLabel(&names[j], value)
+			if subject.err != nil {
 				break
 			}
 		}
 	}
+
 	return e
 }
 
-// label returns the label pair for a name and a value. Equal pairs are shared.
-func (e *Exposition) label(name *string, value string) (*dto.LabelPair, error) {
-	w := labelKey{*name, value}
-	if known := e.labels[w]; known != nil {
+// internLabel returns the label pair for a name and a value. Equal pairs are shared.
+func (e *Exposition) internLabel(name *string, value string) (*dto.LabelPair, error) {
+	key := labelKey{*name, value}
+	if known := e.labels[key]; known != nil {
 		return known, nil
 	}
 	if !utf8.ValidString(value) {
 		return nil, fmt.Errorf("label %s: %q is not UTF-8", *name, value)
 	}
-	pair := e.labelPairs.one()
-	pair.Name, pair.Value = name, e.texts.one()
-	*pair.Value, e.labels[w] = value, pair
+
+	pair := e.labelPairs.takeOne()
+	pair.Name = name
+	pair.Value = e.texts.store(value)
+	e.labels[key] = pair
 	return pair, nil
 }
 
-// The method of adds one series for a container.
-func (e *Exposition) of(g *Subject, f *Family, v float64, labels ...string) {
-	if g.omits(f, v == 0) || f.drops(g, v, labels) {
+// addFor adds one series for a container.
+func (e *Exposition) addFor(c *Subject, f *Family, value float64, labels ...string) {
+	if c.omitsSeries(f, value == 0) || f.dropsSeries(c, value, labels) {
 		return
 	}
-	m := e.series(g, f, labels)
+
+	m := e.addSeries(c, f, labels)
 	if m == nil {
 		return
 	}
-	value := e.floats.one()
-	if *value = v; f.kind == counter {
-		m.Counter = e.counters.one()
-		m.Counter.Value = value
+
+	stored := e.floats.store(value)
+	if f.kind == counter {
+		m.Counter = e.counters.takeOne()
+		m.Counter.Value = stored
 	} else {
-		m.Gauge = e.gauges.one()
-		m.Gauge.Value = value
+		m.Gauge = e.gauges.takeOne()
+		m.Gauge.Value = stored
 	}
 }
 
-// node adds a series without container labels.
-func (e *Exposition) node(f *Family, v float64, labels ...string) {
-	e.of(nil, f, v, labels...)
+// addForNode adds a series without container labels.
+func (e *Exposition) addForNode(f *Family, value float64, labels ...string) {
+	e.addFor(nil, f, value, labels...)
 }
 
-// series adds a new series without a value. It returns nil, and records an error, if the labels
+// addSeries adds a new series without a value. It returns nil, and records an error, if the labels
 // are invalid.
-func (e *Exposition) series(g *Subject, f *Family, labels []string) *dto.Metric {
-	named := 0
-	if g != nil {
-		if named = len(g.names); g.err != nil {
-			e.fail(f, g.err)
-			return nil
-		}
-	}
-	if named+len(labels) != len(f.labels) {
-		e.fail(f, fmt.Errorf("want %d labels, got %d", len(f.labels), named+len(labels)))
+func (e *Exposition) addSeries(c *Subject, f *Family, labels []string) *dto.Metric {
+	pairs, err := e.sortedLabels(c, f, labels)
+	if err != nil {
+		e.errs = append(e.errs, fmt.Errorf("%s: %w", f.name, err))
 		return nil
 	}
-	var pairs []*dto.LabelPair
-	if g != nil && len(labels) == 0 {
-		pairs = g.pairs[:]
-	} else {
-		pairs = e.pairs.take(len(f.labels))
-	}
-	for i, at := range f.order {
-		if at < named {
-			pairs[i] = g.names[at]
-			continue
-		}
-		var err error
-		if pairs[i], err = e.label(&f.labels[at], labels[at-named]); err != nil {
-			e.fail(f, err)
-			return nil
-		}
-	}
-	m := e.metrics.one()
-	m.Label = pairs
+
 	family := e.families[f.number]
 	if family == nil {
 		family = &dto.MetricFamily{Name: &f.name, Help: &f.help, Type: f.messageType}
-		if e.families[f.number] = family; g != nil {
+		e.families[f.number] = family
+		if c != nil {
 			family.Metric = make([]*dto.Metric, 0, len(e.Containers))
 		}
 	}
+
+	m := e.metrics.takeOne()
+	m.Label = pairs
 	family.Metric = append(family.Metric, m)
 	return m
 }
 
-// fail records an error. The series is dropped, and its collector is reported as failed.
-func (e *Exposition) fail(f *Family, err error) {
-	e.errs = append(e.errs, fmt.Errorf("%s: %w", f.name, err))
+// sortedLabels returns the label pairs of a series, sorted by name. The family's first labels are
+// the names of c, unless c is nil. The given values are those of the remaining labels.
+func (e *Exposition) sortedLabels(c *Subject, f *Family, values []string) ([]*dto.LabelPair, error) {
+	var names []*dto.LabelPair
+	if c != nil {
+		if c.err != nil {
+			return nil, c.err
+		}
+		names = c.names[:]
+	}
+	if got := len(names) + len(values); got != len(f.labels) {
+		return nil, fmt.Errorf("want %d labels, got %d", len(f.labels), got)
+	}
+
+	var pairs []*dto.LabelPair
+	if c != nil && len(values) == 0 {
+		pairs = c.sortedNames[:]
+	} else {
+		pairs = e.labelLists.take(len(f.labels))
+	}
+
+	for position, index := range f.order {
+		if index < len(names) {
+			pairs[position] = names[index]
+			continue
+		}
+
+		pair, err := e.internLabel(&f.labels[index], values[index-len(names)])
+		if err != nil {
+			return nil, err
+		}
+		pairs[position] = pair
+	}
+
+	return pairs, nil
 }
 
-// durations adds a histogram of durations in seconds. If g is nil, the histogram has no container
+// addDurations adds a histogram of durations in seconds. If c is nil, the histogram has no container
 // labels.
-func (e *Exposition) durations(g *Subject, f *Family, h *bpf.Histogram, labels ...string) {
-	e.histogram(g, f, distribution{
-		sum: h.Sum.Seconds(), first: bpf.HistogramMinExp, counts: h.Buckets[:],
-		few: bounds{-10, -1, 3}, // 1, 8, 63 and 500 ms
-		all: bounds{-16, 4, 2},  // 15 µs to 16 s
+func (e *Exposition) addDurations(c *Subject, f *Family, h *bpf.Histogram, labels ...string) {
+	e.addHistogram(c, f, distribution{
+		sum:    h.Sum.Seconds(),
+		first:  bpf.HistogramMinExp,
+		counts: h.Buckets[:],
+		few:    bounds{from: -10, to: -1, step: 3}, // 1, 8, 63 and 500 ms
+		all:    bounds{from: -16, to: 4, step: 2},  // 15 µs to 16 s
 	}, labels...)
 }
 
@@ -209,24 +242,28 @@ type distribution struct {
 // empty.
 type bounds struct{ from, to, step int }
 
-func (e *Exposition) histogram(g *Subject, f *Family, d distribution, labels ...string) {
-	if g.omits(f, slices.Max(d.counts) == 0) || f.drops(g, 0, labels) {
+func (e *Exposition) addHistogram(c *Subject, f *Family, d distribution, labels ...string) {
+	if c.omitsSeries(f, slices.Max(d.counts) == 0) || f.dropsSeries(c, 0, labels) {
 		return
 	}
-	m := e.series(g, f, labels)
-	switch {
-	case m == nil:
-	case e.classic:
-		m.Histogram = &dto.Histogram{SampleSum: e.floats.one(), SampleCount: e.counts.one()}
-		*m.Histogram.SampleSum = d.sum
-		for _, n := range d.counts {
-			*m.Histogram.SampleCount += n
-		}
-		e.classicBuckets(m.Histogram, &d, d.all)
-	default:
-		m.Histogram = e.native(&d)
-		e.classicBuckets(m.Histogram, &d, d.few)
+
+	m := e.addSeries(c, f, labels)
+	if m == nil {
+		return
 	}
+
+	if !e.classic {
+		m.Histogram = e.toNativeHistogram(&d)
+		e.addClassicBuckets(m.Histogram, &d, d.few)
+		return
+	}
+
+	var count uint64
+	for _, n := range d.counts {
+		count += n
+	}
+	m.Histogram = &dto.Histogram{SampleSum: e.floats.store(d.sum), SampleCount: e.counts.store(count)}
+	e.addClassicBuckets(m.Histogram, &d, d.all)
 }
 
 // nativeHistogram holds a dto.Histogram together with the values that its fields point to, so that
@@ -242,48 +279,72 @@ type nativeHistogram struct {
 	length        uint32
 }
 
-// native converts d to a native histogram. The lowest bucket of d becomes the zero bucket.
-func (e *Exposition) native(d *distribution) *dto.Histogram {
-	h := e.histograms.one()
-	h.sum, h.count, h.zero, h.threshold, h.schema = d.sum, d.counts[0], d.counts[0], math.Ldexp(1, d.first), d.schema
-	first, counts := d.first<<d.schema+1, d.counts[1:]
+// toNativeHistogram converts d to a native histogram. The lowest bucket of d becomes the zero bucket.
+func (e *Exposition) toNativeHistogram(d *distribution) *dto.Histogram {
+	h := e.histograms.takeOne()
+	h.sum = d.sum
+	h.count = d.counts[0]
+	h.zero = d.counts[0]
+	h.threshold = math.Ldexp(1, d.first)
+	h.schema = d.schema
+
+	// One span covers the buckets from the first to the last that is not empty.
+	first := d.first<<d.schema + 1
+	counts := d.counts[1:]
 	for len(counts) > 0 && counts[0] == 0 {
-		first, counts = first+1, counts[1:]
+		first++
+		counts = counts[1:]
 	}
 	for len(counts) > 0 && counts[len(counts)-1] == 0 {
 		counts = counts[:len(counts)-1]
 	}
 	if len(counts) > 0 {
-		h.begin, h.length = int32(first), uint32(len(counts))
+		h.begin = int32(first)
+		h.length = uint32(len(counts))
 		h.PositiveDelta = e.deltas.take(len(counts))
 	}
-	var before uint64
+
+	// Each count is encoded as the difference from the previous count.
+	var previous uint64
 	for i, n := range counts {
-		h.PositiveDelta[i] = int64(n - before)
-		before, h.count = n, h.count+n
+		h.PositiveDelta[i] = int64(n - previous)
+		previous = n
+		h.count += n
 	}
-	h.SampleSum, h.SampleCount, h.ZeroCount, h.ZeroThreshold = &h.sum, &h.count, &h.zero, &h.threshold
-	h.Schema, h.CreatedTimestamp = &h.schema, e.since
-	h.span.Offset, h.span.Length, h.spans[0] = &h.begin, &h.length, &h.span
+
+	h.SampleSum = &h.sum
+	h.SampleCount = &h.count
+	h.ZeroCount = &h.zero
+	h.ZeroThreshold = &h.threshold
+	h.Schema = &h.schema
+	h.CreatedTimestamp = e.since
+	h.span.Offset = &h.begin
+	h.span.Length = &h.length
+	h.spans[0] = &h.span
 	h.PositiveSpan = h.spans[:]
+
 	return &h.Histogram
 }
 
-// classicBuckets adds the buckets that end at the given bounds.
-func (e *Exposition) classicBuckets(h *dto.Histogram, d *distribution, at bounds) {
-	if at.step == 0 {
+// addClassicBuckets adds the buckets that end at the given bounds.
+func (e *Exposition) addClassicBuckets(h *dto.Histogram, d *distribution, exponents bounds) {
+	if exponents.step == 0 {
 		return
 	}
-	h.Bucket = e.ends.take((at.to-at.from)/at.step + 1)
-	below, i := uint64(0), 0
+
+	h.Bucket = e.bucketLists.take((exponents.to-exponents.from)/exponents.step + 1)
+	cumulative := uint64(0)
+	next := 0
 	for k := range h.Bucket {
-		exp := at.from + k*at.step
-		for ; i < len(d.counts) && i <= (exp-d.first)<<d.schema; i++ {
-			below += d.counts[i]
+		exponent := exponents.from + k*exponents.step
+		lastIncluded := min((exponent-d.first)<<d.schema, len(d.counts)-1)
+		for ; next <= lastIncluded; next++ {
+			cumulative += d.counts[next]
 		}
-		b := e.buckets.one()
-		b.UpperBound, b.CumulativeCount = e.floats.one(), e.counts.one()
-		*b.UpperBound, *b.CumulativeCount = math.Ldexp(1, exp), below
+
+		b := e.buckets.takeOne()
+		b.UpperBound = e.floats.store(math.Ldexp(1, exponent))
+		b.CumulativeCount = e.counts.store(cumulative)
 		h.Bucket[k] = b
 	}
 }
@@ -292,7 +353,8 @@ func (e *Exposition) classicBuckets(h *dto.Histogram, d *distribution, at bounds
 // false.
 func (e *Exposition) flush(yield func(*dto.MetricFamily) bool) bool {
 	for i, f := range e.families {
-		if e.families[i] = nil; f != nil && !yield(f) {
+		e.families[i] = nil
+		if f != nil && !yield(f) {
 			return false
 		}
 	}
@@ -302,20 +364,31 @@ func (e *Exposition) flush(yield func(*dto.MetricFamily) bool) bool {
 // slab hands out slices of larger allocations. Each allocation is twice as large as the previous
 // allocation, up to largestSlab.
 type slab[T any] struct {
-	left []T
+	free []T
 	size int
 }
 
-const smallestSlab, largestSlab = 16, 256
+const (
+	smallestSlab = 16
+	largestSlab  = 256
+)
 
+// take returns n zero values.
 func (s *slab[T]) take(n int) []T {
-	if len(s.left) < n {
+	if len(s.free) < n {
 		s.size = max(n, smallestSlab, min(2*s.size, largestSlab))
-		s.left = make([]T, s.size)
+		s.free = make([]T, s.size)
 	}
-	taken := s.left[:n:n]
-	s.left = s.left[n:]
+	taken := s.free[:n:n]
+	s.free = s.free[n:]
 	return taken
 }
 
-func (s *slab[T]) one() *T { return &s.take(1)[0] }
+func (s *slab[T]) takeOne() *T { return &s.take(1)[0] }
+
+// store returns a pointer to a copy of value.
+func (s *slab[T]) store(value T) *T {
+	p := s.takeOne()
+	*p = value
+	return p
+}

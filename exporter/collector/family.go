@@ -19,8 +19,15 @@ const (
 	result // a gauge that is still exposed after a batch run has ended
 )
 
-func (k kind) message() *dto.MetricType {
-	return [...]dto.MetricType{dto.MetricType_COUNTER, dto.MetricType_GAUGE, dto.MetricType_HISTOGRAM, dto.MetricType_GAUGE, dto.MetricType_GAUGE}[k].Enum()
+func (k kind) metricType() *dto.MetricType {
+	switch k {
+	case counter:
+		return dto.MetricType_COUNTER.Enum()
+	case histogram:
+		return dto.MetricType_HISTOGRAM.Enum()
+	default:
+		return dto.MetricType_GAUGE.Enum()
+	}
 }
 
 // containerLabels returns the label names with which every container series begins.
@@ -48,7 +55,16 @@ type families []*Family
 
 // perNode adds a metric whose series belong to no container.
 func (m *families) perNode(k kind, name, help string, labels ...string) *Family {
-	f := &Family{name: prefix + name, help: help, kind: k, labels: labels, order: sorted(labels), number: len(*m), messageType: k.message()}
+	f := &Family{
+		name:        prefix + name,
+		help:        help,
+		kind:        k,
+		labels:      labels,
+		order:       sortedIndices(labels),
+		number:      len(*m),
+		messageType: k.metricType(),
+	}
+
 	*m = append(*m, f)
 	return f
 }
@@ -61,8 +77,8 @@ func (m *families) perContainer(k kind, name, help string, labels ...string) *Fa
 	return f
 }
 
-// sorted returns the indices of names in alphabetical order.
-func sorted(names []string) []int {
+// sortedIndices returns the indices of names in alphabetical order.
+func sortedIndices(names []string) []int {
 	order := make([]int, len(names))
 	for i := range order {
 		order[i] = i
@@ -71,8 +87,8 @@ func sorted(names []string) []int {
 	return order
 }
 
-// drops reports whether the profile leaves a series out. It copies the label slice, because every
+// dropsSeries reports whether the profile leaves a series out. It copies the label slice, because every
 // caller's slice would otherwise escape to the heap.
-func (f *Family) drops(g *Subject, value float64, labels []string) bool {
-	return f.keeps != nil && !f.keeps(g, value, slices.Clone(labels))
+func (f *Family) dropsSeries(c *Subject, value float64, labels []string) bool {
+	return f.keeps != nil && !f.keeps(c, value, slices.Clone(labels))
 }

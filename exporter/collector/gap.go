@@ -9,28 +9,32 @@ func newGap(m *families) update {
 		"Components of the difference between reported CPU usage and demand, in cores, over the window of the reported value (the trailing window if nothing is reported). kind=accounting: the kernel's value minus the reported one, can be negative. kind=averaging: busiest second minus mean. kind=throttled: throttled CPU time per second, summed over CPUs. kind=contended: run-queue wait not explained by throttling, at most the unused CPUs.", "kind")
 	demand := m.perContainer(gauge, "cpu_demand_cores",
 		"Estimated CPU demand of the container in cores: the sum of used time, throttled time and, if measured, time spent waiting for a CPU. It is capped at the number of CPUs that the container may run on. See https://github.com/kernel-gossip/kernel-gossip/blob/main/docs/concepts.md for details.")
+
 	return func(out *Exposition) {
-		for _, g := range out.Containers {
-			for _, u := range g.Reported {
-				out.of(g, reported, u.Cores, u.Source)
-				out.of(g, age, out.Snapshot.At.Sub(u.At).Seconds(), u.Source)
+		for _, c := range out.Containers {
+			for _, u := range c.Reported {
+				out.addFor(c, reported, u.Cores, u.Source)
+				out.addFor(c, age, out.Snapshot.At.Sub(u.At).Seconds(), u.Source)
 			}
-			if g.Gap == nil {
+
+			if c.Gap == nil {
 				continue
 			}
+
 			for _, part := range []struct {
 				kind  string
 				cores *float64
 			}{
-				{"accounting", g.Gap.Accounting}, {"averaging", g.Gap.Averaging},
-				{"throttled", g.Gap.Throttled}, {"contended", g.Gap.Contended},
+				{"accounting", c.Gap.Accounting}, {"averaging", c.Gap.Averaging},
+				{"throttled", c.Gap.Throttled}, {"contended", c.Gap.Contended},
 			} {
 				if part.cores != nil {
-					out.of(g, gap, *part.cores, part.kind)
+					out.addFor(c, gap, *part.cores, part.kind)
 				}
 			}
-			if g.Gap.Demand != nil {
-				out.of(g, demand, *g.Gap.Demand)
+
+			if c.Gap.Demand != nil {
+				out.addFor(c, demand, *c.Gap.Demand)
 			}
 		}
 	}

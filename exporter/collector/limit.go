@@ -24,51 +24,61 @@ func newLimit(m *families) update {
 		"Recommended CPU limit in cores for one phase. Unlike cpu_recommended_limit_cores, it can fall without waiting for a day. phase=startup covers the first five minutes. It is present if the startup needs more CPU than the running phase, or if the startup exceeded its budget and the running phase is not measured yet. phase=running is present only if it differs from cpu_recommended_limit_cores.", "phase")
 	cpus := m.perNode(gauge, "node_cpus",
 		"Largest number of CPUs that a container or service on the node can run on (cpuset).")
-	add := func(out *Exposition, g *Subject, n *whatif.Needed, phase string) {
+
+	addPhase := func(out *Exposition, c *Subject, n *whatif.Needed, phase string) {
 		d := distribution{
-			first: whatif.Lowest, schema: whatif.Schema, counts: out.counts.take(max(1, len(n.Periods))),
-			all: bounds{-6, 6, 1}, // 16m to 64 cores
+			first:  whatif.Lowest,
+			schema: whatif.Schema,
+			counts: out.counts.take(max(1, len(n.Periods))),
+			all:    bounds{from: -6, to: 6, step: 1}, // 16m to 64 cores
 		}
+
 		for i, periods := range n.Periods {
 			d.counts[i] = uint64(periods + 1e-6) // the epsilon corrects floating-point errors
-			d.sum += float64(d.counts[i]) * math.Exp2(whatif.Lowest+(float64(i)-0.5)/(1<<whatif.Schema))
+			bucketMidpoint := math.Exp2(whatif.Lowest + (float64(i)-0.5)/(1<<whatif.Schema))
+			d.sum += float64(d.counts[i]) * bucketMidpoint
 		}
-		of := cmp.Or(g.Workload, &pods.Workload{})
-		out.histogram(g, needed, d, of.Name, of.Kind, phase)
+
+		workload := cmp.Or(c.Workload, &pods.Workload{})
+		out.addHistogram(c, needed, d, workload.Name, workload.Kind, phase)
 		if phase != backlog {
-			out.of(g, untold, math.Floor(n.Untold+1e-6), of.Name, of.Kind, phase)
+			out.addFor(c, untold, math.Floor(n.Untold+1e-6), workload.Name, workload.Kind, phase)
 		}
 	}
+
 	return func(out *Exposition) {
 		if out.Snapshot.CPUs > 0 {
-			out.node(cpus, float64(out.Snapshot.CPUs))
+			out.addForNode(cpus, float64(out.Snapshot.CPUs))
 		}
-		for _, g := range out.Containers {
-			n := g.Needed
+
+		for _, c := range out.Containers {
+			n := c.Needed
 			if n == nil {
 				continue
 			}
+
 			// Expose the histograms even while they are empty, or rate() would miss the first increase.
 			if !n.Coarse {
-				add(out, g, &n.Running, "running")
+				addPhase(out, c, &n.Running, "running")
 				if n.Startup != nil {
-					add(out, g, n.Startup, "startup")
+					addPhase(out, c, n.Startup, "startup")
 				}
 				if len(n.Backlog.Periods) > 0 {
-					add(out, g, &n.Backlog, backlog)
+					addPhase(out, c, &n.Backlog, backlog)
 				}
 			}
+
 			if n.Recommended > 0 {
-				out.of(g, recommended, n.Recommended)
+				out.addFor(c, recommended, n.Recommended)
 			}
 			if n.Step {
-				out.of(g, step, 1)
+				out.addFor(c, step, 1)
 			}
 			if n.Phases.Startup > 0 {
-				out.of(g, byPhase, n.Phases.Startup, "startup")
+				out.addFor(c, byPhase, n.Phases.Startup, "startup")
 			}
 			if running := n.Phases.Running; running > 0 && running != n.Recommended {
-				out.of(g, byPhase, running, "running")
+				out.addFor(c, byPhase, running, "running")
 			}
 		}
 	}

@@ -21,45 +21,52 @@ func newMemory(m *families) update {
 		"Page faults on recently evicted pages that were still in use (workingset_refault of memory.stat). Absent if the kernel does not count them by cgroup.")
 	stall := m.perContainer(histogram, "memory_reclaim_stall_seconds",
 		"Time that each allocation of the container spent on reclaiming memory, in seconds. memcg: at its own limit or an ancestor's; direct: because the node was short of memory (BPF, mm_vmscan tracepoints). Absent until the first stall.", "kind")
+
 	return func(out *Exposition) {
-		for _, g := range out.Containers {
-			if s := g.Memory.Stat; s != nil {
-				out.of(g, usage, float64(s.Usage))
-				out.of(g, workingSet, float64(s.WorkingSet))
-				if s.Limit > 0 {
-					out.of(g, limit, float64(s.Limit))
+		for _, c := range out.Containers {
+			if stat := c.Memory.Stat; stat != nil {
+				out.addFor(c, usage, float64(stat.Usage))
+				out.addFor(c, workingSet, float64(stat.WorkingSet))
+				if stat.Limit > 0 {
+					out.addFor(c, limit, float64(stat.Limit))
 				}
-				out.of(g, faults, float64(s.Faults), "all")
-				out.of(g, faults, float64(s.Major), "major")
-				if s.HasRefaults {
-					out.of(g, refaults, float64(s.Refaults))
+
+				out.addFor(c, faults, float64(stat.Faults), "all")
+				out.addFor(c, faults, float64(stat.Major), "major")
+				if stat.HasRefaults {
+					out.addFor(c, refaults, float64(stat.Refaults))
 				}
 			}
-			for _, u := range g.Reported {
+
+			for _, u := range c.Reported {
 				if u.MemoryBytes != nil {
-					out.of(g, reported, *u.MemoryBytes, u.Source)
+					out.addFor(c, reported, *u.MemoryBytes, u.Source)
 				}
 			}
-			if c := g.Memory.Counts; c != nil {
+
+			if counts := c.Memory.Counts; counts != nil {
 				for event := range cgroup.MemoryEventKinds {
-					own, group := c.Own.Count[event], c.Group.Count[event]
-					if c.Own.Known[event] {
-						out.of(g, events, float64(own), event.String(), "own")
+					own := counts.Own.Count[event]
+					group := counts.Group.Count[event]
+					if counts.Own.Known[event] {
+						out.addFor(c, events, float64(own), event.String(), "own")
 					}
-					if c.Group.Known[event] && (!c.Own.Known[event] || own != group) {
-						out.of(g, events, float64(group), event.String(), "group")
+					if counts.Group.Known[event] && (!counts.Own.Known[event] || own != group) {
+						out.addFor(c, events, float64(group), event.String(), "group")
 					}
 				}
 			}
-			if k := g.Memory.OOM; k != nil {
-				out.of(g, kills, float64(k.Count))
+
+			if oom := c.Memory.OOM; oom != nil {
+				out.addFor(c, kills, float64(oom.Count))
 			}
-			if r := g.Memory.Reclaim; r != nil {
-				if r.Memcg.Count() > 0 {
-					out.durations(g, stall, &r.Memcg, "memcg")
+
+			if reclaim := c.Memory.Reclaim; reclaim != nil {
+				if reclaim.Memcg.Count() > 0 {
+					out.addDurations(c, stall, &reclaim.Memcg, "memcg")
 				}
-				if r.Direct.Count() > 0 {
-					out.durations(g, stall, &r.Direct, "direct")
+				if reclaim.Direct.Count() > 0 {
+					out.addDurations(c, stall, &reclaim.Direct, "direct")
 				}
 			}
 		}

@@ -22,48 +22,56 @@ func newNetwork(m *families) update {
 		"Network events that can't be attributed to a container (BPF). Either the event's socket is in the root cgroup, or the event has no socket and several cgroups share its network namespace.", "event")
 	nodeDrops := m.perNode(counter, "node_network_drops_total",
 		"Packets that the kernel dropped and that can't be attributed to a container, by the kernel's reason (BPF, kfree_skb). Each reason is absent until its first drop.", "reason")
+
 	return func(out *Exposition) {
 		reasons := bpf.DropReasons()
-		for _, g := range out.Containers {
-			n := g.Network
+		for _, c := range out.Containers {
+			n := c.Network
 			if n == nil {
 				continue
 			}
-			out.of(g, segments, float64(n.SegmentsSent), "sent")
-			out.of(g, segments, float64(n.SegmentsReceived), "received")
-			out.of(g, retransmits, float64(n.Retransmits))
-			out.of(g, connections, float64(n.Connections))
+
+			out.addFor(c, segments, float64(n.SegmentsSent), "sent")
+			out.addFor(c, segments, float64(n.SegmentsReceived), "received")
+			out.addFor(c, retransmits, float64(n.Retransmits))
+			out.addFor(c, connections, float64(n.Connections))
 			if n.HasOverflows {
-				out.of(g, overflows, float64(n.AcceptOverflows))
+				out.addFor(c, overflows, float64(n.AcceptOverflows))
 			}
+
 			for _, r := range resetsOf(n) {
 				if r.count > 0 {
-					out.of(g, resets, float64(r.count), r.kind)
+					out.addFor(c, resets, float64(r.count), r.kind)
 				}
 			}
+
 			for i, count := range n.Drops {
 				if count > 0 {
-					out.of(g, drops, float64(count), reasons[i])
+					out.addFor(c, drops, float64(count), reasons[i])
 				}
 			}
 		}
+
 		n := out.Snapshot.NodeNetwork
 		if n == nil {
 			return
 		}
-		out.node(nodeEvents, float64(n.SegmentsSent), "segment_sent")
-		out.node(nodeEvents, float64(n.SegmentsReceived), "segment_received")
-		out.node(nodeEvents, float64(n.Retransmits), "retransmit")
-		out.node(nodeEvents, float64(n.Connections), "connection")
+
+		out.addForNode(nodeEvents, float64(n.SegmentsSent), "segment_sent")
+		out.addForNode(nodeEvents, float64(n.SegmentsReceived), "segment_received")
+		out.addForNode(nodeEvents, float64(n.Retransmits), "retransmit")
+		out.addForNode(nodeEvents, float64(n.Connections), "connection")
 		if n.HasOverflows {
-			out.node(nodeEvents, float64(n.AcceptOverflows), "accept_queue_overflow")
+			out.addForNode(nodeEvents, float64(n.AcceptOverflows), "accept_queue_overflow")
 		}
+
 		for _, r := range resetsOf(n) {
-			out.node(nodeEvents, float64(r.count), "reset_"+r.kind)
+			out.addForNode(nodeEvents, float64(r.count), "reset_"+r.kind)
 		}
+
 		for i, count := range n.Drops {
 			if count > 0 {
-				out.node(nodeDrops, float64(count), reasons[i])
+				out.addForNode(nodeDrops, float64(count), reasons[i])
 			}
 		}
 	}

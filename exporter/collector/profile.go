@@ -68,7 +68,7 @@ func leanMetrics() []string {
 // in returns a collector that adds only the series of a profile.
 func (r registration) in(p profile, m *families) update {
 	first := len(*m)
-	all := r.make(m)
+	all := r.newCollector(m)
 	if p == profileFull {
 		return all
 	}
@@ -117,7 +117,7 @@ func newRunqueueSum(m *families) update {
 	return func(out *Exposition) {
 		for _, g := range out.Containers {
 			if g.Runqueue != nil && g.Group.Kind != cgroup.KindPod {
-				out.of(g, sum, g.Runqueue.Sum.Seconds())
+				out.addFor(g, sum, g.Runqueue.Sum.Seconds())
 			}
 		}
 	}

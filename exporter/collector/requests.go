@@ -33,15 +33,15 @@ func newRequests(m *families) update {
 			if g.Requests == nil || g.Requests.Slower(0).Count+g.Requests.Skipped == 0 { // the container is not a server
 				continue
 			}
-			out.of(g, skipped, float64(g.Requests.Skipped))
+			out.addFor(g, skipped, float64(g.Requests.Skipped))
 			if g.RequestGaps > 0 {
-				out.of(g, gaps, g.RequestGaps.Seconds())
+				out.addFor(g, gaps, g.RequestGaps.Seconds())
 			}
 			if g.Pod != "" {
-				out.of(g, healthChecks, g.ProbesPerSecond)
+				out.addFor(g, healthChecks, g.ProbesPerSecond)
 			}
 			if reason := g.RequestsWithheld(); reason != "" {
-				out.of(g, withheld, 1, reason)
+				out.addFor(g, withheld, 1, reason)
 				continue
 			}
 			d := distribution{
@@ -52,19 +52,19 @@ func newRequests(m *families) update {
 			for i, b := range g.Requests.Buckets {
 				d.counts[i] = b.Count
 			}
-			out.histogram(g, duration, d)
+			out.addHistogram(g, duration, d)
 			add := func(than string, sum bpf.RequestTimes) {
-				out.of(g, slower, float64(sum.Count), than)
-				out.of(g, spent, sum.Duration.Seconds(), than, "all")
-				out.of(g, spent, sum.Throttled.Seconds(), than, "throttled")
-				out.of(g, spent, sum.Waited.Seconds(), than, "waiting")
+				out.addFor(g, slower, float64(sum.Count), than)
+				out.addFor(g, spent, sum.Duration.Seconds(), than, "all")
+				out.addFor(g, spent, sum.Throttled.Seconds(), than, "throttled")
+				out.addFor(g, spent, sum.Waited.Seconds(), than, "waiting")
 			}
 			add("0", g.Requests.Slower(0))
 			for exp := leastSlower; exp <= mostSlower; exp++ {
 				than := math.Ldexp(1, exp)
 				add(strconv.FormatFloat(than, 'g', -1, 64), g.Requests.Slower((exp-bpf.RequestMinExp)<<bpf.RequestSchema+1))
 			}
-			out.of(g, throttled, float64(g.Requests.Throttled))
+			out.addFor(g, throttled, float64(g.Requests.Throttled))
 		}
 	}
 }

@@ -16,7 +16,7 @@ func newSecurity(m *families) update {
 			}
 			for e, n := range g.Security.Counts {
 				if n > 0 {
-					out.of(g, events, float64(n), bpf.SecurityEvent(e).String(), strconv.FormatBool(g.Security.Allowed[e]))
+					out.addFor(g, events, float64(n), bpf.SecurityEvent(e).String(), strconv.FormatBool(g.Security.Allowed[e]))
 				}
 			}
 		}

@@ -1,6 +1,10 @@
 package collector
 
-import "github.com/kernel-gossip/kernel-gossip/bpf"
+import (
+	"slices"
+
+	"github.com/kernel-gossip/kernel-gossip/bpf"
+)
 
 func newThrottle(m *families) update {
 	durations := m.perContainer(histogram, "cpu_throttle_duration_seconds",
@@ -9,23 +13,25 @@ func newThrottle(m *families) update {
 		"CPU time denied in each throttled period, in seconds, summed over CPUs (BPF, sched_stat_runtime reading cfs_bandwidth). Present only if cpu_throttle_duration_seconds can't be measured and the container has a CPU limit.")
 	bound := m.perContainer(gauge, "cpu_throttle_delay_lower_bound_seconds",
 		"Lower bound in seconds on how long the CPU limit delayed the slowest 1% of incoming work. Covers the trailing window and works for any protocol (BPF, from the lengths of throttled intervals). The real delay can be several times as long, and a value of 0 does not rule out a delay. Present for an hour after the container was last throttled.")
+
 	return func(out *Exposition) {
-		exact := false
-		for _, p := range out.Snapshot.Probes {
-			exact = exact || p.Probe == bpf.ProbeThrottle && p.Attached
-		}
-		for _, g := range out.Containers {
-			if g.DelayLowerBound != nil {
-				out.of(g, bound, g.DelayLowerBound.Seconds())
+		measuresDurations := slices.ContainsFunc(out.Snapshot.Probes, func(p bpf.Status) bool {
+			return p.Probe == bpf.ProbeThrottle && p.Attached
+		})
+
+		for _, c := range out.Containers {
+			if c.DelayLowerBound != nil {
+				out.addFor(c, bound, c.DelayLowerBound.Seconds())
 			}
-			_, limited := g.LimitCores()
+
+			_, limited := c.LimitCores()
 			switch {
 			// If the container has no limit, expose the histogram only if the container was
 			// throttled earlier.
-			case exact && g.Durations != nil && (limited || g.Durations.Count() > 0):
-				out.durations(g, durations, g.Durations)
-			case !exact && g.Denied != nil:
-				out.durations(g, denied, g.Denied)
+			case measuresDurations && c.Durations != nil && (limited || c.Durations.Count() > 0):
+				out.addDurations(c, durations, c.Durations)
+			case !measuresDurations && c.Denied != nil:
+				out.addDurations(c, denied, c.Denied)
 			}
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -25,8 +26,8 @@ const (
 	// LastScrape is the name of the metric that holds the time of the last scrape.
 	LastScrape = "kernel_gossip_exporter_last_scrape_timestamp_seconds"
 
-	// patience is how long the exporter and the operator may take to respond.
-	patience = 20 * time.Second
+	// responseTimeout is how long the exporter and the operator may take to respond.
+	responseTimeout = 20 * time.Second
 	// scrapeAge is the longest time without a scrape that still passes the check.
 	scrapeAge = 5 * time.Minute
 	// reportedAge is how long a new exporter may take to obtain the CPU usage that the kubelet
@@ -39,22 +40,34 @@ const (
 
 // examineDelivery checks whether the local exporter's data reaches Prometheus and the operator.
 func (c Config) examineDelivery(ctx context.Context) []finding {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, responseTimeout)
 	defer cancel()
-	var findings []finding
-	if metrics, err := c.fetchMetrics(ctx); err != nil {
-		f := finding{What: "running exporter", Untried: true, How: err.Error(), Fix: "Start the exporter, and run doctor with the same flags."}
-		if c.Protected {
-			f.Fix = "With --web.config.file, the exporter may require TLS or a password, which doctor does not use. Check the target's health in Prometheus."
-		}
-		findings = append(findings, f)
-	} else {
-		findings = append(findings, metrics.scrapes(time.Now()), metrics.reported(time.Now()), metrics.events())
-	}
+
+	findings := c.examineRunningExporter(ctx)
 	if c.Operator.URL != "" {
 		findings = append(findings, c.examineOperator(ctx)...)
 	}
-	return append(findings, finding{What: "alerting rules", Untried: true, How: "doctor cannot see whether Prometheus has loaded the rules", Fix: c.howToListRules()})
+
+	return append(findings, finding{
+		What:    "alerting rules",
+		Untried: true,
+		How:     "doctor cannot see whether Prometheus has loaded the rules",
+		Fix:     c.howToListRules(),
+	})
+}
+
+// examineRunningExporter checks the metrics of the exporter that runs on this machine.
+func (c Config) examineRunningExporter(ctx context.Context) []finding {
+	metrics, err := c.fetchMetrics(ctx)
+	if err != nil {
+		fix := "Start the exporter, and run doctor with the same flags."
+		if c.Protected {
+			fix = "With --web.config.file, the exporter may require TLS or a password, which doctor does not use. Check the target's health in Prometheus."
+		}
+		return []finding{{What: "running exporter", Untried: true, How: err.Error(), Fix: fix}}
+	}
+
+	return []finding{metrics.judgeScrapes(time.Now()), metrics.judgeReportedUsage(time.Now()), metrics.judgeEvents()}
 }
 
 // howToListRules returns a command that lists the loaded alerts. It uses kubectl only in a cluster.
@@ -73,23 +86,33 @@ func examinePrometheus(ctx context.Context, sender *whisper.Sender) finding {
 	f := finding{What: "Prometheus for the operator"}
 	resp, err := sender.Get(ctx, event.PathPrometheusCheck)
 	if err != nil {
-		f.Untried, f.How = true, err.Error()
+		f.Untried = true
+		f.How = err.Error()
 		return f
 	}
 	defer resp.Body.Close()
+
 	body, err := io.ReadAll(io.LimitReader(resp.Body, 4096))
-	how, fix, two := strings.Cut(strings.TrimSpace(string(body)), "\n")
+	how, fix, hasFix := strings.Cut(strings.TrimSpace(string(body)), "\n")
 	switch {
-	case err == nil && resp.StatusCode == http.StatusOK && two:
-		f.OK, f.Warning = true, true
-		f.How, f.Fix, f.Lost = how, fix, "recommendations to lower a limit or a request"
+	case err == nil && resp.StatusCode == http.StatusOK && hasFix:
+		f.OK = true
+		f.Warning = true
+		f.How = how
+		f.Fix = fix
+		f.Lost = "recommendations to lower a limit or a request"
 	case err == nil && resp.StatusCode == http.StatusOK:
-		f.OK, f.How = true, how
-	case err == nil && resp.StatusCode == http.StatusServiceUnavailable && two:
-		f.How, f.Fix, f.Lost = how, fix, "findings about workloads, and explanations for your own alerts"
+		f.OK = true
+		f.How = how
+	case err == nil && resp.StatusCode == http.StatusServiceUnavailable && hasFix:
+		f.How = how
+		f.Fix = fix
+		f.Lost = "findings about workloads, and explanations for your own alerts"
 	default:
-		f.Untried, f.How = true, "the operator did not return a result; it may be older than this exporter"
+		f.Untried = true
+		f.How = "the operator did not return a result; it may be older than this exporter"
 	}
+
 	return f
 }
 
@@ -99,17 +122,22 @@ func (c Config) examineOperator(ctx context.Context) []finding {
 	cfg.Log = slog.New(slog.DiscardHandler)
 	sender, err := whisper.NewSender(cfg)
 	if err != nil {
-		f.How, f.Fix = err.Error(), "Correct the flag that the error mentions."
+		f.How = err.Error()
+		f.Fix = "Correct the flag that the error mentions."
 		return []finding{f}
 	}
+
 	denied, err := sender.Check(ctx)
 	if err == nil {
 		return []finding{{What: f.What, OK: true, How: "accepts requests from this exporter"}, examinePrometheus(ctx, sender)}
 	}
-	f.How, f.Fix = err.Error(), "Check --whisper.url, the operator's pod and Service, and the NetworkPolicy (networkPolicy.from in the chart)."
+
+	f.How = err.Error()
+	f.Fix = "Check --whisper.url, the operator's pod and Service, and the NetworkPolicy (networkPolicy.from in the chart)."
 	if denied {
 		f.Fix = "Set --whisper.token-file (token.secretName in the chart) to a token that the operator accepts."
 	}
+
 	return []finding{f, examinePrometheus(ctx, sender)}
 }
 
@@ -122,24 +150,28 @@ func (c Config) fetchMetrics(ctx context.Context) (families, error) {
 	if err != nil {
 		return nil, fmt.Errorf("--web.listen-address=%s: doctor supports only addresses of the form HOST:PORT", c.Address)
 	}
-	if ip := net.ParseIP(host); host == "" || ip != nil && ip.IsUnspecified() {
+	if host == "" || net.ParseIP(host).IsUnspecified() {
 		host = "localhost"
 	}
+
 	target := url.URL{Scheme: "http", Host: net.JoinHostPort(host, port), Path: c.MetricsPath}
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, target.String(), http.NoBody)
 	if err != nil {
 		return nil, fmt.Errorf("creating the request to the exporter: %w", err)
 	}
+
 	req.Header.Set("User-Agent", UserAgent)
-	client := http.Client{Timeout: patience, Transport: &http.Transport{DisableKeepAlives: true}} // a new Transport also ignores proxy settings
+	client := http.Client{Timeout: responseTimeout, Transport: &http.Transport{DisableKeepAlives: true}} // a new Transport also ignores proxy settings
 	resp, err := client.Do(req)
 	if err != nil {
 		return nil, fmt.Errorf("the exporter is unreachable: %w", err)
 	}
 	defer resp.Body.Close()
+
 	if resp.StatusCode != http.StatusOK {
 		return nil, fmt.Errorf("%s responded with %s", &target, resp.Status)
 	}
+
 	parser := expfmt.NewTextParser(model.UTF8Validation)
 	found, err := parser.TextToMetricFamilies(resp.Body)
 	if err != nil {
@@ -148,94 +180,109 @@ func (c Config) fetchMetrics(ctx context.Context) (families, error) {
 	if found["kernel_gossip_exporter_build_info"] == nil {
 		return nil, fmt.Errorf("%s is not served by kernel-gossip-exporter", &target)
 	}
+
 	return found, nil
 }
 
-// sum adds up the samples of a counter or gauge. An optional label name and value select the samples.
-func (f families) sum(name string, label ...string) float64 {
-	sum, _ := f.find(name, label...)
+// sumSamples adds up the samples of a counter or gauge. An optional label name and value select the samples.
+func (f families) sumSamples(name string, label ...string) float64 {
+	sum, _ := f.findSamples(name, label...)
 	return sum
 }
 
-// find is like sum, and also reports whether there is any such sample.
-func (f families) find(name string, label ...string) (sum float64, found bool) {
+// findSamples is like sumSamples, and also reports whether there is any such sample.
+func (f families) findSamples(name string, label ...string) (sum float64, found bool) {
+	isSelected := func(l *dto.LabelPair) bool { return l.GetName() == label[0] && l.GetValue() == label[1] }
+
 	for _, m := range f[name].GetMetric() {
-		matches := len(label) == 0
-		for _, l := range m.GetLabel() {
-			matches = matches || l.GetName() == label[0] && l.GetValue() == label[1]
-		}
-		if matches {
+		if len(label) == 0 || slices.ContainsFunc(m.GetLabel(), isSelected) {
 			sum += m.GetCounter().GetValue() + m.GetGauge().GetValue() + m.GetUntyped().GetValue()
 			found = true
 		}
 	}
+
 	return sum, found
 }
 
-// since returns the age of a timestamp metric, or 0 if the metric is absent.
-func (f families) since(name string, now time.Time) time.Duration {
-	at := f.sum(name)
-	if at == 0 {
+// ageOf returns the age of a timestamp metric, or 0 if the metric is absent.
+func (f families) ageOf(name string, now time.Time) time.Duration {
+	unixSeconds := f.sumSamples(name)
+	if unixSeconds == 0 {
 		return 0
 	}
-	return max(now.Sub(time.UnixMilli(int64(1000*at))), time.Millisecond).Round(time.Second)
+
+	age := now.Sub(time.UnixMilli(int64(1000 * unixSeconds)))
+	return max(age, time.Millisecond).Round(time.Second)
 }
 
 const processStart = "process_start_time_seconds"
 
-func (f families) scrapes(now time.Time) finding {
-	out := finding{What: "scrapes"}
-	switch up := f.since(processStart, now); {
+func (f families) judgeScrapes(now time.Time) finding {
+	result := finding{What: "scrapes"}
+	switch uptime := f.ageOf(processStart, now); {
 	case f[LastScrape] != nil:
-		age := f.since(LastScrape, now)
-		out.OK, out.How = age < scrapeAge, fmt.Sprintf("the last scrape was %s ago", age)
-	case up < scrapeAge:
-		out.Untried, out.How = true, fmt.Sprintf("none yet; the exporter started %s ago", up)
+		age := f.ageOf(LastScrape, now)
+		result.OK = age < scrapeAge
+		result.How = fmt.Sprintf("the last scrape was %s ago", age)
+	case uptime < scrapeAge:
+		result.Untried = true
+		result.How = fmt.Sprintf("none yet; the exporter started %s ago", uptime)
 	default:
-		out.How = fmt.Sprintf("none since the exporter started %s ago", up)
+		result.How = fmt.Sprintf("none since the exporter started %s ago", uptime)
 	}
-	if out.OK || out.Untried {
-		return out
+
+	if result.OK || result.Untried {
+		return result
 	}
-	out.Lost = "alerts and dashboards about this node"
-	out.Fix = "Configure Prometheus to scrape the exporter. With the Prometheus Operator, set monitoring.enabled=true in the chart; the chart's notes show which label Prometheus requires. Otherwise, add the scrape job from https://github.com/kernel-gossip/kernel-gossip/tree/main/deploy/prometheus."
-	return out
+
+	result.Lost = "alerts and dashboards about this node"
+	result.Fix = "Configure Prometheus to scrape the exporter. With the Prometheus Operator, set monitoring.enabled=true in the chart; the chart's notes show which label Prometheus requires. Otherwise, add the scrape job from https://github.com/kernel-gossip/kernel-gossip/tree/main/deploy/prometheus."
+	return result
 }
 
-func (f families) reported(now time.Time) finding {
-	out := finding{What: "reported CPU use"}
-	n := len(f["kernel_gossip_cpu_reported_cores"].GetMetric())
-	switch up := f.since(processStart, now); {
-	case n > 0:
-		out.OK, out.How = true, fmt.Sprintf("available for %d containers", n)
+func (f families) judgeReportedUsage(now time.Time) finding {
+	result := finding{What: "reported CPU use"}
+	containers := len(f["kernel_gossip_cpu_reported_cores"].GetMetric())
+	switch uptime := f.ageOf(processStart, now); {
+	case containers > 0:
+		result.OK = true
+		result.How = fmt.Sprintf("available for %d containers", containers)
 	case f["kernel_gossip_cpu_usage_seconds_total"] == nil:
-		out.Untried, out.How = true, "the exporter has found no container or service"
-	case up < reportedAge:
-		out.Untried, out.How = true, fmt.Sprintf("none yet; the exporter started %s ago", up)
+		result.Untried = true
+		result.How = "the exporter has found no container or service"
+	case uptime < reportedAge:
+		result.Untried = true
+		result.How = fmt.Sprintf("none yet; the exporter started %s ago", uptime)
 	default:
-		out.How = "none for any container"
-		out.Lost = "the alerts KernelGossipMetricsLie and KernelGossipMetricsLieBurn, which cannot fire"
-		out.Fix = "If the kubelet check failed, fix that first. Also make sure that --no-collector.gap is not set."
+		result.How = "none for any container"
+		result.Lost = "the alerts KernelGossipMetricsLie and KernelGossipMetricsLieBurn, which cannot fire"
+		result.Fix = "If the kubelet check failed, fix that first. Also make sure that --no-collector.gap is not set."
 	}
-	return out
+
+	return result
 }
 
-func (f families) events() finding {
+func (f families) judgeEvents() finding {
 	const prefix = "kernel_gossip_whisper_"
-	out := finding{What: "events"}
+	result := finding{What: "events"}
 	if f[prefix+"queue_length"] == nil {
-		out.OK, out.How = true, "none are sent because --whisper.url is not set"
-		return out
+		result.OK = true
+		result.How = "none are sent because --whisper.url is not set"
+		return result
 	}
-	accepted := f.sum(prefix+"events_total", "result", "delivered")
-	dropped := f.sum(prefix + "events_dropped_total")
-	waiting := f.sum(prefix + "queue_length")
-	failed := f.sum(prefix+"requests_total", "outcome", "retry") + f.sum(prefix+"requests_total", "outcome", "rejected")
-	out.How = fmt.Sprintf("%.0f accepted, %.0f queued and %.0f dropped since the exporter started", accepted, waiting, dropped)
+
+	accepted := f.sumSamples(prefix+"events_total", "result", "delivered")
+	dropped := f.sumSamples(prefix + "events_dropped_total")
+	waiting := f.sumSamples(prefix + "queue_length")
+	failed := f.sumSamples(prefix+"requests_total", "outcome", "retry") + f.sumSamples(prefix+"requests_total", "outcome", "rejected")
+	result.How = fmt.Sprintf("%.0f accepted, %.0f queued and %.0f dropped since the exporter started", accepted, waiting, dropped)
+
 	// Queued events are normal unless requests fail as well.
-	if out.OK = dropped == 0 && (waiting == 0 || failed == 0); !out.OK {
-		out.Lost = "KernelWhispers and PodBirthCertificates for these events"
-		out.Fix = "Look for the operator's response in the exporter's log. Status 401 or 403 means that the token is invalid or lacks permissions. Status 429 means that the operator has reached --whisper.max."
+	result.OK = dropped == 0 && (waiting == 0 || failed == 0)
+	if !result.OK {
+		result.Lost = "KernelWhispers and PodBirthCertificates for these events"
+		result.Fix = "Look for the operator's response in the exporter's log. Status 401 or 403 means that the token is invalid or lacks permissions. Status 429 means that the operator has reached --whisper.max."
 	}
-	return out
+
+	return result
 }

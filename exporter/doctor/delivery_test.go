@@ -121,7 +121,7 @@ func TestExaminePrometheus(t *testing.T) {
 
 	body = "Prometheus has a retention of 1d\nset the retention to 8d\n"
 	short := []finding{check()}
-	require.NoError(t, outcome(short, true), "a short retention does not change the exit code, even with --strict")
+	require.NoError(t, exitError(short, true), "a short retention does not change the exit code, even with --strict")
 	var out strings.Builder
 	require.NoError(t, printFindings(&out, short))
 	assert.Regexp(t, `(?s)warning +Prometheus has a retention of 1d\n +missing: recommendations to lower.*set the retention to 8d`, out.String())

@@ -85,11 +85,12 @@ func Run(ctx context.Context, c Config, asJSON bool, out io.Writer) error {
 			return fmt.Errorf("printing: %w", err)
 		}
 	}
-	return outcome(findings, c.Strict)
+
+	return exitError(findings, c.Strict)
 }
 
-// outcome returns the error that decides the exit code.
-func outcome(findings []finding, strict bool) error {
+// exitError returns the error that decides the exit code.
+func exitError(findings []finding, strict bool) error {
 	switch {
 	case slices.ContainsFunc(findings, func(f finding) bool { return f.Lost == lostEverything }):
 		return errors.New("nothing can be measured on this machine")
@@ -102,11 +103,17 @@ func outcome(findings []finding, strict bool) error {
 func (c Config) examineCgroups() []finding {
 	tree, err := cgroup.Open(c.Cgroups)
 	if err != nil {
-		return []finding{{What: "cgroups", How: err.Error(), Lost: lostEverything,
-			Fix: "Mount the host's /sys/fs/cgroup and set --cgroup.root to its path."}}
+		return []finding{{
+			What: "cgroups",
+			How:  err.Error(),
+			Lost: lostEverything,
+			Fix:  "Mount the host's /sys/fs/cgroup and set --cgroup.root to its path.",
+		}}
 	}
 	defer tree.Close()
-	mounts, groups := tree.Mounts(), tree.Groups()
+
+	mounts := tree.Mounts()
+	groups := tree.Groups()
 	findings := []finding{judgeVisibility(mounts, groups)}
 
 	count := func(has func(cgroup.Group) bool) (n int) {
@@ -117,62 +124,28 @@ func (c Config) examineCgroups() []finding {
 		}
 		return n
 	}
+
 	enabled, _ := os.ReadFile(filepath.Join(mounts.CPU, "cgroup.subtree_control"))
-	unlimited := mounts.Version == 2 && !slices.Contains(strings.Fields(string(enabled)), "cpu")
-	for _, check := range []struct {
-		what               string
-		has                func(cgroup.Group) bool
-		lost, fix          string
-		needsFeature       string // the optional kernel feature whose absence is only a note
-		needsCPUController bool
-	}{
-		{
-			what: "CPU usage",
-			has:  func(g cgroup.Group) bool { s, err := tree.CPU(g); return err == nil && s.HasUsage },
-			lost: "cpu_usage_seconds_total, cpu_gap_cores",
-			fix:  "On cgroup v1, also create each cgroup in the cpuacct hierarchy, as container runtimes do.",
-		},
-		{
-			what:               "throttle counters",
-			has:                func(g cgroup.Group) bool { s, err := tree.CPU(g); return err == nil && s.HasBandwidth },
-			lost:               "cpu_periods_total, cpu_throttled_*",
-			fix:                "Enable the cpu controller in cgroup.subtree_control. The kernel must be built with CONFIG_CFS_BANDWIDTH.",
-			needsCPUController: true,
-		},
-		{
-			what:               "throttling by an ancestor",
-			has:                func(g cgroup.Group) bool { s, err := tree.CPU(g); return err == nil && s.Hierarchical },
-			lost:               "cpu_hierarchical_throttled_seconds_total; without the runqueue probe, cpu_effective_throttled_periods_total is only a lower bound",
-			needsFeature:       "cpu.stat.local, which exists since Linux 6.6",
-			needsCPUController: true,
-		},
-		{
-			what: "memory",
-			has:  func(g cgroup.Group) bool { _, ok, err := tree.Memory(g); return err == nil && ok },
-			lost: "memory_usage_bytes, memory_working_set_bytes, memory_events_total",
-			fix:  "Enable the memory controller in cgroup.subtree_control. If the kernel disables the controller, boot with cgroup_enable=memory.",
-		},
-		{
-			what:         "pressure",
-			has:          func(g cgroup.Group) bool { p, err := tree.Pressure(g); return err == nil && p.Memory.HasSome },
-			lost:         "pressure_seconds_total; memory stalls are detected only from reclaim time",
-			needsFeature: "cgroup v2 and CONFIG_PSI, and on some kernels the boot option psi=1",
-		},
-	} {
+	cpuControllerDisabled := mounts.Version == 2 && !slices.Contains(strings.Fields(string(enabled)), "cpu")
+	for _, check := range cgroupChecks(tree) {
 		n := count(check.has)
 		f := finding{What: check.what, OK: n > 0, How: fmt.Sprintf("for %d of %d cgroups", n, len(groups))}
 		switch {
 		case len(groups) == 0:
-			f.Untried, f.How = true, "no container or service is running"
-		case n == 0 && check.needsCPUController && unlimited:
-			f.Untried, f.How = true, "no cgroup has a CPU limit; systemd enables the cpu controller when the first limit is set"
+			f.Untried = true
+			f.How = "no container or service is running"
+		case n == 0 && check.needsCPUController && cpuControllerDisabled:
+			f.Untried = true
+			f.How = "no cgroup has a CPU limit; systemd enables the cpu controller when the first limit is set"
 		case n == 0 && check.needsFeature != "":
 			f = finding{What: check.what, OK: true, Note: true, How: "needs " + check.needsFeature, Lost: check.lost}
 		case n == 0:
-			f.Lost, f.Fix = check.lost, check.fix
+			f.Lost = check.lost
+			f.Fix = check.fix
 		}
 		findings = append(findings, f)
 	}
+
 	if len(groups) == 0 {
 		return findings
 	}
@@ -180,7 +153,72 @@ func (c Config) examineCgroups() []finding {
 		l, err := tree.Limit(g)
 		return err == nil && l.Quota > 0
 	})
-	return append(findings, finding{What: "CPU limits", OK: true, How: fmt.Sprintf("%d of %d cgroups have their own CPU limit", limited, len(groups))})
+	return append(findings, finding{
+		What: "CPU limits",
+		OK:   true,
+		How:  fmt.Sprintf("%d of %d cgroups have their own CPU limit", limited, len(groups)),
+	})
+}
+
+// cgroupCheck checks that one kind of counter can be read from the cgroups.
+type cgroupCheck struct {
+	what               string
+	has                func(cgroup.Group) bool
+	lost, fix          string
+	needsFeature       string // the optional kernel feature whose absence is only a note
+	needsCPUController bool
+}
+
+func cgroupChecks(tree *cgroup.Tree) []cgroupCheck {
+	return []cgroupCheck{
+		{
+			what: "CPU usage",
+			has: func(g cgroup.Group) bool {
+				stat, err := tree.CPU(g)
+				return err == nil && stat.HasUsage
+			},
+			lost: "cpu_usage_seconds_total, cpu_gap_cores",
+			fix:  "On cgroup v1, also create each cgroup in the cpuacct hierarchy, as container runtimes do.",
+		},
+		{
+			what: "throttle counters",
+			has: func(g cgroup.Group) bool {
+				stat, err := tree.CPU(g)
+				return err == nil && stat.HasBandwidth
+			},
+			lost:               "cpu_periods_total, cpu_throttled_*",
+			fix:                "Enable the cpu controller in cgroup.subtree_control. The kernel must be built with CONFIG_CFS_BANDWIDTH.",
+			needsCPUController: true,
+		},
+		{
+			what: "throttling by an ancestor",
+			has: func(g cgroup.Group) bool {
+				stat, err := tree.CPU(g)
+				return err == nil && stat.Hierarchical
+			},
+			lost:               "cpu_hierarchical_throttled_seconds_total; without the runqueue probe, cpu_effective_throttled_periods_total is only a lower bound",
+			needsFeature:       "cpu.stat.local, which exists since Linux 6.6",
+			needsCPUController: true,
+		},
+		{
+			what: "memory",
+			has: func(g cgroup.Group) bool {
+				_, ok, err := tree.Memory(g)
+				return err == nil && ok
+			},
+			lost: "memory_usage_bytes, memory_working_set_bytes, memory_events_total",
+			fix:  "Enable the memory controller in cgroup.subtree_control. If the kernel disables the controller, boot with cgroup_enable=memory.",
+		},
+		{
+			what: "pressure",
+			has: func(g cgroup.Group) bool {
+				pressure, err := tree.Pressure(g)
+				return err == nil && pressure.Memory.HasSome
+			},
+			lost:         "pressure_seconds_total; memory stalls are detected only from reclaim time",
+			needsFeature: "cgroup v2 and CONFIG_PSI, and on some kernels the boot option psi=1",
+		},
+	}
 }
 
 // judgeVisibility checks whether the exporter sees all containers. If the node is itself a container, as on
@@ -195,35 +233,70 @@ func judgeVisibility(mounts cgroup.Mounts, groups []cgroup.Group) finding {
 	case mounts.Partial == "":
 		return finding{What: "cgroups", OK: true, How: how}
 	case seesAllPods:
-		return finding{What: "cgroups", OK: true, Note: true, How: how + "; this is a part of the machine's tree, and contains the node's pods"}
+		return finding{
+			What: "cgroups",
+			OK:   true,
+			Note: true,
+			How:  how + "; this is a part of the machine's tree, and contains the node's pods",
+		}
 	}
-	return finding{What: "cgroups", How: mounts.Partial, Lost: "all containers outside the visible part of the cgroup tree",
-		Fix: "Mount the host's whole cgroup tree (hostPath /sys/fs/cgroup) and set --cgroup.root to its path."}
+	return finding{
+		What: "cgroups",
+		How:  mounts.Partial,
+		Lost: "all containers outside the visible part of the cgroup tree",
+		Fix:  "Mount the host's whole cgroup tree (hostPath /sys/fs/cgroup) and set --cgroup.root to its path.",
+	}
 }
 
 func (c Config) examineKubernetes(ctx context.Context) []finding {
 	client, err := c.Client()
 	if err != nil {
-		return []finding{{What: "Kubernetes", How: err.Error(), Lost: "names of namespaces, pods and containers",
-			Fix: "Check the flags --kubernetes, --kubeconfig and --node-name."}}
+		return []finding{{
+			What: "Kubernetes",
+			How:  err.Error(),
+			Lost: "names of namespaces, pods and containers",
+			Fix:  "Check the flags --kubernetes, --kubeconfig and --node-name.",
+		}}
 	}
+
 	if client == nil {
-		return []finding{{What: "Kubernetes", OK: true, How: "not used; containers are identified by cgroup path, and the reported CPU usage is emulated"}}
+		return []finding{{
+			What: "Kubernetes",
+			OK:   true,
+			How:  "not used; containers are identified by cgroup path, and the reported CPU usage is emulated",
+		}}
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
+
 	return []finding{c.examinePods(ctx, client), c.examineKubelet(ctx, client)}
 }
 
 func (c Config) examinePods(ctx context.Context, client *kube.Client) finding {
-	const what, lost = "names of pods", "pod names; containers are shown by cgroup path"
+	const (
+		what = "names of pods"
+		lost = "pod names; containers are shown by cgroup path"
+	)
+
 	list, err := client.Pods().List(ctx, metav1.ListOptions{FieldSelector: "spec.nodeName=" + c.Node, Limit: 500})
 	switch {
 	case err != nil:
-		return finding{What: what, How: err.Error(), Lost: lost, Fix: "Make sure that the API server is reachable and that the service account may list and watch pods."}
+		return finding{
+			What: what,
+			How:  err.Error(),
+			Lost: lost,
+			Fix:  "Make sure that the API server is reachable and that the service account may list and watch pods.",
+		}
 	case len(list.Items) == 0:
-		return finding{What: what, How: fmt.Sprintf("no pod runs on a node named %q", c.Node), Lost: lost, Fix: "Set --node-name to the name that kubectl get nodes shows."}
+		return finding{
+			What: what,
+			How:  fmt.Sprintf("no pod runs on a node named %q", c.Node),
+			Lost: lost,
+			Fix:  "Set --node-name to the name that kubectl get nodes shows.",
+		}
 	}
+
 	return finding{What: what, OK: true, How: fmt.Sprintf("%d pods on node %s", len(list.Items), c.Node)}
 }
 
@@ -232,9 +305,15 @@ func (c Config) examineKubelet(ctx context.Context, client *kube.Client) finding
 	if err == nil {
 		err = kubelet.Check(ctx)
 	}
+
 	if err != nil {
-		return finding{What: "kubelet", How: err.Error(), Lost: "cpu_reported_cores and cpu_gap_cores{kind=\"accounting\"}",
-			Fix: "Allow the service account to get nodes/metrics, and set --kubelet.ca-file or --kubelet.insecure-skip-verify."}
+		return finding{
+			What: "kubelet",
+			How:  err.Error(),
+			Lost: "cpu_reported_cores and cpu_gap_cores{kind=\"accounting\"}",
+			Fix:  "Allow the service account to get nodes/metrics, and set --kubelet.ca-file or --kubelet.insecure-skip-verify.",
+		}
 	}
+
 	return finding{What: "kubelet", OK: true, How: "reports CPU usage on node " + c.Node}
 }

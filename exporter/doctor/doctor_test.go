@@ -65,11 +65,11 @@ All 1 checks passed. Another 1 (marked ?) could not run.
 
 func TestOutcome(t *testing.T) {
 	passed, skipped, failed := finding{OK: true}, finding{Untried: true}, finding{Lost: "durations"}
-	assert.NoError(t, outcome([]finding{passed, failed}, false))
-	assert.NoError(t, outcome([]finding{passed, skipped}, true))
-	assert.ErrorIs(t, outcome([]finding{passed, failed}, true), ErrChecksFailed)
+	assert.NoError(t, exitError([]finding{passed, failed}, false))
+	assert.NoError(t, exitError([]finding{passed, skipped}, true))
+	assert.ErrorIs(t, exitError([]finding{passed, failed}, true), ErrChecksFailed)
 	for _, strict := range []bool{false, true} {
-		assert.EqualError(t, outcome([]finding{failed, {Lost: lostEverything}}, strict), "nothing can be measured on this machine")
+		assert.EqualError(t, exitError([]finding{failed, {Lost: lostEverything}}, strict), "nothing can be measured on this machine")
 	}
 }
 
@@ -143,7 +143,7 @@ func TestDoctorWithoutCPULimits(t *testing.T) {
 		assert.Equal(t, untried, found["throttle counters"].Fix == "")
 		assert.Equal(t, !untried, found["throttling by an ancestor"].Note, "the kernel has no cpu.stat.local")
 		assert.True(t, found["pressure"].Note, "the kernel has no PSI")
-		assert.NoError(t, outcome([]finding{found["throttling by an ancestor"], found["pressure"]}, true))
+		assert.NoError(t, exitError([]finding{found["throttling by an ancestor"], found["pressure"]}, true))
 	}
 }
 
@@ -155,7 +155,7 @@ func TestCostOfHookingEverySystemCallIsAWarning(t *testing.T) {
 	assert.True(t, costly.Warning)
 	assert.Equal(t, "tp_btf; hooks every call", costly.How)
 	assert.Contains(t, costly.Fix, "--no-collector.security")
-	assert.NoError(t, outcome([]finding{costly}, true))
+	assert.NoError(t, exitError([]finding{costly}, true))
 }
 
 func TestJudgeProbe(t *testing.T) {

@@ -47,15 +47,19 @@ func (c Config) examineProbes(ctx context.Context) []finding {
 func (f families) judgeProbe(s bpf.Status) finding {
 	const prefix = "kernel_gossip_exporter_probe_"
 
-	if s.Overhead == "" && f.sum(prefix+"costly", "probe", string(s.Probe)) > 0 {
+	if s.Overhead == "" && f.sumSamples(prefix+"costly", "probe", string(s.Probe)) > 0 {
 		s.Overhead = "the running exporter has fallen back to a mode that costs more CPU time"
 	}
 	result := probeFinding(s)
 
-	attached, enabled := f.find(prefix+"attached", "probe", string(s.Probe))
+	attached, enabled := f.findSamples(prefix+"attached", "probe", string(s.Probe))
 	if s.Attached && enabled && attached == 0 {
-		return finding{What: result.What, How: "works here, but the running exporter could not attach it", Lost: "the metrics of this probe",
-			Fix: "Look for the reason in the exporter's log. If the exporter lacked memory, raise its limit or lower --bpf.max-cgroups."}
+		return finding{
+			What: result.What,
+			How:  "works here, but the running exporter could not attach it",
+			Lost: "the metrics of this probe",
+			Fix:  "Look for the reason in the exporter's log. If the exporter lacked memory, raise its limit or lower --bpf.max-cgroups.",
+		}
 	}
 	return result
 }
@@ -74,6 +78,7 @@ func probeFinding(s bpf.Status) finding {
 		f.How = s.Mode + "; " + s.Overhead
 		f.Fix = fixForOverhead(s.Probe)
 	}
+
 	return f
 }
 
@@ -91,23 +96,30 @@ func fixForOverhead(probe bpf.Probe) string {
 func examineRuns(ctx context.Context, tracer *bpf.Tracer) finding {
 	f := finding{What: "run time of the probes"}
 	if !slices.ContainsFunc(tracer.Status(), func(s bpf.Status) bool { return s.Attached }) {
-		f.Untried, f.How = true, "no probe is attached"
+		f.Untried = true
+		f.How = "no probe is attached"
 		return f
 	}
+
 	select {
 	case <-ctx.Done():
 	case <-time.After(2 * time.Second):
 	}
+
 	var means []string
 	for _, p := range tracer.Programs() {
 		if p.Mean > 0 {
 			means = append(means, fmt.Sprintf("%s/%s %v", p.Probe, p.Program, p.Mean))
 		}
 	}
-	f.OK, f.How = true, "on average "+strings.Join(means, ", ")
 	if means == nil {
-		f.OK, f.Untried, f.How = false, true, "no program ran often enough to be measured"
+		f.Untried = true
+		f.How = "no program ran often enough to be measured"
+		return f
 	}
+
+	f.OK = true
+	f.How = "on average " + strings.Join(means, ", ")
 	return f
 }
 
@@ -126,5 +138,6 @@ func fixFor(s bpf.Status) string {
 	case strings.Contains(reason, "memory"):
 		return "Lower --bpf.max-cgroups."
 	}
+
 	return "Use a kernel that supports this probe. The other probes work without it."
 }

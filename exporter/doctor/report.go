@@ -15,7 +15,8 @@ func printFindings(out io.Writer, findings []finding) error {
 	var b strings.Builder
 	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
 	for i, f := range findings {
-		mark, how := "ok", f.How
+		mark := "ok"
+		how := f.How
 		switch {
 		case f.Untried:
 			mark = "?"
@@ -25,24 +26,28 @@ func printFindings(out io.Writer, findings []finding) error {
 			mark = "warning"
 		case f.failed():
 			mark = "FAILED"
-			if first := slices.IndexFunc(findings[:i], func(g finding) bool { return g.How == f.How && g.Fix == f.Fix }); first >= 0 {
+			hasSameReason := func(earlier finding) bool { return earlier.How == f.How && earlier.Fix == f.Fix }
+			if first := slices.IndexFunc(findings[:i], hasSameReason); first >= 0 {
 				how = "same reason as " + findings[first].What
 			}
 		}
+
 		fmt.Fprintf(w, "%s\t%s\t%s\n", f.What, mark, how)
 		if f.Lost != "" {
 			fmt.Fprintf(w, "\t\tmissing: %s\n", f.Lost)
 		}
 	}
+
 	if err := w.Flush(); err != nil {
 		return err
 	}
-	_, err := io.WriteString(out, printable.Text(b.String()+fixes(findings)+summary(findings)))
+
+	_, err := io.WriteString(out, printable.Text(b.String()+formatFixes(findings)+formatSummary(findings)))
 	return err
 }
 
-// fixes lists each fix once, below the checks that need it.
-func fixes(findings []finding) string {
+// formatFixes lists each fix once, below the checks that need it.
+func formatFixes(findings []finding) string {
 	var order []string
 	checks := map[string][]string{}
 	for _, f := range findings {
@@ -54,18 +59,21 @@ func fixes(findings []finding) string {
 		}
 		checks[f.Fix] = append(checks[f.Fix], f.What)
 	}
+
 	if len(order) == 0 {
 		return ""
 	}
+
 	var b strings.Builder
 	b.WriteString("\nWhat to do:\n")
 	for _, fix := range order {
 		fmt.Fprintf(&b, "- %s:\n  %s\n", strings.Join(checks[fix], ", "), fix)
 	}
+
 	return b.String()
 }
 
-func summary(findings []finding) string {
+func formatSummary(findings []finding) string {
 	var failed, skipped int
 	for _, f := range findings {
 		switch {
@@ -77,6 +85,7 @@ func summary(findings []finding) string {
 			failed++
 		}
 	}
+
 	ran := len(findings) - skipped
 	text := fmt.Sprintf("All %d checks passed.", ran)
 	if failed > 0 {
@@ -85,5 +94,6 @@ func summary(findings []finding) string {
 	if skipped > 0 {
 		text += fmt.Sprintf(" Another %d (marked ?) could not run.", skipped)
 	}
+
 	return "\n" + text + "\n"
 }

@@ -26,77 +26,93 @@ type chart struct {
 	Label     string // for screen readers
 }
 
-// draw builds a chart with the newest second at the right edge. limit may be nil.
-func draw(points []point, limit *float64) chart {
+// drawChart builds a chart with the newest second at the right edge. limit may be nil.
+func drawChart(points []point, limit *float64) chart {
 	c := chart{Seconds: len(points)}
 	if limit != nil {
 		c.Top = *limit
 	}
-	var throttled int
+
+	var throttledSeconds int
 	for _, p := range points {
-		c.Top = max(c.Top, or0(p.used), or0(p.reported))
+		c.Top = max(c.Top, zeroIfNaN(p.used), zeroIfNaN(p.reported))
 		if !math.IsNaN(p.used) && (c.Peak == nil || p.used > *c.Peak) {
 			c.Peak = &p.used
 		}
 		if p.throttled > 0 {
-			throttled++
+			throttledSeconds++
 		}
 	}
 	if c.Top <= 0 {
 		c.Top = 0.01 // an idle container's line lies at the bottom
 	}
-	c.Top *= 1.08
+	c.Top *= 1.08 // leave room above the highest line
+
 	y := func(cores float64) float64 { return chartHeight * (1 - cores/c.Top) }
 	step := chartWidth / trailLength
 	x := func(i int) float64 { return chartWidth - step*float64(len(points)-i) + step/2 }
 
-	c.Used, c.Area = line(points, x, func(p point) float64 { return y(p.used) })
-	c.Reported, _ = line(points, x, func(p point) float64 { return y(p.reported) })
+	c.Used, c.Area = drawLine(points, x, func(p point) float64 { return y(p.used) })
+	c.Reported, _ = drawLine(points, x, func(p point) float64 { return y(p.reported) })
+
 	var bars strings.Builder
 	for i, p := range points {
 		if p.throttled > 0 {
-			fmt.Fprintf(&bars, "M%.1f %.0fV%.1fH%.1fV%.0fZ", x(i)-step/2, chartHeight, chartHeight*(1-min(1, p.throttled)), x(i)+step/2, chartHeight)
+			drawBar(&bars, x(i)-step/2, x(i)+step/2, p.throttled)
 		}
 	}
 	c.Throttled = bars.String()
 	if limit != nil {
 		c.Limit = fmt.Sprintf("%.1f", y(*limit))
 	}
+
 	c.Label = "no CPU usage measured yet"
 	if c.Peak != nil {
-		c.Label = fmt.Sprintf("last %d seconds: at most %.2f cores used, throttled in %d seconds", len(points), *c.Peak, throttled)
+		c.Label = fmt.Sprintf("last %d seconds: at most %.2f cores used, throttled in %d seconds", len(points), *c.Peak, throttledSeconds)
 	}
+
 	return c
 }
 
-// line returns an SVG path through the points, with a gap wherever y returns NaN. The second result
-// is the same path, closed along the bottom edge.
-func line(points []point, x func(int) float64, y func(point) float64) (path, area string) {
-	var l, a strings.Builder
-	open := -1
-	end := func(i int) {
-		if open >= 0 {
-			fmt.Fprintf(&a, "L%.1f %.1fL%.1f %.1fZ", x(i-1), chartHeight, x(open), chartHeight)
-		}
-		open = -1
-	}
-	for i, p := range points {
-		if math.IsNaN(y(p)) {
-			end(i)
-			continue
-		}
-		verb := 'L'
-		if open < 0 {
-			verb, open = 'M', i
-		}
-		fmt.Fprintf(&l, "%c%.1f %.1f", verb, x(i), y(p))
-		fmt.Fprintf(&a, "%c%.1f %.1f", verb, x(i), y(p))
-	}
-	end(len(points))
-	return l.String(), a.String()
+// drawBar appends a bar to an SVG path. A share of 1 fills the height of the chart.
+func drawBar(path *strings.Builder, left, right, share float64) {
+	top := chartHeight * (1 - min(1, share))
+	fmt.Fprintf(path, "M%.1f %.0fV%.1fH%.1fV%.0fZ", left, chartHeight, top, right, chartHeight)
 }
 
-func or0(f float64) float64 {
+// drawLine returns an SVG path through the points, with a gap wherever y returns NaN. The second result
+// is the same path, closed along the bottom edge.
+func drawLine(points []point, x func(int) float64, y func(point) float64) (path, area string) {
+	var linePath, areaPath strings.Builder
+	segmentStart := -1
+	endSegment := func(i int) {
+		if segmentStart >= 0 {
+			fmt.Fprintf(&areaPath, "L%.1f %.1fL%.1f %.1fZ", x(i-1), chartHeight, x(segmentStart), chartHeight)
+		}
+		segmentStart = -1
+	}
+
+	for i, p := range points {
+		if math.IsNaN(y(p)) {
+			endSegment(i)
+			continue
+		}
+
+		command := 'L'
+		if segmentStart < 0 {
+			command = 'M'
+			segmentStart = i
+		}
+
+		fmt.Fprintf(&linePath, "%c%.1f %.1f", command, x(i), y(p))
+		fmt.Fprintf(&areaPath, "%c%.1f %.1f", command, x(i), y(p))
+	}
+
+	endSegment(len(points))
+	return linePath.String(), areaPath.String()
+}
+
+func zeroIfNaN(f float64) float64 {
 	if math.IsNaN(f) {
 		return 0
 	}

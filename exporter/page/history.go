@@ -5,6 +5,8 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/kernel-gossip/kernel-gossip/event"
 )
 
@@ -19,32 +21,58 @@ type history struct {
 // returns nil if nothing was recorded.
 func drawHistory(r event.Record, now time.Time) *history {
 	var throttled, waited strings.Builder
-	var throttledSteps, waiting, steps int
+	var throttledSteps, waitingSteps, steps int
 	begin := now.Add(-event.RecordKept)
-	bar := func(b *strings.Builder, s event.RecordedStep, share float64) bool {
+
+	// drawStep draws a bar, unless the bar would be invisible.
+	drawStep := func(path *strings.Builder, s event.RecordedStep, share float64) bool {
 		from := s.Start.Sub(begin).Seconds() / event.RecordKept.Seconds()
 		to := from + s.Seconds/event.RecordKept.Seconds()
 		if share < 0.005 || to <= 0 {
 			return false
 		}
-		fmt.Fprintf(b, "M%.1f %.0fV%.1fH%.1fV%.0fZ", chartWidth*max(from, 0), chartHeight, chartHeight*(1-min(share, 1)), chartWidth*min(to, 1), chartHeight)
+		drawBar(path, chartWidth*max(from, 0), chartWidth*min(to, 1), share)
 		return true
 	}
+
 	for _, c := range r.Containers {
 		for _, s := range c.Steps {
 			steps++
-			if s.Periods != nil && *s.Periods > 0 && s.ThrottledPeriods != nil && bar(&throttled, s, float64(*s.ThrottledPeriods)/float64(*s.Periods)) {
+			if drawStep(&throttled, s, throttledShare(s)) {
 				throttledSteps++
 			}
-			if s.RunqueueWaitSeconds != nil && s.CPUSeconds != nil && *s.RunqueueWaitSeconds > 0 &&
-				bar(&waited, s, *s.RunqueueWaitSeconds/(*s.RunqueueWaitSeconds+*s.CPUSeconds)) {
-				waiting++
+			if drawStep(&waited, s, waitingShare(s)) {
+				waitingSteps++
 			}
 		}
 	}
+
 	if steps == 0 {
 		return nil
 	}
-	return &history{throttled.String(), waited.String(), fmt.Sprintf("Last 30 minutes in steps of %.0f s: throttled in %d of %d steps, waited for a CPU in %d",
-		event.RecordStep.Seconds(), throttledSteps, steps, waiting)}
+
+	return &history{
+		Throttled: throttled.String(),
+		Waited:    waited.String(),
+		Label: fmt.Sprintf("Last 30 minutes in steps of %.0f s: throttled in %d of %d steps, waited for a CPU in %d",
+			event.RecordStep.Seconds(), throttledSteps, steps, waitingSteps),
+	}
+}
+
+// throttledShare returns the share of a step's periods that were throttled, or 0.
+func throttledShare(s event.RecordedStep) float64 {
+	periods := ptr.Deref(s.Periods, 0)
+	if periods == 0 || s.ThrottledPeriods == nil {
+		return 0
+	}
+	return float64(*s.ThrottledPeriods) / float64(periods)
+}
+
+// waitingShare returns the share of a step's runnable time that threads waited for a CPU, or 0.
+func waitingShare(s event.RecordedStep) float64 {
+	waited := ptr.Deref(s.RunqueueWaitSeconds, 0)
+	if waited <= 0 || s.CPUSeconds == nil {
+		return 0
+	}
+	return waited / (waited + *s.CPUSeconds)
 }

@@ -11,14 +11,15 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 )
 
-// recommendedLimit shows the recommended limit, and the throttling that is predicted for other
+// limitSection shows the recommended limit, and the throttling that is predicted for other
 // limits.
-func recommendedLimit(c *sampler.Container) section {
+func limitSection(c *sampler.Container) section {
 	s := section{Title: "CPU limit", Note: "for this container only; other replicas of its workload may need more"}
 	w := c.WhatIf
 	if w == nil {
 		return s
 	}
+
 	if w.Recommended > 0 {
 		s.add("recommended", limit.Format(w.Recommended), limitReason(c))
 	}
@@ -31,23 +32,27 @@ func recommendedLimit(c *sampler.Container) section {
 	if w.Outcome == whatif.TooShort {
 		return s
 	}
-	now := whatif.Prediction{Cores: w.Cores, Ratio: w.Measured}
-	var all []whatif.Prediction
+
+	current := whatif.Prediction{Cores: w.Cores, Ratio: w.Measured}
+	var predictions []whatif.Prediction
 	if w.Cores > 0 {
-		all = append(all, now)
+		predictions = append(predictions, current)
 	}
-	all = append(append(all, w.AtRecommended), w.At...)
-	slices.SortStableFunc(all, func(a, b whatif.Prediction) int { return cmp.Compare(a.Cores, b.Cores) })
-	all = slices.CompactFunc(all, func(a, b whatif.Prediction) bool { return event.SameLimit(a.Cores, b.Cores) })
-	for _, a := range all {
+	predictions = append(predictions, w.AtRecommended)
+	predictions = append(predictions, w.At...)
+	slices.SortStableFunc(predictions, func(a, b whatif.Prediction) int { return cmp.Compare(a.Cores, b.Cores) })
+	predictions = slices.CompactFunc(predictions, func(a, b whatif.Prediction) bool { return event.SameLimit(a.Cores, b.Cores) })
+
+	for _, a := range predictions {
 		throttled := fmt.Sprintf("%.0f%% of periods throttled", 100*a.Ratio)
 		switch {
-		case a == now:
+		case a == current:
 			s.add("at "+limit.Format(a.Cores), throttled, fmt.Sprintf("now: measured in %d periods", w.Periods))
 		case a.Outcome == whatif.Predicted:
 			s.add("at "+limit.Format(a.Cores), throttled, fmt.Sprintf("predicted, likely %.0f%% to %.0f%%", 100*a.Low, 100*a.High))
 		}
 	}
+
 	return s
 }
 
@@ -64,5 +69,6 @@ func limitReason(c *sampler.Container) string {
 	case backlog:
 		return limit.BacklogReason
 	}
+
 	return "This limit includes a margin and is expected to throttle at most 1% of periods."
 }

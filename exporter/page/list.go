@@ -32,8 +32,16 @@ func parseQuery(v url.Values) query {
 	if slices.ContainsFunc(rank.Columns(), func(c rank.Column) bool { return c.Key == v.Get("sort") }) {
 		q.sort = v.Get("sort")
 	}
-	order := v.Get("order")
-	q.ascending = order == "asc" || order != "desc" && q.sort == rank.ByName
+
+	switch v.Get("order") {
+	case "asc":
+		q.ascending = true
+	case "desc":
+		q.ascending = false
+	default:
+		q.ascending = q.sort == rank.ByName
+	}
+
 	return q
 }
 
@@ -48,6 +56,7 @@ func (q query) url() string {
 	if q.namespace != "" {
 		v.Set("namespace", q.namespace)
 	}
+
 	return "./?" + v.Encode()
 }
 
@@ -59,21 +68,23 @@ type heading struct {
 	Sort string // aria-sort's value; empty if the table is sorted by another column
 }
 
-func (q query) headings() []heading {
+func (q query) columnHeadings() []heading {
 	var out []heading
 	for _, c := range rank.Columns() {
-		to := query{namespace: q.namespace, sort: c.Key, ascending: c.Key == rank.ByName, all: q.all}
+		target := query{namespace: q.namespace, sort: c.Key, ascending: c.Key == rank.ByName, all: q.all}
 		h := heading{Column: c}
 		if c.Key == q.sort {
-			to.ascending = !q.ascending
+			target.ascending = !q.ascending
 			h.Sort = "descending"
 			if q.ascending {
 				h.Sort = "ascending"
 			}
 		}
-		h.URL = to.url()
+
+		h.URL = target.url()
 		out = append(out, h)
 	}
+
 	return out
 }
 
@@ -106,35 +117,45 @@ type listView struct {
 // Unnamed returns how many containers have hidden throttling but are not listed above the table.
 func (v listView) Unnamed() int { return v.Hidden - len(v.Named) }
 
-func (p *Page) common(snap *sampler.Snapshot) common {
+func (p *Page) buildCommonView(snap *sampler.Snapshot) common {
 	c := common{Config: p.Config}
 	if snap != nil {
-		c.At, c.Window, c.Probes = snap.At, seconds(snap.Window), snap.Probes
+		c.At = snap.At
+		c.Window = formatSeconds(snap.Window)
+		c.Probes = snap.Probes
 	}
 	return c
 }
 
-func (p *Page) list(q query) listView {
-	snap := p.snapshot(q.namespace)
-	v := listView{common: p.common(snap), Headings: q.headings()}
+func (p *Page) buildListView(q query) listView {
+	snap := p.snapshotOf(q.namespace)
+	v := listView{common: p.buildCommonView(snap), Headings: q.columnHeadings()}
 	ranked := rank.Top(snap, math.MaxInt)
 	v.Hidden = rank.Count(ranked, (*rank.Row).Hidden)
+
 	for _, r := range ranked {
 		if r.Hidden() && len(v.Named) < maxNamed {
 			v.Named = append(v.Named, row{Row: r, URL: evidenceURL(r.Sampled)})
 		}
 	}
+
 	rank.Sort(ranked, q.sort, q.ascending)
 	for _, r := range ranked {
 		v.Emulated = v.Emulated || r.Source == reported.SourceEmulation
-		v.Rows = append(v.Rows, row{Row: r, URL: evidenceURL(r.Sampled), Chart: draw(p.trail.of(r.Sampled.Group.ID), r.Limit)})
+		v.Rows = append(v.Rows, row{
+			Row:   r,
+			URL:   evidenceURL(r.Sampled),
+			Chart: drawChart(p.trail.pointsOf(r.Sampled.Group.ID), r.Limit),
+		})
 	}
+
 	v.Total = len(v.Rows)
 	if v.Total > maxRows && !q.all {
 		v.Rows = v.Rows[:maxRows]
 		q.all = true
 		v.More = q.url()
 	}
+
 	return v
 }
 

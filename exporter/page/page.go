@@ -50,16 +50,23 @@ type Page struct {
 func New(ctx context.Context, cfg Config) (*Page, error) {
 	cfg.MetricsPath = strings.TrimPrefix(cfg.MetricsPath, "/") // relative, for proxies that serve the page below a path
 	p := &Page{Config: cfg, trail: newTrail()}
-	templates, err := live.Parse(files, template.FuncMap{"cores": cores, "percent": percent, "short": rank.Short, "typed": rank.Typed})
+	templates, err := live.Parse(files, template.FuncMap{
+		"cores":   formatCores,
+		"percent": formatPercent,
+		"short":   rank.Short,
+		"typed":   rank.Typed,
+	})
 	if err != nil {
 		return nil, err
 	}
-	p.live = live.New(ctx, live.Options{Templates: templates, Next: p.trail.next, Every: updateEvery, Log: cfg.Log})
+
+	p.live = live.New(ctx, live.Options{Templates: templates, Next: p.trail.nextSample, Every: updateEvery, Log: cfg.Log})
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /{$}", p.serveList)
 	mux.HandleFunc("GET /container", p.serveContainer)
 	live.Assets(mux, "/")
 	p.Handler, err = p.live.Handler(mux)
+
 	return p, err
 }
 
@@ -73,29 +80,30 @@ func (p *Page) serveList(w http.ResponseWriter, r *http.Request) {
 		p.serveJSON(w, query.namespace)
 		return
 	}
-	p.live.Serve(w, r, "list", func() (any, int) { return p.list(query), http.StatusOK })
+	p.live.Serve(w, r, "list", func() (any, int) { return p.buildListView(query), http.StatusOK })
 }
 
-// snapshot returns the latest sample, filtered to one namespace. An empty namespace selects all
+// snapshotOf returns the latest sample, filtered to one namespace. An empty namespace selects all
 // containers.
-func (p *Page) snapshot(namespace string) *sampler.Snapshot {
+func (p *Page) snapshotOf(namespace string) *sampler.Snapshot {
 	all := p.Snapshot()
 	if all == nil || namespace == "" {
 		return all
 	}
-	some := *all
-	some.Containers = slices.DeleteFunc(slices.Clone(all.Containers), func(c sampler.Container) bool { return c.Namespace != namespace })
-	return &some
+	filtered := *all
+	filtered.Containers = slices.DeleteFunc(slices.Clone(all.Containers), func(c sampler.Container) bool { return c.Namespace != namespace })
+	return &filtered
 }
 
 // serveJSON serves all rows for the command "top --url". The rows are sorted by their Lie field in
 // descending order.
 func (p *Page) serveJSON(w http.ResponseWriter, namespace string) {
-	ranking := rank.Of(p.snapshot(namespace))
+	ranking := rank.Of(p.snapshotOf(namespace))
 	if ranking == nil {
 		http.Error(w, "nothing has been sampled yet", http.StatusServiceUnavailable)
 		return
 	}
+
 	w.Header().Set("Content-Type", "application/json")
 	if err := json.NewEncoder(w).Encode(ranking); err != nil {
 		p.Log.Debug("Client disconnected", "err", err)
@@ -104,22 +112,22 @@ func (p *Page) serveJSON(w http.ResponseWriter, namespace string) {
 
 func (p *Page) serveContainer(w http.ResponseWriter, r *http.Request) {
 	q := r.URL.Query()
-	p.live.Serve(w, r, "container", func() (any, int) { return p.container(q.Get("namespace"), q.Get("pod"), q.Get("container")) })
+	p.live.Serve(w, r, "container", func() (any, int) { return p.buildContainerView(q.Get("namespace"), q.Get("pod"), q.Get("container")) })
 }
 
-// cores formats a number of cores, or returns a dash for nil.
-func cores(f *float64) string {
+// formatCores formats a number of cores, or returns a dash for nil.
+func formatCores(f *float64) string {
 	if f == nil {
 		return "–"
 	}
 	return fmt.Sprintf("%.2f", *f)
 }
 
-func percent(f *float64) string {
+func formatPercent(f *float64) string {
 	if f == nil {
 		return "–"
 	}
 	return fmt.Sprintf("%.0f %%", *f*100)
 }
 
-func seconds(d time.Duration) string { return fmt.Sprintf("%.0f s", d.Seconds()) }
+func formatSeconds(d time.Duration) string { return fmt.Sprintf("%.0f s", d.Seconds()) }

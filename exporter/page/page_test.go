@@ -197,7 +197,7 @@ func TestRound(t *testing.T) {
 		"0 ns": 0, "970 ns": 973, "1.23 µs": 1234, "20 ms": 20 * time.Millisecond, "24.87 ms": 24871 * time.Microsecond,
 		"1 s": time.Second, "100.5 s": 100500 * time.Millisecond, "2 min 5 s": 125 * time.Second, "3 h 12 min": 3*time.Hour + 12*time.Minute + 40*time.Second, "2 d 1 h": 49 * time.Hour,
 	} {
-		assert.Equal(t, want, round(d))
+		assert.Equal(t, want, formatDuration(d))
 	}
 }
 
@@ -350,23 +350,23 @@ func TestTrail(t *testing.T) {
 	for n := range trailLength + 10 {
 		tr.observe(sample(n))
 	}
-	points := tr.of(1)
+	points := tr.pointsOf(1)
 	require.Len(t, points, trailLength)
 	assert.InDelta(t, 0.48, points[0].used, 1e-9)
 	assert.InDelta(t, 0.9, points[0].throttled, 1e-9)
 	assert.InDelta(t, 0.24, points[0].reported, 1e-9)
-	assert.Empty(t, tr.of(3), "never read")
-	assert.Empty(t, tr.of(4), "gone")
+	assert.Empty(t, tr.pointsOf(3), "never read")
+	assert.Empty(t, tr.pointsOf(4), "gone")
 
-	c := draw(tr.of(2), nil)
+	c := drawChart(tr.pointsOf(2), nil)
 	assert.Empty(t, c.Throttled)
 	assert.Empty(t, c.Limit, "a container without a limit has no limit line")
 
 	// The cgroup is recreated, so its counters restart.
 	tr.observe(sample(1))
-	last := tr.of(1)[trailLength-1]
+	last := tr.pointsOf(1)[trailLength-1]
 	assert.True(t, math.IsNaN(last.used), "not measured")
-	c = draw(tr.of(1), nil)
+	c = drawChart(tr.pointsOf(1), nil)
 	assert.Equal(t, 1, strings.Count(c.Used, "M"), "the line ends before the gap")
 	assert.NotContains(t, c.Used+c.Area+c.Throttled+c.Reported, "NaN")
 }
@@ -436,7 +436,7 @@ func TestVerdict(t *testing.T) {
 		{"a neighbour", waiting(sampler.Neighbour{Namespace: "ci", Pod: "build-1", Container: "make"}), []string{"The container has waited for a CPU. Most of the waiting (75%) was caused by ci/build-1/make."}},
 		{"the node", waiting(sampler.Neighbour{Container: sampler.NodeNeighbour}), []string{"The container has waited for a CPU. Most of the waiting (75%) was caused by the node's own threads."}},
 	} {
-		t.Run(tc.name, func(t *testing.T) { assert.Equal(t, tc.want, verdict(&tc.of)) })
+		t.Run(tc.name, func(t *testing.T) { assert.Equal(t, tc.want, summarizeContainer(&tc.of)) })
 	}
 }
 
@@ -444,7 +444,7 @@ func TestThrottlingAtOtherLimits(t *testing.T) {
 	predicted := func(cores, ratio float64) whatif.Prediction {
 		return whatif.Prediction{Outcome: whatif.Predicted, Cores: cores, Ratio: ratio}
 	}
-	s := recommendedLimit(&sampler.Container{WhatIf: &whatif.Result{
+	s := limitSection(&sampler.Container{WhatIf: &whatif.Result{
 		Outcome: whatif.Predicted, Cores: 0.5, Measured: 0.3, Recommended: 1, AtRecommended: predicted(1, 0.01),
 		At: []whatif.Prediction{{Outcome: whatif.KnifeEdge, Cores: 0.25}, predicted(0.75, 0.08), predicted(1, 0.01)},
 	}})
@@ -465,6 +465,6 @@ func TestTheReasonOfTheRecommendedLimit(t *testing.T) {
 		"and 250m once it runs": {WhatIf: &whatif.Result{Recommended: 1.1}, Needed: &sampler.LimitNeeded{Phases: whatif.Phases{Startup: 1.1, Running: 0.25}}},
 		"at most 1% of periods": {WhatIf: &whatif.Result{Outcome: whatif.Predicted, Cores: 0.2, Recommended: 0.4}},
 	} {
-		assert.Contains(t, fmt.Sprint(recommendedLimit(&c).Facts), want)
+		assert.Contains(t, fmt.Sprint(limitSection(&c).Facts), want)
 	}
 }

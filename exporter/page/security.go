@@ -8,8 +8,8 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
 )
 
-// security lists the container's security events, each with the last process that caused it.
-func security(c *sampler.Container) section {
+// securitySection lists the container's security events, each with the last process that caused it.
+func securitySection(c *sampler.Container) section {
 	s := section{Title: "Security", Note: "after the container started, since the exporter attached"}
 	if c.Security == nil {
 		return s

@@ -31,9 +31,9 @@ type trail struct {
 
 // track holds the points of one container.
 type track struct {
-	points []point // at most trailLength, oldest first
-	last   cgroup.CPUStat
-	at     *sampler.Snapshot // the last sample that included the container
+	points     []point // at most trailLength, oldest first
+	last       cgroup.CPUStat
+	lastSeenIn *sampler.Snapshot // the last sample that included the container
 }
 
 func newTrail() *trail {
@@ -43,11 +43,13 @@ func newTrail() *trail {
 func (t *trail) observe(snap *sampler.Snapshot) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	for i := range snap.Containers {
 		c := &snap.Containers[i]
 		if !c.Group.Gone.IsZero() || c.CPU == nil {
 			continue
 		}
+
 		tr := t.tracks[c.Group.ID]
 		if tr == nil { // a rate needs two samples
 			tr = &track{}
@@ -56,33 +58,39 @@ func (t *trail) observe(snap *sampler.Snapshot) {
 			if len(tr.points) == trailLength {
 				tr.points = slices.Delete(tr.points, 0, 1)
 			}
-			tr.points = append(tr.points, between(tr.last, *c.EffectiveCPU(), c))
+			tr.points = append(tr.points, pointBetween(tr.last, *c.EffectiveCPU(), c))
 		}
-		tr.last, tr.at = *c.EffectiveCPU(), snap
+
+		tr.last = *c.EffectiveCPU()
+		tr.lastSeenIn = snap
 	}
-	maps.DeleteFunc(t.tracks, func(_ cgroup.ID, tr *track) bool { return tr.at != snap })
+
+	maps.DeleteFunc(t.tracks, func(_ cgroup.ID, tr *track) bool { return tr.lastSeenIn != snap })
 	close(t.changed)
 	t.changed = make(chan struct{})
 }
 
-func between(a, b cgroup.CPUStat, c *sampler.Container) point {
+func pointBetween(before, after cgroup.CPUStat, c *sampler.Container) point {
 	p := point{used: math.NaN(), throttled: math.NaN(), reported: math.NaN()}
 	if len(c.Reported) > 0 {
 		p.reported = c.Reported[0].Cores
 	}
-	seconds := b.At.Sub(a.At).Seconds()
+
+	seconds := after.At.Sub(before.At).Seconds()
+
 	// A counter that decreased belongs to a new cgroup.
-	if seconds > 0 && a.HasUsage && b.HasUsage && b.Usage >= a.Usage {
-		p.used = (b.Usage - a.Usage).Seconds() / seconds
+	if seconds > 0 && before.HasUsage && after.HasUsage && after.Usage >= before.Usage {
+		p.used = (after.Usage - before.Usage).Seconds() / seconds
 	}
-	if a.HasBandwidth && b.HasBandwidth && b.Periods > a.Periods && b.Throttled >= a.Throttled {
-		p.throttled = float64(b.Throttled-a.Throttled) / float64(b.Periods-a.Periods)
+	if before.HasBandwidth && after.HasBandwidth && after.Periods > before.Periods && after.Throttled >= before.Throttled {
+		p.throttled = float64(after.Throttled-before.Throttled) / float64(after.Periods-before.Periods)
 	}
+
 	return p
 }
 
-// of returns a container's points from the last minute, oldest first.
-func (t *trail) of(id cgroup.ID) []point {
+// pointsOf returns a container's points from the last minute, oldest first.
+func (t *trail) pointsOf(id cgroup.ID) []point {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
 	if tr := t.tracks[id]; tr != nil {
@@ -91,8 +99,8 @@ func (t *trail) of(id cgroup.ID) []point {
 	return nil
 }
 
-// next returns a channel that is closed after the next sample was observed.
-func (t *trail) next() <-chan struct{} {
+// nextSample returns a channel that is closed after the next sample was observed.
+func (t *trail) nextSample() <-chan struct{} {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
 	return t.changed

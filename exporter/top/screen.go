@@ -17,14 +17,14 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/exporter/rank"
 )
 
-// These are control sequences of ECMA-48. ownScreen switches to xterm's alternate screen and hides
-// the cursor, and backScreen undoes both.
+// These are control sequences of ECMA-48. enterScreen switches to xterm's alternate screen and hides
+// the cursor, and leaveScreen undoes both.
 const (
-	home       = "\x1b[H"
-	clearLine  = "\x1b[K"
-	clearBelow = "\x1b[J"
-	ownScreen  = "\x1b[?1049h\x1b[?25l"
-	backScreen = "\x1b[?25h\x1b[?1049l"
+	home        = "\x1b[H"
+	clearLine   = "\x1b[K"
+	clearBelow  = "\x1b[J"
+	enterScreen = "\x1b[?1049h\x1b[?25l"
+	leaveScreen = "\x1b[?25h\x1b[?1049l"
 )
 
 // key is a pressed key. Its value is a character or one of the constants below.
@@ -43,12 +43,12 @@ const (
 
 // screen is a terminal that the top command controls.
 type screen struct {
-	tty     *os.File
-	dumb    bool // the terminal supports no control sequences
-	colour  bool
-	keys    <-chan key
-	resized <-chan os.Signal
-	restore *unix.Termios
+	tty              *os.File
+	dumb             bool // the terminal supports no control sequences
+	color            bool
+	keys             <-chan key
+	resized          <-chan os.Signal
+	originalSettings *unix.Termios
 }
 
 // terminalOf returns the terminal behind the given writer. It returns nil unless both the writer
@@ -58,196 +58,259 @@ func terminalOf(out io.Writer) *os.File {
 	if !ok {
 		return nil
 	}
+
 	for _, f := range []*os.File{file, os.Stdin} {
 		if _, err := unix.IoctlGetTermios(int(f.Fd()), unix.TCGETS); err != nil {
 			return nil
 		}
 	}
+
 	return file
 }
 
 // openScreen takes control of the terminal. The caller must call close, or the terminal will not
 // echo typed text afterward.
 func openScreen(ctx context.Context, tty *os.File) (*screen, error) {
-	s := &screen{tty: tty, dumb: os.Getenv("TERM") == "dumb", colour: os.Getenv("NO_COLOR") == ""} // https://no-color.org
-	before, err := unix.IoctlGetTermios(int(os.Stdin.Fd()), unix.TCGETS)
+	s := &screen{tty: tty, dumb: os.Getenv("TERM") == "dumb", color: os.Getenv("NO_COLOR") == ""} // https://no-color.org
+	original, err := unix.IoctlGetTermios(int(os.Stdin.Fd()), unix.TCGETS)
 	if err != nil {
 		return nil, fmt.Errorf("reading the terminal settings: %w", err)
 	}
+
 	// Read keys at once and without echo; ^C still sends a signal.
-	now := *before
-	now.Lflag &^= unix.ICANON | unix.ECHO
-	now.Cc[unix.VMIN], now.Cc[unix.VTIME] = 1, 0
-	if err := unix.IoctlSetTermios(int(os.Stdin.Fd()), unix.TCSETS, &now); err != nil {
+	raw := *original
+	raw.Lflag &^= unix.ICANON | unix.ECHO
+	raw.Cc[unix.VMIN] = 1
+	raw.Cc[unix.VTIME] = 0
+	if err := unix.IoctlSetTermios(int(os.Stdin.Fd()), unix.TCSETS, &raw); err != nil {
 		return nil, fmt.Errorf("switching the terminal to raw mode: %w", err)
 	}
-	s.restore = before
+	s.originalSettings = original
+
 	resized := make(chan os.Signal, 1)
 	signal.Notify(resized, unix.SIGWINCH)
+	s.resized = resized
+
 	keys := make(chan key)
-	s.keys, s.resized = keys, resized
-	// A read from a terminal can't be canceled, so this goroutine may run until the process exits.
-	go func() {
-		var buf [64]byte
-		for {
-			n, err := os.Stdin.Read(buf[:])
-			if n == 0 || err != nil {
+	s.keys = keys
+	go readKeys(ctx, keys)
+
+	if !s.dumb {
+		_, err = io.WriteString(tty, enterScreen)
+	}
+
+	return s, err
+}
+
+// readKeys sends each pressed key to the channel. A read from a terminal can't be canceled, so
+// readKeys may run until the process exits.
+func readKeys(ctx context.Context, keys chan<- key) {
+	var buf [64]byte
+	for {
+		n, err := os.Stdin.Read(buf[:])
+		if n == 0 || err != nil {
+			return
+		}
+
+		for _, k := range decodeKeys(buf[:n]) {
+			select {
+			case keys <- k:
+			case <-ctx.Done():
 				return
 			}
-			for _, k := range decode(buf[:n]) {
-				select {
-				case keys <- k:
-				case <-ctx.Done():
-					return
-				}
-			}
 		}
-	}()
-	if !s.dumb {
-		_, err = io.WriteString(tty, ownScreen)
 	}
-	return s, err
 }
 
 func (s *screen) close() {
 	// Errors are ignored, because there is nothing to restore if the terminal was closed.
 	if !s.dumb {
-		_, _ = io.WriteString(s.tty, backScreen)
+		_, _ = io.WriteString(s.tty, leaveScreen)
 	}
-	_ = unix.IoctlSetTermios(int(os.Stdin.Fd()), unix.TCSETS, s.restore)
+	_ = unix.IoctlSetTermios(int(os.Stdin.Fd()), unix.TCSETS, s.originalSettings)
 }
 
 // sequence matches the control sequence of any key.
 var sequence = regexp.MustCompile(`^\x1b(O.|\[[0-9;]*[A-Za-z~])`)
 
-// decode parses the bytes that a terminal sends for keys. It recognizes characters, and the
+// decodeKeys parses the bytes that a terminal sends for keys. It recognizes characters, and the
 // sequences that xterm and VT220 send for cursor keys. It ignores other keys.
-func decode(b []byte) []key {
+func decodeKeys(b []byte) []key {
 	sequences := map[string]key{
-		"[A": keyUp, "[B": keyDown, "[C": keyRight, "[D": keyLeft, "OA": keyUp, "OB": keyDown, "OC": keyRight, "OD": keyLeft,
-		"[5~": keyPageUp, "[6~": keyPageDown, "[H": keyHome, "[F": keyEnd, "OH": keyHome, "OF": keyEnd, "[1~": keyHome, "[4~": keyEnd,
+		"[A":  keyUp,
+		"[B":  keyDown,
+		"[C":  keyRight,
+		"[D":  keyLeft,
+		"OA":  keyUp,
+		"OB":  keyDown,
+		"OC":  keyRight,
+		"OD":  keyLeft,
+		"[5~": keyPageUp,
+		"[6~": keyPageDown,
+		"[H":  keyHome,
+		"[F":  keyEnd,
+		"OH":  keyHome,
+		"OF":  keyEnd,
+		"[1~": keyHome,
+		"[4~": keyEnd,
 	}
-	var out []key
-	for s := string(b); s != ""; {
-		if found := sequence.FindString(s); found != "" {
+
+	var keys []key
+	for rest := string(b); rest != ""; {
+		if found := sequence.FindString(rest); found != "" {
 			if k, ok := sequences[found[1:]]; ok {
-				out = append(out, k)
+				keys = append(keys, k)
 			}
-			s = s[len(found):]
+			rest = rest[len(found):]
 			continue
 		}
-		r, n := utf8.DecodeRuneInString(s)
-		if s = s[n:]; r != 0x1b {
-			out = append(out, key(r))
+
+		r, n := utf8.DecodeRuneInString(rest)
+		rest = rest[n:]
+		if r != 0x1b {
+			keys = append(keys, key(r))
 		}
 	}
-	return out
+
+	return keys
 }
 
 // show replaces the screen's content. On a dumb terminal it prints below the earlier output.
 func (s *screen) show(v *view) error {
-	columns, rows := 80, 24 // default, if the terminal does not report its size
+	// These defaults apply if the terminal does not report its size.
+	columns := 80
+	rows := 24
 	if size, err := unix.IoctlGetWinsize(int(s.tty.Fd()), unix.TIOCGWINSZ); err == nil && size.Col > 0 && size.Row > 0 {
-		columns, rows = int(size.Col), int(size.Row)
+		columns = int(size.Col)
+		rows = int(size.Row)
 	}
-	text := line.plain
-	if s.colour && !s.dumb {
-		text = line.styled
+
+	render := line.plainText
+	if s.color && !s.dumb {
+		render = line.styledText
 	}
+
 	var lines []string
-	for _, l := range v.draw(columns, rows) {
-		lines = append(lines, text(l))
+	for _, l := range v.drawLines(columns, rows) {
+		lines = append(lines, render(l))
 	}
-	all := home + strings.Join(lines, clearLine+"\r\n") + clearLine + clearBelow
+
+	frame := home + strings.Join(lines, clearLine+"\r\n") + clearLine + clearBelow
 	if s.dumb {
-		all = strings.Join(lines, "\n") + "\n\n"
+		frame = strings.Join(lines, "\n") + "\n\n"
 	}
-	_, err := io.WriteString(s.tty, all)
+
+	_, err := io.WriteString(s.tty, frame)
 	return err
 }
 
 // view holds the content of the interactive screen and its scroll position.
 type view struct {
-	order   sorting
-	ranking *rank.Ranking
-	stale   error // why the ranking is outdated
-	paused  bool
-	first   int // index of the top row
-	page    int // number of rows shown
+	order    sorting
+	ranking  *rank.Ranking
+	stale    error // why the ranking is outdated
+	paused   bool
+	topRow   int // index of the top row
+	pageSize int // number of rows shown
 }
 
-// press handles a key. It returns false if the key quits the program.
-func (v *view) press(k key) bool {
+// handleKey handles a key. It returns false if the key quits the program.
+func (v *view) handleKey(k key) bool {
 	switch k {
 	case 'q', 'Q', 3, 4: // 3 and 4 are ^C and ^D
 		return false
 	case 'r', 'R':
 		v.order.ascending = !v.order.ascending
 	case '>', '.', keyRight:
-		v.order.turn(1)
+		v.order.moveColumn(1)
 	case '<', ',', keyLeft:
-		v.order.turn(-1)
+		v.order.moveColumn(-1)
 	case ' ', 'p', 'P':
 		v.paused = !v.paused
 	case keyUp, 'k':
-		v.first--
+		v.topRow--
 	case keyDown, 'j':
-		v.first++
+		v.topRow++
 	case keyPageUp:
-		v.first -= v.page
+		v.topRow -= v.pageSize
 	case keyPageDown:
-		v.first += v.page
+		v.topRow += v.pageSize
 	case keyHome, 'g':
-		v.first = 0
+		v.topRow = 0
 	case keyEnd, 'G':
-		v.first = math.MaxInt32 // view.draw limits this to the last page
+		v.topRow = math.MaxInt32 // view.draw limits this to the last page
 	}
+
 	return true
 }
 
-// draw returns the lines for a screen of the given size. The lines show the status, the rows, notes
+// drawLines returns the lines for a screen of the given size. The lines show the status, the rows, notes
 // about missing data, and the key bindings.
-func (v *view) draw(columns, rows int) []line {
+func (v *view) drawLines(columns, rows int) []line {
 	if v.ranking == nil {
 		return []line{{{"Nothing has been sampled yet.", plain}}}
 	}
-	all := v.order.sorted(v.ranking)
-	head, body := layout(all, v.order, content{bars: true, extras: true}, columns)
-	state := line{{"kernel-gossip", strong}, {"  " + v.ranking.At.Format(time.TimeOnly) + "  ", plain}, {summary(v.ranking), plain}}
-	if rank.Count(v.ranking.Containers, (*rank.Row).Hidden) > 0 {
-		state[2].style = alarm
-	}
-	remarks := notes(v.ranking)
+
+	all := v.order.sortRows(v.ranking)
+	head, body := layOutTable(all, v.order, content{bars: true, extras: true}, columns)
+
+	remarks := listNotes(v.ranking)
 	if v.stale != nil {
 		remarks = append([]string{"The values are stale: " + v.stale.Error() + "."}, remarks...)
 	}
 	remarks = remarks[:min(len(remarks), rows/4)]
 
-	const around = 5 // lines other than rows and notes: status, units, titles, a blank line, keys
-	v.page = max(1, rows-around-len(remarks))
-	v.first = max(0, min(v.first, len(body)-v.page))
-	shown := body[v.first:min(len(body), v.first+v.page)]
-	about := units(all) + "; " + v.order.String()
+	const fixedLines = 5 // lines other than rows and notes: status, units, titles, a blank line, keys
+	v.pageSize = max(1, rows-fixedLines-len(remarks))
+	v.topRow = max(0, min(v.topRow, len(body)-v.pageSize))
+	shown := body[v.topRow:min(len(body), v.topRow+v.pageSize)]
+
+	caption := describeUnits(all) + "; " + v.order.String()
 	if len(shown) < len(body) {
-		about += fmt.Sprintf("; rows %d to %d", v.first+1, v.first+len(shown))
+		caption += fmt.Sprintf("; rows %d to %d", v.topRow+1, v.topRow+len(shown))
 	}
 	if v.paused {
-		about += "; paused"
+		caption += "; paused"
 	}
-	title := fmt.Sprintf("%-*s", columns, head.plain())
-	out := []line{state, {{about, faint}}, {{title, inverse}}}
-	out = append(out, shown...)
-	out = append(out, line{})
+
+	title := fmt.Sprintf("%-*s", columns, head.plainText())
+	lines := []line{statusLine(v.ranking), {{caption, faint}}, {{title, inverse}}}
+	lines = append(lines, shown...)
+	lines = append(lines, line{})
 	for _, n := range remarks {
-		out = append(out, line{{n, faint}})
+		lines = append(lines, line{{n, faint}})
 	}
-	var keys line
-	for _, k := range [][2]string{{"q", "quit"}, {"← →", "sort by another column"}, {"r", "reverse"}, {"↑ ↓", "scroll"}, {"space", "pause"}} {
-		keys = append(keys, span{" " + k[0] + " ", inverse}, span{" " + k[1] + "  ", plain})
+	lines = append(lines, keyBindingsLine())
+
+	for i := range lines {
+		lines[i] = lines[i].truncate(columns)
 	}
-	out = append(out, keys)
-	for i := range out {
-		out[i] = out[i].cut(columns)
+	return lines[max(0, len(lines)-rows):]
+}
+
+func statusLine(ranking *rank.Ranking) line {
+	summaryStyle := plain
+	if rank.Count(ranking.Containers, (*rank.Row).Hidden) > 0 {
+		summaryStyle = alarm
 	}
-	return out[max(0, len(out)-rows):]
+
+	return line{
+		{"kernel-gossip", strong},
+		{"  " + ranking.At.Format(time.TimeOnly) + "  ", plain},
+		{summarizeRanking(ranking), summaryStyle},
+	}
+}
+
+func keyBindingsLine() line {
+	var l line
+	for _, binding := range []struct{ key, action string }{
+		{"q", "quit"},
+		{"← →", "sort by another column"},
+		{"r", "reverse"},
+		{"↑ ↓", "scroll"},
+		{"space", "pause"},
+	} {
+		l = append(l, span{" " + binding.key + " ", inverse}, span{" " + binding.action + "  ", plain})
+	}
+	return l
 }

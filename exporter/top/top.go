@@ -40,7 +40,8 @@ func sortKeys() []string {
 
 // sortKey translates the values of --sort that differ from their keys in the ranking.
 func sortKey(value string) string {
-	return cmp.Or(map[string]string{byHidden: byLie, "demand": "wanted", "idle": "needless"}[value], value)
+	aliases := map[string]string{byHidden: byLie, "demand": "wanted", "idle": "needless"}
+	return cmp.Or(aliases[value], value)
 }
 
 // Options are the flags of the command.
@@ -67,7 +68,8 @@ func Flags(command *kingpin.CmdClause) *Options {
 // ShowOther shows the containers of the exporter at o.URL.
 func (o *Options) ShowOther(ctx context.Context, out io.Writer) error {
 	u, err := url.Parse(o.URL)
-	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
+	isHTTP := err == nil && (u.Scheme == "http" || u.Scheme == "https")
+	if !isHTTP || u.Host == "" {
 		return fmt.Errorf("--url=%q: must be an exporter's address, such as http://node-1:9955", o.URL)
 	}
 	return o.Show(ctx, out, func() (*rank.Ranking, error) { return queryExporter(ctx, o.URL) })
@@ -79,27 +81,33 @@ func queryExporter(ctx context.Context, address string) (*rank.Ranking, error) {
 		timeout = 10 * time.Second
 		maxBody = 16 << 20
 	)
+
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
+
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, address, http.NoBody)
 	if err != nil {
 		return nil, fmt.Errorf("--url: %w", err)
 	}
+
 	req.Header.Set("Accept", "application/json")
 	resp, err := http.DefaultClient.Do(req)
 	if err != nil {
 		return nil, fmt.Errorf("querying the exporter: %w", err) // err contains the URL, without its password
 	}
 	defer resp.Body.Close()
+
 	body := io.LimitReader(resp.Body, maxBody)
 	if resp.StatusCode != http.StatusOK {
 		why, _ := io.ReadAll(io.LimitReader(body, 200)) // the response body, if there is one
 		return nil, fmt.Errorf("querying the exporter at %s: %s: %s", req.URL.Redacted(), resp.Status, strings.TrimSpace(string(why)))
 	}
+
 	var ranking rank.Ranking
 	if err := json.NewDecoder(body).Decode(&ranking); err != nil {
 		return nil, fmt.Errorf("querying the exporter at %s: unexpected response, possibly from another version or program: %w", req.URL.Redacted(), err)
 	}
+
 	return &ranking, nil
 }
 
@@ -112,28 +120,33 @@ func (o *Options) Show(ctx context.Context, out io.Writer, ask func() (*rank.Ran
 	if err != nil || ctx.Err() != nil {
 		return err
 	}
+
 	order := sorting{key: sortKey(o.sort), ascending: o.sort == rank.ByName}
 	terminal := terminalOf(out)
 	if o.once || o.output == "json" || terminal == nil {
 		return printOnce(out, o, ranking, order)
 	}
+
 	screen, err := openScreen(ctx, terminal)
 	if err != nil {
 		return fmt.Errorf("preparing the terminal: %w", err)
 	}
 	defer screen.close()
+
 	tick := time.NewTicker(interval)
 	defer tick.Stop()
+
 	v := view{order: order, ranking: ranking}
 	for {
 		if err := screen.show(&v); err != nil {
 			return fmt.Errorf("printing: %w", err)
 		}
+
 		select {
 		case <-ctx.Done():
 			return nil
 		case key := <-screen.keys:
-			if !v.press(key) {
+			if !v.handleKey(key) {
 				return nil
 			}
 		case <-screen.resized:
@@ -142,7 +155,8 @@ func (o *Options) Show(ctx context.Context, out io.Writer, ask func() (*rank.Ran
 				continue
 			}
 			var next *rank.Ranking
-			if next, v.stale = ask(); v.stale == nil {
+			next, v.stale = ask()
+			if v.stale == nil {
 				v.ranking = next
 			}
 		}
@@ -155,25 +169,27 @@ type sorting struct {
 	ascending bool
 }
 
-// turn moves the sort column to the right by the given number of columns. It wraps around at both
+// moveColumn moves the sort column to the right by the given number of columns. It wraps around at both
 // ends.
-func (t *sorting) turn(by int) {
+func (t *sorting) moveColumn(by int) {
 	keys := append([]string{byLie}, sortKeys()...)
-	at := slices.Index(keys, t.key) + by + len(keys)
-	t.key = keys[at%len(keys)]
+	index := slices.Index(keys, t.key) + by + len(keys)
+	t.key = keys[index%len(keys)]
 	t.ascending = t.key == rank.ByName
 }
 
-// sorted returns the ranking's rows in this order.
-func (t sorting) sorted(ranking *rank.Ranking) []rank.Row {
+// sortRows returns the ranking's rows in this order.
+func (t sorting) sortRows(ranking *rank.Ranking) []rank.Row {
 	if ranking == nil {
 		return nil
 	}
+
 	rows := slices.Clone(ranking.Containers)
 	rank.Sort(rows, t.key, t.ascending)
 	if t.key == byLie && t.ascending {
 		slices.Reverse(rows)
 	}
+
 	return rows
 }
 
@@ -194,49 +210,56 @@ func printOnce(out io.Writer, o *Options, ranking *rank.Ranking, order sorting) 
 	if o.rows < 0 {
 		return fmt.Errorf("--rows=%d: must not be negative", o.rows)
 	}
-	rows := order.sorted(ranking)
+
+	rows := order.sortRows(ranking)
 	rows = rows[:min(len(rows), o.rows)]
 	if o.output == "json" {
 		enc := json.NewEncoder(out)
 		enc.SetIndent("", "  ")
 		return enc.Encode(append([]rank.Row{}, rows...)) // an empty list is encoded as [], not null
 	}
+
 	if ranking == nil {
 		_, err := fmt.Fprintln(out, "Nothing has been sampled yet.")
 		return err
 	}
+
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s  %s; %d shown, %s\n", ranking.At.Format(time.TimeOnly), summary(ranking), len(rows), order)
-	fmt.Fprintf(&b, "%s\n\n", units(rows))
-	head, body := layout(rows, order, content{extras: true}, 0)
+	fmt.Fprintf(&b, "%s  %s; %d shown, %s\n", ranking.At.Format(time.TimeOnly), summarizeRanking(ranking), len(rows), order)
+	fmt.Fprintf(&b, "%s\n\n", describeUnits(rows))
+	head, body := layOutTable(rows, order, content{extras: true}, 0)
+
 	for _, l := range append([]line{head}, body...) {
-		fmt.Fprintln(&b, l.plain())
+		fmt.Fprintln(&b, l.plainText())
 	}
-	for _, n := range notes(ranking) {
+
+	for _, n := range listNotes(ranking) {
 		fmt.Fprintf(&b, "\n%s\n", n)
 	}
+
 	_, err := io.WriteString(out, b.String())
 	return err
 }
 
-// summary describes how many containers there are, and how many of them have hidden throttling.
-func summary(ranking *rank.Ranking) string {
-	of := "containers"
+// summarizeRanking describes how many containers there are, and how many of them have hidden throttling.
+func summarizeRanking(ranking *rank.Ranking) string {
+	noun := "containers"
 	if ranking.Total == 1 {
-		of = "container"
+		noun = "container"
 	}
+
 	switch hidden := rank.Count(ranking.Containers, (*rank.Row).Hidden); hidden {
 	case 0:
-		return fmt.Sprintf("%d %s, none with hidden throttling", ranking.Total, of)
+		return fmt.Sprintf("%d %s, none with hidden throttling", ranking.Total, noun)
 	case 1:
-		return fmt.Sprintf("%d %s, 1 with hidden throttling (throttled despite low reported usage)", ranking.Total, of)
+		return fmt.Sprintf("%d %s, 1 with hidden throttling (throttled despite low reported usage)", ranking.Total, noun)
 	default:
-		return fmt.Sprintf("%d %s, %d with hidden throttling (throttled despite low reported usage)", ranking.Total, of, hidden)
+		return fmt.Sprintf("%d %s, %d with hidden throttling (throttled despite low reported usage)", ranking.Total, noun, hidden)
 	}
 }
 
-// notes returns the notes below the table, which mostly explain what data is missing and why.
-func notes(ranking *rank.Ranking) []string {
+// listNotes returns the notes below the table, which mostly explain what data is missing and why.
+func listNotes(ranking *rank.Ranking) []string {
 	var out []string
 	switch {
 	case ranking.Total == 0:
@@ -244,17 +267,20 @@ func notes(ranking *rank.Ranking) []string {
 	case !slices.ContainsFunc(ranking.Containers, func(r rank.Row) bool { return r.Reported != nil }):
 		out = append(out, "No reported usage yet. The first value takes about 15 s, because it is an average.")
 	}
+
 	if slices.ContainsFunc(ranking.Containers, func(r rank.Row) bool { return r.SetTo != nil }) {
 		out = append(out, "SET TO is the recommended limit for this container; other replicas of its workload may need more.")
 	}
+
 	for _, m := range ranking.Missing {
 		out = append(out, printable.Line(fmt.Sprintf("Not measured: %s (%s).", m.What, m.Why)))
 	}
+
 	return out
 }
 
-// units describes the unit of the values and the window of the throttle ratio.
-func units(rows []rank.Row) string {
+// describeUnits describes the unit of the values and the window of the throttle ratio.
+func describeUnits(rows []rank.Row) string {
 	var seconds float64
 	for _, r := range rows {
 		seconds = max(seconds, r.WindowSeconds)
@@ -265,30 +291,30 @@ func units(rows []rank.Row) string {
 	return fmt.Sprintf("CPU in cores, throttled over the last %.0f s", seconds)
 }
 
-// shorten shortens container IDs to the usual 12 digits. It cuts off the beginning of a long path,
+// shortenPath shortens container IDs to the usual 12 digits. It cuts off the beginning of a long path,
 // because the end is more informative.
-func shorten(path string) string {
-	const most = 64
-	return ending(rank.Short(path), most)
+func shortenPath(path string) string {
+	const maxLength = 64
+	return truncateStart(rank.Short(path), maxLength)
 }
 
-// ending shortens s to the given number of characters. If s is too long, an ellipsis replaces its
+// truncateStart shortens s to the given number of characters. If s is too long, an ellipsis replaces its
 // beginning.
-func ending(s string, most int) string {
-	if runes := []rune(s); len(runes) > most {
-		return "…" + string(runes[len(runes)-most+1:])
+func truncateStart(s string, maxLength int) string {
+	if runes := []rune(s); len(runes) > maxLength {
+		return "…" + string(runes[len(runes)-maxLength+1:])
 	}
 	return s
 }
 
-func cores(f *float64) string {
+func formatCores(f *float64) string {
 	if f == nil {
 		return unmeasured
 	}
 	return fmt.Sprintf("%.3f", *f)
 }
 
-func percent(f *float64) string {
+func formatPercent(f *float64) string {
 	if f == nil {
 		return unmeasured
 	}

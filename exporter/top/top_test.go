@@ -123,7 +123,7 @@ func TestShorten(t *testing.T) {
 		"/kubepods/burstable/pod11111111-2222-3333-4444-555555555555/" + id: "…/burstable/pod11111111-2222-3333-4444-555555555555/0123456789ab",
 		"/" + strings.Repeat("日", 70):                                       "…" + strings.Repeat("日", 63),
 	} {
-		assert.Equal(t, want, shorten(path))
+		assert.Equal(t, want, shortenPath(path))
 	}
 }
 
@@ -152,24 +152,24 @@ func TestShowsAnotherExporter(t *testing.T) {
 }
 
 func TestKeys(t *testing.T) {
-	v := view{order: sorting{key: byLie}, ranking: rank.Of(ranked("shop", "cart-1", "z")), page: 1}
-	assert.True(t, v.press('>'))
+	v := view{order: sorting{key: byLie}, ranking: rank.Of(ranked("shop", "cart-1", "z")), pageSize: 1}
+	assert.True(t, v.handleKey('>'))
 	assert.Equal(t, sorting{key: rank.ByName, ascending: true}, v.order)
-	assert.True(t, v.press(keyRight))
+	assert.True(t, v.handleKey(keyRight))
 	assert.Equal(t, sorting{key: rank.ByGap}, v.order)
-	assert.True(t, v.press('r'))
+	assert.True(t, v.handleKey('r'))
 	assert.True(t, v.order.ascending)
-	v.press('<')
-	v.press(keyLeft)
+	v.handleKey('<')
+	v.handleKey(keyLeft)
 	assert.Equal(t, sorting{key: byLie}, v.order)
-	v.press('<')
+	v.handleKey('<')
 	assert.Equal(t, "wanted", v.order.key, "the sort column wraps around")
-	assert.True(t, v.press('x'), "an unbound key does nothing")
-	assert.True(t, v.press(' '))
+	assert.True(t, v.handleKey('x'), "an unbound key does nothing")
+	assert.True(t, v.handleKey(' '))
 	assert.True(t, v.paused)
-	assert.False(t, v.press('q'))
+	assert.False(t, v.handleKey('q'))
 	for k := keyEnd; k <= keyUp; k++ {
-		assert.True(t, (&view{}).press(k), "before the first sample")
+		assert.True(t, (&view{}).handleKey(k), "before the first sample")
 	}
 
 	var out bytes.Buffer
@@ -181,17 +181,17 @@ func TestKeys(t *testing.T) {
 }
 
 func TestDecodeKeys(t *testing.T) {
-	assert.Equal(t, []key{'q', keyUp, keyDown, keyPageDown, keyHome, 'é', 3}, decode([]byte("q\x1b[A\x1bOB\x1b[6~\x1b[Hé\x03")))
-	assert.Equal(t, []key{'['}, decode([]byte("\x1b[")), "half a sequence")
-	assert.Empty(t, decode([]byte{0x1b}))
-	assert.Equal(t, []key{keyDown}, decode([]byte("\x1bOQ\x1b[1;5R\x1b[B")), "the sequences of function keys must not be read as Q (quit) or R (reverse)")
+	assert.Equal(t, []key{'q', keyUp, keyDown, keyPageDown, keyHome, 'é', 3}, decodeKeys([]byte("q\x1b[A\x1bOB\x1b[6~\x1b[Hé\x03")))
+	assert.Equal(t, []key{'['}, decodeKeys([]byte("\x1b[")), "half a sequence")
+	assert.Empty(t, decodeKeys([]byte{0x1b}))
+	assert.Equal(t, []key{keyDown}, decodeKeys([]byte("\x1bOQ\x1b[1;5R\x1b[B")), "the sequences of function keys must not be read as Q (quit) or R (reverse)")
 }
 
 // texts returns the lines of a screen without their styles.
 func texts(lines []line) []string {
 	var out []string
 	for _, l := range lines {
-		out = append(out, l.plain())
+		out = append(out, l.plainText())
 	}
 	return out
 }
@@ -207,25 +207,25 @@ func TestScreen(t *testing.T) {
 		"",
 		"Not measured: the durations (no BTF).",
 		" q  quit   ← →  sort by another column   r  reverse   ↑ ↓  scroll   space  pause",
-	}, texts(v.draw(120, 30)))
+	}, texts(v.drawLines(120, 30)))
 
-	narrow := texts(v.draw(90, 30))
+	narrow := texts(v.drawLines(90, 30))
 	assert.Contains(t, narrow[3], "app        0.960    48.0 %     92.0 %", "without bars where there is no room for them")
 	long := v
 	long.ranking = rank.Of(ranked("shop", "cart-1", "/"+strings.Repeat("x", 60)+"/end"))
-	cut := texts(long.draw(96, 30))
+	cut := texts(long.drawLines(96, 30))
 	assert.Contains(t, cut[3], "…xxxxxxxxxxxx/end  0.960    48.0 %", "names are cut so that the values fit")
 	assert.Len(t, []rune(cut[3]), 96)
 	for _, size := range [][2]int{{1, 1}, {40, 5}, {80, 8}, {300, 2}} {
-		lines := v.draw(size[0], size[1])
+		lines := v.drawLines(size[0], size[1])
 		assert.LessOrEqual(t, len(lines), size[1])
 		for _, l := range texts(lines) {
 			assert.LessOrEqual(t, len([]rune(l)), size[0])
 		}
 	}
 	v.stale = errors.New("no answer")
-	assert.Contains(t, texts(v.draw(120, 30)), "The values are stale: no answer.")
-	assert.Len(t, (&view{}).draw(80, 24), 1)
+	assert.Contains(t, texts(v.drawLines(120, 30)), "The values are stale: no answer.")
+	assert.Len(t, (&view{}).drawLines(80, 24), 1)
 }
 
 // The columns CPU IDLE and CPU TAKEN BY are shown if the terminal is wide enough.
@@ -236,11 +236,11 @@ func TestExtraColumns(t *testing.T) {
 	c.Throttling.Waited = time.Minute
 	c.WaitedFor = []sampler.Culprit{{Neighbour: sampler.Neighbour{Namespace: "ci", Pod: "build-1", Container: "make"}, Time: time.Minute}}
 	v := view{order: sorting{key: byLie}, ranking: rank.Of(snap)}
-	wide := texts(v.draw(150, 30))
+	wide := texts(v.drawLines(150, 30))
 	assert.Equal(t, "NAMESPACE  POD     CONTAINER    GAP           OF LIMIT          THROTTLED  REPORTED   USED  LIMIT  DEMAND  CPU IDLE  CPU TAKEN BY", wide[2])
 	assert.True(t, strings.HasSuffix(wide[3], "    90.0 %  ci/build-1/make"), wide[3])
-	assert.Contains(t, texts(v.draw(120, 30))[3], "48.0 %     92.0 %     0.240  0.250   500m   1.200    90.0 %  ci/build-1/make", "the bars are dropped before the extra columns")
-	narrow := texts(v.draw(90, 30))
+	assert.Contains(t, texts(v.drawLines(120, 30))[3], "48.0 %     92.0 %     0.240  0.250   500m   1.200    90.0 %  ci/build-1/make", "the bars are dropped before the extra columns")
+	narrow := texts(v.drawLines(90, 30))
 	assert.NotContains(t, narrow[2], "CPU IDLE")
 	assert.True(t, strings.HasSuffix(narrow[3], "1.200"), narrow[3])
 	assert.Contains(t, table(t, snap), "ci/build-1/make")
@@ -252,19 +252,19 @@ func TestScrolls(t *testing.T) {
 		snap.Containers = append(snap.Containers, sampler.Container{Container: fmt.Sprintf("/c%02d", i)})
 	}
 	v := view{order: sorting{key: rank.ByName, ascending: true}, ranking: rank.Of(snap)}
-	shown := func() string { return strings.Join(texts(v.draw(120, 16)), "\n") }
+	shown := func() string { return strings.Join(texts(v.drawLines(120, 16)), "\n") }
 	require.Contains(t, shown(), "rows 1 to 10")
 	assert.Contains(t, shown(), "/c09")
-	v.press(keyPageDown)
+	v.handleKey(keyPageDown)
 	assert.Contains(t, shown(), "rows 11 to 20")
-	v.press(keyEnd)
+	v.handleKey(keyEnd)
 	assert.Contains(t, shown(), "rows 43 to 52")
-	v.press(keyDown)
+	v.handleKey(keyDown)
 	shown()
-	v.press(keyUp)
+	v.handleKey(keyUp)
 	assert.Contains(t, shown(), "rows 42 to 51", "no further than the end")
-	v.press(keyHome)
-	v.press(keyUp)
+	v.handleKey(keyHome)
+	v.handleKey(keyUp)
 	assert.Contains(t, shown(), "rows 1 to 10")
 }
 
@@ -272,11 +272,11 @@ func TestScrolls(t *testing.T) {
 func TestStyles(t *testing.T) {
 	v := view{order: sorting{key: byLie}, ranking: rank.Of(ranked("shop", "cart-1", "app"))}
 	sgr := regexp.MustCompile(`\x1b\[[0-9;]*m`)
-	for _, l := range v.draw(120, 30) {
-		assert.Equal(t, l.plain(), strings.TrimRight(sgr.ReplaceAllString(l.styled(), ""), " "))
-		assert.Len(t, sgr.FindAllString(l.styled(), -1), 2*strings.Count(l.styled(), "\x1b[0m"))
+	for _, l := range v.drawLines(120, 30) {
+		assert.Equal(t, l.plainText(), strings.TrimRight(sgr.ReplaceAllString(l.styledText(), ""), " "))
+		assert.Len(t, sgr.FindAllString(l.styledText(), -1), 2*strings.Count(l.styledText(), "\x1b[0m"))
 	}
-	assert.Contains(t, v.draw(120, 30)[3].styled(), "\x1b[1;31m█████████░ 92.0 %\x1b[0m")
+	assert.Contains(t, v.drawLines(120, 30)[3].styledText(), "\x1b[1;31m█████████░ 92.0 %\x1b[0m")
 }
 
 // Control sequences in a container's name must not reach the terminal.
