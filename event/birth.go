@@ -179,19 +179,19 @@ func (b *Birth) consistent() error {
 	}
 	switch {
 	case len(b.IncompleteReasons) > 0 && b.Complete != nil && *b.Complete:
-		return invalid("incomplete_reasons", "must be empty if complete is true")
+		return invalidField("incomplete_reasons", "must be empty if complete is true")
 	case b.Failure != "" && !b.Failed:
-		return invalid("failure", "must be empty unless failed is true")
+		return invalidField("failure", "must be empty unless failed is true")
 	}
 	for i, n := range b.Namespaces {
 		if slices.ContainsFunc(b.Namespaces[:i], func(x Namespaces) bool { return x.Kind == n.Kind }) {
-			return invalid(fmt.Sprintf("namespaces[%d].kind", i), "%s is listed twice", n.Kind)
+			return invalidField(fmt.Sprintf("namespaces[%d].kind", i), "%s is listed twice", n.Kind)
 		}
 	}
 	for i := range b.Containers {
 		c, place := &b.Containers[i], fmt.Sprintf("containers[%d]", i)
 		if slices.ContainsFunc(b.Containers[:i], func(x BirthContainer) bool { return x.Name == c.Name }) {
-			return invalid(place+".name", "%s is listed twice", c.Name)
+			return invalidField(place+".name", "%s is listed twice", c.Name)
 		}
 		if err := partOf(place+".setup_syscalls", c.SetupSyscalls, c.Syscalls); err != nil {
 			return err
@@ -202,7 +202,7 @@ func (b *Birth) consistent() error {
 
 func partOf(field string, part, whole *uint64) error {
 	if part != nil && whole != nil && *part > *whole {
-		return invalid(field, "must not exceed the total number of syscalls, %d; got %d", *whole, *part)
+		return invalidField(field, "must not exceed the total number of syscalls, %d; got %d", *whole, *part)
 	}
 	return nil
 }

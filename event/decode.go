@@ -45,35 +45,37 @@ type decoder struct {
 }
 
 type field struct {
-	name     string
-	index    []int
-	required bool // the field is required and is a number
-	most     int  // maximum number of entries in a list; 0 means no limit
+	name       string
+	index      []int
+	required   bool // the field is required and is a number
+	maxEntries int  // maximum number of entries in a list; 0 means no limit
 }
 
 func newDecoder(body []byte) (*decoder, error) {
 	body = textfile.UTF8(body)
 	if !utf8.Valid(body) {
-		return nil, invalid("", "the body is not UTF-8")
+		return nil, invalidField("", "the body is not UTF-8")
 	}
+
 	// Decoding into an empty struct checks only the syntax.
 	var syntax *json.SyntaxError
 	if errors.As(json.Unmarshal(body, &struct{}{}), &syntax) {
-		return nil, invalid("", "the body is not JSON: %s (at byte %d)", syntax.Error(), syntax.Offset)
+		return nil, invalidField("", "the body is not JSON: %s (at byte %d)", syntax.Error(), syntax.Offset)
 	}
+
 	d := &decoder{tokens: json.NewDecoder(bytes.NewReader(body)), fields: map[reflect.Type][]field{}}
 	d.tokens.UseNumber()
 	return d, nil
 }
 
 func (d *decoder) decode(v any) error {
-	_, err := d.value(reflect.ValueOf(v).Elem(), 0)
+	_, err := d.readValue(reflect.ValueOf(v).Elem(), 0)
 	return err
 }
 
-// value reads the next JSON value into v, and returns false if that value was null. The last
+// readValue reads the next JSON value into v, and returns false if that value was null. The last
 // argument is the maximum number of entries in a list.
-func (d *decoder) value(v reflect.Value, most int) (given bool, err error) {
+func (d *decoder) readValue(v reflect.Value, maxEntries int) (given bool, err error) {
 	if raw, ok := v.Addr().Interface().(*json.RawMessage); ok {
 		return true, d.tokens.Decode(raw)
 	}
@@ -81,11 +83,11 @@ func (d *decoder) value(v reflect.Value, most int) (given bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	return token != nil, d.set(v, token, most)
+	return token != nil, d.readFromToken(v, token, maxEntries)
 }
 
-// set fills v from the JSON value whose first token was already read.
-func (d *decoder) set(v reflect.Value, token json.Token, most int) error {
+// readFromToken fills v from the JSON value whose first token was already read.
+func (d *decoder) readFromToken(v reflect.Value, token json.Token, maxEntries int) error {
 	if token == nil {
 		return nil
 	}
@@ -93,6 +95,7 @@ func (d *decoder) set(v reflect.Value, token json.Token, most int) error {
 		v.Set(reflect.New(v.Type().Elem()))
 		v = v.Elem()
 	}
+
 	text, isText := token.(string)
 	switch to := v.Addr().Interface().(type) {
 	case *time.Time:
@@ -106,6 +109,7 @@ func (d *decoder) set(v reflect.Value, token json.Token, most int) error {
 			return nil
 		}
 	}
+
 	switch v.Kind() {
 	case reflect.String:
 		if !isText {
@@ -121,28 +125,21 @@ func (d *decoder) set(v reflect.Value, token json.Token, most int) error {
 	case reflect.Float64, reflect.Uint64:
 		return setNumber(v, token)
 	case reflect.Slice:
-		return d.list(v, token, most)
+		return d.readList(v, token, maxEntries)
 	case reflect.Map:
 		if token != json.Delim('{') {
 			return wrongKind("an object", token)
 		}
-		v.Set(reflect.MakeMap(v.Type()))
-		return d.members(func(name string) error {
-			element := reflect.New(v.Type().Elem()).Elem()
-			given, err := d.value(element, 0)
-			if given {
-				v.SetMapIndex(reflect.ValueOf(name), element)
-			}
-			return err
-		})
+		return d.readMap(v)
 	case reflect.Struct:
 		if token != json.Delim('{') {
 			return wrongKind("an object", token)
 		}
-		return d.object(v)
+		return d.readStruct(v)
 	default:
 		return fmt.Errorf("cannot decode JSON into a %s", v.Type())
 	}
+
 	return nil
 }
 
@@ -150,10 +147,12 @@ func setTime(to *time.Time, text string) error {
 	if text == "" {
 		return nil
 	}
+
 	t, err := time.Parse(time.RFC3339, text)
 	if err != nil {
-		return invalid("", "%.40q is not a time; want RFC 3339, e.g. 2025-08-25T11:00:00Z", text)
+		return invalidField("", "%.40q is not a time; want RFC 3339, e.g. 2025-08-25T11:00:00Z", text)
 	}
+
 	*to = t
 	return nil
 }
@@ -164,96 +163,125 @@ func setNumber(v reflect.Value, token json.Token) error {
 	if !ok {
 		return wrongKind("a number", token)
 	}
+
 	if v.Kind() == reflect.Uint64 {
 		if n, err := strconv.ParseUint(number.String(), 10, 63); err == nil {
 			v.SetUint(n)
 			return nil
 		}
 	}
+
 	f, err := number.Float64()
 	switch {
 	case err != nil:
-		return invalid("", "%.40s is out of range", number)
+		return invalidField("", "%.40s is out of range", number)
 	case v.Kind() == reflect.Float64:
 		v.SetFloat(f)
 	case f < 0 || f != math.Trunc(f) || f >= 1<<63:
-		return invalid("", "want a whole number from 0 to %d, got %.40s", int64(math.MaxInt64), number)
+		return invalidField("", "want a whole number from 0 to %d, got %.40s", int64(math.MaxInt64), number)
 	default:
 		v.SetUint(uint64(f))
 	}
+
 	return nil
 }
 
-func (d *decoder) list(v reflect.Value, token json.Token, most int) error {
+// readMap fills a map with the members of a JSON object. It skips members that are null.
+func (d *decoder) readMap(v reflect.Value) error {
+	v.Set(reflect.MakeMap(v.Type()))
+
+	return d.readMembers(func(name string) error {
+		element := reflect.New(v.Type().Elem()).Elem()
+		given, err := d.readValue(element, 0)
+		if given {
+			v.SetMapIndex(reflect.ValueOf(name), element)
+		}
+		return err
+	})
+}
+
+func (d *decoder) readList(v reflect.Value, token json.Token, maxEntries int) error {
 	if token != json.Delim('[') {
 		return wrongKind("an array", token)
 	}
+
 	v.Set(reflect.MakeSlice(v.Type(), 0, 0))
 	for d.tokens.More() {
-		if most > 0 && v.Len() == most {
-			return invalid("", "has too many entries, at most %d are accepted", most)
+		if maxEntries > 0 && v.Len() == maxEntries {
+			return invalidField("", "has too many entries, at most %d are accepted", maxEntries)
 		}
 		element := reflect.New(v.Type().Elem()).Elem()
-		if _, err := d.value(element, 0); err != nil {
-			return At(index(v.Len()), err)
+		if _, err := d.readValue(element, 0); err != nil {
+			return At(indexPath(v.Len()), err)
 		}
 		v.Set(reflect.Append(v, element))
 	}
-	_, err := d.tokens.Token()
+
+	_, err := d.tokens.Token() // the closing bracket
 	return err
 }
 
-// members calls the given function with the name of each member of a JSON object. The function must
+// readMembers calls the given function with the name of each member of a JSON object. The function must
 // consume the member's value.
-func (d *decoder) members(read func(name string) error) error {
+func (d *decoder) readMembers(read func(name string) error) error {
 	seen := map[string]struct{}{}
 	for d.tokens.More() {
 		token, err := d.tokens.Token()
 		if err != nil {
 			return err
 		}
+
 		name, _ := token.(string)
 		if _, twice := seen[name]; twice {
-			return invalid(short(name), "appears twice")
+			return invalidField(shortenName(name), "appears twice")
 		}
+
 		seen[name] = struct{}{}
 		if err := read(name); err != nil {
 			return At(name, err)
 		}
 	}
-	_, err := d.tokens.Token()
+
+	_, err := d.tokens.Token() // the closing brace
 	return err
 }
 
-func (d *decoder) object(v reflect.Value) error {
+// readStruct fills a struct with the members of a JSON object, and checks its required numbers.
+func (d *decoder) readStruct(v reflect.Value) error {
 	fields := d.fieldsOf(v.Type())
 	given := make([]bool, len(fields))
-	err := d.members(func(name string) error {
+	err := d.readMembers(func(name string) error {
 		for i, f := range fields {
 			if f.name != name {
 				continue
 			}
 			var err error
-			given[i], err = d.value(v.FieldByIndex(f.index), f.most)
+			given[i], err = d.readValue(v.FieldByIndex(f.index), f.maxEntries)
 			return err
 		}
+
 		return d.tokens.Decode(&json.RawMessage{}) // skip the unknown field
 	})
 	if err != nil {
 		return err
 	}
+
 	for i, f := range fields {
 		if !f.required || given[i] {
 			continue
 		}
-		missing := invalid(f.name, "is required and must be a number")
-		if _, event := v.Addr().Interface().(Event); !event {
+
+		missing := invalidField(f.name, "is required and must be a number")
+		if _, isEvent := v.Addr().Interface().(Event); !isEvent {
 			return missing
 		}
+
+		// A resolved event needs no numbers, so the caller decides whether this is an error.
 		if d.missing == nil {
 			d.missing = missing
 		}
 	}
+
 	return nil
 }
 
@@ -262,19 +290,28 @@ func (d *decoder) fieldsOf(t reflect.Type) []field {
 	if known, ok := d.fields[t]; ok {
 		return known
 	}
+
 	var fields []field
 	for _, f := range reflect.VisibleFields(t) {
-		name, omit, ok := jsonName(f.Tag)
+		name, optional, ok := jsonName(f.Tag)
 		if !ok || f.Anonymous {
 			continue
 		}
+
 		kind := f.Type.Kind()
-		most, _ := bound(f.Tag, "max")
+		maxEntries, _ := parseNumericTag(f.Tag, "max")
 		if kind != reflect.Slice || f.Type.Elem() == reflect.TypeFor[Syscall]() { // syscall names may repeat, so the decoder does not limit their number
-			most = 0
+			maxEntries = 0
 		}
-		fields = append(fields, field{name: name, index: f.Index, required: !omit && (kind == reflect.Float64 || kind == reflect.Uint64), most: int(most)})
+
+		fields = append(fields, field{
+			name:       name,
+			index:      f.Index,
+			required:   !optional && (kind == reflect.Float64 || kind == reflect.Uint64),
+			maxEntries: int(maxEntries),
+		})
 	}
+
 	d.fields[t] = fields
 	return fields
 }
@@ -299,17 +336,18 @@ func wrongKind(want string, token json.Token) error {
 			got = "an array"
 		}
 	}
-	return invalid("", "want %s, got %s", want, got)
+
+	return invalidField("", "want %s, got %s", want, got)
 }
 
-func index(i int) string { return "[" + strconv.Itoa(i) + "]" }
+func indexPath(i int) string { return "[" + strconv.Itoa(i) + "]" }
 
-// shown is how many bytes of a sender's text an error message may quote.
-const shown = 64
+// maxQuotedBytes is how many bytes of a sender's text an error message may quote.
+const maxQuotedBytes = 64
 
-func short(name string) string {
-	if len(name) > shown {
-		return Truncate(name, shown) + "…"
+func shortenName(name string) string {
+	if len(name) > maxQuotedBytes {
+		return Truncate(name, maxQuotedBytes) + "…"
 	}
 	return name
 }
@@ -322,10 +360,10 @@ func Truncate(s string, most int) string {
 	return strings.ToValidUTF8(s[:most], "")
 }
 
-// quote quotes a sender's text, escaped and truncated.
-func quote(s string) string {
-	if len(s) > shown {
-		return fmt.Sprintf("%q…", s[:shown])
+// quoteText quotes a sender's text, escaped and truncated.
+func quoteText(s string) string {
+	if len(s) > maxQuotedBytes {
+		return fmt.Sprintf("%q…", s[:maxQuotedBytes])
 	}
 	return fmt.Sprintf("%q", s)
 }
@@ -337,13 +375,16 @@ func At(place string, err error) error {
 	if !ok || place == "" {
 		return err
 	}
+
 	field := invalid.Field
-	if len(field) > 2*shown {
+	if len(field) > 2*maxQuotedBytes {
 		return &InvalidError{Field: "…" + strings.TrimPrefix(field, "…"), Problem: invalid.Problem}
 	}
-	place = short(place)
+
+	place = shortenName(place)
 	if field != "" && !strings.HasPrefix(field, "[") {
 		place += "."
 	}
+
 	return &InvalidError{Field: place + field, Problem: invalid.Problem}
 }

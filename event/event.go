@@ -89,8 +89,8 @@ func (h Head) About() Head { return h }
 // Event is any of the types below.
 type Event interface{ About() Head }
 
-// empty returns an empty event of each type.
-func empty() map[string]Event {
+// newEventsByType returns an empty event of each type.
+func newEventsByType() map[string]Event {
 	return map[string]Event{
 		TypeCPUThrottle: &CPUThrottle{}, TypePodCreation: &PodCreation{}, TypeMemoryPressure: &MemoryPressure{}, TypeNetworkIssue: &NetworkIssue{},
 		TypeSecurityEvent: &SecurityEvent{}, TypeCPUStarvation: &CPUStarvation{}, TypeCPUReported: &CPUReported{},
@@ -99,7 +99,7 @@ func empty() map[string]Event {
 }
 
 // Types returns the values of "type".
-func Types() []string { return slices.Sorted(maps.Keys(empty())) }
+func Types() []string { return slices.Sorted(maps.Keys(newEventsByType())) }
 
 // CPUThrottle reports that the kernel throttles a container.
 type CPUThrottle struct {

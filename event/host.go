@@ -21,14 +21,18 @@ func HostPod(node, cgroupPath string) string {
 	if node != "" {
 		subject = node + "/" + subject
 	}
-	words := strings.FieldsFunc(strings.ToLower(subject), func(r rune) bool { return (r < 'a' || r > 'z') && (r < '0' || r > '9') })
+
+	words := strings.FieldsFunc(strings.ToLower(subject), func(r rune) bool { return !isLowercase(r) && !isDigit(r) })
 	name := strings.Join(words, "-")
 	if name == subject && name != "" && len(name) <= MaxHostPod {
 		return name
 	}
+
 	sum := sha256.Sum256([]byte(subject))
-	short := hex.EncodeToString(sum[:4])
+	hash := hex.EncodeToString(sum[:4])
+
 	// The end of a path is more specific than its beginning.
-	name = strings.TrimLeft(name[max(0, len(name)+len(short)+1-MaxHostPod):], "-")
-	return cmp.Or(name, "cgroup") + "-" + short
+	excess := max(0, len(name)+len("-")+len(hash)-MaxHostPod)
+	name = strings.TrimLeft(name[excess:], "-")
+	return cmp.Or(name, "cgroup") + "-" + hash
 }

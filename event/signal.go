@@ -99,30 +99,34 @@ const MaxEvents = 1000
 // argument is how far the sender's clock is ahead of the receiver's clock. Errors have the type
 // *InvalidError.
 func Decode(body []byte, source Source, now time.Time, ahead time.Duration) ([]Signal, error) {
-	items, array, err := Items(body)
+	items, isArray, err := Items(body)
 	if err != nil {
 		return nil, err
 	}
+
 	signals := make([]Signal, len(items))
 	for i, item := range items {
 		s := &signals[i]
 		s.Source = source
-		wrapper, err := s.decode(item)
+		wrapper, err := s.decodeEvent(item)
 		if err == nil {
-			s.shift(-ahead)
+			s.shiftTimestamps(-ahead)
 			if !IsWorkload(s.WorkloadKind, s.WorkloadName) { // The pod still gets its finding.
-				s.WorkloadKind, s.WorkloadName = "", ""
+				s.WorkloadKind = ""
+				s.WorkloadName = ""
 			}
 			err = s.Validate(now)
 		}
+
 		if err != nil {
 			err = At(wrapper, err)
-			if array {
-				err = At(index(i), err)
+			if isArray {
+				err = At(indexPath(i), err)
 			}
 			return nil, err
 		}
 	}
+
 	return signals, nil
 }
 
@@ -133,25 +137,28 @@ func Items(body []byte) (items []json.RawMessage, array bool, err error) {
 	if err != nil {
 		return nil, false, err
 	}
+
 	token, err := d.tokens.Token()
 	if token != json.Delim('[') {
 		return []json.RawMessage{body}, false, err
 	}
-	if err := d.list(reflect.ValueOf(&items).Elem(), token, MaxEvents); err != nil || len(items) == 0 {
-		return nil, true, invalid("", "want 1 to %d entries in the array", MaxEvents)
+	if err := d.readList(reflect.ValueOf(&items).Elem(), token, MaxEvents); err != nil || len(items) == 0 {
+		return nil, true, invalidField("", "want 1 to %d entries in the array", MaxEvents)
 	}
+
 	return items, true, nil
 }
 
-// decode reads one event, tagged or wrapped.
-func (s *Signal) decode(item []byte) (wrapper string, err error) {
+// decodeEvent reads one event, tagged or wrapped. For a wrapped event, it returns the wrapper's key.
+func (s *Signal) decodeEvent(item []byte) (wrapper string, err error) {
 	var fields map[string]json.RawMessage
 	if err := Unmarshal(item, &fields); err != nil {
 		return "", err
 	}
 	if fields == nil {
-		return "", invalid("", "want an object, got null")
+		return "", invalidField("", "want an object, got null")
 	}
+
 	kind, wrapped, err := typeOf(fields)
 	if err != nil {
 		return "", err
@@ -159,6 +166,7 @@ func (s *Signal) decode(item []byte) (wrapper string, err error) {
 	if wrapped {
 		return kind, s.decodeAs(kind, fields[kind])
 	}
+
 	return "", s.decodeAs(kind, item)
 }
 
@@ -170,14 +178,19 @@ func typeOf(fields map[string]json.RawMessage) (kind string, wrapped bool, err e
 			return "", false, At("type", err)
 		}
 		if !slices.Contains(Types(), kind) {
-			return "", false, invalid("type", "unknown type %s; want one of %v", quote(kind), Types())
+			return "", false, invalidField("type", "unknown type %s; want one of %v", quoteText(kind), Types())
 		}
 		return kind, false, nil
 	}
-	found := slices.DeleteFunc(Types(), func(t string) bool { _, ok := fields[t]; return !ok })
+
+	found := slices.DeleteFunc(Types(), func(t string) bool {
+		_, isKey := fields[t]
+		return !isKey
+	})
 	if len(found) != 1 {
-		return "", false, invalid("type", "want a \"type\", or one key that wraps the event, of %v; got %d of them", Types(), len(found))
+		return "", false, invalidField("type", "want a \"type\", or one key that wraps the event, of %v; got %d of them", Types(), len(found))
 	}
+
 	return found[0], true, nil
 }
 
@@ -187,12 +200,15 @@ func (s *Signal) decodeAs(kind string, item []byte) error {
 	if err != nil {
 		return err
 	}
-	decoded := empty()[kind]
+
+	decoded := newEventsByType()[kind]
 	err = d.decode(decoded)
 	s.Head = decoded.About()
-	if typed := []string{TypeCPUThrottle, TypePodCreation, TypeCPUReported}; err == nil && !slices.Contains(typed, kind) {
-		s.Values, err = numbers(item)
+	hasTypedEvidence := kind == TypeCPUThrottle || kind == TypePodCreation || kind == TypeCPUReported
+	if err == nil && !hasTypedEvidence {
+		s.Values, err = readNumericFields(item)
 	}
+
 	switch e := decoded.(type) {
 	case *CPUThrottle:
 		s.CPU = &e.CPU
@@ -206,50 +222,60 @@ func (s *Signal) decodeAs(kind string, item []byte) error {
 		s.Reported = &e.Reported
 	case *SecurityEvent:
 		if err == nil {
-			err = s.security(e)
+			err = s.storeSecurityEvent(e)
 		}
 	case *NetworkIssue:
 		if err == nil {
-			err = s.count("drop_reasons", "drops_", e.DropReasons)
+			err = s.storeCounts("drop_reasons", "drops_", e.DropReasons)
 		}
 	case *CPUStarvation:
 		s.Contention = e.Contention
 	case *ContainerRestart:
-		s.Contention, s.Process = e.Contention, e.Process
+		s.Contention = e.Contention
+		s.Process = e.Process
 	}
+
 	if err != nil {
 		return err
 	}
+
 	s.Type = kind
 	if s.EBPFDetection {
 		s.Source = SourceEBPF
 	}
 	if s.Reported != nil {
-		s.Reported.Source, s.Reported.Observed = s.Source, s.Timestamp
+		s.Reported.Source = s.Source
+		s.Reported.Observed = s.Timestamp
 	}
-	if d.missing != nil && (!s.Resolved || s.Birth != nil || s.Reported != nil) {
-		return d.missing
+
+	mayOmitNumbers := s.Resolved && s.Birth == nil && s.Reported == nil
+	if mayOmitNumbers {
+		return nil
 	}
-	return nil
+	return d.missing
 }
 
-// numbers returns an event's numeric fields, except for fields with invalid names.
-func numbers(item []byte) (map[string]float64, error) {
+// readNumericFields returns an event's numeric fields, except for fields with invalid names.
+func readNumericFields(item []byte) (map[string]float64, error) {
 	var fields map[string]json.RawMessage
 	if err := Unmarshal(item, &fields); err != nil {
 		return nil, err
 	}
+
 	found := map[string]float64{}
 	for name, raw := range fields {
-		if !IsName(name) || raw[0] != '-' && (raw[0] < '0' || raw[0] > '9') {
+		isNumber := raw[0] == '-' || isDigit(rune(raw[0]))
+		if !isNumber || !IsName(name) {
 			continue
 		}
+
 		f, err := strconv.ParseFloat(string(raw), 64)
 		if err != nil {
-			return nil, invalid(name, "%.40s is out of range", raw)
+			return nil, invalidField(name, "%.40s is out of range", raw)
 		}
 		found[name] = f
 	}
+
 	return found, nil
 }
 
@@ -257,57 +283,67 @@ func numbers(item []byte) (map[string]float64, error) {
 func (s *Signal) ReadValues() error {
 	body, err := json.Marshal(s.Values)
 	if err != nil {
-		return invalid("", "%s", err)
+		return invalidField("", "%s", err)
 	}
-	head, source := s.Head, s.Source
+
+	// decodeAs overwrites the head and the source, which the body does not contain.
+	head := s.Head
+	source := s.Source
 	s.Values = nil
 	err = s.decodeAs(head.Type, body)
-	s.Head, s.Source = head, source
+	s.Head = head
+	s.Source = source
 	if s.Reported != nil {
 		s.Reported.Observed = head.Timestamp
 	}
+
 	return err
 }
 
-// security stores the counts of a SecurityEvent as evidence, each under the name of its event.
-func (s *Signal) security(e *SecurityEvent) error {
+// storeSecurityEvent stores the counts of a SecurityEvent as evidence, each under the name of its event.
+func (s *Signal) storeSecurityEvent(e *SecurityEvent) error {
 	for _, name := range []string{"count", "pid", "uid"} {
 		delete(s.Values, name)
 	}
-	if err := s.count("events", "", e.Events); err != nil {
+
+	if err := s.storeCounts("events", "", e.Events); err != nil {
 		return err
 	}
+
 	if !IsName(e.Event) {
 		if e.Event == "" && e.Resolved {
 			return nil
 		}
-		return invalid("event", "want a system call name made of a-z, 0-9 and _, got %s", quote(e.Event))
+		return invalidField("event", "want a system call name made of a-z, 0-9 and _, got %s", quoteText(e.Event))
 	}
+
 	if _, given := s.Values[e.Event]; !given {
 		s.Values[e.Event] = 1
 		if e.Count != nil {
 			s.Values[e.Event] = float64(*e.Count)
 		}
 	}
+
 	if p := e.Process; p.Binary != "" || p.Comm != "" || p.Detail != "" || p.PID != nil || len(p.Ancestry) > 0 {
 		s.Process = &p
 	}
+
 	return nil
 }
 
-// count stores the entries of a map field as evidence, each under its key with the given prefix.
-func (s *Signal) count(field, prefix string, numbers map[string]uint64) error {
+// storeCounts stores the entries of a map field as evidence, each under its key with the given prefix.
+func (s *Signal) storeCounts(field, prefix string, numbers map[string]uint64) error {
 	for name, n := range numbers {
 		if !IsName(prefix + name) {
-			return invalid(field, "want names made of a-z, 0-9 and _, got %s", quote(name))
+			return invalidField(field, "want names made of a-z, 0-9 and _, got %s", quoteText(name))
 		}
 		s.Values[prefix+name] = float64(n)
 	}
 	return nil
 }
 
-// shift adds an offset to all timestamps that come from the sender.
-func (s *Signal) shift(by time.Duration) {
+// shiftTimestamps adds an offset to all timestamps that come from the sender.
+func (s *Signal) shiftTimestamps(offset time.Duration) {
 	times := []*time.Time{&s.Timestamp}
 	if s.Reported != nil {
 		times = append(times, &s.Reported.Observed)
@@ -315,14 +351,16 @@ func (s *Signal) shift(by time.Duration) {
 	if s.CPU != nil && s.CPU.Prediction != nil && s.CPU.Prediction.Check != nil {
 		times = append(times, &s.CPU.Prediction.Check.Timestamp)
 	}
+
 	if s.Birth != nil {
 		for i := range s.Birth.Syscalls {
 			times = append(times, &s.Birth.Syscalls[i].Timestamp)
 		}
 	}
+
 	for _, t := range times {
 		if !t.IsZero() {
-			*t = t.Add(by)
+			*t = t.Add(offset)
 		}
 	}
 }
@@ -341,7 +379,8 @@ const (
 
 // ResultOf returns the result that a sink's error stands for.
 func ResultOf(err error) string {
-	switch _, invalid := errors.AsType[*InvalidError](err); {
+	_, invalid := errors.AsType[*InvalidError](err)
+	switch {
 	case err == nil:
 		return ResultStored
 	case invalid:
@@ -349,6 +388,7 @@ func ResultOf(err error) string {
 	case errors.Is(err, ErrCapacity):
 		return ResultCapped
 	}
+
 	return ResultFailed
 }
 
@@ -363,73 +403,83 @@ const (
 // and texts are limited in length.
 func (s Signal) Validate(now time.Time) error {
 	if !slices.Contains(Types(), s.Type) && s.Type != TypeAlert {
-		return invalid("type", "unknown type %s; want one of %v", quote(s.Type), Types())
+		return invalidField("type", "unknown type %s; want one of %v", quoteText(s.Type), Types())
 	}
 	if !slices.Contains([]Source{SourceEBPF, SourcePixie, SourceAlertmanager, SourceManual}, s.Source) {
-		return invalid("source", "unknown source %s", quote(string(s.Source)))
+		return invalidField("source", "unknown source %s", quoteText(string(s.Source)))
 	}
 	if err := s.validateEvidence(); err != nil {
 		return err
 	}
+
 	for _, part := range []any{&s.Head, s.CPU, s.Reported, s.Birth, s.Process, s.Alert, &s.Contention} {
 		if err := Validate(part, now); err != nil {
 			return err
 		}
 	}
+
 	if s.Birth != nil {
 		if err := s.Birth.consistent(); err != nil {
 			return err
 		}
 	}
+
 	if len(s.Values) > MaxValues {
-		return invalid("", "has %d evidence values, at most %d are accepted", len(s.Values), MaxValues)
+		return invalidField("", "has %d evidence values, at most %d are accepted", len(s.Values), MaxValues)
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(s.Values)) {
 		if !IsName(name) {
-			return invalid(quote(name), "is not a valid evidence name: want a-z, 0-9 and _, at most %d bytes", MaxNameBytes)
+			return invalidField(quoteText(name), "is not a valid evidence name: want a-z, 0-9 and _, at most %d bytes", MaxNameBytes)
 		}
 		if err := checkNumber(s.Values[name], "", nil); err != nil {
 			return At(name, err)
 		}
 	}
+
 	return nil
 }
 
 // validateEvidence checks that the evidence matches the type.
 func (s Signal) validateEvidence() error {
+	isExplainedAlert := s.Type == TypeAlert && s.CPU != nil
 	for _, part := range []struct {
 		kind, what string
 		given      bool
 	}{
-		{TypeCPUThrottle, "throttling values", s.CPU != nil}, {TypePodCreation, "pod start", s.Birth != nil},
-		{TypeCPUReported, "reported usage", s.Reported != nil}, {TypeSecurityEvent, "process", s.Process != nil && s.Type != TypeContainerRestart},
+		{TypeCPUThrottle, "throttling values", s.CPU != nil},
+		{TypePodCreation, "pod start", s.Birth != nil},
+		{TypeCPUReported, "reported usage", s.Reported != nil},
+		{TypeSecurityEvent, "process", s.Process != nil && s.Type != TypeContainerRestart},
 	} {
-		if part.given && s.Type != part.kind && (s.Type != TypeAlert || s.CPU == nil) {
-			return invalid("type", "%s has no %s", s.Type, part.what)
+		if part.given && s.Type != part.kind && !isExplainedAlert {
+			return invalidField("type", "%s has no %s", s.Type, part.what)
 		}
 	}
+
 	switch {
 	case s.Type == TypeAlert && s.Alert == nil:
-		return invalid("alertname", "is required")
+		return invalidField("alertname", "is required")
 	case s.Type == TypeCPUReported && (s.Reported == nil || s.Resolved):
-		return invalid("reported_cpu_usage", "is required, and an event of this type cannot be marked as resolved")
+		return invalidField("reported_cpu_usage", "is required, and an event of this type cannot be marked as resolved")
 	case s.Resolved, s.Reported != nil, s.Alert != nil:
 		return nil
 	case s.Type == TypeCPUThrottle && s.CPU == nil:
-		return invalid("throttle_percentage", "is required")
+		return invalidField("throttle_percentage", "is required")
 	case s.Type == TypePodCreation && s.Birth == nil:
-		return invalid("total_syscalls", "is required")
+		return invalidField("total_syscalls", "is required")
 	case s.Type == TypeCPUStarvation:
 		wait, ok := s.Values["runqueue_wait_percent"]
 		if !ok {
-			return invalid("runqueue_wait_percent", "is required")
+			return invalidField("runqueue_wait_percent", "is required")
 		}
 		if !(wait >= 0 && wait <= 100) {
-			return invalid("runqueue_wait_percent", "must be between 0 and 100, got %g", wait)
+			return invalidField("runqueue_wait_percent", "must be between 0 and 100, got %g", wait)
 		}
 	case s.CPU == nil && s.Birth == nil && len(s.Values) == 0:
-		return invalid("", "%s has no evidence: at least one number is required", s.Type)
+		return invalidField("", "%s has no evidence: at least one number is required", s.Type)
 	}
+
 	return nil
 }
 
@@ -454,7 +504,7 @@ func (e *InvalidError) Error() string {
 	return e.Field + ": " + e.Problem
 }
 
-func invalid(field, format string, args ...any) error {
+func invalidField(field, format string, args ...any) error {
 	return &InvalidError{Field: field, Problem: fmt.Sprintf(format, args...)}
 }
 

@@ -148,7 +148,7 @@ func TestBounds(t *testing.T) {
 	most := func(v any, field string) int {
 		f, ok := reflect.TypeOf(v).FieldByName(field)
 		require.True(t, ok)
-		n, _ := bound(f.Tag, "max")
+		n, _ := parseNumericTag(f.Tag, "max")
 		return int(n)
 	}
 	assert.Equal(t, MaxTimeline, most(Birth{}, "Timeline"))
@@ -160,7 +160,7 @@ func TestBounds(t *testing.T) {
 
 // The operator reads every field that the exporter can send.
 func TestEveryFieldIsRead(t *testing.T) {
-	for kind, made := range empty() {
+	for kind, made := range newEventsByType() {
 		fill(t, reflect.ValueOf(made).Elem(), "")
 		reflect.ValueOf(made).Elem().FieldByName("Type").SetString(kind)
 		reflect.ValueOf(made).Elem().FieldByName("Resolved").SetBool(false)

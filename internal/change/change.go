@@ -53,6 +53,7 @@ func (c Change) Apply(spec *corev1.PodSpec) *corev1.PodSpec {
 		}
 		(*list)[c.Resource] = admission.Quantity(c.Resource, *amount)
 	}
+
 	r := admission.ResourcesOf(spec, c.Container)
 	set(&r.Limits, c.Limit)
 	set(&r.Requests, c.Request)
@@ -60,6 +61,7 @@ func (c Change) Apply(spec *corev1.PodSpec) *corev1.PodSpec {
 		set(&spec.Resources.Limits, c.PodLimit)
 		set(&spec.Resources.Requests, c.PodRequest)
 	}
+
 	return spec
 }
 
@@ -79,12 +81,14 @@ func (w Workload) apiVersion() string {
 	if w.Custom {
 		return ""
 	}
+
 	switch w.Kind {
 	case "Deployment", "StatefulSet", "DaemonSet", "ReplicaSet":
 		return "apps/v1"
 	case "CronJob":
 		return "batch/v1"
 	}
+
 	return ""
 }
 
@@ -109,9 +113,11 @@ func (c Change) Paths(kind string) [][]string {
 	case c.Container != "":
 		container = []string{"containers", owner.Named(c.Container)}
 	}
+
 	path := func(list string) []string {
 		return slices.Concat(TemplatePath(kind), []string{"spec"}, container, []string{"resources", list, string(c.Resource)})
 	}
+
 	var paths [][]string
 	if c.Limit != nil {
 		paths = append(paths, path("limits"))
@@ -119,6 +125,7 @@ func (c Change) Paths(kind string) [][]string {
 	if c.Request != nil {
 		paths = append(paths, path("requests"))
 	}
+
 	return paths
 }
 
@@ -127,6 +134,7 @@ func (c Change) Command(w Workload) string {
 	if !w.Patchable() || c.PodLevel() {
 		return ""
 	}
+
 	object := w.Ref().String()
 	if c.Container == "" { // kubectl set resources can't set pod-level values
 		patch, err := json.Marshal(inTemplate(w.Kind, c.specPatch()))
@@ -135,13 +143,15 @@ func (c Change) Command(w Workload) string {
 		}
 		return printable.Command("kubectl", "patch", object, "-n", w.Namespace, "--patch", string(patch))
 	}
+
 	words := []string{"kubectl", "set", "resources", object, "-n", w.Namespace, "-c", c.Container}
 	if c.Limit != nil {
-		words = append(words, "--limits="+string(c.Resource)+"="+c.format(*c.Limit))
+		words = append(words, "--limits="+string(c.Resource)+"="+c.formatAmount(*c.Limit))
 	}
 	if c.Request != nil {
-		words = append(words, "--requests="+string(c.Resource)+"="+c.format(*c.Request))
+		words = append(words, "--requests="+string(c.Resource)+"="+c.formatAmount(*c.Request))
 	}
+
 	return printable.Command(words...)
 }
 
@@ -153,7 +163,8 @@ func (c Change) ResizeCommand(namespace, pod string) string {
 	if err != nil || c.PodLevel() {
 		return ""
 	}
-	return printable.Command("kubectl", "patch", "pod", pod, "--namespace", namespace, "--subresource", "resize", "--patch", string(patch))
+	return printable.Command("kubectl", "patch", "pod", pod, "--namespace", namespace,
+		"--subresource", "resize", "--patch", string(patch))
 }
 
 // Patch returns the change of a workload as a strategic merge patch in YAML, or "" if there is none.
@@ -161,15 +172,19 @@ func (c Change) Patch(w Workload) string {
 	if !w.Patchable() {
 		return ""
 	}
+
 	// List the preceding containers too, because Kustomize moves the containers of a patch to the
 	// front. A new order would change the default container and the order of init containers.
 	patch := inTemplate(w.Kind, c.specPatch(c.Preceding...))
-	patch["apiVersion"], patch["kind"] = w.apiVersion(), w.Kind
+	patch["apiVersion"] = w.apiVersion()
+	patch["kind"] = w.Kind
 	patch["metadata"] = map[string]string{"name": w.Name, "namespace": w.Namespace}
+
 	content, err := yaml.Marshal(patch)
 	if err != nil {
 		return ""
 	}
+
 	return string(content)
 }
 
@@ -200,26 +215,32 @@ type (
 	}
 )
 
+// specPatch returns the change as a patch of a pod's spec. The given containers are listed first,
+// by name only.
 func (c Change) specPatch(preceding ...string) specPatch {
 	list := func(amount *int64) map[corev1.ResourceName]string {
 		if amount == nil {
 			return nil
 		}
-		return map[corev1.ResourceName]string{c.Resource: c.format(*amount)}
+		return map[corev1.ResourceName]string{c.Resource: c.formatAmount(*amount)}
 	}
+
+	resources := resourcesPatch{Limits: list(c.Limit), Requests: list(c.Request)}
 	if c.Container == "" {
-		return specPatch{Resources: resourcesPatch{list(c.Limit), list(c.Request)}}
+		return specPatch{Resources: resources}
 	}
+
 	var containers []containerPatch
 	for _, name := range preceding {
 		containers = append(containers, containerPatch{Name: name})
 	}
-	containers = append(containers, containerPatch{c.Container, resourcesPatch{list(c.Limit), list(c.Request)}})
-	patch := specPatch{Containers: containers, Resources: resourcesPatch{list(c.PodLimit), list(c.PodRequest)}}
+	containers = append(containers, containerPatch{Name: c.Container, Resources: resources})
+
+	podResources := resourcesPatch{Limits: list(c.PodLimit), Requests: list(c.PodRequest)}
 	if c.Init {
-		patch.Containers, patch.InitContainers = nil, containers
+		return specPatch{InitContainers: containers, Resources: podResources}
 	}
-	return patch
+	return specPatch{Containers: containers, Resources: podResources}
 }
 
-func (c Change) format(amount int64) string { return admission.Format(c.Resource, amount) }
+func (c Change) formatAmount(amount int64) string { return admission.Format(c.Resource, amount) }

@@ -12,61 +12,90 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/admission"
 )
 
-// notes describes the consequences of a change that the user may not expect.
-func (p *Planner) notes(c Change, after *corev1.PodSpec) []string {
+// describeConsequences describes the consequences of a change that the user may not expect.
+func (p *Planner) describeConsequences(c Change, after *corev1.PodSpec) []string {
 	var notes []string
-	name, noun := c.Resource, c.noun()
+	name := c.Resource
+	noun := c.resourceNoun()
 	_, from := p.Present(name)
-	switch to := admission.Amount(p.resources(after).Requests, name); {
+	to := admission.Amount(p.targetResources(after).Requests, name)
+
+	switch {
 	case c.requestWanted && c.Limit == nil: // The new request is the subject of the change, not a consequence.
 	case to > from:
-		notes = append(notes, fmt.Sprintf("The %s request grows from %s to %s%s.", noun, c.format(from), c.format(to), p.why(c, to)))
+		notes = append(notes, fmt.Sprintf("The %s request grows from %s to %s%s.",
+			noun, c.formatAmount(from), c.formatAmount(to), p.explainRequestChange(c, to)))
 	case to < from:
-		notes = append(notes, fmt.Sprintf("The %s request shrinks from %s to %s%s.", noun, c.format(from), c.format(to), p.why(c, to)))
+		notes = append(notes, fmt.Sprintf("The %s request shrinks from %s to %s%s.",
+			noun, c.formatAmount(from), c.formatAmount(to), p.explainRequestChange(c, to)))
 	}
-	if _, forRequest := p.limits[name]; forRequest && c.Limit != nil {
-		notes = append(notes, fmt.Sprintf("This request needs the recommended limit of %s, so the change also sets that limit.", c.format(*c.Limit)))
+
+	if _, limitWasOffered := p.offeredLimits[name]; limitWasOffered && c.Limit != nil {
+		notes = append(notes, fmt.Sprintf("This request needs the recommended limit of %s, so the change also sets that limit.", c.formatAmount(*c.Limit)))
 	}
-	if own := containerLimits(after, name); c.Container == "" && c.Limit != nil && own > 0 && own < *c.Limit {
-		notes = append(notes, fmt.Sprintf("The containers remain bound by their own limits, which add up to %s.", c.format(own)))
+
+	setsPodLimit := c.Container == "" && c.Limit != nil
+	if own := containerLimits(after, name); setsPodLimit && own > 0 && own < *c.Limit {
+		notes = append(notes, fmt.Sprintf("The containers remain bound by their own limits, which add up to %s.", c.formatAmount(own)))
 	}
-	if pod := p.before.Resources; pod != nil && c.Container != "" {
-		podLimit := admission.Amount(pod.Limits, name)
-		switch _, written := p.Spec.Resources.Limits[name]; {
-		case c.PodLimit != nil:
-			notes = append(notes, fmt.Sprintf("The pod-level %s limit must grow from %s to %s, too.", noun, c.format(podLimit), c.format(*c.PodLimit)))
-		case written && c.Limit != nil && len(after.Containers)+len(after.InitContainers) > 1:
-			notes = append(notes, fmt.Sprintf("All containers together remain bound by the pod-level %s limit of %s.", noun, c.format(podLimit)))
-		}
-		if c.PodRequest != nil {
-			notes = append(notes, fmt.Sprintf("The pod-level %s request must grow from %s to %s, too.", noun, c.format(admission.Amount(pod.Requests, name)), c.format(*c.PodRequest)))
-		}
+	if p.before.Resources != nil && c.Container != "" {
+		notes = append(notes, p.describePodLevel(c, after)...)
 	}
+
 	if growth := admission.Amount(admission.Requests(after), name) - p.PodRequest(name); growth > 0 {
 		notes = append(notes, Reserves(name, growth, p.Pods))
 	}
+
 	return notes
 }
 
-// noun returns the name of the changed resource for use in a sentence.
-func (c Change) noun() string {
+// describePodLevel describes how the change of a container relates to the pod-level resources.
+func (p *Planner) describePodLevel(c Change, after *corev1.PodSpec) []string {
+	noun := c.resourceNoun()
+	podLimit := c.formatAmount(admission.Amount(p.before.Resources.Limits, c.Resource))
+	podRequest := c.formatAmount(admission.Amount(p.before.Resources.Requests, c.Resource))
+	_, hasWrittenPodLimit := p.Spec.Resources.Limits[c.Resource]
+	hasOtherContainers := len(after.Containers)+len(after.InitContainers) > 1
+
+	var notes []string
+	switch {
+	case c.PodLimit != nil:
+		notes = append(notes, fmt.Sprintf("The pod-level %s limit must grow from %s to %s, too.",
+			noun, podLimit, c.formatAmount(*c.PodLimit)))
+	case hasWrittenPodLimit && c.Limit != nil && hasOtherContainers:
+		notes = append(notes, fmt.Sprintf("All containers together remain bound by the pod-level %s limit of %s.",
+			noun, podLimit))
+	}
+	if c.PodRequest != nil {
+		notes = append(notes, fmt.Sprintf("The pod-level %s request must grow from %s to %s, too.",
+			noun, podRequest, c.formatAmount(*c.PodRequest)))
+	}
+
+	return notes
+}
+
+// resourceNoun returns the name of the changed resource for use in a sentence.
+func (c Change) resourceNoun() string {
 	if c.Container == "" {
 		return "pod-level " + admission.Noun(c.Resource)
 	}
 	return admission.Noun(c.Resource)
 }
 
-// why returns a clause that explains why the request changes together with the limit, or "".
-func (p *Planner) why(c Change, request int64) string {
+// explainRequestChange returns a clause that explains why the request changes together with the limit, or "".
+func (p *Planner) explainRequestChange(c Change, request int64) string {
 	_, present := p.Present(c.Resource)
-	switch _, forRequest := p.limits[c.Resource]; {
-	case c.Limit == nil || forRequest || c.requestWanted:
+	_, limitWasOffered := p.offeredLimits[c.Resource]
+
+	switch {
+	case c.Limit == nil || limitWasOffered || c.requestWanted:
 		return ""
 	case p.Guaranteed() && request == *c.Limit:
 		return ", so that the pod keeps the QoS class Guaranteed"
 	case request < present:
 		return ", because a request can't exceed the limit"
 	}
+
 	return ", because a LimitRange bounds the ratio of limit to request"
 }
 
@@ -77,6 +106,7 @@ func Reserves(name corev1.ResourceName, growth int64, pods admission.Pods) strin
 	if n == 0 {
 		n = max(1, pods.Surge)
 	}
+
 	total := admission.Format(name, n*growth) + " more memory"
 	if name == corev1.ResourceCPU {
 		total = strconv.FormatFloat(float64(n*growth)/1000, 'f', -1, 64) + " more cores"
@@ -84,32 +114,36 @@ func Reserves(name corev1.ResourceName, growth int64, pods admission.Pods) strin
 			total = "1 more core"
 		}
 	}
+
 	switch {
 	case pods.InPlace:
 		return "The pod will reserve " + total + "."
 	case n == 1:
 		return "The workload will reserve " + total + " in total."
 	}
+
 	return fmt.Sprintf("The workload will reserve %s in total, for %d pods.", total, n)
 }
 
-// summary returns a sentence that states which fields a change sets, and which keep their values.
-func (p *Planner) summary(c Change, after *corev1.PodSpec) string {
-	noun := c.noun()
+// summarizeChange returns a sentence that states which fields a change sets, and which keep their values.
+func (p *Planner) summarizeChange(c Change, after *corev1.PodSpec) string {
+	noun := c.resourceNoun()
 	_, present := p.Present(c.Resource)
-	request := admission.Amount(p.resources(after).Requests, c.Resource)
+	request := admission.Amount(p.targetResources(after).Requests, c.Resource)
+
 	switch {
 	case c.Limit == nil:
-		return fmt.Sprintf("Only the %s request changes, to %s.", noun, c.format(request))
+		return fmt.Sprintf("Only the %s request changes, to %s.", noun, c.formatAmount(request))
 	case request != present && request == *c.Limit:
-		return fmt.Sprintf("Only the %s limit and request change, both to %s.", noun, c.format(request))
+		return fmt.Sprintf("Only the %s limit and request change, both to %s.", noun, c.formatAmount(request))
 	case request != present:
-		return fmt.Sprintf("Only the %s limit and request change, to %s and %s.", noun, c.format(*c.Limit), c.format(request))
+		return fmt.Sprintf("Only the %s limit and request change, to %s and %s.", noun, c.formatAmount(*c.Limit), c.formatAmount(request))
 	case c.Request != nil:
 		return fmt.Sprintf("Only the %s limit changes, to %s. The request stays %s; the command sets it explicitly, because Kubernetes would otherwise use the new limit as the request.",
-			noun, c.format(*c.Limit), c.format(request))
+			noun, c.formatAmount(*c.Limit), c.formatAmount(request))
 	}
-	return fmt.Sprintf("Only the %s limit changes, to %s.", noun, c.format(*c.Limit))
+
+	return fmt.Sprintf("Only the %s limit changes, to %s.", noun, c.formatAmount(*c.Limit))
 }
 
 // Unchecked returns a sentence for the case that an error prevented the safety checks. The sentence
@@ -124,7 +158,9 @@ const maxText = 1024
 // Explain appends sentences to the reason of a recommendation. If the result is too long, Explain
 // shortens the reason first, because the appended sentences may be warnings.
 func Explain(reason string, sentences ...string) string {
-	more := strings.Join(slices.DeleteFunc(slices.Clone(sentences), func(s string) bool { return s == "" }), " ")
-	more = event.Truncate(more, maxText)
-	return strings.TrimSpace(event.Truncate(reason, max(0, maxText-len(more)-1)) + " " + more)
+	nonEmpty := slices.DeleteFunc(slices.Clone(sentences), func(s string) bool { return s == "" })
+	appended := event.Truncate(strings.Join(nonEmpty, " "), maxText)
+
+	roomForReason := max(0, maxText-len(appended)-len(" "))
+	return strings.TrimSpace(event.Truncate(reason, roomForReason) + " " + appended)
 }

@@ -9,6 +9,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/admission"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
@@ -58,13 +59,13 @@ type Plan struct {
 type Planner struct {
 	Target
 	before *corev1.PodSpec // the current spec, with defaults applied
-	// states holds the resulting spec for each combination of the offered changes, because the user
+	// possibleSpecs holds the resulting spec for each combination of the offered changes, because the user
 	// may apply any subset of them.
-	states []*corev1.PodSpec
-	// limits holds the limits of the plans that were passed to Offer.
-	limits map[corev1.ResourceName]int64
-	// anyClass allows changes of the QoS class.
-	anyClass bool
+	possibleSpecs []*corev1.PodSpec
+	// offeredLimits holds the limits of the plans that were passed to Offer.
+	offeredLimits map[corev1.ResourceName]int64
+	// mayChangeClass allows changes of the QoS class.
+	mayChangeClass bool
 }
 
 // NewPlanner returns a planner for a container.
@@ -73,8 +74,8 @@ func NewPlanner(t Target) *Planner {
 		t.Spec = t.Spec.DeepCopy()
 		t.Spec.Resources = &corev1.ResourceRequirements{}
 	}
-	p := &Planner{Target: t, states: []*corev1.PodSpec{t.Spec}, limits: map[corev1.ResourceName]int64{}}
-	p.before = p.effective(t.Spec)
+	p := &Planner{Target: t, possibleSpecs: []*corev1.PodSpec{t.Spec}, offeredLimits: map[corev1.ResourceName]int64{}}
+	p.before = p.effectiveSpec(t.Spec)
 	return p
 }
 
@@ -84,18 +85,20 @@ func (p *Planner) Offer(plan Plan) {
 	if plan.Obstacle != "" {
 		return
 	}
-	for _, state := range slices.Clone(p.states) {
-		p.states = append(p.states, plan.Apply(state))
+
+	for _, spec := range slices.Clone(p.possibleSpecs) {
+		p.possibleSpecs = append(p.possibleSpecs, plan.Apply(spec))
 	}
+
 	if plan.Limit != nil {
-		p.limits[plan.Resource] = *plan.Limit
+		p.offeredLimits[plan.Resource] = *plan.Limit
 	}
 }
 
 // Present returns the limit and the request that the container would have in a new pod. A value
 // that is not set is 0.
 func (p *Planner) Present(name corev1.ResourceName) (limit, request int64) {
-	r := p.resources(p.before)
+	r := p.targetResources(p.before)
 	return admission.Amount(r.Limits, name), admission.Amount(r.Requests, name)
 }
 
@@ -107,17 +110,20 @@ func (p *Planner) PodRequest(name corev1.ResourceName) int64 {
 // PodRequestAfter returns the amount that the scheduler would reserve for the whole pod after a
 // change.
 func (p *Planner) PodRequestAfter(c Change) int64 {
-	return admission.Amount(admission.Requests(p.effective(c.Apply(p.Spec))), c.Resource)
+	return admission.Amount(admission.Requests(p.specAfter(c)), c.Resource)
 }
 
 // Autoscaled returns the request that a HorizontalPodAutoscaler's percentage refers to, before and
 // after a change. If wholePod is false, the autoscaler looks only at the target's container.
 func (p *Planner) Autoscaled(c Change, wholePod bool) (from, to int64) {
-	after := p.effective(c.Apply(p.Spec))
+	after := p.specAfter(c)
 	if wholePod {
 		return admission.AutoscaledRequest(p.before, c.Resource), admission.AutoscaledRequest(after, c.Resource)
 	}
-	return admission.Amount(p.resources(p.before).Requests, c.Resource), admission.Amount(p.resources(after).Requests, c.Resource)
+
+	from = admission.Amount(p.targetResources(p.before).Requests, c.Resource)
+	to = admission.Amount(p.targetResources(after).Requests, c.Resource)
+	return from, to
 }
 
 // Guaranteed reports whether the pod has the QoS class Guaranteed.
@@ -127,30 +133,38 @@ func (p *Planner) Guaranteed() bool { return admission.QOS(p.before) == corev1.P
 // LimitRange requires it.
 func (p *Planner) Limit(name corev1.ResourceName, want int64, o Options) Plan {
 	present, request := p.Present(name)
-	if obstacle := p.wrongLevel(name, want); obstacle != "" {
+	if obstacle := p.explainWrongLevel(name, want); obstacle != "" {
 		return Plan{Change: p.newChange(name), Value: want, Obstacle: obstacle}
 	}
+
 	var notes []string
 	step := stepOf(name)
+
 	// The static CPU manager gives no exclusive cores for a pod-level limit.
-	if name == corev1.ResourceCPU && p.Container != "" && p.Guaranteed() && present > 0 && present%1000 == 0 {
+	hasWholeCPUs := name == corev1.ResourceCPU && present > 0 && present%1000 == 0
+	mayHaveExclusiveCores := hasWholeCPUs && p.Container != "" && p.Guaranteed()
+	if mayHaveExclusiveCores {
 		step = 1000
 		if whole := WholeCPUs(present, want); whole != want {
-			want, notes = whole, append(notes, WholeCPUsNote)
+			want = whole
+			notes = append(notes, WholeCPUsNote)
 		}
 	}
+
 	if o.KeepRequest && want < request {
 		want = request
 		notes = append(notes, "The container already waits for a CPU, so its request is kept. The limit can't be lower than the request.")
 	}
-	plan := p.settle(want, present, step, o, func(value int64) Change { return p.withLimit(name, value) })
-	plan.Value, plan.Notes = *plan.Limit, append(notes, plan.Notes...)
+
+	plan := p.planClosestAllowed(want, present, step, o, func(value int64) Change { return p.withLimit(name, value) })
+	plan.Value = *plan.Limit
+	plan.Notes = append(notes, plan.Notes...)
 	return plan
 }
 
 // LimitWithRequest plans exactly the given limit and request as one change.
 func (p *Planner) LimitWithRequest(name corev1.ResourceName, limit, request int64) Plan {
-	plan := p.settle(request, request, stepOf(name), Options{Exact: true}, func(value int64) Change {
+	plan := p.planClosestAllowed(request, request, stepOf(name), Options{Exact: true}, func(value int64) Change {
 		c := p.withRequest(name, &limit, value)
 		c.requestWanted = true
 		return c
@@ -163,7 +177,7 @@ func (p *Planner) LimitWithRequest(name corev1.ResourceName, limit, request int6
 // becomes Burstable. The plan is an alternative to the offered plans, so it ignores them.
 func (p *Planner) LimitAsBurstable(name corev1.ResourceName, limit int64) Plan {
 	other := NewPlanner(p.Target)
-	other.anyClass = true
+	other.mayChangeClass = true
 	_, request := p.Present(name)
 	return other.LimitWithRequest(name, limit, request)
 }
@@ -171,7 +185,8 @@ func (p *Planner) LimitAsBurstable(name corev1.ResourceName, limit int64) Plan {
 // WholeCPUs rounds a wanted limit to whole CPUs. Use it for a Guaranteed container whose present
 // limit is a whole number of CPUs.
 func WholeCPUs(present, want int64) int64 {
-	return 1000 * int64(math.Ceil(limit.ForGuaranteed(float64(present)/1000, float64(want)/1000, 0)))
+	cores := limit.ForGuaranteed(float64(present)/1000, float64(want)/1000, 0)
+	return 1000 * int64(math.Ceil(cores))
 }
 
 // WholeCPUsNote explains why a limit is rounded to whole CPUs.
@@ -181,20 +196,24 @@ const WholeCPUsNote = "The limit stays a whole number of CPUs, so that the Guara
 // with a limit that was offered before, the change includes that limit.
 func (p *Planner) Request(name corev1.ResourceName, want int64) Plan {
 	presentLimit, present := p.Present(name)
-	offered, isOffered := p.limits[name]
-	if most := cmp.Or(offered, presentLimit); most > 0 {
-		want = min(want, most)
+	offeredLimit, isOffered := p.offeredLimits[name]
+	if ceiling := cmp.Or(offeredLimit, presentLimit); ceiling > 0 {
+		want = min(want, ceiling)
 	}
-	plan := p.settle(want, present, stepOf(name), Options{}, func(value int64) Change {
-		c := p.withRequest(name, nil, value)
+
+	plan := p.planClosestAllowed(want, present, stepOf(name), Options{}, func(value int64) Change {
+		alone := p.withRequest(name, nil, value)
 		if !isOffered {
-			return c
+			return alone
 		}
-		if both := p.withRequest(name, &offered, value); p.admit(c) != nil || *both.Request > *c.Request {
-			return both
+
+		together := p.withRequest(name, &offeredLimit, value)
+		if p.checkAdmission(alone) != nil || *together.Request > *alone.Request {
+			return together
 		}
-		return c
+		return alone
 	})
+
 	plan.Value = *plan.Request
 	return plan
 }
@@ -206,12 +225,13 @@ func stepOf(name corev1.ResourceName) int64 {
 	return admission.Mebibyte
 }
 
-// settle plans the change to the wanted value. If the API server would reject that value, settle
-// uses the closest multiple of the step size that the API server accepts.
-func (p *Planner) settle(want, present, step int64, o Options, changeTo func(value int64) Change) Plan {
+// planClosestAllowed plans the change to the wanted value. If the API server would reject that value,
+// it uses the closest multiple of the step size that the API server accepts.
+func (p *Planner) planClosestAllowed(want, present, step int64, o Options, changeTo func(value int64) Change) Plan {
 	plan := Plan{Change: changeTo(want)}
-	if rejected := p.admit(plan.Change); rejected != nil {
-		value, found := closest(want, present, step, func(value int64) bool { return p.admit(changeTo(value)) == nil })
+	if rejected := p.checkAdmission(plan.Change); rejected != nil {
+		isAccepted := func(value int64) bool { return p.checkAdmission(changeTo(value)) == nil }
+		value, found := findClosestAccepted(want, present, step, isAccepted)
 		if o.Exact || !found || rejected.By == "" {
 			plan.Obstacle = rejected.Reason
 			if rejected.By != "" {
@@ -219,119 +239,159 @@ func (p *Planner) settle(want, present, step int64, o Options, changeTo func(val
 			}
 			return plan
 		}
-		plan.Change, plan.Capped = changeTo(value), value < want
-		plan.Notes = []string{fmt.Sprintf("%s The closest allowed value is %s instead of %s.", rejected.Reason, plan.format(value), plan.format(want))}
+
+		plan.Change = changeTo(value)
+		plan.Capped = value < want
+		plan.Notes = []string{fmt.Sprintf("%s The closest allowed value is %s instead of %s.",
+			rejected.Reason, plan.formatAmount(value), plan.formatAmount(want))}
 	}
-	after := p.effective(plan.Apply(p.Spec))
+
+	after := p.specAfter(plan.Change)
+
 	// If the pod does not fit on a node, don't fall back to the largest request that fits. Such a
 	// request would leave the node no room for anything else.
 	if rejected := p.Cluster.Schedule(p.before, after); rejected != nil {
 		plan.Obstacle = rejected.Reason
 	}
-	plan.Notes, plan.Summary = append(plan.Notes, p.notes(plan.Change, after)...), p.summary(plan.Change, after)
+
+	plan.Notes = append(plan.Notes, p.describeConsequences(plan.Change, after)...)
+	plan.Summary = p.summarizeChange(plan.Change, after)
 	return plan
 }
 
-// closest returns the accepted value that is closest to the wanted value. It tries the multiples of
+// findClosestAccepted returns the accepted value that is closest to the wanted value. It tries the multiples of
 // the step size between the wanted value and the present value. It ignores values within 2% of the
 // present value, because such a small change is not worth a rollout.
-func closest(want, present, step int64, accepted func(int64) bool) (value int64, found bool) {
-	first, last, direction := want/step, (present+present/50)/step+1, int64(-1)
+func findClosestAccepted(want, present, step int64, accepted func(int64) bool) (value int64, found bool) {
+	minChange := present / 50
+
+	// The candidates run from first*step, near the wanted value, to last*step, near the present value.
+	var first, last, direction int64
 	if want < present {
-		first, last, direction = (want+step-1)/step, (present-present/50-1)/step, 1
+		first = (want + step - 1) / step
+		last = (present - minChange - 1) / step
+		direction = 1
+	} else {
+		first = want / step
+		last = (present+minChange)/step + 1
+		direction = -1
 	}
-	n := int(max(0, (last-first)*direction+1))
-	at := func(i int) int64 { return (first + direction*int64(i)) * step }
-	i := sort.Search(n, func(i int) bool { return accepted(at(i)) })
-	return at(i), i < n
+
+	candidates := int(max(0, (last-first)*direction+1))
+	candidate := func(i int) int64 { return (first + direction*int64(i)) * step }
+	i := sort.Search(candidates, func(i int) bool { return accepted(candidate(i)) })
+	return candidate(i), i < candidates
 }
 
 // withLimit returns the change that sets a limit, including any change of the request that the
 // limit requires.
 func (p *Planner) withLimit(name corev1.ResourceName, value int64) Change {
-	_, present := p.Present(name)
-	c := p.build(name, &value, min(present, value))
+	_, presentRequest := p.Present(name)
+	c := p.buildChange(name, &value, min(presentRequest, value))
 	if p.Guaranteed() && p.changesClass(c) {
-		return p.build(name, &value, value)
+		return p.buildChange(name, &value, value)
 	}
-	if missing := p.Cluster.MissingRequest(p.effective(c.Apply(p.Spec)), p.Container, name); missing > 0 {
-		request := present + missing
+
+	if missing := p.Cluster.MissingRequest(p.specAfter(c), p.Container, name); missing > 0 {
+		request := presentRequest + missing
 		if name == corev1.ResourceMemory {
 			request = (request + admission.Mebibyte - 1) / admission.Mebibyte * admission.Mebibyte
 		}
 		return p.withRequest(name, &value, min(request, value))
 	}
-	if present > 0 && value <= present && p.changesClass(c) {
+
+	if presentRequest > 0 && value <= presentRequest && p.changesClass(c) {
 		// Raise the limit by one step, because a limit that equals the request would make the pod
 		// Guaranteed.
-		return p.build(name, new(value+stepOf(name)), min(present, value))
+		return p.buildChange(name, new(value+stepOf(name)), min(presentRequest, value))
 	}
+
 	return c
 }
 
 // withRequest returns the change that sets a request. If limit is not nil, the change also sets the
 // limit.
 func (p *Planner) withRequest(name corev1.ResourceName, limit *int64, value int64) Change {
-	c := p.build(name, limit, value)
+	c := p.buildChange(name, limit, value)
 	if !p.Guaranteed() && value > stepOf(name) && p.changesClass(c) {
 		value -= stepOf(name) // a request that equals the limit would make the pod Guaranteed
-		c = p.build(name, limit, value)
+		c = p.buildChange(name, limit, value)
 	}
 	c.Request = &value
 	return c
 }
 
-// build returns the change that results in the given limit and request, including any pod-level
+// buildChange returns the change that results in the given limit and request, including any pod-level
 // values that they require.
-func (p *Planner) build(name corev1.ResourceName, limit *int64, request int64) Change {
+func (p *Planner) buildChange(name corev1.ResourceName, limit *int64, request int64) Change {
 	c := p.newChange(name)
 	c.Limit = limit
+
 	if p.Container == "" {
 		// A missing pod-level request follows the containers' requests. Leave it out if that keeps
 		// its value, because a written request would restrict later changes of the containers.
-		if _, present := p.Present(name); request != present || admission.Amount(p.effective(c.Apply(p.Spec)).Resources.Requests, name) != present {
+		_, present := p.Present(name)
+		if request != present || admission.Amount(p.specAfter(c).Resources.Requests, name) != present {
 			c.Request = &request
 		}
 		return c
 	}
+
 	// If the spec has no request, set the request explicitly. Kubernetes would otherwise use the
 	// new limit as the request.
-	if written, set := p.resources(p.Spec).Requests[name]; !set || written.Cmp(admission.Quantity(name, request)) != 0 {
+	written, isWritten := p.targetResources(p.Spec).Requests[name]
+	if !isWritten || written.Cmp(admission.Quantity(name, request)) != 0 {
 		c.Request = &request
 	}
-	pod := p.Spec.Resources
-	if pod == nil {
+
+	if p.Spec.Resources == nil {
 		return c
 	}
-	requests := admission.Amount(admission.ContainerRequests(p.effective(c.Apply(p.Spec))), name)
+	return p.withPodLevelValues(c)
+}
+
+// withPodLevelValues adds the higher pod-level limit and request that a container's change requires.
+func (p *Planner) withPodLevelValues(c Change) Change {
+	name := c.Resource
+	pod := p.Spec.Resources
+	requests := admission.Amount(admission.ContainerRequests(p.specAfter(c)), name)
+
 	if podLimit := admission.Amount(pod.Limits, name); podLimit > 0 {
 		needed := requests
-		if limit != nil && *limit > podLimit {
-			present, _ := p.Present(name)
-			needed = max(needed, *limit, podLimit+*limit-present) // the other containers keep their share of the pod's limit
+		if newLimit := ptr.Deref(c.Limit, 0); newLimit > podLimit {
+			presentLimit, _ := p.Present(name)
+			otherContainersShare := max(0, podLimit-presentLimit)
+			needed = max(needed, newLimit+otherContainersShare)
 		}
 		if needed > podLimit {
 			c.PodLimit = &needed
 		}
 	}
-	switch _, set := pod.Requests[name]; {
+
+	_, hasPodRequest := pod.Requests[name]
+	switch {
 	case c.PodLimit != nil && p.Guaranteed():
 		c.PodRequest = c.PodLimit
-	case set && requests > admission.Amount(pod.Requests, name):
+	case hasPodRequest && requests > admission.Amount(pod.Requests, name):
 		c.PodRequest = &requests
 	}
+
 	return c
 }
 
+// newChange returns a change of the target that sets nothing yet.
 func (p *Planner) newChange(name corev1.ResourceName) Change {
 	isInit := slices.ContainsFunc(p.Spec.InitContainers, func(c corev1.Container) bool { return c.Name == p.Container })
-	change, list := Change{Container: p.Container, Init: isInit, Resource: name}, p.Spec.Containers
-	switch {
-	case p.Container == "":
+	change := Change{Container: p.Container, Init: isInit, Resource: name}
+	if p.Container == "" {
 		return change
-	case isInit:
+	}
+
+	list := p.Spec.Containers
+	if isInit {
 		list = p.Spec.InitContainers
 	}
+
 	for _, c := range list {
 		if c.Name == p.Container {
 			break
@@ -340,62 +400,80 @@ func (p *Planner) newChange(name corev1.ResourceName) Change {
 			change.Preceding = append(change.Preceding, c.Name)
 		}
 	}
+
 	return change
 }
 
-// admit checks a change together with each combination of the offered changes. It returns the first
+// checkAdmission checks a change together with each combination of the offered changes. It returns the first
 // rejection, or nil.
-func (p *Planner) admit(c Change) *admission.Rejection {
-	for _, state := range p.states {
-		if rejected := p.Cluster.Admit(p.before, p.effective(c.Apply(state)), p.Pods); rejected != nil {
+func (p *Planner) checkAdmission(c Change) *admission.Rejection {
+	for _, spec := range p.possibleSpecs {
+		if rejected := p.Cluster.Admit(p.before, p.effectiveSpec(c.Apply(spec)), p.Pods); rejected != nil {
 			return rejected
 		}
 	}
+
 	if p.changesClass(c) {
 		return &admission.Rejection{Reason: fmt.Sprintf("The pod would lose its QoS class %s.", admission.QOS(p.before))}
 	}
+
 	// A missing pod-level request defaults to the pod-level limit only while no container has a
 	// request. Adding a container request can therefore lower the pod's request.
-	after, name := p.effective(c.Apply(p.Spec)), c.Resource
-	if _, request := p.Present(name); admission.Amount(p.resources(after).Requests, name) >= request && p.PodRequestAfter(c) < p.PodRequest(name) {
+	name := c.Resource
+	_, presentRequest := p.Present(name)
+	newRequest := admission.Amount(p.targetResources(p.specAfter(c)).Requests, name)
+	if newRequest >= presentRequest && p.PodRequestAfter(c) < p.PodRequest(name) {
 		return &admission.Rejection{Reason: fmt.Sprintf("The pod-level %s request would shrink, because spec.resources does not set it.", admission.Noun(name))}
 	}
+
 	return p.admitBefore137(c)
 }
 
+// changesClass reports whether a change, alone or with offered changes, gives the pod another QoS
+// class although that is forbidden.
 func (p *Planner) changesClass(c Change) bool {
-	return !p.anyClass && slices.ContainsFunc(p.states, func(state *corev1.PodSpec) bool {
-		return admission.QOS(p.effective(c.Apply(state))) != admission.QOS(p.before)
+	return !p.mayChangeClass && slices.ContainsFunc(p.possibleSpecs, func(spec *corev1.PodSpec) bool {
+		return admission.QOS(p.effectiveSpec(c.Apply(spec))) != admission.QOS(p.before)
 	})
 }
 
-// effective returns the spec of a pod that is created from the template. That spec includes
+// specAfter returns the spec that a pod would have after a change.
+func (p *Planner) specAfter(c Change) *corev1.PodSpec {
+	return p.effectiveSpec(c.Apply(p.Spec))
+}
+
+// effectiveSpec returns the spec of a pod that is created from the template. That spec includes
 // defaults and observed values.
-func (p *Planner) effective(template *corev1.PodSpec) *corev1.PodSpec {
+func (p *Planner) effectiveSpec(template *corev1.PodSpec) *corev1.PodSpec {
 	if p.Pods.InPlace {
 		return template // admission rejects a resize that would add defaults
 	}
+
 	spec := p.Cluster.Default(template)
 	if spec.Resources != nil {
 		return spec // don't use Observed, because its limit may be the pod-level limit
 	}
-	r := p.resources(spec)
+
+	r := p.targetResources(spec)
 	for _, name := range admission.Resources() {
 		request, hasRequest := p.Observed.Requests[name]
 		if limit, observed := p.Observed.Limits[name]; observed && admission.Amount(r.Limits, name) == 0 {
-			r.Limits = with(r.Limits, name, limit)
+			r.Limits = withQuantity(r.Limits, name, limit)
 			if !hasRequest {
-				request, hasRequest = limit, true
+				request = limit
+				hasRequest = true
 			}
 		}
+
 		if _, set := r.Requests[name]; !set && hasRequest {
-			r.Requests = with(r.Requests, name, request)
+			r.Requests = withQuantity(r.Requests, name, request)
 		}
 	}
+
 	return spec
 }
 
-func with(list corev1.ResourceList, name corev1.ResourceName, q resource.Quantity) corev1.ResourceList {
+func withQuantity(list corev1.ResourceList, name corev1.ResourceName, q resource.Quantity) corev1.ResourceList {
 	if list == nil {
 		list = corev1.ResourceList{}
 	}
@@ -403,6 +481,6 @@ func with(list corev1.ResourceList, name corev1.ResourceName, q resource.Quantit
 	return list
 }
 
-func (p *Planner) resources(spec *corev1.PodSpec) *corev1.ResourceRequirements {
+func (p *Planner) targetResources(spec *corev1.PodSpec) *corev1.ResourceRequirements {
 	return admission.ResourcesOf(spec, p.Container)
 }

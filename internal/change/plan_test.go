@@ -26,7 +26,7 @@ func TestClosestAgreesWithALinearSearch(t *testing.T) {
 				expected = v
 			}
 		}
-		got, found := closest(want, present, step, accepted)
+		got, found := findClosestAccepted(want, present, step, accepted)
 		if !found {
 			got = 0
 		}

@@ -8,25 +8,31 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/admission"
 )
 
-// wrongLevel returns an explanation if a container's limit is to be changed although the pod-level
+// explainWrongLevel returns an explanation if a container's limit is to be changed although the pod-level
 // limit decides, or the other way around. Otherwise, it returns "".
-func (p *Planner) wrongLevel(name corev1.ResourceName, want int64) string {
+func (p *Planner) explainWrongLevel(name corev1.ResourceName, want int64) string {
 	if p.Spec.Resources == nil {
 		return ""
 	}
+
 	present, _ := p.Present(name)
-	noun, podLimit := admission.Noun(name), admission.Amount(p.Spec.Resources.Limits, name)
-	switch own := containerLimits(p.before, name); {
+	noun := admission.Noun(name)
+	podLimit := admission.Amount(p.Spec.Resources.Limits, name)
+	own := containerLimits(p.before, name)
+
+	switch {
 	case p.Container != "" && podLimit > 0 && present == 0:
 		return fmt.Sprintf("Container %s has no %s limit of its own. Change the pod-level limit of %s in spec.resources, which all containers share.",
 			p.Container, noun, admission.Format(name, podLimit))
 	case p.Container != "":
+		return ""
 	case podLimit == 0:
 		return fmt.Sprintf("spec.resources has no %s limit to change.", noun)
 	case want > podLimit && own > 0 && own <= podLimit:
 		return fmt.Sprintf("The containers' own %s limits add up to %s, so a higher pod-level limit alone has no effect. Raise the limit of the throttled container, too.",
 			noun, admission.Format(name, own))
 	}
+
 	return ""
 }
 
@@ -41,6 +47,7 @@ func containerLimits(spec *corev1.PodSpec, name corev1.ResourceName) int64 {
 		}
 		sum += limit
 	}
+
 	return sum
 }
 
@@ -50,16 +57,22 @@ func (p *Planner) admitBefore137(c Change) *admission.Rejection {
 	if p.Spec.Resources == nil || p.Pods.InPlace {
 		return nil
 	}
+
 	before := p.Cluster.DefaultBefore137(p.Spec, p.Injected)
 	if admission.Validate(before) != nil {
 		return nil // these versions can't run the workload at all
 	}
+
 	request := func(spec *corev1.PodSpec) int64 { return admission.Amount(admission.Requests(spec), c.Resource) }
-	for _, state := range p.states {
-		after, newest := p.Cluster.DefaultBefore137(c.Apply(state), p.Injected), p.effective(c.Apply(state))
-		stays := request(after) == request(before) && request(newest) == request(p.before)
-		agrees := request(after) == request(newest) && request(before) == request(p.before)
-		if !stays && !agrees || admission.QOS(after) != admission.QOS(before) || admission.Validate(after) != nil {
+	for _, spec := range p.possibleSpecs {
+		after := p.Cluster.DefaultBefore137(c.Apply(spec), p.Injected)
+		afterSince137 := p.effectiveSpec(c.Apply(spec))
+
+		requestStays := request(after) == request(before) && request(afterSince137) == request(p.before)
+		versionsAgree := request(after) == request(afterSince137) && request(before) == request(p.before)
+		keepsClass := admission.QOS(after) == admission.QOS(before)
+		sameEffect := (requestStays || versionsAgree) && keepsClass
+		if !sameEffect || admission.Validate(after) != nil {
 			return &admission.Rejection{Reason: "The effect on the pod's request and QoS class depends on the version of Kubernetes. " +
 				"First copy the requests and limits in spec.resources from a running pod to the template."}
 		}
@@ -67,5 +80,6 @@ func (p *Planner) admitBefore137(c Change) *admission.Rejection {
 			return rejected
 		}
 	}
+
 	return nil
 }

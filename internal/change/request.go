@@ -14,18 +14,26 @@ func (p *Planner) CPURequest(want int64, o Options) Plan {
 	const cpu = corev1.ResourceCPU
 	limit, present := p.Present(cpu)
 	if limit > 0 && want > limit {
-		return Plan{Change: p.newChange(cpu), Value: want, Obstacle: fmt.Sprintf("A CPU request of %s would exceed the limit of %s. Raise the limit first.",
-			admission.Format(cpu, want), admission.Format(cpu, limit))}
+		return Plan{
+			Change: p.newChange(cpu),
+			Value:  want,
+			Obstacle: fmt.Sprintf("A CPU request of %s would exceed the limit of %s. Raise the limit first.",
+				admission.Format(cpu, want), admission.Format(cpu, limit)),
+		}
 	}
+
 	other := NewPlanner(p.Target)
-	other.anyClass = admission.QOS(p.before) == corev1.PodQOSBestEffort
-	plan := other.settle(want, present, stepOf(cpu), o, func(value int64) Change {
+	other.mayChangeClass = admission.QOS(p.before) == corev1.PodQOSBestEffort
+	plan := other.planClosestAllowed(want, present, stepOf(cpu), o, func(value int64) Change {
 		c := other.withRequest(cpu, nil, value)
 		c.requestWanted = true
 		return c
 	})
-	if plan.Value = *plan.Request; other.anyClass {
+
+	plan.Value = *plan.Request
+	if other.mayChangeClass {
 		plan.Notes = append(plan.Notes, "The QoS class changes from BestEffort to Burstable.")
 	}
+
 	return plan
 }

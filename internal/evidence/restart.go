@@ -76,26 +76,28 @@ type Failing struct {
 }
 
 // DecodeRestart reads the values of a container_restart finding.
-func DecodeRestart(values map[string]float64) Restart { return decode[Restart](values) }
+func DecodeRestart(values map[string]float64) Restart { return decodeFields[Restart](values) }
 
 // Update returns a copy of the given map in which the fields of r are set. Other entries are kept,
 // as long as the map stays within the maximum number of values in a finding.
 func (r Restart) Update(values map[string]float64) map[string]float64 {
-	others, out := maps.Clone(values), map[string]float64{}
-	encode(Restart{}, others)
-	encode(r, out)
-	for _, key := range slices.Sorted(maps.Keys(others)) {
-		out[key] = others[key]
-	}
+	others := maps.Clone(values)
+	encodeFields(Restart{}, others) // All fields are unknown, so this deletes their keys.
+
+	updated := map[string]float64{}
+	encodeFields(r, updated)
+	maps.Copy(updated, others)
+
 	// Drop excess values, starting with the unknown keys. Only a hand-written event can have too
 	// many.
-	for _, key := range slices.Concat(slices.Sorted(maps.Keys(others)), slices.Sorted(maps.Keys(out))) {
-		if len(out) <= event.MaxValues {
+	for _, key := range slices.Concat(slices.Sorted(maps.Keys(others)), slices.Sorted(maps.Keys(updated))) {
+		if len(updated) <= event.MaxValues {
 			break
 		}
-		delete(out, key)
+		delete(updated, key)
 	}
-	return out
+
+	return updated
 }
 
 var runtimeName = regexp.MustCompile(`^(runc|crun|youki|containerd|conmon|crio$|dockerd$)`)

@@ -12,8 +12,8 @@ type Security struct {
 
 // DecodeSecurity reads the values of a security_event finding.
 func DecodeSecurity(values map[string]float64) Security {
-	s := decode[Security](values)
+	s := decodeFields[Security](values)
 	s.Counts = maps.Clone(values)
-	encode(Security{}, s.Counts) // deletes the keys of the other fields
+	encodeFields(Security{}, s.Counts) // deletes the keys of the other fields
 	return s
 }

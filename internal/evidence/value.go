@@ -90,7 +90,10 @@ func (n Number) Plus(other Number) Number {
 // Max returns the larger number, ignoring an unknown number. The result is unknown only if both
 // numbers are unknown.
 func (n Number) Max(other Number) Number {
-	if !n.known || other.known && other.value > n.value {
+	if !n.known {
+		return other
+	}
+	if other.known && other.value > n.value {
 		return other
 	}
 	return n
@@ -115,49 +118,55 @@ func (n Number) Clamp(low, high float64) Number {
 	return Measured(min(max(n.value, low), high))
 }
 
-// visit walks a struct and its nested structs. For each field with a key tag, it calls the function
+// visitFields walks a struct and its nested structs. For each field with a key tag, it calls the function
 // that matches the field's type.
-func visit(v reflect.Value, number func(key string, n *Number), truth func(key string, t *Truth)) {
+func visitFields(v reflect.Value, onNumber func(key string, n *Number), onTruth func(key string, t *Truth)) {
 	for i := range v.NumField() {
 		switch field := v.Field(i).Addr().Interface().(type) {
 		case *Number:
-			number(v.Type().Field(i).Tag.Get("key"), field)
+			onNumber(v.Type().Field(i).Tag.Get("key"), field)
 		case *Truth:
-			truth(v.Type().Field(i).Tag.Get("key"), field)
+			onTruth(v.Type().Field(i).Tag.Get("key"), field)
 		default:
 			if v.Field(i).Kind() == reflect.Struct {
-				visit(v.Field(i), number, truth)
+				visitFields(v.Field(i), onNumber, onTruth)
 			}
 		}
 	}
 }
 
-func decode[T any](values map[string]float64) (out T) {
-	visit(reflect.ValueOf(&out).Elem(), func(key string, n *Number) {
+// decodeFields returns a struct whose fields have the values that their key tags select.
+func decodeFields[T any](values map[string]float64) (out T) {
+	readNumber := func(key string, n *Number) {
 		n.value, n.known = values[key]
-	}, func(key string, t *Truth) {
+	}
+	readTruth := func(key string, t *Truth) {
 		if v, known := values[key]; known {
 			*t = TruthOf(v > 0)
 		}
-	})
+	}
+
+	visitFields(reflect.ValueOf(&out).Elem(), readNumber, readTruth)
 	return out
 }
 
-// encode writes the known fields of a struct to the map, and deletes the keys of the unknown
+// encodeFields writes the known fields of a struct to the map, and deletes the keys of the unknown
 // fields.
-func encode[T any](from T, values map[string]float64) {
-	set := func(key string, n *Number) {
+func encodeFields[T any](from T, values map[string]float64) {
+	writeNumber := func(key string, n *Number) {
 		if n.known {
 			values[key] = n.value
 		} else {
 			delete(values, key)
 		}
 	}
-	visit(reflect.ValueOf(&from).Elem(), set, func(key string, t *Truth) {
+	writeTruth := func(key string, t *Truth) {
 		n := Number{known: *t != Unknown}
 		if *t == Yes {
 			n.value = 1
 		}
-		set(key, &n)
-	})
+		writeNumber(key, &n)
+	}
+
+	visitFields(reflect.ValueOf(&from).Elem(), writeNumber, writeTruth)
 }

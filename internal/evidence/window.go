@@ -34,7 +34,7 @@ type Window struct {
 
 // DecodeWindow reads the values of an alert's finding.
 func DecodeWindow(values map[string]float64) Window {
-	w := decode[Window](values)
+	w := decodeFields[Window](values)
 	w.Network = DecodeNetwork(values)
 	return w
 }
@@ -42,7 +42,7 @@ func DecodeWindow(values map[string]float64) Window {
 // Values returns the evidence in its stored form.
 func (w Window) Values() map[string]float64 {
 	values := map[string]float64{}
-	encode(w, values)
+	encodeFields(w, values)
 	return values
 }
 
@@ -72,7 +72,7 @@ type CPUWait struct {
 }
 
 // DecodeCPUWait reads the values of a cpu_starvation finding.
-func DecodeCPUWait(values map[string]float64) CPUWait { return decode[CPUWait](values) }
+func DecodeCPUWait(values map[string]float64) CPUWait { return decodeFields[CPUWait](values) }
 
 // Memory is the evidence of a memory_pressure finding. See event.MemoryPressure.
 type Memory struct {
@@ -95,7 +95,7 @@ type Memory struct {
 }
 
 // DecodeMemory reads the values of a memory_pressure finding.
-func DecodeMemory(values map[string]float64) Memory { return decode[Memory](values) }
+func DecodeMemory(values map[string]float64) Memory { return decodeFields[Memory](values) }
 
 // StalledPercent returns the share of the time in which the container was stalled on memory. It
 // uses PSI if the kernel provides PSI for cgroups, and otherwise the time that threads spent in
@@ -143,14 +143,16 @@ type DropReason struct {
 
 // DecodeNetwork reads the values of a network_issue finding.
 func DecodeNetwork(values map[string]float64) Network {
-	n := decode[Network](values)
+	n := decodeFields[Network](values)
 	for key, count := range values {
 		if name, ok := strings.CutPrefix(key, "drops_"); ok && count > 0 {
 			n.DropReasons = append(n.DropReasons, DropReason{name, count})
 		}
 	}
+
 	slices.SortFunc(n.DropReasons, func(a, b DropReason) int {
 		return cmp.Or(cmp.Compare(b.Count, a.Count), strings.Compare(a.Name, b.Name))
 	})
+
 	return n
 }

@@ -50,5 +50,6 @@ func (d Decision) Caveat() string {
 	case d.Kind == Backlog:
 		return BacklogReason
 	}
+
 	return ""
 }

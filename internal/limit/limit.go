@@ -56,7 +56,8 @@ func Cover(cores float64) float64 {
 // WithMargin returns the recommended limit for a measured need. It adds [Margin], but only up to
 // the next whole core. The container would need another thread to use more than that.
 func WithMargin(needed float64) float64 {
-	return Cover(min((1+Margin)*needed, max(1, math.Ceil(needed-HelperCores))))
+	nextWholeCore := max(1, math.Ceil(needed-HelperCores))
+	return Cover(min((1+Margin)*needed, nextWholeCore))
 }
 
 // Highest returns the highest limit that is ever recommended for a container with access to the
@@ -74,9 +75,11 @@ func IsWhole(cores float64) bool {
 // it would lose with a fractional limit. In that case, N busy threads get exactly N cores, without
 // a margin. The result never exceeds the given number of CPUs. Pass 0 if that number is unknown.
 func ForGuaranteed(current, recommended float64, cpus int) float64 {
-	if whole := math.Floor(recommended/(1+WholeCoreMargin) + epsilon); IsWhole(current) && OnlyMarginMissing(whole, recommended) {
-		recommended = whole
+	withoutMargin := math.Floor(recommended/(1+WholeCoreMargin) + epsilon)
+	if IsWhole(current) && OnlyMarginMissing(withoutMargin, recommended) {
+		recommended = withoutMargin
 	}
+
 	if cpus > 0 {
 		return min(recommended, float64(cpus))
 	}

@@ -31,15 +31,20 @@ func Sharing(all []Sharer) (busiest string, victims []string) {
 	if len(all) == 0 {
 		return "", nil
 	}
-	most := slices.MaxFunc(all, func(a, b Sharer) int { return cmp.Or(cmp.Compare(a.Load(), b.Load()), cmp.Compare(b.Name, a.Name)) })
-	if !(most.Usage > 0) {
+
+	top := slices.MaxFunc(all, func(a, b Sharer) int {
+		return cmp.Or(cmp.Compare(a.Load(), b.Load()), cmp.Compare(b.Name, a.Name))
+	})
+	if !(top.Usage > 0) { // also rejects NaN
 		return "", nil
 	}
+
 	for _, c := range all {
-		if c.Quiet(most) && c.Affected() {
+		if c.Quiet(top) && c.Affected() {
 			victims = append(victims, c.Name)
 		}
 	}
+
 	slices.Sort(victims)
-	return most.Name, victims
+	return top.Name, victims
 }

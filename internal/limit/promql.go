@@ -11,9 +11,11 @@ import (
 // alternative is [Cover] of the next whole core.
 func WithMarginPromQL(needed string) string {
 	rounded := func(cores string, factor, stepsPerCore float64) string {
-		return fmt.Sprintf("ceil(%s * %s - %s) / %s", number(factor*stepsPerCore), cores, number(roundingSlack), number(stepsPerCore))
+		return fmt.Sprintf("ceil(%s * %s - %s) / %s",
+			formatConstant(factor*stepsPerCore), cores, formatConstant(roundingSlack), formatConstant(stepsPerCore))
 	}
-	whole := fmt.Sprintf("clamp_min(ceil(%s - %s), 1)", needed, number(HelperCores))
+
+	whole := fmt.Sprintf("clamp_min(ceil(%s - %s), 1)", needed, formatConstant(HelperCores))
 	return strings.Join([]string{
 		rounded(needed, 1+Margin, 100) + " <= 0.1",
 		rounded(needed, 1+Margin, 20) + " < 1",
@@ -25,15 +27,15 @@ func WithMarginPromQL(needed string) string {
 // TooLowPromQL returns a PromQL expression with the threshold that [TooLow] applies to a new
 // finding.
 func TooLowPromQL(current, recommended string) string {
-	return fmt.Sprintf("%s > %s * %s + %s", recommended, number(TooLowFactor), current, number(epsilon))
+	return fmt.Sprintf("%s > %s * %s + %s", recommended, formatConstant(TooLowFactor), current, formatConstant(epsilon))
 }
 
 // TooHighPromQL returns a PromQL expression with the threshold that [TooHigh] applies to a new
 // finding.
 func TooHighPromQL(current, recommended string) string {
-	return fmt.Sprintf("%s < (%s - %s) / %s", recommended, current, number(epsilon), number(TooHighFactor))
+	return fmt.Sprintf("%s < (%s - %s) / %s", recommended, current, formatConstant(epsilon), formatConstant(TooHighFactor))
 }
 
-// number formats a constant with float32 precision, which hides the rounding errors of
+// formatConstant formats a constant with float32 precision, which hides the rounding errors of
 // multiplication.
-func number(v float64) string { return strconv.FormatFloat(v, 'f', -1, 32) }
+func formatConstant(v float64) string { return strconv.FormatFloat(v, 'f', -1, 32) }

@@ -9,8 +9,9 @@ import "math"
 // The cap is needed because two kinds of workloads look the same until their limit is raised. One
 // is a thread pool that needs a little more CPU, and the other is a job that can use every CPU.
 func MaxStep(current float64) float64 {
-	const smallFactor, largeFactor, fewCores = 10, 3, 2
-	return max(1, min(smallFactor*current, max(fewCores, largeFactor*current)))
+	forSmallLimits := min(max(10*current, 1), 2)
+	forLargeLimits := 3 * current
+	return max(forSmallLimits, forLargeLimits)
 }
 
 // ExceedsStep reports whether a recommended limit is more than [MaxStep] allows. Exporters of
@@ -59,12 +60,17 @@ func (c Counters) Wanted() float64 {
 // the throttled seconds.
 func (c Counters) Estimate(cpus int) (Estimate, bool) {
 	share := c.ThrottledPeriods / c.Periods
-	if !(c.Limit > 0 && c.Periods >= EstimateMinPeriods && share >= EstimateMinShare) { // also rejects NaN
+
+	// Both conditions are false for NaN.
+	hasEnoughData := c.Limit > 0 && c.Periods >= EstimateMinPeriods && share >= EstimateMinShare
+	hasSeconds := c.ThrottledSeconds > 0
+	if !hasEnoughData {
 		return Estimate{}, false
 	}
-	if !(c.ThrottledSeconds > 0) && share > CarryOverShare {
+	if !hasSeconds && share > CarryOverShare {
 		return Estimate{}, false
 	}
+
 	return c.NextLimit(cpus), true
 }
 
@@ -73,18 +79,22 @@ func (c Counters) Estimate(cpus int) (Estimate, bool) {
 // result is capped by [MaxStep] and by the node's number of CPUs. Pass 0 if that number is unknown.
 func (c Counters) NextLimit(cpus int) Estimate {
 	share := c.ThrottledPeriods / c.Periods
-	cores := CountersFactor * c.Wanted()
-	switch hasSeconds := c.ThrottledSeconds > 0; {
+	hasSeconds := c.ThrottledSeconds > 0
+
+	var cores float64
+	switch {
 	case hasSeconds && share > CarryOverShare:
 		// A thread that always has work needs a whole CPU. On a busy node, it waits for a CPU instead
 		// of being throttled, so the throttled seconds understate its demand.
-		cores = max(cores, 1)
+		cores = max(CountersFactor*c.Wanted(), 1)
 	case hasSeconds:
+		cores = CountersFactor * c.Wanted()
 	case share > CarryOverShare: // The ratio no longer shows how much is missing.
 		cores = math.Floor(c.Limit) + 1
 	default:
 		cores = c.Limit * (1 + 3*math.Sqrt(share))
 	}
+
 	return Bounded(c.Limit, cores, cpus)
 }
 
@@ -95,6 +105,6 @@ func Bounded(current, cores float64, cpus int) Estimate {
 	if cpus > 0 {
 		wanted = min(wanted, Highest(cpus))
 	}
-	most := Cover(MaxStep(current))
-	return Estimate{Cores: min(wanted, most), Step: most < wanted}
+	largestStep := Cover(MaxStep(current))
+	return Estimate{Cores: min(wanted, largestStep), Step: largestStep < wanted}
 }
