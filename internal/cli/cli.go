@@ -29,28 +29,33 @@ func SetVersion() {
 func Parse(app *kingpin.Application, args []string) (command string, err error) {
 	if len(args) > 0 && args[0] == completeFlag {
 		var lines strings.Builder
-		for _, word := range complete(app, args[1:]) {
+		for _, word := range completeLastWord(app, args[1:]) {
 			lines.WriteString(word + "\n")
 		}
 		printAndExit(lines.String())
 	}
+
 	command, err = app.Parse(args)
 	if err == nil {
 		return command, nil
 	}
-	context, other := app.ParseContext(args)
-	if other != nil {
+
+	context, syntaxErr := app.ParseContext(args)
+	if syntaxErr != nil {
 		return "", err
 	}
+
+	// Set each flag again, to find the flag that causes the same error.
 	for _, e := range context.Elements {
 		flag, ok := e.Clause.(*kingpin.FlagClause)
 		if !ok || e.Value == nil {
 			continue
 		}
-		if again := flag.Model().Value.Set(*e.Value); again != nil && again.Error() == err.Error() {
+		if flagErr := flag.Model().Value.Set(*e.Value); flagErr != nil && flagErr.Error() == err.Error() {
 			return "", fmt.Errorf("--%s=%s: %w", flag.Model().Name, *e.Value, err)
 		}
 	}
+
 	return "", err
 }
 
@@ -61,32 +66,38 @@ func CheckWeb(flags *web.FlagConfig) error {
 	if err == nil {
 		return nil
 	}
-	if user := withPlainPassword(path); user != "" {
+	if user := userWithPlainPassword(path); user != "" {
 		err = fmt.Errorf("basic_auth_users: the password of %q is not a bcrypt hash; create one with htpasswd -nB %s", user, user)
 	}
+
 	var inPath *os.PathError
 	if errors.As(err, &inPath) && inPath.Path == path {
 		err = inPath.Err
 	}
+
 	return fmt.Errorf("--web.config.file=%s: %w", path, err)
 }
 
-// withPlainPassword returns the first user whose password is not a bcrypt hash.
-func withPlainPassword(path string) string {
+// userWithPlainPassword returns the first user whose password is not a bcrypt hash.
+func userWithPlainPassword(path string) string {
 	content, err := os.ReadFile(path)
 	if err != nil {
 		return ""
 	}
+
 	var file struct {
 		Users map[string]string `yaml:"basic_auth_users"`
 	}
+
 	if yaml.Unmarshal(content, &file) != nil {
 		return ""
 	}
+
 	for _, user := range slices.Sorted(maps.Keys(file.Users)) {
 		if !strings.HasPrefix(file.Users[user], "$2") {
 			return user
 		}
 	}
+
 	return ""
 }

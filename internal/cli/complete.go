@@ -18,14 +18,16 @@ const bashScript = `_%[1]s() {
 complete -F _%[1]s -o default %[1]s
 `
 
-// complete returns the completions of the last word. It replaces kingpin's completion, which omits
+// completeLastWord returns the completions of the last word. It replaces kingpin's completion, which omits
 // --no-NAME flags and the values after --NAME=. If there is a default command, kingpin also omits
 // the commands.
-func complete(app *kingpin.Application, words []string) []string {
+func completeLastWord(app *kingpin.Application, words []string) []string {
 	if len(words) == 0 {
 		words = []string{""}
 	}
-	before, typed := words[:len(words)-1], words[len(words)-1]
+
+	before := words[:len(words)-1]
+	typed := words[len(words)-1]
 	// bash passes --NAME=VALUE as three words.
 	if typed == "=" {
 		typed = ""
@@ -36,16 +38,19 @@ func complete(app *kingpin.Application, words []string) []string {
 	flags := app.Model().Flags
 	var command *kingpin.CmdClause
 	for _, word := range before {
-		if command = app.GetCommand(word); command != nil {
+		command = app.GetCommand(word)
+		if command != nil {
 			flags = append(flags, command.Model().Flags...)
 			break
 		}
 	}
-	// values returns the allowed values of a flag. It also reports whether the word is a flag that
+
+	// flagValues returns the allowed values of a flag. It also reports whether the word is a flag that
 	// takes a value.
-	values := func(word string) ([]string, bool) {
+	flagValues := func(word string) ([]string, bool) {
 		i := slices.IndexFunc(flags, func(f *kingpin.FlagModel) bool {
-			return word == "--"+f.Name || f.Short != 0 && word == "-"+string(f.Short)
+			isShortForm := f.Short != 0 && word == "-"+string(f.Short)
+			return word == "--"+f.Name || isShortForm
 		})
 		if i < 0 || flags[i].IsBoolFlag() {
 			return nil, false
@@ -58,14 +63,15 @@ func complete(app *kingpin.Application, words []string) []string {
 	}
 
 	if len(before) > 0 {
-		if choices, ok := values(before[len(before)-1]); ok {
+		if choices, ok := flagValues(before[len(before)-1]); ok {
 			return withPrefix(choices, typed)
 		}
 	}
+
 	var candidates []string
 	switch name, _, hasValue := strings.Cut(typed, "="); {
 	case hasValue: // zsh passes --NAME=VALUE as one word
-		choices, _ := values(name)
+		choices, _ := flagValues(name)
 		for _, choice := range choices {
 			candidates = append(candidates, name+"="+choice)
 		}
@@ -78,6 +84,7 @@ func complete(app *kingpin.Application, words []string) []string {
 			}
 		}
 	}
+
 	return withPrefix(candidates, typed)
 }
 
@@ -91,6 +98,7 @@ func flagNames(flags []*kingpin.FlagModel, includeNegated bool) (names []string)
 			names = append(names, "--no-"+f.Name)
 		}
 	}
+
 	return names
 }
 

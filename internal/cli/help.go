@@ -56,8 +56,9 @@ func SetUpHelp(app *kingpin.Application, summary string, groups ...FlagGroup) {
 	app.Version(version.Print(app.Name))
 	app.HelpFlag.Short('h')
 	app.UsageWriter(os.Stdout).UsageTemplate(usage).UsageFuncs(template.FuncMap{
-		"Sections": func(flags []*kingpin.FlagModel) []section { return sections(flags, groups) },
+		"Sections": func(flags []*kingpin.FlagModel) []section { return groupFlags(flags, groups) },
 	})
+
 	// This action runs before the actions of kingpin's hidden flags, and replaces their output.
 	// Kingpin's own man page is unusable, because it puts the multi-line version into the title.
 	app.PreAction(func(c *kingpin.ParseContext) error {
@@ -69,6 +70,7 @@ func SetUpHelp(app *kingpin.Application, summary string, groups ...FlagGroup) {
 				printAndExit(fmt.Sprintf(bashScript, app.Name))
 			}
 		}
+
 		return nil
 	})
 }
@@ -83,20 +85,24 @@ type section struct {
 	Flags []*kingpin.FlagModel
 }
 
-// sections sorts the visible flags into their groups. The first section has the flags that belong to no group.
-func sections(flags []*kingpin.FlagModel, groups []FlagGroup) []section {
+// groupFlags sorts the visible flags into their groups. The first section has the flags that belong to no group.
+func groupFlags(flags []*kingpin.FlagModel, groups []FlagGroup) []section {
 	all := []section{{Title: "Flags"}}
 	for _, g := range groups {
 		all = append(all, section{Title: g.Title})
 	}
+
 	for _, f := range flags {
 		if f.Hidden {
 			continue
 		}
+
+		// The index is 0 if no group matches.
 		i := 1 + slices.IndexFunc(groups, func(g FlagGroup) bool {
 			return slices.ContainsFunc(g.Prefixes, func(prefix string) bool { return strings.HasPrefix(f.Name, prefix) })
 		})
 		all[i].Flags = append(all[i].Flags, f)
 	}
+
 	return slices.DeleteFunc(all, func(s section) bool { return len(s.Flags) == 0 })
 }

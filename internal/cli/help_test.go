@@ -51,7 +51,7 @@ func TestComplete(t *testing.T) {
 		"--wait ":          "",
 		"--completion-scr": "",
 	} {
-		assert.Equal(t, want, strings.Join(complete(app, strings.Split(line, " ")), " "), "%q", line)
+		assert.Equal(t, want, strings.Join(completeLastWord(app, strings.Split(line, " ")), " "), "%q", line)
 	}
 }
 

@@ -42,15 +42,19 @@ func newClient(file, name string, proxied bool) (*http.Client, error) {
 		if err != nil {
 			return nil, fmt.Errorf("reading the http_config %s: %w", file, err)
 		}
+
 		settings.SetDirectory(filepath.Dir(file))
 	}
+
 	if proxied && settings.ProxyURL.URL == nil {
 		settings.ProxyFromEnvironment = true
 	}
+
 	client, err := FromSettings(settings, name)
 	if err != nil {
 		return nil, fmt.Errorf("using the http_config %s: %w", file, err)
 	}
+
 	return client, nil
 }
 
@@ -72,14 +76,17 @@ func FromSettings(settings *config.HTTPClientConfig, name string, options ...con
 func referToFiles(settings *config.HTTPClientConfig) {
 	refer := func(file, ref *string) {
 		if *file != "" {
-			*ref, *file = *file, ""
+			*ref = *file
+			*file = ""
 		}
 	}
+
 	referTLS := func(c *config.TLSConfig) {
 		refer(&c.CAFile, &c.CARef)
 		refer(&c.CertFile, &c.CertRef)
 		refer(&c.KeyFile, &c.KeyRef)
 	}
+
 	referTLS(&settings.TLSConfig)
 	if a := settings.Authorization; a != nil {
 		refer(&a.CredentialsFile, &a.CredentialsRef)
@@ -88,6 +95,7 @@ func referToFiles(settings *config.HTTPClientConfig) {
 		refer(&a.UsernameFile, &a.UsernameRef)
 		refer(&a.PasswordFile, &a.PasswordRef)
 	}
+
 	if a := settings.OAuth2; a != nil {
 		refer(&a.ClientSecretFile, &a.ClientSecretRef)
 		refer(&a.ClientCertificateKeyFile, &a.ClientCertificateKeyRef)
@@ -103,10 +111,12 @@ func (files) Fetch(_ context.Context, path string) (string, error) {
 	if err != nil {
 		return "", err
 	}
+
 	text := string(textfile.UTF8(content))
 	if strings.ContainsRune(text, 0) {
 		return "", fmt.Errorf("%s is not plain text; save it with the encoding UTF-8", path)
 	}
+
 	return strings.TrimSpace(text), nil
 }
 
@@ -117,13 +127,16 @@ func takeHeaderFiles(settings *config.HTTPClientConfig) map[string][]string {
 	if settings.HTTPHeaders == nil {
 		return nil
 	}
+
 	paths := map[string][]string{}
 	for name, header := range settings.HTTPHeaders.Headers {
 		if len(header.Files) > 0 {
-			paths[name], header.Files = header.Files, nil
+			paths[name] = header.Files
+			header.Files = nil
 			settings.HTTPHeaders.Headers[name] = header
 		}
 	}
+
 	return paths
 }
 
@@ -144,5 +157,6 @@ func (h headerFiles) RoundTrip(r *http.Request) (*http.Response, error) {
 			r.Header.Add(name, value)
 		}
 	}
+
 	return h.next.RoundTrip(r)
 }

@@ -30,13 +30,15 @@ const (
 	// cacheTTL is how long results are cached, and therefore how long a revoked token or permission
 	// remains valid. Denials expire after the shorter denialTTL, so that a new permission takes
 	// effect quickly.
-	cacheTTL, denialTTL = time.Minute, 5 * time.Second
-	remembered          = 4096
-	timeout             = 5 * time.Second
-	maxToken            = 8 << 10
+	cacheTTL  = time.Minute
+	denialTTL = 5 * time.Second
+	cacheSize = 4096
+	timeout   = 5 * time.Second
+	maxToken  = 8 << 10
 	// This rate limit protects the API server if unauthenticated clients send many different
 	// tokens. Cached results don't count toward the limit.
-	reviewsPerSecond, reviewsBurst = 50, 200
+	reviewsPerSecond = 50
+	reviewsBurst     = 200
 )
 
 // ErrUnavailable means that the review could not be completed. The caller should retry.
@@ -92,8 +94,11 @@ type Reviewer struct {
 // matter.
 func NewReviewer(api rest.Interface) *Reviewer {
 	return &Reviewer{
-		api: api, tokens: cache.NewLRUExpireCache(remembered), permissions: cache.NewLRUExpireCache(remembered),
-		limit: rate.NewLimiter(reviewsPerSecond, reviewsBurst), opaqueLimit: rate.NewLimiter(reviewsPerSecond/5, reviewsBurst/5),
+		api:         api,
+		tokens:      cache.NewLRUExpireCache(cacheSize),
+		permissions: cache.NewLRUExpireCache(cacheSize),
+		limit:       rate.NewLimiter(reviewsPerSecond, reviewsBurst),
+		opaqueLimit: rate.NewLimiter(reviewsPerSecond/5, reviewsBurst/5),
 	}
 }
 
@@ -112,48 +117,62 @@ func (r *Reviewer) Identify(ctx context.Context, token string) (*User, error) {
 	if token == "" || len(token) > maxToken {
 		return nil, nil
 	}
+
 	key := sha256.Sum256([]byte(token))
 	if known, ok := r.tokens.Get(key); ok {
 		return known.(*User), nil
 	}
-	audiences, isJWT := claimed(token)
+
+	audiences, isJWT := claimedAudiences(token)
 	if !isJWT && !r.opaqueLimit.Allow() {
 		return nil, fmt.Errorf("%w: too many concurrent reviews", ErrUnavailable)
 	}
+
 	review := &authenticationv1.TokenReview{Spec: authenticationv1.TokenReviewSpec{Token: token}}
 	if slices.Contains(audiences, Audience) {
 		review.Spec.Audiences = []string{Audience}
 	}
-	if err := r.ask(ctx, "authentication.k8s.io/v1", "TokenReview", review); err != nil {
+	if err := r.postReview(ctx, "authentication.k8s.io/v1", "TokenReview", review); err != nil {
 		return nil, err
 	}
 	if !review.Status.Authenticated {
 		r.tokens.Add(key, (*User)(nil), denialTTL)
 		return nil, nil
 	}
+
 	u := review.Status.User
 	extra := map[string]authorizationv1.ExtraValue{}
 	for k, v := range u.Extra {
 		extra[k] = authorizationv1.ExtraValue(v)
 	}
-	user := &User{u.Username, authorizationv1.SubjectAccessReviewSpec{User: u.Username, UID: u.UID, Groups: u.Groups, Extra: extra}}
+
+	user := &User{u.Username, authorizationv1.SubjectAccessReviewSpec{
+		User:   u.Username,
+		UID:    u.UID,
+		Groups: u.Groups,
+		Extra:  extra,
+	}}
+
 	r.tokens.Add(key, user, cacheTTL)
 	return user, nil
 }
 
-// claimed returns the unverified audiences of a JSON Web Token, and reports whether token is a JWT.
-func claimed(token string) ([]string, bool) {
+// claimedAudiences returns the unverified audiences of a JSON Web Token, and reports whether token is a JWT.
+func claimedAudiences(token string) ([]string, bool) {
 	parts := strings.Split(token, ".")
 	if len(parts) != 3 {
 		return nil, false
 	}
+
 	content, err := base64.RawURLEncoding.DecodeString(parts[1])
 	if err != nil {
 		return nil, false
 	}
+
 	var claims struct {
 		Audience jwt.ClaimStrings `json:"aud"` // missing in legacy tokens that are stored in Secrets
 	}
+
 	err = json.Unmarshal(content, &claims)
 	return claims.Audience, err == nil
 }
@@ -161,41 +180,48 @@ func claimed(token string) ([]string, bool) {
 // May reports whether the user has the permission. If the review fails, the error wraps
 // ErrUnavailable.
 func (r *Reviewer) May(ctx context.Context, user *User, right Right) (bool, error) {
-	type asked struct {
+	type permissionKey struct {
 		name, groups string
 		right        Right
 	}
-	key := asked{user.Name, strings.Join(user.spec.Groups, "\n"), right}
+
+	key := permissionKey{user.Name, strings.Join(user.spec.Groups, "\n"), right}
 	if known, ok := r.permissions.Get(key); ok {
 		return known.(bool), nil
 	}
+
 	// Copy the spec, because decoding the response overwrites it. Other goroutines may be reading
 	// the user's spec at the same time.
 	review := &authorizationv1.SubjectAccessReview{Spec: *user.spec.DeepCopy()}
 	review.Spec.ResourceAttributes = (*authorizationv1.ResourceAttributes)(&right)
-	if err := r.ask(ctx, "authorization.k8s.io/v1", "SubjectAccessReview", review); err != nil {
+	if err := r.postReview(ctx, "authorization.k8s.io/v1", "SubjectAccessReview", review); err != nil {
 		return false, err
 	}
-	may := review.Status.Allowed
+
+	allowed := review.Status.Allowed
 	ttl := cacheTTL
-	if !may {
+	if !allowed {
 		ttl = denialTTL
 	}
-	r.permissions.Add(key, may, ttl)
-	return may, nil
+
+	r.permissions.Add(key, allowed, ttl)
+	return allowed, nil
 }
 
-// ask sends a review to the API server, and decodes the response into the same object.
-func (r *Reviewer) ask(ctx context.Context, group, kind string, review any) error {
+// postReview sends a review to the API server, and decodes the response into the same object.
+func (r *Reviewer) postReview(ctx context.Context, group, kind string, review any) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
+
 	if err := r.limit.Wait(ctx); err != nil {
 		return fmt.Errorf("%w: too many concurrent reviews", ErrUnavailable)
 	}
+
 	content, err := json.Marshal(review)
 	if err != nil {
 		return fmt.Errorf("encoding a %s: %w", kind, err)
 	}
+
 	response, err := r.api.Post().AbsPath("/apis/"+group, strings.ToLower(kind)+"s").
 		SetHeader("Content-Type", "application/json").SetHeader("Accept", "application/json").Body(content).DoRaw(ctx)
 	if err != nil {
@@ -204,5 +230,6 @@ func (r *Reviewer) ask(ctx context.Context, group, kind string, review any) erro
 	if err := json.Unmarshal(response, review); err != nil {
 		return fmt.Errorf("%w: reading a %s: %w", ErrUnavailable, kind, err)
 	}
+
 	return nil
 }

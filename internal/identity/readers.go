@@ -54,22 +54,25 @@ func (a Readers) Identify(w http.ResponseWriter, r *http.Request) *Reader {
 		if Local(r) {
 			return &Reader{}
 		}
+
 		user, err := a.Reviewer.Identify(r.Context(), Token(r.Header.Get("Authorization")))
 		if err != nil {
-			a.unavailable(w, r, err)
+			a.respondUnavailable(w, r, err)
 			return nil
 		}
 		if user != nil {
 			return &Reader{a.Reviewer, user}
 		}
+
 		needed = "this page needs the bearer token of a user who may get pods; alternatively, use kubectl port-forward"
 	}
+
 	w.Header().Set("WWW-Authenticate", "Bearer")
 	http.Error(w, needed, http.StatusUnauthorized)
 	return nil
 }
 
-func (a Readers) unavailable(w http.ResponseWriter, r *http.Request, err error) {
+func (a Readers) respondUnavailable(w http.ResponseWriter, r *http.Request, err error) {
 	a.Logger.WarnContext(r.Context(), "Failed to authorize page request", "err", err)
 	w.Header().Set("Retry-After", "5")
 	http.Error(w, ErrUnavailable.Error()+"; try again", http.StatusServiceUnavailable)
@@ -78,25 +81,33 @@ func (a Readers) unavailable(w http.ResponseWriter, r *http.Request, err error) 
 // Allow reports whether the request may read data about the pods of a namespace. An empty namespace
 // means all namespaces. If Allow returns false, it has already written an error response.
 func (a Readers) Allow(w http.ResponseWriter, r *http.Request, namespace string) bool {
-	return a.may(w, r, podsOf(namespace))
+	return a.requirePermission(w, r, podsOf(namespace))
 }
 
 // AllowMetrics is like Allow, for scrapes that require a token. It checks a permission on a
 // subresource that does not exist, so granting that permission gives no access to any object.
 func (a Readers) AllowMetrics(w http.ResponseWriter, r *http.Request) bool {
-	return a.may(w, r, Right{Verb: "get", Group: "kernel-gossip.dev", Resource: "kernelwhispers", Subresource: "metrics"})
+	return a.requirePermission(w, r, Right{Verb: "get", Group: "kernel-gossip.dev", Resource: "kernelwhispers", Subresource: "metrics"})
 }
 
-func (a Readers) may(w http.ResponseWriter, r *http.Request, right Right) bool {
+// requirePermission reports whether the request's user has a permission. If not, it writes an error
+// response.
+func (a Readers) requirePermission(w http.ResponseWriter, r *http.Request, right Right) bool {
 	reader := a.Identify(w, r)
-	if reader == nil || reader.user == nil {
-		return reader != nil
+	if reader == nil {
+		return false
 	}
-	may, err := a.Reviewer.May(r.Context(), reader.user, right)
+	if reader.user == nil {
+		return true // the request is local
+	}
+
+	allowed, err := a.Reviewer.May(r.Context(), reader.user, right)
 	if err != nil {
-		a.unavailable(w, r, err)
-	} else if !may {
+		a.respondUnavailable(w, r, err)
+		return false
+	}
+	if !allowed {
 		http.Error(w, reader.user.Name+" may not "+right.String(), http.StatusForbidden)
 	}
-	return err == nil && may
+	return allowed
 }

@@ -18,23 +18,27 @@ type View struct {
 	Visible func(ctx context.Context, namespace string) (bool, error)
 	Now     func() time.Time
 
-	all   bool
-	known map[string]bool
-	since time.Time
+	seesAll   bool
+	known     map[string]bool
+	checkedAt time.Time
 }
 
 // Sees reports whether the viewer may see a namespace. If MaxNamespaces other namespaces were
 // checked already, Sees skips the check and its second result is false.
 func (v *View) Sees(ctx context.Context, namespace string) (may, checked bool, err error) {
-	if v.known == nil || v.Now().Sub(v.since) > permissionsTTL {
-		if v.all, err = v.Visible(ctx, ""); err != nil {
+	if v.known == nil || v.Now().Sub(v.checkedAt) > permissionsTTL {
+		v.seesAll, err = v.Visible(ctx, "")
+		if err != nil {
 			return false, false, err
 		}
-		v.known, v.since = map[string]bool{}, v.Now()
+		v.known = map[string]bool{}
+		v.checkedAt = v.Now()
 	}
-	if v.all {
+
+	if v.seesAll {
 		return true, true, nil
 	}
+
 	may, checked = v.known[namespace]
 	switch {
 	case checked:
@@ -42,8 +46,11 @@ func (v *View) Sees(ctx context.Context, namespace string) (may, checked bool, e
 	case len(v.known) >= MaxNamespaces:
 		return false, false, nil
 	}
-	if may, err = v.Visible(ctx, namespace); err == nil {
+
+	may, err = v.Visible(ctx, namespace)
+	if err == nil {
 		v.known[namespace] = may
 	}
+
 	return may, true, err
 }

@@ -85,18 +85,20 @@ func (p *Pages) Handler(next http.Handler) (http.Handler, error) {
 	if err != nil {
 		return nil, fmt.Errorf("setting up compression: %w", err)
 	}
-	whole := compressed(next)
+
+	compressing := compressed(next)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		h := w.Header()
 		h.Set("Content-Security-Policy", p.Policy())
 		h.Set("X-Content-Type-Options", "nosniff")
 		h.Set("Referrer-Policy", "no-referrer")
 		h.Set("Cache-Control", "no-cache")
-		if streams(r) {
+		if wantsStream(r) {
 			next.ServeHTTP(w, r)
 			return
 		}
-		whole.ServeHTTP(w, r)
+
+		compressing.ServeHTTP(w, r)
 	}), nil
 }
 
@@ -107,7 +109,7 @@ func Assets(mux *http.ServeMux, prefix string) {
 	}
 }
 
-func streams(r *http.Request) bool {
+func wantsStream(r *http.Request) bool {
 	return strings.Contains(r.Header.Get("Accept"), "text/event-stream")
 }
 
@@ -116,13 +118,14 @@ func streams(r *http.Request) bool {
 // for the whole page.
 func (p *Pages) Serve(w http.ResponseWriter, r *http.Request, name string, view func() (any, int)) {
 	w.Header().Add("Vary", "Accept")
-	if streams(r) {
-		p.stream(w, r, func(body *bytes.Buffer) error {
+	if wantsStream(r) {
+		p.streamUpdates(w, r, func(body *bytes.Buffer) error {
 			v, _ := view()
 			return p.Templates.ExecuteTemplate(body, name, v)
 		})
 		return
 	}
+
 	v, status := view()
 	var body bytes.Buffer
 	if err := p.Templates.ExecuteTemplate(&body, name+".html", v); err != nil {
@@ -130,6 +133,7 @@ func (p *Pages) Serve(w http.ResponseWriter, r *http.Request, name string, view 
 		http.Error(w, "the page could not be rendered; see the log", http.StatusInternalServerError)
 		return
 	}
+
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	w.WriteHeader(status)
 	_, _ = w.Write(body.Bytes()) // fails only if the client has disconnected

@@ -28,7 +28,7 @@ func TestStreamEndsWhenPermissionIsRevoked(t *testing.T) {
 					r.Header.Set("Authorization", c.token)
 				}
 				began, updates := time.Now(), 0
-				p.stream(httptest.NewRecorder(), r.WithContext(viewer), func(*bytes.Buffer) error { updates++; return nil })
+				p.streamUpdates(httptest.NewRecorder(), r.WithContext(viewer), func(*bytes.Buffer) error { updates++; return nil })
 				assert.Equal(t, c.lasts, time.Since(began))
 				assert.GreaterOrEqual(t, updates, 60)
 			})

@@ -13,9 +13,9 @@ import (
 // disconnected.
 const writeTimeout = 10 * time.Second
 
-// stream calls the given render function repeatedly, and sends a server-sent event whenever the
+// streamUpdates calls the given render function repeatedly, and sends a server-sent event whenever the
 // output changes. It returns when the viewer disconnects or the server shuts down.
-func (p *Pages) stream(w http.ResponseWriter, r *http.Request, render func(*bytes.Buffer) error) {
+func (p *Pages) streamUpdates(w http.ResponseWriter, r *http.Request, render func(*bytes.Buffer) error) {
 	select {
 	case p.viewers <- struct{}{}:
 		defer func() { <-p.viewers }()
@@ -24,6 +24,7 @@ func (p *Pages) stream(w http.ResponseWriter, r *http.Request, render func(*byte
 		http.Error(w, fmt.Sprintf("the limit of %d live viewers is reached; the page reloads periodically instead", cap(p.viewers)), http.StatusServiceUnavailable)
 		return
 	}
+
 	viewer := r.Context()
 	if r.Header.Get("Authorization") != "" {
 		// The user may lose the permission, or the token may expire. Ending the stream makes the page
@@ -32,21 +33,25 @@ func (p *Pages) stream(w http.ResponseWriter, r *http.Request, render func(*byte
 		defer cancel()
 		viewer = ending
 	}
+
 	w.Header().Set("Content-Type", "text/event-stream")
 	w.Header().Set("X-Accel-Buffering", "no") // otherwise nginx buffers the events
 	control := http.NewResponseController(w)
 	_ = control.SetReadDeadline(time.Time{}) // the server's ReadTimeout would end the request
+
 	var body, last, event bytes.Buffer
 	for {
 		var next <-chan struct{}
 		if p.Next != nil {
 			next = p.Next()
 		}
+
 		body.Reset()
 		if err := render(&body); err != nil {
 			p.Log.Error("Failed to render page", "path", r.URL.Path, "err", err)
 			return
 		}
+
 		event.Reset()
 		if bytes.Equal(body.Bytes(), last.Bytes()) {
 			event.WriteString(":\n\n") // send an empty comment; the write fails if the viewer has disconnected
@@ -54,6 +59,7 @@ func (p *Pages) stream(w http.ResponseWriter, r *http.Request, render func(*byte
 			writeEvent(&event, "view", body.String())
 			body, last = last, body
 		}
+
 		// Ignore the error. If deadlines are not supported, a blocked write lasts until the
 		// connection closes.
 		_ = control.SetWriteDeadline(time.Now().Add(writeTimeout))
@@ -63,15 +69,15 @@ func (p *Pages) stream(w http.ResponseWriter, r *http.Request, render func(*byte
 		if err := control.Flush(); err != nil {
 			return
 		}
-		if !wait(viewer, p.ctx, time.After(p.Every), next) {
+		if !waitForBoth(viewer, p.ctx, time.After(p.Every), next) {
 			return
 		}
 	}
 }
 
-// wait blocks until both channels have fired, and then returns true. It ignores a nil channel. It
+// waitForBoth blocks until both channels have fired, and then returns true. It ignores a nil channel. It
 // returns false as soon as either context ends.
-func wait(viewer, server context.Context, pause <-chan time.Time, next <-chan struct{}) bool {
+func waitForBoth(viewer, server context.Context, pause <-chan time.Time, next <-chan struct{}) bool {
 	for pause != nil || next != nil {
 		select {
 		case <-viewer.Done():
@@ -84,6 +90,7 @@ func wait(viewer, server context.Context, pause <-chan time.Time, next <-chan st
 			next = nil
 		}
 	}
+
 	return true
 }
 

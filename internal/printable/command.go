@@ -14,33 +14,41 @@ import (
 func Command(words ...string) string {
 	quoted := make([]string, len(words))
 	for i, word := range words {
-		quoted[i] = quote(word)
+		quoted[i] = quoteWord(word)
 	}
 	return strings.Join(quoted, " ")
 }
 
-func quote(word string) string {
+func quoteWord(word string) string {
+	isPlain := word != "" && word[0] != '=' && !strings.ContainsFunc(word, needsQuoting) // zsh expands a leading =
+	isUnprintable := func(r rune) bool { return r == utf8.RuneError || !unicode.IsPrint(r) }
+
 	switch {
-	case word != "" && word[0] != '=' && !strings.ContainsFunc(word, special): // zsh expands a leading =
+	case isPlain:
 		return word
-	case !strings.ContainsFunc(word, func(r rune) bool { return r == utf8.RuneError || !unicode.IsPrint(r) }):
+	case !strings.ContainsFunc(word, isUnprintable):
 		// Backslashes go outside of the quotes, because fish interprets them inside.
 		return "'" + strings.NewReplacer(`'`, `'\''`, `\`, `'\\'`).Replace(word) + "'"
 	}
+
 	// No quote is left inside, so the word also stays one word in a shell that lacks $'…'.
 	var b strings.Builder
 	for _, c := range []byte(word) {
-		if special(rune(c)) {
+		if needsQuoting(rune(c)) {
 			fmt.Fprintf(&b, `\%03o`, c)
 		} else {
 			b.WriteByte(c)
 		}
 	}
+
 	return "$'" + b.String() + "'"
 }
 
-func special(r rune) bool {
-	return r >= utf8.RuneSelf || !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("%+,-./:=@_", r)
+func needsQuoting(r rune) bool {
+	if r >= utf8.RuneSelf {
+		return true
+	}
+	return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("%+,-./:=@_", r)
 }
 
 // Code returns a Markdown code span that the text can't end.

@@ -11,17 +11,19 @@ import (
 // exactly like the command that would run, and the text cannot send escape sequences to a terminal.
 // Line breaks and tabs are kept.
 func Text(s string) string {
-	if !strings.ContainsFunc(s, hidden) {
+	if !strings.ContainsFunc(s, isInvisible) {
 		return s
 	}
+
 	var b strings.Builder
 	for _, r := range s {
-		if hidden(r) {
+		if isInvisible(r) {
 			fmt.Fprintf(&b, `\u%04x`, r)
 		} else {
 			b.WriteRune(r)
 		}
 	}
+
 	return b.String()
 }
 
@@ -34,6 +36,9 @@ func Markdown(s string) string {
 		"~", `\~`, "&", "&amp;").Replace(Line(s))
 }
 
-func hidden(r rune) bool {
-	return r != '\n' && r != '\t' && (unicode.IsControl(r) || unicode.Is(unicode.Cf, r) || r == '\u2028' || r == '\u2029')
+func isInvisible(r rune) bool {
+	if r == '\n' || r == '\t' {
+		return false
+	}
+	return unicode.IsControl(r) || unicode.Is(unicode.Cf, r) || r == '\u2028' || r == '\u2029'
 }

@@ -36,8 +36,8 @@ type scanner struct {
 	fields
 }
 
-// take removes the first match of a pattern and returns its groups, or nil.
-func (s *scanner) take(pattern *regexp.Regexp) []string {
+// takeMatch removes the first match of a pattern and returns its groups, or nil.
+func (s *scanner) takeMatch(pattern *regexp.Regexp) []string {
 	at := pattern.FindStringIndex(s.rest)
 	if at == nil {
 		return nil
@@ -47,89 +47,122 @@ func (s *scanner) take(pattern *regexp.Regexp) []string {
 	return groups
 }
 
-func scan(text string, local *time.Location) (fields, error) {
-	s := scanner{rest: compact.ReplaceAllString(ignored.ReplaceAllString(strings.ToUpper(text), " "), "$1-$2-$3 $4:$5:$6")}
-	dated, err := s.date()
+// scanFields splits a timestamp into its date, time of day and zone.
+func scanFields(text string, local *time.Location) (fields, error) {
+	text = ignored.ReplaceAllString(strings.ToUpper(text), " ")
+	text = compact.ReplaceAllString(text, "$1-$2-$3 $4:$5:$6")
+	s := scanner{rest: text}
+
+	hasDate, err := s.takeDate()
 	if err != nil {
 		return fields{}, err
 	}
-	if !s.clock() {
+	if !s.takeTimeOfDay() {
 		return fields{}, ErrFormat
 	}
-	if err := s.offsets(); err != nil {
+	if err := s.takeOffsets(); err != nil {
 		return fields{}, err
 	}
-	if dated && s.year == 0 {
-		if m := s.take(loneYear); m != nil {
-			s.year = number(m[0])
+
+	if hasDate && s.year == 0 {
+		if m := s.takeMatch(loneYear); m != nil {
+			s.year = parseDigits(m[0])
 		}
 	}
-	name := s.take(abbreviation)
-	if strings.Trim(s.rest, " ,()") != "" || dated && (s.day == 0 || s.month == 0) {
+
+	zoneName := s.takeMatch(abbreviation)
+	hasLeftovers := strings.Trim(s.rest, " ,()") != ""
+	hasInvalidDate := hasDate && (s.day == 0 || s.month == 0)
+	if hasLeftovers || hasInvalidDate {
 		return fields{}, ErrFormat
 	}
-	if name != nil && s.zone == nil {
-		s.zone, err = namedZone(name[0], local)
+	if zoneName != nil && s.zone == nil {
+		s.zone, err = namedZone(zoneName[0], local)
 	}
+
 	return s.fields, err
 }
 
-func (s *scanner) date() (found bool, err error) {
-	month := func(name string) int {
+func (s *scanner) takeDate() (found bool, err error) {
+	monthNumber := func(name string) int {
 		return strings.Index("JAN FEB MAR APR MAY JUN JUL AUG SEP OCT NOV DEC", name[:3])/4 + 1
 	}
-	if m := s.take(yearFirst); m != nil {
-		s.year, s.month, s.day = number(m[0]), number(m[1]), number(m[2])
-	} else if m := s.take(dayFirst); m != nil {
-		s.year, s.month, s.day = number(m[2]), month(m[1]), number(m[0])
-	} else if m := s.take(monthFirst); m != nil {
-		s.year, s.month, s.day = number(m[2]), month(m[0]), number(m[1])
-	} else if m := s.take(klog); m != nil {
-		s.month, s.day = number(m[0]), number(m[1])
-	} else if m := s.take(yearLast); m != nil {
-		a, b := number(m[0]), number(m[1])
+
+	if m := s.takeMatch(yearFirst); m != nil {
+		s.year = parseDigits(m[0])
+		s.month = parseDigits(m[1])
+		s.day = parseDigits(m[2])
+	} else if m := s.takeMatch(dayFirst); m != nil {
+		s.day = parseDigits(m[0])
+		s.month = monthNumber(m[1])
+		s.year = parseDigits(m[2])
+	} else if m := s.takeMatch(monthFirst); m != nil {
+		s.month = monthNumber(m[0])
+		s.day = parseDigits(m[1])
+		s.year = parseDigits(m[2])
+	} else if m := s.takeMatch(klog); m != nil {
+		s.month = parseDigits(m[0])
+		s.day = parseDigits(m[1])
+	} else if m := s.takeMatch(yearLast); m != nil {
+		a := parseDigits(m[0])
+		b := parseDigits(m[1])
 		if a != b && max(a, b) <= 12 {
 			return true, errors.New("the order of day and month is ambiguous; write the date as YYYY-MM-DD")
 		}
-		s.year, s.month, s.day = number(m[2]), min(a, b), max(a, b)
+		s.year = parseDigits(m[2])
+		s.month = min(a, b)
+		s.day = max(a, b)
 	} else {
 		return false, nil
 	}
+
 	return true, nil
 }
 
-func (s *scanner) clock() (ok bool) {
-	m := s.take(clock)
+func (s *scanner) takeTimeOfDay() (ok bool) {
+	m := s.takeMatch(clock)
 	if m == nil {
 		return false
 	}
-	s.hour, s.minute, s.second, s.nanosecond = number(m[0]), number(m[1]), number(m[2]), nanoseconds(m[3])
+
+	s.hour = parseDigits(m[0])
+	s.minute = parseDigits(m[1])
+	s.second = parseDigits(m[2])
+	s.nanosecond = parseNanoseconds(m[3])
 	if half := m[4]; half != "" {
 		if s.hour < 1 || s.hour > 12 {
 			return false
 		}
-		if s.hour %= 12; half == "P" {
+		s.hour %= 12
+		if half == "P" {
 			s.hour += 12
 		}
 	}
+
 	return s.hour < 24 && s.minute < 60 && s.second < 60
 }
 
-// offsets reads the offset from UTC. The offset may appear twice, because Go prints it twice for
+// takeOffsets reads the offset from UTC. The offset may appear twice, because Go prints it twice for
 // zones that have no abbreviation.
-func (s *scanner) offsets() error {
-	var first int
-	for m := s.take(offset); m != nil; m = s.take(offset) {
-		hours, minutes := number(m[1]), number(m[2])
+func (s *scanner) takeOffsets() error {
+	var previous int
+	for m := s.takeMatch(offset); m != nil; m = s.takeMatch(offset) {
+		hours := parseDigits(m[1])
+		minutes := parseDigits(m[2])
 		seconds := 3600*hours + 60*minutes
 		if m[0] == "-" {
 			seconds = -seconds
 		}
-		if hours > 14 || minutes > 59 || s.zone != nil && seconds != first {
+
+		contradictsPrevious := s.zone != nil && seconds != previous
+		if hours > 14 || minutes > 59 || contradictsPrevious {
 			return ErrFormat
 		}
-		first, s.zone = seconds, time.FixedZone(m[0]+m[1]+m[2], seconds)
+
+		previous = seconds
+		s.zone = time.FixedZone(m[0]+m[1]+m[2], seconds)
 	}
+
 	return nil
 }
 
@@ -137,16 +170,44 @@ func (s *scanner) offsets() error {
 // time zone, and abbreviations that have only one common meaning.
 func namedZone(name string, local *time.Location) (*time.Location, error) {
 	// Go resolves an abbreviation with the rules of the location. Any recent year works here.
-	if at, err := time.ParseInLocation("2006-01 MST", "2026-01 "+name, local); err == nil && at.Location() == local {
-		return time.FixedZone(name, int(time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC).Sub(at).Seconds())), nil
+	localMidnight, err := time.ParseInLocation("2006-01 MST", "2026-01 "+name, local)
+	if err == nil && localMidnight.Location() == local {
+		utcMidnight := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+		return time.FixedZone(name, int(utcMidnight.Sub(localMidnight).Seconds())), nil
 	}
+
 	hours, ok := map[string]int{
-		"Z": 0, "UTC": 0, "UT": 0, "GMT": 0, "WET": 0, "WEST": 1, "CET": 1, "CEST": 2, "EET": 2, "EEST": 3, "MSK": 3,
-		"HKT": 8, "SGT": 8, "AWST": 8, "JST": 9, "KST": 9, "AEST": 10, "AEDT": 11, "NZST": 12, "NZDT": 13,
-		"EDT": -4, "EST": -5, "CDT": -5, "MDT": -6, "MST": -7, "PDT": -7, "PST": -8,
+		"Z":    0,
+		"UTC":  0,
+		"UT":   0,
+		"GMT":  0,
+		"WET":  0,
+		"WEST": 1,
+		"CET":  1,
+		"CEST": 2,
+		"EET":  2,
+		"EEST": 3,
+		"MSK":  3,
+		"HKT":  8,
+		"SGT":  8,
+		"AWST": 8,
+		"JST":  9,
+		"KST":  9,
+		"AEST": 10,
+		"AEDT": 11,
+		"NZST": 12,
+		"NZDT": 13,
+		"EDT":  -4,
+		"EST":  -5,
+		"CDT":  -5,
+		"MDT":  -6,
+		"MST":  -7,
+		"PDT":  -7,
+		"PST":  -8,
 	}[name]
 	if !ok {
 		return nil, fmt.Errorf("the time zone %s is unknown or ambiguous; write an offset such as +0100 instead", name)
 	}
+
 	return time.FixedZone(name, 3600*hours), nil
 }

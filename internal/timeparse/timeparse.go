@@ -30,18 +30,21 @@ func Range(text string, now time.Time) (start, end time.Time, err error) {
 	if first, last, ok := strings.Cut(text, " to "); ok {
 		start, end, err = parseRange(first, last, now)
 	} else {
-		start, err = parse(text, now)
+		start, err = parseTime(text, now)
 	}
+
 	if err == nil && start.After(now) {
 		err = ErrFuture
 	}
+
 	return start, end, err
 }
 
-func parse(text string, now time.Time) (time.Time, error) {
+func parseTime(text string, now time.Time) (time.Time, error) {
 	if m := unixTime.FindStringSubmatch(text); m != nil {
-		return time.Unix(int64(number(m[1])), int64(nanoseconds(m[2]+m[3]))), nil
+		return time.Unix(int64(parseDigits(m[1])), int64(parseNanoseconds(m[2]+m[3]))), nil
 	}
+
 	if age, ok := strings.CutSuffix(text, " ago"); ok {
 		d, err := str2duration.ParseDuration(age)
 		if err != nil {
@@ -49,39 +52,48 @@ func parse(text string, now time.Time) (time.Time, error) {
 		}
 		return now.Add(-d), nil
 	}
-	f, err := scan(text, now.Location())
+
+	f, err := scanFields(text, now.Location())
 	if err != nil {
 		return time.Time{}, err
 	}
-	return f.latest(now)
+
+	return f.latestMatch(now)
 }
 
 func parseRange(first, last string, now time.Time) (start, end time.Time, err error) {
-	from, err := scan(first, now.Location())
+	from, err := scanFields(first, now.Location())
 	if err != nil {
 		return start, end, err
 	}
-	to, err := scan(last, now.Location())
+
+	to, err := scanFields(last, now.Location())
 	if err != nil {
 		return start, end, err
 	}
+
 	// If only the start or only the end has a zone, that zone applies to both.
 	if from.zone == nil {
 		from.zone = to.zone
 	} else if to.zone == nil {
 		to.zone = from.zone
 	}
-	if start, err = from.latest(now); err != nil {
+
+	start, err = from.latestMatch(now)
+	if err != nil {
 		return start, end, err
 	}
+
 	if to.day == 0 {
-		end, err = to.next(start, now.Location())
+		end, err = to.nextMatch(start, now.Location())
 	} else {
-		end, err = to.latest(start.AddDate(0, 6, 0).In(now.Location()))
+		end, err = to.latestMatch(start.AddDate(0, 6, 0).In(now.Location()))
 	}
+
 	if err == nil && !end.After(start) {
 		err = errors.New("the range does not end after its start")
 	}
+
 	return start, end, err
 }
 
@@ -92,71 +104,83 @@ type fields struct {
 	zone                             *time.Location // nil if it was not given
 }
 
-// on returns the instants at which the clock shows f's time of day on the given date, in
+// instantsOn returns the instants at which the clock shows f's time of day on the given date, in
 // chronological order. There is no such instant if the date does not exist, or if daylight saving
 // time skips the hour. There are two instants if daylight saving time repeats the hour.
-func (f fields) on(year int, month time.Month, day int, zone *time.Location) (all []time.Time) {
+func (f fields) instantsOn(year int, month time.Month, day int, zone *time.Location) (all []time.Time) {
 	wall := time.Date(year, month, day, f.hour, f.minute, f.second, f.nanosecond, time.UTC)
 	if wall.Day() != day || wall.Month() != month {
 		return nil
 	}
+
+	// Try the zone's offsets of the day before and of the day after.
 	for _, near := range []time.Duration{-24 * time.Hour, 24 * time.Hour} {
 		_, offset := wall.Add(near).In(zone).Zone()
 		at := wall.Add(-time.Duration(offset) * time.Second).In(zone)
-		if _, actual := at.Zone(); actual == offset && (len(all) == 0 || !all[0].Equal(at)) {
+		_, actualOffset := at.Zone()
+		isDuplicate := len(all) > 0 && all[0].Equal(at)
+		if actualOffset == offset && !isDuplicate {
 			all = append(all, at)
 		}
 	}
+
 	return all
 }
 
-func (f fields) location(fallback *time.Location) *time.Location {
+func (f fields) zoneOr(fallback *time.Location) *time.Location {
 	if f.zone == nil {
 		return fallback
 	}
 	return f.zone
 }
 
-// latest returns the latest time that matches f and is not in the future. The exception is that a
+// latestMatch returns the latest time that matches f and is not in the future. The exception is that a
 // time with an explicit year may be in the future.
-func (f fields) latest(now time.Time) (time.Time, error) {
-	zone := f.location(now.Location())
+func (f fields) latestMatch(now time.Time) (time.Time, error) {
+	zone := f.zoneOr(now.Location())
 	now = now.In(zone)
 	if f.year != 0 {
-		return only(f.on(f.year, time.Month(f.month), f.day, zone), now)
+		return onlyCandidate(f.instantsOn(f.year, time.Month(f.month), f.day, zone), now)
 	}
+
+	// Go back day by day, or year by year if the text has a day and a month.
 	for back := range 9 { // leap days can be eight years apart
 		year, month, day := time.Date(now.Year(), now.Month(), now.Day()-back, 0, 0, 0, 0, time.UTC).Date()
 		if f.day != 0 {
-			year, month, day = now.Year()-back, time.Month(f.month), f.day
+			year = now.Year() - back
+			month = time.Month(f.month)
+			day = f.day
 		}
-		all := f.on(year, month, day, zone)
+
+		all := f.instantsOn(year, month, day, zone)
 		for i := len(all) - 1; i >= 0; i-- {
 			if !all[i].After(now) {
 				return all[i], nil
 			}
 		}
 	}
-	return only(nil, now)
+
+	return onlyCandidate(nil, now)
 }
 
-// next returns the first time that matches f and is after the given start time.
-func (f fields) next(start time.Time, local *time.Location) (time.Time, error) {
-	start = start.In(f.location(local))
+// nextMatch returns the first time that matches f and is after the given start time.
+func (f fields) nextMatch(start time.Time, local *time.Location) (time.Time, error) {
+	start = start.In(f.zoneOr(local))
 	for ahead := range 3 {
 		year, month, day := time.Date(start.Year(), start.Month(), start.Day()+ahead, 0, 0, 0, 0, time.UTC).Date()
-		for _, at := range f.on(year, month, day, start.Location()) {
+		for _, at := range f.instantsOn(year, month, day, start.Location()) {
 			if at.After(start) {
 				return at, nil
 			}
 		}
 	}
-	return only(nil, start)
+
+	return onlyCandidate(nil, start)
 }
 
-// only returns the single candidate that the user could mean. It fails if there is no candidate, or
+// onlyCandidate returns the single candidate that the user could mean. It fails if there is no candidate, or
 // if two candidates are in the past.
-func only(all []time.Time, now time.Time) (time.Time, error) {
+func onlyCandidate(all []time.Time, now time.Time) (time.Time, error) {
 	switch {
 	case len(all) == 0:
 		return time.Time{}, fmt.Errorf("there is no such time in the time zone %s", now.Location())
@@ -166,10 +190,10 @@ func only(all []time.Time, now time.Time) (time.Time, error) {
 	return all[0], nil
 }
 
-// number converts digits that a regular expression matched. An empty group is 0.
-func number(digits string) int {
+// parseDigits converts digits that a regular expression matched. An empty group is 0.
+func parseDigits(digits string) int {
 	n, _ := strconv.Atoi(digits)
 	return n
 }
 
-func nanoseconds(fraction string) int { return number((fraction + "000000000")[:9]) }
+func parseNanoseconds(fraction string) int { return parseDigits((fraction + "000000000")[:9]) }

@@ -31,10 +31,13 @@ func (b *Bearer) Check(authorization string) error {
 	if err != nil {
 		return err
 	}
+
 	// The hashes have equal lengths, so the comparison does not reveal the token's length.
-	want, got := sha256.Sum256([]byte(token)), sha256.Sum256([]byte(identity.Token(authorization)))
+	want := sha256.Sum256([]byte(token))
+	got := sha256.Sum256([]byte(identity.Token(authorization)))
 	if subtle.ConstantTimeCompare(got[:], want[:]) != 1 {
 		return ErrUnauthorized
 	}
+
 	return nil
 }

@@ -12,7 +12,8 @@ const (
 	maxConnections = 512
 	maxStreams     = 64 // maximum number of concurrent requests per HTTP/2 connection
 	// These are the smallest buffer sizes that HTTP/2 allows. Each connection has its own buffers.
-	maxFrame, maxUnread = 16 << 10, 64 << 10
+	maxFrame  = 16 << 10
+	maxUnread = 64 << 10
 )
 
 // LimitConnections limits how many connections the server keeps open, and how much memory they use.
@@ -21,18 +22,23 @@ const (
 // connection that has been idle longest.
 func LimitConnections(server *http.Server) { limitConnections(server, maxConnections) }
 
-func limitConnections(server *http.Server, most int) {
-	open := &connections{most: most, idle: map[net.Conn]time.Time{}}
-	server.ConnState = open.changed
-	further := server.ConnContext
+func limitConnections(server *http.Server, limit int) {
+	open := &connections{limit: limit, idleSince: map[net.Conn]time.Time{}}
+	server.ConnState = open.trackState
+
+	previous := server.ConnContext
 	server.ConnContext = func(ctx context.Context, conn net.Conn) context.Context {
-		if further != nil {
-			ctx = further(ctx, conn)
+		if previous != nil {
+			ctx = previous(ctx, conn)
 		}
-		return context.WithValue(ctx, refusedKey{}, func() { open.refused(conn) })
+		return context.WithValue(ctx, refusedKey{}, func() { open.markRejected(conn) })
 	}
+
 	server.HTTP2 = &http.HTTP2Config{
-		MaxConcurrentStreams: maxStreams, MaxReadFrameSize: maxFrame, MaxReceiveBufferPerConnection: maxUnread, MaxReceiveBufferPerStream: maxUnread,
+		MaxConcurrentStreams:          maxStreams,
+		MaxReadFrameSize:              maxFrame,
+		MaxReceiveBufferPerConnection: maxUnread,
+		MaxReceiveBufferPerStream:     maxUnread,
 	}
 }
 
@@ -48,65 +54,71 @@ func closeFirst(r *http.Request) {
 }
 
 type connections struct {
-	most int
+	limit int
 
-	mu   sync.Mutex
-	idle map[net.Conn]time.Time // when each connection became idle; zero while it serves a request
+	mu        sync.Mutex
+	idleSince map[net.Conn]time.Time // when each connection became idle; zero while it serves a request
 }
 
-// changed implements http.Server's ConnState.
-func (c *connections) changed(conn net.Conn, state http.ConnState) {
+// trackState implements http.Server's ConnState.
+func (c *connections) trackState(conn net.Conn, state http.ConnState) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	switch _, open := c.idle[conn]; {
+
+	switch _, open := c.idleSince[conn]; {
 	case state == http.StateNew:
-		c.idle[conn] = time.Now()
+		c.idleSince[conn] = time.Now()
 		c.makeRoom(senderOf(conn.RemoteAddr().String()))
 	case state == http.StateClosed, state == http.StateHijacked:
-		delete(c.idle, conn)
+		delete(c.idleSince, conn)
 	case !open: // The connection was already evicted.
 	case state == http.StateActive:
-		c.idle[conn] = time.Time{}
+		c.idleSince[conn] = time.Time{}
 	case state == http.StateIdle:
-		c.idle[conn] = time.Now()
+		c.idleSince[conn] = time.Now()
 	}
 }
 
-func (c *connections) refused(conn net.Conn) {
+func (c *connections) markRejected(conn net.Conn) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if _, open := c.idle[conn]; open {
-		c.idle[conn] = time.Unix(0, 0) // With the oldest possible time, this connection is evicted first.
+	if _, open := c.idleSince[conn]; open {
+		c.idleSince[conn] = time.Unix(0, 0) // With the oldest possible time, this connection is evicted first.
 	}
 }
 
 // makeRoom closes one connection if the given sender or the whole server has too many connections.
 func (c *connections) makeRoom(sender string) {
-	n, victim := c.of(sender)
-	if n <= c.most/2 {
-		if n, victim = c.of(""); n <= c.most {
+	fromSender, victim := c.countOf(sender)
+	if fromSender <= c.limit/2 {
+		var total int
+		total, victim = c.countOf("")
+		if total <= c.limit {
 			return
 		}
 	}
-	delete(c.idle, victim)
+
+	delete(c.idleSince, victim)
 	if t, ok := victim.(interface{ NetConn() net.Conn }); ok {
 		victim = t.NetConn() // Skip the TLS close_notify alert, because sending it may block.
 	}
+
 	_ = victim.Close()
 }
 
-// of returns how many connections a sender has, and which of them has been idle longest. If sender
+// countOf returns how many connections a sender has, and which of them has been idle longest. If sender
 // is "", the result covers all connections.
-func (c *connections) of(sender string) (n int, oldest net.Conn) {
-	for conn, since := range c.idle {
+func (c *connections) countOf(sender string) (n int, oldest net.Conn) {
+	for conn, since := range c.idleSince {
 		if sender != "" && senderOf(conn.RemoteAddr().String()) != sender {
 			continue
 		}
 		n++
-		if !since.IsZero() && (oldest == nil || since.Before(c.idle[oldest])) {
+		if !since.IsZero() && (oldest == nil || since.Before(c.idleSince[oldest])) {
 			oldest = conn
 		}
 	}
+
 	return n, oldest
 }
 

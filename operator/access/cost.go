@@ -12,10 +12,10 @@ import (
 	"google.golang.org/protobuf/reflect/protoregistry"
 )
 
-// cost estimates how many bytes of memory are needed to decode a request.
-func cost(r *http.Request, content []byte) int64 {
+// decodingCost estimates how many bytes of memory are needed to decode a request.
+func decodingCost(r *http.Request, content []byte) int64 {
 	if isGRPC(r) {
-		return protobufCost(r.URL.Path, content[min(prefix, len(content)):])
+		return protobufCost(r.URL.Path, content[min(grpcPrefix, len(content)):])
 	}
 	return jsonCost(content)
 }
@@ -24,31 +24,44 @@ func cost(r *http.Request, content []byte) int64 {
 // object becomes a map with at least eight slots, and each slot holds an interface that points to a
 // value.
 func jsonCost(content []byte) int64 {
-	const object, array, value = 400, 128, 64
+	const (
+		bytesPerObject = 400
+		bytesPerArray  = 128
+		bytesPerValue  = 64
+	)
+
 	count := func(c byte) int64 { return int64(bytes.Count(content, []byte{c})) }
-	return 3*int64(len(content)) + object*count('{') + array*count('[') + value*count(',')
+	return 3*int64(len(content)) + bytesPerObject*count('{') + bytesPerArray*count('[') + bytesPerValue*count(',')
 }
 
-// prefix is the length of a gRPC message's prefix: a compression flag and the message's length.
-const prefix = 5
+// grpcPrefix is the length of a gRPC message's prefix: a compression flag and the message's length.
+const grpcPrefix = 5
 
 func isGRPC(r *http.Request) bool {
 	return strings.HasPrefix(r.Header.Get("Content-Type"), "application/grpc")
 }
 
-// message decompresses the single message of a gRPC request and returns the resulting body. It
+// decompressGRPC decompresses the single message of a gRPC request and returns the resulting body. It
 // returns a malformed body unchanged, so that the gRPC server rejects the body.
-func (r *request) message(from *http.Request, content []byte, limit int64) ([]byte, error) {
-	if len(content) < prefix || content[0] != 1 || from.Header.Get("Grpc-Encoding") != "gzip" ||
-		int64(binary.BigEndian.Uint32(content[1:])) != int64(len(content)-prefix) {
+func (r *request) decompressGRPC(from *http.Request, content []byte, limit int64) ([]byte, error) {
+	if len(content) < grpcPrefix {
 		return content, nil
 	}
-	plain, err := r.decompress(content[prefix:], limit)
+
+	isGzipped := content[0] == 1 && from.Header.Get("Grpc-Encoding") == "gzip"
+	declaredLength := int64(binary.BigEndian.Uint32(content[1:]))
+	if !isGzipped || declaredLength != int64(len(content)-grpcPrefix) {
+		return content, nil
+	}
+
+	plain, err := r.decompress(content[grpcPrefix:], limit)
 	if err != nil {
 		return nil, err
 	}
+
 	from.Header.Del("Grpc-Encoding")
-	framed := binary.BigEndian.AppendUint32(make([]byte, 1, prefix+len(plain)), uint32(len(plain)))
+	framed := make([]byte, 1, grpcPrefix+len(plain)) // the compression flag is 0
+	framed = binary.BigEndian.AppendUint32(framed, uint32(len(plain)))
 	return append(framed, plain...), nil
 }
 
@@ -72,31 +85,37 @@ func messageCost(m protoreflect.MessageDescriptor, message []byte, depth int) in
 	if t, err := protoregistry.GlobalTypes.FindMessageByName(m.FullName()); err == nil {
 		cost = int64(reflect.TypeOf(t.Zero().Interface()).Elem().Size())
 	}
+
 	for len(message) > 0 && cost <= maxCost && depth < protowire.DefaultRecursionLimit {
-		n, kind, tag := protowire.ConsumeTag(message)
-		if tag < 0 {
+		fieldNumber, wireType, tagSize := protowire.ConsumeTag(message)
+		if tagSize < 0 {
 			break // The decoder rejects the message here, so the rest costs nothing.
 		}
-		size := protowire.ConsumeFieldValue(n, kind, message[tag:])
-		if size < 0 {
+
+		valueSize := protowire.ConsumeFieldValue(fieldNumber, wireType, message[tagSize:])
+		if valueSize < 0 {
 			break
 		}
-		value, _ := protowire.ConsumeBytes(message[tag:])
-		f := m.Fields().ByNumber(n)
-		if f != nil && (f.IsList() || f.ContainingOneof() != nil) {
+
+		value, _ := protowire.ConsumeBytes(message[tagSize:])
+		field := m.Fields().ByNumber(fieldNumber)
+		if field != nil && (field.IsList() || field.ContainingOneof() != nil) {
 			cost += 32 // a slot in a growing slice, or the value behind an interface
 		}
+
 		switch {
-		case f == nil:
-			cost += 2 * int64(tag+size) // unknown fields are kept as bytes
-		case kind == protowire.BytesType && f.Message() != nil:
-			cost += messageCost(f.Message(), value, depth+1)
-		case kind == protowire.BytesType && f.IsPacked():
+		case field == nil:
+			cost += 2 * int64(tagSize+valueSize) // unknown fields are kept as bytes
+		case wireType == protowire.BytesType && field.Message() != nil:
+			cost += messageCost(field.Message(), value, depth+1)
+		case wireType == protowire.BytesType && field.IsPacked():
 			cost += 8 * int64(len(value)) // In the worst case, each byte decodes to a 64-bit number.
-		case kind == protowire.BytesType:
+		case wireType == protowire.BytesType:
 			cost += int64(len(value))
 		}
-		message = message[tag+size:]
+
+		message = message[tagSize+valueSize:]
 	}
+
 	return cost
 }

@@ -52,8 +52,10 @@ func New(o Options) *Guard {
 	o.Timeout = cmp.Or(o.Timeout, 10*time.Second)
 	o.Refusals = cmp.Or(o.Refusals, intake.NewRefusals(o.Logger, nil))
 	return &Guard{
-		Options: o, readers: identity.Readers{Reviewer: o.Reviewer, Logger: o.Logger},
-		memory: newLimits(o.Timeout), nodes: cache.NewLRUExpireCache(maxNodes),
+		Options: o,
+		readers: identity.Readers{Reviewer: o.Reviewer, Logger: o.Logger},
+		memory:  newLimits(o.Timeout),
+		nodes:   cache.NewLRUExpireCache(maxNodes),
 	}
 }
 
@@ -73,14 +75,15 @@ type senderKey struct{}
 // authorized and the body does not exceed the given limit in bytes.
 func (g *Guard) Reports(limit int64, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		from, err := g.sender(r)
+		from, err := g.authenticateSender(r)
 		if err != nil {
-			g.refuse(w, r, err)
+			g.rejectRequest(w, r, err)
 			return
 		}
+
 		r = r.WithContext(context.WithValue(r.Context(), senderKey{}, from))
-		if err := g.memory.serve(w, r, limit, next); err != nil {
-			g.refuse(w, r, err)
+		if err := g.memory.serveLimited(w, r, limit, next); err != nil {
+			g.rejectRequest(w, r, err)
 		}
 	})
 }
@@ -88,31 +91,49 @@ func (g *Guard) Reports(limit int64, next http.Handler) http.Handler {
 // Closed reports whether requests without a token are rejected.
 func (g *Guard) Closed() bool { return g.Required || g.Shared != nil }
 
-func (g *Guard) sender(r *http.Request) (*sender, error) {
+func (g *Guard) authenticateSender(r *http.Request) (*sender, error) {
 	authorization := r.Header.Get("Authorization")
 	if g.Shared != nil {
 		err := g.Shared.Check(authorization)
 		if err == nil {
 			return &sender{trusted: true}, nil
 		}
+
 		if !errors.Is(err, ErrUnauthorized) {
 			g.Logger.Error("Rejecting all requests because the bearer token cannot be checked", "err", err)
-			return nil, &intake.Refusal{Status: http.StatusServiceUnavailable, Reason: "token", Retry: 5 * time.Second, Err: errors.New("the operator cannot read its token file; see its log")}
+			return nil, &intake.Refusal{
+				Status: http.StatusServiceUnavailable,
+				Reason: "token",
+				Retry:  5 * time.Second,
+				Err:    errors.New("the operator cannot read its token file; see its log"),
+			}
 		}
 	}
+
 	if token := identity.Token(authorization); token != "" && g.Reviewer != nil {
 		user, err := g.Reviewer.Identify(r.Context(), token)
 		if err != nil {
-			return nil, &intake.Refusal{Status: http.StatusServiceUnavailable, Reason: "token", Retry: 5 * time.Second, Err: err}
+			return nil, &intake.Refusal{
+				Status: http.StatusServiceUnavailable,
+				Reason: "token",
+				Retry:  5 * time.Second,
+				Err:    err,
+			}
 		}
+
 		if user != nil {
 			return &sender{user: user}, nil
 		}
 	}
+
 	if g.Closed() {
-		return nil, &intake.Refusal{Status: http.StatusUnauthorized, Reason: "unauthorized",
-			Err: errors.New(`the request needs the header "Authorization: Bearer <token>" with a ServiceAccount token or the operator's token`)}
+		return nil, &intake.Refusal{
+			Status: http.StatusUnauthorized,
+			Reason: "unauthorized",
+			Err:    errors.New(`the request needs the header "Authorization: Bearer <token>" with a ServiceAccount token or the operator's token`),
+		}
 	}
+
 	return &sender{trusted: g.Outside && identity.Local(r)}, nil
 }
 
@@ -127,12 +148,16 @@ func endpointOf(r *http.Request) string {
 	case name == intake.PathPrometheus:
 		return "prometheus"
 	}
+
 	return "other"
 }
 
-// trusts reports whether a request may read everything.
-func (g *Guard) trusts(r *http.Request) bool {
-	return !g.Closed() || g.Shared != nil && g.Shared.Check(r.Header.Get("Authorization")) == nil
+// mayReadEverything reports whether a request may read everything.
+func (g *Guard) mayReadEverything(r *http.Request) bool {
+	if !g.Closed() {
+		return true
+	}
+	return g.Shared != nil && g.Shared.Check(r.Header.Get("Authorization")) == nil
 }
 
 // Reads wraps a handler that serves pages about pods, and checks the reader's permission. A path of
@@ -140,11 +165,11 @@ func (g *Guard) trusts(r *http.Request) bool {
 // permission for all namespaces.
 func (g *Guard) Reads(prefix string, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		namespace, _, one := strings.Cut(strings.TrimPrefix(r.URL.Path, prefix), "/")
-		if !one {
+		namespace, _, hasNamespace := strings.Cut(strings.TrimPrefix(r.URL.Path, prefix), "/")
+		if !hasNamespace {
 			namespace = ""
 		}
-		if g.trusts(r) || g.readers.Allow(w, r, namespace) {
+		if g.mayReadEverything(r) || g.readers.Allow(w, r, namespace) {
 			next.ServeHTTP(w, r)
 		}
 	})
@@ -153,7 +178,7 @@ func (g *Guard) Reads(prefix string, next http.Handler) http.Handler {
 // Metrics wraps the metrics handler so that only authorized users can read the metrics.
 func (g *Guard) Metrics(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if g.trusts(r) || g.readers.AllowMetrics(w, r) {
+		if g.mayReadEverything(r) || g.readers.AllowMetrics(w, r) {
 			next.ServeHTTP(w, r)
 		}
 	})
@@ -163,7 +188,7 @@ func (g *Guard) Metrics(next http.Handler) http.Handler {
 // namespace, or of all namespaces (""). If the user is not authenticated, Visible writes an error
 // response and returns nil. The returned function checks the same permissions as Reads.
 func (g *Guard) Visible(w http.ResponseWriter, r *http.Request) func(ctx context.Context, namespace string) (bool, error) {
-	if g.trusts(r) {
+	if g.mayReadEverything(r) {
 		return identity.Reader{}.Sees
 	}
 	if reader := g.readers.Identify(w, r); reader != nil {

@@ -29,9 +29,9 @@ const (
 	maxLarge    = 64 << 20 // bytes for large bodies (smallBody or more) and for decoding all other requests
 	maxCost     = 48 << 20 // bytes, for decoding one request
 
-	smallBody = 64 << 10
-	smallCost = 2 << 20
-	busy      = time.Second // the longest wait for memory, and also the value of Retry-After
+	smallBody     = 64 << 10
+	smallCost     = 2 << 20
+	maxMemoryWait = time.Second // the longest wait for memory, and also the value of Retry-After
 )
 
 // pool is a limited resource that senders share. A sender is a remote address. Each sender may use
@@ -46,15 +46,19 @@ type pool struct {
 
 func newPool(size int64) *pool { return &pool{size: size, senders: map[string]int64{}} }
 
-// take reserves n more units for a request, and reports whether the pool had room. The argument
-// before is the number of units that the request already holds.
-func (p *pool) take(sender string, before, n int64) bool {
+// tryReserve reserves n more units for a request, and reports whether the pool had room.
+func (p *pool) tryReserve(sender string, heldByRequest, n int64) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	own := p.senders[sender]
-	if p.used+n > p.size || own > before && own+n > p.size/2 {
+
+	heldBySender := p.senders[sender]
+	isFull := p.used+n > p.size
+	hasOtherRequests := heldBySender > heldByRequest
+	exceedsShare := hasOtherRequests && heldBySender+n > p.size/2
+	if isFull || exceedsShare {
 		return false
 	}
+
 	p.add(sender, n)
 	return true
 }
@@ -67,7 +71,8 @@ func (p *pool) release(sender string, n int64) {
 
 func (p *pool) add(sender string, n int64) {
 	p.used += n
-	if p.senders[sender] += n; p.senders[sender] == 0 {
+	p.senders[sender] += n
+	if p.senders[sender] == 0 {
 		delete(p.senders, sender)
 	}
 }
@@ -80,7 +85,12 @@ type limits struct {
 }
 
 func newLimits(timeout time.Duration) *limits {
-	return &limits{timeout: timeout, requests: newPool(maxRequests), large: newPool(maxLarge), small: semaphore.NewWeighted(maxSmall)}
+	return &limits{
+		timeout:  timeout,
+		requests: newPool(maxRequests),
+		large:    newPool(maxLarge),
+		small:    semaphore.NewWeighted(maxSmall),
+	}
 }
 
 // request is a request whose body is being read. Small buffers are not counted, because the limit
@@ -91,118 +101,151 @@ type request struct {
 	taken  int64 // bytes reserved from limits.large
 }
 
-func (r *request) take(n int64) error {
-	if !r.large.take(r.sender, r.taken, n) {
+func (r *request) reserveLarge(n int64) error {
+	if !r.large.tryReserve(r.sender, r.taken, n) {
 		return errBusy()
 	}
 	r.taken += n
 	return nil
 }
 
-// read returns the whole input, or errTooLarge if the input exceeds the given limit in bytes.
-func (r *request) read(from io.Reader, limit int64) ([]byte, error) {
+// readLimited returns the whole input, or errTooLarge if the input exceeds the given limit in bytes.
+func (r *request) readLimited(from io.Reader, limit int64) ([]byte, error) {
 	content, err := io.ReadAll(io.LimitReader(from, min(smallBody, limit+1)))
-	if err == nil && len(content) == smallBody && limit >= smallBody {
-		if err := r.take(limit); err != nil {
+	mayBeLarge := len(content) == smallBody && limit >= smallBody
+	if err == nil && mayBeLarge {
+		if err := r.reserveLarge(limit); err != nil {
 			return nil, err
 		}
+
 		all := make([]byte, limit+1)
 		n := copy(all, content)
-		var further int
-		if further, err = io.ReadFull(from, all[n:]); errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
+		var rest int
+		rest, err = io.ReadFull(from, all[n:])
+		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 			err = nil
 		}
-		content = all[:n+further]
+
+		content = all[:n+rest]
 	}
+
 	if err == nil && int64(len(content)) > limit {
 		err = errTooLarge(limit)
 	}
+
 	return content, err
 }
 
-// receive returns the request's body, decompressed.
-func (r *request) receive(w http.ResponseWriter, from *http.Request, limit int64) ([]byte, error) {
+// receiveBody returns the request's body, decompressed.
+func (r *request) receiveBody(w http.ResponseWriter, from *http.Request, limit int64) ([]byte, error) {
 	if from.ContentLength > limit {
 		return nil, errTooLarge(limit)
 	}
+
 	// Not every ResponseWriter supports deadlines. The server's ReadTimeout still applies.
 	control := http.NewResponseController(w)
 	_ = control.SetReadDeadline(time.Now().Add(r.timeout))
-	content, err := r.read(from.Body, cmp.Or(max(from.ContentLength, 0), limit))
-	switch no, refused := errors.AsType[*intake.Refusal](err); {
+	content, err := r.readLimited(from.Body, cmp.Or(max(from.ContentLength, 0), limit))
+	refusal, refused := errors.AsType[*intake.Refusal](err)
+	switch {
 	case errors.Is(err, os.ErrDeadlineExceeded):
-		return nil, &intake.Refusal{Status: http.StatusRequestTimeout, Reason: "timeout", Err: fmt.Errorf("the body did not arrive within %s", r.timeout)}
+		return nil, &intake.Refusal{
+			Status: http.StatusRequestTimeout,
+			Reason: "timeout",
+			Err:    fmt.Errorf("the body did not arrive within %s", r.timeout),
+		}
 	case refused:
-		return nil, no
+		return nil, refusal
 	case err != nil:
-		return nil, &intake.Refusal{Status: http.StatusBadRequest, Reason: "unreadable", Err: fmt.Errorf("reading the body: %w", err)}
+		return nil, &intake.Refusal{
+			Status: http.StatusBadRequest,
+			Reason: "unreadable",
+			Err:    fmt.Errorf("reading the body: %w", err),
+		}
 	}
+
 	// Clear the deadline, because it would otherwise cancel the request's context later.
 	_ = control.SetReadDeadline(time.Time{})
 	if isGRPC(from) {
-		return r.message(from, content, limit)
+		return r.decompressGRPC(from, content, limit)
 	}
 	if strings.EqualFold(from.Header.Get("Content-Encoding"), "gzip") {
 		from.Header.Del("Content-Encoding")
 		return r.decompress(content, limit)
 	}
+
 	return content, nil
 }
 
 func (r *request) decompress(content []byte, limit int64) ([]byte, error) {
 	from, err := gzip.NewReader(bytes.NewReader(content))
 	if err == nil {
-		content, err = r.read(from, limit)
+		content, err = r.readLimited(from, limit)
 	}
+
 	if _, refused := errors.AsType[*intake.Refusal](err); err != nil && !refused {
-		return nil, &intake.Refusal{Status: http.StatusBadRequest, Reason: "unreadable", Err: fmt.Errorf("decompressing the body: %w", err)}
+		return nil, &intake.Refusal{
+			Status: http.StatusBadRequest,
+			Reason: "unreadable",
+			Err:    fmt.Errorf("decompressing the body: %w", err),
+		}
 	}
+
 	return content, err
 }
 
-// decode reserves the memory for decoding, and returns a function that releases the memory. Only
+// reserveForDecoding reserves the memory for decoding, and returns a function that releases the memory. Only
 // small requests wait for memory to become available.
-func (r *request) decode(ctx context.Context, cost int64) (func(), error) {
+func (r *request) reserveForDecoding(ctx context.Context, cost int64) (func(), error) {
 	switch {
 	case cost > maxCost:
 		return nil, errTooMany()
 	case cost > smallCost:
-		return func() {}, r.take(cost) // serve releases this memory together with the body.
+		return func() {}, r.reserveLarge(cost) // serveLimited releases this memory together with the body.
 	}
-	ctx, cancel := context.WithTimeout(ctx, busy)
+
+	ctx, cancel := context.WithTimeout(ctx, maxMemoryWait)
 	defer cancel()
+
 	if r.small.Acquire(ctx, cost) != nil {
 		return nil, errBusy()
 	}
+
 	return func() { r.small.Release(cost) }, nil
 }
 
-// serve reads and decompresses the whole body, and then passes the request to the next handler. If
-// serve rejects the request, for example because the body is too large, it returns an error
+// serveLimited reads and decompresses the whole body, and then passes the request to the next handler. If
+// it rejects the request, for example because the body is too large, it returns an error
 // instead.
-func (m *limits) serve(w http.ResponseWriter, r *http.Request, limit int64, next http.Handler) error {
+func (m *limits) serveLimited(w http.ResponseWriter, r *http.Request, limit int64, next http.Handler) error {
 	if r.Body == nil || r.Body == http.NoBody {
 		next.ServeHTTP(w, r)
 		return nil
 	}
+
 	own := &request{limits: m, sender: senderOf(r.RemoteAddr)}
-	if !m.requests.take(own.sender, 0, 1) {
+	if !m.requests.tryReserve(own.sender, 0, 1) {
 		return errBusy()
 	}
 	defer m.requests.release(own.sender, 1)
 	defer func() { m.large.release(own.sender, own.taken) }()
-	content, err := own.receive(w, r, limit)
+
+	content, err := own.receiveBody(w, r, limit)
 	if err != nil {
 		return err
 	}
-	done, err := own.decode(r.Context(), cost(r, content))
+
+	release, err := own.reserveForDecoding(r.Context(), decodingCost(r, content))
 	if err != nil {
 		return err
 	}
-	defer done()
+	defer release()
+
 	r = r.Clone(r.Context())
-	r.Body, r.ContentLength = io.NopCloser(bytes.NewReader(content)), int64(len(content))
+	r.Body = io.NopCloser(bytes.NewReader(content))
+	r.ContentLength = int64(len(content))
 	r.Header.Set("Content-Length", strconv.Itoa(len(content)))
 	next.ServeHTTP(w, r)
+
 	return nil
 }

@@ -18,24 +18,37 @@ import (
 )
 
 func errBusy() error {
-	return &intake.Refusal{Status: http.StatusServiceUnavailable, Reason: "busy", Retry: busy, Err: errors.New("the operator is handling too many requests and has no memory for another; try again later")}
+	return &intake.Refusal{
+		Status: http.StatusServiceUnavailable,
+		Reason: "busy",
+		Retry:  maxMemoryWait,
+		Err:    errors.New("the operator is handling too many requests and has no memory for another; try again later"),
+	}
 }
 
 func errTooLarge(limit int64) error {
-	return &intake.Refusal{Status: http.StatusRequestEntityTooLarge, Reason: "too_large", Err: fmt.Errorf("the body is larger than %d bytes; send fewer events at once", limit)}
+	return &intake.Refusal{
+		Status: http.StatusRequestEntityTooLarge,
+		Reason: "too_large",
+		Err:    fmt.Errorf("the body is larger than %d bytes; send fewer events at once", limit),
+	}
 }
 
 func errTooMany() error {
-	return &intake.Refusal{Status: http.StatusRequestEntityTooLarge, Reason: "too_large", Err: errors.New("the body contains too many values; send fewer events at once")}
+	return &intake.Refusal{
+		Status: http.StatusRequestEntityTooLarge,
+		Reason: "too_large",
+		Err:    errors.New("the body contains too many values; send fewer events at once"),
+	}
 }
 
-func (g *Guard) refuse(w http.ResponseWriter, r *http.Request, err error) {
+func (g *Guard) rejectRequest(w http.ResponseWriter, r *http.Request, err error) {
 	closeFirst(r)
-	no := g.Note(r, endpointOf(r), err)
+	refusal := g.Note(r, endpointOf(r), err)
 	if isGRPC(r) {
-		respondGRPC(w, no)
+		respondGRPC(w, refusal)
 	} else {
-		no.Write(w)
+		refusal.Write(w)
 	}
 }
 
@@ -43,6 +56,7 @@ func (g *Guard) refuse(w http.ResponseWriter, r *http.Request, err error) {
 func respondGRPC(w http.ResponseWriter, r *intake.Refusal) {
 	header := w.Header()
 	defer w.WriteHeader(http.StatusOK)
+
 	code := codes.InvalidArgument
 	switch r.Status {
 	case http.StatusUnauthorized:
@@ -57,12 +71,14 @@ func respondGRPC(w http.ResponseWriter, r *intake.Refusal) {
 			code = codes.ResourceExhausted
 		}
 	}
+
 	header.Set("Content-Type", "application/grpc")
 	header.Set("Grpc-Status", strconv.Itoa(int(code)))
 	header.Set("Grpc-Message", url.PathEscape(r.Error()))
 	if r.Retry == 0 {
 		return
 	}
+
 	// Add RetryInfo, because OTLP senders retry RESOURCE_EXHAUSTED only if the status contains it.
 	detailed, err := status.New(code, r.Error()).WithDetails(&errdetails.RetryInfo{RetryDelay: durationpb.New(r.Retry)})
 	if err != nil {

@@ -13,10 +13,16 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/intake"
 )
 
-// report returns the permission that a sender needs to report on a namespace. The subresource
+// reportPermission returns the permission that a sender needs to report on a namespace. The subresource
 // exists only for RBAC, so the permission does not allow writing objects.
-func report(namespace string) identity.Right {
-	return identity.Right{Verb: "create", Group: "kernel-gossip.dev", Resource: "kernelwhispers", Subresource: "report", Namespace: namespace}
+func reportPermission(namespace string) identity.Right {
+	return identity.Right{
+		Verb:        "create",
+		Group:       "kernel-gossip.dev",
+		Resource:    "kernelwhispers",
+		Subresource: "report",
+		Namespace:   namespace,
+	}
 }
 
 // Sender returns the sender of a report about the namespace. If tokens are
@@ -31,40 +37,45 @@ func (g *Guard) Sender(ctx context.Context, namespace string) (event.Sender, err
 	case from.user == nil:
 		return event.Sender{Unverified: true, PodsOnly: true}, nil
 	}
-	may, err := g.Reviewer.May(ctx, from.user, report(namespace))
+
+	allowed, err := g.Reviewer.May(ctx, from.user, reportPermission(namespace))
 	switch {
 	case err != nil:
 		return event.Sender{}, err
-	case may && from.user.Name == g.Exporter:
+	case allowed && from.user.Name == g.Exporter:
 		node, err := g.nodeOf(ctx, from.user)
 		return event.Sender{Reporter: from.user.Name, OnlyNode: node}, err
-	case may:
+	case allowed:
 		return event.Sender{Reporter: from.user.Name, PodsOnly: true}, nil
 	case g.Closed():
-		return event.Sender{}, forbid("namespace", fmt.Sprintf("%s may not %s", from.user.Name, report(namespace)))
+		return event.Sender{}, forbiddenError("namespace", fmt.Sprintf("%s may not %s", from.user.Name, reportPermission(namespace)))
 	}
+
 	return event.Sender{Unverified: true, PodsOnly: true}, nil
 }
 
-// forbid returns the error for a report whose sender lacks permission.
-func forbid(field, problem string) error {
+// forbiddenError returns the error for a report whose sender lacks permission.
+func forbiddenError(field, problem string) error {
 	return &event.InvalidError{Field: field, Problem: problem, Err: event.ErrForbidden}
 }
 
 // nodeOf returns the node of the pod that a token was issued for. It returns "" if the token is not
 // bound to a pod, for example because an administrator created the token.
 func (g *Guard) nodeOf(ctx context.Context, user *identity.User) (string, error) {
-	if node, pod := user.Node(), user.Pod(); node != "" || pod == "" || g.Pods == nil {
-		return node, nil
+	canLookUpPod := user.Pod() != "" && g.Pods != nil
+	if user.Node() != "" || !canLookUpPod {
+		return user.Node(), nil
 	}
 	if known, ok := g.nodes.Get(user.Pod()); ok {
 		return known.(string), nil
 	}
+
 	namespace := strings.Split(user.Name, ":")[2] // system:serviceaccount:NAMESPACE:NAME
 	pod, err := g.Pods.Pods(namespace).Get(ctx, user.Pod(), metav1.GetOptions{})
 	if err != nil {
 		return "", fmt.Errorf("looking up the node of the sender, pod %s/%s: %w", namespace, user.Pod(), err)
 	}
+
 	g.nodes.Add(user.Pod(), pod.Spec.NodeName, time.Minute)
 	return pod.Spec.NodeName, nil
 }
@@ -84,17 +95,29 @@ func (s sink) Accept(ctx context.Context, sig event.Signal) error {
 	if err != nil {
 		return err
 	}
+
 	node := from.OnlyNode
-	switch host := sig.CgroupPath != ""; {
-	case node != "" && (sig.NodeName != "" && sig.NodeName != node || host && sig.PodName != event.HostPod(node, sig.CgroupPath)):
-		return forbid("node_name", from.Reporter+" may only report on node "+node)
+	isHostCgroup := sig.CgroupPath != ""
+
+	switch {
+	case node != "" && isAboutOtherNode(sig, node):
+		return forbiddenError("node_name", from.Reporter+" may only report on node "+node)
 	case node != "":
 		sig.NodeName = node
-	case host && from.PodsOnly && !from.Unverified && sig.Source != event.SourceAlertmanager:
-		return forbid("cgroup_path", "only exporters may report on cgroups outside of pods")
-	case host && from.PodsOnly: // This is an alert about a cgroup that an exporter measured.
+	case isHostCgroup && from.PodsOnly && !from.Unverified && sig.Source != event.SourceAlertmanager:
+		return forbiddenError("cgroup_path", "only exporters may report on cgroups outside of pods")
+	case isHostCgroup && from.PodsOnly: // This is an alert about a cgroup that an exporter measured.
 		from = event.Sender{Unverified: true, PodsOnly: true}
 	}
+
 	sig.Sender = from
 	return s.next.Accept(ctx, sig)
+}
+
+// isAboutOtherNode reports whether a signal shows that it does not come from the given node.
+func isAboutOtherNode(sig event.Signal, node string) bool {
+	if sig.NodeName != "" && sig.NodeName != node {
+		return true
+	}
+	return sig.CgroupPath != "" && sig.PodName != event.HostPod(node, sig.CgroupPath)
 }

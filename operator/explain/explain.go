@@ -19,9 +19,9 @@ import (
 )
 
 const (
-	// before is how much earlier than the alert the requested record begins. Most rules fire after
+	// lookback is how much earlier than the alert the requested record begins. Most rules fire after
 	// a condition has held for ten or fifteen minutes.
-	before = 15 * time.Minute
+	lookback = 15 * time.Minute
 	// exporterTimeout is the timeout for a request to an exporter.
 	exporterTimeout = 3 * time.Second
 	// concurrency is the number of concurrent requests to exporters.
@@ -62,14 +62,14 @@ type Exporters interface {
 
 // Sink adds evidence to alerts and passes all signals on to the next sink.
 type Sink struct {
-	next       intake.Sink
-	exporters  Exporters
-	now        func() time.Time
-	log        *slog.Logger
-	subjects   *cache.LRUExpireCache // maps each alert about a workload to the selected pod
-	found      *cache.LRUExpireCache // the polled alerts during which the kernel has delayed the pod
-	ends       *cache.LRUExpireCache // maps each alert to a marker that changes whenever the alert is resolved
-	inProgress errgroup.Group        // alerts that are processed in the background after the sender got a response
+	next          intake.Sink
+	exporters     Exporters
+	now           func() time.Time
+	log           *slog.Logger
+	selectedPods  *cache.LRUExpireCache // maps each alert about a workload to the selected pod
+	delayedAlerts *cache.LRUExpireCache // the polled alerts during which the kernel has delayed the pod
+	resolutions   *cache.LRUExpireCache // maps each alert to a marker that changes whenever the alert is resolved
+	inProgress    errgroup.Group        // alerts that are processed in the background after the sender got a response
 }
 
 // subject identifies an alert about a pod or a workload.
@@ -96,9 +96,15 @@ const (
 // New returns a Sink that passes signals on to the next sink.
 func New(next intake.Sink, exporters Exporters, now func() time.Time, log *slog.Logger) *Sink {
 	s := &Sink{
-		next: &keeper{next, exporters, now, cache.NewLRUExpireCache(maxSubjects)}, exporters: exporters, now: now, log: log,
-		subjects: cache.NewLRUExpireCache(maxSubjects), found: cache.NewLRUExpireCache(maxSubjects), ends: cache.NewLRUExpireCache(maxSubjects),
+		next:          &keeper{next: next, exporters: exporters, now: now, done: cache.NewLRUExpireCache(maxSubjects)},
+		exporters:     exporters,
+		now:           now,
+		log:           log,
+		selectedPods:  cache.NewLRUExpireCache(maxSubjects),
+		delayedAlerts: cache.NewLRUExpireCache(maxSubjects),
+		resolutions:   cache.NewLRUExpireCache(maxSubjects),
 	}
+
 	s.inProgress.SetLimit(maxInProgress)
 	return s
 }
@@ -109,94 +115,114 @@ func (s *Sink) Wait() { _ = s.inProgress.Wait() }
 
 // Accept adds evidence to a firing alert. Everything else is passed on unchanged.
 func (s *Sink) Accept(ctx context.Context, e event.Signal) error {
-	if e.Alert != nil && e.Resolved {
-		s.ends.Add(subjectOf(e), new(byte), endTTL)
+	if e.Alert == nil {
+		return s.next.Accept(ctx, e)
 	}
+	if e.Resolved {
+		s.resolutions.Add(subjectOf(e), new(byte), endTTL) // each pointer is a distinct marker
+	}
+
+	isRepeatedByPrometheus := !e.Resolved && !e.Alert.Polled && !e.EndsAt.IsZero()
 	switch {
-	case e.Alert == nil:
-	case e.Alert.Workload && (e.Resolved || e.Alert.Polled || e.EndsAt.IsZero()):
-		return s.workload(ctx, e)
+	case e.Alert.Workload && isRepeatedByPrometheus:
+		return s.acceptWorkloadPromptly(ctx, e)
 	case e.Alert.Workload:
-		return s.workloadPromptly(ctx, e)
+		return s.acceptWorkload(ctx, e)
 	case e.Resolved:
+		return s.next.Accept(ctx, e)
 	case e.Alert.Polled:
-		return s.pass(ctx, s.explain(ctx, e))
+		return s.forwardIfRelevant(ctx, s.explainPodAlert(ctx, e))
 	default:
-		return s.promptly(ctx, e)
+		return s.acceptPodPromptly(ctx, e)
 	}
-	return s.next.Accept(ctx, e)
 }
 
 // whileFiring returns a function that reports whether an alert is still firing. The check is needed
 // because a late signal about a resolved alert would make the finding Active again.
 func (s *Sink) whileFiring(e event.Signal) func() bool {
 	key := subjectOf(e)
-	before, _ := s.ends.Get(key)
+	markerBefore, _ := s.resolutions.Get(key)
 	return func() bool {
-		end, ok := s.ends.Get(key)
-		return !ok || end == before
+		marker, ok := s.resolutions.Get(key)
+		return !ok || marker == markerBefore
 	}
 }
 
-// promptly passes an alert on with its evidence. If the exporter is slow, promptly first passes the
+// acceptPodPromptly passes an alert on with its evidence. If the exporter is slow, it first passes the
 // alert on without evidence, and passes it on again when the evidence arrives.
-func (s *Sink) promptly(ctx context.Context, e event.Signal) error {
-	answered, passed := make(chan event.Signal), make(chan bool, 1)
-	defer close(passed)
-	later, fires := context.WithoutCancel(ctx), s.whileFiring(e)
-	if !s.inProgress.TryGo(func() error {
-		answer := s.explain(later, e)
+func (s *Sink) acceptPodPromptly(ctx context.Context, e event.Signal) error {
+	explained := make(chan event.Signal)
+	storedWithoutEvidence := make(chan bool, 1)
+	defer close(storedWithoutEvidence)
+
+	background := context.WithoutCancel(ctx)
+	stillFiring := s.whileFiring(e)
+	started := s.inProgress.TryGo(func() error {
+		withEvidence := s.explainPodAlert(background, e)
 		select {
-		case answered <- answer:
+		case explained <- withEvidence:
 			return nil
-		case ok := <-passed:
-			if !ok || !fires() {
+		case ok := <-storedWithoutEvidence:
+			if !ok || !stillFiring() {
 				return nil
 			}
 		}
-		if err := s.next.Accept(later, answer); err != nil {
-			s.log.WarnContext(later, "Failed to store the evidence for an alert", "alert", e.Alert.Name, "namespace", e.Namespace, "pod", e.PodName, "err", err)
+
+		if err := s.next.Accept(background, withEvidence); err != nil {
+			s.log.WarnContext(background, "Failed to store the evidence for an alert", "alert", e.Alert.Name, "namespace", e.Namespace, "pod", e.PodName, "err", err)
 		}
+
 		return nil
-	}) {
-		return s.next.Accept(ctx, s.explain(ctx, e))
+	})
+	if !started {
+		return s.next.Accept(ctx, s.explainPodAlert(ctx, e))
 	}
+
 	select {
-	case answer := <-answered:
-		return s.next.Accept(ctx, answer)
+	case withEvidence := <-explained:
+		return s.next.Accept(ctx, withEvidence)
 	case <-time.After(senderWait):
 	}
-	first, alert := e, *e.Alert
-	alert.Unanswered, alert.Unknown = true, "the exporter has not responded yet"
+
+	first := e
+	alert := *e.Alert
+	alert.Unanswered = true
+	alert.Unknown = "the exporter has not responded yet"
 	first.Alert = &alert
 	if err := s.next.Accept(ctx, first); err != nil {
 		return err
 	}
-	passed <- true
+
+	storedWithoutEvidence <- true
 	return nil
 }
 
-// workloadPromptly processes an alert about a workload, and continues in the background if
+// acceptWorkloadPromptly processes an alert about a workload, and continues in the background if
 // selecting a pod is slow. A restart of the operator can lose such an alert, so this method is used
 // only for alerts from Prometheus, which repeats them every minute. Alertmanager repeats alerts
 // only after hours.
-func (s *Sink) workloadPromptly(ctx context.Context, e event.Signal) error {
-	stored, left := make(chan error), make(chan struct{})
-	defer close(left)
-	later := context.WithoutCancel(ctx)
-	if !s.inProgress.TryGo(func() error {
-		err := s.workload(later, e)
+func (s *Sink) acceptWorkloadPromptly(ctx context.Context, e event.Signal) error {
+	stored := make(chan error)
+	senderLeft := make(chan struct{})
+	defer close(senderLeft)
+
+	background := context.WithoutCancel(ctx)
+	started := s.inProgress.TryGo(func() error {
+		err := s.acceptWorkload(background, e)
 		select {
 		case stored <- err:
-		case <-left:
+		case <-senderLeft:
 			if err != nil {
-				s.log.WarnContext(later, "Failed to store an alert about a workload", "alert", e.Alert.Name, "namespace", e.Namespace, "workload", e.PodName, "err", err)
+				s.log.WarnContext(background, "Failed to store an alert about a workload", "alert", e.Alert.Name, "namespace", e.Namespace, "workload", e.PodName, "err", err)
 			}
 		}
+
 		return nil
-	}) {
-		return s.workload(ctx, e)
+	})
+	if !started {
+		return s.acceptWorkload(ctx, e)
 	}
+
 	select {
 	case err := <-stored:
 		return err
@@ -205,17 +231,18 @@ func (s *Sink) workloadPromptly(ctx context.Context, e event.Signal) error {
 	}
 }
 
-// pass forwards an alert and its evidence to the next sink. It drops a polled alert unless the
+// forwardIfRelevant forwards an alert and its evidence to the next sink. It drops a polled alert unless the
 // kernel has delayed the pod at least once while the alert was firing.
-func (s *Sink) pass(ctx context.Context, e event.Signal) error {
+func (s *Sink) forwardIfRelevant(ctx context.Context, e event.Signal) error {
 	if e.Alert.Polled {
 		key := subjectOf(e)
 		if advice.HeldBack(advice.Of(e)) {
-			s.found.Add(key, nil, subjectTTL)
-		} else if _, ok := s.found.Get(key); !ok {
+			s.delayedAlerts.Add(key, nil, subjectTTL)
+		} else if _, ok := s.delayedAlerts.Get(key); !ok {
 			return nil
 		}
 	}
+
 	return s.next.Accept(ctx, e)
 }
 
@@ -227,126 +254,144 @@ type selection struct {
 	delayed bool
 }
 
-// workload turns an alert about a workload into an alert about the pod that the kernel delays most.
+// acceptWorkload turns an alert about a workload into an alert about the pod that the kernel delays most.
 // A delayed pod stays selected for as long as the pod exists and the alert fires.
-func (s *Sink) workload(ctx context.Context, e event.Signal) error {
-	key, fires := subjectOf(e), s.whileFiring(e)
+func (s *Sink) acceptWorkload(ctx context.Context, e event.Signal) error {
+	key := subjectOf(e)
+	stillFiring := s.whileFiring(e)
 	alert := *e.Alert
 	alert.Workload = false
 	e.Alert = &alert
-	var was selection
-	if known, ok := s.subjects.Get(key); ok {
-		was = known.(selection)
+
+	var previous selection
+	if known, ok := s.selectedPods.Get(key); ok {
+		previous = known.(selection)
 	}
 	if e.Resolved {
-		s.subjects.Remove(key)
-		return s.resolve(ctx, e, was.pod)
+		s.selectedPods.Remove(key)
+		return s.resolveForPod(ctx, e, previous.pod)
 	}
-	if was.delayed {
-		if e, err := s.answer(ctx, e, Pod{Name: was.pod}); err == nil {
-			if !fires() {
+
+	if previous.delayed {
+		if e, err := s.addRecord(ctx, e, Pod{Name: previous.pod}); err == nil {
+			if !stillFiring() {
 				return nil
 			}
-			return s.pass(ctx, e)
+			return s.forwardIfRelevant(ctx, e)
 		}
 	}
-	answers := s.answerAll(ctx, e)
-	if len(answers) == 0 || !fires() {
+
+	perPod := s.explainEachPod(ctx, e)
+	if len(perPod) == 0 || !stillFiring() {
 		return nil
 	}
-	worst := slices.MaxFunc(answers, func(a, b event.Signal) int {
+
+	worst := slices.MaxFunc(perPod, func(a, b event.Signal) int {
 		return cmp.Compare(advice.Impact(advice.Of(a)), advice.Impact(advice.Of(b)))
 	})
+
 	delayed := advice.HeldBack(advice.Of(worst))
-	standIn := slices.IndexFunc(answers, func(a event.Signal) bool { return a.PodName == was.pod })
+	previousIndex := slices.IndexFunc(perPod, func(a event.Signal) bool { return a.PodName == previous.pod })
 	switch {
 	case !delayed && alert.Polled:
 		return nil // the alert creates no finding, so no pod is selected
-	case !delayed && standIn >= 0:
-		worst = answers[standIn]
-	case standIn >= 0 && was.pod != worst.PodName:
-		if err := s.resolve(ctx, e, was.pod); err != nil {
+	case !delayed && previousIndex >= 0:
+		worst = perPod[previousIndex] // no pod is delayed, so the same pod keeps representing the workload
+	case previousIndex >= 0 && previous.pod != worst.PodName:
+		if err := s.resolveForPod(ctx, e, previous.pod); err != nil {
 			return err
 		}
 	}
-	s.subjects.Add(key, selection{worst.PodName, delayed}, subjectTTL)
-	return s.pass(ctx, worst)
+
+	s.selectedPods.Add(key, selection{worst.PodName, delayed}, subjectTTL)
+	return s.forwardIfRelevant(ctx, worst)
 }
 
-// resolve ends an alert's finding about a pod. If pod == "", another replica of the operator
+// resolveForPod ends an alert's finding about a pod. If pod == "", another replica of the operator
 // selected the pod. The finding then expires later, because the alert is not repeated.
-func (s *Sink) resolve(ctx context.Context, e event.Signal, pod string) error {
+func (s *Sink) resolveForPod(ctx context.Context, e event.Signal, pod string) error {
 	if pod == "" {
 		return nil
 	}
-	e.PodName, e.Resolved = pod, true
+	e.PodName = pod
+	e.Resolved = true
 	return s.next.Accept(ctx, e)
 }
 
-// answerAll returns one copy of a workload's alert for each pod of the workload. Each copy includes
+// explainEachPod returns one copy of a workload's alert for each pod of the workload. Each copy includes
 // that pod's record.
-func (s *Sink) answerAll(ctx context.Context, e event.Signal) []event.Signal {
+func (s *Sink) explainEachPod(ctx context.Context, e event.Signal) []event.Signal {
 	log := s.log.With("alert", e.Alert.Name, "namespace", e.Namespace, "workload", e.PodName)
-	listing, cancel := context.WithTimeout(ctx, exporterTimeout)
+	listCtx, cancel := context.WithTimeout(ctx, exporterTimeout)
 	defer cancel()
-	pods, err := s.exporters.Pods(listing, e.Namespace, e.PodName, s.since(e))
+
+	pods, err := s.exporters.Pods(listCtx, e.Namespace, e.PodName, s.rangeStart(e))
 	if err != nil || len(pods) == 0 {
 		log.WarnContext(ctx, "Found no pod of the workload that an alert refers to", "err", err)
 		return nil
 	}
-	answers, failures := make([]event.Signal, len(pods)), make([]error, len(pods))
-	var asking errgroup.Group
-	asking.SetLimit(concurrency)
-	answering, done := context.WithTimeout(ctx, 2*exporterTimeout)
-	defer done()
+
+	perPod := make([]event.Signal, len(pods))
+	failures := make([]error, len(pods))
+	var requests errgroup.Group
+	requests.SetLimit(concurrency)
+	recordCtx, cancelRecords := context.WithTimeout(ctx, 2*exporterTimeout)
+	defer cancelRecords()
+
 	for i, pod := range pods {
-		asking.Go(func() error {
-			answers[i], failures[i] = s.answer(answering, e, pod)
+		requests.Go(func() error {
+			perPod[i], failures[i] = s.addRecord(recordCtx, e, pod)
 			return nil
 		})
 	}
-	_ = asking.Wait()
+
+	_ = requests.Wait()
 	failures = slices.DeleteFunc(failures, func(err error) bool { return err == nil })
 	if len(failures) > 0 {
 		log.WarnContext(ctx, "Failed to read the records of some pods while explaining a workload's alert", "pods", len(pods), "without", len(failures), "err", failures[0])
 	}
-	return answers
+
+	return perPod
 }
 
-func (s *Sink) explain(ctx context.Context, e event.Signal) event.Signal {
-	e, err := s.answer(ctx, e, Pod{Name: e.PodName})
+func (s *Sink) explainPodAlert(ctx context.Context, e event.Signal) event.Signal {
+	e, err := s.addRecord(ctx, e, Pod{Name: e.PodName})
 	if err != nil {
 		s.log.WarnContext(ctx, "Failed to read the pod's record while explaining an alert", "alert", e.Alert.Name, "namespace", e.Namespace, "pod", e.PodName, "err", err)
 	}
 	return e
 }
 
-// since returns the start of the time range to request for an alert.
-func (s *Sink) since(e event.Signal) time.Time {
-	return later(e.Timestamp.Add(-before), s.now().Add(-event.RecordKept))
+// rangeStart returns the start of the time range to request for an alert.
+func (s *Sink) rangeStart(e event.Signal) time.Time {
+	return laterOf(e.Timestamp.Add(-lookback), s.now().Add(-event.RecordKept))
 }
 
-// answer adds a pod's record to an alert. If the record is unavailable, it adds the reason instead.
-func (s *Sink) answer(ctx context.Context, e event.Signal, pod Pod) (event.Signal, error) {
+// addRecord adds a pod's record to an alert. If the record is unavailable, it adds the reason instead.
+func (s *Sink) addRecord(ctx context.Context, e event.Signal, pod Pod) (event.Signal, error) {
 	e.PodName = pod.Name
-	q := Query{Namespace: e.Namespace, Pod: pod, UID: e.PodUID, Container: e.ContainerName, Start: s.since(e), End: s.now()}
-	asking, cancel := context.WithTimeout(ctx, exporterTimeout)
-	record, err := s.exporters.Record(asking, &q)
+	q := Query{Namespace: e.Namespace, Pod: pod, UID: e.PodUID, Container: e.ContainerName, Start: s.rangeStart(e), End: s.now()}
+	requestCtx, cancel := context.WithTimeout(ctx, exporterTimeout)
+	record, err := s.exporters.Record(requestCtx, &q)
 	cancel()
+
 	alert := *e.Alert
 	e.Alert = &alert
 	if err != nil {
 		alert.Unknown = err.Error()
-	} else {
-		// Hide the names from other namespaces, because anyone who may view this namespace can read
-		// the result.
-		why.Summarize(&e, record, why.Span{Start: q.Start, End: q.End}, func(namespace string) bool { return namespace == e.Namespace })
-		e.Alert.Cause = advice.Explaining(advice.Of(e))
+		return e, err
 	}
-	return e, err
+
+	// Hide the names from other namespaces, because anyone who may view this namespace can read the
+	// result.
+	isVisible := func(namespace string) bool { return namespace == e.Namespace }
+	why.Summarize(&e, record, why.Span{Start: q.Start, End: q.End}, isVisible)
+	e.Alert.Cause = advice.Explaining(advice.Of(e))
+
+	return e, nil
 }
 
-func later(a, b time.Time) time.Time {
+func laterOf(a, b time.Time) time.Time {
 	if a.After(b) {
 		return a
 	}

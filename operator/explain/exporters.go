@@ -31,8 +31,9 @@ const (
 	exporterLabel = "app.kubernetes.io/name=kernel-gossip-exporter"
 	exporterPort  = "metrics" // name of the exporter's container port
 	// addressTTL is how long an exporter's address is cached.
-	addressTTL, maxAddresses = time.Minute, 10_000
-	maxResponse              = 4 << 20
+	addressTTL   = time.Minute
+	maxAddresses = 10_000
+	maxResponse  = 4 << 20
 	// connections is the maximum number of connections to one exporter. It is small because an
 	// exporter reads one record at a time.
 	connections = 4
@@ -60,79 +61,108 @@ type HTTP struct {
 // Open checks the configuration and returns a client.
 func (h HTTP) Open() (*HTTP, error) {
 	if h.URL != "" {
-		if u, err := url.Parse(h.URL); err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
+		u, err := url.Parse(h.URL)
+		isHTTP := err == nil && (u.Scheme == "http" || u.Scheme == "https")
+		if !isHTTP || u.Host == "" {
 			return nil, fmt.Errorf("--exporter.url %q is not of the form http://host:port", h.URL)
 		}
 	}
-	transport, err := h.transport()
+
+	transport, err := h.newTransport()
 	if err != nil {
 		return nil, fmt.Errorf("--exporter.ca-file: %w", err)
 	}
+
 	h.client = &http.Client{
 		Transport:     transport,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }, // a redirect would send the token to another host
 	}
+
 	if h.Token != "" {
 		h.client.Transport = promconfig.NewAuthorizationCredentialsRoundTripper("Bearer", textfile.Token(h.Token), transport)
 	}
+
 	h.exporters = cache.NewLRUExpireCache(maxAddresses)
 	return &h, nil
 }
 
-func (h *HTTP) transport() (http.RoundTripper, error) {
-	with := func(config *tls.Config) (http.RoundTripper, error) {
+func (h *HTTP) newTransport() (http.RoundTripper, error) {
+	withTLS := func(config *tls.Config) (http.RoundTripper, error) {
 		transport := http.DefaultTransport.(*http.Transport).Clone()
-		transport.MaxConnsPerHost, transport.MaxIdleConnsPerHost, transport.TLSClientConfig = connections, connections, config
+		transport.MaxConnsPerHost = connections
+		transport.MaxIdleConnsPerHost = connections
+		transport.TLSClientConfig = config
 		return transport, nil
 	}
+
 	if h.CA == "" {
-		return with(nil)
+		return withTLS(nil)
 	}
+
 	settings := promconfig.TLSConfig{CAFile: h.CA}
 	if h.URL == "" {
 		// The exporters are reached by their pods' addresses, which no certificate can list in advance.
 		settings.ServerName = "kernel-gossip-exporter." + h.Namespace + ".svc"
 	}
+
 	config, err := promconfig.NewTLSConfig(&settings)
 	if err != nil {
 		return nil, err
 	}
-	return promconfig.NewTLSRoundTripper(config, promconfig.TLSRoundTripperSettings{CA: promconfig.NewFileSecret(h.CA)}, with)
+
+	return promconfig.NewTLSRoundTripper(config, promconfig.TLSRoundTripperSettings{CA: promconfig.NewFileSecret(h.CA)}, withTLS)
 }
 
 // Record implements Exporters.
 func (h *HTTP) Record(ctx context.Context, q *Query) (event.Record, error) {
-	base := h.URL
+	baseURL := h.URL
 	if h.Cluster != nil {
-		if q.Pod.Node == "" {
-			pod, err := h.Cluster.Pods(q.Namespace).Get(ctx, q.Pod.Name, metav1.GetOptions{})
-			switch {
-			case apierrors.IsNotFound(err):
-				return event.Record{}, errors.New("the pod is deleted")
-			case err != nil:
-				return event.Record{}, fmt.Errorf("looking up the pod failed: %w", err)
-			case pod.Spec.NodeName == "":
-				return event.Record{}, errors.New("the pod is not scheduled")
-			}
-			q.Pod.Node, q.Pod.Created = pod.Spec.NodeName, pod.CreationTimestamp.Time
+		if err := h.locatePod(ctx, q); err != nil {
+			return event.Record{}, err
 		}
-		q.Start = later(q.Start, q.Pod.Created)
-		if base == "" {
+
+		q.Start = laterOf(q.Start, q.Pod.Created)
+		if baseURL == "" {
 			var err error
-			if base, err = h.exporterOf(ctx, q.Pod.Node); err != nil {
+			baseURL, err = h.exporterOf(ctx, q.Pod.Node)
+			if err != nil {
 				return event.Record{}, err
 			}
 		}
 	}
-	if base == "" {
+
+	if baseURL == "" {
 		return event.Record{}, errors.New("no exporter is known: set --exporter.url")
 	}
-	r, err := h.ask(ctx, base, q)
+
+	r, err := h.fetchRecord(ctx, baseURL, q)
 	if err != nil {
 		h.exporters.Remove(q.Pod.Node) // the exporter's pod may have been replaced
-		return r, fmt.Errorf("the exporter at %s did not respond: %w", base, err)
+		return r, fmt.Errorf("the exporter at %s did not respond: %w", baseURL, err)
 	}
+
 	return r, nil
+}
+
+// locatePod sets the node and the creation time of the query's pod, unless the node is known.
+func (h *HTTP) locatePod(ctx context.Context, q *Query) error {
+	if q.Pod.Node != "" {
+		return nil
+	}
+
+	pod, err := h.Cluster.Pods(q.Namespace).Get(ctx, q.Pod.Name, metav1.GetOptions{})
+	switch {
+	case apierrors.IsNotFound(err):
+		return errors.New("the pod is deleted")
+	case err != nil:
+		return fmt.Errorf("looking up the pod failed: %w", err)
+	case pod.Spec.NodeName == "":
+		return errors.New("the pod is not scheduled")
+	}
+
+	q.Pod.Node = pod.Spec.NodeName
+	q.Pod.Created = pod.CreationTimestamp.Time
+	return nil
 }
 
 // Pods implements Exporters.
@@ -140,21 +170,28 @@ func (h *HTTP) Pods(ctx context.Context, namespace, workload string, since time.
 	if h.Cluster == nil {
 		return nil, nil
 	}
+
 	var found []Pod
-	for page := (metav1.ListOptions{Limit: 500}); ; {
+	page := metav1.ListOptions{Limit: 500}
+	for {
 		pods, err := h.Cluster.Pods(namespace).List(ctx, page)
 		if err != nil {
 			return nil, fmt.Errorf("listing the pods of namespace %s failed: %w", namespace, err)
 		}
+
 		for i := range pods.Items {
 			p := &pods.Items[i]
 			controller := metav1.GetControllerOf(p)
 			// An alert can also name the ReplicaSet of a Deployment, or the Job of a CronJob.
-			if controller != nil && (controller.Name == workload || owner.Of(p).Name == workload) && p.Spec.NodeName != "" && !endedBefore(p, since) {
+			belongsToWorkload := controller != nil && (controller.Name == workload || owner.Of(p).Name == workload)
+			hasRun := p.Spec.NodeName != "" && !endedBefore(p, since)
+			if belongsToWorkload && hasRun {
 				found = append(found, Pod{Name: p.Name, Node: p.Spec.NodeName, Created: p.CreationTimestamp.Time})
 			}
 		}
-		if page.Continue = pods.Continue; page.Continue == "" {
+
+		page.Continue = pods.Continue
+		if page.Continue == "" {
 			return found, nil
 		}
 	}
@@ -163,45 +200,58 @@ func (h *HTTP) Pods(ctx context.Context, namespace, workload string, since time.
 // endedBefore reports whether the pod has finished, and all of its containers terminated before the
 // given time.
 func endedBefore(p *corev1.Pod, at time.Time) bool {
-	return (p.Status.Phase == corev1.PodSucceeded || p.Status.Phase == corev1.PodFailed) &&
-		!slices.ContainsFunc(p.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool {
-			return s.State.Terminated == nil || !s.State.Terminated.FinishedAt.Time.Before(at)
-		})
+	if p.Status.Phase != corev1.PodSucceeded && p.Status.Phase != corev1.PodFailed {
+		return false
+	}
+
+	for _, status := range p.Status.ContainerStatuses {
+		terminated := status.State.Terminated
+		if terminated == nil || !terminated.FinishedAt.Time.Before(at) {
+			return false
+		}
+	}
+	return true
 }
 
 // Records returns the records from the query's node, or from all nodes if the query has no node. If
 // a pod was deleted, only the exporter on the pod's former node has its record. The result missing
 // explains each record that could not be read.
 func (h *HTTP) Records(ctx context.Context, q *Query) (records []event.Record, missing []string) {
-	bases := map[string]string{"": h.URL}
+	baseURLs := map[string]string{"": h.URL}
 	if h.URL == "" {
 		if h.Cluster == nil {
 			return nil, []string{"no exporter is known: set --exporter.url"}
 		}
 		var err error
-		if bases, err = h.find(ctx, q.Pod.Node); err != nil {
+		baseURLs, err = h.findExporters(ctx, q.Pod.Node)
+		if err != nil {
 			return nil, []string{err.Error()}
 		}
 	}
+
 	var mu sync.Mutex
-	var asking errgroup.Group
-	asking.SetLimit(concurrency)
-	for _, base := range bases {
-		asking.Go(func() error {
-			one, cancel := context.WithTimeout(ctx, exporterTimeout)
+	var requests errgroup.Group
+	requests.SetLimit(concurrency)
+	for _, baseURL := range baseURLs {
+		requests.Go(func() error {
+			requestCtx, cancel := context.WithTimeout(ctx, exporterTimeout)
 			defer cancel()
-			r, err := h.ask(one, base, q)
+
+			r, err := h.fetchRecord(requestCtx, baseURL, q)
 			mu.Lock()
 			defer mu.Unlock()
+
 			if err != nil {
-				missing = append(missing, fmt.Sprintf("the exporter at %s did not respond: %s", base, err))
+				missing = append(missing, fmt.Sprintf("the exporter at %s did not respond: %s", baseURL, err))
 			} else {
 				records = append(records, r)
 			}
+
 			return nil
 		})
 	}
-	_ = asking.Wait()
+
+	_ = requests.Wait()
 	slices.Sort(missing)
 	return records, missing
 }
@@ -223,36 +273,45 @@ func (h *HTTP) exporterOf(ctx context.Context, node string) (string, error) {
 	if known, ok := h.exporters.Get(node); ok {
 		return known.(string), nil
 	}
-	found, err := h.find(ctx, node)
+
+	found, err := h.findExporters(ctx, node)
 	if err != nil {
 		return "", err
 	}
+
 	h.exporters.Add(node, found[node], addressTTL)
 	return found[node], nil
 }
 
-// find returns the exporters' URLs by node. If node is not empty, it looks up only that node's
+// findExporters returns the exporters' URLs by node. If node is not empty, it looks up only that node's
 // exporter.
-func (h *HTTP) find(ctx context.Context, node string) (map[string]string, error) {
-	exporters, where := metav1.ListOptions{LabelSelector: exporterLabel}, "any node"
+func (h *HTTP) findExporters(ctx context.Context, node string) (map[string]string, error) {
+	exporters := metav1.ListOptions{LabelSelector: exporterLabel}
+	where := "any node"
 	if node != "" {
 		where = "node " + node
 		exporters.FieldSelector = "spec.nodeName=" + node
 	}
+
 	pods, err := h.Cluster.Pods(h.Namespace).List(ctx, exporters)
 	if err != nil {
 		return nil, fmt.Errorf("looking up the exporter of %s failed: %w", where, err)
 	}
+
 	scheme := "http://"
 	if h.CA != "" {
 		scheme = "https://"
 	}
+
 	found := map[string]string{}
 	for i := range pods.Items {
 		p := &pods.Items[i]
-		if p.Status.Phase != corev1.PodRunning || p.Status.PodIP == "" || node != "" && p.Spec.NodeName != node {
+		isReachable := p.Status.Phase == corev1.PodRunning && p.Status.PodIP != ""
+		isOnOtherNode := node != "" && p.Spec.NodeName != node
+		if !isReachable || isOnOtherNode {
 			continue
 		}
+
 		for _, c := range p.Spec.Containers {
 			for _, port := range c.Ports {
 				if port.Name == exporterPort {
@@ -261,32 +320,44 @@ func (h *HTTP) find(ctx context.Context, node string) (map[string]string, error)
 			}
 		}
 	}
+
 	if len(found) == 0 {
 		return nil, fmt.Errorf("no exporter runs on %s", where)
 	}
+
 	return found, nil
 }
 
-func (h *HTTP) ask(ctx context.Context, base string, q *Query) (event.Record, error) {
+func (h *HTTP) fetchRecord(ctx context.Context, baseURL string, q *Query) (event.Record, error) {
 	parameters := url.Values{"start": {q.Start.UTC().Format(time.RFC3339)}, "end": {q.End.UTC().Format(time.RFC3339)}}
-	for name, value := range map[string]string{"namespace": q.Namespace, "pod": q.Pod.Name, "workload": q.Workload, "uid": q.UID, "container": q.Container} {
+	for name, value := range map[string]string{
+		"namespace": q.Namespace,
+		"pod":       q.Pod.Name,
+		"workload":  q.Workload,
+		"uid":       q.UID,
+		"container": q.Container,
+	} {
 		if value != "" {
 			parameters.Set(name, value)
 		}
 	}
+
 	if q.Step > 0 {
 		parameters.Set("step", fmt.Sprint(max(1, q.Step.Seconds())))
 	}
+
 	var r event.Record
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, base+event.PathRecord+"?"+parameters.Encode(), nil)
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, baseURL+event.PathRecord+"?"+parameters.Encode(), nil)
 	if err != nil {
 		return r, fmt.Errorf("creating the request: %w", err)
 	}
+
 	response, err := h.client.Do(request)
 	if err != nil {
 		return r, err
 	}
 	defer response.Body.Close()
+
 	body, err := io.ReadAll(io.LimitReader(response.Body, maxResponse))
 	switch {
 	case err != nil:
@@ -300,11 +371,13 @@ func (h *HTTP) ask(ctx context.Context, base string, q *Query) (event.Record, er
 		}
 		return r, fmt.Errorf("%s: %s", response.Status, p.Message)
 	}
+
 	if err := event.Unmarshal(body, &r); err != nil {
 		return r, fmt.Errorf("reading the response: %w", err)
 	}
 	if err := event.Validate(r, time.Now()); err != nil {
 		return r, fmt.Errorf("reading the response: %w", err)
 	}
+
 	return r, nil
 }

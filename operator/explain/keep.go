@@ -40,22 +40,37 @@ func (k *keeper) Accept(ctx context.Context, e event.Signal) error {
 	_, done := k.done.Get(key)
 	unrecorded := e.Alert != nil && !evidence.DecodeWindow(e.Values).Recorded()
 	expired := k.now().Sub(start) > event.RecordKept-around
-	if done || e.Resolved || e.Source != event.SourceAlertmanager || e.CgroupPath != "" || unrecorded || expired {
+	isFiringPodAlert := !e.Resolved && e.Source == event.SourceAlertmanager && e.CgroupPath == ""
+	if !isFiringPodAlert || done || unrecorded || expired {
 		return k.next.Accept(ctx, e)
 	}
-	q := Query{Namespace: e.Namespace, Pod: Pod{Name: e.PodName}, UID: e.PodUID, Container: e.ContainerName, Start: start.Add(-around), End: start.Add(around), Step: time.Second}
-	if now := k.now(); now.Before(q.End) {
-		q.End = now
-	} else {
-		done = true
+
+	q := Query{
+		Namespace: e.Namespace,
+		Pod:       Pod{Name: e.PodName},
+		UID:       e.PodUID,
+		Container: e.ContainerName,
+		Start:     start.Add(-around),
+		End:       start.Add(around),
+		Step:      time.Second,
 	}
-	asking, cancel := context.WithTimeout(ctx, keepWithin)
+
+	now := k.now()
+	rangeHasEnded := !now.Before(q.End)
+	if !rangeHasEnded {
+		q.End = now
+	}
+
+	requestCtx, cancel := context.WithTimeout(ctx, keepWithin)
 	defer cancel()
-	if r, err := k.exporters.Record(asking, &q); err == nil && len(r.Containers) > 0 {
-		e.Recorded, e.RecordedSpan = &r, event.Span{Start: q.Start, End: q.End}
-		if done {
+
+	if r, err := k.exporters.Record(requestCtx, &q); err == nil && len(r.Containers) > 0 {
+		e.Recorded = &r
+		e.RecordedSpan = event.Span{Start: q.Start, End: q.End}
+		if rangeHasEnded {
 			k.done.Add(key, nil, event.RecordKept)
 		}
 	}
+
 	return k.next.Accept(ctx, e)
 }

@@ -45,7 +45,7 @@ func replay(t *testing.T, path string, check func(*testing.T, recordedRound, why
 			records.Observe(&round.Samples[i])
 		}
 		question := why.Question{Namespace: "shop", Kind: "pod", Name: round.Pod, Span: round.Span}
-		answer := Why{Exporters: exporters}.answer(t.Context(), question, func(string) bool { return true })
+		answer := Why{Exporters: exporters}.answerQuestion(t.Context(), question, func(string) bool { return true })
 		t.Run(round.Pod, func(t *testing.T) {
 			require.Positive(t, answer.KnownSeconds, answer.Summary)
 			check(t, round, answer)

@@ -29,98 +29,130 @@ func (h Why) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if sees == nil {
 		return
 	}
+
 	w.Header().Set("Content-Type", "application/json")
-	q, problem := parse(r, h.Now())
+	q, problem := parseQuestion(r, h.Now())
 	if problem != nil {
 		w.WriteHeader(http.StatusBadRequest)
 		_ = json.NewEncoder(w).Encode(problem) // fails only if the client has disconnected
 		return
 	}
-	_ = json.NewEncoder(w).Encode(h.answer(r.Context(), q, func(namespace string) bool {
+
+	isVisible := func(namespace string) bool {
 		ok, err := sees(r.Context(), namespace)
 		return ok && err == nil
-	}))
+	}
+	_ = json.NewEncoder(w).Encode(h.answerQuestion(r.Context(), q, isVisible))
 }
 
-func parse(r *http.Request, now time.Time) (q why.Question, _ *event.Problem) {
+func parseQuestion(r *http.Request, now time.Time) (q why.Question, _ *event.Problem) {
 	reject := func(field, format string, args ...any) (why.Question, *event.Problem) {
 		return q, &event.Problem{Status: "error", Field: field, Message: fmt.Sprintf(format, args...)}
 	}
+
 	switch parts := strings.Split(strings.TrimPrefix(r.URL.Path, why.Path), "/"); len(parts) {
 	case 1:
-		q.Kind, q.Name = "node", parts[0]
+		q.Kind = "node"
+		q.Name = parts[0]
 	case 3:
-		q.Namespace, q.Kind, q.Name = parts[0], parts[1], parts[2]
+		q.Namespace = parts[0]
+		q.Kind = parts[1]
+		q.Name = parts[2]
 	default:
 		return reject("", "want %sNAMESPACE/KIND/NAME or %[1]sNODE", why.Path)
 	}
+
 	if q.Name == "" {
 		return reject("", "the name is missing")
 	}
-	if q.Container = r.FormValue("container"); q.Container == limit.WholePod {
+
+	q.Container = r.FormValue("container")
+	if q.Container == limit.WholePod {
 		q.Container = ""
 	}
+
 	for field, at := range map[string]*time.Time{"start": &q.Start, "end": &q.End} {
 		var err error
-		if *at, err = time.Parse(time.RFC3339, r.FormValue(field)); err != nil {
+		*at, err = time.Parse(time.RFC3339, r.FormValue(field))
+		if err != nil {
 			return reject(field, "%s=%q is not an RFC 3339 timestamp", field, r.FormValue(field))
 		}
 	}
+
 	if q.End.After(now) {
 		q.End = now
 	}
 	if !q.End.After(q.Start) {
 		return reject("end", "end is not after start, or start is in the future")
 	}
+
 	return q, nil
 }
 
-// answer queries the exporters twice. It first reads the totals of all pods, and then the
+// answerQuestion queries the exporters twice. It first reads the totals of all pods, and then the
 // per-second values of the most delayed container.
-func (h Why) answer(ctx context.Context, q why.Question, visible func(namespace string) bool) why.Answer {
-	ask := Query{Namespace: q.Namespace, Container: q.Container, Start: q.Start, End: q.End, Step: min(q.End.Sub(q.Start), event.RecordKept)}
+func (h Why) answerQuestion(ctx context.Context, q why.Question, visible func(namespace string) bool) why.Answer {
+	totalsQuery := Query{
+		Namespace: q.Namespace,
+		Container: q.Container,
+		Start:     q.Start,
+		End:       q.End,
+		Step:      min(q.End.Sub(q.Start), event.RecordKept),
+	}
+
 	switch q.Kind {
 	case "node":
-		ask.Pod.Node = q.Name
+		totalsQuery.Pod.Node = q.Name
 	case "pod":
-		ask.Pod = Pod{Name: q.Name, Node: h.Exporters.nodeSince(ctx, q.Namespace, q.Name, q.Start)}
+		totalsQuery.Pod = Pod{Name: q.Name, Node: h.Exporters.nodeSince(ctx, q.Namespace, q.Name, q.Start)}
 	default:
-		ask.Workload = q.Kind + "/" + q.Name
+		totalsQuery.Workload = q.Kind + "/" + q.Name
 	}
-	records, missing := h.Exporters.Records(ctx, &ask)
-	var a why.Answer
+
+	records, missing := h.Exporters.Records(ctx, &totalsQuery)
+	var answer why.Answer
 	if q.Kind == "node" {
 		if len(records) > 0 {
-			a = why.Node(records[0], q.Span)
+			answer = why.Node(records[0], q.Span)
 		} else {
-			a = why.Explain(event.Record{Node: q.Name}, nil, q.Span, visible)
+			answer = why.Explain(event.Record{Node: q.Name}, nil, q.Span, visible)
 		}
-		a.Missing = missing
-		return a
+		answer.Missing = missing
+		return answer
 	}
-	fine, workload := event.Record{}, records
+
+	detailed := event.Record{}
+	workload := records
 	if worst, node, ok := why.Worst(records, q.Span); ok {
-		seconds, failed := h.Exporters.Records(ctx, &Query{
-			Namespace: q.Namespace, Pod: Pod{Name: worst.PodName, Node: node}, Container: worst.ContainerName,
-			Start: q.Start.Add(-why.Before), End: q.End, Step: time.Second,
+		perSecond, failed := h.Exporters.Records(ctx, &Query{
+			Namespace: q.Namespace,
+			Pod:       Pod{Name: worst.PodName, Node: node},
+			Container: worst.ContainerName,
+			Start:     q.Start.Add(-why.Before),
+			End:       q.End,
+			Step:      time.Second,
 		})
+
 		missing = append(missing, failed...)
 		if worst.CPULimitInherited && q.Container != "" { // The other containers of the pod show who used up the limit.
-			ask.Container = ""
-			if all, _ := h.Exporters.Records(ctx, &ask); len(all) > 0 {
+			totalsQuery.Container = ""
+			if all, _ := h.Exporters.Records(ctx, &totalsQuery); len(all) > 0 {
 				workload = all
 			}
 		}
-		if len(seconds) > 0 {
-			fine = seconds[0]
+
+		if len(perSecond) > 0 {
+			detailed = perSecond[0]
 		} else { // Without per-second values, the totals still show the cause.
-			fine = records[slices.IndexFunc(records, func(r event.Record) bool { return r.Node == node })]
+			detailed = records[slices.IndexFunc(records, func(r event.Record) bool { return r.Node == node })]
 		}
 	}
-	a = why.Explain(fine, workload, q.Span, visible)
-	a.Missing = missing
-	if len(missing) > 0 && len(a.Causes) == 0 && a.KnownSeconds > 0 {
-		a.Summary = fmt.Sprintf("The cause is unknown. No delay of %s was found, but some exporters did not respond, so a delay on their nodes is not ruled out.", a.Pod)
+
+	answer = why.Explain(detailed, workload, q.Span, visible)
+	answer.Missing = missing
+	if len(missing) > 0 && len(answer.Causes) == 0 && answer.KnownSeconds > 0 {
+		answer.Summary = fmt.Sprintf("The cause is unknown. No delay of %s was found, but some exporters did not respond, so a delay on their nodes is not ruled out.", answer.Pod)
 	}
-	return a
+
+	return answer
 }

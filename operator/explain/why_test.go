@@ -109,7 +109,7 @@ func TestWhyAfterAPodMovedToAnotherNode(t *testing.T) {
 		require.NoError(t, err)
 		ask := func(kind, name string) why.Answer {
 			q := why.Question{Span: why.Span{Start: slowAt, End: movedAt.Add(time.Minute)}, Namespace: "shop", Kind: kind, Name: name}
-			return Why{Exporters: exporters, Now: noon}.answer(t.Context(), q, func(string) bool { return true })
+			return Why{Exporters: exporters, Now: noon}.answerQuestion(t.Context(), q, func(string) bool { return true })
 		}
 		for _, a := range []why.Answer{ask("pod", "db-0"), ask("statefulset", "db")} {
 			assert.Equal(t, "db-0 was throttled: its CPU limit throttled it for 450 ms of each second.", a.Summary)

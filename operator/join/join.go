@@ -38,8 +38,8 @@ type Sink struct {
 }
 
 type container struct {
-	usage map[event.Source]event.Reported
-	spoke time.Time // when the last throttling report arrived; zero if the throttling has ended
+	usage       map[event.Source]event.Reported
+	throttledAt time.Time // when the last throttling report arrived; zero if the throttling has ended
 }
 
 // New returns a Sink that passes signals on to the next sink.
@@ -53,51 +53,59 @@ func New(next intake.Sink, now func() time.Time) *Sink {
 func (j *Sink) Accept(ctx context.Context, s event.Signal) error {
 	switch s.Type {
 	case event.TypeCPUReported:
-		if !j.remember(s) {
+		if !j.rememberUsage(s) {
 			return nil
 		}
 	case event.TypeCPUThrottle:
-		s = j.attach(s)
+		s = j.attachUsage(s)
 	}
+
 	return j.next.Accept(ctx, s)
 }
 
-// remember stores the value and reports whether its container counts as
+// rememberUsage stores the value and reports whether its container counts as
 // throttled.
-func (j *Sink) remember(s event.Signal) bool {
+func (j *Sink) rememberUsage(s event.Signal) bool {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	c := j.get(s)
+
+	c := j.containerOf(s)
 	if old, known := c.usage[s.Source]; !known || !s.Reported.Observed.Before(old.Observed) {
 		c.usage[s.Source] = *s.Reported
 	}
-	return !c.spoke.IsZero() && j.now().Sub(c.spoke) < Whispering
+
+	return !c.throttledAt.IsZero() && j.now().Sub(c.throttledAt) < Whispering
 }
 
-func (j *Sink) attach(s event.Signal) event.Signal {
+// attachUsage notes whether the container is throttled, and adds other sources' recent usage to s.
+func (j *Sink) attachUsage(s event.Signal) event.Signal {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	c := j.get(s)
+
+	c := j.containerOf(s)
 	if s.Resolved {
-		c.spoke = time.Time{}
+		c.throttledAt = time.Time{}
 		return s
 	}
-	c.spoke = j.now()
+
+	c.throttledAt = j.now()
 	if s.CPU == nil {
 		return s
 	}
+
 	cpu := *s.CPU
 	for _, source := range []event.Source{event.SourcePixie, event.SourceAlertmanager, event.SourceManual} {
-		if f, known := c.usage[source]; known && j.now().Sub(f.Observed) < Fresh {
-			cpu.Others = append(cpu.Others, f)
+		if usage, known := c.usage[source]; known && j.now().Sub(usage.Observed) < Fresh {
+			cpu.Others = append(cpu.Others, usage)
 		}
 	}
+
 	s.CPU = &cpu
 	return s
 }
 
-// get returns the container's entry, creating it if necessary.
-func (j *Sink) get(s event.Signal) *container {
+// containerOf returns the container's entry, creating it if necessary.
+func (j *Sink) containerOf(s event.Signal) *container {
 	if c, known := j.containers.Get(s.Subject()); known {
 		return c.(*container)
 	}

@@ -24,25 +24,27 @@ import (
 
 const (
 	// Events are rate limited, so that an alert storm does not overload etcd.
-	eventsPerSecond, eventsBurst = 5, 50
+	eventsPerSecond = 5
+	eventsBurst     = 50
 	// noteBytes is the API server's limit for an Event's note.
 	noteBytes = 1024
 )
 
 // Recorder logs changes and creates Events.
 type Recorder struct {
-	log     *slog.Logger
-	events  events.EventRecorder
-	limit   *rate.Limiter
-	refused *rate.Limiter
+	log              *slog.Logger
+	events           events.EventRecorder
+	eventLimiter     *rate.Limiter
+	rejectionLimiter *rate.Limiter
 }
 
 // New returns a Recorder. The event recorder is nil without a cluster.
 func New(log *slog.Logger, recorder events.EventRecorder) *Recorder {
 	return &Recorder{
-		log: log, events: recorder,
-		limit:   rate.NewLimiter(eventsPerSecond, eventsBurst),
-		refused: rate.NewLimiter(rate.Limit(1.0/60), 3),
+		log:              log,
+		events:           recorder,
+		eventLimiter:     rate.NewLimiter(eventsPerSecond, eventsBurst),
+		rejectionLimiter: rate.NewLimiter(rate.Limit(1.0/60), 3),
 	}
 }
 
@@ -51,68 +53,85 @@ func New(log *slog.Logger, recorder events.EventRecorder) *Recorder {
 func (r *Recorder) Changed(ctx context.Context, o metav1.Object) {
 	switch o := o.(type) {
 	case *v1alpha1.WorkloadWhisper:
-		r.workload(ctx, o)
+		r.recordWorkloadFinding(ctx, o)
 	case *v1alpha1.PodBirthCertificate:
-		r.birth(ctx, o)
+		r.recordPodStart(ctx, o)
 	case *v1alpha1.KernelWhisper:
-		r.whisper(ctx, o)
+		r.recordPodFinding(ctx, o)
 	}
 }
 
-func (r *Recorder) whisper(ctx context.Context, w *v1alpha1.KernelWhisper) {
+func (r *Recorder) recordPodFinding(ctx context.Context, w *v1alpha1.KernelWhisper) {
 	log := r.log.With("namespace", w.Namespace, "pod", w.Spec.PodName, "container", w.Spec.ContainerName,
 		"whisper", w.Name, "signal", w.Spec.SignalType, "reported_by", w.Spec.Source)
-	regarding, related := reference(w.Namespace, w.Spec.PodName, w.Spec.PodUID), objectReference(w, v1alpha1.KernelWhisperKind)
+	regarding := podReference(w.Namespace, w.Spec.PodName, w.Spec.PodUID)
+	related := objectReference(w, v1alpha1.KernelWhisperKind)
+
 	if w.Status.Phase == v1alpha1.Resolved {
 		log.InfoContext(ctx, "resolved", "occurrences", w.Status.Occurrences)
-		r.event(ctx, regarding, related, corev1.EventTypeNormal, "KernelWhisperResolved", "Resolve",
+		r.createEvent(ctx, regarding, related, corev1.EventTypeNormal, "KernelWhisperResolved", "Resolve",
 			fmt.Sprintf("%s is over (reports: %d)", w.Spec.SignalType, w.Status.Occurrences))
 		return
 	}
-	found := strings.Join(w.Spec.Insights, "; ")
+
+	text := strings.Join(w.Spec.Insights, "; ")
 	fields := []any{"severity", w.Spec.Severity}
 	if len(w.Status.Recommendations) > 0 {
 		fields = append(fields, "recommended", w.Status.Recommendations[0].Action, "value", w.Status.Recommendations[0].SuggestedValue)
 	}
-	log.InfoContext(ctx, found, append(fields, evidence(&w.Spec.Evidence)...)...)
+
+	log.InfoContext(ctx, text, append(fields, evidenceLogFields(&w.Spec.Evidence)...)...)
+
 	if c := w.Status.Columns; c.Throttled != "" && c.SetTo != "" && c.Limit != "" {
 		limit := "CPU limit"
 		if w.Spec.Evidence.PodLimit != nil {
 			limit = "pod-level CPU limit"
 		}
-		found = fmt.Sprintf("Throttled in %s of periods at a %s of %s; set it to %s", c.Throttled, limit, c.Limit, c.SetTo)
+		text = fmt.Sprintf("Throttled in %s of periods at a %s of %s; set it to %s", c.Throttled, limit, c.Limit, c.SetTo)
 	}
-	r.event(ctx, regarding, related, eventType(w.Spec.Severity), "KernelWhisper", "Observe", found)
+
+	r.createEvent(ctx, regarding, related, eventType(w.Spec.Severity), "KernelWhisper", "Observe", text)
 }
 
-func (r *Recorder) workload(ctx context.Context, w *v1alpha1.WorkloadWhisper) {
+func (r *Recorder) recordWorkloadFinding(ctx context.Context, w *v1alpha1.WorkloadWhisper) {
 	log := r.log.With("namespace", w.Namespace, "kind", w.Spec.WorkloadKind, "workload", w.Spec.WorkloadName, "container", w.Spec.ContainerName, "whisper", w.Name)
 	whisper := objectReference(w, v1alpha1.WorkloadWhisperKind)
 	regarding := whisper
 	for _, o := range w.OwnerReferences {
-		regarding = &corev1.ObjectReference{APIVersion: o.APIVersion, Kind: o.Kind, Namespace: w.Namespace, Name: o.Name, UID: o.UID}
+		regarding = &corev1.ObjectReference{
+			APIVersion: o.APIVersion,
+			Kind:       o.Kind,
+			Namespace:  w.Namespace,
+			Name:       o.Name,
+			UID:        o.UID,
+		}
 	}
+
 	if n := len(w.Status.Changes); n > 0 {
 		log.InfoContext(ctx, workload.Summary(w.Status.Changes[n-1]))
 	}
+
 	if w.Status.Phase == v1alpha1.Resolved {
 		log.InfoContext(ctx, "resolved", "finding", w.Spec.Finding)
-		r.event(ctx, regarding, whisper, corev1.EventTypeNormal, "WorkloadWhisperResolved", "Resolve", string(w.Spec.Finding)+" is over")
+		r.createEvent(ctx, regarding, whisper, corev1.EventTypeNormal, "WorkloadWhisperResolved", "Resolve", string(w.Spec.Finding)+" is over")
 		return
 	}
+
 	text := strings.Join(w.Spec.Insights, "; ")
 	if len(w.Status.Recommendations) > 0 {
 		text += "; " + w.Status.Recommendations[0].Action + " to " + w.Status.Recommendations[0].SuggestedValue
 	}
+
 	log.InfoContext(ctx, text, "finding", w.Spec.Finding, "severity", w.Spec.Severity)
-	r.event(ctx, regarding, whisper, eventType(w.Spec.Severity), string(w.Spec.Finding), "Observe", text)
+	r.createEvent(ctx, regarding, whisper, eventType(w.Spec.Severity), string(w.Spec.Finding), "Observe", text)
 }
 
-func (r *Recorder) birth(ctx context.Context, b *v1alpha1.PodBirthCertificate) {
+func (r *Recorder) recordPodStart(ctx context.Context, b *v1alpha1.PodBirthCertificate) {
 	log := r.log.With("namespace", b.Namespace, "pod", b.Spec.PodName, "certificate", b.Name)
 	found := strings.Join(b.Spec.Insights, "; ")
 	log.InfoContext(ctx, found, "duration", b.Spec.Duration.Duration, "syscalls", b.Spec.TotalSyscalls,
 		"namespace_operations", b.Spec.NamespaceOperations, "cgroup_writes", b.Spec.CgroupWrites, "stages", len(b.Spec.Stages))
+
 	reason := "PodBornSlowly"
 	switch {
 	case b.Spec.Failed:
@@ -120,79 +139,91 @@ func (r *Recorder) birth(ctx context.Context, b *v1alpha1.PodBirthCertificate) {
 	case b.Spec.Duration.Duration < advice.SlowBirth:
 		return // Normal starts get no Event, because that would add a write for every pod.
 	}
-	r.event(ctx, reference(b.Namespace, b.Spec.PodName, b.Spec.PodUID), objectReference(b, v1alpha1.PodBirthCertificateKind),
+
+	r.createEvent(ctx, podReference(b.Namespace, b.Spec.PodName, b.Spec.PodUID), objectReference(b, v1alpha1.PodBirthCertificateKind),
 		corev1.EventTypeWarning, reason, "Observe", found)
 }
 
 // Refused records that an object was rejected because of an object limit. The scope is "namespace"
 // or "all".
 func (r *Recorder) Refused(ctx context.Context, s event.Signal, scope string, limit int) {
-	if !r.refused.Allow() {
+	if !r.rejectionLimiter.Allow() {
 		return
 	}
+
 	r.log.WarnContext(ctx, "Object limit reached; rejecting new object", "scope", scope, "limit", limit,
 		"namespace", s.Namespace, "pod", s.PodName, "container", s.ContainerName, "signal", s.Type)
 	if r.events == nil {
 		return
 	}
+
 	regarding := &corev1.ObjectReference{APIVersion: "v1", Kind: "Namespace", Name: s.Namespace, Namespace: s.Namespace}
 	flag := "--whisper.max-per-namespace"
 	if scope != "namespace" {
 		flag = "--whisper.max"
 	}
+
 	r.events.Eventf(regarding, nil, corev1.EventTypeWarning, "KernelWhisperCapped", "Refuse", "%s",
-		note(fmt.Sprintf("the %s finding of pod %s was not stored because the limit %s=%d is reached", s.Type, s.PodName, flag, limit)))
+		truncateNote(fmt.Sprintf("the %s finding of pod %s was not stored because the limit %s=%d is reached", s.Type, s.PodName, flag, limit)))
 }
 
 // Resized reports that the resize of w's container has reached a phase. These Events are not rate
 // limited, because a resize changes a running container.
 func (r *Recorder) Resized(ctx context.Context, w *v1alpha1.KernelWhisper, phase resize.Phase, message string) {
-	kind, level := corev1.EventTypeNormal, slog.LevelInfo
+	kind := corev1.EventTypeNormal
+	level := slog.LevelInfo
 	switch phase {
 	case resize.RolledBack, resize.Refused, resize.Unverified:
-		kind, level = corev1.EventTypeWarning, slog.LevelWarn
+		kind = corev1.EventTypeWarning
+		level = slog.LevelWarn
 	case resize.Applying, resize.Applied, resize.Kept, resize.RollingBack, resize.Superseded:
 	}
+
 	r.log.Log(ctx, level, "CPU limit: "+message, "resize", phase, "namespace", w.Namespace, "pod", w.Spec.PodName,
 		"container", w.Spec.ContainerName, "whisper", w.Name)
 	if r.events != nil {
-		r.events.Eventf(reference(w.Namespace, w.Spec.PodName, w.Spec.PodUID), objectReference(w, v1alpha1.KernelWhisperKind), kind, "CPULimit"+string(phase), "Resize", "%s",
-			note("container "+w.Spec.ContainerName+": "+message))
+		r.events.Eventf(podReference(w.Namespace, w.Spec.PodName, w.Spec.PodUID), objectReference(w, v1alpha1.KernelWhisperKind), kind, "CPULimit"+string(phase), "Resize", "%s",
+			truncateNote("container "+w.Spec.ContainerName+": "+message))
 	}
 }
 
-// event creates an Event on the object that the argument regarding refers to. That object has no
+// createEvent creates an Event on the object that the argument regarding refers to. That object has no
 // UID if it was not found in the cluster. The Event is then created on the related object instead.
-func (r *Recorder) event(ctx context.Context, regarding, related *corev1.ObjectReference, kind, reason, action, text string) {
+func (r *Recorder) createEvent(ctx context.Context, regarding, related *corev1.ObjectReference, kind, reason, action, text string) {
 	if r.events == nil || text == "" {
 		return
 	}
 	if regarding.UID == "" {
 		regarding = related
 	}
-	if !r.limit.Allow() {
+	if !r.eventLimiter.Allow() {
 		r.log.DebugContext(ctx, "Dropped an Event because of the rate limit", "pod", regarding.Name, "reason", reason)
 		return
 	}
-	r.events.Eventf(regarding, related, kind, reason, action, "%s", note(text))
+
+	r.events.Eventf(regarding, related, kind, reason, action, "%s", truncateNote(text))
 }
 
-func note(s string) string {
+func truncateNote(s string) string {
 	if len(s) <= noteBytes {
 		return s
 	}
 	return event.Truncate(s, noteBytes-len("…")) + "…"
 }
 
-func reference(namespace, podName, uid string) *corev1.ObjectReference {
+func podReference(namespace, podName, uid string) *corev1.ObjectReference {
 	return &corev1.ObjectReference{APIVersion: "v1", Kind: "Pod", Namespace: namespace, Name: podName, UID: types.UID(uid)}
 }
 
 // objectReference returns a reference to one of the operator's objects.
 func objectReference(o metav1.Object, kind string) *corev1.ObjectReference {
 	return &corev1.ObjectReference{
-		APIVersion: v1alpha1.GroupVersion().String(), Kind: kind,
-		Namespace: o.GetNamespace(), Name: o.GetName(), UID: o.GetUID(), ResourceVersion: o.GetResourceVersion(),
+		APIVersion:      v1alpha1.GroupVersion().String(),
+		Kind:            kind,
+		Namespace:       o.GetNamespace(),
+		Name:            o.GetName(),
+		UID:             o.GetUID(),
+		ResourceVersion: o.GetResourceVersion(),
 	}
 }
 
@@ -204,8 +235,8 @@ func eventType(severity v1alpha1.Severity) string {
 	return corev1.EventTypeWarning
 }
 
-// evidence returns the measurements as log fields.
-func evidence(e *v1alpha1.Evidence) []any {
+// evidenceLogFields returns the measurements as log fields.
+func evidenceLogFields(e *v1alpha1.Evidence) []any {
 	var fields []any
 	for _, f := range []struct {
 		value *float64
@@ -223,8 +254,10 @@ func evidence(e *v1alpha1.Evidence) []any {
 			fields = append(fields, f.field, *f.value)
 		}
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(e.Values)) {
 		fields = append(fields, name, e.Values[name])
 	}
+
 	return fields
 }

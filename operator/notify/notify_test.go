@@ -70,7 +70,7 @@ func TestAnActiveWhisper(t *testing.T) {
 		assert.Contains(t, log, line)
 	}
 	require.Equal(t, []string{"Warning KernelWhisper CPU throttling detected: 92.3% throttled; Application experiencing severe resource starvation"}, noted)
-	assert.Equal(t, reference("shop", "web-0", "p"), r.regarding[0])
+	assert.Equal(t, podReference("shop", "web-0", "p"), r.regarding[0])
 }
 
 func TestResolvedWhisper(t *testing.T) {
@@ -111,7 +111,7 @@ func TestABirth(t *testing.T) {
 	assert.Equal(t, "PodBirthCertificate", r.regarding[0].(*corev1.ObjectReference).Kind, "the pod is not known")
 	b.Spec.PodUID = "p"
 	_, _, r = recorded(t, changed)
-	assert.Equal(t, reference("shop", "web-0", "p"), r.regarding[0])
+	assert.Equal(t, podReference("shop", "web-0", "p"), r.regarding[0])
 	b.Spec.Failed = true
 	_, noted, _ = recorded(t, changed)
 	assert.Equal(t, []string{"Warning PodBirthFailed Pod start took 2s; The longest stage: bridge"}, noted)
@@ -166,8 +166,8 @@ func TestOnlyLogsWithoutCluster(t *testing.T) {
 }
 
 func TestNoteFits(t *testing.T) {
-	assert.Equal(t, "short", note("short"))
-	long := note(strings.Repeat("é", noteBytes))
+	assert.Equal(t, "short", truncateNote("short"))
+	long := truncateNote(strings.Repeat("é", noteBytes))
 	assert.LessOrEqual(t, len(long), noteBytes)
 	assert.True(t, utf8.ValidString(long))
 	assert.True(t, strings.HasSuffix(long, "é…"))
