@@ -19,8 +19,8 @@ func Validate(v any, now time.Time) error {
 	return checkValue(reflect.ValueOf(v), "", now)
 }
 
-// earliestTimestamp returns a time before any kernel had CFS bandwidth control. An older timestamp must come
-// from a clock that was never set.
+// earliestTimestamp returns a time before any kernel had CFS bandwidth control. An older timestamp
+// must come from a clock that was never set.
 func earliestTimestamp() time.Time { return time.Date(2010, 1, 1, 0, 0, 0, 0, time.UTC) }
 
 // checkValue checks a value, and all values inside it, against the tag of the value's field.

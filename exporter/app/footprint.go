@@ -20,8 +20,8 @@ import (
 // exporter's CPU time.
 const timerSlack = 2 * time.Millisecond
 
-// reduceFootprint reduces the CPU and memory usage of the process after startup. Startup needs more memory
-// than normal operation, mostly to parse the kernel's BTF.
+// reduceFootprint reduces the CPU and memory usage of the process after startup. Startup needs more
+// memory than normal operation, mostly to parse the kernel's BTF.
 func reduceFootprint(log *slog.Logger) {
 	// Use one CPU, as node_exporter does, so that timers do not wake a second CPU.
 	if os.Getenv("GOMAXPROCS") == "" {

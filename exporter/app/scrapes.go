@@ -93,8 +93,8 @@ func withClient(ctx context.Context, _ net.Conn) context.Context {
 	return context.WithValue(ctx, clientKey{}, &client{})
 }
 
-// lastSampleTime returns the time of the sample that the client last received. If the request comes from a
-// different client on the same connection, it returns the zero time.
+// lastSampleTime returns the time of the sample that the client last received. If the request comes
+// from a different client on the same connection, it returns the zero time.
 func (c *client) lastSampleTime(r *http.Request) time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -60,9 +60,9 @@ func (o *options) withAuthentication(next http.Handler) (http.Handler, error) {
 	return o.withPermissionCheck(identity.Readers{Reviewer: identity.NewReviewer(client.REST()), Logger: o.log}, next), nil
 }
 
-// withPermissionCheck checks the client's permissions for all paths except health checks and static files.
-// Metrics are checked only with --web.require-token-for-metrics. If the query parameter "namespace"
-// is set, a page shows only that namespace, so permission in that namespace is enough.
+// withPermissionCheck checks the client's permissions for all paths except health checks and static
+// files. Metrics are checked only with --web.require-token-for-metrics. If the query parameter
+// "namespace" is set, a page shows only that namespace, so permission in that namespace is enough.
 func (o *options) withPermissionCheck(readers identity.Readers, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		namespace := ""

@@ -16,9 +16,9 @@ var (
 	errEmpty     = errors.New("empty")
 )
 
-// invalidFieldError returns the error for a field with an invalid value. It copies the field's name so that
-// the name does not escape to the heap. If the name escaped, callers would allocate even for valid
-// values.
+// invalidFieldError returns the error for a field with an invalid value. It copies the field's name
+// so that the name does not escape to the heap. If the name escaped, callers would allocate even
+// for valid values.
 func invalidFieldError(field, value, want string) error {
 	return fmt.Errorf("field %s: %q is not %s", strings.Clone(field), value, want)
 }

@@ -255,8 +255,8 @@ func (s *fileSet) isIdle(current CPUStat) bool {
 	return settled && recent && sameUsage && (samePeriods || !current.HasBandwidth)
 }
 
-// reuseLastResult returns the last result of an idle cgroup with the current time. It closes the cgroup's
-// directories. It also closes each file that was not read recently.
+// reuseLastResult returns the last result of an idle cgroup with the current time. It closes the
+// cgroup's directories. It also closes each file that was not read recently.
 func (s *fileSet) reuseLastResult(now time.Time) CPUStat {
 	recently := now.Sub(s.createdAt) - keepOpenInterval
 	for kind := range fileKinds {

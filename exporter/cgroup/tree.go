@@ -450,8 +450,9 @@ func (t *Tree) watchDirectory(n *node) {
 // make the owner a Group.
 func (n *node) hasUnlistedOwner() bool { return n.owner != nil && !n.owner.listed }
 
-// listOwnerIfQualified lists n's owner as a Group if the owner qualifies. Containers and pods always qualify. A
-// service or other cgroup qualifies as soon as it has a process or a quota, and then stays a Group.
+// listOwnerIfQualified lists n's owner as a Group if the owner qualifies. Containers and pods
+// always qualify. A service or other cgroup qualifies as soon as it has a process or a quota, and
+// then stays a Group.
 func (t *Tree) listOwnerIfQualified(n *node) {
 	if !n.hasUnlistedOwner() || !t.qualifiesOwner(n) {
 		return
@@ -513,8 +514,8 @@ func (t *Tree) handleWrite(n *node, file string) {
 	}
 }
 
-// removeSubtree removes n and everything below it. A removed Group leaves a tombstone, and the IDs of its
-// cgroups remain known for the grace period.
+// removeSubtree removes n and everything below it. A removed Group leaves a tombstone, and the IDs
+// of its cgroups remain known for the grace period.
 func (t *Tree) removeSubtree(n *node) {
 	for _, child := range n.children {
 		t.removeSubtree(child)

@@ -143,7 +143,7 @@ func New(s *Selection, snapshot func() *sampler.Snapshot, now func() time.Time, 
 	set.duration, set.success = newScrapeFamilies(&set.families)
 	for _, r := range registrations() {
 		if s.Enabled(r.name) {
-			collect := r.in(s.profileOf(r.name), &set.families)
+			collect := r.newCollectorFor(s.profileOf(r.name), &set.families)
 			set.collectors = append(set.collectors, namedCollector{name: r.name, update: collect})
 		}
 	}
@@ -158,8 +158,8 @@ func newScrapeFamilies(m *families) (duration, success *Family) {
 	return duration, success
 }
 
-// finalCountersDelay is the time that passes between a container's end and the final value of its counters.
-// The delay exists because the kernel's maps are read once per second.
+// finalCountersDelay is the time that passes between a container's end and the final value of its
+// counters. The delay exists because the kernel's maps are read once per second.
 const finalCountersDelay = 2 * time.Second
 
 // Gather implements prometheus.Gatherer.
@@ -234,7 +234,7 @@ func Describe() []Info {
 			}
 
 			for _, p := range []profile{profileProduction, profileLean} {
-				omitsMetric := f.ofContainers && p.omits(strings.TrimPrefix(f.name, prefix))
+				omitsMetric := f.ofContainers && p.omitsMetric(strings.TrimPrefix(f.name, prefix))
 				if !offByDefault && (p.turnsOff(collector) || omitsMetric) {
 					info.OmittedBy = append(info.OmittedBy, string(p))
 				}

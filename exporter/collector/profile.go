@@ -22,8 +22,8 @@ func (p profile) turnsOff(collector string) bool {
 	return p == profileLean && slices.Contains([]string{"syscalls", "network", "security"}, collector)
 }
 
-// omits reports whether the profile leaves out all series of a metric about containers.
-func (p profile) omits(metric string) bool {
+// omitsMetric reports whether the profile leaves out all series of a metric about containers.
+func (p profile) omitsMetric(metric string) bool {
 	switch p {
 	case profileProduction:
 		return slices.Contains(detailMetrics(), metric)
@@ -65,18 +65,19 @@ func leanMetrics() []string {
 	}
 }
 
-// in returns a collector that adds only the series of a profile.
-func (r registration) in(p profile, m *families) update {
+// newCollectorFor returns a collector that adds only the series of a profile.
+func (r registration) newCollectorFor(p profile, m *families) update {
 	first := len(*m)
-	all := r.newCollector(m)
+	collect := r.newCollector(m)
 	if p == profileFull {
-		return all
+		return collect
 	}
+
 	for _, f := range (*m)[first:] {
 		switch name := strings.TrimPrefix(f.name, prefix); {
 		case p == profileLean && strings.HasPrefix(name, "requests_"):
-			f.keeps = func(g *Subject, _ float64, _ []string) bool { return g.RequestsHarmed }
-		case f.ofContainers && p.omits(name):
+			f.keeps = func(c *Subject, _ float64, _ []string) bool { return c.RequestsHarmed }
+		case f.ofContainers && p.omitsMetric(name):
 			f.keeps = func(*Subject, float64, []string) bool { return false }
 		case name == "memory_events_total":
 			f.keeps = isLimitHit
@@ -84,28 +85,31 @@ func (r registration) in(p profile, m *families) update {
 			f.keeps = func(_ *Subject, _ float64, labels []string) bool { return labels[0] == "memory" && labels[1] == "some" }
 		}
 	}
+
 	if r.name != "runqueue" {
-		return all
+		return collect
 	}
-	sum := newRunqueueSum(m)
+
+	collectSum := newRunqueueSum(m)
 	return func(out *Exposition) {
-		all(out)
-		sum(out)
+		collect(out)
+		collectSum(out)
 	}
 }
 
 // isLimitHit selects the memory event series that show a lack of memory. The rules use the largest
 // count, so one series with the value 0 is enough to show that memory was never short.
-func isLimitHit(g *Subject, count float64, labels []string) bool {
+func isLimitHit(c *Subject, count float64, labels []string) bool {
 	switch labels[0] {
 	case cgroup.EventMax.String(), cgroup.EventFailcnt.String():
 		return true
 	case cgroup.EventOOMKill.String():
 		// Without the probe, the rules need the 0 to see the first kill as an increase.
-		return count > 0 || g.Memory.OOM == nil
+		return count > 0 || c.Memory.OOM == nil
 	case cgroup.EventHigh.String():
 		return false
 	}
+
 	return count > 0
 }
 
@@ -115,9 +119,9 @@ func newRunqueueSum(m *families) update {
 	sum := m.perContainer(counter, "cpu_runqueue_wait_seconds_sum",
 		"Sum of the histogram cpu_runqueue_wait_seconds. The profile leaves out its buckets and its count.")
 	return func(out *Exposition) {
-		for _, g := range out.Containers {
-			if g.Runqueue != nil && g.Group.Kind != cgroup.KindPod {
-				out.addFor(g, sum, g.Runqueue.Sum.Seconds())
+		for _, c := range out.Containers {
+			if c.Runqueue != nil && c.Group.Kind != cgroup.KindPod {
+				out.addFor(c, sum, c.Runqueue.Sum.Seconds())
 			}
 		}
 	}

@@ -9,7 +9,10 @@ import (
 
 // The values of the label "than" are the powers of two from 8 ms to 8 s. These constants are the
 // lowest and the highest exponent.
-const leastSlower, mostSlower = -7, 3
+const (
+	minThanExponent = -7
+	maxThanExponent = 3
+)
 
 func newRequests(m *families) update {
 	duration := m.perContainer(histogram, "request_duration_seconds",
@@ -28,43 +31,53 @@ func newRequests(m *families) update {
 		"1 while the other request metrics are absent because more than 10% of requests were skipped. reason is multiplexed (HTTP/2, gRPC, slow uploads) or held (long polls, WebSockets, long waits for a lock). Use cpu_throttle_delay_lower_bound_seconds instead.", "reason")
 	healthChecks := m.perContainer(gauge, "requests_health_checks_per_second",
 		"Requests per second that the container's liveness and readiness probes can cause, according to the pod's spec. Present if the container is in a pod and has the metric requests_skipped_total.")
+
 	return func(out *Exposition) {
-		for _, g := range out.Containers {
-			if g.Requests == nil || g.Requests.Slower(0).Count+g.Requests.Skipped == 0 { // the container is not a server
+		for _, c := range out.Containers {
+			if c.Requests == nil || c.Requests.Slower(0).Count+c.Requests.Skipped == 0 { // the container is not a server
 				continue
 			}
-			out.addFor(g, skipped, float64(g.Requests.Skipped))
-			if g.RequestGaps > 0 {
-				out.addFor(g, gaps, g.RequestGaps.Seconds())
+
+			out.addFor(c, skipped, float64(c.Requests.Skipped))
+			if c.RequestGaps > 0 {
+				out.addFor(c, gaps, c.RequestGaps.Seconds())
 			}
-			if g.Pod != "" {
-				out.addFor(g, healthChecks, g.ProbesPerSecond)
+			if c.Pod != "" {
+				out.addFor(c, healthChecks, c.ProbesPerSecond)
 			}
-			if reason := g.RequestsWithheld(); reason != "" {
-				out.addFor(g, withheld, 1, reason)
+			if reason := c.RequestsWithheld(); reason != "" {
+				out.addFor(c, withheld, 1, reason)
 				continue
 			}
+
 			d := distribution{
-				sum: g.Requests.Slower(0).Duration.Seconds(), first: bpf.RequestMinExp, schema: bpf.RequestSchema, counts: out.counts.take(bpf.RequestBuckets),
-				few: bounds{leastSlower, mostSlower, 2},
-				all: bounds{-10, 5, 1}, // 1 ms to 32 s
+				sum:    c.Requests.Slower(0).Duration.Seconds(),
+				first:  bpf.RequestMinExp,
+				schema: bpf.RequestSchema,
+				counts: out.counts.take(bpf.RequestBuckets),
+				few:    bounds{from: minThanExponent, to: maxThanExponent, step: 2},
+				all:    bounds{from: -10, to: 5, step: 1}, // 1 ms to 32 s
 			}
-			for i, b := range g.Requests.Buckets {
+			for i, b := range c.Requests.Buckets {
 				d.counts[i] = b.Count
 			}
-			out.addHistogram(g, duration, d)
-			add := func(than string, sum bpf.RequestTimes) {
-				out.addFor(g, slower, float64(sum.Count), than)
-				out.addFor(g, spent, sum.Duration.Seconds(), than, "all")
-				out.addFor(g, spent, sum.Throttled.Seconds(), than, "throttled")
-				out.addFor(g, spent, sum.Waited.Seconds(), than, "waiting")
+			out.addHistogram(c, duration, d)
+
+			addSlowerThan := func(than string, sum bpf.RequestTimes) {
+				out.addFor(c, slower, float64(sum.Count), than)
+				out.addFor(c, spent, sum.Duration.Seconds(), than, "all")
+				out.addFor(c, spent, sum.Throttled.Seconds(), than, "throttled")
+				out.addFor(c, spent, sum.Waited.Seconds(), than, "waiting")
 			}
-			add("0", g.Requests.Slower(0))
-			for exp := leastSlower; exp <= mostSlower; exp++ {
+
+			addSlowerThan("0", c.Requests.Slower(0))
+			for exp := minThanExponent; exp <= maxThanExponent; exp++ {
 				than := math.Ldexp(1, exp)
-				add(strconv.FormatFloat(than, 'g', -1, 64), g.Requests.Slower((exp-bpf.RequestMinExp)<<bpf.RequestSchema+1))
+				firstSlowerBucket := (exp-bpf.RequestMinExp)<<bpf.RequestSchema + 1
+				addSlowerThan(strconv.FormatFloat(than, 'g', -1, 64), c.Requests.Slower(firstSlowerBucket))
 			}
-			out.addFor(g, throttled, float64(g.Requests.Throttled))
+
+			out.addFor(c, throttled, float64(c.Requests.Throttled))
 		}
 	}
 }

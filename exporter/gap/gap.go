@@ -193,9 +193,9 @@ func (s Series) busiestSecond(w Window, used time.Duration) (float64, bool) {
 	return peak.Seconds(), true
 }
 
-// widestSpacing returns the longest distance between neighboring points that overlap the window. It skips
-// two neighboring points if their usage counters are equal. No CPU was used between such points, so
-// their distance does not matter.
+// widestSpacing returns the longest distance between neighboring points that overlap the window. It
+// skips two neighboring points if their usage counters are equal. No CPU was used between such
+// points, so their distance does not matter.
 func (s Series) widestSpacing(w Window) time.Duration {
 	var widest time.Duration
 	for i := 1; i < len(s.Points); i++ {

@@ -50,8 +50,8 @@ func memorySection(c *sampler.Container) section {
 	return s
 }
 
-// reclaimSections shows how long allocations waited for memory reclaim. It has one section for waits at a
-// memory limit, and one for waits because the node was short of memory.
+// reclaimSections shows how long allocations waited for memory reclaim. It has one section for
+// waits at a memory limit, and one for waits because the node was short of memory.
 func reclaimSections(c *sampler.Container) []section {
 	r := c.Memory.Reclaim
 	if r == nil {

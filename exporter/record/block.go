@@ -29,13 +29,16 @@ type block struct {
 // mark is a position in a block.
 type mark struct{ data, names int }
 
-func (b *block) mark() mark { return mark{len(b.data), len(b.names)} }
+func (b *block) endMark() mark { return mark{len(b.data), len(b.names)} }
 
-// cut truncates the block at a mark.
-func (b *block) cut(m mark) { b.data, b.names = b.data[:m.data], b.names[:m.names] }
+// truncateAt truncates the block at a mark.
+func (b *block) truncateAt(m mark) {
+	b.data = b.data[:m.data]
+	b.names = b.names[:m.names]
+}
 
-// unit returns the resolution at which a field is stored, expressed in the field's unit.
-func unit(field int) float64 {
+// resolutionOf returns the resolution at which a field is stored, expressed in the field's unit.
+func resolutionOf(field int) float64 {
 	switch field {
 	case throttledTime, throttledIdle, cpuTime, waited, waitedForOwn, waitedForPods, waitedForSystem, memoryStall, ioStall:
 		return 1e-6
@@ -45,57 +48,71 @@ func unit(field int) float64 {
 	return 1
 }
 
-// add appends a step to the block. The encoding begins with the step's start and length in µs. Two
-// bit sets follow, which mark the measured fields and the nonzero fields. The nonzero values, the requests and
-// the neighbors come last.
-func (b *block) add(s *step) {
-	var set uint64
+// appendStep appends a step to the block. The encoding begins with the step's start and length in
+// µs. Two bit sets follow, which mark the measured fields and the nonzero fields. The nonzero
+// values, the requests and the neighbors come last.
+func (b *block) appendStep(s *step) {
+	var nonzero uint64
 	var values [fields]uint64
 	for f, v := range s.values {
-		if values[f] = uint64(math.Round(v / unit(f))); values[f] > 0 {
-			set |= 1 << f
+		values[f] = uint64(math.Round(v / resolutionOf(f)))
+		if values[f] > 0 {
+			nonzero |= 1 << f
 		}
 	}
-	d := binary.AppendUvarint(b.data, uint64(max(s.start.Sub(b.begin), 0).Microseconds()))
-	d = binary.AppendUvarint(d, uint64(s.length.Microseconds()))
-	d = binary.AppendUvarint(d, uint64(s.has))
-	d = binary.AppendUvarint(d, set)
-	for ; set > 0; set &= set - 1 {
-		d = binary.AppendUvarint(d, values[bits.TrailingZeros64(set)])
+
+	data := binary.AppendUvarint(b.data, uint64(max(s.start.Sub(b.begin), 0).Microseconds()))
+	data = binary.AppendUvarint(data, uint64(s.length.Microseconds()))
+	data = binary.AppendUvarint(data, uint64(s.has))
+	data = binary.AppendUvarint(data, nonzero)
+
+	for ; nonzero > 0; nonzero &= nonzero - 1 { // clear the lowest bit
+		data = binary.AppendUvarint(data, values[bits.TrailingZeros64(nonzero)])
 	}
-	d = appendRequests(d, s.requests)
-	d = append(d, byte(len(s.behind)))
+
+	data = appendRequests(data, s.requests)
+	data = append(data, byte(len(s.behind)))
 	for _, n := range s.behind {
 		i := slices.Index(b.names, n.Neighbour)
 		if i < 0 {
 			i = len(b.names)
 			b.names = append(b.names, n.Neighbour)
 		}
-		d = binary.AppendUvarint(binary.AppendUvarint(d, uint64(i)), uint64(n.Time.Microseconds()))
+		data = binary.AppendUvarint(data, uint64(i))
+		data = binary.AppendUvarint(data, uint64(n.Time.Microseconds()))
 	}
-	b.data, b.end = d, s.end()
+
+	b.data = data
+	b.end = s.end()
 }
 
-// steps decodes and yields the steps in the block.
-func (b *block) steps() iter.Seq[step] {
+// decodeSteps decodes and yields the steps in the block.
+func (b *block) decodeSteps() iter.Seq[step] {
 	return func(yield func(step) bool) {
-		d := b.data
+		data := b.data
 		next := func() uint64 {
-			v, n := binary.Uvarint(d)
-			d = d[n:]
+			v, n := binary.Uvarint(data)
+			data = data[n:]
 			return v
 		}
-		for len(d) > 0 {
-			s := step{start: b.begin.Add(time.Duration(next()) * time.Microsecond), length: time.Duration(next()) * time.Microsecond}
+		nextDuration := func() time.Duration { return time.Duration(next()) * time.Microsecond }
+
+		for len(data) > 0 {
+			var s step
+			s.start = b.begin.Add(nextDuration())
+			s.length = nextDuration()
 			s.has = uint32(next())
-			for set := next(); set > 0; set &= set - 1 {
-				f := bits.TrailingZeros64(set)
-				s.values[f] = float64(next()) * unit(f)
+			for nonzero := next(); nonzero > 0; nonzero &= nonzero - 1 { // clear the lowest bit
+				f := bits.TrailingZeros64(nonzero)
+				s.values[f] = float64(next()) * resolutionOf(f)
 			}
+
 			s.requests = decodeRequests(next)
-			for n := next(); n > 0; n-- {
-				s.behind = append(s.behind, sampler.Culprit{Neighbour: b.names[next()], Time: time.Duration(next()) * time.Microsecond})
+			for range next() {
+				neighbor := b.names[next()]
+				s.behind = append(s.behind, sampler.Culprit{Neighbour: neighbor, Time: nextDuration()})
 			}
+
 			if !yield(s) {
 				return
 			}

@@ -19,16 +19,18 @@ import (
 // ServeHTTP serves event.PathRecord.
 func (r *Recorder) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	w.Header().Set("Content-Type", "application/json")
-	q, problem := parse(req.URL.Query())
+	q, problem := parseQuery(req.URL.Query())
 	if problem != nil {
 		w.WriteHeader(http.StatusBadRequest)
 		_ = json.NewEncoder(w).Encode(problem) // fails only if the client has disconnected
 		return
 	}
+
 	record := r.Record(q)
 	if namespace, _ := req.Context().Value(onlyKey{}).(string); namespace != "" {
-		hide(&record, namespace+"/")
+		hideNeighbors(&record, namespace+"/")
 	}
+
 	_ = json.NewEncoder(w).Encode(record)
 }
 
@@ -40,11 +42,14 @@ func Only(req *http.Request, namespace string) *http.Request {
 	return req.WithContext(context.WithValue(req.Context(), onlyKey{}, namespace))
 }
 
-func hide(r *event.Record, except string) {
+// hideNeighbors replaces the name of each container or service that lacks the given prefix.
+func hideNeighbors(r *event.Record, visiblePrefix string) {
 	for _, c := range r.Containers {
 		for _, s := range c.Steps {
 			for i := range s.WaitedFor {
-				if n := &s.WaitedFor[i]; n.Name != event.NodeThreads && n.Name != sampler.OtherNeighbour && !strings.HasPrefix(n.Name, except) {
+				n := &s.WaitedFor[i]
+				isAnonymous := n.Name == event.NodeThreads || n.Name == sampler.OtherNeighbour
+				if !isAnonymous && !strings.HasPrefix(n.Name, visiblePrefix) {
 					n.Name = event.HiddenNeighbour
 				}
 			}
@@ -52,17 +57,27 @@ func hide(r *event.Record, except string) {
 	}
 }
 
-func parse(values url.Values) (Query, *event.Problem) {
-	q := Query{Namespace: values.Get("namespace"), Pod: values.Get("pod"), Workload: values.Get("workload"), PodUID: values.Get("uid"), Container: values.Get("container")}
+func parseQuery(values url.Values) (Query, *event.Problem) {
+	q := Query{
+		Namespace: values.Get("namespace"),
+		Pod:       values.Get("pod"),
+		Workload:  values.Get("workload"),
+		PodUID:    values.Get("uid"),
+		Container: values.Get("container"),
+	}
+
 	reject := func(field, message string) (Query, *event.Problem) {
 		return Query{}, &event.Problem{Status: "error", Message: message, Field: field}
 	}
-	switch of := cmp.Or(q.Pod, q.Workload, q.PodUID, q.Container); {
-	case q.Namespace == "" && of != "":
+
+	hasFilter := cmp.Or(q.Pod, q.Workload, q.PodUID, q.Container) != ""
+	switch {
+	case q.Namespace == "" && hasFilter:
 		return reject("namespace", "namespace is missing")
 	case q.Namespace != "" && cmp.Or(q.Pod, q.Workload) == "":
 		return reject("pod", "pod is missing")
 	}
+
 	if text := values.Get("step"); text != "" {
 		seconds, err := strconv.ParseFloat(text, 64)
 		if err != nil || !(seconds >= 1 && seconds <= event.RecordKept.Seconds()) {
@@ -70,19 +85,24 @@ func parse(values url.Values) (Query, *event.Problem) {
 		}
 		q.Step = time.Duration(seconds * float64(time.Second))
 	}
+
 	for field, at := range map[string]*time.Time{"start": &q.Start, "end": &q.End} {
 		text := values.Get(field)
 		if text == "" {
 			continue
 		}
+
 		var err error
-		if *at, err = parseTime(text); err != nil {
+		*at, err = parseTime(text)
+		if err != nil {
 			return reject(field, fmt.Sprintf("%s=%q is neither RFC 3339 nor Unix seconds", field, text))
 		}
 	}
+
 	if !q.End.IsZero() && q.End.Before(q.Start) {
 		return reject("end", "end is before start")
 	}
+
 	return q, nil
 }
 

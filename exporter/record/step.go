@@ -53,6 +53,7 @@ func countersOf(s *sampler.Container) (c counters) {
 		if cpu.HasUsage {
 			c.set(cpuTime, cpu.Usage.Seconds())
 		}
+
 		if _, limited := s.LimitCores(); limited && cpu.HasBandwidth {
 			c.set(periods, float64(cpu.Periods))
 			c.set(throttledPeriods, float64(cpu.Throttled))
@@ -62,15 +63,18 @@ func countersOf(s *sampler.Container) (c counters) {
 			}
 		}
 	}
+
 	if w := s.Runqueue; w != nil && s.Group.Kind != cgroup.KindPod {
 		c.set(waited, (w.Sum - w.Throttled).Seconds())
 		c.set(waitedForOwn, s.WaitedForGroups.Own.Seconds())
 		c.set(waitedForPods, s.WaitedForGroups.Pods.Seconds())
 		c.set(waitedForSystem, s.WaitedForGroups.System.Seconds())
 	}
+
 	if r := s.Memory.Reclaim; r != nil {
 		c.set(memoryStall, (r.Direct.Sum + r.Memcg.Sum).Seconds())
 	}
+
 	if p := s.Memory.Pressure; p != nil {
 		if p.Memory.HasSome {
 			c.set(memoryStall, p.Memory.Some.Seconds())
@@ -79,15 +83,18 @@ func countersOf(s *sampler.Container) (c counters) {
 			c.set(ioStall, p.IO.Some.Seconds())
 		}
 	}
+
 	if m := s.Memory.Stat; m != nil {
 		c.set(workingSet, float64(m.WorkingSet))
 	}
+
 	switch counts := s.Memory.Counts; {
 	case s.Memory.OOM != nil:
 		c.set(oomKills, float64(s.Memory.OOM.Count))
 	case counts != nil && counts.Group.Known[cgroup.EventOOMKill]:
 		c.set(oomKills, float64(counts.Group.Count[cgroup.EventOOMKill]))
 	}
+
 	if n := s.Network; n != nil {
 		c.set(segments, float64(n.SegmentsSent))
 		c.set(retransmits, float64(n.Retransmits))
@@ -98,6 +105,7 @@ func countersOf(s *sampler.Container) (c counters) {
 		}
 		c.set(drops, float64(n.Losses()))
 	}
+
 	return c
 }
 
@@ -113,23 +121,26 @@ type step struct {
 
 func (s *step) end() time.Time { return s.start.Add(s.length) }
 
-// until returns the increase of the counters since the start of the interval. It returns false if the interval
-// is empty or its start is unknown.
-func (i *interval) until(at time.Time, last *counters) (step, bool) {
-	took := at.Sub(i.begin)
-	if i.begin.IsZero() || took <= 0 || took >= time.Minute {
+// stepUntil returns the increase of the counters since the start of the interval. It returns false
+// if the interval is empty or its start is unknown.
+func (i *interval) stepUntil(at time.Time, last *counters) (step, bool) {
+	length := at.Sub(i.begin)
+	if i.begin.IsZero() || length <= 0 || length >= time.Minute {
 		return step{}, false
 	}
-	s := step{start: i.begin, length: took, requests: i.requests, has: i.base.has & last.has}
+
+	s := step{start: i.begin, length: length, requests: i.requests, has: i.base.has & last.has}
 	for f := range s.values {
 		if s.has&(1<<f) != 0 {
 			s.values[f] = max(last.values[f]-i.base.values[f], 0) // a counter that decreased was reset
 		}
 	}
+
 	if last.has&(1<<workingSet) != 0 {
 		s.has |= 1 << workingSet
 		s.values[workingSet] = last.values[workingSet]
 	}
+
 	return s, true
 }
 
@@ -140,10 +151,15 @@ const (
 	minWaited    = 0.05 // waiting for a CPU or a disk
 )
 
-func (s *step) delayed() bool {
-	v, second := &s.values, s.length.Seconds()
-	return max(v[throttledTime], v[memoryStall]) >= minThrottled*second || max(v[waited], v[ioStall]) >= minWaited*second ||
-		v[oomKills]+v[retransmits]+v[overflows]+v[refused]+v[drops] > 0
+func (s *step) showsDelay() bool {
+	v := &s.values
+	seconds := s.length.Seconds()
+
+	throttledOrStalled := max(v[throttledTime], v[memoryStall]) >= minThrottled*seconds
+	waitedForCPUOrDisk := max(v[waited], v[ioStall]) >= minWaited*seconds
+	failures := v[oomKills] + v[retransmits] + v[overflows] + v[refused] + v[drops]
+
+	return throttledOrStalled || waitedForCPUOrDisk || failures > 0
 }
 
 // add merges a later step into s.
@@ -154,6 +170,7 @@ func (s *step) add(next *step) {
 			s.values[f] += next.values[f]
 		}
 	}
+
 	s.values[workingSet] = max(s.values[workingSet], next.values[workingSet])
 	s.behind = addBehind(slices.Clone(s.behind), next.behind)
 	s.requests = sumRequests(s.requests, next.requests)
@@ -171,13 +188,14 @@ func addBehind(to, more []sampler.Culprit) []sampler.Culprit {
 	return to
 }
 
-func (s *step) recorded() event.RecordedStep {
+func (s *step) toRecordedStep() event.RecordedStep {
 	number := func(field int) *float64 {
 		if s.has&(1<<field) == 0 {
 			return nil
 		}
 		return new(s.values[field])
 	}
+
 	count := func(field int) *uint64 {
 		v := number(field)
 		if v == nil {
@@ -185,19 +203,38 @@ func (s *step) recorded() event.RecordedStep {
 		}
 		return new(uint64(*v))
 	}
+
 	out := event.RecordedStep{
-		Start: s.start.UTC(), Seconds: s.length.Seconds(),
-		Periods: count(periods), ThrottledPeriods: count(throttledPeriods), ThrottledSeconds: number(throttledTime), ThrottledIdleSeconds: number(throttledIdle),
-		CPUSeconds: number(cpuTime), RunqueueWaitSeconds: number(waited), MemoryStallSeconds: number(memoryStall), IOStallSeconds: number(ioStall),
-		WorkingSetBytes: number(workingSet), OOMKills: count(oomKills),
-		SegmentsSent: count(segments), TCPRetransmits: count(retransmits), Connections: count(connections),
-		AcceptQueueOverflows: count(overflows), ConnectionsRefused: count(refused), Drops: count(drops),
-		Requests:        s.requests,
-		WaitedForGroups: event.RecordedGroups{OwnSeconds: s.values[waitedForOwn], PodsSeconds: s.values[waitedForPods], SystemSeconds: s.values[waitedForSystem]},
+		Start:                s.start.UTC(),
+		Seconds:              s.length.Seconds(),
+		Periods:              count(periods),
+		ThrottledPeriods:     count(throttledPeriods),
+		ThrottledSeconds:     number(throttledTime),
+		ThrottledIdleSeconds: number(throttledIdle),
+		CPUSeconds:           number(cpuTime),
+		RunqueueWaitSeconds:  number(waited),
+		MemoryStallSeconds:   number(memoryStall),
+		IOStallSeconds:       number(ioStall),
+		WorkingSetBytes:      number(workingSet),
+		OOMKills:             count(oomKills),
+		SegmentsSent:         count(segments),
+		TCPRetransmits:       count(retransmits),
+		Connections:          count(connections),
+		AcceptQueueOverflows: count(overflows),
+		ConnectionsRefused:   count(refused),
+		Drops:                count(drops),
+		Requests:             s.requests,
+		WaitedForGroups: event.RecordedGroups{
+			OwnSeconds:    s.values[waitedForOwn],
+			PodsSeconds:   s.values[waitedForPods],
+			SystemSeconds: s.values[waitedForSystem],
+		},
 	}
+
 	slices.SortFunc(s.behind, func(a, b sampler.Culprit) int { return cmp.Compare(b.Time, a.Time) })
 	for _, n := range s.behind[:min(len(s.behind), maxBehind)] {
 		out.WaitedFor = append(out.WaitedFor, event.RecordedNeighbour{Name: n.String(), Seconds: n.Time.Seconds()})
 	}
+
 	return out
 }

@@ -80,8 +80,8 @@ const maxBytes = 1 << 60
 
 func isPlausibleBytes(v float64) bool { return v >= 0 && v <= maxBytes }
 
-// isPlausibleSeconds reports whether a number of seconds is non-negative and fits into a time.Duration (292
-// years). The number is a CPU time or a Unix time.
+// isPlausibleSeconds reports whether a number of seconds is non-negative and fits into a
+// time.Duration (292 years). The number is a CPU time or a Unix time.
 func isPlausibleSeconds(v float64) bool { return v >= 0 && v <= math.MaxInt64/1e9 }
 
 func unixSeconds(t time.Time) float64 { return float64(t.UnixMilli()) / 1e3 }

@@ -157,8 +157,8 @@ func (p *poller) Run(ctx context.Context) error {
 	return nil
 }
 
-// parseResponse parses a response of at most maxBody bytes. The given parser returns the number of invalid
-// data points.
+// parseResponse parses a response of at most maxBody bytes. The given parser returns the number of
+// invalid data points.
 func (p *poller) parseResponse(what string, r io.ReadCloser, parse func(io.Reader) (invalid int, err error)) error {
 	defer r.Close()
 

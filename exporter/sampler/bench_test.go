@@ -53,7 +53,7 @@ func node(t testing.TB, containers int) (s *Sampler, pass func()) {
 	t.Cleanup(func() { assert.NoError(t, tree.Close()) })
 	require.Len(t, tree.Groups(), containers)
 	m := newMachine()
-	m.wall = time.Now().Add(2 * newborn)
+	m.wall = time.Now().Add(2 * newCgroupAge)
 	h := bpf.Histogram{Sum: time.Second}
 	h.Buckets[10] = 5
 	for _, g := range tree.Groups() {

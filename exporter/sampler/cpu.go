@@ -9,12 +9,12 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
 )
 
-// counted is the last reading of a cgroup's CPU files, together with the probes' counters at that
+// cpuReading is the last reading of a cgroup's CPU files, together with the probes' counters at that
 // time.
-type counted struct {
+type cpuReading struct {
 	cpu       cgroup.CPUStat
 	charge    trace.Charge
-	charged   bool
+	hasCharge bool
 	used      time.Duration // CPU time that the demand probe had counted at the last sample
 	waits     *bpf.RunqueueWait
 	throttled bool // the group has been throttled since the last reading of its files
@@ -25,74 +25,91 @@ type counted struct {
 // counters must still never decrease, because a decrease means that the cgroup was replaced.
 func (s *Sampler) readCPU(st *state, now time.Time, ran bool) (cgroup.CPUStat, error) {
 	cpu, err := s.countCPU(st, now, ran)
-	if before := st.out.CPU; err == nil && before != nil && st.counted.ahead {
-		cpu.Usage, cpu.Periods = max(cpu.Usage, before.Usage), max(cpu.Periods, before.Periods)
+	if before := st.out.CPU; err == nil && before != nil && st.lastRead.ahead {
+		cpu.Usage = max(cpu.Usage, before.Usage)
+		cpu.Periods = max(cpu.Periods, before.Periods)
 	}
 	return cpu, err
 }
 
 // countCPU returns a group's CPU counters and avoids reading files where it can. For an idle group,
 // it reads no file. For an unthrottled group, it reads the files only in every tenth sample (the
-// constant slow), because the demand probe counts the same CPU time. The probe does not trace a
+// constant slowEvery), because the demand probe counts the same CPU time. The probe does not trace a
 // group without a limit, so for such a group countCPU reads only the usage file.
 func (s *Sampler) countCPU(st *state, now time.Time, ran bool) (cgroup.CPUStat, error) {
-	g, last := st.out.Group, &st.counted
+	g := st.out.Group
+	last := &st.lastRead
 	if !ran {
 		if cpu, ok := s.Tree.Rested(g); ok {
 			return cpu, nil
 		}
 	}
-	if last.cpu.HasUsage && now.Sub(g.Seen) > newborn && !s.turn(st, slow) && st.out.CPU != nil && !s.wasThrottled(st) {
-		charge, charged := s.charged(g.ID)
+
+	hasBaseline := last.cpu.HasUsage && st.out.CPU != nil
+	fullReadDue := now.Sub(g.Seen) <= newCgroupAge || s.hasTurn(st, slowEvery)
+	if hasBaseline && !fullReadDue && !s.wasThrottled(st) {
+		charge, hasCharge := s.chargeOf(g.ID)
 		_, limited := st.out.LimitCores()
+		ranSinceLastSample := hasCharge && last.hasCharge && charge.Used != last.used
+		hasRecentPeriods := s.ticks-st.lastPeriodTick <= 2
+
 		switch {
 		// Extrapolate only while the group runs and has periods. After a group becomes idle, the
 		// kernel counts a few more periods, which appear only in the files. If there were no
 		// periods for two seconds, the limit may have been removed.
-		case charged && last.charged && charge.Used != last.used && s.ticks-st.lastPeriodTick <= 2:
-			return s.extrapolate(st, charge), nil
+		case ranSinceLastSample && hasRecentPeriods:
+			return s.extrapolateCPU(st, charge), nil
 		case !limited:
 			return s.Tree.CPUTime(g)
 		}
 	}
+
 	cpu, err := s.Tree.CPU(g)
 	if err == nil {
-		*last = counted{cpu: cpu, waits: s.waited(st), ahead: last.ahead}
-		last.charge, last.charged = s.charged(g.ID)
+		*last = cpuReading{cpu: cpu, waits: s.runqueueWaitOf(st), ahead: last.ahead}
+		last.charge, last.hasCharge = s.chargeOf(g.ID)
 		last.used = last.charge.Used
 	}
+
 	return cpu, err
 }
 
 // wasThrottled reports whether the group may have been throttled since its files were read.
 func (s *Sampler) wasThrottled(st *state) bool {
-	before, waits := st.counted.waits, s.waited(st)
-	return st.counted.throttled || waits == nil || before == nil || waits.Throttled != before.Throttled
+	before := st.lastRead.waits
+	waits := s.runqueueWaitOf(st)
+	return st.lastRead.throttled || waits == nil || before == nil || waits.Throttled != before.Throttled
 }
 
-// extrapolate adds the CPU time and periods that the probe has counted since the last reading.
-func (s *Sampler) extrapolate(st *state, charge trace.Charge) cgroup.CPUStat {
-	st.counted.ahead, st.counted.used = true, charge.Used
-	cpu := st.counted.cpu
+// extrapolateCPU adds the CPU time and periods that the probe has counted since the last reading.
+func (s *Sampler) extrapolateCPU(st *state, charge trace.Charge) cgroup.CPUStat {
+	st.lastRead.ahead = true
+	st.lastRead.used = charge.Used
+
+	cpu := st.lastRead.cpu
 	cpu.At = s.chargedAt
-	cpu.Usage += charge.Used - st.counted.charge.Used
-	if more := charge.Periods - uint32(cpu.Periods&math.MaxUint32); more < math.MaxInt32 {
-		cpu.Periods += uint64(more)
+	cpu.Usage += charge.Used - st.lastRead.charge.Used
+
+	// The probe counts periods in 32 bits. A huge difference means that the file is ahead of the probe.
+	newPeriods := charge.Periods - uint32(cpu.Periods&math.MaxUint32)
+	if newPeriods < math.MaxInt32 {
+		cpu.Periods += uint64(newPeriods)
 	}
+
 	return cpu
 }
 
-// charged returns the CPU time and periods that the demand probe has counted for a cgroup.
-func (s *Sampler) charged(id cgroup.ID) (trace.Charge, bool) {
+// chargeOf returns the CPU time and periods that the demand probe has counted for a cgroup.
+func (s *Sampler) chargeOf(id cgroup.ID) (trace.Charge, bool) {
 	if s.chargedAt.IsZero() {
 		return trace.Charge{}, false
 	}
 	return s.Tracer.Charged(uint64(id))
 }
 
-// waited returns a group's run-queue waits, or nil if they are not measured.
-func (s *Sampler) waited(st *state) *bpf.RunqueueWait {
-	return fromNumbers[bpf.RunqueueWait](s.total(s.waits, st.out.Group.ID))
+// runqueueWaitOf returns a group's run-queue waits, or nil if they are not measured.
+func (s *Sampler) runqueueWaitOf(st *state) *bpf.RunqueueWait {
+	return fromCounters[bpf.RunqueueWait](s.totalOf(s.waits, st.out.Group.ID))
 }
 
 // limitDue reports whether the limit of a running group may have changed and must be read again.
@@ -100,5 +117,8 @@ func (s *Sampler) waited(st *state) *bpf.RunqueueWait {
 // without a read. A removed limit is not noticed that way, because there are no more periods.
 func (s *Sampler) limitDue(st *state) bool {
 	_, limited := st.out.LimitCores()
-	return st.out.Limit == nil || s.chargedAt.IsZero() || limited && s.ticks-st.lastPeriodTick > fullEvery || s.turn(st, idleEvery)
+	hasDemandProbe := !s.chargedAt.IsZero()
+	mayBeRemoved := limited && s.ticks-st.lastPeriodTick > fullEvery
+
+	return st.out.Limit == nil || !hasDemandProbe || mayBeRemoved || s.hasTurn(st, idleEvery)
 }

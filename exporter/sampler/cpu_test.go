@@ -64,7 +64,7 @@ func TestFilesOfUnthrottledContainersAreReadLessOften(t *testing.T) {
 
 	// Throttling that begins between two reads appears in the counters at once, and so does a new
 	// limit.
-	for second(trace.Period{}); (s.ticks+1)%slow != 5; {
+	for second(trace.Period{}); (s.ticks+1)%slowEvery != 5; {
 		second(trace.Period{})
 	}
 	c := second(trace.Period{Throttled: true, Denied: period / 2})
@@ -97,7 +97,7 @@ func TestCountersNeverDecrease(t *testing.T) {
 		used := time.Duration(i) * 100 * time.Millisecond
 		m.charges[1] = trace.Charge{Used: used, Periods: uint32(10 * i)}
 		m.cpu[1] = cgroup.CPUStat{Usage: used, Periods: uint64(10 * i)}
-		if i%(2*slow) < slow {
+		if i%(2*slowEvery) < slowEvery {
 			m.cpu[1] = cgroup.CPUStat{Usage: used + 150*time.Millisecond, Periods: uint64(10*i + 1)}
 		}
 		m.waits[1] = bpf.RunqueueWait{Histogram: bpf.Histogram{Sum: time.Duration(i)}}

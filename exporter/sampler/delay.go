@@ -29,13 +29,19 @@ type delayState struct {
 // addThrottledIntervals records the intervals in which a limit throttled a whole group.
 func (s *Sampler) addThrottledIntervals(periods map[uint64][]trace.Period) {
 	for id, ps := range periods {
-		st, nested := s.groups[cgroup.ID(id)], false
+		st := s.groups[cgroup.ID(id)]
+		nested := false
 		if st == nil {
-			st, nested = s.owner(id), true
+			st = s.ownerOf(id)
+			nested = true
 		}
-		if st == nil || st.ended || nested && st.out.Limit == nil {
+		if st == nil || st.ended {
 			continue
 		}
+		if nested && st.out.Limit == nil {
+			continue
+		}
+
 		for _, p := range ps {
 			// crun repeats the container's limit on a nested cgroup. Any other nested limit throttles
 			// only a part of the container.
@@ -53,24 +59,28 @@ func (s *Sampler) addThrottledIntervals(periods map[uint64][]trace.Period) {
 // boundDelays sets Container.DelayLowerBound. The bound covers the trailing window, but only since
 // the limit last changed.
 func (s *Sampler) boundDelays() {
-	attached := s.attached(bpf.ProbeDemand)
+	attached := s.isAttached(bpf.ProbeDemand)
 	ofPods := map[string]delay.Intervals{}
 	for _, st := range s.groups {
 		d := &st.delay
 		if !attached || !st.out.Group.Gone.IsZero() {
-			*d, st.out.DelayLowerBound = delayState{}, nil
+			*d = delayState{}
+			st.out.DelayLowerBound = nil
 			continue
 		}
+
 		if d.observedSince == 0 {
 			d.observedSince = s.elapsed
 		}
+
 		d.intervals.Expire(s.delayWindowStart(st))
 		if st.out.Group.Kind == cgroup.KindPod && len(d.intervals) > 0 {
 			ofPods[st.out.Group.PodUID] = d.intervals
 		}
 	}
+
 	for _, st := range s.groups {
-		if st.delay.observedSince > 0 && st.shown && !st.sum(s.alone) {
+		if st.delay.observedSince > 0 && st.shown && !st.isHiddenPod(s.shownPods) {
 			s.boundDelay(st, ofPods[st.out.Group.PodUID])
 		}
 	}
@@ -80,16 +90,21 @@ func (s *Sampler) delayWindowStart(st *state) time.Duration {
 	return max(s.elapsed-s.Window, st.delay.observedSince, st.limitChangedAt())
 }
 
+// boundDelay sets one group's lower bound from its own throttled intervals and those of its pod.
 func (s *Sampler) boundDelay(st *state, ofPod delay.Intervals) {
-	d, start := &st.delay, s.delayWindowStart(st)
+	d := &st.delay
+	start := s.delayWindowStart(st)
 	ofPod.Expire(start)
 	if len(d.intervals)+len(ofPod) > 0 {
 		d.lastThrottled = s.elapsed
 	}
-	switch window := s.elapsed - start; {
-	case d.lastThrottled == 0 || s.elapsed-d.lastThrottled > keepDelayFor || window < min(minDelayWindow, s.Window):
+
+	window := s.elapsed - start
+	throttledRecently := d.lastThrottled != 0 && s.elapsed-d.lastThrottled <= keepDelayFor
+	switch {
+	case !throttledRecently, window < min(minDelayWindow, s.Window):
 		st.out.DelayLowerBound = nil
-	case st.out.DelayLowerBound == nil || s.turn(st, fullEvery): // sorting the intervals in each sample would be wasteful
-		st.out.DelayLowerBound = shared(st.out.DelayLowerBound, delay.LowerBound(window, d.intervals, ofPod))
+	case st.out.DelayLowerBound == nil || s.hasTurn(st, fullEvery): // sorting the intervals in each sample would be wasteful
+		st.out.DelayLowerBound = reuseIfEqual(st.out.DelayLowerBound, delay.LowerBound(window, d.intervals, ofPod))
 	}
 }

@@ -44,21 +44,36 @@ type PodThrottling struct {
 
 // countEffective sets Container.Effective from a new reading of the group's counters.
 func (s *Sampler) countEffective(st *state, cpu cgroup.CPUStat) {
-	e, out := &st.effective, &st.out
+	e := &st.effective
+	out := &st.out
 	if cpu.Periods < e.own.Periods || cpu.Throttled < e.own.Throttled { // the cgroup was replaced
-		*e, out.Uncounted = effective{}, 0
+		*e = effective{}
+		out.Uncounted = 0
 	}
+
+	// Throttling from before the exporter's start lacks the pod's part, so it is not counted.
 	if !e.sampled && (s.ticks == 0 || out.Group.Seen.Before(s.since)) {
 		out.Uncounted = cpu.Throttled
 	}
-	g := s.grown(st, cpu)
-	e.sampled, e.own, e.last, e.tick, out.Effective = true, cpu, g, s.ticks, nil
+
+	increase := s.measureGrowth(st, cpu)
+	e.sampled = true
+	e.own = cpu
+	e.last = increase
+	e.tick = s.ticks
+
+	out.Effective = nil
 	if out.PodLevel {
-		e.total.add(st.busiestGrowth(s.ticks, g))
-		cpu.Periods, cpu.Throttled, cpu.ThrottledTime = uint64(e.total.periods), uint64(e.total.throttled), e.total.time
-		out.Effective, out.Uncounted = new(cpu), 0
+		e.total.add(st.busiestGrowth(s.ticks, increase))
+		cpu.Periods = uint64(e.total.periods)
+		cpu.Throttled = uint64(e.total.throttled)
+		cpu.ThrottledTime = e.total.time
+		out.Effective = new(cpu)
+		out.Uncounted = 0
 		return
 	}
+
+	// Without throttling by the pod's quota, the container's own counters are already complete.
 	if e.total.throttled >= 1 || e.total.time > 0 {
 		cpu.Throttled += uint64(e.total.throttled)
 		cpu.ThrottledTime += e.total.time
@@ -66,25 +81,32 @@ func (s *Sampler) countEffective(st *state, cpu cgroup.CPUStat) {
 	}
 }
 
-// grown returns the growth of a group's counters since their last reading, with the throttling by
-// the pod's quota.
-func (s *Sampler) grown(st *state, cpu cgroup.CPUStat) growth {
+// measureGrowth returns the growth of a group's counters since their last reading, with the
+// throttling by the pod's quota.
+func (s *Sampler) measureGrowth(st *state, cpu cgroup.CPUStat) growth {
 	e := &st.effective
 	g := growth{
-		used: (cpu.Usage - e.own.Usage).Seconds(), periods: float64(cpu.Periods - e.own.Periods),
-		own: float64(cpu.Throttled - e.own.Throttled), time: cpu.ThrottledTime - e.own.ThrottledTime,
+		used:    (cpu.Usage - e.own.Usage).Seconds(),
+		periods: float64(cpu.Periods - e.own.Periods),
+		own:     float64(cpu.Throttled - e.own.Throttled),
+		time:    cpu.ThrottledTime - e.own.ThrottledTime,
 	}
+
 	g.throttled = g.own
 	if idle := s.throttledIdle(st); idle != nil {
-		g.idle, e.idle = max(*idle-e.idle, 0), *idle
+		g.idle = max(*idle-e.idle, 0)
+		e.idle = *idle
 	}
+
 	if st.pod == nil {
 		return g
 	}
 	if cpu.Periods > 0 {
 		s.addPodsPart(st, cpu, &g)
 	}
-	e.recent.fade(math.Exp(-cpu.At.Sub(e.own.At).Seconds() / s.Window.Seconds()))
+
+	sinceLastReading := cpu.At.Sub(e.own.At)
+	e.recent.fade(math.Exp(-sinceLastReading.Seconds() / s.Window.Seconds()))
 	e.recent.add(g)
 	return g
 }
@@ -97,38 +119,52 @@ func (s *Sampler) grown(st *state, cpu cgroup.CPUStat) growth {
 // cgroups often count the same throttling, so the result is the larger count and not the sum.
 func (s *Sampler) addPodsPart(st *state, cpu cgroup.CPUStat, g *growth) {
 	e := &st.effective
-	local, known := g.time, cpu.Hierarchical
-	if waits := s.waited(st); !known && waits != nil { // before Linux 6.6
-		local, known = waits.Throttled-e.waited, true
+
+	threadsThrottled := g.time
+	measured := cpu.Hierarchical
+	if waits := s.runqueueWaitOf(st); !measured && waits != nil { // before Linux 6.6
+		threadsThrottled = waits.Throttled - e.waited
+		measured = true
 		e.waited = waits.Throttled
 	}
-	first := e.pod.At.IsZero()
-	if !first && (known && local <= 0 || !known && g.used == 0) {
+
+	isFirstReading := e.pod.At.IsZero()
+	mayHaveBeenThrottled := g.used != 0
+	if measured {
+		mayHaveBeenThrottled = threadsThrottled > 0
+	}
+	if !isFirstReading && !mayHaveBeenThrottled {
 		return
 	}
+
 	pod, err := s.Tree.CPU(st.pod.out.Group)
-	if s.failed(st.pod, readerCPU, err) {
+	if s.readFailed(st.pod, readerCPU, err) {
 		return
 	}
+
 	before := e.pod
 	e.pod = pod
 	podTime := pod.ThrottledTime - before.ThrottledTime
-	if first || pod.Throttled <= before.Throttled || podTime <= 0 {
+	if isFirstReading || pod.Throttled <= before.Throttled || podTime <= 0 {
 		return
 	}
-	part := min(1, 2*local.Seconds()/podTime.Seconds())
-	if !known {
+
+	part := min(1, 2*threadsThrottled.Seconds()/podTime.Seconds())
+	if !measured {
 		if st.quiet { // nothing shows whether its threads were among the throttled threads
 			return
 		}
-		part, local = 1, podTime
+		part = 1
+		threadsThrottled = podTime
 	}
+
 	st.out.PodThrottling.Periods += pod.Throttled - before.Throttled
 	st.out.PodThrottling.Time += podTime
 	g.byPod = min(part*float64(pod.Throttled-before.Throttled), g.periods)
 	g.throttled = max(g.own, g.byPod)
+
 	// Run-queue waits are summed over threads, so they can exceed the time that the quotas counted.
-	missing := max(min(local, podTime)-g.time, 0)
+	missing := max(min(threadsThrottled, podTime)-g.time, 0)
 	g.time += missing
 	e.total.add(growth{throttled: g.throttled - g.own, time: missing})
 }
@@ -138,26 +174,32 @@ func (s *Sampler) addPodsPart(st *state, cpu cgroup.CPUStat, g *growth) {
 // only a quiet container ran, which can reduce a share of 80% to 17%. The pod therefore gets the
 // periods of its busiest container.
 func (st *state) busiestGrowth(tick uint64, own growth) growth {
-	b := st.busiest
-	if b == nil || b.effective.own.Periods == 0 {
+	busiest := st.busiest
+	if busiest == nil || busiest.effective.own.Periods == 0 {
 		return own
 	}
-	if b.effective.tick != tick {
-		return growth{}
+	if busiest.effective.tick != tick {
+		return growth{} // the container has no new reading
 	}
-	g := b.effective.last
-	if !b.out.Inherits { // the container's own limit is reported separately
-		g.throttled, g.time = g.byPod, own.time
+
+	g := busiest.effective.last
+	if !busiest.out.Inherits { // the container's own limit is reported separately
+		g.throttled = g.byPod
+		g.time = own.time
 	}
+
 	g.time = max(g.time, own.time)
 	g.idle = min(g.idle, g.time)
 	return g
 }
 
 func (g *growth) add(o growth) {
-	g.used, g.periods = g.used+o.used, g.periods+o.periods
-	g.own, g.throttled = g.own+o.own, g.throttled+o.throttled
-	g.time, g.idle = g.time+o.time, g.idle+o.idle
+	g.used += o.used
+	g.periods += o.periods
+	g.own += o.own
+	g.throttled += o.throttled
+	g.time += o.time
+	g.idle += o.idle
 }
 
 // fade multiplies the usage and the numbers of periods by a factor, and drops the times.

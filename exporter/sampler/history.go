@@ -11,75 +11,85 @@ import (
 // equal, only the first and the last are kept, because most cgroups are idle most of the time.
 type history struct{ gap.Series }
 
-// add appends a sample and drops the samples that are older than the given retention time. A
+// addPoint appends a sample and drops the samples that are older than the given retention time. A
 // counter that decreased belongs to a new cgroup, so in that case all earlier samples are dropped.
-func (h *history) add(p gap.Point, keep time.Duration) {
+func (h *history) addPoint(p gap.Point, retention time.Duration) {
 	if n := len(h.Points); n > 0 {
 		last := h.Points[n-1]
-		if p.Used < last.Used || p.Throttled < last.Throttled || p.Periods < last.Periods || p.ThrottledPeriods < last.ThrottledPeriods {
+		decreased := p.Used < last.Used || p.Throttled < last.Throttled ||
+			p.Periods < last.Periods || p.ThrottledPeriods < last.ThrottledPeriods
+		if decreased {
 			h.Points = h.Points[:0]
 		} else if p.At <= last.At {
 			return
 		}
 	}
+
 	drop := 0 // of the expired samples, only the newest stays
-	for drop+1 < len(h.Points) && h.Points[drop+1].At <= p.At-keep {
+	for drop+1 < len(h.Points) && h.Points[drop+1].At <= p.At-retention {
 		drop++
 	}
 	h.Points = slices.Delete(h.Points, 0, drop) // deleting in place reuses the array
-	if n := len(h.Points); n > 1 && h.unchanged(n-2, p) && h.unchanged(n-1, p) {
+
+	// Of several equal samples, only the first and the last are kept.
+	if n := len(h.Points); n > 1 && h.hasSameCounters(n-2, p) && h.hasSameCounters(n-1, p) {
 		h.Points[n-1] = p
 		return
 	}
+
 	h.Points = append(h.Points, p)
 }
 
-// unchanged reports whether p has the same counters as the i-th sample.
-func (h *history) unchanged(i int, p gap.Point) bool {
+// hasSameCounters reports whether p has the same counters as the i-th sample.
+func (h *history) hasSameCounters(i int, p gap.Point) bool {
 	p.At = h.Points[i].At
 	return h.Points[i] == p
 }
 
-// measures records which fields are measured in the points that are added from here on. If the
+// setMeasuredFields records which fields are measured in the points that are added from here on. If the
 // fields change, the earlier points are dropped, because they can't be compared with later points.
-func (h *history) measures(used, throttled, waited bool) {
+func (h *history) setMeasuredFields(used, throttled, waited bool) {
 	if h.HasUsed != used || h.HasThrottled != throttled || h.HasWaited != waited {
 		h.Points = h.Points[:0]
 	}
-	h.HasUsed, h.HasThrottled, h.HasWaited = used, throttled, waited
+	h.HasUsed = used
+	h.HasThrottled = throttled
+	h.HasWaited = waited
 }
 
-// trailing returns the sample at which the trailing window starts. That is the oldest sample within
+// windowStart returns the sample at which the trailing window starts. That is the oldest sample within
 // the given window length of the newest sample, with a tolerance of half a sampling interval. If
 // that sample equals its predecessor, its time is moved back so that the window has its full
 // length.
-func (h *history) trailing(length, interval time.Duration) gap.Point {
+func (h *history) windowStart(length, interval time.Duration) gap.Point {
 	newest := h.Points[len(h.Points)-1].At
 	i := slices.IndexFunc(h.Points, func(p gap.Point) bool { return p.At >= newest-length-interval/2 })
 	p := h.Points[i]
-	if i > 0 && h.unchanged(i-1, p) {
+	if i > 0 && h.hasSameCounters(i-1, p) {
 		p.At = min(p.At, newest-length)
 	}
 	return p
 }
 
-// ratio returns the throttling over the trailing window. It returns nil if there is only one
+// throttlingOver returns the throttling over the trailing window. It returns nil if there is only one
 // sample, or if the kernel counts no bandwidth periods for the cgroup.
-func (h *history) ratio(length, interval time.Duration) *Throttling {
+func (h *history) throttlingOver(length, interval time.Duration) *Throttling {
 	n := len(h.Points) - 1
 	if n < 1 || !h.HasThrottled {
 		return nil
 	}
-	from, last := h.trailing(length, interval), h.Points[n]
-	throttled := last.WaitedThrottled - from.WaitedThrottled
+
+	from := h.windowStart(length, interval)
+	last := h.Points[n]
+	waitedThrottled := last.WaitedThrottled - from.WaitedThrottled
 	return &Throttling{
 		Window:          last.At - from.At,
 		Periods:         last.Periods - from.Periods,
 		Throttled:       last.ThrottledPeriods - from.ThrottledPeriods,
 		ThrottledTime:   last.Throttled - from.Throttled,
 		Used:            last.Used - from.Used,
-		Waited:          last.Waited - from.Waited - throttled,
-		WaitedThrottled: throttled,
+		Waited:          last.Waited - from.Waited - waitedThrottled,
+		WaitedThrottled: waitedThrottled,
 		Idle:            last.ThrottledIdle - from.ThrottledIdle,
 	}
 }

@@ -27,7 +27,7 @@ func TestHistoryCompactsEqualSamples(t *testing.T) {
 			p.Throttled += time.Duration(random.IntN(900)) * time.Millisecond
 			p.Periods, p.ThrottledPeriods = p.Periods+10, p.ThrottledPeriods+uint64(random.IntN(10))
 		}
-		short.add(p, keep)
+		short.addPoint(p, keep)
 		whole.Points = append(whole.Points, p)
 		if n == 0 {
 			continue
@@ -38,7 +38,7 @@ func TestHistoryCompactsEqualSamples(t *testing.T) {
 			ThrottledTime: p.Throttled - whole.Points[from].Throttled, Used: p.Used - whole.Points[from].Used,
 			Waited: p.Waited - whole.Points[from].Waited,
 		}
-		require.Equal(t, want, *short.ratio(window, time.Second), "sample %d", n)
+		require.Equal(t, want, *short.throttlingOver(window, time.Second), "sample %d", n)
 		w := gap.Window{From: max(time.Second, p.At-keep+300*time.Millisecond), To: p.At - 200*time.Millisecond}
 		wantParts, wantOK := whole.Parts(w, 4, nil)
 		gotParts, gotOK := short.Parts(w, 4, nil)
@@ -49,8 +49,8 @@ func TestHistoryCompactsEqualSamples(t *testing.T) {
 	assert.Positive(t, fewer)
 	for range 100 {
 		p.At += time.Second
-		short.add(p, keep)
+		short.addPoint(p, keep)
 	}
 	assert.Len(t, short.Points, 2)
-	assert.Equal(t, Throttling{Window: window}, *short.ratio(window, time.Second))
+	assert.Equal(t, Throttling{Window: window}, *short.throttlingOver(window, time.Second))
 }

@@ -35,8 +35,11 @@ type oomTotal struct {
 // readOrSkipMemory reads a group's memory files, unless the group is a pod's cgroup that is not
 // shown. Such cgroups are up to half of all groups.
 func (s *Sampler) readOrSkipMemory(st *state, now time.Time) {
-	if st.sum(s.alone) {
-		st.skipped, st.ran, st.stalled, st.waiting = true, false, false, false
+	if st.isHiddenPod(s.shownPods) {
+		st.memorySkipped = true
+		st.ran = false
+		st.stalled = false
+		st.waiting = false
 		return
 	}
 	s.readMemory(st, now)
@@ -45,8 +48,10 @@ func (s *Sampler) readOrSkipMemory(st *state, now time.Time) {
 // readSkippedMemory reads a pod's memory files in the first sample in which the pod's cgroup is
 // shown.
 func (s *Sampler) readSkippedMemory(st *state, now time.Time) {
-	if st.skipped {
-		st.skipped, st.ran, st.out.Memory.Stat = false, true, nil // an earlier reading is outdated
+	if st.memorySkipped {
+		st.memorySkipped = false
+		st.ran = true
+		st.out.Memory.Stat = nil // an earlier reading is outdated
 		s.readMemory(st, now)
 	}
 }
@@ -57,36 +62,51 @@ func (s *Sampler) readSkippedMemory(st *state, now time.Time) {
 // uses no CPU, but it must run before it can start waiting.
 func (s *Sampler) readMemory(st *state, now time.Time) {
 	ran := st.ran
-	st.ran, st.allocated = false, st.allocated || ran
-	g, m := st.out.Group, &st.out.Memory
+	st.ran = false
+	st.allocated = st.allocated || ran
+
+	g := st.out.Group
+	memory := &st.out.Memory
 	if s.Memory && st.allocated && !s.hasHeadroom(st, now) {
-		st.allocated, st.reclaims = false, s.reclaimed(st)
+		st.allocated = false
+		st.reclaims = s.reclaimStallsOf(st)
+
 		counts, err := s.Tree.MemoryCounts(g)
-		m.Counts = kept(s, st, readerEvents, m.Counts, counts, err)
+		memory.Counts = valueAfterRead(s, st, readerEvents, memory.Counts, counts, err)
+
 		stat, ok, err := s.Tree.Memory(g)
-		m.Stat = kept(s, st, readerMemory, m.Stat, stat, err)
+		memory.Stat = valueAfterRead(s, st, readerMemory, memory.Stat, stat, err)
 		if err == nil && !ok {
-			m.Stat = nil
+			memory.Stat = nil
 		}
 	}
+
 	if s.Pressure && (ran || st.stalled) {
 		s.readPressure(st, ran)
 	}
 }
 
 // hasHeadroom reports whether this sample may skip a group's memory files. The files are still read
-// in every tenth sample (the constant slow). A group has headroom if the working set is below 90%
+// in every tenth sample (the constant slowEvery). A group has headroom if the working set is below 90%
 // of the limit, and no thread has reclaimed memory since the last read.
 func (s *Sampler) hasHeadroom(st *state, now time.Time) bool {
-	stat, stalls := st.out.Memory.Stat, s.reclaimed(st)
-	return stat != nil && (stat.Limit == 0 || stat.WorkingSet < stat.Limit/10*9) && stalls != nil && stalls == st.reclaims &&
-		now.Sub(st.out.Group.Seen) > newborn && !s.turn(st, slow)
+	stat := st.out.Memory.Stat
+	if stat == nil {
+		return false
+	}
+
+	stalls := s.reclaimStallsOf(st)
+	noNewStalls := stalls != nil && stalls == st.reclaims
+	farBelowLimit := stat.Limit == 0 || stat.WorkingSet < stat.Limit/10*9
+	readDue := now.Sub(st.out.Group.Seen) <= newCgroupAge || s.hasTurn(st, slowEvery)
+
+	return farBelowLimit && noNewStalls && !readDue
 }
 
-// reclaimed returns a group's reclaim stalls, or nil. It returns the same pointer until there is a
+// reclaimStallsOf returns a group's reclaim stalls, or nil. It returns the same pointer until there is a
 // new stall.
-func (s *Sampler) reclaimed(st *state) *bpf.ReclaimStalls {
-	return fromNumbers[bpf.ReclaimStalls](s.total(s.reclaims, st.out.Group.ID))
+func (s *Sampler) reclaimStallsOf(st *state) *bpf.ReclaimStalls {
+	return fromCounters[bpf.ReclaimStalls](s.totalOf(s.reclaims, st.out.Group.ID))
 }
 
 // readPressure reads the pressure files. As long as the group spends noticeable time waiting for
@@ -94,19 +114,24 @@ func (s *Sampler) reclaimed(st *state) *bpf.ReclaimStalls {
 func (s *Sampler) readPressure(st *state, ran bool) {
 	last := st.out.Memory.Pressure
 	p, err := s.Tree.Pressure(st.out.Group)
-	now := kept(s, st, readerPressure, last, p, err)
-	st.out.Memory.Pressure = now
-	st.stalled = ran || now != last
-	st.waiting = now != nil && last != nil && max(now.Memory.Some-last.Memory.Some, now.IO.Some-last.IO.Some) >= notable
+	current := valueAfterRead(s, st, readerPressure, last, p, err)
+	st.out.Memory.Pressure = current
+	st.stalled = ran || current != last
+
+	st.waiting = false
+	if current != nil && last != nil {
+		newStall := max(current.Memory.Some-last.Memory.Some, current.IO.Some-last.IO.Some)
+		st.waiting = newStall >= notableWait
+	}
 }
 
-// kept returns the value to publish after a read. If the read succeeded, it returns the new value
-// (see the function shared). If the cgroup was removed, it returns the previous value. After any
-// other error, it returns nil.
-func kept[T comparable](s *Sampler, st *state, reader string, last *T, now T, err error) *T {
+// valueAfterRead returns the value to publish after a read. If the read succeeded, it returns the new
+// value. If the cgroup was removed, it returns the previous value. After any other error, it
+// returns nil.
+func valueAfterRead[T comparable](s *Sampler, st *state, reader string, last *T, current T, err error) *T {
 	switch {
-	case !s.failed(st, reader, err):
-		return shared(last, now)
+	case !s.readFailed(st, reader, err):
+		return reuseIfEqual(last, current)
 	case errors.Is(err, cgroup.ErrGone):
 		return last
 	}
@@ -116,12 +141,13 @@ func kept[T comparable](s *Sampler, st *state, reader string, last *T, now T, er
 // readKills adds each cgroup's OOM kills to the total of the group that owns the cgroup.
 func (s *Sampler) readKills() {
 	raw, err := s.Tracer.OOMKills()
-	if !s.readable(readerOf(bpf.ProbeOOM), err) {
+	if !s.checkProbeRead(readerOf(bpf.ProbeOOM), err) {
 		return
 	}
+
 	for id, k := range raw {
-		s.kills.add(id, []uint64{k.Count}, s.Tree.Owner)
-		if st := s.owner(id); st != nil && k.Last.At > st.lastKill.At {
+		s.kills.addEntry(id, []uint64{k.Count}, s.Tree.Owner)
+		if st := s.ownerOf(id); st != nil && k.Last.At > st.lastKill.At {
 			st.lastKill = k.Last
 			s.Log.Warn("The OOM killer killed a process", "cgroup_id", uint64(st.out.Group.ID),
 				"victim", k.Last.Comm, "pid", k.Last.PID, "rss_bytes", k.Last.RSSBytes, "limit_bytes", k.Last.LimitBytes,
@@ -133,40 +159,48 @@ func (s *Sampler) readKills() {
 // joinMemory sets a group's totals of reclaim stalls and OOM kills.
 func (s *Sampler) joinMemory(st *state) {
 	id := st.out.Group.ID
-	st.out.Memory.Reclaim = s.reclaimed(st)
-	if s.attached(bpf.ProbeOOM) {
-		st.out.Memory.OOM = shared(st.out.Memory.OOM, bpf.OOMKills{Count: sum(s.kills.owned[id]), Last: st.lastKill})
+	st.out.Memory.Reclaim = s.reclaimStallsOf(st)
+	if s.isAttached(bpf.ProbeOOM) {
+		st.out.Memory.OOM = reuseIfEqual(st.out.Memory.OOM, bpf.OOMKills{Count: sumCounters(s.kills.owned[id]), Last: st.lastKill})
 	}
 }
 
-// leaveKills keeps a removed group's kills for the next group of the same name.
-func (s *Sampler) leaveKills(st *state, elapsed time.Duration) {
-	if k := st.out.Memory.OOM; k != nil && k.Count > 0 {
-		s.leftKills[st.out.Key()] = oomTotal{addKills(s.leftKills[st.out.Key()].OOMKills, *k), elapsed}
+// carryOverKills keeps a removed group's kills for the next group of the same name.
+func (s *Sampler) carryOverKills(st *state, elapsed time.Duration) {
+	kills := st.out.Memory.OOM
+	if kills == nil || kills.Count == 0 {
+		return
 	}
+
+	name := st.out.Key()
+	earlier := s.leftKills[name].OOMKills
+	s.leftKills[name] = oomTotal{OOMKills: addKills(earlier, *kills), seen: elapsed}
 }
 
 // sumKills returns the OOM kills for each container name, summed over the present and removed
 // cgroups with that name. Names without kills are absent.
-func (s *Sampler) sumKills(cs []*Container, elapsed time.Duration) map[reported.Key]bpf.OOMKills {
+func (s *Sampler) sumKills(containers []*Container, elapsed time.Duration) map[reported.Key]bpf.OOMKills {
 	sums := make(map[reported.Key]bpf.OOMKills)
-	for _, c := range cs {
+	for _, c := range containers {
 		if c.Memory.OOM == nil {
 			continue
 		}
-		k := c.Key()
-		if left, restarted := s.leftKills[k]; restarted {
-			left.seen = elapsed
-			s.leftKills[k] = left
-			if _, added := sums[k]; !added {
-				sums[k] = left.OOMKills
+
+		name := c.Key()
+		if carried, restarted := s.leftKills[name]; restarted {
+			carried.seen = elapsed
+			s.leftKills[name] = carried
+			if _, added := sums[name]; !added {
+				sums[name] = carried.OOMKills
 			}
 		}
+
 		if c.Memory.OOM.Count > 0 {
-			sums[k] = addKills(sums[k], *c.Memory.OOM)
+			sums[name] = addKills(sums[name], *c.Memory.OOM)
 		}
 	}
-	maps.DeleteFunc(s.leftKills, func(_ reported.Key, left oomTotal) bool { return elapsed-left.seen > keepKillsFor })
+
+	maps.DeleteFunc(s.leftKills, func(_ reported.Key, carried oomTotal) bool { return elapsed-carried.seen > keepKillsFor })
 	return sums
 }
 

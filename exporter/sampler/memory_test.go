@@ -31,7 +31,7 @@ func TestMemoryIsReadAsConfigured(t *testing.T) {
 	m.memory[1] = cgroup.MemoryStat{Usage: 100, Limit: 300}
 	assert.EqualValues(t, 300, find(t, s.next(), "/a").Memory.Stat.Limit, "a limit that is set just after the cgroup's creation is seen at once")
 
-	m.pass(newborn)
+	m.pass(newCgroupAge)
 	m.memory[1] = cgroup.MemoryStat{Usage: 200}
 	fresh := 0
 	for range 2 * fullEvery {
@@ -119,7 +119,7 @@ func TestPressureOfAnIdleStalledGroup(t *testing.T) {
 	m := newMachine()
 	m.group(1, "/a")
 	s := m.sampler(Config{Pressure: true})
-	for range newborn/time.Second + 2 {
+	for range newCgroupAge/time.Second + 2 {
 		m.run(1, 0.1, 1, 0)
 		s.next()
 	}

@@ -50,36 +50,42 @@ type Culprit struct {
 type WaitGroups struct{ Own, Pods, System, Unknown time.Duration }
 
 // Waiting adds up what a container has waited for since an earlier sample, which may be empty.
-func (c *Container) Waiting(groups WaitGroups, culprits []Culprit) event.Contention {
-	now := c.WaitedForGroups
-	if now.total() < groups.total() { // The container was restarted.
-		groups, culprits = WaitGroups{}, nil
+func (c *Container) Waiting(earlierGroups WaitGroups, earlierCulprits []Culprit) event.Contention {
+	current := c.WaitedForGroups
+	if current.total() < earlierGroups.total() { // The container was restarted.
+		earlierGroups = WaitGroups{}
+		earlierCulprits = nil
 	}
+
 	var t waiting.Tally
-	t.Add((now.total() - groups.total()).Seconds(), event.RecordedGroups{
-		OwnSeconds: max(0, now.Own-groups.Own).Seconds(), PodsSeconds: max(0, now.Pods-groups.Pods).Seconds(), SystemSeconds: max(0, now.System-groups.System).Seconds(),
+	t.Add((current.total() - earlierGroups.total()).Seconds(), event.RecordedGroups{
+		OwnSeconds:    max(0, current.Own-earlierGroups.Own).Seconds(),
+		PodsSeconds:   max(0, current.Pods-earlierGroups.Pods).Seconds(),
+		SystemSeconds: max(0, current.System-earlierGroups.System).Seconds(),
 	})
+
 	for _, n := range c.WaitedFor {
-		i := slices.IndexFunc(culprits, func(b Culprit) bool { return b.Neighbour == n.Neighbour })
-		if i >= 0 && culprits[i].Time <= n.Time { // otherwise the neighbor's counter was reset
-			n.Time -= culprits[i].Time
+		i := slices.IndexFunc(earlierCulprits, func(b Culprit) bool { return b.Neighbour == n.Neighbour })
+		if i >= 0 && earlierCulprits[i].Time <= n.Time { // otherwise the neighbor's counter was reset
+			n.Time -= earlierCulprits[i].Time
 		}
 		t.AddNeighbor(n.String(), n.Time.Seconds())
 	}
+
 	return t.Contention()
 }
 
 func (g WaitGroups) total() time.Duration { return g.Own + g.Pods + g.System + g.Unknown }
 
 const (
-	// culprits is the number of neighbors that are listed by name. The neighbors that recently ran
+	// maxCulprits is the number of neighbors that are listed by name. The neighbors that recently ran
 	// the most are chosen.
-	culprits = 3
-	// notable is how long a neighbor must run during one sample to appear in Container.Behind.
-	notable = 10 * time.Millisecond
-	// candidates is the number of neighbors that are tracked. The culprits are chosen from these
+	maxCulprits = 3
+	// notableWait is how long a neighbor must run during one sample to appear in Container.Behind.
+	notableWait = 10 * time.Millisecond
+	// maxCandidates is the number of neighbors that are tracked. The culprits are chosen from these
 	// neighbors.
-	candidates = 32
+	maxCandidates = 32
 	// culpritHalfLife is the half-life of a neighbor's past run time. The decayed run time decides
 	// which neighbors are culprits.
 	culpritHalfLife = 5 * time.Minute
@@ -87,8 +93,8 @@ const (
 
 // neighbours holds the time that a container waited for each neighbor.
 type neighbours struct {
-	all    map[Neighbour]*neighbour
-	ranked time.Duration // when the culprits were last chosen
+	all      map[Neighbour]*neighbour
+	rankedAt time.Duration // when the culprits were last chosen
 }
 
 type neighbour struct {
@@ -98,136 +104,165 @@ type neighbour struct {
 	listed bool
 }
 
-// add records that a neighbor made the container wait for the duration d. If the neighbor is not
+// addWait records that a neighbor made the container wait for the duration d. If the neighbor is not
 // listed by name, the time is added to OtherNeighbour, so that no total ever decreases.
-func (n *neighbours) add(who Neighbour, d time.Duration) {
+func (n *neighbours) addWait(who Neighbour, d time.Duration) {
 	if n.all == nil {
-		n.all = map[Neighbour]*neighbour{{Container: OtherNeighbour}: {listed: true}, {Container: NodeNeighbour}: {listed: true}}
+		n.all = map[Neighbour]*neighbour{
+			{Container: OtherNeighbour}: {listed: true},
+			{Container: NodeNeighbour}:  {listed: true},
+		}
 	}
-	one := n.all[who]
-	if one == nil && len(n.all) < candidates {
-		one = &neighbour{who: who}
-		n.all[who] = one
+
+	entry := n.all[who]
+	if entry == nil && len(n.all) < maxCandidates {
+		entry = &neighbour{who: who}
+		n.all[who] = entry
 	}
-	if one != nil {
-		one.recent += d
+	if entry != nil {
+		entry.recent += d
 	}
-	if one == nil || !one.listed {
-		one = n.all[Neighbour{Container: OtherNeighbour}]
+	if entry == nil || !entry.listed {
+		entry = n.all[Neighbour{Container: OtherNeighbour}]
 	}
-	one.total += d
+
+	entry.total += d
 }
 
-// rank chooses which neighbors are listed by name.
-func (n *neighbours) rank(now time.Duration) {
+// chooseCulprits chooses which neighbors are listed by name.
+func (n *neighbours) chooseCulprits(now time.Duration) {
 	fade := 1.0
-	if n.ranked > 0 {
-		fade = math.Exp2(-float64(now-n.ranked) / float64(culpritHalfLife))
+	if n.rankedAt > 0 {
+		fade = math.Exp2(-float64(now-n.rankedAt) / float64(culpritHalfLife))
 	}
-	n.ranked = now
-	found := make([]*neighbour, 0, candidates)
-	for who, one := range n.all {
+	n.rankedAt = now
+
+	candidates := make([]*neighbour, 0, maxCandidates)
+	for who, entry := range n.all {
 		if who.Container == OtherNeighbour || who.Container == NodeNeighbour {
 			continue
 		}
-		if one.recent = time.Duration(float64(one.recent) * fade); one.recent < time.Millisecond {
+
+		entry.recent = time.Duration(float64(entry.recent) * fade)
+		if entry.recent < time.Millisecond {
 			delete(n.all, who)
 			continue
 		}
-		found = append(found, one)
+
+		candidates = append(candidates, entry)
 	}
-	slices.SortFunc(found, func(a, b *neighbour) int {
-		return cmp.Or(cmp.Compare(b.recent, a.recent), strings.Compare(a.who.Pod, b.who.Pod), strings.Compare(a.who.Container, b.who.Container))
+
+	slices.SortFunc(candidates, func(a, b *neighbour) int {
+		return cmp.Or(
+			cmp.Compare(b.recent, a.recent),
+			strings.Compare(a.who.Pod, b.who.Pod),
+			strings.Compare(a.who.Container, b.who.Container),
+		)
 	})
-	for i, one := range found {
-		if one.listed != (i < culprits) {
-			one.listed, one.total = i < culprits, 0
+
+	for i, entry := range candidates {
+		isCulprit := i < maxCulprits
+		if entry.listed != isCulprit {
+			entry.listed = isCulprit
+			entry.total = 0
 		}
 	}
 }
 
-// list returns the neighbors that are listed by name, longest wait first.
-func (n *neighbours) list() []Culprit {
+// listCulprits returns the neighbors that are listed by name, longest wait first.
+func (n *neighbours) listCulprits() []Culprit {
 	var out []Culprit
-	for who, one := range n.all {
-		if one.listed && one.total > 0 {
-			out = append(out, Culprit{who, one.total})
+	for who, entry := range n.all {
+		if entry.listed && entry.total > 0 {
+			out = append(out, Culprit{who, entry.total})
 		}
 	}
+
 	slices.SortFunc(out, func(a, b Culprit) int {
 		return cmp.Or(cmp.Compare(b.Time, a.Time), cmp.Compare(a.Pod, b.Pod), cmp.Compare(a.Container, b.Container))
 	})
+
 	return out
 }
 
 // readNeighbours reads which cgroups ran while other cgroups waited for a CPU.
 func (s *Sampler) readNeighbours() {
 	raw, err := s.Tracer.WaitedFor()
-	if !s.readable(readerOf(bpf.ProbeRunqueue), err) {
+	if !s.checkProbeRead(readerOf(bpf.ProbeRunqueue), err) {
 		return
 	}
+
 	for _, st := range s.groups {
 		st.out.Behind = nil
 	}
-	for id, ran := range raw {
-		st := s.owner(id)
+
+	for id, runTimes := range raw {
+		st := s.ownerOf(id)
 		if st == nil || st.ended {
 			continue
 		}
-		for other, d := range ran {
-			who := s.neighbour(other)
-			st.neighbours.add(who, d)
-			*s.groupOf(other, st) += d
-			if d >= notable {
-				st.out.behind(who, d)
+
+		for other, d := range runTimes {
+			who := s.neighborName(other)
+			st.neighbours.addWait(who, d)
+			*s.waitCounterFor(other, st) += d
+			if d >= notableWait {
+				st.out.addBehind(who, d)
 			}
 		}
-		if s.elapsed-st.neighbours.ranked >= slow*s.Interval {
-			st.neighbours.rank(s.elapsed)
+
+		if s.elapsed-st.neighbours.rankedAt >= slowEvery*s.Interval {
+			st.neighbours.chooseCulprits(s.elapsed)
 		}
-		st.out.WaitedFor = st.neighbours.list()
+
+		st.out.WaitedFor = st.neighbours.listCulprits()
 	}
 }
 
-// behind adds a neighbor's run time in this sample to c.Behind, which keeps only the neighbors that
+// addBehind adds a neighbor's run time in this sample to c.Behind, which keeps only the neighbors that
 // ran the most.
-func (c *Container) behind(who Neighbour, d time.Duration) {
+func (c *Container) addBehind(who Neighbour, d time.Duration) {
 	i := slices.IndexFunc(c.Behind, func(b Culprit) bool { return b.Neighbour == who })
 	if i < 0 {
 		i = len(c.Behind)
 		c.Behind = append(c.Behind, Culprit{Neighbour: who})
 	}
 	c.Behind[i].Time += d
+
 	slices.SortFunc(c.Behind, func(a, b Culprit) int { return cmp.Compare(b.Time, a.Time) })
-	c.Behind = c.Behind[:min(len(c.Behind), culprits)]
+	c.Behind = c.Behind[:min(len(c.Behind), maxCulprits)]
 }
 
-// groupOf returns the counter of the waiting container st for the cgroup with the given ID.
-func (s *Sampler) groupOf(id uint64, st *state) *time.Duration {
+// waitCounterFor returns the counter of the waiting container st for the cgroup with the given ID.
+func (s *Sampler) waitCounterFor(id uint64, st *state) *time.Duration {
 	groups := &st.out.WaitedForGroups
+
 	// The tree lists all pods, but not all services: cgroup v1 hides the processes of other PID namespaces.
 	owner, listed := s.Tree.Owner(cgroup.ID(id))
-	switch ran := s.groups[owner]; {
+	neighbor := s.groups[owner]
+
+	switch {
 	case id == bpf.OtherGroups:
 		return &groups.Unknown
 	case id == bpf.NodeGroup, !listed:
 		return &groups.System
-	case ran == nil:
+	case neighbor == nil:
 		return &groups.Unknown
-	case ran == st:
+	case neighbor == st:
 		return &groups.Own
-	case ran.out.Group.PodUID != "", ran.named:
+	case neighbor.out.Group.PodUID != "", neighbor.named:
 		return &groups.Pods
 	}
+
 	return &groups.System
 }
 
-// neighbour returns the name for the cgroup with the given ID.
-func (s *Sampler) neighbour(id uint64) Neighbour {
+// neighborName returns the name for the cgroup with the given ID.
+func (s *Sampler) neighborName(id uint64) Neighbour {
 	if id == bpf.NodeGroup {
 		return Neighbour{Container: NodeNeighbour}
 	}
-	if st := s.owner(id); st != nil && st.shown {
+	if st := s.ownerOf(id); st != nil && st.shown {
 		return Neighbour{st.out.Namespace, st.out.Pod, st.out.Container}
 	}
 	return Neighbour{Container: OtherNeighbour}
@@ -236,32 +271,42 @@ func (s *Sampler) neighbour(id uint64) Neighbour {
 // throttledIdle returns the part of a group's throttled time in which its CPU was idle. It returns
 // nil if that part is not measured.
 func (s *Sampler) throttledIdle(st *state) *time.Duration {
-	idle := fromNumbers[time.Duration](s.total(s.idleThrottling, st.out.Group.ID))
-	if cpu := st.out.CPU; cpu == nil || cpu.Periods == 0 || !st.scheduled() || idle == nil {
+	idle := fromCounters[time.Duration](s.totalOf(s.idleThrottling, st.out.Group.ID))
+	hasPeriods := st.out.CPU != nil && st.out.CPU.Periods > 0
+	if idle == nil || !hasPeriods || !st.hasTaskGroup() {
 		return nil
 	}
 	if st.out.PodLevel { // the probe counts the time for the containers
-		return shared(st.out.ThrottledIdle, st.effective.total.idle)
+		return reuseIfEqual(st.out.ThrottledIdle, st.effective.total.idle)
 	}
-	return shared(st.out.ThrottledIdle, min(*idle, st.out.CPU.ThrottledTime+st.effective.total.time))
+
+	throttled := st.out.CPU.ThrottledTime + st.effective.total.time
+	return reuseIfEqual(st.out.ThrottledIdle, min(*idle, throttled))
 }
 
 // readSteal returns the time in which the hypervisor ran other guests on this machine's CPUs.
 func (s *Sampler) readSteal() (time.Duration, error) {
+	const (
+		stealColumn    = 8
+		ticksPerSecond = 100 // USER_HZ
+	)
+
 	file := filepath.Join(s.ProcFS, "stat")
 	b, err := os.ReadFile(file)
 	if err != nil {
 		return 0, err
 	}
+
 	line, _, _ := bytes.Cut(b, []byte{'\n'})
 	fields := bytes.Fields(line)
-	const steal, hertz = 8, 100 // the column of the steal time, and USER_HZ
-	if len(fields) <= steal || string(fields[0]) != "cpu" {
+	if len(fields) <= stealColumn || string(fields[0]) != "cpu" {
 		return 0, fmt.Errorf("%s: no steal time in %q", file, line)
 	}
-	ticks, err := strconv.ParseInt(string(fields[steal]), 10, 64)
+
+	ticks, err := strconv.ParseInt(string(fields[stealColumn]), 10, 64)
 	if err != nil {
 		return 0, fmt.Errorf("%s: steal time: %w", file, err)
 	}
-	return time.Duration(ticks) * time.Second / hertz, nil
+
+	return time.Duration(ticks) * time.Second / ticksPerSecond, nil
 }

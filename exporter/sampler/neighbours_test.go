@@ -25,7 +25,7 @@ func TestWaitedFor(t *testing.T) {
 	s.Sample()
 	all := map[string]time.Duration{}
 	wait := func(ms map[uint64]int) {
-		m.pass(slow * time.Second)
+		m.pass(slowEvery * time.Second)
 		m.ran = map[uint64]map[uint64]time.Duration{1: {}}
 		for id, n := range ms {
 			m.ran[1][id] = time.Duration(n) * time.Millisecond
@@ -43,7 +43,7 @@ func TestWaitedFor(t *testing.T) {
 	wait(map[uint64]int{2: 40, 3: 30, 4: 20, 5: 10, 999: 1})
 	assert.Equal(t, map[string]time.Duration{"/a": 40 * ms, "/b": 30 * ms, "/c": 20 * ms, "other": 111 * ms, "node": 5 * ms}, all)
 	for range 200 {
-		m.pass(slow * time.Second)
+		m.pass(slowEvery * time.Second)
 		m.ran = map[uint64]map[uint64]time.Duration{1: {5: 10 * ms}}
 		s.Sample()
 	}
@@ -103,7 +103,7 @@ func TestSteal(t *testing.T) {
 	s := m.sampler(Config{ProcFS: proc})
 	assert.Equal(t, 2500*time.Millisecond, *s.Sample().Steal)
 	require.NoError(t, os.WriteFile(file, []byte("intr 1\n"), 0o600))
-	for range slow + 1 {
+	for range slowEvery + 1 {
 		s.Sample()
 	}
 	assert.EqualValues(t, 1, s.Snapshot().Errors[readerSteal])

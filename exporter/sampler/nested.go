@@ -15,40 +15,56 @@ import (
 // therefore happen when only one of two matching periods has ended. That period is then deferred to
 // the next read, but only once.
 func (s *Sampler) withNested(periods map[uint64][]trace.Period) map[uint64][]trace.Period {
-	waited := s.unpaired
+	postponed := s.unpaired
 	s.unpaired = map[uint64]trace.Period{}
 	if periods == nil {
 		periods = map[uint64][]trace.Period{}
 	}
-	for id, p := range waited {
+
+	for id, p := range postponed {
 		periods[id] = slices.Insert(periods[id], 0, p)
 	}
+
 	postponeLast := func(id uint64) {
 		ps := periods[id]
 		last := ps[len(ps)-1]
-		if _, taken := s.unpaired[id]; taken || last == waited[id] {
+		if _, taken := s.unpaired[id]; taken || last == postponed[id] {
 			return
 		}
-		s.unpaired[id], periods[id] = last, ps[:len(ps)-1]
+
+		s.unpaired[id] = last
+		periods[id] = ps[:len(ps)-1]
 		if len(periods[id]) == 0 {
 			delete(periods, id)
 		}
 	}
+
 	for id, nested := range periods {
 		group, ok := s.Tree.Owner(cgroup.ID(id))
 		owner := uint64(group)
 		if !ok || owner == id {
 			continue
 		}
-		own, last := periods[owner], nested[len(nested)-1]
-		switch {
-		case len(own) == 0 || last.Start-own[len(own)-1].Start >= last.Length/2:
+
+		own := periods[owner]
+		lastNested := nested[len(nested)-1]
+		if len(own) == 0 {
 			postponeLast(id)
-		case own[len(own)-1].Start-last.Start > last.Length/2 && limitOf(own[len(own)-1]).Rounds(limitOf(last)):
+			continue
+		}
+
+		lastOwn := own[len(own)-1]
+		halfPeriod := lastNested.Length / 2
+		switch {
+		case lastNested.Start-lastOwn.Start >= halfPeriod:
+			postponeLast(id)
+		case lastOwn.Start-lastNested.Start > halfPeriod && limitOf(lastOwn).Rounds(limitOf(lastNested)):
 			postponeLast(owner)
 		}
+
 		joinNested(periods[owner], periods[id])
 	}
+
 	return periods
 }
 
@@ -57,17 +73,26 @@ func (s *Sampler) withNested(periods map[uint64][]trace.Period) map[uint64][]tra
 // quotas record the same throttled time. A nested cgroup with another limit is ignored, because the
 // container itself set that limit. Such a limit throttles only a part of the container.
 func joinNested(own, nested []trace.Period) {
-	i := 0
+	if len(own) == 0 {
+		return
+	}
+	distance := func(a, b trace.Period) time.Duration { return (a.Start - b.Start).Abs() }
+
+	closest := 0
 	for _, n := range nested {
 		if !n.Throttled {
 			continue
 		}
-		for i+1 < len(own) && (own[i+1].Start-n.Start).Abs() <= (own[i].Start-n.Start).Abs() {
-			i++
+
+		for closest+1 < len(own) && distance(own[closest+1], n) <= distance(own[closest], n) {
+			closest++
 		}
-		if i < len(own) && limitOf(own[i]).Rounds(limitOf(n)) && (own[i].Start-n.Start).Abs() < n.Length+time.Millisecond {
-			own[i].Throttled = true
-			own[i].Denied = max(own[i].Denied, n.Denied)
+
+		sameLimit := limitOf(own[closest]).Rounds(limitOf(n))
+		overlaps := distance(own[closest], n) < n.Length+time.Millisecond
+		if sameLimit && overlaps {
+			own[closest].Throttled = true
+			own[closest].Denied = max(own[closest].Denied, n.Denied)
 		}
 	}
 }

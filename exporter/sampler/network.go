@@ -24,8 +24,8 @@ func (s *Sampler) splitNodeCounts() (map[uint64]bpf.Network, error) {
 }
 
 func (s *Sampler) joinNetwork(st *state) {
-	if n := fromNumbers[bpf.Network](s.total(s.network, st.out.Group.ID)); n != nil {
-		st.out.Network = shared(st.out.Network, Network{*n, s.node.HasOverflows})
+	if n := fromCounters[bpf.Network](s.totalOf(s.network, st.out.Group.ID)); n != nil {
+		st.out.Network = reuseIfEqual(st.out.Network, Network{*n, s.node.HasOverflows})
 	} else {
 		st.out.Network = nil
 	}
@@ -34,13 +34,14 @@ func (s *Sampler) joinNetwork(st *state) {
 // Since returns the growth of the counters since an earlier reading. It returns false if a counter has
 // decreased, because the earlier reading then belongs to another container.
 func (n Network) Since(earlier Network) (Network, bool) {
-	same := n.HasOverflows == earlier.HasOverflows
-	before, now := numbers(&earlier.Network), numbers(&n.Network)
-	for i := range now {
-		same = same && now[i] >= before[i]
-		now[i] -= min(before[i], now[i])
+	sameContainer := n.HasOverflows == earlier.HasOverflows
+	before := asCounters(&earlier.Network)
+	counters := asCounters(&n.Network)
+	for i := range counters {
+		sameContainer = sameContainer && counters[i] >= before[i]
+		counters[i] -= min(before[i], counters[i])
 	}
-	return n, same
+	return n, sameContainer
 }
 
 // HarmlessDrops is the index of the last of the leading reasons in bpf.DropReasons, which do not count
@@ -62,6 +63,7 @@ func (n *Network) LossesByReason() map[string]uint64 {
 		}
 		losses[reason] = n.Drops[i]
 	}
+
 	return losses
 }
 

@@ -19,32 +19,37 @@ type family struct {
 	busiest *state   // the member with the highest limit.Sharer.Load, or nil
 }
 
-// link connects containers with their pods. It returns the states of the groups with the pods at
+// linkPods connects containers with their pods. It returns the states of the groups with the pods at
 // the end, because a pod's effective counters are computed from those of its containers.
-func (s *Sampler) link(groups []cgroup.Group) []*state {
+func (s *Sampler) linkPods(groups []cgroup.Group) []*state {
 	order := s.order[:0]
 	clear(s.podStates)
 	for _, g := range groups {
 		st := s.groups[g.ID]
-		st.out.Group, st.members = g, st.members[:0]
+		st.out.Group = g
+		st.members = st.members[:0]
 		if g.Kind != cgroup.KindPod {
 			order = append(order, st)
 		} else if g.Gone.IsZero() {
 			s.podStates[g.PodUID] = st
 		}
 	}
+
 	for _, st := range order {
 		if g := st.out.Group; g.Kind == cgroup.KindContainer {
-			if st.pod = s.podStates[g.PodUID]; st.pod != nil && g.Gone.IsZero() {
+			st.pod = s.podStates[g.PodUID]
+			if st.pod != nil && g.Gone.IsZero() {
 				st.pod.members = append(st.pod.members, st)
 			}
 		}
 	}
+
 	for _, g := range groups {
 		if g.Kind == cgroup.KindPod {
 			order = append(order, s.groups[g.ID])
 		}
 	}
+
 	s.order = order
 	return order
 }
@@ -53,34 +58,49 @@ func (s *Sampler) link(groups []cgroup.Group) []*state {
 // containers must have been read and named. If the pod has no containers, as during the back-off of
 // a crash loop, the last decision stays.
 func (st *state) assignLimits() {
-	members := slices.DeleteFunc(st.members, func(m *state) bool { return !m.shown }) // the sandbox
-	if st.members, st.busiest = members, nil; len(members) == 0 {
+	members := slices.DeleteFunc(st.members, func(member *state) bool { return !member.shown }) // the sandbox
+	st.members = members
+	st.busiest = nil
+	if len(members) == 0 {
 		return
 	}
+
 	st.busiest = members[0]
-	for _, m := range members {
-		if m.sharer().Load() > st.busiest.sharer().Load() {
-			st.busiest = m
+	for _, member := range members {
+		if member.asSharer().Load() > st.busiest.asSharer().Load() {
+			st.busiest = member
 		}
 	}
+
 	pod := &st.out
-	pod.PodLevel, pod.Busiest, pod.Victims = st.hasPodLevelLimit(), "", nil
-	for _, m := range members {
-		c, recent := &m.out, m.effective.recent
-		m.quiet = m.sharer().Quiet(st.busiest.sharer())
-		c.Inherits = pod.PodLevel && st.passesLimitTo(m)
-		mostlyByPod := m.sharer().Affected() && recent.own <= recent.throttled/4
-		c.ByPod, c.Busiest = mostlyByPod && (m.quiet || pod.PodLevel && !c.Inherits), ""
-		if c.ByPod && m.quiet {
-			c.Busiest, pod.Victims = st.busiest.out.Container, append(pod.Victims, c.Container)
+	pod.PodLevel = st.hasPodLevelLimit()
+	pod.Busiest = ""
+	pod.Victims = nil
+
+	for _, member := range members {
+		c := &member.out
+		recent := member.effective.recent
+		member.quiet = member.asSharer().Quiet(st.busiest.asSharer())
+		c.Inherits = pod.PodLevel && st.passesLimitTo(member)
+
+		mostlyByPod := member.asSharer().Affected() && recent.own <= recent.throttled/4
+		hasBothLimits := pod.PodLevel && !c.Inherits
+		c.ByPod = mostlyByPod && (member.quiet || hasBothLimits)
+
+		c.Busiest = ""
+		if c.ByPod && member.quiet {
+			c.Busiest = st.busiest.out.Container
+			pod.Victims = append(pod.Victims, c.Container)
 		}
 	}
+
 	if pod.PodLevel {
-		pod.Busiest, st.started = st.busiest.out.Container, st.busiest.started
+		pod.Busiest = st.busiest.out.Container
+		st.started = st.busiest.started
 	}
 }
 
-func (st *state) sharer() limit.Sharer {
+func (st *state) asSharer() limit.Sharer {
 	recent := &st.effective.recent
 	return limit.Sharer{Usage: recent.used, Throttled: recent.throttled / max(recent.periods, 1)}
 }
@@ -90,27 +110,30 @@ func (st *state) sharer() limit.Sharer {
 // because the containers' limits are then the ones to raise.
 func (st *state) hasPodLevelLimit() bool {
 	cores, limited := st.out.LimitCores()
-	if !limited || st.named && !st.specLimit {
+	specHasNoLimit := st.named && !st.hasSpecLimit
+	if !limited || specHasNoLimit {
 		return false
 	}
+
 	sum := 0.0
-	for _, m := range st.members {
-		if st.named && !m.specLimit {
-			return true
+	for _, member := range st.members {
+		if st.named && !member.hasSpecLimit {
+			return true // the quota can't be a sum if a container has no limit
 		}
-		own, _ := m.out.LimitCores()
+		own, _ := member.out.LimitCores()
 		sum += own
 	}
+
 	return sum > cores && !event.SameLimit(sum, cores)
 }
 
 // passesLimitTo reports whether a container of a pod with a pod-level limit has no limit of its own.
 // The kubelet copies the pod's limit to the cgroup of such a container.
-func (st *state) passesLimitTo(m *state) bool {
-	if m.named {
-		return !m.specLimit
+func (st *state) passesLimitTo(member *state) bool {
+	if member.named {
+		return !member.hasSpecLimit
 	}
 	cores, _ := st.out.LimitCores()
-	own, limited := m.out.LimitCores()
+	own, limited := member.out.LimitCores()
 	return !limited || event.SameLimit(own, cores)
 }

@@ -34,7 +34,7 @@ func TestPodsOfSandboxedRuntimes(t *testing.T) {
 		}
 		m.limit[1] = cgroup.CPULimit{Quota: 20 * time.Millisecond, Period: 100 * time.Millisecond}
 		s := m.sampler(Config{Pods: m})
-		for range nameGrace/time.Second + slow + 1 {
+		for range nameGrace/time.Second + slowEvery + 1 {
 			m.run(1, 0.2, 10, 10)
 			for _, g := range m.groups[1:] {
 				m.run(g.ID, test.used[g.ContainerID], 0, 0)

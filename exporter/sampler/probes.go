@@ -46,21 +46,23 @@ type probeTotals struct {
 	unpaired map[uint64]trace.Period // by cgroup, the period that withNested keeps for the next read
 }
 
-func newProbeTotals() (in probeTotals) {
-	totals := func(probe bpf.Probe, none []uint64) *totals {
-		in.totals = append(in.totals, newTotals(probe, none))
-		return in.totals[len(in.totals)-1]
+func newProbeTotals() (all probeTotals) {
+	register := func(probe bpf.Probe, none []uint64) *totals {
+		all.totals = append(all.totals, newTotals(probe, none))
+		return all.totals[len(all.totals)-1]
 	}
-	in.syscalls = totals(bpf.ProbeSyscalls, nil) // New sets the all-zero total, because its length depends on the Tracer
-	in.durations = totals(bpf.ProbeThrottle, numbers(&bpf.Histogram{}))
-	in.waits = totals(bpf.ProbeRunqueue, numbers(&bpf.RunqueueWait{}))
-	in.idleThrottling = totals(bpf.ProbeRunqueue, numbers(new(time.Duration)))
-	in.reclaims = totals(bpf.ProbeReclaim, numbers(&bpf.ReclaimStalls{}))
-	in.kills = totals(bpf.ProbeOOM, nil)
-	in.network = totals(bpf.ProbeNetwork, numbers(&bpf.Network{}))
-	in.security = totals(bpf.ProbeSecurity, nil)
-	in.requests = totals(bpf.ProbeRequests, nil) // a group that was never traced has no totals
-	return in
+
+	all.syscalls = register(bpf.ProbeSyscalls, nil) // New sets the all-zero total, because its length depends on the Tracer
+	all.durations = register(bpf.ProbeThrottle, asCounters(&bpf.Histogram{}))
+	all.waits = register(bpf.ProbeRunqueue, asCounters(&bpf.RunqueueWait{}))
+	all.idleThrottling = register(bpf.ProbeRunqueue, asCounters(new(time.Duration)))
+	all.reclaims = register(bpf.ProbeReclaim, asCounters(&bpf.ReclaimStalls{}))
+	all.kills = register(bpf.ProbeOOM, nil)
+	all.network = register(bpf.ProbeNetwork, asCounters(&bpf.Network{}))
+	all.security = register(bpf.ProbeSecurity, nil)
+	all.requests = register(bpf.ProbeRequests, nil) // a group that was never traced has no totals
+
+	return all
 }
 
 // readerOf returns the reader name of a probe. Errors from reading the probe's maps are counted and
@@ -73,15 +75,18 @@ func (s *Sampler) readProbes() (unowned int) {
 	if s.Tracer == nil {
 		return 0
 	}
+
 	for _, t := range s.totals {
-		t.attached = s.attached(t.probe)
+		t.attached = s.isAttached(t.probe)
 		t.overflowed = slices.ContainsFunc(s.maps, func(m bpf.MapStats) bool { return m.Probe == t.probe && m.Lost > 0 })
 	}
-	if raw, err := s.Tracer.Syscalls(); s.readable(readerOf(bpf.ProbeSyscalls), err) {
+
+	if raw, err := s.Tracer.Syscalls(); s.checkProbeRead(readerOf(bpf.ProbeSyscalls), err) {
 		for id, counts := range raw {
-			s.syscalls.add(id, counts, s.Tree.Owner)
+			s.syscalls.addEntry(id, counts, s.Tree.Owner)
 		}
 	}
+
 	addAll(s, s.durations, s.Tracer.ThrottleDurations)
 	addAll(s, s.waits, s.Tracer.RunqueueWait)
 	addAll(s, s.idleThrottling, s.Tracer.ThrottledIdle)
@@ -93,34 +98,38 @@ func (s *Sampler) readProbes() (unowned int) {
 	addAll(s, s.requests, s.Tracer.Requests)
 	s.chargedAt = time.Time{}
 	s.readSignals()
-	if periods, err := s.Tracer.Demand(); s.readable(readerOf(bpf.ProbeDemand), err) {
+	if periods, err := s.Tracer.Demand(); s.checkProbeRead(readerOf(bpf.ProbeDemand), err) {
 		s.chargedAt = s.Clock.Now()
 		s.readPeriods(periods)
 		s.readThreadSamples()
 	}
+
 	var forget []uint64
 	for _, t := range s.totals {
-		forget, unowned = append(forget, t.forget...), max(unowned, t.unowned)
-		t.forget, t.unowned = nil, 0
+		forget = append(forget, t.forget...)
+		unowned = max(unowned, t.unowned)
+		t.forget = nil
+		t.unowned = 0
 	}
-	s.forget(forget)
+
+	s.deleteFromMaps(forget)
 	return unowned
 }
 
 // addAll adds one reading of a BPF map to its totals.
 func addAll[T counters](s *Sampler, t *totals, from func() (map[uint64]T, error)) {
 	raw, err := from()
-	if !s.readable(readerOf(t.probe), err) {
+	if !s.checkProbeRead(readerOf(t.probe), err) {
 		return
 	}
 	for id, v := range raw {
-		t.add(id, numbers(&v), s.Tree.Owner)
+		t.addEntry(id, asCounters(&v), s.Tree.Owner)
 	}
 }
 
-// readable reports whether reading a probe succeeded, and logs and counts errors. A probe that is
+// checkProbeRead reports whether reading a probe succeeded, and logs and counts errors. A probe that is
 // not attached does not count as an error, because the probe's status already shows the problem.
-func (s *Sampler) readable(reader string, err error) bool {
+func (s *Sampler) checkProbeRead(reader string, err error) bool {
 	if err == nil {
 		if s.failing[reader] {
 			s.failing[reader] = false
@@ -128,55 +137,60 @@ func (s *Sampler) readable(reader string, err error) bool {
 		}
 		return true
 	}
+
 	if errors.Is(err, bpf.ErrNotAttached) {
 		return false
 	}
+
 	s.errors[reader]++
 	if !s.failing[reader] {
 		s.failing[reader] = true
 		s.Log.Error("Failed to read BPF map; metrics are stale", "reader", reader, "err", err)
 	}
+
 	return false
 }
 
-// release drops the totals of the given groups and deletes their cgroups from the BPF maps. The
+// releaseGroups drops the totals of the given groups and deletes their cgroups from the BPF maps. The
 // second argument lists groups that were already released once. For these groups, the maps can
 // contain only late events, such as events from their sockets.
-func (s *Sampler) release(groups, again []uint64) {
-	all := slices.Concat(groups, again)
+func (s *Sampler) releaseGroups(groups, releasedBefore []uint64) {
+	all := slices.Concat(groups, releasedBefore)
 	if s.Tracer == nil || len(all) == 0 {
 		return
 	}
+
 	ids := slices.Clone(groups)
 	for _, t := range s.totals {
-		ids = append(ids, t.drop(all)...)
+		ids = append(ids, t.dropGroups(all)...)
 	}
-	s.forget(ids)
+
+	s.deleteFromMaps(ids)
 }
 
-// forget deletes cgroups from the BPF maps.
-func (s *Sampler) forget(ids []uint64) {
+// deleteFromMaps deletes cgroups from the BPF maps.
+func (s *Sampler) deleteFromMaps(ids []uint64) {
 	if len(ids) > 0 {
 		slices.Sort(ids)
 		s.Tracer.Forget(slices.Compact(ids)...)
 	}
 }
 
-// attached reports whether a probe is attached. If it is, a cgroup without an entry in the probe's
+// isAttached reports whether a probe is attached. If it is, a cgroup without an entry in the probe's
 // map has a measured count of zero.
-func (s *Sampler) attached(p bpf.Probe) bool {
+func (s *Sampler) isAttached(p bpf.Probe) bool {
 	for i := range s.probes {
-		if st := &s.probes[i]; st.Probe == p {
-			return st.Attached
+		if status := &s.probes[i]; status.Probe == p {
+			return status.Attached
 		}
 	}
 	return false
 }
 
-// total returns a group's total, or nil if it is not measured. A missing entry means zero. If the
+// totalOf returns a group's total, or nil if it is not measured. A missing entry means zero. If the
 // probe's map was ever full, a missing entry means unknown, because there may have been no room for
 // the group's entry.
-func (s *Sampler) total(t *totals, group cgroup.ID) []uint64 {
+func (s *Sampler) totalOf(t *totals, group cgroup.ID) []uint64 {
 	if !t.attached {
 		return nil
 	}
@@ -186,29 +200,37 @@ func (s *Sampler) total(t *totals, group cgroup.ID) []uint64 {
 	return t.none
 }
 
-// join copies the probes' totals into a group's Container. The totals can still grow after the
-// group is removed, because the BPF maps keep the events of its last second.
-func (s *Sampler) join(st *state) {
+// joinProbeTotals copies the probes' totals into a group's Container. The totals can still grow
+// after the group is removed, because the BPF maps keep the events of its last second.
+func (s *Sampler) joinProbeTotals(st *state) {
 	if st.ended {
 		return
 	}
+
 	id := st.out.Group.ID
 	s.joinNetwork(st)
-	st.out.SignalsTraced = s.attached(bpf.ProbeKill)
-	st.out.Requests = fromNumbers[bpf.Requests](s.total(s.requests, id))
-	if !st.scheduled() {
-		st.out.Syscalls, st.out.Durations, st.out.Runqueue = nil, nil, nil
-		st.out.Denied, st.out.Security, st.out.ThrottledIdle = nil, nil, nil
-		st.out.Memory.Reclaim, st.out.Memory.OOM = nil, nil
+	st.out.SignalsTraced = s.isAttached(bpf.ProbeKill)
+	st.out.Requests = fromCounters[bpf.Requests](s.totalOf(s.requests, id))
+	if !st.hasTaskGroup() {
+		st.out.Syscalls = nil
+		st.out.Durations = nil
+		st.out.Runqueue = nil
+		st.out.Denied = nil
+		st.out.Security = nil
+		st.out.ThrottledIdle = nil
+		st.out.Memory.Reclaim = nil
+		st.out.Memory.OOM = nil
+
 		return
 	}
-	st.out.Syscalls = s.total(s.syscalls, id)
-	st.out.Durations = fromNumbers[bpf.Histogram](s.total(s.durations, id))
-	st.out.Runqueue = fromNumbers[bpf.RunqueueWait](s.total(s.waits, id))
+
+	st.out.Syscalls = s.totalOf(s.syscalls, id)
+	st.out.Durations = fromCounters[bpf.Histogram](s.totalOf(s.durations, id))
+	st.out.Runqueue = fromCounters[bpf.RunqueueWait](s.totalOf(s.waits, id))
 	st.out.ThrottledIdle = s.throttledIdle(st)
 	s.joinMemory(st)
 	s.joinSecurity(st)
-	if _, limited := st.out.LimitCores(); limited && st.out.Denied == nil && s.attached(bpf.ProbeDemand) {
+	if _, limited := st.out.LimitCores(); limited && st.out.Denied == nil && s.isAttached(bpf.ProbeDemand) {
 		st.out.Denied = &bpf.Histogram{}
 	}
 }

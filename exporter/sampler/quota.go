@@ -37,7 +37,7 @@ func (s *Sampler) readThreadSamples() {
 		return
 	}
 	samples, err := tracer.ThreadSamples()
-	if !s.readable(readerOf(bpf.ProbeDemand), err) {
+	if !s.checkProbeRead(readerOf(bpf.ProbeDemand), err) {
 		return
 	}
 

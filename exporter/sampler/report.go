@@ -8,12 +8,13 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/exporter/reported"
 )
 
-// report sets a group's reported usage. It then splits the gap between the demand and the reported
+// joinReported sets a group's reported usage. It then splits the gap between the demand and the reported
 // usage into parts.
-func (s *Sampler) report(st *state, now time.Time, elapsed time.Duration) {
+func (s *Sampler) joinReported(st *state, now time.Time, elapsed time.Duration) {
 	if len(st.Points) == 0 {
 		return
 	}
+
 	key := st.out.Key()
 	usages := s.usages[:0]
 	for _, r := range s.Reporters {
@@ -29,19 +30,23 @@ func (s *Sampler) report(st *state, now time.Time, elapsed time.Duration) {
 			usages = append(usages, u)
 		}
 	}
-	if s.usages = usages; !slices.Equal(usages, st.out.Reported) {
+
+	s.usages = usages
+	if !slices.Equal(usages, st.out.Reported) {
 		st.out.Reported = append([]reported.Usage(nil), usages...) // Snapshots share the old slice
 	}
 
 	if st.out.CPU == nil {
 		return // the read failed, and earlier measurements are outdated
 	}
-	st.out.Trailing = st.ratio(s.Window, s.Interval)
+
+	st.out.Trailing = st.throttlingOver(s.Window, s.Interval)
 	st.out.Throttling = st.out.Trailing
-	if since := elapsed - st.limited; st.limited > 0 && since < s.Window {
-		st.out.Throttling = st.ratio(since, s.Interval) // ignore the throttling at the previous limit
+	if sinceLimitChange := elapsed - st.ownLimitChangedAt; st.ownLimitChangedAt > 0 && sinceLimitChange < s.Window {
+		st.out.Throttling = st.throttlingOver(sinceLimitChange, s.Interval) // ignore the throttling at the previous limit
 	}
-	st.split(s, now, elapsed)
+
+	st.computeGap(s, now, elapsed)
 }
 
 // reportedBy returns a group's usage according to a reporter. Like kubectl top, it adds up the
@@ -50,50 +55,62 @@ func (st *state) reportedBy(r Reporter) (reported.Usage, bool) {
 	if !st.out.PodLevel || st.busiest == nil {
 		return r.Usage(st.out.Key())
 	}
+
 	sum, ok := r.Usage(st.busiest.out.Key())
 	for _, m := range st.members {
 		if u, found := r.Usage(m.out.Key()); found && m != st.busiest {
 			sum.Cores += u.Cores
 		}
 	}
+
 	return sum, ok
 }
 
-// split computes the gap over the window of the preferred report. The gap stays the same until the
+// computeGap computes the gap over the window of the preferred report. The gap stays the same until the
 // next report.
-func (st *state) split(s *Sampler, now time.Time, elapsed time.Duration) {
-	before, report := st.out.Gap, st.explained
-	st.out.Gap, st.explained = nil, reported.Usage{}
+func (st *state) computeGap(s *Sampler, now time.Time, elapsed time.Duration) {
+	previousGap := st.out.Gap
+	previousReport := st.gapReport
+	st.out.Gap = nil
+	st.gapReport = reported.Usage{}
 	if st.out.CPUs == 0 {
 		return // without the number of CPUs, the contended part has no upper bound
 	}
+
 	cpus := float64(st.out.CPUs)
-	first, last := st.Points[0].At, st.Points[len(st.Points)-1].At
+	first := st.Points[0].At
+	last := st.Points[len(st.Points)-1].At
 	for _, u := range st.out.Reported {
-		to := elapsed + u.At.Sub(now)
-		w := gap.Window{From: near(to-u.Window, first), To: near(to, last)}
-		if w.From < s.stepped {
-			continue
+		end := elapsed + u.At.Sub(now) // on the monotonic clock
+		window := gap.Window{From: snapToEnd(end-u.Window, first), To: snapToEnd(end, last)}
+		if window.From < s.clockJumpedAt {
+			continue // the wall clock was changed after the window began
 		}
-		if before != nil && u == report {
-			st.out.Gap, st.explained = before, u
+
+		if previousGap != nil && u == previousReport {
+			st.out.Gap = previousGap
+			st.gapReport = u
 			return
 		}
-		if parts, ok := st.Parts(w, cpus, &u.Cores); ok {
-			st.out.Gap, st.explained = &parts, u
+
+		if parts, ok := st.Parts(window, cpus, &u.Cores); ok {
+			st.out.Gap = &parts
+			st.gapReport = u
 			return
 		}
 	}
-	w := gap.Window{From: st.trailing(s.Window, s.Interval).At, To: last}
-	if parts, ok := st.Parts(w, cpus, nil); ok {
+
+	// No report is usable, so use the trailing window.
+	window := gap.Window{From: st.windowStart(s.Window, s.Interval).At, To: last}
+	if parts, ok := st.Parts(window, cpus, nil); ok {
 		st.out.Gap = &parts
 	}
 }
 
-// near snaps the time t to the given end of the history if the two times are very close. Otherwise
+// snapToEnd snaps the time t to the given end of the history if the two times are very close. Otherwise
 // it returns t. Snapping is needed for reports that are computed from the sampler's own readings,
 // because their windows are off by a few microseconds.
-func near(t, end time.Duration) time.Duration {
+func snapToEnd(t, end time.Duration) time.Duration {
 	const tolerance = 100 * time.Millisecond
 	if (t - end).Abs() <= tolerance {
 		return end

@@ -8,8 +8,8 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 )
 
-// drainTime is how long requests are ignored after a limit has changed, because they may have waited under
-// the earlier limit.
+// drainTime is how long requests are ignored after a limit has changed, because they may have
+// waited under the earlier limit.
 const drainTime = 5 * time.Second
 
 // Delayed holds the measured requests of a window, and the delay that the CPU limit added to them.
@@ -23,9 +23,9 @@ type Delayed struct {
 func (c *Container) RequestsWithheld() string {
 	switch {
 	case c.recentRequests != nil:
-		return c.recentRequests.withheld()
+		return c.recentRequests.reasonToWithhold()
 	case c.Requests != nil:
-		return countsOf(c.Requests).withheld()
+		return countsOf(c.Requests).reasonToWithhold()
 	}
 	return ""
 }
@@ -38,14 +38,23 @@ type requestCounts struct {
 
 func countsOf(r *bpf.Requests) requestCounts {
 	all := r.Slower(0)
-	return requestCounts{Delayed{all.Count, r.Throttled, all.Throttled}, r.Skipped, r.Held}
+	return requestCounts{
+		Delayed: Delayed{Requests: all.Count, Throttled: r.Throttled, Delay: all.Throttled},
+		skipped: r.Skipped,
+		held:    r.Held,
+	}
 }
 
-func (c requestCounts) since(first requestCounts) requestCounts {
-	return requestCounts{Delayed{c.Requests - first.Requests, c.Throttled - first.Throttled, c.Delay - first.Delay}, c.skipped - first.skipped, c.held - first.held}
+func (c requestCounts) increaseSince(first requestCounts) requestCounts {
+	c.Requests -= first.Requests
+	c.Throttled -= first.Throttled
+	c.Delay -= first.Delay
+	c.skipped -= first.skipped
+	c.held -= first.held
+	return c
 }
 
-func (c requestCounts) withheld() string {
+func (c requestCounts) reasonToWithhold() string {
 	switch {
 	case float64(c.skipped) <= delay.MaxSkippedShare*float64(c.Requests+c.skipped):
 		return ""
@@ -71,47 +80,61 @@ type requestReading struct {
 	requestCounts
 }
 
-// recent adds a reading and returns the requests of the trailing window.
-func (r *requestState) recent(now requestReading, window time.Duration) requestCounts {
-	for len(r.readings) > 1 && r.readings[1].at <= now.at-window {
+// addReading adds a reading and returns the requests of the trailing window.
+func (r *requestState) addReading(reading requestReading, window time.Duration) requestCounts {
+	for len(r.readings) > 1 && r.readings[1].at <= reading.at-window {
 		r.readings = r.readings[1:]
 	}
-	if n := len(r.readings); n == 0 || now.at-r.readings[n-1].at >= window/10 {
-		r.readings = append(r.readings, now)
+	if n := len(r.readings); n == 0 || reading.at-r.readings[n-1].at >= window/10 {
+		r.readings = append(r.readings, reading)
 	}
-	return now.since(r.readings[0].requestCounts)
+	return reading.increaseSince(r.readings[0].requestCounts)
 }
 
-// publish takes the probe's totals and returns the totals to publish. While the request metrics are
-// withheld, measured requests count as skipped. Otherwise these requests would appear in the
-// counters once the metrics are published again.
-func (r *requestState) publish(raw *bpf.Requests, withheld string) *bpf.Requests {
-	before, next := r.raw, r.published
+// totalsToPublish takes the probe's totals and returns the totals to publish. While the request
+// metrics are withheld, measured requests count as skipped. Otherwise these requests would appear
+// in the counters once the metrics are published again.
+func (r *requestState) totalsToPublish(raw *bpf.Requests, withheld string) *bpf.Requests {
+	unchanged := raw == r.raw
+	neverWithheld := withheld == "" && r.published == r.raw
+
 	switch {
-	case raw == before:
-	case withheld == "" && next == before:
-		next = raw
+	case unchanged:
+		return r.published
+	case neverWithheld:
+		r.published = raw
 	default:
-		if before == nil {
-			before, next = new(bpf.Requests), new(bpf.Requests)
-		}
-		next = new(*next)
-		if withheld == "" {
-			old, sums := numbers(before), numbers(next)
-			for i, n := range numbers(raw) {
-				sums[i] += n - old[i]
-			}
-			break
-		}
-		added := countsOf(raw).since(countsOf(before))
-		next.Skipped += added.skipped + added.Requests
-		next.Held += added.held
-		if withheld == event.RequestsHeld {
-			next.Held += added.Requests
-		}
+		r.published = r.addGrowth(raw, withheld)
 	}
-	r.raw, r.published = raw, next
-	return next
+
+	r.raw = raw
+	return r.published
+}
+
+// addGrowth returns a copy of the published totals, plus the growth of the probe's totals.
+func (r *requestState) addGrowth(raw *bpf.Requests, withheld string) *bpf.Requests {
+	var before, next bpf.Requests
+	if r.raw != nil {
+		before = *r.raw
+		next = *r.published
+	}
+
+	if withheld == "" {
+		old := asCounters(&before)
+		sums := asCounters(&next)
+		for i, n := range asCounters(raw) {
+			sums[i] += n - old[i]
+		}
+		return &next
+	}
+
+	added := countsOf(raw).increaseSince(countsOf(&before))
+	next.Skipped += added.skipped + added.Requests
+	next.Held += added.held
+	if withheld == event.RequestsHeld {
+		next.Held += added.Requests
+	}
+	return &next
 }
 
 // servedBetween returns the growth of the probe's totals in a traced time.
@@ -126,6 +149,7 @@ func servedBetween(before, now *bpf.Requests, traced time.Duration) *event.Recor
 			})
 		}
 	}
+
 	return served
 }
 
@@ -133,9 +157,9 @@ func servedBetween(before, now *bpf.Requests, traced time.Duration) *event.Recor
 func (st *state) limitChangedAt() time.Duration {
 	limitedByPod := st.out.Inherits || st.out.ByPod
 	if limitedByPod && st.pod != nil {
-		return max(st.limited, st.pod.limited)
+		return max(st.ownLimitChangedAt, st.pod.ownLimitChangedAt)
 	}
-	return st.limited
+	return st.ownLimitChangedAt
 }
 
 // isDraining reports whether the group's limit changed within drainTime.
@@ -144,7 +168,7 @@ func (s *Sampler) isDraining(st *state) bool {
 	return changed > 0 && s.elapsed-changed < drainTime
 }
 
-// updateRequests replaces the probe's raw totals, which Sampler.join has set, with the totals to
+// updateRequests replaces the probe's raw totals, which joinProbeTotals has set, with the totals to
 // publish. For a traced container, it also sets the requests of the trailing window. measured is how long
 // the probe has measured the container since the previous sample.
 func (s *Sampler) updateRequests(st *state, traced bool, measured time.Duration) {
@@ -157,7 +181,7 @@ func (s *Sampler) updateRequests(st *state, traced bool, measured time.Duration)
 	if !traced || s.isDraining(st) {
 		r.readings = nil
 	}
-	if out.Requests == nil || st.ended || st.sum(s.alone) { // Sampler.join has not set any totals
+	if out.Requests == nil || st.ended || st.isHiddenPod(s.shownPods) { // joinProbeTotals has not set any totals
 		return
 	}
 
@@ -165,17 +189,17 @@ func (s *Sampler) updateRequests(st *state, traced bool, measured time.Duration)
 		out.Served = servedBetween(r.raw, out.Requests, measured)
 	}
 	if traced {
-		recent := r.recent(requestReading{s.elapsed, countsOf(out.Requests)}, s.Window)
+		recent := r.addReading(requestReading{s.elapsed, countsOf(out.Requests)}, s.Window)
 		if recent.Requests+recent.skipped > 0 {
 			out.recentRequests = &recent
 		}
-		if recent.withheld() == "" {
+		if recent.reasonToWithhold() == "" {
 			out.Delayed = &recent.Delayed
 		}
 	}
 
 	withheld := out.RequestsWithheld()
-	out.Requests = r.publish(out.Requests, withheld)
+	out.Requests = r.totalsToPublish(out.Requests, withheld)
 	if r.lastDelayed == 0 { // a container that is traced only for a comparison gets no series
 		out.Requests = nil
 		return

@@ -458,7 +458,7 @@ func TestFullMapsLeaveValuesAbsent(t *testing.T) {
 	m.group(2, "/perhaps")
 	m.syscalls = map[uint64][]uint64{1: {5, 1}}
 	s := m.sampler(Config{Tracer: m})
-	for range slow {
+	for range slowEvery {
 		snap := s.Sample()
 		assert.Equal(t, []uint64{5, 1}, find(t, snap, "/counted").Syscalls)
 		assert.Equal(t, []uint64{0, 0}, find(t, snap, "/perhaps").Syscalls, "the map had room, so a missing entry means no calls")
@@ -567,7 +567,7 @@ func TestIdleUnownedIDsAreForgotten(t *testing.T) {
 		s.next()
 	}
 	assert.Equal(t, []uint64{50}, m.forgotten)
-	assert.Len(t, s.syscalls.read, 2)
+	assert.Len(t, s.syscalls.readings, 2)
 }
 
 func TestNames(t *testing.T) {
@@ -752,13 +752,13 @@ func TestPodsSumsAreNotShown(t *testing.T) {
 		return names(s.after(n))
 	}
 	assert.Equal(t, []string{"/kubepods/pod1/a"}, sample(1))
-	sample(2 * slow)
-	assert.Equal(t, map[cgroup.ID]int{5: 2, 6: 2 * slow}, m.reads)
+	sample(2 * slowEvery)
+	assert.Equal(t, map[cgroup.ID]int{5: 2, 6: 2 * slowEvery}, m.reads)
 
 	m.limit[5] = cgroup.CPULimit{Quota: time.Millisecond, Period: time.Second}
-	assert.Equal(t, []string{"/kubepods/pod1", "/kubepods/pod1/a"}, sample(slow+1))
-	sample(slow)
-	assert.Equal(t, map[cgroup.ID]int{5: slow, 6: slow}, m.reads)
+	assert.Equal(t, []string{"/kubepods/pod1", "/kubepods/pod1/a"}, sample(slowEvery+1))
+	sample(slowEvery)
+	assert.Equal(t, map[cgroup.ID]int{5: slowEvery, 6: slowEvery}, m.reads)
 }
 
 // The kernel holds a global lock while it sums the counters for a file, so the sampler backs off between
@@ -802,6 +802,6 @@ func TestPause(t *testing.T) {
 		"at most four intervals":         {900 * ms, 900 * ms, 1, 3100 * ms},
 		"at least as long as the sample": {5000 * ms, 5000 * ms, 64, 5000 * ms},
 	} {
-		assert.Equal(t, c.want, pause(time.Second, c.took, c.used, c.cpus), name)
+		assert.Equal(t, c.want, pauseAfterSample(time.Second, c.took, c.used, c.cpus), name)
 	}
 }

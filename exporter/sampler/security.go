@@ -18,19 +18,19 @@ type Security struct {
 // of each kind. ImageKnown is stored as an additional counter after the events.
 func (s *Sampler) readSecurity() {
 	raw, err := s.Tracer.Security()
-	if !s.readable(readerOf(bpf.ProbeSecurity), err) {
+	if !s.checkProbeRead(readerOf(bpf.ProbeSecurity), err) {
 		return
 	}
 	var total [bpf.SecurityEvents + 1]uint64
 	for id, r := range raw {
-		if st := s.owner(id); st != nil {
+		if st := s.ownerOf(id); st != nil {
 			st.keepEvidence(r.Last)
 		}
 		copy(total[:], r.Counts[:])
 		if total[bpf.SecurityEvents] = 0; r.ImageKnown {
 			total[bpf.SecurityEvents] = 1
 		}
-		s.security.add(id, total[:], s.Tree.Owner)
+		s.security.addEntry(id, total[:], s.Tree.Owner)
 	}
 }
 
@@ -56,7 +56,7 @@ func (s *Sampler) isHostService(g cgroup.Group) bool {
 // services are left out, because the administrator controls what they do, and because a service's
 // startup can't be distinguished from normal operation.
 func (s *Sampler) joinSecurity(st *state) {
-	if s.isHostService(st.out.Group) || !s.attached(bpf.ProbeSecurity) {
+	if s.isHostService(st.out.Group) || !s.isAttached(bpf.ProbeSecurity) {
 		return
 	}
 	id := st.out.Group.ID

@@ -15,24 +15,32 @@ type Kill struct {
 // readSignals reads the last signal that was sent to each container.
 func (s *Sampler) readSignals() {
 	raw, err := s.Tracer.Kills()
-	if !s.readable(readerOf(bpf.ProbeKill), err) {
+	if !s.checkProbeRead(readerOf(bpf.ProbeKill), err) {
 		return
 	}
-	for id, k := range raw {
-		st := s.owner(id)
-		if st == nil || s.owner(k.Group) == st || st.out.Killed != nil && st.out.Killed.At == k.At {
+
+	for id, signal := range raw {
+		st := s.ownerOf(id)
+		if st == nil {
 			continue
 		}
-		st.out.Killed = &Kill{k, st.out.Group.ID, s.neighbour(k.Group)}
+
+		sentFromInside := s.ownerOf(signal.Group) == st
+		isKnown := st.out.Killed != nil && st.out.Killed.At == signal.At
+		if !sentFromInside && !isKnown {
+			st.out.Killed = &Kill{Kill: signal, Of: st.out.Group.ID, By: s.neighborName(signal.Group)}
+		}
 	}
 }
 
-// inherit copies the signal that killed a container's previous instance to the restarted container,
-// because a Snapshot has only one container for each name. The containers must be sorted by name,
-// newest first.
-func inherit(cs []*Container) {
-	for i := len(cs) - 1; i > 0; i-- {
-		if older, newer := cs[i], cs[i-1]; newer.Killed == nil && compareNames(older, newer) == 0 {
+// inheritSignals copies the signal that killed a container's previous instance to the restarted
+// container, because a Snapshot has only one container for each name. The containers must be sorted
+// by name, newest first.
+func inheritSignals(containers []*Container) {
+	for i := len(containers) - 1; i > 0; i-- {
+		older := containers[i]
+		newer := containers[i-1]
+		if newer.Killed == nil && compareNames(older, newer) == 0 {
 			newer.Killed = older.Killed
 		}
 	}

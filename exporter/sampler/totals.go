@@ -19,14 +19,14 @@ type counters interface {
 	bpf.Histogram | bpf.RunqueueWait | bpf.ReclaimStalls | bpf.Network | bpf.Requests | time.Duration
 }
 
-// numbers returns the counters of a value as a slice that shares the value's memory.
-func numbers[T counters](value *T) []uint64 {
+// asCounters returns the counters of a value as a slice that shares the value's memory.
+func asCounters[T counters](value *T) []uint64 {
 	return unsafe.Slice((*uint64)(unsafe.Pointer(value)), unsafe.Sizeof(*value)/8)
 }
 
-// fromNumbers is the inverse of the function numbers. It returns nil for a nil slice.
-func fromNumbers[T counters](numbers []uint64) *T {
-	return (*T)(unsafe.Pointer(unsafe.SliceData(numbers)))
+// fromCounters is the inverse of asCounters. It returns nil for a nil slice.
+func fromCounters[T counters](values []uint64) *T {
+	return (*T)(unsafe.Pointer(unsafe.SliceData(values)))
 }
 
 // totals keeps one total per group. The total is the sum of the kernel's cumulative readings for
@@ -34,10 +34,10 @@ func fromNumbers[T counters](numbers []uint64) *T {
 // A total that grows is replaced with a new slice, so that Snapshots can share the unchanged
 // totals.
 type totals struct {
-	probe bpf.Probe
-	none  []uint64 // the total of a group without events
-	read  map[uint64]*reading
-	owned map[cgroup.ID][]uint64
+	probe    bpf.Probe
+	none     []uint64 // the total of a group without events
+	readings map[uint64]*reading
+	owned    map[cgroup.ID][]uint64
 
 	// The following fields describe the last reading.
 	attached   bool
@@ -54,72 +54,84 @@ type reading struct {
 }
 
 func newTotals(probe bpf.Probe, none []uint64) *totals {
-	return &totals{probe: probe, none: none, read: map[uint64]*reading{}, owned: map[cgroup.ID][]uint64{}}
+	return &totals{probe: probe, none: none, readings: map[uint64]*reading{}, owned: map[cgroup.ID][]uint64{}}
 }
 
-// add processes one entry of the BPF map. It does not retain the given slice. If the entry has no
+// addEntry processes one entry of the BPF map. It does not retain the given slice. If the entry has no
 // owner yet, its counts are added once an owner is found. No events are therefore lost if a
 // container's cgroup is discovered late.
-func (t *totals) add(id uint64, values []uint64, owner func(cgroup.ID) (cgroup.ID, bool)) {
-	r := t.read[id]
+func (t *totals) addEntry(id uint64, values []uint64, ownerOf func(cgroup.ID) (cgroup.ID, bool)) {
+	r := t.readings[id]
 	if r == nil {
 		r = &reading{counted: make([]uint64, len(values))}
-		t.read[id] = r
+		t.readings[id] = r
 	}
-	now := sum(values)
-	if r.idle++; now != r.sum {
-		r.sum, r.idle = now, 0
+
+	total := sumCounters(values)
+	r.idle++
+	if total != r.sum {
+		r.sum = total
+		r.idle = 0
 	}
-	found, alive := owner(cgroup.ID(id))
+
+	owner, alive := ownerOf(cgroup.ID(id))
 	changed := r.idle == 0
-	if alive && found != r.owner {
-		r.owner, changed = found, true
+	if alive && owner != r.owner {
+		r.owner = owner
+		changed = true
 	}
+
 	if r.owner == 0 {
 		t.unowned++
 	} else if changed {
-		t.owned[r.owner] = r.count(t.owned[r.owner], values)
+		t.owned[r.owner] = r.addGrowthTo(t.owned[r.owner], values)
 	}
+
 	if !alive && r.idle > idleReads {
 		t.forget = append(t.forget, id)
-		delete(t.read, id)
+		delete(t.readings, id)
 	}
 }
 
-// count adds the growth of the counters since the last reading to the given total, and returns the
-// result.
-func (r *reading) count(total, values []uint64) []uint64 {
-	shared := total != nil
-	if !shared {
+// addGrowthTo adds the growth of the counters since the last reading to the given total, and returns the
+// result. It changes a copy, because Snapshots share the total.
+func (r *reading) addGrowthTo(total, values []uint64) []uint64 {
+	isShared := total != nil
+	if !isShared {
 		total = make([]uint64, len(values))
 	}
+
 	for i, v := range values {
 		if v > r.counted[i] {
-			if shared {
-				total, shared = slices.Clone(total), false
+			if isShared {
+				total = slices.Clone(total)
+				isShared = false
 			}
 			total[i] += v - r.counted[i]
 			r.counted[i] = v
 		}
 	}
+
 	return total
 }
 
-// drop removes groups and returns the IDs that they owned.
-func (t *totals) drop(groups []uint64) (forget []uint64) {
+// dropGroups removes groups and returns the IDs that they owned.
+func (t *totals) dropGroups(groups []uint64) (forget []uint64) {
 	for _, group := range groups {
 		delete(t.owned, cgroup.ID(group))
 	}
-	for id, r := range t.read {
+
+	for id, r := range t.readings {
 		if r.owner != 0 && t.owned[r.owner] == nil {
 			forget = append(forget, id)
-			delete(t.read, id)
+			delete(t.readings, id)
 		}
 	}
+
 	return forget
 }
 
-func sum(values []uint64) (n uint64) {
+func sumCounters(values []uint64) (n uint64) {
 	for _, v := range values {
 		n += v
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/bpf"
 )
 
-// The function numbers reinterprets a value's memory as counters, so each field must be a 64-bit
+// asCounters reinterprets a value's memory as counters, so each field must be a 64-bit
 // integer.
 func TestProbeValuesContainOnlyCounters(t *testing.T) {
 	var check func(reflect.Type)
@@ -31,6 +31,6 @@ func TestProbeValuesContainOnlyCounters(t *testing.T) {
 	}
 	in := bpf.Histogram{Sum: 3}
 	in.Buckets[0] = 2
-	assert.Equal(t, &in, fromNumbers[bpf.Histogram](numbers(&in)))
-	assert.Nil(t, fromNumbers[bpf.Histogram](nil))
+	assert.Equal(t, &in, fromCounters[bpf.Histogram](asCounters(&in)))
+	assert.Nil(t, fromCounters[bpf.Histogram](nil))
 }

@@ -12,8 +12,8 @@ import (
 const (
 	// traceFor is how long a container's requests are measured after it was last throttled or starved.
 	traceFor = 5 * time.Minute
-	// compareFor is how long requests are measured after a container's start or a change of its limit. Either
-	// may be a fix, whose result the operator reports.
+	// compareFor is how long requests are measured after a container's start or a change of its
+	// limit. Either may be a fix, whose result the operator reports.
 	compareFor = 15 * time.Minute
 	// tracingBudget is how often per second the requests probe may run on average. While any container
 	// is traced, the probe runs for every packet on the node. A run takes about 0.2 µs, so the budget
@@ -22,7 +22,8 @@ const (
 	// If the probe exceeds the budget during tracingTurn, a gap of up to longestGap follows. Together,
 	// they are shorter than the default window, so that every window includes measured requests. Their
 	// sum does not divide a minute, so that a periodic load is not always missed.
-	tracingTurn, longestGap = 6 * time.Second, 47 * time.Second
+	tracingTurn = 6 * time.Second
+	longestGap  = 47 * time.Second
 )
 
 // tracing decides when requests are measured.
@@ -43,16 +44,19 @@ type starvation struct {
 	own, others float64 // seconds behind the container's own threads, and behind other processes
 }
 
-// add takes the cumulative waits, and reports whether other processes delay the container. They must
-// do so for 1% of the window, and cause a fifth of the waiting. The second condition is needed because
-// waits are summed over threads: if 20 threads queue for one CPU, each short run of another process
-// counts 20 times.
-func (w *starvation) add(now WaitGroups, passed, window time.Duration) bool {
+// updateWaits takes the cumulative waits, and reports whether other processes delay the container.
+// They must do so for 1% of the window, and cause a fifth of the waiting. The second condition is
+// needed because waits are summed over threads: if 20 threads queue for one CPU, each short run of
+// another process counts 20 times.
+func (w *starvation) updateWaits(current WaitGroups, passed, window time.Duration) bool {
 	fade := math.Exp(-passed.Seconds() / window.Seconds())
-	w.own = fade*w.own + max(0, now.Own-w.last.Own).Seconds()
-	w.others = fade*w.others + max(0, now.Pods+now.System-w.last.Pods-w.last.System).Seconds()
-	w.last = now
-	return w.others >= window.Seconds()/100 && 4*w.others >= w.own
+	w.own = fade*w.own + max(0, current.Own-w.last.Own).Seconds()
+	w.others = fade*w.others + max(0, current.Pods+current.System-w.last.Pods-w.last.System).Seconds()
+	w.last = current
+
+	waitsNoticeably := w.others >= window.Seconds()/100
+	causedByOthers := 4*w.others >= w.own
+	return waitsNoticeably && causedByOthers
 }
 
 // wasThrottled reports whether the group's limit or its pod's limit throttled it in the window.
@@ -60,8 +64,8 @@ func (t *Throttling) wasThrottled() bool {
 	return t != nil && (t.Throttled > 0 || t.WaitedThrottled > 0)
 }
 
-// wantsTracing reports whether a container was recently throttled or starved, or may just have been fixed.
-// The responses of other containers are not delayed by a lack of CPU.
+// wantsTracing reports whether a container was recently throttled or starved, or may just have been
+// fixed. The responses of other containers are not delayed by a lack of CPU.
 func (s *Sampler) wantsTracing(st *state, now time.Time) bool {
 	c := &st.out
 	if c.Group.Kind == cgroup.KindPod || !c.Group.Gone.IsZero() {
@@ -91,7 +95,7 @@ func isCrowdedRequestMap(m bpf.MapStats) bool {
 // traceRequests takes the requests that the probe has measured, and selects the containers to measure next.
 func (s *Sampler) traceRequests(now time.Time, elapsed time.Duration) {
 	t := &s.tracing
-	attached := s.attached(bpf.ProbeRequests)
+	attached := s.isAttached(bpf.ProbeRequests)
 	passed := elapsed - t.sampled
 	missed := t.sampled < t.gapEnd
 	t.sampled = elapsed
@@ -101,7 +105,7 @@ func (s *Sampler) traceRequests(now time.Time, elapsed time.Duration) {
 
 	var ids []uint64
 	for id, st := range s.groups {
-		starved := st.requests.starvation.add(st.out.WaitedForGroups, passed, s.Window)
+		starved := st.requests.starvation.updateWaits(st.out.WaitedForGroups, passed, s.Window)
 		if starved || st.out.Trailing.wasThrottled() {
 			st.requests.lastDelayed = elapsed
 		}
@@ -128,7 +132,7 @@ func (s *Sampler) traceRequests(now time.Time, elapsed time.Duration) {
 		return
 	}
 	slices.Sort(ids)
-	if s.readable(readerOf(bpf.ProbeRequests), s.Tracer.FollowRequests(ids)) {
+	if s.checkProbeRead(readerOf(bpf.ProbeRequests), s.Tracer.FollowRequests(ids)) {
 		t.ids = ids
 	}
 }
@@ -142,18 +146,24 @@ func (s *Sampler) withinBudget(now time.Duration) bool {
 	case len(t.ids) > 0 && now-t.began < tracingTurn:
 		return true
 	}
+
 	runs := s.requestRuns()
 	if len(t.ids) > 0 && runs > t.runs {
-		paidFor := time.Duration(runs-t.runs) * (time.Second / tracingBudget)
-		if gap := min(paidFor-(now-t.began), longestGap); gap >= s.Interval {
+		// The runs of this turn have used up the budget for this much time.
+		budgetUsed := time.Duration(runs-t.runs) * (time.Second / tracingBudget)
+		turnLength := now - t.began
+		if gap := min(budgetUsed-turnLength, longestGap); gap >= s.Interval {
 			if !t.logged {
 				s.Log.Info("Measuring requests only part of the time, because the node handles many packets; see kernel_gossip_requests_gap_seconds_total")
 			}
-			t.gapEnd, t.logged = now+gap, true
+			t.gapEnd = now + gap
+			t.logged = true
 			return false
 		}
 	}
-	t.began, t.runs = now, runs
+
+	t.began = now
+	t.runs = runs
 	return true
 }
 

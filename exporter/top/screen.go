@@ -238,7 +238,7 @@ func (v *view) handleKey(k key) bool {
 	case keyHome, 'g':
 		v.topRow = 0
 	case keyEnd, 'G':
-		v.topRow = math.MaxInt32 // view.draw limits this to the last page
+		v.topRow = math.MaxInt32 // drawLines limits this to the last page
 	}
 
 	return true

@@ -12,18 +12,18 @@ import (
 )
 
 const (
-	// hold is how long an improvement must last before an event reports it. An improvement means
+	// holdTime is how long an improvement must last before an event reports it. An improvement means
 	// that the container recovered, dropped to a lower band, or was removed.
-	hold = 10 * time.Second
-	// resend is how often the event for an ongoing condition is repeated, so that an operator that
-	// lost its state can recover.
-	resend = 5 * time.Minute
-	// margin provides hysteresis. A share leaves its band only if it falls this far below the
+	holdTime = 10 * time.Second
+	// resendInterval is how often the event for an ongoing condition is repeated, so that an
+	// operator that lost its state can recover.
+	resendInterval = 5 * time.Minute
+	// bandMargin provides hysteresis. A share leaves its band only if it falls this far below the
 	// band's lower bound.
-	margin = 0.05
-	// forget is how long the state of an absent container is kept. A crashed container may return
+	bandMargin = 0.05
+	// forgetAfter is how long the state of an absent container is kept. A crashed container may return
 	// under the same name, so this time is longer than the kubelet's longest back-off (5 min).
-	forget = 10 * time.Minute
+	forgetAfter = 10 * time.Minute
 )
 
 // Config configures an Engine. Each threshold is a share above 0 and at most 1. A container is
@@ -49,7 +49,14 @@ type Config struct {
 
 // DefaultConfig returns the default thresholds.
 func DefaultConfig() Config {
-	return Config{CPU: limit.EventShare, Starvation: 0.50, Memory: 0.10, Network: 0.05, Window: time.Minute, Namespace: "kernel-gossip"}
+	return Config{
+		CPU:        limit.EventShare,
+		Starvation: 0.50,
+		Memory:     0.10,
+		Network:    0.05,
+		Window:     time.Minute,
+		Namespace:  "kernel-gossip",
+	}
 }
 
 // Engine decides which events are due. It is not safe for concurrent use.
@@ -62,12 +69,12 @@ type Engine struct {
 
 // rule defines when one type of event begins, escalates, repeats and ends.
 type rule struct {
-	kind   string    // the event type
-	bands  []float64 // lower bounds of the severity bands, ascending; the first is the threshold
-	after  time.Duration
-	hold   time.Duration
-	resend time.Duration // 0 disables repetition
-	follow func() follower
+	kind        string    // the event type
+	bands       []float64 // lower bounds of the severity bands, ascending; the first is the threshold
+	pendingFor  time.Duration
+	hold        time.Duration
+	resend      time.Duration // 0 disables repetition
+	newFollower func() follower
 }
 
 // follower reads one container's samples for one rule.
@@ -89,44 +96,74 @@ type reading struct {
 
 type container struct {
 	last       *sampler.Container
-	seen       time.Time // when the latest sample of the container was taken
-	away       bool
+	seenAt     time.Time // when the latest sample of the container was taken
+	absent     bool
 	conditions []condition // one per rule, in the order of Engine.rules
 }
 
 // condition is the state of one rule for one container.
 type condition struct {
 	follower
-	active    bool
-	band      int       // 0: below the threshold
-	since     time.Time // when the condition began or ended
-	sent      time.Time // time of the last event
-	above     time.Time // when the share rose above the threshold; zero if it is not above
-	below     time.Time // when the share fell below its band
-	recovered time.Time // when the share fell below half the threshold
+	active         bool
+	band           int       // 0: below the threshold
+	since          time.Time // when the condition began or ended
+	sentAt         time.Time // time of the last event
+	aboveSince     time.Time // when the share rose above the threshold; zero if it is not above
+	belowSince     time.Time // when the share fell below its band
+	recoveredSince time.Time // when the share fell below half the threshold
 }
 
 // NewEngine returns an Engine without samples.
 func NewEngine(cfg Config) *Engine {
 	e := &Engine{cfg: cfg, containers: map[reported.Key]*container{}}
 	for _, r := range []rule{
-		{kind: event.TypeCPUThrottle, bands: bands(cfg.CPU, 0.75, 0.90), hold: hold, resend: resend, follow: func() follower { return &throttled{window: cfg.Window, threshold: cfg.CPU} }},
-		{kind: event.TypeCPUStarvation, bands: bands(cfg.Starvation, 0.80), after: starving, hold: hold, resend: resend, follow: func() follower { return &starved{window: cfg.Window} }},
-		{kind: event.TypeMemoryPressure, bands: bands(cfg.Memory, 0.30, 0.60), hold: hold, resend: resend, follow: func() follower { return &memoryFollower{} }},
-		{kind: event.TypeNetworkIssue, bands: bands(cfg.Network, 0.25), hold: hold, resend: resend, follow: func() follower { return &failing{} }},
-		{kind: event.TypeSecurityEvent, bands: bands(1), follow: func() follower { return &securityFollower{} }},
-		{kind: event.TypeContainerRestart, bands: bands(1), follow: func() follower { return &restarted{record: cfg.Record, since: e.since} }},
+		{
+			kind:        event.TypeCPUThrottle,
+			bands:       severityBands(cfg.CPU, 0.75, 0.90),
+			hold:        holdTime,
+			resend:      resendInterval,
+			newFollower: func() follower { return &throttleFollower{window: cfg.Window, threshold: cfg.CPU} },
+		},
+		{
+			kind:        event.TypeCPUStarvation,
+			bands:       severityBands(cfg.Starvation, 0.80),
+			pendingFor:  starvationDelay,
+			hold:        holdTime,
+			resend:      resendInterval,
+			newFollower: func() follower { return &starvationFollower{window: cfg.Window} },
+		},
+		{
+			kind:        event.TypeMemoryPressure,
+			bands:       severityBands(cfg.Memory, 0.30, 0.60),
+			hold:        holdTime,
+			resend:      resendInterval,
+			newFollower: func() follower { return &memoryFollower{} },
+		},
+		{
+			kind:        event.TypeNetworkIssue,
+			bands:       severityBands(cfg.Network, 0.25),
+			hold:        holdTime,
+			resend:      resendInterval,
+			newFollower: func() follower { return &networkFollower{} },
+		},
+		{kind: event.TypeSecurityEvent, bands: severityBands(1), newFollower: func() follower { return &securityFollower{} }},
+		{
+			kind:        event.TypeContainerRestart,
+			bands:       severityBands(1),
+			newFollower: func() follower { return &restartFollower{record: cfg.Record, exporterStart: e.since} },
+		},
 	} {
 		if r.bands[0] > 0 {
 			e.rules = append(e.rules, r)
 		}
 	}
+
 	return e
 }
 
-// bands returns the lower bounds of the severity bands. The first is the threshold, followed by
+// severityBands returns the lower bounds of the severity bands. The first is the threshold, followed by
 // those given bounds that exceed the threshold.
-func bands(threshold float64, higher ...float64) []float64 {
+func severityBands(threshold float64, higher ...float64) []float64 {
 	return append([]float64{threshold}, slices.DeleteFunc(higher, func(b float64) bool { return b <= threshold })...)
 }
 
@@ -140,86 +177,121 @@ func (e *Engine) Observe(snap *sampler.Snapshot) []event.Event {
 		if e.cfg.Kubernetes && c.Pod == "" && c.Group.PodUID != "" {
 			continue
 		}
+
 		id := c.Key()
-		known := e.containers[id]
-		if known == nil {
-			known = &container{conditions: make([]condition, len(e.rules))}
+		tracked := e.containers[id]
+		if tracked == nil {
+			tracked = &container{conditions: make([]condition, len(e.rules))}
 			for i := range e.rules {
-				known.conditions[i].follower = e.rules[i].follow()
+				tracked.conditions[i].follower = e.rules[i].newFollower()
 			}
-			e.containers[id] = known
+			e.containers[id] = tracked
 		}
-		known.last, known.seen, known.away = c, snap.At, false
-		events = e.evaluate(events, snap.At, known, c)
+
+		tracked.last = c
+		tracked.seenAt = snap.At
+		tracked.absent = false
+		events = e.evaluateRules(events, snap.At, tracked, c)
 	}
+
+	// Evaluate the containers that are missing from this sample.
 	for id, c := range e.containers {
-		if c.seen.Equal(snap.At) {
+		if c.seenAt.Equal(snap.At) {
 			continue
 		}
-		if !c.away {
+
+		if !c.absent {
 			last := *c.last // a copy, so that the rest of its Snapshot can be freed
-			c.last, c.away = &last, true
+			c.last = &last
+			c.absent = true
 		}
-		events = e.evaluate(events, snap.At, c, nil)
-		if snap.At.Sub(c.seen) >= forget && !slices.ContainsFunc(c.conditions, func(s condition) bool { return s.active }) {
+
+		events = e.evaluateRules(events, snap.At, c, nil)
+		anyActive := slices.ContainsFunc(c.conditions, func(s condition) bool { return s.active })
+		if !anyActive && snap.At.Sub(c.seenAt) >= forgetAfter {
 			delete(e.containers, id)
 		}
 	}
+
 	return events
 }
 
-// evaluate appends the events about one container. If the Snapshot lacks the container, the
+// evaluateRules appends the events about one container. If the Snapshot lacks the container, the
 // argument sample is nil.
-func (e *Engine) evaluate(events []event.Event, now time.Time, c *container, sample *sampler.Container) []event.Event {
+func (e *Engine) evaluateRules(events []event.Event, now time.Time, c *container, sample *sampler.Container) []event.Event {
 	for i := range c.conditions {
-		s, r := &c.conditions[i], &e.rules[i]
-		if !s.update(now, c.seen, r, s.read(now, sample, s)) {
+		state := &c.conditions[i]
+		r := &e.rules[i]
+		result := state.read(now, sample, state)
+		if eventDue := state.update(now, c.seenAt, r, result); !eventDue {
 			continue
 		}
-		s.sent = now
-		events = append(events, s.event(e.head(r.kind, now, c.last, !s.active), c.last))
+
+		state.sentAt = now
+		resolved := !state.active
+		head := e.newHead(r.kind, now, c.last, resolved)
+		events = append(events, state.event(head, c.last))
 	}
+
 	return events
 }
 
 // update updates the condition and reports whether an event is due. The argument seen is when the
 // container was last sampled.
-func (s *condition) update(now, seen time.Time, r *rule, is reading) bool {
-	band, found := slices.BinarySearch(r.bands, is.share)
+func (s *condition) update(now, seen time.Time, r *rule, result reading) bool {
+	band, found := slices.BinarySearch(r.bands, result.share)
 	if found {
 		band++
 	}
-	lasts := now.Before(is.until)
+
+	mustLast := now.Before(result.until)
 	if !s.active {
-		since(&s.above, band > 0, now)
-		if !lasts && (band == 0 || now.Sub(s.above) < r.after) {
-			return is.news
+		trackSince(&s.aboveSince, band > 0, now)
+		hasPersisted := band > 0 && now.Sub(s.aboveSince) >= r.pendingFor
+		if !mustLast && !hasPersisted {
+			return result.news
 		}
-		s.active, s.band, s.since = true, band, now
-		s.below, s.recovered = time.Time{}, time.Time{}
+
+		s.active = true
+		s.band = band
+		s.since = now
+		s.belowSince = time.Time{}
+		s.recoveredSince = time.Time{}
+
 		return true
 	}
-	since(&s.recovered, is.share < r.bands[0]/2 && !lasts, seen)
-	if is.over || !s.recovered.IsZero() && now.Sub(s.recovered) >= r.hold {
-		s.active, s.since, s.above = false, now, time.Time{}
+
+	trackSince(&s.recoveredSince, result.share < r.bands[0]/2 && !mustLast, seen)
+	isRecovering := !s.recoveredSince.IsZero()
+	hasRecovered := isRecovering && now.Sub(s.recoveredSince) >= r.hold
+	if result.over || hasRecovered {
+		s.active = false
+		s.since = now
+		s.aboveSince = time.Time{}
 		return true
 	}
-	since(&s.below, s.band > 1 && is.share < r.bands[s.band-1]-margin, now)
+
+	isBelowBand := s.band > 1 && result.share < r.bands[s.band-1]-bandMargin
+	trackSince(&s.belowSince, isBelowBand, now)
+	hasLeftBand := !s.belowSince.IsZero() && now.Sub(s.belowSince) >= r.hold
+
 	switch {
 	case band > s.band:
 		s.band = band
-	case !s.below.IsZero() && s.recovered.IsZero() && now.Sub(s.below) >= r.hold:
-		s.band, s.below = max(band, 1), time.Time{} // the share is below the threshold but has not recovered, so use the lowest band
-	case is.news:
-	default:
-		return r.resend > 0 && s.recovered.IsZero() && now.Sub(s.sent) >= r.resend
+		return true
+	case hasLeftBand && !isRecovering:
+		s.band = max(band, 1) // below the threshold, the lowest band applies until the share has recovered
+		s.belowSince = time.Time{}
+		return true
 	}
-	return true
+
+	resendDue := r.resend > 0 && !isRecovering && now.Sub(s.sentAt) >= r.resend
+	return result.news || resendDue
 }
 
-// since tracks when a state began. When the state first holds, *at is set to the current time. When
+// trackSince tracks when a state began. When the state first holds, *at is set to the current time. When
 // the state does not hold, *at is reset to zero.
-func since(at *time.Time, holds bool, now time.Time) {
+func trackSince(at *time.Time, holds bool, now time.Time) {
 	switch {
 	case !holds:
 		*at = time.Time{}
@@ -228,17 +300,25 @@ func since(at *time.Time, holds bool, now time.Time) {
 	}
 }
 
-// head returns the common fields of an event, with the container's names in the operator's
+// newHead returns the common fields of an event, with the container's names in the operator's
 // format.
-func (e *Engine) head(kind string, now time.Time, c *sampler.Container, resolved bool) event.Head {
+func (e *Engine) newHead(kind string, now time.Time, c *sampler.Container, resolved bool) event.Head {
 	h := event.Head{Type: kind, NodeName: e.cfg.Node, Timestamp: now.UTC(), Resolved: resolved}
 	if c.Pod == "" {
-		h.Namespace, h.PodName, h.CgroupPath = e.cfg.Namespace, event.HostPod(e.cfg.Node, c.Group.Path), c.Group.Path
+		h.Namespace = e.cfg.Namespace
+		h.PodName = event.HostPod(e.cfg.Node, c.Group.Path)
+		h.CgroupPath = c.Group.Path
 		return h
 	}
-	h.Namespace, h.PodName, h.ContainerName, h.PodUID = c.Namespace, c.Pod, c.Container, c.PodUID
+
+	h.Namespace = c.Namespace
+	h.PodName = c.Pod
+	h.ContainerName = c.Container
+	h.PodUID = c.PodUID
 	if c.Workload != nil {
-		h.WorkloadName, h.WorkloadKind = c.Workload.Name, c.Workload.Kind
+		h.WorkloadName = c.Workload.Name
+		h.WorkloadKind = c.Workload.Kind
 	}
+
 	return h
 }

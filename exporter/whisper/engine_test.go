@@ -297,7 +297,7 @@ func TestPredictions(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			assert.Equal(t, &tc.want, prediction(&tc.in))
+			assert.Equal(t, &tc.want, newPrediction(&tc.in))
 			assert.Equal(t, tc.other, otherLimits(&tc.in))
 		})
 	}

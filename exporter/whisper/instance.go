@@ -12,12 +12,12 @@ import (
 )
 
 const (
-	// lag is the longest time that the exporter may take to notice an event in the kernel or the
-	// kubelet.
-	lag = 3 * time.Second
-	// reaction is how long a process may take to exit after it received a signal or one of its
+	// maxNoticeLag is the longest time that the exporter may take to notice an event in the kernel
+	// or the kubelet.
+	maxNoticeLag = 3 * time.Second
+	// maxExitTime is how long a process may take to exit after it received a signal or one of its
 	// children was killed.
-	reaction = 10 * time.Second
+	maxExitTime = 10 * time.Second
 	// defaultGrace is the kubelet's default termination grace period.
 	defaultGrace = 30 * time.Second
 )
@@ -46,64 +46,82 @@ func newInstance(c *sampler.Container) instance {
 	return instance{group: c.Group, definition: c.Lifecycle.Definition}
 }
 
-func (i *instance) noteSignal(now time.Time, k *sampler.Kill) {
-	if k != nil && k.Of == i.group.ID && (i.signal == nil || *k != *i.signal) {
-		i.signal, i.signaledAt = k, now
+func (i *instance) noteSignal(now time.Time, signal *sampler.Kill) {
+	if signal == nil || signal.Of != i.group.ID {
+		return
+	}
+	if i.signal == nil || *signal != *i.signal {
+		i.signal = signal
+		i.signaledAt = now
 	}
 }
 
-func (i *instance) observe(now time.Time, c *sampler.Container) {
+// observeSample remembers the values that will be needed to explain the instance's end.
+func (i *instance) observeSample(now time.Time, c *sampler.Container) {
 	if c.Lifecycle.StartupPassed && i.startupPassedAt.IsZero() {
 		i.startupPassedAt = now
 	}
 	if d := c.Lifecycle.Definition; d != "" && d != i.definition && i.redefinedAt.IsZero() {
 		i.redefinedAt = now
 	}
+
 	if !c.Group.Gone.IsZero() {
 		if c.Needed != nil && i.cpuLimit > 0 && c.Needed.Recommended > i.cpuLimit { // The model evaluates a short run when the run ends.
 			i.recommended = c.Needed.Recommended
 		}
 		return
 	}
-	i.aliveAt, i.signalsTraced = now, c.SignalsTraced
+
+	i.aliveAt = now
+	i.signalsTraced = c.SignalsTraced
 	if c.Throttling == nil {
 		return
 	}
+
 	i.cpus = c.CPUs
 	i.cpuLimit, _ = c.LimitCores()
 	i.unlimited = c.Limit != nil && i.cpuLimit == 0
 	if c.Needed != nil && c.Needed.Recommended > i.cpuLimit {
 		i.recommended = c.Needed.Recommended
-	} else if e, ok := estimate(c); ok { // the model needs a minute of data, and a crash-looping container may exit sooner
-		i.recommended = e
+	} else if estimate, ok := estimateLimit(c); ok { // the model needs a minute of data, and a crash-looping container may exit sooner
+		i.recommended = estimate
 	}
+
 	if s := c.Memory.Stat; s != nil {
-		i.workingSet, i.memoryLimit = s.WorkingSet, s.Limit
+		i.workingSet = s.WorkingSet
+		i.memoryLimit = s.Limit
 	}
 }
 
-// estimate estimates a sufficient CPU limit from the container's throttling counters.
-func estimate(c *sampler.Container) (cores float64, ok bool) {
+// estimateLimit estimates a sufficient CPU limit from the container's throttling counters.
+func estimateLimit(c *sampler.Container) (cores float64, ok bool) {
 	current, _ := c.LimitCores()
 	t := c.Throttling
-	counters := limit.Counters{Limit: current, Periods: float64(t.Periods), ThrottledPeriods: float64(t.Throttled), ThrottledSeconds: t.ThrottledTime.Seconds()}
+	counters := limit.Counters{
+		Limit:            current,
+		Periods:          float64(t.Periods),
+		ThrottledPeriods: float64(t.Throttled),
+		ThrottledSeconds: t.ThrottledTime.Seconds(),
+	}
+
 	if current == 0 || counters.ThrottledPeriods == 0 {
 		return 0, false
 	}
+
 	// A container that is killed early never shows its full demand, so it gets at least one CPU.
 	return max(counters.NextLimit(c.CPUs).Cores, limit.Bounded(current, 1, c.CPUs).Cores), true
 }
 
-// within reports whether the given time is at most d before the instance's end. Any later time
+// happenedNearEnd reports whether the given time is at most d before the instance's end. Any later time
 // counts too.
-func (i *instance) within(d time.Duration, at time.Time) bool {
+func (i *instance) happenedNearEnd(d time.Duration, at time.Time) bool {
 	return !at.IsZero() && !at.Before(i.aliveAt.Add(-d))
 }
 
-// replaced reports whether the container's definition changed while the container ran. A later
+// wasRedefined reports whether the container's definition changed while the container ran. A later
 // change does not explain the restart, because it was made during the back-off, usually as a fix.
-func (i *instance) replaced() bool {
-	return !i.redefinedAt.IsZero() && i.redefinedAt.Before(i.aliveAt.Add(lag))
+func (i *instance) wasRedefined() bool {
+	return !i.redefinedAt.IsZero() && i.redefinedAt.Before(i.aliveAt.Add(maxNoticeLag))
 }
 
 // exitedBy reports whether an exit code means that a signal killed the process.
@@ -111,39 +129,49 @@ func exitedBy(end *pods.Restart, signal syscall.Signal) bool {
 	return int(end.ExitCode) == 128+int(signal)
 }
 
-// cleanedUp reports whether the last signal merely killed processes that were left over after the
+// signalWasCleanup reports whether the last signal merely killed processes that were left over after the
 // container had terminated. The runtime sends such a signal if the container shares a PID
 // namespace. That signal overwrites the record of any earlier signal.
-func (i *instance) cleanedUp(end *pods.Restart) bool {
+func (i *instance) signalWasCleanup(end *pods.Restart) bool {
 	k := i.signal
 	if k == nil || k.First || syscall.Signal(k.Signal) != syscall.SIGKILL || !evidence.IsRuntime(k.Comm) {
 		return false
 	}
-	return end.ExitCode != pods.ExitUnknown && !exitedBy(end, syscall.SIGKILL) || end.OutOfMemory && i.within(reaction, i.oomKilledAt)
+
+	exitedOtherwise := end.ExitCode != pods.ExitUnknown && !exitedBy(end, syscall.SIGKILL)
+	oomKilled := end.OutOfMemory && i.happenedNearEnd(maxExitTime, i.oomKilledAt)
+	return exitedOtherwise || oomKilled
 }
 
 // fatalSignal returns the external signal that ended the instance, or nil. Not every signal is
 // fatal. For example, many programs reload their configuration when they receive a signal.
 func (i *instance) fatalSignal(end *pods.Restart) *sampler.Kill {
 	k := i.signal
-	if k == nil || i.cleanedUp(end) {
+	if k == nil || i.signalWasCleanup(end) {
 		return nil
 	}
+
 	signal := syscall.Signal(k.Signal)
 	shutdown := max(end.Grace, defaultGrace)
 	if probe, _ := i.activeProbe(end); probe != nil {
 		shutdown = max(shutdown, probe.Grace)
 	}
+
+	toMainProcess := k.First
+	isStopSignal := signal == syscall.SIGTERM || signal == syscall.SIGKILL
+
 	var fatal bool
 	switch {
-	case evidence.IsRuntime(k.Comm), exitedBy(end, signal), k.First && (signal == syscall.SIGTERM || signal == syscall.SIGKILL):
-		fatal = i.within(shutdown+lag, i.signaledAt)
-	case k.First:
-		fatal = i.within(lag, i.signaledAt)
+	case evidence.IsRuntime(k.Comm), exitedBy(end, signal), toMainProcess && isStopSignal:
+		fatal = i.happenedNearEnd(shutdown+maxNoticeLag, i.signaledAt)
+	case toMainProcess:
+		fatal = i.happenedNearEnd(maxNoticeLag, i.signaledAt)
 	}
+
 	if !fatal {
 		return nil
 	}
+
 	return k
 }
 
@@ -153,17 +181,20 @@ func (i *instance) fatalSignal(end *pods.Restart) *sampler.Kill {
 // probe, the exporter can miss the last kill, because the cgroup may be removed before its counters
 // are read.
 func (i *instance) endedByOOMKill(end *pods.Restart, signaled, traced bool) bool {
-	seen, killed := !i.oomKilledAt.IsZero(), exitedBy(end, syscall.SIGKILL)
+	sawOOMKill := !i.oomKilledAt.IsZero()
+	exitedBySIGKILL := exitedBy(end, syscall.SIGKILL)
+
 	switch {
-	case signaled && (!killed || syscall.Signal(i.signal.Signal) == syscall.SIGKILL):
+	case signaled && (!exitedBySIGKILL || syscall.Signal(i.signal.Signal) == syscall.SIGKILL):
 		return false // the signal accounts for the exit code
 	case exitedBy(end, syscall.SIGTERM):
 		return false
-	case i.within(reaction, i.oomKilledAt):
+	case i.happenedNearEnd(maxExitTime, i.oomKilledAt):
 		return true
-	case seen:
-		return end.OutOfMemory && killed && !traced
+	case sawOOMKill:
+		return end.OutOfMemory && exitedBySIGKILL && !traced
 	}
+
 	return end.OutOfMemory && end.ExitCode != 0
 }
 
@@ -172,12 +203,21 @@ func (i *instance) activeProbe(end *pods.Restart) (probe *pods.Probe, startup bo
 	probe = end.Liveness
 	if s := end.Startup; s != nil && i.startupPassedAt.IsZero() {
 		// If the instance was never sampled, only its lifetime can show that the startup probe had passed.
-		if outlived := end.Lived > s.Delay+failureTime(s)+interval(s)+s.Grace; !i.aliveAt.IsZero() || !outlived {
-			probe, startup = s, true
+		wasSampled := !i.aliveAt.IsZero()
+		outlivedProbe := end.Lived > s.Delay+failureTime(s)+probeInterval(s)+s.Grace
+		if wasSampled || !outlivedProbe {
+			probe = s
+			startup = true
 		}
 	}
-	if probe != nil && end.ExitCode != pods.ExitUnknown && end.Lived+lag < probe.Delay+time.Duration(probe.Failures-1)*probe.Period {
+	if probe == nil {
+		return nil, false
+	}
+
+	earliestKill := probe.Delay + time.Duration(probe.Failures-1)*probe.Period
+	if end.ExitCode != pods.ExitUnknown && end.Lived+maxNoticeLag < earliestKill {
 		return nil, false // the probe cannot have reached its failure threshold yet
 	}
+
 	return probe, startup
 }

@@ -22,10 +22,10 @@ type memoryFollower struct {
 	trail  trail[stalls]
 	growth growth
 
-	kills   uint64 // OOM kill count in the latest sample
-	counted bool   // whether the field kills holds an earlier count to compare with
-	killed  time.Time
-	recent  uint64 // kills since the condition began
+	kills       uint64 // OOM kill count in the latest sample
+	hasBaseline bool   // whether the field kills holds an earlier count to compare with
+	killedAt    time.Time
+	recentKills uint64 // kills since the condition began
 }
 
 // stalls holds cumulative counters.
@@ -38,66 +38,98 @@ type stalls struct {
 
 func stallsOf(m *sampler.Memory) (s stalls) {
 	if p := m.Pressure; p != nil {
-		s.some, s.hasSome, s.full, s.hasFull = p.Memory.Some, p.Memory.HasSome, p.Memory.Full, p.Memory.HasFull
+		s.some = p.Memory.Some
+		s.hasSome = p.Memory.HasSome
+		s.full = p.Memory.Full
+		s.hasFull = p.Memory.HasFull
 	}
+
 	if r := m.Reclaim; r != nil {
-		s.reclaim, s.hasReclaim = r.Memcg.Sum+r.Direct.Sum, true
+		s.reclaim = r.Memcg.Sum + r.Direct.Sum
+		s.hasReclaim = true
 	}
+
 	if m.Stat != nil {
-		s.workingSet, s.hasWorkingSet = m.Stat.WorkingSet, true
-		s.refaults, s.hasRefaults = m.Stat.Refaults, m.Stat.HasRefaults
+		s.workingSet = m.Stat.WorkingSet
+		s.hasWorkingSet = true
+		s.refaults = m.Stat.Refaults
+		s.hasRefaults = m.Stat.HasRefaults
 	}
+
 	return s
 }
 
 func (s stalls) follows(last stalls) bool {
-	return s.some >= last.some && s.full >= last.full && s.reclaim >= last.reclaim && s.refaults >= last.refaults &&
-		s.hasSome == last.hasSome && s.hasFull == last.hasFull && s.hasReclaim == last.hasReclaim && s.hasRefaults == last.hasRefaults
+	noneDecreased := s.some >= last.some && s.full >= last.full &&
+		s.reclaim >= last.reclaim && s.refaults >= last.refaults
+	sameFields := s.hasSome == last.hasSome && s.hasFull == last.hasFull &&
+		s.hasReclaim == last.hasReclaim && s.hasRefaults == last.hasRefaults
+
+	return noneDecreased && sameFields
 }
 
-func (p *memoryFollower) read(now time.Time, c *sampler.Container, _ *condition) (is reading) {
-	if c != nil && c.Group.Kind != cgroup.KindPod && (c.Group.Gone.IsZero() || c.Memory.OOM != nil && c.Memory.OOM.Count > 0) {
+// hasMemoryEvidence reports whether a sample is of a container that runs, or ended after an OOM kill.
+func hasMemoryEvidence(c *sampler.Container) bool {
+	if c == nil || c.Group.Kind == cgroup.KindPod {
+		return false
+	}
+
+	hadOOMKill := c.Memory.OOM != nil && c.Memory.OOM.Count > 0
+	return c.Group.Gone.IsZero() || hadOOMKill
+}
+
+func (p *memoryFollower) read(now time.Time, c *sampler.Container, _ *condition) (result reading) {
+	if hasMemoryEvidence(c) {
 		s := stallsOf(&c.Memory)
 		p.trail.add(now, s)
 		if s.hasWorkingSet {
 			p.growth.add(now, float64(s.workingSet))
 		}
-		is.share, is.news = p.share(), p.count(now, &c.Memory)
+
+		result.share = p.stalledShare()
+		result.news = p.countKills(now, &c.Memory)
 	}
-	if !p.killed.IsZero() {
-		is.until = p.killed.Add(killHold)
+
+	if !p.killedAt.IsZero() {
+		result.until = p.killedAt.Add(killHold)
 	}
-	return is
+
+	return result
 }
 
-// share returns the share of the recent time that the container lost waiting for memory.
-func (p *memoryFollower) share() float64 {
-	first, last, took := p.trail.ends()
+// stalledShare returns the share of the recent time that the container lost waiting for memory.
+func (p *memoryFollower) stalledShare() float64 {
+	first, last, span := p.trail.firstAndLast()
 	lost := last.reclaim - first.reclaim
 	if last.hasSome {
 		lost = last.some - first.some
 	}
-	if took < shortest {
+	if span < minTrail {
 		return 0
 	}
-	return min(lost.Seconds()/took.Seconds(), 1)
+
+	return min(lost.Seconds()/span.Seconds(), 1)
 }
 
-// count records the number of kills and reports whether it has grown.
-func (p *memoryFollower) count(now time.Time, m *sampler.Memory) (more bool) {
+// countKills records the number of kills and reports whether it has grown.
+func (p *memoryFollower) countKills(now time.Time, m *sampler.Memory) (hasGrown bool) {
 	kills, ok := killsOf(m)
 	if !ok {
 		return false
 	}
+
 	// The OOM probe counts only kills since the exporter started, so even its first count is
 	// reported. The kernel's counter includes all kills since the cgroup was created, so its first
 	// value is only a baseline.
-	if (p.counted || m.OOM != nil) && kills > p.kills {
-		more, p.killed = true, now
-		p.recent += kills - p.kills
+	if (p.hasBaseline || m.OOM != nil) && kills > p.kills {
+		hasGrown = true
+		p.killedAt = now
+		p.recentKills += kills - p.kills
 	}
-	p.kills, p.counted = kills, true
-	return more
+
+	p.kills = kills
+	p.hasBaseline = true
+	return hasGrown
 }
 
 func killsOf(m *sampler.Memory) (n uint64, ok bool) {
@@ -112,45 +144,59 @@ func killsOf(m *sampler.Memory) (n uint64, ok bool) {
 
 func (p *memoryFollower) event(head event.Head, c *sampler.Container) event.Event {
 	out := event.MemoryPressure{Head: head, GrowthBytesPerHour: p.growth.perHour()}
-	p.window(&out)
+	p.addWindowValues(&out)
 	if s := c.Memory.Stat; s != nil && s.Limit > 0 {
 		out.MemoryLimitBytes = new(float64(s.Limit))
 	}
+
 	for _, u := range c.Reported {
-		if out.ReportedMemoryBytes = u.MemoryBytes; u.MemoryBytes != nil {
+		out.ReportedMemoryBytes = u.MemoryBytes
+		if u.MemoryBytes != nil {
 			break
 		}
 	}
+
 	if _, ok := killsOf(&c.Memory); ok {
-		out.OOMKills = new(p.recent)
+		out.OOMKills = new(p.recentKills)
 	}
-	if oom := c.Memory.OOM; oom != nil && oom.Last.At > 0 && p.recent > 0 {
-		victim, trigger := uint64(oom.Last.PID), uint64(oom.Last.TriggerPID)
-		out.OOMVictimPID, out.OOMTriggerPID, out.OOMVictimRSSBytes = &victim, &trigger, new(float64(oom.Last.RSSBytes))
-		out.OOMLimitBytes = positive(float64(oom.Last.LimitBytes))
+
+	if oom := c.Memory.OOM; oom != nil && oom.Last.At > 0 && p.recentKills > 0 {
+		victim := uint64(oom.Last.PID)
+		trigger := uint64(oom.Last.TriggerPID)
+		out.OOMVictimPID = &victim
+		out.OOMTriggerPID = &trigger
+		out.OOMVictimRSSBytes = new(float64(oom.Last.RSSBytes))
+		out.OOMLimitBytes = positiveOrNil(float64(oom.Last.LimitBytes))
 		if oom.Last.Scope == bpf.OOMNode {
 			out.OOMNode = new(uint64(1))
 		}
 	}
+
 	if head.Resolved {
-		p.recent, p.killed = 0, time.Time{}
+		p.recentKills = 0
+		p.killedAt = time.Time{}
 	}
+
 	return out
 }
 
-// window computes how much the counters increased over the recent samples, and adds the results to
-// the event.
-func (p *memoryFollower) window(out *event.MemoryPressure) {
-	first, last, took := p.trail.ends()
+// addWindowValues computes how much the counters increased over the recent samples, and adds the
+// results to the event.
+func (p *memoryFollower) addWindowValues(out *event.MemoryPressure) {
+	first, last, span := p.trail.firstAndLast()
 	for i := range p.trail {
-		if s := &p.trail[i].is; s.hasWorkingSet && (out.WorkingSetBytes == nil || float64(s.workingSet) > *out.WorkingSetBytes) {
+		s := &p.trail[i].value
+		isPeak := out.WorkingSetBytes == nil || float64(s.workingSet) > *out.WorkingSetBytes
+		if s.hasWorkingSet && isPeak {
 			out.WorkingSetBytes = new(float64(s.workingSet))
 		}
 	}
-	if took <= 0 {
+
+	if span <= 0 {
 		return
 	}
-	seconds := took.Seconds()
+
+	seconds := span.Seconds()
 	out.PeriodSeconds = &seconds
 	percent := func(has bool, lost time.Duration) *float64 {
 		if !has {
@@ -158,6 +204,7 @@ func (p *memoryFollower) window(out *event.MemoryPressure) {
 		}
 		return new(100 * lost.Seconds() / seconds)
 	}
+
 	out.SomePressurePercent = percent(last.hasSome, last.some-first.some)
 	out.FullPressurePercent = percent(last.hasFull, last.full-first.full)
 	out.ReclaimStallPercent = percent(last.hasReclaim, last.reclaim-first.reclaim)
@@ -172,30 +219,33 @@ func (p *memoryFollower) window(out *event.MemoryPressure) {
 const (
 	growthWindow = 5 * time.Minute // how long a working set must have grown steadily
 	growthEvery  = 10 * time.Second
-	// noise is the share by which a working set may shrink and still count as growing.
-	noise = 0.02
-	// material is the smallest growth that counts, as a share of the initial size.
-	material = 0.05
+	// growthNoise is the share by which a working set may shrink and still count as growing.
+	growthNoise = 0.02
+	// minGrowth is the smallest growth that counts, as a share of the initial size.
+	minGrowth = 0.05
 )
 
 // growth holds samples of a working set's size, taken every few seconds. The samples are kept for
 // as long as the working set keeps growing.
 type growth []point[float64]
 
+// add appends a sample, unless the last sample is recent. If the working set shrank, it starts over.
 func (g *growth) add(now time.Time, workingSet float64) {
 	points := *g
 	if n := len(points); n > 0 {
 		last := points[n-1]
-		if workingSet < last.is*(1-noise) {
+		if workingSet < last.value*(1-growthNoise) {
 			points = points[:0]
 		} else if now.Sub(last.at) < growthEvery {
 			return
 		}
 	}
+
 	points = append(points, point[float64]{now, workingSet})
 	if keep := int(2*growthWindow/growthEvery) + 1; len(points) > keep {
 		points = slices.Delete(points, 0, len(points)-keep)
 	}
+
 	*g = points
 }
 
@@ -205,14 +255,20 @@ func (g growth) perHour() *float64 {
 	if len(g) == 0 {
 		return nil
 	}
-	first, last := g[0], g[len(g)-1]
-	took := last.at.Sub(first.at)
-	if took < growthWindow || last.is < first.is*(1+material) {
+
+	first := g[0]
+	last := g[len(g)-1]
+	span := last.at.Sub(first.at)
+	if span < growthWindow || last.value < first.value*(1+minGrowth) {
 		return nil
 	}
+
 	// A single jump at the start or the end of the window is not steady growth.
-	if done := (g[len(g)/2].is - first.is) / (last.is - first.is); done < 0.2 || done > 0.8 {
+	middle := g[len(g)/2]
+	shareInFirstHalf := (middle.value - first.value) / (last.value - first.value)
+	if shareInFirstHalf < 0.2 || shareInFirstHalf > 0.8 {
 		return nil
 	}
-	return new((last.is - first.is) / took.Hours())
+
+	return new((last.value - first.value) / span.Hours())
 }

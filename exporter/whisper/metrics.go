@@ -42,10 +42,12 @@ func newMetrics(q *queue) *metrics {
 		Name: "kernel_gossip_whisper_queue_length",
 		Help: "Containers with an event waiting for delivery.",
 	}, func() float64 { return float64(q.len()) })
+
 	factory.NewGauge(prometheus.GaugeOpts{
 		Name: "kernel_gossip_whisper_queue_capacity",
 		Help: "Maximum number of containers in the queue.",
 	}).Set(float64(q.capacity))
+
 	m := &metrics{
 		Collector: registry,
 		events: factory.NewCounterVec(prometheus.CounterOpts{
@@ -68,26 +70,30 @@ func newMetrics(q *queue) *metrics {
 			NativeHistogramMaxBucketNumber: 100,
 		}),
 	}
+
 	for _, r := range []string{resultDelivered, resultSuperseded, resultDropped} {
 		m.events.WithLabelValues(r)
 	}
+
 	for _, r := range []string{dropQueueFull, dropRejected, dropShutdown} {
 		m.dropped.WithLabelValues(r)
 	}
+
 	for _, o := range []string{requestOK, requestRetry, requestRejected} {
 		m.requests.WithLabelValues(o)
 	}
+
 	return m
 }
 
-// displaced counts the queued events that were replaced by newer events or dropped from a full
+// countDisplaced counts the queued events that were replaced by newer events or dropped from a full
 // queue.
-func (m *metrics) displaced(superseded, overflowed int) {
+func (m *metrics) countDisplaced(superseded, overflowed int) {
 	m.events.WithLabelValues(resultSuperseded).Add(float64(superseded))
-	m.drop(dropQueueFull, overflowed)
+	m.countDropped(dropQueueFull, overflowed)
 }
 
-func (m *metrics) drop(reason string, n int) {
+func (m *metrics) countDropped(reason string, n int) {
 	m.events.WithLabelValues(resultDropped).Add(float64(n))
 	m.dropped.WithLabelValues(reason).Add(float64(n))
 }

@@ -19,45 +19,64 @@ const (
 
 // addProbeFailure extends the event with the probe whose failure may have ended the instance. It
 // also adds the kernel's measurements for the time in which that probe would have failed.
-func (i *instance) addProbeFailure(out *event.ContainerRestart, end *pods.Restart, all event.Record) {
+func (i *instance) addProbeFailure(out *event.ContainerRestart, end *pods.Restart, history event.Record) {
 	probe, startup := i.activeProbe(end)
 	if probe != nil {
-		out.ProbeTimeoutSeconds, out.ProbeFailures = new(probe.Timeout.Seconds()), new(uint64(max(probe.Failures, 0)))
-		out.StartupProbe = flag(startup)
+		out.ProbeTimeoutSeconds = new(probe.Timeout.Seconds())
+		out.ProbeFailures = new(uint64(max(probe.Failures, 0)))
+		out.StartupProbe = oneIf(startup)
 	}
-	n := slices.IndexFunc(all.Containers, func(c event.ContainerRecord) bool {
+
+	index := slices.IndexFunc(history.Containers, func(c event.ContainerRecord) bool {
 		return c.Ended != nil && c.ContainerID == i.group.ContainerID
 	})
-	if n < 0 {
+	if index < 0 {
 		return
 	}
-	recorded := &all.Containers[n]
-	life, ended := steps(recorded.Steps), *recorded.Ended
+
+	recorded := &history.Containers[index]
+	life := steps(recorded.Steps)
+	ended := *recorded.Ended
 	if probe == nil {
-		last := life.between(ended.Add(-longest), ended)
-		out.PeriodSeconds, out.StoppedPercent, out.RunqueueWaitPercent = new(longest.Seconds()), last.throttled(i.cpus), last.waited()
-		last.attribute(out)
+		lastMinute := life.between(ended.Add(-maxTrail), ended)
+		out.PeriodSeconds = new(maxTrail.Seconds())
+		out.StoppedPercent = lastMinute.throttledPercent(i.cpus)
+		out.RunqueueWaitPercent = lastMinute.waitPercent()
+		lastMinute.addContention(out)
 	} else {
 		began := ended.Add(-end.Lived)
 		if recorded.Started != nil && end.Lived == 0 {
 			began = *recorded.Started
 		}
-		f := probeFailure{probe: probe, startup: startup, life: life, cpus: i.cpus, began: began, firstRun: began.Add(probe.Delay), ended: ended}
-		if i.startupPassedAt.After(began) {
-			f.began, f.firstRun = i.startupPassedAt, later(f.firstRun, i.startupPassedAt)
+
+		f := probeFailure{
+			probe:    probe,
+			startup:  startup,
+			life:     life,
+			cpus:     i.cpus,
+			began:    began,
+			firstRun: began.Add(probe.Delay),
+			ended:    ended,
 		}
-		f.earliest, f.latest = i.killDecided(end, ended, probe.Grace)
-		f.measure(out)
+
+		if i.startupPassedAt.After(began) {
+			f.began = i.startupPassedAt
+			f.firstRun = laterOf(f.firstRun, i.startupPassedAt)
+		}
+
+		f.earliest, f.latest = i.killDecisionRange(end, ended, probe.Grace)
+		f.addMeasurements(out)
 	}
+
 	if i.unlimited && out.StoppedPercent == nil {
 		out.StoppedPercent = new(0.0)
 	}
 }
 
-// killDecided returns the earliest and the latest time at which the kubelet may have decided to
+// killDecisionRange returns the earliest and the latest time at which the kubelet may have decided to
 // kill the instance. After that decision, the kubelet runs the preStop hook and sends the stop
 // signal. It sends SIGKILL at the end of the grace period.
-func (i *instance) killDecided(end *pods.Restart, ended time.Time, grace time.Duration) (earliest, latest time.Time) {
+func (i *instance) killDecisionRange(end *pods.Restart, ended time.Time, grace time.Duration) (earliest, latest time.Time) {
 	grace = max(grace, minGrace)
 	signal := i.fatalSignal(end)
 	switch at := i.signaledAt; {
@@ -86,68 +105,112 @@ type probeFailure struct {
 	earliest, latest time.Time
 }
 
-func (f *probeFailure) measure(out *event.ContainerRestart) {
-	took := failureTime(f.probe)
-	// If the failure time is uncertain, use the highest throttling of all possible times. A value
-	// that is too low would wrongly rule out the limit as the cause.
-	for at := f.latest; !at.Before(f.earliest) && at.After(f.began); at = at.Add(-max(time.Second, f.latest.Sub(f.earliest)/60)) {
-		if each := f.throttledInRuns(at.Add(-took), at); len(each) > 0 {
-			out.StoppedPercent = higher(out.StoppedPercent, new(slices.Min(each)))
-		}
-	}
-	from := f.earliest.Add(-took)
-	if answered := from.Sub(f.firstRun); f.startup || answered <= interval(f.probe) {
+// addMeasurements adds to the event what the kernel measured while the probe was failing.
+func (f *probeFailure) addMeasurements(out *event.ContainerRestart) {
+	f.addThrottlingInFailedRuns(out)
+
+	from := f.earliest.Add(-failureTime(f.probe))
+	neverPassed := f.startup || from.Sub(f.firstRun) <= probeInterval(f.probe)
+	if neverPassed {
 		// If the container starts slowly, every run of the probe fails, no matter when the
 		// container was throttled. So measure from the container's start.
 		from = f.began
-		for _, to := range []time.Time{f.earliest, f.latest} {
-			if to.Sub(from) >= took-interval(f.probe) {
-				out.StoppedPercent = higher(out.StoppedPercent, f.life.between(from, to).throttled(f.cpus))
-			}
-		}
+		f.addThrottlingSinceStart(out)
 	} else {
-		passing := from.Add(-min(answered, max(baseline, took)))
-		out.AnsweredSeconds, out.RunqueueWaitBeforePercent = new(answered.Seconds()), f.life.between(passing, from).waited()
-		if each := f.throttledInRuns(passing, from); len(each) > 0 {
-			slices.Sort(each)
-			out.StoppedBeforePercent = &each[(len(each)-1)/2]
-		}
+		f.addBaseline(out, from)
 	}
-	out.PeriodSeconds = positive(f.latest.Sub(from).Seconds())
+
 	failing := f.life.between(from, f.latest)
-	out.RunqueueWaitSeconds, out.MemoryStallPercent = failing.waitSeconds(), failing.stalledOnMemory()
-	// A run-queue wait is counted only when it ends, which may be long after the probe timed out.
-	if all := f.life.between(from, f.ended); all.waitedLong() {
-		// An idle container waits for a CPU only while it is probed. Those waits can be a small
-		// share of the total time.
-		timeouts := time.Duration(f.probe.Failures) * f.probe.Timeout
-		out.RunqueueWaitPercent = all.waitedAtLeast(min(minWaiting*f.ended.Sub(from).Seconds(), timeouts.Seconds()/2))
-		all.attribute(out)
+	out.PeriodSeconds = positiveOrNil(f.latest.Sub(from).Seconds())
+	out.RunqueueWaitSeconds = failing.waitSeconds()
+	out.MemoryStallPercent = failing.stalledOnMemory()
+	f.addLongWaits(out, from)
+}
+
+// addThrottlingInFailedRuns reports the throttling that all failed runs of the probe had at least.
+// If the failure time is uncertain, it uses the highest throttling of all possible times. A value
+// that is too low would wrongly rule out the limit as the cause.
+func (f *probeFailure) addThrottlingInFailedRuns(out *event.ContainerRestart) {
+	const maxCandidates = 60
+
+	step := max(time.Second, f.latest.Sub(f.earliest)/maxCandidates)
+	for end := f.latest; !end.Before(f.earliest) && end.After(f.began); end = end.Add(-step) {
+		perRun := f.throttledInRuns(end.Add(-failureTime(f.probe)), end)
+		if len(perRun) > 0 {
+			out.StoppedPercent = higherOf(out.StoppedPercent, new(slices.Min(perRun)))
+		}
 	}
 }
 
-func higher(a, b *float64) *float64 {
-	if a == nil || b != nil && *b > *a {
+// addThrottlingSinceStart reports the mean throttling up to the probe's failure, if that is higher.
+func (f *probeFailure) addThrottlingSinceStart(out *event.ContainerRestart) {
+	shortestFailure := failureTime(f.probe) - probeInterval(f.probe)
+	for _, end := range []time.Time{f.earliest, f.latest} {
+		if end.Sub(f.began) >= shortestFailure {
+			sinceStart := f.life.between(f.began, end)
+			out.StoppedPercent = higherOf(out.StoppedPercent, sinceStart.throttledPercent(f.cpus))
+		}
+	}
+}
+
+// addBaseline adds the measurements from the time in which the probe still passed.
+func (f *probeFailure) addBaseline(out *event.ContainerRestart, firstFailure time.Time) {
+	passedFor := firstFailure.Sub(f.firstRun)
+	length := min(passedFor, max(baseline, failureTime(f.probe)))
+	start := firstFailure.Add(-length)
+
+	out.AnsweredSeconds = new(passedFor.Seconds())
+	out.RunqueueWaitBeforePercent = f.life.between(start, firstFailure).waitPercent()
+
+	if perRun := f.throttledInRuns(start, firstFailure); len(perRun) > 0 {
+		slices.Sort(perRun)
+		median := perRun[(len(perRun)-1)/2]
+		out.StoppedBeforePercent = &median
+	}
+}
+
+// addLongWaits reports waits for a CPU that were long enough to make the probe time out.
+func (f *probeFailure) addLongWaits(out *event.ContainerRestart, from time.Time) {
+	// A run-queue wait is counted only when it ends, which may be long after the probe timed out.
+	untilEnd := f.life.between(from, f.ended)
+	if !untilEnd.waitedLong() {
+		return
+	}
+
+	// An idle container waits for a CPU only while it is probed. Those waits can be a small share of
+	// the total time.
+	timeouts := time.Duration(f.probe.Failures) * f.probe.Timeout
+	minSeconds := min(minWaiting*f.ended.Sub(from).Seconds(), timeouts.Seconds()/2)
+	out.RunqueueWaitPercent = untilEnd.waitPercentAbove(minSeconds)
+	untilEnd.addContention(out)
+}
+
+// higherOf returns the higher value, and ignores nil.
+func higherOf(a, b *float64) *float64 {
+	if a == nil {
+		return b
+	}
+	if b != nil && *b > *a {
 		return b
 	}
 	return a
 }
 
-func later(a, b time.Time) time.Time {
+func laterOf(a, b time.Time) time.Time {
 	if a.After(b) {
 		return a
 	}
 	return b
 }
 
-// interval returns the time from one run of a probe to the next, assuming that the runs time out.
-func interval(probe *pods.Probe) time.Duration {
+// probeInterval returns the time from one run of a probe to the next, assuming that the runs time out.
+func probeInterval(probe *pods.Probe) time.Duration {
 	return max(probe.Period, probe.Timeout, time.Second)
 }
 
 // failureTime returns how long a probe must keep failing before the kubelet kills the container.
 func failureTime(probe *pods.Probe) time.Duration {
-	return time.Duration(max(probe.Failures, 1)) * interval(probe)
+	return time.Duration(max(probe.Failures, 1)) * probeInterval(probe)
 }
 
 // throttledInRuns returns one value for each run of the probe in a time range. The value is the
@@ -155,20 +218,25 @@ func failureTime(probe *pods.Probe) time.Duration {
 // are unknown. Each run is therefore assumed to last one timeout, and to fall on the most throttled
 // part of its probe interval. An average over the interval would miss an idle container that
 // exceeds its limit only while it answers the probe.
-func (f *probeFailure) throttledInRuns(from, to time.Time) (each []float64) {
+func (f *probeFailure) throttledInRuns(from, to time.Time) (perRun []float64) {
 	if len(f.life) == 0 {
 		return nil
 	}
-	for every := interval(f.probe); !to.Add(-every).Before(from) && to.After(f.life[0].Start); to = to.Add(-every) {
-		some := f.life.between(to.Add(-every), to)
-		length := max(1, min(int(f.probe.Timeout.Seconds()), len(some)))
+
+	interval := probeInterval(f.probe)
+	for end := to; !end.Add(-interval).Before(from) && end.After(f.life[0].Start); end = end.Add(-interval) {
+		inInterval := f.life.between(end.Add(-interval), end)
+		stepsPerRun := max(1, min(int(f.probe.Timeout.Seconds()), len(inInterval)))
+
 		var worst *float64
-		for i := length; i <= len(some); i++ {
-			worst = higher(worst, some[i-length:i].throttled(f.cpus))
+		for i := stepsPerRun; i <= len(inInterval); i++ {
+			worst = higherOf(worst, inInterval[i-stepsPerRun:i].throttledPercent(f.cpus))
 		}
+
 		if worst != nil {
-			each = append(each, *worst)
+			perRun = append(perRun, *worst)
 		}
 	}
-	return each
+
+	return perRun
 }

@@ -38,8 +38,8 @@ func subjectOf(e event.Event) subject {
 	return subject{h.Subject(), h.Type, h.PodUID}
 }
 
-// find returns the index of the event with that subject, or -1.
-func (q *queue) find(target subject) int {
+// indexOf returns the index of the event with that subject, or -1.
+func (q *queue) indexOf(target subject) int {
 	return slices.IndexFunc(q.items, func(it *item) bool { return it.target == target })
 }
 
@@ -49,22 +49,26 @@ func (q *queue) put(events []event.Event) (superseded, overflowed int) {
 	q.mu.Lock()
 	for _, e := range events {
 		it := &item{target: subjectOf(e), event: e}
-		if i := q.find(it.target); i >= 0 {
+		if i := q.indexOf(it.target); i >= 0 {
 			q.items[i] = it
 			superseded++
 			continue
 		}
+
 		if len(q.items) >= q.capacity {
 			q.items = slices.Delete(q.items, 0, 1)
 			overflowed++
 		}
+
 		q.items = append(q.items, it)
 	}
 	q.mu.Unlock()
+
 	select {
 	case q.wake <- struct{}{}:
 	default:
 	}
+
 	return superseded, overflowed
 }
 
@@ -73,9 +77,10 @@ func (q *queue) put(events []event.Event) (superseded, overflowed int) {
 func (q *queue) putBack(items []*item) (superseded, overflowed int) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
+
 	for _, it := range slices.Backward(items) {
 		switch {
-		case q.find(it.target) >= 0:
+		case q.indexOf(it.target) >= 0:
 			superseded++
 		case len(q.items) >= q.capacity:
 			overflowed++
@@ -83,14 +88,16 @@ func (q *queue) putBack(items []*item) (superseded, overflowed int) {
 			q.items = slices.Insert(q.items, 0, it)
 		}
 	}
+
 	return superseded, overflowed
 }
 
-// take removes and returns up to n items that are due. If no item is due, the second result is when
+// takeDue removes and returns up to n items that are due. If no item is due, the second result is when
 // the first item will be due. That time is zero if the queue is empty.
-func (q *queue) take(now time.Time, n int) (items []*item, next time.Time) {
+func (q *queue) takeDue(now time.Time, n int) (items []*item, next time.Time) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
+
 	q.items = slices.DeleteFunc(q.items, func(it *item) bool {
 		if it.notBefore.After(now) {
 			if next.IsZero() || it.notBefore.Before(next) {
@@ -98,12 +105,15 @@ func (q *queue) take(now time.Time, n int) (items []*item, next time.Time) {
 			}
 			return false
 		}
+
 		if len(items) == n {
 			return false
 		}
+
 		items = append(items, it)
 		return true
 	})
+
 	return items, next
 }
 

@@ -33,7 +33,7 @@ func TestQueue(t *testing.T) {
 	assert.Equal(t, []int{1, 0}, []int{superseded, overflowed})
 	assert.Equal(t, []string{"a=3", "b=2"}, held(q), "a newer event replaces the older event at its position")
 
-	taken, _ := q.take(now, 1)
+	taken, _ := q.takeDue(now, 1)
 	assert.Equal(t, "a", taken[0].target.Pod)
 	_, overflowed = q.put([]event.Event{throttledEvent("a", 4), throttledEvent("c", 5), throttledEvent("d", 6)})
 	assert.Equal(t, 1, overflowed)
@@ -43,19 +43,19 @@ func TestQueue(t *testing.T) {
 	assert.Equal(t, []int{1, 0}, []int{superseded, overflowed}, "a newer event for pod a supersedes the returned event")
 	assert.Equal(t, []string{"a=4", "c=5", "d=6"}, held(q))
 
-	taken, _ = q.take(now, 2)
+	taken, _ = q.takeDue(now, 2)
 	superseded, overflowed = q.putBack(taken)
 	assert.Equal(t, []int{0, 0}, []int{superseded, overflowed})
 	assert.Equal(t, []string{"a=4", "c=5", "d=6"}, held(q), "returned events keep their order")
 
-	taken, _ = q.take(now, 1)
+	taken, _ = q.takeDue(now, 1)
 	q.put([]event.Event{throttledEvent("e", 7)})
 	_, overflowed = q.putBack(taken)
 	assert.Equal(t, 1, overflowed, "the queue never outgrows its capacity")
 
 	assert.Equal(t, 3, q.drain())
 	assert.Zero(t, q.len())
-	taken, next := q.take(now, 5)
+	taken, next := q.takeDue(now, 5)
 	assert.Empty(t, taken)
 	assert.True(t, next.IsZero())
 }

@@ -27,8 +27,8 @@ func harmfulDelay(c *sampler.Container) float64 {
 }
 
 // delayChanged reports whether the delay in the last event is outdated.
-func (t *throttled) delayChanged(now time.Time, c *sampler.Container, was *condition) bool {
-	return now.Sub(was.sent) >= delayGap && math.Abs(harmfulDelay(c)-t.delay) > delayChange*t.delay
+func (t *throttleFollower) delayChanged(now time.Time, c *sampler.Container, previous *condition) bool {
+	return now.Sub(previous.sentAt) >= delayGap && math.Abs(harmfulDelay(c)-t.delay) > delayChange*t.delay
 }
 
 // addDelay extends the event with the latency that the CPU limit causes for the container's
@@ -38,13 +38,17 @@ func addDelay(out *event.CPU, c *sampler.Container, window time.Duration) {
 		out.Requests = &l.Requests
 		out.ThrottleDelayLowerBoundSeconds = l.LowerBoundSeconds
 	}
+
 	out.RequestsWithheld = c.RequestsWithheld()
+
 	// Require more requests than the health checks can explain. The health checks of a UDP server
 	// or a queue consumer say nothing about its real work.
-	d, healthChecks := c.Delayed, c.ProbesPerSecond*window.Seconds()
+	d := c.Delayed
+	healthChecks := c.ProbesPerSecond * window.Seconds()
 	if d == nil || float64(d.Requests) < minRequests+healthChecks {
 		return
 	}
+
 	out.ThrottledRequestsPercent = new(100 * float64(d.Throttled) / float64(d.Requests))
 	if d.Throttled > 0 {
 		out.ThrottledRequestSeconds = new(d.Delay.Seconds() / float64(d.Throttled))

@@ -284,8 +284,8 @@ func TestWhichOOMKillEndedAContainer(t *testing.T) {
 				}
 			}
 		})
-		assert.Equal(t, flag(c.fatal), got.OutOfMemory, name)
-		assert.Equal(t, flag(!c.fatal), got.SurvivedOOMKill, name)
+		assert.Equal(t, oneIf(c.fatal), got.OutOfMemory, name)
+		assert.Equal(t, oneIf(!c.fatal), got.SurvivedOOMKill, name)
 	}
 }
 
@@ -296,7 +296,7 @@ func TestAChangedDefinitionExplainsOnlyALaterEnd(t *testing.T) {
 				c.Lifecycle.Definition = "web:2"
 			}
 		})
-		assert.Equal(t, flag(want), got.DefinitionChanged, changedAt)
+		assert.Equal(t, oneIf(want), got.DefinitionChanged, changedAt)
 	}
 }
 
@@ -344,7 +344,7 @@ func TestKillingLeftoverProcessesDoesNotExplainARestart(t *testing.T) {
 			}
 		})
 		assert.Equal(t, c.signal, got.Signal, name)
-		assert.Equal(t, flag(c.end.OutOfMemory), got.OutOfMemory, name)
+		assert.Equal(t, oneIf(c.end.OutOfMemory), got.OutOfMemory, name)
 	}
 }
 

@@ -46,12 +46,12 @@ func (s *securityFollower) read(now time.Time, c *sampler.Container, was *condit
 		return is
 	}
 	is.until = s.last.Add(securityHold)
-	if now.Sub(was.sent) < securityGap {
+	if now.Sub(was.sentAt) < securityGap {
 		return is
 	}
 	for i, n := range s.events {
 		// If the container was removed, repeats of a known kind of event are not worth reporting.
-		if n > s.sent[i] && (s.sent[i] == 0 || present && now.Sub(was.sent) >= resend) {
+		if n > s.sent[i] && (s.sent[i] == 0 || present && now.Sub(was.sentAt) >= resendInterval) {
 			is.news = true
 		}
 	}
@@ -95,7 +95,7 @@ func (s *securityFollower) event(head event.Head, c *sampler.Container) event.Ev
 			out.Binary, out.Comm, out.PID, out.UID, out.Ancestry, out.Detail = last.Binary, last.Comm, &pid, &uid, last.Ancestry, last.Detail
 		}
 	}
-	out.PeriodSeconds = positive(s.last.Sub(s.first).Seconds())
+	out.PeriodSeconds = positiveOrNil(s.last.Sub(s.first).Seconds())
 	if s.sent = s.events; head.Resolved {
 		*s = securityFollower{counted: s.counted}
 	}

@@ -85,28 +85,28 @@ type SenderConfig struct {
 // concerns a single event. So does status 403, which a change of permissions can fix. Such an event
 // is retried every minute, and the other events are sent as usual.
 type Sender struct {
-	cfg    SenderConfig
-	url    string
-	name   string // the URL without a password
-	log    *slog.Logger
-	client *http.Client
-	queue  *queue
+	cfg         SenderConfig
+	url         string
+	redactedURL string // the URL without a password
+	log         *slog.Logger
+	client      *http.Client
+	queue       *queue
 	*metrics
 
 	// Only Run uses these fields.
-	batch    int // events per request; shrinks when requests fail
-	failures int // number of consecutive failed requests
-	logged   time.Time
-	capped   cappedEvents
+	batchSize int // events per request; shrinks when requests fail
+	failures  int // number of consecutive failed requests
+	loggedAt  time.Time
+	capped    cappedEvents
 }
 
 // cappedEvents describes the events that the operator has temporarily rejected. It covers the time
 // since the last log line about such events.
 type cappedEvents struct {
-	n        int
+	count    int
 	last     *item
 	response string
-	logged   time.Time
+	loggedAt time.Time
 }
 
 var _ prometheus.Collector = (*Sender)(nil)
@@ -124,19 +124,23 @@ func NewSender(cfg SenderConfig) (*Sender, error) {
 	if u.Path == "" || u.Path == "/" {
 		u.Path = defaultPath
 	}
+
 	cfg.Capacity = cmp.Or(cfg.Capacity, DefaultCapacity)
 	cfg.Batch = cmp.Or(cfg.Batch, DefaultBatch)
 	cfg.Flush = cmp.Or(cfg.Flush, 5*time.Second)
-	hc := promconfig.HTTPClientConfig{
+
+	settings := promconfig.HTTPClientConfig{
 		TLSConfig:   promconfig.TLSConfig{CAFile: cfg.CAFile, InsecureSkipVerify: cfg.InsecureSkipVerify},
 		EnableHTTP2: true,
 		// A redirect would send the token elsewhere.
 		FollowRedirects: false,
 	}
-	client, err := promconfig.NewClientFromConfig(hc, "whisper", promconfig.WithUserAgent("kernel-gossip-exporter"))
+
+	client, err := promconfig.NewClientFromConfig(settings, "whisper", promconfig.WithUserAgent("kernel-gossip-exporter"))
 	if err != nil {
 		return nil, fmt.Errorf("whisper sender: setting up the HTTP client: %w", err)
 	}
+
 	if cfg.TokenFile != "" {
 		token := textfile.Token(cfg.TokenFile)
 		if _, err := token.Fetch(context.Background()); err != nil && !errors.Is(err, os.ErrNotExist) { // a missing file may be created later
@@ -144,16 +148,17 @@ func NewSender(cfg SenderConfig) (*Sender, error) {
 		}
 		client.Transport = promconfig.NewAuthorizationCredentialsRoundTripper("Bearer", token, client.Transport)
 	}
+
 	q := newQueue(cfg.Capacity)
 	return &Sender{
-		cfg:     cfg,
-		url:     u.String(),
-		name:    u.Redacted(),
-		log:     cfg.Log.With("component", "whisper", "url", u.Redacted()),
-		client:  client,
-		queue:   q,
-		metrics: newMetrics(q),
-		batch:   cfg.Batch,
+		cfg:         cfg,
+		url:         u.String(),
+		redactedURL: u.Redacted(),
+		log:         cfg.Log.With("component", "whisper", "url", u.Redacted()),
+		client:      client,
+		queue:       q,
+		metrics:     newMetrics(q),
+		batchSize:   cfg.Batch,
 	}, nil
 }
 
@@ -163,7 +168,7 @@ func (s *Sender) Enqueue(events ...event.Event) {
 	if len(events) == 0 {
 		return
 	}
-	s.displaced(s.queue.put(events))
+	s.countDisplaced(s.queue.put(events))
 }
 
 // QueueLength returns the number of waiting events.
@@ -175,35 +180,39 @@ func (s *Sender) Run(ctx context.Context) error {
 	// After ctx is canceled, requests may continue until the flush time is over.
 	flush, stop := context.WithCancel(context.WithoutCancel(ctx))
 	defer stop()
-	defer context.AfterFunc(ctx, func() { time.AfterFunc(s.cfg.Flush, stop) })()
+	cancelTimer := context.AfterFunc(ctx, func() { time.AfterFunc(s.cfg.Flush, stop) })
+	defer cancelTimer()
 	defer s.client.CloseIdleConnections()
 
 	for flush.Err() == nil {
-		items, next := s.queue.take(time.Now(), s.batch)
+		items, next := s.queue.takeDue(time.Now(), s.batchSize)
 		if len(items) == 0 {
 			if ctx.Err() != nil {
 				break // shutting down, and no event is due
 			}
-			s.idle(ctx, next)
+			s.waitForItems(ctx, next)
 			continue
 		}
-		if wait := s.deliver(flush, items); wait > 0 {
-			s.pause(ctx, flush, wait)
+
+		if wait := s.deliverItems(flush, items); wait > 0 {
+			s.waitBeforeRetry(ctx, flush, wait)
 		}
 	}
+
 	if left := s.queue.drain(); left > 0 {
-		s.drop(dropShutdown, left)
+		s.countDropped(dropShutdown, left)
 		s.log.Warn("Shutting down with undelivered events", "events", left)
 	}
 	return nil
 }
 
-// idle waits until there may be an item to take.
-func (s *Sender) idle(ctx context.Context, next time.Time) {
+// waitForItems waits until there may be an item to take.
+func (s *Sender) waitForItems(ctx context.Context, next time.Time) {
 	var due <-chan time.Time
 	if !next.IsZero() {
 		due = time.After(time.Until(next))
 	}
+
 	select {
 	case <-ctx.Done():
 	case <-s.queue.wake:
@@ -211,81 +220,94 @@ func (s *Sender) idle(ctx context.Context, next time.Time) {
 	}
 }
 
-// pause waits before a retry. If ctx is canceled, pause returns early so that the final flush
-// starts immediately. During the flush, it waits at most a second.
-func (s *Sender) pause(ctx, flush context.Context, wait time.Duration) {
-	running := ctx.Done()
+// waitBeforeRetry sleeps for the given time. If ctx is canceled, it returns early so that the final
+// flush starts immediately. During the flush, it waits at most a second.
+func (s *Sender) waitBeforeRetry(ctx, flush context.Context, wait time.Duration) {
+	shutdown := ctx.Done()
 	if ctx.Err() != nil {
-		running, wait = nil, min(wait, time.Second)
+		shutdown = nil
+		wait = min(wait, time.Second)
 	}
+
 	select {
-	case <-running:
+	case <-shutdown:
 	case <-flush.Done():
 	case <-time.After(wait):
 	}
 }
 
-// deliver sends items as a batch, or one by one if the operator rejects the batch. It puts items
+// deliverItems sends items as a batch, or one by one if the operator rejects the batch. It puts items
 // that must be retried back in the queue. It returns how long to wait before the next attempt, or 0
 // after success.
-func (s *Sender) deliver(ctx context.Context, items []*item) (wait time.Duration) {
+func (s *Sender) deliverItems(ctx context.Context, items []*item) (wait time.Duration) {
 	defer s.logCapped()
+
 	n := len(items) // number of items in the next request
 	for len(items) > 0 {
-		err := s.post(ctx, items[:n])
-		s.requests.WithLabelValues(err.outcome()).Inc()
+		err := s.postEvents(ctx, items[:n])
+		s.requests.WithLabelValues(err.outcomeLabel()).Inc()
 		switch {
 		case err == nil:
-			s.delivered(items[:n])
-			s.batch = min(2*s.batch, s.cfg.Batch)
+			s.countDelivered(items[:n])
+			s.batchSize = min(2*s.batchSize, s.cfg.Batch)
 		case err.retry:
 			// The batch may have been too large for the request's time limit.
-			s.batch = max(s.batch/2, 1)
-			return s.retry(err, items)
+			s.batchSize = max(s.batchSize/2, 1)
+			return s.requeueForRetry(err, items)
 		case n > 1:
 			n = 1
 			continue
 		default:
-			s.refused(err, items[0])
+			s.handleRejection(err, items[0])
 		}
+
 		items = items[n:]
 	}
+
 	return 0
 }
 
-func (s *Sender) delivered(items []*item) {
+func (s *Sender) countDelivered(items []*item) {
 	s.events.WithLabelValues(resultDelivered).Add(float64(len(items)))
 	for _, it := range items {
 		s.duration.Observe(time.Since(it.event.About().Timestamp).Seconds())
 	}
+
 	if s.failures > 0 {
 		s.log.Info("The operator accepts events again", "failures", s.failures)
-		s.failures, s.logged = 0, time.Time{}
+		s.failures = 0
+		s.loggedAt = time.Time{}
 	}
 }
 
-func (s *Sender) retry(err *sendError, items []*item) time.Duration {
-	s.displaced(s.queue.putBack(items))
+// requeueForRetry puts the items of a failed request back, and returns how long to wait.
+func (s *Sender) requeueForRetry(err *sendError, items []*item) time.Duration {
+	s.countDisplaced(s.queue.putBack(items))
 	s.failures++
-	if time.Since(s.logged) >= repeatError {
-		s.logged = time.Now()
+	if time.Since(s.loggedAt) >= repeatError {
+		s.loggedAt = time.Now()
 		s.log.Warn("Failed to send events to the operator; they stay queued and will be retried", "err", err, "queued", s.queue.len())
 	}
+
 	// Wait a random time between half the backoff and the full backoff. A retry is then never
 	// immediate, and nodes do not retry in lockstep.
 	backoff := min(minBackoff<<min(s.failures-1, 16), maxBackoff)
 	backoff = backoff/2 + rand.N(backoff/2+1)
-	return max(backoff, min(err.after, maxWait))
+	return max(backoff, min(err.retryAfter, maxWait))
 }
 
-func (s *Sender) refused(err *sendError, it *item) {
+// handleRejection postpones a rejected event if the operator may accept it later, or else drops it.
+func (s *Sender) handleRejection(err *sendError, it *item) {
 	if err.status == http.StatusTooManyRequests || err.status == http.StatusForbidden {
 		it.notBefore = time.Now().Add(deferRefused)
-		s.displaced(s.queue.putBack([]*item{it}))
-		s.capped.n, s.capped.last, s.capped.response = s.capped.n+1, it, err.message
+		s.countDisplaced(s.queue.putBack([]*item{it}))
+		s.capped.count++
+		s.capped.last = it
+		s.capped.response = err.message
 		return
 	}
-	s.drop(dropRejected, 1)
+
+	s.countDropped(dropRejected, 1)
 	s.log.Error("The operator rejected an event; dropping it", "status", err.status,
 		"field", err.field, "response", err.message,
 		"namespace", it.target.Namespace, "pod", it.target.Pod, "container", it.target.Container)
@@ -295,22 +317,22 @@ func (s *Sender) refused(err *sendError, it *item) {
 // repeatError.
 func (s *Sender) logCapped() {
 	c := &s.capped
-	if c.n == 0 || time.Since(c.logged) < repeatError {
+	if c.count == 0 || time.Since(c.loggedAt) < repeatError {
 		return
 	}
 	s.log.Warn("The operator is not accepting events; they stay queued and will be retried. If the operator has reached its object limit, raise its --whisper.max-per-namespace or --whisper.max",
-		"rejections", c.n, "retry_in", deferRefused, "response", c.response,
+		"rejections", c.count, "retry_in", deferRefused, "response", c.response,
 		"namespace", c.last.target.Namespace, "pod", c.last.target.Pod, "container", c.last.target.Container)
-	*c = cappedEvents{logged: time.Now()}
+	*c = cappedEvents{loggedAt: time.Now()}
 }
 
 // sendError describes a request that did not end in 2xx.
 type sendError struct {
-	retry   bool
-	after   time.Duration // the response's Retry-After
-	status  int           // 0: no response
-	field   string        // the invalid field, as named by the operator
-	message string
+	retry      bool
+	retryAfter time.Duration // the response's Retry-After
+	status     int           // 0: no response
+	field      string        // the invalid field, as named by the operator
+	message    string
 }
 
 func (e *sendError) Error() string {
@@ -320,9 +342,9 @@ func (e *sendError) Error() string {
 	return fmt.Sprintf("%d %s: %s", e.status, http.StatusText(e.status), e.message)
 }
 
-// outcome returns the value of the request's outcome label. A nil e means that the request
+// outcomeLabel returns the value of the request's outcome label. A nil e means that the request
 // succeeded.
-func (e *sendError) outcome() string {
+func (e *sendError) outcomeLabel() string {
 	switch {
 	case e == nil:
 		return requestOK
@@ -337,52 +359,61 @@ func (e *sendError) outcome() string {
 func (s *Sender) Check(ctx context.Context) (denied bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	resp, err := s.get(ctx, s.url)
+
+	resp, err := s.getURL(ctx, s.url)
 	if err != nil {
 		return false, err
 	}
 	defer func() { _ = resp.Body.Close() }()
+
 	// The operator checks the token first, and then rejects every method except POST.
 	if resp.StatusCode == http.StatusMethodNotAllowed {
 		return false, nil
 	}
+
 	denied = resp.StatusCode == http.StatusUnauthorized || resp.StatusCode == http.StatusForbidden
-	return denied, fmt.Errorf("%s answers %w", s.name, readError(resp))
+	return denied, fmt.Errorf("%s answers %w", s.redactedURL, readError(resp))
 }
 
 // Get requests another page of the operator, with the sender's token and TLS settings.
 func (s *Sender) Get(ctx context.Context, path string) (*http.Response, error) {
 	operator, _, _ := strings.Cut(s.url, "/webhook/")
-	return s.get(ctx, operator+path)
+	return s.getURL(ctx, operator+path)
 }
 
-func (s *Sender) get(ctx context.Context, address string) (*http.Response, error) {
+func (s *Sender) getURL(ctx context.Context, address string) (*http.Response, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, address, http.NoBody)
 	if err != nil {
-		return nil, fmt.Errorf("creating a request to %s: %w", s.name, err)
+		return nil, fmt.Errorf("creating a request to %s: %w", s.redactedURL, err)
 	}
+
 	resp, err := s.client.Do(req)
 	if err != nil {
 		return nil, fmt.Errorf("querying the operator: %w", err)
 	}
+
 	return resp, nil
 }
 
-func (s *Sender) post(ctx context.Context, items []*item) *sendError {
+func (s *Sender) postEvents(ctx context.Context, items []*item) *sendError {
 	events := make([]event.Event, len(items))
 	for i, it := range items {
 		events[i] = it.event
 	}
+
 	body, err := json.Marshal(events)
 	if err != nil { // the event contains a NaN, so it can never be sent
 		return &sendError{message: fmt.Sprintf("encoding events: %v", err)}
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
+
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, s.url, bytes.NewReader(body))
 	if err != nil {
-		return &sendError{retry: true, message: fmt.Sprintf("creating a request to %s: %v", s.name, err)}
+		return &sendError{retry: true, message: fmt.Sprintf("creating a request to %s: %v", s.redactedURL, err)}
 	}
+
 	req.Header.Set("Content-Type", "application/json")
 	req.Header.Set("Date", time.Now().UTC().Format(http.TimeFormat)) // lets the operator detect a wrong clock on this node
 	resp, err := s.client.Do(req)
@@ -390,37 +421,47 @@ func (s *Sender) post(ctx context.Context, items []*item) *sendError {
 		return &sendError{retry: true, message: err.Error()}
 	}
 	defer func() { _ = resp.Body.Close() }()
+
 	// Only the status decides whether to retry. The body is used for the error message.
 	e := readError(resp)
 	if resp.StatusCode >= 200 && resp.StatusCode < 300 {
 		return nil
 	}
-	switch c := resp.StatusCode; c {
+
+	switch status := resp.StatusCode; status {
 	case http.StatusTooManyRequests:
-		e.retry = e.after > 0
+		e.retry = e.retryAfter > 0
 	case http.StatusUnauthorized, http.StatusNotFound,
 		http.StatusRequestTimeout, http.StatusTooEarly:
 		e.retry = true
 	default:
-		e.retry = c < 400 || c >= 500
+		e.retry = status < 400 || status >= 500
 	}
+
 	return e
 }
 
 // readError converts the operator's response to an error, whatever its status.
 func readError(resp *http.Response) *sendError {
 	text, _ := io.ReadAll(io.LimitReader(resp.Body, quoteLimit))
-	e := &sendError{status: resp.StatusCode, after: retryAfter(resp.Header.Get("Retry-After"), time.Now()), message: string(text)}
+	e := &sendError{
+		status:     resp.StatusCode,
+		retryAfter: parseRetryAfter(resp.Header.Get("Retry-After"), time.Now()),
+		message:    string(text),
+	}
+
 	var response struct{ Message, Field string }
 	if json.Unmarshal(text, &response) == nil && response.Message != "" {
-		e.message, e.field = response.Message, response.Field
+		e.message = response.Message
+		e.field = response.Field
 	}
+
 	return e
 }
 
-// retryAfter parses a Retry-After header, which holds seconds or a date (RFC 9110, 10.2.3). It
+// parseRetryAfter parses a Retry-After header, which holds seconds or a date (RFC 9110, 10.2.3). It
 // returns 0 if the header is absent or invalid.
-func retryAfter(v string, now time.Time) time.Duration {
+func parseRetryAfter(v string, now time.Time) time.Duration {
 	if n, err := strconv.ParseUint(v, 10, 31); err == nil {
 		return time.Duration(n) * time.Second
 	}

@@ -366,11 +366,11 @@ func TestSenderTLSAndToken(t *testing.T) {
 	s := newSender(t, SenderConfig{URL: server.URL, TokenFile: file, CAFile: ca})
 	for _, token := range []string{"first", "rotated"} {
 		require.NoError(t, os.WriteFile(file, []byte(token+"\n"), 0o600))
-		require.Nil(t, s.post(t.Context(), nil))
+		require.Nil(t, s.postEvents(t.Context(), nil))
 		assert.Equal(t, "/webhook/ebpf application/json Bearer "+token, <-requests)
 	}
 
-	failure := newSender(t, SenderConfig{URL: server.URL, TokenFile: file}).post(t.Context(), nil)
+	failure := newSender(t, SenderConfig{URL: server.URL, TokenFile: file}).postEvents(t.Context(), nil)
 	require.NotNil(t, failure, "without the CA")
 	assert.True(t, failure.retry)
 	assert.Contains(t, failure.Error(), "certificate")
@@ -384,7 +384,7 @@ func TestSenderFollowsNoRedirect(t *testing.T) {
 	server := httptest.NewServer(http.RedirectHandler(elsewhere.URL, http.StatusTemporaryRedirect))
 	defer server.Close()
 	s := newSender(t, SenderConfig{URL: server.URL})
-	failure := s.post(t.Context(), []*item{{event: throttledEvent("a", 1)}})
+	failure := s.postEvents(t.Context(), []*item{{event: throttledEvent("a", 1)}})
 	require.NotNil(t, failure)
 	assert.True(t, failure.retry)
 	assert.Equal(t, http.StatusTemporaryRedirect, failure.status)
@@ -434,11 +434,11 @@ func FuzzRetryAfter(f *testing.F) {
 		f.Add(v)
 	}
 	f.Fuzz(func(t *testing.T, v string) {
-		if d := retryAfter(v, time.Unix(1795132800, 0)); d < 0 {
+		if d := parseRetryAfter(v, time.Unix(1795132800, 0)); d < 0 {
 			t.Fatalf("%q gives %s", v, d)
 		}
 		if n, err := strconv.Atoi(v); err == nil && n > 0 && n < 1000 && v[0] != '+' {
-			if d := retryAfter(v, time.Now()); d != time.Duration(n)*time.Second {
+			if d := parseRetryAfter(v, time.Now()); d != time.Duration(n)*time.Second {
 				t.Fatalf("%q gives %s", v, d)
 			}
 		}

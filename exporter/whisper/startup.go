@@ -22,38 +22,49 @@ type startup struct {
 	id       cgroup.ID
 	starting bool
 
-	checked     time.Time
+	checkedAt   time.Time
 	throttled   uint64        // throttled periods at the last check
 	unthrottled time.Duration // total time without throttling since the container was first throttled
 
-	settled   time.Time // when startup finished; zero until then
-	atSettled cgroup.CPUStat
+	settledAt      time.Time // when startup finished; zero until then
+	cpuWhenSettled cgroup.CPUStat
 }
 
 // update processes a sample. The window and the threshold are those of the throttling rule.
 func (s *startup) update(now time.Time, c *sampler.Container, window time.Duration, threshold float64) {
-	if s.checked.IsZero() || c.Group.ID != s.id {
-		*s = startup{id: c.Group.ID, checked: now, starting: now.Sub(c.Started) < limit.Startup}
+	if s.checkedAt.IsZero() || c.Group.ID != s.id {
+		*s = startup{id: c.Group.ID, checkedAt: now, starting: now.Sub(c.Started) < limit.Startup}
 	}
+
 	cpu := c.EffectiveCPU()
 	restartedEarly := c.Restart != nil && c.Restart.Lived < limit.Startup
 	if !s.starting || cpu == nil || restartedEarly || c.IsBatch() {
 		s.starting = false
 		return
 	}
+
 	if s.throttled > 0 && cpu.Throttled == s.throttled {
-		s.unthrottled += now.Sub(s.checked)
+		s.unthrottled += now.Sub(s.checkedAt)
 	}
-	s.checked, s.throttled = now, cpu.Throttled
-	if s.settled.IsZero() {
+	s.checkedAt = now
+	s.throttled = cpu.Throttled
+
+	if s.settledAt.IsZero() {
 		if s.unthrottled >= settleTime || now.Sub(c.Started) >= limit.Startup {
-			s.settled, s.atSettled = now, *cpu
+			s.settledAt = now
+			s.cpuWhenSettled = *cpu
 		}
 		return
 	}
-	since := sampler.Throttling{Window: now.Sub(s.settled), Periods: cpu.Periods - s.atSettled.Periods, Throttled: cpu.Throttled - s.atSettled.Throttled}
-	persists := since.Window >= confirmTime && since.Periods >= minPeriods && ratio(&since) >= threshold
-	s.starting = !persists && since.Window < window
+
+	sinceSettled := sampler.Throttling{
+		Window:    now.Sub(s.settledAt),
+		Periods:   cpu.Periods - s.cpuWhenSettled.Periods,
+		Throttled: cpu.Throttled - s.cpuWhenSettled.Throttled,
+	}
+
+	persists := sinceSettled.Window >= confirmTime && sinceSettled.Periods >= minPeriods && throttleRatio(&sinceSettled) >= threshold
+	s.starting = !persists && sinceSettled.Window < window
 }
 
 // withinBudget reports whether the container is still starting, and its number of throttled periods

@@ -11,21 +11,21 @@ import (
 const (
 	// minWaiting is the minimum run-queue wait that counts as starvation, in seconds per second.
 	minWaiting = 0.1
-	// starving is how long the waits must stay high before they are reported. It is normal for a
+	// starvationDelay is how long the waits must stay high before they are reported. It is normal for a
 	// node to be busy for a minute while it starts a workload.
-	starving = 5 * time.Minute
+	starvationDelay = 5 * time.Minute
 )
 
-// starved reports a container whose threads wait for CPUs that other workloads use. Waits caused by
-// the container's own limit do not count. If the waits caused by the limit dominate, the cause is
-// throttling rather than starvation.
-type starved struct {
+// starvationFollower reports a container whose threads wait for CPUs that other workloads use.
+// Waits caused by the container's own limit do not count. If the waits caused by the limit
+// dominate, the cause is throttling rather than starvation.
+type starvationFollower struct {
 	window time.Duration
 	last   *sampler.Throttling
-	// These fields are earlier copies of the container's counters. The copy in "before" is one to
-	// two windows old. The field "at" is when the copy in "marked" was taken.
-	before, marked waitCounters
-	at             time.Time
+	// These fields are earlier copies of the container's counters. The older copy is one to two
+	// windows old.
+	older, newer waitCounters
+	newerAt      time.Time
 }
 
 type waitCounters struct {
@@ -33,21 +33,32 @@ type waitCounters struct {
 	culprits []sampler.Culprit
 }
 
-func (s *starved) read(now time.Time, c *sampler.Container, _ *condition) (is reading) {
+func (s *starvationFollower) read(now time.Time, c *sampler.Container, _ *condition) (result reading) {
 	if c == nil || c.Throttling == nil || c.Group.Kind == cgroup.KindPod || !c.Group.Gone.IsZero() {
-		return is
+		return result
 	}
+
 	s.last = c.Throttling
-	if s.at.IsZero() {
-		s.marked, s.at = waitCounters{c.WaitedForGroups, c.WaitedFor}, now
-		s.before = s.marked
-	} else if now.Sub(s.at) >= s.window {
-		s.before, s.marked, s.at = s.marked, waitCounters{c.WaitedForGroups, c.WaitedFor}, now
+	current := waitCounters{groups: c.WaitedForGroups, culprits: c.WaitedFor}
+	switch {
+	case s.newerAt.IsZero():
+		s.older = current
+		s.newer = current
+		s.newerAt = now
+	case now.Sub(s.newerAt) >= s.window:
+		s.older = s.newer
+		s.newer = current
+		s.newerAt = now
 	}
-	if t := s.last; t.Waited >= t.WaitedThrottled && t.Waited.Seconds() >= minWaiting*t.Window.Seconds() {
-		is.share = waitShare(t)
+
+	t := c.Throttling
+	mostlyThrottled := t.Waited < t.WaitedThrottled
+	waitsNoticeably := t.Waited.Seconds() >= minWaiting*t.Window.Seconds()
+	if waitsNoticeably && !mostlyThrottled {
+		result.share = waitShare(t)
 	}
-	return is
+
+	return result
 }
 
 // waitShare returns the share of their runnable time that threads waited for a CPU.
@@ -58,10 +69,12 @@ func waitShare(t *sampler.Throttling) float64 {
 	return t.Waited.Seconds() / (t.Waited + t.Used).Seconds()
 }
 
-func (s *starved) event(head event.Head, c *sampler.Container) event.Event {
+func (s *starvationFollower) event(head event.Head, c *sampler.Container) event.Event {
 	window := s.last.Window.Seconds()
 	return event.CPUStarvation{
-		Head: head, RunqueueWaitPercent: 100 * waitShare(s.last), PeriodSeconds: &window,
-		Contention: c.Waiting(s.before.groups, s.before.culprits),
+		Head:                head,
+		RunqueueWaitPercent: 100 * waitShare(s.last),
+		PeriodSeconds:       &window,
+		Contention:          c.Waiting(s.older.groups, s.older.culprits),
 	}
 }

@@ -20,61 +20,79 @@ func (all steps) between(from, to time.Time) steps {
 		edge := min(length, time.Second) / 2
 		return all[i].Start.Add(edge), all[i].Start.Add(length - edge)
 	}
-	first := sort.Search(len(all), func(i int) bool { _, end := inner(i); return !end.Before(from) })
-	past := sort.Search(len(all), func(i int) bool { start, _ := inner(i); return !start.Before(to) })
+
+	first := sort.Search(len(all), func(i int) bool {
+		_, end := inner(i)
+		return !end.Before(from)
+	})
+	past := sort.Search(len(all), func(i int) bool {
+		start, _ := inner(i)
+		return !start.Before(to)
+	})
+
 	return all[first:max(first, past)]
 }
 
-// throttled returns the percentage of the time in which the container was throttled. It returns nil
-// if the container has no CPU limit.
-func (all steps) throttled(cpus int) *float64 {
-	var took, throttled, used, periods, throttledPeriods float64
+// throttledPercent returns the percentage of the time in which the container was throttled. It
+// returns nil if the container has no CPU limit.
+func (all steps) throttledPercent(cpus int) *float64 {
+	var seconds, throttled, used, periods, throttledPeriods float64
 	for _, s := range all {
 		if s.Periods == nil || s.ThrottledPeriods == nil || s.ThrottledSeconds == nil {
 			continue
 		}
-		took, throttled = took+s.Seconds, throttled+*s.ThrottledSeconds
-		periods, throttledPeriods = periods+float64(*s.Periods), throttledPeriods+float64(*s.ThrottledPeriods)
+
+		seconds += s.Seconds
+		throttled += *s.ThrottledSeconds
+		periods += float64(*s.Periods)
+		throttledPeriods += float64(*s.ThrottledPeriods)
 		if s.CPUSeconds != nil {
 			used += *s.CPUSeconds
 		}
 	}
-	if took == 0 {
+
+	if seconds == 0 {
 		return nil
 	}
+
 	// The throttled time is summed over CPUs, so it needs two caps. The first cap is the share of
 	// throttled periods. The second cap is the time that remains if the container used its CPU time
 	// on all CPUs at once.
-	return new(100 * min(throttled/took, throttledPeriods/max(periods, 1), max(0, 1-used/took/float64(max(cpus, 1)))))
+	shareOfPeriods := throttledPeriods / max(periods, 1)
+	shareNotRunning := max(0, 1-used/seconds/float64(max(cpus, 1)))
+	return new(100 * min(throttled/seconds, shareOfPeriods, shareNotRunning))
 }
 
-// waited returns the percentage of the runnable time that threads spent waiting for a CPU. It
+// waitPercent returns the percentage of the runnable time that threads spent waiting for a CPU. It
 // returns nil if the total wait is tiny. Even on a healthy node, nearly idle threads wait about as
 // long as they run.
-func (all steps) waited() *float64 {
-	var took float64
+func (all steps) waitPercent() *float64 {
+	var seconds float64
 	for _, s := range all {
-		took += s.Seconds
+		seconds += s.Seconds
 	}
-	return all.waitedAtLeast(minWaiting * took)
+	return all.waitPercentAbove(minWaiting * seconds)
 }
 
-// waitedAtLeast is like waited, but returns nil unless the waits add up to more than the given seconds.
-func (all steps) waitedAtLeast(seconds float64) *float64 {
+// waitPercentAbove is like waitPercent, but returns nil unless the waits exceed the given seconds.
+func (all steps) waitPercentAbove(seconds float64) *float64 {
 	var used, waits float64
 	for _, s := range all {
 		if s.CPUSeconds != nil && s.RunqueueWaitSeconds != nil {
-			used, waits = used+*s.CPUSeconds, waits+*s.RunqueueWaitSeconds
+			used += *s.CPUSeconds
+			waits += *s.RunqueueWaitSeconds
 		}
 	}
+
 	if waits <= seconds {
 		return nil
 	}
+
 	return new(100 * waits / (waits + used))
 }
 
-// attribute adds the causes of the waiting to an event that reports a share of waiting.
-func (all steps) attribute(out *event.ContainerRestart) {
+// addContention adds the causes of the waiting to an event that reports a share of waiting.
+func (all steps) addContention(out *event.ContainerRestart) {
 	if out.RunqueueWaitPercent == nil {
 		return
 	}
@@ -87,7 +105,7 @@ func (all steps) attribute(out *event.ContainerRestart) {
 
 // waitSeconds returns the time that threads waited for a CPU, or nil if it was not measured.
 func (all steps) waitSeconds() *float64 {
-	sum, measured := all.sum(func(s *event.RecordedStep) *float64 { return s.RunqueueWaitSeconds })
+	sum, measured := all.sumOf(func(s *event.RecordedStep) *float64 { return s.RunqueueWaitSeconds })
 	if measured == 0 {
 		return nil
 	}
@@ -97,19 +115,20 @@ func (all steps) waitSeconds() *float64 {
 // stalledOnMemory returns the percentage of the time in which the container was stalled on memory.
 // It returns nil if stalls were not measured.
 func (all steps) stalledOnMemory() *float64 {
-	sum, measured := all.sum(func(s *event.RecordedStep) *float64 { return s.MemoryStallSeconds })
+	sum, measured := all.sumOf(func(s *event.RecordedStep) *float64 { return s.MemoryStallSeconds })
 	if measured == 0 {
 		return nil
 	}
 	return new(min(100, 100*sum/measured))
 }
 
-// sum returns the total of a value over all steps, and the number of seconds in which the value was
+// sumOf returns the total of a value over all steps, and the number of seconds in which the value was
 // measured.
-func (all steps) sum(value func(*event.RecordedStep) *float64) (sum, seconds float64) {
+func (all steps) sumOf(value func(*event.RecordedStep) *float64) (sum, seconds float64) {
 	for i := range all {
 		if v := value(&all[i]); v != nil {
-			sum, seconds = sum+*v, seconds+all[i].Seconds
+			sum += *v
+			seconds += all[i].Seconds
 		}
 	}
 	return sum, seconds

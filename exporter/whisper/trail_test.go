@@ -20,7 +20,7 @@ func TestTrailOfEqualSamples(t *testing.T) {
 		}
 		all = append(all, now)
 		kept.add(time.Unix(int64(second), 0), now)
-		first, last, took := kept.ends()
+		first, last, took := kept.firstAndLast()
 		require.Equal(t, []stalls{all[max(second-60, 0)], now}, []stalls{first, last})
 		require.Equal(t, time.Duration(min(second, 60))*time.Second, took)
 		require.LessOrEqual(t, uint64(len(kept)), 2*(last.refaults-first.refaults+1))

@@ -59,8 +59,8 @@ type Plan struct {
 type Planner struct {
 	Target
 	before *corev1.PodSpec // the current spec, with defaults applied
-	// possibleSpecs holds the resulting spec for each combination of the offered changes, because the user
-	// may apply any subset of them.
+	// possibleSpecs holds the resulting spec for each combination of the offered changes, because
+	// the user may apply any subset of them.
 	possibleSpecs []*corev1.PodSpec
 	// offeredLimits holds the limits of the plans that were passed to Offer.
 	offeredLimits map[corev1.ResourceName]int64
@@ -259,9 +259,9 @@ func (p *Planner) planClosestAllowed(want, present, step int64, o Options, chang
 	return plan
 }
 
-// findClosestAccepted returns the accepted value that is closest to the wanted value. It tries the multiples of
-// the step size between the wanted value and the present value. It ignores values within 2% of the
-// present value, because such a small change is not worth a rollout.
+// findClosestAccepted returns the accepted value that is closest to the wanted value. It tries the
+// multiples of the step size between the wanted value and the present value. It ignores values
+// within 2% of the present value, because such a small change is not worth a rollout.
 func findClosestAccepted(want, present, step int64, accepted func(int64) bool) (value int64, found bool) {
 	minChange := present / 50
 
@@ -404,8 +404,8 @@ func (p *Planner) newChange(name corev1.ResourceName) Change {
 	return change
 }
 
-// checkAdmission checks a change together with each combination of the offered changes. It returns the first
-// rejection, or nil.
+// checkAdmission checks a change together with each combination of the offered changes. It returns
+// the first rejection, or nil.
 func (p *Planner) checkAdmission(c Change) *admission.Rejection {
 	for _, spec := range p.possibleSpecs {
 		if rejected := p.Cluster.Admit(p.before, p.effectiveSpec(c.Apply(spec)), p.Pods); rejected != nil {

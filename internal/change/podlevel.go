@@ -8,8 +8,8 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/admission"
 )
 
-// explainWrongLevel returns an explanation if a container's limit is to be changed although the pod-level
-// limit decides, or the other way around. Otherwise, it returns "".
+// explainWrongLevel returns an explanation if a container's limit is to be changed although the
+// pod-level limit decides, or the other way around. Otherwise, it returns "".
 func (p *Planner) explainWrongLevel(name corev1.ResourceName, want int64) string {
 	if p.Spec.Resources == nil {
 		return ""

@@ -185,8 +185,8 @@ func roleOfCPUWait(f evidence.Failing) Role {
 	return Unmeasured
 }
 
-// diagnoseOtherEnd diagnoses the remaining restarts, for which the evidence points to neither the kubelet
-// nor the OOM killer.
+// diagnoseOtherEnd diagnoses the remaining restarts, for which the evidence points to neither the
+// kubelet nor the OOM killer.
 func diagnoseOtherEnd(r evidence.Restart) Diagnosis {
 	d := Diagnosis{Cause: Exit, ProbeNotRuledOut: probeMayHaveKilled(r) && !r.Signal.Known()}
 	_, signaled := r.Signal.Positive()

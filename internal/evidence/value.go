@@ -118,8 +118,8 @@ func (n Number) Clamp(low, high float64) Number {
 	return Measured(min(max(n.value, low), high))
 }
 
-// visitFields walks a struct and its nested structs. For each field with a key tag, it calls the function
-// that matches the field's type.
+// visitFields walks a struct and its nested structs. For each field with a key tag, it calls the
+// function that matches the field's type.
 func visitFields(v reflect.Value, onNumber func(key string, n *Number), onTruth func(key string, t *Truth)) {
 	for i := range v.NumField() {
 		switch field := v.Field(i).Addr().Interface().(type) {

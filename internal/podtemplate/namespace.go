@@ -71,8 +71,8 @@ func failureTTL(err error) time.Duration {
 	return 0
 }
 
-// logReadFailure logs a failed request, and returns an error for use in a recommendation. The error's text
-// is short and does not vary between attempts.
+// logReadFailure logs a failed request, and returns an error for use in a recommendation. The
+// error's text is short and does not vary between attempts.
 func (r *Reader) logReadFailure(ctx context.Context, what, namespace string, err error) error {
 	r.logger.WarnContext(ctx, "Failed to read from the API server; recommendations that depend on this object have no command", "object", what, "namespace", namespace, "err", err)
 	if apierrors.IsForbidden(err) {
@@ -81,8 +81,8 @@ func (r *Reader) logReadFailure(ctx context.Context, what, namespace string, err
 	return fmt.Errorf("kernel-gossip failed to read %s", what)
 }
 
-// readNamespacePolicies returns the LimitRanges and ResourceQuotas of a namespace. If one kind can't be read,
-// it returns the other kind together with the error.
+// readNamespacePolicies returns the LimitRanges and ResourceQuotas of a namespace. If one kind
+// can't be read, it returns the other kind together with the error.
 func (r *Reader) readNamespacePolicies(ctx context.Context, name string) (admission.Cluster, error) {
 	ranges, rangesErr := listCached(ctx, r, "LimitRanges", name, &corev1.LimitRangeList{})
 	quotas, quotasErr := listCached(ctx, r, "ResourceQuotas", name, &corev1.ResourceQuotaList{})

@@ -178,8 +178,8 @@ func (f fields) nextMatch(start time.Time, local *time.Location) (time.Time, err
 	return onlyCandidate(nil, start)
 }
 
-// onlyCandidate returns the single candidate that the user could mean. It fails if there is no candidate, or
-// if two candidates are in the past.
+// onlyCandidate returns the single candidate that the user could mean. It fails if there is no
+// candidate, or if two candidates are in the past.
 func onlyCandidate(all []time.Time, now time.Time) (time.Time, error) {
 	switch {
 	case len(all) == 0:

@@ -194,8 +194,8 @@ func (r *request) decompress(content []byte, limit int64) ([]byte, error) {
 	return content, err
 }
 
-// reserveForDecoding reserves the memory for decoding, and returns a function that releases the memory. Only
-// small requests wait for memory to become available.
+// reserveForDecoding reserves the memory for decoding, and returns a function that releases the
+// memory. Only small requests wait for memory to become available.
 func (r *request) reserveForDecoding(ctx context.Context, cost int64) (func(), error) {
 	switch {
 	case cost > maxCost:
@@ -214,9 +214,9 @@ func (r *request) reserveForDecoding(ctx context.Context, cost int64) (func(), e
 	return func() { r.small.Release(cost) }, nil
 }
 
-// serveLimited reads and decompresses the whole body, and then passes the request to the next handler. If
-// it rejects the request, for example because the body is too large, it returns an error
-// instead.
+// serveLimited reads and decompresses the whole body, and then passes the request to the next
+// handler. If it rejects the request, for example because the body is too large, it returns an
+// error instead.
 func (m *limits) serveLimited(w http.ResponseWriter, r *http.Request, limit int64, next http.Handler) error {
 	if r.Body == nil || r.Body == http.NoBody {
 		next.ServeHTTP(w, r)

@@ -231,8 +231,8 @@ func (s *Sink) acceptWorkloadPromptly(ctx context.Context, e event.Signal) error
 	}
 }
 
-// forwardIfRelevant forwards an alert and its evidence to the next sink. It drops a polled alert unless the
-// kernel has delayed the pod at least once while the alert was firing.
+// forwardIfRelevant forwards an alert and its evidence to the next sink. It drops a polled alert
+// unless the kernel has delayed the pod at least once while the alert was firing.
 func (s *Sink) forwardIfRelevant(ctx context.Context, e event.Signal) error {
 	if e.Alert.Polled {
 		key := subjectOf(e)
@@ -254,8 +254,8 @@ type selection struct {
 	delayed bool
 }
 
-// acceptWorkload turns an alert about a workload into an alert about the pod that the kernel delays most.
-// A delayed pod stays selected for as long as the pod exists and the alert fires.
+// acceptWorkload turns an alert about a workload into an alert about the pod that the kernel delays
+// most. A delayed pod stays selected for as long as the pod exists and the alert fires.
 func (s *Sink) acceptWorkload(ctx context.Context, e event.Signal) error {
 	key := subjectOf(e)
 	stillFiring := s.whileFiring(e)

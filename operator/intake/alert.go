@@ -405,8 +405,9 @@ func isExplainable(labels map[string]string) bool {
 	return isUsersAlert && !isAboutNode
 }
 
-// containerFromLabels returns the container that the alert is about. If the scrape does not set honor_labels,
-// the label "pod" is the exporter's own pod, and "exported_pod" is the container's pod.
+// containerFromLabels returns the container that the alert is about. If the scrape does not set
+// honor_labels, the label "pod" is the exporter's own pod, and "exported_pod" is the container's
+// pod.
 func containerFromLabels(labels map[string]string) (namespace, pod, container string) {
 	get := func(name string) string {
 		if exported, ok := labels["exported_"+name]; ok && labels["exported_pod"] != "" {

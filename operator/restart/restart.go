@@ -116,8 +116,8 @@ func (s *Sink) storeRestart(ctx context.Context, e event.Signal, r evidence.Rest
 	return s.next.Accept(ctx, e)
 }
 
-// countOrRequeue counts a restart. If the cause may still change, it queues the restart for another check
-// instead.
+// countOrRequeue counts a restart. If the cause may still change, it queues the restart for another
+// check instead.
 func (s *Sink) countOrRequeue(p pendingRestart, final bool) {
 	p.due = s.now().Add(recheckInterval)
 	if !final && p.due.Sub(p.report.Timestamp) <= maxEventWait {
@@ -131,8 +131,8 @@ func (s *Sink) countOrRequeue(p pendingRestart, final bool) {
 	s.countRestart(p.report, p.stored)
 }
 
-// gatherEvidence adds the evidence from the pod's Events to the evidence of a report. The result final is
-// false if a later read may find more Events.
+// gatherEvidence adds the evidence from the pod's Events to the evidence of a report. The result
+// final is false if a later read may find more Events.
 func (s *Sink) gatherEvidence(ctx context.Context, signal event.Signal) (r evidence.Restart, final bool) {
 	r = evidence.DecodeRestart(signal.Values)
 	if _, signaled := r.Signal.Positive(); signaled && signal.Process != nil && evidence.IsRuntime(signal.Process.Comm) {
