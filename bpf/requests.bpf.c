@@ -81,7 +81,7 @@ struct cfs_rq___limit {
 #define SKIP 32 /* requests that are skipped after each sign of multiplexing */
 #define PERIOD 100000000ULL /* ns: the default CFS period */
 #define HOLD 450000000      /* ns: below the 500 ms for which Kafka holds a fetch */
-#define SPREAD 4            /* a queued request can wait this many times the typical delay */
+#define SPREAD 4            /* a queued request can wait this many times the backlog */
 #define TOLERANCE 10000000  /* ns of delay that may be uncertain in a measured request */
 
 /* The traced cgroups. When user space removes a cgroup, it also deletes the cgroup's threads and
@@ -158,7 +158,7 @@ struct requests {
 	u64 throttled;           /* responses that a limit delayed */
 	u64 multiplexed, held; /* skipped requests */
 	struct streak episode; /* the latest series of throttled intervals with gaps of under a period */
-	u64 typical;           /* the moving average of the requests' throttled time */
+	u64 backlog;           /* the longest throttled time of the recent requests */
 	u64 watched;           /* the socket of a recent request, or 0; see check_for_queue */
 	struct span intervals[INTERVALS];
 	u32 next; /* the next slot to write in the ring of intervals */
@@ -545,31 +545,27 @@ enum wait {
 	MAYBE_HELD, /* the server may have delayed the response on purpose, as for a long poll */
 };
 
-/* The average falls more slowly than it rises, because cheap requests can overtake a queue. */
-static __always_inline void update_typical(struct requests *r, u64 throttled)
+/* Any request can be throttled when it arrives and when it is answered. A longer delay shows a backlog.
+ * The backlog fades slowly, because cheap requests can overtake a queue. */
+static __always_inline void update_backlog(struct requests *r, u64 throttled)
 {
-	u64 typical = r->typical;
-
-	if (throttled > typical)
-		r->typical = (3 * typical + throttled) / 4;
-	else if (typical)
-		r->typical = (15 * typical + throttled) / 16;
+	if (throttled > greater(2 * PERIOD, r->backlog))
+		r->backlog = throttled;
+	else if (r->backlog)
+		r->backlog = r->backlog * 15 / 16;
 }
 
 /* A server reads a long poll at once, so a request that stays unread proves that there is a queue. This
  * reveals a queue that was already long when the tracing began. */
 static __always_inline void check_for_queue(struct requests *r, u64 now)
 {
-	u64 key = r->watched, delay;
+	u64 key = r->watched;
 	struct conn *c = bpf_map_lookup_elem(&conns, &key);
 
-	if (!c || !c->start || c->skip || unread_from((void *)key) != c->first) {
+	if (!c || !c->start || c->skip || unread_from((void *)key) != c->first)
 		r->watched = 0;
-		return;
-	}
-	delay = sum_throttled(c->group, c->start, now);
-	if (delay > greater(2 * PERIOD, r->typical))
-		r->typical = delay;
+	else
+		update_backlog(r, sum_throttled(c->group, c->start, now));
 }
 
 /* Explains why a request waited until the time "elsewhere", at which the responding thread was last
@@ -585,7 +581,7 @@ static __always_inline enum wait explain_wait(struct requests *r, u64 start, u64
 	if (elsewhere < start + HOLD)
 		return ORDINARY;
 	check_for_queue(r, now);
-	if (elsewhere < start + SPREAD * r->typical)
+	if (elsewhere < start + SPREAD * r->backlog)
 		return ORDINARY;
 	if (e->start < start || e->start > start + 2 * PERIOD || e->end + PERIOD < elsewhere)
 		return MAYBE_HELD;
@@ -710,7 +706,7 @@ static __always_inline int sends(struct sock *sk)
 	}
 	throttled = lesser(throttled, now - start);
 	if (wait == ORDINARY)
-		update_typical(r, throttled);
+		update_backlog(r, throttled);
 	count_response(r, now - start + handshake, throttled + handshake, lesser(waited, now - start - throttled));
 	return 0;
 }

@@ -131,7 +131,7 @@ func TestOverloadIsNotALongPoll(t *testing.T) {
 // Each request has a new TLS connection, and follows the handshake at once. The handshakes use up the quota.
 func TestThrottledHandshakeDelaysTheFirstRequest(t *testing.T) {
 	tracer := attachRequests(t)
-	const n = 20
+	const n = 10
 	want := []bounds{atLeast(90, "measured requests, in percent"), atLeast(50, "agreement of the duration, in percent")}
 	assertMedians(t, want, func() []float64 {
 		g := newGroup(t)

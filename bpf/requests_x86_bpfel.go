@@ -69,7 +69,7 @@ type requestsRequests struct {
 		End    uint64
 		Waited uint64
 	}
-	Typical   uint64
+	Backlog   uint64
 	Watched   uint64
 	Intervals [64]struct {
 		_     structs.HostLayout
