@@ -28,7 +28,7 @@ func testExecProbe(t *testing.T, e *env) {
 		e.kubectl(t, append([]string{"-n", e.Namespace, "exec", visited.Name, "--"}, expensive...)...)
 	}
 	why := e.kubectl(t, "gossip", "why", "pod/"+visited.Name, "-n", e.Namespace)
-	assert.Regexp(t, `CPU time:\s+\d+% stress-ng\S* \(started\s+from\s+outside\)`, why)
+	assert.Regexp(t, `CPU time\s+\d+% stress-ng\S* \(started\s+from\s+outside\)`, why)
 	assert.NotRegexp(t, advice, why)
 	note(t, "after kubectl exec, kubectl gossip why prints:\n%s", why)
 
@@ -38,7 +38,7 @@ func testExecProbe(t *testing.T, e *env) {
 			out = e.kubectl(t, "gossip", command, "deployment/"+d.Name, "-n", e.Namespace)
 			require.Regexp(t, advice, out)
 		})
-		assert.Regexp(t, `CPU time:\s+\d+% stress-ng\S* \(exec\s+probe\)`, out)
+		assert.Regexp(t, `CPU time\s+\d+% stress-ng\S* \(exec\s+probe\)`, out)
 		note(t, "kubectl gossip %s prints:\n%s", command, out)
 	}
 

@@ -10,7 +10,7 @@ import (
 func quotaFact(line string) fact { return fact{label: "CPU time", lines: []string{line}} }
 
 // quotaFacts says what used the quota in the time range, without repeating the workload's short answer.
-func (a Why) quotaFacts() []fact {
+func (a Why) quotaFacts() (usedBy, try fact) {
 	line := quota.Describe(a.QuotaUse)
 	fixes := quota.Fixes(a.QuotaUse)
 	if w := a.Current; w != nil && w.Container == a.Container {
@@ -20,5 +20,5 @@ func (a Why) quotaFacts() []fact {
 		}
 	}
 
-	return []fact{quotaFact(line), tryFact(fixes)}
+	return quotaFact(line), tryFact(fixes)
 }

@@ -75,9 +75,10 @@ func (p Printer) whyFacts(a Why, clock func(time.Time) string) []fact {
 	if n := len(changes) - printable.MaxExamples; n > 0 && !p.detailed() {
 		changes = append(changes[:printable.MaxExamples], fmt.Sprintf("and %d more, which -o wide shows", n))
 	}
+	usedBy, try := a.quotaFacts()
 	all := []fact{
 		{label: "When", lines: describeSpan(&a.Answer, a.Zone)}, {label: "Where", lines: []string{where}}, {label: "Per second", lines: []string{perSecond(&a.Answer)}},
-		{label: "Measured", lines: evidence}, {label: "Changes", lines: changes},
+		usedBy, {label: "Measured", lines: evidence}, {label: "Changes", lines: changes},
 	}
 	if c := a.RequestChange; c != nil {
 		all = append(all, fact{label: "Request", lines: []string{c.Sentences()}})
@@ -89,8 +90,7 @@ func (p Printer) whyFacts(a Why, clock func(time.Time) string) []fact {
 			all = append(all, titled("To do", x))
 		}
 	}
-	all = append(all, a.quotaFacts()...)
-	return append(all, fact{label: "Missing", lines: a.Missing})
+	return append(all, try, fact{label: "Missing", lines: a.Missing})
 }
 
 // describeSpan returns the time range in a form that --at accepts, and how much of the range is recorded.
