@@ -226,6 +226,8 @@ type Prediction struct {
 	ThrottleRatio float64 `json:"throttle_ratio" max:"1"` // measured in the window
 	// PeakCores is the highest predicted usage in one period.
 	PeakCores *float64 `json:"peak_cores,omitempty" above:"0" max:"8192"`
+	// ReadyCPUs is the number of CPUs on which threads were repeatedly throttled at the same time.
+	ReadyCPUs *float64 `json:"ready_cpus,omitempty" above:"0" max:"8192"`
 	// NextCPULimit is the limit in cores to try next if the outcome is OutcomeSaturated.
 	NextCPULimit *float64 `json:"next_cpu_limit,omitempty" above:"0" max:"8192"`
 	// BurstRatio is the predicted ratio if the current limit had a burst (cpu.max.burst) of one

@@ -14,6 +14,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	appsv1 "k8s.io/api/apps/v1"
+	autoscalingv2 "k8s.io/api/autoscaling/v2"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -122,6 +124,22 @@ Could not measure 1 container because the node did not respond.
 		assert.Contains(t, c.output(t, "--window 5s"), " ~1400m\n")
 		assert.Regexp(t, `(?s)~1400m .* \(since start\)\n.*\n\(since start\) The measurement`, c.output(t, "--window 5s -o wide"))
 		assert.Contains(t, c.output(t, "--prometheus-url http://prometheus.test"), "Prometheus was not queried because the kubelets responded.")
+	})
+}
+
+func TestShowWithoutInstallationChecksWhetherTheLimitMayBeRemoved(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newBareCluster(t)
+		require.NoError(t, errors.Join(appsv1.AddToScheme(c.Scheme()), autoscalingv2.AddToScheme(c.Scheme())))
+		db := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "db"}}
+		db.Spec.Template.Spec = c.loads[0].Pod().Spec
+		require.NoError(t, c.Create(t.Context(), db))
+		assert.Regexp(t, `(?s)about 1400m.*Remove the limit`, c.output(t, "show deployment/db"))
+
+		defaults := &corev1.LimitRange{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "defaults"}}
+		defaults.Spec.Limits = []corev1.LimitRangeItem{{Type: corev1.LimitTypeContainer, Default: db.Spec.Template.Spec.Containers[0].Resources.Limits}}
+		require.NoError(t, c.Create(t.Context(), defaults))
+		assert.NotContains(t, c.output(t, "show deployment/db"), "Remove")
 	})
 }
 

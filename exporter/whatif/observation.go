@@ -62,6 +62,7 @@ type Observation struct {
 	covering   Needed  // like Needed, but also covers time-bounded work; see timeline.sustained
 	wholeCores float64 // the fewest whole cores that cover the periods, apart from helper threads
 	highest    float64 // a limit above this many cores throttles no period
+	readyCPUs  float64 // see countReadyCPUs
 	granted    float64 // cores assumed for the waiting threads, if there is backlog
 	uncertain  bool    // the demand may be higher than estimated
 	parallel   bool    // most throttled periods had more than one busy thread
@@ -108,6 +109,7 @@ func observe(ps, other []trace.Period, union intervals, b Bounds) Observation {
 		Backlog: t.clear < minClear, Cores: quota / length, Periods: t.counted, Window: last.Start + last.Length - ps[0].Start,
 		Measured: ratio(t.cut, t.counted), Enough: ratio(t.cut-t.brief, t.counted) <= Target, Mean: t.mean / length, brief: t.brief,
 	}
+	o.readyCPUs = min(float64(b.CPUs), max(countReadyCPUs(ps), countReadyCPUs(other)))
 	cpus, rate := float64(max(b.CPUs, 1)), t.arrivalRate(length)
 	if o.Backlog {
 		busy := min(cpus, limit.BusyCPUs(t.medianWanted()/length))
@@ -154,6 +156,7 @@ func (o *Observation) plus(later *Observation) *Observation {
 	sum.Needed, sum.covering = o.Needed.plus(later.Needed, 1), o.covering.plus(later.covering, 1)
 	sum.Peak, sum.highest, sum.granted = max(o.Peak, later.Peak), max(o.highest, later.highest), max(o.granted, later.granted)
 	sum.Backlog, sum.uncertain = o.Backlog || later.Backlog, o.uncertain || later.uncertain
+	sum.readyCPUs = max(o.readyCPUs, later.readyCPUs)
 	return &sum
 }
 

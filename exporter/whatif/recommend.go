@@ -148,6 +148,7 @@ func (n *Needs) Result() Result {
 	r := Result{Outcome: TooShort, Recommended: n.held.cores, Step: n.held.step, Check: n.check}
 	if o := n.last; o != nil {
 		r.Cores, r.Periods, r.Window, r.Measured, r.Mean, r.Peak = o.Cores, o.Periods, o.Window, o.Measured, o.Mean, o.Peak
+		r.ReadyCPUs = o.readyCPUs
 	} else if n.Open() {
 		r.Cores, r.Periods, r.Window = n.own.cores(), n.own.count, n.own.latest+n.own.length-n.own.first
 		r.Measured = ratio(n.own.throttled, n.own.count)

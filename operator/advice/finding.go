@@ -99,7 +99,7 @@ func (f *Finding) addCPU(c *event.CPU) {
 	e.Prediction = &v1alpha1.Prediction{
 		Outcome: p.Outcome, Confidence: v1alpha1.Confidence(p.Confidence),
 		Periods: int64(p.Periods), WindowSeconds: rounded(p.WindowSeconds, 1), ThrottleRatio: rounded(p.ThrottleRatio, 4),
-		PeakCores: round(p.PeakCores, 4), NextCPULimitCores: round(p.NextCPULimit, 4),
+		PeakCores: round(p.PeakCores, 4), ReadyCPUs: round(p.ReadyCPUs, 2), NextCPULimitCores: round(p.NextCPULimit, 4),
 		BurstThrottleRatio: round(p.BurstRatio, 4), ThreadsThrottleRatio: round(p.ThreadsRatio, 4), Threads: event.Int64(p.Threads),
 	}
 	if x := p.Check; x != nil {

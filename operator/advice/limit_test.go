@@ -63,9 +63,9 @@ func TestFewerThreadsFollowTheLimitOnNodesOfAnySize(t *testing.T) {
 	}
 }
 
-func TestTheBusiestPeriodShowsThreadsThatRunInShortBursts(t *testing.T) {
-	for peak, want := range map[float64]float64{1: 1, 1.8: 1.8, 30: 2} {
-		s := cpu(event.CPU{ThrottlePercentage: 50, CPULimit: new(0.5), ThrottleNs: seconds(15), Prediction: &event.Prediction{PeakCores: &peak}})
+func TestSinglePeriodsShowThreadsThatRunInShortBursts(t *testing.T) {
+	for ready, want := range map[float64]float64{0.9: 1, 1.8: 1.8} {
+		s := cpu(event.CPU{ThrottlePercentage: 50, CPULimit: new(0.5), ThrottleNs: seconds(15), Prediction: &event.Prediction{ReadyCPUs: &ready}})
 		assert.Equal(t, &want, Of(s).ReadyCPUs())
 	}
 }

@@ -19,11 +19,10 @@ func (f Finding) ReadyCPUs() *float64 {
 		return nil
 	}
 
-	// Work begins in the middle of a period on average, so the mean can be half of the true number.
-	// The busiest period shows whether that is the case.
+	// The totals give only a lower bound, because threads are rarely ready for a whole period.
 	cpus := countersOf(v).Wanted()
-	if p := e.Prediction; p != nil && p.PeakCores != nil {
-		cpus = max(cpus, min(2*cpus, *p.PeakCores))
+	if p := e.Prediction; p != nil && p.ReadyCPUs != nil {
+		cpus = max(cpus, *p.ReadyCPUs)
 	}
 
 	const mostInAPI = 8192

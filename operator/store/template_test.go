@@ -256,6 +256,17 @@ func TestRequestsAndMemory(t *testing.T) {
 	}
 }
 
+func TestTheLimitMayBeRemovedOnlyIfNothingRequiresIt(t *testing.T) {
+	requestToKeep := func(unreadable string, objects ...string) *float64 {
+		objects = append(objects, web(app(burstable)))
+		return clusterWith(t, objects, unreadable, nil).sendWorkload(needing(t, nil)).Status.RequestWithoutLimitCores
+	}
+
+	assert.Equal(t, new(0.1), requestToKeep(""))
+	assert.Nil(t, requestToKeep("", resourceQuota("limits.cpu", "100", "2", "")))
+	assert.Nil(t, requestToKeep("LimitRange"))
+}
+
 func TestAWaitingGuaranteedContainerKeepsItsLimit(t *testing.T) {
 	w := clusterWith(t, []string{web(app(fourCPUs))}, "", nil).sendWorkload(needing(t, lowering(40)))
 	assert.Empty(t, w.Status.Recommendations)

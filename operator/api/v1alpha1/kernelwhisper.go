@@ -507,6 +507,8 @@ type Prediction struct {
 	ThrottleRatio Ratio `json:"throttleRatio"`
 	// PeakCores is the highest CPU demand in one period, in cores.
 	PeakCores *Cores `json:"peakCores,omitempty"`
+	// ReadyCPUs is the number of CPUs on which threads were repeatedly throttled at the same time.
+	ReadyCPUs *Cores `json:"readyCPUs,omitempty"`
 	// NextCPULimitCores is the CPU limit in cores to try next, so that the exporter can measure
 	// again. It applies if outcome is "saturated".
 	NextCPULimitCores *Cores `json:"nextCPULimitCores,omitempty"`

@@ -870,6 +870,11 @@ func (in *Prediction) DeepCopyInto(out *Prediction) {
 		*out = new(Cores)
 		**out = **in
 	}
+	if in.ReadyCPUs != nil {
+		in, out := &in.ReadyCPUs, &out.ReadyCPUs
+		*out = new(Cores)
+		**out = **in
+	}
 	if in.NextCPULimitCores != nil {
 		in, out := &in.NextCPULimitCores, &out.NextCPULimitCores
 		*out = new(Cores)

@@ -1,0 +1,30 @@
+package whatif
+
+import (
+	"slices"
+
+	"github.com/kernel-gossip/kernel-gossip/bpf/trace"
+)
+
+// countReadyCPUs returns the number of CPUs on which a cgroup's threads were repeatedly throttled at
+// the same time, or 0 if too few periods were throttled. It returns the 95th percentile, because a mean
+// would hide a pool that works in short bursts and leaves one thread spinning.
+func countReadyCPUs(ps []trace.Period) float64 {
+	const minRepeats = 10 // A few periods can be the work of a helper thread or of a probe.
+
+	var cpus []float64
+	for _, p := range ps {
+		// The length of a short interval is too imprecise to divide by.
+		if p.ThrottledFor > p.Length/10 {
+			cpus = append(cpus, float64(p.Denied)/float64(p.ThrottledFor))
+		}
+	}
+	if len(cpus) < minRepeats {
+		return 0
+	}
+
+	slices.Sort(cpus)
+	repeats := max(minRepeats, len(cpus)/20)
+
+	return cpus[len(cpus)-repeats]
+}
