@@ -29,6 +29,8 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -100,91 +102,111 @@ type Advice struct {
 // sparse. A resolved finding gets no recommendation. No limit is ever lowered, because a pod's
 // evidence covers less than a week. Advice on an unverified report is marked as unverified and has no commands.
 func For(f Finding) Advice {
-	a := interpret(f)
-	a.ReportedPercent, a.ReportedPercentOfLimit = round(a.ReportedPercent, 2), round(a.ReportedPercentOfLimit, 2)
-	return shown(a, f.Unverified)
+	a := interpretFinding(f)
+	a.ReportedPercent = roundOptional(a.ReportedPercent, 2)
+	a.ReportedPercentOfLimit = roundOptional(a.ReportedPercentOfLimit, 2)
+	return prepareForDisplay(a, f.Unverified)
 }
 
-func interpret(f Finding) Advice {
+func interpretFinding(f Finding) Advice {
 	switch {
 	case f.AlertName != "" && !f.Resolved:
-		return alert(f)
+		return explainAlert(f)
 	case f.SignalType == event.TypeCPUThrottle && f.Evidence.ThrottlePercentage != nil:
-		return throttle(f)
+		return adviseOnThrottling(f)
 	case f.Resolved:
 		return Advice{Severity: Info, Insights: []string{"The problem has ended"}}
 	case f.SignalType == event.TypeCPUStarvation:
-		return starved(f)
+		return adviseOnStarvation(f)
 	case f.SignalType == event.TypeMemoryPressure:
-		return memory(f)
+		return adviseOnMemory(f)
 	case f.SignalType == event.TypeNetworkIssue:
-		return network(f)
+		return adviseOnNetwork(f)
 	case f.SignalType == event.TypeSecurityEvent:
 		return security(f)
 	case f.SignalType == event.TypeContainerRestart:
-		return restarted(f)
+		return explainRestart(f)
 	}
+
 	return Advice{Severity: Info}
 }
 
-func throttle(f Finding) Advice {
+func adviseOnThrottling(f Finding) Advice {
 	e := &f.Evidence
 	v := viewOf(e)
 	a := Advice{Severity: Info, ReportedPercent: v.reported, ReportedPercentOfLimit: v.reportedOfLimit}
 	isOver := v.throttled == 0 && !delaysRequests(e) // Requests are judged over a longer time.
 	if f.Resolved || isOver {
-		a.Insights = append([]string{fmt.Sprintf("CPU throttling has ended: %.1f%% throttled", v.throttled)}, changed(f.LimitChange)...)
+		a.Insights = append([]string{fmt.Sprintf("CPU throttling has ended: %.1f%% throttled", v.throttled)}, describeLimitChange(f.LimitChange)...)
 		return a
 	}
-	a.Insights = append(delayed(e), fmt.Sprintf("CPU throttling detected: %.1f%% throttled", v.throttled))
-	switch {
-	case v.reported == nil, v.reportedOfLimit != nil && *v.reportedOfLimit >= busy:
-	case v.reportedOfLimit == nil && *v.reported > 100:
-		a.Insights = append(a.Insights, fmt.Sprintf("Metrics show %.2f cores in use, kernel shows %.0f%% throttled", *e.ReportedCPUCores, v.throttled))
-	default:
-		a.Insights = append(a.Insights, fmt.Sprintf("Metrics show %.0f%% usage, kernel shows %.0f%% throttled", *v.reported, v.throttled))
-	}
+
+	a.Insights = append(describeRequestDelay(e), fmt.Sprintf("CPU throttling detected: %.1f%% throttled", v.throttled))
+	a.Insights = append(a.Insights, contrastWithMetrics(e, v)...)
 	a.Insights = append(a.Insights, PodLimitInsights(e.PodLimit)...)
-	a.Insights = append(a.Insights, secondOpinions(e, v)...)
-	a.Insights = append(a.Insights, changed(f.LimitChange)...)
+	a.Insights = append(a.Insights, compareUsageSources(e, v)...)
+	a.Insights = append(a.Insights, describeLimitChange(f.LimitChange)...)
+	a.rateThrottling(e, v)
+
+	if v.hasThrottledTime() {
+		a.Insights = append(a.Insights, fmt.Sprintf("Threads were throttled for %.1f s in %.0f s, summed over CPUs", *e.ThrottledSeconds, *e.PeriodSeconds))
+	}
+	a.Insights = append(a.Insights, unmeasuredDelay(e)...)
+	a.Insights = append(a.Insights, describeIdleCPU(e)...)
+	if v.throttled >= notable && enoughInThePast(e) {
+		a.Insights = append(a.Insights, limit.RecentThrottlingReason)
+	}
+
+	a.Recommendations = recommendAgainstThrottling(f, v)
+
+	// Report CPU waits only if the throttling is light, because heavy throttling itself causes
+	// waits.
+	if wait := e.RunqueueWaitPercent; wait != nil && *wait >= severe && v.throttled < notable {
+		a.Insights = append(a.Insights, describeWaiting(*wait))
+		if !a.hasAction(SpreadLoad) {
+			a.Recommendations = append(a.Recommendations, recommendSpreading())
+		}
+	}
+
+	return a
+}
+
+// contrastWithMetrics returns an insight if the reported usage hides the throttling.
+func contrastWithMetrics(e *v1alpha1.Evidence, v view) []string {
+	looksBusy := v.reportedOfLimit != nil && *v.reportedOfLimit >= busy
+	if v.reported == nil || looksBusy {
+		return nil
+	}
+
+	if v.reportedOfLimit == nil && *v.reported > 100 {
+		return []string{fmt.Sprintf("Metrics show %.2f cores in use, kernel shows %.0f%% throttled", *e.ReportedCPUCores, v.throttled)}
+	}
+	return []string{fmt.Sprintf("Metrics show %.0f%% usage, kernel shows %.0f%% throttled", *v.reported, v.throttled)}
+}
+
+// rateThrottling raises the severity, or adds an insight that says why the severity stays low.
+func (a *Advice) rateThrottling(e *v1alpha1.Evidence, v view) {
+	isNegligible := v.hasThrottledTime() && v.used != nil && limit.Negligible(*v.denied, *v.used)
+	isHiddenByMetrics := v.throttled >= notable && v.reported != nil && *v.reported < healthy
+
 	switch {
 	case e.Starting:
 		a.Insights = append(a.Insights, "The container is starting. This becomes a warning if the throttling continues after the start, or if the container restarts.")
 	case v.throttled < starving && delaysRequests(e):
 		a.Severity = Warning
-	case v.denied != nil && *v.denied > 0 && v.used != nil && limit.Negligible(*v.denied, *v.used):
+	case isNegligible:
 		a.Insights = append(a.Insights, "The throttling costs almost no time")
 	case v.throttled >= starving:
 		a.Severity = Critical
 		a.Insights = append(a.Insights, starvation)
-	case v.throttled >= severe,
-		v.throttled >= notable && v.reported != nil && *v.reported < healthy:
+	case v.throttled >= severe, isHiddenByMetrics:
 		a.Severity = Warning
 	}
-	if v.denied != nil && *v.denied > 0 {
-		a.Insights = append(a.Insights, fmt.Sprintf("Threads were throttled for %.1f s in %.0f s, summed over CPUs", *e.ThrottledSeconds, *e.PeriodSeconds))
-	}
-	a.Insights = append(a.Insights, unmeasuredDelay(e)...)
-	a.Insights = append(a.Insights, idle(e)...)
-	if v.throttled >= notable && enoughInThePast(e) {
-		a.Insights = append(a.Insights, limit.RecentThrottlingReason)
-	}
-	a.Recommendations = limits(f, v)
-
-	// Report CPU waits only if the throttling is light, because heavy throttling itself causes
-	// waits.
-	if wait := e.RunqueueWaitPercent; wait != nil && *wait >= severe && v.throttled < notable {
-		a.Insights = append(a.Insights, waitShare(*wait))
-		if !slices.ContainsFunc(a.Recommendations, func(r Recommendation) bool { return r.Action == SpreadLoad }) {
-			a.Recommendations = append(a.Recommendations, spread())
-		}
-	}
-	return a
 }
 
-// idle returns an insight about whether other workloads used the CPU while the container was
+// describeIdleCPU returns an insight about whether other workloads used the CPU while the container was
 // throttled.
-func idle(e *v1alpha1.Evidence) []string {
+func describeIdleCPU(e *v1alpha1.Evidence) []string {
 	switch {
 	case e.ThrottledIdlePercent == nil:
 		return nil
@@ -199,43 +221,51 @@ func nodeIsBusy(e *v1alpha1.Evidence) bool {
 	return e.ThrottledIdlePercent != nil && *e.ThrottledIdlePercent < event.NeedlessPercent
 }
 
-// limits returns the recommendations against throttling. A higher limit comes first, regardless of
+// recommendAgainstThrottling returns the recommendations against throttling. A higher limit comes first, regardless of
 // the load on the node.
-func limits(f Finding, v view) []Recommendation {
+func recommendAgainstThrottling(f Finding, v view) []Recommendation {
 	e := &f.Evidence
-	if f.inherits() {
+	if f.inheritsPodLimit() {
 		return []Recommendation{{Action: IncreaseCPULimits, Confidence: Medium, Reason: InheritedLimit}}
 	}
 	if f.throttledByPod() {
 		return []Recommendation{{Action: ReviewPodQuota, Confidence: Medium, Reason: podQuota}}
 	}
+
 	var all []Recommendation
-	if d := f.decide(nil); d.origin != sufficient {
-		all = append(all, f.raise(d))
+	if d := f.decideLimit(nil); d.origin != sufficient {
+		all = append(all, f.recommendLimit(d))
 	}
+
 	all = append(all, recommendFewerThreads(f, v)...)
-	all = append(all, bursts(f, v)...)
+	all = append(all, recommendForBursts(f, v)...)
+
 	// A cgroup outside of pods has no requests. Usage under throttling is only a lower bound, so it
 	// never justifies a lower request.
-	if f.CgroupPath == "" && (v.kernelUsed == 0 || limit.Fine(v.kernelUsed) >= *cmp.Or(e.CPURequestCores, new(0.0))) {
-		all = append(all, requests(e))
+	isInPod := f.CgroupPath == ""
+	mayExceedRequest := v.kernelUsed == 0 || limit.Fine(v.kernelUsed) >= ptr.Deref(e.CPURequestCores, 0)
+	if isInPod && mayExceedRequest {
+		all = append(all, recommendRequest(e))
 	}
 	if nodeIsBusy(e) {
-		all = append(all, spread())
+		all = append(all, recommendSpreading())
 	}
+
 	return all
 }
 
-// secondOpinions compares the average CPU usage from other sources with the cluster's metrics. It
+// compareUsageSources compares the average CPU usage from other sources with the cluster's metrics. It
 // returns an insight for each source that differs by more than 10%. If the cluster's metrics report
 // no usage, every source gets an insight.
-func secondOpinions(e *v1alpha1.Evidence, v view) []string {
+func compareUsageSources(e *v1alpha1.Evidence, v view) []string {
 	var lines []string
 	for _, r := range e.Reported {
-		if e.ReportedCPUCores != nil && math.Abs(r.CPUCores-*e.ReportedCPUCores) <= 0.1*max(r.CPUCores, *e.ReportedCPUCores) {
+		agrees := e.ReportedCPUCores != nil && math.Abs(r.CPUCores-*e.ReportedCPUCores) <= 0.1*max(r.CPUCores, *e.ReportedCPUCores)
+		if agrees {
 			continue
 		}
-		line := fmt.Sprintf("%s shows %.2f cores", observer(r.Source), r.CPUCores)
+
+		line := fmt.Sprintf("%s shows %.2f cores", formatSource(r.Source), r.CPUCores)
 		if v.limit != nil {
 			line += fmt.Sprintf(" (%.0f%% of the limit)", 100*r.CPUCores / *v.limit)
 		}
@@ -245,12 +275,14 @@ func secondOpinions(e *v1alpha1.Evidence, v view) []string {
 		if e.ReportedCPUCores != nil {
 			line += fmt.Sprintf(", metrics show %.2f", *e.ReportedCPUCores)
 		}
+
 		lines = append(lines, fmt.Sprintf("%s, kernel shows %.0f%% throttled", line, v.throttled))
 	}
+
 	return lines
 }
 
-func observer(source v1alpha1.Source) string {
+func formatSource(source v1alpha1.Source) string {
 	if event.Source(source) == event.SourcePixie {
 		return "Pixie"
 	}
@@ -268,15 +300,25 @@ type view struct {
 	denied          *float64 // throttled seconds per second, summed over CPUs
 }
 
+func (v view) hasThrottledTime() bool { return v.denied != nil && *v.denied > 0 }
+
 func viewOf(e *v1alpha1.Evidence) view {
-	v := view{throttled: *e.ThrottlePercentage, limit: e.CPULimitCores, used: cmp.Or(e.ActualCPUCores, e.ReportedCPUCores), reportedOfLimit: e.ReportedPercentOfLimit}
-	v.kernelUsed = *cmp.Or(e.ActualCPUCores, new(0.0))
-	if v.limit == nil && e.ReportedCPUCores != nil && e.ReportedPercentOfLimit != nil && *e.ReportedPercentOfLimit > 0 && *e.ReportedCPUCores > 0 {
+	v := view{
+		throttled:       *e.ThrottlePercentage,
+		limit:           e.CPULimitCores,
+		used:            cmp.Or(e.ActualCPUCores, e.ReportedCPUCores),
+		kernelUsed:      ptr.Deref(e.ActualCPUCores, 0),
+		reportedOfLimit: e.ReportedPercentOfLimit,
+	}
+
+	usageImpliesLimit := ptr.Deref(e.ReportedCPUCores, 0) > 0 && ptr.Deref(e.ReportedPercentOfLimit, 0) > 0
+	if v.limit == nil && usageImpliesLimit {
 		v.limit = new(*e.ReportedCPUCores / *e.ReportedPercentOfLimit * 100)
 	}
 	if v.reportedOfLimit == nil && v.limit != nil && e.ReportedCPUCores != nil {
 		v.reportedOfLimit = new(100 * *e.ReportedCPUCores / *v.limit)
 	}
+
 	v.reported = v.reportedOfLimit
 	if v.reported == nil && e.ReportedCPUCores != nil {
 		v.reported = new(100 * *e.ReportedCPUCores)
@@ -284,30 +326,37 @@ func viewOf(e *v1alpha1.Evidence) view {
 	if e.ThrottledSeconds != nil && e.PeriodSeconds != nil && *e.PeriodSeconds > 0 {
 		v.denied = new(*e.ThrottledSeconds / *e.PeriodSeconds)
 	}
+
 	return v
 }
 
-func requests(e *v1alpha1.Evidence) Recommendation {
-	r := Recommendation{Action: ReviewResourceRequests, Confidence: Low,
-		Reason: "The CPU request determines where the pod is scheduled, and how much CPU it gets on a busy node. Compare the request with the usage that the kernel measures, because throttling lowers the average."}
+func recommendRequest(e *v1alpha1.Evidence) Recommendation {
+	r := Recommendation{
+		Action:     ReviewResourceRequests,
+		Confidence: Low,
+		Reason:     "The CPU request determines where the pod is scheduled, and how much CPU it gets on a busy node. Compare the request with the usage that the kernel measures, because throttling lowers the average.",
+	}
+
 	if e.ActualCPUCores != nil && *e.ActualCPUCores > 0 {
-		r.SuggestedValue, r.Confidence = Quantity(*e.ActualCPUCores), Medium
+		r.SuggestedValue = Quantity(*e.ActualCPUCores)
+		r.Confidence = Medium
 		r.Reason = fmt.Sprintf("The CPU request determines where the pod is scheduled, and how much CPU it gets on a busy node. Request at least %s, because the container uses %s while it is throttled.",
 			r.SuggestedValue, limit.Format(*e.ActualCPUCores))
 	}
+
 	return r
 }
 
-// counted formats n with the singular or plural form of a noun.
-func counted(n float64, one, more string) string {
+// formatCount formats n with the singular or plural form of a noun.
+func formatCount(n float64, singular, plural string) string {
 	if n == 1 {
-		more = one
+		return "1 " + singular
 	}
-	return fmt.Sprintf("%.0f %s", n, more)
+	return fmt.Sprintf("%.0f %s", n, plural)
 }
 
-// named returns generic advice that lists the evidence's values by name.
-func named(what string, values map[string]float64) Advice {
+// listValues returns generic advice that lists the evidence's values by name.
+func listValues(what string, values map[string]float64) Advice {
 	const most = 8 // an insight should fit on one line
 	var parts []string
 	for i, name := range slices.Sorted(maps.Keys(values)) {
@@ -317,6 +366,7 @@ func named(what string, values map[string]float64) Advice {
 		}
 		parts = append(parts, fmt.Sprintf("%s %.6g", strings.ReplaceAll(name, "_", " "), values[name]))
 	}
+
 	return Advice{Severity: Warning, Insights: []string{what + ": " + strings.Join(parts, ", ")}}
 }
 

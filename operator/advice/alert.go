@@ -11,9 +11,9 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 )
 
-// alert uses the kernel's measurements of a pod to explain an alert from the user's own rules. For
+// explainAlert uses the kernel's measurements of a pod to explain an alert from the user's own rules. For
 // each cause of delay, it includes the advice that a finding about that cause would give.
-func alert(f Finding) Advice {
+func explainAlert(f Finding) Advice {
 	a := Advice{Severity: Info}
 	w := evidence.DecodeWindow(f.Evidence.Values)
 	if !w.Recorded() {
@@ -83,16 +83,16 @@ func describeWindow(w evidence.Window) string {
 	covered := w.CoveredSeconds.Or(0)
 	running := min(covered, w.RunningSeconds.Or(covered))
 
-	text := "the last " + roughly(window)
+	text := "the last " + formatDuration(window)
 	if running < 0.95*window {
-		text += fmt.Sprintf(" (recorded for %s)", roughly(running))
+		text += fmt.Sprintf(" (recorded for %s)", formatDuration(running))
 	}
 	return text
 }
 
-func roughly(seconds float64) string {
+func formatDuration(seconds float64) string {
 	if seconds < 120 {
-		return counted(math.Ceil(seconds), "second", "seconds")
+		return formatCount(math.Ceil(seconds), "second", "seconds")
 	}
 	return fmt.Sprintf("%.0f minutes", seconds/60)
 }

@@ -26,7 +26,7 @@ const (
 )
 
 // Birth describes the cost of a pod start, its failures, and its slowest parts.
-func Birth(c *event.Birth, unverified bool) Advice { return shown(birth(c), unverified) }
+func Birth(c *event.Birth, unverified bool) Advice { return prepareForDisplay(birth(c), unverified) }
 
 func birth(c *event.Birth) Advice {
 	a := Advice{Severity: Info}

@@ -7,11 +7,11 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 )
 
-// bursts returns recommendations for a container that needs more CPU only in short bursts, because
+// recommendForBursts returns recommendations for a container that needs more CPU only in short bursts, because
 // its average usage is far below its limit. A CPU burst allowance is suggested
 // only while there is no prediction for a higher limit. Removing the limit is suggested only if the
 // node has idle CPU.
-func bursts(f Finding, v view) []Recommendation {
+func recommendForBursts(f Finding, v view) []Recommendation {
 	e := &f.Evidence
 	hasLowUsage := v.limit != nil && v.used != nil && 100*(*v.used) < healthy*(*v.limit)
 	if !hasLowUsage {

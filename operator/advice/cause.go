@@ -83,7 +83,7 @@ func Causes(f Finding) (all []Cause) {
 
 // blameLimit says which limit throttled the container.
 func blameLimit(f Finding) Cause {
-	c := Cause{Name: ByLimit, PerSecond: Stopped(&f.Evidence), Advice: throttle(f)}
+	c := Cause{Name: ByLimit, PerSecond: Stopped(&f.Evidence), Advice: adviseOnThrottling(f)}
 	howLong := fmt.Sprintf("for %.0f ms of each second", 1000*c.PerSecond)
 
 	switch p := f.Evidence.PodLimit; {
@@ -121,19 +121,19 @@ func blameWaiting(f Finding, w evidence.Window, isThrottled bool) *Cause {
 	}
 
 	summary := fmt.Sprintf("it waited for a CPU for %.0f ms of each second", 1000*seconds)
-	return &Cause{Name: name, PerSecond: seconds, Summary: andThen(summary, causes.Sentence()), Advice: starved(f)}
+	return &Cause{Name: name, PerSecond: seconds, Summary: joinSentences(summary, causes.Sentence()), Advice: adviseOnStarvation(f)}
 }
 
 // blameMemory returns nil unless the container had an OOM kill or was stalled on memory.
 func blameMemory(f Finding, w evidence.Window) *Cause {
 	if kills, ok := w.Memory.OOMKills.Positive(); ok {
 		summary := fmt.Sprintf("the OOM killer killed %.0f of its processes", kills)
-		return &Cause{Name: ByMemory, PerSecond: 1, Summary: summary, Advice: memory(f)}
+		return &Cause{Name: ByMemory, PerSecond: 1, Summary: summary, Advice: adviseOnMemory(f)}
 	}
 
 	if stalledPercent := w.Memory.SomePressurePercent.Or(0); stalledPercent >= minMemoryStall {
 		summary := fmt.Sprintf("it waited for memory for %.0f ms of each second", 10*stalledPercent)
-		return &Cause{Name: ByMemory, PerSecond: stalledPercent / 100, Summary: summary, Advice: memory(f)}
+		return &Cause{Name: ByMemory, PerSecond: stalledPercent / 100, Summary: summary, Advice: adviseOnMemory(f)}
 	}
 
 	return nil
@@ -150,7 +150,7 @@ func blameDisk(w evidence.Window) *Cause {
 
 // blameNetwork returns nil unless a network problem needs a fix.
 func blameNetwork(f Finding) *Cause {
-	a := network(f)
+	a := adviseOnNetwork(f)
 	if len(a.Recommendations) == 0 {
 		return nil
 	}

@@ -54,7 +54,7 @@ func (f Finding) OwnLimit() (Limit, bool) {
 	}
 
 	f = f.withLimits()
-	d := f.decide(nil)
+	d := f.decideLimit(nil)
 	if d.Millicores == 0 || f.Evidence.CPULimitCores == nil {
 		return Limit{}, false
 	}
@@ -68,7 +68,7 @@ func (f *Finding) blamesOwnLimit() bool {
 	case event.TypeContainerRestart:
 		return crashloop.Diagnose(evidence.DecodeRestart(f.Evidence.Values)).NeedsHigherLimit()
 	case event.TypeCPUThrottle:
-		return f.Evidence.ThrottlePercentage != nil && !f.inherits() && !f.throttledByPod()
+		return f.Evidence.ThrottlePercentage != nil && !f.inheritsPodLimit() && !f.throttledByPod()
 	}
 	return false
 }
@@ -105,18 +105,18 @@ func (f Finding) withLimits() Finding {
 	return f
 }
 
-// decide takes the limit of the replicas if there is one, or else the measured limit, and adjusts it to
+// decideLimit takes the limit of the replicas if there is one, or else the measured limit, and adjusts it to
 // the pod. The rules of the namespace can only withhold a pod's command, so they are checked later.
-func (f *Finding) decide(replicas *limit.Decision) decision {
-	d := f.measured()
+func (f *Finding) decideLimit(replicas *limit.Decision) decision {
+	d := f.decideFromEvidence()
 	if replicas != nil {
 		d = decision{Decision: *replicas, origin: fromReplicas}
 	}
 	return f.keepWholeCPUs(d)
 }
 
-// measured returns the limit that the report recommends, and says how reliable that limit is.
-func (f *Finding) measured() decision {
+// decideFromEvidence returns the limit that the report recommends, and says how reliable that limit is.
+func (f *Finding) decideFromEvidence() decision {
 	e := &f.Evidence
 	p := f.Evidence.Prediction
 	target := e.RecommendedCPULimitCores
@@ -173,11 +173,11 @@ func (f *Finding) decideWithoutTarget() decision {
 		return decision{origin: notYet}
 	}
 
-	return f.estimate()
+	return f.estimateFromTotals()
 }
 
-// estimate computes a limit from the totals of the measured window.
-func (f *Finding) estimate() decision {
+// estimateFromTotals computes a limit from the totals of the measured window.
+func (f *Finding) estimateFromTotals() decision {
 	c := countersOf(viewOf(&f.Evidence))
 	if c.Limit == 0 || c.ThrottledPeriods == 0 {
 		return decision{origin: fromTotals}

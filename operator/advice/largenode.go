@@ -24,7 +24,7 @@ func LargeNodeAdvice(current, recommended float64, nodeCPUs int, guaranteed bool
 		Reason: fmt.Sprintf(
 			"The recommended limit of %s is a large part of the node's %d CPUs, because many threads run at once. Runtimes often size their thread pools for the node. "+
 				"If the work does not need that many CPUs, run about %s instead (GOMAXPROCS, -XX:ActiveProcessorCount, worker counts).",
-			limit.Format(recommended), nodeCPUs, counted(max(1, math.Floor(current)), "thread", "threads")),
+			limit.Format(recommended), nodeCPUs, formatCount(max(1, math.Floor(current)), "thread", "threads")),
 	}
 
 	class := "The QoS class changes only if the pod is Guaranteed or has no other request or limit."

@@ -28,10 +28,10 @@ const (
 	gibibyte = 1 << 30
 )
 
-// memory interprets the evidence of memory_pressure (see event.MemoryPressure). The severity is
+// adviseOnMemory interprets the evidence of memory_pressure (see event.MemoryPressure). The severity is
 // critical after an OOM kill, or if the container was stalled for at least 60% of the time. It is
 // warning at 10% or more, and info otherwise.
-func memory(f Finding) Advice {
+func adviseOnMemory(f Finding) Advice {
 	m := evidence.DecodeMemory(f.Evidence.Values)
 	stalled, known := m.StalledPercent().Get()
 	kills := orZero(m.OOMKills)
@@ -71,7 +71,7 @@ func memory(f Finding) Advice {
 		a.Insights = append(a.Insights, line)
 	}
 	if len(a.Insights) == 0 {
-		return named("Memory pressure", f.Evidence.Values)
+		return listValues("Memory pressure", f.Evidence.Values)
 	}
 
 	a.addMemoryFixes(m)

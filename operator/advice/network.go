@@ -30,17 +30,18 @@ type networkIssue struct {
 	fix            Recommendation
 }
 
-// network interprets the evidence of network_issue. The issue that affects the largest share of the
+// adviseOnNetwork interprets the evidence of network_issue. The issue that affects the largest share of the
 // traffic determines the severity. The severity is critical at 25% or more, warning at 5% or more,
 // and info otherwise.
-func network(f Finding) Advice {
+func adviseOnNetwork(f Finding) Advice {
 	n := evidence.DecodeNetwork(f.Evidence.Values)
 	a := Advice{Severity: Info}
 	for _, issue := range networkIssues(n) {
 		percent := issue.percent.Clamp(0, 100).Or(0)
-		if percent < 0.05 {
+		if percent < 0.05 { // The text would say 0.0%.
 			continue
 		}
+
 		line := fmt.Sprintf(issue.format, percent)
 		if count, ok := issue.count.Positive(); ok {
 			if period, ok := n.PeriodSeconds.Positive(); ok {
@@ -49,10 +50,12 @@ func network(f Finding) Advice {
 				line += fmt.Sprintf(" (%.0f in total)", count)
 			}
 		}
+
 		a.Insights = append(a.Insights, line+issue.detail)
 		if percent < degrading {
 			continue // Report the issue, but recommend nothing.
 		}
+
 		a.Recommendations = append(a.Recommendations, issue.fix)
 		switch {
 		case percent >= breaking:
@@ -61,42 +64,60 @@ func network(f Finding) Advice {
 			a.Severity = Warning
 		}
 	}
+
 	if len(a.Insights) == 0 {
-		return named("Network issue", f.Evidence.Values)
+		return listValues("Network issue", f.Evidence.Values)
 	}
 	if resets, ok := n.ResetsReceived.Positive(); ok {
-		a.Insights = append(a.Insights, "Peers reset "+counted(resets, "connection", "connections"))
+		a.Insights = append(a.Insights, "Peers reset "+formatCount(resets, "connection", "connections"))
 	}
+
 	return a
 }
 
 func networkIssues(n evidence.Network) []networkIssue {
 	// The share of failures is unknown unless the successes were counted too.
-	percent := func(count, succeeded, more evidence.Number) evidence.Number {
+	percent := func(count, succeeded, restOfTotal evidence.Number) evidence.Number {
 		if !succeeded.Known() {
 			return evidence.Number{}
 		}
-		return count.Over(succeeded.Plus(more)).Times(100)
+		return count.Over(succeeded.Plus(restOfTotal)).Times(100)
 	}
+
 	return []networkIssue{{
-		percent: n.RetransmitPercent.Else(percent(n.Retransmits, n.SegmentsSent, evidence.Number{})), count: n.Retransmits,
-		format: "TCP retransmits %.1f%% of the segments",
-		fix: Recommendation{Action: CheckNetworkPath, Confidence: Medium,
-			Reason: "Segments or their acknowledgments are lost or arrive late. Look for drops on this node (node_network_*, tc -s qdisc), at the peer, and in between. An MTU that is too large for an overlay network loses only large packets. A throttled peer responds late, which also causes retransmits, so check the peer's findings too."},
+		percent: n.RetransmitPercent.Else(percent(n.Retransmits, n.SegmentsSent, evidence.Number{})),
+		count:   n.Retransmits,
+		format:  "TCP retransmits %.1f%% of the segments",
+		fix: Recommendation{
+			Action:     CheckNetworkPath,
+			Confidence: Medium,
+			Reason:     "Segments or their acknowledgments are lost or arrive late. Look for drops on this node (node_network_*, tc -s qdisc), at the peer, and in between. An MTU that is too large for an overlay network loses only large packets. A throttled peer responds late, which also causes retransmits, so check the peer's findings too.",
+		},
 	}, {
-		percent: n.OverflowPercent(), count: n.AcceptOverflows,
-		format: "The accept queue overflows for %.1f%% of the connections",
-		fix: Recommendation{Action: AcceptFaster, Confidence: Medium,
-			Reason: "The kernel drops new connections, and clients retry a second later while the server sees no error. The process accepts too slowly, or its backlog is too short for bursts. If the process is throttled or starved of CPU, fix that first. Otherwise add replicas, or raise both the backlog of listen() and its cap, net.core.somaxconn."},
+		percent: n.OverflowPercent(),
+		count:   n.AcceptOverflows,
+		format:  "The accept queue overflows for %.1f%% of the connections",
+		fix: Recommendation{
+			Action:     AcceptFaster,
+			Confidence: Medium,
+			Reason:     "The kernel drops new connections, and clients retry a second later while the server sees no error. The process accepts too slowly, or its backlog is too short for bursts. If the process is throttled or starved of CPU, fix that first. Otherwise add replicas, or raise both the backlog of listen() and its cap, net.core.somaxconn.",
+		},
 	}, {
-		percent: n.RefusedPercent.Else(percent(n.Refused, n.Connections, n.Refused)), count: n.Refused,
-		format: "%.1f%% of the connection attempts are refused",
-		fix: Recommendation{Action: CheckRefusedService, Confidence: Medium,
+		percent: n.RefusedPercent.Else(percent(n.Refused, n.Connections, n.Refused)),
+		count:   n.Refused,
+		format:  "%.1f%% of the connection attempts are refused",
+		fix: Recommendation{
+			Action:     CheckRefusedService,
+			Confidence: Medium,
 			Reason: "Nothing is listening at the destination, or a policy rejects the connection. Look for a Service without " +
-				"ready endpoints, a wrong port, or a dependency that is still starting."},
+				"ready endpoints, a wrong port, or a dependency that is still starting.",
+		},
 	}, {
-		percent: n.DropPercent.Else(percent(n.Drops, n.SegmentsSent, n.SegmentsReceived.Plus(n.Drops))), count: n.Drops,
-		format: "The kernel drops %.1f%% of the packets", detail: listDropReasons(n.DropReasons), fix: againstDrops(n.DropReasons),
+		percent: n.DropPercent.Else(percent(n.Drops, n.SegmentsSent, n.SegmentsReceived.Plus(n.Drops))),
+		count:   n.Drops,
+		format:  "The kernel drops %.1f%% of the packets",
+		detail:  listDropReasons(n.DropReasons),
+		fix:     recommendAgainstDrops(n.DropReasons),
 	}}
 }
 
@@ -104,28 +125,43 @@ func listDropReasons(reasons []evidence.DropReason) string {
 	if len(reasons) == 0 {
 		return ""
 	}
+
 	var counts []string
 	for _, r := range reasons[:min(len(reasons), 4)] {
 		counts = append(counts, fmt.Sprintf("%s %.0f", r.Name, r.Count))
 	}
+
 	return ": " + strings.Join(counts, ", ")
 }
 
-// againstDrops returns the recommendation for the most frequent drop reason.
-func againstDrops(reasons []evidence.DropReason) Recommendation {
+// recommendAgainstDrops returns the recommendation for the most frequent drop reason.
+func recommendAgainstDrops(reasons []evidence.DropReason) Recommendation {
 	if len(reasons) > 0 {
 		switch reasons[0].Name {
 		case "socket_rcvbuff", "socket_backlog", "proto_mem":
-			return Recommendation{Action: RaiseReceiveBuffer, Confidence: Medium,
-				Reason: "The socket's receive buffer is full, because the process reads more slowly than packets arrive. If the process is throttled, fix that first. Otherwise read faster, or raise SO_RCVBUF and net.core.rmem_max."}
+			return Recommendation{
+				Action:     RaiseReceiveBuffer,
+				Confidence: Medium,
+				Reason:     "The socket's receive buffer is full, because the process reads more slowly than packets arrive. If the process is throttled, fix that first. Otherwise read faster, or raise SO_RCVBUF and net.core.rmem_max.",
+			}
 		case "netfilter_drop", "bpf_cgroup_egress", "tc_ingress", "tc_egress", "xfrm_policy", "ip_rpfilter":
-			return Recommendation{Action: ReviewNetworkPolicy, Confidence: Medium,
-				Reason: "A filter drops the packets, which may be intended. Check the NetworkPolicies, iptables rules and CNI programs that apply to this pod."}
+			return Recommendation{
+				Action:     ReviewNetworkPolicy,
+				Confidence: Medium,
+				Reason:     "A filter drops the packets, which may be intended. Check the NetworkPolicies, iptables rules and CNI programs that apply to this pod.",
+			}
 		case "qdisc_drop", "full_ring", "cpu_backlog":
-			return Recommendation{Action: RaiseSendLimits, Confidence: Medium,
-				Reason: "A queue on the path is full. Look for a bandwidth limit (kubernetes.io/egress-bandwidth), a qdisc that is too short (tc -s qdisc), or a node that receives more than its CPUs can process (net.core.netdev_max_backlog)."}
+			return Recommendation{
+				Action:     RaiseSendLimits,
+				Confidence: Medium,
+				Reason:     "A queue on the path is full. Look for a bandwidth limit (kubernetes.io/egress-bandwidth), a qdisc that is too short (tc -s qdisc), or a node that receives more than its CPUs can process (net.core.netdev_max_backlog).",
+			}
 		}
 	}
-	return Recommendation{Action: CheckNetworkPath, Confidence: Low,
-		Reason: "The drop reason shows where the kernel dropped the packets. The names are those of enum skb_drop_reason (include/net/dropreason-core.h)."}
+
+	return Recommendation{
+		Action:     CheckNetworkPath,
+		Confidence: Low,
+		Reason:     "The drop reason shows where the kernel dropped the packets. The names are those of enum skb_drop_reason (include/net/dropreason-core.h).",
+	}
 }

@@ -56,9 +56,9 @@ func PodLimitInsights(p *v1alpha1.PodLimit) []string {
 	return []string{fmt.Sprintf("Containers %s are victims. They are throttled because container %s uses most of the pod-level CPU limit", strings.Join(p.Victims, ", "), p.Busiest)}
 }
 
-// inherits reports whether the throttling was measured in a container that only inherits its pod's
+// inheritsPodLimit reports whether the throttling was measured in a container that only inherits its pod's
 // limit. Such measurements don't show which limit the pod needs.
-func (f *Finding) inherits() bool {
+func (f *Finding) inheritsPodLimit() bool {
 	return f.Evidence.PodLimit != nil && (f.ContainerName != "" || f.AlertName != "")
 }
 

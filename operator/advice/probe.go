@@ -8,9 +8,9 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 )
 
-// probeFailure explains a restart after a failed liveness or startup probe. It describes what the
+// explainProbeFailure explains a restart after a failed liveness or startup probe. It describes what the
 // kubelet did, what the kernel measured while the probe was failing, and what follows from that.
-func probeFailure(f Finding, r evidence.Restart, d crashloop.Diagnosis) Advice {
+func explainProbeFailure(f Finding, r evidence.Restart, d crashloop.Diagnosis) Advice {
 	a := Advice{Severity: Warning}
 	var verdict, caveat string
 	switch {
@@ -21,11 +21,11 @@ func probeFailure(f Finding, r evidence.Restart, d crashloop.Diagnosis) Advice {
 		a.Recommendations = []Recommendation{fix}
 	case d.Cause == crashloop.Neighbor:
 		verdict = fmt.Sprintf("The container waited for a CPU %.0f%% of the time that it was runnable, so CPU contention is the likely cause", r.Failing.CPUWaitPercent.Or(0))
-		verdict = andThen(verdict, f.Waiting().Sentence())
+		verdict = joinSentences(verdict, f.Waiting().Sentence())
 		if before, known := r.Failing.CPUWaitBeforePercent.Get(); known {
 			caveat = fmt.Sprintf("While the probe still passed, the container waited for a CPU %.0f%% of the time that it was runnable. If it restarts on an idle node too, look for a hang in the application", before)
 		}
-		a.Recommendations = starved(f).Recommendations
+		a.Recommendations = adviseOnStarvation(f).Recommendations
 	case d.Throttling == crashloop.Contributed:
 		fix, clause := raiseForProbe(f)
 		verdict = fmt.Sprintf("%s, so the CPU limit likely contributed but may not be the only cause. To rule it out, %s", throttledMeanwhile(r), clause)
@@ -63,7 +63,7 @@ func describeKill(p evidence.Probe, d crashloop.Diagnosis) string {
 
 	probe += " failed"
 	if failures, ok := p.FailureThreshold.Positive(); ok {
-		probe += " " + counted(failures, "time", "times")
+		probe += " " + formatCount(failures, "time", "times")
 	}
 	if d.Inferred {
 		return "Stopped, likely because its " + probe
@@ -82,16 +82,16 @@ func throttledMeanwhile(r evidence.Restart) string {
 func raiseForProbe(f Finding) (fix Recommendation, clause string) {
 	f = f.withLimits()
 	if f.Evidence.PodLimit == nil {
-		return f.raise(f.decide(nil)), "raise the CPU limit"
+		return f.recommendLimit(f.decideLimit(nil)), "raise the CPU limit"
 	}
 
 	// Only the workload's finding has a value, so that nobody takes it for the container's limit.
-	fix = Recommendation{Action: IncreaseCPULimits, Confidence: Low, Reason: raisePodLimit + " " + instead(&f)}
+	fix = Recommendation{Action: IncreaseCPULimits, Confidence: Low, Reason: raisePodLimit + " " + describeProbeChange(&f)}
 	return fix, "raise the pod-level CPU limit"
 }
 
-// instead says whether changing the probe is an alternative to a higher limit.
-func instead(f *Finding) string {
+// describeProbeChange says whether changing the probe is an alternative to a higher limit.
+func describeProbeChange(f *Finding) string {
 	if evidence.DecodeRestart(f.Evidence.Values).Probe.Startup == evidence.Yes {
 		return "A higher limit shortens the start. If a slow start is acceptable, raise the startup probe's failureThreshold instead."
 	}

@@ -7,8 +7,8 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
-// delayed returns an insight about how much the CPU limit delayed the container's requests.
-func delayed(e *v1alpha1.Evidence) []string {
+// describeRequestDelay returns an insight about how much the CPU limit delayed the container's requests.
+func describeRequestDelay(e *v1alpha1.Evidence) []string {
 	switch share := e.ThrottledRequestsPercent; {
 	case share == nil:
 		return nil
@@ -26,6 +26,7 @@ func unmeasuredDelay(e *v1alpha1.Evidence) []string {
 	if e.ThrottledRequestsPercent != nil {
 		return nil
 	}
+
 	insights := delay.Insights(impact.DelayEvidence(e).LowerBoundSeconds)
 	switch e.RequestsWithheld {
 	case event.RequestsMultiplexed:
@@ -33,6 +34,7 @@ func unmeasuredDelay(e *v1alpha1.Evidence) []string {
 	case event.RequestsHeld:
 		insights = append(insights, "Request latency is not measured because more than 10% of responses are held on purpose (long polls, WebSockets) or wait a long time for a lock")
 	}
+
 	return insights
 }
 

@@ -38,14 +38,14 @@ func RestartCause(v map[string]float64) string {
 
 const previousLogs = "See kubectl logs --previous"
 
-// restarted explains a restart. The first insight contains the whole diagnosis, because lists show
+// explainRestart explains a restart. The first insight contains the whole diagnosis, because lists show
 // only the first insight.
-func restarted(f Finding) Advice {
+func explainRestart(f Finding) Advice {
 	r := evidence.DecodeRestart(f.Evidence.Values)
 	d := crashloop.Diagnose(r)
 	a := Advice{Severity: Warning}
 	if d.ProbeFailed() {
-		a = probeFailure(f, r, d)
+		a = explainProbeFailure(f, r, d)
 	} else {
 		a.Insights = []string{describeEnd(r, d, f.Evidence.Process)}
 	}

@@ -89,7 +89,7 @@ func security(f Finding) Advice {
 		}
 	}
 	if len(events) == 0 {
-		return named("Security event", f.Evidence.Values)
+		return listValues("Security event", f.Evidence.Values)
 	}
 	// Most severe first.
 	slices.SortFunc(events, func(a, b string) int {
@@ -101,7 +101,7 @@ func security(f Finding) Advice {
 	}
 	var recommendations []Recommendation
 	for _, event := range events {
-		a.Insights = append(a.Insights, fmt.Sprintf("The container %s, or tried to (%s, %s)", kinds[event].text, event, counted(seen.Counts[event], "time", "times")))
+		a.Insights = append(a.Insights, fmt.Sprintf("The container %s, or tried to (%s, %s)", kinds[event].text, event, formatCount(seen.Counts[event], "time", "times")))
 		for _, r := range kinds[event].advise {
 			if !slices.Contains(recommendations, r) {
 				recommendations = append(recommendations, r)

@@ -26,10 +26,10 @@ func DropCommands(all []Recommendation) {
 // maxInsights is the maximum number of insights that the CRD allows.
 const maxInsights = 16
 
-// shown prepares advice for display. It makes the insights printable, because they quote the names
+// prepareForDisplay prepares advice for display. It makes the insights printable, because they quote the names
 // of processes and alerts. If the report is unverified, it marks the advice as unverified and
 // removes the commands.
-func shown(a Advice, unverified bool) Advice {
+func prepareForDisplay(a Advice, unverified bool) Advice {
 	a.Insights = slices.Clone(a.Insights)
 	for i := range a.Insights {
 		a.Insights[i] = printable.Text(a.Insights[i])

@@ -26,7 +26,7 @@ func (f Finding) ReadyCPUs() *float64 {
 	}
 
 	const mostInAPI = 8192
-	return new(rounded(min(cpus, float64(ptr.Deref(e.NodeCPUs, mostInAPI)), mostInAPI), 2))
+	return new(roundTo(min(cpus, float64(ptr.Deref(e.NodeCPUs, mostInAPI)), mostInAPI), 2))
 }
 
 // recommendFewerThreads returns nil unless the threads could use several times the limit.

@@ -18,11 +18,11 @@ const (
 	ReviewSystemService = "review_system_service"
 )
 
-// starved returns the advice for a container that waits for a CPU.
-func starved(f Finding) Advice {
+// adviseOnStarvation returns the advice for a container that waits for a CPU.
+func adviseOnStarvation(f Finding) Advice {
 	wait := evidence.DecodeCPUWait(f.Evidence.Values).Percent.Or(0)
 	causes := f.Waiting()
-	a := Advice{Severity: Info, Insights: []string{waitShare(wait)}, Recommendations: againstWaiting(causes)}
+	a := Advice{Severity: Info, Insights: []string{describeWaiting(wait)}, Recommendations: recommendAgainstWaiting(causes)}
 	if causes.Measured() {
 		a.Insights = append(a.Insights, causes.Sentence())
 	}
@@ -38,7 +38,7 @@ func starved(f Finding) Advice {
 	return a
 }
 
-func againstWaiting(causes waiting.Attribution) []Recommendation {
+func recommendAgainstWaiting(causes waiting.Attribution) []Recommendation {
 	switch causes.Remedy() {
 	case waiting.FewerThreads:
 		return []Recommendation{{
@@ -62,17 +62,17 @@ func againstWaiting(causes waiting.Attribution) []Recommendation {
 			Action:     ReviewResourceRequests,
 			Confidence: Medium,
 			Reason:     "Other pods use the CPU. The CPU request sets the container's share of a busy node, so compare it with their requests. A higher limit would not help.",
-		}, spread()}
+		}, recommendSpreading()}
 	default:
 		return []Recommendation{{
 			Action:     ReviewResourceRequests,
 			Confidence: Low,
 			Reason:     "Find out what uses the node's CPUs. A higher CPU request helps only against other pods, and a higher limit would not help.",
-		}, spread()}
+		}, recommendSpreading()}
 	}
 }
 
-func waitShare(percent float64) string {
+func describeWaiting(percent float64) string {
 	return fmt.Sprintf("CPU starvation: threads waited for a CPU %.1f%% of the time that they were runnable", percent)
 }
 
@@ -87,11 +87,11 @@ func BriefWaits(f Finding) string {
 	}
 
 	waited := fmt.Sprintf("it waited for a CPU %.0f%% of the time that it was runnable (%.1f s in total)", percent, seconds)
-	return andThen(waited, f.Waiting().Sentence())
+	return joinSentences(waited, f.Waiting().Sentence())
 }
 
-// andThen joins two sentences that have no final period. The second may be empty.
-func andThen(first, second string) string {
+// joinSentences joins two sentences that have no final period. The second may be empty.
+func joinSentences(first, second string) string {
 	if second == "" {
 		return first
 	}
@@ -121,14 +121,14 @@ func (f *Finding) Waiting() waiting.Attribution {
 func (f *Finding) addContention(c event.Contention) {
 	e := &f.Evidence
 	for _, n := range c.CPUTakenBy {
-		e.CPUTakenBy = append(e.CPUTakenBy, v1alpha1.Neighbour{Name: n.Name, WaitPercent: rounded(n.WaitPercent, 2)})
+		e.CPUTakenBy = append(e.CPUTakenBy, v1alpha1.Neighbour{Name: n.Name, WaitPercent: roundTo(n.WaitPercent, 2)})
 	}
 
 	if g := c.CPUWaitGroups; g != nil {
 		e.CPUWait = &v1alpha1.CPUWait{
-			OwnPercent:    rounded(g.OwnPercent, 2),
-			PodsPercent:   rounded(g.PodsPercent, 2),
-			SystemPercent: rounded(g.SystemPercent, 2),
+			OwnPercent:    roundTo(g.OwnPercent, 2),
+			PodsPercent:   roundTo(g.PodsPercent, 2),
+			SystemPercent: roundTo(g.SystemPercent, 2),
 		}
 
 		causes := f.Waiting()
@@ -143,7 +143,7 @@ func Neighbour(namespace, pod, container, name string) string {
 	return waiting.Subject{Namespace: namespace, Pod: pod, Container: container}.Name(name)
 }
 
-func spread() Recommendation {
+func recommendSpreading() Recommendation {
 	return Recommendation{
 		Action:     SpreadLoad,
 		Confidence: Medium,

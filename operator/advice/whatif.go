@@ -13,10 +13,10 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
-// raise turns a decision into a recommendation, with its text and its command.
-func (f *Finding) raise(d decision) Recommendation {
+// recommendLimit turns a decision into a recommendation, with its text and its command.
+func (f *Finding) recommendLimit(d decision) Recommendation {
 	e := &f.Evidence
-	r := f.explain(d)
+	r := f.explainDecision(d)
 	if d.Millicores > 0 {
 		r.SetDecision(d.Decision)
 		r.Command = resizeCommand(*f, d.Millicores)
@@ -42,8 +42,8 @@ func (f *Finding) raise(d decision) Recommendation {
 	return r
 }
 
-// explain returns the action, the confidence and the reason for a decision.
-func (f *Finding) explain(d decision) Recommendation {
+// explainDecision returns the action, the confidence and the reason for a decision.
+func (f *Finding) explainDecision(d decision) Recommendation {
 	e := &f.Evidence
 	p := f.Evidence.Prediction
 	r := Recommendation{Action: IncreaseCPULimits, Confidence: Medium, Reason: d.Caveat()}
@@ -56,7 +56,7 @@ func (f *Finding) explain(d decision) Recommendation {
 		r.Reason = "This limit applies to all replicas of " + f.Workload + ". " + r.Reason
 	case f.SignalType == event.TypeContainerRestart:
 		r.Confidence = Low
-		r.Reason = change.Explain(r.Reason, instead(f))
+		r.Reason = change.Explain(r.Reason, describeProbeChange(f))
 	case d.origin == notYet:
 		r.Confidence = Low
 		r.Reason = "The recommended limit is not known yet. A recommendation usually needs a minute of measurements at the current limit."
@@ -66,14 +66,14 @@ func (f *Finding) explain(d decision) Recommendation {
 	case d.origin == fromSender && d.Kind == limit.Enough:
 		r.Reason = "This limit includes a margin and is expected to end the throttling."
 		if w := predictionAt(e, d); w != nil && w.High != nil {
-			r.Reason += fmt.Sprintf(" The prediction is %s of periods throttled, and at most %s.", percent(w.ThrottleRatio), percent(*w.High))
+			r.Reason += fmt.Sprintf(" The prediction is %s of periods throttled, and at most %s.", formatPercent(w.ThrottleRatio), formatPercent(*w.High))
 			if *w.High <= 0.05 {
 				r.Confidence = High
 			}
 		}
 	case d.origin == fromSender: // The caveat is the whole reason.
 	case d.Kind == limit.Enough:
-		return predicted(e, d)
+		return explainPrediction(e, d)
 	default:
 		r.Action = RaiseAndRemeasure
 		if d.Kind == limit.Step && p != nil && p.Confidence == Low {
@@ -136,14 +136,14 @@ func ForReplicas(f Finding, shared Recommendation) []Recommendation {
 	}
 
 	f = f.withLimits()
-	d := f.decide(&replicas)
+	d := f.decideLimit(&replicas)
 	status := v1alpha1.FindingStatus{Recommendations: all}
 	own, _ := status.Decision()
 	if d.Millicores == 0 || own.Millicores == d.Millicores {
 		return all
 	}
 
-	r := f.raise(d)
+	r := f.recommendLimit(d)
 	r.Action = shared.Action
 	r.Confidence = shared.Confidence
 
@@ -163,12 +163,12 @@ func predictionAt(e *v1alpha1.Evidence, d decision) *v1alpha1.WhatIf {
 	return &e.WhatIf[i]
 }
 
-// predicted explains the model's limit. It compares the measured share of throttled periods with the
+// explainPrediction explains the model's limit. It compares the measured share of throttled periods with the
 // prediction for that limit.
-func predicted(e *v1alpha1.Evidence, d decision) Recommendation {
+func explainPrediction(e *v1alpha1.Evidence, d decision) Recommendation {
 	p := e.Prediction
 	r := Recommendation{Action: IncreaseCPULimits, Confidence: p.Confidence}
-	r.Reason = fmt.Sprintf("The container is throttled in %s of %d periods", percent(p.ThrottleRatio), p.Periods)
+	r.Reason = fmt.Sprintf("The container is throttled in %s of %d periods", formatPercent(p.ThrottleRatio), p.Periods)
 	if e.CPULimitCores != nil {
 		r.Reason += " at " + limit.Format(*e.CPULimitCores)
 	}
@@ -180,35 +180,35 @@ func predicted(e *v1alpha1.Evidence, d decision) Recommendation {
 	}
 
 	r.Predicted = &Predicted{BeforeRatio: p.ThrottleRatio, AfterRatio: w.ThrottleRatio, Low: w.Low, High: w.High}
-	r.Reason += fmt.Sprintf(". At %s, the prediction is %s", d, percent(w.ThrottleRatio))
+	r.Reason += fmt.Sprintf(". At %s, the prediction is %s", d, formatPercent(w.ThrottleRatio))
 	if w.Low != nil && w.High != nil {
-		r.Reason += fmt.Sprintf(" (likely %s to %s)", percent(*w.Low), percent(*w.High))
+		r.Reason += fmt.Sprintf(" (likely %s to %s)", formatPercent(*w.Low), formatPercent(*w.High))
 	}
 
 	r.Reason += "."
 	return r
 }
 
-// changed describes the effect of the last CPU limit change, and compares the effect with the
+// describeLimitChange describes the effect of the last CPU limit change, and compares the effect with the
 // prediction.
-func changed(c *v1alpha1.LimitChange) []string {
+func describeLimitChange(c *v1alpha1.LimitChange) []string {
 	if c == nil {
 		return nil
 	}
 
-	line := fmt.Sprintf("The limit went from %s to %s: %s of periods were throttled before, and %s after", limit.Format(c.FromCores), limit.Format(c.LimitCores), percent(c.BeforeRatio), percent(c.MeasuredRatio))
+	line := fmt.Sprintf("The limit went from %s to %s: %s of periods were throttled before, and %s after", limit.Format(c.FromCores), limit.Format(c.LimitCores), formatPercent(c.BeforeRatio), formatPercent(c.MeasuredRatio))
 	if c.FromCores == 0 {
-		line = fmt.Sprintf("A limit of %s was set where there was none: %s of periods are throttled", limit.Format(c.LimitCores), percent(c.MeasuredRatio))
+		line = fmt.Sprintf("A limit of %s was set where there was none: %s of periods are throttled", limit.Format(c.LimitCores), formatPercent(c.MeasuredRatio))
 	}
 
 	if c.PredictedRatio != nil {
-		line += fmt.Sprintf(". The prediction was %s", percent(*c.PredictedRatio))
+		line += fmt.Sprintf(". The prediction was %s", formatPercent(*c.PredictedRatio))
 		if c.Low != nil && c.High != nil {
-			line += fmt.Sprintf(" (likely %s to %s)", percent(*c.Low), percent(*c.High))
+			line += fmt.Sprintf(" (likely %s to %s)", formatPercent(*c.Low), formatPercent(*c.High))
 		}
 	}
 
 	return []string{line}
 }
 
-func percent(ratio float64) string { return fmt.Sprintf("%.1f%%", 100*ratio) }
+func formatPercent(ratio float64) string { return fmt.Sprintf("%.1f%%", 100*ratio) }
