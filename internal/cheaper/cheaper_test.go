@@ -36,8 +36,9 @@ func TestFixes(t *testing.T) {
 }
 
 func TestAListKeepsTheFirstFixOfEachKind(t *testing.T) {
-	list := List{{Threads, "first"}}.With(Fix{Threads, "second"}, Fix{Probe, "probe"})
-	assert.Equal(t, List{{Probe, "probe"}, {Threads, "first"}}, list)
+	list := List{{Threads, "first"}}.With(Fix{Threads, "second"}, Fix{Heap, "heap"})
+	assert.Equal(t, List{{Heap, "heap"}, {Threads, "first"}}, list)
+	assert.False(t, list.With(Fix{Kind: Probe}).Has(Threads), "the other threads may be the probe's")
 }
 
 func TestTheLinkedPageExists(t *testing.T) {

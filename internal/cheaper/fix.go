@@ -82,10 +82,19 @@ func (l List) With(fixes ...Fix) List {
 	// Without a limit, a container that wastes its CPU time would waste more.
 	mayWasteCPU := result.Has(Heap) || result.Has(Profile)
 	if mayWasteCPU {
-		result = slices.DeleteFunc(result, func(f Fix) bool { return f.Kind == RemoveLimit })
+		result = result.without(RemoveLimit)
+	}
+
+	// A probe's command runs beside the server, so a server with one thread would seem to have several.
+	if result.Has(Probe) {
+		result = result.without(Threads)
 	}
 
 	return result
+}
+
+func (l List) without(kind Kind) List {
+	return slices.DeleteFunc(l, func(f Fix) bool { return f.Kind == kind })
 }
 
 // Has reports whether the list has a fix of the given kind.
