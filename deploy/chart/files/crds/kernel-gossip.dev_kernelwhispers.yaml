@@ -297,6 +297,12 @@ spec:
                         format: int64
                         minimum: 0
                         type: integer
+                      readyCPUs:
+                        description: ReadyCPUs is the number of CPUs on which threads
+                          were repeatedly throttled at the same time.
+                        maximum: 8192
+                        minimum: 0
+                        type: number
                       threads:
                         description: |-
                           Threads is the number of concurrent threads that threadsThrottleRatio assumes. The exporter
