@@ -88,3 +88,16 @@ func TestProfileFromTheEnvironment(t *testing.T) {
 	assert.False(t, selection().AllSyscalls())
 	assert.True(t, selection("--profile=full").AllSyscalls(), "the flag overrides the variable")
 }
+
+func TestLeanProfileKeepsTheRequestsOfHarmedServers(t *testing.T) {
+	snap := fixture()
+	for i := range snap.Containers {
+		snap.Containers[i].RequestsHarmed = true
+	}
+
+	got := gather(t, set(snap, selection("--profile=lean")))
+	for _, metric := range []string{"requests_slower_total", "requests_slower_seconds_total", "requests_skipped_total"} {
+		assert.Contains(t, got, prefix+metric)
+	}
+	assert.NotContains(t, got, prefix+"request_duration_seconds")
+}

@@ -219,10 +219,10 @@ spec:
           }}&var-container={{ .Labels.container | urlquery }}&viewPanel=14
         description: 'The requests to {{ .Labels.namespace }}/{{ .Labels.pod }} ({{
           with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }})
-          cannot be measured completely, as with gRPC or TLS handshakes. The lengths
-          of its throttled intervals show that the CPU limit delays the slowest 1%
-          of incoming work by at least {{ $value | humanizeDuration }}. This is a
-          lower bound: queues can make the real delay several times as long.'
+          cannot be measured completely, as with gRPC or long polls. The lengths of
+          its throttled intervals show that the CPU limit delays the slowest 1% of
+          incoming work by at least {{ $value | humanizeDuration }}. This is a lower
+          bound: queues can make the real delay several times as long.'
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipIncomingWorkDelayed.md
         summary: '{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container
           }}container {{ . }}{{ else }}pod level{{ end }}) has a CPU limit that delays

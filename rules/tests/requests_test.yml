@@ -309,7 +309,7 @@ tests:
               dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=mixed&var-container=app&viewPanel=14
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipIncomingWorkDelayed.md
               summary: shop/mixed-2 (container app) has a CPU limit that delays the slowest 1% of incoming work by at least 70ms.
-              description: 'The requests to shop/mixed-2 (container app) cannot be measured completely, as with gRPC or TLS handshakes. The lengths of its throttled intervals show that the CPU limit delays the slowest 1% of incoming work by at least 70ms. This is a lower bound: queues can make the real delay several times as long.'
+              description: 'The requests to shop/mixed-2 (container app) cannot be measured completely, as with gRPC or long polls. The lengths of its throttled intervals show that the CPU limit delays the slowest 1% of incoming work by at least 70ms. This is a lower bound: queues can make the real delay several times as long.'
 
   - name: the higher of the measurement and the bound counts, for servers at their current limit
     interval: 1m
