@@ -50,6 +50,7 @@ func (c catalog) addHistogram(name string, labels ...string) {
 func everything(t *testing.T) catalog {
 	t.Helper()
 	c := catalog{}
+	c.add("kernel_gossip_operator_last_cpu_limit_restart_timestamp_seconds", "namespace", "pod", "container") // no recording has a restart
 	for _, m := range collector.Describe() {
 		if m.Type == "histogram" {
 			c.addHistogram(m.Name, m.Labels...)
