@@ -129,7 +129,11 @@ func observe(ps, other []trace.Period, union intervals, b Bounds) Observation {
 // fields in addition to the best estimate of the demand.
 func (o *Observation) cover(t *timeline, r replayer, demand []float64) {
 	o.covering = o.Needed
-	sustained := t.sustained(demand, longEpisode, min(r.most, limit.MaxStep(o.Cores)*r.length), r.length)
+	minThrottled := longEpisode
+	if t.queue {
+		minThrottled = spikeEpisode
+	}
+	sustained := t.sustained(demand, minThrottled, min(r.most, limit.MaxStep(o.Cores)*r.length), r.length)
 	if !slices.Equal(sustained, demand) {
 		o.covering = r.histogram(sustained, t.mean, t.counted)
 	}

@@ -57,7 +57,7 @@ func TestOneStepOnRecordedRuns(t *testing.T) {
 	assert.Equal(t, ours.Runs, ours.Tolerable)
 	assert.Less(t, ours.Mean(), formula.Mean())
 	assert.Equal(t, 141, ours.Enough)
-	assert.InDelta(t, 1.6, ours.Mean(), 0.05)
+	assert.InDelta(t, 1.54, ours.Mean(), 0.05)
 	assert.InDelta(t, 6, slices.Max(ours.Sizes), 0.5)
 	assertClaimsHold(t, ours.Claims)
 }
@@ -68,7 +68,7 @@ func TestOneStepInPods(t *testing.T) {
 		traces := recorded(t, dir)
 		ours, plugin := OneStep(Advisors()[0], minThrottled, 1, traces), OneStep(Advisors()[1], minThrottled, 1, traces)
 		assert.Equal(t, []int{want.runs, want.ours, want.plugin}, []int{ours.Runs, ours.Enough, plugin.Enough}, dir)
-		assert.InDelta(t, 1.5, ours.Mean(), 0.05, dir)
+		assert.InDelta(t, 1.45, ours.Mean(), 0.05, dir)
 		assert.Less(t, slices.Max(ours.Sizes), 6.5, dir)
 		assertClaimsHold(t, ours.Claims)
 		for _, r := range traces.Runs {
