@@ -63,18 +63,14 @@ bench-whatif-pod: ## measure that accuracy in a pod, with periodic loads too; ta
 	$(SUDO) bin/whatif -pod $(if $(BUSY),-busy) -seed $(or $(SEED),21) -traces bin/pod.txt && gzip -9nc bin/pod.txt >$(TRACES)/$(if $(BUSY),busy,pod)/$(or $(SEED),21).txt.gz
 	@$(MAKE) --no-print-directory eval-whatif
 
-.PHONY: bench-whatif-programs
-bench-whatif-programs: ## measure that accuracy with PostgreSQL, nginx, Redis, Java, Python and Go under load; takes ten minutes
-	$(call need,postgresql nginx redis-server default-jdk-headless)
-	cd e2e && go build -o ../bin/whatif ./cmd/whatif
-	$(SUDO) env PATH="$$PATH:/usr/sbin" bin/whatif -programs -traces bin/programs.txt && gzip -9nc bin/programs.txt >$(TRACES)/programs/1.txt.gz
-	@$(MAKE) --no-print-directory eval-whatif
-
-.PHONY: bench-nginx
-bench-nginx: build ## measure the latency of nginx before and after the recommended CPU limit, as README.md shows it; takes three minutes, as root
-	$(call need,nginx)
-	cd e2e && go build -o ../bin/whatif ./cmd/whatif
-	$(SUDO) env PATH="$$PATH:/usr/sbin" bin/whatif nginx bin/kernel-gossip-exporter
+.PHONY: bench-servers
+bench-servers: build ## compare the findings and the recommended limits of seven real servers with their clients' latency, into bin/servers; takes 16 minutes, as root (SEED=1, RESULTS=1 publishes the run)
+	$(call need,default-jre-headless etcd-server gunicorn haproxy nginx openssl php-fpm php-mbstring php-parsedown php-twig prometheus prometheus-node-exporter puma python3-django tomcat10-user xz-utils)
+	cd e2e && $(AS_ROOT) go test ./bench/servers -run '^$$' -bench . -benchtime 1x -timeout 0 -seed $(or $(SEED),1)
+ifdef RESULTS
+	cp bin/servers/results.json bin/servers/periods.txt.gz e2e/bench/servers/testdata
+	cd e2e && go test ./bench/servers -update
+endif
 
 .PHONY: eval-whatif
 eval-whatif: ## evaluate the recorded runs again

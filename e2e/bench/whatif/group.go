@@ -63,7 +63,3 @@ func (g *group) raise(limit time.Duration) error {
 	}
 	return g.Limit(limit)
 }
-
-// accounting returns the directory that counts the CPU usage. On cgroup v1, that directory may be in
-// another hierarchy than the limit.
-func (g *group) accounting() string { return g.Dirs()[len(g.Dirs())-1] }

@@ -134,6 +134,69 @@ func (r *Recorder) record(ctx context.Context, g *group, shape string, seed uint
 	return out, nil
 }
 
+// measure records a cgroup's CPU periods at the given limit while the function work runs.
+func (r *Recorder) measure(g *group, limit time.Duration, work func() error) (*Run, error) {
+	if err := g.raise(limit); err != nil {
+		return nil, err
+	}
+	time.Sleep(time.Second)
+	before, err := g.Stat()
+	if err != nil {
+		return nil, err
+	}
+	if _, err := r.Tracer.Demand(); err != nil {
+		return nil, err
+	}
+	waitedBefore, err := r.waited(g)
+	if err != nil {
+		return nil, err
+	}
+	out := &Run{Limit: limit}
+	ended := make(chan error, 1)
+	go func() { ended <- work() }()
+	for running := true; running; {
+		select {
+		case err := <-ended:
+			if err != nil {
+				return nil, err
+			}
+			time.Sleep(6 * length) // Wait for the last period to end.
+			running = false
+		case <-time.After(time.Second):
+		}
+		all, err := r.Tracer.Demand()
+		if err != nil {
+			return nil, err
+		}
+		out.Trace = append(out.Trace, all[g.id]...)
+		if g.pod != nil {
+			out.Pod = append(out.Pod, all[g.pod.id]...)
+		}
+	}
+	waited, err := r.waited(g)
+	if err != nil {
+		return nil, err
+	}
+	out.Waited = waited - waitedBefore
+	after, err := g.Stat()
+	out.Periods, out.Throttled = after.Periods-before.Periods, after.Throttled-before.Throttled
+	out.Trace = slices.DeleteFunc(out.Trace, func(p trace.Period) bool { return p.Quota != limit })
+	if err == nil && len(out.Trace) == 0 {
+		err = errors.New("the probe reported no period; its map may be full because many cgroups with a limit come and go")
+	}
+	return out, err
+}
+
+// waited returns how long the cgroup's threads have waited for a CPU while they were not throttled.
+// The cgroup must be inside a pod's cgroup.
+func (r *Recorder) waited(g *group) (time.Duration, error) {
+	if g.pod == nil {
+		return 0, nil
+	}
+	all, err := r.Tracer.RunqueueWait()
+	return all[g.id].Sum - all[g.id].Throttled, err
+}
+
 // Child is the main function of the process that runs a shape. It first waits until its standard
 // input is closed. The parent closes it after moving the process into the cgroup.
 func Child(ctx context.Context, args []string) error {

@@ -1,7 +1,6 @@
 // Command whatif runs load shapes at several CPU limits on this machine's scheduler, and writes a
 // trace file. That needs root. "whatif evaluate", run in e2e/, compares the predictions from each
-// recorded run with the other runs. "whatif nginx EXPORTER" measures a server's latency before and
-// after the limit that this exporter binary recommends.
+// recorded run with the other runs.
 package main
 
 import (
@@ -25,8 +24,7 @@ import (
 )
 
 const (
-	asChild   = "shape"
-	asService = "serve"
+	asChild = "shape"
 
 	length = 12 * time.Second // per run
 	phases = 4                // recordings of each periodic shape
@@ -36,16 +34,15 @@ func main() { program.Main("whatif", run) }
 
 // options are the flags.
 type options struct {
-	out, shapes         string
-	seed                uint64
-	programs, pod, busy bool
+	out, shapes string
+	seed        uint64
+	pod, busy   bool
 }
 
 func run(ctx context.Context) error {
 	var o options
 	flag.StringVar(&o.out, "traces", "traces.txt", "file that the runs are written to")
 	flag.Uint64Var(&o.seed, "seed", 1, "seed of the shapes")
-	flag.BoolVar(&o.programs, "programs", false, "record real programs instead of shapes")
 	flag.BoolVar(&o.pod, "pod", false, "record inside a parent cgroup with the same limit, and add the timed and the periodic shapes")
 	flag.BoolVar(&o.busy, "busy", false, "compete with the machine's other work, instead of taking precedence over it")
 	flag.StringVar(&o.shapes, "shapes", "", "regular expression that selects shapes by name")
@@ -53,11 +50,6 @@ func run(ctx context.Context) error {
 	switch flag.Arg(0) {
 	case asChild:
 		return whatif.Child(ctx, flag.Args()[1:])
-	case asService:
-		return whatif.ServeGo(flag.Arg(1))
-	case "nginx":
-		fmt.Println(performance.Machine())
-		return whatif.BeforeAndAfter(ctx, os.Stdout, flag.Arg(1))
 	case "evaluate":
 		return errors.Join(
 			evaluate("pod", whatif.StepTable, "pod"),
@@ -103,9 +95,6 @@ func record(ctx context.Context, o options) (err error) {
 	if err != nil {
 		return fmt.Errorf("-shapes: %w", err)
 	}
-	if o.pod && o.programs {
-		return errors.New("-pod records shapes only; leave out -programs")
-	}
 	shapes, probes := shape.All(), []bpf.Probe{bpf.ProbeDemand}
 	if o.pod {
 		shapes, probes = append(shapes, shape.Timed()...), append(probes, bpf.ProbeRunqueue)
@@ -131,14 +120,6 @@ func record(ctx context.Context, o options) (err error) {
 			err = errors.Join(err, run.Write(f))
 		}
 		return err
-	}
-	if o.programs {
-		for _, p := range whatif.Programs(self, asService) {
-			if err := write(r.RecordProgram(ctx, p, o.seed, length)); err != nil {
-				return err
-			}
-		}
-		return nil
 	}
 	each := func(shapes []shape.Shape, seed uint64) error {
 		for _, s := range shapes {

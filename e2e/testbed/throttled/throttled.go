@@ -137,6 +137,9 @@ func (g *Group) Limit(quota time.Duration) error {
 	return g.set("cpu.cfs_quota_us", q, "cpu.max", fmt.Sprint(q, " ", Period.Microseconds()))
 }
 
+// RemoveLimit removes the quota.
+func (g *Group) RemoveLimit() error { return g.set("cpu.cfs_quota_us", "-1", "cpu.max", "max") }
+
 // Prefer gives the cgroup the largest weight, so that other work on the machine hardly delays it.
 func (g *Group) Prefer() error { return g.Weigh(262144, 10000) }
 
@@ -233,6 +236,14 @@ func Fields(file string) (map[string]uint64, error) {
 		fields[name] = value
 	}
 	return fields, nil
+}
+
+// Used returns the CPU time that the kernel has charged to the cgroup.
+func (g *Group) Used() (time.Duration, error) {
+	if Version() == 1 {
+		return CPUTime(filepath.Join(mount, "cpuacct", g.path))
+	}
+	return CPUTime(g.dirs[0])
 }
 
 // CPUTime returns the CPU time that the kernel has charged to a cgroup, which is given by its

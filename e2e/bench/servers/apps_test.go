@@ -1,0 +1,80 @@
+package servers
+
+import (
+	"fmt"
+	"net/url"
+	"slices"
+	"time"
+)
+
+// app describes a program and its load. The script testdata/apps/NAME.sh starts the program.
+type app struct {
+	name  string
+	limit millicores // the initial limit
+	kind  string     // the kind of workload
+
+	// The controls have none of the following fields.
+	share    float64 // The request rate is calibrated to use this share of the initial limit.
+	connect  func(address string) (sender, error)
+	fill     []string // requests that create the server's data
+	requests []string // the mix of requests
+	warmUp   time.Duration
+}
+
+const (
+	deployment = "Deployment"
+	daemonSet  = "DaemonSet"
+	job        = "Job"
+)
+
+var apps = []app{
+	{name: "django", kind: deployment, limit: 500, share: 0.35, connect: connectHTTP, requests: adminPages()},
+	{name: "etcd", kind: deployment, limit: 200, share: 0.45, connect: connectEtcd, requests: etcdCalls(), fill: etcdKeys()},
+	{name: "haproxy", kind: deployment, limit: 100, share: 0.6, connect: connectTLS, requests: []string{"/"}},
+	{name: "php", kind: deployment, limit: 200, share: 0.65, connect: connectHTTP, requests: mix("/?n=20", "/?n=80", "/?n=300")},
+	{
+		name: "prometheus", kind: deployment, limit: 400, share: 0.35, connect: connectHTTP,
+		requests: mix(rangeQuery("j7"), rangeQuery("j[1-5]"), rangeQuery("j.*")),
+	},
+	{name: "puma", kind: deployment, limit: 200, share: 0.4, connect: connectHTTP, requests: mix("/?n=50", "/?n=250", "/?n=1000")},
+	{
+		name: "tomcat", kind: deployment, limit: 300, share: 0.4, connect: connectHTTP, warmUp: 45 * time.Second,
+		requests: mix("/orders.jsp?n=100", "/orders.jsp?n=500", "/orders.jsp?n=2000"),
+	},
+	{name: "node-exporter", kind: daemonSet, limit: 100},
+	{name: "xz", kind: job, limit: 100},
+}
+
+// isControl reports whether the program is throttled without delaying a client.
+func (a app) isControl() bool { return a.connect == nil }
+
+func times(count int, request string) []string { return slices.Repeat([]string{request}, count) }
+
+// mix returns 80% small, 18% medium and 2% large requests.
+func mix(small, medium, large string) []string {
+	return slices.Concat(times(40, small), times(9, medium), times(1, large))
+}
+
+func adminPages() []string {
+	const users = "/admin/auth/user/"
+	return slices.Concat(times(35, "/admin/"), times(9, users+"?q=user1234"), times(4, users+"7/change/"), times(2, users))
+}
+
+func rangeQuery(jobs string) string {
+	query := fmt.Sprintf(`sum by (job) (rate(calls_total{job=~%q}[5m]))`, jobs)
+	return "/api/v1/query_range?start=0&end=3600&step=30&query=" + url.QueryEscape(query)
+}
+
+func etcdKeys() []string {
+	var puts []string
+	for i := range 5000 {
+		puts = append(puts, putKey(i))
+	}
+	return puts
+}
+
+func putKey(i int) string { return fmt.Sprintf("Put k%04d %0300d", i, i) }
+
+func etcdCalls() []string {
+	return slices.Concat(times(35, "Range k0100 k0101"), times(8, putKey(50)), times(6, "Range k1000 k1500"), times(1, "Range k l"))
+}

@@ -1,0 +1,103 @@
+package servers
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/kernel-gossip/kernel-gossip/e2e/bench/whatif"
+	"github.com/kernel-gossip/kernel-gossip/internal/quota"
+	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/markdown"
+)
+
+// goalTable compares a run with the project's goals.
+func (r *results) goalTable() string {
+	harmed := r.filter((*result).isHarmed)
+	traced := r.filter((*result).isTraced)
+	delayed := r.filter((*result).isCalledDelayed)
+	sampled := r.filter(func(p *result) bool { return p.QuotaUse != nil })
+	controls := r.filter(func(p *result) bool { return p.Control })
+
+	var gain, possibleGain float64
+	var sizes whatif.Sizes
+	for _, p := range harmed {
+		gain += p.gain()
+		possibleGain += p.possibleGain()
+		sizes = append(sizes, p.sizeOf(p.Recommended.Limit))
+	}
+
+	return markdown.Table([]string{"goal", "result"}, [][]string{
+		{"A harmed server gets a finding with delayed requests within five minutes.", count(harmed, (*result).isFoundInTime)},
+		{"A control never gets such a finding.", count(controls, (*result).isNeverCalledDelayed)},
+		{"A traced delay is within a factor of two of the client's.", count(traced, (*result).delayMatchesClient)},
+		{"So are the slowest 1% of requests before and after the change.", count(traced, (*result).changeMatchesClient)},
+		{"The delays in the finding and in the alert differ by at most 25%.", count(delayed, (*result).delayMatchesAlert)},
+		{"A program whose finding shows what used its quota gets no advice about probes or garbage collection.", count(sampled, (*result).hasNoFalseAdvice)},
+		{"Over the harmed servers, the recommended limits give 95% of the possible gain in p99.", percent(gain / possibleGain)},
+		{"Those limits average at most 1.5 times the lowest limit that is enough (geometric mean).", fmt.Sprintf("%.2f", sizes.Mean())},
+	})
+}
+
+func (r *results) filter(keep func(*result) bool) []*result {
+	return slices.DeleteFunc(slices.Clone(r.Programs), func(p *result) bool { return !keep(p) })
+}
+
+// count says how many programs meet a goal, and lists the others.
+func count(programs []*result, meets func(*result) bool) string {
+	var missed []string
+	for _, p := range programs {
+		if !meets(p) {
+			missed = append(missed, p.Name)
+		}
+	}
+
+	text := fmt.Sprintf("%d of %d", len(programs)-len(missed), len(programs))
+	if len(missed) > 0 {
+		text += ", **not " + strings.Join(missed, ", ") + "**"
+	}
+	return text
+}
+
+// inBoth reports whether a condition holds with and without Prometheus.
+func (r *result) inBoth(holds func(statement) bool) bool { return holds(r.With) && holds(r.Without) }
+
+func (r *result) isCalledDelayed() bool { return r.With.Impact.Type == v1alpha1.ImpactDelayedRequests }
+
+func (r *result) isTraced() bool { return r.isCalledDelayed() && !r.With.Impact.LowerBound }
+
+func (r *result) isFoundInTime() bool {
+	return r.inBoth(func(s statement) bool { return s.DelayedAfter > 0 && s.DelayedAfter <= 300 })
+}
+
+func (r *result) isNeverCalledDelayed() bool {
+	return r.inBoth(func(s statement) bool { return s.DelayedAfter == 0 })
+}
+
+func (r *result) delayMatchesClient() bool {
+	return r.inBoth(func(s statement) bool { return withinFactor(2, s.Impact.DelaySeconds, r.clientDelay()) })
+}
+
+func (r *result) changeMatchesClient() bool {
+	return r.inBoth(func(s statement) bool {
+		before, after := s.slowestRequests()
+		return withinFactor(2, before, r.Initial.All.Slowest) && withinFactor(2, after, r.Recommended.All.Slowest)
+	})
+}
+
+func (r *result) delayMatchesAlert() bool {
+	return withinFactor(1.25, r.With.Impact.DelaySeconds, r.AlertDelay)
+}
+
+func (r *result) hasNoFalseAdvice() bool { return len(quota.Fixes(r.QuotaUse)) == 0 }
+
+// slowestRequests returns the stated duration of the slowest 1% of requests, or 0 if it is absent.
+func (s statement) slowestRequests() (before, after float64) {
+	return ptr.Deref(s.Change.Before.SlowestRequestsSeconds, 0), ptr.Deref(s.Change.After.SlowestRequestsSeconds, 0)
+}
+
+func withinFactor(factor, a, b float64) bool { return min(a, b) > 0 && max(a, b) <= factor*min(a, b) }
+
+func percent(ratio float64) string { return fmt.Sprintf("%.1f%%", 100*ratio) }

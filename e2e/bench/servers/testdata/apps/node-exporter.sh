@@ -1,0 +1,1 @@
+exec prometheus-node-exporter --no-collector.systemd --web.listen-address="$ADDRESS"

@@ -1,0 +1,1 @@
+exec xz --threads=1 </dev/urandom >/dev/null
