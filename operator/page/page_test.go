@@ -105,6 +105,21 @@ func TestPage(t *testing.T) {
 	assert.NotContains(t, body, "port-forward")
 }
 
+func TestANewResultStaysOnThePage(t *testing.T) {
+	fix := v1alpha1.WorkloadChange{FromCores: 0.15, LimitCores: 1.1}
+	fix.Before.SlowestRequestsSeconds = new(1.5)
+	fix.After.SlowestRequestsSeconds = new(0.18)
+	w := &v1alpha1.WorkloadWhisper{Spec: v1alpha1.WorkloadWhisperSpec{WorkloadKind: "Deployment", WorkloadName: "web", ContainerName: "app"}}
+	w.Status.Phase = v1alpha1.Resolved
+
+	for age, want := range map[time.Duration]string{time.Minute: "went from 1.5 s to 180 ms", 2 * time.Hour: "There are no findings"} {
+		fix.ObservedAt = metav1.NewTime(time.Now().Add(-age))
+		w.Status.Changes = []v1alpha1.WorkloadChange{fix}
+		_, body := get(t, Config{}, "", store.Findings{Workloads: []*v1alpha1.WorkloadWhisper{w}})
+		assert.Contains(t, body, want)
+	}
+}
+
 func TestWatchedContainers(t *testing.T) {
 	tenant := func(http.ResponseWriter, *http.Request) Visible {
 		return func(_ context.Context, namespace string) (bool, error) { return namespace == "shop", nil }

@@ -36,9 +36,8 @@ func (s selection) harmfulDelay() query {
 func (s selection) requests() []query {
 	rates := "container:" + s.metric("requests:rate5m")
 	servers := fmt.Sprintf("%s - container:%s >= %g", rates, s.metric("requests_health_checks:rate"), delay.MinRequestsPerSecond)
-	limits := s.metric("cpu_limit_cores") + span(delay.Window)
-	resized := "max_over_time(" + limits + ") != min_over_time(" + limits + ")"
-	rate := "avg by (" + byContainer + ") (" + s.withWorkload(rates+" and "+servers) + ") unless on (" + byContainer + ") (" + s.withWorkload(resized) + ")"
+	resized := "container:" + s.metric("server_resized:info")
+	rate := "avg by (" + byContainer + ") (" + s.withWorkload(rates+" and "+servers) + ") unless on (" + byContainer + ") " + resized
 
 	return []query{
 		{about: "requests", expr: rate, take: func(m *measurements, v *model.Sample) {

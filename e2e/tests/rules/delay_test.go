@@ -5,17 +5,39 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+
+	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
-// One of two replicas is resized in place at minute 20. Each replica has a lower bound on its
-// delay. Until the resize, the bound of the resized replica is the higher one.
-func TestWorkloadFindingHasTheLowerBound(t *testing.T) {
-	const bound = `  kernel_gossip_cpu_throttle_delay_lower_bound_seconds{namespace="shop",pod=%q,container="app",instance="node-1"} %s` + "\n"
-	s := story{end: 23 * minute, more: fmt.Sprintf(bound, "web-0", "0.057x80 0.01x12") + fmt.Sprintf(bound, "web-1", "0.026x92")}
-	s.run("web-0", 0, forever, until(20*minute, busy(0.2, 0.9, 0.4), busy(0.4, 0.9, 0.1)))
-	s.run("web-1", 0, forever, until(20*minute, busy(0.2, 0.9, 0.2), busy(0.2, 1.5, 0.2)))
-	l := s.play(t)
-	const sentence = "The CPU limit delays the slowest 1%% of incoming work by at least %d ms in the most affected pod"
-	assert.Contains(t, l[19].whisper.Spec.Insights, fmt.Sprintf(sentence, 57))
-	assert.Contains(t, l[23].whisper.Spec.Insights, fmt.Sprintf(sentence, 26))
+// The pod is resized in place at minute 20, to a limit that is still too low.
+func TestWorkloadFindingHasTheDelayOfTheAlerts(t *testing.T) {
+	series := func(metric, labels, values string) string {
+		return fmt.Sprintf(`  kernel_gossip_%s{namespace="shop",pod="web-0",container="app",instance="node-1",%s} %s`+"\n", metric, labels, values)
+	}
+	bound := series("cpu_throttle_delay_lower_bound_seconds", "", "0.057x80 0.01x12")
+	skipped := series("requests_skipped_total", "", "0+1000x92")
+	traced := series("requests_slower_total", `than="0"`, "0+1000x92") +
+		series("requests_slower_seconds_total", `than="0",spent="all"`, "0+270x92") +
+		series("requests_slower_seconds_total", `than="0",spent="throttled"`, "0+195x80 15600x11")
+
+	for name, c := range map[string]struct {
+		series  string
+		want    v1alpha1.Impact
+		slowest *float64
+	}{
+		"HTTP":      {bound + traced, v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.195}, new(0.27)},
+		"gRPC":      {bound + skipped, v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.057, LowerBound: true}, nil},
+		"no server": {bound, v1alpha1.Impact{Type: v1alpha1.ImpactNoMeasuredHarm}, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := story{end: 23 * minute, more: c.series, moreRules: []string{"kernel-gossip-requests.rules.yml"}}
+			s.run("web-0", 0, forever, until(20*minute, busy(0.2, 0.9, 0.4), busy(0.4, 0.9, 0.1)))
+			l := s.play(t)
+
+			assert.Equal(t, &c.want, l[19].whisper.Status.Impact)
+			after := l[23].whisper.Status
+			assert.Equal(t, &v1alpha1.Impact{Type: v1alpha1.ImpactNoMeasuredHarm}, after.Impact)
+			assert.Equal(t, c.slowest, after.Changes[0].Before.SlowestRequestsSeconds)
+		})
+	}
 }

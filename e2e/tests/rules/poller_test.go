@@ -65,6 +65,7 @@ type story struct {
 	quiet       [2]time.Duration // The operator does not poll between these two times, so that long simulations run faster.
 	budget      string
 	noRules     bool
+	moreRules   []string                                 // further rule files
 	template    func(at time.Duration) workload.Template // may be nil
 	more        string                                   // further series to load
 
@@ -215,7 +216,7 @@ func (s *story) play(t *testing.T) timeline {
 		Workloads: func(context.Context) ([]*v1alpha1.WorkloadWhisper, error) { return stored.all, nil },
 		Alerts:    func(context.Context, []polled.Alert) error { return nil },
 	})
-	files := []string{workloadRules}
+	files := append([]string{workloadRules}, s.moreRules...)
 	if s.noRules {
 		files = nil
 	}

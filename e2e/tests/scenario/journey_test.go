@@ -17,7 +17,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
-// testJourney follows a user from the warning about a slow server to the end of its throttling.
+// testJourney follows a user from the warning about a slow server to the result of its fix.
 func testJourney(t *testing.T, e *env) {
 	e = e.in(t, "journey")
 
@@ -36,6 +36,8 @@ func testJourney(t *testing.T, e *env) {
 	e.until(t, time.Minute, "a command", func(t T) {
 		show = e.kubectl(t, "gossip", "show", "deployment/"+d.Name, "-n", e.Namespace)
 		require.Regexp(t, printedCommand, show)
+		require.Regexp(t, `Impact +The CPU limit delays the slowest 1% of requests by \d`, show)
+		require.Regexp(t, d.Name+` +app +requests \+\d`, e.kubectl(t, "gossip", "-n", e.Namespace))
 	})
 	note(t, "%s fires, and kubectl gossip show prints:\n%s", alert, show)
 
@@ -52,7 +54,18 @@ func testJourney(t *testing.T, e *env) {
 	assert.LessOrEqual(t, throttled/periods, limit.Budget)
 	note(t, "after the command, the server is throttled in %g of %g periods", throttled, periods)
 
-	e.workloadWhisper(t, d.Name, "Resolved", func(t T, w *v1alpha1.WorkloadWhisper) { require.Equal(t, v1alpha1.Resolved, w.Status.Phase) })
+	e.until(t, 4*time.Minute, "the result of the fix", func(t T) {
+		show = e.kubectl(t, "gossip", "show", "deployment/"+d.Name, "-n", e.Namespace)
+		require.Regexp(t, `Result +The slowest 1% of requests went from`, show)
+	})
+	note(t, "after the fix, kubectl gossip show prints:\n%s", show)
+
+	e.workloadWhisper(t, d.Name, "Resolved, with faster requests", func(t T, w *v1alpha1.WorkloadWhisper) {
+		require.Equal(t, v1alpha1.Resolved, w.Status.Phase)
+		require.Nil(t, w.Status.Impact)
+		fix := w.Status.Changes[len(w.Status.Changes)-1]
+		require.Less(t, *fix.After.SlowestRequestsSeconds, *fix.Before.SlowestRequestsSeconds)
+	})
 }
 
 // sendRequests waits for the only pod of a Deployment. It sends that pod two requests per second, until stop

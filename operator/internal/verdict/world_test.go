@@ -62,6 +62,7 @@ type world struct {
 	resized   bool
 	calm      bool // the container has no work
 	unscraped bool
+	requests  *event.Requests // while the container is throttled; nil unless it is a server
 	endedAt   time.Time
 
 	store  *store.Kubernetes
@@ -250,6 +251,8 @@ func (w *world) export() {
 	s.Resolved = !w.throttled
 	if w.throttled {
 		s.CPU = &event.CPU{ThrottlePercentage: 70, CPULimit: new(w.limit), RecommendedCPULimit: new(needed), Prediction: &event.Prediction{Outcome: event.OutcomePredicted}}
+		s.CPU.Requests = w.requests
+		s.CPU.ActualCPUUsage = new(0.088)
 	}
 	require.NoError(w, w.sink.Accept(w.Context(), s))
 	w.nextReport = w.now.Add(5 * time.Minute)

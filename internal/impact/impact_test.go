@@ -1,0 +1,63 @@
+package impact
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+func TestImpactOfThrottling(t *testing.T) {
+	traced := func(slowest, throttled float64) v1alpha1.Evidence {
+		return v1alpha1.Evidence{Requests: &v1alpha1.Requests{SlowestSeconds: &slowest, SlowestThrottledSeconds: &throttled}}
+	}
+	for name, c := range map[string]struct {
+		kind     string
+		evidence v1alpha1.Evidence
+		bound    float64
+		last     v1alpha1.ImpactType
+		want     string
+	}{
+		"traced requests":       {"deployment", traced(0.27, 0.195), 0.032, "", "requests +195ms"},
+		"tracing misses work":   {"deployment", traced(0.033, 0.032), 0.052, "", "requests >+52ms"},
+		"a small delay":         {"deployment", traced(0.06, 0.045), 0.01, "", "none measured"},
+		"a delay that lasts":    {"deployment", traced(0.06, 0.045), 0.01, v1alpha1.ImpactDelayedRequests, "requests +45ms"},
+		"slow by itself":        {"deployment", traced(2, 0.06), 0.01, "", "none measured"},
+		"no socket":             {"deployment", v1alpha1.Evidence{}, 0.088, "", "none measured"},
+		"batch work":            {"cronjob", v1alpha1.Evidence{}, 0.088, "", "runs longer"},
+		"a Job that serves":     {"job", traced(0.27, 0.195), 0, "", "requests +195ms"},
+		"earlier release, gRPC": {"deployment", v1alpha1.Evidence{RequestsWithheld: event.RequestsMultiplexed}, 0.047, "", "requests >+47ms"},
+		"earlier release, HTTP": {"deployment", v1alpha1.Evidence{ThrottledRequestsPercent: new(99.4), ThrottledRequestSeconds: new(0.176)}, 0.08, "", "requests >+176ms"},
+	} {
+		k := &v1alpha1.KernelWhisper{Spec: v1alpha1.KernelWhisperSpec{SignalType: event.TypeCPUThrottle, Workload: c.kind + "/web", Evidence: c.evidence}}
+		k.Spec.Evidence.ThrottlePercentage = new(16.0)
+		k.Spec.Evidence.ThrottleDelayLowerBoundSeconds = &c.bound
+		k.Status.Impact = &v1alpha1.Impact{Type: c.last}
+
+		assert.Equal(t, c.want, Cell(OfPod(k)), name)
+	}
+}
+
+func TestImpactOfOtherProblems(t *testing.T) {
+	type values = map[string]float64
+	for _, c := range []struct {
+		signal event.FindingType
+		values values
+		want   string
+	}{
+		{event.TypeContainerRestart, values{"restarts": 4, "exit_code": 1}, "4 restarts"},
+		{event.TypeContainerRestart, values{"restarts": 4, "exit_code": 137, "out_of_memory": 1}, "OOM kills"},
+		{event.TypeContainerRestart, values{"restarts": 1, "exit_code": 143, "definition_changed": 1}, "none measured"},
+		{event.TypeMemoryPressure, values{"oom_kills": 1, "some_pressure_percent": 40}, "OOM kills"},
+		{event.TypeMemoryPressure, values{"some_pressure_percent": 40}, "stalled 40%"},
+		{event.TypeMemoryPressure, values{"some_pressure_percent": 4, "oom_kills": -1}, "none measured"},
+		{event.TypeCPUStarvation, values{"runqueue_wait_percent": 180}, "stalled 100%"},
+		{event.TypeNetworkIssue, values{"connections": 75, "accept_queue_overflows": 25}, "25% not accepted"},
+		{event.TypeSecurityEvent, nil, "none measured"},
+	} {
+		k := &v1alpha1.KernelWhisper{Spec: v1alpha1.KernelWhisperSpec{SignalType: c.signal, Evidence: v1alpha1.Evidence{Values: c.values}}}
+		assert.Equal(t, c.want, Cell(OfPod(k)), c.values)
+	}
+}
