@@ -92,15 +92,18 @@ func compareLoad(c v1alpha1.Comparison) string {
 // takeResize shows the last resize of a pod as the change of a container that has no workload's finding.
 func (s *Summary) takeResize() {
 	var last v1alpha1.LimitChange
+	var unverified bool
 	for _, k := range s.PodFindings {
 		for _, c := range k.Status.LimitChanges {
-			if c.ObservedAt.After(last.ObservedAt.Time) && !k.Spec.Unverified {
+			if c.ObservedAt.After(last.ObservedAt.Time) {
 				last = c
+				unverified = k.Spec.Unverified
 			}
 		}
 	}
 	isCurrent := s.LimitCores == nil || event.SameLimit(*s.LimitCores, last.LimitCores)
-	if !isCurrent || last.After == (v1alpha1.Performance{}) {
+	isLessTrusted := unverified && s.Finding != "" && !s.Unverified
+	if !isCurrent || isLessTrusted || last.After == (v1alpha1.Performance{}) {
 		return
 	}
 
@@ -111,6 +114,7 @@ func (s *Summary) takeResize() {
 	s.Changes = []v1alpha1.WorkloadChange{c}
 	if s.Finding == "" {
 		s.resolved = true
+		s.Unverified = unverified
 		s.takeChange(c)
 	}
 }

@@ -26,7 +26,7 @@ type row struct {
 	Hot                       bool         // the row needs attention
 	Problem                   summary.Type // the most urgent problem
 	Limit                     *limit       // the limit that the row's columns show
-	Sentences                 []string     // one sentence for each problem other than throttling
+	Sentences                 []string     // one sentence for each problem that the CPU limit does not cause
 	Since                     string
 	Limits                    []*limit // one limit per throttled container
 	Findings                  []finding
@@ -66,7 +66,7 @@ func (v *view) row(w rankedWorkload) row {
 	for _, s := range summary.Of(w.Workload) {
 		for _, p := range s.Problems {
 			r.Problem, since = cmp.Or(r.Problem, p.Type), cmp.Or(since, p.Since)
-			if p.Type != summary.Throttling && p.Type != summary.LimitTooHigh {
+			if !p.ByLimit {
 				r.say(summary.Marked(p.Unverified, p.Description))
 			}
 		}
