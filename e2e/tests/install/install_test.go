@@ -52,11 +52,9 @@ docker() { printf 'somebody\nsecret\n' | script --quiet --return --command "dock
 trap 'jobs -p | xargs -r kill || true' EXIT
 `
 
-// findings is a script that creates findings from recorded data. They are about the Deployment
-// "web", which the documentation uses as its example.
-const findings = `sed 's/orders/web/g; s/namespace: shop/namespace: default/g' e2e/cmd/screenshots/testdata/findings.yaml >/run/findings.yaml
-kubectl create -f /run/findings.yaml
-kubectl replace --subresource=status -f /run/findings.yaml`
+// findings is a script that creates a finding about the Deployment "web", which the documentation uses as its example.
+const findings = `kubectl create -f e2e/tests/install/testdata/finding.yaml
+kubectl replace --subresource=status -f e2e/tests/install/testdata/finding.yaml`
 
 // profileOutlastsUpgrade is a script that applies the manifests again, checks the profile, and uninstalls.
 const profileOutlastsUpgrade = `manifests=https://github.com/kernel-gossip/kernel-gossip/releases/latest/download/kernel-gossip.yaml
