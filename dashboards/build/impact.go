@@ -25,7 +25,7 @@ func listHarms(selector string) []harm {
 		batch = `workload_kind=~"Job|CronJob"`
 	)
 	// The range includes containers that wait for a restart.
-	owners := "group by (" + byPod + ", workload, workload_kind) (last_over_time(kernel_gossip_container_info{" + selector + `, workload_kind!=""}[10m]))`
+	owners := "group by (" + byPod + ", workload, workload_kind) (last_over_time(kernel_gossip_container_info{" + selector + "}[10m]))"
 	countPods := func(condition string) string {
 		return "count by (" + byWorkload + ") (" + owners + " and on (" + byPod + ") " + condition + ")"
 	}

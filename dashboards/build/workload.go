@@ -179,11 +179,12 @@ func otherProblems() section {
 func workloads(id int) *Panel {
 	const (
 		selector = inCluster + `namespace=~"$namespace", workload=~"$workload"`
+		managed  = selector + `, workload_kind!~"|Pod|StaticPod"`
 		of       = "{" + selector + "}"
 		record   = "workload:kernel_gossip_cpu_"
 		limit    = "min by (" + byWorkload + ") (" + record + "limit_cores:min" + of + ")"
 		enough   = "max by (" + byWorkload + ") (" + record + "limit_enough_cores:max7d" + of + ")"
-		owner    = `max by (` + by + `, workload, workload_kind) (kernel_gossip_container_info{` + selector + `, workload_kind!~"|Pod|StaticPod"})`
+		owner    = `max by (` + by + `, workload, workload_kind) (kernel_gossip_container_info{` + managed + `})`
 		request  = "kernel_gossip_cpu_request_cores{" + inCluster + `namespace=~"$namespace"}` + " * on (" + by + ") group_left (workload, workload_kind) " + owner
 		used     = "container:kernel_gossip_cpu_usage_cores:rate5m{" + inCluster + `namespace=~"$namespace"}` + " * on (" + by + ") group_left (workload, workload_kind) " + owner
 		replicas = "count by (" + byWorkload + ") (" + owner + ")"
@@ -197,8 +198,8 @@ func workloads(id int) *Panel {
 		column{label: "workload_kind", title: "Kind"},
 		column{label: "workload", title: "Workload", link: toWorkload()},
 		column{label: "container", title: "Container", link: toWorkload().with("var-container=${" + clickedContainer + "}")},
-		impactColumn(selector),
-		column{title: "Delay", expr: harmfulDelay(selector), unit: "s"},
+		impactColumn(managed),
+		column{title: "Delay", expr: harmfulDelay(managed), unit: "s"},
 		column{title: "Usage", expr: "avg by (" + byWorkload + ") (" + used + ")", unit: cores},
 		column{title: "Throttled periods", expr: "max by (" + byWorkload + ") (" + record + "throttled_periods:ratio_rate1h" + of + ")", unit: "percentunit", lines: throttledLines()},
 		column{title: "Limit", expr: limit, unit: cores},
