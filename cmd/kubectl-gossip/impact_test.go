@@ -63,10 +63,11 @@ func TestShowComparesAResizedPod(t *testing.T) {
 		return event.Signal{Head: head, Source: event.SourceEBPF, CPU: &event.CPU{CPULimit: &cores, Requests: &event.Requests{PerSecond: 4, SlowestSeconds: &slowest}}}
 	}
 	before := report(0.2, 0.27)
+	resized := report(1.1, 0.2)
 	after := report(1.1, 0.08)
 	after.Resolved = true
 	after.CPU.Prediction = &event.Prediction{Check: &event.LimitCheck{Timestamp: time.Now(), FromCPULimit: 0.2, CPULimit: 1.1, BeforeRatio: 0.16}}
-	c := installFindings(t, finding.MergeWhisper(nil, "alone-kw", finding.Pod{}, []event.Signal{before, after, after}, time.Now()))
+	c := installFindings(t, finding.MergeWhisper(nil, "alone-kw", finding.Pod{}, []event.Signal{before, resized, after, after}, time.Now()))
 
 	assert.Equal(t, `The CPU limit of container app has changed (now 1100m).
 

@@ -536,6 +536,7 @@ spec:
                     properties:
                       perSecond:
                         description: PerSecond is the rate of requests to a replica.
+                          It is absent if it is unknown.
                         minimum: 0
                         type: number
                       slowestSeconds:
@@ -1155,6 +1156,40 @@ spec:
                 - Active
                 - Resolved
                 type: string
+              previousLimit:
+                description: PreviousLimit keeps the measurements from before a resize
+                  until limitChanges lists that resize.
+                properties:
+                  cpuUsageCores:
+                    description: CPUUsageCores is the average CPU usage of a replica
+                      in cores.
+                    maximum: 8192
+                    minimum: 0
+                    type: number
+                  limitCores:
+                    description: LimitCores is that CPU limit in cores.
+                    maximum: 8192
+                    minimum: 0
+                    type: number
+                  requestsPerSecond:
+                    description: RequestsPerSecond is the rate of requests to a replica.
+                    minimum: 0
+                    type: number
+                  restarts:
+                    description: Restarts is the number of restarts in the most affected
+                      pod.
+                    format: int64
+                    minimum: 0
+                    type: integer
+                  slowestRequestsSeconds:
+                    description: SlowestRequestsSeconds is the mean duration of the
+                      slowest 1% of requests.
+                    maximum: 604800
+                    minimum: 0
+                    type: number
+                required:
+                - limitCores
+                type: object
               recommendations:
                 description: Recommendations are possible fixes, with the best fix
                   first.

@@ -107,8 +107,8 @@ spec:
                 description: Evidence holds the measured and the estimated values.
                 properties:
                   alertImpact:
-                    description: AlertImpact is the harm that an alert states. An
-                      alert has no measurements of requests.
+                    description: AlertImpact is the harm according to the alerting
+                      rules.
                     properties:
                       count:
                         description: Count is the number of restarts or OOM kills
@@ -347,6 +347,7 @@ spec:
                     properties:
                       perSecond:
                         description: PerSecond is the rate of requests to a replica.
+                          It is absent if it is unknown.
                         minimum: 0
                         type: number
                       slowestSeconds:
@@ -787,8 +788,8 @@ spec:
                       description: Evidence has the same fields as spec.evidence.
                       properties:
                         alertImpact:
-                          description: AlertImpact is the harm that an alert states.
-                            An alert has no measurements of requests.
+                          description: AlertImpact is the harm according to the alerting
+                            rules.
                           properties:
                             count:
                               description: Count is the number of restarts or OOM
@@ -1030,7 +1031,7 @@ spec:
                           properties:
                             perSecond:
                               description: PerSecond is the rate of requests to a
-                                replica.
+                                replica. It is absent if it is unknown.
                               minimum: 0
                               type: number
                             slowestSeconds:

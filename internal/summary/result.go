@@ -79,10 +79,10 @@ func compareLoad(c v1alpha1.Comparison) string {
 	after := ptr.Deref(c.After.RequestsPerSecond, 0)
 
 	switch {
-	case before == 0:
-		return ""
-	case after == 0:
+	case before > 0 && after == 0 && c.After.SlowestRequestsSeconds == nil:
 		return "Too few requests were traced after the change to compare their latency."
+	case before == 0, after == 0:
+		return ""
 	case max(before, after) > maxLoadFactor*min(before, after):
 		return fmt.Sprintf("The load changed too much to compare, from %.1f to %.1f requests per second in each pod.", before, after)
 	}

@@ -13,26 +13,25 @@ import (
 // replaces the finding's evidence.
 func recordLimitChange(w *v1alpha1.KernelWhisper, report advice.Finding) {
 	st := &w.Status
+	stored := &w.Spec.Evidence
+	storedLimit := ptr.Deref(stored.CPULimitCores, 0)
+	reportedLimit := ptr.Deref(report.Evidence.CPULimitCores, 0)
+
+	// The exporter reports a new limit at once, but the change only after it has measured the effect.
+	if storedLimit > 0 && reportedLimit > 0 && !event.SameLimit(storedLimit, reportedLimit) {
+		st.PreviousLimit = &v1alpha1.PreviousLimit{LimitCores: storedLimit, Performance: effect.PerformanceOf(stored.Requests, stored.ActualCPUCores)}
+	}
 	if c := report.LimitChange; c != nil {
-		c.Before, _ = performanceAt(c.FromCores, &w.Spec.Evidence)
+		if p := st.PreviousLimit; p != nil && event.SameLimit(p.LimitCores, c.FromCores) {
+			c.Before = p.Performance
+			st.PreviousLimit = nil
+		}
 		addLimitChange(st, *c)
 	}
-	if len(st.LimitChanges) == 0 {
-		return
-	}
 
-	last := &st.LimitChanges[len(st.LimitChanges)-1]
-	if after, ok := performanceAt(last.LimitCores, &report.Evidence); ok {
-		last.After = after
+	if n := len(st.LimitChanges); n > 0 && event.SameLimit(st.LimitChanges[n-1].LimitCores, reportedLimit) {
+		st.LimitChanges[n-1].After = effect.PerformanceOf(report.Evidence.Requests, report.Evidence.ActualCPUCores)
 	}
-}
-
-// performanceAt returns false if the evidence was measured at another limit.
-func performanceAt(cores float64, e *v1alpha1.Evidence) (v1alpha1.Performance, bool) {
-	if !event.SameLimit(cores, ptr.Deref(e.CPULimitCores, 0)) {
-		return v1alpha1.Performance{}, false
-	}
-	return effect.PerformanceOf(e.Requests, e.ActualCPUCores), true
 }
 
 // addLimitChange records the effect of a CPU limit change. It ignores a change that is already

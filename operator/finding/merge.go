@@ -65,6 +65,7 @@ func MergeWhisper(old *v1alpha1.KernelWhisper, name string, p Pod, signals []eve
 			// Discard the state from unverified reports, so that it cannot delay or replace the
 			// verified report.
 			w.Status.Sources, w.Status.LimitChanges, w.Spec.DetectedAt = nil, nil, nil
+			w.Status.PreviousLimit = nil
 		}
 		crashLoop := inCrashLoop(w, p, s)
 		p.setMetadata(&w.ObjectMeta, name, s)

@@ -37,7 +37,11 @@ func (s selection) requests() []query {
 	rates := "container:" + s.metric("requests:rate5m")
 	servers := fmt.Sprintf("%s - container:%s >= %g", rates, s.metric("requests_health_checks:rate"), delay.MinRequestsPerSecond)
 	resized := "container:" + s.metric("server_resized:info")
-	rate := "avg by (" + byContainer + ") (" + s.withWorkload(rates+" and "+servers) + ") unless on (" + byContainer + ") " + resized
+	average := func(series string) string { return "avg by (" + byContainer + ") (" + s.withWorkload(series) + ")" }
+
+	// The rate of a series that is younger than its window is too low. The value 0 stands for an unknown rate.
+	mature := rates + " and " + servers + " and " + rates + " offset " + model.Duration(delay.Window).String()
+	rate := "(" + average(mature) + " or 0 * " + average(servers) + ") unless on (" + byContainer + ") " + resized
 
 	return []query{
 		{about: "requests", expr: rate, take: func(m *measurements, v *model.Sample) {

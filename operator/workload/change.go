@@ -123,16 +123,16 @@ func performanceAt(w *v1alpha1.WorkloadWhisper, cores float64) v1alpha1.Performa
 		return last.After
 	}
 
-	var merged v1alpha1.WorkloadEvidence
+	var merged v1alpha1.Performance
 	for _, e := range all {
-		merged.Requests = cmp.Or(merged.Requests, e.Requests)
-		merged.CPUUsageCores = cmp.Or(merged.CPUUsageCores, e.CPUUsageCores)
+		p := effect.PerformanceOf(e.Requests, e.CPUUsageCores)
+		merged.SlowestRequestsSeconds = cmp.Or(merged.SlowestRequestsSeconds, p.SlowestRequestsSeconds)
+		merged.RequestsPerSecond = cmp.Or(merged.RequestsPerSecond, p.RequestsPerSecond)
+		merged.CPUUsageCores = cmp.Or(merged.CPUUsageCores, p.CPUUsageCores)
 		merged.Restarts = cmp.Or(merged.Restarts, e.Restarts)
 	}
-	p := effect.PerformanceOf(merged.Requests, merged.CPUUsageCores)
-	p.Restarts = merged.Restarts
 
-	return p
+	return merged
 }
 
 // setLimit records a limit change and its predicted throttling, if the given limit differs from the

@@ -35,7 +35,7 @@ type Impact struct {
 
 // Requests describes the requests to a server. A container that only answers health checks is no server.
 type Requests struct {
-	// PerSecond is the rate of requests to a replica.
+	// PerSecond is the rate of requests to a replica. It is absent if it is unknown.
 	PerSecond Amount `json:"perSecond,omitempty"`
 	// SlowestSeconds is the mean duration of the slowest 1% of requests.
 	SlowestSeconds *Seconds `json:"slowestSeconds,omitempty"`
@@ -61,4 +61,12 @@ type Performance struct {
 	Restarts *Count `json:"restarts,omitempty"`
 	// CPUUsageCores is the average CPU usage of a replica in cores.
 	CPUUsageCores *Cores `json:"cpuUsageCores,omitempty"`
+}
+
+// PreviousLimit describes a container at the CPU limit that it had before a resize.
+type PreviousLimit struct {
+	// LimitCores is that CPU limit in cores.
+	LimitCores Cores `json:"limitCores"`
+
+	Performance `json:",inline"`
 }

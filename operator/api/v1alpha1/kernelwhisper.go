@@ -549,6 +549,9 @@ type KernelWhisperStatus struct {
 	// +kubebuilder:validation:MaxItems=4
 	LimitChanges []LimitChange `json:"limitChanges,omitempty"`
 
+	// PreviousLimit keeps the measurements from before a resize until limitChanges lists that resize.
+	PreviousLimit *PreviousLimit `json:"previousLimit,omitempty"`
+
 	// Resize is the operator's last change of the CPU limit. It is absent if there was none.
 	Resize *Resize `json:"resize,omitempty"`
 

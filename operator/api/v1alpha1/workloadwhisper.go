@@ -75,7 +75,7 @@ type WorkloadEvidence struct {
 	ThrottleDelayLowerBoundSeconds *Seconds `json:"throttleDelayLowerBoundSeconds,omitempty"`
 	// Requests describes the recent requests at the current limit. It is present only for a server.
 	Requests *Requests `json:"requests,omitempty"`
-	// AlertImpact is the harm that an alert states. An alert has no measurements of requests.
+	// AlertImpact is the harm according to the alerting rules.
 	AlertImpact *Impact `json:"alertImpact,omitempty"`
 	// Replicas is the number of replicas.
 	Replicas *Count `json:"replicas,omitempty"`

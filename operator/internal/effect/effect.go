@@ -54,10 +54,15 @@ func IsRecorded(c *v1alpha1.WorkloadChange) bool { return c.After.Restarts != ni
 // PerformanceOf converts a finding's evidence. Both arguments may be nil.
 func PerformanceOf(r *v1alpha1.Requests, usageCores *float64) v1alpha1.Performance {
 	p := v1alpha1.Performance{CPUUsageCores: usageCores}
-	if r != nil {
-		p.RequestsPerSecond = new(r.PerSecond)
-		p.SlowestRequestsSeconds = r.SlowestSeconds
+	if r == nil {
+		return p
 	}
+
+	p.SlowestRequestsSeconds = r.SlowestSeconds
+	if r.PerSecond > 0 {
+		p.RequestsPerSecond = new(r.PerSecond)
+	}
+
 	return p
 }
 
