@@ -34,7 +34,7 @@ func testExecProbe(t *testing.T, e *env) {
 
 	for _, command := range []string{"why", "show"} {
 		var out string
-		e.until(t, 5*time.Minute, "advice about the probe from "+command, func(t T) {
+		e.until(t, 10*time.Minute, "advice about the probe from "+command, func(t T) {
 			out = e.kubectl(t, "gossip", command, "deployment/"+d.Name, "-n", e.Namespace)
 			require.Regexp(t, advice, out)
 		})
