@@ -169,7 +169,7 @@ func TestPodLevelLimit(t *testing.T) {
 	assert.Empty(t, restart.Status.Columns.SetTo)
 
 	list := gossip()
-	assert.Regexp(t, `deployment/web +\(pod\) +none measured +\d+m +80% +150m +1100m`, list)
+	assert.Regexp(t, `deployment/web +\(pod\) +1 restart +\d+m +80% +150m +1100m`, list)
 	assert.Contains(t, list, "1 workload is slowed down")
 	assert.Contains(t, gossip("-o", "json"), `"container": "(pod)"`)
 	for _, container := range []string{"", "(pod)", "app", "log"} {

@@ -108,7 +108,7 @@ func TestOperatorPage(t *testing.T) {
 	assert.Equal(t, "page 2 of 2", eval[string](b, `document.querySelector("#live nav span").textContent`))
 	eval[bool](b, `document.querySelector("input[name=q]").value = "shop critical", true`)
 	b.click(`form button`)
-	b.await(`document.querySelector(".verdict")?.textContent.startsWith("1 workload,") && ` + live)
+	b.await(`document.querySelector(".verdict")?.textContent === "1 workload" && ` + live)
 
 	b.assertReadable(url)
 }

@@ -166,7 +166,7 @@ func (w *ordinary) views(t T, show, alert string) []view {
 	assert.Contains(t, row, `data-problem="`+w.problem()+`"`)
 	views := []view{
 		{"show", show, headline},
-		{"the list", w.gossip(t, ""), `(?m)` + w.kind + `/` + name + ` .* \d+m +(\d+m) .* ` + w.problem() + `$`},
+		{"the list", w.gossip(t, "-o wide"), `(?m)` + w.kind + `/` + name + ` .* \d+m +(\d+m) .* ` + w.problem() + ` `},
 		{"why", w.gossip(t, "why "+w.ref()), headline},
 		{"fix", must(w.Shell(ctx, w.dir, w.fix("")))(t), `CPU limit changes from \d+m to (\d+m)`},
 		{"the page", row, `set to </small><b>(\d+m)`},
