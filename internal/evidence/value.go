@@ -137,6 +137,10 @@ func visitFields(v reflect.Value, onNumber func(key string, n *Number), onTruth 
 
 // decodeFields returns a struct whose fields have the values that their key tags select.
 func decodeFields[T any](values map[string]float64) (out T) {
+	if len(values) == 0 { // Findings about throttling have no values, and the page ranks thousands of them.
+		return out
+	}
+
 	readNumber := func(key string, n *Number) {
 		n.value, n.known = values[key]
 	}
