@@ -89,7 +89,7 @@ func TestAFixGetsItsResult(t *testing.T) {
 
 			changed := w.now
 			var lastRead time.Time
-			w.store.UseRecords(func(context.Context, finding.Container, event.Span) ([]event.Record, error) {
+			w.store.UseRecords(func(context.Context, finding.Container, string, event.Span) ([]event.Record, error) {
 				lastRead = w.now
 				return recordNewPod(changed, w.now, c.perSecond), nil
 			})
