@@ -27,22 +27,23 @@ const (
 	job        = "Job"
 )
 
+// The limits are low, so that all programs together leave most of two CPUs idle.
 var apps = []app{
-	{name: "django", kind: deployment, limit: 500, share: 0.35, connect: connectHTTP, requests: adminPages()},
-	{name: "etcd", kind: deployment, limit: 200, share: 0.45, connect: connectEtcd, requests: etcdCalls(), fill: etcdKeys()},
+	{name: "django", kind: deployment, limit: 250, share: 0.35, connect: connectHTTP, requests: adminPages()},
+	{name: "etcd", kind: deployment, limit: 100, share: 0.45, connect: connectEtcd, requests: etcdCalls(), fill: etcdKeys()},
 	{name: "haproxy", kind: deployment, limit: 100, share: 0.6, connect: connectTLS, requests: []string{"/"}},
-	{name: "php", kind: deployment, limit: 200, share: 0.65, connect: connectHTTP, requests: mix("/?n=20", "/?n=80", "/?n=300")},
+	{name: "php", kind: deployment, limit: 100, share: 0.65, connect: connectHTTP, requests: mix("/?n=20", "/?n=80", "/?n=300")},
 	{
-		name: "prometheus", kind: deployment, limit: 400, share: 0.35, connect: connectHTTP,
+		name: "prometheus", kind: deployment, limit: 200, share: 0.35, connect: connectHTTP,
 		requests: mix(rangeQuery("j7"), rangeQuery("j[1-5]"), rangeQuery("j.*")),
 	},
-	{name: "puma", kind: deployment, limit: 200, share: 0.4, connect: connectHTTP, requests: mix("/?n=50", "/?n=250", "/?n=1000")},
+	{name: "puma", kind: deployment, limit: 100, share: 0.4, connect: connectHTTP, requests: mix("/?n=50", "/?n=250", "/?n=1000")},
 	{
-		name: "tomcat", kind: deployment, limit: 300, share: 0.4, connect: connectHTTP, warmUp: 45 * time.Second,
+		name: "tomcat", kind: deployment, limit: 150, share: 0.4, connect: connectHTTP, warmUp: 45 * time.Second,
 		requests: mix("/orders.jsp?n=100", "/orders.jsp?n=500", "/orders.jsp?n=2000"),
 	},
 	{name: "node-exporter", kind: daemonSet, limit: 100},
-	{name: "xz", kind: job, limit: 100},
+	{name: "xz", kind: job, limit: 20},
 }
 
 // isControl reports whether the program is throttled without delaying a client.

@@ -8,9 +8,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
-	"strings"
-	"syscall"
 	"testing"
 	"time"
 
@@ -76,8 +73,8 @@ func startPod(b *testing.B, a app, parent *throttled.Group, uid types.UID) *pod 
 	scripts, err := filepath.Abs("testdata/apps")
 	require.NoError(b, err)
 	cmd := exec.Command("env", "--chdir", makePublicDir(b), "APPS="+scripts, "ADDRESS="+address, "sh", "-e", filepath.Join(scripts, a.name+".sh"))
+	program.AsContainerInit(cmd)
 	require.NoError(b, p.container.Run(logged(b, a.name, cmd)))
-	b.Cleanup(func() { assert.NoError(b, p.killProcesses()) })
 	return p
 }
 
@@ -88,19 +85,6 @@ func makePublicDir(b *testing.B) string {
 	b.Cleanup(func() { assert.NoError(b, os.RemoveAll(dir)) })
 	require.NoError(b, os.Chmod(dir, 0o755))
 	return dir
-}
-
-// killProcesses kills the program and its workers.
-func (p *pod) killProcesses() error {
-	return wait.PollUntilContextTimeout(context.Background(), 100*time.Millisecond, time.Minute, true, func(context.Context) (bool, error) {
-		pids, err := os.ReadFile(filepath.Join(p.container.Dirs()[0], "cgroup.procs"))
-		for field := range strings.FieldsSeq(string(pids)) {
-			if pid, _ := strconv.Atoi(field); pid > 0 {
-				_ = syscall.Kill(pid, syscall.SIGKILL) // The process may have exited.
-			}
-		}
-		return len(pids) == 0, err
-	})
 }
 
 // warm waits until the server responds, creates its data, and lets it compile its code.
@@ -123,7 +107,7 @@ func (p *pod) warm(ctx context.Context) error {
 
 // calibrate finds the request rate at which the server uses its share of the initial limit.
 func (p *pod) calibrate(ctx context.Context) error {
-	p.perSecond = 15
+	p.perSecond = 8
 	for _, length := range []time.Duration{4 * time.Second, 12 * time.Second} {
 		s, err := p.measure(ctx, unlimited, length)
 		if err != nil {

@@ -27,10 +27,11 @@ func (m millicores) quota() time.Duration { return time.Duration(m) * throttled.
 
 // results holds everything that a run measured. All times are in seconds.
 type results struct {
-	Machine   string
-	BusyRatio float64 // includes the machine's other work
-	List      string  // the output of kubectl gossip at the initial limits
-	Programs  []*result
+	Machine     string
+	BusyRatio   float64 // includes the machine's other work
+	StolenRatio float64 // the part of BusyRatio that the hypervisor took
+	List        string  // the output of kubectl gossip at the initial limits
+	Programs    []*result
 }
 
 // result holds the measurements of one program, and what kernel-gossip stated about it.

@@ -66,7 +66,7 @@ func BenchmarkServers(b *testing.B) {
 	run.removeLimits(ctx, b)
 	run.searchLowestLimits(ctx, b)
 
-	run.results.BusyRatio = busySince()
+	run.results.BusyRatio, run.results.StolenRatio = busySince()
 	fmt.Println(run.results.goalTable())
 }
 
@@ -208,18 +208,20 @@ func poll(ctx context.Context, interval time.Duration, check func()) (stop func(
 	}
 }
 
-// watchMachine returns a function that reports which share of the CPUs' time was busy since this call.
-func watchMachine(b *testing.B) func() float64 {
+// watchMachine returns a function that reports which shares of the CPUs' time were busy and stolen since this call.
+func watchMachine(b *testing.B) func() (busy, stolen float64) {
 	proc, err := procfs.NewDefaultFS()
 	require.NoError(b, err)
 	start := time.Now()
 	before, err := proc.Stat()
 	require.NoError(b, err)
 
-	return func() float64 {
+	return func() (busy, stolen float64) {
 		after, err := proc.Stat()
 		require.NoError(b, err)
 		idle := after.CPUTotal.Idle - before.CPUTotal.Idle
-		return 1 - idle/time.Since(start).Seconds()/float64(len(after.CPU))
+		steal := after.CPUTotal.Steal - before.CPUTotal.Steal
+		total := time.Since(start).Seconds() * float64(len(after.CPU))
+		return 1 - idle/total, steal / total
 	}
 }

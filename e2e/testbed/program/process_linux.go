@@ -11,4 +11,11 @@ func EndWithParent(cmd *exec.Cmd) {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 }
 
+// AsContainerInit is like EndWithParent, and also gives the child its own PID namespace. When the
+// child exits, the kernel kills its descendants.
+func AsContainerInit(cmd *exec.Cmd) {
+	EndWithParent(cmd)
+	cmd.SysProcAttr.Cloneflags |= syscall.CLONE_NEWPID
+}
+
 func ownMounts(cmd *exec.Cmd) { cmd.SysProcAttr.Cloneflags |= syscall.CLONE_NEWNS }

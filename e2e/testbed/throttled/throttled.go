@@ -163,6 +163,9 @@ func (g *Group) start(cmd *exec.Cmd) (err error) {
 	g.work = exec.Command("sh", append([]string{"-c", `read -r _ && exec "$@"`, "sh"}, cmd.Args...)...)
 	g.work.Stdout, g.work.Stderr, g.work.Env = cmd.Stdout, cmd.Stderr, cmd.Env
 	program.EndWithParent(g.work)
+	if cmd.SysProcAttr != nil {
+		g.work.SysProcAttr = cmd.SysProcAttr
+	}
 	if g.gate, err = g.work.StdinPipe(); err != nil {
 		return fmt.Errorf("making a pipe to the workload: %w", err)
 	}
