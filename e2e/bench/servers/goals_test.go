@@ -29,6 +29,9 @@ func (r *results) goalTable() string {
 		sizes = append(sizes, p.sizeOf(p.Recommended.Limit))
 	}
 
+	gained := markMissed(percent(gain/possibleGain), gain < 0.95*possibleGain)
+	size := markMissed(fmt.Sprintf("%.2f", sizes.Mean()), sizes.Mean() > 1.5)
+
 	return markdown.Table([]string{"goal", "result"}, [][]string{
 		{"A harmed server gets a finding with delayed requests within five minutes.", count(harmed, (*result).isFoundInTime)},
 		{"A control never gets such a finding.", count(controls, (*result).isNeverCalledDelayed)},
@@ -36,9 +39,16 @@ func (r *results) goalTable() string {
 		{"So are the slowest 1% of requests before and after the change.", count(traced, (*result).changeMatchesClient)},
 		{"The delays in the finding and in the alert differ by at most 25%.", count(delayed, (*result).delayMatchesAlert)},
 		{"A program whose finding shows what used its quota gets no advice about probes or garbage collection.", count(sampled, (*result).hasNoFalseAdvice)},
-		{"Over the harmed servers, the recommended limits give 95% of the possible gain in p99.", percent(gain / possibleGain)},
-		{"Those limits average at most 1.5 times the lowest limit that is enough (geometric mean).", fmt.Sprintf("%.2f", sizes.Mean())},
+		{"Over the harmed servers, the recommended limits give 95% of the possible gain in p99.", gained},
+		{"Those limits average at most 1.5 times the lowest limit that is enough (geometric mean).", size},
 	})
+}
+
+func markMissed(value string, missed bool) string {
+	if missed {
+		return value + ", **missed**"
+	}
+	return value
 }
 
 func (r *results) filter(keep func(*result) bool) []*result {

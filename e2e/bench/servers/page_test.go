@@ -1,0 +1,127 @@
+package servers
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/kernel-gossip/kernel-gossip/operator/markdown"
+)
+
+const (
+	// example is the server whose findings the page quotes.
+	example = "puma"
+	absent  = "–"
+)
+
+var update = flag.Bool("update", false, "write the published run into the documentation")
+
+func TestPageShowsThePublishedRun(t *testing.T) {
+	r := readPublished(t)
+	machine := fmt.Sprintf("This is one run on %s. The CPUs were %.0f%% busy, including other work and %.0f%% steal time.\n\n",
+		r.Machine, 100*r.BusyRatio, 100*r.StolenRatio)
+
+	for section, text := range map[string]string{
+		"goals":    machine + r.goalTable(),
+		"limits":   r.limitTable(),
+		"findings": r.findingTable() + "\n" + r.changeTable(),
+		"output":   r.quoteOutput(),
+	} {
+		assert.NoError(t, markdown.Check(root+"docs/development/real-servers.md", section, text, *update))
+	}
+}
+
+func (r *results) limitTable() string {
+	header := []string{"server", "requests", "usage", "initial limit (throttled)", "p99", "recommended (throttled)", "p99", "p99 without a limit", "lowest limit that is enough"}
+
+	var rows [][]string
+	for _, p := range r.filter(func(p *result) bool { return !p.Control }) {
+		name := p.Name
+		if !p.isHarmed() {
+			name += " (not harmed)"
+		}
+		_, enough := p.bracket()
+
+		rows = append(rows, []string{
+			name, fmt.Sprint(p.Initial.Common.Requests), p.Initial.Usage.String(),
+			p.Initial.formatLimit(), milliseconds(p.Initial.Common.P99),
+			p.Recommended.formatLimit(), milliseconds(p.Recommended.Common.P99),
+			milliseconds(p.Unlimited.Common.P99), enough.String(),
+		})
+	}
+	return markdown.Table(header, rows)
+}
+
+func (r *results) findingTable() string {
+	var rows [][]string
+	for _, p := range r.Programs {
+		rows = append(rows, []string{
+			p.Name, p.formatBoth(statement.formatTime), milliseconds(p.clientDelay()), p.formatBoth(statement.formatImpact), milliseconds(p.AlertDelay),
+		})
+	}
+	return markdown.Table([]string{"program", "delay reported after", "client's delay", "finding", "alert"}, rows)
+}
+
+func (r *results) changeTable() string {
+	stated := func(s statement) string { return formatChange(s.slowestRequests()) }
+
+	var rows [][]string
+	for _, p := range r.filter((*result).isCalledDelayed) {
+		rows = append(rows, []string{p.Name, formatChange(p.Initial.All.Slowest, p.Recommended.All.Slowest), p.formatBoth(stated)})
+	}
+	return markdown.Table([]string{"slowest 1%, before and after the change", "client", "finding"}, rows)
+}
+
+func (r *results) quoteOutput() string {
+	const format = "At the initial limits:\n\n```text\n$ kubectl gossip -n default\n%s\n$ kubectl gossip show deployment/%s\n%s```\n\nAt the recommended limit:\n\n```text\n%s```\n"
+	p := r.find(example)
+	return fmt.Sprintf(format, r.List, example, p.ShowBefore, p.ShowAfter)
+}
+
+func (r *results) find(name string) *result {
+	return r.Programs[slices.IndexFunc(r.Programs, func(p *result) bool { return p.Name == name })]
+}
+
+func (r *result) formatBoth(format func(statement) string) string {
+	return format(r.With) + " / " + format(r.Without)
+}
+
+func (s step) formatLimit() string {
+	return fmt.Sprintf("%s (%s)", s.Limit, percent(s.throttledRatio()))
+}
+
+func (s statement) formatTime() string {
+	if s.DelayedAfter == 0 {
+		return absent
+	}
+	return fmt.Sprintf("%.0f s", s.DelayedAfter)
+}
+
+func (s statement) formatImpact() string {
+	switch {
+	case s.Impact.DelaySeconds == 0:
+		return cmp.Or(string(s.Impact.Type), absent)
+	case s.Impact.LowerBound:
+		return "at least " + milliseconds(s.Impact.DelaySeconds)
+	default:
+		return milliseconds(s.Impact.DelaySeconds)
+	}
+}
+
+func formatChange(before, after float64) string {
+	if before == 0 && after == 0 {
+		return absent
+	}
+	return milliseconds(before) + " → " + milliseconds(after)
+}
+
+func milliseconds(seconds float64) string {
+	if seconds == 0 {
+		return absent
+	}
+	return fmt.Sprintf("%.0f ms", 1000*seconds)
+}
