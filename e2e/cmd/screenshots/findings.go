@@ -2,52 +2,57 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
-	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/program"
+	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/page"
+	"github.com/kernel-gossip/kernel-gossip/operator/store"
 )
 
-// findingsPage takes a screenshot of the operator's page with the example
-// findings.
+// findingsPage takes a screenshot of the operator's page with the example findings. It serves only the
+// page, because an operator without their cluster would remove the findings' commands.
 func findingsPage(ctx context.Context) ([]byte, error) {
-	dir, err := os.MkdirTemp("", "findings")
+	allowAll := func(context.Context, string) (bool, error) { return true, nil }
+	handler, err := page.New(ctx, page.Config{
+		Findings:   decodeFindings,
+		Visible:    func(http.ResponseWriter, *http.Request) page.Visible { return allowAll },
+		Cluster:    true,
+		GrafanaURL: "http://grafana.example",
+		Log:        slog.Default(),
+	})
 	if err != nil {
 		return nil, err
 	}
-	defer os.RemoveAll(dir)
-	list := &unstructured.UnstructuredList{}
-	if err := yaml.Unmarshal(recentFindings(), list); err != nil {
-		return nil, fmt.Errorf("reading the findings: %w", err)
+
+	server := httptest.NewServer(handler)
+	defer server.Close()
+	return shoot(ctx, server.URL+page.Path, 1120, 852)
+}
+
+// decodeFindings splits the example findings by their kind.
+func decodeFindings(context.Context) (store.Findings, error) {
+	var pods struct{ Items []*v1alpha1.KernelWhisper }
+	var workloads struct{ Items []*v1alpha1.WorkloadWhisper }
+	text := recentFindings()
+	if err := errors.Join(yaml.Unmarshal(text, &pods), yaml.Unmarshal(text, &workloads)); err != nil {
+		return store.Findings{}, fmt.Errorf("reading the findings: %w", err)
 	}
-	for i := range list.Items {
-		o := &list.Items[i]
-		folder := filepath.Join(dir, o.GetNamespace(), strings.ToLower(o.GetKind())+"s")
-		if err := os.MkdirAll(folder, 0o755); err != nil {
-			return nil, err
-		}
-		content, err := yaml.Marshal(o.Object)
-		if err != nil {
-			return nil, err
-		}
-		if err := os.WriteFile(filepath.Join(folder, o.GetName()+".yaml"), content, 0o600); err != nil {
-			return nil, err
-		}
-	}
-	operator, err := program.Start(ctx, "bin/kernel-gossip-operator", "--store.directory="+dir, "--page.grafana-url=http://grafana.example")
-	if err != nil {
-		return nil, err
-	}
-	defer operator.Stop()
-	return shoot(ctx, operator.URL+"/whispers/", 1120, 614)
+
+	return store.Findings{
+		Whispers:  slices.DeleteFunc(pods.Items, func(w *v1alpha1.KernelWhisper) bool { return w.Kind != "KernelWhisper" }),
+		Workloads: slices.DeleteFunc(workloads.Items, func(w *v1alpha1.WorkloadWhisper) bool { return w.Kind != "WorkloadWhisper" }),
+	}, nil
 }
 
 // recentFindings returns the example findings. It shifts their timestamps so that the newest

@@ -14,9 +14,8 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/e2e/tests/terminal"
 )
 
-// findings are example objects. Their measurements were recorded in the test cluster. Their
-// recommended limits and texts were computed from those measurements by the Go packages "limit",
-// "workload" and "finding".
+// findings are the objects that the operator wrote in `make bench-servers`, at the initial limits.
+// Only the metadata that ties them to that API server was removed.
 //
 //go:embed testdata/findings.yaml
 var findings []byte
@@ -33,13 +32,13 @@ func gossip(ctx context.Context) (_ []byte, err error) {
 	}
 	defer func() { err = errors.Join(err, server.Stop()) }()
 	objects := recentFindings()
-	for _, args := range [][]string{{"create", "namespace", "shop"}, {"create", "-f", "-"}, {"replace", "--subresource=status", "-f", "-"}} {
+	for _, args := range [][]string{{"create", "-f", "-"}, {"replace", "--subresource=status", "-f", "-"}} {
 		if _, err := server.Kubectl(ctx, bytes.NewReader(objects), args...); err != nil {
 			return nil, err
 		}
 	}
 	var screen strings.Builder
-	commands := []string{"kubectl gossip --namespace shop", "kubectl gossip show deployment/orders --namespace shop"}
+	commands := []string{"kubectl gossip", "kubectl gossip show deployment/puma"}
 	for i, command := range commands {
 		if i > 0 {
 			screen.WriteString("\n\x1b[2m$ " + command + "\x1b[0m\n")

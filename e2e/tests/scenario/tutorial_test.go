@@ -27,7 +27,7 @@ var tutorialSteps = []struct{ command, output string }{
 	{"kubectl apply", `created`},
 	{"kubectl rollout status", `successfully rolled out`},
 	{"kubectl gossip show deployment/sample -n tutorial --from kubelets", `Container app is throttled in \d+% of CPU periods, limit 200m`},
-	{"kubectl get findings", `(?m) cpu_throttle +[\d.]+% +200m +\d+m +Active`},
+	{"kubectl get findings", `(?m) cpu_throttle .* [\d.]+% +200m +\d+m +Active`},
 	{"kubectl gossip show", `Set the CPU limit of container app to (?P<limit>\d+m) \(now 200m\)(?s:.*)\nRun +(?P<run>kubectl .*)`},
 	{"kubectl set resources", `resource requirements updated|^\s*$`},
 	{"kubectl rollout status", `successfully rolled out`},
