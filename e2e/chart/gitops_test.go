@@ -86,5 +86,5 @@ func TestFluxExample(t *testing.T) {
 	assert.Contains(t, all, release.Spec.ChartRef.Kind+" "+Namespace+"/"+release.Spec.ChartRef.Name)
 	assert.Contains(t, all, "Namespace /"+Namespace)
 	checkProduction(t, release.Spec.Values)
-	assert.EqualValues(t, release.Spec.Values, loader.MergeMaps(release.Spec.Values, readRecommended(t)), "the example repeats %s", recommendedFile)
+	assert.Equal(t, release.Spec.Values, loader.MergeMaps(release.Spec.Values, readRecommended(t)), "the example repeats %s", recommendedFile)
 }
