@@ -80,7 +80,7 @@ check: ## check formatting and the released Go API, and run the quick tests; nee
 	@unformatted=$$(gofmt -l $$(git ls-files --cached --others --exclude-standard '*.go') 2>/dev/null || true); \
 	[ -z "$$unformatted" ] || { echo "Run gofmt -w on:" $$unformatted; exit 1; }
 	.ci/check-versions
-	go run ./internal/apiguard
+	go run ./internal/tools/apiguard
 	go test -short -vet=off ./...
 
 # These three targets are divided by what they need. Each of their stages is also a target.
@@ -129,9 +129,9 @@ test-servers: # The longest package starts first.
 
 .PHONY: check-api check-platforms test-race test-builds
 check-api:
-	go run ./internal/apiguard
+	go run ./internal/tools/apiguard
 check-platforms: # A release links the plugin for these platforms.
-	go run ./internal/typecheck ./cmd/kubectl-gossip windows/amd64 darwin/arm64
+	go run ./internal/tools/typecheck ./cmd/kubectl-gossip windows/amd64 darwin/arm64
 test-race: # The stage test-exporter runs the other packages with the race detector.
 	$(call need,gcc libc6-dev)
 	$(call except,$(NEED_ROOT)); $(RACE) $(GO_TEST) -race $$packages

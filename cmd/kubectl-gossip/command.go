@@ -14,10 +14,10 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/plugin"
-	"github.com/kernel-gossip/kernel-gossip/internal/plugin/output"
-	"github.com/kernel-gossip/kernel-gossip/internal/plugin/source"
-	"github.com/kernel-gossip/kernel-gossip/internal/plugin/stores"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/output"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/plugin"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/source"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/stores"
 	"github.com/kernel-gossip/kernel-gossip/internal/survey"
 )
 

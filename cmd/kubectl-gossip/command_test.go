@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/plugin/source"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/source"
 )
 
 // parser sets the options from a command line without running the command.

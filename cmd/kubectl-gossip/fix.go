@@ -19,8 +19,8 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	fixsource "github.com/kernel-gossip/kernel-gossip/internal/fix/source"
-	"github.com/kernel-gossip/kernel-gossip/internal/plugin"
+	fixsource "github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/source"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/plugin"
 )
 
 // fixOptions holds the flags and arguments of kubectl gossip fix.

@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/api/resource"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/fix/manifest"
-	"github.com/kernel-gossip/kernel-gossip/internal/plugin/source"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/manifest"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/source"
 )
 
 const (

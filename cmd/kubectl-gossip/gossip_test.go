@@ -19,7 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/plugin/source"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/source"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 

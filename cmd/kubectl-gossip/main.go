@@ -16,8 +16,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/source"
 	"github.com/kernel-gossip/kernel-gossip/internal/cli"
-	"github.com/kernel-gossip/kernel-gossip/internal/plugin/source"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 )
 

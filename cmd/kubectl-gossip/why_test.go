@@ -12,9 +12,9 @@ import (
 	"github.com/stretchr/testify/require"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/plugin"
-	"github.com/kernel-gossip/kernel-gossip/internal/plugin/output"
-	"github.com/kernel-gossip/kernel-gossip/internal/plugin/source"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/output"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/plugin"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/source"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/why"
 )

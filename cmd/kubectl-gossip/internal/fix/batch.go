@@ -1,0 +1,107 @@
+package fix
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/manifest"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/source"
+)
+
+// fixTogether makes the ordinary edits for many targets with a few renderings in total. The size of
+// an overlay grows with its workloads, so separate searches would take quadratic time. An edit is
+// ordinary if it is the first proposal, and if it changes nothing but its target.
+func (p *planner) fixTogether(ctx context.Context, targets []Target) map[manifest.ID]Result {
+	results := map[manifest.ID]Result{}
+	if p.Source.Helm != nil { // The first proposal for a chart needs several renderings.
+		return results
+	}
+	// The safe values of a container depend on the other containers of its pod, so a batch has
+	// only one container of each workload.
+	var batches [][]Target
+	seen := map[manifest.ObjectID]int{}
+	for _, t := range targets {
+		i := seen[t.ObjectID]
+		if seen[t.ObjectID]++; i == len(batches) {
+			batches = append(batches, nil)
+		}
+		batches[i] = append(batches[i], t)
+	}
+	for _, batch := range batches {
+		var searches []*search
+		for _, t := range batch {
+			if t.Request == nil && p.checkTarget(t.ID) == nil && !manifest.Same(p.current.rendering.Find(t.ID).CPU(manifest.Limits), &t.Limit) {
+				if s, _ := p.newSearch(t); s != nil {
+					searches = append(searches, s)
+				}
+			}
+		}
+		p.fixBatch(ctx, searches, results)
+	}
+	return results
+}
+
+func (p *planner) fixBatch(ctx context.Context, searches []*search, results map[manifest.ID]Result) {
+	if len(searches) < 2 || ctx.Err() != nil {
+		return
+	}
+	next, notes, err := p.applyFirstProposals(ctx, searches)
+	if err == nil {
+		solved := slices.DeleteFunc(slices.Clone(searches), func(s *search) bool { return len(s.pending(next)) > 0 || s.checkOwnResources(next) != nil })
+		if len(solved) < len(searches) {
+			p.fixBatch(ctx, solved, results)
+			return
+		}
+		if d := manifest.Compare(p.current.rendering, next.rendering); len(d.Objects)+len(d.Fields) == 0 && len(d.Containers) == len(searches) {
+			p.current = next
+			for _, s := range searches {
+				results[s.before.ID] = Result{ID: s.before.ID, Outcome: Changed, Notes: slices.Concat(s.notes, notes[s])}
+			}
+			return
+		}
+	}
+	p.fixBatch(ctx, searches[:len(searches)/2], results)
+	p.fixBatch(ctx, searches[len(searches)/2:], results)
+}
+
+// applyFirstProposals renders the first proposals of all searches together. A proposal may write
+// only the limit, so there is a second round for the requests.
+func (p *planner) applyFirstProposals(ctx context.Context, searches []*search) (*state, map[*search][]string, error) {
+	defer func() { p.traced = nil }()
+	from, notes := p.current, map[*search][]string{}
+	for round := range 2 {
+		open := slices.DeleteFunc(slices.Clone(searches), func(s *search) bool {
+			n := len(s.pending(from))
+			return n == 0 || round > 0 && n == len(s.settings)
+		})
+		if len(open) == 0 {
+			break
+		}
+		var values []*resource.Quantity
+		for _, s := range open {
+			c := from.rendering.Find(s.before.ID)
+			values = append(values, c.CPU(manifest.Limits), c.CPU(s.pending(from)[0].section))
+		}
+		if err := p.traceAll(ctx, from, values); err != nil {
+			return nil, nil, err
+		}
+		changes := maps.Clone(from.changes)
+		for _, s := range open {
+			for first := range s.proposals(ctx, from) {
+				if text, err := first.edit(changes.Text(first.file), first.spellings()[0]); err == nil {
+					changes[first.file], notes[s] = text, s.withNotes(notes[s], first)
+				}
+				break
+			}
+		}
+		documents, err := p.Source.Render(ctx, source.Input{Changes: changes})
+		if err != nil {
+			return nil, nil, err
+		}
+		from = &state{changes: changes, rendering: manifest.Read(documents)}
+	}
+	return from, notes, nil
+}

@@ -1,0 +1,96 @@
+package fix
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"strings"
+
+	autoscalingv1 "k8s.io/api/autoscaling/v1"
+	autoscalingv2 "k8s.io/api/autoscaling/v2"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/manifest"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/yamledit"
+	"github.com/kernel-gossip/kernel-gossip/internal/admission"
+	"github.com/kernel-gossip/kernel-gossip/internal/change"
+	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
+)
+
+// safeRequest applies the rules of package change to a new CPU request of a rendered container. It
+// returns the notes about the change, or why the change is not safe.
+func (p *planner) safeRequest(c *manifest.Container, request resource.Quantity) (notes []string, err error) {
+	target, live := p.checkedTarget(c)
+	if rendered, found := p.renderedAutoscalers(c); found { // They replace the cluster's, so one commit can change both.
+		live.Horizontal = rendered
+	}
+	rules := change.NewPlanner(target)
+	plan := rules.CPURequest(request.MilliValue(), change.Options{Exact: true})
+	switch {
+	case plan.Obstacle != "":
+		return nil, errors.New(plan.Obstacle)
+	case plan.Value != request.MilliValue():
+		return nil, fmt.Errorf("a request of %s would make the pod Guaranteed; use --request %s", &request, admission.Format(corev1.ResourceCPU, plan.Value))
+	case plan.PodLevel():
+		return nil, errors.New(strings.Join(append(plan.Notes, "Pod-level resources have to be changed by hand."), " "))
+	}
+	if obstacle := live.RequestObstacle(rules, plan.Change); obstacle != "" {
+		return nil, errors.New(obstacle)
+	}
+	if c.CPU(manifest.Limits) != nil && c.CPU(manifest.Requests) == nil {
+		plan.Notes = append(plan.Notes, "Until now, Kubernetes used the limit as the request.")
+	}
+	return append(withoutUnknownTotal(plan.Notes, rules, plan.Change), clusterNotes(live)...), nil
+}
+
+// renderedAutoscalers returns the percentage targets of the rendered HorizontalPodAutoscalers of a
+// container's workload, and whether the workload has such an autoscaler.
+func (p *planner) renderedAutoscalers(c *manifest.Container) (all []podtemplate.HorizontalAutoscaler, found bool) {
+	for _, o := range p.renderedIn(c.Namespace, "HorizontalPodAutoscaler") {
+		var h autoscalingv2.HorizontalPodAutoscaler
+		var old autoscalingv1.HorizontalPodAutoscaler
+		if !decode(o, &h) || !decode(o, &old) {
+			continue
+		}
+		if len(h.Spec.Metrics) == 0 {
+			const defaultPercent = 80
+			target := autoscalingv2.MetricTarget{AverageUtilization: cmp.Or(old.Spec.TargetCPUUtilizationPercentage, new(int32(defaultPercent)))}
+			h.Spec.Metrics = []autoscalingv2.MetricSpec{{Resource: &autoscalingv2.ResourceMetricSource{Name: corev1.ResourceCPU, Target: target}}}
+		}
+		for _, workload := range p.usersOfTemplate(c.ObjectID) {
+			targets, scales := podtemplate.HorizontalFor(&h, workload, c.Container)
+			all = append(all, targets...)
+			found = found || scales
+		}
+	}
+	return all, found
+}
+
+// usersOfTemplate returns a workload, and the rendered Rollouts that take their pod template from it.
+func (p *planner) usersOfTemplate(id manifest.ObjectID) []change.Workload {
+	all := []change.Workload{{Kind: id.Kind, Name: id.Name}}
+	for _, o := range p.renderedIn(id.Namespace, "Rollout") {
+		ref := yamledit.Get(o.Root, "spec", "workloadRef")
+		if yamledit.Text(ref, "kind") == id.Kind && yamledit.Text(ref, "name") == id.Name {
+			all = append(all, change.Workload{Kind: o.Kind, Name: o.Name})
+		}
+	}
+	return all
+}
+
+// checkOtherRequest is checkOther for the edit of a request. Another container may share a higher
+// request, but never a lower one.
+func (s *search) checkOtherRequest(c manifest.ContainerChange) error {
+	oldLimit, newLimit := c.Before.CPU(manifest.Limits), c.After.CPU(manifest.Limits)
+	if !manifest.Same(oldLimit, newLimit) {
+		return fmt.Errorf("its CPU limit would change from %s to %s", manifest.Format(oldLimit), manifest.Format(newLimit))
+	}
+	// If the container has no request, the scheduler reserves the amount of the limit.
+	was, is := cmp.Or(c.Before.CPU(manifest.Requests), oldLimit), c.After.CPU(manifest.Requests)
+	if is == nil || was != nil && is.Cmp(*was) < 0 {
+		return fmt.Errorf("its CPU request would be lowered from %s to %s", manifest.Format(was), manifest.Format(is))
+	}
+	_, err := s.safeRequest(c.Before, *is)
+	return err
+}

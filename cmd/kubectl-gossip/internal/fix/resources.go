@@ -1,0 +1,259 @@
+package fix
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"iter"
+	"maps"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/manifest"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/source"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/yamledit"
+)
+
+// setDetached sets a value at a location. If the path leads through a YAML alias, the anchored
+// value is left unchanged.
+func setDetached(text string, at source.Location, value *yaml.Node, keys ...string) (string, error) {
+	if at.Scaffold != nil && (source.Location{Document: at.Document, Path: at.Scaffold.Path}).In(text) == nil {
+		var err error
+		if text, err = yamledit.Set(text, at.Document, at.Scaffold.Path, at.Scaffold.Node); err != nil {
+			return "", err
+		}
+	}
+	if present := yamledit.Text(at.Below(yamledit.Keys(keys...)).In(text)); source.HasVariable(present) {
+		return "", fmt.Errorf("the value comes from %s; change that variable by hand", present)
+	}
+
+	path := at.Path.Key(keys...)
+	return yamledit.Set(yamledit.Detach(text, at.Document, path), at.Document, path, value)
+}
+
+// setResources proposes to write settings into a block of resources, which need not exist yet.
+func (s *search) setResources(at source.Location, settings []setting) proposal {
+	write := func(text string, spell spelling) (_ string, err error) {
+		for _, want := range settings {
+			if text, err = setDetached(text, at, spell(want.value), string(want.section), "cpu"); err != nil {
+				return "", err
+			}
+		}
+		return text, nil
+	}
+	return proposal{file: at.File, edit: write, fallback: func(got *manifest.Container) proposal {
+		lost, gained := differingResources(s.before, got), s.gainedResources(got)
+		p := proposal{file: at.File, copiesDefaults: true, edit: func(text string, spell spelling) (_ string, err error) {
+			for _, r := range slices.Concat(lost, gained) {
+				if want := s.settingAt(r.keys); want != nil {
+					r.value = spell(want.value)
+				}
+				if text, err = setDetached(text, at, r.value, r.keys...); err != nil {
+					return "", err
+				}
+			}
+			return write(text, spell)
+		}}
+		key := at.Path
+		if i := slices.Index(key, yamledit.Step{Kind: yamledit.EmbeddedStep}); at.Scaffold != nil {
+			key = key[i+1:]
+		}
+		p.note = fmt.Sprintf("Setting %s replaces the container's default resources, so the edit also copies the unchanged default values.", key)
+		if len(gained) > 0 {
+			p.note = fmt.Sprintf("Setting %s would bring back default resources that the container does not have, so the edit sets them to null.", key)
+		}
+		return p
+	}}
+}
+
+// resourceEntry is an entry in a block of resources, such as limits.memory.
+type resourceEntry struct {
+	keys  []string
+	value *yaml.Node
+}
+
+// differingResources returns the resource entries that the first container has, but that are
+// missing or different in the second container. In many charts, an edit loses such entries, because
+// setting a block of resources replaces a whole preset. Either container may be nil.
+func differingResources(c, other *manifest.Container) []resourceEntry {
+	if c == nil {
+		return nil
+	}
+	var all []resourceEntry
+	for section, list := range yamledit.Entries(c.Resources) {
+		if len(yamledit.Items(list)) > 0 { // resource claims
+			all = append(all, resourceEntry{[]string{section}, yamledit.Copy(list)})
+		}
+		for name, value := range yamledit.Entries(list) {
+			if !yamledit.IsNull(value) && (other == nil || yamledit.Text(other.Resources, section, name) != value.Value) {
+				all = append(all, resourceEntry{[]string{section, name}, yamledit.Copy(value)})
+			}
+		}
+	}
+	return all
+}
+
+// gainedResources returns a null entry for each resource that an edit added unintentionally. For
+// example, a values file may use null to remove the chart's defaults. If the edit replaces that
+// null, the defaults come back.
+func (s *search) gainedResources(got *manifest.Container) []resourceEntry {
+	var all []resourceEntry
+	for _, r := range differingResources(got, s.before) {
+		if yamledit.IsNull(yamledit.Get(s.before.Resources, r.keys...)) && s.settingAt(r.keys) == nil {
+			all = append(all, resourceEntry{r.keys, yamledit.Plain("null")})
+		}
+	}
+	return all
+}
+
+// settingAt returns the setting for an entry of a block of resources, or nil.
+func (s *search) settingAt(keys []string) *setting {
+	if i := slices.IndexFunc(s.settings, func(want setting) bool { return slices.Equal(keys, []string{string(want.section), "cpu"}) }); i >= 0 {
+		return &s.settings[i]
+	}
+	return nil
+}
+
+// isNestedBlock reports whether a node may be a block of resources inside of a list or a string.
+func isNestedBlock(path yamledit.Path, n *yaml.Node) bool {
+	isBlock := hasKey(n, "limits", "requests") || path.Last() == "resources" && isMappingOrNull(n)
+	return isBlock && len(path.LeadingKeys()) < len(path)
+}
+
+// addToNestedBlock proposes to edit a block of resources inside a list or a string. No key in the
+// values can override such a block. The function uses markers to find out which of these blocks
+// belongs to the container.
+func (s *search) addToNestedBlock(ctx context.Context, from *state) iter.Seq[proposal] {
+	return func(yield func(proposal) bool) {
+		var blocks []source.Location
+		for _, f := range s.Source.Files {
+			if !s.mayEdit(f) {
+				continue
+			}
+			for i, root := range s.Source.Documents(f, from.changes) {
+				yamledit.Walk(root, nil, func(path yamledit.Path, n *yaml.Node) {
+					if isNestedBlock(path, n) {
+						blocks = append(blocks, source.Location{File: f, Document: i, Path: path})
+					}
+				})
+			}
+		}
+		if p, found := s.addToTracedBlock(ctx, from, blocks); found {
+			yield(p)
+		}
+	}
+}
+
+// addToTracedBlock proposes to edit the block of resources whose marker reaches the container.
+func (s *search) addToTracedBlock(ctx context.Context, from *state, blocks []source.Location) (p proposal, found bool) {
+	section := s.pending(from)[0].section
+	mark := func(candidates []int) source.Input {
+		marked := maps.Clone(from.changes)
+		for _, i := range candidates {
+			at := blocks[i]
+			if text, err := setDetached(marked.Text(at.File), at, yamledit.String(marker(i, "")), string(section), "cpu"); err == nil {
+				marked[at.File] = text
+			}
+		}
+		return source.Input{Changes: marked}
+	}
+
+	i, found := s.arrival(ctx, &markers{section: section, mark: mark}, indices(len(blocks)))
+	if !found {
+		return proposal{}, false
+	}
+	return s.setResources(blocks[i], s.pending(from)), true
+}
+
+// addToContainer proposes to add resources to the list items that may define the container. Such an
+// item can be in a manifest, in a patch, or in a Helm value such as a list of sidecars.
+func (s *search) addToContainer(_ context.Context, from *state) iter.Seq[proposal] {
+	const maxCandidates = 8
+	type candidate struct {
+		source.Location
+		distance int
+	}
+	var all []candidate
+	for _, f := range s.Source.Files {
+		if !s.mayEdit(f) && f.Protected == "" && f.UsedBy == nil {
+			continue
+		}
+		for i, root := range s.Source.Documents(f, from.changes) {
+			yamledit.Walk(root, nil, func(path yamledit.Path, n *yaml.Node) {
+				if distance, ok := s.resemblesContainer(root, path, n); ok && s.claim(f) {
+					all = append(all, candidate{source.Location{File: f, Document: i, Path: path.Key("resources")}, distance})
+				}
+			})
+		}
+	}
+	// Shared files come first. They are candidates only if the user has explicitly allowed changes
+	// to shared files.
+	slices.SortStableFunc(all, func(a, b candidate) int {
+		return cmp.Or(cmp.Compare(b.File.Scope, a.File.Scope), cmp.Compare(a.distance, b.distance))
+	})
+	return func(yield func(proposal) bool) {
+		for _, c := range all[:min(len(all), maxCandidates)] {
+			if !yield(s.setResources(c.Location, s.pending(from))) {
+				return
+			}
+		}
+	}
+}
+
+// resemblesContainer reports whether a node may define the container. A lower distance means a more
+// likely match.
+func (s *search) resemblesContainer(root *yaml.Node, path yamledit.Path, n *yaml.Node) (distance int, ok bool) {
+	if s.before.IsPod() {
+		if s.Source.Helm != nil || path.Last() != "spec" || !hasKey(n, "containers", "resources") {
+			return 0, false
+		}
+		return s.resemblesObject(root, path)
+	}
+	if len(path) < 2 || path[len(path)-1].Kind != yamledit.IndexStep {
+		return 0, false
+	}
+	name, list, id := yamledit.Text(n, "name"), path[:len(path)-1].Last(), s.before.ID
+	if s.Source.Helm != nil {
+		if name == id.Container && (yamledit.Get(n, "image") != nil || yamledit.Get(n, "resources") != nil) {
+			return 0, true
+		}
+		// Some charts have a list of workers or jobs, with one item per workload.
+		isPart := name != "" && (name == id.Container || strings.HasSuffix("-"+id.Name, "-"+name))
+		return 1, isPart && !slices.ContainsFunc([]string{"port", "env", "volume", "secret", "dependson", "healthchecks", "from", "generator"}, func(s string) bool { return strings.Contains(strings.ToLower(list), s) })
+	}
+	if name != id.Container || list != "containers" && list != "initContainers" {
+		return 0, false
+	}
+	return s.resemblesObject(root, path)
+}
+
+// resemblesObject reports whether a path is inside a definition or a patch of the container's object.
+func (s *search) resemblesObject(root *yaml.Node, path yamledit.Path) (distance int, ok bool) {
+	id := s.before.ObjectID
+	kind, name, namespace := yamledit.Text(root, "kind"), yamledit.Text(root, "metadata", "name"), yamledit.Text(root, "metadata", "namespace")
+	switch embedded := slices.Index(path, yamledit.Step{Kind: yamledit.EmbeddedStep}); {
+	case strings.HasSuffix(kind, "List") && len(path) > 2 && path[0].Key == "items":
+		return s.resemblesObject(path[:2].In(root), path[2:])
+	case !s.Source.UsesKustomize():
+		return 0, id == manifest.ObjectID{Kind: kind, Namespace: namespace, Name: name}
+	case embedded > 0: // An inline patch gets the largest distance.
+		patch := path[:embedded+1].In(root)
+		kind, name = yamledit.Text(patch, "kind"), yamledit.Text(patch, "metadata", "name")
+		if target := yamledit.Get(path[:embedded-1].In(root), "target"); target != nil {
+			kind, name = cmp.Or(yamledit.Text(target, "kind"), id.Kind), strings.ReplaceAll(yamledit.Text(target, "name"), `\`, "")
+		}
+		return len(id.Name), name != "" && kind == id.Kind && s.mayBeNamed(name)
+	}
+	return len(id.Name) - len(name), kind == id.Kind && s.mayBeNamed(name)
+}
+
+// mayBeNamed reports whether the object may have had a name before Kustomize added prefixes and
+// suffixes. That is unlikely if the name fits another object better.
+func (s *search) mayBeNamed(name string) bool {
+	id := s.before.ObjectID
+	return strings.Contains(id.Name, name) && !slices.ContainsFunc(s.Rendering, func(o *manifest.Object) bool {
+		return o.Kind == id.Kind && len(o.Name) < len(id.Name) && strings.Contains(o.Name, name)
+	})
+}

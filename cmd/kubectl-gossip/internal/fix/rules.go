@@ -1,0 +1,241 @@
+package fix
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	"sigs.k8s.io/yaml"
+
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/manifest"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/yamledit"
+	"github.com/kernel-gossip/kernel-gossip/internal/admission"
+	"github.com/kernel-gossip/kernel-gossip/internal/change"
+	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
+)
+
+// safeValues holds the CPU limit and request to write.
+type safeValues struct {
+	limit resource.Quantity
+	// request is nil if the request does not change.
+	request *resource.Quantity
+	notes   []string
+}
+
+// safeValues applies the rules of package change to a rendered container. It returns the values
+// that set the limit without side effects. If there are no such values, the error explains why.
+func (p *planner) safeValues(c *manifest.Container, limit resource.Quantity) (safeValues, error) {
+	target, live := p.checkedTarget(c)
+	for _, v := range live.Vertical {
+		if v.Resource == corev1.ResourceCPU && v.Limits {
+			return safeValues{}, fmt.Errorf("VerticalPodAutoscaler %s would override the limit; first set its controlledValues to RequestsOnly", v.Name)
+		}
+	}
+	plan := p.planLimit(target, limit.MilliValue())
+	switch {
+	case plan.Obstacle != "":
+		return safeValues{}, errors.New(plan.Obstacle)
+	case plan.PodLevel():
+		return safeValues{}, errors.New(strings.Join(append(plan.Notes, "Pod-level resources have to be changed by hand."), " "))
+	}
+	values := safeValues{limit: admission.Quantity(corev1.ResourceCPU, plan.Value), notes: plan.Notes}
+	if plan.Request != nil {
+		values.request = new(admission.Quantity(corev1.ResourceCPU, *plan.Request))
+		if c.CPU(manifest.Requests) == nil {
+			values.notes = append(values.notes, "The edit also sets the request, because Kubernetes would otherwise use the new limit as the request.")
+		}
+	}
+	rules := change.NewPlanner(target)
+	values.notes = withoutUnknownTotal(values.notes, rules, plan.Change)
+	for _, h := range live.Horizontal {
+		if from, to := rules.Autoscaled(plan.Change, h.WholePod); h.Resource == corev1.ResourceCPU && from != to {
+			values.notes = append(values.notes, fmt.Sprintf("%s scales at %d%% of the CPU request, so review that percentage with the new request.", h.Object, h.Percent))
+		}
+	}
+	values.notes = append(values.notes, clusterNotes(live)...)
+	return values, nil
+}
+
+// acceptedLimit returns a limit that safeValues leaves as it is, given a limit that it has adjusted. If
+// only the CPU request keeps a pod Burstable, every limit up to that request would be adjusted again.
+func (p *planner) acceptedLimit(c *manifest.Container, adjusted resource.Quantity) *resource.Quantity {
+	request := c.CPU(manifest.Requests)
+	if again, _ := p.safeValues(c, adjusted); again.limit.Cmp(adjusted) == 0 || request == nil {
+		return &adjusted
+	}
+
+	above, err := p.safeValues(c, *request)
+	if err != nil {
+		return &adjusted
+	}
+	return &above.limit
+}
+
+// checkUnknownQuantities returns an error if the pod's QoS class depends on a variable whose value is unknown.
+func (p *planner) checkUnknownQuantities(c *manifest.Container, want setting) error {
+	limit := c.CPU(manifest.Limits)
+	request := cmp.Or(c.CPU(manifest.Requests), limit)
+	mayBeGuaranteed := manifest.Same(request, limit) || manifest.Same(request, &want.value) || manifest.Same(limit, &want.value)
+	if _, live := p.checkedTarget(c); live.Target != nil || !mayBeGuaranteed {
+		return nil
+	}
+
+	for _, other := range c.Object.Containers {
+		if text := other.UnknownQuantity(); text != "" {
+			return fmt.Errorf("the pod's QoS class depends on %q, which is not a quantity; %s", text, p.SuggestEnvironment("run the command with access to the cluster"))
+		}
+	}
+	return nil
+}
+
+// fillUnknownQuantities takes the resources that depend on unknown variables from the cluster's template.
+func fillUnknownQuantities(o *manifest.Object, rendered, live *corev1.PodSpec) {
+	fill := func(to, from corev1.ResourceList) {
+		for name, value := range from {
+			if _, isKnown := to[name]; !isKnown {
+				to[name] = value
+			}
+		}
+	}
+	for _, c := range o.Containers {
+		if from := admission.ResourcesOf(live, c.Container); from != nil && c.UnknownQuantity() != "" {
+			to := admission.ResourcesOf(rendered, c.Container)
+			fill(to.Limits, from.Limits)
+			fill(to.Requests, from.Requests)
+		}
+	}
+}
+
+// driftObstacle returns why the running pods show that the settings would not work as intended, or "".
+func (s *search) driftObstacle() string {
+	c := change.Change{Resource: corev1.ResourceCPU}
+	for _, want := range s.settings {
+		if want.section == manifest.Limits {
+			c.Limit = new(want.value.MilliValue())
+		} else {
+			c.Request = new(want.value.MilliValue())
+		}
+	}
+	return s.live[s.before.ID].Drift.Obstacle(c)
+}
+
+// checkedTarget returns a rendered container with the constraints of the cluster.
+func (p *planner) checkedTarget(c *manifest.Container) (change.Target, *podtemplate.Workload) {
+	live, known := p.live[c.ID]
+	if !known && p.Live != nil {
+		live = p.Live(c.ID)
+		p.live[c.ID] = live
+	}
+	target := p.changeTarget(c, live)
+	mustFit := c.Kind == "DaemonSet" && !p.byHand // Its pods can't move to a node with more room.
+	if nodes := target.Cluster.Nodes; nodes != nil && !mustFit {
+		// If the nodes can't be read, add a note instead of refusing the edit. Few users have
+		// permission to list nodes, and a change in Git is reviewed anyway.
+		target.Cluster.Nodes = func() ([]admission.Node, error) {
+			all, err := nodes()
+			live.Unknown = cmp.Or(live.Unknown, err)
+			return all, nil
+		}
+	}
+	return target, &live
+}
+
+// withoutUnknownTotal removes the note about the total reserved CPU if the number of pods is unknown.
+func withoutUnknownTotal(notes []string, rules *change.Planner, c change.Change) []string {
+	if rules.Pods != (admission.Pods{}) {
+		return notes
+	}
+	total := change.Reserves(corev1.ResourceCPU, rules.PodRequestAfter(c)-rules.PodRequest(corev1.ResourceCPU), rules.Pods)
+	return slices.DeleteFunc(notes, func(note string) bool { return note == total })
+}
+
+// clusterNotes returns the notes that apply to any change of a workload.
+func clusterNotes(live *podtemplate.Workload) (notes []string) {
+	if warning := live.Rollout.Warning(); warning != "" {
+		notes = append(notes, warning)
+	}
+	if live.Unknown != nil {
+		notes = append(notes, fmt.Sprintf("It was not fully checked whether the cluster accepts the new pods, because %v.", live.Unknown))
+	}
+	return notes
+}
+
+func (p *planner) planLimit(target change.Target, millicores int64) change.Plan {
+	rules := change.NewPlanner(target)
+	if present, _ := rules.Present(corev1.ResourceCPU); p.KeepRequest && rules.Guaranteed() && millicores > present {
+		plan := rules.LimitAsBurstable(corev1.ResourceCPU, millicores)
+		plan.Notes = append(plan.Notes, "The QoS class changes from Guaranteed to Burstable.")
+		return plan
+	}
+	before := target.Cluster.Default(target.Spec)
+	_, hasRequest := admission.ResourcesOf(before, target.Container).Requests[corev1.ResourceCPU]
+	if limit, request := rules.Present(corev1.ResourceCPU); limit > 0 || request > 0 || hasRequest || target.Spec.Resources != nil {
+		return rules.Limit(corev1.ResourceCPU, millicores, change.Options{Exact: true})
+	}
+	// The container has no CPU resources at all, which is possible only with --limit. Bypass the
+	// planner, because there is no request to keep. The planner would also refuse to change the QoS
+	// class from BestEffort, which a first limit must do.
+	plan := change.Plan{Change: change.Change{Container: target.Container, Resource: corev1.ResourceCPU, Limit: &millicores}, Value: millicores}
+	after := target.Cluster.Default(plan.Apply(target.Spec))
+	if rejected := cmp.Or(target.Cluster.Admit(before, after, target.Pods), target.Cluster.Schedule(before, after)); rejected != nil {
+		plan.Obstacle = rejected.Reason
+	}
+	plan.Notes = []string{"The container has no CPU request, so Kubernetes will reserve the whole limit for each pod. To reserve less, add a request."}
+	if was, is := admission.QOS(before), admission.QOS(after); was != is {
+		plan.Notes = append(plan.Notes, fmt.Sprintf("The QoS class changes from %s to %s.", was, is))
+	}
+	return plan
+}
+
+// changeTarget combines the rendered pod template with the information from the cluster.
+func (p *planner) changeTarget(c *manifest.Container, live podtemplate.Workload) change.Target {
+	t := change.Target{Spec: c.Object.PodSpec(), Container: c.Container}
+	t.Pods.Replicas, _ = strconv.ParseInt(yamledit.Text(c.Object.Root, "spec", "replicas"), 10, 64) // 0 if it is absent
+	if l := live.Target; l != nil {
+		t.Observed, t.Pods, t.Cluster, t.Spec.Overhead = l.Observed, l.Pods, l.Cluster, l.Spec.Overhead
+		fillUnknownQuantities(c.Object, t.Spec, l.Spec)
+		injected := func(all []corev1.Container) []corev1.Container {
+			return slices.DeleteFunc(slices.Clone(all), func(c corev1.Container) bool { return admission.Container(t.Spec, c.Name) != nil })
+		}
+		for _, c := range injected(slices.Concat(l.Spec.InitContainers, l.Spec.Containers)) {
+			t.Injected = append(t.Injected, c.Name)
+		}
+		t.Spec.Containers = append(t.Spec.Containers, injected(l.Spec.Containers)...)
+		t.Spec.InitContainers = append(injected(l.Spec.InitContainers), t.Spec.InitContainers...)
+	}
+	// When the checkout is applied, a rendered LimitRange replaces the cluster's LimitRange of the
+	// same name.
+	rendered := admission.RangesOf(p.renderedLimitRanges(c.Namespace))
+	t.Cluster.LimitRanges = append(slices.DeleteFunc(slices.Clone(t.Cluster.LimitRanges), func(r admission.Range) bool {
+		return slices.ContainsFunc(rendered, func(other admission.Range) bool { return other.By == r.By })
+	}), rendered...)
+	return t
+}
+
+func (p *planner) renderedLimitRanges(namespace string) []corev1.LimitRange {
+	var all []corev1.LimitRange
+	for _, o := range p.renderedIn(namespace, "LimitRange") {
+		if r := (corev1.LimitRange{}); decode(o, &r) {
+			all = append(all, r)
+		}
+	}
+	return all
+}
+
+// renderedIn returns the rendered objects of a kind in a namespace.
+func (p *planner) renderedIn(namespace, kind string) []*manifest.Object {
+	return slices.DeleteFunc(slices.Clone(p.Rendering), func(o *manifest.Object) bool {
+		return o.Kind != kind || cmp.Or(o.Namespace, p.Source.Namespace) != cmp.Or(namespace, p.Source.Namespace)
+	})
+}
+
+// decode converts a rendered object to its API type, and reports whether that worked.
+func decode[T any](o *manifest.Object, into *T) bool {
+	text, err := yamledit.Encode(yamledit.Copy(o.Root))
+	return err == nil && yaml.Unmarshal([]byte(text), into) == nil
+}

@@ -1,0 +1,136 @@
+package source
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/manifest"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/yamledit"
+)
+
+var aboutResources = regexp.MustCompile(`(?i)resources|limits|cpu`)
+
+// readHelmRelease translates a HelmRelease. Its references are looked up among the objects.
+func (s *Source) readHelmRelease(o *manifest.Object, objects manifest.Rendering) *release {
+	const longestName = 53
+	spec := yamledit.Get(o.Root, "spec")
+	chart, target := yamledit.Get(spec, "chart", "spec"), yamledit.Text(spec, "targetNamespace")
+	r := &release{id: o.ObjectID, root: o.Root, valuesPath: yamledit.Keys("spec", "values"), namespace: cmp.Or(target, o.Namespace)}
+	if r.name = cmp.Or(yamledit.Text(spec, "releaseName"), strings.TrimPrefix(target+"-"+o.Name, "-")); len(r.name) > longestName {
+		r.name = fmt.Sprintf("%s-%x", r.name[:40], sha256.Sum256([]byte(r.name)))[:longestName]
+	}
+	r.cluster = yamledit.Text(spec, "kubeConfig", "secretRef", "name")
+
+	switch ref := yamledit.Get(spec, "chartRef"); {
+	case yamledit.Text(ref, "kind") == "OCIRepository":
+		r.chart = readOCIRepository(s.findFluxSource(referredID(ref, o.Namespace), objects))
+	case ref != nil:
+		id := referredID(ref, o.Namespace)
+		chart = yamledit.Get(s.findFluxSource(id, objects), "spec")
+		r.chart = s.readHelmChart(chart, id.Namespace, objects)
+	case yamledit.Text(chart, "chart") == "":
+		r.refusal = errors.New("it has no chart, so it is only a patch; pass the Kustomize directory that applies the patch")
+	default:
+		r.chart = s.readHelmChart(chart, o.Namespace, objects)
+	}
+
+	for _, name := range append(strings.Fields(yamledit.Text(chart, "valuesFile")), scalars(chart, "valuesFiles")...) {
+		r.replacesDefaults = true
+		r.valuesFiles = append(r.valuesFiles, valuesFile{name: name, inChart: true, inRepository: true, optional: yamledit.Text(chart, "ignoreMissingValuesFiles") == "true"})
+	}
+	if yamledit.Text(spec, "upgrade", "disableSchemaValidation") == "true" || yamledit.Text(spec, "install", "disableSchemaValidation") == "true" {
+		r.flags = append(r.flags, flag{name: "--skip-schema-validation"})
+	}
+	for _, from := range yamledit.Items(yamledit.Get(spec, "valuesFrom")) {
+		r.addValuesFrom(from, objects)
+	}
+	if values := r.valuesPath.In(o.Root); !yamledit.IsNull(values) {
+		r.values = append(r.values, values)
+	}
+	for _, renderer := range yamledit.Items(yamledit.Get(spec, "postRenderers")) {
+		r.postRenderers = append(r.postRenderers, patchesIn(yamledit.Get(renderer, "kustomize")))
+	}
+	return r
+}
+
+// readHelmChart translates the spec of a HelmChart.
+func (s *Source) readHelmChart(spec *yaml.Node, namespace string, objects manifest.Rendering) chartSource {
+	name := yamledit.Text(spec, "chart")
+	origin := referredID(yamledit.Get(spec, "sourceRef"), namespace)
+	if origin.Kind != "GitRepository" && origin.Kind != "Bucket" {
+		return remoteChart(yamledit.Text(s.findFluxSource(origin, objects), "spec", "url"), name, yamledit.Text(spec, "version"))
+	}
+	if s.isOtherRepository(origin, objects) {
+		return chartSource{name: name}
+	}
+
+	c := s.localChart(name)
+	c.needsNewVersion = yamledit.Text(spec, "reconcileStrategy") != "Revision"
+	return c
+}
+
+// readOCIRepository translates an OCIRepository. As in Flux, a digest takes precedence over a version.
+func readOCIRepository(root *yaml.Node) chartSource {
+	url := yamledit.Text(root, "spec", "url")
+	if digest := yamledit.Text(root, "spec", "ref", "digest"); digest != "" {
+		return chartSource{name: url, reference: url + "@" + digest, hasDigest: true}
+	}
+	return chartSource{name: url, reference: url, version: pinnedVersion(root)}
+}
+
+// pinnedVersion returns the digest or the version that an OCIRepository or a HelmChart asks for, or "".
+func pinnedVersion(root *yaml.Node) string {
+	spec := yamledit.Get(root, "spec")
+	return cmp.Or(yamledit.Text(spec, "ref", "digest"), yamledit.Text(spec, "ref", "semver"), yamledit.Text(spec, "ref", "tag"), yamledit.Text(spec, "version"))
+}
+
+// addValuesFrom adds an item of valuesFrom. The ConfigMap or Secret is looked up among the objects.
+func (r *release) addValuesFrom(from *yaml.Node, objects manifest.Rendering) {
+	entry := dataKey{referredID(from, r.id.Namespace), cmp.Or(yamledit.Text(from, "valuesKey"), "values.yaml")}
+	var text *string
+	if o := findObject(objects, entry.id); o != nil {
+		text = dataOf(o.Root, entry.key)
+	}
+
+	name, path := yamledit.Text(from, "kind")+" "+yamledit.Text(from, "name"), yamledit.Text(from, "targetPath")
+	switch {
+	case text == nil && aboutResources.MatchString(path):
+		r.refusal = fmt.Errorf("%s sets %s and takes precedence over spec.values; change the value there", name, path)
+	case path != "":
+		r.singleValues = append(r.singleValues, singleValue{path, text})
+	case text == nil:
+		r.missing = append(r.missing, "the values in "+name)
+	default:
+		r.valuesFrom = append(r.valuesFrom, entry)
+		if values := yamledit.Structure(*text); values != nil {
+			r.values = append(r.values, values)
+		}
+	}
+}
+
+// dataOf returns an entry of a ConfigMap or a Secret, or nil if the entry is absent or encrypted.
+func dataOf(object *yaml.Node, key string) *string {
+	n := cmp.Or(yamledit.Get(object, "stringData", key), yamledit.Get(object, "data", key))
+	if n == nil {
+		return nil
+	}
+	text := n.Value
+	if yamledit.Text(object, "kind") == "Secret" && yamledit.Get(object, "stringData", key) == nil {
+		decoded, err := base64.StdEncoding.DecodeString(text)
+		if err != nil {
+			return nil
+		}
+		text = string(decoded)
+	}
+	if strings.Contains(text, "ENC[AES256_GCM") {
+		return nil
+	}
+	return &text
+}

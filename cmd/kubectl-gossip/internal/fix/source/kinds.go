@@ -1,0 +1,67 @@
+package source
+
+import (
+	"cmp"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/manifest"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/yamledit"
+)
+
+// objectType is the API group and the kind of an object.
+type objectType string
+
+const (
+	fluxRelease        objectType = "helm.toolkit.fluxcd.io HelmRelease"
+	fluxKustomization  objectType = "kustomize.toolkit.fluxcd.io Kustomization"
+	fluxArtifacts      objectType = "source.extensions.fluxcd.io ArtifactGenerator"
+	argoApplication    objectType = "argoproj.io Application"
+	argoApplicationSet objectType = "argoproj.io ApplicationSet"
+)
+
+func typeOf(root *yaml.Node) objectType {
+	group, _, _ := strings.Cut(yamledit.Text(root, "apiVersion"), "/")
+	return objectType(group + " " + yamledit.Text(root, "kind"))
+}
+
+func isDeployer(o *manifest.Object) bool { return typeOf(o.Root) == fluxKustomization }
+
+func isFluxObject(o *manifest.Object) bool { return isDeployer(o) || typeOf(o.Root) == fluxRelease }
+
+func isRelease(o *manifest.Object) bool {
+	return typeOf(o.Root) == fluxRelease || typeOf(o.Root) == argoApplication
+}
+
+func leadsToPods(o *manifest.Object) bool {
+	return len(o.Containers) > 0 || isRelease(o) || isDeployer(o)
+}
+
+const (
+	helmForm       = "pass the command that renders one release: -- helm template RELEASE CHART -f VALUES"
+	helmfileAdvice = "A Helmfile is not supported. Instead, " + helmForm
+)
+
+// Advice says how to reach workloads that the documents only describe indirectly. It returns "" if
+// the documents describe no such workloads.
+func Advice(documents []*yaml.Node) string {
+	advice, hasObjects := "", false
+	for _, root := range documents {
+		switch t := typeOf(root); {
+		case t == argoApplication && yamledit.Text(root, "spec", "source", "path") != "":
+			advice = "For a workload of an Application, pass the directory that it deploys, such as " + yamledit.Text(root, "spec", "source", "path")
+		case t == argoApplicationSet:
+			advice = "An ApplicationSet is not supported. Pass the directory that it deploys, or " + helmForm
+		case t == argoApplication:
+			advice = cmp.Or(advice, "For a workload of an Application, pass the directory that it deploys.")
+		case yamledit.Items(yamledit.Get(root, "releases")) != nil:
+			advice = helmfileAdvice
+		}
+		hasObjects = hasObjects || yamledit.Text(root, "kind") != "" && yamledit.Text(root, "apiVersion") != ""
+	}
+	if advice == "" && !hasObjects {
+		return "There are no Kubernetes objects. For a values file, " + helmForm
+	}
+	return advice
+}

@@ -1,0 +1,138 @@
+package source
+
+import (
+	"cmp"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/manifest"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/yamledit"
+)
+
+// Overlay is a kustomization, or the spec of a Flux Kustomization, to which a patch can be added.
+type Overlay struct {
+	Location
+	// later holds the overlay and the overlays that follow it. They rename objects after the patch.
+	later []*yaml.Node
+	// through is set if the overlay does not render the object, but the object's Flux Kustomization.
+	through *manifest.Object
+}
+
+// Target returns the name and the namespace by which the overlay's patches select a rendered object.
+func (o Overlay) Target(id manifest.ObjectID) manifest.ObjectID {
+	for _, n := range slices.Backward(o.later) {
+		id.Name = strings.TrimPrefix(id.Name, yamledit.Text(n, "namePrefix"))
+		id.Name = strings.TrimSuffix(id.Name, yamledit.Text(n, "nameSuffix"))
+		setsNamespace := yamledit.Text(n, "namespace") != "" || yamledit.Text(n, "targetNamespace") != ""
+		if setsNamespace {
+			id.Namespace = ""
+		}
+	}
+	return id
+}
+
+// NewPatch returns the location of a new patch's content in a text of the overlay's file. The
+// location's scaffold adds the patch. The target may be nil.
+func (o Overlay) NewPatch(text string, target *yaml.Node, content string) Location {
+	at := o.Below(yamledit.Keys("patches"))
+	at.Path = at.Path.Index(len(yamledit.Items(at.In(text))))
+	at.Scaffold = &Scaffold{at.Path, patch{target: target, text: content}.entry()}
+	at.Path = at.Path.Key("patch").Embedded()
+	if o.through == nil {
+		return at
+	}
+
+	operation := yamledit.Strings("op", "add", "path", "/spec/patches/-")
+	entry := yamledit.Keys("value")
+	if !hasPatches(o.through.Root) {
+		operation = yamledit.Strings("op", "add", "path", "/spec/patches")
+		entry = entry.Index(0)
+	}
+	operation.Content = append(operation.Content, yamledit.Nest(entry, at.Scaffold.Node).Content...)
+	encoded, _ := yamledit.Encode(yamledit.List(operation)) // A tree of strings always encodes.
+
+	at.Scaffold.Node = patch{target: PatchTarget(manifest.ObjectID{Kind: o.through.Kind, Name: o.through.Name}), text: encoded}.entry()
+	at.Path = slices.Concat(at.Path.Index(0), entry).Key("patch").Embedded()
+	return at
+}
+
+// PatchTarget returns the selector of a patch for one object.
+func PatchTarget(id manifest.ObjectID) *yaml.Node {
+	return yamledit.Strings("kind", id.Kind, "name", regexp.QuoteMeta(id.Name), "namespace", id.Namespace)
+}
+
+// findOverlays returns the overlays of the last layer, the innermost first.
+func (s *Source) findOverlays() []Overlay {
+	var deployer []*yaml.Node
+	if d := s.layer.deployer; d != nil {
+		deployer = append(deployer, yamledit.Get(d.Root, "spec"))
+	}
+
+	var all []Overlay
+	later := deployer
+	for _, f := range slices.Backward(s.enclosingKustomizations()) {
+		at := Location{File: f}
+		later = slices.Concat([]*yaml.Node{s.Node(at, nil)}, later)
+		all = slices.Insert(all, 0, Overlay{Location: at, later: later})
+	}
+	for _, at := range s.deployerSpecs(s.layer) {
+		all = append(all, Overlay{Location: at, later: deployer})
+	}
+
+	// Several clusters may share the Flux Kustomization too.
+	if parent := s.layer.parent; parent != nil && !s.layer.deploysItself() {
+		above := s.deployerSpecs(parent)
+		if parent.kustomization != nil {
+			above = slices.Insert(above, 0, Location{File: parent.kustomization})
+		}
+		for _, at := range above {
+			all = append(all, Overlay{Location: at, later: deployer, through: s.layer.deployer})
+		}
+	}
+	return all
+}
+
+// enclosingKustomizations returns the kustomizations of the last layer that lead to the user's path.
+func (s *Source) enclosingKustomizations() []*File {
+	var all []*File
+	if e := s.environment; e.layer == s.layer {
+		all = append(all, s.byPath[kustomizationIn(e.path)])
+		for _, ref := range e.chain {
+			if ref.route == deployedByFlux {
+				break
+			}
+			all = append(all, s.byPath[ref.from])
+		}
+	}
+
+	// After flux bootstrap, the cluster's directory has no kustomization of its own.
+	bootstrapped := s.byPath[kustomizationIn(filepath.Join(s.layer.path, "flux-system"))]
+	all = append(all, cmp.Or(s.layer.kustomization, bootstrapped))
+	return slices.Compact(keep(all, func(f *File) bool { return f != nil }))
+}
+
+// deployerSpecs returns the definitions and patches of a layer's Flux Kustomization. A new
+// list of patches would replace the list of another file, so only a file with that list counts.
+func (s *Source) deployerSpecs(l *layer) []Location {
+	deployer := l.deployer
+	if deployer == nil {
+		return nil
+	}
+
+	var all []Location
+	for at, n := range s.definitions(l.parent.files) {
+		isDeployer := typeOf(n) == fluxKustomization && yamledit.Text(n, "metadata", "name") == deployer.Name
+		if isDeployer && hasPatches(n) == hasPatches(deployer.Root) {
+			all = append(all, at.Below(yamledit.Keys("spec")))
+		}
+	}
+	return all
+}
+
+func hasPatches(deployer *yaml.Node) bool {
+	return len(yamledit.Items(yamledit.Get(deployer, "spec", "patches"))) > 0
+}

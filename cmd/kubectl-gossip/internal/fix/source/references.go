@@ -1,0 +1,363 @@
+package source
+
+import (
+	"cmp"
+	"context"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/manifest"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/yamledit"
+)
+
+// route is the way in which one file uses another.
+type route int
+
+const (
+	included       route = iota // A kustomization lists the file.
+	patching                    // A kustomization lists the file as a patch.
+	deployedByFlux              // A Flux Kustomization deploys the file.
+	deployedByArgo              // An Argo CD Application deploys the file.
+	asValues                    // A release lists the file as Helm values.
+	duplicated                  // A symbolic link or an ApplicationSet gives the file to further environments.
+)
+
+// reference is one use of a file.
+type reference struct {
+	from  string // the real path of the file that has the reference
+	route route
+	// name is the name of the release or the Flux Kustomization that has the reference.
+	name string
+	// kustomization holds the changes that the user of the file makes to it. It may be nil.
+	kustomization *yaml.Node
+	// dir is the directory to which the paths in the kustomization are relative.
+	dir string
+	// later lists the values files that take precedence over the file.
+	later []string
+	// recursive reports that a deployed directory includes its subdirectories.
+	recursive bool
+	// namespace is the namespace into which the file is deployed. It may be empty.
+	namespace string
+}
+
+// references is an index of the files in a repository that use other files.
+type references struct {
+	root string
+	// to holds the references to each file. A reference to a Kustomize directory counts as a
+	// reference to its kustomization file.
+	to map[string][]reference
+	// toDirectory holds the references to directories of plain manifests.
+	toDirectory    map[string][]reference
+	kustomizations map[string]bool // by directory
+	// namesakes holds the Flux Kustomizations whose files are named like a kustomization.
+	namesakes map[string]bool
+	// computed holds the references whose paths are known only when they are deployed.
+	computed []computedReference
+	// valuesUsers holds the HelmReleases by the names in their valuesFrom.
+	valuesUsers map[string][]reference
+	fluxSources manifest.Rendering
+	artifacts   []artifactCopy
+	// deployers holds the Flux Kustomizations, whose paths are resolved last.
+	deployers []reference
+}
+
+// computedReference is a reference to some of the paths that match a pattern.
+type computedReference struct {
+	reference
+	paths *regexp.Regexp
+}
+
+var (
+	placeholder = regexp.MustCompile(`\{\{.*?\}\}|\$\{.*?\}|\$ARGOCD_\w+`)
+	// patchedPath matches a patch that sets the path or the values files of a deployment.
+	patchedPath  = regexp.MustCompile(`/spec/(source/|sources/\d+/)?path\b|valueFiles`)
+	deployerKind = regexp.MustCompile(`(?m)^kind: *(Application|ApplicationSet|Kustomization)\s*$`)
+)
+
+// addComputed records a path with placeholders. The reference includes everything below that path.
+func (r *references) addComputed(path string, ref reference) {
+	parts := placeholder.Split(strings.ToValidUTF8(filepath.ToSlash(path), ""), -1)
+	for i, part := range parts {
+		parts[i] = regexp.QuoteMeta(part)
+	}
+	if paths, err := regexp.Compile("^" + strings.Join(parts, ".*") + "(/|$)"); err == nil {
+		r.computed = append(r.computed, computedReference{ref, paths})
+	}
+}
+
+// isKustomization reports whether a path is a kustomization file of Kustomize.
+func (r *references) isKustomization(path string) bool {
+	return slices.Contains(kustomizationNames(), filepath.Base(path)) && !r.namesakes[path]
+}
+
+// unitOf returns the directory of a kustomization file, and any other path unchanged.
+func (r *references) unitOf(path string) string {
+	if r.isKustomization(path) {
+		return filepath.Dir(path)
+	}
+	return path
+}
+
+var mayRefer = regexp.MustCompile(`\.fluxcd\.io/|argoproj\.io/|(?m:^releases:)`)
+
+// readReferences indexes the repository that contains a path. Outside of Git, the working directory
+// stands in for the repository.
+func readReferences(ctx context.Context, path string) *references {
+	const maxSize = 2 << 20 // Larger files are generated manifests.
+	r := &references{
+		root: repositoryRoot(path), to: map[string][]reference{}, toDirectory: map[string][]reference{},
+		kustomizations: map[string]bool{}, namesakes: map[string]bool{}, valuesUsers: map[string][]reference{},
+	}
+	for _, path := range r.listFiles(ctx, path) {
+		info, err := os.Lstat(path)
+		isKustomization := slices.Contains(kustomizationNames(), filepath.Base(path))
+		if err != nil || ctx.Err() != nil {
+			continue
+		}
+		if info.Mode()&fs.ModeSymlink != 0 {
+			r.addLink(path)
+		}
+		if !isKustomization && (!info.Mode().IsRegular() || !hasManifestExtension(path)) {
+			continue
+		}
+		text, err := readText(path, maxSize)
+		if err != nil || !isKustomization && !mayRefer.MatchString(text) {
+			continue
+		}
+		r.addFile(path, text)
+	}
+
+	for _, ref := range r.deployers {
+		r.addDeployer(ref)
+	}
+	return r
+}
+
+func (r *references) addFile(path, text string) {
+	documents, err := yamledit.Parse(text)
+	if slices.ContainsFunc(manifest.Read(documents), isDeployer) {
+		r.namesakes[path] = r.isKustomization(path)
+	}
+
+	isTemplate := strings.Contains(text, "{{") && (err != nil || strings.Contains(relativeName(r.root, path), "templates/"))
+	if isTemplate && deployerKind.MatchString(text) {
+		r.addComputed(r.root, reference{from: path})
+		return
+	}
+	if r.isKustomization(path) && patchedPath.MatchString(text) {
+		r.addComputed(r.root, reference{from: path})
+	}
+
+	for _, root := range documents {
+		if r.isKustomization(path) {
+			r.addKustomization(path, root)
+		} else {
+			r.addObject(path, root)
+		}
+	}
+}
+
+func (r *references) listFiles(ctx context.Context, near string) []string {
+	const maxWalked = 50_000
+	var all []string
+	if r.root == "" {
+		if r.root, _ = workingDirectory(); !isInside(near, r.root) {
+			r.root = filepath.Dir(near)
+		}
+	} else if names, err := git(ctx, r.root, nil, "ls-files", "-z", "--cached", "--others", "--exclude-standard", "--deduplicate"); err == nil {
+		for _, name := range names {
+			all = append(all, filepath.Join(r.root, name))
+		}
+		return all
+	}
+	_ = filepath.WalkDir(r.root, func(path string, entry fs.DirEntry, err error) error {
+		switch {
+		case len(all) >= maxWalked || ctx.Err() != nil:
+			return filepath.SkipAll
+		case err == nil && entry.IsDir() && path != r.root && strings.HasPrefix(entry.Name(), "."):
+			return filepath.SkipDir
+		}
+		all = append(all, path)
+		return nil
+	})
+	return all
+}
+
+// add records a reference to a file or a directory, if that path exists.
+func (r *references) add(path string, ref reference) {
+	if ref.route > patching && placeholder.MatchString(path) {
+		r.addComputed(path, ref)
+	}
+	path, err := filepath.EvalSymlinks(path)
+	if err != nil {
+		return
+	}
+	index := r.to
+	if kustomization := kustomizationIn(path); kustomization != "" {
+		path = kustomization
+	} else if !isFile(path) {
+		if index = r.toDirectory; ref.route == included || ref.route == patching {
+			return
+		}
+	}
+	index[path] = append(index[path], ref)
+}
+
+// addLink records a link to a file, or to a directory beside the link. Links to other directories
+// are a way to include them, and the references that pass through those links are recorded.
+func (r *references) addLink(path string) {
+	if target, err := filepath.EvalSymlinks(path); err == nil && (isFile(target) || filepath.Dir(target) == filepath.Dir(path)) {
+		r.add(target, reference{from: path, route: duplicated, recursive: true})
+	}
+}
+
+func (r *references) addKustomization(path string, root *yaml.Node) {
+	dir, routes := filepath.Dir(path), map[string]route{}
+	r.kustomizations[dir] = true
+	yamledit.Walk(root, nil, func(at yamledit.Path, n *yaml.Node) {
+		if n.Kind == yaml.ScalarNode && slices.Contains([]string{"", "path", "env", "valuesFile"}, at.Last()) && !strings.Contains(n.Value, "\n") {
+			routes[filepath.Join(dir, n.Value[strings.Index(n.Value, "=")+1:])] = included // Generators accept key=path.
+		}
+	})
+	for _, p := range patchesIn(root) {
+		routes[filepath.Join(dir, p.path)] = patching
+	}
+	delete(routes, dir)
+	for target, route := range routes {
+		r.add(target, reference{from: path, route: route, kustomization: root, dir: dir})
+	}
+}
+
+func (r *references) addObject(path string, root *yaml.Node) {
+	spec := yamledit.Get(root, "spec")
+	name := yamledit.Text(root, "metadata", "name")
+	if strings.HasPrefix(string(typeOf(root)), "source.toolkit.fluxcd.io ") {
+		r.fluxSources = append(r.fluxSources, manifest.Read([]*yaml.Node{root})...)
+	}
+	for _, item := range yamledit.Items(yamledit.Get(root, "items")) {
+		r.addObject(path, item)
+	}
+
+	switch typeOf(root) {
+	case fluxKustomization:
+		r.deployers = append(r.deployers, reference{from: path, name: name, route: deployedByFlux, kustomization: spec, recursive: true, namespace: yamledit.Text(spec, "targetNamespace")})
+	case fluxArtifacts:
+		r.addArtifacts(root)
+	case fluxRelease:
+		chart := yamledit.Get(spec, "chart", "spec")
+		files := []string{filepath.Join(yamledit.Text(chart, "chart"), "values.yaml")}
+		r.addValues(reference{from: path, name: name, route: asValues}, r.root, append(files, scalars(chart, "valuesFiles")...))
+		for _, from := range yamledit.Items(yamledit.Get(spec, "valuesFrom")) {
+			id := referredID(from, yamledit.Text(root, "metadata", "namespace"))
+			r.valuesUsers[id.Name] = append(r.valuesUsers[id.Name], reference{from: path, name: name, namespace: id.Namespace})
+		}
+	case argoApplication:
+		r.addApplication(path, name, spec, deployedByArgo, asValues)
+	case argoApplicationSet:
+		r.addApplication(path, name, yamledit.Get(spec, "template", "spec"), duplicated, duplicated)
+	default:
+		for _, release := range yamledit.Items(yamledit.Get(root, "releases")) { // Helmfile
+			r.addValues(reference{from: path, route: asValues}, filepath.Dir(path), scalars(release, "values"))
+		}
+	}
+}
+
+func (r *references) addApplication(path, application string, spec *yaml.Node, manifests, values route) {
+	for _, source := range append(yamledit.Items(yamledit.Get(spec, "sources")), yamledit.Get(spec, "source")) {
+		dir := filepath.Join(r.root, yamledit.Text(source, "path"))
+		var files []string
+		if isFile(filepath.Join(dir, "Chart.yaml")) {
+			files = append(files, filepath.Join(dir, "values.yaml"))
+		} else {
+			r.addDeployed(dir, reference{
+				from: path, route: manifests, kustomization: yamledit.Get(source, "kustomize"), dir: dir,
+				recursive: yamledit.Text(source, "directory", "recurse") == "true",
+				namespace: cmp.Or(yamledit.Text(source, "kustomize", "namespace"), yamledit.Text(spec, "destination", "namespace")),
+			})
+		}
+		for _, name := range scalars(source, "helm", "valueFiles") {
+			switch name, fromRoot := argoPath(name); {
+			case fromRoot:
+				files = append(files, filepath.Join(r.root, name))
+			case yamledit.Get(source, "chart") != nil:
+			case yamledit.Get(source, "path") == nil: // A patch leaves the path to its base.
+				files = append(files, filepath.Join(r.root, "${PATH}", filepath.Base(name)))
+			default:
+				files = append(files, filepath.Join(dir, name))
+			}
+		}
+		r.addValues(reference{from: path, name: application, route: values}, "", files)
+	}
+}
+
+// addDeployed records a deployed directory.
+func (r *references) addDeployed(dir string, ref reference) {
+	if !r.isOtherRoot(dir, ref.kustomization) {
+		r.add(dir, ref)
+	}
+}
+
+// isOtherRoot reports whether a deployed directory is probably the root of another repository. That is
+// assumed for any root, unless Flux deploys the kustomization of the bootstrapped repository.
+func (r *references) isOtherRoot(dir string, spec *yaml.Node) bool {
+	if dir != r.root {
+		return false
+	}
+
+	isBootstrapped := yamledit.Text(spec, "sourceRef", "name") == "flux-system"
+	mayBePatch := yamledit.Get(spec, "path") == nil
+	return !isBootstrapped || mayBePatch || kustomizationIn(dir) == ""
+}
+
+func (r *references) addValues(ref reference, dir string, names []string) {
+	var files []string
+	for _, name := range names {
+		pattern := filepath.Join(dir, name)
+		if placeholder.MatchString(name) {
+			r.addComputed(pattern, ref)
+		}
+		matches, _ := filepath.Glob(pattern) // A name that is no valid pattern stands for itself.
+		for _, match := range append(matches, pattern) {
+			if path, err := filepath.EvalSymlinks(match); err == nil && isFile(path) && !slices.Contains(files, path) {
+				files = append(files, path)
+			}
+		}
+	}
+	for i, path := range files {
+		ref.later = files[i+1:]
+		r.add(path, ref)
+	}
+}
+
+// of returns the references to a file, including those to a directory that contains the file.
+func (r *references) of(path string) []reference {
+	all, dir := slices.Clone(r.to[path]), filepath.Dir(path)
+	if r.isKustomization(path) {
+		dir = filepath.Dir(dir)
+	}
+	for ; isInside(dir, r.root) && dir != r.root && !r.kustomizations[dir]; dir = filepath.Dir(dir) {
+		for _, ref := range r.toDirectory[dir] {
+			if ref.recursive || dir == filepath.Dir(path) {
+				all = append(all, ref)
+			}
+		}
+	}
+	return slices.DeleteFunc(all, func(ref reference) bool { return ref.from == path })
+}
+
+// scalars returns the strings in the list below nested keys.
+func scalars(n *yaml.Node, keys ...string) []string {
+	var all []string
+	for _, item := range yamledit.Items(yamledit.Get(n, keys...)) {
+		if item.Kind == yaml.ScalarNode {
+			all = append(all, item.Value)
+		}
+	}
+	return all
+}

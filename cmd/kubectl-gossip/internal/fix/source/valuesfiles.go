@@ -1,0 +1,178 @@
+package source
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/yamledit"
+)
+
+// addValuesFile copies a values file and adds it to the command.
+func (h *Helm) addValuesFile(ctx context.Context, name string) error {
+	if strings.Contains(name, "://") {
+		h.command = h.command.with("--values", name)
+		return nil
+	}
+	if info, err := os.Stat(name); name == "-" || err == nil && !info.Mode().IsRegular() {
+		return fmt.Errorf("the values in %s must be in a regular file, because they are read several times", name)
+	}
+	s := h.source
+	path, err := realPath(name)
+	var f *File
+	switch {
+	case err != nil:
+	case isInside(path, s.copy.root): // The file is part of a packaged chart.
+		f, err = s.addFile(path, ReadOnly)
+	default:
+		if f, err = s.addFile(path, Shared); err == nil {
+			_, err = s.copy.add(ctx, path, nil)
+		}
+	}
+	if err != nil {
+		return fmt.Errorf("reading the values file %s: %w", name, err)
+	}
+	// Helm reads the value of --values as CSV, and the path of the copy may contain commas.
+	h.command, h.valuesFiles = h.command.with("--values", csvField(s.copy.path(path))), append(h.valuesFiles, f)
+	return nil
+}
+
+func csvField(s string) string { return `"` + strings.ReplaceAll(s, `"`, `""`) + `"` }
+
+// chooseValuesFile selects the file to which new values are added.
+func (h *Helm) chooseValuesFile(ctx context.Context, named *File) {
+	var own *File
+	switch {
+	case slices.Contains(h.valuesFiles, named):
+		own = named
+	case h.release != nil:
+		h.chooseReleaseFiles()
+	case named != nil && named != h.defaults():
+	case named != nil, h.command.values("--values") == nil:
+		own = h.defaults()
+	default:
+		own = h.lastPlainFile(ctx)
+	}
+	if own == nil || own.Scope == ReadOnly {
+		return
+	}
+
+	own.Scope = Own
+	h.OwnValues = []Location{h.source.valuesIn(own)}
+	if own.InChart && h.release == nil {
+		own.Caveats = append(own.Caveats, own.Name+" has the chart's default values, so the change applies to every release of the chart. To change one environment, pass its values file with -f.")
+	}
+}
+
+// valuesIn returns the place for new keys in a values file. Helm 4 merges all documents of a values
+// file, and the last document takes precedence.
+func (s *Source) valuesIn(f *File) Location {
+	at := Location{File: f}
+	for i, root := range s.Documents(f, nil) {
+		if !yamledit.IsNull(root) {
+			at.Document = i
+		}
+	}
+	return at
+}
+
+// defaults returns the values.yaml of the chart, or nil.
+func (h *Helm) defaults() *File {
+	for _, f := range h.source.Files {
+		if h.source.copy.path(f.Path) == filepath.Join(h.chart, "values.yaml") {
+			return f
+		}
+	}
+	return nil
+}
+
+var (
+	secretName = regexp.MustCompile(`(?i)(^|[^a-z])(secrets?|credentials|dec|decrypted)([^a-z]|$)`)
+	commonName = regexp.MustCompile(`(?i)(^|[^a-z])(common|base|shared|global|defaults?)([^a-z]|$)`)
+	// neutralWord matches the words of a path that do not name an environment.
+	neutralWord = regexp.MustCompile(`^(secrets?|credentials|values|dec|decrypted|enc|encrypted|sops|ya?ml|json)$`)
+)
+
+// lastPlainFile returns the last values file that does not hold secrets, because that file belongs
+// to the environment. If the names suggest that only the secrets belong to the environment, it
+// returns the last file. If they suggest that a shared file follows the environment's file, it
+// returns nil.
+func (h *Helm) lastPlainFile(ctx context.Context) *File {
+	var plain []*File
+	for _, f := range h.valuesFiles {
+		if f.Protected == "" && len(h.valuesFiles) > 1 && secretName.MatchString(filepath.Base(f.Path)) && isUntracked(ctx, f) {
+			f.Protected = "is not tracked by Git and seems to hold secrets"
+		} else if f.Protected == "" {
+			plain = append(plain, f)
+		}
+	}
+	if len(h.valuesFiles) == 0 {
+		return nil
+	}
+	last := h.valuesFiles[len(h.valuesFiles)-1]
+	if len(plain) == 0 {
+		return last
+	}
+	f := plain[len(plain)-1]
+	switch {
+	case f != last && (hasCommonName(f) || f.InChart || h.isNarrower(last, f)):
+		return last
+	case hasCommonName(f) && stageOf(f.Name) == "" && slices.ContainsFunc(plain, func(other *File) bool { return stageOf(other.Name) != "" }):
+		return nil
+	}
+	return f
+}
+
+func hasCommonName(f *File) bool {
+	return commonName.MatchString(filepath.Base(f.Path)) || commonName.MatchString(filepath.Base(filepath.Dir(f.Name)))
+}
+
+// isNarrower reports whether the path of a file with secrets names an environment that the path of
+// a plain file does not name, as in eu/secrets.yaml and values.yaml.
+func (h *Helm) isNarrower(secrets, plain *File) bool {
+	if stage := stageOf(secrets.Name); stage != "" {
+		return stage != stageOf(plain.Name)
+	}
+	if stageOf(plain.Name) != "" || h.source.isOutside(secrets) {
+		return false
+	}
+	words := func(f *File) []string {
+		return strings.FieldsFunc(strings.ToLower(f.Name), func(r rune) bool { return strings.ContainsRune("/._-", r) })
+	}
+	return slices.ContainsFunc(words(secrets), func(word string) bool { return !neutralWord.MatchString(word) && !slices.Contains(words(plain), word) })
+}
+
+func isUntracked(ctx context.Context, f *File) bool {
+	if f.NameInRepository == "" {
+		return false
+	}
+	tracked, err := git(ctx, repositoryRoot(f.Path), nil, "ls-files", "-z", "--", ":(literal)"+f.NameInRepository)
+	return err == nil && len(tracked) == 0
+}
+
+// SetByUser reports whether a key is set outside of the chart.
+func (h *Helm) SetByUser(changes Changes, key yamledit.Path) bool {
+	// A --set flag has several syntaxes for a path, so any mention of the last key counts.
+	if slices.ContainsFunc(h.Overrides, func(flag string) bool { return strings.Contains(flag, key.Last()) }) {
+		return true
+	}
+	values := slices.Clone(h.releaseValues)
+	for _, f := range h.valuesFiles {
+		if f != h.defaults() {
+			values = append(values, h.source.Documents(f, changes)...)
+		}
+	}
+	for _, at := range h.OwnValues {
+		values = append(values, h.source.Node(at, changes))
+	}
+	for _, root := range values {
+		if key.In(root) != nil {
+			return true
+		}
+	}
+	return false
+}

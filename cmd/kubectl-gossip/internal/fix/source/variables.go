@@ -1,0 +1,139 @@
+package source
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/fluxcd/pkg/envsubst"
+	"go.yaml.in/yaml/v3"
+	"k8s.io/utils/ptr"
+
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/manifest"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/yamledit"
+)
+
+// variables holds what a Flux Kustomization substitutes after the build.
+type variables struct {
+	values map[string]string
+	// isPartial reports that a ConfigMap or a Secret with further variables is not rendered.
+	isPartial bool
+}
+
+// readVariables reads spec.postBuild. ConfigMaps and Secrets are looked up among the objects.
+func readVariables(deployer *manifest.Object, objects manifest.Rendering) variables {
+	v := variables{values: map[string]string{}}
+	for _, id := range variableSources(deployer) {
+		o := findObject(objects, id)
+		if o == nil {
+			v.isPartial = true
+			continue
+		}
+		for _, field := range []string{"data", "stringData"} {
+			for name := range yamledit.Entries(yamledit.Get(o.Root, field)) {
+				v.values[name] = ptr.Deref(dataOf(o.Root, name), unknownVariable(name))
+			}
+		}
+	}
+
+	for name, value := range yamledit.Entries(yamledit.Get(deployer.Root, "spec", "postBuild", "substitute")) {
+		v.values[name] = yamledit.Text(value)
+	}
+	return v
+}
+
+func variableSources(deployer *manifest.Object) []manifest.ObjectID {
+	var all []manifest.ObjectID
+	for _, ref := range yamledit.Items(yamledit.Get(deployer.Root, "spec", "postBuild", "substituteFrom")) {
+		all = append(all, referredID(ref, deployer.Namespace))
+	}
+	return all
+}
+
+// unknownVariable returns the text that stands for a value that is not in the checkout.
+func unknownVariable(name string) string { return "${" + name + "}" }
+
+// HasVariable reports whether a text refers to a variable.
+func HasVariable(text string) bool { return strings.Contains(text, "${") }
+
+// substitute replaces the variables in the output of Kustomize. Like Flux, it works on the YAML text,
+// so a variable can become a number.
+func (v variables) substitute(documents []*yaml.Node) ([]*yaml.Node, error) {
+	const optOut = "kustomize.toolkit.fluxcd.io/substitute"
+	if len(v.values) == 0 && !v.isPartial {
+		return documents, nil
+	}
+
+	var all []*yaml.Node
+	for _, o := range manifest.Read(documents) {
+		text, err := yamledit.Encode(o.Root)
+		if err != nil {
+			return nil, err
+		}
+		metadata := yamledit.Get(o.Root, "metadata")
+		isDisabled := yamledit.Text(metadata, "labels", optOut) == "disabled" || yamledit.Text(metadata, "annotations", optOut) == "disabled"
+		if isDisabled || !HasVariable(text) {
+			all = append(all, o.Root)
+			continue
+		}
+
+		var b strings.Builder
+		for line := range strings.Lines(text) {
+			b.WriteString(v.substituteLine(line))
+		}
+		root := yamledit.Structure(b.String())
+		if root == nil {
+			return nil, fmt.Errorf("%s is not valid YAML after its variables are substituted", o.ObjectID)
+		}
+		all = append(all, root)
+	}
+	return all, nil
+}
+
+var aboutSize = regexp.MustCompile(`(?i)cpu|mem(ory|_)|resources`)
+
+// substituteLine keeps the variables whose values are unknown, so that no edit relies on them. If the
+// cluster may override a default, the default is good enough for anything but resources.
+func (v variables) substituteLine(line string) string {
+	if !HasVariable(line) {
+		return line
+	}
+
+	distrustsDefault := v.isPartial && aboutSize.MatchString(line)
+	substituted, err := envsubst.Eval(line, func(name string) (string, bool) {
+		value, isKnown := v.values[name]
+		switch {
+		case isKnown:
+			return strings.ReplaceAll(value, "\n", ""), true
+		case distrustsDefault, strings.Contains(line, unknownVariable(name)):
+			return unknownVariable(name), true
+		}
+		return "", true
+	})
+	if err != nil {
+		return line
+	}
+	return substituted
+}
+
+// markVariables marks the places behind substituteFrom.
+func (s *Source) markVariables() {
+	for l := range s.layer.upward {
+		if l.deployer == nil {
+			continue
+		}
+		for _, id := range variableSources(l.deployer) {
+			for _, entry := range s.findData(id) {
+				entry.File.variables = append(entry.File.variables, entry.Location)
+			}
+		}
+	}
+}
+
+// IsClusterVariable reports whether a value is a variable that any Flux Kustomization of the cluster may use.
+func (f *File) IsClusterVariable(document int, path yamledit.Path) bool {
+	return slices.ContainsFunc(f.variables, func(at Location) bool {
+		return at.Document == document && strings.HasPrefix(path.String(), at.Path.String())
+	})
+}

@@ -1,0 +1,108 @@
+// Package output writes the results of kubectl gossip as text, Markdown, JSON or YAML.
+package output
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+
+	"golang.org/x/term"
+	"sigs.k8s.io/yaml"
+
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/source"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/internal/printable"
+	"github.com/kernel-gossip/kernel-gossip/internal/summary"
+)
+
+// The formats, other than the default table.
+const (
+	Wide     = "wide"
+	JSON     = "json"
+	YAML     = "yaml"
+	Markdown = "markdown"
+)
+
+// Printer writes in one format.
+type Printer struct {
+	Out    io.Writer
+	Format string
+	// Width is the column at which text wraps. Text does not wrap if Width is 0.
+	Width int
+	// Height is the number of lines of the terminal, or 0.
+	Height int
+}
+
+// NewPrinter returns a printer that wraps text if it writes to a terminal.
+func NewPrinter(out io.Writer, format string) Printer {
+	p := Printer{Out: out, Format: format}
+	if file, ok := out.(*os.File); ok && format != Markdown {
+		p.Width, p.Height, _ = term.GetSize(int(file.Fd())) // The size is 0 if the file is not a terminal.
+	}
+	return p
+}
+
+// Structured reports whether the format is JSON or YAML.
+func (p Printer) Structured() bool { return p.Format == JSON || p.Format == YAML }
+
+// detailed reports whether the format includes everything that is known.
+func (p Printer) detailed() bool { return p.Format == Wide || p.Format == Markdown }
+
+// Data writes v as JSON or YAML. Both have the same fields.
+func (p Printer) Data(v any) error {
+	if p.Format == YAML {
+		text, err := yaml.Marshal(v)
+		if err != nil {
+			return fmt.Errorf("encoding YAML: %w", err)
+		}
+		_, err = p.Out.Write(text)
+		return err
+	}
+	e := json.NewEncoder(p.Out)
+	e.SetIndent("", "  ")
+	return e.Encode(v)
+}
+
+// print writes blocks of text with an empty line between them. It skips empty blocks.
+func (p Printer) print(blocks ...string) error {
+	_, err := io.WriteString(p.Out, printable.Text(strings.Join(slices.DeleteFunc(blocks, func(b string) bool { return b == "" }), "\n")))
+	return err
+}
+
+// Command returns the command line that runs a subcommand of kubectl gossip on a workload. It names
+// the container if the subcommand might otherwise choose another container, or refuse to choose.
+func Command(subcommand string, w *source.Workload) string {
+	words := []string{"kubectl", "gossip", subcommand, w.Ref(), "-n", w.Namespace}
+	if w.Selected || subcommand == "patch" && len(w.OtherContainers) > 0 {
+		words = append(words, "-c", w.ContainerName())
+	}
+	return printable.Command(words...)
+}
+
+func percent(f *float64) string {
+	if f == nil {
+		return "-"
+	}
+	return summary.Percent(*f)
+}
+
+func cores(f *float64) string {
+	if f == nil {
+		return "-"
+	}
+	return limit.Format(*f)
+}
+
+// shown formats a number, or returns a dash if the number is unknown.
+func shown(format string, f *float64) string {
+	if f == nil {
+		return "-"
+	}
+	return fmt.Sprintf(format, *f)
+}
+
+func dash(s string) string { return cmp.Or(s, "-") }

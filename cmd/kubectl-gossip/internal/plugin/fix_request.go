@@ -1,0 +1,75 @@
+package plugin
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/manifest"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/source"
+	"github.com/kernel-gossip/kernel-gossip/internal/summary"
+	"github.com/kernel-gossip/kernel-gossip/internal/waiting"
+)
+
+// chooseRequests selects the containers whose findings have a step for the CPU request.
+func (s *fixSelection) chooseRequests(ctx context.Context, selected []*manifest.Container) error {
+	byNamespace := map[string][]*source.Workload{}
+	for _, c := range selected {
+		namespace := s.namespaceOf(c.ObjectID)
+		if _, known := byNamespace[namespace]; !known {
+			all, err := source.Findings(ctx, s.api, namespace)
+			if err != nil {
+				return fmt.Errorf("%w\nTo choose the request yourself, give --request a value", err)
+			}
+			byNamespace[namespace] = all
+		}
+		found := s.findingsAbout(ctx, c, byNamespace[namespace])
+		if len(found) == 0 {
+			continue
+		}
+		if err := s.addRequest(ctx, c, found[0]); err != nil {
+			s.refused = append(s.refused, fix.Result{ID: c.ID, Outcome: fix.Refused, Reason: err})
+		}
+	}
+	if len(s.targets)+len(s.refused) == 0 {
+		id := selected[0].ObjectID
+		return fmt.Errorf("no finding in namespace %s recommends a CPU request for %s; check --namespace, or choose the request yourself, such as --request 200m", s.namespaceOf(id), id)
+	}
+	return ctx.Err()
+}
+
+// addRequest adds the container's step to the targets. If the container waits but has no step, the
+// error says why.
+func (s *fixSelection) addRequest(ctx context.Context, c *manifest.Container, w *source.Workload) error {
+	step, problem := w.RequestStep()
+	if step == nil {
+		if p := w.Problem(summary.Waiting); p != nil && len(p.Recommendations) > 0 {
+			return errors.New("the finding recommends no CPU request. " + p.Recommendations[0].Reason)
+		}
+		return nil
+	}
+	request := manifest.Quantity(step.SuggestedValue)
+	if request == nil || request.Sign() <= 0 {
+		return fmt.Errorf("the finding recommends %q, which is not a CPU request", step.SuggestedValue)
+	}
+	target := fix.Target{ID: c.ID, Request: resource.NewMilliQuantity(request.MilliValue(), resource.DecimalSI)}
+	if rendered := c.CPU(manifest.Requests); rendered != nil && rendered.Cmp(*request) > 0 {
+		return fmt.Errorf("the finding recommends %s and does not reflect the present request of %s yet", request, rendered)
+	} else if !manifest.Same(rendered, request) { // Otherwise, the plan reports that nothing needs to change.
+		live, err := s.liveObject(ctx, c.Object)
+		if err != nil {
+			return err
+		}
+		if live == nil {
+			return errors.New("the workload does not exist in the cluster")
+		}
+		if target.MatchesCluster, err = s.checkDrift(c, liveContainer(live, c.Container)); err != nil {
+			return err
+		}
+	}
+	s.targets, s.evidence[c.ID] = append(s.targets, target), append(problem.Describe(), waiting.Caveat)
+	return nil
+}

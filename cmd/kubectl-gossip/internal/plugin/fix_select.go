@@ -1,0 +1,272 @@
+package plugin
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/resource"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/manifest"
+	fixsource "github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/source"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/output"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/source"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
+	"github.com/kernel-gossip/kernel-gossip/internal/printable"
+	"github.com/kernel-gossip/kernel-gossip/internal/summary"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+// fixSelection matches the rendered containers with the arguments and with the findings in the cluster.
+type fixSelection struct {
+	*Fix
+	checkout  *fix.Checkout
+	api       client.Reader // nil without a cluster
+	templates *podtemplate.Reader
+
+	targets, recommended []fix.Target
+	refused              []fix.Result
+	evidence             map[manifest.ID][]string
+	// namespaces maps each rendered object without a namespace to the namespace in which
+	// --all-namespaces found it.
+	namespaces map[manifest.ObjectID]string
+	// hasRequestStep reports that a finding recommends a CPU request for a selected container.
+	hasRequestStep bool
+}
+
+func (s *fixSelection) choose(ctx context.Context) error {
+	selected := slices.DeleteFunc(s.namedContainers(), func(c *manifest.Container) bool { return !s.isSelected(c) })
+	if len(selected) == 0 {
+		return s.errNotRendered()
+	}
+	switch {
+	case s.ByHand():
+		return s.chooseByHand(ctx, selected)
+	case s.ForRequest:
+		return s.chooseRequests(ctx, selected)
+	}
+	if err := s.chooseByFindings(ctx); err != nil {
+		return err
+	}
+	if len(s.targets)+len(s.refused) > 0 {
+		return nil
+	}
+	// The usual cause is a wrong namespace or release name, so both messages show which workloads
+	// were looked up.
+	if s.Name != "" && s.hasRequestStep {
+		return fmt.Errorf("the finding about %s recommends a CPU request, not a limit; add --request", selected[0].ObjectID)
+	}
+	if s.Name != "" {
+		id := selected[0].ObjectID
+		return fmt.Errorf("%s has no finding with a recommended CPU limit in namespace %s; check --namespace, or choose the limit yourself with --limit", id, s.namespaceOf(id))
+	}
+	_, err := fmt.Fprintf(s.Stderr, "No container in the rendered manifests has a recommended CPU limit. These containers were checked:%s\n", printable.Text(s.list(selected)))
+	return err
+}
+
+// namedContainers returns the rendered containers that come from the user's path or command.
+func (s *fixSelection) namedContainers() []*manifest.Container {
+	return slices.DeleteFunc(s.checkout.Rendering.Containers(), func(c *manifest.Container) bool { return !s.checkout.Source.IsNamed(c.ObjectID) })
+}
+
+// namespaceOf returns the namespace in which a rendered object is applied.
+func (s *fixSelection) namespaceOf(id manifest.ObjectID) string {
+	if s.checkout.Source.ForcesNamespace || fixsource.HasVariable(id.Namespace) {
+		id.Namespace = ""
+	}
+	return cmp.Or(id.Namespace, s.namespaces[id], s.checkout.Source.Namespace, "default")
+}
+
+func (s *fixSelection) isSelected(c *manifest.Container) bool {
+	namespace := s.OnlyNamespace // Only --namespace filters containers. The context's namespace is just a default.
+	return (s.Name == "" || c.Name == s.Name && source.IsKind(c.Kind, s.Kind)) && (s.Container == "" || containerName(c.ID) == s.Container) &&
+		(namespace == "" || s.AllNamespaces || s.namespaceOf(c.ObjectID) == namespace)
+}
+
+// containerName returns the name by which the user selects a container or the pod-level resources.
+func containerName(id manifest.ID) string { return cmp.Or(id.Container, limit.WholePod) }
+
+// errNotRendered returns the error for a selected container that is missing from the rendered
+// manifests. The error lists the containers that were rendered.
+func (s *fixSelection) errNotRendered() error {
+	wanted := "workload"
+	if s.Name != "" {
+		wanted = s.Kind + "/" + s.Name
+	}
+	if s.Container != "" {
+		wanted += " with a container " + s.Container
+	}
+	if namespace := s.OnlyNamespace; namespace != "" {
+		wanted += " in namespace " + namespace
+	}
+	message := "the rendered manifests have no " + wanted
+	if all := s.namedContainers(); len(all) > 0 {
+		message += ". They have:" + s.list(all)
+	}
+	if s.checkout.Advice != "" {
+		message += "\n" + s.checkout.Advice
+	}
+	return errors.New(message)
+}
+
+// list returns one line per container, with the command-line arguments that select the container.
+func (s *fixSelection) list(containers []*manifest.Container) string {
+	const most = 20
+	var b strings.Builder
+	for _, c := range containers[:min(len(containers), most)] {
+		b.WriteString("\n  " + printable.Command(c.ObjectID.String(), "-n", s.namespaceOf(c.ObjectID), "-c", containerName(c.ID)))
+	}
+	if len(containers) > most {
+		fmt.Fprintf(&b, "\n  and %d more", len(containers)-most)
+	}
+	return b.String()
+}
+
+func (s *fixSelection) chooseByHand(ctx context.Context, selected []*manifest.Container) error {
+	if s.Container == "" && slices.ContainsFunc(selected, func(c *manifest.Container) bool { return !c.Init }) {
+		selected = slices.DeleteFunc(selected, func(c *manifest.Container) bool { return c.Init })
+	}
+	if s.Container == "" {
+		// The pod-level limit is meant only if no container has a CPU limit of its own.
+		limited := slices.DeleteFunc(slices.Clone(selected), func(c *manifest.Container) bool { return c.CPU(manifest.Limits) == nil })
+		meansPod := len(limited) > 0 && !slices.ContainsFunc(limited, func(c *manifest.Container) bool { return !c.IsPod() })
+		if meansPod || !slices.ContainsFunc(limited, (*manifest.Container).IsPod) {
+			selected = slices.DeleteFunc(selected, func(c *manifest.Container) bool { return c.IsPod() != meansPod })
+		}
+	}
+	c := selected[0]
+	target, section, value := fix.Target{ID: c.ID, Request: s.Request, ByHand: true}, manifest.Requests, s.Request
+	if s.Limit != nil {
+		target.Limit, section, value = *s.Limit, manifest.Limits, s.Limit
+	}
+	if slices.ContainsFunc(selected, func(other *manifest.Container) bool { return other.ID != c.ID }) {
+		return fmt.Errorf("--%s applies to one container; select one of these:%s", section.Singular(), s.list(selected))
+	}
+	s.targets = []fix.Target{target}
+	s.evidence[c.ID] = []string{fmt.Sprintf("The %s was chosen with --%[1]s and is not based on a finding.", section.Singular())}
+	if s.api == nil {
+		return nil
+	}
+	switch live, err := s.liveObject(ctx, c.Object); {
+	case err != nil:
+		s.api = nil
+		s.Warn(fmt.Sprintf("The change is not checked against the cluster: %v.", err))
+	case live == nil:
+		s.api = nil // The workload runs in another cluster, so this cluster's constraints do not apply.
+		s.Warn(fmt.Sprintf("The change is not checked against the cluster, because namespace %s has no %s.", s.namespaceOf(c.ObjectID), c.ObjectID))
+	case !manifest.Same(c.CPU(section), value): // Otherwise, the plan reports that nothing needs to change.
+		if s.targets[0].MatchesCluster, err = s.checkDrift(c, liveContainer(live, c.Container)); err != nil {
+			s.targets, s.refused = nil, []fix.Result{{ID: c.ID, Outcome: fix.Refused, Reason: err}}
+		}
+	}
+	return nil
+}
+
+// chooseByFindings reads the findings for all rendered containers, not only the selected ones. An
+// unselected container may get its limit from the same value as a selected container.
+func (s *fixSelection) chooseByFindings(ctx context.Context) error {
+	s.namespaces = map[manifest.ObjectID]string{}
+	byNamespace, seen := map[string][]*source.Workload{}, map[manifest.ID]bool{}
+	for _, c := range s.namedContainers() {
+		namespace := s.namespaceOf(c.ObjectID)
+		if s.AllNamespaces && c.Namespace == "" && !s.checkout.Source.HasNamespace {
+			namespace = ""
+		}
+		if _, known := byNamespace[namespace]; !known {
+			all, err := source.Findings(ctx, s.api, namespace)
+			if err != nil && s.isSelected(c) {
+				return fmt.Errorf("%w\nTo choose the limit yourself, add --limit", err)
+			} else if err != nil {
+				continue
+			}
+			byNamespace[namespace] = all
+		}
+		found := s.findingsAbout(ctx, c, byNamespace[namespace])
+		for _, w := range found {
+			step, _ := w.RequestStep()
+			s.hasRequestStep = s.hasRequestStep || step != nil && s.isSelected(c)
+		}
+		found = slices.DeleteFunc(found, func(w *source.Workload) bool { return w.SetTo == "" })
+		if len(found) == 0 || seen[c.ID] {
+			continue
+		}
+		seen[c.ID], s.namespaces[c.ObjectID] = true, found[0].Namespace
+		target, err := s.recommendedTarget(ctx, c, found)
+		switch {
+		case err == nil && s.isSelected(c):
+			s.targets, s.evidence[c.ID] = append(s.targets, *target), fixEvidence(found[0])
+		case err == nil:
+			s.recommended = append(s.recommended, *target)
+		case s.isSelected(c):
+			s.refused = append(s.refused, fix.Result{ID: c.ID, Outcome: fix.Refused, Reason: err})
+		}
+	}
+	return ctx.Err()
+}
+
+// findingsAbout returns the summaries that are about a rendered container.
+func (s *fixSelection) findingsAbout(ctx context.Context, c *manifest.Container, all []*source.Workload) []*source.Workload {
+	sameContainer := slices.DeleteFunc(slices.Clone(all), func(w *source.Workload) bool { return w.Container != c.Container })
+	return source.Target{Kind: c.Kind, Name: c.Name}.FindWith(ctx, s.templates, sameContainer)
+}
+
+// recommendedTarget returns the limit that a container's finding recommends. If that limit must not
+// be applied to this checkout, the error explains why.
+func (s *fixSelection) recommendedTarget(ctx context.Context, c *manifest.Container, found []*source.Workload) (*fix.Target, error) {
+	w := found[0]
+	limit, rendered := manifest.Quantity(w.SetTo), c.CPU(manifest.Limits)
+	switch {
+	case len(found) > 1:
+		return nil, fmt.Errorf("the manifest has no namespace, and there are findings in %s and %s; select one with --namespace", w.Namespace, found[1].Namespace)
+	case w.Unverified:
+		return nil, errors.New("the finding is unverified, because its sender was not authenticated; to choose the limit yourself, add --limit")
+	case limit == nil || limit.Sign() <= 0:
+		return nil, fmt.Errorf("the finding recommends %q, which is not a CPU limit", w.SetTo)
+	case manifest.Same(rendered, limit), rendered == nil && c.CPUText(manifest.Limits) != "":
+		return &fix.Target{ID: c.ID, Limit: *limit}, nil // The plan reports both cases to the user.
+	}
+	var inCluster *resource.Quantity
+	live, err := s.liveObject(ctx, c.Object)
+	switch {
+	case live != nil:
+		inCluster = liveContainer(live, c.Container).CPU(manifest.Limits)
+	case w.LimitCores != nil: // The user may be allowed to read only the findings.
+		inCluster = manifest.Quantity(fmt.Sprintf("%.3f", *w.LimitCores))
+	default:
+		return nil, fmt.Errorf("the CPU limit in the cluster is not known: %w", cmp.Or(err, errors.New("the workload does not exist")))
+	}
+	if !manifest.Same(rendered, inCluster) {
+		return nil, fmt.Errorf("the rendered CPU limit is %s, but the limit in the cluster is %s; %s", manifest.Format(rendered), manifest.Format(inCluster), s.checkout.SuggestEnvironment(causesOfDrift))
+	}
+	if lowers := w.Finding == string(v1alpha1.LimitTooHigh); rendered != nil && lowers != (limit.Cmp(*rendered) < 0) {
+		return nil, fmt.Errorf("the finding recommends %s and does not reflect the present limit of %s yet", limit, rendered)
+	}
+	target := &fix.Target{ID: c.ID, Limit: *limit}
+	if live != nil {
+		if target.MatchesCluster, err = s.checkDrift(c, liveContainer(live, c.Container)); err != nil {
+			return nil, err
+		}
+	}
+	return target, nil
+}
+
+// fixEvidence returns sentences that justify the change, for use in a pull request.
+func fixEvidence(w *source.Workload) []string {
+	a, r := w.AnswerAboutLimit(), w.Advice()
+	all := append([]string{a.Impact}, a.Problem...)
+	if r.Predicted != nil && !w.DemandIsUnknown() {
+		all = append(all, fmt.Sprintf("At a limit of %s, throttling is predicted in %s of CPU periods.", manifest.Quantity(w.SetTo), summary.Percent(100*r.Predicted.AfterRatio)))
+	}
+	decision, _ := r.Decision()
+	all = append(all, decision.Caveat())
+	if r.Confidence != "" {
+		all = append(all, fmt.Sprintf("The confidence of the recommendation is %s. For details, run: %s", r.Confidence, output.Command("show", w)))
+	}
+	return slices.DeleteFunc(all, func(sentence string) bool { return sentence == "" })
+}

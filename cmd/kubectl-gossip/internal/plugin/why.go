@@ -1,0 +1,100 @@
+package plugin
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/output"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/source"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/timeparse"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+	"github.com/kernel-gossip/kernel-gossip/internal/summary"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/why"
+	"github.com/kernel-gossip/kernel-gossip/operator/workload"
+)
+
+// Question holds the flags of the why subcommand.
+type Question struct {
+	At     string
+	Length time.Duration
+}
+
+// span returns the time range that the flags --at and --for select.
+func (q *Question) span(now time.Time) (why.Span, error) {
+	if q.Length < 0 {
+		return why.Span{}, errors.New("--for must be positive")
+	}
+	if q.At == "" {
+		return why.Span{Start: now.Add(-cmp.Or(q.Length, 5*time.Minute)), End: now}, nil
+	}
+	start, end, err := timeparse.Range(q.At, now)
+	switch {
+	case errors.Is(err, timeparse.ErrFormat):
+		return why.Span{}, fmt.Errorf("--at %.80q is %w: want 14:03, 2026-03-01 14:03 or 2026-03-01T14:03:00Z", q.At, err)
+	case err != nil:
+		return why.Span{}, fmt.Errorf("--at %.80q: %w", q.At, err)
+	case end.IsZero() || q.Length > 0:
+		end = start.Add(cmp.Or(q.Length, time.Minute))
+	}
+	return why.Span{Start: start, End: end}, nil
+}
+
+// Why prints the short answer about the target, and what delayed the target in the time range.
+func (p Plugin) Why(ctx context.Context, t source.Target, flags Question, now time.Time) error {
+	span, err := flags.span(now)
+	if err != nil {
+		return err
+	}
+	q := why.Question{Span: span, Namespace: p.Namespace, Kind: strings.ToLower(t.Kind), Name: t.Name, Container: t.Container}
+	for _, known := range []string{"deployment", "statefulset", "daemonset", "cronjob", "job", "rollout", "pod", "node"} {
+		if source.IsKind(known, t.Kind) {
+			q.Kind = known
+		}
+	}
+	a := output.Why{Subject: q.Kind + "/" + q.Name, Zone: now.Location(), Past: flags.At != ""}
+	if a.Answer, err = p.Explain(ctx, q); err != nil {
+		return err
+	}
+	if q.Kind != "node" {
+		all, _ := source.Findings(ctx, p.API, p.Namespace) // The answer is useful without the findings too.
+		found := t.Find(ctx, p.API, all)
+		if ref, ok := owner.ParseRef(a.Namespace, a.Workload); ok && len(found) == 0 { // The target is a pod.
+			found = source.Target{Kind: ref.Kind, Name: ref.Name, Container: t.Container}.Among(all)
+		}
+		useWorkloadsLimit(&a.Answer, found)
+		if len(found) > 0 && found[0].Main() != nil {
+			a.Current, found[0].OtherContainers, found[0].Selected = found[0], found[1:], t.Container != ""
+		}
+	}
+	return p.Printer.Why(a)
+}
+
+// useWorkloadsLimit replaces the CPU limit that the answer recommends for one pod. The workload's
+// recommendation is based on all replicas.
+func useWorkloadsLimit(a *why.Answer, containers []*source.Workload) {
+	i := slices.IndexFunc(a.Recommendations, v1alpha1.Recommendation.SetsCPULimit)
+	j := slices.IndexFunc(containers, func(w *source.Workload) bool {
+		return a.PodLimit != nil && w.PodLimit != nil || a.PodLimit == nil && w.Container == a.Container
+	})
+	if i < 0 || j < 0 {
+		return
+	}
+	w := containers[j]
+	if n := len(w.Changes); w.SetTo != "" && w.Problem(summary.LimitTooHigh) == nil {
+		a.Recommendations[i] = *w.Advice()
+	} else if n > 0 && w.Changes[n-1].ObservedAt.After(a.Start) && raises(w.Changes[n-1]) {
+		// The pod ran with the old limit, and a rollout has since replaced it. Remove the
+		// advice, because advice based on the old limit could lower the current limit.
+		a.Recommendations = slices.Delete(a.Recommendations, i, i+1)
+		a.Summary += " Since then, " + workload.Summary(w.Changes[n-1]) + "."
+	}
+}
+
+// raises reports whether a change raises or removes a limit.
+func raises(c v1alpha1.WorkloadChange) bool { return c.LimitCores == 0 || c.LimitCores > c.FromCores }

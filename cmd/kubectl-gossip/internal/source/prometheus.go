@@ -1,0 +1,112 @@
+package source
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+	"time"
+
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/stores"
+	"github.com/kernel-gossip/kernel-gossip/internal/survey"
+	"github.com/kernel-gossip/kernel-gossip/operator/prometheus"
+)
+
+// queryTimeout is the default of Prometheus's own --query.timeout.
+const queryTimeout = 2 * time.Minute
+
+// Prometheus says how to reach Prometheus or a compatible store.
+type Prometheus struct {
+	URL, HTTPConfig string
+	// Service is used if URL is empty. If both are unset, a measurement searches for the Service.
+	Service               *stores.Service
+	Cluster, ClusterLabel string
+}
+
+// IsKnown reports whether the user has selected a store, or a search has found one.
+func (p Prometheus) IsKnown() bool { return p.URL != "" || p.Service != nil }
+
+// String identifies a known store in messages. It omits the parts of a URL that can hold credentials.
+func (p Prometheus) String() string {
+	if p.Service != nil {
+		return "Service " + p.Service.String()
+	}
+	address, err := url.Parse(p.URL)
+	if err != nil {
+		return "--prometheus-url"
+	}
+	return address.Scheme + "://" + address.Host + address.Path
+}
+
+// findPrometheus searches for a store, unless one is known.
+func (c *Cluster) findPrometheus(ctx context.Context) error {
+	if c.Prometheus.IsKnown() {
+		return nil
+	}
+	if c.Prometheus.HTTPConfig != "" {
+		return errors.New("--prometheus-http-config needs --prometheus-url, because its credentials must not go to a store that you did not choose")
+	}
+
+	defer c.showProgress(func(time.Duration) string { return "Searching for Prometheus" })()
+	found, err := stores.Find(ctx, c.API, c.Namespace, c.Proxy.Check)
+	if err != nil {
+		return err
+	}
+	c.Prometheus.Service = &found
+	return nil
+}
+
+// connectPrometheus returns a client for the known store.
+func (c *Cluster) connectPrometheus() (api *prometheus.Client, err error) {
+	p := c.Prometheus
+	timeout := cmp.Or(c.Timeout, queryTimeout)
+	if p.Service != nil {
+		api, err = c.Proxy.Connect(*p.Service, timeout)
+	} else {
+		api, err = prometheus.NewClientWithOptions(p.URL, prometheus.ClientOptions{HTTPConfig: p.HTTPConfig, Timeout: timeout, ProxyFromEnvironment: true})
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	if err := api.SetClusterOptions(prometheus.ClusterOptions{Label: p.ClusterLabel}); err != nil {
+		return nil, fmt.Errorf("--prometheus-cluster-label: %w", err)
+	}
+	return api, nil
+}
+
+// prometheusError adds the address to an error of the client, and the flags that can help.
+func (c *Cluster) prometheusError(err error) error {
+	if denied, ok := errors.AsType[*survey.PermissionError](err); ok {
+		return denied
+	}
+	if errors.Is(err, prometheus.ErrClusters) {
+		return fmt.Errorf("asking Prometheus at %s: %w: select one with --prometheus-cluster, or set the right label with --prometheus-cluster-label", c.Prometheus, err)
+	}
+	if failed, ok := errors.AsType[*url.Error](err); ok { // Its URL can contain a query of several kilobytes.
+		return fmt.Errorf("asking Prometheus at %s: %w", c.Prometheus, failed.Err)
+	}
+	return fmt.Errorf("at %s: %w", c.Prometheus, err)
+}
+
+func (c *Cluster) measurePrometheus(ctx context.Context, containers []*survey.Container) error {
+	api, err := c.connectPrometheus()
+	if err != nil {
+		return err
+	}
+	store := &survey.Prometheus{Client: api, Namespace: c.Namespace}
+	defer c.showProgress(func(elapsed time.Duration) string {
+		return fmt.Sprintf("Read %d of %d hours in %s from %s", store.HoursRead(), survey.HistoryHours, elapsed.Round(time.Second), c.Prometheus)
+	})()
+
+	now := time.Now()
+	store.Cluster, err = api.CAdvisorMatchers(ctx, survey.PeriodsMetric, c.Prometheus.Cluster, now)
+	if err != nil {
+		return c.prometheusError(err)
+	}
+	if err := store.Measure(ctx, containers, now); err != nil {
+		return c.prometheusError(err)
+	}
+	return nil
+}
