@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/iotest"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -167,4 +168,16 @@ func TestBodies(t *testing.T) {
 		})
 	}
 	assert.Zero(t, guard.memory.requests.used+guard.memory.large.used, "all memory is released")
+}
+
+func TestTruncatedBodyIsRejected(t *testing.T) {
+	guard := New(Options{Logger: slog.New(slog.DiscardHandler)})
+	handler := guard.Reports(4*smallBody, http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+
+	for _, size := range []int{100, 2 * smallBody} {
+		body := io.MultiReader(strings.NewReader(strings.Repeat("x", size)), iotest.ErrReader(io.ErrUnexpectedEOF))
+		w := httptest.NewRecorder()
+		handler.ServeHTTP(w, httptest.NewRequest(http.MethodPost, "/", body))
+		assert.Equal(t, http.StatusBadRequest, w.Code, "the connection ended after %d bytes", size)
+	}
 }

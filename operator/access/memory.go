@@ -118,15 +118,11 @@ func (r *request) readLimited(from io.Reader, limit int64) ([]byte, error) {
 			return nil, err
 		}
 
-		all := make([]byte, limit+1)
-		n := copy(all, content)
-		var rest int
-		rest, err = io.ReadFull(from, all[n:])
-		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-			err = nil
-		}
-
-		content = all[:n+rest]
+		// With MinRead spare bytes, the buffer never grows.
+		all := bytes.NewBuffer(make([]byte, 0, limit+1+bytes.MinRead))
+		all.Write(content)
+		_, err = all.ReadFrom(io.LimitReader(from, limit+1-smallBody))
+		content = all.Bytes()
 	}
 
 	if err == nil && int64(len(content)) > limit {
