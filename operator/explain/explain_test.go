@@ -28,11 +28,14 @@ import (
 
 func noon() time.Time { return time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC) }
 
-type sink struct{ last event.Signal }
+type sink struct {
+	last event.Signal
+	err  error
+}
 
 func (s *sink) Accept(_ context.Context, e event.Signal) error {
 	s.last = e
-	return nil
+	return s.err
 }
 
 // steps returns one copy of the given step per minute, for the given number of recent minutes.

@@ -64,13 +64,19 @@ func (k *keeper) Accept(ctx context.Context, e event.Signal) error {
 	requestCtx, cancel := context.WithTimeout(ctx, keepWithin)
 	defer cancel()
 
-	if r, err := k.exporters.Record(requestCtx, &q); err == nil && len(r.Containers) > 0 {
-		e.Recorded = &r
-		e.RecordedSpan = event.Span{Start: q.Start, End: q.End}
-		if rangeHasEnded {
-			k.done.Add(key, nil, event.RecordKept)
-		}
+	r, err := k.exporters.Record(requestCtx, &q)
+	if err != nil || len(r.Containers) == 0 {
+		return k.next.Accept(ctx, e)
 	}
 
-	return k.next.Accept(ctx, e)
+	e.Recorded = &r
+	e.RecordedSpan = event.Span{Start: q.Start, End: q.End}
+	if err := k.next.Accept(ctx, e); err != nil {
+		return err
+	}
+	if rangeHasEnded {
+		k.done.Add(key, nil, event.RecordKept)
+	}
+
+	return nil
 }

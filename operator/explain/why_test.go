@@ -129,17 +129,20 @@ func TestMinutesAroundAnAlert(t *testing.T) {
 	next := &sink{}
 	s := New(next, withoutDeadline{exporters}, func() time.Time { return now }, slog.New(slog.DiscardHandler))
 	fires := func() *event.Record {
-		require.NoError(t, s.Accept(t.Context(), event.Signal{
+		require.ErrorIs(t, s.Accept(t.Context(), event.Signal{
 			Head:   event.Head{Type: event.TypeCPUThrottle, Namespace: "shop", PodName: "web-0", Timestamp: noon().Add(-time.Minute)},
 			Source: event.SourceAlertmanager, CPU: &event.CPU{ThrottlePercentage: 30},
-		}))
+		}), next.err)
 		return next.last.Recorded
 	}
 	require.NotNil(t, fires())
 	assert.Equal(t, event.Span{Start: noon().Add(-6 * time.Minute), End: noon()}, next.last.RecordedSpan)
 	assert.Equal(t, "end=2026-03-01T12%3A00%3A00Z&namespace=shop&pod=web-0&start=2026-03-01T11%3A54%3A00Z&step=1", <-queries)
 	now = noon().Add(5 * time.Minute)
+	next.err = event.ErrCapacity
 	require.NotNil(t, fires())
+	next.err = nil
+	require.NotNil(t, fires(), "the last record was not stored")
 	assert.Equal(t, noon().Add(4*time.Minute), next.last.RecordedSpan.End)
 	now = now.Add(time.Minute)
 	assert.Nil(t, fires(), "they are complete")
