@@ -53,8 +53,10 @@ func (d Difference) Without(noise Difference) Difference {
 	rest := Difference{Containers: d.Containers}
 	rest.Objects = slices.DeleteFunc(slices.Clone(d.Objects), func(id ObjectID) bool { return slices.Contains(noise.Objects, id) })
 	for _, f := range d.Fields {
-		if i := slices.IndexFunc(noise.Fields, func(n FieldChange) bool { return n.Field == f.Field && n.Removed == f.Removed }); i >= 0 {
-			if f.lost = missingFrom(noise.Fields[i].lost, f.lost); !f.LosesSettings() {
+		isSameChange := func(n FieldChange) bool { return n.Field == f.Field && n.Removed == f.Removed }
+		if i := slices.IndexFunc(noise.Fields, isSameChange); i >= 0 {
+			f.lost = missingFrom(noise.Fields[i].lost, f.lost)
+			if !f.LosesSettings() {
 				continue
 			}
 		}
@@ -65,58 +67,78 @@ func (d Difference) Without(noise Difference) Difference {
 
 // Compare returns the difference between two renderings.
 func Compare(before, after Rendering) Difference {
+	pairs, isPaired := pairObjects(before, after)
+
 	var d Difference
-	pairs, paired := map[*Object]*Object{}, map[*Object]bool{}
-	// Pair objects by ID first. Then pair the rest by kind, because names can be random or contain
-	// a hash.
-	for _, key := range []func(*Object) ObjectID{
-		func(o *Object) ObjectID { return o.ObjectID },
-		func(o *Object) ObjectID { return ObjectID{Kind: o.Kind} },
-	} {
-		waiting := map[ObjectID][]*Object{}
-		for _, b := range after {
-			if !paired[b] {
-				waiting[key(b)] = append(waiting[key(b)], b)
-			}
-		}
-		for _, a := range before {
-			if queue := waiting[key(a)]; pairs[a] == nil && len(queue) > 0 {
-				pairs[a], paired[queue[0]], waiting[key(a)] = queue[0], true, queue[1:]
-			}
-		}
-	}
 	for _, a := range before {
 		d.compareObjects(a, pairs[a])
 	}
 	for _, b := range after {
-		if !paired[b] {
+		if !isPaired[b] {
 			d.Objects = append(d.Objects, b.ObjectID)
 		}
 	}
 	return d
 }
 
+// pairObjects maps the objects of the first rendering to their counterparts in the second. It also
+// returns the set of those counterparts.
+func pairObjects(before, after Rendering) (pairs map[*Object]*Object, isPaired map[*Object]bool) {
+	pairs = map[*Object]*Object{}
+	isPaired = map[*Object]bool{}
+
+	// Pair objects by ID first. Then pair the rest by kind, because names can be random or contain
+	// a hash.
+	byID := func(o *Object) ObjectID { return o.ObjectID }
+	byKind := func(o *Object) ObjectID { return ObjectID{Kind: o.Kind} }
+	for _, key := range []func(*Object) ObjectID{byID, byKind} {
+		waiting := map[ObjectID][]*Object{}
+		for _, b := range after {
+			if !isPaired[b] {
+				waiting[key(b)] = append(waiting[key(b)], b)
+			}
+		}
+
+		for _, a := range before {
+			if queue := waiting[key(a)]; pairs[a] == nil && len(queue) > 0 {
+				pairs[a] = queue[0]
+				isPaired[queue[0]] = true
+				waiting[key(a)] = queue[1:]
+			}
+		}
+	}
+	return pairs, isPaired
+}
+
+// compareObjects records how an object a differs from its later version b, which is nil if the
+// object has disappeared.
 func (d *Difference) compareObjects(a, b *Object) {
 	if b != nil && a.Root == b.Root {
 		return
 	}
+
 	// If the object's name differs, ignore the container names. The containers of a Helm test pod
 	// can have the pod's random name.
-	if b == nil || !slices.EqualFunc(a.Containers, b.Containers, func(x, y *Container) bool { return x.Container == y.Container || a.Name != b.Name }) {
+	isRenamed := b != nil && a.Name != b.Name
+	isSameContainer := func(x, y *Container) bool { return x.Container == y.Container || isRenamed }
+	if b == nil || !slices.EqualFunc(a.Containers, b.Containers, isSameContainer) {
 		d.Objects = append(d.Objects, a.ObjectID)
 		return
 	}
+
 	for i, c := range a.Containers {
 		if len(changedResources(c, b.Containers[i])) > 0 {
 			d.Containers = append(d.Containers, ContainerChange{c, b.Containers[i]})
 		}
 	}
-	was, is := a.otherFields(a.Name != b.Name), b.otherFields(a.Name != b.Name)
-	for _, path := range changedKeys(was, is, func(x, y string) bool { return x == y }) {
-		text, remains := is[path]
+
+	oldFields := a.otherFields(isRenamed)
+	newFields := b.otherFields(isRenamed)
+	for _, path := range changedKeys(oldFields, newFields, func(x, y string) bool { return x == y }) {
+		text, remains := newFields[path]
 		change := FieldChange{Field: Field{a.ObjectID, path}, Removed: !remains}
 		if remains {
-			change.lost = lostSettings(a.decoded(path, was[path]), a.decoded(path, text))
+			change.lost = lostSettings(a.decodeField(path, oldFields[path]), a.decodeField(path, text))
 		}
 		d.Fields = append(d.Fields, change)
 	}
@@ -125,15 +147,20 @@ func (d *Difference) compareObjects(a, b *Object) {
 // OtherResources returns the resource fields that changed, such as limits.memory. It leaves out the
 // CPU limit and the CPU request.
 func (c ContainerChange) OtherResources() []string {
-	return slices.DeleteFunc(changedResources(c.Before, c.After), func(path string) bool { return path == "limits.cpu" || path == "requests.cpu" })
+	isCPU := func(path string) bool { return path == "limits.cpu" || path == "requests.cpu" }
+	return slices.DeleteFunc(changedResources(c.Before, c.After), isCPU)
 }
 
 func changedResources(a, b *Container) []string {
-	return changedKeys(fields(a.Resources, false), fields(b.Resources, false), func(x, y string) bool {
-		return x == y || Quantity(x) != nil && Same(Quantity(x), Quantity(y))
+	return changedKeys(flattenFields(a.Resources, false), flattenFields(b.Resources, false), func(x, y string) bool {
+		if x == y {
+			return true
+		}
+		return Quantity(x) != nil && Same(Quantity(x), Quantity(y))
 	})
 }
 
+// changedKeys returns the sorted keys that only one map has, or whose values are not the same.
 func changedKeys(a, b map[string]string, same func(x, y string) bool) []string {
 	both := maps.Clone(a)
 	maps.Copy(both, b)
@@ -147,24 +174,24 @@ func changedKeys(a, b map[string]string, same func(x, y string) bool) []string {
 
 // otherFields returns all fields except for the resources of containers.
 func (o *Object) otherFields(byIndex bool) map[string]string {
-	all := fields(o.Root, byIndex)
+	all := flattenFields(o.Root, byIndex)
 	for _, c := range o.Containers {
 		container := c.Path.String()
 		if !byIndex && !c.IsPod() {
 			container = fmt.Sprintf("%s[%s]", c.Path.LeadingKeys(), c.Container)
 		}
-		for path := range fields(c.Resources, byIndex) {
+		for path := range flattenFields(c.Resources, byIndex) {
 			delete(all, container+".resources."+path)
 		}
 	}
 	return all
 }
 
-// fields returns the scalars below a node by their paths. It treats null as absent, as Kubernetes
+// flattenFields returns the scalars below a node by their paths. It treats null as absent, as Kubernetes
 // does. Unless byIndex is set, a list item is identified by its name if it has one, so that
 // inserting an item does not change the paths of the other items. For the same reason, a list of
 // scalars counts as one text.
-func fields(root *yaml.Node, byIndex bool) map[string]string {
+func flattenFields(root *yaml.Node, byIndex bool) map[string]string {
 	all := map[string]string{}
 	var visit func(*yaml.Node, string)
 	visit = func(n *yaml.Node, path string) {
@@ -174,13 +201,15 @@ func fields(root *yaml.Node, byIndex bool) map[string]string {
 		for key, value := range yamledit.Entries(n) {
 			visit(value, path+"."+key)
 		}
+
 		var scalars []string
-		used := map[string]bool{"": true}
+		used := map[string]bool{"": true} // An item without a name gets its index too.
 		for i, item := range yamledit.Items(n) {
 			if item.Kind == yaml.ScalarNode {
 				scalars = append(scalars, item.Value+"\n")
 				continue
 			}
+
 			name := yamledit.Text(item, "name")
 			if used[name] || byIndex {
 				name = strconv.Itoa(i)
@@ -192,6 +221,7 @@ func fields(root *yaml.Node, byIndex bool) map[string]string {
 			all[strings.TrimPrefix(path, ".")] = strings.Join(scalars, "")
 		}
 	}
+
 	visit(root, "")
 	return all
 }

@@ -88,7 +88,9 @@ func Read(documents []*yaml.Node) Rendering {
 
 func readObject(kind string, root *yaml.Node) *Object {
 	name := cmp.Or(yamledit.Text(root, "metadata", "name"), yamledit.Text(root, "metadata", "generateName"))
-	o := &Object{ObjectID: ObjectID{kind, yamledit.Text(root, "metadata", "namespace"), name}, Root: root}
+	namespace := yamledit.Text(root, "metadata", "namespace")
+	o := &Object{ObjectID: ObjectID{kind, namespace, name}, Root: root}
+
 	path := yamledit.Keys("spec", "template", "spec")
 	switch kind {
 	case "CronJob":
@@ -97,18 +99,27 @@ func readObject(kind string, root *yaml.Node) *Object {
 		path = yamledit.Keys("spec")
 	}
 	o.podSpec = path.In(root)
+
 	for _, list := range []string{"initContainers", "containers"} {
 		for i, n := range yamledit.Items(yamledit.Get(o.podSpec, list)) {
-			c := &Container{ID: ID{o.ObjectID, yamledit.Text(n, "name")}, Object: o, Path: path.Key(list).Index(i), Resources: yamledit.Get(n, "resources")}
-			c.Init = list == "initContainers"
+			c := &Container{
+				ID:        ID{o.ObjectID, yamledit.Text(n, "name")},
+				Object:    o,
+				Path:      path.Key(list).Index(i),
+				Resources: yamledit.Get(n, "resources"),
+				Init:      list == "initContainers",
+			}
 			c.Sidecar = c.Init && yamledit.Text(n, "restartPolicy") == string(corev1.ContainerRestartPolicyAlways)
 			if !c.IsPod() {
 				o.Containers = append(o.Containers, c)
 			}
 		}
 	}
-	if resources := yamledit.Get(o.podSpec, "resources"); len(o.Containers) > 0 && len(fields(resources, false)) > 0 {
-		o.Containers = append(o.Containers, &Container{ID: ID{ObjectID: o.ObjectID}, Object: o, Path: path, Resources: resources})
+
+	podResources := yamledit.Get(o.podSpec, "resources")
+	if len(o.Containers) > 0 && len(flattenFields(podResources, false)) > 0 {
+		wholePod := &Container{ID: ID{ObjectID: o.ObjectID}, Object: o, Path: path, Resources: podResources}
+		o.Containers = append(o.Containers, wholePod)
 	}
 	return o
 }
@@ -161,7 +172,8 @@ func (c *Container) UnknownQuantity() string {
 func Quantity(text string) *resource.Quantity {
 	// Reject these inputs early. ParseQuantity takes minutes for an exponent such as 1e999999999,
 	// and it reads "." and "m" as zero.
-	if _, exponent, _ := strings.Cut(strings.ToLower(text), "e"); len(exponent) > 3 || !strings.ContainsAny(text, "0123456789") {
+	_, exponent, _ := strings.Cut(strings.ToLower(text), "e")
+	if len(exponent) > 3 || !strings.ContainsAny(text, "0123456789") {
 		return nil
 	}
 	q, err := resource.ParseQuantity(strings.TrimSpace(text))
@@ -181,14 +193,17 @@ func Format(q *resource.Quantity) string {
 
 // Same reports whether two quantities are equal or both absent.
 func Same(a, b *resource.Quantity) bool {
-	return a == nil && b == nil || a != nil && b != nil && a.Cmp(*b) == 0
+	if a == nil || b == nil {
+		return a == nil && b == nil
+	}
+	return a.Cmp(*b) == 0
 }
 
 // PodSpec returns the parts of the pod template that affect resources.
 func (o *Object) PodSpec() *corev1.PodSpec {
 	spec := &corev1.PodSpec{PriorityClassName: yamledit.Text(o.podSpec, "priorityClassName")}
 	for _, c := range o.Containers {
-		container := corev1.Container{Name: c.Container, Resources: requirements(c.Resources)}
+		container := corev1.Container{Name: c.Container, Resources: readRequirements(c.Resources)}
 		if c.Sidecar {
 			container.RestartPolicy = new(corev1.ContainerRestartPolicyAlways)
 		}
@@ -204,7 +219,7 @@ func (o *Object) PodSpec() *corev1.PodSpec {
 	return spec
 }
 
-func requirements(resources *yaml.Node) corev1.ResourceRequirements {
+func readRequirements(resources *yaml.Node) corev1.ResourceRequirements {
 	list := func(section Section) corev1.ResourceList {
 		all := corev1.ResourceList{}
 		for name, value := range yamledit.Entries(yamledit.Get(resources, string(section))) {

@@ -15,9 +15,10 @@ func IsMemory(path string) bool {
 	return strings.HasSuffix(path, "limits.memory") || strings.HasSuffix(path, "requests.memory")
 }
 
-// decoded returns the text that a field stands for.
-func (o *Object) decoded(path, text string) string {
-	if o.Kind == "Secret" && strings.HasPrefix(path, "data.") || strings.HasPrefix(path, "binaryData.") {
+// decodeField returns the text that a field stands for.
+func (o *Object) decodeField(path, text string) string {
+	isSecretData := o.Kind == "Secret" && strings.HasPrefix(path, "data.")
+	if isSecretData || strings.HasPrefix(path, "binaryData.") {
 		if plain, err := base64.StdEncoding.DecodeString(text); err == nil {
 			return string(plain)
 		}
@@ -28,25 +29,33 @@ func (o *Object) decoded(path, text string) string {
 // lostSettings returns the settings that the first text has and the second text lacks. The settings
 // of YAML and JSON are their keys. The settings of other formats are their words.
 func lostSettings(before, after string) []string {
-	if was, is := yamledit.Structure(before), yamledit.Structure(after); was != nil && is != nil && len(was.Content) > 0 {
-		return lostKeys(was, is)
+	oldTree := yamledit.Structure(before)
+	newTree := yamledit.Structure(after)
+	if oldTree != nil && newTree != nil && len(oldTree.Content) > 0 {
+		return lostKeys(oldTree, newTree)
 	}
-	if isSingleValue := !strings.ContainsAny(before, " \t\n,;=&") && !strings.HasPrefix(before, "-"); isSingleValue && after != "" {
+
+	isSingleValue := !strings.ContainsAny(before, " \t\n,;=&") && !strings.HasPrefix(before, "-")
+	if isSingleValue && after != "" {
 		return nil
 	}
-	return missingFrom(words(after), words(before))
+	return missingFrom(wordsWithoutNumbers(after), wordsWithoutNumbers(before))
 }
 
+// lostKeys returns the paths that only the first tree has, and the settings that its values have
+// lost. A changed memory limit or request counts as lost too.
 func lostKeys(before, after *yaml.Node) []string {
 	var lost []string
-	is := fields(after, false)
-	for path, was := range fields(before, false) {
-		switch text, remains := is[path]; {
-		case text == was && remains:
+	newFields := flattenFields(after, false)
+	for path, oldText := range flattenFields(before, false) {
+		newText, remains := newFields[path]
+		switch {
+		case remains && newText == oldText:
+			continue
 		case !remains, IsMemory(path):
 			lost = append(lost, path)
 		default:
-			for _, inner := range lostSettings(was, text) {
+			for _, inner := range lostSettings(oldText, newText) {
 				lost = append(lost, path+" "+inner)
 			}
 		}
@@ -60,9 +69,9 @@ var (
 	hash    = regexp.MustCompile(`^([0-9a-f]{8,}|[bcdfghkmt24-9]{10})$`) // a checksum, or a suffix from Kustomize
 )
 
-// words returns the words of a text without their numbers, because a number may follow from the CPU
+// wordsWithoutNumbers returns the words of a text without their numbers, because a number may follow from the CPU
 // limit. For example, Xmx6g becomes Xmx, and 200m becomes the empty word.
-func words(text string) []string {
+func wordsWithoutNumbers(text string) []string {
 	const shortestName = 3 // A shorter prefix of a number is probably the start of a random string.
 	all := word.FindAllString(comment.ReplaceAllString(text, ""), -1)
 	for i, w := range all {
@@ -85,7 +94,8 @@ func missingFrom(present, wanted []string) []string {
 	}
 	var missing []string
 	for _, item := range wanted {
-		if count[item]--; count[item] < 0 {
+		count[item]--
+		if count[item] < 0 {
 			missing = append(missing, item)
 		}
 	}
