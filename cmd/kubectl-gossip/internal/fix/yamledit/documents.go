@@ -13,9 +13,9 @@ type Part struct{ From, To int }
 // In returns the text of the part.
 func (p Part) In(text string) string { return text[p.From:p.To] }
 
-// padded returns the text of the part at its original line, so that errors have the file's line
+// paddedText returns the text of the part at its original line, so that errors have the file's line
 // numbers.
-func (p Part) padded(text string) string {
+func (p Part) paddedText(text string) string {
 	return strings.Repeat("\n", strings.Count(text[:p.From], "\n")) + p.In(text)
 }
 
@@ -34,10 +34,12 @@ func Split(text string) []Part {
 			return whole
 		}
 	}
+
 	afterMark := func(at int) int { return len(text) - len(strings.TrimPrefix(text[at:], byteOrderMark)) }
 	var parts []Part
-	at := afterMark(0)
-	from, isDocument := at, false
+	at := afterMark(0)  // the start of the current line
+	from := at          // the start of the current part
+	isDocument := false // Comments before the first separator are not a document.
 	for line := range strings.Lines(text[at:]) {
 		switch content := strings.TrimSpace(line); {
 		case line[0] == '%':
@@ -46,7 +48,9 @@ func Split(text string) []Part {
 			if isDocument {
 				parts = append(parts, Part{from, at})
 			}
-			if from, isDocument = at, true; bareSeparator.MatchString(line) {
+			isDocument = true
+			from = at
+			if bareSeparator.MatchString(line) {
 				from = afterMark(at + len(line))
 			}
 		case content != "" && content[0] != '#':
@@ -54,6 +58,7 @@ func Split(text string) []Part {
 		}
 		at += len(line)
 	}
+
 	if !isDocument {
 		return whole
 	}
@@ -78,10 +83,12 @@ func inDocument(text string, document int, edit func(text string, document int) 
 	if document < 0 || document >= len(parts) {
 		return edit(text, document)
 	}
+
 	p := parts[document]
 	edited, err := edit(p.In(text), 0)
 	if err != nil {
-		if _, located := edit(p.padded(text), 0); located != nil {
+		// Repeat the edit to get an error with the line numbers of the whole text.
+		if _, located := edit(p.paddedText(text), 0); located != nil {
 			err = located
 		}
 		return "", err

@@ -23,18 +23,22 @@ func layoutOf(text string, roots []*yaml.Node) layout {
 	var visit func(*yaml.Node)
 	visit = func(n *yaml.Node) {
 		for i, child := range n.Content {
-			if n.Kind == yaml.MappingNode && i%2 == 1 && child.Style == 0 && child.Anchor == "" {
-				deeper := child.Column - n.Content[i-1].Column
+			isValue := n.Kind == yaml.MappingNode && i%2 == 1
+			if isValue && child.Style == 0 && child.Anchor == "" {
+				key := n.Content[i-1]
+				deeper := child.Column - key.Column
 				switch {
 				case child.Kind == yaml.MappingNode && l.indent == 0:
 					l.indent = deeper
 				case child.Kind == yaml.SequenceNode && !sawList:
-					sawList, l.compactLists = true, deeper == 0
+					sawList = true
+					l.compactLists = deeper == 0
 				}
 			}
 			visit(child)
 		}
 	}
+
 	for _, root := range roots {
 		visit(root)
 	}
@@ -58,19 +62,20 @@ func (l layout) encode(n *yaml.Node) (string, error) {
 	return b.String(), err
 }
 
-// block returns a node as indented lines, each with a line break.
-func (l layout) block(n *yaml.Node, indent int, lineBreak string) string {
+// formatBlock returns a node as indented lines, each with a line break.
+func (l layout) formatBlock(n *yaml.Node, indent int, lineBreak string) string {
 	text, err := l.encode(n)
 	if err != nil {
 		return "" // Set rejects this edit when it compares the result with the intended tree.
 	}
-	return indented(text, indent, lineBreak)
+	return indentLines(text, indent, lineBreak)
 }
 
-func indented(text string, indent int, lineBreak string) string {
+func indentLines(text string, indent int, lineBreak string) string {
 	var b strings.Builder
 	for line := range strings.Lines(text) {
-		if line = strings.TrimSuffix(line, "\n"); line != "" {
+		line = strings.TrimSuffix(line, "\n")
+		if line != "" {
 			b.WriteString(strings.Repeat(" ", indent) + line)
 		}
 		b.WriteString(lineBreak)
@@ -78,18 +83,21 @@ func indented(text string, indent int, lineBreak string) string {
 	return b.String()
 }
 
-// flow returns a node on one line.
-func (l layout) flow(n *yaml.Node) string {
+// formatFlow returns a node on one line.
+func (l layout) formatFlow(n *yaml.Node) string {
 	switch n.Kind {
 	case yaml.MappingNode:
 		return "{" + l.flowContent(n) + "}"
 	case yaml.SequenceNode:
 		return "[" + l.flowContent(n) + "]"
 	}
-	switch isString := n.ShortTag() == "!!str"; {
+
+	isString := n.ShortTag() == "!!str"
+	needsQuotes := isString && (l.json || strings.ContainsAny(n.Value, ",:[]{}#"))
+	switch {
 	case n.Style&yaml.SingleQuotedStyle != 0:
 		return "'" + strings.ReplaceAll(n.Value, "'", "''") + "'"
-	case n.Style != 0, isString && (l.json || strings.ContainsAny(n.Value, ",:[]{}#")):
+	case n.Style != 0, needsQuotes:
 		return strconv.Quote(n.Value)
 	}
 	return n.Value
@@ -100,11 +108,11 @@ func (l layout) flowContent(n *yaml.Node) string {
 	var parts []string
 	if n.Kind == yaml.SequenceNode {
 		for _, item := range n.Content {
-			parts = append(parts, l.flow(item))
+			parts = append(parts, l.formatFlow(item))
 		}
 	} else {
 		for pair := range slices.Chunk(n.Content, 2) {
-			parts = append(parts, l.flow(pair[0])+": "+l.flow(pair[1]))
+			parts = append(parts, l.formatFlow(pair[0])+": "+l.formatFlow(pair[1]))
 		}
 	}
 	return strings.Join(parts, ", ")

@@ -22,29 +22,32 @@ type lines struct {
 
 func splitLines(text string) lines {
 	l := lines{text: text}
-	for start := 0; ; {
-		i := strings.IndexAny(text[start:], lineBreaks)
-		if i < 0 {
-			l.all = append(l.all, line{start, len(text), len(text)})
+	start := 0
+	for {
+		length := strings.IndexAny(text[start:], lineBreaks)
+		if length < 0 {
+			l.all = append(l.all, line{start: start, end: len(text), next: len(text)})
 			return l
 		}
-		_, size := utf8.DecodeRuneInString(text[start+i:])
-		if strings.HasPrefix(text[start+i:], "\r\n") {
-			size = 2
+
+		end := start + length
+		_, breakSize := utf8.DecodeRuneInString(text[end:])
+		if strings.HasPrefix(text[end:], "\r\n") {
+			breakSize = 2
 		}
-		l.all = append(l.all, line{start, start + i, start + i + size})
-		start += i + size
+		l.all = append(l.all, line{start: start, end: end, next: end + breakSize})
+		start = end + breakSize
 	}
 }
 
-// index returns the index of the line on which a node starts.
-func (l lines) index(n *yaml.Node) int { return max(0, min(n.Line, len(l.all))-1) }
+// lineIndex returns the index of the line on which a node starts.
+func (l lines) lineIndex(n *yaml.Node) int { return max(0, min(n.Line, len(l.all))-1) }
 
-func (l lines) content(i int) string { return l.text[l.all[i].start:l.all[i].end] }
+func (l lines) lineText(i int) string { return l.text[l.all[i].start:l.all[i].end] }
 
 // offset returns where a node starts, including its anchor and tag. The parser counts columns in characters.
 func (l lines) offset(n *yaml.Node) int {
-	at := l.all[l.index(n)].start
+	at := l.all[l.lineIndex(n)].start
 	for range n.Column - 1 {
 		_, size := utf8.DecodeRuneInString(l.text[at:])
 		at += size
@@ -62,13 +65,16 @@ func (l lines) valueOffset(n *yaml.Node) int {
 
 // startsLine reports whether only indentation precedes a node on its line.
 func (l lines) startsLine(n *yaml.Node) bool {
-	return strings.TrimLeft(l.text[l.all[l.index(n)].start:l.offset(n)], " \t") == ""
+	lineStart := l.all[l.lineIndex(n)].start
+	return strings.TrimLeft(l.text[lineStart:l.offset(n)], " \t") == ""
 }
 
 // lineBreak returns the line ending that is used at a line.
 func (l lines) lineBreak(i int) string {
 	for ; i >= 0; i-- {
-		if ending := l.text[l.all[i].end:l.all[i].next]; ending != "" && ending[0] < utf8.RuneSelf {
+		ending := l.text[l.all[i].end:l.all[i].next]
+		isASCII := ending != "" && ending[0] < utf8.RuneSelf
+		if isASCII {
 			return ending
 		}
 	}
@@ -79,7 +85,8 @@ func (l lines) lineBreak(i int) string {
 // no final line break, neither does the result.
 func (l lines) insertAfter(i int, block string) string {
 	at := l.all[i]
-	if at.end == at.next && at.start < at.end {
+	lacksLineBreak := at.end == at.next && at.start < at.end
+	if lacksLineBreak {
 		return l.text + l.lineBreak(i) + strings.TrimSuffix(block, l.lineBreak(i))
 	}
 	return l.text[:at.next] + block + l.text[at.next:]
@@ -91,16 +98,22 @@ func (l lines) insertAfter(i int, block string) string {
 func (l lines) lastLine(i, indent int, dashes bool) int {
 	last := i
 	for i++; i < len(l.all); i++ {
-		content := l.content(i)
+		content := l.lineText(i)
 		rest := strings.TrimLeft(content, " ")
 		depth := len(content) - len(rest)
-		switch rest = strings.TrimSpace(rest); {
-		case rest == "":
+		rest = strings.TrimSpace(rest)
+		if rest == "" {
+			continue
+		}
+
+		closesBracket := rest[0] == ']' || rest[0] == '}'
+		isOwnItem := dashes && (rest == "-" || strings.HasPrefix(rest, "- "))
+		switch {
 		case rest[0] == '#':
 			if depth > indent && last == i-1 {
 				last = i
 			}
-		case depth > indent, depth == indent && (rest[0] == ']' || rest[0] == '}' || dashes && (rest == "-" || strings.HasPrefix(rest, "- "))):
+		case depth > indent, depth == indent && (closesBracket || isOwnItem):
 			last = i
 		default:
 			return last

@@ -43,10 +43,12 @@ func (p Part) Parse(text string) ([]*yaml.Node, error) {
 	if p.To-p.From > MaxDocumentSize {
 		return nil, fmt.Errorf("a document is larger than %d MiB", MaxDocumentSize>>20)
 	}
+
 	roots, err := parseStream(p.In(text))
 	if err != nil {
-		_, located := parseStream(p.padded(text))
-		return nil, locateEncoding(p.padded(text), cmp.Or(located, err))
+		// Parse again to get an error with the line numbers of the whole text.
+		_, located := parseStream(p.paddedText(text))
+		return nil, locateEncoding(p.paddedText(text), cmp.Or(located, err))
 	}
 	if len(roots) == 0 && p.From > 0 {
 		roots = []*yaml.Node{{Kind: yaml.ScalarNode, Tag: "!!null"}}
@@ -56,7 +58,8 @@ func (p Part) Parse(text string) ([]*yaml.Node, error) {
 
 // locateEncoding adds the first line that is not UTF-8 to an error, because the parser reports none.
 func locateEncoding(text string, err error) error {
-	if i := slices.IndexFunc(strings.Split(text, "\n"), func(line string) bool { return !utf8.ValidString(line) }); i >= 0 {
+	isInvalid := func(line string) bool { return !utf8.ValidString(line) }
+	if i := slices.IndexFunc(strings.Split(text, "\n"), isInvalid); i >= 0 {
 		return fmt.Errorf("line %d is not encoded in UTF-8: %w", i+1, err)
 	}
 	return err
@@ -64,13 +67,17 @@ func locateEncoding(text string, err error) error {
 
 func parseStream(text string) ([]*yaml.Node, error) {
 	var roots []*yaml.Node
-	for in := yaml.NewDecoder(strings.NewReader(text)); ; {
+	in := yaml.NewDecoder(strings.NewReader(text))
+	for {
 		var document yaml.Node
-		if err := in.Decode(&document); errors.Is(err, io.EOF) {
+		err := in.Decode(&document)
+		if errors.Is(err, io.EOF) {
 			return roots, nil
-		} else if err != nil {
+		}
+		if err != nil {
 			return nil, err
 		}
+
 		if expandedSize(document.Content[0], map[*yaml.Node]int{}) >= maxNodes {
 			return nil, errors.New("yaml: an alias contains itself or expands to too many values")
 		}
@@ -78,25 +85,29 @@ func parseStream(text string) ([]*yaml.Node, error) {
 	}
 }
 
+// expandedSize counts the nodes of a tree with its aliases expanded, up to maxNodes. The map caches
+// the sizes of the nodes that have anchors.
 func expandedSize(n *yaml.Node, anchors map[*yaml.Node]int) int {
-	n = resolve(n)
+	n = resolveAlias(n)
 	if size, known := anchors[n]; known {
 		return size
 	}
 	if n.Anchor != "" {
 		anchors[n] = maxNodes // If an alias inside this node refers to the node itself, the cycle exceeds the limit.
 	}
+
 	size := 1
 	for _, child := range n.Content {
 		size = min(maxNodes, size+expandedSize(child, anchors))
 	}
+
 	if n.Anchor != "" {
 		anchors[n] = size
 	}
 	return size
 }
 
-func resolve(n *yaml.Node) *yaml.Node {
+func resolveAlias(n *yaml.Node) *yaml.Node {
 	if n != nil && n.Kind == yaml.AliasNode {
 		return n.Alias
 	}
@@ -116,12 +127,16 @@ func Entries(n *yaml.Node) iter.Seq2[string, *yaml.Node] {
 		}
 		values[key] = value
 	}
-	if n = resolve(n); n != nil && n.Kind == yaml.MappingNode {
+
+	n = resolveAlias(n)
+	if n != nil && n.Kind == yaml.MappingNode {
 		for pair := range slices.Chunk(n.Content, 2) {
 			if pair[0].Tag != "!!merge" {
-				add(resolve(pair[0]).Value, resolve(pair[1]), true)
+				add(resolveAlias(pair[0]).Value, resolveAlias(pair[1]), true)
 				continue
 			}
+
+			// A merge key has a list of mappings or a single mapping. Neither replaces an existing key.
 			for _, merged := range append(Items(pair[1]), pair[1]) {
 				for key, value := range Entries(merged) {
 					add(key, value, false)
@@ -129,6 +144,7 @@ func Entries(n *yaml.Node) iter.Seq2[string, *yaml.Node] {
 			}
 		}
 	}
+
 	return func(yield func(string, *yaml.Node) bool) {
 		for _, key := range keys {
 			if !yield(key, values[key]) {
@@ -140,12 +156,13 @@ func Entries(n *yaml.Node) iter.Seq2[string, *yaml.Node] {
 
 // Items returns the items of a list, with aliases resolved. Other nodes have no items.
 func Items(n *yaml.Node) []*yaml.Node {
-	if n = resolve(n); n == nil || n.Kind != yaml.SequenceNode {
+	n = resolveAlias(n)
+	if n == nil || n.Kind != yaml.SequenceNode {
 		return nil
 	}
 	items := make([]*yaml.Node, len(n.Content))
 	for i, item := range n.Content {
-		items[i] = resolve(item)
+		items[i] = resolveAlias(item)
 	}
 	return items
 }
@@ -166,7 +183,8 @@ func Get(n *yaml.Node, keys ...string) *yaml.Node {
 
 // Text returns the scalar below nested keys, or "" if it is absent or null.
 func Text(n *yaml.Node, keys ...string) string {
-	if n = Get(n, keys...); IsNull(n) {
+	n = Get(n, keys...)
+	if IsNull(n) {
 		return ""
 	}
 	return n.Value
@@ -174,7 +192,10 @@ func Text(n *yaml.Node, keys ...string) string {
 
 // IsNull reports whether a node is absent or null.
 func IsNull(n *yaml.Node) bool {
-	return n == nil || n.Kind == yaml.ScalarNode && n.ShortTag() == "!!null"
+	if n == nil {
+		return true
+	}
+	return n.Kind == yaml.ScalarNode && n.ShortTag() == "!!null"
 }
 
 // Walk visits a node and everything below it, parents first. It also enters literal blocks (|) that
@@ -183,6 +204,7 @@ func Walk(n *yaml.Node, path Path, visit func(Path, *yaml.Node)) {
 	if n == nil {
 		return
 	}
+
 	visit(path, n)
 	for key, value := range Entries(n) {
 		Walk(value, path.Key(key), visit)
@@ -190,6 +212,7 @@ func Walk(n *yaml.Node, path Path, visit func(Path, *yaml.Node)) {
 	for i, item := range Items(n) {
 		Walk(item, path.Index(i), visit)
 	}
+
 	if n.Style&yaml.LiteralStyle != 0 {
 		Walk(Structure(n.Value), path.Embedded(), visit)
 	}
@@ -205,11 +228,13 @@ func Structure(text string) *yaml.Node {
 
 // Copy returns a node with its aliases and merge keys resolved, and without anchors and comments.
 func Copy(n *yaml.Node) *yaml.Node {
-	n = resolve(n)
+	n = resolveAlias(n)
 	c := &yaml.Node{Kind: n.Kind, Value: n.Value}
 	if n.Kind == yaml.ScalarNode {
-		c.Tag, c.Style = n.Tag, n.Style
+		c.Tag = n.Tag
+		c.Style = n.Style
 	}
+
 	for key, value := range Entries(n) {
 		c.Content = append(c.Content, String(key), Copy(value))
 	}
@@ -239,6 +264,11 @@ func Encode(n *yaml.Node) (string, error) { return layout{indent: 2, compactList
 
 // equal compares two trees without their comments and styles.
 func equal(a, b *yaml.Node) bool {
-	return a.Kind == b.Kind && a.Value == b.Value && a.Anchor == b.Anchor &&
-		(a.Kind != yaml.ScalarNode || a.ShortTag() == b.ShortTag()) && slices.EqualFunc(a.Content, b.Content, equal)
+	if a.Kind != b.Kind || a.Value != b.Value || a.Anchor != b.Anchor {
+		return false
+	}
+	if a.Kind == yaml.ScalarNode && a.ShortTag() != b.ShortTag() {
+		return false
+	}
+	return slices.EqualFunc(a.Content, b.Content, equal)
 }
