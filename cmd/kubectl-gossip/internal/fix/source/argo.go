@@ -45,12 +45,21 @@ func (s *Source) readArgoChart(source *yaml.Node) chartSource {
 	return remoteChart(url, name, revision)
 }
 
+// readHelmSource translates the source at a path of an Application.
 func (s *Source) readHelmSource(o *manifest.Object, path yamledit.Path) *release {
-	source, destination := path.In(o.Root), yamledit.Text(o.Root, "spec", "destination", "namespace")
+	source := path.In(o.Root)
 	helm := yamledit.Get(source, "helm")
-	r := &release{id: o.ObjectID, root: o.Root, name: cmp.Or(yamledit.Text(helm, "releaseName"), o.Name), namespace: cmp.Or(yamledit.Text(helm, "namespace"), destination)}
-	r.cluster = cmp.Or(yamledit.Text(o.Root, "spec", "destination", "name"), yamledit.Text(o.Root, "spec", "destination", "server"))
-	r.chart = s.readArgoChart(source)
+	destination := yamledit.Get(o.Root, "spec", "destination")
+	namespace := yamledit.Text(destination, "namespace")
+
+	r := &release{
+		id:        o.ObjectID,
+		root:      o.Root,
+		name:      cmp.Or(yamledit.Text(helm, "releaseName"), o.Name),
+		namespace: cmp.Or(yamledit.Text(helm, "namespace"), namespace),
+		cluster:   cmp.Or(yamledit.Text(destination, "name"), yamledit.Text(destination, "server")),
+		chart:     s.readArgoChart(source),
+	}
 	r.seemsPlain = helm == nil && cmp.Or(yamledit.Text(source, "chart"), r.chart.directory, r.chart.reference) == ""
 	if yamledit.Get(source, "plugin") != nil {
 		r.refusal = errors.New("a plugin of Argo CD renders it; " + helmForm)
@@ -68,44 +77,70 @@ func (s *Source) readHelmSource(o *manifest.Object, path yamledit.Path) *release
 	if values := r.valuesPath.In(o.Root); !yamledit.IsNull(values) {
 		r.values = append(r.values, values)
 	}
-	environment := strings.NewReplacer("$ARGOCD_APP_NAMESPACE", destination, "${ARGOCD_APP_NAMESPACE}", destination, "$ARGOCD_APP_NAME", o.Name, "${ARGOCD_APP_NAME}", o.Name)
-	file := func(name string) valuesFile {
-		name, fromRoot := argoPath(environment.Replace(name))
-		return valuesFile{name: name, inChart: !fromRoot, inRepository: fromRoot}
+
+	variables := strings.NewReplacer(
+		"$ARGOCD_APP_NAMESPACE", namespace,
+		"${ARGOCD_APP_NAMESPACE}", namespace,
+		"$ARGOCD_APP_NAME", o.Name,
+		"${ARGOCD_APP_NAME}", o.Name,
+	)
+	r.valuesFiles = readArgoValuesFiles(helm, variables)
+	r.flags = readArgoFlags(helm, variables)
+
+	return r
+}
+
+// readArgoValuesFiles returns the files that the field "helm" of an Application's source lists.
+func readArgoValuesFiles(helm *yaml.Node, variables *strings.Replacer) []valuesFile {
+	newFile := func(name string) valuesFile {
+		path, fromRoot := argoPath(variables.Replace(name))
+		return valuesFile{name: path, inChart: !fromRoot, inRepository: fromRoot}
 	}
-	for _, name := range scalars(helm, "valueFiles") {
-		f := file(name)
+
+	var files []valuesFile
+	for _, name := range stringsAt(helm, "valueFiles") {
+		f := newFile(name)
 		f.optional = yamledit.Text(helm, "ignoreMissingValueFiles") == "true"
-		r.valuesFiles = append(r.valuesFiles, f)
+		files = append(files, f)
 	}
 	for _, p := range yamledit.Items(yamledit.Get(helm, "fileParameters")) {
-		f := file(yamledit.Text(p, "path"))
+		f := newFile(yamledit.Text(p, "path"))
 		f.key = yamledit.Text(p, "name")
-		r.valuesFiles = append(r.valuesFiles, f)
+		files = append(files, f)
 	}
+	return files
+}
+
+// readArgoFlags translates the field "helm" of an Application's source to flags for Helm.
+func readArgoFlags(helm *yaml.Node, variables *strings.Replacer) []flag {
+	var flags []flag
 	for _, p := range yamledit.Items(yamledit.Get(helm, "parameters")) {
-		name, value := "--set", environment.Replace(yamledit.Text(p, "value"))
+		name := "--set"
 		if yamledit.Text(p, "forceString") == "true" {
 			name = "--set-string"
 		}
-		if !strings.HasPrefix(value, "{") {
-			value = strings.ReplaceAll(strings.ReplaceAll(value, `\,`, ","), ",", `\,`)
+
+		value := variables.Replace(yamledit.Text(p, "value"))
+		if isList := strings.HasPrefix(value, "{"); !isList {
+			unescaped := strings.ReplaceAll(value, `\,`, ",")
+			value = strings.ReplaceAll(unescaped, ",", `\,`)
 		}
-		r.flags = append(r.flags, flag{name, yamledit.Text(p, "name") + "=" + value, true})
+		flags = append(flags, flag{name: name, value: yamledit.Text(p, "name") + "=" + value, hasValue: true})
 	}
-	for _, version := range scalars(helm, "apiVersions") {
-		r.flags = append(r.flags, flag{"--api-versions", version, true})
+
+	for _, version := range stringsAt(helm, "apiVersions") {
+		flags = append(flags, flag{name: "--api-versions", value: version, hasValue: true})
 	}
 	if version := yamledit.Text(helm, "kubeVersion"); version != "" {
-		r.flags = append(r.flags, flag{"--kube-version", version, true})
+		flags = append(flags, flag{name: "--kube-version", value: version, hasValue: true})
 	}
 	if yamledit.Text(helm, "skipSchemaValidation") == "true" {
-		r.flags = append(r.flags, flag{name: "--skip-schema-validation"})
+		flags = append(flags, flag{name: "--skip-schema-validation"})
 	}
 	if yamledit.Text(helm, "skipTests") == "true" {
-		r.flags = append(r.flags, flag{name: "--skip-tests"})
+		flags = append(flags, flag{name: "--skip-tests"})
 	}
-	return r
+	return flags
 }
 
 // argoPath resolves the name of a values file. A name that starts with / or $ref/ is relative to the

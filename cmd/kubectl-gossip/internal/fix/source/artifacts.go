@@ -37,7 +37,8 @@ func (r *references) deployedPath(spec *yaml.Node) string {
 
 	var found []string
 	for _, c := range r.artifacts {
-		if to := filepath.Join(r.root, c.to); c.artifact == yamledit.Text(spec, "sourceRef", "name") && isInside(path, to) {
+		to := filepath.Join(r.root, c.to)
+		if c.artifact == yamledit.Text(spec, "sourceRef", "name") && isInside(path, to) {
 			found = append(found, filepath.Join(r.root, c.from, relativeName(to, path)))
 		}
 	}
@@ -55,7 +56,8 @@ func (r *references) addDeployer(ref reference) {
 	// An artifact may have been built from any directory of the repository.
 	_, err := os.Stat(ref.dir)
 	isUnresolved := err != nil || ref.dir == r.root
-	if isUnresolved && !slices.Contains([]string{"", "GitRepository"}, yamledit.Text(spec, "sourceRef", "kind")) {
+	isFromGit := slices.Contains([]string{"", "GitRepository"}, yamledit.Text(spec, "sourceRef", "kind"))
+	if isUnresolved && !isFromGit {
 		r.addComputed(filepath.Join(r.root, "${ARTIFACT}", yamledit.Text(spec, "path")), reference{from: ref.from})
 	}
 	if ref.dir == "" {
@@ -63,7 +65,7 @@ func (r *references) addDeployer(ref reference) {
 	}
 
 	r.addDeployed(ref.dir, ref)
-	for _, component := range scalars(spec, "components") {
+	for _, component := range stringsAt(spec, "components") {
 		r.add(filepath.Join(ref.dir, component), ref)
 	}
 }

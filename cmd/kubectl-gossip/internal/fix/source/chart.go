@@ -52,8 +52,8 @@ func (s *Source) localChart(path string) chartSource {
 	return c
 }
 
-// description returns the content of Chart.yaml, or nil.
-func (h *Helm) description() *yaml.Node {
+// readChartYAML returns the content of Chart.yaml, or nil.
+func (h *Helm) readChartYAML() *yaml.Node {
 	text, _ := readText(filepath.Join(h.chart, "Chart.yaml"), maxTextSize) // Helm itself reports a missing file.
 	return yamledit.Structure(text)
 }
@@ -61,38 +61,49 @@ func (h *Helm) description() *yaml.Node {
 // checkVersion adds a warning if the release may run another version than the rendered one.
 func (h *Helm) checkVersion(r *release) {
 	s := h.source
-	rendered := yamledit.Text(h.description(), "version")
+	rendered := yamledit.Text(h.readChartYAML(), "version")
 	switch {
 	case r.chart.name == "", HasVariable(r.chart.version), r.chart.hasDigest && s.spec.Chart != "":
 		s.Warnings = append(s.Warnings, fmt.Sprintf("It is unknown which version of the chart %s asks for. Version %s was rendered.", r.id.Name, rendered))
-	case excludes(r.chart.version, rendered):
+	case excludesVersion(r.chart.version, rendered):
 		s.Warnings = append(s.Warnings, fmt.Sprintf("%s asks for version %s of the chart, but version %s was rendered. Their values may differ.", r.id.Name, r.chart.version, rendered))
 	}
 }
 
 var simpleConstraint = regexp.MustCompile(`^([~^]?)=?v?(\d+(?:\.\d+){0,2})(\.[xX*])*([-+]\S*)?$`)
 
-// excludes reports whether a constraint, such as 2.4.0, 2.x or ~2.4, certainly excludes a version.
-func excludes(constraint, version string) bool {
-	wanted, got := simpleConstraint.FindStringSubmatch(constraint), simpleConstraint.FindStringSubmatch(version)
+// excludesVersion reports whether a constraint, such as 2.4.0, 2.x or ~2.4, certainly excludes a version.
+func excludesVersion(constraint, version string) bool {
+	const ( // the groups of simpleConstraint
+		operator = 1
+		number   = 2
+	)
+
+	wanted := simpleConstraint.FindStringSubmatch(constraint)
+	got := simpleConstraint.FindStringSubmatch(version)
 	if wanted == nil || got == nil {
 		return false
 	}
-	fixed := strings.Split(wanted[2], ".")
-	fixed = fixed[:min(len(fixed), map[string]int{"^": 1, "~": 2, "": 3}[wanted[1]])]
-	return !strings.HasPrefix(got[2]+".", strings.Join(fixed, ".")+".")
+
+	// The operator decides how many parts of major.minor.patch must match.
+	fixedParts := map[string]int{"^": 1, "~": 2, "": 3}
+	parts := strings.Split(wanted[number], ".")
+	count := min(len(parts), fixedParts[wanted[operator]])
+	prefix := strings.Join(parts[:count], ".") + "."
+
+	return !strings.HasPrefix(got[number]+".", prefix)
 }
 
 // buildDependencies downloads missing subcharts into the chart's copy, as Flux and Argo CD do.
 func (h *Helm) buildDependencies(ctx context.Context) error {
 	present, _ := os.ReadDir(filepath.Join(h.chart, "charts")) // The directory is optional.
-	if len(present) > 0 || len(yamledit.Items(yamledit.Get(h.description(), "dependencies"))) == 0 {
+	if len(present) > 0 || len(yamledit.Items(yamledit.Get(h.readChartYAML(), "dependencies"))) == 0 {
 		return nil
 	}
 
-	_, err := h.source.run(ctx, h.command.program, "dependency", "build", h.chart)
+	_, err := h.source.runProgram(ctx, h.command.program, "dependency", "build", h.chart)
 	if err != nil && isFile(filepath.Join(h.chart, "Chart.lock")) { // With a lock, Helm accepts only repositories that the user has added.
-		_, err = h.source.run(ctx, h.command.program, "dependency", "update", h.chart)
+		_, err = h.source.runProgram(ctx, h.command.program, "dependency", "update", h.chart)
 	}
 	return err
 }
@@ -108,7 +119,7 @@ func (h *Helm) isDownloaded(ctx context.Context) bool {
 
 	// A new chart is untracked too, but so are its values.
 	isTracked := func(f *File) bool { return f.NameInRepository != "" && !isUntracked(ctx, f) }
-	return h.defaults() != nil && isUntracked(ctx, h.defaults()) && slices.ContainsFunc(h.valuesFiles, isTracked)
+	return h.defaultsFile() != nil && isUntracked(ctx, h.defaultsFile()) && slices.ContainsFunc(h.valuesFiles, isTracked)
 }
 
 // protectChart marks the files of a chart whose changes would not reach the cluster.
@@ -118,6 +129,7 @@ func (h *Helm) protectChart(ctx context.Context) {
 		isListedByRelease := h.release != nil && slices.Contains(h.valuesFiles, f)
 		switch {
 		case f.Scope == ReadOnly, !f.InChart && !isListedByRelease:
+			continue
 		case isDownloaded && isInside(f.Path, h.directory):
 			f.InChart = true
 			f.Protected = cmp.Or(f.Protected, "belongs to a downloaded chart")

@@ -32,17 +32,21 @@ func parseCommand(args, takesValue []string, long map[string]string) (command, e
 			c.words = append(c.words, arg)
 			continue
 		}
+
 		var f flag
 		if name, isShort := long[arg[:2]]; isShort {
-			f = flag{name, strings.TrimPrefix(arg[2:], "="), len(arg) > 2}
+			f = flag{name: name, value: strings.TrimPrefix(arg[2:], "="), hasValue: len(arg) > 2}
 		} else {
 			f.name, f.value, f.hasValue = strings.Cut(arg, "=")
 		}
+
 		if !f.hasValue && slices.Contains(takesValue, f.name) {
-			if i++; i == len(args) {
+			i++
+			if i == len(args) {
 				return c, fmt.Errorf("the flag %s of %s needs a value", arg, c.program)
 			}
-			f.value, f.hasValue = args[i], true
+			f.value = args[i]
+			f.hasValue = true
 		}
 		if arg != "--" {
 			c.flags = append(c.flags, f)
@@ -51,8 +55,8 @@ func parseCommand(args, takesValue []string, long map[string]string) (command, e
 	return c, nil
 }
 
-// values returns the values of all occurrences of a flag.
-func (c command) values(name string) []string {
+// flagValues returns the values of all occurrences of a flag.
+func (c command) flagValues(name string) []string {
 	var all []string
 	for _, f := range c.flags {
 		if f.name == name {
@@ -64,7 +68,7 @@ func (c command) values(name string) []string {
 
 // with returns the command with one more flag.
 func (c command) with(name, value string) command {
-	c.flags = append(slices.Clip(c.flags), flag{name, value, true})
+	c.flags = append(slices.Clip(c.flags), flag{name: name, value: value, hasValue: true})
 	return c
 }
 
@@ -76,7 +80,8 @@ func (c command) withWord(word string) command {
 
 // withFile returns the Helm command with the content of a file as the value of a key.
 func (c command) withFile(key, path string) command {
-	return c.with("--set-file", key+"="+strings.NewReplacer(`\`, `\\`, ",", `\,`).Replace(path))
+	escaped := strings.NewReplacer(`\`, `\\`, ",", `\,`).Replace(path)
+	return c.with("--set-file", key+"="+escaped)
 }
 
 // without returns the command without the named flags.
@@ -85,8 +90,8 @@ func (c command) without(names ...string) command {
 	return c
 }
 
-// only returns the command with the named flags, and drops all other flags.
-func (c command) only(names ...string) command {
+// withOnly returns the command with the named flags, and drops all other flags.
+func (c command) withOnly(names ...string) command {
 	c.flags = slices.DeleteFunc(slices.Clone(c.flags), func(f flag) bool { return !slices.Contains(names, f.name) })
 	return c
 }

@@ -48,41 +48,45 @@ func (s *Source) Documents(f *File, changes Changes) []*yaml.Node {
 
 func (s *Source) parseFile(f *File, changes Changes) ([]*yaml.Node, error) {
 	if text, changed := changes[f]; changed {
-		return s.parse(text, false)
+		return s.parseDocuments(text, false)
 	}
 	if !f.isParsed {
-		f.documents, f.invalid = s.parse(f.Text, true)
+		f.documents, f.invalid = s.parseDocuments(f.Text, true)
 		f.isParsed = true
 	}
 	return f.documents, f.invalid
 }
 
-// parse returns the documents of a text. An edit leaves most documents as they are, so the
+// parseDocuments returns the documents of a text. An edit leaves most documents as they are, so the
 // documents of unchanged texts are kept, and later texts share their trees.
-func (s *Source) parse(text string, keep bool) ([]*yaml.Node, error) {
+func (s *Source) parseDocuments(text string, addToCache bool) ([]*yaml.Node, error) {
 	var all []*yaml.Node
 	for _, part := range yamledit.Split(text) {
-		roots, known := s.parsed[part.In(text)]
-		if !known {
-			var err error
-			if roots, err = part.Parse(text); err != nil {
-				return nil, err
-			}
-			for _, root := range roots {
-				abridge(root, part.In(text))
-			}
-			if keep && len(roots) > 0 {
-				s.parsed[strings.Clone(part.In(text))] = roots
-			}
+		partText := part.In(text)
+		if roots, known := s.parsed[partText]; known {
+			all = append(all, roots...)
+			continue
+		}
+
+		roots, err := part.Parse(text)
+		if err != nil {
+			return nil, err
+		}
+		for _, root := range roots {
+			abridgeCRD(root, partText)
+		}
+
+		if addToCache && len(roots) > 0 {
+			s.parsed[strings.Clone(partText)] = roots
 		}
 		all = append(all, roots...)
 	}
 	return all, nil
 }
 
-// abridge replaces the spec of a CustomResourceDefinition with a checksum. Schemas are most of a
+// abridgeCRD replaces the spec of a CustomResourceDefinition with a checksum. Schemas are most of a
 // large manifest, and never set a limit.
-func abridge(root *yaml.Node, text string) {
+func abridgeCRD(root *yaml.Node, text string) {
 	if yamledit.Text(root, "kind") != "CustomResourceDefinition" {
 		return
 	}
@@ -102,8 +106,8 @@ func (s *Source) objectsIn(files ...*File) manifest.Rendering {
 	return all
 }
 
-// definitions yields the objects of files with their locations, including list items and inline patches.
-func (s *Source) definitions(files []*File) iter.Seq2[Location, *yaml.Node] {
+// definitionsIn yields the objects of files with their locations, including list items and inline patches.
+func (s *Source) definitionsIn(files []*File) iter.Seq2[Location, *yaml.Node] {
 	return func(yield func(Location, *yaml.Node) bool) {
 		continues := true
 		for _, f := range files {

@@ -26,6 +26,7 @@ type environment struct {
 	named map[manifest.ObjectID]bool
 }
 
+// isNamed reports whether an object of a layer comes from the path that the user has named.
 func (e environment) isNamed(l *layer, id manifest.ObjectID) bool {
 	return l != e.layer || e.named == nil || e.named[id]
 }
@@ -47,6 +48,7 @@ func (s *Source) openPath(ctx context.Context) (environment, error) {
 		return environment{}, err
 	}
 
+	// Shorten the chain until it renders, and warn only about the last failure.
 	var failure string
 	defer func() {
 		if failure != "" {
@@ -58,7 +60,8 @@ func (s *Source) openPath(ctx context.Context) (environment, error) {
 		if err == nil {
 			return e, nil
 		}
-		failure = fmt.Sprintf("The patches and variables of %s were not applied: %s.", displayName(chain[len(chain)-1].from), errorForWarning(err))
+		outermost := displayName(chain[len(chain)-1].from)
+		failure = fmt.Sprintf("The patches and variables of %s were not applied: %s.", outermost, errorForWarning(err))
 	}
 
 	if err := s.checkPlain(alone); err != nil {
@@ -85,7 +88,8 @@ func (s *Source) resolvePath(ctx context.Context) (string, error) {
 	s.references = readReferences(ctx, entryFile(path))
 
 	if !isFile(path) && kustomizationIn(path) == "" {
-		if path, err = s.narrowToRelease(path); err != nil {
+		path, err = s.narrowToRelease(path)
+		if err != nil {
 			return "", err
 		}
 	}
@@ -93,7 +97,13 @@ func (s *Source) resolvePath(ctx context.Context) (string, error) {
 		return s.references.unitOf(path), nil
 	}
 
-	users := keep(s.references.of(path), func(ref reference) bool { return ref.route <= patching })
+	return s.resolvePatch(path)
+}
+
+// resolvePatch returns the directory of the kustomization that uses a file as a patch, and records
+// the names of the patched objects. If the file is not a patch, resolvePatch returns the file's path.
+func (s *Source) resolvePatch(path string) (string, error) {
+	users := keep(s.references.usesOf(path), func(ref reference) bool { return ref.route.isByKustomize() })
 	if !slices.ContainsFunc(users, func(ref reference) bool { return ref.route == patching }) {
 		return path, nil
 	}
@@ -129,7 +139,7 @@ func (s *Source) openLayer(ctx context.Context, path string) (*layer, error) {
 // chainToRender returns the references above a path that must be rendered with the path.
 func (s *Source) chainToRender(alone *layer) []reference {
 	chain, _ := s.followUsers(entryFile(alone.path))
-	if i := slices.IndexFunc(chain, func(ref reference) bool { return ref.route > deployedByFlux }); i >= 0 {
+	if i := slices.IndexFunc(chain, func(ref reference) bool { return !ref.route.isByKustomizeOrFlux() }); i >= 0 {
 		chain = chain[:i]
 	}
 
@@ -146,7 +156,9 @@ func (s *Source) chainToRender(alone *layer) []reference {
 func (s *Source) openChain(ctx context.Context, alone *layer, chain []reference) (e environment, err error) {
 	l := alone
 	if len(chain) > 0 {
-		if l, err = s.openLayer(ctx, s.references.unitOf(chain[len(chain)-1].from)); err != nil {
+		outermost := s.references.unitOf(chain[len(chain)-1].from)
+		l, err = s.openLayer(ctx, outermost)
+		if err != nil {
 			return e, err
 		}
 	}
@@ -164,7 +176,8 @@ func (s *Source) openChain(ctx context.Context, alone *layer, chain []reference)
 		if len(deployers) != 1 {
 			return e, fmt.Errorf("%d of the rendered Flux Kustomizations deploy %s", len(deployers), displayName(dir))
 		}
-		if l, err = s.openDeployed(ctx, l, deployers[0]); err != nil {
+		l, err = s.openDeployed(ctx, l, deployers[0])
+		if err != nil {
 			return e, err
 		}
 	}
@@ -179,7 +192,9 @@ func (s *Source) openChain(ctx context.Context, alone *layer, chain []reference)
 
 // deployersOf returns the Flux Kustomizations of a layer that deploy a directory.
 func (s *Source) deployersOf(dir string, l *layer) manifest.Rendering {
-	return keep(l.unchanged.objects, func(o *manifest.Object) bool { return isDeployer(o) && s.deployedDirectory(l, o) == dir })
+	return keep(l.unchanged.objects, func(o *manifest.Object) bool {
+		return isDeployer(o) && s.deployedDirectory(l, o) == dir
+	})
 }
 
 // traceObjects returns the objects of a layer that come from a part of its files. It follows an
@@ -187,23 +202,7 @@ func (s *Source) deployersOf(dir string, l *layer) manifest.Rendering {
 func (s *Source) traceObjects(ctx context.Context, part, whole *layer) (map[manifest.ObjectID]bool, error) {
 	const annotation = "kernel-gossip.io/traced"
 
-	marked := Changes{}
-	mark := func(f *File, document int, at yamledit.Path) {
-		at = at.Key(annotation)
-		if text, err := yamledit.Set(yamledit.Detach(marked.Text(f), document, at), document, at, yamledit.String("here")); err == nil {
-			marked[f] = text
-		}
-	}
-	if part.kustomization != nil {
-		mark(part.kustomization, 0, yamledit.Keys("commonAnnotations"))
-	} else {
-		for at, n := range s.definitions(part.files) {
-			isPatch := slices.Contains(at.Path, yamledit.Step{Kind: yamledit.EmbeddedStep})
-			if !isPatch && slices.ContainsFunc(manifest.Read([]*yaml.Node{n}), leadsToPods) {
-				mark(at.File, at.Document, at.Path.Key("metadata", "annotations"))
-			}
-		}
-	}
+	marked := s.annotateObjects(part, annotation)
 	if len(marked) == 0 { // A file with values stands for its kustomization.
 		return nil, nil
 	}
@@ -224,6 +223,31 @@ func (s *Source) traceObjects(ctx context.Context, part, whole *layer) (map[mani
 	return named, nil
 }
 
+// annotateObjects returns the changes that add an annotation to the objects of a layer.
+func (s *Source) annotateObjects(l *layer, annotation string) Changes {
+	changes := Changes{}
+	annotate := func(f *File, document int, annotations yamledit.Path) {
+		at := annotations.Key(annotation)
+		detached := yamledit.Detach(changes.Text(f), document, at)
+		if text, err := yamledit.Set(detached, document, at, yamledit.String("here")); err == nil {
+			changes[f] = text
+		}
+	}
+
+	if l.kustomization != nil {
+		annotate(l.kustomization, 0, yamledit.Keys("commonAnnotations"))
+		return changes
+	}
+
+	for at, n := range s.definitionsIn(l.files) {
+		isPatch := slices.Contains(at.Path, yamledit.Step{Kind: yamledit.EmbeddedStep})
+		if !isPatch && slices.ContainsFunc(manifest.Read([]*yaml.Node{n}), leadsToPods) {
+			annotate(at.File, at.Document, at.Path.Key("metadata", "annotations"))
+		}
+	}
+	return changes
+}
+
 // adoptFiles reduces the source to the files of its layers, and marks the files that seem to belong
 // to the environment. The function markSharedFiles later checks who else uses those files.
 func (s *Source) adoptFiles() {
@@ -231,6 +255,9 @@ func (s *Source) adoptFiles() {
 	ownPaths := []string{e.path}
 	isRendered := map[*File]bool{}
 	isReached := map[*File]bool{} // from the user's path
+
+	// Walk up from the last layer. The layer that renders the user's path is the last one that counts
+	// as below that path, and only if all of its objects come from the path.
 	isBelowPath := true
 	for l := range s.layer.upward {
 		if l == e.layer && e.named != nil {
@@ -239,20 +266,25 @@ func (s *Source) adoptFiles() {
 		if isBelowPath {
 			ownPaths = append(ownPaths, l.path)
 		}
-		ownPaths = append(ownPaths, l.components()...)
+		ownPaths = append(ownPaths, l.componentDirectories()...)
 		for _, f := range l.files {
 			isRendered[f] = true
 			isReached[f] = isReached[f] || isBelowPath
 		}
-		isBelowPath = isBelowPath && l != e.layer
+		if l == e.layer {
+			isBelowPath = false
+		}
 	}
 
 	s.Files = keep(s.Files, func(f *File) bool { return isRendered[f] })
 	maps.DeleteFunc(s.byPath, func(_ string, f *File) bool { return !isRendered[f] })
+
 	for _, f := range s.Files {
 		isBeside := len(e.chain) == 0 && isFile(e.path) && filepath.Dir(f.Path) == filepath.Dir(e.path)
+		isInOwnPath := slices.ContainsFunc(ownPaths, func(dir string) bool { return isInside(f.Path, dir) })
+
 		f.Scope = Shared
-		if isBeside || s.belongsToChain(f) || slices.ContainsFunc(ownPaths, func(dir string) bool { return isInside(f.Path, dir) }) {
+		if isBeside || s.belongsToChain(f) || isInOwnPath {
 			f.Scope = Own
 		}
 		f.isBystander = f.Scope == Shared && !isReached[f]
@@ -262,7 +294,7 @@ func (s *Source) adoptFiles() {
 // belongsToChain reports whether a file is in the environment's chain, or is a manifest or a patch
 // that a file of the chain lists in its own directory.
 func (s *Source) belongsToChain(f *File) bool {
-	users := s.references.of(f.Path)
+	users := s.references.usesOf(f.Path)
 	for _, link := range s.environment.chain {
 		isListed := slices.ContainsFunc(users, func(ref reference) bool { return ref.from == link.from })
 		isPart := isListed && isInside(f.Path, link.dir) && !s.references.isKustomization(f.Path)

@@ -78,7 +78,11 @@ func (s *Source) isOtherRepository(origin manifest.ObjectID, visible manifest.Re
 
 // referredID reads a reference, such as a sourceRef, of an object in the given namespace.
 func referredID(ref *yaml.Node, namespace string) manifest.ObjectID {
-	return manifest.ObjectID{Kind: yamledit.Text(ref, "kind"), Namespace: cmp.Or(yamledit.Text(ref, "namespace"), namespace), Name: yamledit.Text(ref, "name")}
+	return manifest.ObjectID{
+		Kind:      yamledit.Text(ref, "kind"),
+		Namespace: cmp.Or(yamledit.Text(ref, "namespace"), namespace),
+		Name:      yamledit.Text(ref, "name"),
+	}
 }
 
 // findFluxSource returns a source such as a HelmRepository, or nil. Another Flux Kustomization often
@@ -91,7 +95,8 @@ func (s *Source) findFluxSource(id manifest.ObjectID, visible manifest.Rendering
 	found := keep(s.references.fluxSources, func(o *manifest.Object) bool { return o.Kind == id.Kind && o.Name == id.Name })
 	found = prefer(found, func(o *manifest.Object) bool { return sameNamespace(o.Namespace, id.Namespace) })
 	found = slices.CompactFunc(found, func(a, b *manifest.Object) bool {
-		return yamledit.Text(a.Root, "spec", "url") == yamledit.Text(b.Root, "spec", "url") && pinnedVersion(a.Root) == pinnedVersion(b.Root)
+		hasSameURL := yamledit.Text(a.Root, "spec", "url") == yamledit.Text(b.Root, "spec", "url")
+		return hasSameURL && pinnedVersion(a.Root) == pinnedVersion(b.Root)
 	})
 	if len(found) != 1 {
 		return nil
@@ -99,15 +104,15 @@ func (s *Source) findFluxSource(id manifest.ObjectID, visible manifest.Rendering
 	return found[0].Root
 }
 
-// components returns the directories of the components that the layer's deployer adds.
-func (l *layer) components() []string {
+// componentDirectories returns the directories of the components that the layer's deployer adds.
+func (l *layer) componentDirectories() []string {
 	if l.deployer == nil {
 		return nil
 	}
 
 	var all []string
 	mayBeMissing := yamledit.Text(l.deployer.Root, "spec", "ignoreMissingComponents") == "true"
-	for _, name := range scalars(l.deployer.Root, "spec", "components") {
+	for _, name := range stringsAt(l.deployer.Root, "spec", "components") {
 		if dir := filepath.Join(l.path, name); kustomizationIn(dir) != "" || !mayBeMissing {
 			all = append(all, dir)
 		}
@@ -125,7 +130,7 @@ func (s *Source) readDeployed(ctx context.Context, l *layer) (resources []string
 		resources, err = scanResources(l.path)
 	}
 
-	for _, path := range slices.Concat(resources, l.components()) {
+	for _, path := range slices.Concat(resources, l.componentDirectories()) {
 		err = errors.Join(err, reader.readReference(ctx, l.path, path, false))
 	}
 	return resources, err
@@ -162,25 +167,46 @@ func isManifestFile(path string) bool {
 // own kustomization, which gives another order of steps than an overlay would.
 func (s *Source) buildDeployed(ctx context.Context, l *layer, in Input, resources []string, spec *yaml.Node) ([]*yaml.Node, error) {
 	file := l.kustomization
-	dir := s.copy.path(l.path)
+	dir := s.workspace.path(l.path)
 	if file == nil {
-		dir = filepath.Join(s.copy.root, "flux")
+		dir = filepath.Join(s.workspace.root, "flux")
 		file = &File{Path: filepath.Join(dir, "kustomization.yaml")}
 	}
 	relative := func(paths []string) (names []*yaml.Node) {
 		for _, path := range paths {
-			names = append(names, yamledit.String(relativeName(dir, s.copy.path(path))))
+			names = append(names, yamledit.String(relativeName(dir, s.workspace.path(path))))
 		}
 		return names
 	}
 
-	fields := maps.Collect(yamledit.Entries(append(s.Documents(file, in.Changes), nil)[0]))
-	for from, to := range map[string]string{"targetNamespace": "namespace", "namePrefix": "namePrefix", "nameSuffix": "nameSuffix"} {
+	var original *yaml.Node
+	if documents := s.Documents(file, in.Changes); len(documents) > 0 {
+		original = documents[0]
+	}
+	text, err := yamledit.Encode(extendKustomization(original, spec, relative(resources), relative(l.componentDirectories())))
+	if err != nil {
+		return nil, err
+	}
+
+	changes := Changes{}
+	maps.Copy(changes, in.Changes)
+	changes[file] = text
+	return s.runRenderer(ctx, Input{Changes: changes}, installedKustomize(false).withWord(dir))
+}
+
+// extendKustomization returns a copy of a kustomization with the settings in the spec of a Flux
+// Kustomization, and with more resources and components. The original may be nil.
+func extendKustomization(original, spec *yaml.Node, resources, components []*yaml.Node) *yaml.Node {
+	fields := maps.Collect(yamledit.Entries(original))
+
+	overrides := map[string]string{"targetNamespace": "namespace", "namePrefix": "namePrefix", "nameSuffix": "nameSuffix"}
+	for from, to := range overrides {
 		if text := yamledit.Text(spec, from); text != "" {
 			fields[to] = yamledit.String(text)
 		}
 	}
-	added := map[string][]*yaml.Node{"resources": relative(resources), "components": relative(l.components()), "patches": nil}
+
+	added := map[string][]*yaml.Node{"resources": resources, "components": components, "patches": nil}
 	for _, p := range patchesIn(spec) {
 		added["patches"] = append(added["patches"], p.entry())
 	}
@@ -192,13 +218,5 @@ func (s *Source) buildDeployed(ctx context.Context, l *layer, in Input, resource
 	for key, value := range fields {
 		kustomization.Content = append(kustomization.Content, yamledit.String(key), yamledit.Copy(value))
 	}
-	text, err := yamledit.Encode(kustomization)
-	if err != nil {
-		return nil, err
-	}
-
-	changes := Changes{}
-	maps.Copy(changes, in.Changes)
-	changes[file] = text
-	return s.runRenderer(ctx, Input{Changes: changes}, installedKustomize(false).withWord(dir))
+	return kustomization
 }

@@ -21,15 +21,16 @@ func repositoryRoot(path string) string {
 	return ""
 }
 
-// git runs a query that reads and prints fields with NUL separators.
-func git(ctx context.Context, root string, input []string, args ...string) ([]string, error) {
+// queryGit runs a query that reads and prints fields with NUL separators.
+func queryGit(ctx context.Context, root string, input []string, args ...string) ([]string, error) {
 	// The checkout may belong to another user, as in a container. That is safe here, because the
 	// file system monitor is the only program of the repository that these queries would run.
 	options := []string{"-C", root, "-c", "safe.directory=" + filepath.ToSlash(root), "-c", "core.fsmonitor="}
 	cmd := exec.CommandContext(ctx, "git", append(options, args...)...)
 	cmd.Stdin = strings.NewReader(strings.Join(input, "\x00"))
+
 	out, err := cmd.Output()
-	if exit := (*exec.ExitError)(nil); errors.As(err, &exit) {
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 		if exit.ExitCode() == 1 { // There is no match.
 			return nil, nil
 		}

@@ -57,27 +57,38 @@ const (
 		"--qps --show-only --timeout --values"
 )
 
+// openHelmCommand checks the user's Helm command, and copies its chart and its values files.
 func (s *Source) openHelmCommand(ctx context.Context, args []string) error {
-	c, err := parseCommand(args, strings.Fields(downloadFlags+" "+setFlags+" "+otherValueFlags),
-		map[string]string{"-a": "--api-versions", "-f": "--values", "-l": "--labels", "-n": "--namespace", "-s": "--show-only"})
+	takesValue := strings.Fields(downloadFlags + " " + setFlags + " " + otherValueFlags)
+	longNames := map[string]string{
+		"-a": "--api-versions",
+		"-f": "--values",
+		"-l": "--labels",
+		"-n": "--namespace",
+		"-s": "--show-only",
+	}
+
+	c, err := parseCommand(args, takesValue, longNames)
 	switch {
 	case err != nil:
 		return err
 	case len(c.words) == 0 || c.words[0] != "template":
-		return errUnsafeCommand(strings.Join(append([]string{c.program}, c.words[:min(1, len(c.words))]...), " "))
+		subcommand := c.words[:min(1, len(c.words))]
+		return errUnsafeCommand(strings.Join(append([]string{c.program}, subcommand...), " "))
 	case len(c.words) < 2 || len(c.words) > 3:
 		return fmt.Errorf("helm template takes a release name and a chart, not %q", c.words[1:])
-	case c.values("--output-dir") != nil:
+	case c.flagValues("--output-dir") != nil:
 		return errors.New("remove --output-dir from the Helm command, because it must print the manifests")
-	case c.values("--post-renderer") != nil:
+	case c.flagValues("--post-renderer") != nil:
 		return errors.New("remove --post-renderer from the Helm command, because a post-renderer would receive marker values and can write them to the checkout")
 	}
+
 	if err := s.openChart(ctx, c, nil); err != nil {
 		return err
 	}
 	h := s.Helm
 	h.command = h.command.without("--values")
-	for _, list := range c.values("--values") {
+	for _, list := range c.flagValues("--values") {
 		for name := range strings.SplitSeq(list, ",") {
 			if !strings.Contains(name, "://") {
 				s.noteRepository(name)
@@ -113,78 +124,104 @@ func (h *Helm) IsCommand() bool { return h.release == nil }
 func (s *Source) openChart(ctx context.Context, c command, release *releaseStep) error {
 	h := &Helm{source: s, parent: s.Helm, release: release}
 	s.Helm = h
-	if given := c.values("--namespace"); given != nil {
-		s.Namespace, s.HasNamespace = given[len(given)-1], true
-	} else if s.Namespace = cmp.Or(os.Getenv("HELM_NAMESPACE"), s.Namespace); s.Namespace != "" {
-		c = c.with("--namespace", s.Namespace)
+
+	if given := c.flagValues("--namespace"); given != nil {
+		s.Namespace = given[len(given)-1]
+		s.HasNamespace = true
+	} else {
+		s.Namespace = cmp.Or(os.Getenv("HELM_NAMESPACE"), s.Namespace)
+		if s.Namespace != "" {
+			c = c.with("--namespace", s.Namespace)
+		}
 	}
-	for _, f := range c.only(strings.Fields(setFlags)...).flags {
+	for _, f := range c.withOnly(strings.Fields(setFlags)...).flags {
 		h.Overrides = append(h.Overrides, f.value)
 	}
-	help, err := s.run(ctx, c.program, "template", "--help")
+
+	help, err := s.runProgram(ctx, c.program, "template", "--help")
 	if err != nil {
 		return err
 	}
 	h.canSkipSchema = strings.Contains(help, "--skip-schema-validation")
 
 	reference := c.words[len(c.words)-1]
-	path, err := realPath(reference)
-	isLocal := filepath.IsAbs(reference) || strings.HasPrefix(reference, ".")
-	switch {
-	case c.values("--repo") != nil && !isLocal, err != nil && !isLocal:
-		if path, err = s.download(ctx, c, reference); err == nil {
-			err = h.unpackChart(path, reference)
-		}
-	case err != nil:
-	case isFile(path):
-		err = h.unpackChart(path, reference)
-	default:
-		if release == nil {
-			s.noteRepository(reference)
-		}
-		h.directory = path
-		err = h.copyChart(ctx, path, release != nil || c.values("--dependency-update") != nil)
-	}
-	if err != nil {
+	if err := h.fetchChart(ctx, c, reference); err != nil {
 		return fmt.Errorf("reading the chart %s: %w", reference, err)
 	}
+
 	h.command = c.without("--repo", "--version", "--verify")
 	h.command.words = append(slices.Clone(c.words[:len(c.words)-1]), h.chart)
 	return nil
 }
 
-// download pulls a remote chart once, so that all renderings use the same version.
-func (s *Source) download(ctx context.Context, c command, reference string) (string, error) {
-	dir, err := os.MkdirTemp(s.copy.root, "download")
+// fetchChart puts a chart into the workspace. The reference is a remote chart, an archive or a directory.
+func (h *Helm) fetchChart(ctx context.Context, c command, reference string) error {
+	path, pathErr := realPath(reference)
+	isLocal := filepath.IsAbs(reference) || strings.HasPrefix(reference, ".")
+	seemsRemote := c.flagValues("--repo") != nil || pathErr != nil
+
+	switch {
+	case seemsRemote && !isLocal:
+		archive, err := h.source.downloadChart(ctx, c, reference)
+		if err != nil {
+			return err
+		}
+		return h.unpackChart(archive, reference)
+	case pathErr != nil:
+		return pathErr
+	case isFile(path):
+		return h.unpackChart(path, reference)
+	}
+
+	if h.release == nil {
+		h.source.noteRepository(reference)
+	}
+	h.directory = path
+	withDependencies := h.release != nil || c.flagValues("--dependency-update") != nil
+	return h.copyChart(ctx, path, withDependencies)
+}
+
+// downloadChart pulls a remote chart once, so that all renderings use the same version.
+func (s *Source) downloadChart(ctx context.Context, c command, reference string) (string, error) {
+	dir, err := os.MkdirTemp(s.workspace.root, "download")
 	if err != nil {
 		return "", err
 	}
-	pull := c.only(strings.Fields(downloadFlags+" "+downloadSwitches)...).with("--destination", dir)
+
+	pull := c.withOnly(strings.Fields(downloadFlags+" "+downloadSwitches)...).with("--destination", dir)
 	pull.words = []string{"pull", reference}
-	if _, err := s.run(ctx, c.program, pull.args()...); err != nil {
+	if _, err := s.runProgram(ctx, c.program, pull.args()...); err != nil {
 		return "", fmt.Errorf("it is not a local path, and %w", err)
 	}
+
 	entries, err := os.ReadDir(dir)
 	if err != nil || len(entries) == 0 {
 		return "", errors.Join(errors.New("helm pull saved no archive"), err)
 	}
-	if c.values("--version") == nil && !strings.HasSuffix(reference, ".tgz") && !strings.Contains(filepath.Base(reference), ":") {
+
+	referenceHasVersion := strings.HasSuffix(reference, ".tgz") || strings.Contains(filepath.Base(reference), ":")
+	if c.flagValues("--version") == nil && !referenceHasVersion {
 		s.Warnings = append(s.Warnings, fmt.Sprintf("No chart version was given, so %s was rendered. If the release runs another version, its values may differ.", entries[0].Name()))
 	}
 	return filepath.Join(dir, entries[0].Name()), nil // A provenance file sorts after its archive.
 }
 
 func (h *Helm) unpackChart(archive, reference string) error {
-	dir, files, err := h.source.copy.unpack(archive)
+	dir, files, err := h.source.workspace.unpack(archive)
 	if err != nil {
 		return err
 	}
+
 	h.chart = dir
 	for _, path := range files {
-		if f, err := h.addChartFile(path); err != nil {
+		f, err := h.addChartFile(path)
+		if err != nil {
 			return err
-		} else if f != nil {
-			f.Scope, f.Name = ReadOnly, filepath.ToSlash(strings.TrimPrefix(path, dir+string(filepath.Separator)))+" of the chart "+reference
+		}
+		if f != nil {
+			nameInChart := strings.TrimPrefix(path, dir+string(filepath.Separator))
+			f.Name = filepath.ToSlash(nameInChart) + " of the chart " + reference
+			f.Scope = ReadOnly
 		}
 	}
 	return nil
@@ -197,25 +234,42 @@ func (h *Helm) copyChart(ctx context.Context, dir string, withDependencies bool)
 	if err != nil {
 		return err
 	}
-	files, err := h.source.copy.add(ctx, dir, helmIgnore(dir))
+
+	files, err := h.source.workspace.add(ctx, dir, helmIgnore(dir))
 	if err != nil {
 		return err
 	}
+
 	for _, path := range files {
 		if _, err := h.addChartFile(path); err != nil {
 			return err
 		}
 	}
-	if documents, _ := yamledit.Parse(string(description)); withDependencies && len(files) > 0 && len(documents) > 0 {
-		for _, dependency := range yamledit.Items(yamledit.Get(documents[0], "dependencies")) {
-			if path, ok := strings.CutPrefix(yamledit.Text(dependency, "repository"), "file://"); ok && !filepath.IsAbs(path) {
-				if err := h.copyChart(ctx, filepath.Join(dir, path), true); err != nil && !errors.Is(err, fs.ErrNotExist) { // The chart may have a copy.
-					return err
-				}
-			}
+
+	documents, _ := yamledit.Parse(string(description))
+	isFirstCopy := len(files) > 0
+	if withDependencies && isFirstCopy && len(documents) > 0 {
+		if err := h.copyDependencies(ctx, dir, documents[0]); err != nil {
+			return err
 		}
 	}
-	h.chart = h.source.copy.path(dir)
+	h.chart = h.source.workspace.path(dir)
+	return nil
+}
+
+// copyDependencies copies the charts that a Chart.yaml lists with relative file:// paths.
+func (h *Helm) copyDependencies(ctx context.Context, dir string, description *yaml.Node) error {
+	for _, dependency := range yamledit.Items(yamledit.Get(description, "dependencies")) {
+		path, isLocal := strings.CutPrefix(yamledit.Text(dependency, "repository"), "file://")
+		if !isLocal || filepath.IsAbs(path) {
+			continue
+		}
+
+		err := h.copyChart(ctx, filepath.Join(dir, path), true)
+		if err != nil && !errors.Is(err, fs.ErrNotExist) { // The chart may have a copy.
+			return err
+		}
+	}
 	return nil
 }
 
@@ -235,6 +289,8 @@ func (h *Helm) addChartFile(path string) (*File, error) {
 	return f, err
 }
 
+// render returns the chart's documents, and caches the rendering without changes. If that rendering
+// fails for a release with unknown values, render tries again with placeholders.
 func (h *Helm) render(ctx context.Context, in Input) (_ []*yaml.Node, err error) {
 	if len(in.Changes) > 0 || in.Trial || in.Fresh {
 		return h.renderChanged(ctx, in)
@@ -254,22 +310,28 @@ func (h *Helm) render(ctx context.Context, in Input) (_ []*yaml.Node, err error)
 		r.usesPlaceholders = true
 		return h.render(ctx, in)
 	}
-	if failure, ok := errors.AsType[*ProgramError](err); !ok || !strings.HasPrefix(failure.Command, "helm") {
-		return nil, err
-	}
-	if environments := h.source.Environments(); len(environments) > 0 {
-		return nil, fmt.Errorf("%w\nThe values may be incomplete, so pass the path of one environment, such as %s", err, environments[0])
-	}
-	return nil, fmt.Errorf("%w\nIf the chart needs APIs of the cluster, add --api-versions. If it needs values that are not in the checkout, make the change by hand", err)
+	return nil, h.adviseOnFailure(err)
 }
 
+// adviseOnFailure adds a next step to an error if Helm has failed to render a release.
+func (h *Helm) adviseOnFailure(err error) error {
+	if failure, ok := errors.AsType[*ProgramError](err); !ok || !strings.HasPrefix(failure.Command, "helm") {
+		return err
+	}
+	if environments := h.source.Environments(); len(environments) > 0 {
+		return fmt.Errorf("%w\nThe values may be incomplete, so pass the path of one environment, such as %s", err, environments[0])
+	}
+	return fmt.Errorf("%w\nIf the chart needs APIs of the cluster, add --api-versions. If it needs values that are not in the checkout, make the change by hand", err)
+}
+
+// renderChanged runs Helm, and then the post-renderers of the release.
 func (h *Helm) renderChanged(ctx context.Context, in Input) ([]*yaml.Node, error) {
-	documents, err := h.run(ctx, h.command, in)
+	documents, err := h.runTemplate(ctx, h.command, in)
 	if err != nil || h.release == nil {
 		return documents, err
 	}
 
-	r, err := h.release.current(ctx, in)
+	r, err := h.release.afterChanges(ctx, in)
 	for i := 0; err == nil && i < len(r.postRenderers); i++ {
 		documents, err = h.source.postRender(ctx, documents, r.postRenderers[i])
 	}
@@ -279,48 +341,72 @@ func (h *Helm) renderChanged(ctx context.Context, in Input) ([]*yaml.Node, error
 // typedValue matches the values that Helm's --set does not read as strings.
 var typedValue = regexp.MustCompile(`^(true|false|null|\d{1,9})$`)
 
-func (h *Helm) run(ctx context.Context, c command, in Input) ([]*yaml.Node, error) {
+// runTemplate runs a Helm command with the values of the release, if there is one, and of the input.
+func (h *Helm) runTemplate(ctx context.Context, c command, in Input) ([]*yaml.Node, error) {
 	r := &release{}
 	if h.release != nil {
 		var err error
-		if r, err = h.release.current(ctx, in); err != nil {
-			return nil, err
-		}
-	}
-	for i, values := range append(slices.Clip(r.values), in.Values) {
-		if yamledit.IsNull(values) {
-			continue
-		}
-		text, err := yamledit.Encode(yamledit.Copy(values))
+		r, err = h.release.afterChanges(ctx, in)
 		if err != nil {
 			return nil, err
 		}
-		path, err := h.source.copy.write(fmt.Sprintf("values-%d.yaml", i), text)
-		if err != nil {
-			return nil, err
-		}
-		c = c.with("--values", csvField(path))
 	}
-	for i, v := range r.singleValues {
-		switch {
-		case v.text == nil && h.release.usesPlaceholders:
-			c = c.with("--set", v.key+"=placeholder")
-		case v.text == nil:
-		case typedValue.MatchString(*v.text):
-			c = c.with("--set", v.key+"="+*v.text)
-		default: // Other users of the machine could read a secret in an argument.
-			path, err := h.source.copy.write(fmt.Sprintf("value-%d", i), *v.text)
-			if err != nil {
-				return nil, err
-			}
-			c = c.withFile(v.key, path)
-		}
+
+	c, err := h.passValues(c, append(slices.Clip(r.values), in.Values))
+	if err != nil {
+		return nil, err
 	}
+	c, err = h.passSingleValues(c, r.singleValues)
+	if err != nil {
+		return nil, err
+	}
+
 	mayViolateSchema := h.release != nil && h.release.usesPlaceholders && r.hasVariables()
 	if h.canSkipSchema && (in.Trial || mayViolateSchema) {
 		c = c.with("--skip-schema-validation", "true")
 	}
 	return h.source.runRenderer(ctx, in, c)
+}
+
+// passValues writes each tree of values to a file, and returns the command with those files.
+func (h *Helm) passValues(c command, trees []*yaml.Node) (command, error) {
+	for i, values := range trees {
+		if yamledit.IsNull(values) {
+			continue
+		}
+
+		text, err := yamledit.Encode(yamledit.Copy(values))
+		if err != nil {
+			return command{}, err
+		}
+		path, err := h.source.workspace.write(fmt.Sprintf("values-%d.yaml", i), text)
+		if err != nil {
+			return command{}, err
+		}
+		c = c.with("--values", csvField(path))
+	}
+	return c, nil
+}
+
+// passSingleValues returns the command with flags that set the release's values for single keys.
+func (h *Helm) passSingleValues(c command, values []singleValue) (command, error) {
+	for i, v := range values {
+		switch {
+		case v.text == nil: // The value is not in the checkout.
+			if h.release.usesPlaceholders {
+				c = c.with("--set", v.key+"=placeholder")
+			}
+		case typedValue.MatchString(*v.text):
+			c = c.with("--set", v.key+"="+*v.text)
+		default: // Other users of the machine could read a secret in an argument.
+			path, err := h.source.workspace.write(fmt.Sprintf("value-%d", i), *v.text)
+			if err != nil {
+				return command{}, err
+			}
+			c = c.withFile(v.key, path)
+		}
+	}
+	return c, nil
 }
 
 // MergedValues returns, as YAML, the values that the templates receive, including the values of all
@@ -332,14 +418,17 @@ func (h *Helm) MergedValues(ctx context.Context, changes Changes) (string, error
 	const name = "templates/zzz-merged-values.yaml"
 	const template = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: merged-values}\ndata:\n  values: {{ toYaml .Values | b64enc | quote }}\n"
 	path := filepath.Join(h.chart, name)
-	if err := create(path, strings.NewReader(template), 0); err != nil {
+	if err := createFile(path, strings.NewReader(template), 0); err != nil {
 		return "", err
 	}
 	defer os.Remove(path)
-	documents, err := h.run(ctx, h.command.without("--show-only", "--debug").with("--show-only", name), Input{Changes: changes})
+
+	c := h.command.without("--show-only", "--debug").with("--show-only", name)
+	documents, err := h.runTemplate(ctx, c, Input{Changes: changes})
 	if err != nil {
 		return "", err
 	}
+
 	for _, root := range documents {
 		if encoded := yamledit.Text(root, "data", "values"); encoded != "" {
 			text, err := base64.StdEncoding.DecodeString(encoded)

@@ -16,6 +16,7 @@ func helmIgnore(chart string) func(path string, entry fs.DirEntry) bool {
 			rules = append(rules, rule)
 		}
 	}
+
 	return func(path string, entry fs.DirEntry) bool {
 		if !isInside(path, chart) || entry.Name() == ".helmignore" {
 			return false
@@ -24,7 +25,8 @@ func helmIgnore(chart string) func(path string, entry fs.DirEntry) bool {
 			rule, onlyDirectories := strings.CutSuffix(rule, "/")
 			name := entry.Name()
 			if strings.Contains(rule, "/") {
-				rule, name = strings.TrimPrefix(rule, "/"), relativeName(chart, path)
+				rule = strings.TrimPrefix(rule, "/")
+				name = relativeName(chart, path)
 			}
 			if matches, _ := filepath.Match(rule, name); matches && (entry.IsDir() || !onlyDirectories) {
 				return true

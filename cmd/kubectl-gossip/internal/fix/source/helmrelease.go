@@ -19,15 +19,17 @@ var aboutResources = regexp.MustCompile(`(?i)resources|limits|cpu`)
 
 // readHelmRelease translates a HelmRelease. Its references are looked up among the objects.
 func (s *Source) readHelmRelease(o *manifest.Object, objects manifest.Rendering) *release {
-	const longestName = 53
 	spec := yamledit.Get(o.Root, "spec")
-	chart, target := yamledit.Get(spec, "chart", "spec"), yamledit.Text(spec, "targetNamespace")
-	r := &release{id: o.ObjectID, root: o.Root, valuesPath: yamledit.Keys("spec", "values"), namespace: cmp.Or(target, o.Namespace)}
-	if r.name = cmp.Or(yamledit.Text(spec, "releaseName"), strings.TrimPrefix(target+"-"+o.Name, "-")); len(r.name) > longestName {
-		r.name = fmt.Sprintf("%s-%x", r.name[:40], sha256.Sum256([]byte(r.name)))[:longestName]
+	r := &release{
+		id:         o.ObjectID,
+		root:       o.Root,
+		valuesPath: yamledit.Keys("spec", "values"),
+		name:       fluxReleaseName(o.Name, spec),
+		namespace:  cmp.Or(yamledit.Text(spec, "targetNamespace"), o.Namespace),
+		cluster:    yamledit.Text(spec, "kubeConfig", "secretRef", "name"),
 	}
-	r.cluster = yamledit.Text(spec, "kubeConfig", "secretRef", "name")
 
+	chart := yamledit.Get(spec, "chart", "spec")
 	switch ref := yamledit.Get(spec, "chartRef"); {
 	case yamledit.Text(ref, "kind") == "OCIRepository":
 		r.chart = readOCIRepository(s.findFluxSource(referredID(ref, o.Namespace), objects))
@@ -41,13 +43,22 @@ func (s *Source) readHelmRelease(o *manifest.Object, objects manifest.Rendering)
 		r.chart = s.readHelmChart(chart, o.Namespace, objects)
 	}
 
-	for _, name := range append(strings.Fields(yamledit.Text(chart, "valuesFile")), scalars(chart, "valuesFiles")...) {
+	fileNames := append(strings.Fields(yamledit.Text(chart, "valuesFile")), stringsAt(chart, "valuesFiles")...)
+	for _, name := range fileNames {
 		r.replacesDefaults = true
-		r.valuesFiles = append(r.valuesFiles, valuesFile{name: name, inChart: true, inRepository: true, optional: yamledit.Text(chart, "ignoreMissingValuesFiles") == "true"})
+		r.valuesFiles = append(r.valuesFiles, valuesFile{
+			name:         name,
+			inChart:      true,
+			inRepository: true,
+			optional:     yamledit.Text(chart, "ignoreMissingValuesFiles") == "true",
+		})
 	}
-	if yamledit.Text(spec, "upgrade", "disableSchemaValidation") == "true" || yamledit.Text(spec, "install", "disableSchemaValidation") == "true" {
+
+	skipsSchema := func(action string) bool { return yamledit.Text(spec, action, "disableSchemaValidation") == "true" }
+	if skipsSchema("upgrade") || skipsSchema("install") {
 		r.flags = append(r.flags, flag{name: "--skip-schema-validation"})
 	}
+
 	for _, from := range yamledit.Items(yamledit.Get(spec, "valuesFrom")) {
 		r.addValuesFrom(from, objects)
 	}
@@ -60,12 +71,28 @@ func (s *Source) readHelmRelease(o *manifest.Object, objects manifest.Rendering)
 	return r
 }
 
+// fluxReleaseName returns the name under which Flux installs a HelmRelease. Flux shortens a long
+// name with a hash.
+func fluxReleaseName(objectName string, spec *yaml.Node) string {
+	const longestName = 53
+
+	defaultName := strings.TrimPrefix(yamledit.Text(spec, "targetNamespace")+"-"+objectName, "-")
+	name := cmp.Or(yamledit.Text(spec, "releaseName"), defaultName)
+	if len(name) <= longestName {
+		return name
+	}
+
+	hashed := fmt.Sprintf("%s-%x", name[:40], sha256.Sum256([]byte(name)))
+	return hashed[:longestName]
+}
+
 // readHelmChart translates the spec of a HelmChart.
 func (s *Source) readHelmChart(spec *yaml.Node, namespace string, objects manifest.Rendering) chartSource {
 	name := yamledit.Text(spec, "chart")
 	origin := referredID(yamledit.Get(spec, "sourceRef"), namespace)
 	if origin.Kind != "GitRepository" && origin.Kind != "Bucket" {
-		return remoteChart(yamledit.Text(s.findFluxSource(origin, objects), "spec", "url"), name, yamledit.Text(spec, "version"))
+		url := yamledit.Text(s.findFluxSource(origin, objects), "spec", "url")
+		return remoteChart(url, name, yamledit.Text(spec, "version"))
 	}
 	if s.isOtherRepository(origin, objects) {
 		return chartSource{name: name}
@@ -88,7 +115,12 @@ func readOCIRepository(root *yaml.Node) chartSource {
 // pinnedVersion returns the digest or the version that an OCIRepository or a HelmChart asks for, or "".
 func pinnedVersion(root *yaml.Node) string {
 	spec := yamledit.Get(root, "spec")
-	return cmp.Or(yamledit.Text(spec, "ref", "digest"), yamledit.Text(spec, "ref", "semver"), yamledit.Text(spec, "ref", "tag"), yamledit.Text(spec, "version"))
+	return cmp.Or(
+		yamledit.Text(spec, "ref", "digest"),
+		yamledit.Text(spec, "ref", "semver"),
+		yamledit.Text(spec, "ref", "tag"),
+		yamledit.Text(spec, "version"),
+	)
 }
 
 // addValuesFrom adds an item of valuesFrom. The ConfigMap or Secret is looked up among the objects.
@@ -99,7 +131,8 @@ func (r *release) addValuesFrom(from *yaml.Node, objects manifest.Rendering) {
 		text = dataOf(o.Root, entry.key)
 	}
 
-	name, path := yamledit.Text(from, "kind")+" "+yamledit.Text(from, "name"), yamledit.Text(from, "targetPath")
+	name := yamledit.Text(from, "kind") + " " + yamledit.Text(from, "name")
+	path := yamledit.Text(from, "targetPath")
 	switch {
 	case text == nil && aboutResources.MatchString(path):
 		r.refusal = fmt.Errorf("%s sets %s and takes precedence over spec.values; change the value there", name, path)
@@ -121,6 +154,7 @@ func dataOf(object *yaml.Node, key string) *string {
 	if n == nil {
 		return nil
 	}
+
 	text := n.Value
 	if yamledit.Text(object, "kind") == "Secret" && yamledit.Get(object, "stringData", key) == nil {
 		decoded, err := base64.StdEncoding.DecodeString(text)

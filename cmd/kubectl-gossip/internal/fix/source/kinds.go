@@ -46,7 +46,8 @@ const (
 // Advice says how to reach workloads that the documents only describe indirectly. It returns "" if
 // the documents describe no such workloads.
 func Advice(documents []*yaml.Node) string {
-	advice, hasObjects := "", false
+	advice := ""
+	hasObjects := false
 	for _, root := range documents {
 		switch t := typeOf(root); {
 		case t == argoApplication && yamledit.Text(root, "spec", "source", "path") != "":
@@ -58,8 +59,11 @@ func Advice(documents []*yaml.Node) string {
 		case yamledit.Items(yamledit.Get(root, "releases")) != nil:
 			advice = helmfileAdvice
 		}
-		hasObjects = hasObjects || yamledit.Text(root, "kind") != "" && yamledit.Text(root, "apiVersion") != ""
+		if yamledit.Text(root, "kind") != "" && yamledit.Text(root, "apiVersion") != "" {
+			hasObjects = true
+		}
 	}
+
 	if advice == "" && !hasObjects {
 		return "There are no Kubernetes objects. For a values file, " + helmForm
 	}

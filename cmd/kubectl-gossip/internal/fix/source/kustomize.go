@@ -52,6 +52,7 @@ func installedKustomize(inflatesCharts bool) command {
 	return c.with("--load-restrictor", "LoadRestrictionsNone")
 }
 
+// openKustomizeCommand checks the user's Kustomize command, and copies the files of its directory.
 func (s *Source) openKustomizeCommand(ctx context.Context, args []string, subcommand string) (*layer, error) {
 	c, err := parseCommand(args,
 		strings.Fields("--env --helm-api-versions --helm-command --helm-kube-version --load-restrictor --mount --network-name --output --reorder"),
@@ -61,12 +62,13 @@ func (s *Source) openKustomizeCommand(ctx context.Context, args []string, subcom
 		return nil, err
 	case len(c.words) == 0 || c.words[0] != subcommand:
 		return nil, errUnsafeCommand(strings.Join(args[:min(2, len(args))], " "))
-	case c.values("--output") != nil:
+	case c.flagValues("--output") != nil:
 		return nil, errors.New("remove --output from the command, because it must print the manifests")
 	case len(c.words) > 2:
 		return nil, fmt.Errorf("%s %s takes one directory, not %q", c.program, subcommand, c.words[1:])
 	}
-	given := filepath.Join(append([]string{""}, c.words[1:]...)...)
+
+	given := filepath.Join(c.words[1:]...) // The empty path stands for the working directory.
 	s.noteRepository(given)
 	dir, err := realPath(given)
 	if err != nil {
@@ -83,13 +85,14 @@ func (s *Source) openKustomizeCommand(ctx context.Context, args []string, subcom
 func (s *Source) openKustomize(ctx context.Context, given *command, dir string) (_ *layer, err error) {
 	l := &layer{path: dir}
 	reader := s.newKustomizeReader(l)
-	if l.kustomization, err = reader.readDirectory(ctx, dir); err != nil {
+	l.kustomization, err = reader.readDirectory(ctx, dir)
+	if err != nil {
 		return nil, err
 	}
 
 	c := ptr.Deref(given, installedKustomize(reader.hasCharts))
 	l.build = func(ctx context.Context, in Input, _ manifest.Rendering) ([]*yaml.Node, error) {
-		documents, err := s.runRenderer(ctx, in, c.withWord(s.copy.path(dir)))
+		documents, err := s.runRenderer(ctx, in, c.withWord(s.workspace.path(dir)))
 		if err != nil {
 			return nil, adviseOnFlags(err, c, dir)
 		}
@@ -103,8 +106,9 @@ func adviseOnFlags(err error, c command, dir string) error {
 	switch message := err.Error(); {
 	case strings.Contains(message, "security; file"):
 		return fmt.Errorf("%w\nAdd --load-restrictor=LoadRestrictionsNone to the Kustomize command", err)
-	case strings.Contains(message, "plugins") && c.values("--enable-alpha-plugins") == nil:
-		words := slices.Concat([]string{"--", "kustomize", "build", "--enable-alpha-plugins", "--enable-exec"}, c.args()[1:], []string{displayName(dir)})
+	case strings.Contains(message, "plugins") && c.flagValues("--enable-alpha-plugins") == nil:
+		withPlugins := []string{"--", "kustomize", "build", "--enable-alpha-plugins", "--enable-exec"}
+		words := slices.Concat(withPlugins, c.args()[1:], []string{displayName(dir)})
 		return fmt.Errorf("%w\nIf you trust the plugins, pass the whole command: %s", err, printable.Command(words...))
 	}
 	return err
@@ -124,16 +128,19 @@ func (s *Source) newKustomizeReader(l *layer) *kustomizeReader {
 	return &kustomizeReader{Source: s, into: l, visited: map[string]bool{}}
 }
 
+// readDirectory copies a directory's kustomization and all that it refers to. It returns the kustomization.
 func (k *kustomizeReader) readDirectory(ctx context.Context, dir string) (*File, error) {
 	k.visited[dir] = true
 	f, err := k.readFile(ctx, kustomizationIn(dir))
 	if err != nil {
 		return nil, err
 	}
+
 	documents, err := yamledit.Parse(f.Text)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", f.Name, err)
 	}
+
 	for _, root := range documents {
 		if err := k.readCharts(ctx, dir, root); err != nil {
 			return nil, err
@@ -150,7 +157,7 @@ func (k *kustomizeReader) readCharts(ctx context.Context, dir string, kustomizat
 	for _, chart := range yamledit.Items(yamledit.Get(kustomization, "helmCharts")) {
 		k.hasCharts = true
 		for _, path := range chartDirectories(dir, kustomization, chart) {
-			if _, err := k.copy.add(ctx, path, nil); err != nil && !errors.Is(err, os.ErrNotExist) {
+			if _, err := k.workspace.add(ctx, path, nil); err != nil && !errors.Is(err, os.ErrNotExist) {
 				return err
 			}
 		}
@@ -173,7 +180,7 @@ func (k *kustomizeReader) readFile(ctx context.Context, path string) (*File, err
 	f, err := k.addFile(resolved, Shared)
 	if err == nil {
 		k.into.files = append(k.into.files, f)
-		_, err = k.copy.add(ctx, path, nil)
+		_, err = k.workspace.add(ctx, path, nil)
 	}
 	return f, err
 }
@@ -185,10 +192,12 @@ func (k *kustomizeReader) readReferences(ctx context.Context, dir string, root *
 		if !inPlugin && slices.Contains([]string{"name", "namespace"}, at.Last()) { // A directory often has the same name.
 			return
 		}
+
 		isPlugin := len(at) > 0 && slices.Contains([]string{"generators", "transformers", "validators"}, at[0].Key)
 		if at.Last() == functionAnnotation { // It may name an executable and its arguments.
 			errs = append(errs, k.readReferences(ctx, dir, yamledit.Structure(n.Value), true))
 		}
+
 		_, afterKey, _ := strings.Cut(n.Value, "=") // Generators accept key=path.
 		for _, name := range []string{n.Value, afterKey} {
 			if name == "" || filepath.IsAbs(name) {
@@ -197,24 +206,39 @@ func (k *kustomizeReader) readReferences(ctx context.Context, dir string, root *
 			path := filepath.Join(dir, name)
 			errs = append(errs, k.readReference(ctx, dir, path, isPlugin))
 			if inPlugin && !isInside(dir, path) { // A plugin may also read directories and patterns.
-				matches, _ := filepath.Glob(path)
-				for _, match := range matches {
-					if kustomizationIn(match) == "" && (isFile(match) || !isInside(dir, match)) && strings.ContainsAny(name, "/.") {
-						_, err := k.copy.add(ctx, match, nil)
-						errs = append(errs, err)
-					}
-				}
+				errs = append(errs, k.copyPluginInputs(ctx, dir, name)...)
 			}
 		}
 	})
 	return errors.Join(errs...)
 }
 
+// copyPluginInputs copies the files and directories that match a pattern in a plugin's configuration.
+// The pattern is relative to dir. Kustomize directories and the parents of dir are left out.
+func (k *kustomizeReader) copyPluginInputs(ctx context.Context, dir, pattern string) []error {
+	if looksLikePath := strings.ContainsAny(pattern, "/."); !looksLikePath {
+		return nil
+	}
+
+	var errs []error
+	matches, _ := filepath.Glob(filepath.Join(dir, pattern))
+	for _, match := range matches {
+		isParent := !isFile(match) && isInside(dir, match)
+		if kustomizationIn(match) == "" && !isParent {
+			_, err := k.workspace.add(ctx, match, nil)
+			errs = append(errs, err)
+		}
+	}
+	return errs
+}
+
 const functionAnnotation = "config.kubernetes.io/function"
 
+// readReference copies a file or a Kustomize directory that the kustomization in dir refers to. It
+// ignores other paths. If isPlugin is set, the path is listed as a generator, transformer or validator.
 func (k *kustomizeReader) readReference(ctx context.Context, dir, path string, isPlugin bool) error {
 	if kustomizationIn(path) != "" {
-		path, err := k.copy.link(path)
+		path, err := k.workspace.copyLinks(path)
 		if err == nil && !k.visited[path] {
 			_, err = k.readDirectory(ctx, path)
 		}
@@ -223,11 +247,18 @@ func (k *kustomizeReader) readReference(ctx context.Context, dir, path string, i
 	if k.visited[path] || !isFile(path) {
 		return nil
 	}
+
 	k.visited[path] = true
 	f, err := k.readFile(ctx, path)
-	if err != nil || !isPlugin && !strings.Contains(f.Text, "builtin") && !strings.Contains(f.Text, functionAnnotation) {
+	if err != nil {
 		return err
 	}
+
+	mayConfigurePlugin := isPlugin || strings.Contains(f.Text, "builtin") || strings.Contains(f.Text, functionAnnotation)
+	if !mayConfigurePlugin {
+		return nil
+	}
+
 	// The configuration of a transformer or a generator refers to more files.
 	for _, root := range k.Documents(f, nil) {
 		isBuiltin := yamledit.Text(root, "apiVersion") == "builtin"

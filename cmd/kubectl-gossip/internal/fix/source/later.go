@@ -30,14 +30,14 @@ func (r *references) findLaterSteps(path string, workload manifest.ObjectID) []l
 	visits := []visit{{path: path, object: workload}}
 	for i := 0; i < len(visits); i++ {
 		at := visits[i]
-		for _, ref := range slices.Concat(r.of(at.path), r.computedDeployersOf(at.path)) {
-			next := visit{ref.from, at.object, at.isComputed || HasVariable(ref.dir)}
-			all = append(all, laterStep{ref, at.object, next.isComputed})
+		for _, ref := range slices.Concat(r.usesOf(at.path), r.computedDeployersOf(at.path)) {
+			next := visit{path: ref.from, object: at.object, isComputed: at.isComputed || HasVariable(ref.dir)}
+			all = append(all, laterStep{reference: ref, object: at.object, isComputed: next.isComputed})
 
 			if ref.route == deployedByFlux {
 				next.object = manifest.ObjectID{Kind: "Kustomization", Name: ref.name}
 			}
-			if ref.route <= deployedByFlux && !slices.Contains(visits, next) {
+			if ref.route.isByKustomizeOrFlux() && !slices.Contains(visits, next) {
 				visits = append(visits, next)
 			}
 		}
@@ -68,14 +68,18 @@ func (s *Source) PatchedLater(workload manifest.ObjectID) (own, others []string)
 	if s.layer.kustomization != nil {
 		entries = []*File{s.layer.kustomization}
 	}
+
 	for _, f := range entries {
 		chain, _ := s.followUsers(f.Path)
 		for _, step := range s.references.findLaterSteps(f.Path, workload) {
 			isApplied := rendersDeployer && s.byPath[step.from] != nil
-			mayBeOwn := step.isComputed || slices.ContainsFunc(chain, func(link reference) bool { return link.from == step.from })
+			if isApplied || !step.mayPatchResources(step.object) {
+				continue
+			}
 
+			isInChain := slices.ContainsFunc(chain, func(link reference) bool { return link.from == step.from })
+			mayBeOwn := step.isComputed || isInChain
 			switch name := displayName(step.from); {
-			case isApplied || !step.mayPatchResources(step.object):
 			case mayBeOwn && !rendersDeployer:
 				own = append(own, name)
 			case !slices.Contains(others, name):
@@ -104,9 +108,11 @@ func (s *Source) SuggestCluster() string {
 
 var setsResources = regexp.MustCompile(`\b(limits|requests)\b|[/\s{]resources\b`)
 
+// mayPatchResources reports whether a patch of the referring kustomization, or of its components,
+// may change the resources of a workload.
 func (ref reference) mayPatchResources(workload manifest.ObjectID) bool {
 	patches := map[string][]patch{ref.dir: patchesIn(ref.kustomization)}
-	for _, name := range scalars(ref.kustomization, "components") {
+	for _, name := range stringsAt(ref.kustomization, "components") {
 		dir := filepath.Join(ref.dir, name)
 		text, _ := readText(kustomizationIn(dir), maxTextSize) // A component may be remote.
 		patches[dir] = patchesIn(yamledit.Structure(text))

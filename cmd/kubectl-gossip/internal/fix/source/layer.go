@@ -70,7 +70,12 @@ func (l *layer) render(ctx context.Context, in Input) (*output, error) {
 	}
 
 	objects := manifest.Read(documents)
-	l.latest = &output{changes: in.Changes, documents: documents, objects: objects, visible: slices.Concat(objects, above)}
+	l.latest = &output{
+		changes:   in.Changes,
+		documents: documents,
+		objects:   objects,
+		visible:   slices.Concat(objects, above),
+	}
 	if len(in.Changes) == 0 && l.unchanged == nil {
 		l.unchanged = l.latest
 	}

@@ -38,26 +38,40 @@ func (o Overlay) Target(id manifest.ObjectID) manifest.ObjectID {
 // NewPatch returns the location of a new patch's content in a text of the overlay's file. The
 // location's scaffold adds the patch. The target may be nil.
 func (o Overlay) NewPatch(text string, target *yaml.Node, content string) Location {
-	at := o.Below(yamledit.Keys("patches"))
-	at.Path = at.Path.Index(len(yamledit.Items(at.In(text))))
-	at.Scaffold = &Scaffold{at.Path, patch{target: target, text: content}.entry()}
-	at.Path = at.Path.Key("patch").Embedded()
+	patches := o.Below(yamledit.Keys("patches"))
+	itemPath := patches.Path.Index(len(yamledit.Items(patches.In(text))))
+	item := patch{target: target, text: content}.entry()
+
+	at := o.Location
+	at.Scaffold = &Scaffold{Path: itemPath, Node: item}
+	at.Path = itemPath.Key("patch").Embedded()
 	if o.through == nil {
 		return at
 	}
 
-	operation := yamledit.Strings("op", "add", "path", "/spec/patches/-")
-	entry := yamledit.Keys("value")
-	if !hasPatches(o.through.Root) {
-		operation = yamledit.Strings("op", "add", "path", "/spec/patches")
-		entry = entry.Index(0)
-	}
-	operation.Content = append(operation.Content, yamledit.Nest(entry, at.Scaffold.Node).Content...)
-	encoded, _ := yamledit.Encode(yamledit.List(operation)) // A tree of strings always encodes.
-
-	at.Scaffold.Node = patch{target: PatchTarget(manifest.ObjectID{Kind: o.through.Kind, Name: o.through.Name}), text: encoded}.entry()
-	at.Path = slices.Concat(at.Path.Index(0), entry).Key("patch").Embedded()
+	// The overlay renders only the object's Flux Kustomization, so the patch must be added to that.
+	wrapper, pathInWrapper := wrapPatch(o.through, item)
+	at.Scaffold.Node = wrapper.entry()
+	at.Path = slices.Concat(at.Path, pathInWrapper).Key("patch").Embedded()
 	return at
+}
+
+// wrapPatch returns a JSON patch that appends an item to the patches of a Flux Kustomization. It also
+// returns the path of the item in the text of the JSON patch.
+func wrapPatch(deployer *manifest.Object, item *yaml.Node) (patch, yamledit.Path) {
+	operation := yamledit.Strings("op", "add", "path", "/spec/patches/-")
+	itemPath := yamledit.Keys("value")
+	if !hasPatches(deployer.Root) {
+		operation = yamledit.Strings("op", "add", "path", "/spec/patches")
+		itemPath = itemPath.Index(0)
+	}
+	operation.Content = append(operation.Content, yamledit.Nest(itemPath, item).Content...)
+
+	encoded, _ := yamledit.Encode(yamledit.List(operation)) // A tree of strings always encodes.
+	target := PatchTarget(manifest.ObjectID{Kind: deployer.Kind, Name: deployer.Name})
+	operationPath := yamledit.Path{}.Index(0)
+
+	return patch{target: target, text: encoded}, slices.Concat(operationPath, itemPath)
 }
 
 // PatchTarget returns the selector of a patch for one object.
@@ -124,7 +138,7 @@ func (s *Source) deployerSpecs(l *layer) []Location {
 	}
 
 	var all []Location
-	for at, n := range s.definitions(l.parent.files) {
+	for at, n := range s.definitionsIn(l.parent.files) {
 		isDeployer := typeOf(n) == fluxKustomization && yamledit.Text(n, "metadata", "name") == deployer.Name
 		if isDeployer && hasPatches(n) == hasPatches(deployer.Root) {
 			all = append(all, at.Below(yamledit.Keys("spec")))

@@ -27,20 +27,30 @@ func patchesIn(kustomization *yaml.Node) []patch {
 	var all []patch
 	for _, field := range []string{"patchesStrategicMerge", "patches", "patchesJson6902"} {
 		for _, item := range yamledit.Items(yamledit.Get(kustomization, field)) {
-			p := patch{target: yamledit.Get(item, "target"), path: yamledit.Text(item, "path")}
-			switch content := cmp.Or(yamledit.Get(item, "patch"), item); {
-			case p.path != "":
-			case content.Kind != yaml.ScalarNode:
-				p.text, _ = yamledit.Encode(yamledit.Copy(content)) // A parsed tree always encodes.
-			case content == item && !strings.Contains(item.Value, "\n"):
-				p.path = item.Value
-			default:
-				p.text = content.Value
-			}
-			all = append(all, p)
+			all = append(all, readPatch(item))
 		}
 	}
 	return all
+}
+
+// readPatch reads an item of a list of patches. The item has the field "path" or "patch", or is
+// itself a file name or a patch.
+func readPatch(item *yaml.Node) patch {
+	p := patch{target: yamledit.Get(item, "target"), path: yamledit.Text(item, "path")}
+	if p.path != "" {
+		return p
+	}
+
+	content := cmp.Or(yamledit.Get(item, "patch"), item)
+	switch {
+	case content.Kind != yaml.ScalarNode:
+		p.text, _ = yamledit.Encode(yamledit.Copy(content)) // A parsed tree always encodes.
+	case content == item && !strings.Contains(item.Value, "\n"):
+		p.path = item.Value
+	default:
+		p.text = content.Value
+	}
+	return p
 }
 
 // maySelect reports whether a patch may apply to an object. It ignores selectors and namespaces.
@@ -53,6 +63,7 @@ func (p patch) maySelect(id manifest.ObjectID) bool {
 		}
 		return matches("kind", id.Kind) && matches("name", id.Name)
 	}
+
 	documents, _ := yamledit.Parse(p.text) // Kustomize itself reports an invalid patch.
 	if len(documents) > 0 && documents[0].Kind == yaml.SequenceNode {
 		return true // A JSON patch does not name its object.
@@ -69,7 +80,8 @@ func (s *Source) postRender(ctx context.Context, documents []*yaml.Node, patches
 		isSelected := false
 		for i, p := range patches {
 			if len(o.Containers) > 0 && p.maySelect(o.ObjectID) {
-				isSelected, used[i] = true, true
+				isSelected = true
+				used[i] = true
 			}
 		}
 		if !isSelected {
@@ -82,6 +94,7 @@ func (s *Source) postRender(ctx context.Context, documents []*yaml.Node, patches
 		}
 		input.WriteString("---\n" + text)
 	}
+
 	if input.Len() == 0 {
 		return documents, nil
 	}
@@ -91,22 +104,37 @@ func (s *Source) postRender(ctx context.Context, documents []*yaml.Node, patches
 			list.Content = append(list.Content, p.entry())
 		}
 	}
-	kustomization, err := yamledit.Encode(yamledit.Mapping(yamledit.String("resources"), yamledit.List(yamledit.String("all.yaml")), yamledit.String("patches"), list))
+
+	patched, err := s.applyPatches(ctx, input.String(), list)
 	if err != nil {
 		return nil, err
 	}
-	if _, err := s.copy.write("post-renderer/all.yaml", input.String()); err != nil {
-		return nil, err
-	}
-	path, err := s.copy.write("post-renderer/kustomization.yaml", kustomization)
+	return append(untouched, patched...), nil
+}
+
+// applyPatches runs Kustomize on manifests with a post-renderer's list of patches.
+func (s *Source) applyPatches(ctx context.Context, manifests string, patches *yaml.Node) ([]*yaml.Node, error) {
+	kustomization, err := yamledit.Encode(yamledit.Mapping(
+		yamledit.String("resources"), yamledit.List(yamledit.String("all.yaml")),
+		yamledit.String("patches"), patches,
+	))
 	if err != nil {
 		return nil, err
 	}
+	if _, err := s.workspace.write("post-renderer/all.yaml", manifests); err != nil {
+		return nil, err
+	}
+
+	path, err := s.workspace.write("post-renderer/kustomization.yaml", kustomization)
+	if err != nil {
+		return nil, err
+	}
+
 	patched, err := s.runRenderer(ctx, Input{Trial: true}, installedKustomize(false).withWord(filepath.Dir(path)))
 	if err != nil {
 		return nil, fmt.Errorf("applying the post-renderer: %w", err)
 	}
-	return append(untouched, patched...), nil
+	return patched, nil
 }
 
 // entry returns an inline patch as an item of the field "patches".

@@ -24,7 +24,7 @@ func (s *Source) placesForValues(r *release) []Location {
 	}
 
 	var all []Location
-	for at, n := range s.definitions(s.Files) {
+	for at, n := range s.definitionsIn(s.Files) {
 		name := yamledit.Text(n, "metadata", "name")
 		hasName := slices.Contains(names, name) || HasVariable(name)
 		hasNamespace := s.UsesKustomize() || sameNamespace(yamledit.Text(n, "metadata", "namespace"), r.id.Namespace)
@@ -80,6 +80,7 @@ func (s *Source) placesBehindValuesFrom(r *release) []Location {
 		for _, entry := range s.findData(from.id) {
 			switch {
 			case entry.key != from.key || entry.definedIn.Scope != Own:
+				continue
 			case len(otherUsers) > 0 && !slices.ContainsFunc(s.objectsIn(entry.File), isRelease):
 				entry.File.shareWith(otherUsers)
 			case len(otherUsers) == 0:
@@ -89,6 +90,8 @@ func (s *Source) placesBehindValuesFrom(r *release) []Location {
 		}
 	}
 	slices.Reverse(all)
+
+	// A file that seems to hold secrets is a candidate only if the user selects the file to change.
 	return keep(all, func(at Location) bool {
 		return s.spec.File != "" || !secretName.MatchString(filepath.Base(at.File.Path))
 	})
@@ -105,16 +108,18 @@ type dataEntry struct {
 
 // findData returns the sources of a rendered ConfigMap or Secret. Kustomize may have extended its name.
 func (s *Source) findData(id manifest.ObjectID) []dataEntry {
-	fields := map[string]struct{ data, generator string }{
+	fieldsByKind := map[string]struct{ data, generator string }{
 		"ConfigMap": {"data", "configMapGenerator"},
 		"Secret":    {"stringData", "secretGenerator"},
-	}[id.Kind]
+	}
+	fields := fieldsByKind[id.Kind]
 
 	byName := map[string][]dataEntry{}
-	for at, n := range s.definitions(s.Files) {
+	for at, n := range s.definitionsIn(s.Files) {
 		if name := yamledit.Text(n, "metadata", "name"); yamledit.Text(n, "kind") == id.Kind {
 			for key := range yamledit.Entries(yamledit.Get(n, fields.data)) {
-				byName[name] = append(byName[name], dataEntry{at.Below(yamledit.Keys(fields.data, key).Embedded()), key, at.File})
+				content := at.Below(yamledit.Keys(fields.data, key).Embedded())
+				byName[name] = append(byName[name], dataEntry{Location: content, key: key, definedIn: at.File})
 			}
 		}
 	}
@@ -141,18 +146,18 @@ func (s *Source) generatorInputs(list Location, generator *yaml.Node) []dataEntr
 	var all []dataEntry
 	add := func(key, name string) {
 		if f := s.fileBeside(kustomization, name); f != nil {
-			all = append(all, dataEntry{s.valuesIn(f), key, kustomization})
+			all = append(all, dataEntry{Location: s.valuesIn(f), key: key, definedIn: kustomization})
 		}
 	}
 
-	for _, item := range scalars(generator, "files") {
+	for _, item := range stringsAt(generator, "files") {
 		if key, name, hasKey := strings.Cut(item, "="); hasKey {
 			add(key, name)
 		} else {
 			add(filepath.Base(item), item)
 		}
 	}
-	for _, name := range scalars(generator, "envs") {
+	for _, name := range stringsAt(generator, "envs") {
 		add("", name)
 	}
 	if yamledit.Get(generator, "literals") != nil {
@@ -182,16 +187,19 @@ func (s *Source) InflatedCharts() []InflatedChart {
 		root := s.Node(Location{File: f}, nil)
 		for i, item := range yamledit.Items(yamledit.Get(root, "helmCharts")) {
 			var chart InflatedChart
-			for _, name := range append([]string{yamledit.Text(item, "valuesFile")}, scalars(item, "additionalValuesFiles")...) {
+			fileNames := append([]string{yamledit.Text(item, "valuesFile")}, stringsAt(item, "additionalValuesFiles")...)
+			for _, name := range fileNames {
 				if values := s.fileBeside(f, name); values != nil {
 					chart.Values = slices.Insert(chart.Values, 0, s.valuesIn(values))
 				}
 			}
 			if yamledit.Get(item, "valuesInline") != nil {
-				chart.Values = append(chart.Values, Location{File: f, Path: yamledit.Keys("helmCharts").Index(i).Key("valuesInline")})
+				inline := yamledit.Keys("helmCharts").Index(i).Key("valuesInline")
+				chart.Values = append(chart.Values, Location{File: f, Path: inline})
 			}
+
 			for _, dir := range chartDirectories(filepath.Dir(f.Path), root, item) {
-				text, _ := readText(s.copy.path(filepath.Join(dir, "values.yaml")), maxTextSize) // Only one of the directories exists.
+				text, _ := readText(s.workspace.path(filepath.Join(dir, "values.yaml")), maxTextSize) // Only one of the directories exists.
 				chart.Defaults = cmp.Or(yamledit.Structure(text), chart.Defaults)
 			}
 			all = append(all, chart)

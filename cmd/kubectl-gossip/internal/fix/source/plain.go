@@ -144,6 +144,7 @@ func manifestsAt(root string) ([]string, error) {
 		case entry.IsDir() && path != root && strings.HasPrefix(entry.Name(), "."):
 			return filepath.SkipDir
 		case !isFile(path):
+			return nil
 		case path == root, entry.Name() == "Kustomization", hasManifestExtension(path):
 			path, err = filepath.EvalSymlinks(path)
 			all = append(all, path)

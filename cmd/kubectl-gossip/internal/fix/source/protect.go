@@ -31,7 +31,8 @@ func (f *File) markGenerated() {
 // protectFiles marks the files that must never be written, because they hold secrets, because the
 // change would not last, or because Git could not show or revert the change.
 func (s *Source) protectFiles(ctx context.Context) {
-	byRoot, rootOf := map[string]map[string]*File{}, map[string]string{}
+	byRoot := map[string]map[string]*File{} // the files to check with Git, by repository and name
+	rootOf := map[string]string{}           // the repository of each directory
 	for _, f := range s.Files {
 		if f.Scope == ReadOnly {
 			continue
@@ -40,10 +41,12 @@ func (s *Source) protectFiles(ctx context.Context) {
 		if _, known := rootOf[dir]; !known {
 			rootOf[dir] = repositoryRoot(dir)
 		}
+
 		header := leadingComments.FindString(f.Text)
 		if helmOutputHeader.MatchString(header) {
 			f.Caveats = append(f.Caveats, f.Name+" is the output of helm template. If that command runs again, it reverts the change.")
 		}
+
 		switch root := rootOf[dir]; {
 		case strings.Contains(f.Text, "ENC[") && sopsMetadata.MatchString(f.Text):
 			f.Protected = "is encrypted with SOPS"
@@ -59,6 +62,7 @@ func (s *Source) protectFiles(ctx context.Context) {
 			byRoot[root][f.NameInRepository] = f
 		}
 	}
+
 	for root, files := range byRoot {
 		if err := protectByGit(ctx, root, files); err != nil {
 			s.Warnings = append(s.Warnings, fmt.Sprintf("It was not checked whether Git ignores or filters the files: %v.", err))
@@ -79,6 +83,8 @@ func (s *Source) noteRepository(path string) {
 	}
 }
 
+// isOutside reports whether a file is outside of all repositories that the user's arguments lead to.
+// The file that --file selects never counts as outside.
 func (s *Source) isOutside(f *File) bool {
 	if named, err := absolutePath(s.spec.File); err == nil && named == f.Path {
 		return false
@@ -86,22 +92,29 @@ func (s *Source) isOutside(f *File) bool {
 	return len(s.roots) > 0 && !slices.ContainsFunc(s.roots, func(root string) bool { return isInside(f.Path, root) })
 }
 
+// protectByGit protects the files that Git ignores, filters or marks as generated. The keys of the map
+// are the names of the files below the repository's root.
 func protectByGit(ctx context.Context, root string, files map[string]*File) error {
 	names := slices.Sorted(maps.Keys(files))
-	ignored, err := git(ctx, root, names, "check-ignore", "-z", "--stdin")
+	ignored, err := queryGit(ctx, root, names, "check-ignore", "-z", "--stdin")
 	if err != nil {
 		return err
 	}
+
 	for _, name := range ignored {
 		if f := files[name]; f != nil {
 			f.Protected = "is ignored by Git"
 		}
 	}
-	attributes, err := git(ctx, root, names, "check-attr", "-z", "--stdin", "filter", "linguist-generated")
-	for a := range slices.Chunk(attributes, 3) { // the path, the attribute and its value
-		switch f := files[a[0]]; {
-		case f == nil, slices.Contains([]string{"unspecified", "unset", "false"}, a[len(a)-1]):
-		case slices.Contains(a, "filter"):
+
+	attributes, err := queryGit(ctx, root, names, "check-attr", "-z", "--stdin", "filter", "linguist-generated")
+	for record := range slices.Chunk(attributes, 3) { // the path, the attribute and its value
+		f := files[record[0]]
+		value := record[len(record)-1]
+		switch {
+		case f == nil, slices.Contains([]string{"unspecified", "unset", "false"}, value):
+			continue
+		case slices.Contains(record, "filter"):
 			f.Protected = "passes through a Git filter"
 		default:
 			f.markGenerated()
@@ -115,6 +128,7 @@ func (s *Source) namedFile() (*File, error) {
 	if s.spec.File == "" {
 		return nil, nil
 	}
+
 	path, err := realPath(s.spec.File)
 	switch f := s.byPath[path]; {
 	case err != nil:

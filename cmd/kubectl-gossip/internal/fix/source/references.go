@@ -28,6 +28,12 @@ const (
 	duplicated                  // A symbolic link or an ApplicationSet gives the file to further environments.
 )
 
+// isByKustomize reports whether a kustomization lists the file, as a patch or otherwise.
+func (r route) isByKustomize() bool { return r == included || r == patching }
+
+// isByKustomizeOrFlux reports whether a kustomization or a Flux Kustomization uses the file.
+func (r route) isByKustomizeOrFlux() bool { return r.isByKustomize() || r == deployedByFlux }
+
 // reference is one use of a file.
 type reference struct {
 	from  string // the real path of the file that has the reference
@@ -109,28 +115,19 @@ var mayRefer = regexp.MustCompile(`\.fluxcd\.io/|argoproj\.io/|(?m:^releases:)`)
 // readReferences indexes the repository that contains a path. Outside of Git, the working directory
 // stands in for the repository.
 func readReferences(ctx context.Context, path string) *references {
-	const maxSize = 2 << 20 // Larger files are generated manifests.
 	r := &references{
-		root: repositoryRoot(path), to: map[string][]reference{}, toDirectory: map[string][]reference{},
-		kustomizations: map[string]bool{}, namesakes: map[string]bool{}, valuesUsers: map[string][]reference{},
+		root:           repositoryRoot(path),
+		to:             map[string][]reference{},
+		toDirectory:    map[string][]reference{},
+		kustomizations: map[string]bool{},
+		namesakes:      map[string]bool{},
+		valuesUsers:    map[string][]reference{},
 	}
+
 	for _, path := range r.listFiles(ctx, path) {
-		info, err := os.Lstat(path)
-		isKustomization := slices.Contains(kustomizationNames(), filepath.Base(path))
-		if err != nil || ctx.Err() != nil {
-			continue
+		if ctx.Err() == nil {
+			r.scanFile(path)
 		}
-		if info.Mode()&fs.ModeSymlink != 0 {
-			r.addLink(path)
-		}
-		if !isKustomization && (!info.Mode().IsRegular() || !hasManifestExtension(path)) {
-			continue
-		}
-		text, err := readText(path, maxSize)
-		if err != nil || !isKustomization && !mayRefer.MatchString(text) {
-			continue
-		}
-		r.addFile(path, text)
 	}
 
 	for _, ref := range r.deployers {
@@ -139,6 +136,35 @@ func readReferences(ctx context.Context, path string) *references {
 	return r
 }
 
+// scanFile indexes a path if it is a link, a kustomization, or a manifest that may refer to other files.
+func (r *references) scanFile(path string) {
+	const maxSize = 2 << 20 // Larger files are generated manifests.
+
+	info, err := os.Lstat(path)
+	if err != nil {
+		return
+	}
+	if info.Mode()&fs.ModeSymlink != 0 {
+		r.addLink(path)
+	}
+
+	isKustomization := slices.Contains(kustomizationNames(), filepath.Base(path))
+	isManifest := info.Mode().IsRegular() && hasManifestExtension(path)
+	if !isKustomization && !isManifest {
+		return
+	}
+
+	text, err := readText(path, maxSize)
+	if err != nil {
+		return
+	}
+	if isKustomization || mayRefer.MatchString(text) {
+		r.addFile(path, text)
+	}
+}
+
+// addFile records the references in a file. If a template or a patch decides which path is deployed,
+// the file counts as a possible user of the whole repository.
 func (r *references) addFile(path, text string) {
 	documents, err := yamledit.Parse(text)
 	if slices.ContainsFunc(manifest.Read(documents), isDeployer) {
@@ -163,19 +189,34 @@ func (r *references) addFile(path, text string) {
 	}
 }
 
+// listFiles returns the paths in the repository. Outside of Git, it first sets the root to a directory
+// that contains the path near.
 func (r *references) listFiles(ctx context.Context, near string) []string {
-	const maxWalked = 50_000
-	var all []string
 	if r.root == "" {
-		if r.root, _ = workingDirectory(); !isInside(near, r.root) {
+		r.root, _ = workingDirectory()
+		if !isInside(near, r.root) {
 			r.root = filepath.Dir(near)
 		}
-	} else if names, err := git(ctx, r.root, nil, "ls-files", "-z", "--cached", "--others", "--exclude-standard", "--deduplicate"); err == nil {
-		for _, name := range names {
-			all = append(all, filepath.Join(r.root, name))
-		}
-		return all
+		return r.walkFiles(ctx)
 	}
+
+	names, err := queryGit(ctx, r.root, nil, "ls-files", "-z", "--cached", "--others", "--exclude-standard", "--deduplicate")
+	if err != nil {
+		return r.walkFiles(ctx)
+	}
+
+	var all []string
+	for _, name := range names {
+		all = append(all, filepath.Join(r.root, name))
+	}
+	return all
+}
+
+// walkFiles returns a limited number of paths below the root. It skips hidden directories.
+func (r *references) walkFiles(ctx context.Context) []string {
+	const maxWalked = 50_000
+
+	var all []string
 	_ = filepath.WalkDir(r.root, func(path string, entry fs.DirEntry, err error) error {
 		switch {
 		case len(all) >= maxWalked || ctx.Err() != nil:
@@ -191,49 +232,62 @@ func (r *references) listFiles(ctx context.Context, near string) []string {
 
 // add records a reference to a file or a directory, if that path exists.
 func (r *references) add(path string, ref reference) {
-	if ref.route > patching && placeholder.MatchString(path) {
+	if !ref.route.isByKustomize() && placeholder.MatchString(path) {
 		r.addComputed(path, ref)
 	}
+
 	path, err := filepath.EvalSymlinks(path)
 	if err != nil {
 		return
 	}
-	index := r.to
-	if kustomization := kustomizationIn(path); kustomization != "" {
-		path = kustomization
-	} else if !isFile(path) {
-		if index = r.toDirectory; ref.route == included || ref.route == patching {
-			return
-		}
+
+	switch kustomization := kustomizationIn(path); {
+	case kustomization != "":
+		r.to[kustomization] = append(r.to[kustomization], ref)
+	case isFile(path):
+		r.to[path] = append(r.to[path], ref)
+	case !ref.route.isByKustomize(): // Kustomize cannot include a plain directory.
+		r.toDirectory[path] = append(r.toDirectory[path], ref)
 	}
-	index[path] = append(index[path], ref)
 }
 
 // addLink records a link to a file, or to a directory beside the link. Links to other directories
 // are a way to include them, and the references that pass through those links are recorded.
 func (r *references) addLink(path string) {
-	if target, err := filepath.EvalSymlinks(path); err == nil && (isFile(target) || filepath.Dir(target) == filepath.Dir(path)) {
+	target, err := filepath.EvalSymlinks(path)
+	if err != nil {
+		return
+	}
+	if isFile(target) || filepath.Dir(target) == filepath.Dir(path) {
 		r.add(target, reference{from: path, route: duplicated, recursive: true})
 	}
 }
 
+// addKustomization records a reference for each string of a kustomization that may be a path.
 func (r *references) addKustomization(path string, root *yaml.Node) {
-	dir, routes := filepath.Dir(path), map[string]route{}
+	dir := filepath.Dir(path)
 	r.kustomizations[dir] = true
+
+	routes := map[string]route{}
+	pathKeys := []string{"", "path", "env", "valuesFile"} // An item of a list has the empty key.
 	yamledit.Walk(root, nil, func(at yamledit.Path, n *yaml.Node) {
-		if n.Kind == yaml.ScalarNode && slices.Contains([]string{"", "path", "env", "valuesFile"}, at.Last()) && !strings.Contains(n.Value, "\n") {
-			routes[filepath.Join(dir, n.Value[strings.Index(n.Value, "=")+1:])] = included // Generators accept key=path.
+		isOneLine := n.Kind == yaml.ScalarNode && !strings.Contains(n.Value, "\n")
+		if isOneLine && slices.Contains(pathKeys, at.Last()) {
+			name := n.Value[strings.Index(n.Value, "=")+1:] // Generators accept key=path.
+			routes[filepath.Join(dir, name)] = included
 		}
 	})
 	for _, p := range patchesIn(root) {
 		routes[filepath.Join(dir, p.path)] = patching
 	}
 	delete(routes, dir)
+
 	for target, route := range routes {
 		r.add(target, reference{from: path, route: route, kustomization: root, dir: dir})
 	}
 }
 
+// addObject records the references in a document for Flux, Argo CD or Helmfile.
 func (r *references) addObject(path string, root *yaml.Node) {
 	spec := yamledit.Get(root, "spec")
 	name := yamledit.Text(root, "metadata", "name")
@@ -246,13 +300,20 @@ func (r *references) addObject(path string, root *yaml.Node) {
 
 	switch typeOf(root) {
 	case fluxKustomization:
-		r.deployers = append(r.deployers, reference{from: path, name: name, route: deployedByFlux, kustomization: spec, recursive: true, namespace: yamledit.Text(spec, "targetNamespace")})
+		r.deployers = append(r.deployers, reference{
+			from:          path,
+			name:          name,
+			route:         deployedByFlux,
+			kustomization: spec,
+			recursive:     true,
+			namespace:     yamledit.Text(spec, "targetNamespace"),
+		})
 	case fluxArtifacts:
 		r.addArtifacts(root)
 	case fluxRelease:
 		chart := yamledit.Get(spec, "chart", "spec")
 		files := []string{filepath.Join(yamledit.Text(chart, "chart"), "values.yaml")}
-		r.addValues(reference{from: path, name: name, route: asValues}, r.root, append(files, scalars(chart, "valuesFiles")...))
+		r.addValues(reference{from: path, name: name, route: asValues}, r.root, append(files, stringsAt(chart, "valuesFiles")...))
 		for _, from := range yamledit.Items(yamledit.Get(spec, "valuesFrom")) {
 			id := referredID(from, yamledit.Text(root, "metadata", "namespace"))
 			r.valuesUsers[id.Name] = append(r.valuesUsers[id.Name], reference{from: path, name: name, namespace: id.Namespace})
@@ -263,29 +324,37 @@ func (r *references) addObject(path string, root *yaml.Node) {
 		r.addApplication(path, name, yamledit.Get(spec, "template", "spec"), duplicated, duplicated)
 	default:
 		for _, release := range yamledit.Items(yamledit.Get(root, "releases")) { // Helmfile
-			r.addValues(reference{from: path, route: asValues}, filepath.Dir(path), scalars(release, "values"))
+			r.addValues(reference{from: path, route: asValues}, filepath.Dir(path), stringsAt(release, "values"))
 		}
 	}
 }
 
+// addApplication records the directories and the values files in the spec of an Application. They get
+// the routes manifests and values, respectively.
 func (r *references) addApplication(path, application string, spec *yaml.Node, manifests, values route) {
-	for _, source := range append(yamledit.Items(yamledit.Get(spec, "sources")), yamledit.Get(spec, "source")) {
+	sources := append(yamledit.Items(yamledit.Get(spec, "sources")), yamledit.Get(spec, "source"))
+	for _, source := range sources {
 		dir := filepath.Join(r.root, yamledit.Text(source, "path"))
 		var files []string
 		if isFile(filepath.Join(dir, "Chart.yaml")) {
 			files = append(files, filepath.Join(dir, "values.yaml"))
 		} else {
 			r.addDeployed(dir, reference{
-				from: path, route: manifests, kustomization: yamledit.Get(source, "kustomize"), dir: dir,
-				recursive: yamledit.Text(source, "directory", "recurse") == "true",
-				namespace: cmp.Or(yamledit.Text(source, "kustomize", "namespace"), yamledit.Text(spec, "destination", "namespace")),
+				from:          path,
+				route:         manifests,
+				kustomization: yamledit.Get(source, "kustomize"),
+				dir:           dir,
+				recursive:     yamledit.Text(source, "directory", "recurse") == "true",
+				namespace:     cmp.Or(yamledit.Text(source, "kustomize", "namespace"), yamledit.Text(spec, "destination", "namespace")),
 			})
 		}
-		for _, name := range scalars(source, "helm", "valueFiles") {
+
+		for _, name := range stringsAt(source, "helm", "valueFiles") {
 			switch name, fromRoot := argoPath(name); {
 			case fromRoot:
 				files = append(files, filepath.Join(r.root, name))
 			case yamledit.Get(source, "chart") != nil:
+				continue // The file is part of a remote chart.
 			case yamledit.Get(source, "path") == nil: // A patch leaves the path to its base.
 				files = append(files, filepath.Join(r.root, "${PATH}", filepath.Base(name)))
 			default:
@@ -315,6 +384,7 @@ func (r *references) isOtherRoot(dir string, spec *yaml.Node) bool {
 	return !isBootstrapped || mayBePatch || kustomizationIn(dir) == ""
 }
 
+// addValues records the values files of a release. The names may be patterns, and are relative to dir.
 func (r *references) addValues(ref reference, dir string, names []string) {
 	var files []string
 	for _, name := range names {
@@ -335,24 +405,29 @@ func (r *references) addValues(ref reference, dir string, names []string) {
 	}
 }
 
-// of returns the references to a file, including those to a directory that contains the file.
-func (r *references) of(path string) []reference {
-	all, dir := slices.Clone(r.to[path]), filepath.Dir(path)
+// usesOf returns the references to a file, including those to a directory that contains the file.
+func (r *references) usesOf(path string) []reference {
+	all := slices.Clone(r.to[path])
+
+	// Walk up through the plain directories above the file.
+	dir := filepath.Dir(path)
 	if r.isKustomization(path) {
 		dir = filepath.Dir(dir)
 	}
-	for ; isInside(dir, r.root) && dir != r.root && !r.kustomizations[dir]; dir = filepath.Dir(dir) {
+	for isInside(dir, r.root) && dir != r.root && !r.kustomizations[dir] {
 		for _, ref := range r.toDirectory[dir] {
 			if ref.recursive || dir == filepath.Dir(path) {
 				all = append(all, ref)
 			}
 		}
+		dir = filepath.Dir(dir)
 	}
+
 	return slices.DeleteFunc(all, func(ref reference) bool { return ref.from == path })
 }
 
-// scalars returns the strings in the list below nested keys.
-func scalars(n *yaml.Node, keys ...string) []string {
+// stringsAt returns the strings in the list below nested keys.
+func stringsAt(n *yaml.Node, keys ...string) []string {
 	var all []string
 	for _, item := range yamledit.Items(yamledit.Get(n, keys...)) {
 		if item.Kind == yaml.ScalarNode {

@@ -97,12 +97,14 @@ func (s *Source) openRelease(ctx context.Context, r *release) error {
 	}
 	places := slices.Concat(s.placesBehindValuesFrom(r), s.placesForValues(r))
 
-	if err := s.openChart(ctx, c, &releaseStep{release: r, source: s}); err != nil && s.spec.Chart == "" {
-		return fmt.Errorf("%w\nTo use a local copy of the chart, add --chart", err)
-	} else if err != nil {
+	if err := s.openChart(ctx, c, &releaseStep{release: r, source: s}); err != nil {
+		if s.spec.Chart == "" {
+			return fmt.Errorf("%w\nTo use a local copy of the chart, add --chart", err)
+		}
 		return err
 	}
 	s.ForcesNamespace = false // The release has taken the namespace.
+
 	h := s.Helm
 	h.OwnValues = places
 	h.releaseValues = r.values
@@ -118,6 +120,7 @@ func (s *Source) openRelease(ctx context.Context, r *release) error {
 	return h.buildDependencies(ctx)
 }
 
+// releaseCommand returns the Helm command that renders a release, without its values files.
 func (s *Source) releaseCommand(r *release) (command, error) {
 	if strings.HasPrefix(r.name, "-") {
 		return command{}, fmt.Errorf("%s has the release name %.80q, which Helm would read as a flag; correct that name", r.id, r.name)
@@ -149,7 +152,7 @@ func (s *Source) releaseCommand(r *release) (command, error) {
 		return c, nil
 	}
 	cluster := s.spec.Capabilities()
-	if c.values("--kube-version") == nil && cluster.KubeVersion != "" {
+	if c.flagValues("--kube-version") == nil && cluster.KubeVersion != "" {
 		c = c.with("--kube-version", cluster.KubeVersion)
 	}
 	for _, version := range cluster.APIVersions {
@@ -168,8 +171,8 @@ type releaseStep struct {
 	usesPlaceholders bool
 }
 
-// current returns the release after the changes.
-func (r *releaseStep) current(ctx context.Context, in Input) (*release, error) {
+// afterChanges returns the release after the changes.
+func (r *releaseStep) afterChanges(ctx context.Context, in Input) (*release, error) {
 	s := r.source
 	out, err := s.layer.render(ctx, Input{Changes: in.Changes, Trial: in.Trial})
 	if err != nil {
@@ -184,12 +187,15 @@ func (r *releaseStep) current(ctx context.Context, in Input) (*release, error) {
 	if in.Trial {
 		return all[i], nil
 	}
-	return all[i], checkUnchanged(s.surroundings(r.release, s.layer.unchanged), s.surroundings(r.release, out))
+
+	before := s.surroundingObjects(r.release, s.layer.unchanged)
+	after := s.surroundingObjects(r.release, out)
+	return all[i], checkUnchanged(before, after)
 }
 
-// surroundings returns the objects of the last layer whose changes the final rendering does not show.
+// surroundingObjects returns the objects of the last layer whose changes the final rendering does not show.
 // The rendered release may be nil. Each other release is reduced to its inputs for Helm.
-func (s *Source) surroundings(rendered *release, out *output) manifest.Rendering {
+func (s *Source) surroundingObjects(rendered *release, out *output) manifest.Rendering {
 	all := keep(out.objects, func(o *manifest.Object) bool {
 		if isDeployer(o) {
 			return s.layer.deployer == nil || s.layer.deployer.ObjectID != o.ObjectID
@@ -201,23 +207,31 @@ func (s *Source) surroundings(rendered *release, out *output) manifest.Rendering
 		if rendered != nil && rendered.is(other) {
 			continue
 		}
-		inputs := yamledit.List(slices.Clone(other.values)...)
-		for _, v := range other.singleValues {
-			inputs.Content = append(inputs.Content, yamledit.String(ptr.Deref(v.text, "")))
-		}
-		for _, f := range other.flags {
-			inputs.Content = append(inputs.Content, yamledit.String(f.value))
-		}
-		inputs.Content = append(inputs.Content, cmp.Or(yamledit.Get(other.root, "spec", "postRenderers"), yamledit.List()))
-		all = append(all, &manifest.Object{ObjectID: other.id, Root: inputs})
+		all = append(all, &manifest.Object{ObjectID: other.id, Root: other.listInputs()})
 	}
 	return all
+}
+
+// listInputs returns the release's values, flags and post-renderers as one list, for a comparison.
+func (r *release) listInputs() *yaml.Node {
+	inputs := slices.Clone(r.values)
+	for _, v := range r.singleValues {
+		inputs = append(inputs, yamledit.String(ptr.Deref(v.text, "")))
+	}
+	for _, f := range r.flags {
+		inputs = append(inputs, yamledit.String(f.value))
+	}
+	inputs = append(inputs, cmp.Or(yamledit.Get(r.root, "spec", "postRenderers"), yamledit.List()))
+
+	return yamledit.List(inputs...)
 }
 
 // hasVariables reports whether the values have variables that were not substituted.
 func (r *release) hasVariables() bool {
 	found := false
-	yamledit.Walk(yamledit.List(r.values...), nil, func(_ yamledit.Path, n *yaml.Node) { found = found || HasVariable(n.Value) })
+	yamledit.Walk(yamledit.List(r.values...), nil, func(_ yamledit.Path, n *yaml.Node) {
+		found = found || HasVariable(n.Value)
+	})
 	return found
 }
 
@@ -228,7 +242,7 @@ func (s *Source) DroppedValues(ctx context.Context, changes Changes) ([]string, 
 		return nil, nil
 	}
 	before := s.Helm.release
-	after, err := before.current(ctx, Input{Changes: changes})
+	after, err := before.afterChanges(ctx, Input{Changes: changes})
 	if err != nil {
 		return nil, err
 	}

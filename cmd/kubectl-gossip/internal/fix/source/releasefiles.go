@@ -14,18 +14,21 @@ func (h *Helm) addReleaseFiles(ctx context.Context, r *release) error {
 	s := h.source
 	chart := cmp.Or(r.chart.directory, h.directory, h.chart)
 	for _, name := range []string{".argocd-source.yaml", ".argocd-source-" + r.id.Name + ".yaml"} {
-		if text, _ := readText(filepath.Join(chart, name), maxTextSize); typeOf(r.root) == argoApplication && aboutResources.MatchString(text) {
+		text, _ := readText(filepath.Join(chart, name), maxTextSize) // The file is optional.
+		if typeOf(r.root) == argoApplication && aboutResources.MatchString(text) {
 			return fmt.Errorf("the chart's %s overrides the resources of %s; change the limit there", name, r.id)
 		}
 	}
+
 	roots := keep([]string{s.references.root, repositoryRoot(chart)}, func(dir string) bool { return dir != "" })
 	lacksLaterValues := len(r.missing) > 0
 	for _, file := range r.valuesFiles {
 		switch paths, isAbsent := file.find(chart, roots); {
 		case len(paths) == 0 && file.optional && isAbsent:
+			continue
 		case len(paths) == 0:
 			r.missing = append(r.missing, file.name)
-			h.decisiveFiles = nil
+			h.decisiveFiles = nil // The missing file may override the files before it.
 		case file.key != "":
 			h.command = h.command.withFile(file.key, paths[0])
 		default:
@@ -35,15 +38,27 @@ func (h *Helm) addReleaseFiles(ctx context.Context, r *release) error {
 				}
 			}
 			if !lacksLaterValues && !s.isListedByOthers(r, file) {
-				h.decisiveFiles = append(h.decisiveFiles, h.valuesFiles[len(h.valuesFiles)-len(paths):]...)
+				added := h.valuesFiles[len(h.valuesFiles)-len(paths):]
+				h.decisiveFiles = append(h.decisiveFiles, added...)
 			}
 		}
 	}
-	if defaults := h.defaults(); r.replacesDefaults && len(r.missing) == 0 && defaults != nil && !slices.Contains(h.valuesFiles, defaults) {
-		defaults.Scope = ReadOnly
-		return create(s.copy.path(defaults.Path), strings.NewReader(""), 0)
+
+	if r.replacesDefaults && len(r.missing) == 0 {
+		return h.dropDefaults()
 	}
 	return nil
+}
+
+// dropDefaults empties the copy of the chart's values.yaml, unless that file is among the values files.
+func (h *Helm) dropDefaults() error {
+	defaults := h.defaultsFile()
+	if defaults == nil || slices.Contains(h.valuesFiles, defaults) {
+		return nil
+	}
+
+	defaults.Scope = ReadOnly
+	return createFile(h.source.workspace.path(defaults.Path), strings.NewReader(""), 0)
 }
 
 // find returns the paths that match the name. If there are none, isAbsent reports that the file
@@ -56,6 +71,7 @@ func (f valuesFile) find(chart string, roots []string) (paths []string, isAbsent
 	if f.inRepository {
 		dirs = append(dirs, roots...)
 	}
+
 	for _, dir := range dirs {
 		if path := filepath.Join(dir, f.name); isFile(path) {
 			return []string{path}, false
@@ -63,11 +79,17 @@ func (f valuesFile) find(chart string, roots []string) (paths []string, isAbsent
 		if paths, _ := filepath.Glob(filepath.Join(dir, f.name)); len(paths) > 0 {
 			return paths, false
 		}
+
+		// If even the name's first directory is missing, the name may belong to another repository.
 		top, _, isNested := strings.Cut(f.name, "/")
-		exists, _ := filepath.Glob(filepath.Join(dir, top))
-		isAbsent = isAbsent || dir == chart || !isNested || len(exists) > 0
+		topMatches, _ := filepath.Glob(filepath.Join(dir, top))
+		if dir == chart || !isNested || len(topMatches) > 0 {
+			isAbsent = true
+		}
 	}
-	return nil, isAbsent && !strings.Contains(f.name, "://") && !strings.Contains(f.name, "$")
+
+	isURLOrVariable := strings.Contains(f.name, "://") || strings.Contains(f.name, "$")
+	return nil, isAbsent && !isURLOrVariable
 }
 
 // isListedByOthers reports whether another rendered release has the same values file.
@@ -75,7 +97,8 @@ func (s *Source) isListedByOthers(r *release, file valuesFile) bool {
 	out := s.layer.unchanged
 	return slices.ContainsFunc(s.releasesIn(out.objects, out.visible), func(other *release) bool {
 		hasSameBase := file.inRepository || other.chart.name == r.chart.name
-		return !r.is(other) && hasSameBase && slices.ContainsFunc(other.valuesFiles, func(f valuesFile) bool { return f.name == file.name })
+		listsName := slices.ContainsFunc(other.valuesFiles, func(f valuesFile) bool { return f.name == file.name })
+		return !r.is(other) && hasSameBase && listsName
 	})
 }
 
@@ -88,7 +111,7 @@ func (h *Helm) chooseReleaseFiles() {
 
 	// An Application often deploys a small chart that only holds the values for its dependency.
 	hasNoValues := len(r.valuesFiles)+len(r.values) == 0
-	if defaults := h.defaults(); hasNoValues && typeOf(r.root) == argoApplication && defaults != nil {
+	if defaults := h.defaultsFile(); hasNoValues && typeOf(r.root) == argoApplication && defaults != nil {
 		files = []*File{defaults}
 	}
 	files = keep(files, func(f *File) bool {
@@ -98,7 +121,7 @@ func (h *Helm) chooseReleaseFiles() {
 	for i, f := range files {
 		isLast := i == len(files)-1
 		isGeneric := f.InChart || hasCommonName(f)
-		isIndexed := slices.ContainsFunc(s.references.of(f.Path), s.isRendered)
+		isIndexed := slices.ContainsFunc(s.references.usesOf(f.Path), s.isRendered)
 		isOwn := isLast && !isGeneric
 		if isIndexed { // The index then knows the other users too.
 			isOwn = isLast || !isGeneric

@@ -46,7 +46,8 @@ func (p *Progress) Status() (string, time.Duration) {
 	elapsed := time.Since(p.began)
 	status := fmt.Sprintf("Running %s (run %d, %s)", p.command, p.runs, elapsed.Truncate(time.Second))
 	if messages := bytes.TrimSpace(p.messages); len(messages) > 0 {
-		status += ": " + string(messages[bytes.LastIndexAny(messages, "\r\n")+1:])
+		lastLine := messages[bytes.LastIndexAny(messages, "\r\n")+1:]
+		status += ": " + string(lastLine)
 	}
 	return status, elapsed
 }
@@ -54,7 +55,11 @@ func (p *Progress) Status() (string, time.Duration) {
 func (p *Progress) start(command string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.command, p.runs, p.began, p.messages = command, p.runs+1, time.Now(), nil
+
+	p.command = command
+	p.runs++
+	p.began = time.Now()
+	p.messages = nil
 }
 
 // Write receives the program's standard error, and keeps the end of it.
@@ -82,22 +87,29 @@ func (o *boundedOutput) Write(b []byte) (int, error) {
 	return o.text.Write(b)
 }
 
-// run runs a program and returns its standard output. If the program fails, the error includes the
+// runProgram runs a program and returns its standard output. If the program fails, the error includes the
 // program's message. That message shows the original paths instead of the paths of the copies.
-func (s *Source) run(ctx context.Context, program string, args ...string) (string, error) {
+func (s *Source) runProgram(ctx context.Context, program string, args ...string) (string, error) {
 	limited, cancel := context.WithTimeoutCause(ctx, maxRunTime, fmt.Errorf("it did not finish within %s", maxRunTime))
 	defer cancel()
 	limited, stop := context.WithCancelCause(limited)
 	defer stop(nil)
-	name, stdout := filepath.Base(program)+" "+args[0], &boundedOutput{stop: stop}
+
+	name := filepath.Base(program) + " " + args[0]
 	s.progress.start(name)
+
+	stdout := &boundedOutput{stop: stop}
 	cmd := exec.CommandContext(limited, program, args...)
-	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = stdout, s.progress, time.Second
+	cmd.Stdout = stdout
+	cmd.Stderr = s.progress
+	cmd.WaitDelay = time.Second
 	// A program that is killed leaves its own temporary files, which may hold values too.
-	cmd.Env = append(cmd.Environ(), "TMPDIR="+s.copy.root, "TMP="+s.copy.root)
+	cmd.Env = append(cmd.Environ(), "TMPDIR="+s.workspace.root, "TMP="+s.workspace.root)
 	err := cmd.Run()
+
 	var exit *exec.ExitError
-	switch message := strings.TrimSpace(s.copy.withOriginalPaths(string(s.progress.messages))); {
+	message := strings.TrimSpace(s.workspace.withOriginalPaths(string(s.progress.messages)))
+	switch {
 	case ctx.Err() != nil:
 		return "", ctx.Err()
 	case limited.Err() != nil:
@@ -112,14 +124,17 @@ func (s *Source) run(ctx context.Context, program string, args ...string) (strin
 
 // runRenderer applies changes to the copy, and parses the output of a program.
 func (s *Source) runRenderer(ctx context.Context, in Input, c command) ([]*yaml.Node, error) {
-	if err := s.copy.apply(in.Changes); err != nil {
+	if err := s.workspace.apply(in.Changes); err != nil {
 		return nil, err
 	}
-	out, err := s.run(ctx, c.program, c.args()...)
+
+	out, err := s.runProgram(ctx, c.program, c.args()...)
 	if err != nil {
 		return nil, err
 	}
-	documents, err := s.parse(out, len(in.Changes) == 0 && !in.Trial)
+
+	isUnchanged := len(in.Changes) == 0 && !in.Trial
+	documents, err := s.parseDocuments(out, isUnchanged)
 	if err != nil {
 		return nil, &ProgramError{"reading the output of " + c.program, err.Error()}
 	}

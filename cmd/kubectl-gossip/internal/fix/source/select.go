@@ -53,6 +53,8 @@ func (s *Source) namedObjects(l *layer) manifest.Rendering {
 	return keep(l.unchanged.objects, func(o *manifest.Object) bool { return s.environment.isNamed(l, o.ObjectID) })
 }
 
+// hasWorkload reports whether a layer itself yields the wanted workload. If the user has named no
+// workload, any workload counts.
 func (s *Source) hasWorkload(l *layer) bool {
 	return slices.ContainsFunc(s.namedObjects(l), func(o *manifest.Object) bool {
 		isInNamespace := l.deployer == nil || sameNamespace(o.Namespace, s.spec.OnlyNamespace)
@@ -82,7 +84,8 @@ func (s *Source) exploreLayer(ctx context.Context, l *layer) (all []origin, fail
 			return nil, []error{fmt.Errorf("%s defines %s several times; pass the file of one cluster", displayName(l.path), o.ObjectID)}
 		}
 		dir := s.deployedDirectory(l, o)
-		if slices.ContainsFunc(slices.Collect(l.upward), func(above *layer) bool { return above.path == dir }) {
+		isCycle := slices.ContainsFunc(slices.Collect(l.upward), func(above *layer) bool { return above.path == dir })
+		if isCycle {
 			continue
 		}
 
@@ -116,14 +119,16 @@ func (s *Source) selectOrigin(all []origin) (origin, error) {
 	}
 
 	found := keep(all, func(o origin) bool { return s.spec.Release == "" || slices.Contains(o.names(), s.spec.Release) })
-	for _, condition := range []func(origin) bool{
-		func(o origin) bool { return o.release == nil && s.hasWorkload(o.layer) && s.spec.Workload != "" },
-		func(o origin) bool { return o.release != nil && o.release.id.Name == s.spec.Release },
-		func(o origin) bool { return o.release != nil || s.hasWorkload(o.layer) },
-	} {
-		found = prefer(found, condition)
-	}
-	if !slices.ContainsFunc(found, func(o origin) bool { return o.release == nil }) {
+
+	definesWorkload := func(o origin) bool { return o.release == nil && s.hasWorkload(o.layer) && s.spec.Workload != "" }
+	isNamedRelease := func(o origin) bool { return o.release != nil && o.release.id.Name == s.spec.Release }
+	mayYieldWorkload := func(o origin) bool { return o.release != nil || s.hasWorkload(o.layer) }
+	found = prefer(found, definesWorkload)
+	found = prefer(found, isNamedRelease)
+	found = prefer(found, mayYieldWorkload)
+
+	hasOnlyReleases := !slices.ContainsFunc(found, func(o origin) bool { return o.release == nil })
+	if hasOnlyReleases {
 		found = s.narrowReleases(found)
 	}
 
@@ -138,12 +143,12 @@ func (s *Source) selectOrigin(all []origin) (origin, error) {
 
 // narrowReleases returns the releases that fit the arguments best.
 func (s *Source) narrowReleases(found []origin) []origin {
-	for _, condition := range []func(*release) bool{
-		func(r *release) bool { return slices.Contains(s.patched, r.id.Name) },
-		func(r *release) bool { return sameNamespace(r.namespace, s.spec.OnlyNamespace) },
-		func(r *release) bool { return r.affinity(s.spec.Workload) > 0 || r.hasChart(s.spec.Chart) },
-		func(r *release) bool { return r.chart.name == "" || s.spec.Chart == "" || r.hasChart(s.spec.Chart) },
-	} {
+	isPatched := func(r *release) bool { return slices.Contains(s.patched, r.id.Name) }
+	isInNamespace := func(r *release) bool { return sameNamespace(r.namespace, s.spec.OnlyNamespace) }
+	isRelated := func(r *release) bool { return r.affinity(s.spec.Workload) > 0 || r.hasChart(s.spec.Chart) }
+	mayHaveChart := func(r *release) bool { return r.chart.name == "" || s.spec.Chart == "" || r.hasChart(s.spec.Chart) }
+
+	for _, condition := range []func(*release) bool{isPatched, isInNamespace, isRelated, mayHaveChart} {
 		found = prefer(found, func(o origin) bool { return condition(o.release) })
 	}
 	if len(found) < 2 {
@@ -169,6 +174,7 @@ func (r *release) affinity(workload string) int {
 		names = append(names, yamledit.Text(values, "fullnameOverride"))
 	}
 
+	// A longer prefix of the workload's name wins, and any prefix beats a match inside that name.
 	best := 0
 	for _, name := range names {
 		if strings.HasPrefix(workload+"-", name+"-") {
@@ -189,6 +195,7 @@ func (o origin) names() []string {
 	if r := o.release; r != nil {
 		all = append(all, r.id.Name, r.name, r.id.Namespace+"/"+r.id.Name, r.id.Name+"/"+filepath.Base(r.chart.name))
 	}
+
 	for l := range o.layer.upward {
 		switch d := l.deployer; {
 		case d != nil && o.release != nil:
@@ -207,7 +214,8 @@ func listOrigins(origins, all []origin) string {
 	var b strings.Builder
 	for _, o := range origins[:min(len(origins), most)] {
 		unique := keep(o.names(), func(name string) bool {
-			return len(keep(all, func(other origin) bool { return slices.Contains(other.names(), name) })) == 1
+			selected := keep(all, func(other origin) bool { return slices.Contains(other.names(), name) })
+			return len(selected) == 1
 		})
 		if len(unique) > 0 {
 			b.WriteString("\n  " + printable.Command("--release", unique[0]))
@@ -224,7 +232,7 @@ func listOrigins(origins, all []origin) string {
 // narrowToRelease returns the file of the workload's release, if a directory is a collection of
 // environments or of Kustomize directories. Otherwise, it returns the directory.
 func (s *Source) narrowToRelease(dir string) (string, error) {
-	if len(s.references.toDirectory[dir]) == 1 && s.references.toDirectory[dir][0].route == deployedByFlux {
+	if users := s.references.toDirectory[dir]; len(users) == 1 && users[0].route == deployedByFlux {
 		return dir, nil
 	}
 	whole, err := s.openPlain(dir)
@@ -237,6 +245,7 @@ func (s *Source) narrowToRelease(dir string) (string, error) {
 	for _, f := range whole.files {
 		all = append(all, s.releaseOrigins(&layer{path: f.Path}, s.objectsIn(f), objects)...)
 	}
+
 	whole.unchanged = &output{objects: objects}
 	isOneEnvironment := s.checkPlainDirectory(whole) == nil && !hasDuplicates(objects)
 	isDefinedDirectly := s.spec.Chart == "" && s.hasWorkload(whole)

@@ -17,7 +17,7 @@ func (s *Source) adoptNamespace() {
 		return
 	}
 
-	users := s.references.of(entryFile(s.layer.path))
+	users := s.references.usesOf(entryFile(s.layer.path))
 	users = slices.CompactFunc(users, func(a, b reference) bool { return a.namespace == b.namespace })
 	if len(users) != 1 || users[0].namespace == "" || placeholder.MatchString(users[0].namespace) {
 		return
@@ -25,7 +25,7 @@ func (s *Source) adoptNamespace() {
 
 	s.Namespace = users[0].namespace
 	s.HasNamespace = true
-	s.ForcesNamespace = hasAny(users[0], "targetNamespace", "namespace")
+	s.ForcesNamespace = hasAnyField(users[0], "targetNamespace", "namespace")
 }
 
 // markSharedFiles changes the scope of the files that seem to belong to the rendered environment,
@@ -74,12 +74,12 @@ func (s *Source) findComputedUser(path string) string {
 
 // allUsers returns the direct and indirect references to a file.
 func (r *references) allUsers(path string) []reference {
-	all := r.of(path)
+	all := r.usesOf(path)
 	visited := map[string]bool{path: true}
 	for i := 0; i < len(all); i++ {
 		if ref := all[i]; !visited[ref.from] {
 			visited[ref.from] = true
-			all = append(all, r.of(ref.from)...)
+			all = append(all, r.usesOf(ref.from)...)
 		}
 	}
 	return all
@@ -94,7 +94,7 @@ func (s *Source) isRendered(ref reference) bool {
 	case ref.route == asValues:
 		return s.Helm != nil && s.Helm.release != nil && s.Helm.release.id.Name == ref.name
 	case ref.route != deployedByFlux:
-		return ref.route <= patching
+		return ref.route.isByKustomize()
 	}
 
 	dir, _ := filepath.EvalSymlinks(ref.dir) // The index has only paths that exist.
@@ -111,10 +111,11 @@ func (s *Source) otherUsers(path string, known map[string][]reference) []referen
 	if others, ok := known[path]; ok {
 		return others
 	}
-	known[path] = nil
+	known[path] = nil // This ends the recursion if the references have a cycle.
+
 	var others []reference
 	isIncluded := false
-	for _, ref := range s.references.of(path) {
+	for _, ref := range s.references.usesOf(path) {
 		if s.isRendered(ref) {
 			isIncluded = true
 			others = append(others, s.otherUsers(ref.from, known)...)
@@ -122,6 +123,7 @@ func (s *Source) otherUsers(path string, known map[string][]reference) []referen
 			others = append(others, ref)
 		}
 	}
+
 	if !isIncluded && s.isEntry(path) {
 		_, others = s.followUsers(path)
 	}
@@ -133,7 +135,8 @@ func (s *Source) otherUsers(path string, known map[string][]reference) []referen
 // the file instead, even a single further user is another environment.
 func (s *Source) isEntry(path string) bool {
 	layers := slices.Collect(s.layer.upward)
-	return slices.Contains(layers[len(layers)-1].files, s.byPath[path])
+	topLayer := layers[len(layers)-1]
+	return slices.Contains(topLayer.files, s.byPath[path])
 }
 
 // followUsers follows the references to a file that the user has passed. A single chain of users
@@ -141,26 +144,27 @@ func (s *Source) isEntry(path string) bool {
 // followUsers also returns the references at that point.
 func (s *Source) followUsers(path string) (chain, fork []reference) {
 	isDeployed := false
-	for visited := map[string]bool{}; !visited[path]; {
+	visited := map[string]bool{}
+	for !visited[path] {
 		visited[path] = true
-		refs := s.references.of(path)
+		refs := s.references.usesOf(path)
 		if len(refs) != 1 {
 			return chain, refs
 		}
 
 		ref := refs[0]
 		isOverridden := slices.ContainsFunc(ref.later, func(path string) bool { return s.byPath[path] == nil })
-		isBase := ref.route <= patching && !isDeployed && isOtherEnvironment(ref, path)
+		isBase := ref.route.isByKustomize() && !isDeployed && isOtherEnvironment(ref, path)
 		if ref.route == duplicated || isOverridden || isBase {
 			return chain, refs
 		}
-		if ref.route > patching && visited[ref.from] { // Flux deploys its own directory.
+		if !ref.route.isByKustomize() && visited[ref.from] { // Flux deploys its own directory.
 			break
 		}
 
 		chain = append(chain, ref)
 		path = ref.from
-		isDeployed = isDeployed || ref.route > patching
+		isDeployed = isDeployed || !ref.route.isByKustomize()
 	}
 	return chain, nil
 }
@@ -168,13 +172,14 @@ func (s *Source) followUsers(path string) (chain, fork []reference) {
 // Environments returns the paths to pass instead of the user's path, if several environments use that path.
 func (s *Source) Environments() []string { return s.environmentsOf(entryFile(s.environment.path)) }
 
+// environmentsOf returns the sorted paths of the environments that share a file.
 func (s *Source) environmentsOf(path string) []string {
 	_, fork := s.followUsers(path)
 
 	var all []string
 	for _, ref := range fork {
 		isRelease := ref.route == asValues && ref.name != ""
-		if isRelease || ref.route <= deployedByFlux {
+		if isRelease || ref.route.isByKustomizeOrFlux() {
 			all = append(all, displayName(s.references.unitOf(ref.from)))
 		}
 	}
@@ -186,23 +191,25 @@ func (s *Source) environmentsOf(path string) []string {
 // the kustomization only collects the parts of the file's environment.
 func isOtherEnvironment(ref reference, path string) bool {
 	dir := filepath.Dir(path)
-	ours, theirs := stageOf(relativeName(ref.dir, dir)), stageOf(relativeName(dir, ref.dir))
+	fileStage := stageOf(relativeName(ref.dir, dir))
+	userStage := stageOf(relativeName(dir, ref.dir))
+
 	switch {
 	case isInside(dir, ref.dir):
 		return false
 	case filepath.Dir(dir) == filepath.Dir(ref.dir):
 		return true
-	case ours != "" && theirs != "":
-		return ours != theirs
+	case fileStage != "" && userStage != "":
+		return fileStage != userStage
 	}
-	return hasAny(ref, "namespace", "namePrefix", "nameSuffix") || changesObjects(ref)
+	return hasAnyField(ref, "namespace", "namePrefix", "nameSuffix") || changesObjects(ref)
 }
 
 func changesObjects(ref reference) bool {
-	return hasAny(ref, "patches", "patchesStrategicMerge", "patchesJson6902", "components", "replacements", "transformers")
+	return hasAnyField(ref, "patches", "patchesStrategicMerge", "patchesJson6902", "components", "replacements", "transformers")
 }
 
-func hasAny(ref reference, keys ...string) bool {
+func hasAnyField(ref reference, keys ...string) bool {
 	return slices.ContainsFunc(keys, func(key string) bool { return yamledit.Get(ref.kustomization, key) != nil })
 }
 
@@ -214,5 +221,9 @@ func stageOf(path string) string {
 	if match == nil {
 		return ""
 	}
-	return strings.NewReplacer("prd", "pr", "pro", "pr", "stg", "st", "sta", "st").Replace(match[1][:min(3, len(match[1]))])
+
+	stage := match[1]
+	prefix := stage[:min(3, len(stage))]
+	synonyms := strings.NewReplacer("prd", "pr", "pro", "pr", "stg", "st", "sta", "st")
+	return synonyms.Replace(prefix)
 }

@@ -172,12 +172,12 @@ type Source struct {
 	// patched lists the names of the objects in the user's path, if that path is a patch.
 	patched []string
 
-	spec     Spec
-	copy     *workspace
-	progress *Progress
-	byPath   map[string]*File
-	size     int                     // of all Files
-	parsed   map[string][]*yaml.Node // by the text of a document
+	spec      Spec
+	workspace *workspace
+	progress  *Progress
+	byPath    map[string]*File
+	size      int                     // of all Files
+	parsed    map[string][]*yaml.Node // by the text of a document
 	// roots are the Git checkouts of the paths that the user has named.
 	roots      []string
 	references *references
@@ -189,13 +189,23 @@ func Open(ctx context.Context, spec Spec) (*Source, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Source{Namespace: spec.Namespace, spec: spec, copy: w, progress: cmp.Or(spec.Progress, &Progress{}), byPath: map[string]*File{}, parsed: map[string][]*yaml.Node{}}
+
+	s := &Source{
+		Namespace: spec.Namespace,
+		spec:      spec,
+		workspace: w,
+		progress:  cmp.Or(spec.Progress, &Progress{}),
+		byPath:    map[string]*File{},
+		parsed:    map[string][]*yaml.Node{},
+	}
 	if err := s.open(ctx); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
 	return s, nil
 }
 
+// open renders the user's command or path, finds the layer or the release that yields the workload,
+// and decides which files may change.
 func (s *Source) open(ctx context.Context) (err error) {
 	if len(s.spec.Command) > 0 {
 		s.environment, err = s.openCommand(ctx, s.spec.Command)
@@ -254,7 +264,8 @@ func (s *Source) openCommand(ctx context.Context, args []string) (_ environment,
 	var l *layer
 	switch program := strings.ToLower(filepath.Base(args[0])); {
 	case strings.HasPrefix(program, "helm") && !strings.HasPrefix(program, "helmfile"):
-		if err = s.openHelmCommand(ctx, args); err == nil {
+		err = s.openHelmCommand(ctx, args)
+		if err == nil {
 			l = s.Helm.asLayer()
 		}
 	case strings.HasPrefix(program, "kustomize"):
@@ -291,7 +302,7 @@ func (s *Source) Render(ctx context.Context, in Input) ([]*yaml.Node, error) {
 		return nil, err
 	}
 	if !in.Trial {
-		err = checkUnchanged(s.surroundings(nil, s.layer.unchanged), s.surroundings(nil, out))
+		err = checkUnchanged(s.surroundingObjects(nil, s.layer.unchanged), s.surroundingObjects(nil, out))
 	}
 	return out.documents, err
 }
@@ -300,7 +311,7 @@ func (s *Source) Render(ctx context.Context, in Input) ([]*yaml.Node, error) {
 func (s *Source) UsesKustomize() bool { return s.layer.kustomization != nil || s.layer.deployer != nil }
 
 // Close removes the temporary copy.
-func (s *Source) Close() error { return os.RemoveAll(s.copy.root) }
+func (s *Source) Close() error { return os.RemoveAll(s.workspace.root) }
 
 // addFile reads a file and adds it to the source with the given scope. If the file was added
 // before, only its scope is updated.
@@ -309,15 +320,20 @@ func (s *Source) addFile(path string, scope Scope) (*File, error) {
 		f.Scope = scope
 		return f, nil
 	}
+
 	text, err := readText(path, maxTextSize)
 	if err != nil {
 		return nil, err
 	}
-	if s.size += len(text); s.size > maxTotalSize {
+
+	s.size += len(text)
+	if s.size > maxTotalSize {
 		return nil, fmt.Errorf("with %s, the input files are larger than %d MiB; pass a smaller part of the repository", displayName(path), maxTotalSize>>20)
 	}
+
 	f := &File{Path: path, Name: displayName(path), Text: text, Scope: scope}
-	s.Files, s.byPath[path] = append(s.Files, f), f
+	s.Files = append(s.Files, f)
+	s.byPath[path] = f
 	return f, nil
 }
 

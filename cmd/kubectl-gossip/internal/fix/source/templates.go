@@ -19,8 +19,10 @@ func (h *Helm) Templates() []string {
 			all = append(all, f.Text)
 		}
 	}
-	_ = filepath.WalkDir(h.source.copy.root, func(path string, entry fs.DirEntry, err error) error {
-		if err == nil && entry.Type().IsRegular() && filepath.Ext(path) == ".tgz" && filepath.Base(filepath.Dir(path)) == "charts" {
+
+	_ = filepath.WalkDir(h.source.workspace.root, func(path string, entry fs.DirEntry, err error) error {
+		isPackagedSubchart := filepath.Ext(path) == ".tgz" && filepath.Base(filepath.Dir(path)) == "charts"
+		if err == nil && entry.Type().IsRegular() && isPackagedSubchart {
 			all = append(all, packagedTemplates(path)...)
 		}
 		return nil
@@ -35,12 +37,15 @@ func packagedTemplates(archive string) []string {
 		return nil
 	}
 	defer in.Close()
+
 	unzipped, err := gzip.NewReader(in)
 	if err != nil {
 		return nil
 	}
+
 	var all []string
-	for entries := tar.NewReader(io.LimitReader(unzipped, maxSize)); ; {
+	entries := tar.NewReader(io.LimitReader(unzipped, maxSize))
+	for {
 		header, err := entries.Next()
 		if err != nil {
 			return all

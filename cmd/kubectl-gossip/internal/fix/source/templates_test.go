@@ -24,10 +24,10 @@ func TestTemplatesIncludePackagedSubcharts(t *testing.T) {
 	require.NoError(t, entries.Close())
 	require.NoError(t, zipped.Close())
 	root := t.TempDir()
-	require.NoError(t, create(filepath.Join(root, "chart/charts/store-1.0.0.tgz"), &archive, 0))
-	require.NoError(t, create(filepath.Join(root, "chart/charts/broken-1.0.0.tgz"), strings.NewReader("text"), 0))
+	require.NoError(t, createFile(filepath.Join(root, "chart/charts/store-1.0.0.tgz"), &archive, 0))
+	require.NoError(t, createFile(filepath.Join(root, "chart/charts/broken-1.0.0.tgz"), strings.NewReader("text"), 0))
 
-	h := Helm{source: &Source{copy: &workspace{root: root}, Files: []*File{
+	h := Helm{source: &Source{workspace: &workspace{root: root}, Files: []*File{
 		{Path: "chart/values.yaml", Text: "values", InChart: true},
 		{Path: "chart/templates/web.yaml", Text: "own", InChart: true},
 		{Path: "prod.yaml", Text: "values"},

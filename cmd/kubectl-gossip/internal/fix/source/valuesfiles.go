@@ -18,32 +18,46 @@ func (h *Helm) addValuesFile(ctx context.Context, name string) error {
 		h.command = h.command.with("--values", name)
 		return nil
 	}
-	if info, err := os.Stat(name); name == "-" || err == nil && !info.Mode().IsRegular() {
+
+	info, err := os.Stat(name)
+	isSpecialFile := err == nil && !info.Mode().IsRegular()
+	if name == "-" || isSpecialFile {
 		return fmt.Errorf("the values in %s must be in a regular file, because they are read several times", name)
 	}
-	s := h.source
-	path, err := realPath(name)
-	var f *File
-	switch {
-	case err != nil:
-	case isInside(path, s.copy.root): // The file is part of a packaged chart.
-		f, err = s.addFile(path, ReadOnly)
-	default:
-		if f, err = s.addFile(path, Shared); err == nil {
-			_, err = s.copy.add(ctx, path, nil)
-		}
-	}
+
+	f, err := h.source.copyValuesFile(ctx, name)
 	if err != nil {
 		return fmt.Errorf("reading the values file %s: %w", name, err)
 	}
+
 	// Helm reads the value of --values as CSV, and the path of the copy may contain commas.
-	h.command, h.valuesFiles = h.command.with("--values", csvField(s.copy.path(path))), append(h.valuesFiles, f)
+	h.command = h.command.with("--values", csvField(h.source.workspace.path(f.Path)))
+	h.valuesFiles = append(h.valuesFiles, f)
 	return nil
+}
+
+// copyValuesFile adds a values file to the source and to its workspace.
+func (s *Source) copyValuesFile(ctx context.Context, name string) (*File, error) {
+	path, err := realPath(name)
+	if err != nil {
+		return nil, err
+	}
+	if isInside(path, s.workspace.root) { // The file is part of a packaged chart.
+		return s.addFile(path, ReadOnly)
+	}
+
+	f, err := s.addFile(path, Shared)
+	if err != nil {
+		return nil, err
+	}
+	_, err = s.workspace.add(ctx, path, nil)
+	return f, err
 }
 
 func csvField(s string) string { return `"` + strings.ReplaceAll(s, `"`, `""`) + `"` }
 
-// chooseValuesFile selects the file to which new values are added.
+// chooseValuesFile selects the file to which new values are added. The named file comes from --file,
+// and may be nil.
 func (h *Helm) chooseValuesFile(ctx context.Context, named *File) {
 	var own *File
 	switch {
@@ -51,9 +65,10 @@ func (h *Helm) chooseValuesFile(ctx context.Context, named *File) {
 		own = named
 	case h.release != nil:
 		h.chooseReleaseFiles()
-	case named != nil && named != h.defaults():
-	case named != nil, h.command.values("--values") == nil:
-		own = h.defaults()
+	case named != nil && named != h.defaultsFile():
+		return // The file holds no values of this chart.
+	case named != nil, h.command.flagValues("--values") == nil:
+		own = h.defaultsFile()
 	default:
 		own = h.lastPlainFile(ctx)
 	}
@@ -80,10 +95,10 @@ func (s *Source) valuesIn(f *File) Location {
 	return at
 }
 
-// defaults returns the values.yaml of the chart, or nil.
-func (h *Helm) defaults() *File {
+// defaultsFile returns the values.yaml of the chart, or nil.
+func (h *Helm) defaultsFile() *File {
 	for _, f := range h.source.Files {
-		if h.source.copy.path(f.Path) == filepath.Join(h.chart, "values.yaml") {
+		if h.source.workspace.path(f.Path) == filepath.Join(h.chart, "values.yaml") {
 			return f
 		}
 	}
@@ -102,29 +117,43 @@ var (
 // returns the last file. If they suggest that a shared file follows the environment's file, it
 // returns nil.
 func (h *Helm) lastPlainFile(ctx context.Context) *File {
-	var plain []*File
-	for _, f := range h.valuesFiles {
-		if f.Protected == "" && len(h.valuesFiles) > 1 && secretName.MatchString(filepath.Base(f.Path)) && isUntracked(ctx, f) {
-			f.Protected = "is not tracked by Git and seems to hold secrets"
-		} else if f.Protected == "" {
-			plain = append(plain, f)
-		}
-	}
 	if len(h.valuesFiles) == 0 {
 		return nil
 	}
+	h.protectUntrackedSecrets(ctx)
+
 	last := h.valuesFiles[len(h.valuesFiles)-1]
+	plain := keep(h.valuesFiles, func(f *File) bool { return f.Protected == "" })
 	if len(plain) == 0 {
 		return last
 	}
-	f := plain[len(plain)-1]
-	switch {
-	case f != last && (hasCommonName(f) || f.InChart || h.isNarrower(last, f)):
+
+	lastPlain := plain[len(plain)-1]
+	isGeneric := hasCommonName(lastPlain) || lastPlain.InChart
+	onlySecretsAreOwn := lastPlain != last && (isGeneric || h.isNarrower(last, lastPlain))
+	if onlySecretsAreOwn {
 		return last
-	case hasCommonName(f) && stageOf(f.Name) == "" && slices.ContainsFunc(plain, func(other *File) bool { return stageOf(other.Name) != "" }):
+	}
+
+	hasStage := func(f *File) bool { return stageOf(f.Name) != "" }
+	seemsShared := hasCommonName(lastPlain) && !hasStage(lastPlain)
+	if seemsShared && slices.ContainsFunc(plain, hasStage) {
 		return nil
 	}
-	return f
+	return lastPlain
+}
+
+// protectUntrackedSecrets protects the values files that are named like secrets and that Git does not
+// track. A chart's only values file is exempt.
+func (h *Helm) protectUntrackedSecrets(ctx context.Context) {
+	if len(h.valuesFiles) <= 1 {
+		return
+	}
+	for _, f := range h.valuesFiles {
+		if f.Protected == "" && secretName.MatchString(filepath.Base(f.Path)) && isUntracked(ctx, f) {
+			f.Protected = "is not tracked by Git and seems to hold secrets"
+		}
+	}
 }
 
 func hasCommonName(f *File) bool {
@@ -143,14 +172,16 @@ func (h *Helm) isNarrower(secrets, plain *File) bool {
 	words := func(f *File) []string {
 		return strings.FieldsFunc(strings.ToLower(f.Name), func(r rune) bool { return strings.ContainsRune("/._-", r) })
 	}
-	return slices.ContainsFunc(words(secrets), func(word string) bool { return !neutralWord.MatchString(word) && !slices.Contains(words(plain), word) })
+	return slices.ContainsFunc(words(secrets), func(word string) bool {
+		return !neutralWord.MatchString(word) && !slices.Contains(words(plain), word)
+	})
 }
 
 func isUntracked(ctx context.Context, f *File) bool {
 	if f.NameInRepository == "" {
 		return false
 	}
-	tracked, err := git(ctx, repositoryRoot(f.Path), nil, "ls-files", "-z", "--", ":(literal)"+f.NameInRepository)
+	tracked, err := queryGit(ctx, repositoryRoot(f.Path), nil, "ls-files", "-z", "--", ":(literal)"+f.NameInRepository)
 	return err == nil && len(tracked) == 0
 }
 
@@ -160,9 +191,10 @@ func (h *Helm) SetByUser(changes Changes, key yamledit.Path) bool {
 	if slices.ContainsFunc(h.Overrides, func(flag string) bool { return strings.Contains(flag, key.Last()) }) {
 		return true
 	}
+
 	values := slices.Clone(h.releaseValues)
 	for _, f := range h.valuesFiles {
-		if f != h.defaults() {
+		if f != h.defaultsFile() {
 			values = append(values, h.source.Documents(f, changes)...)
 		}
 	}

@@ -29,7 +29,8 @@ const maxCopySize = 256 << 20
 
 // reserve accounts for the copy of a file.
 func (w *workspace) reserve(name string, size int64) error {
-	if w.size += size; w.size > maxCopySize {
+	w.size += size
+	if w.size > maxCopySize {
 		return fmt.Errorf("with %s, the files to copy are larger than %d MiB; list unused files of a chart in .helmignore", name, maxCopySize>>20)
 	}
 	return nil
@@ -60,9 +61,9 @@ func (w *workspace) withOriginalPaths(message string) string {
 	return strings.ReplaceAll(message, filepath.Join(w.root, "copy"), "")
 }
 
-// link resolves the symbolic links in a path, and recreates those links in the workspace. It
+// copyLinks resolves the symbolic links in a path, and recreates those links in the workspace. It
 // returns the resolved path.
-func (w *workspace) link(path string) (string, error) {
+func (w *workspace) copyLinks(path string) (string, error) {
 	target, err := filepath.EvalSymlinks(path)
 	if err != nil {
 		return "", fmt.Errorf("resolving %s: %w", displayName(path), err)
@@ -70,13 +71,18 @@ func (w *workspace) link(path string) (string, error) {
 	if target == path {
 		return target, nil
 	}
-	dir, err := w.link(filepath.Dir(path))
+
+	dir, err := w.copyLinks(filepath.Dir(path))
 	if err != nil {
 		return "", err
 	}
-	if path = filepath.Join(dir, filepath.Base(path)); path == target || w.copied[path] {
+
+	path = filepath.Join(dir, filepath.Base(path))
+	isLink := path != target
+	if !isLink || w.copied[path] {
 		return target, nil
 	}
+
 	w.copied[path] = true
 	if err := os.MkdirAll(w.path(dir), 0o700); err != nil {
 		return "", err
@@ -87,38 +93,58 @@ func (w *workspace) link(path string) (string, error) {
 // add copies a file or a directory, and returns the real paths of the files that it copied. The
 // filter for the entries of directories may be nil.
 func (w *workspace) add(ctx context.Context, path string, skip func(string, fs.DirEntry) bool) ([]string, error) {
-	path, err := w.link(path)
+	path, err := w.copyLinks(path)
 	if err != nil || w.copied[path] || path == w.root {
 		return nil, err
 	}
 	w.copied[path] = true
+
 	info, err := os.Stat(path)
 	switch {
 	case err != nil || ctx.Err() != nil:
 		return nil, errors.Join(err, ctx.Err())
 	case info.Mode().IsRegular():
-		if err := w.reserve(displayName(path), info.Size()); err != nil {
-			return nil, err
-		}
-		in, err := os.Open(path)
-		if err != nil {
-			return nil, err
-		}
-		defer in.Close()
-		return []string{path}, create(w.path(path), in, info.Mode().Perm())
-	case !info.IsDir():
-		return nil, nil
+		return w.copyFile(path, info)
+	case info.IsDir():
+		return w.copyDirectory(ctx, path, skip)
 	}
-	entries, err := os.ReadDir(path)
+	return nil, nil
+}
+
+// copyFile copies a regular file, and returns its path as the only item of a list.
+func (w *workspace) copyFile(path string, info fs.FileInfo) ([]string, error) {
+	if err := w.reserve(displayName(path), info.Size()); err != nil {
+		return nil, err
+	}
+
+	in, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
+	defer in.Close()
+
+	return []string{path}, createFile(w.path(path), in, info.Mode().Perm())
+}
+
+// copyDirectory copies the entries of a directory, and returns the real paths of the copied files.
+// The filter may be nil.
+func (w *workspace) copyDirectory(ctx context.Context, dir string, skip func(string, fs.DirEntry) bool) ([]string, error) {
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return nil, err
+	}
+
 	var all []string
 	for _, entry := range entries {
-		if entry.Name() == ".git" || skip != nil && skip(filepath.Join(path, entry.Name()), entry) {
+		if entry.Name() == ".git" {
 			continue
 		}
-		files, err := w.add(ctx, filepath.Join(path, entry.Name()), skip)
+		path := filepath.Join(dir, entry.Name())
+		if skip != nil && skip(path, entry) {
+			continue
+		}
+
+		files, err := w.add(ctx, path, skip)
 		if err != nil && !errors.Is(err, fs.ErrNotExist) { // A dangling link is not an error.
 			return nil, err
 		}
@@ -127,7 +153,7 @@ func (w *workspace) add(ctx context.Context, path string, skip func(string, fs.D
 	return all, nil
 }
 
-func create(path string, content io.Reader, mode fs.FileMode) error {
+func createFile(path string, content io.Reader, mode fs.FileMode) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}
@@ -142,7 +168,7 @@ func create(path string, content io.Reader, mode fs.FileMode) error {
 // write creates a file that has no original, and returns its path.
 func (w *workspace) write(name, text string) (string, error) {
 	path := filepath.Join(w.root, name)
-	return path, create(path, strings.NewReader(text), 0)
+	return path, createFile(path, strings.NewReader(text), 0)
 }
 
 // apply writes changes to the copy, and reverts the changes of the previous call.
@@ -150,7 +176,7 @@ func (w *workspace) apply(changes Changes) error {
 	for _, files := range []Changes{w.applied, changes} {
 		for f := range files {
 			if text := changes.Text(f); text != w.applied.Text(f) {
-				if err := create(w.path(f.Path), strings.NewReader(text), 0); err != nil {
+				if err := createFile(w.path(f.Path), strings.NewReader(text), 0); err != nil {
 					return err
 				}
 				w.applied[f] = text
@@ -167,21 +193,26 @@ func (w *workspace) unpack(archive string) (dir string, files []string, err erro
 		return "", nil, err
 	}
 	defer in.Close()
+
 	unzipped, err := gzip.NewReader(in)
 	if err != nil {
 		return "", nil, err
 	}
+
 	dir, err = os.MkdirTemp(w.root, "chart")
 	if err != nil {
 		return "", nil, err
 	}
-	for entries := tar.NewReader(unzipped); ; {
+
+	entries := tar.NewReader(unzipped)
+	for {
 		header, err := entries.Next()
 		if errors.Is(err, io.EOF) {
 			return dir, files, nil
 		} else if err != nil {
 			return "", nil, err
 		}
+
 		// Skip .helmignore. Helm disregards that file in a packaged chart, but would obey it in the
 		// unpacked directory.
 		_, name, _ := strings.Cut(header.Name, "/")
@@ -191,8 +222,10 @@ func (w *workspace) unpack(archive string) (dir string, files []string, err erro
 		if err := w.reserve(name, header.Size); err != nil {
 			return "", nil, err
 		}
-		files = append(files, filepath.Join(dir, name))
-		if err := create(files[len(files)-1], entries, 0); err != nil {
+
+		path := filepath.Join(dir, name)
+		files = append(files, path)
+		if err := createFile(path, entries, 0); err != nil {
 			return "", nil, err
 		}
 	}
