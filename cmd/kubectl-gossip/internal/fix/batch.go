@@ -19,84 +19,126 @@ func (p *planner) fixTogether(ctx context.Context, targets []Target) map[manifes
 	if p.Source.Helm != nil { // The first proposal for a chart needs several renderings.
 		return results
 	}
-	// The safe values of a container depend on the other containers of its pod, so a batch has
-	// only one container of each workload.
-	var batches [][]Target
-	seen := map[manifest.ObjectID]int{}
-	for _, t := range targets {
-		i := seen[t.ObjectID]
-		if seen[t.ObjectID]++; i == len(batches) {
-			batches = append(batches, nil)
-		}
-		batches[i] = append(batches[i], t)
-	}
-	for _, batch := range batches {
+
+	for _, batch := range splitIntoBatches(targets) {
 		var searches []*search
 		for _, t := range batch {
-			if t.Request == nil && p.checkTarget(t.ID) == nil && !manifest.Same(p.current.rendering.Find(t.ID).CPU(manifest.Limits), &t.Limit) {
-				if s, _ := p.newSearch(t); s != nil {
-					searches = append(searches, s)
-				}
+			if !p.needsNewLimit(t) {
+				continue
+			}
+			if s, _ := p.newSearch(t); s != nil {
+				searches = append(searches, s)
 			}
 		}
 		p.fixBatch(ctx, searches, results)
 	}
+
 	return results
 }
 
+// splitIntoBatches puts the nth target of each workload into the nth batch. The safe values of a
+// container depend on the other containers of its pod, so a batch has only one container of each workload.
+func splitIntoBatches(targets []Target) [][]Target {
+	var batches [][]Target
+	nextBatch := map[manifest.ObjectID]int{}
+	for _, t := range targets {
+		i := nextBatch[t.ObjectID]
+		nextBatch[t.ObjectID]++
+
+		if i == len(batches) {
+			batches = append(batches, nil)
+		}
+		batches[i] = append(batches[i], t)
+	}
+	return batches
+}
+
+// needsNewLimit reports whether a target is valid, and asks for a limit that its container lacks.
+func (p *planner) needsNewLimit(t Target) bool {
+	if t.Request != nil || p.checkTarget(t.ID) != nil {
+		return false
+	}
+
+	present := p.current.rendering.Find(t.ID).CPU(manifest.Limits)
+	return !manifest.Same(present, &t.Limit)
+}
+
+// fixBatch applies the first proposals of all searches, and adds the successes to results. If some
+// proposals fail, it tries again without them. If the rendering fails or shows side effects, it tries
+// each half of the batch.
 func (p *planner) fixBatch(ctx context.Context, searches []*search, results map[manifest.ID]Result) {
 	if len(searches) < 2 || ctx.Err() != nil {
 		return
 	}
+
 	next, notes, err := p.applyFirstProposals(ctx, searches)
 	if err == nil {
-		solved := slices.DeleteFunc(slices.Clone(searches), func(s *search) bool { return len(s.pending(next)) > 0 || s.checkOwnResources(next) != nil })
+		solved := slices.DeleteFunc(slices.Clone(searches), func(s *search) bool {
+			return len(s.pendingSettings(next)) > 0 || s.checkOwnResources(next) != nil
+		})
 		if len(solved) < len(searches) {
 			p.fixBatch(ctx, solved, results)
 			return
 		}
-		if d := manifest.Compare(p.current.rendering, next.rendering); len(d.Objects)+len(d.Fields) == 0 && len(d.Containers) == len(searches) {
+
+		diff := manifest.Compare(p.current.rendering, next.rendering)
+		changesOnlyTargets := len(diff.Objects) == 0 && len(diff.Fields) == 0 && len(diff.Containers) == len(searches)
+		if changesOnlyTargets {
 			p.current = next
 			for _, s := range searches {
-				results[s.before.ID] = Result{ID: s.before.ID, Outcome: Changed, Notes: slices.Concat(s.notes, notes[s])}
+				results[s.before.ID] = Result{
+					ID:      s.before.ID,
+					Outcome: Changed,
+					Notes:   slices.Concat(s.notes, notes[s]),
+				}
 			}
 			return
 		}
 	}
-	p.fixBatch(ctx, searches[:len(searches)/2], results)
-	p.fixBatch(ctx, searches[len(searches)/2:], results)
+
+	half := len(searches) / 2
+	p.fixBatch(ctx, searches[:half], results)
+	p.fixBatch(ctx, searches[half:], results)
 }
 
 // applyFirstProposals renders the first proposals of all searches together. A proposal may write
 // only the limit, so there is a second round for the requests.
 func (p *planner) applyFirstProposals(ctx context.Context, searches []*search) (*state, map[*search][]string, error) {
 	defer func() { p.traced = nil }()
-	from, notes := p.current, map[*search][]string{}
+
+	from := p.current
+	notes := map[*search][]string{}
 	for round := range 2 {
 		open := slices.DeleteFunc(slices.Clone(searches), func(s *search) bool {
-			n := len(s.pending(from))
-			return n == 0 || round > 0 && n == len(s.settings)
+			pending := len(s.pendingSettings(from))
+			madeNoProgress := round > 0 && pending == len(s.settings)
+			return pending == 0 || madeNoProgress
 		})
 		if len(open) == 0 {
 			break
 		}
+
 		var values []*resource.Quantity
 		for _, s := range open {
 			c := from.rendering.Find(s.before.ID)
-			values = append(values, c.CPU(manifest.Limits), c.CPU(s.pending(from)[0].section))
+			values = append(values, c.CPU(manifest.Limits), c.CPU(s.pendingSettings(from)[0].section))
 		}
+
 		if err := p.traceAll(ctx, from, values); err != nil {
 			return nil, nil, err
 		}
+
 		changes := maps.Clone(from.changes)
 		for _, s := range open {
 			for first := range s.proposals(ctx, from) {
 				if text, err := first.edit(changes.Text(first.file), first.spellings()[0]); err == nil {
-					changes[first.file], notes[s] = text, s.withNotes(notes[s], first)
+					changes[first.file] = text
+					notes[s] = s.withNotes(notes[s], first)
 				}
 				break
 			}
 		}
+
 		documents, err := p.Source.Render(ctx, source.Input{Changes: changes})
 		if err != nil {
 			return nil, nil, err

@@ -26,8 +26,10 @@ func (p *Plan) Diff() string {
 // DiffIsFromRoot reports whether the names in the diff are relative to the root of the repository.
 // That is necessary for a file above the working directory, because a diff can't contain "..".
 func (p *Plan) DiffIsFromRoot() bool {
-	return slices.ContainsFunc(p.Edits, func(e Edit) bool { return strings.HasPrefix(e.File.Name, "../") }) &&
-		!slices.ContainsFunc(p.Edits, func(e Edit) bool { return e.File.NameInRepository == "" })
+	isAboveWorkingDirectory := func(e Edit) bool { return strings.HasPrefix(e.File.Name, "../") }
+	isOutsideRepository := func(e Edit) bool { return e.File.NameInRepository == "" }
+
+	return slices.ContainsFunc(p.Edits, isAboveWorkingDirectory) && !slices.ContainsFunc(p.Edits, isOutsideRepository)
 }
 
 // headerName quotes a file name as Git does.
@@ -38,6 +40,7 @@ func headerName(name string) string {
 		}
 		return name
 	}
+
 	var b strings.Builder
 	for _, c := range []byte(name) {
 		if c < ' ' || c > '~' || c == '"' || c == '\\' {
@@ -46,5 +49,6 @@ func headerName(name string) string {
 			b.WriteByte(c)
 		}
 	}
+
 	return `"` + b.String() + `"`
 }

@@ -146,8 +146,8 @@ type state struct {
 type planner struct {
 	*Checkout
 	Options
-	needs   map[manifest.ID]resource.Quantity
-	current *state
+	neededLimits map[manifest.ID]resource.Quantity
+	current      *state
 	// byHand reports that the user chose the values of the targets.
 	byHand bool
 	// traced answers the traces of all searches in a batch. It is nil outside of a batch.
@@ -159,21 +159,17 @@ type planner struct {
 // without a safe edit yields a refused Result. Plan only returns an error if
 // the context ends.
 func (c *Checkout) Plan(ctx context.Context, targets []Target, options Options) (*Plan, error) {
-	p := &planner{Checkout: c, Options: options, needs: map[manifest.ID]resource.Quantity{}, live: map[manifest.ID]podtemplate.Workload{}}
-	p.current = &state{changes: source.Changes{}, rendering: c.Rendering}
-	p.byHand = slices.ContainsFunc(targets, func(t Target) bool { return t.ByHand })
-	for _, t := range slices.Concat(options.Recommended, targets) {
-		if t.Request == nil {
-			p.needs[t.ID] = t.Limit
-		}
-	}
-	plan, done := &Plan{Warnings: c.Source.Warnings}, p.fixTogether(ctx, targets)
+	p := c.newPlanner(targets, options)
+	plan := &Plan{Warnings: c.Source.Warnings}
+	done := p.fixTogether(ctx, targets)
+
 	// Handle the highest value first, so that a shared value is enough for all containers that use
 	// it.
-	for _, t := range slices.SortedStableFunc(slices.Values(targets), func(a, b Target) int { return new(b.setting().value).Cmp(a.setting().value) }) {
+	highestFirst := func(a, b Target) int { return new(b.setting().value).Cmp(a.setting().value) }
+	for _, t := range slices.SortedStableFunc(slices.Values(targets), highestFirst) {
 		result, isDone := done[t.ID]
 		if !isDone {
-			result = p.fix(ctx, t)
+			result = p.fixTarget(ctx, t)
 		}
 		result.section = t.setting().section
 		plan.Results = append(plan.Results, result)
@@ -181,10 +177,12 @@ func (c *Checkout) Plan(ctx context.Context, targets []Target, options Options) 
 			return nil, err
 		}
 	}
+
 	for i := range plan.Results {
 		r := &plan.Results[i]
 		r.Change = manifest.ContainerChange{Before: c.Rendering.Find(r.ID), After: p.current.rendering.Find(r.ID)}
 	}
+
 	for f, text := range p.current.changes {
 		if text != f.Text {
 			plan.Edits = append(plan.Edits, Edit{f, text})
@@ -194,28 +192,56 @@ func (c *Checkout) Plan(ctx context.Context, targets []Target, options Options) 
 	return plan, nil
 }
 
-func (p *planner) fix(ctx context.Context, t Target) Result {
+func (c *Checkout) newPlanner(targets []Target, options Options) *planner {
+	neededLimits := map[manifest.ID]resource.Quantity{}
+	for _, t := range slices.Concat(options.Recommended, targets) {
+		if t.Request == nil {
+			neededLimits[t.ID] = t.Limit
+		}
+	}
+
+	return &planner{
+		Checkout:     c,
+		Options:      options,
+		neededLimits: neededLimits,
+		current:      &state{changes: source.Changes{}, rendering: c.Rendering},
+		byHand:       slices.ContainsFunc(targets, func(t Target) bool { return t.ByHand }),
+		live:         map[manifest.ID]podtemplate.Workload{},
+	}
+}
+
+// fixTarget searches for the edit for one target, and adds that edit to the current state.
+func (p *planner) fixTarget(ctx context.Context, t Target) Result {
 	if err := p.checkTarget(t.ID); err != nil {
 		return Result{ID: t.ID, Outcome: Refused, Reason: err}
 	}
+
 	want := t.setting()
-	original, present := p.Rendering.Find(t.ID).CPU(want.section), p.current.rendering.Find(t.ID).CPU(want.section)
+	original := p.Rendering.Find(t.ID).CPU(want.section)
+	present := p.current.rendering.Find(t.ID).CPU(want.section)
+	changedByEarlierEdit := !manifest.Same(original, present)
 	switch {
-	case !manifest.Same(original, present) && present.Cmp(want.value) >= 0:
+	case changedByEarlierEdit && present.Cmp(want.value) >= 0:
 		return Result{ID: t.ID, Outcome: Covered}
 	case manifest.Same(present, &want.value):
 		return Result{ID: t.ID, Outcome: AlreadySet}
 	}
-	found, refusal := p.search(ctx, t)
+
+	found, refusal := p.findSolution(ctx, t)
 	if found == nil {
 		return refusal
 	}
-	if other, need := p.highestNeed(found); !t.ByHand && t.Request == nil && need.Cmp(t.Limit) > 0 {
-		if raised, _ := p.search(ctx, Target{ID: t.ID, Limit: need, MatchesCluster: t.MatchesCluster}); raised != nil {
+
+	other, need := p.highestNeed(found)
+	mayRaiseLimit := !t.ByHand && t.Request == nil
+	if mayRaiseLimit && need.Cmp(t.Limit) > 0 {
+		higher := Target{ID: t.ID, Limit: need, MatchesCluster: t.MatchesCluster}
+		if raised, _ := p.findSolution(ctx, higher); raised != nil {
 			found = raised
 			found.notes = append(found.notes, fmt.Sprintf("The limit is %s instead of %s because %s shares the value and needs that much.", &need, &t.Limit, other))
 		}
 	}
+
 	p.current = &state{changes: found.changes, rendering: found.rendering}
 	return Result{ID: t.ID, Outcome: Changed, Notes: found.notes, Others: found.others, Fields: found.fields}
 }
@@ -229,6 +255,7 @@ func (p *planner) checkTarget(id manifest.ID) error {
 	case len(found) > 1:
 		return fmt.Errorf("the manifests define this container %d times; pass only the files of one environment", len(found))
 	}
+
 	if files, _ := p.Source.PatchedLater(id.ObjectID); len(files) > 0 {
 		advice := "change the value there"
 		if cluster := p.Source.SuggestCluster(); cluster != "" {
@@ -236,9 +263,11 @@ func (p *planner) checkTarget(id manifest.ID) error {
 		}
 		return fmt.Errorf("a patch in %s may change the resources after these files are rendered; %s", files[0], advice)
 	}
+
 	for _, section := range []manifest.Section{manifest.Limits, manifest.Requests} {
 		if text := found[0].CPUText(section); text != "" && found[0].CPU(section) == nil {
-			return fmt.Errorf("the rendered %s.cpu is %q, which is not a quantity; %s", section, text, p.SuggestEnvironment("if a later step substitutes it, change the value there"))
+			advice := p.SuggestEnvironment("if a later step substitutes it, change the value there")
+			return fmt.Errorf("the rendered %s.cpu is %q, which is not a quantity; %s", section, text, advice)
 		}
 	}
 	return nil
@@ -248,8 +277,9 @@ func (p *planner) checkTarget(id manifest.ID) error {
 // container that needs the highest limit, and that limit.
 func (p *planner) highestNeed(s *solution) (id manifest.ID, highest resource.Quantity) {
 	for _, other := range s.others {
-		if need := p.needs[other.Before.ID]; need.Cmp(highest) > 0 {
-			id, highest = other.Before.ID, need
+		if need := p.neededLimits[other.Before.ID]; need.Cmp(highest) > 0 {
+			id = other.Before.ID
+			highest = need
 		}
 	}
 	return id, highest

@@ -11,7 +11,7 @@ import (
 // would hide later changes of those values.
 func (s *search) addToInflatedChart(ctx context.Context, from *state) iter.Seq[proposal] {
 	return func(yield func(proposal) bool) {
-		section := s.pending(from)[0].section
+		section := s.pendingSettings(from)[0].section
 		for _, chart := range s.Source.InflatedCharts() {
 			keys := guessKeys(s.before.ID, section, chart.Defaults, nil).likely
 			for _, values := range chart.Values {
@@ -22,6 +22,7 @@ func (s *search) addToInflatedChart(ctx context.Context, from *state) iter.Seq[p
 				if !s.mayEdit(values.File) {
 					continue
 				}
+
 				var blocks []source.Location
 				for _, key := range keys {
 					blocks = append(blocks, values.Below(key.path))

@@ -40,16 +40,22 @@ func guessKeys(target manifest.ID, section manifest.Section, values *yaml.Node, 
 	yamledit.Walk(values, nil, func(path yamledit.Path, n *yaml.Node) {
 		// Ignore lists and literal blocks. Also ignore the copies of the global values that Helm
 		// puts into each subchart.
-		if len(path.LeadingKeys()) < len(path) || len(path) > 1 && slices.Contains(path[1:], yamledit.Step{Key: "global"}) {
+		isInListOrString := len(path.LeadingKeys()) < len(path)
+		isCopyOfGlobal := len(path) > 1 && slices.Contains(path[1:], yamledit.Step{Key: "global"})
+		if isInListOrString || isCopyOfGlobal {
 			return
 		}
-		if len(path) == 0 || hasKey(n, "global") {
+
+		isChartRoot := len(path) == 0 || hasKey(n, "global")
+		if isChartRoot {
 			g.charts = append(g.charts, path)
 		}
+
 		g.guessResources(path, n)
 		g.guessQuantity(path, n)
 		g.guessComponent(path, n)
 	})
+
 	g.readTemplates(templates)
 	// Put the best guesses first, because a failed rendering is retried with the first half of the
 	// keys.
@@ -66,7 +72,10 @@ func hasKey(n *yaml.Node, keys ...string) bool {
 }
 
 func isEmpty(n *yaml.Node) bool {
-	return yamledit.IsNull(n) || len(n.Content) == 0 && n.Value == ""
+	if yamledit.IsNull(n) {
+		return true
+	}
+	return len(n.Content) == 0 && n.Value == ""
 }
 
 func isMappingOrNull(n *yaml.Node) bool { return yamledit.IsNull(n) || n.Kind == yaml.MappingNode }
@@ -74,17 +83,26 @@ func isMappingOrNull(n *yaml.Node) bool { return yamledit.IsNull(n) || n.Kind ==
 // guessResources adds a node's key to the guesses if the node may be a block of limits and
 // requests.
 func (g *keyGuesser) guessResources(path yamledit.Path, n *yaml.Node) {
-	switch name := strings.ToLower(path.Last()); {
-	case n.Kind != yaml.MappingNode && !isEmpty(n), name == "limits", name == "requests":
+	name := strings.ToLower(path.Last())
+	mayBeBlock := n.Kind == yaml.MappingNode || isEmpty(n)
+	if !mayBeBlock || name == "limits" || name == "requests" {
+		return
+	}
+
+	mentionsResource := strings.Contains(name, "resource") && !strings.Contains(name, "preset")
+	isEmptyBlock := isEmpty(n) && isMappingOrNull(n)
+	isBelowResources := len(path) > 1 && strings.HasSuffix(strings.ToLower(path[len(path)-2].Key), "resources")
+
+	switch {
 	case hasKey(n, "limits", "requests"), name == "resources":
 		g.likely = append(g.likely, blockAt(path))
 	case otherResources.MatchString(name):
 		if isMappingOrNull(n) {
 			g.remaining = append(g.remaining, blockAt(path))
 		}
-	case strings.HasSuffix(name, "resources"), strings.Contains(name, "resource") && isEmpty(n) && isMappingOrNull(n) && !strings.Contains(name, "preset"):
+	case strings.HasSuffix(name, "resources"), mentionsResource && isEmptyBlock:
 		g.likely = append(g.likely, blockAt(path))
-	case len(path) > 1 && strings.HasSuffix(strings.ToLower(path[len(path)-2].Key), "resources") && isEmpty(n):
+	case isBelowResources && isEmpty(n):
 		g.possible = append(g.possible, blockAt(path)) // such as resources.server
 	}
 }
@@ -92,13 +110,19 @@ func (g *keyGuesser) guessResources(path yamledit.Path, n *yaml.Node) {
 // guessQuantity adds keys that hold a single CPU quantity, for charts that do not use the
 // Kubernetes layout of resources.
 func (g *keyGuesser) guessQuantity(path yamledit.Path, n *yaml.Node) {
-	switch name := strings.ToLower(path.Last()); {
-	case n.Kind == yaml.ScalarNode && isEmpty(n) && g.isQuantityKey(path):
+	if n.Kind == yaml.ScalarNode && isEmpty(n) && g.isQuantityKey(path) {
 		g.possible = append(g.possible, valueKey{path: path}) // such as cpuLimit
-	case n.Kind != yaml.MappingNode:
+	}
+	if n.Kind != yaml.MappingNode {
+		return
+	}
+
+	name := strings.ToLower(path.Last())
+	resemblesSection := name != string(g.section) && strings.Contains(name, g.section.Singular())
+	switch {
 	case hasKey(yamledit.Get(n, "cpu"), "limit", "request"), hasKey(yamledit.Get(n, "memory"), "limit", "request"):
 		g.possible = append(g.possible, valueKey{path: path.Key("cpu", g.section.Singular())}) // such as resources.cpu.limit
-	case name != string(g.section) && strings.Contains(name, g.section.Singular()) && (strings.Contains(name, "resource") || hasKey(n, "cpu", "memory")):
+	case resemblesSection && (strings.Contains(name, "resource") || hasKey(n, "cpu", "memory")):
 		g.possible = append(g.possible, valueKey{path: path.Key("cpu")}) // such as resourceLimits.cpu
 	}
 }
@@ -112,12 +136,18 @@ func (g *keyGuesser) isQuantityKey(path yamledit.Path) bool {
 // "resources" to the guesses.
 func (g *keyGuesser) guessComponent(path yamledit.Path, n *yaml.Node) {
 	const maxDepth = 3 // the maximum depth of a key in g.remaining, relative to its chart
-	name, key := strings.ToLower(path.Last()), blockAt(path.Key("resources"))
+
+	name := strings.ToLower(path.Last())
+	if !isMappingOrNull(n) || hasKey(n, "resources") || strings.HasSuffix(name, "resources") {
+		return
+	}
+
+	key := blockAt(path.Key("resources"))
 	switch {
-	case !isMappingOrNull(n) || hasKey(n, "resources") || strings.HasSuffix(name, "resources"):
 	case len(path) == 0 || hasKey(n, "resourcesPreset"):
 		g.likely = append(g.likely, key)
 	case stringMap.MatchString(name) && !g.isNamedAfter(name):
+		// A marker among labels or variables would break the rendering.
 	case hasKey(n, "image"):
 		g.likely = append(g.likely, key)
 	case hasKey(n, "enabled", "replicas", "replicaCount", "nodeSelector", "securityContext", "repository"), g.isNamedAfter(name):
@@ -150,24 +180,39 @@ func (g *keyGuesser) readTemplates(templates []string) {
 				continue
 			}
 			seen[key.path.String()] = true
-			for _, chart := range g.charts {
-				path, first := slices.Concat(chart, key.path), key.path[0].Key
-				fits := len(chart) == 0 || len(key.path) == 1 || first != "global" && hasKey(chart.In(g.values), first)
-				if fits && yamledit.IsNull(path.In(g.values)) && isMappingOrNull(path[:len(path)-1].In(g.values)) {
-					named = append(named, valueKey{path: path, isBlock: key.isBlock})
-				}
-			}
+			named = append(named, g.unsetKeysInCharts(key)...)
 		}
 	}
+
 	g.possible = append(named, g.possible...)
+}
+
+// unsetKeysInCharts takes a key that is relative to an unknown chart. It returns the full key for
+// each chart that may read the key, but has no value for it.
+func (g *keyGuesser) unsetKeysInCharts(key valueKey) []valueKey {
+	var all []valueKey
+	first := key.path[0].Key
+	for _, chart := range g.charts {
+		isTopLevelChart := len(chart) == 0
+		hasFirstElement := first != "global" && hasKey(chart.In(g.values), first)
+		mayReadKey := isTopLevelChart || len(key.path) == 1 || hasFirstElement
+
+		path := slices.Concat(chart, key.path)
+		parent := path[:len(path)-1]
+		if mayReadKey && yamledit.IsNull(path.In(g.values)) && isMappingOrNull(parent.In(g.values)) {
+			all = append(all, valueKey{path: path, isBlock: key.isBlock})
+		}
+	}
+	return all
 }
 
 // templateKey returns the key for a value that a template reads. It returns false if the value is
 // unlikely to concern CPU resources.
 func (g *keyGuesser) templateKey(path yamledit.Path) (valueKey, bool) {
-	name, n := strings.ToLower(path.Last()), len(path)-2
-	if name == "cpu" && n > 0 && path[n].Key == string(g.section) {
-		return blockAt(path[:n]), true
+	name := strings.ToLower(path.Last())
+	parent := len(path) - 2
+	if name == "cpu" && parent > 0 && path[parent].Key == string(g.section) { // such as resources.limits.cpu
+		return blockAt(path[:parent]), true
 	}
 	if strings.HasSuffix(name, "resources") {
 		return blockAt(path), !otherResources.MatchString(name)
@@ -179,13 +224,24 @@ func (g *keyGuesser) templateKey(path yamledit.Path) (valueKey, bool) {
 func (g *keyGuesser) sortByName(keys []valueKey) {
 	matches := map[string]int{}
 	for _, key := range keys {
-		matches[key.path.String()] = len(slices.DeleteFunc(slices.Clone(key.path), func(s yamledit.Step) bool { return !g.isNamedAfter(strings.ToLower(s.Key)) }))
+		count := 0
+		for _, step := range key.path {
+			if g.isNamedAfter(strings.ToLower(step.Key)) {
+				count++
+			}
+		}
+		matches[key.path.String()] = count
 	}
-	slices.SortStableFunc(keys, func(a, b valueKey) int { return cmp.Compare(matches[b.path.String()], matches[a.path.String()]) })
+
+	slices.SortStableFunc(keys, func(a, b valueKey) int {
+		return cmp.Compare(matches[b.path.String()], matches[a.path.String()])
+	})
 }
 
 // isNamedAfter reports whether a lowercase key occurs in the name of the container or its workload.
 func (g *keyGuesser) isNamedAfter(key string) bool {
 	withoutSeparators := strings.NewReplacer("-", "", "_", "")
-	return len(key) > 1 && strings.Contains(withoutSeparators.Replace(g.target.Name+" "+g.target.Container), withoutSeparators.Replace(key))
+	names := withoutSeparators.Replace(g.target.Name + " " + g.target.Container)
+
+	return len(key) > 1 && strings.Contains(names, withoutSeparators.Replace(key))
 }

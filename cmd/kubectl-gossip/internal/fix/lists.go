@@ -20,11 +20,13 @@ func (s *search) addToDefaultList(ctx context.Context, from *state) iter.Seq[pro
 		if s.foundConfined || len(places) == 0 {
 			return
 		}
+
 		merged, _ := s.Source.Helm.MergedValues(ctx, from.changes) // If this call fails, overrideValues reports the error.
 		documents, _ := yamledit.Parse(merged)
 		if len(documents) == 0 {
 			return
 		}
+
 		var blocks []yamledit.Path
 		yamledit.Walk(documents[0], nil, func(path yamledit.Path, n *yaml.Node) {
 			// A list in another values file is not copied, because it may contain secrets.
@@ -32,12 +34,14 @@ func (s *search) addToDefaultList(ctx context.Context, from *state) iter.Seq[pro
 				blocks = append(blocks, path)
 			}
 		})
-		own, section := places[0], s.pending(from)[0].section
-		at := own.Below
+
+		own := places[0]
+		section := s.pendingSettings(from)[0].section
 		copyList := func(text string, block yamledit.Path) (string, error) {
 			list := block.LeadingKeys()
-			return setDetached(text, at(list), yamledit.Copy(list.In(documents[0])))
+			return setDetached(text, own.Below(list), yamledit.Copy(list.In(documents[0])))
 		}
+
 		mark := func(candidates []int) source.Input {
 			marked := maps.Clone(from.changes)
 			for _, i := range candidates {
@@ -46,23 +50,24 @@ func (s *search) addToDefaultList(ctx context.Context, from *state) iter.Seq[pro
 				}
 			}
 			for _, i := range candidates {
-				if text, err := setDetached(marked.Text(own.File), at(blocks[i]), yamledit.String(marker(i, "")), string(section), "cpu"); err == nil {
-					marked[own.File] = text
-				}
+				markBlock(marked, own.Below(blocks[i]), section, i)
 			}
 			return source.Input{Changes: marked}
 		}
-		i, ok := s.arrival(ctx, &markers{section: section, mark: mark}, indices(len(blocks)))
+
+		i, ok := s.findArrivingMarker(ctx, &markers{section: section, mark: mark}, indices(len(blocks)))
 		if !ok {
 			return
 		}
-		set := s.setResources(at(blocks[i]), s.pending(from))
-		yield(proposal{file: own.File, note: repeatedDefaultNote(blocks[i].LeadingKeys()), edit: func(text string, spell spelling) (string, error) {
+
+		set := s.setResources(own.Below(blocks[i]), s.pendingSettings(from))
+		copyAndSet := func(text string, spell spelling) (string, error) {
 			text, err := copyList(text, blocks[i])
 			if err != nil {
 				return "", err
 			}
 			return set.edit(text, spell)
-		}})
+		}
+		yield(proposal{file: own.File, note: repeatedDefaultNote(blocks[i].LeadingKeys()), edit: copyAndSet})
 	}
 }

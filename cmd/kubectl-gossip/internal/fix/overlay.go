@@ -19,7 +19,7 @@ import (
 func (s *search) patchOverlays(_ context.Context, from *state) iter.Seq[proposal] {
 	var all []proposal
 	for _, overlay := range s.Source.Overlays {
-		if s.claim(overlay.File) {
+		if s.claimFile(overlay.File) {
 			s.hasOwnPlace = true
 			all = append(all, s.patchOverlay(overlay, from)...)
 		}
@@ -27,15 +27,18 @@ func (s *search) patchOverlays(_ context.Context, from *state) iter.Seq[proposal
 	return slices.Values(all)
 }
 
+// patchOverlay returns one proposal for each way in which a patch can address the container's object.
 func (s *search) patchOverlay(overlay source.Overlay, from *state) []proposal {
-	settings := s.pending(from)
+	settings := s.pendingSettings(from)
 	id := overlay.Target(s.before.ObjectID)
 	written, _ := s.Source.WrittenID(id)
 	unqualified := manifest.ObjectID{Kind: id.Kind, Name: id.Name}
 	original := manifest.ObjectID{Kind: id.Kind, Name: s.originalName(id)}
+
 	merge := func(id manifest.ObjectID) func(spelling) string {
 		return func(spell spelling) string { return s.mergePatch(id, settings, spell) }
 	}
+
 	variants := []struct {
 		target *yaml.Node
 		patch  func(spelling) string
@@ -61,6 +64,7 @@ func (s *search) patchOverlay(overlay source.Overlay, from *state) []proposal {
 		}
 		all = append(all, proposal{file: overlay.File, edit: edit, exclusive: true})
 	}
+
 	return all
 }
 
@@ -81,52 +85,71 @@ func (s *search) originalName(id manifest.ObjectID) string {
 // mergePatch returns a strategic merge patch. Kustomize moves the containers of a patch to the front, so
 // the patch also lists the preceding containers to keep their order.
 func (s *search) mergePatch(id manifest.ObjectID, settings []setting, spell spelling) string {
-	c, list, resources := s.before, yamledit.List(), yamledit.Mapping()
-	for _, other := range c.Object.Containers[:slices.Index(c.Object.Containers, c)+1] {
+	resources := yamledit.Mapping()
+	for _, want := range settings {
+		section := yamledit.Nest(yamledit.Keys(string(want.section), "cpu"), spell(want.value))
+		resources.Content = append(resources.Content, section.Content...)
+	}
+
+	c := s.before
+	body := yamledit.Nest(c.Path.Key("resources"), resources)
+	if !c.IsPod() {
+		containers := listContainersThrough(c)
+		last := containers.Content[len(containers.Content)-1]
+		last.Content = append(last.Content, yamledit.String("resources"), resources)
+		body = yamledit.Nest(c.Path.LeadingKeys(), containers)
+	}
+
+	patch := yamledit.Strings("apiVersion", yamledit.Text(c.Object.Root, "apiVersion"), "kind", id.Kind)
+	metadata := yamledit.Nest(yamledit.Keys("metadata"), yamledit.Strings("name", id.Name, "namespace", id.Namespace))
+	patch.Content = slices.Concat(patch.Content, metadata.Content, body.Content)
+
+	text, _ := yamledit.Encode(patch) // A tree of strings always encodes.
+	return text
+}
+
+// listContainersThrough returns the pod's list of containers or init containers, up to and including c.
+// Each item has only a name.
+func listContainersThrough(c *manifest.Container) *yaml.Node {
+	list := yamledit.List()
+	position := slices.Index(c.Object.Containers, c)
+	for _, other := range c.Object.Containers[:position+1] {
 		if other.Init == c.Init {
 			list.Content = append(list.Content, yamledit.Strings("name", other.Container))
 		}
 	}
-	for _, want := range settings {
-		resources.Content = append(resources.Content, yamledit.Nest(yamledit.Keys(string(want.section), "cpu"), spell(want.value)).Content...)
-	}
-	body := yamledit.Nest(c.Path.Key("resources"), resources)
-	if !c.IsPod() {
-		last := list.Content[len(list.Content)-1]
-		last.Content = append(last.Content, yamledit.String("resources"), resources)
-		body = yamledit.Nest(c.Path.LeadingKeys(), list)
-	}
-	patch := yamledit.Strings("apiVersion", yamledit.Text(c.Object.Root, "apiVersion"), "kind", id.Kind)
-	patch.Content = slices.Concat(patch.Content,
-		yamledit.Nest(yamledit.Keys("metadata"), yamledit.Strings("name", id.Name, "namespace", id.Namespace)).Content,
-		body.Content)
-	text, _ := yamledit.Encode(patch) // A tree of strings always encodes.
-	return text
+	return list
 }
 
 // jsonPatch returns a JSON patch. Its first operation fails if the container moves to another index.
 func (s *search) jsonPatch(from *state, settings []setting, spell spelling) string {
 	c := from.rendering.Find(s.before.ID)
-	container, patch := "/"+strings.ReplaceAll(c.Path.LeadingKeys().String(), ".", "/"), yamledit.List()
+	container := "/" + strings.ReplaceAll(c.Path.LeadingKeys().String(), ".", "/")
+	patch := yamledit.List()
 	if !c.IsPod() {
 		container += fmt.Sprintf("/%d", c.Path[len(c.Path)-1].Index)
 		patch = yamledit.List(yamledit.Strings("op", "test", "path", container+"/name", "value", c.Container))
 	}
+
 	add := func(path string, value *yaml.Node) {
 		op := yamledit.Strings("op", "add", "path", container+path)
 		op.Content = append(op.Content, yamledit.String("value"), value)
 		patch.Content = append(patch.Content, op)
 	}
+
 	if yamledit.IsNull(c.Resources) {
 		add("/resources", yamledit.Mapping())
 	}
+
 	for _, want := range settings {
-		if path := "/resources/" + string(want.section); yamledit.IsNull(yamledit.Get(c.Resources, string(want.section))) {
+		path := "/resources/" + string(want.section)
+		if yamledit.IsNull(yamledit.Get(c.Resources, string(want.section))) {
 			add(path, yamledit.Nest(yamledit.Keys("cpu"), spell(want.value)))
 		} else {
 			add(path+"/cpu", spell(want.value))
 		}
 	}
+
 	text, _ := yamledit.Encode(patch) // A tree of strings always encodes.
 	return text
 }

@@ -17,11 +17,15 @@ func copyOwnership(to *os.File, original string, info fs.FileInfo) error {
 	if err != nil {
 		return err
 	}
-	if want, got := info.Sys().(*syscall.Stat_t), created.Sys().(*syscall.Stat_t); want.Uid != got.Uid || want.Gid != got.Gid {
+
+	want := info.Sys().(*syscall.Stat_t)
+	got := created.Sys().(*syscall.Stat_t)
+	if want.Uid != got.Uid || want.Gid != got.Gid {
 		if err := to.Chown(int(want.Uid), int(want.Gid)); err != nil {
 			return err
 		}
 	}
+
 	buffer := make([]byte, 64<<10)           // the limit of Linux for the names and for one value
 	n, _ := unix.Listxattr(original, buffer) // Not every file system has attributes.
 	for name := range strings.SplitSeq(string(buffer[:max(0, n)]), "\x00") {

@@ -13,32 +13,45 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/yamledit"
 )
 
-// refusal explains why the search found nothing.
-func (s *search) refusal(ctx context.Context) Result {
+// explainRefusal explains why the search found nothing.
+func (s *search) explainRefusal(ctx context.Context) Result {
 	r := Result{ID: s.before.ID, Outcome: Refused}
-	helm := s.Source.Helm
-	if key := s.overridingKey(); key != "" && s.rank < harmfulEffect {
-		r.Reason = fmt.Errorf("%s is set on the command line or as a parameter, which takes precedence over all values files; set it to %s there", key, &s.settings[0].value)
+	if key := s.overridingKey(); key != "" && s.failureRank < harmfulEffect {
+		r.Reason = fmt.Errorf("%s is set on the command line or as a parameter, which takes precedence over all values files; set it to %s there",
+			key, &s.settings[0].value)
 		return r
 	}
+
 	if s.variablePlace != nil {
 		r.Reason = fmt.Errorf("the value at %s is a variable that other Flux Kustomizations may use too; to change it for all of them, add --shared", s.variablePlace)
 		return r
 	}
+
 	isBlocked := s.blocked != nil && (s.protectedPlace != nil || !s.hasOwnPlace)
 	needsOnlyValues := isBlocked && s.blocked.Protected == "" && s.isIncomplete() // Even --shared would not allow the edit.
-	if isBlocked && !needsOnlyValues && s.rank < harmfulEffect {
+	if isBlocked && !needsOnlyValues && s.failureRank < harmfulEffect {
 		r.Reason = s.blockedReason()
 		return r
 	}
-	if s.rank > renderingFails {
-		r.Reason = s.reason
-		if s.sharedPlace != nil && s.rank == cannotEdit {
+
+	if s.failureRank > renderingFails {
+		r.Reason = s.failure
+		if s.sharedPlace != nil && s.failureRank == cannotEdit {
 			r.Notes = []string{fmt.Sprintf("The value is set at %s. To change that line for all environments, add --shared.", s.sharedPlace)}
 		}
 		return r
 	}
-	switch section, template := s.traceTemplates(ctx); {
+
+	return s.explainMissingPlace(ctx)
+}
+
+// explainMissingPlace returns the refusal for a search in which no edit reached the container.
+func (s *search) explainMissingPlace(ctx context.Context) Result {
+	r := Result{ID: s.before.ID, Outcome: Refused}
+	helm := s.Source.Helm
+	section, template := s.traceTemplates(ctx)
+
+	switch {
 	case s.isIncomplete():
 		r.Values = s.valuesToAdd(ctx)
 		r.Reason = fmt.Errorf("the chart was rendered without %s, which a new key could override; %s",
@@ -48,28 +61,32 @@ func (s *search) refusal(ctx context.Context) Result {
 	case template == nil && helm != nil && helm.OwnValues == nil && helm.IsCommand():
 		r.Reason = errors.New("the Helm command has no local values file that clearly belongs to this environment; add one with -f, or name one with --file")
 	case template != nil:
-		r.Reason, r.Patch = fmt.Errorf("%s.cpu is written in the template %s, and no value overrides it", section, template), s.postRendererPatch()
-	case s.reason != nil:
-		r.Reason = s.reason
+		r.Reason = fmt.Errorf("%s.cpu is written in the template %s, and no value overrides it", section, template)
+		r.Patch = s.postRendererPatch()
+	case s.failure != nil:
+		r.Reason = s.failure
 	case s.sharedPlace != nil:
 		r.Reason = fmt.Errorf("the value at %s cannot be overridden for one environment; to change that line for all environments, add --shared", s.sharedPlace)
 	case helm != nil:
-		r.Reason, r.Patch = fmt.Errorf("found no chart value that gives the container %s", s.describeSettings()), s.postRendererPatch()
+		r.Reason = fmt.Errorf("found no chart value that gives the container %s", s.describeSettings())
+		r.Patch = s.postRendererPatch()
 	default:
 		r.Reason = fmt.Errorf("no edit of the files gives the container %s", s.describeSettings())
 	}
+
 	return r
 }
 
 // blockedReason explains why the file that the edit belongs in must not change.
 func (s *search) blockedReason() error {
-	switch f, at := s.blocked, s.protectedPlace; {
+	f := s.blocked
+	switch {
 	case f.IsGenerated:
 		return fmt.Errorf("%s is generated, so an edit would not last; set %s in the input of its generator", f.Name, s.describeSettings())
 	case f.Protected == source.NotSelected:
 		return fmt.Errorf("the file that --file selects can't give this environment %s; remove --file", s.describeSettings())
-	case at != nil:
-		return fmt.Errorf("the value is set at %s, but that file %s; set %s there by hand", at, f.Protected, s.describeSettings())
+	case s.protectedPlace != nil:
+		return fmt.Errorf("the value is set at %s, but that file %s; set %s there by hand", s.protectedPlace, f.Protected, s.describeSettings())
 	case f.Protected != "" && s.Source.Helm != nil && s.Source.Helm.IsCommand():
 		return fmt.Errorf("%s %s, so it is not changed; name a plain values file of this environment with --file", f.Name, f.Protected)
 	case f.Protected != "":
@@ -91,20 +108,26 @@ func abridgeList(items []string) string {
 
 // valuesToAdd returns the keys that would set the limit if the missing values set no resources.
 func (s *search) valuesToAdd(ctx context.Context) []string {
-	s.trustsRendering, s.renderings = true, 0
+	s.trustsRendering = true
+	s.renderings = 0
 	found := s.solve(ctx, s.current)
 	if found == nil {
 		return nil
 	}
+
 	var all []string
 	for _, at := range s.Source.Helm.OwnValues {
 		before := s.Source.Node(at, s.current.changes)
-		yamledit.Walk(s.Source.Node(at, found.changes), nil, func(path yamledit.Path, n *yaml.Node) {
-			if was := path.In(before); n.Kind == yaml.ScalarNode && (was == nil || was.Value != n.Value) {
+		after := s.Source.Node(at, found.changes)
+		yamledit.Walk(after, nil, func(path yamledit.Path, n *yaml.Node) {
+			was := path.In(before)
+			isChanged := was == nil || was.Value != n.Value
+			if n.Kind == yaml.ScalarNode && isChanged {
 				all = append(all, path.String()+": "+n.Value)
 			}
 		})
 	}
+
 	return all
 }
 
@@ -112,9 +135,11 @@ func (s *search) valuesToAdd(ctx context.Context) []string {
 // request. It returns nil if there is no such place.
 func (s *search) traceTemplates(ctx context.Context) (manifest.Section, *place) {
 	s.renderings = 0 // Reset the count, because the search may have reached maxRenderings.
-	isTemplate := func(f *source.File) bool { return f.Scope == source.ReadOnly && strings.Contains(f.Name, "templates/") }
+	isTemplate := func(f *source.File) bool {
+		return f.Scope == source.ReadOnly && strings.Contains(f.Name, "templates/")
+	}
 	for _, want := range s.settings {
-		if at := s.trace(ctx, s.current, want.section, isTemplate); at != nil {
+		if at := s.traceValue(ctx, s.current, want.section, isTemplate); at != nil {
 			return want.section, at
 		}
 	}
@@ -138,19 +163,30 @@ func (s *search) overridingKey() string {
 	if s.Source.Helm == nil {
 		return ""
 	}
-	section, opposite := s.settings[0].section, manifest.Requests
+
+	section := s.settings[0].section
+	opposite := manifest.Requests
 	if section == manifest.Requests {
 		opposite = manifest.Limits
 	}
+
 	for _, assignments := range s.Source.Helm.Overrides {
-		for _, at := range occurrences(assignments, s.before.CPU(section)) {
-			before := assignments[:at.from]
-			key := before[:max(0, strings.LastIndex(before, "="))]
-			key = key[strings.LastIndex(key, ",")+1:]
-			if lower := strings.ToLower(key); !strings.Contains(lower, opposite.Singular()) && (strings.Contains(lower, "cpu") || strings.Contains(lower, "resources")) {
+		for _, at := range findCPUQuantities(assignments, s.before.CPU(section)) {
+			key := lastAssignedKey(assignments[:at.from])
+			lower := strings.ToLower(key)
+			mayConcernCPU := strings.Contains(lower, "cpu") || strings.Contains(lower, "resources")
+			if mayConcernCPU && !strings.Contains(lower, opposite.Singular()) {
 				return key
 			}
 		}
 	}
+
 	return ""
+}
+
+// lastAssignedKey returns "b" for the text "a=1,b=".
+func lastAssignedKey(assignments string) string {
+	end := max(0, strings.LastIndex(assignments, "="))
+	start := strings.LastIndex(assignments[:end], ",") + 1
+	return assignments[start:end]
 }

@@ -38,6 +38,7 @@ func (p *Plan) Summary() string {
 			b.WriteString("\n")
 		}
 	}
+
 	return printable.Text(b.String())
 }
 
@@ -47,46 +48,62 @@ const patchIntroduction = "Change the chart, or apply this patch with a post-ren
 // container's measurements. The description has no diff, because the lines around an edit may hold
 // secrets, and because the pull request shows the diff anyway.
 func (p *Plan) Markdown(evidence map[manifest.ID][]string) string {
-	const maxResults, maxLine, maxItems = 48_000, 500, 10 // GitHub accepts 65,536 characters.
+	const maxResultBytes = 48_000 // GitHub accepts 65,536 characters.
 	if len(p.Results) == 0 {
 		return ""
 	}
+
 	var b strings.Builder
 	for i, r := range p.Results {
 		section := r.markdown(evidence[r.ID])
-		if b.Len()+len(section) > maxResults {
+		if b.Len()+len(section) > maxResultBytes {
 			fmt.Fprintf(&b, "### Further containers\n\nThis description has no room for %d more. The command's standard error describes all containers.\n\n", len(p.Results)-i)
 			break
 		}
 		b.WriteString(section)
 	}
+
 	if len(p.Edits) > 0 {
-		b.WriteString("### Verification\n\n`kubectl gossip fix` rendered the manifests with and without this change, and compared all fields.\n\n")
-		var lines []string
-		for _, warning := range p.Warnings {
-			lines = append(lines, prose(warning))
-		}
-		for _, e := range p.Edits {
-			lines = append(lines, "The change is in "+printable.Code(e.File.Name)+".")
-		}
-		lines = slices.DeleteFunc(lines, func(line string) bool { return len(line) > maxLine })
-		for _, line := range lines[:min(len(lines), maxItems)] {
-			b.WriteString("- " + line + "\n")
-		}
+		p.writeVerification(&b)
 	}
+
 	return strings.TrimRight(b.String(), "\n") + "\n"
+}
+
+// writeVerification writes the Markdown section that lists the warnings and the changed files.
+func (p *Plan) writeVerification(b *strings.Builder) {
+	const (
+		maxLine  = 500
+		maxItems = 10
+	)
+	b.WriteString("### Verification\n\n`kubectl gossip fix` rendered the manifests with and without this change, and compared all fields.\n\n")
+
+	var lines []string
+	for _, warning := range p.Warnings {
+		lines = append(lines, escapeMarkdown(warning))
+	}
+
+	for _, e := range p.Edits {
+		lines = append(lines, "The change is in "+printable.Code(e.File.Name)+".")
+	}
+
+	lines = slices.DeleteFunc(lines, func(line string) bool { return len(line) > maxLine })
+	for _, line := range lines[:min(len(lines), maxItems)] {
+		b.WriteString("- " + line + "\n")
+	}
 }
 
 func (r Result) markdown(evidence []string) string {
 	var b strings.Builder
 	headline := r.headline()
-	if failure := (*source.ProgramError)(nil); errors.As(r.Reason, &failure) {
+	if failure, ok := errors.AsType[*source.ProgramError](r.Reason); ok {
 		headline = "Not changed: " + failure.Command + " failed. The command's standard error has the message, which may quote secret values."
 	}
-	fmt.Fprintf(&b, "### %s\n\n%s\n\n", prose(r.ID.String()), prose(headline))
+
+	fmt.Fprintf(&b, "### %s\n\n%s\n\n", escapeMarkdown(r.ID.String()), escapeMarkdown(headline))
 	lines := slices.Concat(evidence, r.details())
 	for _, line := range lines {
-		fmt.Fprintf(&b, "- %s\n", prose(line))
+		fmt.Fprintf(&b, "- %s\n", escapeMarkdown(line))
 	}
 	if len(lines) > 0 {
 		b.WriteString("\n")
@@ -94,21 +111,22 @@ func (r Result) markdown(evidence []string) string {
 	if r.Patch != "" {
 		fmt.Fprintf(&b, "%s\n\n%s\n", patchIntroduction, printable.CodeBlock("yaml", r.Patch))
 	}
+
 	return b.String()
 }
 
-// prose escapes text for Markdown. A zero-width space keeps GitHub from notifying the user whose
+// escapeMarkdown escapes text for Markdown. A zero-width space keeps GitHub from notifying the user whose
 // name follows an at sign.
-func prose(text string) string {
+func escapeMarkdown(text string) string {
 	return strings.ReplaceAll(printable.Markdown(text), "@", "@&#8203;")
 }
 
 func (r Result) headline() string {
 	switch r.Outcome {
 	case Changed:
-		return "The " + describe(r.Change) + "."
+		return "The " + describeChange(r.Change) + "."
 	case Covered:
-		return "The " + describe(r.Change) + ", because the container shares the value with another container."
+		return "The " + describeChange(r.Change) + ", because the container shares the value with another container."
 	case AlreadySet:
 		return fmt.Sprintf("The checkout already has a CPU %s of %s.", r.section.Singular(), manifest.Format(r.Change.Before.CPU(r.section)))
 	default:
@@ -122,9 +140,11 @@ func (r Result) details() []string {
 	if r.Values != nil {
 		lines = append(lines, "If the missing values set no resources, you can instead add this to the release's values: "+strings.Join(r.Values, ", "))
 	}
+
 	for _, other := range r.Others {
-		lines = append(lines, fmt.Sprintf("This also affects %s: its %s.", other.Before.ID, describe(other)))
+		lines = append(lines, fmt.Sprintf("This also affects %s: its %s.", other.Before.ID, describeChange(other)))
 	}
+
 	for _, f := range r.Fields[:min(len(r.Fields), maxFields)] {
 		lines = append(lines, fmt.Sprintf("This also changes %s.", f))
 	}
@@ -134,15 +154,19 @@ func (r Result) details() []string {
 	return lines
 }
 
-// describe returns a phrase such as "CPU limit changes from 200m to 1".
-func describe(c manifest.ContainerChange) string {
-	was, is := c.Before.CPU(manifest.Requests), c.After.CPU(manifest.Requests)
-	if manifest.Same(c.Before.CPU(manifest.Limits), c.After.CPU(manifest.Limits)) {
-		return fmt.Sprintf("CPU request changes from %s to %s", manifest.Format(was), manifest.Format(is))
+// describeChange returns a phrase such as "CPU limit changes from 200m to 1".
+func describeChange(c manifest.ContainerChange) string {
+	oldLimit := c.Before.CPU(manifest.Limits)
+	newLimit := c.After.CPU(manifest.Limits)
+	oldRequest := c.Before.CPU(manifest.Requests)
+	newRequest := c.After.CPU(manifest.Requests)
+	if manifest.Same(oldLimit, newLimit) {
+		return fmt.Sprintf("CPU request changes from %s to %s", manifest.Format(oldRequest), manifest.Format(newRequest))
 	}
-	text := fmt.Sprintf("CPU limit changes from %s to %s", manifest.Format(c.Before.CPU(manifest.Limits)), manifest.Format(c.After.CPU(manifest.Limits)))
-	if !manifest.Same(was, is) {
-		text += fmt.Sprintf(", and the request from %s to %s", manifest.Format(was), manifest.Format(is))
+
+	text := fmt.Sprintf("CPU limit changes from %s to %s", manifest.Format(oldLimit), manifest.Format(newLimit))
+	if !manifest.Same(oldRequest, newRequest) {
+		text += fmt.Sprintf(", and the request from %s to %s", manifest.Format(oldRequest), manifest.Format(newRequest))
 	}
 	return text
 }

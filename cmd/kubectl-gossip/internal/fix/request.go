@@ -21,27 +21,31 @@ import (
 // safeRequest applies the rules of package change to a new CPU request of a rendered container. It
 // returns the notes about the change, or why the change is not safe.
 func (p *planner) safeRequest(c *manifest.Container, request resource.Quantity) (notes []string, err error) {
-	target, live := p.checkedTarget(c)
+	target, live := p.targetWithConstraints(c)
 	if rendered, found := p.renderedAutoscalers(c); found { // They replace the cluster's, so one commit can change both.
 		live.Horizontal = rendered
 	}
+
 	rules := change.NewPlanner(target)
 	plan := rules.CPURequest(request.MilliValue(), change.Options{Exact: true})
 	switch {
 	case plan.Obstacle != "":
 		return nil, errors.New(plan.Obstacle)
 	case plan.Value != request.MilliValue():
-		return nil, fmt.Errorf("a request of %s would make the pod Guaranteed; use --request %s", &request, admission.Format(corev1.ResourceCPU, plan.Value))
+		return nil, fmt.Errorf("a request of %s would make the pod Guaranteed; use --request %s",
+			&request, admission.Format(corev1.ResourceCPU, plan.Value))
 	case plan.PodLevel():
 		return nil, errors.New(strings.Join(append(plan.Notes, "Pod-level resources have to be changed by hand."), " "))
 	}
+
 	if obstacle := live.RequestObstacle(rules, plan.Change); obstacle != "" {
 		return nil, errors.New(obstacle)
 	}
 	if c.CPU(manifest.Limits) != nil && c.CPU(manifest.Requests) == nil {
 		plan.Notes = append(plan.Notes, "Until now, Kubernetes used the limit as the request.")
 	}
-	return append(withoutUnknownTotal(plan.Notes, rules, plan.Change), clusterNotes(live)...), nil
+	notes = withoutUnknownTotal(plan.Notes, rules, plan.Change)
+	return append(notes, clusterNotes(live)...), nil
 }
 
 // renderedAutoscalers returns the percentage targets of the rendered HorizontalPodAutoscalers of a
@@ -50,14 +54,13 @@ func (p *planner) renderedAutoscalers(c *manifest.Container) (all []podtemplate.
 	for _, o := range p.renderedIn(c.Namespace, "HorizontalPodAutoscaler") {
 		var h autoscalingv2.HorizontalPodAutoscaler
 		var old autoscalingv1.HorizontalPodAutoscaler
-		if !decode(o, &h) || !decode(o, &old) {
+		if !decodeObject(o, &h) || !decodeObject(o, &old) {
 			continue
 		}
 		if len(h.Spec.Metrics) == 0 {
-			const defaultPercent = 80
-			target := autoscalingv2.MetricTarget{AverageUtilization: cmp.Or(old.Spec.TargetCPUUtilizationPercentage, new(int32(defaultPercent)))}
-			h.Spec.Metrics = []autoscalingv2.MetricSpec{{Resource: &autoscalingv2.ResourceMetricSource{Name: corev1.ResourceCPU, Target: target}}}
+			h.Spec.Metrics = convertV1Metrics(old.Spec)
 		}
+
 		for _, workload := range p.usersOfTemplate(c.ObjectID) {
 			targets, scales := podtemplate.HorizontalFor(&h, workload, c.Container)
 			all = append(all, targets...)
@@ -65,6 +68,17 @@ func (p *planner) renderedAutoscalers(c *manifest.Container) (all []podtemplate.
 		}
 	}
 	return all, found
+}
+
+// convertV1Metrics returns the CPU target of autoscaling/v1, or its default, as metrics of autoscaling/v2.
+func convertV1Metrics(spec autoscalingv1.HorizontalPodAutoscalerSpec) []autoscalingv2.MetricSpec {
+	const defaultPercent = 80
+	percent := cmp.Or(spec.TargetCPUUtilizationPercentage, new(int32(defaultPercent)))
+	cpu := &autoscalingv2.ResourceMetricSource{
+		Name:   corev1.ResourceCPU,
+		Target: autoscalingv2.MetricTarget{AverageUtilization: percent},
+	}
+	return []autoscalingv2.MetricSpec{{Resource: cpu}}
 }
 
 // usersOfTemplate returns a workload, and the rendered Rollouts that take their pod template from it.
@@ -79,18 +93,24 @@ func (p *planner) usersOfTemplate(id manifest.ObjectID) []change.Workload {
 	return all
 }
 
-// checkOtherRequest is checkOther for the edit of a request. Another container may share a higher
+// checkOtherRequest is checkOtherContainer for the edit of a request. Another container may share a higher
 // request, but never a lower one.
 func (s *search) checkOtherRequest(c manifest.ContainerChange) error {
-	oldLimit, newLimit := c.Before.CPU(manifest.Limits), c.After.CPU(manifest.Limits)
+	oldLimit := c.Before.CPU(manifest.Limits)
+	newLimit := c.After.CPU(manifest.Limits)
 	if !manifest.Same(oldLimit, newLimit) {
 		return fmt.Errorf("its CPU limit would change from %s to %s", manifest.Format(oldLimit), manifest.Format(newLimit))
 	}
+
 	// If the container has no request, the scheduler reserves the amount of the limit.
-	was, is := cmp.Or(c.Before.CPU(manifest.Requests), oldLimit), c.After.CPU(manifest.Requests)
-	if is == nil || was != nil && is.Cmp(*was) < 0 {
+	was := cmp.Or(c.Before.CPU(manifest.Requests), oldLimit)
+	is := c.After.CPU(manifest.Requests)
+	isRemoved := is == nil
+	isLowered := !isRemoved && was != nil && is.Cmp(*was) < 0
+	if isRemoved || isLowered {
 		return fmt.Errorf("its CPU request would be lowered from %s to %s", manifest.Format(was), manifest.Format(is))
 	}
+
 	_, err := s.safeRequest(c.Before, *is)
 	return err
 }

@@ -19,53 +19,81 @@ import (
 // setDetached sets a value at a location. If the path leads through a YAML alias, the anchored
 // value is left unchanged.
 func setDetached(text string, at source.Location, value *yaml.Node, keys ...string) (string, error) {
-	if at.Scaffold != nil && (source.Location{Document: at.Document, Path: at.Scaffold.Path}).In(text) == nil {
-		var err error
-		if text, err = yamledit.Set(text, at.Document, at.Scaffold.Path, at.Scaffold.Node); err != nil {
-			return "", err
-		}
+	text, err := addScaffold(text, at)
+	if err != nil {
+		return "", err
 	}
-	if present := yamledit.Text(at.Below(yamledit.Keys(keys...)).In(text)); source.HasVariable(present) {
+
+	present := yamledit.Text(at.Below(yamledit.Keys(keys...)).In(text))
+	if source.HasVariable(present) {
 		return "", fmt.Errorf("the value comes from %s; change that variable by hand", present)
 	}
 
 	path := at.Path.Key(keys...)
-	return yamledit.Set(yamledit.Detach(text, at.Document, path), at.Document, path, value)
+	detached := yamledit.Detach(text, at.Document, path)
+	return yamledit.Set(detached, at.Document, path, value)
+}
+
+// addScaffold adds the structure that must enclose a location, such as a new patch, if the text lacks it.
+func addScaffold(text string, at source.Location) (string, error) {
+	if at.Scaffold == nil {
+		return text, nil
+	}
+
+	scaffold := source.Location{Document: at.Document, Path: at.Scaffold.Path}
+	if scaffold.In(text) != nil {
+		return text, nil
+	}
+	return yamledit.Set(text, at.Document, at.Scaffold.Path, at.Scaffold.Node)
 }
 
 // setResources proposes to write settings into a block of resources, which need not exist yet.
 func (s *search) setResources(at source.Location, settings []setting) proposal {
 	write := func(text string, spell spelling) (_ string, err error) {
 		for _, want := range settings {
-			if text, err = setDetached(text, at, spell(want.value), string(want.section), "cpu"); err != nil {
+			text, err = setDetached(text, at, spell(want.value), string(want.section), "cpu")
+			if err != nil {
 				return "", err
 			}
 		}
 		return text, nil
 	}
-	return proposal{file: at.File, edit: write, fallback: func(got *manifest.Container) proposal {
-		lost, gained := differingResources(s.before, got), s.gainedResources(got)
-		p := proposal{file: at.File, copiesDefaults: true, edit: func(text string, spell spelling) (_ string, err error) {
-			for _, r := range slices.Concat(lost, gained) {
-				if want := s.settingAt(r.keys); want != nil {
-					r.value = spell(want.value)
-				}
-				if text, err = setDetached(text, at, r.value, r.keys...); err != nil {
-					return "", err
-				}
+
+	p := proposal{file: at.File, edit: write}
+	p.fallback = func(got *manifest.Container) proposal { return s.preserveOtherResources(p, at, got) }
+	return p
+}
+
+// preserveOtherResources extends a proposal for a block of resources, so that the container's other
+// resources stay as they were. The argument got is the container after the plain proposal, or nil.
+func (s *search) preserveOtherResources(plain proposal, at source.Location, got *manifest.Container) proposal {
+	lost := differingResources(s.before, got)
+	gained := s.gainedResources(got)
+	edit := func(text string, spell spelling) (_ string, err error) {
+		for _, r := range slices.Concat(lost, gained) {
+			if want := s.settingAt(r.keys); want != nil {
+				r.value = spell(want.value)
 			}
-			return write(text, spell)
-		}}
-		key := at.Path
-		if i := slices.Index(key, yamledit.Step{Kind: yamledit.EmbeddedStep}); at.Scaffold != nil {
-			key = key[i+1:]
+			text, err = setDetached(text, at, r.value, r.keys...)
+			if err != nil {
+				return "", err
+			}
 		}
-		p.note = fmt.Sprintf("Setting %s replaces the container's default resources, so the edit also copies the unchanged default values.", key)
-		if len(gained) > 0 {
-			p.note = fmt.Sprintf("Setting %s would bring back default resources that the container does not have, so the edit sets them to null.", key)
-		}
-		return p
-	}}
+		return plain.edit(text, spell)
+	}
+
+	key := at.Path
+	if at.Scaffold != nil { // Show only the path inside the embedded document.
+		embedded := slices.Index(key, yamledit.Step{Kind: yamledit.EmbeddedStep})
+		key = key[embedded+1:]
+	}
+
+	p := proposal{file: at.File, copiesDefaults: true, edit: edit}
+	p.note = fmt.Sprintf("Setting %s replaces the container's default resources, so the edit also copies the unchanged default values.", key)
+	if len(gained) > 0 {
+		p.note = fmt.Sprintf("Setting %s would bring back default resources that the container does not have, so the edit sets them to null.", key)
+	}
+	return p
 }
 
 // resourceEntry is an entry in a block of resources, such as limits.memory.
@@ -81,17 +109,22 @@ func differingResources(c, other *manifest.Container) []resourceEntry {
 	if c == nil {
 		return nil
 	}
+
 	var all []resourceEntry
 	for section, list := range yamledit.Entries(c.Resources) {
 		if len(yamledit.Items(list)) > 0 { // resource claims
 			all = append(all, resourceEntry{[]string{section}, yamledit.Copy(list)})
 		}
 		for name, value := range yamledit.Entries(list) {
-			if !yamledit.IsNull(value) && (other == nil || yamledit.Text(other.Resources, section, name) != value.Value) {
+			if yamledit.IsNull(value) {
+				continue
+			}
+			if other == nil || yamledit.Text(other.Resources, section, name) != value.Value {
 				all = append(all, resourceEntry{[]string{section, name}, yamledit.Copy(value)})
 			}
 		}
 	}
+
 	return all
 }
 
@@ -110,16 +143,21 @@ func (s *search) gainedResources(got *manifest.Container) []resourceEntry {
 
 // settingAt returns the setting for an entry of a block of resources, or nil.
 func (s *search) settingAt(keys []string) *setting {
-	if i := slices.IndexFunc(s.settings, func(want setting) bool { return slices.Equal(keys, []string{string(want.section), "cpu"}) }); i >= 0 {
-		return &s.settings[i]
+	for i, want := range s.settings {
+		if slices.Equal(keys, []string{string(want.section), "cpu"}) {
+			return &s.settings[i]
+		}
 	}
 	return nil
 }
 
 // isNestedBlock reports whether a node may be a block of resources inside of a list or a string.
 func isNestedBlock(path yamledit.Path, n *yaml.Node) bool {
-	isBlock := hasKey(n, "limits", "requests") || path.Last() == "resources" && isMappingOrNull(n)
-	return isBlock && len(path.LeadingKeys()) < len(path)
+	isNamedResources := path.Last() == "resources" && isMappingOrNull(n)
+	isBlock := hasKey(n, "limits", "requests") || isNamedResources
+	isInListOrString := len(path.LeadingKeys()) < len(path)
+
+	return isBlock && isInListOrString
 }
 
 // addToNestedBlock proposes to edit a block of resources inside a list or a string. No key in the
@@ -140,6 +178,7 @@ func (s *search) addToNestedBlock(ctx context.Context, from *state) iter.Seq[pro
 				})
 			}
 		}
+
 		if p, found := s.addToTracedBlock(ctx, from, blocks); found {
 			yield(p)
 		}
@@ -148,23 +187,29 @@ func (s *search) addToNestedBlock(ctx context.Context, from *state) iter.Seq[pro
 
 // addToTracedBlock proposes to edit the block of resources whose marker reaches the container.
 func (s *search) addToTracedBlock(ctx context.Context, from *state, blocks []source.Location) (p proposal, found bool) {
-	section := s.pending(from)[0].section
+	section := s.pendingSettings(from)[0].section
 	mark := func(candidates []int) source.Input {
 		marked := maps.Clone(from.changes)
 		for _, i := range candidates {
-			at := blocks[i]
-			if text, err := setDetached(marked.Text(at.File), at, yamledit.String(marker(i, "")), string(section), "cpu"); err == nil {
-				marked[at.File] = text
-			}
+			markBlock(marked, blocks[i], section, i)
 		}
 		return source.Input{Changes: marked}
 	}
 
-	i, found := s.arrival(ctx, &markers{section: section, mark: mark}, indices(len(blocks)))
+	i, found := s.findArrivingMarker(ctx, &markers{section: section, mark: mark}, indices(len(blocks)))
 	if !found {
 		return proposal{}, false
 	}
-	return s.setResources(blocks[i], s.pending(from)), true
+	return s.setResources(blocks[i], s.pendingSettings(from)), true
+}
+
+// markBlock writes a candidate's marker into a block of resources, unless the block can't be edited.
+func markBlock(changes source.Changes, block source.Location, section manifest.Section, candidate int) {
+	value := yamledit.String(marker(candidate, ""))
+	text, err := setDetached(changes.Text(block.File), block, value, string(section), "cpu")
+	if err == nil {
+		changes[block.File] = text
+	}
 }
 
 // addToContainer proposes to add resources to the list items that may define the container. Such an
@@ -175,27 +220,33 @@ func (s *search) addToContainer(_ context.Context, from *state) iter.Seq[proposa
 		source.Location
 		distance int
 	}
+
 	var all []candidate
 	for _, f := range s.Source.Files {
-		if !s.mayEdit(f) && f.Protected == "" && f.UsedBy == nil {
+		mayExplainRefusal := f.Protected != "" || f.UsedBy != nil
+		if !s.mayEdit(f) && !mayExplainRefusal {
 			continue
 		}
+
 		for i, root := range s.Source.Documents(f, from.changes) {
 			yamledit.Walk(root, nil, func(path yamledit.Path, n *yaml.Node) {
-				if distance, ok := s.resemblesContainer(root, path, n); ok && s.claim(f) {
-					all = append(all, candidate{source.Location{File: f, Document: i, Path: path.Key("resources")}, distance})
+				if distance, ok := s.resemblesContainer(root, path, n); ok && s.claimFile(f) {
+					resources := source.Location{File: f, Document: i, Path: path.Key("resources")}
+					all = append(all, candidate{resources, distance})
 				}
 			})
 		}
 	}
+
 	// Shared files come first. They are candidates only if the user has explicitly allowed changes
 	// to shared files.
 	slices.SortStableFunc(all, func(a, b candidate) int {
 		return cmp.Or(cmp.Compare(b.File.Scope, a.File.Scope), cmp.Compare(a.distance, b.distance))
 	})
+
 	return func(yield func(proposal) bool) {
 		for _, c := range all[:min(len(all), maxCandidates)] {
-			if !yield(s.setResources(c.Location, s.pending(from))) {
+			if !yield(s.setResources(c.Location, s.pendingSettings(from))) {
 				return
 			}
 		}
@@ -211,41 +262,70 @@ func (s *search) resemblesContainer(root *yaml.Node, path yamledit.Path, n *yaml
 		}
 		return s.resemblesObject(root, path)
 	}
-	if len(path) < 2 || path[len(path)-1].Kind != yamledit.IndexStep {
+
+	isListItem := len(path) >= 2 && path[len(path)-1].Kind == yamledit.IndexStep
+	if !isListItem {
 		return 0, false
 	}
-	name, list, id := yamledit.Text(n, "name"), path[:len(path)-1].Last(), s.before.ID
+
+	listKey := path[:len(path)-1].Last()
 	if s.Source.Helm != nil {
-		if name == id.Container && (yamledit.Get(n, "image") != nil || yamledit.Get(n, "resources") != nil) {
-			return 0, true
-		}
-		// Some charts have a list of workers or jobs, with one item per workload.
-		isPart := name != "" && (name == id.Container || strings.HasSuffix("-"+id.Name, "-"+name))
-		return 1, isPart && !slices.ContainsFunc([]string{"port", "env", "volume", "secret", "dependson", "healthchecks", "from", "generator"}, func(s string) bool { return strings.Contains(strings.ToLower(list), s) })
+		return s.resemblesContainerInValues(listKey, n)
 	}
-	if name != id.Container || list != "containers" && list != "initContainers" {
+
+	isContainer := listKey == "containers" || listKey == "initContainers"
+	if !isContainer || yamledit.Text(n, "name") != s.before.Container {
 		return 0, false
 	}
 	return s.resemblesObject(root, path)
 }
 
+// resemblesContainerInValues reports whether an item of a list in Helm values may define the
+// container. A lower distance means a more likely match.
+func (s *search) resemblesContainerInValues(listKey string, item *yaml.Node) (distance int, ok bool) {
+	id := s.before.ID
+	name := yamledit.Text(item, "name")
+	if name == id.Container && hasKey(item, "image", "resources") {
+		return 0, true
+	}
+
+	// Some charts have a list of workers or jobs, with one item per workload.
+	endsWorkloadName := strings.HasSuffix("-"+id.Name, "-"+name)
+	nameFits := name != "" && (name == id.Container || endsWorkloadName)
+
+	unrelatedWords := []string{"port", "env", "volume", "secret", "dependson", "healthchecks", "from", "generator"}
+	isUnrelatedList := slices.ContainsFunc(unrelatedWords, func(word string) bool {
+		return strings.Contains(strings.ToLower(listKey), word)
+	})
+
+	return 1, nameFits && !isUnrelatedList
+}
+
 // resemblesObject reports whether a path is inside a definition or a patch of the container's object.
 func (s *search) resemblesObject(root *yaml.Node, path yamledit.Path) (distance int, ok bool) {
 	id := s.before.ObjectID
-	kind, name, namespace := yamledit.Text(root, "kind"), yamledit.Text(root, "metadata", "name"), yamledit.Text(root, "metadata", "namespace")
-	switch embedded := slices.Index(path, yamledit.Step{Kind: yamledit.EmbeddedStep}); {
-	case strings.HasSuffix(kind, "List") && len(path) > 2 && path[0].Key == "items":
+	kind := yamledit.Text(root, "kind")
+	name := yamledit.Text(root, "metadata", "name")
+	namespace := yamledit.Text(root, "metadata", "namespace")
+	embedded := slices.Index(path, yamledit.Step{Kind: yamledit.EmbeddedStep})
+	isInListOfObjects := strings.HasSuffix(kind, "List") && len(path) > 2 && path[0].Key == "items"
+
+	switch {
+	case isInListOfObjects:
 		return s.resemblesObject(path[:2].In(root), path[2:])
 	case !s.Source.UsesKustomize():
 		return 0, id == manifest.ObjectID{Kind: kind, Namespace: namespace, Name: name}
 	case embedded > 0: // An inline patch gets the largest distance.
 		patch := path[:embedded+1].In(root)
-		kind, name = yamledit.Text(patch, "kind"), yamledit.Text(patch, "metadata", "name")
+		kind = yamledit.Text(patch, "kind")
+		name = yamledit.Text(patch, "metadata", "name")
 		if target := yamledit.Get(path[:embedded-1].In(root), "target"); target != nil {
-			kind, name = cmp.Or(yamledit.Text(target, "kind"), id.Kind), strings.ReplaceAll(yamledit.Text(target, "name"), `\`, "")
+			kind = cmp.Or(yamledit.Text(target, "kind"), id.Kind)
+			name = strings.ReplaceAll(yamledit.Text(target, "name"), `\`, "")
 		}
 		return len(id.Name), name != "" && kind == id.Kind && s.mayBeNamed(name)
 	}
+
 	return len(id.Name) - len(name), kind == id.Kind && s.mayBeNamed(name)
 }
 
@@ -253,7 +333,9 @@ func (s *search) resemblesObject(root *yaml.Node, path yamledit.Path) (distance 
 // suffixes. That is unlikely if the name fits another object better.
 func (s *search) mayBeNamed(name string) bool {
 	id := s.before.ObjectID
-	return strings.Contains(id.Name, name) && !slices.ContainsFunc(s.Rendering, func(o *manifest.Object) bool {
+	fitsBetter := func(o *manifest.Object) bool {
 		return o.Kind == id.Kind && len(o.Name) < len(id.Name) && strings.Contains(o.Name, name)
-	})
+	}
+
+	return strings.Contains(id.Name, name) && !slices.ContainsFunc(s.Rendering, fitsBetter)
 }

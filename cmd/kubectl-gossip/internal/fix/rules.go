@@ -30,12 +30,13 @@ type safeValues struct {
 // safeValues applies the rules of package change to a rendered container. It returns the values
 // that set the limit without side effects. If there are no such values, the error explains why.
 func (p *planner) safeValues(c *manifest.Container, limit resource.Quantity) (safeValues, error) {
-	target, live := p.checkedTarget(c)
+	target, live := p.targetWithConstraints(c)
 	for _, v := range live.Vertical {
 		if v.Resource == corev1.ResourceCPU && v.Limits {
 			return safeValues{}, fmt.Errorf("VerticalPodAutoscaler %s would override the limit; first set its controlledValues to RequestsOnly", v.Name)
 		}
 	}
+
 	plan := p.planLimit(target, limit.MilliValue())
 	switch {
 	case plan.Obstacle != "":
@@ -43,6 +44,7 @@ func (p *planner) safeValues(c *manifest.Container, limit resource.Quantity) (sa
 	case plan.PodLevel():
 		return safeValues{}, errors.New(strings.Join(append(plan.Notes, "Pod-level resources have to be changed by hand."), " "))
 	}
+
 	values := safeValues{limit: admission.Quantity(corev1.ResourceCPU, plan.Value), notes: plan.Notes}
 	if plan.Request != nil {
 		values.request = new(admission.Quantity(corev1.ResourceCPU, *plan.Request))
@@ -50,13 +52,16 @@ func (p *planner) safeValues(c *manifest.Container, limit resource.Quantity) (sa
 			values.notes = append(values.notes, "The edit also sets the request, because Kubernetes would otherwise use the new limit as the request.")
 		}
 	}
+
 	rules := change.NewPlanner(target)
 	values.notes = withoutUnknownTotal(values.notes, rules, plan.Change)
 	for _, h := range live.Horizontal {
-		if from, to := rules.Autoscaled(plan.Change, h.WholePod); h.Resource == corev1.ResourceCPU && from != to {
+		from, to := rules.Autoscaled(plan.Change, h.WholePod)
+		if h.Resource == corev1.ResourceCPU && from != to {
 			values.notes = append(values.notes, fmt.Sprintf("%s scales at %d%% of the CPU request, so review that percentage with the new request.", h.Object, h.Percent))
 		}
 	}
+
 	values.notes = append(values.notes, clusterNotes(live)...)
 	return values, nil
 }
@@ -81,13 +86,14 @@ func (p *planner) checkUnknownQuantities(c *manifest.Container, want setting) er
 	limit := c.CPU(manifest.Limits)
 	request := cmp.Or(c.CPU(manifest.Requests), limit)
 	mayBeGuaranteed := manifest.Same(request, limit) || manifest.Same(request, &want.value) || manifest.Same(limit, &want.value)
-	if _, live := p.checkedTarget(c); live.Target != nil || !mayBeGuaranteed {
+	if _, live := p.targetWithConstraints(c); live.Target != nil || !mayBeGuaranteed {
 		return nil
 	}
 
 	for _, other := range c.Object.Containers {
 		if text := other.UnknownQuantity(); text != "" {
-			return fmt.Errorf("the pod's QoS class depends on %q, which is not a quantity; %s", text, p.SuggestEnvironment("run the command with access to the cluster"))
+			return fmt.Errorf("the pod's QoS class depends on %q, which is not a quantity; %s",
+				text, p.SuggestEnvironment("run the command with access to the cluster"))
 		}
 	}
 	return nil
@@ -102,6 +108,7 @@ func fillUnknownQuantities(o *manifest.Object, rendered, live *corev1.PodSpec) {
 			}
 		}
 	}
+
 	for _, c := range o.Containers {
 		if from := admission.ResourcesOf(live, c.Container); from != nil && c.UnknownQuantity() != "" {
 			to := admission.ResourcesOf(rendered, c.Container)
@@ -124,14 +131,15 @@ func (s *search) driftObstacle() string {
 	return s.live[s.before.ID].Drift.Obstacle(c)
 }
 
-// checkedTarget returns a rendered container with the constraints of the cluster.
-func (p *planner) checkedTarget(c *manifest.Container) (change.Target, *podtemplate.Workload) {
+// targetWithConstraints returns a rendered container with the constraints of the cluster.
+func (p *planner) targetWithConstraints(c *manifest.Container) (change.Target, *podtemplate.Workload) {
 	live, known := p.live[c.ID]
 	if !known && p.Live != nil {
 		live = p.Live(c.ID)
 		p.live[c.ID] = live
 	}
-	target := p.changeTarget(c, live)
+
+	target := p.buildChangeTarget(c, live)
 	mustFit := c.Kind == "DaemonSet" && !p.byHand // Its pods can't move to a node with more room.
 	if nodes := target.Cluster.Nodes; nodes != nil && !mustFit {
 		// If the nodes can't be read, add a note instead of refusing the edit. Few users have
@@ -142,6 +150,7 @@ func (p *planner) checkedTarget(c *manifest.Container) (change.Target, *podtempl
 			return all, nil
 		}
 	}
+
 	return target, &live
 }
 
@@ -150,7 +159,8 @@ func withoutUnknownTotal(notes []string, rules *change.Planner, c change.Change)
 	if rules.Pods != (admission.Pods{}) {
 		return notes
 	}
-	total := change.Reserves(corev1.ResourceCPU, rules.PodRequestAfter(c)-rules.PodRequest(corev1.ResourceCPU), rules.Pods)
+	added := rules.PodRequestAfter(c) - rules.PodRequest(corev1.ResourceCPU)
+	total := change.Reserves(corev1.ResourceCPU, added, rules.Pods)
 	return slices.DeleteFunc(notes, func(note string) bool { return note == total })
 }
 
@@ -165,62 +175,94 @@ func clusterNotes(live *podtemplate.Workload) (notes []string) {
 	return notes
 }
 
+// planLimit returns the change that gives a container a CPU limit, or the obstacle to that change.
 func (p *planner) planLimit(target change.Target, millicores int64) change.Plan {
 	rules := change.NewPlanner(target)
-	if present, _ := rules.Present(corev1.ResourceCPU); p.KeepRequest && rules.Guaranteed() && millicores > present {
+	limit, request := rules.Present(corev1.ResourceCPU)
+	if p.KeepRequest && rules.Guaranteed() && millicores > limit {
 		plan := rules.LimitAsBurstable(corev1.ResourceCPU, millicores)
 		plan.Notes = append(plan.Notes, "The QoS class changes from Guaranteed to Burstable.")
 		return plan
 	}
+
 	before := target.Cluster.Default(target.Spec)
 	_, hasRequest := admission.ResourcesOf(before, target.Container).Requests[corev1.ResourceCPU]
-	if limit, request := rules.Present(corev1.ResourceCPU); limit > 0 || request > 0 || hasRequest || target.Spec.Resources != nil {
+	hasResources := limit > 0 || request > 0 || hasRequest || target.Spec.Resources != nil
+	if hasResources {
 		return rules.Limit(corev1.ResourceCPU, millicores, change.Options{Exact: true})
 	}
-	// The container has no CPU resources at all, which is possible only with --limit. Bypass the
-	// planner, because there is no request to keep. The planner would also refuse to change the QoS
-	// class from BestEffort, which a first limit must do.
-	plan := change.Plan{Change: change.Change{Container: target.Container, Resource: corev1.ResourceCPU, Limit: &millicores}, Value: millicores}
+	return planFirstLimit(target, before, millicores)
+}
+
+// planFirstLimit handles a container that has no CPU resources at all, which is possible only with
+// --limit. It bypasses change.Planner, because there is no request to keep. That planner would also
+// refuse to change the QoS class from BestEffort, which a first limit must do.
+func planFirstLimit(target change.Target, before *corev1.PodSpec, millicores int64) change.Plan {
+	plan := change.Plan{
+		Change: change.Change{Container: target.Container, Resource: corev1.ResourceCPU, Limit: &millicores},
+		Value:  millicores,
+	}
+
 	after := target.Cluster.Default(plan.Apply(target.Spec))
-	if rejected := cmp.Or(target.Cluster.Admit(before, after, target.Pods), target.Cluster.Schedule(before, after)); rejected != nil {
+	rejected := cmp.Or(target.Cluster.Admit(before, after, target.Pods), target.Cluster.Schedule(before, after))
+	if rejected != nil {
 		plan.Obstacle = rejected.Reason
 	}
+
 	plan.Notes = []string{"The container has no CPU request, so Kubernetes will reserve the whole limit for each pod. To reserve less, add a request."}
-	if was, is := admission.QOS(before), admission.QOS(after); was != is {
+	was := admission.QOS(before)
+	is := admission.QOS(after)
+	if was != is {
 		plan.Notes = append(plan.Notes, fmt.Sprintf("The QoS class changes from %s to %s.", was, is))
 	}
 	return plan
 }
 
-// changeTarget combines the rendered pod template with the information from the cluster.
-func (p *planner) changeTarget(c *manifest.Container, live podtemplate.Workload) change.Target {
+// buildChangeTarget combines the rendered pod template with the information from the cluster.
+func (p *planner) buildChangeTarget(c *manifest.Container, live podtemplate.Workload) change.Target {
 	t := change.Target{Spec: c.Object.PodSpec(), Container: c.Container}
 	t.Pods.Replicas, _ = strconv.ParseInt(yamledit.Text(c.Object.Root, "spec", "replicas"), 10, 64) // 0 if it is absent
-	if l := live.Target; l != nil {
-		t.Observed, t.Pods, t.Cluster, t.Spec.Overhead = l.Observed, l.Pods, l.Cluster, l.Spec.Overhead
-		fillUnknownQuantities(c.Object, t.Spec, l.Spec)
-		injected := func(all []corev1.Container) []corev1.Container {
-			return slices.DeleteFunc(slices.Clone(all), func(c corev1.Container) bool { return admission.Container(t.Spec, c.Name) != nil })
-		}
-		for _, c := range injected(slices.Concat(l.Spec.InitContainers, l.Spec.Containers)) {
-			t.Injected = append(t.Injected, c.Name)
-		}
-		t.Spec.Containers = append(t.Spec.Containers, injected(l.Spec.Containers)...)
-		t.Spec.InitContainers = append(injected(l.Spec.InitContainers), t.Spec.InitContainers...)
+
+	if running := live.Target; running != nil {
+		t.Observed = running.Observed
+		t.Pods = running.Pods
+		t.Cluster = running.Cluster
+		t.Spec.Overhead = running.Spec.Overhead
+		fillUnknownQuantities(c.Object, t.Spec, running.Spec)
+		addInjectedContainers(&t, running.Spec)
 	}
+
 	// When the checkout is applied, a rendered LimitRange replaces the cluster's LimitRange of the
 	// same name.
 	rendered := admission.RangesOf(p.renderedLimitRanges(c.Namespace))
-	t.Cluster.LimitRanges = append(slices.DeleteFunc(slices.Clone(t.Cluster.LimitRanges), func(r admission.Range) bool {
+	isReplaced := func(r admission.Range) bool {
 		return slices.ContainsFunc(rendered, func(other admission.Range) bool { return other.By == r.By })
-	}), rendered...)
+	}
+	kept := slices.DeleteFunc(slices.Clone(t.Cluster.LimitRanges), isReplaced)
+	t.Cluster.LimitRanges = slices.Concat(kept, rendered)
+
 	return t
+}
+
+// addInjectedContainers adds the containers that only the cluster's pods have, such as a mesh's sidecar.
+func addInjectedContainers(t *change.Target, live *corev1.PodSpec) {
+	isRendered := func(c corev1.Container) bool { return admission.Container(t.Spec, c.Name) != nil }
+	injected := func(all []corev1.Container) []corev1.Container {
+		return slices.DeleteFunc(slices.Clone(all), isRendered)
+	}
+
+	for _, c := range injected(slices.Concat(live.InitContainers, live.Containers)) {
+		t.Injected = append(t.Injected, c.Name)
+	}
+	t.Spec.Containers = append(t.Spec.Containers, injected(live.Containers)...)
+	t.Spec.InitContainers = append(injected(live.InitContainers), t.Spec.InitContainers...)
 }
 
 func (p *planner) renderedLimitRanges(namespace string) []corev1.LimitRange {
 	var all []corev1.LimitRange
 	for _, o := range p.renderedIn(namespace, "LimitRange") {
-		if r := (corev1.LimitRange{}); decode(o, &r) {
+		var r corev1.LimitRange
+		if decodeObject(o, &r) {
 			all = append(all, r)
 		}
 	}
@@ -234,8 +276,8 @@ func (p *planner) renderedIn(namespace, kind string) []*manifest.Object {
 	})
 }
 
-// decode converts a rendered object to its API type, and reports whether that worked.
-func decode[T any](o *manifest.Object, into *T) bool {
+// decodeObject converts a rendered object to its API type, and reports whether that worked.
+func decodeObject[T any](o *manifest.Object, into *T) bool {
 	text, err := yamledit.Encode(yamledit.Copy(o.Root))
 	return err == nil && yaml.Unmarshal([]byte(text), into) == nil
 }

@@ -23,14 +23,18 @@ func valuesRead(template string) []string {
 	for _, match := range valueInTemplate.FindAllStringSubmatch(template, -1) {
 		keys = append(keys, strings.ReplaceAll(match[1], ")", ""))
 	}
+
 	dots := []string{""} // for each open action, the key that the dot refers to; "" if that key is unknown
 	for _, action := range templateAction.FindAllStringSubmatch(template, -1) {
-		keyword, pipeline, last := action[1], action[2], len(dots)-1
+		keyword := action[1]
+		pipeline := action[2]
+		last := len(dots) - 1
 		for _, field := range relativeField.FindAllStringSubmatch(pipeline, -1) {
 			if dots[last] != "" {
 				keys = append(keys, dots[last]+field[1])
 			}
 		}
+
 		switch {
 		case keyword == "if":
 			dots = append(dots, dots[last])
@@ -44,17 +48,25 @@ func valuesRead(template string) []string {
 			dots = dots[:last]
 		}
 	}
+
 	return keys
 }
 
 // keyOf returns the key of the value that a pipeline selects, or "" if that is unknown.
 func keyOf(pipeline, dot string) string {
-	switch field := plainField.FindStringSubmatch(pipeline); {
-	case field == nil:
-	case field[1] != "":
-		return field[2]
-	case dot != "":
-		return dot + field[2]
+	match := plainField.FindStringSubmatch(pipeline)
+	if match == nil {
+		return ""
 	}
+
+	startsAtValues := match[1] != ""
+	field := match[2]
+	switch {
+	case startsAtValues:
+		return field
+	case dot != "":
+		return dot + field
+	}
+
 	return ""
 }

@@ -104,9 +104,9 @@ type search struct {
 	renderings      int
 	tried           map[[sha256.Size]byte]bool
 	// blocked is a file that the edit belongs in, but that must not change. It may be nil.
-	blocked *source.File
-	reason  error
-	rank    obstacle
+	blocked     *source.File
+	failure     error
+	failureRank obstacle
 	// sharedPlace is the position of the limit if the limit is set in a shared file that the search
 	// must not change. Otherwise it is nil.
 	sharedPlace *place
@@ -124,8 +124,8 @@ type search struct {
 	unstable manifest.Difference
 }
 
-// search returns the solution for a target, or a refusal.
-func (p *planner) search(ctx context.Context, t Target) (*solution, Result) {
+// findSolution returns the solution for a target, or a refusal.
+func (p *planner) findSolution(ctx context.Context, t Target) (*solution, Result) {
 	s, result := p.newSearch(t)
 	if s == nil {
 		return nil, result
@@ -134,7 +134,7 @@ func (p *planner) search(ctx context.Context, t Target) (*solution, Result) {
 		found.notes = slices.Concat(s.notes, slices.Compact(found.notes))
 		return found, Result{}
 	}
-	return nil, s.refusal(ctx)
+	return nil, s.explainRefusal(ctx)
 }
 
 // newSearch returns the search for a target, or the result if there is nothing to search for.
@@ -144,9 +144,10 @@ func (p *planner) newSearch(t Target) (*search, Result) {
 	if err := s.chooseSettings(t); err != nil {
 		return nil, Result{ID: t.ID, Outcome: Refused, Reason: err}
 	}
-	if len(s.pending(p.current)) == 0 {
+	if len(s.pendingSettings(p.current)) == 0 {
 		return nil, Result{ID: t.ID, Outcome: AlreadySet}
 	}
+
 	if obstacle := s.driftObstacle(); obstacle != "" {
 		if !t.ByHand {
 			return nil, Result{ID: t.ID, Outcome: Refused, Reason: errors.New(obstacle)}
@@ -166,24 +167,30 @@ func (s *search) chooseSettings(t Target) (err error) {
 		s.notes, err = s.safeRequest(s.before, *t.Request)
 		return err
 	}
+
 	values, err := s.safeValues(s.before, t.Limit)
 	if err != nil {
 		return err
 	}
 	if t.ByHand && values.limit.Cmp(t.Limit) != 0 {
-		return fmt.Errorf("a limit of %s would cost the pod its whole CPUs or change its QoS class; use --limit %s", &t.Limit, s.acceptedLimit(s.before, values.limit))
+		return fmt.Errorf("a limit of %s would cost the pod its whole CPUs or change its QoS class; use --limit %s",
+			&t.Limit, s.acceptedLimit(s.before, values.limit))
 	}
-	s.settings, s.notes = []setting{{manifest.Limits, values.limit}}, values.notes
+
+	s.settings = []setting{{manifest.Limits, values.limit}}
+	s.notes = values.notes
 	if values.request != nil {
 		s.settings = append(s.settings, setting{manifest.Requests, *values.request})
 	}
 	return nil
 }
 
-// pending returns the settings that the container does not have yet in the given state.
-func (s *search) pending(at *state) []setting {
+// pendingSettings returns the settings that the container does not have yet in the given state.
+func (s *search) pendingSettings(at *state) []setting {
 	c := at.rendering.Find(s.before.ID)
-	return slices.DeleteFunc(slices.Clone(s.settings), func(want setting) bool { return manifest.Same(c.CPU(want.section), &want.value) })
+	return slices.DeleteFunc(slices.Clone(s.settings), func(want setting) bool {
+		return manifest.Same(c.CPU(want.section), &want.value)
+	})
 }
 
 // solve returns the first solution that changes no other container. If there is none, it returns
@@ -192,21 +199,30 @@ func (s *search) pending(at *state) []setting {
 func (s *search) solve(ctx context.Context, from *state) *solution {
 	var best *solution
 	for p := range s.proposals(ctx, from) {
-		if best != nil && len(best.others) == 0 && !p.isTraced {
+		bestChangesOnlyTarget := best != nil && len(best.others) == 0
+		if bestChangesOnlyTarget && !p.isTraced {
 			break
 		}
-		found := s.attempt(ctx, from, p)
+
+		found := s.tryProposal(ctx, from, p)
+		changesOnlyTarget := found != nil && len(found.others) == 0
 		switch {
-		case found == nil, p.exclusive && len(found.others) > 0:
-		case best != nil && len(best.others) == 0 && found.copiesDefaults:
-		case len(found.others) == 0 && found.copiesDefaults && p.hidesTraced:
-			best, s.foundConfined = found, true
-		case len(found.others) == 0 || p.inPlace:
+		case found == nil, p.exclusive && !changesOnlyTarget:
+		// The proposal failed.
+		case bestChangesOnlyTarget && found.copiesDefaults:
+		// The solution is no better than the best one, which copies defaults too.
+		case changesOnlyTarget && found.copiesDefaults && p.hidesTraced:
+			// Continue, because the key with the present value may work without a copy.
+			best = found
+			s.foundConfined = true
+		case changesOnlyTarget || p.inPlace:
 			return found
 		case best == nil || len(found.others) < len(best.others):
 			best = found
-			s.foundConfined = !slices.ContainsFunc(best.others, func(c manifest.ContainerChange) bool { return c.Before.ObjectID != s.before.ObjectID })
+			isInOtherWorkload := func(c manifest.ContainerChange) bool { return c.Before.ObjectID != s.before.ObjectID }
+			s.foundConfined = !slices.ContainsFunc(best.others, isInOtherWorkload)
 		}
+
 		if ctx.Err() != nil || s.renderings >= maxRenderings {
 			break
 		}
@@ -217,14 +233,15 @@ func (s *search) solve(ctx context.Context, from *state) *solution {
 // proposals returns the edits that may write the first pending setting, the least intrusive ones first.
 func (s *search) proposals(ctx context.Context, from *state) iter.Seq[proposal] {
 	strategies := []func(context.Context, *state) iter.Seq[proposal]{s.replaceValue, s.addToContainer}
-	switch helm := s.Source.Helm; {
+	switch {
 	case s.isIncomplete():
-		strategies = strategies[:1]
-	case helm != nil:
+		strategies = strategies[:1] // Only replaceValue is safe.
+	case s.Source.Helm != nil:
 		strategies = append(strategies, s.overrideValues, s.addToNestedBlock, s.addToDefaultList)
 	case s.Source.UsesKustomize():
 		strategies = append(strategies, s.addToInflatedChart, s.patchOverlays, s.addToNestedBlock)
 	}
+
 	return func(yield func(proposal) bool) {
 		for _, strategy := range strategies {
 			if s.variablePlace != nil { // Any other edit would hide the variable.
@@ -239,78 +256,94 @@ func (s *search) proposals(ctx context.Context, from *state) iter.Seq[proposal] 
 	}
 }
 
-// attempt applies a proposal, completes it with the settings that remain, and verifies the result.
-func (s *search) attempt(ctx context.Context, from *state, p proposal) *solution {
+// tryProposal applies a proposal, completes it with the settings that remain, and verifies the result.
+func (s *search) tryProposal(ctx context.Context, from *state, p proposal) *solution {
 	needsFallback := true
 	var got *manifest.Container
 	for _, spell := range p.spellings() {
-		next := s.apply(ctx, from, p, spell)
+		next := s.renderProposal(ctx, from, p, spell)
 		if next == nil {
 			continue
 		}
+
 		needsFallback = false
-		remaining := s.pending(next)
-		if len(remaining) >= len(s.pending(from)) {
+		remaining := s.pendingSettings(next)
+		madeProgress := len(remaining) < len(s.pendingSettings(from))
+		if !madeProgress {
 			continue
 		}
 		if err := s.checkOwnResources(next); err != nil {
-			s.reject(replacesResources, fmt.Errorf("the edit of %s %w", p.file.Name, err))
-			needsFallback, got = true, next.rendering.Find(s.before.ID)
+			s.recordFailure(replacesResources, fmt.Errorf("the edit of %s %w", p.file.Name, err))
+			needsFallback = true
+			got = next.rendering.Find(s.before.ID)
 			break
 		}
+
 		if len(remaining) > 0 {
 			return s.solve(ctx, next)
 		}
-		found, err := s.verify(ctx, next)
+
+		found, err := s.verifyEdit(ctx, next)
 		if err != nil {
-			s.reject(harmfulEffect, fmt.Errorf("the edit of %s %w", p.file.Name, err))
+			s.recordFailure(harmfulEffect, fmt.Errorf("the edit of %s %w", p.file.Name, err))
 			return nil
 		}
 		found.copiesDefaults = p.copiesDefaults
 		return found
 	}
+
 	if needsFallback && p.fallback != nil {
 		fallback := p.fallback(got)
 		fallback.isGuess = p.isGuess
-		return s.attempt(ctx, from, fallback)
+		return s.tryProposal(ctx, from, fallback)
 	}
 	return nil
 }
 
-// apply renders a proposal. It returns nil if the rendering fails, or if the same edit was tried
+// renderProposal renders a proposal. It returns nil if the rendering fails, or if the same edit was tried
 // before.
-func (s *search) apply(ctx context.Context, from *state, p proposal, spell spelling) *state {
+func (s *search) renderProposal(ctx context.Context, from *state, p proposal, spell spelling) *state {
 	text, err := p.edit(from.changes.Text(p.file), spell)
 	if err != nil {
-		s.reject(cannotEdit, fmt.Errorf("%s: %w", p.file.Name, err))
+		s.recordFailure(cannotEdit, fmt.Errorf("%s: %w", p.file.Name, err))
 		return nil
 	}
 	next := &state{changes: maps.Clone(from.changes), notes: s.withNotes(from.notes, p)}
 	next.changes[p.file] = text
-	hash := sha256.New()
-	for _, f := range s.Source.Files {
-		hash.Write([]byte(next.changes[f] + "\x00"))
-	}
-	key := [sha256.Size]byte(hash.Sum(nil))
+
+	key := s.hashChanges(next.changes)
 	if s.tried[key] {
 		return nil
 	}
 	s.tried[key] = true
+
+	next.rendering, err = s.render(ctx, source.Input{Changes: next.changes})
 	var other *source.OtherWorkloadError
-	switch next.rendering, err = s.render(ctx, source.Input{Changes: next.changes}); {
+	switch {
 	case err == nil:
 		return next
 	case errors.As(err, &other):
-		s.reject(harmfulEffect, fmt.Errorf("the edit of %s %w", p.file.Name, err))
+		s.recordFailure(harmfulEffect, fmt.Errorf("the edit of %s %w", p.file.Name, err))
 	case !p.isGuess:
-		s.reject(renderingFails, fmt.Errorf("the edit of %s does not render: %w", p.file.Name, err))
+		s.recordFailure(renderingFails, fmt.Errorf("the edit of %s does not render: %w", p.file.Name, err))
 	}
+
 	return nil
+}
+
+// hashChanges identifies the contents of all edited files.
+func (s *search) hashChanges(changes source.Changes) [sha256.Size]byte {
+	hash := sha256.New()
+	for _, f := range s.Source.Files {
+		hash.Write([]byte(changes[f] + "\x00"))
+	}
+	return [sha256.Size]byte(hash.Sum(nil))
 }
 
 // withNotes returns notes with those of a proposal added.
 func (s *search) withNotes(notes []string, p proposal) []string {
-	for _, note := range slices.Concat([]string{p.note, s.noteOnScope(p.file)}, p.file.Caveats, s.notesOnLaterPatches(p.file)) {
+	added := slices.Concat([]string{p.note, s.noteOnScope(p.file)}, p.file.Caveats, s.notesOnLaterPatches(p.file))
+	for _, note := range added {
 		if note != "" && !slices.Contains(notes, note) {
 			notes = append(slices.Clip(notes), note)
 		}
@@ -350,22 +383,35 @@ func (s *search) render(ctx context.Context, in source.Input) (manifest.Renderin
 }
 
 func (s *search) mayEdit(f *source.File) bool {
-	return f.Protected == "" && (f.Scope == source.Own || f.Scope == source.Shared && s.Shared && !s.isIncomplete())
+	if f.Protected != "" {
+		return false
+	}
+	if f.Scope == source.Shared {
+		return s.Shared && !s.isIncomplete()
+	}
+	return f.Scope == source.Own
 }
 
-// claim reports whether a file that the edit belongs in may change. If not, the first such file is
+// claimFile reports whether a file that the edit belongs in may change. If not, the first such file is
 // kept for the refusal.
-func (s *search) claim(f *source.File) bool {
+func (s *search) claimFile(f *source.File) bool {
+	if s.mayEdit(f) {
+		return true
+	}
+
 	isOverridable := f.InChart && f.Protected != "" && f.Scope != source.Own // by any values file
-	if s.blocked == nil && !s.mayEdit(f) && !isOverridable && (f.Protected != "" || f.UsedBy != nil) {
+	explainsRefusal := f.Protected != "" || f.UsedBy != nil
+	if s.blocked == nil && explainsRefusal && !isOverridable {
 		s.blocked = f
 	}
-	return s.mayEdit(f)
+	return false
 }
 
 // ownValues returns the places at which the search may add Helm values.
 func (s *search) ownValues() []source.Location {
-	places := slices.DeleteFunc(slices.Clone(s.Source.Helm.OwnValues), func(at source.Location) bool { return !s.claim(at.File) })
+	places := slices.DeleteFunc(slices.Clone(s.Source.Helm.OwnValues), func(at source.Location) bool {
+		return !s.claimFile(at.File)
+	})
 	s.hasOwnPlace = len(places) > 0
 	return places
 }
@@ -375,9 +421,10 @@ func (s *search) ownValues() []source.Location {
 // values. So the only safe edit is to change a value that the release itself already sets.
 func (s *search) isIncomplete() bool { return !s.trustsRendering }
 
-// reject records why a proposal failed.
-func (s *search) reject(rank obstacle, reason error) {
-	if rank > s.rank {
-		s.rank, s.reason = rank, reason
+// recordFailure records why a proposal failed.
+func (s *search) recordFailure(rank obstacle, reason error) {
+	if rank > s.failureRank {
+		s.failureRank = rank
+		s.failure = reason
 	}
 }

@@ -40,24 +40,27 @@ type markers struct {
 	rejected []int
 }
 
-// arrival sets a marker at each candidate, renders the manifests, and returns the candidate whose
-// marker appears in the container. If the rendering fails, arrival tries each half of the
+// findArrivingMarker sets a marker at each candidate, renders the manifests, and returns the candidate whose
+// marker appears in the container. If the rendering fails, it tries each half of the
 // candidates, because a template may reject a single marker.
-func (s *search) arrival(ctx context.Context, m *markers, candidates []int) (int, bool) {
+func (s *search) findArrivingMarker(ctx context.Context, m *markers, candidates []int) (int, bool) {
 	if len(candidates) == 0 || s.renderings >= maxRenderings || ctx.Err() != nil {
 		return 0, false
 	}
+
 	in := m.mark(candidates)
 	in.Trial = true
 	rendering, err := s.render(ctx, in)
 	if err != nil && len(candidates) == 1 {
 		m.rejected = append(m.rejected, candidates[0])
 	} else if err != nil {
-		if i, ok := s.arrival(ctx, m, candidates[:len(candidates)/2]); ok {
+		half := len(candidates) / 2
+		if i, ok := s.findArrivingMarker(ctx, m, candidates[:half]); ok {
 			return i, true
 		}
-		return s.arrival(ctx, m, candidates[len(candidates)/2:])
+		return s.findArrivingMarker(ctx, m, candidates[half:])
 	}
+
 	i := s.markerIn(rendering, m.section)
 	return i, slices.Contains(candidates, i)
 }
@@ -68,7 +71,7 @@ func (s *search) markerIn(rendering manifest.Rendering, section manifest.Section
 	switch {
 	case got == nil:
 		return -1
-	case got.Value() >= firstMarker:
+	case got.Value() >= firstMarker: // The marker was written without the suffix m.
 		return int(got.Value() - firstMarker)
 	}
 	return int(got.MilliValue() - firstMarker)
@@ -96,18 +99,22 @@ var (
 	genericKey = regexp.MustCompile(`(?i)value|max|^\W*$`)
 )
 
-// numbers returns the words of a text that start like a number.
-func numbers(text string) iter.Seq[span] {
-	startsNumber := func(c byte) bool { return c == '.' || '0' <= c && c <= '9' }
+// findNumbers returns the words of a text that start like a number.
+func findNumbers(text string) iter.Seq[span] {
+	isDigit := func(c byte) bool { return '0' <= c && c <= '9' }
+	startsNumber := func(c byte) bool { return c == '.' || isDigit(c) }
 	inWord := func(c byte) bool {
-		return startsNumber(c) || 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || c == '_' || c == '+' || c == '/' || c == '-'
+		isLetter := ('a' <= c && c <= 'z') || ('A' <= c && c <= 'Z')
+		return startsNumber(c) || isLetter || c == '_' || c == '+' || c == '/' || c == '-'
 	}
+
 	return func(yield func(span) bool) {
 		for from := 0; from < len(text); {
 			if text[from] == '-' && from > 0 && text[from-1] == ':' { // a default, as in ${CPU:-500m}
 				from++
 				continue
 			}
+
 			to := from
 			for to < len(text) && inWord(text[to]) {
 				to++
@@ -120,25 +127,44 @@ func numbers(text string) iter.Seq[span] {
 	}
 }
 
-// occurrences searches a text for quantities that equal a given value and may refer to CPU. It
+// findCPUQuantities searches a text for quantities that equal a given value and may refer to CPU. It
 // returns their positions. It searches the raw text rather than a YAML tree, so it also finds
 // quantities in inline patches, strings and env files.
-func occurrences(text string, values ...*resource.Quantity) []span {
-	const keyLength, nearby, longestLine = 40, 200, 4096
+func findCPUQuantities(text string, values ...*resource.Quantity) []span {
 	var all []span
-	for at := range numbers(text) {
-		if q := manifest.Quantity(text[at.from:at.to]); q == nil || !slices.ContainsFunc(values, func(value *resource.Quantity) bool { return manifest.Same(q, value) }) {
-			continue
-		}
-		line := text[max(0, at.from-longestLine):at.from]
-		line = line[strings.LastIndexAny(line, "\r\n")+1:]
-		key, around := line[max(0, len(line)-keyLength):], text[max(0, at.from-nearby):min(len(text), at.to+nearby)]
-		isCPU := text[at.to-1] == 'm' || cpuKey.MatchString(key) || genericKey.MatchString(key) && strings.Contains(strings.ToLower(around), "cpu")
-		if isCPU && !strings.HasPrefix(strings.TrimSpace(line), "#") {
+	for at := range findNumbers(text) {
+		q := manifest.Quantity(text[at.from:at.to])
+		isEqual := func(value *resource.Quantity) bool { return manifest.Same(q, value) }
+		if q != nil && slices.ContainsFunc(values, isEqual) && mayReferToCPU(text, at) {
 			all = append(all, at)
 		}
 	}
 	return all
+}
+
+// mayReferToCPU judges a quantity by its unit and by the text around it. A line that is a comment
+// does not count.
+func mayReferToCPU(text string, at span) bool {
+	const ( // in bytes
+		keyLength   = 40
+		nearby      = 200
+		longestLine = 4096
+	)
+
+	preceding := text[max(0, at.from-longestLine):at.from]
+	line := preceding[strings.LastIndexAny(preceding, "\r\n")+1:]
+	if strings.HasPrefix(strings.TrimSpace(line), "#") {
+		return false
+	}
+
+	key := line[max(0, len(line)-keyLength):]
+	isMillicores := text[at.to-1] == 'm'
+	if isMillicores || cpuKey.MatchString(key) {
+		return true
+	}
+
+	around := text[max(0, at.from-nearby):min(len(text), at.to+nearby)]
+	return genericKey.MatchString(key) && strings.Contains(strings.ToLower(around), "cpu")
 }
 
 // place is the position of a quantity in a file.
@@ -152,18 +178,20 @@ func (p *place) String() string {
 	return fmt.Sprintf("%s:%d", p.file.Name, 1+strings.Count(p.text[:p.from], "\n"))
 }
 
-// trace returns the place that sets the container's present limit or request, or nil. It searches
+// traceValue returns the place that sets the container's present limit or request, or nil. It searches
 // only the files that the given filter accepts.
-func (s *search) trace(ctx context.Context, from *state, section manifest.Section, include func(*source.File) bool) *place {
-	if t := s.traced; t != nil && t.from == from {
+func (s *search) traceValue(ctx context.Context, from *state, section manifest.Section, include func(*source.File) bool) *place {
+	if t := s.traced; t != nil && t.from == from { // A batch has already rendered the markers.
 		if i := s.markerIn(t.rendering, section); 0 <= i && i < len(t.places) {
 			return t.places[i]
 		}
 		return nil
 	}
-	places := s.placesOf(from, include, from.rendering.Find(s.before.ID).CPU(section))
+
+	present := from.rendering.Find(s.before.ID).CPU(section)
+	places := s.placesOf(from, include, present)
 	mark := func(candidates []int) source.Input { return markPlaces(from, places, candidates) }
-	i, ok := s.arrival(ctx, &markers{section: section, mark: mark}, indices(len(places)))
+	i, ok := s.findArrivingMarker(ctx, &markers{section: section, mark: mark}, indices(len(places)))
 	if !ok {
 		return nil
 	}
@@ -192,7 +220,7 @@ func (p *planner) placesOf(from *state, include func(*source.File) bool, values 
 	var places []*place
 	for _, f := range p.Source.Files {
 		if text := from.changes.Text(f); include(f) {
-			for _, at := range occurrences(text, values...) {
+			for _, at := range findCPUQuantities(text, values...) {
 				places = append(places, &place{f, text, at})
 			}
 		}
@@ -204,12 +232,17 @@ func (p *planner) placesOf(from *state, include func(*source.File) bool, values 
 func markPlaces(from *state, places []*place, candidates []int) source.Input {
 	marked := maps.Clone(from.changes)
 	var b strings.Builder
-	done := 0
+	copied := 0 // how many bytes of the current file have been handled
 	for n, i := range candidates {
 		p := places[i]
-		b.WriteString(p.text[done:p.from] + marker(i, p.text[p.from:p.to]))
-		if done = p.to; n+1 == len(candidates) || places[candidates[n+1]].file != p.file {
-			marked[p.file], done = b.String()+p.text[done:], 0
+		b.WriteString(p.text[copied:p.from])
+		b.WriteString(marker(i, p.text[p.from:p.to]))
+		copied = p.to
+
+		isLastInFile := n+1 == len(candidates) || places[candidates[n+1]].file != p.file
+		if isLastInFile {
+			marked[p.file] = b.String() + p.text[copied:]
+			copied = 0
 			b.Reset()
 		}
 	}
@@ -219,18 +252,29 @@ func markPlaces(from *state, places []*place, candidates []int) source.Input {
 // scalarAt returns the path of the YAML scalar that contains a span of a text. The last result
 // reports whether the span covers the whole scalar. The node is nil if the text is not YAML.
 func scalarAt(text string, at span) (document int, path yamledit.Path, node *yaml.Node, whole bool) {
+	// Replace the span with a unique value, and parse only the part of the text that has this value.
 	const sentinel = "7000170001m"
 	text = at.replace(text, sentinel)
 	parts := yamledit.Split(text)
 	first := max(0, slices.IndexFunc(parts, func(p yamledit.Part) bool { return at.from < p.To }))
 	documents, _ := parts[first].Parse(text)
+
 	for i, root := range documents {
 		yamledit.Walk(root, nil, func(p yamledit.Path, n *yaml.Node) {
-			if !whole && n.Kind == yaml.ScalarNode && strings.Contains(n.Value, sentinel) && (node == nil || n.Value == sentinel) {
-				document, path, node, whole = first+i, p, n, n.Value == sentinel
+			if whole || n.Kind != yaml.ScalarNode || !strings.Contains(n.Value, sentinel) {
+				return
+			}
+
+			// Keep the first match, unless a later match is exact.
+			if node == nil || n.Value == sentinel {
+				document = first + i
+				path = p
+				node = n
+				whole = n.Value == sentinel
 			}
 		})
 	}
+
 	return document, path, node, whole
 }
 
@@ -238,39 +282,39 @@ func scalarAt(text string, at span) (document int, path yamledit.Path, node *yam
 // request, it proposes to add the request next to the limit.
 func (s *search) replaceValue(ctx context.Context, from *state) iter.Seq[proposal] {
 	return func(yield func(proposal) bool) {
-		want := s.pending(from)[0]
+		want := s.pendingSettings(from)[0]
 		section := want.section
 		if from.rendering.Find(s.before.ID).CPU(section) == nil && !s.isIncomplete() {
 			section = manifest.Limits
 		}
-		at := s.trace(ctx, from, section, isInput)
+
+		at := s.traceValue(ctx, from, section, isInput)
 		if at == nil {
 			return
 		}
+
 		document, path, node, whole := scalarAt(at.text, at.span)
 		if at.file.IsClusterVariable(document, path) && section == want.section && !s.Shared {
 			s.variablePlace = at
 			return
 		}
+
 		if !s.mayEdit(at.file) {
-			switch {
-			case at.file.Protected != "" && at.file.InChart: // Any values file can override the default.
-			case at.file.Protected != "":
-				s.blocked, s.protectedPlace = at.file, at
-			case s.sharedPlace == nil:
-				s.claim(at.file)
-				s.sharedPlace = at
-			}
+			s.recordUneditablePlace(at)
 			return
 		}
+
 		if section != want.section {
-			if n := len(path) - 2; whole && n >= 0 && slices.Equal(path[n:], yamledit.Keys("limits", "cpu")) {
-				yield(s.setResources(source.Location{File: at.file, Document: document, Path: path[:n]}, []setting{want}))
+			blockEnd := len(path) - 2
+			isInBlock := whole && blockEnd >= 0 && slices.Equal(path[blockEnd:], yamledit.Keys("limits", "cpu"))
+			if isInBlock {
+				block := source.Location{File: at.file, Document: document, Path: path[:blockEnd]}
+				yield(s.setResources(block, []setting{want}))
 			}
 			return
 		}
-		wasNumber := whole && node.Style == 0 && !strings.HasSuffix(at.text[:at.to], "m")
-		yield(proposal{file: at.file, inPlace: true, numberFirst: wasNumber && want.value.MilliValue()%1000 == 0, edit: func(text string, spell spelling) (string, error) {
+
+		edit := func(text string, spell spelling) (string, error) {
 			if whole {
 				if edited, err := yamledit.Set(text, document, path, spell(want.value)); err == nil {
 					return edited, nil
@@ -282,6 +326,24 @@ func (s *search) replaceValue(ctx context.Context, from *state) iter.Seq[proposa
 			// The quantity is part of a longer string, or the file is not YAML. Replace the raw
 			// text, and rely on the rendering to verify the edit.
 			return at.replace(text, spell(want.value).Value), nil
-		}})
+		}
+
+		wasNumber := whole && node.Style == 0 && !strings.HasSuffix(at.text[:at.to], "m")
+		isWholeCores := want.value.MilliValue()%1000 == 0
+		yield(proposal{file: at.file, inPlace: true, numberFirst: wasNumber && isWholeCores, edit: edit})
+	}
+}
+
+// recordUneditablePlace remembers that the present value is in a file that must not change, so that a
+// note or a refusal can show the place.
+func (s *search) recordUneditablePlace(at *place) {
+	switch {
+	case at.file.Protected != "" && at.file.InChart: // Any values file can override the default.
+	case at.file.Protected != "":
+		s.blocked = at.file
+		s.protectedPlace = at
+	case s.sharedPlace == nil:
+		s.claimFile(at.file)
+		s.sharedPlace = at
 	}
 }

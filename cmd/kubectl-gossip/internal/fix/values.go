@@ -25,64 +25,124 @@ type valueKey struct {
 	within func(quantity *yaml.Node) *yaml.Node
 }
 
+// keyGroup holds the keys whose markers are rendered together.
+type keyGroup struct {
+	keys []valueKey
+	// present is the number of keys, at the start of the list, that hold the container's present value.
+	present int
+	markers *markers
+}
+
 // overrideValues proposes to add a key to the environment's values. It sets a marker at each key
 // that could hold resources in the merged values. It then proposes the key whose marker appears in
-// the container. That key may hide a more specific key, so the search is repeated without the
-// proposed key.
+// the container. The likely keys are tried first, and the wider guesses later.
 func (s *search) overrideValues(ctx context.Context, from *state) iter.Seq[proposal] {
-	const maxRounds, maxRejected = 3, 3
 	return func(yield func(proposal) bool) {
 		places := s.ownValues()
 		if len(places) == 0 {
 			return
 		}
-		text, err := s.Source.Helm.MergedValues(ctx, from.changes)
-		var documents []*yaml.Node
-		if err == nil {
-			documents, err = yamledit.Parse(text)
-		}
-		if err != nil || len(documents) == 0 {
-			s.reject(renderingFails, fmt.Errorf("reading the values of the chart: %w", err))
-			return
-		}
-		want, arrived := s.pending(from)[0], false
-		present := s.presentKeys(text, documents[0], from, want)
-		guessed := guessKeys(s.before.ID, want.section, documents[0], s.Source.Helm.Templates())
-		for group, keys := range [][]valueKey{slices.Concat(present, guessed.likely), guessed.possible, guessed.remaining} {
-			if arrived && s.foundConfined {
+
+		anyArrived := false
+		for i, group := range s.groupValueKeys(ctx, from) {
+			if anyArrived && s.foundConfined {
 				return
 			}
-			m := &markers{section: want.section, mark: func(candidates []int) source.Input {
-				return source.Input{Changes: from.changes, Values: markValues(keys, candidates, want)}
-			}}
-			candidates := indices(len(keys))
-			for range maxRounds {
-				k, ok := s.arrival(ctx, m, candidates)
-				if !ok {
-					break
+
+			for p := range s.setArrivingKeys(ctx, from, group, places) {
+				anyArrived = true
+				if !yield(p) {
+					return
 				}
-				arrived = true
-				for _, at := range s.nearestFirst(places, keys[k].path, from) {
-					p := s.setValue(at, keys[k], from)
-					p.isTraced = group == 0 && k < len(present)
-					if p.hidesTraced = group == 0 && !p.isTraced && candidates[0] < len(present); !yield(p) {
+			}
+
+			isLikelyGroup := i == 0
+			if isLikelyGroup && !anyArrived {
+				for p := range s.setRejectedKeys(from, group, places[0]) {
+					if !yield(p) {
 						return
 					}
 				}
-				candidates = slices.DeleteFunc(candidates, func(other int) bool {
-					return other == k || slices.Contains(m.rejected, other) || keys[other].isBlock && keys[k].isBlock && slices.Equal(keys[other].path, keys[k].path)
-				})
 			}
-			if group > 0 || arrived {
-				continue
+		}
+	}
+}
+
+// groupValueKeys returns the likely, the possible and the remaining keys for the first pending
+// setting. If the chart's values can't be read, it records the reason and returns nil.
+func (s *search) groupValueKeys(ctx context.Context, from *state) []keyGroup {
+	text, err := s.Source.Helm.MergedValues(ctx, from.changes)
+	var documents []*yaml.Node
+	if err == nil {
+		documents, err = yamledit.Parse(text)
+	}
+	if err != nil || len(documents) == 0 {
+		s.recordFailure(renderingFails, fmt.Errorf("reading the values of the chart: %w", err))
+		return nil
+	}
+
+	want := s.pendingSettings(from)[0]
+	present := s.presentKeys(text, documents[0], from, want)
+	guessed := guessKeys(s.before.ID, want.section, documents[0], s.Source.Helm.Templates())
+	groups := []keyGroup{
+		{keys: slices.Concat(present, guessed.likely), present: len(present)},
+		{keys: guessed.possible},
+		{keys: guessed.remaining},
+	}
+
+	for i, group := range groups {
+		mark := func(candidates []int) source.Input {
+			return source.Input{Changes: from.changes, Values: markValues(group.keys, candidates, want)}
+		}
+		groups[i].markers = &markers{section: want.section, mark: mark}
+	}
+	return groups
+}
+
+// setArrivingKeys proposes, for each place, to set the key whose marker appears in the container.
+// That key may hide a more specific key, so the search is repeated without the proposed key.
+func (s *search) setArrivingKeys(ctx context.Context, from *state, group keyGroup, places []source.Location) iter.Seq[proposal] {
+	const maxRounds = 3
+	return func(yield func(proposal) bool) {
+		candidates := indices(len(group.keys))
+		for range maxRounds {
+			arrived, ok := s.findArrivingMarker(ctx, group.markers, candidates)
+			if !ok {
+				return
 			}
-			// Also try the keys whose markers were rejected. A template that enforces a maximum, or
-			// requires a complete block, may reject a marker but accept the real edit.
-			for _, k := range m.rejected[:min(len(m.rejected), maxRejected)] {
-				p := s.setValue(places[0], keys[k], from)
-				if p.isGuess = k >= len(present); !yield(p) {
+
+			key := group.keys[arrived]
+			hasPresentValue := arrived < group.present
+			presentKeyWasMarked := candidates[0] < group.present
+			for _, at := range s.nearestFirst(places, key.path, from) {
+				p := s.setValue(at, key, from)
+				p.isTraced = hasPresentValue
+				p.hidesTraced = !hasPresentValue && presentKeyWasMarked
+				if !yield(p) {
 					return
 				}
+			}
+
+			candidates = slices.DeleteFunc(candidates, func(i int) bool {
+				other := group.keys[i]
+				isSameBlock := other.isBlock && key.isBlock && slices.Equal(other.path, key.path)
+				return i == arrived || isSameBlock || slices.Contains(group.markers.rejected, i)
+			})
+		}
+	}
+}
+
+// setRejectedKeys proposes to set the keys whose markers were rejected. A template that enforces a
+// maximum, or requires a complete block, may reject a marker but accept the real edit.
+func (s *search) setRejectedKeys(from *state, group keyGroup, at source.Location) iter.Seq[proposal] {
+	const maxRejected = 3
+	return func(yield func(proposal) bool) {
+		rejected := group.markers.rejected
+		for _, i := range rejected[:min(len(rejected), maxRejected)] {
+			p := s.setValue(at, group.keys[i], from)
+			p.isGuess = i >= group.present
+			if !yield(p) {
+				return
 			}
 		}
 	}
@@ -109,7 +169,8 @@ func markValues(keys []valueKey, candidates []int, want setting) *yaml.Node {
 	root := yamledit.Mapping()
 	markersWithin := map[string]*yaml.Node{}
 	for _, i := range candidates {
-		path, value := keys[i].path, yamledit.String(marker(i, ""))
+		path := keys[i].path
+		value := yamledit.String(marker(i, ""))
 		if keys[i].isBlock {
 			path = path.Key(string(want.section), "cpu")
 		} else if keys[i].within != nil {
@@ -120,15 +181,23 @@ func markValues(keys []valueKey, candidates []int, want setting) *yaml.Node {
 			}
 			markersWithin[path.String()] = value
 		}
-		at := root
-		for len(path) > 0 && yamledit.Get(at, path[0].Key) != nil {
-			at, path = yamledit.Get(at, path[0].Key), path[1:]
-		}
-		if len(path) > 0 && at.Kind == yaml.MappingNode {
-			at.Content = append(at.Content, yamledit.Nest(path, value).Content...)
-		}
+		setIfAbsent(root, path, value)
 	}
+
 	return root
+}
+
+// setIfAbsent adds a value at a path, unless the path exists or leads through a scalar or a list.
+func setIfAbsent(root *yaml.Node, path yamledit.Path, value *yaml.Node) {
+	parent := root
+	for len(path) > 0 && yamledit.Get(parent, path[0].Key) != nil {
+		parent = yamledit.Get(parent, path[0].Key)
+		path = path[1:]
+	}
+
+	if len(path) > 0 && parent.Kind == yaml.MappingNode {
+		parent.Content = append(parent.Content, yamledit.Nest(path, value).Content...)
+	}
 }
 
 // addMarker transfers a marker between two copies of a list, and keeps the marker's position.
@@ -145,15 +214,18 @@ func addMarker(to, from *yaml.Node, marker string) {
 func (s *search) setValue(values source.Location, key valueKey, from *state) proposal {
 	at := values.Below(key.path)
 	if key.isBlock {
-		return s.setResources(at, s.pending(from))
+		return s.setResources(at, s.pendingSettings(from))
 	}
-	p := proposal{file: at.File, edit: func(text string, spell spelling) (string, error) {
-		value := spell(s.pending(from)[0].value)
+
+	edit := func(text string, spell spelling) (string, error) {
+		value := spell(s.pendingSettings(from)[0].value)
 		if key.within != nil {
 			value = key.within(value)
 		}
 		return setDetached(text, at, value)
-	}}
+	}
+
+	p := proposal{file: at.File, edit: edit}
 	if key.within != nil {
 		p.note = repeatedDefaultNote(key.path)
 	}
@@ -169,22 +241,29 @@ func repeatedDefaultNote(key yamledit.Path) string {
 // request.
 func (s *search) presentKeys(text string, root *yaml.Node, from *state, want setting) []valueKey {
 	var all []valueKey
-	for _, at := range occurrences(text, from.rendering.Find(s.before.ID).CPU(want.section)) {
+	for _, at := range findCPUQuantities(text, from.rendering.Find(s.before.ID).CPU(want.section)) {
 		_, path, node, whole := scalarAt(text, at)
+		if node == nil {
+			continue
+		}
+
 		keys := path.LeadingKeys()
-		switch n := len(path) - 2; {
-		case node == nil:
-		case whole && len(keys) == len(path) && n >= 0 && path.Last() == "cpu" && path[n].Key == string(want.section):
-			all = append(all, valueKey{path: path[:n], isBlock: true})
-		case whole && len(keys) == len(path) && n >= 0 && path.Last() == "cpu" && (path[n].Key == "limits" || path[n].Key == "requests"):
+		hasOwnKey := whole && len(keys) == len(path) // The quantity is not inside a list or a string.
+		parent := len(path) - 2
+		isCPUEntry := hasOwnKey && parent >= 0 && path.Last() == "cpu"
+
+		switch {
+		case isCPUEntry && path[parent].Key == string(want.section):
+			all = append(all, blockAt(path[:parent]))
+		case isCPUEntry && (path[parent].Key == "limits" || path[parent].Key == "requests"):
 			// Skip a key under "requests" when looking for a limit, and vice versa. Its marker
 			// could appear only if the template mixes up limits and requests.
-		case whole && len(keys) == len(path):
+		case hasOwnKey:
 			all = append(all, valueKey{path: path})
 		case !s.Source.Helm.SetByUser(from.changes, keys):
 			// Copy only the chart's own defaults. A list from another values file may contain
 			// secrets.
-			all = append(all, valueKey{path: keys, within: func(quantity *yaml.Node) *yaml.Node {
+			copyWithQuantity := func(quantity *yaml.Node) *yaml.Node {
 				edited, err := yamledit.Set(text, 0, path, quantity)
 				if !whole || err != nil {
 					edited = at.replace(text, quantity.Value)
@@ -193,8 +272,10 @@ func (s *search) presentKeys(text string, root *yaml.Node, from *state, want set
 					return yamledit.Copy(keys.In(documents[0]))
 				}
 				return yamledit.Copy(keys.In(root))
-			}})
+			}
+			all = append(all, valueKey{path: keys, within: copyWithQuantity})
 		}
 	}
+
 	return all
 }

@@ -21,18 +21,23 @@ func (s *search) checkOwnResources(next *state) error {
 	if other := change.OtherResources(); len(other) > 0 {
 		return fmt.Errorf("would also change the container's %s", strings.Join(other, ", "))
 	}
+
 	for _, section := range []manifest.Section{manifest.Limits, manifest.Requests} {
 		got := change.After.CPU(section)
-		isWanted := slices.ContainsFunc(s.settings, func(want setting) bool { return want.section == section && manifest.Same(got, &want.value) })
+		isWanted := slices.ContainsFunc(s.settings, func(want setting) bool {
+			return want.section == section && manifest.Same(got, &want.value)
+		})
 		if !isWanted && !manifest.Same(got, s.before.CPU(section)) {
-			return fmt.Errorf("would also change the container's %s.cpu from %s to %s", section, manifest.Format(s.before.CPU(section)), manifest.Format(got))
+			return fmt.Errorf("would also change the container's %s.cpu from %s to %s",
+				section, manifest.Format(s.before.CPU(section)), manifest.Format(got))
 		}
 	}
+
 	return nil
 }
 
-// verify compares a rendering with the one before the edit, and returns an error if the edit does harm.
-func (s *search) verify(ctx context.Context, next *state) (*solution, error) {
+// verifyEdit compares a rendering with the one before the edit, and returns an error if the edit does harm.
+func (s *search) verifyEdit(ctx context.Context, next *state) (*solution, error) {
 	d, err := s.stableDifference(ctx, next)
 	if err != nil {
 		return nil, fmt.Errorf("cannot be verified: %w", err)
@@ -46,7 +51,8 @@ func (s *search) verify(ctx context.Context, next *state) (*solution, error) {
 			return nil, fmt.Errorf("cannot be verified: %w", err)
 		}
 		if len(dropped) > 0 {
-			return nil, fmt.Errorf("would also change %s, because Kustomize drops empty values when it applies a patch; first write null as the value of %s", d.Fields[0].Field, abridgeList(dropped))
+			return nil, fmt.Errorf("would also change %s, because Kustomize drops empty values when it applies a patch; first write null as the value of %s",
+				d.Fields[0].Field, abridgeList(dropped))
 		}
 	}
 
@@ -62,15 +68,17 @@ func (s *search) verify(ctx context.Context, next *state) (*solution, error) {
 		}
 		found.fields = append(found.fields, f.Field)
 	}
+
 	for _, change := range d.Containers {
 		if change.Before == s.before {
 			continue
 		}
-		if err := s.checkOther(change); err != nil {
+		if err := s.checkOtherContainer(change); err != nil {
 			return nil, fmt.Errorf("would also change %s: %w", change.Before.ID, err)
 		}
 		found.others = append(found.others, change)
 	}
+
 	return found, nil
 }
 
@@ -91,30 +99,38 @@ func (s *search) stableDifference(ctx context.Context, next *state) (manifest.Di
 	return d.Without(s.unstable), nil
 }
 
-// checkOther checks an edit's side effect on another container. It returns an error unless the same
+// checkOtherContainer checks an edit's side effect on another container. It returns an error unless the same
 // change would be safe as a separate edit of that container.
-func (s *search) checkOther(change manifest.ContainerChange) error {
+func (s *search) checkOtherContainer(change manifest.ContainerChange) error {
 	if other := change.OtherResources(); len(other) > 0 {
 		return fmt.Errorf("its %s would change", strings.Join(other, ", "))
 	}
 	if s.settings[0].section == manifest.Requests {
 		return s.checkOtherRequest(change)
 	}
-	was, is := change.Before.CPU(manifest.Limits), change.After.CPU(manifest.Limits)
-	oldRequest, newRequest := change.Before.CPU(manifest.Requests), change.After.CPU(manifest.Requests)
+
+	was := change.Before.CPU(manifest.Limits)
+	is := change.After.CPU(manifest.Limits)
+	oldRequest := change.Before.CPU(manifest.Requests)
+	newRequest := change.After.CPU(manifest.Requests)
 	if is == nil && was != nil {
 		return errors.New("its CPU limit would be removed")
 	}
 	if manifest.Same(was, is) {
 		return fmt.Errorf("its CPU request would change from %s to %s", manifest.Format(oldRequest), manifest.Format(newRequest))
 	}
+
 	// Giving an unlimited container a limit counts as lowering its limit. There is one exception:
 	// if the target is unlimited too, the user has asked to add a limit through a key that both
 	// containers share.
-	isLowered := was != nil && is.Cmp(*was) < 0 || was == nil && s.before.CPU(manifest.Limits) != nil
-	if need, known := s.needs[change.Before.ID]; isLowered && (!known || need.Cmp(*is) > 0) {
+	getsLowerLimit := was != nil && is.Cmp(*was) < 0
+	getsUnwantedLimit := was == nil && s.before.CPU(manifest.Limits) != nil
+	need, known := s.neededLimits[change.Before.ID]
+	isEnough := known && need.Cmp(*is) <= 0
+	if (getsLowerLimit || getsUnwantedLimit) && !isEnough {
 		return fmt.Errorf("its CPU limit would be lowered from %s to %s, and no finding shows that this is enough", manifest.Format(was), is)
 	}
+
 	safe, err := s.safeValues(change.Before, *is)
 	if err != nil {
 		return err
@@ -122,8 +138,11 @@ func (s *search) checkOther(change manifest.ContainerChange) error {
 	if safe.limit.Cmp(*is) != 0 {
 		return fmt.Errorf("its CPU limit would be %s, but it must be %s", is, &safe.limit)
 	}
+
 	// If the container has no request, the scheduler reserves the amount of the limit.
-	if want, got := cmp.Or(safe.request, oldRequest, is), cmp.Or(newRequest, is); !manifest.Same(want, got) {
+	want := cmp.Or(safe.request, oldRequest, is)
+	got := cmp.Or(newRequest, is)
+	if !manifest.Same(want, got) {
 		return fmt.Errorf("its CPU request would be %s, but with a limit of %s it must be %s", got, is, want)
 	}
 	return nil

@@ -23,6 +23,7 @@ func (p *Plan) Write(ctx context.Context) error {
 			}
 		}
 	}()
+
 	for _, e := range p.Edits {
 		r := &replacement{Edit: e}
 		locked = append(locked, r)
@@ -30,9 +31,11 @@ func (p *Plan) Write(ctx context.Context) error {
 			return fmt.Errorf("writing %s: %w; no file was changed", e.File.Name, err)
 		}
 	}
+
 	if err := ctx.Err(); err != nil {
 		return err
 	}
+
 	for i, r := range locked {
 		if err := r.commit(); err != nil {
 			return fmt.Errorf("writing %s: %w; %d of %d files were changed", r.File.Name, err, i, len(p.Edits))
@@ -58,11 +61,13 @@ func (r *replacement) prepare() error {
 	out, err := os.OpenFile(lock, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if errors.Is(err, fs.ErrExist) {
 		return fmt.Errorf("another run is writing the file; try again, or remove %s if that run was killed", lock)
-	} else if err != nil {
+	}
+	if err != nil {
 		return err
 	}
 	defer out.Close()
 	r.lock = lock
+
 	info, err := os.Stat(path)
 	if err != nil {
 		return err
@@ -70,11 +75,15 @@ func (r *replacement) prepare() error {
 	if info.Mode().Perm()&0o200 == 0 {
 		return errors.New("the file is read-only")
 	}
-	if present, err := os.ReadFile(path); err != nil {
+
+	present, err := os.ReadFile(path)
+	if err != nil {
 		return err
-	} else if string(present) != r.File.Text {
+	}
+	if string(present) != r.File.Text {
 		return errors.New("the file was modified after it was read")
 	}
+
 	_, err = out.WriteString(r.Text)
 	r.inPlace = copyOwnership(out, path, info) != nil
 	return errors.Join(err, out.Chmod(info.Mode().Perm()), out.Sync(), out.Close())
