@@ -56,13 +56,7 @@ func (f *Fix) Run(ctx context.Context, api client.Reader, out io.Writer) error {
 		f.followTemplate(ctx, templates)
 	}
 
-	f.Source.Workload = f.Name
-	f.Source.IsKind = func(kind string) bool { return source.IsKind(kind, f.Kind) }
-	f.Source.Namespace = f.Namespace
-	if !f.AllNamespaces {
-		f.Source.OnlyNamespace = f.OnlyNamespace
-	}
-	f.Source.Progress = &fixsource.Progress{}
+	f.configureSource()
 	stop := f.showRendering()
 	src, err := fixsource.Open(ctx, f.Source)
 	if err != nil {
@@ -70,6 +64,7 @@ func (f *Fix) Run(ctx context.Context, api client.Reader, out io.Writer) error {
 		return err
 	}
 	defer src.Close()
+
 	checkout, err := fix.Render(ctx, src)
 	stop()
 	for _, warning := range src.Warnings {
@@ -78,48 +73,82 @@ func (f *Fix) Run(ctx context.Context, api client.Reader, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	selection := &fixSelection{Fix: f, checkout: checkout, api: api, templates: templates, evidence: map[manifest.ID][]string{}}
-	if err := selection.choose(ctx); err != nil {
+
+	selection := &fixSelection{
+		Fix:       f,
+		checkout:  checkout,
+		api:       api,
+		templates: templates,
+		evidence:  map[manifest.ID][]string{},
+	}
+
+	if err := selection.chooseTargets(ctx); err != nil {
 		return err
 	}
+
 	stop = f.showRendering()
-	plan, err := checkout.Plan(ctx, selection.targets, fix.Options{Shared: f.Shared, KeepRequest: f.KeepRequest, Recommended: selection.recommended, Live: selection.liveWorkloads(ctx)})
+	plan, err := checkout.Plan(ctx, selection.targets, fix.Options{
+		Shared:      f.Shared,
+		KeepRequest: f.KeepRequest,
+		Recommended: selection.recommended,
+		Live:        selection.liveWorkloads(ctx),
+	})
+
 	stop()
 	if err != nil {
 		return err
 	}
+
 	plan.Results = append(plan.Results, selection.refused...)
 	if f.Write {
 		if err := plan.Write(ctx); err != nil {
 			return err
 		}
 	}
-	return f.print(out, plan, selection.evidence)
+	return f.printPlan(out, plan, selection.evidence)
 }
 
-// print writes the diff, or its description in Markdown. Nothing else is written to the same
+// configureSource tells the source which workload and namespace the user has selected.
+func (f *Fix) configureSource() {
+	f.Source.Workload = f.Name
+	f.Source.IsKind = func(kind string) bool { return source.IsKind(kind, f.Kind) }
+	f.Source.Namespace = f.Namespace
+	if !f.AllNamespaces {
+		f.Source.OnlyNamespace = f.OnlyNamespace
+	}
+	f.Source.Progress = &fixsource.Progress{}
+}
+
+// printPlan writes the diff, or its description in Markdown. Nothing else is written to the same
 // writer, so that the user can redirect the output to a file.
-func (f *Fix) print(out io.Writer, plan *fix.Plan, evidence map[manifest.ID][]string) error {
+func (f *Fix) printPlan(out io.Writer, plan *fix.Plan, evidence map[manifest.ID][]string) error {
 	var text string
 	summary := plan.Summary()
 	if f.Format == "markdown" {
 		text = plan.Markdown(evidence)
-	} else if text = plan.Diff(); plan.DiffIsFromRoot() && !f.Write {
-		summary += "The names in the diff are relative to the root of the repository.\n"
+	} else {
+		text = plan.Diff()
+		if plan.DiffIsFromRoot() && !f.Write {
+			summary += "The names in the diff are relative to the root of the repository.\n"
+		}
 	}
+
 	if _, err := io.WriteString(out, text); err != nil {
 		return err
 	}
+
 	var files []string
 	for _, e := range plan.Edits {
 		files = append(files, printable.Line(e.File.Name))
 	}
+
 	switch {
 	case len(files) > 0 && f.Write:
 		summary += "Verified by rendering. Wrote " + strings.Join(files, ", ") + ".\n"
 	case len(files) > 0:
 		summary += "Verified by rendering. To apply the change, add --write.\n"
 	}
+
 	fmt.Fprint(f.Stderr, summary)
 	if len(files) == 0 && plan.Count(fix.Refused) > 0 {
 		return errors.New("no file was changed")
@@ -136,14 +165,18 @@ func (f *Fix) Warn(sentence string) {
 // The lines stay on the screen, because they may show why a renderer hangs. A log gets a line only
 // while a single run is slow.
 func (f *Fix) showRendering() (stop func()) {
-	interval, slow := 15*time.Second, 15*time.Second
+	interval := 15 * time.Second
+	slow := 15 * time.Second
 	if file, ok := f.Stderr.(*os.File); ok && term.IsTerminal(int(file.Fd())) {
-		interval, slow = 5*time.Second, 0
+		interval = 5 * time.Second
+		slow = 0
 	}
+
 	done := make(chan struct{})
 	var logging sync.WaitGroup
 	logging.Go(func() {
-		for ticks := time.Tick(interval); ; {
+		ticks := time.Tick(interval)
+		for {
 			select {
 			case <-done:
 				return
@@ -154,6 +187,7 @@ func (f *Fix) showRendering() (stop func()) {
 			}
 		}
 	})
+
 	return func() {
 		close(done)
 		logging.Wait()

@@ -39,8 +39,10 @@ func (s *fixSelection) liveWorkloads(ctx context.Context) func(manifest.ID) podt
 	if s.api == nil {
 		return nil
 	}
+
 	return func(id manifest.ID) podtemplate.Workload {
-		running := s.templates.RunningCopy(ctx, change.Workload{Kind: id.Kind, Namespace: s.namespaceOf(id.ObjectID), Name: id.Name})
+		rendered := change.Workload{Kind: id.Kind, Namespace: s.namespaceOf(id.ObjectID), Name: id.Name}
+		running := s.templates.RunningCopy(ctx, rendered)
 		w, err := s.templates.Read(ctx, running, id.Container, 0)
 		if err != nil && !errors.Is(err, podtemplate.ErrGone) {
 			w.Unknown = err
@@ -62,6 +64,7 @@ func (s *fixSelection) liveObject(ctx context.Context, o *manifest.Object) (*uns
 	case client.IgnoreNotFound(err) == nil, meta.IsNoMatchError(err):
 		return nil, nil
 	}
+
 	return nil, fmt.Errorf("reading %s: %w", o.ObjectID, err)
 }
 
@@ -71,7 +74,8 @@ func liveContainer(live *unstructured.Unstructured, container string) *manifest.
 	if root.Encode(live.Object) != nil {
 		return nil
 	}
-	id := manifest.ID{ObjectID: manifest.ObjectID{Kind: live.GetKind(), Namespace: live.GetNamespace(), Name: live.GetName()}, Container: container}
+	object := manifest.ObjectID{Kind: live.GetKind(), Namespace: live.GetNamespace(), Name: live.GetName()}
+	id := manifest.ID{ObjectID: object, Container: container}
 	return manifest.Read([]*yaml.Node{&root}).Find(id)
 }
 
@@ -84,19 +88,27 @@ func (s *fixSelection) checkDrift(rendered, live *manifest.Container) (matches b
 	for _, r := range []struct{ name, noun string }{{"cpu", "CPU"}, {"memory", "memory"}} {
 		for _, section := range []string{"limit", "request"} {
 			text := yamledit.Text(rendered.Resources, section+"s", r.name)
-			want, got := manifest.Quantity(text), manifest.Quantity(yamledit.Text(live.Resources, section+"s", r.name))
+			want := manifest.Quantity(text)
+			got := manifest.Quantity(yamledit.Text(live.Resources, section+"s", r.name))
+
 			// A later step substitutes a variable. The API server adds defaults to a pod, but not to
 			// a template.
-			if manifest.Same(want, got) || want == nil && (text != "" || rendered.Kind == "Pod") {
+			isVariable := want == nil && text != ""
+			mayBeDefaulted := want == nil && rendered.Kind == "Pod"
+			if manifest.Same(want, got) || isVariable || mayBeDefaulted {
 				continue
 			}
-			difference := fmt.Sprintf("the rendered %s %s is %s, but the %[2]s in the cluster is %[4]s", r.noun, section, manifest.Format(want), manifest.Format(got))
+
+			difference := fmt.Sprintf("the rendered %s %s is %s, but the %[2]s in the cluster is %[4]s",
+				r.noun, section, manifest.Format(want), manifest.Format(got))
 			if !s.AllowDrift {
-				return false, fmt.Errorf("%s; %s", difference, s.checkout.SuggestEnvironment(causesOfDrift+". If the checkout is right, add --allow-drift"))
+				advice := s.checkout.SuggestEnvironment(causesOfDrift + ". If the checkout is right, add --allow-drift")
+				return false, fmt.Errorf("%s; %s", difference, advice)
 			}
 			s.Warn(fmt.Sprintf("For %s, %s.", rendered.ID, difference))
 			return false, nil
 		}
 	}
+
 	return true, nil
 }

@@ -26,6 +26,7 @@ func (s *fixSelection) chooseRequests(ctx context.Context, selected []*manifest.
 			}
 			byNamespace[namespace] = all
 		}
+
 		found := s.findingsAbout(ctx, c, byNamespace[namespace])
 		if len(found) == 0 {
 			continue
@@ -34,6 +35,7 @@ func (s *fixSelection) chooseRequests(ctx context.Context, selected []*manifest.
 			s.refused = append(s.refused, fix.Result{ID: c.ID, Outcome: fix.Refused, Reason: err})
 		}
 	}
+
 	if len(s.targets)+len(s.refused) == 0 {
 		id := selected[0].ObjectID
 		return fmt.Errorf("no finding in namespace %s recommends a CPU request for %s; check --namespace, or choose the request yourself, such as --request 200m", s.namespaceOf(id), id)
@@ -51,14 +53,19 @@ func (s *fixSelection) addRequest(ctx context.Context, c *manifest.Container, w 
 		}
 		return nil
 	}
+
 	request := manifest.Quantity(step.SuggestedValue)
 	if request == nil || request.Sign() <= 0 {
 		return fmt.Errorf("the finding recommends %q, which is not a CPU request", step.SuggestedValue)
 	}
+
 	target := fix.Target{ID: c.ID, Request: resource.NewMilliQuantity(request.MilliValue(), resource.DecimalSI)}
-	if rendered := c.CPU(manifest.Requests); rendered != nil && rendered.Cmp(*request) > 0 {
+	rendered := c.CPU(manifest.Requests)
+	if rendered != nil && rendered.Cmp(*request) > 0 {
 		return fmt.Errorf("the finding recommends %s and does not reflect the present request of %s yet", request, rendered)
-	} else if !manifest.Same(rendered, request) { // Otherwise, the plan reports that nothing needs to change.
+	}
+
+	if !manifest.Same(rendered, request) { // Otherwise, the plan reports that nothing needs to change.
 		live, err := s.liveObject(ctx, c.Object)
 		if err != nil {
 			return err
@@ -66,10 +73,13 @@ func (s *fixSelection) addRequest(ctx context.Context, c *manifest.Container, w 
 		if live == nil {
 			return errors.New("the workload does not exist in the cluster")
 		}
-		if target.MatchesCluster, err = s.checkDrift(c, liveContainer(live, c.Container)); err != nil {
+		target.MatchesCluster, err = s.checkDrift(c, liveContainer(live, c.Container))
+		if err != nil {
 			return err
 		}
 	}
-	s.targets, s.evidence[c.ID] = append(s.targets, target), append(problem.Describe(), waiting.Caveat)
+
+	s.targets = append(s.targets, target)
+	s.evidence[c.ID] = append(problem.Describe(), waiting.Caveat)
 	return nil
 }

@@ -40,23 +40,27 @@ type fixSelection struct {
 	hasRequestStep bool
 }
 
-func (s *fixSelection) choose(ctx context.Context) error {
+// chooseTargets fills s.targets and s.refused. If there is nothing to change, it tells the user why.
+func (s *fixSelection) chooseTargets(ctx context.Context) error {
 	selected := slices.DeleteFunc(s.namedContainers(), func(c *manifest.Container) bool { return !s.isSelected(c) })
 	if len(selected) == 0 {
 		return s.errNotRendered()
 	}
+
 	switch {
 	case s.ByHand():
 		return s.chooseByHand(ctx, selected)
 	case s.ForRequest:
 		return s.chooseRequests(ctx, selected)
 	}
+
 	if err := s.chooseByFindings(ctx); err != nil {
 		return err
 	}
 	if len(s.targets)+len(s.refused) > 0 {
 		return nil
 	}
+
 	// The usual cause is a wrong namespace or release name, so both messages show which workloads
 	// were looked up.
 	if s.Name != "" && s.hasRequestStep {
@@ -66,13 +70,16 @@ func (s *fixSelection) choose(ctx context.Context) error {
 		id := selected[0].ObjectID
 		return fmt.Errorf("%s has no finding with a recommended CPU limit in namespace %s; check --namespace, or choose the limit yourself with --limit", id, s.namespaceOf(id))
 	}
-	_, err := fmt.Fprintf(s.Stderr, "No container in the rendered manifests has a recommended CPU limit. These containers were checked:%s\n", printable.Text(s.list(selected)))
+
+	_, err := fmt.Fprintf(s.Stderr, "No container in the rendered manifests has a recommended CPU limit. These containers were checked:%s\n", printable.Text(s.listContainers(selected)))
 	return err
 }
 
 // namedContainers returns the rendered containers that come from the user's path or command.
 func (s *fixSelection) namedContainers() []*manifest.Container {
-	return slices.DeleteFunc(s.checkout.Rendering.Containers(), func(c *manifest.Container) bool { return !s.checkout.Source.IsNamed(c.ObjectID) })
+	return slices.DeleteFunc(s.checkout.Rendering.Containers(), func(c *manifest.Container) bool {
+		return !s.checkout.Source.IsNamed(c.ObjectID)
+	})
 }
 
 // namespaceOf returns the namespace in which a rendered object is applied.
@@ -85,8 +92,13 @@ func (s *fixSelection) namespaceOf(id manifest.ObjectID) string {
 
 func (s *fixSelection) isSelected(c *manifest.Container) bool {
 	namespace := s.OnlyNamespace // Only --namespace filters containers. The context's namespace is just a default.
-	return (s.Name == "" || c.Name == s.Name && source.IsKind(c.Kind, s.Kind)) && (s.Container == "" || containerName(c.ID) == s.Container) &&
-		(namespace == "" || s.AllNamespaces || s.namespaceOf(c.ObjectID) == namespace)
+	isNamedWorkload := c.Name == s.Name && source.IsKind(c.Kind, s.Kind)
+
+	matchesWorkload := s.Name == "" || isNamedWorkload
+	matchesContainer := s.Container == "" || containerName(c.ID) == s.Container
+	matchesNamespace := namespace == "" || s.AllNamespaces || s.namespaceOf(c.ObjectID) == namespace
+
+	return matchesWorkload && matchesContainer && matchesNamespace
 }
 
 // containerName returns the name by which the user selects a container or the pod-level resources.
@@ -105,9 +117,10 @@ func (s *fixSelection) errNotRendered() error {
 	if namespace := s.OnlyNamespace; namespace != "" {
 		wanted += " in namespace " + namespace
 	}
+
 	message := "the rendered manifests have no " + wanted
 	if all := s.namedContainers(); len(all) > 0 {
-		message += ". They have:" + s.list(all)
+		message += ". They have:" + s.listContainers(all)
 	}
 	if s.checkout.Advice != "" {
 		message += "\n" + s.checkout.Advice
@@ -115,8 +128,8 @@ func (s *fixSelection) errNotRendered() error {
 	return errors.New(message)
 }
 
-// list returns one line per container, with the command-line arguments that select the container.
-func (s *fixSelection) list(containers []*manifest.Container) string {
+// listContainers returns one line per container, with the command-line arguments that select the container.
+func (s *fixSelection) listContainers(containers []*manifest.Container) string {
 	const most = 20
 	var b strings.Builder
 	for _, c := range containers[:min(len(containers), most)] {
@@ -128,32 +141,60 @@ func (s *fixSelection) list(containers []*manifest.Container) string {
 	return b.String()
 }
 
+// defaultContainers returns the containers that the user may mean without --container. An init
+// container is meant only if there is nothing else. The pod-level limit is meant only if no container
+// has a CPU limit of its own.
+func defaultContainers(all []*manifest.Container) []*manifest.Container {
+	if slices.ContainsFunc(all, func(c *manifest.Container) bool { return !c.Init }) {
+		all = slices.DeleteFunc(all, func(c *manifest.Container) bool { return c.Init })
+	}
+
+	isPod := (*manifest.Container).IsPod
+	isContainer := func(c *manifest.Container) bool { return !c.IsPod() }
+	isUnlimited := func(c *manifest.Container) bool { return c.CPU(manifest.Limits) == nil }
+
+	limited := slices.DeleteFunc(slices.Clone(all), isUnlimited)
+	podHasLimit := slices.ContainsFunc(limited, isPod)
+	containerHasLimit := slices.ContainsFunc(limited, isContainer)
+
+	switch {
+	case !podHasLimit:
+		return slices.DeleteFunc(all, isPod)
+	case !containerHasLimit:
+		return slices.DeleteFunc(all, isContainer)
+	}
+	return all
+}
+
+// chooseByHand makes the only selected container the target for the value of --limit or --request. If
+// the cluster has the workload, its resources are compared with the rendered resources.
 func (s *fixSelection) chooseByHand(ctx context.Context, selected []*manifest.Container) error {
-	if s.Container == "" && slices.ContainsFunc(selected, func(c *manifest.Container) bool { return !c.Init }) {
-		selected = slices.DeleteFunc(selected, func(c *manifest.Container) bool { return c.Init })
-	}
 	if s.Container == "" {
-		// The pod-level limit is meant only if no container has a CPU limit of its own.
-		limited := slices.DeleteFunc(slices.Clone(selected), func(c *manifest.Container) bool { return c.CPU(manifest.Limits) == nil })
-		meansPod := len(limited) > 0 && !slices.ContainsFunc(limited, func(c *manifest.Container) bool { return !c.IsPod() })
-		if meansPod || !slices.ContainsFunc(limited, (*manifest.Container).IsPod) {
-			selected = slices.DeleteFunc(selected, func(c *manifest.Container) bool { return c.IsPod() != meansPod })
-		}
+		selected = defaultContainers(selected)
 	}
+
 	c := selected[0]
-	target, section, value := fix.Target{ID: c.ID, Request: s.Request, ByHand: true}, manifest.Requests, s.Request
+	target := fix.Target{ID: c.ID, Request: s.Request, ByHand: true}
+	section := manifest.Requests
+	value := s.Request
 	if s.Limit != nil {
-		target.Limit, section, value = *s.Limit, manifest.Limits, s.Limit
+		target.Limit = *s.Limit
+		section = manifest.Limits
+		value = s.Limit
 	}
+
 	if slices.ContainsFunc(selected, func(other *manifest.Container) bool { return other.ID != c.ID }) {
-		return fmt.Errorf("--%s applies to one container; select one of these:%s", section.Singular(), s.list(selected))
+		return fmt.Errorf("--%s applies to one container; select one of these:%s", section.Singular(), s.listContainers(selected))
 	}
+
 	s.targets = []fix.Target{target}
 	s.evidence[c.ID] = []string{fmt.Sprintf("The %s was chosen with --%[1]s and is not based on a finding.", section.Singular())}
 	if s.api == nil {
 		return nil
 	}
-	switch live, err := s.liveObject(ctx, c.Object); {
+
+	live, err := s.liveObject(ctx, c.Object)
+	switch {
 	case err != nil:
 		s.api = nil
 		s.Warn(fmt.Sprintf("The change is not checked against the cluster: %v.", err))
@@ -161,10 +202,13 @@ func (s *fixSelection) chooseByHand(ctx context.Context, selected []*manifest.Co
 		s.api = nil // The workload runs in another cluster, so this cluster's constraints do not apply.
 		s.Warn(fmt.Sprintf("The change is not checked against the cluster, because namespace %s has no %s.", s.namespaceOf(c.ObjectID), c.ObjectID))
 	case !manifest.Same(c.CPU(section), value): // Otherwise, the plan reports that nothing needs to change.
-		if s.targets[0].MatchesCluster, err = s.checkDrift(c, liveContainer(live, c.Container)); err != nil {
-			s.targets, s.refused = nil, []fix.Result{{ID: c.ID, Outcome: fix.Refused, Reason: err}}
+		s.targets[0].MatchesCluster, err = s.checkDrift(c, liveContainer(live, c.Container))
+		if err != nil {
+			s.targets = nil
+			s.refused = []fix.Result{{ID: c.ID, Outcome: fix.Refused, Reason: err}}
 		}
 	}
+
 	return nil
 }
 
@@ -172,47 +216,66 @@ func (s *fixSelection) chooseByHand(ctx context.Context, selected []*manifest.Co
 // unselected container may get its limit from the same value as a selected container.
 func (s *fixSelection) chooseByFindings(ctx context.Context) error {
 	s.namespaces = map[manifest.ObjectID]string{}
-	byNamespace, seen := map[string][]*source.Workload{}, map[manifest.ID]bool{}
+	byNamespace := map[string][]*source.Workload{}
+	seen := map[manifest.ID]bool{}
 	for _, c := range s.namedContainers() {
 		namespace := s.namespaceOf(c.ObjectID)
-		if s.AllNamespaces && c.Namespace == "" && !s.checkout.Source.HasNamespace {
+		mayBeInAnyNamespace := s.AllNamespaces && c.Namespace == "" && !s.checkout.Source.HasNamespace
+		if mayBeInAnyNamespace {
 			namespace = ""
 		}
+
 		if _, known := byNamespace[namespace]; !known {
 			all, err := source.Findings(ctx, s.api, namespace)
 			if err != nil && s.isSelected(c) {
 				return fmt.Errorf("%w\nTo choose the limit yourself, add --limit", err)
-			} else if err != nil {
+			}
+			if err != nil {
 				continue
 			}
 			byNamespace[namespace] = all
 		}
+
 		found := s.findingsAbout(ctx, c, byNamespace[namespace])
 		for _, w := range found {
 			step, _ := w.RequestStep()
-			s.hasRequestStep = s.hasRequestStep || step != nil && s.isSelected(c)
+			if step != nil && s.isSelected(c) {
+				s.hasRequestStep = true
+			}
 		}
+
 		found = slices.DeleteFunc(found, func(w *source.Workload) bool { return w.SetTo == "" })
 		if len(found) == 0 || seen[c.ID] {
 			continue
 		}
-		seen[c.ID], s.namespaces[c.ObjectID] = true, found[0].Namespace
-		target, err := s.recommendedTarget(ctx, c, found)
-		switch {
-		case err == nil && s.isSelected(c):
-			s.targets, s.evidence[c.ID] = append(s.targets, *target), fixEvidence(found[0])
-		case err == nil:
-			s.recommended = append(s.recommended, *target)
-		case s.isSelected(c):
-			s.refused = append(s.refused, fix.Result{ID: c.ID, Outcome: fix.Refused, Reason: err})
-		}
+
+		seen[c.ID] = true
+		s.namespaces[c.ObjectID] = found[0].Namespace
+		s.addRecommendedLimit(ctx, c, found)
 	}
 	return ctx.Err()
 }
 
+// addRecommendedLimit turns the finding of a selected container into a target or a refusal. For any
+// other container, it only records the recommended limit.
+func (s *fixSelection) addRecommendedLimit(ctx context.Context, c *manifest.Container, found []*source.Workload) {
+	target, err := s.recommendedTarget(ctx, c, found)
+	switch {
+	case err == nil && s.isSelected(c):
+		s.targets = append(s.targets, *target)
+		s.evidence[c.ID] = fixEvidence(found[0])
+	case err == nil:
+		s.recommended = append(s.recommended, *target)
+	case s.isSelected(c):
+		s.refused = append(s.refused, fix.Result{ID: c.ID, Outcome: fix.Refused, Reason: err})
+	}
+}
+
 // findingsAbout returns the summaries that are about a rendered container.
 func (s *fixSelection) findingsAbout(ctx context.Context, c *manifest.Container, all []*source.Workload) []*source.Workload {
-	sameContainer := slices.DeleteFunc(slices.Clone(all), func(w *source.Workload) bool { return w.Container != c.Container })
+	sameContainer := slices.DeleteFunc(slices.Clone(all), func(w *source.Workload) bool {
+		return w.Container != c.Container
+	})
 	return source.Target{Kind: c.Kind, Name: c.Name}.FindWith(ctx, s.templates, sameContainer)
 }
 
@@ -220,17 +283,21 @@ func (s *fixSelection) findingsAbout(ctx context.Context, c *manifest.Container,
 // be applied to this checkout, the error explains why.
 func (s *fixSelection) recommendedTarget(ctx context.Context, c *manifest.Container, found []*source.Workload) (*fix.Target, error) {
 	w := found[0]
-	limit, rendered := manifest.Quantity(w.SetTo), c.CPU(manifest.Limits)
+	limit := manifest.Quantity(w.SetTo)
+	rendered := c.CPU(manifest.Limits)
+	isVariable := rendered == nil && c.CPUText(manifest.Limits) != ""
 	switch {
 	case len(found) > 1:
-		return nil, fmt.Errorf("the manifest has no namespace, and there are findings in %s and %s; select one with --namespace", w.Namespace, found[1].Namespace)
+		return nil, fmt.Errorf("the manifest has no namespace, and there are findings in %s and %s; select one with --namespace",
+			w.Namespace, found[1].Namespace)
 	case w.Unverified:
 		return nil, errors.New("the finding is unverified, because its sender was not authenticated; to choose the limit yourself, add --limit")
 	case limit == nil || limit.Sign() <= 0:
 		return nil, fmt.Errorf("the finding recommends %q, which is not a CPU limit", w.SetTo)
-	case manifest.Same(rendered, limit), rendered == nil && c.CPUText(manifest.Limits) != "":
+	case manifest.Same(rendered, limit), isVariable:
 		return &fix.Target{ID: c.ID, Limit: *limit}, nil // The plan reports both cases to the user.
 	}
+
 	var inCluster *resource.Quantity
 	live, err := s.liveObject(ctx, c.Object)
 	switch {
@@ -241,15 +308,22 @@ func (s *fixSelection) recommendedTarget(ctx context.Context, c *manifest.Contai
 	default:
 		return nil, fmt.Errorf("the CPU limit in the cluster is not known: %w", cmp.Or(err, errors.New("the workload does not exist")))
 	}
+
 	if !manifest.Same(rendered, inCluster) {
-		return nil, fmt.Errorf("the rendered CPU limit is %s, but the limit in the cluster is %s; %s", manifest.Format(rendered), manifest.Format(inCluster), s.checkout.SuggestEnvironment(causesOfDrift))
+		return nil, fmt.Errorf("the rendered CPU limit is %s, but the limit in the cluster is %s; %s",
+			manifest.Format(rendered), manifest.Format(inCluster), s.checkout.SuggestEnvironment(causesOfDrift))
 	}
-	if lowers := w.Finding == string(v1alpha1.LimitTooHigh); rendered != nil && lowers != (limit.Cmp(*rendered) < 0) {
+
+	shouldLower := w.Finding == string(v1alpha1.LimitTooHigh)
+	wouldLower := rendered != nil && limit.Cmp(*rendered) < 0
+	if rendered != nil && shouldLower != wouldLower {
 		return nil, fmt.Errorf("the finding recommends %s and does not reflect the present limit of %s yet", limit, rendered)
 	}
+
 	target := &fix.Target{ID: c.ID, Limit: *limit}
 	if live != nil {
-		if target.MatchesCluster, err = s.checkDrift(c, liveContainer(live, c.Container)); err != nil {
+		target.MatchesCluster, err = s.checkDrift(c, liveContainer(live, c.Container))
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -258,11 +332,15 @@ func (s *fixSelection) recommendedTarget(ctx context.Context, c *manifest.Contai
 
 // fixEvidence returns sentences that justify the change, for use in a pull request.
 func fixEvidence(w *source.Workload) []string {
-	a, r := w.AnswerAboutLimit(), w.Advice()
-	all := append([]string{a.Impact}, a.Problem...)
+	answer := w.AnswerAboutLimit()
+	all := append([]string{answer.Impact}, answer.Problem...)
+
+	r := w.Advice()
 	if r.Predicted != nil && !w.DemandIsUnknown() {
-		all = append(all, fmt.Sprintf("At a limit of %s, throttling is predicted in %s of CPU periods.", manifest.Quantity(w.SetTo), summary.Percent(100*r.Predicted.AfterRatio)))
+		all = append(all, fmt.Sprintf("At a limit of %s, throttling is predicted in %s of CPU periods.",
+			manifest.Quantity(w.SetTo), summary.Percent(100*r.Predicted.AfterRatio)))
 	}
+
 	decision, _ := r.Decision()
 	all = append(all, decision.Caveat())
 	if r.Confidence != "" {

@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/output"
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/source"
@@ -29,12 +30,13 @@ type Plugin struct {
 // read, it measures the pods that match the selector.
 func (p Plugin) List(ctx context.Context, order, selector string) error {
 	if p.From != source.FromAuto {
-		return p.survey(ctx, order, selector, false)
+		return p.listMeasured(ctx, order, selector, false)
 	}
+
 	all, err := p.Known(ctx)
 	switch {
 	case errors.Is(err, source.ErrNotInstalled):
-		return p.survey(ctx, order, selector, true)
+		return p.listMeasured(ctx, order, selector, true)
 	case err != nil:
 		return err
 	case selector != "":
@@ -44,26 +46,40 @@ func (p Plugin) List(ctx context.Context, order, selector string) error {
 			return err
 		}
 	}
+
 	switch order {
 	case "throttling":
-		slices.SortStableFunc(all, func(a, b *source.Workload) int { return descending(a.ThrottlePercentage, b.ThrottlePercentage) })
+		slices.SortStableFunc(all, func(a, b *source.Workload) int {
+			return descending(a.ThrottlePercentage, b.ThrottlePercentage)
+		})
 	case "cost":
-		slices.SortStableFunc(all, func(a, b *source.Workload) int { return descending(a.NeedlessCores, b.NeedlessCores) })
+		slices.SortStableFunc(all, func(a, b *source.Workload) int {
+			return descending(a.NeedlessCores, b.NeedlessCores)
+		})
 	}
-	return p.Printer.List(output.List{Workloads: all, Where: p.Where(), Complete: p.Prometheus.IsKnown(), Cost: order == "cost"})
+
+	return p.Printer.List(output.List{
+		Workloads: all,
+		Where:     p.Where(),
+		Complete:  p.Prometheus.IsKnown(),
+		Cost:      order == "cost",
+	})
 }
 
 // descending puts the larger value first, and an unknown value last.
-func descending(a, b *float64) int { return cmp.Compare(*cmp.Or(b, new(-1.0)), *cmp.Or(a, new(-1.0))) }
+func descending(a, b *float64) int { return cmp.Compare(ptr.Deref(b, -1), ptr.Deref(a, -1)) }
 
-func (p Plugin) survey(ctx context.Context, order, selector string, notInstalled bool) error {
+// listMeasured measures the pods that match the selector, and prints their workloads in the given order.
+func (p Plugin) listMeasured(ctx context.Context, order, selector string, notInstalled bool) error {
 	if order == "cost" {
 		return errors.New("--sort cost needs kernel-gossip's findings, because cAdvisor's counters do not show which CPU request is enough")
 	}
+
 	parsed, err := labels.Parse(selector)
 	if err != nil {
 		return fmt.Errorf("--selector: %w", err)
 	}
+
 	result, err := p.Survey(ctx, parsed)
 	if err != nil {
 		return err
@@ -73,6 +89,7 @@ func (p Plugin) survey(ctx context.Context, order, selector string, notInstalled
 	} else if !p.Printer.Structured() { // Scripts may rely on the order in JSON.
 		survey.MoveBatchLast(result.Rows)
 	}
+
 	return p.Printer.Survey(output.Survey{Result: result, Cluster: p.Cluster, NotInstalled: notInstalled})
 }
 
@@ -90,15 +107,19 @@ func (p Plugin) Show(ctx context.Context, t source.Target) error {
 func (p Plugin) Patch(ctx context.Context, t source.Target) error {
 	all, err := p.Known(ctx)
 	if errors.Is(err, source.ErrNotInstalled) {
-		return fmt.Errorf("there is no patch for %.80s because %w. For an estimated limit, run: %s", t, err, printable.Command("kubectl", "gossip", "show", t.String()))
+		return fmt.Errorf("there is no patch for %.80s because %w. For an estimated limit, run: %s",
+			t, err, printable.Command("kubectl", "gossip", "show", t.String()))
 	}
 	if err != nil {
 		return err
 	}
+
 	found := t.Find(ctx, p.API, all)
-	if limited := slices.DeleteFunc(slices.Clone(found), func(w *source.Workload) bool { return w.Finding == "" }); len(limited) > 0 {
-		found = limited
+	aboutLimit := slices.DeleteFunc(slices.Clone(found), func(w *source.Workload) bool { return w.Finding == "" })
+	if len(aboutLimit) > 0 {
+		found = aboutLimit
 	}
+
 	switch {
 	case len(found) == 0:
 		return cmp.Or(p.Elsewhere(ctx, t), fmt.Errorf("there is no patch for %.80s because it has no finding%s", t, p.Where()))
@@ -107,6 +128,7 @@ func (p Plugin) Patch(ctx context.Context, t source.Target) error {
 	case found[0].Patch == "":
 		return fmt.Errorf("there is no patch for %s. %s", found[0].Ref(), whyNoPatch(found[0]))
 	}
+
 	_, err = io.WriteString(p.Printer.Out, printable.Text(found[0].Patch))
 	return err
 }

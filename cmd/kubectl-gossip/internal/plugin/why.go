@@ -33,6 +33,7 @@ func (q *Question) span(now time.Time) (why.Span, error) {
 	if q.At == "" {
 		return why.Span{Start: now.Add(-cmp.Or(q.Length, 5*time.Minute)), End: now}, nil
 	}
+
 	start, end, err := timeparse.Range(q.At, now)
 	switch {
 	case errors.Is(err, timeparse.ErrFormat):
@@ -42,6 +43,7 @@ func (q *Question) span(now time.Time) (why.Span, error) {
 	case end.IsZero() || q.Length > 0:
 		end = start.Add(cmp.Or(q.Length, time.Minute))
 	}
+
 	return why.Span{Start: start, End: end}, nil
 }
 
@@ -51,50 +53,83 @@ func (p Plugin) Why(ctx context.Context, t source.Target, flags Question, now ti
 	if err != nil {
 		return err
 	}
-	q := why.Question{Span: span, Namespace: p.Namespace, Kind: strings.ToLower(t.Kind), Name: t.Name, Container: t.Container}
+
+	q := why.Question{
+		Span:      span,
+		Namespace: p.Namespace,
+		Kind:      strings.ToLower(t.Kind),
+		Name:      t.Name,
+		Container: t.Container,
+	}
+
 	for _, known := range []string{"deployment", "statefulset", "daemonset", "cronjob", "job", "rollout", "pod", "node"} {
 		if source.IsKind(known, t.Kind) {
 			q.Kind = known
 		}
 	}
+
 	a := output.Why{Subject: q.Kind + "/" + q.Name, Zone: now.Location(), Past: flags.At != ""}
-	if a.Answer, err = p.Explain(ctx, q); err != nil {
+	a.Answer, err = p.Explain(ctx, q)
+	if err != nil {
 		return err
 	}
 	if q.Kind != "node" {
-		all, _ := source.Findings(ctx, p.API, p.Namespace) // The answer is useful without the findings too.
-		found := t.Find(ctx, p.API, all)
-		if ref, ok := owner.ParseRef(a.Namespace, a.Workload); ok && len(found) == 0 { // The target is a pod.
-			found = source.Target{Kind: ref.Kind, Name: ref.Name, Container: t.Container}.Among(all)
-		}
-		useWorkloadsLimit(&a.Answer, found)
-		if len(found) > 0 && found[0].Main() != nil {
-			a.Current, found[0].OtherContainers, found[0].Selected = found[0], found[1:], t.Container != ""
-		}
+		p.addFindings(ctx, t, &a)
 	}
+
 	return p.Printer.Why(a)
+}
+
+// addFindings adds the current problem and the recommended limit of the target's workload to an answer.
+func (p Plugin) addFindings(ctx context.Context, t source.Target, a *output.Why) {
+	all, _ := source.Findings(ctx, p.API, p.Namespace) // The answer is useful without the findings too.
+	found := t.Find(ctx, p.API, all)
+	if ref, ok := owner.ParseRef(a.Namespace, a.Workload); ok && len(found) == 0 { // The target is a pod.
+		found = source.Target{Kind: ref.Kind, Name: ref.Name, Container: t.Container}.Among(all)
+	}
+
+	useWorkloadsLimit(&a.Answer, found)
+	if len(found) > 0 && found[0].Main() != nil {
+		a.Current = found[0]
+		a.Current.OtherContainers = found[1:]
+		a.Current.Selected = t.Container != ""
+	}
 }
 
 // useWorkloadsLimit replaces the CPU limit that the answer recommends for one pod. The workload's
 // recommendation is based on all replicas.
 func useWorkloadsLimit(a *why.Answer, containers []*source.Workload) {
-	i := slices.IndexFunc(a.Recommendations, v1alpha1.Recommendation.SetsCPULimit)
-	j := slices.IndexFunc(containers, func(w *source.Workload) bool {
-		return a.PodLimit != nil && w.PodLimit != nil || a.PodLimit == nil && w.Container == a.Container
+	adviceIndex := slices.IndexFunc(a.Recommendations, v1alpha1.Recommendation.SetsCPULimit)
+	containerIndex := slices.IndexFunc(containers, func(w *source.Workload) bool {
+		if a.PodLimit != nil {
+			return w.PodLimit != nil
+		}
+		return w.Container == a.Container
 	})
-	if i < 0 || j < 0 {
+	if adviceIndex < 0 || containerIndex < 0 {
 		return
 	}
-	w := containers[j]
-	if n := len(w.Changes); w.SetTo != "" && w.Problem(summary.LimitTooHigh) == nil {
-		a.Recommendations[i] = *w.Advice()
-	} else if n > 0 && w.Changes[n-1].ObservedAt.After(a.Start) && raises(w.Changes[n-1]) {
+
+	w := containers[containerIndex]
+	if w.SetTo != "" && w.Problem(summary.LimitTooHigh) == nil {
+		a.Recommendations[adviceIndex] = *w.Advice()
+		return
+	}
+
+	if len(w.Changes) == 0 {
+		return
+	}
+
+	lastChange := w.Changes[len(w.Changes)-1]
+	if lastChange.ObservedAt.After(a.Start) && raisesLimit(lastChange) {
 		// The pod ran with the old limit, and a rollout has since replaced it. Remove the
 		// advice, because advice based on the old limit could lower the current limit.
-		a.Recommendations = slices.Delete(a.Recommendations, i, i+1)
-		a.Summary += " Since then, " + workload.Summary(w.Changes[n-1]) + "."
+		a.Recommendations = slices.Delete(a.Recommendations, adviceIndex, adviceIndex+1)
+		a.Summary += " Since then, " + workload.Summary(lastChange) + "."
 	}
 }
 
-// raises reports whether a change raises or removes a limit.
-func raises(c v1alpha1.WorkloadChange) bool { return c.LimitCores == 0 || c.LimitCores > c.FromCores }
+// raisesLimit reports whether a change raises or removes a limit.
+func raisesLimit(c v1alpha1.WorkloadChange) bool {
+	return c.LimitCores == 0 || c.LimitCores > c.FromCores
+}
