@@ -54,7 +54,8 @@ func (c *Cluster) CheckNamespace(ctx context.Context) error {
 		return nil
 	}
 	namespace := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Namespace"}}
-	if err := c.API.Get(ctx, client.ObjectKey{Name: c.Namespace}, namespace); apierrors.IsNotFound(err) { // ignore other errors, because many users are not allowed to read namespaces
+	err := c.API.Get(ctx, client.ObjectKey{Name: c.Namespace}, namespace)
+	if apierrors.IsNotFound(err) { // ignore other errors, because many users are not allowed to read namespaces
 		return fmt.Errorf("namespace %q not found", c.Namespace)
 	}
 	return nil

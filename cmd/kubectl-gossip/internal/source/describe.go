@@ -27,37 +27,47 @@ func (c *Cluster) Describe(ctx context.Context, t Target) (_ *Workload, err erro
 	if c.From == FromAuto {
 		stored, err = listFindings(ctx, c.API, c.Namespace, t.findingSelectors()...)
 	}
+
 	known := stored.summarize()
 	if c.From == FromAuto && err == nil && c.Prometheus.IsKnown() {
 		known, err = c.addMetrics(ctx, known)
 	}
+
 	installed := !errors.Is(err, ErrNotInstalled)
 	if err != nil && installed && !errors.Is(err, errNoExporterSeries) {
 		return nil, err
 	}
+
 	found := t.Find(ctx, c.API, known)
 	if len(t.Among(found)) < len(found) { // A copy runs the target's pods.
 		t = Target{found[0].Kind, found[0].Name, t.Container}
 	}
 	if len(found) == 0 {
-		if found, err = c.withoutFinding(ctx, t, known, installed); err != nil {
+		found, err = c.measureTarget(ctx, t, known, installed)
+		if err != nil {
 			return nil, err
 		}
 	}
+
 	if slices.ContainsFunc(found, func(w *Workload) bool { return w.Namespace != found[0].Namespace }) {
 		return nil, t.Ambiguous(found)
 	}
-	if !slices.ContainsFunc(found, func(w *Workload) bool { return w.Survey != nil || w.DescribesLimit() || w.CgroupPath != "" }) {
+
+	needsNoMeasurement := func(w *Workload) bool { return w.Survey != nil || w.DescribesLimit() || w.CgroupPath != "" }
+	if !slices.ContainsFunc(found, needsNoMeasurement) {
 		found = c.measureAgain(ctx, t, found)
 	}
 	if c.From == FromAuto && installed {
 		c.addRequestChanges(ctx, found)
 	}
-	found[0].OtherContainers, found[0].Selected = found[1:], t.Container != ""
-	found[0].addOtherFindings(stored)
-	c.addJointCommand(ctx, found[0])
 
-	return found[0], ctx.Err()
+	mostUrgent := found[0]
+	mostUrgent.OtherContainers = found[1:]
+	mostUrgent.Selected = t.Container != ""
+	mostUrgent.addOtherFindings(stored)
+	c.addJointCommand(ctx, mostUrgent)
+
+	return mostUrgent, ctx.Err()
 }
 
 func (w *Workload) addOtherFindings(stored findings) {
@@ -77,11 +87,12 @@ const noFinding = "kernel-gossip has no finding for this workload."
 // measureAgain measures a target whose findings are resolved or not about its CPU limit, and keeps
 // the problems of those findings. If the pods cannot be read, it returns only the findings.
 func (c *Cluster) measureAgain(ctx context.Context, t Target, stored []*Workload) []*Workload {
-	all, err := c.withoutFinding(ctx, t, nil, true)
+	all, err := c.measureTarget(ctx, t, nil, true)
 	if err != nil {
 		fmt.Fprintln(c.Stderr, "warning: Throttling was not measured:", printable.Line(err.Error()))
 		return stored
 	}
+
 	all[0].Notes = slices.DeleteFunc(all[0].Notes, func(note string) bool { return note == noFinding })
 	for _, w := range stored {
 		i := slices.IndexFunc(all, func(m *Workload) bool { return m.Container == w.ContainerName() })
@@ -91,50 +102,65 @@ func (c *Cluster) measureAgain(ctx context.Context, t Target, stored []*Workload
 
 		switch {
 		case w.Main() == nil:
+			// The findings are resolved, so there is no problem to keep.
 		case i < 0:
 			all = append(all, w)
 		default:
-			all[i].Problems, all[i].Restarts, all[i].Harm, all[i].Unverified = w.Problems, w.Restarts, w.Harm, w.Main().Unverified
+			all[i].Problems = w.Problems
+			all[i].Restarts = w.Restarts
+			all[i].Harm = w.Harm
+			all[i].Unverified = w.Main().Unverified
 			all[i].Impact = w.Impact
 		}
 	}
+
 	slices.SortStableFunc(all, func(a, b *Workload) int { return summary.CompareUrgency(&a.Summary, &b.Summary) })
 	return all
 }
 
-// withoutFinding measures the target's containers and returns them, the most throttled first.
-func (c *Cluster) withoutFinding(ctx context.Context, t Target, known []*Workload, installed bool) ([]*Workload, error) {
+// measureTarget measures the target's containers and returns them, the most throttled first.
+func (c *Cluster) measureTarget(ctx context.Context, t Target, known []*Workload, installed bool) ([]*Workload, error) {
 	containers, err := c.containersOf(ctx, t)
 	if err != nil {
 		return nil, err
 	}
+
 	// If the target is a pod, its workload may have a finding. That finding's recommendation is
 	// better than an estimate.
-	if found := (Target{containers[0].Workload.Kind, containers[0].Workload.Name, t.Container}).Among(known); len(found) > 0 {
+	workload := Target{Kind: containers[0].Workload.Kind, Name: containers[0].Workload.Name, Container: t.Container}
+	if found := workload.Among(known); len(found) > 0 {
 		return found, nil
 	}
-	result, err := c.measure(ctx, containers, true)
+
+	const quick = true
+	result, err := c.measure(ctx, containers, quick)
 	if err != nil && (ctx.Err() != nil || result.Source == FromPrometheus) {
 		return nil, err
 	}
+
 	var notes []string
 	if err != nil { // the limit and the usage are still worth showing
 		notes = append(notes, "Throttling was not measured: "+err.Error()+".")
 	} else {
 		notes = result.Problems()
 	}
-	if slices.ContainsFunc(result.Rows, func(r *survey.Row) bool { return r.Usage == nil && r.Replicas[0].Node != "" }) {
+
+	lacksUsage := func(r *survey.Row) bool { return r.Usage == nil && r.Replicas[0].Node != "" }
+	if slices.ContainsFunc(result.Rows, lacksUsage) {
 		if err := survey.AddUsage(ctx, c.Get, containers[0].Namespace, result.Rows); err != nil {
 			notes = append(notes, "The usage is unknown: "+err.Error()+".")
 		}
 	}
+
 	if c.From == FromAuto && installed {
 		notes = append(notes, noFinding)
 	}
+
 	found := result.Workloads(result.Rows)
 	if found[0].HasEstimate() && c.From == FromAuto && !installed {
 		notes = append(notes, ExporterAdds()...)
 	}
+
 	found[0].Notes = notes
 	c.offerRemoval(ctx, found[0])
 	return found, nil
@@ -146,26 +172,34 @@ func (c *Cluster) containersOf(ctx context.Context, t Target) ([]*survey.Contain
 	if err != nil {
 		return nil, err
 	}
-	all = slices.DeleteFunc(all, func(x *survey.Container) bool {
-		return !slices.ContainsFunc(x.Owners(), func(w owner.Workload) bool { return w.Name == t.Name && IsKind(w.Kind, t.Kind) })
-	})
+
+	isTarget := func(w owner.Workload) bool { return w.Name == t.Name && IsKind(w.Kind, t.Kind) }
+	all = slices.DeleteFunc(all, func(x *survey.Container) bool { return !slices.ContainsFunc(x.Owners(), isTarget) })
 	if len(all) == 0 {
-		if all, err = c.templateContainers(ctx, t); err != nil {
+		all, err = c.templateContainers(ctx, t)
+		if err != nil {
 			return nil, err
 		}
 	}
-	if i := slices.IndexFunc(all, func(x *survey.Container) bool { return x.Namespace != all[0].Namespace }); i >= 0 {
-		return nil, fmt.Errorf("%.80s exists in several namespaces, such as %s and %s; select one with --namespace", t, all[0].Namespace, all[i].Namespace)
+
+	isInOtherNamespace := func(x *survey.Container) bool { return x.Namespace != all[0].Namespace }
+	if i := slices.IndexFunc(all, isInOtherNamespace); i >= 0 {
+		return nil, fmt.Errorf("%.80s exists in several namespaces, such as %s and %s; select one with --namespace",
+			t, all[0].Namespace, all[i].Namespace)
 	}
+
 	var names []string
-	all = slices.DeleteFunc(all, func(x *survey.Container) bool {
+	for _, x := range all {
 		names = append(names, x.Name)
-		return t.Container != "" && x.Name != t.Container
-	})
+	}
+	if t.Container != "" {
+		all = slices.DeleteFunc(all, func(x *survey.Container) bool { return x.Name != t.Container })
+	}
 	if len(all) == 0 {
 		slices.Sort(names)
 		return nil, fmt.Errorf("%.80s has no container %.80q, only %q", t, t.Container, slices.Compact(names))
 	}
+
 	return all, nil
 }
 
@@ -174,34 +208,44 @@ func (c *Cluster) templateContainers(ctx context.Context, t Target) ([]*survey.C
 	notFound := func(text string) error {
 		return cmp.Or(c.Elsewhere(ctx, t), fmt.Errorf("%.80s %s%s", t, text, c.Where()))
 	}
+
 	kind, builtin := BuiltinKind(t.Kind)
 	if !builtin || c.Namespace == "" {
 		return nil, notFound("has no running pods")
 	}
+
 	object := &unstructured.Unstructured{}
 	object.SetGroupVersionKind(kind.GroupVersionKind())
-	switch err := c.API.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: t.Name}, object); {
+	err := c.API.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: t.Name}, object)
+	switch {
 	case apierrors.IsNotFound(err):
 		return nil, notFound("not found")
 	case err != nil:
 		return nil, fmt.Errorf("%.80s has no running pods%s, and reading its pod template failed: %w", t, c.Where(), err)
 	}
-	path := []string{"spec", "template", "spec"}
-	switch kind.Kind {
-	case "Pod":
-		path = path[:1]
-	case "CronJob":
-		path = append([]string{"spec", "jobTemplate"}, path...)
-	}
-	spec, _, _ := unstructured.NestedMap(object.Object, path...) // the API server has validated the types
+
+	spec, _, _ := unstructured.NestedMap(object.Object, podSpecPath(kind.Kind)...) // the API server has validated the types
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace}}
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(spec, &pod.Spec); err != nil || len(pod.Spec.Containers) == 0 {
+	err = runtime.DefaultUnstructuredConverter.FromUnstructured(spec, &pod.Spec)
+	if err != nil || len(pod.Spec.Containers) == 0 {
 		return nil, fmt.Errorf("%.80s has no pod template; name a workload, such as deployment/web", t)
 	}
+
 	pod.Spec.NodeName = ""
 	all := survey.ContainersOf(pod)
 	for _, x := range all {
 		x.Workload = owner.Workload{Name: t.Name, Kind: kind.Kind}
 	}
 	return all, nil
+}
+
+// podSpecPath returns the fields that lead to the pod spec in an object of a built-in kind.
+func podSpecPath(kind string) []string {
+	switch kind {
+	case "Pod":
+		return []string{"spec"}
+	case "CronJob":
+		return []string{"spec", "jobTemplate", "spec", "template", "spec"}
+	}
+	return []string{"spec", "template", "spec"}
 }

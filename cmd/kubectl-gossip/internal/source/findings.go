@@ -51,11 +51,19 @@ func listError(resource, namespace string, err error) error {
 	case meta.IsNoMatchError(err):
 		return ErrNotInstalled
 	case apierrors.IsForbidden(err) && namespace == "":
-		return &survey.PermissionError{Permission: "list " + resource, Purpose: "look in all namespaces", Alternative: "select your namespace with --namespace"}
+		return &survey.PermissionError{
+			Permission:  "list " + resource,
+			Purpose:     "look in all namespaces",
+			Alternative: "select your namespace with --namespace",
+		}
 	case apierrors.IsForbidden(err):
-		return &survey.PermissionError{Permission: "list " + resource, Purpose: "read the findings in namespace " + namespace,
-			Alternative: "use --from prometheus for an estimate instead"}
+		return &survey.PermissionError{
+			Permission:  "list " + resource,
+			Purpose:     "read the findings in namespace " + namespace,
+			Alternative: "use --from prometheus for an estimate instead",
+		}
 	}
+
 	return fmt.Errorf("listing %s: %w", resource, err)
 }
 
@@ -82,6 +90,7 @@ func listFindings(ctx context.Context, api client.Reader, namespace string, sele
 		if err := api.List(ctx, workloads, options); err != nil && !meta.IsNoMatchError(err) {
 			return findings{}, listError("workloadwhispers", namespace, err)
 		}
+
 		pods := &v1alpha1.KernelWhisperList{}
 		if err := api.List(ctx, pods, options); err != nil {
 			return findings{}, listError("kernelwhispers", namespace, err)
@@ -140,6 +149,7 @@ func (c *Cluster) addMetrics(ctx context.Context, all []*Workload) ([]*Workload,
 	if err != nil {
 		return nil, err
 	}
+
 	found, err := api.Workloads(ctx, c.Prometheus.Cluster, c.Namespace, time.Now())
 	switch {
 	case err != nil:
@@ -147,17 +157,21 @@ func (c *Cluster) addMetrics(ctx context.Context, all []*Workload) ([]*Workload,
 	case len(found) == 0:
 		return all, errNoExporterSeries
 	}
+
 	for _, f := range found {
 		i := slices.IndexFunc(all, func(w *Workload) bool {
 			return w.Namespace == f.Namespace && strings.EqualFold(w.Kind, f.Kind) && w.Name == f.Name && w.Container == f.Container
 		})
 		if i < 0 {
-			i, all = len(all), append(all, &Workload{Summary: summary.Summary{Namespace: f.Namespace, Kind: f.Kind, Name: f.Name, Container: f.Container}})
+			added := summary.Summary{Namespace: f.Namespace, Kind: f.Kind, Name: f.Name, Container: f.Container}
+			all = append(all, &Workload{Summary: added})
+			i = len(all) - 1
 		}
 		if !all[i].IsResizedInPlace() { // Prometheus does not know the template.
 			all[i].TakeEvidence(f.Evidence)
 		}
 	}
+
 	slices.SortFunc(all, compare)
 	return all, nil
 }

@@ -38,10 +38,13 @@ type Operator struct {
 // range, Explain uses the records that are stored in findings.
 func (c *Cluster) Explain(ctx context.Context, q why.Question) (why.Answer, error) {
 	a, err := c.Operator.ask(ctx, q, c.Timeout)
-	if q.Kind == "node" || err == nil && a.KnownSeconds > 0 {
+	hasRecord := err == nil && a.KnownSeconds > 0
+	if q.Kind == "node" || hasRecord {
 		return a, err
 	}
-	switch kept, keptErr := fromFindings(ctx, c.API, q); {
+
+	kept, keptErr := answerFromFindings(ctx, c.API, q)
+	switch {
 	case keptErr == nil && kept != nil:
 		return *kept, nil
 	case err != nil:
@@ -50,27 +53,34 @@ func (c *Cluster) Explain(ctx context.Context, q why.Question) (why.Answer, erro
 	return a, nil
 }
 
-// fromFindings answers the question from the records that are stored in the pods' findings. It
+// answerFromFindings answers the question from the records that are stored in the pods' findings. It
 // returns nil if no finding has such a record.
-func fromFindings(ctx context.Context, api client.Reader, q why.Question) (*why.Answer, error) {
+func answerFromFindings(ctx context.Context, api client.Reader, q why.Question) (*why.Answer, error) {
 	list := &v1alpha1.KernelWhisperList{}
 	if err := api.List(ctx, list, client.InNamespace(q.Namespace)); err != nil {
 		return nil, fmt.Errorf("listing KernelWhispers: %w", err)
 	}
+
 	var best *why.Answer
 	for i := range list.Items {
 		w := &list.Items[i]
-		asked := q.Kind == "pod" && w.Spec.PodName == q.Name || strings.EqualFold(w.Spec.Workload, q.Kind+"/"+q.Name)
+		isAskedPod := q.Kind == "pod" && w.Spec.PodName == q.Name
+		asked := isAskedPod || strings.EqualFold(w.Spec.Workload, q.Kind+"/"+q.Name)
 		if w.Spec.Recording == nil || !asked {
 			continue
 		}
+
 		r := why.Kept(w)
 		pod := []event.Record{r}
 		if q.Container != "" && q.Container != limit.WholePod {
-			r.Containers = slices.DeleteFunc(slices.Clone(r.Containers), func(c event.ContainerRecord) bool { return c.ContainerName != q.Container })
+			r.Containers = slices.DeleteFunc(slices.Clone(r.Containers), func(c event.ContainerRecord) bool {
+				return c.ContainerName != q.Container
+			})
 		}
+
 		a := why.Explain(r, pod, q.Span, func(namespace string) bool { return namespace == q.Namespace })
-		if a.KnownSeconds > 0 && (best == nil || a.Lost()*a.RunningSeconds > best.Lost()*best.RunningSeconds) {
+		lostMostTime := best == nil || a.Lost()*a.RunningSeconds > best.Lost()*best.RunningSeconds
+		if a.KnownSeconds > 0 && lostMostTime {
 			best = &a
 		}
 	}
@@ -81,62 +91,84 @@ func fromFindings(ctx context.Context, api client.Reader, q why.Question) (*why.
 func (o Operator) ask(ctx context.Context, q why.Question, timeout time.Duration) (a why.Answer, err error) {
 	base := o.URL
 	if base == "" {
-		forwarded, end, err := o.forward(ctx)
+		forwarded, end, err := o.forwardPort(ctx)
 		if err != nil {
 			return a, err
 		}
 		defer end()
 		base = forwarded
 	}
+
 	httpClient, err := httpconfig.NewProxiedClient(o.HTTPConfig, "operator")
 	if err != nil {
 		return a, fmt.Errorf("--operator-http-config: %w", err)
 	}
 	httpClient.Timeout = cmp.Or(timeout, httpClient.Timeout)
-	path := why.Path + url.PathEscape(q.Name)
-	if q.Kind != "node" {
-		path = why.Path + strings.Join([]string{url.PathEscape(q.Namespace), url.PathEscape(q.Kind), url.PathEscape(q.Name)}, "/")
-	}
-	parameters := url.Values{"container": {q.Container}, "start": {q.Start.Format(time.RFC3339)}, "end": {q.End.Format(time.RFC3339)}}
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, strings.TrimSuffix(base, "/")+path+"?"+parameters.Encode(), http.NoBody)
+
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, questionURL(base, q), http.NoBody)
 	if err != nil {
 		return a, fmt.Errorf("--operator-url: %w", err)
 	}
+
 	response, err := httpClient.Do(request)
 	if err != nil {
 		return a, fmt.Errorf("querying the operator: %w", err)
 	}
 	defer response.Body.Close()
+
 	body, err := io.ReadAll(response.Body)
 	if err != nil {
 		return a, fmt.Errorf("reading the operator's response: %w", err)
 	}
 	if response.StatusCode != http.StatusOK {
-		var p event.Problem
-		if json.Unmarshal(body, &p) != nil {
-			p.Message = strings.TrimSpace(string(body[:min(len(body), 300)]))
-		}
-		if response.StatusCode == http.StatusNotFound {
-			p.Message = "it is older than this plugin; upgrade it"
-		}
-		if strings.Contains(p.Message, "HTTP request to an HTTPS server") {
-			p.Message = "it uses TLS; set --operator-url to an https:// address, and put the CA into --operator-http-config"
-		}
-		return a, fmt.Errorf("the operator responded with %s: %s", response.Status, p.Message)
+		return a, explainErrorResponse(response, body)
 	}
 	if err := json.Unmarshal(body, &a); err != nil {
 		return a, fmt.Errorf("reading the operator's response: %w", err)
 	}
+
 	return a, nil
 }
 
-// forward connects to the operator with kubectl port-forward.
-func (o Operator) forward(ctx context.Context) (address string, end func(), err error) {
+// questionURL returns the URL at which the operator answers a question.
+func questionURL(base string, q why.Question) string {
+	subject := url.PathEscape(q.Name)
+	if q.Kind != "node" {
+		subject = url.PathEscape(q.Namespace) + "/" + url.PathEscape(q.Kind) + "/" + subject
+	}
+
+	parameters := url.Values{
+		"container": {q.Container},
+		"start":     {q.Start.Format(time.RFC3339)},
+		"end":       {q.End.Format(time.RFC3339)},
+	}
+	return strings.TrimSuffix(base, "/") + why.Path + subject + "?" + parameters.Encode()
+}
+
+// explainErrorResponse returns the operator's message, or advice if the cause of the failure is known.
+func explainErrorResponse(response *http.Response, body []byte) error {
+	var p event.Problem
+	if json.Unmarshal(body, &p) != nil {
+		p.Message = strings.TrimSpace(string(body[:min(len(body), 300)]))
+	}
+
+	if response.StatusCode == http.StatusNotFound {
+		p.Message = "it is older than this plugin; upgrade it"
+	}
+	if strings.Contains(p.Message, "HTTP request to an HTTPS server") {
+		p.Message = "it uses TLS; set --operator-url to an https:// address, and put the CA into --operator-http-config"
+	}
+	return fmt.Errorf("the operator responded with %s: %s", response.Status, p.Message)
+}
+
+// forwardPort connects to the operator with kubectl port-forward.
+func (o Operator) forwardPort(ctx context.Context) (address string, end func(), err error) {
 	args := append([]string{"port-forward", "--namespace=" + o.Namespace, "service/kernel-gossip-operator", ":8080"}, o.KubectlArgs...)
 	ctx, stop := context.WithCancel(ctx)
 	command := exec.CommandContext(ctx, "kubectl", args...)
 	var problem bytes.Buffer
 	command.Stderr = &problem
+
 	output, err := command.StdoutPipe()
 	if err == nil {
 		err = command.Start()
@@ -145,11 +177,14 @@ func (o Operator) forward(ctx context.Context) (address string, end func(), err 
 		stop()
 		return "", nil, fmt.Errorf("connecting to the operator with kubectl port-forward: %w. To connect directly, set --operator-url", err)
 	}
+
 	end = func() {
 		stop()
 		_ = command.Wait() // the process was killed, so an error is expected
 	}
-	for lines := bufio.NewScanner(output); lines.Scan(); {
+
+	lines := bufio.NewScanner(output)
+	for lines.Scan() {
 		if _, rest, ok := strings.Cut(lines.Text(), "Forwarding from "); ok {
 			at, _, _ := strings.Cut(rest, " ")
 			return "http://" + at, end, nil

@@ -27,12 +27,15 @@ func (c *Cluster) showProgress(status func(elapsed time.Duration) string) (stop 
 // drawProgress keeps overwriting one line of the given width, and erases the line at the end. It
 // avoids escape sequences, because older Windows consoles print them literally.
 func drawProgress(out io.Writer, width int, status func(elapsed time.Duration) string) (stop func()) {
-	began, done := time.Now(), make(chan struct{})
+	began := time.Now()
+	done := make(chan struct{})
 	var drawing sync.WaitGroup
 	drawing.Go(func() {
 		ticker := time.NewTicker(250 * time.Millisecond)
 		defer ticker.Stop()
-		for last := ""; ; {
+
+		last := ""
+		for {
 			select {
 			case <-done:
 				if last != "" {
@@ -47,6 +50,7 @@ func drawProgress(out io.Writer, width int, status func(elapsed time.Duration) s
 			}
 		}
 	})
+
 	return func() {
 		close(done)
 		drawing.Wait()

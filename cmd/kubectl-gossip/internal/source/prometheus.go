@@ -48,7 +48,9 @@ func (c *Cluster) findPrometheus(ctx context.Context) error {
 		return errors.New("--prometheus-http-config needs --prometheus-url, because its credentials must not go to a store that you did not choose")
 	}
 
-	defer c.showProgress(func(time.Duration) string { return "Searching for Prometheus" })()
+	stop := c.showProgress(func(time.Duration) string { return "Searching for Prometheus" })
+	defer stop()
+
 	found, err := stores.Find(ctx, c.API, c.Namespace, c.Proxy.Check)
 	if err != nil {
 		return err
@@ -64,7 +66,11 @@ func (c *Cluster) connectPrometheus() (api *prometheus.Client, err error) {
 	if p.Service != nil {
 		api, err = c.Proxy.Connect(*p.Service, timeout)
 	} else {
-		api, err = prometheus.NewClientWithOptions(p.URL, prometheus.ClientOptions{HTTPConfig: p.HTTPConfig, Timeout: timeout, ProxyFromEnvironment: true})
+		api, err = prometheus.NewClientWithOptions(p.URL, prometheus.ClientOptions{
+			HTTPConfig:           p.HTTPConfig,
+			Timeout:              timeout,
+			ProxyFromEnvironment: true,
+		})
 	}
 	if err != nil {
 		return nil, err
@@ -95,10 +101,12 @@ func (c *Cluster) measurePrometheus(ctx context.Context, containers []*survey.Co
 	if err != nil {
 		return err
 	}
+
 	store := &survey.Prometheus{Client: api, Namespace: c.Namespace}
-	defer c.showProgress(func(elapsed time.Duration) string {
+	stop := c.showProgress(func(elapsed time.Duration) string {
 		return fmt.Sprintf("Read %d of %d hours in %s from %s", store.HoursRead(), survey.HistoryHours, elapsed.Round(time.Second), c.Prometheus)
-	})()
+	})
+	defer stop()
 
 	now := time.Now()
 	store.Cluster, err = api.CAdvisorMatchers(ctx, survey.PeriodsMetric, c.Prometheus.Cluster, now)
@@ -108,5 +116,6 @@ func (c *Cluster) measurePrometheus(ctx context.Context, containers []*survey.Co
 	if err := store.Measure(ctx, containers, now); err != nil {
 		return c.prometheusError(err)
 	}
+
 	return nil
 }

@@ -27,19 +27,35 @@ const comparisonTimeout = 10 * time.Second
 func (c *Cluster) addRequestChanges(ctx context.Context, containers []*Workload) {
 	now := time.Now()
 	span := why.Span{Start: now.Add(-event.RecordKept), End: now}
-	revisions := c.revisions(ctx, containers[0])
+	revisions := c.listRevisions(ctx, containers[0])
 	if len(revisions) < 2 || revisions[0].created.Before(span.Start) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, comparisonTimeout)
 	defer cancel()
+
 	for _, w := range containers {
-		after, before := admission.Container(&revisions[0].spec, w.Container), admission.Container(&revisions[1].spec, w.Container)
-		if after == nil || before == nil || after.Resources.Requests.Cpu().Equal(*before.Resources.Requests.Cpu()) ||
-			!after.Resources.Limits.Cpu().Equal(*before.Resources.Limits.Cpu()) { // A new limit changes the waiting too.
+		after := admission.Container(&revisions[0].spec, w.Container)
+		before := admission.Container(&revisions[1].spec, w.Container)
+		if after == nil || before == nil {
 			continue
 		}
-		a, err := c.Operator.ask(ctx, why.Question{Span: span, Namespace: w.Namespace, Kind: strings.ToLower(w.Kind), Name: w.Name, Container: w.Container}, c.Timeout)
+
+		sameRequest := after.Resources.Requests.Cpu().Equal(*before.Resources.Requests.Cpu())
+		sameLimit := after.Resources.Limits.Cpu().Equal(*before.Resources.Limits.Cpu())
+		if sameRequest || !sameLimit { // A new limit changes the waiting too.
+			continue
+		}
+
+		question := why.Question{
+			Span:      span,
+			Namespace: w.Namespace,
+			Kind:      strings.ToLower(w.Kind),
+			Name:      w.Name,
+			Container: w.Container,
+		}
+
+		a, err := c.Operator.ask(ctx, question, c.Timeout)
 		if err != nil {
 			fmt.Fprintln(c.Stderr, "warning: The effect of the new CPU request is unknown:", printable.Line(err.Error()))
 			return
@@ -54,10 +70,11 @@ type revision struct {
 	spec    corev1.PodSpec
 }
 
-// revisions returns the versions of a workload's pod template, the newest first. It returns nil if
+// listRevisions returns the versions of a workload's pod template, the newest first. It returns nil if
 // they can't be read.
-func (c *Cluster) revisions(ctx context.Context, w *Workload) (all []revision) {
-	list, path := &unstructured.UnstructuredList{}, []string{"spec", "template", "spec"}
+func (c *Cluster) listRevisions(ctx context.Context, w *Workload) (all []revision) {
+	list := &unstructured.UnstructuredList{}
+	path := []string{"spec", "template", "spec"}
 	list.SetAPIVersion("apps/v1")
 	switch strings.ToLower(w.Kind) {
 	case "deployment":
@@ -68,20 +85,26 @@ func (c *Cluster) revisions(ctx context.Context, w *Workload) (all []revision) {
 	default:
 		return nil
 	}
+
 	selector := c.selectorOf(ctx, w.Namespace, w.Kind, w.Name)
 	if c.API.List(ctx, list, &client.ListOptions{Namespace: w.Namespace, LabelSelector: selector}) != nil {
 		return nil
 	}
+
 	for i := range list.Items {
 		o := &list.Items[i]
-		if ref := metav1.GetControllerOfNoCopy(o); ref == nil || ref.Name != w.Name || !strings.EqualFold(ref.Kind, w.Kind) {
+		controller := metav1.GetControllerOfNoCopy(o)
+		belongsToWorkload := controller != nil && controller.Name == w.Name && strings.EqualFold(controller.Kind, w.Kind)
+		if !belongsToWorkload {
 			continue
 		}
 		r := revision{created: o.GetCreationTimestamp().Time}
-		if spec, _, _ := unstructured.NestedMap(o.Object, path...); runtime.DefaultUnstructuredConverter.FromUnstructured(spec, &r.spec) == nil {
+		spec, _, _ := unstructured.NestedMap(o.Object, path...)
+		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(spec, &r.spec); err == nil {
 			all = append(all, r)
 		}
 	}
+
 	slices.SortFunc(all, func(a, b revision) int { return b.created.Compare(a.created) })
 	return all
 }

@@ -62,66 +62,95 @@ type SurveyedPod struct {
 
 // Workloads converts survey rows to Workloads, which every output format can print.
 func (s Result) Workloads(rows []*survey.Row) []*Workload {
-	percentage := func(share *float64) *float64 {
-		if share == nil {
-			return nil
-		}
-		return new(100 * *share)
-	}
-	ifSet := func(cores float64) *float64 {
-		if cores == 0 {
-			return nil
-		}
-		return &cores
-	}
 	all := make([]*Workload, 0, len(rows))
 	for _, r := range rows {
-		w := &Workload{
-			Summary: summary.Summary{
-				Namespace: r.Namespace, Kind: r.Workload.Kind, Name: r.Workload.Name, Container: r.Container,
-				ThrottlePercentage: percentage(r.Share), UsageCores: r.Usage, LimitCores: ifSet(r.Limit), RequestCores: ifSet(r.Request),
-			},
-			Survey: &Survey{Source: s.Source, Verdict: r.Verdict.String(), ThrottlePercentageSinceStart: percentage(r.LifetimeShare), Row: r, Store: s.Store},
-		}
-		w.ThrottlingIsLowerBound, w.ShortHistory = r.PodOnly, r.ShortHistory
-		w.CheaperFixes = r.CheaperFixes()
-		if r.Restarting {
-			w.RestartCount = &r.Restarts
-		}
-		if r.Estimate != nil {
-			w.EstimatedLimitCores, w.EstimateIsStep, w.EstimateIncludesStartup = &r.Estimate.Cores, r.Estimate.Step, r.DuringStartup
-			w.EstimateIsSinceStart, w.EstimateObstacles = r.SinceStart, obstacles(r.Caveats)
-		} else if r.Verdict.Listed() && r.Verdict != survey.ThrottledEarlier {
-			w.LimitLowerBoundCores = &r.Limit
-		}
-		w.Replicas = new(0.0)
-		for _, c := range r.Replicas {
-			switch {
-			case c.Pod != "":
-				*w.Replicas++
-				w.Pods = append(w.Pods, SurveyedPod{Name: c.Pod, Node: c.Node, Counters: c.Recent, NotMeasured: c.Problem})
-			case c.Recent != nil: // a container of a pod template has only the counts of an earlier pod
-				w.Pods = append(w.Pods, SurveyedPod{Name: c.Recent.EarlierPod, Counters: c.Recent})
-			}
-		}
-		all = append(all, w)
+		all = append(all, s.convertRow(r))
 	}
 	return all
 }
 
-// obstacles returns the names that appear in the JSON output.
-func obstacles(c survey.Caveats) (names []string) {
-	for name, applies := range map[string]bool{"RequestEqualsLimit": c.RequestEqualsLimit, "AbovePodLimit": c.AbovePodLimit, "AboveNode": c.AboveNode} {
-		if applies {
-			names = append(names, name)
+// convertRow returns the measurements, the estimate and the pods of a row as a Workload.
+func (s Result) convertRow(r *survey.Row) *Workload {
+	w := &Workload{
+		Summary: summary.Summary{
+			Namespace:          r.Namespace,
+			Kind:               r.Workload.Kind,
+			Name:               r.Workload.Name,
+			Container:          r.Container,
+			ThrottlePercentage: percentage(r.Share),
+			UsageCores:         r.Usage,
+			LimitCores:         nilIfZero(r.Limit),
+			RequestCores:       nilIfZero(r.Request),
+		},
+		Survey: &Survey{
+			Source:                       s.Source,
+			Verdict:                      r.Verdict.String(),
+			ThrottlePercentageSinceStart: percentage(r.LifetimeShare),
+			Row:                          r,
+			Store:                        s.Store,
+		},
+	}
+
+	w.ThrottlingIsLowerBound = r.PodOnly
+	w.ShortHistory = r.ShortHistory
+	w.CheaperFixes = r.CheaperFixes()
+	if r.Restarting {
+		w.RestartCount = &r.Restarts
+	}
+	if r.Estimate != nil {
+		w.EstimatedLimitCores = &r.Estimate.Cores
+		w.EstimateIsStep = r.Estimate.Step
+		w.EstimateIncludesStartup = r.DuringStartup
+		w.EstimateIsSinceStart = r.SinceStart
+		w.EstimateObstacles = obstacleNames(r.Caveats)
+	} else if r.Verdict.Listed() && r.Verdict != survey.ThrottledEarlier {
+		w.LimitLowerBoundCores = &r.Limit
+	}
+
+	w.Replicas = new(0.0)
+	for _, c := range r.Replicas {
+		switch {
+		case c.Pod != "":
+			*w.Replicas++
+			w.Pods = append(w.Pods, SurveyedPod{Name: c.Pod, Node: c.Node, Counters: c.Recent, NotMeasured: c.Problem})
+		case c.Recent != nil: // a container of a pod template has only the counts of an earlier pod
+			w.Pods = append(w.Pods, SurveyedPod{Name: c.Recent.EarlierPod, Counters: c.Recent})
 		}
 	}
-	slices.Sort(names)
+
+	return w
+}
+
+func percentage(share *float64) *float64 {
+	if share == nil {
+		return nil
+	}
+	return new(100 * *share)
+}
+
+func nilIfZero(cores float64) *float64 {
+	if cores == 0 {
+		return nil
+	}
+	return &cores
+}
+
+// obstacleNames returns the names that appear in the JSON output.
+func obstacleNames(c survey.Caveats) (names []string) {
+	if c.AboveNode {
+		names = append(names, "AboveNode")
+	}
+	if c.AbovePodLimit {
+		names = append(names, "AbovePodLimit")
+	}
+	if c.RequestEqualsLimit {
+		names = append(names, "RequestEqualsLimit")
+	}
 	return names
 }
 
-// unmeasured returns the containers that were not measured, by reason.
-func (s Result) unmeasured() map[survey.Problem][]*survey.Container {
+// groupUnmeasured returns the containers that were not measured, by reason.
+func (s Result) groupUnmeasured() map[survey.Problem][]*survey.Container {
 	byProblem := map[survey.Problem][]*survey.Container{}
 	for _, r := range s.Rows {
 		for _, c := range r.Replicas {
@@ -132,13 +161,14 @@ func (s Result) unmeasured() map[survey.Problem][]*survey.Container {
 			}
 		}
 	}
+
 	return byProblem
 }
 
 // SummarizeProblems is like Problems, but returns one sentence with the most frequent reason. It
 // returns "" if all containers were measured.
 func (s Result) SummarizeProblems() string {
-	byProblem := s.unmeasured()
+	byProblem := s.groupUnmeasured()
 	var main survey.Problem
 	total := 0
 	for _, problem := range slices.Sorted(maps.Keys(byProblem)) {
@@ -159,7 +189,7 @@ func (s Result) SummarizeProblems() string {
 
 // Problems returns a sentence for each reason why containers were not measured.
 func (s Result) Problems() (lines []string) {
-	byProblem := s.unmeasured()
+	byProblem := s.groupUnmeasured()
 	for _, problem := range slices.Sorted(maps.Keys(byProblem)) {
 		var names []string
 		for _, c := range byProblem[problem] {
@@ -171,12 +201,16 @@ func (s Result) Problems() (lines []string) {
 		}
 		slices.Sort(names)
 		names = slices.Compact(names)
-		line := fmt.Sprintf("Could not measure %s because %s: %s.", printable.Count(len(byProblem[problem]), "container"), problem.Reason(), printable.Examples(names))
-		if i := slices.IndexFunc(s.failed, func(n survey.NodeError) bool { return n.Node == names[0] }); i >= 0 && problem == survey.NodeUnreachable {
+
+		count := printable.Count(len(byProblem[problem]), "container")
+		line := fmt.Sprintf("Could not measure %s because %s: %s.", count, problem.Reason(), printable.Examples(names))
+		i := slices.IndexFunc(s.failed, func(n survey.NodeError) bool { return n.Node == names[0] })
+		if i >= 0 && problem == survey.NodeUnreachable {
 			line += fmt.Sprintf(" The error for %s: %.200s.", names[0], s.failed[i].Err)
 		}
 		lines = append(lines, line)
 	}
+
 	return lines
 }
 

@@ -36,9 +36,13 @@ func (t Target) findingSelectors() []labels.Selector {
 // can't be read, the result selects everything.
 func (c *Cluster) selectorOf(ctx context.Context, namespace, typeName, name string) labels.Selector {
 	kind, builtin := BuiltinKind(typeName)
+	if !builtin || namespace == "" {
+		return labels.Everything()
+	}
+
 	object := &unstructured.Unstructured{}
 	object.SetGroupVersionKind(kind.GroupVersionKind())
-	if !builtin || namespace == "" || c.API.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, object) != nil {
+	if err := c.API.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, object); err != nil {
 		return labels.Everything()
 	}
 

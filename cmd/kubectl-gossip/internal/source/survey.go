@@ -28,8 +28,12 @@ func (c *Cluster) Survey(ctx context.Context, selector labels.Selector) (Result,
 		return Result{}, err
 	}
 
-	result, err := c.measureWith(ctx, containers, false, func() []*survey.Container { return c.idleCronJobs(ctx, selector, containers) })
-	result.Rows = slices.DeleteFunc(result.Rows, func(r *survey.Row) bool { return r.Replicas[0].Pod == "" && r.Verdict == survey.Unknown })
+	const quick = false
+	listIdle := func() []*survey.Container { return c.idleCronJobs(ctx, selector, containers) }
+	result, err := c.measureWith(ctx, containers, quick, listIdle)
+
+	isIdleWithoutData := func(r *survey.Row) bool { return r.Replicas[0].Pod == "" && r.Verdict == survey.Unknown }
+	result.Rows = slices.DeleteFunc(result.Rows, isIdleWithoutData)
 	return result, err
 }
 
@@ -73,6 +77,7 @@ func (c *Cluster) measureWith(ctx context.Context, containers []*survey.Containe
 	if !slices.ContainsFunc(containers, func(x *survey.Container) bool { return x.Limit > 0 }) {
 		return Result{}, nil
 	}
+
 	result = Result{Source: FromPrometheus}
 	if err := c.findPrometheus(ctx); err != nil {
 		return result, err
@@ -87,14 +92,16 @@ func (c *Cluster) measureKubelets(ctx context.Context, containers []*survey.Cont
 		fmt.Fprintf(c.Stderr, "Reading the kubelets of %d nodes twice, %d at a time, through the API server. Each response can be several megabytes long, "+
 			"so this may take minutes.\nTo read fewer nodes, press Ctrl-C and add --namespace or --selector, or use --from prometheus.\n", nodes, survey.Concurrency)
 	}
+
 	kubelets := &survey.Kubelets{Get: c.Get, Window: c.Window, Timeout: c.Timeout, SkipIfNeverThrottled: quick}
-	defer c.showProgress(func(elapsed time.Duration) string {
+	stop := c.showProgress(func(elapsed time.Duration) string {
 		status := fmt.Sprintf("Measuring on %s: %d of %d readings done", printable.Count(nodes, "node"), kubelets.Requests(), 2*nodes)
 		if left := (c.Window - elapsed).Round(time.Second); left > 0 {
 			status += fmt.Sprintf(", %s left", left)
 		}
 		return status
-	})()
+	})
+	defer stop()
 
 	failed, err := kubelets.Measure(ctx, containers)
 	result := Result{Nodes: nodes - len(failed), failed: failed}

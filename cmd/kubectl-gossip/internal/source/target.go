@@ -47,7 +47,8 @@ func (t Target) Ambiguous(found []*Workload) error {
 // namespaces that the user is allowed to read.
 func (c *Cluster) Elsewhere(ctx context.Context, t Target) error {
 	everywhere, _ := listFindings(ctx, c.API, "", t.findingSelectors()...) // the hint is optional, and most users are not allowed to read all namespaces
-	if found := t.Among(everywhere.summarize()); len(found) > 0 && c.Namespace != "" && found[0].Namespace != c.Namespace {
+	found := t.Among(everywhere.summarize())
+	if len(found) > 0 && c.Namespace != "" && found[0].Namespace != c.Namespace {
 		return fmt.Errorf("%.80s has no finding%s. It has one in %s: add --namespace %[3]s", t, c.Where(), found[0].Namespace)
 	}
 	return nil
@@ -56,10 +57,18 @@ func (c *Cluster) Elsewhere(ctx context.Context, t Target) error {
 // IsKind reports whether the given name refers to the given kind. It accepts the names that kubectl
 // accepts and prints, such as deploy, deployments or deployment.apps.
 func IsKind(kind, name string) bool {
+	shortNames := map[string]string{
+		"deploy": "deployment",
+		"sts":    "statefulset",
+		"ds":     "daemonset",
+		"rs":     "replicaset",
+		"cj":     "cronjob",
+		"po":     "pod",
+		"ro":     "rollout",
+	}
+
 	name, _, _ = strings.Cut(strings.ToLower(name), ".")
-	if full := map[string]string{
-		"deploy": "deployment", "sts": "statefulset", "ds": "daemonset", "rs": "replicaset", "cj": "cronjob", "po": "pod", "ro": "rollout",
-	}[name]; full != "" {
+	if full := shortNames[name]; full != "" {
 		name = full
 	}
 	return strings.EqualFold(kind, name) || strings.EqualFold(kind+"s", name)
@@ -67,11 +76,13 @@ func IsKind(kind, name string) bool {
 
 // BuiltinKind returns the API version and kind for a type name that kubectl accepts, such as deploy.
 func BuiltinKind(typeName string) (metav1.TypeMeta, bool) {
-	for version, kinds := range map[string][]string{
+	kindsByVersion := map[string][]string{
 		"v1":       {"Pod", "Node", "Namespace"},
 		"apps/v1":  {"Deployment", "StatefulSet", "DaemonSet", "ReplicaSet"},
 		"batch/v1": {"Job", "CronJob"},
-	} {
+	}
+
+	for version, kinds := range kindsByVersion {
 		for _, kind := range kinds {
 			if IsKind(kind, typeName) {
 				return metav1.TypeMeta{APIVersion: version, Kind: kind}, true

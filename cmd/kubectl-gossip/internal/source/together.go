@@ -28,6 +28,7 @@ func (c *Cluster) addJointCommand(ctx context.Context, w *Workload) {
 			patches = append(patches, other.Patch)
 		}
 	}
+
 	if len(joint.Containers) == 0 || !w.hasCommandToRaiseLimit() || c.mayCapSumOfLimits(ctx, w.Namespace) {
 		return
 	}
@@ -58,8 +59,11 @@ func (c *Cluster) mayCapSumOfLimits(ctx context.Context, namespace string) bool 
 		_, found := q.Spec.Hard[corev1.ResourceLimitsCPU]
 		return found
 	}
+
 	capsPod := func(r corev1.LimitRange) bool {
-		return slices.ContainsFunc(r.Spec.Limits, func(item corev1.LimitRangeItem) bool { return item.Type == corev1.LimitTypePod })
+		return slices.ContainsFunc(r.Spec.Limits, func(item corev1.LimitRangeItem) bool {
+			return item.Type == corev1.LimitTypePod
+		})
 	}
 
 	return slices.ContainsFunc(quotas.Items, capsNamespace) || slices.ContainsFunc(ranges.Items, capsPod)
