@@ -44,6 +44,7 @@ func Find(ctx context.Context, api client.Reader, namespace string, check func(c
 			return ctx.Err()
 		})
 	}
+
 	if err := group.Wait(); err != nil {
 		return Service{}, err
 	}
@@ -55,7 +56,10 @@ func Find(ctx context.Context, api client.Reader, namespace string, check func(c
 			usable = append(usable, c)
 		}
 	}
-	distinct := slices.DeleteFunc(slices.Clone(usable), func(c candidate) bool { return slices.ContainsFunc(usable, c.duplicates) })
+
+	distinct := slices.DeleteFunc(slices.Clone(usable), func(c candidate) bool {
+		return slices.ContainsFunc(usable, c.duplicates)
+	})
 
 	switch len(distinct) {
 	case 0:
@@ -83,19 +87,26 @@ func listVisible(ctx context.Context, api client.Reader, namespace string) ([]ca
 		}
 		all = append(all, found...)
 	}
+
 	if len(all) == 0 {
-		return nil, &survey.PermissionError{Permission: "list services", Purpose: "search all namespaces for Prometheus", Alternative: setFlags}
+		return nil, &survey.PermissionError{
+			Permission:  "list services",
+			Purpose:     "search all namespaces for Prometheus",
+			Alternative: setFlags,
+		}
 	}
 	return all, nil
 }
 
 func listCandidates(ctx context.Context, api client.Reader, namespace string) ([]candidate, error) {
 	var all []candidate
-	for next := ""; ; {
+	next := ""
+	for {
 		page := &corev1.ServiceList{}
 		if err := api.List(ctx, page, &client.ListOptions{Namespace: namespace, Limit: pageSize, Continue: next}); err != nil {
 			return nil, fmt.Errorf("listing Services to find Prometheus: %w", err)
 		}
+
 		for i := range page.Items {
 			if c, ok := recognize(&page.Items[i]); ok {
 				all = append(all, c)

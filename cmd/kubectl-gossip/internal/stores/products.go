@@ -82,13 +82,20 @@ func recognize(service *corev1.Service) (candidate, bool) {
 		if port, ok := p.findPort(service.Spec.Ports); ok {
 			tls := port.Name == "https" || ptr.Deref(port.AppProtocol, "") == "https"
 			return candidate{
-				Service:  Service{Namespace: service.Namespace, Name: service.Name, Port: strconv.Itoa(int(port.Port)), Path: p.path, TLS: tls},
+				Service: Service{
+					Namespace: service.Namespace,
+					Name:      service.Name,
+					Port:      strconv.Itoa(int(port.Port)),
+					Path:      p.path,
+					TLS:       tls,
+				},
 				product:  p.name,
 				selector: service.Spec.Selector,
 				headless: service.Spec.ClusterIP == corev1.ClusterIPNone,
 			}, true
 		}
 	}
+
 	return candidate{}, false
 }
 

@@ -34,13 +34,17 @@ func (p Proxy) Connect(s Service, timeout time.Duration) (*prometheus.Client, er
 	if err != nil {
 		return nil, fmt.Errorf("reading the address of the API server: %w", err)
 	}
+
 	authenticated, err := rest.TransportFor(p.Config)
 	if err != nil {
 		return nil, fmt.Errorf("connecting to %s: %w", server, err)
 	}
 
 	address := server.JoinPath("api/v1/namespaces", s.Namespace, "services", s.proxyName(), "proxy", s.Path)
-	return prometheus.NewClientWithOptions(address.String(), prometheus.ClientOptions{Timeout: timeout, Transport: transport{s, authenticated}})
+	return prometheus.NewClientWithOptions(address.String(), prometheus.ClientOptions{
+		Timeout:   timeout,
+		Transport: transport{s, authenticated},
+	})
 }
 
 // Check returns nil if a store responds and has cAdvisor's series.
@@ -63,6 +67,7 @@ func (p Proxy) Check(ctx context.Context, s Service) error {
 	case len(found) == 0:
 		return errors.New("the store has no series " + survey.PeriodsMetric)
 	}
+
 	return nil
 }
 
@@ -113,10 +118,14 @@ func (t transport) explainFailure(response *http.Response) (*http.Response, erro
 	var status metav1.Status
 	if json.Unmarshal(body, &status) == nil && status.Kind == "Status" {
 		if status.Reason == metav1.StatusReasonForbidden {
-			return nil, &survey.PermissionError{Permission: "get services/proxy", Purpose: "query a store in namespace " + t.service.Namespace}
+			return nil, &survey.PermissionError{
+				Permission: "get services/proxy",
+				Purpose:    "query a store in namespace " + t.service.Namespace,
+			}
 		}
 		body = []byte(status.Message)
 	}
+
 	response.Body = io.NopCloser(bytes.NewReader(body))
 	return response, nil
 }
