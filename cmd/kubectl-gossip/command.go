@@ -58,10 +58,12 @@ Reference: https://github.com/kernel-gossip/kernel-gossip/blob/main/docs/kubectl
 
   # Explain why a workload was slow at 14:03
   kubectl gossip why deployment/web -n shop --at 14:03`
+
 	root.Args = nil // makes cobra suggest a correction for a misspelled subcommand
 	root.Version = version.Print("kubectl-gossip")
 	root.SetVersionTemplate("{{.Version}}\n")
-	root.SilenceErrors, root.SilenceUsage = true, true
+	root.SilenceErrors = true
+	root.SilenceUsage = true
 	root.SetFlagErrorFunc(usageError)
 	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages ", ".FlagUsagesWrapped 120 "))
 
@@ -98,6 +100,7 @@ func (o *options) listCommand() *cobra.Command {
 		Args: cobra.NoArgs,
 		RunE: o.runner("list"),
 	}
+
 	c.Flags().Var(choice(&o.sort, "harm", "throttling", "cost"), "sort",
 		"Sort order: harm (severe, avoidable and lasting throttling first), throttling, or cost (unused CPU requests).")
 	o.addSourceFlags(c.Flags())
@@ -119,6 +122,7 @@ func (o *options) showCommand() *cobra.Command {
   kubectl gossip show sts/db -c postgres -o markdown`,
 		RunE: o.runner("show"),
 	})
+
 	o.addOperatorFlags(c.Flags())
 	o.addSourceFlags(c.Flags())
 	return c
@@ -133,6 +137,7 @@ func (o *options) patchCommand() *cobra.Command {
   kubectl patch deployment/web -n shop --patch-file cpu-limit.yaml`,
 		RunE: o.runner("patch"),
 	})
+
 	c.SetHelpFunc(func(c *cobra.Command, args []string) {
 		for _, name := range []string{"all-namespaces", "output"} { // the patch subcommand accepts these flags but ignores them
 			c.Root().PersistentFlags().Lookup(name).Hidden = true
@@ -155,6 +160,7 @@ func (o *options) whyCommand() *cobra.Command {
 		ValidArgsFunction: o.completeWorkloads("deployment", "statefulset", "daemonset", "cronjob", "job", "pod", "node"),
 		RunE:              o.runner("why"),
 	}
+
 	f := c.Flags()
 	f.StringVarP(&o.container, "container", "c", "", "Container name. Defaults to the container that was delayed most.")
 	f.StringVar(&o.why.At, "at", "", "When the slowdown began: 14:03 in local time, or a timestamp pasted from an alert or a log. Defaults to five minutes ago.")
@@ -205,6 +211,7 @@ func (o *options) workloadArgs(c *cobra.Command, args []string) error {
 	return nil
 }
 
+// runner returns the function that connects to the cluster and runs a subcommand.
 func (o *options) runner(command string) func(*cobra.Command, []string) error {
 	return func(c *cobra.Command, _ []string) error {
 		api, err := o.connect()
@@ -227,12 +234,14 @@ func (o *options) run(ctx context.Context, command string, api client.Reader, ou
 	case o.all && command != "why":
 		o.cluster.Namespace = ""
 	}
+
 	o.cluster.API = api
 	o.cluster.Operator.KubectlArgs = o.kubectlArgs()
 	p := plugin.Plugin{Cluster: &o.cluster, Printer: output.NewPrinter(out, o.output)}
 	if command == "list" {
 		return p.List(ctx, o.sort, o.selector)
 	}
+
 	t, err := source.ParseTarget(o.workload, o.container)
 	switch {
 	case err != nil:
@@ -242,6 +251,7 @@ func (o *options) run(ctx context.Context, command string, api client.Reader, ou
 	case command == "why":
 		return p.Why(ctx, t, o.why, time.Now())
 	}
+
 	return p.Show(ctx, t)
 }
 

@@ -26,7 +26,8 @@ const completionTimeout = 5 * time.Second
 func (o *options) completeFlags(c *cobra.Command) {
 	register := func(f *pflag.Flag) {
 		var complete cobra.CompletionFunc
-		switch values, isChoice := f.Value.(*choiceFlag); {
+		values, isChoice := f.Value.(*choiceFlag)
+		switch {
 		case isChoice:
 			complete = cobra.FixedCompletions(values.allowed, cobra.ShellCompDirectiveNoFileComp)
 		case f.Name == "namespace":
@@ -43,6 +44,7 @@ func (o *options) completeFlags(c *cobra.Command) {
 		}
 		_ = c.RegisterFlagCompletionFunc(f.Name, complete) // fails only if the flag has a completion already
 	}
+
 	c.LocalFlags().VisitAll(register)
 	for _, sub := range c.Commands() {
 		o.completeFlags(sub)
@@ -52,11 +54,15 @@ func (o *options) completeFlags(c *cobra.Command) {
 // completeWorkloads completes TYPE/NAME and TYPE NAME for the given types.
 func (o *options) completeWorkloads(kinds ...string) cobra.CompletionFunc {
 	return func(c *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
+		kind, _, hasName := strings.Cut(typed, "/")
+		followsType := len(args) == 1 && !strings.Contains(args[0], "/")
+
 		var found []string
-		switch kind, _, hasName := strings.Cut(typed, "/"); {
-		case len(args) == 1 && !strings.Contains(args[0], "/"):
+		switch {
+		case followsType:
 			found = o.objectNames(c.Context(), args[0])
 		case len(args) > 0:
+			// The workload is already complete.
 		case hasName:
 			for _, name := range o.objectNames(c.Context(), kind) {
 				found = append(found, kind+"/"+name)
@@ -82,16 +88,19 @@ func (o *options) objectNames(ctx context.Context, typeName string) (names []str
 	if !ok {
 		return nil
 	}
+
 	o.kubectl.Timeout = completionTimeout.String()
 	api, err := o.connect()
 	if err != nil {
 		return nil
 	}
+
 	list := &metav1.PartialObjectMetadataList{TypeMeta: kind}
 	list.Kind += "List"
 	if api.List(ctx, list, client.InNamespace(o.cluster.Namespace)) != nil {
 		return nil
 	}
+
 	for i := range list.Items {
 		names = append(names, list.Items[i].Name)
 	}

@@ -26,6 +26,7 @@ func (o *options) addKubectlFlags(root *cobra.Command) {
 	names.CurrentContext.Description = "Name of the kubeconfig context."
 	names.ContextOverrideFlags.Namespace.Description = "Namespace. Defaults to the namespace of the context."
 	names.ClusterOverrideFlags.APIServer.ShortName = "s"
+
 	o.kubectlFlags = pflag.NewFlagSet("", pflag.ContinueOnError)
 	clientcmd.BindOverrideFlags(&o.kubectl, o.kubectlFlags, names)
 	o.kubectlFlags.VisitAll(func(f *pflag.Flag) {
@@ -50,23 +51,35 @@ func (o *options) connect() (client.Client, error) {
 	if err != nil {
 		return nil, fmt.Errorf("reading the kubeconfig: %w", err)
 	}
+
 	o.cluster.Timeout = rest.Timeout
 	o.cluster.Proxy.Config = rest
-	if o.cluster.Namespace, _, err = config.Namespace(); err != nil {
+	o.cluster.Namespace, _, err = config.Namespace()
+	if err != nil {
 		return nil, fmt.Errorf("reading the namespace of the kubeconfig: %w", err)
 	}
+
 	scheme := runtime.NewScheme()
-	if err := errors.Join(v1alpha1.AddToScheme(scheme), corev1.AddToScheme(scheme), autoscalingv2.AddToScheme(scheme), batchv1.AddToScheme(scheme)); err != nil {
+	err = errors.Join(
+		v1alpha1.AddToScheme(scheme),
+		corev1.AddToScheme(scheme),
+		autoscalingv2.AddToScheme(scheme),
+		batchv1.AddToScheme(scheme),
+	)
+	if err != nil {
 		return nil, fmt.Errorf("building the scheme: %w", err)
 	}
+
 	rest.QPS = -1 // the default of 5 requests per second is too slow for 200 nodes; the plugin limits concurrency instead
 	core, err := corev1client.NewForConfig(rest)
 	if err != nil {
 		return nil, fmt.Errorf("connecting to %s: %w", rest.Host, err)
 	}
+
 	o.cluster.Get = func(ctx context.Context, path string) (io.ReadCloser, error) {
 		return core.RESTClient().Get().AbsPath(path).Stream(ctx)
 	}
+
 	api, err := client.New(rest, client.Options{Scheme: scheme})
 	if err != nil {
 		return nil, fmt.Errorf("connecting to %s: %w", rest.Host, err)
@@ -79,6 +92,7 @@ func (o *options) kubectlArgs() (args []string) {
 	if o.kubeconfig != "" {
 		args = append(args, "--kubeconfig="+o.kubeconfig)
 	}
+
 	o.kubectlFlags.VisitAll(func(f *pflag.Flag) {
 		if f.Name == clientcmd.FlagNamespace || f.Value.String() == f.DefValue {
 			return
@@ -91,5 +105,6 @@ func (o *options) kubectlArgs() (args []string) {
 			args = append(args, "--"+f.Name+"="+v)
 		}
 	})
+
 	return args
 }

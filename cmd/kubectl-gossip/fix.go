@@ -35,7 +35,8 @@ type fixOptions struct {
 const recommendedRequest = "recommended"
 
 func (o *options) fixCommand() *cobra.Command {
-	return (&fixOptions{options: o, Fix: plugin.Fix{Stderr: o.cluster.Stderr}}).command()
+	f := &fixOptions{options: o, Fix: plugin.Fix{Stderr: o.cluster.Stderr}}
+	return f.command()
 }
 
 func (f *fixOptions) command() *cobra.Command {
@@ -70,25 +71,36 @@ Reference: https://github.com/kernel-gossip/kernel-gossip/blob/main/docs/fix.md`
 			}
 			return nil
 		},
-		RunE: func(c *cobra.Command, _ []string) error {
-			api, err := f.connectForFix()
-			if err != nil {
-				return err
-			}
-			ctx, stop := surviveHangup(c.Context())
-			defer stop()
-			f.Source.Capabilities = func() fixsource.Capabilities {
-				if api != nil {
-					f.readCapabilities()
-				}
-				return f.capabilities
-			}
-			if err = f.run(ctx, api, c.OutOrStdout()); err != nil && ctx.Err() != nil {
-				return errors.New("interrupted")
-			}
-			return err
-		},
+		RunE: f.connectAndRun,
 	}
+	f.addFlags(c)
+
+	return c
+}
+
+func (f *fixOptions) connectAndRun(c *cobra.Command, _ []string) error {
+	api, err := f.connectForFix()
+	if err != nil {
+		return err
+	}
+	ctx, stop := surviveHangup(c.Context())
+	defer stop()
+
+	f.Source.Capabilities = func() fixsource.Capabilities {
+		if api != nil {
+			f.readCapabilities()
+		}
+		return f.capabilities
+	}
+
+	err = f.run(ctx, api, c.OutOrStdout())
+	if err != nil && ctx.Err() != nil {
+		return errors.New("interrupted")
+	}
+	return err
+}
+
+func (f *fixOptions) addFlags(c *cobra.Command) {
 	flags := c.Flags()
 	flags.StringVarP(&f.Container, "container", "c", "", "Container name. Required with your own value if the workload has several containers.")
 	flags.StringVar(&f.limitText, "limit", "", "CPU limit to use instead of the recommended limit, such as 750m or 2. Needs neither the operator nor a cluster.")
@@ -104,42 +116,58 @@ Reference: https://github.com/kernel-gossip/kernel-gossip/blob/main/docs/fix.md`
 	flags.StringVar(&f.Source.Chart, "chart", "", "Chart to render instead of the chart of the HelmRelease or Application: a directory, an archive or a Helm reference.")
 	flags.StringVar(&f.Source.Release, "release", "", "Name of the HelmRelease, Application or Flux Kustomization, if several may have the workload.")
 	flags.VarP(choice(&f.Format, "diff", "markdown"), "output", "o", "Output format: diff, or markdown for the description of a pull request.")
-	return c
 }
 
 func (f *fixOptions) run(ctx context.Context, api client.Reader, out io.Writer) error {
-	f.Namespace, f.OnlyNamespace, f.AllNamespaces = f.cluster.Namespace, f.kubectl.Context.Namespace, f.all
+	f.Namespace = f.cluster.Namespace
+	f.OnlyNamespace = f.kubectl.Context.Namespace
+	f.AllNamespaces = f.all
 	return f.Run(ctx, api, out)
 }
 
 // parseArgs reads [TYPE/NAME] PATH or [TYPE/NAME] -- COMMAND. The argument dash is the index of
 // COMMAND in args, or -1 if there is no command.
-func (f *fixOptions) parseArgs(args []string, dash int) (err error) {
+func (f *fixOptions) parseArgs(args []string, dash int) error {
 	const needsSource = "fix needs a directory, a manifest, or a command such as: -- helm template web ./chart -f values.yaml"
 	args, dash = f.takeRequest(args, dash)
 	switch {
 	case dash >= 0 && dash < len(args):
-		args, f.Source.Command = args[:dash], args[dash:]
+		f.Source.Command = args[dash:]
+		args = args[:dash]
 	case dash >= 0 || len(args) == 0:
 		return errors.New(needsSource)
 	default:
-		args, f.Source.Path = args[:len(args)-1], args[len(args)-1]
+		f.Source.Path = args[len(args)-1]
+		args = args[:len(args)-1]
 	}
+
 	if len(args) > 0 {
 		parts := strings.Split(strings.Join(args, "/"), "/")
 		if len(parts) != 2 || slices.Contains(parts, "") || strings.HasPrefix(parts[0], ".") {
 			return fmt.Errorf("%.80q is not a workload, such as deployment/web; fix takes one path or one command", strings.Join(args, " "))
 		}
-		f.Kind, f.Name = parts[0], parts[1]
+		f.Kind = parts[0]
+		f.Name = parts[1]
 	}
-	if f.Limit, err = parseCPU("limit", f.limitText); err != nil {
+
+	return f.parseCPUFlags()
+}
+
+// parseCPUFlags reads --limit and --request, and checks that they fit the other arguments.
+func (f *fixOptions) parseCPUFlags() (err error) {
+	f.Limit, err = parseCPU("limit", f.limitText)
+	if err != nil {
 		return err
 	}
-	if f.ForRequest = f.requestText != ""; f.requestText != recommendedRequest {
-		if f.Request, err = parseCPU("request", f.requestText); err != nil {
+
+	f.ForRequest = f.requestText != ""
+	if f.requestText != recommendedRequest {
+		f.Request, err = parseCPU("request", f.requestText)
+		if err != nil {
 			return err
 		}
 	}
+
 	switch {
 	case f.Limit != nil && f.ForRequest:
 		return errors.New("--limit and --request can only be used one at a time")
@@ -150,6 +178,7 @@ func (f *fixOptions) parseArgs(args []string, dash int) (err error) {
 	case f.Request != nil && f.Name == "":
 		return errors.New("--request with a value needs a workload and a source, such as: deployment/web ./overlays/prod")
 	}
+
 	return nil
 }
 
@@ -162,6 +191,7 @@ func (f *fixOptions) connectForFix() (client.Reader, error) {
 	if f.ByHand() && !f.kubectlFlags.Changed(clientcmd.FlagTimeout) {
 		f.kubectl.Timeout = optionalClusterTimeout.String()
 	}
+
 	api, err := f.connect()
 	switch {
 	case err == nil:
@@ -171,6 +201,7 @@ func (f *fixOptions) connectForFix() (client.Reader, error) {
 	case !f.ByHand():
 		return nil, fmt.Errorf("%w\nTo choose the limit yourself without a cluster, add --limit", err)
 	}
+
 	if _, configErr := f.clientConfig().ClientConfig(); !clientcmd.IsEmptyConfig(configErr) {
 		f.Warn(fmt.Sprintf("The change is not checked against the cluster: %v.", err))
 	}
@@ -185,15 +216,18 @@ func (f *fixOptions) readCapabilities() {
 	if err != nil {
 		return
 	}
+
 	api, err := discovery.NewDiscoveryClientForConfig(config)
 	if err != nil {
 		return
 	}
+
 	version, err := api.ServerVersion()
 	if err != nil {
 		return
 	}
 	f.capabilities.KubeVersion = cmp.Or(f.capabilities.KubeVersion, version.GitVersion)
+
 	_, lists, _ := api.ServerGroupsAndResources() // The list is useful even if an aggregated API is down.
 	var versions, kinds []string
 	for _, list := range lists {
@@ -202,16 +236,26 @@ func (f *fixOptions) readCapabilities() {
 			kinds = append(kinds, list.GroupVersion+"/"+r.Kind)
 		}
 	}
+
 	slices.Sort(kinds)
-	room := 512 << 10 // for the command line
+	all := slices.Concat(versions, slices.Compact(kinds))
+	f.capabilities.APIVersions = append(f.capabilities.APIVersions, fitCommandLine(all)...)
+}
+
+// fitCommandLine returns as many of the first API versions as Helm's command line has room for.
+func fitCommandLine(apiVersions []string) []string {
+	bytesLeft := 512 << 10
 	if runtime.GOOS == "windows" {
-		room = 24 << 10
+		bytesLeft = 24 << 10
 	}
-	for _, name := range append(versions, slices.Compact(kinds)...) {
-		if room -= len("--api-versions= ") + len(name); room > 0 {
-			f.capabilities.APIVersions = append(f.capabilities.APIVersions, name)
+
+	for i, name := range apiVersions {
+		bytesLeft -= len("--api-versions= ") + len(name)
+		if bytesLeft <= 0 {
+			return apiVersions[:i]
 		}
 	}
+	return apiVersions
 }
 
 // surviveHangup turns the remaining signals that would end the process into errors. The command
@@ -221,6 +265,7 @@ func surviveHangup(ctx context.Context) (context.Context, func()) {
 	if !signal.Ignored(syscall.SIGHUP) { // nohup
 		signals = append(signals, syscall.SIGHUP)
 	}
+
 	ctx, stop := signal.NotifyContext(ctx, signals...)
 	closedPipe := make(chan os.Signal, 1)
 	signal.Notify(closedPipe, syscall.SIGPIPE)

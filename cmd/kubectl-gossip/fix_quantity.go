@@ -52,6 +52,7 @@ func (f *fixOptions) takeRequest(args []string, dash int) (_ []string, newDash i
 		}
 		_, followsKind = source.BuiltinKind(arg)
 	}
+
 	return args, dash
 }
 
@@ -75,7 +76,9 @@ func parseCPU(flag, text string) (*resource.Quantity, error) {
 	if isPlausibleCPU(flag, text) {
 		return resource.NewMilliQuantity(manifest.Quantity(text).MilliValue(), resource.DecimalSI), nil
 	}
-	if !strings.HasPrefix(text, "0") && isPlausibleCPU(flag, text+"m") && isPlausibleCPU(flag, text+"000m") {
+
+	unitIsAmbiguous := !strings.HasPrefix(text, "0") && isPlausibleCPU(flag, text+"m") && isPlausibleCPU(flag, text+"000m")
+	if unitIsAmbiguous {
 		return nil, fmt.Errorf("--%s %s means %[2]s cores; write --%[1]s %[2]sm for millicores, or --%[1]s %[2]s000m for cores", flag, text)
 	}
 	if likely := guessSpelling(flag, text); likely != "" {
@@ -113,6 +116,7 @@ func guessSpelling(flag, text string) string {
 	if number[0] == '0' && !strings.Contains(number, ".") {
 		number = "0." + number[1:]
 	}
+
 	spellings := []string{number, number + "m"}
 	if strings.ContainsAny(text, "mM") {
 		slices.Reverse(spellings)

@@ -64,18 +64,22 @@ func translateArgs(args []string) ([]string, error) {
 		"--completion-script-bash":      {"completion", "bash"},
 		"--completion-script-zsh":       {"completion", "zsh"},
 	}
+
 	translated := []string{} // cobra reads os.Args if it is given nil
 	for i, arg := range args {
 		if arg == "--" {
 			return append(translated, args[i:]...), nil
 		}
+
 		words := []string{arg}
 		if file, ok := strings.CutPrefix(arg, "@"); ok {
 			var err error
-			if words, err = kingpin.ExpandArgsFromFile(file); err != nil {
+			words, err = kingpin.ExpandArgsFromFile(file)
+			if err != nil {
 				return nil, err
 			}
 		}
+
 		for _, word := range words {
 			switch {
 			case aliases[word] != nil:
@@ -87,5 +91,6 @@ func translateArgs(args []string) ([]string, error) {
 			}
 		}
 	}
+
 	return translated, nil
 }

@@ -31,15 +31,19 @@ func main() {
 
 // execute runs a command line, which starts with the program's name, and returns the exit code.
 func execute(ctx context.Context, argv []string, stdout, stderr io.Writer) int {
-	root := (&options{cluster: source.Cluster{Stderr: stderr}}).rootCommand()
+	o := &options{cluster: source.Cluster{Stderr: stderr}}
+	root := o.rootCommand()
 	root.SetOut(stdout)
 	root.SetErr(stderr)
-	args, err := argv[1:], error(nil)
+
+	var err error
+	args := argv[1:]
 	if strings.HasPrefix(filepath.Base(argv[0]), completionProgram) {
 		args = append([]string{cobra.ShellCompRequestCmd}, args...)
 	} else {
 		args, err = translateArgs(args)
 	}
+
 	if err == nil {
 		root.SetArgs(args)
 		err = root.ExecuteContext(ctx)
@@ -51,5 +55,6 @@ func execute(ctx context.Context, argv []string, stdout, stderr io.Writer) int {
 		fmt.Fprintln(stderr, "error:", printable.Text(err.Error()))
 		return 1
 	}
+
 	return 0
 }

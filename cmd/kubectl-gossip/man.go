@@ -25,24 +25,27 @@ func manCommand() *cobra.Command {
 
 func manPage(root *cobra.Command) string {
 	var b strings.Builder
-	text := func(s string) string {
+	escape := func(s string) string {
 		return `\&` + strings.NewReplacer(`\`, `\e`, "-", `\-`, "\n", "\n"+`\&`).Replace(s)
 	}
-	flags := func(set *pflag.FlagSet) {
+
+	writeFlags := func(set *pflag.FlagSet) {
 		set.VisitAll(func(f *pflag.Flag) {
 			if !f.Hidden {
-				fmt.Fprintf(&b, ".TP\n.B %s\n%s\n", text("--"+f.Name), text(f.Usage))
+				fmt.Fprintf(&b, ".TP\n.B %s\n%s\n", escape("--"+f.Name), escape(f.Usage))
 			}
 		})
 	}
-	fmt.Fprintf(&b, ".TH %s 1\n.SH NAME\n%[1]s\n.SH DESCRIPTION\n%s\n.SH OPTIONS\n", root.Name(), text(root.Long))
-	flags(root.PersistentFlags())
+
+	fmt.Fprintf(&b, ".TH %s 1\n.SH NAME\n%[1]s\n.SH DESCRIPTION\n%s\n.SH OPTIONS\n", root.Name(), escape(root.Long))
+	writeFlags(root.PersistentFlags())
 	b.WriteString(".SH COMMANDS\n")
 	for _, c := range root.Commands() {
 		if c.IsAvailableCommand() {
-			fmt.Fprintf(&b, ".SS %s\n%s\n", text(c.Use), text(cmp.Or(c.Long, c.Short)))
-			flags(c.LocalFlags())
+			fmt.Fprintf(&b, ".SS %s\n%s\n", escape(c.Use), escape(cmp.Or(c.Long, c.Short)))
+			writeFlags(c.LocalFlags())
 		}
 	}
+
 	return b.String()
 }
