@@ -35,15 +35,18 @@ func (c *Client) Alerts(ctx context.Context, at time.Time) ([]Alert, error) {
 	if !c.filtered { // VictoriaMetrics does not apply the URL's filters to the rules API.
 		ruled, names, rulesErr = c.alertsOfRules(ctx)
 	}
+
 	series, err := c.Query(ctx, "ALERTS", at)
 	if err != nil {
 		return nil, errors.Join(rulesErr, err)
 	}
+
 	all := ruled
 	seen := map[string]bool{}
 	for _, a := range ruled {
 		seen[a.key()] = true
 	}
+
 	for _, s := range series {
 		a := Alert{Labels: map[string]string{}, Since: at, Pending: s.Metric["alertstate"] != "firing"}
 		for name, v := range s.Metric {
@@ -55,6 +58,7 @@ func (c *Client) Alerts(ctx context.Context, at time.Time) ([]Alert, error) {
 			all = append(all, a)
 		}
 	}
+
 	return all, nil
 }
 
@@ -84,8 +88,11 @@ func (n alertsByName) covers(series Alert) bool {
 				return false
 			}
 		}
+
 		for name := range series.Labels {
-			if _, same := ruled.Labels[name]; !same && name != "prometheus" && !strings.Contains(name, "replica") {
+			_, inBoth := ruled.Labels[name]
+			identifiesServer := name == "prometheus" || strings.Contains(name, "replica")
+			if !inBoth && !identifiesServer {
 				return false
 			}
 		}
@@ -98,12 +105,14 @@ func (n alertsByName) covers(series Alert) bool {
 func (c *Client) alertsOfRules(ctx context.Context) ([]Alert, alertsByName, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
+
 	u := c.client.URL("/api/v1/rules", nil)
 	u.RawQuery = "type=alert"
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, u.String(), nil)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	response, body, err := c.client.Do(ctx, request) //nolint:bodyclose // the client reads and closes it
 	if err != nil {
 		return nil, nil, err
@@ -111,6 +120,13 @@ func (c *Client) alertsOfRules(ctx context.Context) ([]Alert, alertsByName, erro
 	if response.StatusCode != http.StatusOK {
 		return nil, nil, fmt.Errorf("%s: %.200q", response.Status, body)
 	}
+
+	return parseRuleAlerts(body)
+}
+
+// parseRuleAlerts returns the firing and pending alerts in a response of the rules API, as a list and
+// by name.
+func parseRuleAlerts(body []byte) ([]Alert, alertsByName, error) {
 	var parsed struct {
 		Warnings []string `json:"warnings"`
 		Data     struct {
@@ -119,22 +135,26 @@ func (c *Client) alertsOfRules(ctx context.Context) ([]Alert, alertsByName, erro
 			} `json:"groups"`
 		} `json:"data"`
 	}
+
 	if err := json.Unmarshal(body, &parsed); err != nil {
 		return nil, nil, fmt.Errorf("reading the rules: %w", err)
 	}
 	if len(parsed.Warnings) > 0 {
 		return nil, nil, fmt.Errorf("%w: %s", errPartial, strings.Join(parsed.Warnings, "; "))
 	}
+
 	var all []Alert
 	names := alertsByName{}
 	for _, g := range parsed.Data.Groups {
 		for _, r := range g.Rules {
-			for _, a := range r.active() {
+			for _, a := range r.activeAlerts() {
 				name := a.Labels[model.AlertNameLabel]
-				all, names[name] = append(all, a), append(names[name], a)
+				all = append(all, a)
+				names[name] = append(names[name], a)
 			}
 		}
 	}
+
 	return all, names, nil
 }
 
@@ -147,9 +167,9 @@ type alertingRule struct {
 	} `json:"alerts"`
 }
 
-// active returns the rule's firing and pending alerts, and adds the rule's labels to each alert.
+// activeAlerts returns the rule's firing and pending alerts, and adds the rule's labels to each alert.
 // The Thanos sidecar adds external labels, such as the cluster's name, only to the rule.
-func (r alertingRule) active() (all []Alert) {
+func (r alertingRule) activeAlerts() (all []Alert) {
 	for _, a := range r.Alerts {
 		if a.State == promv1.AlertStateInactive {
 			continue
@@ -163,6 +183,7 @@ func (r alertingRule) active() (all []Alert) {
 		maps.Copy(labels, a.Labels)
 		all = append(all, Alert{Labels: labels, Since: a.ActiveAt, Pending: a.State != promv1.AlertStateFiring})
 	}
+
 	return all
 }
 
@@ -172,12 +193,16 @@ func (c cluster) owns(a Alert) bool {
 	if c.empty && len(c.names) == 0 {
 		return a.Labels[defaultClusterLabel] == ""
 	}
+
 	for name, own := range c.names {
 		value := model.LabelValue(a.Labels[string(name)])
-		if value != own && (value != "" || c.shared && c.selector[name] != "") {
+		labelRequired := c.shared && c.selector[name] != ""
+		mayOmitLabel := value == "" && !labelRequired
+		if value != own && !mayOmitLabel {
 			return false
 		}
 	}
+
 	return true
 }
 
@@ -189,6 +214,7 @@ func (p *Poller) readAlerts(ctx context.Context, now time.Time) error {
 		p.countFailure(ctx, "alerts")
 		return fmt.Errorf("asking Prometheus about alerts: %w", err)
 	}
+
 	firing := map[string]Alert{}
 	for _, a := range all {
 		if !p.cluster.owns(a) {
@@ -203,6 +229,7 @@ func (p *Poller) readAlerts(ctx context.Context, now time.Time) error {
 			firing[key] = a
 		}
 	}
+
 	p.firing = firing
 	return nil
 }

@@ -20,13 +20,17 @@ func (m *measurements) readyCPUs() *float64 {
 		return nil
 	}
 
-	counters := limit.Counters{Limit: *m.CPULimitCores, ThrottledPeriods: m.counts.throttledPeriods, ThrottledSeconds: *m.counts.throttledSeconds}
+	counters := limit.Counters{
+		Limit:            *m.CPULimitCores,
+		ThrottledPeriods: m.counts.throttledPeriods,
+		ThrottledSeconds: *m.counts.throttledSeconds,
+	}
 	return inRange(&model.Sample{Value: model.SampleValue(counters.Wanted())}, workload.MaxCores)
 }
 
 // compareUsage returns the usage of the replicas that are at their limit (">=") or below it ("<").
 func (s selection) compareUsage(operator string) string {
-	return fmt.Sprintf("(rate(%s%s) %s %g * %s)", s.metric("cpu_usage_seconds_total"), span(usageStep), operator, cheaper.AtLimitShare, s.metric("cpu_limit_cores"))
+	return fmt.Sprintf("(rate(%s%s) %s %g * %s)", s.metric("cpu_usage_seconds_total"), rangeSelector(usageStep), operator, cheaper.AtLimitShare, s.metric("cpu_limit_cores"))
 }
 
 // usageAtLimit returns the query for the usage of the busiest replica, if that replica is at its limit.

@@ -27,6 +27,7 @@ func (e *problemError) Unwrap() error { return e.error }
 // exceeds their limits.
 var tooLarge = regexp.MustCompile(`(?i)too many|exceed(s|ed) .*(limit|max)|limit .*exceeded|err-mimir-max|-search\.max|timed out|deadline exceeded|not enough memory`)
 
+// problemOf pairs an error with its most likely fix. It returns nil if err is nil.
 func problemOf(err error) *Problem {
 	known, ok := errors.AsType[*problemError](err)
 	switch {
@@ -61,19 +62,27 @@ func (c *Client) checkData(ctx context.Context, of cluster, at time.Time) error 
 			loadRules = fmt.Sprintf("load the rules, and set %s to %s so that they keep that label", setClusterLabel, name)
 		}
 	}
-	for _, required := range []struct {
+
+	noExporters := &problemError{
+		errors.New("it has no series of the exporters"),
+		"let it scrape them with honor_labels (monitoring.enabled=true), or set operator.prometheus.url to the server that does",
+	}
+
+	noRecords := &problemError{
+		errors.New("it has no records of kernel-gossip's rules, which begin three minutes after they are loaded"),
+		loadRules,
+	}
+
+	requirements := []struct {
 		expr    string
 		missing *problemError
 	}{
-		{"count(kernel_gossip_container_info" + selector + ")", &problemError{
-			errors.New("it has no series of the exporters"),
-			"let it scrape them with honor_labels (monitoring.enabled=true), or set operator.prometheus.url to the server that does",
-		}},
+		{"count(kernel_gossip_container_info" + selector + ")", noExporters},
 		// A cluster without CPU limits has no recorded series, which is not an error.
-		{"count(" + limitRecord + selector + ") or absent(" + limits + ")", &problemError{
-			errors.New("it has no records of kernel-gossip's rules, which begin three minutes after they are loaded"), loadRules,
-		}},
-	} {
+		{"count(" + limitRecord + selector + ") or absent(" + limits + ")", noRecords},
+	}
+
+	for _, required := range requirements {
 		found, err := c.Query(ctx, required.expr, at)
 		if err != nil {
 			return err
@@ -82,6 +91,7 @@ func (c *Client) checkData(ctx context.Context, of cluster, at time.Time) error 
 			return required.missing
 		}
 	}
+
 	return nil
 }
 
@@ -91,7 +101,9 @@ type outcome struct {
 	at      time.Time
 }
 
-func (p *Poller) conclude(ctx context.Context, of cluster, err error, at time.Time) *outcome {
+// concludePoll returns the outcome of a poll that ended with err. If the queries succeeded, it checks
+// that Prometheus has the cluster's series.
+func (p *Poller) concludePoll(ctx context.Context, of cluster, err error, at time.Time) *outcome {
 	if err == nil {
 		err = p.Client.checkData(ctx, of, at)
 	}
@@ -104,21 +116,26 @@ func (p *Poller) conclude(ctx context.Context, of cluster, err error, at time.Ti
 func (p *Poller) Check(ctx context.Context) *Problem {
 	p.checking.Lock()
 	defer p.checking.Unlock()
+
 	now := p.Now()
 	if last := p.outcome.Load(); last != nil && now.Sub(last.at) < 2*interval {
 		return last.problem
 	}
-	found, err := p.Client.locate(ctx, p.identity(), now)
+
+	found, err := p.Client.locateCluster(ctx, p.identity(), now)
 	if err == nil {
 		wanted := func(_ container, m measurements) bool { return m.judge(nil).found != "" }
-		_, err = p.Client.read(ctx, selectSeries(found, "", p.Window), now, wanted, nil)
+		_, err = p.Client.readMeasurements(ctx, selectSeries(found, "", p.Window), now, wanted, nil)
 	}
+
 	if err == nil {
 		_, err = p.Client.Alerts(ctx, now)
 	}
-	result := p.conclude(ctx, found, err, now)
+
+	result := p.concludePoll(ctx, found, err, now)
 	if ctx.Err() == nil {
 		p.outcome.Store(result)
 	}
+
 	return result.problem
 }

@@ -56,24 +56,16 @@ type ClientOptions struct {
 
 // NewClientWithOptions is like NewClient, but has more settings.
 func NewClientWithOptions(address string, o ClientOptions) (*Client, error) {
-	to, err := url.Parse(strings.TrimSpace(address))
-	if err != nil || to.Host == "" || to.Scheme != "http" && to.Scheme != "https" {
-		return nil, fmt.Errorf("the address of Prometheus, %q, is not of the form http://host:port", address)
-	}
-	given, err := url.ParseQuery(to.RawQuery)
+	to, given, err := parseAddress(address)
 	if err != nil {
-		return nil, fmt.Errorf("the query parameters in the address of Prometheus must be URL-encoded: %w", err)
+		return nil, err
 	}
-	for _, reserved := range []string{"query", "time", "type"} {
-		if given.Has(reserved) {
-			return nil, fmt.Errorf("the address of Prometheus has the parameter %q, which would replace a part of each query; remove it", reserved)
-		}
-	}
-	to.RawQuery = ""
+
 	newHTTPClient := httpconfig.NewClient
 	if o.ProxyFromEnvironment {
 		newHTTPClient = httpconfig.NewProxiedClient
 	}
+
 	httpClient, err := newHTTPClient(o.HTTPConfig, "prometheus")
 	if err != nil {
 		return nil, fmt.Errorf("configuring the client for Prometheus: %w", err)
@@ -81,15 +73,43 @@ func NewClientWithOptions(address string, o ClientOptions) (*Client, error) {
 	if o.Transport != nil {
 		httpClient.Transport = o.Transport
 	}
+
 	client, err := api.NewClient(api.Config{Address: to.String(), Client: httpClient})
 	if err != nil {
 		return nil, fmt.Errorf("configuring the client for Prometheus: %w", err)
 	}
+
 	client = &requester{Client: client, given: given, pause: firstPause}
 	return &Client{
-		client: client, api: promv1.NewAPI(client), timeout: cmp.Or(o.Timeout, timeout), locator: &locator{verified: map[model.Fingerprint]bool{}},
+		client:   client,
+		api:      promv1.NewAPI(client),
+		timeout:  cmp.Or(o.Timeout, timeout),
+		locator:  &locator{verified: map[model.Fingerprint]bool{}},
 		filtered: given.Has("extra_label") || given.Has("extra_filters") || given.Has("extra_filters[]"),
 	}, nil
+}
+
+// parseAddress validates the address of Prometheus, and splits off its query parameters.
+func parseAddress(address string) (*url.URL, url.Values, error) {
+	to, err := url.Parse(strings.TrimSpace(address))
+	isHTTP := err == nil && (to.Scheme == "http" || to.Scheme == "https")
+	if !isHTTP || to.Host == "" {
+		return nil, nil, fmt.Errorf("the address of Prometheus, %q, is not of the form http://host:port", address)
+	}
+
+	given, err := url.ParseQuery(to.RawQuery)
+	if err != nil {
+		return nil, nil, fmt.Errorf("the query parameters in the address of Prometheus must be URL-encoded: %w", err)
+	}
+
+	for _, reserved := range []string{"query", "time", "type"} {
+		if given.Has(reserved) {
+			return nil, nil, fmt.Errorf("the address of Prometheus has the parameter %q, which would replace a part of each query; remove it", reserved)
+		}
+	}
+
+	to.RawQuery = ""
+	return to, given, nil
 }
 
 // errPartial reports a result that may lack series. Thanos returns such a result if a store is
@@ -100,6 +120,7 @@ var errPartial = errors.New("the result may be partial")
 func (c *Client) Query(ctx context.Context, expr string, at time.Time) (model.Vector, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
+
 	result, warnings, _, err := c.api.Query(ctx, expr, at) // Ignore the info annotations, which only comment on metric names.
 	var rejected *promv1.Error
 	switch {
@@ -110,9 +131,11 @@ func (c *Client) Query(ctx context.Context, expr string, at time.Time) (model.Ve
 	case len(warnings) > 0:
 		return nil, fmt.Errorf("%w: %s", errPartial, strings.Join(warnings, "; "))
 	}
+
 	found, ok := result.(model.Vector)
 	if !ok {
 		return nil, fmt.Errorf("want a vector, got a %s", result.Type())
 	}
+
 	return found, nil
 }

@@ -35,21 +35,26 @@ type requester struct {
 	strict atomic.Bool
 }
 
+// Do implements api.Client. It returns the result of the last attempt.
 func (r *requester) Do(ctx context.Context, request *http.Request) (*http.Response, []byte, error) {
-	for retries := 0; ; {
+	retries := 0
+	for {
 		strict := r.strict.Load()
 		response, body, err := r.send(ctx, request, strict)
-		if err == nil && !strict && response.StatusCode == http.StatusBadRequest && bytes.Contains(body, []byte("partial_response")) {
+		badRequest := err == nil && response.StatusCode == http.StatusBadRequest
+		if badRequest && !strict && bytes.Contains(body, []byte("partial_response")) {
 			r.strict.Store(true)
 			continue
 		}
-		if retries == maxRetries || !temporary(response, err) {
+		if retries == maxRetries || !isTemporary(response, err) {
 			return response, body, err
 		}
+
 		pause := max(r.pause<<retries, retryAfter(response))
 		if deadline, ok := ctx.Deadline(); ok && time.Until(deadline) < pause {
 			return response, body, err
 		}
+
 		select {
 		case <-ctx.Done():
 			return response, body, err
@@ -59,7 +64,8 @@ func (r *requester) Do(ctx context.Context, request *http.Request) (*http.Respon
 	}
 }
 
-func (r *requester) send(ctx context.Context, request *http.Request, strict bool) (_ *http.Response, _ []byte, err error) {
+// send sends a copy of the request once. A strict server gets no parameters about partial results.
+func (r *requester) send(ctx context.Context, request *http.Request, strict bool) (*http.Response, []byte, error) {
 	values := url.Values{}
 	if !strict {
 		// Thanos and VictoriaMetrics clusters return partial results unless these parameters forbid
@@ -67,18 +73,22 @@ func (r *requester) send(ctx context.Context, request *http.Request, strict bool
 		values = url.Values{"partial_response": {"false"}, "deny_partial_response": {"1"}}
 	}
 	maps.Copy(values, r.given)
+
 	request = request.Clone(ctx)
 	request.URL.RawQuery = strings.Trim(values.Encode()+"&"+request.URL.RawQuery, "&")
 	if request.GetBody != nil {
-		if request.Body, err = request.GetBody(); err != nil {
+		body, err := request.GetBody()
+		if err != nil {
 			return nil, nil, err
 		}
+		request.Body = body
 	}
+
 	return r.Client.Do(ctx, request)
 }
 
-// temporary reports whether the server was overloaded, or the connection broke.
-func temporary(response *http.Response, err error) bool {
+// isTemporary reports whether the server was overloaded, or the connection broke.
+func isTemporary(response *http.Response, err error) bool {
 	if err != nil {
 		return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, syscall.ECONNRESET)
 	}

@@ -95,32 +95,30 @@ type locator struct {
 	verified map[model.Fingerprint]bool
 }
 
-// locate identifies the caller's cluster. It fails rather than risk using the data of another cluster, whose
+// locateCluster identifies the caller's cluster. It fails rather than risk using the data of another cluster, whose
 // workloads often have the same names.
-func (c *Client) locate(ctx context.Context, id identity, at time.Time) (cluster, error) {
+func (c *Client) locateCluster(ctx context.Context, id identity, at time.Time) (cluster, error) {
 	l := c.locator
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	all, err := c.Query(ctx, "group without (instance, node, "+containerLabels+") (kernel_gossip_container_info{"+honored+"})", at)
 	if err != nil {
 		return cluster{}, fmt.Errorf("asking Prometheus about clusters: %w", err)
 	}
-	if id.podUID != "" {
-		own, err := c.Query(ctx, fmt.Sprintf("kernel_gossip_container_info{%s,uid=%q}", honored, id.podUID), at)
-		if err != nil {
-			return cluster{}, fmt.Errorf("asking Prometheus about the operator's pod: %w", err)
-		}
-		if len(own) > 0 {
-			l.ownPods = map[string]model.Vector{id.podUID: own}
-		}
+
+	own, err := c.readOwnPod(ctx, id.podUID, at)
+	if err != nil {
+		return cluster{}, err
 	}
-	own := l.ownPods[id.podUID]
+
 	canVerify, err := l.canVerify(ctx, id, own)
 	if err != nil {
 		return cluster{}, err
 	}
+
 	id.acceptOnly = id.acceptOnly || canVerify || c.filtered
-	found, remaining, err := choose(targetsOf(all), targetsOf(own), l.Label, id)
+	found, remaining, err := chooseCluster(targetsOf(all), targetsOf(own), l.Label, id)
 	switch {
 	case err != nil || found.empty:
 		return found, err
@@ -129,77 +127,169 @@ func (c *Client) locate(ctx context.Context, id identity, at time.Time) (cluster
 	case l.Label == "" && len(found.names) == 0:
 		err = remaining.requireOneCluster()
 	}
+
 	if err != nil {
 		return cluster{}, err
 	}
+
 	return found, c.checkRecordsAreSeparate(ctx, found, at)
 }
 
-// choose identifies the caller's cluster by its labels, and returns the cluster's targets. The
+// readOwnPod returns the most recent series about the caller's pod, which may be from an earlier call.
+// The caller must hold the locator's lock.
+func (c *Client) readOwnPod(ctx context.Context, uid string, at time.Time) (model.Vector, error) {
+	if uid == "" {
+		return nil, nil
+	}
+
+	own, err := c.Query(ctx, fmt.Sprintf("kernel_gossip_container_info{%s,uid=%q}", honored, uid), at)
+	if err != nil {
+		return nil, fmt.Errorf("asking Prometheus about the operator's pod: %w", err)
+	}
+	if len(own) > 0 {
+		c.locator.ownPods = map[string]model.Vector{uid: own}
+	}
+
+	return c.locator.ownPods[uid], nil
+}
+
+// chooseCluster identifies the caller's cluster by its labels, and returns the cluster's targets. The
 // argument own holds the targets that measured the caller's pod. The argument label is the value of
 // ClusterOptions.Label.
-func choose(all, own targets, label string, id identity) (cluster, targets, error) {
-	found := cluster{selector: model.LabelSet{}, names: model.LabelSet{}, empty: len(all) == 0}
-	candidates := slices.Concat(all, own).clusterLabels(label)
-	pin := func(name model.LabelName, value model.LabelValue) {
-		remaining := all.with(name, value)
-		found.selector[name], found.names[name], found.shared = value, value, found.shared || len(remaining) < len(all)
-		all, own = remaining, own.with(name, value)
+func chooseCluster(all, own targets, label string, id identity) (cluster, targets, error) {
+	s := clusterSearch{
+		found:      cluster{selector: model.LabelSet{}, names: model.LabelSet{}, empty: len(all) == 0},
+		candidates: slices.Concat(all, own).clusterLabels(label),
+		all:        all,
+		own:        own,
 	}
-	if name := model.LabelValue(id.name); name != "" {
-		searched := candidates
+
+	if id.name != "" {
+		searched := s.candidates
 		if label == "" {
-			searched = slices.Concat(candidates, all.labels())
+			searched = slices.Concat(s.candidates, all.labels())
 		}
-		i := slices.IndexFunc(searched, func(l model.LabelName) bool { return len(all.with(l, name)) > 0 })
-		switch {
-		case i >= 0 && len(own) > 0 && len(own.with(searched[i], name)) == 0:
-			return cluster{}, nil, &problemError{
-				fmt.Errorf("%s=%q is another cluster: the series about the operator's own pod have %s=%q", searched[i], name, searched[i], own[0][searched[i]]),
-				"correct or remove " + setCluster,
-			}
-		case i >= 0:
-			pin(searched[i], name)
-		case found.empty:
-			pin(candidates[0], name)
-		case len(own) > 0 && !slices.ContainsFunc(candidates, own.have):
-			// The cluster's name may be an external label, which Prometheus adds only to data that
-			// it sends elsewhere.
-			found.names[candidates[0]] = name
-		default:
-			return cluster{}, nil, &problemError{fmt.Errorf("no series is of the cluster %q; %s", name, all.describe(candidates)), "correct or remove " + setCluster}
+		if err := s.selectByName(model.LabelValue(id.name), searched); err != nil {
+			return cluster{}, nil, err
 		}
 	}
-	if label != "" && label != defaultClusterLabel && len(found.names) == 0 {
-		found.names[candidates[0]] = "" // Exclude other clusters' alerts even if no series has the label.
+
+	hasCustomLabel := label != "" && label != defaultClusterLabel
+	if hasCustomLabel && len(s.found.names) == 0 {
+		s.found.names[s.candidates[0]] = "" // Exclude other clusters' alerts even if no series has the label.
 	}
-	for i, name := range candidates {
-		values := all.values(name)
-		if _, pinned := found.selector[name]; pinned || !all.have(name) && !own.have(name) {
+
+	if err := s.selectByRemainingLabels(id); err != nil {
+		return cluster{}, nil, err
+	}
+
+	return s.found, s.all, nil
+}
+
+// clusterSearch narrows the targets of a store down to the caller's cluster.
+type clusterSearch struct {
+	found      cluster
+	candidates []model.LabelName // the labels that may identify a cluster, the most likely first
+	all        targets           // the targets that match found.selector
+	own        targets           // the matching targets that measured the caller's pod
+}
+
+// selectLabel adds a label to the cluster's selector, and drops the targets that don't match.
+func (s *clusterSearch) selectLabel(name model.LabelName, value model.LabelValue) {
+	s.found.selector[name] = value
+	s.found.names[name] = value
+
+	remaining := s.all.with(name, value)
+	if len(remaining) < len(s.all) {
+		s.found.shared = true
+	}
+	s.all = remaining
+	s.own = s.own.with(name, value)
+}
+
+// selectByName selects by the first of the labels that has the cluster's name as a value. It fails if
+// the series contradict that name.
+func (s *clusterSearch) selectByName(name model.LabelValue, labels []model.LabelName) error {
+	const fix = "correct or remove " + setCluster
+	seesOwnPod := len(s.own) > 0
+
+	for _, label := range labels {
+		if len(s.all.with(label, name)) == 0 {
 			continue
 		}
-		var value model.LabelValue
-		switch {
-		case len(own) > 0:
-			value = slices.Max(own.values(name))
-		case len(values) > 1:
-			return cluster{}, nil, &problemError{fmt.Errorf("%w: %s", ErrClusters, list(values)), fmt.Sprintf("set %s to this cluster's value of the label %s", setCluster, name)}
-		case id.acceptOnly || id.name != "":
-			value = values[0]
-		default:
-			return cluster{}, nil, &problemError{
-				fmt.Errorf("all series have the label %s=%q, and none is about the operator's own pod", name, values[0]),
-				"if that is this cluster, set " + setCluster + " to it; otherwise let the store collect this cluster's exporters",
+		if seesOwnPod && len(s.own.with(label, name)) == 0 {
+			return &problemError{
+				fmt.Errorf("%s=%q is another cluster: the series about the operator's own pod have %s=%q", label, name, label, s.own[0][label]),
+				fix,
 			}
 		}
+		s.selectLabel(label, name)
+		return nil
+	}
+
+	switch {
+	case s.found.empty:
+		s.selectLabel(s.candidates[0], name)
+	case seesOwnPod && !slices.ContainsFunc(s.candidates, s.own.have):
+		// The cluster's name may be an external label, which Prometheus adds only to data that
+		// it sends elsewhere.
+		s.found.names[s.candidates[0]] = name
+	default:
+		return &problemError{fmt.Errorf("no series is of the cluster %q; %s", name, s.all.describeClusters(s.candidates)), fix}
+	}
+
+	return nil
+}
+
+// selectByRemainingLabels finds the cluster's value of each candidate label that is not in the
+// selector yet.
+func (s *clusterSearch) selectByRemainingLabels(id identity) error {
+	for i, name := range s.candidates {
+		_, selected := s.found.selector[name]
+		inUse := s.all.have(name) || s.own.have(name)
+		if selected || !inUse {
+			continue
+		}
+
+		value, err := s.findOwnValue(name, id)
+		if err != nil {
+			return err
+		}
+
 		// The recording rules keep only the first candidate label. Select by another label only if
 		// that is necessary to exclude targets.
-		if i == 0 || len(all.with(name, value)) < len(all) {
-			pin(name, value)
+		excludesTargets := len(s.all.with(name, value)) < len(s.all)
+		if i == 0 || excludesTargets {
+			s.selectLabel(name, value)
 		}
-		found.names[name] = value
+		s.found.names[name] = value
 	}
-	return found, all, nil
+
+	return nil
+}
+
+// findOwnValue returns the value that a label has in the caller's cluster. Without series about the
+// caller's pod, all targets must have the same value.
+func (s *clusterSearch) findOwnValue(name model.LabelName, id identity) (model.LabelValue, error) {
+	if len(s.own) > 0 {
+		return slices.Max(s.own.values(name)), nil
+	}
+
+	values := s.all.values(name)
+	if len(values) > 1 {
+		return "", &problemError{
+			fmt.Errorf("%w: %s", ErrClusters, formatValues(values)),
+			fmt.Sprintf("set %s to this cluster's value of the label %s", setCluster, name),
+		}
+	}
+	if id.acceptOnly || id.name != "" {
+		return values[0], nil
+	}
+
+	return "", &problemError{
+		fmt.Errorf("all series have the label %s=%q, and none is about the operator's own pod", name, values[0]),
+		"if that is this cluster, set " + setCluster + " to it; otherwise let the store collect this cluster's exporters",
+	}
 }
 
 // checkRecordsAreSeparate fails if the cluster's recorded series may include data from other
@@ -221,6 +311,7 @@ func (c *Client) checkRecordsAreSeparate(ctx context.Context, of cluster, at tim
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -236,6 +327,7 @@ func targetsOf(series model.Vector) targets {
 	return all
 }
 
+// targetOf returns the labels that the scrape and the store added to an exporter's series.
 func targetOf(s *model.Sample) model.LabelSet {
 	target := model.LabelSet(s.Metric.Clone())
 	for name := range strings.SplitSeq(model.MetricNameLabel+", "+containerLabels, ", ") {
@@ -294,7 +386,7 @@ func (t targets) requireOneCluster() error {
 	for _, name := range t.labels() {
 		if values := t.values(name); len(values) > 1 {
 			return &problemError{
-				fmt.Errorf("%w, judging by the label %s: %s", ErrClusters, name, list(values)),
+				fmt.Errorf("%w, judging by the label %s: %s", ErrClusters, name, formatValues(values)),
 				fmt.Sprintf("set %s to %s; if all series are of one cluster, set it to %s", setClusterLabel, name, defaultClusterLabel),
 			}
 		}
@@ -302,15 +394,15 @@ func (t targets) requireOneCluster() error {
 	return nil
 }
 
-// describe lists the clusters for an error message.
-func (t targets) describe(candidates []model.LabelName) string {
+// describeClusters lists the clusters for an error message.
+func (t targets) describeClusters(candidates []model.LabelName) string {
 	if i := slices.IndexFunc(candidates, t.have); i >= 0 {
-		return fmt.Sprintf("the label %s has the values: %s", candidates[i], list(t.values(candidates[i])))
+		return fmt.Sprintf("the label %s has the values: %s", candidates[i], formatValues(t.values(candidates[i])))
 	}
 	return fmt.Sprintf("the series have no label %s", candidates[0])
 }
 
-func list(values []model.LabelValue) string {
+func formatValues(values []model.LabelValue) string {
 	const most = 10
 	var texts []string
 	for _, v := range values[:min(len(values), most)] {
@@ -319,8 +411,10 @@ func list(values []model.LabelValue) string {
 		}
 		texts = append(texts, string(v))
 	}
+
 	if len(values) > most {
 		texts = append(texts, fmt.Sprintf("and %d more", len(values)-most))
 	}
+
 	return strings.Join(texts, ", ")
 }

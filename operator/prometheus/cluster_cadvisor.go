@@ -22,15 +22,18 @@ func (c *Client) CAdvisorMatchers(ctx context.Context, metric, name string, at t
 	if len(all) == 0 {
 		return "", fmt.Errorf("there is no series %s in Prometheus, which must scrape the kubelets' /metrics/cadvisor", metric)
 	}
-	found, _, err := choose(targetsOf(all), nil, c.locator.Label, identity{name: name, acceptOnly: true})
+
+	found, _, err := chooseCluster(targetsOf(all), nil, c.locator.Label, identity{name: name, acceptOnly: true})
 	if err != nil || c.locator.Label != "" || len(found.names) > 0 {
 		return found.labelMatchers(), err
 	}
+
 	// Scrapes of kubelets often copy all labels of the node. A label therefore suggests another
 	// cluster only if it differs between pods of the same name.
 	repeated, err := c.Query(ctx, fmt.Sprintf("group without (namespace, pod) (%s and on (namespace, pod) count by (namespace, pod) (%[1]s) > 1)", perPod), at)
 	if err != nil {
 		return "", fmt.Errorf("asking Prometheus about clusters: %w", err)
 	}
+
 	return "", targetsOf(repeated).requireOneCluster()
 }

@@ -53,7 +53,7 @@ func TestChooseCluster(t *testing.T) {
 		"no series about the own pod":    {all: " | cluster_name=b", fails: "several clusters: (no label), b"},
 		"only another cluster":           {all: "cluster=b", fails: "none is about the operator's own pod"},
 	} {
-		found, remaining, err := choose(labelSets(c.all), labelSets(c.own), c.label, identity{name: c.name})
+		found, remaining, err := chooseCluster(labelSets(c.all), labelSets(c.own), c.label, identity{name: c.name})
 		if c.fails != "" {
 			require.ErrorContains(t, err, c.fails, name)
 			continue

@@ -24,16 +24,17 @@ func (s selection) harmfulDelay() query {
 	byPodLimit := delays + " and on (" + byContainer + ") " + s.record("cpu_limited_by_pod:bool")
 
 	return query{
-		about: "harmful delay", optional: true,
-		expr: "max by (" + byContainer + ", evidence) (" + delays + ") or max by (" + byOwner + ", evidence) (" + byPodLimit + ")",
+		about:    "harmful delay",
+		optional: true,
+		expr:     "max by (" + byContainer + ", evidence) (" + delays + ") or max by (" + byOwner + ", evidence) (" + byPodLimit + ")",
 		take: func(m *measurements, v *model.Sample) {
 			m.AlertImpact = impact.Worst(m.AlertImpact, impact.OfRule(string(v.Metric["evidence"]), float64(v.Value)))
 		},
 	}
 }
 
-// requests returns the queries about a server's requests at its current limit.
-func (s selection) requests() []query {
+// requestQueries returns the queries about a server's requests at its current limit.
+func (s selection) requestQueries() []query {
 	rates := "container:" + s.metric("requests:rate5m")
 	servers := fmt.Sprintf("%s - container:%s >= %g", rates, s.metric("requests_health_checks:rate"), delay.MinRequestsPerSecond)
 	resized := "container:" + s.metric("server_resized:info")
@@ -44,12 +45,23 @@ func (s selection) requests() []query {
 	rate := "(" + average(mature) + " or 0 * " + average(servers) + ") unless on (" + byContainer + ") " + resized
 
 	return []query{
-		{about: "requests", expr: rate, take: func(m *measurements, v *model.Sample) {
-			m.Requests = &v1alpha1.Requests{PerSecond: value(inRange(v, maxRequestsPerSecond))}
-		}},
-		{about: "slowest requests", expr: "max by (" + byContainer + ", spent) (" + s.record("requests_slowest_seconds:mean5m") + ")", take: takeSlowest},
-		{about: "lower bound of the delay", expr: "max by (" + byContainer + ") (" + s.record("server_delay_lower_bound_seconds:median5m") + ")",
-			take: func(m *measurements, v *model.Sample) { m.ThrottleDelayLowerBoundSeconds = inRange(v, maxBoundSeconds) }},
+		{
+			about: "requests",
+			expr:  rate,
+			take: func(m *measurements, v *model.Sample) {
+				m.Requests = &v1alpha1.Requests{PerSecond: value(inRange(v, maxRequestsPerSecond))}
+			},
+		},
+		{
+			about: "slowest requests",
+			expr:  "max by (" + byContainer + ", spent) (" + s.record("requests_slowest_seconds:mean5m") + ")",
+			take:  takeSlowest,
+		},
+		{
+			about: "lower bound of the delay",
+			expr:  "max by (" + byContainer + ") (" + s.record("server_delay_lower_bound_seconds:median5m") + ")",
+			take:  func(m *measurements, v *model.Sample) { m.ThrottleDelayLowerBoundSeconds = inRange(v, maxBoundSeconds) },
+		},
 	}
 }
 

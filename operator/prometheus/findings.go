@@ -53,6 +53,7 @@ func lastReport(w *v1alpha1.WorkloadWhisper) *v1alpha1.Observation {
 	return nil
 }
 
+// pollWorkloads reads the metrics of all workloads, and reports where they differ from the stored findings.
 func (p *Poller) pollWorkloads(ctx context.Context, now time.Time) error {
 	stored, err := p.Workloads(ctx)
 	if err != nil {
@@ -60,10 +61,12 @@ func (p *Poller) pollWorkloads(ctx context.Context, now time.Time) error {
 	}
 	byName := map[container]*v1alpha1.WorkloadWhisper{}
 	for _, w := range stored {
-		byName[container{w.Namespace, w.Spec.WorkloadKind, w.Spec.WorkloadName, w.Spec.ContainerName}.folded()] = w
+		c := container{w.Namespace, w.Spec.WorkloadKind, w.Spec.WorkloadName, w.Spec.ContainerName}
+		byName[c.withLowerKind()] = w
 	}
 
-	all, err := p.read(ctx, now, func(c container, m measurements) bool { return p.needsDetails(c, &m, byName[c.folded()], now) })
+	needsDetails := func(c container, m measurements) bool { return p.needsDetails(c, &m, byName[c.withLowerKind()], now) }
+	all, err := p.readWorkloads(ctx, now, needsDetails)
 	if err != nil {
 		return err
 	}
@@ -71,14 +74,16 @@ func (p *Poller) pollWorkloads(ctx context.Context, now time.Time) error {
 
 	missing := maps.Clone(byName)
 	for c, m := range all {
-		delete(missing, c.folded())
-		p.store(ctx, c, now, p.compare(c, m, byName[c.folded()], now)...)
+		delete(missing, c.withLowerKind())
+		reports := p.buildReports(c, m, byName[c.withLowerKind()], now)
+		p.storeReports(ctx, c, now, reports...)
 	}
 	maps.DeleteFunc(missing, func(_ container, w *v1alpha1.WorkloadWhisper) bool { return lastReport(w) == nil })
 	if len(all) > 0 {
 		p.endMissing(ctx, missing, now)
 	}
 
+	// Forget the containers that are gone.
 	maps.DeleteFunc(p.differing, func(c container, _ difference) bool { return all[c] == nil && missing[c] == nil })
 	maps.DeleteFunc(p.idle, func(c container, _ idleState) bool { return all[c] == nil })
 	maps.DeleteFunc(p.reported, func(c container, _ time.Time) bool { return all[c] == nil })
@@ -93,17 +98,18 @@ func (p *Poller) endMissing(ctx context.Context, missing map[container]*v1alpha1
 		if !w.Ref().IsRecurring() {
 			wait = endsAfter
 		}
-		if p.lasts(c, absent, wait, now) {
-			ended := c.report()
+		if p.hasLasted(c, absent, wait, now) {
+			ended := c.newReport()
 			ended.Finding = lastReport(w).Finding
-			p.store(ctx, c, now, ended)
+			p.storeReports(ctx, c, now, ended)
 		}
 	}
 }
 
-func (p *Poller) store(ctx context.Context, c container, now time.Time, reports ...workload.Report) {
+func (p *Poller) storeReports(ctx context.Context, c container, now time.Time, reports ...workload.Report) {
 	for _, r := range reports {
-		switch err := p.Store.AcceptWorkload(ctx, r); {
+		err := p.Store.AcceptWorkload(ctx, r)
+		switch {
 		case errors.Is(err, event.ErrCapacity): // The store has logged this. An idle workload is tried again after its next run.
 		case err != nil:
 			delete(p.idle, c)
@@ -114,88 +120,120 @@ func (p *Poller) store(ctx context.Context, c container, now time.Time, reports 
 	}
 }
 
-// needsDetails reports whether Poller.compare may return a report that needs the complete evidence.
+// needsDetails reports whether Poller.buildReports may return a report that needs the complete evidence.
 func (p *Poller) needsDetails(c container, m *measurements, w *v1alpha1.WorkloadWhisper, now time.Time) bool {
 	last := lastReport(w)
 	v := m.judge(last)
 	switch {
-	case m.idle() && p.idle[c] == m.idleState(v):
+	case m.isIdle() && p.idle[c] == m.idleState(v):
 		return false
 	case awaitsEffect(w, m):
 		return true
 	case v.found == "":
 		return false
 	}
-	return m.idle() || v.found != v.active || outdated(last, m, p.age(c, last, now))
+	return m.isIdle() || v.found != v.active || isOutdated(last, m, p.reportAge(c, last, now))
 }
 
-// compare returns the reports that bring the poller's observation up to date with a container's
+// buildReports returns the reports that bring the poller's observation up to date with a container's
 // measurements. w is nil if the container has no WorkloadWhisper.
-func (p *Poller) compare(c container, m *measurements, w *v1alpha1.WorkloadWhisper, now time.Time) []workload.Report {
+func (p *Poller) buildReports(c container, m *measurements, w *v1alpha1.WorkloadWhisper, now time.Time) []workload.Report {
 	last := lastReport(w)
 	v := m.judge(last)
-	if m.idle() && m.detailed {
+	if m.isIdle() && m.detailed {
 		p.idle[c] = m.idleState(v)
 	}
+
 	var reports []workload.Report
-	base := c.report()
-	base.Started, base.Evidence = now, m.evidence(v.found)
+	base := c.newReport()
+	base.Started = now
+	base.Evidence = m.evidence(v.found)
 	if awaitsEffect(w, m) && m.detailed {
-		reports = append(reports, p.effect(base, m, w, now))
+		reports = append(reports, p.reportEffect(base, m, w, now))
 	}
-	if !v.known {
+
+	switch {
+	case !v.known:
 		delete(p.differing, c)
 		return reports
+	case v.found == "":
+		return append(reports, p.endProblem(c, base, v, m, w, now)...)
 	}
-	if v.found == "" {
-		return append(reports, p.end(c, base, v, m, w, now)...)
-	}
-	base.Finding, base.Firing = v.found, true
-	complete := m.detailed && base.Evidence.ThrottlePercentage != nil
+
+	base.Finding = v.found
+	base.Firing = true
 	if v.found != v.active {
-		if (p.lasts(c, v.found, beginsAfter, now) || m.idle()) && complete {
-			delete(p.differing, c)
-			reports = append(reports, base)
-		}
-		return reports
+		return append(reports, p.beginProblem(c, base, m, now)...)
 	}
+
 	delete(p.differing, c)
-	base.Started = last.Since.Time
-	age := p.age(c, last, now)
-	switch {
-	case complete && (m.idle() || outdated(last, m, age)):
-		reports = append(reports, base)
-	case m.idle() && last.Evidence.ThrottlePercentage != nil && age >= idleRefresh:
-		base.Evidence = last.Evidence
-		base.Evidence.LastRunAt = m.LastRunAt
-		reports = append(reports, base)
-	}
-	return reports
+	return append(reports, p.repeatProblem(c, base, m, last, now)...)
 }
 
-// end handles a container whose measurements show no problem. Once the problem has been absent for
+// beginProblem returns the report of a new problem once the problem has lasted long enough and its
+// evidence is complete. There is no wait if the container's run has ended.
+func (p *Poller) beginProblem(c container, r workload.Report, m *measurements, now time.Time) []workload.Report {
+	lasted := p.hasLasted(c, r.Finding, beginsAfter, now)
+	confirmed := lasted || m.isIdle()
+	if !confirmed || !m.isComplete() {
+		return nil
+	}
+
+	delete(p.differing, c)
+	return []workload.Report{r}
+}
+
+// repeatProblem returns the report of a lasting problem if the last report needs an update.
+func (p *Poller) repeatProblem(c container, r workload.Report, m *measurements, last *v1alpha1.Observation, now time.Time) []workload.Report {
+	r.Started = last.Since.Time
+	age := p.reportAge(c, last, now)
+
+	hasNewEvidence := m.isComplete() && (m.isIdle() || isOutdated(last, m, age))
+	if hasNewEvidence {
+		return []workload.Report{r}
+	}
+
+	repeatsLastRun := m.isIdle() && last.Evidence.ThrottlePercentage != nil && age >= idleRefresh
+	if repeatsLastRun {
+		r.Evidence = last.Evidence
+		r.Evidence.LastRunAt = m.LastRunAt
+		return []workload.Report{r}
+	}
+
+	return nil
+}
+
+// endProblem handles a container whose measurements show no problem. Once the problem has been absent for
 // long enough, this method returns the report that withdraws it.
-func (p *Poller) end(c container, r workload.Report, v reading, m *measurements, w *v1alpha1.WorkloadWhisper, now time.Time) []workload.Report {
+func (p *Poller) endProblem(c container, r workload.Report, v reading, m *measurements, w *v1alpha1.WorkloadWhisper, now time.Time) []workload.Report {
 	if w == nil {
 		delete(p.differing, c)
 		return nil
 	}
+
 	r.NoLimit = value(workload.CurrentLimit(w, m.WorkloadEvidence)) == 0
-	wait := endsAfter
-	switch {
-	case v.active == "" && (!r.NoLimit || value(workload.Limit(w)) == 0):
+	limitRemoved := r.NoLimit && value(workload.Limit(w)) != 0
+	if v.active == "" && !limitRemoved {
 		delete(p.differing, c)
 		return nil
+	}
+
+	raisedEnough := v.raised && v.fits
+	lowersWithoutHistory := v.active == v1alpha1.LimitTooHigh && !lastReport(w).Evidence.WeekCovered
+	wait := endsAfter
+	switch {
 	case r.NoLimit: // Wait briefly, because a container that has just ended also shows no limit.
 		wait = beginsAfter
-	case m.budgetOff, v.raised && v.fits: // A user has fixed the problem, so resolve it at once.
+	case m.budgetOff, raisedEnough: // A user has fixed the problem, so resolve it at once.
 		wait = 0
-	case m.inherits, v.active == v1alpha1.LimitTooHigh && !lastReport(w).Evidence.WeekCovered: // The stored advice is not safe to follow.
+	case m.inherits, lowersWithoutHistory: // The stored advice is not safe to follow.
 		wait = 0
 	}
-	if !p.lasts(c, "", wait, now) {
+
+	if !p.hasLasted(c, "", wait, now) {
 		return nil
 	}
+
 	delete(p.differing, c)
 	r.Finding = cmp.Or(v.active, w.Spec.Finding)
 	return []workload.Report{r}
@@ -204,25 +242,41 @@ func (p *Poller) end(c container, r workload.Report, v reading, m *measurements,
 // awaitsEffect reports whether the limit has changed and w has no final measurement of the effect
 // yet. w may be nil.
 func awaitsEffect(w *v1alpha1.WorkloadWhisper, m *measurements) bool {
-	if w == nil || m.CPULimitCores == nil || workload.Limit(w) == nil || !event.SameLimit(value(workload.CurrentLimit(w, m.WorkloadEvidence)), *m.CPULimitCores) {
+	if w == nil || m.CPULimitCores == nil || workload.Limit(w) == nil {
 		return false
 	}
-	n := len(w.Status.Changes)
-	return !event.SameLimit(*workload.Limit(w), *m.CPULimitCores) || n > 0 && w.Status.Changes[n-1].MeasuredPercentage == nil
+
+	measuredLimit := *m.CPULimitCores
+	currentLimit := value(workload.CurrentLimit(w, m.WorkloadEvidence))
+	if !event.SameLimit(currentLimit, measuredLimit) {
+		return false
+	}
+
+	changes := w.Status.Changes
+	changeIsNew := !event.SameLimit(*workload.Limit(w), measuredLimit)
+	lastChangeUnmeasured := len(changes) > 0 && changes[len(changes)-1].MeasuredPercentage == nil
+
+	return changeIsNew || lastChangeUnmeasured
 }
 
-// effect returns a report of the throttling since the limit changed. The report is final after ten
+// reportEffect returns a report of the throttling since the limit changed. The report is final after ten
 // minutes at the new limit, or when the workload's run ends.
-func (p *Poller) effect(r workload.Report, m *measurements, w *v1alpha1.WorkloadWhisper, now time.Time) workload.Report {
+func (p *Poller) reportEffect(r workload.Report, m *measurements, w *v1alpha1.WorkloadWhisper, now time.Time) workload.Report {
 	wait := min(p.Window, effectAfter)
-	settled := event.SameLimit(*workload.Limit(w), *m.CPULimitCores) && workload.Unmeasured(w, now.Add(-wait)) && value(m.PeriodSeconds) >= (wait-interval).Seconds()
-	r.Firing, r.Interim, r.StopSeconds = true, !settled && !m.idle(), m.counts.meanThrottledSeconds()
+	changeIsRecorded := event.SameLimit(*workload.Limit(w), *m.CPULimitCores)
+	resultIsDue := workload.Unmeasured(w, now.Add(-wait))
+	measuredLongEnough := value(m.PeriodSeconds) >= (wait - interval).Seconds()
+	settled := changeIsRecorded && resultIsDue && measuredLongEnough
+
+	r.Firing = true
+	r.Interim = !settled && !m.isIdle()
+	r.StopSeconds = m.counts.meanThrottledSeconds()
 	return r
 }
 
-// lasts reports whether the measurements have shown the given finding for at least the given
+// hasLasted reports whether the measurements have shown the given finding for at least the given
 // duration. The timer starts over when the operator restarts.
-func (p *Poller) lasts(c container, finding v1alpha1.Finding, wait time.Duration, now time.Time) bool {
+func (p *Poller) hasLasted(c container, finding v1alpha1.Finding, wait time.Duration, now time.Time) bool {
 	d, ok := p.differing[c]
 	if !ok || d.finding != finding {
 		d = difference{finding, now}
@@ -231,29 +285,41 @@ func (p *Poller) lasts(c container, finding v1alpha1.Finding, wait time.Duration
 	return now.Sub(d.since) >= wait
 }
 
-// outdated reports whether a lasting problem must be reported again. It applies only to
+// isOutdated reports whether a lasting problem must be reported again. It applies only to
 // running containers.
-func outdated(last *v1alpha1.Observation, m *measurements, age time.Duration) bool {
-	differ := func(a, b *float64, share float64) bool {
-		return math.Abs(value(a)-value(b)) > share*max(value(a), value(b))
-	}
+func isOutdated(last *v1alpha1.Observation, m *measurements, age time.Duration) bool {
 	e := &last.Evidence
+
 	// The evidence of a new workload covers only a few minutes, so rewrite it whenever the measured
 	// time has doubled.
-	maxAge := max(idleRefresh, min(refresh, time.Duration(value(e.PeriodSeconds))*time.Second))
+	measuredTime := time.Duration(value(e.PeriodSeconds)) * time.Second
+	maxAge := max(idleRefresh, min(refresh, measuredTime))
 	if e.LastRunAt != nil {
 		maxAge = idleRefresh
 	}
+
 	reportedHarm := impact.OfWorkload(owner.Ref{}, last.Finding, *e, nil)
 	harmChanged := impact.HasChanged(reportedHarm, cmp.Or(m.AlertImpact, impact.None()))
+	limitChanged := differByMoreThan(0.02, e.CPULimitCores, m.CPULimitCores)
 
-	return age >= maxAge || harmChanged || differ(e.CPULimitCores, m.CPULimitCores, 0.02) ||
-		differ(cmp.Or(e.NeededCPULimitCores, e.NextCPULimitCores), m.NeededCPULimitCores, 0) || differ(e.RunningCPULimitCores, m.RunningCPULimitCores, 0) ||
-		e.RecommendedIsStep != m.RecommendedIsStep || e.StartupOnly != m.StartupOnly || e.WeekCovered != m.WeekCovered
+	reportedNeed := cmp.Or(e.NeededCPULimitCores, e.NextCPULimitCores)
+	needChanged := differByMoreThan(0, reportedNeed, m.NeededCPULimitCores) ||
+		differByMoreThan(0, e.RunningCPULimitCores, m.RunningCPULimitCores)
+	caveatsChanged := e.RecommendedIsStep != m.RecommendedIsStep ||
+		e.StartupOnly != m.StartupOnly ||
+		e.WeekCovered != m.WeekCovered
+
+	return age >= maxAge || harmChanged || limitChanged || needChanged || caveatsChanged
 }
 
-// age returns the time since a problem was last reported. An unchanged report leaves the stored time
+// differByMoreThan reports whether two values differ by more than a share of the higher value. A nil
+// value counts as 0.
+func differByMoreThan(share float64, a, b *float64) bool {
+	return math.Abs(value(a)-value(b)) > share*max(value(a), value(b))
+}
+
+// reportAge returns the time since a problem was last reported. An unchanged report leaves the stored time
 // as it is.
-func (p *Poller) age(c container, last *v1alpha1.Observation, now time.Time) time.Duration {
+func (p *Poller) reportAge(c container, last *v1alpha1.Observation, now time.Time) time.Duration {
 	return min(now.Sub(last.ObservedAt.Time), now.Sub(p.reported[c]))
 }

@@ -20,7 +20,9 @@ func (s selection) observedHours() string {
 }
 
 // storedHours returns the hours of data that the queried server has.
-func (s selection) storedHours() string { return s.week("count_over_time", "cpu_usage_cores:max1h") }
+func (s selection) storedHours() string {
+	return s.overWeek("count_over_time", "cpu_usage_cores:max1h")
+}
 
 // coveredWeek returns the containers whose history reaches back a week and has no long gap.
 func (s selection) coveredWeek() string {
@@ -34,30 +36,34 @@ func (p *Poller) CheckRetention(ctx context.Context) *Problem {
 	const fix = "set the retention of the Prometheus that evaluates kernel-gossip's rules to at least 8d (spec.retention, or --storage.tsdb.retention.time)"
 	p.checking.Lock()
 	defer p.checking.Unlock()
+
 	now := p.Now()
-	of, err := p.Client.locate(ctx, p.identity(), now)
+	of, err := p.Client.locateCluster(ctx, p.identity(), now)
 	if err != nil {
 		return nil
 	}
+
 	s := selectSeries(of, "", p.Window)
 	if covered, err := p.Client.Query(ctx, "count("+s.coveredWeek()+")", now); err != nil || len(covered) > 0 {
 		return nil
 	}
-	if retention, ok := p.Client.retention(ctx); ok && time.Duration(retention) < neededRetention {
+	if retention, ok := p.Client.readRetention(ctx); ok && time.Duration(retention) < neededRetention {
 		return &Problem{fmt.Sprintf("Prometheus has a retention of %s, but a lower limit or request needs a week of history", retention), fix}
 	}
+
 	// With remote write, the queried server has more hours than the rules could see. The rules also
 	// shorten the history on purpose, after a time of unknown demand.
 	fewerHours := s.observedHours() + " < " + s.storedHours() + " - 12 unless on (" + byContainer + ") " + s.record("history_shortened:bool")
 	if short, err := p.Client.Query(ctx, "max("+fewerHours+")", now); err == nil && len(short) > 0 {
 		return &Problem{fmt.Sprintf("the rules are evaluated with a retention of about %.0f hours, but a lower limit or request needs a week of history", float64(short[0].Value)), fix}
 	}
+
 	return nil
 }
 
-// retention returns the server's retention time. Only Prometheus itself reports it, in a form such
+// readRetention returns the server's retention time. Only Prometheus itself reports it, in a form such
 // as "1d" or "15d or 10GiB".
-func (c *Client) retention(ctx context.Context) (model.Duration, bool) {
+func (c *Client) readRetention(ctx context.Context) (model.Duration, bool) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	info, err := c.api.Runtimeinfo(ctx)

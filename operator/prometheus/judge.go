@@ -36,42 +36,60 @@ func (m *measurements) judge(last *v1alpha1.Observation) reading {
 		before := last.Evidence.CPULimitCores
 		v.active = last.Finding
 		v.raised = before != nil && !covers(*before, current)
-		m.keep(last.Evidence)
+		m.keepLongerHistory(last.Evidence)
 	}
+
 	if current == 0 || m.budgetOff || m.inherits {
 		return v
 	}
+
 	stillTooLow := !v.raised && (v.active == v1alpha1.LimitTooLow || v.active == v1alpha1.LimitUntold)
-	backlog := m.backlogShare > limit.BacklogShare
+	demandUnknown := m.backlogShare > limit.BacklogShare
 	if stillTooLow && v.active == v1alpha1.LimitUntold {
-		backlog = m.backlogShare > limit.StillBacklogShare || m.idle()
+		demandUnknown = m.backlogShare > limit.StillBacklogShare || m.isIdle()
 	}
 	if m.NeededCPULimitCores == nil {
-		if v.known = backlog; backlog {
+		v.known = demandUnknown
+		if demandUnknown {
 			v.found = v1alpha1.LimitUntold
 		}
 		return v
 	}
+
 	recommended := *m.NeededCPULimitCores
 	v.fits = !limit.TooLow(current, recommended, stillTooLow)
 	if v.fits {
-		if limit.TooHigh(current, recommended, v.active == v1alpha1.LimitTooHigh) && m.mayLower() {
+		wasTooHigh := v.active == v1alpha1.LimitTooHigh
+		if limit.TooHigh(current, recommended, wasTooHigh) && m.mayLower() {
 			v.found = v1alpha1.LimitTooHigh
 		}
 		return v
 	}
-	if m.negligible(current) {
+
+	if m.isThrottlingNegligible(current) {
 		return v
 	}
-	running := m.RunningCPULimitCores
+
 	stillWarning := stillTooLow && !last.Evidence.StartupOnly
-	m.StartupOnly = m.StartupCPULimitCores != nil && !limit.TooLow(current, value(running), stillWarning) && !covers(m.costlyShortRunCores, current)
+	m.StartupOnly = m.slowsOnlyStartup(current, stillWarning)
+	knownToFitAfterStartup := m.StartupOnly && m.RunningCPULimitCores != nil
 	v.found = v1alpha1.LimitTooLow
-	if backlog && (!m.StartupOnly || running == nil) {
+	if demandUnknown && !knownToFitAfterStartup {
 		v.found = v1alpha1.LimitUntold
 		m.RecommendedIsStep = m.RecommendedIsStep || limit.ExceedsStep(current, recommended)
 	}
+
 	return v
+}
+
+// slowsOnlyStartup reports whether a limit that is too low is enough after the container's startup. If
+// the last report said otherwise (stillWarning), a lower threshold applies.
+func (m *measurements) slowsOnlyStartup(current float64, stillWarning bool) bool {
+	startupNeedsMore := m.StartupCPULimitCores != nil
+	tooLowAfterStartup := limit.TooLow(current, value(m.RunningCPULimitCores), stillWarning)
+	slowsShortRuns := covers(m.costlyShortRunCores, current)
+
+	return startupNeedsMore && !tooLowAfterStartup && !slowsShortRuns
 }
 
 // covers reports whether the first limit is at least as high as the second, allowing for rounding.
@@ -81,35 +99,52 @@ func covers(cores, other float64) bool { return cores >= other || event.SameLimi
 func (m *measurements) mayLower() bool {
 	stricterBudget := m.UnappliedBudgetPercentage != nil && *m.UnappliedBudgetPercentage < value(m.BudgetPercentage)
 	step := m.RecommendedIsStep || slices.ContainsFunc(m.recorded, func(r recommendation) bool { return r.step })
-	return m.WeekCovered && m.knownHours >= limit.WeekHours && !m.recentBacklog && !step && !stricterBudget
+	knowsWholeWeek := m.WeekCovered && m.knownHours >= limit.WeekHours
+
+	return knowsWholeWeek && !m.recentBacklog && !step && !stricterBudget
 }
 
-// negligible reports whether the throttling at the current limit is known to cost almost no time.
-func (m *measurements) negligible(current float64) bool {
+// isThrottlingNegligible reports whether the throttling at the current limit is known to cost almost no time.
+func (m *measurements) isThrottlingNegligible(current float64) bool {
 	if m.costlyCores != nil {
 		return !covers(*m.costlyCores, current)
 	}
+
 	// Without the recording rules, use the counters of the measured window.
-	c, seconds := m.counts, value(m.PeriodSeconds)
-	if c.throttledSeconds == nil || c.usedSeconds == nil || seconds == 0 || m.requestedBudget != nil && *m.requestedBudget < 100*limit.Budget {
+	c := m.counts
+	seconds := value(m.PeriodSeconds)
+	measured := c.throttledSeconds != nil && c.usedSeconds != nil && seconds != 0
+	stricterBudget := m.requestedBudget != nil && *m.requestedBudget < 100*limit.Budget
+	if !measured || stricterBudget {
 		return false
 	}
 	if m.Replicas != nil {
 		seconds *= float64(*m.Replicas)
 	}
+
 	return limit.Negligible(*c.throttledSeconds/seconds, *c.usedSeconds/seconds)
 }
 
-// keep retains the recommended limit from the last report's evidence if that evidence covers more
+// keepLongerHistory retains the recommended limit from the last report's evidence if that evidence covers more
 // hours than the measurements do. That happens if Prometheus is new or has lost its data. The
 // operator must then not lower the limit or end the finding until Prometheus has a day of data.
-func (m *measurements) keep(e v1alpha1.WorkloadEvidence) {
-	if value(m.ObservedHours) >= min(value(e.ObservedHours), workload.Day)-1 || value(m.NeededCPULimitCores) > value(e.NeededCPULimitCores) || e.NeededCPULimitCores == nil {
+func (m *measurements) keepLongerHistory(e v1alpha1.WorkloadEvidence) {
+	requiredHours := min(value(e.ObservedHours), workload.Day) - 1
+	hasEnoughHistory := value(m.ObservedHours) >= requiredHours
+	needsMoreNow := value(m.NeededCPULimitCores) > value(e.NeededCPULimitCores)
+	if hasEnoughHistory || needsMoreNow || e.NeededCPULimitCores == nil {
 		return
 	}
-	m.ObservedHours, m.NeededCPULimitCores, m.NeededCPULimitSource = e.ObservedHours, e.NeededCPULimitCores, e.NeededCPULimitSource
-	m.RecommendedIsStep, m.StartupCPULimitCores, m.RunningCPULimitCores = e.RecommendedIsStep, e.StartupCPULimitCores, e.RunningCPULimitCores
-	m.BudgetPercentage, m.Curve, m.backlogShare = e.BudgetPercentage, e.Curve, 0
+
+	m.ObservedHours = e.ObservedHours
+	m.NeededCPULimitCores = e.NeededCPULimitCores
+	m.NeededCPULimitSource = e.NeededCPULimitSource
+	m.RecommendedIsStep = e.RecommendedIsStep
+	m.StartupCPULimitCores = e.StartupCPULimitCores
+	m.RunningCPULimitCores = e.RunningCPULimitCores
+	m.BudgetPercentage = e.BudgetPercentage
+	m.Curve = e.Curve
+	m.backlogShare = 0
 	m.costlyCores = new(max(value(m.costlyCores), value(e.CPULimitCores)))
 }
 
@@ -124,8 +159,10 @@ func (m *measurements) evidence(finding v1alpha1.Finding) v1alpha1.WorkloadEvide
 		e.NeededMemoryLimitBytes = new(memoryMargin * *e.NeededMemoryRequestBytes)
 	}
 	if finding == v1alpha1.LimitUntold {
-		e.NeededCPULimitCores, e.NextCPULimitCores = nil, e.NeededCPULimitCores
+		e.NextCPULimitCores = e.NeededCPULimitCores
+		e.NeededCPULimitCores = nil
 	}
+
 	switch {
 	case e.RecommendedIsStep || e.StartupOnly: // The curve and the recommended limit are based on different periods.
 		e.Curve = nil
@@ -136,5 +173,6 @@ func (m *measurements) evidence(finding v1alpha1.Finding) v1alpha1.WorkloadEvide
 	default: // If the demand is unknown, throttling at lower limits can't be predicted.
 		e.Curve = []v1alpha1.CurvePoint{{LimitCores: *e.NextCPULimitCores, ThrottlePercentage: 100 * limit.Budget}}
 	}
+
 	return e
 }

@@ -17,8 +17,8 @@ type container struct{ namespace, kind, workload, name string }
 // owner returns the container's workload.
 func (c container) owner() container { return container{c.namespace, c.kind, c.workload, ""} }
 
-// folded returns the container with its kind in lower case, because some stores change the case.
-func (c container) folded() container {
+// withLowerKind returns the container with its kind in lower case, because some stores change the case.
+func (c container) withLowerKind() container {
 	c.kind = strings.ToLower(c.kind)
 	return c
 }
@@ -73,13 +73,16 @@ type recommendation struct {
 	budget        *float64 // in percent
 }
 
-// idle reports whether no replica of the container is running.
-func (m *measurements) idle() bool { return m.LastRunAt != nil }
+// isIdle reports whether no replica of the container is running.
+func (m *measurements) isIdle() bool { return m.LastRunAt != nil }
 
-// recommend sets the recommended limit to the highest candidate. The recorded limits lag by
+// isComplete reports whether the measurements have all the evidence that a report needs.
+func (m *measurements) isComplete() bool { return m.detailed && m.ThrottlePercentage != nil }
+
+// chooseNeededLimit sets the recommended limit to the highest candidate. The recorded limits lag by
 // minutes, so the exporters' current limits are candidates too. That does not apply if the recorded
 // limits come from histograms.
-func (m *measurements) recommend() {
+func (m *measurements) chooseNeededLimit() {
 	candidates := m.recorded
 	if len(candidates) == 0 || candidates[0].fromReplicas {
 		for _, r := range m.present {
@@ -87,10 +90,12 @@ func (m *measurements) recommend() {
 			candidates = append(candidates, r)
 		}
 	}
+
 	var highest recommendation
 	var startup, running float64
 	for _, r := range candidates {
-		if r.cores > highest.cores || r.cores == highest.cores && r.step {
+		winsTie := r.cores == highest.cores && r.step
+		if r.cores > highest.cores || winsTie {
 			highest = r
 		}
 		if r.startup {
@@ -99,10 +104,14 @@ func (m *measurements) recommend() {
 			running = max(running, r.cores)
 		}
 	}
+
 	if highest.cores == 0 {
 		return
 	}
-	m.NeededCPULimitCores, m.RecommendedIsStep, m.BudgetPercentage = &highest.cores, highest.step, highest.budget
+
+	m.NeededCPULimitCores = &highest.cores
+	m.RecommendedIsStep = highest.step
+	m.BudgetPercentage = highest.budget
 	if highest.fromReplicas {
 		m.NeededCPULimitSource = workload.FromReplicas
 	}
@@ -112,6 +121,7 @@ func (m *measurements) recommend() {
 			m.RunningCPULimitCores = &running
 		}
 	}
+
 	if m.requestedBudget != nil && value(m.BudgetPercentage) != *m.requestedBudget {
 		m.UnappliedBudgetPercentage = m.requestedBudget
 	}
@@ -121,8 +131,11 @@ func (m *measurements) recommend() {
 // labels "phase", "step", "source" and "budget".
 func recommendationOf(v *model.Sample) recommendation {
 	r := recommendation{
-		cores: value(inRange(v, workload.MaxCores)), startup: v.Metric["phase"] == "startup", step: v.Metric["step"] == "true",
-		fromReplicas: v.Metric["source"] == workload.FromReplicas, budget: budgetOf(v),
+		cores:        value(inRange(v, workload.MaxCores)),
+		startup:      v.Metric["phase"] == "startup",
+		step:         v.Metric["step"] == "true",
+		fromReplicas: v.Metric["source"] == workload.FromReplicas,
+		budget:       budgetOf(v),
 	}
 	if r.budget == nil {
 		r.budget = new(100 * limit.Budget)

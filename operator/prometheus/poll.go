@@ -13,7 +13,7 @@ import (
 // Prometheus may also have the alerts and workloads of other clusters.
 func (p *Poller) Poll(ctx context.Context) {
 	now := p.Now()
-	found, err := p.Client.locate(ctx, p.identity(), now)
+	found, err := p.Client.locateCluster(ctx, p.identity(), now)
 	var alertsErr error
 	if err == nil {
 		p.cluster = found
@@ -22,14 +22,18 @@ func (p *Poller) Poll(ctx context.Context) {
 	} else {
 		p.countFailure(ctx, "clusters")
 	}
+
 	// After a failure, the previous alerts are repeated so that their findings don't end.
-	p.warn(ctx, "Failed to update the findings about firing alerts; retrying in the next poll", errors.Join(alertsErr, p.reportAlerts(ctx)))
+	reportErr := p.reportAlerts(ctx)
+	p.warnOnError(ctx, "Failed to update the findings about firing alerts; retrying in the next poll", errors.Join(alertsErr, reportErr))
+
 	if err == nil {
 		err = p.pollWorkloads(ctx, now)
 	}
-	p.warn(ctx, "Failed to update the findings about workloads; retrying in the next poll", err)
+	p.warnOnError(ctx, "Failed to update the findings about workloads; retrying in the next poll", err)
+
 	if ctx.Err() == nil {
-		p.outcome.Store(p.conclude(ctx, found, cmp.Or(err, alertsErr), now))
+		p.outcome.Store(p.concludePoll(ctx, found, cmp.Or(err, alertsErr), now))
 	}
 }
 
@@ -40,7 +44,7 @@ func (p *Poller) reportAlerts(ctx context.Context) error {
 
 func (p *Poller) identity() identity { return identity{name: p.Cluster, podUID: p.PodUID} }
 
-func (p *Poller) warn(ctx context.Context, message string, err error) {
+func (p *Poller) warnOnError(ctx context.Context, message string, err error) {
 	if err == nil || ctx.Err() != nil {
 		return
 	}
@@ -57,11 +61,11 @@ func (p *Poller) countFailure(ctx context.Context, about string) {
 	}
 }
 
-// read returns the metrics of this cluster's workloads.
-func (p *Poller) read(ctx context.Context, at time.Time, wanted func(container, measurements) bool) (map[container]*measurements, error) {
+// readWorkloads returns the metrics of this cluster's workloads.
+func (p *Poller) readWorkloads(ctx context.Context, at time.Time, wanted func(container, measurements) bool) (map[container]*measurements, error) {
 	s := selectSeries(p.cluster, "", p.Window)
 	s.includeIdle = true
-	return p.Client.read(ctx, s, at, wanted, func(q query, err error) {
+	return p.Client.readMeasurements(ctx, s, at, wanted, func(q query, err error) {
 		p.countFailure(ctx, q.about)
 		if q.optional {
 			p.Logger.WarnContext(ctx, "An optional query failed; recommendations are computed without its result", "about", q.about, "err", err)

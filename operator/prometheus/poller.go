@@ -80,12 +80,18 @@ func New(o Options) *Poller {
 	o.Interval = cmp.Or(o.Interval, interval)
 	factory := promauto.With(o.Registerer)
 	return &Poller{
-		Options: o, differing: map[container]difference{}, idle: map[container]idleState{}, reported: map[container]time.Time{}, firing: map[string]Alert{},
+		Options:   o,
+		differing: map[container]difference{},
+		idle:      map[container]idleState{},
+		reported:  map[container]time.Time{},
+		firing:    map[string]Alert{},
 		failures: factory.NewCounterVec(prometheus.CounterOpts{
-			Name: "kernel_gossip_operator_prometheus_query_failures_total", Help: "Queries for which Prometheus returned no complete response, by subject.",
+			Name: "kernel_gossip_operator_prometheus_query_failures_total",
+			Help: "Queries for which Prometheus returned no complete response, by subject.",
 		}, []string{"about"}),
 		last: factory.NewGauge(prometheus.GaugeOpts{
-			Name: "kernel_gossip_operator_prometheus_last_answer_timestamp_seconds", Help: "Time at which Prometheus last returned complete results for all workloads.",
+			Name: "kernel_gossip_operator_prometheus_last_answer_timestamp_seconds",
+			Help: "Time at which Prometheus last returned complete results for all workloads.",
 		}),
 	}
 }
@@ -103,7 +109,7 @@ func (p *Poller) Start(ctx context.Context) error {
 		case <-polls.C:
 			p.Poll(ctx)
 		case <-time.After(interval): // The finding about an alert expires unless the alert is repeated.
-			p.warn(ctx, "Failed to renew the findings about firing alerts", p.reportAlerts(ctx))
+			p.warnOnError(ctx, "Failed to renew the findings about firing alerts", p.reportAlerts(ctx))
 		}
 	}
 }

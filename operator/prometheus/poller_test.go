@@ -262,16 +262,16 @@ func TestAlerts(t *testing.T) {
 // After an exporter's outage, the first query result does not end a finding immediately.
 func TestMissingSeriesDoNotResolveFindings(t *testing.T) {
 	p, c, now := newBed(t).poller, container{"shop", "Deployment", "web", "app"}, time.Now()
-	assert.False(t, p.lasts(c, absent, goneAfter, now))
-	assert.False(t, p.lasts(c, "", endsAfter, now.Add(time.Hour)))
-	assert.True(t, p.lasts(c, "", endsAfter, now.Add(time.Hour+endsAfter)))
+	assert.False(t, p.hasLasted(c, absent, goneAfter, now))
+	assert.False(t, p.hasLasted(c, "", endsAfter, now.Add(time.Hour)))
+	assert.True(t, p.hasLasted(c, "", endsAfter, now.Add(time.Hour+endsAfter)))
 }
 
 // An earlier release recommended a lower limit after a day. Such a finding ends with the first poll.
 func TestALowerLimitWithoutAWeekIsWithdrawn(t *testing.T) {
 	b := newBed(t)
 	b.limit, b.enough = 4, 1
-	r := container{"shop", "Deployment", "web", "app"}.report()
+	r := container{"shop", "Deployment", "web", "app"}.newReport()
 	r.Finding, r.Firing, r.Started = v1alpha1.LimitTooHigh, true, b.now
 	r.Evidence = v1alpha1.WorkloadEvidence{ThrottlePercentage: new(0.0), CPULimitCores: new(4.0), NeededCPULimitCores: new(1.0), ObservedHours: new(25.0)}
 	require.NoError(t, b.dir.AcceptWorkload(t.Context(), r))

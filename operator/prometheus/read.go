@@ -29,20 +29,22 @@ type Workload struct {
 func (c *Client) Workloads(ctx context.Context, name, namespace string, at time.Time) ([]Workload, error) {
 	if name != "" { // Try the usual cluster label first, to avoid a query across all clusters.
 		label := model.LabelName(cmp.Or(c.locator.Label, defaultClusterLabel))
-		all, err := c.workloads(ctx, cluster{selector: model.LabelSet{label: model.LabelValue(name)}}, namespace, at)
+		all, err := c.listWorkloads(ctx, cluster{selector: model.LabelSet{label: model.LabelValue(name)}}, namespace, at)
 		if err != nil || len(all) > 0 {
 			return all, err
 		}
 	}
-	found, err := c.locate(ctx, identity{name: name, acceptOnly: true}, at)
+
+	found, err := c.locateCluster(ctx, identity{name: name, acceptOnly: true}, at)
 	if err != nil {
 		return nil, err
 	}
-	return c.workloads(ctx, found, namespace, at)
+
+	return c.listWorkloads(ctx, found, namespace, at)
 }
 
-func (c *Client) workloads(ctx context.Context, of cluster, namespace string, at time.Time) ([]Workload, error) {
-	found, err := c.read(ctx, selectSeries(of, namespace, time.Hour), at, nil, nil)
+func (c *Client) listWorkloads(ctx context.Context, of cluster, namespace string, at time.Time) ([]Workload, error) {
+	found, err := c.readMeasurements(ctx, selectSeries(of, namespace, time.Hour), at, nil, nil)
 	var all []Workload
 	for id, m := range found {
 		if m.inherits {
@@ -58,30 +60,53 @@ func (c *Client) workloads(ctx context.Context, of cluster, namespace string, at
 // at different times need separate queries.
 const maxEndedRuns = 10
 
-// read returns the measurements of all selected containers. It returns an error if a required query
+// readMeasurements returns the measurements of all selected containers. It returns an error if a required query
 // fails or has a partial result. The callback wanted selects the containers that also get details.
 // If that callback is nil, all containers get details. The optional callback failed is called for
 // each failed query.
-func (c *Client) read(ctx context.Context, s selection, at time.Time, wanted func(container, measurements) bool, failed func(query, error)) (map[container]*measurements, error) {
-	r, all := reader{c, failed}, map[container]*measurements{}
-	if err := r.run(ctx, at, all, append(s.containers(), s.deciding()...)...); err != nil {
+func (c *Client) readMeasurements(ctx context.Context, s selection, at time.Time, wanted func(container, measurements) bool, failed func(query, error)) (map[container]*measurements, error) {
+	r := reader{c, failed}
+	all := map[container]*measurements{}
+	if err := r.runQueries(ctx, at, all, append(s.containerQueries(), s.decidingQueries()...)...); err != nil {
 		return nil, err
 	}
 	s = s.withLongLived(all)
-	if err := r.run(ctx, at, all, s.lowering()...); err != nil {
+	if err := r.runQueries(ctx, at, all, s.loweringQueries()...); err != nil {
 		return nil, err
 	}
 
-	// The details of an idle container are queried at the time when its last run ended, so
-	// containers are grouped by that time. The key 0 is for running containers.
+	for _, m := range all {
+		m.chooseNeededLimit()
+	}
+
+	// The details of an idle container are queried at the time when its last run ended.
+	groups := groupByEndOfRun(all, wanted)
+	ends := slices.Sorted(maps.Keys(groups))
+	for _, end := range ends[:min(len(ends), 1+maxEndedRuns)] {
+		queryTime := at
+		s.afterRun = end != 0
+		if s.afterRun {
+			queryTime = time.Unix(end, 0)
+		}
+		if err := r.readDetails(ctx, s, queryTime, groups[end]); err != nil {
+			return nil, err
+		}
+	}
+
+	return all, nil
+}
+
+// groupByEndOfRun groups the wanted containers by the Unix time at which their last run ended. The key
+// 0 is for running containers. If wanted is nil, all containers are wanted.
+func groupByEndOfRun(all map[container]*measurements, wanted func(container, measurements) bool) map[int64]map[container]*measurements {
 	groups := map[int64]map[container]*measurements{}
 	for id, m := range all {
-		m.recommend()
 		if wanted != nil && !wanted(id, *m) {
 			continue
 		}
+
 		var end int64
-		if m.idle() {
+		if m.isIdle() {
 			end = m.LastRunAt.Unix()
 		}
 		if groups[end] == nil {
@@ -89,17 +114,8 @@ func (c *Client) read(ctx context.Context, s selection, at time.Time, wanted fun
 		}
 		groups[end][id] = m
 	}
-	ends := slices.Sorted(maps.Keys(groups))
-	for _, end := range ends[:min(len(ends), 1+maxEndedRuns)] {
-		then := at
-		if s.afterRun = end != 0; s.afterRun {
-			then = time.Unix(end, 0)
-		}
-		if err := r.details(ctx, s, then, groups[end]); err != nil {
-			return nil, err
-		}
-	}
-	return all, nil
+
+	return groups
 }
 
 // reader runs queries and stores their results in measurements.
@@ -108,7 +124,8 @@ type reader struct {
 	failed func(query, error) // may be nil
 }
 
-func (r reader) run(ctx context.Context, at time.Time, into map[container]*measurements, queries ...query) error {
+// runQueries runs the queries in order, and stops if a required query fails.
+func (r reader) runQueries(ctx context.Context, at time.Time, into map[container]*measurements, queries ...query) error {
 	for _, q := range queries {
 		found, err := r.client.Query(ctx, q.expr, at)
 		if err != nil && r.failed != nil {
@@ -117,29 +134,52 @@ func (r reader) run(ctx context.Context, at time.Time, into map[container]*measu
 		if err != nil && !q.optional {
 			return fmt.Errorf("asking Prometheus about %s: %w", q.about, err)
 		}
-		byOwner := map[container]*model.Sample{}
-		for _, v := range found {
-			id := container{string(v.Metric["namespace"]), owner.CanonicalKind(string(v.Metric["workload_kind"])), string(v.Metric["workload"]), string(v.Metric["container"])}
-			if q.discovers && into[id] == nil && id.report().Validate() == nil {
-				into[id] = &measurements{podLevel: id.name == "", batch: owner.NewRef(id.namespace, id.kind, id.workload).IsBatch()}
-			}
-			if q.perOwner {
-				byOwner[id.owner()] = v
-			} else if m := into[id]; m != nil {
-				q.take(m, v)
-			}
-		}
-		for id, m := range into {
-			if v := cmp.Or(byOwner[id.owner()], byOwner[container{namespace: id.namespace}]); v != nil {
-				q.take(m, v)
-			}
-		}
+		q.storeResult(found, into)
 	}
 	return nil
 }
 
-// details reads the rest of the evidence of some containers.
-func (r reader) details(ctx context.Context, s selection, at time.Time, some map[container]*measurements) error {
+// storeResult stores each sample of a query's result in the measurements of the containers that the
+// sample is about.
+func (q query) storeResult(result model.Vector, into map[container]*measurements) {
+	ofOwner := map[container]*model.Sample{}
+	for _, sample := range result {
+		id := containerOf(sample)
+		isNew := q.discovers && into[id] == nil
+		if isNew && id.newReport().Validate() == nil {
+			into[id] = &measurements{
+				podLevel: id.name == "",
+				batch:    owner.NewRef(id.namespace, id.kind, id.workload).IsBatch(),
+			}
+		}
+
+		if q.perOwner {
+			ofOwner[id.owner()] = sample
+		} else if m := into[id]; m != nil {
+			q.take(m, sample)
+		}
+	}
+
+	for id, m := range into {
+		ofWorkload := ofOwner[id.owner()]
+		ofNamespace := ofOwner[container{namespace: id.namespace}]
+		if sample := cmp.Or(ofWorkload, ofNamespace); sample != nil {
+			q.take(m, sample)
+		}
+	}
+}
+
+func containerOf(sample *model.Sample) container {
+	return container{
+		namespace: string(sample.Metric["namespace"]),
+		kind:      owner.CanonicalKind(string(sample.Metric["workload_kind"])),
+		workload:  string(sample.Metric["workload"]),
+		name:      string(sample.Metric["container"]),
+	}
+}
+
+// readDetails reads the rest of the evidence of some containers.
+func (r reader) readDetails(ctx context.Context, s selection, at time.Time, some map[container]*measurements) error {
 	// runFor runs queries for the containers that meet a condition, if there are any.
 	runFor := func(condition func(*measurements) bool, queries func(selection) []query) error {
 		chosen := maps.Clone(some)
@@ -147,53 +187,77 @@ func (r reader) details(ctx context.Context, s selection, at time.Time, some map
 		if len(chosen) == 0 {
 			return nil
 		}
-		return r.run(ctx, at, chosen, queries(s.only(slices.Collect(maps.Keys(chosen))))...)
+		narrowed := s.narrowTo(slices.Collect(maps.Keys(chosen)))
+		return r.runQueries(ctx, at, chosen, queries(narrowed)...)
 	}
-	if err := r.run(ctx, at, some, s.only(slices.Collect(maps.Keys(some))).details()...); err != nil {
+
+	narrowed := s.narrowTo(slices.Collect(maps.Keys(some)))
+	if err := r.runQueries(ctx, at, some, narrowed.detailQueries()...); err != nil {
 		return err
 	}
+
 	unmeasured := func(m *measurements) bool { return m.PeriodSeconds == nil && m.counts.periods == 0 }
 	for _, window := range s.windows() {
-		if err := runFor(unmeasured, func(s selection) []query { return s.throttling(window) }); err != nil {
+		if err := runFor(unmeasured, func(s selection) []query { return s.throttlingQueries(window) }); err != nil {
 			return err
 		}
 	}
+
 	for _, m := range some {
 		m.takeCounts()
 		m.ReadyCPUs = m.readyCPUs()
 		m.detailed = true
 	}
-	if err := runFor(func(m *measurements) bool { return m.podLevel }, selection.sharers); err != nil {
+
+	if err := runFor(func(m *measurements) bool { return m.podLevel }, selection.sharerQueries); err != nil {
 		return err
 	}
 	if err := runFor((*measurements).isServiceAtLimit, selection.earlierUsage); err != nil {
 		return err
 	}
+
 	young := func(m *measurements) bool { return value(m.ObservedHours) < 2 }
 	return runFor(young, func(s selection) []query { return []query{s.lastHour()} })
 }
 
-func (c container) report() workload.Report {
-	return workload.Report{Namespace: c.namespace, Kind: c.kind, Name: c.workload, Container: c.name, Measured: true, Sender: event.Sender{Reporter: event.Operator}}
+func (c container) newReport() workload.Report {
+	return workload.Report{
+		Namespace: c.namespace,
+		Kind:      c.kind,
+		Name:      c.workload,
+		Container: c.name,
+		Measured:  true,
+		Sender:    event.Sender{Reporter: event.Operator},
+	}
 }
 
 // Containers returns the number of this cluster's containers, and the time of the latest scrape.
 // The arguments name and podUID have the meaning of Options.Cluster and Options.PodUID.
 func (c *Client) Containers(ctx context.Context, name, podUID string, at time.Time) (n int, scraped time.Time, err error) {
-	of, err := c.locate(ctx, identity{name: name, podUID: podUID}, at)
+	of, err := c.locateCluster(ctx, identity{name: name, podUID: podUID}, at)
 	if err != nil {
 		return 0, scraped, err
 	}
+
 	info := "kernel_gossip_container_info{" + of.matchers() + "}"
-	var values [2]float64
-	for i, expr := range []string{"count(group by (" + byPod + ") (" + info + "))", "max(timestamp(" + info + "))"} {
-		found, err := c.Query(ctx, expr, at)
-		if err != nil {
-			return 0, scraped, fmt.Errorf("asking Prometheus about containers: %w", err)
-		}
-		for _, v := range found {
-			values[i] = float64(v.Value)
-		}
+	containers, err := c.queryNumber(ctx, "count(group by ("+byPod+") ("+info+"))", at)
+	if err != nil {
+		return 0, scraped, fmt.Errorf("asking Prometheus about containers: %w", err)
 	}
-	return int(values[0]), time.Unix(int64(values[1]), 0), nil
+
+	lastScrape, err := c.queryNumber(ctx, "max(timestamp("+info+"))", at)
+	if err != nil {
+		return 0, scraped, fmt.Errorf("asking Prometheus about containers: %w", err)
+	}
+
+	return int(containers), time.Unix(int64(lastScrape), 0), nil
+}
+
+// queryNumber returns the result of a query for a single value, or 0 if the result is empty.
+func (c *Client) queryNumber(ctx context.Context, expr string, at time.Time) (float64, error) {
+	found, err := c.Query(ctx, expr, at)
+	if err != nil || len(found) == 0 {
+		return 0, err
+	}
+	return float64(found[len(found)-1].Value), nil
 }

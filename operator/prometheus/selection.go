@@ -43,21 +43,24 @@ func selectSeries(of cluster, namespace string, window time.Duration) selection 
 	if namespace != "" {
 		s.own += fmt.Sprintf(",namespace=%q", namespace)
 	}
-	return s.only(nil)
+	return s.narrowTo(nil)
 }
 
-// only narrows the selection to the namespaces and workloads of the given containers, if their
+// narrowTo narrows the selection to the namespaces and workloads of the given containers, if their
 // names fit into a URL.
-func (s selection) only(some []container) selection {
+func (s selection) narrowTo(some []container) selection {
 	var namespaces, workloads []string
 	for _, c := range some {
-		namespaces, workloads = append(namespaces, c.namespace), append(workloads, regexp.QuoteMeta(c.workload))
+		namespaces = append(namespaces, c.namespace)
+		workloads = append(workloads, regexp.QuoteMeta(c.workload))
 	}
 	s.own += oneOf("namespace", namespaces)
 	s.grouped = `workload_kind!~"(?i:|Pod|StaticPod)",` + s.own + oneOf("workload", workloads)
 	return s
 }
 
+// oneOf returns a matcher for any of the patterns, with a leading comma. It returns "" if there are no
+// patterns, or too many for a URL.
 func oneOf(label string, patterns []string) string {
 	slices.Sort(patterns) // A stable order lets the server cache the query.
 	list := strings.Join(slices.Compact(patterns), "|")
@@ -67,7 +70,7 @@ func oneOf(label string, patterns []string) string {
 	return fmt.Sprintf(",%s=~%q", label, list)
 }
 
-func span(d time.Duration) string { return "[" + model.Duration(d).String() + "]" }
+func rangeSelector(d time.Duration) string { return "[" + model.Duration(d).String() + "]" }
 
 // metric selects a metric of the exporters.
 func (s selection) metric(name string, matchers ...string) string {
@@ -79,14 +82,14 @@ func (s selection) record(name string, matchers ...string) string {
 	return "workload:kernel_gossip_" + name + "{" + strings.Join(append(matchers, s.grouped), ",") + "}"
 }
 
-// week aggregates a recorded series over the last week.
-func (s selection) week(function, record string, matchers ...string) string {
-	return s.history(function, record, "[7d]", matchers...)
+// overWeek aggregates a recorded series over the last week.
+func (s selection) overWeek(function, record string, matchers ...string) string {
+	return s.overHistory(function, record, "[7d]", matchers...)
 }
 
-// history aggregates a recorded series over days. It skips the runs that never come back, because a
+// overHistory aggregates a recorded series over days. It skips the runs that never come back, because a
 // week can have hundreds of thousands of them.
-func (s selection) history(function, record, over string, matchers ...string) string {
+func (s selection) overHistory(function, record, over string, matchers ...string) string {
 	of := func(workloads string) string {
 		return function + "(" + s.record(record, append([]string{workloads}, matchers...)...) + over + ")"
 	}
@@ -105,7 +108,7 @@ func (s selection) withLongLived(all map[container]*measurements) selection {
 	const hours = 2
 	var kinds, names []string
 	for c, m := range all {
-		if !c.report().Ref().IsRecurring() && value(m.ObservedHours) >= hours {
+		if !c.newReport().Ref().IsRecurring() && value(m.ObservedHours) >= hours {
 			kinds = append(kinds, "(?i:"+c.kind+")")
 			names = append(names, regexp.QuoteMeta(c.workload))
 		}
@@ -129,16 +132,16 @@ func (s selection) latest(gauge string) string {
 	return gauge
 }
 
-// join returns a PromQL join that copies labels from the series in the second argument to the
+// joinLabels returns a PromQL join that copies labels from the series in the second argument to the
 // series about the same container. The join tolerates duplicate series, which occur if several
 // replicas of Prometheus write to one store.
-func join(labels, other string) string {
+func joinLabels(labels, other string) string {
 	return " * on (" + byPod + ") group_left (" + labels + ") topk by (" + byPod + ") (1, group by (" + byPod + ", " + labels + ") (" + other + "))"
 }
 
 // withWorkload adds the workload's labels to the series of running containers.
 func (s selection) withWorkload(series string) string {
-	return "(" + series + ")" + join("workload, workload_kind", s.latest(s.info()))
+	return "(" + series + ")" + joinLabels("workload, workload_kind", s.latest(s.info()))
 }
 
 // ofReplicas aggregates a gauge of the exporters by workload.

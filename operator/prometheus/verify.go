@@ -31,15 +31,20 @@ func (c *Client) verifyTargets(ctx context.Context, of cluster, own targets, at 
 	// different UID in the API server. Skip containers without a workload, which may carry the name
 	// of the exporter's pod.
 	pods := "kernel_gossip_container_info{" + of.matchers() + `,uid!="",pod!="",workload_kind`
-	samples, err := c.Query(ctx, "topk without ("+containerLabels+") (3, 2 * "+pods+`="DaemonSet"} or `+pods+`!~"|StaticPod"})`, at)
+	daemonSetPods := pods + `="DaemonSet"}`
+	workloadPods := pods + `!~"|StaticPod"}`
+	threePodsPerTarget := "topk without (" + containerLabels + ") (3, 2 * " + daemonSetPods + " or " + workloadPods + ")"
+	samples, err := c.Query(ctx, threePodsPerTarget, at)
 	if err != nil {
 		return fmt.Errorf("asking Prometheus about the pods of each exporter: %w", err)
 	}
+
 	byTarget := map[model.Fingerprint]model.Vector{}
 	for _, s := range samples {
 		target := targetOf(s).Fingerprint()
 		byTarget[target] = append(byTarget[target], s)
 	}
+
 	l := c.locator
 	maps.DeleteFunc(l.verified, func(target model.Fingerprint, _ bool) bool { return byTarget[target] == nil })
 	for _, target := range slices.Sorted(maps.Keys(byTarget)) {
@@ -55,12 +60,14 @@ func (c *Client) verifyTargets(ctx context.Context, of cluster, own targets, at 
 		}
 		l.verified[target] = true
 	}
+
 	return nil
 }
 
 func (l *locator) hasAnyPod(ctx context.Context, series model.Vector) (bool, error) {
 	for _, s := range series {
-		namespace, pod := string(s.Metric["namespace"]), string(s.Metric["pod"])
+		namespace := string(s.Metric["namespace"])
+		pod := string(s.Metric["pod"])
 		found, err := l.HasPod(ctx, namespace, pod, string(s.Metric["uid"]))
 		if err != nil {
 			return false, fmt.Errorf("checking whether pod %s/%s is in this cluster: %w", namespace, pod, err)
@@ -69,6 +76,7 @@ func (l *locator) hasAnyPod(ctx context.Context, series model.Vector) (bool, err
 			return true, nil
 		}
 	}
+
 	return false, nil
 }
 
