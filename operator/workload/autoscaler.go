@@ -8,27 +8,34 @@ import (
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
-// autoscalers recommends new targets for HorizontalPodAutoscalers if the plan changes a request,
+// recommendAutoscalerTargets recommends new targets for HorizontalPodAutoscalers if the plan changes a request,
 // because their targets are percentages of that request.
-func (x *recommender) autoscalers(plan change.Plan) {
+func (x *recommender) recommendAutoscalerTargets(plan change.Plan) {
 	if plan.Request == nil {
 		return
 	}
+
 	const maxRecommendations = 16 // the maximum that the CRD allows
-	name, st := plan.Resource, &x.whisper.Status
+	name := plan.Resource
+	st := &x.whisper.Status
 	for _, a := range x.cluster.Horizontal {
 		from, to := x.planner.Autoscaled(plan.Change, a.WholePod)
-		if a.Resource != name || from == to || from == 0 || to == 0 || len(st.Recommendations) >= maxRecommendations {
+		requestChanges := from != to && from != 0 && to != 0
+		if a.Resource != name || !requestChanges || len(st.Recommendations) >= maxRecommendations {
 			continue
 		}
+
 		threshold := func(request int64) string {
 			if name == memory {
 				return admission.Format(name, wholeMebibytes(float64(request)*float64(a.Percent)/100))
 			}
 			return admission.Format(name, request*int64(a.Percent)/100)
 		}
+		newPercent := (int64(a.Percent)*from + to/2) / to // rounded to the nearest percent
 		st.Recommendations = append(st.Recommendations, v1alpha1.Recommendation{
-			Action: ReviewAutoscaler, SuggestedValue: fmt.Sprintf("averageUtilization: %d", max(1, (int64(a.Percent)*from+to/2)/to)), Confidence: "high",
+			Action:         ReviewAutoscaler,
+			SuggestedValue: fmt.Sprintf("averageUtilization: %d", max(1, newPercent)),
+			Confidence:     "high",
 			Reason: fmt.Sprintf("%s adds replicas at %d%% of the %s request. That threshold is %s per pod, and would become %s. To keep the threshold, change the percentage together with the request.",
 				a.Object, a.Percent, admission.Noun(name), threshold(from), threshold(to)),
 		})

@@ -142,29 +142,67 @@ func setLimit(w *v1alpha1.WorkloadWhisper, cores float64, now time.Time) {
 	if before.CPULimitCores == nil || event.SameLimit(cores, *Limit(w)) {
 		return
 	}
-	c := v1alpha1.WorkloadChange{ObservedAt: metav1.NewTime(now.UTC().Truncate(time.Second)), FromCores: *Limit(w), LimitCores: cores}
+
+	c := v1alpha1.WorkloadChange{
+		ObservedAt: metav1.NewTime(now.UTC().Truncate(time.Second)),
+		FromCores:  *Limit(w),
+		LimitCores: cores,
+	}
+
 	c.Before = performanceAt(w, c.FromCores)
 	if event.SameLimit(c.FromCores, *before.CPULimitCores) {
 		c.BeforePercentage = before.ThrottlePercentage
 	}
 	if cores > 0 {
-		c.PredictedPercentage = predict(before, cores)
+		c.PredictedPercentage = predictThrottling(before, cores)
 	}
+
 	w.Status.Changes = append(w.Status.Changes, c)
-	w.Status.Changes = w.Status.Changes[max(0, len(w.Status.Changes)-maxChanges):]
+	excess := max(0, len(w.Status.Changes)-maxChanges)
+	w.Status.Changes = w.Status.Changes[excess:]
 }
 
-// predict returns the percentage of throttled periods at a limit, or nil if the evidence does not
+// predictThrottling returns the percentage of throttled periods at a limit, or nil if the evidence does not
 // support a prediction. It interpolates between known points. Above the last point, it returns that
 // point's percentage as an upper bound.
-func predict(e v1alpha1.WorkloadEvidence, cores float64) *float64 {
+func predictThrottling(e v1alpha1.WorkloadEvidence, cores float64) *float64 {
 	if e.RecommendedIsStep || e.StartupOnly {
 		return nil
 	}
+
+	points := predictedPoints(e)
+
+	// Without a curve, nothing is known about limits between the current limit and the first
+	// predicted point.
+	below := func(p point) bool { return p.x <= cores }
+	hasCurve := len(e.Curve) > 0 && e.NextCPULimitCores == nil
+	if !hasCurve && !slices.ContainsFunc(points, below) {
+		return nil
+	}
+
+	most := 100.0
+	if e.CPULimitCores != nil && e.ThrottlePercentage != nil {
+		points = append(points, point{*e.CPULimitCores, *e.ThrottlePercentage})
+		if cores > *e.CPULimitCores {
+			most = *e.ThrottlePercentage
+		}
+	}
+
+	if !slices.ContainsFunc(points, below) {
+		return nil
+	}
+
+	return new(min(interpolate(points, cores), most))
+}
+
+// predictedPoints returns the limits (x) for which the evidence predicts a percentage of throttled
+// periods (y).
+func predictedPoints(e v1alpha1.WorkloadEvidence) []point {
 	var points []point
 	for _, p := range e.Curve {
 		points = append(points, point{p.LimitCores, p.ThrottlePercentage})
 	}
+
 	if e.NeededCPULimitCores != nil && e.BudgetPercentage != nil {
 		// The needed limit includes a margin, so the curve may already be below the budget at a
 		// lower limit. The prediction must not rise again at the needed limit.
@@ -176,27 +214,12 @@ func predict(e v1alpha1.WorkloadEvidence, cores float64) *float64 {
 		}
 		points = append(points, needed)
 	}
+
 	if e.NextCPULimitCores != nil {
 		points = append(points, point{*e.NextCPULimitCores, 100 * limit.Budget})
 	}
-	// Without a curve, nothing is known about limits between the current limit and the first
-	// predicted point.
-	below := func(p point) bool { return p.x <= cores }
-	hasCurve := len(e.Curve) > 0 && e.NextCPULimitCores == nil
-	if !hasCurve && !slices.ContainsFunc(points, below) {
-		return nil
-	}
-	most := 100.0
-	if e.CPULimitCores != nil && e.ThrottlePercentage != nil {
-		points = append(points, point{*e.CPULimitCores, *e.ThrottlePercentage})
-		if cores > *e.CPULimitCores {
-			most = *e.ThrottlePercentage
-		}
-	}
-	if !slices.ContainsFunc(points, below) {
-		return nil
-	}
-	return new(min(interpolate(points, cores), most))
+
+	return points
 }
 
 // Summary describes the change in a sentence.
@@ -208,11 +231,13 @@ func Summary(c v1alpha1.WorkloadChange) string {
 	case c.FromCores == 0:
 		parts[0] = fmt.Sprintf("a CPU limit of %s was set", limit.Format(c.LimitCores))
 	}
+
 	add := func(format string, value *float64, factor float64) {
 		if value != nil {
 			parts = append(parts, fmt.Sprintf(format, factor*(*value)))
 		}
 	}
+
 	add("%.1f%% of periods were throttled before", c.BeforePercentage, 1)
 	add("the prediction for the new limit was %.1f%%", c.PredictedPercentage, 1)
 	add("%.1f%% of periods have been throttled so far", c.InterimPercentage, 1)

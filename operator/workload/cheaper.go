@@ -28,6 +28,10 @@ func addCheaperFixes(w *v1alpha1.WorkloadWhisper, t Template) {
 		EarlierUsage: e.EarlierCPUUsageCores,
 	}
 	for _, fix := range known.Fixes() {
-		w.Status.Recommendations = append(w.Status.Recommendations, v1alpha1.Recommendation{Action: string(fix.Kind), Reason: fix.String(), Confidence: advice.Low})
+		w.Status.Recommendations = append(w.Status.Recommendations, v1alpha1.Recommendation{
+			Action:     string(fix.Kind),
+			Reason:     fix.String(),
+			Confidence: advice.Low,
+		})
 	}
 }

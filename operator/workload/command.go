@@ -36,22 +36,30 @@ type site struct {
 	cluster podtemplate.Workload
 }
 
-// complete writes the text and the command of a plan. There is no command if withheld is true.
-func (x *site) complete(r *v1alpha1.Recommendation, plan change.Plan, obstacle string, withheld bool) {
-	where := x.where(plan.Change)
-	if !withheld && plan.Obstacle == "" && where == "" && obstacle == "" {
-		r.Command, r.Effect = plan.Command(x.id), plan.Summary+" "+x.cluster.Rollout.Describe()
+// completeRecommendation writes the text and the command of a plan. There is no command if withheld is true.
+func (x *site) completeRecommendation(r *v1alpha1.Recommendation, plan change.Plan, obstacle string, withheld bool) {
+	manualSteps := x.explainManualChange(plan.Change)
+	blocked := plan.Obstacle != "" || obstacle != ""
+	if !withheld && !blocked && manualSteps == "" {
+		r.Command = plan.Command(x.id)
+		r.Effect = plan.Summary + " " + x.cluster.Rollout.Describe()
 		if x.cluster.HasManifest {
 			r.Effect += " Change the manifest too, or the next kubectl apply may revert the change."
 		}
 	}
 
-	earlier := r.Warnings
-	r.Warn(plan.Obstacle, obstacle, where, x.cluster.Rollout.Warning())
+	earlierWarnings := r.Warnings
+	rolloutWarning := x.cluster.Rollout.Warning()
+	r.Warn(plan.Obstacle, obstacle, manualSteps, rolloutWarning)
+
+	// The reason has the whole text. The explanation omits the parts that have their own fields.
 	if r.Warnings != "" || r.SourceCommand != "" {
-		r.Explanation = change.Explain(r.Reason, slices.Compact(slices.Clone(plan.Notes))...)
+		notes := slices.Compact(slices.Clone(plan.Notes))
+		r.Explanation = change.Explain(r.Reason, notes...)
 	}
-	r.Reason = change.Explain(r.Reason, slices.Compact(slices.Concat(plan.Notes, []string{earlier, plan.Obstacle, obstacle, where, SourceSentence(*r), x.cluster.Rollout.Warning()}))...)
+	repeated := []string{earlierWarnings, plan.Obstacle, obstacle, manualSteps, SourceSentence(*r), rolloutWarning}
+	sentences := slices.Compact(slices.Concat(plan.Notes, repeated))
+	r.Reason = change.Explain(r.Reason, sentences...)
 }
 
 // SourceSentence returns the sentence with which a recommendation's reason repeats its SourceCommand, or "".
@@ -62,18 +70,22 @@ func SourceSentence(r v1alpha1.Recommendation) string {
 	return "In a checkout of the source, " + printable.Code(r.SourceCommand) + " finds the value and prints the diff."
 }
 
-// addMain adds the recommendation of the CPU limit, and the patch.
-func (x *recommender) addMain(d limit.Decision, plan change.Plan, warning string) {
-	st, m, obstacle := &x.whisper.Status, x.manager(plan.Change), x.obstacle(plan.Change)
-	r := explain(x.whisper.Spec, d)
+// addCPULimit adds the recommendation of the CPU limit, and the patch.
+func (x *recommender) addCPULimit(d limit.Decision, plan change.Plan, warning string) {
+	st := &x.whisper.Status
+	m := x.findManager(plan.Change)
+	obstacle := x.findObstacle(plan.Change)
+	r := explainLimit(x.whisper.Spec, d)
 	if e := x.evidence; e.ThrottlePercentage != nil {
-		if after := predict(e, d.Cores()); after != nil {
+		if after := predictThrottling(e, d.Cores()); after != nil {
 			r.Predicted = &v1alpha1.PredictedRatio{BeforeRatio: *e.ThrottlePercentage / 100, AfterRatio: *after / 100}
 		}
 	}
+
 	if m.Tool != "" {
 		st.ManagedBy = &v1alpha1.Manager{Tool: string(m.Tool), Kind: m.Kind, Namespace: m.Namespace, Name: m.Name}
 	}
+
 	x.blocked = plan.Obstacle != "" || obstacle != ""
 	if !x.blocked && m.Tool != owner.Controller {
 		st.Patch = plan.Patch(x.id)
@@ -81,61 +93,76 @@ func (x *recommender) addMain(d limit.Decision, plan change.Plan, warning string
 			st.Patch = fmt.Sprintf("# Managed by %s. Make this change in the source, not in the cluster.\n%s", m, st.Patch)
 		}
 	}
+
 	if m.HasSource() && !x.blocked && !plan.PodLevel() {
 		r.SourceCommand = x.fixCommand(m, plan.Container)
 	}
-	if r.KeepRequest = x.keepRequest(plan); r.KeepRequest != nil && r.SourceCommand != "" {
+
+	r.KeepRequest = x.keepRequest(plan)
+	if r.KeepRequest != nil && r.SourceCommand != "" {
 		r.KeepRequest.Reason += " To choose this, run kubectl gossip fix with --keep-request."
 	}
+
 	r.Warn(warning)
 	plan.Notes = append(plan.Notes, x.cluster.Drift.Note(plan.Change))
-	x.add(r, plan, obstacle)
+	x.addRecommendation(r, plan, obstacle)
 }
 
 // addOther adds a recommendation for a request or a memory limit. It adds nothing and returns false
 // if the plan keeps the current value, or if Kubernetes would reject a decrease. A rejected
 // decrease needs no action.
 func (x *recommender) addOther(action, reason string, plan change.Plan, present int64) bool {
-	if plan.Value == present || plan.Value < present && plan.Obstacle != "" {
+	rejectedDecrease := plan.Value < present && plan.Obstacle != ""
+	if plan.Value == present || rejectedDecrease {
 		return false
 	}
 	if plan.Capped {
 		reason = limit.CappedReason
 	}
+
 	obstacle := ""
 	if !x.blocked { // Otherwise, the recommendation for the CPU limit already explains the obstacle.
-		obstacle = x.obstacle(plan.Change)
+		obstacle = x.findObstacle(plan.Change)
 	}
-	x.add(v1alpha1.Recommendation{Action: action, SuggestedValue: admission.Format(plan.Resource, plan.Value), Confidence: "medium", Reason: reason}, plan, obstacle)
+
+	r := v1alpha1.Recommendation{
+		Action:         action,
+		SuggestedValue: admission.Format(plan.Resource, plan.Value),
+		Confidence:     "medium",
+		Reason:         reason,
+	}
+
+	x.addRecommendation(r, plan, obstacle)
 	return true
 }
 
-func (x *recommender) add(r v1alpha1.Recommendation, plan change.Plan, obstacle string) {
-	x.complete(&r, plan, obstacle, x.blocked)
+// addRecommendation completes a recommendation and stores it. Later plans take its plan into account.
+func (x *recommender) addRecommendation(r v1alpha1.Recommendation, plan change.Plan, obstacle string) {
+	x.completeRecommendation(&r, plan, obstacle, x.blocked)
 	x.planner.Offer(plan)
 	x.whisper.Status.Recommendations = append(x.whisper.Status.Recommendations, r)
 }
 
-// manager returns the tool that manages the workload. If no tool manages the whole workload, it
+// findManager returns the tool that manages the workload. If no tool manages the whole workload, it
 // returns the tool that manages one of the changed fields.
-func (x *site) manager(c change.Change) owner.Manager {
+func (x *site) findManager(c change.Change) owner.Manager {
 	m := x.cluster.Manager
 	for _, path := range c.Paths(x.id.Kind) {
 		m = cmp.Or(m, owner.ApplierOf(x.cluster.ManagedFields, path...))
 	}
-	return cleaned(m)
+	return sanitizeManager(m)
 }
 
-// cleaned sanitizes a manager for display, because annotations can have any
+// sanitizeManager sanitizes a manager for display, because annotations can have any
 // content and length.
-func cleaned(m owner.Manager) owner.Manager {
+func sanitizeManager(m owner.Manager) owner.Manager {
 	clean := func(s string) string { return event.Truncate(printable.Line(s), 128) }
 	return owner.Manager{Tool: m.Tool, Kind: clean(m.Kind), Namespace: clean(m.Namespace), Name: clean(m.Name)}
 }
 
-// obstacle returns why a change of the template would have no effect, regardless of where the
+// findObstacle returns why a change of the template would have no effect, regardless of where the
 // change is made. It returns "" if the change would work.
-func (x *site) obstacle(c change.Change) string {
+func (x *site) findObstacle(c change.Change) string {
 	id := x.id
 	if x.cluster.Lacks && c.Container == "" {
 		return fmt.Sprintf("The template of %s %s has no pod-level CPU limit, so a webhook sets that limit, or Kubernetes derives it from the containers' limits.", id.Kind, id.Name)
@@ -143,27 +170,31 @@ func (x *site) obstacle(c change.Change) string {
 	if x.cluster.Lacks {
 		return fmt.Sprintf("The template of %s %s has no container %s, so the container was either injected by a webhook or renamed.%s", id.Kind, id.Name, c.Container, injectionHint(c.Container))
 	}
+
 	for _, v := range x.cluster.Vertical {
 		if v.Resource == c.Resource && v.Limits {
 			return fmt.Sprintf("VerticalPodAutoscaler %s scales the limit with the request, so it would override this limit. First set its controlledValues to RequestsOnly.", v.Name)
 		}
 	}
+
 	if x.cluster.Unknown != nil && id.Patchable() {
 		return change.Unchecked(x.cluster.Unknown)
 	}
+
 	return x.cluster.Drift.Obstacle(c)
 }
 
-// where returns instructions for making a change by hand, if a command would not be safe. It
+// explainManualChange returns instructions for making a change by hand, if a command would not be safe. It
 // returns "" if a command is safe.
-func (x *site) where(c change.Change) string {
-	id, m := x.id, x.manager(c)
+func (x *site) explainManualChange(c change.Change) string {
+	id := x.id
+	m := x.findManager(c)
 	name := id.Kind + " " + id.Name
 	switch {
 	case m.Tool == owner.Controller && x.cluster.MayHaveOwner:
 		return fmt.Sprintf("%s is generated from %s. Make the change in that object. If that object has an owner, change the owner instead.", name, m)
 	case x.cluster.OwnersManager.HasSource():
-		return fmt.Sprintf("%s is generated from %s, which is managed by %s. Make the change in its source.", name, m, cleaned(x.cluster.OwnersManager))
+		return fmt.Sprintf("%s is generated from %s, which is managed by %s. Make the change in its source.", name, m, sanitizeManager(x.cluster.OwnersManager))
 	case m.Tool == owner.Controller:
 		return fmt.Sprintf("%s is generated from %s. Make the change there.", name, m)
 	case m.Tool == owner.Helm:
@@ -177,6 +208,7 @@ func (x *site) where(c change.Change) string {
 	case c.PodLevel():
 		return "There is no command that changes a container together with pod-level resources, so make the whole change in the manifest."
 	}
+
 	return ""
 }
 
@@ -186,7 +218,9 @@ func (x *site) fixCommand(m owner.Manager, container string, flags ...string) st
 	if container != "" {
 		words = append(words, "-c", container)
 	}
-	switch words = append(words, flags...); {
+	words = append(words, flags...)
+
+	switch {
 	case m.Tool == owner.Helm:
 		release := m.Name
 		if len(validation.IsDNS1123Subdomain(release)) > 0 { // The name comes from an annotation, so Helm may not accept it.
@@ -198,6 +232,7 @@ func (x *site) fixCommand(m owner.Manager, container string, flags ...string) st
 	default:
 		words = append(words, "PATH")
 	}
+
 	return printable.Command(words...)
 }
 

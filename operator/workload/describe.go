@@ -15,8 +15,8 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
 )
 
-// describe writes the evidence of a verdict's best observation into a finding, with the advice.
-func describe(w *v1alpha1.WorkloadWhisper, t Template, v verdict.Verdict, now time.Time) {
+// describeFinding writes the evidence of a verdict's best observation into a finding, with the advice.
+func describeFinding(w *v1alpha1.WorkloadWhisper, t Template, v verdict.Verdict, now time.Time) {
 	basis := v.Observations[0]
 	w.Spec.Finding = basis.Finding
 	w.Spec.DetectedAt = &metav1.Time{Time: v.Since}
@@ -32,14 +32,14 @@ func describe(w *v1alpha1.WorkloadWhisper, t Template, v verdict.Verdict, now ti
 	e.MemoryRequestBytes = cmp.Or(e.MemoryRequestBytes, t.MemoryRequestBytes)
 	w.Spec.Evidence = e
 
-	w.Spec.Severity = severity(w.Spec)
-	w.Spec.Insights = insights(w.Spec, v)
+	w.Spec.Severity = severityOf(w.Spec)
+	w.Spec.Insights = listInsights(w.Spec, v)
 	if v.Outcome == verdict.ResizedInPlace {
 		w.Spec.Severity = advice.Info
 		w.Spec.Insights = []string{limit.ResizedInPlace(*v.LimitCores, *v.TemplateCores)}
 	}
 
-	advise(w, t)
+	setAdvice(w, t)
 	if main := v1alpha1.ForCPULimit(w.Status.Recommendations); main != nil {
 		main.Confidence = cmp.Or(basis.Confidence, main.Confidence)
 	}
@@ -100,6 +100,7 @@ func explainEnd(outcome verdict.Outcome, source v1alpha1.Observer) (reason, mess
 	case source == v1alpha1.ObservedByPrometheus:
 		return v1alpha1.ReasonMeasured, "the metrics in Prometheus no longer show the problem"
 	}
+
 	return v1alpha1.ReasonRecovered, "the alert is resolved"
 }
 
@@ -108,14 +109,16 @@ func setColumns(w *v1alpha1.WorkloadWhisper) {
 	st := &w.Status
 	e := w.Spec.Evidence
 	last := verdict.LastChange(w)
+	measuredAt := ptr.Deref(e.CPULimitCores, 0)
+	activeAtNewLimit := last != nil && st.Phase == v1alpha1.Active && event.SameLimit(last.LimitCores, measuredAt)
 
 	var usage *float64
 	switch {
 	case st.Reason() == v1alpha1.ReasonResizedInPlace:
 		st.SetColumns(nil, st.TemplateLimitCores)
-	case last == nil, st.Phase == v1alpha1.Active && event.SameLimit(last.LimitCores, ptr.Deref(e.CPULimitCores, 0)):
+	case last == nil, activeAtNewLimit:
 		st.SetColumns(e.ThrottlePercentage, e.CPULimitCores)
-		usage = performanceAt(w, ptr.Deref(e.CPULimitCores, 0)).CPUUsageCores
+		usage = performanceAt(w, measuredAt).CPUUsageCores
 	case last.LimitCores == 0:
 		st.SetColumns(nil, nil)
 	default:

@@ -5,13 +5,14 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
 )
 
-// pending explains why the measured CPU limit is not the limit that is written in the template.
-func (x *recommender) pending(written int64) string {
+// explainPendingLimit explains why the measured CPU limit is not the limit that is written in the template.
+func (x *recommender) explainPendingLimit(written int64) string {
 	for _, d := range x.cluster.Drift.Overridden {
 		if d.Resource == cpu && d.Limit {
 			return podtemplate.OverriddenObstacle(d)
 		}
 	}
+
 	already := "The pod template already has a CPU limit of " + admission.Format(cpu, written)
 	switch {
 	case !x.cluster.Rollout.Finished:
@@ -19,5 +20,6 @@ func (x *recommender) pending(written int64) string {
 	case x.cluster.Drift.Resized:
 		return already + ", but the pods were resized in place. New pods get the template's limit."
 	}
+
 	return already + ", and its rollout has finished. The measurements are from pods with another limit."
 }

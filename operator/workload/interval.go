@@ -24,16 +24,22 @@ func Likely(e v1alpha1.WorkloadEvidence, periods float64) (low, high *float64) {
 	if e.BudgetPercentage == nil || len(e.Curve) == 0 || periods <= 0 {
 		return nil, nil
 	}
+
 	share := *e.BudgetPercentage / 100
 	weight := quantile * quantile / periods
 	middle := share + weight/2
 	spread := quantile * math.Sqrt(share*(1-share)/periods+weight/(4*periods))
-	few, many := (middle-spread)/(1+weight), (middle+spread)/(1+weight)
-	from := Round(limitFor(e.Curve, 100*many) / (1 + tolerance))
-	to := Round(limitFor(e.Curve, 100*few) * (1 + tolerance))
+	lowShare := (middle - spread) / (1 + weight)
+	highShare := (middle + spread) / (1 + weight)
+
+	// A higher share of throttled periods belongs to a lower limit.
+	from := Round(limitFor(e.Curve, 100*highShare) / (1 + tolerance))
+	to := Round(limitFor(e.Curve, 100*lowShare) * (1 + tolerance))
 	if recommended := e.NeededCPULimitCores; recommended != nil {
-		from, to = min(from, *recommended), max(to, *recommended)
+		from = min(from, *recommended)
+		to = max(to, *recommended)
 	}
+
 	return &from, &to
 }
 
@@ -60,6 +66,7 @@ func interpolate(points []point, x float64) float64 {
 	case i == 0 || points[i].x == x:
 		return points[i].y
 	}
-	from, to := points[i-1], points[i]
+	from := points[i-1]
+	to := points[i]
 	return from.y + (to.y-from.y)*(x-from.x)/(to.x-from.x)
 }

@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -20,7 +21,7 @@ func (x *recommender) shouldLower(present, value int64) bool {
 		return false
 	}
 	if !e.WeekCovered && e.ObservedHours != nil && *e.ObservedHours >= Day/2 { // Nobody expects a lower request for a new workload.
-		x.note(shortHistory(e))
+		x.addInsight(shortHistory(e))
 	}
 	return e.WeekCovered
 }
@@ -41,18 +42,22 @@ func shortHistory(e v1alpha1.WorkloadEvidence) string {
 func (x *recommender) leastCPURequest() (least int64, why string) {
 	_, present := x.planner.Present(cpu)
 	wait := x.evidence.CPUWaitPercentage
+	waitsTooLong := wait != nil && *wait >= limit.KeepRequestPercent
 	switch {
-	case x.template.Starved || wait != nil && *wait >= limit.KeepRequestPercent:
+	case x.template.Starved || waitsTooLong:
 		return present, "The container already waits for a CPU, so its request is kept."
 	case wait == nil:
 		return present, "It is unknown whether the container waits for a CPU, so its request is kept."
 	}
+
 	measuredAt := float64(present) / 1000
 	if cores := x.evidence.CPURequestCores; cores != nil {
 		measuredAt = max(measuredAt, *cores)
 	}
+
 	waitPerRun := func(percent float64) float64 { return percent / (100 - percent) }
-	least = min(present, limit.Millicores(limit.Round(measuredAt*waitPerRun(*wait)/waitPerRun(limit.KeepRequestPercent))))
+	leastCores := measuredAt * waitPerRun(*wait) / waitPerRun(limit.KeepRequestPercent)
+	least = min(present, limit.Millicores(limit.Round(leastCores)))
 	return least, fmt.Sprintf("The container waits for a CPU %.1f%% of its runnable time, and could wait more than %d%% with a request below %s.",
 		*wait, limit.KeepRequestPercent, admission.Format(cpu, least))
 }
@@ -64,18 +69,27 @@ func (x *recommender) runtimeWarning(from, to int64) string {
 		return warning
 	}
 	// The downward API rounds up to whole cores, unless it has a smaller divisor.
-	spec, name := x.planner.Spec, x.whisper.Spec.ContainerName
+	spec := x.planner.Spec
 	for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
-		if slices.ContainsFunc(c.Env, func(v corev1.EnvVar) bool {
-			if v.ValueFrom == nil || v.ValueFrom.ResourceFieldRef == nil {
-				return false
-			}
-			ref := v.ValueFrom.ResourceFieldRef
-			ours := name == "" || ref.ContainerName == name || ref.ContainerName == "" && c.Name == name
-			return ours && ref.Resource == "limits.cpu" && ref.Divisor.MilliValue() == 1
-		}) {
+		if readsLimitInMillicores(c, x.whisper.Spec.ContainerName) {
 			return "Warning: an environment variable is set from the CPU limit, so the application sees the lower value."
 		}
 	}
 	return ""
+}
+
+// readsLimitInMillicores reports whether an environment variable of c is set from the CPU limit of the
+// target container, in millicores. An empty target matches all containers.
+func readsLimitInMillicores(c corev1.Container, target string) bool {
+	return slices.ContainsFunc(c.Env, func(v corev1.EnvVar) bool {
+		if v.ValueFrom == nil || v.ValueFrom.ResourceFieldRef == nil {
+			return false
+		}
+
+		ref := v.ValueFrom.ResourceFieldRef
+		source := cmp.Or(ref.ContainerName, c.Name)
+		readsTarget := target == "" || source == target
+
+		return readsTarget && ref.Resource == "limits.cpu" && ref.Divisor.MilliValue() == 1
+	})
 }

@@ -31,5 +31,5 @@ func AddMemoryCommand(r *v1alpha1.Recommendation, id change.Workload, cluster po
 	x := site{id, cluster}
 	plan := planner.Limit(memory, want.Value(), change.Options{Exact: true})
 	r.SuggestedValue = admission.Format(memory, plan.Value)
-	x.complete(r, plan, x.obstacle(plan.Change), false)
+	x.completeRecommendation(r, plan, x.findObstacle(plan.Change), false)
 }

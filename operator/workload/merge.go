@@ -38,27 +38,33 @@ func Next(in verdict.Input, t Template, r Report, more ...Report) (*v1alpha1.Wor
 	w := in.Previous.DeepCopy()
 	if w == nil {
 		w = r.newFinding()
-		describe(w, t, v, in.Now) // A change of the limit is recorded with the evidence from before it.
+		describeFinding(w, t, v, in.Now) // A change of the limit is recorded with the evidence from before it.
 	}
-	measured := cmp.Or(recordChange(w, v, in.Now), recordEffect(w, in))
+	fromReports := recordChange(w, v, in.Now)
+	fromRecords := recordEffect(w, in)
 	if in.Previous != nil && v.Outcome.IsActive() {
-		describe(w, t, v, in.Now)
+		describeFinding(w, t, v, in.Now)
 	}
 	setPhase(w, v, in.Now)
 	w.Status.Observations = v.Observations
 	w.Status.TemplateLimitCores = v.TemplateCores
 	setColumns(w)
 
-	return w, measured
+	return w, cmp.Or(fromReports, fromRecords)
 }
 
 func (r Report) newFinding() *v1alpha1.WorkloadWhisper {
 	return &v1alpha1.WorkloadWhisper{
 		ObjectMeta: metav1.ObjectMeta{Namespace: r.Namespace, Name: r.ObjectName()},
-		Spec:       v1alpha1.WorkloadWhisperSpec{WorkloadKind: owner.CanonicalKind(r.Kind), WorkloadName: r.Name, ContainerName: r.Container},
+		Spec: v1alpha1.WorkloadWhisperSpec{
+			WorkloadKind:  owner.CanonicalKind(r.Kind),
+			WorkloadName:  r.Name,
+			ContainerName: r.Container,
+		},
 	}
 }
 
+// receivedAt converts a report that arrived at the given time to the input of a verdict.
 func (r Report) receivedAt(now time.Time) verdict.Report {
 	o := v1alpha1.Observation{
 		Source:     v1alpha1.ObservedByAlert,
@@ -78,7 +84,13 @@ func (r Report) receivedAt(now time.Time) verdict.Report {
 		o.Source = v1alpha1.ObservedByPrometheus
 	}
 
-	return verdict.Report{Observation: o, Firing: r.Firing, NoLimit: r.NoLimit, Interim: r.Interim, StopSeconds: r.StopSeconds}
+	return verdict.Report{
+		Observation: o,
+		Firing:      r.Firing,
+		NoLimit:     r.NoLimit,
+		Interim:     r.Interim,
+		StopSeconds: r.StopSeconds,
+	}
 }
 
 // IsMeasured reports whether w is based on metrics that the operator queried.

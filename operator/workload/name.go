@@ -21,6 +21,8 @@ func (r Report) ObjectName() string {
 	if len(name) <= maxName {
 		return name
 	}
+
 	sum := sha256.Sum256([]byte(name))
-	return strings.TrimRight(name[:maxName-11], "-.") + "-" + hex.EncodeToString(sum[:5])
+	suffix := "-" + hex.EncodeToString(sum[:5])
+	return strings.TrimRight(name[:maxName-len(suffix)], "-.") + suffix
 }

@@ -13,5 +13,5 @@ func TestPredictionDoesNotRiseWithTheLimit(t *testing.T) {
 		NeededCPULimitCores: new(1.1), BudgetPercentage: new(1.0),
 		Curve: []v1alpha1.CurvePoint{{LimitCores: 0.5, ThrottlePercentage: 30}, {LimitCores: 1.069, ThrottlePercentage: 0.5}},
 	}
-	assert.Equal(t, new(0.5), predict(e, 1.1))
+	assert.Equal(t, new(0.5), predictThrottling(e, 1.1))
 }

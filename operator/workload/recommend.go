@@ -36,49 +36,71 @@ type recommender struct {
 // recommend stores the recommendation for the measured CPU limit in the status, together with the
 // patch and the recommendations for requests and memory.
 func recommend(w *v1alpha1.WorkloadWhisper, t Template, measured limit.Decision) {
-	cluster := t.resolve(w.Spec)
-	id := change.Workload{Kind: owner.CanonicalKind(w.Spec.WorkloadKind), Namespace: w.Namespace, Name: w.Spec.WorkloadName, Custom: cluster.Custom}
-	x := &recommender{site: site{id, cluster}, whisper: w, evidence: w.Spec.Evidence, template: t, planner: change.NewPlanner(*cluster.Target)}
-	w.Status.Recommendations, w.Status.ManagedBy = nil, nil
+	cluster := t.resolveWorkload(w.Spec)
+	id := change.Workload{
+		Kind:      owner.CanonicalKind(w.Spec.WorkloadKind),
+		Namespace: w.Namespace,
+		Name:      w.Spec.WorkloadName,
+		Custom:    cluster.Custom,
+	}
+
+	x := &recommender{
+		site:     site{id, cluster},
+		whisper:  w,
+		evidence: w.Spec.Evidence,
+		template: t,
+		planner:  change.NewPlanner(*cluster.Target),
+	}
+
+	w.Status.Recommendations = nil
+	w.Status.ManagedBy = nil
 	if x.inheritsLimit() {
-		x.withhold(advice.InheritedLimit)
+		x.withholdLimit(advice.InheritedLimit)
 		return
 	}
-	plan, ok := x.cpuLimit(measured)
+
+	plan, ok := x.recommendCPULimit(measured)
 	if w.Spec.ContainerName == "" { // A pod-level limit gets no advice on requests or memory.
-		x.autoscalers(plan)
+		x.recommendAutoscalerTargets(plan)
 		return
 	}
+
 	if ok {
-		x.autoscalers(x.cpuRequest(plan))
+		cpuPlan := x.recommendCPURequest(plan)
+		x.recommendAutoscalerTargets(cpuPlan)
 	}
-	x.autoscalers(x.memory())
+
+	memoryPlan := x.recommendMemory()
+	x.recommendAutoscalerTargets(memoryPlan)
 }
 
-// note adds an insight, unless the finding already has it.
-func (x *recommender) note(insight string) {
+// addInsight adds an insight, unless the finding already has it.
+func (x *recommender) addInsight(insight string) {
 	if !slices.Contains(x.whisper.Spec.Insights, insight) {
 		x.whisper.Spec.Insights = append(x.whisper.Spec.Insights, insight)
 	}
 }
 
-// withhold explains why no CPU limit is recommended.
-func (x *recommender) withhold(why string) {
+// withholdLimit explains why no CPU limit is recommended.
+func (x *recommender) withholdLimit(why string) {
 	x.whisper.Status.Withheld = why
-	x.note(why)
+	x.addInsight(why)
 }
 
 // inheritsLimit reports whether the container has no CPU limit other than the pod-level limit.
 func (x *recommender) inheritsLimit() bool {
 	own, _ := x.planner.Present(cpu)
 	pod := x.planner.Spec.Resources
-	return x.whisper.Spec.ContainerName != "" && !x.cluster.Lacks && own == 0 && pod != nil && admission.Amount(pod.Limits, cpu) > 0
+	inTemplate := x.whisper.Spec.ContainerName != "" && !x.cluster.Lacks
+	podHasLimit := pod != nil && admission.Amount(pod.Limits, cpu) > 0
+
+	return inTemplate && own == 0 && podHasLimit
 }
 
-// cpuLimit adjusts the measured limit to the request, and then to the rules of the cluster, and
-// recommends the result. If the limit must stay as it is, cpuLimit adds the reason to the insights
+// recommendCPULimit adjusts the measured limit to the request, and then to the rules of the cluster, and
+// recommends the result. If the limit must stay as it is, the method adds the reason to the insights
 // and returns false.
-func (x *recommender) cpuLimit(d limit.Decision) (change.Plan, bool) {
+func (x *recommender) recommendCPULimit(d limit.Decision) (change.Plan, bool) {
 	e := x.evidence
 	estimate := max(d.Millicores, limit.Millicores(x.template.CPU.Least))
 	written, _ := x.planner.Present(cpu)
@@ -86,47 +108,64 @@ func (x *recommender) cpuLimit(d limit.Decision) (change.Plan, bool) {
 	if e.CPULimitCores != nil {
 		running = limit.Millicores(*e.CPULimitCores)
 	}
-	stays := func(notes ...string) (change.Plan, bool) {
-		x.withhold(change.Explain(fmt.Sprintf("The CPU limit stays %s, although the estimate is %s.", admission.Format(cpu, running), admission.Format(cpu, estimate)), notes...))
-		return change.Plan{}, false
-	}
-	want, notes := estimate, []string(nil)
+
+	want := estimate
+	var notes []string
 	if want < running {
 		if x.whisper.Spec.Finding != v1alpha1.LimitTooHigh { // The limit was raised after the evidence was measured.
-			return stays()
+			x.explainUnchangedLimit(running, estimate)
+			return change.Plan{}, false
 		}
 		if !e.WeekCovered {
-			x.withhold(shortHistory(e))
+			x.withholdLimit(shortHistory(e))
 			return change.Plan{}, false
 		}
 		if least, why := x.leastCPURequest(); want < least {
-			want, notes = least, []string{why + " The limit can't be lower than the request."}
+			want = least
+			notes = []string{why + " The limit can't be lower than the request."}
 		}
 	}
+
 	plan := x.planner.Limit(cpu, want, change.Options{})
 	if plan.Capped {
 		d.CappedBy = limit.ByNamespace
 	}
 	plan.Notes = append(notes, plan.Notes...)
-	switch raises := x.raises(estimate); {
-	case plan.Value == running && estimate != running && plan.Obstacle == "":
-		return stays(plan.Notes...)
-	case written != running && written > 0 && (raises && written >= want || !raises && written <= want):
-		plan = change.Plan{Change: plan.Change, Value: want, Obstacle: x.pending(written)}
+
+	adjustedToRunning := plan.Value == running && estimate != running && plan.Obstacle == ""
+	templateDiffers := written > 0 && written != running
+	templateSuffices := written <= want
+	if x.raisesLimit(estimate) {
+		templateSuffices = written >= want
+	}
+	switch {
+	case adjustedToRunning:
+		x.explainUnchangedLimit(running, estimate, plan.Notes...)
+		return change.Plan{}, false
+	case templateDiffers && templateSuffices:
+		plan = change.Plan{Change: plan.Change, Value: want, Obstacle: x.explainPendingLimit(written)}
 		d.CappedBy = ""
 	case plan.Value == estimate: // An adjusted plan keeps its notes, which explain the adjustment.
 		plan = x.withNeededRequest(plan)
 	}
+
 	warning := ""
 	if plan.Value < running {
 		warning = x.runtimeWarning(running, plan.Value)
 	}
 	d.Millicores = plan.Value
-	x.addMain(d, plan, warning)
+	x.addCPULimit(d, plan, warning)
+
 	return plan, true
 }
 
-func (x *recommender) raises(millicoresWanted int64) bool {
+// explainUnchangedLimit records why the running CPU limit stays. The limits are in millicores.
+func (x *recommender) explainUnchangedLimit(running, estimate int64, notes ...string) {
+	stays := fmt.Sprintf("The CPU limit stays %s, although the estimate is %s.", admission.Format(cpu, running), admission.Format(cpu, estimate))
+	x.withholdLimit(change.Explain(stays, notes...))
+}
+
+func (x *recommender) raisesLimit(millicoresWanted int64) bool {
 	return x.evidence.CPULimitCores == nil || millicoresWanted > limit.Millicores(*x.evidence.CPULimitCores)
 }
 
@@ -135,38 +174,61 @@ func (x *recommender) raises(millicoresWanted int64) bool {
 // uses 9 to 11 MiB.
 const runtimeBytes = 12 << 20
 
-// memory recommends a memory limit and request. It returns the last plan that changes the request, if any.
+// recommendMemory recommends a memory limit and request. It returns the last plan that changes the request, if any.
 // The limit is never lowered, because runtimes size their heaps from it.
-func (x *recommender) memory() (last change.Plan) {
+func (x *recommender) recommendMemory() (last change.Plan) {
 	e := x.evidence
 	if e.NeededMemoryRequestBytes == nil || x.verticallyScaled(memory) {
 		return last
 	}
-	// Lower the request only if the container never reached its limit, because samples of the
-	// working set miss short peaks.
-	mayLower := e.MemoryLimitHits != nil && *e.MemoryLimitHits == 0 && !x.cluster.OOMKilled
+
 	workingSet := *e.NeededMemoryRequestBytes
 	least := wholeMebibytes(max(workingSet+runtimeBytes, x.template.MemoryFloorBytes))
 	presentLimit, presentRequest := x.planner.Present(memory)
+
 	most := presentLimit
 	if need := e.NeededMemoryLimitBytes; presentLimit > 0 && need != nil {
-		if value := max(wholeMebibytes(*need), least); shouldRaise(presentLimit, int64(*need), value) {
+		value := max(wholeMebibytes(*need), least)
+		if shouldRaise(presentLimit, int64(*need), value) {
 			plan := x.planner.Limit(memory, value, change.Options{})
-			if x.addOther(SetMemoryLimits, "This limit covers the largest working set of any replica, with a margin and room for the container runtime.", plan, presentLimit) {
-				last, most = plan, plan.Value
+			const reason = "This limit covers the largest working set of any replica, with a margin and room for the container runtime."
+			if x.addOther(SetMemoryLimits, reason, plan, presentLimit) {
+				last = plan
+				most = plan.Value
 			}
 		}
 	}
+
 	if most > 0 {
 		least = min(least, most)
 	}
-	if !x.planner.Guaranteed() && (shouldRaise(presentRequest, int64(workingSet), least) || mayLower && workingSet > 0 && x.shouldLower(presentRequest, least)) {
+	if x.shouldChangeMemoryRequest(presentRequest, least, workingSet) {
 		plan := x.planner.Request(memory, least)
-		if x.addOther(SetMemoryRequests, "This request covers the largest working set of any replica, with room for the container runtime.", plan, presentRequest) {
+		const reason = "This request covers the largest working set of any replica, with room for the container runtime."
+		if x.addOther(SetMemoryRequests, reason, plan, presentRequest) {
 			last = plan
 		}
 	}
+
 	return last
+}
+
+// shouldChangeMemoryRequest reports whether the memory request should go from its present value to a
+// new value. All arguments are in bytes.
+func (x *recommender) shouldChangeMemoryRequest(present, value int64, workingSet float64) bool {
+	if x.planner.Guaranteed() {
+		return false
+	}
+	if shouldRaise(present, int64(workingSet), value) {
+		return true
+	}
+
+	// Lower the request only if the container never reached its limit, because samples of the
+	// working set miss short peaks.
+	hits := x.evidence.MemoryLimitHits
+	neverReachedLimit := hits != nil && *hits == 0 && !x.cluster.OOMKilled
+
+	return neverReachedLimit && workingSet > 0 && x.shouldLower(present, value)
 }
 
 func wholeMebibytes(bytes float64) int64 {

@@ -65,51 +65,74 @@ func (r Report) Ref() owner.Ref { return owner.NewRef(r.Namespace, r.Kind, r.Nam
 // Decode converts an alert to a Report. The result ours is false if the alert is not about a
 // workload's limit. An error identifies the invalid label or annotation.
 func Decode(labels, annotations map[string]string, firing bool, started time.Time) (r Report, ours bool, err error) {
-	finding, ours := map[string]v1alpha1.Finding{
-		AlertTooLow: v1alpha1.LimitTooLow, AlertTooHigh: v1alpha1.LimitTooHigh, AlertUntold: v1alpha1.LimitUntold, AlertChanged: "",
-	}[labels["alertname"]]
+	findingByAlert := map[string]v1alpha1.Finding{
+		AlertTooLow:  v1alpha1.LimitTooLow,
+		AlertTooHigh: v1alpha1.LimitTooHigh,
+		AlertUntold:  v1alpha1.LimitUntold,
+		AlertChanged: "",
+	}
+
+	finding, ours := findingByAlert[labels["alertname"]]
 	if !ours {
 		return Report{}, false, nil
 	}
+
 	r = Report{
-		Namespace: labels["namespace"], Kind: owner.CanonicalKind(labels["workload_kind"]), Name: labels["workload"], Container: labels["container"],
-		Finding: finding, Firing: firing, Started: started,
+		Namespace: labels["namespace"],
+		Kind:      owner.CanonicalKind(labels["workload_kind"]),
+		Name:      labels["workload"],
+		Container: labels["container"],
+		Finding:   finding,
+		Firing:    firing,
+		Started:   started,
 	}
+
 	if err := r.Validate(); err != nil {
 		return r, true, err
 	}
 	if firing { // The annotations of a resolved alert are outdated.
-		r.Evidence, err = evidence(annotations)
+		r.Evidence, err = parseEvidence(annotations)
 		r.Evidence.RecommendedIsStep = finding == v1alpha1.LimitUntold // The alert does not show whether its limit is enough.
 	}
+
 	return r, true, err
 }
 
 // Validate checks the names in the report. An error identifies the alert label with the invalid
 // value.
 func (r Report) Validate() error {
-	for _, l := range []struct {
+	labels := []struct {
 		label, value string
 		check        func(string) []string
 	}{
 		{"namespace", r.Namespace, validation.IsDNS1123Label},
 		{"workload", r.Name, validation.IsDNS1123Subdomain},
-		{"container", r.Container, func(s string) []string {
-			if s == "" {
-				return nil
-			}
-			return validation.IsDNS1123Label(s)
-		}},
-		{"workload_kind", strings.ToLower(r.Kind), func(s string) []string {
-			if s == "" || len(s) > validation.DNS1123LabelMaxLength || strings.Trim(s, "abcdefghijklmnopqrstuvwxyz0123456789") != "" {
-				return []string{"want a kind, e.g. Deployment"}
-			}
-			return nil
-		}},
-	} {
+		{"container", r.Container, checkContainerName},
+		{"workload_kind", strings.ToLower(r.Kind), checkKind},
+	}
+
+	for _, l := range labels {
 		if problems := l.check(l.value); len(problems) > 0 {
 			return fmt.Errorf("labels.%s: %.40q is not valid: %s", l.label, l.value, problems[0])
 		}
+	}
+
+	return nil
+}
+
+// checkContainerName returns the problems of a name. An empty name stands for the pod-level limit.
+func checkContainerName(name string) []string {
+	if name == "" {
+		return nil
+	}
+	return validation.IsDNS1123Label(name)
+}
+
+// checkKind returns the problems of a workload's kind, which must be in lower case.
+func checkKind(kind string) []string {
+	alphanumeric := strings.Trim(kind, "abcdefghijklmnopqrstuvwxyz0123456789") == ""
+	if kind == "" || len(kind) > validation.DNS1123LabelMaxLength || !alphanumeric {
+		return []string{"want a kind, e.g. Deployment"}
 	}
 	return nil
 }
@@ -126,12 +149,12 @@ const (
 // limit that the exporters recommend for any replica.
 const FromReplicas = "replicas"
 
-// evidence reads the annotations of an alert. The rules of earlier releases send all annotations.
+// parseEvidence reads the annotations of an alert. The rules of earlier releases send all annotations.
 // The current rules send only some, because the operator queries the other values.
-func evidence(annotations map[string]string) (v1alpha1.WorkloadEvidence, error) {
+func parseEvidence(annotations map[string]string) (v1alpha1.WorkloadEvidence, error) {
 	e := v1alpha1.WorkloadEvidence{}
 	var replicas, periods *float64
-	for _, f := range []struct {
+	fields := []struct {
 		name string
 		to   **float64
 		max  float64
@@ -154,13 +177,16 @@ func evidence(annotations map[string]string) (v1alpha1.WorkloadEvidence, error) 
 		{"needed_memory_request_bytes", &e.NeededMemoryRequestBytes, MaxBytes},
 		{"replicas", &replicas, math.MaxInt32},
 		{"needed_limit_periods", &periods, math.MaxInt64},
-	} {
-		v, err := number(annotations[f.name], f.max)
+	}
+
+	for _, f := range fields {
+		v, err := parseNumber(annotations[f.name], f.max)
 		if err != nil {
 			return e, fmt.Errorf("annotations.%s: %w", f.name, err)
 		}
 		*f.to = v
 	}
+
 	if e.ThrottlePercentage == nil {
 		return e, fmt.Errorf("annotations.throttle_percentage: is required, as a number from 0 to 100")
 	}
@@ -173,14 +199,17 @@ func evidence(annotations map[string]string) (v1alpha1.WorkloadEvidence, error) 
 	if annotations["needed_limit_source"] == FromReplicas {
 		e.NeededCPULimitSource = FromReplicas
 	}
+
 	e.WeekCovered = annotations["week_covered"] == "1"
 	var err error
-	if e.Curve, err = curve(annotations["curve"]); err != nil {
+	e.Curve, err = parseCurve(annotations["curve"])
+	if err != nil {
 		return e, err
 	}
 	if periods != nil && e.NeededCPULimitLowCores == nil && e.NeededCPULimitHighCores == nil {
 		e.NeededCPULimitLowCores, e.NeededCPULimitHighCores = Likely(e, *periods)
 	}
+
 	return e, nil
 }
 
@@ -191,6 +220,7 @@ func Decimal(text string) (*float64, error) {
 	if text == "" || text == "<no value>" {
 		return nil, nil
 	}
+
 	f, err := strconv.ParseFloat(text, 64)
 	if err == nil && (math.IsNaN(f) || math.IsInf(f, 0)) {
 		return nil, nil
@@ -198,11 +228,12 @@ func Decimal(text string) (*float64, error) {
 	if err != nil || strings.Trim(text, "0123456789.+-eE") != "" {
 		return nil, fmt.Errorf("want a plain decimal number, got %.40q", text)
 	}
+
 	return &f, nil
 }
 
-// number parses a number between 0 and the given maximum, and rounds it to four decimal places.
-func number(text string, most float64) (*float64, error) {
+// parseNumber parses a number between 0 and the given maximum, and rounds it to four decimal places.
+func parseNumber(text string, most float64) (*float64, error) {
 	f, err := Decimal(text)
 	if f == nil {
 		return nil, err
@@ -219,20 +250,21 @@ func number(text string, most float64) (*float64, error) {
 // Round rounds a value to four decimal places, which is the precision of stored objects.
 func Round(f float64) float64 { return math.Round(f*1e4) / 1e4 }
 
-// curve parses points of the form "0.5=19.2 1.2=1". The first point means that 19.2% of periods are
+// parseCurve parses points of the form "0.5=19.2 1.2=1". The first point means that 19.2% of periods are
 // throttled at 0.5 cores.
-func curve(text string) ([]v1alpha1.CurvePoint, error) {
+func parseCurve(text string) ([]v1alpha1.CurvePoint, error) {
 	var points []v1alpha1.CurvePoint
 	for _, field := range strings.Fields(text) {
-		limit, percent, _ := strings.Cut(field, "=")
-		l, err1 := number(limit, MaxCores)
-		p, err2 := number(percent, 100)
-		if err1 != nil || err2 != nil {
+		coresText, percentText, _ := strings.Cut(field, "=")
+		cores, coresErr := parseNumber(coresText, MaxCores)
+		percent, percentErr := parseNumber(percentText, 100)
+		if coresErr != nil || percentErr != nil {
 			return nil, fmt.Errorf(`annotations.curve: want points such as "0.5=19.2" separated by spaces, got %.40q`, field)
 		}
-		if l != nil && p != nil && len(points) < maxCurve {
-			points = append(points, v1alpha1.CurvePoint{LimitCores: *l, ThrottlePercentage: *p})
+		if cores != nil && percent != nil && len(points) < maxCurve {
+			points = append(points, v1alpha1.CurvePoint{LimitCores: *cores, ThrottlePercentage: *percent})
 		}
 	}
+
 	return points, nil
 }

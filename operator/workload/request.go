@@ -19,18 +19,23 @@ func (x *recommender) neededRequest(newLimit int64) (need int64, reason string) 
 	if x.planner.Container == "" || x.planner.Guaranteed() || e.NeededCPURequestCores == nil || x.verticallyScaled(cpu) {
 		return 0, ""
 	}
+
 	need = min(limit.Millicores(limit.Round(*e.NeededCPURequestCores)), newLimit)
 	if most := x.template.CPU.MostRequest; most > 0 {
 		need = min(need, limit.Millicores(most))
 	}
+
 	_, present := x.planner.Present(cpu)
 	reason = "This request covers the busiest ten minutes of any replica."
 	if least, why := x.leastCPURequest(); need < least {
-		need, reason = least, reason+" "+why
+		need = least
+		reason += " " + why
 	}
+
 	if !shouldRaise(present, need, need) && !x.shouldLower(present, need) {
 		return 0, ""
 	}
+
 	return need, reason
 }
 
@@ -40,31 +45,42 @@ func (x *recommender) withNeededRequest(plan change.Plan) change.Plan {
 	if plan.Request == nil || plan.Obstacle != "" {
 		return plan
 	}
+
 	need, _ := x.neededRequest(plan.Value)
 	if need == 0 {
 		return plan
 	}
+
 	both := x.planner.LimitWithRequest(cpu, plan.Value, need)
-	if both.Obstacle != "" || both.PodLevel() && !plan.PodLevel() {
+	addsPodLevelChange := both.PodLevel() && !plan.PodLevel()
+	if both.Obstacle != "" || addsPodLevelChange {
 		return plan
 	}
+
 	return both
 }
 
-// cpuRequest recommends a CPU request in addition to the plan for the limit. If it recommends a
+// recommendCPURequest recommends a CPU request in addition to the plan for the limit. If it recommends a
 // request, it returns the plan for that request. Otherwise, it returns the plan for the limit.
-func (x *recommender) cpuRequest(forLimit change.Plan) change.Plan {
+func (x *recommender) recommendCPURequest(forLimit change.Plan) change.Plan {
 	need, reason := x.neededRequest(forLimit.Value)
 	if need == 0 {
 		return forLimit
 	}
+
 	plan := x.planner.Request(cpu, need)
-	if forLimit.Request != nil && forLimit.Obstacle == "" && plan.Obstacle == "" && *forLimit.Request != plan.Value {
+	bothPossible := forLimit.Obstacle == "" && plan.Obstacle == ""
+	requestsDiffer := forLimit.Request != nil && *forLimit.Request != plan.Value
+	if bothPossible && requestsDiffer {
 		return forLimit // The command for the limit would undo this request.
 	}
-	if _, present := x.planner.Present(cpu); !x.addOther(SetCPURequests, reason, plan, present) {
+
+	_, present := x.planner.Present(cpu)
+	added := x.addOther(SetCPURequests, reason, plan, present)
+	if !added {
 		return forLimit
 	}
+
 	return plan
 }
 
@@ -76,13 +92,18 @@ func (x *recommender) keepRequest(plan change.Plan) *v1alpha1.KeepRequest {
 	if cores := cmp.Or(x.evidence.NeededCPURequestCores, x.evidence.CPUUsageCores); cores != nil {
 		usage = limit.Millicores(*cores)
 	}
-	if !x.planner.Guaranteed() || plan.Request == nil || *plan.Request <= request || *plan.Request < limit.CostlyRequestFactor*usage {
+
+	raisesRequest := plan.Request != nil && *plan.Request > request
+	costly := raisesRequest && *plan.Request >= limit.CostlyRequestFactor*usage
+	if !x.planner.Guaranteed() || !costly {
 		return nil
 	}
+
 	cheap := x.planner.LimitAsBurstable(cpu, plan.Value)
-	if cheap.Obstacle != "" || cheap.PodLevel() || x.obstacle(cheap.Change) != "" {
+	if cheap.Obstacle != "" || cheap.PodLevel() || x.findObstacle(cheap.Change) != "" {
 		return nil
 	}
+
 	k := &v1alpha1.KeepRequest{Request: admission.Format(cpu, request)}
 	k.Reason = fmt.Sprintf("To reserve no more CPU, keep the request at %s. The pod then becomes Burstable, so it gets only its request's share of a busy node, and can be evicted or OOM-killed earlier.", k.Request)
 	if limit.IsWhole(float64(present) / 1000) {
@@ -91,8 +112,9 @@ func (x *recommender) keepRequest(plan change.Plan) *v1alpha1.KeepRequest {
 	if slices.ContainsFunc(x.cluster.Horizontal, func(a podtemplate.HorizontalAutoscaler) bool { return a.Resource == cpu }) {
 		k.Reason += " The autoscaler then keeps its target."
 	}
-	if x.where(cheap.Change) == "" {
+	if x.explainManualChange(cheap.Change) == "" {
 		k.Command = cheap.Command(x.id)
 	}
+
 	return k
 }

@@ -19,11 +19,19 @@ import (
 // WaitsForPods reports whether a finding is about a container that other pods keep from the CPU, so
 // that [RequestStep] applies to it.
 func WaitsForPods(w *v1alpha1.KernelWhisper) bool {
-	waits := w.Spec.SignalType == event.TypeCPUStarvation ||
-		w.Spec.SignalType == event.TypeContainerRestart && advice.RestartCause(w.Spec.Evidence.Values) == advice.RestartByNeighbour
-	if !waits || w.Status.Phase != v1alpha1.Active || w.Spec.Unverified || w.Spec.CgroupPath != "" || w.Spec.ContainerName == "" {
+	starved := w.Spec.SignalType == event.TypeCPUStarvation
+	restartedByNeighbor := w.Spec.SignalType == event.TypeContainerRestart &&
+		advice.RestartCause(w.Spec.Evidence.Values) == advice.RestartByNeighbour
+
+	if !starved && !restartedByNeighbor {
 		return false
 	}
+
+	isPodContainer := w.Spec.CgroupPath == "" && w.Spec.ContainerName != ""
+	if w.Status.Phase != v1alpha1.Active || w.Spec.Unverified || !isPodContainer {
+		return false
+	}
+
 	f := advice.OfWhisper(w)
 	return f.Waiting().Remedy() == waiting.HigherRequest
 }
@@ -43,27 +51,36 @@ type WaitingPod struct {
 // RequestStep returns the recommendation for a finding that satisfies [WaitsForPods]. It has the next
 // CPU request to try, or the reason why there is none.
 func RequestStep(w *v1alpha1.KernelWhisper, p WaitingPod) v1alpha1.Recommendation {
-	f, name := advice.OfWhisper(w), w.Spec.ContainerName
+	f := advice.OfWhisper(w)
+	name := w.Spec.ContainerName
 	running := change.NewPlanner(change.Target{Spec: p.Pod, Container: name, Pods: admission.Pods{Replicas: 1}})
-	causes, container := f.Waiting(), p.facts(running)
+	causes := f.Waiting()
+	container := p.describeContainer(running)
 	next, withheld := causes.NextRequest(container)
 	if withheld != waiting.Offered {
 		return withoutStep(withheld, container)
 	}
+
 	p.Workload.Custom = p.Cluster.Custom
-	x, planner := site{p.Workload, p.Cluster}, running
+	x := site{p.Workload, p.Cluster}
+	planner := running
 	if x.cluster.Target != nil {
 		planner = change.NewPlanner(*x.cluster.Target)
 	}
 	if _, written := planner.Present(cpu); written > container.Request {
-		return v1alpha1.Recommendation{Action: advice.ReviewResourceRequests, Confidence: advice.Medium,
-			Reason: fmt.Sprintf("The pod template already has a CPU request of %s, but this pod does not have it yet.", admission.Format(cpu, written))}
+		return v1alpha1.Recommendation{
+			Action:     advice.ReviewResourceRequests,
+			Confidence: advice.Medium,
+			Reason:     fmt.Sprintf("The pod template already has a CPU request of %s, but this pod does not have it yet.", admission.Format(cpu, written)),
+		}
 	}
+
 	plan := planner.CPURequest(next, change.Options{})
 	if plan.Obstacle != "" {
 		reason := change.Explain("A CPU request of "+admission.Format(cpu, plan.Value)+" is not recommended yet.", plan.Obstacle)
 		return v1alpha1.Recommendation{Action: advice.ReviewResourceRequests, Confidence: advice.Medium, Reason: reason}
 	}
+
 	if !causes.Gains(container, plan.Value) {
 		r := withoutStep(waiting.SmallGain, container)
 		if plan.Capped {
@@ -71,32 +88,53 @@ func RequestStep(w *v1alpha1.KernelWhisper, p WaitingPod) v1alpha1.Recommendatio
 		}
 		return r
 	}
-	r := v1alpha1.Recommendation{Action: advice.RaiseCPURequest, SuggestedValue: admission.Format(cpu, plan.Value), Confidence: advice.Medium}
-	r.Reason = "The container has no request now. " + waiting.Caveat
-	if container.Request > 0 {
-		r.Reason = "The request is " + admission.Format(cpu, container.Request) + " now. " + waiting.Caveat
+
+	return x.recommendRequestStep(planner, plan, name, container.Request)
+}
+
+// recommendRequestStep returns the recommendation for a plan that raises the CPU request of the named
+// container. The present request is in millicores.
+func (x *site) recommendRequestStep(planner *change.Planner, plan change.Plan, name string, present int64) v1alpha1.Recommendation {
+	r := v1alpha1.Recommendation{
+		Action:         advice.RaiseCPURequest,
+		SuggestedValue: admission.Format(cpu, plan.Value),
+		Confidence:     advice.Medium,
 	}
-	obstacle := cmp.Or(x.cluster.RequestObstacle(planner, plan.Change), x.obstacle(plan.Change))
+
+	r.Reason = "The container has no request now. " + waiting.Caveat
+	if present > 0 {
+		r.Reason = "The request is " + admission.Format(cpu, present) + " now. " + waiting.Caveat
+	}
+
+	obstacle := cmp.Or(x.cluster.RequestObstacle(planner, plan.Change), x.findObstacle(plan.Change))
 	if x.cluster.Lacks {
 		obstacle = fmt.Sprintf("The template of %s %s has no container %s, so set the request where the container is injected.", x.id.Kind, x.id.Name, name)
 	}
-	if m := x.manager(plan.Change); m.HasSource() && obstacle == "" {
+	if m := x.findManager(plan.Change); m.HasSource() && obstacle == "" {
 		r.SourceCommand = x.fixCommand(m, name, "--request", r.SuggestedValue)
 	}
-	x.complete(&r, plan, obstacle, false)
+
+	x.completeRecommendation(&r, plan, obstacle, false)
 	return r
 }
 
-func (p WaitingPod) facts(running *change.Planner) waiting.Container {
+// describeContainer returns the facts that decide the container's next CPU request. The planner has the
+// resources of the running pod.
+func (p WaitingPod) describeContainer(running *change.Planner) waiting.Container {
 	c := waiting.Container{
-		PodRequest: running.PodRequest(cpu), Guaranteed: running.Guaranteed(), OptedOut: p.BudgetOff, WaitingWorkloads: p.WaitingWorkloads,
-		Batch:      p.Workload.Ref().IsBatch(),
-		Autoscaled: slices.ContainsFunc(p.Cluster.Vertical, func(v podtemplate.VerticalAutoscaler) bool { return v.Resource == cpu }),
+		PodRequest:       running.PodRequest(cpu),
+		Guaranteed:       running.Guaranteed(),
+		OptedOut:         p.BudgetOff,
+		WaitingWorkloads: p.WaitingWorkloads,
+		Batch:            p.Workload.Ref().IsBatch(),
+		Autoscaled:       slices.ContainsFunc(p.Cluster.Vertical, func(v podtemplate.VerticalAutoscaler) bool { return v.Resource == cpu }),
 	}
+
 	c.Limit, c.Request = running.Present(cpu)
 	if r := p.Pod.Resources; r != nil {
 		c.PodLevel = admission.Amount(r.Requests, cpu)+admission.Amount(r.Limits, cpu) > 0
 	}
+
 	return c
 }
 
@@ -111,7 +149,8 @@ func withoutStep(why waiting.Withheld, c waiting.Container) v1alpha1.Recommendat
 	case waiting.Guaranteed:
 		because = "the request of a Guaranteed pod must equal its limit." + move
 	case waiting.Autoscaled:
-		action, because = advice.ReviewResourceRequests, "a VerticalPodAutoscaler would override it. To get a higher request, raise the autoscaler's minAllowed."
+		action = advice.ReviewResourceRequests
+		because = "a VerticalPodAutoscaler would override it. To get a higher request, raise the autoscaler's minAllowed."
 	case waiting.NodeFull:
 		because = fmt.Sprintf("the node is full: %d of its workloads wait for a CPU, and higher requests for all would help none. Add a node, or move pods to other nodes.", c.WaitingWorkloads)
 	case waiting.LargeRequest:
@@ -119,5 +158,10 @@ func withoutStep(why waiting.Withheld, c waiting.Container) v1alpha1.Recommendat
 	default:
 		because = "the CPU is divided by the requests of whole pods, and a step for this container would not double the pod's request." + move
 	}
-	return v1alpha1.Recommendation{Action: action, Confidence: advice.Medium, Reason: "No higher CPU request is recommended, because " + because}
+
+	return v1alpha1.Recommendation{
+		Action:     action,
+		Confidence: advice.Medium,
+		Reason:     "No higher CPU request is recommended, because " + because,
+	}
 }

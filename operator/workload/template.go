@@ -1,11 +1,11 @@
 package workload
 
 import (
-	"cmp"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/admission"
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
@@ -80,7 +80,8 @@ type Allowed struct {
 func (a *Allowed) Lower(most float64, by string) {
 	most = max(most, 0.001) // Keep the bound positive even if other containers use up the quota, because 0 means no bound.
 	if a.Most == 0 || most < a.Most {
-		a.Most, a.By = most, by
+		a.Most = most
+		a.By = by
 	}
 }
 
@@ -90,16 +91,20 @@ func TemplateOf(w podtemplate.Workload) Template {
 	if w.Target == nil {
 		return t
 	}
-	known := func(amount int64, unit float64) *float64 {
+
+	nilIfZero := func(amount int64, unit float64) *float64 {
 		if amount == 0 {
 			return nil
 		}
 		return new(float64(amount) / unit)
 	}
+
 	p := change.NewPlanner(*w.Target)
 	cpuLimit, cpuRequest := p.Present(corev1.ResourceCPU)
 	_, memoryRequest := p.Present(corev1.ResourceMemory)
-	t.CPULimitCores, t.CPURequestCores, t.MemoryRequestBytes = known(cpuLimit, 1000), known(cpuRequest, 1000), known(memoryRequest, 1)
+	t.CPULimitCores = nilIfZero(cpuLimit, 1000)
+	t.CPURequestCores = nilIfZero(cpuRequest, 1000)
+	t.MemoryRequestBytes = nilIfZero(memoryRequest, 1)
 	t.Guaranteed = p.Guaranteed()
 	t.Sidecar = slices.ContainsFunc(w.Target.Spec.InitContainers, func(c corev1.Container) bool { return c.Name == w.Target.Container })
 	return t
@@ -130,48 +135,60 @@ func (t Template) cluster() verdict.Cluster {
 	return c
 }
 
-// resolve returns the workload's configuration with Target set. If the pod template is unknown,
+// resolveWorkload returns the workload's configuration with Target set. If the pod template is unknown,
 // Target is derived from the evidence.
-func (t Template) resolve(spec v1alpha1.WorkloadWhisperSpec) podtemplate.Workload {
-	w := t.described(spec)
+func (t Template) resolveWorkload(spec v1alpha1.WorkloadWhisperSpec) podtemplate.Workload {
+	w := t.workloadFromFields(spec)
 	if t.read != nil {
 		w = *t.read
 	}
+
 	observed := observedResources(spec.Evidence)
 	if w.Target == nil {
-		w.Target = t.assumed(spec.ContainerName, observed, w.Rollout.Pods())
+		w.Target = t.assumeTarget(spec.ContainerName, observed, w.Rollout.Pods())
 		return w
 	}
+
 	target := *w.Target
 	if len(target.Observed.Limits) == 0 { // no pod was found
 		target.Observed = observed
 	}
+
 	w.Target = &target
 	return w
 }
 
-// described builds a workload's configuration from the exported fields of t.
-func (t Template) described(spec v1alpha1.WorkloadWhisperSpec) podtemplate.Workload {
-	w := podtemplate.Workload{Lacks: t.Lacks, Rollout: rollout.Rollout{Kind: spec.WorkloadKind, Replicas: max(1, *cmp.Or(spec.Evidence.Replicas, new(int64)))}}
+// workloadFromFields builds a workload's configuration from the exported fields of t.
+func (t Template) workloadFromFields(spec v1alpha1.WorkloadWhisperSpec) podtemplate.Workload {
+	replicas := max(1, ptr.Deref(spec.Evidence.Replicas, 0))
+	w := podtemplate.Workload{Lacks: t.Lacks, Rollout: rollout.Rollout{Kind: spec.WorkloadKind, Replicas: replicas}}
 	switch {
 	case t.Controller != "":
 		w.Manager = owner.Manager{Tool: owner.Controller, Kind: t.Controller}
 	case t.Source != "":
 		w.Manager = owner.Manager{Tool: owner.Other, Kind: t.Source}
 	}
+
 	for _, a := range t.Autoscalers {
-		w.Horizontal = append(w.Horizontal, podtemplate.HorizontalAutoscaler{Object: "HorizontalPodAutoscaler " + a.Name, Resource: corev1.ResourceCPU, Percent: a.Percent})
+		w.Horizontal = append(w.Horizontal, podtemplate.HorizontalAutoscaler{
+			Object:   "HorizontalPodAutoscaler " + a.Name,
+			Resource: corev1.ResourceCPU,
+			Percent:  a.Percent,
+		})
 	}
+
 	if v := t.Vertical; v != nil {
 		for _, name := range admission.Resources() {
 			w.Vertical = append(w.Vertical, podtemplate.VerticalAutoscaler{Name: v.Name, Resource: name, Limits: v.Limits})
 		}
 	}
+
 	return w
 }
 
-// assumed returns a target whose template has exactly the observed resources.
-func (t Template) assumed(container string, r corev1.ResourceRequirements, pods admission.Pods) *change.Target {
+// assumeTarget returns a substitute for a pod template that is unknown. The substitute has exactly the
+// observed resources r, and a LimitRange with the namespace's bounds.
+func (t Template) assumeTarget(container string, r corev1.ResourceRequirements, pods admission.Pods) *change.Target {
 	for _, name := range admission.Resources() {
 		if t.Guaranteed { // A Guaranteed pod has both limits, even if they were not observed.
 			r.Limits[name] = admission.Quantity(name, max(1, admission.Amount(r.Limits, name)))
@@ -180,18 +197,38 @@ func (t Template) assumed(container string, r corev1.ResourceRequirements, pods 
 			r.Requests[name] = admission.Quantity(name, admission.Amount(r.Requests, name))
 		}
 	}
-	spec := &corev1.PodSpec{Containers: []corev1.Container{{Name: container, Resources: r}}}
-	switch {
-	case container == "":
-		spec = &corev1.PodSpec{Resources: &r}
-	case t.Sidecar:
-		spec.Containers[0].RestartPolicy = new(corev1.ContainerRestartPolicyAlways)
-		spec.Containers, spec.InitContainers = nil, spec.Containers
+
+	bounds := admission.Range{
+		By: t.CPU.By,
+		LimitRangeItem: corev1.LimitRangeItem{
+			Type:                 corev1.LimitTypeContainer,
+			Max:                  cpuList(t.CPU.Most),
+			MaxLimitRequestRatio: cpuList(t.CPU.Ratio),
+		},
 	}
-	bounds := admission.Range{By: t.CPU.By, LimitRangeItem: corev1.LimitRangeItem{
-		Type: corev1.LimitTypeContainer, Max: cpuList(t.CPU.Most), MaxLimitRequestRatio: cpuList(t.CPU.Ratio),
-	}}
-	return &change.Target{Spec: spec, Container: container, Pods: pods, Cluster: admission.Cluster{LimitRanges: []admission.Range{bounds}}}
+
+	return &change.Target{
+		Spec:      t.buildPodSpec(container, r),
+		Container: container,
+		Pods:      pods,
+		Cluster:   admission.Cluster{LimitRanges: []admission.Range{bounds}},
+	}
+}
+
+// buildPodSpec returns a pod with one container that has the given resources. If the container's name is
+// empty, the pod has only pod-level resources.
+func (t Template) buildPodSpec(container string, r corev1.ResourceRequirements) *corev1.PodSpec {
+	if container == "" {
+		return &corev1.PodSpec{Resources: &r}
+	}
+
+	c := corev1.Container{Name: container, Resources: r}
+	if t.Sidecar {
+		c.RestartPolicy = new(corev1.ContainerRestartPolicyAlways)
+		return &corev1.PodSpec{InitContainers: []corev1.Container{c}}
+	}
+
+	return &corev1.PodSpec{Containers: []corev1.Container{c}}
 }
 
 func cpuList(cores float64) corev1.ResourceList {
@@ -212,5 +249,9 @@ func observedResources(e v1alpha1.WorkloadEvidence) corev1.ResourceRequirements 
 		}
 		return l
 	}
-	return corev1.ResourceRequirements{Limits: list(e.CPULimitCores, e.MemoryLimitBytes), Requests: list(e.CPURequestCores, e.MemoryRequestBytes)}
+
+	return corev1.ResourceRequirements{
+		Limits:   list(e.CPULimitCores, e.MemoryLimitBytes),
+		Requests: list(e.CPURequestCores, e.MemoryRequestBytes),
+	}
 }

@@ -199,7 +199,7 @@ func TestPredictionsNeedEvidence(t *testing.T) {
 	} {
 		e := v1alpha1.WorkloadEvidence{CPULimitCores: new(0.2), ThrottlePercentage: new(40.0), NeededCPULimitCores: new(1.1), BudgetPercentage: new(1.0)}
 		c.change(&e)
-		assert.Equal(t, c.want, predict(e, c.cores), name)
+		assert.Equal(t, c.want, predictThrottling(e, c.cores), name)
 	}
 }
 
