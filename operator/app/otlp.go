@@ -31,24 +31,27 @@ func serveOTLP(ctx context.Context, address, webConfig string, guard *access.Gua
 	if err != nil {
 		return nil, err
 	}
+
 	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", address)
 	if err != nil {
 		return nil, fmt.Errorf("listening for OTLP: %w", err)
 	}
+
 	guarded := guard.Reports(otlp.MaxMessageBytes, handler)
 	server := &http.Server{
-		Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			if at, ok := r.Context().Value(connectedAt{}).(time.Time); ok && time.Since(at) > connectionAge {
-				w.Header().Set("Connection", "close")
-			}
-			guarded.ServeHTTP(w, r)
-		}),
+		Handler: closeOldConnections(guarded),
 		ConnContext: func(ctx context.Context, _ net.Conn) context.Context {
 			return context.WithValue(ctx, connectedAt{}, time.Now())
 		},
-		TLSConfig: conf, Protocols: new(http.Protocols), ReadHeaderTimeout: 5 * time.Second, WriteTimeout: 30 * time.Second,
-		IdleTimeout: 15 * time.Minute, MaxHeaderBytes: 16 << 10, ErrorLog: slog.NewLogLogger(log.Handler(), slog.LevelDebug),
+		TLSConfig:         conf,
+		Protocols:         new(http.Protocols),
+		ReadHeaderTimeout: 5 * time.Second,
+		WriteTimeout:      30 * time.Second,
+		IdleTimeout:       15 * time.Minute,
+		MaxHeaderBytes:    16 << 10,
+		ErrorLog:          slog.NewLogLogger(log.Handler(), slog.LevelDebug),
 	}
+
 	access.LimitConnections(server)
 	server.Protocols.SetHTTP2(true)
 	server.Protocols.SetUnencryptedHTTP2(true)
@@ -56,6 +59,7 @@ func serveOTLP(ctx context.Context, address, webConfig string, guard *access.Gua
 	if conf != nil {
 		serve = func(l net.Listener) error { return server.ServeTLS(l, "", "") }
 	}
+
 	log.Info("Listening for OTLP over gRPC", "address", listener.Addr(), "tls", conf != nil, "token", guard.Closed())
 	ended := make(chan struct{})
 	go func() {
@@ -64,6 +68,7 @@ func serveOTLP(ctx context.Context, address, webConfig string, guard *access.Gua
 			log.Error("OTLP server stopped", "err", err)
 		}
 	}()
+
 	return func() {
 		closing, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdown)
 		defer cancel()
@@ -74,16 +79,28 @@ func serveOTLP(ctx context.Context, address, webConfig string, guard *access.Gua
 	}, nil
 }
 
+// closeOldConnections closes a connection after the response if it is older than connectionAge.
+func closeOldConnections(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if at, ok := r.Context().Value(connectedAt{}).(time.Time); ok && time.Since(at) > connectionAge {
+			w.Header().Set("Connection", "close")
+		}
+		next.ServeHTTP(w, r)
+	})
+}
+
 // otlpTLS reads the TLS settings from exporter-toolkit's web configuration file. It returns nil if
 // TLS is not configured. The TLS certificate is read again at each handshake.
 func otlpTLS(path string, token bool) (*tls.Config, error) {
 	if path == "" {
 		return nil, nil
 	}
+
 	content, err := os.ReadFile(path)
 	if err != nil {
 		return nil, fmt.Errorf("reading --web.config.file for OTLP: %w", err)
 	}
+
 	config := web.Config{TLSConfig: web.TLSConfig{MinVersion: tls.VersionTLS12, MaxVersion: tls.VersionTLS13}}
 	if err := yaml.UnmarshalStrict(content, &config); err != nil {
 		return nil, fmt.Errorf("reading --web.config.file %s for OTLP: %w", path, err)
@@ -91,13 +108,16 @@ func otlpTLS(path string, token bool) (*tls.Config, error) {
 	if len(config.Users) > 0 && !token {
 		return nil, errors.New("basic_auth_users in --web.config.file does not protect OTLP; set --web.bearer-token-file, or omit --otlp.listen-address")
 	}
+
 	config.TLSConfig.SetDirectory(filepath.Dir(path))
 	if !config.TLSConfig.IsEnabled() {
 		return nil, nil
 	}
+
 	conf, err := web.ConfigToTLSConfig(&config.TLSConfig)
 	if err != nil {
 		return nil, fmt.Errorf("tls_server_config of %s: %w", path, err)
 	}
+
 	return conf, nil
 }

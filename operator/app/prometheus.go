@@ -44,16 +44,20 @@ func (o *prometheusOptions) check(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprintln(w, "not used on a single machine without --prometheus.url")
 		return
 	}
+
 	if problem != nil {
-		http.Error(w, strings.Join(strings.Fields(problem.What), " ")+"\n"+problem.Remedy, http.StatusServiceUnavailable)
+		oneLine := strings.Join(strings.Fields(problem.What), " ")
+		http.Error(w, oneLine+"\n"+problem.Remedy, http.StatusServiceUnavailable)
 		return
 	}
+
 	if o.polling != nil {
 		if short := o.polling.CheckRetention(r.Context()); short != nil {
 			fmt.Fprintln(w, short.What+"\n"+short.Remedy)
 			return
 		}
 	}
+
 	fmt.Fprintln(w, "Prometheus answers the operator's queries")
 }
 
@@ -69,14 +73,20 @@ func (o *prometheusOptions) isOfOtherCluster(ctx context.Context, labels map[str
 func addPrometheus(app *kingpin.Application, o *prometheusOptions) {
 	app.Flag("prometheus.url", "URL of Prometheus or a compatible server. The operator reads workload metrics and firing alerts from it. "+
 		"The URL's query parameters are sent with every request. Without this flag, alerts must be "+
-		"sent to the operator.").StringVar(&o.url)
-	app.Flag("prometheus.http-config", "File with a token, a CA and headers for --prometheus.url, in the format of Prometheus's http_config.").StringVar(&o.httpConfig)
-	app.Flag("prometheus.cluster", "This cluster's value of the cluster label, if several clusters share a store. Default: the label's value in the metrics of the operator's own pod.").StringVar(&o.cluster)
-	app.Flag("prometheus.cluster-label", `Name of the label that identifies a cluster in a shared store. Default: any label with "cluster" in its name.`).StringVar(&o.clusterLabel)
-	app.Flag("prometheus.window", "Time over which the throttling of workloads is averaged.").Default("1h").DurationVar(&o.window)
+		"sent to the operator.").
+		StringVar(&o.url)
+	app.Flag("prometheus.http-config", "File with a token, a CA and headers for --prometheus.url, in the format of Prometheus's http_config.").
+		StringVar(&o.httpConfig)
+	app.Flag("prometheus.cluster", "This cluster's value of the cluster label, if several clusters share a store. Default: the label's value in the metrics of the operator's own pod.").
+		StringVar(&o.cluster)
+	app.Flag("prometheus.cluster-label", `Name of the label that identifies a cluster in a shared store. Default: any label with "cluster" in its name.`).
+		StringVar(&o.clusterLabel)
+	app.Flag("prometheus.window", "Time over which the throttling of workloads is averaged.").
+		Default("1h").DurationVar(&o.window)
 	app.Flag("prometheus.interval", "Time between two polls of Prometheus, from 1m to 10m. A longer interval costs fewer queries, and delays findings.").
 		Default("1m").Action(o.checkInterval).DurationVar(&o.interval)
-	app.Flag("pod-uid", "UID of the operator's pod.").Envar("POD_UID").Hidden().StringVar(&o.podUID)
+	app.Flag("pod-uid", "UID of the operator's pod.").
+		Envar("POD_UID").Hidden().StringVar(&o.podUID)
 }
 
 // checkInterval validates --prometheus.interval. Above the maximum, the alert
@@ -88,15 +98,18 @@ func (o *prometheusOptions) checkInterval(*kingpin.ParseContext) error {
 	return nil
 }
 
-// poller returns the Prometheus poller, or nil if no address is set. pods is nil without a cluster.
-func (o *prometheusOptions) poller(kept objects, pods corev1client.PodsGetter, registry prometheus.Registerer, log *slog.Logger) (manager.Runnable, error) {
+// newPoller returns the Prometheus poller, or nil if no address is set. pods is nil without a cluster.
+func (o *prometheusOptions) newPoller(kept objects, pods corev1client.PodsGetter, registry prometheus.Registerer, log *slog.Logger) (manager.Runnable, error) {
 	if o.url == "" {
 		return nil, nil
 	}
+
 	var err error
-	if o.client, err = poll.NewClient(o.url, o.httpConfig); err != nil {
+	o.client, err = poll.NewClient(o.url, o.httpConfig)
+	if err != nil {
 		return nil, err
 	}
+
 	identify := poll.ClusterOptions{Label: o.clusterLabel}
 	if pods != nil {
 		identify.HasPod = func(ctx context.Context, namespace, name, uid string) (bool, error) {
@@ -107,11 +120,21 @@ func (o *prometheusOptions) poller(kept objects, pods corev1client.PodsGetter, r
 			return err == nil && string(pod.UID) == uid, err
 		}
 	}
+
 	if err := o.client.SetClusterOptions(identify); err != nil {
 		return nil, fmt.Errorf("--prometheus.cluster-label: %w", err)
 	}
+
 	o.polling = poll.New(poll.Options{
-		Client: o.client, Cluster: o.cluster, PodUID: o.podUID, Window: o.window, Interval: o.interval, Store: kept, Registerer: registry, Logger: log, Now: time.Now,
+		Client:     o.client,
+		Cluster:    o.cluster,
+		PodUID:     o.podUID,
+		Window:     o.window,
+		Interval:   o.interval,
+		Store:      kept,
+		Registerer: registry,
+		Logger:     log,
+		Now:        time.Now,
 		Workloads: func(ctx context.Context) ([]*v1alpha1.WorkloadWhisper, error) {
 			f, err := kept.Findings(ctx)
 			return f.Workloads, err
@@ -123,5 +146,6 @@ func (o *prometheusOptions) poller(kept objects, pods corev1client.PodsGetter, r
 			return nil // the operator is starting
 		},
 	})
+
 	return o.polling, nil
 }

@@ -19,7 +19,14 @@ const maxRecordedNodes = 10
 func newRecordReader(exporters *explain.HTTP) store.RecordReader {
 	return func(ctx context.Context, c finding.Container, pod string, span event.Span) ([]event.Record, error) {
 		if pod != "" {
-			q := explain.Query{Namespace: c.Workload.Namespace, Workload: c.Workload.String(), Container: c.Name, Pod: explain.Pod{Name: pod}, Start: span.Start, End: span.End}
+			q := explain.Query{
+				Namespace: c.Workload.Namespace,
+				Workload:  c.Workload.String(),
+				Container: c.Name,
+				Pod:       explain.Pod{Name: pod},
+				Start:     span.Start,
+				End:       span.End,
+			}
 			if record, err := exporters.Record(ctx, &q); err == nil {
 				return []event.Record{record}, nil
 			}
@@ -34,8 +41,12 @@ func newRecordReader(exporters *explain.HTTP) store.RecordReader {
 		var errs []error
 		for _, node := range nodes {
 			records, missing := exporters.Records(ctx, &explain.Query{
-				Namespace: c.Workload.Namespace, Workload: c.Workload.String(), Container: c.Name,
-				Pod: explain.Pod{Node: node}, Start: span.Start, End: span.End,
+				Namespace: c.Workload.Namespace,
+				Workload:  c.Workload.String(),
+				Container: c.Name,
+				Pod:       explain.Pod{Node: node},
+				Start:     span.Start,
+				End:       span.End,
 			})
 			all = append(all, records...)
 			for _, reason := range missing {
@@ -47,6 +58,7 @@ func newRecordReader(exporters *explain.HTTP) store.RecordReader {
 	}
 }
 
+// findNodes returns up to maxRecordedNodes nodes that have run the workload's pods since the given time.
 func findNodes(ctx context.Context, exporters *explain.HTTP, c finding.Container, since time.Time) (nodes []string, err error) {
 	if exporters.URL != "" { // There is only one exporter.
 		return []string{""}, nil
