@@ -86,27 +86,43 @@ type Page struct {
 
 // New returns the page. Live views end with ctx.
 func New(ctx context.Context, cfg Config) (*Page, error) {
-	for _, u := range []struct {
-		flag string
-		url  *string
-	}{{"--page.exporter-url", &cfg.ExporterURL}, {"--page.grafana-url", &cfg.GrafanaURL}} {
-		parsed, err := url.Parse(strings.ReplaceAll(*u.url, "{node}", "node"))
-		if *u.url != "" && (err != nil || parsed.Host == "" || parsed.Scheme != "http" && parsed.Scheme != "https") {
-			return nil, fmt.Errorf("%s: %q is not of the form http://host:port", u.flag, *u.url)
-		}
-		*u.url = strings.TrimSuffix(*u.url, "/")
+	if err := checkURL("--page.exporter-url", cfg.ExporterURL); err != nil {
+		return nil, err
 	}
+	if err := checkURL("--page.grafana-url", cfg.GrafanaURL); err != nil {
+		return nil, err
+	}
+	cfg.ExporterURL = strings.TrimSuffix(cfg.ExporterURL, "/")
+	cfg.GrafanaURL = strings.TrimSuffix(cfg.GrafanaURL, "/")
+
 	p := &Page{Config: cfg, ctx: ctx, now: time.Now}
 	templates, err := live.Parse(files, template.FuncMap{"text": printable.Text})
 	if err != nil {
 		return nil, err
 	}
 	p.live = live.New(ctx, live.Options{Templates: templates, Every: updateEvery, Forms: true, Log: cfg.Log})
+
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET "+Path+"{$}", p.serve)
 	live.Assets(mux, Path)
 	p.Handler, err = p.live.Handler(mux)
+
 	return p, err
+}
+
+// checkURL validates the value of a flag, which may be empty or contain {node}.
+func checkURL(flag, address string) error {
+	if address == "" {
+		return nil
+	}
+
+	parsed, err := url.Parse(strings.ReplaceAll(address, "{node}", "node"))
+	isHTTP := err == nil && (parsed.Scheme == "http" || parsed.Scheme == "https")
+	if !isHTTP || parsed.Host == "" {
+		return fmt.Errorf("%s: %q is not of the form http://host:port", flag, address)
+	}
+
+	return nil
 }
 
 func (p *Page) serve(w http.ResponseWriter, r *http.Request) {
@@ -114,37 +130,44 @@ func (p *Page) serve(w http.ResponseWriter, r *http.Request) {
 	if visible == nil {
 		return
 	}
-	q, allowed := parseQuery(r.URL.Query()), &identity.View{Visible: visible, Now: p.now}
-	p.live.Serve(w, r, "list", func() (any, int) {
-		ctx, cancel := context.WithTimeout(r.Context(), readTimeout)
-		defer cancel()
-		v := view{Config: p.Config, query: q}
-		all, err := p.read(ctx)
-		if err == nil {
-			err = v.fill(ctx, all, allowed, p.now())
-		}
-		switch {
-		case errors.Is(err, store.ErrNotRead):
-			v.Problem = "The operator is still reading the findings, or cannot reach the API server. This page retries automatically."
-			return v, http.StatusServiceUnavailable
-		case err != nil:
-			if r.Context().Err() == nil {
-				p.Log.Warn("Failed to read findings for the page", "err", err)
-			}
-			v.Problem = "The findings could not be read. See the operator's log. This page retries automatically."
-			return v, http.StatusServiceUnavailable
-		case v.Empty && v.Namespace == "":
-			v.Watched = p.watched(ctx, allowed)
-		}
-		return v, http.StatusOK
-	})
+	q := parseQuery(r.URL.Query())
+	allowed := &identity.View{Visible: visible, Now: p.now}
+	p.live.Serve(w, r, "list", func() (any, int) { return p.buildView(r, q, allowed) })
 }
 
-// read returns the ranked findings, which are cached for updateEvery. If ctx ends first, the read
+// buildView returns the data for one update of the page, and the HTTP status.
+func (p *Page) buildView(r *http.Request, q query, allowed *identity.View) (view, int) {
+	ctx, cancel := context.WithTimeout(r.Context(), readTimeout)
+	defer cancel()
+
+	v := view{Config: p.Config, query: q}
+	all, err := p.readFindings(ctx)
+	if err == nil {
+		err = v.selectRows(ctx, all, allowed, p.now())
+	}
+
+	switch {
+	case errors.Is(err, store.ErrNotRead):
+		v.Problem = "The operator is still reading the findings, or cannot reach the API server. This page retries automatically."
+		return v, http.StatusServiceUnavailable
+	case err != nil:
+		if r.Context().Err() == nil {
+			p.Log.Warn("Failed to read findings for the page", "err", err)
+		}
+		v.Problem = "The findings could not be read. See the operator's log. This page retries automatically."
+		return v, http.StatusServiceUnavailable
+	case v.Empty && v.Namespace == "":
+		v.Watched = p.describeMonitored(ctx, allowed)
+	}
+
+	return v, http.StatusOK
+}
+
+// readFindings returns the ranked findings, which are cached for updateEvery. If ctx ends first, the read
 // continues in the background, so that the next request can use the result.
-func (p *Page) read(ctx context.Context) ([]rankedWorkload, error) {
+func (p *Page) readFindings(ctx context.Context) ([]rankedWorkload, error) {
 	select {
-	case r := <-p.reads.DoChan("findings", p.fetch):
+	case r := <-p.reads.DoChan("findings", p.fetchFindings):
 		ranked, _ := r.Val.([]rankedWorkload)
 		return ranked, r.Err
 	case <-ctx.Done():
@@ -152,16 +175,20 @@ func (p *Page) read(ctx context.Context) ([]rankedWorkload, error) {
 	}
 }
 
-func (p *Page) fetch() (any, error) {
+// fetchFindings returns a []rankedWorkload from the cache, or from the store if the cache has expired.
+func (p *Page) fetchFindings() (any, error) {
 	if last := p.last.Load(); last != nil {
 		return *last, nil
 	}
+
 	ctx, cancel := context.WithTimeout(p.ctx, fetchTimeout)
 	defer cancel()
+
 	f, err := p.Findings(ctx)
 	if err != nil {
 		return nil, err
 	}
+
 	ranked := rankByImpact(f)
 	p.last.Store(&ranked)
 	time.AfterFunc(updateEvery, func() { p.last.Store(nil) })

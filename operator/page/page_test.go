@@ -170,11 +170,11 @@ func TestSlowStore(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	for range 2 {
-		_, err = p.read(ctx)
+		_, err = p.readFindings(ctx)
 		require.ErrorIs(t, err, store.ErrNotRead)
 	}
 	close(release)
-	ranked, err := p.read(t.Context())
+	ranked, err := p.readFindings(t.Context())
 	require.NoError(t, err)
 	assert.Len(t, ranked, 1)
 	assert.Equal(t, 1, read)

@@ -52,102 +52,147 @@ type bar struct {
 	Percent     float64
 }
 
-func (v *view) row(w rankedWorkload) row {
-	shown := v.shown(w.Workload)
+// buildRow returns a workload's row, with a section for each CPU limit and for each other finding.
+func (v *view) buildRow(w rankedWorkload) row {
+	shown := v.filterFindings(w.Workload)
 	r := row{
-		ID: url.PathEscape(w.Namespace) + "/" + url.PathEscape(w.Name), Namespace: w.Namespace, Kind: strings.ToLower(w.Kind), Name: w.Name,
-		Impact: impact.Cell(w.rank.Impact), Hot: w.rank.NeedsAttention(),
+		ID:          url.PathEscape(w.Namespace) + "/" + url.PathEscape(w.Name),
+		Namespace:   w.Namespace,
+		Kind:        strings.ToLower(w.Kind),
+		Name:        w.Name,
+		Impact:      impact.Cell(w.rank.Impact),
+		Hot:         w.rank.NeedsAttention(),
 		InNamespace: query{Namespace: w.Namespace, Resolved: v.Resolved, Page: 1}.url(),
 	}
+
 	if slices.ContainsFunc(v.Rows, func(other row) bool { return other.ID == r.ID }) { // Workloads of different kinds can have the same name.
 		r.ID += "/" + url.PathEscape(r.Kind)
 	}
+
 	var since *time.Time
 	for _, s := range summary.Of(w.Workload) {
 		for _, p := range s.Problems {
-			r.Problem, since = cmp.Or(r.Problem, p.Type), cmp.Or(since, p.Since)
+			r.Problem = cmp.Or(r.Problem, p.Type)
+			since = cmp.Or(since, p.Since)
 			if !p.ByLimit {
-				r.say(summary.Marked(p.Unverified, p.Description))
+				r.addSentence(summary.Marked(p.Unverified, p.Description))
 			}
 		}
-		switch l := v.limit(s); {
-		case l == nil:
-		case len(r.Limits) == maxDetails:
-			r.More++
-		default:
-			l.ID = fmt.Sprintf("%s/%d", r.ID, len(r.Limits))
-			r.Limits = append(r.Limits, l)
-			if l.Finding != "" {
-				r.Limit = cmp.Or(r.Limit, l)
-			}
+		if l := v.buildLimit(s); l != nil {
+			r.addLimit(l)
 		}
 	}
+
 	for _, k := range shown.Whispers {
 		r.Cgroup = k.Spec.CgroupPath != ""
 		if since == nil && k.Status.FirstSeen != nil {
 			since = &k.Status.FirstSeen.Time
 		}
 		if summary.TypeOf(k) != summary.Throttling {
-			r.add(v.finding(k))
+			r.addFinding(v.buildFinding(k))
 		}
 	}
-	if r.Limit == nil && len(r.Sentences) == 0 && len(r.Limits) > 0 {
-		r.say(r.Limits[0].Title())
+
+	onlyResolvedLimits := r.Limit == nil && len(r.Sentences) == 0 && len(r.Limits) > 0
+	if onlyResolvedLimits {
+		r.addSentence(r.Limits[0].Title())
 		r.Sentences = append(r.Sentences, strings.Join(r.Limits[0].Text.Result, " "))
 	}
-	r.Since = v.ago(since)
+
+	r.Since = v.formatAge(since)
 	return r
 }
 
-func (r *row) say(sentence string) {
+// addLimit adds the section about a CPU limit, if the row has room. The row's columns show the first
+// limit that has a finding.
+func (r *row) addLimit(l *limit) {
+	if len(r.Limits) == maxDetails {
+		r.More++
+		return
+	}
+
+	l.ID = fmt.Sprintf("%s/%d", r.ID, len(r.Limits))
+	r.Limits = append(r.Limits, l)
+	if r.Limit == nil && l.Finding != "" {
+		r.Limit = l
+	}
+}
+
+func (r *row) addSentence(sentence string) {
 	if len(r.Sentences) < maxDetails && !slices.Contains(r.Sentences, sentence) {
 		r.Sentences = append(r.Sentences, sentence)
 	}
 }
 
-// add adds a finding that is not about throttling. Replicas with the same problem share one section.
-func (r *row) add(f finding) {
+// addFinding adds a finding that is not about throttling. Replicas with the same problem share one section.
+func (r *row) addFinding(f finding) {
 	same := slices.IndexFunc(r.Findings, func(o finding) bool {
-		return o.Spec.SignalType == f.Spec.SignalType && o.Spec.AlertName == f.Spec.AlertName && o.Spec.ContainerName == f.Spec.ContainerName && o.Resolved == f.Resolved
+		return o.Spec.SignalType == f.Spec.SignalType &&
+			o.Spec.AlertName == f.Spec.AlertName &&
+			o.Spec.ContainerName == f.Spec.ContainerName &&
+			o.Resolved == f.Resolved
 	})
+
 	switch {
 	case same >= 0 && len(r.Findings[same].Replicas) < maxReplicas:
 		r.Findings[same].Replicas = append(r.Findings[same].Replicas, f)
 	case same < 0 && len(r.Findings) < maxDetails:
 		r.Findings = append(r.Findings, f)
 		if summary.TypeOf(f.KernelWhisper) == "" || f.Resolved {
-			r.say(f.Headline)
+			r.addSentence(f.Headline)
 		}
 	default:
 		r.More++
 	}
 }
 
-// limit returns the section about a container's CPU limit, or nil if the page shows no finding about that limit.
-func (v *view) limit(s *summary.Summary) *limit {
-	l := &limit{Summary: s, Text: s.AnswerAboutLimit(), Measured: v.ago(s.Updated)}
+// buildLimit returns the section about a container's CPU limit, or nil if the page shows no finding about that limit.
+func (v *view) buildLimit(s *summary.Summary) *limit {
+	l := &limit{Summary: s, Text: s.AnswerAboutLimit(), Measured: v.formatAge(s.Updated)}
 	l.Text.Others = l.Text.Others[:min(len(l.Text.Others), maxChanges)]
-	for _, k := range s.PodFindings {
+	v.addThrottledPods(l)
+
+	showsResolved := s.Workload != nil && v.Resolved
+	if s.Finding == "" && len(l.Affected) == 0 && !showsResolved && !v.hasNewResult(s.Workload) {
+		return nil
+	}
+
+	if w := s.Workload; w != nil {
+		l.Evidence = w.Spec.Insights
+		l.Dashboard = v.dashboardURL("workload", url.Values{
+			"var-namespace":     {w.Namespace},
+			"var-workload_kind": {w.Spec.WorkloadKind},
+			"var-workload":      {w.Spec.WorkloadName},
+			"var-container":     {w.Spec.ContainerName},
+		})
+	}
+	l.Bars = buildBars(s)
+
+	return l
+}
+
+// addThrottledPods lists each throttled pod once in a limit's section, with the command that reaches
+// the pod's exporter.
+func (v *view) addThrottledPods(l *limit) {
+	for _, k := range l.PodFindings {
 		listed := slices.ContainsFunc(l.Affected, func(f finding) bool { return f.Spec.PodName == k.Spec.PodName })
-		if listed || summary.TypeOf(k) != summary.Throttling || k.Status.Phase == v1alpha1.Resolved && !v.Resolved || len(l.Affected) == maxReplicas {
+		hidden := k.Status.Phase == v1alpha1.Resolved && !v.Resolved
+		full := len(l.Affected) == maxReplicas
+		if listed || hidden || full || summary.TypeOf(k) != summary.Throttling {
 			continue
 		}
-		f := v.finding(k)
+
+		f := v.buildFinding(k)
 		l.Affected = append(l.Affected, f)
 		if f.Forward != "" && !slices.Contains(l.Forwards, f.Forward) {
 			l.Forwards = append(l.Forwards, f.Forward)
 		}
 	}
-	showsResolved := s.Workload != nil && v.Resolved
-	if s.Finding == "" && len(l.Affected) == 0 && !showsResolved && !v.hasNewResult(s.Workload) {
-		return nil
-	}
-	if w := s.Workload; w != nil {
-		l.Evidence = w.Spec.Insights
-		l.Dashboard = v.dashboard("workload", url.Values{
-			"var-namespace": {w.Namespace}, "var-workload_kind": {w.Spec.WorkloadKind}, "var-workload": {w.Spec.WorkloadName}, "var-container": {w.Spec.ContainerName},
-		})
-	}
+}
+
+// buildBars returns one bar for each limit with a prediction.
+func buildBars(s *summary.Summary) []bar {
+	var bars []bar
 	for _, p := range s.Predictions() {
 		b := bar{Limit: cpulimit.Format(p.LimitCores), Percent: p.ThrottlePercentage}
 		switch b.Limit {
@@ -156,11 +201,12 @@ func (v *view) limit(s *summary.Summary) *limit {
 		case s.SetTo:
 			b.Note = "recommended"
 		}
-		if n := len(l.Bars); n == 0 || l.Bars[n-1].Limit != b.Limit {
-			l.Bars = append(l.Bars, b)
+		if n := len(bars); n == 0 || bars[n-1].Limit != b.Limit {
+			bars = append(bars, b)
 		}
 	}
-	return l
+
+	return bars
 }
 
 // Title returns the heading with the recommended limit.
@@ -200,20 +246,26 @@ type finding struct {
 	Replicas  []finding
 }
 
-func (v *view) finding(k *v1alpha1.KernelWhisper) finding {
+// buildFinding returns the section about a KernelWhisper, with its actions and links.
+func (v *view) buildFinding(k *v1alpha1.KernelWhisper) finding {
 	f := finding{
-		KernelWhisper: k, Headline: summary.Marked(k.Spec.Unverified, summary.Headline(k)), Resolved: k.Status.Phase == v1alpha1.Resolved,
-		Measured: v.ago(lastSeen(k)),
-		Insights: slices.Clone(k.Spec.Insights[:min(len(k.Spec.Insights), maxInsights)]),
+		KernelWhisper: k,
+		Headline:      summary.Marked(k.Spec.Unverified, summary.Headline(k)),
+		Resolved:      k.Status.Phase == v1alpha1.Resolved,
+		Measured:      v.formatAge(lastSeen(k)),
+		Insights:      slices.Clone(k.Spec.Insights[:min(len(k.Spec.Insights), maxInsights)]),
 	}
+
 	for _, r := range k.Status.Recommendations[:min(len(k.Status.Recommendations), maxDetails)] {
 		if !r.SetsCPULimit() || summary.TypeOf(k) == "" { // Otherwise, the summary has the only CPU limit.
 			f.Actions = append(f.Actions, summary.ActionOf(r))
 		}
 	}
+
 	if len(k.Status.Alerts) > 0 {
 		f.Insights = append(f.Insights, "Related alerts: "+strings.Join(k.Status.Alerts, ", "))
 	}
+
 	about := url.Values{"container": {k.Spec.ContainerName}}
 	if k.Spec.CgroupPath != "" {
 		about.Set("container", k.Spec.CgroupPath)
@@ -221,23 +273,35 @@ func (v *view) finding(k *v1alpha1.KernelWhisper) finding {
 		about.Set("namespace", k.Namespace)
 		about.Set("pod", k.Spec.PodName)
 		f.Birth = "../birth/" + url.PathEscape(k.Namespace) + "/" + url.PathEscape(k.Spec.PodName)
-		f.Dashboard = v.dashboard("container", url.Values{
-			"var-namespace": {k.Namespace}, "var-pod": {k.Spec.PodName}, "var-container": {k.Spec.ContainerName},
+		f.Dashboard = v.dashboardURL("container", url.Values{
+			"var-namespace": {k.Namespace},
+			"var-pod":       {k.Spec.PodName},
+			"var-container": {k.Spec.ContainerName},
 		})
 	}
-	base := v.ExporterURL
-	if base == "" {
-		base = portForward
-		if v.Cluster && k.Spec.NodeName != "" {
-			pod := printable.Command("kubectl", "-n", v.ExporterNamespace, "get", "pod", "-o", "name",
-				"-l", "app.kubernetes.io/name=kernel-gossip-exporter", "--field-selector", "spec.nodeName="+k.Spec.NodeName)
-			f.Forward = printable.Command("kubectl", "-n", v.ExporterNamespace, "port-forward") + " $(" + pod + ") 9955"
-		}
-	}
-	if f.Forward != "" || !v.Cluster || v.ExporterURL != "" {
-		f.Exporter = strings.ReplaceAll(base, "{node}", url.PathEscape(k.Spec.NodeName)) + "/container?" + about.Encode()
-	}
+
+	f.Exporter, f.Forward = v.linkToExporter(k.Spec.NodeName, about)
 	return f
+}
+
+// linkToExporter returns the URL of a container's page on a node's exporter, and the port-forward command
+// that the URL needs, if any. Both are empty if the exporter is unknown.
+func (v *view) linkToExporter(node string, container url.Values) (link, forward string) {
+	path := "/container?" + container.Encode()
+	switch {
+	case v.ExporterURL != "":
+		return strings.ReplaceAll(v.ExporterURL, "{node}", url.PathEscape(node)) + path, ""
+	case !v.Cluster:
+		return portForward + path, ""
+	case node == "":
+		return "", ""
+	}
+
+	findPod := printable.Command("kubectl", "-n", v.ExporterNamespace, "get", "pod", "-o", "name",
+		"-l", "app.kubernetes.io/name=kernel-gossip-exporter", "--field-selector", "spec.nodeName="+node)
+	forward = printable.Command("kubectl", "-n", v.ExporterNamespace, "port-forward") + " $(" + findPod + ") 9955"
+
+	return portForward + path, forward
 }
 
 // Share returns the share of throttled periods.
@@ -248,7 +312,7 @@ func (f finding) Share() string {
 	return ""
 }
 
-func (v *view) dashboard(name string, about url.Values) string {
+func (v *view) dashboardURL(name string, about url.Values) string {
 	if v.GrafanaURL == "" {
 		return ""
 	}

@@ -35,8 +35,13 @@ type query struct {
 }
 
 func parseQuery(v url.Values) query {
-	q := query{Search: strings.TrimSpace(v.Get("q")), Namespace: v.Get("namespace"), Resolved: v.Get("resolved") == "1", Page: 1}
-	q.Search = string([]rune(q.Search)[:min(len([]rune(q.Search)), maxSearch)])
+	search := []rune(strings.TrimSpace(v.Get("q")))
+	q := query{
+		Search:    string(search[:min(len(search), maxSearch)]),
+		Namespace: v.Get("namespace"),
+		Resolved:  v.Get("resolved") == "1",
+		Page:      1,
+	}
 	if n, err := strconv.Atoi(v.Get("page")); err == nil {
 		q.Page = min(max(n, 1), 1_000_000)
 	}
@@ -50,13 +55,20 @@ func (q query) url() string {
 			v.Set(name, value)
 		}
 	}
+
 	if q.Resolved {
 		v.Set("resolved", "1")
 	}
 	if q.Page > 1 {
 		v.Set("page", strconv.Itoa(q.Page))
 	}
+
 	return "./?" + v.Encode()
+}
+
+func (q query) urlOfPage(page int) string {
+	q.Page = page
+	return q.url()
 }
 
 // view is the data of the templates.
@@ -80,81 +92,99 @@ type view struct {
 
 // OtherPhase returns the URL that toggles whether resolved findings are shown.
 func (v view) OtherPhase() string {
-	v.Resolved, v.Page = !v.Resolved, 1
+	v.Resolved = !v.Resolved
+	v.Page = 1
 	return v.url()
 }
 
 // Everywhere returns the URL without the namespace filter.
 func (v view) Everywhere() string {
-	v.Namespace, v.Page = "", 1
+	v.Namespace = ""
+	v.Page = 1
 	return v.url()
 }
 
-// fill selects the page's rows.
-func (v *view) fill(ctx context.Context, all []rankedWorkload, allowed *identity.View, now time.Time) error {
+// selectRows selects the page's rows.
+func (v *view) selectRows(ctx context.Context, all []rankedWorkload, allowed *identity.View, now time.Time) error {
 	v.Empty = true
 	v.now = now
+
 	var found []rankedWorkload
 	for _, w := range all {
 		if v.Namespace != "" && w.Namespace != v.Namespace {
 			continue
 		}
-		may, checked, err := allowed.Sees(ctx, w.Namespace)
+
+		visible, checked, err := allowed.Sees(ctx, w.Namespace)
 		if err != nil {
 			return err
 		}
 		v.Unchecked = v.Unchecked || !checked
-		if !may {
+		if !visible {
 			continue
 		}
-		shown := v.shown(w.Workload)
+
+		shown := v.filterFindings(w.Workload)
 		if shown == nil {
 			continue
 		}
 		v.Empty = false
-		if v.Search != "" && !matches(shown, v.Search) {
+		if v.Search != "" && !matchesSearch(shown, v.Search) {
 			continue
 		}
+
 		if impact.IsHarm(w.rank.Impact) {
 			v.Harmed++
 		}
 		found = append(found, w)
 	}
-	v.Total = len(found)
-	v.Pages = max(1, (v.Total+rowsPerPage-1)/rowsPerPage)
-	v.Page = min(v.Page, v.Pages)
-	from := (v.Page - 1) * rowsPerPage
-	v.First = from + 1
-	for _, w := range found[from:min(from+rowsPerPage, v.Total)] {
-		v.Rows = append(v.Rows, v.row(w))
-	}
-	other := v.query
-	if other.Page = v.Page - 1; other.Page > 0 {
-		v.Previous = other.url()
-	}
-	if other.Page = v.Page + 1; other.Page <= v.Pages {
-		v.Next = other.url()
-	}
+
+	v.paginate(found)
 	return nil
 }
 
-// shown returns a workload with the findings that the page shows, or nil if there are none.
-func (v *view) shown(w *ranking.Workload) *ranking.Workload {
+// paginate builds the rows of the requested page, and the links to the previous and the next page.
+func (v *view) paginate(found []rankedWorkload) {
+	v.Total = len(found)
+	v.Pages = max(1, (v.Total+rowsPerPage-1)/rowsPerPage)
+	v.Page = min(v.Page, v.Pages)
+
+	from := (v.Page - 1) * rowsPerPage
+	v.First = from + 1
+	for _, w := range found[from:min(from+rowsPerPage, v.Total)] {
+		v.Rows = append(v.Rows, v.buildRow(w))
+	}
+
+	if v.Page > 1 {
+		v.Previous = v.urlOfPage(v.Page - 1)
+	}
+	if v.Page < v.Pages {
+		v.Next = v.urlOfPage(v.Page + 1)
+	}
+}
+
+// filterFindings returns a workload with the findings that the page shows, or nil if there are none.
+func (v *view) filterFindings(w *ranking.Workload) *ranking.Workload {
 	if v.Resolved {
 		return w
 	}
-	over := func(k *v1alpha1.KernelWhisper) bool { return k.Status.Phase == v1alpha1.Resolved }
-	done := func(l *v1alpha1.WorkloadWhisper) bool {
+
+	hidesWhisper := func(k *v1alpha1.KernelWhisper) bool { return k.Status.Phase == v1alpha1.Resolved }
+	hidesLimit := func(l *v1alpha1.WorkloadWhisper) bool {
 		return l.Status.Phase == v1alpha1.Resolved && !v.hasNewResult(l)
 	}
-	if slices.ContainsFunc(w.Whispers, over) || slices.ContainsFunc(w.Limits, done) {
+
+	if slices.ContainsFunc(w.Whispers, hidesWhisper) || slices.ContainsFunc(w.Limits, hidesLimit) {
 		c := *w
-		c.Whispers, c.Limits = slices.DeleteFunc(slices.Clone(w.Whispers), over), slices.DeleteFunc(slices.Clone(w.Limits), done)
+		c.Whispers = slices.DeleteFunc(slices.Clone(w.Whispers), hidesWhisper)
+		c.Limits = slices.DeleteFunc(slices.Clone(w.Limits), hidesLimit)
 		w = &c
 	}
+
 	if len(w.Whispers)+len(w.Limits) == 0 {
 		return nil
 	}
+
 	return w
 }
 
@@ -164,36 +194,39 @@ func (v *view) hasNewResult(w *v1alpha1.WorkloadWhisper) bool {
 	return last != nil && last.After != (v1alpha1.Performance{}) && v.now.Sub(last.ObservedAt.Time) < time.Hour
 }
 
-// matches reports whether every search word occurs in the workload's names, signal types or
+// matchesSearch reports whether every search word occurs in the workload's names, signal types or
 // severities.
-func matches(w *ranking.Workload, search string) bool {
+func matchesSearch(w *ranking.Workload, search string) bool {
 	texts := []string{w.Namespace, w.Kind, w.Name}
 	for _, k := range w.Whispers {
 		texts = append(texts, k.Spec.PodName, k.Spec.ContainerName, k.Spec.NodeName, string(k.Spec.SignalType), k.Spec.AlertName, string(k.Spec.Severity))
 		texts = append(texts, k.Status.Alerts...)
 	}
+
 	for _, l := range w.Limits {
 		texts = append(texts, l.Spec.ContainerName, string(l.Spec.Finding), string(l.Spec.Severity))
 	}
+
 	all := strings.ToLower(strings.Join(texts, "\n"))
 	for word := range strings.FieldsSeq(strings.ToLower(search)) {
 		if !strings.Contains(all, word) {
 			return false
 		}
 	}
+
 	return true
 }
 
-// ago formats the age of t, such as "5 minutes ago". It returns "" if t is nil.
-func (v *view) ago(t *time.Time) string {
+// formatAge formats the age of t, such as "5 minutes ago". It returns "" if t is nil.
+func (v *view) formatAge(t *time.Time) string {
 	if t == nil {
 		return ""
 	}
-	return lasted(v.now.Sub(*t)) + " ago"
+	return formatDuration(v.now.Sub(*t)) + " ago"
 }
 
-// lasted formats a duration in its largest unit.
-func lasted(d time.Duration) string {
+// formatDuration formats a duration in its largest unit.
+func formatDuration(d time.Duration) string {
 	switch {
 	case d >= 48*time.Hour:
 		return fmt.Sprintf("%d days", d/(24*time.Hour))
