@@ -27,10 +27,12 @@ func (r Recommendation) Decision() (limit.Decision, bool) {
 	if !r.SetsCPULimit() || err != nil {
 		return limit.Decision{}, false
 	}
+
 	d := limit.Decision{Millicores: q.MilliValue(), Kind: limit.Kind(r.LimitKind), CappedBy: limit.Cap(r.CappedBy)}
 	if d.Kind != "" {
 		return d, true
 	}
+
 	// Earlier releases stored the kind and the cap only as text. These are their words, so they must
 	// not follow a change of the current wording.
 	switch {
@@ -39,16 +41,20 @@ func (r Recommendation) Decision() (limit.Decision, bool) {
 	case strings.Contains(r.Reason, "This limit is a step"), r.Action == "raise_and_remeasure":
 		d.Kind = limit.Step
 	}
+
 	if strings.Contains(r.Reason, "needs more than the namespace allows") {
 		d.CappedBy = limit.ByNamespace
 	}
+
 	d.Kind = cmp.Or(d.Kind, limit.Enough)
 	return d, true
 }
 
 // SetDecision stores a recommended CPU limit in r.
 func (r *Recommendation) SetDecision(d limit.Decision) {
-	r.SuggestedValue, r.LimitKind, r.CappedBy = d.String(), string(d.Kind), string(d.CappedBy)
+	r.SuggestedValue = d.String()
+	r.LimitKind = string(d.Kind)
+	r.CappedBy = string(d.CappedBy)
 }
 
 // Warn adds lines to the field Warnings. It skips empty and repeated lines.

@@ -134,8 +134,10 @@ func withPoint(curve []CurvePoint, throttled, limit *float64) []CurvePoint {
 
 // SetPhase sets the phase, the Active condition, and the time at which the problem ended.
 func (s *FindingStatus) SetPhase(phase Phase, reason, message string, now time.Time) {
+	s.Phase = phase
+	s.ResolvedAt = cmp.Or(s.ResolvedAt, &metav1.Time{Time: now})
+
 	status := metav1.ConditionTrue
-	s.Phase, s.ResolvedAt = phase, cmp.Or(s.ResolvedAt, &metav1.Time{Time: now})
 	if phase == Active {
 		s.ResolvedAt = nil
 	} else {
@@ -150,7 +152,11 @@ func (s *FindingStatus) SetPhase(phase Phase, reason, message string, now time.T
 // changed.
 func (s *FindingStatus) SetCondition(kind string, status metav1.ConditionStatus, reason, message string, now time.Time) bool {
 	return meta.SetStatusCondition(&s.Conditions, metav1.Condition{
-		Type: kind, Status: status, Reason: reason, Message: message,
-		ObservedGeneration: s.ObservedGeneration, LastTransitionTime: metav1.NewTime(now),
+		Type:               kind,
+		Status:             status,
+		Reason:             reason,
+		Message:            message,
+		ObservedGeneration: s.ObservedGeneration,
+		LastTransitionTime: metav1.NewTime(now),
 	})
 }
