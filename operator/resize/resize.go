@@ -36,15 +36,15 @@ const (
 )
 
 const (
-	// fresh is the maximum age of evidence. The exporter repeats its report every five minutes.
-	fresh = 10 * time.Minute
-	// fell defines an improvement. After a step, the share of throttled periods must be at most
+	// maxEvidenceAge is the maximum age of evidence. The exporter repeats its report every five minutes.
+	maxEvidenceAge = 10 * time.Minute
+	// maxShareAfterStep defines an improvement. After a step, the share of throttled periods must be at most
 	// this fraction of the share before the step.
-	fell = 0.9
+	maxShareAfterStep = 0.9
 	// pollInterval is how often a pod is checked during a step.
 	pollInterval = time.Minute
 
-	unverified = "the report's sender presented no ServiceAccount token; only reports of verified senders raise limits"
+	unverifiedMessage = "the report's sender presented no ServiceAccount token; only reports of verified senders raise limits"
 )
 
 // Config has the operator's limits for resizing.
@@ -186,137 +186,190 @@ func Decide(cfg Config, in Input) Decision {
 		if in.Last == nil && !Wanted(in.Pod, in.Namespace) {
 			return Decision{}
 		}
-		return wait("NoSuchContainer", "the pod has no resizable container of that name")
+		return waitBecause("NoSuchContainer", "the pod has no resizable container of that name")
 	}
-	if s := in.Last; s != nil {
-		switch s.Phase {
+
+	if in.Last != nil {
+		switch in.Last.Phase {
 		case Applying:
-			switch {
-			case in.Container.Milli == s.To:
-				return Decision{Do: Settle, Phase: Applied, Reason: string(Applied), Message: applying(*s) + "; its effect is measured next"}
-			case in.Container.Milli != s.From:
-				return superseded(in)
-			case !Wanted(in.Pod, in.Namespace):
-				return Decision{Do: Settle, Phase: Superseded, Reason: string(Superseded), Message: "resizing was disabled for this pod"}
-			case !in.Verified:
-				return Decision{Do: Settle, Phase: Superseded, Reason: "UnverifiedReporter", Message: unverified}
-			}
-			return Decision{Do: Raise, Milli: s.To, Reason: string(Applying), Message: applying(*s)}
+			return resumeRaise(in)
 		case RollingBack:
-			switch in.Container.Milli {
-			case s.From:
-				return Decision{Do: Settle, Phase: RolledBack}
-			case s.To:
-				return Decision{Do: RollBack, Milli: s.From}
-			}
-			return superseded(in)
+			return resumeRollback(in)
 		case Applied:
-			return verify(cfg, in)
+			return verifyStep(cfg, in)
 		case RolledBack:
 			return Decision{} // The existing Resized condition remains valid.
 		case Kept, Unverified, Superseded, Refused:
 		}
 	}
-	return step(cfg, in)
+
+	return decideNextStep(cfg, in)
 }
 
-// verify evaluates the effect of a step.
-func verify(cfg Config, in Input) Decision {
-	s := *in.Last
-	if in.Container.Milli != s.To {
-		return superseded(in)
+// resumeRaise continues a step that is recorded, but may not be applied yet.
+func resumeRaise(in Input) Decision {
+	step := *in.Last
+	switch {
+	case in.Container.Milli == step.To:
+		return settleAs(Applied, describeStep(step)+"; its effect is measured next")
+	case in.Container.Milli != step.From:
+		return settleAsSuperseded(in)
+	case !Wanted(in.Pod, in.Namespace):
+		return settleAs(Superseded, "resizing was disabled for this pod")
+	case !in.Verified:
+		return Decision{Do: Settle, Phase: Superseded, Reason: "UnverifiedReporter", Message: unverifiedMessage}
+	}
+
+	return Decision{Do: Raise, Milli: step.To, Reason: string(Applying), Message: describeStep(step)}
+}
+
+// resumeRollback continues a rollback that is recorded, but may not be applied yet.
+func resumeRollback(in Input) Decision {
+	switch in.Container.Milli {
+	case in.Last.From:
+		return Decision{Do: Settle, Phase: RolledBack}
+	case in.Last.To:
+		return Decision{Do: RollBack, Milli: in.Last.From}
+	}
+	return settleAsSuperseded(in)
+}
+
+// verifyStep evaluates the effect of a step.
+func verifyStep(cfg Config, in Input) Decision {
+	step := *in.Last
+	if in.Container.Milli != step.To {
+		return settleAsSuperseded(in)
 	}
 	if in.Pending == Infeasible {
-		return Decision{Do: RollBack, Milli: s.From, Reason: string(RolledBack), Message: fmt.Sprintf("the node has no room for %dm: set back to %dm", s.To, s.From)}
+		return rollBackTo(step.From, fmt.Sprintf("the node has no room for %dm: set back to %dm", step.To, step.From))
 	}
+
 	for _, c := range in.Changes {
-		if !in.Verified || !c.At.After(s.At) || !event.SameLimit(c.Cores, cores(s.To)) {
-			continue
+		measuresStep := c.At.After(step.At) && event.SameLimit(c.Cores, toCores(step.To))
+		if in.Verified && measuresStep {
+			return keepOrRollBack(step, c.Measured)
 		}
-		if c.Measured <= fell*s.Before {
-			return Decision{Do: Settle, Phase: Kept, Reason: string(Kept), Message: fmt.Sprintf("%.1f%% of periods are throttled at %dm, compared with %.1f%% at %dm",
-				100*c.Measured, s.To, 100*s.Before, s.From)}
-		}
-		return Decision{Do: RollBack, Milli: s.From, Reason: string(RolledBack), Message: fmt.Sprintf("%.1f%% of periods are still throttled at %dm, compared with %.1f%% at %dm: set back to %dm; the limit is not raised again while this KernelWhisper exists",
-			100*c.Measured, s.To, 100*s.Before, s.From, s.From)}
 	}
-	if in.Verified && !in.Active && in.Ended.After(s.At) {
-		return Decision{Do: Settle, Phase: Kept, Reason: string(Kept), Message: fmt.Sprintf("the throttling ended at %dm, after %.1f%% of periods at %dm", s.To, 100*s.Before, s.From)}
+
+	endedAfterStep := !in.Active && in.Ended.After(step.At)
+	if in.Verified && endedAfterStep {
+		return settleAs(Kept, fmt.Sprintf("the throttling ended at %dm, after %.1f%% of periods at %dm",
+			step.To, 100*step.Before, step.From))
 	}
-	left := cfg.Verify - in.Now.Sub(s.At)
-	if left > 0 {
-		return Decision{Again: min(left, pollInterval)}
+
+	timeLeft := cfg.Verify - in.Now.Sub(step.At)
+	if timeLeft > 0 {
+		return Decision{Again: min(timeLeft, pollInterval)}
 	}
 	if in.Pending != Nothing {
-		return Decision{Do: RollBack, Milli: s.From, Reason: string(RolledBack), Message: fmt.Sprintf("the node did not apply %dm within %s: set back to %dm", s.To, cfg.Verify, s.From)}
+		return rollBackTo(step.From, fmt.Sprintf("the node did not apply %dm within %s: set back to %dm",
+			step.To, cfg.Verify, step.From))
 	}
-	return Decision{Do: Settle, Phase: Unverified, Reason: string(Unverified), Message: fmt.Sprintf("no measurement arrived within %s after the change to %dm; the new limit stays", cfg.Verify, s.To)}
+
+	return settleAs(Unverified, fmt.Sprintf("no measurement arrived within %s after the change to %dm; the new limit stays",
+		cfg.Verify, step.To))
 }
 
-// step decides whether to raise the limit.
-func step(cfg Config, in Input) Decision {
+// keepOrRollBack judges a step by the share of throttled periods that was measured at the new limit.
+func keepOrRollBack(step State, measured float64) Decision {
+	if measured <= maxShareAfterStep*step.Before {
+		return settleAs(Kept, fmt.Sprintf("%.1f%% of periods are throttled at %dm, compared with %.1f%% at %dm",
+			100*measured, step.To, 100*step.Before, step.From))
+	}
+
+	message := fmt.Sprintf("%.1f%% of periods are still throttled at %dm, compared with %.1f%% at %dm: set back to %dm; "+
+		"the limit is not raised again while this KernelWhisper exists",
+		100*measured, step.To, 100*step.Before, step.From, step.From)
+
+	return rollBackTo(step.From, message)
+}
+
+// decideNextStep decides whether to raise the limit.
+func decideNextStep(cfg Config, in Input) Decision {
 	if !Wanted(in.Pod, in.Namespace) || !in.Active {
 		return Decision{}
 	}
-	have := in.Container.Milli
+
+	current := in.Container.Milli
 	switch {
-	case in.Now.Sub(in.Detected) > fresh:
-		return wait("StaleEvidence", "the evidence is older than "+fresh.String())
+	case in.Now.Sub(in.Detected) > maxEvidenceAge:
+		return waitBecause("StaleEvidence", "the evidence is older than "+maxEvidenceAge.String())
 	case !in.Verified:
-		return wait("UnverifiedReporter", unverified)
+		return waitBecause("UnverifiedReporter", unverifiedMessage)
 	case !in.Modelled || in.Target == 0:
-		return wait("NoPrediction", "neither the workload's finding nor the exporter recommends a higher limit yet")
+		return waitBecause("NoPrediction", "neither the workload's finding nor the exporter recommends a higher limit yet")
 	case !in.Sure:
-		return wait("LowConfidence", "the recommendation has low confidence; change the limit manually if you agree")
+		return waitBecause("LowConfidence", "the recommendation has low confidence; change the limit manually if you agree")
 	case in.Mirror:
-		return wait("StaticPod", "a static pod can only be changed in its manifest on the node")
+		return waitBecause("StaticPod", "a static pod can only be changed in its manifest on the node")
 	case in.Container.Restarts:
-		return wait("NeedsRestart", "the container's resizePolicy requires a restart; change the limit manually")
-	case have == 0:
-		return wait("NoLimit", "the container has no CPU limit; it is throttled by the pod's limit")
-	case in.Pending != Nothing || !event.SameLimit(in.LimitCores, cores(have)):
-		return wait("LimitChanging", fmt.Sprintf("the evidence does not match the current limit of %dm", have))
-	}
-	switch {
-	case in.Target <= have:
-		return wait("AtRecommendation", fmt.Sprintf("%dm is recommended, and the limit is %dm", in.Target, have))
+		return waitBecause("NeedsRestart", "the container's resizePolicy requires a restart; change the limit manually")
+	case current == 0:
+		return waitBecause("NoLimit", "the container has no CPU limit; it is throttled by the pod's limit")
+	case in.Pending != Nothing || !event.SameLimit(in.LimitCores, toCores(current)):
+		return waitBecause("LimitChanging", fmt.Sprintf("the evidence does not match the current limit of %dm", current))
+	case in.Target <= current:
+		return waitBecause("AtRecommendation", fmt.Sprintf("%dm is recommended, and the limit is %dm", in.Target, current))
 	case in.Failed != "":
-		return wait("OtherReplicaRolledBack", "a higher limit did not help "+in.Failed+", a pod of the same workload")
+		return waitBecause("OtherReplicaRolledBack", "a higher limit did not help "+in.Failed+", a pod of the same workload")
 	case in.Trying != "":
-		return Decision{Again: pollInterval, Reason: "OtherReplicaFirst", Message: "replicas are resized one at a time; waiting for " + in.Trying}
-	}
-	if s := in.Last; s != nil {
-		if left := s.At.Add(cfg.CoolDown).Sub(in.Now); left > 0 {
-			if s.Phase == Refused {
-				return Decision{Again: left} // The Resized condition already states the reason.
-			}
-			return Decision{Again: left, Reason: "CoolingDown",
-				Message: fmt.Sprintf("the limit was last changed at %s; the next change is possible after %s", s.At.UTC().Format(time.RFC3339), cfg.CoolDown)}
+		return Decision{
+			Again:   pollInterval,
+			Reason:  "OtherReplicaFirst",
+			Message: "replicas are resized one at a time; waiting for " + in.Trying,
 		}
 	}
-	most, err := bound(cfg, in)
-	if err != nil {
-		return wait("BadAnnotation", err.Error())
-	}
-	most = min(most, int64(float64(have)*cfg.MaxFactor))
-	to := min(in.Target, most)
-	if in.Container.Guaranteed && have%1000 == 0 {
-		if to = min(change.WholeCPUs(have, in.Target), most/1000*1000); to <= have {
-			return wait("WholeCPUs", fmt.Sprintf("%dm is recommended, but the Guaranteed pod must keep a whole number of CPUs of at most %dm", in.Target, most))
+
+	if last := in.Last; last != nil {
+		coolDownLeft := last.At.Add(cfg.CoolDown).Sub(in.Now)
+		switch {
+		case coolDownLeft > 0 && last.Phase == Refused:
+			return Decision{Again: coolDownLeft} // The Resized condition already states the reason.
+		case coolDownLeft > 0:
+			message := fmt.Sprintf("the limit was last changed at %s; the next change is possible after %s",
+				last.At.UTC().Format(time.RFC3339), cfg.CoolDown)
+			return Decision{Again: coolDownLeft, Reason: "CoolingDown", Message: message}
 		}
 	}
-	if to <= have {
-		return wait("AtBound", fmt.Sprintf("%dm is recommended, but the highest allowed limit is %dm", in.Target, most))
-	}
-	d := Decision{Do: Raise, Milli: to, Reason: string(Applying), Message: applying(State{From: have, To: to, Before: in.Ratio})}
-	if to < in.Target {
-		d.Message += fmt.Sprintf("; %dm is recommended, but exceeds what one resize or the bounds allow", in.Target)
-	}
-	return d
+
+	return raiseWithinBounds(cfg, in)
 }
 
-// bound returns the highest allowed limit.
-func bound(cfg Config, in Input) (int64, error) {
+// raiseWithinBounds raises the limit as far toward the recommended limit as one step may go. All
+// limits are in millicores.
+func raiseWithinBounds(cfg Config, in Input) Decision {
+	current := in.Container.Milli
+	highest, err := highestAllowedLimit(cfg, in)
+	if err != nil {
+		return waitBecause("BadAnnotation", err.Error())
+	}
+	highest = min(highest, int64(float64(current)*cfg.MaxFactor))
+
+	next := min(in.Target, highest)
+	needsWholeCPUs := in.Container.Guaranteed && current%1000 == 0
+	if needsWholeCPUs {
+		highestWhole := highest / 1000 * 1000
+		next = min(change.WholeCPUs(current, in.Target), highestWhole)
+	}
+
+	switch {
+	case next <= current && needsWholeCPUs:
+		return waitBecause("WholeCPUs", fmt.Sprintf("%dm is recommended, but the Guaranteed pod must keep a whole number of CPUs of at most %dm",
+			in.Target, highest))
+	case next <= current:
+		return waitBecause("AtBound", fmt.Sprintf("%dm is recommended, but the highest allowed limit is %dm", in.Target, highest))
+	}
+
+	message := describeStep(State{From: current, To: next, Before: in.Ratio})
+	if next < in.Target {
+		message += fmt.Sprintf("; %dm is recommended, but exceeds what one resize or the bounds allow", in.Target)
+	}
+
+	return Decision{Do: Raise, Milli: next, Reason: string(Applying), Message: message}
+}
+
+// highestAllowedLimit returns the highest allowed limit, in millicores.
+func highestAllowedLimit(cfg Config, in Input) (int64, error) {
 	most := float64(cfg.MaxMilli)
 	for _, annotations := range []map[string]string{in.Pod, in.Namespace} {
 		text, set := annotations[MaxAnnotation]
@@ -329,17 +382,27 @@ func bound(cfg Config, in Input) (int64, error) {
 		}
 		most = min(most, 1000*cores)
 	}
+
 	return int64(most), nil
 }
 
-func wait(reason, message string) Decision { return Decision{Reason: reason, Message: message} }
+func waitBecause(reason, message string) Decision { return Decision{Reason: reason, Message: message} }
 
-func superseded(in Input) Decision {
-	return Decision{Do: Settle, Phase: Superseded, Reason: string(Superseded), Message: fmt.Sprintf("the limit was changed to %dm by someone else", in.Container.Milli)}
+// settleAs returns the decision to record that the last step reached a phase.
+func settleAs(phase Phase, message string) Decision {
+	return Decision{Do: Settle, Phase: phase, Reason: string(phase), Message: message}
 }
 
-func applying(s State) string {
+func rollBackTo(milli int64, message string) Decision {
+	return Decision{Do: RollBack, Milli: milli, Reason: string(RolledBack), Message: message}
+}
+
+func settleAsSuperseded(in Input) Decision {
+	return settleAs(Superseded, fmt.Sprintf("the limit was changed to %dm by someone else", in.Container.Milli))
+}
+
+func describeStep(s State) string {
 	return fmt.Sprintf("from %dm to %dm, because %.1f%% of periods are throttled", s.From, s.To, 100*s.Before)
 }
 
-func cores(milli int64) float64 { return float64(milli) / 1000 }
+func toCores(milli int64) float64 { return float64(milli) / 1000 }
