@@ -18,12 +18,17 @@ func Explains(w *v1alpha1.KernelWhisper, alert event.Signal) bool {
 	if w.Spec.PodName != alert.PodName || w.Spec.AlertName != "" {
 		return false
 	}
+
 	container := cmp.Or(alert.ContainerName, alert.Alert.Container)
 	if alert.Alert.Cause == event.TypeCPUThrottle && alert.CPU != nil && alert.CPU.PodLimit != nil {
 		container = "" // The pod's finding explains the throttling of all containers that share its limit.
 	}
-	return slices.Contains(w.Status.Alerts, alert.Alert.Name) ||
-		string(w.Spec.SignalType) == alert.Alert.Cause && (container == "" || container == w.Spec.ContainerName)
+
+	alreadyListed := slices.Contains(w.Status.Alerts, alert.Alert.Name)
+	sameCause := string(w.Spec.SignalType) == alert.Alert.Cause
+	sameContainer := container == "" || container == w.Spec.ContainerName
+
+	return alreadyListed || (sameCause && sameContainer)
 }
 
 // Explained turns the signals of an alert into reports about the finding that
@@ -32,10 +37,17 @@ func Explains(w *v1alpha1.KernelWhisper, alert event.Signal) bool {
 func Explained(w *v1alpha1.KernelWhisper, signals []event.Signal) []event.Signal {
 	signals = slices.Clone(signals)
 	for i := range signals {
-		s, alert := &signals[i], *signals[i].Alert
+		s := &signals[i]
+		alert := *s.Alert
 		alert.Unanswered = true
-		s.Type, s.ContainerName, s.Alert, s.CPU, s.Values = string(w.Spec.SignalType), w.Spec.ContainerName, &alert, nil, nil
+
+		s.Type = string(w.Spec.SignalType)
+		s.ContainerName = w.Spec.ContainerName
+		s.Alert = &alert
+		s.CPU = nil
+		s.Values = nil
 	}
+
 	return signals
 }
 
@@ -53,14 +65,18 @@ func setColumns(w *v1alpha1.KernelWhisper) {
 	if w.Spec.SignalType == event.TypeContainerRestart && w.Status.Columns.SetTo != "" {
 		w.Status.SetColumns(nil, advice.OfWhisper(w).CPULimit())
 	}
+
 	impact.AddColumns(&w.Status.Columns, w.Status.Impact, e.ActualCPUCores)
+
 	if w.Spec.SignalType != event.TypeMemoryPressure {
 		return
 	}
+
 	memory := evidence.DecodeMemory(e.Values)
 	if limit := cmp.Or(memory.LimitBytes.Or(0), memory.OOMLimitBytes.Or(0)); limit > 0 {
 		w.Status.Columns.Limit = fmt.Sprintf("%.0fMi", limit/(1<<20))
 	}
+
 	for _, r := range w.Status.Recommendations {
 		if r.Action == advice.IncreaseMemoryLimits {
 			w.Status.Columns.SetTo = r.SuggestedValue

@@ -23,11 +23,14 @@ func Advise(w *v1alpha1.KernelWhisper) advice.Advice { return advice.For(advice.
 // source, that source's next report restores the entry.
 func AnalyseStatus(w *v1alpha1.KernelWhisper, now time.Time) {
 	st := &w.Status
-	st.Recommendations, st.Reporter = Advise(w).Recommendations, "" // There is no verified reporter, because anyone may have written the spec.
+	st.Recommendations = Advise(w).Recommendations
+	st.Reporter = "" // There is no verified reporter, because anyone may have written the spec.
 	setColumns(w)
+
 	st.FirstSeen = cmp.Or(st.FirstSeen, &metav1.Time{Time: now})
 	st.LastSeen = &metav1.Time{Time: now}
 	st.Occurrences = max(st.Occurrences, 1)
+
 	if w.Spec.Source == v1alpha1.SourceManual {
 		setSource(st, event.SourceManual, true, now.UTC().Truncate(time.Microsecond))
 		st.SetPhase(v1alpha1.Active, v1alpha1.ReasonSignalled, "reported by a user", now)
@@ -37,6 +40,7 @@ func AnalyseStatus(w *v1alpha1.KernelWhisper, now time.Time) {
 	if st.Phase == v1alpha1.Active {
 		setImpact(w)
 	}
+
 	SetGeneration(w, now)
 }
 
@@ -58,7 +62,7 @@ func analysisOf(w *v1alpha1.KernelWhisper) (a analysis, known bool) {
 	return a, err == nil
 }
 
-func hash(v any) string {
+func hashJSON(v any) string {
 	text, err := json.Marshal(v)
 	if err != nil {
 		return "-" // This cannot happen, because the value was decoded from a file.
@@ -72,25 +76,34 @@ func hash(v any) string {
 func AnalyseFile(old *v1alpha1.KernelWhisper, now time.Time) (w *v1alpha1.KernelWhisper, changed bool) {
 	w = old.DeepCopy()
 	last, known := analysisOf(w)
-	if known && last.spec == hash(w.Spec) {
+	if known && last.spec == hashJSON(w.Spec) {
 		return w, false
 	}
+
 	w.Spec.Source = v1alpha1.SourceManual
 	a := Advise(w)
-	analysed := !known && w.Status.Phase != "" // Earlier releases analyzed files without adding the annotation.
-	if analysed {
-		last.insights, last.severity = hash(a.Insights), hash(a.Severity)
+	analyzedByEarlierRelease := !known && w.Status.Phase != "" // Earlier releases analyzed files without adding the annotation.
+	if analyzedByEarlierRelease {
+		last.insights = hashJSON(a.Insights)
+		last.severity = hashJSON(a.Severity)
 	}
+
+	// The operator fills in a field if the field is empty, or still has the value of the last analysis.
 	own := analysis{insights: "-", severity: "-"}
-	if len(w.Spec.Insights) == 0 || hash(w.Spec.Insights) == last.insights {
-		w.Spec.Insights, own.insights = a.Insights, hash(a.Insights)
+	if len(w.Spec.Insights) == 0 || hashJSON(w.Spec.Insights) == last.insights {
+		w.Spec.Insights = a.Insights
+		own.insights = hashJSON(a.Insights)
 	}
-	if w.Spec.Severity == "" || hash(w.Spec.Severity) == last.severity {
-		w.Spec.Severity, own.severity = a.Severity, hash(a.Severity)
+	if w.Spec.Severity == "" || hashJSON(w.Spec.Severity) == last.severity {
+		w.Spec.Severity = a.Severity
+		own.severity = hashJSON(a.Severity)
 	}
-	if !analysed {
+
+	if !analyzedByEarlierRelease {
 		AnalyseStatus(w, now)
 	}
-	metav1.SetMetaDataAnnotation(&w.ObjectMeta, annotationAnalysis, fmt.Sprintf("spec=%s insights=%s severity=%s", hash(w.Spec), own.insights, own.severity))
+	annotation := fmt.Sprintf("spec=%s insights=%s severity=%s", hashJSON(w.Spec), own.insights, own.severity)
+	metav1.SetMetaDataAnnotation(&w.ObjectMeta, annotationAnalysis, annotation)
+
 	return w, true
 }

@@ -19,8 +19,12 @@ func recordLimitChange(w *v1alpha1.KernelWhisper, report advice.Finding) {
 
 	// The exporter reports a new limit at once, but the change only after it has measured the effect.
 	if storedLimit > 0 && reportedLimit > 0 && !event.SameLimit(storedLimit, reportedLimit) {
-		st.PreviousLimit = &v1alpha1.PreviousLimit{LimitCores: storedLimit, Performance: effect.PerformanceOf(stored.Requests, stored.ActualCPUCores)}
+		st.PreviousLimit = &v1alpha1.PreviousLimit{
+			LimitCores:  storedLimit,
+			Performance: effect.PerformanceOf(stored.Requests, stored.ActualCPUCores),
+		}
 	}
+
 	if c := report.LimitChange; c != nil {
 		if p := st.PreviousLimit; p != nil && event.SameLimit(p.LimitCores, c.FromCores) {
 			c.Before = p.Performance
@@ -40,6 +44,8 @@ func addLimitChange(st *v1alpha1.KernelWhisperStatus, c v1alpha1.LimitChange) {
 	if n := len(st.LimitChanges); n > 0 && !c.ObservedAt.After(st.LimitChanges[n-1].ObservedAt.Time) {
 		return
 	}
+
 	st.LimitChanges = append(st.LimitChanges, c)
-	st.LimitChanges = st.LimitChanges[max(0, len(st.LimitChanges)-limitChanges):]
+	excess := max(0, len(st.LimitChanges)-limitChanges)
+	st.LimitChanges = st.LimitChanges[excess:]
 }

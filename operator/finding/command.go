@@ -26,7 +26,7 @@ func HasResizeCommand(w *v1alpha1.KernelWhisper) bool {
 // WithholdResizeCommand removes a resize command that could not be checked, and explains why.
 // HasResizeCommand must be true for w.
 func WithholdResizeCommand(w *v1alpha1.KernelWhisper, why error) {
-	withhold(v1alpha1.ForCPULimit(w.Status.Recommendations), change.Unchecked(why))
+	withholdCommand(v1alpha1.ForCPULimit(w.Status.Recommendations), change.Unchecked(why))
 }
 
 // CheckResizeCommand adjusts or removes a finding's resize command if the cluster would reject it.
@@ -36,43 +36,52 @@ func WithholdResizeCommand(w *v1alpha1.KernelWhisper, why error) {
 func CheckResizeCommand(w *v1alpha1.KernelWhisper, pod *corev1.Pod, target change.Target, server *version.Version) {
 	r := v1alpha1.ForCPULimit(w.Status.Recommendations)
 	if obstacle := resizeObstacle(pod, w.Spec.ContainerName, server); obstacle != "" {
-		withhold(r, obstacle)
+		withholdCommand(r, obstacle)
 		return
 	}
+
 	want, ok := r.Decision()
 	if !ok {
 		return
 	}
+
 	planner := change.NewPlanner(target)
-	if present, _ := planner.Present(corev1.ResourceCPU); r.Action != advice.DecreaseCPULimits && present >= want.Millicores {
-		withhold(r, "The pod already has a CPU limit of "+admission.Format(corev1.ResourceCPU, present)+".")
+	present, _ := planner.Present(corev1.ResourceCPU)
+	if r.Action != advice.DecreaseCPULimits && present >= want.Millicores {
+		withholdCommand(r, "The pod already has a CPU limit of "+admission.Format(corev1.ResourceCPU, present)+".")
 		return
 	}
+
 	plan := planner.Limit(corev1.ResourceCPU, want.Millicores, change.Options{Exact: true})
 	switch {
 	case plan.Obstacle != "":
-		withhold(r, plan.Obstacle)
+		withholdCommand(r, plan.Obstacle)
 		return
 	case plan.PodLevel():
-		withhold(r, strings.Join(plan.Notes, " ")+" Make the whole change in the pod template.")
+		withholdCommand(r, strings.Join(plan.Notes, " ")+" Make the whole change in the pod template.")
 		return
 	}
+
 	if plan.Value != want.Millicores {
 		want.Millicores = plan.Value
 		r.SetDecision(want)
-		r.Predicted, w.Status.Columns.SetTo = nil, r.SuggestedValue
+		r.Predicted = nil
+		w.Status.Columns.SetTo = r.SuggestedValue
 	}
-	how, warning := restarts(pod, w.Spec.ContainerName)
+
+	how, warning := describeRestart(pod, w.Spec.ContainerName)
 	if r.Effect == "" { // An effect shows that an earlier check has already added the notes.
 		r.Reason = change.Explain(r.Reason, plan.Notes...)
 		addWarning(r, warning)
 	}
-	r.Command, r.Effect = plan.ResizeCommand(pod.Namespace, pod.Name), plan.Summary+" "+how+" Other pods and the pod template stay unchanged."
+
+	r.Command = plan.ResizeCommand(pod.Namespace, pod.Name)
+	r.Effect = plan.Summary + " " + how + " Other pods and the pod template stay unchanged."
 }
 
-// restarts says whether a resize of the CPU limit restarts a container, and returns a warning if it
+// describeRestart says whether a resize of the CPU limit restarts a container, and returns a warning if it
 // does. A pod-level limit concerns the containers that have no limit of their own.
-func restarts(pod *corev1.Pod, container string) (how, warning string) {
+func describeRestart(pod *corev1.Pod, container string) (how, warning string) {
 	for c := range admission.Running(&pod.Spec) {
 		switch {
 		case !RestartsOnResize(c):
@@ -82,9 +91,11 @@ func restarts(pod *corev1.Pod, container string) (how, warning string) {
 			return "Container " + c.Name + " restarts.", "Warning: the resizePolicy of container " + c.Name + " makes the resize restart it."
 		}
 	}
+
 	if container == "" {
 		return "The pod is resized without a restart.", ""
 	}
+
 	return "The container is resized without a restart.", ""
 }
 
@@ -94,6 +105,11 @@ func resizeObstacle(pod *corev1.Pod, container string, server *version.Version) 
 	c, _ := ContainerOf(pod, container)
 	podLevel := pod.Spec.Resources != nil && len(pod.Spec.Resources.Limits)+len(pod.Spec.Resources.Requests) > 0
 	running := slices.IndexFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool { return s.State.Running != nil })
+
+	// A kubelet reports the resources in the status only if it can resize them.
+	lacksContainerResources := running >= 0 && pod.Status.ContainerStatuses[running].Resources == nil
+	lacksPodResources := running >= 0 && podLevel && pod.Status.Resources == nil
+
 	switch {
 	case server != nil && server.LessThan(version.MajorMinor(1, 33)):
 		return "Kubernetes before 1.33 can't resize a running pod, so change the pod template."
@@ -103,8 +119,7 @@ func resizeObstacle(pod *corev1.Pod, container string, server *version.Version) 
 		return "A static pod can't be resized, so change its manifest on the node."
 	case podLevel && (server == nil || server.LessThan(version.MajorMinor(1, 36))):
 		return "The pod has pod-level resources, which prevent a resize before Kubernetes 1.36, so change the pod template."
-	// A kubelet reports the resources in the status only if it can resize them.
-	case running >= 0 && (pod.Status.ContainerStatuses[running].Resources == nil || podLevel && pod.Status.Resources == nil):
+	case lacksContainerResources || lacksPodResources:
 		return "The kubelet on the pod's node can't resize this pod, so change the pod template."
 	}
 	return ""
@@ -112,10 +127,14 @@ func resizeObstacle(pod *corev1.Pod, container string, server *version.Version) 
 
 // RestartsOnResize reports whether a CPU resize restarts the container.
 func RestartsOnResize(c *corev1.Container) bool {
-	return slices.Contains(c.ResizePolicy, corev1.ContainerResizePolicy{ResourceName: corev1.ResourceCPU, RestartPolicy: corev1.RestartContainer})
+	return slices.Contains(c.ResizePolicy, corev1.ContainerResizePolicy{
+		ResourceName:  corev1.ResourceCPU,
+		RestartPolicy: corev1.RestartContainer,
+	})
 }
 
-func withhold(r *v1alpha1.Recommendation, why string) {
+// withholdCommand removes a recommendation's command, and adds the reason as a warning.
+func withholdCommand(r *v1alpha1.Recommendation, why string) {
 	r.Command = ""
 	r.Effect = ""
 	addWarning(r, why)

@@ -16,10 +16,18 @@ func IsReplica(w *v1alpha1.KernelWhisper) bool {
 	if w.Status.Phase != v1alpha1.Active || w.Spec.Source == v1alpha1.SourceManual || w.Spec.Workload == "" || w.Spec.Unverified {
 		return false
 	}
-	if w.Spec.SignalType == event.TypeContainerRestart {
-		return v1alpha1.ForCPULimit(w.Status.Recommendations) != nil && advice.LimitOwner(w) != "" && advice.OfWhisper(w).CPULimit() != nil
+
+	switch w.Spec.SignalType {
+	case event.TypeContainerRestart:
+		recommendsLimit := v1alpha1.ForCPULimit(w.Status.Recommendations) != nil
+		return recommendsLimit && advice.LimitOwner(w) != "" && advice.OfWhisper(w).CPULimit() != nil
+	case event.TypeCPUThrottle:
+		aboutOwnLimit := w.Spec.ContainerName != "" && w.Spec.Evidence.PodLimit == nil
+		aboutPodLimit := w.Spec.ContainerName == "" && w.Spec.Evidence.PodLimit != nil
+		return (aboutOwnLimit || aboutPodLimit) && w.Spec.Evidence.CPULimitCores != nil
 	}
-	return w.Spec.SignalType == event.TypeCPUThrottle && (w.Spec.ContainerName == "") == (w.Spec.Evidence.PodLimit != nil) && w.Spec.Evidence.CPULimitCores != nil
+
+	return false
 }
 
 // Container identifies a container of a workload.
@@ -52,38 +60,71 @@ func ShareLimit(w *v1alpha1.KernelWhisper, workloads []*v1alpha1.WorkloadWhisper
 	if !IsReplica(w) {
 		return false
 	}
-	var shared *v1alpha1.Recommendation
-	container, present := ContainerIn(w), *advice.OfWhisper(w).CPULimit()
-	highest := present
-	// A finding with a verified reporter can trigger a resize, so it takes limits only from
-	// findings that also have a verified reporter. Limits are read from the status, because users
-	// can't write the status.
-	offer := func(st *v1alpha1.FindingStatus) {
-		if d, ok := st.Decision(); ok && d.Cores() > highest && (st.Reporter != "" || w.Status.Reporter == "") {
-			shared, highest = v1alpha1.ForCPULimit(st.Recommendations), d.Cores()
-		}
-	}
-	for _, x := range workloads {
-		if x.Status.Phase == v1alpha1.Active && !x.Spec.Unverified && ContainerIn(x) == container {
-			offer(&x.Status.FindingStatus)
-		}
-	}
+
+	current := *advice.OfWhisper(w).CPULimit()
+	shared := highestRecommendation(w, current, workloadStatuses(w, workloads))
 	if shared == nil {
-		for _, x := range slices.Concat(whispers, []*v1alpha1.KernelWhisper{w}) {
-			if ContainerIn(x) != container || !IsReplica(x) || x != w && NeedsAnalysis(x) {
-				continue
-			}
-			// Skip a finding if the exporter recommended no limit for it, because the finding's
-			// suggested limit is then only a rough bound.
-			if e := &x.Spec.Evidence; e.RecommendedCPULimitCores != nil && event.SameLimit(*e.CPULimitCores, present) {
-				offer(&x.Status.FindingStatus)
-			}
-		}
+		shared = highestRecommendation(w, current, replicaStatuses(w, current, whispers))
 	}
 	if shared == nil || shared.SuggestedValue == w.Status.Columns.SetTo {
 		return false
 	}
+
 	w.Status.Recommendations = advice.ForReplicas(advice.OfWhisper(w), *shared)
 	setColumns(w)
+
 	return true
+}
+
+// workloadStatuses returns the statuses of the active, verified workload findings about w's container.
+func workloadStatuses(w *v1alpha1.KernelWhisper, workloads []*v1alpha1.WorkloadWhisper) (statuses []*v1alpha1.FindingStatus) {
+	container := ContainerIn(w)
+	for _, other := range workloads {
+		if other.Status.Phase == v1alpha1.Active && !other.Spec.Unverified && ContainerIn(other) == container {
+			statuses = append(statuses, &other.Status.FindingStatus)
+		}
+	}
+	return statuses
+}
+
+// replicaStatuses returns the statuses of the findings, including w, that are about replicas of w's
+// container with the given CPU limit.
+func replicaStatuses(w *v1alpha1.KernelWhisper, limitCores float64, whispers []*v1alpha1.KernelWhisper) (statuses []*v1alpha1.FindingStatus) {
+	container := ContainerIn(w)
+	for _, replica := range slices.Concat(whispers, []*v1alpha1.KernelWhisper{w}) {
+		hasOutdatedStatus := replica != w && NeedsAnalysis(replica)
+		if ContainerIn(replica) != container || !IsReplica(replica) || hasOutdatedStatus {
+			continue
+		}
+
+		// Skip a finding if the exporter recommended no limit for it, because the finding's
+		// suggested limit is then only a rough bound.
+		e := &replica.Spec.Evidence
+		if e.RecommendedCPULimitCores != nil && event.SameLimit(*e.CPULimitCores, limitCores) {
+			statuses = append(statuses, &replica.Status.FindingStatus)
+		}
+	}
+
+	return statuses
+}
+
+// highestRecommendation returns the recommendation with the highest CPU limit that w may take from
+// the candidates, or nil if no limit is above currentCores. Limits are read from the status, because
+// users can't write the status.
+func highestRecommendation(w *v1alpha1.KernelWhisper, currentCores float64, candidates []*v1alpha1.FindingStatus) *v1alpha1.Recommendation {
+	var best *v1alpha1.Recommendation
+	highest := currentCores
+
+	for _, status := range candidates {
+		// A finding with a verified reporter can trigger a resize, so it takes limits only from
+		// findings that also have a verified reporter.
+		isTrusted := status.Reporter != "" || w.Status.Reporter == ""
+		decision, ok := status.Decision()
+		if ok && isTrusted && decision.Cores() > highest {
+			best = v1alpha1.ForCPULimit(status.Recommendations)
+			highest = decision.Cores()
+		}
+	}
+
+	return best
 }

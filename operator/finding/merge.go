@@ -53,7 +53,9 @@ const (
 func MergeWhisper(old *v1alpha1.KernelWhisper, name string, p Pod, signals []event.Signal, now time.Time) *v1alpha1.KernelWhisper {
 	w := cmp.Or(old.DeepCopy(), &v1alpha1.KernelWhisper{})
 	for _, s := range signals {
-		s.Unverified = s.Unverified || s.PodsOnly && w.Spec.CgroupPath != ""
+		if s.PodsOnly && w.Spec.CgroupPath != "" {
+			s.Unverified = true // The sender may report only on pods, and the finding is about another cgroup.
+		}
 		if !mayChange(w, s) {
 			continue
 		}
@@ -61,56 +63,77 @@ func MergeWhisper(old *v1alpha1.KernelWhisper, name string, p Pod, signals []eve
 			addReported(w, *s.Reported)
 			continue
 		}
+
 		if w.Spec.Unverified && !s.Unverified {
 			// Discard the state from unverified reports, so that it cannot delay or replace the
 			// verified report.
-			w.Status.Sources, w.Status.LimitChanges, w.Spec.DetectedAt = nil, nil, nil
+			w.Status.Sources = nil
+			w.Status.LimitChanges = nil
+			w.Spec.DetectedAt = nil
 			w.Status.PreviousLimit = nil
 		}
+
 		crashLoop := inCrashLoop(w, p, s)
 		p.setMetadata(&w.ObjectMeta, name, s)
-		w.Spec.SignalType = v1alpha1.SignalType(s.Type)
-		w.Spec.PodName, w.Spec.ContainerName = s.PodName, s.ContainerName
-		w.Spec.PodUID = cmp.Or(p.UID, w.Spec.PodUID)
-		if s.WorkloadName != "" && s.WorkloadKind != "" {
-			w.Spec.Workload = owner.NewRef(s.Namespace, s.WorkloadKind, s.WorkloadName).String()
-		}
-		w.Spec.CgroupPath = cmp.Or(s.CgroupPath, w.Spec.CgroupPath)
-		if s.Type == event.TypeAlert {
-			w.Spec.AlertName = s.Alert.Name
-		}
-		apply(w, s, crashLoop, now)
+		setSubject(w, p, s)
+		mergeSignal(w, s, crashLoop, now)
 	}
+
 	return w
 }
 
-// apply merges one signal. A signal may be a retry if it is older than the last signal from its
+// setSubject records in the spec what a signal is about.
+func setSubject(w *v1alpha1.KernelWhisper, p Pod, s event.Signal) {
+	w.Spec.SignalType = v1alpha1.SignalType(s.Type)
+	w.Spec.PodName = s.PodName
+	w.Spec.ContainerName = s.ContainerName
+	w.Spec.PodUID = cmp.Or(p.UID, w.Spec.PodUID)
+
+	if s.WorkloadName != "" && s.WorkloadKind != "" {
+		w.Spec.Workload = owner.NewRef(s.Namespace, s.WorkloadKind, s.WorkloadName).String()
+	}
+	w.Spec.CgroupPath = cmp.Or(s.CgroupPath, w.Spec.CgroupPath)
+	if s.Type == event.TypeAlert {
+		w.Spec.AlertName = s.Alert.Name
+	}
+}
+
+// mergeSignal merges one signal. A signal may be a retry if it is older than the last signal from its
 // source. Such a signal only increases the number of occurrences.
 //
 // Signals from Alertmanager are ordered by their arrival, because a notification describes the
 // current state but carries the time at which the alert started.
-func apply(w *v1alpha1.KernelWhisper, s event.Signal, crashLoop bool, now time.Time) {
+func mergeSignal(w *v1alpha1.KernelWhisper, s event.Signal, crashLoop bool, now time.Time) {
 	st := &w.Status
 	observed := s.Timestamp
 	if s.Source == event.SourceAlertmanager {
-		if lags(st, s, now) {
+		if isOutdatedAlert(st, s, now) {
 			return
 		}
 		observed = now
 	}
 	observed = observed.UTC().Truncate(time.Microsecond)
+
 	last := sourceOf(st, s.Source)
-	fires := firesInPrometheus(last, now)
-	if s.Resolved && fires != nil || othersFire(st, s) {
+	firesUntil := firesInPrometheus(last, now)
+	if s.Resolved && firesUntil != nil {
 		return
 	}
+	othersFire := updateAlerts(st, s)
+	if othersFire {
+		return
+	}
+
 	// A restart is reported again if the kubelet's Events arrive after the first report.
 	amends := crashLoop && repeatsRestart(w, s)
-	if s.Once && !amends && last != nil && observed.Equal(last.ObservedAt.Time) && last.Active == !s.Resolved {
+	repeatsLast := last != nil && observed.Equal(last.ObservedAt.Time) && last.Active == !s.Resolved
+	if s.Once && repeatsLast && !amends {
 		return
 	}
+
 	if !s.Resolved {
-		if !amends && (s.Alert == nil || !s.Alert.Unanswered) {
+		isUnansweredAlert := s.Alert != nil && s.Alert.Unanswered
+		if !amends && !isUnansweredAlert {
 			st.Occurrences++
 		}
 		st.LastSeen = &metav1.Time{Time: now}
@@ -119,10 +142,23 @@ func apply(w *v1alpha1.KernelWhisper, s event.Signal, crashLoop bool, now time.T
 	if last != nil && observed.Before(last.ObservedAt.Time) {
 		return
 	}
+
+	mergeEvidence(w, s, crashLoop)
+	recordSource(st, s, observed, firesUntil)
+	if s.Resolved && s.Source != event.SourceAlertmanager {
+		endEarlierReports(st, s.Source, observed)
+	}
+	updatePhase(w, now)
+}
+
+// mergeEvidence updates a finding's evidence, recording and recommendations from a signal. The
+// argument crashLoop is true if the signal is about another restart of the finding's container.
+func mergeEvidence(w *v1alpha1.KernelWhisper, s event.Signal, crashLoop bool) {
 	f := advice.Of(s)
 	if crashLoop {
 		keepDiagnosis(w, &f)
 	}
+
 	recordLimitChange(w, f)
 	if !s.Resolved && (takesEvidence(w, s) || s.Unverified) {
 		setEvidence(w, s, f)
@@ -130,34 +166,54 @@ func apply(w *v1alpha1.KernelWhisper, s event.Signal, crashLoop bool, now time.T
 	if s.Recorded != nil {
 		w.Spec.Recording = cmp.Or(why.Keep(*s.Recorded, why.Span(s.RecordedSpan)), w.Spec.Recording)
 	}
-	if p := f.Evidence.Prediction; s.Resolved && p != nil && p.Outcome == event.OutcomePredicted {
+
+	prediction := f.Evidence.Prediction
+	if s.Resolved && prediction != nil && prediction.Outcome == event.OutcomePredicted {
 		// The problem has ended, so drop the recommendations and show the current, sufficient limit.
-		st.Recommendations, st.Reporter = nil, s.Reporter
+		st := &w.Status
+		st.Recommendations = nil
+		st.Reporter = s.Reporter
 		st.SetColumns(f.Evidence.ThrottlePercentage, f.Evidence.CPULimitCores)
 		impact.AddColumns(&st.Columns, nil, f.Evidence.ActualCPUCores)
 	}
+}
+
+// recordSource stores a signal as the last report of its source. The argument firesUntil is when
+// an alert that was polled from Prometheus stops counting as firing, or nil without such an alert.
+func recordSource(st *v1alpha1.KernelWhisperStatus, s event.Signal, observed time.Time, firesUntil *metav1.MicroTime) {
 	setSource(st, s.Source, !s.Resolved, observed)
+	source := sourceOf(st, s.Source)
 	if !s.Resolved && !s.EndsAt.IsZero() {
-		sourceOf(st, s.Source).EndsAt = new(metav1.NewMicroTime(s.EndsAt.UTC().Truncate(time.Microsecond)))
+		source.EndsAt = new(metav1.NewMicroTime(s.EndsAt.UTC().Truncate(time.Microsecond)))
 	}
+
 	if s.Alert != nil && s.Alert.Polled {
-		sourceOf(st, s.Source).Polled = true
-	} else if fires != nil {
-		sourceOf(st, s.Source).Polled, sourceOf(st, s.Source).EndsAt = true, fires
+		source.Polled = true
+	} else if firesUntil != nil {
+		source.Polled = true
+		source.EndsAt = firesUntil
 	}
-	if s.Resolved && s.Source != event.SourceAlertmanager {
-		// A resolved signal from the kernel also ends the reports of other sources, because Pixie's
-		// scripts never report an end. The signal ends Alertmanager's report only if it comes from
-		// the exporter. That is needed because Alertmanager does not resolve an alert that was
-		// silenced, muted or inhibited in the meantime.
-		for i := range st.Sources {
-			x := &st.Sources[i]
-			if !observed.Before(x.ObservedAt.Time) && (s.Source == event.SourceEBPF || x.Name != v1alpha1.Source(event.SourceAlertmanager)) {
-				x.Active = false
-			}
+}
+
+// endEarlierReports applies a resolved signal from the kernel to the reports of other sources,
+// because Pixie's scripts never report an end. The signal ends Alertmanager's report only if it
+// comes from the exporter. That is needed because Alertmanager does not resolve an alert that was
+// silenced, muted or inhibited in the meantime.
+func endEarlierReports(st *v1alpha1.KernelWhisperStatus, resolvedBy event.Source, resolvedAt time.Time) {
+	for i := range st.Sources {
+		report := &st.Sources[i]
+		isNewer := report.ObservedAt.After(resolvedAt)
+		mayEnd := resolvedBy == event.SourceEBPF || report.Name != v1alpha1.Source(event.SourceAlertmanager)
+		if mayEnd && !isNewer {
+			report.Active = false
 		}
 	}
-	if active(st) {
+}
+
+// updatePhase makes a finding Active if any source reports the problem, and Resolved otherwise.
+func updatePhase(w *v1alpha1.KernelWhisper, now time.Time) {
+	st := &w.Status
+	if hasActiveSource(st) {
 		st.SetPhase(v1alpha1.Active, v1alpha1.ReasonSignalled, "reported by at least one source and not resolved", now)
 		setImpact(w)
 	} else {
@@ -166,9 +222,9 @@ func apply(w *v1alpha1.KernelWhisper, s event.Signal, crashLoop bool, now time.T
 	}
 }
 
-// othersFire updates the list of alerts that a finding explains. It reports whether the signal
+// updateAlerts updates the list of alerts that a finding explains. It reports whether the signal
 // resolves one alert while other alerts still fire.
-func othersFire(st *v1alpha1.KernelWhisperStatus, s event.Signal) bool {
+func updateAlerts(st *v1alpha1.KernelWhisperStatus, s event.Signal) bool {
 	if s.Alert == nil || s.Type == event.TypeAlert {
 		return false
 	}
@@ -191,15 +247,19 @@ func firesInPrometheus(last *v1alpha1.SourceStatus, now time.Time) *metav1.Micro
 	return last.EndsAt
 }
 
-// lags reports whether a firing alert is outdated, because the exporter recently reported that the
+// isOutdatedAlert reports whether a firing alert is outdated, because the exporter recently reported that the
 // problem has ended.
-func lags(st *v1alpha1.KernelWhisperStatus, s event.Signal, now time.Time) bool {
+func isOutdatedAlert(st *v1alpha1.KernelWhisperStatus, s event.Signal, now time.Time) bool {
 	exporter := sourceOf(st, event.SourceEBPF)
-	return !s.Resolved && exporter != nil && !exporter.Active &&
-		s.Timestamp.Before(exporter.ObservedAt.Time) && now.Sub(exporter.ObservedAt.Time) < alertLag
+	if s.Resolved || exporter == nil || exporter.Active {
+		return false
+	}
+
+	endedAt := exporter.ObservedAt.Time
+	return s.Timestamp.Before(endedAt) && now.Sub(endedAt) < alertLag
 }
 
-func active(st *v1alpha1.KernelWhisperStatus) bool {
+func hasActiveSource(st *v1alpha1.KernelWhisperStatus) bool {
 	return slices.ContainsFunc(st.Sources, func(x v1alpha1.SourceStatus) bool { return x.Active })
 }
 
@@ -230,34 +290,47 @@ func takesEvidence(w *v1alpha1.KernelWhisper, s event.Signal) bool {
 	if s.Alert != nil && s.Alert.Unanswered {
 		return false
 	}
-	if exporter := sourceOf(&w.Status, event.SourceEBPF); exporter != nil && exporter.Active &&
-		w.Spec.Source == v1alpha1.SourceEBPF && s.Source != event.SourceEBPF {
+
+	exporter := sourceOf(&w.Status, event.SourceEBPF)
+	hasLiveExporterEvidence := exporter != nil && exporter.Active && w.Spec.Source == v1alpha1.SourceEBPF
+	if hasLiveExporterEvidence && s.Source != event.SourceEBPF {
 		return false
 	}
+
 	detected := w.Spec.DetectedAt.Time
 	if s.Source == event.SourceEBPF && w.Spec.Source == v1alpha1.Source(event.SourceAlertmanager) {
 		detected = detected.Add(-alertLead)
 	}
-	return s.Source == event.SourceAlertmanager || !s.Timestamp.Truncate(time.Second).Before(detected)
+	isOlder := s.Timestamp.Truncate(time.Second).Before(detected)
+
+	return s.Source == event.SourceAlertmanager || !isOlder
 }
 
+// setEvidence replaces a finding's evidence with f, which was built from the signal, and updates the advice.
 func setEvidence(w *v1alpha1.KernelWhisper, s event.Signal, f advice.Finding) {
 	if s.CPU != nil {
-		f.Evidence.Reported = latest(w.Spec.Evidence.Reported, f.Evidence.Reported...)
+		f.Evidence.Reported = mergeReported(w.Spec.Evidence.Reported, f.Evidence.Reported...)
 	}
 	a := advice.For(f)
+
 	w.Spec.Unverified = s.Unverified
 	w.Spec.Source = v1alpha1.Source(s.Source)
 	w.Spec.NodeName = cmp.Or(s.NodeName, w.Spec.NodeName)
 	w.Spec.DetectedAt = &metav1.Time{Time: s.Timestamp.UTC().Truncate(time.Second)}
-	w.Spec.Insights, w.Spec.Severity, w.Spec.Evidence = a.Insights, a.Severity, f.Evidence
-	w.Spec.Evidence.ReportedPercent, w.Spec.Evidence.ReportedPercentOfLimit = a.ReportedPercent, a.ReportedPercentOfLimit
-	w.Status.Recommendations, w.Status.Reporter = a.Recommendations, s.Reporter
+
+	w.Spec.Insights = a.Insights
+	w.Spec.Severity = a.Severity
+	w.Spec.Evidence = f.Evidence
+	w.Spec.Evidence.ReportedPercent = a.ReportedPercent
+	w.Spec.Evidence.ReportedPercentOfLimit = a.ReportedPercentOfLimit
+
+	w.Status.Recommendations = a.Recommendations
+	w.Status.Reporter = s.Reporter
 	setColumns(w)
 }
 
-// latest merges new values into the existing values, and keeps the latest value of each source.
-func latest(have []v1alpha1.Reported, news ...v1alpha1.Reported) []v1alpha1.Reported {
+// mergeReported merges new values into the existing values, and keeps the latest value of each source.
+func mergeReported(have []v1alpha1.Reported, news ...v1alpha1.Reported) []v1alpha1.Reported {
 	all := slices.Clone(have)
 	for _, r := range news {
 		i := slices.IndexFunc(all, func(x v1alpha1.Reported) bool { return x.Source == r.Source })
@@ -277,19 +350,24 @@ func addReported(w *v1alpha1.KernelWhisper, r event.Reported) {
 	if w.Spec.DetectedAt == nil || w.Spec.Source == v1alpha1.SourceManual || w.Status.Phase != v1alpha1.Active {
 		return
 	}
+
 	for _, old := range w.Spec.Evidence.Reported {
 		if old.Source != v1alpha1.Source(r.Source) || old.ObservedAt == nil {
 			continue
 		}
 		age := r.Observed.Sub(old.ObservedAt.Time)
-		if age <= 0 || age < reportedAgain && math.Abs(r.Cores-old.CPUCores) <= 0.1*max(r.Cores, old.CPUCores) {
+		isSimilar := math.Abs(r.Cores-old.CPUCores) <= 0.1*max(r.Cores, old.CPUCores)
+		repeatsRecentValue := age < reportedAgain && isSimilar
+		if age <= 0 || repeatsRecentValue {
 			return
 		}
 	}
+
 	if w.Spec.Evidence.ThrottlePercentage == nil {
 		return
 	}
-	w.Spec.Evidence.Reported = latest(w.Spec.Evidence.Reported, advice.Reported(r))
+
+	w.Spec.Evidence.Reported = mergeReported(w.Spec.Evidence.Reported, advice.Reported(r))
 	w.Spec.Insights = Advise(w).Insights
 }
 
@@ -311,9 +389,13 @@ func SetGeneration(o client.Object, now time.Time) {
 		return
 	}
 	st.ObservedGeneration = o.GetGeneration()
-	if _, ok := o.(*v1alpha1.KernelWhisper); ok && !meta.IsStatusConditionTrue(st.Conditions, v1alpha1.ConditionAnalysed) { // An existing condition keeps its message.
+
+	_, isKernelWhisper := o.(*v1alpha1.KernelWhisper)
+	isAnalyzed := meta.IsStatusConditionTrue(st.Conditions, v1alpha1.ConditionAnalysed)
+	if isKernelWhisper && !isAnalyzed { // An existing condition keeps its message.
 		st.SetCondition(v1alpha1.ConditionAnalysed, metav1.ConditionTrue, v1alpha1.ReasonAdviceDone, "the recommendations match the current spec", now)
 	}
+
 	for i := range st.Conditions {
 		st.Conditions[i].ObservedGeneration = st.ObservedGeneration
 	}
@@ -329,10 +411,14 @@ func News(before, after *v1alpha1.KernelWhisper) bool {
 	if after.Spec.SignalType == v1alpha1.SignalType(event.TypeCPUThrottle) {
 		return before.Status.Columns.SetTo != after.Status.Columns.SetTo && after.Status.Columns.SetTo != ""
 	}
-	if was, is := before.Spec.Evidence.CPUWait, after.Spec.Evidence.CPUWait; after.Spec.SignalType == event.TypeCPUStarvation && was != nil && is != nil {
+
+	was := before.Spec.Evidence.CPUWait
+	is := after.Spec.Evidence.CPUWait
+	if after.Spec.SignalType == event.TypeCPUStarvation && was != nil && is != nil {
 		// The insights list the largest neighbors, which change all the time if many compete.
 		return before.Spec.Severity != after.Spec.Severity || was.Group != is.Group || was.Culprit != is.Culprit
 	}
+
 	return before.Spec.Severity != after.Spec.Severity ||
 		!slices.EqualFunc(before.Spec.Insights, after.Spec.Insights, sameWords)
 }
@@ -340,10 +426,10 @@ func News(before, after *v1alpha1.KernelWhisper) bool {
 // sameWords reports whether two insights differ only in their numbers, which change every few
 // seconds.
 func sameWords(a, b string) bool {
-	words := func(s string) string {
-		return strings.Join(strings.FieldsFunc(s, func(r rune) bool { return r >= '0' && r <= '9' || r == '.' }), "#")
-	}
-	return words(a) == words(b)
+	isPartOfNumber := func(r rune) bool { return strings.ContainsRune("0123456789.", r) }
+	withoutNumbers := func(s string) string { return strings.Join(strings.FieldsFunc(s, isPartOfNumber), "#") }
+
+	return withoutNumbers(a) == withoutNumbers(b)
 }
 
 // Verified reports whether the finding is based on a report from a verified sender. Unverified
@@ -356,6 +442,8 @@ func Verified(st *v1alpha1.FindingStatus, unverified bool) bool {
 // change or extend a finding that a verified sender reported. After that finding is resolved, any
 // sender may report the problem again.
 func mayChange(w *v1alpha1.KernelWhisper, s event.Signal) bool {
-	return !s.Unverified || !Verified(&w.Status.FindingStatus, w.Spec.Unverified) ||
-		w.Status.Phase == v1alpha1.Resolved && !s.Resolved && s.Type != event.TypeCPUReported
+	isProtected := s.Unverified && Verified(&w.Status.FindingStatus, w.Spec.Unverified)
+	reportsAgain := w.Status.Phase == v1alpha1.Resolved && !s.Resolved && s.Type != event.TypeCPUReported
+
+	return !isProtected || reportsAgain
 }

@@ -41,7 +41,10 @@ func KeyOf(s event.Signal) Key {
 
 // Is reports whether w belongs to the key. An earlier pod with the same name also matches.
 func (id Key) Is(w *v1alpha1.KernelWhisper) bool {
-	return w.Spec.PodName == id.Pod && w.Spec.ContainerName == id.Container && string(w.Spec.SignalType) == id.Signal && w.Spec.AlertName == id.Alert
+	return w.Spec.PodName == id.Pod &&
+		w.Spec.ContainerName == id.Container &&
+		string(w.Spec.SignalType) == id.Signal &&
+		w.Spec.AlertName == id.Alert
 }
 
 // WhisperNames returns the possible names for a key, in order of preference:
@@ -67,44 +70,49 @@ func (id Key) WhisperNames() []string {
 	if id.Alert != "" {
 		tail = "-" + slug(id.Alert) + "-kw"
 	}
-	names := []string{id.fit(id.Pod, tail)}
+
+	names := []string{id.fitName(id.Pod, tail)}
 	head := id.Pod
 	if id.Container != "" {
 		head += "-" + id.Container
-		names = append(names, id.fit(head, tail))
+		names = append(names, id.fitName(head, tail))
 	}
-	return append(names, id.cut(head, tail))
+
+	return append(names, id.hashedName(head, tail))
 }
 
 // slug converts an alert's name to characters that are valid in object names, and truncates it.
 func slug(alert string) string {
-	const most = 64
+	const maxLength = 64
 	letters := strings.Map(func(r rune) rune {
-		if r >= 'a' && r <= 'z' || r >= '0' && r <= '9' {
+		isLetter := r >= 'a' && r <= 'z'
+		isDigit := r >= '0' && r <= '9'
+		if isLetter || isDigit {
 			return r
 		}
 		return '-'
 	}, strings.ToLower(alert))
-	return strings.Trim(letters[:min(len(letters), most)], "-")
+	return strings.Trim(letters[:min(len(letters), maxLength)], "-")
 }
 
 // BirthName returns <pod>-birth.
-func (id Key) BirthName() string { return id.fit(id.Pod, BirthTail) }
+func (id Key) BirthName() string { return id.fitName(id.Pod, BirthTail) }
 
-func (id Key) fit(head, tail string) string {
+// fitName joins head and tail, and shortens the result if it is longer than MaxName.
+func (id Key) fitName(head, tail string) string {
 	if len(head)+len(tail) <= MaxName {
 		return head + tail
 	}
-	return id.cut(head, tail)
+	return id.hashedName(head, tail)
 }
 
-// cut builds a name from the argument head, a hash of the whole key, and the argument tail. It
+// hashedName builds a name from the argument head, a hash of the whole key, and the argument tail. It
 // truncates the head so that the name fits into MaxName.
-func (id Key) cut(head, tail string) string {
+func (id Key) hashedName(head, tail string) string {
 	sum := sha256.Sum256([]byte(id.Pod + "/" + id.Container + "/" + id.Signal + id.Alert))
 	tail = "-" + hex.EncodeToString(sum[:5]) + tail
-	if most := MaxName - len(tail); len(head) > most {
-		head = strings.TrimRight(head[:most], "-.")
+	if maxLength := MaxName - len(tail); len(head) > maxLength {
+		head = strings.TrimRight(head[:maxLength], "-.")
 	}
 	return head + tail
 }

@@ -30,11 +30,14 @@ type Pod struct {
 // owner, so that the object is deleted with the pod. blockOwnerDeletion is unset, because it would
 // require permission to set the pod's finalizers.
 func (p Pod) setMetadata(m *metav1.ObjectMeta, name string, s event.Signal) {
-	m.Name, m.Namespace = name, s.Namespace
+	m.Name = name
+	m.Namespace = s.Namespace
 	metav1.SetMetaDataLabel(m, LabelSignal, s.Type)
 	metav1.SetMetaDataLabel(m, LabelManagedBy, ManagedBy)
+
 	owner := metav1.OwnerReference{APIVersion: "v1", Kind: "Pod", Name: s.PodName, UID: types.UID(p.UID)}
-	if p.Exists && !slices.ContainsFunc(m.OwnerReferences, func(r metav1.OwnerReference) bool { return r.UID == owner.UID }) {
+	isOwned := slices.ContainsFunc(m.OwnerReferences, func(r metav1.OwnerReference) bool { return r.UID == owner.UID })
+	if p.Exists && !isOwned {
 		m.OwnerReferences = append(m.OwnerReferences, owner)
 	}
 }
@@ -50,32 +53,42 @@ func (p Pod) Complete(signals []event.Signal) []event.Signal {
 	if p.Spec == nil {
 		return signals
 	}
+
 	signals = slices.Clone(signals)
 	for i := range signals {
-		s := &signals[i]
-		if !NeedsSpec(*s) {
-			continue
+		if NeedsSpec(signals[i]) {
+			addResources(&signals[i], p.Spec)
 		}
-		cpu, pod := *s.CPU, p.Spec.Spec.Resources
-		hasPodLimit := pod != nil && !pod.Limits.Cpu().IsZero()
-		c, sidecar := ContainerOf(p.Spec, s.ContainerName)
-		var resources *corev1.ResourceRequirements
-		switch {
-		case c != nil:
-			resources = &c.Resources
-		case s.ContainerName == "" && s.Alert == nil && hasPodLimit:
-			resources = pod
-		default:
-			continue
-		}
-		if hasPodLimit && cpu.PodLimit == nil && (c == nil || c.Resources.Limits.Cpu().IsZero()) {
-			cpu.PodLimit = &event.PodLimit{}
-		}
-		cpu.QOSClass, cpu.Sidecar = string(p.Spec.Status.QOSClass), sidecar
-		cpu.CPURequest = new(resources.Requests.Cpu().AsApproximateFloat64())
-		s.CPU = &cpu
 	}
+
 	return signals
+}
+
+// addResources completes a signal's CPU values with the resources of its container, or with the
+// pod-level resources if the signal is about the whole pod.
+func addResources(s *event.Signal, pod *corev1.Pod) {
+	hasPodLimit := pod.Spec.Resources != nil && !pod.Spec.Resources.Limits.Cpu().IsZero()
+	container, sidecar := ContainerOf(pod, s.ContainerName)
+
+	var resources *corev1.ResourceRequirements
+	switch {
+	case container != nil:
+		resources = &container.Resources
+	case s.ContainerName == "" && s.Alert == nil && hasPodLimit:
+		resources = pod.Spec.Resources
+	default:
+		return
+	}
+
+	cpu := *s.CPU // Copies of the signal share the original.
+	hasOwnLimit := container != nil && !container.Resources.Limits.Cpu().IsZero()
+	if hasPodLimit && !hasOwnLimit && cpu.PodLimit == nil {
+		cpu.PodLimit = &event.PodLimit{}
+	}
+	cpu.QOSClass = string(pod.Status.QOSClass)
+	cpu.Sidecar = sidecar
+	cpu.CPURequest = new(resources.Requests.Cpu().AsApproximateFloat64())
+	s.CPU = &cpu
 }
 
 // ContainerOf returns the regular container or the sidecar with the given name, or nil. A sidecar

@@ -1,8 +1,6 @@
 package finding
 
 import (
-	"cmp"
-
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/crashloop"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
@@ -13,8 +11,12 @@ import (
 // inCrashLoop reports whether a signal is about another restart of a container that already has an
 // active restart finding. It must be called before the signal's pod UID is written to w.
 func inCrashLoop(w *v1alpha1.KernelWhisper, p Pod, s event.Signal) bool {
-	return s.Type == event.TypeContainerRestart && !s.Resolved && s.Alert == nil && w.Status.Phase == v1alpha1.Active &&
-		w.Spec.DetectedAt != nil && w.Spec.Unverified == s.Unverified && w.Spec.PodUID == cmp.Or(p.UID, w.Spec.PodUID)
+	reportsRestart := s.Type == event.TypeContainerRestart && !s.Resolved && s.Alert == nil
+	hasActiveFinding := w.Status.Phase == v1alpha1.Active && w.Spec.DetectedAt != nil
+	sameTrust := w.Spec.Unverified == s.Unverified
+	samePod := p.UID == "" || p.UID == w.Spec.PodUID
+
+	return reportsRestart && hasActiveFinding && sameTrust && samePod
 }
 
 // repeatsRestart reports whether a signal is about the restart that the finding already shows.
@@ -25,7 +27,9 @@ func repeatsRestart(w *v1alpha1.KernelWhisper, s event.Signal) bool {
 // keepDiagnosis copies the finding's earlier evidence into f if the new report is inconclusive.
 // Otherwise, it copies only the recommended limit, unless the report is a reason to change that limit.
 func keepDiagnosis(w *v1alpha1.KernelWhisper, f *advice.Finding) {
-	earlier, report := evidence.DecodeRestart(w.Spec.Evidence.Values), evidence.DecodeRestart(f.Evidence.Values)
+	earlier := evidence.DecodeRestart(w.Spec.Evidence.Values)
+	report := evidence.DecodeRestart(f.Evidence.Values)
+
 	if shown, kept := crashloop.Continue(earlier, report); kept {
 		f.Evidence = w.Spec.Evidence
 		f.Evidence.Values = shown.Update(f.Evidence.Values)

@@ -42,6 +42,7 @@ func (r Retention) silentAt(st *v1alpha1.KernelWhisperStatus, source *v1alpha1.S
 	if source.Active && source.EndsAt != nil {
 		return source.EndsAt.Time
 	}
+
 	last := source.ObservedAt.Time
 	silence := time.Duration(0)
 	switch event.Source(source.Name) {
@@ -54,9 +55,11 @@ func (r Retention) silentAt(st *v1alpha1.KernelWhisperStatus, source *v1alpha1.S
 		silence = r.AlertSilence
 	case event.SourcePixie, event.SourceManual:
 	}
+
 	if silence == 0 || !source.Active {
 		return time.Time{}
 	}
+
 	return last.Add(silence)
 }
 
@@ -67,7 +70,9 @@ func (r Retention) SilentAt(o client.Object) time.Time {
 	switch w := o.(type) {
 	case *v1alpha1.KernelWhisper:
 		for i := range w.Status.Sources {
-			if at := r.silentAt(&w.Status, &w.Status.Sources[i]); !at.IsZero() && (first.IsZero() || at.Before(first)) {
+			at := r.silentAt(&w.Status, &w.Status.Sources[i])
+			isEarliest := first.IsZero() || at.Before(first)
+			if !at.IsZero() && isEarliest {
 				first = at
 			}
 		}
@@ -76,6 +81,7 @@ func (r Retention) SilentAt(o client.Object) time.Time {
 			first = verdict.Config{Polled: r.Polled, AlertSilence: r.AlertSilence}.SilentAt(basis)
 		}
 	}
+
 	return first
 }
 
@@ -85,13 +91,29 @@ func (r Retention) EndSilent(o client.Object, now time.Time) bool {
 	if at := r.SilentAt(o); at.IsZero() || now.Before(at) {
 		return false
 	}
-	if l, ok := o.(*v1alpha1.WorkloadWhisper); ok {
-		in := verdict.Input{Config: verdict.Config{Polled: r.Polled, AlertSilence: r.AlertSilence}, Previous: l, Now: now}
-		next, _ := workload.Next(in, workload.Template{}, workload.Report{Kind: l.Spec.WorkloadKind, Firing: true})
-		*l = *next
-		return true
+
+	if w, ok := o.(*v1alpha1.WorkloadWhisper); ok {
+		r.reevaluateWorkload(w, now)
+	} else {
+		r.endSilentSources(o.(*v1alpha1.KernelWhisper), now)
 	}
-	w, message := o.(*v1alpha1.KernelWhisper), ""
+
+	return true
+}
+
+// reevaluateWorkload updates a workload's finding without new evidence, so that expired reports end.
+func (r Retention) reevaluateWorkload(w *v1alpha1.WorkloadWhisper, now time.Time) {
+	config := verdict.Config{Polled: r.Polled, AlertSilence: r.AlertSilence}
+	in := verdict.Input{Config: config, Previous: w, Now: now}
+	emptyReport := workload.Report{Kind: w.Spec.WorkloadKind, Firing: true}
+
+	next, _ := workload.Next(in, workload.Template{}, emptyReport)
+	*w = *next
+}
+
+// endSilentSources ends the expired reports, and resolves the finding if no active report remains.
+func (r Retention) endSilentSources(w *v1alpha1.KernelWhisper, now time.Time) {
+	message := ""
 	for i := range w.Status.Sources {
 		source := &w.Status.Sources[i]
 		if at := r.silentAt(&w.Status, source); at.IsZero() || now.Before(at) {
@@ -100,25 +122,28 @@ func (r Retention) EndSilent(o client.Object, now time.Time) bool {
 		source.Active = false
 		message = "the exporter has not repeated it"
 		if event.Source(source.Name) == event.SourceAlertmanager {
-			message, w.Status.Alerts = "the alert has not been repeated", nil
+			message = "the alert has not been repeated"
+			w.Status.Alerts = nil
 		}
 	}
-	if !active(&w.Status) {
+
+	if !hasActiveSource(&w.Status) {
 		w.Status.SetPhase(v1alpha1.Resolved, v1alpha1.ReasonSilent, message, now)
 	}
-	return true
 }
 
 // ExpiresAt returns when to delete an object. The zero time means never.
 func (r Retention) ExpiresAt(o metav1.Object) time.Time {
-	from, ttl := o.GetCreationTimestamp().Time, r.TTL
+	from := o.GetCreationTimestamp().Time
+	ttl := r.TTL
 	switch o := o.(type) {
 	case *v1alpha1.KernelWhisper:
 		if o.Status.LastSeen != nil {
 			from = o.Status.LastSeen.Time
 		}
 		if o.Status.Phase == v1alpha1.Resolved && o.Status.ResolvedAt != nil && r.ResolvedTTL > 0 {
-			from, ttl = o.Status.ResolvedAt.Time, r.ResolvedTTL
+			from = o.Status.ResolvedAt.Time
+			ttl = r.ResolvedTTL
 		}
 	case *v1alpha1.WorkloadWhisper: // ResolvedTTL does not apply, so that later rollouts can be compared.
 		if o.Status.Reason() == v1alpha1.ReasonResizedInPlace {
@@ -130,8 +155,10 @@ func (r Retention) ExpiresAt(o metav1.Object) time.Time {
 			}
 		}
 	}
+
 	if ttl == 0 || from.IsZero() {
 		return time.Time{}
 	}
+
 	return from.Add(ttl)
 }

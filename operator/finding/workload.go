@@ -32,23 +32,32 @@ func (p PodLimit) isRestart() bool { return p.Whisper.Spec.SignalType == event.T
 func PodLimits(c Container, whispers []v1alpha1.KernelWhisper) (all []PodLimit) {
 	for i := range whispers {
 		w := &whispers[i]
-		if w.Status.Phase != v1alpha1.Active || w.Spec.Source != v1alpha1.SourceEBPF || w.Spec.Unverified || w.Spec.Evidence.Starting || NeedsAnalysis(w) ||
-			w.Ref() != c.Workload || ContainerIn(w) != c {
+		isCurrent := w.Status.Phase == v1alpha1.Active && !NeedsAnalysis(w)
+		fromVerifiedExporter := w.Spec.Source == v1alpha1.SourceEBPF && !w.Spec.Unverified
+		if !isCurrent || !fromVerifiedExporter || w.Spec.Evidence.Starting || w.Ref() != c.Workload || ContainerIn(w) != c {
 			continue
 		}
 		if l, ok := advice.OfWhisper(w).OwnLimit(); ok {
 			all = append(all, PodLimit{l, w})
 		}
 	}
-	estimated := func(p PodLimit) int {
+
+	modeledFirst := func(p PodLimit) int {
 		if p.Modeled {
 			return 0
 		}
 		return 1
 	}
+
 	slices.SortFunc(all, func(a, b PodLimit) int {
-		return cmp.Or(cmp.Compare(b.Current, a.Current), cmp.Compare(b.Millicores, a.Millicores), estimated(a)-estimated(b), cmp.Compare(a.Whisper.Name, b.Whisper.Name))
+		return cmp.Or(
+			cmp.Compare(b.Current, a.Current),
+			cmp.Compare(b.Millicores, a.Millicores),
+			modeledFirst(a)-modeledFirst(b),
+			cmp.Compare(a.Whisper.Name, b.Whisper.Name),
+		)
 	})
+
 	return all
 }
 
@@ -86,11 +95,21 @@ func FromPods(r workload.Report, pods []PodLimit, old *v1alpha1.WorkloadWhisper)
 func observePods(pods []PodLimit) v1alpha1.Observation {
 	best := pods[0]
 	from := &best.Whisper.Spec.Evidence
-	o := v1alpha1.Observation{Source: v1alpha1.ObservedByPods, Finding: v1alpha1.LimitTooLow, Reporter: best.Whisper.Status.Reporter, Confidence: advice.Low}
+	o := v1alpha1.Observation{
+		Source:     v1alpha1.ObservedByPods,
+		Finding:    v1alpha1.LimitTooLow,
+		Reporter:   best.Whisper.Status.Reporter,
+		Confidence: advice.Low,
+	}
 	o.Evidence = v1alpha1.WorkloadEvidence{
-		CPULimitCores: &best.Current, NeededCPULimitCores: new(best.Cores()), RecommendedIsStep: best.Kind == limit.Step,
-		NeededCPULimitSource: workload.FromReplicas, BudgetPercentage: new(100 * limit.Budget),
-		NodeCPUs: from.NodeCPUs, StartupCPULimitCores: from.StartupCPULimitCores, RunningCPULimitCores: from.RunningCPULimitCores,
+		CPULimitCores:        &best.Current,
+		NeededCPULimitCores:  new(best.Cores()),
+		RecommendedIsStep:    best.Kind == limit.Step,
+		NeededCPULimitSource: workload.FromReplicas,
+		BudgetPercentage:     new(100 * limit.Budget),
+		NodeCPUs:             from.NodeCPUs,
+		StartupCPULimitCores: from.StartupCPULimitCores,
+		RunningCPULimitCores: from.RunningCPULimitCores,
 	}
 
 	if p := from.Prediction; best.Modeled && p != nil {
@@ -108,7 +127,10 @@ func observePods(pods []PodLimit) v1alpha1.Observation {
 			continue
 		}
 		addPod(&o.Evidence, p)
-		if e := &p.Whisper.Spec.Evidence; e.Requests != nil && impact.Compare(p.Whisper.Status.Impact, worstDelay) < 0 {
+
+		e := &p.Whisper.Spec.Evidence
+		hasWorseDelay := e.Requests != nil && impact.Compare(p.Whisper.Status.Impact, worstDelay) < 0
+		if hasWorseDelay {
 			worstDelay = p.Whisper.Status.Impact
 			o.Evidence.Requests = e.Requests
 			o.Evidence.ThrottleDelayLowerBoundSeconds = e.ThrottleDelayLowerBoundSeconds
@@ -128,9 +150,12 @@ func addPod(e *v1alpha1.WorkloadEvidence, p PodLimit) {
 	from := &p.Whisper.Spec.Evidence
 	switch {
 	case p.isRestart():
-		e.Restarts = new(max(int64(evidence.DecodeRestart(from.Values).Count.Or(1)), ptr.Deref(e.Restarts, 0)))
+		restarts := int64(evidence.DecodeRestart(from.Values).Count.Or(1))
+		e.Restarts = new(max(restarts, ptr.Deref(e.Restarts, 0)))
 	case e.ThrottlePercentage == nil || *from.ThrottlePercentage > *e.ThrottlePercentage:
-		e.ThrottlePercentage, e.PeriodSeconds, e.CPUUsageCores = from.ThrottlePercentage, from.PeriodSeconds, from.ActualCPUCores
+		e.ThrottlePercentage = from.ThrottlePercentage
+		e.PeriodSeconds = from.PeriodSeconds
+		e.CPUUsageCores = from.ActualCPUCores
 		e.ReadyCPUs = advice.OfWhisper(p.Whisper).ReadyCPUs()
 		e.PodLimit = from.PodLimit
 	}
