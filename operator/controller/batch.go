@@ -20,7 +20,12 @@ import (
 // All other kinds have the budget of their namespace.
 func budgetKinds() map[string]string {
 	return map[string]string{
-		"Deployment": "apps/v1", "StatefulSet": "apps/v1", "DaemonSet": "apps/v1", "CronJob": "batch/v1", "Job": "batch/v1", "Rollout": "argoproj.io/v1alpha1",
+		"Deployment":  "apps/v1",
+		"StatefulSet": "apps/v1",
+		"DaemonSet":   "apps/v1",
+		"CronJob":     "batch/v1",
+		"Job":         "batch/v1",
+		"Rollout":     "argoproj.io/v1alpha1",
 	}
 }
 
@@ -84,15 +89,17 @@ func (f *BatchFilter) budgetOf(ctx context.Context, o objectName) string {
 	text, err := f.readAnnotation(ctx, o)
 	budget, _ := ParseBudget(text) // The leader warns about invalid annotations.
 	if err != nil {
-		f.Logger.WarnContext(ctx, "Failed to read a throttle budget", "namespace", o.namespace, "kind", o.kind, "workload", o.name, "err", err)
+		f.Logger.WarnContext(ctx, "Failed to read a throttle budget",
+			"namespace", o.namespace, "kind", o.kind, "workload", o.name, "err", err)
 		budget = last.budget
 	}
-	f.remember(o, knownBudget{budget, now})
+	f.cacheBudget(o, knownBudget{budget, now})
 
 	return budget
 }
 
-func (f *BatchFilter) remember(o objectName, b knownBudget) {
+// cacheBudget caches an object's budget. At most once per keepBudget, it also drops old entries.
+func (f *BatchFilter) cacheBudget(o objectName, b knownBudget) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 

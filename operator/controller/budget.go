@@ -21,15 +21,20 @@ func ParseBudget(text string) (string, error) {
 func InterpretBudget(text string) (budget, warning string, err error) {
 	const want = `use "0.1%", "0.5%", "1%", "5%" or "off"`
 	// YAML 1.1 turns an unquoted off into false.
-	if word := strings.TrimSpace(text); strings.EqualFold(word, BudgetOff) || strings.EqualFold(word, "false") {
+	word := strings.TrimSpace(text)
+	if strings.EqualFold(word, BudgetOff) || strings.EqualFold(word, "false") {
 		return BudgetOff, "", nil
 	}
-	digits, isPercent := strings.CutSuffix(strings.TrimSpace(text), "%")
-	number, err := strconv.ParseFloat(strings.Replace(strings.TrimSpace(digits), ",", ".", 1), 64)
+
+	digits, isPercent := strings.CutSuffix(word, "%")
+	digits = strings.Replace(strings.TrimSpace(digits), ",", ".", 1)
+	number, err := strconv.ParseFloat(digits, 64)
 	if err != nil || !(number >= 0 && number <= 100) {
 		return "", "", fmt.Errorf("%.40q is not a share of throttled periods; %s", text, want)
 	}
-	const largest, tolerance = 0.05, 1e-9
+
+	const largest = 0.05
+	const tolerance = 1e-9
 	// The user most likely omitted the percent sign if the number, as a ratio, would exceed every
 	// supported budget.
 	signOmitted := !isPercent && number > largest+tolerance
@@ -37,17 +42,20 @@ func InterpretBudget(text string) (budget, warning string, err error) {
 	if isPercent || signOmitted {
 		share /= 100
 	}
+
 	chosen := 0.001
 	for _, recorded := range []float64{0.005, 0.01, largest} {
 		if recorded <= share+tolerance {
 			chosen = recorded
 		}
 	}
+
 	switch {
 	case share < chosen-tolerance || share > chosen+tolerance:
 		warning = fmt.Sprintf("%.40q is not a supported budget, so %g%% applies; %s", text, 100*chosen, want)
 	case signOmitted:
 		warning = fmt.Sprintf("%.40q has no percent sign and is read as %g%%; %s", text, 100*chosen, want)
 	}
+
 	return strconv.FormatFloat(chosen, 'f', -1, 64), warning, nil
 }

@@ -32,6 +32,7 @@ const (
 // of a pod changes, and when a check is due.
 type containers struct{ Options }
 
+// addContainers registers the controller that reconciles the findings about workloads' containers.
 func addContainers(mgr manager.Manager, o Options) error {
 	container := handler.TypedEnqueueRequestsFromMapFunc(func(_ context.Context, o client.Object) []finding.Container {
 		if w, ok := o.(*v1alpha1.KernelWhisper); ok && (w.Ref().IsPod() || !finding.IsReplica(w)) {

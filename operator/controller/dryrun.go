@@ -21,26 +21,31 @@ var errSideEffect = errors.New("a dry run shows that the API server would also c
 // that admission would alter the result. For example, a LimitRange adds its defaults to a resized
 // pod, and a limit can never be removed from a running pod.
 func (r *reconciler) patchExactly(ctx context.Context, pod *corev1.Pod, body []byte) error {
-	wanted, err := patched(pod, body)
+	wanted, err := patchedCopy(pod, body)
 	if err != nil {
 		return fmt.Errorf("applying the patch to a copy of the pod: %w", err)
 	}
-	resize, patch, result := r.client.SubResource("resize"), client.RawPatch(types.StrategicMergePatchType, body), pod.DeepCopy()
+
+	resize := r.client.SubResource("resize")
+	patch := client.RawPatch(types.StrategicMergePatchType, body)
+	result := pod.DeepCopy()
 	result.Spec = corev1.PodSpec{} // Decoding the response would keep the entries that it lacks.
 	if err := resize.Patch(ctx, result, patch, client.DryRunAll); err != nil {
 		return err
 	}
+
 	if all := admission.Differences(&wanted.Spec, &result.Spec); len(all) > 0 {
 		return fmt.Errorf("%w %s", errSideEffect, all[0])
 	}
 	if !equality.Semantic.DeepEqual(wanted.Spec, result.Spec) {
 		return fmt.Errorf("%w other fields of the pod", errSideEffect)
 	}
+
 	return resize.Patch(ctx, pod, patch)
 }
 
-// patched returns a copy of a pod with a strategic merge patch applied.
-func patched(pod *corev1.Pod, patch []byte) (*corev1.Pod, error) {
+// patchedCopy returns a copy of a pod with a strategic merge patch applied.
+func patchedCopy(pod *corev1.Pod, patch []byte) (*corev1.Pod, error) {
 	before, err := json.Marshal(pod)
 	if err != nil {
 		return nil, err

@@ -47,7 +47,8 @@ func (b *budgets) templateHasBudget(ctx context.Context, object corev1.ObjectRef
 		return false // The next listing tries again.
 	}
 
-	return slices.ContainsFunc([][]string{change.TemplatePath(object.Kind), {"spec", "jobTemplate"}}, func(path []string) bool {
+	templatePaths := [][]string{change.TemplatePath(object.Kind), {"spec", "jobTemplate"}}
+	return slices.ContainsFunc(templatePaths, func(path []string) bool {
 		annotations, _, _ := unstructured.NestedStringMap(u.Object, append(path, "metadata", "annotations")...)
 		return findBudgetKey(annotations) != ""
 	})

@@ -44,7 +44,7 @@ func respond(pod *corev1.Pod, into client.Object, patch client.Patch, admit func
 	if err != nil {
 		return err
 	}
-	result, err := patched(pod, body)
+	result, err := patchedCopy(pod, body)
 	if err != nil {
 		return err
 	}

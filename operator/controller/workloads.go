@@ -19,8 +19,8 @@ const (
 	// BudgetAnnotation sets the share of throttled periods that a workload accepts, such as "0.1%"
 	// or "off". The annotation can be on the workload or on its namespace.
 	BudgetAnnotation = "kernel-gossip.dev/throttle-budget"
-	// unset is the budget that the recording rules assume by default.
-	unset = "0.01"
+	// rulesDefaultBudget is the budget that the recording rules assume by default.
+	rulesDefaultBudget = "0.01"
 
 	budgetsEvery = 5 * time.Minute
 	budgetsPage  = 500
@@ -60,9 +60,9 @@ func (b *budgets) Start(ctx context.Context) error {
 	return nil
 }
 
-// of returns the budget in an object's annotation. If the annotation is missing or invalid, it
+// budgetOf returns the budget in an object's annotation. If the annotation is missing or invalid, it
 // returns the last argument, which is the fallback.
-func (b *budgets) of(ctx context.Context, version, kind string, m *metav1.ObjectMeta, otherwise string) string {
+func (b *budgets) budgetOf(ctx context.Context, version, kind string, m *metav1.ObjectMeta, otherwise string) string {
 	object := corev1.ObjectReference{APIVersion: version, Kind: kind, Namespace: m.Namespace, Name: m.Name, UID: m.UID}
 	text, ok := m.Annotations[BudgetAnnotation]
 	if !ok {
@@ -89,43 +89,70 @@ func (b *budgets) warn(ctx context.Context, object corev1.ObjectReference, warni
 	}
 }
 
+// workloadBudget has the labels of a workload's series.
+type workloadBudget struct{ namespace, name, kind, budget string }
+
+// read reads the budgets of all namespaces and workloads, and exports them. After an error, the
+// metrics are unchanged.
 func (b *budgets) read(ctx context.Context) error {
 	maps.DeleteFunc(b.warned, func(_ annotated, at time.Time) bool { return time.Since(at) >= repeatWarnings })
+
 	namespaces := map[string]string{}
-	if err := b.each(ctx, "v1", "Namespace", func(m *metav1.ObjectMeta) { namespaces[m.Name] = b.of(ctx, "v1", "Namespace", m, b.Budget) }); err != nil {
+	err := b.forEachObject(ctx, "v1", "Namespace", func(m *metav1.ObjectMeta) {
+		namespaces[m.Name] = b.budgetOf(ctx, "v1", "Namespace", m, b.Budget)
+	})
+	if err != nil {
 		return err
 	}
-	type workload struct{ namespace, name, kind, budget string }
-	var all []workload
-	for kind, version := range budgetKinds() {
-		err := b.each(ctx, version, kind, func(m *metav1.ObjectMeta) {
-			inherited := cmp.Or(namespaces[m.Namespace], unset)
-			budget := b.of(ctx, version, kind, m, inherited)
-			// The rules of earlier releases don't read the namespace's series. Jobs are too many to repeat it.
-			repeatsNamespace := budget != unset && kind != "Job"
-			if budget != inherited || repeatsNamespace {
-				all = append(all, workload{m.Namespace, m.Name, kind, budget})
-			}
-		})
-		if err != nil && !meta.IsNoMatchError(err) && !apierrors.IsNotFound(err) {
-			return err
-		}
-	}
 
-	b.Metrics.NamespaceBudgets.Reset()
-	for name, budget := range namespaces {
-		if budget != unset && budget != "" {
-			b.Metrics.NamespaceBudgets.WithLabelValues(name, budget).Set(1)
-		}
+	workloads, err := b.readWorkloads(ctx, namespaces)
+	if err != nil {
+		return err
 	}
-	b.Metrics.Budgets.Reset()
-	for _, w := range all {
-		b.Metrics.Budgets.WithLabelValues(w.namespace, w.name, w.kind, w.budget).Set(1)
-	}
+	b.setMetrics(namespaces, workloads)
+
 	return nil
 }
 
-func (b *budgets) each(ctx context.Context, version, kind string, visit func(*metav1.ObjectMeta)) error {
+// readWorkloads returns the budgets of the workloads that need their own series. The argument
+// namespaces maps each namespace to its budget.
+func (b *budgets) readWorkloads(ctx context.Context, namespaces map[string]string) ([]workloadBudget, error) {
+	var all []workloadBudget
+	for kind, version := range budgetKinds() {
+		err := b.forEachObject(ctx, version, kind, func(m *metav1.ObjectMeta) {
+			inherited := cmp.Or(namespaces[m.Namespace], rulesDefaultBudget)
+			budget := b.budgetOf(ctx, version, kind, m, inherited)
+			// The rules of earlier releases don't read the namespace's series. Jobs are too many to repeat it.
+			repeatsNamespace := budget != rulesDefaultBudget && kind != "Job"
+			if budget != inherited || repeatsNamespace {
+				all = append(all, workloadBudget{m.Namespace, m.Name, kind, budget})
+			}
+		})
+		if err != nil && !meta.IsNoMatchError(err) && !apierrors.IsNotFound(err) {
+			return nil, err
+		}
+	}
+
+	return all, nil
+}
+
+// setMetrics replaces all series about budgets.
+func (b *budgets) setMetrics(namespaces map[string]string, workloads []workloadBudget) {
+	b.Metrics.NamespaceBudgets.Reset()
+	for name, budget := range namespaces {
+		if budget != rulesDefaultBudget && budget != "" {
+			b.Metrics.NamespaceBudgets.WithLabelValues(name, budget).Set(1)
+		}
+	}
+
+	b.Metrics.Budgets.Reset()
+	for _, w := range workloads {
+		b.Metrics.Budgets.WithLabelValues(w.namespace, w.name, w.kind, w.budget).Set(1)
+	}
+}
+
+// forEachObject visits the metadata of all objects of a kind, page by page.
+func (b *budgets) forEachObject(ctx context.Context, version, kind string, visit func(*metav1.ObjectMeta)) error {
 	list := &metav1.PartialObjectMetadataList{TypeMeta: metav1.TypeMeta{APIVersion: version, Kind: kind + "List"}}
 	for {
 		if err := b.api.List(ctx, list, client.Limit(budgetsPage), client.Continue(list.Continue)); err != nil {
