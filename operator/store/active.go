@@ -35,7 +35,13 @@ func (a *ActiveWhispers) See(w *v1alpha1.KernelWhisper) {
 		a.Forget(name)
 		return
 	}
-	a.about.Store(name, subject{w.Namespace, w.Spec.PodName, w.Spec.ContainerName, string(w.Spec.SignalType), string(w.Spec.Severity)})
+	a.about.Store(name, subject{
+		w.Namespace,
+		w.Spec.PodName,
+		w.Spec.ContainerName,
+		string(w.Spec.SignalType),
+		string(w.Spec.Severity),
+	})
 }
 
 // Forget removes a KernelWhisper from the metric.

@@ -119,7 +119,7 @@ func (b *bed) send(signals ...event.Signal) *v1alpha1.KernelWhisper {
 	for _, s := range signals {
 		require.NoError(b.t, b.Accept(b.t.Context(), s))
 	}
-	o, _, err := b.find(b.t.Context(), finding.KeyOf(signals[len(signals)-1]), nil, true)
+	o, _, err := b.findWhisper(b.t.Context(), finding.KeyOf(signals[len(signals)-1]), nil, true)
 	require.NoError(b.t, err)
 	w, _ := o.(*v1alpha1.KernelWhisper)
 	return w

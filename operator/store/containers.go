@@ -46,7 +46,8 @@ func (s *storage) containersOf(ctx context.Context, r workload.Report) ([]string
 
 // findLimitedContainer returns a workload's only container with a CPU limit. It never guesses.
 func (s *storage) findLimitedContainer(ctx context.Context, r workload.Report) ([]string, error) {
-	w, err := s.backend.workload(ctx, change.Workload{Kind: owner.CanonicalKind(r.Kind), Namespace: r.Namespace, Name: r.Name}, "", 0)
+	id := change.Workload{Kind: owner.CanonicalKind(r.Kind), Namespace: r.Namespace, Name: r.Name}
+	w, err := s.backend.readWorkload(ctx, id, "", 0)
 	switch {
 	case errors.Is(err, podtemplate.ErrGone):
 		return nil, nil

@@ -43,22 +43,29 @@ func OpenDirectory(ctx context.Context, dir string, opts Options) (*Directory, e
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, fmt.Errorf("creating the store's directory: %w", err)
 	}
+
 	root, err := os.OpenRoot(dir)
 	if err != nil {
 		return nil, fmt.Errorf("opening the store's directory: %w", err)
 	}
+
 	d := &Directory{root: root, read: map[string]map[string]decodedFile{}}
 	d.storage = newStorage(d, opts)
 	d.exclusive = &sync.Mutex{}
-	if d.schemas, err = newSchemas(); err != nil {
+
+	d.schemas, err = newSchemas()
+	if err != nil {
 		return nil, errors.Join(err, root.Close())
 	}
-	if d.lock, err = root.Open("."); err != nil {
+
+	d.lock, err = root.Open(".")
+	if err != nil {
 		return nil, errors.Join(fmt.Errorf("opening the store's directory: %w", err), root.Close())
 	}
-	if err := d.claim(dir); err != nil {
+	if err := d.lockAndClean(dir); err != nil {
 		return nil, errors.Join(err, d.Close())
 	}
+
 	d.queue = newQueue(ctx, 1, d.write)
 	return d, nil
 }
@@ -66,14 +73,14 @@ func OpenDirectory(ctx context.Context, dir string, opts Options) (*Directory, e
 // Close releases the directory.
 func (d *Directory) Close() error { return errors.Join(d.lock.Close(), d.root.Close()) }
 
-func (*Directory) pod(_ context.Context, s event.Signal) (finding.Pod, error) {
+func (*Directory) lookUpPod(_ context.Context, s event.Signal) (finding.Pod, error) {
 	return finding.Pod{UID: s.PodUID}, nil
 }
 
 func (*Directory) knownAbsent(context.Context, string, []string) bool { return false }
 
 func (d *Directory) get(_ context.Context, kind, namespace, name string) (client.Object, error) {
-	return d.load(kind, fileOf(kind, namespace, name))
+	return d.loadObject(kind, fileOf(kind, namespace, name))
 }
 
 // put sets the metadata that an API server would set, and saves the object.
@@ -87,7 +94,7 @@ func (d *Directory) put(_ context.Context, old, next client.Object) error {
 		next.SetGeneration(next.GetGeneration() + 1)
 	}
 	finding.SetGeneration(next, now)
-	return d.save(next)
+	return d.saveObject(next)
 }
 
 func (d *Directory) remove(_ context.Context, kind string, m *metav1.ObjectMeta) error {
@@ -95,17 +102,19 @@ func (d *Directory) remove(_ context.Context, kind string, m *metav1.ObjectMeta)
 }
 
 func (d *Directory) list(_ context.Context, kind, namespace string, limit int) (all []entry, more int, err error) {
-	err = d.each(kind, namespace, func(file string) error {
+	err = d.forEachFile(kind, namespace, func(file string) error {
 		if limit > 0 && len(all) == limit {
 			more++
 			return nil
 		}
 		info, err := d.root.Stat(file)
 		if err == nil {
-			all = append(all, entry{ObjectMeta: metav1.ObjectMeta{Namespace: namespaceOf(file), Name: nameOf(file)}, since: info.ModTime()})
+			metadata := metav1.ObjectMeta{Namespace: namespaceOf(file), Name: nameOf(file)}
+			all = append(all, entry{ObjectMeta: metadata, since: info.ModTime()})
 		}
 		return ignoreMissing(err)
 	})
+
 	return all, more, err
 }
 
@@ -122,19 +131,25 @@ func (d *Directory) Reconcile(ctx context.Context, keep finding.Retention) error
 		errs = append(errs, err)
 	}
 	for _, kind := range []string{v1alpha1.KernelWhisperKind, v1alpha1.PodBirthCertificateKind, v1alpha1.WorkloadWhisperKind} {
-		errs = append(errs, d.each(kind, "", func(file string) error { return d.reconcile(ctx, kind, file, all, keep, now) }))
+		err := d.forEachFile(kind, "", func(file string) error { return d.reconcileFile(ctx, kind, file, all, keep, now) })
+		errs = append(errs, err)
 	}
 	return errors.Join(errs...)
 }
 
-func (d *Directory) reconcile(ctx context.Context, kind, file string, all Findings, keep finding.Retention, now time.Time) error {
-	defer d.hold()()
-	o, err := d.load(kind, file)
+// reconcileFile makes at most one change to a file. It analyzes a finding that a user wrote, deletes
+// an expired object, or updates a KernelWhisper's status.
+func (d *Directory) reconcileFile(ctx context.Context, kind, file string, all Findings, keep finding.Retention, now time.Time) error {
+	defer d.lockBackend()()
+
+	o, err := d.loadObject(kind, file)
 	if o == nil || err != nil {
 		return err
 	}
+
 	w, _ := o.(*v1alpha1.KernelWhisper)
-	if w != nil && (w.Spec.Source == "" || w.Spec.Source == v1alpha1.SourceManual) {
+	writtenByUser := w != nil && (w.Spec.Source == "" || w.Spec.Source == v1alpha1.SourceManual)
+	if writtenByUser {
 		if next, changed := finding.AnalyseFile(w, now); changed {
 			err := d.put(ctx, w, next)
 			if err == nil && finding.News(w, next) {
@@ -143,24 +158,31 @@ func (d *Directory) reconcile(ctx context.Context, kind, file string, all Findin
 			return err
 		}
 	}
+
 	if at := keep.ExpiresAt(o); !at.IsZero() && !now.Before(at) {
-		return d.expire(file, kind)
+		return d.deleteExpired(file, kind)
 	}
 	if w == nil {
 		return nil
 	}
+
 	ended := keep.EndSilent(w, now)
 	shared := finding.ShareLimit(w, all.Workloads, all.Whispers)
 	if !ended && !shared {
 		return nil
 	}
-	if err = d.save(o); err == nil && (shared || finding.StatusOf(o).Phase == v1alpha1.Resolved) {
-		d.opts.Recorder.Changed(ctx, o)
+	if err := d.saveObject(w); err != nil {
+		return err
 	}
-	return err
+
+	if shared || w.Status.Phase == v1alpha1.Resolved {
+		d.opts.Recorder.Changed(ctx, w)
+	}
+
+	return nil
 }
 
-func (d *Directory) expire(file, kind string) error {
+func (d *Directory) deleteExpired(file, kind string) error {
 	if err := d.delete(file); err != nil {
 		return err
 	}

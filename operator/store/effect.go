@@ -40,7 +40,8 @@ func (s *storage) measureEffect(ctx context.Context, w *v1alpha1.WorkloadWhisper
 	read := *s.readRecords.Load()
 	records, err := read(ctx, finding.ContainerIn(w), "", span)
 	if err != nil {
-		s.opts.Logger.WarnContext(ctx, "Failed to read the exporters' records; the result of a new CPU limit is incomplete", "namespace", w.Namespace, "workload", w.Ref().String(), "err", err)
+		s.opts.Logger.WarnContext(ctx, "Failed to read the exporters' records; the result of a new CPU limit is incomplete",
+			"namespace", w.Namespace, "workload", w.Ref().String(), "err", err)
 	}
 
 	return effect.Measure(records, change, span.End)

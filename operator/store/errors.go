@@ -19,8 +19,8 @@ const installCRDs = "the CustomResourceDefinitions of kernel-gossip.dev/v1alpha1
 // IsConflict reports whether another writer changed the object first.
 func IsConflict(err error) bool { return errors.Is(err, errBehind) || apierrors.IsConflict(err) }
 
-// classify converts errors that no retry can fix to *event.InvalidError, and adds instructions.
-func classify(err error) error {
+// classifyError converts errors that no retry can fix to *event.InvalidError, and adds instructions.
+func classifyError(err error) error {
 	var status apierrors.APIStatus
 	switch {
 	case err == nil:
@@ -30,6 +30,7 @@ func classify(err error) error {
 	case !errors.As(err, &status):
 		return err
 	}
+
 	details := cmp.Or(status.Status().Details, &metav1.StatusDetails{})
 	switch {
 	case apierrors.IsNotFound(err) && details.Kind == "namespaces":
@@ -49,5 +50,6 @@ func classify(err error) error {
 	case apierrors.IsForbidden(err):
 		return fmt.Errorf("the operator lacks a permission (see deploy/manifests/operator-rbac.yaml): %w", err)
 	}
+
 	return err
 }

@@ -33,11 +33,12 @@ const (
 	maxFile = 4 << 20
 )
 
-// claim locks the directory and removes temporary files left by a crash.
-func (d *Directory) claim(dir string) error {
+// lockAndClean locks the directory and removes temporary files left by a crash.
+func (d *Directory) lockAndClean(dir string) error {
 	if err := unix.Flock(int(d.lock.Fd()), unix.LOCK_EX|unix.LOCK_NB); err != nil {
 		return fmt.Errorf("locking %s: %w: is another operator using the directory?", dir, err)
 	}
+
 	return fs.WalkDir(d.root.FS(), ".", func(file string, e fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
@@ -65,9 +66,9 @@ func (d *Directory) Ready(context.Context) error {
 	return nil
 }
 
-// load reads an object, or returns nil if there is no file. If the CRD's schema rejects a file,
-// load renames the file. The file would otherwise block the reports about its container forever.
-func (d *Directory) load(kind, file string) (client.Object, error) {
+// loadObject reads an object, or returns nil if there is no file. If the CRD's schema rejects a file,
+// loadObject renames the file. The file would otherwise block the reports about its container forever.
+func (d *Directory) loadObject(kind, file string) (client.Object, error) {
 	info, err := d.root.Stat(file)
 	var content []byte
 	if err == nil && info.Size() <= maxFile {
@@ -76,30 +77,69 @@ func (d *Directory) load(kind, file string) (client.Object, error) {
 	if err != nil {
 		return nil, ignoreMissing(fmt.Errorf("reading %s: %w", file, err))
 	}
-	o := newObject(kind)
-	if info.Size() > maxFile {
-		err = fmt.Errorf("is larger than %d bytes", maxFile)
-	} else if content, err = d.split(file, content); err == nil {
-		err = d.schemas.decode(content, o)
-	}
+
+	o, err := d.parseFile(kind, file, info.Size(), content)
 	if err == nil {
 		o.SetNamespace(namespaceOf(file))
 		o.SetName(nameOf(file))
 		return o, nil
 	}
-	d.opts.Logger.Warn("Renamed an invalid file in the store; correct the file and restore its name", "file", file, "to", file+".bad", "err", err)
+
+	d.opts.Logger.Warn("Renamed an invalid file in the store; correct the file and restore its name",
+		"file", file, "to", file+".bad", "err", err)
 	if err := d.root.Rename(file, file+".bad"); err != nil {
 		return nil, fmt.Errorf("moving %s aside: %w", file, err)
 	}
+
 	return nil, nil
 }
 
-// split moves each YAML document after the first to a separate file, and returns the first
+// parseFile returns the first object in a file's content, and moves further objects to their own files.
+func (d *Directory) parseFile(kind, file string, size int64, content []byte) (client.Object, error) {
+	if size > maxFile {
+		return nil, fmt.Errorf("is larger than %d bytes", maxFile)
+	}
+	first, err := d.splitFile(file, content)
+	if err != nil {
+		return nil, err
+	}
+
+	o := newObject(kind)
+	return o, d.schemas.decode(first, o)
+}
+
+// splitFile moves each YAML document after the first to a separate file, and returns the first
 // document.
-func (d *Directory) split(file string, content []byte) ([]byte, error) {
+func (d *Directory) splitFile(file string, content []byte) ([]byte, error) {
 	if !bytes.Contains(content, []byte("\n---")) && !bytes.HasPrefix(content, []byte("---")) {
 		return content, nil
 	}
+
+	documents, err := readDocuments(content)
+	if err != nil {
+		return nil, err
+	}
+	if len(documents) < 2 {
+		return content, nil
+	}
+
+	for i, document := range documents[1:] {
+		number := i + 2 // Document 1 stays in the file.
+		own, err := d.freeName(file, document, number)
+		if err == nil {
+			err = d.writeFile(own, document)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("moving document %d to its own file: %w", number, err)
+		}
+		d.opts.Logger.Info("Split a file with several objects into one file per object", "file", file, "new", own)
+	}
+
+	return documents[0], d.writeFile(file, documents[0])
+}
+
+// readDocuments returns the YAML documents that are not empty, including invalid documents.
+func readDocuments(content []byte) ([][]byte, error) {
 	var documents [][]byte
 	reader := utilyaml.NewYAMLReader(bufio.NewReader(bytes.NewReader(content)))
 	for {
@@ -115,42 +155,39 @@ func (d *Directory) split(file string, content []byte) ([]byte, error) {
 			documents = append(documents, document)
 		}
 	}
-	if len(documents) < 2 {
-		return content, nil
-	}
-	for i, document := range documents[1:] {
-		own, err := d.freeName(file, document, i+2)
-		if err == nil {
-			err = d.writeFile(own, document)
-		}
-		if err != nil {
-			return nil, fmt.Errorf("moving document %d to its own file: %w", i+2, err)
-		}
-		d.opts.Logger.Info("Split a file with several objects into one file per object", "file", file, "new", own)
-	}
-	return documents[0], d.writeFile(file, documents[0])
+
+	return documents, nil
 }
 
 // freeName returns an unused path for the nth document of a file, preferably based on the object's
 // name. A path also counts as unused if the same document was written there before a crash.
 func (d *Directory) freeName(file string, document []byte, n int) (string, error) {
+	names := []string{
+		fmt.Sprintf("%s-%d", nameOf(file), n),
+		nameOf(file) + "-" + strings.ToLower(rand.Text()),
+	}
+
 	var m metav1.PartialObjectMetadata
-	names := []string{fmt.Sprintf("%s-%d", nameOf(file), n), nameOf(file) + "-" + strings.ToLower(rand.Text())}
-	if err := yaml.Unmarshal(document, &m); err == nil && len(validation.IsDNS1123Subdomain(m.Name)) == 0 && len(m.Name) <= finding.MaxName {
+	err := yaml.Unmarshal(document, &m)
+	hasValidName := err == nil && len(validation.IsDNS1123Subdomain(m.Name)) == 0 && len(m.Name) <= finding.MaxName
+	if hasValidName {
 		names = append([]string{m.Name}, names...)
 	}
+
 	for _, name := range names {
 		own := path.Join(path.Dir(file), name+extension)
-		there, err := d.root.ReadFile(own)
-		if errors.Is(err, fs.ErrNotExist) || err == nil && bytes.Equal(there, document) {
+		existing, err := d.root.ReadFile(own)
+		alreadyWritten := err == nil && bytes.Equal(existing, document)
+		if errors.Is(err, fs.ErrNotExist) || alreadyWritten {
 			return own, nil
 		}
 	}
+
 	return "", fmt.Errorf("all of these file names are taken: %s", strings.Join(names, ", "))
 }
 
-// save writes the object to its file.
-func (d *Directory) save(o client.Object) error {
+// saveObject writes the object to its file.
+func (d *Directory) saveObject(o client.Object) error {
 	file := fileOf(kindOf(o), o.GetNamespace(), o.GetName())
 	content, err := yaml.Marshal(o)
 	if err != nil {
@@ -169,6 +206,7 @@ func (d *Directory) writeFile(file string, content []byte) error {
 	if err := d.makeFolder(folder); err != nil {
 		return err
 	}
+
 	temporary := path.Join(folder, temporaryPrefix+rand.Text())
 	err := d.root.WriteFile(temporary, content, 0o644)
 	if err == nil {
@@ -183,6 +221,7 @@ func (d *Directory) writeFile(file string, content []byte) error {
 	if err != nil {
 		return errors.Join(fmt.Errorf("writing %s: %w", file, err), ignoreMissing(d.root.Remove(temporary)))
 	}
+
 	return nil
 }
 
@@ -213,17 +252,20 @@ func (d *Directory) sync(name string) error {
 	return errors.Join(f.Sync(), f.Close())
 }
 
-// each visits the files of a kind, in one namespace or in all (""). It continues after errors.
-func (d *Directory) each(kind, namespace string, visit func(file string) error) error {
+// forEachFile visits the files of a kind, in one namespace or in all (""). It continues after errors.
+func (d *Directory) forEachFile(kind, namespace string, visit func(file string) error) error {
 	namespaces, err := fs.ReadDir(d.root.FS(), ".")
 	if err != nil {
 		return fmt.Errorf("reading the store's directory: %w", err)
 	}
+
 	var errs []error
 	for _, n := range namespaces {
-		if !n.IsDir() || namespace != "" && namespace != n.Name() {
+		isSelected := namespace == "" || namespace == n.Name()
+		if !n.IsDir() || !isSelected {
 			continue
 		}
+
 		folder := path.Join(n.Name(), folderOf(kind))
 		files, err := fs.ReadDir(d.root.FS(), folder)
 		if ignoreMissing(err) != nil {
@@ -235,6 +277,7 @@ func (d *Directory) each(kind, namespace string, visit func(file string) error) 
 			}
 		}
 	}
+
 	return errors.Join(errs...)
 }
 

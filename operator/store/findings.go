@@ -29,7 +29,7 @@ func (s *storage) Findings(ctx context.Context) (Findings, error) { return s.fin
 
 func (s *storage) findingsIn(ctx context.Context, namespace string) (f Findings, err error) {
 	for _, kind := range []string{v1alpha1.KernelWhisperKind, v1alpha1.WorkloadWhisperKind} {
-		whispers, err := s.backend.whispers(ctx, kind, namespace)
+		whispers, err := s.backend.listWhispers(ctx, kind, namespace)
 		if err != nil {
 			return Findings{}, err
 		}
@@ -42,30 +42,35 @@ func (s *storage) findingsIn(ctx context.Context, namespace string) (f Findings,
 			}
 		}
 	}
+
 	return f, nil
 }
 
-func (k *Kubernetes) whispers(ctx context.Context, kind, namespace string) ([]runtime.Object, error) {
+func (k *Kubernetes) listWhispers(ctx context.Context, kind, namespace string) ([]runtime.Object, error) {
 	cache := k.cache.Load()
 	if cache == nil {
 		return nil, ErrNotRead
 	}
+
 	var list client.ObjectList = &v1alpha1.KernelWhisperList{}
 	if kind == v1alpha1.WorkloadWhisperKind {
 		list = &v1alpha1.WorkloadWhisperList{}
 		// Check with the API server first, because the cluster's CRDs and RBAC rules may be older
 		// than the operator. The cache would block on a kind that it cannot list.
-		if !k.workloads.Load() {
+		if !k.canListWorkloads.Load() {
 			if err := k.client.List(ctx, list, client.Limit(1)); err != nil {
 				k.opts.Logger.DebugContext(ctx, "Failed to list WorkloadWhispers", "err", err)
 				return nil, nil
 			}
-			k.workloads.Store(true)
+			k.canListWorkloads.Store(true)
 		}
 	}
-	if err := (*cache).List(ctx, list, client.InNamespace(namespace), client.UnsafeDisableDeepCopy); err != nil && !meta.IsNoMatchError(err) {
+
+	err := (*cache).List(ctx, list, client.InNamespace(namespace), client.UnsafeDisableDeepCopy)
+	if err != nil && !meta.IsNoMatchError(err) {
 		return nil, fmt.Errorf("listing each %s: %w", kind, err)
 	}
+
 	return meta.ExtractList(list)
 }
 
@@ -76,32 +81,37 @@ type decodedFile struct {
 	object   client.Object
 }
 
-// whispers implements backend. It decodes only the files that changed since the last call.
-func (d *Directory) whispers(_ context.Context, kind, namespace string) (all []runtime.Object, err error) {
+// listWhispers implements backend. It decodes only the files that changed since the last call.
+func (d *Directory) listWhispers(_ context.Context, kind, namespace string) (all []runtime.Object, err error) {
 	d.reading.Lock()
 	defer d.reading.Unlock()
+
 	files := d.read[kind]
 	if namespace == "" || files == nil {
 		files = map[string]decodedFile{} // A new map drops the entries of deleted files.
 	}
-	err = d.each(kind, namespace, func(name string) error {
-		read, err := d.decoded(kind, name)
+
+	err = d.forEachFile(kind, namespace, func(name string) error {
+		read, err := d.readCached(kind, name)
 		if read.object != nil {
-			files[name], all = read, append(all, read.object)
+			files[name] = read
+			all = append(all, read.object)
 		}
 		return err
 	})
+
 	d.read[kind] = files
 	return all, err
 }
 
-// decoded returns a file's object. The object is nil if the file is gone or invalid. Reconcile
+// readCached returns a file's object. The object is nil if the file is gone or invalid. Reconcile
 // reports invalid files.
-func (d *Directory) decoded(kind, name string) (decodedFile, error) {
+func (d *Directory) readCached(kind, name string) (decodedFile, error) {
 	info, err := d.root.Stat(name)
 	if err != nil {
 		return decodedFile{}, ignoreMissing(err)
 	}
+
 	known := d.read[kind][name]
 	if known.object != nil && known.modified.Equal(info.ModTime()) && known.size == info.Size() {
 		return known, nil
@@ -109,15 +119,18 @@ func (d *Directory) decoded(kind, name string) (decodedFile, error) {
 	if info.Size() > maxFile {
 		return decodedFile{}, nil
 	}
+
 	content, err := d.root.ReadFile(name)
 	if err != nil {
 		return decodedFile{}, ignoreMissing(err)
 	}
+
 	o := newObject(kind)
 	if yaml.Unmarshal(content, o) == nil {
 		o.SetNamespace(namespaceOf(name))
 		o.SetName(nameOf(name))
 		return decodedFile{info.ModTime(), info.Size(), o}, nil
 	}
+
 	return decodedFile{}, nil
 }

@@ -50,9 +50,9 @@ type Kubernetes struct {
 	client client.Client
 	cache  atomic.Pointer[client.Reader] // the manager's cache of findings, which may be stale
 	nodes  *cache.LRUExpireCache         // maps a pod's UID to its node
-	// workloads is true once the operator has succeeded in listing WorkloadWhispers.
-	workloads atomic.Bool
-	templates *podtemplate.Reader
+	// canListWorkloads is true once the operator has succeeded in listing WorkloadWhispers.
+	canListWorkloads atomic.Bool
+	templates        *podtemplate.Reader
 	// readVersion reads the version of Kubernetes, and may be nil. The field versions caches the
 	// result.
 	readVersion func() (string, error)
@@ -81,20 +81,21 @@ func (k *Kubernetes) UseCache(whispers client.Reader) (done func()) {
 func (k *Kubernetes) Ready(ctx context.Context) error {
 	for _, kind := range []string{v1alpha1.KernelWhisperKind, v1alpha1.PodBirthCertificateKind} {
 		if _, _, err := k.list(ctx, kind, "", 1); err != nil {
-			return classify(err)
+			return classifyError(err)
 		}
 	}
 	return nil
 }
 
-// pod looks up the pod of a signal. If the pod is not found, the result has the UID from the
+// lookUpPod looks up the pod of a signal. If the pod is not found, the result has the UID from the
 // signal.
-func (k *Kubernetes) pod(ctx context.Context, s event.Signal) (finding.Pod, error) {
+func (k *Kubernetes) lookUpPod(ctx context.Context, s event.Signal) (finding.Pod, error) {
 	key := client.ObjectKey{Namespace: s.Namespace, Name: s.PodName}
 	var o client.Object = &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}}
 	if finding.NeedsSpec(s) || recommendsResources(s) {
 		o = &corev1.Pod{}
 	}
+
 	err := k.client.Get(ctx, key, o)
 	spec, _ := o.(*corev1.Pod)
 	switch {
@@ -103,10 +104,19 @@ func (k *Kubernetes) pod(ctx context.Context, s event.Signal) (finding.Pod, erro
 	case err != nil:
 		return finding.Pod{}, fmt.Errorf("reading pod %s/%s: %w", s.Namespace, s.PodName, err)
 	}
-	found := finding.Pod{UID: string(o.GetUID()), Sought: true, Exists: true, Hash: o.GetAnnotations()[owner.ConfigHash], Spec: spec}
+
+	found := finding.Pod{
+		UID:    string(o.GetUID()),
+		Sought: true,
+		Exists: true,
+		Hash:   o.GetAnnotations()[owner.ConfigHash],
+		Spec:   spec,
+	}
+
 	if s.OnlyNode != "" {
 		found.Node, err = k.nodeOf(ctx, found, key)
 	}
+
 	return found, err
 }
 
@@ -116,6 +126,7 @@ func (k *Kubernetes) nodeOf(ctx context.Context, p finding.Pod, key client.Objec
 	if known, ok := k.nodes.Get(p.UID); ok {
 		return known.(string), nil
 	}
+
 	spec := p.Spec
 	if spec == nil {
 		spec = &corev1.Pod{}
@@ -123,9 +134,11 @@ func (k *Kubernetes) nodeOf(ctx context.Context, p finding.Pod, key client.Objec
 			return "", fmt.Errorf("reading the node of pod %s: %w", key, err)
 		}
 	}
+
 	if spec.Spec.NodeName != "" {
 		k.nodes.Add(string(spec.UID), spec.Spec.NodeName, time.Hour)
 	}
+
 	return spec.Spec.NodeName, nil
 }
 
@@ -141,12 +154,21 @@ func (k *Kubernetes) get(ctx context.Context, kind, namespace, name string) (cli
 	return o, nil
 }
 
+// knownAbsent reports whether the cache shows that no KernelWhisper has any of the names.
 func (k *Kubernetes) knownAbsent(ctx context.Context, namespace string, names []string) bool {
 	cache := k.cache.Load()
-	return cache != nil && !slices.ContainsFunc(names, func(name string) bool {
+	if cache == nil {
+		return false
+	}
+
+	for _, name := range names {
 		err := (*cache).Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, &v1alpha1.KernelWhisper{})
-		return !apierrors.IsNotFound(err)
-	})
+		if !apierrors.IsNotFound(err) {
+			return false
+		}
+	}
+
+	return true
 }
 
 // put writes the spec if it changed, then the status.
@@ -162,10 +184,12 @@ func (k *Kubernetes) put(ctx context.Context, old, next client.Object) error {
 		if st := finding.StatusOf(written); old == nil && st != nil && st.Phase != "" {
 			return errBehind // Another writer created the object in the meantime.
 		}
+
 		next.SetUID(written.GetUID())
 		next.SetResourceVersion(written.GetResourceVersion())
 		next.SetGeneration(written.GetGeneration())
 	}
+
 	if finding.StatusOf(next) == nil {
 		return nil
 	}
@@ -208,12 +232,15 @@ func (k *Kubernetes) Births(ctx context.Context) ([]BirthEntry, error) {
 }
 
 func (k *Kubernetes) remove(ctx context.Context, kind string, m *metav1.ObjectMeta) error {
-	o := &metav1.PartialObjectMetadata{TypeMeta: typeOf(kind), ObjectMeta: metav1.ObjectMeta{Namespace: m.Namespace, Name: m.Name}}
-	only := client.Preconditions{UID: &m.UID}
-	if m.ResourceVersion != "" {
-		only.ResourceVersion = &m.ResourceVersion
+	o := &metav1.PartialObjectMetadata{
+		TypeMeta:   typeOf(kind),
+		ObjectMeta: metav1.ObjectMeta{Namespace: m.Namespace, Name: m.Name},
 	}
-	if err := k.client.Delete(ctx, o, only); err != nil && !apierrors.IsNotFound(err) {
+	preconditions := client.Preconditions{UID: &m.UID}
+	if m.ResourceVersion != "" {
+		preconditions.ResourceVersion = &m.ResourceVersion
+	}
+	if err := k.client.Delete(ctx, o, preconditions); err != nil && !apierrors.IsNotFound(err) {
 		return fmt.Errorf("deleting %s %s/%s: %w", kind, m.Namespace, m.Name, err)
 	}
 	return nil
@@ -223,39 +250,60 @@ func (k *Kubernetes) remove(ctx context.Context, kind string, m *metav1.ObjectMe
 // resourceVersion, the write fails with a conflict if the stored object has changed since that
 // version.
 func (k *Kubernetes) applySpec(ctx context.Context, obj, written client.Object) error {
-	u, err := document(obj, map[string]any{"spec": finding.Part(obj, "Spec")})
+	u, err := newApplyConfiguration(obj, map[string]any{"spec": finding.Part(obj, "Spec")})
 	if err != nil {
 		return err
 	}
-	labels, ownerKind := map[string]string{finding.LabelManagedBy: finding.ManagedBy}, "Pod"
-	if w, ok := obj.(*v1alpha1.WorkloadWhisper); ok {
-		ownerKind = owner.CanonicalKind(w.Spec.WorkloadKind)
-	} else {
+
+	u.SetLabels(managedLabels(obj))
+	u.SetOwnerReferences(managedOwners(obj))
+
+	err = k.client.Apply(ctx, client.ApplyConfigurationFromUnstructured(u), client.FieldOwner(ManagerIntake), client.ForceOwnership)
+	if err != nil {
+		return fmt.Errorf("applying %s %s/%s: %w", u.GetKind(), u.GetNamespace(), u.GetName(), err)
+	}
+
+	k.opts.Metrics.writes.WithLabelValues("spec").Inc()
+	return decode(u, written)
+}
+
+// managedLabels returns the labels that the operator sets on an object.
+func managedLabels(obj client.Object) map[string]string {
+	labels := map[string]string{finding.LabelManagedBy: finding.ManagedBy}
+	if _, aboutWorkload := obj.(*v1alpha1.WorkloadWhisper); !aboutWorkload {
 		labels[finding.LabelSignal] = obj.GetLabels()[finding.LabelSignal]
 	}
 	if unverified, ok := obj.GetLabels()[finding.LabelUnverified]; ok {
 		labels[finding.LabelUnverified] = unverified
 	}
-	if index := finding.ContainerIn(obj).Workload; index.Name != "" && index.IndexValue() != "" {
-		labels[owner.IndexLabel] = index.IndexValue()
+	if ref := finding.ContainerIn(obj).Workload; ref.Name != "" && ref.IndexValue() != "" {
+		labels[owner.IndexLabel] = ref.IndexValue()
 	}
-	u.SetLabels(labels)
-	u.SetOwnerReferences(slices.DeleteFunc(slices.Clone(obj.GetOwnerReferences()), func(r metav1.OwnerReference) bool { return r.Kind != ownerKind }))
-	if err := k.client.Apply(ctx, client.ApplyConfigurationFromUnstructured(u), client.FieldOwner(ManagerIntake), client.ForceOwnership); err != nil {
-		return fmt.Errorf("applying %s %s/%s: %w", u.GetKind(), u.GetNamespace(), u.GetName(), err)
+
+	return labels
+}
+
+// managedOwners returns the owner references that the operator sets: the workload for a
+// WorkloadWhisper, and the pod for other objects.
+func managedOwners(obj client.Object) []metav1.OwnerReference {
+	ownerKind := "Pod"
+	if w, ok := obj.(*v1alpha1.WorkloadWhisper); ok {
+		ownerKind = owner.CanonicalKind(w.Spec.WorkloadKind)
 	}
-	k.opts.Metrics.writes.WithLabelValues("spec").Inc()
-	return decode(u, written)
+
+	owners := slices.Clone(obj.GetOwnerReferences())
+	return slices.DeleteFunc(owners, func(r metav1.OwnerReference) bool { return r.Kind != ownerKind })
 }
 
 // ApplyStatus writes an object's status, unless the object changed after it was read. It updates o
 // from the API server's response. A deleted object counts as a conflict.
 func (k *Kubernetes) ApplyStatus(ctx context.Context, o client.Object) error {
 	kind := kindOf(o)
-	u, err := document(o, map[string]any{"status": finding.Part(o, "Status")})
+	u, err := newApplyConfiguration(o, map[string]any{"status": finding.Part(o, "Status")})
 	if err != nil {
 		return err
 	}
+
 	err = k.client.Status().Apply(ctx, client.ApplyConfigurationFromUnstructured(u), client.FieldOwner(ManagerStatus), client.ForceOwnership)
 	switch {
 	case apierrors.IsNotFound(err):
@@ -263,6 +311,7 @@ func (k *Kubernetes) ApplyStatus(ctx context.Context, o client.Object) error {
 	case err != nil:
 		return fmt.Errorf("applying the status of %s %s/%s: %w", kind, o.GetNamespace(), o.GetName(), err)
 	}
+
 	k.opts.Metrics.writes.WithLabelValues("status").Inc()
 	return decode(u, o)
 }
@@ -271,18 +320,24 @@ func (k *Kubernetes) ApplyStatus(ctx context.Context, o client.Object) error {
 // fields that the user set. It updates w from the API server's response.
 func (k *Kubernetes) ApplyAnalysis(ctx context.Context, w *v1alpha1.KernelWhisper) error {
 	a := finding.Advise(w)
-	for _, spec := range []map[string]any{
-		{"insights": a.Insights, "severity": a.Severity}, {"insights": a.Insights}, {"severity": a.Severity},
-	} {
+
+	// A field that the user set causes a conflict, so try both fields first, and then each field alone.
+	attempts := []map[string]any{
+		{"insights": a.Insights, "severity": a.Severity},
+		{"insights": a.Insights},
+		{"severity": a.Severity},
+	}
+	for _, spec := range attempts {
 		if len(a.Insights) == 0 {
 			delete(spec, "insights")
 		}
-		u, err := document(w, map[string]any{"spec": spec})
+		u, err := newApplyConfiguration(w, map[string]any{"spec": spec})
 		if err != nil {
 			return err
 		}
 		u.SetResourceVersion("") // only conflicts between field managers matter
 		u.SetUID(w.UID)          // The UID prevents recreating a deleted object.
+
 		err = k.client.Apply(ctx, client.ApplyConfigurationFromUnstructured(u), client.FieldOwner(ManagerAnalysis))
 		if err == nil {
 			k.opts.Metrics.writes.WithLabelValues("spec").Inc()
@@ -292,19 +347,22 @@ func (k *Kubernetes) ApplyAnalysis(ctx context.Context, w *v1alpha1.KernelWhispe
 			return fmt.Errorf("applying the analysis of KernelWhisper %s/%s: %w", w.Namespace, w.Name, err)
 		}
 	}
+
 	return nil // The user set both fields.
 }
 
-// document returns an apply configuration with only the given parts.
-func document(obj client.Object, parts map[string]any) (*unstructured.Unstructured, error) {
+// newApplyConfiguration returns an apply configuration with only the given parts.
+func newApplyConfiguration(obj client.Object, parts map[string]any) (*unstructured.Unstructured, error) {
 	content, err := json.Marshal(parts)
 	if err != nil {
 		return nil, fmt.Errorf("encoding %s/%s: %w", obj.GetNamespace(), obj.GetName(), err)
 	}
+
 	u := &unstructured.Unstructured{}
 	if err := json.Unmarshal(content, &u.Object); err != nil {
 		return nil, fmt.Errorf("encoding %s/%s: %w", obj.GetNamespace(), obj.GetName(), err)
 	}
+
 	u.SetGroupVersionKind(v1alpha1.GroupVersion().WithKind(kindOf(obj)))
 	u.SetName(obj.GetName())
 	u.SetNamespace(obj.GetNamespace())

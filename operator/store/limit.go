@@ -15,13 +15,16 @@ import (
 // versions are used.
 func (s *storage) ShareLimit(ctx context.Context, w *v1alpha1.KernelWhisper, earlier ...*v1alpha1.KernelWhisper) (changed bool, err error) {
 	before := w.Status.Recommendations
-	if changed, err = s.shareLimit(ctx, w, earlier...); changed {
-		s.backend.checkAdvice(ctx, w, nil)
-		changed = !equality.Semantic.DeepEqual(before, w.Status.Recommendations)
+	changed, err = s.shareLimit(ctx, w, earlier...)
+	if !changed {
+		return false, err
 	}
-	return changed, err
+
+	s.backend.checkAdvice(ctx, w, nil) // The check may restore the earlier recommendations.
+	return !equality.Semantic.DeepEqual(before, w.Status.Recommendations), err
 }
 
+// shareLimit is like ShareLimit, but does not check the new recommendations against the cluster.
 func (s *storage) shareLimit(ctx context.Context, w *v1alpha1.KernelWhisper, earlier ...*v1alpha1.KernelWhisper) (changed bool, err error) {
 	if !finding.IsReplica(w) {
 		return false, nil

@@ -29,7 +29,8 @@ func (k *Kubernetes) addMemoryCommand(ctx context.Context, w *v1alpha1.KernelWhi
 	}
 	cluster, err := k.templates.Read(ctx, id, w.Spec.ContainerName, 0)
 	if err != nil {
-		k.opts.Logger.WarnContext(ctx, "Failed to read a pod's workload; the memory limit has no command", "namespace", w.Namespace, "pod", w.Spec.PodName, "err", err)
+		k.opts.Logger.WarnContext(ctx, "Failed to read a pod's workload; the memory limit has no command",
+			"namespace", w.Namespace, "pod", w.Spec.PodName, "err", err)
 		return
 	}
 

@@ -41,6 +41,7 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 	counter := func(name, help string, labels ...string) *prometheus.CounterVec {
 		return factory.NewCounterVec(prometheus.CounterOpts{Name: metricPrefix + name, Help: help}, labels)
 	}
+
 	m := &Metrics{
 		signals: counter("store_signals_total", "Signals by result: stored, ignored (the pod was deleted or there was nothing to resolve), invalid, capped "+
 			"(an object limit was reached) or failed (the sender should retry).", "result"),
@@ -77,16 +78,22 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 				"workload_throttle_budget. Only the replica that holds the lease exposes it.",
 		}, []string{"namespace", "budget"}),
 	}
+
 	r.MustRegister(m.Active)
+
+	// Create the series, so that they start at 0.
 	for _, phase := range []resize.Phase{resize.Applied, resize.Kept, resize.RolledBack, resize.Unverified, resize.Superseded, resize.Refused} {
 		m.resizes.WithLabelValues(string(phase))
 	}
+
 	for _, result := range []string{"stored", "ignored", "invalid", "capped", "failed"} {
 		m.signals.WithLabelValues(result)
 	}
+
 	for _, scope := range []string{scopeNamespace, scopeAll} {
 		m.capped.WithLabelValues(scope)
 	}
+
 	return m
 }
 
@@ -96,7 +103,8 @@ func (m *Metrics) Expired(kind string) { m.expired.WithLabelValues(kind).Inc() }
 // Resized counts a resize that has reached the given phase.
 func (m *Metrics) Resized(phase resize.Phase) { m.resizes.WithLabelValues(string(phase)).Inc() }
 
-func (m *Metrics) observe(n int, began time.Time, err error) {
+// observeWrite records the duration and the result of a write of n signals.
+func (m *Metrics) observeWrite(n int, began time.Time, err error) {
 	m.duration.Observe(time.Since(began).Seconds())
 	result := event.ResultOf(err)
 	if errors.Is(err, errIgnored) {

@@ -53,8 +53,12 @@ func (s *storage) readPods(ctx context.Context, c finding.Container, old *v1alph
 
 	for i := range whispers {
 		w := &whispers[i]
-		found.starved = found.starved || showsWaiting(w, c)
-		found.throttled = found.throttled || (finding.IsReplica(w) && finding.ContainerIn(w) == c && w.Spec.Severity != advice.Info)
+		if showsWaiting(w, c) {
+			found.starved = true
+		}
+		if finding.IsReplica(w) && finding.ContainerIn(w) == c && w.Spec.Severity != advice.Info {
+			found.throttled = true
+		}
 	}
 
 	// The spec and the status of a finding are written one after the other.
@@ -62,6 +66,7 @@ func (s *storage) readPods(ctx context.Context, c finding.Container, old *v1alph
 	found.report.FromPods = true
 	found.report.Firing = slices.ContainsFunc(whispers, isBeingWritten)
 
+	// The report starts at the first pod that the backend confirms.
 	for limits := finding.PodLimits(c, whispers); len(limits) > 0; limits = limits[1:] {
 		found.kind, found.running, err = s.backend.confirmPod(ctx, c, limits[0], old)
 		if err != nil {
@@ -107,7 +112,7 @@ func (*Directory) confirmPod(_ context.Context, _ finding.Container, _ finding.P
 }
 
 func (s *storage) podFindingsOf(ctx context.Context, of owner.Ref) (found []v1alpha1.KernelWhisper, err error) {
-	all, err := s.backend.whispers(ctx, v1alpha1.KernelWhisperKind, of.Namespace)
+	all, err := s.backend.listWhispers(ctx, v1alpha1.KernelWhisperKind, of.Namespace)
 	for _, o := range all {
 		if w, ok := o.(*v1alpha1.KernelWhisper); ok && w.Ref() == of {
 			found = append(found, *w)

@@ -48,19 +48,23 @@ func newQueue(ctx context.Context, writers int, write func(context.Context, find
 // accept returns when a write that includes s has succeeded or failed, or when ctx ends. If ctx
 // ends first, s may still be written.
 func (q *queue) accept(ctx context.Context, s event.Signal) error {
-	id, w := finding.KeyOf(s), &waiter{ctx: ctx, signal: s, done: make(chan error, 1)}
+	id := finding.KeyOf(s)
+	w := &waiter{ctx: ctx, signal: s, done: make(chan error, 1)}
+
 	q.mu.Lock()
 	if q.length >= maxWaiting {
 		q.mu.Unlock()
 		return fmt.Errorf("storing the signal: %d signals are already queued", maxWaiting)
 	}
-	line, running := q.waiting[id]
-	q.waiting[id] = append(line, w)
+	waiters, running := q.waiting[id]
+	q.waiting[id] = append(waiters, w)
 	q.length++
 	q.mu.Unlock()
+
 	if !running {
-		go q.run(id)
+		go q.writeUntilEmpty(id)
 	}
+
 	select {
 	case err := <-w.done:
 		return err
@@ -69,17 +73,20 @@ func (q *queue) accept(ctx context.Context, s event.Signal) error {
 	}
 }
 
-func (q *queue) run(id finding.Key) {
+// writeUntilEmpty writes the queued signals of an object until none are left.
+func (q *queue) writeUntilEmpty(id finding.Key) {
 	for more := true; more; {
 		q.slots <- struct{}{}
-		batch := q.take(id)
+		batch := q.takeBatch(id)
 		more = len(batch) > 0
-		q.flush(id, batch)
+		q.flushBatch(id, batch)
 		<-q.slots
 	}
 }
 
-func (q *queue) take(id finding.Key) []*waiter {
+// takeBatch removes and returns the queued signals of an object. If there are none, it records that
+// the object's writer has ended.
+func (q *queue) takeBatch(id finding.Key) []*waiter {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	batch := q.waiting[id]
@@ -92,9 +99,11 @@ func (q *queue) take(id finding.Key) []*waiter {
 	return batch
 }
 
-func (q *queue) flush(id finding.Key, batch []*waiter) {
+// flushBatch writes a batch in order, with one write for each run of signals about the same pod.
+func (q *queue) flushBatch(id finding.Key, batch []*waiter) {
 	ctx, cancel := context.WithTimeout(q.ctx, writeTimeout)
 	defer cancel()
+
 	// Drop the signals whose senders gave up. Those senders will retry, and their signals must not
 	// count twice.
 	live := slices.DeleteFunc(batch, func(w *waiter) bool { return w.ctx.Err() != nil })
@@ -109,11 +118,13 @@ func (q *queue) flush(id finding.Key, batch []*waiter) {
 	}
 }
 
+// flushRun writes signals about one pod together, and sends the result to their senders.
 func (q *queue) flushRun(ctx context.Context, id finding.Key, run []*waiter) {
 	signals := make([]event.Signal, len(run))
 	for i, w := range run {
 		signals[i] = w.signal
 	}
+
 	err := q.write(ctx, id, signals)
 	if _, invalid := errors.AsType[*event.InvalidError](err); invalid && len(run) > 1 {
 		// Write the signals separately, so that an invalid signal does not affect the others.
@@ -122,6 +133,7 @@ func (q *queue) flushRun(ctx context.Context, id finding.Key, run []*waiter) {
 		}
 		return
 	}
+
 	for _, w := range run {
 		w.done <- err
 	}

@@ -45,8 +45,8 @@ type scope struct {
 }
 
 type allowance struct {
-	n    int
-	full int // the number of objects if the scope is full and nothing could be evicted; otherwise 0
+	remaining int // how many objects may be created before the next count
+	fullAt    int // the number of objects if the scope is full and nothing could be evicted; otherwise 0
 }
 
 func newQuota(now func() time.Time) *quota {
@@ -58,55 +58,85 @@ type cacheClock func() time.Time
 
 func (c cacheClock) Now() time.Time { return c() }
 
-// admit returns an error if no further object may be created. If a limit is reached, it first
+// admitObject returns an error if no further object may be created. If a limit is reached, it first
 // evicts the oldest expendable objects. It evicts 5% of the limit at once, because finding them
 // requires listing all objects. Unverified findings are evicted first. A verified sender evicts
 // those findings even while they are Active, so that forged reports cannot crowd out real reports.
-// Because counting takes API requests, admit counts again only after half of the remaining capacity
+// Because counting takes API requests, admitObject counts again only after half of the remaining capacity
 // is used.
-func (s *storage) admit(ctx context.Context, kind string, r event.Signal) error {
+func (s *storage) admitObject(ctx context.Context, kind string, r event.Signal) error {
 	q := s.quotas[kind]
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	for _, c := range []struct {
-		scope, namespace, flag string
-		limit                  int
-	}{
-		{scopeNamespace, r.Namespace, "--whisper.max-per-namespace", s.opts.Limits.PerNamespace},
-		{scopeAll, "", "--whisper.max", s.opts.Limits.Total},
-	} {
-		if c.limit <= 0 {
-			continue
-		}
-		left, of := &allowance{}, scope{c.namespace, r.Unverified}
-		if known, ok := q.left.Get(of); ok {
-			left, _ = known.(*allowance)
-		}
-		if left.n > 0 {
-			left.n--
-			continue
-		}
-		n := left.full
-		if n == 0 {
-			var err error
-			if n, err = s.countAndEvict(ctx, kind, of, c.limit); err != nil {
-				return err
-			}
-			if n < c.limit {
-				q.left.Add(of, &allowance{n: (c.limit - n) / 2}, countAgain)
-				continue
-			}
-			q.left.Add(of, &allowance{full: n}, refuseFor)
-		}
-		s.opts.Metrics.capped.WithLabelValues(c.scope).Inc()
-		s.opts.Recorder.Refused(ctx, r, c.scope, c.limit)
-		where := "there are"
-		if c.namespace != "" {
-			where = "namespace " + c.namespace + " has"
-		}
-		return fmt.Errorf("%w: %s %d of at most %d; raise %s or delete some", event.ErrCapacity, where, n, c.limit, c.flag)
+
+	limits := []objectLimit{
+		{scope: scopeNamespace, namespace: r.Namespace, flag: "--whisper.max-per-namespace", max: s.opts.Limits.PerNamespace},
+		{scope: scopeAll, flag: "--whisper.max", max: s.opts.Limits.Total},
 	}
+	for _, limit := range limits {
+		if limit.max <= 0 {
+			continue
+		}
+		if err := s.reserveRoom(ctx, kind, r, limit); err != nil {
+			return err
+		}
+	}
+
 	return nil
+}
+
+// objectLimit is the maximum number of objects of a kind in one scope.
+type objectLimit struct {
+	scope     string // scopeNamespace or scopeAll
+	namespace string // empty for scopeAll
+	flag      string // the flag that sets max
+	max       int
+}
+
+// reserveRoom counts a new object against a limit, or returns an error if the limit is reached. The
+// caller must hold the lock of the kind's quota.
+func (s *storage) reserveRoom(ctx context.Context, kind string, r event.Signal, limit objectLimit) error {
+	allowances := s.quotas[kind].left
+	key := scope{namespace: limit.namespace, unverified: r.Unverified}
+
+	if cached, ok := allowances.Get(key); ok {
+		known := cached.(*allowance)
+		switch {
+		case known.remaining > 0:
+			known.remaining--
+			return nil
+		case known.fullAt != 0:
+			return s.rejectOverLimit(ctx, r, limit, known.fullAt)
+		}
+	}
+
+	count, err := s.countAndEvict(ctx, kind, key, limit.max)
+	if err != nil {
+		return err
+	}
+	if count >= limit.max {
+		allowances.Add(key, &allowance{fullAt: count}, refuseFor)
+		return s.rejectOverLimit(ctx, r, limit, count)
+	}
+
+	// Count again after half of the capacity is used, because other replicas also create objects.
+	allowances.Add(key, &allowance{remaining: (limit.max - count) / 2}, countAgain)
+
+	return nil
+}
+
+// rejectOverLimit records that a signal was rejected because count objects exist, and returns the
+// error for the sender.
+func (s *storage) rejectOverLimit(ctx context.Context, r event.Signal, limit objectLimit, count int) error {
+	s.opts.Metrics.capped.WithLabelValues(limit.scope).Inc()
+	s.opts.Recorder.Refused(ctx, r, limit.scope, limit.max)
+
+	where := "there are"
+	if limit.namespace != "" {
+		where = "namespace " + limit.namespace + " has"
+	}
+
+	return fmt.Errorf("%w: %s %d of at most %d; raise %s or delete some", event.ErrCapacity, where, count, limit.max, limit.flag)
 }
 
 // countAndEvict returns the number of objects, after making room if the limit is reached.
@@ -115,20 +145,25 @@ func (s *storage) countAndEvict(ctx context.Context, kind string, of scope, limi
 	if err != nil {
 		return 0, fmt.Errorf("counting existing objects: %w", err)
 	}
+
 	n := len(one) + more
 	if n < limit {
 		return n, nil
 	}
-	deleted, err := s.evict(ctx, kind, of, n-limit+max(1, limit/20))
+
+	excess := n - limit
+	headroom := max(1, limit/20)
+	deleted, err := s.evictOldest(ctx, kind, of, excess+headroom)
 	if err != nil {
 		return 0, fmt.Errorf("deleting old objects (%d exist, at most %d are allowed): %w", n, limit, err)
 	}
+
 	return n - deleted, nil
 }
 
-// expendable lists the objects that may be evicted: PodBirthCertificates and resolved
+// listExpendable lists the objects that may be evicted: PodBirthCertificates and resolved
 // findings. A verified sender may also evict unverified KernelWhispers.
-func (s *storage) expendable(ctx context.Context, kind string, of scope) (all []entry, err error) {
+func (s *storage) listExpendable(ctx context.Context, kind string, of scope) (all []entry, err error) {
 	if kind == v1alpha1.PodBirthCertificateKind {
 		all, _, err = s.backend.list(ctx, kind, of.namespace, 0)
 		for i := range all {
@@ -136,41 +171,41 @@ func (s *storage) expendable(ctx context.Context, kind string, of scope) (all []
 		}
 		return all, err
 	}
-	whispers, err := s.backend.whispers(ctx, kind, of.namespace)
+
+	whispers, err := s.backend.listWhispers(ctx, kind, of.namespace)
 	for _, o := range whispers {
-		if w, ok := o.(*v1alpha1.WorkloadWhisper); ok && w.Status.ResolvedAt != nil {
-			all = append(all, entry{w.ObjectMeta, w.Status.ResolvedAt.Time, w.Spec.Unverified})
-		}
-		w, _ := o.(*v1alpha1.KernelWhisper)
-		switch {
-		case w == nil:
-		case w.Status.Phase == v1alpha1.Resolved && w.Status.ResolvedAt != nil:
-			all = append(all, entry{w.ObjectMeta, w.Status.ResolvedAt.Time, w.Spec.Unverified})
-		case w.Spec.Unverified && !of.unverified:
-			all = append(all, entry{w.ObjectMeta, w.CreationTimestamp.Time, true})
+		switch w := o.(type) {
+		case *v1alpha1.WorkloadWhisper:
+			if w.Status.ResolvedAt != nil {
+				all = append(all, entry{ObjectMeta: w.ObjectMeta, since: w.Status.ResolvedAt.Time, unverified: w.Spec.Unverified})
+			}
+		case *v1alpha1.KernelWhisper:
+			if w.Status.Phase == v1alpha1.Resolved && w.Status.ResolvedAt != nil {
+				all = append(all, entry{ObjectMeta: w.ObjectMeta, since: w.Status.ResolvedAt.Time, unverified: w.Spec.Unverified})
+			} else if w.Spec.Unverified && !of.unverified {
+				all = append(all, entry{ObjectMeta: w.ObjectMeta, since: w.CreationTimestamp.Time, unverified: true})
+			}
 		}
 	}
 	if errors.Is(err, ErrNotRead) {
 		return nil, nil
 	}
+
 	return all, err
 }
 
-// evict deletes the n oldest expendable objects in a scope, and returns how many it deleted.
-func (s *storage) evict(ctx context.Context, kind string, of scope, n int) (int, error) {
-	list, err := s.expendable(ctx, kind, of)
+// evictOldest deletes the n oldest expendable objects in a scope, and returns how many it deleted.
+func (s *storage) evictOldest(ctx context.Context, kind string, of scope, n int) (int, error) {
+	list, err := s.listExpendable(ctx, kind, of)
 	if err != nil {
 		return 0, err
 	}
-	slices.SortStableFunc(list, func(a, b entry) int {
-		if a.unverified != b.unverified {
-			return map[bool]int{true: -1, false: 1}[a.unverified]
-		}
-		return a.since.Compare(b.since)
-	})
+	slices.SortStableFunc(list, compareForEviction)
+
 	deleted := 0
 	for i := range list[:min(n, len(list))] {
-		switch err := s.backend.remove(ctx, kind, &list[i].ObjectMeta); {
+		err := s.backend.remove(ctx, kind, &list[i].ObjectMeta)
+		switch {
 		case IsConflict(err): // The object changed after it was listed, so it is still in use.
 			continue
 		case err != nil:
@@ -179,8 +214,21 @@ func (s *storage) evict(ctx context.Context, kind string, of scope, n int) (int,
 		deleted++
 		s.opts.Metrics.evicted.Inc()
 	}
+
 	if deleted > 0 {
-		s.opts.Logger.InfoContext(ctx, "Deleted the oldest objects because an object limit was reached", "kind", kind, "namespace", of.namespace, "deleted", deleted)
+		s.opts.Logger.InfoContext(ctx, "Deleted the oldest objects because an object limit was reached",
+			"kind", kind, "namespace", of.namespace, "deleted", deleted)
 	}
 	return deleted, nil
+}
+
+// compareForEviction sorts unverified objects first, and then older objects first.
+func compareForEviction(a, b entry) int {
+	switch {
+	case a.unverified && !b.unverified:
+		return -1
+	case b.unverified && !a.unverified:
+		return 1
+	}
+	return a.since.Compare(b.since)
 }

@@ -41,7 +41,10 @@ type quotaUseKey struct {
 }
 
 func newQuotaUseQueries() *quotaUseQueries {
-	return &quotaUseQueries{results: cache.NewLRUExpireCache(maxQuotaUseResults), warning: rate.Sometimes{Interval: time.Hour}}
+	return &quotaUseQueries{
+		results: cache.NewLRUExpireCache(maxQuotaUseResults),
+		warning: rate.Sometimes{Interval: time.Hour},
+	}
 }
 
 func isThrottledContainer(w *v1alpha1.WorkloadWhisper) bool {
@@ -82,6 +85,8 @@ func (s *storage) updateQuotaUse(ctx context.Context, w *v1alpha1.WorkloadWhispe
 	w.Status.QuotaUse = cpuquota.Update(w.Status.QuotaUse, latest.(*v1alpha1.QuotaUse).DeepCopy())
 }
 
+// readQuotaUse returns what used the CPU quota of the most throttled replica. It returns nil while
+// the queries are paused after a failure.
 func (s *storage) readQuotaUse(ctx context.Context, w *v1alpha1.WorkloadWhisper) *v1alpha1.QuotaUse {
 	now := s.opts.Now()
 	if until := s.quotaUse.pausedUntil.Load(); until != nil && now.Before(*until) {
@@ -91,11 +96,14 @@ func (s *storage) readQuotaUse(ctx context.Context, w *v1alpha1.WorkloadWhisper)
 	defer cancel()
 
 	read := *s.readRecords.Load()
-	records, err := read(ctx, finding.ContainerIn(w), w.Spec.Evidence.WorstPod, event.Span{Start: now.Add(-event.QuotaWindow), End: now})
+	span := event.Span{Start: now.Add(-event.QuotaWindow), End: now}
+	records, err := read(ctx, finding.ContainerIn(w), w.Spec.Evidence.WorstPod, span)
 	if err != nil {
-		s.quotaUse.pausedUntil.Store(new(now.Add(quotaUseBackoff * s.opts.Now().Sub(now))))
+		pause := quotaUseBackoff * s.opts.Now().Sub(now)
+		s.quotaUse.pausedUntil.Store(new(now.Add(pause)))
 		s.quotaUse.warning.Do(func() {
-			s.opts.Logger.WarnContext(ctx, "Failed to read the exporters' records; findings may not show what used the CPU time", "namespace", w.Namespace, "workload", w.Ref().String(), "err", err)
+			s.opts.Logger.WarnContext(ctx, "Failed to read the exporters' records; findings may not show what used the CPU time",
+				"namespace", w.Namespace, "workload", w.Ref().String(), "err", err)
 		})
 	}
 
@@ -103,6 +111,7 @@ func (s *storage) readQuotaUse(ctx context.Context, w *v1alpha1.WorkloadWhisper)
 	for _, r := range records {
 		replicas = append(replicas, r.Containers...)
 	}
+	atCurrentLimit := slices.DeleteFunc(replicas, func(c event.ContainerRecord) bool { return !hasLimit(w, c.CPULimit) })
 
-	return cpuquota.OfMostThrottled(slices.DeleteFunc(replicas, func(c event.ContainerRecord) bool { return !hasLimit(w, c.CPULimit) }))
+	return cpuquota.OfMostThrottled(atCurrentLimit)
 }

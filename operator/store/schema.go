@@ -24,6 +24,7 @@ func newSchemas() (schemas, error) {
 	if err != nil {
 		return nil, fmt.Errorf("finding the CRDs: %w", err)
 	}
+
 	s := schemas{}
 	for _, file := range files {
 		var crd struct {
@@ -41,8 +42,10 @@ func newSchemas() (schemas, error) {
 		if err != nil {
 			return nil, fmt.Errorf("reading %s: %w", file, err)
 		}
-		s[crd.Spec.Names.Kind] = validate.NewSchemaValidator(&crd.Spec.Versions[0].Schema.OpenAPIV3Schema, nil, "", strfmt.Default)
+		schema := &crd.Spec.Versions[0].Schema.OpenAPIV3Schema
+		s[crd.Spec.Names.Kind] = validate.NewSchemaValidator(schema, nil, "", strfmt.Default)
 	}
+
 	return s, nil
 }
 
@@ -52,10 +55,12 @@ func (s schemas) decode(content []byte, o client.Object) error {
 	if err != nil {
 		return err
 	}
+
 	var fields map[string]any
 	if err := json.Unmarshal(text, &fields); err != nil {
 		return err
 	}
+
 	kind := kindOf(o)
 	if len(fields) == 0 {
 		return errors.New("the file is empty")
@@ -63,6 +68,7 @@ func (s schemas) decode(content []byte, o client.Object) error {
 	if fields["kind"] != kind || fields["apiVersion"] != v1alpha1.GroupVersion().String() {
 		return fmt.Errorf("apiVersion and kind: want %s and %s, got %v and %v", v1alpha1.GroupVersion(), kind, fields["apiVersion"], fields["kind"])
 	}
+
 	if err := yaml.UnmarshalStrict(content, o); err != nil {
 		return err
 	}
@@ -72,5 +78,6 @@ func (s schemas) decode(content []byte, o client.Object) error {
 	if w, ok := o.(*v1alpha1.KernelWhisper); ok && w.Spec.SignalType == "cpu_throttle" && w.Spec.Evidence.ThrottlePercentage == nil {
 		return errors.New("spec.evidence.throttlePercentage is required for cpu_throttle")
 	}
+
 	return nil
 }

@@ -25,18 +25,22 @@ func (k *Kubernetes) UseBudgets(isOff func(ctx context.Context, namespace, kind,
 // addRequestStep replaces the general advice for a container that waits for other pods. The general
 // advice stays if the pod or its workload can't be read.
 func (k *Kubernetes) addRequestStep(ctx context.Context, w *v1alpha1.KernelWhisper) {
-	p, err := k.waitingPod(ctx, w)
-	switch {
-	case err == nil:
+	p, err := k.readWaitingPod(ctx, w)
+	if err == nil {
 		w.Status.Recommendations = []v1alpha1.Recommendation{workload.RequestStep(w, p)}
 		return
-	case client.IgnoreNotFound(err) != nil && !errors.Is(err, podtemplate.ErrGone):
-		k.opts.Logger.WarnContext(ctx, "Failed to read a waiting pod or its workload; the finding has no CPU request", "namespace", w.Namespace, "pod", w.Spec.PodName, "err", err)
+	}
+
+	isGone := client.IgnoreNotFound(err) == nil || errors.Is(err, podtemplate.ErrGone)
+	if !isGone {
+		k.opts.Logger.WarnContext(ctx, "Failed to read a waiting pod or its workload; the finding has no CPU request",
+			"namespace", w.Namespace, "pod", w.Spec.PodName, "err", err)
 	}
 	w.Status.Recommendations = finding.Advise(w).Recommendations
 }
 
-func (k *Kubernetes) waitingPod(ctx context.Context, w *v1alpha1.KernelWhisper) (p workload.WaitingPod, err error) {
+// readWaitingPod reads what is needed to recommend a CPU request for the container of a finding.
+func (k *Kubernetes) readWaitingPod(ctx context.Context, w *v1alpha1.KernelWhisper) (p workload.WaitingPod, err error) {
 	pod := &corev1.Pod{}
 	if err := k.client.Get(ctx, client.ObjectKey{Namespace: w.Namespace, Name: w.Spec.PodName}, pod); err != nil {
 		return p, err
@@ -44,20 +48,24 @@ func (k *Kubernetes) waitingPod(ctx context.Context, w *v1alpha1.KernelWhisper) 
 	if admission.Container(&pod.Spec, w.Spec.ContainerName) == nil {
 		return p, errors.New("the pod has no such container")
 	}
+
 	of := owner.Of(pod)
-	p.Pod, p.Workload = &pod.Spec, change.Workload{Kind: of.Kind, Namespace: w.Namespace, Name: of.Name}
+	p.Pod = &pod.Spec
+	p.Workload = change.Workload{Kind: of.Kind, Namespace: w.Namespace, Name: of.Name}
 	p.BudgetOff = k.budgetIsOff != nil && k.budgetIsOff(ctx, w.Namespace, of.Kind, of.Name)
-	p.WaitingWorkloads = k.waitingWorkloads(ctx, w)
+	p.WaitingWorkloads = k.countWaitingWorkloads(ctx, w)
 	p.Cluster, err = k.templates.Read(ctx, p.Workload, w.Spec.ContainerName, 0)
 	return p, err
 }
 
-// waitingWorkloads counts the workloads that wait for other pods on the node of w, including its own.
-func (k *Kubernetes) waitingWorkloads(ctx context.Context, w *v1alpha1.KernelWhisper) int {
+// countWaitingWorkloads counts the workloads that wait for other pods on the node of w, including its own.
+func (k *Kubernetes) countWaitingWorkloads(ctx context.Context, w *v1alpha1.KernelWhisper) int {
 	all := map[owner.Ref]bool{w.Ref(): true}
-	whispers, _ := k.whispers(ctx, v1alpha1.KernelWhisperKind, "") // The next report corrects a count from an incomplete cache.
+	whispers, _ := k.listWhispers(ctx, v1alpha1.KernelWhisperKind, "") // The next report corrects a count from an incomplete cache.
 	for _, o := range whispers {
-		if other, ok := o.(*v1alpha1.KernelWhisper); ok && w.Spec.NodeName != "" && other.Spec.NodeName == w.Spec.NodeName && workload.WaitsForPods(other) {
+		other, ok := o.(*v1alpha1.KernelWhisper)
+		onSameNode := ok && w.Spec.NodeName != "" && other.Spec.NodeName == w.Spec.NodeName
+		if onSameNode && workload.WaitsForPods(other) {
 			all[other.Ref()] = true
 		}
 	}

@@ -31,14 +31,14 @@ import (
 
 // backend reads and writes objects in an API server or a directory.
 type backend interface {
-	// pod looks up the pod that a signal is about.
-	pod(ctx context.Context, s event.Signal) (finding.Pod, error)
+	// lookUpPod looks up the pod that a signal is about.
+	lookUpPod(ctx context.Context, s event.Signal) (finding.Pod, error)
 	// get reads an object. It returns nil if there is none.
 	get(ctx context.Context, kind, namespace, name string) (client.Object, error)
 	// knownAbsent reports whether a cache shows that no KernelWhisper has any of the names.
 	knownAbsent(ctx context.Context, namespace string, names []string) bool
-	// workload returns the cluster's configuration of a workload, as podtemplate.Reader.Read does.
-	workload(ctx context.Context, id change.Workload, container string, replicas int64) (podtemplate.Workload, error)
+	// readWorkload returns the cluster's configuration of a workload, as podtemplate.Reader.Read does.
+	readWorkload(ctx context.Context, id change.Workload, container string, replicas int64) (podtemplate.Workload, error)
 	// confirmPod returns the kind of a pod's workload as Kubernetes spells it, and whether the pod runs.
 	// The kind is "" if the pod is gone, has another limit, or belongs to another workload. The argument
 	// old is the workload's finding, or nil.
@@ -56,9 +56,9 @@ type backend interface {
 	// limit is the maximum number of objects to return, or 0 for all. The result more is the number
 	// of objects that were left out.
 	list(ctx context.Context, kind, namespace string, limit int) (all []entry, more int, err error)
-	// whispers lists the cached findings of a kind, in a namespace or in all namespaces (""). The
+	// listWhispers lists the cached findings of a kind, in a namespace or in all namespaces (""). The
 	// objects must not be changed. The error is ErrNotRead while the cache is incomplete.
-	whispers(ctx context.Context, kind, namespace string) ([]runtime.Object, error)
+	listWhispers(ctx context.Context, kind, namespace string) ([]runtime.Object, error)
 }
 
 // entry is an object in a list.
@@ -85,7 +85,8 @@ type storage struct {
 	quotaUse    *quotaUseQueries
 }
 
-func (s *storage) hold() (release func()) {
+// lockBackend locks the store if its backend does not support concurrent access.
+func (s *storage) lockBackend() (release func()) {
 	if s.exclusive == nil {
 		return func() {}
 	}
@@ -102,9 +103,18 @@ func newStorage(b backend, opts Options) storage {
 	if opts.Now == nil {
 		opts.Now = time.Now
 	}
-	return storage{backend: b, opts: opts, reconciling: keymutex.NewHashed(kubernetesWriters), quotaUse: newQuotaUseQueries(), quotas: map[string]*quota{
-		v1alpha1.KernelWhisperKind: newQuota(opts.Now), v1alpha1.PodBirthCertificateKind: newQuota(opts.Now), v1alpha1.WorkloadWhisperKind: newQuota(opts.Now),
-	}}
+
+	return storage{
+		backend:     b,
+		opts:        opts,
+		reconciling: keymutex.NewHashed(kubernetesWriters),
+		quotaUse:    newQuotaUseQueries(),
+		quotas: map[string]*quota{
+			v1alpha1.KernelWhisperKind:       newQuota(opts.Now),
+			v1alpha1.PodBirthCertificateKind: newQuota(opts.Now),
+			v1alpha1.WorkloadWhisperKind:     newQuota(opts.Now),
+		},
+	}
 }
 
 // Accept returns nil when the signal is durably stored. If the error wraps *event.InvalidError or
@@ -121,39 +131,45 @@ var (
 
 // write stores signals about one object.
 func (s *storage) write(ctx context.Context, id finding.Key, signals []event.Signal) error {
-	return s.retry(ctx, len(signals), func(behind bool) (client.Object, error) { return s.writeOnce(ctx, id, signals, behind) })
+	return s.retryOnConflict(ctx, len(signals), func(hadConflict bool) (client.Object, error) {
+		return s.writeOnce(ctx, id, signals, hadConflict)
+	})
 }
 
-// retry repeats a write for as long as it conflicts with other writers. n is the number of reports
+// retryOnConflict repeats a write for as long as it conflicts with other writers. n is the number of reports
 // in the write. The callback try returns the object if users should be notified of the change.
-func (s *storage) retry(ctx context.Context, n int, try func(behind bool) (client.Object, error)) error {
-	defer s.hold()()
+func (s *storage) retryOnConflict(ctx context.Context, n int, try func(hadConflict bool) (client.Object, error)) error {
+	defer s.lockBackend()()
+
 	began := time.Now()
 	var news client.Object
 	var err error
-	behind := false
+	hadConflict := false
 	backoff := wait.Backoff{Duration: 5 * time.Millisecond, Factor: 2, Jitter: 1, Steps: 10, Cap: 500 * time.Millisecond}
 	// Ignore the context's error, because the error of the last write is more useful.
 	_ = backoff.DelayFunc().Until(ctx, true, true, func(context.Context) (done bool, _ error) {
-		news, err = try(behind)
-		if behind = IsConflict(err); behind {
+		news, err = try(hadConflict)
+		hadConflict = IsConflict(err)
+		if hadConflict {
 			s.opts.Metrics.conflict.Inc()
 		}
-		return !behind, nil
+		return !hadConflict, nil
 	})
 	if err == nil {
 		s.opts.Recorder.Changed(ctx, news)
 	}
-	s.opts.Metrics.observe(n, began, err)
+
+	s.opts.Metrics.observeWrite(n, began, err)
 	if errors.Is(err, errIgnored) {
 		return nil
 	}
-	return classify(err)
+
+	return classifyError(err)
 }
 
-// writeOnce merges signals into their object. The argument behind is true if the previous attempt
+// writeOnce merges signals into their object. The argument hadConflict is true if the previous attempt
 // had a conflict.
-func (s *storage) writeOnce(ctx context.Context, id finding.Key, signals []event.Signal, behind bool) (news client.Object, err error) {
+func (s *storage) writeOnce(ctx context.Context, id finding.Key, signals []event.Signal, hadConflict bool) (news client.Object, err error) {
 	p, err := s.podOf(ctx, signals)
 	if err != nil {
 		return nil, err
@@ -161,55 +177,79 @@ func (s *storage) writeOnce(ctx context.Context, id finding.Key, signals []event
 	if id.Signal == event.TypePodCreation {
 		return s.writeBirth(ctx, id, p, signals)
 	}
-	if signals, err = s.explained(ctx, signals); err != nil {
+
+	signals, err = s.redirectExplainedAlert(ctx, signals)
+	if err != nil {
 		return nil, err
 	}
-	old, next, err := s.writeWhisper(ctx, p, p.Complete(signals), behind)
-	if err == nil && id.Signal == event.TypeAlert && old != nil && len(next.Status.Alerts) > len(old.Status.Alerts) {
-		var own client.Object // If the alert has a separate object, delete that object, because a finding explains the alert.
-		if own, _, err = s.find(ctx, id, signals, true); own != nil {
-			err = s.discard(ctx, own)
+	old, next, err := s.writeWhisper(ctx, p, p.Complete(signals), hadConflict)
+	if err != nil {
+		return nil, err
+	}
+
+	explainsNewAlert := id.Signal == event.TypeAlert && old != nil && len(next.Status.Alerts) > len(old.Status.Alerts)
+	if explainsNewAlert {
+		if err := s.discardAlertObject(ctx, id, signals); err != nil {
+			return nil, err
 		}
 	}
-	if err != nil || !finding.News(old, next) {
-		return nil, err
+
+	if !finding.News(old, next) {
+		return nil, nil
 	}
 	return next, nil
 }
 
-// explained looks for a finding that explains an alert from the user's own rules. If there is such
+// discardAlertObject deletes the separate object of an alert, if there is one. The object is not
+// needed once a finding explains the alert.
+func (s *storage) discardAlertObject(ctx context.Context, id finding.Key, signals []event.Signal) error {
+	const bypassCache = true
+	separate, _, err := s.findWhisper(ctx, id, signals, bypassCache)
+	if separate == nil {
+		return err
+	}
+	return s.discardObject(ctx, separate)
+}
+
+// redirectExplainedAlert looks for a finding that explains an alert from the user's own rules. If there is such
 // a finding, the alert becomes a report about that finding, so that each problem has only one
 // object.
-func (s *storage) explained(ctx context.Context, signals []event.Signal) ([]event.Signal, error) {
+func (s *storage) redirectExplainedAlert(ctx context.Context, signals []event.Signal) ([]event.Signal, error) {
 	last := signals[len(signals)-1]
 	if last.Type != event.TypeAlert {
 		return signals, nil
 	}
-	whispers, err := s.backend.whispers(ctx, v1alpha1.KernelWhisperKind, last.Namespace)
+
+	whispers, err := s.backend.listWhispers(ctx, v1alpha1.KernelWhisperKind, last.Namespace)
 	if err != nil && !errors.Is(err, ErrNotRead) {
 		return nil, err
 	}
+
 	for _, o := range whispers {
 		if w, ok := o.(*v1alpha1.KernelWhisper); ok && finding.Explains(w, last) {
 			return finding.Explained(w, signals), nil
 		}
 	}
+
 	return signals, nil
 }
 
 // writeWhisper merges signals into their KernelWhisper and writes it. It returns the old and the
 // new version.
-func (s *storage) writeWhisper(ctx context.Context, p finding.Pod, signals []event.Signal, behind bool) (old, next *v1alpha1.KernelWhisper, err error) {
-	current, name, err := s.find(ctx, finding.KeyOf(signals[0]), signals, behind)
+func (s *storage) writeWhisper(ctx context.Context, p finding.Pod, signals []event.Signal, hadConflict bool) (old, next *v1alpha1.KernelWhisper, err error) {
+	current, name, err := s.findWhisper(ctx, finding.KeyOf(signals[0]), signals, hadConflict)
 	if err != nil {
 		return nil, nil, err
 	}
-	if current, err = s.sameSubject(ctx, current, p, signals[len(signals)-1]); err != nil {
+
+	current, err = s.sameSubject(ctx, current, p, signals[len(signals)-1])
+	if err != nil {
 		return nil, nil, err
 	}
-	if current == nil && (endsNothing(signals) || s.outlived(p, signals)) {
+	if current == nil && (createsNoObject(signals) || s.isAboutDeletedPod(p, signals)) {
 		return nil, nil, errIgnored
 	}
+
 	old, _ = current.(*v1alpha1.KernelWhisper)
 	next = finding.MergeWhisper(old, name, p, signals, s.opts.Now().UTC())
 	if _, err := s.shareLimit(ctx, next, cmp.Or(old, next)); err != nil && !errors.Is(err, ErrNotRead) {
@@ -218,7 +258,8 @@ func (s *storage) writeWhisper(ctx context.Context, p finding.Pod, signals []eve
 	if p.Exists {
 		s.backend.checkAdvice(ctx, next, p.Spec)
 	}
-	return old, next, s.update(ctx, current, next, signals[0])
+
+	return old, next, s.writeIfChanged(ctx, current, next, signals[0])
 }
 
 // writeBirth merges signals into their PodBirthCertificate and writes the object. It returns the
@@ -238,15 +279,15 @@ func (s *storage) writeBirth(ctx context.Context, id finding.Key, p finding.Pod,
 	case next == old:
 		return nil, nil
 	case finding.OnlyAddsStages(old, next):
-		return nil, s.update(ctx, current, next, signals[0])
+		return nil, s.writeIfChanged(ctx, current, next, signals[0])
 	default:
-		return next, s.update(ctx, current, next, signals[0])
+		return next, s.writeIfChanged(ctx, current, next, signals[0])
 	}
 }
 
 // podOf looks up the pod of the signals. An exporter may not report on a pod of another node.
 func (s *storage) podOf(ctx context.Context, signals []event.Signal) (finding.Pod, error) {
-	p, err := s.backend.pod(ctx, signals[0])
+	p, err := s.backend.lookUpPod(ctx, signals[0])
 	if err != nil {
 		return p, err
 	}
@@ -258,16 +299,16 @@ func (s *storage) podOf(ctx context.Context, signals []event.Signal) (finding.Po
 	return p, nil
 }
 
-// discard deletes an object, even if it has changed since it was read.
-func (s *storage) discard(ctx context.Context, o client.Object) error {
+// discardObject deletes an object, even if it has changed since it was read.
+func (s *storage) discardObject(ctx context.Context, o client.Object) error {
 	return s.backend.remove(ctx, kindOf(o), &metav1.ObjectMeta{Namespace: o.GetNamespace(), Name: o.GetName(), UID: o.GetUID()})
 }
 
-// update writes the new version of an object if it differs from the old version. If old == nil, the
-// object is new, and update first checks the object limits for the given signal.
-func (s *storage) update(ctx context.Context, old, next client.Object, about event.Signal) error {
+// writeIfChanged writes the new version of an object if it differs from the old version. If old == nil, the
+// object is new, and writeIfChanged first checks the object limits for the given signal.
+func (s *storage) writeIfChanged(ctx context.Context, old, next client.Object, about event.Signal) error {
 	if old == nil {
-		if err := s.admit(ctx, kindOf(next), about); err != nil {
+		if err := s.admitObject(ctx, kindOf(next), about); err != nil {
 			return err
 		}
 	}
@@ -277,18 +318,22 @@ func (s *storage) update(ctx context.Context, old, next client.Object, about eve
 	return s.backend.put(ctx, old, next)
 }
 
-// find returns the key's KernelWhisper, or nil and the first free name. It trusts the cache only
+// findWhisper returns the key's KernelWhisper, or nil and the first free name. It trusts the cache only
 // for reports from the exporter. A stale cache could cause the evidence of an existing object to be
 // overwritten, but the exporter's reports replace any other evidence anyway.
-func (s *storage) find(ctx context.Context, id finding.Key, signals []event.Signal, behind bool) (client.Object, string, error) {
-	names, free := id.WhisperNames(), ""
-	if !behind && !slices.ContainsFunc(signals, func(r event.Signal) bool { return r.Source != event.SourceEBPF || r.Resolved }) &&
-		s.backend.knownAbsent(ctx, id.Namespace, names) {
+func (s *storage) findWhisper(ctx context.Context, id finding.Key, signals []event.Signal, bypassCache bool) (client.Object, string, error) {
+	names := id.WhisperNames()
+	needsStoredObject := func(r event.Signal) bool { return r.Source != event.SourceEBPF || r.Resolved }
+	trustsCache := !bypassCache && !slices.ContainsFunc(signals, needsStoredObject)
+	if trustsCache && s.backend.knownAbsent(ctx, id.Namespace, names) {
 		return nil, names[0], nil
 	}
+
+	free := ""
 	for _, name := range names {
 		o, err := s.backend.get(ctx, v1alpha1.KernelWhisperKind, id.Namespace, name)
-		switch w, found := o.(*v1alpha1.KernelWhisper); {
+		w, found := o.(*v1alpha1.KernelWhisper)
+		switch {
 		case err != nil:
 			return nil, "", err
 		case found && id.Is(w):
@@ -300,6 +345,7 @@ func (s *storage) find(ctx context.Context, id finding.Key, signals []event.Sign
 	if free == "" {
 		return nil, "", fmt.Errorf("naming the KernelWhisper of pod %s/%s: all candidate names are taken: %s", id.Namespace, id.Pod, strings.Join(names, ", "))
 	}
+
 	return nil, free, nil
 }
 
@@ -311,37 +357,54 @@ func (s *storage) sameSubject(ctx context.Context, o client.Object, p finding.Po
 	var detected *metav1.Time
 	switch o := o.(type) {
 	case *v1alpha1.KernelWhisper:
-		uid, detected = o.Spec.PodUID, o.Spec.DetectedAt
+		uid = o.Spec.PodUID
+		detected = o.Spec.DetectedAt
 	case *v1alpha1.PodBirthCertificate:
-		uid, detected = o.Spec.PodUID, o.Spec.DetectedAt
+		uid = o.Spec.PodUID
+		detected = o.Spec.DetectedAt
 	}
-	switch {
-	case p.Exists && r.PodUID != "" && r.PodUID != p.UID && r.PodUID != p.Hash:
-	case o == nil || uid == "" || p.UID == "" || uid == p.UID: // an unknown UID matches any
-		return o, nil
-	case p.Exists || detected == nil || !r.Timestamp.Before(detected.Time):
-		return nil, s.discard(ctx, o)
+
+	signalIsAboutOtherPod := p.Exists && r.PodUID != "" && r.PodUID != p.UID && r.PodUID != p.Hash
+	objectMatchesPod := o == nil || uid == "" || p.UID == "" || uid == p.UID // an unknown UID matches any
+	signalIsOlder := detected != nil && r.Timestamp.Before(detected.Time)
+	if !signalIsAboutOtherPod {
+		if objectMatchesPod {
+			return o, nil
+		}
+		if p.Exists || !signalIsOlder {
+			return nil, s.discardObject(ctx, o)
+		}
 	}
-	s.opts.Logger.InfoContext(ctx, "Ignored a signal about a pod that does not exist", "namespace", r.Namespace, "pod", r.PodName, "container", r.ContainerName, "uid", r.PodUID)
+
+	s.opts.Logger.InfoContext(ctx, "Ignored a signal about a pod that does not exist",
+		"namespace", r.Namespace, "pod", r.PodName, "container", r.ContainerName, "uid", r.PodUID)
 	return nil, errIgnored
 }
 
-// endsNothing reports whether none of the signals would create an object, because they only resolve
+// createsNoObject reports whether none of the signals would create an object, because they only resolve
 // a problem or report CPU usage.
-func endsNothing(signals []event.Signal) bool {
+func createsNoObject(signals []event.Signal) bool {
 	return !slices.ContainsFunc(signals, func(r event.Signal) bool { return !r.Resolved && r.Type != event.TypeCPUReported })
 }
 
-// outlived reports whether the signals are about a deleted pod. An object about such a pod would
+// isAboutDeletedPod reports whether the signals are about a deleted pod. An object about such a pod would
 // have no owner. Such signals occur because an alert keeps firing for minutes after its pod was
 // deleted, and because the exporter's reports can be delayed.
-func (s *storage) outlived(p finding.Pod, signals []event.Signal) bool {
-	if !p.Sought || p.Exists || signals[0].Namespace == s.opts.HostNamespace ||
-		slices.ContainsFunc(signals, func(r event.Signal) bool {
-			return r.Source != event.SourceAlertmanager && (r.Source != event.SourceEBPF || r.PodUID == "" && r.OnlyNode == "")
-		}) {
+func (s *storage) isAboutDeletedPod(p finding.Pod, signals []event.Signal) bool {
+	podIsMissing := p.Sought && !p.Exists
+	if !podIsMissing || signals[0].Namespace == s.opts.HostNamespace {
 		return false
 	}
-	s.opts.Logger.Info("Ignored a signal about a deleted pod", "namespace", signals[0].Namespace, "pod", signals[0].PodName, "container", signals[0].ContainerName)
+
+	for _, r := range signals {
+		isAlert := r.Source == event.SourceAlertmanager
+		isExporterReportOnPod := r.Source == event.SourceEBPF && (r.PodUID != "" || r.OnlyNode != "")
+		if !isAlert && !isExporterReportOnPod {
+			return false
+		}
+	}
+
+	s.opts.Logger.Info("Ignored a signal about a deleted pod",
+		"namespace", signals[0].Namespace, "pod", signals[0].PodName, "container", signals[0].ContainerName)
 	return true
 }

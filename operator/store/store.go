@@ -56,7 +56,7 @@ const maxListed = 5000
 
 // Birth returns the PodBirthCertificate of a pod, or nil.
 func (s *storage) Birth(ctx context.Context, namespace, pod string) (*v1alpha1.PodBirthCertificate, error) {
-	defer s.hold()()
+	defer s.lockBackend()()
 	// Try two names, because Births truncates very long pod names, and the caller may pass such a
 	// truncated name.
 	for _, name := range []string{finding.Key{Subject: event.Subject{Namespace: namespace, Pod: pod}, Signal: event.TypePodCreation}.BirthName(), pod + finding.BirthTail} {

@@ -29,7 +29,7 @@ func (s *storage) readTemplate(ctx context.Context, r workload.Report, old *v1al
 	}
 
 	id := change.Workload{Kind: r.Kind, Namespace: r.Namespace, Name: r.Name}
-	w, err := s.backend.workload(ctx, id, r.Container, ptr.Deref(replicas, 0))
+	w, err := s.backend.readWorkload(ctx, id, r.Container, ptr.Deref(replicas, 0))
 	if err != nil && !errors.Is(err, podtemplate.ErrGone) {
 		return workload.Template{}, err
 	}
@@ -44,11 +44,11 @@ func (s *storage) readTemplate(ctx context.Context, r workload.Report, old *v1al
 	return t, nil
 }
 
-func (k *Kubernetes) workload(ctx context.Context, id change.Workload, container string, replicas int64) (podtemplate.Workload, error) {
+func (k *Kubernetes) readWorkload(ctx context.Context, id change.Workload, container string, replicas int64) (podtemplate.Workload, error) {
 	return k.templates.Read(ctx, id, container, replicas)
 }
 
-func (*Directory) workload(_ context.Context, id change.Workload, _ string, replicas int64) (podtemplate.Workload, error) {
+func (*Directory) readWorkload(_ context.Context, id change.Workload, _ string, replicas int64) (podtemplate.Workload, error) {
 	return podtemplate.Workload{
 		Rollout: rollout.Rollout{Kind: id.Kind, Replicas: max(1, replicas)},
 		Unknown: errors.New("the operator runs without access to the cluster"),
@@ -57,7 +57,11 @@ func (*Directory) workload(_ context.Context, id change.Workload, _ string, repl
 
 // recommendsResources reports whether the advice on a signal must be checked against the pod's spec.
 func recommendsResources(s event.Signal) bool {
-	return s.ContainerName != "" && (s.CPU != nil || s.Type == event.TypeMemoryPressure) || s.CPU != nil && s.CPU.PodLimit != nil
+	aboutCPUOrMemory := s.CPU != nil || s.Type == event.TypeMemoryPressure
+	aboutContainer := s.ContainerName != "" && aboutCPUOrMemory
+	aboutPodLimit := s.CPU != nil && s.CPU.PodLimit != nil
+
+	return aboutContainer || aboutPodLimit
 }
 
 // CheckAdvice adjusts a finding's recommendations to the pod's actual configuration in the cluster.
@@ -65,6 +69,7 @@ func (k *Kubernetes) CheckAdvice(ctx context.Context, w *v1alpha1.KernelWhisper)
 	k.checkAdvice(ctx, w, nil)
 }
 
+// checkAdvice is like CheckAdvice. The argument pod is the finding's pod, or nil if it was not read.
 func (k *Kubernetes) checkAdvice(ctx context.Context, w *v1alpha1.KernelWhisper, pod *corev1.Pod) {
 	if workload.WaitsForPods(w) {
 		k.addRequestStep(ctx, w)
@@ -74,25 +79,34 @@ func (k *Kubernetes) checkAdvice(ctx context.Context, w *v1alpha1.KernelWhisper,
 		k.addMemoryCommand(ctx, w, pod)
 		finding.KeepMemoryRequest(w, pod)
 	}
-	if !finding.HasResizeCommand(w) {
-		return
+	if finding.HasResizeCommand(w) {
+		k.checkResizeCommand(ctx, w, pod)
 	}
+}
+
+// checkResizeCommand adjusts a finding's resize command to the cluster, or removes the command if
+// the check fails. If pod is nil, the pod is read first.
+func (k *Kubernetes) checkResizeCommand(ctx context.Context, w *v1alpha1.KernelWhisper, pod *corev1.Pod) {
 	if pod == nil {
 		pod = &corev1.Pod{}
-		switch err := k.client.Get(ctx, client.ObjectKey{Namespace: w.Namespace, Name: w.Spec.PodName}, pod); {
+		err := k.client.Get(ctx, client.ObjectKey{Namespace: w.Namespace, Name: w.Spec.PodName}, pod)
+		switch {
 		case apierrors.IsNotFound(err):
 			return
 		case err != nil:
-			k.opts.Logger.WarnContext(ctx, "Failed to read pod; its recommendation has no command", "namespace", w.Namespace, "pod", w.Spec.PodName, "err", err)
+			k.opts.Logger.WarnContext(ctx, "Failed to read pod; its recommendation has no command",
+				"namespace", w.Namespace, "pod", w.Spec.PodName, "err", err)
 			finding.WithholdResizeCommand(w, errors.New("kernel-gossip failed to read the pod"))
 			return
 		}
 	}
+
 	target, err := k.templates.ReadPod(ctx, pod, w.Spec.ContainerName)
 	if err != nil {
 		finding.WithholdResizeCommand(w, err)
 		return
 	}
+
 	finding.CheckResizeCommand(w, pod, target, k.serverVersion())
 }
 
@@ -104,11 +118,13 @@ func (k *Kubernetes) UseServerVersion(read func() (gitVersion string, err error)
 
 // serverVersion returns nil if the version is unknown.
 func (k *Kubernetes) serverVersion() *version.Version {
-	const key, keep = "version", 10 * time.Minute // The cached version expires, because the cluster can be upgraded.
+	const key = "version"
+	const keep = 10 * time.Minute // The cached version expires, because the cluster can be upgraded.
 	if known, ok := k.versions.Get(key); ok || k.readVersion == nil {
 		v, _ := known.(*version.Version)
 		return v
 	}
+
 	var v *version.Version
 	text, err := k.readVersion()
 	if err == nil {
@@ -117,6 +133,7 @@ func (k *Kubernetes) serverVersion() *version.Version {
 	if err != nil {
 		k.opts.Logger.Warn("Failed to read the version of Kubernetes; assuming that pods can be resized", "err", err)
 	}
+
 	k.versions.Add(key, v, keep)
 	return v
 }

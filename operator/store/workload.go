@@ -26,17 +26,18 @@ func (s *storage) AcceptWorkload(ctx context.Context, r workload.Report) error {
 
 	containers, err := s.containersOf(ctx, r)
 	if err != nil {
-		return classify(err)
+		return classifyError(err)
 	}
 
 	config := verdict.Config{Polled: s.opts.Polled, AlertSilence: s.opts.AlertSilence}
 	var errs []error
 	for _, container := range containers {
 		r.Container = container
-		errs = append(errs, s.retry(ctx, 1, func(bool) (client.Object, error) {
+		err := s.retryOnConflict(ctx, 1, func(bool) (client.Object, error) {
 			result, err := s.reconcileWorkload(ctx, r, config)
 			return result.news, err
-		}))
+		})
+		errs = append(errs, err)
 	}
 
 	return errors.Join(errs...)
@@ -48,7 +49,7 @@ func (s *storage) AcceptWorkload(ctx context.Context, r workload.Report) error {
 func (s *storage) ReconcileWorkload(ctx context.Context, c finding.Container, keep finding.Retention) (time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, writeTimeout)
 	defer cancel()
-	defer s.hold()()
+	defer s.lockBackend()()
 
 	result, err := s.reconcileWorkload(ctx, emptyReport(c), verdict.Config{Polled: keep.Polled, AlertSilence: keep.AlertSilence})
 	if err != nil && !errors.Is(err, errIgnored) {
@@ -61,7 +62,13 @@ func (s *storage) ReconcileWorkload(ctx context.Context, c finding.Container, ke
 
 // emptyReport returns a report that identifies a container, and neither begins nor ends a problem.
 func emptyReport(c finding.Container) workload.Report {
-	return workload.Report{Namespace: c.Workload.Namespace, Kind: c.Workload.Kind, Name: c.Workload.Name, Container: c.Name, Firing: true}
+	return workload.Report{
+		Namespace: c.Workload.Namespace,
+		Kind:      c.Workload.Kind,
+		Name:      c.Workload.Name,
+		Container: c.Name,
+		Firing:    true,
+	}
 }
 
 // Workloads and pods are not watched, because a watch would keep all of them in memory.
@@ -151,20 +158,29 @@ func activeFinding(w *v1alpha1.WorkloadWhisper) v1alpha1.Finding {
 	return basis.Finding
 }
 
+// writeWorkload stores a workload's finding if it changed. If parent is not nil, it becomes the owner.
 func (s *storage) writeWorkload(ctx context.Context, old client.Object, next *v1alpha1.WorkloadWhisper, parent *metav1.OwnerReference) error {
 	if next.Status.Phase == "" { // A user wrote the object, or another replica is about to write its status.
 		return nil
 	}
 
 	metav1.SetMetaDataLabel(&next.ObjectMeta, finding.LabelManagedBy, finding.ManagedBy)
-	if parent != nil && !slices.ContainsFunc(next.OwnerReferences, func(o metav1.OwnerReference) bool { return o.UID == parent.UID }) {
+	isParent := func(o metav1.OwnerReference) bool { return o.UID == parent.UID }
+	if parent != nil && !slices.ContainsFunc(next.OwnerReferences, isParent) {
 		next.OwnerReferences = []metav1.OwnerReference{*parent}
 	}
-	about := event.Head{Namespace: next.Namespace, PodName: next.Spec.WorkloadName, ContainerName: next.Spec.ContainerName, Type: "workload"}
 
-	return s.update(ctx, old, next, event.Signal{Head: about})
+	about := event.Head{
+		Namespace:     next.Namespace,
+		PodName:       next.Spec.WorkloadName,
+		ContainerName: next.Spec.ContainerName,
+		Type:          "workload",
+	}
+
+	return s.writeIfChanged(ctx, old, next, event.Signal{Head: about})
 }
 
+// nextCheck returns the time until a workload's finding must be checked again.
 func nextCheck(w *v1alpha1.WorkloadWhisper, in verdict.Input) time.Duration {
 	basis, active := verdict.Basis(w)
 	isTrackedByPolls := in.Polled && workload.IsMeasured(w) && w.Ref().IsRecurring()
