@@ -29,7 +29,11 @@ type intervals []interval
 // add records a period's throttled interval, if the period has one.
 func (in *intervals) add(p trace.Period) {
 	if p.ThrottledFor > 0 {
-		*in = append(*in, interval{end: p.Start + p.Length, length: float32(p.ThrottledFor), cpus: float32(p.Denied) / float32(p.ThrottledFor)})
+		*in = append(*in, interval{
+			end:    p.Start + p.Length,
+			length: float32(p.ThrottledFor),
+			cpus:   float32(p.Denied) / float32(p.ThrottledFor),
+		})
 	}
 }
 
@@ -38,32 +42,37 @@ func (in *intervals) add(p trace.Period) {
 func (in *intervals) take(until time.Duration) intervals {
 	all := *in
 	slices.SortFunc(all, func(a, b interval) int { return cmp.Compare(a.end, b.end) })
-	*in = append(intervals(nil), all.after(until)...)
+	*in = append(intervals(nil), all.endingAfter(until)...)
 	return all
 }
 
-// after returns the sorted intervals that end after the given time.
-func (in intervals) after(at time.Duration) intervals {
+// endingAfter returns the sorted intervals that end after the given time.
+func (in intervals) endingAfter(at time.Duration) intervals {
 	i, _ := slices.BinarySearchFunc(in, at+1, func(x interval, t time.Duration) int { return cmp.Compare(x.end, t) })
 	return in[i:]
 }
 
-// denied returns the CPU time in ns that the union of the sorted intervals denied during a period.
-func (in intervals) denied(p trace.Period) (total float64) {
+// deniedDuring returns the CPU time in ns that the union of the sorted intervals denied during a period.
+func (in intervals) deniedDuring(p trace.Period) (total float64) {
 	end := p.Start + p.Length
-	in = in.after(p.Start)
-	in = in[:len(in)-len(in.after(end+p.Length))] // No interval is longer than a period.
+	in = in.endingAfter(p.Start)
+	in = in[:len(in)-len(in.endingAfter(end+p.Length))] // No interval is longer than a period.
+
+	// Split the period wherever an interval begins or ends. In each piece, the interval with the most CPUs counts.
 	for from := p.Start; from < end; {
-		to, cpus := end, float32(0)
+		to := end
+		var cpus float32
 		for _, i := range in {
 			switch {
 			case i.start() > from:
 				to = min(to, i.start())
 			case i.end > from:
-				to, cpus = min(to, i.end), max(cpus, i.cpus)
+				to = min(to, i.end)
+				cpus = max(cpus, i.cpus)
 			}
 		}
-		total, from = total+float64(cpus)*float64(to-from), to
+		total += float64(cpus) * float64(to-from)
+		from = to
 	}
 	return total
 }

@@ -66,7 +66,7 @@ func TestUnionOfRandomIntervals(t *testing.T) {
 		for _, cpus := range cpusAt[start : start+100] {
 			want += cpus
 		}
-		got := sorted.denied(trace.Period{Start: time.Duration(start) * ms, Length: limit.Period})
+		got := sorted.deniedDuring(trace.Period{Start: time.Duration(start) * ms, Length: limit.Period})
 		assert.InDelta(t, want, got/float64(ms), 0.001)
 	}
 }

@@ -24,8 +24,8 @@ type Needed struct {
 	Untold float64
 }
 
-// bucket returns the index of the bucket for a limit; 0 is the zero bucket.
-func bucket(cores float64) int {
+// bucketOf returns the index of the bucket for a limit; 0 is the zero bucket.
+func bucketOf(cores float64) int {
 	return int(max(0, math.Ceil((math.Log2(cores)-Lowest)*(1<<Schema))))
 }
 
@@ -59,11 +59,13 @@ func (n Needed) rounded() Needed {
 // with known demand count. The result corresponds to 1 - histogram_fraction(0, cores, …) in PromQL.
 // It is 0 if there are no periods.
 func (n Needed) Above(cores float64) float64 {
-	at := (math.Log2(cores) - Lowest) * (1 << Schema)
+	position := (math.Log2(cores) - Lowest) * (1 << Schema) // a fractional bucket index
+
 	var throttled, all float64
 	for i, periods := range n.Periods {
+		shareAbove := min(1, max(0, float64(i)-position))
 		all += periods
-		throttled += periods * min(1, max(0, float64(i)-at))
+		throttled += periods * shareAbove
 	}
 	if all == 0 {
 		return 0
@@ -83,12 +85,17 @@ func (n Needed) Enough(share float64) (float64, bool) {
 	if all == 0 {
 		return 0, known
 	}
-	left := share * all
+
+	// Go down from the highest bucket until no more periods may be throttled.
+	allowed := share * all
 	for i := len(n.Periods) - 1; i > 0; i-- {
-		if periods := n.Periods[i]; periods > 0 && periods >= left {
-			return math.Exp2(Lowest + (float64(i)-left/periods)/(1<<Schema)), known
+		periods := n.Periods[i]
+		if periods > 0 && periods >= allowed {
+			position := float64(i) - allowed/periods // a fractional bucket index
+			return math.Exp2(Lowest + position/(1<<Schema)), known
 		}
-		left -= n.Periods[i]
+		allowed -= periods
 	}
+
 	return math.Exp2(Lowest), known
 }

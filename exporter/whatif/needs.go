@@ -16,7 +16,8 @@ const (
 	// window is the length of an observation. Two minutes are enough to include a spike that occurs
 	// once a minute. After a change of the limit and after the startup, the first window has the
 	// shorter length firstWindow.
-	window, firstWindow = 2 * time.Minute, time.Minute
+	window      = 2 * time.Minute
+	firstWindow = time.Minute
 	// minPeriods is the smallest number of periods from which a ratio is predicted. In fewer periods, a
 	// share of 1% can't be distinguished from chance.
 	minPeriods = 60
@@ -64,17 +65,22 @@ func (n *Needs) Add(p trace.Period, startup bool, b Bounds) { n.add(p, startup, 
 // timer is offset. If that sum is higher than the container's limit, the period is scaled down to
 // the container's part of the sum.
 func (n *Needs) AddPod(p trace.Period) {
-	if !n.Open() || p.Length != n.own.length || p.Quota == 0 || n.own.quota == 0 || n.pod.count > 0 && p.Start < n.pod.latest+p.Length/2 {
+	isComparable := n.Open() && p.Length == n.own.length && p.Quota != 0 && n.own.quota != 0
+	isDuplicate := n.pod.count > 0 && p.Start < n.pod.latest+p.Length/2
+	if !isComparable || isDuplicate {
 		return
 	}
-	if cores := float64(p.Quota) / float64(p.Length); !event.SameLimit(cores, n.own.cores()) {
+
+	if cores := limitOf(p); !event.SameLimit(cores, n.own.cores()) {
 		if cores < n.own.cores() {
 			return
 		}
 		part := n.own.cores() / cores
-		p.Used, p.Denied = time.Duration(part*float64(p.Used)), time.Duration(part*float64(p.Denied))
+		p.Used = time.Duration(part * float64(p.Used))
+		p.Denied = time.Duration(part * float64(p.Denied))
 		n.podShared = true
 	}
+
 	p.Quota = n.own.quota
 	n.pod.add(p)
 	n.union.add(p)
@@ -93,46 +99,70 @@ func (n *Needs) AddSecond(at time.Duration, second trace.Period, periods, thrott
 	if periods <= 0 {
 		return
 	}
-	free, usedThrottled := time.Duration(periods-throttled), min(time.Duration(throttled)*second.Quota, second.Used)
+
+	unthrottled := time.Duration(periods - throttled)
+	usedThrottled := min(time.Duration(throttled)*second.Quota, second.Used)
+
 	for i := range periods {
-		p := trace.Period{Start: at - time.Duration(periods-i)*second.Length, Quota: second.Quota, Length: second.Length, Throttled: i < throttled}
+		p := trace.Period{
+			Start:     at - time.Duration(periods-i)*second.Length,
+			Quota:     second.Quota,
+			Length:    second.Length,
+			Throttled: i < throttled,
+		}
 		if p.Throttled {
-			p.Used, p.Denied = usedThrottled/time.Duration(throttled), second.Denied/time.Duration(throttled)
+			p.Used = usedThrottled / time.Duration(throttled)
+			p.Denied = second.Denied / time.Duration(throttled)
 		} else {
-			p.Used = (second.Used - usedThrottled) / free
+			p.Used = (second.Used - usedThrottled) / unthrottled
 		}
 		n.add(p, startup, true, b)
 	}
 }
 
+// add adds a period to the open window. It first closes that window if the window is full, or was
+// measured under other conditions. A coarse period is derived from one-second values of cpu.stat.
 func (n *Needs) add(p trace.Period, startup, coarse bool, b Bounds) {
 	if p.Length <= 0 || p.Quota < 0 {
 		return
 	}
+
 	otherQuota := p.Quota != n.own.quota || p.Length != n.own.length
 	if n.Open() {
+		otherConditions := otherQuota || b != n.bounds || startup != n.startup || coarse != n.coarse
 		switch {
 		case p.Start-n.own.first >= n.windowLength():
 			n.Close()
-		case otherQuota || b != n.bounds || startup != n.startup || coarse != n.coarse:
-			n.close(n.own.latest-n.own.first >= firstWindow-n.own.length)
+		case otherConditions:
+			isLongEnough := n.own.latest-n.own.first >= firstWindow-n.own.length
+			n.closeWindow(isLongEnough)
 		case p.Start < n.own.latest+p.Length/2:
 			return // a duplicate of the previous period
 		}
 	}
-	if cores := float64(p.Quota) / float64(p.Length); otherQuota && n.own.length > 0 && !event.SameLimit(n.own.cores(), cores) {
-		n.changeLimit(n.own.cores(), cores)
+
+	hadPeriods := n.own.length > 0
+	limitChanged := otherQuota && hadPeriods && !event.SameLimit(n.own.cores(), limitOf(p))
+	if limitChanged {
+		n.changeLimit(n.own.cores(), limitOf(p))
 	} else if b.Burst != n.bounds.Burst { // a new cpu.max.burst also changes the limit, but its effect is not predicted
-		n.last, n.sparse, n.pending = nil, nil, nil
+		n.last = nil
+		n.sparse = nil
+		n.pending = nil
 	}
+
 	if !n.Open() {
-		n.bounds, n.startup, n.coarse = b, startup, coarse
+		n.bounds = b
+		n.startup = startup
+		n.coarse = coarse
 	}
 	n.own.add(p)
 }
 
 func (n *Needs) windowLength() time.Duration {
-	if n.last == nil || !n.startup && n.running.periods == 0 {
+	firstAtThisLimit := n.last == nil
+	firstAfterStartup := !n.startup && n.running.periods == 0
+	if firstAtThisLimit || firstAfterStartup {
 		return firstWindow
 	}
 	return window
@@ -149,10 +179,17 @@ func (n *Needs) changeLimit(from, to float64) {
 			c.Prediction = n.predict(to)
 		}
 	}
-	c.Cores, n.last, n.sparse, n.pending = to, nil, nil, c
-	if raised := from > 0 && (to == 0 || to > from); !raised {
+	c.Cores = to
+
+	n.pending = c
+	n.last = nil
+	n.sparse = nil
+
+	raisedOrRemoved := from > 0 && (to == 0 || to > from)
+	if !raisedOrRemoved {
 		return
 	}
+
 	// A container starts only once. If the startup has a separate recommendation, keep its
 	// measurement, because no later measurement can replace it.
 	if n.phases.Startup == 0 || n.phases.Running == 0 {
@@ -167,7 +204,7 @@ func (n *Needs) Open() bool { return n.own.count > 0 }
 // Close ends the current window, if there is one, and adds its periods to the histograms.
 func (n *Needs) Close() {
 	if n.Open() {
-		n.close(true)
+		n.closeWindow(true)
 	}
 }
 
@@ -182,39 +219,62 @@ func (n *Needs) End() {
 	n.Close()
 }
 
-// close ends the current window. An incomplete window yields no prediction, because a few
+// closeWindow ends the current window. An incomplete window yields no prediction, because a few
 // consecutive periods are not representative.
-func (n *Needs) close(whole bool) {
+func (n *Needs) closeWindow(whole bool) {
+	o := n.takeWindow()
+	n.Windows++
+	n.addToHistograms(&o)
+	if !whole {
+		return
+	}
+
+	n.setLast(&o)
+	if n.pending != nil && n.last.Periods >= minPeriods {
+		n.pending.Measured = n.last.Measured
+		n.check = n.pending
+		n.pending = nil
+	}
+
+	passed := n.held.advanceClock(n.own.first, n.own.latest)
+	n.recommend(passed)
+}
+
+// takeWindow evaluates the periods of the open window, and then discards these periods.
+func (n *Needs) takeWindow() Observation {
 	if n.podShared && n.pod.throttled == 0 { // the pod's periods show the usage of other containers too
 		n.pod.reset()
 	}
 	n.podShared = false
-	o := observeInPod(n.own.periods(), n.pod.periods(), n.union.take(n.own.latest+n.own.length), n.bounds)
-	o.uncertain = o.uncertain || n.coarse && !o.Enough && !o.Backlog // one-second values hide the size of bursts
+
+	end := n.own.latest + n.own.length
+	o := observeInPod(n.own.decodePeriods(), n.pod.decodePeriods(), n.union.take(end), n.bounds)
+	if n.coarse && !o.Enough && !o.Backlog {
+		o.uncertain = true // one-second values hide the size of bursts
+	}
+
 	n.own.reset()
 	n.pod.reset()
-	n.Windows++
+
+	return o
+}
+
+// addToHistograms counts a window's periods, either for the startup or for the time after it.
+func (n *Needs) addToHistograms(o *Observation) {
 	needed := o.Needed.rounded()
 	if o.Backlog {
 		n.Backlog = n.Backlog.plus(needed, 1)
 		needed = Needed{Untold: float64(o.Periods)}
 	}
+
 	if n.startup {
 		n.Startup = n.Startup.plus(needed, 1)
-		n.starting.add(&o, 1)
+		n.starting.add(o, 1)
 	} else {
+		decay := math.Exp2(-float64(window) / float64(halfLife))
 		n.Running = n.Running.plus(needed, 1)
-		n.running.add(&o, math.Exp2(-float64(window)/float64(halfLife)))
+		n.running.add(o, decay)
 	}
-	if !whole {
-		return
-	}
-	n.setLast(&o)
-	if n.pending != nil && n.last.Periods >= minPeriods {
-		n.pending.Measured = n.last.Measured
-		n.check, n.pending = n.pending, nil
-	}
-	n.recommend(n.held.elapsed(n.own.first, n.own.latest))
 }
 
 // setLast makes a window the basis of predictions. If the container rarely runs, its windows are
@@ -223,11 +283,16 @@ func (n *Needs) setLast(o *Observation) {
 	if o.Periods < minPeriods && n.sparse != nil {
 		o = n.sparse.plus(o)
 	}
-	n.sparse = nil
-	if o.Periods < minPeriods {
+
+	hasEnoughPeriods := o.Periods >= minPeriods
+	if hasEnoughPeriods {
+		n.sparse = nil
+	} else {
 		n.sparse = o
 	}
-	if n.sparse == nil || n.last == nil || n.last.Periods < minPeriods {
+
+	lastIsUsable := n.last != nil && n.last.Periods >= minPeriods
+	if hasEnoughPeriods || !lastIsUsable {
 		n.last = o
 	}
 }

@@ -12,13 +12,14 @@ import (
 const (
 	// Target is the highest acceptable share of throttled periods.
 	Target = limit.Budget
-	// minClear is the smallest share of periods that must be outside of episodes. Below that share,
+	// minShareOutside is the smallest share of periods that must be outside of episodes. Below that share,
 	// the demand is unknown.
-	minClear = 0.25
+	minShareOutside = 0.25
 	// An episode with at least longEpisode throttled periods raises the recommendation to cover the
 	// threads that were runnable throughout the episode. An episode with at least shortEpisode
 	// throttled periods does not raise the recommendation, but can mark it as an intermediate step.
-	longEpisode, shortEpisode = 3, 2
+	longEpisode  = 3
+	shortEpisode = 2
 	// tolerable applies if the work turns out to be bounded by time. A limit then still counts as
 	// enough if it throttles at most this share of periods.
 	tolerable = 0.05
@@ -31,7 +32,8 @@ const (
 	// These constants detect an unstable prediction. The limit is raised and lowered by the
 	// fraction `blur`. If the two resulting ratios differ by more than `spread`, nothing is
 	// predicted.
-	blur, spread = 0.15, 0.15
+	blur   = 0.15
+	spread = 0.15
 	// ambiguous limits the uncertainty from time-bounded work. If such work would raise the ratio
 	// by more than this value, nothing is predicted. A smaller increase only widens the
 	// prediction's interval.
@@ -39,7 +41,9 @@ const (
 	// These constants set the width of a prediction's interval. The interval covers the ratios at
 	// limits that are higher and lower by the fraction `doubt`. It is then widened by `z` standard
 	// errors, and by the fixed amount `slack`.
-	doubt, z, slack = 0.25, 1.64, 0.03
+	doubt = 0.25
+	z     = 1.64
+	slack = 0.03
 )
 
 // Observation is the result of evaluating periods at one limit.
@@ -59,7 +63,7 @@ type Observation struct {
 	Mean     float64 // cores used on average, including idle periods
 	Peak     float64 // highest demand of a period, in cores
 
-	covering   Needed  // like Needed, but also covers time-bounded work; see timeline.sustained
+	covering   Needed  // like Needed, but also covers time-bounded work; see timeline.sustainedDemand
 	wholeCores float64 // the fewest whole cores that cover the periods, apart from helper threads
 	highest    float64 // a limit above this many cores throttles no period
 	readyCPUs  float64 // see countReadyCPUs
@@ -73,93 +77,126 @@ type Observation struct {
 // not be empty. The resulting histogram matches a replay: at any limit, the replay throttles the
 // share of periods that needed more than that limit. A higher limit never throttles more than a
 // lower limit, and a limit below the mean usage eventually throttles every period.
-func Observe(ps []trace.Period, b Bounds) Observation { return observe(ps, nil, nil, b) }
+func Observe(ps []trace.Period, b Bounds) Observation { return observeCgroup(ps, nil, nil, b) }
 
 // observeInPod is like Observe, but also takes the periods of the pod's cgroup, and the throttled
 // intervals of all cgroups that enforce the limit. A burst can be split between two periods of one
 // cgroup, and fall into a single period of the other cgroup. The periods of both cgroups are
 // therefore replayed, and the higher need counts.
 func observeInPod(ps, pod []trace.Period, union intervals, b Bounds) Observation {
-	o := observe(ps, pod, union, b)
+	o := observeCgroup(ps, pod, union, b)
 	if len(pod) <= min(len(ps)/2, minPeriods) { // too few periods to be representative
 		return o
 	}
-	other := observe(pod, ps, union, b)
-	if other.need() > o.need() {
+
+	other := observeCgroup(pod, ps, union, b)
+	if other.recommendAlone() > o.recommendAlone() {
 		o, other = other, o
 	}
 	if other.Measured > o.Measured {
-		o.Measured, o.Enough, o.brief = other.Measured, o.Enough && other.Enough, other.brief*o.Periods/other.Periods
+		o.Measured = other.Measured
+		o.Enough = o.Enough && other.Enough
+		o.brief = other.brief * o.Periods / other.Periods
 	}
+
 	return o
 }
 
-// need returns the limit that the observation alone would lead to, in cores.
-func (o *Observation) need() float64 {
+// recommendAlone returns the limit that the observation alone would lead to, in cores.
+func (o *Observation) recommendAlone() float64 {
 	var p phase
 	p.add(o, 1)
 	return p.recommend(Target).cores
 }
 
-// observe replays the periods of one cgroup. The second argument holds the other cgroup's periods.
-func observe(ps, other []trace.Period, union intervals, b Bounds) Observation {
-	t, last := gridInPod(ps, other, union), ps[len(ps)-1]
-	length, quota := float64(last.Length), float64(last.Quota)
+// observeCgroup replays the periods of one cgroup. The second argument holds the other cgroup's periods.
+func observeCgroup(ps, other []trace.Period, union intervals, b Bounds) Observation {
+	t := gridInPod(ps, other, union)
+	last := ps[len(ps)-1]
+	length := float64(last.Length)
+	quota := float64(last.Quota)
+
 	o := Observation{
-		Backlog: t.clear < minClear, Cores: quota / length, Periods: t.counted, Window: last.Start + last.Length - ps[0].Start,
-		Measured: ratio(t.cut, t.counted), Enough: ratio(t.cut-t.brief, t.counted) <= Target, Mean: t.mean / length, brief: t.brief,
+		Backlog:  t.shareOutside < minShareOutside,
+		Cores:    quota / length,
+		Periods:  t.counted,
+		Window:   last.Start + last.Length - ps[0].Start,
+		Measured: ratio(t.throttled, t.counted),
+		Enough:   ratio(t.throttled-t.brief, t.counted) <= Target,
+		Mean:     t.mean / length,
+		brief:    t.brief,
 	}
 	o.readyCPUs = min(float64(b.CPUs), max(countReadyCPUs(ps), countReadyCPUs(other)))
-	cpus, rate := float64(max(b.CPUs, 1)), t.arrivalRate(length)
+
+	cpus := float64(max(b.CPUs, 1))
+	rate := t.arrivalRate(length)
 	if o.Backlog {
 		busy := min(cpus, limit.BusyCPUs(t.medianWanted()/length))
 		o.granted = min(busy, limit.MaxStep(o.Cores))
 		o.uncertain = o.granted < busy
-		cpus, rate = o.granted, 0
+		cpus = o.granted
+		rate = 0
 		t.keepBusy(cpus * length)
 	}
-	r := replayer{length: length, burst: float64(b.Burst), most: cpus * length}
-	demand := t.demand(rate, r.most)
-	o.Peak, o.Needed = slices.Max(demand)/length, r.histogram(demand, t.mean, t.counted)
-	o.cover(&t, r, demand)
+
+	r := replayer{length: length, burst: float64(b.Burst), maxUsage: cpus * length}
+	demand := t.demand(rate, r.maxUsage)
+	o.Peak = slices.Max(demand) / length
+	o.Needed = r.histogram(demand, t.mean, t.counted)
+	o.coverTimeBoundWork(&t, r, demand)
 	return o
 }
 
-// cover sets the fields covering, highest, wholeCores and uncertain. A recommendation needs these
+// coverTimeBoundWork sets the fields covering, highest, wholeCores and uncertain. A recommendation needs these
 // fields in addition to the best estimate of the demand.
-func (o *Observation) cover(t *timeline, r replayer, demand []float64) {
+func (o *Observation) coverTimeBoundWork(t *timeline, r replayer, demand []float64) {
 	o.covering = o.Needed
 	minThrottled := longEpisode
 	if t.queue {
 		minThrottled = spikeEpisode
 	}
-	sustained := t.sustained(demand, minThrottled, min(r.most, limit.MaxStep(o.Cores)*r.length), r.length)
+	maxRaised := min(r.maxUsage, limit.MaxStep(o.Cores)*r.length)
+	sustained := t.sustainedDemand(demand, minThrottled, maxRaised, r.length)
 	if !slices.Equal(sustained, demand) {
 		o.covering = r.histogram(sustained, t.mean, t.counted)
 	}
-	o.highest, o.wholeCores = min(slices.Max(sustained), r.most)/r.length, r.wholeCores(o.covering, sustained)
+
+	o.highest = min(slices.Max(sustained), r.maxUsage) / r.length
+	o.wholeCores = r.wholeCores(o.covering, sustained)
 	if o.Enough || o.Backlog {
 		return
 	}
+
 	// The estimate may be too low, so wholeCores must be at least the number of cores that the
 	// throttled threads could use.
 	threads := limit.BusyCPUs(t.medianWanted() / r.length)
-	o.wholeCores, o.parallel = max(o.wholeCores, threads), threads > 1
+	o.wholeCores = max(o.wholeCores, threads)
+	o.parallel = threads > 1
+
 	needed, _ := o.covering.Enough(Target)
 	recommended := limit.WithMargin(min(withEstimateMargin(needed, o.Measured), o.wholeCores))
-	o.uncertain = r.throttled(t.sustained(demand, shortEpisode, r.most, r.length), recommended) > tolerable
+	worstCase := t.sustainedDemand(demand, shortEpisode, r.maxUsage, r.length)
+	o.uncertain = r.throttledShare(worstCase, recommended) > tolerable
 }
 
 // plus combines two observations at the same limit.
 func (o *Observation) plus(later *Observation) *Observation {
 	sum := *later
-	sum.Periods, sum.Window = o.Periods+later.Periods, o.Window+later.Window
-	earlier := float64(o.Periods) / float64(sum.Periods)
-	sum.Measured += earlier * (o.Measured - later.Measured)
-	sum.Mean += o.Window.Seconds() / sum.Window.Seconds() * (o.Mean - later.Mean)
-	sum.Needed, sum.covering = o.Needed.plus(later.Needed, 1), o.covering.plus(later.covering, 1)
-	sum.Peak, sum.highest, sum.granted = max(o.Peak, later.Peak), max(o.highest, later.highest), max(o.granted, later.granted)
-	sum.Backlog, sum.uncertain = o.Backlog || later.Backlog, o.uncertain || later.uncertain
+	sum.Periods = o.Periods + later.Periods
+	sum.Window = o.Window + later.Window
+
+	earlierShareOfPeriods := float64(o.Periods) / float64(sum.Periods)
+	earlierShareOfTime := o.Window.Seconds() / sum.Window.Seconds()
+	sum.Measured += earlierShareOfPeriods * (o.Measured - later.Measured)
+	sum.Mean += earlierShareOfTime * (o.Mean - later.Mean)
+
+	sum.Needed = o.Needed.plus(later.Needed, 1)
+	sum.covering = o.covering.plus(later.covering, 1)
+	sum.Peak = max(o.Peak, later.Peak)
+	sum.highest = max(o.highest, later.highest)
+	sum.granted = max(o.granted, later.granted)
+	sum.Backlog = o.Backlog || later.Backlog
+	sum.uncertain = o.uncertain || later.uncertain
 	sum.readyCPUs = max(o.readyCPUs, later.readyCPUs)
 	return &sum
 }
@@ -170,18 +207,27 @@ func (o *Observation) plus(later *Observation) *Observation {
 // run in every period. The result may be too low or too high.
 func Bound(cores, throttled, denied float64) float64 {
 	periods := 1 / limit.Period.Seconds()
-	return limit.Counters{Limit: cores, Periods: periods, ThrottledPeriods: throttled * periods, ThrottledSeconds: denied}.NextLimit(0).Cores
+	counters := limit.Counters{
+		Limit:            cores,
+		Periods:          periods,
+		ThrottledPeriods: throttled * periods,
+		ThrottledSeconds: denied,
+	}
+	return counters.NextLimit(0).Cores
 }
 
 // Enough reports whether a container's limit is enough, judging from totals alone. The arguments
 // are the share of throttled periods, and the mean throttled time per throttled period (0 if
 // unknown).
 func Enough(throttled float64, throttledFor time.Duration) bool {
-	return throttled <= Target || throttled <= maxBriefShare && throttledFor > 0 && throttledFor.Seconds() < limit.BriefShare*limit.Period.Seconds()
+	isBrief := throttledFor > 0 && throttledFor.Seconds() < limit.BriefShare*limit.Period.Seconds()
+	isBriefAndRare := isBrief && throttled <= maxBriefShare
+
+	return throttled <= Target || isBriefAndRare
 }
 
-// above is like [Needed.Above], but returns exactly 0 for a limit that covers the highest demand.
-func (o *Observation) above(n Needed, cores float64) float64 {
+// shareAbove is like [Needed.Above], but returns exactly 0 for a limit that covers the highest demand.
+func (o *Observation) shareAbove(n Needed, cores float64) float64 {
 	if o.highest > 0 && cores >= o.highest {
 		return 0
 	}
@@ -194,34 +240,54 @@ func (o *Observation) At(cores float64) Prediction {
 	if o.Cores > 0 {
 		p.Multiple = cores / o.Cores
 	}
-	above := func(cores float64) float64 { return o.above(o.Needed, cores) }
-	low, high := above(cores*(1+doubt)), above(cores/(1+doubt))
+
+	ratioAt := func(cores float64) float64 { return o.shareAbove(o.Needed, cores) }
+	low := ratioAt(cores * (1 + doubt))
+	high := ratioAt(cores / (1 + doubt))
 	switch {
 	case o.Backlog && (cores < o.granted || o.uncertain):
 		p.Outcome = Saturated
 		return p
 	case o.Backlog: // the threads can't use more than their CPUs
-		if high = 0; cores < limit.Cover(o.granted) {
+		high = 0
+		if cores < limit.Cover(o.granted) {
 			high = maxBriefShare
 		}
-	case math.Abs(cores-o.Mean) < edge*o.Mean, above(cores/(1+blur))-above(cores*(1+blur)) > spread:
+	case o.isUnstableAt(cores):
 		return p
 	case cores > o.Cores:
-		ifTimeBound := o.above(o.covering, cores)
-		if ifTimeBound-above(cores) > ambiguous {
+		ifTimeBound := o.shareAbove(o.covering, cores)
+		if ifTimeBound-ratioAt(cores) > ambiguous {
 			return p
 		}
 		high = max(high, ifTimeBound)
 	}
-	p.Outcome, p.Ratio = Predicted, above(cores)
-	p.Low, _ = wilson(low, o.Periods)
-	_, p.High = wilson(high, o.Periods)
-	p.Low, p.High = max(0, min(p.Low-slack, p.Ratio)), min(1, max(p.High+slack, p.Ratio))
+
+	p.Outcome = Predicted
+	p.Ratio = ratioAt(cores)
+
+	low, _ = wilsonInterval(low, o.Periods)
+	_, high = wilsonInterval(high, o.Periods)
+	p.Low = max(0, min(low-slack, p.Ratio))
+	p.High = min(1, max(high+slack, p.Ratio))
 	return p
 }
 
-// wilson returns the Wilson score interval, at z standard errors, for a share of n periods.
-func wilson(share float64, n int) (low, high float64) {
+// isUnstableAt reports whether a small error in the measurements would change the prediction for a limit a lot.
+func (o *Observation) isUnstableAt(cores float64) bool {
+	isNearMeanUsage := math.Abs(cores-o.Mean) < edge*o.Mean
+	if isNearMeanUsage {
+		return true
+	}
+
+	atLowerLimit := o.shareAbove(o.Needed, cores/(1+blur))
+	atHigherLimit := o.shareAbove(o.Needed, cores*(1+blur))
+
+	return atLowerLimit-atHigherLimit > spread
+}
+
+// wilsonInterval returns the Wilson score interval, at z standard errors, for a share of n periods.
+func wilsonInterval(share float64, n int) (low, high float64) {
 	m := float64(n)
 	center := (share + z*z/(2*m)) / (1 + z*z/m)
 	half := z / (1 + z*z/m) * math.Sqrt(share*(1-share)/m+z*z/(4*m*m))

@@ -73,7 +73,7 @@ func TestNeededIsTheShareThatReplayThrottles(t *testing.T) {
 		known++
 		tr := grid(ps)
 		demand, length, share := tr.demand(tr.arrivalRate(100e6), 200e6), 100e6, 0.0
-		for i := bucket(2); i > bucket(o.Mean); i-- {
+		for i := bucketOf(2); i > bucketOf(o.Mean); i-- {
 			quota := math.Exp2(Lowest+float64(i-1)/(1<<Schema)) * length
 			share = max(share, ratio(replay(demand, quota, 0, 200e6)))
 			assert.InDelta(t, share, o.Needed.Above(quota/length), 1e-9, "seed %d, %g ns", seed, quota)
@@ -93,7 +93,7 @@ func TestProperties(t *testing.T) {
 			for _, s := range tr.slots {
 				used += s.used
 			}
-			for _, rate := range []float64{0, tr.free, tr.mean} {
+			for _, rate := range []float64{0, tr.meanOutside, tr.mean} {
 				demand := tr.demand(rate, most)
 				for _, d := range demand {
 					require.GreaterOrEqual(t, d, -1e-3)

@@ -19,7 +19,9 @@ func (r recommendation) higher(o recommendation) recommendation {
 	if o.cores > r.cores {
 		return o
 	}
-	r.step = r.step || o.step && o.cores == r.cores
+	if o.step && o.cores == r.cores {
+		r.step = true
+	}
 	return r
 }
 
@@ -59,22 +61,27 @@ func (t tally) withinBudget() bool { return t.throttled-t.brief <= Target*t.peri
 // add adds a window. It first multiplies the weight of the earlier windows by the given decay
 // factor.
 func (p *phase) add(o *Observation, keep float64) {
+	p.decay(keep)
+
 	periods := float64(o.Periods)
-	p.covering = Needed{}.plus(p.covering, keep)
-	for _, count := range []*float64{&p.periods, &p.estimated, &p.estimatedThrottled, &p.uncertain, &p.parallelThrottled, &p.backlogPeriods, &p.present.periods, &p.present.throttled, &p.present.brief} {
-		*count *= keep
-	}
+	p.periods += periods
+
 	if !event.SameLimit(p.present.cores, o.Cores) {
 		p.present = tally{}
 	}
-	p.periods += periods
-	p.present = tally{o.Cores, p.present.periods + periods, p.present.throttled + math.Round(o.Measured*periods), p.present.brief + float64(o.brief)}
+	p.present.cores = o.Cores
+	p.present.periods += periods
+	p.present.throttled += math.Round(o.Measured * periods)
+	p.present.brief += float64(o.brief)
+
 	if o.Backlog {
 		p.backlogPeriods += periods
-		p.backlog = p.backlog.higher(recommendation{limit.Cover(o.granted), o.uncertain})
+		p.backlog = p.backlog.higher(recommendation{cores: limit.Cover(o.granted), step: o.uncertain})
 		return
 	}
-	p.covering, p.wholeCores = p.covering.plus(o.covering, 1), max(p.wholeCores, o.wholeCores)
+
+	p.covering = p.covering.plus(o.covering, 1)
+	p.wholeCores = max(p.wholeCores, o.wholeCores)
 	if o.uncertain {
 		p.uncertain += periods
 	}
@@ -87,13 +94,30 @@ func (p *phase) add(o *Observation, keep float64) {
 	}
 }
 
+// decay multiplies all counts of periods by the given factor.
+func (p *phase) decay(keep float64) {
+	p.covering = Needed{}.plus(p.covering, keep)
+	p.periods *= keep
+	p.estimated *= keep
+	p.estimatedThrottled *= keep
+	p.uncertain *= keep
+	p.parallelThrottled *= keep
+	p.backlogPeriods *= keep
+	p.present.periods *= keep
+	p.present.throttled *= keep
+	p.present.brief *= keep
+}
+
 // withEstimateMargin adds a margin to an estimate of the needed limit. The second argument is the
 // share of throttled periods in the windows behind the estimate. The margin is 0 if that share
 // equals Target, and grows to 30% as the share reaches the constant tolerable. The margin never
 // raises the limit above two cores, because the estimate tends to be too high for more than two
 // threads.
 func withEstimateMargin(needed, throttled float64) float64 {
-	const margin, upTo = 0.3, 2
+	const (
+		margin = 0.3
+		upTo   = 2
+	)
 	weight := min(1, max(0, throttled-Target)/(tolerable-Target))
 	return max(needed, min(needed*(1+margin*weight), upTo))
 }
@@ -103,22 +127,27 @@ func withEstimateMargin(needed, throttled float64) float64 {
 // the margin for whole cores.
 func (p *phase) recommend(share float64) (r recommendation) {
 	if needed, _ := p.covering.Enough(share); needed > 0 && share < 1 {
-		most := p.wholeCores
-		if needed <= 1 && p.parallelThrottled <= share*p.periods {
-			most = min(most, 1) // One unusual window must not let the margin exceed what one thread can use.
+		ceiling := p.wholeCores
+		singleThreaded := needed <= 1 && p.parallelThrottled <= share*p.periods
+		if singleThreaded {
+			ceiling = min(ceiling, 1) // One unusual window must not let the margin exceed what one thread can use.
 		}
 		if p.estimated > 0 && !p.present.withinBudget() {
 			needed = withEstimateMargin(needed, p.estimatedThrottled/p.estimated)
 		}
-		r = recommendation{limit.WithMargin(min(needed, most)), p.uncertain > p.estimated/2}
+		mostlyUncertain := p.uncertain > p.estimated/2
+		r = recommendation{cores: limit.WithMargin(min(needed, ceiling)), step: mostlyUncertain}
 	}
+
 	if p.backlogPeriods > share*p.periods {
 		r = r.higher(p.backlog)
 	}
-	if at := p.present; at.cores > 0 && at.withinBudget() {
-		enough := at.cores
-		if at.throttled > Target*at.periods {
-			enough = limit.Cover(at.cores)
+
+	if present := p.present; present.cores > 0 && present.withinBudget() {
+		enough := present.cores
+		oftenBrieflyThrottled := present.throttled > Target*present.periods
+		if oftenBrieflyThrottled {
+			enough = limit.Cover(present.cores)
 		}
 		r = recommendation{cores: min(r.cores, enough)}
 	}

@@ -20,7 +20,7 @@ func (t *timeline) isRequestQueue(cores float64) bool {
 	)
 
 	episodes := t.episodes()
-	if len(episodes) < minEpisodes || t.clear < minClear || cores > maxLimit {
+	if len(episodes) < minEpisodes || t.shareOutside < minShareOutside || cores > maxLimit {
 		return false
 	}
 
@@ -31,7 +31,7 @@ func (t *timeline) isRequestQueue(cores float64) bool {
 		}
 	}
 
-	worksBetweenEpisodes := t.free >= minFreeUsage*t.mean
+	worksBetweenEpisodes := t.meanOutside >= minFreeUsage*t.mean
 	oftenRecoversAtOnce := ratio(single, len(episodes)) >= minSingleShare
 	return worksBetweenEpisodes && oftenRecoversAtOnce
 }

@@ -26,9 +26,9 @@ type heldLimit struct {
 	updated time.Duration // start of the last period of the previous window
 }
 
-// elapsed returns the time since the previous window. The arguments are the start times of the
+// advanceClock returns the time since the previous window. The arguments are the start times of the
 // current window's first and last period.
-func (h *heldLimit) elapsed(first, latest time.Duration) time.Duration {
+func (h *heldLimit) advanceClock(first, latest time.Duration) time.Duration {
 	if h.updated == 0 {
 		h.updated = first
 	}
@@ -41,41 +41,56 @@ func (h *heldLimit) elapsed(first, latest time.Duration) time.Duration {
 // container has run for a day at the held limit or higher, or it has stayed within the budget for a
 // week at a lower limit.
 func (h *heldLimit) update(fresh recommendation, present tally, passed time.Duration) {
-	const proof, lowerLimitFactor = 24 * time.Hour, 7
-	followed := present.cores == 0 || present.cores >= h.cores || event.SameLimit(present.cores, h.cores) || limit.OnlyMarginMissing(present.cores, h.cores)
+	const (
+		proof            = 24 * time.Hour
+		lowerLimitFactor = 7
+	)
+
+	unlimited := present.cores == 0
+	reachesHeldLimit := present.cores >= h.cores ||
+		event.SameLimit(present.cores, h.cores) ||
+		limit.OnlyMarginMissing(present.cores, h.cores)
 	switch {
-	case followed:
+	case unlimited, reachesHeldLimit:
 		h.proven += passed
 	case present.withinBudget():
 		h.proven += passed / lowerLimitFactor
 	default:
 		h.proven = 0
 	}
+
 	if fresh.cores == 0 {
 		return
 	}
 	if fresh.cores > h.cores || h.proven >= proof {
-		h.cores, h.proven = fresh.cores, 0
+		h.cores = fresh.cores
+		h.proven = 0
 	}
 	h.step = fresh.step
 }
 
 // recommend updates the recommendations after a window.
 func (n *Needs) recommend(passed time.Duration) {
-	startup, running := n.startupLimit(), n.bounded(n.running.recommend(Target))
+	startup := n.startupLimit()
+	running := n.applyBounds(n.running.recommend(Target))
 	fresh := running.higher(startup)
+
+	startupNeedsMore := running.cores > 0 && limit.TooLow(running.cores, startup.cores, false)
+	onlyStartupIsKnown := running.cores == 0 && n.startupExceeded()
 	n.phases = Phases{Running: running.cores}
 	switch {
 	case n.Batch:
 		n.phases.Running = fresh.cores
-	case running.cores > 0 && limit.TooLow(running.cores, startup.cores, false), running.cores == 0 && n.startupExceeded():
+	case startupNeedsMore, onlyStartupIsKnown:
 		n.phases.Startup = startup.cores
 	}
+
 	present := n.running.present
 	if n.startup {
 		present = n.starting.present
 	}
 	n.held.update(fresh, present, passed)
+
 	// Recent backlog may still be too rare to raise the recommendation. The recommendation is then
 	// marked as an intermediate step, because it may not be enough for that backlog.
 	if o := n.last; o != nil && o.Backlog && n.held.cores > o.Cores && n.held.cores < o.granted {
@@ -92,23 +107,26 @@ func (n *Needs) startupExceeded() bool {
 // justify a higher limit. However, a lower limit must still keep the startup within its budget.
 func (n *Needs) startupLimit() recommendation {
 	s := &n.starting
+	stillStarting := n.running.periods == 0
 	switch {
 	case s.periods == 0:
 		return recommendation{}
-	case n.Batch || n.startupExceeded() || n.running.periods == 0 && s.present.withinBudget():
-		return n.bounded(s.recommend(Target))
-	case n.running.periods == 0:
+	case n.Batch, n.startupExceeded(), stillStarting && s.present.withinBudget():
+		return n.applyBounds(s.recommend(Target))
+	case stillStarting:
 		return recommendation{} // the throttling may still turn out to be within the budget
 	}
-	cores := s.recommend(max(Target, limit.StartupBudget(n.own.length)/s.periods)).cores
+
+	allowedShare := max(Target, limit.StartupBudget(n.own.length)/s.periods)
+	cores := s.recommend(allowedShare).cores
 	if s.present.cores > 0 {
 		cores = min(cores, s.present.cores)
 	}
-	return n.bounded(recommendation{cores: cores})
+	return n.applyBounds(recommendation{cores: cores})
 }
 
-// bounded adapts a recommendation to the container's CPUs and QoS class.
-func (n *Needs) bounded(r recommendation) recommendation {
+// applyBounds adapts a recommendation to the container's CPUs and QoS class.
+func (n *Needs) applyBounds(r recommendation) recommendation {
 	if highest := limit.Highest(n.bounds.CPUs); r.cores >= highest {
 		r = recommendation{cores: highest} // the container's CPUs can't deliver more than this limit
 	}
@@ -137,7 +155,10 @@ func (n *Needs) Phases() Phases { return n.phases }
 // limit ends the throttling.
 func (n *Needs) predict(cores float64) Prediction {
 	p := n.last.At(cores)
-	if n.held.step && cores > n.last.Cores && p.Outcome == Predicted && (p.Ratio <= Target || event.SameLimit(cores, n.held.cores)) {
+
+	predictsHigherLimit := cores > n.last.Cores && p.Outcome == Predicted
+	suggestsEnough := p.Ratio <= Target || event.SameLimit(cores, n.held.cores)
+	if n.held.step && predictsHigherLimit && suggestsEnough {
 		p = Prediction{Cores: p.Cores, Multiple: p.Multiple, Outcome: Saturated}
 	}
 	return p
@@ -147,16 +168,26 @@ func (n *Needs) predict(cores float64) Prediction {
 func (n *Needs) Result() Result {
 	r := Result{Outcome: TooShort, Recommended: n.held.cores, Step: n.held.step, Check: n.check}
 	if o := n.last; o != nil {
-		r.Cores, r.Periods, r.Window, r.Measured, r.Mean, r.Peak = o.Cores, o.Periods, o.Window, o.Measured, o.Mean, o.Peak
+		r.Cores = o.Cores
+		r.Periods = o.Periods
+		r.Window = o.Window
+		r.Measured = o.Measured
+		r.Mean = o.Mean
+		r.Peak = o.Peak
 		r.ReadyCPUs = o.readyCPUs
 	} else if n.Open() {
-		r.Cores, r.Periods, r.Window = n.own.cores(), n.own.count, n.own.latest+n.own.length-n.own.first
+		r.Cores = n.own.cores()
+		r.Periods = n.own.count
+		r.Window = n.own.latest + n.own.length - n.own.first
 		r.Measured = ratio(n.own.throttled, n.own.count)
 	}
+
 	if n.last == nil || r.Periods < minPeriods {
-		r.Reason = fmt.Sprintf("not known yet: %d periods in %s at this limit, at least %d in %s are needed", r.Periods, r.Window.Round(time.Second), minPeriods, firstWindow)
+		r.Reason = fmt.Sprintf("not known yet: %d periods in %s at this limit, at least %d in %s are needed",
+			r.Periods, r.Window.Round(time.Second), minPeriods, firstWindow)
 		return r
 	}
+
 	if r.Recommended > 0 {
 		r.AtRecommended = n.predict(r.Recommended)
 	}
@@ -167,16 +198,21 @@ func (n *Needs) Result() Result {
 			r.At = append(r.At, p)
 		}
 	}
+
 	if n.last.Backlog {
-		r.Outcome, r.Reason = Saturated, "work is waiting in nearly all periods, so the demand is unknown"
+		r.Outcome = Saturated
+		r.Reason = "work is waiting in nearly all periods, so the demand is unknown"
 		return r
 	}
-	r.Outcome, r.Confidence = Predicted, High
+
+	r.Outcome = Predicted
+	r.Confidence = High
 	switch {
 	case n.coarse:
 		r.Confidence = Low
 	case r.Measured > Target:
 		r.Confidence = Medium
 	}
+
 	return r
 }

@@ -21,7 +21,11 @@ type periodLog struct {
 }
 
 // reset empties the log, but keeps the CPU limit and the allocated buffer.
-func (l *periodLog) reset() { l.count, l.throttled, l.encoded = 0, 0, l.encoded[:0] }
+func (l *periodLog) reset() {
+	l.count = 0
+	l.throttled = 0
+	l.encoded = l.encoded[:0]
+}
 
 // cores returns the limit of the periods, or 0 if they have no limit.
 func (l *periodLog) cores() float64 { return float64(l.quota) / float64(l.length) }
@@ -29,42 +33,58 @@ func (l *periodLog) cores() float64 { return float64(l.quota) / float64(l.length
 // add appends a period. The first period sets the limit.
 func (l *periodLog) add(p trace.Period) {
 	if l.count == 0 {
-		l.quota, l.length, l.first, l.latest = p.Quota, p.Length, p.Start, p.Start
+		l.quota = p.Quota
+		l.length = p.Length
+		l.first = p.Start
+		l.latest = p.Start
 	}
+
 	micros := func(d time.Duration) uint64 { return uint64(max(d, 0) / time.Microsecond) }
-	used := micros(p.Used) << 1
+	slotsSincePrevious := uint64(max(0, p.Start-l.latest+p.Length/2) / p.Length)
+	usedAndFlag := micros(p.Used) << 1
 	if p.Throttled {
-		used |= 1
+		usedAndFlag |= 1
 	}
-	l.encoded = binary.AppendUvarint(l.encoded, uint64(max(0, p.Start-l.latest+p.Length/2)/p.Length))
-	l.encoded = binary.AppendUvarint(l.encoded, used)
+
+	l.encoded = binary.AppendUvarint(l.encoded, slotsSincePrevious)
+	l.encoded = binary.AppendUvarint(l.encoded, usedAndFlag)
 	if p.Throttled {
 		l.throttled++
 		l.encoded = binary.AppendUvarint(l.encoded, micros(p.Denied))
 		l.encoded = binary.AppendUvarint(l.encoded, micros(p.ThrottledFor))
 	}
+
 	l.latest = p.Start
 	l.count++
 }
 
-// periods decodes the log.
-func (l *periodLog) periods() []trace.Period {
+// decodePeriods decodes the log.
+func (l *periodLog) decodePeriods() []trace.Period {
 	all := make([]trace.Period, 0, l.count)
-	rest, start := l.encoded, l.first
+	rest := l.encoded
+	start := l.first
 	next := func() time.Duration {
 		v, size := binary.Uvarint(rest)
 		rest = rest[size:]
 		return time.Duration(v)
 	}
+
 	for len(rest) > 0 {
 		start += next() * l.length
-		used := next()
-		p := trace.Period{Start: start, Quota: l.quota, Length: l.length, Used: used >> 1 * time.Microsecond, Throttled: used&1 > 0}
+		usedAndFlag := next()
+		p := trace.Period{
+			Start:     start,
+			Quota:     l.quota,
+			Length:    l.length,
+			Used:      (usedAndFlag >> 1) * time.Microsecond,
+			Throttled: usedAndFlag&1 > 0,
+		}
 		if p.Throttled {
 			p.Denied = next() * time.Microsecond
 			p.ThrottledFor = next() * time.Microsecond
 		}
 		all = append(all, p)
 	}
+
 	return all
 }
