@@ -52,7 +52,12 @@ type Action struct {
 
 // ActionOf returns the text of a recommendation.
 func ActionOf(r v1alpha1.Recommendation) Action {
-	a := Action{Title: Title(r), Reason: cmp.Or(r.Explanation, r.Reason), Change: workload.Effect(r), Command: cmp.Or(r.Command, r.SourceCommand)}
+	a := Action{
+		Title:   Title(r),
+		Reason:  cmp.Or(r.Explanation, r.Reason),
+		Change:  workload.Effect(r),
+		Command: cmp.Or(r.Command, r.SourceCommand),
+	}
 	a.InCheckout = a.Command != r.Command
 	a.Brief = a.Reason
 	if r.Explanation == "" && r.Warnings != "" { // An earlier release stored no text without the warnings.
@@ -79,39 +84,54 @@ func (s *Summary) Answer() Answer {
 	if main == nil {
 		return Answer{Result: s.Result(), Try: s.CheaperFixes}
 	}
+
 	a := s.AnswerAboutLimit()
 	if !main.ByLimit {
-		others := a.actions()
-		a = Answer{Problem: main.Describe(), Result: a.Result}
-		if impact.IsHarm(main.Impact) {
-			a.Impact = Sentence(impact.Describe(main.Impact))
-		}
-		for i, r := range main.Recommendations {
-			if i == 0 {
-				a.Action = new(ActionOf(r))
-			} else {
-				a.Others = append(a.Others, ActionOf(r))
-			}
-		}
-		a.Others = append(a.Others, others...)
+		aboutLimit := a
+		a = main.answer()
+		a.Result = aboutLimit.Result
+		a.Others = append(a.Others, aboutLimit.actions()...)
 	}
 	if main.Unverified && a.Action != nil {
 		a.Action.Warnings = append(a.Action.Warnings, Sentence(advice.Unverified))
 	}
+
 	for _, p := range s.OtherProblems() {
-		line := Marked(p.Unverified, Sentence(p.Description))
-		if text := impact.Describe(p.Impact); text != "" && impact.IsHarm(p.Impact) {
-			line += " " + Sentence(text)
-		}
-		if p.ByLimit && s.SetTo != "" {
-			line += " " + s.LimitHeadline()
-		}
-		a.Also = append(a.Also, line)
+		a.Also = append(a.Also, s.mentionProblem(p))
 		if len(p.Recommendations) > 0 {
 			a.Others = append(a.Others, ActionOf(p.Recommendations[0]))
 		}
 	}
+
 	return a
+}
+
+// answer explains a problem that the CPU limit does not cause.
+func (p *Problem) answer() Answer {
+	a := Answer{Problem: p.Describe()}
+	if impact.IsHarm(p.Impact) {
+		a.Impact = Sentence(impact.Describe(p.Impact))
+	}
+	for i, r := range p.Recommendations {
+		if i == 0 {
+			a.Action = new(ActionOf(r))
+		} else {
+			a.Others = append(a.Others, ActionOf(r))
+		}
+	}
+	return a
+}
+
+// mentionProblem returns one line about a problem other than the main problem.
+func (s *Summary) mentionProblem(p Problem) string {
+	line := Marked(p.Unverified, Sentence(p.Description))
+	if text := impact.Describe(p.Impact); text != "" && impact.IsHarm(p.Impact) {
+		line += " " + Sentence(text)
+	}
+	if p.ByLimit && s.SetTo != "" {
+		line += " " + s.LimitHeadline()
+	}
+	return line
 }
 
 // AnswerAboutLimit explains the problems that the CPU limit causes.
@@ -127,6 +147,7 @@ func (s *Summary) AnswerAboutLimit() Answer {
 	if len(a.Problem) == 0 {
 		return a
 	}
+
 	causes := advice.PodLimitInsights(s.PodLimit)
 	switch {
 	case s.withheld != "":
@@ -135,6 +156,7 @@ func (s *Summary) AnswerAboutLimit() Answer {
 		a.Problem = nil
 		causes = s.Measurements()
 	}
+
 	for _, cause := range causes {
 		if !slices.ContainsFunc(a.Problem, func(line string) bool { return strings.Contains(line, cause) }) {
 			a.Problem = append(a.Problem, Sentence(cause))
@@ -143,38 +165,59 @@ func (s *Summary) AnswerAboutLimit() Answer {
 	if s.Problem(LimitTooHigh) == nil && !s.IsResizedInPlace() {
 		a.Impact = Sentence(impact.Describe(worst))
 	}
+
 	a.QuotaUse = quota.Describe(s.QuotaUse)
 	a.Try = s.CheaperFixes
-	follows := false
-	for _, r := range s.Recommendations {
-		switch action := ActionOf(r); {
-		case s.isDecidedByCheaperFixes(r):
-		case r.SetsCPULimit() && a.Action == nil:
-			a.Action, follows = &action, true
-			if k := r.KeepRequest; k != nil {
-				a.Cheaper = &Action{Title: action.Title + ", and keep the request at " + k.Request, Reason: k.Reason, Command: k.Command}
-			}
-		case r.Action == workload.ReviewAutoscaler && follows: // An autoscaler's target follows the change that it belongs to.
-			a.Together = append(a.Together, action)
-		default:
-			a.Others, follows = append(a.Others, action), false
-		}
-	}
-	for _, r := range s.alternatives() {
-		a.Others = append(a.Others, ActionOf(r))
-	}
+	s.addLimitActions(&a)
 	return a
 }
 
-// alternatives returns the fixes that only the finding of the worst pod has, such as spreading the load.
-func (s *Summary) alternatives() []v1alpha1.Recommendation {
-	throttled := s.active(Throttling)
+// addLimitActions sorts the recommendations into the answer. The first new CPU limit is the main action.
+func (s *Summary) addLimitActions(a *Answer) {
+	followsMainAction := false
+	for _, r := range s.Recommendations {
+		if s.isDecidedByCheaperFixes(r) {
+			continue
+		}
+
+		action := ActionOf(r)
+		switch {
+		case r.SetsCPULimit() && a.Action == nil:
+			a.Action = &action
+			followsMainAction = true
+			if k := r.KeepRequest; k != nil {
+				a.Cheaper = &Action{
+					Title:   action.Title + ", and keep the request at " + k.Request,
+					Reason:  k.Reason,
+					Command: k.Command,
+				}
+			}
+		case r.Action == workload.ReviewAutoscaler && followsMainAction:
+			// An autoscaler's target follows the change that it belongs to.
+			a.Together = append(a.Together, action)
+		default:
+			a.Others = append(a.Others, action)
+			followsMainAction = false
+		}
+	}
+
+	for _, r := range s.fixesOfWorstPod() {
+		a.Others = append(a.Others, ActionOf(r))
+	}
+}
+
+// fixesOfWorstPod returns the fixes that only the finding of the worst pod has, such as spreading the load.
+func (s *Summary) fixesOfWorstPod() []v1alpha1.Recommendation {
+	throttled := s.activeFindings(Throttling)
 	if len(throttled) == 0 || throttled[0].Spec.Unverified || s.Problem(LimitTooHigh) != nil {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(throttled[0].Status.Recommendations), func(r v1alpha1.Recommendation) bool {
-		return r.SetsCPULimit() || r.Action == advice.ReviewResourceRequests || s.isDecidedByCheaperFixes(r) ||
-			slices.ContainsFunc(s.Recommendations, func(known v1alpha1.Recommendation) bool { return known.Action == r.Action })
+		setsResources := r.SetsCPULimit() || r.Action == advice.ReviewResourceRequests
+		isListed := slices.ContainsFunc(s.Recommendations, func(known v1alpha1.Recommendation) bool {
+			return known.Action == r.Action
+		})
+		return setsResources || isListed || s.isDecidedByCheaperFixes(r)
 	})
 }
 

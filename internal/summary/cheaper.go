@@ -18,7 +18,7 @@ func (s *Summary) takeCheaperFixes() {
 	}
 
 	s.addRecommendedFixes(s.Recommendations)
-	for _, k := range s.active(Throttling) {
+	for _, k := range s.activeFindings(Throttling) {
 		hasSameLimit := s.LimitCores != nil && event.SameLimit(*s.LimitCores, limitOf(k))
 		if hasSameLimit && !k.Spec.Unverified {
 			s.addRecommendedFixes(k.Status.Recommendations)
@@ -26,7 +26,10 @@ func (s *Summary) takeCheaperFixes() {
 	}
 
 	if s.Finding != PodsThrottled {
-		known := cheaper.Evidence{Limit: ptr.Deref(s.LimitCores, 0), RequestWithoutLimit: ptr.Deref(s.Workload.Status.RequestWithoutLimitCores, 0)}
+		known := cheaper.Evidence{
+			Limit:               ptr.Deref(s.LimitCores, 0),
+			RequestWithoutLimit: ptr.Deref(s.Workload.Status.RequestWithoutLimitCores, 0),
+		}
 		s.AddCheaperFix(known.Fixes()...)
 	}
 }

@@ -18,7 +18,8 @@ func (s *Summary) fallBackToPods() *v1alpha1.KernelWhisper {
 		return nil
 	}
 
-	candidates := slices.DeleteFunc(slices.Concat(s.active(Throttling), s.active(Restart)), func(k *v1alpha1.KernelWhisper) bool {
+	active := slices.Concat(s.activeFindings(Throttling), s.activeFindings(Restart))
+	candidates := slices.DeleteFunc(active, func(k *v1alpha1.KernelWhisper) bool {
 		hasOtherCause := TypeOf(k) == Restart && v1alpha1.ForCPULimit(k.Status.Recommendations) == nil
 		return hasOtherCause || !s.isOverruledBy(k)
 	})
@@ -35,7 +36,7 @@ func (s *Summary) fallBackToPods() *v1alpha1.KernelWhisper {
 // isOverruledBy reports whether a pod's active finding says more about the current limit than the
 // workload's finding.
 func (s *Summary) isOverruledBy(k *v1alpha1.KernelWhisper) bool {
-	w, cores := s.Workload, limitOf(k)
+	w := s.Workload
 	switch {
 	case w == nil:
 		return true
@@ -43,21 +44,32 @@ func (s *Summary) isOverruledBy(k *v1alpha1.KernelWhisper) bool {
 		return w.Spec.Unverified
 	case k.Spec.Severity == advice.Info:
 		return false
-	case s.LimitCores == nil || !event.SameLimit(*s.LimitCores, cores):
-		// During a rollout, pods still run with an earlier limit.
-		earlier := slices.ContainsFunc(s.Changes, func(c v1alpha1.WorkloadChange) bool { return event.SameLimit(c.FromCores, cores) })
-		return s.resolved && cores > 0 && !earlier && began(k.Status.FindingStatus).After(began(w.Status.FindingStatus))
-	case s.resolved:
-		return TypeOf(k) == Restart || began(k.Status.FindingStatus).After(began(w.Status.FindingStatus))
 	}
-	// Never advise a lower limit while the current limit harms a pod.
+
+	cores := limitOf(k)
+	podIsNewer := phaseBeganAt(k.Status.FindingStatus).After(phaseBeganAt(w.Status.FindingStatus))
+	hasSameLimit := s.LimitCores != nil && event.SameLimit(*s.LimitCores, cores)
+	if !hasSameLimit {
+		// During a rollout, pods still run with an earlier limit.
+		hasEarlierLimit := slices.ContainsFunc(s.Changes, func(c v1alpha1.WorkloadChange) bool {
+			return event.SameLimit(c.FromCores, cores)
+		})
+		return s.resolved && cores > 0 && !hasEarlierLimit && podIsNewer
+	}
+	if s.resolved {
+		return TypeOf(k) == Restart || podIsNewer
+	}
+	if w.Spec.Finding == v1alpha1.LimitTooHigh {
+		return true // Never advise a lower limit while the current limit harms a pod.
+	}
+
 	undecided := s.SetTo == "" && w.Spec.Evidence.NeededCPULimitCores == nil && w.Spec.Evidence.NextCPULimitCores == nil
-	return w.Spec.Finding == v1alpha1.LimitTooHigh || undecided && recommended(k) > 0
+	return undecided && recommendedMillicores(k) > 0
 }
 
 // compareAdvice orders the findings of pods by how well their advice suits all replicas, best first.
 func compareAdvice(a, b *v1alpha1.KernelWhisper) int {
-	first := func(applies func(*v1alpha1.KernelWhisper) bool) int {
+	prefer := func(applies func(*v1alpha1.KernelWhisper) bool) int {
 		switch {
 		case applies(a) == applies(b):
 			return 0
@@ -66,15 +78,20 @@ func compareAdvice(a, b *v1alpha1.KernelWhisper) int {
 		}
 		return 1
 	}
+
+	isVerified := func(k *v1alpha1.KernelWhisper) bool { return !k.Spec.Unverified }
+	ownsLimit := func(k *v1alpha1.KernelWhisper) bool { return k.Spec.ContainerName == advice.LimitOwner(k) }
+	hasCommand := func(k *v1alpha1.KernelWhisper) bool {
+		r := v1alpha1.ForCPULimit(k.Status.Recommendations)
+		return r != nil && r.Command != ""
+	}
+
 	return cmp.Or(
-		first(func(k *v1alpha1.KernelWhisper) bool { return !k.Spec.Unverified }),
+		prefer(isVerified),
 		cmp.Compare(limitOf(b), limitOf(a)), // A higher limit is the result of earlier advice.
-		cmp.Compare(recommended(b), recommended(a)),
-		first(func(k *v1alpha1.KernelWhisper) bool { return k.Spec.ContainerName == advice.LimitOwner(k) }),
-		first(func(k *v1alpha1.KernelWhisper) bool {
-			r := v1alpha1.ForCPULimit(k.Status.Recommendations)
-			return r != nil && r.Command != ""
-		}),
+		cmp.Compare(recommendedMillicores(b), recommendedMillicores(a)),
+		prefer(ownsLimit),
+		prefer(hasCommand),
 	)
 }
 
@@ -82,20 +99,39 @@ func compareAdvice(a, b *v1alpha1.KernelWhisper) int {
 // share of throttled periods, so the measurements then come from another finding at the same limit.
 func (s *Summary) takePod(best *v1alpha1.KernelWhisper, all []*v1alpha1.KernelWhisper) {
 	measured := best
-	if i := slices.IndexFunc(all, func(k *v1alpha1.KernelWhisper) bool { return event.SameLimit(limitOf(k), limitOf(best)) }); i >= 0 && TypeOf(best) == Restart {
+	hasSameLimit := func(k *v1alpha1.KernelWhisper) bool { return event.SameLimit(limitOf(k), limitOf(best)) }
+	if i := slices.IndexFunc(all, hasSameLimit); i >= 0 && TypeOf(best) == Restart {
 		measured = all[i]
 	}
+
+	s.resolved = false
+	s.Unverified = best.Spec.Unverified
+	s.severity = best.Spec.Severity
+	s.Patch = ""
+	s.Insights = measured.Spec.Insights
+
 	e := &measured.Spec.Evidence
-	s.resolved, s.Unverified, s.severity, s.Patch, s.Insights = false, best.Spec.Unverified, best.Spec.Severity, "", measured.Spec.Insights
-	s.ThrottlePercentage, s.window, s.RequestCores = e.ThrottlePercentage, e.PeriodSeconds, cmp.Or(e.CPURequestCores, s.RequestCores)
-	s.NeededLimitCores, s.Step, s.NeedlessCores, s.LimitCores, s.Curve = e.RecommendedCPULimitCores, e.RecommendedIsStep, nil, nil, nil
+	s.ThrottlePercentage = e.ThrottlePercentage
+	s.window = e.PeriodSeconds
+	s.RequestCores = cmp.Or(e.CPURequestCores, s.RequestCores)
+	s.NeededLimitCores = e.RecommendedCPULimitCores
+	s.Step = e.RecommendedIsStep
+	s.NeedlessCores = nil
 	s.UsageCores = e.ActualCPUCores
+
+	s.LimitCores = nil
 	if cores := limitOf(best); cores > 0 {
 		s.LimitCores = &cores
 	}
+
+	s.Curve = nil
 	for _, p := range e.WhatIf {
-		s.Curve = append(s.Curve, v1alpha1.CurvePoint{LimitCores: p.LimitCores, ThrottlePercentage: 100 * p.ThrottleRatio})
+		s.Curve = append(s.Curve, v1alpha1.CurvePoint{
+			LimitCores:         p.LimitCores,
+			ThrottlePercentage: 100 * p.ThrottleRatio,
+		})
 	}
 	s.Curve = v1alpha1.WithPresent(s.Curve, s.ThrottlePercentage, s.LimitCores)
+
 	s.takeAdvice(PodsThrottled, best.Status.FindingStatus)
 }

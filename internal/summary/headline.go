@@ -10,10 +10,16 @@ import (
 // Headline is the first line of the answer. It says what to do about the main problem. If there is
 // no problem, it says whether the CPU limit is enough.
 func (s *Summary) Headline() string {
-	if p := s.Main(); p != nil && !p.ByLimit && (len(p.Recommendations) > 0 || s.Finding != "" || !s.DescribesLimit()) {
-		return s.problemHeadline(p)
+	p := s.Main()
+	if p == nil || p.ByLimit {
+		return s.LimitHeadline()
 	}
-	return s.LimitHeadline()
+
+	limitHasNoFinding := s.Finding == "" && s.DescribesLimit()
+	if len(p.Recommendations) == 0 && limitHasNoFinding {
+		return s.LimitHeadline()
+	}
+	return s.problemHeadline(p)
 }
 
 func (s *Summary) problemHeadline(p *Problem) string {
@@ -24,7 +30,7 @@ func (s *Summary) problemHeadline(p *Problem) string {
 	case Memory:
 		state = "is short of memory"
 	}
-	_, subject := s.subjects()
+	_, subject := s.nameSubjects()
 	text := capitalized(subject) + " " + state + "."
 	if len(p.Recommendations) > 0 {
 		text += " " + Title(p.Recommendations[0]) + "."
@@ -34,12 +40,12 @@ func (s *Summary) problemHeadline(p *Problem) string {
 
 // LimitName returns the name of the CPU limit for use in a sentence, such as "CPU limit of container app".
 func (s *Summary) LimitName() string {
-	name, _ := s.subjects()
+	name, _ := s.nameSubjects()
 	return name
 }
 
-// subjects returns the words for the CPU limit, and for what that limit applies to.
-func (s *Summary) subjects() (cpuLimit, limited string) {
+// nameSubjects returns the words for the CPU limit, and for what that limit applies to.
+func (s *Summary) nameSubjects() (cpuLimit, limited string) {
 	switch {
 	case s.CgroupPath != "":
 		return "CPU limit of cgroup " + s.CgroupPath, "cgroup " + s.CgroupPath
@@ -51,8 +57,8 @@ func (s *Summary) subjects() (cpuLimit, limited string) {
 	return "CPU limit of container " + s.Container, "container " + s.Container
 }
 
-// now returns the current limit for the end of a sentence, or "" if it is unknown.
-func (s *Summary) now() string {
+// currentLimitSuffix returns the current limit for the end of a sentence, or "" if it is unknown.
+func (s *Summary) currentLimitSuffix() string {
 	if s.LimitCores == nil {
 		return ""
 	}
@@ -64,9 +70,15 @@ func (s *Summary) now() string {
 
 // LimitHeadline says which CPU limit to set, or whether the current limit is enough.
 func (s *Summary) LimitHeadline() string {
-	cpuLimit, limited := s.subjects()
-	subject, now := capitalized(limited), s.now()
-	switch need := s.NeededLimitCores; {
+	cpuLimit, limited := s.nameSubjects()
+	subject := capitalized(limited)
+	now := s.currentLimitSuffix()
+
+	need := s.NeededLimitCores
+	tooLow := s.LimitCores != nil && need != nil && limit.TooLow(*s.LimitCores, *need, false)
+	isUnmeasuredStep := s.Step && s.ThrottlePercentage == nil
+
+	switch {
 	case s.SetTo != "":
 		return fmt.Sprintf("Set the %s to %s%s.", cpuLimit, s.SetTo, now)
 	case s.resolved:
@@ -77,11 +89,11 @@ func (s *Summary) LimitHeadline() string {
 		return fmt.Sprintf("The %s causes throttling%s.", cpuLimit, now)
 	case s.LimitCores == nil:
 		return fmt.Sprintf("The findings do not report a CPU limit for %s.", limited)
-	case need == nil, s.Step && s.ThrottlePercentage == nil && !limit.TooLow(*s.LimitCores, *need, false):
+	case need == nil, isUnmeasuredStep && !tooLow:
 		return fmt.Sprintf("It is unknown whether the %s is enough%s.", cpuLimit, now)
-	case limit.TooLow(*s.LimitCores, *need, false) && s.Step:
+	case tooLow && s.Step:
 		return fmt.Sprintf("The next CPU limit to try for %s is %s%s.", limited, limit.Format(*need), now)
-	case limit.TooLow(*s.LimitCores, *need, false):
+	case tooLow:
 		return fmt.Sprintf("%s needs a CPU limit of %s%s.", subject, limit.Format(*need), now)
 	case s.ThrottlePercentage != nil && *s.ThrottlePercentage > 100*limit.Budget:
 		return fmt.Sprintf("%s is throttled in %s of periods by its CPU limit%s.", subject, Percent(*s.ThrottlePercentage), now)
@@ -92,10 +104,12 @@ func (s *Summary) LimitHeadline() string {
 // resolvedHeadline describes what is known since the finding was resolved. It calls a limit
 // sufficient only after the final measurement.
 func (s *Summary) resolvedHeadline() string {
-	cpuLimit, now := s.LimitName(), s.now()
+	cpuLimit := s.LimitName()
+	now := s.currentLimitSuffix()
 	if len(s.Changes) == 0 {
 		return fmt.Sprintf("The finding about the %s has ended%s.", cpuLimit, now)
 	}
+
 	switch last := s.Changes[len(s.Changes)-1]; {
 	case s.LimitCores == nil:
 		return fmt.Sprintf("The %s was removed.", cpuLimit)
@@ -106,5 +120,6 @@ func (s *Summary) resolvedHeadline() string {
 	case s.ThrottlePercentage == nil:
 		return fmt.Sprintf("The %s has changed%s. Its throttling has not been measured yet.", cpuLimit, now)
 	}
+
 	return fmt.Sprintf("The %s has changed%s. Since then, %s of periods were throttled.", cpuLimit, now, Percent(*s.ThrottlePercentage))
 }

@@ -36,7 +36,7 @@ func (s *Summary) impactOfLimit() (worst *v1alpha1.Impact) {
 		return worst
 	}
 
-	for _, k := range s.active(Throttling) {
+	for _, k := range s.activeFindings(Throttling) {
 		if s.hasCurrentLimit(k) && k.Spec.Unverified == s.Unverified {
 			worst = impact.Worst(worst, impactOf(k))
 		}
@@ -60,7 +60,9 @@ func (s *Summary) Measurements() []string {
 		delays = append(delays, delay.Insights(k.Spec.Evidence.ThrottleDelayLowerBoundSeconds)...)
 	}
 
-	return slices.DeleteFunc(slices.Clone(s.Insights), func(insight string) bool { return slices.Contains(delays, insight) })
+	return slices.DeleteFunc(slices.Clone(s.Insights), func(insight string) bool {
+		return slices.Contains(delays, insight)
+	})
 }
 
 // Rank is the position of a row in the list and on the page.

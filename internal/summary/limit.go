@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
@@ -22,8 +23,9 @@ func (s *Summary) takeLimit() {
 		s.takeWorkload(s.Workload)
 	}
 
-	throttled := s.active(Throttling)
-	if taken := s.fallBackToPods(); s.Workload == nil {
+	throttled := s.activeFindings(Throttling)
+	taken := s.fallBackToPods()
+	if s.Workload == nil {
 		throttled = slices.DeleteFunc(throttled, func(k *v1alpha1.KernelWhisper) bool { return k == taken }) // Insights describes this pod.
 	}
 
@@ -36,9 +38,13 @@ func (s *Summary) takeLimit() {
 	if s.Workload == nil {
 		s.takeResize()
 	}
+
 	if s.Finding != "" {
-		own := slices.DeleteFunc(s.active(Throttling), func(k *v1alpha1.KernelWhisper) bool { return k.Spec.ContainerName != s.Container })
-		if s.Neighbours = ranking.Neighbours(own); s.Finding != PodsThrottled {
+		own := slices.DeleteFunc(s.activeFindings(Throttling), func(k *v1alpha1.KernelWhisper) bool {
+			return k.Spec.ContainerName != s.Container
+		})
+		s.Neighbours = ranking.Neighbours(own)
+		if s.Finding != PodsThrottled {
 			s.Trend = ranking.Trend(s.ThrottlePercentage, own)
 		}
 	}
@@ -46,17 +52,19 @@ func (s *Summary) takeLimit() {
 
 // limitOf returns the CPU limit with which a pod ran, in cores. It returns 0 if that is unknown.
 func limitOf(k *v1alpha1.KernelWhisper) float64 {
-	return evidence.Optional(k.Spec.Evidence.CPULimitCores).Else(evidence.DecodeRestart(k.Spec.Evidence.Values).CPULimit).Or(0)
+	e := &k.Spec.Evidence
+	atRestart := evidence.DecodeRestart(e.Values).CPULimit
+	return evidence.Optional(e.CPULimitCores).Else(atRestart).Or(0)
 }
 
-// recommended returns the CPU limit that a pod's finding recommends, in millicores, or 0.
-func recommended(k *v1alpha1.KernelWhisper) int64 {
+// recommendedMillicores returns the CPU limit that a pod's finding recommends, in millicores, or 0.
+func recommendedMillicores(k *v1alpha1.KernelWhisper) int64 {
 	d, _ := k.Status.Decision()
 	return d.Millicores
 }
 
-// began returns when a finding entered its current phase, or the zero time.
-func began(st v1alpha1.FindingStatus) time.Time {
+// phaseBeganAt returns when a finding entered its current phase, or the zero time.
+func phaseBeganAt(st v1alpha1.FindingStatus) time.Time {
 	if c := meta.FindStatusCondition(st.Conditions, v1alpha1.ConditionActive); c != nil {
 		return c.LastTransitionTime.Time
 	}
@@ -66,13 +74,19 @@ func began(st v1alpha1.FindingStatus) time.Time {
 	return time.Time{}
 }
 
+// takeWorkload copies the workload's finding into the summary. It drops or replaces the values that
+// were measured before a change of the limit.
 func (s *Summary) takeWorkload(w *v1alpha1.WorkloadWhisper) {
 	s.TakeEvidence(w.Spec.Evidence)
-	s.Unverified, s.Changes, s.resolved = w.Spec.Unverified, w.Status.Changes, w.Status.Phase != v1alpha1.Active
+	s.Unverified = w.Spec.Unverified
+	s.Changes = w.Status.Changes
+	s.resolved = w.Status.Phase != v1alpha1.Active
 	if s.resolved { // The advice was either followed, or is out of date.
 		s.DelayLowerBoundSeconds = nil
 	} else {
-		s.Insights, s.Patch, s.severity = w.Spec.Insights, w.Status.Patch, w.Spec.Severity
+		s.Insights = w.Spec.Insights
+		s.Patch = w.Status.Patch
+		s.severity = w.Spec.Severity
 		s.takeAdvice(string(w.Spec.Finding), w.Status.FindingStatus)
 		s.withheld = w.Status.Withheld
 		if w.Spec.DetectedAt != nil {
@@ -87,6 +101,7 @@ func (s *Summary) takeWorkload(w *v1alpha1.WorkloadWhisper) {
 		s.DelayLowerBoundSeconds = nil
 		return
 	}
+
 	if len(s.Changes) == 0 {
 		return
 	}
@@ -106,7 +121,8 @@ func (s *Summary) takeChange(last v1alpha1.WorkloadChange) {
 	s.window = nil
 
 	if last.LimitCores == 0 {
-		s.LimitCores, s.Curve = nil, nil
+		s.LimitCores = nil
+		s.Curve = nil
 	}
 	if s.resolved && workload.Enough(last) {
 		s.NeededLimitCores = &last.LimitCores
@@ -115,10 +131,15 @@ func (s *Summary) takeChange(last v1alpha1.WorkloadChange) {
 
 // TakeEvidence copies a workload's metrics into the summary, and skips values that are not set.
 func (s *Summary) TakeEvidence(e v1alpha1.WorkloadEvidence) {
-	s.ThrottlePercentage, s.LimitCores = cmp.Or(e.ThrottlePercentage, s.ThrottlePercentage), cmp.Or(e.CPULimitCores, s.LimitCores)
-	s.NeededLimitCores, s.RequestCores = cmp.Or(e.NeededCPULimitCores, s.NeededLimitCores), cmp.Or(e.CPURequestCores, s.RequestCores)
-	s.Step, s.resolved, s.window = e.RecommendedIsStep, false, e.PeriodSeconds
+	s.ThrottlePercentage = cmp.Or(e.ThrottlePercentage, s.ThrottlePercentage)
+	s.LimitCores = cmp.Or(e.CPULimitCores, s.LimitCores)
+	s.NeededLimitCores = cmp.Or(e.NeededCPULimitCores, s.NeededLimitCores)
+	s.RequestCores = cmp.Or(e.CPURequestCores, s.RequestCores)
+	s.Step = e.RecommendedIsStep
+	s.resolved = false
+	s.window = e.PeriodSeconds
 	s.UsageCores = cmp.Or(e.CPUUsageCores, s.UsageCores)
+
 	if e.LastRunAt != nil {
 		s.window = nil // The window does not end now.
 	}
@@ -135,21 +156,24 @@ func (s *Summary) TakeEvidence(e v1alpha1.WorkloadEvidence) {
 		s.Curve = curve
 	}
 	s.DelayLowerBoundSeconds = cmp.Or(s.DelayLowerBoundSeconds, e.ThrottleDelayLowerBoundSeconds)
+
 	s.NeedlessCores = nil
 	if need := cmp.Or(s.NeededRequestCores, s.NeededLimitCores); s.RequestCores != nil && need != nil {
-		s.NeedlessCores = new(*cmp.Or(s.Replicas, new(1.0)) * max(0, *s.RequestCores-*need))
+		excessPerReplica := max(0, *s.RequestCores-*need)
+		s.NeedlessCores = new(ptr.Deref(s.Replicas, 1) * excessPerReplica)
 	}
 }
 
 func (s *Summary) takeAdvice(finding string, st v1alpha1.FindingStatus) {
-	s.Finding, s.Recommendations = finding, st.Recommendations
-	s.SetTo = cmp.Or(s.Advice(), &v1alpha1.Recommendation{}).SuggestedValue
-	s.Since, s.Updated = times(st)
+	s.Finding = finding
+	s.Recommendations = st.Recommendations
+	s.SetTo = ptr.Deref(s.Advice(), v1alpha1.Recommendation{}).SuggestedValue
+	s.Since, s.Updated = findingTimes(st)
 }
 
-// times returns when a finding began, and when it was last updated.
-func times(st v1alpha1.FindingStatus) (since, updated *time.Time) {
-	if t := began(st); !t.IsZero() {
+// findingTimes returns when a finding began, and when it was last updated.
+func findingTimes(st v1alpha1.FindingStatus) (since, updated *time.Time) {
+	if t := phaseBeganAt(st); !t.IsZero() {
 		since = &t
 	}
 	if st.LastSeen != nil {
@@ -167,6 +191,7 @@ func (s *Summary) addPod(k *v1alpha1.KernelWhisper) {
 	if k.Status.Phase == v1alpha1.Resolved || s.resolved || s.IsResizedInPlace() {
 		return
 	}
+
 	if cores := limitOf(k); cores > 0 && s.LimitCores == nil && s.Workload == nil {
 		s.LimitCores = &cores
 	}
@@ -176,6 +201,7 @@ func (s *Summary) addPod(k *v1alpha1.KernelWhisper) {
 	if s.hasCurrentLimit(k) && e.ThrottledRequestsPercent == nil { // A measured delay is better than a lower bound.
 		s.DelayLowerBoundSeconds = cmp.Or(s.DelayLowerBoundSeconds, e.ThrottleDelayLowerBoundSeconds)
 	}
+
 	if e.PodLimit != nil && s.PodLimit.Busiest == "" {
 		s.PodLimit = e.PodLimit
 		for _, insight := range advice.PodLimitInsights(e.PodLimit) {
@@ -187,7 +213,8 @@ func (s *Summary) addPod(k *v1alpha1.KernelWhisper) {
 }
 
 func describePod(k *v1alpha1.KernelWhisper) string {
-	line, e := k.Spec.PodName, &k.Spec.Evidence
+	line := k.Spec.PodName
+	e := &k.Spec.Evidence
 	if e.ThrottlePercentage != nil {
 		line += fmt.Sprintf(" is throttled in %.1f%% of periods", *e.ThrottlePercentage)
 		if e.PeriodSeconds != nil {

@@ -13,7 +13,11 @@ import (
 // are resolved findings of pods that were not resized.
 func All(pods []*v1alpha1.KernelWhisper, workloads []*v1alpha1.WorkloadWhisper) (all []*Summary) {
 	for _, w := range ranking.Group(pods, workloads) {
-		all = append(all, slices.DeleteFunc(Of(w), func(s *Summary) bool { return s.Workload == nil && len(s.Problems)+len(s.Changes) == 0 })...)
+		for _, s := range Of(w) {
+			if s.Workload != nil || len(s.Problems) > 0 || len(s.Changes) > 0 {
+				all = append(all, s)
+			}
+		}
 	}
 	slices.SortFunc(all, Compare)
 	return all
@@ -24,7 +28,7 @@ func All(pods []*v1alpha1.KernelWhisper, workloads []*v1alpha1.WorkloadWhisper) 
 func Of(w *ranking.Workload) (all []*Summary) {
 	type key struct{ name, container string }
 	known := map[key]*Summary{}
-	of := func(kind, name, container string) *Summary {
+	findOrAdd := func(kind, name, container string) *Summary {
 		k := key{name, container}
 		if known[k] == nil {
 			known[k] = &Summary{Namespace: w.Namespace, Kind: kind, Name: name, Container: container, Harm: w.Harm}
@@ -32,26 +36,33 @@ func Of(w *ranking.Workload) (all []*Summary) {
 		}
 		return known[k]
 	}
+
 	for _, l := range w.Limits {
-		of(w.Kind, w.Name, l.Spec.ContainerName).Workload = l
+		s := findOrAdd(w.Kind, w.Name, l.Spec.ContainerName)
+		s.Workload = l
 	}
-	named := len(w.Limits) > 0 || event.IsWorkload(w.Kind, w.Name) // Earlier releases stored a pod's owner without validating it.
+
+	// Earlier releases stored a pod's owner without validating it.
+	workloadIsKnown := len(w.Limits) > 0 || event.IsWorkload(w.Kind, w.Name)
 	for _, k := range w.Whispers {
 		if TypeOf(k) == "" {
 			continue
 		}
-		kind, name := w.Kind, w.Name
-		if !named {
-			kind, name = "Pod", k.Spec.PodName
+		kind := w.Kind
+		name := w.Name
+		if !workloadIsKnown {
+			kind = "Pod"
+			name = k.Spec.PodName
 		}
 		if k.Spec.CgroupPath != "" {
 			kind = CgroupKind
 		}
 
-		s := of(kind, name, advice.LimitOwner(k))
+		s := findOrAdd(kind, name, advice.LimitOwner(k))
 		s.CgroupPath = k.Spec.CgroupPath
 		s.PodFindings = append(s.PodFindings, k)
 	}
+
 	for _, s := range all {
 		s.takeLimit()
 		s.takeCheaperFixes()
@@ -63,8 +74,8 @@ func Of(w *ranking.Workload) (all []*Summary) {
 	return all
 }
 
-// active returns the active findings of the given type.
-func (s *Summary) active(t Type) []*v1alpha1.KernelWhisper {
+// activeFindings returns the active findings of the given type.
+func (s *Summary) activeFindings(t Type) []*v1alpha1.KernelWhisper {
 	return slices.DeleteFunc(slices.Clone(s.PodFindings), func(k *v1alpha1.KernelWhisper) bool {
 		return k.Status.Phase == v1alpha1.Resolved || TypeOf(k) != t
 	})

@@ -52,7 +52,7 @@ func TypeOf(k *v1alpha1.KernelWhisper) Type {
 	case Throttling, Restart, Waiting, Memory:
 		return t
 	case event.TypeAlert:
-		if k.Spec.ContainerName != "" && recommended(k) > 0 {
+		if k.Spec.ContainerName != "" && recommendedMillicores(k) > 0 {
 			return Throttling
 		}
 	}
@@ -98,24 +98,38 @@ func (s *Summary) OtherProblems() []Problem {
 	if len(s.Problems) == 0 {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(s.Problems[1:]), func(p Problem) bool { return p.ByLimit && s.Main().ByLimit })
+	return slices.DeleteFunc(slices.Clone(s.Problems[1:]), func(p Problem) bool {
+		return p.ByLimit && s.Main().ByLimit
+	})
 }
 
 // HasAction reports whether there is a recommendation for the main problem.
 func (s *Summary) HasAction() bool {
 	p := s.Main()
-	return p != nil && (len(p.Recommendations) > 0 || p.ByLimit && s.Advice() != nil)
+	if p == nil {
+		return false
+	}
+
+	hasLimitAdvice := p.ByLimit && s.Advice() != nil
+	return len(p.Recommendations) > 0 || hasLimitAdvice
 }
 
 // Explains reports whether the main problem accounts for a cause of delay, such as advice.ByLimit.
 func (s *Summary) Explains(cause string) bool {
 	p := s.Main()
-	return p != nil && (string(p.Type) == (&advice.Cause{Name: cause}).Finding() || p.ByLimit && p.Type != LimitTooHigh && cause == advice.ByLimit)
+	if p == nil {
+		return false
+	}
+
+	typeOfCause := Type((&advice.Cause{Name: cause}).Finding())
+	limitIsTooLow := p.ByLimit && p.Type != LimitTooHigh
+
+	return p.Type == typeOfCause || (limitIsTooLow && cause == advice.ByLimit)
 }
 
-// order returns the position of a problem among all problems. Throttling precedes waiting, because
+// urgencyOrder returns the position of a problem among all problems. Throttling precedes waiting, because
 // heavy throttling itself causes waiting. p may be nil.
-func (p *Problem) order() int {
+func (p *Problem) urgencyOrder() int {
 	switch {
 	case p == nil, p.Type == LimitTooHigh:
 		return 8
@@ -134,55 +148,86 @@ func (p *Problem) order() int {
 	case p.Type == Throttling:
 		return 5
 	}
+
 	return 6
 }
 
+// listProblems sets the restarts and the problems. The most urgent problem comes first.
 func (s *Summary) listProblems() {
 	for _, t := range []Type{Restart, Waiting, Memory} {
-		if found := s.active(t); len(found) > 0 {
+		if found := s.activeFindings(t); len(found) > 0 {
 			s.Problems = append(s.Problems, s.problemOf(t, found))
 		}
 	}
-	for _, k := range s.active(Restart) {
+	for _, k := range s.activeFindings(Restart) {
 		s.Restarts = append(s.Restarts, s.describeRestart(k))
 	}
-	if restart := s.Problem(Restart); s.Finding != "" && (s.ThrottlePercentage != nil || s.IsResizedInPlace() || restart == nil || !restart.ByLimit) {
-		p := Problem{Type: Throttling, Severity: s.severity, Pods: countPods(s.active(Throttling)), Since: s.Since, Unverified: s.Unverified, ByLimit: true}
-		if s.Finding == string(v1alpha1.LimitTooHigh) {
-			p.Type = LimitTooHigh
-		}
-		p.Impact = s.impactOfLimit()
-		p.Description = s.describeThrottling(p)
-		s.Problems = append(s.Problems, p)
+
+	// If the limit caused restarts and its throttling was not measured, the limit is not a separate problem.
+	restart := s.Problem(Restart)
+	restartsSayItAll := restart != nil && restart.ByLimit && s.ThrottlePercentage == nil && !s.IsResizedInPlace()
+	if s.Finding != "" && !restartsSayItAll {
+		s.Problems = append(s.Problems, s.problemOfLimit())
 	}
-	slices.SortStableFunc(s.Problems, func(a, b Problem) int { return cmp.Compare(a.order(), b.order()) })
+
+	slices.SortStableFunc(s.Problems, func(a, b Problem) int { return cmp.Compare(a.urgencyOrder(), b.urgencyOrder()) })
 	if p := s.Main(); p != nil && s.Finding == "" && s.Workload == nil {
 		s.Unverified = p.Unverified
 	}
+}
+
+// problemOfLimit returns the problem that the finding about the CPU limit reports.
+func (s *Summary) problemOfLimit() Problem {
+	p := Problem{
+		Type:       Throttling,
+		Severity:   s.severity,
+		Pods:       countPods(s.activeFindings(Throttling)),
+		Since:      s.Since,
+		Unverified: s.Unverified,
+		ByLimit:    true,
+	}
+	if s.Finding == string(v1alpha1.LimitTooHigh) {
+		p.Type = LimitTooHigh
+	}
+
+	p.Impact = s.impactOfLimit()
+	p.Description = s.describeThrottling(p)
+	return p
 }
 
 // problemOf merges the findings of one type. It describes the worst of the most urgent findings.
 func (s *Summary) problemOf(t Type, found []*v1alpha1.KernelWhisper) Problem {
 	all := make([]Problem, len(found))
 	for i, k := range found {
-		p := Problem{Type: t, Impact: impactOf(k), Severity: k.Spec.Severity, Unverified: k.Spec.Unverified, Recommendations: k.Status.Recommendations, finding: k}
+		p := Problem{
+			Type:            t,
+			Impact:          impactOf(k),
+			Severity:        k.Spec.Severity,
+			Unverified:      k.Spec.Unverified,
+			Recommendations: k.Status.Recommendations,
+			finding:         k,
+		}
 		if v1alpha1.ForCPULimit(p.Recommendations) != nil {
 			// If the limit has changed since the restart, the restart's advice is out of date.
-			p.ByLimit, p.Recommendations = s.Finding != "" && s.Finding != string(v1alpha1.LimitTooHigh), nil
+			p.ByLimit = s.Finding != "" && s.Finding != string(v1alpha1.LimitTooHigh)
+			p.Recommendations = nil
 			if !p.ByLimit || s.IsResizedInPlace() {
 				p.Impact = impact.None()
 			}
 		}
 		all[i] = p
 	}
+
 	p := slices.MinFunc(all, func(a, b Problem) int {
-		return cmp.Or(cmp.Compare(a.order(), b.order()), impact.Compare(a.Impact, b.Impact))
+		return cmp.Or(cmp.Compare(a.urgencyOrder(), b.urgencyOrder()), impact.Compare(a.Impact, b.Impact))
 	})
-	p.Pods, p.Description = countPods(found), Headline(p.finding)
-	p.Since, _ = times(p.finding.Status.FindingStatus)
+	p.Pods = countPods(found)
+	p.Description = Headline(p.finding)
+	p.Since, _ = findingTimes(p.finding.Status.FindingStatus)
 	if t == Restart {
 		p.Description = s.describeRestart(p.finding)
 	}
+
 	return p
 }
 
@@ -210,16 +255,19 @@ func (s *Summary) describeThrottling(p Problem) string {
 	case s.ThrottlePercentage == nil:
 		return "The CPU limit throttled the container"
 	}
+
 	text := "Throttled in " + Percent(*s.ThrottlePercentage) + " of CPU periods"
 	if s.window != nil {
 		text += " in " + workload.Span(*s.window)
 	}
+
 	switch {
 	case s.Finding == PodsThrottled && p.Pods > 1:
 		text += fmt.Sprintf(", in one of %d throttled pods", p.Pods)
 	case s.Finding != PodsThrottled && s.Replicas != nil && *s.Replicas > 1:
 		text += fmt.Sprintf(", across %.0f pods", *s.Replicas)
 	}
+
 	return text
 }
 
@@ -236,7 +284,7 @@ func Headline(k *v1alpha1.KernelWhisper) string {
 	case len(k.Spec.Insights) > 0:
 		return k.Spec.Insights[0]
 	}
-	return words(string(k.Spec.SignalType))
+	return nameToWords(string(k.Spec.SignalType))
 }
 
 // Percent formats a percentage. Only values below 10% get a decimal place.
@@ -259,7 +307,9 @@ func Unsummarized(of owner.Ref, pods []*v1alpha1.KernelWhisper) (lines []string)
 	}
 
 	for _, name := range slices.Sorted(maps.Keys(byType)) {
-		worst := slices.MaxFunc(byType[name], func(a, b *v1alpha1.KernelWhisper) int { return cmp.Compare(ranking.Harm(a), ranking.Harm(b)) })
+		worst := slices.MaxFunc(byType[name], func(a, b *v1alpha1.KernelWhisper) int {
+			return cmp.Compare(ranking.Harm(a), ranking.Harm(b))
+		})
 		line := Sentence(Headline(worst))
 		if n := countPods(byType[name]); n > 1 {
 			line += fmt.Sprintf(" %d pods are affected.", n)

@@ -12,7 +12,7 @@ func (s *Summary) takeQuotaUse() {
 		s.QuotaUse = w.Status.QuotaUse
 	}
 
-	for _, k := range s.active(Throttling) {
+	for _, k := range s.activeFindings(Throttling) {
 		use := k.Spec.Evidence.QuotaUse
 		hasSameLimit := s.LimitCores != nil && event.SameLimit(*s.LimitCores, limitOf(k))
 		if use == nil || k.Spec.Unverified || !hasSameLimit {

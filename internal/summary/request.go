@@ -9,7 +9,9 @@ import (
 // are nil if no finding has such a step.
 func (s *Summary) RequestStep() (*v1alpha1.Recommendation, *Problem) {
 	for i := range s.Problems {
-		if p := &s.Problems[i]; !p.Unverified && len(p.Recommendations) > 0 && p.Recommendations[0].Action == advice.RaiseCPURequest {
+		p := &s.Problems[i]
+		raisesRequest := len(p.Recommendations) > 0 && p.Recommendations[0].Action == advice.RaiseCPURequest
+		if raisesRequest && !p.Unverified {
 			return &p.Recommendations[0], p
 		}
 	}

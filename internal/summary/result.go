@@ -101,6 +101,7 @@ func (s *Summary) takeResize() {
 			}
 		}
 	}
+
 	isCurrent := s.LimitCores == nil || event.SameLimit(*s.LimitCores, last.LimitCores)
 	isLessTrusted := unverified && s.Finding != "" && !s.Unverified
 	if !isCurrent || isLessTrusted || last.After == (v1alpha1.Performance{}) {
@@ -108,8 +109,12 @@ func (s *Summary) takeResize() {
 	}
 
 	c := v1alpha1.WorkloadChange{
-		ObservedAt: last.ObservedAt, FromCores: last.FromCores, LimitCores: last.LimitCores, Comparison: last.Comparison,
-		BeforePercentage: new(100 * last.BeforeRatio), InterimPercentage: new(100 * last.MeasuredRatio),
+		ObservedAt:        last.ObservedAt,
+		FromCores:         last.FromCores,
+		LimitCores:        last.LimitCores,
+		Comparison:        last.Comparison,
+		BeforePercentage:  new(100 * last.BeforeRatio),
+		InterimPercentage: new(100 * last.MeasuredRatio),
 	}
 	s.Changes = []v1alpha1.WorkloadChange{c}
 	if s.Finding == "" {

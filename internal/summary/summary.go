@@ -8,6 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
@@ -119,7 +121,8 @@ func (s *Summary) ContainerName() string {
 // Concerns reports whether the summary applies to the container that the user named.
 func (s *Summary) Concerns(container string) bool {
 	p := s.PodLimit
-	return container == s.ContainerName() || p != nil && (container == p.Busiest || slices.Contains(p.Victims, container))
+	sharesPodLimit := p != nil && (container == p.Busiest || slices.Contains(p.Victims, container))
+	return container == s.ContainerName() || sharesPodLimit
 }
 
 // Advice returns the recommendation for the CPU limit, or nil.
@@ -151,7 +154,8 @@ func (s *Summary) Predictions() []v1alpha1.CurvePoint {
 // DemandIsUnknown reports whether the throttling hides how much CPU the container needs.
 func (s *Summary) DemandIsUnknown() bool {
 	d, decided := cmp.Or(s.Advice(), &v1alpha1.Recommendation{}).Decision()
-	return s.Step || s.Finding == string(v1alpha1.LimitUntold) || decided && d.Kind != limit.Enough
+	adviceMayNotBeEnough := decided && d.Kind != limit.Enough
+	return s.Step || s.Finding == string(v1alpha1.LimitUntold) || adviceMayNotBeEnough
 }
 
 // Columns returns the values for a table. They are the values that kubectl get shows for the
@@ -184,11 +188,21 @@ func (s *Summary) PodCount() *float64 {
 }
 
 // CompareUrgency orders summaries by their main problems.
-func CompareUrgency(a, b *Summary) int { return cmp.Compare(a.Main().order(), b.Main().order()) }
+func CompareUrgency(a, b *Summary) int {
+	return cmp.Compare(a.Main().urgencyOrder(), b.Main().urgencyOrder())
+}
 
 // Compare orders summaries by impact. Equal impacts are ordered by the score of package ranking, and by urgency.
 func Compare(a, b *Summary) int {
-	share := func(s *Summary) float64 { return *cmp.Or(s.ThrottlePercentage, new(-1.0)) }
-	return cmp.Or(a.rank().Compare(b.rank()), cmp.Compare(b.Harm, a.Harm), CompareUrgency(a, b), cmp.Compare(share(b), share(a)),
-		cmp.Compare(a.Ref(), b.Ref()), cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Container, b.Container))
+	throttling := func(s *Summary) float64 { return ptr.Deref(s.ThrottlePercentage, -1) }
+
+	return cmp.Or(
+		a.rank().Compare(b.rank()),
+		cmp.Compare(b.Harm, a.Harm),
+		CompareUrgency(a, b),
+		cmp.Compare(throttling(b), throttling(a)),
+		cmp.Compare(a.Ref(), b.Ref()),
+		cmp.Compare(a.Namespace, b.Namespace),
+		cmp.Compare(a.Container, b.Container),
+	)
 }

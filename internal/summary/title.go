@@ -20,6 +20,7 @@ func Title(r v1alpha1.Recommendation) string {
 		}
 		return "Set " + what + " to " + value
 	}
+
 	var title string
 	switch r.Action {
 	case advice.IncreaseCPULimits, advice.RaiseAndRemeasure, advice.DecreaseCPULimits:
@@ -50,16 +51,18 @@ func Title(r v1alpha1.Recommendation) string {
 	case advice.ReviewSystemService:
 		title = "Check the node's system services"
 	default: // The actions about the network and security read as instructions.
-		title = cmp.Or(cheaper.Kind(r.Action).Title(), words(r.Action))
+		title = cmp.Or(cheaper.Kind(r.Action).Title(), nameToWords(r.Action))
 	}
+
 	if value != "" {
 		title += " (" + value + ")"
 	}
+
 	return title
 }
 
-// words turns a name such as check_network_path into "Check network path".
-func words(name string) string {
+// nameToWords turns a name such as check_network_path into "Check network path".
+func nameToWords(name string) string {
 	return capitalized(strings.NewReplacer("_", " ", "cpu", "CPU").Replace(name))
 }
 
