@@ -34,8 +34,9 @@ type interval struct {
 // Add records a period's throttled interval, if the period has one. The second argument is the
 // caller's current time.
 func (in *Intervals) Add(p trace.Period, read time.Duration) {
-	if end := p.Start + p.Length; p.ThrottledFor > 0 {
-		*in = append(*in, interval{end - p.ThrottledFor, end, p.Length, read})
+	if p.ThrottledFor > 0 {
+		end := p.Start + p.Length
+		*in = append(*in, interval{start: end - p.ThrottledFor, end: end, period: p.Length, read: read})
 	}
 }
 
@@ -58,22 +59,29 @@ func (in *Intervals) Expire(until time.Duration) {
 func LowerBound(window time.Duration, limits ...Intervals) time.Duration {
 	all := slices.Concat(limits...)
 	slices.SortFunc(all, func(a, b interval) int { return cmp.Compare(a.start, b.start) })
+
+	// Merge the intervals that overlap.
 	var period time.Duration
 	lengths := make([]time.Duration, 0, len(all))
 	for i := 0; i < len(all); {
-		start, end := all[i].start, all[i].end
+		start := all[i].start
+		end := all[i].end
 		for ; i < len(all) && all[i].start <= end; i++ {
-			end, period = max(end, all[i].end), max(period, all[i].period)
+			end = max(end, all[i].end)
+			period = max(period, all[i].period)
 		}
 		lengths = append(lengths, end-start)
 	}
+
 	// If exactly the n longest intervals exceed D, the formula in the package comment gives D =
 	// (their sum - 1% of the window) / n. Any other n gives a smaller value, so take the maximum.
 	slices.Sort(lengths)
 	var bound, sum time.Duration
 	for i, length := range slices.Backward(lengths) {
 		sum += length
-		bound = max(bound, (sum-window/slowest)/time.Duration(len(lengths)-i))
+		n := time.Duration(len(lengths) - i)
+		bound = max(bound, (sum-window/slowest)/n)
 	}
+
 	return min(bound, period)
 }

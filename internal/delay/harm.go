@@ -58,7 +58,11 @@ func EvidenceOf(c *event.CPU) Evidence {
 	if c.Requests == nil {
 		return Evidence{}
 	}
-	return Evidence{c.Requests.SlowestSeconds, c.Requests.SlowestThrottledSeconds, c.ThrottleDelayLowerBoundSeconds}
+	return Evidence{
+		SlowestSeconds:    c.Requests.SlowestSeconds,
+		ThrottledSeconds:  c.Requests.SlowestThrottledSeconds,
+		LowerBoundSeconds: c.ThrottleDelayLowerBoundSeconds,
+	}
 }
 
 // Delay is the time that a CPU limit adds to the slowest 1% of requests.

@@ -36,7 +36,9 @@ func (t *Tally) Add(r *event.RecordedRequests) {
 			continue
 		}
 		exponent := math.Ceil(math.Log2(g.Seconds / float64(g.Count)))
-		sum := &t.measured[int(min(max(exponent-firstExponent, 0), groups-1))]
+		group := int(min(max(exponent-firstExponent, 0), groups-1))
+
+		sum := &t.measured[group]
 		sum.Count += g.Count
 		sum.Seconds += g.Seconds
 		sum.ThrottledSeconds += g.ThrottledSeconds

@@ -14,7 +14,10 @@ func Format(seconds *float64) string {
 	if seconds == nil || *seconds < 0.001 {
 		return ""
 	}
-	return fmt.Sprintf("%.0f ms", math.Floor(1000**seconds+1e-6))
+
+	const roundingError = 1e-6
+	milliseconds := 1000 * *seconds
+	return fmt.Sprintf("%.0f ms", math.Floor(milliseconds+roundingError))
 }
 
 // Insights returns a sentence that reports the lower bound, which is given in seconds. It returns
