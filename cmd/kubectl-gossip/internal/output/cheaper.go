@@ -42,7 +42,9 @@ func shortenSurvey(w *source.Workload) *source.Workload {
 	short := *w
 	short.Survey = new(*w.Survey)
 	short.Pods = w.Pods[:min(len(w.Pods), 1)]
-	short.Notes = slices.DeleteFunc(slices.Clone(w.Notes), func(note string) bool { return slices.Contains(source.ExporterAdds(), note) })
+	short.Notes = slices.DeleteFunc(slices.Clone(w.Notes), func(note string) bool {
+		return slices.Contains(source.ExporterAdds(), note)
+	})
 
 	return &short
 }

@@ -48,19 +48,22 @@ func (p Printer) block(text string) string {
 	return text
 }
 
-// facts returns the facts in two columns, or as a Markdown list. It skips empty lines.
-func (p Printer) facts(all []fact) string {
+// formatFacts returns the facts in two columns, or as a Markdown list. It skips empty lines.
+func (p Printer) formatFacts(all []fact) string {
 	var b strings.Builder
 	indent := 0
 	for _, f := range all {
-		if cmp.Or(f.lines...) != "" || f.command != "" {
+		hasText := cmp.Or(f.lines...) != ""
+		if hasText || f.command != "" {
 			indent = max(indent, len(f.label)+2)
 		}
 	}
+
 	width := 0
 	if p.Width > 0 {
 		width = max(p.Width-indent, minTextWidth)
 	}
+
 	for _, f := range all {
 		var lines []string
 		for _, line := range f.lines {
@@ -78,9 +81,10 @@ func (p Printer) facts(all []fact) string {
 		}
 		for _, line := range lines {
 			fmt.Fprintf(&b, "%-*s%s\n", indent, f.label, line)
-			f.label = ""
+			f.label = "" // Only the first line has the label.
 		}
 	}
+
 	return b.String()
 }
 
@@ -89,19 +93,25 @@ func (p Printer) facts(all []fact) string {
 func wrap(text string, width int) (lines []string) {
 	var words []string
 	for _, word := range strings.Fields(printable.Text(text)) {
-		if n := len(words); n > 0 && strings.Count(words[n-1], "`")%2 == 1 {
-			words[n-1] += " " + word
+		last := len(words) - 1
+		insideBackticks := last >= 0 && strings.Count(words[last], "`")%2 == 1
+		if insideBackticks {
+			words[last] += " " + word
 		} else {
 			words = append(words, word)
 		}
 	}
+
 	for _, word := range words {
-		if n := len(lines); n > 0 && (width == 0 || utf8.RuneCountInString(lines[n-1]+word) < width) {
-			lines[n-1] += " " + word
+		last := len(lines) - 1
+		fits := last >= 0 && (width == 0 || utf8.RuneCountInString(lines[last]+word) < width)
+		if fits {
+			lines[last] += " " + word
 		} else {
 			lines = append(lines, word)
 		}
 	}
+
 	return lines
 }
 
@@ -111,9 +121,9 @@ type column struct {
 	cell func(*source.Workload) string
 }
 
-// table returns a Markdown table if that format is selected. Otherwise, it returns aligned columns,
+// formatTable returns a Markdown table if that format is selected. Otherwise, it returns aligned columns,
 // or "" if there are no rows.
-func (p Printer) table(columns []column, all []*source.Workload) string {
+func (p Printer) formatTable(columns []column, all []*source.Workload) string {
 	row := func(cell func(column) string) []string {
 		var cells []string
 		for _, c := range columns {
@@ -121,28 +131,32 @@ func (p Printer) table(columns []column, all []*source.Workload) string {
 		}
 		return cells
 	}
+
 	var b strings.Builder
 	header := row(func(c column) string { return c.name })
 	if p.Format == Markdown {
 		fmt.Fprintf(&b, "| %s |\n|%s\n", strings.Join(header, " | "), strings.Repeat("---|", len(header)))
 		for _, w := range all {
-			fmt.Fprintf(&b, "| %s |\n", strings.Join(row(func(c column) string { return printable.Markdown(c.cell(w)) }), " | "))
+			cells := row(func(c column) string { return printable.Markdown(c.cell(w)) })
+			fmt.Fprintf(&b, "| %s |\n", strings.Join(cells, " | "))
 		}
 	} else if len(all) > 0 {
 		t := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
 		fmt.Fprintln(t, strings.Join(header, "\t"))
 		for _, w := range all {
-			fmt.Fprintln(t, strings.Join(row(func(c column) string { return printable.Line(c.cell(w)) }), "\t"))
+			cells := row(func(c column) string { return printable.Line(c.cell(w)) })
+			fmt.Fprintln(t, strings.Join(cells, "\t"))
 		}
 		_ = t.Flush() // A strings.Builder cannot fail.
 	}
+
 	return b.String()
 }
 
 // fitTable drops the last rows of a table if the first rows would scroll off the terminal. The other
 // blocks of text share the screen with the table.
 func (p Printer) fitTable(table string, others ...string) string {
-	if p.Height == 0 || p.Width == 0 || p.detailed() {
+	if p.Height == 0 || p.Width == 0 || p.isDetailed() {
 		return table
 	}
 

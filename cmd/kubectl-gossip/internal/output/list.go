@@ -1,14 +1,13 @@
 package output
 
 import (
-	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/duration"
+	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/source"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
@@ -37,8 +36,10 @@ func (p Printer) List(l List) error {
 	if p.Structured() {
 		return p.Data(l.Workloads)
 	}
-	rows := slices.DeleteFunc(slices.Clone(l.Workloads), func(w *source.Workload) bool { return w.Main() == nil && !l.Complete })
-	table := p.table(p.columns(rows, l.Cost), rows)
+	rows := slices.DeleteFunc(slices.Clone(l.Workloads), func(w *source.Workload) bool {
+		return w.Main() == nil && !l.Complete
+	})
+	table := p.formatTable(p.listColumns(rows, l.Cost), rows)
 	if p.Format == Markdown {
 		return p.print(table)
 	}
@@ -46,45 +47,48 @@ func (p Printer) List(l List) error {
 	return p.print(p.fitTable(table, conclusion), conclusion)
 }
 
-func (p Printer) columns(rows []*source.Workload, cost bool) []column {
+func (p Printer) listColumns(rows []*source.Workload, cost bool) []column {
+	mainProblem := func(w *source.Workload) summary.Problem { return ptr.Deref(w.Main(), summary.Problem{}) }
 	all := []column{
 		{"NAMESPACE", func(w *source.Workload) string { return w.Namespace }},
 		{"WORKLOAD", (*source.Workload).Ref},
-		{"CONTAINER", func(w *source.Workload) string { return dash(w.ContainerName()) }},
-		{"IMPACT", func(w *source.Workload) string { return dash(w.Columns().Impact) }},
-		{"USAGE", func(w *source.Workload) string { return dash(w.Columns().Usage) }},
-		{"THROTTLED", func(w *source.Workload) string { return dash(w.Columns().Throttled) }},
-		{"LIMIT", func(w *source.Workload) string { return dash(w.Columns().Limit) }},
-		{"SET TO", func(w *source.Workload) string { return dash(marked(w, w.Columns().SetTo)) }},
-		{"PODS", func(w *source.Workload) string { return shown("%.0f", w.PodCount()) }},
-		{"SINCE", func(w *source.Workload) string { return dash(age(cmp.Or(w.Main(), &summary.Problem{}).Since)) }},
+		{"CONTAINER", func(w *source.Workload) string { return orDash(w.ContainerName()) }},
+		{"IMPACT", func(w *source.Workload) string { return orDash(w.Columns().Impact) }},
+		{"USAGE", func(w *source.Workload) string { return orDash(w.Columns().Usage) }},
+		{"THROTTLED", func(w *source.Workload) string { return orDash(w.Columns().Throttled) }},
+		{"LIMIT", func(w *source.Workload) string { return orDash(w.Columns().Limit) }},
+		{"SET TO", func(w *source.Workload) string { return orDash(markIfUnverified(w, w.Columns().SetTo)) }},
+		{"PODS", func(w *source.Workload) string { return formatNumber("%.0f", w.PodCount()) }},
+		{"SINCE", func(w *source.Workload) string { return orDash(formatAge(mainProblem(w).Since)) }},
 	}
-	if p.detailed() {
+
+	if p.isDetailed() {
 		all = append(all,
-			column{"TREND", func(w *source.Workload) string { return dash(w.Trend) }},
-			column{"PROBLEM", func(w *source.Workload) string { return dash(string(cmp.Or(w.Main(), &summary.Problem{}).Type)) }})
-	} else if header, _, _ := strings.Cut(p.table(all, rows), "\n"); len(header) >= maxListWidth {
-		all = all[:len(all)-2] // Names are never cut, because users copy them.
+			column{"TREND", func(w *source.Workload) string { return orDash(w.Trend) }},
+			column{"PROBLEM", func(w *source.Workload) string { return orDash(string(mainProblem(w).Type)) }})
+	} else if header, _, _ := strings.Cut(p.formatTable(all, rows), "\n"); len(header) >= maxListWidth {
+		all = all[:len(all)-2] // Drop PODS and SINCE. Names are never cut, because users copy them.
 	}
 	if p.Format == Wide || cost {
 		all = append(all,
-			column{"NEEDED", func(w *source.Workload) string { return cores(w.NeededLimitCores) }},
-			column{"REQUEST", func(w *source.Workload) string { return cores(w.RequestCores) }},
-			column{"NEEDLESS", func(w *source.Workload) string { return cores(w.NeedlessCores) }},
-			column{"FINDING", func(w *source.Workload) string { return dash(marked(w, w.Finding)) }})
+			column{"NEEDED", func(w *source.Workload) string { return formatCores(w.NeededLimitCores) }},
+			column{"REQUEST", func(w *source.Workload) string { return formatCores(w.RequestCores) }},
+			column{"NEEDLESS", func(w *source.Workload) string { return formatCores(w.NeedlessCores) }},
+			column{"FINDING", func(w *source.Workload) string { return orDash(markIfUnverified(w, w.Finding)) }})
 	}
+
 	return all
 }
 
-// marked appends "(not verified)" to text if the finding's sender was not authenticated.
-func marked(w *source.Workload, text string) string {
+// markIfUnverified appends "(not verified)" to text if the finding's sender was not authenticated.
+func markIfUnverified(w *source.Workload, text string) string {
 	if text != "" && w.Unverified {
 		text += " (not verified)"
 	}
 	return text
 }
 
-func age(since *time.Time) string {
+func formatAge(since *time.Time) string {
 	if since == nil {
 		return ""
 	}
@@ -93,41 +97,64 @@ func age(since *time.Time) string {
 
 // conclusion says how many workloads have a problem, which command to run next, and what the list may omit.
 func (p Printer) conclusion(l List) string {
-	var first *source.Workload
-	slowed, other, measured := map[owner.Ref]bool{}, map[owner.Ref]bool{}, l.Complete
-	for _, w := range l.Workloads {
-		measured = measured || w.Workload != nil && workload.IsMeasured(w.Workload)
-		switch ref, main := owner.NewRef(w.Namespace, w.Kind, w.Name), w.Main(); {
-		case main == nil, main.Type == summary.LimitTooHigh:
-			continue
-		case w.Finding != "" && w.Problem(summary.LimitTooHigh) == nil && !w.IsResizedInPlace():
-			slowed[ref] = true
-		default:
-			other[ref] = true
-		}
-		first = cmp.Or(first, w)
-	}
-	maps.DeleteFunc(other, func(ref owner.Ref, _ bool) bool { return slowed[ref] })
-	text := fmt.Sprintf("%d workloads are slowed down by their CPU limits.", len(slowed))
-	switch len(slowed) {
-	case 0:
-		text = "No workload" + l.Where + " is known to be slowed down by its CPU limit."
-	case 1:
-		text = "1 workload is slowed down by its CPU limit."
-	}
-	switch {
-	case len(other) == 1:
-		text += " 1 workload has another problem."
-	case len(other) > 1:
-		text += fmt.Sprintf(" %d workloads have other problems.", len(other))
-	}
-	text = p.paragraph(text + countHarmed(l.Workloads))
+	slowed, other, first := countProblems(l.Workloads)
+	text := p.paragraph(describeCounts(slowed, other, l.Where) + countHarmed(l.Workloads))
 	if first != nil {
 		text += "For the reason and the fix, run: " + Command("show", first) + "\n"
 	}
-	if !measured {
+
+	operatorMeasures := slices.ContainsFunc(l.Workloads, func(w *source.Workload) bool {
+		return w.Workload != nil && workload.IsMeasured(w.Workload)
+	})
+	if !l.Complete && !operatorMeasures {
 		text += p.paragraph("This list may omit workloads that have no measured harm and are throttled in less than half of their CPU periods. To measure all workloads, add `--from kubelets`.")
 	}
+
+	return text
+}
+
+// countProblems counts the workloads that their CPU limits slow down, and the workloads that only have
+// other problems. A workload can have several rows. The last result is the first row that counts, or nil.
+func countProblems(all []*source.Workload) (slowed, other int, first *source.Workload) {
+	withProblem := map[owner.Ref]bool{}
+	slowedByLimit := map[owner.Ref]bool{}
+	for _, w := range all {
+		if main := w.Main(); main == nil || main.Type == summary.LimitTooHigh {
+			continue
+		}
+		if first == nil {
+			first = w
+		}
+
+		ref := owner.NewRef(w.Namespace, w.Kind, w.Name)
+		withProblem[ref] = true
+		if w.Finding != "" && w.Problem(summary.LimitTooHigh) == nil && !w.IsResizedInPlace() {
+			slowedByLimit[ref] = true
+		}
+	}
+
+	return len(slowedByLimit), len(withProblem) - len(slowedByLimit), first
+}
+
+// describeCounts says how many workloads are slowed down, and how many have other problems.
+func describeCounts(slowed, other int, where string) string {
+	var text string
+	switch slowed {
+	case 0:
+		text = "No workload" + where + " is known to be slowed down by its CPU limit."
+	case 1:
+		text = "1 workload is slowed down by its CPU limit."
+	default:
+		text = fmt.Sprintf("%d workloads are slowed down by their CPU limits.", slowed)
+	}
+
+	switch {
+	case other == 1:
+		text += " 1 workload has another problem."
+	case other > 1:
+		text += fmt.Sprintf(" %d workloads have other problems.", other)
+	}
+
 	return text
 }
 

@@ -49,8 +49,8 @@ func NewPrinter(out io.Writer, format string) Printer {
 // Structured reports whether the format is JSON or YAML.
 func (p Printer) Structured() bool { return p.Format == JSON || p.Format == YAML }
 
-// detailed reports whether the format includes everything that is known.
-func (p Printer) detailed() bool { return p.Format == Wide || p.Format == Markdown }
+// isDetailed reports whether the format includes everything that is known.
+func (p Printer) isDetailed() bool { return p.Format == Wide || p.Format == Markdown }
 
 // Data writes v as JSON or YAML. Both have the same fields.
 func (p Printer) Data(v any) error {
@@ -69,7 +69,10 @@ func (p Printer) Data(v any) error {
 
 // print writes blocks of text with an empty line between them. It skips empty blocks.
 func (p Printer) print(blocks ...string) error {
-	_, err := io.WriteString(p.Out, printable.Text(strings.Join(slices.DeleteFunc(blocks, func(b string) bool { return b == "" }), "\n")))
+	blocks = slices.DeleteFunc(blocks, func(b string) bool { return b == "" })
+	text := printable.Text(strings.Join(blocks, "\n"))
+
+	_, err := io.WriteString(p.Out, text)
 	return err
 }
 
@@ -77,32 +80,33 @@ func (p Printer) print(blocks ...string) error {
 // the container if the subcommand might otherwise choose another container, or refuse to choose.
 func Command(subcommand string, w *source.Workload) string {
 	words := []string{"kubectl", "gossip", subcommand, w.Ref(), "-n", w.Namespace}
-	if w.Selected || subcommand == "patch" && len(w.OtherContainers) > 0 {
+	isAmbiguous := subcommand == "patch" && len(w.OtherContainers) > 0
+	if w.Selected || isAmbiguous {
 		words = append(words, "-c", w.ContainerName())
 	}
 	return printable.Command(words...)
 }
 
-func percent(f *float64) string {
+func formatPercent(f *float64) string {
 	if f == nil {
 		return "-"
 	}
 	return summary.Percent(*f)
 }
 
-func cores(f *float64) string {
+func formatCores(f *float64) string {
 	if f == nil {
 		return "-"
 	}
 	return limit.Format(*f)
 }
 
-// shown formats a number, or returns a dash if the number is unknown.
-func shown(format string, f *float64) string {
+// formatNumber formats a number, or returns a dash if the number is unknown.
+func formatNumber(format string, f *float64) string {
 	if f == nil {
 		return "-"
 	}
 	return fmt.Sprintf(format, *f)
 }
 
-func dash(s string) string { return cmp.Or(s, "-") }
+func orDash(s string) string { return cmp.Or(s, "-") }

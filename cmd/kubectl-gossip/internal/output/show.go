@@ -28,9 +28,10 @@ func (p Printer) Show(w *source.Workload) error {
 	switch {
 	case p.Structured():
 		return p.Data(w)
-	case !p.detailed():
+	case !p.isDetailed():
 		return p.print(p.shortAnswer(w))
 	}
+
 	var heading, patch string
 	if p.Format == Markdown {
 		heading = "### " + printable.Markdown(w.Ref()+" in "+w.Namespace) + "\n"
@@ -38,26 +39,33 @@ func (p Printer) Show(w *source.Workload) error {
 			patch = printable.CodeBlock("yaml", w.Patch)
 		}
 	}
+
 	a := answerOf(w)
-	return p.print(heading, p.paragraph(headline(w)), p.facts(slices.Concat(answerFacts(w, a), details(w, a))), p.block(chart(w)), patch)
+	facts := slices.Concat(answerFacts(w, a), detailFacts(w, a))
+	return p.print(heading, p.paragraph(headline(w)), p.formatFacts(facts), p.block(drawPredictions(w)), patch)
 }
 
 // shortAnswer returns the headline, the impact, the problem, and one action with its warnings. If
 // that text is too long, shortAnswer drops the least important parts.
 func (p Printer) shortAnswer(w *source.Workload) string {
 	a := answerOf(w)
-	text := func(p Printer) string {
+	render := func(p Printer) string {
 		facts := answerFacts(w, a)
 		if w.Main() != nil {
 			facts = append(facts, fact{label: "Details", command: Command("show", w) + " -o wide"})
 		}
-		return strings.TrimSuffix(p.paragraph(headline(w))+"\n"+p.facts(facts), "\n")
+		return strings.TrimSuffix(p.paragraph(headline(w))+"\n"+p.formatFacts(facts), "\n")
 	}
-	action, measure := cmp.Or(a.Action, &summary.Action{}), p
+
+	// A narrow terminal gets the same content as a terminal of the standard width.
+	standard := p
 	if p.Width > 0 {
-		measure.Width = max(p.Width, standardWidth)
+		standard.Width = max(p.Width, standardWidth)
 	}
-	for _, shorten := range []func(){
+
+	// The first cut removes the least important part.
+	action := cmp.Or(a.Action, &summary.Action{})
+	cuts := []func(){
 		func() { a.Also = otherProblems(w) },
 		func() { action.Reason = action.Brief },
 		func() { w = shortenSurvey(w) },
@@ -79,12 +87,15 @@ func (p Printer) shortAnswer(w *source.Workload) string {
 		func() { a.QuotaUse = "" },
 		func() { a.Try = nil },
 		func() { a.Result = nil },
-	} {
-		if strings.Count(text(measure), "\n") >= maxLines {
-			shorten()
+	}
+
+	for _, cut := range cuts {
+		if strings.Count(render(standard), "\n") >= maxLines {
+			cut()
 		}
 	}
-	return strings.TrimSuffix(text(p), "\n") + "\n"
+
+	return strings.TrimSuffix(render(p), "\n") + "\n"
 }
 
 // answerOf prefers the command that changes several containers in one rollout.
@@ -99,7 +110,7 @@ func answerOf(w *source.Workload) summary.Answer {
 
 // mentionContainer returns the headline of another container, and the problems that the headline leaves out.
 func mentionContainer(w *source.Workload) string {
-	return headline(w) + summary.Sentence(prefixed(" It also has findings about ", otherProblems(w)[0]))
+	return headline(w) + summary.Sentence(prefixUnlessEmpty(" It also has findings about ", otherProblems(w)[0]))
 }
 
 // otherProblems only names the problems that have nothing to do with the main problem.
@@ -113,40 +124,73 @@ func otherProblems(w *source.Workload) []string {
 
 func headline(w *source.Workload) string {
 	if w.Survey != nil && !w.HasAction() {
-		return marked(w, surveyHeadline(w))
+		return markIfUnverified(w, surveyHeadline(w))
 	}
-	return marked(w, w.Headline())
+	return markIfUnverified(w, w.Headline())
 }
 
+// answerFacts returns the labeled lines that follow the headline.
 func answerFacts(w *source.Workload, a summary.Answer) []fact {
-	all := []fact{{label: "Impact", lines: []string{a.Impact}}, {label: "Problem", lines: a.Problem}, quotaFact(a.QuotaUse), {label: "Result", lines: a.Result}}
+	all := []fact{
+		{label: "Impact", lines: []string{a.Impact}},
+		{label: "Problem", lines: a.Problem},
+		quotaFact(a.QuotaUse),
+		{label: "Result", lines: a.Result},
+	}
 	if c := w.RequestChange; c != nil {
 		all = append(all, fact{label: "Request", lines: []string{c.Sentences()}})
 	}
-	if x := a.Action; x != nil {
-		all = append(all, fact{label: "Reason", lines: []string{x.Reason}}, fact{label: "Change", lines: []string{x.Change}},
-			fact{label: "Warning", lines: x.Warnings}, fact{"Run", placeOf(*x), x.Command})
-	}
-	for _, x := range a.Together {
-		all = append(all, titled("Then", x))
-	}
-	if x := a.Cheaper; x != nil {
-		all = append(all, fact{"Cheaper", []string{x.Reason}, x.Command})
-	}
+
+	all = append(all, actionFacts(a)...)
 	if w.Survey == nil {
 		all = append(all, tryFact(a.Try))
 	}
+
 	all = append(all, fact{label: "Also", lines: slices.Concat(a.Also, w.OtherFindings)})
-	switch {
-	case w.Survey == nil:
-		if text := w.LimitHeadline(); w.Finding == "" && w.DescribesLimit() && text != w.Headline() {
-			all = append(all, fact{label: "Limit", lines: []string{text}})
+	all = append(all, limitFacts(w, a)...)
+
+	return append(all, otherContainersFact(w))
+}
+
+// actionFacts returns the recommended action, the changes that it makes necessary, and its cheaper alternative.
+func actionFacts(a summary.Answer) (all []fact) {
+	if action := a.Action; action != nil {
+		all = []fact{
+			{label: "Reason", lines: []string{action.Reason}},
+			{label: "Change", lines: []string{action.Change}},
+			{label: "Warning", lines: action.Warnings},
+			{label: "Run", lines: placeOf(*action), command: action.Command},
 		}
-	case w.HasAction():
-		all = append(all, fact{label: "Limit", lines: []string{surveyHeadline(w), prefixed("Limit to try: ", limitToTry(w))}})
-	default:
-		all = append(all, surveyFacts(w, a.Try)...)
 	}
+
+	for _, action := range a.Together {
+		all = append(all, titledFact("Then", action))
+	}
+	if action := a.Cheaper; action != nil {
+		all = append(all, fact{label: "Cheaper", lines: []string{action.Reason}, command: action.Command})
+	}
+
+	return all
+}
+
+// limitFacts returns what is known about the CPU limit and is not in the headline.
+func limitFacts(w *source.Workload, a summary.Answer) []fact {
+	if w.Survey == nil {
+		text := w.LimitHeadline()
+		if w.Finding == "" && w.DescribesLimit() && text != w.Headline() {
+			return []fact{{label: "Limit", lines: []string{text}}}
+		}
+		return nil
+	}
+
+	if w.HasAction() {
+		return []fact{{label: "Limit", lines: []string{surveyHeadline(w), prefixUnlessEmpty("Limit to try: ", limitToTry(w))}}}
+	}
+	return surveyFacts(w, a.Try)
+}
+
+// otherContainersFact mentions the first of the workload's other containers, and counts the rest.
+func otherContainersFact(w *source.Workload) fact {
 	var others []string
 	for _, other := range w.OtherContainers {
 		others = append(others, mentionContainer(other))
@@ -154,23 +198,23 @@ func answerFacts(w *source.Workload, a summary.Answer) []fact {
 	if n := len(others) - printable.MaxExamples; n > 0 {
 		others = append(others[:printable.MaxExamples], "For "+printable.Count(n, "more container")+", add --container.")
 	}
-	return append(all, fact{label: "Others", lines: others})
+	return fact{label: "Others", lines: others}
 }
 
-func prefixed(prefix, text string) string {
+func prefixUnlessEmpty(prefix, text string) string {
 	if text == "" {
 		return ""
 	}
 	return prefix + text
 }
 
-// titled returns an action whose title is not in the headline.
-func titled(label string, x summary.Action) fact {
+// titledFact returns an action whose title is not in the headline.
+func titledFact(label string, x summary.Action) fact {
 	lines := []string{x.Title + ". " + x.Reason}
 	for _, warning := range x.Warnings {
 		lines = append(lines, "Warning: "+warning)
 	}
-	return fact{label, append(lines, placeOf(x)...), x.Command}
+	return fact{label: label, lines: append(lines, placeOf(x)...), command: x.Command}
 }
 
 // placeOf says where to run a command that does not work everywhere.
@@ -181,8 +225,8 @@ func placeOf(x summary.Action) []string {
 	return []string{"In a checkout of the source, with the words in upper case replaced:"}
 }
 
-// details returns what a short answer omits.
-func details(w *source.Workload, a summary.Answer) []fact {
+// detailFacts returns what a short answer omits.
+func detailFacts(w *source.Workload, a summary.Answer) []fact {
 	measured := slices.DeleteFunc(slices.Concat(w.Measurements(), w.Whispers), func(line string) bool {
 		return slices.Contains(a.Problem, summary.Sentence(line))
 	})
@@ -191,39 +235,46 @@ func details(w *source.Workload, a summary.Answer) []fact {
 		all = append(all, fact{label: "Restarts", lines: w.Restarts})
 	}
 	if w.Since != nil {
-		all = append(all, fact{label: "Since", lines: []string{w.Since.Local().Format(timeLayout) + " (" + age(w.Since) + ")" + prefixed(", ", w.Trend)}})
+		since := w.Since.Local().Format(timeLayout) + " (" + formatAge(w.Since) + ")" + prefixUnlessEmpty(", ", w.Trend)
+		all = append(all, fact{label: "Since", lines: []string{since}})
 	}
 	if w.Updated != nil {
-		all = append(all, fact{label: "Updated", lines: []string{age(w.Updated) + " ago"}})
+		all = append(all, fact{label: "Updated", lines: []string{formatAge(w.Updated) + " ago"}})
 	}
 	if r := w.Advice(); r != nil {
 		all = append(all, fact{label: "Neighbors", lines: []string{w.Neighbours}}, fact{label: "Confidence", lines: []string{string(r.Confidence)}})
 	}
+
 	var changes []string
 	for _, c := range w.Changes {
 		changes = append(changes, c.ObservedAt.Local().Format(timeLayout+": ")+workload.Summary(c))
 	}
 	all = append(all, fact{label: "Changes", lines: changes})
+
 	for _, x := range a.Others {
-		all = append(all, titled("Consider", x))
+		all = append(all, titledFact("Consider", x))
 	}
 	if w.Patch != "" {
 		all = append(all, fact{label: "Manifest", command: Command("patch", w)})
 	}
+
 	return all
 }
 
-// chart draws the throttling that is predicted for other limits. It returns "" if there is no prediction.
-func chart(w *source.Workload) string {
+// drawPredictions draws the throttling that is predicted for other limits. It returns "" if there is no prediction.
+func drawPredictions(w *source.Workload) string {
 	var b strings.Builder
 	for i, p := range w.Predictions() {
 		if i == 0 {
 			fmt.Fprintf(&b, "%8s  THROTTLED\n", "LIMIT")
 		}
-		line := fmt.Sprintf("%8s  %5s  %s", cores(&p.LimitCores), percent(&p.ThrottlePercentage), strings.Repeat("█", int(math.Ceil(p.ThrottlePercentage/5))))
+
+		const percentPerBlock = 5
+		bar := strings.Repeat("█", int(math.Ceil(p.ThrottlePercentage/percentPerBlock)))
+		line := fmt.Sprintf("%8s  %5s  %s", formatCores(&p.LimitCores), formatPercent(&p.ThrottlePercentage), bar)
 		if w.LimitCores != nil && p.LimitCores == *w.LimitCores {
 			line += "  now"
-		} else if cores(&p.LimitCores) == w.SetTo {
+		} else if formatCores(&p.LimitCores) == w.SetTo {
 			line += "  recommended"
 		}
 		b.WriteString(strings.TrimRight(line, " ") + "\n")

@@ -18,13 +18,16 @@ func (p Printer) surveyColumns(listed []*source.Workload) []column {
 		{"NAMESPACE", func(w *source.Workload) string { return w.Namespace }},
 		{"WORKLOAD", (*source.Workload).Ref},
 		{"CONTAINER", func(w *source.Workload) string { return w.Container }},
-		{"PODS", func(w *source.Workload) string { return shown("%.0f", w.Replicas) }},
-		{"LIMIT", func(w *source.Workload) string { return cores(w.LimitCores) }},
-		{"USAGE", func(w *source.Workload) string { return cores(w.UsageCores) }},
-		{"THROTTLED", func(w *source.Workload) string { return percent(w.ThrottlePercentage) }},
+		{"PODS", func(w *source.Workload) string { return formatNumber("%.0f", w.Replicas) }},
+		{"LIMIT", func(w *source.Workload) string { return formatCores(w.LimitCores) }},
+		{"USAGE", func(w *source.Workload) string { return formatCores(w.UsageCores) }},
+		{"THROTTLED", func(w *source.Workload) string { return formatPercent(w.ThrottlePercentage) }},
 	}
-	if p.detailed() || slices.ContainsFunc(listed, isListedForItsPast) {
-		list = append(list, column{"SINCE START", func(w *source.Workload) string { return percent(w.ThrottlePercentageSinceStart) }})
+	if p.isDetailed() || slices.ContainsFunc(listed, isListedForItsPast) {
+		list = append(list, column{
+			"SINCE START",
+			func(w *source.Workload) string { return formatPercent(w.ThrottlePercentageSinceStart) },
+		})
 	}
 	if slices.ContainsFunc(listed, func(w *source.Workload) bool { return w.RestartCount != nil }) {
 		list = append(list, column{"RESTARTS", func(w *source.Workload) string { return strconv.Itoa(w.Row.Restarts) }})
@@ -33,13 +36,17 @@ func (p Printer) surveyColumns(listed []*source.Workload) []column {
 
 	if p.Format == Wide {
 		list = append(list,
-			column{"REQUEST", func(w *source.Workload) string { return cores(w.RequestCores) }},
+			column{"REQUEST", func(w *source.Workload) string { return formatCores(w.RequestCores) }},
 			column{"WORST POD", func(w *source.Workload) string {
-				return cmp.Or(cmp.Or(w.Pods[0].Counters, &survey.Counts{}).EarlierPod, w.Pods[0].Name)
+				worst := w.Pods[0]
+				if worst.Counters == nil {
+					return worst.Name
+				}
+				return cmp.Or(worst.Counters.EarlierPod, worst.Name)
 			}},
-			column{"NODE", func(w *source.Workload) string { return dash(w.Pods[0].Node) }})
+			column{"NODE", func(w *source.Workload) string { return orDash(w.Pods[0].Node) }})
 	}
-	if p.detailed() {
+	if p.isDetailed() {
 		list = append(list, column{"NOTES", notesCell})
 	}
 	return list
@@ -54,19 +61,19 @@ func isListedForItsPast(w *source.Workload) bool {
 func estimateCell(w *source.Workload) string {
 	switch {
 	case hasRoughEstimate(w):
-		return "~" + cores(cmp.Or(w.EstimatedLimitCores, w.Row.FirstStep))
+		return "~" + formatCores(cmp.Or(w.EstimatedLimitCores, w.Row.FirstStep))
 	case w.LimitLowerBoundCores != nil:
-		return ">" + cores(w.LimitLowerBoundCores)
+		return ">" + formatCores(w.LimitLowerBoundCores)
 	}
-	return cores(w.EstimatedLimitCores)
+	return formatCores(w.EstimatedLimitCores)
 }
 
 func notesCell(w *source.Workload) string {
 	var labels []string
-	for _, c := range caveats(w) {
+	for _, c := range listCaveats(w) {
 		labels = append(labels, c.label)
 	}
-	return dash(strings.Join(labels, " "))
+	return orDash(strings.Join(labels, " "))
 }
 
 // Survey is the result of measuring a namespace with cAdvisor's counters.
@@ -81,9 +88,12 @@ type Survey struct {
 func (p Printer) Survey(s Survey) error {
 	rows := slices.DeleteFunc(slices.Clone(s.Rows), func(r *survey.Row) bool {
 		incomplete := slices.ContainsFunc(r.Replicas, func(c *survey.Container) bool { return c.Problem != "" })
-		return !r.Verdict.Listed() && (!p.Structured() || !incomplete)
+		keep := r.Verdict.Listed() || (p.Structured() && incomplete)
+		return !keep
 	})
-	listed, problems := s.Workloads(rows), s.Problems()
+	listed := s.Workloads(rows)
+	problems := s.Problems()
+
 	var err error
 	if p.Structured() {
 		for _, problem := range problems {
@@ -93,16 +103,17 @@ func (p Printer) Survey(s Survey) error {
 	} else {
 		err = p.print(p.surveyText(s, listed)...)
 	}
-	if err == nil && len(problems) > 0 && s.containers(isMeasured) == 0 {
+	if err == nil && len(problems) > 0 && s.countContainers(isMeasured) == 0 {
 		return errors.New("no container could be measured")
 	}
+
 	return err
 }
 
 func (p Printer) surveyText(s Survey, listed []*source.Workload) []string {
 	heading := p.paragraph(s.heading()...)
-	table := p.table(p.surveyColumns(listed), listed)
-	if len(listed) > 0 && !p.detailed() {
+	table := p.formatTable(p.surveyColumns(listed), listed)
+	if len(listed) > 0 && !p.isDetailed() {
 		footer := p.paragraph(append(explainMarks(listed), s.notListed(), s.SummarizeProblems())...)
 		return []string{heading, p.fitTable(table, heading, footer), footer}
 	}
@@ -111,7 +122,7 @@ func (p Printer) surveyText(s Survey, listed []*source.Workload) []string {
 	switch {
 	case len(listed) > 0:
 		blocks = append(blocks, table, p.paragraph(legend(listed)...))
-	case s.containers(isMeasured) > 0:
+	case s.countContainers(isMeasured) > 0:
 		blocks = append(blocks, p.paragraph("No measured container"+s.Cluster.Where()+" is significantly throttled."))
 	case len(s.Rows) == 0:
 		blocks = append(blocks, p.paragraph("No pods found"+s.Cluster.Where()+"."))
@@ -163,7 +174,7 @@ func legend(listed []*source.Workload) (lines []string) {
 		lines = append(lines, "LIMIT TO TRY "+aboutEstimates)
 	}
 	for _, w := range listed {
-		for _, c := range caveats(w) {
+		for _, c := range listCaveats(w) {
 			if line := c.label + " " + c.text; !slices.Contains(lines, line) {
 				lines = append(lines, line)
 			}
@@ -174,8 +185,8 @@ func legend(listed []*source.Workload) (lines []string) {
 
 func isMeasured(_ *survey.Row, c *survey.Container) bool { return c.Verdict() < survey.Unknown }
 
-// containers counts the containers for which the given function returns true.
-func (s Survey) containers(matches func(*survey.Row, *survey.Container) bool) (n int) {
+// countContainers counts the containers for which the given function returns true.
+func (s Survey) countContainers(matches func(*survey.Row, *survey.Container) bool) (n int) {
 	for _, r := range s.Rows {
 		for _, c := range r.Replicas {
 			if matches(r, c) {
@@ -188,11 +199,14 @@ func (s Survey) containers(matches func(*survey.Row, *survey.Container) bool) (n
 
 // notListed describes how many containers have no row in the table, and why.
 func (s Survey) notListed() string {
+	isHardlyThrottled := func(r *survey.Row, c *survey.Container) bool { return !r.Verdict.Listed() && c.Recent != nil }
+	isUnlimited := func(r *survey.Row, _ *survey.Container) bool { return r.Verdict == survey.Unlimited }
+
 	var parts []string
-	if n := s.containers(func(r *survey.Row, c *survey.Container) bool { return !r.Verdict.Listed() && c.Recent != nil }); n > 0 {
+	if n := s.countContainers(isHardlyThrottled); n > 0 {
 		parts = append(parts, printable.Count(n, "container")+" with little or no throttling")
 	}
-	if n := s.containers(func(r *survey.Row, _ *survey.Container) bool { return r.Verdict == survey.Unlimited }); n > 0 {
+	if n := s.countContainers(isUnlimited); n > 0 {
 		parts = append(parts, printable.Count(n, "container")+" without a CPU limit")
 	}
 	if len(parts) == 0 {

@@ -34,6 +34,7 @@ func (p Printer) Why(a Why) error {
 	if p.Structured() {
 		return p.Data(a)
 	}
+
 	clock := func(t time.Time) string { return t.In(a.Zone).Format("15:04:05") }
 	var heading, current, table string
 	if p.Format == Markdown {
@@ -42,68 +43,102 @@ func (p Printer) Why(a Why) error {
 	if a.Current != nil {
 		current = p.shortAnswer(a.Current)
 	}
-	if p.detailed() {
+	if p.isDetailed() {
 		table = p.block(secondsTable(&a.Answer, clock))
 	}
-	explanation := p.paragraph(a.Summary) + "\n" + p.facts(p.whyFacts(a, clock))
+
+	explanation := p.paragraph(a.Summary) + "\n" + p.formatFacts(p.whyFacts(a, clock))
 	if a.Past {
 		return p.print(heading, explanation, table, current)
 	}
+
 	return p.print(heading, current, explanation, table)
 }
 
+// whyFacts returns the labeled lines that follow the summary. The function clock formats a time of day.
 func (p Printer) whyFacts(a Why, clock func(time.Time) string) []fact {
 	var where string
 	if a.Pod != "" {
-		where = fmt.Sprintf("container %s of pod %s in %s", a.Container, a.Pod, a.Namespace) + prefixed(", on node ", a.Node)
+		where = fmt.Sprintf("container %s of pod %s in %s", a.Container, a.Pod, a.Namespace) + prefixUnlessEmpty(", on node ", a.Node)
 	}
+
 	// The short answer already has the measurements and the action for a cause that it names.
 	answered := a.Current != nil && len(a.Causes) > 0 && a.Current.HasAction() && a.Current.Explains(a.Causes[0].Name)
-	var evidence, changes []string
-	for i, c := range a.Causes {
-		if p.detailed() || i == 0 && !answered {
-			evidence = append(evidence, c.Evidence...)
-		}
-	}
-	for i := range a.Containers {
-		c := &a.Containers[i]
-		evidence = append(evidence, fmt.Sprintf("%s/%s/%s: %s", c.Namespace, c.Pod, c.Container, c.Causes[0].Summary))
-	}
-	for _, c := range a.Changes {
-		changes = append(changes, clock(c.At)+" "+c.Text)
-	}
-	if n := len(changes) - printable.MaxExamples; n > 0 && !p.detailed() {
-		changes = append(changes[:printable.MaxExamples], fmt.Sprintf("and %d more, which -o wide shows", n))
-	}
+
 	usedBy, try := a.quotaFacts()
 	all := []fact{
-		{label: "When", lines: describeSpan(&a.Answer, a.Zone)}, {label: "Where", lines: []string{where}}, {label: "Per second", lines: []string{perSecond(&a.Answer)}},
-		usedBy, {label: "Measured", lines: evidence}, {label: "Changes", lines: changes},
+		{label: "When", lines: describeSpan(&a.Answer, a.Zone)},
+		{label: "Where", lines: []string{where}},
+		{label: "Per second", lines: []string{perSecond(&a.Answer)}},
+		usedBy,
+		{label: "Measured", lines: p.listEvidence(a, answered)},
+		{label: "Changes", lines: p.listChanges(a, clock)},
 	}
 	if c := a.RequestChange; c != nil {
 		all = append(all, fact{label: "Request", lines: []string{c.Sentences()}})
 	}
+
 	for i, r := range a.Recommendations { // The best entry comes first.
-		if i == 0 && !answered || i > 0 && p.detailed() {
-			x := summary.ActionOf(r)
-			x.Reason += " " + x.Change
-			all = append(all, titled("To do", x))
+		showAsBest := i == 0 && !answered
+		showAsDetail := i > 0 && p.isDetailed()
+		if showAsBest || showAsDetail {
+			action := summary.ActionOf(r)
+			action.Reason += " " + action.Change
+			all = append(all, titledFact("To do", action))
 		}
 	}
+
 	return append(all, try, fact{label: "Missing", lines: a.Missing})
+}
+
+// listEvidence returns the measurements behind the causes, and a line for each delayed container of a
+// node. Set answered if the output already explains the main cause.
+func (p Printer) listEvidence(a Why, answered bool) (lines []string) {
+	for i, c := range a.Causes {
+		isUnexplainedMainCause := i == 0 && !answered
+		if p.isDetailed() || isUnexplainedMainCause {
+			lines = append(lines, c.Evidence...)
+		}
+	}
+
+	for i := range a.Containers {
+		c := &a.Containers[i]
+		lines = append(lines, fmt.Sprintf("%s/%s/%s: %s", c.Namespace, c.Pod, c.Container, c.Causes[0].Summary))
+	}
+
+	return lines
+}
+
+// listChanges returns a line for each change. The default format shows only the first changes.
+func (p Printer) listChanges(a Why, clock func(time.Time) string) (lines []string) {
+	for _, c := range a.Changes {
+		lines = append(lines, clock(c.At)+" "+c.Text)
+	}
+	if n := len(lines) - printable.MaxExamples; n > 0 && !p.isDetailed() {
+		lines = append(lines[:printable.MaxExamples], fmt.Sprintf("and %d more, which -o wide shows", n))
+	}
+	return lines
 }
 
 // describeSpan returns the time range in a form that --at accepts, and how much of the range is recorded.
 func describeSpan(a *why.Answer, zone *time.Location) []string {
-	const date, clock, zoneName = "2006-01-02 ", "15:04:05", " MST (-0700)"
-	start, end := a.Start.In(zone), a.End.In(zone)
-	startLayout, endLayout := date+clock, clock+zoneName
+	const (
+		date     = "2006-01-02 "
+		clock    = "15:04:05"
+		zoneName = " MST (-0700)"
+	)
+
+	start := a.Start.In(zone)
+	end := a.End.In(zone)
+	startLayout := date + clock
+	endLayout := clock + zoneName
 	if start.Format(zoneName) != end.Format(zoneName) { // daylight saving time began or ended
 		startLayout += zoneName
 	}
 	if start.Format(date) != end.Format(date) {
 		endLayout = date + endLayout
 	}
+
 	lines := []string{start.Format(startLayout) + " to " + end.Format(endLayout)}
 	length := end.Sub(start).Seconds()
 	if a.KnownSeconds > 0 && a.KnownSeconds < 0.95*length {
@@ -112,6 +147,7 @@ func describeSpan(a *why.Answer, zone *time.Location) []string {
 	if a.RunningSeconds > 0 && a.RunningSeconds < 0.95*a.KnownSeconds {
 		lines = append(lines, fmt.Sprintf("values per second are averages over the %.0f seconds in which the container ran", a.RunningSeconds))
 	}
+
 	return lines
 }
 
@@ -119,8 +155,10 @@ func describeSpan(a *why.Answer, zone *time.Location) []string {
 func perSecond(a *why.Answer) string {
 	var parts []string
 	for _, x := range []struct{ cause, format string }{
-		{advice.ByLimit, "%.0f ms throttled"}, {advice.ByNeighbour, "%.0f ms waiting for a CPU"},
-		{advice.ByMemory, "%.0f ms waiting for memory"}, {advice.ByDisk, "%.0f ms waiting for a disk"},
+		{advice.ByLimit, "%.0f ms throttled"},
+		{advice.ByNeighbour, "%.0f ms waiting for a CPU"},
+		{advice.ByMemory, "%.0f ms waiting for memory"},
+		{advice.ByDisk, "%.0f ms waiting for a disk"},
 	} {
 		seconds, ok := a.PerSecond[x.cause]
 		if !ok {
@@ -128,6 +166,7 @@ func perSecond(a *why.Answer) string {
 		}
 		parts = append(parts, fmt.Sprintf(x.format, 1000*seconds))
 	}
+
 	return strings.Join(parts, ", ")
 }
 
@@ -137,14 +176,19 @@ func secondsTable(a *why.Answer, clock func(time.Time) string) string {
 	if len(a.Causes) == 0 || len(a.Steps) == 0 {
 		return ""
 	}
-	each := time.Duration(max(1, (a.End.Sub(a.Start).Seconds()+rows-1)/rows)) * time.Second
+
+	secondsPerRow := max(1, (a.End.Sub(a.Start).Seconds()+rows-1)/rows)
+	rowLength := time.Duration(secondsPerRow) * time.Second
 	columns := []struct {
 		name  string
 		value func(*event.RecordedStep) *float64
 	}{
-		{"THROTTLED", func(s *event.RecordedStep) *float64 { return s.ThrottledSeconds }}, {"CPU WAIT", func(s *event.RecordedStep) *float64 { return s.RunqueueWaitSeconds }},
-		{"MEMORY", func(s *event.RecordedStep) *float64 { return s.MemoryStallSeconds }}, {"DISK", func(s *event.RecordedStep) *float64 { return s.IOStallSeconds }},
+		{"THROTTLED", func(s *event.RecordedStep) *float64 { return s.ThrottledSeconds }},
+		{"CPU WAIT", func(s *event.RecordedStep) *float64 { return s.RunqueueWaitSeconds }},
+		{"MEMORY", func(s *event.RecordedStep) *float64 { return s.MemoryStallSeconds }},
+		{"DISK", func(s *event.RecordedStep) *float64 { return s.IOStallSeconds }},
 	}
+
 	var text strings.Builder
 	t := tabwriter.NewWriter(&text, 0, 0, 2, ' ', tabwriter.AlignRight)
 	fmt.Fprint(t, "TIME\t")
@@ -152,8 +196,9 @@ func secondsTable(a *why.Answer, clock func(time.Time) string) string {
 		fmt.Fprint(t, c.name+"\t")
 	}
 	fmt.Fprintln(t)
-	for at := a.Start; at.Before(a.End); at = at.Add(each) {
-		row := why.Span{Start: at, End: at.Add(each)}
+
+	for at := a.Start; at.Before(a.End); at = at.Add(rowLength) {
+		row := why.Span{Start: at, End: at.Add(rowLength)}
 		fmt.Fprint(t, clock(at)+"\t")
 		for _, c := range columns {
 			cell := "-"
@@ -164,6 +209,7 @@ func secondsTable(a *why.Answer, clock func(time.Time) string) string {
 		}
 		fmt.Fprintln(t)
 	}
+
 	_ = t.Flush() // A strings.Builder cannot fail.
 	return "Per second, summed over threads\n" + text.String()
 }
