@@ -111,7 +111,7 @@ type Change struct {
 // Worst returns the container that the kernel delayed most, or false if no container ran in the
 // span.
 func Worst(records []event.Record, of Span) (about event.ContainerRecord, node string, ok bool) {
-	all := ranked(records, of)
+	all := rankByDelay(records, of)
 	if len(all) == 0 {
 		return about, "", false
 	}
@@ -123,31 +123,44 @@ func Worst(records []event.Record, of Span) (about event.ContainerRecord, node s
 // workload.
 func Explain(record event.Record, workload []event.Record, of Span, visible func(namespace string) bool) Answer {
 	a := Answer{Start: of.Start, End: of.End, Node: record.Node, Causes: []Cause{}}
-	parts := ranked([]event.Record{record}, of)
+	parts := rankByDelay([]event.Record{record}, of)
 	if len(parts) == 0 {
 		a.Summary = "The cause is unknown, because no exporter has a record of that time."
 		return a
 	}
+
 	p := parts[0]
-	a.Namespace, a.Workload, a.Pod, a.Container = p.namespace, p.Containers[0].Workload, p.pod, p.container
-	f := p.finding(of, visible)
+	a.Namespace = p.namespace
+	a.Workload = p.Containers[0].Workload
+	a.Pod = p.pod
+	a.Container = p.container
+
+	f := p.findingIn(of, visible)
 	w := evidence.DecodeWindow(f.Evidence.Values)
 	if !w.Recorded() {
 		a.Summary = fmt.Sprintf("The cause is unknown, because the exporter has no record of %s at that time.", a.Pod)
 		return a
 	}
-	a.KnownSeconds, a.RunningSeconds = w.CoveredSeconds.Or(0), w.RunningSeconds.Or(0)
+
+	a.KnownSeconds = w.CoveredSeconds.Or(0)
+	a.RunningSeconds = w.RunningSeconds.Or(0)
 	if f.Evidence.PodLimit != nil {
-		f.Evidence.PodLimit = p.sharing(workload, of)
+		f.Evidence.PodLimit = p.podLimitSharing(workload, of)
 		a.PodLimit = f.Evidence.PodLimit
 	}
-	a.PerSecond, a.TakenBy, a.CPUWait = lost(f), f.Evidence.CPUTakenBy, f.Evidence.CPUWait
+
+	a.PerSecond = lostPerSecond(f)
+	a.TakenBy = f.Evidence.CPUTakenBy
+	a.CPUWait = f.Evidence.CPUWait
+
 	causes := advice.Causes(f)
 	var competitors []v1alpha1.Neighbour
 	if slices.ContainsFunc(causes, func(c advice.Cause) bool { return c.Name == advice.ByNeighbour }) {
 		competitors = a.TakenBy
 	}
-	a.Changes, a.Steps = changes(p, workload, of, competitors, visible), p.steps(of, visible)
+
+	a.Changes = listChanges(p, workload, of, competitors, visible)
+	a.Steps = p.stepsIn(of, visible)
 	a.QuotaUse = p.findQuotaUse(workload)
 	a.RequestChange = requestChange(p, workload, of)
 	if len(causes) == 0 {
@@ -155,50 +168,73 @@ func Explain(record event.Record, workload []event.Record, of Span, visible func
 		a.addRequests()
 		return a
 	}
+
 	a.Summary = causes[0].Sentence(a.Pod) + "."
 	a.addRequests()
+	a.addCauses(causes, f.Evidence.CPULimitCores, p.Containers[0].CPULimit)
+	return a
+}
+
+// addCauses adds the causes, and their recommendations without duplicates. The arguments then and now
+// are the CPU limits during the span and at present.
+func (a *Answer) addCauses(causes []advice.Cause, then, now *float64) {
 	for _, c := range causes {
-		a.Causes = append(a.Causes, Cause{c.Name, c.PerSecond, c.Summary, c.Insights})
-		if then, now := f.Evidence.CPULimitCores, p.Containers[0].CPULimit; c.Name == advice.ByLimit && raised(then, now) {
+		a.Causes = append(a.Causes, Cause{
+			Name:      c.Name,
+			PerSecond: c.PerSecond,
+			Summary:   c.Summary,
+			Evidence:  c.Insights,
+		})
+		if c.Name == advice.ByLimit && wasRaised(then, now) {
 			// Omit the advice for the old limit, because following it could lower the current
 			// limit.
-			a.Summary += fmt.Sprintf(" The CPU limit has since been changed from %s to %s.", cores(then), cores(now))
+			a.Summary += fmt.Sprintf(" The CPU limit has since been changed from %s to %s.", formatCores(then), formatCores(now))
 			continue
 		}
+
 		for _, r := range c.Recommendations {
-			if !slices.ContainsFunc(a.Recommendations, func(x v1alpha1.Recommendation) bool { return x.Action == r.Action }) {
+			hasSameAction := func(known v1alpha1.Recommendation) bool { return known.Action == r.Action }
+			if !slices.ContainsFunc(a.Recommendations, hasSameAction) {
 				a.Recommendations = append(a.Recommendations, r)
 			}
 		}
 	}
-	return a
 }
 
-// raised reports whether a limit was raised or removed.
-func raised(then, now *float64) bool {
-	return then != nil && (now == nil || *now > *then && !event.SameLimit(*then, *now))
+// wasRaised reports whether a limit was raised or removed.
+func wasRaised(then, now *float64) bool {
+	switch {
+	case then == nil:
+		return false
+	case now == nil:
+		return true
+	}
+	return *now > *then && !event.SameLimit(*then, *now)
 }
 
 // explainNoCause writes the summary if no cause was found. The summary blames the application only
 // if the measurements rule out throttling and waiting for a CPU.
 func (a *Answer) explainNoCause(p *part, f advice.Finding, visible func(string) bool) {
 	of := Span{a.Start, a.End}
-	missing, cpu := advice.Unmeasured(f)
+	missing, cpuIsUnmeasured := advice.Unmeasured(f)
 	waited := advice.BriefWaits(f)
-	switch at, spike := p.worstSpike(of, visible); {
+	at, spike := p.worstSpike(of, visible)
+
+	switch {
 	case spike != nil:
 		seconds := fmt.Sprintf("%.0f seconds", spikeLength.Seconds())
 		a.Summary = fmt.Sprintf("The average shows no delay, but for %s, %s.", seconds, spike.Sentence(a.Pod))
 		a.Changes = sortedChanges(append(a.Changes, Change{at, fmt.Sprintf("for the next %s, %s", seconds, spike.Summary)}))
 	case waited != "":
 		a.Summary = fmt.Sprintf("The kernel may have delayed %s: %s.", a.Pod, waited)
-	case cpu:
+	case cpuIsUnmeasured:
 		a.Summary = fmt.Sprintf("The cause is unknown. No delay of %s was found, but the measurements are incomplete.", a.Pod)
 	case a.RunningSeconds < mostly*of.End.Sub(of.Start).Seconds():
 		a.Summary = fmt.Sprintf("The kernel did not delay %s in the %.0f seconds that are recorded. The rest of the time is unknown, or the container was not running.", a.Pod, a.RunningSeconds)
 	default:
 		a.Summary = fmt.Sprintf("The kernel did not delay %s. Look for the cause in the application or in something that it depends on.", a.Pod)
 	}
+
 	if len(missing) > 0 {
 		a.Summary += " Not measured: " + strings.Join(missing, ", ") + "."
 	}
@@ -209,25 +245,30 @@ func Node(record event.Record, of Span) Answer {
 	a := Answer{Start: of.Start, End: of.End, Node: record.Node, Causes: []Cause{}}
 	var waited, used evidence.Number
 	var throttled int
-	for _, p := range ranked([]event.Record{record}, of) {
-		f := p.finding(of, everywhere)
+	for _, p := range rankByDelay([]event.Record{record}, of) {
+		f := p.findingIn(of, everywhere)
 		w := evidence.DecodeWindow(f.Evidence.Values)
 		a.KnownSeconds = max(a.KnownSeconds, w.CoveredSeconds.Or(0))
-		waited, used = waited.Plus(w.CPUWait.Seconds), used.Plus(w.CPUSeconds)
+		waited = waited.Plus(w.CPUWait.Seconds)
+		used = used.Plus(w.CPUSeconds)
 		causes := advice.Causes(f)
 		if slices.ContainsFunc(causes, func(c advice.Cause) bool { return c.Name == advice.ByLimit }) {
 			throttled++
 		}
 		if len(causes) > 0 && len(a.Containers) < listed {
 			one := Explain(p.Record, []event.Record{record}, of, everywhere)
-			one.Steps, one.Changes, one.Recommendations = nil, nil, nil
+			one.Steps = nil
+			one.Changes = nil
+			one.Recommendations = nil
 			a.Containers = append(a.Containers, one)
 		}
 	}
+
 	if a.KnownSeconds <= 0 {
 		a.Summary = fmt.Sprintf("What happened on node %s is unknown, because its exporter has no record of that time.", a.Node)
 		return a
 	}
+
 	share := waited.Over(waited.Plus(used)).Or(0)
 	measured := fmt.Sprintf("threads waited for a CPU %.0f%% of the time that they were runnable.", 100*share)
 	switch {
@@ -235,14 +276,20 @@ func Node(record event.Record, of Span) Answer {
 		a.Summary = fmt.Sprintf("It is unknown whether node %s was short of CPU, because waiting for a CPU was not measured.", a.Node)
 	case share >= contended:
 		a.Summary = fmt.Sprintf("Node %s was short of CPU: %s", a.Node, measured)
-		a.Causes = append(a.Causes, Cause{Name: advice.ByNeighbour, PerSecond: waited.Or(0) / a.KnownSeconds, Summary: "its threads waited for a CPU"})
+		a.Causes = append(a.Causes, Cause{
+			Name:      advice.ByNeighbour,
+			PerSecond: waited.Or(0) / a.KnownSeconds,
+			Summary:   "its threads waited for a CPU",
+		})
 	default:
 		a.Summary = fmt.Sprintf("Node %s was not short of CPU: %s", a.Node, measured)
 	}
+
 	if throttled == 1 {
 		a.Summary += " One container was throttled by its own limit."
 	} else if throttled > 1 {
 		a.Summary += fmt.Sprintf(" %d containers were throttled by their own limits.", throttled)
 	}
+
 	return a
 }

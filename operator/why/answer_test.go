@@ -245,9 +245,9 @@ func TestRecordings(t *testing.T) {
 }
 
 func TestDamagedSeries(t *testing.T) {
-	assert.Len(t, read("1 - x 7*3 8*-1 5*99999999999"), 4+2+1994)
-	assert.Equal(t, "0*2 - 3", write(read("0*2 - 3")))
-	assert.Len(t, read(strings.Repeat("1*1000 ", 50)), 2000)
+	assert.Len(t, decodeSeries("1 - x 7*3 8*-1 5*99999999999"), 4+2+1994)
+	assert.Equal(t, "0*2 - 3", encodeSeries(decodeSeries("0*2 - 3")))
+	assert.Len(t, decodeSeries(strings.Repeat("1*1000 ", 50)), 2000)
 }
 
 // The container runs for 63 ms per second, and waits for 45 ms.

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/waiting"
@@ -19,66 +21,89 @@ import (
 // keep the container waiting for at least this share of a step.
 const minTaken = 0.05
 
-// changes lists what changed shortly before or in the span. Only the given competitors are listed as
+// listChanges lists what changed shortly before or in the span. Only the given competitors are listed as
 // new neighbors.
-func changes(p *part, workload []event.Record, of Span, competitors []v1alpha1.Neighbour, visible func(string) bool) (all []Change) {
-	add := func(at time.Time, format string, args ...any) {
-		if !at.Before(of.Start.Add(-Before)) && at.Before(of.End) {
-			all = append(all, Change{at, fmt.Sprintf(format, args...)})
-		}
-	}
+func listChanges(p *part, workload []event.Record, of Span, competitors []v1alpha1.Neighbour, visible func(string) bool) []Change {
+	list := changeList{span: Span{of.Start.Add(-Before), of.End}}
 	for i := range p.Containers {
-		c := &p.Containers[i]
-		for j, old := range c.Earlier {
-			next := event.RecordedLimits{CPULimit: c.CPULimit, MemoryLimitBytes: c.MemoryLimitBytes}
-			if j+1 < len(c.Earlier) {
-				next = c.Earlier[j+1]
-			}
-			if from, to := cores(old.CPULimit), cores(next.CPULimit); from != to {
-				add(old.Until, "its CPU limit was changed from %s to %s", from, to)
-			}
-			if from, to := mebibytes(old.MemoryLimitBytes), mebibytes(next.MemoryLimitBytes); from != to {
-				add(old.Until, "its memory limit was changed from %s to %s", from, to)
-			}
-		}
-		if c.Started != nil {
-			add(*c.Started, "container %s was started", c.ContainerName)
-		}
-		if c.Ended != nil {
-			add(*c.Ended, "container %s ended", c.ContainerName)
+		list.addRun(&p.Containers[i])
+	}
+
+	// If all pods of a revision started recently, report a rollout.
+	for revision, at := range findRevisionStarts(workload, p.Containers[0].Workload) {
+		list.add(at, "a rollout started the first pod of revision %s", revision)
+	}
+
+	for name, at := range newNeighbours(p, of) {
+		name = visibleName(name, visible)
+		if slices.ContainsFunc(competitors, func(n v1alpha1.Neighbour) bool { return n.Name == name }) {
+			list.add(at, "%s began to compete with it for the CPU", advice.Neighbour(p.namespace, p.pod, p.container, name))
 		}
 	}
-	// If all pods of a revision started recently, report a rollout.
+
+	for _, other := range splitByContainer(workload) {
+		hasSameName := other.namespace == p.namespace && other.pod == p.pod && other.container == p.container
+		if hasSameName && other.Node != p.Node {
+			list.add(later(other.firstStep(), of.Start), "a pod with the same name ran on node %s", other.Node)
+		}
+	}
+
+	return sortedChanges(list.all)
+}
+
+// changeList collects the changes in a span, and ignores all other changes.
+type changeList struct {
+	span Span
+	all  []Change
+}
+
+func (l *changeList) add(at time.Time, format string, args ...any) {
+	if !at.Before(l.span.Start) && at.Before(l.span.End) {
+		l.all = append(l.all, Change{At: at, Text: fmt.Sprintf(format, args...)})
+	}
+}
+
+// addRun adds the changed limits, the start and the end of one run of a container.
+func (l *changeList) addRun(c *event.ContainerRecord) {
+	for j, old := range c.Earlier {
+		next := event.RecordedLimits{CPULimit: c.CPULimit, MemoryLimitBytes: c.MemoryLimitBytes}
+		if j+1 < len(c.Earlier) {
+			next = c.Earlier[j+1]
+		}
+		l.addLimitChange(old.Until, "CPU", formatCores(old.CPULimit), formatCores(next.CPULimit))
+		l.addLimitChange(old.Until, "memory", formatMebibytes(old.MemoryLimitBytes), formatMebibytes(next.MemoryLimitBytes))
+	}
+
+	if c.Started != nil {
+		l.add(*c.Started, "container %s was started", c.ContainerName)
+	}
+	if c.Ended != nil {
+		l.add(*c.Ended, "container %s ended", c.ContainerName)
+	}
+}
+
+func (l *changeList) addLimitChange(at time.Time, resource, from, to string) {
+	if from != to {
+		l.add(at, "its %s limit was changed from %s to %s", resource, from, to)
+	}
+}
+
+// findRevisionStarts returns when the first container of each revision of a workload started. The time
+// is zero if the start of any of these containers is not recorded.
+func findRevisionStarts(records []event.Record, workload string) map[string]time.Time {
 	first := map[string]time.Time{}
-	for _, r := range workload {
+	for _, r := range records {
 		for _, c := range r.Containers {
-			if c.Revision == "" || c.Workload != p.Containers[0].Workload {
+			if c.Revision == "" || c.Workload != workload {
 				continue
 			}
-			started := time.Time{}
-			if c.Started != nil {
-				started = *c.Started
-			}
+			started := ptr.Deref(c.Started, time.Time{})
 			if known, ok := first[c.Revision]; !ok || started.Before(known) {
 				first[c.Revision] = started
 			}
 		}
 	}
-	for revision, at := range first {
-		add(at, "a rollout started the first pod of revision %s", revision)
-	}
-	for name, at := range newNeighbours(p, of) {
-		name = shown(name, visible)
-		if slices.ContainsFunc(competitors, func(n v1alpha1.Neighbour) bool { return n.Name == name }) {
-			add(at, "%s began to compete with it for the CPU", advice.Neighbour(p.namespace, p.pod, p.container, name))
-		}
-	}
-	for _, other := range split(workload) {
-		if other.namespace == p.namespace && other.pod == p.pod && other.container == p.container && other.Node != p.Node {
-			add(later(other.firstStep(), of.Start), "a pod with the same name ran on node %s", other.Node)
-		}
-	}
-	return sortedChanges(all)
+	return first
 }
 
 func later(a, b time.Time) time.Time {
@@ -97,6 +122,7 @@ func sortedChanges(all []Change) []Change {
 // the CPU, and the time at which each began.
 func newNeighbours(p *part, of Span) map[string]time.Time {
 	found := map[string]time.Time{}
+	self := strings.Join([]string{p.namespace, p.pod, p.container}, "/")
 	earliest := of.End
 	for _, c := range p.Containers {
 		for _, s := range c.Steps {
@@ -104,25 +130,30 @@ func newNeighbours(p *part, of Span) map[string]time.Time {
 				earliest = s.Start
 			}
 			for _, n := range s.WaitedFor {
-				self := n.Name == strings.Join([]string{p.namespace, p.pod, p.container}, "/")
-				if known, ok := found[n.Name]; !self && n.Name != waiting.Unnamed && n.Seconds >= minTaken*s.Seconds && (!ok || s.Start.Before(known)) {
+				competes := n.Name != self && n.Name != waiting.Unnamed && n.Seconds >= minTaken*s.Seconds
+				if !competes {
+					continue
+				}
+				if known, ok := found[n.Name]; !ok || s.Start.Before(known) {
 					found[n.Name] = s.Start
 				}
 			}
 		}
 	}
-	maps.DeleteFunc(found, func(_ string, at time.Time) bool { return at.Sub(earliest) < Before/4 }) // Drop neighbors that were there from the start.
+
+	// Drop neighbors that were there from the start.
+	maps.DeleteFunc(found, func(_ string, at time.Time) bool { return at.Sub(earliest) < Before/4 })
 	return found
 }
 
-func cores(cpuLimit *float64) string {
+func formatCores(cpuLimit *float64) string {
 	if cpuLimit == nil {
 		return "none"
 	}
 	return limit.Format(*cpuLimit)
 }
 
-func mebibytes(bytes *float64) string {
+func formatMebibytes(bytes *float64) string {
 	if bytes == nil {
 		return "none"
 	}

@@ -24,9 +24,9 @@ type part struct {
 	namespace, pod, container string
 }
 
-// split returns one part for each container and node in the records. The node matters because the
+// splitByContainer returns one part for each container and node in the records. The node matters because the
 // pod of a StatefulSet keeps its name when it moves to another node.
-func split(records []event.Record) (all []*part) {
+func splitByContainer(records []event.Record) (all []*part) {
 	type key struct{ node, namespace, pod, container string }
 	by := map[key]*part{}
 	for _, r := range records {
@@ -34,56 +34,73 @@ func split(records []event.Record) (all []*part) {
 			k := key{r.Node, c.Namespace, c.PodName, c.ContainerName}
 			p := by[k]
 			if p == nil {
-				p = &part{event.Record{Node: r.Node, Covered: r.Covered}, c.Namespace, c.PodName, c.ContainerName}
-				by[k], all = p, append(all, p)
+				p = &part{
+					Record:    event.Record{Node: r.Node, Covered: r.Covered},
+					namespace: c.Namespace,
+					pod:       c.PodName,
+					container: c.ContainerName,
+				}
+				by[k] = p
+				all = append(all, p)
 			}
 			p.Containers = append(p.Containers, c)
 		}
 	}
+
 	slices.SortFunc(all, func(a, b *part) int {
-		return cmp.Or(cmp.Compare(a.namespace, b.namespace), cmp.Compare(a.pod, b.pod), cmp.Compare(a.container, b.container), cmp.Compare(a.Node, b.Node))
+		return cmp.Or(
+			cmp.Compare(a.namespace, b.namespace),
+			cmp.Compare(a.pod, b.pod),
+			cmp.Compare(a.container, b.container),
+			cmp.Compare(a.Node, b.Node),
+		)
 	})
 	return all
 }
 
-// ranked returns the containers that ran in the span, the most delayed first.
-func ranked(records []event.Record, of Span) (all []*part) {
+// rankByDelay returns the containers that ran in the span, the most delayed first.
+func rankByDelay(records []event.Record, of Span) (all []*part) {
 	// lostSeconds breaks ties. It includes delays that are too small to count as a cause.
 	type weight struct{ impact, lostSeconds float64 }
 	weights := map[*part]weight{}
-	for _, p := range split(records) {
-		f := p.finding(of, everywhere)
+	for _, p := range splitByContainer(records) {
+		f := p.findingIn(of, everywhere)
 		running, ran := evidence.DecodeWindow(f.Evidence.Values).RunningSeconds.Get()
 		if !ran {
 			continue
 		}
 		w := weight{impact: advice.Impact(f)}
-		perSecond := lost(f)
+		perSecond := lostPerSecond(f)
 		for _, cause := range []string{advice.ByLimit, advice.ByNeighbour, advice.ByMemory, advice.ByDisk} {
 			w.lostSeconds += perSecond[cause] * running
 		}
-		weights[p], all = w, append(all, p)
+		weights[p] = w
+		all = append(all, p)
 	}
+
 	slices.SortStableFunc(all, func(a, b *part) int {
-		return cmp.Or(cmp.Compare(weights[b].impact, weights[a].impact), cmp.Compare(weights[b].lostSeconds, weights[a].lostSeconds))
+		return cmp.Or(
+			cmp.Compare(weights[b].impact, weights[a].impact),
+			cmp.Compare(weights[b].lostSeconds, weights[a].lostSeconds),
+		)
 	})
 	return all
 }
 
 func everywhere(string) bool { return true }
 
-// finding returns the evidence about a container.
-func (p *part) finding(of Span, visible func(string) bool) advice.Finding {
+// findingIn returns the evidence about a container.
+func (p *part) findingIn(of Span, visible func(string) bool) advice.Finding {
 	s := event.Signal{Head: event.Head{Namespace: p.namespace, PodName: p.pod, ContainerName: p.container}}
 	Summarize(&s, p.Record, of, visible)
 	return advice.Of(s)
 }
 
-// sharing returns how the containers of p's pod share its pod-level limit. It takes the containers
+// podLimitSharing returns how the containers of p's pod share its pod-level limit. It takes the containers
 // from the given records.
-func (p *part) sharing(records []event.Record, of Span) *v1alpha1.PodLimit {
+func (p *part) podLimitSharing(records []event.Record, of Span) *v1alpha1.PodLimit {
 	var pod event.Record
-	for _, other := range split(records) {
+	for _, other := range splitByContainer(records) {
 		if other.namespace == p.namespace && other.pod == p.pod && other.Node == p.Node {
 			pod.Containers = append(pod.Containers, other.Containers...)
 		}
@@ -91,19 +108,24 @@ func (p *part) sharing(records []event.Record, of Span) *v1alpha1.PodLimit {
 	return podLimit(totalsOf(pod, of))
 }
 
-// lost returns the time per second that a container lost, by cause. Causes that were not measured are absent.
-func lost(f advice.Finding) map[string]float64 {
-	out, w := map[string]float64{}, evidence.DecodeWindow(f.Evidence.Values)
+// lostPerSecond returns the time per second that a container lost, by cause. Causes that were not measured are absent.
+func lostPerSecond(f advice.Finding) map[string]float64 {
+	out := map[string]float64{}
+	w := evidence.DecodeWindow(f.Evidence.Values)
 	if f.Evidence.ThrottlePercentage != nil {
 		out[advice.ByLimit] = advice.Stopped(&f.Evidence)
 	}
+
 	for cause, perSecond := range map[string]evidence.Number{
-		advice.ByNeighbour: w.CPUWaitPerSecond(), advice.ByMemory: w.Memory.SomePressurePercent.Times(0.01), advice.ByDisk: w.DiskWaitPercent().Times(0.01),
+		advice.ByNeighbour: w.CPUWaitPerSecond(),
+		advice.ByMemory:    w.Memory.SomePressurePercent.Times(0.01),
+		advice.ByDisk:      w.DiskWaitPercent().Times(0.01),
 	} {
 		if v, ok := perSecond.Get(); ok {
 			out[cause] = min(1, v)
 		}
 	}
+
 	return out
 }
 
@@ -113,14 +135,21 @@ func (p *part) worstSpike(of Span, visible func(string) bool) (at time.Time, wor
 	if of.End.Sub(of.Start) <= spikeLength {
 		return at, nil
 	}
-	var most float64
+
+	var worstImpact float64
 	start := later(of.Start, p.firstStep())
 	for from := start; from.Before(of.End) && from.Sub(start) <= event.RecordKept; from = from.Add(spikeLength / 2) {
-		f := p.finding(Span{from, from.Add(min(spikeLength, of.End.Sub(from)))}, visible)
-		if impact := advice.Impact(f); impact >= spikeLoss*spikeLength.Seconds() && impact > most {
-			most, at, worst = impact, from, &advice.Causes(f)[0]
+		length := min(spikeLength, of.End.Sub(from))
+		f := p.findingIn(Span{from, from.Add(length)}, visible)
+		impact := advice.Impact(f)
+		isSpike := impact >= spikeLoss*spikeLength.Seconds()
+		if isSpike && impact > worstImpact {
+			worstImpact = impact
+			at = from
+			worst = &advice.Causes(f)[0]
 		}
 	}
+
 	return at, worst
 }
 
@@ -133,15 +162,15 @@ func (p *part) firstStep() (first time.Time) {
 	return first
 }
 
-// steps returns the steps in the span, in chronological order. It hides the names of neighbors that
+// stepsIn returns the steps in the span, in chronological order. It hides the names of neighbors that
 // the user may not see.
-func (p *part) steps(of Span, visible func(string) bool) (all []event.RecordedStep) {
+func (p *part) stepsIn(of Span, visible func(string) bool) (all []event.RecordedStep) {
 	for _, c := range p.Containers {
 		for _, step := range c.Steps {
-			if of.share(&step) > 0 {
+			if of.shareOfStep(&step) > 0 {
 				step.WaitedFor = slices.Clone(step.WaitedFor)
 				for i := range step.WaitedFor {
-					step.WaitedFor[i].Name = shown(step.WaitedFor[i].Name, visible)
+					step.WaitedFor[i].Name = visibleName(step.WaitedFor[i].Name, visible)
 				}
 				all = append(all, step)
 			}

@@ -9,7 +9,7 @@ import (
 // findQuotaUse looks up the container in the given records. The part's own record does not serve,
 // because its shares include the time before the span.
 func (p *part) findQuotaUse(records []event.Record) *v1alpha1.QuotaUse {
-	for _, other := range split(records) {
+	for _, other := range splitByContainer(records) {
 		samePod := other.Node == p.Node && other.namespace == p.namespace && other.pod == p.pod
 		if samePod && other.container == p.container {
 			return quota.OfMostThrottled(other.Containers)

@@ -31,13 +31,31 @@ type field struct {
 	count **uint64
 }
 
+// isMeasured reports whether the step has a value for the field.
+func (f field) isMeasured() bool {
+	if f.time != nil {
+		return *f.time != nil
+	}
+	return *f.count != nil
+}
+
 func fieldsOf(s *event.RecordedStep) []field {
 	return []field{
-		{name: "cpu", time: &s.CPUSeconds}, {name: "stoppedByLimit", time: &s.ThrottledSeconds}, {name: "stoppedIdle", time: &s.ThrottledIdleSeconds},
-		{name: "waitedForCPU", time: &s.RunqueueWaitSeconds}, {name: "waitedForMemory", time: &s.MemoryStallSeconds}, {name: "waitedForDisk", time: &s.IOStallSeconds},
-		{name: "periods", count: &s.Periods}, {name: "throttledPeriods", count: &s.ThrottledPeriods}, {name: "oomKills", count: &s.OOMKills},
-		{name: "segmentsSent", count: &s.SegmentsSent}, {name: "segmentsSentAgain", count: &s.TCPRetransmits}, {name: "connections", count: &s.Connections},
-		{name: "acceptQueueOverflows", count: &s.AcceptQueueOverflows}, {name: "connectionsRefused", count: &s.ConnectionsRefused}, {name: "drops", count: &s.Drops},
+		{name: "cpu", time: &s.CPUSeconds},
+		{name: "stoppedByLimit", time: &s.ThrottledSeconds},
+		{name: "stoppedIdle", time: &s.ThrottledIdleSeconds},
+		{name: "waitedForCPU", time: &s.RunqueueWaitSeconds},
+		{name: "waitedForMemory", time: &s.MemoryStallSeconds},
+		{name: "waitedForDisk", time: &s.IOStallSeconds},
+		{name: "periods", count: &s.Periods},
+		{name: "throttledPeriods", count: &s.ThrottledPeriods},
+		{name: "oomKills", count: &s.OOMKills},
+		{name: "segmentsSent", count: &s.SegmentsSent},
+		{name: "segmentsSentAgain", count: &s.TCPRetransmits},
+		{name: "connections", count: &s.Connections},
+		{name: "acceptQueueOverflows", count: &s.AcceptQueueOverflows},
+		{name: "connectionsRefused", count: &s.ConnectionsRefused},
+		{name: "drops", count: &s.Drops},
 	}
 }
 
@@ -45,12 +63,19 @@ func fieldsOf(s *event.RecordedStep) []field {
 // that fits into the size limit. It returns nil if the record is empty. Only neighbors in the pod's
 // namespace keep their names.
 func Keep(r event.Record, of Span) *v1alpha1.Recording {
-	parts := ranked([]event.Record{r}, of)
-	for parts = parts[:min(len(parts), maxRecorded)]; len(parts) > 0; parts = parts[:len(parts)-1] {
-		for _, step := range []time.Duration{time.Second, 2 * time.Second, 5 * time.Second, 10 * time.Second, 30 * time.Second} {
-			out := &v1alpha1.Recording{Start: metav1.NewTime(of.Start.UTC().Truncate(time.Second)), StepSeconds: int64(step.Seconds())}
+	parts := rankByDelay([]event.Record{r}, of)
+	parts = parts[:min(len(parts), maxRecorded)]
+	resolutions := []time.Duration{time.Second, 2 * time.Second, 5 * time.Second, 10 * time.Second, 30 * time.Second}
+
+	// If no resolution fits, drop the least delayed container and try again.
+	for ; len(parts) > 0; parts = parts[:len(parts)-1] {
+		for _, step := range resolutions {
+			out := &v1alpha1.Recording{
+				Start:       metav1.NewTime(of.Start.UTC().Truncate(time.Second)),
+				StepSeconds: int64(step.Seconds()),
+			}
 			for _, p := range parts {
-				out.Containers = append(out.Containers, p.keep(Span{out.Start.Time, of.End}, step))
+				out.Containers = append(out.Containers, p.encodeContainer(Span{out.Start.Time, of.End}, step))
 			}
 			if text, err := json.Marshal(out); err == nil && len(text) <= maxRecording {
 				return out
@@ -60,58 +85,88 @@ func Keep(r event.Record, of Span) *v1alpha1.Recording {
 	return nil
 }
 
-func (p *part) keep(of Span, step time.Duration) v1alpha1.RecordedContainer {
+// encodeContainer encodes the container's record of a span, with one value per step in each series.
+func (p *part) encodeContainer(of Span, step time.Duration) v1alpha1.RecordedContainer {
 	last := p.Containers[0]
 	out := v1alpha1.RecordedContainer{
-		Name: p.container, Series: map[string]string{},
-		CPULimitCores: last.CPULimit, CPULimitInherited: last.CPULimitInherited, MemoryLimitBytes: last.MemoryLimitBytes,
+		Name:              p.container,
+		Series:            map[string]string{},
+		CPULimitCores:     last.CPULimit,
+		CPULimitInherited: last.CPULimitInherited,
+		MemoryLimitBytes:  last.MemoryLimitBytes,
 	}
-	e := p.finding(of, func(namespace string) bool { return namespace == p.namespace }).Evidence
+
+	e := p.findingIn(of, func(namespace string) bool { return namespace == p.namespace }).Evidence
 	out.CPUWait = e.CPUWait
 	for _, n := range e.CPUTakenBy {
-		out.CPUTakenBy = append(out.CPUTakenBy, v1alpha1.Neighbour{Name: n.Name, WaitPercent: math.Round(n.WaitPercent)})
+		out.CPUTakenBy = append(out.CPUTakenBy, v1alpha1.Neighbour{
+			Name:        n.Name,
+			WaitPercent: math.Round(n.WaitPercent),
+		})
 	}
-	steps := int((of.End.Sub(of.Start) + step - 1) / step)
-	numbers := map[string][]float64{}
-	for i := range p.Containers {
-		for j := range p.Containers[i].Steps {
-			s := &p.Containers[i].Steps[j]
-			from := int(math.Floor(s.Start.Sub(of.Start).Seconds() / step.Seconds()))
-			to := int(math.Floor((s.Start.Sub(of.Start).Seconds() + s.Seconds - 0.1) / step.Seconds()))
-			for _, f := range fieldsOf(s) {
-				if f.time != nil && *f.time == nil || f.count != nil && *f.count == nil {
-					continue
-				}
-				if numbers[f.name] == nil {
-					numbers[f.name] = slices.Repeat([]float64{math.NaN()}, steps)
-				}
-				for k := max(from, 0); k <= min(to, steps-1); k++ {
-					at := &numbers[f.name][k]
-					if math.IsNaN(*at) {
-						*at = 0
-					}
-					switch {
-					case f.time != nil:
-						*at += 1000 * **f.time / float64(to-from+1)
-					case k == max(from, 0): // Unlike a duration, a count is not spread over several steps.
-						*at += float64(**f.count)
-					}
-				}
-			}
-		}
+
+	for name, numbers := range p.resampleSteps(of, step) {
+		out.Series[name] = encodeSeries(numbers)
 	}
-	for name, all := range numbers {
-		out.Series[name] = write(all)
-	}
+
 	return out
 }
 
-// write encodes numbers with run-length encoding.
-func write(numbers []float64) string {
+// resampleSteps returns a series for each measured field, with steps of the given length. NaN means unknown.
+func (p *part) resampleSteps(of Span, step time.Duration) map[string][]float64 {
+	steps := int((of.End.Sub(of.Start) + step - 1) / step)
+	series := map[string][]float64{}
+
+	for i := range p.Containers {
+		for j := range p.Containers[i].Steps {
+			s := &p.Containers[i].Steps[j]
+			start := s.Start.Sub(of.Start).Seconds()
+			justBeforeEnd := start + s.Seconds - 0.1
+			from := int(math.Floor(start / step.Seconds()))
+			to := int(math.Floor(justBeforeEnd / step.Seconds()))
+
+			for _, f := range fieldsOf(s) {
+				if !f.isMeasured() {
+					continue
+				}
+				if series[f.name] == nil {
+					series[f.name] = slices.Repeat([]float64{math.NaN()}, steps)
+				}
+				f.addToSeries(series[f.name], from, to)
+			}
+		}
+	}
+
+	return series
+}
+
+// addToSeries adds the field's value to a range of a series. The range includes both indexes, and may
+// extend beyond the series.
+func (f field) addToSeries(series []float64, from, to int) {
+	first := max(from, 0)
+	last := min(to, len(series)-1)
+
+	for i := first; i <= last; i++ {
+		if math.IsNaN(series[i]) {
+			series[i] = 0
+		}
+		switch {
+		case f.time != nil:
+			seconds := **f.time
+			series[i] += 1000 * seconds / float64(to-from+1)
+		case i == first: // Unlike a duration, a count is not spread over several steps.
+			series[i] += float64(**f.count)
+		}
+	}
+}
+
+// encodeSeries encodes numbers with run-length encoding.
+func encodeSeries(numbers []float64) string {
 	var b strings.Builder
 	for i := 0; i < len(numbers); {
-		text, n := number(numbers[i]), 1
-		for i+n < len(numbers) && number(numbers[i+n]) == text {
+		text := formatNumber(numbers[i])
+		n := 1
+		for i+n < len(numbers) && formatNumber(numbers[i+n]) == text {
 			n++
 		}
 		if b.Len() > 0 {
@@ -123,10 +178,11 @@ func write(numbers []float64) string {
 		}
 		i += n
 	}
+
 	return b.String()
 }
 
-func number(v float64) string {
+func formatNumber(v float64) string {
 	if math.IsNaN(v) {
 		return unknown
 	}
@@ -137,8 +193,8 @@ func number(v float64) string {
 // counts add up to more.
 const maxSteps = 2000
 
-// read decodes the output of the function write. Entries that are not numbers count as unknown.
-func read(series string) (numbers []float64) {
+// decodeSeries decodes the output of encodeSeries. Entries that are not numbers count as unknown.
+func decodeSeries(series string) (numbers []float64) {
 	for _, entry := range strings.Fields(series) {
 		text, repeated, _ := strings.Cut(entry, "*")
 		times, err := strconv.Atoi(repeated)
@@ -153,20 +209,26 @@ func read(series string) (numbers []float64) {
 			numbers = append(numbers, v)
 		}
 	}
+
 	return numbers
 }
 
-// attribute divides the waiting of a step as the waiting of the whole recording was divided.
-func attribute(s *event.RecordedStep, c *v1alpha1.RecordedContainer) {
+// attributeWaiting divides the waiting of a step as the waiting of the whole recording was divided.
+func attributeWaiting(s *event.RecordedStep, c *v1alpha1.RecordedContainer) {
 	if s.RunqueueWaitSeconds == nil || *s.RunqueueWaitSeconds <= 0 {
 		return
 	}
+
 	seconds := func(percent float64) float64 { return *s.RunqueueWaitSeconds * percent / 100 }
 	for _, n := range c.CPUTakenBy {
 		s.WaitedFor = append(s.WaitedFor, event.RecordedNeighbour{Name: n.Name, Seconds: seconds(n.WaitPercent)})
 	}
 	if w := c.CPUWait; w != nil {
-		s.WaitedForGroups = event.RecordedGroups{OwnSeconds: seconds(w.OwnPercent), PodsSeconds: seconds(w.PodsPercent), SystemSeconds: seconds(w.SystemPercent)}
+		s.WaitedForGroups = event.RecordedGroups{
+			OwnSeconds:    seconds(w.OwnPercent),
+			PodsSeconds:   seconds(w.PodsPercent),
+			SystemSeconds: seconds(w.SystemPercent),
+		}
 	}
 }
 
@@ -176,49 +238,79 @@ func Kept(w *v1alpha1.KernelWhisper) (r event.Record) {
 	if kept == nil || kept.StepSeconds <= 0 {
 		return r
 	}
+
 	r.Node = w.Spec.NodeName
 	step := time.Duration(kept.StepSeconds) * time.Second
 	for _, c := range kept.Containers {
 		container := event.ContainerRecord{
-			Namespace: w.Namespace, PodName: w.Spec.PodName, ContainerName: c.Name, Workload: w.Spec.Workload,
-			CPULimit: c.CPULimitCores, CPULimitInherited: c.CPULimitInherited, MemoryLimitBytes: c.MemoryLimitBytes,
+			Namespace:         w.Namespace,
+			PodName:           w.Spec.PodName,
+			ContainerName:     c.Name,
+			Workload:          w.Spec.Workload,
+			CPULimit:          c.CPULimitCores,
+			CPULimitInherited: c.CPULimitInherited,
+			MemoryLimitBytes:  c.MemoryLimitBytes,
+			Steps:             decodeSteps(&c, kept.Start.Time, step),
 		}
-		var steps []event.RecordedStep
-		var known []bool
-		for name, series := range c.Series {
-			for i, v := range read(series) {
-				for i >= len(steps) {
-					steps = append(steps, event.RecordedStep{Start: kept.Start.Add(time.Duration(len(steps)) * step).UTC(), Seconds: step.Seconds()})
-					known = append(known, false)
-				}
-				for _, f := range fieldsOf(&steps[i]) {
-					switch {
-					case f.name != name || math.IsNaN(v):
-						continue
-					case f.time != nil:
-						*f.time = new(v / 1000)
-					default:
-						*f.count = new(uint64(v))
-					}
-					known[i] = true
-				}
-			}
-		}
-		for i, s := range steps {
-			if !known[i] {
-				continue
-			}
-			attribute(&s, &c)
-			container.Steps = append(container.Steps, s)
-			switch n := len(r.Covered); {
-			case len(r.Containers) > 0: // Only the first container determines the covered time.
-			case n > 0 && r.Covered[n-1].End.Equal(s.Start):
-				r.Covered[n-1].End = s.Start.Add(step)
-			default:
-				r.Covered = append(r.Covered, event.Span{Start: s.Start, End: s.Start.Add(step)})
-			}
+		if len(r.Containers) == 0 { // Only the first container determines the covered time.
+			r.Covered = joinSteps(container.Steps, step)
 		}
 		r.Containers = append(r.Containers, container)
 	}
+
 	return r
+}
+
+// decodeSteps turns a container's series into steps of the given length. It omits the steps without a known value.
+func decodeSteps(c *v1alpha1.RecordedContainer, start time.Time, length time.Duration) []event.RecordedStep {
+	var steps []event.RecordedStep
+	for name, series := range c.Series {
+		for i, value := range decodeSeries(series) {
+			if i == len(steps) {
+				at := start.Add(time.Duration(i) * length).UTC()
+				steps = append(steps, event.RecordedStep{Start: at, Seconds: length.Seconds()})
+			}
+			if !math.IsNaN(value) {
+				setField(&steps[i], name, value)
+			}
+		}
+	}
+
+	var known []event.RecordedStep
+	for i := range steps {
+		s := &steps[i]
+		if slices.ContainsFunc(fieldsOf(s), field.isMeasured) {
+			attributeWaiting(s, c)
+			known = append(known, *s)
+		}
+	}
+
+	return known
+}
+
+// setField stores a value of the named series in a step. It ignores unknown names.
+func setField(s *event.RecordedStep, name string, value float64) {
+	for _, f := range fieldsOf(s) {
+		if f.name != name {
+			continue
+		}
+		if f.time != nil {
+			*f.time = new(value / 1000) // The series has milliseconds.
+		} else {
+			*f.count = new(uint64(value))
+		}
+	}
+}
+
+// joinSteps returns one span for each run of consecutive steps of the given length.
+func joinSteps(steps []event.RecordedStep, length time.Duration) (spans []event.Span) {
+	for _, s := range steps {
+		end := s.Start.Add(length)
+		if last := len(spans) - 1; last >= 0 && spans[last].End.Equal(s.Start) {
+			spans[last].End = end
+		} else {
+			spans = append(spans, event.Span{Start: s.Start, End: end})
+		}
+	}
+	return spans
 }

@@ -48,7 +48,8 @@ func requestChange(p *part, workload []event.Record, of Span) *RequestChange {
 	for _, r := range workload {
 		for i := range r.Containers {
 			c := &r.Containers[i]
-			if c.CPURequest == nil || c.Namespace != p.namespace || c.Workload == "" || c.Workload != p.Containers[0].Workload || c.ContainerName != p.container {
+			sameWorkload := c.Namespace == p.namespace && c.Workload != "" && c.Workload == p.Containers[0].Workload
+			if !sameWorkload || c.ContainerName != p.container || c.CPURequest == nil {
 				continue
 			}
 			if byRequest[*c.CPURequest] == nil {
@@ -57,19 +58,38 @@ func requestChange(p *part, workload []event.Record, of Span) *RequestChange {
 			byRequest[*c.CPURequest].add(c, of)
 		}
 	}
-	var before, after *requestRuns
+
+	before, after := findLatestTwo(byRequest)
+	if before == nil || !after.newest.After(before.newest) {
+		return nil
+	}
+
+	tooShort := min(before.seconds, after.seconds) < minCompared.Seconds()
+	usedNoCPU := min(before.used, after.used) <= 0
+	if tooShort || usedNoCPU {
+		return nil
+	}
+
+	return &RequestChange{
+		FromCores: before.cores,
+		ToCores:   after.cores,
+		Before:    before.waited / before.used,
+		After:     after.waited / after.used,
+	}
+}
+
+// findLatestTwo returns the runs with the previous and with the latest request. Either can be nil.
+func findLatestTwo(byRequest map[float64]*requestRuns) (before, after *requestRuns) {
 	for _, runs := range byRequest {
 		switch {
 		case after == nil || runs.newest.After(after.newest):
-			before, after = after, runs
+			before = after
+			after = runs
 		case before == nil || runs.newest.After(before.newest):
 			before = runs
 		}
 	}
-	if before == nil || !after.newest.After(before.newest) || min(before.seconds, after.seconds) < minCompared.Seconds() || min(before.used, after.used) <= 0 {
-		return nil
-	}
-	return &RequestChange{before.cores, after.cores, before.waited / before.used, after.waited / after.used}
+	return before, after
 }
 
 func (r *requestRuns) add(c *event.ContainerRecord, of Span) {
@@ -78,8 +98,10 @@ func (r *requestRuns) add(c *event.ContainerRecord, of Span) {
 	}
 	for i := range c.Steps {
 		if s := &c.Steps[i]; s.CPUSeconds != nil && s.RunqueueWaitSeconds != nil {
-			part := of.share(s)
-			r.seconds, r.used, r.waited = r.seconds+part*s.Seconds, r.used+part**s.CPUSeconds, r.waited+part**s.RunqueueWaitSeconds
+			part := of.shareOfStep(s)
+			r.seconds += part * s.Seconds
+			r.used += part * *s.CPUSeconds
+			r.waited += part * *s.RunqueueWaitSeconds
 		}
 	}
 }

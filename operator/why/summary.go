@@ -24,32 +24,57 @@ func Summarize(e *event.Signal, r event.Record, of Span, visible func(namespace 
 	if len(totals) == 0 {
 		return // The exporter has no record of the pod, or the pod was not running.
 	}
-	w := evidence.Window{Seconds: evidence.Measured(of.End.Sub(of.Start).Seconds()), CoveredSeconds: evidence.Measured(of.covered(r.Covered).Seconds())}
+
+	w := evidence.Window{
+		Seconds:        evidence.Measured(of.End.Sub(of.Start).Seconds()),
+		CoveredSeconds: evidence.Measured(of.coveredTime(r.Covered).Seconds()),
+	}
+
 	for _, t := range totals {
 		t.addTo(&w)
 	}
-	throttled := slices.MaxFunc(totals, func(a, b *total) int { return cmp.Compare(a.throttledTime(), b.throttledTime()) })
-	e.CPU = throttled.cpu()
+
+	addThrottling(e, &w, totals)
+	addCPUWait(e, &w, totals, visible)
+	e.Values = w.Values()
+}
+
+// addThrottling adds the values of the container that was throttled longest to a signal and its window.
+func addThrottling(e *event.Signal, w *evidence.Window, totals []*total) {
+	throttled := slices.MaxFunc(totals, func(a, b *total) int {
+		return cmp.Compare(a.throttledTime(), b.throttledTime())
+	})
+	e.CPU = throttled.cpuEvidence()
 	if e.CPU != nil && throttled.inherits {
 		shared := podLimit(totals)
 		e.CPU.PodLimit = &event.PodLimit{Busiest: shared.Busiest, Victims: shared.Victims}
 	}
-	if !throttled.inherits && 2*throttled.byPodPeriods > throttled.throttledPeriods.Or(0) {
+
+	mostlyByPodQuota := 2*throttled.byPodPeriods > throttled.throttledPeriods.Or(0)
+	if !throttled.inherits && mostlyByPodQuota {
 		w.ThrottledByPod = evidence.Yes
 	}
 	w.ThrottledIdlePercent = percent(throttled.throttledIdleSeconds, throttled.throttledSeconds)
-	if e.Alert != nil && e.ContainerName == "" && len(totals) > 1 && e.CPU != nil {
+
+	isAlertAboutPod := e.Alert != nil && e.ContainerName == ""
+	if isAlertAboutPod && len(totals) > 1 && e.CPU != nil {
 		e.Alert.Container = throttled.name
 	}
+}
+
+// addCPUWait adds the values of the container that waited longest for a CPU to a signal and its window.
+func addCPUWait(e *event.Signal, w *evidence.Window, totals []*total, visible func(namespace string) bool) {
 	waited := slices.MaxFunc(totals, func(a, b *total) int {
 		return cmp.Or(cmp.Compare(a.waitSeconds.Or(-1), b.waitSeconds.Or(-1)), cmp.Compare(a.seconds, b.seconds))
 	})
-	w.RunningSeconds, w.CPUWait.Seconds = evidence.Measured(waited.seconds), waited.waitSeconds
+	w.RunningSeconds = evidence.Measured(waited.seconds)
+	w.CPUWait.Seconds = waited.waitSeconds
 	if waited.cpuSeconds.Known() {
-		w.CPUWait.Percent = percent(waited.waitSeconds, waited.waitSeconds.Plus(waited.cpuSeconds))
+		runnable := waited.waitSeconds.Plus(waited.cpuSeconds)
+		w.CPUWait.Percent = percent(waited.waitSeconds, runnable)
 	}
-	e.Values = w.Values()
-	e.Contention = waited.waitedFor.Renamed(func(name string) string { return shown(name, visible) }).Contention()
+
+	e.Contention = waited.waitedFor.Renamed(func(name string) string { return visibleName(name, visible) }).Contention()
 }
 
 // totalsOf returns the totals of the containers that ran in the span, sorted by name.
@@ -58,7 +83,7 @@ func totalsOf(r event.Record, of Span) []*total {
 	for i := range r.Containers {
 		c := &r.Containers[i]
 		for j := range c.Steps {
-			if part := of.share(&c.Steps[j]); part > 0 {
+			if part := of.shareOfStep(&c.Steps[j]); part > 0 {
 				if byName[c.ContainerName] == nil {
 					byName[c.ContainerName] = &total{name: c.ContainerName}
 				}
@@ -69,17 +94,18 @@ func totalsOf(r event.Record, of Span) []*total {
 	return slices.SortedFunc(maps.Values(byName), func(a, b *total) int { return strings.Compare(a.name, b.name) })
 }
 
-// shown returns a neighbor's name, or event.HiddenNeighbour if the user may not see that neighbor.
-func shown(name string, visible func(namespace string) bool) string {
-	namespace, _, pod := strings.Cut(name, "/")
-	if pod && namespace != "" && !visible(namespace) || strings.HasPrefix(name, "/") && !visible("") {
+// visibleName returns a neighbor's name, or event.HiddenNeighbour if the user may not see that neighbor.
+func visibleName(name string, visible func(namespace string) bool) string {
+	// A pod's name begins with "NAMESPACE/". A cgroup's path begins with "/", so its namespace is "".
+	namespace, _, isPodOrCgroup := strings.Cut(name, "/")
+	if isPodOrCgroup && !visible(namespace) {
 		return event.HiddenNeighbour
 	}
 	return name
 }
 
-// share returns the fraction of a step that lies within the span.
-func (of Span) share(s *event.RecordedStep) float64 {
+// shareOfStep returns the fraction of a step that lies within the span.
+func (of Span) shareOfStep(s *event.RecordedStep) float64 {
 	end := s.Start.Add(time.Duration(s.Seconds * float64(time.Second)))
 	return of.overlap(s.Start, end).Seconds() / s.Seconds
 }
@@ -88,7 +114,9 @@ func (of Span) share(s *event.RecordedStep) float64 {
 func (of Span) Mean(steps []event.RecordedStep, value func(*event.RecordedStep) *float64) (float64, bool) {
 	var sum, seconds float64
 	for i := range steps {
-		if v, part := value(&steps[i]), of.share(&steps[i]); v != nil && part > 0 {
+		v := value(&steps[i])
+		part := of.shareOfStep(&steps[i])
+		if v != nil && part > 0 {
 			sum += part * *v
 			seconds += part * steps[i].Seconds
 		}
@@ -106,8 +134,8 @@ func (of Span) overlap(start, end time.Time) time.Duration {
 	return max(0, end.Sub(start))
 }
 
-// covered returns how much of the span the exporter observed.
-func (of Span) covered(spans []event.Span) (sum time.Duration) {
+// coveredTime returns how much of the span the exporter observed.
+func (of Span) coveredTime(spans []event.Span) (sum time.Duration) {
 	for _, s := range spans {
 		sum += of.overlap(s.Start, s.End)
 	}

@@ -36,12 +36,14 @@ type total struct {
 func (t *total) add(c *event.ContainerRecord, s *event.RecordedStep, part float64) {
 	t.seconds += part * s.Seconds
 	if !s.Start.Before(t.latest) {
-		t.limits, t.latest, t.inherits = limitsAt(c, s.Start), s.Start, c.CPULimitInherited
+		t.limits = limitsAt(c, s.Start)
+		t.latest = s.Start
+		t.inherits = c.CPULimitInherited
 	}
+
 	sum := func(to *evidence.Number, v evidence.Number) { *to = to.Plus(v.Times(part)) }
 	sum(&t.periods, evidence.Optional(s.Periods))
 	sum(&t.throttledPeriods, evidence.Optional(s.ThrottledPeriods))
-	t.byPodPeriods += part * evidence.Optional(s.ThrottledPeriods).Or(0) * min(1, shareWithin(c.ThrottledByPod, s))
 	sum(&t.throttledSeconds, evidence.Optional(s.ThrottledSeconds))
 	sum(&t.throttledIdleSeconds, evidence.Optional(s.ThrottledIdleSeconds))
 	sum(&t.cpuSeconds, evidence.Optional(s.CPUSeconds))
@@ -54,6 +56,9 @@ func (t *total) add(c *event.ContainerRecord, s *event.RecordedStep, part float6
 	sum(&t.overflows, evidence.Optional(s.AcceptQueueOverflows))
 	sum(&t.refused, evidence.Optional(s.ConnectionsRefused))
 	sum(&t.drops, evidence.Optional(s.Drops))
+
+	shareByPod := min(1, shareWithin(c.ThrottledByPod, s))
+	t.byPodPeriods += part * evidence.Optional(s.ThrottledPeriods).Or(0) * shareByPod
 	t.oomKills = t.oomKills.Plus(evidence.Optional(s.OOMKills))
 	t.workingSetBytes = t.workingSetBytes.Max(evidence.Optional(s.WorkingSetBytes))
 	t.waitedFor.AddStep(s, part)
@@ -62,7 +67,7 @@ func (t *total) add(c *event.ContainerRecord, s *event.RecordedStep, part float6
 // shareWithin returns the fraction of a step that lies within the spans.
 func shareWithin(spans []event.Span, s *event.RecordedStep) (sum float64) {
 	for _, span := range spans {
-		sum += Span(span).share(s)
+		sum += Span(span).shareOfStep(s)
 	}
 	return sum
 }
@@ -90,13 +95,18 @@ func (t *total) throttledTime() float64 {
 	return percent(t.throttledPeriods, t.periods).Or(0) * t.seconds
 }
 
-// cpu returns the container's CPU evidence. It returns nil if throttling was not measured, for
+// cpuEvidence returns the container's CPU evidence. It returns nil if throttling was not measured, for
 // example because the container has no limit.
-func (t *total) cpu() *event.CPU {
+func (t *total) cpuEvidence() *event.CPU {
 	if !t.throttledPeriods.Known() || !t.periods.Known() {
 		return nil
 	}
-	c := &event.CPU{ThrottlePercentage: percent(t.throttledPeriods, t.periods).Or(0), PeriodSeconds: t.seconds, CPULimit: t.limits.CPULimit}
+
+	c := &event.CPU{
+		ThrottlePercentage: percent(t.throttledPeriods, t.periods).Or(0),
+		PeriodSeconds:      t.seconds,
+		CPULimit:           t.limits.CPULimit,
+	}
 	if used, ok := t.cpuSeconds.Get(); ok {
 		c.ActualCPUUsage = new(used / t.seconds)
 	}
@@ -106,6 +116,7 @@ func (t *total) cpu() *event.CPU {
 	if idle, ok := percent(t.throttledIdleSeconds, t.throttledSeconds).Get(); ok {
 		c.ThrottledIdlePercent = &idle
 	}
+
 	return c
 }
 
@@ -115,14 +126,20 @@ func podLimit(totals []*total) *v1alpha1.PodLimit {
 	if len(totals) < 2 {
 		return &v1alpha1.PodLimit{}
 	}
+
 	var sharers []limit.Sharer
 	var inheriting []string
 	for _, t := range totals {
-		sharers = append(sharers, limit.Sharer{Name: t.name, Usage: t.cpuSeconds.Or(0), Throttled: t.throttledPeriods.Over(t.periods).Or(0)})
+		sharers = append(sharers, limit.Sharer{
+			Name:      t.name,
+			Usage:     t.cpuSeconds.Or(0),
+			Throttled: t.throttledPeriods.Over(t.periods).Or(0),
+		})
 		if t.inherits {
 			inheriting = append(inheriting, t.name)
 		}
 	}
+
 	return advice.PodLimitOf(sharers, inheriting)
 }
 
@@ -131,12 +148,22 @@ func (t *total) addTo(w *evidence.Window) {
 	if t.limits.CPULimit != nil {
 		w.Limited = evidence.Yes
 	}
-	seconds, m, n := evidence.Measured(t.seconds), &w.Memory, &w.Network
+
+	seconds := evidence.Measured(t.seconds)
 	w.CPUSeconds = w.CPUSeconds.Plus(t.cpuSeconds)
 	w.IOPressurePercent = w.IOPressurePercent.Max(percent(t.ioStallSeconds, seconds))
+
+	m := &w.Memory
 	m.SomePressurePercent = m.SomePressurePercent.Max(percent(t.memoryStallSeconds, seconds))
-	m.WorkingSetBytes, m.LimitBytes = m.WorkingSetBytes.Max(t.workingSetBytes), m.LimitBytes.Max(evidence.Optional(t.limits.MemoryLimitBytes))
+	m.WorkingSetBytes = m.WorkingSetBytes.Max(t.workingSetBytes)
+	m.LimitBytes = m.LimitBytes.Max(evidence.Optional(t.limits.MemoryLimitBytes))
 	m.OOMKills = m.OOMKills.Plus(t.oomKills)
-	n.SegmentsSent, n.Retransmits, n.Drops = n.SegmentsSent.Plus(t.segments), n.Retransmits.Plus(t.retransmits), n.Drops.Plus(t.drops)
-	n.Connections, n.AcceptOverflows, n.Refused = n.Connections.Plus(t.connections), n.AcceptOverflows.Plus(t.overflows), n.Refused.Plus(t.refused)
+
+	n := &w.Network
+	n.SegmentsSent = n.SegmentsSent.Plus(t.segments)
+	n.Retransmits = n.Retransmits.Plus(t.retransmits)
+	n.Drops = n.Drops.Plus(t.drops)
+	n.Connections = n.Connections.Plus(t.connections)
+	n.AcceptOverflows = n.AcceptOverflows.Plus(t.overflows)
+	n.Refused = n.Refused.Plus(t.refused)
 }
