@@ -26,7 +26,7 @@ func Preferred(all []v1alpha1.Recommendation) []v1alpha1.Recommendation {
 // Trend compares the pods' throttling in the last minute with the workload's throttling in the last
 // hour. It returns "rising", "steady" or "falling", or "" if the trend is unknown.
 func Trend(hour *float64, pods []*v1alpha1.KernelWhisper) string {
-	minute, known := mean(pods, func(e *v1alpha1.Evidence) *float64 { return e.ThrottlePercentage })
+	minute, known := meanEvidence(pods, func(e *v1alpha1.Evidence) *float64 { return e.ThrottlePercentage })
 	switch {
 	case hour == nil || !known:
 		return ""
@@ -41,29 +41,33 @@ func Trend(hour *float64, pods []*v1alpha1.KernelWhisper) string {
 // Neighbours describes whether other containers used the CPU while the pods were throttled. It
 // returns "" if that is unknown.
 func Neighbours(pods []*v1alpha1.KernelWhisper) string {
-	idle, known := mean(pods, func(e *v1alpha1.Evidence) *float64 { return e.ThrottledIdlePercent })
+	idle, known := meanEvidence(pods, func(e *v1alpha1.Evidence) *float64 { return e.ThrottledIdlePercent })
 	switch {
 	case !known:
 		return ""
 	case idle >= 50:
 		return fmt.Sprintf("the CPU was idle for %.0f%% of the throttled time", idle)
 	}
+
 	text := fmt.Sprintf("others used the CPU for %.0f%% of the throttled time", 100-idle)
 	for _, k := range pods {
 		if by := k.Spec.Evidence.CPUTakenBy; len(by) > 0 {
 			return text + ", mostly " + by[0].Name
 		}
 	}
+
 	return text
 }
 
-// mean returns the mean of an evidence field over the pods' active findings.
-func mean(pods []*v1alpha1.KernelWhisper, field func(*v1alpha1.Evidence) *float64) (value float64, known bool) {
-	n := 0.0
+// meanEvidence returns the mean of an evidence field over the pods' active findings.
+func meanEvidence(pods []*v1alpha1.KernelWhisper, field func(*v1alpha1.Evidence) *float64) (value float64, known bool) {
+	var sum, n float64
 	for _, k := range pods {
-		if v := field(&k.Spec.Evidence); v != nil && k.Spec.AlertName == "" && k.Status.Phase == v1alpha1.Active {
-			value, n = value+*v, n+1
+		v := field(&k.Spec.Evidence)
+		if v != nil && k.Spec.AlertName == "" && k.Status.Phase == v1alpha1.Active {
+			sum += *v
+			n++
 		}
 	}
-	return value / max(n, 1), n > 0
+	return sum / max(n, 1), n > 0
 }

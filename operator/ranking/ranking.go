@@ -31,8 +31,10 @@ func Harm(w *v1alpha1.KernelWhisper) float64 {
 	if w.Status.Phase == v1alpha1.Resolved {
 		return 0
 	}
+
 	e := &w.Spec.Evidence
-	share, idleShare := unknown, unknown
+	share := unknown
+	idleShare := unknown
 	if e.ThrottlePercentage != nil {
 		share = *e.ThrottlePercentage / 100
 		if e.ThrottledIdlePercent != nil {
@@ -40,16 +42,21 @@ func Harm(w *v1alpha1.KernelWhisper) float64 {
 		}
 	} else {
 		memory := evidence.DecodeMemory(e.Values)
-		share = memory.SomePressurePercent.Else(evidence.DecodeCPUWait(e.Values).Percent).Times(0.01).Or(share)
+		stalledPercent := memory.SomePressurePercent.Else(evidence.DecodeCPUWait(e.Values).Percent)
+		share = stalledPercent.Times(0.01).Or(share)
 		if _, killed := memory.OOMKills.Positive(); killed {
 			share = 1
 		}
 	}
+
 	duration := unknown
-	if first, last := w.Status.FirstSeen, w.Status.LastSeen; first != nil && last != nil {
+	first := w.Status.FirstSeen
+	last := w.Status.LastSeen
+	if first != nil && last != nil {
 		duration += (1 - unknown) * min(1, last.Sub(first.Time).Hours()/lasting.Hours())
 	}
-	return min(1, share) * idleShare * weight(w.Spec.Severity) * duration
+
+	return min(1, share) * idleShare * severityWeight(w.Spec.Severity) * duration
 }
 
 // limitHarm is like Harm for a WorkloadWhisper. It takes the share of idle CPU time from the
@@ -64,10 +71,10 @@ func limitHarm(l *v1alpha1.WorkloadWhisper, pods []*v1alpha1.KernelWhisper) floa
 			idleShare = max(idleShare, *idle/100, useful)
 		}
 	}
-	return min(1, *l.Spec.Evidence.ThrottlePercentage/100) * cmp.Or(idleShare, unknown) * weight(l.Spec.Severity)
+	return min(1, *l.Spec.Evidence.ThrottlePercentage/100) * cmp.Or(idleShare, unknown) * severityWeight(l.Spec.Severity)
 }
 
-func weight(s v1alpha1.Severity) float64 {
+func severityWeight(s v1alpha1.Severity) float64 {
 	switch s {
 	case "critical":
 		return 1
@@ -95,7 +102,7 @@ func Group(whispers []*v1alpha1.KernelWhisper, limits []*v1alpha1.WorkloadWhispe
 	known := map[name]*Workload{}
 	// kinds holds the first kind that is known for each name. It applies to findings without a kind.
 	kinds := map[name]string{}
-	of := func(namespace, kind, workload string) *Workload {
+	findOrAdd := func(namespace, kind, workload string) *Workload {
 		anyKind := name{namespace, "", workload}
 		kind = cmp.Or(kind, kinds[anyKind])
 		kinds[anyKind] = cmp.Or(kinds[anyKind], kind)
@@ -105,10 +112,13 @@ func Group(whispers []*v1alpha1.KernelWhisper, limits []*v1alpha1.WorkloadWhispe
 		}
 		return known[n]
 	}
+
 	for _, l := range limits {
-		w := of(l.Namespace, l.Spec.WorkloadKind, l.Spec.WorkloadName)
+		w := findOrAdd(l.Namespace, l.Spec.WorkloadKind, l.Spec.WorkloadName)
 		w.Limits = append(w.Limits, l)
 	}
+
+	// The findings with a kind come first, so that the other findings can join their workloads.
 	harm := make(map[*v1alpha1.KernelWhisper]float64, len(whispers))
 	for _, withKind := range []bool{true, false} {
 		for _, k := range whispers {
@@ -116,29 +126,45 @@ func Group(whispers []*v1alpha1.KernelWhisper, limits []*v1alpha1.WorkloadWhispe
 				continue
 			}
 			kind, owner := ownerAmong(limits, k)
-			w := of(k.Namespace, kind, cmp.Or(k.Spec.CgroupPath, owner))
+			w := findOrAdd(k.Namespace, kind, cmp.Or(k.Spec.CgroupPath, owner))
 			harm[k] = Harm(k)
-			w.Whispers, w.Harm = append(w.Whispers, k), max(w.Harm, harm[k])
+			w.Whispers = append(w.Whispers, k)
+			w.Harm = max(w.Harm, harm[k])
 		}
 	}
+
 	all := make([]*Workload, 0, len(known))
 	for _, w := range known {
-		slices.SortFunc(w.Whispers, func(a, b *v1alpha1.KernelWhisper) int {
-			return cmp.Or(cmp.Compare(harm[b], harm[a]), strings.Compare(a.Name, b.Name))
-		})
-		slices.SortFunc(w.Limits, func(a, b *v1alpha1.WorkloadWhisper) int {
-			return cmp.Or(cmp.Compare(limitHarm(b, w.Whispers), limitHarm(a, w.Whispers)), strings.Compare(a.Name, b.Name))
-		})
+		w.sortFindings(harm)
 		if len(w.Limits) > 0 {
 			w.Harm = max(w.Harm, limitHarm(w.Limits[0], w.Whispers))
 		}
 		all = append(all, w)
 	}
-	slices.SortFunc(all, func(a, b *Workload) int {
-		return cmp.Or(cmp.Compare(b.Harm, a.Harm), cmp.Compare(len(b.Whispers), len(a.Whispers)),
-			strings.Compare(a.Namespace, b.Namespace), strings.Compare(a.Name, b.Name), strings.Compare(a.Kind, b.Kind))
-	})
+
+	slices.SortFunc(all, compareWorkloads)
 	return all
+}
+
+// sortFindings puts the worst findings first. The argument holds the harm of each pod's finding.
+func (w *Workload) sortFindings(harm map[*v1alpha1.KernelWhisper]float64) {
+	slices.SortFunc(w.Whispers, func(a, b *v1alpha1.KernelWhisper) int {
+		return cmp.Or(cmp.Compare(harm[b], harm[a]), strings.Compare(a.Name, b.Name))
+	})
+	slices.SortFunc(w.Limits, func(a, b *v1alpha1.WorkloadWhisper) int {
+		return cmp.Or(cmp.Compare(limitHarm(b, w.Whispers), limitHarm(a, w.Whispers)), strings.Compare(a.Name, b.Name))
+	})
+}
+
+// compareWorkloads orders workloads, the worst first.
+func compareWorkloads(a, b *Workload) int {
+	return cmp.Or(
+		cmp.Compare(b.Harm, a.Harm),
+		cmp.Compare(len(b.Whispers), len(a.Whispers)),
+		strings.Compare(a.Namespace, b.Namespace),
+		strings.Compare(a.Name, b.Name),
+		strings.Compare(a.Kind, b.Kind),
+	)
 }
 
 // ownerAmong returns the workload of a finding's pod. If the finding has no workload, the
@@ -148,7 +174,7 @@ func ownerAmong(limits []*v1alpha1.WorkloadWhisper, k *v1alpha1.KernelWhisper) (
 	if kind, name, ok := strings.Cut(k.Spec.Workload, "/"); ok {
 		return kind, name
 	}
-	if cut(k.Spec.PodName) {
+	if isTruncated(k.Spec.PodName) {
 		for _, l := range limits {
 			if l.Namespace == k.Namespace && Belongs(k.Spec.PodName, l.Spec.WorkloadName) {
 				return "", l.Spec.WorkloadName
@@ -161,40 +187,49 @@ func ownerAmong(limits []*v1alpha1.WorkloadWhisper, k *v1alpha1.KernelWhisper) (
 const (
 	// Kubernetes truncates the name that a pod gets from its controller, and adds a random suffix; see
 	// k8s.io/apiserver/pkg/storage/names.
-	cutAt, randomEnd = 58, 5
+	cutAt     = 58
+	randomEnd = 5
 )
 
-func cut(pod string) bool {
-	return len(pod) == cutAt+randomEnd && pod[cutAt-1] != '-' && consists(pod[cutAt:], random, randomEnd, randomEnd)
+func isTruncated(pod string) bool {
+	return len(pod) == cutAt+randomEnd && pod[cutAt-1] != '-' && consistsOf(pod[cutAt:], random, randomEnd, randomEnd)
 }
 
 // Belongs reports whether a pod belongs to a workload, judging only by their names.
 func Belongs(pod, workload string) bool {
-	return Owner(pod) == workload || cut(pod) && strings.HasPrefix(workload, pod[:cutAt])
+	matchesTruncatedName := isTruncated(pod) && strings.HasPrefix(workload, pod[:cutAt])
+	return Owner(pod) == workload || matchesTruncatedName
 }
 
 // Owner derives the name of a pod's workload from the pod's name. If that is not possible, it
 // returns the pod's name. Controllers append "-<number>" or "-<random>" to the workload's name.
 // Before the random part, a Deployment adds a hash, and a CronJob adds the time in minutes.
 func Owner(pod string) string {
-	if cut(pod) {
-		if owner, rest, ok := cutLast(pod[:cutAt]); ok && (consists(rest, random, 1, 10) || consists(rest, digits, 1, 8)) {
+	if isTruncated(pod) {
+		owner, rest, ok := cutLast(pod[:cutAt])
+		isPartOfHashOrTime := consistsOf(rest, random, 1, 10) || consistsOf(rest, digits, 1, 8)
+		if ok && isPartOfHashOrTime {
 			return owner
 		}
 		return pod[:cutAt]
 	}
+
 	workload, suffix, ok := cutLast(pod)
 	switch {
 	case !ok:
 		return pod
-	case consists(suffix, digits, 1, 10):
+	case consistsOf(suffix, digits, 1, 10):
 		return workload
-	case !consists(suffix, random, 5, 5):
+	case !consistsOf(suffix, random, 5, 5):
 		return pod
 	}
-	if owner, hash, ok := cutLast(workload); ok && (consists(hash, random, 6, 10) || consists(hash, digits, 8, 8)) {
+
+	owner, middle, ok := cutLast(workload)
+	isHashOrTime := consistsOf(middle, random, 6, 10) || consistsOf(middle, digits, 8, 8)
+	if ok && isHashOrTime {
 		return owner
 	}
+
 	return workload
 }
 
@@ -213,6 +248,6 @@ func cutLast(s string) (before, after string, ok bool) {
 	return s[:i], s[i+1:], true
 }
 
-func consists(s, of string, least, most int) bool {
-	return len(s) >= least && len(s) <= most && strings.Trim(s, of) == ""
+func consistsOf(s, alphabet string, minLength, maxLength int) bool {
+	return len(s) >= minLength && len(s) <= maxLength && strings.Trim(s, alphabet) == ""
 }
