@@ -43,8 +43,7 @@ func (s *Source) readHelmRelease(o *manifest.Object, objects manifest.Rendering)
 		r.chart = s.readHelmChart(chart, o.Namespace, objects)
 	}
 
-	fileNames := append(strings.Fields(yamledit.Text(chart, "valuesFile")), stringsAt(chart, "valuesFiles")...)
-	for _, name := range fileNames {
+	for _, name := range chartValuesFiles(chart) {
 		r.replacesDefaults = true
 		r.valuesFiles = append(r.valuesFiles, valuesFile{
 			name:         name,
@@ -167,4 +166,9 @@ func dataOf(object *yaml.Node, key string) *string {
 		return nil
 	}
 	return &text
+}
+
+// chartValuesFiles returns the files that the spec of a HelmChart lists, also in its deprecated field.
+func chartValuesFiles(chart *yaml.Node) []string {
+	return append(strings.Fields(yamledit.Text(chart, "valuesFile")), stringsAt(chart, "valuesFiles")...)
 }

@@ -313,7 +313,7 @@ func (r *references) addObject(path string, root *yaml.Node) {
 	case fluxRelease:
 		chart := yamledit.Get(spec, "chart", "spec")
 		files := []string{filepath.Join(yamledit.Text(chart, "chart"), "values.yaml")}
-		r.addValues(reference{from: path, name: name, route: asValues}, r.root, append(files, stringsAt(chart, "valuesFiles")...))
+		r.addValues(reference{from: path, name: name, route: asValues}, r.root, append(files, chartValuesFiles(chart)...))
 		for _, from := range yamledit.Items(yamledit.Get(spec, "valuesFrom")) {
 			id := referredID(from, yamledit.Text(root, "metadata", "namespace"))
 			r.valuesUsers[id.Name] = append(r.valuesUsers[id.Name], reference{from: path, name: name, namespace: id.Namespace})
