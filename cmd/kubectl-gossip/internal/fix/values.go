@@ -3,6 +3,7 @@ package fix
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"iter"
 	"slices"
@@ -76,7 +77,10 @@ func (s *search) groupValueKeys(ctx context.Context, from *state) []keyGroup {
 	if err == nil {
 		documents, err = yamledit.Parse(text)
 	}
-	if err != nil || len(documents) == 0 {
+	if err == nil && len(documents) == 0 {
+		err = errors.New("they are empty")
+	}
+	if err != nil {
 		s.recordFailure(renderingFails, fmt.Errorf("reading the values of the chart: %w", err))
 		return nil
 	}
