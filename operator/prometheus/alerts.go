@@ -103,7 +103,7 @@ func (n alertsByName) covers(series Alert) bool {
 // alertsOfRules calls the rules API directly, because the client library can't request only the
 // alerting rules.
 func (c *Client) alertsOfRules(ctx context.Context) ([]Alert, alertsByName, error) {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
+	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
 
 	u := c.client.URL("/api/v1/rules", nil)

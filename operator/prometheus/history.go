@@ -64,7 +64,7 @@ func (p *Poller) CheckRetention(ctx context.Context) *Problem {
 // readRetention returns the server's retention time. Only Prometheus itself reports it, in a form such
 // as "1d" or "15d or 10GiB".
 func (c *Client) readRetention(ctx context.Context) (model.Duration, bool) {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
+	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
 	info, err := c.api.Runtimeinfo(ctx)
 	if err != nil {
