@@ -100,7 +100,8 @@ func replicaStatuses(w *v1alpha1.KernelWhisper, limitCores float64, whispers []*
 		// Skip a finding if the exporter recommended no limit for it, because the finding's
 		// suggested limit is then only a rough bound.
 		e := &replica.Spec.Evidence
-		if e.RecommendedCPULimitCores != nil && event.SameLimit(*e.CPULimitCores, limitCores) {
+		atLimit := e.CPULimitCores != nil && event.SameLimit(*e.CPULimitCores, limitCores)
+		if atLimit && e.RecommendedCPULimitCores != nil {
 			statuses = append(statuses, &replica.Status.FindingStatus)
 		}
 	}
