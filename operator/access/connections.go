@@ -26,6 +26,7 @@ func limitConnections(server *http.Server, limit int) {
 	open := &connections{limit: limit, idleSince: map[net.Conn]time.Time{}}
 	server.ConnState = open.trackState
 
+	// Give each request a function that marks its connection for eviction. closeFirst calls that function.
 	previous := server.ConnContext
 	server.ConnContext = func(ctx context.Context, conn net.Conn) context.Context {
 		if previous != nil {
@@ -73,7 +74,7 @@ func (c *connections) trackState(conn net.Conn, state http.ConnState) {
 		delete(c.idleSince, conn)
 	case !open: // The connection was already evicted.
 	case state == http.StateActive:
-		c.idleSince[conn] = time.Time{}
+		c.idleSince[conn] = time.Time{} // not idle, so not evicted
 	case state == http.StateIdle:
 		c.idleSince[conn] = time.Now()
 	}
@@ -88,11 +89,12 @@ func (c *connections) markRejected(conn net.Conn) {
 }
 
 // makeRoom closes one connection if the given sender or the whole server has too many connections.
+// A sender may hold half of the limit. The victim is never nil, because the new connection counts as idle.
 func (c *connections) makeRoom(sender string) {
 	fromSender, victim := c.countOf(sender)
 	if fromSender <= c.limit/2 {
 		var total int
-		total, victim = c.countOf("")
+		total, victim = c.countOf("") // all senders
 		if total <= c.limit {
 			return
 		}

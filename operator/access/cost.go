@@ -65,14 +65,15 @@ func (r *request) decompressGRPC(from *http.Request, content []byte, limit int64
 	return append(framed, plain...), nil
 }
 
-// protobufCost estimates the memory needed to decode the request of a gRPC method. It returns 0 for
-// an unknown method.
+// protobufCost estimates the memory needed to decode the request of a gRPC method. The path has the form
+// /package.Service/Method. The result is 0 for an unknown method.
 func protobufCost(path string, message []byte) int64 {
 	name, method, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
 	d, _ := protoregistry.GlobalFiles.FindDescriptorByName(protoreflect.FullName(name)) // d is nil for an unknown service.
 	if service, ok := d.(protoreflect.ServiceDescriptor); ok {
 		if m := service.Methods().ByName(protoreflect.Name(method)); m != nil {
-			return 2*int64(len(message)) + messageCost(m.Input(), message, 0)
+			const depth = 0
+			return 2*int64(len(message)) + messageCost(m.Input(), message, depth)
 		}
 	}
 	return 0
@@ -97,7 +98,7 @@ func messageCost(m protoreflect.MessageDescriptor, message []byte, depth int) in
 			break
 		}
 
-		value, _ := protowire.ConsumeBytes(message[tagSize:])
+		value, _ := protowire.ConsumeBytes(message[tagSize:]) // used only for BytesType
 		field := m.Fields().ByNumber(fieldNumber)
 		if field != nil && (field.IsList() || field.ContainingOneof() != nil) {
 			cost += 32 // a slot in a growing slice, or the value behind an interface

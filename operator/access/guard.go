@@ -91,6 +91,8 @@ func (g *Guard) Reports(limit int64, next http.Handler) http.Handler {
 // Closed reports whether requests without a token are rejected.
 func (g *Guard) Closed() bool { return g.Required || g.Shared != nil }
 
+// authenticateSender tries the bearer token as the operator's shared token, and then as a ServiceAccount token.
+// If it is neither, the sender is anonymous, and is rejected only if authentication is required.
 func (g *Guard) authenticateSender(r *http.Request) (*sender, error) {
 	authorization := r.Header.Get("Authorization")
 	if g.Shared != nil {
@@ -137,7 +139,7 @@ func (g *Guard) authenticateSender(r *http.Request) (*sender, error) {
 	return &sender{trusted: g.Outside && identity.Local(r)}, nil
 }
 
-// endpointOf returns the value of the metric label "endpoint" for a request. Package intake uses
+// endpointOf returns the value of the metric label "door" for a request. Package intake uses
 // the same values.
 func endpointOf(r *http.Request) string {
 	switch name := strings.TrimPrefix(r.URL.Path, "/webhook/"); {
@@ -152,7 +154,7 @@ func endpointOf(r *http.Request) string {
 	return "other"
 }
 
-// mayReadEverything reports whether a request may read everything.
+// mayReadEverything reports whether authentication is optional, or the request has the operator's shared token.
 func (g *Guard) mayReadEverything(r *http.Request) bool {
 	if !g.Closed() {
 		return true
@@ -189,7 +191,7 @@ func (g *Guard) Metrics(next http.Handler) http.Handler {
 // response and returns nil. The returned function checks the same permissions as Reads.
 func (g *Guard) Visible(w http.ResponseWriter, r *http.Request) func(ctx context.Context, namespace string) (bool, error) {
 	if g.mayReadEverything(r) {
-		return identity.Reader{}.Sees
+		return identity.Reader{}.Sees // The zero Reader sees every namespace.
 	}
 	if reader := g.readers.Identify(w, r); reader != nil {
 		return reader.Sees

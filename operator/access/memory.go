@@ -47,6 +47,8 @@ type pool struct {
 func newPool(size int64) *pool { return &pool{size: size, senders: map[string]int64{}} }
 
 // tryReserve reserves n more units for a request, and reports whether the pool had room.
+// heldByRequest is what the request has already reserved. A sender may exceed half of the pool only if a single
+// request holds all of the sender's units.
 func (p *pool) tryReserve(sender string, heldByRequest, n int64) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -110,6 +112,7 @@ func (r *request) reserveLarge(n int64) error {
 }
 
 // readLimited returns the whole input, or errTooLarge if the input exceeds the given limit in bytes.
+// Before it reads beyond smallBody, it reserves memory for the whole limit. One extra byte reveals an excess.
 func (r *request) readLimited(from io.Reader, limit int64) ([]byte, error) {
 	content, err := io.ReadAll(io.LimitReader(from, min(smallBody, limit+1)))
 	mayBeLarge := len(content) == smallBody && limit >= smallBody
@@ -141,6 +144,7 @@ func (r *request) receiveBody(w http.ResponseWriter, from *http.Request, limit i
 	// Not every ResponseWriter supports deadlines. The server's ReadTimeout still applies.
 	control := http.NewResponseController(w)
 	_ = control.SetReadDeadline(time.Now().Add(r.timeout))
+	// If ContentLength is known (not -1 or 0), use it as the limit, so that less memory is reserved.
 	content, err := r.readLimited(from.Body, cmp.Or(max(from.ContentLength, 0), limit))
 	refusal, refused := errors.AsType[*intake.Refusal](err)
 	switch {
@@ -220,11 +224,12 @@ func (m *limits) serveLimited(w http.ResponseWriter, r *http.Request, limit int6
 	}
 
 	own := &request{limits: m, sender: senderOf(r.RemoteAddr)}
-	if !m.requests.tryReserve(own.sender, 0, 1) {
+	const alreadyHeld, slots = 0, 1
+	if !m.requests.tryReserve(own.sender, alreadyHeld, slots) {
 		return errBusy()
 	}
-	defer m.requests.release(own.sender, 1)
-	defer func() { m.large.release(own.sender, own.taken) }()
+	defer m.requests.release(own.sender, slots)
+	defer func() { m.large.release(own.sender, own.taken) }() // The next two calls can add to own.taken.
 
 	content, err := own.receiveBody(w, r, limit)
 	if err != nil {

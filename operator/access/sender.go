@@ -30,11 +30,11 @@ func reportPermission(namespace string) identity.Right {
 func (g *Guard) Sender(ctx context.Context, namespace string) (event.Sender, error) {
 	from, _ := ctx.Value(senderKey{}).(*sender)
 	switch {
-	case from == nil:
+	case from == nil: // The report did not pass through Reports, so it comes from the operator itself.
 		return event.Sender{Reporter: event.Operator}, nil
 	case from.trusted, g.Reviewer == nil: // without a cluster, senders cannot be identified
 		return event.Sender{}, nil
-	case from.user == nil:
+	case from.user == nil: // anonymous
 		return event.Sender{Unverified: true, PodsOnly: true}, nil
 	}
 
@@ -96,6 +96,7 @@ func (s sink) Accept(ctx context.Context, sig event.Signal) error {
 		return err
 	}
 
+	// Only exporters are restricted to a node.
 	node := from.OnlyNode
 	isHostCgroup := sig.CgroupPath != ""
 
@@ -115,6 +116,7 @@ func (s sink) Accept(ctx context.Context, sig event.Signal) error {
 }
 
 // isAboutOtherNode reports whether a signal shows that it does not come from the given node.
+// A cgroup outside of pods has a synthetic pod name, which is derived from its node and its path.
 func isAboutOtherNode(sig event.Signal, node string) bool {
 	if sig.NodeName != "" && sig.NodeName != node {
 		return true

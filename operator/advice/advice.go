@@ -131,6 +131,7 @@ func interpretFinding(f Finding) Advice {
 	return Advice{Severity: Info}
 }
 
+// adviseOnThrottling returns the advice for a throttled container. The evidence must have a ThrottlePercentage.
 func adviseOnThrottling(f Finding) Advice {
 	e := &f.Evidence
 	v := viewOf(e)
@@ -178,6 +179,7 @@ func contrastWithMetrics(e *v1alpha1.Evidence, v view) []string {
 		return nil
 	}
 
+	// If the limit is unknown, v.reported is in percent of one core.
 	if v.reportedOfLimit == nil && *v.reported > 100 {
 		return []string{fmt.Sprintf("Metrics show %.2f cores in use, kernel shows %.0f%% throttled", *e.ReportedCPUCores, v.throttled)}
 	}
@@ -185,6 +187,7 @@ func contrastWithMetrics(e *v1alpha1.Evidence, v view) []string {
 }
 
 // rateThrottling raises the severity, or adds an insight that says why the severity stays low.
+// The thresholds notable, severe and starving apply to the percentage of throttled periods, in ascending order.
 func (a *Advice) rateThrottling(e *v1alpha1.Evidence, v view) {
 	isNegligible := v.hasThrottledTime() && v.used != nil && limit.Negligible(*v.denied, *v.used)
 	isHiddenByMetrics := v.throttled >= notable && v.reported != nil && *v.reported < healthy
@@ -302,6 +305,8 @@ type view struct {
 
 func (v view) hasThrottledTime() bool { return v.denied != nil && *v.denied > 0 }
 
+// viewOf derives values that the evidence only implies, such as the limit from the usage in cores and in
+// percent. The evidence must have a ThrottlePercentage.
 func viewOf(e *v1alpha1.Evidence) view {
 	v := view{
 		throttled:       *e.ThrottlePercentage,
@@ -320,6 +325,7 @@ func viewOf(e *v1alpha1.Evidence) view {
 	}
 
 	v.reported = v.reportedOfLimit
+	// If the limit is unknown, use the percentage of one core.
 	if v.reported == nil && e.ReportedCPUCores != nil {
 		v.reported = new(100 * *e.ReportedCPUCores)
 	}

@@ -52,8 +52,9 @@ func (a *Advice) addCause(f Finding, c Cause) {
 	}
 
 	for _, r := range c.Recommendations {
-		// An estimate from the alert's minutes would contradict the other findings.
-		if _, estimated := r.Decision(); estimated && f.CgroupPath == "" {
+		// A CPU limit that is estimated from the alert's few minutes would contradict the pod's other findings,
+		// so refer to those findings instead.
+		if _, hasLimit := r.Decision(); hasLimit && f.CgroupPath == "" {
 			command := printable.Command("kubectl", "gossip", "show", "pod/"+f.PodName, "-n", f.Namespace)
 			r = Recommendation{
 				Action:     IncreaseCPULimits,
@@ -77,7 +78,8 @@ func (a *Advice) hasAction(action string) bool {
 	return slices.ContainsFunc(a.Recommendations, func(r Recommendation) bool { return r.Action == action })
 }
 
-// describeWindow describes the time range that the measurements cover.
+// describeWindow describes the time range of the measurements, such as "the last 15 minutes". If the running
+// container was recorded for less than 95% of the range, it adds the recorded time.
 func describeWindow(w evidence.Window) string {
 	window := w.Seconds.Or(0)
 	covered := w.CoveredSeconds.Or(0)

@@ -47,8 +47,8 @@ func allowBurst(f Finding) Recommendation {
 	return r
 }
 
-// removeLimit recommends removing the CPU limit. peak is the highest predicted usage in cores, or
-// nil.
+// removeLimit recommends removing the CPU limit. cores is the current limit, and peak is the highest predicted
+// usage in cores, or nil. A finding with a CgroupPath is about a service outside of pods.
 func removeLimit(f Finding, cores float64, peak *float64) Recommendation {
 	reason := "Without a limit, bursts can use idle CPU. On a busy node, the CPU request sets the container's share, but a small request can still mean long waits."
 	if f.CgroupPath != "" {

@@ -102,8 +102,8 @@ func blameLimit(f Finding) Cause {
 
 // blameWaiting returns nil unless the container waited for a CPU for long enough.
 func blameWaiting(f Finding, w evidence.Window, isThrottled bool) *Cause {
-	seconds := min(1, w.CPUWaitPerSecond().Or(0))
-	muchOfTheTime := 100*seconds >= limit.CauseWaitPercent
+	perSecond := min(1, w.CPUWaitPerSecond().Or(0))
+	muchOfTheTime := 100*perSecond >= limit.CauseWaitPercent
 	muchOfRunnableTime := w.CPUWait.Percent.AtLeast(limit.CauseWaitPercent) == evidence.Yes
 	if !muchOfTheTime || !muchOfRunnableTime {
 		return nil
@@ -117,14 +117,20 @@ func blameWaiting(f Finding, w evidence.Window, isThrottled bool) *Cause {
 
 	// Cap the wait to make it comparable with throttling. Threads wait for each other only while one of them runs.
 	if used := f.Evidence.ActualCPUCores; isThrottled && used != nil && causes.Remedy() == waiting.FewerThreads {
-		seconds = min(seconds, *used)
+		perSecond = min(perSecond, *used)
 	}
 
-	summary := fmt.Sprintf("it waited for a CPU for %.0f ms of each second", 1000*seconds)
-	return &Cause{Name: name, PerSecond: seconds, Summary: joinSentences(summary, causes.Sentence()), Advice: adviseOnStarvation(f)}
+	summary := fmt.Sprintf("it waited for a CPU for %.0f ms of each second", 1000*perSecond)
+	return &Cause{
+		Name:      name,
+		PerSecond: perSecond,
+		Summary:   joinSentences(summary, causes.Sentence()),
+		Advice:    adviseOnStarvation(f),
+	}
 }
 
 // blameMemory returns nil unless the container had an OOM kill or was stalled on memory.
+// An OOM kill counts as losing all of the time. A stall of 1% equals 10 ms of each second.
 func blameMemory(f Finding, w evidence.Window) *Cause {
 	if kills, ok := w.Memory.OOMKills.Positive(); ok {
 		summary := fmt.Sprintf("the OOM killer killed %.0f of its processes", kills)
@@ -155,6 +161,7 @@ func blameNetwork(f Finding) *Cause {
 		return nil
 	}
 
+	// The summary continues a sentence, so a leading "The" becomes lowercase.
 	summary := a.Insights[0]
 	if rest, ok := strings.CutPrefix(summary, "The "); ok {
 		summary = "the " + rest
@@ -166,7 +173,8 @@ func blameNetwork(f Finding) *Cause {
 // dropRepeatedInsights removes the insights that an earlier cause already has.
 func dropRepeatedInsights(f Finding, all []Cause) {
 	var said []string
-	if len(all) > 0 && all[0].Finding() == event.TypeCPUStarvation { // The first cause's summary is always shown.
+	if len(all) > 0 && all[0].Finding() == event.TypeCPUStarvation {
+		// The first cause's summary is always shown, and already says who used the CPU.
 		said = append(said, f.Waiting().Sentence())
 	}
 
@@ -188,11 +196,12 @@ func (c *Cause) Finding() string {
 	}[c.Name]
 }
 
-// Explaining returns the type of the finding that explains an alert, or "" if the evidence shows no delay.
+// Explaining returns the signal type, such as cpu_throttle, of the most costly cause of delay in f. It skips
+// waiting for a disk, which has no signal type. It returns "" if no cause remains.
 func Explaining(f Finding) string {
 	for _, c := range Causes(f) {
-		if kind := c.Finding(); kind != "" {
-			return kind
+		if signalType := c.Finding(); signalType != "" {
+			return signalType
 		}
 	}
 	return ""

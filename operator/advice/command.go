@@ -65,6 +65,8 @@ func resizeCommand(f Finding, milli int64) string {
 	}
 
 	e := &f.Evidence
+	// The command must also set the request if the pod is Guaranteed, or if the new limit is below the request.
+	// Both conditions must therefore be known.
 	mayLowerLimit := e.CPULimitCores == nil || float64(milli) < 1000*(*e.CPULimitCores)
 	mayFallBelowRequest := mayLowerLimit && e.CPURequestCores == nil
 	containerUnknown := f.ContainerName == "" && e.PodLimit == nil
@@ -97,6 +99,6 @@ func quotaCommand(cgroup string, milli int64) string {
 		return ""
 	}
 
-	percentRoundedUp := (milli + 9) / 10
+	percentRoundedUp := (milli + 9) / 10 // 100% is one CPU.
 	return printable.Command("systemctl", "set-property", path.Base(cgroup), fmt.Sprintf("CPUQuota=%d%%", percentRoundedUp))
 }

@@ -63,6 +63,7 @@ func (f Finding) OwnLimit() (Limit, bool) {
 }
 
 // blamesOwnLimit reports whether the finding shows a problem with the limit at which it was measured.
+// Throttling by the pod's limit or quota does not count against a container's limit.
 func (f *Finding) blamesOwnLimit() bool {
 	switch f.SignalType {
 	case event.TypeContainerRestart:
@@ -88,7 +89,7 @@ func (f Finding) withLimits() Finding {
 	current := r.CPULimit
 	if r.InheritsCPULimit() {
 		current = r.PodCPULimit
-		e.PodLimit = podLimit("", nil)
+		e.PodLimit = podLimit("", nil) // The limit is pod-level, but the busiest container is unknown.
 	}
 	if cores, ok := current.Positive(); ok {
 		e.CPULimitCores = &cores
@@ -105,8 +106,8 @@ func (f Finding) withLimits() Finding {
 	return f
 }
 
-// decideLimit takes the limit of the replicas if there is one, or else the measured limit, and adjusts it to
-// the pod. The rules of the namespace can only withhold a pod's command, so they are checked later.
+// decideLimit chooses the CPU limit to recommend for the pod. replicas is the limit that is recommended for all
+// replicas. If replicas is nil, the pod's own evidence decides.
 func (f *Finding) decideLimit(replicas *limit.Decision) decision {
 	d := f.decideFromEvidence()
 	if replicas != nil {
@@ -116,26 +117,28 @@ func (f *Finding) decideLimit(replicas *limit.Decision) decision {
 }
 
 // decideFromEvidence returns the limit that the report recommends, and says how reliable that limit is.
+// The kind is Enough, Backlog (covers the threads that are throttled now) or Step (only a limit to try).
 func (f *Finding) decideFromEvidence() decision {
 	e := &f.Evidence
 	p := f.Evidence.Prediction
 	target := e.RecommendedCPULimitCores
-	backlog := p != nil && p.Outcome == event.OutcomeSaturated
-	if backlog && p.NextCPULimitCores != nil {
+	demandUnknown := p != nil && p.Outcome == event.OutcomeSaturated
+	if demandUnknown && p.NextCPULimitCores != nil {
 		target = p.NextCPULimitCores
 	}
 	if target == nil {
 		return f.decideWithoutTarget()
 	}
 
-	restart := f.SignalType == event.TypeContainerRestart
+	isRestart := f.SignalType == event.TypeContainerRestart
 	current := e.CPULimitCores
 	if e.ThrottlePercentage != nil {
 		current = viewOf(e).limit
 	}
 
 	if current != nil {
-		lacksOnlyMargin := !restart && !limit.TooLow(*current, *target, true)
+		const findingIsActive = true
+		lacksOnlyMargin := !isRestart && !limit.TooLow(*current, *target, findingIsActive)
 		if *target <= *current || lacksOnlyMargin {
 			return decision{origin: sufficient}
 		}
@@ -145,14 +148,15 @@ func (f *Finding) decideFromEvidence() decision {
 	d.Millicores = limit.Millicores(limit.Fine(*target))
 	d.Kind = limit.Enough
 
-	isUnmarkedStep := backlog && current != nil && limit.ExceedsStep(*current, *target)
+	// Exporters of earlier releases don't mark their steps.
+	isUnmarkedStep := demandUnknown && current != nil && limit.ExceedsStep(*current, *target)
 	switch {
-	case restart:
+	case isRestart:
 		d.Kind = limit.Step
 		d.origin = fromRestart
 	case e.RecommendedIsStep, isUnmarkedStep:
 		d.Kind = limit.Step
-	case backlog:
+	case demandUnknown:
 		d.Kind = limit.Backlog
 	case p == nil || p.Outcome != event.OutcomePredicted:
 		d.origin = fromSender
@@ -164,7 +168,8 @@ func (f *Finding) decideFromEvidence() decision {
 	return d
 }
 
-// decideWithoutTarget either waits for the model's result, or estimates a limit.
+// decideWithoutTarget handles a report that recommends no limit. If the report has a Prediction, the exporter's
+// model is running, so the decision waits for its result. Otherwise, the limit is estimated.
 func (f *Finding) decideWithoutTarget() decision {
 	// The run of a Job may end before the model has a result.
 	workload, _ := owner.ParseRef(f.Namespace, f.Workload)
@@ -192,29 +197,31 @@ func (f *Finding) estimateFromTotals() decision {
 	return decision{Decision: limit.Decision{Millicores: limit.Millicores(cores), Kind: limit.Step}, origin: fromTotals}
 }
 
-// countersOf returns the counters of one second. Their limit is 0 if it is unknown.
+// countersOf reconstructs the CFS counters of an average second from v. Their Limit is 0 if it is unknown.
 func countersOf(v view) limit.Counters {
-	share := v.throttled / 100
-	perSecond := 1 / limit.Period.Seconds()
-	c := limit.Counters{Periods: perSecond, ThrottledSeconds: ptr.Deref(v.denied, 0)}
+	throttledShare := v.throttled / 100
+	periodsPerSecond := 1 / limit.Period.Seconds()
+	c := limit.Counters{Periods: periodsPerSecond, ThrottledSeconds: ptr.Deref(v.denied, 0)}
 
 	switch {
 	case v.limit != nil:
 		c.Limit = *v.limit
 	case v.kernelUsed > 0 && v.throttled >= severe:
-		c.Limit = v.kernelUsed / share // The container used its whole quota in each throttled period.
+		c.Limit = v.kernelUsed / throttledShare // The container used its whole quota in each throttled period.
 	}
 
-	// The kernel counts no idle periods. The usage shows how many quotas can have run out.
+	// The kernel counts no idle periods. Each throttled period uses a whole quota, so the usage caps the number
+	// of throttled periods, and therefore the number of counted periods.
 	if v.kernelUsed > 0 && c.Limit > 0 {
-		c.Periods = math.Min(perSecond, perSecond*v.kernelUsed/c.Limit/share)
+		c.Periods = math.Min(periodsPerSecond, periodsPerSecond*v.kernelUsed/c.Limit/throttledShare)
 	}
 
-	c.ThrottledPeriods = share * c.Periods
+	c.ThrottledPeriods = throttledShare * c.Periods
 	return c
 }
 
 // keepWholeCPUs rounds the limit of a Guaranteed container that may have exclusive CPUs.
+// The kubelet's static CPU manager policy grants exclusive CPUs only for a whole number of CPUs.
 func (f *Finding) keepWholeCPUs(d decision) decision {
 	e := &f.Evidence
 	hasWholeCPUs := e.CPULimitCores != nil && limit.IsWhole(*e.CPULimitCores)

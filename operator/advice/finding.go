@@ -77,6 +77,7 @@ func Of(s event.Signal) Finding {
 	return f
 }
 
+// addCPU copies a report's CPU measurements to the evidence, each rounded to the given number of decimal places.
 func (f *Finding) addCPU(c *event.CPU) {
 	e := &f.Evidence
 	e.ThrottlePercentage = roundOptional(&c.ThrottlePercentage, 2)

@@ -158,11 +158,11 @@ func describeOOMKills(m evidence.Memory, kills float64) string {
 // limit would have kept those pages. One step at most doubles the limit, because pages may be
 // counted repeatedly and the demand of a killed process is unknown.
 func increaseMemory(m evidence.Memory, limit, kills float64) Recommendation {
-	held := orZero(m.WorkingSetBytes)
+	workingSet := orZero(m.WorkingSetBytes)
 	refaulted := orZero(m.RefaultedBytes)
 	r := Recommendation{Action: IncreaseMemoryLimits, Confidence: Low}
-	measured := m.RefaultedBytes.Known()
-	estimate := max(held, orZero(m.OOMVictimRSSBytes)) + refaulted
+	refaultsMeasured := m.RefaultedBytes.Known()
+	estimate := max(workingSet, orZero(m.OOMVictimRSSBytes)) + refaulted
 	target := margin * estimate
 
 	switch {
@@ -171,8 +171,8 @@ func increaseMemory(m evidence.Memory, limit, kills float64) Recommendation {
 		target = max(target, 1.5*limit)
 		r.Reason = fmt.Sprintf("The container needed more than its limit of %s, by an unknown amount. Raise the limit, then measure again.", size(limit))
 	default:
-		r.Reason = fmt.Sprintf("This limit covers the %s in use, plus the %s that was evicted and read again, plus a 20%% margin. The current limit is %s.", size(held), size(refaulted), size(limit))
-		if measured && target <= 2*limit {
+		r.Reason = fmt.Sprintf("This limit covers the %s in use, plus the %s that was evicted and read again, plus a 20%% margin. The current limit is %s.", size(workingSet), size(refaulted), size(limit))
+		if refaultsMeasured && target <= 2*limit {
 			r.Confidence = Medium
 		}
 	}

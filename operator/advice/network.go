@@ -75,8 +75,10 @@ func adviseOnNetwork(f Finding) Advice {
 	return a
 }
 
+// networkIssues returns every kind of issue, even if the issue did not occur. A percentage that was not reported
+// is computed from the counts.
 func networkIssues(n evidence.Network) []networkIssue {
-	// The share of failures is unknown unless the successes were counted too.
+	// percent returns count in percent of succeeded+restOfTotal. The result is unknown if succeeded is unknown.
 	percent := func(count, succeeded, restOfTotal evidence.Number) evidence.Number {
 		if !succeeded.Known() {
 			return evidence.Number{}
@@ -126,15 +128,16 @@ func listDropReasons(reasons []evidence.DropReason) string {
 		return ""
 	}
 
+	const maxListed = 4
 	var counts []string
-	for _, r := range reasons[:min(len(reasons), 4)] {
+	for _, r := range reasons[:min(len(reasons), maxListed)] {
 		counts = append(counts, fmt.Sprintf("%s %.0f", r.Name, r.Count))
 	}
 
 	return ": " + strings.Join(counts, ", ")
 }
 
-// recommendAgainstDrops returns the recommendation for the most frequent drop reason.
+// recommendAgainstDrops returns the recommendation for the most frequent drop reason, which is the first.
 func recommendAgainstDrops(reasons []evidence.DropReason) Recommendation {
 	if len(reasons) > 0 {
 		switch reasons[0].Name {

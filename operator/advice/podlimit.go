@@ -58,6 +58,7 @@ func PodLimitInsights(p *v1alpha1.PodLimit) []string {
 
 // inheritsPodLimit reports whether the throttling was measured in a container that only inherits its pod's
 // limit. Such measurements don't show which limit the pod needs.
+// An alert's throttling always comes from one container, even if the alert is about the whole pod.
 func (f *Finding) inheritsPodLimit() bool {
 	return f.Evidence.PodLimit != nil && (f.ContainerName != "" || f.AlertName != "")
 }

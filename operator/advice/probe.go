@@ -48,16 +48,18 @@ func explainProbeFailure(f Finding, r evidence.Restart, d crashloop.Diagnosis) A
 	return a
 }
 
+// describeKill returns a text such as "Killed by the kubelet. Its liveness probe (1 s) failed 3 times". The
+// duration is the probe's timeout.
 func describeKill(p evidence.Probe, d crashloop.Diagnosis) string {
-	timeout, configured := p.TimeoutSeconds.Positive()
+	timeout, settingsKnown := p.TimeoutSeconds.Positive()
 	probe := "probe"
 	if p.Startup == evidence.Yes {
 		probe = "startup probe"
-	} else if configured {
+	} else if settingsKnown {
 		probe = "liveness probe"
 	}
 
-	if configured {
+	if settingsKnown {
 		probe += fmt.Sprintf(" (%g s)", timeout)
 	}
 

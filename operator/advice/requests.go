@@ -38,8 +38,10 @@ func unmeasuredDelay(e *v1alpha1.Evidence) []string {
 	return insights
 }
 
-// delaysRequests uses the thresholds at which the exporter ends its report, so that the severity does not flap.
+// delaysRequests reports whether the CPU limit delays requests enough to be harmful. It uses the lower
+// thresholds for harm that was already reported, so that the severity does not flap.
 func delaysRequests(e *v1alpha1.Evidence) bool {
-	_, harmful := impact.DelayEvidence(e).Harm(true)
+	const alreadyReported = true
+	_, harmful := impact.DelayEvidence(e).Harm(alreadyReported)
 	return harmful
 }

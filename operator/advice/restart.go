@@ -85,7 +85,7 @@ func describeHistory(r evidence.Restart) string {
 	}
 
 	count, ok := r.Count.Positive()
-	if earlier, kept := r.DiagnosedAt.Get(); kept {
+	if earlier, describesEarlier := r.DiagnosedAt.Get(); describesEarlier {
 		sentences = append(sentences, fmt.Sprintf("This diagnosis describes restart number %.0f, because the evidence about restart number %.0f is incomplete", earlier, count))
 	} else if ok {
 		sentences = append(sentences, fmt.Sprintf("This is restart %.0f of the container", count))
@@ -122,6 +122,8 @@ func describeEnd(r evidence.Restart, d crashloop.Diagnosis, p *v1alpha1.Process)
 	return fmt.Sprintf("The container's process exited with exit code %.0f. %s", code, previousLogs)
 }
 
+// describeFailedStart describes a failed postStart hook or, if r.StartFailed is set, a failure of the runtime. p
+// may be nil.
 func describeFailedStart(r evidence.Restart, p *v1alpha1.Process) string {
 	switch {
 	case r.StartFailed != evidence.Yes:
@@ -152,6 +154,8 @@ func describeOOMKill(r evidence.Restart, victim *v1alpha1.Process) string {
 	return text
 }
 
+// describeSignal says which signal ended the container, and who sent it. If the signal was not traced, it is
+// derived from the exit code. sender may be nil.
 func describeSignal(r evidence.Restart, sender *v1alpha1.Process) string {
 	signal, traced := r.Signal.Positive()
 	if !traced {

@@ -25,6 +25,7 @@ func (f Finding) ReadyCPUs() *float64 {
 		cpus = max(cpus, *p.ReadyCPUs)
 	}
 
+	// Cap the result at the node's CPUs, if known, and at the maximum that the API allows.
 	const mostInAPI = 8192
 	return new(roundTo(min(cpus, float64(ptr.Deref(e.NodeCPUs, mostInAPI)), mostInAPI), 2))
 }

@@ -76,8 +76,8 @@ func describeWaiting(percent float64) string {
 	return fmt.Sprintf("CPU starvation: threads waited for a CPU %.1f%% of the time that they were runnable", percent)
 }
 
-// BriefWaits describes waiting that forbids clearing the kernel although Causes is empty. The result
-// starts with a clause in which "it" is the pod. It is empty if there was no such waiting.
+// BriefWaits describes waiting for a CPU that may have delayed the pod, even if it is too short to be one of the
+// Causes. The result starts with a clause in which "it" is the pod. It is empty if there was no such waiting.
 func BriefWaits(f Finding) string {
 	w := evidence.DecodeWindow(f.Evidence.Values)
 	percent := w.CPUWait.Percent.Or(0)
@@ -131,7 +131,7 @@ func (f *Finding) addContention(c event.Contention) {
 			SystemPercent: roundTo(g.SystemPercent, 2),
 		}
 
-		causes := f.Waiting()
+		causes := f.Waiting() // reads the evidence that was just added
 		culprit, _ := causes.Culprit()
 		e.CPUWait.Group = string(causes.Main())
 		e.CPUWait.Culprit = culprit.Name

@@ -34,7 +34,7 @@ func (f *Finding) recommendLimit(d decision) Recommendation {
 
 	if d.Millicores > 0 && fillsNode(e, d.Cores()) {
 		const why = "There is no command, because a Guaranteed pod would then request all CPUs of its node. Use a larger node, fewer threads, or a request below the limit."
-		r.Explanation = r.Reason
+		r.Explanation = r.Reason // the reason without the warning
 		r.Reason = change.Explain(r.Reason, why)
 		r.Warn(why)
 	}
@@ -67,12 +67,13 @@ func (f *Finding) explainDecision(d decision) Recommendation {
 		r.Reason = "This limit includes a margin and is expected to end the throttling."
 		if w := predictionAt(e, d); w != nil && w.High != nil {
 			r.Reason += fmt.Sprintf(" The prediction is %s of periods throttled, and at most %s.", formatPercent(w.ThrottleRatio), formatPercent(*w.High))
-			if *w.High <= 0.05 {
+			const rarelyThrottled = 0.05 // share of periods
+			if *w.High <= rarelyThrottled {
 				r.Confidence = High
 			}
 		}
 	case d.origin == fromSender: // The caveat is the whole reason.
-	case d.Kind == limit.Enough:
+	case d.Kind == limit.Enough: // From here on, the limit comes from the exporter's model.
 		return explainPrediction(e, d)
 	default:
 		r.Action = RaiseAndRemeasure
@@ -105,6 +106,7 @@ func startupSentence(e *v1alpha1.Evidence) string {
 	return limit.StartupSentence(*e.StartupCPULimitCores, ptr.Deref(e.RunningCPULimitCores, 0))
 }
 
+// describeTotals describes the measurements from which a limit was estimated without the exporter's model.
 func describeTotals(v view) string {
 	c := countersOf(v)
 	text := fmt.Sprintf("The container is throttled in %.1f%% of periods", v.throttled)
@@ -138,7 +140,7 @@ func ForReplicas(f Finding, shared Recommendation) []Recommendation {
 	f = f.withLimits()
 	d := f.decideLimit(&replicas)
 	status := v1alpha1.FindingStatus{Recommendations: all}
-	own, _ := status.Decision()
+	own, _ := status.Decision() // zero if no limit is recommended for the pod
 	if d.Millicores == 0 || own.Millicores == d.Millicores {
 		return all
 	}
@@ -147,13 +149,15 @@ func ForReplicas(f Finding, shared Recommendation) []Recommendation {
 	r.Action = shared.Action
 	r.Confidence = shared.Confidence
 
+	// Put r in place of the pod's own limit, or first if there is no such recommendation.
 	position := max(0, slices.IndexFunc(all, Recommendation.SetsCPULimit))
 	others := slices.DeleteFunc(all, Recommendation.SetsCPULimit)
 
 	return slices.Insert(others, position, r)
 }
 
-// predictionAt returns the prediction for the recommended limit, or nil.
+// predictionAt returns the prediction for a limit within 1% of the limit that e recommends. It returns nil if
+// there is none, or if d differs from that limit because d was rounded to whole CPUs.
 func predictionAt(e *v1alpha1.Evidence, d decision) *v1alpha1.WhatIf {
 	cores := *e.RecommendedCPULimitCores
 	i := slices.IndexFunc(e.WhatIf, func(w v1alpha1.WhatIf) bool { return math.Abs(w.LimitCores-cores) <= 0.01*cores })

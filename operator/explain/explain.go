@@ -122,6 +122,7 @@ func (s *Sink) Accept(ctx context.Context, e event.Signal) error {
 		s.resolutions.Add(subjectOf(e), new(byte), endTTL) // each pointer is a distinct marker
 	}
 
+	// Only alerts that Prometheus sent, or that were polled from Prometheus, have an EndsAt.
 	isRepeatedByPrometheus := !e.Resolved && !e.Alert.Polled && !e.EndsAt.IsZero()
 	switch {
 	case e.Alert.Workload && isRepeatedByPrometheus:
@@ -139,6 +140,7 @@ func (s *Sink) Accept(ctx context.Context, e event.Signal) error {
 
 // whileFiring returns a function that reports whether an alert is still firing. The check is needed
 // because a late signal about a resolved alert would make the finding Active again.
+// Each resolution stores a new marker, so a changed marker means that the alert was resolved in the meantime.
 func (s *Sink) whileFiring(e event.Signal) func() bool {
 	key := subjectOf(e)
 	markerBefore, _ := s.resolutions.Get(key)
@@ -151,6 +153,8 @@ func (s *Sink) whileFiring(e event.Signal) func() bool {
 // acceptPodPromptly passes an alert on with its evidence. If the exporter is slow, it first passes the
 // alert on without evidence, and passes it on again when the evidence arrives.
 func (s *Sink) acceptPodPromptly(ctx context.Context, e event.Signal) error {
+	// The unbuffered channel delivers the evidence only while this call still waits. Afterward, the goroutine
+	// stores the evidence itself, unless storedWithoutEvidence is closed without a value because storing failed.
 	explained := make(chan event.Signal)
 	storedWithoutEvidence := make(chan bool, 1)
 	defer close(storedWithoutEvidence)
@@ -256,6 +260,7 @@ type selection struct {
 
 // acceptWorkload turns an alert about a workload into an alert about the pod that the kernel delays
 // most. A delayed pod stays selected for as long as the pod exists and the alert fires.
+// Until a pod is selected, e.PodName is the workload's name.
 func (s *Sink) acceptWorkload(ctx context.Context, e event.Signal) error {
 	key := subjectOf(e)
 	stillFiring := s.whileFiring(e)
@@ -375,7 +380,7 @@ func (s *Sink) addRecord(ctx context.Context, e event.Signal, pod Pod) (event.Si
 	record, err := s.exporters.Record(requestCtx, &q)
 	cancel()
 
-	alert := *e.Alert
+	alert := *e.Alert // Change a copy, because other signals share the Alert.
 	e.Alert = &alert
 	if err != nil {
 		alert.Unknown = err.Error()

@@ -113,7 +113,8 @@ func (h *HTTP) newTransport() (http.RoundTripper, error) {
 	return promconfig.NewTLSRoundTripper(config, promconfig.TLSRoundTripperSettings{CA: promconfig.NewFileSecret(h.CA)}, withTLS)
 }
 
-// Record implements Exporters.
+// Record implements Exporters. In a cluster, it changes q: it fills in the pod's node, and moves Start forward
+// if the pod was created later.
 func (h *HTTP) Record(ctx context.Context, q *Query) (event.Record, error) {
 	baseURL := h.URL
 	if h.Cluster != nil {

@@ -33,13 +33,15 @@ type firing struct {
 	since                           int64
 }
 
-// Accept implements intake.Sink.
+// Accept attaches the pod's record to a firing alert, and passes every signal on. While the recorded range
+// extends into the future, each repeat of the alert gets a longer record. If the record can't be read, the alert
+// is passed on without it.
 func (k *keeper) Accept(ctx context.Context, e event.Signal) error {
 	start := e.Timestamp
 	key := firing{e.Type, e.Namespace, e.PodName, e.ContainerName, start.Unix()}
 	_, done := k.done.Get(key)
 	unrecorded := e.Alert != nil && !evidence.DecodeWindow(e.Values).Recorded()
-	expired := k.now().Sub(start) > event.RecordKept-around
+	expired := k.now().Sub(start) > event.RecordKept-around // The exporter no longer has the start of the range.
 	isFiringPodAlert := !e.Resolved && e.Source == event.SourceAlertmanager && e.CgroupPath == ""
 	if !isFiringPodAlert || done || unrecorded || expired {
 		return k.next.Accept(ctx, e)

@@ -97,7 +97,7 @@ func (h Why) answerQuestion(ctx context.Context, q why.Question, visible func(na
 		Container: q.Container,
 		Start:     q.Start,
 		End:       q.End,
-		Step:      min(q.End.Sub(q.Start), event.RecordKept),
+		Step:      min(q.End.Sub(q.Start), event.RecordKept), // one step for the whole span
 	}
 
 	switch q.Kind {
@@ -112,9 +112,10 @@ func (h Why) answerQuestion(ctx context.Context, q why.Question, visible func(na
 	records, missing := h.Exporters.Records(ctx, &totalsQuery)
 	var answer why.Answer
 	if q.Kind == "node" {
-		if len(records) > 0 {
+		if len(records) > 0 { // A node has one exporter, and therefore one record.
 			answer = why.Node(records[0], q.Span)
 		} else {
+			// For an empty record, Explain answers that the cause is unknown.
 			answer = why.Explain(event.Record{Node: q.Name}, nil, q.Span, visible)
 		}
 		answer.Missing = missing

@@ -108,6 +108,7 @@ func (in *Intake) sortAlerts(ctx context.Context, request alertRequest) (*sorted
 			}
 		}
 
+		// request.isNew may also remember the alert, in order to recognize its repeats.
 		isNew := request.isNew(&a, permission{refused: err != nil, unverified: signal.Unverified})
 		switch {
 		case !isNew:
@@ -140,7 +141,7 @@ func (in *Intake) authorizeAlert(ctx context.Context, namespace string, notifica
 	if notification != nil {
 		notification.reporter = sender.Reporter
 	}
-	if sender.OnlyNode != "" {
+	if sender.OnlyNode != "" { // The sender is an exporter.
 		return sender, &event.InvalidError{Problem: sender.Reporter + " may report measurements but not alerts"}
 	}
 	return sender, err
@@ -234,6 +235,7 @@ func subjectOf(s event.Signal) subjectKey {
 	return key
 }
 
+// workloadSubject returns the key under which a workload's alert is tracked. Pod holds the workload's name.
 func workloadSubject(r workload.Report) subjectKey {
 	if r.Alert != "" { // An alert of the set "workload" ends for all containers at once.
 		return subjectKey{
@@ -252,6 +254,8 @@ func workloadSubject(r workload.Report) subjectKey {
 	}
 }
 
+// add merges s with the other alerts of its finding. A firing alert wins over a resolved alert. If both have the
+// same status, the newer alert wins.
 func (b batch) add(s event.Signal) {
 	old := b[subjectOf(s)]
 	if old == nil {
@@ -300,7 +304,7 @@ func (a *alert) toSignal(hostNamespace string, now time.Time) (event.Signal, err
 		s.PodUID = a.Labels["uid"]
 		s.NodeName = a.Labels["node"]
 	} else if isExplainable(a.Labels) || a.isOfWorkloadSet() {
-		a.markForExplanation(&s)
+		a.markForExplanation(&s) // sets s.Type and s.Alert, and may change s.PodName
 	}
 
 	if s.PodName == "" || s.Type == "" {
@@ -338,6 +342,7 @@ func (a *alert) toSignal(hostNamespace string, now time.Time) (event.Signal, err
 }
 
 // markForExplanation turns s into a signal that asks the operator to explain the alert.
+// If the alert is about a workload, s.PodName becomes the workload's name.
 func (a *alert) markForExplanation(s *event.Signal) {
 	const maxNameLength = 253
 

@@ -30,6 +30,7 @@ func (n *notificationID) supersedes(other *notificationID) bool {
 }
 
 // trackFiring adds a firing alert to in.firing, or removes a resolved alert.
+// The entry holds the notification that last listed the alert, and expires unless the alert is repeated.
 func (in *Intake) trackFiring(key firingAlert, a *alert, notification *notificationID) {
 	switch {
 	case a.Status == "resolved":

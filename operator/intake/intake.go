@@ -296,7 +296,8 @@ func (in *Intake) storeAndCount(ctx context.Context, endpoint string, signals []
 	}
 
 	for _, r := range workloads {
-		results.add(in.opts.Workloads.AcceptWorkload(ctx, r), 1)
+		const eventsPerReport = 1
+		results.add(in.opts.Workloads.AcceptWorkload(ctx, r), eventsPerReport)
 	}
 
 	for result, n := range results.count {

@@ -34,6 +34,7 @@ func newMetrics(registerer prometheus.Registerer) *metrics {
 			"Time to handle a request, including storage, by endpoint and status code."), []string{"door", "code"}),
 	}
 
+	// Create the series, so that they start at 0.
 	for _, endpoint := range []string{"pixie", "ebpf", "alertmanager", "prometheus"} {
 		for _, result := range []string{event.ResultStored, event.ResultInvalid, event.ResultCapped, event.ResultFailed} {
 			m.events.WithLabelValues(endpoint, result)

@@ -34,6 +34,7 @@ func (in *Intake) Polled(ctx context.Context, firing []prometheus.Alert) error {
 			continue
 		}
 
+		// Every poll returns the alert again. Store it again only when it is halfway to its expiry.
 		key := [2]any{"polled", a.repeatKey(permission{})}
 		if _, repeated := in.repeats.Get(key); repeated {
 			continue

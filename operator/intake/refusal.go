@@ -49,7 +49,7 @@ func NewRefusals(log *slog.Logger, registerer prometheus.Registerer) *Refusals {
 // unless err is a *Refusal.
 func (s *Refusals) Note(r *http.Request, endpoint string, err error) *Refusal {
 	refusal := &Refusal{Status: http.StatusBadRequest, Reason: "invalid", Err: err}
-	errors.As(err, &refusal)
+	errors.As(err, &refusal) // replaces the default if err is a *Refusal
 	s.rejected.WithLabelValues(endpoint, refusal.Reason).Inc()
 
 	level := slog.LevelWarn

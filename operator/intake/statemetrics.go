@@ -11,18 +11,20 @@ const stateMetrics = "kube-state-metrics"
 func resolveSubject(labels map[string]string, pod, container string) (name, resolvedContainer string, isWorkload bool) {
 	workload := workloadName(labels)
 	isProxy := strings.HasPrefix(container, "kube-rbac-proxy")
-	isScrapedPod := strings.Contains(pod, stateMetrics)
-	isScrapedJob := strings.Contains(labels["job"], stateMetrics) || strings.Contains(labels["service"], stateMetrics)
+	isStateMetricsPod := strings.Contains(pod, stateMetrics)
+	isStateMetricsJob := strings.Contains(labels["job"], stateMetrics) ||
+		strings.Contains(labels["service"], stateMetrics)
 	isOtherWorkloadsPod := workload != "" && !strings.HasPrefix(pod, workload+"-")
 
+	// In the first three cases, the pod is missing or is the scrape target, so only the workload is usable.
 	switch {
 	case pod == "", container == stateMetrics:
 		return workload, "", true
-	case (isProxy || isScrapedPod) && isOtherWorkloadsPod:
+	case (isProxy || isStateMetricsPod) && isOtherWorkloadsPod:
 		return workload, "", true
-	case isProxy && isScrapedJob && (isScrapedPod || workload != ""):
+	case isProxy && isStateMetricsJob && (isStateMetricsPod || workload != ""):
 		return workload, "", true
-	case isProxy && isScrapedJob: // The pod is right, but the container may be the scrape target's.
+	case isProxy && isStateMetricsJob: // The pod is right, but the container may be the scrape target's.
 		return pod, "", false
 	}
 

@@ -23,12 +23,15 @@ func (a *alert) isAboutLimit() bool {
 	return slices.Contains([]string{"KernelGossipCPULimitHarmful", "KernelGossipCPULimitLow"}, a.Labels["alertname"])
 }
 
+// isOfWorkloadSet reports whether the alert belongs to the chart's alert set "workload", whose alerts are about
+// whole workloads.
 func (a *alert) isOfWorkloadSet() bool {
 	others := []string{"KernelGossipWaitingForCPU", "KernelGossipDroppingConnections", "KernelGossipShortOfMemory", "KernelGossipHostTampering"}
 	return a.isAboutLimit() || slices.Contains(others, a.Labels["alertname"])
 }
 
-// hasTemplate reports whether the alert's workload can have a finding of its own.
+// hasTemplate reports whether the alert's workload has a pod template, unlike a bare or static pod. Only such a
+// workload can have a finding of its own.
 func (a *alert) hasTemplate() bool {
 	return !slices.Contains([]string{"Pod", "StaticPod"}, a.Labels["workload_kind"])
 }
@@ -99,7 +102,7 @@ func parseLimitEvidence(text string) (map[string]v1alpha1.WorkloadEvidence, erro
 		e := all[container]
 		switch {
 		case value == nil: // The rule's query had no usable result.
-		case name == "recommended", name == "step":
+		case name == "recommended", name == "step": // A step is a limit to try, which may not be enough.
 			if *value <= 0 || *value > workload.MaxCores {
 				return nil, fmt.Errorf("want more than 0 and at most %d cores, got %.80q", workload.MaxCores, field)
 			}
@@ -111,7 +114,7 @@ func parseLimitEvidence(text string) (map[string]v1alpha1.WorkloadEvidence, erro
 			}
 			e.ThrottlePercentage = new(workload.Round(100 * *value))
 			e.PeriodSeconds = new(time.Hour.Seconds())
-		default:
+		default: // The value may describe harm, such as "restarted" or "requests_delayed".
 			e.AlertImpact = impact.Worst(e.AlertImpact, impact.OfRule(name, *value))
 		}
 		all[container] = e

@@ -63,8 +63,8 @@ func (j *Sink) Accept(ctx context.Context, s event.Signal) error {
 	return j.next.Accept(ctx, s)
 }
 
-// rememberUsage stores the value and reports whether its container counts as
-// throttled.
+// rememberUsage stores the signal's CPU usage, unless a newer value from the same source is known. It reports
+// whether the container counts as throttled, which lasts for the duration Whispering after a throttling report.
 func (j *Sink) rememberUsage(s event.Signal) bool {
 	j.mu.Lock()
 	defer j.mu.Unlock()

@@ -71,11 +71,13 @@ func (c *counter) countRestart(signal event.Signal, restart evidence.Restart) {
 	history := &loop{shown: restart}
 	if cached, ok := c.loops.Get(key); ok {
 		history = cached.(*loop)
+		// As in the finding, an inconclusive restart can keep the earlier diagnosis of its crash loop.
 		history.shown, _ = crashloop.Continue(history.shown, restart)
 	}
 	c.loops.Add(key, history, loopTTL)
 
 	if number, ok := restart.Count.Positive(); ok {
+		// counted is a ring of the most recent restart numbers.
 		slot := &history.counted[uint64(number)%uint64(len(history.counted))]
 		if slot.Is(number) {
 			return // the exporter sent the report again

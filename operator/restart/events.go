@@ -41,6 +41,7 @@ var (
 // unknown.
 type lifetime struct{ start, end time.Time }
 
+// lifetimeOf computes when the container ran. The container ended r.EndedSeconds before the report.
 func lifetimeOf(e event.Signal, r evidence.Restart, now time.Time) lifetime {
 	lived, known := r.LivedSeconds.Get()
 	if !known {
@@ -52,6 +53,8 @@ func lifetimeOf(e event.Signal, r evidence.Restart, now time.Time) lifetime {
 
 func fromSeconds(s float64) time.Duration { return time.Duration(s * float64(time.Second)) }
 
+// contains reports whether an Event's time is within the lifetime, with some tolerance. If the start is unknown,
+// every recent Event counts.
 func (l lifetime) contains(at time.Time) bool {
 	if l.start.IsZero() {
 		return l.end.Sub(at) <= maxEventAge
@@ -111,6 +114,8 @@ func addEvents(r *evidence.Restart, events []corev1.Event, container string, lif
 	}
 }
 
+// lastOccurrence returns when an Event last occurred, and how often it occurred. The core API uses LastTimestamp
+// and Count, whereas events.k8s.io uses EventTime and Series.
 func lastOccurrence(e *corev1.Event) (at time.Time, count int32) {
 	at = e.LastTimestamp.Time
 	count = e.Count

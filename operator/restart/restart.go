@@ -148,6 +148,7 @@ func (s *Sink) gatherEvidence(ctx context.Context, signal event.Signal) (r evide
 		return r, false
 	}
 
+	// A late Event can still explain the runtime's signal, or confirm or rule out a failed probe.
 	d := crashloop.Diagnose(r)
 	unexplained := d.Cause == crashloop.Signal && r.RuntimeSignal == evidence.Yes && r.Probe.Killed == evidence.Unknown
 	return r, !unexplained && !d.Inferred && !d.ProbeNotRuledOut

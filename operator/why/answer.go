@@ -115,7 +115,7 @@ func Worst(records []event.Record, of Span) (about event.ContainerRecord, node s
 	if len(all) == 0 {
 		return about, "", false
 	}
-	return all[0].Containers[0], all[0].Node, true
+	return all[0].Containers[0], all[0].Node, true // Containers[0] is the run since the latest restart.
 }
 
 // Explain answers a question about a container from its record. The record starts earlier than the
@@ -129,7 +129,7 @@ func Explain(record event.Record, workload []event.Record, of Span, visible func
 		return a
 	}
 
-	p := parts[0]
+	p := parts[0] // the most delayed container; p.Containers has its runs, the latest first
 	a.Namespace = p.namespace
 	a.Workload = p.Containers[0].Workload
 	a.Pod = p.pod
@@ -170,6 +170,8 @@ func Explain(record event.Record, workload []event.Record, of Span, visible func
 	}
 
 	a.Summary = causes[0].Sentence(a.Pod) + "."
+
+	// Both calls can append to the summary.
 	a.addRequests()
 	a.addCauses(causes, f.Evidence.CPULimitCores, p.Containers[0].CPULimit)
 	return a
@@ -256,11 +258,11 @@ func Node(record event.Record, of Span) Answer {
 			throttled++
 		}
 		if len(causes) > 0 && len(a.Containers) < listed {
-			one := Explain(p.Record, []event.Record{record}, of, everywhere)
-			one.Steps = nil
-			one.Changes = nil
-			one.Recommendations = nil
-			a.Containers = append(a.Containers, one)
+			container := Explain(p.Record, []event.Record{record}, of, everywhere)
+			container.Steps = nil
+			container.Changes = nil
+			container.Recommendations = nil
+			a.Containers = append(a.Containers, container)
 		}
 	}
 
@@ -269,12 +271,12 @@ func Node(record event.Record, of Span) Answer {
 		return a
 	}
 
-	share := waited.Over(waited.Plus(used)).Or(0)
-	measured := fmt.Sprintf("threads waited for a CPU %.0f%% of the time that they were runnable.", 100*share)
+	waitShare := waited.Over(waited.Plus(used)).Or(0)
+	measured := fmt.Sprintf("threads waited for a CPU %.0f%% of the time that they were runnable.", 100*waitShare)
 	switch {
 	case !waited.Known() || !used.Known():
 		a.Summary = fmt.Sprintf("It is unknown whether node %s was short of CPU, because waiting for a CPU was not measured.", a.Node)
-	case share >= contended:
+	case waitShare >= contended:
 		a.Summary = fmt.Sprintf("Node %s was short of CPU: %s", a.Node, measured)
 		a.Causes = append(a.Causes, Cause{
 			Name:      advice.ByNeighbour,

@@ -29,7 +29,7 @@ func listChanges(p *part, workload []event.Record, of Span, competitors []v1alph
 		list.addRun(&p.Containers[i])
 	}
 
-	// If all pods of a revision started recently, report a rollout.
+	// If all pods of a revision started recently, report a rollout. list.add ignores earlier times.
 	for revision, at := range findRevisionStarts(workload, p.Containers[0].Workload) {
 		list.add(at, "a rollout started the first pod of revision %s", revision)
 	}
@@ -63,8 +63,10 @@ func (l *changeList) add(at time.Time, format string, args ...any) {
 	}
 }
 
-// addRun adds the changed limits, the start and the end of one run of a container.
+// addRun adds the limit changes, the start and the end of one run of a container. Each restart begins a new run.
 func (l *changeList) addRun(c *event.ContainerRecord) {
+	// c.Earlier holds the previous limits, oldest first. Each entry was replaced by the next entry, and the last
+	// entry by the current limits.
 	for j, old := range c.Earlier {
 		next := event.RecordedLimits{CPULimit: c.CPULimit, MemoryLimitBytes: c.MemoryLimitBytes}
 		if j+1 < len(c.Earlier) {
@@ -141,8 +143,9 @@ func newNeighbours(p *part, of Span) map[string]time.Time {
 		}
 	}
 
-	// Drop neighbors that were there from the start.
-	maps.DeleteFunc(found, func(_ string, at time.Time) bool { return at.Sub(earliest) < Before/4 })
+	// Drop neighbors that appear within the first moments of the record, because they may not be new.
+	const firstMoments = Before / 4
+	maps.DeleteFunc(found, func(_ string, at time.Time) bool { return at.Sub(earliest) < firstMoments })
 	return found
 }
 

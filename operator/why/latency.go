@@ -8,6 +8,7 @@ import (
 )
 
 // addRequests adds the requests of the answer's steps, if they were traced.
+// If their latency is known, it also appends the latency to the summary.
 func (a *Answer) addRequests() {
 	var tally delay.Tally
 	for i := range a.Steps {
@@ -22,6 +23,7 @@ func (a *Answer) addRequests() {
 
 func describeRequests(r *event.Requests) string {
 	received := fmt.Sprintf("The container served %.1f requests per second", r.PerSecond)
+	// Format returns "" for less than 1 ms, and for nil.
 	took := delay.Format(r.SlowestSeconds)
 	throttled := delay.Format(r.SlowestThrottledSeconds)
 

@@ -136,17 +136,18 @@ func (p *part) worstSpike(of Span, visible func(string) bool) (at time.Time, wor
 		return at, nil
 	}
 
-	var worstImpact float64
+	var mostLostSeconds float64
 	start := later(of.Start, p.firstStep())
+	// Slide a window over the span, half of its length at a time. No record is longer than RecordKept.
 	for from := start; from.Before(of.End) && from.Sub(start) <= event.RecordKept; from = from.Add(spikeLength / 2) {
 		length := min(spikeLength, of.End.Sub(from))
 		f := p.findingIn(Span{from, from.Add(length)}, visible)
-		impact := advice.Impact(f)
-		isSpike := impact >= spikeLoss*spikeLength.Seconds()
-		if isSpike && impact > worstImpact {
-			worstImpact = impact
+		lostSeconds := advice.Impact(f)
+		isSpike := lostSeconds >= spikeLoss*spikeLength.Seconds()
+		if isSpike && lostSeconds > mostLostSeconds {
+			mostLostSeconds = lostSeconds
 			at = from
-			worst = &advice.Causes(f)[0]
+			worst = &advice.Causes(f)[0] // Lost time implies a cause, and the most costly cause is first.
 		}
 	}
 

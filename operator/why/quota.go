@@ -6,8 +6,8 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
-// findQuotaUse looks up the container in the given records. The part's own record does not serve,
-// because its shares include the time before the span.
+// findQuotaUse returns what used the container's CPU time in throttled periods, or nil. It reads the given
+// records, because p's own record also covers the time before the question's span.
 func (p *part) findQuotaUse(records []event.Record) *v1alpha1.QuotaUse {
 	for _, other := range splitByContainer(records) {
 		samePod := other.Node == p.Node && other.namespace == p.namespace && other.pod == p.pod

@@ -31,7 +31,8 @@ type field struct {
 	count **uint64
 }
 
-// isMeasured reports whether the step has a value for the field.
+// isMeasured reports whether the optional value that f points to is set. Exactly one of f.time and f.count is
+// non-nil. It holds the address of a field of a RecordedStep, and that field is nil if it was not measured.
 func (f field) isMeasured() bool {
 	if f.time != nil {
 		return *f.time != nil
@@ -39,6 +40,8 @@ func (f field) isMeasured() bool {
 	return *f.count != nil
 }
 
+// fieldsOf returns the addresses of a step's optional values, so that callers can read or set them by series
+// name.
 func fieldsOf(s *event.RecordedStep) []field {
 	return []field{
 		{name: "cpu", time: &s.CPUSeconds},
@@ -87,13 +90,13 @@ func Keep(r event.Record, of Span) *v1alpha1.Recording {
 
 // encodeContainer encodes the container's record of a span, with one value per step in each series.
 func (p *part) encodeContainer(of Span, step time.Duration) v1alpha1.RecordedContainer {
-	last := p.Containers[0]
+	latestRun := p.Containers[0]
 	out := v1alpha1.RecordedContainer{
 		Name:              p.container,
 		Series:            map[string]string{},
-		CPULimitCores:     last.CPULimit,
-		CPULimitInherited: last.CPULimitInherited,
-		MemoryLimitBytes:  last.MemoryLimitBytes,
+		CPULimitCores:     latestRun.CPULimit,
+		CPULimitInherited: latestRun.CPULimitInherited,
+		MemoryLimitBytes:  latestRun.MemoryLimitBytes,
 	}
 
 	e := p.findingIn(of, func(namespace string) bool { return namespace == p.namespace }).Evidence
@@ -114,12 +117,14 @@ func (p *part) encodeContainer(of Span, step time.Duration) v1alpha1.RecordedCon
 
 // resampleSteps returns a series for each measured field, with steps of the given length. NaN means unknown.
 func (p *part) resampleSteps(of Span, step time.Duration) map[string][]float64 {
-	steps := int((of.End.Sub(of.Start) + step - 1) / step)
+	steps := int((of.End.Sub(of.Start) + step - 1) / step) // rounded up
 	series := map[string][]float64{}
 
 	for i := range p.Containers {
 		for j := range p.Containers[i].Steps {
 			s := &p.Containers[i].Steps[j]
+			// Find the indexes of the new steps that s overlaps. If s ends at a boundary, it must not reach into
+			// the next step.
 			start := s.Start.Sub(of.Start).Seconds()
 			justBeforeEnd := start + s.Seconds - 0.1
 			from := int(math.Floor(start / step.Seconds()))
@@ -153,14 +158,14 @@ func (f field) addToSeries(series []float64, from, to int) {
 		switch {
 		case f.time != nil:
 			seconds := **f.time
-			series[i] += 1000 * seconds / float64(to-from+1)
+			series[i] += 1000 * seconds / float64(to-from+1) // an equal share, in milliseconds
 		case i == first: // Unlike a duration, a count is not spread over several steps.
 			series[i] += float64(**f.count)
 		}
 	}
 }
 
-// encodeSeries encodes numbers with run-length encoding.
+// encodeSeries rounds numbers and applies run-length encoding. For example, 5, 5, 5, NaN, 2 becomes "5*3 - 2".
 func encodeSeries(numbers []float64) string {
 	var b strings.Builder
 	for i := 0; i < len(numbers); {
@@ -202,7 +207,8 @@ func decodeSeries(series string) (numbers []float64) {
 			times = 1
 		}
 		v, err := strconv.ParseFloat(text, 64)
-		if err != nil || !(v >= 0 && v < 1e15) {
+		const implausible = 1e15
+		if err != nil || !(v >= 0 && v < implausible) { // The negation also catches NaN.
 			v = math.NaN()
 		}
 		for range min(times, maxSteps-len(numbers)) {
@@ -213,7 +219,8 @@ func decodeSeries(series string) (numbers []float64) {
 	return numbers
 }
 
-// attributeWaiting divides the waiting of a step as the waiting of the whole recording was divided.
+// attributeWaiting fills in who made the container wait for a CPU during a step. A recording stores only
+// percentages for its whole span, so every step gets the same percentages.
 func attributeWaiting(s *event.RecordedStep, c *v1alpha1.RecordedContainer) {
 	if s.RunqueueWaitSeconds == nil || *s.RunqueueWaitSeconds <= 0 {
 		return

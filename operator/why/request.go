@@ -92,16 +92,18 @@ func findLatestTwo(byRequest map[float64]*requestRuns) (before, after *requestRu
 	return before, after
 }
 
+// add adds one run of a container. Each step counts with the fraction that lies within the span, but only if
+// both its CPU time and its waiting were measured.
 func (r *requestRuns) add(c *event.ContainerRecord, of Span) {
 	if c.Started != nil {
 		r.newest = later(r.newest, *c.Started)
 	}
 	for i := range c.Steps {
 		if s := &c.Steps[i]; s.CPUSeconds != nil && s.RunqueueWaitSeconds != nil {
-			part := of.shareOfStep(s)
-			r.seconds += part * s.Seconds
-			r.used += part * *s.CPUSeconds
-			r.waited += part * *s.RunqueueWaitSeconds
+			share := of.shareOfStep(s)
+			r.seconds += share * s.Seconds
+			r.used += share * *s.CPUSeconds
+			r.waited += share * *s.RunqueueWaitSeconds
 		}
 	}
 }

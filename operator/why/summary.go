@@ -41,29 +41,31 @@ func Summarize(e *event.Signal, r event.Record, of Span, visible func(namespace 
 
 // addThrottling adds the values of the container that was throttled longest to a signal and its window.
 func addThrottling(e *event.Signal, w *evidence.Window, totals []*total) {
-	throttled := slices.MaxFunc(totals, func(a, b *total) int {
+	worst := slices.MaxFunc(totals, func(a, b *total) int {
 		return cmp.Compare(a.throttledTime(), b.throttledTime())
 	})
-	e.CPU = throttled.cpuEvidence()
-	if e.CPU != nil && throttled.inherits {
+	e.CPU = worst.cpuEvidence()
+	if e.CPU != nil && worst.inherits {
 		shared := podLimit(totals)
 		e.CPU.PodLimit = &event.PodLimit{Busiest: shared.Busiest, Victims: shared.Victims}
 	}
 
-	mostlyByPodQuota := 2*throttled.byPodPeriods > throttled.throttledPeriods.Or(0)
-	if !throttled.inherits && mostlyByPodQuota {
+	mostlyByPodQuota := 2*worst.byPodPeriods > worst.throttledPeriods.Or(0) // more than half
+	if !worst.inherits && mostlyByPodQuota {
 		w.ThrottledByPod = evidence.Yes
 	}
-	w.ThrottledIdlePercent = percent(throttled.throttledIdleSeconds, throttled.throttledSeconds)
+	w.ThrottledIdlePercent = percent(worst.throttledIdleSeconds, worst.throttledSeconds)
 
+	// If the alert does not identify one of several containers, say which container was measured.
 	isAlertAboutPod := e.Alert != nil && e.ContainerName == ""
 	if isAlertAboutPod && len(totals) > 1 && e.CPU != nil {
-		e.Alert.Container = throttled.name
+		e.Alert.Container = worst.name
 	}
 }
 
 // addCPUWait adds the values of the container that waited longest for a CPU to a signal and its window.
 func addCPUWait(e *event.Signal, w *evidence.Window, totals []*total, visible func(namespace string) bool) {
+	// An unmeasured wait (-1) ranks last. In a tie, the container that ran longest wins.
 	waited := slices.MaxFunc(totals, func(a, b *total) int {
 		return cmp.Or(cmp.Compare(a.waitSeconds.Or(-1), b.waitSeconds.Or(-1)), cmp.Compare(a.seconds, b.seconds))
 	})
@@ -121,7 +123,7 @@ func (of Span) Mean(steps []event.RecordedStep, value func(*event.RecordedStep) 
 			seconds += part * steps[i].Seconds
 		}
 	}
-	return sum / max(seconds, 1e-9), seconds > 0
+	return sum / max(seconds, 1e-9), seconds > 0 // max avoids a division by zero.
 }
 
 func (of Span) overlap(start, end time.Time) time.Duration {

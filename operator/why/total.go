@@ -143,7 +143,8 @@ func podLimit(totals []*total) *v1alpha1.PodLimit {
 	return advice.PodLimitOf(sharers, inheriting)
 }
 
-// addTo adds the container's values to the pod's totals in w.
+// addTo merges the container's values into the pod's values in w. Counters are summed. For pressure and memory
+// sizes, the highest value of any container is used.
 func (t *total) addTo(w *evidence.Window) {
 	if t.limits.CPULimit != nil {
 		w.Limited = evidence.Yes
