@@ -91,7 +91,7 @@ func closeOldConnections(next http.Handler) http.Handler {
 
 // otlpTLS reads the TLS settings from exporter-toolkit's web configuration file. It returns nil if
 // TLS is not configured. The TLS certificate is read again at each handshake.
-func otlpTLS(path string, token bool) (*tls.Config, error) {
+func otlpTLS(path string, requiresToken bool) (*tls.Config, error) {
 	if path == "" {
 		return nil, nil
 	}
@@ -105,7 +105,7 @@ func otlpTLS(path string, token bool) (*tls.Config, error) {
 	if err := yaml.UnmarshalStrict(content, &config); err != nil {
 		return nil, fmt.Errorf("reading --web.config.file %s for OTLP: %w", path, err)
 	}
-	if len(config.Users) > 0 && !token {
+	if len(config.Users) > 0 && !requiresToken {
 		return nil, errors.New("basic_auth_users in --web.config.file does not protect OTLP; set --web.bearer-token-file, or omit --otlp.listen-address")
 	}
 

@@ -32,13 +32,14 @@ type prometheusOptions struct {
 	alerts  atomic.Pointer[intake.Intake] // receives the firing alerts; nil until the intake starts
 }
 
-// check serves event.PathPrometheusCheck.
+// check responds with whether the operator can query Prometheus. A problem is reported in two lines: what
+// is wrong, and the fix. A short retention is only a warning, so it has status 200.
 func (o *prometheusOptions) check(w http.ResponseWriter, r *http.Request) {
 	var problem *poll.Problem
 	switch {
 	case o.polling != nil:
 		problem = o.polling.Check(r.Context())
-	case o.podUID != "":
+	case o.podUID != "": // The operator runs in a pod without --prometheus.url. The nil client reports that.
 		problem = o.client.Check(r.Context())
 	default:
 		fmt.Fprintln(w, "not used on a single machine without --prometheus.url")
@@ -61,7 +62,8 @@ func (o *prometheusOptions) check(w http.ResponseWriter, r *http.Request) {
 	fmt.Fprintln(w, "Prometheus answers the operator's queries")
 }
 
-// isOfOtherCluster implements intake.Options.IsOfOtherCluster.
+// isOfOtherCluster reports whether an alert's labels identify another cluster. Without a poller, only the
+// flags identify this cluster.
 func (o *prometheusOptions) isOfOtherCluster(ctx context.Context, labels map[string]string) bool {
 	if o.polling != nil {
 		return o.polling.IsOfOtherCluster(ctx, labels)
@@ -98,7 +100,8 @@ func (o *prometheusOptions) checkInterval(*kingpin.ParseContext) error {
 	return nil
 }
 
-// newPoller returns the Prometheus poller, or nil if no address is set. pods is nil without a cluster.
+// newPoller returns the Prometheus poller, or nil if no address is set. pods is nil without a cluster. It
+// also sets o.client and o.polling.
 func (o *prometheusOptions) newPoller(kept objects, pods corev1client.PodsGetter, registry prometheus.Registerer, log *slog.Logger) (manager.Runnable, error) {
 	if o.url == "" {
 		return nil, nil

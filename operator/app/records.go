@@ -15,7 +15,8 @@ import (
 // maxRecordedNodes is the size of the sample from which the effect of a change is measured.
 const maxRecordedNodes = 10
 
-// newRecordReader reads a workload's records only from nodes that run its pods.
+// newRecordReader reads a workload's records only from nodes that run its pods. If the reader is given a
+// pod, it tries that pod first, and queries the workload's nodes only if that fails.
 func newRecordReader(exporters *explain.HTTP) store.RecordReader {
 	return func(ctx context.Context, c finding.Container, pod string, span event.Span) ([]event.Record, error) {
 		if pod != "" {

@@ -98,7 +98,8 @@ func (f *BatchFilter) budgetOf(ctx context.Context, o objectName) string {
 	return budget
 }
 
-// cacheBudget caches an object's budget. At most once per keepBudget, it also drops old entries.
+// cacheBudget caches an object's budget. At most once per keepBudget, it also drops old entries. Entries
+// outlast keepBudget, because budgetOf falls back to them after an error.
 func (f *BatchFilter) cacheBudget(o objectName, b knownBudget) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -16,8 +16,9 @@ func ParseBudget(text string) (string, error) {
 	return budget, err
 }
 
-// InterpretBudget is like ParseBudget, but also returns a warning if the result may differ from
-// what the user meant.
+// InterpretBudget parses a throttle budget, and rounds it down to a supported share of periods, but not
+// below 0.1%. For example, "2%" becomes "0.01". The warning is set if the result may differ from what the
+// user meant.
 func InterpretBudget(text string) (budget, warning string, err error) {
 	const want = `use "0.1%", "0.5%", "1%", "5%" or "off"`
 	// YAML 1.1 turns an unquoted off into false.
@@ -29,7 +30,7 @@ func InterpretBudget(text string) (budget, warning string, err error) {
 	digits, isPercent := strings.CutSuffix(word, "%")
 	digits = strings.Replace(strings.TrimSpace(digits), ",", ".", 1)
 	number, err := strconv.ParseFloat(digits, 64)
-	if err != nil || !(number >= 0 && number <= 100) {
+	if err != nil || !(number >= 0 && number <= 100) { // The negation also rejects NaN.
 		return "", "", fmt.Errorf("%.40q is not a share of throttled periods; %s", text, want)
 	}
 
@@ -44,9 +45,9 @@ func InterpretBudget(text string) (budget, warning string, err error) {
 	}
 
 	chosen := 0.001
-	for _, recorded := range []float64{0.005, 0.01, largest} {
-		if recorded <= share+tolerance {
-			chosen = recorded
+	for _, supported := range []float64{0.005, 0.01, largest} {
+		if supported <= share+tolerance {
+			chosen = supported
 		}
 	}
 

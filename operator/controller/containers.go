@@ -34,15 +34,16 @@ type containers struct{ Options }
 
 // addContainers registers the controller that reconciles the findings about workloads' containers.
 func addContainers(mgr manager.Manager, o Options) error {
-	container := handler.TypedEnqueueRequestsFromMapFunc(func(_ context.Context, o client.Object) []finding.Container {
+	enqueue := handler.TypedEnqueueRequestsFromMapFunc(func(_ context.Context, o client.Object) []finding.Container {
 		if w, ok := o.(*v1alpha1.KernelWhisper); ok && (w.Ref().IsPod() || !finding.IsReplica(w)) {
 			return nil
 		}
 		return []finding.Container{finding.ContainerIn(o)}
 	})
 
-	// The store's own results must not trigger it. They include the limit that is copied to the pods'
-	// findings. A workload's new reason only changes when the next check is due.
+	// Most status updates are the store's own results, such as the limit that is copied to the pods'
+	// findings, and must not trigger a reconciliation. A workload's phase and reason do trigger one,
+	// because they determine when the next check is due.
 	newEvidence := onStatusChange(func(before, after *v1alpha1.FindingStatus) bool {
 		return before.ObservedGeneration != after.ObservedGeneration || before.Phase != after.Phase
 	})
@@ -53,8 +54,8 @@ func addContainers(mgr manager.Manager, o Options) error {
 	return builder.TypedControllerManagedBy[finding.Container](mgr).
 		Named("containers").
 		WithOptions(ctrlcontroller.TypedOptions[finding.Container]{MaxConcurrentReconciles: containerWorkers}).
-		Watches(&v1alpha1.KernelWhisper{}, container, newEvidence).
-		Watches(&v1alpha1.WorkloadWhisper{}, container, newSchedule).
+		Watches(&v1alpha1.KernelWhisper{}, enqueue, newEvidence).
+		Watches(&v1alpha1.WorkloadWhisper{}, enqueue, newSchedule).
 		Complete(containers{o})
 }
 

@@ -40,6 +40,8 @@ func (b *budgets) findMisplaced(ctx context.Context, object corev1.ObjectReferen
 	return ""
 }
 
+// templateHasBudget reports whether a workload's pod template or job template has an annotation that
+// resembles BudgetAnnotation.
 func (b *budgets) templateHasBudget(ctx context.Context, object corev1.ObjectReference) bool {
 	u := &unstructured.Unstructured{}
 	u.SetGroupVersionKind(object.GroupVersionKind())

@@ -53,7 +53,7 @@ func (r *reconciler) resizeContainer(ctx context.Context, w *v1alpha1.KernelWhis
 	d := resize.Decide(*r.Resize, in)
 	switch d.Do {
 	case resize.Raise:
-		if in.Last == nil || in.Last.Phase != resize.Applying {
+		if in.Last == nil || in.Last.Phase != resize.Applying { // A resumed step keeps its record.
 			w.Status.Resize = &v1alpha1.Resize{
 				At:          metav1.NewTime(now.UTC().Truncate(time.Second)),
 				From:        formatMillicores(in.Container.Milli),
@@ -179,7 +179,8 @@ func lastStepOf(w *v1alpha1.KernelWhisper) *resize.State {
 	}
 }
 
-// addPodTarget adds the higher limit that the pod's finding recommends, if the finding has a prediction.
+// addPodTarget sets in.Target to the higher limit that the pod's finding recommends, and in.Ratio to the
+// measured throttling behind that limit. It does nothing if the finding has no prediction.
 func addPodTarget(w *v1alpha1.KernelWhisper, in *resize.Input) {
 	prediction := w.Spec.Evidence.Prediction
 	if prediction == nil {
@@ -336,13 +337,14 @@ func (r *reconciler) settleStep(ctx context.Context, w *v1alpha1.KernelWhisper, 
 }
 
 // setLimit sets a container's CPU limit in place, unless the pod changed after it was read.
-func (r *reconciler) setLimit(ctx context.Context, pod *corev1.Pod, container string, limit int64) error {
+func (r *reconciler) setLimit(ctx context.Context, pod *corev1.Pod, container string, millicores int64) error {
 	c, sidecar := finding.ContainerOf(pod, container)
-	patch := advice.ResizePatch(container, limit, advice.Resources{
+	patch := advice.ResizePatch(container, millicores, advice.Resources{
 		Guaranteed:   pod.Status.QOSClass == corev1.PodQOSGuaranteed,
 		RequestMilli: c.Resources.Requests.Cpu().MilliValue(),
 		Sidecar:      sidecar,
 	})
+	// The API server treats these fields as preconditions.
 	patch["metadata"] = map[string]any{"uid": pod.UID, "resourceVersion": pod.ResourceVersion}
 	body, err := json.Marshal(patch)
 	if err != nil {

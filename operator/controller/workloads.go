@@ -60,19 +60,19 @@ func (b *budgets) Start(ctx context.Context) error {
 	return nil
 }
 
-// budgetOf returns the budget in an object's annotation. If the annotation is missing or invalid, it
-// returns the last argument, which is the fallback.
-func (b *budgets) budgetOf(ctx context.Context, version, kind string, m *metav1.ObjectMeta, otherwise string) string {
+// budgetOf returns the budget in an object's annotation, or fallback if the annotation is missing or
+// invalid. It warns about an annotation that is misplaced or not applied as written.
+func (b *budgets) budgetOf(ctx context.Context, version, kind string, m *metav1.ObjectMeta, fallback string) string {
 	object := corev1.ObjectReference{APIVersion: version, Kind: kind, Namespace: m.Namespace, Name: m.Name, UID: m.UID}
 	text, ok := m.Annotations[BudgetAnnotation]
 	if !ok {
 		b.warn(ctx, object, b.findMisplaced(ctx, object, m))
-		return otherwise
+		return fallback
 	}
 
 	budget, warning, err := InterpretBudget(text)
 	if err != nil {
-		budget = otherwise
+		budget = fallback
 		warning = "the annotation is ignored because " + err.Error()
 	}
 	b.warn(ctx, object, warning)
@@ -80,7 +80,8 @@ func (b *budgets) budgetOf(ctx context.Context, version, kind string, m *metav1.
 	return budget
 }
 
-// warn does nothing if the warning is empty or was given recently.
+// warn reports a problem with an object's annotation, unless the warning is empty or was given recently.
+// The method read removes old entries from b.warned.
 func (b *budgets) warn(ctx context.Context, object corev1.ObjectReference, warning string) {
 	key := annotated{object, warning}
 	if _, recently := b.warned[key]; warning != "" && !recently {
@@ -122,12 +123,14 @@ func (b *budgets) readWorkloads(ctx context.Context, namespaces map[string]strin
 		err := b.forEachObject(ctx, version, kind, func(m *metav1.ObjectMeta) {
 			inherited := cmp.Or(namespaces[m.Namespace], rulesDefaultBudget)
 			budget := b.budgetOf(ctx, version, kind, m, inherited)
-			// The rules of earlier releases don't read the namespace's series. Jobs are too many to repeat it.
+			// An inherited budget also gets a series, because the rules of earlier releases don't read the
+			// namespace's series. Jobs are exempt, because there are too many.
 			repeatsNamespace := budget != rulesDefaultBudget && kind != "Job"
 			if budget != inherited || repeatsNamespace {
 				all = append(all, workloadBudget{m.Namespace, m.Name, kind, budget})
 			}
 		})
+		// A kind such as Rollout may not be installed.
 		if err != nil && !meta.IsNoMatchError(err) && !apierrors.IsNotFound(err) {
 			return nil, err
 		}

@@ -39,7 +39,7 @@ func Explained(w *v1alpha1.KernelWhisper, signals []event.Signal) []event.Signal
 	for i := range signals {
 		s := &signals[i]
 		alert := *s.Alert
-		alert.Unanswered = true
+		alert.Unanswered = true // takesEvidence then keeps the finding's evidence.
 
 		s.Type = string(w.Spec.SignalType)
 		s.ContainerName = w.Spec.ContainerName
@@ -63,6 +63,7 @@ func setColumns(w *v1alpha1.KernelWhisper) {
 	e := &w.Spec.Evidence
 	w.Status.SetColumns(e.ThrottlePercentage, e.CPULimitCores)
 	if w.Spec.SignalType == event.TypeContainerRestart && w.Status.Columns.SetTo != "" {
+		// The finding recommends a CPU limit, so show the current limit next to it.
 		w.Status.SetColumns(nil, advice.OfWhisper(w).CPULimit())
 	}
 

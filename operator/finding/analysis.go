@@ -75,6 +75,7 @@ func hashJSON(v any) string {
 // differs from the original.
 func AnalyseFile(old *v1alpha1.KernelWhisper, now time.Time) (w *v1alpha1.KernelWhisper, changed bool) {
 	w = old.DeepCopy()
+	// An annotation holds hashes of the last analyzed spec, and of the fields that the operator filled in.
 	last, known := analysisOf(w)
 	if known && last.spec == hashJSON(w.Spec) {
 		return w, false
@@ -89,7 +90,7 @@ func AnalyseFile(old *v1alpha1.KernelWhisper, now time.Time) (w *v1alpha1.Kernel
 	}
 
 	// The operator fills in a field if the field is empty, or still has the value of the last analysis.
-	own := analysis{insights: "-", severity: "-"}
+	own := analysis{insights: "-", severity: "-"} // "-" matches no hash, and marks a field that the user set.
 	if len(w.Spec.Insights) == 0 || hashJSON(w.Spec.Insights) == last.insights {
 		w.Spec.Insights = a.Insights
 		own.insights = hashJSON(a.Insights)

@@ -17,7 +17,8 @@ func recordLimitChange(w *v1alpha1.KernelWhisper, report advice.Finding) {
 	storedLimit := ptr.Deref(stored.CPULimitCores, 0)
 	reportedLimit := ptr.Deref(report.Evidence.CPULimitCores, 0)
 
-	// The exporter reports a new limit at once, but the change only after it has measured the effect.
+	// The exporter reports a new limit at once, but sends LimitChange only after it has measured the
+	// effect. PreviousLimit keeps the old measurements until then.
 	if storedLimit > 0 && reportedLimit > 0 && !event.SameLimit(storedLimit, reportedLimit) {
 		st.PreviousLimit = &v1alpha1.PreviousLimit{
 			LimitCores:  storedLimit,
@@ -33,6 +34,7 @@ func recordLimitChange(w *v1alpha1.KernelWhisper, report advice.Finding) {
 		addLimitChange(st, *c)
 	}
 
+	// Each report at the new limit refreshes the result of the last change.
 	if n := len(st.LimitChanges); n > 0 && event.SameLimit(st.LimitChanges[n-1].LimitCores, reportedLimit) {
 		st.LimitChanges[n-1].After = effect.PerformanceOf(report.Evidence.Requests, report.Evidence.ActualCPUCores)
 	}

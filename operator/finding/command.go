@@ -65,7 +65,7 @@ func CheckResizeCommand(w *v1alpha1.KernelWhisper, pod *corev1.Pod, target chang
 	if plan.Value != want.Millicores {
 		want.Millicores = plan.Value
 		r.SetDecision(want)
-		r.Predicted = nil
+		r.Predicted = nil // The prediction was for the original value.
 		w.Status.Columns.SetTo = r.SuggestedValue
 	}
 
@@ -140,6 +140,7 @@ func withholdCommand(r *v1alpha1.Recommendation, why string) {
 	addWarning(r, why)
 }
 
+// addWarning adds a warning to r.Reason and r.Warnings. r.Explanation keeps the reason without warnings.
 func addWarning(r *v1alpha1.Recommendation, warning string) {
 	if warning == "" {
 		return

@@ -116,10 +116,11 @@ func mergeSignal(w *v1alpha1.KernelWhisper, s event.Signal, crashLoop bool, now 
 
 	last := sourceOf(st, s.Source)
 	firesUntil := firesInPrometheus(last, now)
+	// A notification cannot resolve an alert that polling still shows as firing.
 	if s.Resolved && firesUntil != nil {
 		return
 	}
-	othersFire := updateAlerts(st, s)
+	othersFire := updateAlerts(st, s) // This adds the alert to st.Alerts, or removes it.
 	if othersFire {
 		return
 	}
@@ -127,11 +128,12 @@ func mergeSignal(w *v1alpha1.KernelWhisper, s event.Signal, crashLoop bool, now 
 	// A restart is reported again if the kubelet's Events arrive after the first report.
 	amends := crashLoop && repeatsRestart(w, s)
 	repeatsLast := last != nil && observed.Equal(last.ObservedAt.Time) && last.Active == !s.Resolved
-	if s.Once && repeatsLast && !amends {
+	if s.Once && repeatsLast && !amends { // Once means that a repeated event counts only once.
 		return
 	}
 
 	if !s.Resolved {
+		// An unanswered alert carries no measurements from the exporter.
 		isUnansweredAlert := s.Alert != nil && s.Alert.Unanswered
 		if !amends && !isUnansweredAlert {
 			st.Occurrences++
@@ -189,16 +191,15 @@ func recordSource(st *v1alpha1.KernelWhisperStatus, s event.Signal, observed tim
 
 	if s.Alert != nil && s.Alert.Polled {
 		source.Polled = true
-	} else if firesUntil != nil {
+	} else if firesUntil != nil { // Restore the polled alert's state, which setSource has cleared.
 		source.Polled = true
 		source.EndsAt = firesUntil
 	}
 }
 
-// endEarlierReports applies a resolved signal from the kernel to the reports of other sources,
-// because Pixie's scripts never report an end. The signal ends Alertmanager's report only if it
-// comes from the exporter. That is needed because Alertmanager does not resolve an alert that was
-// silenced, muted or inhibited in the meantime.
+// endEarlierReports marks the reports up to resolvedAt as inactive, because some sources never report an
+// end. Pixie's scripts don't, and neither does Alertmanager for an alert that was silenced, muted or
+// inhibited in the meantime. Among the other sources, only the exporter may end Alertmanager's report.
 func endEarlierReports(st *v1alpha1.KernelWhisperStatus, resolvedBy event.Source, resolvedAt time.Time) {
 	for i := range st.Sources {
 		report := &st.Sources[i]
@@ -280,14 +281,14 @@ func setSource(st *v1alpha1.KernelWhisperStatus, source event.Source, active boo
 	}
 }
 
-// takesEvidence reports whether a signal's values replace the finding's evidence. Older values
-// never replace it. The exporter's evidence is the most direct, so no other source replaces it
-// while the exporter still reports the problem.
+// takesEvidence reports whether a signal's values replace the finding's evidence. The exporter's evidence
+// is the most direct, so no other source replaces it while the exporter still reports the problem. Older
+// values are rejected, except from Alertmanager, whose timestamp is only the start of the alert.
 func takesEvidence(w *v1alpha1.KernelWhisper, s event.Signal) bool {
 	if w.Spec.DetectedAt == nil {
 		return true
 	}
-	if s.Alert != nil && s.Alert.Unanswered {
+	if s.Alert != nil && s.Alert.Unanswered { // The alert carries no measurements from the exporter.
 		return false
 	}
 
@@ -299,6 +300,8 @@ func takesEvidence(w *v1alpha1.KernelWhisper, s event.Signal) bool {
 
 	detected := w.Spec.DetectedAt.Time
 	if s.Source == event.SourceEBPF && w.Spec.Source == v1alpha1.Source(event.SourceAlertmanager) {
+		// Accept a slightly older report, so that the finding need not wait for the exporter's next
+		// report.
 		detected = detected.Add(-alertLead)
 	}
 	isOlder := s.Timestamp.Truncate(time.Second).Before(detected)
@@ -330,9 +333,9 @@ func setEvidence(w *v1alpha1.KernelWhisper, s event.Signal, f advice.Finding) {
 }
 
 // mergeReported merges new values into the existing values, and keeps the latest value of each source.
-func mergeReported(have []v1alpha1.Reported, news ...v1alpha1.Reported) []v1alpha1.Reported {
-	all := slices.Clone(have)
-	for _, r := range news {
+func mergeReported(existing []v1alpha1.Reported, updates ...v1alpha1.Reported) []v1alpha1.Reported {
+	all := slices.Clone(existing)
+	for _, r := range updates {
 		i := slices.IndexFunc(all, func(x v1alpha1.Reported) bool { return x.Source == r.Source })
 		switch {
 		case i < 0:
@@ -351,6 +354,7 @@ func addReported(w *v1alpha1.KernelWhisper, r event.Reported) {
 		return
 	}
 
+	// Skip a value that adds little, because sources report every few seconds and each change is a write.
 	for _, old := range w.Spec.Evidence.Reported {
 		if old.Source != v1alpha1.Source(r.Source) || old.ObservedAt == nil {
 			continue
@@ -382,7 +386,8 @@ func StatusOf(o client.Object) *v1alpha1.FindingStatus {
 	return nil
 }
 
-// SetGeneration sets the generation that the status refers to.
+// SetGeneration marks the status and its conditions as based on the object's current generation. For a
+// KernelWhisper, it also sets the condition Analysed.
 func SetGeneration(o client.Object, now time.Time) {
 	st := StatusOf(o)
 	if st == nil {
@@ -432,8 +437,8 @@ func sameWords(a, b string) bool {
 	return withoutNumbers(a) == withoutNumbers(b)
 }
 
-// Verified reports whether the finding is based on a report from a verified sender. Unverified
-// senders may not change such a finding.
+// Verified reports whether the finding is based on a report from a verified sender. Unverified senders may
+// not change such a finding. The argument unverified is the finding's spec.unverified.
 func Verified(st *v1alpha1.FindingStatus, unverified bool) bool {
 	return st.Reporter != "" && !unverified
 }

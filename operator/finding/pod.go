@@ -83,7 +83,7 @@ func addResources(s *event.Signal, pod *corev1.Pod) {
 	cpu := *s.CPU // Copies of the signal share the original.
 	hasOwnLimit := container != nil && !container.Resources.Limits.Cpu().IsZero()
 	if hasPodLimit && !hasOwnLimit && cpu.PodLimit == nil {
-		cpu.PodLimit = &event.PodLimit{}
+		cpu.PodLimit = &event.PodLimit{} // Even an empty value marks the limit as pod-level.
 	}
 	cpu.QOSClass = string(pod.Status.QOSClass)
 	cpu.Sidecar = sidecar

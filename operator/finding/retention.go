@@ -53,7 +53,7 @@ func (r Retention) silentAt(st *v1alpha1.KernelWhisperStatus, source *v1alpha1.S
 		}
 	case event.SourceAlertmanager:
 		silence = r.AlertSilence
-	case event.SourcePixie, event.SourceManual:
+	case event.SourcePixie, event.SourceManual: // These sources have no timeout.
 	}
 
 	if silence == 0 || !source.Active {
@@ -105,6 +105,7 @@ func (r Retention) EndSilent(o client.Object, now time.Time) bool {
 func (r Retention) reevaluateWorkload(w *v1alpha1.WorkloadWhisper, now time.Time) {
 	config := verdict.Config{Polled: r.Polled, AlertSilence: r.AlertSilence}
 	in := verdict.Input{Config: config, Previous: w, Now: now}
+	// A firing report without a finding neither begins nor ends a problem.
 	emptyReport := workload.Report{Kind: w.Spec.WorkloadKind, Firing: true}
 
 	next, _ := workload.Next(in, workload.Template{}, emptyReport)

@@ -91,7 +91,8 @@ func FromPods(r workload.Report, pods []PodLimit, old *v1alpha1.WorkloadWhisper)
 	return r, news
 }
 
-// observePods merges the evidence of the pods that have the same limit as the first pod.
+// observePods merges the evidence of the pods that have the same limit as the first pod. The argument is a
+// result of PodLimits, so the first pod has the highest recommendation at the highest current limit.
 func observePods(pods []PodLimit) v1alpha1.Observation {
 	best := pods[0]
 	from := &best.Whisper.Spec.Evidence
@@ -115,6 +116,8 @@ func observePods(pods []PodLimit) v1alpha1.Observation {
 	if p := from.Prediction; best.Modeled && p != nil {
 		o.Confidence = cmp.Or(p.Confidence, advice.Medium)
 		if p.Outcome == event.OutcomeSaturated {
+			// The pod is throttled too much to estimate its demand, so the limit is only the next one to
+			// try.
 			o.Finding = v1alpha1.LimitUntold
 			o.Evidence.NextCPULimitCores = o.Evidence.NeededCPULimitCores
 			o.Evidence.NeededCPULimitCores = nil
@@ -129,6 +132,7 @@ func observePods(pods []PodLimit) v1alpha1.Observation {
 		addPod(&o.Evidence, p)
 
 		e := &p.Whisper.Spec.Evidence
+		// Compare sorts the worst impact first.
 		hasWorseDelay := e.Requests != nil && impact.Compare(p.Whisper.Status.Impact, worstDelay) < 0
 		if hasWorseDelay {
 			worstDelay = p.Whisper.Status.Impact

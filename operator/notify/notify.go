@@ -96,6 +96,7 @@ func (r *Recorder) recordPodFinding(ctx context.Context, w *v1alpha1.KernelWhisp
 func (r *Recorder) recordWorkloadFinding(ctx context.Context, w *v1alpha1.WorkloadWhisper) {
 	log := r.log.With("namespace", w.Namespace, "kind", w.Spec.WorkloadKind, "workload", w.Spec.WorkloadName, "container", w.Spec.ContainerName, "whisper", w.Name)
 	whisper := objectReference(w, v1alpha1.WorkloadWhisperKind)
+	// The Event goes to the finding's owner, which is the workload, or else to the finding itself.
 	regarding := whisper
 	for _, o := range w.OwnerReferences {
 		regarding = &corev1.ObjectReference{

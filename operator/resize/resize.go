@@ -180,7 +180,8 @@ func Wanted(pod, namespace map[string]string) bool {
 	return own == "true" && namespace[Annotation] != "false"
 }
 
-// Decide returns the next action. Unexpected input results in Wait.
+// Decide returns the next action. Unexpected input results in Wait. The zero Decision is a Wait that
+// leaves the Resized condition unchanged.
 func Decide(cfg Config, in Input) Decision {
 	if in.Container == nil {
 		if in.Last == nil && !Wanted(in.Pod, in.Namespace) {
@@ -234,7 +235,8 @@ func resumeRollback(in Input) Decision {
 	return settleAsSuperseded(in)
 }
 
-// verifyStep evaluates the effect of a step.
+// verifyStep decides whether an applied step is kept or rolled back. It waits up to cfg.Verify for a
+// measurement at the new limit. Only reports from verified senders count as measurements.
 func verifyStep(cfg Config, in Input) Decision {
 	step := *in.Last
 	if in.Container.Milli != step.To {

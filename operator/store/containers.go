@@ -13,8 +13,10 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
-// containersOf returns the containers that a report is about. An alert about a whole workload ends
-// for all containers, including those that it no longer mentions.
+// containersOf returns the containers that a report is about. An alert about a whole workload ends for all
+// containers, including those that it no longer mentions. If a firing alert does not identify its
+// container, it applies to the containers whose limit is known to be too low, or else to the only
+// container with a limit.
 func (s *storage) containersOf(ctx context.Context, r workload.Report) ([]string, error) {
 	endsEverywhere := !r.Firing && r.Alert != ""
 	if !endsEverywhere && !r.UnknownContainer {
@@ -44,10 +46,12 @@ func (s *storage) containersOf(ctx context.Context, r workload.Report) ([]string
 	return slices.Compact(all), nil
 }
 
-// findLimitedContainer returns a workload's only container with a CPU limit. It never guesses.
+// findLimitedContainer returns a workload's containers that have a CPU limit. A firing report is rejected
+// unless there is exactly one, because the container would be a guess.
 func (s *storage) findLimitedContainer(ctx context.Context, r workload.Report) ([]string, error) {
 	id := change.Workload{Kind: owner.CanonicalKind(r.Kind), Namespace: r.Namespace, Name: r.Name}
-	w, err := s.backend.readWorkload(ctx, id, "", 0)
+	const unknownReplicas = 0
+	w, err := s.backend.readWorkload(ctx, id, "", unknownReplicas)
 	switch {
 	case errors.Is(err, podtemplate.ErrGone):
 		return nil, nil

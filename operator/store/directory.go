@@ -66,7 +66,8 @@ func OpenDirectory(ctx context.Context, dir string, opts Options) (*Directory, e
 		return nil, errors.Join(err, d.Close())
 	}
 
-	d.queue = newQueue(ctx, 1, d.write)
+	const writers = 1
+	d.queue = newQueue(ctx, writers, d.write)
 	return d, nil
 }
 
@@ -77,6 +78,7 @@ func (*Directory) lookUpPod(_ context.Context, s event.Signal) (finding.Pod, err
 	return finding.Pod{UID: s.PodUID}, nil
 }
 
+// knownAbsent implements backend. It always returns false, so that the caller reads the files.
 func (*Directory) knownAbsent(context.Context, string, []string) bool { return false }
 
 func (d *Directory) get(_ context.Context, kind, namespace, name string) (client.Object, error) {
@@ -101,6 +103,7 @@ func (d *Directory) remove(_ context.Context, kind string, m *metav1.ObjectMeta)
 	return d.delete(fileOf(kind, m.Namespace, m.Name))
 }
 
+// list returns up to limit objects, or all if limit is 0. The result more counts the omitted objects.
 func (d *Directory) list(_ context.Context, kind, namespace string, limit int) (all []entry, more int, err error) {
 	err = d.forEachFile(kind, namespace, func(file string) error {
 		if limit > 0 && len(all) == limit {
@@ -166,6 +169,7 @@ func (d *Directory) reconcileFile(ctx context.Context, kind, file string, all Fi
 		return nil
 	}
 
+	// Both calls change w's status in memory, and report whether they did.
 	ended := keep.EndSilent(w, now)
 	shared := finding.ShareLimit(w, all.Workloads, all.Whispers)
 	if !ended && !shared {

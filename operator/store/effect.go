@@ -27,7 +27,8 @@ func (s *storage) awaitsEffect(w *v1alpha1.WorkloadWhisper) bool {
 	return s.readRecords.Load() != nil && effect.IsDue(verdict.LastChange(w), s.opts.Now())
 }
 
-// measureEffect returns nil if no measurement is due or possible. w may be nil.
+// measureEffect measures how a container has run since the last change of its CPU limit, from the
+// exporters' records. It returns nil if no measurement is due or possible. w may be nil.
 func (s *storage) measureEffect(ctx context.Context, w *v1alpha1.WorkloadWhisper) *effect.Effect {
 	if !s.awaitsEffect(w) {
 		return nil
@@ -36,9 +37,11 @@ func (s *storage) measureEffect(ctx context.Context, w *v1alpha1.WorkloadWhisper
 	defer cancel()
 
 	change := *verdict.LastChange(w)
-	span := event.Span{Start: change.ObservedAt.Add(-checkOften), End: s.opts.Now()} // A change is noticed late.
+	// The span starts one check earlier, because a change is noticed only at the next check.
+	span := event.Span{Start: change.ObservedAt.Add(-checkOften), End: s.opts.Now()}
 	read := *s.readRecords.Load()
-	records, err := read(ctx, finding.ContainerIn(w), "", span)
+	const allPods = ""
+	records, err := read(ctx, finding.ContainerIn(w), allPods, span)
 	if err != nil {
 		s.opts.Logger.WarnContext(ctx, "Failed to read the exporters' records; the result of a new CPU limit is incomplete",
 			"namespace", w.Namespace, "workload", w.Ref().String(), "err", err)

@@ -37,7 +37,7 @@ func classifyError(err error) error {
 		return &event.InvalidError{Field: "namespace", Problem: fmt.Sprintf("namespace %s does not exist", details.Name)}
 	case apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause):
 		return &event.InvalidError{Field: "namespace", Problem: "the namespace is being deleted"}
-	case apierrors.IsNotFound(err):
+	case apierrors.IsNotFound(err): // The backend handles missing objects, so the resource type is missing.
 		return fmt.Errorf("%s: %w", installCRDs, err)
 	case apierrors.IsInvalid(err):
 		field := ""

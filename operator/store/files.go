@@ -43,7 +43,7 @@ func (d *Directory) lockAndClean(dir string) error {
 		switch {
 		case err != nil:
 			return fmt.Errorf("looking for unfinished files: %w", err)
-		case e.IsDir() && strings.Count(file, "/") > 1:
+		case e.IsDir() && strings.Count(file, "/") > 1: // The store writes no deeper than <namespace>/<kind>.
 			return fs.SkipDir
 		case e.Type().IsRegular() && strings.HasPrefix(e.Name(), temporaryPrefix):
 			if err := d.root.Remove(file); err != nil && !errors.Is(err, unix.EROFS) {
@@ -66,18 +66,20 @@ func (d *Directory) Ready(context.Context) error {
 	return nil
 }
 
-// loadObject reads an object, or returns nil if there is no file. If the CRD's schema rejects a file,
-// loadObject renames the file. The file would otherwise block the reports about its container forever.
+// loadObject reads an object, or returns nil if there is no file. If the file is too large or invalid,
+// loadObject renames it to *.bad and also returns nil. The file would otherwise block the reports about
+// its container forever.
 func (d *Directory) loadObject(kind, file string) (client.Object, error) {
 	info, err := d.root.Stat(file)
 	var content []byte
-	if err == nil && info.Size() <= maxFile {
+	if err == nil && info.Size() <= maxFile { // A larger file stays unread, and parseFile rejects it by its size.
 		content, err = d.root.ReadFile(file)
 	}
 	if err != nil {
 		return nil, ignoreMissing(fmt.Errorf("reading %s: %w", file, err))
 	}
 
+	// If the file has several objects, parseFile moves all but the first to their own files.
 	o, err := d.parseFile(kind, file, info.Size(), content)
 	if err == nil {
 		o.SetNamespace(namespaceOf(file))
@@ -125,14 +127,14 @@ func (d *Directory) splitFile(file string, content []byte) ([]byte, error) {
 
 	for i, document := range documents[1:] {
 		number := i + 2 // Document 1 stays in the file.
-		own, err := d.freeName(file, document, number)
+		newFile, err := d.freeName(file, document, number)
 		if err == nil {
-			err = d.writeFile(own, document)
+			err = d.writeFile(newFile, document)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("moving document %d to its own file: %w", number, err)
 		}
-		d.opts.Logger.Info("Split a file with several objects into one file per object", "file", file, "new", own)
+		d.opts.Logger.Info("Split a file with several objects into one file per object", "file", file, "new", newFile)
 	}
 
 	return documents[0], d.writeFile(file, documents[0])
@@ -175,11 +177,11 @@ func (d *Directory) freeName(file string, document []byte, n int) (string, error
 	}
 
 	for _, name := range names {
-		own := path.Join(path.Dir(file), name+extension)
-		existing, err := d.root.ReadFile(own)
+		candidate := path.Join(path.Dir(file), name+extension)
+		existing, err := d.root.ReadFile(candidate)
 		alreadyWritten := err == nil && bytes.Equal(existing, document)
 		if errors.Is(err, fs.ErrNotExist) || alreadyWritten {
-			return own, nil
+			return candidate, nil
 		}
 	}
 

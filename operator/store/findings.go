@@ -46,6 +46,8 @@ func (s *storage) findingsIn(ctx context.Context, namespace string) (f Findings,
 	return f, nil
 }
 
+// listWhispers lists findings from the cache, so the caller must not change them. It returns ErrNotRead
+// until the cache is ready.
 func (k *Kubernetes) listWhispers(ctx context.Context, kind, namespace string) ([]runtime.Object, error) {
 	cache := k.cache.Load()
 	if cache == nil {

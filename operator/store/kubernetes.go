@@ -91,6 +91,7 @@ func (k *Kubernetes) Ready(ctx context.Context) error {
 // signal.
 func (k *Kubernetes) lookUpPod(ctx context.Context, s event.Signal) (finding.Pod, error) {
 	key := client.ObjectKey{Namespace: s.Namespace, Name: s.PodName}
+	// Read only the metadata, unless the advice needs the pod's resources.
 	var o client.Object = &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}}
 	if finding.NeedsSpec(s) || recommendsResources(s) {
 		o = &corev1.Pod{}
@@ -113,7 +114,7 @@ func (k *Kubernetes) lookUpPod(ctx context.Context, s event.Signal) (finding.Pod
 		Spec:   spec,
 	}
 
-	if s.OnlyNode != "" {
+	if s.OnlyNode != "" { // The sender may report only on one node, which the caller checks.
 		found.Node, err = k.nodeOf(ctx, found, key)
 	}
 
@@ -171,7 +172,7 @@ func (k *Kubernetes) knownAbsent(ctx context.Context, namespace string, names []
 	return true
 }
 
-// put writes the spec if it changed, then the status.
+// put writes the spec if it changed, then the status. The argument old is nil for a new object.
 func (k *Kubernetes) put(ctx context.Context, old, next client.Object) error {
 	if old == nil || !finding.SameSpec(old, next) {
 		written := newObject(kindOf(next))
@@ -190,13 +191,14 @@ func (k *Kubernetes) put(ctx context.Context, old, next client.Object) error {
 		next.SetGeneration(written.GetGeneration())
 	}
 
-	if finding.StatusOf(next) == nil {
+	if finding.StatusOf(next) == nil { // Only findings have a status to write.
 		return nil
 	}
 	finding.SetGeneration(next, k.opts.Now())
 	return k.ApplyStatus(ctx, next)
 }
 
+// list returns up to limit objects, or all if limit is 0. The result more counts the omitted objects.
 func (k *Kubernetes) list(ctx context.Context, kind, namespace string, limit int) (all []entry, more int, err error) {
 	list := &metav1.PartialObjectMetadataList{TypeMeta: typeOf(kind + "List")}
 	if err := k.client.List(ctx, list, client.InNamespace(namespace), client.Limit(limit)); err != nil {
@@ -231,6 +233,7 @@ func (k *Kubernetes) Births(ctx context.Context) ([]BirthEntry, error) {
 	return all[:min(len(all), maxListed)], nil
 }
 
+// remove deletes an object if it still has the UID in m, and the resourceVersion if m has one.
 func (k *Kubernetes) remove(ctx context.Context, kind string, m *metav1.ObjectMeta) error {
 	o := &metav1.PartialObjectMetadata{
 		TypeMeta:   typeOf(kind),
@@ -246,9 +249,9 @@ func (k *Kubernetes) remove(ctx context.Context, kind string, m *metav1.ObjectMe
 	return nil
 }
 
-// applySpec writes the spec, the operator's labels and the owner reference. If obj has a
-// resourceVersion, the write fails with a conflict if the stored object has changed since that
-// version.
+// applySpec writes the spec, the operator's labels and the owner reference. If obj has a resourceVersion,
+// the write fails with a conflict if the stored object has changed since that version. The API server's
+// response is decoded into the argument written.
 func (k *Kubernetes) applySpec(ctx context.Context, obj, written client.Object) error {
 	u, err := newApplyConfiguration(obj, map[string]any{"spec": finding.Part(obj, "Spec")})
 	if err != nil {

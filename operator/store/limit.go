@@ -10,9 +10,10 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 )
 
-// ShareLimit calls finding.ShareLimit with the findings in w's namespace and with the earlier
-// versions of w. If reading the findings fails, for example with ErrNotRead, only the earlier
-// versions are used.
+// ShareLimit makes w recommend the same CPU limit as its workload's other replicas, checks that limit
+// against the cluster, and reports whether the recommendations changed. It does not write w. Earlier
+// versions of w count as replicas, so that the limit does not fall. If reading the findings fails, for
+// example with ErrNotRead, only those versions are used, and the error is returned too.
 func (s *storage) ShareLimit(ctx context.Context, w *v1alpha1.KernelWhisper, earlier ...*v1alpha1.KernelWhisper) (changed bool, err error) {
 	before := w.Status.Recommendations
 	changed, err = s.shareLimit(ctx, w, earlier...)
@@ -24,7 +25,8 @@ func (s *storage) ShareLimit(ctx context.Context, w *v1alpha1.KernelWhisper, ear
 	return !equality.Semantic.DeepEqual(before, w.Status.Recommendations), err
 }
 
-// shareLimit is like ShareLimit, but does not check the new recommendations against the cluster.
+// shareLimit makes w recommend the same CPU limit as its workload's other replicas and the earlier
+// versions of w. Unlike ShareLimit, it does not check the new recommendations against the cluster.
 func (s *storage) shareLimit(ctx context.Context, w *v1alpha1.KernelWhisper, earlier ...*v1alpha1.KernelWhisper) (changed bool, err error) {
 	if !finding.IsReplica(w) {
 		return false, nil

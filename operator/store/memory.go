@@ -27,7 +27,8 @@ func (k *Kubernetes) addMemoryCommand(ctx context.Context, w *v1alpha1.KernelWhi
 	if id.Ref().IsPod() {
 		return
 	}
-	cluster, err := k.templates.Read(ctx, id, w.Spec.ContainerName, 0)
+	const unknownReplicas = 0
+	cluster, err := k.templates.Read(ctx, id, w.Spec.ContainerName, unknownReplicas)
 	if err != nil {
 		k.opts.Logger.WarnContext(ctx, "Failed to read a pod's workload; the memory limit has no command",
 			"namespace", w.Namespace, "pod", w.Spec.PodName, "err", err)

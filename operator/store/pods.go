@@ -39,7 +39,9 @@ func (p podFindings) retryAfter() time.Duration {
 	return 0
 }
 
-// readPods reads only the pods' own evidence, and never the limit that was copied from the workload.
+// readPods summarizes the findings of a workload's pods as one report about a container. It uses only the
+// pods' own evidence, and never the limit that was copied from the workload. The argument old is the
+// workload's finding, or nil.
 func (s *storage) readPods(ctx context.Context, c finding.Container, old *v1alpha1.WorkloadWhisper) (podFindings, error) {
 	found := podFindings{report: emptyReport(c)}
 	whispers, err := s.podFindingsOf(ctx, c.Workload)
@@ -61,12 +63,14 @@ func (s *storage) readPods(ctx context.Context, c finding.Container, old *v1alph
 		}
 	}
 
-	// The spec and the status of a finding are written one after the other.
+	// The spec and the status of a finding are written one after the other. In between, the report must be
+	// firing, because it would otherwise withdraw what the pods reported earlier.
 	isBeingWritten := func(w v1alpha1.KernelWhisper) bool { return finding.NeedsAnalysis(&w) }
 	found.report.FromPods = true
 	found.report.Firing = slices.ContainsFunc(whispers, isBeingWritten)
 
-	// The report starts at the first pod that the backend confirms.
+	// The first pod determines the recommended limit, so drop pods until the backend confirms one. The
+	// kind is empty for an unconfirmed pod, such as a pod that was deleted or resized.
 	for limits := finding.PodLimits(c, whispers); len(limits) > 0; limits = limits[1:] {
 		found.kind, found.running, err = s.backend.confirmPod(ctx, c, limits[0], old)
 		if err != nil {
@@ -81,13 +85,16 @@ func (s *storage) readPods(ctx context.Context, c finding.Container, old *v1alph
 	return found, nil
 }
 
+// showsWaiting reports whether w shows that the container is waiting for a CPU. An empty container name
+// stands for the whole pod, and so matches any container.
 func showsWaiting(w *v1alpha1.KernelWhisper, c finding.Container) bool {
 	concerns := w.Spec.ContainerName == c.Name || w.Spec.ContainerName == "" || c.Name == ""
 	return concerns && w.Spec.SignalType == event.TypeCPUStarvation && w.Status.Phase == v1alpha1.Active
 }
 
-// confirmPod implements backend. Reading the pod also keeps an exporter from reporting on a workload
-// that has no pod on its node.
+// confirmPod returns the kind of a pod's workload, or "" if the pod is gone, belongs to another workload,
+// or no longer has the limit in its finding. Reading the pod also keeps an exporter from reporting on a
+// workload that has no pod on its node.
 func (k *Kubernetes) confirmPod(ctx context.Context, c finding.Container, p finding.PodLimit, _ *v1alpha1.WorkloadWhisper) (kind string, running bool, err error) {
 	pod := &corev1.Pod{}
 	if err := k.client.Get(ctx, client.ObjectKey{Namespace: p.Whisper.Namespace, Name: p.Whisper.Spec.PodName}, pod); err != nil {

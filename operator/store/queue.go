@@ -76,7 +76,7 @@ func (q *queue) accept(ctx context.Context, s event.Signal) error {
 // writeUntilEmpty writes the queued signals of an object until none are left.
 func (q *queue) writeUntilEmpty(id finding.Key) {
 	for more := true; more; {
-		q.slots <- struct{}{}
+		q.slots <- struct{}{} // This semaphore limits the concurrent writes.
 		batch := q.takeBatch(id)
 		more = len(batch) > 0
 		q.flushBatch(id, batch)
@@ -94,7 +94,7 @@ func (q *queue) takeBatch(id finding.Key) []*waiter {
 		delete(q.waiting, id)
 		return nil
 	}
-	q.waiting[id] = nil
+	q.waiting[id] = nil // The key stays, so that accept starts no second writer.
 	q.length -= len(batch)
 	return batch
 }

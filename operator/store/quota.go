@@ -50,7 +50,8 @@ type allowance struct {
 }
 
 func newQuota(now func() time.Time) *quota {
-	return &quota{left: cache.NewLRUExpireCacheWithClock(1000, cacheClock(now))}
+	const maxScopes = 1000
+	return &quota{left: cache.NewLRUExpireCacheWithClock(maxScopes, cacheClock(now))}
 }
 
 // cacheClock adapts Options.Now for a cache.
@@ -58,12 +59,8 @@ type cacheClock func() time.Time
 
 func (c cacheClock) Now() time.Time { return c() }
 
-// admitObject returns an error if no further object may be created. If a limit is reached, it first
-// evicts the oldest expendable objects. It evicts 5% of the limit at once, because finding them
-// requires listing all objects. Unverified findings are evicted first. A verified sender evicts
-// those findings even while they are Active, so that forged reports cannot crowd out real reports.
-// Because counting takes API requests, admitObject counts again only after half of the remaining capacity
-// is used.
+// admitObject reserves room for a new object within the limits of its namespace and of the whole store. It
+// may evict other objects to make room, and returns an error if a limit is still reached.
 func (s *storage) admitObject(ctx context.Context, kind string, r event.Signal) error {
 	q := s.quotas[kind]
 	q.mu.Lock()
@@ -99,13 +96,14 @@ func (s *storage) reserveRoom(ctx context.Context, kind string, r event.Signal, 
 	allowances := s.quotas[kind].left
 	key := scope{namespace: limit.namespace, unverified: r.Unverified}
 
+	// Use the last count if possible, because counting takes API requests.
 	if cached, ok := allowances.Get(key); ok {
 		known := cached.(*allowance)
 		switch {
 		case known.remaining > 0:
 			known.remaining--
 			return nil
-		case known.fullAt != 0:
+		case known.fullAt != 0: // The scope was full at the last count.
 			return s.rejectOverLimit(ctx, r, limit, known.fullAt)
 		}
 	}
@@ -139,8 +137,10 @@ func (s *storage) rejectOverLimit(ctx context.Context, r event.Signal, limit obj
 	return fmt.Errorf("%w: %s %d of at most %d; raise %s or delete some", event.ErrCapacity, where, count, limit.max, limit.flag)
 }
 
-// countAndEvict returns the number of objects, after making room if the limit is reached.
+// countAndEvict returns the number of objects, after making room if the limit is reached. It frees 5% of
+// the limit at once, because finding objects to evict requires listing all objects.
 func (s *storage) countAndEvict(ctx context.Context, kind string, of scope, limit int) (int, error) {
+	// Listing one object is enough, because the result says how many more there are.
 	one, more, err := s.backend.list(ctx, kind, of.namespace, 1)
 	if err != nil {
 		return 0, fmt.Errorf("counting existing objects: %w", err)
@@ -161,8 +161,9 @@ func (s *storage) countAndEvict(ctx context.Context, kind string, of scope, limi
 	return n - deleted, nil
 }
 
-// listExpendable lists the objects that may be evicted: PodBirthCertificates and resolved
-// findings. A verified sender may also evict unverified KernelWhispers.
+// listExpendable lists the objects that may be evicted: PodBirthCertificates and resolved findings. A
+// verified sender may also evict active, unverified KernelWhispers, so that forged reports cannot crowd
+// out real reports.
 func (s *storage) listExpendable(ctx context.Context, kind string, of scope) (all []entry, err error) {
 	if kind == v1alpha1.PodBirthCertificateKind {
 		all, _, err = s.backend.list(ctx, kind, of.namespace, 0)
@@ -194,7 +195,8 @@ func (s *storage) listExpendable(ctx context.Context, kind string, of scope) (al
 	return all, err
 }
 
-// evictOldest deletes the n oldest expendable objects in a scope, and returns how many it deleted.
+// evictOldest deletes up to n expendable objects in a scope, and returns how many it deleted. Unverified
+// objects go first, and then the oldest.
 func (s *storage) evictOldest(ctx context.Context, kind string, of scope, n int) (int, error) {
 	list, err := s.listExpendable(ctx, kind, of)
 	if err != nil {

@@ -47,6 +47,8 @@ func newQuotaUseQueries() *quotaUseQueries {
 	}
 }
 
+// isThrottledContainer reports whether w is an active finding about throttling by a container's own limit.
+// A finding about a pod-level limit has no container name.
 func isThrottledContainer(w *v1alpha1.WorkloadWhisper) bool {
 	return w.Status.Phase == v1alpha1.Active && w.Spec.Finding != v1alpha1.LimitTooHigh && w.Spec.ContainerName != ""
 }
@@ -68,8 +70,8 @@ func (s *storage) awaitsQuotaUse(w *v1alpha1.WorkloadWhisper) bool {
 	return s.readRecords.Load() != nil && isNew && isThrottledContainer(w) && !cpuquota.IsReliable(w.Status.QuotaUse)
 }
 
-// updateQuotaUse asks the exporters what used the quota, because most throttled containers stay
-// below the threshold for events.
+// updateQuotaUse records in w's status which threads or commands used the CPU quota. It asks the
+// exporters, because most throttled containers stay below the threshold at which an exporter sends events.
 func (s *storage) updateQuotaUse(ctx context.Context, w *v1alpha1.WorkloadWhisper) {
 	if s.readRecords.Load() == nil || !isThrottledContainer(w) {
 		return
@@ -99,6 +101,8 @@ func (s *storage) readQuotaUse(ctx context.Context, w *v1alpha1.WorkloadWhisper)
 	span := event.Span{Start: now.Add(-event.QuotaWindow), End: now}
 	records, err := read(ctx, finding.ContainerIn(w), w.Spec.Evidence.WorstPod, span)
 	if err != nil {
+		// The pause is a multiple of the time lost, so that unreachable exporters cannot delay all
+		// findings.
 		pause := quotaUseBackoff * s.opts.Now().Sub(now)
 		s.quotaUse.pausedUntil.Store(new(now.Add(pause)))
 		s.quotaUse.warning.Do(func() {

@@ -22,8 +22,8 @@ func (k *Kubernetes) UseBudgets(isOff func(ctx context.Context, namespace, kind,
 	k.budgetIsOff = isOff
 }
 
-// addRequestStep replaces the general advice for a container that waits for other pods. The general
-// advice stays if the pod or its workload can't be read.
+// addRequestStep replaces the general advice with advice on the CPU request, for a container that waits
+// for a CPU while other pods run. The general advice applies if the pod or its workload can't be read.
 func (k *Kubernetes) addRequestStep(ctx context.Context, w *v1alpha1.KernelWhisper) {
 	p, err := k.readWaitingPod(ctx, w)
 	if err == nil {
@@ -54,7 +54,8 @@ func (k *Kubernetes) readWaitingPod(ctx context.Context, w *v1alpha1.KernelWhisp
 	p.Workload = change.Workload{Kind: of.Kind, Namespace: w.Namespace, Name: of.Name}
 	p.BudgetOff = k.budgetIsOff != nil && k.budgetIsOff(ctx, w.Namespace, of.Kind, of.Name)
 	p.WaitingWorkloads = k.countWaitingWorkloads(ctx, w)
-	p.Cluster, err = k.templates.Read(ctx, p.Workload, w.Spec.ContainerName, 0)
+	const unknownReplicas = 0
+	p.Cluster, err = k.templates.Read(ctx, p.Workload, w.Spec.ContainerName, unknownReplicas)
 	return p, err
 }
 

@@ -146,8 +146,9 @@ func (s *storage) retryOnConflict(ctx context.Context, n int, try func(hadConfli
 	var err error
 	hadConflict := false
 	backoff := wait.Backoff{Duration: 5 * time.Millisecond, Factor: 2, Jitter: 1, Steps: 10, Cap: 500 * time.Millisecond}
+	const immediate, sliding = true, true // Try at once, and start each delay after the attempt has ended.
 	// Ignore the context's error, because the error of the last write is more useful.
-	_ = backoff.DelayFunc().Until(ctx, true, true, func(context.Context) (done bool, _ error) {
+	_ = backoff.DelayFunc().Until(ctx, immediate, sliding, func(context.Context) (done bool, _ error) {
 		news, err = try(hadConflict)
 		hadConflict = IsConflict(err)
 		if hadConflict {
@@ -167,8 +168,8 @@ func (s *storage) retryOnConflict(ctx context.Context, n int, try func(hadConfli
 	return classifyError(err)
 }
 
-// writeOnce merges signals into their object. The argument hadConflict is true if the previous attempt
-// had a conflict.
+// writeOnce merges signals into their object. The argument hadConflict is true if the previous attempt had
+// a conflict. The result news is the object if users should be notified of its change, and otherwise nil.
 func (s *storage) writeOnce(ctx context.Context, id finding.Key, signals []event.Signal, hadConflict bool) (news client.Object, err error) {
 	p, err := s.podOf(ctx, signals)
 	if err != nil {
@@ -242,6 +243,7 @@ func (s *storage) writeWhisper(ctx context.Context, p finding.Pod, signals []eve
 		return nil, nil, err
 	}
 
+	// If the object is about an earlier pod with the same name, sameSubject deletes it and returns nil.
 	current, err = s.sameSubject(ctx, current, p, signals[len(signals)-1])
 	if err != nil {
 		return nil, nil, err
@@ -252,6 +254,7 @@ func (s *storage) writeWhisper(ctx context.Context, p finding.Pod, signals []eve
 
 	old, _ = current.(*v1alpha1.KernelWhisper)
 	next = finding.MergeWhisper(old, name, p, signals, s.opts.Now().UTC())
+	// shareLimit and checkAdvice both adjust the recommendations in next.
 	if _, err := s.shareLimit(ctx, next, cmp.Or(old, next)); err != nil && !errors.Is(err, ErrNotRead) {
 		return nil, nil, err
 	}
@@ -371,6 +374,7 @@ func (s *storage) sameSubject(ctx context.Context, o client.Object, p finding.Po
 		if objectMatchesPod {
 			return o, nil
 		}
+		// The UIDs differ. If the cluster can't show which pod is current, the newer evidence wins.
 		if p.Exists || !signalIsOlder {
 			return nil, s.discardObject(ctx, o)
 		}
@@ -392,6 +396,7 @@ func createsNoObject(signals []event.Signal) bool {
 // deleted, and because the exporter's reports can be delayed.
 func (s *storage) isAboutDeletedPod(p finding.Pod, signals []event.Signal) bool {
 	podIsMissing := p.Sought && !p.Exists
+	// HostNamespace holds the findings about cgroups outside of pods, which never have a pod.
 	if !podIsMissing || signals[0].Namespace == s.opts.HostNamespace {
 		return false
 	}

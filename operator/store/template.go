@@ -33,7 +33,9 @@ func (s *storage) readTemplate(ctx context.Context, r workload.Report, old *v1al
 	if err != nil && !errors.Is(err, podtemplate.ErrGone) {
 		return workload.Template{}, err
 	}
-	if pods.running { // The list of pods may be cached, and so be older than this pod.
+	// Add the limit of the pod that readPods has just read, because a cached list of pods may lack that
+	// pod.
+	if pods.running {
 		w.Running.LimitCores = append(w.Running.LimitCores, *pods.report.Evidence.CPULimitCores)
 	}
 

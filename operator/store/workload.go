@@ -19,7 +19,8 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
-// AcceptWorkload stores a report about a workload, as Accept does for signals.
+// AcceptWorkload merges a report into the WorkloadWhisper of each container that the report is about. If
+// the error wraps *event.InvalidError or event.ErrCapacity, a retry will not help.
 func (s *storage) AcceptWorkload(ctx context.Context, r workload.Report) error {
 	ctx, cancel := context.WithTimeout(ctx, writeTimeout)
 	defer cancel()
@@ -33,7 +34,9 @@ func (s *storage) AcceptWorkload(ctx context.Context, r workload.Report) error {
 	var errs []error
 	for _, container := range containers {
 		r.Container = container
-		err := s.retryOnConflict(ctx, 1, func(bool) (client.Object, error) {
+		const reportCount = 1
+		// The callback ignores whether the last attempt conflicted, because it always rereads the finding.
+		err := s.retryOnConflict(ctx, reportCount, func(bool) (client.Object, error) {
 			result, err := s.reconcileWorkload(ctx, r, config)
 			return result.news, err
 		})
@@ -108,18 +111,21 @@ func (s *storage) reconcileWorkload(ctx context.Context, r workload.Report, conf
 	}
 
 	r.Kind = owner.CanonicalKind(cmp.Or(pods.kind, r.Kind))
-	t, err := s.readTemplate(ctx, r, old, pods)
+	template, err := s.readTemplate(ctx, r, old, pods)
 	if err != nil {
 		return reconciled{}, err
 	}
 
 	in := verdict.Input{Config: config, Previous: old, PodIsThrottled: pods.throttled, Now: s.opts.Now().UTC()}
 	in.BudgetOff = s.budgetIsOff != nil && s.budgetIsOff(ctx, r.Namespace, r.Kind, r.Name)
+	// A check carries no finding or measurement of its own, like the report from ReconcileWorkload.
 	isCheck := r.Finding == "" && !r.Measured
 	if isCheck { // The sender of a report must not wait for exporters.
 		in.Effect = s.measureEffect(ctx, old)
 	}
-	next, measured := workload.Next(in, t, r, pods.report)
+	// next is nil if there should be no object. measuredChange is a change of the limit whose effect has
+	// just been measured, or nil.
+	next, measuredChange := workload.Next(in, template, r, pods.report)
 
 	switch {
 	case next == nil && old == nil:
@@ -132,10 +138,10 @@ func (s *storage) reconcileWorkload(ctx context.Context, r workload.Report, conf
 	if isCheck {
 		s.updateQuotaUse(ctx, next)
 	}
-	if err := s.writeWorkload(ctx, stored, next, t.Owner); err != nil {
+	if err := s.writeWorkload(ctx, stored, next, template.Owner); err != nil {
 		return reconciled{}, err
 	}
-	s.opts.Metrics.observePrediction(measured)
+	s.opts.Metrics.observePrediction(measuredChange)
 
 	result := reconciled{checkAfter: cmp.Or(pods.retryAfter(), nextCheck(next, in))}
 	if s.awaitsQuotaUse(next) {
@@ -144,7 +150,7 @@ func (s *storage) reconcileWorkload(ctx context.Context, r workload.Report, conf
 	if s.awaitsEffect(next) {
 		result.checkAfter = min(result.checkAfter, effect.Interval)
 	}
-	if measured != nil || activeFinding(old) != activeFinding(next) {
+	if measuredChange != nil || activeFinding(old) != activeFinding(next) {
 		result.news = next
 	}
 
@@ -153,6 +159,7 @@ func (s *storage) reconcileWorkload(ctx context.Context, r workload.Report, conf
 
 func showsProblem(r workload.Report) bool { return r.Firing && r.Finding != "" }
 
+// activeFinding returns the problem that w shows, or "" if w is nil or not active.
 func activeFinding(w *v1alpha1.WorkloadWhisper) v1alpha1.Finding {
 	basis, _ := verdict.Basis(w)
 	return basis.Finding
@@ -170,6 +177,7 @@ func (s *storage) writeWorkload(ctx context.Context, old client.Object, next *v1
 		next.OwnerReferences = []metav1.OwnerReference{*parent}
 	}
 
+	// The object limits are checked for a signal, so describe the workload as a signal.
 	about := event.Head{
 		Namespace:     next.Namespace,
 		PodName:       next.Spec.WorkloadName,
@@ -188,6 +196,7 @@ func nextCheck(w *v1alpha1.WorkloadWhisper, in verdict.Input) time.Duration {
 		return checkRarely
 	}
 
+	// If the report behind the finding is about to expire, check just after it expires.
 	if left := in.SilentAt(basis).Sub(in.Now); left > 0 {
 		return min(checkOften, left+time.Second)
 	}

@@ -122,6 +122,8 @@ func WithPrediction(curve []CurvePoint, r *Recommendation) []CurvePoint {
 	return withPoint(curve, new(100*r.Predicted.AfterRatio), new(d.Cores()))
 }
 
+// withPoint returns a copy of a curve, sorted by limit. If both values are known, the copy includes their
+// point, which replaces any point at the same limit.
 func withPoint(curve []CurvePoint, throttled, limit *float64) []CurvePoint {
 	points := slices.Clone(curve)
 	if limit != nil && throttled != nil {
