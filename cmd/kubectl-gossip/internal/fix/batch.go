@@ -13,7 +13,8 @@ import (
 
 // fixTogether makes the ordinary edits for many targets with a few renderings in total. The size of
 // an overlay grows with its workloads, so separate searches would take quadratic time. An edit is
-// ordinary if it is the first proposal, and if it changes nothing but its target.
+// ordinary if it is the first proposal, and if it changes nothing but its target. Targets that are missing
+// from the result still need their own search.
 func (p *planner) fixTogether(ctx context.Context, targets []Target) map[manifest.ID]Result {
 	results := map[manifest.ID]Result{}
 	if p.Source.Helm != nil { // The first proposal for a chart needs several renderings.
@@ -65,7 +66,7 @@ func (p *planner) needsNewLimit(t Target) bool {
 
 // fixBatch applies the first proposals of all searches, and adds the successes to results. If some
 // proposals fail, it tries again without them. If the rendering fails or shows side effects, it tries
-// each half of the batch.
+// each half of the batch. A single search is left to fixTarget.
 func (p *planner) fixBatch(ctx context.Context, searches []*search, results map[manifest.ID]Result) {
 	if len(searches) < 2 || ctx.Err() != nil {
 		return
@@ -109,27 +110,29 @@ func (p *planner) applyFirstProposals(ctx context.Context, searches []*search) (
 	from := p.current
 	notes := map[*search][]string{}
 	for round := range 2 {
-		open := slices.DeleteFunc(slices.Clone(searches), func(s *search) bool {
+		unsolved := slices.DeleteFunc(slices.Clone(searches), func(s *search) bool {
 			pending := len(s.pendingSettings(from))
 			madeNoProgress := round > 0 && pending == len(s.settings)
 			return pending == 0 || madeNoProgress
 		})
-		if len(open) == 0 {
+		if len(unsolved) == 0 {
 			break
 		}
 
 		var values []*resource.Quantity
-		for _, s := range open {
+		for _, s := range unsolved {
 			c := from.rendering.Find(s.before.ID)
+			// The limit is always traced, because a missing request is added next to the limit.
 			values = append(values, c.CPU(manifest.Limits), c.CPU(s.pendingSettings(from)[0].section))
 		}
 
+		// This call sets p.traced, so the searches below need no rendering to trace their values.
 		if err := p.traceAll(ctx, from, values); err != nil {
 			return nil, nil, err
 		}
 
 		changes := maps.Clone(from.changes)
-		for _, s := range open {
+		for _, s := range unsolved {
 			for first := range s.proposals(ctx, from) {
 				if text, err := first.edit(changes.Text(first.file), first.spellings()[0]); err == nil {
 					changes[first.file] = text

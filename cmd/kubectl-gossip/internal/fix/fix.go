@@ -232,6 +232,7 @@ func (p *planner) fixTarget(ctx context.Context, t Target) Result {
 		return refusal
 	}
 
+	// If the edited value is shared with a container that needs more, try that higher limit.
 	other, need := p.highestNeed(found)
 	mayRaiseLimit := !t.ByHand && t.Request == nil
 	if mayRaiseLimit && need.Cmp(t.Limit) > 0 {

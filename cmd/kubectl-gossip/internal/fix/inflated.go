@@ -13,6 +13,7 @@ func (s *search) addToInflatedChart(ctx context.Context, from *state) iter.Seq[p
 	return func(yield func(proposal) bool) {
 		section := s.pendingSettings(from)[0].section
 		for _, chart := range s.Source.InflatedCharts() {
+			// Collect the keys that may hold resources, from the chart's defaults and from the given values.
 			keys := guessKeys(s.before.ID, section, chart.Defaults, nil).likely
 			for _, values := range chart.Values {
 				keys = append(keys, guessKeys(s.before.ID, section, s.Source.Node(values, from.changes), nil).likely...)

@@ -35,6 +35,8 @@ var (
 	otherResources = regexp.MustCompile(`^(extra|additional|custom)resources$`)
 )
 
+// guessKeys collects the keys of a chart's values that may set the target's limit or request. The templates
+// are the texts of the chart's templates, and may be nil.
 func guessKeys(target manifest.ID, section manifest.Section, values *yaml.Node, templates []string) *keyGuesser {
 	g := &keyGuesser{target: target, section: section, values: values}
 	yamledit.Walk(values, nil, func(path yamledit.Path, n *yaml.Node) {
@@ -46,6 +48,7 @@ func guessKeys(target manifest.ID, section manifest.Section, values *yaml.Node, 
 			return
 		}
 
+		// Helm adds the key "global" to the values of each subchart.
 		isChartRoot := len(path) == 0 || hasKey(n, "global")
 		if isChartRoot {
 			g.charts = append(g.charts, path)
@@ -81,7 +84,8 @@ func isEmpty(n *yaml.Node) bool {
 func isMappingOrNull(n *yaml.Node) bool { return yamledit.IsNull(n) || n.Kind == yaml.MappingNode }
 
 // guessResources adds a node's key to the guesses if the node may be a block of limits and
-// requests.
+// requests. The node's content and name decide whether the guess is likely, possible or, as the last resort,
+// remaining.
 func (g *keyGuesser) guessResources(path yamledit.Path, n *yaml.Node) {
 	name := strings.ToLower(path.Last())
 	mayBeBlock := n.Kind == yaml.MappingNode || isEmpty(n)
@@ -171,20 +175,20 @@ func (g *keyGuesser) chartOf(path yamledit.Path) yamledit.Path {
 // subchart can have any alias, so the chart of such a key is unknown. Each key is therefore tried
 // in every chart whose values contain the key's first element.
 func (g *keyGuesser) readTemplates(templates []string) {
-	var named []valueKey
+	var unset []valueKey
 	seen := map[string]bool{}
 	for _, text := range templates {
-		for _, read := range valuesRead(text) {
-			key, ok := g.templateKey(yamledit.Keys(strings.Split(read[1:], ".")...))
+		for _, dottedKey := range valuesRead(text) {
+			key, ok := g.templateKey(yamledit.Keys(strings.Split(dottedKey[1:], ".")...))
 			if !ok || seen[key.path.String()] {
 				continue
 			}
 			seen[key.path.String()] = true
-			named = append(named, g.unsetKeysInCharts(key)...)
+			unset = append(unset, g.unsetKeysInCharts(key)...)
 		}
 	}
 
-	g.possible = append(named, g.possible...)
+	g.possible = append(unset, g.possible...)
 }
 
 // unsetKeysInCharts takes a key that is relative to an unknown chart. It returns the full key for

@@ -42,6 +42,7 @@ func (s *search) addToDefaultList(ctx context.Context, from *state) iter.Seq[pro
 			return setDetached(text, own.Below(list), yamledit.Copy(list.In(documents[0])))
 		}
 
+		// Find the container's block: give each block its own marker value, and see which one is rendered.
 		mark := func(candidates []int) source.Input {
 			marked := maps.Clone(from.changes)
 			for _, i := range candidates {
@@ -60,13 +61,13 @@ func (s *search) addToDefaultList(ctx context.Context, from *state) iter.Seq[pro
 			return
 		}
 
-		set := s.setResources(own.Below(blocks[i]), s.pendingSettings(from))
+		setInBlock := s.setResources(own.Below(blocks[i]), s.pendingSettings(from))
 		copyAndSet := func(text string, spell spelling) (string, error) {
 			text, err := copyList(text, blocks[i])
 			if err != nil {
 				return "", err
 			}
-			return set.edit(text, spell)
+			return setInBlock.edit(text, spell)
 		}
 		yield(proposal{file: own.File, note: repeatedDefaultNote(blocks[i].LeadingKeys()), edit: copyAndSet})
 	}

@@ -50,6 +50,7 @@ func (s *search) patchOverlay(overlay source.Overlay, from *state) []proposal {
 		// Try the original name, because a transformer may rename the object after the patches are
 		// applied.
 		{source.PatchTarget(original), merge(original)},
+		// Try the name as it is written before Flux substitutes variables.
 		{source.PatchTarget(written), merge(unqualified)},
 		// Try a JSON patch, because a strategic merge patch would replace the whole list of
 		// containers in a custom resource.
@@ -124,15 +125,15 @@ func listContainersThrough(c *manifest.Container) *yaml.Node {
 // jsonPatch returns a JSON patch. Its first operation fails if the container moves to another index.
 func (s *search) jsonPatch(from *state, settings []setting, spell spelling) string {
 	c := from.rendering.Find(s.before.ID)
-	container := "/" + strings.ReplaceAll(c.Path.LeadingKeys().String(), ".", "/")
+	containerPath := "/" + strings.ReplaceAll(c.Path.LeadingKeys().String(), ".", "/")
 	patch := yamledit.List()
 	if !c.IsPod() {
-		container += fmt.Sprintf("/%d", c.Path[len(c.Path)-1].Index)
-		patch = yamledit.List(yamledit.Strings("op", "test", "path", container+"/name", "value", c.Container))
+		containerPath += fmt.Sprintf("/%d", c.Path[len(c.Path)-1].Index)
+		patch = yamledit.List(yamledit.Strings("op", "test", "path", containerPath+"/name", "value", c.Container))
 	}
 
 	add := func(path string, value *yaml.Node) {
-		op := yamledit.Strings("op", "add", "path", container+path)
+		op := yamledit.Strings("op", "add", "path", containerPath+path)
 		op.Content = append(op.Content, yamledit.String("value"), value)
 		patch.Content = append(patch.Content, op)
 	}

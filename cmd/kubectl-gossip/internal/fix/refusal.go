@@ -13,7 +13,8 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/yamledit"
 )
 
-// explainRefusal explains why the search found nothing.
+// explainRefusal explains why the search found nothing. The first reason that applies wins. An edit that
+// worked but had a harmful effect takes precedence over a --set flag and a blocked file.
 func (s *search) explainRefusal(ctx context.Context) Result {
 	r := Result{ID: s.before.ID, Outcome: Refused}
 	if key := s.overridingKey(); key != "" && s.failureRank < harmfulEffect {
@@ -27,6 +28,8 @@ func (s *search) explainRefusal(ctx context.Context) Result {
 		return r
 	}
 
+	// A file that must not change is the reason only if it is protected and has the present value, or if the
+	// environment has no place of its own for the edit.
 	isBlocked := s.blocked != nil && (s.protectedPlace != nil || !s.hasOwnPlace)
 	needsOnlyValues := isBlocked && s.blocked.Protected == "" && s.isIncomplete() // Even --shared would not allow the edit.
 	if isBlocked && !needsOnlyValues && s.failureRank < harmfulEffect {
@@ -106,7 +109,8 @@ func abridgeList(items []string) string {
 	return fmt.Sprintf("%s and %d more", strings.Join(items[:most], ", "), len(items)-most)
 }
 
-// valuesToAdd returns the keys that would set the limit if the missing values set no resources.
+// valuesToAdd repeats the search as if the Helm values that are missing from the checkout set no resources.
+// It returns the values that the edit would write, as "key: value".
 func (s *search) valuesToAdd(ctx context.Context) []string {
 	s.trustsRendering = true
 	s.renderings = 0
@@ -150,6 +154,7 @@ func (s *search) postRendererPatch() string {
 	return s.mergePatch(s.before.ObjectID, s.settings, asString)
 }
 
+// describeSettings returns a phrase such as "a CPU limit of 2". A second setting is always the request.
 func (s *search) describeSettings() string {
 	text := "a CPU " + s.settings[0].section.Singular() + " of " + s.settings[0].value.String()
 	if len(s.settings) > 1 {

@@ -52,17 +52,17 @@ func (p *planner) safeRequest(c *manifest.Container, request resource.Quantity) 
 // container's workload, and whether the workload has such an autoscaler.
 func (p *planner) renderedAutoscalers(c *manifest.Container) (all []podtemplate.HorizontalAutoscaler, found bool) {
 	for _, o := range p.renderedIn(c.Namespace, "HorizontalPodAutoscaler") {
-		var h autoscalingv2.HorizontalPodAutoscaler
-		var old autoscalingv1.HorizontalPodAutoscaler
-		if !decodeObject(o, &h) || !decodeObject(o, &old) {
+		var asV2 autoscalingv2.HorizontalPodAutoscaler
+		var asV1 autoscalingv1.HorizontalPodAutoscaler
+		if !decodeObject(o, &asV2) || !decodeObject(o, &asV1) {
 			continue
 		}
-		if len(h.Spec.Metrics) == 0 {
-			h.Spec.Metrics = convertV1Metrics(old.Spec)
+		if len(asV2.Spec.Metrics) == 0 {
+			asV2.Spec.Metrics = convertV1Metrics(asV1.Spec)
 		}
 
 		for _, workload := range p.usersOfTemplate(c.ObjectID) {
-			targets, scales := podtemplate.HorizontalFor(&h, workload, c.Container)
+			targets, scales := podtemplate.HorizontalFor(&asV2, workload, c.Container)
 			all = append(all, targets...)
 			found = found || scales
 		}
@@ -93,8 +93,8 @@ func (p *planner) usersOfTemplate(id manifest.ObjectID) []change.Workload {
 	return all
 }
 
-// checkOtherRequest is checkOtherContainer for the edit of a request. Another container may share a higher
-// request, but never a lower one.
+// checkOtherRequest returns an error if the edit of a request harms another container. That container may
+// share a higher request, but never a lower one, and its limit must stay the same.
 func (s *search) checkOtherRequest(c manifest.ContainerChange) error {
 	oldLimit := c.Before.CPU(manifest.Limits)
 	newLimit := c.After.CPU(manifest.Limits)

@@ -16,8 +16,8 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/yamledit"
 )
 
-// setDetached sets a value at a location. If the path leads through a YAML alias, the anchored
-// value is left unchanged.
+// setDetached returns the text with a value set at the keys below a location. If the path leads through a
+// YAML alias, the anchored value is left unchanged.
 func setDetached(text string, at source.Location, value *yaml.Node, keys ...string) (string, error) {
 	text, err := addScaffold(text, at)
 	if err != nil {
@@ -185,7 +185,8 @@ func (s *search) addToNestedBlock(ctx context.Context, from *state) iter.Seq[pro
 	}
 }
 
-// addToTracedBlock proposes to edit the block of resources whose marker reaches the container.
+// addToTracedBlock proposes to edit the block of resources whose marker reaches the container. A marker is a
+// unique CPU value that is written into a block for a trial rendering.
 func (s *search) addToTracedBlock(ctx context.Context, from *state, blocks []source.Location) (p proposal, found bool) {
 	section := s.pendingSettings(from)[0].section
 	mark := func(candidates []int) source.Input {
@@ -223,6 +224,7 @@ func (s *search) addToContainer(_ context.Context, from *state) iter.Seq[proposa
 
 	var all []candidate
 	for _, f := range s.Source.Files {
+		// Such a file yields no candidate, but claimFile below records the file for the refusal.
 		mayExplainRefusal := f.Protected != "" || f.UsedBy != nil
 		if !s.mayEdit(f) && !mayExplainRefusal {
 			continue
@@ -301,7 +303,8 @@ func (s *search) resemblesContainerInValues(listKey string, item *yaml.Node) (di
 	return 1, nameFits && !isUnrelatedList
 }
 
-// resemblesObject reports whether a path is inside a definition or a patch of the container's object.
+// resemblesObject reports whether a path is inside a definition or a patch of the container's object. The
+// distance is the number of characters that Kustomize must have added to the name, so lower is better.
 func (s *search) resemblesObject(root *yaml.Node, path yamledit.Path) (distance int, ok bool) {
 	id := s.before.ObjectID
 	kind := yamledit.Text(root, "kind")
@@ -321,6 +324,7 @@ func (s *search) resemblesObject(root *yaml.Node, path yamledit.Path) (distance 
 		name = yamledit.Text(patch, "metadata", "name")
 		if target := yamledit.Get(path[:embedded-1].In(root), "target"); target != nil {
 			kind = cmp.Or(yamledit.Text(target, "kind"), id.Kind)
+			// The name in a target is a regular expression, so remove its escapes.
 			name = strings.ReplaceAll(yamledit.Text(target, "name"), `\`, "")
 		}
 		return len(id.Name), name != "" && kind == id.Kind && s.mayBeNamed(name)

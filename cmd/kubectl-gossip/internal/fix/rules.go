@@ -66,8 +66,9 @@ func (p *planner) safeValues(c *manifest.Container, limit resource.Quantity) (sa
 	return values, nil
 }
 
-// acceptedLimit returns a limit that safeValues leaves as it is, given a limit that it has adjusted. If
-// only the CPU request keeps a pod Burstable, every limit up to that request would be adjusted again.
+// acceptedLimit returns the limit to suggest after safeValues has adjusted the user's limit. The suggestion
+// should pass safeValues unchanged. If only the CPU request keeps a pod Burstable, every limit up to that
+// request would be adjusted again, so the suggestion is derived from the request.
 func (p *planner) acceptedLimit(c *manifest.Container, adjusted resource.Quantity) *resource.Quantity {
 	request := c.CPU(manifest.Requests)
 	if again, _ := p.safeValues(c, adjusted); again.limit.Cmp(adjusted) == 0 || request == nil {
@@ -81,7 +82,8 @@ func (p *planner) acceptedLimit(c *manifest.Container, adjusted resource.Quantit
 	return &above.limit
 }
 
-// checkUnknownQuantities returns an error if the pod's QoS class depends on a variable whose value is unknown.
+// checkUnknownQuantities returns an error if the pod's QoS class depends on a variable whose value is
+// unknown. If the workload was read from the cluster, its template supplies the unknown values.
 func (p *planner) checkUnknownQuantities(c *manifest.Container, want setting) error {
 	limit := c.CPU(manifest.Limits)
 	request := cmp.Or(c.CPU(manifest.Requests), limit)
@@ -131,7 +133,9 @@ func (s *search) driftObstacle() string {
 	return s.live[s.before.ID].Drift.Obstacle(c)
 }
 
-// targetWithConstraints returns a rendered container with the constraints of the cluster.
+// targetWithConstraints returns a rendered container with the constraints of the cluster. The second result
+// is the cluster's information about the workload. Its field Unknown may be set later, when the target's
+// nodes are read.
 func (p *planner) targetWithConstraints(c *manifest.Container) (change.Target, *podtemplate.Workload) {
 	live, known := p.live[c.ID]
 	if !known && p.Live != nil {

@@ -195,11 +195,13 @@ func (s *search) pendingSettings(at *state) []setting {
 
 // solve returns the first solution that changes no other container. If there is none, it returns
 // the solution that changes the fewest other containers. It returns nil if there is no solution at
-// all.
+// all. A solution that replaces the present value in place is accepted even if other containers share that
+// value.
 func (s *search) solve(ctx context.Context, from *state) *solution {
 	var best *solution
 	for p := range s.proposals(ctx, from) {
 		bestChangesOnlyTarget := best != nil && len(best.others) == 0
+		// Such a solution copies defaults. Only the key with the present value is still tried.
 		if bestChangesOnlyTarget && !p.isTraced {
 			break
 		}
@@ -244,6 +246,7 @@ func (s *search) proposals(ctx context.Context, from *state) iter.Seq[proposal] 
 
 	return func(yield func(proposal) bool) {
 		for _, strategy := range strategies {
+			// replaceValue sets variablePlace if the present value is a Flux variable of the cluster.
 			if s.variablePlace != nil { // Any other edit would hide the variable.
 				return
 			}
@@ -256,10 +259,12 @@ func (s *search) proposals(ctx context.Context, from *state) iter.Seq[proposal] 
 	}
 }
 
-// tryProposal applies a proposal, completes it with the settings that remain, and verifies the result.
+// tryProposal applies a proposal, completes it with the settings that remain, and verifies the result. It
+// tries the value both as a string and as a number. If neither renders, or if the container's other
+// resources change, it tries the proposal's fallback. It returns nil on failure.
 func (s *search) tryProposal(ctx context.Context, from *state, p proposal) *solution {
 	needsFallback := true
-	var got *manifest.Container
+	var editedContainer *manifest.Container
 	for _, spell := range p.spellings() {
 		next := s.renderProposal(ctx, from, p, spell)
 		if next == nil {
@@ -275,7 +280,7 @@ func (s *search) tryProposal(ctx context.Context, from *state, p proposal) *solu
 		if err := s.checkOwnResources(next); err != nil {
 			s.recordFailure(replacesResources, fmt.Errorf("the edit of %s %w", p.file.Name, err))
 			needsFallback = true
-			got = next.rendering.Find(s.before.ID)
+			editedContainer = next.rendering.Find(s.before.ID)
 			break
 		}
 
@@ -293,7 +298,7 @@ func (s *search) tryProposal(ctx context.Context, from *state, p proposal) *solu
 	}
 
 	if needsFallback && p.fallback != nil {
-		fallback := p.fallback(got)
+		fallback := p.fallback(editedContainer)
 		fallback.isGuess = p.isGuess
 		return s.tryProposal(ctx, from, fallback)
 	}
@@ -382,6 +387,8 @@ func (s *search) render(ctx context.Context, in source.Input) (manifest.Renderin
 	return manifest.Read(documents), err
 }
 
+// mayEdit reports whether the search may change a file. A shared file needs --shared, and is ruled out if
+// unknown Helm values may override it.
 func (s *search) mayEdit(f *source.File) bool {
 	if f.Protected != "" {
 		return false
@@ -407,7 +414,8 @@ func (s *search) claimFile(f *source.File) bool {
 	return false
 }
 
-// ownValues returns the places at which the search may add Helm values.
+// ownValues returns the places at which the search may add Helm values. For a later refusal, it records
+// whether there is such a place, and the first file that must not change.
 func (s *search) ownValues() []source.Location {
 	places := slices.DeleteFunc(slices.Clone(s.Source.Helm.OwnValues), func(at source.Location) bool {
 		return !s.claimFile(at.File)

@@ -61,11 +61,14 @@ func (s *search) findArrivingMarker(ctx context.Context, m *markers, candidates 
 		return s.findArrivingMarker(ctx, m, candidates[half:])
 	}
 
+	// A marker that did not arrive yields a number that is not among the candidates.
 	i := s.markerIn(rendering, m.section)
 	return i, slices.Contains(candidates, i)
 }
 
-// markerIn returns the candidate whose marker the container has, or a negative number.
+// markerIn returns the number of the candidate whose marker is the container's limit or request. Candidate i
+// has the marker firstMarker+i. The caller must check the range, because an ordinary value yields a
+// meaningless, usually negative, number.
 func (s *search) markerIn(rendering manifest.Rendering, section manifest.Section) int {
 	got := rendering.Find(s.before.ID).CPU(section)
 	switch {
@@ -179,7 +182,8 @@ func (p *place) String() string {
 }
 
 // traceValue returns the place that sets the container's present limit or request, or nil. It searches
-// only the files that the given filter accepts.
+// only the files that the given filter accepts. Each occurrence of the value is replaced with a unique
+// marker, and a rendering shows which marker reaches the container.
 func (s *search) traceValue(ctx context.Context, from *state, section manifest.Section, include func(*source.File) bool) *place {
 	if t := s.traced; t != nil && t.from == from { // A batch has already rendered the markers.
 		if i := s.markerIn(t.rendering, section); 0 <= i && i < len(t.places) {
@@ -207,7 +211,8 @@ type traced struct {
 	rendering manifest.Rendering
 }
 
-// traceAll traces several values with one rendering.
+// traceAll renders once with a marker at every occurrence of the values, and stores the result for
+// traceValue.
 func (p *planner) traceAll(ctx context.Context, from *state, values []*resource.Quantity) error {
 	places := p.placesOf(from, isInput, values...)
 	documents, err := p.Source.Render(ctx, markPlaces(from, places, indices(len(places))))
@@ -228,7 +233,8 @@ func (p *planner) placesOf(from *state, include func(*source.File) bool, values 
 	return places
 }
 
-// markPlaces sets the markers of the candidates, which must be in ascending order.
+// markPlaces returns an input in which markers replace the quantities at some places. The candidates are
+// indexes into places, and must be in ascending order.
 func markPlaces(from *state, places []*place, candidates []int) source.Input {
 	marked := maps.Clone(from.changes)
 	var b strings.Builder
@@ -304,6 +310,7 @@ func (s *search) replaceValue(ctx context.Context, from *state) iter.Seq[proposa
 			return
 		}
 
+		// The limit was traced instead of the missing request, so add the request to the limit's block.
 		if section != want.section {
 			blockEnd := len(path) - 2
 			isInBlock := whole && blockEnd >= 0 && slices.Equal(path[blockEnd:], yamledit.Keys("limits", "cpu"))
@@ -343,7 +350,7 @@ func (s *search) recordUneditablePlace(at *place) {
 		s.blocked = at.file
 		s.protectedPlace = at
 	case s.sharedPlace == nil:
-		s.claimFile(at.file)
+		s.claimFile(at.file) // The claim fails, but may record the file in s.blocked.
 		s.sharedPlace = at
 	}
 }

@@ -46,6 +46,8 @@ func (s *search) overrideValues(ctx context.Context, from *state) iter.Seq[propo
 
 		anyArrived := false
 		for i, group := range s.groupValueKeys(ctx, from) {
+			// Skip the wider guesses if a solution already leaves the other workloads unchanged. The
+			// consumer of the proposals sets foundConfined.
 			if anyArrived && s.foundConfined {
 				return
 			}
@@ -116,6 +118,8 @@ func (s *search) setArrivingKeys(ctx context.Context, from *state, group keyGrou
 			}
 
 			key := group.keys[arrived]
+			// The first group.present keys hold the present value, and the candidates are in ascending
+			// order.
 			hasPresentValue := arrived < group.present
 			presentKeyWasMarked := candidates[0] < group.present
 			for _, at := range s.nearestFirst(places, key.path, from) {
@@ -178,6 +182,7 @@ func markValues(keys []valueKey, candidates []int, want setting) *yaml.Node {
 		if keys[i].isBlock {
 			path = path.Key(string(want.section), "cpu")
 		} else if keys[i].within != nil {
+			// The quantity is inside a list or a string. Candidates in the same list share one copy of it.
 			value = keys[i].within(value)
 			if first := markersWithin[path.String()]; first != nil {
 				addMarker(first, value, marker(i, ""))
@@ -214,16 +219,20 @@ func addMarker(to, from *yaml.Node, marker string) {
 	}
 }
 
-// setValue proposes to set a key in the environment's values.
-func (s *search) setValue(values source.Location, key valueKey, from *state) proposal {
+// setValue proposes to set a key in the environment's values. A key for a block of resources takes all
+// settings that the container still lacks. Any other key holds one quantity, so it takes only the first of
+// those settings, for which the key was found.
+func (s *search) setValue(values source.Location, key valueKey, soFar *state) proposal {
 	at := values.Below(key.path)
 	if key.isBlock {
-		return s.setResources(at, s.pendingSettings(from))
+		return s.setResources(at, s.pendingSettings(soFar))
 	}
 
-	edit := func(text string, spell spelling) (string, error) {
-		value := spell(s.pendingSettings(from)[0].value)
+	edit := func(text string, toYAML spelling) (string, error) {
+		value := toYAML(s.pendingSettings(soFar)[0].value)
 		if key.within != nil {
+			// Helm replaces a list or a string as a whole, so write a copy of it with the new quantity
+			// inside.
 			value = key.within(value)
 		}
 		return setDetached(text, at, value)
@@ -242,7 +251,7 @@ func repeatedDefaultNote(key yamledit.Path) string {
 }
 
 // presentKeys returns the keys of the merged values that hold the container's present limit or
-// request.
+// request. The arguments text and root are those values, as YAML and parsed.
 func (s *search) presentKeys(text string, root *yaml.Node, from *state, want setting) []valueKey {
 	var all []valueKey
 	for _, at := range findCPUQuantities(text, from.rendering.Find(s.before.ID).CPU(want.section)) {

@@ -109,41 +109,43 @@ func (s *search) checkOtherContainer(change manifest.ContainerChange) error {
 		return s.checkOtherRequest(change)
 	}
 
-	was := change.Before.CPU(manifest.Limits)
-	is := change.After.CPU(manifest.Limits)
+	oldLimit := change.Before.CPU(manifest.Limits)
+	newLimit := change.After.CPU(manifest.Limits)
 	oldRequest := change.Before.CPU(manifest.Requests)
 	newRequest := change.After.CPU(manifest.Requests)
-	if is == nil && was != nil {
+	if newLimit == nil && oldLimit != nil {
 		return errors.New("its CPU limit would be removed")
 	}
-	if manifest.Same(was, is) {
+	// The resources differ, so with the same limit, the request must have changed.
+	if manifest.Same(oldLimit, newLimit) {
 		return fmt.Errorf("its CPU request would change from %s to %s", manifest.Format(oldRequest), manifest.Format(newRequest))
 	}
 
 	// Giving an unlimited container a limit counts as lowering its limit. There is one exception:
 	// if the target is unlimited too, the user has asked to add a limit through a key that both
 	// containers share.
-	getsLowerLimit := was != nil && is.Cmp(*was) < 0
-	getsUnwantedLimit := was == nil && s.before.CPU(manifest.Limits) != nil
+	getsLowerLimit := oldLimit != nil && newLimit.Cmp(*oldLimit) < 0
+	getsUnwantedLimit := oldLimit == nil && s.before.CPU(manifest.Limits) != nil
 	need, known := s.neededLimits[change.Before.ID]
-	isEnough := known && need.Cmp(*is) <= 0
+	isEnough := known && need.Cmp(*newLimit) <= 0
 	if (getsLowerLimit || getsUnwantedLimit) && !isEnough {
-		return fmt.Errorf("its CPU limit would be lowered from %s to %s, and no finding shows that this is enough", manifest.Format(was), is)
+		return fmt.Errorf("its CPU limit would be lowered from %s to %s, and no finding shows that this is enough",
+			manifest.Format(oldLimit), newLimit)
 	}
 
-	safe, err := s.safeValues(change.Before, *is)
+	safe, err := s.safeValues(change.Before, *newLimit)
 	if err != nil {
 		return err
 	}
-	if safe.limit.Cmp(*is) != 0 {
-		return fmt.Errorf("its CPU limit would be %s, but it must be %s", is, &safe.limit)
+	if safe.limit.Cmp(*newLimit) != 0 {
+		return fmt.Errorf("its CPU limit would be %s, but it must be %s", newLimit, &safe.limit)
 	}
 
 	// If the container has no request, the scheduler reserves the amount of the limit.
-	want := cmp.Or(safe.request, oldRequest, is)
-	got := cmp.Or(newRequest, is)
+	want := cmp.Or(safe.request, oldRequest, newLimit)
+	got := cmp.Or(newRequest, newLimit)
 	if !manifest.Same(want, got) {
-		return fmt.Errorf("its CPU request would be %s, but with a limit of %s it must be %s", got, is, want)
+		return fmt.Errorf("its CPU request would be %s, but with a limit of %s it must be %s", got, newLimit, want)
 	}
 	return nil
 }

@@ -72,7 +72,8 @@ func (r *replacement) prepare() error {
 	if err != nil {
 		return err
 	}
-	if info.Mode().Perm()&0o200 == 0 {
+	const ownerMayWrite = 0o200
+	if info.Mode().Perm()&ownerMayWrite == 0 {
 		return errors.New("the file is read-only")
 	}
 
@@ -89,6 +90,8 @@ func (r *replacement) prepare() error {
 	return errors.Join(err, out.Chmod(info.Mode().Perm()), out.Sync(), out.Close())
 }
 
+// commit renames the temporary file to the original. If that could change the file's owner, commit
+// overwrites the original instead.
 func (r *replacement) commit() error {
 	if r.inPlace {
 		return os.WriteFile(r.File.Path, []byte(r.Text), 0)

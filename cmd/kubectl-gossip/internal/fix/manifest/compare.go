@@ -55,6 +55,7 @@ func (d Difference) Without(noise Difference) Difference {
 	for _, f := range d.Fields {
 		isSameChange := func(n FieldChange) bool { return n.Field == f.Field && n.Removed == f.Removed }
 		if i := slices.IndexFunc(noise.Fields, isSameChange); i >= 0 {
+			// The noise changes this field too. Keep the field only if it loses further settings.
 			f.lost = missingFrom(noise.Fields[i].lost, f.lost)
 			if !f.LosesSettings() {
 				continue
@@ -151,6 +152,8 @@ func (c ContainerChange) OtherResources() []string {
 	return slices.DeleteFunc(changedResources(c.Before, c.After), isCPU)
 }
 
+// changedResources returns the paths that differ, such as limits.cpu. Equal quantities, such as 1 and 1000m,
+// do not differ.
 func changedResources(a, b *Container) []string {
 	return changedKeys(flattenFields(a.Resources, false), flattenFields(b.Resources, false), func(x, y string) bool {
 		if x == y {
@@ -172,7 +175,8 @@ func changedKeys(a, b map[string]string, same func(x, y string) bool) []string {
 	return slices.Sorted(maps.Keys(both))
 }
 
-// otherFields returns all fields except for the resources of containers.
+// otherFields returns all fields except for the resources of containers. If byIndex is set, the paths
+// identify list items by index instead of by name.
 func (o *Object) otherFields(byIndex bool) map[string]string {
 	all := flattenFields(o.Root, byIndex)
 	for _, c := range o.Containers {

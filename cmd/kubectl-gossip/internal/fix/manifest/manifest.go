@@ -110,7 +110,7 @@ func readObject(kind string, root *yaml.Node) *Object {
 				Init:      list == "initContainers",
 			}
 			c.Sidecar = c.Init && yamledit.Text(n, "restartPolicy") == string(corev1.ContainerRestartPolicyAlways)
-			if !c.IsPod() {
+			if !c.IsPod() { // A container without a name would be mistaken for the pod-level resources.
 				o.Containers = append(o.Containers, c)
 			}
 		}

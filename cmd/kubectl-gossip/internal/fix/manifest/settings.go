@@ -15,7 +15,7 @@ func IsMemory(path string) bool {
 	return strings.HasSuffix(path, "limits.memory") || strings.HasSuffix(path, "requests.memory")
 }
 
-// decodeField returns the text that a field stands for.
+// decodeField decodes a Secret's data and any binaryData from base64. Other text is returned unchanged.
 func (o *Object) decodeField(path, text string) string {
 	isSecretData := o.Kind == "Secret" && strings.HasPrefix(path, "data.")
 	if isSecretData || strings.HasPrefix(path, "binaryData.") {
@@ -35,6 +35,7 @@ func lostSettings(before, after string) []string {
 		return lostKeys(oldTree, newTree)
 	}
 
+	// A single value, such as a checksum, may be replaced without counting as lost.
 	isSingleValue := !strings.ContainsAny(before, " \t\n,;=&") && !strings.HasPrefix(before, "-")
 	if isSingleValue && after != "" {
 		return nil

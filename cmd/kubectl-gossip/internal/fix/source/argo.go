@@ -39,7 +39,7 @@ func (s *Source) readArgoChart(source *yaml.Node) chartSource {
 		return chartSource{name: url, reference: url, version: revision}
 	case name == "":
 		return s.localChart(yamledit.Text(source, "path"))
-	case url != "" && !strings.Contains(url, "://"):
+	case url != "" && !strings.Contains(url, "://"): // Argo CD names an OCI registry without a scheme.
 		url = "oci://" + url
 	}
 	return remoteChart(url, name, revision)
@@ -122,6 +122,7 @@ func readArgoFlags(helm *yaml.Node, variables *strings.Replacer) []flag {
 
 		value := variables.Replace(yamledit.Text(p, "value"))
 		if isList := strings.HasPrefix(value, "{"); !isList {
+			// Helm splits --set at commas. Escape each comma once, even if it was escaped already.
 			unescaped := strings.ReplaceAll(value, `\,`, ",")
 			value = strings.ReplaceAll(unescaped, ",", `\,`)
 		}

@@ -14,6 +14,7 @@ import (
 // artifactCopy is a directory that Flux's ArtifactGenerator copies from the repository to an artifact.
 type artifactCopy struct{ artifact, from, to string }
 
+// addArtifacts records the directories that a Flux ArtifactGenerator copies. Their paths end in **.
 func (r *references) addArtifacts(generator *yaml.Node) {
 	for _, artifact := range yamledit.Items(yamledit.Get(generator, "spec", "artifacts")) {
 		for _, item := range yamledit.Items(yamledit.Get(artifact, "copy")) {

@@ -108,7 +108,9 @@ func (h *Helm) buildDependencies(ctx context.Context) error {
 	return err
 }
 
-// isDownloaded reports whether the chart's directory is only a copy of what is deployed.
+// isDownloaded reports whether the chart's directory is only a copy of what is deployed. That is the case if
+// a release takes its chart from elsewhere. For a Helm command, it is assumed if Git tracks a values file,
+// but not the chart's values.yaml.
 func (h *Helm) isDownloaded(ctx context.Context) bool {
 	switch {
 	case h.directory == "":

@@ -46,6 +46,7 @@ func (s *Source) Documents(f *File, changes Changes) []*yaml.Node {
 	return documents
 }
 
+// parseFile returns the documents of a file after the changes. Only unchanged files are cached.
 func (s *Source) parseFile(f *File, changes Changes) ([]*yaml.Node, error) {
 	if text, changed := changes[f]; changed {
 		return s.parseDocuments(text, false)

@@ -78,7 +78,8 @@ func errorForWarning(err error) string {
 	return err.Error()
 }
 
-// resolvePath returns the real path to render. A kustomization and its patches stand for their directory.
+// resolvePath returns the real path to render, and builds the index s.references. A kustomization and its
+// patches stand for their directory.
 func (s *Source) resolvePath(ctx context.Context) (string, error) {
 	s.noteRepository(s.spec.Path)
 	path, err := realPath(s.spec.Path)
@@ -136,7 +137,9 @@ func (s *Source) openLayer(ctx context.Context, path string) (*layer, error) {
 	return s.openPlain(path)
 }
 
-// chainToRender returns the references above a path that must be rendered with the path.
+// chainToRender returns the references above a path that must be rendered with the path. The layer alone
+// renders just that path. The references are needed only if Flux is involved, or if they may patch an Argo
+// CD Application.
 func (s *Source) chainToRender(alone *layer) []reference {
 	chain, _ := s.followUsers(entryFile(alone.path))
 	if i := slices.IndexFunc(chain, func(ref reference) bool { return !ref.route.isByKustomizeOrFlux() }); i >= 0 {
@@ -152,7 +155,8 @@ func (s *Source) chainToRender(alone *layer) []reference {
 	return nil
 }
 
-// openChain renders the layers from the end of a chain down to the user's path.
+// openChain renders the layers from the end of a chain down to the user's path. The chain lists the users of
+// that path, the nearest first. The layer alone renders just that path.
 func (s *Source) openChain(ctx context.Context, alone *layer, chain []reference) (e environment, err error) {
 	l := alone
 	if len(chain) > 0 {
@@ -184,6 +188,7 @@ func (s *Source) openChain(ctx context.Context, alone *layer, chain []reference)
 
 	e = environment{path: alone.path, chain: chain, layer: l}
 	rendersOnlyPath := l.path == alone.path && !isFile(l.path)
+	// The layer may render more than the user's path, so find the objects that come from the path.
 	if l != alone && !rendersOnlyPath {
 		e.named, err = s.traceObjects(ctx, alone, l)
 	}

@@ -64,7 +64,8 @@ func (s *Source) deployedDirectory(parent *layer, deployer *manifest.Object) str
 	return dir
 }
 
-// isOtherRepository reports whether a Flux source is known to differ from the bootstrapped repository.
+// isOtherRepository reports whether a Flux source is known to differ from the bootstrapped repository. It
+// compares the last element of the URL with that of the source flux-system, which flux bootstrap creates.
 func (s *Source) isOtherRepository(origin manifest.ObjectID, visible manifest.Rendering) bool {
 	repositoryName := func(id manifest.ObjectID) string {
 		url := strings.TrimRight(yamledit.Text(s.findFluxSource(id, visible), "spec", "url"), "/")
@@ -130,8 +131,9 @@ func (s *Source) readDeployed(ctx context.Context, l *layer) (resources []string
 		resources, err = scanResources(l.path)
 	}
 
+	const isPlugin = false
 	for _, path := range slices.Concat(resources, l.componentDirectories()) {
-		err = errors.Join(err, reader.readReference(ctx, l.path, path, false))
+		err = errors.Join(err, reader.readReference(ctx, l.path, path, isPlugin))
 	}
 	return resources, err
 }
@@ -168,7 +170,7 @@ func isManifestFile(path string) bool {
 func (s *Source) buildDeployed(ctx context.Context, l *layer, in Input, resources []string, spec *yaml.Node) ([]*yaml.Node, error) {
 	file := l.kustomization
 	dir := s.workspace.path(l.path)
-	if file == nil {
+	if file == nil { // Like Flux, generate a kustomization that lists the resources.
 		dir = filepath.Join(s.workspace.root, "flux")
 		file = &File{Path: filepath.Join(dir, "kustomization.yaml")}
 	}
@@ -191,7 +193,9 @@ func (s *Source) buildDeployed(ctx context.Context, l *layer, in Input, resource
 	changes := Changes{}
 	maps.Copy(changes, in.Changes)
 	changes[file] = text
-	return s.runRenderer(ctx, Input{Changes: changes}, installedKustomize(false).withWord(dir))
+
+	const inflatesCharts = false
+	return s.runRenderer(ctx, Input{Changes: changes}, installedKustomize(inflatesCharts).withWord(dir))
 }
 
 // extendKustomization returns a copy of a kustomization with the settings in the spec of a Flux

@@ -86,6 +86,7 @@ func (s *Source) openHelmCommand(ctx context.Context, args []string) error {
 	if err := s.openChart(ctx, c, nil); err != nil {
 		return err
 	}
+	// openChart has set s.Helm. Replace each values file in its command with the file's copy.
 	h := s.Helm
 	h.command = h.command.without("--values")
 	for _, list := range c.flagValues("--values") {
@@ -149,6 +150,7 @@ func (s *Source) openChart(ctx context.Context, c command, release *releaseStep)
 		return fmt.Errorf("reading the chart %s: %w", reference, err)
 	}
 
+	// From now on, render the local copy, whose path fetchChart has stored in h.chart.
 	h.command = c.without("--repo", "--version", "--verify")
 	h.command.words = append(slices.Clone(c.words[:len(c.words)-1]), h.chart)
 	return nil
@@ -247,7 +249,7 @@ func (h *Helm) copyChart(ctx context.Context, dir string, withDependencies bool)
 	}
 
 	documents, _ := yamledit.Parse(string(description))
-	isFirstCopy := len(files) > 0
+	isFirstCopy := len(files) > 0 // The workspace copies each path once, which ends a cycle of dependencies.
 	if withDependencies && isFirstCopy && len(documents) > 0 {
 		if err := h.copyDependencies(ctx, dir, documents[0]); err != nil {
 			return err

@@ -33,7 +33,7 @@ func (s *Source) readHelmRelease(o *manifest.Object, objects manifest.Rendering)
 	switch ref := yamledit.Get(spec, "chartRef"); {
 	case yamledit.Text(ref, "kind") == "OCIRepository":
 		r.chart = readOCIRepository(s.findFluxSource(referredID(ref, o.Namespace), objects))
-	case ref != nil:
+	case ref != nil: // a reference to a HelmChart
 		id := referredID(ref, o.Namespace)
 		chart = yamledit.Get(s.findFluxSource(id, objects), "spec")
 		r.chart = s.readHelmChart(chart, id.Namespace, objects)
@@ -73,7 +73,10 @@ func (s *Source) readHelmRelease(o *manifest.Object, objects manifest.Rendering)
 // fluxReleaseName returns the name under which Flux installs a HelmRelease. Flux shortens a long
 // name with a hash.
 func fluxReleaseName(objectName string, spec *yaml.Node) string {
-	const longestName = 53
+	const (
+		longestName = 53 // Helm's limit
+		keptPrefix  = 40
+	)
 
 	defaultName := strings.TrimPrefix(yamledit.Text(spec, "targetNamespace")+"-"+objectName, "-")
 	name := cmp.Or(yamledit.Text(spec, "releaseName"), defaultName)
@@ -81,7 +84,7 @@ func fluxReleaseName(objectName string, spec *yaml.Node) string {
 		return name
 	}
 
-	hashed := fmt.Sprintf("%s-%x", name[:40], sha256.Sum256([]byte(name)))
+	hashed := fmt.Sprintf("%s-%x", name[:keptPrefix], sha256.Sum256([]byte(name)))
 	return hashed[:longestName]
 }
 
@@ -125,18 +128,19 @@ func pinnedVersion(root *yaml.Node) string {
 // addValuesFrom adds an item of valuesFrom. The ConfigMap or Secret is looked up among the objects.
 func (r *release) addValuesFrom(from *yaml.Node, objects manifest.Rendering) {
 	entry := dataKey{referredID(from, r.id.Namespace), cmp.Or(yamledit.Text(from, "valuesKey"), "values.yaml")}
-	var text *string
+	var text *string // nil if the entry is not in the checkout, or is encrypted
 	if o := findObject(objects, entry.id); o != nil {
 		text = dataOf(o.Root, entry.key)
 	}
 
 	name := yamledit.Text(from, "kind") + " " + yamledit.Text(from, "name")
-	path := yamledit.Text(from, "targetPath")
+	targetPath := yamledit.Text(from, "targetPath")
 	switch {
-	case text == nil && aboutResources.MatchString(path):
-		r.refusal = fmt.Errorf("%s sets %s and takes precedence over spec.values; change the value there", name, path)
-	case path != "":
-		r.singleValues = append(r.singleValues, singleValue{path, text})
+	case text == nil && aboutResources.MatchString(targetPath):
+		r.refusal = fmt.Errorf("%s sets %s and takes precedence over spec.values; change the value there",
+			name, targetPath)
+	case targetPath != "":
+		r.singleValues = append(r.singleValues, singleValue{targetPath, text})
 	case text == nil:
 		r.missing = append(r.missing, "the values in "+name)
 	default:
@@ -162,7 +166,7 @@ func dataOf(object *yaml.Node, key string) *string {
 		}
 		text = string(decoded)
 	}
-	if strings.Contains(text, "ENC[AES256_GCM") {
+	if strings.Contains(text, "ENC[AES256_GCM") { // encrypted with SOPS
 		return nil
 	}
 	return &text

@@ -90,6 +90,7 @@ func (s *Source) openKustomize(ctx context.Context, given *command, dir string) 
 		return nil, err
 	}
 
+	// readDirectory has set hasCharts if any kustomization lists helmCharts.
 	c := ptr.Deref(given, installedKustomize(reader.hasCharts))
 	l.build = func(ctx context.Context, in Input, _ manifest.Rendering) ([]*yaml.Node, error) {
 		documents, err := s.runRenderer(ctx, in, c.withWord(s.workspace.path(dir)))
@@ -172,6 +173,7 @@ func chartDirectories(dir string, kustomization, chart *yaml.Node) []string {
 	return []string{filepath.Join(home, name), filepath.Join(home, name+"-"+yamledit.Text(chart, "version"), name)}
 }
 
+// readFile adds a file to the source and to the layer, and copies it to the workspace.
 func (k *kustomizeReader) readFile(ctx context.Context, path string) (*File, error) {
 	resolved, err := filepath.EvalSymlinks(path)
 	if err != nil {
@@ -185,7 +187,8 @@ func (k *kustomizeReader) readFile(ctx context.Context, path string) (*File, err
 	return f, err
 }
 
-// readReferences copies the files that a kustomization or the configuration of a plugin refers to.
+// readReferences copies the files that a kustomization or the configuration of a plugin refers to. Any
+// string may be a path relative to dir. inPlugin reports that root configures a plugin that is not built in.
 func (k *kustomizeReader) readReferences(ctx context.Context, dir string, root *yaml.Node, inPlugin bool) error {
 	var errs []error
 	yamledit.Walk(root, nil, func(at yamledit.Path, n *yaml.Node) {
@@ -193,7 +196,7 @@ func (k *kustomizeReader) readReferences(ctx context.Context, dir string, root *
 			return
 		}
 
-		isPlugin := len(at) > 0 && slices.Contains([]string{"generators", "transformers", "validators"}, at[0].Key)
+		listsPlugin := len(at) > 0 && slices.Contains([]string{"generators", "transformers", "validators"}, at[0].Key)
 		if at.Last() == functionAnnotation { // It may name an executable and its arguments.
 			errs = append(errs, k.readReferences(ctx, dir, yamledit.Structure(n.Value), true))
 		}
@@ -204,7 +207,7 @@ func (k *kustomizeReader) readReferences(ctx context.Context, dir string, root *
 				continue
 			}
 			path := filepath.Join(dir, name)
-			errs = append(errs, k.readReference(ctx, dir, path, isPlugin))
+			errs = append(errs, k.readReference(ctx, dir, path, listsPlugin))
 			if inPlugin && !isInside(dir, path) { // A plugin may also read directories and patterns.
 				errs = append(errs, k.copyPluginInputs(ctx, dir, name)...)
 			}

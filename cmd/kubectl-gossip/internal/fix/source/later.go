@@ -18,7 +18,8 @@ type laterStep struct {
 	isComputed bool
 }
 
-// findLaterSteps returns the steps between a file with a workload and all clusters.
+// findLaterSteps returns the steps between a file with a workload and all clusters. It searches
+// breadth-first through the file's users, their users, and so on.
 func (r *references) findLaterSteps(path string, workload manifest.ObjectID) []laterStep {
 	type visit struct {
 		path       string
@@ -35,6 +36,7 @@ func (r *references) findLaterSteps(path string, workload manifest.ObjectID) []l
 			all = append(all, laterStep{reference: ref, object: at.object, isComputed: next.isComputed})
 
 			if ref.route == deployedByFlux {
+				// Above a Flux Kustomization, a patch can reach the workload only through that object.
 				next.object = manifest.ObjectID{Kind: "Kustomization", Name: ref.name}
 			}
 			if ref.route.isByKustomizeOrFlux() && !slices.Contains(visits, next) {
@@ -60,6 +62,7 @@ func (r *references) computedDeployersOf(path string) []reference {
 // rendered. The first list may belong to the rendered environment, and the second belongs to others.
 func (s *Source) PatchedLater(workload manifest.ObjectID) (own, others []string) {
 	if s.Helm != nil && s.Helm.release != nil {
+		// Later patches see the HelmRelease or the Application, not the workload in its chart.
 		workload = s.Helm.release.id
 	}
 
@@ -72,6 +75,8 @@ func (s *Source) PatchedLater(workload manifest.ObjectID) (own, others []string)
 	for _, f := range entries {
 		chain, _ := s.followUsers(f.Path)
 		for _, step := range s.references.findLaterSteps(f.Path, workload) {
+			// If the Flux Kustomization is rendered, the rendering already has the patches of all input
+			// files.
 			isApplied := rendersDeployer && s.byPath[step.from] != nil
 			if isApplied || !step.mayPatchResources(step.object) {
 				continue
@@ -90,7 +95,8 @@ func (s *Source) PatchedLater(workload manifest.ObjectID) (own, others []string)
 	return own, others
 }
 
-// SuggestCluster returns the path of a cluster that may deploy the source through a path with variables, or "".
+// SuggestCluster returns the path of a cluster that may deploy the source through a path with variables, or
+// "". It prefers a cluster of the same stage, such as prod, as the user's path.
 func (s *Source) SuggestCluster() string {
 	var all []string
 	for _, step := range s.references.findLaterSteps(entryFile(s.layer.path), manifest.ObjectID{}) {

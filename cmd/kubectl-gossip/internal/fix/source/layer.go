@@ -82,7 +82,8 @@ func (l *layer) render(ctx context.Context, in Input) (*output, error) {
 	return l.latest, nil
 }
 
-// renderAbove returns the objects of the layers above. There, an edit may change only the deployer.
+// renderAbove returns the objects of the layers above. It fails if an edit changes a workload, a release or
+// a Flux Kustomization there, other than the Flux Kustomization that deploys this layer.
 func (l *layer) renderAbove(ctx context.Context, in Input) (manifest.Rendering, error) {
 	if l.parent == nil {
 		return nil, nil
@@ -91,6 +92,7 @@ func (l *layer) renderAbove(ctx context.Context, in Input) (manifest.Rendering, 
 	if err != nil {
 		return nil, err
 	}
+	// Skip the check for markers, for the first rendering, and if the layer above has the same objects.
 	if in.Trial || l.unchanged == nil || l.deploysItself() {
 		return out.visible, nil
 	}

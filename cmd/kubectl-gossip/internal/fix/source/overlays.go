@@ -22,7 +22,8 @@ type Overlay struct {
 	through *manifest.Object
 }
 
-// Target returns the name and the namespace by which the overlay's patches select a rendered object.
+// Target returns the name and the namespace by which the overlay's patches select a rendered object. It
+// undoes the renaming that follows the patches. A replaced namespace is unknown, so it is left empty.
 func (o Overlay) Target(id manifest.ObjectID) manifest.ObjectID {
 	for _, n := range slices.Backward(o.later) {
 		id.Name = strings.TrimPrefix(id.Name, yamledit.Text(n, "namePrefix"))
@@ -79,22 +80,23 @@ func PatchTarget(id manifest.ObjectID) *yaml.Node {
 	return yamledit.Strings("kind", id.Kind, "name", regexp.QuoteMeta(id.Name), "namespace", id.Namespace)
 }
 
-// findOverlays returns the overlays of the last layer, the innermost first.
+// findOverlays returns the overlays of the last layer, the innermost first. An overlay is a place for a new
+// patch. Its field "later" lists the specs that may rename an object after that patch.
 func (s *Source) findOverlays() []Overlay {
-	var deployer []*yaml.Node
+	var deployerSpec []*yaml.Node
 	if d := s.layer.deployer; d != nil {
-		deployer = append(deployer, yamledit.Get(d.Root, "spec"))
+		deployerSpec = append(deployerSpec, yamledit.Get(d.Root, "spec"))
 	}
 
 	var all []Overlay
-	later := deployer
+	later := deployerSpec
 	for _, f := range slices.Backward(s.enclosingKustomizations()) {
 		at := Location{File: f}
 		later = slices.Concat([]*yaml.Node{s.Node(at, nil)}, later)
 		all = slices.Insert(all, 0, Overlay{Location: at, later: later})
 	}
 	for _, at := range s.deployerSpecs(s.layer) {
-		all = append(all, Overlay{Location: at, later: deployer})
+		all = append(all, Overlay{Location: at, later: deployerSpec})
 	}
 
 	// Several clusters may share the Flux Kustomization too.
@@ -104,7 +106,7 @@ func (s *Source) findOverlays() []Overlay {
 			above = slices.Insert(above, 0, Location{File: parent.kustomization})
 		}
 		for _, at := range above {
-			all = append(all, Overlay{Location: at, later: deployer, through: s.layer.deployer})
+			all = append(all, Overlay{Location: at, later: deployerSpec, through: s.layer.deployer})
 		}
 	}
 	return all

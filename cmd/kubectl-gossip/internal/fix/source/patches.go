@@ -130,6 +130,7 @@ func (s *Source) applyPatches(ctx context.Context, manifests string, patches *ya
 		return nil, err
 	}
 
+	// Trial keeps the output out of the cache of unchanged documents.
 	patched, err := s.runRenderer(ctx, Input{Trial: true}, installedKustomize(false).withWord(filepath.Dir(path)))
 	if err != nil {
 		return nil, fmt.Errorf("applying the post-renderer: %w", err)

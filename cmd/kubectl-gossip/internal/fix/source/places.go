@@ -67,7 +67,9 @@ func newReleasePatch(r *release, overlay Overlay, target manifest.ObjectID) Loca
 	return overlay.NewPatch(overlay.File.Text, PatchTarget(target), encoded).Below(r.valuesPath)
 }
 
-// placesBehindValuesFrom returns the environment's sources of a release's valuesFrom, the last one first.
+// placesBehindValuesFrom returns the environment's sources of a release's valuesFrom, the last one first. It
+// also updates the scopes of their files, depending on whether other releases use the same ConfigMap or
+// Secret.
 func (s *Source) placesBehindValuesFrom(r *release) []Location {
 	var all []Location
 	for _, from := range r.valuesFrom {
@@ -131,6 +133,7 @@ func (s *Source) findData(id manifest.ObjectID) []dataEntry {
 		}
 	}
 
+	// The best match is the longest written name that is a part of the rendered name.
 	longest := ""
 	for _, name := range slices.Sorted(maps.Keys(byName)) {
 		if strings.Contains(id.Name, name) && len(name) > len(longest) {

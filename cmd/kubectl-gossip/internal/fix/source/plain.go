@@ -26,6 +26,7 @@ func (s *Source) openPlain(path string) (*layer, error) {
 	for _, p := range paths {
 		f, err := s.addFile(p, Shared)
 		if errors.Is(err, errTooLarge) && len(paths) > 1 {
+			// Keep the file as invalid, so that checkPlain warns about it instead of failing.
 			f = &File{Path: p, Name: displayName(p), isParsed: true, invalid: errTooLarge}
 		} else if err != nil {
 			return nil, err
@@ -41,6 +42,8 @@ func (s *Source) plainLayer(path string, files []*File) *layer {
 		var all []*yaml.Node
 		for _, f := range files {
 			documents, err := s.parseFile(f, in.Changes)
+			// Only an edited file must parse. The function checkPlain reports files that were invalid
+			// before.
 			if _, changed := in.Changes[f]; changed && err != nil {
 				return nil, fmt.Errorf("%s: %w", f.Name, err)
 			}
@@ -51,7 +54,8 @@ func (s *Source) plainLayer(path string, files []*File) *layer {
 	return &layer{path: path, files: files, build: build}
 }
 
-// checkPlain returns an error if the files of a layer without a kustomization are not plain manifests.
+// checkPlain returns an error if the files of a layer without a kustomization are not plain manifests. If
+// there are several files, an invalid file only adds a warning.
 func (s *Source) checkPlain(l *layer) error {
 	if l.kustomization != nil {
 		return nil

@@ -50,6 +50,7 @@ func (s *Source) protectFiles(ctx context.Context) {
 		switch root := rootOf[dir]; {
 		case strings.Contains(f.Text, "ENC[") && sopsMetadata.MatchString(f.Text):
 			f.Protected = "is encrypted with SOPS"
+		// flux bootstrap writes gotk-components.yaml.
 		case generatedHeader.MatchString(header), filepath.Base(f.Path) == "gotk-components.yaml":
 			f.markGenerated()
 		case s.isOutside(f):

@@ -130,6 +130,8 @@ func readReferences(ctx context.Context, path string) *references {
 		}
 	}
 
+	// scanFile has only collected the Flux Kustomizations, because their paths may depend on artifacts that
+	// other files define.
 	for _, ref := range r.deployers {
 		r.addDeployer(ref)
 	}
@@ -168,6 +170,8 @@ func (r *references) scanFile(path string) {
 func (r *references) addFile(path, text string) {
 	documents, err := yamledit.Parse(text)
 	if slices.ContainsFunc(manifest.Read(documents), isDeployer) {
+		// A Flux Kustomization may be in a file named kustomization.yaml. From now on, isKustomization is
+		// false for that file.
 		r.namesakes[path] = r.isKustomization(path)
 	}
 
@@ -230,7 +234,8 @@ func (r *references) walkFiles(ctx context.Context) []string {
 	return all
 }
 
-// add records a reference to a file or a directory, if that path exists.
+// add records a reference to a file or a directory, if that path exists. A deployed path with placeholders
+// is recorded as a pattern.
 func (r *references) add(path string, ref reference) {
 	if !ref.route.isByKustomize() && placeholder.MatchString(path) {
 		r.addComputed(path, ref)
@@ -251,8 +256,9 @@ func (r *references) add(path string, ref reference) {
 	}
 }
 
-// addLink records a link to a file, or to a directory beside the link. Links to other directories
-// are a way to include them, and the references that pass through those links are recorded.
+// addLink records a symbolic link as a further user of its target, if the target is a file or a directory
+// beside the link. A link to any other directory is only a way to include that directory, so it counts only
+// through the references that pass through the link.
 func (r *references) addLink(path string) {
 	target, err := filepath.EvalSymlinks(path)
 	if err != nil {
@@ -280,7 +286,7 @@ func (r *references) addKustomization(path string, root *yaml.Node) {
 	for _, p := range patchesIn(root) {
 		routes[filepath.Join(dir, p.path)] = patching
 	}
-	delete(routes, dir)
+	delete(routes, dir) // An empty name, such as the path of an inline patch, yields the directory itself.
 
 	for target, route := range routes {
 		r.add(target, reference{from: path, route: route, kustomization: root, dir: dir})
@@ -329,9 +335,9 @@ func (r *references) addObject(path string, root *yaml.Node) {
 	}
 }
 
-// addApplication records the directories and the values files in the spec of an Application. They get
-// the routes manifests and values, respectively.
-func (r *references) addApplication(path, application string, spec *yaml.Node, manifests, values route) {
+// addApplication records the directories and the values files in the spec of an Application. The path is the
+// file that defines the Application.
+func (r *references) addApplication(path, application string, spec *yaml.Node, dirRoute, valuesRoute route) {
 	sources := append(yamledit.Items(yamledit.Get(spec, "sources")), yamledit.Get(spec, "source"))
 	for _, source := range sources {
 		dir := filepath.Join(r.root, yamledit.Text(source, "path"))
@@ -341,7 +347,7 @@ func (r *references) addApplication(path, application string, spec *yaml.Node, m
 		} else {
 			r.addDeployed(dir, reference{
 				from:          path,
-				route:         manifests,
+				route:         dirRoute,
 				kustomization: yamledit.Get(source, "kustomize"),
 				dir:           dir,
 				recursive:     yamledit.Text(source, "directory", "recurse") == "true",
@@ -361,7 +367,7 @@ func (r *references) addApplication(path, application string, spec *yaml.Node, m
 				files = append(files, filepath.Join(dir, name))
 			}
 		}
-		r.addValues(reference{from: path, name: application, route: values}, "", files)
+		r.addValues(reference{from: path, name: application, route: valuesRoute}, "", files)
 	}
 }
 

@@ -105,13 +105,14 @@ func (s *Source) openRelease(ctx context.Context, r *release) error {
 	}
 	s.ForcesNamespace = false // The release has taken the namespace.
 
-	h := s.Helm
+	h := s.Helm // set by openChart
 	h.OwnValues = places
 	h.releaseValues = r.values
 	if err := h.addReleaseFiles(ctx, r); err != nil {
 		return err
 	}
 
+	// addReleaseFiles has added the files that it could not find to r.missing.
 	h.Incomplete = strings.Join(r.missing, ", ")
 	if h.Incomplete != "" {
 		s.Warnings = append(s.Warnings, fmt.Sprintf("%s was rendered without %s.", r.id.Name, h.Incomplete))
@@ -161,6 +162,7 @@ func (s *Source) releaseCommand(r *release) (command, error) {
 	return c, nil
 }
 
+// sameNamespace reports whether two namespaces may be the same. An empty namespace matches any namespace.
 func sameNamespace(a, b string) bool { return a == b || a == "" || b == "" }
 
 // releaseStep yields the release for each rendering.
@@ -171,7 +173,8 @@ type releaseStep struct {
 	usesPlaceholders bool
 }
 
-// afterChanges returns the release after the changes.
+// afterChanges returns the release after the changes. Except in a trial with markers, it fails if the
+// changes also affect another release, workload or Flux Kustomization.
 func (r *releaseStep) afterChanges(ctx context.Context, in Input) (*release, error) {
 	s := r.source
 	out, err := s.layer.render(ctx, Input{Changes: in.Changes, Trial: in.Trial})

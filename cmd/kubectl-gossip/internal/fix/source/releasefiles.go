@@ -9,7 +9,9 @@ import (
 	"strings"
 )
 
-// addReleaseFiles adds the files that a release lists to the command.
+// addReleaseFiles adds the files that a release lists to the command. It appends the files that it can't
+// find to r.missing. A file is decisive if no missing values can override it, and no other rendered release
+// lists it.
 func (h *Helm) addReleaseFiles(ctx context.Context, r *release) error {
 	s := h.source
 	chart := cmp.Or(r.chart.directory, h.directory, h.chart)
@@ -21,6 +23,7 @@ func (h *Helm) addReleaseFiles(ctx context.Context, r *release) error {
 	}
 
 	roots := keep([]string{s.references.root, repositoryRoot(chart)}, func(dir string) bool { return dir != "" })
+	// So far, r.missing lists only items of valuesFrom, which take precedence over all files.
 	lacksLaterValues := len(r.missing) > 0
 	for _, file := range r.valuesFiles {
 		switch paths, isAbsent := file.find(chart, roots); {
@@ -119,6 +122,8 @@ func (h *Helm) chooseReleaseFiles() {
 	})
 
 	for i, f := range files {
+		// Two signs suggest that a file belongs to this environment: it comes last, and it is not generic.
+		// Both are required, unless the index of references can reveal the file's other users.
 		isLast := i == len(files)-1
 		isGeneric := f.InChart || hasCommonName(f)
 		isIndexed := slices.ContainsFunc(s.references.usesOf(f.Path), s.isRendered)

@@ -21,7 +21,8 @@ type origin struct {
 	release *release
 }
 
-// findOrigin returns the part of the environment that yields the workload.
+// findOrigin returns the part of the environment that yields the workload. If there is no candidate, it
+// returns the environment's own layer.
 func (s *Source) findOrigin(ctx context.Context) (origin, error) {
 	start := s.environment.layer
 	wantsRelease := s.spec.Chart != "" || s.spec.Release != ""
@@ -101,6 +102,8 @@ func (s *Source) exploreLayer(ctx context.Context, l *layer) (all []origin, fail
 	return all, failures
 }
 
+// releaseOrigins returns an origin for each release among the objects. An Application that seems to deploy
+// plain manifests counts only with --chart.
 func (s *Source) releaseOrigins(l *layer, objects, visible manifest.Rendering) []origin {
 	var all []origin
 	for _, r := range s.releasesIn(objects, visible) {
@@ -158,6 +161,7 @@ func (s *Source) narrowReleases(found []origin) []origin {
 	affinity := func(o origin) int { return o.release.affinity(s.spec.Workload) }
 	best := slices.MaxFunc(found, func(a, b origin) int { return cmp.Compare(affinity(a), affinity(b)) })
 	return keep(found, func(o origin) bool {
+		// A workload's name can't tell clusters apart, so keep the same chart in other clusters too.
 		isInOtherCluster := o.release.chart.name == best.release.chart.name && o.release.cluster != best.release.cluster
 		return isInOtherCluster || affinity(o) == affinity(best)
 	})
@@ -232,6 +236,7 @@ func listOrigins(origins, all []origin) string {
 // narrowToRelease returns the file of the workload's release, if a directory is a collection of
 // environments or of Kustomize directories. Otherwise, it returns the directory.
 func (s *Source) narrowToRelease(dir string) (string, error) {
+	// A directory that a single Flux Kustomization deploys is one environment.
 	if users := s.references.toDirectory[dir]; len(users) == 1 && users[0].route == deployedByFlux {
 		return dir, nil
 	}
@@ -246,7 +251,7 @@ func (s *Source) narrowToRelease(dir string) (string, error) {
 		all = append(all, s.releaseOrigins(&layer{path: f.Path}, s.objectsIn(f), objects)...)
 	}
 
-	whole.unchanged = &output{objects: objects}
+	whole.unchanged = &output{objects: objects} // hasWorkload reads this output.
 	isOneEnvironment := s.checkPlainDirectory(whole) == nil && !hasDuplicates(objects)
 	isDefinedDirectly := s.spec.Chart == "" && s.hasWorkload(whole)
 	if len(all) == 0 || isOneEnvironment || isDefinedDirectly {

@@ -44,6 +44,7 @@ func (s *Source) markSharedFiles() {
 	}
 }
 
+// shareWith marks the file as shared and records its users. Without users, the scope stays as it is.
 func (f *File) shareWith(users []reference) {
 	for _, ref := range users {
 		f.Scope = Shared
@@ -53,7 +54,8 @@ func (f *File) shareWith(users []reference) {
 	f.UsedBy = slices.Compact(f.UsedBy)
 }
 
-// findComputedUser returns a file with a computed path that may lead to the given file, or "".
+// findComputedUser returns a file with a computed path that may lead to the given file, or "". A computed
+// path has variables or comes from a template, so it is known only as a pattern.
 func (s *Source) findComputedUser(path string) string {
 	paths := []string{path}
 	for _, ref := range s.references.allUsers(path) {
@@ -100,13 +102,14 @@ func (s *Source) isRendered(ref reference) bool {
 	dir, _ := filepath.EvalSymlinks(ref.dir) // The index has only paths that exist.
 	for l := range s.layer.upward {
 		if l.deployer != nil && l.path == dir && slices.Contains(l.parent.files, f) {
-			return !l.hasTwin
+			return !l.hasTwin // A second Flux Kustomization for the same path is another environment.
 		}
 	}
 	return false
 }
 
-// otherUsers returns the references through which other environments use one of the source's files.
+// otherUsers returns the references through which other environments use one of the source's files. The map
+// caches the results by path.
 func (s *Source) otherUsers(path string, known map[string][]reference) []reference {
 	if others, ok := known[path]; ok {
 		return others
@@ -124,6 +127,7 @@ func (s *Source) otherUsers(path string, known map[string][]reference) []referen
 		}
 	}
 
+	// A single chain of users above the user's own path is the same environment, so only a fork counts.
 	if !isIncluded && s.isEntry(path) {
 		_, others = s.followUsers(path)
 	}
@@ -153,6 +157,7 @@ func (s *Source) followUsers(path string) (chain, fork []reference) {
 		}
 
 		ref := refs[0]
+		// A later values file that is not among the inputs means that the release is another environment.
 		isOverridden := slices.ContainsFunc(ref.later, func(path string) bool { return s.byPath[path] == nil })
 		isBase := ref.route.isByKustomize() && !isDeployed && isOtherEnvironment(ref, path)
 		if ref.route == duplicated || isOverridden || isBase {
@@ -195,9 +200,9 @@ func isOtherEnvironment(ref reference, path string) bool {
 	userStage := stageOf(relativeName(dir, ref.dir))
 
 	switch {
-	case isInside(dir, ref.dir):
+	case isInside(dir, ref.dir): // such as prod, which includes prod/web
 		return false
-	case filepath.Dir(dir) == filepath.Dir(ref.dir):
+	case filepath.Dir(dir) == filepath.Dir(ref.dir): // such as prod, which includes ../base
 		return true
 	case fileStage != "" && userStage != "":
 		return fileStage != userStage
@@ -215,7 +220,8 @@ func hasAnyField(ref reference, keys ...string) bool {
 
 var stageName = regexp.MustCompile(`(?:^|[^a-z])(production|prod|prd|staging|stage|stg|development|dev|testing|test|qa|uat|preprod)(?:[^a-z]|$)`)
 
-// stageOf returns an abbreviation of the deployment stage in a path, or "".
+// stageOf returns an abbreviation of the deployment stage in a path, or "". Synonyms get the same
+// abbreviation, such as "pr" for production, prod and prd.
 func stageOf(path string) string {
 	match := stageName.FindStringSubmatch(strings.ToLower(path))
 	if match == nil {

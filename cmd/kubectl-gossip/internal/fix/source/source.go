@@ -221,7 +221,7 @@ func (s *Source) open(ctx context.Context) (err error) {
 		return err
 	}
 	s.layer = found.layer
-	if s.Helm == nil {
+	if s.Helm == nil { // At this point, only a Helm command has set s.Helm.
 		s.adoptFiles()
 		s.adoptNamespace()
 		s.markVariables()
@@ -236,7 +236,7 @@ func (s *Source) open(ctx context.Context) (err error) {
 	return cmp.Or(s.restrictFiles(ctx), ctx.Err())
 }
 
-// restrictFiles decides which files may change.
+// restrictFiles decides which files may change. If --file selects a file, all other files become protected.
 func (s *Source) restrictFiles(ctx context.Context) error {
 	s.protectFiles(ctx)
 	named, err := s.namedFile()
@@ -249,6 +249,7 @@ func (s *Source) restrictFiles(ctx context.Context) error {
 	}
 	s.markSharedFiles()
 	if s.Helm != nil {
+		// markSharedFiles may have changed scopes, so put the environment's own files first.
 		slices.SortStableFunc(s.Helm.OwnValues, func(a, b Location) int { return cmp.Compare(a.File.Scope, b.File.Scope) })
 	}
 
@@ -288,7 +289,8 @@ func errUnsafeCommand(name string) error {
 	return fmt.Errorf("cannot run %q: the command runs several times with marker values, so it must be helm template, kustomize build or kubectl kustomize", name)
 }
 
-// Render returns the rendered documents.
+// Render returns the rendered documents. Except in a trial with markers, it fails if the changes affect a
+// release or a Flux Kustomization whose workloads are not rendered.
 func (s *Source) Render(ctx context.Context, in Input) ([]*yaml.Node, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err

@@ -64,7 +64,7 @@ func (h *Helm) chooseValuesFile(ctx context.Context, named *File) {
 	case slices.Contains(h.valuesFiles, named):
 		own = named
 	case h.release != nil:
-		h.chooseReleaseFiles()
+		h.chooseReleaseFiles() // This call updates h.OwnValues itself.
 	case named != nil && named != h.defaultsFile():
 		return // The file holds no values of this chart.
 	case named != nil, h.command.flagValues("--values") == nil:
@@ -131,6 +131,7 @@ func (h *Helm) lastPlainFile(ctx context.Context) *File {
 	lastPlain := plain[len(plain)-1]
 	isGeneric := hasCommonName(lastPlain) || lastPlain.InChart
 	onlySecretsAreOwn := lastPlain != last && (isGeneric || h.isNarrower(last, lastPlain))
+	// The last file is protected in this case, so it is never edited, but can explain the refusal.
 	if onlySecretsAreOwn {
 		return last
 	}

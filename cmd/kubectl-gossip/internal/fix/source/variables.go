@@ -109,7 +109,7 @@ func (v variables) substituteLine(line string) string {
 		case distrustsDefault, strings.Contains(line, unknownVariable(name)):
 			return unknownVariable(name), true
 		}
-		return "", true
+		return "", true // The empty value selects the default, as in ${NAME:=default}.
 	})
 	if err != nil {
 		return line
@@ -117,7 +117,8 @@ func (v variables) substituteLine(line string) string {
 	return substituted
 }
 
-// markVariables marks the places behind substituteFrom.
+// markVariables records which parts of the files define the ConfigMaps and Secrets that a Flux Kustomization
+// lists in substituteFrom.
 func (s *Source) markVariables() {
 	for l := range s.layer.upward {
 		if l.deployer == nil {

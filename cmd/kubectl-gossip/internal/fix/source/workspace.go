@@ -72,6 +72,7 @@ func (w *workspace) copyLinks(path string) (string, error) {
 		return target, nil
 	}
 
+	// Handle the links among the parent directories first. Then only the last element can be a link.
 	dir, err := w.copyLinks(filepath.Dir(path))
 	if err != nil {
 		return "", err
@@ -91,7 +92,7 @@ func (w *workspace) copyLinks(path string) (string, error) {
 }
 
 // add copies a file or a directory, and returns the real paths of the files that it copied. The
-// filter for the entries of directories may be nil.
+// filter for the entries of directories may be nil. A path that was copied before is skipped.
 func (w *workspace) add(ctx context.Context, path string, skip func(string, fs.DirEntry) bool) ([]string, error) {
 	path, err := w.copyLinks(path)
 	if err != nil || w.copied[path] || path == w.root {
@@ -153,11 +154,12 @@ func (w *workspace) copyDirectory(ctx context.Context, dir string, skip func(str
 	return all, nil
 }
 
-func createFile(path string, content io.Reader, mode fs.FileMode) error {
+// createFile writes a file and creates its directories. A new file gets the mode 0600 plus extraMode.
+func createFile(path string, content io.Reader, extraMode fs.FileMode) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}
-	out, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, mode|0o600)
+	out, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, extraMode|0o600)
 	if err != nil {
 		return err
 	}

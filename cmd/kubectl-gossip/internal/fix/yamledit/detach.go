@@ -22,7 +22,7 @@ func Detach(text string, document int, path Path) string {
 // candidate for a replacement keeps all values, it returns the original text.
 func detachInStream(text string, document int, path Path) string {
 	body := strings.TrimPrefix(text, byteOrderMark)
-	mark := text[:len(text)-len(body)]
+	bom := text[:len(text)-len(body)]
 	haveSameValues := func(a, b *yaml.Node) bool { return equal(Copy(a), Copy(b)) }
 
 	for {
@@ -34,7 +34,7 @@ func detachInStream(text string, document int, path Path) string {
 		e := editor{lines: splitLines(body), layout: layoutOf(body, roots)}
 		attempts := e.detach(position{node: roots[document]}, path)
 		if attempts == nil {
-			return mark + body
+			return bom + body
 		}
 
 		i := slices.IndexFunc(attempts, func(attempt string) bool {

@@ -67,6 +67,7 @@ func Split(text string) []Part {
 
 // Document returns the root of one document of a text, or nil if that document is absent or invalid.
 func Document(text string, document int) *yaml.Node {
+	// Parse only the document's part. If the text can't be split, all documents are in one part.
 	if parts := Split(text); document < len(parts) {
 		text = parts[document].In(text)
 		document = 0
@@ -77,9 +78,11 @@ func Document(text string, document int) *yaml.Node {
 	return nil
 }
 
-// inDocument applies an edit to the part of a text that holds a document.
+// inDocument applies an edit to the part of a text that holds a document. The edit receives that part, and
+// the document's index within it.
 func inDocument(text string, document int, edit func(text string, document int) (string, error)) (string, error) {
 	parts := Split(text)
+	// Either the text can't be split, or the document does not exist. The edit must check the index.
 	if document < 0 || document >= len(parts) {
 		return edit(text, document)
 	}

@@ -69,7 +69,8 @@ func (l lines) startsLine(n *yaml.Node) bool {
 	return strings.TrimLeft(l.text[lineStart:l.offset(n)], " \t") == ""
 }
 
-// lineBreak returns the line ending that is used at a line.
+// lineBreak returns the line ending of line i. If that line has none, or a Unicode one, the nearest earlier
+// line decides.
 func (l lines) lineBreak(i int) string {
 	for ; i >= 0; i-- {
 		ending := l.text[l.all[i].end:l.all[i].next]

@@ -25,15 +25,17 @@ func Set(text string, document int, path Path, value *yaml.Node) (string, error)
 	})
 }
 
-// setInStream is like Set, but it parses all documents of the text at once.
+// setInStream sets a value at a path in one document, and returns the new text. It parses all documents of
+// the text at once.
 func setInStream(text string, document int, path Path, value *yaml.Node) (string, error) {
 	body := strings.TrimPrefix(text, byteOrderMark)
-	mark := text[:len(text)-len(body)]
+	bom := text[:len(text)-len(body)]
 	roots, err := parseStream(body)
 	if err != nil {
 		return "", err
 	}
 	if len(roots) == 0 {
+		// Treat a text without documents as a null document at the end, after any comments.
 		roots = []*yaml.Node{{Kind: yaml.ScalarNode, Tag: "!!null", Line: len(body) + 1}}
 	}
 	if document < 0 || document >= len(roots) {
@@ -50,7 +52,7 @@ func setInStream(text string, document int, path Path, value *yaml.Node) (string
 	// attempt that parses to that tree.
 	for _, attempt := range attempts {
 		if got, err := parseStream(attempt); err == nil && slices.EqualFunc(got, roots, equal) {
-			return mark + attempt, nil
+			return bom + attempt, nil
 		}
 	}
 	return "", fmt.Errorf("the layout of the file does not allow setting %s without changing other values", path)
@@ -166,7 +168,8 @@ func (e editor) appendChild(at position, path Path, value *yaml.Node) ([]string,
 	return attempts, nil
 }
 
-// replaceScalar replaces a scalar, or an alias of a scalar.
+// replaceScalar replaces a scalar, or an alias of a scalar. It returns the edited text as the only
+// candidate, and updates the parsed tree, against which the caller checks that text.
 func (e editor) replaceScalar(at position, value *yaml.Node) ([]string, error) {
 	n := at.node
 	if resolveAlias(n).Kind != yaml.ScalarNode || value.Kind != yaml.ScalarNode {
@@ -202,7 +205,8 @@ func (e editor) replaceScalar(at position, value *yaml.Node) ([]string, error) {
 
 var emptyValue = regexp.MustCompile(`^(?:\{\s*\}|\[\s*\]|null|Null|NULL|~)`)
 
-// fillEmpty replaces an empty value (null, {} or []) with the given value.
+// fillEmpty replaces an empty value (null, {} or []) with the given value. It returns the candidate texts,
+// and updates the parsed tree.
 func (e editor) fillEmpty(at position, value *yaml.Node) []string {
 	attempts := e.proposeFills(at, value)
 
@@ -261,7 +265,7 @@ func (e editor) locateEmptyValue(n *yaml.Node) (from, to int) {
 }
 
 // appendBlock appends entries to a mapping, or items to a list. The mapping or list must be in
-// block style.
+// block style. The result holds candidate texts, the most likely one first.
 func (e editor) appendBlock(n, added *yaml.Node) []string {
 	isMapping := n.Kind == yaml.MappingNode
 	last := n.Content[len(n.Content)-1]
@@ -285,7 +289,8 @@ func (e editor) appendBlock(n, added *yaml.Node) []string {
 	// Also try later positions, because a literal block may continue with blank lines and with
 	// lines that look like comments. The last attempt appends to the text, because a new literal
 	// block needs a final line break.
-	for more := end + 1; more < min(end+20, len(e.all)); more++ {
+	const lookaheadLines = 20
+	for more := end + 1; more < min(end+lookaheadLines, len(e.all)); more++ {
 		attempts = append(attempts, e.insertAfter(more, block))
 	}
 	return append(attempts, e.text+e.lineBreak(i)+block)

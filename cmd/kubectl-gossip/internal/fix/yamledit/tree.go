@@ -50,6 +50,7 @@ func (p Part) Parse(text string) ([]*yaml.Node, error) {
 		_, located := parseStream(p.paddedText(text))
 		return nil, locateEncoding(p.paddedText(text), cmp.Or(located, err))
 	}
+	// An empty part after a separator counts as a document, so that later documents keep their indexes.
 	if len(roots) == 0 && p.From > 0 {
 		roots = []*yaml.Node{{Kind: yaml.ScalarNode, Tag: "!!null"}}
 	}
