@@ -44,7 +44,7 @@ func Identify(path string) (id Identity, owner string) {
 		}
 
 		switch {
-		case isPod && isContainer:
+		case isPod && isContainer: // one name holds both: <pod slice>:<runtime>:<container ID>
 			pod.Kind = KindContainer
 			pod.ContainerID = containerID
 			return pod, path[:end]
@@ -52,7 +52,7 @@ func Identify(path string) (id Identity, owner string) {
 			id = pod
 			owner = path[:end]
 		case name == "kubepods":
-			qos = QoSGuaranteed
+			qos = QoSGuaranteed // Guaranteed pods have no directory for their QoS class
 		case qos != "" && (name == string(QoSBurstable) || name == string(QoSBestEffort)):
 			qos = QoS(name)
 		case id.Kind == KindContainer || inMonitor: // the outermost container or monitor takes precedence
@@ -104,7 +104,8 @@ func parsePodSlice(name string) (pod Identity, ok bool) {
 }
 
 // parsePodDirectory parses pod<uid>, the name used by the kubelet's cgroupfs driver. If the path has no
-// kubepods directory, as when only a subtree is mounted, the UID must be a UUID or a config hash.
+// kubepods directory (qos is empty), as when only a subtree is mounted, the UID must be a UUID or a config
+// hash.
 func parsePodDirectory(name string, qos QoS) (pod Identity, ok bool) {
 	uid, ok := strings.CutPrefix(name, "pod")
 	if !ok || !isUID(uid) {

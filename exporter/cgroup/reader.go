@@ -113,13 +113,13 @@ type openFile struct {
 }
 
 func newReader(m Mounts, sysfs string) *Reader {
-	files := unix.Rlimit{Cur: 1024} // fallback in case Getrlimit fails
-	_ = unix.Getrlimit(unix.RLIMIT_NOFILE, &files)
+	fileLimit := unix.Rlimit{Cur: 1024} // fallback in case Getrlimit fails
+	_ = unix.Getrlimit(unix.RLIMIT_NOFILE, &fileLimit)
 
 	return &Reader{
 		mounts:       m,
 		sysfs:        sysfs,
-		maxOpen:      int(min(files.Cur/2, 16384)),
+		maxOpen:      int(min(fileLimit.Cur/2, 16384)),
 		keepAllBelow: 512,
 		gone:         make(chan string, 64),
 		buf:          make([]byte, bufferSize),
@@ -188,7 +188,8 @@ func (r *Reader) CPUTime(g Group) (CPUStat, error) {
 	return files.storeResult(stat)
 }
 
-// readUsage reads the one file that has the CPU time.
+// readUsage reads the one file that has the CPU time. On cgroup v2 that file is cpu.stat, so the result
+// has the throttling counters too. An error is stored in s.err.
 func (s *fileSet) readUsage() CPUStat {
 	stat := CPUStat{At: time.Now()}
 	if s.reader.mounts.Version == 1 {
@@ -252,6 +253,7 @@ func (s *fileSet) isIdle(current CPUStat) bool {
 	sameUsage := current.HasUsage && s.last.HasUsage && current.Usage == s.last.Usage
 	samePeriods := current.Periods == s.last.Periods && current.Throttled == s.last.Throttled
 
+	// A reading of the usage alone has no periods to compare.
 	return settled && recent && sameUsage && (samePeriods || !current.HasBandwidth)
 }
 
@@ -391,7 +393,8 @@ func (s *fileSet) drop() {
 	s.closeDirs()
 }
 
-// lockFiles locks the Reader and returns the cgroup's files. The caller must unlock r.mu.
+// lockFiles locks the Reader and returns the cgroup's files. The caller must unlock r.mu. The error of
+// earlier reads is cleared. If g.ID is 0, any cgroup at g.Path matches.
 func (r *Reader) lockFiles(g Group) *fileSet {
 	r.mu.Lock()
 	s := r.sets[g.Path]
@@ -410,8 +413,9 @@ func (r *Reader) lockFiles(g Group) *fileSet {
 	return s
 }
 
-// parseFile reads a file and passes its content to the given parser. It returns false if the file does
-// not exist or an error has occurred.
+// parseFile reads a file and passes its content to the given parser. It returns false if the file does not
+// exist or an error has occurred. An error is stored in s.err. If the cgroup was removed, parseFile also
+// drops the set and notifies the Tree.
 func (s *fileSet) parseFile(kind fileKind, parser func([]byte) error) bool {
 	if s.err != nil {
 		return false

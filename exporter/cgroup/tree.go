@@ -338,6 +338,7 @@ func (t *Tree) addSubtree(parent *node, name string, id ID) {
 
 	var ownerPath string
 	n.identity, ownerPath = Identify(n.path)
+	// Find the owner among n and its ancestors. If ownerPath is empty, the owner ends up nil.
 	n.owner = n
 	for n.owner != nil && n.owner.path != ownerPath {
 		n.owner = n.owner.parent
@@ -354,7 +355,7 @@ func (t *Tree) addSubtree(parent *node, name string, id ID) {
 	}
 	t.mu.Unlock()
 
-	// Watch the directory before listing it, so that no change is missed in between.
+	// scanSubtree watches the directory before listing it, so that no change is missed in between.
 	t.scanSubtree(n)
 }
 
@@ -393,6 +394,8 @@ func (t *Tree) scanSubtree(n *node) {
 // walk compares the whole tree with the file system.
 func (t *Tree) walk() {
 	start := time.Now()
+	// The scan retries all missing watches. If a watch fails again, the scan sets missingWatches and
+	// warned.
 	t.missingWatches = t.noInotify
 	t.scanSubtree(t.root)
 	if t.warned && !t.missingWatches {
@@ -485,7 +488,8 @@ func (t *Tree) qualifiesOwner(n *node) bool {
 	return n == n.owner && t.hasQuota(n)
 }
 
-// recordOwner records the owner of n and of all cgroups below it, once the owner has become a Group.
+// recordOwner records the owner of n and of all cgroups below it, once the owner has become a Group. The
+// caller must hold t.mu.
 func (t *Tree) recordOwner(n, owner *node) {
 	if n.owner == owner {
 		t.owners[n.id] = owner.id
@@ -498,11 +502,14 @@ func (t *Tree) recordOwner(n, owner *node) {
 // unwatchWrites stops watching for writes to n's files, which do not matter once n's owner is a Group.
 func (t *Tree) unwatchWrites(n *node) {
 	if n.wd != 0 {
-		_, _ = t.notifier.addWatch(t.directoryOf(n), false) // this fails for a removed directory, which has no watch anyway
+		// Adding the watch again replaces its mask. This fails for a removed directory, which has no watch anyway.
+		const reportWrites = false
+		_, _ = t.notifier.addWatch(t.directoryOf(n), reportWrites)
 	}
 }
 
-// handleWrite handles a write to one of the files in n's directory.
+// handleWrite handles a write to one of the files in n's directory. Only files that show a new process or
+// quota matter, because either can make n's owner a Group.
 func (t *Tree) handleWrite(n *node, file string) {
 	switch file {
 	case "cgroup.procs", "tasks", "cgroup.threads", "cgroup.events", "cpu.max", "cpu.cfs_quota_us":

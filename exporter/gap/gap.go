@@ -182,7 +182,7 @@ func (s Series) busiestSecond(w Window, used time.Duration) (float64, bool) {
 	}
 
 	trySecondFrom(w.From)
-	trySecondFrom(w.To)
+	trySecondFrom(w.To) // clamped to the window's last second
 	for _, p := range s.Points {
 		if p.At >= w.From && p.At <= w.To {
 			trySecondFrom(p.At)

@@ -108,7 +108,7 @@ func (b *block) decodeSteps() iter.Seq[step] {
 			}
 
 			s.requests = decodeRequests(next)
-			for range next() {
+			for range next() { // the number of neighbors
 				neighbor := b.names[next()]
 				s.behind = append(s.behind, sampler.Culprit{Neighbour: neighbor, Time: nextDuration()})
 			}

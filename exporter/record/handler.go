@@ -108,7 +108,8 @@ func parseQuery(values url.Values) (Query, *event.Problem) {
 
 // parseTime parses a time in the formats of Prometheus's API.
 func parseTime(text string) (time.Time, error) {
-	if s, err := strconv.ParseFloat(text, 64); err == nil && s >= 0 && s < 1e11 {
+	const maxUnixSeconds = 1e11 // in the year 5138
+	if s, err := strconv.ParseFloat(text, 64); err == nil && s >= 0 && s < maxUnixSeconds {
 		whole, part := math.Modf(s)
 		return time.Unix(int64(whole), int64(part*1e9)), nil
 	}

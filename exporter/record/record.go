@@ -100,6 +100,7 @@ func (r *Recorder) Observe(snap *sampler.Snapshot) {
 		r.dropBefore(snap.At.Add(-event.RecordKept))
 	}
 
+	// dropBefore advances r.covered[0].Start, so each round drops later blocks.
 	for r.bytes > maxBytes {
 		r.dropBefore(r.covered[0].Start.Add(blockLength))
 	}
@@ -227,6 +228,7 @@ func (r *Recorder) closeStep(c *container, at time.Time, behind []sampler.Culpri
 	}
 
 	c.oneSecond = interval{begin: at, base: c.last}
+	// Begin the next ten seconds, and mark where their one-second steps will start in the block.
 	if c.tenSeconds.begin.IsZero() {
 		c.tenSeconds = c.oneSecond
 		c.delayed = false
@@ -237,8 +239,8 @@ func (r *Recorder) closeStep(c *container, at time.Time, behind []sampler.Culpri
 	}
 }
 
-// blockFor returns the block that a step belongs in. A new block begins only at the start of a
-// ten-second step.
+// blockFor returns the block that a step belongs in. A new block begins only at the start of a ten-second
+// step, because closeStep can merge one-second steps only within one block.
 func (r *Recorder) blockFor(c *container, start time.Time) *block {
 	if n := len(c.blocks); n > 0 {
 		last := c.blocks[n-1]
@@ -261,7 +263,8 @@ func (r *Recorder) blockFor(c *container, start time.Time) *block {
 	return b
 }
 
-// dropBefore drops blocks that ended before the given time.
+// dropBefore drops blocks that ended before the given time. It also drops ended containers that have no
+// blocks left, and removes the earlier time from r.covered.
 func (r *Recorder) dropBefore(before time.Time) {
 	for id, c := range r.containers {
 		expired := 0
@@ -331,13 +334,15 @@ func (c *container) updateLimits(sample *sampler.Container, at time.Time) {
 		about.Earlier = about.Earlier[max(0, len(about.Earlier)-maxEarlier):]
 	}
 
+	// The runtime may still be setting a new container's limits, which must not count as a change.
 	if at.Sub(sample.Group.Seen) >= settlingTime {
 		c.knowsCPULimit = c.knowsCPULimit || sample.Limit != nil
 		c.knowsMemoryLimit = c.knowsMemoryLimit || sample.Memory.Stat != nil
 	}
 }
 
-// noteThrottledByPod notes that the pod's quota throttled the container in the second before a sample.
+// noteThrottledByPod notes that the pod's quota throttled the container in the second before a sample. It
+// extends the last time span if that span is recent, and otherwise begins a new span.
 func (c *container) noteThrottledByPod(at time.Time) {
 	const maxSpans = 8
 
@@ -414,6 +419,7 @@ func (r *Recorder) Record(q Query) event.Record {
 	for _, c := range found {
 		record := c.about
 		record.Steps = c.selectSteps(&q)
+		// A query without a namespace asks for the whole node, so its result is not capped.
 		hasRoom := q.Namespace == "" || len(out.Containers) < event.MaxRecordContainers
 		if hasRoom && len(record.Steps) > 0 {
 			record.QuotaUse = c.quotaUse.Between(q.Start, q.End)
@@ -444,6 +450,8 @@ func (c *container) selectSteps(q *Query) []event.RecordedStep {
 				continue
 			}
 
+			// Merge only if that brings the length closer to q.Step, and both steps measured the same
+			// fields.
 			isTooShort := merged.length > 0 && merged.length+s.length/2 < q.Step
 			isAdjacent := s.start.Sub(merged.end()) < time.Second
 			if isTooShort && isAdjacent && merged.has == s.has {

@@ -76,7 +76,7 @@ func countersOf(s *sampler.Container) (c counters) {
 	}
 
 	if p := s.Memory.Pressure; p != nil {
-		if p.Memory.HasSome {
+		if p.Memory.HasSome { // PSI replaces the reclaim time that was set above
 			c.set(memoryStall, p.Memory.Some.Seconds())
 		}
 		if p.IO.HasSome {
@@ -121,8 +121,8 @@ type step struct {
 
 func (s *step) end() time.Time { return s.start.Add(s.length) }
 
-// stepUntil returns the increase of the counters since the start of the interval. It returns false
-// if the interval is empty or its start is unknown.
+// stepUntil returns the increase of the counters since the start of the interval. It returns false if the
+// interval is empty, lasted a minute or longer, or has no known start.
 func (i *interval) stepUntil(at time.Time, last *counters) (step, bool) {
 	length := at.Sub(i.begin)
 	if i.begin.IsZero() || length <= 0 || length >= time.Minute {

@@ -32,10 +32,11 @@ func (s *Sampler) readCPU(st *state, now time.Time, ran bool) (cgroup.CPUStat, e
 	return cpu, err
 }
 
-// countCPU returns a group's CPU counters and avoids reading files where it can. For an idle group,
-// it reads no file. For an unthrottled group, it reads the files only in every tenth sample (the
-// constant slowEvery), because the demand probe counts the same CPU time. The probe does not trace a
-// group without a limit, so for such a group countCPU reads only the usage file.
+// countCPU returns a group's CPU counters and avoids reading files where it can. For an idle group, it
+// reads no file. For an unthrottled group, it reads the files only in every tenth sample (the constant
+// slowEvery), because the demand probe counts the same CPU time. The probe does not trace a group without
+// a limit, so for such a group countCPU reads only the usage file. A full read also replaces st.lastRead,
+// the baseline for extrapolation.
 func (s *Sampler) countCPU(st *state, now time.Time, ran bool) (cgroup.CPUStat, error) {
 	g := st.out.Group
 	last := &st.lastRead

@@ -60,7 +60,7 @@ func (s *Sampler) addThrottledIntervals(periods map[uint64][]trace.Period) {
 // the limit last changed.
 func (s *Sampler) boundDelays() {
 	attached := s.isAttached(bpf.ProbeDemand)
-	ofPods := map[string]delay.Intervals{}
+	intervalsByPodUID := map[string]delay.Intervals{}
 	for _, st := range s.groups {
 		d := &st.delay
 		if !attached || !st.out.Group.Gone.IsZero() {
@@ -75,13 +75,13 @@ func (s *Sampler) boundDelays() {
 
 		d.intervals.Expire(s.delayWindowStart(st))
 		if st.out.Group.Kind == cgroup.KindPod && len(d.intervals) > 0 {
-			ofPods[st.out.Group.PodUID] = d.intervals
+			intervalsByPodUID[st.out.Group.PodUID] = d.intervals
 		}
 	}
 
 	for _, st := range s.groups {
 		if st.delay.observedSince > 0 && st.shown && !st.isHiddenPod(s.shownPods) {
-			s.boundDelay(st, ofPods[st.out.Group.PodUID])
+			s.boundDelay(st, intervalsByPodUID[st.out.Group.PodUID])
 		}
 	}
 }

@@ -74,6 +74,7 @@ func (s *Sampler) countEffective(st *state, cpu cgroup.CPUStat) {
 	}
 
 	// Without throttling by the pod's quota, the container's own counters are already complete.
+	// Otherwise e.total holds what those counters lack, as accumulated by measureGrowth.
 	if e.total.throttled >= 1 || e.total.time > 0 {
 		cpu.Throttled += uint64(e.total.throttled)
 		cpu.ThrottledTime += e.total.time
@@ -81,8 +82,9 @@ func (s *Sampler) countEffective(st *state, cpu cgroup.CPUStat) {
 	}
 }
 
-// measureGrowth returns the growth of a group's counters since their last reading, with the
-// throttling by the pod's quota.
+// measureGrowth returns the growth of a group's counters since their last reading, with the throttling by
+// the pod's quota. For a container in a pod, it also updates st.effective: the field total gains the
+// throttling that cpu.stat lacks, and the field recent is a sum with exponential decay.
 func (s *Sampler) measureGrowth(st *state, cpu cgroup.CPUStat) growth {
 	e := &st.effective
 	g := growth{
@@ -121,16 +123,16 @@ func (s *Sampler) addPodsPart(st *state, cpu cgroup.CPUStat, g *growth) {
 	e := &st.effective
 
 	threadsThrottled := g.time
-	measured := cpu.Hierarchical
-	if waits := s.runqueueWaitOf(st); !measured && waits != nil { // before Linux 6.6
+	knowsThreadTime := cpu.Hierarchical
+	if waits := s.runqueueWaitOf(st); !knowsThreadTime && waits != nil { // before Linux 6.6
 		threadsThrottled = waits.Throttled - e.waited
-		measured = true
+		knowsThreadTime = true
 		e.waited = waits.Throttled
 	}
 
 	isFirstReading := e.pod.At.IsZero()
 	mayHaveBeenThrottled := g.used != 0
-	if measured {
+	if knowsThreadTime {
 		mayHaveBeenThrottled = threadsThrottled > 0
 	}
 	if !isFirstReading && !mayHaveBeenThrottled {
@@ -150,7 +152,7 @@ func (s *Sampler) addPodsPart(st *state, cpu cgroup.CPUStat, g *growth) {
 	}
 
 	part := min(1, 2*threadsThrottled.Seconds()/podTime.Seconds())
-	if !measured {
+	if !knowsThreadTime {
 		if st.quiet { // nothing shows whether its threads were among the throttled threads
 			return
 		}
@@ -166,6 +168,7 @@ func (s *Sampler) addPodsPart(st *state, cpu cgroup.CPUStat, g *growth) {
 	// Run-queue waits are summed over threads, so they can exceed the time that the quotas counted.
 	missing := max(min(threadsThrottled, podTime)-g.time, 0)
 	g.time += missing
+	// Accumulate only what the container's cpu.stat lacks.
 	e.total.add(growth{throttled: g.throttled - g.own, time: missing})
 }
 

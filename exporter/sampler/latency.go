@@ -61,6 +61,9 @@ func (s *Sampler) judgeLatencies() {
 	}
 }
 
+// judgeLatency adds this sample's requests to a server's window. Whenever a slot of the window is
+// complete, it updates Container.Latency and Container.RequestsHarmed. A changed limit restarts the
+// window.
 func (s *Sampler) judgeLatency(st *state) {
 	out := &st.out
 	cpu := out.EffectiveCPU()
@@ -87,14 +90,17 @@ func (s *Sampler) judgeLatency(st *state) {
 	out.RequestsHarmed = w.showsHarm(out.Latency, out.RequestsHarmed)
 }
 
+// closeSlot stores the unfinished slot, drops expired slots, and begins the next slot. bound is
+// Container.DelayLowerBound, and throttledPeriods is cumulative.
 func (w *latencyWindow) closeSlot(now time.Duration, bound *time.Duration, throttledPeriods uint64) {
 	slots := slices.DeleteFunc(w.slots, func(s latencySlot) bool { return now-s.began > delay.Window })
 	slots = append(slots, latencySlot{w.began, w.requests.Recorded(), bound, throttledPeriods > w.throttledBefore})
 	*w = latencyWindow{slots: slots, began: now, throttledBefore: throttledPeriods}
 }
 
-// summarize returns nil if health checks and scrapes can explain the requests.
-func (w *latencyWindow) summarize(healthChecksPerSecond float64, harmed bool) *Latency {
+// summarize adds up the requests of all slots, and takes the median of their lower bounds. It returns nil
+// if health checks and scrapes can explain the requests.
+func (w *latencyWindow) summarize(healthChecksPerSecond float64, alreadyHarmed bool) *Latency {
 	var tally delay.Tally
 	var bounds []time.Duration
 	for _, slot := range w.slots {
@@ -105,7 +111,7 @@ func (w *latencyWindow) summarize(healthChecksPerSecond float64, harmed bool) *L
 	}
 
 	requests := tally.Requests()
-	if !delay.IsServer(requests, healthChecksPerSecond, harmed) {
+	if !delay.IsServer(requests, healthChecksPerSecond, alreadyHarmed) {
 		return nil
 	}
 
@@ -117,7 +123,9 @@ func (w *latencyWindow) summarize(healthChecksPerSecond float64, harmed bool) *L
 	return l
 }
 
-func (w *latencyWindow) showsHarm(l *Latency, harmed bool) bool {
+// showsHarm reports whether the limit repeatedly delays requests by a harmful amount. If harm was already
+// reported, the thresholds are lower, so that the result does not flap.
+func (w *latencyWindow) showsHarm(l *Latency, alreadyHarmed bool) bool {
 	throttledSlots := 0
 	for _, slot := range w.slots {
 		if slot.throttled {
@@ -125,11 +133,11 @@ func (w *latencyWindow) showsHarm(l *Latency, harmed bool) bool {
 		}
 	}
 	if len(w.slots) < minSlots {
-		return harmed && throttledSlots > 0 // a new limit that still throttles has yet to prove itself
+		return alreadyHarmed && throttledSlots > 0 // a new limit that still throttles has yet to prove itself
 	}
 
-	_, harmful := l.Evidence().Harm(harmed)
-	recurs := harmed || throttledSlots >= minThrottledSlots
+	_, harmful := l.Evidence().Harm(alreadyHarmed)
+	recurs := alreadyHarmed || throttledSlots >= minThrottledSlots
 	return harmful && recurs
 }
 
@@ -150,6 +158,7 @@ func (c *Container) isDelayedMoreThan(other *Container) bool {
 	if c.RequestsHarmed != other.RequestsHarmed {
 		return c.RequestsHarmed
 	}
+	// Only the delays are compared. Harm's argument affects only its second result.
 	own, _ := c.Latency.Evidence().Harm(false)
 	others, _ := other.Latency.Evidence().Harm(false)
 	return other.Latency == nil || own.Seconds > others.Seconds

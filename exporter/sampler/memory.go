@@ -50,16 +50,17 @@ func (s *Sampler) readOrSkipMemory(st *state, now time.Time) {
 func (s *Sampler) readSkippedMemory(st *state, now time.Time) {
 	if st.memorySkipped {
 		st.memorySkipped = false
-		st.ran = true
+		st.ran = true            // readMemory skips a group that has not run
 		st.out.Memory.Stat = nil // an earlier reading is outdated
 		s.readMemory(st, now)
 	}
 }
 
-// readMemory reads the memory files of a live group if the group has run. An error affects only the
-// values from the file that failed. For an idle group, readMemory reads only the pressure files,
-// and only while the pressure keeps growing. That is enough because a task that waits for a disk
-// uses no CPU, but it must run before it can start waiting.
+// readMemory reads the memory files of a live group if the group has run. An error affects only the values
+// from the file that failed. For an idle group, readMemory reads only the pressure files, and only while
+// the pressure keeps growing. That is enough because a task that waits for a disk uses no CPU, but it must
+// run before it can start waiting. It consumes the flag st.ran. st.allocated remembers that flag while the
+// memory files are skipped.
 func (s *Sampler) readMemory(st *state, now time.Time) {
 	ran := st.ran
 	st.ran = false
@@ -116,7 +117,7 @@ func (s *Sampler) readPressure(st *state, ran bool) {
 	p, err := s.Tree.Pressure(st.out.Group)
 	current := valueAfterRead(s, st, readerPressure, last, p, err)
 	st.out.Memory.Pressure = current
-	st.stalled = ran || current != last
+	st.stalled = ran || current != last // an unchanged value keeps its pointer
 
 	st.waiting = false
 	if current != nil && last != nil {
@@ -177,8 +178,9 @@ func (s *Sampler) carryOverKills(st *state, elapsed time.Duration) {
 	s.leftKills[name] = oomTotal{OOMKills: addKills(earlier, *kills), seen: elapsed}
 }
 
-// sumKills returns the OOM kills for each container name, summed over the present and removed
-// cgroups with that name. Names without kills are absent.
+// sumKills returns the OOM kills for each container name, summed over the present and removed cgroups with
+// that name. Names without kills are absent. s.leftKills holds the kills of removed cgroups. sumKills also
+// deletes the entries whose name has been unused for keepKillsFor.
 func (s *Sampler) sumKills(containers []*Container, elapsed time.Duration) map[reported.Key]bpf.OOMKills {
 	sums := make(map[reported.Key]bpf.OOMKills)
 	for _, c := range containers {

@@ -107,6 +107,7 @@ type neighbour struct {
 // addWait records that a neighbor made the container wait for the duration d. If the neighbor is not
 // listed by name, the time is added to OtherNeighbour, so that no total ever decreases.
 func (n *neighbours) addWait(who Neighbour, d time.Duration) {
+	// The two catch-all entries are always listed.
 	if n.all == nil {
 		n.all = map[Neighbour]*neighbour{
 			{Container: OtherNeighbour}: {listed: true},
@@ -129,7 +130,8 @@ func (n *neighbours) addWait(who Neighbour, d time.Duration) {
 	entry.total += d
 }
 
-// chooseCulprits chooses which neighbors are listed by name.
+// chooseCulprits chooses which neighbors are listed by name. It ranks them by their recent run time, which
+// decays exponentially. A neighbor's total restarts at 0 when the neighbor enters or leaves the list.
 func (n *neighbours) chooseCulprits(now time.Duration) {
 	fade := 1.0
 	if n.rankedAt > 0 {
@@ -196,16 +198,16 @@ func (s *Sampler) readNeighbours() {
 		st.out.Behind = nil
 	}
 
-	for id, runTimes := range raw {
-		st := s.ownerOf(id)
+	for waiterID, runTimes := range raw {
+		st := s.ownerOf(waiterID)
 		if st == nil || st.ended {
 			continue
 		}
 
-		for other, d := range runTimes {
-			who := s.neighborName(other)
+		for neighborID, d := range runTimes {
+			who := s.neighborName(neighborID)
 			st.neighbours.addWait(who, d)
-			*s.waitCounterFor(other, st) += d
+			*s.waitCounterFor(neighborID, st) += d
 			if d >= notableWait {
 				st.out.addBehind(who, d)
 			}
@@ -233,18 +235,19 @@ func (c *Container) addBehind(who Neighbour, d time.Duration) {
 	c.Behind = c.Behind[:min(len(c.Behind), maxCulprits)]
 }
 
-// waitCounterFor returns the counter of the waiting container st for the cgroup with the given ID.
-func (s *Sampler) waitCounterFor(id uint64, st *state) *time.Duration {
+// waitCounterFor returns the field of st's WaitGroups that counts the time that st waited for a neighbor's
+// cgroup.
+func (s *Sampler) waitCounterFor(neighborID uint64, st *state) *time.Duration {
 	groups := &st.out.WaitedForGroups
 
 	// The tree lists all pods, but not all services: cgroup v1 hides the processes of other PID namespaces.
-	owner, listed := s.Tree.Owner(cgroup.ID(id))
+	owner, listed := s.Tree.Owner(cgroup.ID(neighborID))
 	neighbor := s.groups[owner]
 
 	switch {
-	case id == bpf.OtherGroups:
+	case neighborID == bpf.OtherGroups:
 		return &groups.Unknown
-	case id == bpf.NodeGroup, !listed:
+	case neighborID == bpf.NodeGroup, !listed:
 		return &groups.System
 	case neighbor == nil:
 		return &groups.Unknown

@@ -54,6 +54,8 @@ func (s *Sampler) withNested(periods map[uint64][]trace.Period) map[uint64][]tra
 		}
 
 		lastOwn := own[len(own)-1]
+		// If one cgroup's last period began about half a period or more after the other's, its match has
+		// not been read yet.
 		halfPeriod := lastNested.Length / 2
 		switch {
 		case lastNested.Start-lastOwn.Start >= halfPeriod:

@@ -36,7 +36,7 @@ func (s *Sampler) joinNetwork(st *state) {
 func (n Network) Since(earlier Network) (Network, bool) {
 	sameContainer := n.HasOverflows == earlier.HasOverflows
 	before := asCounters(&earlier.Network)
-	counters := asCounters(&n.Network)
+	counters := asCounters(&n.Network) // shares n's memory, so the loop turns n into the growth
 	for i := range counters {
 		sameContainer = sameContainer && counters[i] >= before[i]
 		counters[i] -= min(before[i], counters[i])
@@ -67,7 +67,7 @@ func (n *Network) LossesByReason() map[string]uint64 {
 	return losses
 }
 
-// Losses returns the number of dropped and missed packets.
+// Losses returns the number of drops that count as packet loss.
 func (n *Network) Losses() (sum uint64) {
 	for _, count := range n.LossesByReason() {
 		sum += count

@@ -54,9 +54,9 @@ func (s *Sampler) linkPods(groups []cgroup.Group) []*state {
 	return order
 }
 
-// assignLimits decides for a pod whose limit is responsible for each container's throttling. The
-// containers must have been read and named. If the pod has no containers, as during the back-off of
-// a crash loop, the last decision stays.
+// assignLimits decides for each container of the pod st whether the container's limit or the pod's limit
+// causes its throttling. The containers must have been read and named. If the pod has no containers, as
+// during the back-off of a crash loop, the last decision stays.
 func (st *state) assignLimits() {
 	members := slices.DeleteFunc(st.members, func(member *state) bool { return !member.shown }) // the sandbox
 	st.members = members
@@ -83,6 +83,7 @@ func (st *state) assignLimits() {
 		member.quiet = member.asSharer().Quiet(st.busiest.asSharer())
 		c.Inherits = pod.PodLevel && st.passesLimitTo(member)
 
+		// The container's own quota explains at most a quarter of its throttled periods.
 		mostlyByPod := member.asSharer().Affected() && recent.own <= recent.throttled/4
 		hasBothLimits := pod.PodLevel && !c.Inherits
 		c.ByPod = mostlyByPod && (member.quiet || hasBothLimits)
@@ -100,6 +101,8 @@ func (st *state) assignLimits() {
 	}
 }
 
+// asSharer returns a container's recent usage and throttle ratio, by which the containers that share a
+// pod's quota are compared.
 func (st *state) asSharer() limit.Sharer {
 	recent := &st.effective.recent
 	return limit.Sharer{Usage: recent.used, Throttled: recent.throttled / max(recent.periods, 1)}
@@ -133,6 +136,7 @@ func (st *state) passesLimitTo(member *state) bool {
 	if member.named {
 		return !member.hasSpecLimit
 	}
+	// The container's spec is unknown, so compare the quotas.
 	cores, _ := st.out.LimitCores()
 	own, limited := member.out.LimitCores()
 	return !limited || event.SameLimit(own, cores)

@@ -57,7 +57,7 @@ func (s *Sampler) joinNames(st *state, now time.Time) bool {
 		}
 	}
 
-	if st.named {
+	if st.named { // in this sample or in an earlier sample
 		return true
 	}
 	if _, ok := s.Pods.ByPodUID(g.PodUID); ok {
@@ -66,6 +66,7 @@ func (s *Sampler) joinNames(st *state, now time.Time) bool {
 
 	out.Container = pathName(g)
 	out.PodUID = g.PodUID
+	// A container of an unknown pod stays hidden for a while, because its name may still arrive.
 	return g.PodUID == "" || now.Sub(g.Seen) > nameGrace
 }
 
@@ -149,7 +150,8 @@ func (p podGroups) chooseShown(groups []*Container) []*Container {
 }
 
 // keepNewestPerName sorts the containers by name and keeps one container for each name. For a restarted
-// container, it keeps the new cgroup and drops the removed cgroup.
+// container, it keeps the new cgroup and drops the removed cgroup. The new container inherits the signal
+// that killed its predecessor.
 func keepNewestPerName(containers []*Container) []*Container {
 	removed := func(c *Container) int {
 		if c.Group.Gone.IsZero() {

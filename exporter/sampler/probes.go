@@ -47,8 +47,8 @@ type probeTotals struct {
 }
 
 func newProbeTotals() (all probeTotals) {
-	register := func(probe bpf.Probe, none []uint64) *totals {
-		all.totals = append(all.totals, newTotals(probe, none))
+	register := func(probe bpf.Probe, zeroTotal []uint64) *totals {
+		all.totals = append(all.totals, newTotals(probe, zeroTotal))
 		return all.totals[len(all.totals)-1]
 	}
 
@@ -96,7 +96,7 @@ func (s *Sampler) readProbes() (unowned int) {
 	addAll(s, s.network, s.splitNodeCounts)
 	s.readSecurity()
 	addAll(s, s.requests, s.Tracer.Requests)
-	s.chargedAt = time.Time{}
+	s.chargedAt = time.Time{} // stays zero unless the demand probe can be read
 	s.readSignals()
 	if periods, err := s.Tracer.Demand(); s.checkProbeRead(readerOf(bpf.ProbeDemand), err) {
 		s.chargedAt = s.Clock.Now()
@@ -104,6 +104,7 @@ func (s *Sampler) readProbes() (unowned int) {
 		s.readThreadSamples()
 	}
 
+	// While adding the entries above, each total has noted the IDs that are stale or have no owner.
 	var forget []uint64
 	for _, t := range s.totals {
 		forget = append(forget, t.forget...)
@@ -211,7 +212,7 @@ func (s *Sampler) joinProbeTotals(st *state) {
 	s.joinNetwork(st)
 	st.out.SignalsTraced = s.isAttached(bpf.ProbeKill)
 	st.out.Requests = fromCounters[bpf.Requests](s.totalOf(s.requests, id))
-	if !st.hasTaskGroup() {
+	if !st.hasTaskGroup() { // the probes count this cgroup's events for an ancestor
 		st.out.Syscalls = nil
 		st.out.Durations = nil
 		st.out.Runqueue = nil
@@ -231,6 +232,6 @@ func (s *Sampler) joinProbeTotals(st *state) {
 	s.joinMemory(st)
 	s.joinSecurity(st)
 	if _, limited := st.out.LimitCores(); limited && st.out.Denied == nil && s.isAttached(bpf.ProbeDemand) {
-		st.out.Denied = &bpf.Histogram{}
+		st.out.Denied = &bpf.Histogram{} // empty means "never throttled", whereas nil means "not measured"
 	}
 }

@@ -54,6 +54,7 @@ func (s *Sampler) readThreadSamples() {
 	}
 }
 
+// addThreadSample adds a sample to the container's QuotaUse. The sample's times are relative to boot.
 func (st *state) addThreadSample(sample *bpf.ThreadSample, boot time.Time) {
 	period := st.findPeriod(sample)
 	if period == nil {
@@ -63,7 +64,7 @@ func (st *state) addThreadSample(sample *bpf.ThreadSample, boot time.Time) {
 	// In a shared PID namespace, only the start time distinguishes the entrypoint from a later command.
 	startIsKnown := st.named && !st.started.IsZero()
 	if !startIsKnown || boot.Add(sample.Entered).Before(st.started.Add(startPrecision)) {
-		sample.Entered = 0
+		sample.Entered = 0 // count the thread as the container's own, not as a command from outside
 	}
 
 	if st.out.QuotaUse == nil {
@@ -73,8 +74,8 @@ func (st *state) addThreadSample(sample *bpf.ThreadSample, boot time.Time) {
 	period.Add(st.out.QuotaUse, sample, boot.Add(sample.At))
 }
 
-// findPeriod returns the open period of a sample's quota. It returns nil unless that quota is the
-// limit of the container or of its pod.
+// findPeriod returns the open period of a sample's quota. It returns nil unless that quota is the limit of
+// the container or of its pod. sample.Limited is the ID of the cgroup that has the quota.
 func (st *state) findPeriod(sample *bpf.ThreadSample) *quotause.Period {
 	if sample.Limited == uint64(st.out.Group.ID) {
 		return &st.quota.own
@@ -83,6 +84,7 @@ func (st *state) findPeriod(sample *bpf.ThreadSample) *quotause.Period {
 		return &st.pod.quota.own
 	}
 
+	// crun repeats the container's limit on a nested cgroup, which has its own periods.
 	limit := st.out.Limit
 	repeatsLimit := limit != nil && limit.Rounds(cgroup.CPULimit{Quota: sample.Quota, Period: limit.Period})
 	if sample.Limited != sample.Cgroup || !repeatsLimit {

@@ -9,7 +9,7 @@ import (
 )
 
 // joinReported sets a group's reported usage. It then splits the gap between the demand and the reported
-// usage into parts.
+// usage into parts. It also sets the throttling of the trailing window.
 func (s *Sampler) joinReported(st *state, now time.Time, elapsed time.Duration) {
 	if len(st.Points) == 0 {
 		return
@@ -66,8 +66,8 @@ func (st *state) reportedBy(r Reporter) (reported.Usage, bool) {
 	return sum, ok
 }
 
-// computeGap computes the gap over the window of the preferred report. The gap stays the same until the
-// next report.
+// computeGap computes the gap between demand and reported usage over the window of the first usable report
+// in st.out.Reported. The gap stays the same until the next report.
 func (st *state) computeGap(s *Sampler, now time.Time, elapsed time.Duration) {
 	previousGap := st.out.Gap
 	previousReport := st.gapReport

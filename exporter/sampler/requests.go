@@ -37,7 +37,7 @@ type requestCounts struct {
 }
 
 func countsOf(r *bpf.Requests) requestCounts {
-	all := r.Slower(0)
+	all := r.Slower(0) // the sum of all buckets
 	return requestCounts{
 		Delayed: Delayed{Requests: all.Count, Throttled: r.Throttled, Delay: all.Throttled},
 		skipped: r.Skipped,
@@ -54,6 +54,8 @@ func (c requestCounts) increaseSince(first requestCounts) requestCounts {
 	return c
 }
 
+// reasonToWithhold returns "" if the probe skipped few enough requests. Otherwise it returns the more
+// common reason for skipping: held responses, such as long polls, or multiplexed connections.
 func (c requestCounts) reasonToWithhold() string {
 	switch {
 	case float64(c.skipped) <= delay.MaxSkippedShare*float64(c.Requests+c.skipped):
@@ -80,7 +82,8 @@ type requestReading struct {
 	requestCounts
 }
 
-// addReading adds a reading and returns the requests of the trailing window.
+// addReading adds a reading and returns the requests of the trailing window. It stores about ten readings
+// per window. The oldest stored reading is the baseline.
 func (r *requestState) addReading(reading requestReading, window time.Duration) requestCounts {
 	for len(r.readings) > 1 && r.readings[1].at <= reading.at-window {
 		r.readings = r.readings[1:]
@@ -94,9 +97,9 @@ func (r *requestState) addReading(reading requestReading, window time.Duration) 
 // totalsToPublish takes the probe's totals and returns the totals to publish. While the request
 // metrics are withheld, measured requests count as skipped. Otherwise these requests would appear
 // in the counters once the metrics are published again.
-func (r *requestState) totalsToPublish(raw *bpf.Requests, withheld string) *bpf.Requests {
-	unchanged := raw == r.raw
-	neverWithheld := withheld == "" && r.published == r.raw
+func (r *requestState) totalsToPublish(raw *bpf.Requests, withholdReason string) *bpf.Requests {
+	unchanged := raw == r.raw // totals keep their pointer until they grow
+	neverWithheld := withholdReason == "" && r.published == r.raw
 
 	switch {
 	case unchanged:
@@ -104,22 +107,23 @@ func (r *requestState) totalsToPublish(raw *bpf.Requests, withheld string) *bpf.
 	case neverWithheld:
 		r.published = raw
 	default:
-		r.published = r.addGrowth(raw, withheld)
+		r.published = r.addGrowth(raw, withholdReason)
 	}
 
 	r.raw = raw
 	return r.published
 }
 
-// addGrowth returns a copy of the published totals, plus the growth of the probe's totals.
-func (r *requestState) addGrowth(raw *bpf.Requests, withheld string) *bpf.Requests {
+// addGrowth returns a copy of the published totals, plus the growth of the probe's totals. If there is a
+// reason to withhold the metrics, all new requests count as skipped.
+func (r *requestState) addGrowth(raw *bpf.Requests, withholdReason string) *bpf.Requests {
 	var before, next bpf.Requests
 	if r.raw != nil {
 		before = *r.raw
 		next = *r.published
 	}
 
-	if withheld == "" {
+	if withholdReason == "" {
 		old := asCounters(&before)
 		sums := asCounters(&next)
 		for i, n := range asCounters(raw) {
@@ -131,7 +135,7 @@ func (r *requestState) addGrowth(raw *bpf.Requests, withheld string) *bpf.Reques
 	added := countsOf(raw).increaseSince(countsOf(&before))
 	next.Skipped += added.skipped + added.Requests
 	next.Held += added.held
-	if withheld == event.RequestsHeld {
+	if withholdReason == event.RequestsHeld {
 		next.Held += added.Requests
 	}
 	return &next

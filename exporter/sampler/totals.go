@@ -58,8 +58,9 @@ func newTotals(probe bpf.Probe, none []uint64) *totals {
 }
 
 // addEntry processes one entry of the BPF map. It does not retain the given slice. If the entry has no
-// owner yet, its counts are added once an owner is found. No events are therefore lost if a
-// container's cgroup is discovered late.
+// owner yet, its counts are added once an owner is found. No events are therefore lost if a container's
+// cgroup is discovered late. An entry without an owner is counted in t.unowned. A stale entry is queued in
+// t.forget, for deletion from the BPF map.
 func (t *totals) addEntry(id uint64, values []uint64, ownerOf func(cgroup.ID) (cgroup.ID, bool)) {
 	r := t.readings[id]
 	if r == nil {

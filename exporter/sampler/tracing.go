@@ -49,13 +49,14 @@ type starvation struct {
 // needed because waits are summed over threads: if 20 threads queue for one CPU, each short run of
 // another process counts 20 times.
 func (w *starvation) updateWaits(current WaitGroups, passed, window time.Duration) bool {
+	// Both sums decay exponentially, with the window as the time constant.
 	fade := math.Exp(-passed.Seconds() / window.Seconds())
 	w.own = fade*w.own + max(0, current.Own-w.last.Own).Seconds()
 	w.others = fade*w.others + max(0, current.Pods+current.System-w.last.Pods-w.last.System).Seconds()
 	w.last = current
 
 	waitsNoticeably := w.others >= window.Seconds()/100
-	causedByOthers := 4*w.others >= w.own
+	causedByOthers := 4*w.others >= w.own // the same as others/(own+others) >= 1/5
 	return waitsNoticeably && causedByOthers
 }
 
@@ -78,13 +79,14 @@ func (s *Sampler) wantsTracing(st *state, now time.Time) bool {
 		return false
 	}
 
-	// If the maps fill up, the comparisons end, so that delayed containers have room.
-	recent := compareFor
+	// A resize or a rollout may be a fix, so it is traced for a before-and-after comparison. Only changes
+	// since the probe's maps were last crowded count, so that delayed containers have room.
+	maxAge := compareFor
 	if s.tracing.crowded > 0 {
-		recent = min(recent, s.elapsed-s.tracing.crowded)
+		maxAge = min(maxAge, s.elapsed-s.tracing.crowded)
 	}
-	resized := st.limitChangedAt() > 0 && s.elapsed-st.limitChangedAt() < recent
-	rolledOut := c.Workload != nil && now.Sub(st.started) < recent
+	resized := st.limitChangedAt() > 0 && s.elapsed-st.limitChangedAt() < maxAge
+	rolledOut := c.Workload != nil && now.Sub(st.started) < maxAge
 	return resized || rolledOut
 }
 
@@ -97,7 +99,7 @@ func (s *Sampler) traceRequests(now time.Time, elapsed time.Duration) {
 	t := &s.tracing
 	attached := s.isAttached(bpf.ProbeRequests)
 	passed := elapsed - t.sampled
-	missed := t.sampled < t.gapEnd
+	wasInGap := t.sampled < t.gapEnd
 	t.sampled = elapsed
 	if slices.ContainsFunc(s.maps, isCrowdedRequestMap) {
 		t.crowded = elapsed
@@ -114,7 +116,7 @@ func (s *Sampler) traceRequests(now time.Time, elapsed time.Duration) {
 		if wanted {
 			ids = append(ids, uint64(id))
 		}
-		if wanted && missed {
+		if wanted && wasInGap {
 			st.out.RequestGaps += passed
 		}
 
@@ -137,7 +139,9 @@ func (s *Sampler) traceRequests(now time.Time, elapsed time.Duration) {
 	}
 }
 
-// withinBudget reports whether requests may be measured until the next sample.
+// withinBudget reports whether requests may be measured until the next sample. Tracing runs in turns. At
+// the end of a turn, withinBudget begins the next turn, or begins a gap without tracing if the probe ran
+// more often than tracingBudget allows.
 func (s *Sampler) withinBudget(now time.Duration) bool {
 	t := &s.tracing
 	switch {

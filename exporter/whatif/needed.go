@@ -32,12 +32,12 @@ func bucketOf(cores float64) int {
 // upperBound returns the limit, in cores, at which a bucket ends.
 func upperBound(bucket int) float64 { return math.Exp2(Lowest + float64(bucket)/(1<<Schema)) }
 
-// plus returns the sum of n and the given fraction of o.
-func (n Needed) plus(o Needed, part float64) Needed {
-	sum := Needed{Periods: make([]float64, max(len(n.Periods), len(o.Periods))), Untold: n.Untold + part*o.Untold}
+// plus returns n + weight×o. A weight of 1 gives the plain sum.
+func (n Needed) plus(o Needed, weight float64) Needed {
+	sum := Needed{Periods: make([]float64, max(len(n.Periods), len(o.Periods))), Untold: n.Untold + weight*o.Untold}
 	copy(sum.Periods, n.Periods)
 	for i, periods := range o.Periods {
-		sum.Periods[i] += part * periods
+		sum.Periods[i] += weight * periods
 	}
 	return sum
 }

@@ -58,12 +58,15 @@ type Needs struct {
 }
 
 // Add adds a completed period. Periods must be added in order.
-func (n *Needs) Add(p trace.Period, startup bool, b Bounds) { n.add(p, startup, false, b) }
+func (n *Needs) Add(p trace.Period, startup bool, b Bounds) {
+	const coarse = false
+	n.add(p, startup, coarse, b)
+}
 
-// AddPod adds a completed period of the pod's cgroup. Add the container's periods up to the same
-// time first. Kubernetes sets the sum of the containers' limits on the pod's cgroup, whose period
-// timer is offset. If that sum is higher than the container's limit, the period is scaled down to
-// the container's part of the sum.
+// AddPod adds a completed period of the pod's cgroup. Add the container's periods up to the same time
+// first. Kubernetes sets the sum of the containers' limits on the pod's cgroup, whose period timer is
+// offset. If that sum is higher than the container's limit, the period is scaled down to the container's
+// part of the sum. A period with a lower limit than the container's is ignored.
 func (n *Needs) AddPod(p trace.Period) {
 	isComparable := n.Open() && p.Length == n.own.length && p.Quota != 0 && n.own.quota != 0
 	isDuplicate := n.pod.count > 0 && p.Start < n.pod.latest+p.Length/2
@@ -116,7 +119,9 @@ func (n *Needs) AddSecond(at time.Duration, second trace.Period, periods, thrott
 		} else {
 			p.Used = (second.Used - usedThrottled) / unthrottled
 		}
-		n.add(p, startup, true, b)
+
+		const coarse = true
+		n.add(p, startup, coarse, b)
 	}
 }
 
@@ -204,7 +209,8 @@ func (n *Needs) Open() bool { return n.own.count > 0 }
 // Close ends the current window, if there is one, and adds its periods to the histograms.
 func (n *Needs) Close() {
 	if n.Open() {
-		n.closeWindow(true)
+		const complete = true
+		n.closeWindow(complete)
 	}
 }
 
@@ -214,22 +220,25 @@ func (n *Needs) End() {
 	if !n.Batch && n.own.length > 0 {
 		n.Batch = true
 		n.Windows++ // the results change even if no window is open
-		n.recommend(0)
+
+		const noTimePassed = 0
+		n.recommend(noTimePassed)
 	}
 	n.Close()
 }
 
 // closeWindow ends the current window. An incomplete window yields no prediction, because a few
 // consecutive periods are not representative.
-func (n *Needs) closeWindow(whole bool) {
+func (n *Needs) closeWindow(complete bool) {
 	o := n.takeWindow()
 	n.Windows++
 	n.addToHistograms(&o)
-	if !whole {
+	if !complete {
 		return
 	}
 
 	n.setLast(&o)
+	// If the limit has changed, pair the prediction for the new limit with the measured throttling.
 	if n.pending != nil && n.last.Periods >= minPeriods {
 		n.pending.Measured = n.last.Measured
 		n.check = n.pending
@@ -262,14 +271,15 @@ func (n *Needs) takeWindow() Observation {
 // addToHistograms counts a window's periods, either for the startup or for the time after it.
 func (n *Needs) addToHistograms(o *Observation) {
 	needed := o.Needed.rounded()
-	if o.Backlog {
+	if o.Backlog { // the demand is unknown, so the buckets go into a separate histogram
 		n.Backlog = n.Backlog.plus(needed, 1)
 		needed = Needed{Untold: float64(o.Periods)}
 	}
 
 	if n.startup {
 		n.Startup = n.Startup.plus(needed, 1)
-		n.starting.add(o, 1)
+		const noDecay = 1
+		n.starting.add(o, noDecay)
 	} else {
 		decay := math.Exp2(-float64(window) / float64(halfLife))
 		n.Running = n.Running.plus(needed, 1)

@@ -93,6 +93,7 @@ func observeInPod(ps, pod []trace.Period, union intervals, b Bounds) Observation
 	if other.recommendAlone() > o.recommendAlone() {
 		o, other = other, o
 	}
+	// The measured throttling comes from the cgroup with the higher throttle ratio.
 	if other.Measured > o.Measured {
 		o.Measured = other.Measured
 		o.Enough = o.Enough && other.Enough
@@ -104,8 +105,9 @@ func observeInPod(ps, pod []trace.Period, union intervals, b Bounds) Observation
 
 // recommendAlone returns the limit that the observation alone would lead to, in cores.
 func (o *Observation) recommendAlone() float64 {
+	const noDecay = 1
 	var p phase
-	p.add(o, 1)
+	p.add(o, noDecay)
 	return p.recommend(Target).cores
 }
 
@@ -131,6 +133,8 @@ func observeCgroup(ps, other []trace.Period, union intervals, b Bounds) Observat
 	cpus := float64(max(b.CPUs, 1))
 	rate := t.arrivalRate(length)
 	if o.Backlog {
+		// The demand is unknown. Assume that each waiting thread would keep a CPU busy, up to the largest
+		// increase that one recommendation may make.
 		busy := min(cpus, limit.BusyCPUs(t.medianWanted()/length))
 		o.granted = min(busy, limit.MaxStep(o.Cores))
 		o.uncertain = o.granted < busy
@@ -147,12 +151,13 @@ func observeCgroup(ps, other []trace.Period, union intervals, b Bounds) Observat
 	return o
 }
 
-// coverTimeBoundWork sets the fields covering, highest, wholeCores and uncertain. A recommendation needs these
+// coverTimeBoundWork allows for threads that work until a deadline, whose usage hides their demand. It
+// sets the fields covering, highest, wholeCores, parallel and uncertain. A recommendation needs these
 // fields in addition to the best estimate of the demand.
 func (o *Observation) coverTimeBoundWork(t *timeline, r replayer, demand []float64) {
 	o.covering = o.Needed
 	minThrottled := longEpisode
-	if t.queue {
+	if t.queue { // short requests cause long episodes by chance
 		minThrottled = spikeEpisode
 	}
 	maxRaised := min(r.maxUsage, limit.MaxStep(o.Cores)*r.length)
@@ -173,6 +178,8 @@ func (o *Observation) coverTimeBoundWork(t *timeline, r replayer, demand []float
 	o.wholeCores = max(o.wholeCores, threads)
 	o.parallel = threads > 1
 
+	// The result is uncertain if the limit would throttle too often with time-bounded work in short
+	// episodes too.
 	needed, _ := o.covering.Enough(Target)
 	recommended := limit.WithMargin(min(withEstimateMargin(needed, o.Measured), o.wholeCores))
 	worstCase := t.sustainedDemand(demand, shortEpisode, r.maxUsage, r.length)
@@ -185,6 +192,7 @@ func (o *Observation) plus(later *Observation) *Observation {
 	sum.Periods = o.Periods + later.Periods
 	sum.Window = o.Window + later.Window
 
+	// Measured and Mean become weighted averages.
 	earlierShareOfPeriods := float64(o.Periods) / float64(sum.Periods)
 	earlierShareOfTime := o.Window.Seconds() / sum.Window.Seconds()
 	sum.Measured += earlierShareOfPeriods * (o.Measured - later.Measured)
@@ -213,7 +221,9 @@ func Bound(cores, throttled, denied float64) float64 {
 		ThrottledPeriods: throttled * periods,
 		ThrottledSeconds: denied,
 	}
-	return counters.NextLimit(0).Cores
+
+	const unknownCPUs = 0
+	return counters.NextLimit(unknownCPUs).Cores
 }
 
 // Enough reports whether a container's limit is enough, judging from totals alone. The arguments
@@ -234,7 +244,9 @@ func (o *Observation) shareAbove(n Needed, cores float64) float64 {
 	return n.Above(cores)
 }
 
-// At predicts the throttle ratio at another limit.
+// At predicts the throttle ratio at another limit. If the ratio is too uncertain, the result has no
+// ratios, and its Outcome is KnifeEdge or Saturated. The package comment explains the rules under
+// "Predictions".
 func (o *Observation) At(cores float64) Prediction {
 	p := Prediction{Cores: cores, Outcome: KnifeEdge}
 	if o.Cores > 0 {
@@ -250,7 +262,7 @@ func (o *Observation) At(cores float64) Prediction {
 		return p
 	case o.Backlog: // the threads can't use more than their CPUs
 		high = 0
-		if cores < limit.Cover(o.granted) {
+		if cores < limit.Cover(o.granted) { // without a margin, brief throttling remains possible
 			high = maxBriefShare
 		}
 	case o.isUnstableAt(cores):

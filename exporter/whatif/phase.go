@@ -125,10 +125,10 @@ func withEstimateMargin(needed, throttled float64) float64 {
 // recommend returns the limit that throttles at most the given share of the phase's periods. If the
 // present limit keeps throttling within the budget, the result is at most the present limit plus
 // the margin for whole cores.
-func (p *phase) recommend(share float64) (r recommendation) {
-	if needed, _ := p.covering.Enough(share); needed > 0 && share < 1 {
+func (p *phase) recommend(allowedShare float64) (r recommendation) {
+	if needed, _ := p.covering.Enough(allowedShare); needed > 0 && allowedShare < 1 {
 		ceiling := p.wholeCores
-		singleThreaded := needed <= 1 && p.parallelThrottled <= share*p.periods
+		singleThreaded := needed <= 1 && p.parallelThrottled <= allowedShare*p.periods
 		if singleThreaded {
 			ceiling = min(ceiling, 1) // One unusual window must not let the margin exceed what one thread can use.
 		}
@@ -139,7 +139,9 @@ func (p *phase) recommend(share float64) (r recommendation) {
 		r = recommendation{cores: limit.WithMargin(min(needed, ceiling)), step: mostlyUncertain}
 	}
 
-	if p.backlogPeriods > share*p.periods {
+	// Periods with backlog are not in the histogram. They count only if they alone exceed the allowed
+	// share.
+	if p.backlogPeriods > allowedShare*p.periods {
 		r = r.higher(p.backlog)
 	}
 

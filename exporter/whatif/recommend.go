@@ -37,13 +37,14 @@ func (h *heldLimit) advanceClock(first, latest time.Duration) time.Duration {
 	return passed
 }
 
-// update processes a new recommendation. It lowers the held limit in only two cases. Either the
-// container has run for a day at the held limit or higher, or it has stayed within the budget for a
-// week at a lower limit.
+// update processes a new recommendation. It lowers the held limit in only two cases. Either the container
+// has run for a day at the held limit or higher, or it has stayed within the budget for a week at a lower
+// limit. present counts the periods at the current limit, and passed is the time since the previous
+// update.
 func (h *heldLimit) update(fresh recommendation, present tally, passed time.Duration) {
 	const (
-		proof            = 24 * time.Hour
-		lowerLimitFactor = 7
+		requiredProof    = 24 * time.Hour
+		lowerLimitFactor = 7 // a week counts as a day
 	)
 
 	unlimited := present.cores == 0
@@ -62,20 +63,21 @@ func (h *heldLimit) update(fresh recommendation, present tally, passed time.Dura
 	if fresh.cores == 0 {
 		return
 	}
-	if fresh.cores > h.cores || h.proven >= proof {
+	if fresh.cores > h.cores || h.proven >= requiredProof {
 		h.cores = fresh.cores
 		h.proven = 0
 	}
 	h.step = fresh.step
 }
 
-// recommend updates the recommendations after a window.
+// recommend updates the recommendations after a window. passed is the time since the previous window.
 func (n *Needs) recommend(passed time.Duration) {
 	startup := n.startupLimit()
 	running := n.applyBounds(n.running.recommend(Target))
 	fresh := running.higher(startup)
 
-	startupNeedsMore := running.cores > 0 && limit.TooLow(running.cores, startup.cores, false)
+	const hasActiveFinding = false
+	startupNeedsMore := running.cores > 0 && limit.TooLow(running.cores, startup.cores, hasActiveFinding)
 	onlyStartupIsKnown := running.cores == 0 && n.startupExceeded()
 	n.phases = Phases{Running: running.cores}
 	switch {
@@ -98,6 +100,8 @@ func (n *Needs) recommend(passed time.Duration) {
 	}
 }
 
+// startupExceeded reports whether the startup had more throttled periods than its budget allows. Briefly
+// throttled periods do not count.
 func (n *Needs) startupExceeded() bool {
 	at := n.starting.present
 	return at.throttled-at.brief > limit.StartupBudget(n.own.length)

@@ -40,7 +40,8 @@ func (c *command) group() group {
 	return group{event.QuotaExec, c.name}
 }
 
-// findCommands returns the commands of the whole history, by start time.
+// findCommands returns the commands of the whole history, by start time. It also marks the commands that
+// match an exec probe's schedule. A command with a terminal is interactive, so it is never a probe.
 func (h *History) findCommands() map[time.Duration]*command {
 	tallies := map[time.Duration][]*tally{}
 	for _, s := range h.steps {
@@ -52,25 +53,27 @@ func (h *History) findCommands() map[time.Duration]*command {
 	}
 
 	commands := map[time.Duration]*command{}
-	candidates := map[string][]*command{}
+	possibleProbes := map[string][]*command{}
 	for _, start := range slices.Sorted(maps.Keys(tallies)) {
 		c := sumCommand(tallies[start])
 		commands[start] = c
 		if !c.terminal {
-			candidates[c.name] = append(candidates[c.name], c)
+			possibleProbes[c.name] = append(possibleProbes[c.name], c)
 		}
 	}
 
-	for _, sameName := range candidates {
+	for _, sameName := range possibleProbes {
 		matchProbes(sameName, h.probes)
 	}
 
 	return commands
 }
 
+// sumCommand adds up the tallies of one command. The command is named after the program that used the most
+// CPU time. It is named runc only if no other program was sampled.
 func sumCommand(tallies []*tally) *command {
 	c := &command{start: tallies[0].entered, name: runtimeName}
-	programs := map[string]time.Duration{}
+	cpuByProgram := map[string]time.Duration{}
 	for _, t := range tallies {
 		c.cpu += t.cpu
 		c.terminal = c.terminal || t.terminal
@@ -78,8 +81,8 @@ func sumCommand(tallies []*tally) *command {
 			continue
 		}
 
-		programs[t.name] += t.cpu
-		if programs[t.name] > programs[c.name] {
+		cpuByProgram[t.name] += t.cpu
+		if cpuByProgram[t.name] > cpuByProgram[c.name] {
 			c.name = t.name
 		}
 	}
@@ -103,15 +106,16 @@ func matchProbes(commands []*command, probes []pods.ExecProbe) {
 	}
 }
 
-// shareOnSchedule returns the share of similar commands that started whole periods away from c. It
-// returns 0 if those commands are too few to show a schedule.
+// shareOnSchedule returns the share of similar commands that started whole periods away from c. It returns
+// 0 if those commands are too few to show a schedule. A command is similar unless it used far less CPU
+// time than c. The commands must be sorted by start time.
 func (c *command) shareOnSchedule(commands []*command, period time.Duration) float64 {
 	compareStart := func(other *command, start time.Duration) int { return cmp.Compare(other.start, start) }
 	first, _ := slices.BinarySearchFunc(commands, c.start-comparedPeriods*period, compareStart)
 	end, _ := slices.BinarySearchFunc(commands, c.start+comparedPeriods*period, compareStart)
 
 	var similar float64
-	var ticks []time.Duration
+	var ticks []time.Duration // for each command on schedule, its distance from c, rounded to whole periods
 	for _, other := range commands[first:end] {
 		if other.cpu*maxCostRatio < c.cpu {
 			continue

@@ -17,6 +17,8 @@ type group struct {
 	kind, name string
 }
 
+// groupOf returns the group under which a sample's CPU time is reported. s.Entered is nonzero for a
+// command from outside of the container, such as kubectl exec.
 func groupOf(s *bpf.ThreadSample) group {
 	switch {
 	case s.Entered != 0 && hasPrefix(s.Process, "runc:["):
@@ -53,7 +55,7 @@ func maskNumbers(name string) string {
 		case !inNumber:
 			return r
 		case wasInNumber:
-			return -1
+			return -1 // strings.Map drops the digit
 		}
 		return '*'
 	}, name)

@@ -63,6 +63,8 @@ func (h *History) SetProbes(probes []pods.ExecProbe) {
 	h.probes = probes
 }
 
+// addSample adds a sample to the step that contains the given time. It returns the tally of the sample's
+// source, which the caller passes to countThrottled if the period turns out to be throttled.
 func (h *History) addSample(s *bpf.ThreadSample, at time.Time) *tally {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -101,6 +103,7 @@ func (h *History) countThrottled(t *tally, cpu time.Duration) {
 	t.throttledSamples++
 }
 
+// dropOldSteps keeps the newest steps that are within both the retention time and maxTallies.
 func (h *History) dropOldSteps(now time.Time) {
 	kept := keptUnthrottled
 	if slices.ContainsFunc(h.steps, step.wasThrottled) {

@@ -115,7 +115,8 @@ func (sum *total) listLargestGroups() []event.QuotaGroup {
 	return groups
 }
 
-// listMainProbes omits a cheap probe that runs beside an expensive probe.
+// listMainProbes returns the exec probes that used over a fifth of all probes' CPU time. This omits a
+// cheap probe that runs beside an expensive probe.
 func (sum *total) listMainProbes() (names []string) {
 	for name, cpu := range sum.probes {
 		if cpu > sum.probeCPU/5 {
