@@ -68,13 +68,16 @@ func newDecoder(body []byte) (*decoder, error) {
 	return d, nil
 }
 
+// decode reads the input into v, a pointer. If an event lacks a required number, decode stores that error
+// in d.missing instead of returning it.
 func (d *decoder) decode(v any) error {
-	_, err := d.readValue(reflect.ValueOf(v).Elem(), 0)
+	const anyLength = 0
+	_, err := d.readValue(reflect.ValueOf(v).Elem(), anyLength)
 	return err
 }
 
-// readValue reads the next JSON value into v, and returns false if that value was null. The last
-// argument is the maximum number of entries in a list.
+// readValue reads the next JSON value into v, and returns false if that value was null. maxEntries limits
+// the length of a list, and 0 means no limit.
 func (d *decoder) readValue(v reflect.Value, maxEntries int) (given bool, err error) {
 	if raw, ok := v.Addr().Interface().(*json.RawMessage); ok {
 		return true, d.tokens.Decode(raw)
@@ -171,6 +174,7 @@ func setNumber(v reflect.Value, token json.Token) error {
 		}
 	}
 
+	// An integer may also be written as 3.0 or 3e0.
 	f, err := number.Float64()
 	switch {
 	case err != nil:
@@ -188,11 +192,12 @@ func setNumber(v reflect.Value, token json.Token) error {
 
 // readMap fills a map with the members of a JSON object. It skips members that are null.
 func (d *decoder) readMap(v reflect.Value) error {
+	const anyLength = 0
 	v.Set(reflect.MakeMap(v.Type()))
 
 	return d.readMembers(func(name string) error {
 		element := reflect.New(v.Type().Elem()).Elem()
-		given, err := d.readValue(element, 0)
+		given, err := d.readValue(element, anyLength)
 		if given {
 			v.SetMapIndex(reflect.ValueOf(name), element)
 		}
@@ -200,18 +205,20 @@ func (d *decoder) readMap(v reflect.Value) error {
 	})
 }
 
+// readList fills a slice from the JSON array whose first token was already read.
 func (d *decoder) readList(v reflect.Value, token json.Token, maxEntries int) error {
 	if token != json.Delim('[') {
 		return wrongKind("an array", token)
 	}
 
+	const anyLength = 0
 	v.Set(reflect.MakeSlice(v.Type(), 0, 0))
 	for d.tokens.More() {
 		if maxEntries > 0 && v.Len() == maxEntries {
 			return invalidField("", "has too many entries, at most %d are accepted", maxEntries)
 		}
 		element := reflect.New(v.Type().Elem()).Elem()
-		if _, err := d.readValue(element, 0); err != nil {
+		if _, err := d.readValue(element, anyLength); err != nil {
 			return At(indexPath(v.Len()), err)
 		}
 		v.Set(reflect.Append(v, element))
@@ -316,8 +323,8 @@ func (d *decoder) fieldsOf(t reflect.Type) []field {
 	return fields
 }
 
-// jsonName returns a field's name in JSON and whether it is optional.
-func jsonName(tag reflect.StructTag) (name string, omit, ok bool) {
+// jsonName returns a field's name in JSON and whether it is optional. ok is false if the tag has no name.
+func jsonName(tag reflect.StructTag) (name string, optional, ok bool) {
 	name, options, _ := strings.Cut(tag.Get("json"), ",")
 	return name, strings.HasPrefix(options, "omit"), name != "" && name != "-"
 }
@@ -353,11 +360,11 @@ func shortenName(name string) string {
 }
 
 // Truncate shortens a text to a number of bytes without splitting a character.
-func Truncate(s string, most int) string {
-	if len(s) <= most {
+func Truncate(s string, maxBytes int) string {
+	if len(s) <= maxBytes {
 		return s
 	}
-	return strings.ToValidUTF8(s[:most], "")
+	return strings.ToValidUTF8(s[:maxBytes], "")
 }
 
 // quoteText quotes a sender's text, escaped and truncated.
@@ -370,21 +377,22 @@ func quoteText(s string) string {
 
 // At adds a prefix to the field path in err. The prefix is a field name, an index such as [2], or
 // empty.
-func At(place string, err error) error {
+func At(prefix string, err error) error {
 	invalid, ok := errors.AsType[*InvalidError](err)
-	if !ok || place == "" {
+	if !ok || prefix == "" {
 		return err
 	}
 
 	field := invalid.Field
+	// If the path is already long, one ellipsis stands for all further prefixes.
 	if len(field) > 2*maxQuotedBytes {
 		return &InvalidError{Field: "…" + strings.TrimPrefix(field, "…"), Problem: invalid.Problem}
 	}
 
-	place = shortenName(place)
+	prefix = shortenName(prefix)
 	if field != "" && !strings.HasPrefix(field, "[") {
-		place += "."
+		prefix += "."
 	}
 
-	return &InvalidError{Field: place + field, Problem: invalid.Problem}
+	return &InvalidError{Field: prefix + field, Problem: invalid.Problem}
 }

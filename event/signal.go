@@ -194,7 +194,8 @@ func typeOf(fields map[string]json.RawMessage) (kind string, wrapped bool, err e
 	return found[0], true, nil
 }
 
-// decodeAs reads an event of a known type.
+// decodeAs fills s from an event of a known type. If the type has no struct in Signal, the event's numbers
+// are stored in s.Values.
 func (s *Signal) decodeAs(kind string, item []byte) error {
 	d, err := newDecoder(item)
 	if err != nil {
@@ -279,7 +280,8 @@ func readNumericFields(item []byte) (map[string]float64, error) {
 	return found, nil
 }
 
-// ReadValues moves the numbers in Values to the typed evidence of the signal's type.
+// ReadValues moves the numbers in Values to the typed evidence of the signal's type, such as s.CPU. It
+// encodes the numbers as JSON, and decodes them like a received event.
 func (s *Signal) ReadValues() error {
 	body, err := json.Marshal(s.Values)
 	if err != nil {
@@ -432,7 +434,7 @@ func (s Signal) Validate(now time.Time) error {
 		if !IsName(name) {
 			return invalidField(quoteText(name), "is not a valid evidence name: want a-z, 0-9 and _, at most %d bytes", MaxNameBytes)
 		}
-		if err := checkNumber(s.Values[name], "", nil); err != nil {
+		if err := checkNumber(s.Values[name], "", nil); err != nil { // Without a tag, any finite number is valid.
 			return At(name, err)
 		}
 	}
@@ -440,9 +442,10 @@ func (s Signal) Validate(now time.Time) error {
 	return nil
 }
 
-// validateEvidence checks that the evidence matches the type.
+// validateEvidence checks that the signal has no evidence of another type, and then that it has the
+// evidence that its own type requires.
 func (s Signal) validateEvidence() error {
-	isExplainedAlert := s.Type == TypeAlert && s.CPU != nil
+	isAlertWithCPUEvidence := s.Type == TypeAlert && s.CPU != nil
 	for _, part := range []struct {
 		kind, what string
 		given      bool
@@ -452,7 +455,7 @@ func (s Signal) validateEvidence() error {
 		{TypeCPUReported, "reported usage", s.Reported != nil},
 		{TypeSecurityEvent, "process", s.Process != nil && s.Type != TypeContainerRestart},
 	} {
-		if part.given && s.Type != part.kind && !isExplainedAlert {
+		if part.given && s.Type != part.kind && !isAlertWithCPUEvidence {
 			return invalidField("type", "%s has no %s", s.Type, part.what)
 		}
 	}

@@ -48,6 +48,7 @@ func checkValue(v reflect.Value, tag reflect.StructTag, now time.Time) error {
 			return invalidField("", "has %d entries, at most %.0f are accepted", v.Len(), maxEntries)
 		}
 
+		// Each element is checked like a required field, with the list's "items" as its "max".
 		elementTag := reflect.StructTag(`json:"item" is:"` + tag.Get("is") + `" max:"` + tag.Get("items") + `"`)
 		for i := range v.Len() {
 			if err := checkValue(v.Index(i), elementTag, now); err != nil {
@@ -73,6 +74,8 @@ func parseNumericTag(tag reflect.StructTag, name string) (float64, bool) {
 	return f, err == nil
 }
 
+// checkNumber checks f against the tags "above", "min" and "max". Errors print shown, which is f in its
+// original type, so that a large integer has no exponent.
 func checkNumber(f float64, tag reflect.StructTag, shown any) error {
 	if math.IsNaN(f) || math.IsInf(f, 0) {
 		return invalidField("", "is not a finite number")
@@ -108,6 +111,7 @@ func checkTime(t time.Time, tag reflect.StructTag, now time.Time) error {
 	return nil
 }
 
+// checkText checks a text against the format in its field's "is" tag.
 func checkText(text string, tag reflect.StructTag) error {
 	_, optional, _ := jsonName(tag)
 	form := tag.Get("is")
@@ -131,6 +135,7 @@ func checkText(text string, tag reflect.StructTag) error {
 	case "", "line":
 		return checkFreeText(text, tag, form == "line")
 	default:
+		// The tag lists the allowed values, such as "high|medium|low".
 		if words := strings.Split(form, "|"); !slices.Contains(words, text) {
 			return invalidField("", "want %s, got %s", strings.Join(words, ", "), quoteText(text))
 		}

@@ -43,7 +43,7 @@ func (c Cluster) checkResize(spec *corev1.PodSpec, pods Pods) *Rejection {
 		return nil
 	}
 
-	withoutDefaults := Cluster{}.defaultContainers(spec)
+	withoutDefaults := Cluster{}.defaultContainers(spec) // An empty Cluster has no LimitRanges.
 	added := Differences(withoutDefaults, c.Default(spec))
 	if len(added) == 0 {
 		return nil

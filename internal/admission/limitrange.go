@@ -51,10 +51,13 @@ type subject struct {
 	requests, limits corev1.ResourceList
 }
 
+// checkRanges returns the first reason why a LimitRange rejects the pod or one of its containers, or nil.
 func (c Cluster) checkRanges(spec *corev1.PodSpec) *Rejection {
+	const allContainers = ""
+
 	var first *Rejection
 	for _, r := range c.LimitRanges {
-		for _, s := range r.subjectsIn(spec, "") {
+		for _, s := range r.subjectsIn(spec, allContainers) {
 			for _, name := range Resources() {
 				first = cmp.Or(first, r.checkSubject(s, name))
 			}

@@ -49,11 +49,11 @@ func (c Cluster) Default(spec *corev1.PodSpec) *corev1.PodSpec {
 func (c Cluster) DefaultBefore137(spec *corev1.PodSpec, injected []string) *corev1.PodSpec {
 	result := c.defaultContainers(spec)
 	if pod := result.Resources; pod != nil && len(pod.Limits) > 0 {
-		written := Cluster{}.defaultContainers(spec)
+		beforeAdmission := Cluster{}.defaultContainers(spec)
 		isInjected := func(c corev1.Container) bool { return slices.Contains(injected, c.Name) }
-		written.Containers = slices.DeleteFunc(written.Containers, isInjected)
-		written.InitContainers = slices.DeleteFunc(written.InitContainers, isInjected)
-		pod.Requests = withDefaults(pod.Requests, ContainerRequests(written), pod.Limits)
+		beforeAdmission.Containers = slices.DeleteFunc(beforeAdmission.Containers, isInjected)
+		beforeAdmission.InitContainers = slices.DeleteFunc(beforeAdmission.InitContainers, isInjected)
+		pod.Requests = withDefaults(pod.Requests, ContainerRequests(beforeAdmission), pod.Limits)
 	}
 
 	return result
@@ -70,6 +70,7 @@ func (c Cluster) defaultContainers(spec *corev1.PodSpec) *corev1.PodSpec {
 		r.Requests = withDefaults(r.Requests, r.Limits)
 		for _, item := range c.LimitRanges {
 			if item.Type == corev1.LimitTypeContainer {
+				// The first list that has a resource supplies its value.
 				r.Limits = withDefaults(r.Limits, item.Default, item.Max)
 				r.Requests = withDefaults(r.Requests, item.DefaultRequest, item.Default, item.Max, item.Min)
 			}

@@ -17,6 +17,7 @@ func (c Cluster) checkQuotas(before, after *corev1.PodSpec, pods Pods) *Rejectio
 		}
 
 		for _, name := range Resources() {
+			// In a quota, "cpu" is short for "requests.cpu".
 			for _, key := range []corev1.ResourceName{"limits." + name, "requests." + name, name} {
 				first = cmp.Or(first, checkCompute(q, key, name, before, after, pods))
 			}
@@ -28,7 +29,8 @@ func (c Cluster) checkQuotas(before, after *corev1.PodSpec, pods Pods) *Rejectio
 	return first
 }
 
-// checkCompute checks one entry of a quota, such as limits.cpu.
+// checkCompute returns why one entry of a quota rejects the change, or nil. key is the entry, such as
+// limits.cpu, and name is its resource, such as cpu.
 func checkCompute(q *corev1.ResourceQuota, key, name corev1.ResourceName, before, after *corev1.PodSpec, pods Pods) *Rejection {
 	by := "ResourceQuota " + q.Name
 	_, specified := q.Spec.Hard[key]
@@ -69,7 +71,7 @@ func checkCompute(q *corev1.ResourceQuota, key, name corev1.ResourceName, before
 	// change lowers the quota usage, the peak is at the start.
 	needed := pods.Surge*perPod + pods.Replicas*max(0, growth)
 	if pods.Surge == 0 && growth < 0 {
-		needed = growth
+		needed = growth // An old pod is deleted first, so even the first replacement frees quota.
 	}
 
 	free := quantityToAmount(name, hard) - quantityToAmount(name, used)

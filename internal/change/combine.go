@@ -33,6 +33,7 @@ func CombineLimits(w Workload, patches []string) string {
 	return printable.Command("kubectl", "patch", w.Ref().String(), "-n", w.Namespace, "--patch", string(patch))
 }
 
+// parsePatch returns the pod spec in a result of [Change.Patch] for a workload of the given kind.
 func parsePatch(kind, text string) (spec specPatch, ok bool) {
 	var object map[string]any
 	if yaml.Unmarshal([]byte(text), &object) != nil {
@@ -52,8 +53,9 @@ func (p specPatch) setsOnlyContainerLimits() bool {
 	return !setsPodLevel && !slices.ContainsFunc(slices.Concat(p.Containers, p.InitContainers), setsRequest)
 }
 
-// mergeContainers keeps the order of the template, because the API server reorders containers to match a
-// patch. Each list has a changed container and all containers that precede it.
+// mergeContainers merges the container lists of two patches. Each list has a changed container and all
+// containers that precede it, so the longer list has the template's order. That order must be kept,
+// because the API server reorders containers to match a patch.
 func mergeContainers(a, b []containerPatch) []containerPatch {
 	if len(a) < len(b) {
 		return mergeContainers(b, a)
@@ -62,7 +64,7 @@ func mergeContainers(a, b []containerPatch) []containerPatch {
 	for _, c := range b {
 		i := slices.IndexFunc(a, func(other containerPatch) bool { return other.Name == c.Name })
 		switch {
-		case len(c.Resources.Limits) == 0:
+		case len(c.Resources.Limits) == 0: // The container is listed only for the order.
 		case i < 0:
 			a = append(a, c)
 		default:

@@ -17,17 +17,17 @@ func (p *Planner) describeConsequences(c Change, after *corev1.PodSpec) []string
 	var notes []string
 	name := c.Resource
 	noun := c.resourceNoun()
-	_, from := p.Present(name)
-	to := admission.Amount(p.targetResources(after).Requests, name)
+	_, oldRequest := p.Present(name)
+	newRequest := admission.Amount(p.targetResources(after).Requests, name)
 
 	switch {
 	case c.requestWanted && c.Limit == nil: // The new request is the subject of the change, not a consequence.
-	case to > from:
+	case newRequest > oldRequest:
 		notes = append(notes, fmt.Sprintf("The %s request grows from %s to %s%s.",
-			noun, c.formatAmount(from), c.formatAmount(to), p.explainRequestChange(c, to)))
-	case to < from:
+			noun, c.formatAmount(oldRequest), c.formatAmount(newRequest), p.explainRequestChange(c, newRequest)))
+	case newRequest < oldRequest:
 		notes = append(notes, fmt.Sprintf("The %s request shrinks from %s to %s%s.",
-			noun, c.formatAmount(from), c.formatAmount(to), p.explainRequestChange(c, to)))
+			noun, c.formatAmount(oldRequest), c.formatAmount(newRequest), p.explainRequestChange(c, newRequest)))
 	}
 
 	if _, limitWasOffered := p.offeredLimits[name]; limitWasOffered && c.Limit != nil {
@@ -84,7 +84,7 @@ func (c Change) resourceNoun() string {
 
 // explainRequestChange returns a clause that explains why the request changes together with the limit, or "".
 func (p *Planner) explainRequestChange(c Change, request int64) string {
-	_, present := p.Present(c.Resource)
+	_, presentRequest := p.Present(c.Resource)
 	_, limitWasOffered := p.offeredLimits[c.Resource]
 
 	switch {
@@ -92,7 +92,7 @@ func (p *Planner) explainRequestChange(c Change, request int64) string {
 		return ""
 	case p.Guaranteed() && request == *c.Limit:
 		return ", so that the pod keeps the QoS class Guaranteed"
-	case request < present:
+	case request < presentRequest:
 		return ", because a request can't exceed the limit"
 	}
 
@@ -103,7 +103,7 @@ func (p *Planner) explainRequestChange(c Change, request int64) string {
 // pod's request grows by the given amount.
 func Reserves(name corev1.ResourceName, growth int64, pods admission.Pods) string {
 	n := pods.Replicas
-	if n == 0 {
+	if n == 0 { // A CronJob or a workload without replicas counts its future pods as Surge.
 		n = max(1, pods.Surge)
 	}
 
@@ -128,15 +128,15 @@ func Reserves(name corev1.ResourceName, growth int64, pods admission.Pods) strin
 // summarizeChange returns a sentence that states which fields a change sets, and which keep their values.
 func (p *Planner) summarizeChange(c Change, after *corev1.PodSpec) string {
 	noun := c.resourceNoun()
-	_, present := p.Present(c.Resource)
+	_, presentRequest := p.Present(c.Resource)
 	request := admission.Amount(p.targetResources(after).Requests, c.Resource)
 
 	switch {
 	case c.Limit == nil:
 		return fmt.Sprintf("Only the %s request changes, to %s.", noun, c.formatAmount(request))
-	case request != present && request == *c.Limit:
+	case request != presentRequest && request == *c.Limit:
 		return fmt.Sprintf("Only the %s limit and request change, both to %s.", noun, c.formatAmount(request))
-	case request != present:
+	case request != presentRequest:
 		return fmt.Sprintf("Only the %s limit and request change, to %s and %s.", noun, c.formatAmount(*c.Limit), c.formatAmount(request))
 	case c.Request != nil:
 		return fmt.Sprintf("Only the %s limit changes, to %s. The request stays %s; the command sets it explicitly, because Kubernetes would otherwise use the new limit as the request.",

@@ -70,6 +70,7 @@ type Planner struct {
 
 // NewPlanner returns a planner for a container.
 func NewPlanner(t Target) *Planner {
+	// A pod-level change needs resources to write to. The copy protects the caller's spec.
 	if t.Container == "" && t.Spec.Resources == nil {
 		t.Spec = t.Spec.DeepCopy()
 		t.Spec.Resources = &corev1.ResourceRequirements{}
@@ -164,6 +165,8 @@ func (p *Planner) Limit(name corev1.ResourceName, want int64, o Options) Plan {
 
 // LimitWithRequest plans exactly the given limit and request as one change.
 func (p *Planner) LimitWithRequest(name corev1.ResourceName, limit, request int64) Plan {
+	// With Exact, no other value is used, so the arguments for the present value and the step don't
+	// matter.
 	plan := p.planClosestAllowed(request, request, stepOf(name), Options{Exact: true}, func(value int64) Change {
 		c := p.withRequest(name, &limit, value)
 		c.requestWanted = true
@@ -185,7 +188,8 @@ func (p *Planner) LimitAsBurstable(name corev1.ResourceName, limit int64) Plan {
 // WholeCPUs rounds a wanted limit to whole CPUs. Use it for a Guaranteed container whose present
 // limit is a whole number of CPUs.
 func WholeCPUs(present, want int64) int64 {
-	cores := limit.ForGuaranteed(float64(present)/1000, float64(want)/1000, 0)
+	const unknownCPUs = 0
+	cores := limit.ForGuaranteed(float64(present)/1000, float64(want)/1000, unknownCPUs)
 	return 1000 * int64(math.Ceil(cores))
 }
 
@@ -208,6 +212,8 @@ func (p *Planner) Request(name corev1.ResourceName, want int64) Plan {
 		}
 
 		together := p.withRequest(name, &offeredLimit, value)
+		// withRequest may lower a request to keep the QoS class. The offered limit can make that
+		// unnecessary.
 		if p.checkAdmission(alone) != nil || *together.Request > *alone.Request {
 			return together
 		}
@@ -218,6 +224,7 @@ func (p *Planner) Request(name corev1.ResourceName, want int64) Plan {
 	return plan
 }
 
+// stepOf returns the granularity of planned values: 10m of CPU, or 1Mi of memory.
 func stepOf(name corev1.ResourceName) int64 {
 	if name == corev1.ResourceCPU {
 		return 10
@@ -225,13 +232,15 @@ func stepOf(name corev1.ResourceName) int64 {
 	return admission.Mebibyte
 }
 
-// planClosestAllowed plans the change to the wanted value. If the API server would reject that value,
-// it uses the closest multiple of the step size that the API server accepts.
+// planClosestAllowed plans the change to the wanted value. If the API server would reject that value, it
+// uses the closest multiple of the step size that the API server accepts. changeTo builds the change for a
+// value.
 func (p *Planner) planClosestAllowed(want, present, step int64, o Options, changeTo func(value int64) Change) Plan {
 	plan := Plan{Change: changeTo(want)}
 	if rejected := p.checkAdmission(plan.Change); rejected != nil {
 		isAccepted := func(value int64) bool { return p.checkAdmission(changeTo(value)) == nil }
 		value, found := findClosestAccepted(want, present, step, isAccepted)
+		// If By is empty, the change itself is the problem, and not a LimitRange or a ResourceQuota.
 		if o.Exact || !found || rejected.By == "" {
 			plan.Obstacle = rejected.Reason
 			if rejected.By != "" {
@@ -263,7 +272,7 @@ func (p *Planner) planClosestAllowed(want, present, step int64, o Options, chang
 // multiples of the step size between the wanted value and the present value. It ignores values
 // within 2% of the present value, because such a small change is not worth a rollout.
 func findClosestAccepted(want, present, step int64, accepted func(int64) bool) (value int64, found bool) {
-	minChange := present / 50
+	minChange := present / 50 // 2%
 
 	// The candidates run from first*step, near the wanted value, to last*step, near the present value.
 	var first, last, direction int64
@@ -285,25 +294,26 @@ func findClosestAccepted(want, present, step int64, accepted func(int64) bool) (
 
 // withLimit returns the change that sets a limit, including any change of the request that the
 // limit requires.
-func (p *Planner) withLimit(name corev1.ResourceName, value int64) Change {
+func (p *Planner) withLimit(name corev1.ResourceName, newLimit int64) Change {
 	_, presentRequest := p.Present(name)
-	c := p.buildChange(name, &value, min(presentRequest, value))
+	c := p.buildChange(name, &newLimit, min(presentRequest, newLimit))
 	if p.Guaranteed() && p.changesClass(c) {
-		return p.buildChange(name, &value, value)
+		return p.buildChange(name, &newLimit, newLimit) // The request follows the limit, so the pod stays Guaranteed.
 	}
 
+	// A LimitRange's maxLimitRequestRatio may require a higher request. Memory is rounded up to whole Mi.
 	if missing := p.Cluster.MissingRequest(p.specAfter(c), p.Container, name); missing > 0 {
 		request := presentRequest + missing
 		if name == corev1.ResourceMemory {
 			request = (request + admission.Mebibyte - 1) / admission.Mebibyte * admission.Mebibyte
 		}
-		return p.withRequest(name, &value, min(request, value))
+		return p.withRequest(name, &newLimit, min(request, newLimit))
 	}
 
-	if presentRequest > 0 && value <= presentRequest && p.changesClass(c) {
+	if presentRequest > 0 && newLimit <= presentRequest && p.changesClass(c) {
 		// Raise the limit by one step, because a limit that equals the request would make the pod
 		// Guaranteed.
-		return p.buildChange(name, new(value+stepOf(name)), min(presentRequest, value))
+		return p.buildChange(name, new(newLimit+stepOf(name)), min(presentRequest, newLimit))
 	}
 
 	return c
@@ -317,7 +327,7 @@ func (p *Planner) withRequest(name corev1.ResourceName, limit *int64, value int6
 		value -= stepOf(name) // a request that equals the limit would make the pod Guaranteed
 		c = p.buildChange(name, limit, value)
 	}
-	c.Request = &value
+	c.Request = &value // buildChange omits an unchanged request.
 	return c
 }
 
@@ -357,6 +367,8 @@ func (p *Planner) withPodLevelValues(c Change) Change {
 	requests := admission.Amount(admission.ContainerRequests(p.specAfter(c)), name)
 
 	if podLimit := admission.Amount(pod.Limits, name); podLimit > 0 {
+		// The pod's limit must cover the containers' requests. If the container's new limit exceeds the
+		// pod's limit, the other containers also keep the room that they have now.
 		needed := requests
 		if newLimit := ptr.Deref(c.Limit, 0); newLimit > podLimit {
 			presentLimit, _ := p.Present(name)
@@ -454,6 +466,7 @@ func (p *Planner) effectiveSpec(template *corev1.PodSpec) *corev1.PodSpec {
 		return spec // don't use Observed, because its limit may be the pod-level limit
 	}
 
+	// If the running container has a value that is still missing here, a webhook may have set it.
 	r := p.targetResources(spec)
 	for _, name := range admission.Resources() {
 		request, hasRequest := p.Observed.Requests[name]

@@ -15,22 +15,22 @@ func (p *Planner) explainWrongLevel(name corev1.ResourceName, want int64) string
 		return ""
 	}
 
-	present, _ := p.Present(name)
+	presentLimit, _ := p.Present(name)
 	noun := admission.Noun(name)
 	podLimit := admission.Amount(p.Spec.Resources.Limits, name)
-	own := containerLimits(p.before, name)
+	sumOfLimits := containerLimits(p.before, name)
 
 	switch {
-	case p.Container != "" && podLimit > 0 && present == 0:
+	case p.Container != "" && podLimit > 0 && presentLimit == 0:
 		return fmt.Sprintf("Container %s has no %s limit of its own. Change the pod-level limit of %s in spec.resources, which all containers share.",
 			p.Container, noun, admission.Format(name, podLimit))
 	case p.Container != "":
 		return ""
 	case podLimit == 0:
 		return fmt.Sprintf("spec.resources has no %s limit to change.", noun)
-	case want > podLimit && own > 0 && own <= podLimit:
+	case want > podLimit && sumOfLimits > 0 && sumOfLimits <= podLimit:
 		return fmt.Sprintf("The containers' own %s limits add up to %s, so a higher pod-level limit alone has no effect. Raise the limit of the throttled container, too.",
-			noun, admission.Format(name, own))
+			noun, admission.Format(name, sumOfLimits))
 	}
 
 	return ""
@@ -51,8 +51,9 @@ func containerLimits(spec *corev1.PodSpec, name corev1.ResourceName) int64 {
 	return sum
 }
 
-// admitBefore137 checks that a change has the same effect on the versions of Kubernetes that derive
-// missing pod-level values differently.
+// admitBefore137 checks that a change has the same effect before and since Kubernetes 1.37, which derives
+// missing pod-level values differently. The local specs before and after follow the older rules, and
+// p.before follows the newer rules.
 func (p *Planner) admitBefore137(c Change) *admission.Rejection {
 	if p.Spec.Resources == nil || p.Pods.InPlace {
 		return nil

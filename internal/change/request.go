@@ -22,6 +22,7 @@ func (p *Planner) CPURequest(want int64, o Options) Plan {
 		}
 	}
 
+	// A separate planner keeps mayChangeClass from affecting later plans of p.
 	other := NewPlanner(p.Target)
 	other.mayChangeClass = admission.QOS(p.before) == corev1.PodQOSBestEffort
 	plan := other.planClosestAllowed(want, present, stepOf(cpu), o, func(value int64) Change {

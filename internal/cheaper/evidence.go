@@ -61,7 +61,8 @@ func (e Evidence) usageRoseToLimit() bool {
 	return atLimit && farLowerBefore
 }
 
-// hasManyThreads rounds the CPUs, so that the helpers of a single busy thread don't count.
+// hasManyThreads reports whether threads were ready on far more CPUs than the limit allows. It rounds the
+// CPUs, so that the helpers of a single busy thread don't count.
 func (e Evidence) hasManyThreads() bool {
 	cpus := math.Round(e.ReadyCPUs)
 	return cpus > 1 && cpus >= parallelFactor*e.Limit

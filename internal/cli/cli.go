@@ -72,7 +72,7 @@ func CheckWeb(flags *web.FlagConfig) error {
 
 	var inPath *os.PathError
 	if errors.As(err, &inPath) && inPath.Path == path {
-		err = inPath.Err
+		err = inPath.Err // The message below already has the path.
 	}
 
 	return fmt.Errorf("--web.config.file=%s: %w", path, err)
@@ -94,7 +94,7 @@ func userWithPlainPassword(path string) string {
 	}
 
 	for _, user := range slices.Sorted(maps.Keys(file.Users)) {
-		if !strings.HasPrefix(file.Users[user], "$2") {
+		if !strings.HasPrefix(file.Users[user], "$2") { // Every bcrypt hash starts with $2.
 			return user
 		}
 	}

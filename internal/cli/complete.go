@@ -76,6 +76,7 @@ func completeLastWord(app *kingpin.Application, words []string) []string {
 			candidates = append(candidates, name+"="+choice)
 		}
 	case strings.HasPrefix(typed, "-") || command != nil:
+		// The --no-NAME forms are offered only after the user has typed --n.
 		candidates = flagNames(flags, strings.HasPrefix(typed, "--n"))
 	default:
 		for _, c := range app.Model().Commands {

@@ -13,6 +13,7 @@ import (
 func KubeconfigRules(paths string) *clientcmd.ClientConfigLoadingRules {
 	rules := clientcmd.NewDefaultClientConfigLoadingRules()
 	list := filepath.SplitList(paths)
+	// An existing file is not a list, even if its name contains the list separator.
 	if _, err := os.Stat(paths); err != nil && len(list) > 1 {
 		rules.Precedence = list
 	} else {

@@ -59,9 +59,9 @@ func escapeRoff(text string) string {
 	for i, line := range lines {
 		switch {
 		case line == "":
-			lines[i] = ".PP"
+			lines[i] = ".PP" // a new paragraph
 		case line[0] == '.':
-			lines[i] = `\&` + line
+			lines[i] = `\&` + line // A zero-width character keeps the dot from starting a command.
 		}
 	}
 

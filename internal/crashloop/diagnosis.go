@@ -119,6 +119,7 @@ func likelyKilledByProbe(r evidence.Restart) bool {
 	if !probeMayHaveKilled(r) {
 		return false
 	}
+	// The kubelet kills a container through the runtime, which by default sends SIGTERM first.
 	if r.Signal.Known() {
 		return r.RuntimeSignal == evidence.Yes
 	}
@@ -171,6 +172,8 @@ func roleOfThrottling(r evidence.Restart) Role {
 
 // roleOfCPUWait returns how much waiting for a CPU contributed to the failure of a probe.
 func roleOfCPUWait(f evidence.Failing) Role {
+	// CPUWaitPercent is a share of the threads' runnable time. This value is a share of the wall-clock
+	// time, summed over threads.
 	summedWaitPercent := f.CPUWaitSeconds.Over(f.Seconds).Times(100)
 	switch {
 	case f.CPUWaitPercent.AtLeast(explainsPercent) == evidence.Yes:
@@ -189,9 +192,9 @@ func roleOfCPUWait(f evidence.Failing) Role {
 // kubelet nor the OOM killer.
 func diagnoseOtherEnd(r evidence.Restart) Diagnosis {
 	d := Diagnosis{Cause: Exit, ProbeNotRuledOut: probeMayHaveKilled(r) && !r.Signal.Known()}
-	_, signaled := r.Signal.Positive()
+	_, signaledFromOutside := r.Signal.Positive()
 	switch {
-	case signaled:
+	case signaledFromOutside:
 		d.Cause = Signal
 	case !r.ExitCode.Known(), d.ProbeNotRuledOut && looksTerminated(r):
 		d.Cause = Unknown

@@ -27,13 +27,15 @@ func Continue(earlier, report evidence.Restart) (shown evidence.Restart, kept bo
 		return report, false
 	}
 
+	// DiagnosedAt keeps the number of the restart that the evidence is about, while Count moves on.
 	earlier.DiagnosedAt = earlier.DiagnosedAt.Else(earlier.Count)
 	earlier.Count = report.Count
 	return earlier, true
 }
 
-// KeepLimit returns the report with the recommended CPU limit of an earlier restart, and true, unless
-// the limit has changed or the report recommends much more. Each run is short, so its estimate varies.
+// KeepLimit keeps the recommended CPU limit stable during a crash loop, whose short runs give varying
+// estimates. It returns the report with the earlier recommendation, and true. If the limit has changed or
+// the report recommends much more, it returns the report as it is, and false.
 func KeepLimit(earlier, report evidence.Restart) (evidence.Restart, bool) {
 	before, known := earlier.RecommendedCPULimit.Positive()
 	if !known || !Diagnose(earlier).NeedsHigherLimit() {
@@ -88,6 +90,7 @@ func mayHaveSameCause(earlier, report evidence.Restart) bool {
 	earlierLimit, hadLimit := earlier.CPULimit.Get()
 	currentLimit, hasLimit := report.CPULimit.Get()
 	limitChanged := hadLimit && hasLimit && !event.SameLimit(earlierLimit, currentLimit)
+	// A missing limit may just be unknown. It counts as removed only if the container was measured.
 	limitRemoved := hadLimit && !hasLimit && report.Failing.ThrottledPercent.Known()
 
 	switch {

@@ -28,7 +28,8 @@ const (
 // exitCode returns the exit code of a process that was killed by the given signal.
 func exitCode(signal int) float64 { return float64(128 + signal) }
 
-// ExitSignal returns the standard signal that the exit code stands for, or 0.
+// ExitSignal returns the standard signal that the exit code stands for, or 0. For example, 137 is 128 + 9,
+// which stands for SIGKILL.
 func ExitSignal(r evidence.Restart) int {
 	if signal := r.ExitCode.Or(0) - exitCode(0); signal >= 1 && signal < 32 {
 		return int(signal)

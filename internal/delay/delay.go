@@ -35,7 +35,7 @@ type interval struct {
 // caller's current time.
 func (in *Intervals) Add(p trace.Period, read time.Duration) {
 	if p.ThrottledFor > 0 {
-		end := p.Start + p.Length
+		end := p.Start + p.Length // Throttling lasts until the next period refills the quota.
 		*in = append(*in, interval{start: end - p.ThrottledFor, end: end, period: p.Length, read: read})
 	}
 }
@@ -73,8 +73,9 @@ func LowerBound(window time.Duration, limits ...Intervals) time.Duration {
 		lengths = append(lengths, end-start)
 	}
 
-	// If exactly the n longest intervals exceed D, the formula in the package comment gives D =
-	// (their sum - 1% of the window) / n. Any other n gives a smaller value, so take the maximum.
+	// Work waits longer than D if it arrives more than D before an interval ends. Find the D at which
+	// those moments make up 1% of the window. If exactly the n longest intervals exceed D, then D = (their
+	// sum - 1% of the window) / n. Any other n gives a smaller value, so take the maximum.
 	slices.Sort(lengths)
 	var bound, sum time.Duration
 	for i, length := range slices.Backward(lengths) {

@@ -41,6 +41,7 @@ func IsServer(r *event.Requests, healthChecksPerSecond float64, active bool) boo
 		return false
 	}
 	if r.SlowestSeconds == nil {
+		// Many requests were skipped, as happens with gRPC, where one health check counts several times.
 		healthChecksPerSecond *= SegmentsPerHealthCheck
 	}
 	return r.PerSecond-healthChecksPerSecond >= thresholdFactor(active)*MinRequestsPerSecond

@@ -23,7 +23,7 @@ type Tally struct {
 	measured      [groups]event.RequestGroup
 }
 
-// Add adds the requests of a step. It ignores nil.
+// Add adds the requests from one interval of an exporter's record. It ignores nil.
 func (t *Tally) Add(r *event.RecordedRequests) {
 	if r == nil {
 		return
@@ -35,6 +35,7 @@ func (t *Tally) Add(r *event.RecordedRequests) {
 		if g.Count == 0 {
 			continue
 		}
+		// Each group ends at a power of two. Select the group by the requests' mean duration.
 		exponent := math.Ceil(math.Log2(g.Seconds / float64(g.Count)))
 		group := int(min(max(exponent-firstExponent, 0), groups-1))
 
@@ -45,7 +46,7 @@ func (t *Tally) Add(r *event.RecordedRequests) {
 	}
 }
 
-// Recorded returns the sum as one step, or nil if the Tally is empty.
+// Recorded returns the totals in the form that an exporter's record uses, or nil if the Tally is empty.
 func (t *Tally) Recorded() *event.RecordedRequests {
 	if *t == (Tally{}) {
 		return nil
@@ -86,7 +87,7 @@ func (t *Tally) countMeasured() (n uint64) {
 // averageSlowest returns the means of the slowest 1% of requests. Like the recording rules, it takes a
 // proportional part of the group that contains the 99th percentile.
 func (t *Tally) averageSlowest() (seconds, throttledSeconds float64) {
-	wanted := float64(t.countMeasured()) / slowest
+	wanted := float64(t.countMeasured()) / slowest // the number of requests in the slowest 1%
 	missing := wanted
 	for _, g := range slices.Backward(t.measured[:]) {
 		if g.Count == 0 {

@@ -126,8 +126,8 @@ type Network struct {
 	DropReasons []DropReason
 }
 
-// OverflowPercent returns the share of connections that the accept queue dropped. The share is unknown
-// unless the accepted connections were counted too.
+// OverflowPercent returns the share of connections that the accept queue dropped. It prefers the sender's
+// own percentage. Otherwise it computes dropped / (accepted + dropped), if both counts are known.
 func (n Network) OverflowPercent() Number {
 	if !n.Connections.Known() {
 		return n.AcceptOverflowPercent

@@ -129,6 +129,7 @@ func (r *Reviewer) Identify(ctx context.Context, token string) (*User, error) {
 	}
 
 	review := &authenticationv1.TokenReview{Spec: authenticationv1.TokenReviewSpec{Token: token}}
+	// A review without audiences accepts only tokens for the API server.
 	if slices.Contains(audiences, Audience) {
 		review.Spec.Audiences = []string{Audience}
 	}
@@ -209,7 +210,7 @@ func (r *Reviewer) May(ctx context.Context, user *User, right Right) (bool, erro
 }
 
 // postReview sends a review to the API server, and decodes the response into the same object.
-func (r *Reviewer) postReview(ctx context.Context, group, kind string, review any) error {
+func (r *Reviewer) postReview(ctx context.Context, groupVersion, kind string, review any) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
@@ -222,7 +223,7 @@ func (r *Reviewer) postReview(ctx context.Context, group, kind string, review an
 		return fmt.Errorf("encoding a %s: %w", kind, err)
 	}
 
-	response, err := r.api.Post().AbsPath("/apis/"+group, strings.ToLower(kind)+"s").
+	response, err := r.api.Post().AbsPath("/apis/"+groupVersion, strings.ToLower(kind)+"s").
 		SetHeader("Content-Type", "application/json").SetHeader("Accept", "application/json").Body(content).DoRaw(ctx)
 	if err != nil {
 		return fmt.Errorf("%w: creating a %s: %w", ErrUnavailable, kind, err)

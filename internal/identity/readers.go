@@ -40,7 +40,7 @@ func podsOf(namespace string) Right {
 
 // Sees reports whether the reader may get the pods of a namespace, or of all namespaces ("").
 func (a Reader) Sees(ctx context.Context, namespace string) (bool, error) {
-	if a.user == nil {
+	if a.user == nil { // The reader is unrestricted, as for a local request.
 		return true, nil
 	}
 	return a.reviewer.May(ctx, a.user, podsOf(namespace))
@@ -52,7 +52,7 @@ func (a Readers) Identify(w http.ResponseWriter, r *http.Request) *Reader {
 	needed := "this page requires the operator's bearer token"
 	if a.Reviewer != nil {
 		if Local(r) {
-			return &Reader{}
+			return &Reader{} // A Reader without a user may read everything.
 		}
 
 		user, err := a.Reviewer.Identify(r.Context(), Token(r.Header.Get("Authorization")))

@@ -27,7 +27,7 @@ type View struct {
 // checked already, Sees skips the check and its second result is false.
 func (v *View) Sees(ctx context.Context, namespace string) (may, checked bool, err error) {
 	if v.known == nil || v.Now().Sub(v.checkedAt) > permissionsTTL {
-		v.seesAll, err = v.Visible(ctx, "")
+		v.seesAll, err = v.Visible(ctx, "") // all namespaces
 		if err != nil {
 			return false, false, err
 		}

@@ -63,20 +63,24 @@ func OfWorkload(of owner.Ref, finding v1alpha1.Finding, e v1alpha1.WorkloadEvide
 
 // DelayEvidence returns a pod's evidence about its requests. The result is empty unless the pod is a server.
 func DelayEvidence(e *v1alpha1.Evidence) delay.Evidence {
-	// The exporters of earlier releases reported the bound for every container, and no slowest requests.
+	// Exporters of earlier releases send no e.Requests, and send the lower bound for every container. For
+	// them, only the other request fields show that the pod is a server.
 	sawRequests := e.ThrottledRequestsPercent != nil || e.RequestsWithheld != ""
 	if e.Requests != nil || !sawRequests || e.ThrottleDelayLowerBoundSeconds == nil {
 		return serverEvidence(e.Requests, e.ThrottleDelayLowerBoundSeconds)
 	}
 
 	bound := *e.ThrottleDelayLowerBoundSeconds
-	if ptr.Deref(e.ThrottledRequestsPercent, 0) >= 1 { // The most delayed 1% exceed the mean of a larger share.
+	if ptr.Deref(e.ThrottledRequestsPercent, 0) >= 1 {
+		// At least 1% of requests were delayed, so the worst 1% were delayed by at least the average
+		// delay.
 		bound = max(bound, ptr.Deref(e.ThrottledRequestSeconds, 0))
 	}
 
 	return delay.Evidence{LowerBoundSeconds: &bound}
 }
 
+// serverEvidence returns no evidence if r is nil, because the container is then not known to be a server.
 func serverEvidence(r *v1alpha1.Requests, boundSeconds *float64) delay.Evidence {
 	if r == nil {
 		return delay.Evidence{}
@@ -94,17 +98,20 @@ func OfRule(label string, value float64) *v1alpha1.Impact {
 	case label == "restarted":
 		return &v1alpha1.Impact{Type: v1alpha1.ImpactRestarts}
 	case isDelay && value > 0 && value <= maxSeconds:
+		// The value is in seconds, and is rounded to 0.1 ms.
 		return &v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: math.Round(value*1e4) / 1e4, LowerBound: label == "work_delayed"}
 	}
 	return nil
 }
 
-func ofThrottling(of owner.Ref, e delay.Evidence, last *v1alpha1.Impact) *v1alpha1.Impact {
+// ofThrottling returns the impact of throttling on a workload. last is the stored impact, or nil. If last
+// already reports delayed requests, lower thresholds apply, so that the impact does not flap.
+func ofThrottling(workload owner.Ref, e delay.Evidence, last *v1alpha1.Impact) *v1alpha1.Impact {
 	d, harmful := e.Harm(TypeOf(last) == v1alpha1.ImpactDelayedRequests)
 	switch {
 	case harmful:
 		return &v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: d.Seconds, LowerBound: d.AtLeast}
-	case of.IsBatch():
+	case workload.IsBatch():
 		return &v1alpha1.Impact{Type: v1alpha1.ImpactSlowerBatch}
 	}
 	return &v1alpha1.Impact{Type: v1alpha1.ImpactNoMeasuredHarm, DelaySeconds: d.Seconds, LowerBound: d.AtLeast}
@@ -134,14 +141,16 @@ func ofNetwork(n evidence.Network) *v1alpha1.Impact {
 	return ofShare(v1alpha1.ImpactDroppedConnections, n.OverflowPercent(), droppedPercent)
 }
 
-func ofWaiting(of owner.Ref, w evidence.CPUWait) *v1alpha1.Impact {
+// ofWaiting returns the impact of waiting for a CPU. A batch workload only runs longer, which is no harm.
+func ofWaiting(workload owner.Ref, w evidence.CPUWait) *v1alpha1.Impact {
 	found := ofShare(v1alpha1.ImpactStalled, w.Percent, waitingPercent)
-	if IsHarm(found) && of.IsBatch() {
+	if IsHarm(found) && workload.IsBatch() {
 		return &v1alpha1.Impact{Type: v1alpha1.ImpactSlowerBatch}
 	}
 	return found
 }
 
+// ofShare returns an impact of the given type if the percentage is known and exceeds the threshold.
 func ofShare(t v1alpha1.ImpactType, percent evidence.Number, threshold float64) *v1alpha1.Impact {
 	if share := percent.Clamp(0, 100).Or(0); share > threshold {
 		return &v1alpha1.Impact{Type: t, Percentage: math.Round(share)}
@@ -159,7 +168,8 @@ func IsHarm(i *v1alpha1.Impact) bool {
 	return position(TypeOf(i)) < position(v1alpha1.ImpactSlowerBatch)
 }
 
-// position orders the types, the worst first. A type of a later release precedes all others.
+// position ranks the types, the worst first. An unknown type, as from a later release, gets -1 and
+// therefore precedes all others.
 func position(t v1alpha1.ImpactType) int {
 	return slices.Index([]v1alpha1.ImpactType{
 		v1alpha1.ImpactOOMKills, v1alpha1.ImpactRestarts, v1alpha1.ImpactDelayedRequests, v1alpha1.ImpactDroppedConnections,
@@ -184,7 +194,8 @@ func Worst(a, b *v1alpha1.Impact) *v1alpha1.Impact {
 	return a
 }
 
-// HasChanged reports whether the difference between two impacts is worth a write. Both may be nil.
+// HasChanged reports whether an impact is worth storing again, because its type has changed or a harmful
+// delay has changed by more than 20%. Both impacts may be nil.
 func HasChanged(before, after *v1alpha1.Impact) bool {
 	const noise = 0.2
 	if TypeOf(before) != TypeOf(after) {

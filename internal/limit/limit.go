@@ -33,14 +33,14 @@ const (
 // 100m, 50m for values up to one core, and 100m above that. An excess of up to 1% of the step is
 // rounded down, because measurements are not that precise.
 func Round(cores float64) float64 {
-	step := 100.0
+	stepMillicores := 100.0
 	switch {
 	case cores <= 0.1:
-		step = 10
+		stepMillicores = 10
 	case cores <= 1:
-		step = 50
+		stepMillicores = 50
 	}
-	return max(0, math.Ceil(cores*1000/step-roundingSlack)) * step / 1000
+	return max(0, math.Ceil(cores*1000/stepMillicores-roundingSlack)) * stepMillicores / 1000
 }
 
 // Cover returns the limit that lets threads use the given cores without throttling. It rounds up, and
@@ -75,6 +75,7 @@ func IsWhole(cores float64) bool {
 // it would lose with a fractional limit. In that case, N busy threads get exactly N cores, without
 // a margin. The result never exceeds the given number of CPUs. Pass 0 if that number is unknown.
 func ForGuaranteed(current, recommended float64, cpus int) float64 {
+	// For example, a recommended limit of 2.1 becomes 2, but 2.5 stays 2.5.
 	withoutMargin := math.Floor(recommended/(1+WholeCoreMargin) + epsilon)
 	if IsWhole(current) && OnlyMarginMissing(withoutMargin, recommended) {
 		recommended = withoutMargin
@@ -93,11 +94,11 @@ func Format(cores float64) string { return fmt.Sprintf("%.0fm", 1000*cores) }
 // steps suit requests, because the scheduler reserves any excess. A result of [Round] is not rounded
 // further.
 func Fine(cores float64) float64 {
-	step := 50.0
+	stepMillicores := 50.0
 	if cores < 0.1 {
-		step = 10
+		stepMillicores = 10
 	}
-	return max(0, math.Ceil(1000*(cores-epsilon)/step)) * step / 1000
+	return max(0, math.Ceil(1000*(cores-epsilon)/stepMillicores)) * stepMillicores / 1000
 }
 
 // FineQuantity rounds a number of cores with [Fine] and returns it in millicores.

@@ -17,6 +17,7 @@ type Sharer struct {
 
 // Load ranks the containers by how much of the pod's quota they use when that quota runs out. Average
 // usage would not do, because a steady sidecar can use as much as an application's rare bursts.
+// Adding Budget (1%) keeps containers that are never throttled ranked by their usage.
 func (s Sharer) Load() float64 { return s.Usage * (Budget + s.Throttled) }
 
 // Quiet reports whether the container contributes little to the throttling of the busiest container.

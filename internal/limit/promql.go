@@ -16,6 +16,8 @@ func WithMarginPromQL(needed string) string {
 	}
 
 	whole := fmt.Sprintf("clamp_min(ceil(%s - %s), 1)", needed, formatConstant(HelperCores))
+	// A comparison drops the series outside its range, and "or" takes the first alternative that remains.
+	// The steps are 10m, 50m and 100m.
 	return strings.Join([]string{
 		rounded(needed, 1+Margin, 100) + " <= 0.1",
 		rounded(needed, 1+Margin, 20) + " < 1",

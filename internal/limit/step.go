@@ -92,6 +92,7 @@ func (c Counters) NextLimit(cpus int) Estimate {
 	case share > CarryOverShare: // The ratio no longer shows how much is missing.
 		cores = math.Floor(c.Limit) + 1
 	default:
+		// A heuristic: 4% of throttled periods give 1.6 times the limit, and 25% give 2.5 times.
 		cores = c.Limit * (1 + 3*math.Sqrt(share))
 	}
 

@@ -121,6 +121,7 @@ func OnlyMarginMissing(current, recommended float64) bool {
 // [WholeCoreMargin]. That is possible only if the limit is a whole number of cores. The argument
 // denied is the throttled time, summed over CPUs.
 func IsBrief(cores float64, denied, period time.Duration) bool {
+	// Allow BriefShare of the period for every two cores: by default, 5 ms up to 2 cores and 10 ms at 4.
 	return IsWhole(cores) && float64(denied) < BriefShare*float64(period)*max(1, cores/2)
 }
 

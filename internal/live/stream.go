@@ -17,7 +17,7 @@ const writeTimeout = 10 * time.Second
 // output changes. It returns when the viewer disconnects or the server shuts down.
 func (p *Pages) streamUpdates(w http.ResponseWriter, r *http.Request, render func(*bytes.Buffer) error) {
 	select {
-	case p.viewers <- struct{}{}:
+	case p.viewers <- struct{}{}: // a semaphore with one slot per viewer
 		defer func() { <-p.viewers }()
 	default:
 		w.Header().Set("Retry-After", "10")
@@ -41,6 +41,7 @@ func (p *Pages) streamUpdates(w http.ResponseWriter, r *http.Request, render fun
 
 	var body, last, event bytes.Buffer
 	for {
+		// Get the channel before rendering, so that data that arrives in between is not missed.
 		var next <-chan struct{}
 		if p.Next != nil {
 			next = p.Next()

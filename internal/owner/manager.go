@@ -86,7 +86,7 @@ func detectController(o metav1.Object) Manager {
 	if ref := metav1.GetControllerOfNoCopy(o); ref != nil {
 		return Manager{Tool: Controller, Kind: ref.Kind, Name: ref.Name}
 	}
-	if name := o.GetLabels()["olm.owner"]; name != "" {
+	if name := o.GetLabels()["olm.owner"]; name != "" { // Operator Lifecycle Manager
 		return Manager{Tool: Controller, Kind: "ClusterServiceVersion", Name: name}
 	}
 	return Manager{}
@@ -129,6 +129,7 @@ func detectFlux(o metav1.Object) Manager {
 const instanceLabel = "app.kubernetes.io/instance"
 
 func detectArgoCD(o metav1.Object) Manager {
+	// A tracking ID has the form APPLICATION:GROUP/KIND:NAMESPACE/NAME.
 	name, _, _ := strings.Cut(o.GetAnnotations()["argocd.argoproj.io/tracking-id"], ":")
 	name = cmp.Or(name, o.GetLabels()["argocd.argoproj.io/instance"])
 	if name == "" && !writtenBy(o, "argocd") {

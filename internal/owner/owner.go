@@ -44,6 +44,7 @@ func StaticHash(p *corev1.Pod) string {
 func Of(p *corev1.Pod) Workload {
 	owner := metav1.GetControllerOfNoCopy(p)
 	if StaticHash(p) != "" {
+		// The kubelet appends the node's name to the name of a static pod.
 		return Workload{strings.TrimSuffix(p.Name, "-"+p.Spec.NodeName), "StaticPod"}
 	}
 	if owner == nil || !event.IsWorkload(owner.Kind, owner.Name) {
@@ -96,6 +97,7 @@ func cronJobOf(job string, created time.Time) (string, bool) {
 		return "", false
 	}
 
+	// If the number is not a plausible time, it is just part of an ordinary Job's name.
 	delay := created.Sub(time.Unix(60*minute, 0))
 	return job[:i], delay > -time.Hour && delay < maxDelay
 }

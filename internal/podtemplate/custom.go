@@ -21,6 +21,6 @@ func hasCustomOwner(p *corev1.Pod) bool {
 // workload, such as a StatefulSet of OpenKruise or a Job of Volcano. It returns false if the pods
 // can't be read.
 func (r *Reader) isCustom(ctx context.Context, id change.Workload) bool {
-	_, pod := r.findRunning(ctx, id, "")
+	_, pod := r.findRunning(ctx, id, "") // The container's name matters only for the first result.
 	return pod.custom
 }

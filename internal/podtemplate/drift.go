@@ -38,8 +38,10 @@ func (w *Workload) findDrift(pods []corev1.Pod) Drift {
 	target := w.Target
 	written := admission.Cluster{}.Default(target.Spec) // without the defaults of LimitRanges
 	differences := admission.Differences(pod, target.Cluster.Default(target.Spec))
+	// Kubernetes 1.37 changed the pod-level defaults. A difference counts only if both rules produce it.
 	differencesBefore137 := admission.Differences(pod, target.Cluster.DefaultBefore137(target.Spec, target.Injected))
 
+	// d.From is the running pod's value, and d.To is the value that a new pod would get.
 	for _, d := range differences {
 		// A resize or a VerticalPodAutoscaler explains a different value, but not a missing one.
 		explained := d.From > 0 && (drift.Resized || w.autoscalesField(d))
@@ -115,7 +117,8 @@ func (f Drift) Obstacle(c change.Change) string {
 	return ""
 }
 
-// Note describes the first value that something else sets, unless the change has an obstacle anyway.
+// Note describes the first value in which the pods override the template, for example through a webhook.
+// It returns "" if there is no such value, or if the change has an obstacle anyway.
 func (f Drift) Note(c change.Change) string {
 	if len(f.Overridden) > 0 && f.Obstacle(c) == "" {
 		return describeOverride(f.Overridden[0])

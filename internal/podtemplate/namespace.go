@@ -50,8 +50,9 @@ func readCached[T any](r *Reader, key listKey, read func() (T, time.Duration, er
 	return value, err
 }
 
-// listCached reads the objects of a namespace into the given empty list, and returns that list. If the
-// cluster does not serve the kind, the list has no items.
+// listCached returns the objects of a namespace from the cache, or reads them into the given empty list.
+// what names the kind in the cache key and in errors. If the cluster does not serve the kind, the list has
+// no items.
 func listCached[L client.ObjectList](ctx context.Context, r *Reader, what, namespace string, empty L) (L, error) {
 	return readCached(r, listKey{what, namespace}, func() (L, time.Duration, error) {
 		switch err := r.client.List(ctx, empty, client.InNamespace(namespace)); {
@@ -63,7 +64,8 @@ func listCached[L client.ObjectList](ctx context.Context, r *Reader, what, names
 	})
 }
 
-// failureTTL returns how long the error of a failed request is cached.
+// failureTTL returns how long the error of a failed request is cached. Only a missing permission is
+// cached, because any other error may be gone on the next attempt.
 func failureTTL(err error) time.Duration {
 	if apierrors.IsForbidden(err) {
 		return listTTL
@@ -142,7 +144,8 @@ func refersTo(ref autoscalingv2.CrossVersionObjectReference, id change.Workload)
 	return ref.Name == id.Name && strings.EqualFold(ref.Kind, id.Kind)
 }
 
-// editableSourceOf returns the object that a user edits in order to change an autoscaler.
+// editableSourceOf returns the object that a user edits in order to change an autoscaler. That is another
+// object if Flagger, KEDA or another controller generates the autoscaler.
 func editableSourceOf(h *autoscalingv2.HorizontalPodAutoscaler) string {
 	if source, found := flaggerSource(h); found {
 		return "HorizontalPodAutoscaler " + source

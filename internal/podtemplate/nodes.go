@@ -43,13 +43,14 @@ func (r *Reader) nodesOf(ctx context.Context, kind string, spec *corev1.PodSpec,
 		usedNodes[pods[i].Spec.NodeName] = true
 		ownPods[client.ObjectKeyFromObject(&pods[i])] = true
 	}
-	delete(usedNodes, "")
+	delete(usedNodes, "") // pods that are not scheduled yet
 
 	nodes, err := r.selectNodes(ctx, kind, spec, usedNodes)
 	if err != nil {
 		return nil, err
 	}
 
+	// Reading a node's other pods costs one request, so only the first nodes, the smallest, are inspected.
 	inspected := maxInspected
 	if kind == "DaemonSet" {
 		inspected = maxDaemonNodes
@@ -84,7 +85,9 @@ func (r *Reader) nodesOf(ctx context.Context, kind string, spec *corev1.PodSpec,
 	return result, nil
 }
 
-// selectNodes returns the nodes that are in use, or else the nodes that would be used.
+// selectNodes returns the nodes whose names are in used. If there are none, it returns the largest node
+// that the spec allows, or all allowed nodes for a DaemonSet. The kind Pod has no such fallback, because a
+// pod is resized on its own node.
 func (r *Reader) selectNodes(ctx context.Context, kind string, spec *corev1.PodSpec, used map[string]bool) ([]*corev1.Node, error) {
 	all, err := r.listNodes(ctx)
 	if err != nil {
@@ -129,7 +132,9 @@ func allowsNode(spec *corev1.PodSpec, n *corev1.Node) bool {
 	isLastingTaint := func(t *corev1.Taint) bool {
 		return t.Effect != corev1.TaintEffectPreferNoSchedule && !strings.HasPrefix(t.Key, "node.kubernetes.io/")
 	}
-	_, repelled := scheduling.FindMatchingUntoleratedTaint(klog.Background(), n.Spec.Taints, spec.Tolerations, isLastingTaint, true)
+	const comparisonOperators = true // Tolerations may use Lt and Gt.
+	_, repelled := scheduling.FindMatchingUntoleratedTaint(klog.Background(), n.Spec.Taints, spec.Tolerations,
+		isLastingTaint, comparisonOperators)
 	matches, err := nodeaffinity.GetRequiredNodeAffinity(&corev1.Pod{Spec: *spec}).Match(n)
 
 	return err == nil && matches && !repelled
@@ -166,6 +171,7 @@ func (r *Reader) listNodes(ctx context.Context) ([]*corev1.Node, error) {
 			return cmp.Or(x.Cpu().Cmp(*y.Cpu()), x.Memory().Cmp(*y.Memory()), cmp.Compare(a.Name, b.Name))
 		})
 
+		// A longer list costs more to read, so it is cached for longer.
 		return all, time.Duration(len(all)) * ttlPerNode, nil
 	})
 }

@@ -42,7 +42,7 @@ func (r *Reader) TemplateSource(ctx context.Context, id change.Workload) change.
 		}
 
 		ref := autoscalingv2.CrossVersionObjectReference{Kind: id.Kind, Name: id.Name}
-		decodeField(u, &ref, "spec", "workloadRef")
+		decodeField(u, &ref, "spec", "workloadRef") // overwrites ref if the field exists
 		if name, found := flaggerSource(u); found {
 			ref.Name = name
 		}
@@ -86,7 +86,7 @@ func (r *Reader) followOwners(ctx context.Context, namespace string, known owner
 
 // readOwnerReferences returns the owner references of an owner, or nil if the owner can't be read.
 func (r *Reader) readOwnerReferences(ctx context.Context, namespace string, of metav1.OwnerReference) []metav1.OwnerReference {
-	const ownersTTL = 10 * time.Minute // Owners rarely change, and most custom kinds are forbidden.
+	const ownersTTL = 10 * time.Minute // Owners rarely change.
 
 	refs, _ := readCached(r, listKey{"owners of " + of.Kind + "/" + of.Name, namespace}, func() ([]metav1.OwnerReference, time.Duration, error) {
 		u := &unstructured.Unstructured{}
@@ -96,6 +96,7 @@ func (r *Reader) readOwnerReferences(ctx context.Context, namespace string, of m
 		if err != nil && !apierrors.IsForbidden(err) {
 			return nil, listTTL, err
 		}
+		// Reading most custom kinds is forbidden. u is then empty, and that result is cached just as long.
 		return u.GetOwnerReferences(), ownersTTL, nil
 	})
 	return refs
@@ -110,7 +111,8 @@ func (r *Reader) matchScaleTargets(ctx context.Context, id change.Workload, know
 			return true
 		}
 
-		// Flagger copies the autoscaler together with the workload, so only Rollouts have to be read.
+		// An Argo Rollout can run a Deployment's template through its workloadRef. Flagger's copy of a
+		// workload needs no such check, because Flagger copies the autoscaler too.
 		rollout := change.Workload{Kind: "Rollout", Namespace: id.Namespace, Name: target.Name}
 		return isTarget(rollout) && id.Kind == "Deployment" && r.TemplateSource(ctx, rollout) == id
 	}

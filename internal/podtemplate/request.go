@@ -30,18 +30,18 @@ func (w *Workload) RequestObstacle(p *change.Planner, c change.Change) string {
 	}
 
 	for _, h := range w.Horizontal {
-		from, to := p.Autoscaled(c, h.WholePod)
-		if h.Resource != cpu || from == to {
+		oldRequest, newRequest := p.Autoscaled(c, h.WholePod)
+		if h.Resource != cpu || oldRequest == newRequest {
 			continue
 		}
 
-		if from == 0 {
-			threshold := to * int64(h.Percent) / 100
+		if oldRequest == 0 {
+			threshold := newRequest * int64(h.Percent) / 100
 			return fmt.Sprintf("%s scales at %d%% of the CPU request, so a first request would activate it at %s per pod. First give it a target of type AverageValue.",
 				h.Object, h.Percent, admission.Format(cpu, threshold))
 		}
 
-		threshold := max(1, from*int64(h.Percent)/100)
+		threshold := max(1, oldRequest*int64(h.Percent)/100)
 		return fmt.Sprintf("%s scales at %d%% of the CPU request, so a new request would change the number of replicas. First give it the equivalent target of type AverageValue, with averageValue: %s.",
 			h.Object, h.Percent, admission.Format(cpu, threshold))
 	}

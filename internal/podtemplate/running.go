@@ -25,7 +25,8 @@ type Running struct {
 	LimitCores []float64
 }
 
-// runningOf describes a result of podsOf. An incomplete list can't show that no pod runs.
+// runningOf collects the container's CPU limit in each running pod of a workload. complete says that the
+// list has all pods of the workload. An incomplete list can't show that no pod runs.
 func runningOf(kind string, pods []corev1.Pod, complete bool, container string) (running Running) {
 	for i := range pods {
 		p := &pods[i]
@@ -60,6 +61,8 @@ func CPULimitOf(p *corev1.Pod, container string) float64 {
 	return float64(resources.Limits.Cpu().MilliValue()) / 1000
 }
 
+// appliedResources returns the resources that the kubelet has applied to a container, or nil. The empty
+// name stands for the pod-level resources.
 func appliedResources(p *corev1.Pod, container string) *corev1.ResourceRequirements {
 	if container == "" {
 		return p.Status.Resources
@@ -86,7 +89,8 @@ func (p runningPod) limitedContainers() []string {
 	return slices.DeleteFunc(names, func(name string) bool { return p.limitCores[name] == 0 })
 }
 
-// findRunning describes the pods of a workload whose selector is unknown. It also returns one of them.
+// findRunning returns the container's CPU limits in a workload's running pods, and one of those pods. It
+// needs no selector, because it lists the whole namespace and groups the pods by their owners.
 func (r *Reader) findRunning(ctx context.Context, id change.Workload, container string) (running Running, example runningPod) {
 	all, err := readCached(r, listKey{"running pods", id.Namespace}, func() (map[owner.Ref][]runningPod, time.Duration, error) {
 		all, err := r.listRunning(ctx, id.Namespace)
@@ -133,7 +137,7 @@ func (r *Reader) listRunning(ctx context.Context, namespace string) (map[owner.R
 }
 
 func summarizePod(p *corev1.Pod) runningPod {
-	limits := map[string]float64{"": CPULimitOf(p, "")}
+	limits := map[string]float64{"": CPULimitOf(p, "")} // The empty name stands for the pod-level limit.
 	for _, c := range slices.Concat(p.Spec.Containers, p.Spec.InitContainers) {
 		limits[c.Name] = CPULimitOf(p, c.Name)
 	}

@@ -28,6 +28,8 @@ func (w Workload) RequestWithoutLimit() float64 {
 		return 0
 	}
 
+	// Simulate the removal through container, which points into spec. The requests are set explicitly,
+	// because they may have been derived from the limit.
 	before := t.Cluster.Default(spec)
 	container.Resources.Requests = admission.ResourcesOf(before, t.Container).Requests
 	delete(container.Resources.Limits, cpu)

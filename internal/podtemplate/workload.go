@@ -142,7 +142,7 @@ func (r *Reader) Read(ctx context.Context, id change.Workload, container string,
 	pods, complete, podsErr := r.podsOf(ctx, id, selectorOf(object, template))
 	w.Running = runningOf(id.Kind, pods, complete, container)
 	w.Limited = summarizePod(&corev1.Pod{Spec: template.Spec}).limitedContainers()
-	if len(pods) > 0 { // A pod also has the limits that are set on admission.
+	if len(pods) > 0 { // The newest pod also has the limits that are set on admission.
 		w.Limited = summarizePod(&pods[0]).limitedContainers()
 	}
 
@@ -161,7 +161,7 @@ func (r *Reader) Read(ctx context.Context, id change.Workload, container string,
 		return r.nodesOf(ctx, id.Kind, &template.Spec, pods)
 	})
 	if len(pods) > 0 {
-		addAdmitted(w.Target, &pods[0].Spec)
+		addAdmitted(w.Target, &pods[0].Spec) // adds injected sidecars and the like to the template
 	}
 
 	w.Drift = w.findDrift(pods)
@@ -240,6 +240,7 @@ func (r *Reader) findManager(ctx context.Context, object *unstructured.Unstructu
 		manager := owner.ManagerOf(object)
 		ref := metav1.GetControllerOfNoCopy(object)
 		if source, found := flaggerSource(object); found {
+			// Flagger generates this object as a copy, so treat the original as its owner.
 			ref = &metav1.OwnerReference{APIVersion: object.GetAPIVersion(), Kind: object.GetKind(), Name: source}
 			manager = owner.Manager{Tool: owner.Controller, Kind: ref.Kind, Name: ref.Name}
 		}
@@ -268,7 +269,7 @@ func (r *Reader) findManager(ctx context.Context, object *unstructured.Unstructu
 		}
 	}
 
-	w.MayHaveOwner = true
+	w.MayHaveOwner = true // The chain was not followed to its end.
 }
 
 func selectorOf(u *unstructured.Unstructured, template corev1.PodTemplateSpec) labels.Selector {

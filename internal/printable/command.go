@@ -31,7 +31,8 @@ func quoteWord(word string) string {
 		return "'" + strings.NewReplacer(`'`, `'\''`, `\`, `'\\'`).Replace(word) + "'"
 	}
 
-	// No quote is left inside, so the word also stays one word in a shell that lacks $'…'.
+	// Unprintable characters need $'…' with octal escapes. Quotes are escaped in the same way, so the word
+	// also stays one word in a shell that lacks $'…'.
 	var b strings.Builder
 	for _, c := range []byte(word) {
 		if needsQuoting(rune(c)) {
@@ -67,6 +68,7 @@ func CodeBlock(language, s string) string {
 	return fence + language + "\n" + strings.TrimSuffix(Text(s), "\n") + "\n" + fence + "\n"
 }
 
+// fenceFor adds backticks to a Markdown fence until the text does not contain the fence.
 func fenceFor(s, fence string) string {
 	for strings.Contains(s, fence) {
 		fence += "`"

@@ -36,6 +36,8 @@ func Markdown(s string) string {
 		"~", `\~`, "&", "&amp;").Replace(Line(s))
 }
 
+// isInvisible matches control characters, format characters (Cf) such as bidirectional overrides, and
+// Unicode's line and paragraph separators.
 func isInvisible(r rune) bool {
 	if r == '\n' || r == '\t' {
 		return false

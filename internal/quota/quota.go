@@ -27,7 +27,8 @@ func FromEvent(from *event.QuotaUse) *v1alpha1.QuotaUse {
 	return use
 }
 
-// OfMostThrottled returns the result with the most samples, or nil if no container has a result.
+// OfMostThrottled returns the QuotaUse of the container with the most samples in throttled periods, or nil
+// if no container has a QuotaUse.
 func OfMostThrottled(containers []event.ContainerRecord) *v1alpha1.QuotaUse {
 	var most *event.QuotaUse
 	for _, c := range containers {

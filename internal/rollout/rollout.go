@@ -109,10 +109,11 @@ func Of(u *unstructured.Unstructured, observed int64) Rollout {
 	if r.strategy != rollingUpdate {
 		r.surge = 0
 	} else if r.surge == 0 {
-		r.unavailable = max(1, r.unavailable)
+		r.unavailable = max(1, r.unavailable) // Otherwise the rollout could not replace any pod.
 	}
 
 	status := o.Status
+	// A DaemonSet reports these counts in the fields that end in Scheduled.
 	existing := cmp.Or(status.Replicas, status.CurrentNumberScheduled)
 	updated := cmp.Or(status.UpdatedReplicas, status.UpdatedNumberScheduled)
 	r.Finished = status.ObservedGeneration >= u.GetGeneration() && updated > 0 && updated >= existing

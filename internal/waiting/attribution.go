@@ -27,7 +27,8 @@ const (
 // pods has a CgroupPath.
 type Subject struct{ Namespace, Pod, Container, CgroupPath string }
 
-// GroupOf returns the group of a neighbor.
+// GroupOf returns the group of a neighbor, which ran while the subject waited. The name is usually
+// namespace/pod/container or a cgroup's path.
 func (s Subject) GroupOf(name string) Group {
 	ownName := cmp.Or(s.CgroupPath, strings.TrimSuffix(s.Namespace+"/"+s.Pod+"/"+s.Container, "/"))
 	isPartOfSubject := s.Container == "" && s.sharesPod(name)
@@ -56,8 +57,9 @@ type Attribution struct {
 	largest []event.Neighbour
 }
 
-// Attribute interprets a measurement. Alerts and earlier releases report only the largest neighbors,
-// so the rest of the waiting is then unknown.
+// Attribute divides a container's waiting among the groups. It prefers the measured totals of the groups.
+// Alerts and earlier releases report only the largest neighbors, so the rest of the waiting is then
+// unknown.
 func Attribute(s Subject, c event.Contention) Attribution {
 	a := Attribution{subject: s, percent: map[Group]float64{}, largest: c.CPUTakenBy}
 	for _, n := range c.CPUTakenBy {

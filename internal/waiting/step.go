@@ -80,15 +80,15 @@ func (a Attribution) NextRequest(c Container) (millicores int64, why Withheld) {
 	switch {
 	case a.Remedy() != HigherRequest:
 		return 0, NotOtherPods
-	case c.Batch:
+	case c.Batch: // Batch work would take the CPU from servers.
 		return 0, Batch
 	case c.OptedOut:
 		return 0, OptedOut
-	case c.Guaranteed:
+	case c.Guaranteed: // The request must equal the limit.
 		return 0, Guaranteed
-	case c.Autoscaled:
+	case c.Autoscaled: // The VerticalPodAutoscaler would override the request.
 		return 0, Autoscaled
-	case c.Request > 0 && c.WaitingWorkloads >= fullNode:
+	case c.Request > 0 && c.WaitingWorkloads >= fullNode: // Higher requests for all would help none.
 		return 0, NodeFull
 	case c.Request > largestStepped:
 		return 0, LargeRequest

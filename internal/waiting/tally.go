@@ -40,7 +40,8 @@ func (t *Tally) AddNeighbor(name string, seconds float64) {
 	t.named[name] += seconds
 }
 
-// AddStep adds a fraction of a recorded step.
+// AddStep adds the waiting in one interval of an exporter's record. fraction is the part of the interval
+// that counts, from 0 to 1.
 func (t *Tally) AddStep(s *event.RecordedStep, fraction float64) {
 	if s.RunqueueWaitSeconds == nil {
 		return
@@ -72,7 +73,9 @@ func (t *Tally) Renamed(rename func(string) string) *Tally {
 // Contention returns the shares of the groups and of the largest neighbors.
 func (t *Tally) Contention() (c event.Contention) {
 	grouped := t.groups.OwnSeconds + t.groups.PodsSeconds + t.groups.SystemSeconds
-	total := max(t.total, grouped) // The wait of a migrating thread is attributed before it is counted.
+	// The groups can exceed the total, because a migrating thread's wait is attributed before it is
+	// counted.
+	total := max(t.total, grouped)
 	if total <= 0 {
 		return c
 	}

@@ -45,6 +45,7 @@ func (a Attribution) Sentence() string {
 	const caused = "Most of the waiting (%.0f%%) was caused by %s"
 	main := a.Main()
 	culprit, hasCulprit := a.Culprit()
+	// A name is hidden if the reader has no permission to see it. a.largest is in descending order.
 	culpritIsHidden := slices.ContainsFunc(a.largest, func(n event.Neighbour) bool {
 		return n.Name == event.HiddenNeighbour && n.WaitPercent > limit.CulpritPercent
 	})
@@ -89,6 +90,8 @@ func (a Attribution) listGroups() string {
 	return strings.Join(parts, ", ")
 }
 
+// listLargest returns a sentence about the largest neighbors, or "". The result starts with the period
+// that ends the caller's sentence.
 func (a Attribution) listLargest(introduction string) string {
 	if list := a.listNeighbors(func(Group) bool { return true }); list != "" {
 		return ". " + introduction + list
