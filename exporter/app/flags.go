@@ -181,6 +181,7 @@ func (o *options) validate() error {
 		"memory-threshold":     o.whisper.Memory,
 		"network-threshold":    o.whisper.Network,
 	} {
+		// The negated form also rejects NaN.
 		if !(share > 0 && share <= 1) {
 			return fmt.Errorf("--whisper.%s=%v: must be above 0 and at most 1", flag, share)
 		}
@@ -284,7 +285,8 @@ func ownMemoryLimitFiles() []string {
 	return files
 }
 
-// syscallNames returns the system calls to count by name.
+// syscallNames returns the system calls to count by name. The production profile has its own list, and adds
+// --syscalls.names only if the user set that flag.
 func (o *options) syscallNames() []string {
 	var names []string
 	if o.collectors.Enabled("syscalls") && !o.collectors.AllSyscalls() {

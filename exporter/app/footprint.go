@@ -45,13 +45,14 @@ const (
 	savedBytes      = 12 << 20
 )
 
-// gcPercent returns the GOGC value for a live heap of the given size. The value is a multiple of
-// 10.
-func gcPercent(live uint64) int {
+// gcPercent returns the GOGC value for a live heap of the given size: the allowed garbage as a percentage of
+// the heap, in steps of 10. The allowed garbage is the heap's size minus savedBytes, but at least
+// minGarbageBytes.
+func gcPercent(liveBytes uint64) int {
 	const maxTenths = 20
 
-	allowedGarbage := max(live, minGarbageBytes+savedBytes) - savedBytes
-	tenthsOfHeap := (10*allowedGarbage + live) / (live + 1) // rounded up
+	allowedGarbage := max(liveBytes, minGarbageBytes+savedBytes) - savedBytes
+	tenthsOfHeap := (10*allowedGarbage + liveBytes) / (liveBytes + 1) // rounded up; the 1 avoids a division by 0
 	return 10 * int(min(tenthsOfHeap, maxTenths))
 }
 
@@ -100,6 +101,7 @@ func releaseProgram() error {
 			continue
 		}
 
+		// MADV_RANDOM turns off read-ahead, which would load the evicted pages again.
 		for _, advice := range []uintptr{unix.MADV_RANDOM, unix.MADV_PAGEOUT} {
 			if _, _, errno := unix.Syscall(unix.SYS_MADVISE, from, to-from, advice); errno != 0 {
 				err = os.NewSyscallError("madvise", errno)

@@ -44,7 +44,7 @@ func runExporter(ctx context.Context, o *options) error {
 	}
 
 	p, err := openUnlessStopped(ctx, o, report)
-	if p == nil || err != nil {
+	if p == nil || err != nil { // both are nil if ctx ended during startup
 		return err
 	}
 	defer p.close(o.log)
@@ -201,7 +201,7 @@ func (o *options) engineConfig(kubernetes bool, records *record.Recorder) whispe
 	cfg.Kubernetes = kubernetes
 	cfg.Record = records.Record
 	if !o.collectors.Enabled("memory") {
-		cfg.Memory = 0
+		cfg.Memory = 0 // a threshold of 0 disables the rule
 	}
 
 	return cfg

@@ -45,6 +45,7 @@ func inheritRunningFlags(args []string, cmdline string) []string {
 		}
 
 		model := flag.Model()
+		// Log flags are not inherited, because the other subcommands log only errors by default.
 		isGlobal := app.GetFlag(model.Name) != nil
 		if isGiven[model.Name] || !isGlobal || strings.HasPrefix(model.Name, "log.") {
 			continue

@@ -67,6 +67,8 @@ func (s *scrapeHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		c = &client{}
 	}
 
+	// The first handler negotiates the format and sets Content-Type. The containers' metrics are appended to
+	// its response in the same format.
 	s.own.ServeHTTP(w, r)
 	encoder := expfmt.NewEncoder(w, expfmt.Format(w.Header().Get("Content-Type")))
 	for family := range s.containers(c.lastSampleTime(r)) {

@@ -79,6 +79,7 @@ func (o *options) withPermissionCheck(readers identity.Readers, next http.Handle
 			namespace = r.URL.Query().Get("namespace")
 		}
 
+		// Allow and Identify write the error response themselves.
 		if !readers.Allow(w, r, namespace) {
 			return
 		}

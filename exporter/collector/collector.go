@@ -90,7 +90,8 @@ func (s *Selection) Enabled(name string) bool {
 	return *s.enabled[name] && !s.profileOf(name).turnsOff(name)
 }
 
-// profileOf returns the profile that applies to the named collector.
+// profileOf returns the profile that applies to the named collector. A collector's own flag overrides
+// --profile.
 func (s *Selection) profileOf(name string) profile {
 	if *s.setByUser[name] {
 		return profileFull
@@ -176,7 +177,7 @@ func (s *Set) Gather() ([]*dto.MetricFamily, error) {
 // A collector's failure is reported by exporter_collector_success and in the log, and does not
 // affect the other collectors. If the Snapshot is outdated, all collectors fail instead of
 // repeating old values.
-func (s *Set) Since(last time.Time) iter.Seq[*dto.MetricFamily] {
+func (s *Set) Since(lastScrape time.Time) iter.Seq[*dto.MetricFamily] {
 	return func(yield func(*dto.MetricFamily) bool) {
 		snap := s.snapshot()
 		outdated := snap.Outdated(s.now())
@@ -184,8 +185,9 @@ func (s *Set) Since(last time.Time) iter.Seq[*dto.MetricFamily] {
 			snap = &sampler.Snapshot{}
 		}
 
-		out := newExposition(snap, last, len(s.families), s.classic)
-		scrapeStats := newExposition(&sampler.Snapshot{}, last, s.success.number+1, s.classic)
+		out := newExposition(snap, lastScrape, len(s.families), s.classic)
+		statsFamilyCount := s.success.number + 1 // duration and success are the first families
+		scrapeStats := newExposition(&sampler.Snapshot{}, lastScrape, statsFamilyCount, s.classic)
 		for _, c := range s.collectors {
 			begin := time.Now()
 			err := outdated
@@ -246,7 +248,7 @@ func Describe() []Info {
 
 	for _, r := range registrations() {
 		var own families
-		r.newCollector(&own)
+		r.newCollector(&own) // called only to append the collector's families to own
 		add(r.name, r.offByDefault, own)
 	}
 

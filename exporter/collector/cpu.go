@@ -60,6 +60,7 @@ func newCPU(m *families) update {
 			if c.CPU.HasBandwidth && (limited || c.CPU.Periods > 0) {
 				out.addFor(c, periods, float64(c.CPU.Periods))
 				out.addFor(c, throttled, float64(c.CPU.Throttled))
+				// Uncounted is the number of throttled periods from before the exporter started.
 				out.addFor(c, effective, float64(c.EffectiveCPU().Throttled-c.Uncounted))
 				if c.PodLevel && c.Effective != nil {
 					out.addFor(c, effectivePeriods, float64(c.Effective.Periods))

@@ -73,11 +73,12 @@ func (c *Subject) omitsSeries(f *Family, isZero bool) bool {
 
 type labelKey struct{ name, value string }
 
-func newExposition(snap *sampler.Snapshot, lastScrape time.Time, families int, classic bool) *Exposition {
+// newExposition returns an Exposition without series. lastScrape is zero for a new client.
+func newExposition(snap *sampler.Snapshot, lastScrape time.Time, familyCount int, classic bool) *Exposition {
 	e := &Exposition{
 		Snapshot:   snap,
 		Containers: make([]*Subject, 0, len(snap.Containers)),
-		families:   make([]*dto.MetricFamily, families),
+		families:   make([]*dto.MetricFamily, familyCount),
 		labels:     make(map[labelKey]*dto.LabelPair, len(snap.Containers)),
 		since:      timestamppb.New(snap.Since),
 		classic:    classic,
@@ -190,7 +191,7 @@ func (e *Exposition) sortedLabels(c *Subject, f *Family, values []string) ([]*dt
 
 	var pairs []*dto.LabelPair
 	if c != nil && len(values) == 0 {
-		pairs = c.sortedNames[:]
+		pairs = c.sortedNames[:] // all such series of c have the same labels, so they share one array
 	} else {
 		pairs = e.labelLists.take(len(f.labels))
 	}
@@ -242,8 +243,11 @@ type distribution struct {
 // empty.
 type bounds struct{ from, to, step int }
 
+// addHistogram adds one histogram series. It has native buckets and a few classic buckets, or only classic
+// buckets if --histogram.classic is set.
 func (e *Exposition) addHistogram(c *Subject, f *Family, d distribution, labels ...string) {
-	if c.omitsSeries(f, slices.Max(d.counts) == 0) || f.dropsSeries(c, 0, labels) {
+	isEmpty := slices.Max(d.counts) == 0
+	if c.omitsSeries(f, isEmpty) || f.dropsSeries(c, 0, labels) {
 		return
 	}
 
@@ -289,7 +293,7 @@ func (e *Exposition) toNativeHistogram(d *distribution) *dto.Histogram {
 	h.schema = d.schema
 
 	// One span covers the buckets from the first to the last that is not empty.
-	first := d.first<<d.schema + 1
+	first := d.first<<d.schema + 1 // the native index of d.counts[1]; each power of two has 2^schema buckets
 	counts := d.counts[1:]
 	for len(counts) > 0 && counts[0] == 0 {
 		first++
@@ -337,6 +341,7 @@ func (e *Exposition) addClassicBuckets(h *dto.Histogram, d *distribution, expone
 	next := 0
 	for k := range h.Bucket {
 		exponent := exponents.from + k*exponents.step
+		// d.counts[0] ends at 2^d.first, and each further power of two has 2^schema buckets.
 		lastIncluded := min((exponent-d.first)<<d.schema, len(d.counts)-1)
 		for ; next <= lastIncluded; next++ {
 			cumulative += d.counts[next]

@@ -35,6 +35,7 @@ func newLimit(m *families) update {
 
 		for i, periods := range n.Periods {
 			d.counts[i] = uint64(periods + 1e-6) // the epsilon corrects floating-point errors
+			// The exact values are not kept, so the sum is estimated from each bucket's geometric midpoint.
 			bucketMidpoint := math.Exp2(whatif.Lowest + (float64(i)-0.5)/(1<<whatif.Schema))
 			d.sum += float64(d.counts[i]) * bucketMidpoint
 		}
@@ -58,7 +59,7 @@ func newLimit(m *families) update {
 			}
 
 			// Expose the histograms even while they are empty, or rate() would miss the first increase.
-			if !n.Coarse {
+			if !n.Coarse { // coarse data has one value per second, and does not show single periods
 				addPhase(out, c, &n.Running, "running")
 				if n.Startup != nil {
 					addPhase(out, c, n.Startup, "startup")

@@ -65,15 +65,16 @@ func leanMetrics() []string {
 	}
 }
 
-// newCollectorFor returns a collector that adds only the series of a profile.
+// newCollectorFor creates the collector, which appends its metric families to m. It then gives those families
+// a filter, so that only the series of the profile are exposed.
 func (r registration) newCollectorFor(p profile, m *families) update {
-	first := len(*m)
+	firstAdded := len(*m)
 	collect := r.newCollector(m)
 	if p == profileFull {
 		return collect
 	}
 
-	for _, f := range (*m)[first:] {
+	for _, f := range (*m)[firstAdded:] {
 		switch name := strings.TrimPrefix(f.name, prefix); {
 		case p == profileLean && strings.HasPrefix(name, "requests_"):
 			f.keeps = func(c *Subject, _ float64, _ []string) bool { return c.RequestsHarmed }
@@ -82,6 +83,7 @@ func (r registration) newCollectorFor(p profile, m *families) update {
 		case name == "memory_events_total":
 			f.keeps = isLimitHit
 		case name == "pressure_seconds_total":
+			// The labels are resource and kind.
 			f.keeps = func(_ *Subject, _ float64, labels []string) bool { return labels[0] == "memory" && labels[1] == "some" }
 		}
 	}
@@ -90,6 +92,7 @@ func (r registration) newCollectorFor(p profile, m *families) update {
 		return collect
 	}
 
+	// The profile omits the run-queue histogram, but the Prometheus rules need its sum.
 	collectSum := newRunqueueSum(m)
 	return func(out *Exposition) {
 		collect(out)
@@ -100,7 +103,7 @@ func (r registration) newCollectorFor(p profile, m *families) update {
 // isLimitHit selects the memory event series that show a lack of memory. The rules use the largest
 // count, so one series with the value 0 is enough to show that memory was never short.
 func isLimitHit(c *Subject, count float64, labels []string) bool {
-	switch labels[0] {
+	switch event := labels[0]; event {
 	case cgroup.EventMax.String(), cgroup.EventFailcnt.String():
 		return true
 	case cgroup.EventOOMKill.String():

@@ -34,6 +34,7 @@ func newRequests(m *families) update {
 
 	return func(out *Exposition) {
 		for _, c := range out.Containers {
+			// Slower(i) adds up bucket i and all slower buckets, so Slower(0) covers all measured requests.
 			if c.Requests == nil || c.Requests.Slower(0).Count+c.Requests.Skipped == 0 { // the container is not a server
 				continue
 			}

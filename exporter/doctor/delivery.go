@@ -73,6 +73,7 @@ func (c Config) examineRunningExporter(ctx context.Context) []finding {
 // howToListRules returns a command that lists the loaded alerts. It uses kubectl only in a cluster.
 func (c Config) howToListRules() string {
 	if c.Client != nil {
+		// Outside Kubernetes, both results are nil. An error means that a cluster is configured.
 		if client, err := c.Client(); client != nil || err != nil {
 			return "List the loaded alerts. For kube-prometheus-stack in the namespace monitoring, run: " +
 				"kubectl get --raw /api/v1/namespaces/monitoring/services/prometheus-operated:9090/proxy/api/v1/rules" + alertNames
@@ -93,6 +94,7 @@ func examinePrometheus(ctx context.Context, sender *whisper.Sender) finding {
 	defer resp.Body.Close()
 
 	body, err := io.ReadAll(io.LimitReader(resp.Body, 4096))
+	// The first line of the response is the result. Any further lines are the fix.
 	how, fix, hasFix := strings.Cut(strings.TrimSpace(string(body)), "\n")
 	switch {
 	case err == nil && resp.StatusCode == http.StatusOK && hasFix:
@@ -190,12 +192,14 @@ func (f families) sumSamples(name string, label ...string) float64 {
 	return sum
 }
 
-// findSamples is like sumSamples, and also reports whether there is any such sample.
+// findSamples adds up the samples of a metric, and reports whether there are any. label is either empty, or
+// the name and the value of a label that the samples must have.
 func (f families) findSamples(name string, label ...string) (sum float64, found bool) {
 	isSelected := func(l *dto.LabelPair) bool { return l.GetName() == label[0] && l.GetValue() == label[1] }
 
 	for _, m := range f[name].GetMetric() {
 		if len(label) == 0 || slices.ContainsFunc(m.GetLabel(), isSelected) {
+			// A sample has only one of these types. The other getters return 0.
 			sum += m.GetCounter().GetValue() + m.GetGauge().GetValue() + m.GetUntyped().GetValue()
 			found = true
 		}

@@ -230,7 +230,7 @@ func judgeVisibility(mounts cgroup.Mounts, groups []cgroup.Group) finding {
 	})
 
 	switch {
-	case mounts.Partial == "":
+	case mounts.Partial == "": // Partial is the reason why a part of the tree is hidden
 		return finding{What: "cgroups", OK: true, How: how}
 	case seesAllPods:
 		return finding{

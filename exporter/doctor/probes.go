@@ -18,6 +18,8 @@ const (
 	maxConnections = 1 << 17
 )
 
+// examineProbes attaches a temporary copy of the probes and returns a result for each. The copy has small
+// maps, because doctor usually shares the exporter's memory limit.
 func (c Config) examineProbes(ctx context.Context) []finding {
 	probes, err := c.Probes()
 	if err != nil {

@@ -48,6 +48,7 @@ func drawChart(points []point, limit *float64) chart {
 	}
 	c.Top *= 1.08 // leave room above the highest line
 
+	// In SVG, y grows downward. x is the center of a point's slot.
 	y := func(cores float64) float64 { return chartHeight * (1 - cores/c.Top) }
 	step := chartWidth / trailLength
 	x := func(i int) float64 { return chartWidth - step*float64(len(points)-i) + step/2 }
@@ -77,6 +78,7 @@ func drawChart(points []point, limit *float64) chart {
 // drawBar appends a bar to an SVG path. A share of 1 fills the height of the chart.
 func drawBar(path *strings.Builder, left, right, share float64) {
 	top := chartHeight * (1 - min(1, share))
+	// Start at the bottom left (M), go up (V), right (H) and down (V), and close the shape (Z).
 	fmt.Fprintf(path, "M%.1f %.0fV%.1fH%.1fV%.0fZ", left, chartHeight, top, right, chartHeight)
 }
 
@@ -98,7 +100,7 @@ func drawLine(points []point, x func(int) float64, y func(point) float64) (path,
 			continue
 		}
 
-		command := 'L'
+		command := 'L' // L draws a line to the point; M moves there without drawing
 		if segmentStart < 0 {
 			command = 'M'
 			segmentStart = i

@@ -20,15 +20,18 @@ type history struct {
 // drawHistory draws the steps of all containers in the record, including instances from before a restart. It
 // returns nil if nothing was recorded.
 func drawHistory(r event.Record, now time.Time) *history {
+	const minVisibleShare = 0.005
+
 	var throttled, waited strings.Builder
 	var throttledSteps, waitingSteps, steps int
 	begin := now.Add(-event.RecordKept)
 
 	// drawStep draws a bar, unless the bar would be invisible.
 	drawStep := func(path *strings.Builder, s event.RecordedStep, share float64) bool {
+		// from and to are shares of the chart's width.
 		from := s.Start.Sub(begin).Seconds() / event.RecordKept.Seconds()
 		to := from + s.Seconds/event.RecordKept.Seconds()
-		if share < 0.005 || to <= 0 {
+		if share < minVisibleShare || to <= 0 {
 			return false
 		}
 		drawBar(path, chartWidth*max(from, 0), chartWidth*min(to, 1), share)

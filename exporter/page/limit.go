@@ -33,6 +33,8 @@ func limitSection(c *sampler.Container) section {
 		return s
 	}
 
+	// List the current limit, the recommended limit and the multiples of the current limit. Of equal limits,
+	// the first is kept, so a measurement wins over a prediction.
 	current := whatif.Prediction{Cores: w.Cores, Ratio: w.Measured}
 	var predictions []whatif.Prediction
 	if w.Cores > 0 {
@@ -56,17 +58,18 @@ func limitSection(c *sampler.Container) section {
 	return s
 }
 
+// limitReason returns the sentence that explains the recommended limit.
 func limitReason(c *sampler.Container) string {
 	w := c.WhatIf
-	backlog := w.Outcome == whatif.Saturated
+	demandUnknown := w.Outcome == whatif.Saturated
 	switch {
-	case backlog && w.Recommended <= w.Cores:
+	case demandUnknown && w.Recommended <= w.Cores: // Cores is the current limit
 		return limit.RecentThrottlingReason
-	case w.Step:
+	case w.Step: // the recommendation is an intermediate step, and may still be too low
 		return limit.StepReason
-	case backlog && c.Needed != nil && c.Needed.Phases.Startup > 0:
+	case demandUnknown && c.Needed != nil && c.Needed.Phases.Startup > 0:
 		return limit.WaitingThreadsReason
-	case backlog:
+	case demandUnknown:
 		return limit.BacklogReason
 	}
 

@@ -31,7 +31,7 @@ func memorySection(c *sampler.Container) section {
 	if counts := c.Memory.Counts; counts != nil {
 		events := counts.Own
 		from := "memory.events.local"
-		if events.Known == [cgroup.MemoryEventKinds]bool{} {
+		if events.Known == [cgroup.MemoryEventKinds]bool{} { // no local counter is available, as on cgroup v1
 			events = counts.Group
 			from = "memory.events, or memory.oom_control and memory.failcnt"
 		}

@@ -95,8 +95,7 @@ func (p *Page) snapshotOf(namespace string) *sampler.Snapshot {
 	return &filtered
 }
 
-// serveJSON serves all rows for the command "top --url". The rows are sorted by their Lie field in
-// descending order.
+// serveJSON serves all rows for the command "top --url", with the most hidden throttling first.
 func (p *Page) serveJSON(w http.ResponseWriter, namespace string) {
 	ranking := rank.Of(p.snapshotOf(namespace))
 	if ranking == nil {

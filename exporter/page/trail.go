@@ -40,6 +40,7 @@ func newTrail() *trail {
 	return &trail{tracks: map[cgroup.ID]*track{}, changed: make(chan struct{})}
 }
 
+// observe adds a point for each live container, forgets all other containers, and wakes the live views.
 func (t *trail) observe(snap *sampler.Snapshot) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -51,6 +51,7 @@ func transformPod(obj any) (any, error) {
 	}
 }
 
+// describePod returns the entry for the pod as a whole, which is a Container without a container name.
 func describePod(p *corev1.Pod) Container {
 	c := Container{Namespace: p.Namespace, Pod: p.Name, PodUID: string(p.UID), Labels: p.Labels, Workload: new(owner.Of(p))}
 	if r := p.Spec.Resources; r != nil { // pod-level resources (KEP-2837)
@@ -90,7 +91,7 @@ func describeContainers(p *corev1.Pod, pod Container) []Container {
 		}
 
 		c := pod
-		c.Running = false
+		c.Running = false // only the entry of a pod uses this field
 		c.Started = started
 		c.Container = name
 		c.ContainerID = id

@@ -82,6 +82,7 @@ func New(client Client, nodeName string, log *slog.Logger) (*Informer, error) {
 		entries: map[string]entry{},
 	}
 
+	const noResync = 0
 	selector := fields.OneTermEqualSelector("spec.nodeName", nodeName).String()
 	i.informer = cache.NewSharedIndexInformer(cache.ToListWatcherWithWatchListSemantics(&cache.ListWatch{
 		ListWithContextFunc: func(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) {
@@ -92,7 +93,7 @@ func New(client Client, nodeName string, log *slog.Logger) (*Informer, error) {
 			o.FieldSelector = selector
 			return client.Watch(ctx, o)
 		},
-	}, client), &corev1.Pod{}, 0, cache.Indexers{})
+	}, client), &corev1.Pod{}, noResync, cache.Indexers{})
 
 	err := errors.Join(i.informer.SetTransform(transformPod), i.informer.SetWatchErrorHandlerWithContext(i.logWatchError))
 	if err != nil {
@@ -130,7 +131,8 @@ func (i *Informer) Run(ctx context.Context) error {
 // UID.
 func staticKey(hash string) string { return "static/" + hash }
 
-// lookUpPod returns the pod whose cgroup path contains uid.
+// lookUpPod returns the pod whose cgroup path contains uid. A static pod's path has its config hash instead of
+// the UID of its API object.
 func (i *Informer) lookUpPod(uid string) (entry, bool) {
 	i.mu.RLock()
 	defer i.mu.RUnlock()
@@ -186,7 +188,8 @@ func (i *Informer) handleUpdate(old, obj any) {
 		i.markDeleted(string(oldPod.UID))
 	}
 
-	i.markDeleted(pod.podEntry.PodUID) // expire the entries of the pod's earlier containers
+	// Mark all of the pod's entries, and then overwrite the current ones. Only earlier containers expire.
+	i.markDeleted(pod.podEntry.PodUID)
 	i.entries[pod.podEntry.PodUID] = pod.podEntry
 	if pod.staticHash != "" {
 		i.entries[staticKey(pod.staticHash)] = pod.podEntry
@@ -226,8 +229,8 @@ func (i *Informer) dropExpired() {
 	maps.DeleteFunc(i.entries, func(_ string, e entry) bool { return !e.gone.IsZero() && e.gone.Before(cutoff) })
 }
 
-// logWatchError logs each kind of watch failure once, together with its fix. The informer retries
-// with backoff by itself.
+// logWatchError logs a watch failure with its fix. If the same kind of failure repeats, it is logged once per
+// repeatError. The informer retries by itself, and an expired watch is routine.
 func (i *Informer) logWatchError(_ context.Context, _ *cache.Reflector, err error) {
 	if err == nil || errors.Is(err, context.Canceled) || apierrors.IsResourceExpired(err) || apierrors.IsGone(err) {
 		return

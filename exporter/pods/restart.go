@@ -76,7 +76,7 @@ func (r *Restart) setTermination(last *corev1.ContainerStateTerminated) {
 	}
 }
 
-func probeOf(p *corev1.Probe, podGrace int64) *Probe {
+func probeOf(p *corev1.Probe, podGraceSeconds int64) *Probe {
 	if p == nil {
 		return nil
 	}
@@ -85,7 +85,7 @@ func probeOf(p *corev1.Probe, podGrace int64) *Probe {
 		Period:   fromSeconds(p.PeriodSeconds),
 		Failures: p.FailureThreshold,
 		Delay:    fromSeconds(p.InitialDelaySeconds),
-		Grace:    fromSeconds(ptr.Deref(p.TerminationGracePeriodSeconds, podGrace)),
+		Grace:    fromSeconds(ptr.Deref(p.TerminationGracePeriodSeconds, podGraceSeconds)),
 	}
 }
 

@@ -52,7 +52,7 @@ type Row struct {
 	Sampled *sampler.Container `json:"-"`
 }
 
-// Top returns at most n live containers, sorted by Lie and then by Gap, largest first.
+// Top returns at most n live containers, with the most hidden throttling (Lie) first. Ties are sorted by Gap.
 func Top(snap *sampler.Snapshot, n int) []Row {
 	if snap == nil {
 		return nil
@@ -82,6 +82,7 @@ func newRow(c *sampler.Container) Row {
 	}
 
 	if len(c.Reported) > 0 {
+		// Reported lists the preferred source first.
 		r.Reported = &c.Reported[0].Cores
 		r.Source = c.Reported[0].Source
 		if r.Limit != nil {
@@ -104,6 +105,7 @@ func newRow(c *sampler.Container) Row {
 		if ratio, ok := t.Ratio(); ok {
 			r.ThrottleRatio = &ratio
 			usedShareOfLimit := math.Min(1, math.Max(0, valueOrZero(r.ReportedShare)))
+			// The less of its limit a container appears to use, the more of its throttling is hidden.
 			r.Lie = ratio * (1 - usedShareOfLimit)
 		}
 		if idleShare, ok := c.Needless(); ok {
@@ -122,7 +124,7 @@ func takenBy(c *sampler.Container) string {
 	if t == nil || len(c.WaitedFor) == 0 || t.Waited <= t.Window/100 {
 		return ""
 	}
-	return c.WaitedFor[0].String()
+	return c.WaitedFor[0].String() // the longest wait comes first
 }
 
 // Throttled reports whether the throttle ratio exceeds the alerts' threshold.

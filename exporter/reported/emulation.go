@@ -38,6 +38,7 @@ type point struct {
 	cpu time.Duration
 }
 
+// step returns the number of whole Resolution intervals between the Unix epoch and the reading.
 func (p point) step() int64 { return p.at.UnixNano() / int64(Resolution) }
 
 // NewEmulation returns an empty Emulation.

@@ -111,7 +111,7 @@ func parsePodMetrics(r io.Reader, into map[target]Usage) (invalid int, err error
 		for _, c := range item.Containers {
 			cpu, err := resource.ParseQuantity(c.Usage["cpu"])
 			cores := cpu.AsApproximateFloat64()
-			if err != nil || c.Name == "" || !isPlausibleSeconds(cores) {
+			if err != nil || c.Name == "" || !isPlausibleSeconds(cores) { // cores are CPU seconds per second
 				invalid++
 				continue
 			}

@@ -35,6 +35,7 @@ func parseResource(r io.Reader, requestedAt time.Time) (points map[target]sample
 		}
 	}
 
+	// Only the CPU series creates a point. The memory and the start time are added to existing points.
 	forEachSeries(metricCPU, func(m *dto.Metric, t target, v float64) bool {
 		at := requestedAt
 		if m.TimestampMs != nil {

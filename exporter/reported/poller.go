@@ -80,7 +80,7 @@ func newPoller(source string, interval time.Duration, log *slog.Logger) *poller 
 	}
 
 	for _, r := range pollResults() {
-		p.outcomes.WithLabelValues(r)
+		p.outcomes.WithLabelValues(r) // creates the series with the value 0
 	}
 
 	return p
@@ -153,7 +153,11 @@ func (p *poller) Run(ctx context.Context) error {
 
 	// Shorten each interval by up to 10% at random, so that the nodes of a cluster don't poll at the
 	// same time.
-	wait.JitterUntilWithContext(ctx, poll, p.interval*9/10, 1./9, false)
+	const (
+		jitter  = 1. / 9 // 90% of the interval plus a ninth of that is the full interval
+		sliding = false  // the interval includes the time that the poll takes
+	)
+	wait.JitterUntilWithContext(ctx, poll, p.interval*9/10, jitter, sliding)
 	return nil
 }
 

@@ -20,39 +20,39 @@ type windows struct{ last, prev map[target]sample }
 // storePoints replaces all points with the points of a new response, and returns each container's usage
 // since its previous point. Containers that are not in the response are dropped.
 func (w *windows) storePoints(points map[target]sample) map[target]Usage {
-	prev := make(map[target]sample, len(points))
+	windowStarts := make(map[target]sample, len(points))
 	usages := make(map[target]Usage, len(points))
-	for t, p := range points {
-		age := p.at.Sub(p.start)
+	for t, current := range points {
+		age := current.at.Sub(current.start)
 		last, known := w.last[t]
 		switch {
-		case !p.start.IsZero() && age >= MinWindow && age < Resolution:
+		case !current.start.IsZero() && age >= MinWindow && age < Resolution:
 			// The container is new, so its start serves as the first point.
-			prev[t] = sample{at: p.start, start: p.start}
-		case !known, !p.start.Before(last.at), p.cpu < last.cpu:
+			windowStarts[t] = sample{at: current.start, start: current.start}
+		case !known, !current.start.Before(last.at), current.cpu < last.cpu:
 			// The container is new or was restarted, and one point is not enough for a value.
-		case p.at.After(last.at):
-			prev[t] = last
+		case current.at.After(last.at):
+			windowStarts[t] = last
 		default:
 			// The kubelet has no new reading, so keep the previous value.
-			if before, ok := w.prev[t]; ok && before.at.Before(p.at) {
-				prev[t] = before
+			if before, ok := w.prev[t]; ok && before.at.Before(current.at) {
+				windowStarts[t] = before
 			}
 		}
 
-		if before, ok := prev[t]; ok && p.at.After(before.at) {
-			window := p.at.Sub(before.at)
+		if before, ok := windowStarts[t]; ok && current.at.After(before.at) {
+			window := current.at.Sub(before.at)
 			usages[t] = Usage{
 				Source:      SourceKubelet,
-				Cores:       (p.cpu - before.cpu) / window.Seconds(),
-				MemoryBytes: p.memory,
-				At:          p.at,
+				Cores:       (current.cpu - before.cpu) / window.Seconds(),
+				MemoryBytes: current.memory,
+				At:          current.at,
 				Window:      window,
 			}
 		}
 	}
 
 	w.last = points
-	w.prev = prev
+	w.prev = windowStarts
 	return usages
 }

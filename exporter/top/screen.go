@@ -136,6 +136,8 @@ var sequence = regexp.MustCompile(`^\x1b(O.|\[[0-9;]*[A-Za-z~])`)
 // decodeKeys parses the bytes that a terminal sends for keys. It recognizes characters, and the
 // sequences that xterm and VT220 send for cursor keys. It ignores other keys.
 func decodeKeys(b []byte) []key {
+	const escape = 0x1b
+
 	sequences := map[string]key{
 		"[A":  keyUp,
 		"[B":  keyDown,
@@ -158,7 +160,7 @@ func decodeKeys(b []byte) []key {
 	var keys []key
 	for rest := string(b); rest != ""; {
 		if found := sequence.FindString(rest); found != "" {
-			if k, ok := sequences[found[1:]]; ok {
+			if k, ok := sequences[found[1:]]; ok { // without the leading escape
 				keys = append(keys, k)
 			}
 			rest = rest[len(found):]
@@ -167,7 +169,7 @@ func decodeKeys(b []byte) []key {
 
 		r, n := utf8.DecodeRuneInString(rest)
 		rest = rest[n:]
-		if r != 0x1b {
+		if r != escape {
 			keys = append(keys, key(r))
 		}
 	}
@@ -244,8 +246,8 @@ func (v *view) handleKey(k key) bool {
 	return true
 }
 
-// drawLines returns the lines for a screen of the given size. The lines show the status, the rows, notes
-// about missing data, and the key bindings.
+// drawLines returns the lines for a screen of the given size: the status, the rows, notes about missing data,
+// and the key bindings. It also fits v.pageSize and v.topRow to the screen.
 func (v *view) drawLines(columns, rows int) []line {
 	if v.ranking == nil {
 		return []line{{{"Nothing has been sampled yet.", plain}}}

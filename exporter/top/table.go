@@ -101,6 +101,7 @@ func columnsFor(rows []rank.Row, show content) []column {
 		return valueSpan(text, style)
 	}
 
+	// Each column has a title, a sort key, whether it holds text, and a function that returns its cell.
 	var columns []column
 	if slices.ContainsFunc(rows, func(r rank.Row) bool { return r.Pod != "" }) {
 		columns = append(columns,

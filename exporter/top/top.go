@@ -115,8 +115,8 @@ func queryExporter(ctx context.Context, address string) (*rank.Ranking, error) {
 // prints once. Otherwise it keeps updating the screen. If the first call of the function fails,
 // Show returns the error. After a later failure, the last values remain on the screen, together
 // with the error.
-func (o *Options) Show(ctx context.Context, out io.Writer, ask func() (*rank.Ranking, error)) error {
-	ranking, err := ask()
+func (o *Options) Show(ctx context.Context, out io.Writer, fetchRanking func() (*rank.Ranking, error)) error {
+	ranking, err := fetchRanking()
 	if err != nil || ctx.Err() != nil {
 		return err
 	}
@@ -155,7 +155,7 @@ func (o *Options) Show(ctx context.Context, out io.Writer, ask func() (*rank.Ran
 				continue
 			}
 			var next *rank.Ranking
-			next, v.stale = ask()
+			next, v.stale = fetchRanking()
 			if v.stale == nil {
 				v.ranking = next
 			}
@@ -186,6 +186,7 @@ func (t sorting) sortRows(ranking *rank.Ranking) []rank.Row {
 
 	rows := slices.Clone(ranking.Containers)
 	rank.Sort(rows, t.key, t.ascending)
+	// byLie is not a column, so Sort did nothing. The ranking already has that order, descending.
 	if t.key == byLie && t.ascending {
 		slices.Reverse(rows)
 	}

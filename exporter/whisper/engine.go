@@ -146,6 +146,7 @@ func NewEngine(cfg Config) *Engine {
 			resend:      resendInterval,
 			newFollower: func() follower { return &networkFollower{} },
 		},
+		// The last two rules measure no share, so they never reach their band. They use reading.until instead.
 		{kind: event.TypeSecurityEvent, bands: severityBands(1), newFollower: func() follower { return &securityFollower{} }},
 		{
 			kind:        event.TypeContainerRestart,
@@ -153,7 +154,7 @@ func NewEngine(cfg Config) *Engine {
 			newFollower: func() follower { return &restartFollower{record: cfg.Record, exporterStart: e.since} },
 		},
 	} {
-		if r.bands[0] > 0 {
+		if r.bands[0] > 0 { // a threshold of 0 disables the rule
 			e.rules = append(e.rules, r)
 		}
 	}
@@ -239,6 +240,7 @@ func (e *Engine) evaluateRules(events []event.Event, now time.Time, c *container
 // update updates the condition and reports whether an event is due. The argument seen is when the
 // container was last sampled.
 func (s *condition) update(now, seen time.Time, r *rule, result reading) bool {
+	// band is the number of severity bounds that the share has reached. r.bands[0] is the threshold.
 	band, found := slices.BinarySearch(r.bands, result.share)
 	if found {
 		band++
@@ -261,6 +263,8 @@ func (s *condition) update(now, seen time.Time, r *rule, result reading) bool {
 		return true
 	}
 
+	// To avoid flapping, the share must stay below half the threshold for r.hold. If the container is absent,
+	// that time counts from its last sample.
 	trackSince(&s.recoveredSince, result.share < r.bands[0]/2 && !mustLast, seen)
 	isRecovering := !s.recoveredSince.IsZero()
 	hasRecovered := isRecovering && now.Sub(s.recoveredSince) >= r.hold
@@ -289,14 +293,14 @@ func (s *condition) update(now, seen time.Time, r *rule, result reading) bool {
 	return result.news || resendDue
 }
 
-// trackSince tracks when a state began. When the state first holds, *at is set to the current time. When
-// the state does not hold, *at is reset to zero.
-func trackSince(at *time.Time, holds bool, now time.Time) {
+// trackSince tracks when a state began. When the state first holds, *since is set to the current time. When
+// the state does not hold, *since is reset to zero.
+func trackSince(since *time.Time, holds bool, now time.Time) {
 	switch {
 	case !holds:
-		*at = time.Time{}
-	case at.IsZero():
-		*at = now
+		*since = time.Time{}
+	case since.IsZero():
+		*since = now
 	}
 }
 

@@ -46,6 +46,8 @@ func newInstance(c *sampler.Container) instance {
 	return instance{group: c.Group, definition: c.Lifecycle.Definition}
 }
 
+// noteSignal records a signal that was sent to this instance. Later samples repeat the same signal, so only
+// its first appearance sets the time.
 func (i *instance) noteSignal(now time.Time, signal *sampler.Kill) {
 	if signal == nil || signal.Of != i.group.ID {
 		return
@@ -109,7 +111,8 @@ func estimateLimit(c *sampler.Container) (cores float64, ok bool) {
 	}
 
 	// A container that is killed early never shows its full demand, so it gets at least one CPU.
-	return max(counters.NextLimit(c.CPUs).Cores, limit.Bounded(current, 1, c.CPUs).Cores), true
+	const minCores = 1
+	return max(counters.NextLimit(c.CPUs).Cores, limit.Bounded(current, minCores, c.CPUs).Cores), true
 }
 
 // happenedNearEnd reports whether the given time is at most d before the instance's end. Any later time
@@ -126,7 +129,7 @@ func (i *instance) wasRedefined() bool {
 
 // exitedBy reports whether an exit code means that a signal killed the process.
 func exitedBy(end *pods.Restart, signal syscall.Signal) bool {
-	return int(end.ExitCode) == 128+int(signal)
+	return int(end.ExitCode) == 128+int(signal) // the convention of shells and container runtimes
 }
 
 // signalWasCleanup reports whether the last signal merely killed processes that were left over after the
@@ -134,6 +137,7 @@ func exitedBy(end *pods.Restart, signal syscall.Signal) bool {
 // namespace. That signal overwrites the record of any earlier signal.
 func (i *instance) signalWasCleanup(end *pods.Restart) bool {
 	k := i.signal
+	// First means that the target was the first process of a PID namespace. Comm is the sender.
 	if k == nil || k.First || syscall.Signal(k.Signal) != syscall.SIGKILL || !evidence.IsRuntime(k.Comm) {
 		return false
 	}
@@ -160,6 +164,8 @@ func (i *instance) fatalSignal(end *pods.Restart) *sampler.Kill {
 	toMainProcess := k.First
 	isStopSignal := signal == syscall.SIGTERM || signal == syscall.SIGKILL
 
+	// A signal that is known to terminate a container may precede the end by the whole grace period. Any other
+	// signal counts only if it went to the main process, and the end followed at once.
 	var fatal bool
 	switch {
 	case evidence.IsRuntime(k.Comm), exitedBy(end, signal), toMainProcess && isStopSignal:
@@ -175,24 +181,23 @@ func (i *instance) fatalSignal(end *pods.Restart) *sampler.Kill {
 	return k
 }
 
-// endedByOOMKill reports whether the OOM killer terminated the instance. The runtime's status is
-// not enough. Runtimes report OOMKilled after any OOM kill in the container, even if the container
-// ran for days afterward. The argument traced is true if the OOM probe is attached. Without that
-// probe, the exporter can miss the last kill, because the cgroup may be removed before its counters
-// are read.
-func (i *instance) endedByOOMKill(end *pods.Restart, signaled, traced bool) bool {
+// endedByOOMKill reports whether the OOM killer terminated the instance. end.OutOfMemory is not enough,
+// because runtimes set it after any OOM kill in the container, even if the container ran for days afterward.
+func (i *instance) endedByOOMKill(end *pods.Restart, gotFatalSignal, oomProbeAttached bool) bool {
 	sawOOMKill := !i.oomKilledAt.IsZero()
 	exitedBySIGKILL := exitedBy(end, syscall.SIGKILL)
 
 	switch {
-	case signaled && (!exitedBySIGKILL || syscall.Signal(i.signal.Signal) == syscall.SIGKILL):
+	case gotFatalSignal && (!exitedBySIGKILL || syscall.Signal(i.signal.Signal) == syscall.SIGKILL):
 		return false // the signal accounts for the exit code
 	case exitedBy(end, syscall.SIGTERM):
 		return false
 	case i.happenedNearEnd(maxExitTime, i.oomKilledAt):
 		return true
 	case sawOOMKill:
-		return end.OutOfMemory && exitedBySIGKILL && !traced
+		// The container survived the observed kill. Without the probe, a later kill can be missed, because the
+		// cgroup may be removed before its counters are read.
+		return end.OutOfMemory && exitedBySIGKILL && !oomProbeAttached
 	}
 
 	return end.OutOfMemory && end.ExitCode != 0

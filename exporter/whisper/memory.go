@@ -59,6 +59,7 @@ func stallsOf(m *sampler.Memory) (s stalls) {
 	return s
 }
 
+// follows reports whether s can be a later sample of the same container as last.
 func (s stalls) follows(last stalls) bool {
 	noneDecreased := s.some >= last.some && s.full >= last.full &&
 		s.reclaim >= last.reclaim && s.refaults >= last.refaults
@@ -101,7 +102,7 @@ func (p *memoryFollower) read(now time.Time, c *sampler.Container, _ *condition)
 func (p *memoryFollower) stalledShare() float64 {
 	first, last, span := p.trail.firstAndLast()
 	lost := last.reclaim - first.reclaim
-	if last.hasSome {
+	if last.hasSome { // prefer the "some" line of memory.pressure, which cgroup v1 lacks
 		lost = last.some - first.some
 	}
 	if span < minTrail {
@@ -132,6 +133,7 @@ func (p *memoryFollower) countKills(now time.Time, m *sampler.Memory) (hasGrown 
 	return hasGrown
 }
 
+// killsOf returns the number of OOM kills from the BPF probe, or else from the cgroup's counter.
 func killsOf(m *sampler.Memory) (n uint64, ok bool) {
 	switch {
 	case m.OOM != nil:
@@ -168,7 +170,7 @@ func (p *memoryFollower) event(head event.Head, c *sampler.Container) event.Even
 		out.OOMVictimRSSBytes = new(float64(oom.Last.RSSBytes))
 		out.OOMLimitBytes = positiveOrNil(float64(oom.Last.LimitBytes))
 		if oom.Last.Scope == bpf.OOMNode {
-			out.OOMNode = new(uint64(1))
+			out.OOMNode = new(uint64(1)) // 1 means true
 		}
 	}
 
@@ -180,8 +182,8 @@ func (p *memoryFollower) event(head event.Head, c *sampler.Container) event.Even
 	return out
 }
 
-// addWindowValues computes how much the counters increased over the recent samples, and adds the
-// results to the event.
+// addWindowValues adds to the event the peak working set of the recent samples, and how much the counters
+// increased over those samples.
 func (p *memoryFollower) addWindowValues(out *event.MemoryPressure) {
 	first, last, span := p.trail.firstAndLast()
 	for i := range p.trail {

@@ -71,6 +71,7 @@ func newMetrics(q *queue) *metrics {
 		}),
 	}
 
+	// Create all series with the value 0.
 	for _, r := range []string{resultDelivered, resultSuperseded, resultDropped} {
 		m.events.WithLabelValues(r)
 	}

@@ -30,6 +30,7 @@ func (f *networkFollower) read(now time.Time, c *sampler.Container, _ *condition
 	return result
 }
 
+// follows reports whether t can be a later sample of the same container as last.
 func (t traffic) follows(last traffic) bool {
 	_, same := t.Since(*last.Network)
 	return same

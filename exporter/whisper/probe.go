@@ -59,6 +59,7 @@ func (i *instance) addProbeFailure(out *event.ContainerRestart, end *pods.Restar
 			ended:    ended,
 		}
 
+		// The liveness probe runs only after the startup probe has passed.
 		if i.startupPassedAt.After(began) {
 			f.began = i.startupPassedAt
 			f.firstRun = laterOf(f.firstRun, i.startupPassedAt)
@@ -69,7 +70,7 @@ func (i *instance) addProbeFailure(out *event.ContainerRestart, end *pods.Restar
 	}
 
 	if i.unlimited && out.StoppedPercent == nil {
-		out.StoppedPercent = new(0.0)
+		out.StoppedPercent = new(0.0) // without a limit, report no throttling instead of an unknown value
 	}
 }
 
@@ -80,11 +81,11 @@ func (i *instance) killDecisionRange(end *pods.Restart, ended time.Time, grace t
 	grace = max(grace, minGrace)
 	signal := i.fatalSignal(end)
 	switch at := i.signaledAt; {
-	case signal == nil:
+	case signal == nil: // no fatal signal was seen, so only the end is known
 		return ended.Add(-grace), ended
 	case syscall.Signal(signal.Signal) == syscall.SIGKILL:
 		return at.Add(-grace), at.Add(-grace)
-	case end.HasPreStop && end.PreStopSleep == 0:
+	case end.HasPreStop && end.PreStopSleep == 0: // the duration of the hook is unknown
 		return at.Add(-grace), at
 	default:
 		at = at.Add(-min(end.PreStopSleep, grace))
@@ -127,9 +128,9 @@ func (f *probeFailure) addMeasurements(out *event.ContainerRestart) {
 	f.addLongWaits(out, from)
 }
 
-// addThrottlingInFailedRuns reports the throttling that all failed runs of the probe had at least.
-// If the failure time is uncertain, it uses the highest throttling of all possible times. A value
-// that is too low would wrongly rule out the limit as the cause.
+// addThrottlingInFailedRuns reports the throttling in the least throttled of the probe's failed runs. The last
+// run failed between f.earliest and f.latest, so times in that range are tried, and the highest result is
+// kept. A value that is too low would wrongly rule out the limit as the cause.
 func (f *probeFailure) addThrottlingInFailedRuns(out *event.ContainerRestart) {
 	const maxCandidates = 60
 
@@ -144,7 +145,7 @@ func (f *probeFailure) addThrottlingInFailedRuns(out *event.ContainerRestart) {
 
 // addThrottlingSinceStart reports the mean throttling up to the probe's failure, if that is higher.
 func (f *probeFailure) addThrottlingSinceStart(out *event.ContainerRestart) {
-	shortestFailure := failureTime(f.probe) - probeInterval(f.probe)
+	shortestFailure := failureTime(f.probe) - probeInterval(f.probe) // from the first failed run to the last
 	for _, end := range []time.Time{f.earliest, f.latest} {
 		if end.Sub(f.began) >= shortestFailure {
 			sinceStart := f.life.between(f.began, end)
@@ -226,6 +227,7 @@ func (f *probeFailure) throttledInRuns(from, to time.Time) (perRun []float64) {
 	interval := probeInterval(f.probe)
 	for end := to; !end.Add(-interval).Before(from) && end.After(f.life[0].Start); end = end.Add(-interval) {
 		inInterval := f.life.between(end.Add(-interval), end)
+		// Slide a window of one timeout over the interval. The record was requested in steps of one second.
 		stepsPerRun := max(1, min(int(f.probe.Timeout.Seconds()), len(inInterval)))
 
 		var worst *float64

@@ -20,6 +20,7 @@ const (
 
 // harmfulDelay returns the seconds that the limit adds to the slowest requests, or 0 if they are not harmed.
 func harmfulDelay(c *sampler.Container) float64 {
+	// If the requests already count as harmed, Harm applies a lower threshold.
 	if d, harmful := c.Latency.Evidence().Harm(c.RequestsHarmed); harmful {
 		return d.Seconds
 	}

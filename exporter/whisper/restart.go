@@ -40,6 +40,7 @@ func (r *restartFollower) read(now time.Time, c *sampler.Container, _ *condition
 		r.trackInstance(now, c)
 		if end := c.Restart; end != nil && r.isNew(end) {
 			r.last = end
+			// The first sample may show a restart from before the exporter started, which is not reported.
 			if r.sampled || end.Ended.After(r.exporterStart) {
 				r.until = now.Add(restartHold)
 				result.news = true
@@ -88,7 +89,7 @@ func (r *restartFollower) trackInstance(now time.Time, c *sampler.Container) {
 // container was never sampled.
 func (r *restartFollower) endedInstance() *instance {
 	switch r.last.ContainerID {
-	case "", r.previous.group.ContainerID:
+	case "", r.previous.group.ContainerID: // if the ID is unknown, assume the previous instance
 		return &r.previous
 	case r.current.group.ContainerID:
 		return &r.current
@@ -156,6 +157,7 @@ func (i *instance) addEnd(out *event.ContainerRestart, end *pods.Restart, oom *b
 	}
 
 	out.SurvivedOOMKill = oneIf(end.OutOfMemory || !i.oomKilledAt.IsZero())
+	// A preStop hook that is not a sleep can make the container exit without an external signal.
 	hookMayHaveEndedIt := end.HasPreStop && end.PreStopSleep <= 0
 
 	switch {

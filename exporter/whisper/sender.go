@@ -225,7 +225,7 @@ func (s *Sender) waitForItems(ctx context.Context, next time.Time) {
 func (s *Sender) waitBeforeRetry(ctx, flush context.Context, wait time.Duration) {
 	shutdown := ctx.Done()
 	if ctx.Err() != nil {
-		shutdown = nil
+		shutdown = nil // the closed channel would end the wait at once
 		wait = min(wait, time.Second)
 	}
 
@@ -255,7 +255,7 @@ func (s *Sender) deliverItems(ctx context.Context, items []*item) (wait time.Dur
 			s.batchSize = max(s.batchSize/2, 1)
 			return s.requeueForRetry(err, items)
 		case n > 1:
-			n = 1
+			n = 1 // find the rejected event by sending the events one by one
 			continue
 		default:
 			s.handleRejection(err, items[0])
@@ -291,7 +291,8 @@ func (s *Sender) requeueForRetry(err *sendError, items []*item) time.Duration {
 
 	// Wait a random time between half the backoff and the full backoff. A retry is then never
 	// immediate, and nodes do not retry in lockstep.
-	backoff := min(minBackoff<<min(s.failures-1, 16), maxBackoff)
+	const maxDoublings = 16 // keeps the shift from overflowing
+	backoff := min(minBackoff<<min(s.failures-1, maxDoublings), maxBackoff)
 	backoff = backoff/2 + rand.N(backoff/2+1)
 	return max(backoff, min(err.retryAfter, maxWait))
 }
@@ -313,8 +314,7 @@ func (s *Sender) handleRejection(err *sendError, it *item) {
 		"namespace", it.target.Namespace, "pod", it.target.Pod, "container", it.target.Container)
 }
 
-// logCapped logs the first rejection immediately, and then logs a summary at the interval
-// repeatError.
+// logCapped logs the events that were postponed after status 429 or 403, at most once per repeatError.
 func (s *Sender) logCapped() {
 	c := &s.capped
 	if c.count == 0 || time.Since(c.loggedAt) < repeatError {
@@ -395,6 +395,8 @@ func (s *Sender) getURL(ctx context.Context, address string) (*http.Response, er
 	return resp, nil
 }
 
+// postEvents sends the items in one request, and returns nil on success. The error's field retry is set if the
+// failure concerns the request as a whole, and not one of its events.
 func (s *Sender) postEvents(ctx context.Context, items []*item) *sendError {
 	events := make([]event.Event, len(items))
 	for i, it := range items {
@@ -430,7 +432,7 @@ func (s *Sender) postEvents(ctx context.Context, items []*item) *sendError {
 
 	switch status := resp.StatusCode; status {
 	case http.StatusTooManyRequests:
-		e.retry = e.retryAfter > 0
+		e.retry = e.retryAfter > 0 // without Retry-After, the status concerns a single event
 	case http.StatusUnauthorized, http.StatusNotFound,
 		http.StatusRequestTimeout, http.StatusTooEarly:
 		e.retry = true
@@ -462,7 +464,8 @@ func readError(resp *http.Response) *sendError {
 // parseRetryAfter parses a Retry-After header, which holds seconds or a date (RFC 9110, 10.2.3). It
 // returns 0 if the header is absent or invalid.
 func parseRetryAfter(v string, now time.Time) time.Duration {
-	if n, err := strconv.ParseUint(v, 10, 31); err == nil {
+	const maxBits = 31 // keeps the Duration from overflowing
+	if n, err := strconv.ParseUint(v, 10, maxBits); err == nil {
 		return time.Duration(n) * time.Second
 	}
 	if at, err := http.ParseTime(v); err == nil {

@@ -30,7 +30,9 @@ type startup struct {
 	cpuWhenSettled cgroup.CPUStat
 }
 
-// update processes a sample. The window and the threshold are those of the throttling rule.
+// update sets s.starting, which says whether the startup alone may explain the throttling. That is never
+// assumed for a batch run, or after a restart during startup. The window and the threshold are those of the
+// throttling rule.
 func (s *startup) update(now time.Time, c *sampler.Container, window time.Duration, threshold float64) {
 	if s.checkedAt.IsZero() || c.Group.ID != s.id {
 		*s = startup{id: c.Group.ID, checkedAt: now, starting: now.Sub(c.Started) < limit.Startup}
@@ -57,6 +59,8 @@ func (s *startup) update(now time.Time, c *sampler.Container, window time.Durati
 		return
 	}
 
+	// The startup is over, but its throttled periods are still in the trailing window. s.starting stays set
+	// until they have left the window, or until the throttling proves to be lasting.
 	sinceSettled := sampler.Throttling{
 		Window:    now.Sub(s.settledAt),
 		Periods:   cpu.Periods - s.cpuWhenSettled.Periods,

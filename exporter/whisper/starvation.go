@@ -39,6 +39,8 @@ func (s *starvationFollower) read(now time.Time, c *sampler.Container, _ *condit
 	}
 
 	s.last = c.Throttling
+	// Rotate two copies of the counters once per window. An event subtracts the older copy to show what the
+	// container recently waited for.
 	current := waitCounters{groups: c.WaitedForGroups, culprits: c.WaitedFor}
 	switch {
 	case s.newerAt.IsZero():

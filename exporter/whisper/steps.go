@@ -15,6 +15,7 @@ type steps []event.RecordedStep
 // between returns the steps that overlap a time range. A short step counts if its midpoint is in
 // the range. A longer step counts if it overlaps the range by at least half a second.
 func (all steps) between(from, to time.Time) steps {
+	// inner trims half a second from both ends of a step. A short step shrinks to its midpoint.
 	inner := func(i int) (start, end time.Time) {
 		length := time.Duration(all[i].Seconds * float64(time.Second))
 		edge := min(length, time.Second) / 2
@@ -74,8 +75,9 @@ func (all steps) waitPercent() *float64 {
 	return all.waitPercentAbove(minWaiting * seconds)
 }
 
-// waitPercentAbove is like waitPercent, but returns nil unless the waits exceed the given seconds.
-func (all steps) waitPercentAbove(seconds float64) *float64 {
+// waitPercentAbove returns the percentage of the runnable time that threads spent waiting for a CPU. It
+// returns nil unless the total wait exceeds minSeconds.
+func (all steps) waitPercentAbove(minSeconds float64) *float64 {
 	var used, waits float64
 	for _, s := range all {
 		if s.CPUSeconds != nil && s.RunqueueWaitSeconds != nil {
@@ -84,7 +86,7 @@ func (all steps) waitPercentAbove(seconds float64) *float64 {
 		}
 	}
 
-	if waits <= seconds {
+	if waits <= minSeconds {
 		return nil
 	}
 
@@ -96,17 +98,19 @@ func (all steps) addContention(out *event.ContainerRestart) {
 	if out.RunqueueWaitPercent == nil {
 		return
 	}
+
+	const wholeStep = 1 // the fraction of each step that counts
 	var t waiting.Tally
 	for i := range all {
-		t.AddStep(&all[i], 1)
+		t.AddStep(&all[i], wholeStep)
 	}
 	out.Contention = t.Contention()
 }
 
 // waitSeconds returns the time that threads waited for a CPU, or nil if it was not measured.
 func (all steps) waitSeconds() *float64 {
-	sum, measured := all.sumOf(func(s *event.RecordedStep) *float64 { return s.RunqueueWaitSeconds })
-	if measured == 0 {
+	sum, measuredSeconds := all.sumOf(func(s *event.RecordedStep) *float64 { return s.RunqueueWaitSeconds })
+	if measuredSeconds == 0 {
 		return nil
 	}
 	return &sum
@@ -115,11 +119,11 @@ func (all steps) waitSeconds() *float64 {
 // stalledOnMemory returns the percentage of the time in which the container was stalled on memory.
 // It returns nil if stalls were not measured.
 func (all steps) stalledOnMemory() *float64 {
-	sum, measured := all.sumOf(func(s *event.RecordedStep) *float64 { return s.MemoryStallSeconds })
-	if measured == 0 {
+	stalledSeconds, measuredSeconds := all.sumOf(func(s *event.RecordedStep) *float64 { return s.MemoryStallSeconds })
+	if measuredSeconds == 0 {
 		return nil
 	}
-	return new(min(100, 100*sum/measured))
+	return new(min(100, 100*stalledSeconds/measuredSeconds))
 }
 
 // sumOf returns the total of a value over all steps, and the number of seconds in which the value was
