@@ -86,6 +86,7 @@ func Check(path, name, text string, update bool) error {
 // Update replaces a section of a file if its text differs.
 func Update(path, name, text string) error { return Check(path, name, text, true) }
 
+// cut splits a document around the named section. The marker lines stay in before and after.
 func cut(document, name string) (before, section, after string, err error) {
 	begin, end := "<!-- "+name+" -->\n", "<!-- /"+name+" -->"
 	before, rest, ok := strings.Cut(document, begin)

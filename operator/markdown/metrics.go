@@ -15,6 +15,7 @@ import (
 func Metrics(prefix string, collectors []prometheus.Collector) ([][]string, error) {
 	// A Desc exposes its fields only through its text.
 	text := regexp.MustCompile(`^Desc{fqName: "(\w+)", help: (".*?"), unit: "\w*", constLabels: {(.*?)}, variableLabels: {(.*)}}$`)
+	const fqName, quotedHelp, constLabels, variableLabels = 1, 2, 3, 4 // the groups of the pattern
 	var rows [][]string
 	for _, c := range collectors {
 		for _, desc := range described(c) {
@@ -22,21 +23,21 @@ func Metrics(prefix string, collectors []prometheus.Collector) ([][]string, erro
 			if m == nil {
 				return nil, fmt.Errorf("unexpected text of a metric's description: %s", desc)
 			}
-			name, ok := strings.CutPrefix(m[1], prefix)
+			name, ok := strings.CutPrefix(m[fqName], prefix)
 			if !ok {
-				return nil, fmt.Errorf("%s does not begin with %s", m[1], prefix)
+				return nil, fmt.Errorf("%s does not begin with %s", m[fqName], prefix)
 			}
-			help, err := strconv.Unquote(m[2])
+			help, err := strconv.Unquote(m[quotedHelp])
 			if err != nil {
-				return nil, fmt.Errorf("description of %s: %w", m[1], err)
+				return nil, fmt.Errorf("description of %s: %w", m[fqName], err)
 			}
 			var labels []string
-			for l := range strings.SplitSeq(m[3]+","+m[4], ",") {
+			for l := range strings.SplitSeq(m[constLabels]+","+m[variableLabels], ",") {
 				if l, _, _ = strings.Cut(l, "="); l != "" {
 					labels = append(labels, "`"+l+"`")
 				}
 			}
-			rows = append(rows, []string{"`" + name + "`", kind(c, m[1]), strings.Join(labels, ", "), Cell(help)})
+			rows = append(rows, []string{"`" + name + "`", kind(c, m[fqName]), strings.Join(labels, ", "), Cell(help)})
 		}
 	}
 	slices.SortFunc(rows, func(a, b []string) int { return strings.Compare(a[0], b[0]) })

@@ -88,6 +88,7 @@ func (v *view) buildRow(w rankedWorkload) row {
 		if since == nil && k.Status.FirstSeen != nil {
 			since = &k.Status.FirstSeen.Time
 		}
+		// Throttled pods are already listed in the sections about the limits.
 		if summary.TypeOf(k) != summary.Throttling {
 			r.addFinding(v.buildFinding(k))
 		}
@@ -138,6 +139,7 @@ func (r *row) addFinding(f finding) {
 		r.Findings[same].Replicas = append(r.Findings[same].Replicas, f)
 	case same < 0 && len(r.Findings) < maxDetails:
 		r.Findings = append(r.Findings, f)
+		// The other findings already have a sentence from the workload's summary.
 		if summary.TypeOf(f.KernelWhisper) == "" || f.Resolved {
 			r.addSentence(f.Headline)
 		}
@@ -266,12 +268,12 @@ func (v *view) buildFinding(k *v1alpha1.KernelWhisper) finding {
 		f.Insights = append(f.Insights, "Related alerts: "+strings.Join(k.Status.Alerts, ", "))
 	}
 
-	about := url.Values{"container": {k.Spec.ContainerName}}
+	exporterQuery := url.Values{"container": {k.Spec.ContainerName}}
 	if k.Spec.CgroupPath != "" {
-		about.Set("container", k.Spec.CgroupPath)
+		exporterQuery.Set("container", k.Spec.CgroupPath)
 	} else {
-		about.Set("namespace", k.Namespace)
-		about.Set("pod", k.Spec.PodName)
+		exporterQuery.Set("namespace", k.Namespace)
+		exporterQuery.Set("pod", k.Spec.PodName)
 		f.Birth = "../birth/" + url.PathEscape(k.Namespace) + "/" + url.PathEscape(k.Spec.PodName)
 		f.Dashboard = v.dashboardURL("container", url.Values{
 			"var-namespace": {k.Namespace},
@@ -280,7 +282,7 @@ func (v *view) buildFinding(k *v1alpha1.KernelWhisper) finding {
 		})
 	}
 
-	f.Exporter, f.Forward = v.linkToExporter(k.Spec.NodeName, about)
+	f.Exporter, f.Forward = v.linkToExporter(k.Spec.NodeName, exporterQuery)
 	return f
 }
 

@@ -104,7 +104,7 @@ func (v view) Everywhere() string {
 	return v.url()
 }
 
-// selectRows selects the page's rows.
+// selectRows fills v with the rows and counts of the workloads that match the query and that the viewer may see.
 func (v *view) selectRows(ctx context.Context, all []rankedWorkload, allowed *identity.View, now time.Time) error {
 	v.Empty = true
 	v.now = now

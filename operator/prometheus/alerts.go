@@ -29,11 +29,11 @@ type Alert struct {
 // API with the ALERTS series. Both are needed because a central store may evaluate some rules
 // itself, and receive the results of other rules by remote write.
 func (c *Client) Alerts(ctx context.Context, at time.Time) ([]Alert, error) {
-	var ruled []Alert
-	var names alertsByName
+	var fromRules []Alert
+	var byName alertsByName
 	var rulesErr error
 	if !c.filtered { // VictoriaMetrics does not apply the URL's filters to the rules API.
-		ruled, names, rulesErr = c.alertsOfRules(ctx)
+		fromRules, byName, rulesErr = c.alertsOfRules(ctx)
 	}
 
 	series, err := c.Query(ctx, "ALERTS", at)
@@ -41,9 +41,9 @@ func (c *Client) Alerts(ctx context.Context, at time.Time) ([]Alert, error) {
 		return nil, errors.Join(rulesErr, err)
 	}
 
-	all := ruled
+	all := fromRules
 	seen := map[string]bool{}
-	for _, a := range ruled {
+	for _, a := range fromRules {
 		seen[a.key()] = true
 	}
 
@@ -54,7 +54,7 @@ func (c *Client) Alerts(ctx context.Context, at time.Time) ([]Alert, error) {
 				a.Labels[string(name)] = string(v)
 			}
 		}
-		if !seen[a.key()] && !names.covers(a) {
+		if !seen[a.key()] && !byName.covers(a) {
 			all = append(all, a)
 		}
 	}
@@ -69,6 +69,7 @@ func (a Alert) key() string {
 	for name, v := range a.Labels {
 		switch name {
 		case "prometheus_replica", "replica", "rule_replica", "thanos_ruler_replica", "__replica__":
+			// These labels differ between replicas, so the key omits them.
 		default:
 			set[model.LabelName(name)] = model.LabelValue(v)
 		}
@@ -176,7 +177,7 @@ func (r alertingRule) activeAlerts() (all []Alert) {
 		}
 		labels := map[string]string{}
 		for name, v := range r.Labels {
-			if v != "" && !strings.Contains(v, "{{") {
+			if v != "" && !strings.Contains(v, "{{") { // Only the alert has the expanded value of a template.
 				labels[name] = v
 			}
 		}
@@ -190,7 +191,7 @@ func (r alertingRule) activeAlerts() (all []Alert) {
 // owns reports whether an alert is about this cluster. In a shared store, an alert without a
 // cluster label belongs to this cluster only if this cluster's series also have no cluster label.
 func (c cluster) owns(a Alert) bool {
-	if c.empty && len(c.names) == 0 {
+	if c.empty && len(c.names) == 0 { // Neither a series nor a flag identifies this cluster.
 		return a.Labels[defaultClusterLabel] == ""
 	}
 

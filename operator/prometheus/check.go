@@ -124,8 +124,8 @@ func (p *Poller) Check(ctx context.Context) *Problem {
 
 	found, err := p.Client.locateCluster(ctx, p.identity(), now)
 	if err == nil {
-		wanted := func(_ container, m measurements) bool { return m.judge(nil).found != "" }
-		_, err = p.Client.readMeasurements(ctx, selectSeries(found, "", p.Window), now, wanted, nil)
+		hasProblem := func(_ container, m measurements) bool { return m.judge(nil).found != "" }
+		_, err = p.Client.readMeasurements(ctx, selectSeries(found, "", p.Window), now, hasProblem, nil)
 	}
 
 	if err == nil {

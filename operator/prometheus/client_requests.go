@@ -43,6 +43,7 @@ func (r *requester) Do(ctx context.Context, request *http.Request) (*http.Respon
 		response, body, err := r.send(ctx, request, strict)
 		badRequest := err == nil && response.StatusCode == http.StatusBadRequest
 		if badRequest && !strict && bytes.Contains(body, []byte("partial_response")) {
+			// The server rejects the parameters that send adds. Repeat the request without them.
 			r.strict.Store(true)
 			continue
 		}
@@ -50,7 +51,7 @@ func (r *requester) Do(ctx context.Context, request *http.Request) (*http.Respon
 			return response, body, err
 		}
 
-		pause := max(r.pause<<retries, retryAfter(response))
+		pause := max(r.pause<<retries, retryAfter(response)) // exponential backoff
 		if deadline, ok := ctx.Deadline(); ok && time.Until(deadline) < pause {
 			return response, body, err
 		}

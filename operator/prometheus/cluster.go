@@ -107,24 +107,25 @@ func (c *Client) locateCluster(ctx context.Context, id identity, at time.Time) (
 		return cluster{}, fmt.Errorf("asking Prometheus about clusters: %w", err)
 	}
 
-	own, err := c.readOwnPod(ctx, id.podUID, at)
+	ownPod, err := c.readOwnPod(ctx, id.podUID, at)
 	if err != nil {
 		return cluster{}, err
 	}
 
-	canVerify, err := l.canVerify(ctx, id, own)
+	canVerify, err := l.canVerify(ctx, id, ownPod)
 	if err != nil {
 		return cluster{}, err
 	}
 
+	// If the store has only one cluster, it is accepted if it is verified below, or if the URL selects it.
 	id.acceptOnly = id.acceptOnly || canVerify || c.filtered
-	found, remaining, err := chooseCluster(targetsOf(all), targetsOf(own), l.Label, id)
+	found, remaining, err := chooseCluster(targetsOf(all), targetsOf(ownPod), l.Label, id)
 	switch {
 	case err != nil || found.empty:
 		return found, err
 	case canVerify:
-		err = c.verifyTargets(ctx, found, targetsOf(own), at)
-	case l.Label == "" && len(found.names) == 0:
+		err = c.verifyTargets(ctx, found, targetsOf(ownPod), at)
+	case l.Label == "" && len(found.names) == 0: // No known label identifies clusters, but another label may.
 		err = remaining.requireOneCluster()
 	}
 
@@ -228,7 +229,7 @@ func (s *clusterSearch) selectByName(name model.LabelValue, labels []model.Label
 	}
 
 	switch {
-	case s.found.empty:
+	case s.found.empty: // There are no series yet, so assume the most likely label.
 		s.selectLabel(s.candidates[0], name)
 	case seesOwnPod && !slices.ContainsFunc(s.candidates, s.own.have):
 		// The cluster's name may be an external label, which Prometheus adds only to data that
@@ -272,6 +273,7 @@ func (s *clusterSearch) selectByRemainingLabels(id identity) error {
 // caller's pod, all targets must have the same value.
 func (s *clusterSearch) findOwnValue(name model.LabelName, id identity) (model.LabelValue, error) {
 	if len(s.own) > 0 {
+		// If only some targets have the label, Max prefers a value to the empty string.
 		return slices.Max(s.own.values(name)), nil
 	}
 
@@ -300,6 +302,7 @@ func (c *Client) checkRecordsAreSeparate(ctx context.Context, of cluster, at tim
 		if value != "" || name == defaultClusterLabel {
 			continue
 		}
+		// The query has a result if recorded series exist, but none has the label.
 		merged, err := c.Query(ctx, fmt.Sprintf(`count(%s) unless count(%[1]s{%s!=""})`, limitRecord, name), at)
 		if err != nil {
 			return fmt.Errorf("asking Prometheus about the records of other clusters: %w", err)

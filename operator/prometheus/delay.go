@@ -36,7 +36,9 @@ func (s selection) harmfulDelay() query {
 // requestQueries returns the queries about a server's requests at its current limit.
 func (s selection) requestQueries() []query {
 	rates := "container:" + s.metric("requests:rate5m")
+	// A container counts as a server if it gets enough requests besides health checks.
 	servers := fmt.Sprintf("%s - container:%s >= %g", rates, s.metric("requests_health_checks:rate"), delay.MinRequestsPerSecond)
+	// After a resize, the averages still include the earlier limit.
 	resized := "container:" + s.metric("server_resized:info")
 	average := func(series string) string { return "avg by (" + byContainer + ") (" + s.withWorkload(series) + ")" }
 
@@ -65,6 +67,8 @@ func (s selection) requestQueries() []query {
 	}
 }
 
+// takeSlowest stores the duration of the slowest requests, or the part of it that they spent throttled.
+// m.Requests is nil unless the earlier query "requests" found a server.
 func takeSlowest(m *measurements, v *model.Sample) {
 	if m.Requests == nil {
 		return

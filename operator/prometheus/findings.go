@@ -79,7 +79,7 @@ func (p *Poller) pollWorkloads(ctx context.Context, now time.Time) error {
 		p.storeReports(ctx, c, now, reports...)
 	}
 	maps.DeleteFunc(missing, func(_ container, w *v1alpha1.WorkloadWhisper) bool { return lastReport(w) == nil })
-	if len(all) > 0 {
+	if len(all) > 0 { // An empty result may be an outage, so it ends no finding.
 		p.endMissing(ctx, missing, now)
 	}
 
@@ -99,6 +99,7 @@ func (p *Poller) endMissing(ctx context.Context, missing map[container]*v1alpha1
 			wait = endsAfter
 		}
 		if p.hasLasted(c, absent, wait, now) {
+			// A report that is not firing withdraws its finding.
 			ended := c.newReport()
 			ended.Finding = lastReport(w).Finding
 			p.storeReports(ctx, c, now, ended)
@@ -106,13 +107,14 @@ func (p *Poller) endMissing(ctx context.Context, missing map[container]*v1alpha1
 	}
 }
 
+// storeReports passes reports to the store, and remembers when a problem was last reported.
 func (p *Poller) storeReports(ctx context.Context, c container, now time.Time, reports ...workload.Report) {
 	for _, r := range reports {
 		err := p.Store.AcceptWorkload(ctx, r)
 		switch {
 		case errors.Is(err, event.ErrCapacity): // The store has logged this. An idle workload is tried again after its next run.
 		case err != nil:
-			delete(p.idle, c)
+			delete(p.idle, c) // The next poll then reads and reports an idle container again.
 			p.Logger.WarnContext(ctx, "Failed to store a finding about a workload; retrying", "namespace", r.Namespace, "kind", r.Kind, "workload", r.Name, "err", err)
 		case r.Finding != "":
 			p.reported[c] = now
@@ -120,12 +122,13 @@ func (p *Poller) storeReports(ctx context.Context, c container, now time.Time, r
 	}
 }
 
-// needsDetails reports whether Poller.buildReports may return a report that needs the complete evidence.
+// needsDetails reports whether Poller.buildReports may return a report that needs the complete evidence. v.found
+// is the problem that the measurements show now, and v.active is the last reported problem.
 func (p *Poller) needsDetails(c container, m *measurements, w *v1alpha1.WorkloadWhisper, now time.Time) bool {
 	last := lastReport(w)
 	v := m.judge(last)
 	switch {
-	case m.isIdle() && p.idle[c] == m.idleState(v):
+	case m.isIdle() && p.idle[c] == m.idleState(v): // Nothing has changed since the details were read.
 		return false
 	case awaitsEffect(w, m):
 		return true
@@ -154,7 +157,7 @@ func (p *Poller) buildReports(c container, m *measurements, w *v1alpha1.Workload
 
 	switch {
 	case !v.known:
-		delete(p.differing, c)
+		delete(p.differing, c) // Reset the timer that delays the beginning or the end of a problem.
 		return reports
 	case v.found == "":
 		return append(reports, p.endProblem(c, base, v, m, w, now)...)
@@ -162,7 +165,7 @@ func (p *Poller) buildReports(c container, m *measurements, w *v1alpha1.Workload
 
 	base.Finding = v.found
 	base.Firing = true
-	if v.found != v.active {
+	if v.found != v.active { // The measured problem is not the last reported problem.
 		return append(reports, p.beginProblem(c, base, m, now)...)
 	}
 
@@ -179,7 +182,7 @@ func (p *Poller) beginProblem(c container, r workload.Report, m *measurements, n
 		return nil
 	}
 
-	delete(p.differing, c)
+	delete(p.differing, c) // Reset the timer that hasLasted started.
 	return []workload.Report{r}
 }
 
@@ -193,6 +196,8 @@ func (p *Poller) repeatProblem(c container, r workload.Report, m *measurements, 
 		return []workload.Report{r}
 	}
 
+	// Each report makes the operator read the pod template. Only the template shows an idle workload's new
+	// limit.
 	repeatsLastRun := m.isIdle() && last.Evidence.ThrottlePercentage != nil && age >= idleRefresh
 	if repeatsLastRun {
 		r.Evidence = last.Evidence
@@ -203,8 +208,9 @@ func (p *Poller) repeatProblem(c container, r workload.Report, m *measurements, 
 	return nil
 }
 
-// endProblem handles a container whose measurements show no problem. Once the problem has been absent for
-// long enough, this method returns the report that withdraws it.
+// endProblem handles a container whose measurements show no problem. Once the problem has been absent for long
+// enough, this method returns the report that withdraws it. p.differing holds the timer for that wait, and
+// v.active is the last reported problem.
 func (p *Poller) endProblem(c container, r workload.Report, v reading, m *measurements, w *v1alpha1.WorkloadWhisper, now time.Time) []workload.Report {
 	if w == nil {
 		delete(p.differing, c)
@@ -230,7 +236,8 @@ func (p *Poller) endProblem(c container, r workload.Report, v reading, m *measur
 		wait = 0
 	}
 
-	if !p.hasLasted(c, "", wait, now) {
+	const noProblem = ""
+	if !p.hasLasted(c, noProblem, wait, now) {
 		return nil
 	}
 
@@ -249,7 +256,7 @@ func awaitsEffect(w *v1alpha1.WorkloadWhisper, m *measurements) bool {
 	measuredLimit := *m.CPULimitCores
 	currentLimit := value(workload.CurrentLimit(w, m.WorkloadEvidence))
 	if !event.SameLimit(currentLimit, measuredLimit) {
-		return false
+		return false // The measurements are from a run before the last change.
 	}
 
 	changes := w.Status.Changes
@@ -265,7 +272,7 @@ func (p *Poller) reportEffect(r workload.Report, m *measurements, w *v1alpha1.Wo
 	wait := min(p.Window, effectAfter)
 	changeIsRecorded := event.SameLimit(*workload.Limit(w), *m.CPULimitCores)
 	resultIsDue := workload.Unmeasured(w, now.Add(-wait))
-	measuredLongEnough := value(m.PeriodSeconds) >= (wait - interval).Seconds()
+	measuredLongEnough := value(m.PeriodSeconds) >= (wait - interval).Seconds() // One poll may be missing.
 	settled := changeIsRecorded && resultIsDue && measuredLongEnough
 
 	r.Firing = true
@@ -274,8 +281,8 @@ func (p *Poller) reportEffect(r workload.Report, m *measurements, w *v1alpha1.Wo
 	return r
 }
 
-// hasLasted reports whether the measurements have shown the given finding for at least the given
-// duration. The timer starts over when the operator restarts.
+// hasLasted reports whether the measurements have shown the given finding for at least the given duration. The
+// first call with a new finding starts a timer in p.differing. The timer starts over when the operator restarts.
 func (p *Poller) hasLasted(c container, finding v1alpha1.Finding, wait time.Duration, now time.Time) bool {
 	d, ok := p.differing[c]
 	if !ok || d.finding != finding {
@@ -300,7 +307,8 @@ func isOutdated(last *v1alpha1.Observation, m *measurements, age time.Duration) 
 
 	reportedHarm := impact.OfWorkload(owner.Ref{}, last.Finding, *e, nil)
 	harmChanged := impact.HasChanged(reportedHarm, cmp.Or(m.AlertImpact, impact.None()))
-	limitChanged := differByMoreThan(0.02, e.CPULimitCores, m.CPULimitCores)
+	const limitTolerance = 0.02
+	limitChanged := differByMoreThan(limitTolerance, e.CPULimitCores, m.CPULimitCores)
 
 	reportedNeed := cmp.Or(e.NeededCPULimitCores, e.NextCPULimitCores)
 	needChanged := differByMoreThan(0, reportedNeed, m.NeededCPULimitCores) ||
@@ -318,8 +326,8 @@ func differByMoreThan(share float64, a, b *float64) bool {
 	return math.Abs(value(a)-value(b)) > share*max(value(a), value(b))
 }
 
-// reportAge returns the time since a problem was last reported. An unchanged report leaves the stored time
-// as it is.
+// reportAge returns the time since a problem was last reported. The stored time is not enough, because an
+// unchanged report does not update it. p.reported is not enough, because it is empty after a restart.
 func (p *Poller) reportAge(c container, last *v1alpha1.Observation, now time.Time) time.Duration {
 	return min(now.Sub(last.ObservedAt.Time), now.Sub(p.reported[c]))
 }

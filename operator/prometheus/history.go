@@ -14,17 +14,17 @@ import (
 // neededRetention is how far back the rules read.
 const neededRetention = 8 * 24 * time.Hour
 
-// observedHours returns the hours of data that the server which evaluates the rules has.
+// observedHours returns the query for the hours of data that the server which evaluates the rules has.
 func (s selection) observedHours() string {
 	return "max by (" + byContainer + ") (" + s.record("observed_hours:count7d") + ")"
 }
 
-// storedHours returns the hours of data that the queried server has.
+// storedHours returns the query for the hours of data that the queried server has.
 func (s selection) storedHours() string {
 	return s.overWeek("count_over_time", "cpu_usage_cores:max1h")
 }
 
-// coveredWeek returns the containers whose history reaches back a week and has no long gap.
+// coveredWeek returns the query for the containers whose history reaches back a week and has no long gap.
 func (s selection) coveredWeek() string {
 	return fmt.Sprintf("max by (%s) (%s) and %s >= %d", byContainer, s.record("week_covered:bool"), s.observedHours(), limit.WeekHours)
 }

@@ -26,9 +26,10 @@ type reading struct {
 	fits bool
 }
 
-// judge compares the measurements with the thresholds. The argument last is the problem that the
-// poller last reported, or nil. While that problem lasts and the limit has not been raised, lower
-// thresholds apply. That keeps the reports from flapping if a value is near a threshold.
+// judge compares the measurements with the thresholds. The argument last is the problem that the poller last
+// reported, or nil. While that problem lasts and the limit has not been raised, lower thresholds apply. That
+// keeps the reports from flapping if a value is near a threshold. judge also changes m: it may set StartupOnly
+// and RecommendedIsStep, and restore the last report's recommended limit.
 func (m *measurements) judge(last *v1alpha1.Observation) reading {
 	v := reading{known: true}
 	current := value(m.CPULimitCores)
@@ -39,7 +40,7 @@ func (m *measurements) judge(last *v1alpha1.Observation) reading {
 		m.keepLongerHistory(last.Evidence)
 	}
 
-	if current == 0 || m.budgetOff || m.inherits {
+	if current == 0 || m.budgetOff || m.inherits { // The container has no limit of its own, or opted out.
 		return v
 	}
 
@@ -87,6 +88,7 @@ func (m *measurements) judge(last *v1alpha1.Observation) reading {
 func (m *measurements) slowsOnlyStartup(current float64, stillWarning bool) bool {
 	startupNeedsMore := m.StartupCPULimitCores != nil
 	tooLowAfterStartup := limit.TooLow(current, value(m.RunningCPULimitCores), stillWarning)
+	// A replica that ends or restarts during its startup is slowed for its whole run.
 	slowsShortRuns := covers(m.costlyShortRunCores, current)
 
 	return startupNeedsMore && !tooLowAfterStartup && !slowsShortRuns
@@ -107,6 +109,7 @@ func (m *measurements) mayLower() bool {
 // isThrottlingNegligible reports whether the throttling at the current limit is known to cost almost no time.
 func (m *measurements) isThrottlingNegligible(current float64) bool {
 	if m.costlyCores != nil {
+		// costlyCores is the highest limit at which throttling was not negligible in the last week.
 		return !covers(*m.costlyCores, current)
 	}
 
@@ -144,6 +147,7 @@ func (m *measurements) keepLongerHistory(e v1alpha1.WorkloadEvidence) {
 	m.RunningCPULimitCores = e.RunningCPULimitCores
 	m.BudgetPercentage = e.BudgetPercentage
 	m.Curve = e.Curve
+	// As in the last report, the demand counts as known. Throttling at the reported limit counts as costly.
 	m.backlogShare = 0
 	m.costlyCores = new(max(value(m.costlyCores), value(e.CPULimitCores)))
 }

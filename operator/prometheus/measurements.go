@@ -79,9 +79,9 @@ func (m *measurements) isIdle() bool { return m.LastRunAt != nil }
 // isComplete reports whether the measurements have all the evidence that a report needs.
 func (m *measurements) isComplete() bool { return m.detailed && m.ThrottlePercentage != nil }
 
-// chooseNeededLimit sets the recommended limit to the highest candidate. The recorded limits lag by
-// minutes, so the exporters' current limits are candidates too. That does not apply if the recorded
-// limits come from histograms.
+// chooseNeededLimit sets the recommended limit to the highest candidate. The limits from the recording rules
+// (m.recorded) lag by minutes, so the exporters' current limits (m.present) are candidates too. That does not
+// apply if the recorded limits come from histograms. A step is a limit that is not known to be enough.
 func (m *measurements) chooseNeededLimit() {
 	candidates := m.recorded
 	if len(candidates) == 0 || candidates[0].fromReplicas {
@@ -146,7 +146,7 @@ func recommendationOf(v *model.Sample) recommendation {
 // budgetOf returns the value of the label "budget" in percent, or nil if it is missing or invalid.
 func budgetOf(v *model.Sample) *float64 {
 	share, err := strconv.ParseFloat(string(v.Metric["budget"]), 64)
-	if err != nil || !(share >= 0 && share <= 1) {
+	if err != nil || !(share >= 0 && share <= 1) { // The negation also rejects NaN.
 		return nil
 	}
 	return new(workload.Round(100 * share))
@@ -163,7 +163,8 @@ func inRange(v *model.Sample, most float64) *float64 {
 
 // count returns a sample's value as a count, or nil if it is out of range.
 func count(v *model.Sample) *int64 {
-	if n := inRange(v, 1<<53); n != nil {
+	const maxExactInteger = 1 << 53 // in a float64
+	if n := inRange(v, maxExactInteger); n != nil {
 		return new(int64(*n))
 	}
 	return nil

@@ -61,9 +61,11 @@ func (p *Poller) countFailure(ctx context.Context, about string) {
 	}
 }
 
-// readWorkloads returns the metrics of this cluster's workloads.
+// readWorkloads returns the metrics of this cluster's workloads. The callback wanted selects the containers for
+// which the detail queries run too.
 func (p *Poller) readWorkloads(ctx context.Context, at time.Time, wanted func(container, measurements) bool) (map[container]*measurements, error) {
-	s := selectSeries(p.cluster, "", p.Window)
+	const allNamespaces = ""
+	s := selectSeries(p.cluster, allNamespaces, p.Window)
 	s.includeIdle = true
 	return p.Client.readMeasurements(ctx, s, at, wanted, func(q query, err error) {
 		p.countFailure(ctx, q.about)

@@ -46,6 +46,7 @@ func (s selection) containerQueries() []query {
 		return all
 	}
 
+	// The queries run in order. If "replicas" found none, takeRun marks the container as idle for takeLimit.
 	takeRun := func(m *measurements, v *model.Sample) {
 		if at := count(v); at != nil && m.Replicas == nil {
 			m.LastRunAt = new(metav1.NewTime(time.Unix(*at, 0).UTC()))
@@ -81,6 +82,7 @@ func (s selection) containerQueries() []query {
 func (s selection) decidingQueries() []query {
 	recommended := s.metric("cpu_recommended_limit_cores")
 	current := s.record("cpu_limit_cores:min")
+	// If a replica has no separate limit for its startup, its overall limit counts for the phase "running".
 	byPhase := s.metric("cpu_recommended_limit_by_phase_cores") + " or label_replace(" + recommended + " unless on (" + byPod + ") " +
 		s.metric("cpu_recommended_limit_by_phase_cores", `phase="startup"`) + `, "phase", "running", "", "")`
 

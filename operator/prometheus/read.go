@@ -81,6 +81,7 @@ func (c *Client) readMeasurements(ctx context.Context, s selection, at time.Time
 
 	// The details of an idle container are queried at the time when its last run ended.
 	groups := groupByEndOfRun(all, wanted)
+	// The key 0 is for running containers. It sorts first, so their details are always read.
 	ends := slices.Sorted(maps.Keys(groups))
 	for _, end := range ends[:min(len(ends), 1+maxEndedRuns)] {
 		queryTime := at
@@ -160,6 +161,7 @@ func (q query) storeResult(result model.Vector, into map[container]*measurements
 		}
 	}
 
+	// Only a perOwner query fills ofOwner. A workload's own sample overrides its namespace's sample.
 	for id, m := range into {
 		ofWorkload := ofOwner[id.owner()]
 		ofNamespace := ofOwner[container{namespace: id.namespace}]
@@ -196,6 +198,7 @@ func (r reader) readDetails(ctx context.Context, s selection, at time.Time, some
 		return err
 	}
 
+	// Try ever shorter windows, until a container has a window in which its limit was constant.
 	unmeasured := func(m *measurements) bool { return m.PeriodSeconds == nil && m.counts.periods == 0 }
 	for _, window := range s.windows() {
 		if err := runFor(unmeasured, func(s selection) []query { return s.throttlingQueries(window) }); err != nil {
@@ -216,6 +219,7 @@ func (r reader) readDetails(ctx context.Context, s selection, at time.Time, some
 		return err
 	}
 
+	// A new workload lacks hourly recorded series, so read the exporters' histograms instead.
 	young := func(m *measurements) bool { return value(m.ObservedHours) < 2 }
 	return runFor(young, func(s selection) []query { return []query{s.lastHour()} })
 }

@@ -38,12 +38,13 @@ type selection struct {
 	afterRun bool
 }
 
+// selectSeries selects a cluster's series in a namespace, or in all namespaces ("").
 func selectSeries(of cluster, namespace string, window time.Duration) selection {
 	s := selection{node: of.matchers(), own: of.matchers(), window: window}
 	if namespace != "" {
 		s.own += fmt.Sprintf(",namespace=%q", namespace)
 	}
-	return s.narrowTo(nil)
+	return s.narrowTo(nil) // This call only sets s.grouped.
 }
 
 // narrowTo narrows the selection to the namespaces and workloads of the given containers, if their
@@ -87,8 +88,9 @@ func (s selection) overWeek(function, record string, matchers ...string) string 
 	return s.overHistory(function, record, "[7d]", matchers...)
 }
 
-// overHistory aggregates a recorded series over days. It skips the runs that never come back, because a
-// week can have hundreds of thousands of them.
+// overHistory applies a PromQL function to a recorded series over a range such as "[7d]". It skips workloads
+// that run only once, such as Jobs, because a week can have hundreds of thousands of them. The running workloads
+// in s.longLived are an exception.
 func (s selection) overHistory(function, record, over string, matchers ...string) string {
 	of := func(workloads string) string {
 		return function + "(" + s.record(record, append([]string{workloads}, matchers...)...) + over + ")"
@@ -102,13 +104,13 @@ func (s selection) overHistory(function, record, over string, matchers ...string
 	return "max by (" + byContainer + ") (" + series + ")"
 }
 
-// withLongLived adds the history of other kinds of workloads if they have been running for hours, such
-// as the databases of an operator.
+// withLongLived makes the history queries include workloads that have been running for hours, although their
+// kind is not known to run again. An example is a database that an operator manages.
 func (s selection) withLongLived(all map[container]*measurements) selection {
-	const hours = 2
+	const minHours = 2
 	var kinds, names []string
 	for c, m := range all {
-		if !c.newReport().Ref().IsRecurring() && value(m.ObservedHours) >= hours {
+		if !c.newReport().Ref().IsRecurring() && value(m.ObservedHours) >= minHours {
 			kinds = append(kinds, "(?i:"+c.kind+")")
 			names = append(names, regexp.QuoteMeta(c.workload))
 		}

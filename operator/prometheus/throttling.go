@@ -49,6 +49,7 @@ func (s selection) throttlingQueries(window time.Duration) []query {
 	}
 	total := func(name string) string { return aggregate("sum", growth(name)) }
 
+	// The range becomes a subquery, such as "[1h:30s]".
 	firstSample := "min_over_time(timestamp(" + limits + ")" + strings.TrimSuffix(over, "]") + ":" + model.Duration(spanStep).String() + "])"
 	throttledPeriods := s.effective("throttled_periods_total", window, increase)
 	periods := s.effective("periods_total", window, increase)
@@ -180,7 +181,8 @@ func (s selection) sharerQueries() []query {
 	}
 }
 
-// takeCounts computes the share of throttled periods from m.counts.
+// takeCounts computes the share of throttled periods from m.counts, and a running service's CPU usage per
+// replica.
 func (m *measurements) takeCounts() {
 	switch {
 	case m.counts.periods > 0:

@@ -18,9 +18,9 @@ func (l *locator) canVerify(ctx context.Context, id identity, own model.Vector) 
 		return false, nil
 	}
 	if len(own) == 0 {
-		return true, nil
+		return true, nil // Nothing shows that the operator runs in another cluster.
 	}
-	return l.hasAnyPod(ctx, own[:1])
+	return l.hasAnyPod(ctx, own[:1]) // All of these series are about the same pod.
 }
 
 // verifyTargets fails if none of the pods of a selected exporter exists in this cluster. This check
@@ -33,6 +33,7 @@ func (c *Client) verifyTargets(ctx context.Context, of cluster, own targets, at 
 	pods := "kernel_gossip_container_info{" + of.matchers() + `,uid!="",pod!="",workload_kind`
 	daemonSetPods := pods + `="DaemonSet"}`
 	workloadPods := pods + `!~"|StaticPod"}`
+	// Each series has the value 1, so the factor 2 makes topk choose the pods of DaemonSets first.
 	threePodsPerTarget := "topk without (" + containerLabels + ") (3, 2 * " + daemonSetPods + " or " + workloadPods + ")"
 	samples, err := c.Query(ctx, threePodsPerTarget, at)
 	if err != nil {
@@ -87,6 +88,7 @@ func foreignTarget(s *model.Sample, own targets) error {
 	if len(own) == 0 {
 		return &problemError{cause, "check that the store collects this cluster's exporters, and set " + setClusterLabel + " and " + setCluster}
 	}
+	// Suggest a label in which the foreign exporter differs from an exporter of this cluster.
 	pair := targets{own[0], targetOf(s)}
 	for _, name := range pair.labels() {
 		if len(pair.values(name)) > 1 {

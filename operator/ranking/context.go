@@ -25,14 +25,14 @@ func Preferred(all []v1alpha1.Recommendation) []v1alpha1.Recommendation {
 
 // Trend compares the pods' throttling in the last minute with the workload's throttling in the last
 // hour. It returns "rising", "steady" or "falling", or "" if the trend is unknown.
-func Trend(hour *float64, pods []*v1alpha1.KernelWhisper) string {
-	minute, known := meanEvidence(pods, func(e *v1alpha1.Evidence) *float64 { return e.ThrottlePercentage })
+func Trend(hourPercent *float64, pods []*v1alpha1.KernelWhisper) string {
+	minutePercent, known := meanEvidence(pods, func(e *v1alpha1.Evidence) *float64 { return e.ThrottlePercentage })
 	switch {
-	case hour == nil || !known:
+	case hourPercent == nil || !known:
 		return ""
-	case minute > *hour+steady:
+	case minutePercent > *hourPercent+steady:
 		return "rising"
-	case minute < *hour-steady:
+	case minutePercent < *hourPercent-steady:
 		return "falling"
 	}
 	return "steady"
@@ -59,7 +59,8 @@ func Neighbours(pods []*v1alpha1.KernelWhisper) string {
 	return text
 }
 
-// meanEvidence returns the mean of an evidence field over the pods' active findings.
+// meanEvidence returns the mean of an evidence field over the pods' active findings. It skips the findings that
+// explain a user's alert.
 func meanEvidence(pods []*v1alpha1.KernelWhisper, field func(*v1alpha1.Evidence) *float64) (value float64, known bool) {
 	var sum, n float64
 	for _, k := range pods {

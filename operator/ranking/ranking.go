@@ -33,30 +33,31 @@ func Harm(w *v1alpha1.KernelWhisper) float64 {
 	}
 
 	e := &w.Spec.Evidence
-	share := unknown
+	delayedShare := unknown
 	idleShare := unknown
 	if e.ThrottlePercentage != nil {
-		share = *e.ThrottlePercentage / 100
+		delayedShare = *e.ThrottlePercentage / 100
 		if e.ThrottledIdlePercent != nil {
 			idleShare = max(*e.ThrottledIdlePercent/100, useful)
 		}
 	} else {
 		memory := evidence.DecodeMemory(e.Values)
 		stalledPercent := memory.SomePressurePercent.Else(evidence.DecodeCPUWait(e.Values).Percent)
-		share = stalledPercent.Times(0.01).Or(share)
+		delayedShare = stalledPercent.Times(0.01).Or(delayedShare)
 		if _, killed := memory.OOMKills.Positive(); killed {
-			share = 1
+			delayedShare = 1
 		}
 	}
 
-	duration := unknown
+	// The weight grows linearly from 0.5 for a new finding to 1 after an hour.
+	durationWeight := unknown
 	first := w.Status.FirstSeen
 	last := w.Status.LastSeen
 	if first != nil && last != nil {
-		duration += (1 - unknown) * min(1, last.Sub(first.Time).Hours()/lasting.Hours())
+		durationWeight += (1 - unknown) * min(1, last.Sub(first.Time).Hours()/lasting.Hours())
 	}
 
-	return min(1, share) * idleShare * severityWeight(w.Spec.Severity) * duration
+	return min(1, delayedShare) * idleShare * severityWeight(w.Spec.Severity) * durationWeight
 }
 
 // limitHarm is like Harm for a WorkloadWhisper. It takes the share of idle CPU time from the
@@ -122,7 +123,7 @@ func Group(whispers []*v1alpha1.KernelWhisper, limits []*v1alpha1.WorkloadWhispe
 	harm := make(map[*v1alpha1.KernelWhisper]float64, len(whispers))
 	for _, withKind := range []bool{true, false} {
 		for _, k := range whispers {
-			if strings.Contains(k.Spec.Workload, "/") != withKind {
+			if strings.Contains(k.Spec.Workload, "/") != withKind { // A workload has the form "deployment/web".
 				continue
 			}
 			kind, owner := ownerAmong(limits, k)
@@ -191,6 +192,8 @@ const (
 	randomEnd = 5
 )
 
+// isTruncated reports whether Kubernetes seems to have shortened a pod's generated name. Such a name has the
+// maximum length, and no dash before its random suffix.
 func isTruncated(pod string) bool {
 	return len(pod) == cutAt+randomEnd && pod[cutAt-1] != '-' && consistsOf(pod[cutAt:], random, randomEnd, randomEnd)
 }
@@ -201,9 +204,10 @@ func Belongs(pod, workload string) bool {
 	return Owner(pod) == workload || matchesTruncatedName
 }
 
-// Owner derives the name of a pod's workload from the pod's name. If that is not possible, it
-// returns the pod's name. Controllers append "-<number>" or "-<random>" to the workload's name.
-// Before the random part, a Deployment adds a hash, and a CronJob adds the time in minutes.
+// Owner derives the name of a pod's workload from the pod's name. If that is not possible, it returns the pod's
+// name. Controllers append "-<number>" or "-<random>" to the workload's name. Before the random part, a
+// Deployment adds a hash, and a CronJob adds the time in minutes. For example, "web-0", "web-x7k2p" and
+// "web-5d8f7c9b6d-x7k2p" all result in "web".
 func Owner(pod string) string {
 	if isTruncated(pod) {
 		owner, rest, ok := cutLast(pod[:cutAt])
@@ -220,7 +224,7 @@ func Owner(pod string) string {
 		return pod
 	case consistsOf(suffix, digits, 1, 10):
 		return workload
-	case !consistsOf(suffix, random, 5, 5):
+	case !consistsOf(suffix, random, randomEnd, randomEnd):
 		return pod
 	}
 

@@ -19,8 +19,8 @@ func (x *recommender) recommendAutoscalerTargets(plan change.Plan) {
 	name := plan.Resource
 	st := &x.whisper.Status
 	for _, a := range x.cluster.Horizontal {
-		from, to := x.planner.Autoscaled(plan.Change, a.WholePod)
-		requestChanges := from != to && from != 0 && to != 0
+		oldRequest, newRequest := x.planner.Autoscaled(plan.Change, a.WholePod)
+		requestChanges := oldRequest != newRequest && oldRequest != 0 && newRequest != 0
 		if a.Resource != name || !requestChanges || len(st.Recommendations) >= maxRecommendations {
 			continue
 		}
@@ -31,13 +31,13 @@ func (x *recommender) recommendAutoscalerTargets(plan change.Plan) {
 			}
 			return admission.Format(name, request*int64(a.Percent)/100)
 		}
-		newPercent := (int64(a.Percent)*from + to/2) / to // rounded to the nearest percent
+		newPercent := (int64(a.Percent)*oldRequest + newRequest/2) / newRequest // rounded to the nearest percent
 		st.Recommendations = append(st.Recommendations, v1alpha1.Recommendation{
 			Action:         ReviewAutoscaler,
 			SuggestedValue: fmt.Sprintf("averageUtilization: %d", max(1, newPercent)),
 			Confidence:     "high",
 			Reason: fmt.Sprintf("%s adds replicas at %d%% of the %s request. That threshold is %s per pod, and would become %s. To keep the threshold, change the percentage together with the request.",
-				a.Object, a.Percent, admission.Noun(name), threshold(from), threshold(to)),
+				a.Object, a.Percent, admission.Noun(name), threshold(oldRequest), threshold(newRequest)),
 		})
 	}
 }

@@ -56,7 +56,7 @@ func recordChange(w *v1alpha1.WorkloadWhisper, v verdict.Verdict, now time.Time)
 		if throttled == nil || !atLimit || r.Finding != "" { // The throttling of a finding may include time before the change.
 			continue
 		}
-		if !effect.IsRecorded(last) {
+		if !effect.IsRecorded(last) { // Values from the exporters' records take precedence.
 			last.After = effect.PerformanceOf(r.Evidence.Requests, r.Evidence.CPUUsageCores)
 		}
 		if setThrottling(last, throttled, r.StopSeconds, !r.Interim) {
@@ -67,7 +67,8 @@ func recordChange(w *v1alpha1.WorkloadWhisper, v verdict.Verdict, now time.Time)
 	return measured
 }
 
-// recordEffect stores a measurement from the exporters' records. Its result is as for recordChange.
+// recordEffect stores a measurement from the exporters' records in the last change of the limit. If that is the
+// first final measurement of the change, recordEffect returns the change.
 func recordEffect(w *v1alpha1.WorkloadWhisper, in verdict.Input) (measured *v1alpha1.WorkloadChange) {
 	e := in.Effect
 	last := verdict.LastChange(w)
@@ -110,7 +111,8 @@ func setThrottling(c *v1alpha1.WorkloadChange, percentage, stopSeconds *float64,
 	return first
 }
 
-// performanceAt returns what a finding has stored about a limit, from any source.
+// performanceAt returns what a finding has stored about a limit, from any source. For each value, the first
+// source that has it wins. If no evidence is about that limit, the values after the last change apply.
 func performanceAt(w *v1alpha1.WorkloadWhisper, cores float64) v1alpha1.Performance {
 	all := []v1alpha1.WorkloadEvidence{w.Spec.Evidence}
 	for _, o := range w.Status.Observations {
@@ -174,25 +176,25 @@ func predictThrottling(e v1alpha1.WorkloadEvidence, cores float64) *float64 {
 
 	// Without a curve, nothing is known about limits between the current limit and the first
 	// predicted point.
-	below := func(p point) bool { return p.x <= cores }
+	atOrBelowLimit := func(p point) bool { return p.x <= cores }
 	hasCurve := len(e.Curve) > 0 && e.NextCPULimitCores == nil
-	if !hasCurve && !slices.ContainsFunc(points, below) {
+	if !hasCurve && !slices.ContainsFunc(points, atOrBelowLimit) {
 		return nil
 	}
 
-	most := 100.0
+	maxPercent := 100.0
 	if e.CPULimitCores != nil && e.ThrottlePercentage != nil {
 		points = append(points, point{*e.CPULimitCores, *e.ThrottlePercentage})
 		if cores > *e.CPULimitCores {
-			most = *e.ThrottlePercentage
+			maxPercent = *e.ThrottlePercentage // A higher limit is not expected to throttle more.
 		}
 	}
 
-	if !slices.ContainsFunc(points, below) {
+	if !slices.ContainsFunc(points, atOrBelowLimit) {
 		return nil
 	}
 
-	return new(min(interpolate(points, cores), most))
+	return new(min(interpolate(points, cores), maxPercent))
 }
 
 // predictedPoints returns the limits (x) for which the evidence predicts a percentage of throttled

@@ -36,7 +36,9 @@ type site struct {
 	cluster podtemplate.Workload
 }
 
-// completeRecommendation writes the text and the command of a plan. There is no command if withheld is true.
+// completeRecommendation writes the text and the command of a plan into r. The argument obstacle is a reason,
+// besides plan.Obstacle, why the change would not work. There is no command if there is an obstacle, if the
+// change must be made by hand, or if withheld is true.
 func (x *site) completeRecommendation(r *v1alpha1.Recommendation, plan change.Plan, obstacle string, withheld bool) {
 	manualSteps := x.explainManualChange(plan.Change)
 	blocked := plan.Obstacle != "" || obstacle != ""
@@ -70,7 +72,8 @@ func SourceSentence(r v1alpha1.Recommendation) string {
 	return "In a checkout of the source, " + printable.Code(r.SourceCommand) + " finds the value and prints the diff."
 }
 
-// addCPULimit adds the recommendation of the CPU limit, and the patch.
+// addCPULimit adds the recommendation of the CPU limit, and the patch. If there is an obstacle, it sets
+// x.blocked, so that the later recommendations get no command either.
 func (x *recommender) addCPULimit(d limit.Decision, plan change.Plan, warning string) {
 	st := &x.whisper.Status
 	m := x.findManager(plan.Change)
@@ -87,6 +90,7 @@ func (x *recommender) addCPULimit(d limit.Decision, plan change.Plan, warning st
 	}
 
 	x.blocked = plan.Obstacle != "" || obstacle != ""
+	// A workload that a controller generates gets no patch, because the change belongs in its owner.
 	if !x.blocked && m.Tool != owner.Controller {
 		st.Patch = plan.Patch(x.id)
 		if st.Patch != "" && m.HasSource() {
@@ -212,7 +216,8 @@ func (x *site) explainManualChange(c change.Change) string {
 	return ""
 }
 
-// fixCommand returns the command that makes a change in a checkout of the workload's source.
+// fixCommand returns the command that makes a change in a checkout of the workload's source. The words in
+// capitals are placeholders that the user replaces.
 func (x *site) fixCommand(m owner.Manager, container string, flags ...string) string {
 	words := []string{"kubectl", "gossip", "fix", x.id.Ref().String(), "-n", x.id.Namespace}
 	if container != "" {

@@ -84,6 +84,8 @@ func explainActive(v verdict.Verdict) (reason, message string) {
 	return v1alpha1.ReasonSignalled, "an alert fires"
 }
 
+// explainEnd returns the reason and the message for the status of a resolved finding. The argument source is the
+// source that the finding was based on.
 func explainEnd(outcome verdict.Outcome, source v1alpha1.Observer) (reason, message string) {
 	switch {
 	case outcome == verdict.Over:
@@ -93,7 +95,7 @@ func explainEnd(outcome verdict.Outcome, source v1alpha1.Observer) (reason, mess
 	case outcome == verdict.Silent:
 		return v1alpha1.ReasonSilent, "Alertmanager has not repeated it"
 	case outcome == verdict.Fixed:
-		reason, _ = explainEnd(verdict.Recovered, source)
+		reason, _ = explainEnd(verdict.Recovered, source) // The reason depends only on the source.
 		return reason, "the CPU limit was changed"
 	case source == v1alpha1.ObservedByPods:
 		return v1alpha1.ReasonPodFindings, "the findings of the pods no longer show the problem"
@@ -104,7 +106,8 @@ func explainEnd(outcome verdict.Outcome, source v1alpha1.Observer) (reason, mess
 	return v1alpha1.ReasonRecovered, "the alert is resolved"
 }
 
-// setColumns shows the current limit, and only values that were measured at that limit.
+// setColumns sets the columns of kubectl get. They show the current limit, and only values that were measured at
+// that limit. After an in-place resize, they show the template's limit, which is still too low.
 func setColumns(w *v1alpha1.WorkloadWhisper) {
 	st := &w.Status
 	e := w.Spec.Evidence
@@ -119,7 +122,7 @@ func setColumns(w *v1alpha1.WorkloadWhisper) {
 	case last == nil, activeAtNewLimit:
 		st.SetColumns(e.ThrottlePercentage, e.CPULimitCores)
 		usage = performanceAt(w, measuredAt).CPUUsageCores
-	case last.LimitCores == 0:
+	case last.LimitCores == 0: // The limit was removed.
 		st.SetColumns(nil, nil)
 	default:
 		st.SetColumns(cmp.Or(last.MeasuredPercentage, last.InterimPercentage), &last.LimitCores)

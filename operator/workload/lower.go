@@ -14,10 +14,10 @@ import (
 
 // shouldLower reports whether a request should fall from its present value to a new value. The new
 // value must be more than 10% lower, and the history must cover a week. If only the history is
-// missing, the finding says so.
+// missing, shouldLower adds an insight about that to the finding.
 func (x *recommender) shouldLower(present, value int64) bool {
 	e := x.evidence
-	if value <= 0 || 10*value >= 9*present {
+	if value <= 0 || 10*value >= 9*present { // value >= 90% of present
 		return false
 	}
 	if !e.WeekCovered && e.ObservedHours != nil && *e.ObservedHours >= Day/2 { // Nobody expects a lower request for a new workload.
@@ -50,13 +50,13 @@ func (x *recommender) leastCPURequest() (least int64, why string) {
 		return present, "It is unknown whether the container waits for a CPU, so its request is kept."
 	}
 
-	measuredAt := float64(present) / 1000
+	requestCores := float64(present) / 1000
 	if cores := x.evidence.CPURequestCores; cores != nil {
-		measuredAt = max(measuredAt, *cores)
+		requestCores = max(requestCores, *cores)
 	}
 
 	waitPerRun := func(percent float64) float64 { return percent / (100 - percent) }
-	leastCores := measuredAt * waitPerRun(*wait) / waitPerRun(limit.KeepRequestPercent)
+	leastCores := requestCores * waitPerRun(*wait) / waitPerRun(limit.KeepRequestPercent)
 	least = min(present, limit.Millicores(limit.Round(leastCores)))
 	return least, fmt.Sprintf("The container waits for a CPU %.1f%% of its runnable time, and could wait more than %d%% with a request below %s.",
 		*wait, limit.KeepRequestPercent, admission.Format(cpu, least))

@@ -31,5 +31,6 @@ func AddMemoryCommand(r *v1alpha1.Recommendation, id change.Workload, cluster po
 	x := site{id, cluster}
 	plan := planner.Limit(memory, want.Value(), change.Options{Exact: true})
 	r.SuggestedValue = admission.Format(memory, plan.Value)
-	x.completeRecommendation(r, plan, x.findObstacle(plan.Change), false)
+	const withholdCommand = false
+	x.completeRecommendation(r, plan, x.findObstacle(plan.Change), withholdCommand)
 }

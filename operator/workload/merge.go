@@ -18,9 +18,10 @@ func Merge(old *v1alpha1.WorkloadWhisper, t Template, r Report, now time.Time) (
 	return Next(verdict.Input{Previous: old, Now: now}, t, r)
 }
 
-// Next returns the next version of a finding, or nil if there should be no object. It completes the
-// input from the template and the reports, which must be about one container. The second result is as
-// for [Merge]. Next is for the operator's stores; other programs use Merge.
+// Next returns the next version of a finding, or nil if there should be no object. It completes the input from
+// the template and the reports, which must be about one container. The second result is the limit change that
+// has just got its first final measurement, or nil. Next is for the operator's stores; other programs use
+// [Merge].
 func Next(in verdict.Input, t Template, r Report, more ...Report) (*v1alpha1.WorkloadWhisper, *v1alpha1.WorkloadChange) {
 	in.Now = in.Now.Truncate(time.Second) // Stored times have no fractions.
 	in.Workload = r.Ref()
@@ -40,6 +41,7 @@ func Next(in verdict.Input, t Template, r Report, more ...Report) (*v1alpha1.Wor
 		w = r.newFinding()
 		describeFinding(w, t, v, in.Now) // A change of the limit is recorded with the evidence from before it.
 	}
+	// Record the change first, because describeFinding replaces the evidence about the old limit.
 	fromReports := recordChange(w, v, in.Now)
 	fromRecords := recordEffect(w, in)
 	if in.Previous != nil && v.Outcome.IsActive() {

@@ -89,12 +89,12 @@ func (x *recommender) withholdLimit(why string) {
 
 // inheritsLimit reports whether the container has no CPU limit other than the pod-level limit.
 func (x *recommender) inheritsLimit() bool {
-	own, _ := x.planner.Present(cpu)
+	ownLimit, _ := x.planner.Present(cpu)
 	pod := x.planner.Spec.Resources
 	inTemplate := x.whisper.Spec.ContainerName != "" && !x.cluster.Lacks
 	podHasLimit := pod != nil && admission.Amount(pod.Limits, cpu) > 0
 
-	return inTemplate && own == 0 && podHasLimit
+	return inTemplate && ownLimit == 0 && podHasLimit
 }
 
 // recommendCPULimit adjusts the measured limit to the request, and then to the rules of the cluster, and
@@ -103,8 +103,8 @@ func (x *recommender) inheritsLimit() bool {
 func (x *recommender) recommendCPULimit(d limit.Decision) (change.Plan, bool) {
 	e := x.evidence
 	estimate := max(d.Millicores, limit.Millicores(x.template.CPU.Least))
-	written, _ := x.planner.Present(cpu)
-	running := written
+	templateLimit, _ := x.planner.Present(cpu)
+	running := templateLimit
 	if e.CPULimitCores != nil {
 		running = limit.Millicores(*e.CPULimitCores)
 	}
@@ -133,17 +133,17 @@ func (x *recommender) recommendCPULimit(d limit.Decision) (change.Plan, bool) {
 	plan.Notes = append(notes, plan.Notes...)
 
 	adjustedToRunning := plan.Value == running && estimate != running && plan.Obstacle == ""
-	templateDiffers := written > 0 && written != running
-	templateSuffices := written <= want
+	templateDiffers := templateLimit > 0 && templateLimit != running
+	templateSuffices := templateLimit <= want
 	if x.raisesLimit(estimate) {
-		templateSuffices = written >= want
+		templateSuffices = templateLimit >= want
 	}
 	switch {
-	case adjustedToRunning:
+	case adjustedToRunning: // The adjustments lead back to the limit that the pods already have.
 		x.explainUnchangedLimit(running, estimate, plan.Notes...)
 		return change.Plan{}, false
-	case templateDiffers && templateSuffices:
-		plan = change.Plan{Change: plan.Change, Value: want, Obstacle: x.explainPendingLimit(written)}
+	case templateDiffers && templateSuffices: // The template is already fixed, but the measured pods are not.
+		plan = change.Plan{Change: plan.Change, Value: want, Obstacle: x.explainPendingLimit(templateLimit)}
 		d.CappedBy = ""
 	case plan.Value == estimate: // An adjusted plan keeps its notes, which explain the adjustment.
 		plan = x.withNeededRequest(plan)
@@ -186,7 +186,7 @@ func (x *recommender) recommendMemory() (last change.Plan) {
 	least := wholeMebibytes(max(workingSet+runtimeBytes, x.template.MemoryFloorBytes))
 	presentLimit, presentRequest := x.planner.Present(memory)
 
-	most := presentLimit
+	maxRequest := presentLimit
 	if need := e.NeededMemoryLimitBytes; presentLimit > 0 && need != nil {
 		value := max(wholeMebibytes(*need), least)
 		if shouldRaise(presentLimit, int64(*need), value) {
@@ -194,13 +194,13 @@ func (x *recommender) recommendMemory() (last change.Plan) {
 			const reason = "This limit covers the largest working set of any replica, with a margin and room for the container runtime."
 			if x.addOther(SetMemoryLimits, reason, plan, presentLimit) {
 				last = plan
-				most = plan.Value
+				maxRequest = plan.Value
 			}
 		}
 	}
 
-	if most > 0 {
-		least = min(least, most)
+	if maxRequest > 0 {
+		least = min(least, maxRequest) // A request can't exceed the limit.
 	}
 	if x.shouldChangeMemoryRequest(presentRequest, least, workingSet) {
 		plan := x.planner.Request(memory, least)
@@ -216,7 +216,7 @@ func (x *recommender) recommendMemory() (last change.Plan) {
 // shouldChangeMemoryRequest reports whether the memory request should go from its present value to a
 // new value. All arguments are in bytes.
 func (x *recommender) shouldChangeMemoryRequest(present, value int64, workingSet float64) bool {
-	if x.planner.Guaranteed() {
+	if x.planner.Guaranteed() { // The request of a Guaranteed pod must stay equal to its limit.
 		return false
 	}
 	if shouldRaise(present, int64(workingSet), value) {
@@ -235,10 +235,11 @@ func wholeMebibytes(bytes float64) int64 {
 	return int64(math.Ceil(bytes/admission.Mebibyte)) * admission.Mebibyte
 }
 
-// shouldRaise reports whether a request or a limit should rise from its present value to a new
-// value. The needed amount must exceed the present value by more than 10%.
+// shouldRaise reports whether a request or a limit should rise from its present value to a new value. The needed
+// amount must exceed the present value by more than 10%. The new value may include a margin on top of the needed
+// amount.
 func shouldRaise(present, need, value int64) bool {
-	return 10*need > 11*present && value > present
+	return 10*need > 11*present && value > present // need > 110% of present
 }
 
 // verticallyScaled reports whether a VerticalPodAutoscaler sets the request. Such an autoscaler

@@ -225,6 +225,7 @@ func Decimal(text string) (*float64, error) {
 	if err == nil && (math.IsNaN(f) || math.IsInf(f, 0)) {
 		return nil, nil
 	}
+	// ParseFloat also accepts hexadecimal numbers, so check the characters too.
 	if err != nil || strings.Trim(text, "0123456789.+-eE") != "" {
 		return nil, fmt.Errorf("want a plain decimal number, got %.40q", text)
 	}

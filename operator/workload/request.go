@@ -12,10 +12,12 @@ import (
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
-// neededRequest returns the CPU request to recommend with the given limit, and the reason. It returns
-// 0 if the request should stay.
+// neededRequest returns the CPU request to recommend with the given limit, and the reason. It returns 0 if the
+// request should stay. The limit and the request are in millicores.
 func (x *recommender) neededRequest(newLimit int64) (need int64, reason string) {
 	e := x.evidence
+	// A pod-level limit (no container) gets no advice on requests, and a Guaranteed pod's request equals its
+	// limit.
 	if x.planner.Container == "" || x.planner.Guaranteed() || e.NeededCPURequestCores == nil || x.verticallyScaled(cpu) {
 		return 0, ""
 	}
@@ -87,8 +89,8 @@ func (x *recommender) recommendCPURequest(forLimit change.Plan) change.Plan {
 // keepRequest returns the cheap alternative to a plan that raises the request of a Guaranteed pod to
 // several times its usage. It returns nil for other plans.
 func (x *recommender) keepRequest(plan change.Plan) *v1alpha1.KeepRequest {
-	present, request := x.planner.Present(cpu)
-	usage := present // The usage can't exceed the limit.
+	presentLimit, request := x.planner.Present(cpu)
+	usage := presentLimit // The usage can't exceed the limit.
 	if cores := cmp.Or(x.evidence.NeededCPURequestCores, x.evidence.CPUUsageCores); cores != nil {
 		usage = limit.Millicores(*cores)
 	}
@@ -106,7 +108,7 @@ func (x *recommender) keepRequest(plan change.Plan) *v1alpha1.KeepRequest {
 
 	k := &v1alpha1.KeepRequest{Request: admission.Format(cpu, request)}
 	k.Reason = fmt.Sprintf("To reserve no more CPU, keep the request at %s. The pod then becomes Burstable, so it gets only its request's share of a busy node, and can be evicted or OOM-killed earlier.", k.Request)
-	if limit.IsWhole(float64(present) / 1000) {
+	if limit.IsWhole(float64(presentLimit) / 1000) { // Only whole cores qualify for exclusive CPUs.
 		k.Reason += " It also loses any exclusive CPUs."
 	}
 	if slices.ContainsFunc(x.cluster.Horizontal, func(a podtemplate.HorizontalAutoscaler) bool { return a.Resource == cpu }) {

@@ -63,6 +63,7 @@ func RequestStep(w *v1alpha1.KernelWhisper, p WaitingPod) v1alpha1.Recommendatio
 
 	p.Workload.Custom = p.Cluster.Custom
 	x := site{p.Workload, p.Cluster}
+	// Plan against the pod template if it is known, and otherwise against the running pod.
 	planner := running
 	if x.cluster.Target != nil {
 		planner = change.NewPlanner(*x.cluster.Target)
@@ -84,7 +85,7 @@ func RequestStep(w *v1alpha1.KernelWhisper, p WaitingPod) v1alpha1.Recommendatio
 	if !causes.Gains(container, plan.Value) {
 		r := withoutStep(waiting.SmallGain, container)
 		if plan.Capped {
-			r.Reason = change.Explain(r.Reason, plan.Notes[0])
+			r.Reason = change.Explain(r.Reason, plan.Notes[0]) // The first note says what capped the request.
 		}
 		return r
 	}
@@ -114,7 +115,8 @@ func (x *site) recommendRequestStep(planner *change.Planner, plan change.Plan, n
 		r.SourceCommand = x.fixCommand(m, name, "--request", r.SuggestedValue)
 	}
 
-	x.completeRecommendation(&r, plan, obstacle, false)
+	const withholdCommand = false
+	x.completeRecommendation(&r, plan, obstacle, withholdCommand)
 	return r
 }
 

@@ -115,7 +115,7 @@ func (t Template) cluster() verdict.Cluster {
 	c := verdict.Cluster{TemplateCores: t.CPULimitCores}
 	autoscaled := t.Vertical != nil && t.Vertical.Limits
 
-	if w := t.read; w != nil {
+	if w := t.read; w != nil { // What was read from a cluster replaces the exported fields.
 		c.Deleted = w.Deleted
 		c.PodsKnown = w.Running.Known
 		c.PodCores = w.Running.LimitCores
@@ -129,7 +129,7 @@ func (t Template) cluster() verdict.Cluster {
 		autoscaled = slices.ContainsFunc(w.Vertical, func(v podtemplate.VerticalAutoscaler) bool { return v.Resource == cpu && v.Limits })
 	}
 	if autoscaled {
-		c.TemplateCores = nil
+		c.TemplateCores = nil // The autoscaler sets the limit of new pods, so that limit is unknown.
 	}
 
 	return c
@@ -194,6 +194,7 @@ func (t Template) assumeTarget(container string, r corev1.ResourceRequirements, 
 			r.Limits[name] = admission.Quantity(name, max(1, admission.Amount(r.Limits, name)))
 			r.Requests[name] = r.Limits[name]
 		} else {
+			// Write a missing request as 0, because it would otherwise default to the limit.
 			r.Requests[name] = admission.Quantity(name, admission.Amount(r.Requests, name))
 		}
 	}

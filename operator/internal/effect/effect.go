@@ -48,7 +48,8 @@ func IsDue(c *v1alpha1.WorkloadChange, now time.Time) bool {
 	return age < event.RecordKept
 }
 
-// IsRecorded reports whether the values after a change are from the records. No other source counts restarts.
+// IsRecorded reports whether the values after a change come from the exporters' records. Only that source counts
+// restarts, so a count of restarts identifies it.
 func IsRecorded(c *v1alpha1.WorkloadChange) bool { return c.After.Restarts != nil }
 
 // PerformanceOf converts a finding's evidence. Both arguments may be nil.
@@ -66,8 +67,9 @@ func PerformanceOf(r *v1alpha1.Requests, usageCores *float64) v1alpha1.Performan
 	return p
 }
 
-// Measure sums up the steps at a change's new limit. It returns nil if they are too short. The records have
-// one container of a workload, or all containers if the change is about a pod-level limit.
+// Measure sums up the recorded intervals at a change's new limit. It returns nil if they cover less than
+// minSeconds. The records have one container of a workload, or all containers if the change is about a pod-level
+// limit.
 func Measure(records []event.Record, c v1alpha1.WorkloadChange, now time.Time) *Effect {
 	byName := map[string]*total{}
 	for _, r := range records {
@@ -108,17 +110,19 @@ type total struct {
 	requests                  delay.Tally
 }
 
+// addRun adds one run of a container, which lasts from a start to the next exit. Only the intervals (Steps)
+// since the last in-place resize count.
 func (t *total) addRun(run *event.ContainerRecord, now time.Time) {
 	t.runs[cmp.Or(run.PodUID, run.PodName)]++
 
-	var resized time.Time
-	if n := len(run.Earlier); n > 0 {
-		resized = run.Earlier[n-1].Until
+	var lastResize time.Time
+	if n := len(run.Earlier); n > 0 { // Earlier lists the previous limits, the oldest first.
+		lastResize = run.Earlier[n-1].Until
 	}
 
 	for i := range run.Steps {
 		s := &run.Steps[i]
-		if s.Start.Before(resized) {
+		if s.Start.Before(lastResize) {
 			continue
 		}
 		t.seconds += s.Seconds
@@ -126,6 +130,7 @@ func (t *total) addRun(run *event.ContainerRecord, now time.Time) {
 		t.throttledPeriods = t.throttledPeriods.Plus(evidence.Optional(s.ThrottledPeriods))
 		t.throttledSeconds = t.throttledSeconds.Plus(evidence.Optional(s.ThrottledSeconds))
 
+		// Usage and requests cover only the last minutes, so that their final values exclude the startup.
 		if now.Sub(s.Start) <= delay.Window {
 			t.recentSeconds = t.recentSeconds.Plus(evidence.Measured(s.Seconds))
 			t.cpuSeconds = t.cpuSeconds.Plus(evidence.Optional(s.CPUSeconds))
@@ -137,12 +142,14 @@ func (t *total) addRun(run *event.ContainerRecord, now time.Time) {
 // addContainer adds up the usage of containers that share a limit, and keeps the worst of their other values.
 func (e *Effect) addContainer(t *total) {
 	for _, runs := range t.runs {
+		// Each run after a pod's first run is a restart.
 		e.Restarts = new(max(ptr.Deref(e.Restarts, 0), runs-1))
 	}
 	e.CPUUsageCores = round(t.cpuSeconds.Over(t.recentSeconds).Plus(evidence.Optional(e.CPUUsageCores)))
 
+	const unknown = -1 // lower than any measured percentage
 	throttled := t.throttledPeriods.Over(t.periods).Times(100).Clamp(0, 100)
-	if throttled.Or(-1) > ptr.Deref(e.ThrottlePercentage, -1) {
+	if throttled.Or(unknown) > ptr.Deref(e.ThrottlePercentage, unknown) {
 		e.ThrottlePercentage = round(throttled)
 		e.StopSeconds = round(t.throttledSeconds.Over(t.throttledPeriods))
 	}

@@ -90,9 +90,9 @@ func (s state) weigh(o v1alpha1.Observation) Outcome {
 	case fixed:
 		return Fixed
 	case o.Finding == v1alpha1.LimitTooHigh && s.PodIsThrottled:
-		return Recovered
+		return Recovered // A throttled pod contradicts the advice to lower the limit.
 	case s.Polled && !s.wasActive() && Wait(o, s.Now) > 0:
-		return Recovered
+		return Recovered // The observation does not count yet, because Prometheus gets time to report first.
 	}
 	return Reported
 }
@@ -115,36 +115,39 @@ func (s state) isFixed(o v1alpha1.Observation) bool {
 		return false
 	}
 
+	const activeThreshold, newThreshold = true, false // An active finding has a lower threshold.
 	current := *s.limit
 	needed, known := NeededLimit(o.Finding, o.Evidence)
 	switch {
 	case current == 0:
 		return true
 	case o.Finding == v1alpha1.LimitTooHigh:
-		return known && !limit.TooHigh(current, needed.Cores(), true)
+		return known && !limit.TooHigh(current, needed.Cores(), activeThreshold)
 	case current < *measuredAt:
 		return false
 	case o.Source == v1alpha1.ObservedByPods, !known:
 		return true // A few minutes of one pod don't show that a higher limit is too low as well.
 	}
-	return !limit.TooLow(current, needed.Cores(), false)
+	return !limit.TooLow(current, needed.Cores(), newThreshold)
 }
 
 // onlyPodsWereResized reports whether the next rollout would bring back a limit that is too low.
 func (s state) onlyPodsWereResized(o v1alpha1.Observation) bool {
-	written := ptr.Deref(s.Cluster.TemplateCores, 0)
-	if !s.Cluster.Resized || !s.Workload.IsRecurring() || written == 0 || !raises(o) {
+	templateCores := ptr.Deref(s.Cluster.TemplateCores, 0)
+	if !s.Cluster.Resized || !s.Workload.IsRecurring() || templateCores == 0 || !raises(o) {
 		return false
 	}
 
+	const active = false // Use the threshold for a new finding.
 	needed, _ := NeededLimit(o.Finding, o.Evidence)
-	podsHaveMore := ptr.Deref(s.limit, 0) > written
+	podsHaveMore := ptr.Deref(s.limit, 0) > templateCores
 
-	return podsHaveMore && limit.TooLow(written, needed.Cores(), false)
+	return podsHaveMore && limit.TooLow(templateCores, needed.Cores(), active)
 }
 
-// Wait returns how long an observation must still last to begin a finding if the operator queries
-// Prometheus. Harm can't wait, and Prometheus may never see a container that lives for seconds.
+// Wait returns how much longer an observation from pods must last to begin a finding. The wait lets Prometheus,
+// which knows all replicas, report first. The wait is limited, because Prometheus may never see a container that
+// lives for seconds. Other sources, and observations of harm, don't wait.
 func Wait(o v1alpha1.Observation, now time.Time) time.Duration {
 	if o.Source != v1alpha1.ObservedByPods || impact.IsHarm(harmIn(o)) {
 		return 0
@@ -182,7 +185,8 @@ func Precedence(a, b v1alpha1.Observation) int {
 	)
 }
 
-// ignores reports whether a report has no say about the finding.
+// ignores reports whether a report has no say about the finding. An unauthenticated (unverified) sender can't
+// change a finding that an authenticated sender reported.
 func (in Input) ignores(r Report) bool {
 	w := in.Previous
 	if w == nil || in.endsUnverifiedAlert(r) {
@@ -209,7 +213,8 @@ func (in Input) repeatsPoll(o v1alpha1.Observation) bool {
 	return isClassicAlert && in.Polled && in.hadReason(v1alpha1.ReasonMeasured)
 }
 
-// age returns an observation as it is stored from now on, or false if it no longer counts.
+// age returns an observation as it is stored from now on, or false if it no longer counts. EndsAt is nil until
+// the source withdraws the observation.
 func (s state) age(o v1alpha1.Observation) (v1alpha1.Observation, bool) {
 	if o.Evidence.CPULimitCores == nil && ptr.Deref(s.limit, 0) > 0 {
 		o.Evidence.CPULimitCores = s.limit // An alert without numbers is about the limit at its start.
@@ -219,6 +224,7 @@ func (s state) age(o v1alpha1.Observation) (v1alpha1.Observation, bool) {
 	case s.repeatsPoll(o):
 		return o, false
 	case s.weigh(o) == ResizedInPlace:
+		// The template still has the problem, so an active finding keeps even a withdrawn observation.
 		return o, s.wasActive() || o.EndsAt == nil
 	case s.hadReason(v1alpha1.ReasonResizedInPlace) && o.EndsAt != nil:
 		o.EndsAt = new(metav1.NewTime(s.Now.Add(grace))) // The new pods have not been measured yet.
@@ -245,7 +251,7 @@ func (s state) outlastedResize(o v1alpha1.Observation) bool {
 func (s state) agePods(o v1alpha1.Observation) (v1alpha1.Observation, bool) {
 	withdrawn := o.EndsAt != nil
 	if withdrawn && s.Polled && !IsFromPods(s.Previous) {
-		return o, false
+		return o, false // Prometheus has the history, and no active finding is based on this observation.
 	}
 
 	awaitsNextRun := s.Cluster.isIdle() || (withdrawn && s.Workload.Kind == "cronjob")
@@ -278,11 +284,13 @@ func (s state) isSilent(o v1alpha1.Observation) bool {
 	return !at.IsZero() && !s.Now.Before(at)
 }
 
+// hasFallenSilent reports whether a stored observation has expired because its source did not repeat it.
 func (s state) hasFallenSilent() bool {
 	return slices.ContainsFunc(Observations(s.Previous), s.isSilent)
 }
 
-// since returns when the problem of the best observation began, whichever source saw it first.
+// since returns when the problem of the best observation began, whichever source saw it first. The best
+// observation is the first. All findings other than LimitTooHigh count as the same problem.
 func (s state) since(observed []v1alpha1.Observation) time.Time {
 	if len(observed) == 0 {
 		return time.Time{}

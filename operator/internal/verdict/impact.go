@@ -20,6 +20,7 @@ func (s state) decideImpact(v Verdict) *v1alpha1.Impact {
 	}
 
 	basis := v.Observations[0]
+	// Start with the impact that the finding has without any evidence.
 	worst := impact.OfWorkload(s.Workload, basis.Finding, v1alpha1.WorkloadEvidence{}, nil)
 	// An alert comes last, because it states the highest delay of the last half hour.
 	for _, source := range []v1alpha1.Observer{v1alpha1.ObservedByPrometheus, v1alpha1.ObservedByPods, v1alpha1.ObservedByAlert} {
@@ -28,6 +29,7 @@ func (s state) decideImpact(v Verdict) *v1alpha1.Impact {
 				continue
 			}
 			found := s.impactOf(o)
+			// For the same type of harm, the value of the earlier source stays.
 			if found.Type != worst.Type || !impact.IsHarm(worst) {
 				worst = impact.Worst(worst, found)
 			}
@@ -37,8 +39,9 @@ func (s state) decideImpact(v Verdict) *v1alpha1.Impact {
 	return worst
 }
 
-// impactOf lowers the thresholds for lasting harm only for pods, as the exporter does. The poller reports
-// again only if the result of the rules changes, so a delay below their threshold would stay for an hour.
+// impactOf returns the impact that an observation shows. Passing the last impact lowers the thresholds while
+// harm lasts. That applies only to pods, as in the exporter. The poller reports again only if the result of the
+// rules changes, so a delay below their threshold would stay for an hour.
 func (s state) impactOf(o v1alpha1.Observation) *v1alpha1.Impact {
 	var last *v1alpha1.Impact
 	if s.Previous != nil && o.Source == v1alpha1.ObservedByPods {
@@ -58,9 +61,9 @@ func (s state) isCurrent(o v1alpha1.Observation) bool {
 	if measuredAt == nil || s.limit == nil {
 		return true
 	}
-	isMeasured := func(cores float64) bool { return event.SameLimit(cores, *measuredAt) }
+	isMeasuredLimit := func(cores float64) bool { return event.SameLimit(cores, *measuredAt) }
 
-	return isMeasured(*s.limit) || slices.ContainsFunc(s.Cluster.PodCores, isMeasured)
+	return isMeasuredLimit(*s.limit) || slices.ContainsFunc(s.Cluster.PodCores, isMeasuredLimit)
 }
 
 // harmIn returns the impact that an observation shows for any kind of workload.

@@ -62,6 +62,7 @@ type Cluster struct {
 	Resized bool
 }
 
+// isIdle reports whether the workload is known to have no running pod.
 func (c Cluster) isIdle() bool { return c.PodsKnown && len(c.PodCores) == 0 }
 
 func (in Input) wasActive() bool {

@@ -22,6 +22,7 @@ func (in Input) currentLimit(observed []v1alpha1.Observation, reports []Report) 
 		return new(lowestLimit(in.Cluster.PodCores))
 	}
 
+	// The API server shows no pods, so start from the stored limit, and let the new reports update it.
 	cores := LastLimit(in.Previous)
 	running := slices.ContainsFunc(observed, in.showsRunningPods)
 	for _, r := range reports {
@@ -42,8 +43,8 @@ func (in Input) currentLimit(observed []v1alpha1.Observation, reports []Report) 
 	return cores
 }
 
-// templateLimit returns nil if the template never had a limit. The limit was then not removed, but is
-// set on admission.
+// templateLimit returns the pod template's limit in cores, or 0 if that limit was removed. It returns nil
+// (unknown) if the template never had a limit, because the pods then get their limit on admission.
 func (in Input) templateLimit() *float64 {
 	hadLimit := in.Previous != nil && in.Previous.Status.TemplateLimitCores != nil
 	if !hadLimit && ptr.Deref(in.Cluster.TemplateCores, 0) == 0 {
@@ -52,7 +53,8 @@ func (in Input) templateLimit() *float64 {
 	return in.Cluster.TemplateCores
 }
 
-// lowestLimit returns 0 only if no pod has a limit.
+// lowestLimit returns the lowest of the pods' limits. 0 means no limit, and is returned only if no pod has a
+// limit.
 func lowestLimit(all []float64) (lowest float64) {
 	for _, cores := range all {
 		if lowest == 0 || (cores > 0 && cores < lowest) {
@@ -68,6 +70,8 @@ func outlastsPods(o v1alpha1.Observation) bool {
 	return o.Source == v1alpha1.ObservedByPods || o.Alert != ""
 }
 
+// showsRunningPods reports whether an observation implies that pods are running, although the API server shows
+// none. LastRunAt is set only after the last pod has ended.
 func (in Input) showsRunningPods(o v1alpha1.Observation) bool {
 	if in.Cluster.PodsKnown && outlastsPods(o) {
 		return false
@@ -86,15 +90,15 @@ func (in Input) repeatsLimit(r Report) bool {
 // has not changed. In that case, something sets the limit on admission.
 func (in Input) isTemplateOverridden() bool {
 	last := LastChange(in.Previous)
-	written := in.Cluster.TemplateCores
-	if last == nil || written == nil || in.hadReason(v1alpha1.ReasonResizedInPlace) {
+	templateCores := in.Cluster.TemplateCores
+	if last == nil || templateCores == nil || in.hadReason(v1alpha1.ReasonResizedInPlace) {
 		return false
 	}
 
-	unchanged := ptr.Deref(in.Previous.Status.TemplateLimitCores, *written) == *written
+	templateUnchanged := ptr.Deref(in.Previous.Status.TemplateLimitCores, *templateCores) == *templateCores
 	measured := last.MeasuredPercentage != nil || last.InterimPercentage != nil
 
-	return unchanged && measured && event.SameLimit(last.FromCores, *written)
+	return templateUnchanged && measured && event.SameLimit(last.FromCores, *templateCores)
 }
 
 // limitToRecord returns the limit for the history of changes. During a rollout, the pods have several

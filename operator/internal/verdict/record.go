@@ -40,7 +40,8 @@ func Observations(w *v1alpha1.WorkloadWhisper) []v1alpha1.Observation {
 	return w.Status.Observations
 }
 
-// observationInSpec continues a finding of a release that stored only the report that had won.
+// observationInSpec rebuilds the observation of a finding from an earlier release. Those releases stored no
+// observations, but only the best report, in the spec.
 func observationInSpec(w *v1alpha1.WorkloadWhisper) v1alpha1.Observation {
 	o := v1alpha1.Observation{
 		Source:     v1alpha1.ObservedByAlert,
@@ -94,10 +95,11 @@ func haveSameLimit(a, b v1alpha1.Observation) bool {
 	return event.SameLimit(ptr.Deref(a.Evidence.CPULimitCores, 0), ptr.Deref(b.Evidence.CPULimitCores, 0))
 }
 
-// withdraw marks an observation whose source no longer sees the problem.
+// withdraw sets EndsAt of an observation whose source no longer sees the problem. An observation from pods gets
+// a grace period. The classic alerts (empty Alert) share one observation, so their findings must match.
 func (in Input) withdraw(stored, ended v1alpha1.Observation) v1alpha1.Observation {
 	switch {
-	case stored.EndsAt != nil:
+	case stored.EndsAt != nil: // The observation is already withdrawn.
 	case stored.Source == v1alpha1.ObservedByPods:
 		left := grace
 		if stored.Evidence.LastRunAt == nil && in.Now.Sub(stored.ObservedAt.Time) > renewAfter+grace {
@@ -135,6 +137,7 @@ func (in Input) update(stored, next v1alpha1.Observation) v1alpha1.Observation {
 		}
 	}
 
+	// If only the time differs, the write can wait until the renewal is due.
 	repeated := next
 	repeated.ObservedAt = stored.ObservedAt
 	if equality.Semantic.DeepEqual(repeated, stored) && age < in.renewal(stored) {
@@ -166,18 +169,19 @@ func SteadyPods(stored, next v1alpha1.Observation) (_ v1alpha1.Observation, news
 
 	was := stored.Evidence
 	e := &next.Evidence
-	before := ptr.Deref(cmp.Or(was.NeededCPULimitCores, was.NextCPULimitCores), 0)
-	after := ptr.Deref(cmp.Or(e.NeededCPULimitCores, e.NextCPULimitCores), 0)
+	oldLimit := ptr.Deref(cmp.Or(was.NeededCPULimitCores, was.NextCPULimitCores), 0)
+	newLimit := ptr.Deref(cmp.Or(e.NeededCPULimitCores, e.NextCPULimitCores), 0)
 
 	inCrashLoop := e.Restarts != nil && was.Restarts != nil
 	reliable := !isEstimate(next) && !inCrashLoop
+	// A step is an intermediate limit that is not known to be enough.
 	replacesStep := was.RecommendedIsStep && !e.RecommendedIsStep
-	improves := reliable && (replacesStep || after >= before)
-	muchHigher := after > limit.NewEstimateFactor*before
+	improves := reliable && (replacesStep || newLimit >= oldLimit)
+	muchHigher := newLimit > limit.NewEstimateFactor*oldLimit
 
 	next.Since = stored.Since
 	if improves || muchHigher {
-		news = after != before || e.RecommendedIsStep != was.RecommendedIsStep
+		news = newLimit != oldLimit || e.RecommendedIsStep != was.RecommendedIsStep
 	} else {
 		next.Finding = stored.Finding
 		next.Reporter = stored.Reporter

@@ -72,7 +72,7 @@ func LimitForResizing(w *v1alpha1.WorkloadWhisper) (limit.Decision, bool) {
 func NeededLimit(finding v1alpha1.Finding, e v1alpha1.WorkloadEvidence) (limit.Decision, bool) {
 	cores := e.NeededCPULimitCores
 	kind := limit.Enough
-	if finding == v1alpha1.LimitUntold {
+	if finding == v1alpha1.LimitUntold { // The demand is unknown, so there is only a limit to try next.
 		cores = e.NextCPULimitCores
 		kind = limit.Backlog
 	}
