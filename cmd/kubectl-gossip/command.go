@@ -202,7 +202,8 @@ func (o *options) aboutWorkload(c *cobra.Command) *cobra.Command {
 	return c
 }
 
-// workloadArgs accepts TYPE/NAME or TYPE NAME, as kubectl does.
+// workloadArgs requires a workload, and stores the arguments in o.workload. source.ParseTarget checks their
+// format later.
 func (o *options) workloadArgs(c *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return usageError(c, fmt.Errorf("%s needs a workload, such as deployment/web", c.Name()))
@@ -231,7 +232,7 @@ func (o *options) run(ctx context.Context, command string, api client.Reader, ou
 		return errors.New("--window must be positive")
 	case store.Service != nil && connectsDirectly:
 		return errors.New("--prometheus-service connects through the API server, so it can't be combined with --prometheus-url or --prometheus-http-config")
-	case o.all && command != "why":
+	case o.all && command != "why": // the operator looks for a workload in one namespace only
 		o.cluster.Namespace = ""
 	}
 

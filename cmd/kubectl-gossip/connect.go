@@ -41,7 +41,8 @@ func (o *options) clientConfig() clientcmd.ClientConfig {
 	return clientcmd.NewNonInteractiveDeferredLoadingClientConfig(cli.KubeconfigRules(o.kubeconfig), &o.kubectl)
 }
 
-// connect returns a client for the selected cluster, and sets the namespace.
+// connect returns a client for the selected cluster. It also fills o.cluster with the namespace, the timeout,
+// and the means to reach kubelets and Services through the API server.
 func (o *options) connect() (client.Client, error) {
 	config := o.clientConfig()
 	rest, err := config.ClientConfig()
@@ -87,7 +88,8 @@ func (o *options) connect() (client.Client, error) {
 	return api, nil
 }
 
-// kubectlArgs returns the flags that make kubectl use the same cluster and user as this command.
+// kubectlArgs returns the flags that make kubectl use the same cluster and user as this command. It omits
+// --namespace, because kubectl port-forward needs the operator's namespace.
 func (o *options) kubectlArgs() (args []string) {
 	if o.kubeconfig != "" {
 		args = append(args, "--kubeconfig="+o.kubeconfig)

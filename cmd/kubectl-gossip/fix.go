@@ -88,7 +88,7 @@ func (f *fixOptions) connectAndRun(c *cobra.Command, _ []string) error {
 
 	f.Source.Capabilities = func() fixsource.Capabilities {
 		if api != nil {
-			f.readCapabilities()
+			f.readCapabilities() // adds to f.capabilities
 		}
 		return f.capabilities
 	}
@@ -186,7 +186,8 @@ func (f *fixOptions) parseCPUFlags() (err error) {
 // work if the cluster is unreachable.
 const optionalClusterTimeout = 5 * time.Second
 
-// connectForFix returns a client. If the user chose the value, it returns nil if no cluster is configured.
+// connectForFix returns a client. A value that the user chose needs no cluster, so a failure to connect then
+// yields a nil client and no error. The failure causes a warning, unless no cluster is configured at all.
 func (f *fixOptions) connectForFix() (client.Reader, error) {
 	if f.ByHand() && !f.kubectlFlags.Changed(clientcmd.FlagTimeout) {
 		f.kubectl.Timeout = optionalClusterTimeout.String()
@@ -262,11 +263,13 @@ func fitCommandLine(apiVersions []string) []string {
 // then removes its temporary copy, which may hold secrets.
 func surviveHangup(ctx context.Context) (context.Context, func()) {
 	signals := []os.Signal{syscall.SIGQUIT, syscall.SIGABRT}
-	if !signal.Ignored(syscall.SIGHUP) { // nohup
+	if !signal.Ignored(syscall.SIGHUP) { // under nohup, SIGHUP must stay ignored
 		signals = append(signals, syscall.SIGHUP)
 	}
 
 	ctx, stop := signal.NotifyContext(ctx, signals...)
+	// The channel is never read. Subscribing makes a write to a closed stdout fail instead of ending the
+	// process.
 	closedPipe := make(chan os.Signal, 1)
 	signal.Notify(closedPipe, syscall.SIGPIPE)
 	return ctx, func() {

@@ -31,8 +31,9 @@ var (
 	mistypedUnit = regexp.MustCompile(`^(?i) ?([mcv][a-z]*)?\W*$`)
 )
 
-// takeRequest removes the value of "--request 400m" from the arguments. The flag's value is optional,
-// so pflag only accepts it after an equals sign.
+// takeRequest moves the value of "--request 400m" from the arguments to f.requestText. The flag's value is
+// optional, so pflag only accepts it after an equals sign. dash is the index of the first argument after "--",
+// or -1.
 func (f *fixOptions) takeRequest(args []string, dash int) (_ []string, newDash int) {
 	if f.requestText != recommendedRequest {
 		return args, dash
@@ -44,6 +45,8 @@ func (f *fixOptions) takeRequest(args []string, dash int) (_ []string, newDash i
 			break
 		}
 
+		// Take a mistyped value too, so that parseCPU can explain the mistake. An existing path is not such a
+		// value, and neither is the name in "deploy 2048-game".
 		_, err := os.Stat(arg)
 		isMistyped := mistypedQuantity.MatchString(arg) && err != nil && !followsKind
 		if cpuQuantity.MatchString(arg) || isMistyped {
@@ -105,7 +108,8 @@ func isPlausibleCPU(flag, text string) bool {
 	return q.CmpInt64(maxCoresWithoutUnit) <= 0 && !lacksPoint && !isUsualInMillicores
 }
 
-// guessSpelling returns the quantity that a mistyped text probably stands for, or "".
+// guessSpelling returns the quantity that a mistyped text probably stands for, or "". For example, 0,4 becomes
+// 0.4, 05 becomes 0.5, and 250Mi becomes 250m.
 func guessSpelling(flag, text string) string {
 	match := mistypedQuantity.FindStringSubmatch(text)
 	if match == nil || !mistypedUnit.MatchString(match[2]) {

@@ -25,6 +25,7 @@ func manCommand() *cobra.Command {
 
 func manPage(root *cobra.Command) string {
 	var b strings.Builder
+	// In roff, \& keeps a line that begins with a dot from being read as a command.
 	escape := func(s string) string {
 		return `\&` + strings.NewReplacer(`\`, `\e`, "-", `\-`, "\n", "\n"+`\&`).Replace(s)
 	}

@@ -25,7 +25,7 @@ func (s *Summary) takeCheaperFixes() {
 		}
 	}
 
-	if s.Finding != PodsThrottled {
+	if s.Finding != PodsThrottled { // The advice comes from s.Workload, which is therefore not nil.
 		known := cheaper.Evidence{
 			Limit:               ptr.Deref(s.LimitCores, 0),
 			RequestWithoutLimit: ptr.Deref(s.Workload.Status.RequestWithoutLimitCores, 0),
@@ -34,7 +34,8 @@ func (s *Summary) takeCheaperFixes() {
 	}
 }
 
-// addRecommendedFixes skips a recommendation to remove the limit, because nothing has checked that recommendation.
+// addRecommendedFixes adds the recommendations that are alternatives to a higher limit to s.CheaperFixes. It
+// skips a recommendation to remove the limit, because nothing has checked that recommendation.
 func (s *Summary) addRecommendedFixes(all []v1alpha1.Recommendation) {
 	for _, r := range all {
 		if fix, ok := cheaper.FromRecommendation(r.Action, r.Reason); ok && fix.Kind != cheaper.RemoveLimit {
@@ -43,7 +44,8 @@ func (s *Summary) addRecommendedFixes(all []v1alpha1.Recommendation) {
 	}
 }
 
-// isDecidedByCheaperFixes reports whether CheaperFixes has a recommendation, or omits it on purpose.
+// isDecidedByCheaperFixes reports whether CheaperFixes has a recommendation, or omits it on purpose. If the
+// advice comes from the workload's finding, only that finding decides whether the limit may be removed.
 func (s *Summary) isDecidedByCheaperFixes(r v1alpha1.Recommendation) bool {
 	kind := cheaper.Kind(r.Action)
 	workloadDecides := kind == cheaper.RemoveLimit && s.Finding != PodsThrottled

@@ -41,7 +41,7 @@ func (s *Summary) isOverruledBy(k *v1alpha1.KernelWhisper) bool {
 	case w == nil:
 		return true
 	case k.Spec.Unverified != w.Spec.Unverified:
-		return w.Spec.Unverified
+		return w.Spec.Unverified // The verified finding wins.
 	case k.Spec.Severity == advice.Info:
 		return false
 	}
@@ -100,6 +100,7 @@ func compareAdvice(a, b *v1alpha1.KernelWhisper) int {
 func (s *Summary) takePod(best *v1alpha1.KernelWhisper, all []*v1alpha1.KernelWhisper) {
 	measured := best
 	hasSameLimit := func(k *v1alpha1.KernelWhisper) bool { return event.SameLimit(limitOf(k), limitOf(best)) }
+	// The caller lists the findings about throttling before the restarts.
 	if i := slices.IndexFunc(all, hasSameLimit); i >= 0 && TypeOf(best) == Restart {
 		measured = all[i]
 	}

@@ -75,7 +75,9 @@ func (s *Summary) LimitHeadline() string {
 	now := s.currentLimitSuffix()
 
 	need := s.NeededLimitCores
-	tooLow := s.LimitCores != nil && need != nil && limit.TooLow(*s.LimitCores, *need, false)
+	const hasActiveFinding = false
+	tooLow := s.LimitCores != nil && need != nil && limit.TooLow(*s.LimitCores, *need, hasActiveFinding)
+	// A step is only the next limit to try, and may be too low or too high.
 	isUnmeasuredStep := s.Step && s.ThrottlePercentage == nil
 
 	switch {

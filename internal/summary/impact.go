@@ -80,6 +80,7 @@ const (
 	harmed
 )
 
+// rankOf returns the rank of an impact. Demoted harm, such as unverified harm, ranks below all other harm.
 func rankOf(i *v1alpha1.Impact, demoted bool) Rank {
 	switch {
 	case !impact.IsHarm(i):
@@ -98,6 +99,7 @@ func (r Rank) Compare(other Rank) int {
 // NeedsAttention reports whether a row should stand out.
 func (r Rank) NeedsAttention() bool { return r.tier != unharmed }
 
+// worstRank returns the zero Rank, which is unharmed, if the list is empty.
 func worstRank(all []Rank) Rank { return slices.MinFunc(append(all, Rank{}), Rank.Compare) }
 
 // rank returns the rank of the most harmful problem.
@@ -121,6 +123,7 @@ func RankOf(w *ranking.Workload) Rank {
 	for _, k := range w.Whispers {
 		switch {
 		case k.Status.Phase == v1alpha1.Resolved, TypeOf(k) != "":
+			// The finding has ended, or a summary above includes it.
 		case k.Spec.SignalType == event.TypeSecurityEvent && k.Spec.Severity == advice.Critical:
 			all = append(all, Rank{tier: notable})
 		default:

@@ -17,7 +17,8 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
-// takeLimit sets the fields about the CPU limit.
+// takeLimit sets the fields about the CPU limit. It starts with the workload's finding, which a pod's finding
+// may overwrite in fallBackToPods. The other findings of pods then fill the gaps.
 func (s *Summary) takeLimit() {
 	if s.Workload != nil {
 		s.takeWorkload(s.Workload)
@@ -120,7 +121,7 @@ func (s *Summary) takeChange(last v1alpha1.WorkloadChange) {
 	s.DelayLowerBoundSeconds = nil
 	s.window = nil
 
-	if last.LimitCores == 0 {
+	if last.LimitCores == 0 { // The limit was removed.
 		s.LimitCores = nil
 		s.Curve = nil
 	}
@@ -129,7 +130,8 @@ func (s *Summary) takeChange(last v1alpha1.WorkloadChange) {
 	}
 }
 
-// TakeEvidence copies a workload's metrics into the summary, and skips values that are not set.
+// TakeEvidence copies a workload's metrics into the summary, and recomputes the excess of the CPU requests. A
+// missing metric generally keeps its old value. The summary then no longer counts as resolved.
 func (s *Summary) TakeEvidence(e v1alpha1.WorkloadEvidence) {
 	s.ThrottlePercentage = cmp.Or(e.ThrottlePercentage, s.ThrottlePercentage)
 	s.LimitCores = cmp.Or(e.CPULimitCores, s.LimitCores)
@@ -143,7 +145,7 @@ func (s *Summary) TakeEvidence(e v1alpha1.WorkloadEvidence) {
 	if e.LastRunAt != nil {
 		s.window = nil // The window does not end now.
 	}
-	if s.Container == "" {
+	if s.Container == "" { // The empty name stands for a pod-level limit.
 		s.PodLimit = cmp.Or(e.PodLimit, s.PodLimit, &v1alpha1.PodLimit{})
 	}
 	if e.ObservedHours != nil && *e.ObservedHours >= workload.Day {
@@ -185,6 +187,7 @@ func findingTimes(st v1alpha1.FindingStatus) (since, updated *time.Time) {
 // addPod adds the values that only a pod's finding has.
 func (s *Summary) addPod(k *v1alpha1.KernelWhisper) {
 	e := &k.Spec.Evidence
+	// The names differ if the finding's container inherits a pod-level limit.
 	if s.Container != k.Spec.ContainerName || e.PodLimit != nil {
 		s.PodLimit = cmp.Or(s.PodLimit, &v1alpha1.PodLimit{})
 	}

@@ -127,8 +127,8 @@ func (s *Summary) Explains(cause string) bool {
 	return p.Type == typeOfCause || (limitIsTooLow && cause == advice.ByLimit)
 }
 
-// urgencyOrder returns the position of a problem among all problems. Throttling precedes waiting, because
-// heavy throttling itself causes waiting. p may be nil.
+// urgencyOrder returns the position of a problem among all problems, where 0 is the most urgent. Throttling
+// precedes waiting, because heavy throttling itself causes waiting. p may be nil.
 func (p *Problem) urgencyOrder() int {
 	switch {
 	case p == nil, p.Type == LimitTooHigh:
@@ -149,7 +149,7 @@ func (p *Problem) urgencyOrder() int {
 		return 5
 	}
 
-	return 6
+	return 6 // a restart without a known fix
 }
 
 // listProblems sets the restarts and the problems. The most urgent problem comes first.
@@ -210,7 +210,7 @@ func (s *Summary) problemOf(t Type, found []*v1alpha1.KernelWhisper) Problem {
 		if v1alpha1.ForCPULimit(p.Recommendations) != nil {
 			// If the limit has changed since the restart, the restart's advice is out of date.
 			p.ByLimit = s.Finding != "" && s.Finding != string(v1alpha1.LimitTooHigh)
-			p.Recommendations = nil
+			p.Recommendations = nil // Only the Summary holds advice about the limit.
 			if !p.ByLimit || s.IsResizedInPlace() {
 				p.Impact = impact.None()
 			}
@@ -289,7 +289,7 @@ func Headline(k *v1alpha1.KernelWhisper) string {
 
 // Percent formats a percentage. Only values below 10% get a decimal place.
 func Percent(value float64) string {
-	if value > 0 && value < 9.95 {
+	if value > 0 && value < 9.95 { // Higher values would round to 10.0%.
 		return fmt.Sprintf("%.1f%%", value)
 	}
 	return fmt.Sprintf("%.0f%%", value)

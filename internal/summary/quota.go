@@ -6,7 +6,9 @@ import (
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
-// takeQuotaUse takes what used the quota from the workload's finding, or else from a pod that has the same limit.
+// takeQuotaUse takes what used the quota from the workload's finding, or else from a pod that has the same
+// limit. A reliable result replaces an unreliable result. The fixes that follow from it are added to
+// s.CheaperFixes.
 func (s *Summary) takeQuotaUse() {
 	if w := s.Workload; w != nil && w.Status.Phase == v1alpha1.Active {
 		s.QuotaUse = w.Status.QuotaUse

@@ -104,6 +104,7 @@ func (s *Summary) takeResize() {
 
 	isCurrent := s.LimitCores == nil || event.SameLimit(*s.LimitCores, last.LimitCores)
 	isLessTrusted := unverified && s.Finding != "" && !s.Unverified
+	// After is empty if no pod was resized, or if nothing has been measured since then.
 	if !isCurrent || isLessTrusted || last.After == (v1alpha1.Performance{}) {
 		return
 	}

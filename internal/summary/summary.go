@@ -134,7 +134,8 @@ func (s *Summary) IsResizedInPlace() bool {
 	return s.Workload != nil && s.Workload.Status.Reason() == v1alpha1.ReasonResizedInPlace
 }
 
-// DescribesLimit reports whether the summary's values are about the current CPU limit.
+// DescribesLimit reports whether the summary's values are about the current CPU limit. If the finding is
+// resolved, that requires a change of the limit, and a measurement after that change.
 func (s *Summary) DescribesLimit() bool {
 	if s.resolved {
 		return len(s.Changes) > 0 && s.ThrottlePercentage != nil

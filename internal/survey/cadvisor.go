@@ -62,6 +62,7 @@ func parseReading(page io.Reader, now time.Time) (*reading, error) {
 
 // addMetric adds one line of the response to the sample of its cgroup.
 func (r *reading) addMetric(name string, m *dto.Metric, now time.Time) {
+	// All metrics are untyped, because surveyedLines drops the TYPE comments.
 	value := m.GetUntyped().GetValue()
 	if !isCount(value) {
 		return
@@ -87,7 +88,8 @@ func (r *reading) addMetric(name string, m *dto.Metric, now time.Time) {
 func surveyedLines(page io.Reader) (*bytes.Buffer, error) {
 	var kept bytes.Buffer
 	lines := bufio.NewScanner(page)
-	lines.Buffer(make([]byte, 64<<10), 1<<20)
+	const maxLineBytes = 1 << 20
+	lines.Buffer(make([]byte, 64<<10), maxLineBytes)
 
 	for lines.Scan() {
 		line := lines.Bytes()
@@ -127,10 +129,10 @@ func (s *sample) setMetric(metric string, value float64, m *dto.Metric) {
 		s.quota = time.Duration(value) * time.Microsecond
 	case startMetric:
 		s.started = time.Unix(int64(value), 0)
-	default:
-		field := s.fieldOf(metric)
+	default: // one of the counters, because surveyedLines has dropped unknown metrics
+		field := s.fieldOf(metric) // *field is nil until the counter has a value
 		if *field != nil && strings.HasPrefix(labelValue(m, "cpu"), "cpu") {
-			value += **field // cAdvisor can report one series per CPU
+			value += **field // cAdvisor can report one series per CPU, such as cpu="cpu03"
 		}
 		*field = &value
 		if m.TimestampMs != nil {
@@ -142,8 +144,9 @@ func (s *sample) setMetric(metric string, value float64, m *dto.Metric) {
 // snapshot holds the samples that one reading has about each cgroup of some pods.
 type snapshot map[*Container][]*sample
 
-// takeSnapshot keeps only the latest instance of each container. After a restart, cAdvisor briefly
-// reports both instances. The sample that has counted the most comes first.
+// takeSnapshot returns the samples of all cgroups of the containers' pods. It keeps only the latest instance of
+// each container, because cAdvisor briefly reports both instances after a restart. The sample that has counted
+// the most comes first.
 func (r *reading) takeSnapshot(containers []*Container) snapshot {
 	known := newCatalog(r.samples)
 	all := snapshot{}
@@ -161,6 +164,8 @@ func (r *reading) takeSnapshot(containers []*Container) snapshot {
 // findSamples returns the samples that can be about a container, including its other instances.
 func (r *reading) findSamples(known catalog, c *Container) []*sample {
 	byID, byLabels := known.findSeries(c)
+	// A container gets a new ID when it restarts, but a pod keeps its UID. If that UID has series, other series
+	// with the pod's labels are not needed.
 	labelsSuffice := c.Name != WholePod || byID == nil
 
 	var samples []*sample
@@ -219,7 +224,7 @@ func (s *sample) increaseSince(earlier *sample) (increase counters, same bool) {
 		if now == nil || before == nil {
 			return nil
 		}
-		same = same && *now >= *before
+		same = same && *now >= *before // a counter that fell was reset
 		return new(*now - *before)
 	}
 

@@ -29,6 +29,7 @@ func (c *Container) readyCPUs() float64 {
 	// The container and its pod can throttle a thread at the same time. In the sum, one thread would look like two.
 	seconds := max(orZero(counts.ThrottledSeconds), orZero(counts.PodThrottledSeconds))
 
+	// limit.Counters assumes the default CPU period, so the seconds are scaled to that period.
 	return limit.Counters{
 		Limit:            c.Limit,
 		ThrottledPeriods: counts.Throttled(),

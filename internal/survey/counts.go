@@ -97,7 +97,7 @@ func (c *Container) combineWithPod(countsOf cgroupCounts) *Counts {
 	case c.Name == WholePod:
 		own = c.pod.countsOfBusiest(countsOf, pod)
 	case len(c.pod.members) > 1:
-		return countsOf(c)
+		return countsOf(c) // the pod's throttling cannot be attributed to one of several containers
 	default:
 		own = countsOf(c)
 		if own != nil && pod != nil {
@@ -109,6 +109,8 @@ func (c *Container) combineWithPod(countsOf cgroupCounts) *Counts {
 		return own
 	}
 
+	// The container's counts show no significant throttling. Use the pod's counts if the container's counts are
+	// missing or incomplete.
 	var memberPeriods float64
 	for _, member := range c.pod.members {
 		memberPeriods += cmp.Or(countsOf(member), &Counts{}).Periods
@@ -156,12 +158,13 @@ func (p *pod) countsOfBusiest(countsOf cgroupCounts, pod *Counts) *Counts {
 		return nil
 	}
 
-	name, _ := limit.Sharing(sharers)
-	busiest := byName[cmp.Or(name, sharers[0].Name)]
+	busiestName, _ := limit.Sharing(sharers) // empty if no container has any usage
+	busiest := byName[cmp.Or(busiestName, sharers[0].Name)]
 	if pod != nil && pod.Seconds > 0 {
 		busiest.addScaledPod(pod, scaleToContainer(pod, busiest, usage))
 	}
 
+	// All containers share the limit, so the throttled time and the CPU time are their totals.
 	if busiest.ThrottledSeconds != nil || busiest.PodThrottledSeconds != nil {
 		busiest.ThrottledSeconds = new(throttled * busiest.Seconds)
 	}
@@ -197,7 +200,8 @@ func counterMetrics() []string {
 	return []string{PeriodsMetric, throttledMetric, throttledSecondsMetric, usageMetric}
 }
 
-// fieldOf returns a pointer to the field that holds a metric's value, or nil for other metrics.
+// fieldOf returns the address of the field for a metric, so that the caller can set the field. The field is
+// itself a pointer, which is nil while the value is missing. fieldOf returns nil for other metrics.
 func (c *counters) fieldOf(metric string) **float64 {
 	switch metric {
 	case PeriodsMetric:

@@ -55,7 +55,8 @@ func (c *Container) Verdict() Verdict {
 	return verdict
 }
 
-// decideVerdict classifies the container, and reports whether that takes the counters since its start.
+// decideVerdict classifies the container. sinceStart reports that the verdict is based on c.Lifetime instead of
+// c.Recent.
 func (c *Container) decideVerdict() (verdict Verdict, sinceStart bool) {
 	if c.Limit == 0 {
 		return Unlimited, false
@@ -193,6 +194,7 @@ func (c *Container) estimateFrom(counts *Counts) limit.Estimate {
 	}
 
 	// The verdict has judged the number of periods, and the formula needs only their proportions.
+	// The formula assumes the default CPU period, so the seconds are also scaled to that period.
 	scale := limit.EstimateMinPeriods / counts.Periods
 	estimate, ok := limit.Counters{
 		Limit:            c.Limit,
@@ -208,7 +210,8 @@ func (c *Container) estimateFrom(counts *Counts) limit.Estimate {
 	mostUsageThrottled := counts.CPUSeconds != nil && c.quotaSeconds(counts.Throttled()) > backlogUsage*(*counts.CPUSeconds)
 	hasBacklog := ok && (mostPeriodsThrottled || mostUsageThrottled)
 	if hasBacklog || c.restarting || c.isSaturated(counts) {
-		estimate.Cores = max(estimate.Cores, limit.Bounded(c.Limit, 1, c.NodeCPUs).Cores)
+		const busyThreadCores = 1
+		estimate.Cores = max(estimate.Cores, limit.Bounded(c.Limit, busyThreadCores, c.NodeCPUs).Cores)
 	}
 
 	return estimate

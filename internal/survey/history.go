@@ -45,7 +45,8 @@ type template struct {
 	fixed bool
 }
 
-// template returns the pattern for the names of the pods that have the same controller as c.
+// template returns the pattern for the names of the pods that have the same controller as c. If the names are
+// not known to be generated, the pattern matches only c's own pod.
 func (c *Container) template() template {
 	// These values are those of the API server's generated names.
 	const (
@@ -63,6 +64,7 @@ func (c *Container) template() template {
 	generated := regexp.QuoteMeta(prefix) + suffix
 	generatesNames := kind == "ReplicaSet" || kind == "Job" || kind == "DaemonSet"
 	if generatesNames && len(prefix) <= maxPrefix && regexp.MustCompile("^"+generated+"$").MatchString(c.Pod) {
+		// A DaemonSet keeps its name when its pod template changes.
 		return template{namespace: c.Namespace, pods: generated, fixed: kind != "DaemonSet"}
 	}
 
@@ -74,7 +76,8 @@ func (h *history) allSpans() []*span {
 	return append(slices.Clone(h.hours), cmp.Or(h.lastMinutes, &span{}))
 }
 
-// buildIndexes prepares the lookups.
+// buildIndexes builds the catalogs of series, and h.earlier. It drops from each span the cgroups that never
+// counted a CPU period, because their zeros say nothing about throttling.
 func (h *history) buildIndexes(containers []*Container) {
 	h.known = newCatalog(h.totals)
 	for _, in := range h.allSpans() {
@@ -129,7 +132,9 @@ func (h *history) assignEarlierPods(containers []*Container) {
 	}
 }
 
-// findRunningSeries returns the series of the container's running instance.
+// findRunningSeries returns the series of the container's running instance. Of several series with the
+// container's ID, it takes the series that has counted the most. A match by labels counts only if it is unique,
+// and no ID contradicts it.
 func (h *history) findRunningSeries(c *Container) (series, bool) {
 	byID, byLabels := h.known.findSeries(c)
 	if len(byID) > 0 {
@@ -163,30 +168,33 @@ func (h *history) measureContainer(c *Container) {
 		return nil
 	})
 
-	coveredSince := h.takeWorstSpan(c)
+	coveredSince := h.takeWorstSpan(c) // sets c.Recent
 	c.short = h.now.Sub(coveredSince) <= ShortHistory
 	if c.Recent == nil {
 		c.Problem = h.whyNoSpan(c)
 	}
 }
 
-// takeWorstSpan sets c.Recent, and returns how far back the data about the current limit goes.
+// takeWorstSpan sets c.Recent to the counts of the most throttled span, and c.lastHour to those of the latest
+// hour. It returns how far back the data about the current limit goes.
 func (h *history) takeWorstSpan(c *Container) time.Time {
+	// The hours run from the latest to the oldest. If even the latest may include another limit, try the last
+	// minutes.
 	if c.sameLimitSince().After(h.hours[0].start()) {
 		h.takeSpan(c, h.lastMinutes)
 	}
 
 	since := h.now
-	complete := true
+	usableSoFar := true
 	for i, in := range h.hours {
-		hasData, usable := h.takeSpan(c, in)
+		hasData, usable := h.takeSpan(c, in) // replaces c.Recent if this hour is worse
 		if i == 0 {
 			c.fromHistory = true
 			c.lastHour = c.Recent
 		}
 
-		complete = complete && usable
-		if complete && hasData {
+		usableSoFar = usableSoFar && usable
+		if usableSoFar && hasData {
 			since = in.start()
 		}
 	}
@@ -194,8 +202,9 @@ func (h *history) takeWorstSpan(c *Container) time.Time {
 	return since
 }
 
-// sameLimitSince returns the time from which the series with the container's labels are known to
-// describe the current limit.
+// sameLimitSince returns the time from which the series with the container's labels are known to describe the
+// current limit. The zero time means always. If pod names are reused, older series may be about a pod with
+// another limit.
 func (c *Container) sameLimitSince() time.Time {
 	kind := c.Workload.Kind
 	if reusesNames := kind == "StatefulSet" || kind == "Pod" || kind == "StaticPod"; reusesNames {
@@ -228,12 +237,13 @@ func (h *history) takeSpan(c *Container, in *span) (hasData, usable bool) {
 	return hasData, usable
 }
 
-// takePod does the work of takeSpan for one pod, which is either c's pod or an earlier pod. The UID
-// may be empty. takePod returns false if the counts may be about another limit.
+// takePod sets c.Recent to one pod's counts in a span, if they are the worst so far. That pod is either c's pod
+// or an earlier pod, and its UID may be empty. takePod returns false if the counts may be about another limit.
 func (h *history) takePod(c *Container, in *span, name podName, uid string, cgroups map[*Container][]series) bool {
 	sameName := name.name == c.Pod
 	isOwnPod := sameName && h.isOwnPod(c, in, uid)
 
+	// A pod's cgroup also counts its init containers. Only for c's own pod is it known when they ended.
 	podCountersApply := !c.pod.hasInit
 	if isOwnPod {
 		podCountersApply = c.pod.whole.hasSameLimitSince(in.start())
@@ -267,12 +277,16 @@ func (h *history) takePod(c *Container, in *span, name podName, uid string, cgro
 // namesake. The UID comes from a cgroup path, and may be empty.
 func (h *history) isOwnPod(c *Container, in *span, uid string) bool {
 	if uid == "" {
+		// Without a UID, only the time can tell. A span that began before the pod got its limit may include an
+		// earlier pod with the same name.
 		return !c.sameLimitSince().After(in.start())
 	}
 	if uid == c.pod.uid {
 		return true
 	}
 
+	// Container IDs are unique. If one of the pod's containers runs below this UID, the cgroup is the pod's,
+	// although the API server reports another UID.
 	hasUID := func(s series) bool { return s.podUID == uid }
 	return slices.ContainsFunc(c.pod.members, func(member *Container) bool {
 		return member.id != "" && slices.ContainsFunc(h.known.byInstance[member.id], hasUID)
@@ -307,7 +321,7 @@ func (c *Container) hadSameLimit(counts *Counts) bool {
 	quotaOfThrottled := c.quotaSeconds(counts.Throttled())
 
 	switch {
-	case !c.verdictOf(counts).Listed():
+	case !c.verdictOf(counts).Listed(): // such counts lead to no estimate, so their limit does not matter
 		return true
 	case counts.CPUSeconds == nil:
 		return sameTemplate
@@ -327,7 +341,7 @@ func (s *span) findSeriesByUID(p *pod, name podName) map[string]map[*Container][
 	for _, c := range p.cgroups() {
 		found := s.known.byLabels[cgroup{name.namespace, name.name, c.Name}]
 		if name.name == c.Pod {
-			found = slices.Concat(s.known.findSeries(c))
+			found = slices.Concat(s.known.findSeries(c)) // the matches by ID and by labels
 		} else if name.name == "" {
 			continue
 		}
@@ -345,6 +359,7 @@ func (s *span) findSeriesByUID(p *pod, name podName) map[string]map[*Container][
 
 // sumInstances adds up the instances of a container. It returns nil if none of them has counts.
 func (s *span) sumInstances(all []series) (total *Counts) {
+	// An instance is one run of the container. If it has several cgroups, keep the cgroup that counted the most.
 	instances := map[string]series{}
 	for _, one := range all {
 		other, seen := instances[one.instanceID()]
@@ -381,6 +396,8 @@ func (s *span) countsOf(one series) *Counts {
 		return nil
 	}
 
+	// Only a series that began or ended within the span has an entry. The entry is in cores, so the CPU time
+	// divided by it is the series' duration. It is 0 for a series with a single sample.
 	usage, partial := s.usage[one]
 	counts.LengthUnknown = partial && usage == 0 && orZero(counts.CPUSeconds) > 0
 	if usage > 0 && counts.CPUSeconds != nil {

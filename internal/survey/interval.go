@@ -31,7 +31,7 @@ func (c *Container) takeInterval(in interval) {
 	for _, member := range c.pod.members {
 		inheritsLimit := c.Name == WholePod && member.Limit == 0
 		if member == c || inheritsLimit {
-			c.noteRestart(member, in)
+			c.noteRestart(member, in) // may set c.restarting
 		}
 	}
 
@@ -75,7 +75,8 @@ func (in interval) isNew(c *Container) bool {
 	return after != nil && (before == nil || before.instanceID() != after.instanceID())
 }
 
-// noteRestart records whether a container of the pod restarted, or is about to restart.
+// noteRestart updates c.restarts and c.restarting if member restarted in the interval, or is about to restart.
+// member is c itself, or a container that inherits the pod-level limit for which c stands.
 func (c *Container) noteRestart(member *Container, in interval) {
 	before := in.first.bestSample(member)
 	after := in.second.bestSample(member)
@@ -119,10 +120,10 @@ func (in interval) increaseOf(c *Container) (*Counts, Problem) {
 		before = in.first[c][i]
 	}
 
-	increase, same := after.increaseSince(before)
+	increase, sameInstance := after.increaseSince(before)
 	ranWithoutQuota := after.periods == nil && after.period > 0 && after.quota == 0 && orZero(after.cpuSeconds) > 0
 	switch {
-	case !same:
+	case !sameInstance:
 		return nil, Restarted
 	case after.quota != before.quota:
 		return nil, LimitChanged
@@ -149,6 +150,7 @@ func (in interval) increaseOf(c *Container) (*Counts, Problem) {
 	return counts, ""
 }
 
+// podHasQuota reports whether the pod's cgroup has a CPU quota. cAdvisor reports periods only for such cgroups.
 func (in interval) podHasQuota(c *Container) bool {
 	pod := in.second.bestSample(c.pod.whole)
 	return pod != nil && pod.periods != nil

@@ -123,6 +123,8 @@ func markUnmeasured(containers []*Container, err error) {
 	}
 }
 
+// measureNode reads a kubelet twice, k.Window apart, and stores the counts in the containers. slots limits the
+// concurrent requests of all nodes.
 func (k *Kubelets) measureNode(ctx context.Context, slots *semaphore.Weighted, node string, containers []*Container) error {
 	first, err := k.readSnapshot(ctx, slots, node, containers)
 	if err != nil {
@@ -167,7 +169,8 @@ func (c *Container) mayBeThrottled() bool {
 	return isStarting || c.Lifetime.Throttled() > 0
 }
 
-// readSnapshot returns the samples of the containers and their pods.
+// readSnapshot returns the samples of the containers and their pods. It also sets each container's CPU period
+// and NodeCPUs.
 func (k *Kubelets) readSnapshot(ctx context.Context, slots *semaphore.Weighted, node string, containers []*Container) (snapshot, error) {
 	if err := slots.Acquire(ctx, 1); err != nil {
 		return nil, err

@@ -145,7 +145,7 @@ func ContainersOf(p *corev1.Pod) []*Container {
 	whole.started = cmp.Or(p.Status.StartTime, &p.CreationTimestamp).Time
 	whole.setResources(p.Spec.Resources)
 	whole.resized = findLastResize(p, WholePod)
-	whole.summed = whole.Limit == 0
+	whole.summed = whole.Limit == 0 // without a pod-level limit, addMember adds up the containers' limits
 	shared.whole = whole
 
 	for _, spec := range specs {
@@ -177,7 +177,7 @@ func (p *pod) noteInitContainer(status *corev1.ContainerStatus) {
 	if end := status.State.Terminated; end != nil && end.ExitCode == 0 {
 		p.initialized = end.FinishedAt.Time
 	} else {
-		p.initialized = time.Now().AddDate(1, 0, 0) // not within any measurement
+		p.initialized = time.Now().AddDate(1, 0, 0) // still initializing, so use a time after any measurement
 	}
 }
 
@@ -262,7 +262,7 @@ func (c *Container) setResources(r *corev1.ResourceRequirements) {
 }
 
 func (c *Container) setStatus(s *corev1.ContainerStatus) {
-	_, c.id, _ = strings.Cut(s.ContainerID, "://")
+	_, c.id, _ = strings.Cut(s.ContainerID, "://") // as in containerd://ID
 	c.running = s.State.Running != nil
 	if c.running {
 		c.started = s.State.Running.StartedAt.Time

@@ -111,7 +111,8 @@ func (p *Prometheus) readHistory(ctx context.Context, containers []*Container, n
 	hasNewLimit := func(c *Container) bool { return c.sameLimitSince().After(now.Add(-time.Hour)) }
 	if slices.ContainsFunc(containers, hasNewLimit) {
 		group.Go(func() (err error) {
-			h.lastMinutes, err = s.readSpan(ctx, now, afterResize, true)
+			const allPods = true
+			h.lastMinutes, err = s.readSpan(ctx, now, afterResize, allPods)
 			return err
 		})
 	}
@@ -119,7 +120,7 @@ func (p *Prometheus) readHistory(ctx context.Context, containers []*Container, n
 	for i := range h.hours {
 		group.Go(func() (err error) {
 			end := now.Add(-time.Duration(i) * time.Hour)
-			allPods := i == 0
+			allPods := i == 0 // earlier hours matter only for the pods that were throttled then
 			h.hours[i], err = s.readSpan(ctx, end, time.Hour, allPods)
 			p.hoursRead.Add(1)
 			return err
@@ -219,8 +220,8 @@ func (s *span) readCounters(ctx context.Context, q queries, filter string) error
 	return q.addPartialUsage(ctx, s.usage, s.end, s.length)
 }
 
-// readNodeCPUs returns the number of CPUs by node name. The label that holds the node name depends on
-// the scrape configuration.
+// readNodeCPUs returns the number of CPUs by node name. The label that holds the node name depends on the scrape
+// configuration. The value of each candidate label therefore becomes a key.
 func (s selection) readNodeCPUs(ctx context.Context, now time.Time) (map[string]int, error) {
 	found, err := s.cluster.query(ctx, "max by (node, instance, kubernetes_io_hostname) ("+s.cluster.selector(cpusMetric)+")", now)
 	cpus := map[string]int{}

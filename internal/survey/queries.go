@@ -77,8 +77,9 @@ func (q queries) selector(metric string) string {
 	return metric + "{" + strings.Join(q.matchers, ",") + "}"
 }
 
-// perInstance wraps an expression over a metric, so that it yields one value per run of a
-// container.
+// perInstance wraps an expression over a metric, so that it yields one value per run of a container. "max"
+// removes the duplicates of a kubelet that is scraped twice. The usage can have one series per CPU, so it is
+// summed too.
 func perInstance(metric, expr string) string {
 	if metric == usageMetric {
 		return fmt.Sprintf("sum by (%s) (max by (%[1]s, cpu) (%s))", byInstance, expr)
@@ -91,7 +92,8 @@ type expression func(q queries, metric string) string
 
 func currentValue(q queries, metric string) string { return perInstance(metric, q.selector(metric)) }
 
-// increaseOver also covers containers that lived so briefly that their series has a single sample.
+// increaseOver returns an expression for the increase of a counter. PromQL's increase() needs two samples. For a
+// new series with a single sample, the value of that sample counts as the increase.
 func increaseOver(length time.Duration) expression {
 	return func(q queries, metric string) string {
 		each := func(format string) string {
@@ -121,7 +123,8 @@ func (q queries) throttledShare(expr expression) string {
 	return expr(q, throttledMetric) + " / clamp_min(" + expr(q, PeriodsMetric) + ", 1)"
 }
 
-// addCounters runs a query that is based on allCounters. Series without CPU periods are left out.
+// addCounters runs a query that is based on allCounters, and stores each value in the field for its metric. It
+// then removes the series without CPU periods from the map.
 func (q queries) addCounters(ctx context.Context, to map[series]*counters, query string, at time.Time) error {
 	found, err := q.query(ctx, query, at)
 	for _, sample := range found {

@@ -79,6 +79,7 @@ func Rows(all []*Container) []*Row {
 	var rows []*Row
 	byKey := map[key]*Row{}
 	for _, c := range withSums(all) {
+		// The sum of a pod's containers gets a row only if it shows significant throttling.
 		if c.summed && !c.Verdict().Listed() {
 			continue
 		}
@@ -145,7 +146,7 @@ func (r *Row) severityClass() Verdict {
 	return r.Verdict
 }
 
-// rankInClass orders the rows of one class.
+// rankInClass returns the share of throttled periods, which orders the rows of one severityClass.
 func (r *Row) rankInClass() float64 {
 	if r.Verdict == ThrottledEarlier {
 		return *r.LifetimeShare
@@ -204,7 +205,8 @@ func (r *Row) pooledShare(countsOf func(*Container) *Counts) *float64 {
 	return new(sum.Share())
 }
 
-// estimateLimit sets Estimate or FirstStep to the highest limit that the worst replicas need.
+// estimateLimit sets Estimate or FirstStep to the highest limit that the worst replicas need. If one of those
+// replicas has only a first step, the result is a first step. If one has neither, both fields stay nil.
 func (r *Row) estimateLimit() {
 	isStep := false
 	for _, c := range r.Replicas {
@@ -239,6 +241,7 @@ func (r *Row) estimateLimit() {
 
 func (c *Container) caveatsFor(cores float64) Caveats {
 	_, sinceStart := c.decideVerdict()
+	const smallestNodeCPUs = 1
 	return Caveats{
 		SinceStart:         sinceStart,
 		DuringStartup:      sinceStart || c.wasMeasuredDuringStartup(),
@@ -246,7 +249,7 @@ func (c *Container) caveatsFor(cores float64) Caveats {
 		RequestEqualsLimit: c.Request == c.Limit,
 		AbovePodLimit:      c.pod != nil && c.Name != WholePod && c.pod.limit() > 0 && cores > c.pod.limit(),
 		AboveNode:          c.exceedsNode(cores),
-		NodeUnknown:        c.NodeCPUs == 0 && cores > limit.Highest(1),
+		NodeUnknown:        c.NodeCPUs == 0 && cores > limit.Highest(smallestNodeCPUs),
 	}
 }
 

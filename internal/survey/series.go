@@ -87,7 +87,8 @@ func (c *Container) instanceID() string {
 	return c.id
 }
 
-// isCurrent reports whether an ID proves that the series is about the container's listed instance.
+// isCurrent reports whether an ID proves that the series is about the instance that the API server reported for
+// the container.
 func (c *Container) isCurrent(s series) bool {
 	return c.instanceID() != "" && c.instanceID() == s.instanceID()
 }

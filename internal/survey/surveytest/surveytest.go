@@ -70,7 +70,8 @@ func (l Load) Series(at time.Time) []Series {
 	age := at.Sub(l.Started).Seconds()
 	periods := math.Floor(cmp.Or(l.PeriodsPerSecond, 10) * age)
 	throttled := math.Round(l.Share * periods)
-	seconds := throttled * 0.1 * max(0, l.Wanted-l.Limit)
+	const periodSeconds = 0.1
+	seconds := throttled * periodSeconds * max(0, l.Wanted-l.Limit)
 	path := fmt.Sprintf("/kubepods.slice/kubepods-burstable.slice/kubepods-burstable-pod%.36s.slice", l.containerID())
 	var all []Series
 	add := func(container, id, name string, usage float64, throttledSeconds *float64) {

@@ -84,6 +84,8 @@ func hasRoughEstimate(w *source.Workload) bool {
 	return w.EstimateIsStep || littleData || untypical
 }
 
+// hasFirstStep reports whether the row has a provisional limit instead of an estimate, because the metric of
+// throttled seconds is missing.
 func hasFirstStep(w *source.Workload) bool { return w.Row.FirstStep != nil }
 
 const shortHistory = "Prometheus has at most 12 hours of data about the current limit, so a daily peak may be missing"
@@ -156,6 +158,7 @@ func describeCounters(w *source.Workload) []string {
 			if !c.LengthUnknown {
 				line += " in " + duration.HumanDuration(time.Duration(c.Seconds)*time.Second)
 			}
+			// Counts from Prometheus are for the worst hour of the last day, which may be long ago.
 			if time.Since(c.End) > 30*time.Minute && w.Source == source.FromPrometheus {
 				line += " until " + c.End.Local().Format(timeLayout)
 			}

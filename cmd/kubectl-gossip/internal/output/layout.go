@@ -184,7 +184,7 @@ func (p Printer) fitTable(table string, others ...string) string {
 func (p Printer) countLines(text string) (n int) {
 	for line := range strings.Lines(text) {
 		length := utf8.RuneCountInString(strings.TrimSuffix(line, "\n"))
-		n += max(1, (length+p.Width-1)/p.Width)
+		n += max(1, (length+p.Width-1)/p.Width) // rounds up
 	}
 	return n
 }

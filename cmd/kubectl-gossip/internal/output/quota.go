@@ -15,6 +15,7 @@ func (a Why) quotaFacts() (usedBy, try fact) {
 	fixes := quota.Fixes(a.QuotaUse)
 	if w := a.Current; w != nil && w.Container == a.Container {
 		fixes = slices.DeleteFunc(fixes, func(f cheaper.Fix) bool { return w.CheaperFixes.Has(f.Kind) })
+		// Update returns its first argument if the second differs only by noise.
 		if sameShares := quota.Update(w.QuotaUse, a.QuotaUse) == w.QuotaUse; sameShares && !a.Past {
 			line = ""
 		}

@@ -63,7 +63,7 @@ func (p Printer) shortAnswer(w *source.Workload) string {
 		standard.Width = max(p.Width, standardWidth)
 	}
 
-	// The first cut removes the least important part.
+	// The cuts change a and w, which render reads. The first cut removes the least important part.
 	action := cmp.Or(a.Action, &summary.Action{})
 	cuts := []func(){
 		func() { a.Also = otherProblems(w) },
@@ -98,7 +98,8 @@ func (p Printer) shortAnswer(w *source.Workload) string {
 	return strings.TrimSuffix(render(p), "\n") + "\n"
 }
 
-// answerOf prefers the command that changes several containers in one rollout.
+// answerOf returns the workload's answer. If one command can change several containers in one rollout, that
+// command replaces the action's command. A workload with such a command always has an action.
 func answerOf(w *source.Workload) summary.Answer {
 	a := w.Answer()
 	if joint := w.JointCommand; joint != nil {
@@ -113,7 +114,8 @@ func mentionContainer(w *source.Workload) string {
 	return headline(w) + summary.Sentence(prefixUnlessEmpty(" It also has findings about ", otherProblems(w)[0]))
 }
 
-// otherProblems only names the problems that have nothing to do with the main problem.
+// otherProblems returns exactly one line, which lists the problems that the main action does not solve. The line
+// is empty if there are none.
 func otherProblems(w *source.Workload) []string {
 	var names []string
 	for _, p := range w.OtherProblems() {
@@ -122,6 +124,8 @@ func otherProblems(w *source.Workload) []string {
 	return []string{strings.Join(names, ", ")}
 }
 
+// headline returns the first line of the answer. A finding's recommendation takes precedence over a measurement
+// with cAdvisor's counters.
 func headline(w *source.Workload) string {
 	if w.Survey != nil && !w.HasAction() {
 		return markIfUnverified(w, surveyHeadline(w))
@@ -142,7 +146,7 @@ func answerFacts(w *source.Workload, a summary.Answer) []fact {
 	}
 
 	all = append(all, actionFacts(a)...)
-	if w.Survey == nil {
+	if w.Survey == nil { // Otherwise, the fixes belong below the estimate; see surveyFacts.
 		all = append(all, tryFact(a.Try))
 	}
 

@@ -57,7 +57,7 @@ func isListedForItsPast(w *source.Workload) bool {
 	return w.Row.Verdict == survey.ThrottledEarlier || w.ThrottlePercentage == nil
 }
 
-// estimateCell returns one number, with at most one mark.
+// estimateCell returns the limit to try. "~" marks a rough estimate, and ">" marks a limit that is too low.
 func estimateCell(w *source.Workload) string {
 	switch {
 	case hasRoughEstimate(w):
@@ -183,6 +183,7 @@ func legend(listed []*source.Workload) (lines []string) {
 	return lines
 }
 
+// isMeasured is a filter for countContainers. It accepts every verdict except Unknown and Unlimited.
 func isMeasured(_ *survey.Row, c *survey.Container) bool { return c.Verdict() < survey.Unknown }
 
 // countContainers counts the containers for which the given function returns true.

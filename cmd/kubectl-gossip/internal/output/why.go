@@ -141,10 +141,11 @@ func describeSpan(a *why.Answer, zone *time.Location) []string {
 
 	lines := []string{start.Format(startLayout) + " to " + end.Format(endLayout)}
 	length := end.Sub(start).Seconds()
-	if a.KnownSeconds > 0 && a.KnownSeconds < 0.95*length {
+	const nearlyAll = 0.95
+	if a.KnownSeconds > 0 && a.KnownSeconds < nearlyAll*length {
 		lines = append(lines, fmt.Sprintf("%.0f of %.0f seconds are recorded", a.KnownSeconds, length))
 	}
-	if a.RunningSeconds > 0 && a.RunningSeconds < 0.95*a.KnownSeconds {
+	if a.RunningSeconds > 0 && a.RunningSeconds < nearlyAll*a.KnownSeconds {
 		lines = append(lines, fmt.Sprintf("values per second are averages over the %.0f seconds in which the container ran", a.RunningSeconds))
 	}
 
@@ -177,6 +178,7 @@ func secondsTable(a *why.Answer, clock func(time.Time) string) string {
 		return ""
 	}
 
+	// Adding rows-1 rounds up, because the conversion to a Duration drops the fraction.
 	secondsPerRow := max(1, (a.End.Sub(a.Start).Seconds()+rows-1)/rows)
 	rowLength := time.Duration(secondsPerRow) * time.Second
 	columns := []struct {

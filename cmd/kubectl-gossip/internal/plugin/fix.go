@@ -119,8 +119,8 @@ func (f *Fix) configureSource() {
 	f.Source.Progress = &fixsource.Progress{}
 }
 
-// printPlan writes the diff, or its description in Markdown. Nothing else is written to the same
-// writer, so that the user can redirect the output to a file.
+// printPlan writes the diff, or its description in Markdown. The summary goes to stderr, so that the user can
+// redirect the diff to a file. printPlan fails if a change was refused and the plan has no edit.
 func (f *Fix) printPlan(out io.Writer, plan *fix.Plan, evidence map[manifest.ID][]string) error {
 	var text string
 	summary := plan.Summary()

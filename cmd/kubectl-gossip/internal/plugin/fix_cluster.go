@@ -42,8 +42,10 @@ func (s *fixSelection) liveWorkloads(ctx context.Context) func(manifest.ID) podt
 
 	return func(id manifest.ID) podtemplate.Workload {
 		rendered := change.Workload{Kind: id.Kind, Namespace: s.namespaceOf(id.ObjectID), Name: id.Name}
+		// The pods may belong to another workload, such as Flagger's copy.
 		running := s.templates.RunningCopy(ctx, rendered)
-		w, err := s.templates.Read(ctx, running, id.Container, 0)
+		const unknownReplicas = 0
+		w, err := s.templates.Read(ctx, running, id.Container, unknownReplicas)
 		if err != nil && !errors.Is(err, podtemplate.ErrGone) {
 			w.Unknown = err
 		}

@@ -14,7 +14,8 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/waiting"
 )
 
-// chooseRequests selects the containers whose findings have a step for the CPU request.
+// chooseRequests adds each selected container whose finding recommends a CPU request to s.targets or to
+// s.refused. It fails if both stay empty.
 func (s *fixSelection) chooseRequests(ctx context.Context, selected []*manifest.Container) error {
 	byNamespace := map[string][]*source.Workload{}
 	for _, c := range selected {
@@ -43,8 +44,8 @@ func (s *fixSelection) chooseRequests(ctx context.Context, selected []*manifest.
 	return ctx.Err()
 }
 
-// addRequest adds the container's step to the targets. If the container waits but has no step, the
-// error says why.
+// addRequest adds the next CPU request to try, called a step, to s.targets. If the container waits for a CPU but
+// has no step, the error says why.
 func (s *fixSelection) addRequest(ctx context.Context, c *manifest.Container, w *source.Workload) error {
 	step, problem := w.RequestStep()
 	if step == nil {

@@ -130,13 +130,13 @@ func (s *fixSelection) errNotRendered() error {
 
 // listContainers returns one line per container, with the command-line arguments that select the container.
 func (s *fixSelection) listContainers(containers []*manifest.Container) string {
-	const most = 20
+	const maxListed = 20
 	var b strings.Builder
-	for _, c := range containers[:min(len(containers), most)] {
+	for _, c := range containers[:min(len(containers), maxListed)] {
 		b.WriteString("\n  " + printable.Command(c.ObjectID.String(), "-n", s.namespaceOf(c.ObjectID), "-c", containerName(c.ID)))
 	}
-	if len(containers) > most {
-		fmt.Fprintf(&b, "\n  and %d more", len(containers)-most)
+	if len(containers) > maxListed {
+		fmt.Fprintf(&b, "\n  and %d more", len(containers)-maxListed)
 	}
 	return b.String()
 }
@@ -227,6 +227,7 @@ func (s *fixSelection) chooseByFindings(ctx context.Context) error {
 
 		if _, known := byNamespace[namespace]; !known {
 			all, err := source.Findings(ctx, s.api, namespace)
+			// The findings of an unselected container are optional.
 			if err != nil && s.isSelected(c) {
 				return fmt.Errorf("%w\nTo choose the limit yourself, add --limit", err)
 			}
@@ -279,8 +280,9 @@ func (s *fixSelection) findingsAbout(ctx context.Context, c *manifest.Container,
 	return source.Target{Kind: c.Kind, Name: c.Name}.FindWith(ctx, s.templates, sameContainer)
 }
 
-// recommendedTarget returns the limit that a container's finding recommends. If that limit must not
-// be applied to this checkout, the error explains why.
+// recommendedTarget returns the limit that a container's finding recommends. If that limit must not be applied
+// to this checkout, the error explains why. found must not be empty, and has one entry for each namespace with
+// such a finding.
 func (s *fixSelection) recommendedTarget(ctx context.Context, c *manifest.Container, found []*source.Workload) (*fix.Target, error) {
 	w := found[0]
 	limit := manifest.Quantity(w.SetTo)
@@ -314,6 +316,7 @@ func (s *fixSelection) recommendedTarget(ctx context.Context, c *manifest.Contai
 			manifest.Format(rendered), manifest.Format(inCluster), s.checkout.SuggestEnvironment(causesOfDrift))
 	}
 
+	// If the change would go in the wrong direction, the finding is about an earlier limit.
 	shouldLower := w.Finding == string(v1alpha1.LimitTooHigh)
 	wouldLower := rendered != nil && limit.Cmp(*rendered) < 0
 	if rendered != nil && shouldLower != wouldLower {

@@ -30,13 +30,15 @@ type Plugin struct {
 // read, it measures the pods that match the selector.
 func (p Plugin) List(ctx context.Context, order, selector string) error {
 	if p.From != source.FromAuto {
-		return p.listMeasured(ctx, order, selector, false)
+		const notInstalled = false
+		return p.listMeasured(ctx, order, selector, notInstalled)
 	}
 
 	all, err := p.Known(ctx)
 	switch {
 	case errors.Is(err, source.ErrNotInstalled):
-		return p.listMeasured(ctx, order, selector, true)
+		const notInstalled = true
+		return p.listMeasured(ctx, order, selector, notInstalled)
 	case err != nil:
 		return err
 	case selector != "":
@@ -115,6 +117,7 @@ func (p Plugin) Patch(ctx context.Context, t source.Target) error {
 	}
 
 	found := t.Find(ctx, p.API, all)
+	// Only a finding about the CPU limit has a patch. Other matches only serve to explain why there is none.
 	aboutLimit := slices.DeleteFunc(slices.Clone(found), func(w *source.Workload) bool { return w.Finding == "" })
 	if len(aboutLimit) > 0 {
 		found = aboutLimit

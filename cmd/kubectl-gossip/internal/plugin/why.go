@@ -90,7 +90,7 @@ func (p Plugin) addFindings(ctx context.Context, t source.Target, a *output.Why)
 
 	useWorkloadsLimit(&a.Answer, found)
 	if len(found) > 0 && found[0].Main() != nil {
-		a.Current = found[0]
+		a.Current = found[0] // the worst container
 		a.Current.OtherContainers = found[1:]
 		a.Current.Selected = t.Container != ""
 	}

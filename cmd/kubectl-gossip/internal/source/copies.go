@@ -20,7 +20,9 @@ func (t Target) Find(ctx context.Context, api client.Reader, all []*Workload) []
 	return t.FindWith(ctx, podtemplate.NewReader(api, slog.New(slog.DiscardHandler)), all)
 }
 
-// FindWith is Find with a reader, whose cache serves several targets.
+// FindWith returns the workloads that match the target. A workload with a problem replaces the target if it runs
+// the target's pod template, as Flagger's copy or an Argo Rollout can. The reader's cache can serve several
+// targets.
 func (t Target) FindWith(ctx context.Context, templates *podtemplate.Reader, all []*Workload) []*Workload {
 	found := t.Among(all)
 	for _, w := range all {

@@ -33,6 +33,7 @@ func (c *Cluster) Describe(ctx context.Context, t Target) (_ *Workload, err erro
 		known, err = c.addMetrics(ctx, known)
 	}
 
+	// Without the CRDs or the exporter's series, the pods can still be measured.
 	installed := !errors.Is(err, ErrNotInstalled)
 	if err != nil && installed && !errors.Is(err, errNoExporterSeries) {
 		return nil, err
@@ -70,13 +71,15 @@ func (c *Cluster) Describe(ctx context.Context, t Target) (_ *Workload, err erro
 	return mostUrgent, ctx.Err()
 }
 
+// addOtherFindings describes the findings that the summary leaves out, such as those about the network. If there
+// are any, it removes the note that the workload has no finding.
 func (w *Workload) addOtherFindings(stored findings) {
-	of := owner.NewRef(w.Namespace, w.Kind, w.Name)
+	ref := owner.NewRef(w.Namespace, w.Kind, w.Name)
 	if w.CgroupPath != "" {
-		of = w.PodFindings[0].Ref()
+		ref = w.PodFindings[0].Ref()
 	}
 
-	w.OtherFindings = summary.Unsummarized(of, stored.pods)
+	w.OtherFindings = summary.Unsummarized(ref, stored.pods)
 	if w.Survey != nil && len(w.OtherFindings) > 0 {
 		w.Notes = slices.DeleteFunc(w.Notes, func(note string) bool { return note == noFinding })
 	}
@@ -87,12 +90,14 @@ const noFinding = "kernel-gossip has no finding for this workload."
 // measureAgain measures a target whose findings are resolved or not about its CPU limit, and keeps
 // the problems of those findings. If the pods cannot be read, it returns only the findings.
 func (c *Cluster) measureAgain(ctx context.Context, t Target, stored []*Workload) []*Workload {
-	all, err := c.measureTarget(ctx, t, nil, true)
+	const installed = true
+	all, err := c.measureTarget(ctx, t, nil, installed)
 	if err != nil {
 		fmt.Fprintln(c.Stderr, "warning: Throttling was not measured:", printable.Line(err.Error()))
 		return stored
 	}
 
+	// measureTarget was given no findings, so it has noted on the first container that none exist.
 	all[0].Notes = slices.DeleteFunc(all[0].Notes, func(note string) bool { return note == noFinding })
 	for _, w := range stored {
 		i := slices.IndexFunc(all, func(m *Workload) bool { return m.Container == w.ContainerName() })
@@ -118,7 +123,9 @@ func (c *Cluster) measureAgain(ctx context.Context, t Target, stored []*Workload
 	return all
 }
 
-// measureTarget measures the target's containers and returns them, the most throttled first.
+// measureTarget measures the target's containers and returns them, the most throttled first. Only the first
+// container gets the notes. known holds the workloads that need no measurement, and installed reports that the
+// cluster has kernel-gossip.
 func (c *Cluster) measureTarget(ctx context.Context, t Target, known []*Workload, installed bool) ([]*Workload, error) {
 	containers, err := c.containersOf(ctx, t)
 	if err != nil {
@@ -231,7 +238,7 @@ func (c *Cluster) templateContainers(ctx context.Context, t Target) ([]*survey.C
 		return nil, fmt.Errorf("%.80s has no pod template; name a workload, such as deployment/web", t)
 	}
 
-	pod.Spec.NodeName = ""
+	pod.Spec.NodeName = "" // nothing runs, so no kubelet must be read
 	all := survey.ContainersOf(pod)
 	for _, x := range all {
 		x.Workload = owner.Workload{Name: t.Name, Kind: kind.Kind}

@@ -36,7 +36,7 @@ type Workload struct {
 
 // MarshalJSON implements json.Marshaler. It gives a pod-level limit the same name as the tables do.
 func (w *Workload) MarshalJSON() ([]byte, error) {
-	type fields Workload
+	type fields Workload // lacks this method, which avoids endless recursion
 	shown := fields(*w)
 	shown.Container = w.ContainerName()
 	return json.Marshal(shown)
@@ -110,7 +110,8 @@ func (f findings) summarize() []*Workload {
 	return all
 }
 
-// appendNew skips the objects of an earlier list, because an object can get a label between two lists.
+// appendNew appends pointers to the items that all does not have yet. An object can appear in two lists if it
+// gets a label between the requests.
 func appendNew[T any, P interface {
 	*T
 	client.Object

@@ -53,8 +53,9 @@ func (c *Cluster) Explain(ctx context.Context, q why.Question) (why.Answer, erro
 	return a, nil
 }
 
-// answerFromFindings answers the question from the records that are stored in the pods' findings. It
-// returns nil if no finding has such a record.
+// answerFromFindings answers the question from the records that are stored in the pods' findings. It returns nil
+// if no finding has such a record. If several pods have a record, the answer is about the pod that lost the most
+// time.
 func answerFromFindings(ctx context.Context, api client.Reader, q why.Question) (*why.Answer, error) {
 	list := &v1alpha1.KernelWhisperList{}
 	if err := api.List(ctx, list, client.InNamespace(q.Namespace)); err != nil {
@@ -71,14 +72,14 @@ func answerFromFindings(ctx context.Context, api client.Reader, q why.Question) 
 		}
 
 		r := why.Kept(w)
-		pod := []event.Record{r}
+		allContainers := []event.Record{r}
 		if q.Container != "" && q.Container != limit.WholePod {
 			r.Containers = slices.DeleteFunc(slices.Clone(r.Containers), func(c event.ContainerRecord) bool {
 				return c.ContainerName != q.Container
 			})
 		}
 
-		a := why.Explain(r, pod, q.Span, func(namespace string) bool { return namespace == q.Namespace })
+		a := why.Explain(r, allContainers, q.Span, func(namespace string) bool { return namespace == q.Namespace })
 		lostMostTime := best == nil || a.Lost()*a.RunningSeconds > best.Lost()*best.RunningSeconds
 		if a.KnownSeconds > 0 && lostMostTime {
 			best = &a
@@ -91,11 +92,11 @@ func answerFromFindings(ctx context.Context, api client.Reader, q why.Question) 
 func (o Operator) ask(ctx context.Context, q why.Question, timeout time.Duration) (a why.Answer, err error) {
 	base := o.URL
 	if base == "" {
-		forwarded, end, err := o.forwardPort(ctx)
+		forwarded, disconnect, err := o.forwardPort(ctx)
 		if err != nil {
 			return a, err
 		}
-		defer end()
+		defer disconnect()
 		base = forwarded
 	}
 
@@ -162,12 +163,12 @@ func explainErrorResponse(response *http.Response, body []byte) error {
 }
 
 // forwardPort connects to the operator with kubectl port-forward.
-func (o Operator) forwardPort(ctx context.Context) (address string, end func(), err error) {
+func (o Operator) forwardPort(ctx context.Context) (address string, disconnect func(), err error) {
 	args := append([]string{"port-forward", "--namespace=" + o.Namespace, "service/kernel-gossip-operator", ":8080"}, o.KubectlArgs...)
 	ctx, stop := context.WithCancel(ctx)
 	command := exec.CommandContext(ctx, "kubectl", args...)
-	var problem bytes.Buffer
-	command.Stderr = &problem
+	var stderr bytes.Buffer
+	command.Stderr = &stderr
 
 	output, err := command.StdoutPipe()
 	if err == nil {
@@ -178,20 +179,21 @@ func (o Operator) forwardPort(ctx context.Context) (address string, end func(), 
 		return "", nil, fmt.Errorf("connecting to the operator with kubectl port-forward: %w. To connect directly, set --operator-url", err)
 	}
 
-	end = func() {
+	disconnect = func() {
 		stop()
 		_ = command.Wait() // the process was killed, so an error is expected
 	}
 
+	// kubectl picks a free local port, and prints "Forwarding from 127.0.0.1:PORT -> 8080".
 	lines := bufio.NewScanner(output)
 	for lines.Scan() {
 		if _, rest, ok := strings.Cut(lines.Text(), "Forwarding from "); ok {
 			at, _, _ := strings.Cut(rest, " ")
-			return "http://" + at, end, nil
+			return "http://" + at, disconnect, nil
 		}
 	}
-	end()
-	return "", nil, o.explainForwardError(problem.String())
+	disconnect()
+	return "", nil, o.explainForwardError(stderr.String())
 }
 
 // forbiddenPattern matches the verb and the resource in the API server's message about a denied request.

@@ -39,7 +39,7 @@ func (p Prometheus) String() string {
 	return address.Scheme + "://" + address.Host + address.Path
 }
 
-// findPrometheus searches for a store, unless one is known.
+// findPrometheus searches for a store and sets c.Prometheus.Service, unless a store is known.
 func (c *Cluster) findPrometheus(ctx context.Context) error {
 	if c.Prometheus.IsKnown() {
 		return nil

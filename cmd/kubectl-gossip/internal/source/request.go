@@ -27,7 +27,7 @@ const comparisonTimeout = 10 * time.Second
 func (c *Cluster) addRequestChanges(ctx context.Context, containers []*Workload) {
 	now := time.Now()
 	span := why.Span{Start: now.Add(-event.RecordKept), End: now}
-	revisions := c.listRevisions(ctx, containers[0])
+	revisions := c.listRevisions(ctx, containers[0]) // newest first; all containers belong to one workload
 	if len(revisions) < 2 || revisions[0].created.Before(span.Start) {
 		return
 	}

@@ -13,9 +13,10 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 )
 
-// findingSelectors returns selectors for the findings that may concern the target. A pod, a ReplicaSet
-// or a Job can belong to a workload with any name, so all findings may concern such a target. The
-// findings of Rollouts have no label, so they are always selected.
+// findingSelectors returns selectors for the findings that may concern the target. A pod, a ReplicaSet or a Job
+// can belong to a workload with any name, so all findings may concern such a target. The findings of Rollouts
+// have no label, so they are always selected. There are two selectors, because a single selector cannot express
+// "or".
 func (t Target) findingSelectors() []labels.Selector {
 	kind, builtin := BuiltinKind(t.Kind)
 	own := owner.NewRef("", kind.Kind, t.Name)

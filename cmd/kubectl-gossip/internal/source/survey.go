@@ -46,14 +46,16 @@ func (c *Cluster) idleCronJobs(ctx context.Context, selector labels.Selector, ru
 	return idle
 }
 
-// measure reads the counters from the kubelets, or from Prometheus if no kubelet can be read. The
-// result contains the rows even if there is an error.
+// measure reads the counters from the kubelets, or from Prometheus if no kubelet can be read. The result
+// contains the rows even if there is an error. If quick is set, a kubelet whose containers were never throttled
+// may be read only once.
 func (c *Cluster) measure(ctx context.Context, containers []*survey.Container, quick bool) (Result, error) {
 	return c.measureWith(ctx, containers, quick, func() []*survey.Container { return nil })
 }
 
-// measureWith is like measure. If the source is Prometheus, it also measures the containers that
-// listIdle returns, about which the kubelets know nothing.
+// measureWith fills in the containers' counters from the kubelets or from Prometheus, and returns the rows even
+// if there is an error. With Prometheus, it also measures the containers that listIdle returns, about which the
+// kubelets know nothing. quick sets survey.Kubelets.SkipIfNeverThrottled.
 func (c *Cluster) measureWith(ctx context.Context, containers []*survey.Container, quick bool, listIdle func() []*survey.Container) (result Result, err error) {
 	defer func() {
 		survey.AddNodes(ctx, c.Get, containers)

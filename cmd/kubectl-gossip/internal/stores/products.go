@@ -117,7 +117,7 @@ func (c candidate) duplicates(other candidate) bool {
 		return false
 	}
 	if c.headless == other.headless && maps.Equal(c.selector, other.selector) {
-		return c.Name > other.Name
+		return c.Name > other.Name // of equivalent Services, keep the first by name
 	}
 	return c.headless && c.selector.AsSelectorPreValidated().Matches(other.selector)
 }

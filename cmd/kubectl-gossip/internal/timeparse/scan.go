@@ -83,8 +83,10 @@ func scanFields(text string, local *time.Location) (fields, error) {
 	return s.fields, err
 }
 
+// takeDate removes the date from the text, and sets the day, the month and, if given, the year.
 func (s *scanner) takeDate() (found bool, err error) {
 	monthNumber := func(name string) int {
+		// Each month takes four characters of the list.
 		return strings.Index("JAN FEB MAR APR MAY JUN JUL AUG SEP OCT NOV DEC", name[:3])/4 + 1
 	}
 
@@ -104,6 +106,7 @@ func (s *scanner) takeDate() (found bool, err error) {
 		s.month = parseDigits(m[0])
 		s.day = parseDigits(m[1])
 	} else if m := s.takeMatch(yearLast); m != nil {
+		// The day may come first or second. Only a number above 12 is certain to be the day.
 		a := parseDigits(m[0])
 		b := parseDigits(m[1])
 		if a != b && max(a, b) <= 12 {
@@ -129,12 +132,12 @@ func (s *scanner) takeTimeOfDay() (ok bool) {
 	s.minute = parseDigits(m[1])
 	s.second = parseDigits(m[2])
 	s.nanosecond = parseNanoseconds(m[3])
-	if half := m[4]; half != "" {
+	if amOrPM := m[4]; amOrPM != "" {
 		if s.hour < 1 || s.hour > 12 {
 			return false
 		}
 		s.hour %= 12
-		if half == "P" {
+		if amOrPM == "P" {
 			s.hour += 12
 		}
 	}
@@ -154,8 +157,9 @@ func (s *scanner) takeOffsets() error {
 			seconds = -seconds
 		}
 
+		const maxOffsetHours = 14
 		contradictsPrevious := s.zone != nil && seconds != previous
-		if hours > 14 || minutes > 59 || contradictsPrevious {
+		if hours > maxOffsetHours || minutes > 59 || contradictsPrevious {
 			return ErrFormat
 		}
 

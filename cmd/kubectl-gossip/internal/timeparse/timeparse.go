@@ -42,6 +42,8 @@ func Range(text string, now time.Time) (start, end time.Time, err error) {
 
 func parseTime(text string, now time.Time) (time.Time, error) {
 	if m := unixTime.FindStringSubmatch(text); m != nil {
+		// At most one of m[2] and m[3] is set. They hold the fraction of a second, with or without a point
+		// before it.
 		return time.Unix(int64(parseDigits(m[1])), int64(parseNanoseconds(m[2]+m[3]))), nil
 	}
 
@@ -84,9 +86,10 @@ func parseRange(first, last string, now time.Time) (start, end time.Time, err er
 		return start, end, err
 	}
 
-	if to.day == 0 {
+	if to.day == 0 { // the end has no date
 		end, err = to.nextMatch(start, now.Location())
 	} else {
+		// If the end has no year, choose the year that puts it within six months of the start.
 		end, err = to.latestMatch(start.AddDate(0, 6, 0).In(now.Location()))
 	}
 
@@ -160,13 +163,13 @@ func (f fields) latestMatch(now time.Time) (time.Time, error) {
 		}
 	}
 
-	return onlyCandidate(nil, now)
+	return onlyCandidate(nil, now) // fails with "no such time"
 }
 
 // nextMatch returns the first time that matches f and is after the given start time.
 func (f fields) nextMatch(start time.Time, local *time.Location) (time.Time, error) {
 	start = start.In(f.zoneOr(local))
-	for ahead := range 3 {
+	for ahead := range 3 { // the time may be over on the first day, and skipped by daylight saving time on the second
 		year, month, day := time.Date(start.Year(), start.Month(), start.Day()+ahead, 0, 0, 0, 0, time.UTC).Date()
 		for _, at := range f.instantsOn(year, month, day, start.Location()) {
 			if at.After(start) {
@@ -175,7 +178,7 @@ func (f fields) nextMatch(start time.Time, local *time.Location) (time.Time, err
 		}
 	}
 
-	return onlyCandidate(nil, start)
+	return onlyCandidate(nil, start) // fails with "no such time"
 }
 
 // onlyCandidate returns the single candidate that the user could mean. It fails if there is no
@@ -196,4 +199,5 @@ func parseDigits(digits string) int {
 	return n
 }
 
+// parseNanoseconds converts the digits after a decimal point. For example, "25" is 250,000,000 ns.
 func parseNanoseconds(fraction string) int { return parseDigits((fraction + "000000000")[:9]) }
