@@ -52,18 +52,18 @@ type options struct {
 
 	kubernetes, kubeconfig, node string
 
-	kubelet     reported.KubeletConfig
-	metricsAPI  bool
-	birthAlways bool
-	unlimited   bool
-	maxConns    int
+	kubelet         reported.KubeletConfig
+	metricsAPI      bool
+	birthAlways     bool
+	whatIfUnlimited bool
+	maxConns        int
 
 	operator  whisper.SenderConfig
 	whisper   whisper.Config
 	allowFile string
 
-	requireToken bool
-	metricsToken bool
+	requireToken     bool
+	metricsNeedToken bool
 
 	top          *top.Options
 	doctorJSON   bool
@@ -97,7 +97,7 @@ func (o *options) addWebFlags(app *kingpin.Application) {
 	app.Flag("web.telemetry-path", "Path under which metrics are exposed.").Default("/metrics").StringVar(&o.metricsPath)
 	app.Flag("web.enable-pprof", "Serve profiles under /debug/pprof/.").BoolVar(&o.pprof)
 	app.Flag("web.require-token", "Show a container only to users who have permission to get its pod. With ?namespace=NAME, permission in that namespace is enough. Users send a bearer token or use kubectl port-forward. Metrics need no token.").BoolVar(&o.requireToken)
-	app.Flag("web.require-token-for-metrics", "With --web.require-token, also require a token for metrics. The token's user must have the ClusterRole kernel-gossip-metrics.").BoolVar(&o.metricsToken)
+	app.Flag("web.require-token-for-metrics", "With --web.require-token, also require a token for metrics. The token's user must have the ClusterRole kernel-gossip-metrics.").BoolVar(&o.metricsNeedToken)
 }
 
 func (o *options) addMeasurementFlags(app *kingpin.Application) {
@@ -112,7 +112,7 @@ func (o *options) addMeasurementFlags(app *kingpin.Application) {
 		Default(defaultSyscalls).IsSetByUser(&o.syscallsSet).StringVar(&o.syscalls)
 	app.Flag("throttle.window", "Trailing window of the throttle ratio.").Default("60s").DurationVar(&o.window)
 
-	app.Flag("whatif.unlimited", "With --collector.whatif, also estimate a sufficient CPU limit for containers without a limit. The exporter's overhead for such a container is then the same as for a container with a limit, unless the container is idle.").BoolVar(&o.unlimited)
+	app.Flag("whatif.unlimited", "With --collector.whatif, also estimate a sufficient CPU limit for containers without a limit. The exporter's overhead for such a container is then the same as for a container with a limit, unless the container is idle.").BoolVar(&o.whatIfUnlimited)
 	app.Flag("requests.max-connections", "Maximum number of open connections whose requests are measured. The network probe tracks this many of the node's TCP connections, but at least 65,536 unless the value is below the default. It counts further connections per packet, which costs more CPU time. Memory is allocated at startup: 0.2 KiB per connection.").Default(strconv.Itoa(bpf.DefaultMaxConnections)).IntVar(&o.maxConns)
 	app.Flag("birth.count-always", "Keep the system call hooks attached at all times, so that every system call of a pod start is counted. By default, the first calls are missed, because the hooks are attached only when a pod's cgroup is created. Outside Kubernetes, they are attached when a container runtime starts.").BoolVar(&o.birthAlways)
 }
@@ -289,7 +289,8 @@ func ownMemoryLimitFiles() []string {
 // --syscalls.names only if the user set that flag.
 func (o *options) syscallNames() []string {
 	var names []string
-	if o.collectors.Enabled("syscalls") && !o.collectors.AllSyscalls() {
+	usesProductionList := o.collectors.Enabled("syscalls") && !o.collectors.AllSyscalls()
+	if usesProductionList {
 		names = slices.DeleteFunc(collector.ProductionSyscalls(), func(n string) bool { return !bpf.KnownSyscall(n) })
 		if !o.syscallsSet {
 			return names

@@ -29,7 +29,7 @@ func reduceFootprint(log *slog.Logger) {
 	}
 
 	debug.FreeOSMemory()
-	if err := releaseProgram(); err != nil {
+	if err := evictExecutablePages(); err != nil {
 		log.Debug("Failed to release unused pages of the executable", "err", err)
 	}
 	if _, _, errno := syscall.AllThreadsSyscall(unix.SYS_PRCTL, unix.PR_SET_TIMERSLACK, uintptr(timerSlack), 0); errno != 0 {
@@ -45,13 +45,17 @@ const (
 	savedBytes      = 12 << 20
 )
 
-// gcPercent returns the GOGC value for a live heap of the given size: the allowed garbage as a percentage of
-// the heap, in steps of 10. The allowed garbage is the heap's size minus savedBytes, but at least
-// minGarbageBytes.
+// gcPercent returns the GOGC value for a live heap, in steps of 10 and at most 200. It allows savedBytes less
+// garbage than Go's default of 100. For example, a heap of 24 MiB may have 12 MiB of garbage, which is
+// GOGC=50.
 func gcPercent(liveBytes uint64) int {
 	const maxTenths = 20
 
-	allowedGarbage := max(liveBytes, minGarbageBytes+savedBytes) - savedBytes
+	allowedGarbage := uint64(minGarbageBytes)
+	if liveBytes > minGarbageBytes+savedBytes {
+		allowedGarbage = liveBytes - savedBytes
+	}
+
 	tenthsOfHeap := (10*allowedGarbage + liveBytes) / (liveBytes + 1) // rounded up; the 1 avoids a division by 0
 	return 10 * int(min(tenthsOfHeap, maxTenths))
 }
@@ -59,7 +63,7 @@ func gcPercent(liveBytes uint64) int {
 // gcPacer adjusts GOGC to the size of the live heap, unless the user has set GOGC.
 type gcPacer struct{ samples, percent int }
 
-// adjustGOGC is called with each sample, and acts on every tenth call.
+// adjustGOGC fits GOGC to the size of the live heap on every tenth call, unless the user has set GOGC.
 func (p *gcPacer) adjustGOGC() {
 	p.samples++
 	if p.samples%10 != 0 || os.Getenv("GOGC") != "" {
@@ -74,9 +78,9 @@ func (p *gcPacer) adjustGOGC() {
 	}
 }
 
-// releaseProgram evicts the pages of the executable from memory. Most of these pages were read
+// evictExecutablePages evicts the pages of the executable from memory. Most of these pages were read
 // ahead or were needed only at startup. The kernel reloads a page when it is used again.
-func releaseProgram() error {
+func evictExecutablePages() error {
 	path, err := os.Executable()
 	if err != nil {
 		return err
@@ -94,6 +98,7 @@ func releaseProgram() error {
 	defer file.Close()
 
 	for line := range strings.Lines(string(mappings)) {
+		// Example: "00400000-01a2b000 r-xp 00000000 08:01 1234 /bin/exporter".
 		var from, to uintptr
 		_, scanErr := fmt.Sscanf(line, "%x-%x r-", &from, &to)
 		isReadOnly := scanErr == nil

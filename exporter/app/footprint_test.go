@@ -18,7 +18,7 @@ func TestGCPercent(t *testing.T) {
 // How much memory the kernel releases depends on the file system, so this test checks only that
 // readahead is disabled for the executable's code.
 func TestReleaseProgram(t *testing.T) {
-	require.NoError(t, releaseProgram())
+	require.NoError(t, evictExecutablePages())
 	mappings, err := os.ReadFile("/proc/self/smaps")
 	require.NoError(t, err)
 	assert.Contains(t, regexp.MustCompile(`VmFlags: rd ex .*`).FindString(string(mappings)), " rr")

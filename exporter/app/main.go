@@ -23,7 +23,7 @@ func Main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 
 	app, opts := newApp()
-	cmdline, _ := os.ReadFile(processOne) // if the file is unreadable, no flags are inherited
+	cmdline, _ := os.ReadFile(pid1Cmdline) // if the file is unreadable, no flags are inherited
 	command, err := cli.Parse(app, inheritRunningFlags(os.Args[1:], string(cmdline)))
 	if err != nil {
 		kingpin.Fatalf("%s. See %s --help.", err, app.Name)

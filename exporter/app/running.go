@@ -7,12 +7,12 @@ import (
 	"github.com/alecthomas/kingpin/v2"
 )
 
-// processOne is the file that holds the command line of the container's first process.
-const processOne = "/proc/1/cmdline"
+// pid1Cmdline is the file that holds the command line of the container's first process.
+const pid1Cmdline = "/proc/1/cmdline"
 
-// inheritRunningFlags prepends the flags of the running exporter to args. It takes these flags from
-// cmdline, and skips any flag that args already sets. If the subcommand is "run", or if cmdline
-// belongs to another program, inheritRunningFlags returns args unchanged.
+// inheritRunningFlags lets "kubectl exec ... doctor" and "top" use the configuration of the running exporter.
+// It prepends the flags in cmdline, the content of /proc/1/cmdline, unless args already sets them. For the
+// subcommand "run", or if cmdline belongs to another program, it returns args unchanged.
 func inheritRunningFlags(args []string, cmdline string) []string {
 	running := strings.Split(strings.TrimSuffix(cmdline, "\x00"), "\x00")
 	if filepath.Base(running[0]) != programName {

@@ -38,16 +38,18 @@ func observeScrapes(last *prometheus.GaugeVec, next http.Handler) http.Handler {
 // final counters of a terminated container only once.
 type scrapeHandler struct {
 	snapshot   func() *sampler.Snapshot
-	own        http.Handler     // also negotiates the response format
+	ownMetrics http.Handler     // also negotiates the response format
 	containers containerMetrics // these metrics bypass the registry; see collector.Exposition
 	inFlight   chan struct{}
-	errors     scrapeErrors
+	errorLog   scrapeErrors
 }
 
 // containerMetrics returns the containers' metrics for one client. The argument is the time of the
 // sample that this client received in its previous scrape.
 type containerMetrics func(last time.Time) iter.Seq[*dto.MetricFamily]
 
+// ServeHTTP serves the exporter's own metrics, followed by the containers' metrics. It remembers each client's
+// last scrape, so that the final counters of an ended container are not sent again and again.
 func (s *scrapeHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	select {
 	case s.inFlight <- struct{}{}:
@@ -69,11 +71,11 @@ func (s *scrapeHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 	// The first handler negotiates the format and sets Content-Type. The containers' metrics are appended to
 	// its response in the same format.
-	s.own.ServeHTTP(w, r)
+	s.ownMetrics.ServeHTTP(w, r)
 	encoder := expfmt.NewEncoder(w, expfmt.Format(w.Header().Get("Content-Type")))
 	for family := range s.containers(c.lastSampleTime(r)) {
 		if err := encoder.Encode(family); err != nil {
-			s.errors.Println("sending", family.GetName()+":", err)
+			s.errorLog.Println("sending", family.GetName()+":", err)
 			return
 		}
 	}
@@ -91,6 +93,7 @@ type client struct {
 
 type clientKey struct{}
 
+// withClient is the server's ConnContext. It gives each connection its own record of the last scrape.
 func withClient(ctx context.Context, _ net.Conn) context.Context {
 	return context.WithValue(ctx, clientKey{}, &client{})
 }
@@ -106,6 +109,8 @@ func (c *client) lastSampleTime(r *http.Request) time.Time {
 	return c.sampledAt
 }
 
+// recordScrape remembers which sample the client received. X-Forwarded-For tells apart clients that share a
+// proxy's connection.
 func (c *client) recordScrape(r *http.Request, sampledAt time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -68,7 +68,7 @@ func (o *options) withPermissionCheck(readers identity.Readers, next http.Handle
 		namespace := ""
 		switch r.URL.Path {
 		case o.metricsPath:
-			if !o.metricsToken || readers.AllowMetrics(w, r) {
+			if !o.metricsNeedToken || readers.AllowMetrics(w, r) {
 				next.ServeHTTP(w, r)
 			}
 			return
@@ -84,7 +84,8 @@ func (o *options) withPermissionCheck(readers identity.Readers, next http.Handle
 			return
 		}
 
-		// A record shows the names of neighbors, which may be in other namespaces.
+		// A container's recorded history shows which other pods used its CPUs. Hide the pods of other
+		// namespaces, unless the user may see all namespaces.
 		if r.URL.Path == event.PathRecord && namespace != "" {
 			reader := readers.Identify(w, r)
 			if reader == nil {
@@ -135,6 +136,8 @@ type scrapeErrors struct{ log *slog.Logger }
 
 var _ promhttp.Logger = scrapeErrors{}
 
+// Println implements promhttp.Logger. A network error means that the client stopped reading, so it is only
+// logged at debug level.
 func (l scrapeErrors) Println(v ...any) {
 	message := strings.TrimSpace(fmt.Sprintln(v...))
 	for _, part := range v {
@@ -165,8 +168,8 @@ func (o *options) newHandler(p *parts, registry *prometheus.Registry, containers
 		snapshot:   p.sampler.Snapshot,
 		containers: containers,
 		inFlight:   make(chan struct{}, maxScrapes),
-		errors:     scrapeErrors{o.log},
-		own: promhttp.HandlerFor(registry, promhttp.HandlerOpts{
+		errorLog:   scrapeErrors{o.log},
+		ownMetrics: promhttp.HandlerFor(registry, promhttp.HandlerOpts{
 			ErrorLog:           scrapeErrors{o.log},
 			ErrorHandling:      promhttp.ContinueOnError,
 			Registry:           registry,

@@ -198,7 +198,7 @@ func TestScrapeStateIsPerClient(t *testing.T) {
 	var asked []time.Time
 	at := time.Now()
 	handler := &scrapeHandler{
-		snapshot: func() *sampler.Snapshot { return &sampler.Snapshot{At: at} }, own: promhttp.HandlerFor(prometheus.NewRegistry(), promhttp.HandlerOpts{}),
+		snapshot: func() *sampler.Snapshot { return &sampler.Snapshot{At: at} }, ownMetrics: promhttp.HandlerFor(prometheus.NewRegistry(), promhttp.HandlerOpts{}),
 		containers: func(last time.Time) iter.Seq[*dto.MetricFamily] {
 			asked = append(asked, last)
 			return noContainers(last)

@@ -34,5 +34,5 @@ func newBirth(m *families) update {
 // numbers adds a histogram of integers. The histogram has no container labels.
 func (e *Exposition) numbers(f *Family, c *sampler.Counts, labels ...string) {
 	// The buckets range from 512 to 524,288.
-	e.addHistogram(nil, f, distribution{sum: float64(c.Sum), counts: c.Buckets[:], few: bounds{10, 18, 2}, all: bounds{9, 19, 1}}, labels...)
+	e.addHistogram(nil, f, distribution{sum: float64(c.Sum), counts: c.Buckets[:], fallbackBounds: bounds{10, 18, 2}, classicOnlyBounds: bounds{9, 19, 1}}, labels...)
 }

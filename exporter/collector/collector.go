@@ -35,21 +35,92 @@ type registration struct {
 
 func registrations() []registration {
 	return []registration{
-		{"cpu", "CPU usage, limits and throttling from cpu.stat and cpu.max; CPU requests from the pods' specs.", nil, newCPU, false},
-		{"throttle", "Duration of throttling, and a lower bound for the delay that it causes.", []bpf.Probe{bpf.ProbeThrottle, bpf.ProbeDemand}, newThrottle, false},
-		{"runqueue", "Time that runnable threads waited for a CPU.", []bpf.Probe{bpf.ProbeRunqueue}, newRunqueue, false},
-		{"syscalls", "System calls by name.", []bpf.Probe{bpf.ProbeSyscalls}, newSyscalls, false},
-		{"memory", "Memory usage, limits and events, OOM kills, and time that allocations spent on reclaiming memory.", []bpf.Probe{bpf.ProbeReclaim, bpf.ProbeOOM}, newMemory, false},
-		{"network", "TCP segments, retransmits, resets, refused connections, full accept queues, and dropped packets by the kernel's reason.", []bpf.Probe{bpf.ProbeNetwork}, newNetwork, false},
-		{"requests", "Duration of requests, and how long the CPU limit delayed them. For limitations and cost, see https://github.com/kernel-gossip/kernel-gossip/blob/main/docs/requests.md", []bpf.Probe{bpf.ProbeRequests}, newRequests, false},
-		{"birth", "Pod starts: PodBirthCertificates for the operator, duration by stage, system calls. While a pod starts, each system call on the node takes about 0.1 µs longer; otherwise there is no measurable cost.", []bpf.Probe{bpf.ProbeBirth}, newBirth, false},
-		{"security", "Unusual actions of running containers: namespaces, mounts, ptrace, kernel modules, BPF, executables that are not in the image, gained privileges. For the cost, see https://github.com/kernel-gossip/kernel-gossip/blob/main/docs/probes.md#system-calls", []bpf.Probe{bpf.ProbeSecurity}, newSecurity, false},
-		{"pressure", "Time lost waiting for CPU, memory and I/O (PSI, cgroup v2).", nil, newPressure, false},
-		{"gap", "Reported CPU usage, and the components of the gap between reported usage and demand.", nil, newGap, false},
-		{"limit", "Estimated CPU limit that containers need, as a histogram that can be summed over a workload's replicas and over time.", []bpf.Probe{bpf.ProbeDemand}, newLimit, false},
-		{"whatif", "Predicted throttling at other CPU limits. For the accuracy, see https://github.com/kernel-gossip/kernel-gossip/blob/main/docs/development/limit-accuracy.md", []bpf.Probe{bpf.ProbeDemand}, newWhatIf, true},
-		{"info", "Mapping from container names to pod UID, container ID and cgroup.", nil, newInfo, false},
-		{"exporter", "Cost and health of the exporter.", nil, newExporter, false},
+		{
+			name:         "cpu",
+			help:         "CPU usage, limits and throttling from cpu.stat and cpu.max; CPU requests from the pods' specs.",
+			newCollector: newCPU,
+		},
+		{
+			name:         "throttle",
+			help:         "Duration of throttling, and a lower bound for the delay that it causes.",
+			probes:       []bpf.Probe{bpf.ProbeThrottle, bpf.ProbeDemand},
+			newCollector: newThrottle,
+		},
+		{
+			name:         "runqueue",
+			help:         "Time that runnable threads waited for a CPU.",
+			probes:       []bpf.Probe{bpf.ProbeRunqueue},
+			newCollector: newRunqueue,
+		},
+		{
+			name:         "syscalls",
+			help:         "System calls by name.",
+			probes:       []bpf.Probe{bpf.ProbeSyscalls},
+			newCollector: newSyscalls,
+		},
+		{
+			name:         "memory",
+			help:         "Memory usage, limits and events, OOM kills, and time that allocations spent on reclaiming memory.",
+			probes:       []bpf.Probe{bpf.ProbeReclaim, bpf.ProbeOOM},
+			newCollector: newMemory,
+		},
+		{
+			name:         "network",
+			help:         "TCP segments, retransmits, resets, refused connections, full accept queues, and dropped packets by the kernel's reason.",
+			probes:       []bpf.Probe{bpf.ProbeNetwork},
+			newCollector: newNetwork,
+		},
+		{
+			name:         "requests",
+			help:         "Duration of requests, and how long the CPU limit delayed them. For limitations and cost, see https://github.com/kernel-gossip/kernel-gossip/blob/main/docs/requests.md",
+			probes:       []bpf.Probe{bpf.ProbeRequests},
+			newCollector: newRequests,
+		},
+		{
+			name:         "birth",
+			help:         "Pod starts: PodBirthCertificates for the operator, duration by stage, system calls. While a pod starts, each system call on the node takes about 0.1 µs longer; otherwise there is no measurable cost.",
+			probes:       []bpf.Probe{bpf.ProbeBirth},
+			newCollector: newBirth,
+		},
+		{
+			name:         "security",
+			help:         "Unusual actions of running containers: namespaces, mounts, ptrace, kernel modules, BPF, executables that are not in the image, gained privileges. For the cost, see https://github.com/kernel-gossip/kernel-gossip/blob/main/docs/probes.md#system-calls",
+			probes:       []bpf.Probe{bpf.ProbeSecurity},
+			newCollector: newSecurity,
+		},
+		{
+			name:         "pressure",
+			help:         "Time lost waiting for CPU, memory and I/O (PSI, cgroup v2).",
+			newCollector: newPressure,
+		},
+		{
+			name:         "gap",
+			help:         "Reported CPU usage, and the components of the gap between reported usage and demand.",
+			newCollector: newGap,
+		},
+		{
+			name:         "limit",
+			help:         "Estimated CPU limit that containers need, as a histogram that can be summed over a workload's replicas and over time.",
+			probes:       []bpf.Probe{bpf.ProbeDemand},
+			newCollector: newLimit,
+		},
+		{
+			name:         "whatif",
+			help:         "Predicted throttling at other CPU limits. For the accuracy, see https://github.com/kernel-gossip/kernel-gossip/blob/main/docs/development/limit-accuracy.md",
+			probes:       []bpf.Probe{bpf.ProbeDemand},
+			newCollector: newWhatIf,
+			offByDefault: true,
+		},
+		{
+			name:         "info",
+			help:         "Mapping from container names to pod UID, container ID and cgroup.",
+			newCollector: newInfo,
+		},
+		{
+			name:         "exporter",
+			help:         "Cost and health of the exporter.",
+			newCollector: newExporter,
+		},
 	}
 }
 
@@ -186,7 +257,9 @@ func (s *Set) Since(lastScrape time.Time) iter.Seq[*dto.MetricFamily] {
 		}
 
 		out := newExposition(snap, lastScrape, len(s.families), s.classic)
-		statsFamilyCount := s.success.number + 1 // duration and success are the first families
+
+		// out is flushed after each collector. The statistics span all collectors, so they are kept apart.
+		statsFamilyCount := s.success.index + 1 // duration and success are the first families
 		scrapeStats := newExposition(&sampler.Snapshot{}, lastScrape, statsFamilyCount, s.classic)
 		for _, c := range s.collectors {
 			begin := time.Now()

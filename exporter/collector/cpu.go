@@ -9,9 +9,9 @@ func newCPU(m *families) update {
 		"Periods in which any quota throttled the container, including the quota of its pod's cgroup. It is counted from the exporter's start. If the kernel is older than 6.6 and BPF is unavailable, it is a lower bound. Absent without a CPU limit.")
 	effectivePeriods := m.perContainer(counter, "cpu_effective_periods_total",
 		"Periods of the busiest container of a pod with a pod-level CPU limit. For such a pod, it replaces cpu_periods_total as the divisor of cpu_effective_throttled_periods_total. Absent otherwise.")
-	inherited := m.perContainer(fact, "cpu_limit_inherited",
+	inherited := m.perContainer(infoGauge, "cpu_limit_inherited",
 		"1 if the container has no CPU limit of its own and inherits a pod-level limit. The pod's series, which have no container label, then hold the recommended limit. Absent otherwise.")
-	byPod := m.perContainer(fact, "cpu_throttled_by_pod",
+	byPod := m.perContainer(infoGauge, "cpu_throttled_by_pod",
 		"1 while the container is throttled mostly by its pod's quota, so that raising its own limit is not the fix. If the container is quiet, cause is the container that uses up that quota. Absent otherwise.", "cause")
 	throttledTime := m.perContainer(counter, "cpu_throttled_seconds_total",
 		"Time in seconds for which the container was throttled, summed over CPUs, so it can grow by more than one second per second. On Linux 6.6 or newer, it is read from cpu.stat.local and includes throttling by the pod's limit. On older kernels, it is read from cpu.stat. Absent without a CPU limit.")
@@ -23,7 +23,7 @@ func newCPU(m *families) update {
 		"CPU time used in seconds (usage_usec of cpu.stat, or cpuacct.usage).")
 	request := m.perContainer(gauge, "cpu_request_cores",
 		"Current CPU request in cores from the pod's spec, in-place resizes included. Absent outside Kubernetes and without a CPU request.")
-	limit := m.perContainer(result, "cpu_limit_cores",
+	limit := m.perContainer(resultGauge, "cpu_limit_cores",
 		"CPU limit in cores that the kernel enforces: quota divided by period (cpu.max or cpu.cfs_quota_us). Absent without a CPU limit.")
 	burst := m.perContainer(gauge, "cpu_burst_cores",
 		"Unused CPU quota that can be added to a later period, in cores (cpu.max.burst or cpu.cfs_burst_us). Absent without a CPU limit.")

@@ -23,11 +23,11 @@ type Exposition struct {
 	Snapshot   *sampler.Snapshot
 	Containers []*Subject
 
-	families []*dto.MetricFamily // indexed by Family.number; nil for a family without series
-	labels   map[labelKey]*dto.LabelPair
-	since    *timestamppb.Timestamp
-	classic  bool
-	errs     []error
+	families      []*dto.MetricFamily // indexed by Family.index; nil for a family without series
+	labels        map[labelKey]*dto.LabelPair
+	exporterStart *timestamppb.Timestamp
+	classicOnly   bool
+	errs          []error
 
 	subjects    slab[Subject]
 	metrics     slab[dto.Metric]
@@ -49,39 +49,40 @@ type Subject struct {
 	*sampler.Container
 	names       [3]*dto.LabelPair
 	sortedNames [3]*dto.LabelPair // the same labels, sorted by name; shared by the series that have no other labels
-	err         error             // why the container can't have any series
-	final       bool              // the container has ended, and the client has scraped before
+	labelErr    error             // why the container can't have any series
+	omitZeros   bool              // the container has ended, and the client has scraped before
 }
 
-// omitsSeries reports whether a series is left out, which happens only for a container that has ended:
-//   - Gauges are left out, because they describe the present. The results of a batch run stay,
-//     because they may be known only when the run ends.
-//   - Counters stay for the next scrape. If the client has scraped before, counters that are zero
-//     are left out, because they add nothing to any rate.
-func (c *Subject) omitsSeries(f *Family, isZero bool) bool {
+// omitsAfterEnd reports whether to leave out a series because its container has ended. c is nil for a metric
+// about the node.
+func (c *Subject) omitsAfterEnd(f *Family, isZero bool) bool {
 	if c == nil {
 		return false
 	}
 
+	// A gauge would be stale. The results of a batch job stay, because they may be known only when it ends.
 	isBatchRun := c.Needed != nil && c.Needed.Batch
-	describesPresent := f.kind == gauge || (f.kind == result && !isBatchRun)
+	describesPresent := f.kind == gauge || (f.kind == resultGauge && !isBatchRun)
 	if describesPresent && !c.Group.Gone.IsZero() {
 		return true
 	}
-	return c.final && isZero
+
+	// Counters stay, so that their final values are scraped. A zero adds nothing to any rate.
+	return c.omitZeros && isZero
 }
 
 type labelKey struct{ name, value string }
 
-// newExposition returns an Exposition without series. lastScrape is zero for a new client.
+// newExposition starts the response to one scrape, and prepares the labels of each container. lastScrape is
+// zero on a client's first scrape.
 func newExposition(snap *sampler.Snapshot, lastScrape time.Time, familyCount int, classic bool) *Exposition {
 	e := &Exposition{
-		Snapshot:   snap,
-		Containers: make([]*Subject, 0, len(snap.Containers)),
-		families:   make([]*dto.MetricFamily, familyCount),
-		labels:     make(map[labelKey]*dto.LabelPair, len(snap.Containers)),
-		since:      timestamppb.New(snap.Since),
-		classic:    classic,
+		Snapshot:      snap,
+		Containers:    make([]*Subject, 0, len(snap.Containers)),
+		families:      make([]*dto.MetricFamily, familyCount),
+		labels:        make(map[labelKey]*dto.LabelPair, len(snap.Containers)),
+		exporterStart: timestamppb.New(snap.Since),
+		classicOnly:   classic,
 	}
 
 	names := containerLabels()
@@ -93,13 +94,13 @@ func newExposition(snap *sampler.Snapshot, lastScrape time.Time, familyCount int
 		}
 
 		subject := e.subjects.takeOne()
-		subject.final = ended && !lastScrape.IsZero()
+		subject.omitZeros = ended && !lastScrape.IsZero()
 		subject.Container = c
 		e.Containers = append(e.Containers, subject)
 
 		for j, value := range [...]string{c.Namespace, c.Pod, c.Container} {
-			subject.names[j], subject.err = e.internLabel(&names[j], value)
-			if subject.err != nil {
+			subject.names[j], subject.labelErr = e.internLabel(&names[j], value)
+			if subject.labelErr != nil {
 				break
 			}
 		}
@@ -127,7 +128,7 @@ func (e *Exposition) internLabel(name *string, value string) (*dto.LabelPair, er
 
 // addFor adds one series for a container.
 func (e *Exposition) addFor(c *Subject, f *Family, value float64, labels ...string) {
-	if c.omitsSeries(f, value == 0) || f.dropsSeries(c, value, labels) {
+	if c.omitsAfterEnd(f, value == 0) || f.omittedByProfile(c, value, labels) {
 		return
 	}
 
@@ -160,10 +161,10 @@ func (e *Exposition) addSeries(c *Subject, f *Family, labels []string) *dto.Metr
 		return nil
 	}
 
-	family := e.families[f.number]
+	family := e.families[f.index]
 	if family == nil {
 		family = &dto.MetricFamily{Name: &f.name, Help: &f.help, Type: f.messageType}
-		e.families[f.number] = family
+		e.families[f.index] = family
 		if c != nil {
 			family.Metric = make([]*dto.Metric, 0, len(e.Containers))
 		}
@@ -175,17 +176,17 @@ func (e *Exposition) addSeries(c *Subject, f *Family, labels []string) *dto.Metr
 	return m
 }
 
-// sortedLabels returns the label pairs of a series, sorted by name. The family's first labels are
-// the names of c, unless c is nil. The given values are those of the remaining labels.
+// sortedLabels returns the label pairs of a series, sorted by name. f.labels begins with namespace, pod and
+// container, which c supplies; c is nil for a metric about the node. values supplies the remaining labels.
 func (e *Exposition) sortedLabels(c *Subject, f *Family, values []string) ([]*dto.LabelPair, error) {
-	var names []*dto.LabelPair
+	var containerPairs []*dto.LabelPair
 	if c != nil {
-		if c.err != nil {
-			return nil, c.err
+		if c.labelErr != nil {
+			return nil, c.labelErr
 		}
-		names = c.names[:]
+		containerPairs = c.names[:]
 	}
-	if got := len(names) + len(values); got != len(f.labels) {
+	if got := len(containerPairs) + len(values); got != len(f.labels) {
 		return nil, fmt.Errorf("want %d labels, got %d", len(f.labels), got)
 	}
 
@@ -196,17 +197,17 @@ func (e *Exposition) sortedLabels(c *Subject, f *Family, values []string) ([]*dt
 		pairs = e.labelLists.take(len(f.labels))
 	}
 
-	for position, index := range f.order {
-		if index < len(names) {
-			pairs[position] = names[index]
+	for sortedIndex, declaredIndex := range f.sortedLabelIndices {
+		if declaredIndex < len(containerPairs) {
+			pairs[sortedIndex] = containerPairs[declaredIndex]
 			continue
 		}
 
-		pair, err := e.internLabel(&f.labels[index], values[index-len(names)])
+		pair, err := e.internLabel(&f.labels[declaredIndex], values[declaredIndex-len(containerPairs)])
 		if err != nil {
 			return nil, err
 		}
-		pairs[position] = pair
+		pairs[sortedIndex] = pair
 	}
 
 	return pairs, nil
@@ -216,27 +217,27 @@ func (e *Exposition) sortedLabels(c *Subject, f *Family, values []string) ([]*dt
 // labels.
 func (e *Exposition) addDurations(c *Subject, f *Family, h *bpf.Histogram, labels ...string) {
 	e.addHistogram(c, f, distribution{
-		sum:    h.Sum.Seconds(),
-		first:  bpf.HistogramMinExp,
-		counts: h.Buckets[:],
-		few:    bounds{from: -10, to: -1, step: 3}, // 1, 8, 63 and 500 ms
-		all:    bounds{from: -16, to: 4, step: 2},  // 15 µs to 16 s
+		sum:               h.Sum.Seconds(),
+		minExponent:       bpf.HistogramMinExp,
+		counts:            h.Buckets[:],
+		fallbackBounds:    bounds{from: -10, to: -1, step: 3}, // 1, 8, 63 and 500 ms
+		classicOnlyBounds: bounds{from: -16, to: 4, step: 2},  // 15 µs to 16 s
 	}, labels...)
 }
 
 // distribution is a histogram whose bounds are powers of two. If schema is above 0, the exponents
 // are fractions. counts[i] is the number of values in bucket i, whose upper bound is
-// 2^(first+i/2^schema). The counts are not cumulative.
+// 2^(minExponent+i/2^schema). The counts are not cumulative.
 type distribution struct {
-	sum    float64
-	first  int
-	schema int32
-	counts []uint64
-	// These fields are two sets of bounds for classic buckets. The small set (`few`) is sent
+	sum         float64
+	minExponent int
+	schema      int32
+	counts      []uint64
+	// These fields are two sets of bounds for classic buckets. The small set is sent
 	// together with the native buckets, for a Prometheus with default settings. A Prometheus that
 	// scrapes native histograms ignores that set. If --histogram.classic is set, the large set
-	// (`all`) replaces the native buckets.
-	few, all bounds
+	// replaces the native buckets.
+	fallbackBounds, classicOnlyBounds bounds
 }
 
 // bounds describes a range of bucket bounds by their base-2 exponents. If step is 0, the range is
@@ -247,7 +248,7 @@ type bounds struct{ from, to, step int }
 // buckets if --histogram.classic is set.
 func (e *Exposition) addHistogram(c *Subject, f *Family, d distribution, labels ...string) {
 	isEmpty := slices.Max(d.counts) == 0
-	if c.omitsSeries(f, isEmpty) || f.dropsSeries(c, 0, labels) {
+	if c.omitsAfterEnd(f, isEmpty) || f.omittedByProfile(c, 0, labels) {
 		return
 	}
 
@@ -256,9 +257,9 @@ func (e *Exposition) addHistogram(c *Subject, f *Family, d distribution, labels 
 		return
 	}
 
-	if !e.classic {
+	if !e.classicOnly {
 		m.Histogram = e.toNativeHistogram(&d)
-		e.addClassicBuckets(m.Histogram, &d, d.few)
+		e.addClassicBuckets(m.Histogram, &d, d.fallbackBounds)
 		return
 	}
 
@@ -267,20 +268,20 @@ func (e *Exposition) addHistogram(c *Subject, f *Family, d distribution, labels 
 		count += n
 	}
 	m.Histogram = &dto.Histogram{SampleSum: e.floats.store(d.sum), SampleCount: e.counts.store(count)}
-	e.addClassicBuckets(m.Histogram, &d, d.all)
+	e.addClassicBuckets(m.Histogram, &d, d.classicOnlyBounds)
 }
 
 // nativeHistogram holds a dto.Histogram together with the values that its fields point to, so that
 // they need only one allocation.
 type nativeHistogram struct {
 	dto.Histogram
-	span          dto.BucketSpan
-	spans         [1]*dto.BucketSpan
-	sum           float64
-	count, zero   uint64
-	threshold     float64
-	schema, begin int32
-	length        uint32
+	span               dto.BucketSpan
+	spans              [1]*dto.BucketSpan
+	sum                float64
+	count, zeroCount   uint64
+	zeroThreshold      float64
+	schema, spanOffset int32
+	spanLength         uint32
 }
 
 // toNativeHistogram converts d to a native histogram. The lowest bucket of d becomes the zero bucket.
@@ -288,23 +289,24 @@ func (e *Exposition) toNativeHistogram(d *distribution) *dto.Histogram {
 	h := e.histograms.takeOne()
 	h.sum = d.sum
 	h.count = d.counts[0]
-	h.zero = d.counts[0]
-	h.threshold = math.Ldexp(1, d.first)
+	h.zeroCount = d.counts[0]
+	h.zeroThreshold = math.Ldexp(1, d.minExponent)
 	h.schema = d.schema
 
 	// One span covers the buckets from the first to the last that is not empty.
-	first := d.first<<d.schema + 1 // the native index of d.counts[1]; each power of two has 2^schema buckets
+	bucketsPerDoubling := 1 << d.schema
+	spanOffset := d.minExponent*bucketsPerDoubling + 1 // the native index of d.counts[1]
 	counts := d.counts[1:]
 	for len(counts) > 0 && counts[0] == 0 {
-		first++
+		spanOffset++
 		counts = counts[1:]
 	}
 	for len(counts) > 0 && counts[len(counts)-1] == 0 {
 		counts = counts[:len(counts)-1]
 	}
 	if len(counts) > 0 {
-		h.begin = int32(first)
-		h.length = uint32(len(counts))
+		h.spanOffset = int32(spanOffset)
+		h.spanLength = uint32(len(counts))
 		h.PositiveDelta = e.deltas.take(len(counts))
 	}
 
@@ -316,21 +318,27 @@ func (e *Exposition) toNativeHistogram(d *distribution) *dto.Histogram {
 		h.count += n
 	}
 
+	h.CreatedTimestamp = e.exporterStart
+	return h.message()
+}
+
+// message returns the protobuf message. Its fields point into h, which saves an allocation per field.
+func (h *nativeHistogram) message() *dto.Histogram {
 	h.SampleSum = &h.sum
 	h.SampleCount = &h.count
-	h.ZeroCount = &h.zero
-	h.ZeroThreshold = &h.threshold
+	h.ZeroCount = &h.zeroCount
+	h.ZeroThreshold = &h.zeroThreshold
 	h.Schema = &h.schema
-	h.CreatedTimestamp = e.since
-	h.span.Offset = &h.begin
-	h.span.Length = &h.length
+	h.span.Offset = &h.spanOffset
+	h.span.Length = &h.spanLength
 	h.spans[0] = &h.span
 	h.PositiveSpan = h.spans[:]
 
 	return &h.Histogram
 }
 
-// addClassicBuckets adds the buckets that end at the given bounds.
+// addClassicBuckets adds cumulative "le" buckets whose upper bounds are powers of two. For example, the
+// exponents from -2 to 2 in steps of 2 give the bounds 0.25, 1 and 4. A step of 0 adds no buckets.
 func (e *Exposition) addClassicBuckets(h *dto.Histogram, d *distribution, exponents bounds) {
 	if exponents.step == 0 {
 		return
@@ -341,8 +349,7 @@ func (e *Exposition) addClassicBuckets(h *dto.Histogram, d *distribution, expone
 	next := 0
 	for k := range h.Bucket {
 		exponent := exponents.from + k*exponents.step
-		// d.counts[0] ends at 2^d.first, and each further power of two has 2^schema buckets.
-		lastIncluded := min((exponent-d.first)<<d.schema, len(d.counts)-1)
+		lastIncluded := min(d.bucketEndingAt(exponent), len(d.counts)-1)
 		for ; next <= lastIncluded; next++ {
 			cumulative += d.counts[next]
 		}
@@ -354,8 +361,15 @@ func (e *Exposition) addClassicBuckets(h *dto.Histogram, d *distribution, expone
 	}
 }
 
-// flush yields each family that has series, and then drops that family. It stops when yield returns
-// false.
+// bucketEndingAt returns the index of the bucket whose upper bound is 2^exponent. Bucket 0 ends at
+// 2^d.minExponent.
+func (d *distribution) bucketEndingAt(exponent int) int {
+	bucketsPerDoubling := 1 << d.schema
+	return (exponent - d.minExponent) * bucketsPerDoubling
+}
+
+// flush yields each metric family that has series, and releases its memory. It returns false if yield stopped
+// the iteration.
 func (e *Exposition) flush(yield func(*dto.MetricFamily) bool) bool {
 	for i, f := range e.families {
 		e.families[i] = nil
@@ -369,8 +383,8 @@ func (e *Exposition) flush(yield func(*dto.MetricFamily) bool) bool {
 // slab hands out slices of larger allocations. Each allocation is twice as large as the previous
 // allocation, up to largestSlab.
 type slab[T any] struct {
-	free []T
-	size int
+	free      []T
+	blockSize int
 }
 
 const (
@@ -378,11 +392,12 @@ const (
 	largestSlab  = 256
 )
 
-// take returns n zero values.
+// take returns n zero values. It cuts them from a larger block, so that a scrape needs few allocations.
 func (s *slab[T]) take(n int) []T {
 	if len(s.free) < n {
-		s.size = max(n, smallestSlab, min(2*s.size, largestSlab))
-		s.free = make([]T, s.size)
+		doubled := min(2*s.blockSize, largestSlab)
+		s.blockSize = max(n, smallestSlab, doubled)
+		s.free = make([]T, s.blockSize)
 	}
 	taken := s.free[:n:n]
 	s.free = s.free[n:]

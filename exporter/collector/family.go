@@ -15,8 +15,8 @@ const (
 	counter kind = iota
 	gauge
 	histogram
-	fact   // a gauge that is always 1 and has its information in labels; it outlives the container
-	result // a gauge that is still exposed after a batch run has ended
+	infoGauge   // a gauge that is always 1 and has its information in labels; it outlives the container
+	resultGauge // a gauge that is still exposed after a batch run has ended
 )
 
 func (k kind) metricType() *dto.MetricType {
@@ -35,11 +35,11 @@ func containerLabels() [3]string { return [...]string{"namespace", "pod", "conta
 
 // Family is a metric with all its series.
 type Family struct {
-	name, help string
-	kind       kind
-	labels     []string
-	order      []int // indices into labels, sorted by label name
-	number     int   // index of this Family in families
+	name, help         string
+	kind               kind
+	labels             []string
+	sortedLabelIndices []int // indices into labels, sorted by label name
+	index              int   // index of this Family in families
 
 	ofContainers bool
 	// keeps selects the series to expose. It receives the container, the value (0 for a histogram) and
@@ -55,24 +55,29 @@ type families []*Family
 
 // perNode adds a metric whose series belong to no container.
 func (m *families) perNode(k kind, name, help string, labels ...string) *Family {
+	return m.declare(k, name, help, labels...)
+}
+
+// declare appends a metric family without series to m.
+func (m *families) declare(k kind, name, help string, labels ...string) *Family {
 	f := &Family{
-		name:        prefix + name,
-		help:        help,
-		kind:        k,
-		labels:      labels,
-		order:       sortedIndices(labels),
-		number:      len(*m),
-		messageType: k.metricType(),
+		name:               prefix + name,
+		help:               help,
+		kind:               k,
+		labels:             labels,
+		sortedLabelIndices: sortedIndices(labels),
+		index:              len(*m),
+		messageType:        k.metricType(),
 	}
 
 	*m = append(*m, f)
 	return f
 }
 
-// perContainer adds a metric whose series carry a container's names.
+// perContainer declares a metric with the labels namespace, pod and container, followed by the given labels.
 func (m *families) perContainer(k kind, name, help string, labels ...string) *Family {
 	names := containerLabels()
-	f := m.perNode(k, name, help, append(names[:], labels...)...)
+	f := m.declare(k, name, help, append(names[:], labels...)...)
 	f.ofContainers = true
 	return f
 }
@@ -87,8 +92,8 @@ func sortedIndices(names []string) []int {
 	return order
 }
 
-// dropsSeries reports whether the profile leaves a series out. It copies the label slice, because every
+// omittedByProfile reports whether the profile leaves a series out. It copies the label slice, because every
 // caller's slice would otherwise escape to the heap.
-func (f *Family) dropsSeries(c *Subject, value float64, labels []string) bool {
+func (f *Family) omittedByProfile(c *Subject, value float64, labels []string) bool {
 	return f.keeps != nil && !f.keeps(c, value, slices.Clone(labels))
 }

@@ -8,7 +8,7 @@ import (
 )
 
 func newInfo(m *families) update {
-	info := m.perContainer(fact, "container_info",
+	info := m.perContainer(infoGauge, "container_info",
 		"Always 1. Maps a container's names to its pod UID, container ID, cgroup path, QoS class and workload.", "uid", "container_id", "cgroup", "qos", "workload", "workload_kind")
 	return func(out *Exposition) {
 		for _, c := range out.Containers {

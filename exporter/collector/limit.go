@@ -14,36 +14,22 @@ const backlog = "backlog"
 func newLimit(m *families) update {
 	needed := m.perContainer(histogram, "cpu_limit_needed_cores",
 		"CPU limit in cores that each bandwidth period needed to avoid throttling. The share of observations above a given limit is the share of periods that this limit would throttle. This also holds for sums over replicas and time. phase is startup for the first five minutes of a container, then running. It is backlog if demand is unknown because the container was throttled in nearly all periods; such periods are counted at the recommended limit. Intended for native histograms; without them use cpu_recommended_limit_cores.", "workload", "workload_kind", "phase")
-	untold := m.perContainer(counter, "cpu_limit_untold_periods_total",
+	unknownDemand := m.perContainer(counter, "cpu_limit_untold_periods_total",
 		"Bandwidth periods whose demand is unknown, by their actual phase. cpu_limit_needed_cores counts them under the phase backlog.", "workload", "workload_kind", "phase")
-	recommended := m.perContainer(result, "cpu_recommended_limit_cores",
+	recommended := m.perContainer(resultGauge, "cpu_recommended_limit_cores",
 		"Recommended CPU limit in cores, including a margin, based on the past days and the container's startup. Unless it is a step, it is expected to throttle at most 1% of periods. It rises at once. It falls only after the container has run for a day at this limit or a higher limit, and that limit was enough. Absent if unknown. See https://github.com/kernel-gossip/kernel-gossip/blob/main/docs/recommended-limit.md for details.")
-	step := m.perContainer(result, "cpu_recommended_limit_is_step",
+	step := m.perContainer(resultGauge, "cpu_recommended_limit_is_step",
 		"1 while cpu_recommended_limit_cores is only an intermediate step, because heavy throttling hides the real demand. Absent otherwise.")
-	byPhase := m.perContainer(result, "cpu_recommended_limit_by_phase_cores",
+	byPhase := m.perContainer(resultGauge, "cpu_recommended_limit_by_phase_cores",
 		"Recommended CPU limit in cores for one phase. Unlike cpu_recommended_limit_cores, it can fall without waiting for a day. phase=startup covers the first five minutes. It is present if the startup needs more CPU than the running phase, or if the startup exceeded its budget and the running phase is not measured yet. phase=running is present only if it differs from cpu_recommended_limit_cores.", "phase")
 	cpus := m.perNode(gauge, "node_cpus",
 		"Largest number of CPUs that a container or service on the node can run on (cpuset).")
 
 	addPhase := func(out *Exposition, c *Subject, n *whatif.Needed, phase string) {
-		d := distribution{
-			first:  whatif.Lowest,
-			schema: whatif.Schema,
-			counts: out.counts.take(max(1, len(n.Periods))),
-			all:    bounds{from: -6, to: 6, step: 1}, // 16m to 64 cores
-		}
-
-		for i, periods := range n.Periods {
-			d.counts[i] = uint64(periods + 1e-6) // the epsilon corrects floating-point errors
-			// The exact values are not kept, so the sum is estimated from each bucket's geometric midpoint.
-			bucketMidpoint := math.Exp2(whatif.Lowest + (float64(i)-0.5)/(1<<whatif.Schema))
-			d.sum += float64(d.counts[i]) * bucketMidpoint
-		}
-
 		workload := cmp.Or(c.Workload, &pods.Workload{})
-		out.addHistogram(c, needed, d, workload.Name, workload.Kind, phase)
+		out.addHistogram(c, needed, neededCoresDistribution(out, n), workload.Name, workload.Kind, phase)
 		if phase != backlog {
-			out.addFor(c, untold, math.Floor(n.Untold+1e-6), workload.Name, workload.Kind, phase)
+			out.addFor(c, unknownDemand, math.Floor(n.Untold+1e-6), workload.Name, workload.Kind, phase)
 		}
 	}
 
@@ -83,4 +69,24 @@ func newLimit(m *families) update {
 			}
 		}
 	}
+}
+
+// neededCoresDistribution converts the model's histogram of the cores that each period needed. The model's
+// counts are floats, and are rounded down.
+func neededCoresDistribution(out *Exposition, n *whatif.Needed) distribution {
+	d := distribution{
+		minExponent:       whatif.Lowest,
+		schema:            whatif.Schema,
+		counts:            out.counts.take(max(1, len(n.Periods))),
+		classicOnlyBounds: bounds{from: -6, to: 6, step: 1}, // 16m to 64 cores
+	}
+
+	for i, periods := range n.Periods {
+		d.counts[i] = uint64(periods + 1e-6) // the epsilon corrects floating-point errors
+		// The exact values are not kept, so the sum is estimated from each bucket's geometric midpoint.
+		bucketMidpoint := math.Exp2(whatif.Lowest + (float64(i)-0.5)/(1<<whatif.Schema))
+		d.sum += float64(d.counts[i]) * bucketMidpoint
+	}
+
+	return d
 }

@@ -51,7 +51,7 @@ func detailMetrics() []string {
 }
 
 // leanMetrics returns the metrics about containers that the lean profile keeps. The CPU rules, the
-// workload rules and the operator's queries read these metrics. A harmed server also keeps its request counters.
+// workload rules and the operator's queries read these metrics.
 func leanMetrics() []string {
 	return []string{
 		"container_info",
@@ -81,7 +81,7 @@ func (r registration) newCollectorFor(p profile, m *families) update {
 		case f.ofContainers && p.omitsMetric(name):
 			f.keeps = func(*Subject, float64, []string) bool { return false }
 		case name == "memory_events_total":
-			f.keeps = isLimitHit
+			f.keeps = keepsMemoryEvent
 		case name == "pressure_seconds_total":
 			// The labels are resource and kind.
 			f.keeps = func(_ *Subject, _ float64, labels []string) bool { return labels[0] == "memory" && labels[1] == "some" }
@@ -100,15 +100,16 @@ func (r registration) newCollectorFor(p profile, m *families) update {
 	}
 }
 
-// isLimitHit selects the memory event series that show a lack of memory. The rules use the largest
-// count, so one series with the value 0 is enough to show that memory was never short.
-func isLimitHit(c *Subject, count float64, labels []string) bool {
+// keepsMemoryEvent selects the series of memory_events_total that the smaller profiles keep. The Prometheus rules
+// need only the events that show a lack of memory.
+func keepsMemoryEvent(c *Subject, count float64, labels []string) bool {
 	switch event := labels[0]; event {
 	case cgroup.EventMax.String(), cgroup.EventFailcnt.String():
-		return true
+		return true // even a 0, which shows that the limit was never reached
 	case cgroup.EventOOMKill.String():
-		// Without the probe, the rules need the 0 to see the first kill as an increase.
-		return count > 0 || c.Memory.OOM == nil
+		// Without the BPF probe, the rules need the 0 to see the first kill as an increase.
+		oomProbeAttached := c.Memory.OOM != nil
+		return count > 0 || !oomProbeAttached
 	case cgroup.EventHigh.String():
 		return false
 	}

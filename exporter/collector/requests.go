@@ -52,12 +52,12 @@ func newRequests(m *families) update {
 			}
 
 			d := distribution{
-				sum:    c.Requests.Slower(0).Duration.Seconds(),
-				first:  bpf.RequestMinExp,
-				schema: bpf.RequestSchema,
-				counts: out.counts.take(bpf.RequestBuckets),
-				few:    bounds{from: minThanExponent, to: maxThanExponent, step: 2},
-				all:    bounds{from: -10, to: 5, step: 1}, // 1 ms to 32 s
+				sum:               c.Requests.Slower(0).Duration.Seconds(),
+				minExponent:       bpf.RequestMinExp,
+				schema:            bpf.RequestSchema,
+				counts:            out.counts.take(bpf.RequestBuckets),
+				fallbackBounds:    bounds{from: minThanExponent, to: maxThanExponent, step: 2},
+				classicOnlyBounds: bounds{from: -10, to: 5, step: 1}, // 1 ms to 32 s
 			}
 			for i, b := range c.Requests.Buckets {
 				d.counts[i] = b.Count
@@ -74,7 +74,7 @@ func newRequests(m *families) update {
 			addSlowerThan("0", c.Requests.Slower(0))
 			for exp := minThanExponent; exp <= maxThanExponent; exp++ {
 				than := math.Ldexp(1, exp)
-				firstSlowerBucket := (exp-bpf.RequestMinExp)<<bpf.RequestSchema + 1
+				firstSlowerBucket := d.bucketEndingAt(exp) + 1
 				addSlowerThan(strconv.FormatFloat(than, 'g', -1, 64), c.Requests.Slower(firstSlowerBucket))
 			}
 

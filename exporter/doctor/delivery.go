@@ -28,11 +28,11 @@ const (
 
 	// responseTimeout is how long the exporter and the operator may take to respond.
 	responseTimeout = 20 * time.Second
-	// scrapeAge is the longest time without a scrape that still passes the check.
-	scrapeAge = 5 * time.Minute
-	// reportedAge is how long a new exporter may take to obtain the CPU usage that the kubelet
+	// maxScrapeAge is the longest time without a scrape that still passes the check.
+	maxScrapeAge = 5 * time.Minute
+	// reportedUsageWarmup is how long a new exporter may take to obtain the CPU usage that the kubelet
 	// reports.
-	reportedAge = time.Minute
+	reportedUsageWarmup = time.Minute
 
 	// alertNames extracts the names of our alerts from a response of Prometheus's rules API.
 	alertNames = " | grep -o 'KernelGossip[A-Za-z]*' | sort -u"
@@ -143,11 +143,11 @@ func (c Config) examineOperator(ctx context.Context) []finding {
 	return []finding{f, examinePrometheus(ctx, sender)}
 }
 
-// families holds the metrics of a running exporter, by name.
-type families map[string]*dto.MetricFamily
+// exporterMetrics holds the metrics of a running exporter, by name.
+type exporterMetrics map[string]*dto.MetricFamily
 
 // fetchMetrics reads the metrics of the exporter that listens on this machine.
-func (c Config) fetchMetrics(ctx context.Context) (families, error) {
+func (c Config) fetchMetrics(ctx context.Context) (exporterMetrics, error) {
 	host, port, err := net.SplitHostPort(c.Address)
 	if err != nil {
 		return nil, fmt.Errorf("--web.listen-address=%s: doctor supports only addresses of the form HOST:PORT", c.Address)
@@ -187,14 +187,14 @@ func (c Config) fetchMetrics(ctx context.Context) (families, error) {
 }
 
 // sumSamples adds up the samples of a counter or gauge. An optional label name and value select the samples.
-func (f families) sumSamples(name string, label ...string) float64 {
+func (f exporterMetrics) sumSamples(name string, label ...string) float64 {
 	sum, _ := f.findSamples(name, label...)
 	return sum
 }
 
-// findSamples adds up the samples of a metric, and reports whether there are any. label is either empty, or
-// the name and the value of a label that the samples must have.
-func (f families) findSamples(name string, label ...string) (sum float64, found bool) {
+// findSamples adds up the samples of a metric, and reports whether there are any. For example,
+// findSamples("x", "result", "ok") is sum(x{result="ok"}). The label name and value are optional.
+func (f exporterMetrics) findSamples(name string, label ...string) (sum float64, found bool) {
 	isSelected := func(l *dto.LabelPair) bool { return l.GetName() == label[0] && l.GetValue() == label[1] }
 
 	for _, m := range f[name].GetMetric() {
@@ -209,7 +209,7 @@ func (f families) findSamples(name string, label ...string) (sum float64, found 
 }
 
 // ageOf returns the age of a timestamp metric, or 0 if the metric is absent.
-func (f families) ageOf(name string, now time.Time) time.Duration {
+func (f exporterMetrics) ageOf(name string, now time.Time) time.Duration {
 	unixSeconds := f.sumSamples(name)
 	if unixSeconds == 0 {
 		return 0
@@ -221,14 +221,15 @@ func (f families) ageOf(name string, now time.Time) time.Duration {
 
 const processStart = "process_start_time_seconds"
 
-func (f families) judgeScrapes(now time.Time) finding {
+// judgeScrapes checks that Prometheus has scraped the running exporter recently.
+func (f exporterMetrics) judgeScrapes(now time.Time) finding {
 	result := finding{What: "scrapes"}
 	switch uptime := f.ageOf(processStart, now); {
 	case f[LastScrape] != nil:
 		age := f.ageOf(LastScrape, now)
-		result.OK = age < scrapeAge
+		result.OK = age < maxScrapeAge
 		result.How = fmt.Sprintf("the last scrape was %s ago", age)
-	case uptime < scrapeAge:
+	case uptime < maxScrapeAge:
 		result.Untried = true
 		result.How = fmt.Sprintf("none yet; the exporter started %s ago", uptime)
 	default:
@@ -244,7 +245,8 @@ func (f families) judgeScrapes(now time.Time) finding {
 	return result
 }
 
-func (f families) judgeReportedUsage(now time.Time) finding {
+// judgeReportedUsage checks that the running exporter knows the CPU usage that kubectl top would show.
+func (f exporterMetrics) judgeReportedUsage(now time.Time) finding {
 	result := finding{What: "reported CPU use"}
 	containers := len(f["kernel_gossip_cpu_reported_cores"].GetMetric())
 	switch uptime := f.ageOf(processStart, now); {
@@ -254,7 +256,7 @@ func (f families) judgeReportedUsage(now time.Time) finding {
 	case f["kernel_gossip_cpu_usage_seconds_total"] == nil:
 		result.Untried = true
 		result.How = "the exporter has found no container or service"
-	case uptime < reportedAge:
+	case uptime < reportedUsageWarmup:
 		result.Untried = true
 		result.How = fmt.Sprintf("none yet; the exporter started %s ago", uptime)
 	default:
@@ -266,7 +268,8 @@ func (f families) judgeReportedUsage(now time.Time) finding {
 	return result
 }
 
-func (f families) judgeEvents() finding {
+// judgeEvents checks that the running exporter's events reach the operator.
+func (f exporterMetrics) judgeEvents() finding {
 	const prefix = "kernel_gossip_whisper_"
 	result := finding{What: "events"}
 	if f[prefix+"queue_length"] == nil {
@@ -282,7 +285,8 @@ func (f families) judgeEvents() finding {
 	result.How = fmt.Sprintf("%.0f accepted, %.0f queued and %.0f dropped since the exporter started", accepted, waiting, dropped)
 
 	// Queued events are normal unless requests fail as well.
-	result.OK = dropped == 0 && (waiting == 0 || failed == 0)
+	queueStuck := waiting != 0 && failed != 0
+	result.OK = dropped == 0 && !queueStuck
 	if !result.OK {
 		result.Lost = "KernelWhispers and PodBirthCertificates for these events"
 		result.Fix = "Look for the operator's response in the exporter's log. Status 401 or 403 means that the token is invalid or lacks permissions. Status 429 means that the operator has reached --whisper.max."

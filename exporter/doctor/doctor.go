@@ -128,7 +128,7 @@ func (c Config) examineCgroups() []finding {
 	enabled, _ := os.ReadFile(filepath.Join(mounts.CPU, "cgroup.subtree_control"))
 	cpuControllerDisabled := mounts.Version == 2 && !slices.Contains(strings.Fields(string(enabled)), "cpu")
 	for _, check := range cgroupChecks(tree) {
-		n := count(check.has)
+		n := count(check.isAvailable)
 		f := finding{What: check.what, OK: n > 0, How: fmt.Sprintf("for %d of %d cgroups", n, len(groups))}
 		switch {
 		case len(groups) == 0:
@@ -163,7 +163,7 @@ func (c Config) examineCgroups() []finding {
 // cgroupCheck checks that one kind of counter can be read from the cgroups.
 type cgroupCheck struct {
 	what               string
-	has                func(cgroup.Group) bool
+	isAvailable        func(cgroup.Group) bool
 	lost, fix          string
 	needsFeature       string // the optional kernel feature whose absence is only a note
 	needsCPUController bool
@@ -173,7 +173,7 @@ func cgroupChecks(tree *cgroup.Tree) []cgroupCheck {
 	return []cgroupCheck{
 		{
 			what: "CPU usage",
-			has: func(g cgroup.Group) bool {
+			isAvailable: func(g cgroup.Group) bool {
 				stat, err := tree.CPU(g)
 				return err == nil && stat.HasUsage
 			},
@@ -182,7 +182,7 @@ func cgroupChecks(tree *cgroup.Tree) []cgroupCheck {
 		},
 		{
 			what: "throttle counters",
-			has: func(g cgroup.Group) bool {
+			isAvailable: func(g cgroup.Group) bool {
 				stat, err := tree.CPU(g)
 				return err == nil && stat.HasBandwidth
 			},
@@ -192,7 +192,7 @@ func cgroupChecks(tree *cgroup.Tree) []cgroupCheck {
 		},
 		{
 			what: "throttling by an ancestor",
-			has: func(g cgroup.Group) bool {
+			isAvailable: func(g cgroup.Group) bool {
 				stat, err := tree.CPU(g)
 				return err == nil && stat.Hierarchical
 			},
@@ -202,7 +202,7 @@ func cgroupChecks(tree *cgroup.Tree) []cgroupCheck {
 		},
 		{
 			what: "memory",
-			has: func(g cgroup.Group) bool {
+			isAvailable: func(g cgroup.Group) bool {
 				_, ok, err := tree.Memory(g)
 				return err == nil && ok
 			},
@@ -211,7 +211,7 @@ func cgroupChecks(tree *cgroup.Tree) []cgroupCheck {
 		},
 		{
 			what: "pressure",
-			has: func(g cgroup.Group) bool {
+			isAvailable: func(g cgroup.Group) bool {
 				pressure, err := tree.Pressure(g)
 				return err == nil && pressure.Memory.HasSome
 			},

@@ -184,7 +184,7 @@ func TestJudgeProbe(t *testing.T) {
 		require.NoError(t, err, name)
 
 		var out strings.Builder
-		require.NoError(t, printFindings(&out, []finding{families(running).judgeProbe(c.status)}))
+		require.NoError(t, printFindings(&out, []finding{exporterMetrics(running).judgeProbe(c.status)}))
 		assert.Regexp(t, "(?s)"+c.want, out.String(), name)
 	}
 }

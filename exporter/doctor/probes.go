@@ -21,41 +21,41 @@ const (
 // examineProbes attaches a temporary copy of the probes and returns a result for each. The copy has small
 // maps, because doctor usually shares the exporter's memory limit.
 func (c Config) examineProbes(ctx context.Context) []finding {
-	probes, err := c.Probes()
+	exporterConfig, err := c.Probes()
 	if err != nil {
 		return []finding{{What: "probes", How: err.Error(), Lost: "all metrics from probes", Fix: "Mount the host's /sys."}}
 	}
-	running, _ := c.fetchMetrics(ctx) // examineDelivery reports the error
+	runningMetrics, _ := c.fetchMetrics(ctx) // examineDelivery reports the error
 
-	small := probes
-	small.MaxGroups = min(probes.MaxGroups, maxGroups)
-	small.MaxConnections = min(probes.MaxConnections, maxConnections)
-	small.Log = slog.New(slog.DiscardHandler) // the results already contain the reason for each failure
-	tracer := bpf.Open(ctx, small)
+	trialConfig := exporterConfig
+	trialConfig.MaxGroups = min(exporterConfig.MaxGroups, maxGroups)
+	trialConfig.MaxConnections = min(exporterConfig.MaxConnections, maxConnections)
+	trialConfig.Log = slog.New(slog.DiscardHandler) // the results already contain the reason for each failure
+	tracer := bpf.Open(ctx, trialConfig)
 	defer tracer.Close()
 
 	var findings []finding
 	for _, s := range tracer.Status() {
-		if s.Probe == bpf.ProbeNetwork && small.MaxConnections < probes.MaxConnections {
-			s.Overhead = "" // the exporter's larger map may have room
+		if s.Probe == bpf.ProbeNetwork && trialConfig.MaxConnections < exporterConfig.MaxConnections {
+			s.Overhead = "" // the trial's small connection map may be full although the exporter's map is not
 		}
-		findings = append(findings, running.judgeProbe(s))
+		findings = append(findings, runningMetrics.judgeProbe(s))
 	}
 	return append(findings, examineRuns(ctx, tracer))
 }
 
 // judgeProbe returns the result for a probe that doctor has tried. It also reports the problems that only
 // the running exporter has, whose maps are larger and have been in use for longer.
-func (f families) judgeProbe(s bpf.Status) finding {
+func (f exporterMetrics) judgeProbe(trial bpf.Status) finding {
 	const prefix = "kernel_gossip_exporter_probe_"
 
-	if s.Overhead == "" && f.sumSamples(prefix+"costly", "probe", string(s.Probe)) > 0 {
-		s.Overhead = "the running exporter has fallen back to a mode that costs more CPU time"
+	if trial.Overhead == "" && f.sumSamples(prefix+"costly", "probe", string(trial.Probe)) > 0 {
+		trial.Overhead = "the running exporter has fallen back to a mode that costs more CPU time"
 	}
-	result := probeFinding(s)
+	result := probeFinding(trial)
 
-	attached, enabled := f.findSamples(prefix+"attached", "probe", string(s.Probe))
-	if s.Attached && enabled && attached == 0 {
+	attachedGauge, enabledInExporter := f.findSamples(prefix+"attached", "probe", string(trial.Probe))
+	if trial.Attached && enabledInExporter && attachedGauge == 0 {
 		return finding{
 			What: result.What,
 			How:  "works here, but the running exporter could not attach it",
@@ -66,6 +66,8 @@ func (f families) judgeProbe(s bpf.Status) finding {
 	return result
 }
 
+// probeFinding converts a BPF probe's status to a check result. A probe that the kernel does not support
+// passes with a note, and a probe in a costly fallback mode passes with a warning.
 func probeFinding(s bpf.Status) finding {
 	f := finding{What: "probe " + string(s.Probe), OK: s.Attached || s.Unsupported, How: s.Mode, Lost: s.Lost}
 	switch {

@@ -33,13 +33,14 @@ func drawChart(points []point, limit *float64) chart {
 		c.Top = *limit
 	}
 
+	// c.Top is the top of the y axis, in cores. It must cover the limit and both lines.
 	var throttledSeconds int
 	for _, p := range points {
-		c.Top = max(c.Top, zeroIfNaN(p.used), zeroIfNaN(p.reported))
-		if !math.IsNaN(p.used) && (c.Peak == nil || p.used > *c.Peak) {
-			c.Peak = &p.used
+		c.Top = max(c.Top, zeroIfNaN(p.usedCores), zeroIfNaN(p.reportedCores))
+		if !math.IsNaN(p.usedCores) && (c.Peak == nil || p.usedCores > *c.Peak) {
+			c.Peak = &p.usedCores
 		}
-		if p.throttled > 0 {
+		if p.throttledShare > 0 {
 			throttledSeconds++
 		}
 	}
@@ -50,16 +51,16 @@ func drawChart(points []point, limit *float64) chart {
 
 	// In SVG, y grows downward. x is the center of a point's slot.
 	y := func(cores float64) float64 { return chartHeight * (1 - cores/c.Top) }
-	step := chartWidth / trailLength
-	x := func(i int) float64 { return chartWidth - step*float64(len(points)-i) + step/2 }
+	slotWidth := chartWidth / trailLength
+	x := func(i int) float64 { return chartWidth - slotWidth*float64(len(points)-i) + slotWidth/2 }
 
-	c.Used, c.Area = drawLine(points, x, func(p point) float64 { return y(p.used) })
-	c.Reported, _ = drawLine(points, x, func(p point) float64 { return y(p.reported) })
+	c.Used, c.Area = drawLine(points, x, func(p point) float64 { return y(p.usedCores) })
+	c.Reported, _ = drawLine(points, x, func(p point) float64 { return y(p.reportedCores) })
 
 	var bars strings.Builder
 	for i, p := range points {
-		if p.throttled > 0 {
-			drawBar(&bars, x(i)-step/2, x(i)+step/2, p.throttled)
+		if p.throttledShare > 0 {
+			drawBar(&bars, x(i)-slotWidth/2, x(i)+slotWidth/2, p.throttledShare)
 		}
 	}
 	c.Throttled = bars.String()
@@ -86,9 +87,9 @@ func drawBar(path *strings.Builder, left, right, share float64) {
 // is the same path, closed along the bottom edge.
 func drawLine(points []point, x func(int) float64, y func(point) float64) (path, area string) {
 	var linePath, areaPath strings.Builder
-	segmentStart := -1
+	segmentStart := -1 // index of the first point since the last gap; -1 within a gap
 	endSegment := func(i int) {
-		if segmentStart >= 0 {
+		if segmentStart >= 0 { // go down to the bottom edge, back to the start, and close the area
 			fmt.Fprintf(&areaPath, "L%.1f %.1fL%.1f %.1fZ", x(i-1), chartHeight, x(segmentStart), chartHeight)
 		}
 		segmentStart = -1

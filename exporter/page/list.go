@@ -68,6 +68,8 @@ type heading struct {
 	Sort string // aria-sort's value; empty if the table is sorted by another column
 }
 
+// columnHeadings returns the table's headings, each with a link that sorts by its column. The link of the
+// current sort column reverses the order.
 func (q query) columnHeadings() []heading {
 	var out []heading
 	for _, c := range rank.Columns() {
@@ -127,6 +129,8 @@ func (p *Page) buildCommonView(snap *sampler.Snapshot) common {
 	return c
 }
 
+// buildListView returns the data of the list page: the table of containers, and the worst cases of hidden
+// throttling (Named), which are shown above the table.
 func (p *Page) buildListView(q query) listView {
 	snap := p.snapshotOf(q.namespace)
 	v := listView{common: p.buildCommonView(snap), Headings: q.columnHeadings()}
@@ -152,8 +156,9 @@ func (p *Page) buildListView(q query) listView {
 	v.Total = len(v.Rows)
 	if v.Total > maxRows && !q.all {
 		v.Rows = v.Rows[:maxRows]
-		q.all = true
-		v.More = q.url()
+		showAll := q
+		showAll.all = true
+		v.More = showAll.url()
 	}
 
 	return v

@@ -352,9 +352,9 @@ func TestTrail(t *testing.T) {
 	}
 	points := tr.pointsOf(1)
 	require.Len(t, points, trailLength)
-	assert.InDelta(t, 0.48, points[0].used, 1e-9)
-	assert.InDelta(t, 0.9, points[0].throttled, 1e-9)
-	assert.InDelta(t, 0.24, points[0].reported, 1e-9)
+	assert.InDelta(t, 0.48, points[0].usedCores, 1e-9)
+	assert.InDelta(t, 0.9, points[0].throttledShare, 1e-9)
+	assert.InDelta(t, 0.24, points[0].reportedCores, 1e-9)
 	assert.Empty(t, tr.pointsOf(3), "never read")
 	assert.Empty(t, tr.pointsOf(4), "gone")
 
@@ -365,7 +365,7 @@ func TestTrail(t *testing.T) {
 	// The cgroup is recreated, so its counters restart.
 	tr.observe(sample(1))
 	last := tr.pointsOf(1)[trailLength-1]
-	assert.True(t, math.IsNaN(last.used), "not measured")
+	assert.True(t, math.IsNaN(last.usedCores), "not measured")
 	c = drawChart(tr.pointsOf(1), nil)
 	assert.Equal(t, 1, strings.Count(c.Used, "M"), "the line ends before the gap")
 	assert.NotContains(t, c.Used+c.Area+c.Throttled+c.Reported, "NaN")

@@ -15,9 +15,9 @@ const trailLength = 60
 
 // point holds a container's values between two samples. NaN means "not measured".
 type point struct {
-	used      float64 // cores
-	throttled float64 // share of periods that were throttled, 0 to 1
-	reported  float64 // cores, as reported at that time
+	usedCores      float64
+	throttledShare float64 // share of periods that were throttled, 0 to 1
+	reportedCores  float64 // cores, as reported at that time
 }
 
 // trail holds the last minute of every live container. The sampler calls observe; the other
@@ -71,20 +71,21 @@ func (t *trail) observe(snap *sampler.Snapshot) {
 	t.changed = make(chan struct{})
 }
 
+// pointBetween computes a chart's point from two readings of cpu.stat. A value that can't be computed is NaN.
 func pointBetween(before, after cgroup.CPUStat, c *sampler.Container) point {
-	p := point{used: math.NaN(), throttled: math.NaN(), reported: math.NaN()}
+	p := point{usedCores: math.NaN(), throttledShare: math.NaN(), reportedCores: math.NaN()}
 	if len(c.Reported) > 0 {
-		p.reported = c.Reported[0].Cores
+		p.reportedCores = c.Reported[0].Cores
 	}
 
 	seconds := after.At.Sub(before.At).Seconds()
 
 	// A counter that decreased belongs to a new cgroup.
 	if seconds > 0 && before.HasUsage && after.HasUsage && after.Usage >= before.Usage {
-		p.used = (after.Usage - before.Usage).Seconds() / seconds
+		p.usedCores = (after.Usage - before.Usage).Seconds() / seconds
 	}
 	if before.HasBandwidth && after.HasBandwidth && after.Periods > before.Periods && after.Throttled >= before.Throttled {
-		p.throttled = float64(after.Throttled-before.Throttled) / float64(after.Periods-before.Periods)
+		p.throttledShare = float64(after.Throttled-before.Throttled) / float64(after.Periods-before.Periods)
 	}
 
 	return p

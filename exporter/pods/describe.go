@@ -68,37 +68,37 @@ func describePod(p *corev1.Pod) Container {
 // describeContainers returns an entry for each container ID in the pod's status. The status lists
 // both the current container and the container that ran before the last restart. A container
 // without an ID has no entry yet.
-func describeContainers(p *corev1.Pod, pod Container) []Container {
+func describeContainers(p *corev1.Pod, podEntry Container) []Container {
 	type declared struct {
 		corev1.Container
 		sidecar bool
 	}
 
-	spec := make(map[string]declared, len(p.Spec.Containers)+len(p.Spec.InitContainers))
+	specByName := make(map[string]declared, len(p.Spec.Containers)+len(p.Spec.InitContainers))
 	for _, c := range p.Spec.InitContainers {
 		keepsRunning := c.RestartPolicy != nil && *c.RestartPolicy == corev1.ContainerRestartPolicyAlways
-		spec[c.Name] = declared{Container: c, sidecar: keepsRunning}
+		specByName[c.Name] = declared{Container: c, sidecar: keepsRunning}
 	}
 	for _, c := range p.Spec.Containers {
-		spec[c.Name] = declared{Container: c}
+		specByName[c.Name] = declared{Container: c}
 	}
 
 	var containers []Container
-	add := func(name, id string, started time.Time) (added bool) {
+	addIfHasID := func(name, id string, started time.Time) (added bool) {
 		id = bareID(id)
 		if id == "" {
 			return false
 		}
 
-		c := pod
+		c := podEntry
 		c.Running = false // only the entry of a pod uses this field
 		c.Started = started
 		c.Container = name
 		c.ContainerID = id
 		c.ProbesPerSecond = probesPerSecond(p, name)
-		c.CPULimitCores = cpuCores(spec[name].Resources.Limits)
-		c.CPURequestCores = cpuCores(spec[name].Resources.Requests)
-		c.Sidecar = spec[name].sidecar
+		c.CPULimitCores = cpuCores(specByName[name].Resources.Limits)
+		c.CPURequestCores = cpuCores(specByName[name].Resources.Requests)
+		c.Sidecar = specByName[name].sidecar
 		containers = append(containers, c)
 		return true
 	}
@@ -107,15 +107,16 @@ func describeContainers(p *corev1.Pod, pod Container) []Container {
 		p.Status.InitContainerStatuses, p.Status.ContainerStatuses, p.Status.EphemeralContainerStatuses,
 	} {
 		for _, status := range list {
-			for _, t := range []*corev1.ContainerStateTerminated{status.LastTerminationState.Terminated, status.State.Terminated} {
-				if t != nil {
-					add(status.Name, t.ContainerID, t.StartedAt.Time)
+			for _, terminated := range []*corev1.ContainerStateTerminated{status.LastTerminationState.Terminated, status.State.Terminated} {
+				if terminated != nil {
+					addIfHasID(status.Name, terminated.ContainerID, terminated.StartedAt.Time)
 				}
 			}
 
 			running := ptr.Deref(status.State.Running, corev1.ContainerStateRunning{})
-			if add(status.Name, status.ContainerID, running.StartedAt.Time) {
-				containerSpec := spec[status.Name].Container
+			if addIfHasID(status.Name, status.ContainerID, running.StartedAt.Time) {
+				// Only the current container, which was just appended, gets these fields.
+				containerSpec := specByName[status.Name].Container
 				current := &containers[len(containers)-1]
 				current.Restart = restartOf(p, &containerSpec, &status)
 				current.Lifecycle = lifecycleOf(&containerSpec, &status)

@@ -23,14 +23,14 @@ import (
 )
 
 const (
-	// keepGone is how long a container ID or pod UID can still be looked up after its deletion from
+	// keepDeleted is how long a container ID or pod UID can still be looked up after its deletion from
 	// the API server. This delay is needed because the cgroup outlives the API object, so the
 	// cgroup's last sample arrives later.
-	keepGone = 5 * time.Minute
+	keepDeleted = 5 * time.Minute
 	// sweepEvery is the interval between removals of expired entries.
 	sweepEvery = time.Minute
-	// repeatError is the minimum interval between logs of the same watch error.
-	repeatError = 5 * time.Minute
+	// errorLogInterval is the minimum interval between logs of the same watch error.
+	errorLogInterval = 5 * time.Minute
 )
 
 // Informer is an Index of the pods bound to one node. It watches the API server for the pods of
@@ -47,14 +47,14 @@ type Informer struct {
 	entries map[string]entry
 
 	// Only the informer's goroutine uses these fields.
-	lastErr  string
-	loggedAt time.Time
+	lastErrReason string
+	loggedAt      time.Time
 }
 
 type entry struct {
 	Container
-	birth Birth     // set for pods
-	gone  time.Time // time of deletion; zero while the API server has the object
+	birth     Birth     // set for pods
+	deletedAt time.Time // time of deletion; zero while the API server has the object
 }
 
 var _ Index = (*Informer)(nil)
@@ -165,7 +165,7 @@ func (i *Informer) Namespaces() []string {
 
 	namespaces := sets.New[string]()
 	for _, e := range i.entries {
-		if e.gone.IsZero() {
+		if e.deletedAt.IsZero() {
 			namespaces.Insert(e.Namespace)
 		}
 	}
@@ -188,10 +188,11 @@ func (i *Informer) handleUpdate(old, obj any) {
 		i.markDeleted(string(oldPod.UID))
 	}
 
-	// Mark all of the pod's entries, and then overwrite the current ones. Only earlier containers expire.
+	// Containers that the pod no longer lists must expire. So mark all of its entries as deleted, and then
+	// replace the entries that still exist.
 	i.markDeleted(pod.podEntry.PodUID)
 	i.entries[pod.podEntry.PodUID] = pod.podEntry
-	if pod.staticHash != "" {
+	if pod.staticHash != "" { // the cgroup path of a static pod has this hash instead of the UID
 		i.entries[staticKey(pod.staticHash)] = pod.podEntry
 	}
 
@@ -211,12 +212,12 @@ func (i *Informer) handleDelete(obj any) {
 	}
 }
 
-// markDeleted marks all entries of the pod as deleted. They expire after keepGone.
+// markDeleted marks all entries of the pod as deleted. They expire after keepDeleted.
 func (i *Informer) markDeleted(uid string) {
 	now := time.Now()
 	for key, e := range i.entries {
-		if e.PodUID == uid && e.gone.IsZero() {
-			e.gone = now
+		if e.PodUID == uid && e.deletedAt.IsZero() {
+			e.deletedAt = now
 			i.entries[key] = e
 		}
 	}
@@ -225,12 +226,12 @@ func (i *Informer) markDeleted(uid string) {
 func (i *Informer) dropExpired() {
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	cutoff := time.Now().Add(-keepGone)
-	maps.DeleteFunc(i.entries, func(_ string, e entry) bool { return !e.gone.IsZero() && e.gone.Before(cutoff) })
+	cutoff := time.Now().Add(-keepDeleted)
+	maps.DeleteFunc(i.entries, func(_ string, e entry) bool { return !e.deletedAt.IsZero() && e.deletedAt.Before(cutoff) })
 }
 
 // logWatchError logs a watch failure with its fix. If the same kind of failure repeats, it is logged once per
-// repeatError. The informer retries by itself, and an expired watch is routine.
+// errorLogInterval. The informer retries by itself, and an expired watch is routine.
 func (i *Informer) logWatchError(_ context.Context, _ *cache.Reflector, err error) {
 	if err == nil || errors.Is(err, context.Canceled) || apierrors.IsResourceExpired(err) || apierrors.IsGone(err) {
 		return
@@ -246,11 +247,11 @@ func (i *Informer) logWatchError(_ context.Context, _ *cache.Reflector, err erro
 	}
 
 	now := time.Now()
-	if kind == i.lastErr && now.Sub(i.loggedAt) < repeatError {
+	if kind == i.lastErrReason && now.Sub(i.loggedAt) < errorLogInterval {
 		return
 	}
 
-	i.lastErr = kind
+	i.lastErrReason = kind
 	i.loggedAt = now
 	i.log.Error(message, "err", err)
 }

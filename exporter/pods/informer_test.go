@@ -186,10 +186,10 @@ func TestLifeOfAPod(t *testing.T) {
 			b.update(t, pod("web", "uid-1", s))
 		}
 		restart('a', 'b')
-		time.Sleep(2 * keepGone)
+		time.Sleep(2 * keepDeleted)
 		assert.NotNil(t, container('a'), "the status still names the last one")
 		restart('b', 'c')
-		time.Sleep(keepGone - time.Second)
+		time.Sleep(keepDeleted - time.Second)
 		assert.NotNil(t, container('a'), "the informer keeps a container that the API server has dropped")
 		time.Sleep(sweepEvery + 2*time.Second)
 		assert.Nil(t, container('a'))
@@ -197,7 +197,7 @@ func TestLifeOfAPod(t *testing.T) {
 
 		b.update(t, pod("web", "uid-2", running(id('d')))) // the pod was recreated, and the watch missed the deletion
 		assert.Equal(t, "uid-1", container('c').PodUID)
-		time.Sleep(keepGone + sweepEvery)
+		time.Sleep(keepDeleted + sweepEvery)
 		assert.Nil(t, container('c'))
 		assert.Equal(t, "uid-2", container('d').PodUID)
 
@@ -206,7 +206,7 @@ func TestLifeOfAPod(t *testing.T) {
 		assert.Empty(t, b.Namespaces())
 		assert.NotNil(t, container('d'), "its cgroup may still be there")
 		assert.NotNil(t, found(b.ByPodUID("uid-2")))
-		time.Sleep(keepGone + sweepEvery)
+		time.Sleep(keepDeleted + sweepEvery)
 		synctest.Wait()
 		assert.Empty(t, b.entries)
 	})
@@ -292,5 +292,5 @@ func TestKeep(t *testing.T) {
 
 	b := newBed(t, bigPod())
 	b.handleDelete(cache.DeletedFinalStateUnknown{Key: "shop/web", Obj: kept})
-	assert.False(t, b.entries["uid-web"].gone.IsZero())
+	assert.False(t, b.entries["uid-web"].deletedAt.IsZero())
 }

@@ -91,11 +91,12 @@ func probeOf(p *corev1.Probe, podGraceSeconds int64) *Probe {
 
 func fromSeconds[T int32 | int64](n T) time.Duration { return time.Duration(n) * time.Second }
 
-// lifecycleOf returns the state that determines why the kubelet might kill the container.
+// lifecycleOf returns whether the startup probe has passed, and a fingerprint of the spec (Definition). The
+// fingerprint tells a restart after a spec change from a probe failure, so it is empty without probes.
 func lifecycleOf(c *corev1.Container, s *corev1.ContainerStatus) Lifecycle {
 	l := Lifecycle{StartupPassed: c.StartupProbe != nil && ptr.Deref(s.Started, false)}
 	if c.LivenessProbe == nil && c.StartupProbe == nil {
-		return l // Definition only serves to rule out a probe failure, so it is not needed here
+		return l
 	}
 
 	// The kubelet restarts the container if one of these parts changes.

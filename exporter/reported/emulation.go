@@ -44,11 +44,11 @@ func (p point) step() int64 { return p.at.UnixNano() / int64(Resolution) }
 // NewEmulation returns an empty Emulation.
 func NewEmulation() *Emulation { return &Emulation{containers: map[Key]*emulatedContainer{}} }
 
-// Observe adds a reading of a container's cumulative CPU time, taken at the given time. Call it
-// once per sample.
+// Observe adds a reading of a container's cumulative CPU time. Call it once per sample. Like metrics-server,
+// it computes a new usage only once per 15 s step of the wall clock.
 func (e *Emulation) Observe(key Key, at time.Time, cumulative time.Duration) {
-	now := point{at, cumulative}
-	if step := now.step(); step != e.step {
+	reading := point{at, cumulative}
+	if step := reading.step(); step != e.step { // once per step, forget the containers that are gone
 		e.step = step
 		maps.DeleteFunc(e.containers, func(_ Key, container *emulatedContainer) bool {
 			return at.Sub(container.last.at) > emulationKeep
@@ -58,12 +58,12 @@ func (e *Emulation) Observe(key Key, at time.Time, cumulative time.Duration) {
 	container, ok := e.containers[key]
 	if !ok || cumulative < container.last.cpu || at.Before(container.last.at) {
 		// Start over, because the container is new or was restarted, or the clock was set back.
-		e.containers[key] = &emulatedContainer{windowStart: now, last: now}
+		e.containers[key] = &emulatedContainer{windowStart: reading, last: reading}
 		return
 	}
 
-	container.last = now
-	if now.step() == container.windowStart.step() {
+	container.last = reading
+	if reading.step() == container.windowStart.step() {
 		return
 	}
 
@@ -78,10 +78,11 @@ func (e *Emulation) Observe(key Key, at time.Time, cumulative time.Duration) {
 		}
 	}
 
-	container.windowStart = now
+	container.windowStart = reading
 }
 
-// Usage returns the value of the last step.
+// Usage returns the container's mean usage in the last completed window. It returns false before the first
+// window.
 func (e *Emulation) Usage(key Key) (Usage, bool) {
 	container, ok := e.containers[key]
 	if !ok {

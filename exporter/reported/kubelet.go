@@ -25,10 +25,10 @@ const (
 	pollTimeout = 10 * time.Second
 	// maxBody is many times the size of the response for a node with 500 pods (about 1 KiB per
 	// container).
-	maxBody         = 16 << 20
-	kubeletPort     = 10250
-	kubeletPath     = "/metrics/resource"
-	repeatPollError = 5 * time.Minute
+	maxBody          = 16 << 20
+	kubeletPort      = 10250
+	kubeletPath      = "/metrics/resource"
+	errorLogInterval = 5 * time.Minute
 )
 
 // KubeletConfig configures a Kubelet.

@@ -132,7 +132,7 @@ func TestKubeletOverTLSWithARotatedToken(t *testing.T) {
 
 	_, ok = k.Usage(Key{Namespace: "shop", Pod: "other", Container: "app"})
 	assert.False(t, ok)
-	k.lastSuccess = k.lastSuccess.Add(-maxSilence*Resolution - time.Second)
+	k.lastSuccess = k.lastSuccess.Add(-maxMissedPolls*Resolution - time.Second)
 	_, ok = k.Usage(appKey)
 	assert.False(t, ok, "the values are dropped after a minute without a successful poll")
 }

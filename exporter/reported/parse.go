@@ -45,18 +45,18 @@ func parseResource(r io.Reader, requestedAt time.Time) (points map[target]sample
 			return false
 		}
 
-		points[t] = sample{at: at, cpu: v}
+		points[t] = sample{at: at, cpuSeconds: v}
 		return true
 	})
 
 	forEachSeries(metricMemory, func(_ *dto.Metric, t target, v float64) bool {
 		p, known := points[t]
-		duplicate := known && p.memory != nil
+		duplicate := known && p.memoryBytes != nil
 		if duplicate || !isPlausibleBytes(v) {
 			return false
 		}
 
-		p.memory = &v
+		p.memoryBytes = &v
 		if known {
 			points[t] = p
 		}
@@ -67,7 +67,7 @@ func parseResource(r io.Reader, requestedAt time.Time) (points map[target]sample
 	forEachSeries(metricStart, func(_ *dto.Metric, t target, v float64) bool {
 		if p, known := points[t]; known && isPlausibleSeconds(v) && v > 0 {
 			whole, frac := math.Modf(v)
-			p.start = time.Unix(int64(whole), int64(frac*1e9))
+			p.startedAt = time.Unix(int64(whole), int64(frac*1e9))
 			points[t] = p
 		}
 		return isPlausibleSeconds(v)

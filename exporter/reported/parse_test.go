@@ -27,10 +27,10 @@ func TestParseResourceOfARealKubelet(t *testing.T) {
 	assert.Zero(t, bad)
 	require.Len(t, points, 4)
 	got := points[app]
-	assert.InDelta(t, 152.417893, got.cpu, 1e-9)
+	assert.InDelta(t, 152.417893, got.cpuSeconds, 1e-9)
 	assert.Equal(t, int64(1795132800123), got.at.UnixMilli())
-	assert.WithinDuration(t, time.Unix(1795129200, 123456700), got.start, time.Microsecond)
-	assert.InDelta(t, 8812.90441, points[target{"kube-system", "etcd-worker-1", "etcd"}].cpu, 1e-9)
+	assert.WithinDuration(t, time.Unix(1795129200, 123456700), got.startedAt, time.Microsecond)
+	assert.InDelta(t, 8812.90441, points[target{"kube-system", "etcd-worker-1", "etcd"}].cpuSeconds, 1e-9)
 }
 
 func TestParseResource(t *testing.T) {
@@ -43,14 +43,14 @@ func TestParseResource(t *testing.T) {
 		err        string
 	}{
 		{name: "nothing", body: "", want: map[target]sample{}},
-		{name: "no timestamp", body: metricCPU + labels + " 1.5\n", want: map[target]sample{app: {at: requestedAt, cpu: 1.5}}},
+		{name: "no timestamp", body: metricCPU + labels + " 1.5\n", want: map[target]sample{app: {at: requestedAt, cpuSeconds: 1.5}}},
 		{
 			name: "start before CPU",
 			body: metricStart + labels + " 100\n" + metricCPU + labels + " 1.5 200000\n",
-			want: map[target]sample{app: {at: time.UnixMilli(200000), cpu: 1.5, start: time.Unix(100, 0)}},
+			want: map[target]sample{app: {at: time.UnixMilli(200000), cpuSeconds: 1.5, startedAt: time.Unix(100, 0)}},
 		},
-		{name: "memory", body: metricCPU + labels + " 1\n" + metricMemory + labels + " 6.1e+07\n", want: map[target]sample{app: {at: requestedAt, cpu: 1, memory: new(6.1e7)}}},
-		{name: "negative memory", body: metricCPU + labels + " 1\n" + metricMemory + labels + " -1\n", want: map[target]sample{app: {at: requestedAt, cpu: 1}}, bad: 1},
+		{name: "memory", body: metricCPU + labels + " 1\n" + metricMemory + labels + " 6.1e+07\n", want: map[target]sample{app: {at: requestedAt, cpuSeconds: 1, memoryBytes: new(6.1e7)}}},
+		{name: "negative memory", body: metricCPU + labels + " 1\n" + metricMemory + labels + " -1\n", want: map[target]sample{app: {at: requestedAt, cpuSeconds: 1}}, bad: 1},
 		{name: "memory alone", body: metricMemory + labels + " 5\n", want: map[target]sample{}},
 		{name: "start alone", body: metricStart + labels + " 100\n", want: map[target]sample{}},
 		{name: "impossible values", body: metricCPU + labels + " NaN\n", want: map[target]sample{}, bad: 1},
@@ -58,9 +58,9 @@ func TestParseResource(t *testing.T) {
 		{name: "infinite", body: metricCPU + labels + " +Inf\n", want: map[target]sample{}, bad: 1},
 		{name: "before 1970", body: metricCPU + labels + " 1 -5\n", want: map[target]sample{}, bad: 1},
 		{name: "end of time", body: metricCPU + labels + " 1 9223372036854775807\n", want: map[target]sample{}, bad: 1},
-		{name: "start at infinity", body: metricCPU + labels + " 1 5000\n" + metricStart + labels + " Inf\n", want: map[target]sample{app: {at: time.Unix(5, 0), cpu: 1}}, bad: 1},
+		{name: "start at infinity", body: metricCPU + labels + " 1 5000\n" + metricStart + labels + " Inf\n", want: map[target]sample{app: {at: time.Unix(5, 0), cpuSeconds: 1}}, bad: 1},
 		{name: "no pod", body: metricCPU + `{container="app",namespace="shop"} 1` + "\n", want: map[target]sample{}, bad: 1},
-		{name: "duplicate series", body: metricCPU + labels + " 1 5000\n" + metricCPU + labels + " 2 5000\n", want: map[target]sample{app: {at: time.Unix(5, 0), cpu: 1}}, bad: 1},
+		{name: "duplicate series", body: metricCPU + labels + " 1 5000\n" + metricCPU + labels + " 2 5000\n", want: map[target]sample{app: {at: time.Unix(5, 0), cpuSeconds: 1}}, bad: 1},
 		{name: "histogram of that name", body: "# TYPE " + metricCPU + " histogram\n" + metricCPU + `_bucket{container="app",namespace="shop",pod="p",le="+Inf"} 1` + "\n", want: map[target]sample{}, bad: 1},
 		{name: "HTML", body: "<html>login</html>\n", err: "text format parsing error in line 1"},
 		{name: "cut off", body: metricCPU + `{container="app"`, err: "text format parsing error"},

@@ -16,9 +16,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 )
 
-// maxSilence is a number of poll intervals. If a source does not respond for that long, its values
+// maxMissedPolls is a number of poll intervals. If a source does not respond for that long, its values
 // are dropped.
-const maxSilence = 4
+const maxMissedPolls = 4
 
 // poller periodically fetches the usage of all containers, and counts the polls by result. It logs
 // a failure when the failure first occurs, when its reason changes, and every five minutes while it
@@ -49,7 +49,8 @@ func (e pollError) Unwrap() error { return e.err }
 
 const resultSuccess = "success"
 
-// resultOf maps a poll's error to an element of pollResults.
+// resultOf returns the poll counter's label "result" for an error. An error without a reason counts as
+// "request".
 func resultOf(err error) string {
 	if err == nil {
 		return resultSuccess
@@ -58,6 +59,7 @@ func resultOf(err error) string {
 	return cmp.Or(failed.reason, "request")
 }
 
+// pollResults returns the values of the poll counter's label "result": success, and each kind of failure.
 func pollResults() []string {
 	return []string{resultSuccess, "resolve", "request", "denied", "status", "too_large", "parse"}
 }
@@ -91,7 +93,7 @@ func newPoller(source string, interval time.Duration, log *slog.Logger) *poller 
 func (p *poller) Usage(key Key) (Usage, bool) {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
-	if time.Since(p.lastSuccess) > maxSilence*p.interval {
+	if time.Since(p.lastSuccess) > maxMissedPolls*p.interval {
 		return Usage{}, false
 	}
 	u, ok := p.usages[target{key.Namespace, key.Pod, key.Container}]
@@ -143,7 +145,7 @@ func (p *poller) Run(ctx context.Context) error {
 		case err == nil && lastFailure != "":
 			p.log.Info("The reported CPU usage can be read again")
 			lastFailure = ""
-		case err != nil && (lastFailure != reason || time.Since(loggedAt) >= repeatPollError):
+		case err != nil && (lastFailure != reason || time.Since(loggedAt) >= errorLogInterval):
 			p.log.Error("Failed to read the reported CPU usage; the metrics for reported usage and for the gap are absent until a read succeeds",
 				"reason", reason, "err", err)
 			lastFailure = reason

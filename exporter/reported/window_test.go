@@ -13,7 +13,9 @@ func TestWindows(t *testing.T) {
 	at := func(s float64) time.Time { return epoch.Add(time.Duration(s * float64(time.Second))) }
 	type poll = map[target]sample
 	long := at(-3600) // a start long ago
-	one := func(sec, cpu float64, start time.Time) poll { return poll{app: {at: at(sec), cpu: cpu, start: start}} }
+	one := func(sec, cpu float64, start time.Time) poll {
+		return poll{app: {at: at(sec), cpuSeconds: cpu, startedAt: start}}
+	}
 	usage := func(cores, end, window float64) *Usage {
 		return &Usage{Cores: cores, At: at(end), Window: time.Duration(window * float64(time.Second))}
 	}

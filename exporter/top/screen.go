@@ -210,7 +210,7 @@ func (s *screen) show(v *view) error {
 type view struct {
 	order    sorting
 	ranking  *rank.Ranking
-	stale    error // why the ranking is outdated
+	fetchErr error // why the ranking is outdated
 	paused   bool
 	topRow   int // index of the top row
 	pageSize int // number of rows shown
@@ -248,26 +248,29 @@ func (v *view) handleKey(k key) bool {
 
 // drawLines returns the lines for a screen of the given size: the status, the rows, notes about missing data,
 // and the key bindings. It also fits v.pageSize and v.topRow to the screen.
-func (v *view) drawLines(columns, rows int) []line {
+func (v *view) drawLines(width, height int) []line {
 	if v.ranking == nil {
 		return []line{{{"Nothing has been sampled yet.", plain}}}
 	}
 
-	all := v.order.sortRows(v.ranking)
-	head, body := layOutTable(all, v.order, content{bars: true, extras: true}, columns)
+	rows := v.order.sortRows(v.ranking)
+	head, body := layOutTable(rows, v.order, content{bars: true, optionalColumns: true}, width)
 
-	remarks := listNotes(v.ranking)
-	if v.stale != nil {
-		remarks = append([]string{"The values are stale: " + v.stale.Error() + "."}, remarks...)
+	notes := listNotes(v.ranking)
+	if v.fetchErr != nil {
+		notes = append([]string{"The values are stale: " + v.fetchErr.Error() + "."}, notes...)
 	}
-	remarks = remarks[:min(len(remarks), rows/4)]
+	maxNotes := height / 4
+	notes = notes[:min(len(notes), maxNotes)]
 
 	const fixedLines = 5 // lines other than rows and notes: status, units, titles, a blank line, keys
-	v.pageSize = max(1, rows-fixedLines-len(remarks))
-	v.topRow = max(0, min(v.topRow, len(body)-v.pageSize))
+	v.pageSize = max(1, height-fixedLines-len(notes))
+	lastPageTop := len(body) - v.pageSize
+	v.topRow = min(v.topRow, lastPageTop)
+	v.topRow = max(v.topRow, 0)
 	shown := body[v.topRow:min(len(body), v.topRow+v.pageSize)]
 
-	caption := describeUnits(all) + "; " + v.order.String()
+	caption := describeUnits(rows) + "; " + v.order.String()
 	if len(shown) < len(body) {
 		caption += fmt.Sprintf("; rows %d to %d", v.topRow+1, v.topRow+len(shown))
 	}
@@ -275,19 +278,21 @@ func (v *view) drawLines(columns, rows int) []line {
 		caption += "; paused"
 	}
 
-	title := fmt.Sprintf("%-*s", columns, head.plainText())
+	title := fmt.Sprintf("%-*s", width, head.plainText())
 	lines := []line{statusLine(v.ranking), {{caption, faint}}, {{title, inverse}}}
 	lines = append(lines, shown...)
 	lines = append(lines, line{})
-	for _, n := range remarks {
+	for _, n := range notes {
 		lines = append(lines, line{{n, faint}})
 	}
 	lines = append(lines, keyBindingsLine())
 
 	for i := range lines {
-		lines[i] = lines[i].truncate(columns)
+		lines[i] = lines[i].truncate(width)
 	}
-	return lines[max(0, len(lines)-rows):]
+
+	overflow := max(0, len(lines)-height) // a tiny screen loses the top lines
+	return lines[overflow:]
 }
 
 func statusLine(ranking *rank.Ranking) line {

@@ -81,19 +81,19 @@ type column struct {
 
 const (
 	barLength    = 10
-	shortestName = 12   // minimum width of a column of names
+	minNameWidth = 12   // minimum width of a column of names
 	columnGap    = "  " // between columns
 )
 
 // content selects what a table shows if there is room.
-type content struct{ bars, extras bool }
+type content struct{ bars, optionalColumns bool }
 
 // columnsFor returns the columns of a table with these rows. If show.bars is set, shares are also
 // drawn as bars.
 func columnsFor(rows []rank.Row, show content) []column {
-	name := func(s string) span { return span{cmp.Or(printable.Line(s), unmeasured), plain} }
-	number := func(f *float64) span { return valueSpan(formatCores(f), plain) }
-	share := func(f *float64, style string) span {
+	nameCell := func(s string) span { return span{cmp.Or(printable.Line(s), unmeasured), plain} }
+	coresCell := func(f *float64) span { return valueSpan(formatCores(f), plain) }
+	shareCell := func(f *float64, style string) span {
 		text := formatPercent(f)
 		if show.bars && f != nil {
 			text = fmt.Sprintf("%s %6s", drawBar(*f), text)
@@ -105,22 +105,22 @@ func columnsFor(rows []rank.Row, show content) []column {
 	var columns []column
 	if slices.ContainsFunc(rows, func(r rank.Row) bool { return r.Pod != "" }) {
 		columns = append(columns,
-			column{"NAMESPACE", "", true, func(r *rank.Row) span { return name(r.Namespace) }},
-			column{"POD", "", true, func(r *rank.Row) span { return name(r.Pod) }})
+			column{"NAMESPACE", "", true, func(r *rank.Row) span { return nameCell(r.Namespace) }},
+			column{"POD", "", true, func(r *rank.Row) span { return nameCell(r.Pod) }})
 	}
 
 	columns = append(columns,
-		column{"CONTAINER", rank.ByName, true, func(r *rank.Row) span { return name(cmp.Or(shortenPath(r.Container), limit.WholePod)) }},
+		column{"CONTAINER", rank.ByName, true, func(r *rank.Row) span { return nameCell(cmp.Or(shortenPath(r.Container), limit.WholePod)) }},
 		column{"GAP", rank.ByGap, false, func(r *rank.Row) span { return valueSpan(formatCores(r.Gap), strong) }},
-		column{"OF LIMIT", "share", false, func(r *rank.Row) span { return share(r.ReportedShare, plain) }},
+		column{"OF LIMIT", "share", false, func(r *rank.Row) span { return shareCell(r.ReportedShare, plain) }},
 		column{"THROTTLED", "throttled", false, func(r *rank.Row) span {
 			if r.Throttled() {
-				return share(r.ThrottleRatio, alarm)
+				return shareCell(r.ThrottleRatio, alarm)
 			}
-			return share(r.ThrottleRatio, plain)
+			return shareCell(r.ThrottleRatio, plain)
 		}},
-		column{"REPORTED", "reported", false, func(r *rank.Row) span { return number(r.Reported) }},
-		column{"USED", "used", false, func(r *rank.Row) span { return number(r.Used) }},
+		column{"REPORTED", "reported", false, func(r *rank.Row) span { return coresCell(r.Reported) }},
+		column{"USED", "used", false, func(r *rank.Row) span { return coresCell(r.Used) }},
 		column{"LIMIT", "limit", false, func(r *rank.Row) span { return valueSpan(cmp.Or(rank.Typed(r.Limit), unmeasured), plain) }},
 	)
 
@@ -128,12 +128,12 @@ func columnsFor(rows []rank.Row, show content) []column {
 		columns = append(columns, column{"SET TO", "set", false, func(r *rank.Row) span { return valueSpan(cmp.Or(rank.Typed(r.SetTo), unmeasured), strong) }})
 	}
 
-	columns = append(columns, column{"DEMAND", "wanted", false, func(r *rank.Row) span { return number(r.Demand) }})
-	if show.extras && slices.ContainsFunc(rows, func(r rank.Row) bool { return r.Needless != nil }) {
+	columns = append(columns, column{"DEMAND", "wanted", false, func(r *rank.Row) span { return coresCell(r.Demand) }})
+	if show.optionalColumns && slices.ContainsFunc(rows, func(r rank.Row) bool { return r.Needless != nil }) {
 		columns = append(columns, column{"CPU IDLE", "needless", false, func(r *rank.Row) span { return valueSpan(formatPercent(r.Needless), plain) }})
 	}
-	if show.extras && slices.ContainsFunc(rows, func(r rank.Row) bool { return r.TakenBy != "" }) {
-		columns = append(columns, column{"CPU TAKEN BY", "", true, func(r *rank.Row) span { return name(shortenPath(r.TakenBy)) }})
+	if show.optionalColumns && slices.ContainsFunc(rows, func(r rank.Row) bool { return r.TakenBy != "" }) {
+		columns = append(columns, column{"CPU TAKEN BY", "", true, func(r *rank.Row) span { return nameCell(shortenPath(r.TakenBy)) }})
 	}
 
 	return columns
@@ -162,8 +162,8 @@ func layOutTable(rows []rank.Row, order sorting, show content, screenWidth int) 
 	if screenWidth > 0 && g.totalWidth() > screenWidth {
 		switch {
 		case show.bars:
-			return layOutTable(rows, order, content{extras: show.extras}, screenWidth)
-		case show.extras:
+			return layOutTable(rows, order, content{optionalColumns: show.optionalColumns}, screenWidth)
+		case show.optionalColumns:
 			return layOutTable(rows, order, content{}, screenWidth)
 		}
 		g.narrowTextColumns(screenWidth)
@@ -225,7 +225,8 @@ func (g *grid) totalWidth() int {
 func (g *grid) narrowTextColumns(screenWidth int) {
 	for i, c := range slices.Backward(g.columns) {
 		excess := g.totalWidth() - screenWidth
-		narrowed := max(shortestName, utf8.RuneCountInString(g.titles[i].text), g.widths[i]-excess)
+		minWidth := max(minNameWidth, utf8.RuneCountInString(g.titles[i].text))
+		narrowed := max(g.widths[i]-excess, minWidth)
 		if !c.isText || narrowed >= g.widths[i] {
 			continue
 		}

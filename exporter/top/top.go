@@ -22,10 +22,10 @@ import (
 
 const (
 	interval = 2 * time.Second
-	// byLie is the sort key for the order of rank.Top.
-	byLie = "lie"
-	// byHidden is the documented name of the same order. byLie is accepted for compatibility.
-	byHidden = "hidden"
+	// byHiddenThrottling is the sort key for the order of rank.Top. --sort accepts it for compatibility.
+	byHiddenThrottling = "lie"
+	// hiddenFlagValue is the documented value of --sort for the same order.
+	hiddenFlagValue = "hidden"
 	// unmeasured is shown in place of a missing value, which must not look like 0.
 	unmeasured = "-"
 )
@@ -38,9 +38,9 @@ func sortKeys() []string {
 	return keys
 }
 
-// sortKey translates the values of --sort that differ from their keys in the ranking.
+// sortKey returns the internal sort key for a value of --sort. Most values are their own key.
 func sortKey(value string) string {
-	aliases := map[string]string{byHidden: byLie, "demand": "wanted", "idle": "needless"}
+	aliases := map[string]string{hiddenFlagValue: byHiddenThrottling, "demand": "wanted", "idle": "needless"}
 	return cmp.Or(aliases[value], value)
 }
 
@@ -60,7 +60,7 @@ func Flags(command *kingpin.CmdClause) *Options {
 	command.Flag("once", "Sample for two seconds, print once and exit. This is the default if the output is not a terminal.").BoolVar(&o.once)
 	command.Flag("output", "Output format: table or json (implies --once).").Short('o').Default("table").EnumVar(&o.output, "table", "json")
 	command.Flag("rows", "Number of containers to print. The interactive view scrolls through all containers.").Default("20").IntVar(&o.rows)
-	command.Flag("sort", "Sort order: hidden (throttling despite low reported usage), "+strings.Join(sortKeys(), ", ")+". Use idle or needless for the column CPU IDLE, and demand or wanted for DEMAND.").Default(byHidden).EnumVar(&o.sort, append(sortKeys(), byHidden, byLie, "demand", "idle")...)
+	command.Flag("sort", "Sort order: hidden (throttling despite low reported usage), "+strings.Join(sortKeys(), ", ")+". Use idle or needless for the column CPU IDLE, and demand or wanted for DEMAND.").Default(hiddenFlagValue).EnumVar(&o.sort, append(sortKeys(), hiddenFlagValue, byHiddenThrottling, "demand", "idle")...)
 	command.Flag("url", "Show the containers of the exporter at this URL, e.g. http://localhost:9955, instead of this machine's.").PlaceHolder("URL").StringVar(&o.URL)
 	return o
 }
@@ -154,9 +154,9 @@ func (o *Options) Show(ctx context.Context, out io.Writer, fetchRanking func() (
 			if v.paused {
 				continue
 			}
-			var next *rank.Ranking
-			next, v.stale = fetchRanking()
-			if v.stale == nil {
+			next, err := fetchRanking()
+			v.fetchErr = err
+			if err == nil {
 				v.ranking = next
 			}
 		}
@@ -172,10 +172,10 @@ type sorting struct {
 // moveColumn moves the sort column to the right by the given number of columns. It wraps around at both
 // ends.
 func (t *sorting) moveColumn(by int) {
-	keys := append([]string{byLie}, sortKeys()...)
+	keys := append([]string{byHiddenThrottling}, sortKeys()...)
 	index := slices.Index(keys, t.key) + by + len(keys)
 	t.key = keys[index%len(keys)]
-	t.ascending = t.key == rank.ByName
+	t.ascending = t.key == rank.ByName // names start at A, and numbers with the largest
 }
 
 // sortRows returns the ranking's rows in this order.
@@ -186,8 +186,8 @@ func (t sorting) sortRows(ranking *rank.Ranking) []rank.Row {
 
 	rows := slices.Clone(ranking.Containers)
 	rank.Sort(rows, t.key, t.ascending)
-	// byLie is not a column, so Sort did nothing. The ranking already has that order, descending.
-	if t.key == byLie && t.ascending {
+	// Sort ignores this key, which is not a column. The ranking arrives with the most hidden throttling first.
+	if t.key == byHiddenThrottling && t.ascending {
 		slices.Reverse(rows)
 	}
 
@@ -197,7 +197,7 @@ func (t sorting) sortRows(ranking *rank.Ranking) []rank.Row {
 // String describes the order.
 func (t sorting) String() string {
 	by := "most hidden throttling first"
-	if t.key != byLie {
+	if t.key != byHiddenThrottling {
 		by = "by " + t.key
 	}
 	if t.ascending && t.key != rank.ByName {
@@ -228,7 +228,7 @@ func printOnce(out io.Writer, o *Options, ranking *rank.Ranking, order sorting) 
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s  %s; %d shown, %s\n", ranking.At.Format(time.TimeOnly), summarizeRanking(ranking), len(rows), order)
 	fmt.Fprintf(&b, "%s\n\n", describeUnits(rows))
-	head, body := layOutTable(rows, order, content{extras: true}, 0)
+	head, body := layOutTable(rows, order, content{optionalColumns: true}, 0)
 
 	for _, l := range append([]line{head}, body...) {
 		fmt.Fprintln(&b, l.plainText())

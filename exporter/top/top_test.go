@@ -51,7 +51,7 @@ func ranked(namespace, pod, container string) *sampler.Snapshot {
 func table(t *testing.T, snap *sampler.Snapshot) string {
 	t.Helper()
 	var out bytes.Buffer
-	require.NoError(t, printOnce(&out, &Options{output: "table", rows: 20}, rank.Of(snap), sorting{key: byLie}))
+	require.NoError(t, printOnce(&out, &Options{output: "table", rows: 20}, rank.Of(snap), sorting{key: byHiddenThrottling}))
 	return out.String()
 }
 
@@ -98,7 +98,7 @@ No reported usage yet. The first value takes about 15 s, because it is an averag
 func TestJSON(t *testing.T) {
 	printed := func(snap *sampler.Snapshot) (rows []map[string]any) {
 		var out bytes.Buffer
-		require.NoError(t, printOnce(&out, &Options{output: "json", rows: 20}, rank.Of(snap), sorting{key: byLie}))
+		require.NoError(t, printOnce(&out, &Options{output: "json", rows: 20}, rank.Of(snap), sorting{key: byHiddenThrottling}))
 		require.NoError(t, json.Unmarshal(out.Bytes(), &rows), out.String())
 		return rows
 	}
@@ -138,8 +138,8 @@ func TestShowsAnotherExporter(t *testing.T) {
 	defer server.Close()
 
 	var local, remote bytes.Buffer
-	o := &Options{output: "table", rows: 20, once: true, URL: server.URL, sort: byHidden}
-	require.NoError(t, printOnce(&local, o, rank.Of(snap), sorting{key: byLie}))
+	o := &Options{output: "table", rows: 20, once: true, URL: server.URL, sort: hiddenFlagValue}
+	require.NoError(t, printOnce(&local, o, rank.Of(snap), sorting{key: byHiddenThrottling}))
 	require.NoError(t, o.ShowOther(t.Context(), &remote))
 	assert.Equal(t, local.String(), remote.String())
 
@@ -152,7 +152,7 @@ func TestShowsAnotherExporter(t *testing.T) {
 }
 
 func TestKeys(t *testing.T) {
-	v := view{order: sorting{key: byLie}, ranking: rank.Of(ranked("shop", "cart-1", "z")), pageSize: 1}
+	v := view{order: sorting{key: byHiddenThrottling}, ranking: rank.Of(ranked("shop", "cart-1", "z")), pageSize: 1}
 	assert.True(t, v.handleKey('>'))
 	assert.Equal(t, sorting{key: rank.ByName, ascending: true}, v.order)
 	assert.True(t, v.handleKey(keyRight))
@@ -161,7 +161,7 @@ func TestKeys(t *testing.T) {
 	assert.True(t, v.order.ascending)
 	v.handleKey('<')
 	v.handleKey(keyLeft)
-	assert.Equal(t, sorting{key: byLie}, v.order)
+	assert.Equal(t, sorting{key: byHiddenThrottling}, v.order)
 	v.handleKey('<')
 	assert.Equal(t, "wanted", v.order.key, "the sort column wraps around")
 	assert.True(t, v.handleKey('x'), "an unbound key does nothing")
@@ -197,7 +197,7 @@ func texts(lines []line) []string {
 }
 
 func TestScreen(t *testing.T) {
-	v := view{order: sorting{key: byLie}, ranking: rank.Of(ranked("shop", "cart-1", "app"))}
+	v := view{order: sorting{key: byHiddenThrottling}, ranking: rank.Of(ranked("shop", "cart-1", "app"))}
 	assert.Equal(t, []string{
 		"kernel-gossip  03:04:05  2 containers, 1 with hidden throttling (throttled despite low reported usage)",
 		"CPU in cores, throttled over the last 60 s; most hidden throttling first",
@@ -223,7 +223,7 @@ func TestScreen(t *testing.T) {
 			assert.LessOrEqual(t, len([]rune(l)), size[0])
 		}
 	}
-	v.stale = errors.New("no answer")
+	v.fetchErr = errors.New("no answer")
 	assert.Contains(t, texts(v.drawLines(120, 30)), "The values are stale: no answer.")
 	assert.Len(t, (&view{}).drawLines(80, 24), 1)
 }
@@ -235,7 +235,7 @@ func TestExtraColumns(t *testing.T) {
 	c.Throttling.ThrottledTime, c.Throttling.Idle, c.ThrottledIdle = 10*time.Second, 9*time.Second, new(9*time.Second)
 	c.Throttling.Waited = time.Minute
 	c.WaitedFor = []sampler.Culprit{{Neighbour: sampler.Neighbour{Namespace: "ci", Pod: "build-1", Container: "make"}, Time: time.Minute}}
-	v := view{order: sorting{key: byLie}, ranking: rank.Of(snap)}
+	v := view{order: sorting{key: byHiddenThrottling}, ranking: rank.Of(snap)}
 	wide := texts(v.drawLines(150, 30))
 	assert.Equal(t, "NAMESPACE  POD     CONTAINER    GAP           OF LIMIT          THROTTLED  REPORTED   USED  LIMIT  DEMAND  CPU IDLE  CPU TAKEN BY", wide[2])
 	assert.True(t, strings.HasSuffix(wide[3], "    90.0 %  ci/build-1/make"), wide[3])
@@ -270,7 +270,7 @@ func TestScrolls(t *testing.T) {
 
 // Styles do not change the text, and each style is reset after its text.
 func TestStyles(t *testing.T) {
-	v := view{order: sorting{key: byLie}, ranking: rank.Of(ranked("shop", "cart-1", "app"))}
+	v := view{order: sorting{key: byHiddenThrottling}, ranking: rank.Of(ranked("shop", "cart-1", "app"))}
 	sgr := regexp.MustCompile(`\x1b\[[0-9;]*m`)
 	for _, l := range v.drawLines(120, 30) {
 		assert.Equal(t, l.plainText(), strings.TrimRight(sgr.ReplaceAllString(l.styledText(), ""), " "))

@@ -61,20 +61,20 @@ func DefaultConfig() Config {
 
 // Engine decides which events are due. It is not safe for concurrent use.
 type Engine struct {
-	since      time.Time // when the exporter started
-	cfg        Config
-	rules      []rule
-	containers map[reported.Key]*container
+	exporterStart time.Time // when the exporter started
+	cfg           Config
+	rules         []rule
+	containers    map[reported.Key]*container
 }
 
 // rule defines when one type of event begins, escalates, repeats and ends.
 type rule struct {
-	kind        string    // the event type
-	bands       []float64 // lower bounds of the severity bands, ascending; the first is the threshold
-	pendingFor  time.Duration
-	hold        time.Duration
-	resend      time.Duration // 0 disables repetition
-	newFollower func() follower
+	eventType        string    // the event type
+	bands            []float64 // lower bounds of the severity bands, ascending; the first is the threshold
+	pendingFor       time.Duration
+	improvementDelay time.Duration
+	resendEvery      time.Duration // 0 disables repetition
+	newFollower      func() follower
 }
 
 // follower reads one container's samples for one rule.
@@ -88,14 +88,14 @@ type follower interface {
 
 // reading is a rule's result for a sample.
 type reading struct {
-	share float64   // determines the band
-	until time.Time // the condition lasts at least until this time, whatever the share is
-	news  bool      // send an event whatever the share is; if the condition is over, the event is marked as resolved
-	over  bool      // the condition must end
+	share       float64   // determines the band
+	activeUntil time.Time // the condition lasts at least until this time, whatever the share is
+	forceEvent  bool      // send an event whatever the share is; if the condition is over, the event is marked as resolved
+	resolveNow  bool      // the condition must end
 }
 
 type container struct {
-	last       *sampler.Container
+	lastSample *sampler.Container
 	seenAt     time.Time // when the latest sample of the container was taken
 	absent     bool
 	conditions []condition // one per rule, in the order of Engine.rules
@@ -104,13 +104,13 @@ type container struct {
 // condition is the state of one rule for one container.
 type condition struct {
 	follower
-	active         bool
-	band           int       // 0: below the threshold
-	since          time.Time // when the condition began or ended
-	sentAt         time.Time // time of the last event
-	aboveSince     time.Time // when the share rose above the threshold; zero if it is not above
-	belowSince     time.Time // when the share fell below its band
-	recoveredSince time.Time // when the share fell below half the threshold
+	active              bool
+	band                int       // 0: below the threshold
+	transitionAt        time.Time // when the condition began or ended
+	sentAt              time.Time // time of the last event
+	aboveThresholdSince time.Time // when the share rose above the threshold; zero if it is not above
+	belowBandSince      time.Time // when the share fell below its band
+	recoveredSince      time.Time // when the share fell below half the threshold
 }
 
 // NewEngine returns an Engine without samples.
@@ -118,40 +118,41 @@ func NewEngine(cfg Config) *Engine {
 	e := &Engine{cfg: cfg, containers: map[reported.Key]*container{}}
 	for _, r := range []rule{
 		{
-			kind:        event.TypeCPUThrottle,
-			bands:       severityBands(cfg.CPU, 0.75, 0.90),
-			hold:        holdTime,
-			resend:      resendInterval,
-			newFollower: func() follower { return &throttleFollower{window: cfg.Window, threshold: cfg.CPU} },
+			eventType:        event.TypeCPUThrottle,
+			bands:            severityBands(cfg.CPU, 0.75, 0.90),
+			improvementDelay: holdTime,
+			resendEvery:      resendInterval,
+			newFollower:      func() follower { return &throttleFollower{window: cfg.Window, threshold: cfg.CPU} },
 		},
 		{
-			kind:        event.TypeCPUStarvation,
-			bands:       severityBands(cfg.Starvation, 0.80),
-			pendingFor:  starvationDelay,
-			hold:        holdTime,
-			resend:      resendInterval,
-			newFollower: func() follower { return &starvationFollower{window: cfg.Window} },
+			eventType:        event.TypeCPUStarvation,
+			bands:            severityBands(cfg.Starvation, 0.80),
+			pendingFor:       starvationDelay,
+			improvementDelay: holdTime,
+			resendEvery:      resendInterval,
+			newFollower:      func() follower { return &starvationFollower{window: cfg.Window} },
 		},
 		{
-			kind:        event.TypeMemoryPressure,
-			bands:       severityBands(cfg.Memory, 0.30, 0.60),
-			hold:        holdTime,
-			resend:      resendInterval,
-			newFollower: func() follower { return &memoryFollower{} },
+			eventType:        event.TypeMemoryPressure,
+			bands:            severityBands(cfg.Memory, 0.30, 0.60),
+			improvementDelay: holdTime,
+			resendEvery:      resendInterval,
+			newFollower:      func() follower { return &memoryFollower{} },
 		},
 		{
-			kind:        event.TypeNetworkIssue,
-			bands:       severityBands(cfg.Network, 0.25),
-			hold:        holdTime,
-			resend:      resendInterval,
-			newFollower: func() follower { return &networkFollower{} },
+			eventType:        event.TypeNetworkIssue,
+			bands:            severityBands(cfg.Network, 0.25),
+			improvementDelay: holdTime,
+			resendEvery:      resendInterval,
+			newFollower:      func() follower { return &networkFollower{} },
 		},
-		// The last two rules measure no share, so they never reach their band. They use reading.until instead.
-		{kind: event.TypeSecurityEvent, bands: severityBands(1), newFollower: func() follower { return &securityFollower{} }},
+		// The last two rules measure no share, so they never reach their band.
+		// Their followers activate them with reading.activeUntil.
+		{eventType: event.TypeSecurityEvent, bands: severityBands(1), newFollower: func() follower { return &securityFollower{} }},
 		{
-			kind:        event.TypeContainerRestart,
+			eventType:   event.TypeContainerRestart,
 			bands:       severityBands(1),
-			newFollower: func() follower { return &restartFollower{record: cfg.Record, exporterStart: e.since} },
+			newFollower: func() follower { return &restartFollower{queryHistory: cfg.Record, exporterStart: e.exporterStart} },
 		},
 	} {
 		if r.bands[0] > 0 { // a threshold of 0 disables the rule
@@ -162,8 +163,8 @@ func NewEngine(cfg Config) *Engine {
 	return e
 }
 
-// severityBands returns the lower bounds of the severity bands. The first is the threshold, followed by
-// those given bounds that exceed the threshold.
+// severityBands returns the shares at which the severity rises, beginning with the threshold. For example,
+// severityBands(0.8, 0.75, 0.9) returns [0.8, 0.9].
 func severityBands(threshold float64, higher ...float64) []float64 {
 	return append([]float64{threshold}, slices.DeleteFunc(higher, func(b float64) bool { return b <= threshold })...)
 }
@@ -171,7 +172,7 @@ func severityBands(threshold float64, higher ...float64) []float64 {
 // Observe processes a sample of all containers and returns the events that are due. It skips a
 // container until its pod's name is known.
 func (e *Engine) Observe(snap *sampler.Snapshot) []event.Event {
-	e.since = snap.Since
+	e.exporterStart = snap.Since
 	var events []event.Event
 	for i := range snap.Containers {
 		c := &snap.Containers[i]
@@ -189,21 +190,26 @@ func (e *Engine) Observe(snap *sampler.Snapshot) []event.Event {
 			e.containers[id] = tracked
 		}
 
-		tracked.last = c
+		tracked.lastSample = c
 		tracked.seenAt = snap.At
 		tracked.absent = false
 		events = e.evaluateRules(events, snap.At, tracked, c)
 	}
 
-	// Evaluate the containers that are missing from this sample.
+	return e.evaluateAbsent(events, snap)
+}
+
+// evaluateAbsent appends the events about tracked containers that are missing from the sample. It forgets a
+// container that has been missing for forgetAfter and has no active condition.
+func (e *Engine) evaluateAbsent(events []event.Event, snap *sampler.Snapshot) []event.Event {
 	for id, c := range e.containers {
 		if c.seenAt.Equal(snap.At) {
 			continue
 		}
 
 		if !c.absent {
-			last := *c.last // a copy, so that the rest of its Snapshot can be freed
-			c.last = &last
+			last := *c.lastSample // a copy, so that the rest of its Snapshot can be freed
+			c.lastSample = &last
 			c.absent = true
 		}
 
@@ -217,8 +223,8 @@ func (e *Engine) Observe(snap *sampler.Snapshot) []event.Event {
 	return events
 }
 
-// evaluateRules appends the events about one container. If the Snapshot lacks the container, the
-// argument sample is nil.
+// evaluateRules updates the container's condition for each rule, and appends the events that are due. If the
+// container is missing from the latest sample, sample is nil, and events describe its last known state.
 func (e *Engine) evaluateRules(events []event.Event, now time.Time, c *container, sample *sampler.Container) []event.Event {
 	for i := range c.conditions {
 		state := &c.conditions[i]
@@ -230,54 +236,74 @@ func (e *Engine) evaluateRules(events []event.Event, now time.Time, c *container
 
 		state.sentAt = now
 		resolved := !state.active
-		head := e.newHead(r.kind, now, c.last, resolved)
-		events = append(events, state.event(head, c.last))
+		head := e.newHead(r.eventType, now, c.lastSample, resolved)
+		events = append(events, state.event(head, c.lastSample))
 	}
 
 	return events
 }
 
-// update updates the condition and reports whether an event is due. The argument seen is when the
-// container was last sampled.
-func (s *condition) update(now, seen time.Time, r *rule, result reading) bool {
+// update applies a sample's result, and reports whether an event is due. Like a Prometheus alert, the
+// condition becomes active once the share has stayed at or above the threshold for r.pendingFor.
+func (s *condition) update(now, lastSampledAt time.Time, r *rule, result reading) bool {
 	// band is the number of severity bounds that the share has reached. r.bands[0] is the threshold.
 	band, found := slices.BinarySearch(r.bands, result.share)
 	if found {
 		band++
 	}
 
-	mustLast := now.Before(result.until)
-	if !s.active {
-		trackSince(&s.aboveSince, band > 0, now)
-		hasPersisted := band > 0 && now.Sub(s.aboveSince) >= r.pendingFor
-		if !mustLast && !hasPersisted {
-			return result.news
-		}
-
-		s.active = true
-		s.band = band
-		s.since = now
-		s.belowSince = time.Time{}
-		s.recoveredSince = time.Time{}
-
-		return true
+	if s.active {
+		return s.updateActive(now, lastSampledAt, r, result, band)
 	}
 
-	// To avoid flapping, the share must stay below half the threshold for r.hold. If the container is absent,
-	// that time counts from its last sample.
-	trackSince(&s.recoveredSince, result.share < r.bands[0]/2 && !mustLast, seen)
+	trackSince(&s.aboveThresholdSince, band > 0, now)
+	hasPersisted := band > 0 && now.Sub(s.aboveThresholdSince) >= r.pendingFor
+	forcedActive := now.Before(result.activeUntil)
+	if !forcedActive && !hasPersisted {
+		return result.forceEvent
+	}
+
+	s.active = true
+	s.band = band
+	s.transitionAt = now
+	s.belowBandSince = time.Time{}
+	s.recoveredSince = time.Time{}
+
+	return true
+}
+
+// updateActive reports whether an event about an active condition is due, because the condition was resolved,
+// changed its severity band, or must be repeated.
+func (s *condition) updateActive(now, lastSampledAt time.Time, r *rule, result reading, band int) bool {
+	forcedActive := now.Before(result.activeUntil)
+	belowHalfThreshold := result.share < r.bands[0]/2
+
+	// To avoid flapping, the share must stay below half the threshold for r.improvementDelay.
+	// If the container is absent, that time counts from its last sample.
+	trackSince(&s.recoveredSince, belowHalfThreshold && !forcedActive, lastSampledAt)
 	isRecovering := !s.recoveredSince.IsZero()
-	hasRecovered := isRecovering && now.Sub(s.recoveredSince) >= r.hold
-	if result.over || hasRecovered {
+	hasRecovered := isRecovering && now.Sub(s.recoveredSince) >= r.improvementDelay
+	if result.resolveNow || hasRecovered {
 		s.active = false
-		s.since = now
-		s.aboveSince = time.Time{}
+		s.transitionAt = now
+		s.aboveThresholdSince = time.Time{}
 		return true
 	}
 
-	isBelowBand := s.band > 1 && result.share < r.bands[s.band-1]-bandMargin
-	trackSince(&s.belowSince, isBelowBand, now)
-	hasLeftBand := !s.belowSince.IsZero() && now.Sub(s.belowSince) >= r.hold
+	if s.updateBand(now, r, result.share, band, isRecovering) {
+		return true
+	}
+
+	resendDue := r.resendEvery > 0 && !isRecovering && now.Sub(s.sentAt) >= r.resendEvery
+	return result.forceEvent || resendDue
+}
+
+// updateBand moves the condition to the severity band of the latest share. The severity rises at once, but
+// falls only after a delay. Bands are numbered from 1, and band n begins at r.bands[n-1].
+func (s *condition) updateBand(now time.Time, r *rule, share float64, band int, isRecovering bool) (changed bool) {
+	isBelowBand := s.band > 1 && share < r.bands[s.band-1]-bandMargin
+	trackSince(&s.belowBandSince, isBelowBand, now)
+	hasLeftBand := !s.belowBandSince.IsZero() && now.Sub(s.belowBandSince) >= r.improvementDelay
 
 	switch {
 	case band > s.band:
@@ -285,12 +311,11 @@ func (s *condition) update(now, seen time.Time, r *rule, result reading) bool {
 		return true
 	case hasLeftBand && !isRecovering:
 		s.band = max(band, 1) // below the threshold, the lowest band applies until the share has recovered
-		s.belowSince = time.Time{}
+		s.belowBandSince = time.Time{}
 		return true
 	}
 
-	resendDue := r.resend > 0 && !isRecovering && now.Sub(s.sentAt) >= r.resend
-	return result.news || resendDue
+	return false
 }
 
 // trackSince tracks when a state began. When the state first holds, *since is set to the current time. When

@@ -27,19 +27,19 @@ const (
 type instance struct {
 	group cgroup.Group
 	// aliveAt is the time of the last sample before the cgroup was removed, or zero.
-	aliveAt time.Time
+	lastAliveAt time.Time
 
-	cpuLimit, recommended   float64 // in cores; 0 if the value is absent or unknown
-	unlimited               bool    // the container is known to have no CPU limit
-	cpus                    int
-	workingSet, memoryLimit uint64
+	cpuLimit, recommendedLimit float64 // in cores; 0 if the value is absent or unknown
+	unlimited                  bool    // the container is known to have no CPU limit
+	cpus                       int
+	workingSet, memoryLimit    uint64
 
 	definition    string
 	signalsTraced bool
 	signal        *sampler.Kill // the last signal sent from outside the container
 	// These are the times at which the exporter observed each event. A time is zero if the event
 	// was not observed.
-	signaledAt, oomKilledAt, startupPassedAt, redefinedAt time.Time
+	signaledAt, oomKilledAt, startupPassedAt, specChangedAt time.Time
 }
 
 func newInstance(c *sampler.Container) instance {
@@ -63,18 +63,20 @@ func (i *instance) observeSample(now time.Time, c *sampler.Container) {
 	if c.Lifecycle.StartupPassed && i.startupPassedAt.IsZero() {
 		i.startupPassedAt = now
 	}
-	if d := c.Lifecycle.Definition; d != "" && d != i.definition && i.redefinedAt.IsZero() {
-		i.redefinedAt = now
+	specChanged := c.Lifecycle.Definition != "" && c.Lifecycle.Definition != i.definition
+	if specChanged && i.specChangedAt.IsZero() {
+		i.specChangedAt = now
 	}
 
 	if !c.Group.Gone.IsZero() {
-		if c.Needed != nil && i.cpuLimit > 0 && c.Needed.Recommended > i.cpuLimit { // The model evaluates a short run when the run ends.
-			i.recommended = c.Needed.Recommended
+		// The cgroup was removed. The recommendation for a short run becomes available only now.
+		if c.Needed != nil && i.cpuLimit > 0 && c.Needed.Recommended > i.cpuLimit {
+			i.recommendedLimit = c.Needed.Recommended
 		}
 		return
 	}
 
-	i.aliveAt = now
+	i.lastAliveAt = now
 	i.signalsTraced = c.SignalsTraced
 	if c.Throttling == nil {
 		return
@@ -84,9 +86,9 @@ func (i *instance) observeSample(now time.Time, c *sampler.Container) {
 	i.cpuLimit, _ = c.LimitCores()
 	i.unlimited = c.Limit != nil && i.cpuLimit == 0
 	if c.Needed != nil && c.Needed.Recommended > i.cpuLimit {
-		i.recommended = c.Needed.Recommended
+		i.recommendedLimit = c.Needed.Recommended
 	} else if estimate, ok := estimateLimit(c); ok { // the model needs a minute of data, and a crash-looping container may exit sooner
-		i.recommended = estimate
+		i.recommendedLimit = estimate
 	}
 
 	if s := c.Memory.Stat; s != nil {
@@ -112,64 +114,75 @@ func estimateLimit(c *sampler.Container) (cores float64, ok bool) {
 
 	// A container that is killed early never shows its full demand, so it gets at least one CPU.
 	const minCores = 1
-	return max(counters.NextLimit(c.CPUs).Cores, limit.Bounded(current, minCores, c.CPUs).Cores), true
+	estimate := counters.NextLimit(c.CPUs).Cores
+	floor := limit.Bounded(current, minCores, c.CPUs).Cores // lower if one CPU is too large a step
+
+	return max(estimate, floor), true
 }
 
-// happenedNearEnd reports whether the given time is at most d before the instance's end. Any later time
-// counts too.
-func (i *instance) happenedNearEnd(d time.Duration, at time.Time) bool {
-	return !at.IsZero() && !at.Before(i.aliveAt.Add(-d))
+// happenedNearEnd reports whether an event happened no earlier than maxLead before the instance was last seen
+// alive. A zero eventAt means that the event never happened.
+func (i *instance) happenedNearEnd(maxLead time.Duration, eventAt time.Time) bool {
+	earliest := i.lastAliveAt.Add(-maxLead)
+	return !eventAt.IsZero() && !eventAt.Before(earliest)
 }
 
-// wasRedefined reports whether the container's definition changed while the container ran. A later
+// specChangedWhileRunning reports whether the container's definition changed while the container ran. A later
 // change does not explain the restart, because it was made during the back-off, usually as a fix.
-func (i *instance) wasRedefined() bool {
-	return !i.redefinedAt.IsZero() && i.redefinedAt.Before(i.aliveAt.Add(maxNoticeLag))
+func (i *instance) specChangedWhileRunning() bool {
+	return !i.specChangedAt.IsZero() && i.specChangedAt.Before(i.lastAliveAt.Add(maxNoticeLag))
 }
 
 // exitedBy reports whether an exit code means that a signal killed the process.
-func exitedBy(end *pods.Restart, signal syscall.Signal) bool {
-	return int(end.ExitCode) == 128+int(signal) // the convention of shells and container runtimes
+func exitedBy(restart *pods.Restart, signal syscall.Signal) bool {
+	return int(restart.ExitCode) == 128+int(signal) // the convention of shells and container runtimes
 }
 
 // signalWasCleanup reports whether the last signal merely killed processes that were left over after the
 // container had terminated. The runtime sends such a signal if the container shares a PID
 // namespace. That signal overwrites the record of any earlier signal.
-func (i *instance) signalWasCleanup(end *pods.Restart) bool {
-	k := i.signal
-	// First means that the target was the first process of a PID namespace. Comm is the sender.
-	if k == nil || k.First || syscall.Signal(k.Signal) != syscall.SIGKILL || !evidence.IsRuntime(k.Comm) {
+func (i *instance) signalWasCleanup(restart *pods.Restart) bool {
+	kill := i.signal
+	if kill == nil {
 		return false
 	}
 
-	exitedOtherwise := end.ExitCode != pods.ExitUnknown && !exitedBy(end, syscall.SIGKILL)
-	oomKilled := end.OutOfMemory && i.happenedNearEnd(maxExitTime, i.oomKilledAt)
+	toMainProcess := kill.First
+	sigkillFromRuntime := syscall.Signal(kill.Signal) == syscall.SIGKILL && evidence.IsRuntime(kill.Comm)
+	if toMainProcess || !sigkillFromRuntime {
+		return false
+	}
+
+	// The SIGKILL was only cleanup if something else ended the main process.
+	exitedOtherwise := restart.ExitCode != pods.ExitUnknown && !exitedBy(restart, syscall.SIGKILL)
+	oomKilled := restart.OutOfMemory && i.happenedNearEnd(maxExitTime, i.oomKilledAt)
 	return exitedOtherwise || oomKilled
 }
 
 // fatalSignal returns the external signal that ended the instance, or nil. Not every signal is
 // fatal. For example, many programs reload their configuration when they receive a signal.
-func (i *instance) fatalSignal(end *pods.Restart) *sampler.Kill {
-	k := i.signal
-	if k == nil || i.signalWasCleanup(end) {
+func (i *instance) fatalSignal(restart *pods.Restart) *sampler.Kill {
+	kill := i.signal
+	if kill == nil || i.signalWasCleanup(restart) {
 		return nil
 	}
 
-	signal := syscall.Signal(k.Signal)
-	shutdown := max(end.Grace, defaultGrace)
-	if probe, _ := i.activeProbe(end); probe != nil {
-		shutdown = max(shutdown, probe.Grace)
+	signal := syscall.Signal(kill.Signal)
+	grace := max(restart.Grace, defaultGrace)
+	if probe, _ := i.activeProbe(restart); probe != nil {
+		grace = max(grace, probe.Grace)
 	}
 
-	toMainProcess := k.First
+	toMainProcess := kill.First
 	isStopSignal := signal == syscall.SIGTERM || signal == syscall.SIGKILL
+	knownToTerminate := evidence.IsRuntime(kill.Comm) || exitedBy(restart, signal) || (toMainProcess && isStopSignal)
 
 	// A signal that is known to terminate a container may precede the end by the whole grace period. Any other
 	// signal counts only if it went to the main process, and the end followed at once.
 	var fatal bool
 	switch {
-	case evidence.IsRuntime(k.Comm), exitedBy(end, signal), toMainProcess && isStopSignal:
-		fatal = i.happenedNearEnd(shutdown+maxNoticeLag, i.signaledAt)
+	case knownToTerminate:
+		fatal = i.happenedNearEnd(grace+maxNoticeLag, i.signaledAt)
 	case toMainProcess:
 		fatal = i.happenedNearEnd(maxNoticeLag, i.signaledAt)
 	}
@@ -178,51 +191,63 @@ func (i *instance) fatalSignal(end *pods.Restart) *sampler.Kill {
 		return nil
 	}
 
-	return k
+	return kill
 }
 
-// endedByOOMKill reports whether the OOM killer terminated the instance. end.OutOfMemory is not enough,
+// endedByOOMKill reports whether the OOM killer terminated the instance. restart.OutOfMemory is not enough,
 // because runtimes set it after any OOM kill in the container, even if the container ran for days afterward.
-func (i *instance) endedByOOMKill(end *pods.Restart, gotFatalSignal, oomProbeAttached bool) bool {
+func (i *instance) endedByOOMKill(restart *pods.Restart, gotFatalSignal, oomProbeAttached bool) bool {
 	sawOOMKill := !i.oomKilledAt.IsZero()
-	exitedBySIGKILL := exitedBy(end, syscall.SIGKILL)
+	exitedBySIGKILL := exitedBy(restart, syscall.SIGKILL)
+
+	// The OOM killer uses SIGKILL, so another signal does not explain an exit by SIGKILL.
+	signalExplainsExit := gotFatalSignal && (!exitedBySIGKILL || syscall.Signal(i.signal.Signal) == syscall.SIGKILL)
+	if signalExplainsExit || exitedBy(restart, syscall.SIGTERM) {
+		return false
+	}
 
 	switch {
-	case gotFatalSignal && (!exitedBySIGKILL || syscall.Signal(i.signal.Signal) == syscall.SIGKILL):
-		return false // the signal accounts for the exit code
-	case exitedBy(end, syscall.SIGTERM):
-		return false
 	case i.happenedNearEnd(maxExitTime, i.oomKilledAt):
 		return true
 	case sawOOMKill:
 		// The container survived the observed kill. Without the probe, a later kill can be missed, because the
 		// cgroup may be removed before its counters are read.
-		return end.OutOfMemory && exitedBySIGKILL && !oomProbeAttached
+		return restart.OutOfMemory && exitedBySIGKILL && !oomProbeAttached
 	}
 
-	return end.OutOfMemory && end.ExitCode != 0
+	return restart.OutOfMemory && restart.ExitCode != 0
 }
 
 // activeProbe returns the probe whose failure would have made the kubelet kill the instance, or nil.
-func (i *instance) activeProbe(end *pods.Restart) (probe *pods.Probe, startup bool) {
-	probe = end.Liveness
-	if s := end.Startup; s != nil && i.startupPassedAt.IsZero() {
-		// If the instance was never sampled, only its lifetime can show that the startup probe had passed.
-		wasSampled := !i.aliveAt.IsZero()
-		outlivedProbe := end.Lived > s.Delay+failureTime(s)+probeInterval(s)+s.Grace
-		if wasSampled || !outlivedProbe {
-			probe = s
-			startup = true
-		}
+func (i *instance) activeProbe(restart *pods.Restart) (probe *pods.Probe, startup bool) {
+	probe = restart.Liveness
+	startup = i.endedInStartupProbe(restart)
+	if startup {
+		probe = restart.Startup
 	}
 	if probe == nil {
 		return nil, false
 	}
 
 	earliestKill := probe.Delay + time.Duration(probe.Failures-1)*probe.Period
-	if end.ExitCode != pods.ExitUnknown && end.Lived+maxNoticeLag < earliestKill {
+	lifetimeKnown := restart.ExitCode != pods.ExitUnknown
+	if lifetimeKnown && restart.Lived+maxNoticeLag < earliestKill {
 		return nil, false // the probe cannot have reached its failure threshold yet
 	}
 
 	return probe, startup
+}
+
+// endedInStartupProbe reports whether the instance had a startup probe, and ended before passing it.
+func (i *instance) endedInStartupProbe(restart *pods.Restart) bool {
+	probe := restart.Startup
+	seenPassing := !i.startupPassedAt.IsZero()
+	if probe == nil || seenPassing {
+		return false
+	}
+
+	// If the instance was never sampled, only its lifetime can show that the probe had passed.
+	wasSampled := !i.lastAliveAt.IsZero()
+	maxLifeIfFailing := probe.Delay + timeToFail(probe) + probeInterval(probe) + probe.Grace
+	return wasSampled || restart.Lived <= maxLifeIfFailing
 }

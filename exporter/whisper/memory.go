@@ -19,7 +19,7 @@ const killHold = 5 * time.Minute
 // The share comes from the "some" line of memory.pressure. Cgroup v1 has no such file. With cgroup
 // v1, the share is the time that threads stalled in reclaim, capped at 100%.
 type memoryFollower struct {
-	trail  trail[stalls]
+	trail  trail[memoryCounters]
 	growth growth
 
 	kills       uint64 // OOM kill count in the latest sample
@@ -28,15 +28,17 @@ type memoryFollower struct {
 	recentKills uint64 // kills since the condition began
 }
 
-// stalls holds cumulative counters.
-type stalls struct {
+// memoryCounters holds cumulative counters.
+type memoryCounters struct {
 	some, full, reclaim          time.Duration
 	hasSome, hasFull, hasReclaim bool
 	workingSet, refaults         uint64
 	hasWorkingSet, hasRefaults   bool
 }
 
-func stallsOf(m *sampler.Memory) (s stalls) {
+// memoryCountersOf copies the memory counters that were measured. some and full are the two lines of memory.pressure
+// (PSI).
+func memoryCountersOf(m *sampler.Memory) (s memoryCounters) {
 	if p := m.Pressure; p != nil {
 		s.some = p.Memory.Some
 		s.hasSome = p.Memory.HasSome
@@ -60,7 +62,7 @@ func stallsOf(m *sampler.Memory) (s stalls) {
 }
 
 // follows reports whether s can be a later sample of the same container as last.
-func (s stalls) follows(last stalls) bool {
+func (s memoryCounters) follows(last memoryCounters) bool {
 	noneDecreased := s.some >= last.some && s.full >= last.full &&
 		s.reclaim >= last.reclaim && s.refaults >= last.refaults
 	sameFields := s.hasSome == last.hasSome && s.hasFull == last.hasFull &&
@@ -79,20 +81,22 @@ func hasMemoryEvidence(c *sampler.Container) bool {
 	return c.Group.Gone.IsZero() || hadOOMKill
 }
 
+// read returns the share of the time that was lost to memory stalls. A new OOM kill causes an event at any
+// share, and keeps the condition active for killHold.
 func (p *memoryFollower) read(now time.Time, c *sampler.Container, _ *condition) (result reading) {
 	if hasMemoryEvidence(c) {
-		s := stallsOf(&c.Memory)
+		s := memoryCountersOf(&c.Memory)
 		p.trail.add(now, s)
 		if s.hasWorkingSet {
 			p.growth.add(now, float64(s.workingSet))
 		}
 
 		result.share = p.stalledShare()
-		result.news = p.countKills(now, &c.Memory)
+		result.forceEvent = p.countKills(now, &c.Memory)
 	}
 
 	if !p.killedAt.IsZero() {
-		result.until = p.killedAt.Add(killHold)
+		result.activeUntil = p.killedAt.Add(killHold)
 	}
 
 	return result
@@ -105,7 +109,7 @@ func (p *memoryFollower) stalledShare() float64 {
 	if last.hasSome { // prefer the "some" line of memory.pressure, which cgroup v1 lacks
 		lost = last.some - first.some
 	}
-	if span < minTrail {
+	if span < minTrailSpan {
 		return 0
 	}
 
@@ -114,7 +118,7 @@ func (p *memoryFollower) stalledShare() float64 {
 
 // countKills records the number of kills and reports whether it has grown.
 func (p *memoryFollower) countKills(now time.Time, m *sampler.Memory) (hasGrown bool) {
-	kills, ok := killsOf(m)
+	kills, ok := oomKillsOf(m)
 	if !ok {
 		return false
 	}
@@ -133,8 +137,8 @@ func (p *memoryFollower) countKills(now time.Time, m *sampler.Memory) (hasGrown 
 	return hasGrown
 }
 
-// killsOf returns the number of OOM kills from the BPF probe, or else from the cgroup's counter.
-func killsOf(m *sampler.Memory) (n uint64, ok bool) {
+// oomKillsOf returns the number of OOM kills from the BPF probe, or else from the cgroup's counter.
+func oomKillsOf(m *sampler.Memory) (n uint64, ok bool) {
 	switch {
 	case m.OOM != nil:
 		return m.OOM.Count, true
@@ -144,6 +148,8 @@ func killsOf(m *sampler.Memory) (n uint64, ok bool) {
 	return 0, false
 }
 
+// event builds the MemoryPressure event. An event that resolves the condition also resets the count of OOM
+// kills.
 func (p *memoryFollower) event(head event.Head, c *sampler.Container) event.Event {
 	out := event.MemoryPressure{Head: head, GrowthBytesPerHour: p.growth.perHour()}
 	p.addWindowValues(&out)
@@ -152,13 +158,13 @@ func (p *memoryFollower) event(head event.Head, c *sampler.Container) event.Even
 	}
 
 	for _, u := range c.Reported {
-		out.ReportedMemoryBytes = u.MemoryBytes
 		if u.MemoryBytes != nil {
+			out.ReportedMemoryBytes = u.MemoryBytes
 			break
 		}
 	}
 
-	if _, ok := killsOf(&c.Memory); ok {
+	if _, ok := oomKillsOf(&c.Memory); ok {
 		out.OOMKills = new(p.recentKills)
 	}
 
@@ -236,7 +242,8 @@ func (g *growth) add(now time.Time, workingSet float64) {
 	points := *g
 	if n := len(points); n > 0 {
 		last := points[n-1]
-		if workingSet < last.value*(1-growthNoise) {
+		shrank := workingSet < last.value*(1-growthNoise)
+		if shrank {
 			points = points[:0]
 		} else if now.Sub(last.at) < growthEvery {
 			return
@@ -244,8 +251,9 @@ func (g *growth) add(now time.Time, workingSet float64) {
 	}
 
 	points = append(points, point[float64]{now, workingSet})
-	if keep := int(2*growthWindow/growthEvery) + 1; len(points) > keep {
-		points = slices.Delete(points, 0, len(points)-keep)
+	const maxPoints = int(2*growthWindow/growthEvery) + 1 // enough to span two windows
+	if len(points) > maxPoints {
+		points = slices.Delete(points, 0, len(points)-maxPoints)
 	}
 
 	*g = points

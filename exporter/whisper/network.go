@@ -18,13 +18,14 @@ type networkFollower struct{ trail trail[traffic] }
 
 type traffic struct{ *sampler.Network }
 
+// read records the network counters, and returns the share of recent traffic that failed.
 func (f *networkFollower) read(now time.Time, c *sampler.Container, _ *condition) (result reading) {
 	if c == nil || c.Network == nil || c.Group.Kind == cgroup.KindPod || !c.Group.Gone.IsZero() {
 		return result
 	}
 
 	f.trail.add(now, traffic{c.Network})
-	if increase, span := f.recentIncrease(); span >= minTrail {
+	if increase, span := f.recentIncrease(); span >= minTrailSpan {
 		result.share = worstFailureShare(&increase)
 	}
 	return result
@@ -32,8 +33,8 @@ func (f *networkFollower) read(now time.Time, c *sampler.Container, _ *condition
 
 // follows reports whether t can be a later sample of the same container as last.
 func (t traffic) follows(last traffic) bool {
-	_, same := t.Since(*last.Network)
-	return same
+	_, sameContainer := t.Since(*last.Network)
+	return sameContainer
 }
 
 // recentIncrease returns the increase of the counters over the recent samples, and the time span of

@@ -10,17 +10,17 @@ import (
 )
 
 const (
-	// baseline is the usual length of the interval that is used for comparison. That interval ends
+	// usualBaselineLength is the usual length of the interval that is used for comparison. That interval ends
 	// when the probe begins to fail.
-	baseline = time.Minute
+	usualBaselineLength = time.Minute
 	// minGrace is the least time that the kubelet leaves between the stop signal and SIGKILL.
 	minGrace = 2 * time.Second
 )
 
 // addProbeFailure extends the event with the probe whose failure may have ended the instance. It
 // also adds the kernel's measurements for the time in which that probe would have failed.
-func (i *instance) addProbeFailure(out *event.ContainerRestart, end *pods.Restart, history event.Record) {
-	probe, startup := i.activeProbe(end)
+func (i *instance) addProbeFailure(out *event.ContainerRestart, restart *pods.Restart, history event.Record) {
+	probe, startup := i.activeProbe(restart)
 	if probe != nil {
 		out.ProbeTimeoutSeconds = new(probe.Timeout.Seconds())
 		out.ProbeFailures = new(uint64(max(probe.Failures, 0)))
@@ -37,35 +37,35 @@ func (i *instance) addProbeFailure(out *event.ContainerRestart, end *pods.Restar
 	recorded := &history.Containers[index]
 	life := steps(recorded.Steps)
 	ended := *recorded.Ended
-	if probe == nil {
-		lastMinute := life.between(ended.Add(-maxTrail), ended)
-		out.PeriodSeconds = new(maxTrail.Seconds())
+	if probe == nil { // no probe can have caused the restart, so describe the last minute
+		lastMinute := life.between(ended.Add(-maxTrailSpan), ended)
+		out.PeriodSeconds = new(maxTrailSpan.Seconds())
 		out.StoppedPercent = lastMinute.throttledPercent(i.cpus)
 		out.RunqueueWaitPercent = lastMinute.waitPercent()
 		lastMinute.addContention(out)
 	} else {
-		began := ended.Add(-end.Lived)
-		if recorded.Started != nil && end.Lived == 0 {
+		began := ended.Add(-restart.Lived)
+		if recorded.Started != nil && restart.Lived == 0 {
 			began = *recorded.Started
 		}
 
 		f := probeFailure{
-			probe:    probe,
-			startup:  startup,
-			life:     life,
-			cpus:     i.cpus,
-			began:    began,
-			firstRun: began.Add(probe.Delay),
-			ended:    ended,
+			probe:          probe,
+			isStartupProbe: startup,
+			history:        life,
+			cpus:           i.cpus,
+			startedAt:      began,
+			firstRunAt:     began.Add(probe.Delay),
+			endedAt:        ended,
 		}
 
 		// The liveness probe runs only after the startup probe has passed.
 		if i.startupPassedAt.After(began) {
-			f.began = i.startupPassedAt
-			f.firstRun = laterOf(f.firstRun, i.startupPassedAt)
+			f.startedAt = i.startupPassedAt
+			f.firstRunAt = laterOf(f.firstRunAt, i.startupPassedAt)
 		}
 
-		f.earliest, f.latest = i.killDecisionRange(end, ended, probe.Grace)
+		f.earliestKill, f.latestKill = i.killDecisionRange(restart, ended, probe.Grace)
 		f.addMeasurements(out)
 	}
 
@@ -77,91 +77,96 @@ func (i *instance) addProbeFailure(out *event.ContainerRestart, end *pods.Restar
 // killDecisionRange returns the earliest and the latest time at which the kubelet may have decided to
 // kill the instance. After that decision, the kubelet runs the preStop hook and sends the stop
 // signal. It sends SIGKILL at the end of the grace period.
-func (i *instance) killDecisionRange(end *pods.Restart, ended time.Time, grace time.Duration) (earliest, latest time.Time) {
+func (i *instance) killDecisionRange(restart *pods.Restart, endedAt time.Time, grace time.Duration) (earliest, latest time.Time) {
 	grace = max(grace, minGrace)
-	signal := i.fatalSignal(end)
+	signal := i.fatalSignal(restart)
 	switch at := i.signaledAt; {
 	case signal == nil: // no fatal signal was seen, so only the end is known
-		return ended.Add(-grace), ended
-	case syscall.Signal(signal.Signal) == syscall.SIGKILL:
+		return endedAt.Add(-grace), endedAt
+	case syscall.Signal(signal.Signal) == syscall.SIGKILL: // the whole grace period has passed
 		return at.Add(-grace), at.Add(-grace)
-	case end.HasPreStop && end.PreStopSleep == 0: // the duration of the hook is unknown
+	case restart.HasPreStop && restart.PreStopSleep == 0: // the duration of the hook is unknown
 		return at.Add(-grace), at
-	default:
-		at = at.Add(-min(end.PreStopSleep, grace))
+	default: // the stop signal followed the preStop sleep, if any
+		at = at.Add(-min(restart.PreStopSleep, grace))
 		return at, at
 	}
 }
 
 // probeFailure locates the failed runs of a probe in a container's record.
 type probeFailure struct {
-	probe   *pods.Probe
-	startup bool
-	life    steps
-	cpus    int
-	// The field "began" is when the container started or, if there is a startup probe, when that
+	probe          *pods.Probe
+	isStartupProbe bool
+	history        steps
+	cpus           int
+	// startedAt is when the container started or, if there is a startup probe, when that
 	// probe passed.
-	began, firstRun, ended time.Time
+	startedAt, firstRunAt, endedAt time.Time
 	// These two times bound the moment at which the probe's last run failed.
-	earliest, latest time.Time
+	earliestKill, latestKill time.Time
 }
 
 // addMeasurements adds to the event what the kernel measured while the probe was failing.
 func (f *probeFailure) addMeasurements(out *event.ContainerRestart) {
 	f.addThrottlingInFailedRuns(out)
 
-	from := f.earliest.Add(-failureTime(f.probe))
-	neverPassed := f.startup || from.Sub(f.firstRun) <= probeInterval(f.probe)
+	failingSince := f.earliestKill.Add(-timeToFail(f.probe))
+	failedFromFirstRun := failingSince.Sub(f.firstRunAt) <= probeInterval(f.probe)
+	neverPassed := f.isStartupProbe || failedFromFirstRun
 	if neverPassed {
 		// If the container starts slowly, every run of the probe fails, no matter when the
 		// container was throttled. So measure from the container's start.
-		from = f.began
+		failingSince = f.startedAt
 		f.addThrottlingSinceStart(out)
 	} else {
-		f.addBaseline(out, from)
+		f.addBaseline(out, failingSince)
 	}
 
-	failing := f.life.between(from, f.latest)
-	out.PeriodSeconds = positiveOrNil(f.latest.Sub(from).Seconds())
+	failing := f.history.between(failingSince, f.latestKill)
+	out.PeriodSeconds = positiveOrNil(f.latestKill.Sub(failingSince).Seconds())
 	out.RunqueueWaitSeconds = failing.waitSeconds()
 	out.MemoryStallPercent = failing.stalledOnMemory()
-	f.addLongWaits(out, from)
+	f.addLongWaits(out, failingSince)
 }
 
-// addThrottlingInFailedRuns reports the throttling in the least throttled of the probe's failed runs. The last
-// run failed between f.earliest and f.latest, so times in that range are tried, and the highest result is
-// kept. A value that is too low would wrongly rule out the limit as the cause.
+// addThrottlingInFailedRuns sets out.StoppedPercent (the throttled share of the time). The limit explains the
+// kill only if every failed probe run was throttled, so the least throttled run counts.
 func (f *probeFailure) addThrottlingInFailedRuns(out *event.ContainerRestart) {
 	const maxCandidates = 60
 
-	step := max(time.Second, f.latest.Sub(f.earliest)/maxCandidates)
-	for end := f.latest; !end.Before(f.earliest) && end.After(f.began); end = end.Add(-step) {
-		perRun := f.throttledInRuns(end.Add(-failureTime(f.probe)), end)
+	// The time of the kill decision is uncertain. Try the possible times and keep the highest result, because a
+	// result that is too low would wrongly rule out the limit.
+	step := max(time.Second, f.latestKill.Sub(f.earliestKill)/maxCandidates)
+	for killAt := f.latestKill; !killAt.Before(f.earliestKill) && killAt.After(f.startedAt); killAt = killAt.Add(-step) {
+		perRun := f.throttledInRuns(killAt.Add(-timeToFail(f.probe)), killAt)
 		if len(perRun) > 0 {
-			out.StoppedPercent = higherOf(out.StoppedPercent, new(slices.Min(perRun)))
+			leastThrottled := slices.Min(perRun)
+			out.StoppedPercent = higherOf(out.StoppedPercent, &leastThrottled)
 		}
 	}
 }
 
-// addThrottlingSinceStart reports the mean throttling up to the probe's failure, if that is higher.
+// addThrottlingSinceStart raises out.StoppedPercent (the throttled share of the time) to the mean between the
+// container's start and the kubelet's decision to kill it. That time is uncertain, so both bounds are tried.
 func (f *probeFailure) addThrottlingSinceStart(out *event.ContainerRestart) {
-	shortestFailure := failureTime(f.probe) - probeInterval(f.probe) // from the first failed run to the last
-	for _, end := range []time.Time{f.earliest, f.latest} {
-		if end.Sub(f.began) >= shortestFailure {
-			sinceStart := f.life.between(f.began, end)
+	minTimeToKill := timeToFail(f.probe) - probeInterval(f.probe) // from the first failed run to the last
+	for _, killAt := range []time.Time{f.earliestKill, f.latestKill} {
+		if killAt.Sub(f.startedAt) >= minTimeToKill {
+			sinceStart := f.history.between(f.startedAt, killAt)
 			out.StoppedPercent = higherOf(out.StoppedPercent, sinceStart.throttledPercent(f.cpus))
 		}
 	}
 }
 
-// addBaseline adds the measurements from the time in which the probe still passed.
+// addBaseline adds the throttling and CPU waits from just before the probe began to fail, for comparison.
 func (f *probeFailure) addBaseline(out *event.ContainerRestart, firstFailure time.Time) {
-	passedFor := firstFailure.Sub(f.firstRun)
-	length := min(passedFor, max(baseline, failureTime(f.probe)))
+	passedFor := firstFailure.Sub(f.firstRunAt)
+	wantedLength := max(usualBaselineLength, timeToFail(f.probe))
+	length := min(wantedLength, passedFor)
 	start := firstFailure.Add(-length)
 
 	out.AnsweredSeconds = new(passedFor.Seconds())
-	out.RunqueueWaitBeforePercent = f.life.between(start, firstFailure).waitPercent()
+	out.RunqueueWaitBeforePercent = f.history.between(start, firstFailure).waitPercent()
 
 	if perRun := f.throttledInRuns(start, firstFailure); len(perRun) > 0 {
 		slices.Sort(perRun)
@@ -173,15 +178,17 @@ func (f *probeFailure) addBaseline(out *event.ContainerRestart, firstFailure tim
 // addLongWaits reports waits for a CPU that were long enough to make the probe time out.
 func (f *probeFailure) addLongWaits(out *event.ContainerRestart, from time.Time) {
 	// A run-queue wait is counted only when it ends, which may be long after the probe timed out.
-	untilEnd := f.life.between(from, f.ended)
+	untilEnd := f.history.between(from, f.endedAt)
 	if !untilEnd.waitedLong() {
 		return
 	}
 
-	// An idle container waits for a CPU only while it is probed. Those waits can be a small share of
-	// the total time.
-	timeouts := time.Duration(f.probe.Failures) * f.probe.Timeout
-	minSeconds := min(minWaiting*f.ended.Sub(from).Seconds(), timeouts.Seconds()/2)
+	// The waits count if they exceed either threshold. The second is for an idle container, which waits for a
+	// CPU only while it is probed.
+	starvationSeconds := minWaitPerSecond * f.endedAt.Sub(from).Seconds()
+	allTimeouts := time.Duration(f.probe.Failures) * f.probe.Timeout
+	minSeconds := min(starvationSeconds, allTimeouts.Seconds()/2)
+
 	out.RunqueueWaitPercent = untilEnd.waitPercentAbove(minSeconds)
 	untilEnd.addContention(out)
 }
@@ -209,36 +216,39 @@ func probeInterval(probe *pods.Probe) time.Duration {
 	return max(probe.Period, probe.Timeout, time.Second)
 }
 
-// failureTime returns how long a probe must keep failing before the kubelet kills the container.
-func failureTime(probe *pods.Probe) time.Duration {
+// timeToFail returns how long a probe must keep failing before the kubelet kills the container.
+func timeToFail(probe *pods.Probe) time.Duration {
 	return time.Duration(max(probe.Failures, 1)) * probeInterval(probe)
 }
 
-// throttledInRuns returns one value for each run of the probe in a time range. The value is the
-// percentage of the run in which the container may have been throttled. The exact times of the runs
-// are unknown. Each run is therefore assumed to last one timeout, and to fall on the most throttled
-// part of its probe interval. An average over the interval would miss an idle container that
-// exceeds its limit only while it answers the probe.
+// throttledInRuns estimates how much each run of the probe in a time range was throttled, newest first. The
+// exact times of the runs are unknown, so it takes the peak of each probe interval. An average would miss an
+// idle container that exceeds its limit only while it is probed.
 func (f *probeFailure) throttledInRuns(from, to time.Time) (perRun []float64) {
-	if len(f.life) == 0 {
+	if len(f.history) == 0 {
 		return nil
 	}
 
 	interval := probeInterval(f.probe)
-	for end := to; !end.Add(-interval).Before(from) && end.After(f.life[0].Start); end = end.Add(-interval) {
-		inInterval := f.life.between(end.Add(-interval), end)
-		// Slide a window of one timeout over the interval. The record was requested in steps of one second.
-		stepsPerRun := max(1, min(int(f.probe.Timeout.Seconds()), len(inInterval)))
-
-		var worst *float64
-		for i := stepsPerRun; i <= len(inInterval); i++ {
-			worst = higherOf(worst, inInterval[i-stepsPerRun:i].throttledPercent(f.cpus))
-		}
-
-		if worst != nil {
+	for end := to; !end.Add(-interval).Before(from) && end.After(f.history[0].Start); end = end.Add(-interval) {
+		inInterval := f.history.between(end.Add(-interval), end)
+		if worst := inInterval.peakThrottledPercent(f.probe.Timeout, f.cpus); worst != nil {
 			perRun = append(perRun, *worst)
 		}
 	}
 
 	return perRun
+}
+
+// peakThrottledPercent slides a window over one-second steps, and returns the highest percentage of throttled
+// time in that window. It returns nil if throttling was not measured.
+func (all steps) peakThrottledPercent(window time.Duration, cpus int) (peak *float64) {
+	windowSteps := min(int(window.Seconds()), len(all))
+	windowSteps = max(windowSteps, 1)
+
+	for start := 0; start+windowSteps <= len(all); start++ {
+		peak = higherOf(peak, all[start:start+windowSteps].throttledPercent(cpus))
+	}
+
+	return peak
 }

@@ -26,13 +26,14 @@ type subject struct {
 }
 
 type item struct {
-	target    subject
+	subject   subject
 	event     event.Event
 	notBefore time.Time
 }
 
 func newQueue(capacity int) *queue { return &queue{capacity: capacity, wake: make(chan struct{}, 1)} }
 
+// subjectOf returns the key under which a newer event replaces a queued event.
 func subjectOf(e event.Event) subject {
 	h := e.About()
 	return subject{h.Subject(), h.Type, h.PodUID}
@@ -40,7 +41,7 @@ func subjectOf(e event.Event) subject {
 
 // indexOf returns the index of the event with that subject, or -1.
 func (q *queue) indexOf(target subject) int {
-	return slices.IndexFunc(q.items, func(it *item) bool { return it.target == target })
+	return slices.IndexFunc(q.items, func(it *item) bool { return it.subject == target })
 }
 
 // put adds events. It returns how many older events were superseded, and how many were dropped
@@ -48,8 +49,8 @@ func (q *queue) indexOf(target subject) int {
 func (q *queue) put(events []event.Event) (superseded, overflowed int) {
 	q.mu.Lock()
 	for _, e := range events {
-		it := &item{target: subjectOf(e), event: e}
-		if i := q.indexOf(it.target); i >= 0 {
+		it := &item{subject: subjectOf(e), event: e}
+		if i := q.indexOf(it.subject); i >= 0 {
 			q.items[i] = it
 			superseded++
 			continue
@@ -80,7 +81,7 @@ func (q *queue) putBack(items []*item) (superseded, overflowed int) {
 
 	for _, it := range slices.Backward(items) {
 		switch {
-		case q.indexOf(it.target) >= 0:
+		case q.indexOf(it.subject) >= 0:
 			superseded++
 		case len(q.items) >= q.capacity:
 			overflowed++
@@ -92,29 +93,29 @@ func (q *queue) putBack(items []*item) (superseded, overflowed int) {
 	return superseded, overflowed
 }
 
-// takeDue removes and returns up to n items that are due. If no item is due, the second result is when
-// the first item will be due. That time is zero if the queue is empty.
-func (q *queue) takeDue(now time.Time, n int) (items []*item, next time.Time) {
+// takeDue removes and returns the first maxItems items that are not postponed. nextDue is when the earliest
+// postponed item is due, or zero if no item is postponed.
+func (q *queue) takeDue(now time.Time, maxItems int) (taken []*item, nextDue time.Time) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 
 	q.items = slices.DeleteFunc(q.items, func(it *item) bool {
 		if it.notBefore.After(now) {
-			if next.IsZero() || it.notBefore.Before(next) {
-				next = it.notBefore
+			if nextDue.IsZero() || it.notBefore.Before(nextDue) {
+				nextDue = it.notBefore
 			}
 			return false
 		}
 
-		if len(items) == n {
+		if len(taken) == maxItems {
 			return false
 		}
 
-		items = append(items, it)
+		taken = append(taken, it)
 		return true
 	})
 
-	return items, next
+	return taken, nextDue
 }
 
 // drain empties the queue and returns the number of removed items.

@@ -20,7 +20,7 @@ func throttledEvent(pod string, percent float64) event.CPUThrottle {
 // held lists the queue's content as pod=percentage.
 func held(q *queue) (out []string) {
 	for _, it := range q.items {
-		out = append(out, fmt.Sprintf("%s=%g", it.target.Pod, it.event.(event.CPUThrottle).ThrottlePercentage))
+		out = append(out, fmt.Sprintf("%s=%g", it.subject.Pod, it.event.(event.CPUThrottle).ThrottlePercentage))
 	}
 	return out
 }
@@ -34,7 +34,7 @@ func TestQueue(t *testing.T) {
 	assert.Equal(t, []string{"a=3", "b=2"}, held(q), "a newer event replaces the older event at its position")
 
 	taken, _ := q.takeDue(now, 1)
-	assert.Equal(t, "a", taken[0].target.Pod)
+	assert.Equal(t, "a", taken[0].subject.Pod)
 	_, overflowed = q.put([]event.Event{throttledEvent("a", 4), throttledEvent("c", 5), throttledEvent("d", 6)})
 	assert.Equal(t, 1, overflowed)
 	assert.Equal(t, []string{"a=4", "c=5", "d=6"}, held(q), "the oldest event is dropped")

@@ -12,24 +12,30 @@ import (
 // is reported. Health checks don't count.
 const minRequests = 20
 
-// An event is repeated if the harmful delay has changed by the share delayChange, but at most once per delayGap.
+// An event is repeated if the harmful delay has changed by the share minDelayChange,
+// but at most once per minDelayInterval.
 const (
-	delayChange = 0.25
-	delayGap    = 30 * time.Second
+	minDelayChange   = 0.25
+	minDelayInterval = 30 * time.Second
 )
 
 // harmfulDelay returns the seconds that the limit adds to the slowest requests, or 0 if they are not harmed.
 func harmfulDelay(c *sampler.Container) float64 {
-	// If the requests already count as harmed, Harm applies a lower threshold.
-	if d, harmful := c.Latency.Evidence().Harm(c.RequestsHarmed); harmful {
-		return d.Seconds
+	alreadyHarmed := c.RequestsHarmed // lowers the threshold, so that the result does not flap
+	if delay, harmful := c.Latency.Evidence().Harm(alreadyHarmed); harmful {
+		return delay.Seconds
 	}
 	return 0
 }
 
 // delayChanged reports whether the delay in the last event is outdated.
 func (t *throttleFollower) delayChanged(now time.Time, c *sampler.Container, previous *condition) bool {
-	return now.Sub(previous.sentAt) >= delayGap && math.Abs(harmfulDelay(c)-t.delay) > delayChange*t.delay
+	if now.Sub(previous.sentAt) < minDelayInterval {
+		return false
+	}
+
+	changeSeconds := math.Abs(harmfulDelay(c) - t.sentDelaySeconds)
+	return changeSeconds > minDelayChange*t.sentDelaySeconds
 }
 
 // addDelay extends the event with the latency that the CPU limit causes for the container's

@@ -45,14 +45,14 @@ func (s *securityFollower) read(now time.Time, c *sampler.Container, was *condit
 	if s.last.IsZero() {
 		return is
 	}
-	is.until = s.last.Add(securityHold)
+	is.activeUntil = s.last.Add(securityHold)
 	if now.Sub(was.sentAt) < securityGap {
 		return is
 	}
 	for i, n := range s.events {
 		// If the container was removed, repeats of a known kind of event are not worth reporting.
 		if n > s.sent[i] && (s.sent[i] == 0 || present && now.Sub(was.sentAt) >= resendInterval) {
-			is.news = true
+			is.forceEvent = true
 		}
 	}
 	return is

@@ -41,16 +41,16 @@ const (
 	// maxBackoff.
 	minBackoff = 250 * time.Millisecond
 	maxBackoff = 15 * time.Second
-	// maxWait caps the value of a Retry-After header, so that no response can pause the sender for
+	// maxRetryAfter caps the value of a Retry-After header, so that no response can pause the sender for
 	// longer.
-	maxWait = 5 * time.Minute
-	// deferRefused is how long the sender waits before it retries an event that was rejected
+	maxRetryAfter = 5 * time.Minute
+	// postponeDelay is how long the sender waits before it retries an event that was rejected
 	// because of the operator's object limit.
-	deferRefused = time.Minute
-	// repeatError is how often an ongoing failure is logged.
-	repeatError = 5 * time.Minute
-	// quoteLimit is the maximum number of bytes that are read from a response.
-	quoteLimit = 4 << 10
+	postponeDelay = time.Minute
+	// errorLogInterval is how often an ongoing failure is logged.
+	errorLogInterval = 5 * time.Minute
+	// maxResponseBytes is the maximum number of bytes that are read from a response.
+	maxResponseBytes = 4 << 10
 )
 
 // SenderConfig configures a Sender. Zero values mean defaults.
@@ -94,15 +94,15 @@ type Sender struct {
 	*metrics
 
 	// Only Run uses these fields.
-	batchSize int // events per request; shrinks when requests fail
-	failures  int // number of consecutive failed requests
-	loggedAt  time.Time
-	capped    cappedEvents
+	batchSize       int // events per request; shrinks when requests fail
+	failures        int // number of consecutive failed requests
+	failureLoggedAt time.Time
+	postponed       postponedEvents
 }
 
-// cappedEvents describes the events that the operator has temporarily rejected. It covers the time
+// postponedEvents describes the events that the operator has temporarily rejected. It covers the time
 // since the last log line about such events.
-type cappedEvents struct {
+type postponedEvents struct {
 	count    int
 	last     *item
 	response string
@@ -178,24 +178,24 @@ func (s *Sender) QueueLength() int { return s.queue.len() }
 // most SenderConfig.Flush. It always returns nil. Call it only once.
 func (s *Sender) Run(ctx context.Context) error {
 	// After ctx is canceled, requests may continue until the flush time is over.
-	flush, stop := context.WithCancel(context.WithoutCancel(ctx))
-	defer stop()
-	cancelTimer := context.AfterFunc(ctx, func() { time.AfterFunc(s.cfg.Flush, stop) })
+	flushCtx, endFlush := context.WithCancel(context.WithoutCancel(ctx))
+	defer endFlush()
+	cancelTimer := context.AfterFunc(ctx, func() { time.AfterFunc(s.cfg.Flush, endFlush) })
 	defer cancelTimer()
 	defer s.client.CloseIdleConnections()
 
-	for flush.Err() == nil {
-		items, next := s.queue.takeDue(time.Now(), s.batchSize)
+	for flushCtx.Err() == nil {
+		items, nextDue := s.queue.takeDue(time.Now(), s.batchSize)
 		if len(items) == 0 {
 			if ctx.Err() != nil {
 				break // shutting down, and no event is due
 			}
-			s.waitForItems(ctx, next)
+			s.waitForItems(ctx, nextDue)
 			continue
 		}
 
-		if wait := s.deliverItems(flush, items); wait > 0 {
-			s.waitBeforeRetry(ctx, flush, wait)
+		if wait := s.deliverItems(flushCtx, items); wait > 0 {
+			s.waitBeforeRetry(ctx, flushCtx, wait)
 		}
 	}
 
@@ -206,11 +206,12 @@ func (s *Sender) Run(ctx context.Context) error {
 	return nil
 }
 
-// waitForItems waits until there may be an item to take.
-func (s *Sender) waitForItems(ctx context.Context, next time.Time) {
+// waitForItems waits until an event is enqueued, a postponed event is due, or ctx ends. nextDue is zero if no
+// event is postponed.
+func (s *Sender) waitForItems(ctx context.Context, nextDue time.Time) {
 	var due <-chan time.Time
-	if !next.IsZero() {
-		due = time.After(time.Until(next))
+	if !nextDue.IsZero() {
+		due = time.After(time.Until(nextDue))
 	}
 
 	select {
@@ -220,9 +221,10 @@ func (s *Sender) waitForItems(ctx context.Context, next time.Time) {
 	}
 }
 
-// waitBeforeRetry sleeps for the given time. If ctx is canceled, it returns early so that the final
-// flush starts immediately. During the flush, it waits at most a second.
-func (s *Sender) waitBeforeRetry(ctx, flush context.Context, wait time.Duration) {
+// waitBeforeRetry sleeps for the given time. ctx ends when shutdown begins, and flushCtx ends when the time
+// for sending the remaining events is over. Either ends the sleep. During shutdown, it sleeps at most a
+// second.
+func (s *Sender) waitBeforeRetry(ctx, flushCtx context.Context, wait time.Duration) {
 	shutdown := ctx.Done()
 	if ctx.Err() != nil {
 		shutdown = nil // the closed channel would end the wait at once
@@ -231,7 +233,7 @@ func (s *Sender) waitBeforeRetry(ctx, flush context.Context, wait time.Duration)
 
 	select {
 	case <-shutdown:
-	case <-flush.Done():
+	case <-flushCtx.Done():
 	case <-time.After(wait):
 	}
 }
@@ -240,33 +242,34 @@ func (s *Sender) waitBeforeRetry(ctx, flush context.Context, wait time.Duration)
 // that must be retried back in the queue. It returns how long to wait before the next attempt, or 0
 // after success.
 func (s *Sender) deliverItems(ctx context.Context, items []*item) (wait time.Duration) {
-	defer s.logCapped()
+	defer s.logPostponed()
 
-	n := len(items) // number of items in the next request
+	perRequest := len(items)
 	for len(items) > 0 {
-		err := s.postEvents(ctx, items[:n])
+		err := s.postEvents(ctx, items[:perRequest])
 		s.requests.WithLabelValues(err.outcomeLabel()).Inc()
 		switch {
 		case err == nil:
-			s.countDelivered(items[:n])
+			s.countDelivered(items[:perRequest])
 			s.batchSize = min(2*s.batchSize, s.cfg.Batch)
-		case err.retry:
+		case err.retryRequest:
 			// The batch may have been too large for the request's time limit.
 			s.batchSize = max(s.batchSize/2, 1)
 			return s.requeueForRetry(err, items)
-		case n > 1:
-			n = 1 // find the rejected event by sending the events one by one
+		case perRequest > 1:
+			perRequest = 1 // find the rejected event by sending the events one by one
 			continue
 		default:
 			s.handleRejection(err, items[0])
 		}
 
-		items = items[n:]
+		items = items[perRequest:]
 	}
 
 	return 0
 }
 
+// countDelivered updates the delivery metrics, and resets the backoff after earlier failures.
 func (s *Sender) countDelivered(items []*item) {
 	s.events.WithLabelValues(resultDelivered).Add(float64(len(items)))
 	for _, it := range items {
@@ -276,7 +279,7 @@ func (s *Sender) countDelivered(items []*item) {
 	if s.failures > 0 {
 		s.log.Info("The operator accepts events again", "failures", s.failures)
 		s.failures = 0
-		s.loggedAt = time.Time{}
+		s.failureLoggedAt = time.Time{}
 	}
 }
 
@@ -284,55 +287,60 @@ func (s *Sender) countDelivered(items []*item) {
 func (s *Sender) requeueForRetry(err *sendError, items []*item) time.Duration {
 	s.countDisplaced(s.queue.putBack(items))
 	s.failures++
-	if time.Since(s.loggedAt) >= repeatError {
-		s.loggedAt = time.Now()
+	if time.Since(s.failureLoggedAt) >= errorLogInterval {
+		s.failureLoggedAt = time.Now()
 		s.log.Warn("Failed to send events to the operator; they stay queued and will be retried", "err", err, "queued", s.queue.len())
 	}
 
 	// Wait a random time between half the backoff and the full backoff. A retry is then never
 	// immediate, and nodes do not retry in lockstep.
 	const maxDoublings = 16 // keeps the shift from overflowing
-	backoff := min(minBackoff<<min(s.failures-1, maxDoublings), maxBackoff)
-	backoff = backoff/2 + rand.N(backoff/2+1)
-	return max(backoff, min(err.retryAfter, maxWait))
+	doublings := min(s.failures-1, maxDoublings)
+	backoff := min(minBackoff<<doublings, maxBackoff)
+	jittered := backoff/2 + rand.N(backoff/2+1)
+
+	retryAfter := min(err.retryAfter, maxRetryAfter)
+	return max(jittered, retryAfter)
 }
 
-// handleRejection postpones a rejected event if the operator may accept it later, or else drops it.
+// handleRejection handles the rejection of a single event. It postpones the event after status 429 (the
+// operator's object limit) or 403 (missing permissions), because both can be fixed. Otherwise it drops the
+// event.
 func (s *Sender) handleRejection(err *sendError, it *item) {
 	if err.status == http.StatusTooManyRequests || err.status == http.StatusForbidden {
-		it.notBefore = time.Now().Add(deferRefused)
+		it.notBefore = time.Now().Add(postponeDelay)
 		s.countDisplaced(s.queue.putBack([]*item{it}))
-		s.capped.count++
-		s.capped.last = it
-		s.capped.response = err.message
+		s.postponed.count++
+		s.postponed.last = it
+		s.postponed.response = err.message
 		return
 	}
 
 	s.countDropped(dropRejected, 1)
 	s.log.Error("The operator rejected an event; dropping it", "status", err.status,
 		"field", err.field, "response", err.message,
-		"namespace", it.target.Namespace, "pod", it.target.Pod, "container", it.target.Container)
+		"namespace", it.subject.Namespace, "pod", it.subject.Pod, "container", it.subject.Container)
 }
 
-// logCapped logs the events that were postponed after status 429 or 403, at most once per repeatError.
-func (s *Sender) logCapped() {
-	c := &s.capped
-	if c.count == 0 || time.Since(c.loggedAt) < repeatError {
+// logPostponed logs a summary of the events that were postponed after status 429 or 403. The log is rate-limited.
+func (s *Sender) logPostponed() {
+	c := &s.postponed
+	if c.count == 0 || time.Since(c.loggedAt) < errorLogInterval {
 		return
 	}
 	s.log.Warn("The operator is not accepting events; they stay queued and will be retried. If the operator has reached its object limit, raise its --whisper.max-per-namespace or --whisper.max",
-		"rejections", c.count, "retry_in", deferRefused, "response", c.response,
-		"namespace", c.last.target.Namespace, "pod", c.last.target.Pod, "container", c.last.target.Container)
-	*c = cappedEvents{loggedAt: time.Now()}
+		"rejections", c.count, "retry_in", postponeDelay, "response", c.response,
+		"namespace", c.last.subject.Namespace, "pod", c.last.subject.Pod, "container", c.last.subject.Container)
+	*c = postponedEvents{loggedAt: time.Now()}
 }
 
 // sendError describes a request that did not end in 2xx.
 type sendError struct {
-	retry      bool
-	retryAfter time.Duration // the response's Retry-After
-	status     int           // 0: no response
-	field      string        // the invalid field, as named by the operator
-	message    string
+	retryRequest bool
+	retryAfter   time.Duration // the response's Retry-After
+	status       int           // 0: no response
+	field        string        // the invalid field, as named by the operator
+	message      string
 }
 
 func (e *sendError) Error() string {
@@ -348,7 +356,7 @@ func (e *sendError) outcomeLabel() string {
 	switch {
 	case e == nil:
 		return requestOK
-	case e.retry:
+	case e.retryRequest:
 		return requestRetry
 	}
 	return requestRejected
@@ -395,7 +403,7 @@ func (s *Sender) getURL(ctx context.Context, address string) (*http.Response, er
 	return resp, nil
 }
 
-// postEvents sends the items in one request, and returns nil on success. The error's field retry is set if the
+// postEvents sends the items in one request, and returns nil on success. retryRequest is set if the
 // failure concerns the request as a whole, and not one of its events.
 func (s *Sender) postEvents(ctx context.Context, items []*item) *sendError {
 	events := make([]event.Event, len(items))
@@ -413,39 +421,44 @@ func (s *Sender) postEvents(ctx context.Context, items []*item) *sendError {
 
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, s.url, bytes.NewReader(body))
 	if err != nil {
-		return &sendError{retry: true, message: fmt.Sprintf("creating a request to %s: %v", s.redactedURL, err)}
+		return &sendError{retryRequest: true, message: fmt.Sprintf("creating a request to %s: %v", s.redactedURL, err)}
 	}
 
 	req.Header.Set("Content-Type", "application/json")
 	req.Header.Set("Date", time.Now().UTC().Format(http.TimeFormat)) // lets the operator detect a wrong clock on this node
 	resp, err := s.client.Do(req)
 	if err != nil {
-		return &sendError{retry: true, message: err.Error()}
+		return &sendError{retryRequest: true, message: err.Error()}
 	}
 	defer func() { _ = resp.Body.Close() }()
 
-	// Only the status decides whether to retry. The body is used for the error message.
+	// Read the body even after a success, so that the connection can be reused.
 	e := readError(resp)
 	if resp.StatusCode >= 200 && resp.StatusCode < 300 {
 		return nil
 	}
 
-	switch status := resp.StatusCode; status {
+	e.retryRequest = shouldRetryRequest(e.status, e.retryAfter)
+	return e
+}
+
+// shouldRetryRequest reports whether a failed request should be retried. It returns false if the
+// status means that the operator rejected one of the request's events.
+func shouldRetryRequest(status int, retryAfter time.Duration) bool {
+	switch status {
 	case http.StatusTooManyRequests:
-		e.retry = e.retryAfter > 0 // without Retry-After, the status concerns a single event
-	case http.StatusUnauthorized, http.StatusNotFound,
-		http.StatusRequestTimeout, http.StatusTooEarly:
-		e.retry = true
-	default:
-		e.retry = status < 400 || status >= 500
+		return retryAfter > 0 // without Retry-After, the status concerns a single event
+	case http.StatusUnauthorized, http.StatusNotFound, http.StatusRequestTimeout, http.StatusTooEarly:
+		return true
 	}
 
-	return e
+	isClientError := status >= 400 && status < 500
+	return !isClientError
 }
 
 // readError converts the operator's response to an error, whatever its status.
 func readError(resp *http.Response) *sendError {
-	text, _ := io.ReadAll(io.LimitReader(resp.Body, quoteLimit))
+	text, _ := io.ReadAll(io.LimitReader(resp.Body, maxResponseBytes))
 	e := &sendError{
 		status:     resp.StatusCode,
 		retryAfter: parseRetryAfter(resp.Header.Get("Retry-After"), time.Now()),

@@ -194,14 +194,14 @@ func TestSenderHonorsRetryAfter(t *testing.T) {
 	}{
 		"42":                            {503, 42 * time.Second, 42 * time.Second},
 		"Sat, 01 Jan 2000 00:01:30 GMT": {429, 90 * time.Second, 90 * time.Second}, // the fake clock starts on that day
-		"2000000000":                    {503, maxWait, maxWait},
+		"2000000000":                    {503, maxRetryAfter, maxRetryAfter},
 		"Fri, 02 Jan 1998 15:04:05 GMT": {503, time.Millisecond, 250 * time.Millisecond},
 		"soon":                          {503, time.Millisecond, 250 * time.Millisecond},
 		"-5":                            {503, time.Millisecond, 250 * time.Millisecond},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			o := &operator{first: []reply{{status: tc.status, retryAfter: header}}}
-			start(t, SenderConfig{}, o).send(2*maxWait, throttledEvent("a", 90))
+			start(t, SenderConfig{}, o).send(2*maxRetryAfter, throttledEvent("a", 90))
 			require.Len(t, o.requests, 2, header)
 			assert.WithinRange(t, o.requests[1], o.requests[0].Add(tc.least), o.requests[0].Add(tc.most), header)
 		})
@@ -232,7 +232,7 @@ func TestSenderDefersEvents(t *testing.T) {
 			assert.Equal(t, []string{"b=2"}, o.pods(), "status %d", status)
 			s.send(0, throttledEvent("c", 3))
 			assert.Equal(t, []string{"b=2", "c=3"}, o.pods(), "later events are sent immediately")
-			s.send(deferRefused - 1)
+			s.send(postponeDelay - 1)
 			assert.Len(t, o.pods(), 2, "the event is not retried early")
 			s.send(1)
 			assert.Equal(t, []string{"b=2", "c=3", "capped=1"}, o.pods())
@@ -372,7 +372,7 @@ func TestSenderTLSAndToken(t *testing.T) {
 
 	failure := newSender(t, SenderConfig{URL: server.URL, TokenFile: file}).postEvents(t.Context(), nil)
 	require.NotNil(t, failure, "without the CA")
-	assert.True(t, failure.retry)
+	assert.True(t, failure.retryRequest)
 	assert.Contains(t, failure.Error(), "certificate")
 }
 
@@ -386,7 +386,7 @@ func TestSenderFollowsNoRedirect(t *testing.T) {
 	s := newSender(t, SenderConfig{URL: server.URL})
 	failure := s.postEvents(t.Context(), []*item{{event: throttledEvent("a", 1)}})
 	require.NotNil(t, failure)
-	assert.True(t, failure.retry)
+	assert.True(t, failure.retryRequest)
 	assert.Equal(t, http.StatusTemporaryRedirect, failure.status)
 }
 

@@ -22,9 +22,9 @@ type startup struct {
 	id       cgroup.ID
 	starting bool
 
-	checkedAt   time.Time
-	throttled   uint64        // throttled periods at the last check
-	unthrottled time.Duration // total time without throttling since the container was first throttled
+	checkedAt        time.Time
+	throttledPeriods uint64        // throttled periods at the last check
+	unthrottledTime  time.Duration // total time without throttling since the container was first throttled
 
 	settledAt      time.Time // when startup finished; zero until then
 	cpuWhenSettled cgroup.CPUStat
@@ -34,7 +34,8 @@ type startup struct {
 // assumed for a batch run, or after a restart during startup. The window and the threshold are those of the
 // throttling rule.
 func (s *startup) update(now time.Time, c *sampler.Container, window time.Duration, threshold float64) {
-	if s.checkedAt.IsZero() || c.Group.ID != s.id {
+	isNewRun := s.checkedAt.IsZero() || c.Group.ID != s.id
+	if isNewRun {
 		*s = startup{id: c.Group.ID, checkedAt: now, starting: now.Sub(c.Started) < limit.Startup}
 	}
 
@@ -45,34 +46,41 @@ func (s *startup) update(now time.Time, c *sampler.Container, window time.Durati
 		return
 	}
 
-	if s.throttled > 0 && cpu.Throttled == s.throttled {
-		s.unthrottled += now.Sub(s.checkedAt)
+	// A starting program is throttled continuously, so pauses in the throttling show that it has settled.
+	throttlingPaused := s.throttledPeriods > 0 && cpu.Throttled == s.throttledPeriods
+	if throttlingPaused {
+		s.unthrottledTime += now.Sub(s.checkedAt)
 	}
 	s.checkedAt = now
-	s.throttled = cpu.Throttled
+	s.throttledPeriods = cpu.Throttled
 
 	if s.settledAt.IsZero() {
-		if s.unthrottled >= settleTime || now.Sub(c.Started) >= limit.Startup {
+		if s.unthrottledTime >= settleTime || now.Sub(c.Started) >= limit.Startup {
 			s.settledAt = now
 			s.cpuWhenSettled = *cpu
 		}
 		return
 	}
 
-	// The startup is over, but its throttled periods are still in the trailing window. s.starting stays set
-	// until they have left the window, or until the throttling proves to be lasting.
+	s.starting = s.stillExplainsThrottling(now, cpu, window, threshold)
+}
+
+// stillExplainsThrottling reports whether a finished startup still accounts for the throttle ratio. It does
+// until its periods have left the trailing window, unless the throttling has continued since.
+func (s *startup) stillExplainsThrottling(now time.Time, cpu *cgroup.CPUStat, window time.Duration, threshold float64) bool {
 	sinceSettled := sampler.Throttling{
 		Window:    now.Sub(s.settledAt),
 		Periods:   cpu.Periods - s.cpuWhenSettled.Periods,
 		Throttled: cpu.Throttled - s.cpuWhenSettled.Throttled,
 	}
 
-	persists := sinceSettled.Window >= confirmTime && sinceSettled.Periods >= minPeriods && throttleRatio(&sinceSettled) >= threshold
-	s.starting = !persists && sinceSettled.Window < window
+	enoughData := sinceSettled.Window >= confirmTime && sinceSettled.Periods >= minPeriods
+	persists := enoughData && throttleRatio(&sinceSettled) >= threshold
+	return !persists && sinceSettled.Window < window
 }
 
 // withinBudget reports whether the container is still starting, and its number of throttled periods
 // is within the budget for startup.
 func (s *startup) withinBudget() bool {
-	return s.starting && float64(s.throttled) <= limit.StartupBudget(limit.Period)
+	return s.starting && float64(s.throttledPeriods) <= limit.StartupBudget(limit.Period)
 }

@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	// minWaiting is the minimum run-queue wait that counts as starvation, in seconds per second.
-	minWaiting = 0.1
+	// minWaitPerSecond is the minimum run-queue wait that counts as starvation, in seconds per second.
+	minWaitPerSecond = 0.1
 	// starvationDelay is how long the waits must stay high before they are reported. It is normal for a
 	// node to be busy for a minute while it starts a workload.
 	starvationDelay = 5 * time.Minute
@@ -20,12 +20,12 @@ const (
 // Waits caused by the container's own limit do not count. If the waits caused by the limit
 // dominate, the cause is throttling rather than starvation.
 type starvationFollower struct {
-	window time.Duration
-	last   *sampler.Throttling
+	window     time.Duration
+	throttling *sampler.Throttling
 	// These fields are earlier copies of the container's counters. The older copy is one to two
 	// windows old.
-	older, newer waitCounters
-	newerAt      time.Time
+	baseline, nextBaseline waitCounters
+	rotatedAt              time.Time
 }
 
 type waitCounters struct {
@@ -33,34 +33,40 @@ type waitCounters struct {
 	culprits []sampler.Culprit
 }
 
+// read returns the share of runnable time that the container waited for a busy CPU. The share is 0 if the
+// waits are short, or if the container's own limit causes more waiting.
 func (s *starvationFollower) read(now time.Time, c *sampler.Container, _ *condition) (result reading) {
 	if c == nil || c.Throttling == nil || c.Group.Kind == cgroup.KindPod || !c.Group.Gone.IsZero() {
 		return result
 	}
 
-	s.last = c.Throttling
-	// Rotate two copies of the counters once per window. An event subtracts the older copy to show what the
-	// container recently waited for.
-	current := waitCounters{groups: c.WaitedForGroups, culprits: c.WaitedFor}
-	switch {
-	case s.newerAt.IsZero():
-		s.older = current
-		s.newer = current
-		s.newerAt = now
-	case now.Sub(s.newerAt) >= s.window:
-		s.older = s.newer
-		s.newer = current
-		s.newerAt = now
-	}
+	s.throttling = c.Throttling
+	s.rotateBaselines(now, c)
 
 	t := c.Throttling
 	mostlyThrottled := t.Waited < t.WaitedThrottled
-	waitsNoticeably := t.Waited.Seconds() >= minWaiting*t.Window.Seconds()
+	waitsNoticeably := t.Waited.Seconds() >= minWaitPerSecond*t.Window.Seconds()
 	if waitsNoticeably && !mostlyThrottled {
 		result.share = waitShare(t)
 	}
 
 	return result
+}
+
+// rotateBaselines saves the cumulative wait counters once per window, and keeps two copies. An event subtracts
+// the older copy to show what the container waited for in the last one to two windows.
+func (s *starvationFollower) rotateBaselines(now time.Time, c *sampler.Container) {
+	current := waitCounters{groups: c.WaitedForGroups, culprits: c.WaitedFor}
+	switch {
+	case s.rotatedAt.IsZero():
+		s.baseline = current
+		s.nextBaseline = current
+		s.rotatedAt = now
+	case now.Sub(s.rotatedAt) >= s.window:
+		s.baseline = s.nextBaseline
+		s.nextBaseline = current
+		s.rotatedAt = now
+	}
 }
 
 // waitShare returns the share of their runnable time that threads waited for a CPU.
@@ -72,11 +78,13 @@ func waitShare(t *sampler.Throttling) float64 {
 }
 
 func (s *starvationFollower) event(head event.Head, c *sampler.Container) event.Event {
-	window := s.last.Window.Seconds()
+	window := s.throttling.Window.Seconds()
+	waitsSinceBaseline := c.Waiting(s.baseline.groups, s.baseline.culprits)
+
 	return event.CPUStarvation{
 		Head:                head,
-		RunqueueWaitPercent: 100 * waitShare(s.last),
+		RunqueueWaitPercent: 100 * waitShare(s.throttling),
 		PeriodSeconds:       &window,
-		Contention:          c.Waiting(s.older.groups, s.older.culprits),
+		Contention:          waitsSinceBaseline,
 	}
 }

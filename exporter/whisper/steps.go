@@ -15,23 +15,23 @@ type steps []event.RecordedStep
 // between returns the steps that overlap a time range. A short step counts if its midpoint is in
 // the range. A longer step counts if it overlaps the range by at least half a second.
 func (all steps) between(from, to time.Time) steps {
-	// inner trims half a second from both ends of a step. A short step shrinks to its midpoint.
-	inner := func(i int) (start, end time.Time) {
+	// trimmed cuts half a second from both ends of a step. A short step shrinks to its midpoint.
+	trimmed := func(i int) (start, end time.Time) {
 		length := time.Duration(all[i].Seconds * float64(time.Second))
-		edge := min(length, time.Second) / 2
-		return all[i].Start.Add(edge), all[i].Start.Add(length - edge)
+		margin := min(length, time.Second) / 2
+		return all[i].Start.Add(margin), all[i].Start.Add(length - margin)
 	}
 
 	first := sort.Search(len(all), func(i int) bool {
-		_, end := inner(i)
+		_, end := trimmed(i)
 		return !end.Before(from)
 	})
-	past := sort.Search(len(all), func(i int) bool {
-		start, _ := inner(i)
+	afterLast := sort.Search(len(all), func(i int) bool {
+		start, _ := trimmed(i)
 		return !start.Before(to)
 	})
 
-	return all[first:max(first, past)]
+	return all[first:max(first, afterLast)]
 }
 
 // throttledPercent returns the percentage of the time in which the container was throttled. It
@@ -56,11 +56,12 @@ func (all steps) throttledPercent(cpus int) *float64 {
 		return nil
 	}
 
-	// The throttled time is summed over CPUs, so it needs two caps. The first cap is the share of
-	// throttled periods. The second cap is the time that remains if the container used its CPU time
-	// on all CPUs at once.
+	// The throttled time is summed over CPUs, so it can exceed the elapsed time. But a container is throttled
+	// only in throttled periods, and only while it does not run.
 	shareOfPeriods := throttledPeriods / max(periods, 1)
-	shareNotRunning := max(0, 1-used/seconds/float64(max(cpus, 1)))
+	minShareRunning := used / seconds / float64(max(cpus, 1)) // if it ran on all CPUs at once
+	shareNotRunning := max(0, 1-minShareRunning)
+
 	return new(100 * min(throttled/seconds, shareOfPeriods, shareNotRunning))
 }
 
@@ -72,7 +73,7 @@ func (all steps) waitPercent() *float64 {
 	for _, s := range all {
 		seconds += s.Seconds
 	}
-	return all.waitPercentAbove(minWaiting * seconds)
+	return all.waitPercentAbove(minWaitPerSecond * seconds)
 }
 
 // waitPercentAbove returns the percentage of the runnable time that threads spent waiting for a CPU. It
@@ -93,7 +94,8 @@ func (all steps) waitPercentAbove(minSeconds float64) *float64 {
 	return new(100 * waits / (waits + used))
 }
 
-// addContention adds the causes of the waiting to an event that reports a share of waiting.
+// addContention adds which workloads ran while the container waited for a CPU. It does nothing unless
+// out.RunqueueWaitPercent is already set.
 func (all steps) addContention(out *event.ContainerRestart) {
 	if out.RunqueueWaitPercent == nil {
 		return

@@ -6,10 +6,10 @@ import (
 )
 
 const (
-	// minTrail is the minimum time that a trail must cover before a share is computed from it.
-	minTrail = 10 * time.Second
-	// maxTrail is the length of the trail that is kept.
-	maxTrail = time.Minute
+	// minTrailSpan is the minimum time that a trail must cover before a share is computed from it.
+	minTrailSpan = 10 * time.Second
+	// maxTrailSpan is the length of the trail that is kept.
+	maxTrailSpan = time.Minute
 )
 
 // trail holds a container's recent counters, oldest first. Most counters never change, so a run of
@@ -29,30 +29,42 @@ type point[T any] struct {
 	value T
 }
 
-// add appends a sample. If the sample belongs to another container of the same name, the earlier
-// samples are dropped.
+// add appends a sample. If the counters were reset, as after a restart, the earlier samples are dropped.
 func (t *trail[T]) add(now time.Time, value T) {
 	points := *t
-	if n := len(points); n > 0 && value != points[n-1].value && !value.follows(points[n-1].value) {
-		points = points[:0]
-	}
-
-	// Drop expired samples. A run of equal samples that reaches into the trail is only shortened.
-	for len(points) > 0 && now.Sub(points[0].at) > maxTrail {
-		if len(points) > 1 && points[0].value == points[1].value && now.Sub(points[1].at) < maxTrail {
-			points[0].at = now.Add(-maxTrail)
-			break
+	if len(points) > 0 {
+		last := points[len(points)-1].value
+		wasReset := value != last && !value.follows(last)
+		if wasReset {
+			points = points[:0]
 		}
-		points = slices.Delete(points, 0, 1)
 	}
 
-	// Of several equal samples, only the first and the last are kept.
+	points = points.withoutExpired(now)
+
+	// To save memory, keep only the first and the last of consecutive equal samples.
 	if n := len(points); n > 1 && points[n-2].value == value && points[n-1].value == value {
 		points = points[:n-1]
 	}
 
 	points = append(points, point[T]{now, value})
 	*t = points
+}
+
+// withoutExpired removes the samples that are older than maxTrailSpan, in place.
+func (t trail[T]) withoutExpired(now time.Time) trail[T] {
+	cutoff := now.Add(-maxTrailSpan)
+	for len(t) > 0 && t[0].at.Before(cutoff) {
+		// If equal samples lie on both sides of the cutoff, the counters had the same value at the cutoff.
+		constantAcrossCutoff := len(t) > 1 && t[0].value == t[1].value && t[1].at.After(cutoff)
+		if constantAcrossCutoff {
+			t[0].at = cutoff
+			break
+		}
+		t = slices.Delete(t, 0, 1)
+	}
+
+	return t
 }
 
 // firstAndLast returns the first and the last sample, and the time between them.
