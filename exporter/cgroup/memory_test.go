@@ -21,7 +21,7 @@ func TestMemoryOfCgroupV2(t *testing.T) {
 	assert.Zero(t, must(tree.Pressure(g)))
 	assert.Zero(t, must(tree.MemoryCounts(g)))
 
-	pass(tree, absentRetry)
+	pass(tree, maxAbsentRetryDelay)
 	for file, text := range map[string]string{
 		"memory.current":      "1000000\n",
 		"memory.max":          "4000000\n",

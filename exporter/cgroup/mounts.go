@@ -93,7 +93,7 @@ func unescapeMountPath(s string) string {
 // and lists the missing mounts.
 func FindMounts(root, procfs string) (Mounts, error) {
 	var m Mounts
-	info, err := readMountinfo(procfs)
+	info, err := readMountinfo(procfs) // the error matters only if root is empty
 	switch {
 	case root != "":
 		// The given directory need not be a mount point, so mountinfo is used only to find out how

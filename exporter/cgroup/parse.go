@@ -98,7 +98,9 @@ func parseCPUStat(b []byte, version int, s *CPUStat) error {
 		return err
 	}
 
-	s.HasUsage = s.HasUsage || version == 2
+	if version == 2 { // on v1, the usage comes from cpuacct.usage
+		s.HasUsage = true
+	}
 	s.HasBandwidth = version == 1 || anyFound(throttlingFields)
 	if !s.HasBandwidth {
 		return requireFields(usageFields)

@@ -50,13 +50,13 @@ const (
 )
 
 const (
-	// absentRetry is the longest time for which a missing control file is assumed to stay missing.
+	// maxAbsentRetryDelay is the longest time for which a missing control file is assumed to stay missing.
 	// The file appears when its controller is enabled. For a new cgroup, the retry comes sooner.
-	absentRetry = 30 * time.Second
-	// idleAge is the maximum age of a cached result. If a cgroup has used no CPU since the last
+	maxAbsentRetryDelay = 30 * time.Second
+	// maxCacheAge is the maximum age of a cached result. If a cgroup has used no CPU since the last
 	// read and its CPU periods have ended, its counters can't have changed. The cached result is
 	// then reused.
-	idleAge = 30 * time.Second
+	maxCacheAge = 30 * time.Second
 	// settleTime is how long the counters must stay unchanged before the cgroup's CPU periods are
 	// assumed to have ended. The longest possible period is one second (kernel/sched/core.c,
 	// max_cfs_quota_period).
@@ -78,10 +78,10 @@ type Reader struct {
 	keepAllBelow int         // while fewer descriptors than this are open, all files stay open
 	gone         chan string // receives a cgroup's path when a read finds that the cgroup was removed
 
-	mu   sync.Mutex // held while one cgroup is read
-	open int        // number of open descriptors
-	buf  []byte
-	sets map[string]*fileSet // keyed by path; nil after close
+	mu      sync.Mutex // held while one cgroup is read
+	openFDs int        // number of open descriptors
+	buf     []byte
+	sets    map[string]*fileSet // keyed by path; nil after close
 }
 
 // fileSet holds the open files of one cgroup.
@@ -249,7 +249,7 @@ func (s *fileSet) isIdle(current CPUStat) bool {
 	}
 
 	settled := s.last.At.Sub(s.changedAt) >= settleTime
-	recent := current.At.Sub(s.last.At) < idleAge
+	recent := current.At.Sub(s.last.At) < maxCacheAge
 	sameUsage := current.HasUsage && s.last.HasUsage && current.Usage == s.last.Usage
 	samePeriods := current.Periods == s.last.Periods && current.Throttled == s.last.Throttled
 
@@ -260,9 +260,9 @@ func (s *fileSet) isIdle(current CPUStat) bool {
 // reuseLastResult returns the last result of an idle cgroup with the current time. It closes the
 // cgroup's directories. It also closes each file that was not read recently.
 func (s *fileSet) reuseLastResult(now time.Time) CPUStat {
-	recently := now.Sub(s.createdAt) - keepOpenInterval
+	cutoff := now.Sub(s.createdAt) - keepOpenInterval // like readAt, relative to createdAt
 	for kind := range fileKinds {
-		if s.files[kind].readAt < recently {
+		if s.files[kind].readAt < cutoff {
 			s.closeFile(kind)
 		}
 	}
@@ -421,13 +421,14 @@ func (s *fileSet) parseFile(kind fileKind, parser func([]byte) error) bool {
 		return false
 	}
 
+	isNestedFile := kind >= fileNestedStat
 	b, err := s.readFile(kind)
 	switch {
 	case err == nil:
 		err = parser(b)
 	case errors.Is(err, errAbsent), errors.Is(err, unix.EOPNOTSUPP): // EOPNOTSUPP: the kernel was booted with psi=0
 		return false
-	case errors.Is(err, ErrGone) && kind >= fileNestedStat: // only the nested cgroup was removed
+	case errors.Is(err, ErrGone) && isNestedFile: // only the nested cgroup was removed
 		return false
 	case errors.Is(err, ErrGone):
 		s.drop()
@@ -497,7 +498,8 @@ func (s *fileSet) readFile(kind fileKind) ([]byte, error) {
 	f := &s.files[kind]
 	now := time.Since(s.createdAt) + 1 // never 0, which means "not set"
 	readOften := f.readAt > 0 && now-f.readAt < keepOpenInterval
-	keepOpen := readOften || s.reader.open < s.reader.keepAllBelow
+	fewFilesOpen := s.reader.openFDs < s.reader.keepAllBelow
+	keepOpen := readOften || fewFilesOpen
 
 	if f.opened {
 		b, err := preadAll(int(f.fd), &s.reader.buf)
@@ -526,7 +528,7 @@ func (s *fileSet) readFile(kind fileKind) ([]byte, error) {
 	b, err := preadAll(fd, &s.reader.buf)
 	f.readAt = now
 	f.absentAt = 0
-	if err != nil || !keepOpen || s.reader.open >= s.reader.maxOpen {
+	if err != nil || !keepOpen || s.reader.openFDs >= s.reader.maxOpen {
 		_ = unix.Close(fd)
 		if errors.Is(err, unix.ENODEV) {
 			err = ErrGone
@@ -536,14 +538,16 @@ func (s *fileSet) readFile(kind fileKind) ([]byte, error) {
 
 	f.fd = int32(fd)
 	f.opened = true
-	s.reader.open++
+	s.reader.openFDs++
 	return b, nil
 }
 
-// isAssumedAbsent reports whether the file was missing, and it is too early to try again. The delay
-// is the set's age at the last attempt, so it doubles from one second up to absentRetry.
+// isAssumedAbsent reports whether the file was missing, and it is too early to try again. Times count from
+// the creation of the fileSet, so the delay doubles: a file that was missing at 2 s is tried again at 4 s,
+// then at 8 s.
 func (f *openFile) isAssumedAbsent(now time.Duration) bool {
-	retryDelay := min(absentRetry, max(time.Second, f.absentAt))
+	retryDelay := max(time.Second, f.absentAt)
+	retryDelay = min(retryDelay, maxAbsentRetryDelay)
 	return f.absentAt > 0 && now-f.absentAt < retryDelay
 }
 
@@ -554,7 +558,7 @@ func (s *fileSet) openFile(kind fileKind) (int, error) {
 	if err != nil {
 		return -1, err
 	}
-	if s.reader.open > s.reader.maxOpen {
+	if s.reader.openFDs > s.reader.maxOpen {
 		defer s.closeDirs()
 	}
 
@@ -562,7 +566,9 @@ func (s *fileSet) openFile(kind fileKind) (int, error) {
 	switch {
 	case errors.Is(err, unix.ENOENT):
 		if hierarchy != s.reader.mounts.CPU {
-			s.closeDirs() // the directory may have been replaced since it was opened
+			// The directory may have been replaced. absentUnlessGone detects that only in the cpu
+			// hierarchy, so any other directory must be opened again.
+			s.closeDirs()
 		}
 		return -1, s.absentUnlessGone()
 	case errors.Is(err, unix.ENODEV):
@@ -602,7 +608,7 @@ func (s *fileSet) openDir(hierarchy string) (int, error) {
 	}
 
 	s.dirs = append(s.dirs, openDir{hierarchy, dir})
-	s.reader.open++
+	s.reader.openFDs++
 	return dir, nil
 }
 
@@ -610,7 +616,7 @@ func (s *fileSet) closeDirs() {
 	for _, d := range s.dirs {
 		_ = unix.Close(d.fd)
 	}
-	s.reader.open -= len(s.dirs)
+	s.reader.openFDs -= len(s.dirs)
 	s.dirs = nil
 }
 
@@ -630,7 +636,7 @@ func (s *fileSet) closeFile(k fileKind) {
 	if f := &s.files[k]; f.opened {
 		_ = unix.Close(int(f.fd))
 		f.opened = false
-		s.reader.open--
+		s.reader.openFDs--
 	}
 }
 

@@ -115,7 +115,7 @@ func TestReaderGone(t *testing.T) {
 	fails(ErrGone, "another directory in its place")
 	tree.close()
 	fails(fs.ErrClosed, "closed")
-	assert.Zero(t, tree.open)
+	assert.Zero(t, tree.openFDs)
 }
 
 func TestReaderBoundsDescriptors(t *testing.T) {
@@ -127,16 +127,16 @@ func TestReaderBoundsDescriptors(t *testing.T) {
 		want.At = got.At
 		assert.Equal(t, want, got, g.Path)
 		assert.Equal(t, must(unbounded.Limit(g)), must(tree.Limit(g)), g.Path)
-		assert.Equal(t, 3, tree.open)
+		assert.Equal(t, 3, tree.openFDs)
 	}
-	assert.Greater(t, unbounded.open, 10)
+	assert.Greater(t, unbounded.openFDs, 10)
 }
 
 func TestReaderSeesAControllerEnabledLater(t *testing.T) {
 	tree, g, dir := openGroup(t, "v2-systemd-containerd", "editor.service")
 	assert.Zero(t, must(tree.Limit(g)))
 	write(t, dir+"/cpu.max", "30000 100000\n")
-	pass(tree, absentRetry)
+	pass(tree, maxAbsentRetryDelay)
 	assert.Equal(t, CPULimit{Quota: 30 * time.Millisecond, Period: 100 * time.Millisecond}, must(tree.Limit(g)))
 }
 
@@ -179,7 +179,7 @@ func TestIdleCPU(t *testing.T) {
 		t.Run(c.fixture, func(t *testing.T) {
 			tree, g, dir := openGroup(t, c.fixture, cid("burstable/app"))
 			first := must(tree.CPU(g))
-			assert.Positive(t, tree.open)
+			assert.Positive(t, tree.openFDs)
 			pass(tree, settleTime)
 			_, ok := tree.Rested(g)
 			assert.False(t, ok, "a period may have ended after the only reading")
@@ -188,7 +188,7 @@ func TestIdleCPU(t *testing.T) {
 			write(t, dir+c.throttling, fmt.Sprintf(c.throttled, time.Hour.Microseconds()))
 			rested, ok := tree.Rested(g)
 			assert.True(t, ok)
-			assert.Zero(t, tree.open)
+			assert.Zero(t, tree.openFDs)
 			for _, stat := range []CPUStat{rested, must(tree.CPU(g))} {
 				assert.True(t, stat.At.After(first.At))
 				stat.At = first.At

@@ -72,10 +72,10 @@ type Tree struct {
 
 	walks, overflows atomic.Uint64
 
-	mu     sync.Mutex // guards the fields below; not held while files are read
-	owners map[ID]ID
-	groups []Group // sorted by path, then by Seen; includes tombstones
-	shared []Group // the copy of the field groups that Groups returns; nil after a change
+	mu           sync.Mutex // guards the fields below; not held while files are read
+	owners       map[ID]ID
+	groups       []Group // sorted by path, then by Seen; includes tombstones
+	cachedGroups []Group // the copy of the field groups that Groups returns; nil after a change
 }
 
 type node struct {
@@ -86,7 +86,7 @@ type node struct {
 	wd       int // watch descriptor; 0 if the directory is not watched
 	identity Identity
 	owner    *node // the cgroup in which this node is counted: the node itself, an ancestor, or nil
-	listed   bool  // whether the node is listed as a Group
+	isGroup  bool  // whether the node is listed as a Group
 }
 
 // Open finds the hierarchies and all cgroups in them. Run then tracks later changes; Close releases the files.
@@ -140,10 +140,10 @@ func (t *Tree) Mounts() Mounts { return t.mounts }
 func (t *Tree) Groups() []Group {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.shared == nil {
-		t.shared = slices.Clone(t.groups)
+	if t.cachedGroups == nil {
+		t.cachedGroups = slices.Clone(t.groups)
 	}
-	return t.shared
+	return t.cachedGroups
 }
 
 // Owner returns the ID of the Group to which the given cgroup belongs. The cgroup may be nested
@@ -350,7 +350,7 @@ func (t *Tree) addSubtree(parent *node, name string, id ID) {
 	}
 
 	t.mu.Lock()
-	if n.owner != nil && n.owner.listed {
+	if n.owner != nil && n.owner.isGroup {
 		t.owners[id] = n.owner.id
 	}
 	t.mu.Unlock()
@@ -451,7 +451,7 @@ func (t *Tree) watchDirectory(n *node) {
 
 // hasUnlistedOwner reports whether n has an owner that is not yet a Group. A write to n's files can then
 // make the owner a Group.
-func (n *node) hasUnlistedOwner() bool { return n.owner != nil && !n.owner.listed }
+func (n *node) hasUnlistedOwner() bool { return n.owner != nil && !n.owner.isGroup }
 
 // listOwnerIfQualified lists n's owner as a Group if the owner qualifies. Containers and pods
 // always qualify. A service or other cgroup qualifies as soon as it has a process or a quota, and
@@ -462,7 +462,7 @@ func (t *Tree) listOwnerIfQualified(n *node) {
 	}
 
 	owner := n.owner
-	owner.listed = true
+	owner.isGroup = true
 	g := Group{ID: owner.id, Path: owner.path, Identity: owner.identity, Seen: time.Now()}
 
 	t.mu.Lock()
@@ -470,14 +470,15 @@ func (t *Tree) listOwnerIfQualified(n *node) {
 		return cmp.Or(cmp.Compare(a.Path, b.Path), a.Seen.Compare(b.Seen))
 	})
 	t.groups = slices.Insert(t.groups, i, g)
-	t.shared = nil
+	t.cachedGroups = nil
 	t.recordOwner(owner, owner)
 	t.mu.Unlock()
 
 	t.unwatchWrites(owner)
 }
 
-// qualifiesOwner reports whether n is a reason to list n's owner as a Group.
+// qualifiesOwner reports whether n makes its owner (n or the ancestor that n is counted in) worth
+// monitoring. Containers and pods always are. Other owners need a process, or a quota of their own.
 func (t *Tree) qualifiesOwner(n *node) bool {
 	if kind := n.owner.identity.Kind; kind == KindContainer || kind == KindPod {
 		return true
@@ -536,18 +537,18 @@ func (t *Tree) removeSubtree(n *node) {
 	t.closeFilesOf(n.path)
 
 	now := time.Now()
-	if n.listed {
+	if n.isGroup {
 		t.mu.Lock()
 		for i := range t.groups {
 			if t.groups[i].ID == n.id {
 				t.groups[i].Gone = now
-				t.shared = nil
+				t.cachedGroups = nil
 			}
 		}
 		t.mu.Unlock()
 	}
 
-	if n.owner != nil && n.owner.listed {
+	if n.owner != nil && n.owner.isGroup {
 		t.removed[n.id] = now
 	}
 }
@@ -567,7 +568,7 @@ func (t *Tree) forgetRemoved(match func(id ID, gone time.Time) bool) {
 		if match(id, gone) {
 			delete(t.removed, id)
 			delete(t.owners, id)
-			t.shared = nil
+			t.cachedGroups = nil
 		}
 	}
 

@@ -14,8 +14,8 @@ import (
 const (
 	// blockLength is the time span that one block covers. Old data is deleted one block at a time.
 	blockLength = 2 * time.Minute
-	// blockBytes is the size of a block without its steps.
-	blockBytes = 128
+	// blockOverheadBytes is the size of a block without its steps.
+	blockOverheadBytes = 128
 )
 
 // block holds consecutive steps. Each step takes about 15 to 40 bytes, because most counters are 0 and the
@@ -63,7 +63,7 @@ func (b *block) appendStep(s *step) {
 
 	data := binary.AppendUvarint(b.data, uint64(max(s.start.Sub(b.begin), 0).Microseconds()))
 	data = binary.AppendUvarint(data, uint64(s.length.Microseconds()))
-	data = binary.AppendUvarint(data, uint64(s.has))
+	data = binary.AppendUvarint(data, uint64(s.measuredBits))
 	data = binary.AppendUvarint(data, nonzero)
 
 	for ; nonzero > 0; nonzero &= nonzero - 1 { // clear the lowest bit
@@ -71,8 +71,8 @@ func (b *block) appendStep(s *step) {
 	}
 
 	data = appendRequests(data, s.requests)
-	data = append(data, byte(len(s.behind)))
-	for _, n := range s.behind {
+	data = append(data, byte(len(s.neighborWaits)))
+	for _, n := range s.neighborWaits {
 		i := slices.Index(b.names, n.Neighbour)
 		if i < 0 {
 			i = len(b.names)
@@ -101,7 +101,7 @@ func (b *block) decodeSteps() iter.Seq[step] {
 			var s step
 			s.start = b.begin.Add(nextDuration())
 			s.length = nextDuration()
-			s.has = uint32(next())
+			s.measuredBits = uint32(next())
 			for nonzero := next(); nonzero > 0; nonzero &= nonzero - 1 { // clear the lowest bit
 				f := bits.TrailingZeros64(nonzero)
 				s.values[f] = float64(next()) * resolutionOf(f)
@@ -110,7 +110,7 @@ func (b *block) decodeSteps() iter.Seq[step] {
 			s.requests = decodeRequests(next)
 			for range next() { // the number of neighbors
 				neighbor := b.names[next()]
-				s.behind = append(s.behind, sampler.Culprit{Neighbour: neighbor, Time: nextDuration()})
+				s.neighborWaits = append(s.neighborWaits, sampler.Culprit{Neighbour: neighbor, Time: nextDuration()})
 			}
 
 			if !yield(s) {

@@ -46,17 +46,17 @@ type Recorder struct {
 
 // container is the record of one cgroup.
 type container struct {
-	behind    []sampler.Culprit     // the neighbors in the current ten-second step
-	described bool                  // updateMetadata was called
-	about     event.ContainerRecord // metadata only; the steps are in blocks
-	blocks    []*block
-	quotaUse  *quotause.History
+	neighborWaits []sampler.Culprit     // the neighbors in the current ten-second step
+	hasMetadata   bool                  // updateMetadata was called
+	metadata      event.ContainerRecord // metadata only; the steps are in blocks
+	blocks        []*block
+	quotaUse      *quotause.History
 	// oneSecond and tenSeconds hold the unfinished one-second step and the unfinished ten-second
-	// step. The field mark is the position in the last block at which the current ten seconds
+	// step. The field tenSecondsMark is the position in the last block at which the current ten seconds
 	// begin. If the container was not delayed in those ten seconds, their one-second steps are
 	// replaced by a single step.
 	oneSecond, tenSeconds interval
-	mark                  mark
+	tenSecondsMark        mark
 	delayed               bool
 	last                  counters
 	seenAt                time.Time
@@ -91,7 +91,7 @@ func (r *Recorder) Observe(snap *sampler.Snapshot) {
 	}
 
 	for _, c := range r.containers {
-		if c.about.Ended == nil && !c.seenAt.Equal(snap.At) {
+		if c.metadata.Ended == nil && !c.seenAt.Equal(snap.At) {
 			r.endRecord(c, snap.At) // a new container has taken over its name
 		}
 	}
@@ -110,7 +110,7 @@ func (r *Recorder) Observe(snap *sampler.Snapshot) {
 func (r *Recorder) observeContainer(sample *sampler.Container, snap *sampler.Snapshot) {
 	c := r.containers[sample.Group.ID]
 	hasEnded := !sample.Group.Gone.IsZero()
-	isRecording := c != nil && c.about.Ended == nil
+	isRecording := c != nil && c.metadata.Ended == nil
 	if hasEnded && !isRecording {
 		return
 	}
@@ -121,8 +121,8 @@ func (r *Recorder) observeContainer(sample *sampler.Container, snap *sampler.Sna
 		c = newContainer(sample, current, snap)
 		r.containers[sample.Group.ID] = c
 		r.passKillsToPredecessor(sample, current.values[oomKills])
-	case c.about.Ended != nil: // the container was only missing from some samples
-		c.about.Ended = nil
+	case c.metadata.Ended != nil: // the container was only missing from some samples
+		c.metadata.Ended = nil
 		c.discardOpenSteps()
 	}
 
@@ -151,8 +151,8 @@ func newContainer(sample *sampler.Container, current counters, snap *sampler.Sna
 	if created.After(snap.Since) && snap.At.Sub(created) < time.Minute {
 		// The container started while the exporter was running, so its counters began at 0. The
 		// exception is the OOM kill counter, which is kept per container name.
-		c.about.Started = new(created.UTC())
-		c.oneSecond = interval{begin: created, base: counters{has: current.has}}
+		c.metadata.Started = new(created.UTC())
+		c.oneSecond = interval{begin: created, base: counters{measuredBits: current.measuredBits}}
 		c.oneSecond.base.values[oomKills] = current.values[oomKills]
 	}
 
@@ -164,7 +164,7 @@ func newContainer(sample *sampler.Container, current counters, snap *sampler.Sna
 // of the same name. The previous container's record then includes the OOM kill that terminated it.
 func (r *Recorder) passKillsToPredecessor(successor *sampler.Container, kills float64) {
 	for id, c := range r.containers {
-		about := &c.about
+		about := &c.metadata
 		samePod := about.PodUID == successor.PodUID && about.PodName == successor.Pod
 		sameName := samePod && about.ContainerName == successor.Container
 		if sameName && id != successor.Group.ID && about.Ended == nil {
@@ -199,26 +199,26 @@ func (c *container) discardOpenSteps() {
 func (r *Recorder) endRecord(c *container, at time.Time) {
 	r.closeStep(c, at, nil)
 	at = at.UTC()
-	c.about.Ended = &at
+	c.metadata.Ended = &at
 }
 
 // closeStep ends the current one-second step and begins the next. The last argument lists the neighbors
 // that ran while the container waited.
-func (r *Recorder) closeStep(c *container, at time.Time, behind []sampler.Culprit) {
+func (r *Recorder) closeStep(c *container, at time.Time, neighborWaits []sampler.Culprit) {
 	if s, ok := c.oneSecond.stepUntil(at, &c.last); ok {
 		b := r.blockFor(c, s.start)
 		r.bytes -= len(b.data) // the new size is added below
 
-		s.behind = behind
-		c.behind = addBehind(c.behind, behind)
+		s.neighborWaits = neighborWaits
+		c.neighborWaits = addNeighborWaits(c.neighborWaits, neighborWaits)
 		b.appendStep(&s)
 		c.delayed = c.delayed || s.showsDelay()
 
 		// If the container was not delayed for ten seconds, one step replaces the one-second steps.
 		if at.Sub(c.tenSeconds.begin) >= event.RecordStep {
 			if merged, ok := c.tenSeconds.stepUntil(at, &c.last); ok && !c.delayed {
-				b.truncateAt(c.mark)
-				merged.behind = c.behind
+				b.truncateAt(c.tenSecondsMark)
+				merged.neighborWaits = c.neighborWaits
 				b.appendStep(&merged)
 			}
 			c.tenSeconds = interval{}
@@ -232,9 +232,9 @@ func (r *Recorder) closeStep(c *container, at time.Time, behind []sampler.Culpri
 	if c.tenSeconds.begin.IsZero() {
 		c.tenSeconds = c.oneSecond
 		c.delayed = false
-		c.behind = nil
+		c.neighborWaits = nil
 		if n := len(c.blocks); n > 0 {
-			c.mark = c.blocks[n-1].endMark()
+			c.tenSecondsMark = c.blocks[n-1].endMark()
 		}
 	}
 }
@@ -257,8 +257,8 @@ func (r *Recorder) blockFor(c *container, start time.Time) *block {
 
 	b := &block{begin: start}
 	c.blocks = append(c.blocks, b)
-	c.mark = mark{}
-	r.bytes += blockBytes
+	c.tenSecondsMark = mark{}
+	r.bytes += blockOverheadBytes
 
 	return b
 }
@@ -269,12 +269,12 @@ func (r *Recorder) dropBefore(before time.Time) {
 	for id, c := range r.containers {
 		expired := 0
 		for expired < len(c.blocks) && c.blocks[expired].end.Before(before) {
-			r.bytes -= len(c.blocks[expired].data) + blockBytes
+			r.bytes -= len(c.blocks[expired].data) + blockOverheadBytes
 			expired++
 		}
 
 		c.blocks = slices.Delete(c.blocks, 0, expired)
-		if len(c.blocks) == 0 && c.about.Ended != nil {
+		if len(c.blocks) == 0 && c.metadata.Ended != nil {
 			delete(r.containers, id)
 		}
 	}
@@ -290,7 +290,7 @@ func (r *Recorder) dropBefore(before time.Time) {
 
 // updateMetadata updates the container's names and limits. Both can arrive late, and both can change.
 func (c *container) updateMetadata(sample *sampler.Container, at time.Time) {
-	about := &c.about
+	about := &c.metadata
 	about.Namespace = sample.Namespace
 	about.PodName = sample.Pod
 	about.PodUID = sample.PodUID
@@ -304,9 +304,9 @@ func (c *container) updateMetadata(sample *sampler.Container, at time.Time) {
 
 	request := ptr.Deref(sample.Request, 0)
 	switch {
-	case !c.described:
+	case !c.hasMetadata:
 		about.CPURequest = new(request)
-		c.described = true
+		c.hasMetadata = true
 	case about.CPURequest != nil && *about.CPURequest != request:
 		about.CPURequest = nil // no single value describes the whole record
 	}
@@ -316,7 +316,7 @@ func (c *container) updateMetadata(sample *sampler.Container, at time.Time) {
 
 // updateLimits stores the current limits. If a limit has changed, it also keeps the earlier limits.
 func (c *container) updateLimits(sample *sampler.Container, at time.Time) {
-	about := &c.about
+	about := &c.metadata
 	before := event.RecordedLimits{Until: at.UTC(), CPULimit: about.CPULimit, MemoryLimitBytes: about.MemoryLimitBytes}
 	if sample.Limit != nil {
 		cores, _ := sample.LimitCores()
@@ -346,14 +346,14 @@ func (c *container) updateLimits(sample *sampler.Container, at time.Time) {
 func (c *container) noteThrottledByPod(at time.Time) {
 	const maxSpans = 8
 
-	spans := slices.Clone(c.about.ThrottledByPod) // clone, because earlier responses share the old slice
+	spans := slices.Clone(c.metadata.ThrottledByPod) // clone, because earlier responses share the old slice
 	if n := len(spans); n == 0 || at.Sub(spans[n-1].End) > event.RecordStep {
 		spans = spans[max(0, n+1-maxSpans):] // make room for one span
 		spans = append(spans, event.Span{Start: at.Add(-time.Second).UTC()})
 	}
 
 	spans[len(spans)-1].End = at.UTC()
-	c.about.ThrottledByPod = spans
+	c.metadata.ThrottledByPod = spans
 }
 
 // limitPointer returns a pointer to the current value of a limit. If the value has not changed, it
@@ -379,11 +379,11 @@ type Query struct {
 func (q *Query) selectsContainer(c *container) bool {
 	matches := func(wanted, actual string) bool { return wanted == "" || wanted == actual }
 
-	return matches(q.Namespace, c.about.Namespace) &&
-		matches(q.Pod, c.about.PodName) &&
-		matches(q.PodUID, c.about.PodUID) &&
-		matches(q.Workload, c.about.Workload) &&
-		matches(q.Container, c.about.ContainerName)
+	return matches(q.Namespace, c.metadata.Namespace) &&
+		matches(q.Pod, c.metadata.PodName) &&
+		matches(q.PodUID, c.metadata.PodUID) &&
+		matches(q.Workload, c.metadata.Workload) &&
+		matches(q.Container, c.metadata.ContainerName)
 }
 
 // endsBy reports whether the time range ends at or before the given time.
@@ -417,7 +417,7 @@ func (r *Recorder) Record(q Query) event.Record {
 	slices.SortFunc(found, func(a, b *container) int { return b.seenAt.Compare(a.seenAt) })
 	q.Step = cmp.Or(q.Step, event.RecordStep)
 	for _, c := range found {
-		record := c.about
+		record := c.metadata
 		record.Steps = c.selectSteps(&q)
 		// A query without a namespace asks for the whole node, so its result is not capped.
 		hasRoom := q.Namespace == "" || len(out.Containers) < event.MaxRecordContainers
@@ -454,7 +454,7 @@ func (c *container) selectSteps(q *Query) []event.RecordedStep {
 			// fields.
 			isTooShort := merged.length > 0 && merged.length+s.length/2 < q.Step
 			isAdjacent := s.start.Sub(merged.end()) < time.Second
-			if isTooShort && isAdjacent && merged.has == s.has {
+			if isTooShort && isAdjacent && merged.measuredBits == s.measuredBits {
 				merged.add(&s)
 			} else {
 				flush()

@@ -34,18 +34,18 @@ const (
 	fields
 )
 
-// maxBehind is the maximum number of neighbors that a response lists per step.
-const maxBehind = 8
+// maxNeighbors is the maximum number of neighbors that a response lists per step.
+const maxNeighbors = 8
 
-// counters holds cumulative values. The field "has" is a bit set that marks the measured values.
+// counters holds cumulative values. The field measuredBits is a bit set that marks the measured values.
 type counters struct {
-	values [fields]float64
-	has    uint32
+	values       [fields]float64
+	measuredBits uint32
 }
 
 func (c *counters) set(field int, v float64) {
 	c.values[field] = v
-	c.has |= 1 << field
+	c.measuredBits |= 1 << field
 }
 
 func countersOf(s *sampler.Container) (c counters) {
@@ -111,12 +111,12 @@ func countersOf(s *sampler.Container) (c counters) {
 
 // step is the growth of the counters in an interval.
 type step struct {
-	start    time.Time
-	length   time.Duration
-	has      uint32
-	values   [fields]float64
-	behind   []sampler.Culprit // the neighbors that ran while the container waited
-	requests *event.RecordedRequests
+	start         time.Time
+	length        time.Duration
+	measuredBits  uint32
+	values        [fields]float64
+	neighborWaits []sampler.Culprit // the neighbors that ran while the container waited
+	requests      *event.RecordedRequests
 }
 
 func (s *step) end() time.Time { return s.start.Add(s.length) }
@@ -129,15 +129,16 @@ func (i *interval) stepUntil(at time.Time, last *counters) (step, bool) {
 		return step{}, false
 	}
 
-	s := step{start: i.begin, length: length, requests: i.requests, has: i.base.has & last.has}
+	s := step{start: i.begin, length: length, requests: i.requests, measuredBits: i.base.measuredBits & last.measuredBits}
 	for f := range s.values {
-		if s.has&(1<<f) != 0 {
+		if s.measuredBits&(1<<f) != 0 {
 			s.values[f] = max(last.values[f]-i.base.values[f], 0) // a counter that decreased was reset
 		}
 	}
 
-	if last.has&(1<<workingSet) != 0 {
-		s.has |= 1 << workingSet
+	// The working set is a gauge, so the step gets its latest value.
+	if last.measuredBits&(1<<workingSet) != 0 {
+		s.measuredBits |= 1 << workingSet
 		s.values[workingSet] = last.values[workingSet]
 	}
 
@@ -147,16 +148,16 @@ func (i *interval) stepUntil(at time.Time, last *counters) (step, bool) {
 // A container counts as delayed if it loses more than these shares of time. The one-second steps of
 // a delayed container are kept.
 const (
-	minThrottled = 0.01 // throttled, or waiting for memory
-	minWaited    = 0.05 // waiting for a CPU or a disk
+	minThrottledShare = 0.01 // throttled, or waiting for memory
+	minWaitedShare    = 0.05 // waiting for a CPU or a disk
 )
 
 func (s *step) showsDelay() bool {
 	v := &s.values
 	seconds := s.length.Seconds()
 
-	throttledOrStalled := max(v[throttledTime], v[memoryStall]) >= minThrottled*seconds
-	waitedForCPUOrDisk := max(v[waited], v[ioStall]) >= minWaited*seconds
+	throttledOrStalled := max(v[throttledTime], v[memoryStall]) >= minThrottledShare*seconds
+	waitedForCPUOrDisk := max(v[waited], v[ioStall]) >= minWaitedShare*seconds
 	failures := v[oomKills] + v[retransmits] + v[overflows] + v[refused] + v[drops]
 
 	return throttledOrStalled || waitedForCPUOrDisk || failures > 0
@@ -172,25 +173,26 @@ func (s *step) add(next *step) {
 	}
 
 	s.values[workingSet] = max(s.values[workingSet], next.values[workingSet])
-	s.behind = addBehind(slices.Clone(s.behind), next.behind)
+	s.neighborWaits = addNeighborWaits(slices.Clone(s.neighborWaits), next.neighborWaits)
 	s.requests = sumRequests(s.requests, next.requests)
 }
 
-// addBehind adds the times of neighbors to a list.
-func addBehind(to, more []sampler.Culprit) []sampler.Culprit {
+// addNeighborWaits merges two lists of how long a container waited for each neighbor. It modifies and returns
+// totals.
+func addNeighborWaits(totals, more []sampler.Culprit) []sampler.Culprit {
 	for _, n := range more {
-		if i := slices.IndexFunc(to, func(b sampler.Culprit) bool { return b.Neighbour == n.Neighbour }); i >= 0 {
-			to[i].Time += n.Time
+		if i := slices.IndexFunc(totals, func(b sampler.Culprit) bool { return b.Neighbour == n.Neighbour }); i >= 0 {
+			totals[i].Time += n.Time
 		} else {
-			to = append(to, n)
+			totals = append(totals, n)
 		}
 	}
-	return to
+	return totals
 }
 
 func (s *step) toRecordedStep() event.RecordedStep {
 	number := func(field int) *float64 {
-		if s.has&(1<<field) == 0 {
+		if s.measuredBits&(1<<field) == 0 {
 			return nil
 		}
 		return new(s.values[field])
@@ -231,8 +233,8 @@ func (s *step) toRecordedStep() event.RecordedStep {
 		},
 	}
 
-	slices.SortFunc(s.behind, func(a, b sampler.Culprit) int { return cmp.Compare(b.Time, a.Time) })
-	for _, n := range s.behind[:min(len(s.behind), maxBehind)] {
+	slices.SortFunc(s.neighborWaits, func(a, b sampler.Culprit) int { return cmp.Compare(b.Time, a.Time) })
+	for _, n := range s.neighborWaits[:min(len(s.neighborWaits), maxNeighbors)] {
 		out.WaitedFor = append(out.WaitedFor, event.RecordedNeighbour{Name: n.String(), Seconds: n.Time.Seconds()})
 	}
 

@@ -12,32 +12,31 @@ import (
 // cpuReading is the last reading of a cgroup's CPU files, together with the probes' counters at that
 // time.
 type cpuReading struct {
-	cpu       cgroup.CPUStat
-	charge    trace.Charge
-	hasCharge bool
-	used      time.Duration // CPU time that the demand probe had counted at the last sample
-	waits     *bpf.RunqueueWait
-	throttled bool // the group has been throttled since the last reading of its files
-	ahead     bool // values extrapolated from the probes have been published
+	cpu              cgroup.CPUStat
+	charge           trace.Charge
+	hasCharge        bool
+	latestProbeUsage time.Duration // CPU time that the demand probe had counted at the last sample
+	waits            *bpf.RunqueueWait
+	throttledSince   bool // the group has been throttled since the last reading of its files
+	extrapolated     bool // values extrapolated from the probes have been published
 }
 
 // readCPU returns a group's CPU counters. Values extrapolated from the probes can be ahead of the files. The
 // counters must still never decrease, because a decrease means that the cgroup was replaced.
 func (s *Sampler) readCPU(st *state, now time.Time, ran bool) (cgroup.CPUStat, error) {
-	cpu, err := s.countCPU(st, now, ran)
-	if before := st.out.CPU; err == nil && before != nil && st.lastRead.ahead {
+	cpu, err := s.readOrEstimateCPU(st, now, ran)
+	if before := st.out.CPU; err == nil && before != nil && st.lastRead.extrapolated {
 		cpu.Usage = max(cpu.Usage, before.Usage)
 		cpu.Periods = max(cpu.Periods, before.Periods)
 	}
 	return cpu, err
 }
 
-// countCPU returns a group's CPU counters and avoids reading files where it can. For an idle group, it
-// reads no file. For an unthrottled group, it reads the files only in every tenth sample (the constant
-// slowEvery), because the demand probe counts the same CPU time. The probe does not trace a group without
-// a limit, so for such a group countCPU reads only the usage file. A full read also replaces st.lastRead,
-// the baseline for extrapolation.
-func (s *Sampler) countCPU(st *state, now time.Time, ran bool) (cgroup.CPUStat, error) {
+// readOrEstimateCPU returns a group's CPU counters from the cheapest source that is accurate. An idle group keeps
+// its cached counters. An unthrottled group's counters are extrapolated from the demand probe, or, if the
+// group has no limit, only its usage is read. Otherwise all CPU files are read, and become the baseline for
+// later extrapolation.
+func (s *Sampler) readOrEstimateCPU(st *state, now time.Time, ran bool) (cgroup.CPUStat, error) {
 	g := st.out.Group
 	last := &st.lastRead
 	if !ran {
@@ -47,11 +46,11 @@ func (s *Sampler) countCPU(st *state, now time.Time, ran bool) (cgroup.CPUStat, 
 	}
 
 	hasBaseline := last.cpu.HasUsage && st.out.CPU != nil
-	fullReadDue := now.Sub(g.Seen) <= newCgroupAge || s.hasTurn(st, slowEvery)
-	if hasBaseline && !fullReadDue && !s.wasThrottled(st) {
+	fullReadDue := now.Sub(g.Seen) <= newCgroupAge || s.isDueEvery(st, slowEvery)
+	if hasBaseline && !fullReadDue && !s.mayHaveBeenThrottled(st) {
 		charge, hasCharge := s.chargeOf(g.ID)
 		_, limited := st.out.LimitCores()
-		ranSinceLastSample := hasCharge && last.hasCharge && charge.Used != last.used
+		ranSinceLastSample := hasCharge && last.hasCharge && charge.Used != last.latestProbeUsage
 		hasRecentPeriods := s.ticks-st.lastPeriodTick <= 2
 
 		switch {
@@ -67,28 +66,31 @@ func (s *Sampler) countCPU(st *state, now time.Time, ran bool) (cgroup.CPUStat, 
 
 	cpu, err := s.Tree.CPU(g)
 	if err == nil {
-		*last = cpuReading{cpu: cpu, waits: s.runqueueWaitOf(st), ahead: last.ahead}
+		*last = cpuReading{cpu: cpu, waits: s.runqueueWaitOf(st), extrapolated: last.extrapolated}
 		last.charge, last.hasCharge = s.chargeOf(g.ID)
-		last.used = last.charge.Used
+		last.latestProbeUsage = last.charge.Used
 	}
 
 	return cpu, err
 }
 
-// wasThrottled reports whether the group may have been throttled since its files were read.
-func (s *Sampler) wasThrottled(st *state) bool {
+// mayHaveBeenThrottled reports whether the group may have been throttled since its files were read.
+func (s *Sampler) mayHaveBeenThrottled(st *state) bool {
 	before := st.lastRead.waits
 	waits := s.runqueueWaitOf(st)
-	return st.lastRead.throttled || waits == nil || before == nil || waits.Throttled != before.Throttled
+	if waits == nil || before == nil {
+		return true // without the run queue probe, throttling can't be ruled out
+	}
+	return st.lastRead.throttledSince || waits.Throttled != before.Throttled
 }
 
 // extrapolateCPU adds the CPU time and periods that the probe has counted since the last reading.
 func (s *Sampler) extrapolateCPU(st *state, charge trace.Charge) cgroup.CPUStat {
-	st.lastRead.ahead = true
-	st.lastRead.used = charge.Used
+	st.lastRead.extrapolated = true
+	st.lastRead.latestProbeUsage = charge.Used
 
 	cpu := st.lastRead.cpu
-	cpu.At = s.chargedAt
+	cpu.At = s.demandReadAt
 	cpu.Usage += charge.Used - st.lastRead.charge.Used
 
 	// The probe counts periods in 32 bits. A huge difference means that the file is ahead of the probe.
@@ -102,7 +104,7 @@ func (s *Sampler) extrapolateCPU(st *state, charge trace.Charge) cgroup.CPUStat 
 
 // chargeOf returns the CPU time and periods that the demand probe has counted for a cgroup.
 func (s *Sampler) chargeOf(id cgroup.ID) (trace.Charge, bool) {
-	if s.chargedAt.IsZero() {
+	if s.demandReadAt.IsZero() {
 		return trace.Charge{}, false
 	}
 	return s.Tracer.Charged(uint64(id))
@@ -118,8 +120,8 @@ func (s *Sampler) runqueueWaitOf(st *state) *bpf.RunqueueWait {
 // without a read. A removed limit is not noticed that way, because there are no more periods.
 func (s *Sampler) limitDue(st *state) bool {
 	_, limited := st.out.LimitCores()
-	hasDemandProbe := !s.chargedAt.IsZero()
+	hasDemandProbe := !s.demandReadAt.IsZero()
 	mayBeRemoved := limited && s.ticks-st.lastPeriodTick > fullEvery
 
-	return st.out.Limit == nil || !hasDemandProbe || mayBeRemoved || s.hasTurn(st, idleEvery)
+	return st.out.Limit == nil || !hasDemandProbe || mayBeRemoved || s.isDueEvery(st, idleEvery)
 }

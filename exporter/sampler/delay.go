@@ -49,16 +49,16 @@ func (s *Sampler) addThrottledIntervals(periods map[uint64][]trace.Period) {
 				continue
 			}
 			st.delay.intervals.Add(p, s.elapsed)
-			if st.needs != nil && !st.needs.coarse {
-				st.needs.AddInterval(p)
+			if st.model != nil && !st.model.coarse {
+				st.model.AddInterval(p)
 			}
 		}
 	}
 }
 
-// boundDelays sets Container.DelayLowerBound. The bound covers the trailing window, but only since
+// setDelayLowerBounds sets Container.DelayLowerBound. The bound covers the trailing window, but only since
 // the limit last changed.
-func (s *Sampler) boundDelays() {
+func (s *Sampler) setDelayLowerBounds() {
 	attached := s.isAttached(bpf.ProbeDemand)
 	intervalsByPodUID := map[string]delay.Intervals{}
 	for _, st := range s.groups {
@@ -81,7 +81,7 @@ func (s *Sampler) boundDelays() {
 
 	for _, st := range s.groups {
 		if st.delay.observedSince > 0 && st.shown && !st.isHiddenPod(s.shownPods) {
-			s.boundDelay(st, intervalsByPodUID[st.out.Group.PodUID])
+			s.setDelayLowerBound(st, intervalsByPodUID[st.out.Group.PodUID])
 		}
 	}
 }
@@ -90,21 +90,23 @@ func (s *Sampler) delayWindowStart(st *state) time.Duration {
 	return max(s.elapsed-s.Window, st.delay.observedSince, st.limitChangedAt())
 }
 
-// boundDelay sets one group's lower bound from its own throttled intervals and those of its pod.
-func (s *Sampler) boundDelay(st *state, ofPod delay.Intervals) {
+// setDelayLowerBound sets a group's DelayLowerBound, a lower bound on the delay that throttling adds to requests.
+// It uses the throttled intervals of the group and of its pod.
+func (s *Sampler) setDelayLowerBound(st *state, podIntervals delay.Intervals) {
 	d := &st.delay
 	start := s.delayWindowStart(st)
-	ofPod.Expire(start)
-	if len(d.intervals)+len(ofPod) > 0 {
+	podIntervals.Expire(start)
+	if len(d.intervals)+len(podIntervals) > 0 {
 		d.lastThrottled = s.elapsed
 	}
 
 	window := s.elapsed - start
 	throttledRecently := d.lastThrottled != 0 && s.elapsed-d.lastThrottled <= keepDelayFor
+	windowTooShort := window < min(minDelayWindow, s.Window)
 	switch {
-	case !throttledRecently, window < min(minDelayWindow, s.Window):
+	case !throttledRecently, windowTooShort:
 		st.out.DelayLowerBound = nil
-	case st.out.DelayLowerBound == nil || s.hasTurn(st, fullEvery): // sorting the intervals in each sample would be wasteful
-		st.out.DelayLowerBound = reuseIfEqual(st.out.DelayLowerBound, delay.LowerBound(window, d.intervals, ofPod))
+	case st.out.DelayLowerBound == nil || s.isDueEvery(st, fullEvery): // sorting the intervals in each sample would be wasteful
+		st.out.DelayLowerBound = reuseIfEqual(st.out.DelayLowerBound, delay.LowerBound(window, d.intervals, podIntervals))
 	}
 }

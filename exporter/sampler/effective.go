@@ -13,19 +13,19 @@ import (
 
 // growth is the increase of a container's counters.
 type growth struct {
-	used, periods float64 // used is in seconds
+	usedSeconds, periods float64
 	// These fields count the periods that were throttled by the container's quota, by the pod's
 	// quota, and by either quota.
-	own, byPod, throttled float64
-	time, idle            time.Duration // the throttled time, and its part in which the CPU was idle
+	throttledByOwn, throttledByPod, throttledPeriods float64
+	throttledTime, throttledIdle                     time.Duration // the throttled time, and its part in which the CPU was idle
 }
 
 // effective is the state from which Container.Effective is computed.
 type effective struct {
-	sampled  bool
-	own, pod cgroup.CPUStat // the last readings of the group's cgroup and of its pod's cgroup
-	waited   time.Duration  // RunqueueWait.Throttled at the last reading
-	idle     time.Duration  // Container.ThrottledIdle at the last reading
+	sampled                  bool
+	lastOwnStat, lastPodStat cgroup.CPUStat // the last readings of the group's cgroup and of its pod's cgroup
+	lastThrottledWait        time.Duration  // RunqueueWait.Throttled at the last reading
+	lastThrottledIdle        time.Duration  // Container.ThrottledIdle at the last reading
 
 	// The field total is cumulative. For a container, it holds only what cpu.stat lacks. For a pod
 	// with a pod-level limit, it holds the pod's effective counters.
@@ -42,11 +42,12 @@ type PodThrottling struct {
 	Time    time.Duration // summed over CPUs
 }
 
-// countEffective sets Container.Effective from a new reading of the group's counters.
+// countEffective sets Container.Effective from a new reading of cpu.stat. Unlike cpu.stat, the effective
+// counters include the throttling by the pod's quota.
 func (s *Sampler) countEffective(st *state, cpu cgroup.CPUStat) {
 	e := &st.effective
 	out := &st.out
-	if cpu.Periods < e.own.Periods || cpu.Throttled < e.own.Throttled { // the cgroup was replaced
+	if cpu.Periods < e.lastOwnStat.Periods || cpu.Throttled < e.lastOwnStat.Throttled { // the cgroup was replaced
 		*e = effective{}
 		out.Uncounted = 0
 	}
@@ -58,7 +59,7 @@ func (s *Sampler) countEffective(st *state, cpu cgroup.CPUStat) {
 
 	increase := s.measureGrowth(st, cpu)
 	e.sampled = true
-	e.own = cpu
+	e.lastOwnStat = cpu
 	e.last = increase
 	e.tick = s.ticks
 
@@ -66,8 +67,8 @@ func (s *Sampler) countEffective(st *state, cpu cgroup.CPUStat) {
 	if out.PodLevel {
 		e.total.add(st.busiestGrowth(s.ticks, increase))
 		cpu.Periods = uint64(e.total.periods)
-		cpu.Throttled = uint64(e.total.throttled)
-		cpu.ThrottledTime = e.total.time
+		cpu.Throttled = uint64(e.total.throttledPeriods)
+		cpu.ThrottledTime = e.total.throttledTime
 		out.Effective = new(cpu)
 		out.Uncounted = 0
 		return
@@ -75,9 +76,9 @@ func (s *Sampler) countEffective(st *state, cpu cgroup.CPUStat) {
 
 	// Without throttling by the pod's quota, the container's own counters are already complete.
 	// Otherwise e.total holds what those counters lack, as accumulated by measureGrowth.
-	if e.total.throttled >= 1 || e.total.time > 0 {
-		cpu.Throttled += uint64(e.total.throttled)
-		cpu.ThrottledTime += e.total.time
+	if e.total.throttledPeriods >= 1 || e.total.throttledTime > 0 {
+		cpu.Throttled += uint64(e.total.throttledPeriods)
+		cpu.ThrottledTime += e.total.throttledTime
 		out.Effective = new(cpu)
 	}
 }
@@ -88,50 +89,50 @@ func (s *Sampler) countEffective(st *state, cpu cgroup.CPUStat) {
 func (s *Sampler) measureGrowth(st *state, cpu cgroup.CPUStat) growth {
 	e := &st.effective
 	g := growth{
-		used:    (cpu.Usage - e.own.Usage).Seconds(),
-		periods: float64(cpu.Periods - e.own.Periods),
-		own:     float64(cpu.Throttled - e.own.Throttled),
-		time:    cpu.ThrottledTime - e.own.ThrottledTime,
+		usedSeconds:    (cpu.Usage - e.lastOwnStat.Usage).Seconds(),
+		periods:        float64(cpu.Periods - e.lastOwnStat.Periods),
+		throttledByOwn: float64(cpu.Throttled - e.lastOwnStat.Throttled),
+		throttledTime:  cpu.ThrottledTime - e.lastOwnStat.ThrottledTime,
 	}
 
-	g.throttled = g.own
+	g.throttledPeriods = g.throttledByOwn
 	if idle := s.throttledIdle(st); idle != nil {
-		g.idle = max(*idle-e.idle, 0)
-		e.idle = *idle
+		g.throttledIdle = max(*idle-e.lastThrottledIdle, 0)
+		e.lastThrottledIdle = *idle
 	}
 
 	if st.pod == nil {
 		return g
 	}
 	if cpu.Periods > 0 {
-		s.addPodsPart(st, cpu, &g)
+		s.addPodThrottling(st, cpu, &g)
 	}
 
-	sinceLastReading := cpu.At.Sub(e.own.At)
+	sinceLastReading := cpu.At.Sub(e.lastOwnStat.At)
 	e.recent.fade(math.Exp(-sinceLastReading.Seconds() / s.Window.Seconds()))
 	e.recent.add(g)
 	return g
 }
 
-// addPodsPart adds the throttling by the pod's quota to a container's growth.
+// addPodThrottling adds the throttling by the pod's quota to a container's growth.
 //
 // The pod's nr_throttled also counts periods in which this container slept. The container's part of
 // those periods follows from the time for which its own threads were throttled. A thread that wakes
 // up during a throttled interval waits for half of that interval on average, hence the factor 2. Both
 // cgroups often count the same throttling, so the result is the larger count and not the sum.
-func (s *Sampler) addPodsPart(st *state, cpu cgroup.CPUStat, g *growth) {
+func (s *Sampler) addPodThrottling(st *state, cpu cgroup.CPUStat, g *growth) {
 	e := &st.effective
 
-	threadsThrottled := g.time
+	threadsThrottled := g.throttledTime
 	knowsThreadTime := cpu.Hierarchical
 	if waits := s.runqueueWaitOf(st); !knowsThreadTime && waits != nil { // before Linux 6.6
-		threadsThrottled = waits.Throttled - e.waited
+		threadsThrottled = waits.Throttled - e.lastThrottledWait
 		knowsThreadTime = true
-		e.waited = waits.Throttled
+		e.lastThrottledWait = waits.Throttled
 	}
 
-	isFirstReading := e.pod.At.IsZero()
-	mayHaveBeenThrottled := g.used != 0
+	isFirstReading := e.lastPodStat.At.IsZero()
+	mayHaveBeenThrottled := g.usedSeconds != 0
 	if knowsThreadTime {
 		mayHaveBeenThrottled = threadsThrottled > 0
 	}
@@ -144,42 +145,41 @@ func (s *Sampler) addPodsPart(st *state, cpu cgroup.CPUStat, g *growth) {
 		return
 	}
 
-	before := e.pod
-	e.pod = pod
-	podTime := pod.ThrottledTime - before.ThrottledTime
-	if isFirstReading || pod.Throttled <= before.Throttled || podTime <= 0 {
+	before := e.lastPodStat
+	e.lastPodStat = pod
+	podThrottledTime := pod.ThrottledTime - before.ThrottledTime
+	if isFirstReading || pod.Throttled <= before.Throttled || podThrottledTime <= 0 {
 		return
 	}
 
-	part := min(1, 2*threadsThrottled.Seconds()/podTime.Seconds())
+	shareOfPodPeriods := min(1, 2*threadsThrottled.Seconds()/podThrottledTime.Seconds())
 	if !knowsThreadTime {
 		if st.quiet { // nothing shows whether its threads were among the throttled threads
 			return
 		}
-		part = 1
-		threadsThrottled = podTime
+		shareOfPodPeriods = 1
+		threadsThrottled = podThrottledTime
 	}
 
 	st.out.PodThrottling.Periods += pod.Throttled - before.Throttled
-	st.out.PodThrottling.Time += podTime
-	g.byPod = min(part*float64(pod.Throttled-before.Throttled), g.periods)
-	g.throttled = max(g.own, g.byPod)
+	st.out.PodThrottling.Time += podThrottledTime
+	g.throttledByPod = min(shareOfPodPeriods*float64(pod.Throttled-before.Throttled), g.periods)
+	g.throttledPeriods = max(g.throttledByOwn, g.throttledByPod)
 
 	// Run-queue waits are summed over threads, so they can exceed the time that the quotas counted.
-	missing := max(min(threadsThrottled, podTime)-g.time, 0)
-	g.time += missing
+	missingTime := max(min(threadsThrottled, podThrottledTime)-g.throttledTime, 0)
+	g.throttledTime += missingTime
 	// Accumulate only what the container's cpu.stat lacks.
-	e.total.add(growth{throttled: g.throttled - g.own, time: missing})
+	e.total.add(growth{throttledPeriods: g.throttledPeriods - g.throttledByOwn, throttledTime: missingTime})
 }
 
-// busiestGrowth returns the growth of the effective counters of a pod with a pod-level limit. The
-// last argument is the growth of the pod's own counters. Those counters include the periods in which
-// only a quiet container ran, which can reduce a share of 80% to 17%. The pod therefore gets the
-// periods of its busiest container.
-func (st *state) busiestGrowth(tick uint64, own growth) growth {
+// busiestGrowth returns the counter growth to report for a pod with a pod-level limit, which is that of its
+// busiest container. The growth of the pod's cgroup (ofPod) would dilute the throttle ratio, for example
+// from 80% to 17%, because it includes periods in which only a nearly idle sidecar ran.
+func (st *state) busiestGrowth(tick uint64, ofPod growth) growth {
 	busiest := st.busiest
-	if busiest == nil || busiest.effective.own.Periods == 0 {
-		return own
+	if busiest == nil || busiest.effective.lastOwnStat.Periods == 0 {
+		return ofPod
 	}
 	if busiest.effective.tick != tick {
 		return growth{} // the container has no new reading
@@ -187,25 +187,25 @@ func (st *state) busiestGrowth(tick uint64, own growth) growth {
 
 	g := busiest.effective.last
 	if !busiest.out.Inherits { // the container's own limit is reported separately
-		g.throttled = g.byPod
-		g.time = own.time
+		g.throttledPeriods = g.throttledByPod
+		g.throttledTime = ofPod.throttledTime
 	}
 
-	g.time = max(g.time, own.time)
-	g.idle = min(g.idle, g.time)
+	g.throttledTime = max(g.throttledTime, ofPod.throttledTime)
+	g.throttledIdle = min(g.throttledIdle, g.throttledTime)
 	return g
 }
 
 func (g *growth) add(o growth) {
-	g.used += o.used
+	g.usedSeconds += o.usedSeconds
 	g.periods += o.periods
-	g.own += o.own
-	g.throttled += o.throttled
-	g.time += o.time
-	g.idle += o.idle
+	g.throttledByOwn += o.throttledByOwn
+	g.throttledPeriods += o.throttledPeriods
+	g.throttledTime += o.throttledTime
+	g.throttledIdle += o.throttledIdle
 }
 
 // fade multiplies the usage and the numbers of periods by a factor, and drops the times.
 func (g *growth) fade(factor float64) {
-	*g = growth{used: g.used * factor, periods: g.periods * factor, own: g.own * factor, throttled: g.throttled * factor}
+	*g = growth{usedSeconds: g.usedSeconds * factor, periods: g.periods * factor, throttledByOwn: g.throttledByOwn * factor, throttledPeriods: g.throttledPeriods * factor}
 }

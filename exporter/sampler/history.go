@@ -57,16 +57,18 @@ func (h *history) setMeasuredFields(used, throttled, waited bool) {
 	h.HasWaited = waited
 }
 
-// windowStart returns the sample at which the trailing window starts. That is the oldest sample within
-// the given window length of the newest sample, with a tolerance of half a sampling interval. If
-// that sample equals its predecessor, its time is moved back so that the window has its full
-// length.
+// windowStart returns the oldest sample of the trailing window. interval is the time between samples.
 func (h *history) windowStart(length, interval time.Duration) gap.Point {
 	newest := h.Points[len(h.Points)-1].At
-	i := slices.IndexFunc(h.Points, func(p gap.Point) bool { return p.At >= newest-length-interval/2 })
+	start := newest - length
+	tolerance := interval / 2
+	i := slices.IndexFunc(h.Points, func(p gap.Point) bool { return p.At >= start-tolerance })
 	p := h.Points[i]
+
+	// An idle stretch keeps only its first and last sample. If p ends such a stretch, p's counters were
+	// the same at the window's start.
 	if i > 0 && h.hasSameCounters(i-1, p) {
-		p.At = min(p.At, newest-length)
+		p.At = min(p.At, start)
 	}
 	return p
 }

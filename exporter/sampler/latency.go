@@ -94,7 +94,12 @@ func (s *Sampler) judgeLatency(st *state) {
 // Container.DelayLowerBound, and throttledPeriods is cumulative.
 func (w *latencyWindow) closeSlot(now time.Duration, bound *time.Duration, throttledPeriods uint64) {
 	slots := slices.DeleteFunc(w.slots, func(s latencySlot) bool { return now-s.began > delay.Window })
-	slots = append(slots, latencySlot{w.began, w.requests.Recorded(), bound, throttledPeriods > w.throttledBefore})
+	slots = append(slots, latencySlot{
+		began:     w.began,
+		requests:  w.requests.Recorded(),
+		bound:     bound,
+		throttled: throttledPeriods > w.throttledBefore,
+	})
 	*w = latencyWindow{slots: slots, began: now, throttledBefore: throttledPeriods}
 }
 
@@ -133,7 +138,7 @@ func (w *latencyWindow) showsHarm(l *Latency, alreadyHarmed bool) bool {
 		}
 	}
 	if len(w.slots) < minSlots {
-		return alreadyHarmed && throttledSlots > 0 // a new limit that still throttles has yet to prove itself
+		return alreadyHarmed && throttledSlots > 0 // too little data, as after a resize: keep the verdict while throttling continues
 	}
 
 	_, harmful := l.Evidence().Harm(alreadyHarmed)

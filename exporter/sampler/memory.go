@@ -37,9 +37,9 @@ type oomTotal struct {
 func (s *Sampler) readOrSkipMemory(st *state, now time.Time) {
 	if st.isHiddenPod(s.shownPods) {
 		st.memorySkipped = true
-		st.ran = false
-		st.stalled = false
-		st.waiting = false
+		st.ranSinceRead = false
+		st.pressureMayGrow = false
+		st.waitsForMemoryOrDisk = false
 		return
 	}
 	s.readMemory(st, now)
@@ -50,27 +50,24 @@ func (s *Sampler) readOrSkipMemory(st *state, now time.Time) {
 func (s *Sampler) readSkippedMemory(st *state, now time.Time) {
 	if st.memorySkipped {
 		st.memorySkipped = false
-		st.ran = true            // readMemory skips a group that has not run
+		st.ranSinceRead = true   // readMemory skips a group that has not run
 		st.out.Memory.Stat = nil // an earlier reading is outdated
 		s.readMemory(st, now)
 	}
 }
 
-// readMemory reads the memory files of a live group if the group has run. An error affects only the values
-// from the file that failed. For an idle group, readMemory reads only the pressure files, and only while
-// the pressure keeps growing. That is enough because a task that waits for a disk uses no CPU, but it must
-// run before it can start waiting. It consumes the flag st.ran. st.allocated remembers that flag while the
-// memory files are skipped.
+// readMemory reads a live group's memory and pressure files, unless they are unlikely to have changed. An
+// error affects only the values from the file that failed.
 func (s *Sampler) readMemory(st *state, now time.Time) {
-	ran := st.ran
-	st.ran = false
-	st.allocated = st.allocated || ran
+	ran := st.ranSinceRead
+	st.ranSinceRead = false
+	st.mayHaveAllocated = st.mayHaveAllocated || ran // stays set until the memory files are read
 
 	g := st.out.Group
 	memory := &st.out.Memory
-	if s.Memory && st.allocated && !s.hasHeadroom(st, now) {
-		st.allocated = false
-		st.reclaims = s.reclaimStallsOf(st)
+	if s.Memory && st.mayHaveAllocated && !s.maySkipMemoryFiles(st, now) {
+		st.mayHaveAllocated = false
+		st.reclaimsAtLastRead = s.reclaimStallsOf(st)
 
 		counts, err := s.Tree.MemoryCounts(g)
 		memory.Counts = valueAfterRead(s, st, readerEvents, memory.Counts, counts, err)
@@ -82,24 +79,25 @@ func (s *Sampler) readMemory(st *state, now time.Time) {
 		}
 	}
 
-	if s.Pressure && (ran || st.stalled) {
+	// A task that waits for a disk uses no CPU, so the pressure of an idle group can keep growing.
+	if s.Pressure && (ran || st.pressureMayGrow) {
 		s.readPressure(st, ran)
 	}
 }
 
-// hasHeadroom reports whether this sample may skip a group's memory files. The files are still read
+// maySkipMemoryFiles reports whether this sample may skip a group's memory files. The files are still read
 // in every tenth sample (the constant slowEvery). A group has headroom if the working set is below 90%
 // of the limit, and no thread has reclaimed memory since the last read.
-func (s *Sampler) hasHeadroom(st *state, now time.Time) bool {
+func (s *Sampler) maySkipMemoryFiles(st *state, now time.Time) bool {
 	stat := st.out.Memory.Stat
 	if stat == nil {
 		return false
 	}
 
 	stalls := s.reclaimStallsOf(st)
-	noNewStalls := stalls != nil && stalls == st.reclaims
+	noNewStalls := stalls != nil && stalls == st.reclaimsAtLastRead // an unchanged total keeps its pointer
 	farBelowLimit := stat.Limit == 0 || stat.WorkingSet < stat.Limit/10*9
-	readDue := now.Sub(st.out.Group.Seen) <= newCgroupAge || s.hasTurn(st, slowEvery)
+	readDue := now.Sub(st.out.Group.Seen) <= newCgroupAge || s.isDueEvery(st, slowEvery)
 
 	return farBelowLimit && noNewStalls && !readDue
 }
@@ -117,12 +115,12 @@ func (s *Sampler) readPressure(st *state, ran bool) {
 	p, err := s.Tree.Pressure(st.out.Group)
 	current := valueAfterRead(s, st, readerPressure, last, p, err)
 	st.out.Memory.Pressure = current
-	st.stalled = ran || current != last // an unchanged value keeps its pointer
+	st.pressureMayGrow = ran || current != last // an unchanged value keeps its pointer
 
-	st.waiting = false
+	st.waitsForMemoryOrDisk = false
 	if current != nil && last != nil {
 		newStall := max(current.Memory.Some-last.Memory.Some, current.IO.Some-last.IO.Some)
-		st.waiting = newStall >= notableWait
+		st.waitsForMemoryOrDisk = newStall >= notableWait
 	}
 }
 
@@ -174,12 +172,12 @@ func (s *Sampler) carryOverKills(st *state, elapsed time.Duration) {
 	}
 
 	name := st.out.Key()
-	earlier := s.leftKills[name].OOMKills
-	s.leftKills[name] = oomTotal{OOMKills: addKills(earlier, *kills), seen: elapsed}
+	earlier := s.killsOfRemoved[name].OOMKills
+	s.killsOfRemoved[name] = oomTotal{OOMKills: addKills(earlier, *kills), seen: elapsed}
 }
 
 // sumKills returns the OOM kills for each container name, summed over the present and removed cgroups with
-// that name. Names without kills are absent. s.leftKills holds the kills of removed cgroups. sumKills also
+// that name. Names without kills are absent. s.killsOfRemoved holds the kills of removed cgroups. sumKills also
 // deletes the entries whose name has been unused for keepKillsFor.
 func (s *Sampler) sumKills(containers []*Container, elapsed time.Duration) map[reported.Key]bpf.OOMKills {
 	sums := make(map[reported.Key]bpf.OOMKills)
@@ -189,9 +187,9 @@ func (s *Sampler) sumKills(containers []*Container, elapsed time.Duration) map[r
 		}
 
 		name := c.Key()
-		if carried, restarted := s.leftKills[name]; restarted {
+		if carried, restarted := s.killsOfRemoved[name]; restarted {
 			carried.seen = elapsed
-			s.leftKills[name] = carried
+			s.killsOfRemoved[name] = carried
 			if _, added := sums[name]; !added {
 				sums[name] = carried.OOMKills
 			}
@@ -202,7 +200,7 @@ func (s *Sampler) sumKills(containers []*Container, elapsed time.Duration) map[r
 		}
 	}
 
-	maps.DeleteFunc(s.leftKills, func(_ reported.Key, carried oomTotal) bool { return elapsed-carried.seen > keepKillsFor })
+	maps.DeleteFunc(s.killsOfRemoved, func(_ reported.Key, carried oomTotal) bool { return elapsed-carried.seen > keepKillsFor })
 	return sums
 }
 

@@ -110,7 +110,7 @@ func TestKillsOutliveTheCgroup(t *testing.T) {
 	s.Sample()
 	m.pass(keepKillsFor + time.Second)
 	s.Sample()
-	assert.Empty(t, s.leftKills)
+	assert.Empty(t, s.killsOfRemoved)
 	assert.Empty(t, s.kills.owned)
 }
 

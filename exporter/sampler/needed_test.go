@@ -66,7 +66,7 @@ func TestLimitNeeded(t *testing.T) {
 	for range 10 {
 		assert.Equal(t, n, second(0), "the last values of a removed container are kept")
 	}
-	assert.Nil(t, s.groups[7].needs, "the state of a removed container is released")
+	assert.Nil(t, s.groups[7].model, "the state of a removed container is released")
 }
 
 func TestPredictions(t *testing.T) {

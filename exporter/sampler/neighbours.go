@@ -49,7 +49,8 @@ type Culprit struct {
 // WaitGroups holds how long a container waited for each group of processes.
 type WaitGroups struct{ Own, Pods, System, Unknown time.Duration }
 
-// Waiting adds up what a container has waited for since an earlier sample, which may be empty.
+// Waiting returns how long the container has waited for a CPU since an earlier sample, and who ran instead.
+// The arguments are that sample's WaitedForGroups and WaitedFor, and may be empty.
 func (c *Container) Waiting(earlierGroups WaitGroups, earlierCulprits []Culprit) event.Contention {
 	current := c.WaitedForGroups
 	if current.total() < earlierGroups.total() { // The container was restarted.
@@ -209,7 +210,7 @@ func (s *Sampler) readNeighbours() {
 			st.neighbours.addWait(who, d)
 			*s.waitCounterFor(neighborID, st) += d
 			if d >= notableWait {
-				st.out.addBehind(who, d)
+				st.out.addNeighborWait(who, d)
 			}
 		}
 
@@ -221,9 +222,9 @@ func (s *Sampler) readNeighbours() {
 	}
 }
 
-// addBehind adds a neighbor's run time in this sample to c.Behind, which keeps only the neighbors that
+// addNeighborWait adds a neighbor's run time in this sample to c.Behind, which keeps only the neighbors that
 // ran the most.
-func (c *Container) addBehind(who Neighbour, d time.Duration) {
+func (c *Container) addNeighborWait(who Neighbour, d time.Duration) {
 	i := slices.IndexFunc(c.Behind, func(b Culprit) bool { return b.Neighbour == who })
 	if i < 0 {
 		i = len(c.Behind)
@@ -253,7 +254,7 @@ func (s *Sampler) waitCounterFor(neighborID uint64, st *state) *time.Duration {
 		return &groups.Unknown
 	case neighbor == st:
 		return &groups.Own
-	case neighbor.out.Group.PodUID != "", neighbor.named:
+	case neighbor.out.Group.PodUID != "", neighbor.knownToKubernetes:
 		return &groups.Pods
 	}
 
@@ -276,14 +277,15 @@ func (s *Sampler) neighborName(id uint64) Neighbour {
 func (s *Sampler) throttledIdle(st *state) *time.Duration {
 	idle := fromCounters[time.Duration](s.totalOf(s.idleThrottling, st.out.Group.ID))
 	hasPeriods := st.out.CPU != nil && st.out.CPU.Periods > 0
-	if idle == nil || !hasPeriods || !st.hasTaskGroup() {
+	if idle == nil || !hasPeriods || !st.hasCPUController() {
 		return nil
 	}
 	if st.out.PodLevel { // the probe counts the time for the containers
-		return reuseIfEqual(st.out.ThrottledIdle, st.effective.total.idle)
+		return reuseIfEqual(st.out.ThrottledIdle, st.effective.total.throttledIdle)
 	}
 
-	throttled := st.out.CPU.ThrottledTime + st.effective.total.time
+	missingFromCPUStat := st.effective.total.throttledTime // throttling by the pod's quota
+	throttled := st.out.CPU.ThrottledTime + missingFromCPUStat
 	return reuseIfEqual(st.out.ThrottledIdle, min(*idle, throttled))
 }
 

@@ -15,8 +15,8 @@ import (
 // therefore happen when only one of two matching periods has ended. That period is then deferred to
 // the next read, but only once.
 func (s *Sampler) withNested(periods map[uint64][]trace.Period) map[uint64][]trace.Period {
-	postponed := s.unpaired
-	s.unpaired = map[uint64]trace.Period{}
+	postponed := s.postponedPeriods
+	s.postponedPeriods = map[uint64]trace.Period{}
 	if periods == nil {
 		periods = map[uint64][]trace.Period{}
 	}
@@ -28,11 +28,13 @@ func (s *Sampler) withNested(periods map[uint64][]trace.Period) map[uint64][]tra
 	postponeLast := func(id uint64) {
 		ps := periods[id]
 		last := ps[len(ps)-1]
-		if _, taken := s.unpaired[id]; taken || last == postponed[id] {
+		_, hasPostponedAnother := s.postponedPeriods[id]
+		wasPostponedBefore := last == postponed[id]
+		if hasPostponedAnother || wasPostponedBefore {
 			return
 		}
 
-		s.unpaired[id] = last
+		s.postponedPeriods[id] = last
 		periods[id] = ps[:len(ps)-1]
 		if len(periods[id]) == 0 {
 			delete(periods, id)
@@ -42,7 +44,8 @@ func (s *Sampler) withNested(periods map[uint64][]trace.Period) map[uint64][]tra
 	for id, nested := range periods {
 		group, ok := s.Tree.Owner(cgroup.ID(id))
 		owner := uint64(group)
-		if !ok || owner == id {
+		isNested := ok && owner != id
+		if !isNested {
 			continue
 		}
 
@@ -86,6 +89,7 @@ func joinNested(own, nested []trace.Period) {
 			continue
 		}
 
+		// Both lists are sorted by time, so the search continues from the previous match.
 		for closest+1 < len(own) && distance(own[closest+1], n) <= distance(own[closest], n) {
 			closest++
 		}

@@ -55,7 +55,8 @@ const HarmlessDrops = 2
 func (n *Network) LossesByReason() map[string]uint64 {
 	var losses map[string]uint64
 	for i, reason := range bpf.DropReasons() {
-		if i <= HarmlessDrops || reason == bpf.DropOther || n.Drops[i] == 0 {
+		isHarmless := i <= HarmlessDrops // the harmless reasons come first
+		if isHarmless || reason == bpf.DropOther || n.Drops[i] == 0 {
 			continue
 		}
 		if losses == nil {

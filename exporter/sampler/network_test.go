@@ -52,7 +52,7 @@ func TestNodeNetworkBelongsToNoGroup(t *testing.T) {
 	require.NotNil(t, snap.NodeNetwork)
 	assert.EqualValues(t, 3, snap.NodeNetwork.ResetsSent)
 	assert.Zero(t, snap.Unowned)
-	snap = s.after(idleReads + 2)
+	snap = s.after(maxUnchangedReads + 2)
 	assert.EqualValues(t, 3, snap.NodeNetwork.ResetsSent)
 	assert.NotContains(t, m.forgotten, bpf.NodeGroup)
 }

@@ -58,19 +58,14 @@ func (s *Sampler) linkPods(groups []cgroup.Group) []*state {
 // causes its throttling. The containers must have been read and named. If the pod has no containers, as
 // during the back-off of a crash loop, the last decision stays.
 func (st *state) assignLimits() {
-	members := slices.DeleteFunc(st.members, func(member *state) bool { return !member.shown }) // the sandbox
+	members := slices.DeleteFunc(st.members, func(member *state) bool { return !member.shown }) // drop the pause container
 	st.members = members
 	st.busiest = nil
 	if len(members) == 0 {
 		return
 	}
 
-	st.busiest = members[0]
-	for _, member := range members {
-		if member.asSharer().Load() > st.busiest.asSharer().Load() {
-			st.busiest = member
-		}
-	}
+	st.busiest = findBusiest(members)
 
 	pod := &st.out
 	pod.PodLevel = st.hasPodLevelLimit()
@@ -84,7 +79,7 @@ func (st *state) assignLimits() {
 		c.Inherits = pod.PodLevel && st.passesLimitTo(member)
 
 		// The container's own quota explains at most a quarter of its throttled periods.
-		mostlyByPod := member.asSharer().Affected() && recent.own <= recent.throttled/4
+		mostlyByPod := member.asSharer().Affected() && recent.throttledByOwn <= recent.throttledPeriods/4
 		hasBothLimits := pod.PodLevel && !c.Inherits
 		c.ByPod = mostlyByPod && (member.quiet || hasBothLimits)
 
@@ -105,35 +100,46 @@ func (st *state) assignLimits() {
 // pod's quota are compared.
 func (st *state) asSharer() limit.Sharer {
 	recent := &st.effective.recent
-	return limit.Sharer{Usage: recent.used, Throttled: recent.throttled / max(recent.periods, 1)}
+	return limit.Sharer{Usage: recent.usedSeconds, Throttled: recent.throttledPeriods / max(recent.periods, 1)}
 }
 
 // hasPodLevelLimit reports whether the pod's quota is a limit of its own, and not only the sum of
 // the containers' limits. A pod-level limit that covers the limits of all containers does not count,
 // because the containers' limits are then the ones to raise.
 func (st *state) hasPodLevelLimit() bool {
-	cores, limited := st.out.LimitCores()
-	specHasNoLimit := st.named && !st.hasSpecLimit
+	podCores, limited := st.out.LimitCores()
+	specHasNoLimit := st.knownToKubernetes && !st.hasSpecLimit
 	if !limited || specHasNoLimit {
 		return false
 	}
 
-	sum := 0.0
+	sumOfContainers := 0.0
 	for _, member := range st.members {
-		if st.named && !member.hasSpecLimit {
+		if st.knownToKubernetes && !member.hasSpecLimit {
 			return true // the quota can't be a sum if a container has no limit
 		}
-		own, _ := member.out.LimitCores()
-		sum += own
+		containerCores, _ := member.out.LimitCores()
+		sumOfContainers += containerCores
 	}
 
-	return sum > cores && !event.SameLimit(sum, cores)
+	return sumOfContainers > podCores && !event.SameLimit(sumOfContainers, podCores)
+}
+
+// findBusiest returns the container with the highest load. There must be at least one container.
+func findBusiest(members []*state) *state {
+	busiest := members[0]
+	for _, member := range members {
+		if member.asSharer().Load() > busiest.asSharer().Load() {
+			busiest = member
+		}
+	}
+	return busiest
 }
 
 // passesLimitTo reports whether a container of a pod with a pod-level limit has no limit of its own.
 // The kubelet copies the pod's limit to the cgroup of such a container.
 func (st *state) passesLimitTo(member *state) bool {
-	if member.named {
+	if member.knownToKubernetes {
 		return !member.hasSpecLimit
 	}
 	// The container's spec is unknown, so compare the quotas.

@@ -27,14 +27,14 @@ func (s *Sampler) joinNames(st *state, now time.Time) bool {
 			out.Pod = p.Pod
 			out.PodUID = p.PodUID
 			out.Labels = p.Labels
-			st.named = true
+			st.knownToKubernetes = true
 			out.Request = p.CPURequestCores
 			out.Workload = p.Workload
 			st.running = p.Running
 			st.hasSpecLimit = p.CPULimitCores != nil
 		}
 
-		return st.named
+		return st.knownToKubernetes
 	}
 
 	if c, ok := s.Pods.ByContainerID(g.ContainerID); ok {
@@ -42,7 +42,7 @@ func (s *Sampler) joinNames(st *state, now time.Time) bool {
 		out.Pod = c.Pod
 		out.Container = c.Container
 		out.PodUID = c.PodUID
-		st.named = true
+		st.knownToKubernetes = true
 		out.Request = c.CPURequestCores
 		st.hasSpecLimit = c.CPULimitCores != nil
 		out.Labels = c.Labels
@@ -57,7 +57,7 @@ func (s *Sampler) joinNames(st *state, now time.Time) bool {
 		}
 	}
 
-	if st.named { // in this sample or in an earlier sample
+	if st.knownToKubernetes { // in this sample or in an earlier sample
 		return true
 	}
 	if _, ok := s.Pods.ByPodUID(g.PodUID); ok {
@@ -123,7 +123,11 @@ func (p podGroups) noteGroup(st *state, now time.Time) {
 // runs in the cgroup of the pod or of its sandbox, and the containers' cgroups are empty or don't
 // exist.
 func (p podGroup) isSandboxed() bool {
-	return p.podCgroupRan && !p.namedContainerRan && (p.running || !p.anyContainerRan)
+	ranOutsideContainers := p.podCgroupRan && !p.namedContainerRan
+	// An ordinary pod looks the same while it starts, when only its pause container has run.
+	mayBeStarting := p.anyContainerRan && !p.running
+
+	return ranOutsideContainers && !mayBeStarting
 }
 
 // chooseShown drops each pod's cgroup, because it only adds up its containers. There are three exceptions:
@@ -140,7 +144,8 @@ func (p podGroups) chooseShown(groups []*Container) []*Container {
 		case cgroup.KindPod:
 			_, limited := c.LimitCores()
 			onlyPodHasQuota := limited && pod.hasNamedContainer && !pod.hasContainerLimit
-			return !c.PodLevel && !pod.isSandboxed() && !onlyPodHasQuota
+			showPod := c.PodLevel || pod.isSandboxed() || onlyPodHasQuota
+			return !showPod
 		case cgroup.KindContainer:
 			return c.Group.PodUID != "" && pod.isSandboxed()
 		}
@@ -164,7 +169,9 @@ func keepNewestPerName(containers []*Container) []*Container {
 		if order := compareNames(a, b); order != 0 {
 			return order
 		}
-		return cmp.Or(cmp.Compare(removed(a), removed(b)), b.Group.Seen.Compare(a.Group.Seen))
+		liveFirst := cmp.Compare(removed(a), removed(b))
+		newestFirst := b.Group.Seen.Compare(a.Group.Seen)
+		return cmp.Or(liveFirst, newestFirst)
 	})
 
 	inheritSignals(containers)

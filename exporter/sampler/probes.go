@@ -43,7 +43,7 @@ type probeTotals struct {
 	requests                   *totals
 	totals                     []*totals // all of the totals above
 
-	unpaired map[uint64]trace.Period // by cgroup, the period that withNested keeps for the next read
+	postponedPeriods map[uint64]trace.Period // by cgroup, the period that withNested keeps for the next read
 }
 
 func newProbeTotals() (all probeTotals) {
@@ -96,10 +96,10 @@ func (s *Sampler) readProbes() (unowned int) {
 	addAll(s, s.network, s.splitNodeCounts)
 	s.readSecurity()
 	addAll(s, s.requests, s.Tracer.Requests)
-	s.chargedAt = time.Time{} // stays zero unless the demand probe can be read
+	s.demandReadAt = time.Time{} // stays zero unless the demand probe can be read
 	s.readSignals()
 	if periods, err := s.Tracer.Demand(); s.checkProbeRead(readerOf(bpf.ProbeDemand), err) {
-		s.chargedAt = s.Clock.Now()
+		s.demandReadAt = s.Clock.Now()
 		s.readPeriods(periods)
 		s.readThreadSamples()
 	}
@@ -107,9 +107,9 @@ func (s *Sampler) readProbes() (unowned int) {
 	// While adding the entries above, each total has noted the IDs that are stale or have no owner.
 	var forget []uint64
 	for _, t := range s.totals {
-		forget = append(forget, t.forget...)
+		forget = append(forget, t.staleIDs...)
 		unowned = max(unowned, t.unowned)
-		t.forget = nil
+		t.staleIDs = nil
 		t.unowned = 0
 	}
 
@@ -195,10 +195,13 @@ func (s *Sampler) totalOf(t *totals, group cgroup.ID) []uint64 {
 	if !t.attached {
 		return nil
 	}
-	if total := t.owned[group]; total != nil || t.overflowed {
+	if total := t.owned[group]; total != nil {
 		return total
 	}
-	return t.none
+	if t.overflowed {
+		return nil
+	}
+	return t.zeroTotal
 }
 
 // joinProbeTotals copies the probes' totals into a group's Container. The totals can still grow
@@ -212,7 +215,7 @@ func (s *Sampler) joinProbeTotals(st *state) {
 	s.joinNetwork(st)
 	st.out.SignalsTraced = s.isAttached(bpf.ProbeKill)
 	st.out.Requests = fromCounters[bpf.Requests](s.totalOf(s.requests, id))
-	if !st.hasTaskGroup() { // the probes count this cgroup's events for an ancestor
+	if !st.hasCPUController() { // the probes count this cgroup's events for an ancestor
 		st.out.Syscalls = nil
 		st.out.Durations = nil
 		st.out.Runqueue = nil

@@ -62,8 +62,9 @@ func (st *state) addThreadSample(sample *bpf.ThreadSample, boot time.Time) {
 	}
 
 	// In a shared PID namespace, only the start time distinguishes the entrypoint from a later command.
-	startIsKnown := st.named && !st.started.IsZero()
-	if !startIsKnown || boot.Add(sample.Entered).Before(st.started.Add(startPrecision)) {
+	startIsKnown := st.knownToKubernetes && !st.started.IsZero()
+	startedWithContainer := boot.Add(sample.Entered).Before(st.started.Add(startPrecision))
+	if !startIsKnown || startedWithContainer {
 		sample.Entered = 0 // count the thread as the container's own, not as a command from outside
 	}
 
@@ -87,7 +88,8 @@ func (st *state) findPeriod(sample *bpf.ThreadSample) *quotause.Period {
 	// crun repeats the container's limit on a nested cgroup, which has its own periods.
 	limit := st.out.Limit
 	repeatsLimit := limit != nil && limit.Rounds(cgroup.CPULimit{Quota: sample.Quota, Period: limit.Period})
-	if sample.Limited != sample.Cgroup || !repeatsLimit {
+	quotaIsOnThreadCgroup := sample.Limited == sample.Cgroup
+	if !quotaIsOnThreadCgroup || !repeatsLimit {
 		return nil
 	}
 	if st.quota.nestedID != sample.Limited {

@@ -33,7 +33,7 @@ func TestThreadSamplesOfAContainer(t *testing.T) {
 		"the entrypoint in a shared namespace": {bpf.ThreadSample{Cgroup: own, Limited: own, Entered: time.Hour + time.Second}, event.QuotaThreads},
 		"a later command":                      {bpf.ThreadSample{Cgroup: own, Limited: own, Entered: time.Hour + time.Minute}, event.QuotaExec},
 	} {
-		st := &state{named: true, started: boot.Add(time.Hour)}
+		st := &state{knownToKubernetes: true, started: boot.Add(time.Hour)}
 		st.out = Container{Group: cgroup.Group{ID: own}, Limit: &cgroup.CPULimit{Quota: quota, Period: 10 * quota}}
 		st.pod = &state{out: Container{Group: cgroup.Group{ID: pod}}}
 		c.sample.CPU = quota

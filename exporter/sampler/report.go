@@ -56,6 +56,7 @@ func (st *state) reportedBy(r Reporter) (reported.Usage, bool) {
 		return r.Usage(st.out.Key())
 	}
 
+	// The sum has the timestamp and window of the busiest container's report.
 	sum, ok := r.Usage(st.busiest.out.Key())
 	for _, m := range st.members {
 		if u, found := r.Usage(m.out.Key()); found && m != st.busiest {

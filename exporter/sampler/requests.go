@@ -57,10 +57,13 @@ func (c requestCounts) increaseSince(first requestCounts) requestCounts {
 // reasonToWithhold returns "" if the probe skipped few enough requests. Otherwise it returns the more
 // common reason for skipping: held responses, such as long polls, or multiplexed connections.
 func (c requestCounts) reasonToWithhold() string {
+	fewSkipped := float64(c.skipped) <= delay.MaxSkippedShare*float64(c.Requests+c.skipped)
+	mostlyHeld := 2*c.held > c.skipped
+
 	switch {
-	case float64(c.skipped) <= delay.MaxSkippedShare*float64(c.Requests+c.skipped):
+	case fewSkipped:
 		return ""
-	case 2*c.held > c.skipped:
+	case mostlyHeld:
 		return event.RequestsHeld
 	}
 	return event.RequestsMultiplexed
@@ -68,12 +71,12 @@ func (c requestCounts) reasonToWithhold() string {
 
 // requestState is the state from which a container's request values are computed.
 type requestState struct {
-	lastDelayed    time.Duration // Clock.Elapsed when the container was last throttled or starved; 0 if never
-	serving        bool          // the container is traced, and has responded to a request
-	starvation     starvation
-	readings       []requestReading
-	raw, published *bpf.Requests // totals as of the last sample; the two are equal until requests are first withheld
-	logged         string        // the last reason for withholding that was logged
+	lastDelayed        time.Duration // Clock.Elapsed when the container was last throttled or starved; 0 if never
+	serving            bool          // the container is traced, and has responded to a request
+	starvation         starvation
+	readings           []requestReading
+	lastRaw, published *bpf.Requests // totals as of the last sample; the two are equal until requests are first withheld
+	loggedReason       string        // the last reason for withholding that was logged
 }
 
 // requestReading is a cumulative reading within the trailing window.
@@ -98,8 +101,8 @@ func (r *requestState) addReading(reading requestReading, window time.Duration) 
 // metrics are withheld, measured requests count as skipped. Otherwise these requests would appear
 // in the counters once the metrics are published again.
 func (r *requestState) totalsToPublish(raw *bpf.Requests, withholdReason string) *bpf.Requests {
-	unchanged := raw == r.raw // totals keep their pointer until they grow
-	neverWithheld := withholdReason == "" && r.published == r.raw
+	unchanged := raw == r.lastRaw // totals keep their pointer until they grow
+	neverWithheld := withholdReason == "" && r.published == r.lastRaw
 
 	switch {
 	case unchanged:
@@ -110,7 +113,7 @@ func (r *requestState) totalsToPublish(raw *bpf.Requests, withholdReason string)
 		r.published = r.addGrowth(raw, withholdReason)
 	}
 
-	r.raw = raw
+	r.lastRaw = raw
 	return r.published
 }
 
@@ -118,8 +121,8 @@ func (r *requestState) totalsToPublish(raw *bpf.Requests, withholdReason string)
 // reason to withhold the metrics, all new requests count as skipped.
 func (r *requestState) addGrowth(raw *bpf.Requests, withholdReason string) *bpf.Requests {
 	var before, next bpf.Requests
-	if r.raw != nil {
-		before = *r.raw
+	if r.lastRaw != nil {
+		before = *r.lastRaw
 		next = *r.published
 	}
 
@@ -166,7 +169,8 @@ func (st *state) limitChangedAt() time.Duration {
 	return st.ownLimitChangedAt
 }
 
-// isDraining reports whether the group's limit changed within drainTime.
+// isDraining reports whether the group's limit changed so recently that current requests may have queued
+// under the old limit.
 func (s *Sampler) isDraining(st *state) bool {
 	changed := st.limitChangedAt()
 	return changed > 0 && s.elapsed-changed < drainTime
@@ -189,8 +193,8 @@ func (s *Sampler) updateRequests(st *state, traced bool, measured time.Duration)
 		return
 	}
 
-	if measured > 0 && r.raw != nil {
-		out.Served = servedBetween(r.raw, out.Requests, measured)
+	if measured > 0 && r.lastRaw != nil {
+		out.Served = servedBetween(r.lastRaw, out.Requests, measured)
 	}
 	if traced {
 		recent := r.addReading(requestReading{s.elapsed, countsOf(out.Requests)}, s.Window)
@@ -208,8 +212,8 @@ func (s *Sampler) updateRequests(st *state, traced bool, measured time.Duration)
 		out.Requests = nil
 		return
 	}
-	if withheld != "" && withheld != r.logged {
-		r.logged = withheld
+	if withheld != "" && withheld != r.loggedReason {
+		r.loggedReason = withheld
 		s.Log.Info("Withholding request metrics because more than 10% of requests were skipped",
 			"namespace", out.Namespace, "pod", out.Pod, "container", out.Container, "reason", withheld)
 	}

@@ -562,7 +562,7 @@ func TestIdleUnownedIDsAreForgotten(t *testing.T) {
 	m.group(1, "/a")
 	m.syscalls = map[uint64][]uint64{1: {5, 1}, 50: {1, 0}, 51: {1, 0}}
 	s := m.sampler(Config{Tracer: m})
-	for i := range idleReads + 5 {
+	for i := range maxUnchangedReads + 5 {
 		m.syscalls[51] = []uint64{uint64(i) + 1, 0} // active, without an owner
 		s.next()
 	}

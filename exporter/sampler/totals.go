@@ -9,10 +9,10 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
 )
 
-// idleReads is a number of readings. If an entry has no owner and stays unchanged for that many
+// maxUnchangedReads is a number of readings. If an entry has no owner and stays unchanged for that many
 // readings, it is deleted from the BPF map. Such an entry belongs to a cgroup that was removed or
 // is not monitored.
-const idleReads = 300
+const maxUnchangedReads = 300
 
 // counters lists the types of probe values that consist only of 64-bit counters.
 type counters interface {
@@ -34,33 +34,31 @@ func fromCounters[T counters](values []uint64) *T {
 // A total that grows is replaced with a new slice, so that Snapshots can share the unchanged
 // totals.
 type totals struct {
-	probe    bpf.Probe
-	none     []uint64 // the total of a group without events
-	readings map[uint64]*reading
-	owned    map[cgroup.ID][]uint64
+	probe     bpf.Probe
+	zeroTotal []uint64 // the total of a group without events
+	readings  map[uint64]*reading
+	owned     map[cgroup.ID][]uint64
 
 	// The following fields describe the last reading.
 	attached   bool
 	overflowed bool     // the map was full at some time
 	unowned    int      // number of IDs without an owner
-	forget     []uint64 // IDs to delete from the BPF map
+	staleIDs   []uint64 // IDs to delete from the BPF map
 }
 
 type reading struct {
-	owner   cgroup.ID // 0 if no owner has been found yet
-	counted []uint64  // the part already in the owner's total
-	sum     uint64
-	idle    int // number of readings since the sum last changed
+	owner          cgroup.ID // 0 if no owner has been found yet
+	counted        []uint64  // the part already in the owner's total
+	sum            uint64
+	unchangedReads int // number of readings since the sum last changed
 }
 
-func newTotals(probe bpf.Probe, none []uint64) *totals {
-	return &totals{probe: probe, none: none, readings: map[uint64]*reading{}, owned: map[cgroup.ID][]uint64{}}
+func newTotals(probe bpf.Probe, zeroTotal []uint64) *totals {
+	return &totals{probe: probe, zeroTotal: zeroTotal, readings: map[uint64]*reading{}, owned: map[cgroup.ID][]uint64{}}
 }
 
-// addEntry processes one entry of the BPF map. It does not retain the given slice. If the entry has no
-// owner yet, its counts are added once an owner is found. No events are therefore lost if a container's
-// cgroup is discovered late. An entry without an owner is counted in t.unowned. A stale entry is queued in
-// t.forget, for deletion from the BPF map.
+// addEntry adds the growth of one BPF map entry to the total of the group that owns the cgroup id. If the
+// owner is not known yet, a later call adds the counts, so no events are lost. It does not retain values.
 func (t *totals) addEntry(id uint64, values []uint64, ownerOf func(cgroup.ID) (cgroup.ID, bool)) {
 	r := t.readings[id]
 	if r == nil {
@@ -69,27 +67,28 @@ func (t *totals) addEntry(id uint64, values []uint64, ownerOf func(cgroup.ID) (c
 	}
 
 	total := sumCounters(values)
-	r.idle++
+	r.unchangedReads++
 	if total != r.sum {
 		r.sum = total
-		r.idle = 0
+		r.unchangedReads = 0
 	}
 
-	owner, alive := ownerOf(cgroup.ID(id))
-	changed := r.idle == 0
-	if alive && owner != r.owner {
+	owner, inTree := ownerOf(cgroup.ID(id))
+	mayHaveUncounted := r.unchangedReads == 0
+	if inTree && owner != r.owner {
 		r.owner = owner
-		changed = true
+		mayHaveUncounted = true
 	}
 
 	if r.owner == 0 {
 		t.unowned++
-	} else if changed {
+	} else if mayHaveUncounted {
 		t.owned[r.owner] = r.addGrowthTo(t.owned[r.owner], values)
 	}
 
-	if !alive && r.idle > idleReads {
-		t.forget = append(t.forget, id)
+	isStale := !inTree && r.unchangedReads > maxUnchangedReads
+	if isStale {
+		t.staleIDs = append(t.staleIDs, id)
 		delete(t.readings, id)
 	}
 }
@@ -116,14 +115,16 @@ func (r *reading) addGrowthTo(total, values []uint64) []uint64 {
 	return total
 }
 
-// dropGroups removes groups and returns the IDs that they owned.
+// dropGroups deletes the totals of the given groups, and returns the IDs of the cgroups that these groups
+// owned.
 func (t *totals) dropGroups(groups []uint64) (forget []uint64) {
 	for _, group := range groups {
 		delete(t.owned, cgroup.ID(group))
 	}
 
 	for id, r := range t.readings {
-		if r.owner != 0 && t.owned[r.owner] == nil {
+		ownerWasDropped := r.owner != 0 && t.owned[r.owner] == nil
+		if ownerWasDropped {
 			forget = append(forget, id)
 			delete(t.readings, id)
 		}

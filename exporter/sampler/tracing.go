@@ -15,10 +15,10 @@ const (
 	// compareFor is how long requests are measured after a container's start or a change of its
 	// limit. Either may be a fix, whose result the operator reports.
 	compareFor = 15 * time.Minute
-	// tracingBudget is how often per second the requests probe may run on average. While any container
+	// maxProbeRunsPerSecond is how often per second the requests probe may run on average. While any container
 	// is traced, the probe runs for every packet on the node. A run takes about 0.2 µs, so the budget
 	// is about 0.5% of one core.
-	tracingBudget = 25_000
+	maxProbeRunsPerSecond = 25_000
 	// If the probe exceeds the budget during tracingTurn, a gap of up to longestGap follows. Together,
 	// they are shorter than the default window, so that every window includes measured requests. Their
 	// sum does not divide a minute, so that a periodic load is not always missed.
@@ -28,20 +28,20 @@ const (
 
 // tracing decides when requests are measured.
 type tracing struct {
-	ids     []uint64      // the cgroups that the probe traces
-	sampled time.Duration // Clock.Elapsed at the last sample
-	began   time.Duration // the start of the current turn
-	runs    uint64        // the probe's runs before the current turn
-	gapEnd  time.Duration
-	crowded time.Duration // when a map of the probe was last over half full; 0 if never
-	logged  bool
+	tracedIDs      []uint64      // the cgroups that the probe traces
+	sampledAt      time.Duration // Clock.Elapsed at the last sample
+	turnStart      time.Duration // the start of the current turn
+	runsBeforeTurn uint64        // the probe's runs before the current turn
+	gapEnd         time.Duration
+	mapsCrowdedAt  time.Duration // when a map of the probe was last over half full; 0 if never
+	gapLogged      bool
 }
 
 // starvation holds how long a container recently waited for a CPU. The times decay, so that under a
 // steady load they equal the times of the trailing window.
 type starvation struct {
-	last        WaitGroups
-	own, others float64 // seconds behind the container's own threads, and behind other processes
+	last                      WaitGroups
+	ownSeconds, othersSeconds float64 // seconds behind the container's own threads, and behind other processes
 }
 
 // updateWaits takes the cumulative waits, and reports whether other processes delay the container.
@@ -51,12 +51,13 @@ type starvation struct {
 func (w *starvation) updateWaits(current WaitGroups, passed, window time.Duration) bool {
 	// Both sums decay exponentially, with the window as the time constant.
 	fade := math.Exp(-passed.Seconds() / window.Seconds())
-	w.own = fade*w.own + max(0, current.Own-w.last.Own).Seconds()
-	w.others = fade*w.others + max(0, current.Pods+current.System-w.last.Pods-w.last.System).Seconds()
+	w.ownSeconds = fade*w.ownSeconds + max(0, current.Own-w.last.Own).Seconds()
+	newWaitForOthers := current.Pods + current.System - w.last.Pods - w.last.System
+	w.othersSeconds = fade*w.othersSeconds + max(0, newWaitForOthers).Seconds()
 	w.last = current
 
-	waitsNoticeably := w.others >= window.Seconds()/100
-	causedByOthers := 4*w.others >= w.own // the same as others/(own+others) >= 1/5
+	waitsNoticeably := w.othersSeconds >= window.Seconds()/100
+	causedByOthers := 4*w.othersSeconds >= w.ownSeconds // the same as others/(own+others) >= 1/5
 	return waitsNoticeably && causedByOthers
 }
 
@@ -82,8 +83,8 @@ func (s *Sampler) wantsTracing(st *state, now time.Time) bool {
 	// A resize or a rollout may be a fix, so it is traced for a before-and-after comparison. Only changes
 	// since the probe's maps were last crowded count, so that delayed containers have room.
 	maxAge := compareFor
-	if s.tracing.crowded > 0 {
-		maxAge = min(maxAge, s.elapsed-s.tracing.crowded)
+	if s.tracing.mapsCrowdedAt > 0 {
+		maxAge = min(maxAge, s.elapsed-s.tracing.mapsCrowdedAt)
 	}
 	resized := st.limitChangedAt() > 0 && s.elapsed-st.limitChangedAt() < maxAge
 	rolledOut := c.Workload != nil && now.Sub(st.started) < maxAge
@@ -98,14 +99,14 @@ func isCrowdedRequestMap(m bpf.MapStats) bool {
 func (s *Sampler) traceRequests(now time.Time, elapsed time.Duration) {
 	t := &s.tracing
 	attached := s.isAttached(bpf.ProbeRequests)
-	passed := elapsed - t.sampled
-	wasInGap := t.sampled < t.gapEnd
-	t.sampled = elapsed
+	passed := elapsed - t.sampledAt
+	wasInGap := t.sampledAt < t.gapEnd
+	t.sampledAt = elapsed
 	if slices.ContainsFunc(s.maps, isCrowdedRequestMap) {
-		t.crowded = elapsed
+		t.mapsCrowdedAt = elapsed
 	}
 
-	var ids []uint64
+	var nextIDs []uint64
 	for id, st := range s.groups {
 		starved := st.requests.starvation.updateWaits(st.out.WaitedForGroups, passed, s.Window)
 		if starved || st.out.Trailing.wasThrottled() {
@@ -114,60 +115,62 @@ func (s *Sampler) traceRequests(now time.Time, elapsed time.Duration) {
 
 		wanted := attached && s.wantsTracing(st, now)
 		if wanted {
-			ids = append(ids, uint64(id))
+			nextIDs = append(nextIDs, uint64(id))
 		}
 		if wanted && wasInGap {
 			st.out.RequestGaps += passed
 		}
 
-		var measured time.Duration
-		if _, followed := slices.BinarySearch(t.ids, uint64(id)); followed && attached {
-			measured = passed
+		var tracedFor time.Duration
+		if _, wasTraced := slices.BinarySearch(t.tracedIDs, uint64(id)); wasTraced && attached {
+			tracedFor = passed
 		}
-		s.updateRequests(st, wanted, measured)
+		s.updateRequests(st, wanted, tracedFor)
 	}
 
-	if len(ids) > 0 && !s.withinBudget(elapsed) {
-		ids = nil
+	if len(nextIDs) > 0 && !s.advanceTracingTurn(elapsed) {
+		nextIDs = nil
 	}
-	if !attached || len(ids)+len(t.ids) == 0 {
+	nothingToStartOrStop := len(nextIDs) == 0 && len(t.tracedIDs) == 0
+	if !attached || nothingToStartOrStop {
 		return
 	}
-	slices.Sort(ids)
-	if s.checkProbeRead(readerOf(bpf.ProbeRequests), s.Tracer.FollowRequests(ids)) {
-		t.ids = ids
+	slices.Sort(nextIDs)
+	if s.checkProbeRead(readerOf(bpf.ProbeRequests), s.Tracer.FollowRequests(nextIDs)) {
+		t.tracedIDs = nextIDs
 	}
 }
 
-// withinBudget reports whether requests may be measured until the next sample. Tracing runs in turns. At
-// the end of a turn, withinBudget begins the next turn, or begins a gap without tracing if the probe ran
-// more often than tracingBudget allows.
-func (s *Sampler) withinBudget(now time.Duration) bool {
+// advanceTracingTurn reports whether requests may be measured until the next sample. Tracing runs in turns. At
+// the end of a turn, advanceTracingTurn begins the next turn, or begins a gap without tracing if the probe ran
+// more often than maxProbeRunsPerSecond allows.
+func (s *Sampler) advanceTracingTurn(now time.Duration) bool {
 	t := &s.tracing
+	inTurn := len(t.tracedIDs) > 0
 	switch {
 	case now < t.gapEnd:
 		return false
-	case len(t.ids) > 0 && now-t.began < tracingTurn:
+	case inTurn && now-t.turnStart < tracingTurn:
 		return true
 	}
 
 	runs := s.requestRuns()
-	if len(t.ids) > 0 && runs > t.runs {
-		// The runs of this turn have used up the budget for this much time.
-		budgetUsed := time.Duration(runs-t.runs) * (time.Second / tracingBudget)
-		turnLength := now - t.began
+	if inTurn && runs > t.runsBeforeTurn {
+		// For example, a 6 s turn that used 10 s worth of runs is followed by a 4 s gap.
+		budgetUsed := time.Duration(runs-t.runsBeforeTurn) * (time.Second / maxProbeRunsPerSecond)
+		turnLength := now - t.turnStart
 		if gap := min(budgetUsed-turnLength, longestGap); gap >= s.Interval {
-			if !t.logged {
+			if !t.gapLogged {
 				s.Log.Info("Measuring requests only part of the time, because the node handles many packets; see kernel_gossip_requests_gap_seconds_total")
 			}
 			t.gapEnd = now + gap
-			t.logged = true
+			t.gapLogged = true
 			return false
 		}
 	}
 
-	t.began = now
-	t.runs = runs
+	t.turnStart = now
+	t.runsBeforeTurn = runs
 	return true
 }
 

@@ -48,7 +48,7 @@ func (m *busyMachine) Programs() []bpf.ProgramStats {
 
 func TestTracingHasABudget(t *testing.T) {
 	const seconds = 600
-	for runsPerSecond, share := range map[uint64]float64{1000: 1, tracingBudget: 1, 4 * tracingBudget: 0.25, 100 * tracingBudget: 6.0 / 53} {
+	for runsPerSecond, share := range map[uint64]float64{1000: 1, maxProbeRunsPerSecond: 1, 4 * maxProbeRunsPerSecond: 0.25, 100 * maxProbeRunsPerSecond: 6.0 / 53} {
 		m := &busyMachine{machine: newMachine()}
 		m.group(1, "/a")
 		s := m.sampler(Config{Tracer: m})

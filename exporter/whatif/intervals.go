@@ -56,7 +56,8 @@ func (in intervals) endingAfter(at time.Duration) intervals {
 func (in intervals) deniedDuring(p trace.Period) (total float64) {
 	end := p.Start + p.Length
 	in = in.endingAfter(p.Start)
-	in = in[:len(in)-len(in.endingAfter(end+p.Length))] // No interval is longer than a period.
+	beginLater := in.endingAfter(end + p.Length) // No interval is longer than a period.
+	in = in[:len(in)-len(beginLater)]
 
 	// Split the period wherever an interval begins or ends. In each piece, the interval with the most CPUs counts.
 	for from := p.Start; from < end; {

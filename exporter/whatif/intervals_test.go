@@ -45,7 +45,7 @@ func TestRecommendationDoesNotDependOnTheCgroupThatThrottles(t *testing.T) {
 			n.AddPod(throttledUntil(end-50*ms, c.pod, c.threads))
 		}
 		assert.Equal(t, c.want, limit.Format(n.Recommended()), name)
-		assert.Less(t, len(n.union), 30, "%s: the intervals of the closed window are released", name)
+		assert.Less(t, len(n.throttledIntervals), 30, "%s: the intervals of the closed window are released", name)
 	}
 }
 

@@ -26,7 +26,10 @@ type Needed struct {
 
 // bucketOf returns the index of the bucket for a limit; 0 is the zero bucket.
 func bucketOf(cores float64) int {
-	return int(max(0, math.Ceil((math.Log2(cores)-Lowest)*(1<<Schema))))
+	const bucketsPerDoubling = 1 << Schema
+	doublings := math.Log2(cores) - Lowest // above the zero bucket
+	bucket := math.Ceil(doublings * bucketsPerDoubling)
+	return int(max(0, bucket))
 }
 
 // upperBound returns the limit, in cores, at which a bucket ends.
@@ -63,7 +66,7 @@ func (n Needed) Above(cores float64) float64 {
 
 	var throttled, all float64
 	for i, periods := range n.Periods {
-		shareAbove := min(1, max(0, float64(i)-position))
+		shareAbove := min(1, max(0, float64(i)-position)) // 0 for a bucket below the limit, 1 for a bucket above it
 		all += periods
 		throttled += periods * shareAbove
 	}

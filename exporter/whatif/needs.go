@@ -44,17 +44,17 @@ type Needs struct {
 	held              heldLimit
 	phases            Phases
 
-	last           *Observation // latest observation at the present limit; nil if there is none yet
-	sparse         *Observation // newer windows, combined until they have enough periods to replace n.last
-	pending, check *Check       // n.pending becomes n.check once the new limit has been measured
+	last                *Observation // latest observation at the present limit; nil if there is none yet
+	sparseWindows       *Observation // newer windows, combined until they have enough periods to replace n.last
+	pendingCheck, check *Check       // n.pendingCheck becomes n.check once the new limit has been measured
 
 	// The following fields describe the open window.
-	own, pod  periodLog // the periods of the container's cgroup and of the pod's cgroup
-	podShared bool      // other containers have a part of the pod's quota
-	union     intervals // the throttled intervals of all cgroups that enforce the limit
-	bounds    Bounds
-	startup   bool // the window belongs to the startup
-	coarse    bool // the window is built from one-second values of cpu.stat
+	own, pod           periodLog // the periods of the container's cgroup and of the pod's cgroup
+	podShared          bool      // other containers have a part of the pod's quota
+	throttledIntervals intervals // the throttled intervals of all cgroups that enforce the limit
+	bounds             Bounds
+	inStartup          bool // the window belongs to the startup
+	coarse             bool // the window is built from one-second values of cpu.stat
 }
 
 // Add adds a completed period. Periods must be added in order.
@@ -68,31 +68,31 @@ func (n *Needs) Add(p trace.Period, startup bool, b Bounds) {
 // offset. If that sum is higher than the container's limit, the period is scaled down to the container's
 // part of the sum. A period with a lower limit than the container's is ignored.
 func (n *Needs) AddPod(p trace.Period) {
-	isComparable := n.Open() && p.Length == n.own.length && p.Quota != 0 && n.own.quota != 0
-	isDuplicate := n.pod.count > 0 && p.Start < n.pod.latest+p.Length/2
+	isComparable := n.Open() && p.Length == n.own.periodLength && p.Quota != 0 && n.own.quota != 0
+	isDuplicate := n.pod.count > 0 && p.Start < n.pod.latestStart+p.Length/2
 	if !isComparable || isDuplicate {
 		return
 	}
 
-	if cores := limitOf(p); !event.SameLimit(cores, n.own.cores()) {
-		if cores < n.own.cores() {
+	if podCores := limitOf(p); !event.SameLimit(podCores, n.own.cores()) {
+		if podCores < n.own.cores() {
 			return
 		}
-		part := n.own.cores() / cores
-		p.Used = time.Duration(part * float64(p.Used))
-		p.Denied = time.Duration(part * float64(p.Denied))
+		containerShare := n.own.cores() / podCores
+		p.Used = time.Duration(containerShare * float64(p.Used))
+		p.Denied = time.Duration(containerShare * float64(p.Denied))
 		n.podShared = true
 	}
 
 	p.Quota = n.own.quota
 	n.pod.add(p)
-	n.union.add(p)
+	n.throttledIntervals.add(p)
 }
 
 // AddInterval adds the throttled interval of a completed period. Call it with the unmerged periods
 // of the container's cgroup, and of a nested cgroup with the same limit. Without intervals, a
 // period's denied time is the largest that one cgroup counted, which can be half of the true time.
-func (n *Needs) AddInterval(p trace.Period) { n.union.add(p) }
+func (n *Needs) AddInterval(p trace.Period) { n.throttledIntervals.add(p) }
 
 // AddSecond adds one second of cpu.stat values. It is used if single periods are not available. It
 // assumes that the throttled periods come first within the second. It also assumes that each
@@ -132,33 +132,33 @@ func (n *Needs) add(p trace.Period, startup, coarse bool, b Bounds) {
 		return
 	}
 
-	otherQuota := p.Quota != n.own.quota || p.Length != n.own.length
+	otherQuota := p.Quota != n.own.quota || p.Length != n.own.periodLength
 	if n.Open() {
-		otherConditions := otherQuota || b != n.bounds || startup != n.startup || coarse != n.coarse
+		otherConditions := otherQuota || b != n.bounds || startup != n.inStartup || coarse != n.coarse
 		switch {
-		case p.Start-n.own.first >= n.windowLength():
+		case p.Start-n.own.firstStart >= n.windowLength():
 			n.Close()
 		case otherConditions:
-			isLongEnough := n.own.latest-n.own.first >= firstWindow-n.own.length
+			isLongEnough := n.own.latestStart-n.own.firstStart >= firstWindow-n.own.periodLength
 			n.closeWindow(isLongEnough)
-		case p.Start < n.own.latest+p.Length/2:
+		case p.Start < n.own.latestStart+p.Length/2:
 			return // a duplicate of the previous period
 		}
 	}
 
-	hadPeriods := n.own.length > 0
+	hadPeriods := n.own.periodLength > 0
 	limitChanged := otherQuota && hadPeriods && !event.SameLimit(n.own.cores(), limitOf(p))
 	if limitChanged {
 		n.changeLimit(n.own.cores(), limitOf(p))
 	} else if b.Burst != n.bounds.Burst { // a new cpu.max.burst also changes the limit, but its effect is not predicted
 		n.last = nil
-		n.sparse = nil
-		n.pending = nil
+		n.sparseWindows = nil
+		n.pendingCheck = nil
 	}
 
 	if !n.Open() {
 		n.bounds = b
-		n.startup = startup
+		n.inStartup = startup
 		n.coarse = coarse
 	}
 	n.own.add(p)
@@ -166,7 +166,7 @@ func (n *Needs) add(p trace.Period, startup, coarse bool, b Bounds) {
 
 func (n *Needs) windowLength() time.Duration {
 	firstAtThisLimit := n.last == nil
-	firstAfterStartup := !n.startup && n.running.periods == 0
+	firstAfterStartup := !n.inStartup && n.running.periods == 0
 	if firstAtThisLimit || firstAfterStartup {
 		return firstWindow
 	}
@@ -186,9 +186,9 @@ func (n *Needs) changeLimit(from, to float64) {
 	}
 	c.Cores = to
 
-	n.pending = c
+	n.pendingCheck = c
 	n.last = nil
-	n.sparse = nil
+	n.sparseWindows = nil
 
 	raisedOrRemoved := from > 0 && (to == 0 || to > from)
 	if !raisedOrRemoved {
@@ -197,7 +197,8 @@ func (n *Needs) changeLimit(from, to float64) {
 
 	// A container starts only once. If the startup has a separate recommendation, keep its
 	// measurement, because no later measurement can replace it.
-	if n.phases.Startup == 0 || n.phases.Running == 0 {
+	hasSeparateStartupLimit := n.phases.Startup != 0 && n.phases.Running != 0
+	if !hasSeparateStartupLimit {
 		n.starting = phase{}
 	}
 	n.running = phase{}
@@ -217,9 +218,10 @@ func (n *Needs) Close() {
 // End closes the last window of a container that has ended within its startup. Such a container did
 // all of its work in the startup, so it counts as a batch run.
 func (n *Needs) End() {
-	if !n.Batch && n.own.length > 0 {
+	hadPeriods := n.own.periodLength > 0
+	if !n.Batch && hadPeriods {
 		n.Batch = true
-		n.Windows++ // the results change even if no window is open
+		n.Windows++ // callers watch this count to notice new results
 
 		const noTimePassed = 0
 		n.recommend(noTimePassed)
@@ -239,13 +241,13 @@ func (n *Needs) closeWindow(complete bool) {
 
 	n.setLast(&o)
 	// If the limit has changed, pair the prediction for the new limit with the measured throttling.
-	if n.pending != nil && n.last.Periods >= minPeriods {
-		n.pending.Measured = n.last.Measured
-		n.check = n.pending
-		n.pending = nil
+	if n.pendingCheck != nil && n.last.Periods >= minPeriods {
+		n.pendingCheck.Measured = n.last.Measured
+		n.check = n.pendingCheck
+		n.pendingCheck = nil
 	}
 
-	passed := n.held.advanceClock(n.own.first, n.own.latest)
+	passed := n.held.advanceClock(n.own.firstStart, n.own.latestStart)
 	n.recommend(passed)
 }
 
@@ -256,8 +258,8 @@ func (n *Needs) takeWindow() Observation {
 	}
 	n.podShared = false
 
-	end := n.own.latest + n.own.length
-	o := observeInPod(n.own.decodePeriods(), n.pod.decodePeriods(), n.union.take(end), n.bounds)
+	end := n.own.latestStart + n.own.periodLength
+	o := observeInPod(n.own.decodePeriods(), n.pod.decodePeriods(), n.throttledIntervals.take(end), n.bounds)
 	if n.coarse && !o.Enough && !o.Backlog {
 		o.uncertain = true // one-second values hide the size of bursts
 	}
@@ -276,7 +278,7 @@ func (n *Needs) addToHistograms(o *Observation) {
 		needed = Needed{Untold: float64(o.Periods)}
 	}
 
-	if n.startup {
+	if n.inStartup {
 		n.Startup = n.Startup.plus(needed, 1)
 		const noDecay = 1
 		n.starting.add(o, noDecay)
@@ -290,15 +292,15 @@ func (n *Needs) addToHistograms(o *Observation) {
 // setLast makes a window the basis of predictions. If the container rarely runs, its windows are
 // combined until they have enough periods.
 func (n *Needs) setLast(o *Observation) {
-	if o.Periods < minPeriods && n.sparse != nil {
-		o = n.sparse.plus(o)
+	if o.Periods < minPeriods && n.sparseWindows != nil {
+		o = n.sparseWindows.plus(o)
 	}
 
 	hasEnoughPeriods := o.Periods >= minPeriods
 	if hasEnoughPeriods {
-		n.sparse = nil
+		n.sparseWindows = nil
 	} else {
-		n.sparse = o
+		n.sparseWindows = o
 	}
 
 	lastIsUsable := n.last != nil && n.last.Periods >= minPeriods

@@ -20,30 +20,30 @@ const (
 	// throttled periods does not raise the recommendation, but can mark it as an intermediate step.
 	longEpisode  = 3
 	shortEpisode = 2
-	// tolerable applies if the work turns out to be bounded by time. A limit then still counts as
+	// tolerableShare applies if the work turns out to be bounded by time. A limit then still counts as
 	// enough if it throttles at most this share of periods.
-	tolerable = 0.05
+	tolerableShare = 0.05
 	// maxBriefShare is the highest share of briefly throttled periods that [Enough] accepts.
 	maxBriefShare = 0.1
 
-	// edge is a distance from the mean usage, as a fraction of that usage. If a limit is closer
+	// nearMeanFraction is a distance from the mean usage, as a fraction of that usage. If a limit is closer
 	// than this to the mean usage, nothing is predicted for the limit.
-	edge = 0.2
+	nearMeanFraction = 0.2
 	// These constants detect an unstable prediction. The limit is raised and lowered by the
-	// fraction `blur`. If the two resulting ratios differ by more than `spread`, nothing is
+	// fraction `limitNudge`. If the two resulting ratios differ by more than `maxRatioSwing`, nothing is
 	// predicted.
-	blur   = 0.15
-	spread = 0.15
-	// ambiguous limits the uncertainty from time-bounded work. If such work would raise the ratio
+	limitNudge    = 0.15
+	maxRatioSwing = 0.15
+	// maxTimeBoundIncrease limits the uncertainty from time-bounded work. If such work would raise the ratio
 	// by more than this value, nothing is predicted. A smaller increase only widens the
 	// prediction's interval.
-	ambiguous = 0.2
+	maxTimeBoundIncrease = 0.2
 	// These constants set the width of a prediction's interval. The interval covers the ratios at
-	// limits that are higher and lower by the fraction `doubt`. It is then widened by `z` standard
-	// errors, and by the fixed amount `slack`.
-	doubt = 0.25
-	z     = 1.64
-	slack = 0.03
+	// limits that are higher and lower by the fraction `limitUncertainty`. It is then widened by `z` standard
+	// errors, and by the fixed amount `ratioPadding`.
+	limitUncertainty = 0.25
+	z                = 1.64
+	ratioPadding     = 0.03
 )
 
 // Observation is the result of evaluating periods at one limit.
@@ -63,14 +63,14 @@ type Observation struct {
 	Mean     float64 // cores used on average, including idle periods
 	Peak     float64 // highest demand of a period, in cores
 
-	covering   Needed  // like Needed, but also covers time-bounded work; see timeline.sustainedDemand
-	wholeCores float64 // the fewest whole cores that cover the periods, apart from helper threads
-	highest    float64 // a limit above this many cores throttles no period
-	readyCPUs  float64 // see countReadyCPUs
-	granted    float64 // cores assumed for the waiting threads, if there is backlog
-	uncertain  bool    // the demand may be higher than estimated
-	parallel   bool    // most throttled periods had more than one busy thread
-	brief      int     // see timeline.brief
+	cautiousNeeded Needed  // like Needed, but also covers time-bounded work; see timeline.sustainedDemand
+	wholeCores     float64 // the fewest whole cores that cover the periods, apart from helper threads
+	cautiousPeak   float64 // a limit above this many cores throttles no period
+	readyCPUs      float64 // see countReadyCPUs
+	backlogCores   float64 // cores assumed for the waiting threads, if there is backlog
+	uncertain      bool    // the demand may be higher than estimated
+	multiThreaded  bool    // most throttled periods had more than one busy thread
+	briefPeriods   int     // see timeline.brief
 }
 
 // Observe evaluates periods that were measured at one limit. ps is ordered oldest first and must
@@ -97,7 +97,7 @@ func observeInPod(ps, pod []trace.Period, union intervals, b Bounds) Observation
 	if other.Measured > o.Measured {
 		o.Measured = other.Measured
 		o.Enough = o.Enough && other.Enough
-		o.brief = other.brief * o.Periods / other.Periods
+		o.briefPeriods = other.briefPeriods * o.Periods / other.Periods // scaled to o's number of periods
 	}
 
 	return o
@@ -111,7 +111,9 @@ func (o *Observation) recommendAlone() float64 {
 	return p.recommend(Target).cores
 }
 
-// observeCgroup replays the periods of one cgroup. The second argument holds the other cgroup's periods.
+// observeCgroup estimates the demand in one cgroup's periods, and the limits that this demand needed. If ps
+// belongs to a container, other belongs to its pod, and vice versa. union holds the throttled intervals of
+// both.
 func observeCgroup(ps, other []trace.Period, union intervals, b Bounds) Observation {
 	t := gridInPod(ps, other, union)
 	last := ps[len(ps)-1]
@@ -119,14 +121,14 @@ func observeCgroup(ps, other []trace.Period, union intervals, b Bounds) Observat
 	quota := float64(last.Quota)
 
 	o := Observation{
-		Backlog:  t.shareOutside < minShareOutside,
-		Cores:    quota / length,
-		Periods:  t.counted,
-		Window:   last.Start + last.Length - ps[0].Start,
-		Measured: ratio(t.throttled, t.counted),
-		Enough:   ratio(t.throttled-t.brief, t.counted) <= Target,
-		Mean:     t.mean / length,
-		brief:    t.brief,
+		Backlog:      t.shareOutside < minShareOutside,
+		Cores:        quota / length,
+		Periods:      t.countedPeriods,
+		Window:       last.Start + last.Length - ps[0].Start,
+		Measured:     ratio(t.throttled, t.countedPeriods),
+		Enough:       ratio(t.throttled-t.brief, t.countedPeriods) <= Target,
+		Mean:         t.meanUsage / length,
+		briefPeriods: t.brief,
 	}
 	o.readyCPUs = min(float64(b.CPUs), max(countReadyCPUs(ps), countReadyCPUs(other)))
 
@@ -136,54 +138,54 @@ func observeCgroup(ps, other []trace.Period, union intervals, b Bounds) Observat
 		// The demand is unknown. Assume that each waiting thread would keep a CPU busy, up to the largest
 		// increase that one recommendation may make.
 		busy := min(cpus, limit.BusyCPUs(t.medianWanted()/length))
-		o.granted = min(busy, limit.MaxStep(o.Cores))
-		o.uncertain = o.granted < busy
-		cpus = o.granted
+		o.backlogCores = min(busy, limit.MaxStep(o.Cores))
+		o.uncertain = o.backlogCores < busy
+		cpus = o.backlogCores
 		rate = 0
 		t.keepBusy(cpus * length)
 	}
 
-	r := replayer{length: length, burst: float64(b.Burst), maxUsage: cpus * length}
+	r := replayer{periodLength: length, burst: float64(b.Burst), maxUsage: cpus * length}
 	demand := t.demand(rate, r.maxUsage)
 	o.Peak = slices.Max(demand) / length
-	o.Needed = r.histogram(demand, t.mean, t.counted)
+	o.Needed = r.histogram(demand, t.meanUsage, t.countedPeriods)
 	o.coverTimeBoundWork(&t, r, demand)
 	return o
 }
 
-// coverTimeBoundWork allows for threads that work until a deadline, whose usage hides their demand. It
-// sets the fields covering, highest, wholeCores, parallel and uncertain. A recommendation needs these
-// fields in addition to the best estimate of the demand.
+// coverTimeBoundWork adds a cautious estimate to o, from which the limit is recommended. It assumes that
+// threads in long runs of throttled periods work until a deadline. Such threads never catch up, so their
+// usage understates their demand.
 func (o *Observation) coverTimeBoundWork(t *timeline, r replayer, demand []float64) {
-	o.covering = o.Needed
+	o.cautiousNeeded = o.Needed
 	minThrottled := longEpisode
-	if t.queue { // short requests cause long episodes by chance
+	if t.hasRequestQueue { // short requests cause long episodes by chance
 		minThrottled = spikeEpisode
 	}
-	maxRaised := min(r.maxUsage, limit.MaxStep(o.Cores)*r.length)
-	sustained := t.sustainedDemand(demand, minThrottled, maxRaised, r.length)
+	maxRaised := min(r.maxUsage, limit.MaxStep(o.Cores)*r.periodLength)
+	sustained := t.sustainedDemand(demand, minThrottled, maxRaised, r.periodLength)
 	if !slices.Equal(sustained, demand) {
-		o.covering = r.histogram(sustained, t.mean, t.counted)
+		o.cautiousNeeded = r.histogram(sustained, t.meanUsage, t.countedPeriods)
 	}
 
-	o.highest = min(slices.Max(sustained), r.maxUsage) / r.length
-	o.wholeCores = r.wholeCores(o.covering, sustained)
+	o.cautiousPeak = min(slices.Max(sustained), r.maxUsage) / r.periodLength
+	o.wholeCores = r.wholeCores(o.cautiousNeeded, sustained)
 	if o.Enough || o.Backlog {
 		return
 	}
 
 	// The estimate may be too low, so wholeCores must be at least the number of cores that the
 	// throttled threads could use.
-	threads := limit.BusyCPUs(t.medianWanted() / r.length)
+	threads := limit.BusyCPUs(t.medianWanted() / r.periodLength)
 	o.wholeCores = max(o.wholeCores, threads)
-	o.parallel = threads > 1
+	o.multiThreaded = threads > 1
 
 	// The result is uncertain if the limit would throttle too often with time-bounded work in short
 	// episodes too.
-	needed, _ := o.covering.Enough(Target)
+	needed, _ := o.cautiousNeeded.Enough(Target)
 	recommended := limit.WithMargin(min(withEstimateMargin(needed, o.Measured), o.wholeCores))
-	worstCase := t.sustainedDemand(demand, shortEpisode, r.maxUsage, r.length)
-	o.uncertain = r.throttledShare(worstCase, recommended) > tolerable
+	worstCase := t.sustainedDemand(demand, shortEpisode, r.maxUsage, r.periodLength)
+	o.uncertain = r.throttledShare(worstCase, recommended) > tolerableShare
 }
 
 // plus combines two observations at the same limit.
@@ -199,10 +201,10 @@ func (o *Observation) plus(later *Observation) *Observation {
 	sum.Mean += earlierShareOfTime * (o.Mean - later.Mean)
 
 	sum.Needed = o.Needed.plus(later.Needed, 1)
-	sum.covering = o.covering.plus(later.covering, 1)
+	sum.cautiousNeeded = o.cautiousNeeded.plus(later.cautiousNeeded, 1)
 	sum.Peak = max(o.Peak, later.Peak)
-	sum.highest = max(o.highest, later.highest)
-	sum.granted = max(o.granted, later.granted)
+	sum.cautiousPeak = max(o.cautiousPeak, later.cautiousPeak)
+	sum.backlogCores = max(o.backlogCores, later.backlogCores)
 	sum.Backlog = o.Backlog || later.Backlog
 	sum.uncertain = o.uncertain || later.uncertain
 	sum.readyCPUs = max(o.readyCPUs, later.readyCPUs)
@@ -213,13 +215,13 @@ func (o *Observation) plus(later *Observation) *Observation {
 // periods. The arguments are the container's limit, its share of throttled periods, and the CPU
 // time that it was denied per second, summed over CPUs (0 if unknown). The container is assumed to
 // run in every period. The result may be too low or too high.
-func Bound(cores, throttled, denied float64) float64 {
-	periods := 1 / limit.Period.Seconds()
+func Bound(cores, throttledShare, deniedCores float64) float64 {
+	periodsPerSecond := 1 / limit.Period.Seconds()
 	counters := limit.Counters{
 		Limit:            cores,
-		Periods:          periods,
-		ThrottledPeriods: throttled * periods,
-		ThrottledSeconds: denied,
+		Periods:          periodsPerSecond,
+		ThrottledPeriods: throttledShare * periodsPerSecond,
+		ThrottledSeconds: deniedCores,
 	}
 
 	const unknownCPUs = 0
@@ -229,16 +231,16 @@ func Bound(cores, throttled, denied float64) float64 {
 // Enough reports whether a container's limit is enough, judging from totals alone. The arguments
 // are the share of throttled periods, and the mean throttled time per throttled period (0 if
 // unknown).
-func Enough(throttled float64, throttledFor time.Duration) bool {
+func Enough(throttledShare float64, throttledFor time.Duration) bool {
 	isBrief := throttledFor > 0 && throttledFor.Seconds() < limit.BriefShare*limit.Period.Seconds()
-	isBriefAndRare := isBrief && throttled <= maxBriefShare
+	isBriefAndRare := isBrief && throttledShare <= maxBriefShare
 
-	return throttled <= Target || isBriefAndRare
+	return throttledShare <= Target || isBriefAndRare
 }
 
 // shareAbove is like [Needed.Above], but returns exactly 0 for a limit that covers the highest demand.
 func (o *Observation) shareAbove(n Needed, cores float64) float64 {
-	if o.highest > 0 && cores >= o.highest {
+	if o.cautiousPeak > 0 && cores >= o.cautiousPeak {
 		return 0
 	}
 	return n.Above(cores)
@@ -254,22 +256,22 @@ func (o *Observation) At(cores float64) Prediction {
 	}
 
 	ratioAt := func(cores float64) float64 { return o.shareAbove(o.Needed, cores) }
-	low := ratioAt(cores * (1 + doubt))
-	high := ratioAt(cores / (1 + doubt))
+	low := ratioAt(cores * (1 + limitUncertainty))
+	high := ratioAt(cores / (1 + limitUncertainty))
 	switch {
-	case o.Backlog && (cores < o.granted || o.uncertain):
+	case o.Backlog && (cores < o.backlogCores || o.uncertain):
 		p.Outcome = Saturated
 		return p
-	case o.Backlog: // the threads can't use more than their CPUs
+	case o.Backlog: // the limit gives each waiting thread a whole CPU
 		high = 0
-		if cores < limit.Cover(o.granted) { // without a margin, brief throttling remains possible
+		if cores < limit.Cover(o.backlogCores) { // without a margin, brief throttling remains possible
 			high = maxBriefShare
 		}
 	case o.isUnstableAt(cores):
 		return p
 	case cores > o.Cores:
-		ifTimeBound := o.shareAbove(o.covering, cores)
-		if ifTimeBound-ratioAt(cores) > ambiguous {
+		ifTimeBound := o.shareAbove(o.cautiousNeeded, cores)
+		if ifTimeBound-ratioAt(cores) > maxTimeBoundIncrease {
 			return p
 		}
 		high = max(high, ifTimeBound)
@@ -280,22 +282,22 @@ func (o *Observation) At(cores float64) Prediction {
 
 	low, _ = wilsonInterval(low, o.Periods)
 	_, high = wilsonInterval(high, o.Periods)
-	p.Low = max(0, min(low-slack, p.Ratio))
-	p.High = min(1, max(high+slack, p.Ratio))
+	p.Low = max(0, min(low-ratioPadding, p.Ratio))
+	p.High = min(1, max(high+ratioPadding, p.Ratio))
 	return p
 }
 
 // isUnstableAt reports whether a small error in the measurements would change the prediction for a limit a lot.
 func (o *Observation) isUnstableAt(cores float64) bool {
-	isNearMeanUsage := math.Abs(cores-o.Mean) < edge*o.Mean
+	isNearMeanUsage := math.Abs(cores-o.Mean) < nearMeanFraction*o.Mean
 	if isNearMeanUsage {
 		return true
 	}
 
-	atLowerLimit := o.shareAbove(o.Needed, cores/(1+blur))
-	atHigherLimit := o.shareAbove(o.Needed, cores*(1+blur))
+	atLowerLimit := o.shareAbove(o.Needed, cores/(1+limitNudge))
+	atHigherLimit := o.shareAbove(o.Needed, cores*(1+limitNudge))
 
-	return atLowerLimit-atHigherLimit > spread
+	return atLowerLimit-atHigherLimit > maxRatioSwing
 }
 
 // wilsonInterval returns the Wilson score interval, at z standard errors, for a share of n periods.

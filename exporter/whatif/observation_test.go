@@ -93,7 +93,7 @@ func TestProperties(t *testing.T) {
 			for _, s := range tr.slots {
 				used += s.used
 			}
-			for _, rate := range []float64{0, tr.meanOutside, tr.mean} {
+			for _, rate := range []float64{0, tr.meanOutside, tr.meanUsage} {
 				demand := tr.demand(rate, most)
 				for _, d := range demand {
 					require.GreaterOrEqual(t, d, -1e-3)

@@ -7,20 +7,20 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 )
 
-// recommendation is a limit in cores, or 0 if unknown. If the field step is set, the limit may
+// recommendation is a limit in cores, or 0 if unknown. If the field intermediate is set, the limit may
 // still be too low.
 type recommendation struct {
-	cores float64
-	step  bool
+	cores        float64
+	intermediate bool
 }
 
-// higher returns the higher of two recommendations.
+// higher returns the higher of two recommendations. In a tie, the result is intermediate if either is.
 func (r recommendation) higher(o recommendation) recommendation {
 	if o.cores > r.cores {
 		return o
 	}
-	if o.step && o.cores == r.cores {
-		r.step = true
+	if o.intermediate && o.cores == r.cores {
+		r.intermediate = true
 	}
 	return r
 }
@@ -28,35 +28,36 @@ func (r recommendation) higher(o recommendation) recommendation {
 // phase accumulates the windows of either a container's startup or the time after the startup. Its
 // period counts decay over time.
 type phase struct {
-	// The field covering counts the periods that had no backlog, by the limit that they needed. See
-	// Observation.covering.
-	covering Needed
+	// The field cautiousNeeded counts the periods that had no backlog, by the limit that they needed. See
+	// Observation.cautiousNeeded.
+	cautiousNeeded Needed
 	// wholeCores is the highest Observation.wholeCores. It caps the limit that is derived from the
 	// histogram above, because the histogram's buckets don't end at whole numbers of cores.
 	wholeCores float64
-	// These fields count periods. `periods` counts all of them. If a window was throttled more than
-	// the budget allows, its demand is an estimate, and `estimated` counts its periods.
-	// `estimatedThrottled` counts the throttled periods of such windows. `uncertain` counts the
-	// periods of windows whose estimate may be too low.
-	periods, estimated, estimatedThrottled, uncertain float64
+	periods    float64
+	// If a window was throttled more than the budget allows, its demand is an estimate. These fields
+	// count all periods, and the throttled periods, of such windows.
+	estimatedPeriods, estimatedThrottled float64
+	uncertainPeriods                     float64 // the periods of windows whose estimate may be too low
+
 	// parallelThrottled counts the throttled periods of the windows with more than one busy thread.
 	parallelThrottled float64
 
 	backlogPeriods float64
 	backlog        recommendation // the highest recommendation among the windows with backlog
 
-	present tally
+	atCurrentLimit tally
 }
 
 // tally counts the periods at one limit.
 type tally struct {
-	cores                     float64 // 0: no limit
-	periods, throttled, brief float64
+	cores                                float64 // 0: no limit
+	periods, throttled, brieflyThrottled float64
 }
 
 // withinBudget reports whether the limit was enough. Brief throttling at a limit of whole cores
 // does not count.
-func (t tally) withinBudget() bool { return t.throttled-t.brief <= Target*t.periods }
+func (t tally) withinBudget() bool { return t.throttled-t.brieflyThrottled <= Target*t.periods }
 
 // add adds a window. It first multiplies the weight of the earlier windows by the given decay
 // factor.
@@ -66,77 +67,79 @@ func (p *phase) add(o *Observation, keep float64) {
 	periods := float64(o.Periods)
 	p.periods += periods
 
-	if !event.SameLimit(p.present.cores, o.Cores) {
-		p.present = tally{}
+	if !event.SameLimit(p.atCurrentLimit.cores, o.Cores) {
+		p.atCurrentLimit = tally{}
 	}
-	p.present.cores = o.Cores
-	p.present.periods += periods
-	p.present.throttled += math.Round(o.Measured * periods)
-	p.present.brief += float64(o.brief)
+	p.atCurrentLimit.cores = o.Cores
+	p.atCurrentLimit.periods += periods
+	p.atCurrentLimit.throttled += math.Round(o.Measured * periods)
+	p.atCurrentLimit.brieflyThrottled += float64(o.briefPeriods)
 
 	if o.Backlog {
 		p.backlogPeriods += periods
-		p.backlog = p.backlog.higher(recommendation{cores: limit.Cover(o.granted), step: o.uncertain})
+		p.backlog = p.backlog.higher(recommendation{cores: limit.Cover(o.backlogCores), intermediate: o.uncertain})
 		return
 	}
 
-	p.covering = p.covering.plus(o.covering, 1)
+	p.cautiousNeeded = p.cautiousNeeded.plus(o.cautiousNeeded, 1)
 	p.wholeCores = max(p.wholeCores, o.wholeCores)
 	if o.uncertain {
-		p.uncertain += periods
+		p.uncertainPeriods += periods
 	}
 	if !o.Enough {
-		p.estimated += periods
+		p.estimatedPeriods += periods
 		p.estimatedThrottled += o.Measured * periods
 	}
-	if o.parallel {
+	if o.multiThreaded {
 		p.parallelThrottled += o.Measured * periods
 	}
 }
 
 // decay multiplies all counts of periods by the given factor.
 func (p *phase) decay(keep float64) {
-	p.covering = Needed{}.plus(p.covering, keep)
+	p.cautiousNeeded = Needed{}.plus(p.cautiousNeeded, keep)
 	p.periods *= keep
-	p.estimated *= keep
+	p.estimatedPeriods *= keep
 	p.estimatedThrottled *= keep
-	p.uncertain *= keep
+	p.uncertainPeriods *= keep
 	p.parallelThrottled *= keep
 	p.backlogPeriods *= keep
-	p.present.periods *= keep
-	p.present.throttled *= keep
-	p.present.brief *= keep
+	p.atCurrentLimit.periods *= keep
+	p.atCurrentLimit.throttled *= keep
+	p.atCurrentLimit.brieflyThrottled *= keep
 }
 
-// withEstimateMargin adds a margin to an estimate of the needed limit. The second argument is the
-// share of throttled periods in the windows behind the estimate. The margin is 0 if that share
-// equals Target, and grows to 30% as the share reaches the constant tolerable. The margin never
-// raises the limit above two cores, because the estimate tends to be too high for more than two
-// threads.
-func withEstimateMargin(needed, throttled float64) float64 {
+// withEstimateMargin raises an estimated limit, in cores, by up to 30%. The more periods were throttled,
+// the less reliable the estimate is, and the larger the margin.
+func withEstimateMargin(needed, throttledShare float64) float64 {
 	const (
-		margin = 0.3
-		upTo   = 2
+		maxMargin = 0.3
+		maxCores  = 2 // for more than two threads, the estimate already tends to be too high
 	)
-	weight := min(1, max(0, throttled-Target)/(tolerable-Target))
-	return max(needed, min(needed*(1+margin*weight), upTo))
+	if needed >= maxCores {
+		return needed
+	}
+
+	excessShare := max(0, throttledShare-Target)
+	weight := min(1, excessShare/(tolerableShare-Target))
+	return min(needed*(1+maxMargin*weight), maxCores)
 }
 
 // recommend returns the limit that throttles at most the given share of the phase's periods. If the
 // present limit keeps throttling within the budget, the result is at most the present limit plus
 // the margin for whole cores.
 func (p *phase) recommend(allowedShare float64) (r recommendation) {
-	if needed, _ := p.covering.Enough(allowedShare); needed > 0 && allowedShare < 1 {
+	if needed, _ := p.cautiousNeeded.Enough(allowedShare); needed > 0 && allowedShare < 1 {
 		ceiling := p.wholeCores
 		singleThreaded := needed <= 1 && p.parallelThrottled <= allowedShare*p.periods
 		if singleThreaded {
 			ceiling = min(ceiling, 1) // One unusual window must not let the margin exceed what one thread can use.
 		}
-		if p.estimated > 0 && !p.present.withinBudget() {
-			needed = withEstimateMargin(needed, p.estimatedThrottled/p.estimated)
+		if p.estimatedPeriods > 0 && !p.atCurrentLimit.withinBudget() {
+			needed = withEstimateMargin(needed, p.estimatedThrottled/p.estimatedPeriods)
 		}
-		mostlyUncertain := p.uncertain > p.estimated/2
-		r = recommendation{cores: limit.WithMargin(min(needed, ceiling)), step: mostlyUncertain}
+		mostlyUncertain := p.uncertainPeriods > p.estimatedPeriods/2
+		r = recommendation{cores: limit.WithMargin(min(needed, ceiling)), intermediate: mostlyUncertain}
 	}
 
 	// Periods with backlog are not in the histogram. They count only if they alone exceed the allowed
@@ -145,7 +148,7 @@ func (p *phase) recommend(allowedShare float64) (r recommendation) {
 		r = r.higher(p.backlog)
 	}
 
-	if present := p.present; present.cores > 0 && present.withinBudget() {
+	if present := p.atCurrentLimit; present.cores > 0 && present.withinBudget() {
 		enough := present.cores
 		oftenBrieflyThrottled := present.throttled > Target*present.periods
 		if oftenBrieflyThrottled {

@@ -31,7 +31,7 @@ func (t *timeline) isRequestQueue(cores float64) bool {
 		}
 	}
 
-	worksBetweenEpisodes := t.meanOutside >= minFreeUsage*t.mean
+	worksBetweenEpisodes := t.meanOutside >= minFreeUsage*t.meanUsage
 	oftenRecoversAtOnce := ratio(single, len(episodes)) >= minSingleShare
 	return worksBetweenEpisodes && oftenRecoversAtOnce
 }

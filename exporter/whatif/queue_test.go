@@ -43,7 +43,7 @@ func TestShortRequestsGetATightLimit(t *testing.T) {
 				laterRequests := shortRequests(seed+100, c.meanWork, c.usage, until)
 				throttledAt := func(cores float64) float64 {
 					periods := grid(simulate(laterRequests, c.cpus, cores*simPeriod, until))
-					return ratio(periods.throttled, periods.counted)
+					return ratio(periods.throttled, periods.countedPeriods)
 				}
 				assert.LessOrEqual(t, throttledAt(n.Recommended()), Target, "%v cores are too few", n.Recommended())
 				assert.Greater(t, throttledAt(n.Recommended()/2.5), Target, "%v cores are too many", n.Recommended())

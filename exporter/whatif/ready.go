@@ -24,7 +24,8 @@ func countReadyCPUs(ps []trace.Period) float64 {
 	}
 
 	slices.Sort(cpus)
-	repeats := max(minRepeats, len(cpus)/20)
+	topFivePercent := len(cpus) / 20
+	repeats := max(minRepeats, topFivePercent)
 
 	return cpus[len(cpus)-repeats]
 }

@@ -22,8 +22,8 @@ type Phases struct {
 // recommendation, so it falls only after a lower limit has proven sufficient.
 type heldLimit struct {
 	recommendation
-	proven  time.Duration // how long a limit has been enough
-	updated time.Duration // start of the last period of the previous window
+	sufficientFor time.Duration // how long a limit has been enough
+	updated       time.Duration // start of the last period of the previous window
 }
 
 // advanceClock returns the time since the previous window. The arguments are the start times of the
@@ -53,21 +53,21 @@ func (h *heldLimit) update(fresh recommendation, present tally, passed time.Dura
 		limit.OnlyMarginMissing(present.cores, h.cores)
 	switch {
 	case unlimited, reachesHeldLimit:
-		h.proven += passed
+		h.sufficientFor += passed
 	case present.withinBudget():
-		h.proven += passed / lowerLimitFactor
+		h.sufficientFor += passed / lowerLimitFactor
 	default:
-		h.proven = 0
+		h.sufficientFor = 0
 	}
 
 	if fresh.cores == 0 {
 		return
 	}
-	if fresh.cores > h.cores || h.proven >= requiredProof {
+	if fresh.cores > h.cores || h.sufficientFor >= requiredProof {
 		h.cores = fresh.cores
-		h.proven = 0
+		h.sufficientFor = 0
 	}
-	h.step = fresh.step
+	h.intermediate = fresh.intermediate
 }
 
 // recommend updates the recommendations after a window. passed is the time since the previous window.
@@ -87,24 +87,24 @@ func (n *Needs) recommend(passed time.Duration) {
 		n.phases.Startup = startup.cores
 	}
 
-	present := n.running.present
-	if n.startup {
-		present = n.starting.present
+	present := n.running.atCurrentLimit
+	if n.inStartup {
+		present = n.starting.atCurrentLimit
 	}
 	n.held.update(fresh, present, passed)
 
 	// Recent backlog may still be too rare to raise the recommendation. The recommendation is then
 	// marked as an intermediate step, because it may not be enough for that backlog.
-	if o := n.last; o != nil && o.Backlog && n.held.cores > o.Cores && n.held.cores < o.granted {
-		n.held.step = true
+	if o := n.last; o != nil && o.Backlog && n.held.cores > o.Cores && n.held.cores < o.backlogCores {
+		n.held.intermediate = true
 	}
 }
 
 // startupExceeded reports whether the startup had more throttled periods than its budget allows. Briefly
 // throttled periods do not count.
 func (n *Needs) startupExceeded() bool {
-	at := n.starting.present
-	return at.throttled-at.brief > limit.StartupBudget(n.own.length)
+	counts := n.starting.atCurrentLimit
+	return counts.throttled-counts.brieflyThrottled > limit.StartupBudget(n.own.periodLength)
 }
 
 // startupLimit returns the limit for the startup. A startup that stayed within its budget does not
@@ -115,16 +115,16 @@ func (n *Needs) startupLimit() recommendation {
 	switch {
 	case s.periods == 0:
 		return recommendation{}
-	case n.Batch, n.startupExceeded(), stillStarting && s.present.withinBudget():
+	case n.Batch, n.startupExceeded(), stillStarting && s.atCurrentLimit.withinBudget():
 		return n.applyBounds(s.recommend(Target))
 	case stillStarting:
 		return recommendation{} // the throttling may still turn out to be within the budget
 	}
 
-	allowedShare := max(Target, limit.StartupBudget(n.own.length)/s.periods)
+	allowedShare := max(Target, limit.StartupBudget(n.own.periodLength)/s.periods)
 	cores := s.recommend(allowedShare).cores
-	if s.present.cores > 0 {
-		cores = min(cores, s.present.cores)
+	if s.atCurrentLimit.cores > 0 {
+		cores = min(cores, s.atCurrentLimit.cores)
 	}
 	return n.applyBounds(recommendation{cores: cores})
 }
@@ -149,7 +149,7 @@ func (n *Needs) Recommended() float64 { return n.held.cores }
 
 // IsStep reports whether the recommended limit is only an intermediate step and may still be too
 // low.
-func (n *Needs) IsStep() bool { return n.held.step }
+func (n *Needs) IsStep() bool { return n.held.intermediate }
 
 // Phases returns the limits for the startup and for the time after it.
 func (n *Needs) Phases() Phases { return n.phases }
@@ -162,7 +162,7 @@ func (n *Needs) predict(cores float64) Prediction {
 
 	predictsHigherLimit := cores > n.last.Cores && p.Outcome == Predicted
 	suggestsEnough := p.Ratio <= Target || event.SameLimit(cores, n.held.cores)
-	if n.held.step && predictsHigherLimit && suggestsEnough {
+	if n.held.intermediate && predictsHigherLimit && suggestsEnough {
 		p = Prediction{Cores: p.Cores, Multiple: p.Multiple, Outcome: Saturated}
 	}
 	return p
@@ -170,7 +170,7 @@ func (n *Needs) predict(cores float64) Prediction {
 
 // Result describes the last window at the present limit.
 func (n *Needs) Result() Result {
-	r := Result{Outcome: TooShort, Recommended: n.held.cores, Step: n.held.step, Check: n.check}
+	r := Result{Outcome: TooShort, Recommended: n.held.cores, Step: n.held.intermediate, Check: n.check}
 	if o := n.last; o != nil {
 		r.Cores = o.Cores
 		r.Periods = o.Periods
@@ -182,7 +182,7 @@ func (n *Needs) Result() Result {
 	} else if n.Open() {
 		r.Cores = n.own.cores()
 		r.Periods = n.own.count
-		r.Window = n.own.latest + n.own.length - n.own.first
+		r.Window = n.own.latestStart + n.own.periodLength - n.own.firstStart
 		r.Measured = ratio(n.own.throttled, n.own.count)
 	}
 

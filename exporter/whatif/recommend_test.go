@@ -222,10 +222,10 @@ func TestNewBacklogAfterQuietHours(t *testing.T) {
 
 func TestOneUnusualWindowDoesNotRaiseTheLimitOfOneThread(t *testing.T) {
 	window := func(highest float64, wholeCores float64, parallel bool) *Observation {
-		o := &Observation{Cores: 0.3, Periods: 200, Measured: 0.5, wholeCores: wholeCores, parallel: parallel}
-		o.covering.Periods = make([]float64, bucketOf(highest)+1)
-		o.covering.Periods[bucketOf(1)] += 196
-		o.covering.Periods[bucketOf(highest)] += 4
+		o := &Observation{Cores: 0.3, Periods: 200, Measured: 0.5, wholeCores: wholeCores, multiThreaded: parallel}
+		o.cautiousNeeded.Periods = make([]float64, bucketOf(highest)+1)
+		o.cautiousNeeded.Periods[bucketOf(1)] += 196
+		o.cautiousNeeded.Periods[bucketOf(highest)] += 4
 		return o
 	}
 	for parallel, want := range map[bool]float64{false: 1.1, true: 1.5} {

@@ -10,9 +10,9 @@ import (
 // periodLog stores consecutive periods that all have the same limit. Each period takes about five
 // bytes.
 type periodLog struct {
-	quota, length    time.Duration
-	first, latest    time.Duration // starts of the first and the last period
-	count, throttled int
+	quota, periodLength     time.Duration
+	firstStart, latestStart time.Duration // starts of the first and the last period
+	count, throttled        int
 	// encoded holds up to four varints for each period. The first is the number of slots since the
 	// previous period. The second is the used time in µs, with the throttled flag in the lowest
 	// bit. Only a throttled period has the other two, which are the denied time and the length of the
@@ -28,19 +28,19 @@ func (l *periodLog) reset() {
 }
 
 // cores returns the limit of the periods, or 0 if they have no limit.
-func (l *periodLog) cores() float64 { return float64(l.quota) / float64(l.length) }
+func (l *periodLog) cores() float64 { return float64(l.quota) / float64(l.periodLength) }
 
 // add appends a period. The first period sets the limit.
 func (l *periodLog) add(p trace.Period) {
 	if l.count == 0 {
 		l.quota = p.Quota
-		l.length = p.Length
-		l.first = p.Start
-		l.latest = p.Start
+		l.periodLength = p.Length
+		l.firstStart = p.Start
+		l.latestStart = p.Start
 	}
 
 	micros := func(d time.Duration) uint64 { return uint64(max(d, 0) / time.Microsecond) }
-	slotsSincePrevious := uint64(max(0, p.Start-l.latest+p.Length/2) / p.Length)
+	slotsSincePrevious := uint64(max(0, p.Start-l.latestStart+p.Length/2) / p.Length)
 	usedAndFlag := micros(p.Used) << 1
 	if p.Throttled {
 		usedAndFlag |= 1
@@ -54,7 +54,7 @@ func (l *periodLog) add(p trace.Period) {
 		l.encoded = binary.AppendUvarint(l.encoded, micros(p.ThrottledFor))
 	}
 
-	l.latest = p.Start
+	l.latestStart = p.Start
 	l.count++
 }
 
@@ -62,7 +62,7 @@ func (l *periodLog) add(p trace.Period) {
 func (l *periodLog) decodePeriods() []trace.Period {
 	all := make([]trace.Period, 0, l.count)
 	rest := l.encoded
-	start := l.first
+	start := l.firstStart
 	next := func() time.Duration {
 		v, size := binary.Uvarint(rest)
 		rest = rest[size:]
@@ -70,12 +70,12 @@ func (l *periodLog) decodePeriods() []trace.Period {
 	}
 
 	for len(rest) > 0 {
-		start += next() * l.length
+		start += next() * l.periodLength
 		usedAndFlag := next()
 		p := trace.Period{
 			Start:     start,
 			Quota:     l.quota,
-			Length:    l.length,
+			Length:    l.periodLength,
 			Used:      (usedAndFlag >> 1) * time.Microsecond,
 			Throttled: usedAndFlag&1 > 0,
 		}

@@ -46,8 +46,8 @@ func (h *History) findCommands() map[time.Duration]*command {
 	tallies := map[time.Duration][]*tally{}
 	for _, s := range h.steps {
 		for _, t := range s.tallies {
-			if t.entered != 0 {
-				tallies[t.entered] = append(tallies[t.entered], t)
+			if t.commandStart != 0 {
+				tallies[t.commandStart] = append(tallies[t.commandStart], t)
 			}
 		}
 	}
@@ -72,7 +72,7 @@ func (h *History) findCommands() map[time.Duration]*command {
 // sumCommand adds up the tallies of one command. The command is named after the program that used the most
 // CPU time. It is named runc only if no other program was sampled.
 func sumCommand(tallies []*tally) *command {
-	c := &command{start: tallies[0].entered, name: runtimeName}
+	c := &command{start: tallies[0].commandStart, name: runtimeName}
 	cpuByProgram := map[string]time.Duration{}
 	for _, t := range tallies {
 		c.cpu += t.cpu
@@ -89,7 +89,8 @@ func sumCommand(tallies []*tally) *command {
 	return c
 }
 
-// matchProbes sets the probes of commands that have the same name and are sorted by start time.
+// matchProbes adds to each command the names of the exec probes whose schedule it fits. The commands must
+// run the same program, and be sorted by start time.
 func matchProbes(commands []*command, probes []pods.ExecProbe) {
 	var runsPerSecond float64
 	for _, p := range probes {
@@ -97,7 +98,8 @@ func matchProbes(commands []*command, probes []pods.ExecProbe) {
 	}
 
 	for _, p := range probes {
-		expectedShare := 1 / p.Period.Seconds() / runsPerSecond // All probes may run the same program.
+		// If probes with periods of 10 s and 30 s run the same program, the first causes only 3/4 of the runs.
+		expectedShare := 1 / p.Period.Seconds() / runsPerSecond
 		for _, c := range commands {
 			if c.shareOnSchedule(commands, p.Period) >= minOnSchedule*expectedShare {
 				c.probes = append(c.probes, p.Name)

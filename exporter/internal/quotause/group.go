@@ -25,7 +25,7 @@ func groupOf(s *bpf.ThreadSample) group {
 		return group{event.QuotaExec, runtimeName}
 	case s.Entered != 0:
 		return group{event.QuotaExec, s.Process}
-	case s.Thread == s.Process:
+	case s.Thread == s.Process: // digits in a program's name, as in python3, are not masked
 		return group{event.QuotaThreads, s.Thread}
 	case hasPrefix(s.Thread, "C1 Compiler", "C2 Compiler"):
 		return group{kind: event.QuotaJVMCompiler}

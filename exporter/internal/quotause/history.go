@@ -25,9 +25,9 @@ type History struct {
 	mu     sync.Mutex
 	probes []pods.ExecProbe
 	steps  []step
-	// current and threads index the last step.
-	current map[source]*tally
-	threads map[thread]bool
+	// These maps index the last step.
+	currentTallies map[source]*tally
+	seenThreads    map[thread]bool
 }
 
 type step struct {
@@ -38,7 +38,7 @@ type step struct {
 // source is a group of the container's own threads, or one program of a command from outside.
 type source struct {
 	group
-	entered time.Duration // the start of the command, or 0
+	commandStart time.Duration // the start of the command, or 0
 }
 
 type thread struct {
@@ -73,23 +73,23 @@ func (h *History) addSample(s *bpf.ThreadSample, at time.Time) *tally {
 	if len(h.steps) == 0 || !h.steps[len(h.steps)-1].start.Equal(start) {
 		h.dropOldSteps(start)
 		h.steps = append(h.steps, step{start: start})
-		h.current = map[source]*tally{}
-		h.threads = map[thread]bool{}
+		h.currentTallies = map[source]*tally{}
+		h.seenThreads = map[thread]bool{}
 	}
 
 	from := source{groupOf(s), s.Entered}
-	t := h.current[from]
+	t := h.currentTallies[from]
 	if t == nil {
 		t = &tally{source: from}
-		h.current[from] = t
+		h.currentTallies[from] = t
 		last := &h.steps[len(h.steps)-1]
 		last.tallies = append(last.tallies, t)
 	}
 
 	t.cpu += s.CPU
 	t.terminal = t.terminal || s.Terminal
-	if id := (thread{t, s.TID}); !h.threads[id] {
-		h.threads[id] = true
+	if id := (thread{t, s.TID}); !h.seenThreads[id] {
+		h.seenThreads[id] = true
 		t.threads++
 	}
 

@@ -29,8 +29,9 @@ func (p *Period) Add(h *History, s *bpf.ThreadSample, at time.Time) {
 	p.samples = append(p.samples, pendingSample{h, h.addSample(s, at), s.CPU})
 }
 
-// beginNext ends the period. Every period that uses the whole quota has a sample, so a period was
-// throttled if the kernel's counter has grown by the next period with a sample.
+// beginNext closes the current period, and begins the period of the given sample. If the kernel's
+// nr_throttled has grown in between, the closed period was throttled. No skipped period can be the cause,
+// because a period that uses its whole quota always has a sample.
 func (p *Period) beginNext(first *bpf.ThreadSample) {
 	if first.ThrottledPeriods != p.throttledBefore {
 		for _, s := range p.samples {

@@ -28,7 +28,7 @@ func (h *History) Between(start, end time.Time) *event.QuotaUse {
 	defer h.mu.Unlock()
 
 	commands := h.findCommands()
-	sum := total{groups: map[group]groupTotal{}, probes: map[string]time.Duration{}}
+	sum := total{groups: map[group]groupTotal{}, cpuByProbe: map[string]time.Duration{}}
 	for _, s := range h.steps {
 		tooEarly := !s.start.Add(event.RecordStep).After(start)
 		tooLate := !end.IsZero() && !s.start.Before(end)
@@ -36,15 +36,15 @@ func (h *History) Between(start, end time.Time) *event.QuotaUse {
 			continue
 		}
 		for _, t := range s.tallies {
-			sum.add(t, commands[t.entered])
+			sum.add(t, commands[t.commandStart])
 		}
 	}
-	if sum.samples < minSamples {
+	if sum.throttledSamples < minSamples {
 		return nil
 	}
 
 	return &event.QuotaUse{
-		Samples:      sum.samples,
+		Samples:      sum.throttledSamples,
 		Groups:       sum.listLargestGroups(),
 		ProbePercent: percent(sum.probeCPU, sum.throttledCPU),
 		Probes:       sum.listMainProbes(),
@@ -57,10 +57,10 @@ type total struct {
 	cpu, gcCPU time.Duration
 
 	// These fields cover only throttled periods.
-	samples                uint64
+	throttledSamples       uint64
 	throttledCPU, probeCPU time.Duration
 	groups                 map[group]groupTotal
-	probes                 map[string]time.Duration
+	cpuByProbe             map[string]time.Duration
 }
 
 type groupTotal struct {
@@ -76,7 +76,7 @@ func (sum *total) add(t *tally, c *command) {
 		key = c.group()
 		threads = 0
 		for _, name := range c.probes {
-			sum.probes[name] += t.throttledCPU
+			sum.cpuByProbe[name] += t.throttledCPU
 		}
 	}
 
@@ -84,7 +84,7 @@ func (sum *total) add(t *tally, c *command) {
 	sum.groups[key] = groupTotal{before.cpu + t.throttledCPU, max(before.threads, threads)}
 	sum.cpu += t.cpu
 	sum.throttledCPU += t.throttledCPU
-	sum.samples += uint64(t.throttledSamples)
+	sum.throttledSamples += uint64(t.throttledSamples)
 
 	switch key.kind {
 	case event.QuotaExecProbe:
@@ -118,7 +118,7 @@ func (sum *total) listLargestGroups() []event.QuotaGroup {
 // listMainProbes returns the exec probes that used over a fifth of all probes' CPU time. This omits a
 // cheap probe that runs beside an expensive probe.
 func (sum *total) listMainProbes() (names []string) {
-	for name, cpu := range sum.probes {
+	for name, cpu := range sum.cpuByProbe {
 		if cpu > sum.probeCPU/5 {
 			names = append(names, name)
 		}
