@@ -26,13 +26,13 @@ func limitConnections(server *http.Server, limit int) {
 	open := &connections{limit: limit, idleSince: map[net.Conn]time.Time{}}
 	server.ConnState = open.trackState
 
-	// Give each request a function that marks its connection for eviction. closeFirst calls that function.
+	// Give each request a function that marks its connection for eviction. markForEviction calls that function.
 	previous := server.ConnContext
 	server.ConnContext = func(ctx context.Context, conn net.Conn) context.Context {
 		if previous != nil {
 			ctx = previous(ctx, conn)
 		}
-		return context.WithValue(ctx, refusedKey{}, func() { open.markRejected(conn) })
+		return context.WithValue(ctx, evictionMarkerKey{}, func() { open.markRejected(conn) })
 	}
 
 	server.HTTP2 = &http.HTTP2Config{
@@ -43,13 +43,13 @@ func limitConnections(server *http.Server, limit int) {
 	}
 }
 
-type refusedKey struct{}
+type evictionMarkerKey struct{}
 
-// closeFirst marks the connection of a rejected HTTP/1 request as the first to evict. The server
+// markForEviction marks the connection of a rejected HTTP/1 request as the first to evict. The server
 // would otherwise keep the connection open for another half second if the request has an unread
 // body.
-func closeFirst(r *http.Request) {
-	if mark, ok := r.Context().Value(refusedKey{}).(func()); ok && r.ProtoMajor == 1 {
+func markForEviction(r *http.Request) {
+	if mark, ok := r.Context().Value(evictionMarkerKey{}).(func()); ok && r.ProtoMajor == 1 {
 		mark()
 	}
 }
@@ -69,7 +69,7 @@ func (c *connections) trackState(conn net.Conn, state http.ConnState) {
 	switch _, open := c.idleSince[conn]; {
 	case state == http.StateNew:
 		c.idleSince[conn] = time.Now()
-		c.makeRoom(senderOf(conn.RemoteAddr().String()))
+		c.makeRoom(hostOf(conn.RemoteAddr().String()))
 	case state == http.StateClosed, state == http.StateHijacked:
 		delete(c.idleSince, conn)
 	case !open: // The connection was already evicted.
@@ -91,10 +91,11 @@ func (c *connections) markRejected(conn net.Conn) {
 // makeRoom closes one connection if the given sender or the whole server has too many connections.
 // A sender may hold half of the limit. The victim is never nil, because the new connection counts as idle.
 func (c *connections) makeRoom(sender string) {
-	fromSender, victim := c.countOf(sender)
-	if fromSender <= c.limit/2 {
+	fromSender, victim := c.countAndLongestIdle(sender)
+	senderWithinShare := fromSender <= c.limit/2
+	if senderWithinShare {
 		var total int
-		total, victim = c.countOf("") // all senders
+		total, victim = c.countAndLongestIdle("") // all senders
 		if total <= c.limit {
 			return
 		}
@@ -108,15 +109,16 @@ func (c *connections) makeRoom(sender string) {
 	_ = victim.Close()
 }
 
-// countOf returns how many connections a sender has, and which of them has been idle longest. If sender
+// countAndLongestIdle returns how many connections a sender has, and which of them has been idle longest. If sender
 // is "", the result covers all connections.
-func (c *connections) countOf(sender string) (n int, oldest net.Conn) {
+func (c *connections) countAndLongestIdle(sender string) (n int, oldest net.Conn) {
 	for conn, since := range c.idleSince {
-		if sender != "" && senderOf(conn.RemoteAddr().String()) != sender {
+		if sender != "" && hostOf(conn.RemoteAddr().String()) != sender {
 			continue
 		}
 		n++
-		if !since.IsZero() && (oldest == nil || since.Before(c.idleSince[oldest])) {
+		isIdle := !since.IsZero()
+		if isIdle && (oldest == nil || since.Before(c.idleSince[oldest])) {
 			oldest = conn
 		}
 	}
@@ -124,8 +126,8 @@ func (c *connections) countOf(sender string) (n int, oldest net.Conn) {
 	return n, oldest
 }
 
-// senderOf returns the host of a remote address.
-func senderOf(address string) string {
+// hostOf returns the host of a remote address.
+func hostOf(address string) string {
 	if host, _, err := net.SplitHostPort(address); err == nil {
 		return host
 	}

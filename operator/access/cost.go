@@ -15,7 +15,7 @@ import (
 // decodingCost estimates how many bytes of memory are needed to decode a request.
 func decodingCost(r *http.Request, content []byte) int64 {
 	if isGRPC(r) {
-		return protobufCost(r.URL.Path, content[min(grpcPrefix, len(content)):])
+		return protobufCost(r.URL.Path, content[min(grpcPrefixLength, len(content)):])
 	}
 	return jsonCost(content)
 }
@@ -34,8 +34,8 @@ func jsonCost(content []byte) int64 {
 	return 3*int64(len(content)) + bytesPerObject*count('{') + bytesPerArray*count('[') + bytesPerValue*count(',')
 }
 
-// grpcPrefix is the length of a gRPC message's prefix: a compression flag and the message's length.
-const grpcPrefix = 5
+// grpcPrefixLength is the length of a gRPC message's prefix: a compression flag and the message's length.
+const grpcPrefixLength = 5
 
 func isGRPC(r *http.Request) bool {
 	return strings.HasPrefix(r.Header.Get("Content-Type"), "application/grpc")
@@ -44,23 +44,23 @@ func isGRPC(r *http.Request) bool {
 // decompressGRPC decompresses the single message of a gRPC request and returns the resulting body. It
 // returns a malformed body unchanged, so that the gRPC server rejects the body.
 func (r *request) decompressGRPC(from *http.Request, content []byte, limit int64) ([]byte, error) {
-	if len(content) < grpcPrefix {
+	if len(content) < grpcPrefixLength {
 		return content, nil
 	}
 
 	isGzipped := content[0] == 1 && from.Header.Get("Grpc-Encoding") == "gzip"
 	declaredLength := int64(binary.BigEndian.Uint32(content[1:]))
-	if !isGzipped || declaredLength != int64(len(content)-grpcPrefix) {
+	if !isGzipped || declaredLength != int64(len(content)-grpcPrefixLength) {
 		return content, nil
 	}
 
-	plain, err := r.decompress(content[grpcPrefix:], limit)
+	plain, err := r.decompress(content[grpcPrefixLength:], limit)
 	if err != nil {
 		return nil, err
 	}
 
 	from.Header.Del("Grpc-Encoding")
-	framed := make([]byte, 1, grpcPrefix+len(plain)) // the compression flag is 0
+	framed := make([]byte, 1, grpcPrefixLength+len(plain)) // the compression flag is 0
 	framed = binary.BigEndian.AppendUint32(framed, uint32(len(plain)))
 	return append(framed, plain...), nil
 }

@@ -167,7 +167,7 @@ func TestBodies(t *testing.T) {
 			assert.Equal(t, c.status, w.Code, w.Body)
 		})
 	}
-	assert.Zero(t, guard.memory.requests.used+guard.memory.large.used, "all memory is released")
+	assert.Zero(t, guard.memory.requests.used+guard.memory.largeBytes.used, "all memory is released")
 }
 
 func TestTruncatedBodyIsRejected(t *testing.T) {

@@ -2,7 +2,6 @@ package access
 
 import (
 	"bytes"
-	"cmp"
 	"compress/gzip"
 	"context"
 	"errors"
@@ -39,12 +38,12 @@ const (
 type pool struct {
 	size int64
 
-	mu      sync.Mutex
-	used    int64
-	senders map[string]int64
+	mu           sync.Mutex
+	used         int64
+	usedBySender map[string]int64
 }
 
-func newPool(size int64) *pool { return &pool{size: size, senders: map[string]int64{}} }
+func newPool(size int64) *pool { return &pool{size: size, usedBySender: map[string]int64{}} }
 
 // tryReserve reserves n more units for a request, and reports whether the pool had room.
 // heldByRequest is what the request has already reserved. A sender may exceed half of the pool only if a single
@@ -53,7 +52,7 @@ func (p *pool) tryReserve(sender string, heldByRequest, n int64) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	heldBySender := p.senders[sender]
+	heldBySender := p.usedBySender[sender]
 	isFull := p.used+n > p.size
 	hasOtherRequests := heldBySender > heldByRequest
 	exceedsShare := hasOtherRequests && heldBySender+n > p.size/2
@@ -73,25 +72,25 @@ func (p *pool) release(sender string, n int64) {
 
 func (p *pool) add(sender string, n int64) {
 	p.used += n
-	p.senders[sender] += n
-	if p.senders[sender] == 0 {
-		delete(p.senders, sender)
+	p.usedBySender[sender] += n
+	if p.usedBySender[sender] == 0 {
+		delete(p.usedBySender, sender)
 	}
 }
 
 // limits bounds the memory that requests use. All endpoints share one instance.
 type limits struct {
-	timeout         time.Duration // time allowed for receiving a body
-	requests, large *pool
-	small           *semaphore.Weighted
+	timeout              time.Duration // time allowed for receiving a body
+	requests, largeBytes *pool
+	smallBytes           *semaphore.Weighted
 }
 
 func newLimits(timeout time.Duration) *limits {
 	return &limits{
-		timeout:  timeout,
-		requests: newPool(maxRequests),
-		large:    newPool(maxLarge),
-		small:    semaphore.NewWeighted(maxSmall),
+		timeout:    timeout,
+		requests:   newPool(maxRequests),
+		largeBytes: newPool(maxLarge),
+		smallBytes: semaphore.NewWeighted(maxSmall),
 	}
 }
 
@@ -99,15 +98,15 @@ func newLimits(timeout time.Duration) *limits {
 // on concurrent requests bounds their total size.
 type request struct {
 	*limits
-	sender string
-	taken  int64 // bytes reserved from limits.large
+	sender        string
+	reservedBytes int64 // bytes reserved from limits.largeBytes
 }
 
 func (r *request) reserveLarge(n int64) error {
-	if !r.large.tryReserve(r.sender, r.taken, n) {
+	if !r.largeBytes.tryReserve(r.sender, r.reservedBytes, n) {
 		return errBusy()
 	}
-	r.taken += n
+	r.reservedBytes += n
 	return nil
 }
 
@@ -145,7 +144,12 @@ func (r *request) receiveBody(w http.ResponseWriter, from *http.Request, limit i
 	control := http.NewResponseController(w)
 	_ = control.SetReadDeadline(time.Now().Add(r.timeout))
 	// If ContentLength is known (not -1 or 0), use it as the limit, so that less memory is reserved.
-	content, err := r.readLimited(from.Body, cmp.Or(max(from.ContentLength, 0), limit))
+	readLimit := limit
+	if from.ContentLength > 0 {
+		readLimit = from.ContentLength
+	}
+
+	content, err := r.readLimited(from.Body, readLimit)
 	refusal, refused := errors.AsType[*intake.Refusal](err)
 	switch {
 	case errors.Is(err, os.ErrDeadlineExceeded):
@@ -177,6 +181,7 @@ func (r *request) receiveBody(w http.ResponseWriter, from *http.Request, limit i
 	return content, nil
 }
 
+// decompress unpacks gzip data of at most limit uncompressed bytes. Every error is an *intake.Refusal.
 func (r *request) decompress(content []byte, limit int64) ([]byte, error) {
 	from, err := gzip.NewReader(bytes.NewReader(content))
 	if err == nil {
@@ -207,11 +212,11 @@ func (r *request) reserveForDecoding(ctx context.Context, cost int64) (func(), e
 	ctx, cancel := context.WithTimeout(ctx, maxMemoryWait)
 	defer cancel()
 
-	if r.small.Acquire(ctx, cost) != nil {
+	if r.smallBytes.Acquire(ctx, cost) != nil {
 		return nil, errBusy()
 	}
 
-	return func() { r.small.Release(cost) }, nil
+	return func() { r.smallBytes.Release(cost) }, nil
 }
 
 // serveLimited reads and decompresses the whole body, and then passes the request to the next
@@ -223,20 +228,20 @@ func (m *limits) serveLimited(w http.ResponseWriter, r *http.Request, limit int6
 		return nil
 	}
 
-	own := &request{limits: m, sender: senderOf(r.RemoteAddr)}
+	incoming := &request{limits: m, sender: hostOf(r.RemoteAddr)}
 	const alreadyHeld, slots = 0, 1
-	if !m.requests.tryReserve(own.sender, alreadyHeld, slots) {
+	if !m.requests.tryReserve(incoming.sender, alreadyHeld, slots) {
 		return errBusy()
 	}
-	defer m.requests.release(own.sender, slots)
-	defer func() { m.large.release(own.sender, own.taken) }() // The next two calls can add to own.taken.
+	defer m.requests.release(incoming.sender, slots)
+	defer func() { m.largeBytes.release(incoming.sender, incoming.reservedBytes) }() // The next two calls can reserve memory.
 
-	content, err := own.receiveBody(w, r, limit)
+	content, err := incoming.receiveBody(w, r, limit)
 	if err != nil {
 		return err
 	}
 
-	release, err := own.reserveForDecoding(r.Context(), decodingCost(r, content))
+	release, err := incoming.reserveForDecoding(r.Context(), decodingCost(r, content))
 	if err != nil {
 		return err
 	}

@@ -43,7 +43,7 @@ func errTooMany() error {
 }
 
 func (g *Guard) rejectRequest(w http.ResponseWriter, r *http.Request, err error) {
-	closeFirst(r)
+	markForEviction(r)
 	refusal := g.Note(r, endpointOf(r), err)
 	if isGRPC(r) {
 		respondGRPC(w, refusal)

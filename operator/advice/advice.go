@@ -76,14 +76,14 @@ const (
 
 // These are short names for thresholds.
 const (
-	starving = limit.CriticalPercent
-	severe   = limit.WarningPercent
-	notable  = limit.NotablePercent
-	healthy  = limit.HealthyUsagePercent
-	busy     = limit.BusyUsagePercent
+	criticalPercent  = limit.CriticalPercent
+	warningPercent   = limit.WarningPercent
+	notablePercent   = limit.NotablePercent
+	lowUsagePercent  = limit.HealthyUsagePercent
+	highUsagePercent = limit.BusyUsagePercent
 )
 
-const starvation = "Application experiencing severe resource starvation"
+const starvationInsight = "Application experiencing severe resource starvation"
 
 // Advice is the interpretation of a finding.
 type Advice struct {
@@ -134,15 +134,15 @@ func interpretFinding(f Finding) Advice {
 // adviseOnThrottling returns the advice for a throttled container. The evidence must have a ThrottlePercentage.
 func adviseOnThrottling(f Finding) Advice {
 	e := &f.Evidence
-	v := viewOf(e)
-	a := Advice{Severity: Info, ReportedPercent: v.reported, ReportedPercentOfLimit: v.reportedOfLimit}
-	isOver := v.throttled == 0 && !delaysRequests(e) // Requests are judged over a longer time.
+	v := cpuStatsOf(e)
+	a := Advice{Severity: Info, ReportedPercent: v.reportedPercent, ReportedPercentOfLimit: v.reportedPercentOfLimit}
+	isOver := v.throttledPercent == 0 && !delaysRequests(e) // Requests are judged over a longer time.
 	if f.Resolved || isOver {
-		a.Insights = append([]string{fmt.Sprintf("CPU throttling has ended: %.1f%% throttled", v.throttled)}, describeLimitChange(f.LimitChange)...)
+		a.Insights = append([]string{fmt.Sprintf("CPU throttling has ended: %.1f%% throttled", v.throttledPercent)}, describeLimitChange(f.LimitChange)...)
 		return a
 	}
 
-	a.Insights = append(describeRequestDelay(e), fmt.Sprintf("CPU throttling detected: %.1f%% throttled", v.throttled))
+	a.Insights = append(describeRequestDelay(e), fmt.Sprintf("CPU throttling detected: %.1f%% throttled", v.throttledPercent))
 	a.Insights = append(a.Insights, contrastWithMetrics(e, v)...)
 	a.Insights = append(a.Insights, PodLimitInsights(e.PodLimit)...)
 	a.Insights = append(a.Insights, compareUsageSources(e, v)...)
@@ -154,7 +154,7 @@ func adviseOnThrottling(f Finding) Advice {
 	}
 	a.Insights = append(a.Insights, unmeasuredDelay(e)...)
 	a.Insights = append(a.Insights, describeIdleCPU(e)...)
-	if v.throttled >= notable && enoughInThePast(e) {
+	if v.throttledPercent >= notablePercent && limitProvedSufficient(e) {
 		a.Insights = append(a.Insights, limit.RecentThrottlingReason)
 	}
 
@@ -162,7 +162,7 @@ func adviseOnThrottling(f Finding) Advice {
 
 	// Report CPU waits only if the throttling is light, because heavy throttling itself causes
 	// waits.
-	if wait := e.RunqueueWaitPercent; wait != nil && *wait >= severe && v.throttled < notable {
+	if wait := e.RunqueueWaitPercent; wait != nil && *wait >= warningPercent && v.throttledPercent < notablePercent {
 		a.Insights = append(a.Insights, describeWaiting(*wait))
 		if !a.hasAction(SpreadLoad) {
 			a.Recommendations = append(a.Recommendations, recommendSpreading())
@@ -173,36 +173,36 @@ func adviseOnThrottling(f Finding) Advice {
 }
 
 // contrastWithMetrics returns an insight if the reported usage hides the throttling.
-func contrastWithMetrics(e *v1alpha1.Evidence, v view) []string {
-	looksBusy := v.reportedOfLimit != nil && *v.reportedOfLimit >= busy
-	if v.reported == nil || looksBusy {
+func contrastWithMetrics(e *v1alpha1.Evidence, v cpuStats) []string {
+	looksBusy := v.reportedPercentOfLimit != nil && *v.reportedPercentOfLimit >= highUsagePercent
+	if v.reportedPercent == nil || looksBusy {
 		return nil
 	}
 
-	// If the limit is unknown, v.reported is in percent of one core.
-	if v.reportedOfLimit == nil && *v.reported > 100 {
-		return []string{fmt.Sprintf("Metrics show %.2f cores in use, kernel shows %.0f%% throttled", *e.ReportedCPUCores, v.throttled)}
+	// If the limit is unknown, v.reportedPercent is in percent of one core.
+	if v.reportedPercentOfLimit == nil && *v.reportedPercent > 100 {
+		return []string{fmt.Sprintf("Metrics show %.2f cores in use, kernel shows %.0f%% throttled", *e.ReportedCPUCores, v.throttledPercent)}
 	}
-	return []string{fmt.Sprintf("Metrics show %.0f%% usage, kernel shows %.0f%% throttled", *v.reported, v.throttled)}
+	return []string{fmt.Sprintf("Metrics show %.0f%% usage, kernel shows %.0f%% throttled", *v.reportedPercent, v.throttledPercent)}
 }
 
 // rateThrottling raises the severity, or adds an insight that says why the severity stays low.
-// The thresholds notable, severe and starving apply to the percentage of throttled periods, in ascending order.
-func (a *Advice) rateThrottling(e *v1alpha1.Evidence, v view) {
-	isNegligible := v.hasThrottledTime() && v.used != nil && limit.Negligible(*v.denied, *v.used)
-	isHiddenByMetrics := v.throttled >= notable && v.reported != nil && *v.reported < healthy
+// Startup never raises the severity. Otherwise, the first matching case decides.
+func (a *Advice) rateThrottling(e *v1alpha1.Evidence, v cpuStats) {
+	isNegligible := v.hasThrottledTime() && v.usedCores != nil && limit.Negligible(*v.throttledCores, *v.usedCores)
+	isHiddenByMetrics := v.throttledPercent >= notablePercent && v.reportedPercent != nil && *v.reportedPercent < lowUsagePercent
 
 	switch {
 	case e.Starting:
 		a.Insights = append(a.Insights, "The container is starting. This becomes a warning if the throttling continues after the start, or if the container restarts.")
-	case v.throttled < starving && delaysRequests(e):
+	case v.throttledPercent < criticalPercent && delaysRequests(e): // Delayed requests matter even if little time is lost.
 		a.Severity = Warning
 	case isNegligible:
 		a.Insights = append(a.Insights, "The throttling costs almost no time")
-	case v.throttled >= starving:
+	case v.throttledPercent >= criticalPercent:
 		a.Severity = Critical
-		a.Insights = append(a.Insights, starvation)
-	case v.throttled >= severe, isHiddenByMetrics:
+		a.Insights = append(a.Insights, starvationInsight)
+	case v.throttledPercent >= warningPercent, isHiddenByMetrics:
 		a.Severity = Warning
 	}
 }
@@ -226,17 +226,17 @@ func nodeIsBusy(e *v1alpha1.Evidence) bool {
 
 // recommendAgainstThrottling returns the recommendations against throttling. A higher limit comes first, regardless of
 // the load on the node.
-func recommendAgainstThrottling(f Finding, v view) []Recommendation {
+func recommendAgainstThrottling(f Finding, v cpuStats) []Recommendation {
 	e := &f.Evidence
 	if f.inheritsPodLimit() {
 		return []Recommendation{{Action: IncreaseCPULimits, Confidence: Medium, Reason: InheritedLimit}}
 	}
 	if f.throttledByPod() {
-		return []Recommendation{{Action: ReviewPodQuota, Confidence: Medium, Reason: podQuota}}
+		return []Recommendation{{Action: ReviewPodQuota, Confidence: Medium, Reason: podQuotaReason}}
 	}
 
 	var all []Recommendation
-	if d := f.decideLimit(nil); d.origin != sufficient {
+	if d := f.decideLimit(nil); d.origin != currentLimitSuffices {
 		all = append(all, f.recommendLimit(d))
 	}
 
@@ -246,7 +246,7 @@ func recommendAgainstThrottling(f Finding, v view) []Recommendation {
 	// A cgroup outside of pods has no requests. Usage under throttling is only a lower bound, so it
 	// never justifies a lower request.
 	isInPod := f.CgroupPath == ""
-	mayExceedRequest := v.kernelUsed == 0 || limit.Fine(v.kernelUsed) >= ptr.Deref(e.CPURequestCores, 0)
+	mayExceedRequest := v.kernelUsedCores == 0 || limit.Fine(v.kernelUsedCores) >= ptr.Deref(e.CPURequestCores, 0)
 	if isInPod && mayExceedRequest {
 		all = append(all, recommendRequest(e))
 	}
@@ -260,7 +260,7 @@ func recommendAgainstThrottling(f Finding, v view) []Recommendation {
 // compareUsageSources compares the average CPU usage from other sources with the cluster's metrics. It
 // returns an insight for each source that differs by more than 10%. If the cluster's metrics report
 // no usage, every source gets an insight.
-func compareUsageSources(e *v1alpha1.Evidence, v view) []string {
+func compareUsageSources(e *v1alpha1.Evidence, v cpuStats) []string {
 	var lines []string
 	for _, r := range e.Reported {
 		agrees := e.ReportedCPUCores != nil && math.Abs(r.CPUCores-*e.ReportedCPUCores) <= 0.1*max(r.CPUCores, *e.ReportedCPUCores)
@@ -269,8 +269,8 @@ func compareUsageSources(e *v1alpha1.Evidence, v view) []string {
 		}
 
 		line := fmt.Sprintf("%s shows %.2f cores", formatSource(r.Source), r.CPUCores)
-		if v.limit != nil {
-			line += fmt.Sprintf(" (%.0f%% of the limit)", 100*r.CPUCores / *v.limit)
+		if v.limitCores != nil {
+			line += fmt.Sprintf(" (%.0f%% of the limit)", 100*r.CPUCores / *v.limitCores)
 		}
 		if r.PeriodSeconds != nil {
 			line += fmt.Sprintf(" over %.0f s", *r.PeriodSeconds)
@@ -279,7 +279,7 @@ func compareUsageSources(e *v1alpha1.Evidence, v view) []string {
 			line += fmt.Sprintf(", metrics show %.2f", *e.ReportedCPUCores)
 		}
 
-		lines = append(lines, fmt.Sprintf("%s, kernel shows %.0f%% throttled", line, v.throttled))
+		lines = append(lines, fmt.Sprintf("%s, kernel shows %.0f%% throttled", line, v.throttledPercent))
 	}
 
 	return lines
@@ -292,45 +292,45 @@ func formatSource(source v1alpha1.Source) string {
 	return string(source)
 }
 
-// view holds values that are derived from the evidence. A nil value is unknown.
-type view struct {
-	throttled       float64  // % of periods
-	limit           *float64 // cores
-	reported        *float64 // reported usage in % of the limit, or of one core if the limit is unknown
-	reportedOfLimit *float64
-	used            *float64 // usage in cores: the kernel's measurement if there is one, otherwise the reported usage
-	kernelUsed      float64  // usage in cores as the kernel measured it; 0 if unknown
-	denied          *float64 // throttled seconds per second, summed over CPUs
+// cpuStats holds values that are derived from the evidence. A nil value is unknown.
+type cpuStats struct {
+	throttledPercent       float64  // % of periods
+	limitCores             *float64 // cores
+	reportedPercent        *float64 // reported usage in % of the limit, or of one core if the limit is unknown
+	reportedPercentOfLimit *float64
+	usedCores              *float64 // usage in cores: the kernel's measurement if there is one, otherwise the reported usage
+	kernelUsedCores        float64  // usage in cores as the kernel measured it; 0 if unknown
+	throttledCores         *float64 // throttled seconds per second, summed over CPUs
 }
 
-func (v view) hasThrottledTime() bool { return v.denied != nil && *v.denied > 0 }
+func (v cpuStats) hasThrottledTime() bool { return v.throttledCores != nil && *v.throttledCores > 0 }
 
-// viewOf derives values that the evidence only implies, such as the limit from the usage in cores and in
+// cpuStatsOf derives values that the evidence only implies, such as the limit from the usage in cores and in
 // percent. The evidence must have a ThrottlePercentage.
-func viewOf(e *v1alpha1.Evidence) view {
-	v := view{
-		throttled:       *e.ThrottlePercentage,
-		limit:           e.CPULimitCores,
-		used:            cmp.Or(e.ActualCPUCores, e.ReportedCPUCores),
-		kernelUsed:      ptr.Deref(e.ActualCPUCores, 0),
-		reportedOfLimit: e.ReportedPercentOfLimit,
+func cpuStatsOf(e *v1alpha1.Evidence) cpuStats {
+	v := cpuStats{
+		throttledPercent:       *e.ThrottlePercentage,
+		limitCores:             e.CPULimitCores,
+		usedCores:              cmp.Or(e.ActualCPUCores, e.ReportedCPUCores),
+		kernelUsedCores:        ptr.Deref(e.ActualCPUCores, 0),
+		reportedPercentOfLimit: e.ReportedPercentOfLimit,
 	}
 
 	usageImpliesLimit := ptr.Deref(e.ReportedCPUCores, 0) > 0 && ptr.Deref(e.ReportedPercentOfLimit, 0) > 0
-	if v.limit == nil && usageImpliesLimit {
-		v.limit = new(*e.ReportedCPUCores / *e.ReportedPercentOfLimit * 100)
+	if v.limitCores == nil && usageImpliesLimit {
+		v.limitCores = new(*e.ReportedCPUCores / *e.ReportedPercentOfLimit * 100)
 	}
-	if v.reportedOfLimit == nil && v.limit != nil && e.ReportedCPUCores != nil {
-		v.reportedOfLimit = new(100 * *e.ReportedCPUCores / *v.limit)
+	if v.reportedPercentOfLimit == nil && v.limitCores != nil && e.ReportedCPUCores != nil {
+		v.reportedPercentOfLimit = new(100 * *e.ReportedCPUCores / *v.limitCores)
 	}
 
-	v.reported = v.reportedOfLimit
+	v.reportedPercent = v.reportedPercentOfLimit
 	// If the limit is unknown, use the percentage of one core.
-	if v.reported == nil && e.ReportedCPUCores != nil {
-		v.reported = new(100 * *e.ReportedCPUCores)
+	if v.reportedPercent == nil && e.ReportedCPUCores != nil {
+		v.reportedPercent = new(100 * *e.ReportedCPUCores)
 	}
 	if e.ThrottledSeconds != nil && e.PeriodSeconds != nil && *e.PeriodSeconds > 0 {
-		v.denied = new(*e.ThrottledSeconds / *e.PeriodSeconds)
+		v.throttledCores = new(*e.ThrottledSeconds / *e.PeriodSeconds)
 	}
 
 	return v

@@ -114,7 +114,7 @@ func TestSeverity(t *testing.T) {
 		for _, idle := range []*float64{nil, new(0.0), new(100.0)} { // The load on the node does not affect the severity.
 			a := adviceOn(cpu(event.CPU{ThrottlePercentage: c.throttled, ReportedCPUUsage: c.reported, CPULimit: new(1.0), ThrottledIdlePercent: idle}))
 			assert.Equal(t, c.want, a.Severity, "%+v", c)
-			assert.Equal(t, c.want == Critical, slices.Contains(a.Insights, starvation))
+			assert.Equal(t, c.want == Critical, slices.Contains(a.Insights, starvationInsight))
 		}
 	}
 }
@@ -227,7 +227,7 @@ func TestStarvation(t *testing.T) {
 	for wait, want := range map[float64]Severity{49: Info, 50: Warning, 79: Warning, 80: Critical} {
 		a := adviceOnValues(event.TypeCPUStarvation, map[string]float64{"runqueue_wait_percent": wait})
 		assert.Equal(t, want, a.Severity, wait)
-		assert.Equal(t, want == Critical, slices.Contains(a.Insights, starvation))
+		assert.Equal(t, want == Critical, slices.Contains(a.Insights, starvationInsight))
 		assert.Equal(t, []string{ReviewResourceRequests, SpreadLoad}, actions(t, a), "a higher limit does not help")
 	}
 	a := adviceOnValues(event.TypeCPUStarvation, map[string]float64{"runqueue_wait_percent": 63.04})

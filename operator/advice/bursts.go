@@ -11,9 +11,9 @@ import (
 // its average usage is far below its limit. A CPU burst allowance is suggested
 // only while there is no prediction for a higher limit. Removing the limit is suggested only if the
 // node has idle CPU.
-func recommendForBursts(f Finding, v view) []Recommendation {
+func recommendForBursts(f Finding, v cpuStats) []Recommendation {
 	e := &f.Evidence
-	hasLowUsage := v.limit != nil && v.used != nil && 100*(*v.used) < healthy*(*v.limit)
+	hasLowUsage := v.limitCores != nil && v.usedCores != nil && 100*(*v.usedCores) < lowUsagePercent*(*v.limitCores)
 	if !hasLowUsage {
 		return nil
 	}
@@ -27,7 +27,7 @@ func recommendForBursts(f Finding, v view) []Recommendation {
 	}
 
 	if !nodeIsBusy(e) {
-		all = append(all, removeLimit(f, *v.limit, peak))
+		all = append(all, removeLimit(f, *v.limitCores, peak))
 	}
 
 	return all
@@ -65,5 +65,5 @@ func removeLimit(f Finding, cores float64, peak *float64) Recommendation {
 		reason += " A LimitRange or a ResourceQuota may require a limit. A Guaranteed pod becomes Burstable. A limit can't be removed in place, so change the pod template."
 	}
 
-	return Recommendation{Action: RemoveCPULimit, Confidence: Low, Reason: reason + " " + adviceEnds}
+	return Recommendation{Action: RemoveCPULimit, Confidence: Low, Reason: reason + " " + noFurtherAdviceNote}
 }

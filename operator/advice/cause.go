@@ -172,15 +172,15 @@ func blameNetwork(f Finding) *Cause {
 
 // dropRepeatedInsights removes the insights that an earlier cause already has.
 func dropRepeatedInsights(f Finding, all []Cause) {
-	var said []string
+	var seen []string
 	if len(all) > 0 && all[0].Finding() == event.TypeCPUStarvation {
 		// The first cause's summary is always shown, and already says who used the CPU.
-		said = append(said, f.Waiting().Sentence())
+		seen = append(seen, f.Waiting().Sentence())
 	}
 
 	for i := range all {
-		all[i].Insights = slices.DeleteFunc(all[i].Insights, func(s string) bool { return slices.Contains(said, s) })
-		said = append(said, all[i].Insights...)
+		all[i].Insights = slices.DeleteFunc(all[i].Insights, func(s string) bool { return slices.Contains(seen, s) })
+		seen = append(seen, all[i].Insights...)
 	}
 }
 
@@ -260,19 +260,20 @@ func Disk(values map[string]float64) float64 {
 // if no cause is found.
 func Unmeasured(f Finding) (names []string, cpu bool) {
 	w := evidence.DecodeWindow(f.Evidence.Values)
-	add := func(measured bool, name string) {
+	addUnless := func(measured bool, name string) {
 		if !measured {
 			names = append(names, name)
 		}
 	}
 
-	add(f.Evidence.ThrottlePercentage != nil || w.Limited != evidence.Yes, "throttling")
-	add(w.CPUWait.Seconds.Known(), "waiting for a CPU")
+	throttlingKnown := f.Evidence.ThrottlePercentage != nil || w.Limited != evidence.Yes // Without a limit, there is no throttling.
+	addUnless(throttlingKnown, "throttling")
+	addUnless(w.CPUWait.Seconds.Known(), "waiting for a CPU")
 	cpu = len(names) > 0
 
-	add(w.Memory.SomePressurePercent.Known(), "waiting for memory")
-	add(w.IOPressurePercent.Known(), "waiting for a disk")
-	add(w.Network.SegmentsSent.Known(), "the network")
+	addUnless(w.Memory.SomePressurePercent.Known(), "waiting for memory")
+	addUnless(w.IOPressurePercent.Known(), "waiting for a disk")
+	addUnless(w.Network.SegmentsSent.Known(), "the network")
 
 	return names, cpu
 }

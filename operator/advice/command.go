@@ -36,7 +36,8 @@ func (r Resources) withLimit(container string, milli int64) change.Change {
 func ResizePatch(container string, milli int64, r Resources) map[string]any {
 	limits := map[string]string{"cpu": fmt.Sprintf("%dm", milli)}
 	var requests map[string]string
-	if r.withLimit(container, milli).Request != nil {
+	requestMustFollow := r.withLimit(container, milli).Request != nil
+	if requestMustFollow {
 		requests = limits
 	}
 	return map[string]any{"spec": ContainerPatch(container, r.Sidecar, limits, requests)}

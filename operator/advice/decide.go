@@ -18,13 +18,13 @@ import (
 type origin uint8
 
 const (
-	notYet       origin = iota // there is no number, because the measurement is too short
-	sufficient                 // there is no number, because the current limit is enough
-	fromModel                  // the exporter's model
-	fromSender                 // a sender that has no result of the model
-	fromTotals                 // the counters of the measured window
-	fromRestart                // the exporter's report of a restart
-	fromReplicas               // the finding of the workload or of another replica
+	notKnownYet          origin = iota // there is no number, because the measurement is too short
+	currentLimitSuffices               // there is no number, because the current limit is enough
+	fromModel                          // the exporter's model
+	fromSender                         // a sender that has no result of the model
+	fromTotals                         // the counters of the measured window
+	fromRestart                        // the exporter's report of a restart
+	fromReplicas                       // the finding of the workload or of another replica
 )
 
 // decision is the CPU limit for a pod's finding before it becomes text. Millicores is 0 if there is
@@ -32,8 +32,8 @@ const (
 type decision struct {
 	limit.Decision
 	origin origin
-	// rounded is true if the limit was changed to keep a whole number of CPUs.
-	rounded bool
+	// roundedToWholeCPUs is true if the limit was changed to keep a whole number of CPUs.
+	roundedToWholeCPUs bool
 }
 
 // Limit is the higher CPU limit that a pod's own evidence supports.
@@ -53,7 +53,7 @@ func (f Finding) OwnLimit() (Limit, bool) {
 		return Limit{}, false
 	}
 
-	f = f.withLimits()
+	f = f.withRestartLimits()
 	d := f.decideLimit(nil)
 	if d.Millicores == 0 || f.Evidence.CPULimitCores == nil {
 		return Limit{}, false
@@ -75,11 +75,11 @@ func (f *Finding) blamesOwnLimit() bool {
 }
 
 // CPULimit returns the CPU limit in cores at which the evidence was measured, or nil.
-func (f Finding) CPULimit() *float64 { return f.withLimits().Evidence.CPULimitCores }
+func (f Finding) CPULimit() *float64 { return f.withRestartLimits().Evidence.CPULimitCores }
 
-// withLimits copies the limits of a restart from the evidence's values to the fields that findings
+// withRestartLimits copies the limits of a restart from the evidence's values to the fields that findings
 // about throttling use.
-func (f Finding) withLimits() Finding {
+func (f Finding) withRestartLimits() Finding {
 	if f.SignalType != event.TypeContainerRestart {
 		return f
 	}
@@ -133,14 +133,14 @@ func (f *Finding) decideFromEvidence() decision {
 	isRestart := f.SignalType == event.TypeContainerRestart
 	current := e.CPULimitCores
 	if e.ThrottlePercentage != nil {
-		current = viewOf(e).limit
+		current = cpuStatsOf(e).limitCores
 	}
 
 	if current != nil {
 		const findingIsActive = true
 		lacksOnlyMargin := !isRestart && !limit.TooLow(*current, *target, findingIsActive)
 		if *target <= *current || lacksOnlyMargin {
-			return decision{origin: sufficient}
+			return decision{origin: currentLimitSuffices}
 		}
 	}
 
@@ -148,7 +148,7 @@ func (f *Finding) decideFromEvidence() decision {
 	d.Millicores = limit.Millicores(limit.Fine(*target))
 	d.Kind = limit.Enough
 
-	// Exporters of earlier releases don't mark their steps.
+	// Exporters of earlier releases don't set RecommendedIsStep, so infer it from the size of the increase.
 	isUnmarkedStep := demandUnknown && current != nil && limit.ExceedsStep(*current, *target)
 	switch {
 	case isRestart:
@@ -175,7 +175,7 @@ func (f *Finding) decideWithoutTarget() decision {
 	workload, _ := owner.ParseRef(f.Namespace, f.Workload)
 	waitsForModel := f.Evidence.Prediction != nil && !workload.IsBatch()
 	if waitsForModel || f.Evidence.ThrottlePercentage == nil {
-		return decision{origin: notYet}
+		return decision{origin: notKnownYet}
 	}
 
 	return f.estimateFromTotals()
@@ -183,7 +183,7 @@ func (f *Finding) decideWithoutTarget() decision {
 
 // estimateFromTotals computes a limit from the totals of the measured window.
 func (f *Finding) estimateFromTotals() decision {
-	c := countersOf(viewOf(&f.Evidence))
+	c := countersOf(cpuStatsOf(&f.Evidence))
 	if c.Limit == 0 || c.ThrottledPeriods == 0 {
 		return decision{origin: fromTotals}
 	}
@@ -191,29 +191,29 @@ func (f *Finding) estimateFromTotals() decision {
 	nodeCPUs := int(ptr.Deref(f.Evidence.NodeCPUs, 0))
 	cores := c.NextLimit(nodeCPUs).Cores
 	if cores <= c.Limit { // The node has no more CPUs.
-		return decision{origin: sufficient}
+		return decision{origin: currentLimitSuffices}
 	}
 
 	return decision{Decision: limit.Decision{Millicores: limit.Millicores(cores), Kind: limit.Step}, origin: fromTotals}
 }
 
 // countersOf reconstructs the CFS counters of an average second from v. Their Limit is 0 if it is unknown.
-func countersOf(v view) limit.Counters {
-	throttledShare := v.throttled / 100
+func countersOf(v cpuStats) limit.Counters {
+	throttledShare := v.throttledPercent / 100
 	periodsPerSecond := 1 / limit.Period.Seconds()
-	c := limit.Counters{Periods: periodsPerSecond, ThrottledSeconds: ptr.Deref(v.denied, 0)}
+	c := limit.Counters{Periods: periodsPerSecond, ThrottledSeconds: ptr.Deref(v.throttledCores, 0)}
 
 	switch {
-	case v.limit != nil:
-		c.Limit = *v.limit
-	case v.kernelUsed > 0 && v.throttled >= severe:
-		c.Limit = v.kernelUsed / throttledShare // The container used its whole quota in each throttled period.
+	case v.limitCores != nil:
+		c.Limit = *v.limitCores
+	case v.kernelUsedCores > 0 && v.throttledPercent >= warningPercent:
+		c.Limit = v.kernelUsedCores / throttledShare // The container used its whole quota in each throttled period.
 	}
 
 	// The kernel counts no idle periods. Each throttled period uses a whole quota, so the usage caps the number
 	// of throttled periods, and therefore the number of counted periods.
-	if v.kernelUsed > 0 && c.Limit > 0 {
-		c.Periods = math.Min(periodsPerSecond, periodsPerSecond*v.kernelUsed/c.Limit/throttledShare)
+	if v.kernelUsedCores > 0 && c.Limit > 0 {
+		c.Periods = math.Min(periodsPerSecond, periodsPerSecond*v.kernelUsedCores/c.Limit/throttledShare)
 	}
 
 	c.ThrottledPeriods = throttledShare * c.Periods
@@ -230,14 +230,14 @@ func (f *Finding) keepWholeCPUs(d decision) decision {
 		return d
 	}
 
-	present := limit.Millicores(*e.CPULimitCores)
-	whole := change.WholeCPUs(present, d.Millicores)
-	if whole == present {
-		return decision{origin: sufficient, rounded: true}
+	currentMilli := limit.Millicores(*e.CPULimitCores)
+	wholeMilli := change.WholeCPUs(currentMilli, d.Millicores)
+	if wholeMilli == currentMilli {
+		return decision{origin: currentLimitSuffices, roundedToWholeCPUs: true}
 	}
 
-	d.rounded = whole != d.Millicores
-	d.Millicores = whole
+	d.roundedToWholeCPUs = wholeMilli != d.Millicores
+	d.Millicores = wholeMilli
 
 	return d
 }

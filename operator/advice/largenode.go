@@ -36,7 +36,7 @@ func LargeNodeAdvice(current, recommended float64, nodeCPUs int, guaranteed bool
 		Action:     RemoveCPULimit,
 		Confidence: Medium,
 		Reason: "A limit this high hardly protects other pods. Consider removing it and keeping the CPU request. " +
-			class + " " + adviceEnds,
+			class + " " + noFurtherAdviceNote,
 	}
 
 	return []Recommendation{threads, remove}
@@ -47,5 +47,5 @@ func fillsNode(e *v1alpha1.Evidence, cores float64) bool {
 	return e.QOSClass == "Guaranteed" && e.NodeCPUs != nil && cores >= float64(*e.NodeCPUs)
 }
 
-// adviceEnds is appended to recommendations to remove a CPU limit.
-const adviceEnds = "kernel-gossip gives no CPU limit advice for a container without a limit."
+// noFurtherAdviceNote is appended to recommendations to remove a CPU limit.
+const noFurtherAdviceNote = "kernel-gossip gives no CPU limit advice for a container without a limit."

@@ -32,7 +32,7 @@ func TestStartupThrottlingIsNotAWarning(t *testing.T) {
 	s := modelOf(event.CPU{RecommendedCPULimit: new(1.1), StartupCPULimit: new(1.1), Starting: true}, event.Prediction{Outcome: event.OutcomeSaturated})
 	a := adviceOn(s)
 	assert.Equal(t, Info, a.Severity)
-	assert.NotContains(t, a.Insights, starvation)
+	assert.NotContains(t, a.Insights, starvationInsight)
 	assert.Contains(t, a.Recommendations[0].Reason, "The container needs 1100m to start. Its demand after the start is not known yet.")
 	assert.NotContains(t, a.Recommendations[0].Reason, "a day")
 

@@ -16,12 +16,12 @@ const (
 
 // These thresholds apply to the percentage of time that a container is stalled on memory.
 const (
-	thrashing = 60
-	stalling  = 10
+	criticalStallPercent = 60
+	warningStallPercent  = 10
 )
 
-// margin is the factor between the estimated working set and the suggested limit.
-const margin = 1.2
+// memoryMarginFactor is the factor between the estimated working set and the suggested limit.
+const memoryMarginFactor = 1.2
 
 const (
 	mebibyte = 1 << 20
@@ -33,30 +33,30 @@ const (
 // warning at 10% or more, and info otherwise.
 func adviseOnMemory(f Finding) Advice {
 	m := evidence.DecodeMemory(f.Evidence.Values)
-	stalled, known := m.StalledPercent().Get()
+	stalledPercent, known := m.StalledPercent().Get()
 	kills := orZero(m.OOMKills)
 	limit := orZero(m.LimitBytes)
-	reported := cmp.Or(orZero(m.ReportedBytes), orZero(m.WorkingSetBytes)) // Prefer the cluster's metrics to the kernel's value.
+	usedBytes := cmp.Or(orZero(m.ReportedBytes), orZero(m.WorkingSetBytes)) // Prefer the cluster's metrics to the kernel's value.
 
 	a := Advice{Severity: Info}
-	if limit > 0 && reported > 0 {
-		percent := 100 * reported / limit
+	if limit > 0 && usedBytes > 0 {
+		percent := 100 * usedBytes / limit
 		a.ReportedPercent = &percent
 		a.ReportedPercentOfLimit = &percent
 	}
 
 	if known {
-		a.Insights = append(a.Insights, fmt.Sprintf("Memory pressure detected: stalled %.1f%% of the time while reclaiming memory", stalled))
-		if p := a.ReportedPercentOfLimit; p != nil && stalled >= stalling {
-			a.Insights = append(a.Insights, fmt.Sprintf("Reported usage is %.0f%% of the limit, but the container spent %.0f%% of the time reclaiming memory", *p, stalled))
+		a.Insights = append(a.Insights, fmt.Sprintf("Memory pressure detected: stalled %.1f%% of the time while reclaiming memory", stalledPercent))
+		if p := a.ReportedPercentOfLimit; p != nil && stalledPercent >= warningStallPercent {
+			a.Insights = append(a.Insights, fmt.Sprintf("Reported usage is %.0f%% of the limit, but the container spent %.0f%% of the time reclaiming memory", *p, stalledPercent))
 		}
 	}
 
-	isThrashing := known && stalled >= thrashing
+	isThrashing := known && stalledPercent >= criticalStallPercent
 	switch {
 	case kills > 0 || isThrashing:
 		a.Severity = Critical
-	case known && stalled >= stalling:
+	case known && stalledPercent >= warningStallPercent:
 		a.Severity = Warning
 	}
 
@@ -64,7 +64,7 @@ func adviseOnMemory(f Finding) Advice {
 		a.Insights = append(a.Insights, describeOOMKills(m, kills))
 	}
 	if refaulted := orZero(m.RefaultedBytes); refaulted >= mebibyte {
-		line := fmt.Sprintf("%s of pages were evicted while in use and had to be read again", size(refaulted))
+		line := fmt.Sprintf("%s of pages were evicted while in use and had to be read again", formatBytes(refaulted))
 		if period := orZero(m.PeriodSeconds); period > 0 {
 			line += fmt.Sprintf(", in %.0f s", period)
 		}
@@ -93,11 +93,11 @@ func (a *Advice) addMemoryFixes(m evidence.Memory) {
 		})
 		return
 	case growth > 0:
-		a.Insights = append(a.Insights, fmt.Sprintf("The working set grows steadily, by %s per hour", size(growth)))
+		a.Insights = append(a.Insights, fmt.Sprintf("The working set grows steadily, by %s per hour", formatBytes(growth)))
 		a.Recommendations = append(a.Recommendations, Recommendation{
 			Action:     FindMemoryLeak,
 			Confidence: Medium,
-			Reason:     fmt.Sprintf("The working set grew steadily by %s per hour, so a higher limit would only delay the next OOM kill. Check heap profiles, unbounded caches, and files on tmpfs.", size(growth)),
+			Reason:     fmt.Sprintf("The working set grew steadily by %s per hour, so a higher limit would only delay the next OOM kill. Check heap profiles, unbounded caches, and files on tmpfs.", formatBytes(growth)),
 		})
 	case limit > 0:
 		a.Recommendations = append(a.Recommendations, increaseMemory(m, limit, kills))
@@ -138,9 +138,9 @@ func describeOOMKills(m evidence.Memory, kills float64) string {
 	}
 
 	if rss := orZero(m.OOMVictimRSSBytes); rss > 0 {
-		line += last + " used " + size(rss)
+		line += last + " used " + formatBytes(rss)
 		if limit := orZero(m.OOMLimitBytes); limit > 0 {
-			line += " under a limit of " + size(limit)
+			line += " under a limit of " + formatBytes(limit)
 		}
 
 		victim := orZero(m.OOMVictimPID)
@@ -163,15 +163,15 @@ func increaseMemory(m evidence.Memory, limit, kills float64) Recommendation {
 	r := Recommendation{Action: IncreaseMemoryLimits, Confidence: Low}
 	refaultsMeasured := m.RefaultedBytes.Known()
 	estimate := max(workingSet, orZero(m.OOMVictimRSSBytes)) + refaulted
-	target := margin * estimate
+	target := memoryMarginFactor * estimate
 
 	switch {
 	case kills > 0 || target <= limit:
 		// The demand exceeded the limit by an unknown amount.
 		target = max(target, 1.5*limit)
-		r.Reason = fmt.Sprintf("The container needed more than its limit of %s, by an unknown amount. Raise the limit, then measure again.", size(limit))
+		r.Reason = fmt.Sprintf("The container needed more than its limit of %s, by an unknown amount. Raise the limit, then measure again.", formatBytes(limit))
 	default:
-		r.Reason = fmt.Sprintf("This limit covers the %s in use, plus the %s that was evicted and read again, plus a 20%% margin. The current limit is %s.", size(workingSet), size(refaulted), size(limit))
+		r.Reason = fmt.Sprintf("This limit covers the %s in use, plus the %s that was evicted and read again, plus a 20%% margin. The current limit is %s.", formatBytes(workingSet), formatBytes(refaulted), formatBytes(limit))
 		if refaultsMeasured && target <= 2*limit {
 			r.Confidence = Medium
 		}
@@ -195,7 +195,7 @@ func memoryQuantity(bytes float64) string {
 	return fmt.Sprintf("%.0fMi", math.Ceil(bytes/mebibyte/step)*step)
 }
 
-func size(bytes float64) string {
+func formatBytes(bytes float64) string {
 	switch {
 	case bytes >= gibibyte:
 		return fmt.Sprintf("%.1f GiB", bytes/gibibyte)

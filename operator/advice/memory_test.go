@@ -85,5 +85,5 @@ func TestMemoryWithIncompleteEvidence(t *testing.T) {
 	require.NotNil(t, r)
 	assert.Empty(t, r.SuggestedValue, "no number without a limit")
 	assert.Equal(t, "1088Mi", memoryQuantity(1025*mebibyte))
-	assert.Equal(t, []string{"2.0 GiB", "3 MiB", "4 KiB"}, []string{size(2 * gibibyte), size(3 * mebibyte), size(4096)})
+	assert.Equal(t, []string{"2.0 GiB", "3 MiB", "4 KiB"}, []string{formatBytes(2 * gibibyte), formatBytes(3 * mebibyte), formatBytes(4096)})
 }

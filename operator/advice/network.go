@@ -19,8 +19,8 @@ const (
 
 // These thresholds apply to the percentage of the traffic that is affected.
 const (
-	breaking  = 25
-	degrading = 5
+	criticalTrafficPercent = 25
+	warningTrafficPercent  = 5
 )
 
 // networkIssue is one way in which traffic fails.
@@ -52,13 +52,13 @@ func adviseOnNetwork(f Finding) Advice {
 		}
 
 		a.Insights = append(a.Insights, line+issue.detail)
-		if percent < degrading {
+		if percent < warningTrafficPercent {
 			continue // Report the issue, but recommend nothing.
 		}
 
 		a.Recommendations = append(a.Recommendations, issue.fix)
 		switch {
-		case percent >= breaking:
+		case percent >= criticalTrafficPercent:
 			a.Severity = Critical
 		case a.Severity == Info:
 			a.Severity = Warning

@@ -16,12 +16,12 @@ const raisePodLimit = "Raise the pod-level limit in spec.resources, which all co
 // InheritedLimit explains why a container gets no recommended CPU limit of its own.
 const InheritedLimit = "The container has no CPU limit of its own. " + raisePodLimit
 
-// podQuota explains why a container that is throttled by its pod's quota gets no recommended limit.
-const podQuota = "The pod's CPU quota ran out before the container's own limit. Raise the pod-level limit if the pod has one. " +
+// podQuotaReason explains why a container that is throttled by its pod's quota gets no recommended limit.
+const podQuotaReason = "The pod's CPU quota ran out before the container's own limit. Raise the pod-level limit if the pod has one. " +
 	"Otherwise, follow the advice for the pod's busiest container."
 
-// sharedLimit is added to the reason for a new pod-level limit.
-const sharedLimit = "This is the pod-level limit in spec.resources, which all containers share."
+// sharedLimitNote is added to the reason for a new pod-level limit.
+const sharedLimitNote = "This is the pod-level limit in spec.resources, which all containers share."
 
 // PodLimitOf returns the evidence about how containers share a pod-level limit. Only the containers
 // that inherit the limit count as victims, because the others may be throttled by their own limits.

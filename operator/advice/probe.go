@@ -16,7 +16,7 @@ func explainProbeFailure(f Finding, r evidence.Restart, d crashloop.Diagnosis) A
 	switch {
 	case d.Cause == crashloop.CPULimit:
 		fix, clause := raiseForProbe(f)
-		verdict = fmt.Sprintf("%s, so the CPU limit is the likely cause: %s", throttledMeanwhile(r), clause)
+		verdict = fmt.Sprintf("%s, so the CPU limit is the likely cause: %s", describeThrottlingDuringProbe(r), clause)
 		caveat, fix.Confidence = hangCaveat(r)
 		a.Recommendations = []Recommendation{fix}
 	case d.Cause == crashloop.Neighbor:
@@ -28,11 +28,11 @@ func explainProbeFailure(f Finding, r evidence.Restart, d crashloop.Diagnosis) A
 		a.Recommendations = adviseOnStarvation(f).Recommendations
 	case d.Throttling == crashloop.Contributed:
 		fix, clause := raiseForProbe(f)
-		verdict = fmt.Sprintf("%s, so the CPU limit likely contributed but may not be the only cause. To rule it out, %s", throttledMeanwhile(r), clause)
+		verdict = fmt.Sprintf("%s, so the CPU limit likely contributed but may not be the only cause. To rule it out, %s", describeThrottlingDuringProbe(r), clause)
 		caveat, _ = hangCaveat(r)
 		a.Recommendations = []Recommendation{fix}
 	case d.ApplicationAtFault():
-		verdict = "The container was neither throttled nor waiting for a CPU long enough to explain the failure, so the cause is in the application or in something that it depends on. " + previousLogs
+		verdict = "The container was neither throttled nor waiting for a CPU long enough to explain the failure, so the cause is in the application or in something that it depends on. " + previousLogsHint
 	default:
 		verdict = "The cause is unknown. " + strings.Join(openQuestions(r, d), ". ")
 	}
@@ -74,7 +74,7 @@ func describeKill(p evidence.Probe, d crashloop.Diagnosis) string {
 	return "Killed by the kubelet. Its " + probe
 }
 
-func throttledMeanwhile(r evidence.Restart) string {
+func describeThrottlingDuringProbe(r evidence.Restart) string {
 	return fmt.Sprintf("The container was throttled %.0f%% of the time while the probe failed", r.Failing.ThrottledPercent.Or(0))
 }
 
@@ -82,7 +82,7 @@ func throttledMeanwhile(r evidence.Restart) string {
 // and the same advice as a clause. The clause has no number, because the limit of the workload may
 // replace the pod's.
 func raiseForProbe(f Finding) (fix Recommendation, clause string) {
-	f = f.withLimits()
+	f = f.withRestartLimits()
 	if f.Evidence.PodLimit == nil {
 		return f.recommendLimit(f.decideLimit(nil)), "raise the CPU limit"
 	}
@@ -103,20 +103,21 @@ func describeProbeChange(f *Finding) string {
 // hangCaveat returns a caveat, because a busy container that hangs can look like a throttled
 // container. It also returns the confidence that throttling is the cause.
 func hangCaveat(r evidence.Restart) (string, Confidence) {
-	const test = "If the restarts continue at the higher limit, look for a hang in the application"
+	const nextStep = "If the restarts continue at the higher limit, look for a hang in the application"
 	before := r.Failing.ThrottledBeforePercent.Or(0)
-	switch asBefore := crashloop.ThrottledAsBefore(r.Failing); {
-	case asBefore == evidence.Yes:
-		return fmt.Sprintf("The container was already throttled %.0f%% of the time while the probe still passed, so the throttling does not rule out a deadlock. %s", before, test), Low
+	failedWithoutTimeout := r.Probe.Failed.Known() && r.Probe.TimedOut.Or(0) == 0
+	switch wasAlreadyThrottled := crashloop.ThrottledAsBefore(r.Failing); {
+	case wasAlreadyThrottled == evidence.Yes:
+		return fmt.Sprintf("The container was already throttled %.0f%% of the time while the probe still passed, so the throttling does not rule out a deadlock. %s", before, nextStep), Low
 	case r.Probe.Startup == evidence.Yes:
-		return "The container did not finish starting before the probe gave up. " + test, Medium
-	case asBefore == evidence.Unknown:
-		return "The container may have started so slowly that the probe never passed. " + test, Medium
-	case r.Probe.Failed.Known() && r.Probe.TimedOut.Or(0) == 0:
-		return fmt.Sprintf("While the probe still passed, the container was throttled %.0f%% of the time. The failures that the kubelet reported were errors, not timeouts, so throttling is a less likely cause. %s", before, test), Low
+		return "The container did not finish starting before the probe gave up. " + nextStep, Medium
+	case wasAlreadyThrottled == evidence.Unknown:
+		return "The container may have started so slowly that the probe never passed. " + nextStep, Medium
+	case failedWithoutTimeout:
+		return fmt.Sprintf("While the probe still passed, the container was throttled %.0f%% of the time. The failures that the kubelet reported were errors, not timeouts, so throttling is a less likely cause. %s", before, nextStep), Low
 	}
 
-	return fmt.Sprintf("While the probe still passed, the container was throttled %.0f%% of the time. %s", before, test), Medium
+	return fmt.Sprintf("While the probe still passed, the container was throttled %.0f%% of the time. %s", before, nextStep), Medium
 }
 
 // openQuestions returns sentences that explain why the cause can't be attributed to the

@@ -36,7 +36,7 @@ func RestartCause(v map[string]float64) string {
 	return string(crashloop.Diagnose(evidence.DecodeRestart(v)).Cause)
 }
 
-const previousLogs = "See kubectl logs --previous"
+const previousLogsHint = "See kubectl logs --previous"
 
 // explainRestart explains a restart. The first insight contains the whole diagnosis, because lists show
 // only the first insight.
@@ -114,12 +114,12 @@ func describeEnd(r evidence.Restart, d crashloop.Diagnosis, p *v1alpha1.Process)
 	case !known:
 		return "The cause is unknown, because the kubelet did not record how the container ended"
 	case d.Cause == crashloop.Unknown:
-		return fmt.Sprintf("The container ended with exit code %.0f, and it is unknown whether the kubelet stopped it. %s", code, previousLogs)
+		return fmt.Sprintf("The container ended with exit code %.0f, and it is unknown whether the kubelet stopped it. %s", code, previousLogsHint)
 	case signal > 0:
-		return fmt.Sprintf("The container's process crashed (%s). %s", crashloop.SignalName(signal), previousLogs)
+		return fmt.Sprintf("The container's process crashed (%s). %s", crashloop.SignalName(signal), previousLogsHint)
 	}
 
-	return fmt.Sprintf("The container's process exited with exit code %.0f. %s", code, previousLogs)
+	return fmt.Sprintf("The container's process exited with exit code %.0f. %s", code, previousLogsHint)
 }
 
 // describeFailedStart describes a failed postStart hook or, if r.StartFailed is set, a failure of the runtime. p
@@ -128,7 +128,7 @@ func describeFailedStart(r evidence.Restart, p *v1alpha1.Process) string {
 	switch {
 	case r.StartFailed != evidence.Yes:
 		text := "Killed by the kubelet because its postStart hook failed"
-		if throttled := r.Failing.ThrottledPercent.Or(0); throttled >= notable {
+		if throttled := r.Failing.ThrottledPercent.Or(0); throttled >= notablePercent {
 			text += fmt.Sprintf(". The container was throttled %.0f%% of the time, so its CPU limit likely slowed the hook", throttled)
 		}
 		return text
@@ -144,11 +144,11 @@ func describeOOMKill(r evidence.Restart, victim *v1alpha1.Process) string {
 	if r.NodeOutOfMemory == evidence.Yes {
 		text = "Killed because the node ran out of memory"
 	} else if limit, ok := r.MemoryLimitBytes.Positive(); ok {
-		text += ", at a limit of " + size(limit)
+		text += ", at a limit of " + formatBytes(limit)
 	}
 
 	if used, ok := r.OOMVictimRSSBytes.Positive(); ok && victim != nil {
-		text += fmt.Sprintf(": its process %s used %s", victim.Comm, size(used))
+		text += fmt.Sprintf(": its process %s used %s", victim.Comm, formatBytes(used))
 	}
 
 	return text

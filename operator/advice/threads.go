@@ -14,8 +14,8 @@ func (f Finding) ReadyCPUs() *float64 {
 		return nil
 	}
 
-	v := viewOf(e)
-	if v.limit == nil || v.denied == nil || v.throttled == 0 {
+	v := cpuStatsOf(e)
+	if v.limitCores == nil || v.throttledCores == nil || v.throttledPercent == 0 {
 		return nil
 	}
 
@@ -27,12 +27,15 @@ func (f Finding) ReadyCPUs() *float64 {
 
 	// Cap the result at the node's CPUs, if known, and at the maximum that the API allows.
 	const mostInAPI = 8192
-	return new(roundTo(min(cpus, float64(ptr.Deref(e.NodeCPUs, mostInAPI)), mostInAPI), 2))
+	nodeCPUs := float64(ptr.Deref(e.NodeCPUs, mostInAPI))
+	cpus = min(cpus, nodeCPUs, mostInAPI)
+
+	return new(roundTo(cpus, 2))
 }
 
 // recommendFewerThreads returns nil unless the threads could use several times the limit.
-func recommendFewerThreads(f Finding, v view) []Recommendation {
-	known := cheaper.Evidence{Limit: ptr.Deref(v.limit, 0), ReadyCPUs: ptr.Deref(f.ReadyCPUs(), 0)}
+func recommendFewerThreads(f Finding, v cpuStats) []Recommendation {
+	known := cheaper.Evidence{Limit: ptr.Deref(v.limitCores, 0), ReadyCPUs: ptr.Deref(f.ReadyCPUs(), 0)}
 
 	var all []Recommendation
 	for _, fix := range known.Fixes() {

@@ -28,10 +28,10 @@ func adviseOnStarvation(f Finding) Advice {
 	}
 
 	switch {
-	case wait >= starving:
+	case wait >= criticalPercent:
 		a.Severity = Critical
-		a.Insights = append(a.Insights, starvation)
-	case wait >= severe:
+		a.Insights = append(a.Insights, starvationInsight)
+	case wait >= warningPercent:
 		a.Severity = Warning
 	}
 

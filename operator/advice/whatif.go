@@ -17,22 +17,23 @@ import (
 func (f *Finding) recommendLimit(d decision) Recommendation {
 	e := &f.Evidence
 	r := f.explainDecision(d)
-	if d.Millicores > 0 {
+	hasLimit := d.Millicores > 0
+	if hasLimit {
 		r.SetDecision(d.Decision)
 		r.Command = resizeCommand(*f, d.Millicores)
 	}
 
-	if d.Millicores > 0 && d.origin != fromReplicas {
+	if hasLimit && d.origin != fromReplicas {
 		r.Reason = change.Explain(r.Reason, startupSentence(e))
 	}
 	if e.PodLimit != nil {
-		r.Reason = change.Explain(r.Reason, sharedLimit)
+		r.Reason = change.Explain(r.Reason, sharedLimitNote)
 	}
-	if d.rounded {
+	if d.roundedToWholeCPUs {
 		r.Reason = change.Explain(r.Reason, change.WholeCPUsNote)
 	}
 
-	if d.Millicores > 0 && fillsNode(e, d.Cores()) {
+	if hasLimit && fillsNode(e, d.Cores()) {
 		const why = "There is no command, because a Guaranteed pod would then request all CPUs of its node. Use a larger node, fewer threads, or a request below the limit."
 		r.Explanation = r.Reason // the reason without the warning
 		r.Reason = change.Explain(r.Reason, why)
@@ -57,12 +58,12 @@ func (f *Finding) explainDecision(d decision) Recommendation {
 	case f.SignalType == event.TypeContainerRestart:
 		r.Confidence = Low
 		r.Reason = change.Explain(r.Reason, describeProbeChange(f))
-	case d.origin == notYet:
+	case d.origin == notKnownYet:
 		r.Confidence = Low
 		r.Reason = "The recommended limit is not known yet. A recommendation usually needs a minute of measurements at the current limit."
 	case d.origin == fromTotals:
 		r.Confidence = Low
-		r.Reason = change.Explain(describeTotals(viewOf(e)), r.Reason)
+		r.Reason = change.Explain(describeTotals(cpuStatsOf(e)), r.Reason)
 	case d.origin == fromSender && d.Kind == limit.Enough:
 		r.Reason = "This limit includes a margin and is expected to end the throttling."
 		if w := predictionAt(e, d); w != nil && w.High != nil {
@@ -88,9 +89,9 @@ func (f *Finding) explainDecision(d decision) Recommendation {
 	return r
 }
 
-// enoughInThePast reports whether the current limit has proved sufficient. That is the case if the
+// limitProvedSufficient reports whether the current limit has proved sufficient. That is the case if the
 // container was observed long enough at this limit, and the exporter recommends no higher limit.
-func enoughInThePast(e *v1alpha1.Evidence) bool {
+func limitProvedSufficient(e *v1alpha1.Evidence) bool {
 	measured := e.Prediction != nil && e.Prediction.Outcome != event.OutcomeTooShort
 	limitsKnown := e.CPULimitCores != nil && e.RecommendedCPULimitCores != nil
 
@@ -107,12 +108,12 @@ func startupSentence(e *v1alpha1.Evidence) string {
 }
 
 // describeTotals describes the measurements from which a limit was estimated without the exporter's model.
-func describeTotals(v view) string {
+func describeTotals(v cpuStats) string {
 	c := countersOf(v)
-	text := fmt.Sprintf("The container is throttled in %.1f%% of periods", v.throttled)
+	text := fmt.Sprintf("The container is throttled in %.1f%% of periods", v.throttledPercent)
 
 	switch {
-	case v.limit != nil:
+	case v.limitCores != nil:
 		text += " at a limit of " + limit.Format(c.Limit) + "."
 	case c.Limit > 0:
 		text += ". Its limit is not known, but its usage shows that the limit is at most " + limit.Format(c.Limit) + "."
@@ -137,7 +138,7 @@ func ForReplicas(f Finding, shared Recommendation) []Recommendation {
 		return all
 	}
 
-	f = f.withLimits()
+	f = f.withRestartLimits()
 	d := f.decideLimit(&replicas)
 	status := v1alpha1.FindingStatus{Recommendations: all}
 	own, _ := status.Decision() // zero if no limit is recommended for the pod
@@ -160,8 +161,9 @@ func ForReplicas(f Finding, shared Recommendation) []Recommendation {
 // there is none, or if d differs from that limit because d was rounded to whole CPUs.
 func predictionAt(e *v1alpha1.Evidence, d decision) *v1alpha1.WhatIf {
 	cores := *e.RecommendedCPULimitCores
-	i := slices.IndexFunc(e.WhatIf, func(w v1alpha1.WhatIf) bool { return math.Abs(w.LimitCores-cores) <= 0.01*cores })
-	if i < 0 || d.rounded {
+	isAtRecommendedLimit := func(w v1alpha1.WhatIf) bool { return math.Abs(w.LimitCores-cores) <= 0.01*cores }
+	i := slices.IndexFunc(e.WhatIf, isAtRecommendedLimit)
+	if i < 0 || d.roundedToWholeCPUs {
 		return nil
 	}
 	return &e.WhatIf[i]

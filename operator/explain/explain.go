@@ -26,10 +26,10 @@ const (
 	exporterTimeout = 3 * time.Second
 	// concurrency is the number of concurrent requests to exporters.
 	concurrency = 32
-	// senderWait is the longest time that the sender of an alert has to wait for an exporter. It is
+	// maxSenderWait is the longest time that the sender of an alert has to wait for an exporter. It is
 	// short because Prometheus versions before 3.10 send further alerts only after all
 	// Alertmanagers have responded.
-	senderWait = 200 * time.Millisecond
+	maxSenderWait = 200 * time.Millisecond
 )
 
 // Query is a request to an exporter.
@@ -86,8 +86,8 @@ const (
 	maxSubjects = 10_000
 	// subjectTTL must exceed the interval at which Alertmanager repeats an alert.
 	subjectTTL = 12 * time.Hour
-	// endTTL must exceed the time that processing an alert can take.
-	endTTL = 10 * time.Minute
+	// resolutionTTL must exceed the time that processing an alert can take.
+	resolutionTTL = 10 * time.Minute
 	// maxInProgress is the number of alerts that can be processed in the background. Beyond this
 	// number, senders wait until their alert is processed.
 	maxInProgress = 1000
@@ -119,7 +119,7 @@ func (s *Sink) Accept(ctx context.Context, e event.Signal) error {
 		return s.next.Accept(ctx, e)
 	}
 	if e.Resolved {
-		s.resolutions.Add(subjectOf(e), new(byte), endTTL) // each pointer is a distinct marker
+		s.resolutions.Add(subjectOf(e), new(byte), resolutionTTL) // each pointer is a distinct marker
 	}
 
 	// Only alerts that Prometheus sent, or that were polled from Prometheus, have an EndsAt.
@@ -138,10 +138,10 @@ func (s *Sink) Accept(ctx context.Context, e event.Signal) error {
 	}
 }
 
-// whileFiring returns a function that reports whether an alert is still firing. The check is needed
+// newFiringCheck returns a function that reports whether an alert is still firing. The check is needed
 // because a late signal about a resolved alert would make the finding Active again.
 // Each resolution stores a new marker, so a changed marker means that the alert was resolved in the meantime.
-func (s *Sink) whileFiring(e event.Signal) func() bool {
+func (s *Sink) newFiringCheck(e event.Signal) func() bool {
 	key := subjectOf(e)
 	markerBefore, _ := s.resolutions.Get(key)
 	return func() bool {
@@ -160,7 +160,7 @@ func (s *Sink) acceptPodPromptly(ctx context.Context, e event.Signal) error {
 	defer close(storedWithoutEvidence)
 
 	background := context.WithoutCancel(ctx)
-	stillFiring := s.whileFiring(e)
+	stillFiring := s.newFiringCheck(e)
 	started := s.inProgress.TryGo(func() error {
 		withEvidence := s.explainPodAlert(background, e)
 		select {
@@ -178,22 +178,22 @@ func (s *Sink) acceptPodPromptly(ctx context.Context, e event.Signal) error {
 
 		return nil
 	})
-	if !started {
+	if !started { // Too many alerts are in progress, so the sender has to wait.
 		return s.next.Accept(ctx, s.explainPodAlert(ctx, e))
 	}
 
 	select {
 	case withEvidence := <-explained:
 		return s.next.Accept(ctx, withEvidence)
-	case <-time.After(senderWait):
+	case <-time.After(maxSenderWait):
 	}
 
-	first := e
+	withoutEvidence := e
 	alert := *e.Alert
 	alert.Unanswered = true
 	alert.Unknown = "the exporter has not responded yet"
-	first.Alert = &alert
-	if err := s.next.Accept(ctx, first); err != nil {
+	withoutEvidence.Alert = &alert
+	if err := s.next.Accept(ctx, withoutEvidence); err != nil {
 		return err
 	}
 
@@ -223,14 +223,14 @@ func (s *Sink) acceptWorkloadPromptly(ctx context.Context, e event.Signal) error
 
 		return nil
 	})
-	if !started {
+	if !started { // Too many alerts are in progress, so the sender has to wait.
 		return s.acceptWorkload(ctx, e)
 	}
 
 	select {
 	case err := <-stored:
 		return err
-	case <-time.After(senderWait):
+	case <-time.After(maxSenderWait):
 		return nil
 	}
 }
@@ -263,7 +263,7 @@ type selection struct {
 // Until a pod is selected, e.PodName is the workload's name.
 func (s *Sink) acceptWorkload(ctx context.Context, e event.Signal) error {
 	key := subjectOf(e)
-	stillFiring := s.whileFiring(e)
+	stillFiring := s.newFiringCheck(e)
 	alert := *e.Alert
 	alert.Workload = false
 	e.Alert = &alert
@@ -302,7 +302,7 @@ func (s *Sink) acceptWorkload(ctx context.Context, e event.Signal) error {
 		return nil // the alert creates no finding, so no pod is selected
 	case !delayed && previousIndex >= 0:
 		worst = perPod[previousIndex] // no pod is delayed, so the same pod keeps representing the workload
-	case previousIndex >= 0 && previous.pod != worst.PodName:
+	case previousIndex >= 0 && previous.pod != worst.PodName: // the alert moves to another pod
 		if err := s.resolveForPod(ctx, e, previous.pod); err != nil {
 			return err
 		}

@@ -270,7 +270,7 @@ func TestAlertIsStoredBeforeItsEvidence(t *testing.T) {
 		s := New(passed, slow{fleet{"cart-0": 0}, make(chan struct{}, 1), answer}, noon, slog.New(slog.DiscardHandler))
 		started := time.Now()
 		require.NoError(t, s.Accept(t.Context(), alertAbout("cart-0", event.Alert{Name: "Slow"})))
-		assert.Equal(t, senderWait, time.Since(started))
+		assert.Equal(t, maxSenderWait, time.Since(started))
 		first := <-passed
 		assert.True(t, first.Alert.Unanswered)
 		assert.Equal(t, "Slow is firing. It is unknown whether the kernel delayed the pod, because the exporter has not responded yet", advice.For(advice.Of(first)).Insights[0])
@@ -287,7 +287,7 @@ func TestAWebhookWaitsUntilItsWorkloadsAlertIsStored(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		answer, passed := make(chan struct{}), make(passing, 1)
 		s := New(passed, slow{fleet{"cart-a": 90}, make(chan struct{}, 1), answer}, noon, slog.New(slog.DiscardHandler))
-		time.AfterFunc(2*senderWait, func() { close(answer) })
+		time.AfterFunc(2*maxSenderWait, func() { close(answer) })
 		require.NoError(t, s.Accept(t.Context(), alertAbout("cart", event.Alert{Name: "Slow", Workload: true})))
 		require.Len(t, passed, 1)
 		assert.Equal(t, "cart-a", (<-passed).PodName)

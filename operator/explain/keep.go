@@ -12,11 +12,11 @@ import (
 )
 
 const (
-	// around is how much of the record a finding keeps on each side of the alert's start time.
-	around = 5 * time.Minute
-	// keepWithin is how long a sender waits for the record. After a timeout, the next report of the
+	// recordMargin is how much of the record a finding keeps on each side of the alert's start time.
+	recordMargin = 5 * time.Minute
+	// recordTimeout is how long a sender waits for the record. After a timeout, the next report of the
 	// alert tries again.
-	keepWithin = 500 * time.Millisecond
+	recordTimeout = 500 * time.Millisecond
 )
 
 // keeper is a sink that attaches a record to an alert's signal. The record covers the minutes
@@ -28,7 +28,7 @@ type keeper struct {
 	done      *cache.LRUExpireCache // alerts whose record was already attached in full
 }
 
-type firing struct {
+type firingKey struct {
 	kind, namespace, pod, container string
 	since                           int64
 }
@@ -38,10 +38,10 @@ type firing struct {
 // is passed on without it.
 func (k *keeper) Accept(ctx context.Context, e event.Signal) error {
 	start := e.Timestamp
-	key := firing{e.Type, e.Namespace, e.PodName, e.ContainerName, start.Unix()}
+	key := firingKey{e.Type, e.Namespace, e.PodName, e.ContainerName, start.Unix()}
 	_, done := k.done.Get(key)
 	unrecorded := e.Alert != nil && !evidence.DecodeWindow(e.Values).Recorded()
-	expired := k.now().Sub(start) > event.RecordKept-around // The exporter no longer has the start of the range.
+	expired := k.now().Sub(start) > event.RecordKept-recordMargin // The exporter no longer has the start of the range.
 	isFiringPodAlert := !e.Resolved && e.Source == event.SourceAlertmanager && e.CgroupPath == ""
 	if !isFiringPodAlert || done || unrecorded || expired {
 		return k.next.Accept(ctx, e)
@@ -52,8 +52,8 @@ func (k *keeper) Accept(ctx context.Context, e event.Signal) error {
 		Pod:       Pod{Name: e.PodName},
 		UID:       e.PodUID,
 		Container: e.ContainerName,
-		Start:     start.Add(-around),
-		End:       start.Add(around),
+		Start:     start.Add(-recordMargin),
+		End:       start.Add(recordMargin),
 		Step:      time.Second,
 	}
 
@@ -63,7 +63,7 @@ func (k *keeper) Accept(ctx context.Context, e event.Signal) error {
 		q.End = now
 	}
 
-	requestCtx, cancel := context.WithTimeout(ctx, keepWithin)
+	requestCtx, cancel := context.WithTimeout(ctx, recordTimeout)
 	defer cancel()
 
 	r, err := k.exporters.Record(requestCtx, &q)

@@ -109,11 +109,11 @@ func (h Why) answerQuestion(ctx context.Context, q why.Question, visible func(na
 		totalsQuery.Workload = q.Kind + "/" + q.Name
 	}
 
-	records, missing := h.Exporters.Records(ctx, &totalsQuery)
+	totals, missing := h.Exporters.Records(ctx, &totalsQuery)
 	var answer why.Answer
 	if q.Kind == "node" {
-		if len(records) > 0 { // A node has one exporter, and therefore one record.
-			answer = why.Node(records[0], q.Span)
+		if len(totals) > 0 { // A node has one exporter, and therefore one record.
+			answer = why.Node(totals[0], q.Span)
 		} else {
 			// For an empty record, Explain answers that the cause is unknown.
 			answer = why.Explain(event.Record{Node: q.Name}, nil, q.Span, visible)
@@ -123,8 +123,8 @@ func (h Why) answerQuestion(ctx context.Context, q why.Question, visible func(na
 	}
 
 	detailed := event.Record{}
-	workload := records
-	if worst, node, ok := why.Worst(records, q.Span); ok {
+	workloadTotals := totals
+	if worst, node, ok := why.Worst(totals, q.Span); ok {
 		perSecond, failed := h.Exporters.Records(ctx, &Query{
 			Namespace: q.Namespace,
 			Pod:       Pod{Name: worst.PodName, Node: node},
@@ -138,18 +138,19 @@ func (h Why) answerQuestion(ctx context.Context, q why.Question, visible func(na
 		if worst.CPULimitInherited && q.Container != "" { // The other containers of the pod show who used up the limit.
 			totalsQuery.Container = ""
 			if all, _ := h.Exporters.Records(ctx, &totalsQuery); len(all) > 0 {
-				workload = all
+				workloadTotals = all
 			}
 		}
 
 		if len(perSecond) > 0 {
 			detailed = perSecond[0]
 		} else { // Without per-second values, the totals still show the cause.
-			detailed = records[slices.IndexFunc(records, func(r event.Record) bool { return r.Node == node })]
+			worstNodeIndex := slices.IndexFunc(totals, func(r event.Record) bool { return r.Node == node })
+			detailed = totals[worstNodeIndex]
 		}
 	}
 
-	answer = why.Explain(detailed, workload, q.Span, visible)
+	answer = why.Explain(detailed, workloadTotals, q.Span, visible)
 	answer.Missing = missing
 	if len(missing) > 0 && len(answer.Causes) == 0 && answer.KnownSeconds > 0 {
 		answer.Summary = fmt.Sprintf("The cause is unknown. No delay of %s was found, but some exporters did not respond, so a delay on their nodes is not ruled out.", answer.Pod)

@@ -33,8 +33,8 @@ type alertRequest struct {
 	isNew func(*alert, permission) bool
 }
 
-// sortedAlerts holds the alerts of a request that should be stored, and counts the other alerts.
-type sortedAlerts struct {
+// triagedAlerts holds the alerts of a request that should be stored, and counts the other alerts.
+type triagedAlerts struct {
 	signals   batch
 	workloads []workload.Report
 
@@ -43,16 +43,16 @@ type sortedAlerts struct {
 
 // acceptAlerts validates and stores each alert separately. It returns the message for the response.
 func (in *Intake) acceptAlerts(ctx context.Context, request alertRequest) (string, error) {
-	sorted, err := in.sortAlerts(ctx, request)
+	triaged, err := in.triageAlerts(ctx, request)
 	if err != nil {
 		return "", err
 	}
 
-	in.ignoreEarlyResolutions(sorted, request.notification)
-	in.metrics.events.WithLabelValues(request.endpoint, resultIgnored).Add(float64(sorted.ignored))
-	in.metrics.events.WithLabelValues(request.endpoint, event.ResultInvalid).Add(float64(sorted.invalid))
+	in.ignoreEarlyResolutions(triaged, request.notification)
+	in.metrics.events.WithLabelValues(request.endpoint, resultIgnored).Add(float64(triaged.ignored))
+	in.metrics.events.WithLabelValues(request.endpoint, event.ResultInvalid).Add(float64(triaged.invalid))
 
-	results := in.storeRest(ctx, request.endpoint, sorted.signals, firingFirst(sorted.workloads))
+	results := in.storeRemaining(ctx, request.endpoint, triaged.signals, firingFirst(triaged.workloads))
 	for _, err := range []error{results.firstErr[event.ResultInvalid], results.firstErr[event.ResultCapped]} {
 		if err != nil {
 			in.opts.Logger.Warn("Rejected an alert; the sender must not retry it", "err", err)
@@ -62,27 +62,27 @@ func (in *Intake) acceptAlerts(ctx context.Context, request alertRequest) (strin
 		return "", results.retryableError(len(request.items))
 	}
 
-	invalid := sorted.invalid + results.count[event.ResultInvalid]
+	invalid := triaged.invalid + results.count[event.ResultInvalid]
 	message := fmt.Sprintf("%d alerts: %d stored, %d invalid, %d over the cap, %d ignored",
-		len(request.items), results.count[event.ResultStored], invalid, results.count[event.ResultCapped], sorted.ignored)
-	if sorted.repeated > 0 {
-		message += fmt.Sprintf(", %d repeated", sorted.repeated)
+		len(request.items), results.count[event.ResultStored], invalid, results.count[event.ResultCapped], triaged.ignored)
+	if triaged.repeated > 0 {
+		message += fmt.Sprintf(", %d repeated", triaged.repeated)
 	}
 
 	return message, nil
 }
 
-// sortAlerts decides what to do with each alert of a request, and tracks which alerts are firing.
+// triageAlerts decides what to do with each alert of a request, and tracks which alerts are firing.
 // It fails only if the sender's permissions can't be checked.
-func (in *Intake) sortAlerts(ctx context.Context, request alertRequest) (*sortedAlerts, error) {
-	sorted := &sortedAlerts{signals: batch{}}
+func (in *Intake) triageAlerts(ctx context.Context, request alertRequest) (*triagedAlerts, error) {
+	triaged := &triagedAlerts{signals: batch{}}
 	skip := func(index int, s event.Signal, err error) {
 		if errors.Is(err, errUnwanted) {
-			sorted.ignored++
+			triaged.ignored++
 			return
 		}
 
-		sorted.invalid++
+		triaged.invalid++
 		err = event.At(fmt.Sprintf("%s[%d]", request.field, index), err)
 		in.opts.Logger.Warn("Rejected an alert; the sender must not retry it",
 			"err", err, "namespace", s.Namespace, "pod", s.PodName, "container", s.ContainerName, "signal", s.Type)
@@ -95,7 +95,7 @@ func (in *Intake) sortAlerts(ctx context.Context, request alertRequest) (*sorted
 			continue
 		}
 		if in.opts.IsOfOtherCluster != nil && in.opts.IsOfOtherCluster(ctx, a.Labels) {
-			sorted.ignored++
+			triaged.ignored++
 			continue
 		}
 
@@ -103,7 +103,7 @@ func (in *Intake) sortAlerts(ctx context.Context, request alertRequest) (*sorted
 		signal, reports, err := in.convertAlert(&a)
 		if err == nil {
 			signal.Sender, err = in.authorizeAlert(ctx, signal.Namespace, request.notification)
-			if isTemporary(err) {
+			if isCheckFailure(err) {
 				return nil, &Refusal{Status: http.StatusServiceUnavailable, Reason: "token", Retry: 5 * time.Second, Err: err}
 			}
 		}
@@ -112,29 +112,29 @@ func (in *Intake) sortAlerts(ctx context.Context, request alertRequest) (*sorted
 		isNew := request.isNew(&a, permission{refused: err != nil, unverified: signal.Unverified})
 		switch {
 		case !isNew:
-			sorted.repeated++
+			triaged.repeated++
 		case err != nil:
 			skip(i, signal, err)
 		case reports != nil:
 			for _, report := range reports {
 				report.Sender = signal.Sender
-				in.trackFiring(firingAlert{workloadSubject(report), a.labelSet()}, &a, request.notification)
-				sorted.workloads = append(sorted.workloads, report)
+				in.trackFiring(firingAlert{workloadSubject(report), a.labelsHash()}, &a, request.notification)
+				triaged.workloads = append(triaged.workloads, report)
 			}
 		default:
-			in.trackFiring(firingAlert{subjectOf(signal), a.labelSet()}, &a, request.notification)
-			sorted.signals.add(signal)
+			in.trackFiring(firingAlert{subjectOf(signal), a.labelsHash()}, &a, request.notification)
+			triaged.signals.add(signal)
 		}
 	}
 
-	return sorted, nil
+	return triaged, nil
 }
 
 // authorizeAlert identifies the sender of an alert about a namespace, and records the sender in the
 // notification. It returns an *event.InvalidError if the sender has no permission.
 func (in *Intake) authorizeAlert(ctx context.Context, namespace string, notification *notificationID) (event.Sender, error) {
 	sender, err := in.opts.Sender(ctx, namespace)
-	if isTemporary(err) {
+	if isCheckFailure(err) {
 		return sender, err
 	}
 
@@ -147,29 +147,29 @@ func (in *Intake) authorizeAlert(ctx context.Context, namespace string, notifica
 	return sender, err
 }
 
-// isTemporary reports whether a permission check failed without a decision.
-func isTemporary(err error) bool {
+// isCheckFailure reports whether a permission check failed without a decision.
+func isCheckFailure(err error) bool {
 	_, isDenial := errors.AsType[*event.InvalidError](err)
 	return err != nil && !isDenial
 }
 
 // ignoreEarlyResolutions drops each resolved alert whose finding has another alert that still fires.
-func (in *Intake) ignoreEarlyResolutions(sorted *sortedAlerts, notification *notificationID) {
+func (in *Intake) ignoreEarlyResolutions(triaged *triagedAlerts, notification *notificationID) {
 	// Compute this lazily, because most requests resolve no alert.
 	firing := sync.OnceValue(func() map[subjectKey]bool { return in.firingSubjects(notification) })
 
-	for subject, signal := range sorted.signals {
+	for subject, signal := range triaged.signals {
 		if signal.Resolved && firing()[subject] {
-			sorted.ignored += signal.alerts
-			delete(sorted.signals, subject)
+			triaged.ignored += signal.alertCount
+			delete(triaged.signals, subject)
 		}
 	}
 
-	before := len(sorted.workloads)
-	sorted.workloads = slices.DeleteFunc(sorted.workloads, func(r workload.Report) bool {
+	before := len(triaged.workloads)
+	triaged.workloads = slices.DeleteFunc(triaged.workloads, func(r workload.Report) bool {
 		return !r.Firing && firing()[workloadSubject(r)]
 	})
-	sorted.ignored += before - len(sorted.workloads)
+	triaged.ignored += before - len(triaged.workloads)
 }
 
 // firingFirst orders reports so that a finding continues if one alert replaces another.
@@ -191,7 +191,7 @@ func firingFirst(reports []workload.Report) []workload.Report {
 func (in *Intake) convertAlert(a *alert) (event.Signal, []workload.Report, error) {
 	if in.opts.Workloads != nil {
 		inNamespace := event.Signal{Head: event.Head{Namespace: a.Labels["namespace"]}}
-		if a.isAboutLimit() && a.hasTemplate() {
+		if a.isAboutLimit() && a.hasPodTemplate() {
 			reports, err := a.limitReports()
 			return inNamespace, reports, err
 		}
@@ -216,7 +216,7 @@ type batch map[subjectKey]*mergedSignal
 
 type mergedSignal struct {
 	event.Signal
-	alerts int
+	alertCount int
 }
 
 // subjectKey identifies the finding of an alert. Unverified alerts have a separate key, so that
@@ -259,11 +259,11 @@ func workloadSubject(r workload.Report) subjectKey {
 func (b batch) add(s event.Signal) {
 	old := b[subjectOf(s)]
 	if old == nil {
-		b[subjectOf(s)] = &mergedSignal{Signal: s, alerts: 1}
+		b[subjectOf(s)] = &mergedSignal{Signal: s, alertCount: 1}
 		return
 	}
 
-	old.alerts++
+	old.alertCount++
 	isFirstFiring := old.Resolved && !s.Resolved
 	isNewer := old.Resolved == s.Resolved && s.Timestamp.After(old.Timestamp)
 	if isFirstFiring || isNewer {

@@ -25,6 +25,7 @@ type firingAlert struct {
 type notificationID struct{ group, reporter string }
 
 // supersedes reports whether other is a different notification from the same group and sender.
+// Each notification has its own pointer, and n must be the latest notification.
 func (n *notificationID) supersedes(other *notificationID) bool {
 	return other != nil && other != n && other.group == n.group && other.reporter == n.reporter
 }

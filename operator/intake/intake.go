@@ -96,12 +96,12 @@ type Options struct {
 
 // Intake serves the endpoints for events and alerts.
 type Intake struct {
-	sink    Sink
-	opts    Options
-	metrics *metrics
-	repeats *cache.LRUExpireCache // keys of alerts that Prometheus repeats
-	firing  *cache.LRUExpireCache // firingAlert keys, which expire unless the alert is repeated
-	partial *cache.LRUExpireCache // alerts (storedAlert) that were stored during a request that later failed
+	sink              Sink
+	opts              Options
+	metrics           *metrics
+	repeats           *cache.LRUExpireCache // keys of alerts that Prometheus repeats
+	firing            *cache.LRUExpireCache // firingAlert keys, which expire unless the alert is repeated
+	storedBeforeRetry *cache.LRUExpireCache // alerts (retryKey) that were stored during a request that later failed
 }
 
 // New returns an Intake and registers its metrics. Like prometheus.MustRegister, it panics if
@@ -121,12 +121,12 @@ func New(sink Sink, opts Options) *Intake {
 	}
 
 	return &Intake{
-		sink:    sink,
-		opts:    opts,
-		metrics: newMetrics(opts.Registerer),
-		repeats: cache.NewLRUExpireCacheWithClock(maxRepeats, clock(opts.Now)),
-		partial: cache.NewLRUExpireCacheWithClock(maxPartial, clock(opts.Now)),
-		firing:  cache.NewLRUExpireCacheWithClock(maxFiring, clock(opts.Now)),
+		sink:              sink,
+		opts:              opts,
+		metrics:           newMetrics(opts.Registerer),
+		repeats:           cache.NewLRUExpireCacheWithClock(maxRepeats, clock(opts.Now)),
+		storedBeforeRetry: cache.NewLRUExpireCacheWithClock(maxPartial, clock(opts.Now)),
+		firing:            cache.NewLRUExpireCacheWithClock(maxFiring, clock(opts.Now)),
 	}
 }
 

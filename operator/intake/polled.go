@@ -9,10 +9,10 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/prometheus"
 )
 
-// polledFor is how long an alert that was polled from Prometheus counts as firing. It is long
+// polledAlertTTL is how long an alert that was polled from Prometheus counts as firing. It is long
 // enough to cover a restart of Prometheus, after which the alert may need several minutes to fire
 // again.
-const polledFor = 10 * time.Minute
+const polledAlertTTL = 10 * time.Minute
 
 // Polled stores the alerts that are firing in Prometheus and come from the user's own rules. It
 // skips kernel-gossip's alerts, because the exporters report those problems directly.
@@ -25,7 +25,7 @@ func (in *Intake) Polled(ctx context.Context, firing []prometheus.Alert) error {
 			continue
 		}
 
-		a := alert{Status: "firing", Labels: f.Labels, StartsAt: f.Since, expires: now.Add(polledFor), polled: true}
+		a := alert{Status: "firing", Labels: f.Labels, StartsAt: f.Since, expires: now.Add(polledAlertTTL), polled: true}
 		s, err := a.toSignal(in.opts.HostNamespace, now)
 		if err != nil {
 			if !errors.Is(err, errUnwanted) {
@@ -40,7 +40,7 @@ func (in *Intake) Polled(ctx context.Context, firing []prometheus.Alert) error {
 			continue
 		}
 
-		in.repeats.Add(key, nil, polledFor/2)
+		in.repeats.Add(key, nil, polledAlertTTL/2)
 		newKeys = append(newKeys, key)
 		in.trackFiring(firingAlert{subjectOf(s), key}, &a, nil)
 		batch.add(s)
@@ -50,7 +50,7 @@ func (in *Intake) Polled(ctx context.Context, firing []prometheus.Alert) error {
 	var counts []int
 	for _, m := range batch {
 		signals = append(signals, m.Signal)
-		counts = append(counts, m.alerts)
+		counts = append(counts, m.alertCount)
 	}
 
 	results := in.storeAndCount(ctx, "prometheus", signals, counts)

@@ -81,11 +81,11 @@ func (a *alert) setTimesAndStatus(now time.Time) {
 
 // repeatKey returns a value that is equal for all repeats of an alert with the same status.
 func (a *alert) repeatKey(sender permission) any {
-	return [3]any{a.labelSet(), a.Status + a.StartsAt.UTC().String(), sender}
+	return [3]any{a.labelsHash(), a.Status + a.StartsAt.UTC().String(), sender}
 }
 
-// labelSet returns a comparable hash of the alert's labels.
-func (a *alert) labelSet() any {
+// labelsHash returns a comparable hash of the alert's labels.
+func (a *alert) labelsHash() any {
 	labels, err := json.Marshal(a.Labels)
 	if err != nil {
 		return nil

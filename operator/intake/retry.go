@@ -15,31 +15,37 @@ const (
 	retryWindow = 5 * time.Minute
 )
 
-// storedAlert identifies the signal of an alert across retries.
-type storedAlert struct {
+// retryKey identifies the signal of an alert across retries.
+type retryKey struct {
 	subjectKey
 	reporter     string
 	begins, ends int64
 	resolved     bool
 }
 
-func storedAs(s event.Signal) storedAlert {
-	return storedAlert{subjectOf(s), s.Reporter, s.Timestamp.UnixMilli(), s.EndsAt.UnixMilli(), s.Resolved}
+func retryKeyOf(s event.Signal) retryKey {
+	return retryKey{
+		subjectKey: subjectOf(s),
+		reporter:   s.Reporter,
+		begins:     s.Timestamp.UnixMilli(),
+		ends:       s.EndsAt.UnixMilli(),
+		resolved:   s.Resolved,
+	}
 }
 
-// storeRest stores a notification's alerts, except for those that an earlier attempt already
+// storeRemaining stores a notification's alerts, except for those that an earlier attempt already
 // stored. A sender always retries the whole notification. If every attempt started over, a
 // notification that takes longer than the timeout would never complete.
-func (in *Intake) storeRest(ctx context.Context, endpoint string, alerts batch, workloads []workload.Report) tally {
+func (in *Intake) storeRemaining(ctx context.Context, endpoint string, alerts batch, workloads []workload.Report) tally {
 	var signals []event.Signal
 	var counts []int
 	storedEarlier := 0
 	for _, m := range alerts {
-		if _, stored := in.partial.Get(storedAs(m.Signal)); stored {
-			storedEarlier += m.alerts
+		if _, stored := in.storedBeforeRetry.Get(retryKeyOf(m.Signal)); stored {
+			storedEarlier += m.alertCount
 		} else {
 			signals = append(signals, m.Signal)
-			counts = append(counts, m.alerts)
+			counts = append(counts, m.alertCount)
 		}
 	}
 
@@ -47,7 +53,7 @@ func (in *Intake) storeRest(ctx context.Context, endpoint string, alerts batch, 
 	results.count[event.ResultStored] += storedEarlier
 	if results.count[event.ResultFailed] == 0 {
 		for _, m := range alerts {
-			in.partial.Remove(storedAs(m.Signal))
+			in.storedBeforeRetry.Remove(retryKeyOf(m.Signal))
 		}
 		return results
 	}
@@ -55,7 +61,7 @@ func (in *Intake) storeRest(ctx context.Context, endpoint string, alerts batch, 
 	// The sender will retry, so remember what the retry can skip.
 	for i, err := range results.signalErrs {
 		if err == nil {
-			in.partial.Add(storedAs(signals[i]), nil, retryWindow)
+			in.storedBeforeRetry.Add(retryKeyOf(signals[i]), nil, retryWindow)
 		}
 	}
 

@@ -30,9 +30,9 @@ func (a *alert) isOfWorkloadSet() bool {
 	return a.isAboutLimit() || slices.Contains(others, a.Labels["alertname"])
 }
 
-// hasTemplate reports whether the alert's workload has a pod template, unlike a bare or static pod. Only such a
+// hasPodTemplate reports whether the alert's workload has a pod template, unlike a bare or static pod. Only such a
 // workload can have a finding of its own.
-func (a *alert) hasTemplate() bool {
+func (a *alert) hasPodTemplate() bool {
 	return !slices.Contains([]string{"Pod", "StaticPod"}, a.Labels["workload_kind"])
 }
 
@@ -63,7 +63,7 @@ func (a *alert) limitReports() ([]workload.Report, error) {
 	}
 
 	var reports []workload.Report
-	for _, container := range selectLimits(evidence) {
+	for _, container := range containersToReport(evidence) {
 		report.Container = container
 		report.Evidence = evidence[container]
 		if err := report.Validate(); err != nil {
@@ -75,9 +75,9 @@ func (a *alert) limitReports() ([]workload.Report, error) {
 	return reports, nil
 }
 
-// selectLimits returns the containers with a recommended limit, or all containers if there is no such limit. A harmed
-// container's own limit can be right, because the pod's quota throttles the container too.
-func selectLimits(evidence map[string]v1alpha1.WorkloadEvidence) []string {
+// containersToReport returns the containers with a recommended limit, or all containers if there is no such limit. A container
+// can be throttled without needing a higher limit, because the pod's quota applies too.
+func containersToReport(evidence map[string]v1alpha1.WorkloadEvidence) []string {
 	all := slices.Sorted(maps.Keys(evidence))
 	tooLow := slices.DeleteFunc(slices.Clone(all), func(container string) bool { return evidence[container].NeededCPULimitCores == nil })
 	if len(tooLow) == 0 {

@@ -31,7 +31,7 @@ type counter struct {
 
 	mu         sync.Mutex
 	namespaces map[string]bool
-	loops      *cache.LRUExpireCache // maps containerKey to *loop
+	loops      *cache.LRUExpireCache // maps containerKey to *restartHistory
 }
 
 type containerKey struct {
@@ -39,9 +39,9 @@ type containerKey struct {
 	podUID string
 }
 
-// loop holds the state of a container's recent restarts.
-type loop struct {
-	shown evidence.Restart
+// restartHistory holds the state of a container's recent restarts.
+type restartHistory struct {
+	diagnosed evidence.Restart
 	// counted holds the restart counts that were seen most recently. One value is not enough,
 	// because restarts can be counted out of order while one of them waits for Events.
 	counted [8]evidence.Number
@@ -68,11 +68,11 @@ func (c *counter) countRestart(signal event.Signal, restart evidence.Restart) {
 	defer c.mu.Unlock()
 
 	key := containerKey{signal.Subject(), signal.PodUID}
-	history := &loop{shown: restart}
+	history := &restartHistory{diagnosed: restart}
 	if cached, ok := c.loops.Get(key); ok {
-		history = cached.(*loop)
+		history = cached.(*restartHistory)
 		// As in the finding, an inconclusive restart can keep the earlier diagnosis of its crash loop.
-		history.shown, _ = crashloop.Continue(history.shown, restart)
+		history.diagnosed, _ = crashloop.Continue(history.diagnosed, restart)
 	}
 	c.loops.Add(key, history, loopTTL)
 
@@ -91,7 +91,7 @@ func (c *counter) countRestart(signal event.Signal, restart evidence.Restart) {
 	}
 	c.namespaces[signal.Namespace] = true
 
-	cause := string(crashloop.Diagnose(history.shown).Cause)
+	cause := string(crashloop.Diagnose(history.diagnosed).Cause)
 	c.restarts.WithLabelValues(signal.Namespace, cause).Inc()
 	if cause == advice.RestartByLimit {
 		c.latest.add(signal)

@@ -20,10 +20,10 @@ const (
 	// container has ended.
 	earlyTolerance = 2 * time.Second
 	lateTolerance  = 5 * time.Second
-	// eventBurst is how many Events about a pod the kubelet sends before its rate limit applies
+	// eventsBeforeRateLimit is how many Events about a pod the kubelet sends before its rate limit applies
 	// (defaultSpamBurst in client-go's tools/record). After that, it sends one Event every five
 	// minutes.
-	eventBurst = 25
+	eventsBeforeRateLimit = 25
 	// combinedPrefix is the prefix of an Event that aggregates several Events with the same reason.
 	combinedPrefix = "(combined from similar events): "
 )
@@ -74,6 +74,7 @@ func (l lifetime) atOrAfterEnd(at time.Time) bool {
 // isAboutOtherContainer reports whether an Event concerns neither the container nor its whole pod.
 func isAboutOtherContainer(e *corev1.Event, container string) bool {
 	// The path has the form spec.containers{app} or spec.initContainers{app}.
+	// The first letter is omitted to match both forms.
 	_, rest, isAboutContainer := strings.Cut(e.InvolvedObject.FieldPath, "ontainers{")
 	return isAboutContainer && rest != container+"}"
 }
@@ -81,12 +82,12 @@ func isAboutOtherContainer(e *corev1.Event, container string) bool {
 // addEvents searches a pod's Events for the reason why a container ended, and adds the evidence to
 // r.
 func addEvents(r *evidence.Restart, events []corev1.Event, container string, life lifetime) {
-	var sent int32
+	var eventsSent int32
 	var sawNextStart, sawKilling bool
 	for i := range events {
 		e := &events[i]
 		at, count := lastOccurrence(e)
-		sent += count
+		eventsSent += count
 		if isAboutOtherContainer(e, container) {
 			continue
 		}
@@ -109,7 +110,8 @@ func addEvents(r *evidence.Restart, events []corev1.Event, container string, lif
 	// The kubelet sends Events in order. If it has reported the next start and is not yet rate
 	// limited, no Event is missing. The absence of a Killing Event then rules out a failed probe as
 	// the cause.
-	if r.Probe.Killed == evidence.Unknown && sawNextStart && !sawKilling && sent < eventBurst {
+	noEventMissing := sawNextStart && eventsSent < eventsBeforeRateLimit
+	if r.Probe.Killed == evidence.Unknown && noEventMissing && !sawKilling {
 		r.Probe.Killed = evidence.No
 	}
 }

@@ -99,7 +99,8 @@ func (s *Sink) Run(ctx context.Context) {
 func (s *Sink) recheckEvents(ctx context.Context, p pendingRestart) {
 	restart, final := s.gatherEvidence(ctx, p.report)
 	_, storedIsBetter := crashloop.Continue(p.stored, restart)
-	if !storedIsBetter && restart != p.stored {
+	improved := !storedIsBetter && restart != p.stored
+	if improved {
 		if err := s.storeRestart(ctx, p.report, restart); err != nil {
 			s.log.WarnContext(ctx, "Failed to add the kubelet's Events to the finding about a restart", "namespace", p.report.Namespace, "pod", p.report.PodName, "err", err)
 			final = false
@@ -120,7 +121,8 @@ func (s *Sink) storeRestart(ctx context.Context, e event.Signal, r evidence.Rest
 // check instead.
 func (s *Sink) countOrRequeue(p pendingRestart, final bool) {
 	p.due = s.now().Add(recheckInterval)
-	if !final && p.due.Sub(p.report.Timestamp) <= maxEventWait {
+	hasTimeLeft := p.due.Sub(p.report.Timestamp) <= maxEventWait
+	if !final && hasTimeLeft {
 		select {
 		case s.pending <- p:
 			return
@@ -151,7 +153,9 @@ func (s *Sink) gatherEvidence(ctx context.Context, signal event.Signal) (r evide
 	// A late Event can still explain the runtime's signal, or confirm or rule out a failed probe.
 	d := crashloop.Diagnose(r)
 	unexplained := d.Cause == crashloop.Signal && r.RuntimeSignal == evidence.Yes && r.Probe.Killed == evidence.Unknown
-	return r, !unexplained && !d.Inferred && !d.ProbeNotRuledOut
+	mayStillChange := unexplained || d.Inferred || d.ProbeNotRuledOut
+
+	return r, !mayStillChange
 }
 
 func (s *Sink) readEvents(ctx context.Context, e event.Signal, into *evidence.Restart) error {

@@ -28,13 +28,13 @@ const (
 	// Before is how much earlier than the span the record begins. The answer lists the changes in
 	// that extra time. The extra time is also the baseline for detecting new neighbors.
 	Before = 2 * time.Minute
-	// contended is the threshold at which a node counts as short of CPU. The value is the threads'
+	// contendedWaitShare is the threshold at which a node counts as short of CPU. The value is the threads'
 	// waiting time divided by their runnable time.
-	contended = 0.1
-	// mostly is the share of a span that a record must cover to count as complete.
-	mostly = 0.95
-	// listed is the maximum number of containers in an answer about a node.
-	listed = 10
+	contendedWaitShare = 0.1
+	// minCoveredShare is the share of a span that a record must cover to count as complete.
+	minCoveredShare = 0.95
+	// maxListedContainers is the maximum number of containers in an answer about a node.
+	maxListedContainers = 10
 )
 
 // Question asks why something was slow.
@@ -110,8 +110,8 @@ type Change struct {
 
 // Worst returns the container that the kernel delayed most, or false if no container ran in the
 // span.
-func Worst(records []event.Record, of Span) (about event.ContainerRecord, node string, ok bool) {
-	all := rankByDelay(records, of)
+func Worst(records []event.Record, span Span) (about event.ContainerRecord, node string, ok bool) {
+	all := rankByDelay(records, span)
 	if len(all) == 0 {
 		return about, "", false
 	}
@@ -121,21 +121,21 @@ func Worst(records []event.Record, of Span) (about event.ContainerRecord, node s
 // Explain answers a question about a container from its record. The record starts earlier than the
 // span (see Before). The second argument holds the available records of all pods in the container's
 // workload.
-func Explain(record event.Record, workload []event.Record, of Span, visible func(namespace string) bool) Answer {
-	a := Answer{Start: of.Start, End: of.End, Node: record.Node, Causes: []Cause{}}
-	parts := rankByDelay([]event.Record{record}, of)
-	if len(parts) == 0 {
+func Explain(record event.Record, workload []event.Record, span Span, visible func(namespace string) bool) Answer {
+	a := Answer{Start: span.Start, End: span.End, Node: record.Node, Causes: []Cause{}}
+	histories := rankByDelay([]event.Record{record}, span)
+	if len(histories) == 0 {
 		a.Summary = "The cause is unknown, because no exporter has a record of that time."
 		return a
 	}
 
-	p := parts[0] // the most delayed container; p.Containers has its runs, the latest first
+	p := histories[0] // the most delayed container; p.Containers has its runs, the latest first
 	a.Namespace = p.namespace
 	a.Workload = p.Containers[0].Workload
 	a.Pod = p.pod
 	a.Container = p.container
 
-	f := p.findingIn(of, visible)
+	f := p.findingIn(span, visible)
 	w := evidence.DecodeWindow(f.Evidence.Values)
 	if !w.Recorded() {
 		a.Summary = fmt.Sprintf("The cause is unknown, because the exporter has no record of %s at that time.", a.Pod)
@@ -145,7 +145,7 @@ func Explain(record event.Record, workload []event.Record, of Span, visible func
 	a.KnownSeconds = w.CoveredSeconds.Or(0)
 	a.RunningSeconds = w.RunningSeconds.Or(0)
 	if f.Evidence.PodLimit != nil {
-		f.Evidence.PodLimit = p.podLimitSharing(workload, of)
+		f.Evidence.PodLimit = p.podLimitSharing(workload, span)
 		a.PodLimit = f.Evidence.PodLimit
 	}
 
@@ -155,14 +155,15 @@ func Explain(record event.Record, workload []event.Record, of Span, visible func
 
 	causes := advice.Causes(f)
 	var competitors []v1alpha1.Neighbour
-	if slices.ContainsFunc(causes, func(c advice.Cause) bool { return c.Name == advice.ByNeighbour }) {
+	blamesNeighbor := func(c advice.Cause) bool { return c.Name == advice.ByNeighbour }
+	if slices.ContainsFunc(causes, blamesNeighbor) {
 		competitors = a.TakenBy
 	}
 
-	a.Changes = listChanges(p, workload, of, competitors, visible)
-	a.Steps = p.stepsIn(of, visible)
+	a.Changes = listChanges(p, workload, span, competitors, visible)
+	a.Steps = p.stepsIn(span, visible)
 	a.QuotaUse = p.findQuotaUse(workload)
-	a.RequestChange = requestChange(p, workload, of)
+	a.RequestChange = requestChange(p, workload, span)
 	if len(causes) == 0 {
 		a.explainNoCause(p, f, visible)
 		a.addRequests()
@@ -177,9 +178,8 @@ func Explain(record event.Record, workload []event.Record, of Span, visible func
 	return a
 }
 
-// addCauses adds the causes, and their recommendations without duplicates. The arguments then and now
-// are the CPU limits during the span and at present.
-func (a *Answer) addCauses(causes []advice.Cause, then, now *float64) {
+// addCauses adds the causes, and their recommendations without duplicates.
+func (a *Answer) addCauses(causes []advice.Cause, limitInSpan, currentLimit *float64) {
 	for _, c := range causes {
 		a.Causes = append(a.Causes, Cause{
 			Name:      c.Name,
@@ -187,10 +187,10 @@ func (a *Answer) addCauses(causes []advice.Cause, then, now *float64) {
 			Summary:   c.Summary,
 			Evidence:  c.Insights,
 		})
-		if c.Name == advice.ByLimit && wasRaised(then, now) {
+		if c.Name == advice.ByLimit && wasRaised(limitInSpan, currentLimit) {
 			// Omit the advice for the old limit, because following it could lower the current
 			// limit.
-			a.Summary += fmt.Sprintf(" The CPU limit has since been changed from %s to %s.", formatCores(then), formatCores(now))
+			a.Summary += fmt.Sprintf(" The CPU limit has since been changed from %s to %s.", formatCores(limitInSpan), formatCores(currentLimit))
 			continue
 		}
 
@@ -204,23 +204,23 @@ func (a *Answer) addCauses(causes []advice.Cause, then, now *float64) {
 }
 
 // wasRaised reports whether a limit was raised or removed.
-func wasRaised(then, now *float64) bool {
+func wasRaised(limitInSpan, currentLimit *float64) bool {
 	switch {
-	case then == nil:
+	case limitInSpan == nil:
 		return false
-	case now == nil:
+	case currentLimit == nil:
 		return true
 	}
-	return *now > *then && !event.SameLimit(*then, *now)
+	return *currentLimit > *limitInSpan && !event.SameLimit(*limitInSpan, *currentLimit)
 }
 
 // explainNoCause writes the summary if no cause was found. The summary blames the application only
 // if the measurements rule out throttling and waiting for a CPU.
-func (a *Answer) explainNoCause(p *part, f advice.Finding, visible func(string) bool) {
-	of := Span{a.Start, a.End}
+func (a *Answer) explainNoCause(p *containerHistory, f advice.Finding, visible func(string) bool) {
+	span := Span{a.Start, a.End}
 	missing, cpuIsUnmeasured := advice.Unmeasured(f)
 	waited := advice.BriefWaits(f)
-	at, spike := p.worstSpike(of, visible)
+	at, spike := p.worstSpike(span, visible)
 
 	switch {
 	case spike != nil:
@@ -231,7 +231,7 @@ func (a *Answer) explainNoCause(p *part, f advice.Finding, visible func(string) 
 		a.Summary = fmt.Sprintf("The kernel may have delayed %s: %s.", a.Pod, waited)
 	case cpuIsUnmeasured:
 		a.Summary = fmt.Sprintf("The cause is unknown. No delay of %s was found, but the measurements are incomplete.", a.Pod)
-	case a.RunningSeconds < mostly*of.End.Sub(of.Start).Seconds():
+	case a.RunningSeconds < minCoveredShare*span.End.Sub(span.Start).Seconds():
 		a.Summary = fmt.Sprintf("The kernel did not delay %s in the %.0f seconds that are recorded. The rest of the time is unknown, or the container was not running.", a.Pod, a.RunningSeconds)
 	default:
 		a.Summary = fmt.Sprintf("The kernel did not delay %s. Look for the cause in the application or in something that it depends on.", a.Pod)
@@ -243,22 +243,22 @@ func (a *Answer) explainNoCause(p *part, f advice.Finding, visible func(string) 
 }
 
 // Node answers a question about a whole node.
-func Node(record event.Record, of Span) Answer {
-	a := Answer{Start: of.Start, End: of.End, Node: record.Node, Causes: []Cause{}}
+func Node(record event.Record, span Span) Answer {
+	a := Answer{Start: span.Start, End: span.End, Node: record.Node, Causes: []Cause{}}
 	var waited, used evidence.Number
-	var throttled int
-	for _, p := range rankByDelay([]event.Record{record}, of) {
-		f := p.findingIn(of, everywhere)
+	var throttledContainers int
+	for _, p := range rankByDelay([]event.Record{record}, span) {
+		f := p.findingIn(span, everywhere)
 		w := evidence.DecodeWindow(f.Evidence.Values)
 		a.KnownSeconds = max(a.KnownSeconds, w.CoveredSeconds.Or(0))
 		waited = waited.Plus(w.CPUWait.Seconds)
 		used = used.Plus(w.CPUSeconds)
 		causes := advice.Causes(f)
 		if slices.ContainsFunc(causes, func(c advice.Cause) bool { return c.Name == advice.ByLimit }) {
-			throttled++
+			throttledContainers++
 		}
-		if len(causes) > 0 && len(a.Containers) < listed {
-			container := Explain(p.Record, []event.Record{record}, of, everywhere)
+		if len(causes) > 0 && len(a.Containers) < maxListedContainers {
+			container := Explain(p.Record, []event.Record{record}, span, everywhere)
 			container.Steps = nil
 			container.Changes = nil
 			container.Recommendations = nil
@@ -276,7 +276,7 @@ func Node(record event.Record, of Span) Answer {
 	switch {
 	case !waited.Known() || !used.Known():
 		a.Summary = fmt.Sprintf("It is unknown whether node %s was short of CPU, because waiting for a CPU was not measured.", a.Node)
-	case waitShare >= contended:
+	case waitShare >= contendedWaitShare:
 		a.Summary = fmt.Sprintf("Node %s was short of CPU: %s", a.Node, measured)
 		a.Causes = append(a.Causes, Cause{
 			Name:      advice.ByNeighbour,
@@ -287,10 +287,10 @@ func Node(record event.Record, of Span) Answer {
 		a.Summary = fmt.Sprintf("Node %s was not short of CPU: %s", a.Node, measured)
 	}
 
-	if throttled == 1 {
+	if throttledContainers == 1 {
 		a.Summary += " One container was throttled by its own limit."
-	} else if throttled > 1 {
-		a.Summary += fmt.Sprintf(" %d containers were throttled by their own limits.", throttled)
+	} else if throttledContainers > 1 {
+		a.Summary += fmt.Sprintf(" %d containers were throttled by their own limits.", throttledContainers)
 	}
 
 	return a

@@ -209,8 +209,8 @@ func TestRecordings(t *testing.T) {
 		"spike": during(func(s *event.RecordedStep) { s.ThrottledPeriods, s.ThrottledSeconds = new(uint64(4)), new(0.131) }),
 		"noise": func(_ int, s *event.RecordedStep) {
 			for _, f := range fieldsOf(s) {
-				if f.time != nil {
-					*f.time = new(random.Float64())
+				if f.seconds != nil {
+					*f.seconds = new(random.Float64())
 				} else {
 					*f.count = new(random.Uint64N(1e6))
 				}

@@ -17,14 +17,14 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
-// minTaken is the threshold at which a neighbor counts as competing for the CPU. The neighbor must
+// minCompetingShare is the threshold at which a neighbor counts as competing for the CPU. The neighbor must
 // keep the container waiting for at least this share of a step.
-const minTaken = 0.05
+const minCompetingShare = 0.05
 
 // listChanges lists what changed shortly before or in the span. Only the given competitors are listed as
 // new neighbors.
-func listChanges(p *part, workload []event.Record, of Span, competitors []v1alpha1.Neighbour, visible func(string) bool) []Change {
-	list := changeList{span: Span{of.Start.Add(-Before), of.End}}
+func listChanges(p *containerHistory, workload []event.Record, span Span, competitors []v1alpha1.Neighbour, visible func(string) bool) []Change {
+	list := changeList{span: Span{span.Start.Add(-Before), span.End}}
 	for i := range p.Containers {
 		list.addRun(&p.Containers[i])
 	}
@@ -34,7 +34,7 @@ func listChanges(p *part, workload []event.Record, of Span, competitors []v1alph
 		list.add(at, "a rollout started the first pod of revision %s", revision)
 	}
 
-	for name, at := range newNeighbours(p, of) {
+	for name, at := range newNeighbours(p, span) {
 		name = visibleName(name, visible)
 		if slices.ContainsFunc(competitors, func(n v1alpha1.Neighbour) bool { return n.Name == name }) {
 			list.add(at, "%s began to compete with it for the CPU", advice.Neighbour(p.namespace, p.pod, p.container, name))
@@ -44,7 +44,7 @@ func listChanges(p *part, workload []event.Record, of Span, competitors []v1alph
 	for _, other := range splitByContainer(workload) {
 		hasSameName := other.namespace == p.namespace && other.pod == p.pod && other.container == p.container
 		if hasSameName && other.Node != p.Node {
-			list.add(later(other.firstStep(), of.Start), "a pod with the same name ran on node %s", other.Node)
+			list.add(later(other.firstStepStart(), span.Start), "a pod with the same name ran on node %s", other.Node)
 		}
 	}
 
@@ -122,22 +122,22 @@ func sortedChanges(all []Change) []Change {
 
 // newNeighbours returns the neighbors that have recently begun to compete with the container for
 // the CPU, and the time at which each began.
-func newNeighbours(p *part, of Span) map[string]time.Time {
-	found := map[string]time.Time{}
+func newNeighbours(p *containerHistory, span Span) map[string]time.Time {
+	competingSince := map[string]time.Time{}
 	self := strings.Join([]string{p.namespace, p.pod, p.container}, "/")
-	earliest := of.End
+	recordStart := span.End
 	for _, c := range p.Containers {
 		for _, s := range c.Steps {
-			if s.Start.Before(earliest) {
-				earliest = s.Start
+			if s.Start.Before(recordStart) {
+				recordStart = s.Start
 			}
 			for _, n := range s.WaitedFor {
-				competes := n.Name != self && n.Name != waiting.Unnamed && n.Seconds >= minTaken*s.Seconds
+				competes := n.Name != self && n.Name != waiting.Unnamed && n.Seconds >= minCompetingShare*s.Seconds
 				if !competes {
 					continue
 				}
-				if known, ok := found[n.Name]; !ok || s.Start.Before(known) {
-					found[n.Name] = s.Start
+				if known, ok := competingSince[n.Name]; !ok || s.Start.Before(known) {
+					competingSince[n.Name] = s.Start
 				}
 			}
 		}
@@ -145,8 +145,8 @@ func newNeighbours(p *part, of Span) map[string]time.Time {
 
 	// Drop neighbors that appear within the first moments of the record, because they may not be new.
 	const firstMoments = Before / 4
-	maps.DeleteFunc(found, func(_ string, at time.Time) bool { return at.Sub(earliest) < firstMoments })
-	return found
+	maps.DeleteFunc(competingSince, func(_ string, at time.Time) bool { return at.Sub(recordStart) < firstMoments })
+	return competingSince
 }
 
 func formatCores(cpuLimit *float64) string {

@@ -8,7 +8,7 @@ import (
 
 // findQuotaUse returns what used the container's CPU time in throttled periods, or nil. It reads the given
 // records, because p's own record also covers the time before the question's span.
-func (p *part) findQuotaUse(records []event.Record) *v1alpha1.QuotaUse {
+func (p *containerHistory) findQuotaUse(records []event.Record) *v1alpha1.QuotaUse {
 	for _, other := range splitByContainer(records) {
 		samePod := other.Node == p.Node && other.namespace == p.namespace && other.pod == p.pod
 		if samePod && other.container == p.container {

@@ -16,40 +16,40 @@ import (
 )
 
 const (
-	// maxRecording is the maximum size of a Recording as JSON, in bytes.
-	maxRecording = 16_000
-	// maxRecorded is the maximum number of containers in a Recording.
-	maxRecorded = 4
-	unknown     = "-"
+	// maxRecordingBytes is the maximum size of a Recording as JSON, in bytes.
+	maxRecordingBytes = 16_000
+	// maxRecordedContainers is the maximum number of containers in a Recording.
+	maxRecordedContainers = 4
+	unknownValue          = "-"
 )
 
-// field links one value in a RecordedStep to the name of its series in a Recording. The value is
+// stepField links one value in a RecordedStep to the name of its series in a Recording. The value is
 // either a count or a duration. A Recording stores durations in milliseconds.
-type field struct {
-	name  string
-	time  **float64
-	count **uint64
+type stepField struct {
+	name    string
+	seconds **float64
+	count   **uint64
 }
 
-// isMeasured reports whether the optional value that f points to is set. Exactly one of f.time and f.count is
-// non-nil. It holds the address of a field of a RecordedStep, and that field is nil if it was not measured.
-func (f field) isMeasured() bool {
-	if f.time != nil {
-		return *f.time != nil
+// isMeasured reports whether the step has a value for this field.
+// f holds the address of either an optional duration or an optional count, such as &step.CPUSeconds.
+func (f stepField) isMeasured() bool {
+	if f.seconds != nil {
+		return *f.seconds != nil
 	}
 	return *f.count != nil
 }
 
 // fieldsOf returns the addresses of a step's optional values, so that callers can read or set them by series
 // name.
-func fieldsOf(s *event.RecordedStep) []field {
-	return []field{
-		{name: "cpu", time: &s.CPUSeconds},
-		{name: "stoppedByLimit", time: &s.ThrottledSeconds},
-		{name: "stoppedIdle", time: &s.ThrottledIdleSeconds},
-		{name: "waitedForCPU", time: &s.RunqueueWaitSeconds},
-		{name: "waitedForMemory", time: &s.MemoryStallSeconds},
-		{name: "waitedForDisk", time: &s.IOStallSeconds},
+func fieldsOf(s *event.RecordedStep) []stepField {
+	return []stepField{
+		{name: "cpu", seconds: &s.CPUSeconds},
+		{name: "stoppedByLimit", seconds: &s.ThrottledSeconds},
+		{name: "stoppedIdle", seconds: &s.ThrottledIdleSeconds},
+		{name: "waitedForCPU", seconds: &s.RunqueueWaitSeconds},
+		{name: "waitedForMemory", seconds: &s.MemoryStallSeconds},
+		{name: "waitedForDisk", seconds: &s.IOStallSeconds},
 		{name: "periods", count: &s.Periods},
 		{name: "throttledPeriods", count: &s.ThrottledPeriods},
 		{name: "oomKills", count: &s.OOMKills},
@@ -65,22 +65,22 @@ func fieldsOf(s *event.RecordedStep) []field {
 // Keep encodes a pod's record as a Recording for the pod's finding. It uses the finest resolution
 // that fits into the size limit. It returns nil if the record is empty. Only neighbors in the pod's
 // namespace keep their names.
-func Keep(r event.Record, of Span) *v1alpha1.Recording {
-	parts := rankByDelay([]event.Record{r}, of)
-	parts = parts[:min(len(parts), maxRecorded)]
+func Keep(r event.Record, span Span) *v1alpha1.Recording {
+	histories := rankByDelay([]event.Record{r}, span)
+	histories = histories[:min(len(histories), maxRecordedContainers)]
 	resolutions := []time.Duration{time.Second, 2 * time.Second, 5 * time.Second, 10 * time.Second, 30 * time.Second}
 
 	// If no resolution fits, drop the least delayed container and try again.
-	for ; len(parts) > 0; parts = parts[:len(parts)-1] {
+	for ; len(histories) > 0; histories = histories[:len(histories)-1] {
 		for _, step := range resolutions {
 			out := &v1alpha1.Recording{
-				Start:       metav1.NewTime(of.Start.UTC().Truncate(time.Second)),
+				Start:       metav1.NewTime(span.Start.UTC().Truncate(time.Second)),
 				StepSeconds: int64(step.Seconds()),
 			}
-			for _, p := range parts {
-				out.Containers = append(out.Containers, p.encodeContainer(Span{out.Start.Time, of.End}, step))
+			for _, p := range histories {
+				out.Containers = append(out.Containers, p.encodeContainer(Span{out.Start.Time, span.End}, step))
 			}
-			if text, err := json.Marshal(out); err == nil && len(text) <= maxRecording {
+			if text, err := json.Marshal(out); err == nil && len(text) <= maxRecordingBytes {
 				return out
 			}
 		}
@@ -89,7 +89,7 @@ func Keep(r event.Record, of Span) *v1alpha1.Recording {
 }
 
 // encodeContainer encodes the container's record of a span, with one value per step in each series.
-func (p *part) encodeContainer(of Span, step time.Duration) v1alpha1.RecordedContainer {
+func (p *containerHistory) encodeContainer(span Span, step time.Duration) v1alpha1.RecordedContainer {
 	latestRun := p.Containers[0]
 	out := v1alpha1.RecordedContainer{
 		Name:              p.container,
@@ -99,7 +99,7 @@ func (p *part) encodeContainer(of Span, step time.Duration) v1alpha1.RecordedCon
 		MemoryLimitBytes:  latestRun.MemoryLimitBytes,
 	}
 
-	e := p.findingIn(of, func(namespace string) bool { return namespace == p.namespace }).Evidence
+	e := p.findingIn(span, func(namespace string) bool { return namespace == p.namespace }).Evidence
 	out.CPUWait = e.CPUWait
 	for _, n := range e.CPUTakenBy {
 		out.CPUTakenBy = append(out.CPUTakenBy, v1alpha1.Neighbour{
@@ -108,7 +108,7 @@ func (p *part) encodeContainer(of Span, step time.Duration) v1alpha1.RecordedCon
 		})
 	}
 
-	for name, numbers := range p.resampleSteps(of, step) {
+	for name, numbers := range p.resampleSteps(span, step) {
 		out.Series[name] = encodeSeries(numbers)
 	}
 
@@ -116,8 +116,8 @@ func (p *part) encodeContainer(of Span, step time.Duration) v1alpha1.RecordedCon
 }
 
 // resampleSteps returns a series for each measured field, with steps of the given length. NaN means unknown.
-func (p *part) resampleSteps(of Span, step time.Duration) map[string][]float64 {
-	steps := int((of.End.Sub(of.Start) + step - 1) / step) // rounded up
+func (p *containerHistory) resampleSteps(span Span, step time.Duration) map[string][]float64 {
+	steps := int((span.End.Sub(span.Start) + step - 1) / step) // rounded up
 	series := map[string][]float64{}
 
 	for i := range p.Containers {
@@ -125,7 +125,7 @@ func (p *part) resampleSteps(of Span, step time.Duration) map[string][]float64 {
 			s := &p.Containers[i].Steps[j]
 			// Find the indexes of the new steps that s overlaps. If s ends at a boundary, it must not reach into
 			// the next step.
-			start := s.Start.Sub(of.Start).Seconds()
+			start := s.Start.Sub(span.Start).Seconds()
 			justBeforeEnd := start + s.Seconds - 0.1
 			from := int(math.Floor(start / step.Seconds()))
 			to := int(math.Floor(justBeforeEnd / step.Seconds()))
@@ -147,7 +147,7 @@ func (p *part) resampleSteps(of Span, step time.Duration) map[string][]float64 {
 
 // addToSeries adds the field's value to a range of a series. The range includes both indexes, and may
 // extend beyond the series.
-func (f field) addToSeries(series []float64, from, to int) {
+func (f stepField) addToSeries(series []float64, from, to int) {
 	first := max(from, 0)
 	last := min(to, len(series)-1)
 
@@ -156,8 +156,8 @@ func (f field) addToSeries(series []float64, from, to int) {
 			series[i] = 0
 		}
 		switch {
-		case f.time != nil:
-			seconds := **f.time
+		case f.seconds != nil:
+			seconds := **f.seconds
 			series[i] += 1000 * seconds / float64(to-from+1) // an equal share, in milliseconds
 		case i == first: // Unlike a duration, a count is not spread over several steps.
 			series[i] += float64(**f.count)
@@ -189,7 +189,7 @@ func encodeSeries(numbers []float64) string {
 
 func formatNumber(v float64) string {
 	if math.IsNaN(v) {
-		return unknown
+		return unknownValue
 	}
 	return strconv.FormatFloat(math.Round(v), 'f', -1, 64)
 }
@@ -286,7 +286,7 @@ func decodeSteps(c *v1alpha1.RecordedContainer, start time.Time, length time.Dur
 	var known []event.RecordedStep
 	for i := range steps {
 		s := &steps[i]
-		if slices.ContainsFunc(fieldsOf(s), field.isMeasured) {
+		if slices.ContainsFunc(fieldsOf(s), stepField.isMeasured) {
 			attributeWaiting(s, c)
 			known = append(known, *s)
 		}
@@ -301,8 +301,8 @@ func setField(s *event.RecordedStep, name string, value float64) {
 		if f.name != name {
 			continue
 		}
-		if f.time != nil {
-			*f.time = new(value / 1000) // The series has milliseconds.
+		if f.seconds != nil {
+			*f.seconds = new(value / 1000) // The series has milliseconds.
 		} else {
 			*f.count = new(uint64(value))
 		}

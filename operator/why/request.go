@@ -37,13 +37,13 @@ func (c *RequestChange) Sentences() string {
 
 // requestRuns holds the totals of all runs of a container that had the same CPU request.
 type requestRuns struct {
-	cores, seconds, used, waited float64
-	newest                       time.Time // when the newest run started
+	cores, seconds, cpuSeconds, waitSeconds float64
+	latestStart                             time.Time // when the newest run started
 }
 
 // requestChange compares the two latest CPU requests of p's container, over all pods of its workload.
 // It returns nil if the request did not change, or if the records are too short.
-func requestChange(p *part, workload []event.Record, of Span) *RequestChange {
+func requestChange(p *containerHistory, workload []event.Record, span Span) *RequestChange {
 	byRequest := map[float64]*requestRuns{}
 	for _, r := range workload {
 		for i := range r.Containers {
@@ -55,17 +55,17 @@ func requestChange(p *part, workload []event.Record, of Span) *RequestChange {
 			if byRequest[*c.CPURequest] == nil {
 				byRequest[*c.CPURequest] = &requestRuns{cores: *c.CPURequest}
 			}
-			byRequest[*c.CPURequest].add(c, of)
+			byRequest[*c.CPURequest].add(c, span)
 		}
 	}
 
 	before, after := findLatestTwo(byRequest)
-	if before == nil || !after.newest.After(before.newest) {
+	if before == nil || !after.latestStart.After(before.latestStart) {
 		return nil
 	}
 
 	tooShort := min(before.seconds, after.seconds) < minCompared.Seconds()
-	usedNoCPU := min(before.used, after.used) <= 0
+	usedNoCPU := min(before.cpuSeconds, after.cpuSeconds) <= 0
 	if tooShort || usedNoCPU {
 		return nil
 	}
@@ -73,8 +73,8 @@ func requestChange(p *part, workload []event.Record, of Span) *RequestChange {
 	return &RequestChange{
 		FromCores: before.cores,
 		ToCores:   after.cores,
-		Before:    before.waited / before.used,
-		After:     after.waited / after.used,
+		Before:    before.waitSeconds / before.cpuSeconds,
+		After:     after.waitSeconds / after.cpuSeconds,
 	}
 }
 
@@ -82,10 +82,10 @@ func requestChange(p *part, workload []event.Record, of Span) *RequestChange {
 func findLatestTwo(byRequest map[float64]*requestRuns) (before, after *requestRuns) {
 	for _, runs := range byRequest {
 		switch {
-		case after == nil || runs.newest.After(after.newest):
+		case after == nil || runs.latestStart.After(after.latestStart):
 			before = after
 			after = runs
-		case before == nil || runs.newest.After(before.newest):
+		case before == nil || runs.latestStart.After(before.latestStart):
 			before = runs
 		}
 	}
@@ -94,16 +94,16 @@ func findLatestTwo(byRequest map[float64]*requestRuns) (before, after *requestRu
 
 // add adds one run of a container. Each step counts with the fraction that lies within the span, but only if
 // both its CPU time and its waiting were measured.
-func (r *requestRuns) add(c *event.ContainerRecord, of Span) {
+func (r *requestRuns) add(c *event.ContainerRecord, span Span) {
 	if c.Started != nil {
-		r.newest = later(r.newest, *c.Started)
+		r.latestStart = later(r.latestStart, *c.Started)
 	}
 	for i := range c.Steps {
 		if s := &c.Steps[i]; s.CPUSeconds != nil && s.RunqueueWaitSeconds != nil {
-			share := of.shareOfStep(s)
+			share := span.shareOfStep(s)
 			r.seconds += share * s.Seconds
-			r.used += share * *s.CPUSeconds
-			r.waited += share * *s.RunqueueWaitSeconds
+			r.cpuSeconds += share * *s.CPUSeconds
+			r.waitSeconds += share * *s.RunqueueWaitSeconds
 		}
 	}
 }

@@ -18,16 +18,16 @@ type Span struct{ Start, End time.Time }
 // container that was throttled longest. The CPU wait comes from the container that waited longest.
 // The counters are summed over all containers. Only neighbors in visible namespaces keep their
 // names.
-func Summarize(e *event.Signal, r event.Record, of Span, visible func(namespace string) bool) {
+func Summarize(e *event.Signal, r event.Record, span Span, visible func(namespace string) bool) {
 	e.NodeName = cmp.Or(r.Node, e.NodeName)
-	totals := totalsOf(r, of)
+	totals := totalsOf(r, span)
 	if len(totals) == 0 {
 		return // The exporter has no record of the pod, or the pod was not running.
 	}
 
 	w := evidence.Window{
-		Seconds:        evidence.Measured(of.End.Sub(of.Start).Seconds()),
-		CoveredSeconds: evidence.Measured(of.coveredTime(r.Covered).Seconds()),
+		Seconds:        evidence.Measured(span.End.Sub(span.Start).Seconds()),
+		CoveredSeconds: evidence.Measured(span.coveredTime(r.Covered).Seconds()),
 	}
 
 	for _, t := range totals {
@@ -42,16 +42,16 @@ func Summarize(e *event.Signal, r event.Record, of Span, visible func(namespace 
 // addThrottling adds the values of the container that was throttled longest to a signal and its window.
 func addThrottling(e *event.Signal, w *evidence.Window, totals []*total) {
 	worst := slices.MaxFunc(totals, func(a, b *total) int {
-		return cmp.Compare(a.throttledTime(), b.throttledTime())
+		return cmp.Compare(a.throttlingRank(), b.throttlingRank())
 	})
 	e.CPU = worst.cpuEvidence()
-	if e.CPU != nil && worst.inherits {
+	if e.CPU != nil && worst.inheritsPodLimit {
 		shared := podLimit(totals)
 		e.CPU.PodLimit = &event.PodLimit{Busiest: shared.Busiest, Victims: shared.Victims}
 	}
 
-	mostlyByPodQuota := 2*worst.byPodPeriods > worst.throttledPeriods.Or(0) // more than half
-	if !worst.inherits && mostlyByPodQuota {
+	mostlyByPodQuota := 2*worst.periodsThrottledByPod > worst.throttledPeriods.Or(0) // more than half
+	if !worst.inheritsPodLimit && mostlyByPodQuota {
 		w.ThrottledByPod = evidence.Yes
 	}
 	w.ThrottledIdlePercent = percent(worst.throttledIdleSeconds, worst.throttledSeconds)
@@ -66,30 +66,30 @@ func addThrottling(e *event.Signal, w *evidence.Window, totals []*total) {
 // addCPUWait adds the values of the container that waited longest for a CPU to a signal and its window.
 func addCPUWait(e *event.Signal, w *evidence.Window, totals []*total, visible func(namespace string) bool) {
 	// An unmeasured wait (-1) ranks last. In a tie, the container that ran longest wins.
-	waited := slices.MaxFunc(totals, func(a, b *total) int {
+	longestWaiter := slices.MaxFunc(totals, func(a, b *total) int {
 		return cmp.Or(cmp.Compare(a.waitSeconds.Or(-1), b.waitSeconds.Or(-1)), cmp.Compare(a.seconds, b.seconds))
 	})
-	w.RunningSeconds = evidence.Measured(waited.seconds)
-	w.CPUWait.Seconds = waited.waitSeconds
-	if waited.cpuSeconds.Known() {
-		runnable := waited.waitSeconds.Plus(waited.cpuSeconds)
-		w.CPUWait.Percent = percent(waited.waitSeconds, runnable)
+	w.RunningSeconds = evidence.Measured(longestWaiter.seconds)
+	w.CPUWait.Seconds = longestWaiter.waitSeconds
+	if longestWaiter.cpuSeconds.Known() {
+		runnable := longestWaiter.waitSeconds.Plus(longestWaiter.cpuSeconds)
+		w.CPUWait.Percent = percent(longestWaiter.waitSeconds, runnable)
 	}
 
-	e.Contention = waited.waitedFor.Renamed(func(name string) string { return visibleName(name, visible) }).Contention()
+	e.Contention = longestWaiter.waitedFor.Renamed(func(name string) string { return visibleName(name, visible) }).Contention()
 }
 
 // totalsOf returns the totals of the containers that ran in the span, sorted by name.
-func totalsOf(r event.Record, of Span) []*total {
+func totalsOf(r event.Record, span Span) []*total {
 	byName := map[string]*total{}
 	for i := range r.Containers {
 		c := &r.Containers[i]
 		for j := range c.Steps {
-			if part := of.shareOfStep(&c.Steps[j]); part > 0 {
+			if fraction := span.shareOfStep(&c.Steps[j]); fraction > 0 {
 				if byName[c.ContainerName] == nil {
 					byName[c.ContainerName] = &total{name: c.ContainerName}
 				}
-				byName[c.ContainerName].add(c, &c.Steps[j], part)
+				byName[c.ContainerName].add(c, &c.Steps[j], fraction)
 			}
 		}
 	}
@@ -107,39 +107,39 @@ func visibleName(name string, visible func(namespace string) bool) string {
 }
 
 // shareOfStep returns the fraction of a step that lies within the span.
-func (of Span) shareOfStep(s *event.RecordedStep) float64 {
+func (span Span) shareOfStep(s *event.RecordedStep) float64 {
 	end := s.Start.Add(time.Duration(s.Seconds * float64(time.Second)))
-	return of.overlap(s.Start, end).Seconds() / s.Seconds
+	return span.overlap(s.Start, end).Seconds() / s.Seconds
 }
 
 // Mean returns a value's average per second over the span, or false if the value was not measured.
-func (of Span) Mean(steps []event.RecordedStep, value func(*event.RecordedStep) *float64) (float64, bool) {
+func (span Span) Mean(steps []event.RecordedStep, value func(*event.RecordedStep) *float64) (float64, bool) {
 	var sum, seconds float64
 	for i := range steps {
 		v := value(&steps[i])
-		part := of.shareOfStep(&steps[i])
-		if v != nil && part > 0 {
-			sum += part * *v
-			seconds += part * steps[i].Seconds
+		fraction := span.shareOfStep(&steps[i])
+		if v != nil && fraction > 0 {
+			sum += fraction * *v
+			seconds += fraction * steps[i].Seconds
 		}
 	}
 	return sum / max(seconds, 1e-9), seconds > 0 // max avoids a division by zero.
 }
 
-func (of Span) overlap(start, end time.Time) time.Duration {
-	if start.Before(of.Start) {
-		start = of.Start
+func (span Span) overlap(start, end time.Time) time.Duration {
+	if start.Before(span.Start) {
+		start = span.Start
 	}
-	if end.After(of.End) {
-		end = of.End
+	if end.After(span.End) {
+		end = span.End
 	}
 	return max(0, end.Sub(start))
 }
 
 // coveredTime returns how much of the span the exporter observed.
-func (of Span) coveredTime(spans []event.Span) (sum time.Duration) {
+func (span Span) coveredTime(spans []event.Span) (sum time.Duration) {
 	for _, s := range spans {
-		sum += of.overlap(s.Start, s.End)
+		sum += span.overlap(s.Start, s.End)
 	}
 	return sum
 }

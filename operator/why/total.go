@@ -15,14 +15,13 @@ import (
 type total struct {
 	name    string
 	seconds float64 // how long the container ran
-	// The field limits holds the container's limits in its latest step. The field latest is the
-	// start of that step.
-	limits event.RecordedLimits
-	latest time.Time
-	// inherits is true if the CPU limit is a pod-level limit.
-	inherits bool
-	// byPodPeriods counts the throttled periods at times when the pod's quota was the main cause.
-	byPodPeriods float64
+	// limits holds the container's limits in its latest step.
+	limits          event.RecordedLimits
+	latestStepStart time.Time
+	// inheritsPodLimit is true if the CPU limit is a pod-level limit.
+	inheritsPodLimit bool
+	// periodsThrottledByPod counts the throttled periods at times when the pod's quota was the main cause.
+	periodsThrottledByPod float64
 
 	periods, throttledPeriods, throttledSeconds, throttledIdleSeconds evidence.Number
 	cpuSeconds, waitSeconds, memoryStallSeconds, ioStallSeconds       evidence.Number
@@ -31,37 +30,37 @@ type total struct {
 	waitedFor                                                         waiting.Tally
 }
 
-// add adds a fraction of the step s to the total. The argument part is that fraction. OOM kills
-// always count in full.
-func (t *total) add(c *event.ContainerRecord, s *event.RecordedStep, part float64) {
-	t.seconds += part * s.Seconds
-	if !s.Start.Before(t.latest) {
+// add adds a fraction of the step s to the total. OOM kills always count in full.
+func (t *total) add(c *event.ContainerRecord, s *event.RecordedStep, fraction float64) {
+	t.seconds += fraction * s.Seconds
+	isLatestStep := !s.Start.Before(t.latestStepStart)
+	if isLatestStep {
 		t.limits = limitsAt(c, s.Start)
-		t.latest = s.Start
-		t.inherits = c.CPULimitInherited
+		t.latestStepStart = s.Start
+		t.inheritsPodLimit = c.CPULimitInherited
 	}
 
-	sum := func(to *evidence.Number, v evidence.Number) { *to = to.Plus(v.Times(part)) }
-	sum(&t.periods, evidence.Optional(s.Periods))
-	sum(&t.throttledPeriods, evidence.Optional(s.ThrottledPeriods))
-	sum(&t.throttledSeconds, evidence.Optional(s.ThrottledSeconds))
-	sum(&t.throttledIdleSeconds, evidence.Optional(s.ThrottledIdleSeconds))
-	sum(&t.cpuSeconds, evidence.Optional(s.CPUSeconds))
-	sum(&t.waitSeconds, evidence.Optional(s.RunqueueWaitSeconds))
-	sum(&t.memoryStallSeconds, evidence.Optional(s.MemoryStallSeconds))
-	sum(&t.ioStallSeconds, evidence.Optional(s.IOStallSeconds))
-	sum(&t.segments, evidence.Optional(s.SegmentsSent))
-	sum(&t.retransmits, evidence.Optional(s.TCPRetransmits))
-	sum(&t.connections, evidence.Optional(s.Connections))
-	sum(&t.overflows, evidence.Optional(s.AcceptQueueOverflows))
-	sum(&t.refused, evidence.Optional(s.ConnectionsRefused))
-	sum(&t.drops, evidence.Optional(s.Drops))
+	addFraction := func(to *evidence.Number, v evidence.Number) { *to = to.Plus(v.Times(fraction)) }
+	addFraction(&t.periods, evidence.Optional(s.Periods))
+	addFraction(&t.throttledPeriods, evidence.Optional(s.ThrottledPeriods))
+	addFraction(&t.throttledSeconds, evidence.Optional(s.ThrottledSeconds))
+	addFraction(&t.throttledIdleSeconds, evidence.Optional(s.ThrottledIdleSeconds))
+	addFraction(&t.cpuSeconds, evidence.Optional(s.CPUSeconds))
+	addFraction(&t.waitSeconds, evidence.Optional(s.RunqueueWaitSeconds))
+	addFraction(&t.memoryStallSeconds, evidence.Optional(s.MemoryStallSeconds))
+	addFraction(&t.ioStallSeconds, evidence.Optional(s.IOStallSeconds))
+	addFraction(&t.segments, evidence.Optional(s.SegmentsSent))
+	addFraction(&t.retransmits, evidence.Optional(s.TCPRetransmits))
+	addFraction(&t.connections, evidence.Optional(s.Connections))
+	addFraction(&t.overflows, evidence.Optional(s.AcceptQueueOverflows))
+	addFraction(&t.refused, evidence.Optional(s.ConnectionsRefused))
+	addFraction(&t.drops, evidence.Optional(s.Drops))
 
 	shareByPod := min(1, shareWithin(c.ThrottledByPod, s))
-	t.byPodPeriods += part * evidence.Optional(s.ThrottledPeriods).Or(0) * shareByPod
+	t.periodsThrottledByPod += fraction * evidence.Optional(s.ThrottledPeriods).Or(0) * shareByPod
 	t.oomKills = t.oomKills.Plus(evidence.Optional(s.OOMKills))
 	t.workingSetBytes = t.workingSetBytes.Max(evidence.Optional(s.WorkingSetBytes))
-	t.waitedFor.AddStep(s, part)
+	t.waitedFor.AddStep(s, fraction)
 }
 
 // shareWithin returns the fraction of a step that lies within the spans.
@@ -86,9 +85,9 @@ func percent(part, whole evidence.Number) evidence.Number {
 	return part.Over(whole).Times(100).Clamp(0, 100)
 }
 
-// throttledTime returns a value for ranking containers by how long they were throttled. It is
+// throttlingRank returns a value for ranking containers by how long they were throttled. It is
 // negative if throttling was not measured.
-func (t *total) throttledTime() float64 {
+func (t *total) throttlingRank() float64 {
 	if !t.throttledPeriods.Known() {
 		return -1
 	}
@@ -135,7 +134,7 @@ func podLimit(totals []*total) *v1alpha1.PodLimit {
 			Usage:     t.cpuSeconds.Or(0),
 			Throttled: t.throttledPeriods.Over(t.periods).Or(0),
 		})
-		if t.inherits {
+		if t.inheritsPodLimit {
 			inheriting = append(inheriting, t.name)
 		}
 	}
