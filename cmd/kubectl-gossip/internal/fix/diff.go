@@ -34,7 +34,8 @@ func (p *Plan) DiffIsFromRoot() bool {
 
 // headerName quotes a file name as Git does.
 func headerName(name string) string {
-	if printable.Text(name) == name && !strings.ContainsAny(name, "\t\n\"\\") {
+	needsQuotes := printable.Text(name) != name || strings.ContainsAny(name, "\t\n\"\\")
+	if !needsQuotes {
 		if strings.Contains(name, " ") {
 			return name + "\t" // The tab marks the end of the name.
 		}

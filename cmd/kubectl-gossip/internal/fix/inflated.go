@@ -30,7 +30,7 @@ func (s *search) addToInflatedChart(ctx context.Context, from *state) iter.Seq[p
 				}
 
 				p, found := s.addToTracedBlock(ctx, from, blocks)
-				p.exclusive = true
+				p.onlyForTarget = true
 				if found && !yield(p) {
 					return
 				}

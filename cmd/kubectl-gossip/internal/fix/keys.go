@@ -28,11 +28,11 @@ type keyGuesser struct {
 }
 
 var (
-	// stringMap matches keys whose entries are usually rendered as strings. A marker in such an
+	// stringMapKey matches keys whose entries are usually rendered as strings. A marker in such an
 	// entry would break the rendering.
-	stringMap = regexp.MustCompile(`(annotations|labels|selector|^env|envs?$|envvars|args)$`)
-	// otherResources matches keys that usually hold Kubernetes objects.
-	otherResources = regexp.MustCompile(`^(extra|additional|custom)resources$`)
+	stringMapKey = regexp.MustCompile(`(annotations|labels|selector|^env|envs?$|envvars|args)$`)
+	// unrelatedResourcesKey matches keys that usually hold Kubernetes objects.
+	unrelatedResourcesKey = regexp.MustCompile(`^(extra|additional|custom)resources$`)
 )
 
 // guessKeys collects the keys of a chart's values that may set the target's limit or request. The templates
@@ -100,7 +100,7 @@ func (g *keyGuesser) guessResources(path yamledit.Path, n *yaml.Node) {
 	switch {
 	case hasKey(n, "limits", "requests"), name == "resources":
 		g.likely = append(g.likely, blockAt(path))
-	case otherResources.MatchString(name):
+	case unrelatedResourcesKey.MatchString(name):
 		if isMappingOrNull(n) {
 			g.remaining = append(g.remaining, blockAt(path))
 		}
@@ -131,6 +131,7 @@ func (g *keyGuesser) guessQuantity(path yamledit.Path, n *yaml.Node) {
 	}
 }
 
+// isQuantityKey reports whether a path mentions both CPU and the wanted section, as cpuLimit does.
 func (g *keyGuesser) isQuantityKey(path yamledit.Path) bool {
 	lower := strings.ToLower(path.String())
 	return strings.Contains(lower, "cpu") && strings.Contains(lower, g.section.Singular())
@@ -150,7 +151,7 @@ func (g *keyGuesser) guessComponent(path yamledit.Path, n *yaml.Node) {
 	switch {
 	case len(path) == 0 || hasKey(n, "resourcesPreset"):
 		g.likely = append(g.likely, key)
-	case stringMap.MatchString(name) && !g.isNamedAfter(name):
+	case stringMapKey.MatchString(name) && !g.isNamedAfter(name):
 		// A marker among labels or variables would break the rendering.
 	case hasKey(n, "image"):
 		g.likely = append(g.likely, key)
@@ -219,7 +220,7 @@ func (g *keyGuesser) templateKey(path yamledit.Path) (valueKey, bool) {
 		return blockAt(path[:parent]), true
 	}
 	if strings.HasSuffix(name, "resources") {
-		return blockAt(path), !otherResources.MatchString(name)
+		return blockAt(path), !unrelatedResourcesKey.MatchString(name)
 	}
 	return valueKey{path: path}, g.isQuantityKey(path)
 }

@@ -17,7 +17,7 @@ import (
 func (s *search) addToDefaultList(ctx context.Context, from *state) iter.Seq[proposal] {
 	return func(yield func(proposal) bool) {
 		places := s.ownValues()
-		if s.foundConfined || len(places) == 0 {
+		if s.solvedWithinWorkload || len(places) == 0 {
 			return
 		}
 

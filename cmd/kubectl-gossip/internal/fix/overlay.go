@@ -19,7 +19,7 @@ import (
 func (s *search) patchOverlays(_ context.Context, from *state) iter.Seq[proposal] {
 	var all []proposal
 	for _, overlay := range s.Source.Overlays {
-		if s.claimFile(overlay.File) {
+		if s.mayEditOrRecord(overlay.File) {
 			s.hasOwnPlace = true
 			all = append(all, s.patchOverlay(overlay, from)...)
 		}
@@ -63,7 +63,7 @@ func (s *search) patchOverlay(overlay source.Overlay, from *state) []proposal {
 			added := overlay.NewPatch(text, v.target, v.patch(spell)).Scaffold
 			return yamledit.Set(text, overlay.Document, added.Path, added.Node)
 		}
-		all = append(all, proposal{file: overlay.File, edit: edit, exclusive: true})
+		all = append(all, proposal{file: overlay.File, edit: edit, onlyForTarget: true})
 	}
 
 	return all

@@ -30,8 +30,8 @@ func (s *search) explainRefusal(ctx context.Context) Result {
 
 	// A file that must not change is the reason only if it is protected and has the present value, or if the
 	// environment has no place of its own for the edit.
-	isBlocked := s.blocked != nil && (s.protectedPlace != nil || !s.hasOwnPlace)
-	needsOnlyValues := isBlocked && s.blocked.Protected == "" && s.isIncomplete() // Even --shared would not allow the edit.
+	isBlocked := s.uneditableFile != nil && (s.protectedPlace != nil || !s.hasOwnPlace)
+	needsOnlyValues := isBlocked && s.uneditableFile.Protected == "" && s.lacksHelmValues() // Even --shared would not allow the edit.
 	if isBlocked && !needsOnlyValues && s.failureRank < harmfulEffect {
 		r.Reason = s.blockedReason()
 		return r
@@ -55,7 +55,7 @@ func (s *search) explainMissingPlace(ctx context.Context) Result {
 	section, template := s.traceTemplates(ctx)
 
 	switch {
-	case s.isIncomplete():
+	case s.lacksHelmValues():
 		r.Values = s.valuesToAdd(ctx)
 		r.Reason = fmt.Errorf("the chart was rendered without %s, which a new key could override; %s",
 			helm.Incomplete, s.SuggestEnvironment("run the command with access to the cluster, so that it can compare the resources"))
@@ -82,7 +82,7 @@ func (s *search) explainMissingPlace(ctx context.Context) Result {
 
 // blockedReason explains why the file that the edit belongs in must not change.
 func (s *search) blockedReason() error {
-	f := s.blocked
+	f := s.uneditableFile
 	switch {
 	case f.IsGenerated:
 		return fmt.Errorf("%s is generated, so an edit would not last; set %s in the input of its generator", f.Name, s.describeSettings())
@@ -113,7 +113,7 @@ func abridgeList(items []string) string {
 // It returns the values that the edit would write, as "key: value".
 func (s *search) valuesToAdd(ctx context.Context) []string {
 	s.trustsRendering = true
-	s.renderings = 0
+	s.renderCount = 0
 	found := s.solve(ctx, s.current)
 	if found == nil {
 		return nil
@@ -138,7 +138,7 @@ func (s *search) valuesToAdd(ctx context.Context) []string {
 // traceTemplates returns the place where a chart's template hard-codes the present limit or
 // request. It returns nil if there is no such place.
 func (s *search) traceTemplates(ctx context.Context) (manifest.Section, *place) {
-	s.renderings = 0 // Reset the count, because the search may have reached maxRenderings.
+	s.renderCount = 0 // Reset the count, because the search may have reached maxRenderings.
 	isTemplate := func(f *source.File) bool {
 		return f.Scope == source.ReadOnly && strings.Contains(f.Name, "templates/")
 	}

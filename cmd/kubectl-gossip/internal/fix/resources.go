@@ -134,7 +134,9 @@ func differingResources(c, other *manifest.Container) []resourceEntry {
 func (s *search) gainedResources(got *manifest.Container) []resourceEntry {
 	var all []resourceEntry
 	for _, r := range differingResources(got, s.before) {
-		if yamledit.IsNull(yamledit.Get(s.before.Resources, r.keys...)) && s.settingAt(r.keys) == nil {
+		wasAbsent := yamledit.IsNull(yamledit.Get(s.before.Resources, r.keys...))
+		isIntended := s.settingAt(r.keys) != nil
+		if wasAbsent && !isIntended {
 			all = append(all, resourceEntry{r.keys, yamledit.Plain("null")})
 		}
 	}
@@ -224,7 +226,7 @@ func (s *search) addToContainer(_ context.Context, from *state) iter.Seq[proposa
 
 	var all []candidate
 	for _, f := range s.Source.Files {
-		// Such a file yields no candidate, but claimFile below records the file for the refusal.
+		// Such a file yields no candidate, but mayEditOrRecord below records the file for the refusal.
 		mayExplainRefusal := f.Protected != "" || f.UsedBy != nil
 		if !s.mayEdit(f) && !mayExplainRefusal {
 			continue
@@ -232,7 +234,7 @@ func (s *search) addToContainer(_ context.Context, from *state) iter.Seq[proposa
 
 		for i, root := range s.Source.Documents(f, from.changes) {
 			yamledit.Walk(root, nil, func(path yamledit.Path, n *yaml.Node) {
-				if distance, ok := s.resemblesContainer(root, path, n); ok && s.claimFile(f) {
+				if distance, ok := s.resemblesContainer(root, path, n); ok && s.mayEditOrRecord(f) {
 					resources := source.Location{File: f, Document: i, Path: path.Key("resources")}
 					all = append(all, candidate{resources, distance})
 				}
@@ -315,14 +317,16 @@ func (s *search) resemblesObject(root *yaml.Node, path yamledit.Path) (distance 
 
 	switch {
 	case isInListOfObjects:
-		return s.resemblesObject(path[:2].In(root), path[2:])
+		item := path[:2].In(root) // items[i]
+		return s.resemblesObject(item, path[2:])
 	case !s.Source.UsesKustomize():
 		return 0, id == manifest.ObjectID{Kind: kind, Namespace: namespace, Name: name}
 	case embedded > 0: // An inline patch gets the largest distance.
 		patch := path[:embedded+1].In(root)
 		kind = yamledit.Text(patch, "kind")
 		name = yamledit.Text(patch, "metadata", "name")
-		if target := yamledit.Get(path[:embedded-1].In(root), "target"); target != nil {
+		patchEntry := path[:embedded-1].In(root) // such as patches[i]
+		if target := yamledit.Get(patchEntry, "target"); target != nil {
 			kind = cmp.Or(yamledit.Text(target, "kind"), id.Kind)
 			// The name in a target is a regular expression, so remove its escapes.
 			name = strings.ReplaceAll(yamledit.Text(target, "name"), `\`, "")
@@ -333,8 +337,9 @@ func (s *search) resemblesObject(root *yaml.Node, path yamledit.Path) (distance 
 	return len(id.Name) - len(name), kind == id.Kind && s.mayBeNamed(name)
 }
 
-// mayBeNamed reports whether the object may have had a name before Kustomize added prefixes and
-// suffixes. That is unlikely if the name fits another object better.
+// mayBeNamed reports whether Kustomize may have derived the target's name from the given name, such as
+// prod-web from web. The shortest rendered name of the same kind wins: if prod-web exists, web is not the
+// origin of prod-web-cache.
 func (s *search) mayBeNamed(name string) bool {
 	id := s.before.ObjectID
 	fitsBetter := func(o *manifest.Object) bool {

@@ -71,7 +71,9 @@ func (p *planner) safeValues(c *manifest.Container, limit resource.Quantity) (sa
 // request would be adjusted again, so the suggestion is derived from the request.
 func (p *planner) acceptedLimit(c *manifest.Container, adjusted resource.Quantity) *resource.Quantity {
 	request := c.CPU(manifest.Requests)
-	if again, _ := p.safeValues(c, adjusted); again.limit.Cmp(adjusted) == 0 || request == nil {
+	again, _ := p.safeValues(c, adjusted)
+	passesUnchanged := again.limit.Cmp(adjusted) == 0
+	if passesUnchanged || request == nil {
 		return &adjusted
 	}
 
@@ -87,6 +89,8 @@ func (p *planner) acceptedLimit(c *manifest.Container, adjusted resource.Quantit
 func (p *planner) checkUnknownQuantities(c *manifest.Container, want setting) error {
 	limit := c.CPU(manifest.Limits)
 	request := cmp.Or(c.CPU(manifest.Requests), limit)
+
+	// A pod is Guaranteed only if the request equals the limit, either now or after the edit.
 	mayBeGuaranteed := manifest.Same(request, limit) || manifest.Same(request, &want.value) || manifest.Same(limit, &want.value)
 	if _, live := p.targetWithConstraints(c); live.Target != nil || !mayBeGuaranteed {
 		return nil
@@ -163,6 +167,8 @@ func withoutUnknownTotal(notes []string, rules *change.Planner, c change.Change)
 	if rules.Pods != (admission.Pods{}) {
 		return notes
 	}
+
+	// Notes are plain strings, so build the same note again to find it.
 	added := rules.PodRequestAfter(c) - rules.PodRequest(corev1.ResourceCPU)
 	total := change.Reserves(corev1.ResourceCPU, added, rules.Pods)
 	return slices.DeleteFunc(notes, func(note string) bool { return note == total })

@@ -52,7 +52,8 @@ func valuesRead(template string) []string {
 	return keys
 }
 
-// keyOf returns the key of the value that a pipeline selects, or "" if that is unknown.
+// keyOf returns the key that a template pipeline selects, or "" if that is unknown. The argument dot is the
+// key of the enclosing "with" action. With the dot ".server", ".resources" yields ".server.resources".
 func keyOf(pipeline, dot string) string {
 	match := plainField.FindStringSubmatch(pipeline)
 	if match == nil {

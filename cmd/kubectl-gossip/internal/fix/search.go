@@ -52,20 +52,24 @@ type proposal struct {
 	// does not look for a narrower edit. If several containers use this value, the author intended
 	// them to share it.
 	inPlace bool
-	// exclusive marks an edit that must not change other containers.
-	exclusive bool
+	// onlyForTarget marks an edit that must not change other containers.
+	onlyForTarget bool
 	// isGuess marks an edit that may be unrelated to the container. If such an edit fails to
 	// render, the failure is not reported.
 	isGuess bool
 	// numberFirst tries to write the value as a number before writing it as a string.
 	numberFirst bool
-	// hidesTraced marks a key that takes precedence over the key that has the present value. If the
+	// isPresentKey marks a Helm key that holds the container's present value.
+	isPresentKey bool
+	// overridesPresentKey marks a key that takes precedence over the key that has the present value. If the
 	// edit has to copy defaults, the search also tries the key with the present value.
-	hidesTraced, isTraced bool
+	overridesPresentKey bool
 	// copiesDefaults marks an edit that also writes the container's unchanged resources.
 	copiesDefaults bool
 }
 
+// spellings returns the ways to write a quantity in YAML, such as "500m" and 0.5, in the order in which
+// they are tried.
 func (p proposal) spellings() []spelling {
 	if p.numberFirst {
 		return []spelling{asNumber, asString}
@@ -101,12 +105,12 @@ type search struct {
 	notes    []string // about the settings
 	// trustsRendering reports that no values outside of the checkout affect the container's resources.
 	trustsRendering bool
-	renderings      int
+	renderCount     int
 	tried           map[[sha256.Size]byte]bool
-	// blocked is a file that the edit belongs in, but that must not change. It may be nil.
-	blocked     *source.File
-	failure     error
-	failureRank obstacle
+	// uneditableFile is a file that the edit belongs in, but that must not change. It may be nil.
+	uneditableFile *source.File
+	failure        error
+	failureRank    obstacle
 	// sharedPlace is the position of the limit if the limit is set in a shared file that the search
 	// must not change. Otherwise it is nil.
 	sharedPlace *place
@@ -116,9 +120,9 @@ type search struct {
 	variablePlace *place
 	// hasOwnPlace reports that the environment has a place for a new value or patch.
 	hasOwnPlace bool
-	// foundConfined reports that the search has found a solution that leaves all other workloads
+	// solvedWithinWorkload reports that the search has found a solution that leaves all other workloads
 	// unchanged.
-	foundConfined bool
+	solvedWithinWorkload bool
 	// unstable holds the differences between two renderings of the same files, such as random
 	// passwords.
 	unstable manifest.Difference
@@ -202,30 +206,30 @@ func (s *search) solve(ctx context.Context, from *state) *solution {
 	for p := range s.proposals(ctx, from) {
 		bestChangesOnlyTarget := best != nil && len(best.others) == 0
 		// Such a solution copies defaults. Only the key with the present value is still tried.
-		if bestChangesOnlyTarget && !p.isTraced {
+		if bestChangesOnlyTarget && !p.isPresentKey {
 			break
 		}
 
 		found := s.tryProposal(ctx, from, p)
 		changesOnlyTarget := found != nil && len(found.others) == 0
 		switch {
-		case found == nil, p.exclusive && !changesOnlyTarget:
+		case found == nil, p.onlyForTarget && !changesOnlyTarget:
 		// The proposal failed.
 		case bestChangesOnlyTarget && found.copiesDefaults:
 		// The solution is no better than the best one, which copies defaults too.
-		case changesOnlyTarget && found.copiesDefaults && p.hidesTraced:
+		case changesOnlyTarget && found.copiesDefaults && p.overridesPresentKey:
 			// Continue, because the key with the present value may work without a copy.
 			best = found
-			s.foundConfined = true
+			s.solvedWithinWorkload = true
 		case changesOnlyTarget || p.inPlace:
 			return found
 		case best == nil || len(found.others) < len(best.others):
 			best = found
 			isInOtherWorkload := func(c manifest.ContainerChange) bool { return c.Before.ObjectID != s.before.ObjectID }
-			s.foundConfined = !slices.ContainsFunc(best.others, isInOtherWorkload)
+			s.solvedWithinWorkload = !slices.ContainsFunc(best.others, isInOtherWorkload)
 		}
 
-		if ctx.Err() != nil || s.renderings >= maxRenderings {
+		if ctx.Err() != nil || s.renderCount >= maxRenderings {
 			break
 		}
 	}
@@ -236,7 +240,7 @@ func (s *search) solve(ctx context.Context, from *state) *solution {
 func (s *search) proposals(ctx context.Context, from *state) iter.Seq[proposal] {
 	strategies := []func(context.Context, *state) iter.Seq[proposal]{s.replaceValue, s.addToContainer}
 	switch {
-	case s.isIncomplete():
+	case s.lacksHelmValues():
 		strategies = strategies[:1] // Only replaceValue is safe.
 	case s.Source.Helm != nil:
 		strategies = append(strategies, s.overrideValues, s.addToNestedBlock, s.addToDefaultList)
@@ -382,7 +386,7 @@ func (s *search) notesOnLaterPatches(edited *source.File) []string {
 }
 
 func (s *search) render(ctx context.Context, in source.Input) (manifest.Rendering, error) {
-	s.renderings++
+	s.renderCount++
 	documents, err := s.Source.Render(ctx, in)
 	return manifest.Read(documents), err
 }
@@ -394,22 +398,22 @@ func (s *search) mayEdit(f *source.File) bool {
 		return false
 	}
 	if f.Scope == source.Shared {
-		return s.Shared && !s.isIncomplete()
+		return s.Shared && !s.lacksHelmValues()
 	}
 	return f.Scope == source.Own
 }
 
-// claimFile reports whether a file that the edit belongs in may change. If not, the first such file is
+// mayEditOrRecord reports whether a file that the edit belongs in may change. If not, the first such file is
 // kept for the refusal.
-func (s *search) claimFile(f *source.File) bool {
+func (s *search) mayEditOrRecord(f *source.File) bool {
 	if s.mayEdit(f) {
 		return true
 	}
 
 	isOverridable := f.InChart && f.Protected != "" && f.Scope != source.Own // by any values file
 	explainsRefusal := f.Protected != "" || f.UsedBy != nil
-	if s.blocked == nil && explainsRefusal && !isOverridable {
-		s.blocked = f
+	if s.uneditableFile == nil && explainsRefusal && !isOverridable {
+		s.uneditableFile = f
 	}
 	return false
 }
@@ -418,18 +422,18 @@ func (s *search) claimFile(f *source.File) bool {
 // whether there is such a place, and the first file that must not change.
 func (s *search) ownValues() []source.Location {
 	places := slices.DeleteFunc(slices.Clone(s.Source.Helm.OwnValues), func(at source.Location) bool {
-		return !s.claimFile(at.File)
+		return !s.mayEditOrRecord(at.File)
 	})
 	s.hasOwnPlace = len(places) > 0
 	return places
 }
 
-// isIncomplete reports whether the deployed release uses Helm values that are not available for the
+// lacksHelmValues reports whether the deployed release uses Helm values that are not available for the
 // rendering. Those unknown values may override shared files, and a new key may override the unknown
 // values. So the only safe edit is to change a value that the release itself already sets.
-func (s *search) isIncomplete() bool { return !s.trustsRendering }
+func (s *search) lacksHelmValues() bool { return !s.trustsRendering }
 
-// recordFailure records why a proposal failed.
+// recordFailure keeps the failure with the highest rank, which a refusal later reports.
 func (s *search) recordFailure(rank obstacle, reason error) {
 	if rank > s.failureRank {
 		s.failureRank = rank

@@ -44,7 +44,7 @@ type markers struct {
 // marker appears in the container. If the rendering fails, it tries each half of the
 // candidates, because a template may reject a single marker.
 func (s *search) findArrivingMarker(ctx context.Context, m *markers, candidates []int) (int, bool) {
-	if len(candidates) == 0 || s.renderings >= maxRenderings || ctx.Err() != nil {
+	if len(candidates) == 0 || s.renderCount >= maxRenderings || ctx.Err() != nil {
 		return 0, false
 	}
 
@@ -53,7 +53,8 @@ func (s *search) findArrivingMarker(ctx context.Context, m *markers, candidates 
 	rendering, err := s.render(ctx, in)
 	if err != nil && len(candidates) == 1 {
 		m.rejected = append(m.rejected, candidates[0])
-	} else if err != nil {
+	}
+	if err != nil && len(candidates) > 1 {
 		half := len(candidates) / 2
 		if i, ok := s.findArrivingMarker(ctx, m, candidates[:half]); ok {
 			return i, true
@@ -290,7 +291,7 @@ func (s *search) replaceValue(ctx context.Context, from *state) iter.Seq[proposa
 	return func(yield func(proposal) bool) {
 		want := s.pendingSettings(from)[0]
 		section := want.section
-		if from.rendering.Find(s.before.ID).CPU(section) == nil && !s.isIncomplete() {
+		if from.rendering.Find(s.before.ID).CPU(section) == nil && !s.lacksHelmValues() {
 			section = manifest.Limits
 		}
 
@@ -347,10 +348,10 @@ func (s *search) recordUneditablePlace(at *place) {
 	switch {
 	case at.file.Protected != "" && at.file.InChart: // Any values file can override the default.
 	case at.file.Protected != "":
-		s.blocked = at.file
+		s.uneditableFile = at.file
 		s.protectedPlace = at
 	case s.sharedPlace == nil:
-		s.claimFile(at.file) // The claim fails, but may record the file in s.blocked.
+		s.mayEditOrRecord(at.file) // The result is false, but the call may record the file in s.uneditableFile.
 		s.sharedPlace = at
 	}
 }

@@ -23,15 +23,15 @@ type valueKey struct {
 	// The function "within" is set if the quantity is inside a list or a string, which Helm can
 	// only replace as a whole. The function returns the key's whole value, with the quantity
 	// replaced.
-	within func(quantity *yaml.Node) *yaml.Node
+	copyWithQuantity func(quantity *yaml.Node) *yaml.Node
 }
 
 // keyGroup holds the keys whose markers are rendered together.
 type keyGroup struct {
 	keys []valueKey
-	// present is the number of keys, at the start of the list, that hold the container's present value.
-	present int
-	markers *markers
+	// presentKeyCount is the number of keys, at the start of the list, that hold the container's present value.
+	presentKeyCount int
+	markers         *markers
 }
 
 // overrideValues proposes to add a key to the environment's values. It sets a marker at each key
@@ -47,8 +47,8 @@ func (s *search) overrideValues(ctx context.Context, from *state) iter.Seq[propo
 		anyArrived := false
 		for i, group := range s.groupValueKeys(ctx, from) {
 			// Skip the wider guesses if a solution already leaves the other workloads unchanged. The
-			// consumer of the proposals sets foundConfined.
-			if anyArrived && s.foundConfined {
+			// consumer of the proposals sets solvedWithinWorkload.
+			if anyArrived && s.solvedWithinWorkload {
 				return
 			}
 
@@ -91,7 +91,7 @@ func (s *search) groupValueKeys(ctx context.Context, from *state) []keyGroup {
 	present := s.presentKeys(text, documents[0], from, want)
 	guessed := guessKeys(s.before.ID, want.section, documents[0], s.Source.Helm.Templates())
 	groups := []keyGroup{
-		{keys: slices.Concat(present, guessed.likely), present: len(present)},
+		{keys: slices.Concat(present, guessed.likely), presentKeyCount: len(present)},
 		{keys: guessed.possible},
 		{keys: guessed.remaining},
 	}
@@ -118,14 +118,14 @@ func (s *search) setArrivingKeys(ctx context.Context, from *state, group keyGrou
 			}
 
 			key := group.keys[arrived]
-			// The first group.present keys hold the present value, and the candidates are in ascending
+			// The first group.presentKeyCount keys hold the present value, and the candidates are in ascending
 			// order.
-			hasPresentValue := arrived < group.present
-			presentKeyWasMarked := candidates[0] < group.present
+			hasPresentValue := arrived < group.presentKeyCount
+			presentKeyWasMarked := candidates[0] < group.presentKeyCount
 			for _, at := range s.nearestFirst(places, key.path, from) {
 				p := s.setValue(at, key, from)
-				p.isTraced = hasPresentValue
-				p.hidesTraced = !hasPresentValue && presentKeyWasMarked
+				p.isPresentKey = hasPresentValue
+				p.overridesPresentKey = !hasPresentValue && presentKeyWasMarked
 				if !yield(p) {
 					return
 				}
@@ -148,7 +148,7 @@ func (s *search) setRejectedKeys(from *state, group keyGroup, at source.Location
 		rejected := group.markers.rejected
 		for _, i := range rejected[:min(len(rejected), maxRejected)] {
 			p := s.setValue(at, group.keys[i], from)
-			p.isGuess = i >= group.present
+			p.isGuess = i >= group.presentKeyCount
 			if !yield(p) {
 				return
 			}
@@ -156,7 +156,8 @@ func (s *search) setRejectedKeys(from *state, group keyGroup, at source.Location
 	}
 }
 
-// nearestFirst moves the environment's places that already have more of a key's path to the front.
+// nearestFirst sorts the places for a new key. The environment's own files precede shared files. Within a
+// scope, a place wins if more of the key's path already exists there.
 func (s *search) nearestFirst(places []source.Location, key yamledit.Path, from *state) []source.Location {
 	missingKeys := func(at source.Location) int {
 		present := len(key)
@@ -181,9 +182,9 @@ func markValues(keys []valueKey, candidates []int, want setting) *yaml.Node {
 		value := yamledit.String(marker(i, ""))
 		if keys[i].isBlock {
 			path = path.Key(string(want.section), "cpu")
-		} else if keys[i].within != nil {
+		} else if keys[i].copyWithQuantity != nil {
 			// The quantity is inside a list or a string. Candidates in the same list share one copy of it.
-			value = keys[i].within(value)
+			value = keys[i].copyWithQuantity(value)
 			if first := markersWithin[path.String()]; first != nil {
 				addMarker(first, value, marker(i, ""))
 				continue
@@ -230,16 +231,16 @@ func (s *search) setValue(values source.Location, key valueKey, soFar *state) pr
 
 	edit := func(text string, toYAML spelling) (string, error) {
 		value := toYAML(s.pendingSettings(soFar)[0].value)
-		if key.within != nil {
+		if key.copyWithQuantity != nil {
 			// Helm replaces a list or a string as a whole, so write a copy of it with the new quantity
 			// inside.
-			value = key.within(value)
+			value = key.copyWithQuantity(value)
 		}
 		return setDetached(text, at, value)
 	}
 
 	p := proposal{file: at.File, edit: edit}
-	if key.within != nil {
+	if key.copyWithQuantity != nil {
 		p.note = repeatedDefaultNote(key.path)
 	}
 	return p
@@ -286,7 +287,7 @@ func (s *search) presentKeys(text string, root *yaml.Node, from *state, want set
 				}
 				return yamledit.Copy(keys.In(root))
 			}
-			all = append(all, valueKey{path: keys, within: copyWithQuantity})
+			all = append(all, valueKey{path: keys, copyWithQuantity: copyWithQuantity})
 		}
 	}
 

@@ -165,14 +165,14 @@ func changedResources(a, b *Container) []string {
 
 // changedKeys returns the sorted keys that only one map has, or whose values are not the same.
 func changedKeys(a, b map[string]string, same func(x, y string) bool) []string {
-	both := maps.Clone(a)
-	maps.Copy(both, b)
-	maps.DeleteFunc(both, func(key, _ string) bool {
+	changed := maps.Clone(a)
+	maps.Copy(changed, b)
+	maps.DeleteFunc(changed, func(key, _ string) bool {
 		x, inA := a[key]
 		y, inB := b[key]
 		return inA && inB && same(x, y)
 	})
-	return slices.Sorted(maps.Keys(both))
+	return slices.Sorted(maps.Keys(changed))
 }
 
 // otherFields returns all fields except for the resources of containers. If byIndex is set, the paths

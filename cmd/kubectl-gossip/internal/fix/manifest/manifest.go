@@ -173,7 +173,9 @@ func Quantity(text string) *resource.Quantity {
 	// Reject these inputs early. ParseQuantity takes minutes for an exponent such as 1e999999999,
 	// and it reads "." and "m" as zero.
 	_, exponent, _ := strings.Cut(strings.ToLower(text), "e")
-	if len(exponent) > 3 || !strings.ContainsAny(text, "0123456789") {
+	hasLongExponent := len(exponent) > 3
+	hasDigit := strings.ContainsAny(text, "0123456789")
+	if hasLongExponent || !hasDigit {
 		return nil
 	}
 	q, err := resource.ParseQuantity(strings.TrimSpace(text))

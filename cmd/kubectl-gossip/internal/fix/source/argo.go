@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
@@ -34,8 +33,10 @@ func (s *Source) readArgoChart(source *yaml.Node) chartSource {
 	url := yamledit.Text(source, "repoURL")
 	name := yamledit.Text(source, "chart")
 	revision := yamledit.Text(source, "targetRevision")
+	urlIncludesChart := name == "" || name == filepath.Base(url)
+
 	switch {
-	case strings.HasPrefix(url, "oci://") && slices.Contains([]string{"", filepath.Base(url)}, name):
+	case strings.HasPrefix(url, "oci://") && urlIncludesChart:
 		return chartSource{name: url, reference: url, version: revision}
 	case name == "":
 		return s.localChart(yamledit.Text(source, "path"))

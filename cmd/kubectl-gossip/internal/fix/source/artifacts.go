@@ -43,7 +43,8 @@ func (r *references) deployedPath(spec *yaml.Node) string {
 			found = append(found, filepath.Join(r.root, c.from, relativeName(to, path)))
 		}
 	}
-	if len(slices.Compact(found)) != 1 {
+	hasOneOrigin := len(slices.Compact(found)) == 1
+	if !hasOneOrigin {
 		return ""
 	}
 	return found[0]

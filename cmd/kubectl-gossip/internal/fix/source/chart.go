@@ -62,8 +62,11 @@ func (h *Helm) readChartYAML() *yaml.Node {
 func (h *Helm) checkVersion(r *release) {
 	s := h.source
 	rendered := yamledit.Text(h.readChartYAML(), "version")
+	replacesPinnedChart := r.chart.hasDigest && s.spec.Chart != "" // A digest has no version to compare with --chart.
+	isVersionUnknown := r.chart.name == "" || HasVariable(r.chart.version) || replacesPinnedChart
+
 	switch {
-	case r.chart.name == "", HasVariable(r.chart.version), r.chart.hasDigest && s.spec.Chart != "":
+	case isVersionUnknown:
 		s.Warnings = append(s.Warnings, fmt.Sprintf("It is unknown which version of the chart %s asks for. Version %s was rendered.", r.id.Name, rendered))
 	case excludesVersion(r.chart.version, rendered):
 		s.Warnings = append(s.Warnings, fmt.Sprintf("%s asks for version %s of the chart, but version %s was rendered. Their values may differ.", r.id.Name, r.chart.version, rendered))

@@ -28,7 +28,8 @@ func parseCommand(args, takesValue []string, long map[string]string) (command, e
 	c := command{program: args[0]}
 	for i := 1; i < len(args); i++ {
 		arg := args[i]
-		if len(arg) < 2 || arg[0] != '-' {
+		isFlag := len(arg) >= 2 && arg[0] == '-'
+		if !isFlag {
 			c.words = append(c.words, arg)
 			continue
 		}

@@ -120,6 +120,7 @@ func (s *Source) definitionsIn(files []*File) iter.Seq2[Location, *yaml.Node] {
 				}
 
 				isList := strings.HasSuffix(yamledit.Text(root, "kind"), "List")
+				// Only lists and kustomizations have objects below their root.
 				if isList || typeOf(root) == fluxKustomization || s.references.isKustomization(f.Path) {
 					yamledit.Walk(root, nil, visit)
 				} else {

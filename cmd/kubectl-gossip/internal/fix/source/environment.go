@@ -28,7 +28,8 @@ type environment struct {
 
 // isNamed reports whether an object of a layer comes from the path that the user has named.
 func (e environment) isNamed(l *layer, id manifest.ObjectID) bool {
-	return l != e.layer || e.named == nil || e.named[id]
+	isFiltered := l == e.layer && e.named != nil
+	return !isFiltered || e.named[id]
 }
 
 // IsNamed reports whether a rendered object comes from the user's path, and not from a file beside it.
@@ -95,7 +96,7 @@ func (s *Source) resolvePath(ctx context.Context) (string, error) {
 		}
 	}
 	if !isFile(path) || s.references.isKustomization(path) {
-		return s.references.unitOf(path), nil
+		return s.references.renderPathOf(path), nil
 	}
 
 	return s.resolvePatch(path)
@@ -122,7 +123,8 @@ func (s *Source) resolvePatch(path string) (string, error) {
 	return users[0].dir, nil
 }
 
-// entryFile returns a file that has the same users as a path. For a plain directory, that file does not exist.
+// entryFile returns the file under which a path's users are looked up: the file itself, or a directory's
+// kustomization. A plain directory gets the made-up name dir/*, which stands for any file in it.
 func entryFile(path string) string {
 	if isFile(path) {
 		return path
@@ -160,7 +162,7 @@ func (s *Source) chainToRender(alone *layer) []reference {
 func (s *Source) openChain(ctx context.Context, alone *layer, chain []reference) (e environment, err error) {
 	l := alone
 	if len(chain) > 0 {
-		outermost := s.references.unitOf(chain[len(chain)-1].from)
+		outermost := s.references.renderPathOf(chain[len(chain)-1].from)
 		l, err = s.openLayer(ctx, outermost)
 		if err != nil {
 			return e, err

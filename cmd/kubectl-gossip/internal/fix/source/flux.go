@@ -25,7 +25,7 @@ func (s *Source) openDeployed(ctx context.Context, parent *layer, deployer *mani
 			deployer.ObjectID, yamledit.Text(deployer.Root, "spec", "path"), yamledit.Text(deployer.Root, "spec", "sourceRef", "name"))
 	}
 
-	l := &layer{parent: parent, deployer: deployer, path: dir, hasTwin: len(s.deployersOf(dir, parent)) > 1}
+	l := &layer{parent: parent, deployer: deployer, path: dir, hasSecondDeployer: len(s.deployersOf(dir, parent)) > 1}
 	resources, err := s.readDeployed(ctx, l)
 	if err != nil {
 		return nil, err
@@ -95,6 +95,8 @@ func (s *Source) findFluxSource(id manifest.ObjectID, visible manifest.Rendering
 
 	found := keep(s.references.fluxSources, func(o *manifest.Object) bool { return o.Kind == id.Kind && o.Name == id.Name })
 	found = prefer(found, func(o *manifest.Object) bool { return sameNamespace(o.Namespace, id.Namespace) })
+
+	// If all definitions agree, exactly one remains.
 	found = slices.CompactFunc(found, func(a, b *manifest.Object) bool {
 		hasSameURL := yamledit.Text(a.Root, "spec", "url") == yamledit.Text(b.Root, "spec", "url")
 		return hasSameURL && pinnedVersion(a.Root) == pinnedVersion(b.Root)

@@ -105,8 +105,9 @@ func (s *Source) openHelmCommand(ctx context.Context, args []string) error {
 // asLayer returns the user's Helm command as the first layer. Its path is the last local values file.
 func (h *Helm) asLayer() *layer {
 	l := &layer{path: cmp.Or(h.directory, h.chart), files: slices.Clone(h.source.Files)}
-	for _, f := range prefer(h.valuesFiles, func(f *File) bool { return repositoryRoot(f.Path) != "" }) {
-		l.path = f.Path
+	isInRepository := func(f *File) bool { return repositoryRoot(f.Path) != "" }
+	if files := prefer(h.valuesFiles, isInRepository); len(files) > 0 {
+		l.path = files[len(files)-1].Path
 	}
 	l.build = func(ctx context.Context, in Input, _ manifest.Rendering) ([]*yaml.Node, error) {
 		return h.render(ctx, in)
@@ -268,7 +269,7 @@ func (h *Helm) copyDependencies(ctx context.Context, dir string, description *ya
 		}
 
 		err := h.copyChart(ctx, filepath.Join(dir, path), true)
-		if err != nil && !errors.Is(err, fs.ErrNotExist) { // The chart may have a copy.
+		if err != nil && !errors.Is(err, fs.ErrNotExist) { // The dependency may already be in charts/.
 			return err
 		}
 	}
@@ -279,7 +280,8 @@ func (h *Helm) copyDependencies(ctx context.Context, dir string, description *ya
 // returns nil for other files.
 func (h *Helm) addChartFile(path string) (*File, error) {
 	scope := ReadOnly
-	if filepath.Base(path) == "values.yaml" && isFile(filepath.Join(filepath.Dir(path), "Chart.yaml")) {
+	holdsDefaults := filepath.Base(path) == "values.yaml" && isFile(filepath.Join(filepath.Dir(path), "Chart.yaml"))
+	if holdsDefaults {
 		scope = Shared
 	} else if !strings.Contains(filepath.ToSlash(path), "/templates/") {
 		return nil, nil

@@ -159,7 +159,8 @@ func dataOf(object *yaml.Node, key string) *string {
 	}
 
 	text := n.Value
-	if yamledit.Text(object, "kind") == "Secret" && yamledit.Get(object, "stringData", key) == nil {
+	isBase64 := yamledit.Text(object, "kind") == "Secret" && yamledit.Get(object, "stringData", key) == nil
+	if isBase64 {
 		decoded, err := base64.StdEncoding.DecodeString(text)
 		if err != nil {
 			return nil

@@ -101,7 +101,7 @@ func (s *Source) SuggestCluster() string {
 	var all []string
 	for _, step := range s.references.findLaterSteps(entryFile(s.layer.path), manifest.ObjectID{}) {
 		if step.isComputed && len(s.environmentsOf(step.from)) == 0 {
-			all = append(all, displayName(s.references.unitOf(step.from)))
+			all = append(all, displayName(s.references.renderPathOf(step.from)))
 		}
 	}
 	if len(all) == 0 {

@@ -16,8 +16,8 @@ type layer struct {
 	parent *layer
 	// deployer is the Flux Kustomization in the parent's output. The first layer has none.
 	deployer *manifest.Object
-	// hasTwin reports that another Flux Kustomization of the parent deploys the same path.
-	hasTwin bool
+	// hasSecondDeployer reports that another Flux Kustomization of the parent deploys the same path.
+	hasSecondDeployer bool
 
 	path  string
 	files []*File
@@ -115,6 +115,7 @@ type OtherWorkloadError struct{ Object manifest.ObjectID }
 
 func (e *OtherWorkloadError) Error() string { return "would also change " + e.Object.String() }
 
+// checkUnchanged returns an error with an object that differs between two renderings, or nil.
 func checkUnchanged(before, after manifest.Rendering) error {
 	switch d := manifest.Compare(before, after); {
 	case len(d.Objects) > 0:

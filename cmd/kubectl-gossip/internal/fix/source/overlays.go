@@ -16,16 +16,16 @@ import (
 // Overlay is a kustomization, or the spec of a Flux Kustomization, to which a patch can be added.
 type Overlay struct {
 	Location
-	// later holds the overlay and the overlays that follow it. They rename objects after the patch.
-	later []*yaml.Node
-	// through is set if the overlay does not render the object, but the object's Flux Kustomization.
-	through *manifest.Object
+	// renamers holds the overlay and the overlays that follow it. They rename objects after the patch.
+	renamers []*yaml.Node
+	// viaDeployer is set if the overlay does not render the object, but the object's Flux Kustomization.
+	viaDeployer *manifest.Object
 }
 
 // Target returns the name and the namespace by which the overlay's patches select a rendered object. It
 // undoes the renaming that follows the patches. A replaced namespace is unknown, so it is left empty.
 func (o Overlay) Target(id manifest.ObjectID) manifest.ObjectID {
-	for _, n := range slices.Backward(o.later) {
+	for _, n := range slices.Backward(o.renamers) {
 		id.Name = strings.TrimPrefix(id.Name, yamledit.Text(n, "namePrefix"))
 		id.Name = strings.TrimSuffix(id.Name, yamledit.Text(n, "nameSuffix"))
 		setsNamespace := yamledit.Text(n, "namespace") != "" || yamledit.Text(n, "targetNamespace") != ""
@@ -46,12 +46,12 @@ func (o Overlay) NewPatch(text string, target *yaml.Node, content string) Locati
 	at := o.Location
 	at.Scaffold = &Scaffold{Path: itemPath, Node: item}
 	at.Path = itemPath.Key("patch").Embedded()
-	if o.through == nil {
+	if o.viaDeployer == nil {
 		return at
 	}
 
 	// The overlay renders only the object's Flux Kustomization, so the patch must be added to that.
-	wrapper, pathInWrapper := wrapPatch(o.through, item)
+	wrapper, pathInWrapper := wrapPatch(o.viaDeployer, item)
 	at.Scaffold.Node = wrapper.entry()
 	at.Path = slices.Concat(at.Path, pathInWrapper).Key("patch").Embedded()
 	return at
@@ -81,7 +81,7 @@ func PatchTarget(id manifest.ObjectID) *yaml.Node {
 }
 
 // findOverlays returns the overlays of the last layer, the innermost first. An overlay is a place for a new
-// patch. Its field "later" lists the specs that may rename an object after that patch.
+// patch. Its field "renamers" lists the specs that may rename an object after that patch.
 func (s *Source) findOverlays() []Overlay {
 	var deployerSpec []*yaml.Node
 	if d := s.layer.deployer; d != nil {
@@ -89,14 +89,14 @@ func (s *Source) findOverlays() []Overlay {
 	}
 
 	var all []Overlay
-	later := deployerSpec
+	renamers := deployerSpec
 	for _, f := range slices.Backward(s.enclosingKustomizations()) {
 		at := Location{File: f}
-		later = slices.Concat([]*yaml.Node{s.Node(at, nil)}, later)
-		all = slices.Insert(all, 0, Overlay{Location: at, later: later})
+		renamers = slices.Concat([]*yaml.Node{s.Node(at, nil)}, renamers)
+		all = slices.Insert(all, 0, Overlay{Location: at, renamers: renamers})
 	}
 	for _, at := range s.deployerSpecs(s.layer) {
-		all = append(all, Overlay{Location: at, later: deployerSpec})
+		all = append(all, Overlay{Location: at, renamers: deployerSpec})
 	}
 
 	// Several clusters may share the Flux Kustomization too.
@@ -106,7 +106,7 @@ func (s *Source) findOverlays() []Overlay {
 			above = slices.Insert(above, 0, Location{File: parent.kustomization})
 		}
 		for _, at := range above {
-			all = append(all, Overlay{Location: at, later: deployerSpec, through: s.layer.deployer})
+			all = append(all, Overlay{Location: at, renamers: deployerSpec, viaDeployer: s.layer.deployer})
 		}
 	}
 	return all
@@ -131,8 +131,9 @@ func (s *Source) enclosingKustomizations() []*File {
 	return slices.Compact(keep(all, func(f *File) bool { return f != nil }))
 }
 
-// deployerSpecs returns the definitions and patches of a layer's Flux Kustomization. A new
-// list of patches would replace the list of another file, so only a file with that list counts.
+// deployerSpecs returns the specs in which a patch can be added to a layer's Flux Kustomization. If that
+// object already has spec.patches, only the definitions with that field count, because a list in another
+// definition would replace the existing patches.
 func (s *Source) deployerSpecs(l *layer) []Location {
 	deployer := l.deployer
 	if deployer == nil {

@@ -42,10 +42,11 @@ func readPatch(item *yaml.Node) patch {
 	}
 
 	content := cmp.Or(yamledit.Get(item, "patch"), item)
+	isFileName := content == item && !strings.Contains(item.Value, "\n")
 	switch {
 	case content.Kind != yaml.ScalarNode:
 		p.text, _ = yamledit.Encode(yamledit.Copy(content)) // A parsed tree always encodes.
-	case content == item && !strings.Contains(item.Value, "\n"):
+	case isFileName:
 		p.path = item.Value
 	default:
 		p.text = content.Value

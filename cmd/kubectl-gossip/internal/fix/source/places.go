@@ -143,7 +143,8 @@ func (s *Source) findData(id manifest.ObjectID) []dataEntry {
 	return byName[longest]
 }
 
-// generatorInputs returns the sources of an item in a list of generators.
+// generatorInputs returns the data sources of one item of a configMapGenerator or a secretGenerator. Env
+// files and literals can define many keys, so their entries have the key "".
 func (s *Source) generatorInputs(list Location, generator *yaml.Node) []dataEntry {
 	kustomization := list.File
 	var all []dataEntry
@@ -193,6 +194,7 @@ func (s *Source) InflatedCharts() []InflatedChart {
 			fileNames := append([]string{yamledit.Text(item, "valuesFile")}, stringsAt(item, "additionalValuesFiles")...)
 			for _, name := range fileNames {
 				if values := s.fileBeside(f, name); values != nil {
+					// A later file overrides an earlier file, so the later file goes first.
 					chart.Values = slices.Insert(chart.Values, 0, s.valuesIn(values))
 				}
 			}

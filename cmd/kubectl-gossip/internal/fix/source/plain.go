@@ -127,7 +127,7 @@ func adviceOnTemplate(path string) string {
 	switch name := filepath.Base(path); {
 	case strings.HasPrefix(name, "helmfile"), strings.HasSuffix(name, ".gotmpl"):
 		return "\n" + helmfileAdvice
-	case strings.HasSuffix(name, "sonnet"):
+	case strings.HasSuffix(name, "sonnet"): // .jsonnet or .libsonnet
 		return "\nJsonnet is not supported."
 	}
 	return ""

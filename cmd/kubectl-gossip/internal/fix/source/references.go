@@ -44,8 +44,8 @@ type reference struct {
 	kustomization *yaml.Node
 	// dir is the directory to which the paths in the kustomization are relative.
 	dir string
-	// later lists the values files that take precedence over the file.
-	later []string
+	// overridingFiles lists the values files that take precedence over the file.
+	overridingFiles []string
 	// recursive reports that a deployed directory includes its subdirectories.
 	recursive bool
 	// namespace is the namespace into which the file is deployed. It may be empty.
@@ -61,8 +61,8 @@ type references struct {
 	// toDirectory holds the references to directories of plain manifests.
 	toDirectory    map[string][]reference
 	kustomizations map[string]bool // by directory
-	// namesakes holds the Flux Kustomizations whose files are named like a kustomization.
-	namesakes map[string]bool
+	// fluxNamesakes holds the Flux Kustomizations whose files are named like a kustomization.
+	fluxNamesakes map[string]bool
 	// computed holds the references whose paths are known only when they are deployed.
 	computed []computedReference
 	// valuesUsers holds the HelmReleases by the names in their valuesFrom.
@@ -86,7 +86,8 @@ var (
 	deployerKind = regexp.MustCompile(`(?m)^kind: *(Application|ApplicationSet|Kustomization)\s*$`)
 )
 
-// addComputed records a path with placeholders. The reference includes everything below that path.
+// addComputed records a path with placeholders, such as apps/${STAGE}. Each placeholder matches any text,
+// so the reference applies to apps/prod, apps/dev and everything below them.
 func (r *references) addComputed(path string, ref reference) {
 	parts := placeholder.Split(strings.ToValidUTF8(filepath.ToSlash(path), ""), -1)
 	for i, part := range parts {
@@ -99,11 +100,11 @@ func (r *references) addComputed(path string, ref reference) {
 
 // isKustomization reports whether a path is a kustomization file of Kustomize.
 func (r *references) isKustomization(path string) bool {
-	return slices.Contains(kustomizationNames(), filepath.Base(path)) && !r.namesakes[path]
+	return slices.Contains(kustomizationNames(), filepath.Base(path)) && !r.fluxNamesakes[path]
 }
 
-// unitOf returns the directory of a kustomization file, and any other path unchanged.
-func (r *references) unitOf(path string) string {
+// renderPathOf returns the directory of a kustomization file, and any other path unchanged.
+func (r *references) renderPathOf(path string) string {
 	if r.isKustomization(path) {
 		return filepath.Dir(path)
 	}
@@ -120,7 +121,7 @@ func readReferences(ctx context.Context, path string) *references {
 		to:             map[string][]reference{},
 		toDirectory:    map[string][]reference{},
 		kustomizations: map[string]bool{},
-		namesakes:      map[string]bool{},
+		fluxNamesakes:  map[string]bool{},
 		valuesUsers:    map[string][]reference{},
 	}
 
@@ -172,7 +173,7 @@ func (r *references) addFile(path, text string) {
 	if slices.ContainsFunc(manifest.Read(documents), isDeployer) {
 		// A Flux Kustomization may be in a file named kustomization.yaml. From now on, isKustomization is
 		// false for that file.
-		r.namesakes[path] = r.isKustomization(path)
+		r.fluxNamesakes[path] = r.isKustomization(path)
 	}
 
 	isTemplate := strings.Contains(text, "{{") && (err != nil || strings.Contains(relativeName(r.root, path), "templates/"))
@@ -378,8 +379,9 @@ func (r *references) addDeployed(dir string, ref reference) {
 	}
 }
 
-// isOtherRoot reports whether a deployed directory is probably the root of another repository. That is
-// assumed for any root, unless Flux deploys the kustomization of the bootstrapped repository.
+// isOtherRoot reports whether a deployed directory is probably the root of another repository. The path
+// "./" exists in every repository, so it means this checkout only if the source is flux-system, which flux
+// bootstrap creates, and the root has a kustomization.
 func (r *references) isOtherRoot(dir string, spec *yaml.Node) bool {
 	if dir != r.root {
 		return false
@@ -387,7 +389,8 @@ func (r *references) isOtherRoot(dir string, spec *yaml.Node) bool {
 
 	isBootstrapped := yamledit.Text(spec, "sourceRef", "name") == "flux-system"
 	mayBePatch := yamledit.Get(spec, "path") == nil
-	return !isBootstrapped || mayBePatch || kustomizationIn(dir) == ""
+	isOwnRoot := isBootstrapped && !mayBePatch && kustomizationIn(dir) != ""
+	return !isOwnRoot
 }
 
 // addValues records the values files of a release. The names may be patterns, and are relative to dir.
@@ -406,7 +409,7 @@ func (r *references) addValues(ref reference, dir string, names []string) {
 		}
 	}
 	for i, path := range files {
-		ref.later = files[i+1:]
+		ref.overridingFiles = files[i+1:]
 		r.add(path, ref)
 	}
 }
@@ -422,7 +425,8 @@ func (r *references) usesOf(path string) []reference {
 	}
 	for isInside(dir, r.root) && dir != r.root && !r.kustomizations[dir] {
 		for _, ref := range r.toDirectory[dir] {
-			if ref.recursive || dir == filepath.Dir(path) {
+			isDirectParent := dir == filepath.Dir(path)
+			if ref.recursive || isDirectParent {
 				all = append(all, ref)
 			}
 		}

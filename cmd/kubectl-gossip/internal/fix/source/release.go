@@ -69,7 +69,8 @@ type singleValue struct {
 	text *string
 }
 
-// releasesIn returns the releases among objects. Their references lead to the visible objects.
+// releasesIn returns the HelmReleases and Applications among objects. The charts, ConfigMaps and Secrets
+// that a HelmRelease refers to are looked up in visible.
 func (s *Source) releasesIn(objects, visible manifest.Rendering) []*release {
 	var all []*release
 	for _, o := range objects {
@@ -145,7 +146,8 @@ func (s *Source) releaseCommand(r *release) (command, error) {
 	if s.ForcesNamespace && inheritsNamespace {
 		namespace = s.Namespace
 	}
-	if isSet := r.namespace != "" || s.HasNamespace; isSet && !HasVariable(namespace) {
+	hasExplicitNamespace := r.namespace != "" || s.HasNamespace
+	if hasExplicitNamespace && !HasVariable(namespace) {
 		c = c.with("--namespace", namespace)
 	}
 
@@ -196,8 +198,9 @@ func (r *releaseStep) afterChanges(ctx context.Context, in Input) (*release, err
 	return all[i], checkUnchanged(before, after)
 }
 
-// surroundingObjects returns the objects of the last layer whose changes the final rendering does not show.
-// The rendered release may be nil. Each other release is reduced to its inputs for Helm.
+// surroundingObjects returns the objects of the last layer that an edit must not change, because the final
+// rendering would not show the effect. These are the other Flux Kustomizations, the Helm inputs of the
+// other releases and, if rendered is not nil, the workloads outside of that release.
 func (s *Source) surroundingObjects(rendered *release, out *output) manifest.Rendering {
 	all := keep(out.objects, func(o *manifest.Object) bool {
 		if isDeployer(o) {

@@ -95,7 +95,8 @@ func (f valuesFile) find(chart string, roots []string) (paths []string, isAbsent
 	return nil, isAbsent && !isURLOrVariable
 }
 
-// isListedByOthers reports whether another rendered release has the same values file.
+// isListedByOthers reports whether another rendered release lists the same values file. A name that is
+// relative to a chart means the same file only if both releases use that chart.
 func (s *Source) isListedByOthers(r *release, file valuesFile) bool {
 	out := s.layer.unchanged
 	return slices.ContainsFunc(s.releasesIn(out.objects, out.visible), func(other *release) bool {
@@ -125,7 +126,7 @@ func (h *Helm) chooseReleaseFiles() {
 		// Two signs suggest that a file belongs to this environment: it comes last, and it is not generic.
 		// Both are required, unless the index of references can reveal the file's other users.
 		isLast := i == len(files)-1
-		isGeneric := f.InChart || hasCommonName(f)
+		isGeneric := f.InChart || hasGenericName(f)
 		isIndexed := slices.ContainsFunc(s.references.usesOf(f.Path), s.isRendered)
 		isOwn := isLast && !isGeneric
 		if isIndexed { // The index then knows the other users too.

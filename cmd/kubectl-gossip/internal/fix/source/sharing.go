@@ -63,7 +63,7 @@ func (s *Source) findComputedUser(path string) string {
 	}
 
 	for _, ref := range s.references.computed {
-		isInputOfTemplate := s.byPath[ref.from] != nil && s.byPath[ref.from].InChart && s.isEntry(path)
+		isInputOfTemplate := s.byPath[ref.from] != nil && s.byPath[ref.from].InChart && s.isInFirstLayer(path)
 		if isInputOfTemplate {
 			continue
 		}
@@ -102,7 +102,7 @@ func (s *Source) isRendered(ref reference) bool {
 	dir, _ := filepath.EvalSymlinks(ref.dir) // The index has only paths that exist.
 	for l := range s.layer.upward {
 		if l.deployer != nil && l.path == dir && slices.Contains(l.parent.files, f) {
-			return !l.hasTwin // A second Flux Kustomization for the same path is another environment.
+			return !l.hasSecondDeployer // A second Flux Kustomization for the same path is another environment.
 		}
 	}
 	return false
@@ -128,16 +128,16 @@ func (s *Source) otherUsers(path string, known map[string][]reference) []referen
 	}
 
 	// A single chain of users above the user's own path is the same environment, so only a fork counts.
-	if !isIncluded && s.isEntry(path) {
+	if !isIncluded && s.isInFirstLayer(path) {
 		_, others = s.followUsers(path)
 	}
 	known[path] = others
 	return others
 }
 
-// isEntry reports whether the user has passed a file. If a release or a Flux Kustomization leads to
+// isInFirstLayer reports whether the user has passed a file. If a release or a Flux Kustomization leads to
 // the file instead, even a single further user is another environment.
-func (s *Source) isEntry(path string) bool {
+func (s *Source) isInFirstLayer(path string) bool {
 	layers := slices.Collect(s.layer.upward)
 	topLayer := layers[len(layers)-1]
 	return slices.Contains(topLayer.files, s.byPath[path])
@@ -158,7 +158,7 @@ func (s *Source) followUsers(path string) (chain, fork []reference) {
 
 		ref := refs[0]
 		// A later values file that is not among the inputs means that the release is another environment.
-		isOverridden := slices.ContainsFunc(ref.later, func(path string) bool { return s.byPath[path] == nil })
+		isOverridden := slices.ContainsFunc(ref.overridingFiles, func(path string) bool { return s.byPath[path] == nil })
 		isBase := ref.route.isByKustomize() && !isDeployed && isOtherEnvironment(ref, path)
 		if ref.route == duplicated || isOverridden || isBase {
 			return chain, refs
@@ -185,7 +185,7 @@ func (s *Source) environmentsOf(path string) []string {
 	for _, ref := range fork {
 		isRelease := ref.route == asValues && ref.name != ""
 		if isRelease || ref.route.isByKustomizeOrFlux() {
-			all = append(all, displayName(s.references.unitOf(ref.from)))
+			all = append(all, displayName(s.references.renderPathOf(ref.from)))
 		}
 	}
 	slices.Sort(all)

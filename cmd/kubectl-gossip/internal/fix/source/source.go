@@ -348,8 +348,8 @@ func realPath(path string) (string, error) {
 	return filepath.EvalSymlinks(path)
 }
 
-// absolutePath differs from filepath.Abs, which would remove ".." before the links in the working
-// directory are resolved.
+// absolutePath joins a relative path to the working directory. It avoids filepath.Abs, which would remove
+// ".." before the symbolic links in the working directory are resolved.
 func absolutePath(path string) (string, error) {
 	if filepath.IsAbs(path) {
 		return path, nil

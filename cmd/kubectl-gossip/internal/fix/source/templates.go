@@ -30,6 +30,8 @@ func (h *Helm) Templates() []string {
 	return all
 }
 
+// packagedTemplates returns the texts of the templates in a chart's .tgz archive. It omits what it can't
+// read.
 func packagedTemplates(archive string) []string {
 	const maxSize = 100 << 20 // Helm rejects larger charts.
 	in, err := os.Open(archive)

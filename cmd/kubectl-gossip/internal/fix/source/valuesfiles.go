@@ -106,8 +106,8 @@ func (h *Helm) defaultsFile() *File {
 }
 
 var (
-	secretName = regexp.MustCompile(`(?i)(^|[^a-z])(secrets?|credentials|dec|decrypted)([^a-z]|$)`)
-	commonName = regexp.MustCompile(`(?i)(^|[^a-z])(common|base|shared|global|defaults?)([^a-z]|$)`)
+	secretName  = regexp.MustCompile(`(?i)(^|[^a-z])(secrets?|credentials|dec|decrypted)([^a-z]|$)`)
+	genericName = regexp.MustCompile(`(?i)(^|[^a-z])(common|base|shared|global|defaults?)([^a-z]|$)`)
 	// neutralWord matches the words of a path that do not name an environment.
 	neutralWord = regexp.MustCompile(`^(secrets?|credentials|values|dec|decrypted|enc|encrypted|sops|ya?ml|json)$`)
 )
@@ -129,15 +129,15 @@ func (h *Helm) lastPlainFile(ctx context.Context) *File {
 	}
 
 	lastPlain := plain[len(plain)-1]
-	isGeneric := hasCommonName(lastPlain) || lastPlain.InChart
-	onlySecretsAreOwn := lastPlain != last && (isGeneric || h.isNarrower(last, lastPlain))
+	isGeneric := hasGenericName(lastPlain) || lastPlain.InChart
+	onlySecretsAreOwn := lastPlain != last && (isGeneric || h.namesOwnEnvironment(last, lastPlain))
 	// The last file is protected in this case, so it is never edited, but can explain the refusal.
 	if onlySecretsAreOwn {
 		return last
 	}
 
 	hasStage := func(f *File) bool { return stageOf(f.Name) != "" }
-	seemsShared := hasCommonName(lastPlain) && !hasStage(lastPlain)
+	seemsShared := hasGenericName(lastPlain) && !hasStage(lastPlain)
 	if seemsShared && slices.ContainsFunc(plain, hasStage) {
 		return nil
 	}
@@ -157,13 +157,13 @@ func (h *Helm) protectUntrackedSecrets(ctx context.Context) {
 	}
 }
 
-func hasCommonName(f *File) bool {
-	return commonName.MatchString(filepath.Base(f.Path)) || commonName.MatchString(filepath.Base(filepath.Dir(f.Name)))
+func hasGenericName(f *File) bool {
+	return genericName.MatchString(filepath.Base(f.Path)) || genericName.MatchString(filepath.Base(filepath.Dir(f.Name)))
 }
 
-// isNarrower reports whether the path of a file with secrets names an environment that the path of
+// namesOwnEnvironment reports whether the path of a file with secrets names an environment that the path of
 // a plain file does not name, as in eu/secrets.yaml and values.yaml.
-func (h *Helm) isNarrower(secrets, plain *File) bool {
+func (h *Helm) namesOwnEnvironment(secrets, plain *File) bool {
 	if stage := stageOf(secrets.Name); stage != "" {
 		return stage != stageOf(plain.Name)
 	}

@@ -27,7 +27,7 @@ type workspace struct {
 // maxCopySize limits the disk space of a workspace. Helm rejects charts above 100 MiB.
 const maxCopySize = 256 << 20
 
-// reserve accounts for the copy of a file.
+// reserve adds a file's size to the total of all copies, and fails if the total exceeds the limit.
 func (w *workspace) reserve(name string, size int64) error {
 	w.size += size
 	if w.size > maxCopySize {
@@ -175,6 +175,7 @@ func (w *workspace) write(name, text string) (string, error) {
 
 // apply writes changes to the copy, and reverts the changes of the previous call.
 func (w *workspace) apply(changes Changes) error {
+	// For a file that only an earlier call changed, changes.Text returns the original text.
 	for _, files := range []Changes{w.applied, changes} {
 		for f := range files {
 			if text := changes.Text(f); text != w.applied.Text(f) {

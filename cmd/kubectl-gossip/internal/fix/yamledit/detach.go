@@ -48,8 +48,8 @@ func detachInStream(text string, document int, path Path) string {
 	}
 }
 
-// detach replaces the first alias or merged entry on a path, and returns the candidate texts. It
-// returns nil if the path has no alias or merged entry.
+// detach replaces the first alias or merged entry on a path. Like set, it returns attempts at the edited
+// text, which the caller must verify. It returns nil if the path has no alias or merged entry.
 func (e editor) detach(at position, path Path) []string {
 	if len(path) == 0 {
 		return nil

@@ -35,11 +35,11 @@ func Split(text string) []Part {
 		}
 	}
 
-	afterMark := func(at int) int { return len(text) - len(strings.TrimPrefix(text[at:], byteOrderMark)) }
+	skipByteOrderMark := func(at int) int { return len(text) - len(strings.TrimPrefix(text[at:], byteOrderMark)) }
 	var parts []Part
-	at := afterMark(0)  // the start of the current line
-	from := at          // the start of the current part
-	isDocument := false // Comments before the first separator are not a document.
+	at := skipByteOrderMark(0) // the start of the current line
+	from := at                 // the start of the current part
+	isDocument := false        // Comments before the first separator are not a document.
 	for line := range strings.Lines(text[at:]) {
 		switch content := strings.TrimSpace(line); {
 		case line[0] == '%':
@@ -51,7 +51,7 @@ func Split(text string) []Part {
 			isDocument = true
 			from = at
 			if bareSeparator.MatchString(line) {
-				from = afterMark(at + len(line))
+				from = skipByteOrderMark(at + len(line))
 			}
 		case content != "" && content[0] != '#':
 			isDocument = true

@@ -24,7 +24,9 @@ func layoutOf(text string, roots []*yaml.Node) layout {
 	visit = func(n *yaml.Node) {
 		for i, child := range n.Content {
 			isValue := n.Kind == yaml.MappingNode && i%2 == 1
-			if isValue && child.Style == 0 && child.Anchor == "" {
+			// A bracket, a tag or an anchor moves the start of a node away from its indentation.
+			startsAtIndent := child.Style == 0 && child.Anchor == ""
+			if isValue && startsAtIndent {
 				key := n.Content[i-1]
 				deeper := child.Column - key.Column
 				switch {

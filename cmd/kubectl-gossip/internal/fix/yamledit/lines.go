@@ -111,7 +111,8 @@ func (l lines) lastLine(i, indent int, dashes bool) int {
 		isOwnItem := dashes && (rest == "-" || strings.HasPrefix(rest, "- "))
 		switch {
 		case rest[0] == '#':
-			if depth > indent && last == i-1 {
+			followsEntryDirectly := last == i-1
+			if depth > indent && followsEntryDirectly {
 				last = i
 			}
 		case depth > indent, depth == indent && (closesBracket || isOwnItem):

@@ -82,7 +82,9 @@ func (p position) errorf(format string, args ...any) error {
 	return fmt.Errorf("line %d: %s %s", p.node.Line, name, fmt.Sprintf(format, args...))
 }
 
-// set returns the candidate texts that have the value at a path below a position.
+// set writes a value at a path below a position, and updates the parsed tree. The parser does not report
+// where a node ends, so set returns several attempts at the edited text. The caller takes the first
+// attempt that parses to the updated tree.
 func (e editor) set(at position, path Path, value *yaml.Node) ([]string, error) {
 	n := at.node
 	isCollection := n.Kind == yaml.MappingNode || n.Kind == yaml.SequenceNode
@@ -132,7 +134,11 @@ func (p position) findChild(path Path) (position, error) {
 			below.key = pair[0]
 			below.node = pair[1]
 		}
-		if merged := Get(n, step.Key); below.node == nil && merged != nil && len(merged.Content) > 0 {
+
+		// A new key would hide the whole mapping or list that a merge key supplies.
+		merged := Get(n, step.Key)
+		inheritsCollection := below.node == nil && merged != nil && len(merged.Content) > 0
+		if inheritsCollection {
 			return position{}, p.errorf("gets %s from a merge key (<<), so %s cannot be set there", step.Key, path)
 		}
 	case step.Kind == IndexStep && n.Kind == yaml.SequenceNode && step.Index >= 0 && step.Index <= len(n.Content):
@@ -265,7 +271,8 @@ func (e editor) locateEmptyValue(n *yaml.Node) (from, to int) {
 }
 
 // appendBlock appends entries to a mapping, or items to a list. The mapping or list must be in
-// block style. The result holds candidate texts, the most likely one first.
+// block style. The parser does not report where a node ends, so the result has one edited text for
+// each possible end, the most likely one first.
 func (e editor) appendBlock(n, added *yaml.Node) []string {
 	isMapping := n.Kind == yaml.MappingNode
 	last := n.Content[len(n.Content)-1]
