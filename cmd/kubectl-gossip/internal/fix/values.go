@@ -20,7 +20,7 @@ type valueKey struct {
 	// isBlock reports that the key holds a block of limits and requests. Other keys hold a single
 	// quantity.
 	isBlock bool
-	// The function "within" is set if the quantity is inside a list or a string, which Helm can
+	// copyWithQuantity is set if the quantity is inside a list or a string, which Helm can
 	// only replace as a whole. The function returns the key's whole value, with the quantity
 	// replaced.
 	copyWithQuantity func(quantity *yaml.Node) *yaml.Node
