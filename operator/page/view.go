@@ -191,7 +191,8 @@ func (v *view) filterFindings(w *ranking.Workload) *ranking.Workload {
 // hasNewResult reports whether the user has just changed the limit, and so wants to see the result.
 func (v *view) hasNewResult(w *v1alpha1.WorkloadWhisper) bool {
 	last := verdict.LastChange(w)
-	return last != nil && last.After != (v1alpha1.Performance{}) && v.now.Sub(last.ObservedAt.Time) < time.Hour
+	hasResult := last != nil && last.After != (v1alpha1.Performance{})
+	return hasResult && v.now.Sub(last.ObservedAt.Time) < time.Hour
 }
 
 // matchesSearch reports whether every search word occurs in the workload's names, signal types or

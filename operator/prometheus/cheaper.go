@@ -28,8 +28,8 @@ func (m *measurements) readyCPUs() *float64 {
 	return inRange(&model.Sample{Value: model.SampleValue(counters.Wanted())}, workload.MaxCores)
 }
 
-// compareUsage returns the usage of the replicas that are at their limit (">=") or below it ("<").
-func (s selection) compareUsage(operator string) string {
+// filterUsageByLimit returns the usage of the replicas that are at their limit (">=") or below it ("<").
+func (s selection) filterUsageByLimit(operator string) string {
 	return fmt.Sprintf("(rate(%s%s) %s %g * %s)", s.metric("cpu_usage_seconds_total"), rangeSelector(usageStep), operator, cheaper.AtLimitShare, s.metric("cpu_limit_cores"))
 }
 
@@ -40,7 +40,7 @@ func (s selection) usageAtLimit() query {
 
 	return query{
 		about: "usage at the limit",
-		expr:  "max by (" + byContainer + ") (" + s.withWorkload(s.compareUsage(">=")+" and "+pastStartup) + ")",
+		expr:  "max by (" + byContainer + ") (" + s.withWorkload(s.filterUsageByLimit(">=")+" and "+pastStartup) + ")",
 		take:  func(m *measurements, v *model.Sample) { m.RecentCPUUsageCores = inRange(v, workload.MaxCores) },
 	}
 }
@@ -51,7 +51,7 @@ func (m *measurements) isServiceAtLimit() bool { return m.RecentCPUUsageCores !=
 // earlierUsage returns the query for the median usage in the last day, while it was below the limit.
 // The query reads a day of samples, so it is only for the few containers that are at their limit.
 func (s selection) earlierUsage() []query {
-	day := fmt.Sprintf("(max by (%s) (%s))[1d:%s]", byContainer, s.withWorkload(s.compareUsage("<")), model.Duration(usageStep))
+	day := fmt.Sprintf("(max by (%s) (%s))[1d:%s]", byContainer, s.withWorkload(s.filterUsageByLimit("<")), model.Duration(usageStep))
 
 	return []query{{
 		about:    "earlier usage",

@@ -79,7 +79,7 @@ func NewClientWithOptions(address string, o ClientOptions) (*Client, error) {
 		return nil, fmt.Errorf("configuring the client for Prometheus: %w", err)
 	}
 
-	client = &requester{Client: client, given: given, pause: firstPause}
+	client = &requester{Client: client, addressParams: given, pause: firstPause}
 	return &Client{
 		client:   client,
 		api:      promv1.NewAPI(client),

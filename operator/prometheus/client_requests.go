@@ -28,23 +28,23 @@ const (
 // client library would drop parameters from its base address when it falls back from POST to GET.
 type requester struct {
 	api.Client
-	given url.Values    // the parameters of the configured address
-	pause time.Duration // before the first retry
-	// strict is true once the server has rejected the parameters about partial results, as Google's
+	addressParams url.Values    // the parameters of the configured address
+	pause         time.Duration // before the first retry
+	// omitPartialParams is true once the server has rejected the parameters about partial results, as Google's
 	// managed Prometheus does.
-	strict atomic.Bool
+	omitPartialParams atomic.Bool
 }
 
 // Do implements api.Client. It returns the result of the last attempt.
 func (r *requester) Do(ctx context.Context, request *http.Request) (*http.Response, []byte, error) {
 	retries := 0
 	for {
-		strict := r.strict.Load()
-		response, body, err := r.send(ctx, request, strict)
+		omitPartialParams := r.omitPartialParams.Load()
+		response, body, err := r.send(ctx, request, omitPartialParams)
 		badRequest := err == nil && response.StatusCode == http.StatusBadRequest
-		if badRequest && !strict && bytes.Contains(body, []byte("partial_response")) {
+		if badRequest && !omitPartialParams && bytes.Contains(body, []byte("partial_response")) {
 			// The server rejects the parameters that send adds. Repeat the request without them.
-			r.strict.Store(true)
+			r.omitPartialParams.Store(true)
 			continue
 		}
 		if retries == maxRetries || !isTemporary(response, err) {
@@ -65,15 +65,15 @@ func (r *requester) Do(ctx context.Context, request *http.Request) (*http.Respon
 	}
 }
 
-// send sends a copy of the request once. A strict server gets no parameters about partial results.
-func (r *requester) send(ctx context.Context, request *http.Request, strict bool) (*http.Response, []byte, error) {
+// send sends a copy of the request once.
+func (r *requester) send(ctx context.Context, request *http.Request, omitPartialParams bool) (*http.Response, []byte, error) {
 	values := url.Values{}
-	if !strict {
+	if !omitPartialParams {
 		// Thanos and VictoriaMetrics clusters return partial results unless these parameters forbid
 		// it. The client library does not notice a partial result from VictoriaMetrics.
 		values = url.Values{"partial_response": {"false"}, "deny_partial_response": {"1"}}
 	}
-	maps.Copy(values, r.given)
+	maps.Copy(values, r.addressParams)
 
 	request = request.Clone(ctx)
 	request.URL.RawQuery = strings.Trim(values.Encode()+"&"+request.URL.RawQuery, "&")

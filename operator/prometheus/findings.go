@@ -84,7 +84,7 @@ func (p *Poller) pollWorkloads(ctx context.Context, now time.Time) error {
 	}
 
 	// Forget the containers that are gone.
-	maps.DeleteFunc(p.differing, func(c container, _ difference) bool { return all[c] == nil && missing[c] == nil })
+	maps.DeleteFunc(p.pendingChanges, func(c container, _ difference) bool { return all[c] == nil && missing[c] == nil })
 	maps.DeleteFunc(p.idle, func(c container, _ idleState) bool { return all[c] == nil })
 	maps.DeleteFunc(p.reported, func(c container, _ time.Time) bool { return all[c] == nil })
 
@@ -94,7 +94,7 @@ func (p *Poller) pollWorkloads(ctx context.Context, now time.Time) error {
 // endMissing withdraws the reports about containers that Prometheus has not shown for a while.
 func (p *Poller) endMissing(ctx context.Context, missing map[container]*v1alpha1.WorkloadWhisper, now time.Time) {
 	for c, w := range missing {
-		wait := goneAfter
+		wait := goneAfter // A recurring workload gets more time, because it may run again.
 		if !w.Ref().IsRecurring() {
 			wait = endsAfter
 		}
@@ -157,7 +157,7 @@ func (p *Poller) buildReports(c container, m *measurements, w *v1alpha1.Workload
 
 	switch {
 	case !v.known:
-		delete(p.differing, c) // Reset the timer that delays the beginning or the end of a problem.
+		delete(p.pendingChanges, c) // Reset the timer that delays the beginning or the end of a problem.
 		return reports
 	case v.found == "":
 		return append(reports, p.endProblem(c, base, v, m, w, now)...)
@@ -169,7 +169,7 @@ func (p *Poller) buildReports(c container, m *measurements, w *v1alpha1.Workload
 		return append(reports, p.beginProblem(c, base, m, now)...)
 	}
 
-	delete(p.differing, c)
+	delete(p.pendingChanges, c)
 	return append(reports, p.repeatProblem(c, base, m, last, now)...)
 }
 
@@ -182,7 +182,7 @@ func (p *Poller) beginProblem(c container, r workload.Report, m *measurements, n
 		return nil
 	}
 
-	delete(p.differing, c) // Reset the timer that hasLasted started.
+	delete(p.pendingChanges, c) // Reset the timer that hasLasted started.
 	return []workload.Report{r}
 }
 
@@ -209,18 +209,18 @@ func (p *Poller) repeatProblem(c container, r workload.Report, m *measurements, 
 }
 
 // endProblem handles a container whose measurements show no problem. Once the problem has been absent for long
-// enough, this method returns the report that withdraws it. p.differing holds the timer for that wait, and
+// enough, this method returns the report that withdraws it. p.pendingChanges holds the timer for that wait, and
 // v.active is the last reported problem.
 func (p *Poller) endProblem(c container, r workload.Report, v reading, m *measurements, w *v1alpha1.WorkloadWhisper, now time.Time) []workload.Report {
 	if w == nil {
-		delete(p.differing, c)
+		delete(p.pendingChanges, c)
 		return nil
 	}
 
 	r.NoLimit = value(workload.CurrentLimit(w, m.WorkloadEvidence)) == 0
 	limitRemoved := r.NoLimit && value(workload.Limit(w)) != 0
 	if v.active == "" && !limitRemoved {
-		delete(p.differing, c)
+		delete(p.pendingChanges, c)
 		return nil
 	}
 
@@ -241,7 +241,7 @@ func (p *Poller) endProblem(c container, r workload.Report, v reading, m *measur
 		return nil
 	}
 
-	delete(p.differing, c)
+	delete(p.pendingChanges, c)
 	r.Finding = cmp.Or(v.active, w.Spec.Finding)
 	return []workload.Report{r}
 }
@@ -282,13 +282,13 @@ func (p *Poller) reportEffect(r workload.Report, m *measurements, w *v1alpha1.Wo
 }
 
 // hasLasted reports whether the measurements have shown the given finding for at least the given duration. The
-// first call with a new finding starts a timer in p.differing. The timer starts over when the operator restarts.
+// first call with a new finding starts a timer in p.pendingChanges. The timer starts over when the operator restarts.
 func (p *Poller) hasLasted(c container, finding v1alpha1.Finding, wait time.Duration, now time.Time) bool {
-	d, ok := p.differing[c]
+	d, ok := p.pendingChanges[c]
 	if !ok || d.finding != finding {
 		d = difference{finding, now}
 	}
-	p.differing[c] = d
+	p.pendingChanges[c] = d
 	return now.Sub(d.since) >= wait
 }
 

@@ -100,10 +100,10 @@ func covers(cores, other float64) bool { return cores >= other || event.SameLimi
 // mayLower reports whether the data is sufficient to recommend a lower limit.
 func (m *measurements) mayLower() bool {
 	stricterBudget := m.UnappliedBudgetPercentage != nil && *m.UnappliedBudgetPercentage < value(m.BudgetPercentage)
-	step := m.RecommendedIsStep || slices.ContainsFunc(m.recorded, func(r recommendation) bool { return r.step })
+	hasUnprovenLimit := m.RecommendedIsStep || slices.ContainsFunc(m.recorded, func(r recommendation) bool { return r.step })
 	knowsWholeWeek := m.WeekCovered && m.knownHours >= limit.WeekHours
 
-	return knowsWholeWeek && !m.recentBacklog && !step && !stricterBudget
+	return knowsWholeWeek && !m.recentBacklog && !hasUnprovenLimit && !stricterBudget
 }
 
 // isThrottlingNegligible reports whether the throttling at the current limit is known to cost almost no time.

@@ -64,10 +64,10 @@ type Poller struct {
 	failures *prometheus.CounterVec
 	last     prometheus.Gauge
 
-	differing map[container]difference
-	idle      map[container]idleState // each idle container's state when its details were last read
-	reported  map[container]time.Time // when each container's problem was last reported
-	firing    map[string]Alert        // keyed by Alert.key
+	pendingChanges map[container]difference
+	idle           map[container]idleState // each idle container's state when its details were last read
+	reported       map[container]time.Time // when each container's problem was last reported
+	firing         map[string]Alert        // keyed by Alert.key
 
 	cluster  cluster // the cluster that the current poll identified
 	outcome  atomic.Pointer[outcome]
@@ -80,11 +80,11 @@ func New(o Options) *Poller {
 	o.Interval = cmp.Or(o.Interval, interval)
 	factory := promauto.With(o.Registerer)
 	return &Poller{
-		Options:   o,
-		differing: map[container]difference{},
-		idle:      map[container]idleState{},
-		reported:  map[container]time.Time{},
-		firing:    map[string]Alert{},
+		Options:        o,
+		pendingChanges: map[container]difference{},
+		idle:           map[container]idleState{},
+		reported:       map[container]time.Time{},
+		firing:         map[string]Alert{},
 		failures: factory.NewCounterVec(prometheus.CounterOpts{
 			Name: "kernel_gossip_operator_prometheus_query_failures_total",
 			Help: "Queries for which Prometheus returned no complete response, by subject.",

@@ -189,10 +189,10 @@ func TestFindings(t *testing.T) {
 func TestEndedWorkloads(t *testing.T) {
 	b := newBed(t)
 	b.pass(1, nil)
-	require.Len(t, b.poller.differing, 1)
+	require.Len(t, b.poller.pendingChanges, 1)
 	b.limit = 0
 	b.pass(1, nil)
-	assert.Empty(t, b.poller.differing)
+	assert.Empty(t, b.poller.pendingChanges)
 }
 
 // The recommended limit comes from the exporters, even while the demand is unknown.

@@ -37,7 +37,7 @@ func (s selection) containerQueries() []query {
 		},
 		{
 			about: "limit",
-			expr:  s.ofReplicas("min", "cpu_limit_cores"),
+			expr:  s.aggregateReplicas("min", "cpu_limit_cores"),
 			take:  func(m *measurements, v *model.Sample) { m.CPULimitCores = inRange(v, workload.MaxCores) },
 		},
 	}
@@ -103,7 +103,7 @@ func (s selection) decidingQueries() []query {
 		},
 		{
 			about: "inherited limits",
-			expr:  s.ofReplicas("max", "cpu_limit_inherited"),
+			expr:  s.aggregateReplicas("max", "cpu_limit_inherited"),
 			take:  func(m *measurements, _ *model.Sample) { m.inherits = true },
 		},
 		{
@@ -178,12 +178,12 @@ func (s selection) detailQueries() []query {
 	all := []query{
 		{
 			about: "request",
-			expr:  s.ofReplicas("max", "cpu_request_cores"),
+			expr:  s.aggregateReplicas("max", "cpu_request_cores"),
 			take:  func(m *measurements, v *model.Sample) { m.CPURequestCores = inRange(v, workload.MaxCores) },
 		},
 		{
 			about: "memory limit",
-			expr:  s.ofReplicas("max", "memory_limit_bytes"),
+			expr:  s.aggregateReplicas("max", "memory_limit_bytes"),
 			take:  func(m *measurements, v *model.Sample) { m.MemoryLimitBytes = inRange(v, workload.MaxBytes) },
 		},
 		{

@@ -146,7 +146,7 @@ func (s selection) withWorkload(series string) string {
 	return "(" + series + ")" + joinLabels("workload, workload_kind", s.latest(s.info()))
 }
 
-// ofReplicas aggregates a gauge of the exporters by workload.
-func (s selection) ofReplicas(operator, gauge string) string {
+// aggregateReplicas aggregates a gauge of the exporters by workload.
+func (s selection) aggregateReplicas(operator, gauge string) string {
 	return operator + " by (" + byContainer + ") (" + s.withWorkload(s.latest(s.metric(gauge))) + ")"
 }

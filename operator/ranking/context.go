@@ -16,9 +16,9 @@ const steady = 10
 //
 // Deprecated: Only the findings of earlier releases have such fixes.
 func Preferred(all []v1alpha1.Recommendation) []v1alpha1.Recommendation {
-	before := all[:max(0, slices.IndexFunc(all, v1alpha1.Recommendation.SetsCPULimit))]
-	if len(before) > 0 && before[0].Action == "reduce_parallelism" {
-		return before
+	limitIndex := slices.IndexFunc(all, v1alpha1.Recommendation.SetsCPULimit)
+	if limitIndex > 0 && all[0].Action == "reduce_parallelism" {
+		return all[:limitIndex]
 	}
 	return nil
 }

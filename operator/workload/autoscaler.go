@@ -25,7 +25,7 @@ func (x *recommender) recommendAutoscalerTargets(plan change.Plan) {
 			continue
 		}
 
-		threshold := func(request int64) string {
+		formatThreshold := func(request int64) string {
 			if name == memory {
 				return admission.Format(name, wholeMebibytes(float64(request)*float64(a.Percent)/100))
 			}
@@ -37,7 +37,7 @@ func (x *recommender) recommendAutoscalerTargets(plan change.Plan) {
 			SuggestedValue: fmt.Sprintf("averageUtilization: %d", max(1, newPercent)),
 			Confidence:     "high",
 			Reason: fmt.Sprintf("%s adds replicas at %d%% of the %s request. That threshold is %s per pod, and would become %s. To keep the threshold, change the percentage together with the request.",
-				a.Object, a.Percent, admission.Noun(name), threshold(oldRequest), threshold(newRequest)),
+				a.Object, a.Percent, admission.Noun(name), formatThreshold(oldRequest), formatThreshold(newRequest)),
 		})
 	}
 }

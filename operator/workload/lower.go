@@ -21,13 +21,13 @@ func (x *recommender) shouldLower(present, value int64) bool {
 		return false
 	}
 	if !e.WeekCovered && e.ObservedHours != nil && *e.ObservedHours >= Day/2 { // Nobody expects a lower request for a new workload.
-		x.addInsight(shortHistory(e))
+		x.addInsight(explainShortHistory(e))
 	}
 	return e.WeekCovered
 }
 
-// shortHistory returns the insight that explains why nothing is lowered.
-func shortHistory(e v1alpha1.WorkloadEvidence) string {
+// explainShortHistory returns the insight that explains why nothing is lowered.
+func explainShortHistory(e v1alpha1.WorkloadEvidence) string {
 	history := "it is unknown whether the history covers a week"
 	if e.ObservedHours != nil && *e.ObservedHours < limit.WeekHours {
 		history = fmt.Sprintf("the history covers %.0f hours instead of a week", *e.ObservedHours)

@@ -18,12 +18,12 @@ func AddMemoryCommand(r *v1alpha1.Recommendation, id change.Workload, cluster po
 	}
 
 	planner := change.NewPlanner(*cluster.Target)
-	written, _ := planner.Present(memory)
-	if written == 0 { // The limit that was reached belongs to the pod.
+	templateLimit, _ := planner.Present(memory)
+	if templateLimit == 0 { // The limit that was reached belongs to the pod.
 		return
 	}
-	if written >= want.Value() {
-		r.Reason = change.Explain(r.Reason, "The pod template already has a memory limit of "+admission.Format(memory, written)+".")
+	if templateLimit >= want.Value() {
+		r.Reason = change.Explain(r.Reason, "The pod template already has a memory limit of "+admission.Format(memory, templateLimit)+".")
 		return
 	}
 

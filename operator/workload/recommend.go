@@ -117,7 +117,7 @@ func (x *recommender) recommendCPULimit(d limit.Decision) (change.Plan, bool) {
 			return change.Plan{}, false
 		}
 		if !e.WeekCovered {
-			x.withholdLimit(shortHistory(e))
+			x.withholdLimit(explainShortHistory(e))
 			return change.Plan{}, false
 		}
 		if least, why := x.leastCPURequest(); want < least {

@@ -140,7 +140,9 @@ func LastLimit(w *v1alpha1.WorkloadWhisper) *float64 {
 // ReportedLimit returns the limit in new evidence. If the evidence is about a run that ended before
 // w's last change, it returns the limit of that change instead. w may be nil.
 func ReportedLimit(w *v1alpha1.WorkloadWhisper, e v1alpha1.WorkloadEvidence) *float64 {
-	if c := LastChange(w); c != nil && e.LastRunAt != nil && c.ObservedAt.After(e.LastRunAt.Add(-lastRunPrecision)) {
+	c := LastChange(w)
+	changedAfterRun := c != nil && e.LastRunAt != nil && c.ObservedAt.After(e.LastRunAt.Add(-lastRunPrecision))
+	if changedAfterRun {
 		return &c.LimitCores
 	}
 	return e.CPULimitCores
