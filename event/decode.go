@@ -31,7 +31,7 @@ func Unmarshal(body []byte, v any) error {
 	if err := d.decode(v); err != nil {
 		return err
 	}
-	return d.missing
+	return d.missingNumberErr
 }
 
 // decoder fills Go values while it reads, so decoding needs little more memory than the values
@@ -39,9 +39,9 @@ func Unmarshal(body []byte, v any) error {
 type decoder struct {
 	tokens *json.Decoder // the input is known to be valid JSON
 	fields map[reflect.Type][]field
-	// missing is the error for the first required number that is absent. Resolved events need no
+	// missingNumberErr is the error for the first required number that is absent. Resolved events need no
 	// numbers, so the error is ignored for them.
-	missing error
+	missingNumberErr error
 }
 
 type field struct {
@@ -69,7 +69,7 @@ func newDecoder(body []byte) (*decoder, error) {
 }
 
 // decode reads the input into v, a pointer. If an event lacks a required number, decode stores that error
-// in d.missing instead of returning it.
+// in d.missingNumberErr instead of returning it.
 func (d *decoder) decode(v any) error {
 	const anyLength = 0
 	_, err := d.readValue(reflect.ValueOf(v).Elem(), anyLength)
@@ -284,8 +284,8 @@ func (d *decoder) readStruct(v reflect.Value) error {
 		}
 
 		// A resolved event needs no numbers, so the caller decides whether this is an error.
-		if d.missing == nil {
-			d.missing = missing
+		if d.missingNumberErr == nil {
+			d.missingNumberErr = missing
 		}
 	}
 

@@ -213,7 +213,7 @@ func (s *Signal) decodeAs(kind string, item []byte) error {
 	switch e := decoded.(type) {
 	case *CPUThrottle:
 		s.CPU = &e.CPU
-		if e.Resolved && d.missing != nil { // a resolved event may omit throttle_percentage
+		if e.Resolved && d.missingNumberErr != nil { // a resolved event may omit throttle_percentage
 			s.CPU = nil
 		}
 	case *PodCreation:
@@ -253,7 +253,7 @@ func (s *Signal) decodeAs(kind string, item []byte) error {
 	if mayOmitNumbers {
 		return nil
 	}
-	return d.missing
+	return d.missingNumberErr
 }
 
 // readNumericFields returns an event's numeric fields, except for fields with invalid names.
@@ -465,7 +465,7 @@ func (s Signal) validateEvidence() error {
 		return invalidField("alertname", "is required")
 	case s.Type == TypeCPUReported && (s.Reported == nil || s.Resolved):
 		return invalidField("reported_cpu_usage", "is required, and an event of this type cannot be marked as resolved")
-	case s.Resolved, s.Reported != nil, s.Alert != nil:
+	case s.Resolved, s.Reported != nil, s.Alert != nil: // These signals need no further evidence.
 		return nil
 	case s.Type == TypeCPUThrottle && s.CPU == nil:
 		return invalidField("throttle_percentage", "is required")

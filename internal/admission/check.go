@@ -15,6 +15,7 @@ type Rejection struct {
 	Reason string
 }
 
+// newRejection builds a sentence whose subject is the rejecting object, such as "Node worker-1".
 func newRejection(by, format string, args ...any) *Rejection {
 	return &Rejection{By: by, Reason: by + " " + fmt.Sprintf(format, args...) + "."}
 }

@@ -37,7 +37,7 @@ func Resources() []corev1.ResourceName {
 // It follows Kubernetes 1.37, which derives missing pod-level values last.
 func (c Cluster) Default(spec *corev1.PodSpec) *corev1.PodSpec {
 	spec = c.defaultContainers(spec)
-	if hasPodLevel(spec) {
+	if hasPodLevelResources(spec) {
 		defaultPodLevel(spec)
 	}
 	return spec
@@ -111,14 +111,14 @@ func defaultPodLevel(spec *corev1.PodSpec) {
 	}
 }
 
-func hasPodLevel(spec *corev1.PodSpec) bool {
+func hasPodLevelResources(spec *corev1.PodSpec) bool {
 	return helpers.IsPodLevelResourcesSet(&corev1.Pod{Spec: *spec})
 }
 
 // QOS returns the QoS class of a pod. The spec must have its defaults applied.
 func QOS(spec *corev1.PodSpec) corev1.PodQOSClass {
 	var all []corev1.ResourceRequirements
-	if hasPodLevel(spec) {
+	if hasPodLevelResources(spec) {
 		all = append(all, *spec.Resources)
 	} else {
 		for c := range Containers(spec) {

@@ -55,7 +55,7 @@ func checkCompute(q *corev1.ResourceQuota, key, name corev1.ResourceName, before
 		if isLimit {
 			list = c.Resources.Limits
 		}
-		if _, set := list[name]; !set && !hasPodLevel(after) {
+		if _, set := list[name]; !set && !hasPodLevelResources(after) {
 			return newRejection(by, "requires %s for container %s", key, c.Name)
 		}
 	}

@@ -35,8 +35,9 @@ func (p *Planner) describeConsequences(c Change, after *corev1.PodSpec) []string
 	}
 
 	setsPodLimit := c.Container == "" && c.Limit != nil
-	if own := containerLimits(after, name); setsPodLimit && own > 0 && own < *c.Limit {
-		notes = append(notes, fmt.Sprintf("The containers remain bound by their own limits, which add up to %s.", c.formatAmount(own)))
+	sumOfLimits := sumContainerLimits(after, name)
+	if setsPodLimit && sumOfLimits > 0 && sumOfLimits < *c.Limit {
+		notes = append(notes, fmt.Sprintf("The containers remain bound by their own limits, which add up to %s.", c.formatAmount(sumOfLimits)))
 	}
 	if p.before.Resources != nil && c.Container != "" {
 		notes = append(notes, p.describePodLevel(c, after)...)

@@ -240,10 +240,10 @@ func (p *Planner) planClosestAllowed(want, present, step int64, o Options, chang
 	if rejected := p.checkAdmission(plan.Change); rejected != nil {
 		isAccepted := func(value int64) bool { return p.checkAdmission(changeTo(value)) == nil }
 		value, found := findClosestAccepted(want, present, step, isAccepted)
-		// If By is empty, the change itself is the problem, and not a LimitRange or a ResourceQuota.
-		if o.Exact || !found || rejected.By == "" {
+		rejectedByPolicy := rejected.By != "" // by a LimitRange or a ResourceQuota
+		if o.Exact || !found || !rejectedByPolicy {
 			plan.Obstacle = rejected.Reason
-			if rejected.By != "" {
+			if rejectedByPolicy {
 				plan.Obstacle += " Change " + rejected.By + " first."
 			}
 			return plan

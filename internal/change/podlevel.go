@@ -18,7 +18,7 @@ func (p *Planner) explainWrongLevel(name corev1.ResourceName, want int64) string
 	presentLimit, _ := p.Present(name)
 	noun := admission.Noun(name)
 	podLimit := admission.Amount(p.Spec.Resources.Limits, name)
-	sumOfLimits := containerLimits(p.before, name)
+	sumOfLimits := sumContainerLimits(p.before, name)
 
 	switch {
 	case p.Container != "" && podLimit > 0 && presentLimit == 0:
@@ -36,9 +36,9 @@ func (p *Planner) explainWrongLevel(name corev1.ResourceName, want int64) string
 	return ""
 }
 
-// containerLimits returns the sum of the limits of a pod's running containers, or 0 if one of them
+// sumContainerLimits returns the sum of the limits of a pod's running containers, or 0 if one of them
 // has no limit.
-func containerLimits(spec *corev1.PodSpec, name corev1.ResourceName) int64 {
+func sumContainerLimits(spec *corev1.PodSpec, name corev1.ResourceName) int64 {
 	var sum int64
 	for c := range admission.Running(spec) {
 		limit := admission.Amount(c.Resources.Limits, name)

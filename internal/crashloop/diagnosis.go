@@ -104,7 +104,7 @@ func Diagnose(r evidence.Restart) Diagnosis {
 		return d
 	}
 
-	return diagnoseOtherEnd(r)
+	return diagnoseOtherExit(r)
 }
 
 // probeMayHaveKilled reports whether the container had a probe that may have killed it.
@@ -188,9 +188,9 @@ func roleOfCPUWait(f evidence.Failing) Role {
 	return Unmeasured
 }
 
-// diagnoseOtherEnd diagnoses the remaining restarts, for which the evidence points to neither the
+// diagnoseOtherExit diagnoses the remaining restarts, for which the evidence points to neither the
 // kubelet nor the OOM killer.
-func diagnoseOtherEnd(r evidence.Restart) Diagnosis {
+func diagnoseOtherExit(r evidence.Restart) Diagnosis {
 	d := Diagnosis{Cause: Exit, ProbeNotRuledOut: probeMayHaveKilled(r) && !r.Signal.Known()}
 	_, signaledFromOutside := r.Signal.Positive()
 	switch {

@@ -132,7 +132,10 @@ func (n Network) OverflowPercent() Number {
 	if !n.Connections.Known() {
 		return n.AcceptOverflowPercent
 	}
-	return n.AcceptOverflowPercent.Else(n.AcceptOverflows.Over(n.Connections.Plus(n.AcceptOverflows)).Times(100))
+
+	attempts := n.Connections.Plus(n.AcceptOverflows)
+	computedPercent := n.AcceptOverflows.Over(attempts).Times(100)
+	return n.AcceptOverflowPercent.Else(computedPercent)
 }
 
 // DropReason is the number of packets that the kernel dropped for one reason.

@@ -57,6 +57,8 @@ func (u *User) Node() string { return u.claim("node-name") }
 // Pod returns the pod that the token was issued for, or "".
 func (u *User) Pod() string { return u.claim("pod-name") }
 
+// claim returns an attribute of the user's token, such as "node-name". It returns "" unless the
+// TokenReview reported exactly one value.
 func (u *User) claim(name string) string {
 	if values := u.spec.Extra["authentication.kubernetes.io/"+name]; len(values) == 1 {
 		return values[0]
@@ -85,20 +87,20 @@ type Reviewer struct {
 	tokens      *cache.LRUExpireCache // the values are *User, which is nil for an invalid token
 	permissions *cache.LRUExpireCache // the values are bool
 	limit       *rate.Limiter
-	// opaqueLimit is a lower rate limit for tokens that are not JWTs. It keeps such tokens from
+	// opaqueTokenLimit is a lower rate limit for tokens that are not JWTs. It keeps such tokens from
 	// exhausting the shared limit. Users of OpenShift, EKS and GKE have such tokens.
-	opaqueLimit *rate.Limiter
+	opaqueTokenLimit *rate.Limiter
 }
 
 // NewReviewer returns a Reviewer that uses the given REST client. The client's scheme does not
 // matter.
 func NewReviewer(api rest.Interface) *Reviewer {
 	return &Reviewer{
-		api:         api,
-		tokens:      cache.NewLRUExpireCache(cacheSize),
-		permissions: cache.NewLRUExpireCache(cacheSize),
-		limit:       rate.NewLimiter(reviewsPerSecond, reviewsBurst),
-		opaqueLimit: rate.NewLimiter(reviewsPerSecond/5, reviewsBurst/5),
+		api:              api,
+		tokens:           cache.NewLRUExpireCache(cacheSize),
+		permissions:      cache.NewLRUExpireCache(cacheSize),
+		limit:            rate.NewLimiter(reviewsPerSecond, reviewsBurst),
+		opaqueTokenLimit: rate.NewLimiter(reviewsPerSecond/5, reviewsBurst/5),
 	}
 }
 
@@ -124,7 +126,7 @@ func (r *Reviewer) Identify(ctx context.Context, token string) (*User, error) {
 	}
 
 	audiences, isJWT := claimedAudiences(token)
-	if !isJWT && !r.opaqueLimit.Allow() {
+	if !isJWT && !r.opaqueTokenLimit.Allow() {
 		return nil, fmt.Errorf("%w: too many concurrent reviews", ErrUnavailable)
 	}
 

@@ -34,7 +34,7 @@ type Reader struct {
 	user     *User
 }
 
-func podsOf(namespace string) Right {
+func permissionToGetPods(namespace string) Right {
 	return Right{Verb: "get", Resource: "pods", Namespace: namespace}
 }
 
@@ -43,7 +43,7 @@ func (a Reader) Sees(ctx context.Context, namespace string) (bool, error) {
 	if a.user == nil { // The reader is unrestricted, as for a local request.
 		return true, nil
 	}
-	return a.reviewer.May(ctx, a.user, podsOf(namespace))
+	return a.reviewer.May(ctx, a.user, permissionToGetPods(namespace))
 }
 
 // Identify returns the user who requests a page. If the user can't be authenticated, Identify
@@ -81,7 +81,7 @@ func (a Readers) respondUnavailable(w http.ResponseWriter, r *http.Request, err 
 // Allow reports whether the request may read data about the pods of a namespace. An empty namespace
 // means all namespaces. If Allow returns false, it has already written an error response.
 func (a Readers) Allow(w http.ResponseWriter, r *http.Request, namespace string) bool {
-	return a.requirePermission(w, r, podsOf(namespace))
+	return a.requirePermission(w, r, permissionToGetPods(namespace))
 }
 
 // AllowMetrics is like Allow, for scrapes that require a token. It checks a permission on a

@@ -23,7 +23,7 @@ import (
 const (
 	waitingPercent     = 50
 	memoryStallPercent = 10
-	droppedPercent     = 5
+	minDroppedPercent  = 5
 )
 
 // None returns the impact of a problem without measured harm.
@@ -138,7 +138,7 @@ func ofMemory(m evidence.Memory) *v1alpha1.Impact {
 }
 
 func ofNetwork(n evidence.Network) *v1alpha1.Impact {
-	return ofShare(v1alpha1.ImpactDroppedConnections, n.OverflowPercent(), droppedPercent)
+	return ofShare(v1alpha1.ImpactDroppedConnections, n.OverflowPercent(), minDroppedPercent)
 }
 
 // ofWaiting returns the impact of waiting for a CPU. A batch workload only runs longer, which is no harm.

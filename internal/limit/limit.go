@@ -40,7 +40,9 @@ func Round(cores float64) float64 {
 	case cores <= 1:
 		stepMillicores = 50
 	}
-	return max(0, math.Ceil(cores*1000/stepMillicores-roundingSlack)) * stepMillicores / 1000
+
+	steps := math.Ceil(cores*1000/stepMillicores - roundingSlack)
+	return max(0, steps) * stepMillicores / 1000
 }
 
 // Cover returns the limit that lets threads use the given cores without throttling. It rounds up, and

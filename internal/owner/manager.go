@@ -99,7 +99,8 @@ func detectOperator(o metav1.Object) Manager {
 		// Skip owners that are built-in objects or Applications of app.k8s.io. Their owner
 		// references serve only for garbage collection.
 		group, _, _ := strings.Cut(ref.APIVersion, "/")
-		if strings.Contains(group, ".") && !strings.HasSuffix(group, ".k8s.io") {
+		isThirdPartyGroup := strings.Contains(group, ".") && !strings.HasSuffix(group, ".k8s.io")
+		if isThirdPartyGroup {
 			return Manager{Tool: Controller, Kind: ref.Kind, Name: ref.Name}
 		}
 	}

@@ -87,6 +87,8 @@ func replicaSetOwner(replicaSet string, podLabels map[string]string) (Workload, 
 // the pod was created, because a Job can start late and its pods can be replaced.
 func cronJobOf(job string, created time.Time) (string, bool) {
 	const maxDelay = 30 * 24 * time.Hour
+	const maxClockSkew = time.Hour
+
 	i := strings.LastIndexByte(job, '-')
 	if i <= 0 {
 		return "", false
@@ -99,5 +101,6 @@ func cronJobOf(job string, created time.Time) (string, bool) {
 
 	// If the number is not a plausible time, it is just part of an ordinary Job's name.
 	delay := created.Sub(time.Unix(60*minute, 0))
-	return job[:i], delay > -time.Hour && delay < maxDelay
+	isPlausible := delay > -maxClockSkew && delay < maxDelay
+	return job[:i], isPlausible
 }

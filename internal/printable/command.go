@@ -52,7 +52,7 @@ func needsQuoting(r rune) bool {
 	return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("%+,-./:=@_", r)
 }
 
-// Code returns a Markdown code span that the text can't end.
+// Code wraps s in a Markdown code span. If s contains backticks, the span gets a longer delimiter.
 func Code(s string) string {
 	s = strings.ReplaceAll(Text(s), "\n", " ")
 	if !strings.Contains(s, "`") {

@@ -27,7 +27,7 @@ const (
 // IsReliable reports whether a result has enough samples for advice. The result may be nil.
 func IsReliable(use *v1alpha1.QuotaUse) bool { return use != nil && use.Samples >= reliableSamples }
 
-// Fixes returns what to try beside a higher limit. The argument may be nil.
+// Fixes returns alternatives to a higher CPU limit, based on what used the CPU quota. use may be nil.
 func Fixes(use *v1alpha1.QuotaUse) cheaper.List {
 	if !IsReliable(use) || len(use.Groups) == 0 {
 		return nil

@@ -130,9 +130,9 @@ const (
 )
 
 // countPods converts a number or a percentage of the replicas, such as maxSurge, to a number of pods.
-func (r Rollout) countPods(setting *intstr.IntOrString, byDefault string, rounding bool) int64 {
+func (r Rollout) countPods(setting *intstr.IntOrString, byDefault string, shouldRoundUp bool) int64 {
 	value := ptr.Deref(setting, intstr.Parse(byDefault))
-	n, _ := intstr.GetScaledValueFromIntOrPercent(&value, int(r.Replicas), rounding) // The API server has validated the value.
+	n, _ := intstr.GetScaledValueFromIntOrPercent(&value, int(r.Replicas), shouldRoundUp) // The API server has validated the value.
 	return int64(n)
 }
 

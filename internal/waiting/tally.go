@@ -29,7 +29,7 @@ func (t *Tally) Add(seconds float64, groups event.RecordedGroups) {
 	t.groups.SystemSeconds += groups.SystemSeconds
 }
 
-// AddNeighbor notes which neighbor caused a part of the waiting that was added.
+// AddNeighbor attributes seconds of CPU wait to a neighbor. It does not increase the total wait.
 func (t *Tally) AddNeighbor(name string, seconds float64) {
 	if name == Unnamed || seconds <= 0 {
 		return

@@ -104,6 +104,8 @@ func (a Attribution) Services() string {
 	return a.listNeighbors(func(g Group) bool { return g == System })
 }
 
+// listNeighbors lists the largest neighbors in the included groups, each with its WaitPercent.
+// It omits neighbors below 1%.
 func (a Attribution) listNeighbors(include func(Group) bool) string {
 	var parts []string
 	for _, n := range a.largest {

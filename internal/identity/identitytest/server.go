@@ -94,6 +94,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
+// identify answers a TokenReview. A token is either opaquePrefix followed by a user name, or a fake
+// JWT (header.claims.signature) whose only valid signature is the word "signed".
 func (s *Server) identify(spec authenticationv1.TokenReviewSpec) authenticationv1.TokenReviewStatus {
 	parts := strings.Split(spec.Token, ".")
 	if len(parts) != 3 {
