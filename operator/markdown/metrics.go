@@ -18,7 +18,7 @@ func Metrics(prefix string, collectors []prometheus.Collector) ([][]string, erro
 	const fqName, quotedHelp, constLabels, variableLabels = 1, 2, 3, 4 // the groups of the pattern
 	var rows [][]string
 	for _, c := range collectors {
-		for _, desc := range described(c) {
+		for _, desc := range collectDescs(c) {
 			m := text.FindStringSubmatch(desc.String())
 			if m == nil {
 				return nil, fmt.Errorf("unexpected text of a metric's description: %s", desc)
@@ -44,7 +44,7 @@ func Metrics(prefix string, collectors []prometheus.Collector) ([][]string, erro
 	return slices.CompactFunc(rows, func(a, b []string) bool { return a[0] == b[0] }), nil
 }
 
-func described(c prometheus.Collector) []*prometheus.Desc {
+func collectDescs(c prometheus.Collector) []*prometheus.Desc {
 	ch := make(chan *prometheus.Desc)
 	go func() {
 		c.Describe(ch)

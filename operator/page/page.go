@@ -81,7 +81,7 @@ type Page struct {
 	reads singleflight.Group
 	last  atomic.Pointer[[]rankedWorkload] // cached for updateEvery
 
-	lastWatched atomic.Pointer[string] // cached for watchedEvery
+	cachedMonitoredText atomic.Pointer[string] // cached for monitoredTextTTL
 }
 
 // New returns the page. Live views end with ctx.

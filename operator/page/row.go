@@ -203,7 +203,8 @@ func buildBars(s *summary.Summary) []bar {
 		case s.SetTo:
 			b.Note = "recommended"
 		}
-		if n := len(bars); n == 0 || bars[n-1].Limit != b.Limit {
+		repeatsLimit := len(bars) > 0 && bars[len(bars)-1].Limit == b.Limit
+		if !repeatsLimit {
 			bars = append(bars, b)
 		}
 	}

@@ -226,7 +226,7 @@ func (v *view) formatAge(t *time.Time) string {
 	return formatDuration(v.now.Sub(*t)) + " ago"
 }
 
-// formatDuration formats a duration in its largest unit.
+// formatDuration formats a duration in the largest unit that fits at least twice, such as "36 hours".
 func formatDuration(d time.Duration) string {
 	switch {
 	case d >= 48*time.Hour:

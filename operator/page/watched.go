@@ -8,8 +8,8 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/identity"
 )
 
-// watchedEvery is the shortest time between two queries for the number of containers.
-const watchedEvery = 30 * time.Second
+// monitoredTextTTL is the shortest time between two queries for the number of containers.
+const monitoredTextTTL = 30 * time.Second
 
 // describeMonitored returns a sentence about how many containers the exporters monitor, so that users can
 // distinguish a healthy cluster from a broken installation. It returns "" if the number is unknown,
@@ -18,7 +18,7 @@ func (p *Page) describeMonitored(ctx context.Context, allowed *identity.View) st
 	if all, _, _ := allowed.Sees(ctx, ""); !all || p.Containers == nil {
 		return ""
 	}
-	if last := p.lastWatched.Load(); last != nil {
+	if last := p.cachedMonitoredText.Load(); last != nil {
 		return *last
 	}
 
@@ -43,7 +43,7 @@ func (p *Page) countContainers() (text string) {
 		text = fmt.Sprintf("Containers monitored: %d. Prometheus last scraped an exporter at %s.", n, scraped.UTC().Format("15:04:05 MST"))
 	}
 
-	p.lastWatched.Store(&text)
-	time.AfterFunc(watchedEvery, func() { p.lastWatched.Store(nil) })
+	p.cachedMonitoredText.Store(&text)
+	time.AfterFunc(monitoredTextTTL, func() { p.cachedMonitoredText.Store(nil) })
 	return text
 }

@@ -25,7 +25,7 @@ func (m *measurements) readyCPUs() *float64 {
 		ThrottledPeriods: m.counts.throttledPeriods,
 		ThrottledSeconds: *m.counts.throttledSeconds,
 	}
-	return inRange(&model.Sample{Value: model.SampleValue(counters.Wanted())}, workload.MaxCores)
+	return roundedInRange(&model.Sample{Value: model.SampleValue(counters.Wanted())}, workload.MaxCores)
 }
 
 // filterUsageByLimit returns the usage of the replicas that are at their limit (">=") or below it ("<").
@@ -41,7 +41,7 @@ func (s selection) usageAtLimit() query {
 	return query{
 		about: "usage at the limit",
 		expr:  "max by (" + byContainer + ") (" + s.withWorkload(s.filterUsageByLimit(">=")+" and "+pastStartup) + ")",
-		take:  func(m *measurements, v *model.Sample) { m.RecentCPUUsageCores = inRange(v, workload.MaxCores) },
+		take:  func(m *measurements, v *model.Sample) { m.RecentCPUUsageCores = roundedInRange(v, workload.MaxCores) },
 	}
 }
 
@@ -57,6 +57,6 @@ func (s selection) earlierUsage() []query {
 		about:    "earlier usage",
 		expr:     fmt.Sprintf("quantile_over_time(0.5, %s) and count_over_time(%[1]s) > %d", day, int(cheaper.MinEarlier/usageStep)),
 		optional: true,
-		take:     func(m *measurements, v *model.Sample) { m.EarlierCPUUsageCores = inRange(v, workload.MaxCores) },
+		take:     func(m *measurements, v *model.Sample) { m.EarlierCPUUsageCores = roundedInRange(v, workload.MaxCores) },
 	}}
 }

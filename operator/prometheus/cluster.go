@@ -79,9 +79,9 @@ func (c cluster) labelMatchers() string {
 type identity struct {
 	name   string // the value of the cluster label
 	podUID string // the UID of a pod in the cluster
-	// If acceptOnly is true and the store has only one cluster, that cluster is assumed to be the
+	// If acceptSoleCluster is true and the store has only one cluster, that cluster is assumed to be the
 	// caller's cluster, even without proof.
-	acceptOnly bool
+	acceptSoleCluster bool
 }
 
 // locator is the state that a Client keeps between attempts to identify its cluster.
@@ -118,7 +118,7 @@ func (c *Client) locateCluster(ctx context.Context, id identity, at time.Time) (
 	}
 
 	// If the store has only one cluster, it is accepted if it is verified below, or if the URL selects it.
-	id.acceptOnly = id.acceptOnly || canVerify || c.filtered
+	id.acceptSoleCluster = id.acceptSoleCluster || canVerify || c.filtered
 	found, remaining, err := chooseCluster(targetsOf(all), targetsOf(ownPod), l.Label, id)
 	switch {
 	case err != nil || found.empty:
@@ -284,7 +284,7 @@ func (s *clusterSearch) findOwnValue(name model.LabelName, id identity) (model.L
 			fmt.Sprintf("set %s to this cluster's value of the label %s", setCluster, name),
 		}
 	}
-	if id.acceptOnly || id.name != "" {
+	if id.acceptSoleCluster || id.name != "" {
 		return values[0], nil
 	}
 
@@ -299,7 +299,8 @@ func (s *clusterSearch) findOwnValue(name model.LabelName, id identity) (model.L
 // different label than the store uses for clusters.
 func (c *Client) checkRecordsAreSeparate(ctx context.Context, of cluster, at time.Time) error {
 	for name, value := range of.selector {
-		if value != "" || name == defaultClusterLabel {
+		lacksCustomLabel := value == "" && name != defaultClusterLabel
+		if !lacksCustomLabel {
 			continue
 		}
 		// The query has a result if recorded series exist, but none has the label.

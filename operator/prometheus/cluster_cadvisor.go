@@ -23,7 +23,7 @@ func (c *Client) CAdvisorMatchers(ctx context.Context, metric, name string, at t
 		return "", fmt.Errorf("there is no series %s in Prometheus, which must scrape the kubelets' /metrics/cadvisor", metric)
 	}
 
-	found, _, err := chooseCluster(targetsOf(all), nil, c.locator.Label, identity{name: name, acceptOnly: true})
+	found, _, err := chooseCluster(targetsOf(all), nil, c.locator.Label, identity{name: name, acceptSoleCluster: true})
 	if err != nil || c.locator.Label != "" || len(found.names) > 0 {
 		return found.labelMatchers(), err
 	}

@@ -51,7 +51,7 @@ func (s selection) requestQueries() []query {
 			about: "requests",
 			expr:  rate,
 			take: func(m *measurements, v *model.Sample) {
-				m.Requests = &v1alpha1.Requests{PerSecond: value(inRange(v, maxRequestsPerSecond))}
+				m.Requests = &v1alpha1.Requests{PerSecond: value(roundedInRange(v, maxRequestsPerSecond))}
 			},
 		},
 		{
@@ -62,7 +62,9 @@ func (s selection) requestQueries() []query {
 		{
 			about: "lower bound of the delay",
 			expr:  "max by (" + byContainer + ") (" + s.record("server_delay_lower_bound_seconds:median5m") + ")",
-			take:  func(m *measurements, v *model.Sample) { m.ThrottleDelayLowerBoundSeconds = inRange(v, maxBoundSeconds) },
+			take: func(m *measurements, v *model.Sample) {
+				m.ThrottleDelayLowerBoundSeconds = roundedInRange(v, maxBoundSeconds)
+			},
 		},
 	}
 }
@@ -76,8 +78,8 @@ func takeSlowest(m *measurements, v *model.Sample) {
 
 	switch v.Metric["spent"] {
 	case "all":
-		m.Requests.SlowestSeconds = inRange(v, maxRequestSeconds)
+		m.Requests.SlowestSeconds = roundedInRange(v, maxRequestSeconds)
 	case "throttled":
-		m.Requests.SlowestThrottledSeconds = inRange(v, maxRequestSeconds)
+		m.Requests.SlowestThrottledSeconds = roundedInRange(v, maxRequestSeconds)
 	}
 }

@@ -37,6 +37,7 @@ type idleState struct {
 	recommended float64
 }
 
+// idleState returns the values that must change before an idle container's details are read again.
 func (m *measurements) idleState(v reading) idleState {
 	return idleState{m.LastRunAt.Unix(), v.found, value(m.NeededCPULimitCores)}
 }

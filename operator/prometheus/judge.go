@@ -45,9 +45,9 @@ func (m *measurements) judge(last *v1alpha1.Observation) reading {
 	}
 
 	stillTooLow := !v.raised && (v.active == v1alpha1.LimitTooLow || v.active == v1alpha1.LimitUntold)
-	demandUnknown := m.backlogShare > limit.BacklogShare
+	demandUnknown := m.unknownDemandShare > limit.BacklogShare
 	if stillTooLow && v.active == v1alpha1.LimitUntold {
-		demandUnknown = m.backlogShare > limit.StillBacklogShare || m.isIdle()
+		demandUnknown = m.unknownDemandShare > limit.StillBacklogShare || m.isIdle()
 	}
 	if m.NeededCPULimitCores == nil {
 		v.known = demandUnknown
@@ -103,7 +103,7 @@ func (m *measurements) mayLower() bool {
 	hasUnprovenLimit := m.RecommendedIsStep || slices.ContainsFunc(m.recorded, func(r recommendation) bool { return r.step })
 	knowsWholeWeek := m.WeekCovered && m.knownHours >= limit.WeekHours
 
-	return knowsWholeWeek && !m.recentBacklog && !hasUnprovenLimit && !stricterBudget
+	return knowsWholeWeek && !m.recentUnknownDemand && !hasUnprovenLimit && !stricterBudget
 }
 
 // isThrottlingNegligible reports whether the throttling at the current limit is known to cost almost no time.
@@ -148,7 +148,7 @@ func (m *measurements) keepLongerHistory(e v1alpha1.WorkloadEvidence) {
 	m.BudgetPercentage = e.BudgetPercentage
 	m.Curve = e.Curve
 	// As in the last report, the demand counts as known. Throttling at the reported limit counts as costly.
-	m.backlogShare = 0
+	m.unknownDemandShare = 0
 	m.costlyCores = new(max(value(m.costlyCores), value(e.CPULimitCores)))
 }
 
@@ -157,7 +157,7 @@ func (m *measurements) keepLongerHistory(e v1alpha1.WorkloadEvidence) {
 func (m *measurements) evidence(finding v1alpha1.Finding) v1alpha1.WorkloadEvidence {
 	e := m.WorkloadEvidence
 	if m.podLevel {
-		e.PodLimit = advice.PodLimitOf(m.sharers, m.heirs)
+		e.PodLimit = advice.PodLimitOf(m.sharers, m.limitInheritors)
 	}
 	if e.NeededMemoryRequestBytes != nil {
 		e.NeededMemoryLimitBytes = new(memoryMargin * *e.NeededMemoryRequestBytes)

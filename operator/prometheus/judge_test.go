@@ -19,7 +19,7 @@ func TestBacklogHasOnePrediction(t *testing.T) {
 
 func TestAnEarlierExportersLargeLimitIsAStep(t *testing.T) {
 	for recommended, step := range map[float64]bool{2.1: false, 10.4: true} {
-		m := &measurements{backlogShare: 1}
+		m := &measurements{unknownDemandShare: 1}
 		m.CPULimitCores, m.NeededCPULimitCores = new(1.0), &recommended
 		assert.Equal(t, v1alpha1.LimitUntold, m.judge(nil).found)
 		assert.Equal(t, step, m.RecommendedIsStep, "%g cores", recommended)

@@ -33,11 +33,11 @@ type measurements struct {
 	present, recorded []recommendation
 	stepCores         float64 // the highest provisional limit in m.present
 
-	batch    bool           // whether the workload runs to completion
-	podLevel bool           // whether the measurements are about a pod-level limit
-	sharers  []limit.Sharer // the containers that share the pod-level limit
-	heirs    []string       // the containers that inherit the pod-level limit
-	inherits bool           // whether the container's only limit is the pod-level limit
+	batch           bool           // whether the workload runs to completion
+	podLevel        bool           // whether the measurements are about a pod-level limit
+	sharers         []limit.Sharer // the containers that share the pod-level limit
+	limitInheritors []string       // the containers that inherit the pod-level limit
+	inherits        bool           // whether the container's only limit is the pod-level limit
 
 	budgetOff       bool
 	requestedBudget *float64 // in percent; nil for the default
@@ -49,10 +49,10 @@ type measurements struct {
 	// during their startup.
 	costlyShortRunCores float64
 
-	backlogShare  float64 // share of periods with unknown demand in the last ten minutes
-	recentBacklog bool    // whether the last day had periods with unknown demand
-	knownHours    float64 // hours of the last week in which the demand was known
-	curvePeriods  float64 // number of periods that the curve is based on
+	unknownDemandShare  float64 // share of periods with unknown demand in the last ten minutes
+	recentUnknownDemand bool    // whether the last day had periods with unknown demand
+	knownHours          float64 // hours of the last week in which the demand was known
+	curvePeriods        float64 // number of periods that the curve is based on
 
 	detailed bool // whether the detail queries have run
 	counts   counts
@@ -84,7 +84,8 @@ func (m *measurements) isComplete() bool { return m.detailed && m.ThrottlePercen
 // apply if the recorded limits come from histograms. A step is a limit that is not known to be enough.
 func (m *measurements) chooseNeededLimit() {
 	candidates := m.recorded
-	if len(candidates) == 0 || candidates[0].fromReplicas {
+	lacksHistograms := len(candidates) == 0 || candidates[0].fromReplicas
+	if lacksHistograms {
 		for _, r := range m.present {
 			r.step = r.cores == m.stepCores
 			candidates = append(candidates, r)
@@ -131,7 +132,7 @@ func (m *measurements) chooseNeededLimit() {
 // labels "phase", "step", "source" and "budget".
 func recommendationOf(v *model.Sample) recommendation {
 	r := recommendation{
-		cores:        value(inRange(v, workload.MaxCores)),
+		cores:        value(roundedInRange(v, workload.MaxCores)),
 		startup:      v.Metric["phase"] == "startup",
 		step:         v.Metric["step"] == "true",
 		fromReplicas: v.Metric["source"] == workload.FromReplicas,
@@ -152,9 +153,9 @@ func budgetOf(v *model.Sample) *float64 {
 	return new(workload.Round(100 * share))
 }
 
-// inRange returns a sample's rounded value, or nil if the value is not between 0 and the given
+// roundedInRange returns a sample's rounded value, or nil if the value is not between 0 and the given
 // maximum.
-func inRange(v *model.Sample, most float64) *float64 {
+func roundedInRange(v *model.Sample, most float64) *float64 {
 	if n := float64(v.Value); n >= 0 && n <= most {
 		return new(workload.Round(n))
 	}
@@ -164,7 +165,7 @@ func inRange(v *model.Sample, most float64) *float64 {
 // count returns a sample's value as a count, or nil if it is out of range.
 func count(v *model.Sample) *int64 {
 	const maxExactInteger = 1 << 53 // in a float64
-	if n := inRange(v, maxExactInteger); n != nil {
+	if n := roundedInRange(v, maxExactInteger); n != nil {
 		return new(int64(*n))
 	}
 	return nil

@@ -55,6 +55,7 @@ func (p *Poller) warnOnError(ctx context.Context, message string, err error) {
 	p.Logger.WarnContext(ctx, message, attributes...)
 }
 
+// countFailure counts a failed query, unless ctx has ended, as it does during a shutdown.
 func (p *Poller) countFailure(ctx context.Context, about string) {
 	if ctx.Err() == nil {
 		p.failures.WithLabelValues(about).Inc()

@@ -38,7 +38,7 @@ func (s selection) containerQueries() []query {
 		{
 			about: "limit",
 			expr:  s.aggregateReplicas("min", "cpu_limit_cores"),
-			take:  func(m *measurements, v *model.Sample) { m.CPULimitCores = inRange(v, workload.MaxCores) },
+			take:  func(m *measurements, v *model.Sample) { m.CPULimitCores = roundedInRange(v, workload.MaxCores) },
 		},
 	}
 
@@ -55,7 +55,7 @@ func (s selection) containerQueries() []query {
 
 	takeLimit := func(m *measurements, v *model.Sample) {
 		if m.isIdle() {
-			m.CPULimitCores = inRange(v, workload.MaxCores)
+			m.CPULimitCores = roundedInRange(v, workload.MaxCores)
 		}
 	}
 
@@ -99,7 +99,7 @@ func (s selection) decidingQueries() []query {
 		{
 			about: "steps",
 			expr:  "max by (" + byContainer + ") (" + s.withWorkload(recommended+" and on ("+byPod+") "+s.metric("cpu_recommended_limit_is_step")) + ")",
-			take:  func(m *measurements, v *model.Sample) { m.stepCores = value(inRange(v, workload.MaxCores)) },
+			take:  func(m *measurements, v *model.Sample) { m.stepCores = value(roundedInRange(v, workload.MaxCores)) },
 		},
 		{
 			about: "inherited limits",
@@ -126,7 +126,7 @@ func (s selection) decidingQueries() []query {
 			about: "costly throttling",
 			expr:  "max by (" + byContainer + ", run) (" + s.record("cpu_limit_costly_cores:max7d") + ")",
 			take: func(m *measurements, v *model.Sample) {
-				cores := value(inRange(v, workload.MaxCores))
+				cores := value(roundedInRange(v, workload.MaxCores))
 				m.costlyCores = new(max(value(m.costlyCores), cores))
 				if v.Metric["run"] == "short" {
 					m.costlyShortRunCores = cores
@@ -138,7 +138,7 @@ func (s selection) decidingQueries() []query {
 		{
 			about: "periods of unknown demand",
 			expr:  "max by (" + byContainer + ") (" + s.record("cpu_limit_untold_periods:ratio_rate10m") + " unless abs(" + current + " - " + current + " offset 10m) > 0)",
-			take:  func(m *measurements, v *model.Sample) { m.backlogShare = float64(v.Value) },
+			take:  func(m *measurements, v *model.Sample) { m.unknownDemandShare = float64(v.Value) },
 		},
 		// The rules count the hours, because a central store can have more history than the server that
 		// computed the recommended limit. The rules of the previous release don't count them.
@@ -162,7 +162,7 @@ func (s selection) loweringQueries() []query {
 		{
 			about: "periods of unknown demand in the last day",
 			expr:  s.overHistory("max_over_time", "cpu_limit_untold_periods:increase1h", "[1d]") + " > 0",
-			take:  func(m *measurements, _ *model.Sample) { m.recentBacklog = true },
+			take:  func(m *measurements, _ *model.Sample) { m.recentUnknownDemand = true },
 		},
 		{
 			about: "known hours",
@@ -179,12 +179,12 @@ func (s selection) detailQueries() []query {
 		{
 			about: "request",
 			expr:  s.aggregateReplicas("max", "cpu_request_cores"),
-			take:  func(m *measurements, v *model.Sample) { m.CPURequestCores = inRange(v, workload.MaxCores) },
+			take:  func(m *measurements, v *model.Sample) { m.CPURequestCores = roundedInRange(v, workload.MaxCores) },
 		},
 		{
 			about: "memory limit",
 			expr:  s.aggregateReplicas("max", "memory_limit_bytes"),
-			take:  func(m *measurements, v *model.Sample) { m.MemoryLimitBytes = inRange(v, workload.MaxBytes) },
+			take:  func(m *measurements, v *model.Sample) { m.MemoryLimitBytes = roundedInRange(v, workload.MaxBytes) },
 		},
 		{
 			about: "CPUs of nodes",
@@ -196,7 +196,7 @@ func (s selection) detailQueries() []query {
 			expr:  "max by (" + byContainer + ", budget) (" + s.record("cpu_limit_needed_cores:max7d", `source=""`) + ")",
 			take: func(m *measurements, v *model.Sample) {
 				budget := budgetOf(v)
-				cores := inRange(v, workload.MaxCores)
+				cores := roundedInRange(v, workload.MaxCores)
 				if budget != nil && cores != nil {
 					m.Curve = append(m.Curve, v1alpha1.CurvePoint{LimitCores: *cores, ThrottlePercentage: *budget})
 				}
@@ -210,17 +210,19 @@ func (s selection) detailQueries() []query {
 		{
 			about: "CPU use",
 			expr:  s.overWeek("max_over_time", "cpu_usage_cores:max1h"),
-			take:  func(m *measurements, v *model.Sample) { m.NeededCPURequestCores = inRange(v, workload.MaxCores) },
+			take:  func(m *measurements, v *model.Sample) { m.NeededCPURequestCores = roundedInRange(v, workload.MaxCores) },
 		},
 		{
 			about: "CPU wait",
 			expr:  "100 * " + s.overWeek("max_over_time", "cpu_wait:max_ratio1h"),
-			take:  func(m *measurements, v *model.Sample) { m.CPUWaitPercentage = inRange(v, 100) },
+			take:  func(m *measurements, v *model.Sample) { m.CPUWaitPercentage = roundedInRange(v, 100) },
 		},
 		{
 			about: "memory use",
 			expr:  s.overWeek("max_over_time", "memory_working_set_bytes:max1h"),
-			take:  func(m *measurements, v *model.Sample) { m.NeededMemoryRequestBytes = inRange(v, workload.MaxBytes) },
+			take: func(m *measurements, v *model.Sample) {
+				m.NeededMemoryRequestBytes = roundedInRange(v, workload.MaxBytes)
+			},
 		},
 		{
 			about: "memory limit hits",
@@ -238,9 +240,9 @@ func (s selection) detailQueries() []query {
 	return all
 }
 
-// lastHour returns the query for the histograms of needed limits. It is used for workloads that
+// lastHourQuery returns the query for the histograms of needed limits. It is used for workloads that
 // have no hourly recorded series yet.
-func (s selection) lastHour() query {
+func (s selection) lastHourQuery() query {
 	histograms := `kernel_gossip_cpu_limit_needed_cores{phase!="backlog",` + s.grouped + "}"
 	return query{
 		about:    "last hour",

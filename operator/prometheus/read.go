@@ -35,7 +35,7 @@ func (c *Client) Workloads(ctx context.Context, name, namespace string, at time.
 		}
 	}
 
-	found, err := c.locateCluster(ctx, identity{name: name, acceptOnly: true}, at)
+	found, err := c.locateCluster(ctx, identity{name: name, acceptSoleCluster: true}, at)
 	if err != nil {
 		return nil, err
 	}
@@ -207,7 +207,7 @@ func (r reader) readDetails(ctx context.Context, s selection, at time.Time, some
 	}
 
 	for _, m := range some {
-		m.takeCounts()
+		m.deriveFromCounts()
 		m.ReadyCPUs = m.readyCPUs()
 		m.detailed = true
 	}
@@ -221,7 +221,7 @@ func (r reader) readDetails(ctx context.Context, s selection, at time.Time, some
 
 	// A new workload lacks hourly recorded series, so read the exporters' histograms instead.
 	young := func(m *measurements) bool { return value(m.ObservedHours) < 2 }
-	return runFor(young, func(s selection) []query { return []query{s.lastHour()} })
+	return runFor(young, func(s selection) []query { return []query{s.lastHourQuery()} })
 }
 
 func (c container) newReport() workload.Report {

@@ -18,9 +18,9 @@ const (
 	byPod       = "cluster, instance, namespace, pod, container"
 )
 
-// maxNames is the maximum length in bytes of a list of names in a query. A query repeats a list up
+// maxPatternBytes is the maximum length in bytes of a list of names in a query. A query repeats a list up
 // to fourteen times, and proxies accept URLs of up to 8 kB.
-const maxNames = 280
+const maxPatternBytes = 280
 
 // selection selects the series of a cluster and a namespace, and builds the parts of queries.
 type selection struct {
@@ -65,7 +65,7 @@ func (s selection) narrowTo(some []container) selection {
 func oneOf(label string, patterns []string) string {
 	slices.Sort(patterns) // A stable order lets the server cache the query.
 	list := strings.Join(slices.Compact(patterns), "|")
-	if list == "" || len(list) > maxNames {
+	if list == "" || len(list) > maxPatternBytes {
 		return ""
 	}
 	return fmt.Sprintf(",%s=~%q", label, list)

@@ -166,7 +166,9 @@ func (s selection) sharerQueries() []query {
 			about:    "containers of the pod",
 			optional: true,
 			expr:     sum(s.latest(s.metric("cpu_limit_inherited"))),
-			take:     func(m *measurements, v *model.Sample) { m.heirs = append(m.heirs, string(v.Metric["sharer"])) },
+			take: func(m *measurements, v *model.Sample) {
+				m.limitInheritors = append(m.limitInheritors, string(v.Metric["sharer"]))
+			},
 		},
 		{
 			about:    "containers of the pod",
@@ -181,9 +183,9 @@ func (s selection) sharerQueries() []query {
 	}
 }
 
-// takeCounts computes the share of throttled periods from m.counts, and a running service's CPU usage per
+// deriveFromCounts computes the share of throttled periods from m.counts, and a running service's CPU usage per
 // replica.
-func (m *measurements) takeCounts() {
+func (m *measurements) deriveFromCounts() {
 	switch {
 	case m.counts.periods > 0:
 		m.ThrottlePercentage = capPercentage(100 * m.counts.throttledPeriods / m.counts.periods)
@@ -196,7 +198,7 @@ func (m *measurements) takeCounts() {
 	isRunningService := m.Replicas != nil && *m.Replicas > 0 && !m.batch
 	if isRunningService && used != nil && seconds > 0 {
 		coresPerReplica := *used / seconds / float64(*m.Replicas)
-		m.CPUUsageCores = inRange(&model.Sample{Value: model.SampleValue(coresPerReplica)}, workload.MaxCores)
+		m.CPUUsageCores = roundedInRange(&model.Sample{Value: model.SampleValue(coresPerReplica)}, workload.MaxCores)
 	}
 }
 
@@ -210,5 +212,5 @@ func (c counts) meanThrottledSeconds() *float64 {
 
 // capPercentage caps a share at 100, because Prometheus extrapolates each increase separately.
 func capPercentage(percent float64) *float64 {
-	return inRange(&model.Sample{Value: model.SampleValue(min(percent, 100))}, 100)
+	return roundedInRange(&model.Sample{Value: model.SampleValue(min(percent, 100))}, 100)
 }

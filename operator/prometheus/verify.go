@@ -57,7 +57,7 @@ func (c *Client) verifyTargets(ctx context.Context, of cluster, own targets, at 
 			return err
 		}
 		if !ours {
-			return foreignTarget(byTarget[target][0], own)
+			return foreignTargetError(byTarget[target][0], own)
 		}
 		l.verified[target] = true
 	}
@@ -81,9 +81,9 @@ func (l *locator) hasAnyPod(ctx context.Context, series model.Vector) (bool, err
 	return false, nil
 }
 
-// foreignTarget returns the error for a series from another cluster, with instructions for
+// foreignTargetError returns the error for a series from another cluster, with instructions for
 // excluding that cluster.
-func foreignTarget(s *model.Sample, own targets) error {
+func foreignTargetError(s *model.Sample, own targets) error {
 	cause := fmt.Errorf("it has series of another cluster: the exporter %q measures pods that this cluster does not have", s.Metric["instance"])
 	if len(own) == 0 {
 		return &problemError{cause, "check that the store collects this cluster's exporters, and set " + setClusterLabel + " and " + setCluster}

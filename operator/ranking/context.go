@@ -7,9 +7,9 @@ import (
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
-// steady is the threshold for a trend, in percentage points. The share of throttled periods must
+// steadyMarginPercent is the threshold for a trend, in percentage points. The share of throttled periods must
 // change by more than this value to count as rising or falling.
-const steady = 10
+const steadyMarginPercent = 10
 
 // Preferred returns the fixes that a finding recommends ahead of a new CPU limit, such as running
 // fewer threads.
@@ -30,9 +30,9 @@ func Trend(hourPercent *float64, pods []*v1alpha1.KernelWhisper) string {
 	switch {
 	case hourPercent == nil || !known:
 		return ""
-	case minutePercent > *hourPercent+steady:
+	case minutePercent > *hourPercent+steadyMarginPercent:
 		return "rising"
-	case minutePercent < *hourPercent-steady:
+	case minutePercent < *hourPercent-steadyMarginPercent:
 		return "falling"
 	}
 	return "steady"

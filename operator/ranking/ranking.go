@@ -15,9 +15,9 @@ import (
 const (
 	// unknown is the value that Harm uses for a factor that was not measured.
 	unknown = 0.5
-	// useful is the minimum of Harm's factor for idle CPU time. It is not 0, so that findings can
+	// minIdleShare is the minimum of Harm's factor for idle CPU time. It is not 0, so that findings can
 	// still be ordered if the CPU was never idle.
-	useful = 0.05
+	minIdleShare = 0.05
 	// lasting is how long a finding must last to get its full weight. A new finding gets half of
 	// that weight.
 	lasting = time.Hour
@@ -38,7 +38,7 @@ func Harm(w *v1alpha1.KernelWhisper) float64 {
 	if e.ThrottlePercentage != nil {
 		delayedShare = *e.ThrottlePercentage / 100
 		if e.ThrottledIdlePercent != nil {
-			idleShare = max(*e.ThrottledIdlePercent/100, useful)
+			idleShare = max(*e.ThrottledIdlePercent/100, minIdleShare)
 		}
 	} else {
 		memory := evidence.DecodeMemory(e.Values)
@@ -69,7 +69,7 @@ func limitHarm(l *v1alpha1.WorkloadWhisper, pods []*v1alpha1.KernelWhisper) floa
 	idleShare := 0.0
 	for _, k := range pods {
 		if idle := k.Spec.Evidence.ThrottledIdlePercent; idle != nil {
-			idleShare = max(idleShare, *idle/100, useful)
+			idleShare = max(idleShare, *idle/100, minIdleShare)
 		}
 	}
 	return min(1, *l.Spec.Evidence.ThrottlePercentage/100) * cmp.Or(idleShare, unknown) * severityWeight(l.Spec.Severity)
@@ -188,19 +188,19 @@ func ownerAmong(limits []*v1alpha1.WorkloadWhisper, k *v1alpha1.KernelWhisper) (
 const (
 	// Kubernetes truncates the name that a pod gets from its controller, and adds a random suffix; see
 	// k8s.io/apiserver/pkg/storage/names.
-	cutAt     = 58
-	randomEnd = 5
+	maxPrefixLength = 58
+	suffixLength    = 5
 )
 
 // isTruncated reports whether Kubernetes seems to have shortened a pod's generated name. Such a name has the
 // maximum length, and no dash before its random suffix.
 func isTruncated(pod string) bool {
-	return len(pod) == cutAt+randomEnd && pod[cutAt-1] != '-' && consistsOf(pod[cutAt:], random, randomEnd, randomEnd)
+	return len(pod) == maxPrefixLength+suffixLength && pod[maxPrefixLength-1] != '-' && consistsOf(pod[maxPrefixLength:], random, suffixLength, suffixLength)
 }
 
 // Belongs reports whether a pod belongs to a workload, judging only by their names.
 func Belongs(pod, workload string) bool {
-	matchesTruncatedName := isTruncated(pod) && strings.HasPrefix(workload, pod[:cutAt])
+	matchesTruncatedName := isTruncated(pod) && strings.HasPrefix(workload, pod[:maxPrefixLength])
 	return Owner(pod) == workload || matchesTruncatedName
 }
 
@@ -210,25 +210,25 @@ func Belongs(pod, workload string) bool {
 // "web-5d8f7c9b6d-x7k2p" all result in "web".
 func Owner(pod string) string {
 	if isTruncated(pod) {
-		owner, rest, ok := cutLast(pod[:cutAt])
+		owner, rest, ok := cutAtLastDash(pod[:maxPrefixLength])
 		isPartOfHashOrTime := consistsOf(rest, random, 1, 10) || consistsOf(rest, digits, 1, 8)
 		if ok && isPartOfHashOrTime {
 			return owner
 		}
-		return pod[:cutAt]
+		return pod[:maxPrefixLength]
 	}
 
-	workload, suffix, ok := cutLast(pod)
+	workload, suffix, ok := cutAtLastDash(pod)
 	switch {
 	case !ok:
 		return pod
 	case consistsOf(suffix, digits, 1, 10):
 		return workload
-	case !consistsOf(suffix, random, randomEnd, randomEnd):
+	case !consistsOf(suffix, random, suffixLength, suffixLength):
 		return pod
 	}
 
-	owner, middle, ok := cutLast(workload)
+	owner, middle, ok := cutAtLastDash(workload)
 	isHashOrTime := consistsOf(middle, random, 6, 10) || consistsOf(middle, digits, 8, 8)
 	if ok && isHashOrTime {
 		return owner
@@ -244,7 +244,7 @@ const (
 	random = "bcdfghjklmnpqrstvwxz2456789"
 )
 
-func cutLast(s string) (before, after string, ok bool) {
+func cutAtLastDash(s string) (before, after string, ok bool) {
 	i := strings.LastIndexByte(s, '-')
 	if i <= 0 {
 		return s, "", false

@@ -43,7 +43,7 @@ func Unmeasured(w *v1alpha1.WorkloadWhisper, before time.Time) bool {
 // limit. If a report is the first final measurement of a change, recordChange returns that change.
 func recordChange(w *v1alpha1.WorkloadWhisper, v verdict.Verdict, now time.Time) (measured *v1alpha1.WorkloadChange) {
 	if v.LimitCores != nil {
-		setLimit(w, *v.LimitCores, now)
+		recordLimitIfChanged(w, *v.LimitCores, now)
 	}
 	last := verdict.LastChange(w)
 	if last == nil {
@@ -137,9 +137,9 @@ func performanceAt(w *v1alpha1.WorkloadWhisper, cores float64) v1alpha1.Performa
 	return merged
 }
 
-// setLimit records a limit change and its predicted throttling, if the given limit differs from the
+// recordLimitIfChanged records a limit change and its predicted throttling, if the given limit differs from the
 // last known limit.
-func setLimit(w *v1alpha1.WorkloadWhisper, cores float64, now time.Time) {
+func recordLimitIfChanged(w *v1alpha1.WorkloadWhisper, cores float64, now time.Time) {
 	before := w.Spec.Evidence
 	if before.CPULimitCores == nil || event.SameLimit(cores, *Limit(w)) {
 		return

@@ -112,10 +112,10 @@ func (x *recommender) addCPULimit(d limit.Decision, plan change.Plan, warning st
 	x.addRecommendation(r, plan, obstacle)
 }
 
-// addOther adds a recommendation for a request or a memory limit. It adds nothing and returns false
+// addRequestOrMemoryLimit adds a recommendation for a request or a memory limit. It adds nothing and returns false
 // if the plan keeps the current value, or if Kubernetes would reject a decrease. A rejected
 // decrease needs no action.
-func (x *recommender) addOther(action, reason string, plan change.Plan, present int64) bool {
+func (x *recommender) addRequestOrMemoryLimit(action, reason string, plan change.Plan, present int64) bool {
 	rejectedDecrease := plan.Value < present && plan.Obstacle != ""
 	if plan.Value == present || rejectedDecrease {
 		return false

@@ -112,8 +112,8 @@ func setColumns(w *v1alpha1.WorkloadWhisper) {
 	st := &w.Status
 	e := w.Spec.Evidence
 	last := verdict.LastChange(w)
-	measuredAt := ptr.Deref(e.CPULimitCores, 0)
-	activeAtNewLimit := last != nil && st.Phase == v1alpha1.Active && event.SameLimit(last.LimitCores, measuredAt)
+	measuredLimit := ptr.Deref(e.CPULimitCores, 0)
+	activeAtNewLimit := last != nil && st.Phase == v1alpha1.Active && event.SameLimit(last.LimitCores, measuredLimit)
 
 	var usage *float64
 	switch {
@@ -121,7 +121,7 @@ func setColumns(w *v1alpha1.WorkloadWhisper) {
 		st.SetColumns(nil, st.TemplateLimitCores)
 	case last == nil, activeAtNewLimit:
 		st.SetColumns(e.ThrottlePercentage, e.CPULimitCores)
-		usage = performanceAt(w, measuredAt).CPUUsageCores
+		usage = performanceAt(w, measuredLimit).CPUUsageCores
 	case last.LimitCores == 0: // The limit was removed.
 		st.SetColumns(nil, nil)
 	default:

@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	// quantile is the quantile of the normal distribution for a 90% interval.
-	quantile = 1.645
+	// zScore is the quantile of the normal distribution for a 90% interval.
+	zScore = 1.645
 	// tolerance is the relative error of the limit, as documented in
 	// docs/development/limit-accuracy.md.
 	tolerance = 0.05
@@ -26,9 +26,9 @@ func Likely(e v1alpha1.WorkloadEvidence, periods float64) (low, high *float64) {
 	}
 
 	share := *e.BudgetPercentage / 100
-	weight := quantile * quantile / periods
+	weight := zScore * zScore / periods
 	middle := share + weight/2
-	spread := quantile * math.Sqrt(share*(1-share)/periods+weight/(4*periods))
+	spread := zScore * math.Sqrt(share*(1-share)/periods+weight/(4*periods))
 	lowShare := (middle - spread) / (1 + weight)
 	highShare := (middle + spread) / (1 + weight)
 

@@ -17,7 +17,8 @@ import (
 // missing, shouldLower adds an insight about that to the finding.
 func (x *recommender) shouldLower(present, value int64) bool {
 	e := x.evidence
-	if value <= 0 || 10*value >= 9*present { // value >= 90% of present
+	savesOverTenPercent := 10*value < 9*present
+	if value <= 0 || !savesOverTenPercent {
 		return false
 	}
 	if !e.WeekCovered && e.ObservedHours != nil && *e.ObservedHours >= Day/2 { // Nobody expects a lower request for a new workload.

@@ -165,6 +165,7 @@ func (x *recommender) explainUnchangedLimit(running, estimate int64, notes ...st
 	x.withholdLimit(change.Explain(stays, notes...))
 }
 
+// raisesLimit reports whether the wanted limit exceeds the measured limit. It returns true if that limit is unknown.
 func (x *recommender) raisesLimit(millicoresWanted int64) bool {
 	return x.evidence.CPULimitCores == nil || millicoresWanted > limit.Millicores(*x.evidence.CPULimitCores)
 }
@@ -192,7 +193,7 @@ func (x *recommender) recommendMemory() (last change.Plan) {
 		if shouldRaise(presentLimit, int64(*need), value) {
 			plan := x.planner.Limit(memory, value, change.Options{})
 			const reason = "This limit covers the largest working set of any replica, with a margin and room for the container runtime."
-			if x.addOther(SetMemoryLimits, reason, plan, presentLimit) {
+			if x.addRequestOrMemoryLimit(SetMemoryLimits, reason, plan, presentLimit) {
 				last = plan
 				maxRequest = plan.Value
 			}
@@ -205,7 +206,7 @@ func (x *recommender) recommendMemory() (last change.Plan) {
 	if x.shouldChangeMemoryRequest(presentRequest, least, workingSet) {
 		plan := x.planner.Request(memory, least)
 		const reason = "This request covers the largest working set of any replica, with room for the container runtime."
-		if x.addOther(SetMemoryRequests, reason, plan, presentRequest) {
+		if x.addRequestOrMemoryLimit(SetMemoryRequests, reason, plan, presentRequest) {
 			last = plan
 		}
 	}
@@ -239,7 +240,8 @@ func wholeMebibytes(bytes float64) int64 {
 // amount must exceed the present value by more than 10%. The new value may include a margin on top of the needed
 // amount.
 func shouldRaise(present, need, value int64) bool {
-	return 10*need > 11*present && value > present // need > 110% of present
+	needsOverTenPercentMore := 10*need > 11*present
+	return needsOverTenPercentMore && value > present
 }
 
 // verticallyScaled reports whether a VerticalPodAutoscaler sets the request. Such an autoscaler

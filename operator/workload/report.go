@@ -239,7 +239,8 @@ func parseNumber(text string, most float64) (*float64, error) {
 	if f == nil {
 		return nil, err
 	}
-	if most == 100 && *f > 100 && *f < 101 {
+	percentageOvershoots := most == 100 && *f > 100 && *f < 101
+	if percentageOvershoots {
 		*f = 100 // Each rate() extrapolates separately, so a ratio can slightly exceed 100%.
 	}
 	if *f < 0 || *f > most {

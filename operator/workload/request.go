@@ -78,7 +78,7 @@ func (x *recommender) recommendCPURequest(forLimit change.Plan) change.Plan {
 	}
 
 	_, present := x.planner.Present(cpu)
-	added := x.addOther(SetCPURequests, reason, plan, present)
+	added := x.addRequestOrMemoryLimit(SetCPURequests, reason, plan, present)
 	if !added {
 		return forLimit
 	}

@@ -58,7 +58,7 @@ func RequestStep(w *v1alpha1.KernelWhisper, p WaitingPod) v1alpha1.Recommendatio
 	container := p.describeContainer(running)
 	next, withheld := causes.NextRequest(container)
 	if withheld != waiting.Offered {
-		return withoutStep(withheld, container)
+		return explainWithheldRequest(withheld, container)
 	}
 
 	p.Workload.Custom = p.Cluster.Custom
@@ -83,7 +83,7 @@ func RequestStep(w *v1alpha1.KernelWhisper, p WaitingPod) v1alpha1.Recommendatio
 	}
 
 	if !causes.Gains(container, plan.Value) {
-		r := withoutStep(waiting.SmallGain, container)
+		r := explainWithheldRequest(waiting.SmallGain, container)
 		if plan.Capped {
 			r.Reason = change.Explain(r.Reason, plan.Notes[0]) // The first note says what capped the request.
 		}
@@ -140,8 +140,8 @@ func (p WaitingPod) describeContainer(running *change.Planner) waiting.Container
 	return c
 }
 
-// withoutStep explains why no request is recommended.
-func withoutStep(why waiting.Withheld, c waiting.Container) v1alpha1.Recommendation {
+// explainWithheldRequest explains why no request is recommended.
+func explainWithheldRequest(why waiting.Withheld, c waiting.Container) v1alpha1.Recommendation {
 	const move = " Move the pod to a less busy node, or limit the pods that use the CPU."
 	action := advice.SpreadLoad
 	var because string

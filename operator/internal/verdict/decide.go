@@ -78,11 +78,11 @@ func (s state) conclude(observed []v1alpha1.Observation) Outcome {
 	case len(observed) == 0:
 		return Recovered
 	}
-	return s.weigh(observed[0])
+	return s.outcomeOf(observed[0])
 }
 
-// weigh returns the outcome that one observation supports.
-func (s state) weigh(o v1alpha1.Observation) Outcome {
+// outcomeOf returns the outcome that one observation supports.
+func (s state) outcomeOf(o v1alpha1.Observation) Outcome {
 	fixed := s.isFixed(o)
 	switch {
 	case s.onlyPodsWereResized(o) && (fixed || o.EndsAt != nil):
@@ -110,8 +110,8 @@ func (s state) isFixed(o v1alpha1.Observation) bool {
 		return true // A warning outlasts the limit, or shows a container that its pod's limit throttled.
 	}
 
-	measuredAt := o.Evidence.CPULimitCores
-	if s.limit == nil || measuredAt == nil || event.SameLimit(*s.limit, *measuredAt) {
+	measuredLimit := o.Evidence.CPULimitCores
+	if s.limit == nil || measuredLimit == nil || event.SameLimit(*s.limit, *measuredLimit) {
 		return false
 	}
 
@@ -123,7 +123,7 @@ func (s state) isFixed(o v1alpha1.Observation) bool {
 		return true
 	case o.Finding == v1alpha1.LimitTooHigh:
 		return known && !limit.TooHigh(current, needed.Cores(), activeThreshold)
-	case current < *measuredAt:
+	case current < *measuredLimit:
 		return false
 	case o.Source == v1alpha1.ObservedByPods, !known:
 		return true // A few minutes of one pod don't show that a higher limit is too low as well.
@@ -134,7 +134,7 @@ func (s state) isFixed(o v1alpha1.Observation) bool {
 // onlyPodsWereResized reports whether the next rollout would bring back a limit that is too low.
 func (s state) onlyPodsWereResized(o v1alpha1.Observation) bool {
 	templateCores := ptr.Deref(s.Cluster.TemplateCores, 0)
-	if !s.Cluster.Resized || !s.Workload.IsRecurring() || templateCores == 0 || !raises(o) {
+	if !s.Cluster.Resized || !s.Workload.IsRecurring() || templateCores == 0 || !recommendsHigherLimit(o) {
 		return false
 	}
 
@@ -157,7 +157,7 @@ func Wait(o v1alpha1.Observation, now time.Time) time.Duration {
 
 // compare orders observations by their outcomes, and then by precedence.
 func (s state) compare(a, b v1alpha1.Observation) int {
-	return cmp.Or(cmp.Compare(s.weigh(a), s.weigh(b)), Precedence(a, b))
+	return cmp.Or(cmp.Compare(s.outcomeOf(a), s.outcomeOf(b)), Precedence(a, b))
 }
 
 // Precedence returns a negative number if the finding should show a instead of b. Prometheus and the
@@ -176,7 +176,7 @@ func Precedence(a, b v1alpha1.Observation) int {
 
 	return cmp.Or(
 		prefer(!a.Unverified, !b.Unverified),
-		prefer(raises(a), raises(b)),
+		prefer(recommendsHigherLimit(a), recommendsHigherLimit(b)),
 		prefer(a.Finding != v1alpha1.LimitTooHigh, b.Finding != v1alpha1.LimitTooHigh),
 		prefer(a.EndsAt == nil, b.EndsAt == nil),
 		prefer(a.Source == v1alpha1.ObservedByPrometheus, b.Source == v1alpha1.ObservedByPrometheus),
@@ -223,7 +223,7 @@ func (s state) age(o v1alpha1.Observation) (v1alpha1.Observation, bool) {
 	switch {
 	case s.repeatsPoll(o):
 		return o, false
-	case s.weigh(o) == ResizedInPlace:
+	case s.outcomeOf(o) == ResizedInPlace:
 		// The template still has the problem, so an active finding keeps even a withdrawn observation.
 		return o, s.wasActive() || o.EndsAt == nil
 	case s.hadReason(v1alpha1.ReasonResizedInPlace) && o.EndsAt != nil:
@@ -279,6 +279,7 @@ func (c Config) SilentAt(o v1alpha1.Observation) time.Time {
 	return o.ObservedAt.Add(c.AlertSilence)
 }
 
+// isSilent reports whether an observation has expired because its source did not repeat it.
 func (s state) isSilent(o v1alpha1.Observation) bool {
 	at := s.SilentAt(o)
 	return !at.IsZero() && !s.Now.Before(at)
@@ -306,7 +307,7 @@ func (s state) since(observed []v1alpha1.Observation) time.Time {
 
 	first := observed[0].Since.Time
 	for _, o := range observed {
-		if isSameProblem(o.Finding) && s.weigh(o) != Fixed && o.Since.Time.Before(first) {
+		if isSameProblem(o.Finding) && s.outcomeOf(o) != Fixed && o.Since.Time.Before(first) {
 			first = o.Since.Time
 		}
 	}

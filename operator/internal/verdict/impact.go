@@ -57,11 +57,11 @@ func (s state) isCurrent(o v1alpha1.Observation) bool {
 		return false
 	}
 
-	measuredAt := o.Evidence.CPULimitCores
-	if measuredAt == nil || s.limit == nil {
+	measuredLimit := o.Evidence.CPULimitCores
+	if measuredLimit == nil || s.limit == nil {
 		return true
 	}
-	isMeasuredLimit := func(cores float64) bool { return event.SameLimit(cores, *measuredAt) }
+	isMeasuredLimit := func(cores float64) bool { return event.SameLimit(cores, *measuredLimit) }
 
 	return isMeasuredLimit(*s.limit) || slices.ContainsFunc(s.Cluster.PodCores, isMeasuredLimit)
 }

@@ -34,7 +34,8 @@ func Observations(w *v1alpha1.WorkloadWhisper) []v1alpha1.Observation {
 	if w == nil {
 		return nil
 	}
-	if w.Status.Phase == v1alpha1.Active && len(w.Status.Observations) == 0 {
+	fromEarlierRelease := w.Status.Phase == v1alpha1.Active && len(w.Status.Observations) == 0
+	if fromEarlierRelease {
 		return []v1alpha1.Observation{observationInSpec(w)}
 	}
 	return w.Status.Observations
@@ -102,7 +103,8 @@ func (in Input) withdraw(stored, ended v1alpha1.Observation) v1alpha1.Observatio
 	case stored.EndsAt != nil: // The observation is already withdrawn.
 	case stored.Source == v1alpha1.ObservedByPods:
 		left := grace
-		if stored.Evidence.LastRunAt == nil && in.Now.Sub(stored.ObservedAt.Time) > renewAfter+grace {
+		missedRenewal := stored.Evidence.LastRunAt == nil && in.Now.Sub(stored.ObservedAt.Time) > renewAfter+grace
+		if missedRenewal {
 			left = 0 // The pods' findings ended while the operator was not running.
 		}
 		stored.EndsAt = new(metav1.NewTime(in.Now.Add(left)))
@@ -117,7 +119,7 @@ func (in Input) withdraw(stored, ended v1alpha1.Observation) v1alpha1.Observatio
 func (in Input) update(stored, next v1alpha1.Observation) v1alpha1.Observation {
 	age := in.Now.Sub(stored.ObservedAt.Time)
 	next.Evidence.CPULimitCores = cmp.Or(next.Evidence.CPULimitCores, stored.Evidence.CPULimitCores)
-	if next.Alert != "" && raises(stored) && !raises(next) { // After a resize, an alert loses its numbers before it ends.
+	if next.Alert != "" && recommendsHigherLimit(stored) && !recommendsHigherLimit(next) { // After a resize, an alert loses its numbers before it ends.
 		next.Finding = stored.Finding
 		next.Evidence = stored.Evidence
 		next.Reporter = stored.Reporter
@@ -140,15 +142,15 @@ func (in Input) update(stored, next v1alpha1.Observation) v1alpha1.Observation {
 	// If only the time differs, the write can wait until the renewal is due.
 	repeated := next
 	repeated.ObservedAt = stored.ObservedAt
-	if equality.Semantic.DeepEqual(repeated, stored) && age < in.renewal(stored) {
+	if equality.Semantic.DeepEqual(repeated, stored) && age < in.renewalAge(stored) {
 		return stored
 	}
 
 	return next
 }
 
-// renewal returns the age at which an unchanged observation is stored again.
-func (in Input) renewal(o v1alpha1.Observation) time.Duration {
+// renewalAge returns the age at which an unchanged observation is stored again.
+func (in Input) renewalAge(o v1alpha1.Observation) time.Duration {
 	switch {
 	case o.Source == v1alpha1.ObservedByAlert:
 		return in.AlertSilence / 20 // The timeout counts from the stored time, so that time must be close.

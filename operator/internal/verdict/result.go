@@ -87,8 +87,8 @@ func NeededLimit(finding v1alpha1.Finding, e v1alpha1.WorkloadEvidence) (limit.D
 	return limit.Decision{Millicores: limit.Millicores(limit.Round(*cores)), Kind: kind}, true
 }
 
-// raises reports whether an observation has a higher limit to recommend.
-func raises(o v1alpha1.Observation) bool {
+// recommendsHigherLimit reports whether an observation has a higher limit to recommend.
+func recommendsHigherLimit(o v1alpha1.Observation) bool {
 	_, known := NeededLimit(o.Finding, o.Evidence)
 	return known && o.Finding != v1alpha1.LimitTooHigh
 }
