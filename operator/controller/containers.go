@@ -68,14 +68,14 @@ func onStatusChange(matters func(before, after *v1alpha1.FindingStatus) bool) bu
 
 // Reconcile implements reconcile.TypedReconciler.
 func (r containers) Reconcile(ctx context.Context, c finding.Container) (reconcile.Result, error) {
-	next, err := r.Store.ReconcileWorkload(ctx, c, r.Retention)
+	requeueAfter, err := r.Store.ReconcileWorkload(ctx, c, r.Retention)
 	switch {
 	case store.IsConflict(err):
-		next = time.Second
+		requeueAfter = time.Second
 	case errors.Is(err, event.ErrCapacity):
-		next = capacityRetry
+		requeueAfter = capacityRetry
 	case err != nil && ctx.Err() == nil:
 		return reconcile.Result{}, fmt.Errorf("updating the finding about %s in %s: %w", c.Workload, c.Workload.Namespace, err)
 	}
-	return reconcile.Result{RequeueAfter: next}, nil
+	return reconcile.Result{RequeueAfter: requeueAfter}, nil
 }

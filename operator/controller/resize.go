@@ -29,11 +29,11 @@ import (
 //
 // Each step is recorded before it is applied, so that the operator can resume the step after a
 // restart.
-func (r *reconciler) resizeContainer(ctx context.Context, w *v1alpha1.KernelWhisper, now time.Time) (again time.Duration, wrote bool, err error) {
+func (r *reconciler) resizeContainer(ctx context.Context, w *v1alpha1.KernelWhisper, now time.Time) (requeueAfter time.Duration, wrote bool, err error) {
 	aboutThrottledContainer := w.Spec.SignalType == "cpu_throttle" && w.Spec.ContainerName != "" && w.Spec.PodUID != ""
-	underWay := hasResizePhase(w, resize.Applying, resize.Applied, resize.RollingBack)
-	isOver := w.Status.Phase != v1alpha1.Active && !underWay
-	if r.Resize == nil || !aboutThrottledContainer || isOver {
+	resizeInProgress := hasResizePhase(w, resize.Applying, resize.Applied, resize.RollingBack)
+	nothingLeftToDo := w.Status.Phase != v1alpha1.Active && !resizeInProgress
+	if r.Resize == nil || !aboutThrottledContainer || nothingLeftToDo {
 		return 0, false, nil
 	}
 
@@ -50,31 +50,31 @@ func (r *reconciler) resizeContainer(ctx context.Context, w *v1alpha1.KernelWhis
 		return 0, false, err
 	}
 
-	d := resize.Decide(*r.Resize, in)
-	switch d.Do {
+	decision := resize.Decide(*r.Resize, in)
+	switch decision.Do {
 	case resize.Raise:
 		if in.Last == nil || in.Last.Phase != resize.Applying { // A resumed step keeps its record.
 			w.Status.Resize = &v1alpha1.Resize{
 				At:          metav1.NewTime(now.UTC().Truncate(time.Second)),
 				From:        formatMillicores(in.Container.Milli),
-				To:          formatMillicores(d.Milli),
+				To:          formatMillicores(decision.Milli),
 				BeforeRatio: in.Ratio,
 			}
 		}
-		return 0, true, r.applyStep(ctx, w, pod, d, resize.Applying, resize.Applied)
+		return 0, true, r.applyStep(ctx, w, pod, decision, resize.Applying, resize.Applied)
 	case resize.RollBack:
-		return 0, true, r.applyStep(ctx, w, pod, d, resize.RollingBack, resize.RolledBack)
+		return 0, true, r.applyStep(ctx, w, pod, decision, resize.RollingBack, resize.RolledBack)
 	case resize.Settle:
-		return 0, true, r.settleStep(ctx, w, d)
+		return 0, true, r.settleStep(ctx, w, decision)
 	case resize.Wait:
 	}
 
-	changed := setResizedCondition(w, d, now)
+	changed := setResizedCondition(w, decision, now)
 	if !changed {
-		return d.Again, false, nil
+		return decision.Again, false, nil
 	}
 
-	return d.Again, true, r.Store.ApplyStatus(ctx, w)
+	return decision.Again, true, r.Store.ApplyStatus(ctx, w)
 }
 
 // readResizeInput collects what resize.Decide needs to know about the finding's container.

@@ -120,22 +120,22 @@ func mergeSignal(w *v1alpha1.KernelWhisper, s event.Signal, crashLoop bool, now 
 	if s.Resolved && firesUntil != nil {
 		return
 	}
-	othersFire := updateAlerts(st, s) // This adds the alert to st.Alerts, or removes it.
-	if othersFire {
+	otherAlertsStillFire := updateAlerts(st, s) // This adds the alert to st.Alerts, or removes it.
+	if otherAlertsStillFire {
 		return
 	}
 
 	// A restart is reported again if the kubelet's Events arrive after the first report.
-	amends := crashLoop && repeatsRestart(w, s)
+	amendsRestart := crashLoop && repeatsRestart(w, s)
 	repeatsLast := last != nil && observed.Equal(last.ObservedAt.Time) && last.Active == !s.Resolved
-	if s.Once && repeatsLast && !amends { // Once means that a repeated event counts only once.
+	if s.Once && repeatsLast && !amendsRestart { // Once means that a repeated event counts only once.
 		return
 	}
 
 	if !s.Resolved {
 		// An unanswered alert carries no measurements from the exporter.
 		isUnansweredAlert := s.Alert != nil && s.Alert.Unanswered
-		if !amends && !isUnansweredAlert {
+		if !amendsRestart && !isUnansweredAlert {
 			st.Occurrences++
 		}
 		st.LastSeen = &metav1.Time{Time: now}
@@ -447,8 +447,8 @@ func Verified(st *v1alpha1.FindingStatus, unverified bool) bool {
 // change or extend a finding that a verified sender reported. After that finding is resolved, any
 // sender may report the problem again.
 func mayChange(w *v1alpha1.KernelWhisper, s event.Signal) bool {
-	isProtected := s.Unverified && Verified(&w.Status.FindingStatus, w.Spec.Unverified)
-	reportsAgain := w.Status.Phase == v1alpha1.Resolved && !s.Resolved && s.Type != event.TypeCPUReported
+	overridesVerifiedSender := s.Unverified && Verified(&w.Status.FindingStatus, w.Spec.Unverified)
+	reopensFinding := w.Status.Phase == v1alpha1.Resolved && !s.Resolved && s.Type != event.TypeCPUReported
 
-	return !isProtected || reportsAgain
+	return !overridesVerifiedSender || reopensFinding
 }

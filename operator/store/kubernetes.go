@@ -124,23 +124,23 @@ func (k *Kubernetes) lookUpPod(ctx context.Context, s event.Signal) (finding.Pod
 // nodeOf returns the node that a pod runs on. The result is cached, because a pod never changes its
 // node.
 func (k *Kubernetes) nodeOf(ctx context.Context, p finding.Pod, key client.ObjectKey) (string, error) {
-	if known, ok := k.nodes.Get(p.UID); ok {
-		return known.(string), nil
+	if nodeName, ok := k.nodes.Get(p.UID); ok {
+		return nodeName.(string), nil
 	}
 
-	spec := p.Spec
-	if spec == nil {
-		spec = &corev1.Pod{}
-		if err := k.client.Get(ctx, key, spec); client.IgnoreNotFound(err) != nil {
+	fullPod := p.Spec
+	if fullPod == nil {
+		fullPod = &corev1.Pod{}
+		if err := k.client.Get(ctx, key, fullPod); client.IgnoreNotFound(err) != nil {
 			return "", fmt.Errorf("reading the node of pod %s: %w", key, err)
 		}
 	}
 
-	if spec.Spec.NodeName != "" {
-		k.nodes.Add(string(spec.UID), spec.Spec.NodeName, time.Hour)
+	if fullPod.Spec.NodeName != "" {
+		k.nodes.Add(string(fullPod.UID), fullPod.Spec.NodeName, time.Hour)
 	}
 
-	return spec.Spec.NodeName, nil
+	return fullPod.Spec.NodeName, nil
 }
 
 func (k *Kubernetes) get(ctx context.Context, kind, namespace, name string) (client.Object, error) {
