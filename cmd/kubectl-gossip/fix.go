@@ -130,11 +130,13 @@ func (f *fixOptions) run(ctx context.Context, api client.Reader, out io.Writer) 
 func (f *fixOptions) parseArgs(args []string, dash int) error {
 	const needsSource = "fix needs a directory, a manifest, or a command such as: -- helm template web ./chart -f values.yaml"
 	args, dash = f.takeRequest(args, dash)
+
+	hasDash := dash >= 0
 	switch {
-	case dash >= 0 && dash < len(args):
+	case hasDash && dash < len(args):
 		f.Source.Command = args[dash:]
 		args = args[:dash]
-	case dash >= 0 || len(args) == 0:
+	case hasDash || len(args) == 0:
 		return errors.New(needsSource)
 	default:
 		f.Source.Path = args[len(args)-1]
@@ -142,6 +144,7 @@ func (f *fixOptions) parseArgs(args []string, dash int) error {
 	}
 
 	if len(args) > 0 {
+		// Accept both "deployment/web" and "deployment web", but not a path such as "./chart".
 		parts := strings.Split(strings.Join(args, "/"), "/")
 		if len(parts) != 2 || slices.Contains(parts, "") || strings.HasPrefix(parts[0], ".") {
 			return fmt.Errorf("%.80q is not a workload, such as deployment/web; fix takes one path or one command", strings.Join(args, " "))

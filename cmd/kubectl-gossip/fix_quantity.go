@@ -35,7 +35,8 @@ var (
 // optional, so pflag only accepts it after an equals sign. dash is the index of the first argument after "--",
 // or -1.
 func (f *fixOptions) takeRequest(args []string, dash int) (_ []string, newDash int) {
-	if f.requestText != recommendedRequest {
+	flagLacksValue := f.requestText == recommendedRequest
+	if !flagLacksValue {
 		return args, dash
 	}
 
@@ -48,7 +49,8 @@ func (f *fixOptions) takeRequest(args []string, dash int) (_ []string, newDash i
 		// Take a mistyped value too, so that parseCPU can explain the mistake. An existing path is not such a
 		// value, and neither is the name in "deploy 2048-game".
 		_, err := os.Stat(arg)
-		isMistyped := mistypedQuantity.MatchString(arg) && err != nil && !followsKind
+		isPath := err == nil
+		isMistyped := mistypedQuantity.MatchString(arg) && !isPath && !followsKind
 		if cpuQuantity.MatchString(arg) || isMistyped {
 			f.requestText = arg
 			return slices.Delete(slices.Clone(args), i, i+1), max(dash-1, -1)
@@ -122,7 +124,8 @@ func guessSpelling(flag, text string) string {
 	}
 
 	spellings := []string{number, number + "m"}
-	if strings.ContainsAny(text, "mM") {
+	hasMilliUnit := strings.ContainsAny(text, "mM")
+	if hasMilliUnit {
 		slices.Reverse(spellings)
 	}
 

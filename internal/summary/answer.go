@@ -60,7 +60,8 @@ func ActionOf(r v1alpha1.Recommendation) Action {
 	}
 	a.InCheckout = a.Command != r.Command
 	a.Brief = a.Reason
-	if r.Explanation == "" && r.Warnings != "" { // An earlier release stored no text without the warnings.
+	warningsAreInReason := r.Explanation == "" && r.Warnings != ""
+	if warningsAreInReason { // An earlier release stored no text without the warnings.
 		return a
 	}
 
@@ -150,15 +151,16 @@ func (s *Summary) AnswerAboutLimit() Answer {
 
 	causes := advice.PodLimitInsights(s.PodLimit)
 	switch {
-	case s.withheld != "":
-		causes = append(causes, s.withheld)
+	case s.whyNoLimit != "":
+		causes = append(causes, s.whyNoLimit)
 	case s.Advice() == nil && len(s.Insights) > 0: // The insights describe the problem, and say why no limit is recommended.
 		a.Problem = nil
 		causes = s.Measurements()
 	}
 
 	for _, cause := range causes {
-		if !slices.ContainsFunc(a.Problem, func(line string) bool { return strings.Contains(line, cause) }) {
+		alreadyMentioned := slices.ContainsFunc(a.Problem, func(line string) bool { return strings.Contains(line, cause) })
+		if !alreadyMentioned {
 			a.Problem = append(a.Problem, Sentence(cause))
 		}
 	}

@@ -20,8 +20,8 @@ func (s *Summary) fallBackToPods() *v1alpha1.KernelWhisper {
 
 	active := slices.Concat(s.activeFindings(Throttling), s.activeFindings(Restart))
 	candidates := slices.DeleteFunc(active, func(k *v1alpha1.KernelWhisper) bool {
-		hasOtherCause := TypeOf(k) == Restart && v1alpha1.ForCPULimit(k.Status.Recommendations) == nil
-		return hasOtherCause || !s.isOverruledBy(k)
+		restartedForOtherCause := TypeOf(k) == Restart && v1alpha1.ForCPULimit(k.Status.Recommendations) == nil
+		return restartedForOtherCause || !s.isOverruledBy(k)
 	})
 	if len(candidates) == 0 {
 		return nil

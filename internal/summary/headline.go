@@ -30,7 +30,7 @@ func (s *Summary) problemHeadline(p *Problem) string {
 	case Memory:
 		state = "is short of memory"
 	}
-	_, subject := s.nameSubjects()
+	_, subject := s.limitAndOwnerNames()
 	text := capitalized(subject) + " " + state + "."
 	if len(p.Recommendations) > 0 {
 		text += " " + Title(p.Recommendations[0]) + "."
@@ -40,12 +40,12 @@ func (s *Summary) problemHeadline(p *Problem) string {
 
 // LimitName returns the name of the CPU limit for use in a sentence, such as "CPU limit of container app".
 func (s *Summary) LimitName() string {
-	name, _ := s.nameSubjects()
+	name, _ := s.limitAndOwnerNames()
 	return name
 }
 
-// nameSubjects returns the words for the CPU limit, and for what that limit applies to.
-func (s *Summary) nameSubjects() (cpuLimit, limited string) {
+// limitAndOwnerNames returns the words for the CPU limit, and for what that limit applies to.
+func (s *Summary) limitAndOwnerNames() (cpuLimit, limited string) {
 	switch {
 	case s.CgroupPath != "":
 		return "CPU limit of cgroup " + s.CgroupPath, "cgroup " + s.CgroupPath
@@ -70,13 +70,14 @@ func (s *Summary) currentLimitSuffix() string {
 
 // LimitHeadline says which CPU limit to set, or whether the current limit is enough.
 func (s *Summary) LimitHeadline() string {
-	cpuLimit, limited := s.nameSubjects()
+	cpuLimit, limited := s.limitAndOwnerNames()
 	subject := capitalized(limited)
 	now := s.currentLimitSuffix()
 
 	need := s.NeededLimitCores
 	const hasActiveFinding = false
 	tooLow := s.LimitCores != nil && need != nil && limit.TooLow(*s.LimitCores, *need, hasActiveFinding)
+	exceedsBudget := s.ThrottlePercentage != nil && *s.ThrottlePercentage > 100*limit.Budget
 	// A step is only the next limit to try, and may be too low or too high.
 	isUnmeasuredStep := s.Step && s.ThrottlePercentage == nil
 
@@ -97,7 +98,7 @@ func (s *Summary) LimitHeadline() string {
 		return fmt.Sprintf("The next CPU limit to try for %s is %s%s.", limited, limit.Format(*need), now)
 	case tooLow:
 		return fmt.Sprintf("%s needs a CPU limit of %s%s.", subject, limit.Format(*need), now)
-	case s.ThrottlePercentage != nil && *s.ThrottlePercentage > 100*limit.Budget:
+	case exceedsBudget:
 		return fmt.Sprintf("%s is throttled in %s of periods by its CPU limit%s.", subject, Percent(*s.ThrottlePercentage), now)
 	}
 	return fmt.Sprintf("The %s is enough%s.", cpuLimit, now)

@@ -37,7 +37,8 @@ func (s *Summary) impactOfLimit() (worst *v1alpha1.Impact) {
 	}
 
 	for _, k := range s.activeFindings(Throttling) {
-		if s.hasCurrentLimit(k) && k.Spec.Unverified == s.Unverified {
+		isEquallyTrusted := k.Spec.Unverified == s.Unverified
+		if s.hasCurrentLimit(k) && isEquallyTrusted {
 			worst = impact.Worst(worst, impactOf(k))
 		}
 	}

@@ -25,16 +25,16 @@ func (s *Summary) takeLimit() {
 	}
 
 	throttled := s.activeFindings(Throttling)
-	taken := s.fallBackToPods()
+	fallback := s.fallBackToPods()
 	if s.Workload == nil {
-		throttled = slices.DeleteFunc(throttled, func(k *v1alpha1.KernelWhisper) bool { return k == taken }) // Insights describes this pod.
+		throttled = slices.DeleteFunc(throttled, func(k *v1alpha1.KernelWhisper) bool { return k == fallback }) // s.Insights already describes this pod.
 	}
 
 	for _, k := range throttled {
 		s.Whispers = append(s.Whispers, describePod(k))
 	}
 	for _, k := range s.PodFindings {
-		s.addPod(k)
+		s.fillGapsFromPod(k)
 	}
 	if s.Workload == nil {
 		s.takeResize()
@@ -89,7 +89,7 @@ func (s *Summary) takeWorkload(w *v1alpha1.WorkloadWhisper) {
 		s.Patch = w.Status.Patch
 		s.severity = w.Spec.Severity
 		s.takeAdvice(string(w.Spec.Finding), w.Status.FindingStatus)
-		s.withheld = w.Status.Withheld
+		s.whyNoLimit = w.Status.Withheld
 		if w.Spec.DetectedAt != nil {
 			s.Since = &w.Spec.DetectedAt.Time
 		}
@@ -107,13 +107,14 @@ func (s *Summary) takeWorkload(w *v1alpha1.WorkloadWhisper) {
 		return
 	}
 	last := &s.Changes[len(s.Changes)-1]
-	if !s.resolved && s.LimitCores != nil && event.SameLimit(*s.LimitCores, last.LimitCores) {
-		return // The finding's evidence is newer than the change.
+	evidenceIsAfterChange := !s.resolved && s.LimitCores != nil && event.SameLimit(*s.LimitCores, last.LimitCores)
+	if evidenceIsAfterChange {
+		return
 	}
 	s.takeChange(*last)
 }
 
-// takeChange replaces the values from before a change of the limit.
+// takeChange sets the limit, the throttling and the usage to their values after the last change of the limit.
 func (s *Summary) takeChange(last v1alpha1.WorkloadChange) {
 	s.LimitCores = &last.LimitCores
 	s.ThrottlePercentage = cmp.Or(last.MeasuredPercentage, last.InterimPercentage)
@@ -148,7 +149,8 @@ func (s *Summary) TakeEvidence(e v1alpha1.WorkloadEvidence) {
 	if s.Container == "" { // The empty name stands for a pod-level limit.
 		s.PodLimit = cmp.Or(e.PodLimit, s.PodLimit, &v1alpha1.PodLimit{})
 	}
-	if e.ObservedHours != nil && *e.ObservedHours >= workload.Day {
+	observedFullDay := e.ObservedHours != nil && *e.ObservedHours >= workload.Day
+	if observedFullDay {
 		s.NeededRequestCores = e.NeededCPURequestCores
 	}
 	if e.Replicas != nil {
@@ -166,6 +168,7 @@ func (s *Summary) TakeEvidence(e v1alpha1.WorkloadEvidence) {
 	}
 }
 
+// takeAdvice copies a finding's recommendations and times. finding is its kind, such as PodsThrottled.
 func (s *Summary) takeAdvice(finding string, st v1alpha1.FindingStatus) {
 	s.Finding = finding
 	s.Recommendations = st.Recommendations
@@ -184,11 +187,12 @@ func findingTimes(st v1alpha1.FindingStatus) (since, updated *time.Time) {
 	return since, updated
 }
 
-// addPod adds the values that only a pod's finding has.
-func (s *Summary) addPod(k *v1alpha1.KernelWhisper) {
+// fillGapsFromPod adds the values that only a pod's finding has.
+func (s *Summary) fillGapsFromPod(k *v1alpha1.KernelWhisper) {
 	e := &k.Spec.Evidence
 	// The names differ if the finding's container inherits a pod-level limit.
-	if s.Container != k.Spec.ContainerName || e.PodLimit != nil {
+	podLimitApplies := s.Container != k.Spec.ContainerName || e.PodLimit != nil
+	if podLimitApplies {
 		s.PodLimit = cmp.Or(s.PodLimit, &v1alpha1.PodLimit{})
 	}
 	if k.Status.Phase == v1alpha1.Resolved || s.resolved || s.IsResizedInPlace() {

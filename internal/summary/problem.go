@@ -139,7 +139,7 @@ func (p *Problem) urgencyOrder() int {
 		return 0
 	case p.Type == Restart && (p.ByLimit || len(p.Recommendations) > 0):
 		return 1
-	case p.Type == Throttling && p.Severity != advice.Info, p.Type == Throttling && impact.IsHarm(p.Impact):
+	case p.Type == Throttling && (p.Severity != advice.Info || impact.IsHarm(p.Impact)):
 		return 2
 	case p.Type == Memory:
 		return 3
@@ -165,8 +165,8 @@ func (s *Summary) listProblems() {
 
 	// If the limit caused restarts and its throttling was not measured, the limit is not a separate problem.
 	restart := s.Problem(Restart)
-	restartsSayItAll := restart != nil && restart.ByLimit && s.ThrottlePercentage == nil && !s.IsResizedInPlace()
-	if s.Finding != "" && !restartsSayItAll {
+	coveredByRestart := restart != nil && restart.ByLimit && s.ThrottlePercentage == nil && !s.IsResizedInPlace()
+	if s.Finding != "" && !coveredByRestart {
 		s.Problems = append(s.Problems, s.problemOfLimit())
 	}
 
@@ -240,7 +240,8 @@ func countPods(found []*v1alpha1.KernelWhisper) int {
 }
 
 func (s *Summary) describeRestart(k *v1alpha1.KernelWhisper) string {
-	if s.Container != k.Spec.ContainerName {
+	isSharedLimit := s.Container != k.Spec.ContainerName
+	if isSharedLimit {
 		return k.Spec.PodName + ", container " + k.Spec.ContainerName + ": " + Headline(k)
 	}
 	return k.Spec.PodName + ": " + Headline(k)

@@ -61,6 +61,7 @@ func compareValues(subject string, before, after *float64, format func(float64) 
 	return fmt.Sprintf("%s went from %s to %s.", subject, format(*before), format(*after))
 }
 
+// compareRestarts describes the restarts before and after a change. It returns "" if none are known.
 func compareRestarts(c v1alpha1.Comparison) string {
 	before := ptr.Deref(c.Before.Restarts, 0)
 	switch after := c.After.Restarts; {
@@ -73,7 +74,8 @@ func compareRestarts(c v1alpha1.Comparison) string {
 	}
 }
 
-// compareLoad returns a caveat if a server's load differs too much, or is unknown.
+// compareLoad returns a caveat if the request rate changed too much, or if too few requests were traced
+// after the change. Otherwise, it returns "".
 func compareLoad(c v1alpha1.Comparison) string {
 	before := ptr.Deref(c.Before.RequestsPerSecond, 0)
 	after := ptr.Deref(c.After.RequestsPerSecond, 0)
@@ -89,7 +91,8 @@ func compareLoad(c v1alpha1.Comparison) string {
 	return ""
 }
 
-// takeResize shows the last resize of a pod as the change of a container that has no workload's finding.
+// takeResize sets s.Changes to the latest in-place resize in the pods' findings. It is used if the
+// workload has no finding.
 func (s *Summary) takeResize() {
 	var last v1alpha1.LimitChange
 	var unverified bool

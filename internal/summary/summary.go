@@ -101,10 +101,10 @@ type Summary struct {
 	// PodFindings are the findings of the workload's pods, worst first. They include resolved findings.
 	PodFindings []*v1alpha1.KernelWhisper `json:"-"`
 
-	resolved bool     // the values come from a finding that has been resolved
-	window   *float64 // the seconds in which ThrottlePercentage was measured
-	severity v1alpha1.Severity
-	withheld string // why the workload's finding recommends no limit
+	resolved   bool     // the values come from a finding that has been resolved
+	window     *float64 // the seconds in which ThrottlePercentage was measured
+	severity   v1alpha1.Severity
+	whyNoLimit string // why the workload's finding recommends no limit
 }
 
 // Ref returns the workload's name for kubectl, such as deployment/web.

@@ -131,7 +131,8 @@ func (s *sample) setMetric(metric string, value float64, m *dto.Metric) {
 		s.started = time.Unix(int64(value), 0)
 	default: // one of the counters, because surveyedLines has dropped unknown metrics
 		field := s.fieldOf(metric) // *field is nil until the counter has a value
-		if *field != nil && strings.HasPrefix(labelValue(m, "cpu"), "cpu") {
+		isPerCPU := strings.HasPrefix(labelValue(m, "cpu"), "cpu")
+		if *field != nil && isPerCPU {
 			value += **field // cAdvisor can report one series per CPU, such as cpu="cpu03"
 		}
 		*field = &value
@@ -166,13 +167,13 @@ func (r *reading) findSamples(known catalog, c *Container) []*sample {
 	byID, byLabels := known.findSeries(c)
 	// A container gets a new ID when it restarts, but a pod keeps its UID. If that UID has series, other series
 	// with the pod's labels are not needed.
-	labelsSuffice := c.Name != WholePod || byID == nil
+	mayMatchByLabels := c.Name != WholePod || byID == nil
 
 	var samples []*sample
 	for _, key := range slices.Concat(byID, byLabels) {
 		s := r.samples[key]
-		matchesByLabels := labelsSuffice && c.matchesQuota(s)
-		if c.isCurrent(key) || matchesByLabels {
+		matchesByLabels := mayMatchByLabels && c.matchesQuota(s)
+		if c.matchesInstanceID(key) || matchesByLabels {
 			samples = append(samples, s)
 		}
 	}
@@ -186,7 +187,8 @@ func keepLatestInstance(samples []*sample) []*sample {
 
 	latest := samples[0]
 	for _, s := range samples {
-		if s.runtimeID != latest.runtimeID && s.started.After(latest.started) {
+		isNewerInstance := s.runtimeID != latest.runtimeID && s.started.After(latest.started)
+		if isNewerInstance {
 			latest = s
 		}
 	}
@@ -194,8 +196,8 @@ func keepLatestInstance(samples []*sample) []*sample {
 	return slices.DeleteFunc(samples, func(s *sample) bool { return s.runtimeID != latest.runtimeID })
 }
 
-// matchesQuota reports whether a sample with the container's labels can be about its current limit. It
-// could also be about another pod with the same name.
+// matchesQuota reports whether the sample's CPU quota is unknown or equals the container's limit. Matching
+// labels are not enough, because another pod can have the same name.
 func (c *Container) matchesQuota(s *sample) bool {
 	const tolerance = 0.01 // in cores; the kubelet never sets a quota below 1 ms
 	if s.quota == 0 || s.period == 0 {
@@ -217,7 +219,7 @@ func (s snapshot) bestSample(c *Container) *sample {
 }
 
 // increaseSince returns the increase of the counters since an earlier sample. The second result is false if
-// the two samples belong to different instances of the container.
+// the two samples belong to different instances of the container, or if a counter was reset.
 func (s *sample) increaseSince(earlier *sample) (increase counters, same bool) {
 	same = s.instanceID() == earlier.instanceID()
 	subtract := func(now, before *float64) *float64 {

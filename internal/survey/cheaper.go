@@ -9,12 +9,12 @@ import (
 func (r *Row) CheaperFixes() cheaper.List {
 	var fixes cheaper.List
 	for _, c := range r.Replicas {
-		if c.summed || !c.Verdict().Listed() {
+		if c.isPodSum || !c.Verdict().Listed() {
 			continue
 		}
 
 		known := cheaper.Evidence{Limit: c.Limit, ReadyCPUs: c.readyCPUs()}
-		known.RecentUsage, known.EarlierUsage = c.compareUsage()
+		known.RecentUsage, known.EarlierUsage = c.recentAndEarlierUsage()
 		fixes = fixes.With(known.Fixes()...)
 	}
 
@@ -37,10 +37,10 @@ func (c *Container) readyCPUs() float64 {
 	}.Wanted()
 }
 
-// compareUsage returns the usage in the latest measurement, and the average usage from the container's
+// recentAndEarlierUsage returns the usage in the latest measurement, and the average usage from the container's
 // start until that measurement. The earlier usage is nil if it is unknown. It is also nil for batch work,
 // which normally uses all the CPU time that it gets.
-func (c *Container) compareUsage() (recent float64, earlier *float64) {
+func (c *Container) recentAndEarlierUsage() (recent float64, earlier *float64) {
 	latest := c.Recent
 	if c.fromHistory {
 		latest = c.lastHour

@@ -71,6 +71,7 @@ func (c *Counts) AddPod(pod *Counts) {
 	}
 }
 
+// addScaledPod records the throttling of the pod's cgroup. scale converts the pod's counts to c's interval.
 func (c *Counts) addScaledPod(pod *Counts, scale float64) {
 	c.PodThrottledPeriods = new(min(math.Round(pod.ThrottledPeriods*scale), c.Periods))
 	if pod.ThrottledSeconds != nil {
@@ -93,7 +94,7 @@ func (c *Container) combineWithPod(countsOf cgroupCounts) *Counts {
 	var own *Counts
 	pod := countsOf(c.pod.whole)
 	switch {
-	case c.summed: // this entry is only a substitute for the pod's containers
+	case c.isPodSum: // this entry is only a substitute for the pod's containers
 	case c.Name == WholePod:
 		own = c.pod.countsOfBusiest(countsOf, pod)
 	case len(c.pod.members) > 1:
@@ -117,7 +118,7 @@ func (c *Container) combineWithPod(countsOf cgroupCounts) *Counts {
 	}
 
 	pod.PodOnly = true
-	lacksOwnCounts := own == nil && !c.summed
+	lacksOwnCounts := own == nil && !c.isPodSum
 	missedMostWork := missedFactor*memberPeriods < pod.Periods
 	if (lacksOwnCounts || missedMostWork) && c.verdictOf(pod).Listed() {
 		return pod
@@ -262,7 +263,8 @@ func (c *Container) sinceStart(total counters, started, at time.Time) *Counts {
 		return nil
 	}
 
-	podHadOtherQuota := c.Name == WholePod && (c.pod.hasInit || !c.resized.IsZero())
+	// The pod's cgroup outlives init containers and resizes, so its counters include them.
+	podHadOtherQuota := c.Name == WholePod && (c.pod.hasInit || !c.resizedAt.IsZero())
 	if podHadOtherQuota {
 		return nil
 	}
@@ -274,7 +276,7 @@ func (c *Container) sinceStart(total counters, started, at time.Time) *Counts {
 // limit since the given time.
 func (c *Container) hasSameLimitSince(since time.Time) bool {
 	includesInitContainer := c.Name == WholePod && c.pod.initialized.After(since)
-	return !c.resized.After(since) && !includesInitContainer
+	return !c.resizedAt.After(since) && !includesInitContainer
 }
 
 // isCount rejects NaN, infinite and negative values.

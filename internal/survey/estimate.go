@@ -145,6 +145,7 @@ func (c *Container) pickWorse(a, b *Counts) *Counts {
 		return cmp.Or(a, b)
 	}
 
+	// A lower verdict is worse, and so is a higher share. A negative result means that a is worse.
 	byVerdict := cmp.Compare(c.verdictOf(a), c.verdictOf(b))
 	byShare := cmp.Compare(b.Share(), a.Share())
 	if cmp.Or(byVerdict, byShare) <= 0 {
@@ -165,8 +166,8 @@ func (c *Container) Estimate() (limit.Estimate, bool) {
 	return c.adaptToPod(estimate)
 }
 
-// firstStep returns a limit to try for a throttled container whose throttled seconds are missing.
-func (c *Container) firstStep() (limit.Estimate, bool) {
+// estimateFromPeriods returns a limit to try for a throttled container whose throttled seconds are missing.
+func (c *Container) estimateFromPeriods() (limit.Estimate, bool) {
 	counts := c.decidingCounts()
 	if counts.ThrottledSeconds != nil {
 		return limit.Estimate{}, false

@@ -15,14 +15,14 @@ type history struct {
 	known   catalog // of totals
 	periods map[series]float64
 	cpus    map[string]int
-	// The field "live" holds the pods that are still being scraped. Such a pod is not an earlier
+	// The field "scrapedPods" holds the pods that are still being scraped. Such a pod is not an earlier
 	// pod of a template. It is either not selected, or in another cluster.
-	live        map[podName]float64
+	scrapedPods map[podName]float64
 	hours       []*span // the latest first
 	lastMinutes *span
-	// The field "earlier" holds the pods that no longer run. They are assigned to the youngest pod
+	// The field "earlierPods" holds the pods that no longer run. They are assigned to the youngest pod
 	// of their template.
-	earlier map[*pod][]podName
+	earlierPods map[*pod][]podName
 }
 
 // span holds the increase of the counters over one interval.
@@ -41,8 +41,8 @@ func (s *span) start() time.Time { return s.end.Add(-s.length) }
 type template struct {
 	namespace string
 	pods      string // a regular expression for their names
-	// The field "fixed" reports that all pods with such a name have the same pod template.
-	fixed bool
+	// The field "samePodTemplate" reports that all pods with such a name have the same pod template.
+	samePodTemplate bool
 }
 
 // template returns the pattern for the names of the pods that have the same controller as c. If the names are
@@ -65,18 +65,18 @@ func (c *Container) template() template {
 	generatesNames := kind == "ReplicaSet" || kind == "Job" || kind == "DaemonSet"
 	if generatesNames && len(prefix) <= maxPrefix && regexp.MustCompile("^"+generated+"$").MatchString(c.Pod) {
 		// A DaemonSet keeps its name when its pod template changes.
-		return template{namespace: c.Namespace, pods: generated, fixed: kind != "DaemonSet"}
+		return template{namespace: c.Namespace, pods: generated, samePodTemplate: kind != "DaemonSet"}
 	}
 
 	return template{namespace: c.Namespace, pods: regexp.QuoteMeta(c.Pod)}
 }
 
-// allSpans returns the hours and the last minutes.
+// allSpans returns the hourly spans, followed by the span of the last minutes, which may be empty.
 func (h *history) allSpans() []*span {
 	return append(slices.Clone(h.hours), cmp.Or(h.lastMinutes, &span{}))
 }
 
-// buildIndexes builds the catalogs of series, and h.earlier. It drops from each span the cgroups that never
+// buildIndexes builds the catalogs of series, and h.earlierPods. It drops from each span the cgroups that never
 // counted a CPU period, because their zeros say nothing about throttling.
 func (h *history) buildIndexes(containers []*Container) {
 	h.known = newCatalog(h.totals)
@@ -93,7 +93,8 @@ func (h *history) findEndedPods(containers []*Container) map[string][]string {
 	ended := map[podName]bool{}
 	for _, in := range h.allSpans() {
 		for name := range in.shares {
-			ended[name] = h.live[name] == 0
+			stillScraped := h.scrapedPods[name] != 0
+			ended[name] = !stillScraped
 		}
 	}
 	for _, c := range containers {
@@ -120,15 +121,15 @@ func (h *history) assignEarlierPods(containers []*Container) {
 	}
 
 	ended := h.findEndedPods(containers)
-	h.earlier = map[*pod][]podName{}
-	for t, heir := range youngest {
+	h.earlierPods = map[*pod][]podName{}
+	for t, youngestPod := range youngest {
 		pattern := regexp.MustCompile("^(?:" + t.pods + ")$")
 		for _, name := range ended[t.namespace] {
 			if pattern.MatchString(name) {
-				h.earlier[heir] = append(h.earlier[heir], podName{t.namespace, name})
+				h.earlierPods[youngestPod] = append(h.earlierPods[youngestPod], podName{t.namespace, name})
 			}
 		}
-		slices.SortFunc(h.earlier[heir], func(a, b podName) int { return cmp.Compare(a.name, b.name) })
+		slices.SortFunc(h.earlierPods[youngestPod], func(a, b podName) int { return cmp.Compare(a.name, b.name) })
 	}
 }
 
@@ -169,7 +170,7 @@ func (h *history) measureContainer(c *Container) {
 	})
 
 	coveredSince := h.takeWorstSpan(c) // sets c.Recent
-	c.short = h.now.Sub(coveredSince) <= ShortHistory
+	c.hasShortHistory = h.now.Sub(coveredSince) <= ShortHistory
 	if c.Recent == nil {
 		c.Problem = h.whyNoSpan(c)
 	}
@@ -181,13 +182,13 @@ func (h *history) takeWorstSpan(c *Container) time.Time {
 	// The hours run from the latest to the oldest. If even the latest may include another limit, try the last
 	// minutes.
 	if c.sameLimitSince().After(h.hours[0].start()) {
-		h.takeSpan(c, h.lastMinutes)
+		h.keepSpanIfWorse(c, h.lastMinutes)
 	}
 
 	since := h.now
 	usableSoFar := true
 	for i, in := range h.hours {
-		hasData, usable := h.takeSpan(c, in) // replaces c.Recent if this hour is worse
+		hasData, usable := h.keepSpanIfWorse(c, in) // replaces c.Recent if this hour is worse
 		if i == 0 {
 			c.fromHistory = true
 			c.lastHour = c.Recent
@@ -208,27 +209,29 @@ func (h *history) takeWorstSpan(c *Container) time.Time {
 func (c *Container) sameLimitSince() time.Time {
 	kind := c.Workload.Kind
 	if reusesNames := kind == "StatefulSet" || kind == "Pod" || kind == "StaticPod"; reusesNames {
-		return cmp.Or(c.resized, c.pod.created)
+		return cmp.Or(c.resizedAt, c.pod.created)
 	}
-	return c.resized
+	return c.resizedAt
 }
 
-// takeSpan sets c.Recent to the container's counts in a span, if they are the worst so far. It
+// keepSpanIfWorse sets c.Recent to the container's counts in a span, if they are the worst so far. It
 // reports whether the span has data about the container's template, and whether all of that data is
 // about the current limit.
-func (h *history) takeSpan(c *Container, in *span) (hasData, usable bool) {
-	if c.resized.After(in.start()) {
+func (h *history) keepSpanIfWorse(c *Container, in *span) (hasData, usable bool) {
+	mayIncludeOtherLimit := c.resizedAt.After(in.start())
+	if mayIncludeOtherLimit {
 		return false, false
 	}
 
 	usable = true
-	for _, name := range append([]podName{{c.Namespace, c.Pod}}, h.earlier[c.pod]...) {
+	podsOfTemplate := append([]podName{{c.Namespace, c.Pod}}, h.earlierPods[c.pod]...)
+	for _, name := range podsOfTemplate {
 		if _, ok := in.shares[name]; ok {
 			hasData = true
 		}
 
 		for uid, cgroups := range in.findSeriesByUID(c.pod, name) {
-			if !h.takePod(c, in, name, uid, cgroups) {
+			if !h.keepPodIfWorse(c, in, name, uid, cgroups) {
 				usable = false
 			}
 		}
@@ -237,9 +240,9 @@ func (h *history) takeSpan(c *Container, in *span) (hasData, usable bool) {
 	return hasData, usable
 }
 
-// takePod sets c.Recent to one pod's counts in a span, if they are the worst so far. That pod is either c's pod
-// or an earlier pod, and its UID may be empty. takePod returns false if the counts may be about another limit.
-func (h *history) takePod(c *Container, in *span, name podName, uid string, cgroups map[*Container][]series) bool {
+// keepPodIfWorse sets c.Recent to one pod's counts in a span, if they are the worst so far. That pod is either c's pod
+// or an earlier pod, and its UID may be empty. keepPodIfWorse returns false if the counts may be about another limit.
+func (h *history) keepPodIfWorse(c *Container, in *span, name podName, uid string, cgroups map[*Container][]series) bool {
 	sameName := name.name == c.Pod
 	isOwnPod := sameName && h.isOwnPod(c, in, uid)
 
@@ -261,10 +264,11 @@ func (h *history) takePod(c *Container, in *span, name podName, uid string, cgro
 
 	if !isOwnPod {
 		isRunningNamesake := sameName && uid != "" && !h.hasEnded(uid)
-		if isRunningNamesake || !c.hadSameLimit(counts) {
+		if isRunningNamesake || !c.fitsCurrentLimit(counts) {
 			return false
 		}
-		if !sameName || uid != "" {
+		isKnownToBeOtherPod := !sameName || uid != ""
+		if isKnownToBeOtherPod {
 			counts.EarlierPod = name.name
 		}
 	}
@@ -303,10 +307,10 @@ func (h *history) hasEnded(uid string) bool {
 	return true
 }
 
-// hadSameLimit reports whether an earlier pod's counts fit the container's current limit. A
+// fitsCurrentLimit reports whether an earlier pod's counts fit the container's current limit. A
 // throttled period uses the whole quota, and no period uses more. Unless the pod is known to have
 // the same template, its usage must also be too close to the limit for a much lower limit to fit.
-func (c *Container) hadSameLimit(counts *Counts) bool {
+func (c *Container) fitsCurrentLimit(counts *Counts) bool {
 	// These are bounds on the CPU time, as shares of the quota of all periods or of the throttled periods.
 	const (
 		maxOfAll                     = 1.1
@@ -315,7 +319,7 @@ func (c *Container) hadSameLimit(counts *Counts) bool {
 		minOfThrottledIfSameTemplate = 0.5
 	)
 
-	sameTemplate := c.template().fixed
+	sameTemplate := c.template().samePodTemplate
 	used := orZero(counts.CPUSeconds)
 	quotaOfAll := c.quotaSeconds(counts.Periods)
 	quotaOfThrottled := c.quotaSeconds(counts.Throttled())
@@ -416,8 +420,8 @@ func addIfKnown(a, b *float64) *float64 {
 
 // whyNoSpan returns why a container could not be measured in any span.
 func (h *history) whyNoSpan(c *Container) Problem {
-	switch recently := h.now.Add(-afterResize); {
-	case c.resized.After(recently):
+	switch recently := h.now.Add(-lastMinutesLength); {
+	case c.resizedAt.After(recently):
 		return LimitChanged
 	case c.running && c.started.After(recently):
 		return JustStarted

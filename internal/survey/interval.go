@@ -38,7 +38,8 @@ func (c *Container) takeInterval(in interval) {
 	c.Recent = c.combineWithPod(in.recentCounts)
 
 	latest := c.combineWithPod(in.second.totalsOf)
-	if problem == "" && !c.restarting {
+	isSameInstance := problem == "" && !c.restarting
+	if isSameInstance {
 		c.Lifetime = latest
 	} else {
 		c.Lifetime = c.pickWorse(latest, c.Lifetime) // the first reading may be all that is left of an instance
@@ -57,7 +58,7 @@ func (c *Container) takeInterval(in interval) {
 func (in interval) recentCounts(c *Container) *Counts {
 	counts, problem := in.increaseOf(c)
 	hasStarted := problem == Restarted || problem == JustStarted
-	if !hasStarted || c.Name == WholePod || !in.isNew(c) {
+	if !hasStarted || c.Name == WholePod || !in.hasNewInstance(c) {
 		return counts
 	}
 
@@ -68,8 +69,8 @@ func (in interval) recentCounts(c *Container) *Counts {
 	return counts
 }
 
-// isNew reports whether the second reading has an instance of the container that the first lacks.
-func (in interval) isNew(c *Container) bool {
+// hasNewInstance reports whether the second reading has an instance of the container that the first lacks.
+func (in interval) hasNewInstance(c *Container) bool {
 	before := in.first.bestSample(c)
 	after := in.second.bestSample(c)
 	return after != nil && (before == nil || before.instanceID() != after.instanceID())
@@ -90,7 +91,7 @@ func (c *Container) noteRestart(member *Container, in interval) {
 
 	hasComparableIDs := after != nil && member.id != "" && after.runtimeID != ""
 	ranBefore := before != nil || hasComparableIDs
-	wasReplaced := in.isNew(member) && ranBefore && !member.isCurrent(after.series)
+	wasReplaced := in.hasNewInstance(member) && ranBefore && !member.matchesInstanceID(after.series)
 	hasEnded := before != nil && after == nil && podAfter != nil
 
 	switch {
@@ -141,7 +142,7 @@ func (in interval) increaseOf(c *Container) (*Counts, Problem) {
 		return nil, NoCounters
 	case counts.Seconds <= 0:
 		return nil, StaleCounters
-	case c.resized.After(before.at):
+	case c.resizedAt.After(before.at):
 		return nil, LimitChanged // the first reading shows the new quota, but its counters are from before the resize
 	case !c.hasSameLimitSince(before.at):
 		return nil, JustStarted

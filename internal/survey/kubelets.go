@@ -99,8 +99,9 @@ func (k *Kubelets) Measure(ctx context.Context, all []*Container) ([]NodeError, 
 	}
 
 	failed := slices.DeleteFunc(results, func(n NodeError) bool { return n.Err == nil })
+	allFailed := len(failed) > 0 && len(failed) == len(names)
 	switch {
-	case len(failed) == 0 || len(failed) < len(names):
+	case !allFailed:
 		return failed, nil
 	case errors.Is(failed[0].Err, errDenied):
 		return failed, &PermissionError{Permission: "get nodes/proxy", Purpose: "read the kubelets' counters"}
@@ -131,7 +132,7 @@ func (k *Kubelets) measureNode(ctx context.Context, slots *semaphore.Weighted, n
 		return err
 	}
 
-	for _, c := range withSums(containers) {
+	for _, c := range withPodSums(containers) {
 		c.Lifetime = c.combineWithPod(first.totalsOf)
 	}
 
@@ -153,13 +154,14 @@ func (k *Kubelets) measureNode(ctx context.Context, slots *semaphore.Weighted, n
 		return err
 	}
 
-	for _, c := range withSums(containers) {
+	for _, c := range withPodSums(containers) {
 		c.takeInterval(interval{first, second})
 	}
 
 	return nil
 }
 
+// mayBeThrottled returns false only if the container is past its startup and has never been throttled.
 func (c *Container) mayBeThrottled() bool {
 	if c.Lifetime == nil || c.restarting {
 		return true
@@ -178,7 +180,8 @@ func (k *Kubelets) readSnapshot(ctx context.Context, slots *semaphore.Weighted, 
 	defer slots.Release(1)
 	defer k.requests.Add(1)
 
-	if k.denied.Load() >= Concurrency && k.responses.Load() == 0 {
+	allRequestsDenied := k.denied.Load() >= Concurrency && k.responses.Load() == 0
+	if allRequestsDenied {
 		return nil, errDenied // stop trying, because more denied requests would only fill the audit log
 	}
 
@@ -187,7 +190,8 @@ func (k *Kubelets) readSnapshot(ctx context.Context, slots *semaphore.Weighted, 
 	defer cancel()
 
 	response, err := k.fetchReading(ctx, node)
-	if err != nil && ctx.Err() == nil && !apierrors.IsForbidden(err) { // one broken connection should not waste the window
+	shouldRetry := err != nil && ctx.Err() == nil && !apierrors.IsForbidden(err)
+	if shouldRetry { // one broken connection should not waste the window
 		response, err = k.fetchReading(ctx, node)
 	}
 
@@ -205,7 +209,7 @@ func (k *Kubelets) readSnapshot(ctx context.Context, slots *semaphore.Weighted, 
 
 	k.responses.Add(1)
 	samples := response.takeSnapshot(containers)
-	for _, c := range withSums(containers) {
+	for _, c := range withPodSums(containers) {
 		c.NodeCPUs = response.cpus
 		if s := cmp.Or(samples.bestSample(c), samples.bestSample(c.pod.whole)); s != nil {
 			c.period = s.period

@@ -18,7 +18,7 @@ func AddNodes(ctx context.Context, get func(ctx context.Context, path string) (i
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 
-	throttled := slices.DeleteFunc(withSums(all), func(c *Container) bool { return !c.Verdict().Listed() })
+	throttled := slices.DeleteFunc(withPodSums(all), func(c *Container) bool { return !c.Verdict().Listed() })
 
 	var group errgroup.Group
 	group.SetLimit(Concurrency)

@@ -144,14 +144,14 @@ func ContainersOf(p *corev1.Pod) []*Container {
 	whole.Name = WholePod
 	whole.started = cmp.Or(p.Status.StartTime, &p.CreationTimestamp).Time
 	whole.setResources(p.Spec.Resources)
-	whole.resized = findLastResize(p, WholePod)
-	whole.summed = whole.Limit == 0 // without a pod-level limit, addMember adds up the containers' limits
+	whole.resizedAt = findLastResize(p, WholePod)
+	whole.isPodSum = whole.Limit == 0 // without a pod-level limit, addMember adds up the containers' limits
 	shared.whole = whole
 
 	for _, spec := range specs {
 		c := new(base)
 		c.Name = spec.Name
-		c.resized = findLastResize(p, spec.Name)
+		c.resizedAt = findLastResize(p, spec.Name)
 		c.setResources(&spec.Resources)
 		if s := statuses[spec.Name]; s != nil {
 			c.setStatus(s)
@@ -160,7 +160,7 @@ func ContainersOf(p *corev1.Pod) []*Container {
 	}
 
 	all := slices.Clone(shared.members)
-	if whole.summed {
+	if whole.isPodSum {
 		return all
 	}
 
@@ -186,14 +186,14 @@ func (p *pod) addMember(c *Container) {
 	p.members = append(p.members, c)
 
 	switch whole := p.whole; {
-	case whole.summed:
+	case whole.isPodSum:
 		whole.Limit += c.Limit
 		whole.Request += c.Request
-		if c.resized.After(whole.resized) {
-			whole.resized = c.resized
+		if c.resizedAt.After(whole.resizedAt) {
+			whole.resizedAt = c.resizedAt
 		}
 	case c.Limit == 0: // The container inherits the pod-level limit.
-		c.resized = whole.resized
+		c.resizedAt = whole.resizedAt
 		whole.restarts += c.restarts
 		whole.restarting = whole.restarting || c.restarting
 	}
@@ -201,7 +201,7 @@ func (p *pod) addMember(c *Container) {
 
 // limit returns the pod-level CPU limit, or 0.
 func (p *pod) limit() float64 {
-	if p.whole.summed {
+	if p.whole.isPodSum {
 		return 0
 	}
 	return p.whole.Limit
@@ -290,9 +290,9 @@ func keepLimited(all []*Container) []*Container {
 	return slices.DeleteFunc(slices.Clone(all), func(c *Container) bool { return c.Limit == 0 })
 }
 
-// withSums adds an entry for each pod that has several containers, all with a limit. The pod's
+// withPodSums adds an entry for each pod that has several containers, all with a limit. The pod's
 // quota is then the sum of those limits. That entry is measured if only the pod has counters.
-func withSums(all []*Container) []*Container {
+func withPodSums(all []*Container) []*Container {
 	all = slices.Clone(all)
 	seen := map[*pod]bool{}
 	for _, c := range all {
@@ -302,7 +302,7 @@ func withSums(all []*Container) []*Container {
 		}
 
 		allHaveLimits := len(keepLimited(p.members)) == len(p.members)
-		if p.whole.summed && len(p.members) > 1 && allHaveLimits {
+		if p.whole.isPodSum && len(p.members) > 1 && allHaveLimits {
 			p.whole.Workload = c.Workload
 			seen[p] = true
 			all = append(all, p.whole)

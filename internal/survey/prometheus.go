@@ -18,9 +18,9 @@ const (
 	ShortHistory = 12 * time.Hour
 	// HistoryHours is how far back Prometheus is searched for the most throttled hour.
 	HistoryHours = 24
-	// afterResize is the length of the queried range for a container that was resized within the
+	// lastMinutesLength is the length of the queried range for a container that was resized within the
 	// last hour. This range replaces the last hour.
-	afterResize = 5 * time.Minute
+	lastMinutesLength = 5 * time.Minute
 	// parallelQueries is how many queries run at the same time.
 	parallelQueries = 4
 )
@@ -43,7 +43,7 @@ func (p *Prometheus) HoursRead() int { return int(p.hoursRead.Load()) }
 // includes its earlier instances, and earlier pods of its template. The number of queries does not
 // depend on the number of pods.
 func (p *Prometheus) Measure(ctx context.Context, all []*Container, now time.Time) error {
-	containers := withSums(keepLimited(all))
+	containers := withPodSums(keepLimited(all))
 	if len(containers) == 0 {
 		return nil
 	}
@@ -64,11 +64,12 @@ func (p *Prometheus) Measure(ctx context.Context, all []*Container, now time.Tim
 type selection struct {
 	// Each of these selections is narrower than the one before.
 	cluster, namespace, pods queries
-	// The field "unnamed" selects the containers whose series lack the label pod. It is nil if
+	// The field "withoutPodLabel" selects the containers whose series lack the label pod. It is nil if
 	// there are none.
-	unnamed *queries
+	withoutPodLabel *queries
 }
 
+// selectSeries returns three ever narrower sets of matchers: for the cluster, the namespace, and the containers' pods.
 func (p *Prometheus) selectSeries(containers []*Container) selection {
 	s := selection{cluster: queries{client: p.Client}.andMatchers(p.Cluster)}
 	s.namespace = s.cluster.andMatchers(`pod!=""`)
@@ -104,7 +105,7 @@ func (p *Prometheus) readHistory(ctx context.Context, containers []*Container, n
 		return err
 	})
 	group.Go(func() (err error) {
-		h.live, err = s.pods.queryPerPod(ctx, "count_over_time("+s.pods.selector(PeriodsMetric)+"[2m])", now)
+		h.scrapedPods, err = s.pods.queryPerPod(ctx, "count_over_time("+s.pods.selector(PeriodsMetric)+"[2m])", now)
 		return err
 	})
 
@@ -112,7 +113,7 @@ func (p *Prometheus) readHistory(ctx context.Context, containers []*Container, n
 	if slices.ContainsFunc(containers, hasNewLimit) {
 		group.Go(func() (err error) {
 			const allPods = true
-			h.lastMinutes, err = s.readSpan(ctx, now, afterResize, allPods)
+			h.lastMinutes, err = s.readSpan(ctx, now, lastMinutesLength, allPods)
 			return err
 		})
 	}
@@ -152,8 +153,9 @@ func (s *selection) addTotals(ctx context.Context, totals map[series]*counters, 
 	if err := unnamed.addCounters(ctx, totals, unnamed.allCounters(currentValue), now); err != nil {
 		return err
 	}
-	if len(totals) > before {
-		s.unnamed = &unnamed
+	foundByID := len(totals) > before
+	if foundByID {
+		s.withoutPodLabel = &unnamed
 	}
 	return nil
 }
@@ -186,8 +188,8 @@ func (s selection) readSpan(ctx context.Context, end time.Time, length time.Dura
 		return nil, err
 	}
 
-	if s.unnamed != nil {
-		if err := in.readCounters(ctx, *s.unnamed, ""); err != nil {
+	if s.withoutPodLabel != nil {
+		if err := in.readCounters(ctx, *s.withoutPodLabel, ""); err != nil {
 			return nil, err
 		}
 	}

@@ -78,9 +78,9 @@ func Rows(all []*Container) []*Row {
 
 	var rows []*Row
 	byKey := map[key]*Row{}
-	for _, c := range withSums(all) {
+	for _, c := range withPodSums(all) {
 		// The sum of a pod's containers gets a row only if it shows significant throttling.
-		if c.summed && !c.Verdict().Listed() {
+		if c.isPodSum && !c.Verdict().Listed() {
 			continue
 		}
 
@@ -92,7 +92,7 @@ func Rows(all []*Container) []*Row {
 				Workload:  c.Workload,
 				Limit:     c.Limit,
 				Request:   c.Request,
-				Summed:    c.summed,
+				Summed:    c.isPodSum,
 			}
 
 			rows = append(rows, byKey[k])
@@ -102,7 +102,7 @@ func Rows(all []*Container) []*Row {
 	}
 
 	for _, r := range rows {
-		r.sumReplicas()
+		r.aggregateReplicas()
 		r.estimateLimit()
 	}
 
@@ -128,7 +128,8 @@ func compareRows(a, b *Row) int {
 func MoveBatchLast(rows []*Row) {
 	var first, last []*Row
 	for _, r := range rows {
-		if r.Restarting || r.Replicas[0].pod.alwaysRestarts {
+		runsToCompletion := !r.Replicas[0].pod.alwaysRestarts
+		if r.Restarting || !runsToCompletion {
 			first = append(first, r)
 		} else {
 			last = append(last, r)
@@ -138,10 +139,11 @@ func MoveBatchLast(rows []*Row) {
 	copy(rows, slices.Concat(first, last))
 }
 
-// severityClass orders the rows by severity. Restarts are worse than any verdict.
+// severityClass returns the row's sort key. A lower value is more severe.
 func (r *Row) severityClass() Verdict {
 	if r.Restarting {
-		return Throttled - 1
+		const worseThanAnyVerdict = Throttled - 1 // Throttled is the lowest verdict.
+		return worseThanAnyVerdict
 	}
 	return r.Verdict
 }
@@ -154,8 +156,8 @@ func (r *Row) rankInClass() float64 {
 	return orZero(cmp.Or(r.Share, r.LifetimeShare))
 }
 
-// sumReplicas sorts the replicas, and computes the row's measurements from them.
-func (r *Row) sumReplicas() {
+// aggregateReplicas sorts the replicas, and computes the row's measurements from them.
+func (r *Row) aggregateReplicas() {
 	share := func(c *Container) float64 { return cmp.Or(c.Recent, &Counts{}).Share() }
 	slices.SortFunc(r.Replicas, func(a, b *Container) int {
 		return cmp.Or(cmp.Compare(a.Verdict(), b.Verdict()), cmp.Compare(share(b), share(a)), cmp.Compare(a.Pod, b.Pod))
@@ -165,7 +167,7 @@ func (r *Row) sumReplicas() {
 	r.Share = r.pooledShare(func(c *Container) *Counts { return c.Recent })
 	r.LifetimeShare = r.pooledShare(func(c *Container) *Counts { return c.Lifetime })
 
-	hasLongHistory := func(c *Container) bool { return c.Recent != nil && !c.short }
+	hasLongHistory := func(c *Container) bool { return c.Recent != nil && !c.hasShortHistory }
 	r.ShortHistory = r.Share != nil && !slices.ContainsFunc(r.Replicas, hasLongHistory)
 
 	var cores, measured float64
@@ -219,7 +221,7 @@ func (r *Row) estimateLimit() {
 		estimate, ok := c.Estimate()
 		if !ok {
 			isStep = true
-			estimate, ok = c.firstStep()
+			estimate, ok = c.estimateFromPeriods()
 		}
 		if !ok {
 			r.Estimate = nil
@@ -239,20 +241,23 @@ func (r *Row) estimateLimit() {
 	}
 }
 
+// caveatsFor returns the warnings that apply to an estimated limit of the given number of cores.
 func (c *Container) caveatsFor(cores float64) Caveats {
 	_, sinceStart := c.decideVerdict()
 	const smallestNodeCPUs = 1
+	hasPodLimit := c.pod != nil && c.Name != WholePod && c.pod.limit() > 0
 	return Caveats{
 		SinceStart:         sinceStart,
 		DuringStartup:      sinceStart || c.wasMeasuredDuringStartup(),
 		LargeShare:         limit.LargeShare(cores, c.NodeCPUs),
 		RequestEqualsLimit: c.Request == c.Limit,
-		AbovePodLimit:      c.pod != nil && c.Name != WholePod && c.pod.limit() > 0 && cores > c.pod.limit(),
+		AbovePodLimit:      hasPodLimit && cores > c.pod.limit(),
 		AboveNode:          c.exceedsNode(cores),
 		NodeUnknown:        c.NodeCPUs == 0 && cores > limit.Highest(smallestNodeCPUs),
 	}
 }
 
+// wasMeasuredDuringStartup reports whether c.Recent overlaps the startup of the running container.
 func (c *Container) wasMeasuredDuringStartup() bool {
 	isOwnInstance := c.Recent.EarlierPod == "" && c.Recent.End.After(c.started)
 	ageAtBeginning := c.Recent.End.Sub(c.started).Seconds() - c.Recent.Seconds

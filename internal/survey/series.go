@@ -67,8 +67,9 @@ func cutAtPod(cgroupPath string) (uid, rest string) {
 
 	last := matches[len(matches)-1]
 	uid = cgroupPath[last[2]:last[3]] // the pattern's group
+	rest = cgroupPath[last[1]:]
 
-	return strings.ReplaceAll(uid, "_", "-"), cgroupPath[last[1]:]
+	return strings.ReplaceAll(uid, "_", "-"), rest // systemd writes the dashes of a UID as underscores
 }
 
 // instanceID is the same for all series about one run of a container.
@@ -87,9 +88,9 @@ func (c *Container) instanceID() string {
 	return c.id
 }
 
-// isCurrent reports whether an ID proves that the series is about the instance that the API server reported for
+// matchesInstanceID reports whether an ID proves that the series is about the instance that the API server reported for
 // the container.
-func (c *Container) isCurrent(s series) bool {
+func (c *Container) matchesInstanceID(s series) bool {
 	return c.instanceID() != "" && c.instanceID() == s.instanceID()
 }
 
@@ -99,6 +100,7 @@ type catalog struct {
 	byLabels   map[cgroup][]series
 }
 
+// newCatalog indexes the keys of all by container instance and by cgroup labels.
 func newCatalog[V any](all map[series]V) catalog {
 	k := catalog{map[string][]series{}, map[cgroup][]series{}}
 	for s := range all {
@@ -115,7 +117,7 @@ func (k catalog) findSeries(c *Container) (byID, byLabels []series) {
 	}
 
 	for _, s := range k.byLabels[c.cgroup()] {
-		if !c.isCurrent(s) && c.Pod != "" {
+		if !c.matchesInstanceID(s) && c.Pod != "" {
 			byLabels = append(byLabels, s)
 		}
 	}

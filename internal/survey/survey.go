@@ -49,19 +49,19 @@ type Container struct {
 	// NodeCPUs is 0 if it is unknown.
 	NodeCPUs int
 
-	pod              *pod
-	id               string // the runtime's container ID
-	running          bool
-	restarts         int
-	restarting       bool // the container is in a crash loop, or restarted during the measurement
-	started, resized time.Time
-	period           time.Duration // 0 if it is unknown
-	allocatable      float64       // the node's allocatable cores; 0 if they are unknown
-	// The field "summed" reports that Limit is the sum of the limits of a pod's containers.
-	summed bool
-	// The field "short" reports that Prometheus has less than ShortHistory of data about the
+	pod                *pod
+	id                 string // the runtime's container ID
+	running            bool
+	restarts           int
+	restarting         bool // the container is in a crash loop, or restarted during the measurement
+	started, resizedAt time.Time
+	period             time.Duration // 0 if it is unknown
+	allocatable        float64       // the node's allocatable cores; 0 if they are unknown
+	// The field "isPodSum" reports that Limit is the sum of the limits of a pod's containers.
+	isPodSum bool
+	// The field "hasShortHistory" reports that Prometheus has less than ShortHistory of data about the
 	// current limit.
-	short bool
+	hasShortHistory bool
 	// If the counts come from Prometheus, Recent is the worst hour, which may not be the last hour.
 	fromHistory bool
 	lastHour    *Counts

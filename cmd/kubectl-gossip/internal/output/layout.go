@@ -40,7 +40,7 @@ func (p Printer) paragraph(texts ...string) string {
 	return b.String()
 }
 
-// block returns text whose layout must be kept.
+// block puts preformatted text into a code block if the format is Markdown.
 func (p Printer) block(text string) string {
 	if p.Format == Markdown && text != "" {
 		return printable.CodeBlock("", text)

@@ -98,7 +98,7 @@ func formatAge(since *time.Time) string {
 // conclusion says how many workloads have a problem, which command to run next, and what the list may omit.
 func (p Printer) conclusion(l List) string {
 	slowed, other, first := countProblems(l.Workloads)
-	text := p.paragraph(describeCounts(slowed, other, l.Where) + countHarmed(l.Workloads))
+	text := p.paragraph(describeCounts(slowed, other, l.Where) + describeHarmed(l.Workloads))
 	if first != nil {
 		text += "For the reason and the fix, run: " + Command("show", first) + "\n"
 	}
@@ -159,8 +159,8 @@ func describeCounts(slowed, other int, where string) string {
 	return text
 }
 
-// countHarmed returns a sentence to append, or "" if no harm was measured.
-func countHarmed(all []*source.Workload) string {
+// describeHarmed returns a sentence to append, or "" if no harm was measured.
+func describeHarmed(all []*source.Workload) string {
 	harmed := map[owner.Ref]bool{}
 	for _, w := range all {
 		if impact.IsHarm(w.Impact) {

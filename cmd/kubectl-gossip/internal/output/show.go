@@ -163,7 +163,7 @@ func actionFacts(a summary.Answer) (all []fact) {
 			{label: "Reason", lines: []string{action.Reason}},
 			{label: "Change", lines: []string{action.Change}},
 			{label: "Warning", lines: action.Warnings},
-			{label: "Run", lines: placeOf(*action), command: action.Command},
+			{label: "Run", lines: checkoutHint(*action), command: action.Command},
 		}
 	}
 
@@ -181,7 +181,8 @@ func actionFacts(a summary.Answer) (all []fact) {
 func limitFacts(w *source.Workload, a summary.Answer) []fact {
 	if w.Survey == nil {
 		text := w.LimitHeadline()
-		if w.Finding == "" && w.DescribesLimit() && text != w.Headline() {
+		measuredWithoutFinding := w.Finding == "" && w.DescribesLimit()
+		if measuredWithoutFinding && text != w.Headline() {
 			return []fact{{label: "Limit", lines: []string{text}}}
 		}
 		return nil
@@ -193,7 +194,7 @@ func limitFacts(w *source.Workload, a summary.Answer) []fact {
 	return surveyFacts(w, a.Try)
 }
 
-// otherContainersFact mentions the first of the workload's other containers, and counts the rest.
+// otherContainersFact mentions the first few of the workload's other containers, and counts the rest.
 func otherContainersFact(w *source.Workload) fact {
 	var others []string
 	for _, other := range w.OtherContainers {
@@ -212,17 +213,17 @@ func prefixUnlessEmpty(prefix, text string) string {
 	return prefix + text
 }
 
-// titledFact returns an action whose title is not in the headline.
+// titledFact formats an action with its title, reason, warnings and command.
 func titledFact(label string, x summary.Action) fact {
 	lines := []string{x.Title + ". " + x.Reason}
 	for _, warning := range x.Warnings {
 		lines = append(lines, "Warning: "+warning)
 	}
-	return fact{label: label, lines: append(lines, placeOf(x)...), command: x.Command}
+	return fact{label: label, lines: append(lines, checkoutHint(x)...), command: x.Command}
 }
 
-// placeOf says where to run a command that does not work everywhere.
-func placeOf(x summary.Action) []string {
+// checkoutHint returns the line that introduces a command for a source checkout, or nil for other commands.
+func checkoutHint(x summary.Action) []string {
 	if !x.InCheckout {
 		return nil
 	}

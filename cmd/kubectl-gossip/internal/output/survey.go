@@ -52,7 +52,8 @@ func (p Printer) surveyColumns(listed []*source.Workload) []column {
 	return list
 }
 
-// isListedForItsPast reports whether the column THROTTLED alone would not explain a row.
+// isListedForItsPast reports whether a row is listed for its throttling since the container's start,
+// because the recent throttling is low or unknown.
 func isListedForItsPast(w *source.Workload) bool {
 	return w.Row.Verdict == survey.ThrottledEarlier || w.ThrottlePercentage == nil
 }
@@ -110,6 +111,7 @@ func (p Printer) Survey(s Survey) error {
 	return err
 }
 
+// surveyText returns the blocks of text to print. In the default format, a table gets only a short footer.
 func (p Printer) surveyText(s Survey, listed []*source.Workload) []string {
 	heading := p.paragraph(s.heading()...)
 	table := p.formatTable(p.surveyColumns(listed), listed)

@@ -111,7 +111,8 @@ func useWorkloadsLimit(a *why.Answer, containers []*source.Workload) {
 	}
 
 	w := containers[containerIndex]
-	if w.SetTo != "" && w.Problem(summary.LimitTooHigh) == nil {
+	recommendsHigherLimit := w.SetTo != "" && w.Problem(summary.LimitTooHigh) == nil
+	if recommendsHigherLimit {
 		a.Recommendations[adviceIndex] = *w.Advice()
 		return
 	}

@@ -28,14 +28,15 @@ func (t Target) FindWith(ctx context.Context, templates *podtemplate.Reader, all
 	for _, w := range all {
 		kind := owner.CanonicalKind(w.Kind)
 		mayBeCopy := kind == "Rollout" || strings.HasPrefix(w.Name, t.Name+"-")
-		isSelected := t.Container == "" || w.Concerns(t.Container)
-		if !mayBeCopy || !isSelected || w.Main() == nil {
+		matchesContainer := t.Container == "" || w.Concerns(t.Container)
+		if !mayBeCopy || !matchesContainer || w.Main() == nil {
 			continue
 		}
 
 		id := change.Workload{Kind: kind, Namespace: w.Namespace, Name: w.Name}
 		origin := templates.TemplateSource(ctx, id)
-		if origin == id || origin.Name != t.Name || !IsKind(origin.Kind, t.Kind) {
+		copiesTarget := origin != id && origin.Name == t.Name && IsKind(origin.Kind, t.Kind)
+		if !copiesTarget {
 			continue
 		}
 

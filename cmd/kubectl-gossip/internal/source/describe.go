@@ -40,7 +40,8 @@ func (c *Cluster) Describe(ctx context.Context, t Target) (_ *Workload, err erro
 	}
 
 	found := t.Find(ctx, c.API, known)
-	if len(t.Among(found)) < len(found) { // A copy runs the target's pods.
+	isRunningCopy := len(t.Among(found)) < len(found)
+	if isRunningCopy { // For example, Flagger's web-primary runs the pods of web.
 		t = Target{found[0].Kind, found[0].Name, t.Container}
 	}
 	if len(found) == 0 {
@@ -141,7 +142,8 @@ func (c *Cluster) measureTarget(ctx context.Context, t Target, known []*Workload
 
 	const quick = true
 	result, err := c.measure(ctx, containers, quick)
-	if err != nil && (ctx.Err() != nil || result.Source == FromPrometheus) {
+	isFatal := err != nil && (ctx.Err() != nil || result.Source == FromPrometheus)
+	if isFatal {
 		return nil, err
 	}
 

@@ -193,7 +193,8 @@ func (s Result) Problems() (lines []string) {
 	for _, problem := range slices.Sorted(maps.Keys(byProblem)) {
 		var names []string
 		for _, c := range byProblem[problem] {
-			if problem == survey.NodeUnreachable || problem == survey.Forbidden {
+			affectsWholeNode := problem == survey.NodeUnreachable || problem == survey.Forbidden
+			if affectsWholeNode {
 				names = append(names, c.Node)
 			} else {
 				names = append(names, fmt.Sprintf("%s/%s (%s)", c.Namespace, c.Pod, c.Name))

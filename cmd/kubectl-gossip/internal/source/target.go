@@ -30,7 +30,8 @@ func (t Target) Among(all []*Workload) []*Workload {
 		hasKind := IsKind(w.Kind, t.Kind) || isCgroupAsPod
 		hasContainer := t.Container == "" || w.Concerns(t.Container)
 
-		return !hasKind || w.Name != t.Name || !hasContainer
+		matches := hasKind && w.Name == t.Name && hasContainer
+		return !matches
 	})
 }
 

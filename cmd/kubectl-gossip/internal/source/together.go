@@ -18,7 +18,7 @@ type JointCommand struct {
 	Containers []string `json:"containers"`
 }
 
-// addJointCommand combines the command of the most urgent container with the commands of the others.
+// addJointCommand sets w.JointCommand to one command that raises the CPU limits of w and of its other containers.
 func (c *Cluster) addJointCommand(ctx context.Context, w *Workload) {
 	var joint JointCommand
 	patches := []string{w.Patch}
@@ -46,8 +46,8 @@ func (w *Workload) hasCommandToRaiseLimit() bool {
 	return limitIsTooLow && w.Patch != "" && w.Advice() != nil && w.Advice().Command != ""
 }
 
-// mayCapSumOfLimits reports whether a namespace might reject CPU limits together that the operator checked
-// one by one.
+// mayCapSumOfLimits reports whether a ResourceQuota or a LimitRange may cap the sum of several CPU limits.
+// It returns true if those objects can't be listed.
 func (c *Cluster) mayCapSumOfLimits(ctx context.Context, namespace string) bool {
 	var quotas corev1.ResourceQuotaList
 	var ranges corev1.LimitRangeList

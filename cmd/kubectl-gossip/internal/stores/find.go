@@ -120,6 +120,7 @@ func listCandidates(ctx context.Context, api client.Reader, namespace string) ([
 	}
 }
 
+// explainProblems lists why each candidate is unusable. problems[i] belongs to all[i].
 func explainProblems(all []candidate, problems []error) error {
 	lines := []string{"found no store that can be used through the API server:"}
 	for i, c := range all {

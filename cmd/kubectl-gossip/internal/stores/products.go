@@ -99,6 +99,7 @@ func recognize(service *corev1.Service) (candidate, bool) {
 	return candidate{}, false
 }
 
+// findPort returns the best port of a Service. p.ports has port names and numbers, in order of preference.
 func (p *product) findPort(ports []corev1.ServicePort) (corev1.ServicePort, bool) {
 	for _, wanted := range p.ports {
 		for _, port := range ports {

@@ -122,6 +122,7 @@ func (s *scanner) takeDate() (found bool, err error) {
 	return true, nil
 }
 
+// takeTimeOfDay removes a time such as 14:03 or 2:03 PM from the text, and stores it in 24-hour form.
 func (s *scanner) takeTimeOfDay() (ok bool) {
 	m := s.takeMatch(clock)
 	if m == nil {

@@ -40,6 +40,7 @@ func Range(text string, now time.Time) (start, end time.Time, err error) {
 	return start, end, err
 }
 
+// parseTime reads a Unix time, an age such as "5m ago", or a timestamp.
 func parseTime(text string, now time.Time) (time.Time, error) {
 	if m := unixTime.FindStringSubmatch(text); m != nil {
 		// At most one of m[2] and m[3] is set. They hold the fraction of a second, with or without a point
