@@ -226,11 +226,11 @@ func (r *reconciler) addWorkloadTarget(ctx context.Context, w *v1alpha1.KernelWh
 	}
 
 	for i := range list.Items {
-		other := &list.Items[i]
-		if other.Spec.ContainerName != w.Spec.ContainerName || !ownedBy(pod, other) || w.Spec.Evidence.ThrottlePercentage == nil {
+		workloadFinding := &list.Items[i]
+		if workloadFinding.Spec.ContainerName != w.Spec.ContainerName || !ownedBy(pod, workloadFinding) || w.Spec.Evidence.ThrottlePercentage == nil {
 			continue
 		}
-		if d, ok := verdict.LimitForResizing(other); ok && in.Container != nil && d.Millicores > in.Container.Milli {
+		if d, ok := verdict.LimitForResizing(workloadFinding); ok && in.Container != nil && d.Millicores > in.Container.Milli {
 			in.Modelled = true
 			in.Sure = true
 			in.Target = d.Millicores

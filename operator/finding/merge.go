@@ -35,10 +35,10 @@ const (
 	maxAlerts = 16
 	// limitChanges is the number of CPU limit changes that a finding keeps.
 	limitChanges = 4
-	// reportedAgain is how often the stored CPU usage from another source is updated while the
+	// usageRefreshInterval is how often the stored CPU usage from another source is updated while the
 	// usage changes by less than 10%. Sources report every few seconds, and writing each value
 	// would load the API server.
-	reportedAgain = 5 * time.Minute
+	usageRefreshInterval = 5 * time.Minute
 	// alertLag is how long an alert may still arrive after its condition has ended. Alerts arrive
 	// late because rules look back five minutes, and because Alertmanager groups alerts.
 	alertLag = 10 * time.Minute
@@ -60,7 +60,7 @@ func MergeWhisper(old *v1alpha1.KernelWhisper, name string, p Pod, signals []eve
 			continue
 		}
 		if s.Type == event.TypeCPUReported {
-			addReported(w, *s.Reported)
+			addReportedUsage(w, *s.Reported)
 			continue
 		}
 
@@ -115,7 +115,7 @@ func mergeSignal(w *v1alpha1.KernelWhisper, s event.Signal, crashLoop bool, now 
 	observed = observed.UTC().Truncate(time.Microsecond)
 
 	last := sourceOf(st, s.Source)
-	firesUntil := firesInPrometheus(last, now)
+	firesUntil := firesInPrometheusUntil(last, now)
 	// A notification cannot resolve an alert that polling still shows as firing.
 	if s.Resolved && firesUntil != nil {
 		return
@@ -229,19 +229,19 @@ func updateAlerts(st *v1alpha1.KernelWhisperStatus, s event.Signal) bool {
 	if s.Alert == nil || s.Type == event.TypeAlert {
 		return false
 	}
-	listed := slices.Index(st.Alerts, s.Alert.Name)
+	index := slices.Index(st.Alerts, s.Alert.Name)
 	switch {
-	case s.Resolved && listed >= 0:
-		st.Alerts = slices.Delete(st.Alerts, listed, listed+1)
-	case !s.Resolved && listed < 0 && len(st.Alerts) < maxAlerts:
+	case s.Resolved && index >= 0:
+		st.Alerts = slices.Delete(st.Alerts, index, index+1)
+	case !s.Resolved && index < 0 && len(st.Alerts) < maxAlerts:
 		st.Alerts = append(st.Alerts, s.Alert.Name)
 	}
 	return s.Resolved && len(st.Alerts) > 0
 }
 
-// firesInPrometheus returns the time until which an alert polled from Prometheus counts as firing.
+// firesInPrometheusUntil returns the time until which an alert polled from Prometheus counts as firing.
 // It returns nil if no such alert is firing.
-func firesInPrometheus(last *v1alpha1.SourceStatus, now time.Time) *metav1.MicroTime {
+func firesInPrometheusUntil(last *v1alpha1.SourceStatus, now time.Time) *metav1.MicroTime {
 	if last == nil || !last.Active || !last.Polled || last.EndsAt == nil || !now.Before(last.EndsAt.Time) {
 		return nil
 	}
@@ -347,9 +347,9 @@ func mergeReported(existing []v1alpha1.Reported, updates ...v1alpha1.Reported) [
 	return all
 }
 
-// addReported adds the CPU usage from another source to the evidence of an active finding. It does
+// addReportedUsage adds the CPU usage from another source to the evidence of an active finding. It does
 // not change evidence that a user wrote.
-func addReported(w *v1alpha1.KernelWhisper, r event.Reported) {
+func addReportedUsage(w *v1alpha1.KernelWhisper, r event.Reported) {
 	if w.Spec.DetectedAt == nil || w.Spec.Source == v1alpha1.SourceManual || w.Status.Phase != v1alpha1.Active {
 		return
 	}
@@ -361,7 +361,7 @@ func addReported(w *v1alpha1.KernelWhisper, r event.Reported) {
 		}
 		age := r.Observed.Sub(old.ObservedAt.Time)
 		isSimilar := math.Abs(r.Cores-old.CPUCores) <= 0.1*max(r.Cores, old.CPUCores)
-		repeatsRecentValue := age < reportedAgain && isSimilar
+		repeatsRecentValue := age < usageRefreshInterval && isSimilar
 		if age <= 0 || repeatsRecentValue {
 			return
 		}

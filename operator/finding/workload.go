@@ -94,26 +94,26 @@ func FromPods(r workload.Report, pods []PodLimit, old *v1alpha1.WorkloadWhisper)
 // observePods merges the evidence of the pods that have the same limit as the first pod. The argument is a
 // result of PodLimits, so the first pod has the highest recommendation at the highest current limit.
 func observePods(pods []PodLimit) v1alpha1.Observation {
-	best := pods[0]
-	from := &best.Whisper.Spec.Evidence
+	highest := pods[0]
+	highestEvidence := &highest.Whisper.Spec.Evidence
 	o := v1alpha1.Observation{
 		Source:     v1alpha1.ObservedByPods,
 		Finding:    v1alpha1.LimitTooLow,
-		Reporter:   best.Whisper.Status.Reporter,
+		Reporter:   highest.Whisper.Status.Reporter,
 		Confidence: advice.Low,
 	}
 	o.Evidence = v1alpha1.WorkloadEvidence{
-		CPULimitCores:        &best.Current,
-		NeededCPULimitCores:  new(best.Cores()),
-		RecommendedIsStep:    best.Kind == limit.Step,
+		CPULimitCores:        &highest.Current,
+		NeededCPULimitCores:  new(highest.Cores()),
+		RecommendedIsStep:    highest.Kind == limit.Step,
 		NeededCPULimitSource: workload.FromReplicas,
 		BudgetPercentage:     new(100 * limit.Budget),
-		NodeCPUs:             from.NodeCPUs,
-		StartupCPULimitCores: from.StartupCPULimitCores,
-		RunningCPULimitCores: from.RunningCPULimitCores,
+		NodeCPUs:             highestEvidence.NodeCPUs,
+		StartupCPULimitCores: highestEvidence.StartupCPULimitCores,
+		RunningCPULimitCores: highestEvidence.RunningCPULimitCores,
 	}
 
-	if p := from.Prediction; best.Modeled && p != nil {
+	if p := highestEvidence.Prediction; highest.Modeled && p != nil {
 		o.Confidence = cmp.Or(p.Confidence, advice.Medium)
 		if p.Outcome == event.OutcomeSaturated {
 			// The pod is throttled too much to estimate its demand, so the limit is only the next one to
@@ -126,7 +126,7 @@ func observePods(pods []PodLimit) v1alpha1.Observation {
 
 	var worstDelay *v1alpha1.Impact
 	for _, p := range pods {
-		if !event.SameLimit(p.Current, best.Current) {
+		if !event.SameLimit(p.Current, highest.Current) {
 			continue
 		}
 		addPod(&o.Evidence, p)

@@ -173,11 +173,11 @@ type Decision struct {
 // Wanted reports whether the pod has opted in to resizing. The pod's annotation overrides the
 // namespace's annotation, except that "false" on the namespace always wins.
 func Wanted(pod, namespace map[string]string) bool {
-	own, set := pod[Annotation]
-	if !set {
-		own = namespace[Annotation]
+	optIn, setOnPod := pod[Annotation]
+	if !setOnPod {
+		optIn = namespace[Annotation]
 	}
-	return own == "true" && namespace[Annotation] != "false"
+	return optIn == "true" && namespace[Annotation] != "false"
 }
 
 // Decide returns the next action. Unexpected input results in Wait. The zero Decision is a Wait that

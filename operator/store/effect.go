@@ -38,7 +38,7 @@ func (s *storage) measureEffect(ctx context.Context, w *v1alpha1.WorkloadWhisper
 
 	change := *verdict.LastChange(w)
 	// The span starts one check earlier, because a change is noticed only at the next check.
-	span := event.Span{Start: change.ObservedAt.Add(-checkOften), End: s.opts.Now()}
+	span := event.Span{Start: change.ObservedAt.Add(-shortCheckInterval), End: s.opts.Now()}
 	read := *s.readRecords.Load()
 	const allPods = ""
 	records, err := read(ctx, finding.ContainerIn(w), allPods, span)

@@ -17,7 +17,7 @@ const installCRDs = "the CustomResourceDefinitions of kernel-gossip.dev/v1alpha1
 	"--server-side -f deploy/crds/"
 
 // IsConflict reports whether another writer changed the object first.
-func IsConflict(err error) bool { return errors.Is(err, errBehind) || apierrors.IsConflict(err) }
+func IsConflict(err error) bool { return errors.Is(err, errStaleObject) || apierrors.IsConflict(err) }
 
 // classifyError converts errors that no retry can fix to *event.InvalidError, and adds instructions.
 func classifyError(err error) error {

@@ -28,9 +28,9 @@ const (
 	// Kubernetes names start with a letter or a digit.
 	temporaryPrefix = ".tmp-"
 
-	// maxFile is the maximum size of a file. The limit is needed because users can add their own
+	// maxFileBytes is the maximum size of a file. The limit is needed because users can add their own
 	// files.
-	maxFile = 4 << 20
+	maxFileBytes = 4 << 20
 )
 
 // lockAndClean locks the directory and removes temporary files left by a crash.
@@ -72,7 +72,7 @@ func (d *Directory) Ready(context.Context) error {
 func (d *Directory) loadObject(kind, file string) (client.Object, error) {
 	info, err := d.root.Stat(file)
 	var content []byte
-	if err == nil && info.Size() <= maxFile { // A larger file stays unread, and parseFile rejects it by its size.
+	if err == nil && info.Size() <= maxFileBytes { // A larger file stays unread, and parseFile rejects it by its size.
 		content, err = d.root.ReadFile(file)
 	}
 	if err != nil {
@@ -98,8 +98,8 @@ func (d *Directory) loadObject(kind, file string) (client.Object, error) {
 
 // parseFile returns the first object in a file's content, and moves further objects to their own files.
 func (d *Directory) parseFile(kind, file string, size int64, content []byte) (client.Object, error) {
-	if size > maxFile {
-		return nil, fmt.Errorf("is larger than %d bytes", maxFile)
+	if size > maxFileBytes {
+		return nil, fmt.Errorf("is larger than %d bytes", maxFileBytes)
 	}
 	first, err := d.splitFile(file, content)
 	if err != nil {

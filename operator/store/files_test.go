@@ -75,7 +75,7 @@ func TestAnIncompleteFileIsMovedAside(t *testing.T) {
 
 func TestAFileThatIsTooLargeIsMovedAside(t *testing.T) {
 	b := inDirectory(t)
-	b.put("web-0-kw.yaml", byHand("web-0")+strings.Repeat("#", maxFile))
+	b.put("web-0-kw.yaml", byHand("web-0")+strings.Repeat("#", maxFileBytes))
 	assert.EqualValues(t, 1, b.send(throttled(noon())).Status.Occurrences)
 	assert.Contains(t, b.files(), folder+"web-0-kw.yaml.bad")
 }

@@ -118,7 +118,7 @@ func (d *Directory) readCached(kind, name string) (decodedFile, error) {
 	if known.object != nil && known.modified.Equal(info.ModTime()) && known.size == info.Size() {
 		return known, nil
 	}
-	if info.Size() > maxFile {
+	if info.Size() > maxFileBytes {
 		return decodedFile{}, nil
 	}
 

@@ -98,7 +98,7 @@ func (k *Kubernetes) lookUpPod(ctx context.Context, s event.Signal) (finding.Pod
 	}
 
 	err := k.client.Get(ctx, key, o)
-	spec, _ := o.(*corev1.Pod)
+	fullPod, _ := o.(*corev1.Pod)
 	switch {
 	case apierrors.IsNotFound(err):
 		return finding.Pod{UID: s.PodUID, Sought: true}, nil
@@ -111,7 +111,7 @@ func (k *Kubernetes) lookUpPod(ctx context.Context, s event.Signal) (finding.Pod
 		Sought: true,
 		Exists: true,
 		Hash:   o.GetAnnotations()[owner.ConfigHash],
-		Spec:   spec,
+		Spec:   fullPod,
 	}
 
 	if s.OnlyNode != "" { // The sender may report only on one node, which the caller checks.
@@ -178,12 +178,12 @@ func (k *Kubernetes) put(ctx context.Context, old, next client.Object) error {
 		written := newObject(kindOf(next))
 		if err := k.applySpec(ctx, next, written); err != nil {
 			if old == nil && apierrors.IsInvalid(err) && strings.Contains(err.Error(), "immutable") {
-				err = errBehind // another container took the name
+				err = errStaleObject // another container took the name
 			}
 			return err
 		}
 		if st := finding.StatusOf(written); old == nil && st != nil && st.Phase != "" {
-			return errBehind // Another writer created the object in the meantime.
+			return errStaleObject // Another writer created the object in the meantime.
 		}
 
 		next.SetUID(written.GetUID())
@@ -310,7 +310,7 @@ func (k *Kubernetes) ApplyStatus(ctx context.Context, o client.Object) error {
 	err = k.client.Status().Apply(ctx, client.ApplyConfigurationFromUnstructured(u), client.FieldOwner(ManagerStatus), client.ForceOwnership)
 	switch {
 	case apierrors.IsNotFound(err):
-		return fmt.Errorf("applying the status of %s %s/%s: %w: the object was deleted", kind, o.GetNamespace(), o.GetName(), errBehind)
+		return fmt.Errorf("applying the status of %s %s/%s: %w: the object was deleted", kind, o.GetNamespace(), o.GetName(), errStaleObject)
 	case err != nil:
 		return fmt.Errorf("applying the status of %s %s/%s: %w", kind, o.GetNamespace(), o.GetName(), err)
 	}

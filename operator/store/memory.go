@@ -16,14 +16,14 @@ import (
 
 // addMemoryCommand adds the command to a finding about memory that recommends a higher limit.
 func (k *Kubernetes) addMemoryCommand(ctx context.Context, w *v1alpha1.KernelWhisper, pod *corev1.Pod) {
-	all := finding.Advise(w).Recommendations // The stored text may have the notes of an earlier check.
-	i := slices.IndexFunc(all, func(r v1alpha1.Recommendation) bool { return r.Action == advice.IncreaseMemoryLimits })
+	recommendations := finding.Advise(w).Recommendations // The stored text may have the notes of an earlier check.
+	i := slices.IndexFunc(recommendations, func(r v1alpha1.Recommendation) bool { return r.Action == advice.IncreaseMemoryLimits })
 	if i < 0 || w.Spec.Unverified || w.Status.Phase != v1alpha1.Active {
 		return
 	}
 
-	of := owner.Of(pod)
-	id := change.Workload{Kind: of.Kind, Namespace: w.Namespace, Name: of.Name}
+	podOwner := owner.Of(pod)
+	id := change.Workload{Kind: podOwner.Kind, Namespace: w.Namespace, Name: podOwner.Name}
 	if id.Ref().IsPod() {
 		return
 	}
@@ -35,7 +35,7 @@ func (k *Kubernetes) addMemoryCommand(ctx context.Context, w *v1alpha1.KernelWhi
 		return
 	}
 
-	workload.AddMemoryCommand(&all[i], id, cluster)
-	w.Status.Recommendations = all
-	w.Status.Columns.SetTo = all[i].SuggestedValue
+	workload.AddMemoryCommand(&recommendations[i], id, cluster)
+	w.Status.Recommendations = recommendations
+	w.Status.Columns.SetTo = recommendations[i].SuggestedValue
 }

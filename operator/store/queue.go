@@ -56,12 +56,12 @@ func (q *queue) accept(ctx context.Context, s event.Signal) error {
 		q.mu.Unlock()
 		return fmt.Errorf("storing the signal: %d signals are already queued", maxWaiting)
 	}
-	waiters, running := q.waiting[id]
+	waiters, hasWriter := q.waiting[id]
 	q.waiting[id] = append(waiters, w)
 	q.length++
 	q.mu.Unlock()
 
-	if !running {
+	if !hasWriter {
 		go q.writeUntilEmpty(id)
 	}
 

@@ -197,8 +197,8 @@ func (s *storage) listExpendable(ctx context.Context, kind string, of scope) (al
 
 // evictOldest deletes up to n expendable objects in a scope, and returns how many it deleted. Unverified
 // objects go first, and then the oldest.
-func (s *storage) evictOldest(ctx context.Context, kind string, of scope, n int) (int, error) {
-	list, err := s.listExpendable(ctx, kind, of)
+func (s *storage) evictOldest(ctx context.Context, kind string, within scope, n int) (int, error) {
+	list, err := s.listExpendable(ctx, kind, within)
 	if err != nil {
 		return 0, err
 	}
@@ -219,7 +219,7 @@ func (s *storage) evictOldest(ctx context.Context, kind string, of scope, n int)
 
 	if deleted > 0 {
 		s.opts.Logger.InfoContext(ctx, "Deleted the oldest objects because an object limit was reached",
-			"kind", kind, "namespace", of.namespace, "deleted", deleted)
+			"kind", kind, "namespace", within.namespace, "deleted", deleted)
 	}
 	return deleted, nil
 }

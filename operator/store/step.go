@@ -49,10 +49,10 @@ func (k *Kubernetes) readWaitingPod(ctx context.Context, w *v1alpha1.KernelWhisp
 		return p, errors.New("the pod has no such container")
 	}
 
-	of := owner.Of(pod)
+	podOwner := owner.Of(pod)
 	p.Pod = &pod.Spec
-	p.Workload = change.Workload{Kind: of.Kind, Namespace: w.Namespace, Name: of.Name}
-	p.BudgetOff = k.budgetIsOff != nil && k.budgetIsOff(ctx, w.Namespace, of.Kind, of.Name)
+	p.Workload = change.Workload{Kind: podOwner.Kind, Namespace: w.Namespace, Name: podOwner.Name}
+	p.BudgetOff = k.budgetIsOff != nil && k.budgetIsOff(ctx, w.Namespace, podOwner.Kind, podOwner.Name)
 	p.WaitingWorkloads = k.countWaitingWorkloads(ctx, w)
 	const unknownReplicas = 0
 	p.Cluster, err = k.templates.Read(ctx, p.Workload, w.Spec.ContainerName, unknownReplicas)

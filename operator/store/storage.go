@@ -124,9 +124,9 @@ func (s *storage) Accept(ctx context.Context, r event.Signal) error { return s.q
 var (
 	// errIgnored reports that a signal was accepted but there is nothing to store.
 	errIgnored = errors.New("nothing to store")
-	// errBehind reports that another writer changed the object first, so the object must be read
+	// errStaleObject reports that another writer changed the object first, so the object must be read
 	// again.
-	errBehind = errors.New("another writer changed the object first")
+	errStaleObject = errors.New("another writer changed the object first")
 )
 
 // write stores signals about one object.

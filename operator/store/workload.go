@@ -76,9 +76,9 @@ func emptyReport(c finding.Container) workload.Report {
 
 // Workloads and pods are not watched, because a watch would keep all of them in memory.
 const (
-	checkOften = 2 * time.Minute
-	// checkRarely applies if a finding is resolved, or if the polls of Prometheus show changes.
-	checkRarely = 5 * time.Minute
+	shortCheckInterval = 2 * time.Minute
+	// longCheckInterval applies if a finding is resolved, or if the polls of Prometheus show changes.
+	longCheckInterval = 5 * time.Minute
 )
 
 type reconciled struct {
@@ -129,7 +129,7 @@ func (s *storage) reconcileWorkload(ctx context.Context, r workload.Report, conf
 
 	switch {
 	case next == nil && old == nil:
-		return reconciled{checkAfter: checkOften}, errIgnored
+		return reconciled{checkAfter: shortCheckInterval}, errIgnored
 	case next == nil:
 		return reconciled{}, s.backend.remove(ctx, v1alpha1.WorkloadWhisperKind, &old.ObjectMeta)
 	}
@@ -193,13 +193,13 @@ func nextCheck(w *v1alpha1.WorkloadWhisper, in verdict.Input) time.Duration {
 	basis, active := verdict.Basis(w)
 	isTrackedByPolls := in.Polled && workload.IsMeasured(w) && w.Ref().IsRecurring()
 	if !active || isTrackedByPolls {
-		return checkRarely
+		return longCheckInterval
 	}
 
 	// If the report behind the finding is about to expire, check just after it expires.
 	if left := in.SilentAt(basis).Sub(in.Now); left > 0 {
-		return min(checkOften, left+time.Second)
+		return min(shortCheckInterval, left+time.Second)
 	}
 
-	return checkOften
+	return shortCheckInterval
 }
