@@ -72,7 +72,7 @@ func (d Difference) Values() (from, to string) {
 	return format(d.From), format(d.To)
 }
 
-// String describes the difference as the object of the verb "change".
+// String describes the difference as in "the CPU limit of container app from 100m to 200m".
 func (d Difference) String() string {
 	from, to := d.Values()
 	return fmt.Sprintf("%s from %s to %s", d.Field(), from, to)

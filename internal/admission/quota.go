@@ -19,19 +19,19 @@ func (c Cluster) checkQuotas(before, after *corev1.PodSpec, pods Pods) *Rejectio
 		for _, name := range Resources() {
 			// In a quota, "cpu" is short for "requests.cpu".
 			for _, key := range []corev1.ResourceName{"limits." + name, "requests." + name, name} {
-				first = cmp.Or(first, checkCompute(q, key, name, before, after, pods))
+				first = cmp.Or(first, checkComputeQuota(q, key, name, before, after, pods))
 			}
 		}
 
-		first = cmp.Or(first, checkCount(q, corev1.ResourcePods, pods), checkCount(q, "count/pods", pods))
+		first = cmp.Or(first, checkPodCountQuota(q, corev1.ResourcePods, pods), checkPodCountQuota(q, "count/pods", pods))
 	}
 
 	return first
 }
 
-// checkCompute returns why one entry of a quota rejects the change, or nil. key is the entry, such as
+// checkComputeQuota returns why one entry of a quota rejects the change, or nil. key is the entry, such as
 // limits.cpu, and name is its resource, such as cpu.
-func checkCompute(q *corev1.ResourceQuota, key, name corev1.ResourceName, before, after *corev1.PodSpec, pods Pods) *Rejection {
+func checkComputeQuota(q *corev1.ResourceQuota, key, name corev1.ResourceName, before, after *corev1.PodSpec, pods Pods) *Rejection {
 	by := "ResourceQuota " + q.Name
 	_, specified := q.Spec.Hard[key]
 	hard, enforced := q.Status.Hard[key]
@@ -95,13 +95,14 @@ func (p Pods) surgeNote() string {
 	return fmt.Sprintf(", including %d extra pods during the rollout", p.Surge)
 }
 
-// checkCount checks that the quota has room for the extra pods of a rollout. It skips the check if
+// checkPodCountQuota checks that the quota has room for the extra pods of a rollout. It skips the check if
 // the change replaces no existing pods, as for a CronJob. Such a workload needs no more pods than
 // before.
-func checkCount(q *corev1.ResourceQuota, key corev1.ResourceName, pods Pods) *Rejection {
+func checkPodCountQuota(q *corev1.ResourceQuota, key corev1.ResourceName, pods Pods) *Rejection {
 	_, enforced := q.Status.Hard[key]
 	free := Amount(q.Status.Hard, key) - Amount(q.Status.Used, key)
-	if !enforced || pods.InPlace || pods.Replicas == 0 || pods.Surge <= free {
+	replacesNoPods := pods.InPlace || pods.Replicas == 0
+	if !enforced || replacesNoPods || pods.Surge <= free {
 		return nil
 	}
 	return newRejection("ResourceQuota "+q.Name, "has room for %d more pods, but the rollout needs %d", max(0, free), max(1, pods.Surge))

@@ -61,14 +61,14 @@ func mergeContainers(a, b []containerPatch) []containerPatch {
 		return mergeContainers(b, a)
 	}
 
-	for _, c := range b {
-		i := slices.IndexFunc(a, func(other containerPatch) bool { return other.Name == c.Name })
+	for _, patch := range b {
+		i := slices.IndexFunc(a, func(other containerPatch) bool { return other.Name == patch.Name })
 		switch {
-		case len(c.Resources.Limits) == 0: // The container is listed only for the order.
+		case len(patch.Resources.Limits) == 0: // The container is listed only for the order.
 		case i < 0:
-			a = append(a, c)
+			a = append(a, patch)
 		default:
-			a[i] = c
+			a[i] = patch
 		}
 	}
 

@@ -103,15 +103,15 @@ func (p *Planner) explainRequestChange(c Change, request int64) string {
 // Reserves returns a sentence about the additional capacity that the scheduler reserves if each
 // pod's request grows by the given amount.
 func Reserves(name corev1.ResourceName, growth int64, pods admission.Pods) string {
-	n := pods.Replicas
-	if n == 0 { // A CronJob or a workload without replicas counts its future pods as Surge.
-		n = max(1, pods.Surge)
+	podCount := pods.Replicas
+	if podCount == 0 { // A CronJob or a workload without replicas counts its future pods as Surge.
+		podCount = max(1, pods.Surge)
 	}
 
-	total := admission.Format(name, n*growth) + " more memory"
+	total := admission.Format(name, podCount*growth) + " more memory"
 	if name == corev1.ResourceCPU {
-		total = strconv.FormatFloat(float64(n*growth)/1000, 'f', -1, 64) + " more cores"
-		if n*growth == 1000 {
+		total = strconv.FormatFloat(float64(podCount*growth)/1000, 'f', -1, 64) + " more cores"
+		if podCount*growth == 1000 {
 			total = "1 more core"
 		}
 	}
@@ -119,11 +119,11 @@ func Reserves(name corev1.ResourceName, growth int64, pods admission.Pods) strin
 	switch {
 	case pods.InPlace:
 		return "The pod will reserve " + total + "."
-	case n == 1:
+	case podCount == 1:
 		return "The workload will reserve " + total + " in total."
 	}
 
-	return fmt.Sprintf("The workload will reserve %s in total, for %d pods.", total, n)
+	return fmt.Sprintf("The workload will reserve %s in total, for %d pods.", total, podCount)
 }
 
 // summarizeChange returns a sentence that states which fields a change sets, and which keep their values.

@@ -64,8 +64,8 @@ type Planner struct {
 	possibleSpecs []*corev1.PodSpec
 	// offeredLimits holds the limits of the plans that were passed to Offer.
 	offeredLimits map[corev1.ResourceName]int64
-	// mayChangeClass allows changes of the QoS class.
-	mayChangeClass bool
+	// mayChangeQOSClass allows changes of the QoS class.
+	mayChangeQOSClass bool
 }
 
 // NewPlanner returns a planner for a container.
@@ -133,7 +133,7 @@ func (p *Planner) Guaranteed() bool { return admission.QOS(p.before) == corev1.P
 // Limit plans a new limit. The request is changed only if the QoS class, the new limit or a
 // LimitRange requires it.
 func (p *Planner) Limit(name corev1.ResourceName, want int64, o Options) Plan {
-	present, request := p.Present(name)
+	presentLimit, presentRequest := p.Present(name)
 	if obstacle := p.explainWrongLevel(name, want); obstacle != "" {
 		return Plan{Change: p.newChange(name), Value: want, Obstacle: obstacle}
 	}
@@ -142,22 +142,22 @@ func (p *Planner) Limit(name corev1.ResourceName, want int64, o Options) Plan {
 	step := stepOf(name)
 
 	// The static CPU manager gives no exclusive cores for a pod-level limit.
-	hasWholeCPUs := name == corev1.ResourceCPU && present > 0 && present%1000 == 0
+	hasWholeCPUs := name == corev1.ResourceCPU && presentLimit > 0 && presentLimit%1000 == 0
 	mayHaveExclusiveCores := hasWholeCPUs && p.Container != "" && p.Guaranteed()
 	if mayHaveExclusiveCores {
 		step = 1000
-		if whole := WholeCPUs(present, want); whole != want {
+		if whole := WholeCPUs(presentLimit, want); whole != want {
 			want = whole
 			notes = append(notes, WholeCPUsNote)
 		}
 	}
 
-	if o.KeepRequest && want < request {
-		want = request
+	if o.KeepRequest && want < presentRequest {
+		want = presentRequest
 		notes = append(notes, "The container already waits for a CPU, so its request is kept. The limit can't be lower than the request.")
 	}
 
-	plan := p.planClosestAllowed(want, present, step, o, func(value int64) Change { return p.withLimit(name, value) })
+	plan := p.planClosestAllowed(want, presentLimit, step, o, func(value int64) Change { return p.withLimit(name, value) })
 	plan.Value = *plan.Limit
 	plan.Notes = append(notes, plan.Notes...)
 	return plan
@@ -180,7 +180,7 @@ func (p *Planner) LimitWithRequest(name corev1.ResourceName, limit, request int6
 // becomes Burstable. The plan is an alternative to the offered plans, so it ignores them.
 func (p *Planner) LimitAsBurstable(name corev1.ResourceName, limit int64) Plan {
 	other := NewPlanner(p.Target)
-	other.mayChangeClass = true
+	other.mayChangeQOSClass = true
 	_, request := p.Present(name)
 	return other.LimitWithRequest(name, limit, request)
 }
@@ -199,25 +199,25 @@ const WholeCPUsNote = "The limit stays a whole number of CPUs, so that the Guara
 // Request plans a new request, which never exceeds the limit. If the request is valid only together
 // with a limit that was offered before, the change includes that limit.
 func (p *Planner) Request(name corev1.ResourceName, want int64) Plan {
-	presentLimit, present := p.Present(name)
+	presentLimit, presentRequest := p.Present(name)
 	offeredLimit, isOffered := p.offeredLimits[name]
 	if ceiling := cmp.Or(offeredLimit, presentLimit); ceiling > 0 {
 		want = min(want, ceiling)
 	}
 
-	plan := p.planClosestAllowed(want, present, stepOf(name), Options{}, func(value int64) Change {
-		alone := p.withRequest(name, nil, value)
+	plan := p.planClosestAllowed(want, presentRequest, stepOf(name), Options{}, func(value int64) Change {
+		requestOnly := p.withRequest(name, nil, value)
 		if !isOffered {
-			return alone
+			return requestOnly
 		}
 
-		together := p.withRequest(name, &offeredLimit, value)
+		withOfferedLimit := p.withRequest(name, &offeredLimit, value)
 		// withRequest may lower a request to keep the QoS class. The offered limit can make that
 		// unnecessary.
-		if p.checkAdmission(alone) != nil || *together.Request > *alone.Request {
-			return together
+		if p.checkAdmission(requestOnly) != nil || *withOfferedLimit.Request > *requestOnly.Request {
+			return withOfferedLimit
 		}
-		return alone
+		return requestOnly
 	})
 
 	plan.Value = *plan.Request
@@ -286,10 +286,11 @@ func findClosestAccepted(want, present, step int64, accepted func(int64) bool) (
 		direction = -1
 	}
 
-	candidates := int(max(0, (last-first)*direction+1))
-	candidate := func(i int) int64 { return (first + direction*int64(i)) * step }
-	i := sort.Search(candidates, func(i int) bool { return accepted(candidate(i)) })
-	return candidate(i), i < candidates
+	count := int(max(0, (last-first)*direction+1))
+	candidateAt := func(i int) int64 { return (first + direction*int64(i)) * step }
+	// The binary search assumes that all candidates after an accepted candidate are accepted too.
+	i := sort.Search(count, func(i int) bool { return accepted(candidateAt(i)) })
+	return candidateAt(i), i < count
 }
 
 // withLimit returns the change that sets a limit, including any change of the request that the
@@ -297,7 +298,7 @@ func findClosestAccepted(want, present, step int64, accepted func(int64) bool) (
 func (p *Planner) withLimit(name corev1.ResourceName, newLimit int64) Change {
 	_, presentRequest := p.Present(name)
 	c := p.buildChange(name, &newLimit, min(presentRequest, newLimit))
-	if p.Guaranteed() && p.changesClass(c) {
+	if p.Guaranteed() && p.changesQOSClass(c) {
 		return p.buildChange(name, &newLimit, newLimit) // The request follows the limit, so the pod stays Guaranteed.
 	}
 
@@ -305,12 +306,13 @@ func (p *Planner) withLimit(name corev1.ResourceName, newLimit int64) Change {
 	if missing := p.Cluster.MissingRequest(p.specAfter(c), p.Container, name); missing > 0 {
 		request := presentRequest + missing
 		if name == corev1.ResourceMemory {
-			request = (request + admission.Mebibyte - 1) / admission.Mebibyte * admission.Mebibyte
+			mebibytes := (request + admission.Mebibyte - 1) / admission.Mebibyte
+			request = mebibytes * admission.Mebibyte
 		}
 		return p.withRequest(name, &newLimit, min(request, newLimit))
 	}
 
-	if presentRequest > 0 && newLimit <= presentRequest && p.changesClass(c) {
+	if presentRequest > 0 && newLimit <= presentRequest && p.changesQOSClass(c) {
 		// Raise the limit by one step, because a limit that equals the request would make the pod
 		// Guaranteed.
 		return p.buildChange(name, new(newLimit+stepOf(name)), min(presentRequest, newLimit))
@@ -323,7 +325,7 @@ func (p *Planner) withLimit(name corev1.ResourceName, newLimit int64) Change {
 // limit.
 func (p *Planner) withRequest(name corev1.ResourceName, limit *int64, value int64) Change {
 	c := p.buildChange(name, limit, value)
-	if !p.Guaranteed() && value > stepOf(name) && p.changesClass(c) {
+	if !p.Guaranteed() && value > stepOf(name) && p.changesQOSClass(c) {
 		value -= stepOf(name) // a request that equals the limit would make the pod Guaranteed
 		c = p.buildChange(name, limit, value)
 	}
@@ -340,8 +342,8 @@ func (p *Planner) buildChange(name corev1.ResourceName, limit *int64, request in
 	if p.Container == "" {
 		// A missing pod-level request follows the containers' requests. Leave it out if that keeps
 		// its value, because a written request would restrict later changes of the containers.
-		_, present := p.Present(name)
-		if request != present || admission.Amount(p.specAfter(c).Resources.Requests, name) != present {
+		_, presentRequest := p.Present(name)
+		if request != presentRequest || admission.Amount(p.specAfter(c).Resources.Requests, name) != presentRequest {
 			c.Request = &request
 		}
 		return c
@@ -404,6 +406,7 @@ func (p *Planner) newChange(name corev1.ResourceName) Change {
 		list = p.Spec.InitContainers
 	}
 
+	// A patch must list the preceding containers, or applying it would reorder them.
 	for _, c := range list {
 		if c.Name == p.Container {
 			break
@@ -425,7 +428,7 @@ func (p *Planner) checkAdmission(c Change) *admission.Rejection {
 		}
 	}
 
-	if p.changesClass(c) {
+	if p.changesQOSClass(c) {
 		return &admission.Rejection{Reason: fmt.Sprintf("The pod would lose its QoS class %s.", admission.QOS(p.before))}
 	}
 
@@ -441,10 +444,10 @@ func (p *Planner) checkAdmission(c Change) *admission.Rejection {
 	return p.admitBefore137(c)
 }
 
-// changesClass reports whether a change, alone or with offered changes, gives the pod another QoS
+// changesQOSClass reports whether a change, alone or with offered changes, gives the pod another QoS
 // class although that is forbidden.
-func (p *Planner) changesClass(c Change) bool {
-	return !p.mayChangeClass && slices.ContainsFunc(p.possibleSpecs, func(spec *corev1.PodSpec) bool {
+func (p *Planner) changesQOSClass(c Change) bool {
+	return !p.mayChangeQOSClass && slices.ContainsFunc(p.possibleSpecs, func(spec *corev1.PodSpec) bool {
 		return admission.QOS(p.effectiveSpec(c.Apply(spec))) != admission.QOS(p.before)
 	})
 }
@@ -472,7 +475,7 @@ func (p *Planner) effectiveSpec(template *corev1.PodSpec) *corev1.PodSpec {
 		request, hasRequest := p.Observed.Requests[name]
 		if limit, observed := p.Observed.Limits[name]; observed && admission.Amount(r.Limits, name) == 0 {
 			r.Limits = withQuantity(r.Limits, name, limit)
-			if !hasRequest {
+			if !hasRequest { // A missing request defaults to the limit.
 				request = limit
 				hasRequest = true
 			}

@@ -52,32 +52,32 @@ func sumContainerLimits(spec *corev1.PodSpec, name corev1.ResourceName) int64 {
 }
 
 // admitBefore137 checks that a change has the same effect before and since Kubernetes 1.37, which derives
-// missing pod-level values differently. The local specs before and after follow the older rules, and
+// missing pod-level values differently. The legacy specs follow the older rules, and
 // p.before follows the newer rules.
 func (p *Planner) admitBefore137(c Change) *admission.Rejection {
 	if p.Spec.Resources == nil || p.Pods.InPlace {
 		return nil
 	}
 
-	before := p.Cluster.DefaultBefore137(p.Spec, p.Injected)
-	if admission.Validate(before) != nil {
+	legacyBefore := p.Cluster.DefaultBefore137(p.Spec, p.Injected)
+	if admission.Validate(legacyBefore) != nil {
 		return nil // these versions can't run the workload at all
 	}
 
 	request := func(spec *corev1.PodSpec) int64 { return admission.Amount(admission.Requests(spec), c.Resource) }
 	for _, spec := range p.possibleSpecs {
-		after := p.Cluster.DefaultBefore137(c.Apply(spec), p.Injected)
+		legacyAfter := p.Cluster.DefaultBefore137(c.Apply(spec), p.Injected)
 		afterSince137 := p.effectiveSpec(c.Apply(spec))
 
-		requestStays := request(after) == request(before) && request(afterSince137) == request(p.before)
-		versionsAgree := request(after) == request(afterSince137) && request(before) == request(p.before)
-		keepsClass := admission.QOS(after) == admission.QOS(before)
+		requestStays := request(legacyAfter) == request(legacyBefore) && request(afterSince137) == request(p.before)
+		versionsAgree := request(legacyAfter) == request(afterSince137) && request(legacyBefore) == request(p.before)
+		keepsClass := admission.QOS(legacyAfter) == admission.QOS(legacyBefore)
 		sameEffect := (requestStays || versionsAgree) && keepsClass
-		if !sameEffect || admission.Validate(after) != nil {
+		if !sameEffect || admission.Validate(legacyAfter) != nil {
 			return &admission.Rejection{Reason: "The effect on the pod's request and QoS class depends on the version of Kubernetes. " +
 				"First copy the requests and limits in spec.resources from a running pod to the template."}
 		}
-		if rejected := p.Cluster.Admit(before, after, p.Pods); rejected != nil {
+		if rejected := p.Cluster.Admit(legacyBefore, legacyAfter, p.Pods); rejected != nil {
 			return rejected
 		}
 	}

@@ -12,27 +12,27 @@ import (
 // BestEffort pod become Burstable, which any first request does.
 func (p *Planner) CPURequest(want int64, o Options) Plan {
 	const cpu = corev1.ResourceCPU
-	limit, present := p.Present(cpu)
-	if limit > 0 && want > limit {
+	presentLimit, presentRequest := p.Present(cpu)
+	if presentLimit > 0 && want > presentLimit {
 		return Plan{
 			Change: p.newChange(cpu),
 			Value:  want,
 			Obstacle: fmt.Sprintf("A CPU request of %s would exceed the limit of %s. Raise the limit first.",
-				admission.Format(cpu, want), admission.Format(cpu, limit)),
+				admission.Format(cpu, want), admission.Format(cpu, presentLimit)),
 		}
 	}
 
-	// A separate planner keeps mayChangeClass from affecting later plans of p.
-	other := NewPlanner(p.Target)
-	other.mayChangeClass = admission.QOS(p.before) == corev1.PodQOSBestEffort
-	plan := other.planClosestAllowed(want, present, stepOf(cpu), o, func(value int64) Change {
-		c := other.withRequest(cpu, nil, value)
+	// A separate planner keeps mayChangeQOSClass from affecting later plans of p.
+	planner := NewPlanner(p.Target)
+	planner.mayChangeQOSClass = admission.QOS(p.before) == corev1.PodQOSBestEffort
+	plan := planner.planClosestAllowed(want, presentRequest, stepOf(cpu), o, func(value int64) Change {
+		c := planner.withRequest(cpu, nil, value)
 		c.requestWanted = true
 		return c
 	})
 
 	plan.Value = *plan.Request
-	if other.mayChangeClass {
+	if planner.mayChangeQOSClass {
 		plan.Notes = append(plan.Notes, "The QoS class changes from BestEffort to Burstable.")
 	}
 

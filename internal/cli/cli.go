@@ -70,9 +70,9 @@ func CheckWeb(flags *web.FlagConfig) error {
 		err = fmt.Errorf("basic_auth_users: the password of %q is not a bcrypt hash; create one with htpasswd -nB %s", user, user)
 	}
 
-	var inPath *os.PathError
-	if errors.As(err, &inPath) && inPath.Path == path {
-		err = inPath.Err // The message below already has the path.
+	var pathErr *os.PathError
+	if errors.As(err, &pathErr) && pathErr.Path == path {
+		err = pathErr.Err // The message below already has the path.
 	}
 
 	return fmt.Errorf("--web.config.file=%s: %w", path, err)

@@ -97,10 +97,10 @@ func groupFlags(flags []*kingpin.FlagModel, groups []FlagGroup) []section {
 			continue
 		}
 
-		// The index is 0 if no group matches.
-		i := 1 + slices.IndexFunc(groups, func(g FlagGroup) bool {
+		groupIndex := slices.IndexFunc(groups, func(g FlagGroup) bool {
 			return slices.ContainsFunc(g.Prefixes, func(prefix string) bool { return strings.HasPrefix(f.Name, prefix) })
 		})
+		i := groupIndex + 1 // If no group matches, groupIndex is -1, which selects the first section.
 		all[i].Flags = append(all[i].Flags, f)
 	}
 

@@ -107,7 +107,8 @@ func Diagnose(r evidence.Restart) Diagnosis {
 	return diagnoseOtherExit(r)
 }
 
-// probeMayHaveKilled reports whether the container had a probe that may have killed it.
+// probeMayHaveKilled reports whether the container had a probe, and the evidence neither confirms
+// nor rules out a kill by that probe.
 func probeMayHaveKilled(r evidence.Restart) bool {
 	hasProbe := r.Probe.FailureThreshold.Known() || r.Probe.Failed.AtLeast(1) == evidence.Yes
 	return hasProbe && r.Probe.Killed == evidence.Unknown
@@ -193,10 +194,12 @@ func roleOfCPUWait(f evidence.Failing) Role {
 func diagnoseOtherExit(r evidence.Restart) Diagnosis {
 	d := Diagnosis{Cause: Exit, ProbeNotRuledOut: probeMayHaveKilled(r) && !r.Signal.Known()}
 	_, signaledFromOutside := r.Signal.Positive()
+	mayBeProbeKill := d.ProbeNotRuledOut && looksTerminated(r)
+
 	switch {
 	case signaledFromOutside:
 		d.Cause = Signal
-	case !r.ExitCode.Known(), d.ProbeNotRuledOut && looksTerminated(r):
+	case !r.ExitCode.Known(), mayBeProbeKill:
 		d.Cause = Unknown
 	case sentByProcesses(ExitSignal(r)):
 		d.Cause = Signal
@@ -220,5 +223,8 @@ func ThrottledAsBefore(f evidence.Failing) evidence.Truth {
 	// throttled.
 	unthrottledBefore := 100 - before
 	unthrottledDuring := max(100-during, 10)
-	return evidence.TruthOf(before >= negligiblePercent && 3*unthrottledDuring >= unthrottledBefore)
+	wasThrottled := before >= negligiblePercent
+	notMuchWorse := 3*unthrottledDuring >= unthrottledBefore
+
+	return evidence.TruthOf(wasThrottled && notMuchWorse)
 }

@@ -13,7 +13,8 @@ func Continue(earlier, report evidence.Restart) (shown evidence.Restart, kept bo
 	earlierCertainty := certaintyOf(earlier)
 	newCertainty := certaintyOf(report)
 
-	if SameRestart(earlier, report) && !earlier.DiagnosedAt.Known() {
+	earlierWasCarriedOver := earlier.DiagnosedAt.Known()
+	if SameRestart(earlier, report) && !earlierWasCarriedOver {
 		// The same restart was reported again. Keep the more certain version, because the kubelet's
 		// Events may have been unavailable the second time.
 		if newCertainty < earlierCertainty {
@@ -37,13 +38,13 @@ func Continue(earlier, report evidence.Restart) (shown evidence.Restart, kept bo
 // estimates. It returns the report with the earlier recommendation, and true. If the limit has changed or
 // the report recommends much more, it returns the report as it is, and false.
 func KeepLimit(earlier, report evidence.Restart) (evidence.Restart, bool) {
-	before, known := earlier.RecommendedCPULimit.Positive()
+	earlierRecommendation, known := earlier.RecommendedCPULimit.Positive()
 	if !known || !Diagnose(earlier).NeedsHigherLimit() {
 		return report, false
 	}
 
 	limitChanged := !event.SameLimit(earlier.CPULimit.Or(0), report.CPULimit.Or(0))
-	recommendsMuchMore := report.RecommendedCPULimit.Or(0) > limit.NewEstimateFactor*before
+	recommendsMuchMore := report.RecommendedCPULimit.Or(0) > limit.NewEstimateFactor*earlierRecommendation
 	if limitChanged || recommendsMuchMore {
 		return report, false
 	}

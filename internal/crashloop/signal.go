@@ -31,7 +31,10 @@ func exitCode(signal int) float64 { return float64(128 + signal) }
 // ExitSignal returns the standard signal that the exit code stands for, or 0. For example, 137 is 128 + 9,
 // which stands for SIGKILL.
 func ExitSignal(r evidence.Restart) int {
-	if signal := r.ExitCode.Or(0) - exitCode(0); signal >= 1 && signal < 32 {
+	const firstNonstandardSignal = 32
+	base := exitCode(0) // 128
+
+	if signal := r.ExitCode.Or(0) - base; signal >= 1 && signal < firstNonstandardSignal {
 		return int(signal)
 	}
 	return 0

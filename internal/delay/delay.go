@@ -28,21 +28,21 @@ type Intervals []interval
 type interval struct {
 	start, end time.Duration // on the clock of trace.Period
 	period     time.Duration
-	read       time.Duration // on the caller's clock
+	readAt     time.Duration // on the caller's clock
 }
 
-// Add records a period's throttled interval, if the period has one. The second argument is the
+// Add records a period's throttled interval, if the period has one. now is the
 // caller's current time.
-func (in *Intervals) Add(p trace.Period, read time.Duration) {
+func (in *Intervals) Add(p trace.Period, now time.Duration) {
 	if p.ThrottledFor > 0 {
 		end := p.Start + p.Length // Throttling lasts until the next period refills the quota.
-		*in = append(*in, interval{start: end - p.ThrottledFor, end: end, period: p.Length, read: read})
+		*in = append(*in, interval{start: end - p.ThrottledFor, end: end, period: p.Length, readAt: now})
 	}
 }
 
 // Expire removes the intervals that were read at or before the given time.
 func (in *Intervals) Expire(until time.Duration) {
-	for len(*in) > 0 && (*in)[0].read <= until {
+	for len(*in) > 0 && (*in)[0].readAt <= until {
 		*in = (*in)[1:]
 	}
 	if len(*in) == 0 {

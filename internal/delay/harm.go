@@ -26,8 +26,8 @@ const (
 	MaxSkippedShare = 0.1
 )
 
-// thresholdFactor lowers the thresholds for harm that was already reported, so that findings do not flap.
-func thresholdFactor(active bool) float64 {
+// hysteresisFactor lowers the thresholds for harm that was already reported, so that findings do not flap.
+func hysteresisFactor(active bool) float64 {
 	if active {
 		return 0.7
 	}
@@ -44,7 +44,8 @@ func IsServer(r *event.Requests, healthChecksPerSecond float64, active bool) boo
 		// Many requests were skipped, as happens with gRPC, where one health check counts several times.
 		healthChecksPerSecond *= SegmentsPerHealthCheck
 	}
-	return r.PerSecond-healthChecksPerSecond >= thresholdFactor(active)*MinRequestsPerSecond
+	clientRequestsPerSecond := r.PerSecond - healthChecksPerSecond
+	return clientRequestsPerSecond >= hysteresisFactor(active)*MinRequestsPerSecond
 }
 
 // Evidence describes the slowest 1% of a server's requests. A nil value was not measured.
@@ -75,7 +76,7 @@ type Delay struct {
 // Harm returns the higher of the measured delay and the lower bound, and whether either is harmful. The
 // bound can be higher because tracing misses some work. Set active if the harm was already reported.
 func (e Evidence) Harm(active bool) (d Delay, harmful bool) {
-	factor := thresholdFactor(active)
+	factor := hysteresisFactor(active)
 	if e.SlowestSeconds != nil && e.ThrottledSeconds != nil {
 		d.Seconds = *e.ThrottledSeconds
 		harmful = d.Seconds > factor*max(HarmfulSeconds, *e.SlowestSeconds*HarmfulShare)
@@ -88,5 +89,6 @@ func (e Evidence) Harm(active bool) (d Delay, harmful bool) {
 	if bound > d.Seconds {
 		d = Delay{Seconds: bound, AtLeast: true}
 	}
-	return d, harmful || bound > factor*HarmfulBoundSeconds
+	boundIsHarmful := bound > factor*HarmfulBoundSeconds
+	return d, harmful || boundIsHarmful
 }

@@ -87,16 +87,16 @@ func (t *Tally) countMeasured() (n uint64) {
 // averageSlowest returns the means of the slowest 1% of requests. Like the recording rules, it takes a
 // proportional part of the group that contains the 99th percentile.
 func (t *Tally) averageSlowest() (seconds, throttledSeconds float64) {
-	wanted := float64(t.countMeasured()) / slowest // the number of requests in the slowest 1%
-	missing := wanted
+	slowestCount := float64(t.countMeasured()) / slowest // the number of requests in the slowest 1%
+	remaining := slowestCount
 	for _, g := range slices.Backward(t.measured[:]) {
 		if g.Count == 0 {
 			continue
 		}
-		taken := min(missing, float64(g.Count))
+		taken := min(remaining, float64(g.Count))
 		seconds += g.Seconds * taken / float64(g.Count)
 		throttledSeconds += g.ThrottledSeconds * taken / float64(g.Count)
-		missing -= taken
+		remaining -= taken
 	}
-	return seconds / wanted, throttledSeconds / wanted
+	return seconds / slowestCount, throttledSeconds / slowestCount
 }

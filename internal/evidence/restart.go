@@ -88,7 +88,7 @@ func (r Restart) Update(values map[string]float64) map[string]float64 {
 	encodeFields(r, updated)
 	maps.Copy(updated, others)
 
-	// Drop excess values, starting with the unknown keys. Only a hand-written event can have too
+	// Drop excess values, starting with the keys in others. Only a hand-written event can have too
 	// many.
 	for _, key := range slices.Concat(slices.Sorted(maps.Keys(others)), slices.Sorted(maps.Keys(updated))) {
 		if len(updated) <= event.MaxValues {
@@ -110,6 +110,7 @@ func IsRuntime(comm string) bool { return runtimeName.MatchString(comm) }
 // copies a pod-level limit to each container that has no limit.
 func (r Restart) InheritsCPULimit() bool {
 	const rounding = 0.001
-	pod, ok := r.PodCPULimit.Positive()
-	return ok && r.CPULimit.Or(pod) > pod-rounding
+	podLimit, hasPodLimit := r.PodCPULimit.Positive()
+	containerLimit := r.CPULimit.Or(podLimit)
+	return hasPodLimit && containerLimit > podLimit-rounding
 }

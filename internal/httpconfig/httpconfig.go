@@ -29,7 +29,7 @@ func NewClient(file, name string) (*http.Client, error) { return newClient(file,
 // HTTP_PROXY and NO_PROXY, as kubectl does.
 func NewProxiedClient(file, name string) (*http.Client, error) { return newClient(file, name, true) }
 
-func newClient(file, name string, proxied bool) (*http.Client, error) {
+func newClient(file, name string, useEnvironmentProxy bool) (*http.Client, error) {
 	settings := &config.HTTPClientConfig{EnableHTTP2: true}
 	if file != "" {
 		content, err := os.ReadFile(file)
@@ -46,7 +46,7 @@ func newClient(file, name string, proxied bool) (*http.Client, error) {
 		settings.SetDirectory(filepath.Dir(file))
 	}
 
-	if proxied && settings.ProxyURL.URL == nil {
+	if useEnvironmentProxy && settings.ProxyURL.URL == nil {
 		settings.ProxyFromEnvironment = true
 	}
 

@@ -30,11 +30,11 @@ const (
 	// cacheTTL is how long results are cached, and therefore how long a revoked token or permission
 	// remains valid. Denials expire after the shorter denialTTL, so that a new permission takes
 	// effect quickly.
-	cacheTTL  = time.Minute
-	denialTTL = 5 * time.Second
-	cacheSize = 4096
-	timeout   = 5 * time.Second
-	maxToken  = 8 << 10
+	cacheTTL      = time.Minute
+	denialTTL     = 5 * time.Second
+	cacheSize     = 4096
+	timeout       = 5 * time.Second
+	maxTokenBytes = 8 << 10
 	// This rate limit protects the API server if unauthenticated clients send many different
 	// tokens. Cached results don't count toward the limit.
 	reviewsPerSecond = 50
@@ -116,7 +116,7 @@ func Token(authorization string) string {
 // Identify returns the user of a token, or nil if the API server rejects the token. If the review
 // fails, the error wraps ErrUnavailable.
 func (r *Reviewer) Identify(ctx context.Context, token string) (*User, error) {
-	if token == "" || len(token) > maxToken {
+	if token == "" || len(token) > maxTokenBytes {
 		return nil, nil
 	}
 

@@ -49,7 +49,7 @@ func (a Reader) Sees(ctx context.Context, namespace string) (bool, error) {
 // Identify returns the user who requests a page. If the user can't be authenticated, Identify
 // writes an error response and returns nil.
 func (a Readers) Identify(w http.ResponseWriter, r *http.Request) *Reader {
-	needed := "this page requires the operator's bearer token"
+	unauthorizedMessage := "this page requires the operator's bearer token"
 	if a.Reviewer != nil {
 		if Local(r) {
 			return &Reader{} // A Reader without a user may read everything.
@@ -64,11 +64,11 @@ func (a Readers) Identify(w http.ResponseWriter, r *http.Request) *Reader {
 			return &Reader{a.Reviewer, user}
 		}
 
-		needed = "this page needs the bearer token of a user who may get pods; alternatively, use kubectl port-forward"
+		unauthorizedMessage = "this page needs the bearer token of a user who may get pods; alternatively, use kubectl port-forward"
 	}
 
 	w.Header().Set("WWW-Authenticate", "Bearer")
-	http.Error(w, needed, http.StatusUnauthorized)
+	http.Error(w, unauthorizedMessage, http.StatusUnauthorized)
 	return nil
 }
 

@@ -21,9 +21,9 @@ import (
 // These are the thresholds of KernelGossipCPUStarved, KernelGossipMemoryStalled and
 // KernelGossipAcceptQueueFull.
 const (
-	waitingPercent     = 50
-	memoryStallPercent = 10
-	minDroppedPercent  = 5
+	minWaitingPercent     = 50
+	minMemoryStallPercent = 10
+	minDroppedPercent     = 5
 )
 
 // None returns the impact of a problem without measured harm.
@@ -38,7 +38,8 @@ func OfPod(k *v1alpha1.KernelWhisper) *v1alpha1.Impact {
 
 	// A finding about a user's alert can have evidence of every kind.
 	found := Worst(ofMemory(evidence.DecodeMemory(e.Values)), ofNetwork(evidence.DecodeNetwork(e.Values)))
-	if ptr.Deref(e.ThrottlePercentage, 0) > 0 || e.Requests != nil {
+	hasThrottlingEvidence := ptr.Deref(e.ThrottlePercentage, 0) > 0 || e.Requests != nil
+	if hasThrottlingEvidence {
 		return Worst(found, ofThrottling(k.Ref(), DelayEvidence(e), k.Status.Impact))
 	}
 
@@ -47,18 +48,18 @@ func OfPod(k *v1alpha1.KernelWhisper) *v1alpha1.Impact {
 
 // OfWorkload returns the impact that one source's evidence about a workload shows. The argument last is the
 // stored impact, or nil.
-func OfWorkload(of owner.Ref, finding v1alpha1.Finding, e v1alpha1.WorkloadEvidence, last *v1alpha1.Impact) *v1alpha1.Impact {
+func OfWorkload(workload owner.Ref, finding v1alpha1.Finding, e v1alpha1.WorkloadEvidence, last *v1alpha1.Impact) *v1alpha1.Impact {
 	switch {
 	case finding == v1alpha1.LimitTooHigh:
 		return None()
 	case e.Restarts != nil:
 		return &v1alpha1.Impact{Type: v1alpha1.ImpactRestarts, Count: *e.Restarts}
 	case e.LastRunAt != nil: // No request can be delayed while no replica runs.
-		return ofThrottling(of, delay.Evidence{}, nil)
+		return ofThrottling(workload, delay.Evidence{}, nil)
 	case e.AlertImpact != nil:
 		return e.AlertImpact
 	}
-	return ofThrottling(of, serverEvidence(e.Requests, e.ThrottleDelayLowerBoundSeconds), last)
+	return ofThrottling(workload, serverEvidence(e.Requests, e.ThrottleDelayLowerBoundSeconds), last)
 }
 
 // DelayEvidence returns a pod's evidence about its requests. The result is empty unless the pod is a server.
@@ -134,24 +135,25 @@ func ofMemory(m evidence.Memory) *v1alpha1.Impact {
 	if kills := toCount(m.OOMKills); kills > 0 {
 		return &v1alpha1.Impact{Type: v1alpha1.ImpactOOMKills, Count: kills}
 	}
-	return ofShare(v1alpha1.ImpactStalled, m.StalledPercent(), memoryStallPercent)
+	return impactIfAbove(v1alpha1.ImpactStalled, m.StalledPercent(), minMemoryStallPercent)
 }
 
 func ofNetwork(n evidence.Network) *v1alpha1.Impact {
-	return ofShare(v1alpha1.ImpactDroppedConnections, n.OverflowPercent(), minDroppedPercent)
+	return impactIfAbove(v1alpha1.ImpactDroppedConnections, n.OverflowPercent(), minDroppedPercent)
 }
 
 // ofWaiting returns the impact of waiting for a CPU. A batch workload only runs longer, which is no harm.
 func ofWaiting(workload owner.Ref, w evidence.CPUWait) *v1alpha1.Impact {
-	found := ofShare(v1alpha1.ImpactStalled, w.Percent, waitingPercent)
+	found := impactIfAbove(v1alpha1.ImpactStalled, w.Percent, minWaitingPercent)
 	if IsHarm(found) && workload.IsBatch() {
 		return &v1alpha1.Impact{Type: v1alpha1.ImpactSlowerBatch}
 	}
 	return found
 }
 
-// ofShare returns an impact of the given type if the percentage is known and exceeds the threshold.
-func ofShare(t v1alpha1.ImpactType, percent evidence.Number, threshold float64) *v1alpha1.Impact {
+// impactIfAbove returns an impact of the given type if the percentage is known and exceeds
+// the threshold. Otherwise it returns [None].
+func impactIfAbove(t v1alpha1.ImpactType, percent evidence.Number, threshold float64) *v1alpha1.Impact {
 	if share := percent.Clamp(0, 100).Or(0); share > threshold {
 		return &v1alpha1.Impact{Type: t, Percentage: math.Round(share)}
 	}
@@ -165,12 +167,13 @@ func TypeOf(i *v1alpha1.Impact) v1alpha1.ImpactType { return ptr.Deref(i, v1alph
 
 // IsHarm reports whether an impact is of a type that the alerts warn about. i may be nil.
 func IsHarm(i *v1alpha1.Impact) bool {
-	return position(TypeOf(i)) < position(v1alpha1.ImpactSlowerBatch)
+	// A lower rank is worse, and ImpactSlowerBatch is the first harmless type.
+	return harmRank(TypeOf(i)) < harmRank(v1alpha1.ImpactSlowerBatch)
 }
 
-// position ranks the types, the worst first. An unknown type, as from a later release, gets -1 and
+// harmRank ranks the types, the worst first. An unknown type, as from a later release, gets -1 and
 // therefore precedes all others.
-func position(t v1alpha1.ImpactType) int {
+func harmRank(t v1alpha1.ImpactType) int {
 	return slices.Index([]v1alpha1.ImpactType{
 		v1alpha1.ImpactOOMKills, v1alpha1.ImpactRestarts, v1alpha1.ImpactDelayedRequests, v1alpha1.ImpactDroppedConnections,
 		v1alpha1.ImpactStalled, v1alpha1.ImpactSlowerBatch, v1alpha1.ImpactNoMeasuredHarm, "",
@@ -179,7 +182,7 @@ func position(t v1alpha1.ImpactType) int {
 
 // Compare orders impacts, the worst first and nil last.
 func Compare(a, b *v1alpha1.Impact) int {
-	byType := cmp.Compare(position(TypeOf(a)), position(TypeOf(b)))
+	byType := cmp.Compare(harmRank(TypeOf(a)), harmRank(TypeOf(b)))
 	if a == nil || b == nil {
 		return byType
 	}

@@ -100,7 +100,9 @@ func Fine(cores float64) float64 {
 	if cores < 0.1 {
 		stepMillicores = 10
 	}
-	return max(0, math.Ceil(1000*(cores-epsilon)/stepMillicores)) * stepMillicores / 1000
+
+	steps := math.Ceil(1000 * (cores - epsilon) / stepMillicores)
+	return max(0, steps) * stepMillicores / 1000
 }
 
 // FineQuantity rounds a number of cores with [Fine] and returns it in millicores.

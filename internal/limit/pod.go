@@ -33,6 +33,7 @@ func Sharing(all []Sharer) (busiest string, victims []string) {
 		return "", nil
 	}
 
+	// If the loads are equal, the first name in alphabetical order wins.
 	top := slices.MaxFunc(all, func(a, b Sharer) int {
 		return cmp.Or(cmp.Compare(a.Load(), b.Load()), cmp.Compare(b.Name, a.Name))
 	})

@@ -52,22 +52,25 @@ func (c Counters) Wanted() float64 {
 	if c.ThrottledPeriods <= 0 {
 		return c.Limit
 	}
-	return c.Limit + c.ThrottledSeconds/c.ThrottledPeriods/Period.Seconds()
+
+	// In a throttled period, the threads used their whole limit.
+	throttledCores := c.ThrottledSeconds / c.ThrottledPeriods / Period.Seconds()
+	return c.Limit + throttledCores
 }
 
 // Estimate returns [Counters.NextLimit], or false if the counters are not sufficient for an estimate.
 // They need [EstimateMinPeriods] and [EstimateMinShare]. If most periods are throttled, they also need
 // the throttled seconds.
 func (c Counters) Estimate(cpus int) (Estimate, bool) {
-	share := c.ThrottledPeriods / c.Periods
+	throttleRatio := c.ThrottledPeriods / c.Periods
 
 	// Both conditions are false for NaN.
-	hasEnoughData := c.Limit > 0 && c.Periods >= EstimateMinPeriods && share >= EstimateMinShare
-	hasSeconds := c.ThrottledSeconds > 0
+	hasEnoughData := c.Limit > 0 && c.Periods >= EstimateMinPeriods && throttleRatio >= EstimateMinShare
+	hasThrottledSeconds := c.ThrottledSeconds > 0
 	if !hasEnoughData {
 		return Estimate{}, false
 	}
-	if !hasSeconds && share > CarryOverShare {
+	if !hasThrottledSeconds && throttleRatio > CarryOverShare {
 		return Estimate{}, false
 	}
 
@@ -78,22 +81,22 @@ func (c Counters) Estimate(cpus int) (Estimate, bool) {
 // [CountersFactor]. If the throttled seconds are missing, it uses the throttle ratio instead. The
 // result is capped by [MaxStep] and by the node's number of CPUs. Pass 0 if that number is unknown.
 func (c Counters) NextLimit(cpus int) Estimate {
-	share := c.ThrottledPeriods / c.Periods
-	hasSeconds := c.ThrottledSeconds > 0
+	throttleRatio := c.ThrottledPeriods / c.Periods
+	hasThrottledSeconds := c.ThrottledSeconds > 0
 
 	var cores float64
 	switch {
-	case hasSeconds && share > CarryOverShare:
+	case hasThrottledSeconds && throttleRatio > CarryOverShare:
 		// A thread that always has work needs a whole CPU. On a busy node, it waits for a CPU instead
 		// of being throttled, so the throttled seconds understate its demand.
 		cores = max(CountersFactor*c.Wanted(), 1)
-	case hasSeconds:
+	case hasThrottledSeconds:
 		cores = CountersFactor * c.Wanted()
-	case share > CarryOverShare: // The ratio no longer shows how much is missing.
+	case throttleRatio > CarryOverShare: // The ratio no longer shows how much is missing.
 		cores = math.Floor(c.Limit) + 1
 	default:
 		// A heuristic: 4% of throttled periods give 1.6 times the limit, and 25% give 2.5 times.
-		cores = c.Limit * (1 + 3*math.Sqrt(share))
+		cores = c.Limit * (1 + 3*math.Sqrt(throttleRatio))
 	}
 
 	return Bounded(c.Limit, cores, cpus)

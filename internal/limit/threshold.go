@@ -119,10 +119,10 @@ func OnlyMarginMissing(current, recommended float64) bool {
 
 // IsBrief reports whether a period's throttling is short enough to be explained by a missing
 // [WholeCoreMargin]. That is possible only if the limit is a whole number of cores. The argument
-// denied is the throttled time, summed over CPUs.
-func IsBrief(cores float64, denied, period time.Duration) bool {
+// throttled is summed over CPUs.
+func IsBrief(limitCores float64, throttled, period time.Duration) bool {
 	// Allow BriefShare of the period for every two cores: by default, 5 ms up to 2 cores and 10 ms at 4.
-	return IsWhole(cores) && float64(denied) < BriefShare*float64(period)*max(1, cores/2)
+	return IsWhole(limitCores) && float64(throttled) < BriefShare*float64(period)*max(1, limitCores/2)
 }
 
 // StartupBudget returns how many periods of the given length may be throttled during a container's

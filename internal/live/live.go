@@ -81,12 +81,12 @@ func (p *Pages) Policy() string {
 // Handler wraps another handler. It adds security and cache headers, and compresses all responses
 // except streams.
 func (p *Pages) Handler(next http.Handler) (http.Handler, error) {
-	compressed, err := gzhttp.NewWrapper(gzhttp.CompressionLevel(gzip.BestSpeed), gzhttp.EnableZstd(false))
+	withGzip, err := gzhttp.NewWrapper(gzhttp.CompressionLevel(gzip.BestSpeed), gzhttp.EnableZstd(false))
 	if err != nil {
 		return nil, fmt.Errorf("setting up compression: %w", err)
 	}
 
-	compressing := compressed(next)
+	gzipHandler := withGzip(next)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		h := w.Header()
 		h.Set("Content-Security-Policy", p.Policy())
@@ -98,7 +98,7 @@ func (p *Pages) Handler(next http.Handler) (http.Handler, error) {
 			return
 		}
 
-		compressing.ServeHTTP(w, r)
+		gzipHandler.ServeHTTP(w, r)
 	}), nil
 }
 

@@ -25,13 +25,13 @@ func (p *Pages) streamUpdates(w http.ResponseWriter, r *http.Request, render fun
 		return
 	}
 
-	viewer := r.Context()
+	viewerCtx := r.Context()
 	if r.Header.Get("Authorization") != "" {
 		// The user may lose the permission, or the token may expire. Ending the stream makes the page
 		// reconnect, and the new request is authorized again.
-		ending, cancel := context.WithTimeout(viewer, time.Minute)
+		timeoutCtx, cancel := context.WithTimeout(viewerCtx, time.Minute)
 		defer cancel()
-		viewer = ending
+		viewerCtx = timeoutCtx
 	}
 
 	w.Header().Set("Content-Type", "text/event-stream")
@@ -39,7 +39,7 @@ func (p *Pages) streamUpdates(w http.ResponseWriter, r *http.Request, render fun
 	control := http.NewResponseController(w)
 	_ = control.SetReadDeadline(time.Time{}) // the server's ReadTimeout would end the request
 
-	var body, last, event bytes.Buffer
+	var body, lastSent, event bytes.Buffer
 	for {
 		// Get the channel before rendering, so that data that arrives in between is not missed.
 		var next <-chan struct{}
@@ -54,11 +54,11 @@ func (p *Pages) streamUpdates(w http.ResponseWriter, r *http.Request, render fun
 		}
 
 		event.Reset()
-		if bytes.Equal(body.Bytes(), last.Bytes()) {
+		if bytes.Equal(body.Bytes(), lastSent.Bytes()) {
 			event.WriteString(":\n\n") // send an empty comment; the write fails if the viewer has disconnected
 		} else {
 			writeEvent(&event, "view", body.String())
-			body, last = last, body
+			body, lastSent = lastSent, body
 		}
 
 		// Ignore the error. If deadlines are not supported, a blocked write lasts until the
@@ -70,7 +70,7 @@ func (p *Pages) streamUpdates(w http.ResponseWriter, r *http.Request, render fun
 		if err := control.Flush(); err != nil {
 			return
 		}
-		if !waitForBoth(viewer, p.ctx, time.After(p.Every), next) {
+		if !waitForBoth(viewerCtx, p.ctx, time.After(p.Every), next) {
 			return
 		}
 	}

@@ -32,11 +32,11 @@ func (w *Workload) findDrift(pods []corev1.Pod) Drift {
 
 	// Prefer a pod that still has the values with which it was created.
 	firstUnresized := slices.IndexFunc(pods, func(p corev1.Pod) bool { return !wasResized(&p) })
-	pod := &pods[max(0, firstUnresized)].Spec
+	pod := &pods[max(0, firstUnresized)].Spec // the newest pod, if all were resized
 	drift := Drift{Resized: firstUnresized < 0}
 
 	target := w.Target
-	written := admission.Cluster{}.Default(target.Spec) // without the defaults of LimitRanges
+	templateOnly := admission.Cluster{}.Default(target.Spec) // without the defaults of LimitRanges
 	differences := admission.Differences(pod, target.Cluster.Default(target.Spec))
 	// Kubernetes 1.37 changed the pod-level defaults. A difference counts only if both rules produce it.
 	differencesBefore137 := admission.Differences(pod, target.Cluster.DefaultBefore137(target.Spec, target.Injected))
@@ -52,12 +52,12 @@ func (w *Workload) findDrift(pods []corev1.Pod) Drift {
 			continue
 		}
 
-		isWritten := setsField(written, d)
+		setInTemplate := setsField(templateOnly, d)
 		concernsTarget := d.Container == target.Container && slices.Contains(admission.Resources(), d.Resource)
 		switch {
-		case isWritten && concernsTarget && w.Rollout.Finished:
+		case setInTemplate && concernsTarget && w.Rollout.Finished:
 			drift.Overridden = append(drift.Overridden, d)
-		case !isWritten && d.To > 0 && d.Container != "":
+		case !setInTemplate && d.To > 0 && d.Container != "":
 			drift.Defaulted = append(drift.Defaulted, d)
 		}
 	}

@@ -53,13 +53,13 @@ func readCached[T any](r *Reader, key listKey, read func() (T, time.Duration, er
 // listCached returns the objects of a namespace from the cache, or reads them into the given empty list.
 // what names the kind in the cache key and in errors. If the cluster does not serve the kind, the list has
 // no items.
-func listCached[L client.ObjectList](ctx context.Context, r *Reader, what, namespace string, empty L) (L, error) {
+func listCached[L client.ObjectList](ctx context.Context, r *Reader, what, namespace string, list L) (L, error) {
 	return readCached(r, listKey{what, namespace}, func() (L, time.Duration, error) {
-		switch err := r.client.List(ctx, empty, client.InNamespace(namespace)); {
+		switch err := r.client.List(ctx, list, client.InNamespace(namespace)); {
 		case err == nil, meta.IsNoMatchError(err), apierrors.IsNotFound(err):
-			return empty, listTTL, nil
+			return list, listTTL, nil
 		default:
-			return empty, failureTTL(err), r.logReadFailure(ctx, what, namespace, err)
+			return list, failureTTL(err), r.logReadFailure(ctx, what, namespace, err)
 		}
 	})
 }
@@ -205,6 +205,7 @@ type containerPolicy struct {
 
 // controlledResources returns an entry for each resource of the container that the autoscaler sets.
 func (s verticalSpec) controlledResources(autoscaler, container string) []VerticalAutoscaler {
+	// The container's own policy takes precedence over the policy for "*".
 	var policy containerPolicy
 	for _, p := range s.ResourcePolicy.ContainerPolicies {
 		isFallback := p.ContainerName == "*" && policy.ContainerName == ""

@@ -23,12 +23,12 @@ import (
 const (
 	// ttlPerNode is how long the node list is cached for each node in the list. The nodes of a
 	// large cluster are therefore listed less often.
-	ttlPerNode = 100 * time.Millisecond
-	nodesPage  = 200
-	// maxInspected is the number of nodes for which the other pods' requests are read. The smallest
+	ttlPerNode   = 100 * time.Millisecond
+	nodesPerPage = 200
+	// maxInspectedNodes is the number of nodes for which the other pods' requests are read. The smallest
 	// nodes are inspected first.
-	maxInspected = 3
-	// maxDaemonNodes replaces maxInspected for a DaemonSet. All its nodes must be inspected, because
+	maxInspectedNodes = 3
+	// maxDaemonNodes replaces maxInspectedNodes for a DaemonSet. All its nodes must be inspected, because
 	// a rollout deletes a pod even if the replacement does not fit. Each node costs one request.
 	maxDaemonNodes = 50
 )
@@ -51,7 +51,7 @@ func (r *Reader) nodesOf(ctx context.Context, kind string, spec *corev1.PodSpec,
 	}
 
 	// Reading a node's other pods costs one request, so only the first nodes, the smallest, are inspected.
-	inspected := maxInspected
+	inspected := maxInspectedNodes
 	if kind == "DaemonSet" {
 		inspected = maxDaemonNodes
 		switch {
@@ -97,7 +97,7 @@ func (r *Reader) selectNodes(ctx context.Context, kind string, spec *corev1.PodS
 	nodes := slices.DeleteFunc(slices.Clone(all), isUnused)
 
 	cacheLacksNode := len(nodes) < len(used)
-	cheapToReload := len(all) < nodesPage
+	cheapToReload := len(all) < nodesPerPage
 	if cacheLacksNode && cheapToReload {
 		r.lists.Remove(listKey{what: "nodes"})
 		all, err = r.listNodes(ctx)
@@ -147,7 +147,7 @@ func (r *Reader) listNodes(ctx context.Context) ([]*corev1.Node, error) {
 		nextPage := ""
 		for {
 			var page corev1.NodeList
-			if err := r.client.List(ctx, &page, client.Limit(nodesPage), client.Continue(nextPage)); err != nil {
+			if err := r.client.List(ctx, &page, client.Limit(nodesPerPage), client.Continue(nextPage)); err != nil {
 				return nil, failureTTL(err), r.logReadFailure(ctx, "nodes", "", err)
 			}
 

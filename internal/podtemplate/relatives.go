@@ -24,7 +24,8 @@ const flaggerSuffix = "-primary"
 func flaggerSource(o metav1.Object) (name string, found bool) {
 	ref := metav1.GetControllerOfNoCopy(o)
 	name, isCopy := strings.CutSuffix(o.GetName(), flaggerSuffix)
-	return name, isCopy && ref != nil && ref.Kind == "Canary" && strings.HasPrefix(ref.APIVersion, "flagger.app/")
+	ownedByCanary := ref != nil && ref.Kind == "Canary" && strings.HasPrefix(ref.APIVersion, "flagger.app/")
+	return name, isCopy && ownedByCanary
 }
 
 // TemplateSource returns the workload from which a workload takes its pod template, as Flagger's copy

@@ -25,9 +25,9 @@ type Running struct {
 	LimitCores []float64
 }
 
-// runningOf collects the container's CPU limit in each running pod of a workload. complete says that the
+// collectRunningLimits collects the container's CPU limit in each running pod of a workload. complete says that the
 // list has all pods of the workload. An incomplete list can't show that no pod runs.
-func runningOf(kind string, pods []corev1.Pod, complete bool, container string) (running Running) {
+func collectRunningLimits(kind string, pods []corev1.Pod, complete bool, container string) (running Running) {
 	for i := range pods {
 		p := &pods[i]
 		isStranger := kind == "CronJob" && metav1.GetControllerOfNoCopy(p) == nil // A CronJob adopts no pods.
@@ -84,6 +84,8 @@ type runningPod struct {
 	generator  owner.Manager
 }
 
+// limitedContainers returns the sorted names of the containers that have a CPU limit. The empty name
+// stands for a pod-level limit.
 func (p runningPod) limitedContainers() []string {
 	names := slices.Sorted(maps.Keys(p.limitCores))
 	return slices.DeleteFunc(names, func(name string) bool { return p.limitCores[name] == 0 })

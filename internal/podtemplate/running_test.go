@@ -31,6 +31,6 @@ func TestRunningLimits(t *testing.T) {
 		"a bare pod with a CronJob's labels": {"CronJob", corev1.PodStatus{}, true, Running{Known: true}},
 	} {
 		pod := corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "app", Resources: *limited("1100m")}}}, Status: c.status}
-		assert.Equal(t, c.want, runningOf(c.kind, []corev1.Pod{pod}, c.complete, "app"), name)
+		assert.Equal(t, c.want, collectRunningLimits(c.kind, []corev1.Pod{pod}, c.complete, "app"), name)
 	}
 }

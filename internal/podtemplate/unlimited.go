@@ -15,16 +15,16 @@ func (w Workload) RequestWithoutLimit() float64 {
 	const cpu = corev1.ResourceCPU
 
 	t := w.Target
-	mayBeDefault := w.Manager.Tool == owner.Controller // A controller may replace a missing limit.
-	if t == nil || w.Unknown != nil || mayBeDefault {
+	managedByController := w.Manager.Tool == owner.Controller // A controller may replace a missing limit.
+	if t == nil || w.Unknown != nil || managedByController {
 		return 0
 	}
 
 	spec := t.Spec.DeepCopy()
 	container := admission.Container(spec, t.Container)
-	inTemplate := container != nil && admission.Amount(container.Resources.Limits, cpu) > 0
+	templateSetsLimit := container != nil && admission.Amount(container.Resources.Limits, cpu) > 0
 	podHasLimit := spec.Resources != nil && admission.Amount(spec.Resources.Limits, cpu) > 0
-	if !inTemplate || podHasLimit || slices.ContainsFunc(container.Env, readsCPULimit) {
+	if !templateSetsLimit || podHasLimit || slices.ContainsFunc(container.Env, readsCPULimit) {
 		return 0
 	}
 
@@ -45,7 +45,8 @@ func (w Workload) RequestWithoutLimit() float64 {
 	return float64(admission.Amount(container.Resources.Requests, cpu)) / 1000
 }
 
-// readsCPULimit reports whether a variable would become the node's number of CPUs without a limit.
+// readsCPULimit reports whether a variable gets the CPU limit from the downward API. Without a limit,
+// such a variable gets the node's allocatable CPUs.
 func readsCPULimit(v corev1.EnvVar) bool {
 	from := v.ValueFrom
 	return from != nil && from.ResourceFieldRef != nil && from.ResourceFieldRef.Resource == "limits.cpu"

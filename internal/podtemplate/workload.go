@@ -139,8 +139,8 @@ func (r *Reader) Read(ctx context.Context, id change.Workload, container string,
 		return w, nil
 	}
 
-	pods, complete, podsErr := r.podsOf(ctx, id, selectorOf(object, template))
-	w.Running = runningOf(id.Kind, pods, complete, container)
+	pods, complete, podsErr := r.listWorkloadPods(ctx, id, selectorOf(object, template))
+	w.Running = collectRunningLimits(id.Kind, pods, complete, container)
 	w.Limited = summarizePod(&corev1.Pod{Spec: template.Spec}).limitedContainers()
 	if len(pods) > 0 { // The newest pod also has the limits that are set on admission.
 		w.Limited = summarizePod(&pods[0]).limitedContainers()
@@ -161,7 +161,7 @@ func (r *Reader) Read(ctx context.Context, id change.Workload, container string,
 		return r.nodesOf(ctx, id.Kind, &template.Spec, pods)
 	})
 	if len(pods) > 0 {
-		addAdmitted(w.Target, &pods[0].Spec) // adds injected sidecars and the like to the template
+		copyAdmissionChanges(w.Target, &pods[0].Spec) // adds injected sidecars and the like to the template
 	}
 
 	w.Drift = w.findDrift(pods)
@@ -286,8 +286,8 @@ func selectorOf(u *unstructured.Unstructured, template corev1.PodTemplateSpec) l
 // many pods are examined.
 const maxPods = 500
 
-// podsOf returns the pods of a workload, the newest first, and whether the list is complete.
-func (r *Reader) podsOf(ctx context.Context, id change.Workload, selector labels.Selector) (_ []corev1.Pod, complete bool, _ error) {
+// listWorkloadPods returns the pods of a workload, the newest first, and whether the list is complete.
+func (r *Reader) listWorkloadPods(ctx context.Context, id change.Workload, selector labels.Selector) (_ []corev1.Pod, complete bool, _ error) {
 	var list corev1.PodList
 	err := r.client.List(ctx, &list,
 		client.InNamespace(id.Namespace), client.MatchingLabelsSelector{Selector: selector}, client.Limit(maxPods))
@@ -317,10 +317,10 @@ func belongsTo(p *corev1.Pod, id change.Workload, selector labels.Selector) bool
 	return involvesReplicaSet && !selector.Empty()
 }
 
-// addAdmitted finds the additions that admission controllers made to a pod, such as injected
+// copyAdmissionChanges finds the additions that admission controllers made to a pod, such as injected
 // sidecars, and copies them to the template. The controllers will make the same additions to the
 // next pod.
-func addAdmitted(t *change.Target, pod *corev1.PodSpec) {
+func copyAdmissionChanges(t *change.Target, pod *corev1.PodSpec) {
 	collectInjected := func(all []corev1.Container) (added []corev1.Container) {
 		for _, c := range all {
 			if admission.Container(t.Spec, c.Name) == nil {

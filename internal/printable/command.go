@@ -62,7 +62,7 @@ func Code(s string) string {
 	return fence + " " + s + " " + fence
 }
 
-// CodeBlock returns a fenced Markdown code block that the text can't end.
+// CodeBlock wraps s in a Markdown code block whose fence is longer than any run of backticks in s.
 func CodeBlock(language, s string) string {
 	fence := fenceFor(s, "```")
 	return fence + language + "\n" + strings.TrimSuffix(Text(s), "\n") + "\n" + fence + "\n"

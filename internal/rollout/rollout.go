@@ -75,8 +75,8 @@ type strategy struct {
 // Of reads the rollout settings from a workload's object. The second argument is the observed
 // number of pods, or 0 if that number is unknown. It is used only if the object does not state a
 // number of replicas.
-func Of(u *unstructured.Unstructured, observed int64) Rollout {
-	r := Rollout{Kind: u.GetKind(), Replicas: max(1, observed)}
+func Of(u *unstructured.Unstructured, observedPods int64) Rollout {
+	r := Rollout{Kind: u.GetKind(), Replicas: max(1, observedPods)}
 	var o object
 	if runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &o) != nil {
 		return r
@@ -195,12 +195,14 @@ func (r Rollout) Warning() string {
 }
 
 func (r Rollout) downtimeWarning() string {
+	keepsSomePods := r.partition > 0 || r.unavailable < r.Replicas
+
 	switch {
 	case r.Replicas == 0:
 		return ""
 	case r.strategy == recreate:
 		return "Warning: the strategy is Recreate, so the rollout terminates all pods at once and causes downtime."
-	case r.strategy != rollingUpdate || r.partition > 0 || r.unavailable < r.Replicas:
+	case r.strategy != rollingUpdate || keepsSomePods:
 		return ""
 	case r.Replicas == 1:
 		return "Warning: the rollout terminates the only pod before its replacement is ready, which causes downtime."

@@ -33,11 +33,11 @@ func (a Attribution) Remedy() Remedy {
 // A step is a round number that is worth trying. The effect of a request can't be predicted, because
 // it depends on the weights and the timing of all neighbors.
 const (
-	firstRequest   = 100 // millicores; on cgroup v2, all requests up to 28m have the same weight
-	stepFactor     = 4
-	largestStepped = 250 // millicores, so that no step exceeds one core
-	// fullNode is the number of waiting workloads at which a node counts as full.
-	fullNode = 3
+	firstRequest      = 100 // millicores; on cgroup v2, all requests up to 28m have the same weight
+	stepFactor        = 4
+	maxRequestToRaise = 250 // millicores, so that no step exceeds one core
+	// waitingWorkloadsOnFullNode is the number of waiting workloads at which a node counts as full.
+	waitingWorkloadsOnFullNode = 3
 )
 
 // Caveat accompanies every step.
@@ -88,9 +88,9 @@ func (a Attribution) NextRequest(c Container) (millicores int64, why Withheld) {
 		return 0, Guaranteed
 	case c.Autoscaled: // The VerticalPodAutoscaler would override the request.
 		return 0, Autoscaled
-	case c.Request > 0 && c.WaitingWorkloads >= fullNode: // Higher requests for all would help none.
+	case c.Request > 0 && c.WaitingWorkloads >= waitingWorkloadsOnFullNode: // Higher requests for all would help none.
 		return 0, NodeFull
-	case c.Request > largestStepped:
+	case c.Request > maxRequestToRaise:
 		return 0, LargeRequest
 	}
 
@@ -113,5 +113,6 @@ func (a Attribution) Gains(c Container, request int64) bool {
 
 	// Against other pods, the pod's request counts. Pod-level resources keep that request fixed.
 	increase := request - c.Request
-	return increase >= max(c.PodRequest, 1) && !c.PodLevel
+	doublesPodRequest := increase >= max(c.PodRequest, 1)
+	return doublesPodRequest && !c.PodLevel
 }

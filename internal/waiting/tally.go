@@ -21,7 +21,7 @@ type Tally struct {
 	named  map[string]float64
 }
 
-// Add adds waiting, and the parts of it that each group caused.
+// Add adds seconds of CPU wait, and the part of those seconds that each group caused.
 func (t *Tally) Add(seconds float64, groups event.RecordedGroups) {
 	t.total += seconds
 	t.groups.OwnSeconds += groups.OwnSeconds

@@ -40,17 +40,19 @@ func New(t *testing.T, permissions map[string][]string) (*Server, *identity.Revi
 	return s, identity.NewReviewer(client)
 }
 
+const emptyJWTHeader = "e30" // {} in base64
+
 // Token returns a token that the server accepts for the user.
 func Token(user, audience string) string {
 	claims, _ := json.Marshal(map[string]any{"aud": []string{audience}, "sub": user})
-	return "e30." + base64.RawURLEncoding.EncodeToString(claims) + ".signed"
+	return emptyJWTHeader + "." + base64.RawURLEncoding.EncodeToString(claims) + ".signed"
 }
 
 // PodToken returns a token for a user's pod. Before Kubernetes 1.30, tokens do not include the
 // node.
 func PodToken(user, pod, node string) string {
 	claims, _ := json.Marshal(map[string]any{"aud": []string{identity.Audience}, "sub": user, "pod": pod, "node": node})
-	return "e30." + base64.RawURLEncoding.EncodeToString(claims) + ".signed"
+	return emptyJWTHeader + "." + base64.RawURLEncoding.EncodeToString(claims) + ".signed"
 }
 
 const opaquePrefix = "sha256~"
