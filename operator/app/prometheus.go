@@ -102,7 +102,7 @@ func (o *prometheusOptions) checkInterval(*kingpin.ParseContext) error {
 
 // newPoller returns the Prometheus poller, or nil if no address is set. pods is nil without a cluster. It
 // also sets o.client and o.polling.
-func (o *prometheusOptions) newPoller(kept objects, pods corev1client.PodsGetter, registry prometheus.Registerer, log *slog.Logger) (manager.Runnable, error) {
+func (o *prometheusOptions) newPoller(objectStore objects, pods corev1client.PodsGetter, registry prometheus.Registerer, log *slog.Logger) (manager.Runnable, error) {
 	if o.url == "" {
 		return nil, nil
 	}
@@ -113,9 +113,9 @@ func (o *prometheusOptions) newPoller(kept objects, pods corev1client.PodsGetter
 		return nil, err
 	}
 
-	identify := poll.ClusterOptions{Label: o.clusterLabel}
+	clusterOptions := poll.ClusterOptions{Label: o.clusterLabel}
 	if pods != nil {
-		identify.HasPod = func(ctx context.Context, namespace, name, uid string) (bool, error) {
+		clusterOptions.HasPod = func(ctx context.Context, namespace, name, uid string) (bool, error) {
 			pod, err := pods.Pods(namespace).Get(ctx, name, metav1.GetOptions{})
 			if apierrors.IsNotFound(err) {
 				return false, nil
@@ -124,7 +124,7 @@ func (o *prometheusOptions) newPoller(kept objects, pods corev1client.PodsGetter
 		}
 	}
 
-	if err := o.client.SetClusterOptions(identify); err != nil {
+	if err := o.client.SetClusterOptions(clusterOptions); err != nil {
 		return nil, fmt.Errorf("--prometheus.cluster-label: %w", err)
 	}
 
@@ -134,12 +134,12 @@ func (o *prometheusOptions) newPoller(kept objects, pods corev1client.PodsGetter
 		PodUID:     o.podUID,
 		Window:     o.window,
 		Interval:   o.interval,
-		Store:      kept,
+		Store:      objectStore,
 		Registerer: registry,
 		Logger:     log,
 		Now:        time.Now,
 		Workloads: func(ctx context.Context) ([]*v1alpha1.WorkloadWhisper, error) {
-			f, err := kept.Findings(ctx)
+			f, err := objectStore.Findings(ctx)
 			return f.Workloads, err
 		},
 		Alerts: func(ctx context.Context, firing []poll.Alert) error {

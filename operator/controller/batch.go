@@ -45,8 +45,8 @@ type BatchFilter struct {
 	pruned time.Time
 }
 
-// keepBudget is how long the annotation of an object is cached.
-const keepBudget = time.Minute
+// budgetCacheTTL is how long the annotation of an object is cached.
+const budgetCacheTTL = time.Minute
 
 // objectName identifies a workload, or a namespace if the kind is empty.
 type objectName struct{ namespace, kind, name string }
@@ -82,7 +82,7 @@ func (f *BatchFilter) budgetOf(ctx context.Context, o objectName) string {
 	f.mu.Lock()
 	last := f.known[o]
 	f.mu.Unlock()
-	if now.Sub(last.readAt) < keepBudget {
+	if now.Sub(last.readAt) < budgetCacheTTL {
 		return last.budget
 	}
 
@@ -98,8 +98,8 @@ func (f *BatchFilter) budgetOf(ctx context.Context, o objectName) string {
 	return budget
 }
 
-// cacheBudget caches an object's budget. At most once per keepBudget, it also drops old entries. Entries
-// outlast keepBudget, because budgetOf falls back to them after an error.
+// cacheBudget caches an object's budget. At most once per budgetCacheTTL, it also drops old entries. Entries
+// outlast budgetCacheTTL, because budgetOf falls back to them after an error.
 func (f *BatchFilter) cacheBudget(o objectName, b knownBudget) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -107,8 +107,8 @@ func (f *BatchFilter) cacheBudget(o objectName, b knownBudget) {
 	if f.known == nil {
 		f.known = map[objectName]knownBudget{}
 	}
-	if b.readAt.Sub(f.pruned) >= keepBudget {
-		maps.DeleteFunc(f.known, func(_ objectName, old knownBudget) bool { return b.readAt.Sub(old.readAt) > 2*budgetsEvery })
+	if b.readAt.Sub(f.pruned) >= budgetCacheTTL {
+		maps.DeleteFunc(f.known, func(_ objectName, old knownBudget) bool { return b.readAt.Sub(old.readAt) > 2*budgetReadInterval })
 		f.pruned = b.readAt
 	}
 	f.known[o] = b

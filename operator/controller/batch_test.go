@@ -63,7 +63,7 @@ func TestBudgetOffEndsThePodsThrottlingFindings(t *testing.T) {
 			job.Annotations = budget("1%")
 			require.NoError(t, api.Update(t.Context(), job))
 			assert.Equal(t, c.ends, ends(event.TypeCPUThrottle), "the budget is cached")
-			now = now.Add(budgetsEvery)
+			now = now.Add(budgetReadInterval)
 			assert.False(t, ends(event.TypeCPUThrottle))
 		})
 	}

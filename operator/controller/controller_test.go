@@ -104,7 +104,7 @@ func TestRequeueAndExpiryTimes(t *testing.T) {
 		gone   bool
 		again  time.Duration
 	}{
-		"the pod check is due first":              {func(*v1alpha1.KernelWhisper) {}, false, podCheck},
+		"the pod check is due first":              {func(*v1alpha1.KernelWhisper) {}, false, podCheckInterval},
 		"the report expires before the pod check": {func(w *v1alpha1.KernelWhisper) { w.Status.LastSeen = at(20*time.Second - time.Hour) }, false, 20*time.Second + time.Millisecond},
 		"stale": {func(w *v1alpha1.KernelWhisper) { w.Status.LastSeen = at(-time.Hour) }, true, 0},
 		"resolved just now": {func(w *v1alpha1.KernelWhisper) {

@@ -22,11 +22,11 @@ const (
 	// rulesDefaultBudget is the budget that the recording rules assume by default.
 	rulesDefaultBudget = "0.01"
 
-	budgetsEvery = 5 * time.Minute
-	budgetsPage  = 500
-	// repeatWarnings is the interval at which a warning is repeated. It is shorter than an hour,
+	budgetReadInterval = 5 * time.Minute
+	listPageSize       = 500
+	// warningRepeatInterval is the interval at which a warning is repeated. It is shorter than an hour,
 	// because the API server deletes an Event after an hour.
-	repeatWarnings = 30 * time.Minute
+	warningRepeatInterval = 30 * time.Minute
 )
 
 // budgets exports the workloads' budgets as metrics. It lists metadata periodically, because a
@@ -56,7 +56,7 @@ func (b *budgets) Start(ctx context.Context) error {
 		if err := b.read(ctx); err != nil && ctx.Err() == nil {
 			b.Logger.WarnContext(ctx, "Failed to read throttle budgets; keeping the previous budgets", "err", err)
 		}
-	}, budgetsEvery)
+	}, budgetReadInterval)
 	return nil
 }
 
@@ -96,7 +96,7 @@ type workloadBudget struct{ namespace, name, kind, budget string }
 // read reads the budgets of all namespaces and workloads, and exports them. After an error, the
 // metrics are unchanged.
 func (b *budgets) read(ctx context.Context) error {
-	maps.DeleteFunc(b.warned, func(_ annotated, at time.Time) bool { return time.Since(at) >= repeatWarnings })
+	maps.DeleteFunc(b.warned, func(_ annotated, at time.Time) bool { return time.Since(at) >= warningRepeatInterval })
 
 	namespaces := map[string]string{}
 	err := b.forEachObject(ctx, "v1", "Namespace", func(m *metav1.ObjectMeta) {
@@ -158,7 +158,7 @@ func (b *budgets) setMetrics(namespaces map[string]string, workloads []workloadB
 func (b *budgets) forEachObject(ctx context.Context, version, kind string, visit func(*metav1.ObjectMeta)) error {
 	list := &metav1.PartialObjectMetadataList{TypeMeta: metav1.TypeMeta{APIVersion: version, Kind: kind + "List"}}
 	for {
-		if err := b.api.List(ctx, list, client.Limit(budgetsPage), client.Continue(list.Continue)); err != nil {
+		if err := b.api.List(ctx, list, client.Limit(listPageSize), client.Continue(list.Continue)); err != nil {
 			return fmt.Errorf("listing each %s: %w", kind, err)
 		}
 		for i := range list.Items {

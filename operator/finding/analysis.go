@@ -90,20 +90,20 @@ func AnalyseFile(old *v1alpha1.KernelWhisper, now time.Time) (w *v1alpha1.Kernel
 	}
 
 	// The operator fills in a field if the field is empty, or still has the value of the last analysis.
-	own := analysis{insights: "-", severity: "-"} // "-" matches no hash, and marks a field that the user set.
+	filledIn := analysis{insights: "-", severity: "-"} // "-" matches no hash, and marks a field that the user set.
 	if len(w.Spec.Insights) == 0 || hashJSON(w.Spec.Insights) == last.insights {
 		w.Spec.Insights = a.Insights
-		own.insights = hashJSON(a.Insights)
+		filledIn.insights = hashJSON(a.Insights)
 	}
 	if w.Spec.Severity == "" || hashJSON(w.Spec.Severity) == last.severity {
 		w.Spec.Severity = a.Severity
-		own.severity = hashJSON(a.Severity)
+		filledIn.severity = hashJSON(a.Severity)
 	}
 
 	if !analyzedByEarlierRelease {
 		AnalyseStatus(w, now)
 	}
-	annotation := fmt.Sprintf("spec=%s insights=%s severity=%s", hashJSON(w.Spec), own.insights, own.severity)
+	annotation := fmt.Sprintf("spec=%s insights=%s severity=%s", hashJSON(w.Spec), filledIn.insights, filledIn.severity)
 	metav1.SetMetaDataAnnotation(&w.ObjectMeta, annotationAnalysis, annotation)
 
 	return w, true

@@ -104,11 +104,11 @@ func describeRestart(pod *corev1.Pod, container string) (how, warning string) {
 func resizeObstacle(pod *corev1.Pod, container string, server *version.Version) string {
 	c, _ := ContainerOf(pod, container)
 	podLevel := pod.Spec.Resources != nil && len(pod.Spec.Resources.Limits)+len(pod.Spec.Resources.Requests) > 0
-	running := slices.IndexFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool { return s.State.Running != nil })
+	firstRunningIndex := slices.IndexFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool { return s.State.Running != nil })
 
 	// A kubelet reports the resources in the status only if it can resize them.
-	lacksContainerResources := running >= 0 && pod.Status.ContainerStatuses[running].Resources == nil
-	lacksPodResources := running >= 0 && podLevel && pod.Status.Resources == nil
+	lacksContainerResources := firstRunningIndex >= 0 && pod.Status.ContainerStatuses[firstRunningIndex].Resources == nil
+	lacksPodResources := firstRunningIndex >= 0 && podLevel && pod.Status.Resources == nil
 
 	switch {
 	case server != nil && server.LessThan(version.MajorMinor(1, 33)):

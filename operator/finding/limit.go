@@ -119,7 +119,10 @@ func highestRecommendation(w *v1alpha1.KernelWhisper, currentCores float64, cand
 	for _, status := range candidates {
 		// A finding with a verified reporter can trigger a resize, so it takes limits only from
 		// findings that also have a verified reporter.
-		isTrusted := status.Reporter != "" || w.Status.Reporter == ""
+		needsVerifiedReporter := w.Status.Reporter != ""
+		hasVerifiedReporter := status.Reporter != ""
+		isTrusted := hasVerifiedReporter || !needsVerifiedReporter
+
 		decision, ok := status.Decision()
 		if ok && isTrusted && decision.Cores() > highest {
 			best = v1alpha1.ForCPULimit(status.Recommendations)

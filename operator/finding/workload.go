@@ -129,7 +129,7 @@ func observePods(pods []PodLimit) v1alpha1.Observation {
 		if !event.SameLimit(p.Current, highest.Current) {
 			continue
 		}
-		addPod(&o.Evidence, p)
+		keepWorstMeasurements(&o.Evidence, p)
 
 		e := &p.Whisper.Spec.Evidence
 		// Compare sorts the worst impact first.
@@ -149,8 +149,8 @@ func observePods(pods []PodLimit) v1alpha1.Observation {
 	return o
 }
 
-// addPod adds a pod's measurements to the evidence if they are the worst so far.
-func addPod(e *v1alpha1.WorkloadEvidence, p PodLimit) {
+// keepWorstMeasurements adds a pod's measurements to the evidence if they are the worst so far.
+func keepWorstMeasurements(e *v1alpha1.WorkloadEvidence, p PodLimit) {
 	from := &p.Whisper.Spec.Evidence
 	switch {
 	case p.isRestart():

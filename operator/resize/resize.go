@@ -372,7 +372,7 @@ func raiseWithinBounds(cfg Config, in Input) Decision {
 
 // highestAllowedLimit returns the highest allowed limit, in millicores.
 func highestAllowedLimit(cfg Config, in Input) (int64, error) {
-	most := float64(cfg.MaxMilli)
+	maxMillicores := float64(cfg.MaxMilli)
 	for _, annotations := range []map[string]string{in.Pod, in.Namespace} {
 		text, set := annotations[MaxAnnotation]
 		if !set {
@@ -382,10 +382,10 @@ func highestAllowedLimit(cfg Config, in Input) (int64, error) {
 		if err != nil || !(cores > 0) || math.IsInf(cores, 1) {
 			return 0, fmt.Errorf("the annotation %s is %.40q: want cores, e.g. \"1.5\"", MaxAnnotation, text)
 		}
-		most = min(most, 1000*cores)
+		maxMillicores = min(maxMillicores, 1000*cores)
 	}
 
-	return int64(most), nil
+	return int64(maxMillicores), nil
 }
 
 func waitBecause(reason, message string) Decision { return Decision{Reason: reason, Message: message} }

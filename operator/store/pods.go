@@ -101,13 +101,13 @@ func (k *Kubernetes) confirmPod(ctx context.Context, c finding.Container, p find
 		return "", false, client.IgnoreNotFound(err)
 	}
 
-	of := owner.Of(pod)
-	belongs := of.In(pod.Namespace) == c.Workload && !c.Workload.IsPod() && pod.DeletionTimestamp.IsZero()
+	podOwner := owner.Of(pod)
+	belongs := podOwner.In(pod.Namespace) == c.Workload && !c.Workload.IsPod() && pod.DeletionTimestamp.IsZero()
 	if !belongs || !event.SameLimit(podtemplate.CPULimitOf(pod, c.Name), p.Current) {
 		return "", false, nil
 	}
 
-	return of.Kind, podtemplate.IsRunning(pod), nil
+	return podOwner.Kind, podtemplate.IsRunning(pod), nil
 }
 
 // confirmPod implements backend. A directory can't read pods, so they only join an existing finding.

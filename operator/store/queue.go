@@ -113,13 +113,13 @@ func (q *queue) flushBatch(id finding.Key, batch []*waiter) {
 		for n < len(live) && live[n].signal.PodUID == live[0].signal.PodUID {
 			n++
 		}
-		q.flushRun(ctx, id, live[:n])
+		q.flushPodSignals(ctx, id, live[:n])
 		live = live[n:]
 	}
 }
 
-// flushRun writes signals about one pod together, and sends the result to their senders.
-func (q *queue) flushRun(ctx context.Context, id finding.Key, run []*waiter) {
+// flushPodSignals writes signals about one pod together, and sends the result to their senders.
+func (q *queue) flushPodSignals(ctx context.Context, id finding.Key, run []*waiter) {
 	signals := make([]event.Signal, len(run))
 	for i, w := range run {
 		signals[i] = w.signal
@@ -129,7 +129,7 @@ func (q *queue) flushRun(ctx context.Context, id finding.Key, run []*waiter) {
 	if _, invalid := errors.AsType[*event.InvalidError](err); invalid && len(run) > 1 {
 		// Write the signals separately, so that an invalid signal does not affect the others.
 		for i := range run {
-			q.flushRun(ctx, id, run[i:i+1])
+			q.flushPodSignals(ctx, id, run[i:i+1])
 		}
 		return
 	}

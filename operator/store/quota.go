@@ -22,12 +22,12 @@ const (
 )
 
 const (
-	// countAgain is how long a count of objects stays valid. Counts go stale because other replicas
+	// allowanceTTL is how long a count of objects stays valid. Counts go stale because other replicas
 	// also create objects.
-	countAgain = time.Minute
-	// refuseFor is how long the store rejects new objects in a full scope before it counts the
+	allowanceTTL = time.Minute
+	// fullScopeTTL is how long the store rejects new objects in a full scope before it counts the
 	// objects again. It is short because users may delete objects to make room.
-	refuseFor = time.Second
+	fullScopeTTL = time.Second
 )
 
 // quota tracks how many objects of a kind may be created before the objects are counted again.
@@ -45,8 +45,8 @@ type scope struct {
 }
 
 type allowance struct {
-	remaining int // how many objects may be created before the next count
-	fullAt    int // the number of objects if the scope is full and nothing could be evicted; otherwise 0
+	remaining     int // how many objects may be created before the next count
+	countWhenFull int // the number of objects if the scope is full and nothing could be evicted; otherwise 0
 }
 
 func newQuota(now func() time.Time) *quota {
@@ -103,8 +103,8 @@ func (s *storage) reserveRoom(ctx context.Context, kind string, r event.Signal, 
 		case known.remaining > 0:
 			known.remaining--
 			return nil
-		case known.fullAt != 0: // The scope was full at the last count.
-			return s.rejectOverLimit(ctx, r, limit, known.fullAt)
+		case known.countWhenFull != 0: // The scope was full at the last count.
+			return s.rejectOverLimit(ctx, r, limit, known.countWhenFull)
 		}
 	}
 
@@ -113,12 +113,12 @@ func (s *storage) reserveRoom(ctx context.Context, kind string, r event.Signal, 
 		return err
 	}
 	if count >= limit.max {
-		allowances.Add(key, &allowance{fullAt: count}, refuseFor)
+		allowances.Add(key, &allowance{countWhenFull: count}, fullScopeTTL)
 		return s.rejectOverLimit(ctx, r, limit, count)
 	}
 
 	// Count again after half of the capacity is used, because other replicas also create objects.
-	allowances.Add(key, &allowance{remaining: (limit.max - count) / 2}, countAgain)
+	allowances.Add(key, &allowance{remaining: (limit.max - count) / 2}, allowanceTTL)
 
 	return nil
 }
@@ -139,9 +139,9 @@ func (s *storage) rejectOverLimit(ctx context.Context, r event.Signal, limit obj
 
 // countAndEvict returns the number of objects, after making room if the limit is reached. It frees 5% of
 // the limit at once, because finding objects to evict requires listing all objects.
-func (s *storage) countAndEvict(ctx context.Context, kind string, of scope, limit int) (int, error) {
+func (s *storage) countAndEvict(ctx context.Context, kind string, within scope, limit int) (int, error) {
 	// Listing one object is enough, because the result says how many more there are.
-	one, more, err := s.backend.list(ctx, kind, of.namespace, 1)
+	one, more, err := s.backend.list(ctx, kind, within.namespace, 1)
 	if err != nil {
 		return 0, fmt.Errorf("counting existing objects: %w", err)
 	}
@@ -153,7 +153,7 @@ func (s *storage) countAndEvict(ctx context.Context, kind string, of scope, limi
 
 	excess := n - limit
 	headroom := max(1, limit/20)
-	deleted, err := s.evictOldest(ctx, kind, of, excess+headroom)
+	deleted, err := s.evictOldest(ctx, kind, within, excess+headroom)
 	if err != nil {
 		return 0, fmt.Errorf("deleting old objects (%d exist, at most %d are allowed): %w", n, limit, err)
 	}
@@ -164,16 +164,16 @@ func (s *storage) countAndEvict(ctx context.Context, kind string, of scope, limi
 // listExpendable lists the objects that may be evicted: PodBirthCertificates and resolved findings. A
 // verified sender may also evict active, unverified KernelWhispers, so that forged reports cannot crowd
 // out real reports.
-func (s *storage) listExpendable(ctx context.Context, kind string, of scope) (all []entry, err error) {
+func (s *storage) listExpendable(ctx context.Context, kind string, within scope) (all []entry, err error) {
 	if kind == v1alpha1.PodBirthCertificateKind {
-		all, _, err = s.backend.list(ctx, kind, of.namespace, 0)
+		all, _, err = s.backend.list(ctx, kind, within.namespace, 0)
 		for i := range all {
 			all[i].unverified = all[i].Labels[finding.LabelUnverified] != ""
 		}
 		return all, err
 	}
 
-	whispers, err := s.backend.listWhispers(ctx, kind, of.namespace)
+	whispers, err := s.backend.listWhispers(ctx, kind, within.namespace)
 	for _, o := range whispers {
 		switch w := o.(type) {
 		case *v1alpha1.WorkloadWhisper:
@@ -183,7 +183,7 @@ func (s *storage) listExpendable(ctx context.Context, kind string, of scope) (al
 		case *v1alpha1.KernelWhisper:
 			if w.Status.Phase == v1alpha1.Resolved && w.Status.ResolvedAt != nil {
 				all = append(all, entry{ObjectMeta: w.ObjectMeta, since: w.Status.ResolvedAt.Time, unverified: w.Spec.Unverified})
-			} else if w.Spec.Unverified && !of.unverified {
+			} else if w.Spec.Unverified && !within.unverified {
 				all = append(all, entry{ObjectMeta: w.ObjectMeta, since: w.CreationTimestamp.Time, unverified: true})
 			}
 		}

@@ -53,13 +53,13 @@ func isThrottledContainer(w *v1alpha1.WorkloadWhisper) bool {
 	return w.Status.Phase == v1alpha1.Active && w.Spec.Finding != v1alpha1.LimitTooHigh && w.Spec.ContainerName != ""
 }
 
-func hasLimit(w *v1alpha1.WorkloadWhisper, cores *float64) bool {
+func isAtCPULimit(w *v1alpha1.WorkloadWhisper, cores *float64) bool {
 	return event.SameLimit(ptr.Deref(w.Spec.Evidence.CPULimitCores, 0), ptr.Deref(cores, 0))
 }
 
 // dropOutdatedQuotaUse removes the result for an ended problem or an earlier limit. old may be nil.
 func dropOutdatedQuotaUse(old, next *v1alpha1.WorkloadWhisper) {
-	if old == nil || !isThrottledContainer(next) || !hasLimit(next, old.Spec.Evidence.CPULimitCores) {
+	if old == nil || !isThrottledContainer(next) || !isAtCPULimit(next, old.Spec.Evidence.CPULimitCores) {
 		next.Status.QuotaUse = nil
 	}
 }
@@ -115,7 +115,7 @@ func (s *storage) readQuotaUse(ctx context.Context, w *v1alpha1.WorkloadWhisper)
 	for _, r := range records {
 		replicas = append(replicas, r.Containers...)
 	}
-	atCurrentLimit := slices.DeleteFunc(replicas, func(c event.ContainerRecord) bool { return !hasLimit(w, c.CPULimit) })
+	atCurrentLimit := slices.DeleteFunc(replicas, func(c event.ContainerRecord) bool { return !isAtCPULimit(w, c.CPULimit) })
 
 	return cpuquota.OfMostThrottled(atCurrentLimit)
 }

@@ -59,10 +59,10 @@ func (r *Recommendation) SetDecision(d limit.Decision) {
 
 // Warn adds lines to the field Warnings. It skips empty and repeated lines.
 func (r *Recommendation) Warn(warnings ...string) {
-	const maxWarnings = 4096
+	const maxWarningsLength = 4096
 	for _, w := range warnings {
 		if w != "" && !slices.Contains(strings.Split(r.Warnings, "\n"), w) {
-			r.Warnings = event.Truncate(strings.TrimSpace(r.Warnings+"\n"+w), maxWarnings)
+			r.Warnings = event.Truncate(strings.TrimSpace(r.Warnings+"\n"+w), maxWarningsLength)
 		}
 	}
 }
