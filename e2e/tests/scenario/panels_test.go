@@ -30,12 +30,16 @@ func testPanels(t *testing.T, e *env) {
 		e.start(t, pod(fmt.Sprintf("panels-%d", i), load("app", "100m")))
 	}
 	all := distributions(t)
-	for _, server := range []struct {
+	for i, server := range []struct {
 		name   string
 		api    promv1.API
 		native bool
 	}{{"Prometheus Operator", e.Prometheus, true}, {"deploy/prometheus", plain, false}} {
 		e.until(t, 2*time.Minute, server.name+": targets and rules", func(t T) { complete(t, server.api) })
+
+		// A rate shows only the pod starts that follow a server's first scrape.
+		e.start(t, pod(fmt.Sprintf("panels-late-%d", i), load("app", "100m", "-calm")))
+
 		var filled, idle int
 		e.until(t, 3*time.Minute, server.name+": panels of distributions", func(t T) { filled, idle = e.fill(t, server.api, all) })
 		e.until(t, time.Minute, server.name+": form of histograms", func(t T) { stored(t, server.api, server.native) })
