@@ -17,7 +17,7 @@ import (
 
 func main() {
 	for folder, generate := range map[string]func() (map[string][]byte, error){
-		"rules": func() (map[string][]byte, error) { return rules.Generate(os.DirFS("../../..")) }, "dashboards": build.Generate, "pxl": func() (map[string][]byte, error) { return pxl.Generate("../../pxl/scripts") },
+		"rules": func() (map[string][]byte, error) { return rules.Generate(os.DirFS("../../..")) }, "dashboards": build.Generate, "pxl": func() (map[string][]byte, error) { return pxl.Generate("../../../pxl/scripts") },
 	} {
 		files, err := generate()
 		for path, content := range files {
