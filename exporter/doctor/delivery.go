@@ -285,12 +285,19 @@ func (f exporterMetrics) judgeEvents() finding {
 	result.How = fmt.Sprintf("%.0f accepted, %.0f queued and %.0f dropped since the exporter started", accepted, waiting, dropped)
 
 	// Queued events are normal unless requests fail as well.
-	queueStuck := waiting != 0 && failed != 0
-	result.OK = dropped == 0 && !queueStuck
-	if !result.OK {
-		result.Lost = "KernelWhispers and PodBirthCertificates for these events"
-		result.Fix = "Look for the operator's response in the exporter's log. Status 401 or 403 means that the token is invalid or lacks permissions. Status 429 means that the operator has reached --whisper.max."
+	mayBeStuck := waiting != 0 && failed != 0
+	if dropped == 0 && !mayBeStuck {
+		result.OK = true
+		return result
 	}
+
+	// The counters never decrease. If the operator has accepted any event, the problem may be long over.
+	if accepted > 0 {
+		result.OK = true
+		result.Warning = true
+	}
+	result.Lost = "KernelWhispers and PodBirthCertificates for the events that were not accepted"
+	result.Fix = "Look for the operator's response in the exporter's log. Status 401 or 403 means that the token is invalid or lacks permissions. Status 429 means that the operator has reached --whisper.max."
 
 	return result
 }

@@ -43,6 +43,7 @@ func TestExamineDelivery(t *testing.T) {
 		build    = "kernel_gossip_exporter_build_info 1\n"
 		used     = "kernel_gossip_cpu_usage_seconds_total{pod=\"a\"} 1\n"
 		reported = "kernel_gossip_cpu_reported_cores{pod=\"a\"} 0.1\n"
+		drops    = "kernel_gossip_whisper_events_dropped_total{reason=\"rejected\"} 3\n"
 		sends    = "kernel_gossip_whisper_queue_length 0\nkernel_gossip_whisper_events_total{result=\"delivered\"} 7\nkernel_gossip_whisper_events_total{result=\"superseded\"} 2\n"
 	)
 	up := func(d time.Duration) string { return build + processStart + " " + ago(d) + "\n" }
@@ -58,7 +59,8 @@ func TestExamineDelivery(t *testing.T) {
 		"no containers":            {up(time.Hour), "reported CPU use", "?", "no container"},
 		"accepted":                 {build + sends, "events", "ok", "7 accepted, 0 queued and 0 dropped"},
 		"no operator":              {build, "events", "ok", "--whisper.url is not set"},
-		"dropped":                  {build + sends + "kernel_gossip_whisper_events_dropped_total{reason=\"rejected\"} 3\n", "events", "failed", "3 dropped"},
+		"dropped earlier":          {build + sends + drops, "events", "warning", "3 dropped"},
+		"all dropped":              {build + "kernel_gossip_whisper_queue_length 0\n" + drops, "events", "failed", "0 accepted"},
 		"waiting for a moment":     {build + "kernel_gossip_whisper_queue_length 2\n", "events", "ok", "2 queued"},
 		"waiting for the operator": {build + "kernel_gossip_whisper_queue_length 2\nkernel_gossip_whisper_requests_total{outcome=\"retry\"} 9\n", "events", "failed", "2 queued"},
 		"another program":          {"up 1\n", "running exporter", "?", "is not served by kernel-gossip-exporter"},
@@ -67,7 +69,8 @@ func TestExamineDelivery(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			f, ok := examine(t, tc.metrics, "")[tc.what]
 			require.True(t, ok)
-			assert.Equal(t, finding{OK: tc.mark == "ok", Untried: tc.mark == "?"}, finding{OK: f.OK, Untried: f.Untried}, "%+v", f)
+			want := finding{OK: tc.mark == "ok" || tc.mark == "warning", Warning: tc.mark == "warning", Untried: tc.mark == "?"}
+			assert.Equal(t, want, finding{OK: f.OK, Warning: f.Warning, Untried: f.Untried}, "%+v", f)
 			assert.Contains(t, f.How, tc.how)
 		})
 	}

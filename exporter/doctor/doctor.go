@@ -30,7 +30,8 @@ type finding struct {
 	OK   bool   `json:"ok"`
 	// Untried reports that the check could not run.
 	Untried bool `json:"untried,omitempty"`
-	// Warning reports that the check passed, but that an optional feature is missing or has an avoidable cost.
+	// Warning reports that the check passed, but that an optional feature is missing or has an avoidable cost,
+	// or that data was lost earlier.
 	Warning bool `json:"warning,omitempty"`
 	// Note reports that the machine lacks a feature, and that nothing is broken. The check counts as passed.
 	Note bool `json:"note,omitempty"`
