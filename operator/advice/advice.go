@@ -195,14 +195,12 @@ func (a *Advice) rateThrottling(e *v1alpha1.Evidence, v cpuStats) {
 	switch {
 	case e.Starting:
 		a.Insights = append(a.Insights, "The container is starting. This becomes a warning if the throttling continues after the start, or if the container restarts.")
-	case v.throttledPercent < criticalPercent && delaysRequests(e): // Delayed requests matter even if little time is lost.
-		a.Severity = Warning
-	case isNegligible:
+	case isNegligible && !delaysRequests(e): // Delayed requests matter even if little time is lost.
 		a.Insights = append(a.Insights, "The throttling costs almost no time")
 	case v.throttledPercent >= criticalPercent:
 		a.Severity = Critical
 		a.Insights = append(a.Insights, starvationInsight)
-	case v.throttledPercent >= warningPercent, isHiddenByMetrics:
+	case v.throttledPercent >= warningPercent, isHiddenByMetrics, delaysRequests(e):
 		a.Severity = Warning
 	}
 }

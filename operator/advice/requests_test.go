@@ -3,6 +3,7 @@ package advice
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 
@@ -30,5 +31,22 @@ func TestLowerBoundIsReportedIfRequestsAreNotMeasured(t *testing.T) {
 		for _, text := range c.omit {
 			assert.NotContains(t, insights, text, name)
 		}
+	}
+}
+
+func TestDelayedRequestsOutweighALowThrottledTime(t *testing.T) {
+	for percent, want := range map[float64]Severity{10: Warning, 90: Critical} {
+		rarelyUsed := event.CPU{
+			ThrottlePercentage: percent,
+			CPULimit:           new(0.5),
+			ActualCPUUsage:     new(0.01),
+			PeriodSeconds:      600,
+			ThrottleNs:         new(uint64(time.Second)),
+		}
+		assert.Equal(t, Info, adviceOn(cpu(rarelyUsed)).Severity, percent)
+
+		rarelyUsed.Requests = &event.Requests{WindowSeconds: 600, PerSecond: 1}
+		rarelyUsed.ThrottleDelayLowerBoundSeconds = new(0.15)
+		assert.Equal(t, want, adviceOn(cpu(rarelyUsed)).Severity, percent)
 	}
 }
