@@ -86,6 +86,9 @@ func (d *Directory) loadObject(kind, file string) (client.Object, error) {
 		o.SetName(nameOf(file))
 		return o, nil
 	}
+	if _, isDiskError := errors.AsType[unix.Errno](err); isDiskError { // The file may be valid.
+		return nil, fmt.Errorf("splitting %s: %w", file, err)
+	}
 
 	d.opts.Logger.Warn("Renamed an invalid file in the store; correct the file and restore its name",
 		"file", file, "to", file+".bad", "err", err)
@@ -142,6 +145,11 @@ func (d *Directory) splitFile(file string, content []byte) ([]byte, error) {
 
 // readDocuments returns the YAML documents that are not empty, including invalid documents.
 func readDocuments(content []byte) ([][]byte, error) {
+	// The reader drops an unterminated last line that exactly fills its buffer.
+	if !bytes.HasSuffix(content, []byte("\n")) {
+		content = append(bytes.Clone(content), '\n')
+	}
+
 	var documents [][]byte
 	reader := utilyaml.NewYAMLReader(bufio.NewReader(bytes.NewReader(content)))
 	for {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"golang.org/x/sys/unix"
 
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
@@ -43,6 +44,24 @@ func TestEachDocumentGetsAFile(t *testing.T) {
 		assert.Equal(t, pod, b.whisper(name).Spec.PodName)
 		assert.Equal(t, v1alpha1.Active, b.whisper(name).Status.Phase, name)
 	}
+}
+
+func TestAFailedWriteDoesNotMakeAFileInvalid(t *testing.T) {
+	b := inDirectory(t)
+	// The size limit applies to the whole process, so it must leave room for the test's logs.
+	const maxBytes = maxFileBytes / 2
+	b.put("both.yaml", byHand("first")+"---\n"+byHand("second")+strings.Repeat("#", maxBytes))
+
+	var usual unix.Rlimit
+	require.NoError(t, unix.Getrlimit(unix.RLIMIT_FSIZE, &usual))
+	require.NoError(t, unix.Setrlimit(unix.RLIMIT_FSIZE, &unix.Rlimit{Cur: maxBytes, Max: usual.Max}))
+	err := b.directory.Reconcile(t.Context(), finding.Retention{})
+	require.NoError(t, unix.Setrlimit(unix.RLIMIT_FSIZE, &usual))
+	require.ErrorIs(t, err, unix.EFBIG)
+	assert.Equal(t, []string{folder + "both.yaml"}, b.files())
+
+	b.reconcile(finding.Retention{})
+	assert.Equal(t, []string{folder + "both.yaml", folder + "second.yaml"}, b.files())
 }
 
 // Files are validated against the CRD's schema, and errors name the field.
