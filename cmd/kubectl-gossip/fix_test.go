@@ -62,6 +62,7 @@ func runFix(t *testing.T, text, line string, objects ...client.Object) (file, ou
 	var out strings.Builder
 	f := &fixOptions{options: &options{cluster: source.Cluster{Namespace: "shop"}}, Fix: plugin.Fix{Stderr: &out}}
 	c := f.command()
+	c.Flags().BoolVarP(&f.all, "all-namespaces", "A", false, "") // This flag belongs to the parent command.
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		return f.run(c.Context(), fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).Build(), &out)
 	}

@@ -64,6 +64,22 @@ func TestFixRequest(t *testing.T) {
 	}
 }
 
+func TestFixRequestInAllNamespaces(t *testing.T) {
+	web := deploymentManifest("web", "{requests: {cpu: 100m}}")
+	in := func(namespace string, o client.Object) client.Object {
+		o.SetNamespace(namespace)
+		return o
+	}
+	const line = ". -A --request --write"
+
+	file, output := runFix(t, web, line, in("staging", waitingFinding(step())), in("staging", deployed(t, web)))
+	assert.Contains(t, file, "400m", output)
+
+	file, output = runFix(t, web, line, in("staging", waitingFinding(step())), waitingFinding(step()), deployed(t, web))
+	assert.Equal(t, web, file)
+	assert.Contains(t, output, "select one with --namespace")
+}
+
 func TestShowComparesWaitingAfterANewRequest(t *testing.T) {
 	labels := map[string]string{"app": "web"}
 	web := deployed(t, deploymentManifest("web", "{}"))
@@ -79,11 +95,11 @@ func TestShowComparesWaitingAfterANewRequest(t *testing.T) {
 		assert.NoError(t, json.NewEncoder(w).Encode(why.Answer{RequestChange: &why.RequestChange{ToCores: 0.1, Before: 24, After: 7}}))
 	}))
 	defer operator.Close()
-	show := func(newest client.Object) string {
+	show := func(others ...client.Object) string {
 		scheme := runtime.NewScheme()
 		require.NoError(t, v1alpha1.AddToScheme(scheme))
 		require.NoError(t, clientgoscheme.AddToScheme(scheme))
-		api := fake.NewClientBuilder().WithScheme(scheme).WithObjects(waitingFinding(step()), web.DeepCopy(), revision("web-a", "{}", 24*time.Hour), newest).Build()
+		api := fake.NewClientBuilder().WithScheme(scheme).WithObjects(waitingFinding(step()), web.DeepCopy(), revision("web-a", "{}", 24*time.Hour)).WithObjects(others...).Build()
 		out := (&bareCluster{Client: api, installed: true}).output(t, "show deploy/web --operator-url "+operator.URL)
 		return strings.Join(strings.Fields(out), " ")
 	}
@@ -95,6 +111,10 @@ func TestShowComparesWaitingAfterANewRequest(t *testing.T) {
 	assert.NotContains(t, out, "enough")
 	assert.NotContains(t, show(revision("web-b", small, time.Hour)), comparison, "the records of the old pods have expired")
 	assert.NotContains(t, show(revision("web-b", "{}", time.Minute)), comparison, "the request is unchanged")
+
+	restored := revision("web-c", "{limits: {cpu: 1}}", 48*time.Hour)
+	restored.SetAnnotations(map[string]string{"deployment.kubernetes.io/revision": "4"})
+	assert.NotContains(t, show(revision("web-b", small, time.Minute), restored), comparison, "the change was rolled back")
 
 	unselected := revision("web-b", small, time.Minute)
 	unselected.SetLabels(nil)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/api/resource"
 
@@ -17,9 +18,10 @@ import (
 // chooseRequests adds each selected container whose finding recommends a CPU request to s.targets or to
 // s.refused. It fails if both stay empty.
 func (s *fixSelection) chooseRequests(ctx context.Context, selected []*manifest.Container) error {
+	s.namespaces = map[manifest.ObjectID]string{}
 	byNamespace := map[string][]*source.Workload{}
 	for _, c := range selected {
-		namespace := s.namespaceOf(c.ObjectID)
+		namespace := s.namespaceToSearch(c)
 		if _, known := byNamespace[namespace]; !known {
 			all, err := source.Findings(ctx, s.api, namespace)
 			if err != nil {
@@ -29,10 +31,16 @@ func (s *fixSelection) chooseRequests(ctx context.Context, selected []*manifest.
 		}
 
 		found := s.findingsAbout(ctx, c, byNamespace[namespace])
+		found = slices.DeleteFunc(found, func(w *source.Workload) bool {
+			step, _ := w.RequestStep()
+			return step == nil && w.Problem(summary.Waiting) == nil
+		})
 		if len(found) == 0 {
 			continue
 		}
-		if err := s.addRequest(ctx, c, found[0]); err != nil {
+
+		s.namespaces[c.ObjectID] = found[0].Namespace
+		if err := s.addRequest(ctx, c, found); err != nil {
 			s.refused = append(s.refused, fix.Result{ID: c.ID, Outcome: fix.Refused, Reason: err})
 		}
 	}
@@ -46,7 +54,12 @@ func (s *fixSelection) chooseRequests(ctx context.Context, selected []*manifest.
 
 // addRequest adds the next CPU request to try, called a step, to s.targets. If the container waits for a CPU but
 // has no step, the error says why.
-func (s *fixSelection) addRequest(ctx context.Context, c *manifest.Container, w *source.Workload) error {
+func (s *fixSelection) addRequest(ctx context.Context, c *manifest.Container, found []*source.Workload) error {
+	if len(found) > 1 {
+		return errSeveralNamespaces(found)
+	}
+
+	w := found[0]
 	step, problem := w.RequestStep()
 	if step == nil {
 		if p := w.Problem(summary.Waiting); p != nil && len(p.Recommendations) > 0 {

@@ -90,6 +90,21 @@ func (s *fixSelection) namespaceOf(id manifest.ObjectID) string {
 	return cmp.Or(id.Namespace, s.namespaces[id], s.checkout.Source.Namespace, "default")
 }
 
+// namespaceToSearch returns the namespace that has a container's findings, or "" for all namespaces.
+func (s *fixSelection) namespaceToSearch(c *manifest.Container) string {
+	mayBeInAnyNamespace := s.AllNamespaces && c.Namespace == "" && !s.checkout.Source.HasNamespace
+	if mayBeInAnyNamespace {
+		return ""
+	}
+	return s.namespaceOf(c.ObjectID)
+}
+
+// errSeveralNamespaces returns the error for a container that has findings in at least two namespaces.
+func errSeveralNamespaces(found []*source.Workload) error {
+	return fmt.Errorf("the manifest has no namespace, and there are findings in %s and %s; select one with --namespace",
+		found[0].Namespace, found[1].Namespace)
+}
+
 func (s *fixSelection) isSelected(c *manifest.Container) bool {
 	namespace := s.OnlyNamespace // Only --namespace filters containers. The context's namespace is just a default.
 	isNamedWorkload := c.Name == s.Name && source.IsKind(c.Kind, s.Kind)
@@ -219,12 +234,7 @@ func (s *fixSelection) chooseByFindings(ctx context.Context) error {
 	byNamespace := map[string][]*source.Workload{}
 	seen := map[manifest.ID]bool{}
 	for _, c := range s.namedContainers() {
-		namespace := s.namespaceOf(c.ObjectID)
-		mayBeInAnyNamespace := s.AllNamespaces && c.Namespace == "" && !s.checkout.Source.HasNamespace
-		if mayBeInAnyNamespace {
-			namespace = ""
-		}
-
+		namespace := s.namespaceToSearch(c)
 		if _, known := byNamespace[namespace]; !known {
 			all, err := source.Findings(ctx, s.api, namespace)
 			// The findings of an unselected container are optional.
@@ -290,8 +300,7 @@ func (s *fixSelection) recommendedTarget(ctx context.Context, c *manifest.Contai
 	isVariable := rendered == nil && c.CPUText(manifest.Limits) != ""
 	switch {
 	case len(found) > 1:
-		return nil, fmt.Errorf("the manifest has no namespace, and there are findings in %s and %s; select one with --namespace",
-			w.Namespace, found[1].Namespace)
+		return nil, errSeveralNamespaces(found)
 	case w.Unverified:
 		return nil, errors.New("the finding is unverified, because its sender was not authenticated; to choose the limit yourself, add --limit")
 	case limit == nil || limit.Sign() <= 0:

@@ -1,9 +1,11 @@
 package source
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -66,6 +68,7 @@ func (c *Cluster) addRequestChanges(ctx context.Context, containers []*Workload)
 
 // revision is a version of a workload's pod template.
 type revision struct {
+	number  int64 // A rollback gives an old revision the highest number.
 	created time.Time
 	spec    corev1.PodSpec
 }
@@ -98,13 +101,25 @@ func (c *Cluster) listRevisions(ctx context.Context, w *Workload) (all []revisio
 		if !belongsToWorkload {
 			continue
 		}
-		r := revision{created: o.GetCreationTimestamp().Time}
+		r := revision{number: revisionNumber(o), created: o.GetCreationTimestamp().Time}
 		spec, _, _ := unstructured.NestedMap(o.Object, path...)
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(spec, &r.spec); err == nil {
 			all = append(all, r)
 		}
 	}
 
-	slices.SortFunc(all, func(a, b revision) int { return b.created.Compare(a.created) })
+	slices.SortFunc(all, func(a, b revision) int {
+		return cmp.Or(cmp.Compare(b.number, a.number), b.created.Compare(a.created))
+	})
 	return all
+}
+
+// revisionNumber returns the number of a ControllerRevision or a ReplicaSet, or 0 if it has none.
+func revisionNumber(o *unstructured.Unstructured) int64 {
+	if number, found, _ := unstructured.NestedInt64(o.Object, "revision"); found {
+		return number
+	}
+
+	number, _ := strconv.ParseInt(o.GetAnnotations()["deployment.kubernetes.io/revision"], 10, 64)
+	return number
 }
