@@ -102,7 +102,7 @@ func (s *slowed) displays(t T) []display {
 				}
 			}
 			return text
-		}, `(?i)set it to `},
+		}, `CPU limit of about `},
 	}
 }
 
