@@ -21,10 +21,7 @@ import (
 func testJourney(t *testing.T, e *env) {
 	e = e.in(t, "journey")
 
-	// A request needs the quota of three periods, and the server uses 60% of its limit.
-	server := shop("", "200m", "-work=60ms", "-every=1h").Spec.Containers[0]
-	server.Resources.Requests[corev1.ResourceCPU] = resource.MustParse("150m")
-	d := e.deploymentOf("storefront", 1, server)
+	d := e.slowServer()
 	e.create(t, d)
 	_, stopRequests := e.sendRequests(t, d)
 
@@ -72,6 +69,14 @@ func testJourney(t *testing.T, e *env) {
 		fix := w.Status.Changes[len(w.Status.Changes)-1]
 		require.Less(t, *fix.After.SlowestRequestsSeconds, *fix.Before.SlowestRequestsSeconds)
 	})
+}
+
+// slowServer returns a Deployment in which a request needs the quota of three periods. With sendRequests, the
+// server uses 60% of its limit.
+func (e *env) slowServer() *appsv1.Deployment {
+	server := shop("", "200m", "-work=60ms", "-every=1h").Spec.Containers[0]
+	server.Resources.Requests[corev1.ResourceCPU] = resource.MustParse("150m")
+	return e.deploymentOf("storefront", 1, server)
 }
 
 // sendRequests waits for the only pod of a Deployment. It sends that pod two requests per second, until stop

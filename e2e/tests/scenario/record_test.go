@@ -51,18 +51,24 @@ func (e *env) steady() []*corev1.Pod {
 	return pods
 }
 
-// deploy runs two Deployments. The Deployment "checkout" is throttled, except for one replica with
-// little load. The Deployment "reports" has a much higher limit than it needs.
+// deploy runs three Deployments. The Deployment "checkout" is throttled, except for one replica with
+// little load. The Deployment "reports" has a much higher limit than it needs. The limit of the
+// Deployment "storefront" delays its requests.
 func (e *env) deploy(t *testing.T) {
 	checkout := e.deploymentOf("checkout", 3, load("app", "300m", "-threads=1", "-busy=50ms", "-idle=170ms"))
 	e.create(t, checkout)
 	names, _ := e.runningOf(t, checkout)
 	e.order(t, slices.Min(names), "calm")
+
 	c := load("app", "1", "-threads=1", "-busy=10ms", "-idle=90ms")
 	c.Resources.Requests[corev1.ResourceCPU] = resource.MustParse("250m")
 	reports := e.deploymentOf("reports", 2, c)
 	e.create(t, reports)
 	e.runningOf(t, reports)
+
+	storefront := e.slowServer()
+	e.create(t, storefront)
+	e.sendRequests(t, storefront)
 }
 
 // record runs pods that together have every problem that the exporter detects. It records the
