@@ -623,6 +623,9 @@ func TestWithoutPrivileges(t *testing.T) {
 	}
 	for _, line := range lines {
 		assert.Contains(t, line, " false ")
+		if strings.HasSuffix(line, errShortPointer.Error()) { // Privileges would not help.
+			continue
+		}
 		assert.Contains(t, line, want)
 	}
 }
