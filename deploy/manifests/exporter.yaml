@@ -36,7 +36,7 @@ spec:
                   - {key: type, operator: NotIn, values: [virtual-kubelet]}
       tolerations:
         - operator: Exists
-      terminationGracePeriodSeconds: 15
+      terminationGracePeriodSeconds: 30
       securityContext:
         # RuntimeDefault allows bpf and perf_event_open in containers that have the capabilities.
         seccompProfile:

@@ -100,7 +100,8 @@ spec:
       tolerations:
         {{- toYaml . | nindent 8 }}
       {{- end }}
-      terminationGracePeriodSeconds: 15
+      {{- /* Sending the last events can take 5 s, and detaching the fentry hooks took 10 s on Linux 6.1. */}}
+      terminationGracePeriodSeconds: 30
       securityContext:
         # RuntimeDefault allows bpf and perf_event_open in containers that have the capabilities.
         seccompProfile:
