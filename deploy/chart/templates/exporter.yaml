@@ -100,7 +100,7 @@ spec:
       tolerations:
         {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- /* Sending the last events can take 5 s, and detaching the fentry hooks took 10 s on Linux 6.1. */}}
+      {{- /* Sending the last events can take 5 s, and older kernels detach fentry hooks slowly. */}}
       terminationGracePeriodSeconds: 30
       securityContext:
         # RuntimeDefault allows bpf and perf_event_open in containers that have the capabilities.
