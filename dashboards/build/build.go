@@ -312,3 +312,6 @@ func counts(by, name, of string) string {
 func happened(by, name, of string) string {
 	return "sum by (" + by + ") (rate(" + name + of + "[$__rate_interval])) and on (" + by + ") " + grown(by, name, of) + " > 0"
 }
+
+// atMostOne caps a share at 100%. A share can exceed 100% if its counters were read at uneven times.
+func atMostOne(share string) string { return "clamp_max(" + share + ", 1)" }

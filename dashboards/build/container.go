@@ -200,7 +200,7 @@ func container() Dashboard {
 			series(34, "Pressure", "percentunit",
 				"Pressure stall information (PSI): the share of time in which tasks waited for CPU, memory or I/O. some: "+
 					"at least one task waited. full: all non-idle tasks waited. cgroup v1 has no PSI per container. The production profile has only the pressure of memory.",
-				q("{{resource}}, {{kind}}", "avg by (resource, kind) (rate(kernel_gossip_pressure_seconds_total"+rated+"))")).few().whenEmpty("This panel needs cgroup v2 with PSI.").size(gridWidth, 8),
+				q("{{resource}}, {{kind}}", atMostOne("avg by (resource, kind) (rate(kernel_gossip_pressure_seconds_total"+rated+"))"))).few().whenEmpty("This panel needs cgroup v2 with PSI.").size(gridWidth, 8),
 		),
 		details("Network",
 			series(panelNetwork, "Network errors", "percentunit",

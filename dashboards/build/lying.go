@@ -90,7 +90,7 @@ func lying() Dashboard {
 				column{title: "Hidden throttling", expr: top, unit: "percentunit"},
 				column{title: "Reported, of limit", expr: worst(share), unit: "percentunit"},
 				column{title: "Throttled periods", expr: worst(ratio), unit: "percentunit", lines: throttledLines()},
-				column{title: "While idle", expr: worst("(" + whileIdle + ")"), unit: "percentunit"},
+				column{title: "While idle", expr: worst(atMostOne(whileIdle)), unit: "percentunit"},
 				column{title: "Reported", expr: worst(reported), unit: cores},
 				column{title: "Demand", expr: worst(demand), unit: cores},
 				column{title: "Limit", expr: worst(limit), unit: cores},

@@ -119,7 +119,7 @@ func node() Dashboard {
 				q(name, highest(record+"memory_stalled:ratio_rate5m", of))).few().whenEmpty(notRecorded),
 			series(23, "Pressure", "percentunit", "Pressure stall information (PSI) of the most affected containers: the share of time in which at least one "+
 				"task waited for a resource. cgroup v1 has no PSI per container. The production profile has only the pressure of memory.",
-				q(name+" {{resource}}", most(by+", resource", "sum by ("+by+", resource) (rate("+pressure+"[$__rate_interval]))", filtered(grown(by+", resource", pressure, ""))))).few().whenEmpty("This panel needs cgroup v2 with PSI."),
+				q(name+" {{resource}}", most(by+", resource", atMostOne("sum by ("+by+", resource) (rate("+pressure+"[$__rate_interval]))"), filtered(grown(by+", resource", pressure, ""))))).few().whenEmpty("This panel needs cgroup v2 with PSI."),
 		),
 		details("Network",
 			series(24, "TCP segments retransmitted", "percentunit", fmt.Sprintf("The containers that retransmitted the largest share of their TCP segments in the last 5 minutes. The line "+

@@ -315,6 +315,9 @@ func table(id int, title, description string, columns ...column) *Panel {
 			properties = append(properties, property{"mappings", c.texts}, property{"custom.width", 130},
 				property{"custom.cellOptions", object{"type": "color-text"}})
 		}
+		if c.label == "workload" {
+			properties = append(properties, property{"custom.minWidth", 140})
+		}
 		if wide := 24 + 8*len(c.title); wide > columnWidth {
 			properties = append(properties, property{"custom.minWidth", wide}) // wide enough for the heading
 		}

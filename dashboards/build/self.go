@@ -44,14 +44,14 @@ func self() Dashboard {
 				"CPU time that the kernel spends in the BPF programs, by probe. The kernel charges this time to whichever "+
 					"process is running, so it is not part of the exporter's usage. It is extrapolated from a sample of one "+
 					"run in a thousand.",
-				q("{{probe}}", "sum by (probe) (rate("+exporter+"bpf_run_seconds_total"+rated+"))")).stacked().exact().whenEmpty(noAccount),
+				q("{{probe}}", "sum by (probe) (rate("+exporter+"bpf_run_seconds_total"+rated+"))")).stacked().exact().whenEmpty(noAccount).size(12, 11),
 			table(8, "BPF programs", "CPU time, number of runs and mean time per run of each BPF program, over all nodes. The programs run on "+
 				"the kernel's hot paths, so a run should take at most a few microseconds.",
 				column{label: "probe", title: "Probe"},
 				column{label: "program", title: "Program"},
 				column{title: "Time of a run", expr: "sum by (probe, program) (rate(" + exporter + "bpf_run_seconds_total" + rated + ")) / sum by (probe, program) (rate(" + exporter + "bpf_runs_total" + rated + ") > 0)", unit: "s"},
 				column{title: "Runs", expr: "sum by (probe, program) (rate(" + exporter + "bpf_runs_total" + rated + "))", unit: "ops"},
-			).whenEmpty(noAccount).size(12, 8),
+			).whenEmpty(noAccount).size(12, 11),
 			series(9, "CPU of processes", cores, "CPU of the exporters and of the operator.",
 				q("{{job}} {{instance}}", most("job, instance", "rate(process_cpu_seconds_total"+rated+")"+ours, grown("job, instance", "process_cpu_seconds_total", of)+ours))).exact(),
 			series(10, "Memory of processes", "bytes", "Resident memory of the exporters and of the operator.",

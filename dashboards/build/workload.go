@@ -191,7 +191,7 @@ func workloads(id int) *Panel {
 	)
 	return table(id, "CPU limits of workloads",
 		"One row per container of a workload, the worst impact first. Some harm, such as a queue consumer's latency, can't be measured. "+
-			"Delay: what the limit adds to the slowest 1% of requests, or a lower bound. The recommended limit keeps throttling within "+
+			"Delay: what the limit adds to the slowest 1% of requests, or a lower bound. Throttled: the share of CPU periods. The recommended limit keeps throttling within "+
 			"the budget in all replicas. To add: cores by which the limits of all replicas fall short of it. To free: "+
 			"cores by which their requests exceed it.",
 		column{label: "namespace", title: "Namespace"},
@@ -201,7 +201,7 @@ func workloads(id int) *Panel {
 		impactColumn(managed),
 		column{title: "Delay", expr: harmfulDelay(managed), unit: "s"},
 		column{title: "Usage", expr: "avg by (" + byWorkload + ") (" + used + ")", unit: cores},
-		column{title: "Throttled periods", expr: "max by (" + byWorkload + ") (" + record + "throttled_periods:ratio_rate1h" + of + ")", unit: "percentunit", lines: throttledLines()},
+		column{title: "Throttled", expr: "max by (" + byWorkload + ") (" + record + "throttled_periods:ratio_rate1h" + of + ")", unit: "percentunit", lines: throttledLines()},
 		column{title: "Limit", expr: limit, unit: cores},
 		column{title: "Recommended limit", expr: enough, unit: cores},
 		column{title: "To add", expr: "clamp_min(" + enough + " - " + limit + ", 0) * " + replicas, unit: cores},

@@ -56,7 +56,7 @@ func TestPanelsShowEffectiveThrottling(t *testing.T) {
 			id     int
 			legend string
 		}{
-			{"kernel-gossip-lying", 3, ""}, {"kernel-gossip-lying", 7, "Throttled periods"}, {"kernel-gossip-lying", 16, "Throttled periods"},
+			{"kernel-gossip-lying", 3, ""}, {"kernel-gossip-lying", 7, "Throttled periods"}, {"kernel-gossip-lying", 16, "Throttled"},
 			{"kernel-gossip-node", 12, "Throttled periods"}, {"kernel-gossip-container", 2, ""}, {"kernel-gossip-container", 8, "throttled"},
 			{"kernel-gossip-workload", 3, ""}, {"kernel-gossip-workload", 11, "Throttled periods"},
 		} {
