@@ -18,8 +18,6 @@ import (
 const (
 	groups   = "/sys/fs/cgroup"
 	patience = 2 * time.Minute // An emulated CPU takes seconds for work that a real CPU does in 50 ms.
-	// startupTime is what the chart's startup probe allows.
-	startupTime = 5 * time.Minute
 
 	operatorAddress = "127.0.0.1:8080"
 	// everySyscall selects the hooks of the full profile, which run for every system call.
@@ -71,7 +69,7 @@ func (e *exporter) ready(t *testing.T) *exporter {
 	if e == nil {
 		return e
 	}
-	for began := time.Now(); time.Since(began) < startupTime; time.Sleep(200 * time.Millisecond) {
+	for began := time.Now(); time.Since(began) < patience; time.Sleep(200 * time.Millisecond) {
 		e.requireRunning(t)
 		if resp, err := http.Get("http://127.0.0.1:9955/-/healthy"); err == nil {
 			resp.Body.Close()

@@ -13,13 +13,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// gracePeriod is the exporter's terminationGracePeriodSeconds in the chart. Older kernels need much of it
-// to detach the production profile's hooks on single system calls.
-const gracePeriod = 30 * time.Second
-
 // TestRestarts repeatedly starts the exporter and ends it with SIGTERM or SIGKILL, sometimes in the
 // middle of its startup. Meanwhile, threads and pods are created and the memory is full. The
-// exporter must exit in time, and leave no programs or maps in the kernel.
+// exporter must exit promptly each time, and leave no programs or maps in the kernel.
 func TestRestarts(t *testing.T) {
 	if bootSetting("exporter") == "none" {
 		t.Skip("there is nothing to start")
@@ -38,10 +34,8 @@ func TestRestarts(t *testing.T) {
 	for round := range rounds {
 		began := time.Now()
 		var flags []string
-		timeToExit := gracePeriod
 		if round%3 == 2 { // Three is odd, so these hooks get both complete and interrupted startups.
 			flags = append(flags, everySyscall)
-			timeToExit = 10 * time.Second
 		}
 		e := start(t, flags...)
 		if round%2 == 0 {
@@ -62,7 +56,7 @@ func TestRestarts(t *testing.T) {
 		case <-time.After(patience):
 			require.Fail(t, "the exporter does not exit", "%s in round %d", signal, round)
 		}
-		assert.Less(t, time.Since(began), timeToExit, "the time to exit after %s in round %d", signal, round)
+		assert.Less(t, time.Since(began), 10*time.Second, "the time to exit after %s in round %d", signal, round)
 		assert.Eventually(t, func() bool { p, m := loaded(); return p <= programs && m <= maps }, 5*time.Second, 100*time.Millisecond,
 			"programs or maps are left after %s in round %d", signal, round)
 		fmt.Println("ended", round+1, "times")
