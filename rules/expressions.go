@@ -17,14 +17,6 @@ const (
 	recommendedLimit = maxByWorkload + "(workload:kernel_gossip_cpu_limit_enough_cores:max7d)"
 )
 
-// These are patterns for the label workload_kind. Other kinds can be services or batch work.
-const (
-	// serviceKinds keep their pods running.
-	serviceKinds = "DaemonSet|Deployment|ReplicaSet|ReplicationController|Rollout|StatefulSet|StaticPod"
-	// runKinds get a new name for each run, so a week can have hundreds of thousands of them.
-	runKinds = "EphemeralRunner|Job|TaskRun|Workflow"
-)
-
 // history applies a function to a long range of a record about workloads. A workload that can't run
 // again has a result only while it has pods.
 func history(function, record, window string, matchers ...string) string {
@@ -33,6 +25,7 @@ func history(function, record, window string, matchers ...string) string {
 		return fmt.Sprintf("%s(workload:kernel_gossip_%s{%s}[%s])", function, record, selector, window)
 	}
 	recurring := owner.RecurringKindsPattern()
+	runKinds := owner.RunKindsPattern()
 
 	return strings.Join([]string{
 		"(",

@@ -88,7 +88,7 @@ func render(name string, classic []rule) ([]byte, error) {
 	}{
 		limit.Budgets(), limit.Budget, limit.NegligibleSlowdown, limit.Period.Seconds(), limit.BacklogShare, limit.WeekHours,
 		recentLimit, recommendedLimit, limitTooLow(),
-		owner.RecurringKindsPattern(), serviceKinds, runKinds,
+		owner.RecurringKindsPattern(), owner.ServiceKindsPattern(), owner.RunKindsPattern(),
 		harmThresholds{
 			delay.HarmfulSeconds, delay.HarmfulShare, delay.HarmfulBoundSeconds,
 			delay.MinRequestsPerSecond, delay.SegmentsPerHealthCheck, delay.MaxSkippedShare,

@@ -5,32 +5,88 @@ import (
 	"strings"
 )
 
-// RecurringKinds returns the kinds of workloads that run again under the same name. Only these kinds
-// keep a finding or a record after their last pod has ended. Other owners, such as Jobs and the runs
-// of CI systems, get a new name each time.
-func RecurringKinds() []string {
-	return []string{"CronJob", "DaemonSet", "Deployment", "Rollout", "StatefulSet"}
+// traits say how the pods of a kind of workload behave. A kind that is not well known has none.
+type traits struct {
+	// service kinds keep their pods running.
+	service bool
+	// batch kinds run their pods to completion, so throttling and waiting only make them take longer.
+	batch bool
+	// recurring kinds run again under the same name. Only these kinds keep a finding or a record after
+	// their last pod has ended.
+	recurring bool
 }
 
-// RecurringKindsPattern returns a regular expression for PromQL that matches the [RecurringKinds]. It
-// ignores case, because some metric stores don't preserve the case of label values.
-func RecurringKindsPattern() string {
-	return "(?i:" + strings.Join(RecurringKinds(), "|") + ")"
+type knownKind struct {
+	name string
+	traits
 }
 
-// IsRecurring reports whether the workload is of one of the [RecurringKinds].
-func (r Ref) IsRecurring() bool {
-	return slices.Contains(RecurringKinds(), CanonicalKind(r.Kind))
+// knownKinds is the table that the programs, the rules and the dashboards share.
+func knownKinds() []knownKind {
+	return []knownKind{
+		{"CronJob", traits{batch: true, recurring: true}},
+		{"DaemonSet", traits{service: true, recurring: true}},
+		{"Deployment", traits{service: true, recurring: true}},
+		{"EphemeralRunner", traits{batch: true}}, // GitHub Actions
+		{"Job", traits{batch: true}},
+		{"Pod", traits{}},
+		{"ReplicaSet", traits{service: true}},
+		{"ReplicationController", traits{service: true}},
+		{"Rollout", traits{service: true, recurring: true}}, // Argo Rollouts
+		{"StatefulSet", traits{service: true, recurring: true}},
+		{"StaticPod", traits{service: true}},
+		{"TaskRun", traits{batch: true}},  // Tekton
+		{"Workflow", traits{batch: true}}, // Argo Workflows
+	}
+}
+
+// findKind ignores case. An unknown kind keeps its spelling.
+func findKind(name string) knownKind {
+	all := knownKinds()
+	if i := slices.IndexFunc(all, func(k knownKind) bool { return strings.EqualFold(k.name, name) }); i >= 0 {
+		return all[i]
+	}
+	return knownKind{name: name}
 }
 
 // CanonicalKind returns a well-known kind as Kubernetes spells it, such as CronJob for cronjob. It
 // returns any other kind unchanged.
-func CanonicalKind(kind string) string {
-	for _, known := range append(RecurringKinds(), "Job", "Pod", "ReplicaSet", "ReplicationController", "StaticPod") {
-		if strings.EqualFold(known, kind) {
-			return known
+func CanonicalKind(kind string) string { return findKind(kind).name }
+
+// IsBatch reports whether the workload's pods are known to run to completion.
+func (r Ref) IsBatch() bool { return findKind(r.Kind).batch }
+
+// IsService reports whether the workload's pods are known to keep running.
+func (r Ref) IsService() bool { return findKind(r.Kind).service }
+
+// IsRecurring reports whether the workload is known to run again under the same name.
+func (r Ref) IsRecurring() bool { return findKind(r.Kind).recurring }
+
+// joinKinds returns a regular expression for the kinds whose traits meet a condition.
+func joinKinds(matches func(traits) bool) string {
+	var names []string
+	for _, k := range knownKinds() {
+		if matches(k.traits) {
+			names = append(names, k.name)
 		}
 	}
+	return strings.Join(names, "|")
+}
 
-	return kind
+// BatchKindsPattern returns [Ref.IsBatch] as a regular expression for PromQL.
+func BatchKindsPattern() string { return joinKinds(func(t traits) bool { return t.batch }) }
+
+// ServiceKindsPattern returns [Ref.IsService] as a regular expression for PromQL.
+func ServiceKindsPattern() string { return joinKinds(func(t traits) bool { return t.service }) }
+
+// RunKindsPattern returns a regular expression for the kinds that get a new name for each run. A week
+// can have hundreds of thousands of such workloads.
+func RunKindsPattern() string {
+	return joinKinds(func(t traits) bool { return t.batch && !t.recurring })
+}
+
+// RecurringKindsPattern returns [Ref.IsRecurring] as a regular expression for PromQL. It ignores case,
+// because some metric stores don't preserve the case of label values.
+func RecurringKindsPattern() string {
+	return "(?i:" + joinKinds(func(t traits) bool { return t.recurring }) + ")"
 }

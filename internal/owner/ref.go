@@ -28,9 +28,6 @@ func (w Workload) In(namespace string) Ref { return NewRef(namespace, w.Kind, w.
 // String returns the kind and the name, such as deployment/checkout.
 func (r Ref) String() string { return r.Kind + "/" + r.Name }
 
-// IsBatch reports whether the workload's pods run to completion.
-func (r Ref) IsBatch() bool { return r.Kind == "job" || r.Kind == "cronjob" }
-
 // IsPod reports whether the reference is to a pod that has no template.
 func (r Ref) IsPod() bool { return r.Kind == "pod" || r.Kind == "staticpod" }
 
