@@ -102,7 +102,7 @@ func (o *options) listCommand() *cobra.Command {
 	}
 
 	c.Flags().Var(choice(&o.sort, "harm", "throttling", "cost"), "sort",
-		"Sort order: harm (severe, avoidable and lasting throttling first), throttling, or cost (unused CPU requests).")
+		"Sort order: harm (the worst impact first), throttling, or cost (unused CPU requests).")
 	o.addSourceFlags(c.Flags())
 	c.Flags().StringVarP(&o.selector, "selector", "l", "", "Measure only the pods that match this label selector, such as app=web.")
 	return c

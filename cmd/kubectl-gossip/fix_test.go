@@ -264,7 +264,7 @@ func TestFixCallsOnlyAStepAStep(t *testing.T) {
 			_, output := runFix(t, web, "deploy/web . -o markdown", w, deployed(t, web))
 			assert.Contains(t, output, c.want)
 			assert.Equal(t, c.decision.Kind == limit.Enough, strings.Contains(output, "is predicted"), output)
-			assert.Equal(t, c.step, strings.Contains(output, "is a step"), output)
+			assert.Equal(t, c.step, strings.Contains(output, "may be too low"), output)
 		})
 	}
 }

@@ -39,7 +39,7 @@ func TestListPutsHarmFirst(t *testing.T) {
 	}
 	c := installFindings(t, throttled("loop", 99, ""), podFinding(event.TypeContainerRestart, "buggy"), throttled("grpc", 13, event.RequestsMultiplexed))
 
-	assert.Regexp(t, `grpc +app +requests >\+57ms.*\n.*buggy +app +restarts.*\n.*loop +app +none measured`, c.output(t, "list"))
+	assert.Regexp(t, `grpc +app +latency \+57ms or more.*\n.*buggy +app +restarts.*\n.*loop +app +none measured`, c.output(t, "list"))
 	assert.Regexp(t, `(?s)"grpc".*"type": "DelayedRequests".*"buggy".*"loop"`, c.output(t, "list -o json"))
 	assert.Equal(t, 1, strings.Count(c.output(t, "show deploy/grpc -o wide"), "at least 57 ms"))
 	assert.NotContains(t, c.output(t, "show deploy/loop -o wide"), "57 ms")

@@ -594,7 +594,7 @@ spec:
                 description: Columns are the formatted values that kubectl get shows.
                 properties:
                   impact:
-                    description: Impact is the impact in a few words, e.g. requests
+                    description: Impact is the impact in a few words, e.g. latency
                       +195ms.
                     maxLength: 32
                     type: string

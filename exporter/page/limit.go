@@ -70,8 +70,6 @@ func limitReason(c *sampler.Container) string {
 		return limit.RecentThrottlingReason
 	case model.Step: // the recommendation is an intermediate step, and may still be too low
 		return limit.StepReason
-	case demandUnknown && c.Needed != nil && c.Needed.Phases.Startup > 0:
-		return limit.WaitingThreadsReason
 	case demandUnknown:
 		return limit.BacklogReason
 	}

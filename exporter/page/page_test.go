@@ -460,7 +460,7 @@ func TestThrottlingAtOtherLimits(t *testing.T) {
 func TestTheReasonOfTheRecommendedLimit(t *testing.T) {
 	for want, c := range map[string]sampler.Container{
 		"is a step":             {WhatIf: &whatif.Result{Outcome: whatif.Saturated, Cores: 1, Recommended: 3.2, Step: true}},
-		"is a first step":       {WhatIf: &whatif.Result{Outcome: whatif.Saturated, Cores: 0.2, Recommended: 1.1}},
+		"higher than needed":    {WhatIf: &whatif.Result{Outcome: whatif.Saturated, Cores: 0.2, Recommended: 1.1}},
 		"if the throttling":     {WhatIf: &whatif.Result{Outcome: whatif.Saturated, Cores: 0.5, Recommended: 0.4}},
 		"and 250m once it runs": {WhatIf: &whatif.Result{Recommended: 1.1}, Needed: &sampler.LimitNeeded{Phases: whatif.Phases{Startup: 1.1, Running: 0.25}}},
 		"at most 1% of periods": {WhatIf: &whatif.Result{Outcome: whatif.Predicted, Cores: 0.2, Recommended: 0.4}},

@@ -20,16 +20,16 @@ func TestImpactOfThrottling(t *testing.T) {
 		last     v1alpha1.ImpactType
 		want     string
 	}{
-		"traced requests":       {"deployment", traced(0.27, 0.195), 0.032, "", "requests +195ms"},
-		"tracing misses work":   {"deployment", traced(0.033, 0.032), 0.052, "", "requests >+52ms"},
+		"traced requests":       {"deployment", traced(0.27, 0.195), 0.032, "", "latency +195ms"},
+		"tracing misses work":   {"deployment", traced(0.033, 0.032), 0.052, "", "latency +52ms or more"},
 		"a small delay":         {"deployment", traced(0.06, 0.045), 0.01, "", "none measured"},
-		"a delay that lasts":    {"deployment", traced(0.06, 0.045), 0.01, v1alpha1.ImpactDelayedRequests, "requests +45ms"},
+		"a delay that lasts":    {"deployment", traced(0.06, 0.045), 0.01, v1alpha1.ImpactDelayedRequests, "latency +45ms"},
 		"slow by itself":        {"deployment", traced(2, 0.06), 0.01, "", "none measured"},
 		"no socket":             {"deployment", v1alpha1.Evidence{}, 0.088, "", "none measured"},
 		"batch work":            {"cronjob", v1alpha1.Evidence{}, 0.088, "", "runs longer"},
-		"a Job that serves":     {"job", traced(0.27, 0.195), 0, "", "requests +195ms"},
-		"earlier release, gRPC": {"deployment", v1alpha1.Evidence{RequestsWithheld: event.RequestsMultiplexed}, 0.047, "", "requests >+47ms"},
-		"earlier release, HTTP": {"deployment", v1alpha1.Evidence{ThrottledRequestsPercent: new(99.4), ThrottledRequestSeconds: new(0.176)}, 0.08, "", "requests >+176ms"},
+		"a Job that serves":     {"job", traced(0.27, 0.195), 0, "", "latency +195ms"},
+		"earlier release, gRPC": {"deployment", v1alpha1.Evidence{RequestsWithheld: event.RequestsMultiplexed}, 0.047, "", "latency +47ms or more"},
+		"earlier release, HTTP": {"deployment", v1alpha1.Evidence{ThrottledRequestsPercent: new(99.4), ThrottledRequestSeconds: new(0.176)}, 0.08, "", "latency +176ms or more"},
 	} {
 		k := &v1alpha1.KernelWhisper{Spec: v1alpha1.KernelWhisperSpec{SignalType: event.TypeCPUThrottle, Workload: c.kind + "/web", Evidence: c.evidence}}
 		k.Spec.Evidence.ThrottlePercentage = new(16.0)

@@ -20,11 +20,11 @@ func Cell(i *v1alpha1.Impact) string {
 		}
 		return printable.Count(int(i.Count), "restart")
 	case v1alpha1.ImpactDelayedRequests:
-		added := "+" + strings.ReplaceAll(FormatSeconds(i.DelaySeconds), " ", "")
+		added := "latency +" + strings.ReplaceAll(FormatSeconds(i.DelaySeconds), " ", "")
 		if i.LowerBound {
-			return "requests >" + added
+			return added + " or more"
 		}
-		return "requests " + added
+		return added
 	case v1alpha1.ImpactDroppedConnections:
 		return fmt.Sprintf("%.0f%% not accepted", i.Percentage)
 	case v1alpha1.ImpactStalled:

@@ -33,13 +33,16 @@ func TestStartupThrottlingIsNotAWarning(t *testing.T) {
 	a := adviceOn(s)
 	assert.Equal(t, Info, a.Severity)
 	assert.NotContains(t, a.Insights, starvationInsight)
-	assert.Contains(t, a.Recommendations[0].Reason, "The container needs 1100m to start. Its demand after the start is not known yet.")
+	assert.Contains(t, a.Recommendations[0].Reason, "Only the container's first minutes were measured")
 	assert.NotContains(t, a.Recommendations[0].Reason, "a day")
 
 	s.CPU.Starting, s.CPU.RunningCPULimit = false, new(0.25)
 	a = adviceOn(s)
 	assert.Equal(t, Critical, a.Severity)
 	assert.Contains(t, a.Recommendations[0].Reason, "The container needs 1100m to start and 250m once it runs.")
+
+	s.CPU.RunningCPULimit = new(1.0)
+	assert.NotContains(t, adviceOn(s).Recommendations[0].Reason, "to start", "a small difference is noise")
 }
 
 func TestCheapThrottlingIsNotAWarning(t *testing.T) {

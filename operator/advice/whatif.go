@@ -65,7 +65,7 @@ func (f *Finding) explainDecision(d decision) Recommendation {
 		r.Confidence = Low
 		r.Reason = change.Explain(describeTotals(cpuStatsOf(e)), r.Reason)
 	case d.origin == fromSender && d.Kind == limit.Enough:
-		r.Reason = "This limit includes a margin and is expected to end the throttling."
+		r.Reason = "This limit is expected to end the throttling."
 		if w := predictionAt(e, d); w != nil && w.High != nil {
 			r.Reason += fmt.Sprintf(" The prediction is %s of periods throttled, and at most %s.", formatPercent(w.ThrottleRatio), formatPercent(*w.High))
 			const rarelyThrottled = 0.05 // share of periods
@@ -80,9 +80,6 @@ func (f *Finding) explainDecision(d decision) Recommendation {
 		r.Action = RaiseAndRemeasure
 		if d.Kind == limit.Step && p != nil && p.Confidence == Low {
 			r.Confidence = Low
-		}
-		if d.Kind == limit.Backlog && e.StartupCPULimitCores != nil { // Running for a week shows nothing about the next startup.
-			r.Reason = limit.WaitingThreadsReason
 		}
 	}
 
@@ -181,7 +178,7 @@ func explainPrediction(e *v1alpha1.Evidence, d decision) Recommendation {
 
 	w := predictionAt(e, d)
 	if w == nil {
-		r.Reason += fmt.Sprintf(". A limit of %s includes a margin and is expected to be enough.", d)
+		r.Reason += fmt.Sprintf(". A limit of %s is expected to be enough.", d)
 		return r
 	}
 

@@ -46,7 +46,7 @@ func TestIncreaseUsesThePrediction(t *testing.T) {
 			modelOf(event.CPU{RecommendedCPULimit: new(0.75), QOSClass: "Guaranteed"}, event.Prediction{Outcome: event.OutcomePredicted, Confidence: "low"}),
 			Recommendation{
 				Action: IncreaseCPULimits, SuggestedValue: "750m", LimitKind: "Enough", Confidence: Low,
-				Reason:  "The container is throttled in 92.3% of 1200 periods at 200m. A limit of 750m includes a margin and is expected to be enough.",
+				Reason:  "The container is throttled in 92.3% of 1200 periods at 200m. A limit of 750m is expected to be enough.",
 				Command: `kubectl patch pod web-0 --namespace shop --subresource resize --patch '{"spec":{"containers":[{"name":"app","resources":{"limits":{"cpu":"750m"},"requests":{"cpu":"750m"}}}]}}'`,
 			},
 		},

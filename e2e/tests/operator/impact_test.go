@@ -137,7 +137,7 @@ func TestHarmComesFirst(t *testing.T) {
 	assert.NotRegexp(t, `(?m)^mixed.{116}`, list, "a row has at most 120 columns")
 	assert.Regexp(t, `leaky +app +OOM kills +- +- +64Mi +96Mi`, list)
 	assert.Regexp(t, `report +app +runs longer`, list)
-	const java = ` +requests \+195ms +50m +16% +200m +1100m`
+	const java = ` +latency \+195ms +50m +16% +200m +1100m`
 	assert.Regexp(t, `java +app`+java, list)
 	assert.Regexp(t, `java.app`+java, b.kubectl(t, "get", "ww", "-n", mixedNamespace))
 	assert.Regexp(t, `java +cpu_throttle`+java, b.kubectl(t, "get", "kw", "-n", mixedNamespace))

@@ -40,7 +40,7 @@ func testJourney(t *testing.T, e *env) {
 		show = e.kubectl(t, "gossip", "show", "deployment/"+d.Name, "-n", e.Namespace)
 		require.Regexp(t, printedCommand, show)
 		require.Regexp(t, `Impact +The CPU limit delays the slowest 1% of requests by \d`, show)
-		require.Regexp(t, d.Name+` +app +requests \+\d`, e.kubectl(t, "gossip", "-n", e.Namespace))
+		require.Regexp(t, d.Name+` +app +latency \+\d`, e.kubectl(t, "gossip", "-n", e.Namespace))
 	})
 	note(t, "%s fires, and kubectl gossip show prints:\n%s", alert, show)
 

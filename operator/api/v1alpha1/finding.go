@@ -49,7 +49,7 @@ type FindingStatus struct {
 
 // Columns are values formatted for display.
 type Columns struct {
-	// Impact is the impact in a few words, e.g. requests +195ms.
+	// Impact is the impact in a few words, e.g. latency +195ms.
 	//
 	// +kubebuilder:validation:MaxLength=32
 	Impact string `json:"impact,omitempty"`

@@ -32,8 +32,8 @@ func TestImpactOfSeveralSources(t *testing.T) {
 		reports []verdict.Report
 		want    string
 	}{
-		"the value of the alerting rules": {[]verdict.Report{pods, delayed}, "requests +195ms"},
-		"one harmed replica":              {[]verdict.Report{pods, calm}, "requests +300ms"},
+		"the value of the alerting rules": {[]verdict.Report{pods, delayed}, "latency +195ms"},
+		"one harmed replica":              {[]verdict.Report{pods, calm}, "latency +300ms"},
 		"a worse type":                    {[]verdict.Report{delayed, restarted}, "restarts"},
 		"an unverified sender":            {[]verdict.Report{calm, forged}, "none measured"},
 		"an earlier limit":                {[]verdict.Report{calm, report(v1alpha1.ObservedByAlert, 0.06, "work_delayed", 0.092)}, "none measured"},
@@ -85,7 +85,7 @@ func TestAFixGetsItsResult(t *testing.T) {
 			w.pass(time.Minute)
 			require.Equal(t, "200m to 1100m", w.state(), "harm does not wait for Prometheus")
 			w.pass(5 * time.Minute)
-			assert.Equal(t, "requests +1.3s", w.finding().Status.Columns.Impact)
+			assert.Equal(t, "latency +1.3s", w.finding().Status.Columns.Impact)
 
 			changed := w.now
 			var lastRead time.Time

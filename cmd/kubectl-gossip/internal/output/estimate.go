@@ -67,7 +67,7 @@ func listCaveats(w *source.Workload) []caveat {
 		"The node's number of CPUs is unknown, so the estimate may exceed that number.")
 	add(r.LargeShare, "(large)", "The estimate is at least half of the node's CPUs.")
 	add(hasFirstStep(w), "(missing metric)",
-		"This limit is only a first step, so measure again after you set it. Above 50% throttling, an estimate needs container_cpu_cfs_throttled_seconds_total, which kube-prometheus-stack drops by default.")
+		"This limit is a step, so measure again after you set it. Above 50% throttling, an estimate needs container_cpu_cfs_throttled_seconds_total, which kube-prometheus-stack drops by default.")
 	return all
 }
 

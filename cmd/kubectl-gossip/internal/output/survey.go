@@ -165,7 +165,7 @@ func explainMarks(listed []*source.Workload) []string {
 	lines := []string{text + ". For the details, add -o wide or use `kubectl gossip show`."}
 
 	if slices.ContainsFunc(listed, hasFirstStep) {
-		lines = append(lines, "Some limits are only a first step. For better estimates, collect container_cpu_cfs_throttled_seconds_total.")
+		lines = append(lines, "Some limits are only a step. For better estimates, collect container_cpu_cfs_throttled_seconds_total.")
 	}
 	return lines
 }
