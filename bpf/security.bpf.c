@@ -12,6 +12,9 @@
  * mount namespace. The mover is the process that made the move. An execve alone is not enough,
  * because runc first re-executes itself outside the container.
  *
+ * Before that execve, the runtime can run OCI hooks inside the container, as it does on kind and for
+ * GPUs. A hook and its descendants belong to the runtime for as long as they run.
+ *
  * Two kinds of moves do not count as coming from outside, because a container could use them to
  * evade detection. In the first, a process moves another process within its own container. In the
  * second, a process moves itself from inside a container's mount namespace. For other moves, the
@@ -134,7 +137,7 @@ struct {
 struct runtime {
 	u64 start; /* the start time, which distinguishes processes that have the same PID */
 	u32 mnt;   /* the mount namespace of the process that moved this one into the cgroup */
-	u32 unused;
+	u32 hook;  /* 1 for a hook and its descendants, which never become the entrypoint */
 };
 
 struct {
@@ -217,9 +220,9 @@ static __always_inline struct runtime *runtime_of(struct task_struct *task)
 	return r && r->start == start_of(task) ? r : 0;
 }
 
-static __always_inline void mark(struct task_struct *task, u32 mnt)
+static __always_inline void mark(struct task_struct *task, u32 mnt, u32 hook)
 {
-	struct runtime r = {.start = start_of(task), .mnt = mnt};
+	struct runtime r = {.start = start_of(task), .mnt = mnt, .hook = hook};
 	u64 tgid = tgid_of(task);
 
 	if (insert(runtimes, &tgid, &r, 0))
@@ -266,7 +269,8 @@ static __always_inline void put(struct task_struct *task)
 	bool inside;
 
 	if (r) {
-		mark(task, r->mnt);
+		/* A runtime that was started with "unshare --fork" looks like a hook, and has left r->mnt. */
+		mark(task, r->hook ? mnt : r->mnt, 0);
 		return;
 	}
 	if (tgid_of(task) == tgid_of(mover)) /* a process moved itself, so its old cgroup is no longer known */
@@ -274,7 +278,7 @@ static __always_inline void put(struct task_struct *task)
 	else
 		inside = in_container_of(mover, task);
 	if (!inside)
-		mark(task, mnt);
+		mark(task, mnt, 0);
 }
 
 /* Records that a container started in the task's cgroup. A cgroup with children is not recorded,
@@ -681,10 +685,10 @@ static __always_inline int born(struct task_struct *child, u64 flags)
 	u64 id = task_group_id(parent);
 
 	if (!(flags & CLONE_THREAD)) {
-		if (r)
-			mark(child, r->mnt);
-		else if (task_group_id(child) != id)
+		if (task_group_id(child) != id)
 			put(child);
+		else if (r)
+			mark(child, r->mnt, r->hook);
 	}
 	if (!(flags & NAMESPACES) || r || id <= ROOT)
 		return 0;
@@ -722,6 +726,23 @@ static __always_inline bool outside_image(struct file *file, u64 id)
 	return upper || !links;
 }
 
+/* Whether a process of the runtime is a hook. A hook's parent is the future entrypoint, which is
+ * already in the container. The entrypoint's own parent stays outside. */
+static __always_inline bool is_hook(struct task_struct *task, u64 id)
+{
+	struct task_struct *parent = 0;
+	struct runtime *r;
+	u32 mnt;
+
+	core_read(&parent, &task->real_parent);
+	r = runtime_of(parent);
+	if (!r || task_group_id(parent) != id)
+		return 0;
+
+	mnt = mount_namespace(parent);
+	return mnt && mnt != r->mnt;
+}
+
 static __always_inline int executes(struct task_struct *task, u32 old, struct linux_binprm *bprm)
 {
 	struct runtime *r = runtime_of(task);
@@ -743,6 +764,10 @@ static __always_inline int executes(struct task_struct *task, u32 old, struct li
 		mnt = mount_namespace(task);
 		if (mnt == r->mnt)
 			return 0;
+		if (r->hook || is_hook(task, id)) {
+			r->hook = 1;
+			return 0;
+		}
 		tgid = tgid_of(task);
 		bpf_map_delete_elem(&runtimes, &tgid);
 		bpf_map_update_elem(&homes, &mnt, &one, 0);

@@ -68,6 +68,13 @@ func securityKinds(paths []string) map[string]func() {
 		"become": func() {
 			spawn(self, "setuid 1\n", &syscall.SysProcAttr{Credential: user, AmbientCaps: []uintptr{unix.CAP_SETUID}})
 		},
+		"new_mounts": raw(0, unix.SYS_UNSHARE, unix.CLONE_NEWNS, 0),
+		"hook": func() {
+			spawn(self, "mount 1\nclone 1\nnested_hook 1\n", nil)
+		},
+		"nested_hook": func() { // NVIDIA's hook runs ldconfig in this way.
+			spawn(self, "mount 1\nmemfd 1\n", &syscall.SysProcAttr{Cloneflags: unix.CLONE_NEWNS})
+		},
 		"capable": func() {
 			for _, path := range paths {
 				spawn(path, "", &syscall.SysProcAttr{Credential: user, AmbientCaps: []uintptr{unix.CAP_SETUID}})
@@ -319,6 +326,22 @@ func TestChildOfAnotherCgroupIsTheRuntimes(t *testing.T) {
 	p.do(t, "unshare 3")
 	all = reading(t, tracer.Security)
 	assert.Equal(t, uint64(3), all[g.id].Counts[SecurityUnshare])
+}
+
+// The runtime runs hooks in the container's cgroup and mount namespace, before the entrypoint.
+func TestHooksAreTheRuntimes(t *testing.T) {
+	tracer := attachAll(t, Config{}, ProbeSecurity)
+	g := newGroup(t)
+	p := g.start(t)
+
+	p.do(t, "new_mounts 1")
+	p.do(t, "hook 1")
+	assert.Zero(t, reading(t, tracer.Security)[g.id].Counts)
+
+	p.do(t, "again")
+	p.do(t, "hook 1")
+	counts := reading(t, tracer.Security)[g.id].Counts
+	assert.Equal(t, uint64(2), counts[SecurityMount], "the same program counts if the entrypoint runs it")
 }
 
 // A process in a container can't avoid being counted by moving to another cgroup.

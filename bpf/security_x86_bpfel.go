@@ -58,10 +58,10 @@ type securityName struct {
 }
 
 type securityRuntime struct {
-	_      structs.HostLayout
-	Start  uint64
-	Mnt    uint32
-	Unused uint32
+	_     structs.HostLayout
+	Start uint64
+	Mnt   uint32
+	Hook  uint32
 }
 
 type securityScratch struct {
