@@ -5,6 +5,8 @@ import (
 	"syscall"
 	"time"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/exporter/pods"
 )
@@ -54,6 +56,7 @@ func (i *instance) addProbeFailure(out *event.ContainerRestart, restart *pods.Re
 			isStartupProbe: startup,
 			history:        life,
 			cpus:           i.cpus,
+			cpuPeriod:      i.cpuPeriod,
 			startedAt:      began,
 			firstRunAt:     began.Add(probe.Delay),
 			endedAt:        ended,
@@ -99,6 +102,7 @@ type probeFailure struct {
 	isStartupProbe bool
 	history        steps
 	cpus           int
+	cpuPeriod      time.Duration
 	// startedAt is when the container started or, if there is a startup probe, when that
 	// probe passed.
 	startedAt, firstRunAt, endedAt time.Time
@@ -233,11 +237,46 @@ func (f *probeFailure) throttledInRuns(from, to time.Time) (perRun []float64) {
 	for end := to; !end.Add(-interval).Before(from) && end.After(f.history[0].Start); end = end.Add(-interval) {
 		inInterval := f.history.between(end.Add(-interval), end)
 		if worst := inInterval.peakThrottledPercent(f.probe.Timeout, f.cpus); worst != nil {
-			perRun = append(perRun, *worst)
+			perRun = append(perRun, max(*worst, f.splitBurstPercent(inInterval)))
 		}
 	}
 
 	return perRun
+}
+
+// splitBurstPercent returns the throttled share of a probe's run that began in the middle of a step. If a
+// run of one second is split over two steps, each step shows only a part of its throttling. The run
+// therefore gets the throttled time of both steps, less what is usual for the rest of those steps.
+func (f *probeFailure) splitBurstPercent(interval steps) (peak float64) {
+	timeout := max(f.probe.Timeout.Seconds(), 1)
+	windowSteps := int(timeout) + 1
+	usualPercent := interval.medianThrottledPercent(f.cpus)
+
+	for start := 0; start+windowSteps <= len(interval); start++ {
+		window := interval[start : start+windowSteps]
+		var seconds, burstSeconds float64
+		for _, s := range window {
+			seconds += s.Seconds
+			burstSeconds += float64(ptr.Deref(s.ThrottledPeriods, 0)) * f.cpuPeriod.Seconds()
+		}
+
+		percent := ptr.Deref(window.throttledPercent(f.cpus), 0)
+		inBurst := percent*seconds - usualPercent*(seconds-timeout)
+		peak = max(peak, inBurst/max(timeout, burstSeconds)) // A longer burst does not fit into one run.
+	}
+
+	return min(peak, 100)
+}
+
+// medianThrottledPercent returns the throttled share of a typical step. There must be at least one step.
+func (all steps) medianThrottledPercent(cpus int) float64 {
+	percents := make([]float64, len(all))
+	for i := range all {
+		percents[i] = ptr.Deref(all[i:i+1].throttledPercent(cpus), 0)
+	}
+
+	slices.Sort(percents)
+	return percents[len(percents)/2]
 }
 
 // peakThrottledPercent slides a window over one-second steps, and returns the highest percentage of throttled

@@ -202,6 +202,33 @@ func defaultProbe() *pods.Probe {
 	return &pods.Probe{Timeout: time.Second, Period: 10 * time.Second, Failures: 3, Grace: 30 * time.Second}
 }
 
+// A probe's run rarely begins at a sample. Each case lists the throttled periods in the seconds from one
+// run to the next. The container is throttled for 90% of such a period.
+func TestProbeRunBetweenTwoSamples(t *testing.T) {
+	for name, c := range map[string]struct {
+		periods [10]uint64
+		want    float64
+	}{
+		"in one sample":     {[10]uint64{5: 10}, 90},
+		"split evenly":      {[10]uint64{5: 5, 6: 5}, 90},
+		"split unevenly":    {[10]uint64{5: 3, 6: 7}, 90},
+		"a short burst":     {[10]uint64{5: 1, 6: 1}, 18},
+		"a long burst":      {[10]uint64{5: 10, 6: 10}, 90},
+		"steady throttling": {[10]uint64{3, 3, 3, 3, 3, 3, 3, 3, 3, 3}, 27},
+	} {
+		var periods uint64
+		share := func(s int) float64 { return 0.09 * float64(c.periods[s%10]) }
+		got := reportOf(t, pods.Restart{ExitCode: 143, Liveness: defaultProbe()}, share, func(s int, container *sampler.Container) {
+			signalAt(600, 15, "runc")(s, container)
+			if s < 600 {
+				periods += c.periods[s%10]
+				container.CPU.Throttled = periods
+			}
+		})
+		assert.InDelta(t, c.want, *got.StoppedPercent, 1, name)
+	}
+}
+
 func TestRestartAfterAStartupProbe(t *testing.T) {
 	end := pods.Restart{ExitCode: 143, Liveness: defaultProbe(), Startup: &pods.Probe{Timeout: 2 * time.Second, Period: 10 * time.Second, Failures: 60}}
 	stop := signalAt(600, 15, "runc")
