@@ -11,7 +11,24 @@ defaults:
     shell: bash # unlike the default shell, this sets pipefail, so that a failed push fails its step
 
 jobs:
+  quick:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@93cb6efe18208431cddfb8368fd83d5badbf9bfd # v5.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@4a3601121dd01d1626a1e23e37211e3254c1c06c # v6.4.0
+        with:
+          go-version: "1.26"
+          check-latest: true
+      - run: make check-kernels # the published table must describe this release
+      - run: make check
+
   test:
+    needs: quick
     uses: ./.github/workflows/tests.yml
     with:
       full: true
@@ -37,7 +54,6 @@ jobs:
           check-latest: true # the newest patch release
           cache: false # nothing that another workflow wrote gets into a release
       - uses: sigstore/cosign-installer@d7543c93d881b35a8faa02e8e3605f69b7a1ce62 # v3.10.0
-      - run: make check-kernels # the published table must describe this release
       - run: make release VERSION="$GITHUB_REF_NAME"
       - name: Push images, chart and OLM bundle, and sign them
         env:

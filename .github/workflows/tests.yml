@@ -19,7 +19,7 @@ jobs:
   # This part runs as a newcomer would run it, on Ubuntu and without root.
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@93cb6efe18208431cddfb8368fd83d5badbf9bfd # v5.0.1
         with:
@@ -32,19 +32,29 @@ jobs:
       - run: .ci/run test
 
   debian:
-    name: ${{ matrix.part }}
+    name: ${{ matrix.part }} ${{ matrix.shard }}
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ inputs.full && 300 || 60 }}
+    timeout-minutes: ${{ inputs.full && 300 || 90 }}
     strategy:
       fail-fast: false
       matrix:
         part: [static, root, kernels, cluster, builds]
+        shard: [""]
         exclude:
-          - part: ${{ inputs.full && 'none' || 'builds' }}
+          - part: ${{ inputs.full && 'kernels' || 'builds' }}
+        # Most boots are emulated, so the full run divides them among four jobs.
+        include: >-
+          ${{ fromJSON(inputs.full && '[
+          {"part": "kernels", "shard": "1/4"}, {"part": "kernels", "shard": "2/4"},
+          {"part": "kernels", "shard": "3/4"}, {"part": "kernels", "shard": "4/4"}
+          ]' || '[{"part": "kernels"}]') }}
+    env:
+      SHARD: ${{ matrix.shard }}
     # These parts install Debian's packages, load eBPF programs, make cgroups and use /dev/kvm.
+    # The cluster's overlays keep their upper layers in /tmp, which therefore must not be an overlay itself.
     container:
       image: debian:12
-      options: --privileged --cgroupns=host --pid=host --volume /sys/fs/cgroup:/sys/fs/cgroup --volume /sys/kernel:/sys/kernel
+      options: --privileged --cgroupns=host --pid=host --volume /sys/fs/cgroup:/sys/fs/cgroup --volume /sys/kernel:/sys/kernel --volume /tmp
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl gcc git libc6-dev make procps
       - uses: actions/checkout@93cb6efe18208431cddfb8368fd83d5badbf9bfd # v5.0.1

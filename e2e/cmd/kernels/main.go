@@ -30,6 +30,7 @@ func main() { program.Main("kernels", matrix) }
 func matrix(ctx context.Context) error {
 	var (
 		chosen   = flag.String("kernels", os.Getenv("KERNELS"), "boots to run, separated by spaces or commas: names from the matrix, oldest, middle, newest, or another kernel series (default: $KERNELS, or the whole matrix)")
+		shard    = flag.String("shard", os.Getenv("SHARD"), "share of the boots to run, such as 2/4 for the second of four (default: $SHARD, or all)")
 		unless   = flag.String("unless-current", "", "further boots, each of which is skipped if "+resultsFile+" shows that it passed with the current eBPF code")
 		check    = flag.Bool("check", false, "boot nothing, and fail unless "+resultsFile+" shows that every boot has passed with the current eBPF code")
 		markdown = flag.String("markdown", "", "file to write the results to, as Markdown")
@@ -62,6 +63,10 @@ func matrix(ctx context.Context) error {
 		return published.Check(code)
 	}
 	boots, err := published.Select(os.Stdout, code, *chosen, *unless)
+	if err != nil {
+		return err
+	}
+	boots, err = kernels.Shard(boots, *shard)
 	if err != nil {
 		return err
 	}
