@@ -180,8 +180,25 @@ func harmRank(t v1alpha1.ImpactType) int {
 	}, t)
 }
 
-// Compare orders impacts, the worst first and nil last.
+// IsPast reports whether an impact is remembered from an earlier time. i may be nil.
+func IsPast(i *v1alpha1.Impact) bool { return i != nil && i.LastSeen != nil }
+
+// Continues reports whether an impact is harm that has not ended. i may be nil.
+func Continues(i *v1alpha1.Impact) bool { return IsHarm(i) && !IsPast(i) }
+
+// Compare orders impacts, the worst first and nil last. Harm that continues precedes all past harm.
 func Compare(a, b *v1alpha1.Impact) int {
+	switch {
+	case Continues(a) == Continues(b):
+		return CompareSize(a, b)
+	case Continues(a):
+		return -1
+	}
+	return 1
+}
+
+// CompareSize is like Compare, but ignores when the impacts were measured.
+func CompareSize(a, b *v1alpha1.Impact) int {
 	byType := cmp.Compare(harmRank(TypeOf(a)), harmRank(TypeOf(b)))
 	if a == nil || b == nil {
 		return byType
@@ -197,11 +214,11 @@ func Worst(a, b *v1alpha1.Impact) *v1alpha1.Impact {
 	return a
 }
 
-// HasChanged reports whether an impact is worth storing again, because its type has changed or a harmful
-// delay has changed by more than 20%. Both impacts may be nil.
+// HasChanged reports whether an impact is worth storing again, because its type has changed, it has ended
+// or resumed, or a harmful delay has changed by more than 20%. Both impacts may be nil.
 func HasChanged(before, after *v1alpha1.Impact) bool {
 	const noise = 0.2
-	if TypeOf(before) != TypeOf(after) {
+	if TypeOf(before) != TypeOf(after) || IsPast(before) != IsPast(after) {
 		return true
 	}
 	return IsHarm(after) && math.Abs(after.DelaySeconds-before.DelaySeconds) > noise*before.DelaySeconds

@@ -1,5 +1,9 @@
 package v1alpha1
 
+import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
 // ImpactType is the kind of harm that a problem causes. Later releases may add types.
 //
 // +kubebuilder:validation:MaxLength=63
@@ -12,6 +16,8 @@ const (
 	ImpactDelayedRequests    ImpactType = "DelayedRequests"
 	ImpactDroppedConnections ImpactType = "DroppedConnections"
 	ImpactStalled            ImpactType = "Stalled"
+	ImpactQueuedWork         ImpactType = "QueuedWork"
+	ImpactSlowerStart        ImpactType = "SlowerStart"
 	ImpactSlowerBatch        ImpactType = "SlowerBatch"
 	ImpactNoMeasuredHarm     ImpactType = "NoMeasuredHarm"
 )
@@ -31,6 +37,11 @@ type Impact struct {
 	LowerBound bool `json:"lowerBound,omitempty"`
 	// Percentage is the share of dropped connections, or of the time in which the container was stalled.
 	Percentage Percent `json:"percentage,omitempty"`
+	// QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
+	// background work.
+	QueueSeconds Seconds `json:"queueSeconds,omitempty"`
+	// LastSeen is the time at which this impact was last measured. It is absent while the impact continues.
+	LastSeen *metav1.Time `json:"lastSeen,omitempty"`
 }
 
 // Requests describes the requests to a server. A container that only answers health checks is no server.
@@ -55,6 +66,9 @@ type Comparison struct {
 type Performance struct {
 	// SlowestRequestsSeconds is the mean duration of the slowest 1% of requests.
 	SlowestRequestsSeconds *Seconds `json:"slowestRequestsSeconds,omitempty"`
+	// QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
+	// background work.
+	QueueSeconds *Seconds `json:"queueSeconds,omitempty"`
 	// RequestsPerSecond is the rate of requests to a replica.
 	RequestsPerSecond *Amount `json:"requestsPerSecond,omitempty"`
 	// Restarts is the number of restarts in the most affected pod.

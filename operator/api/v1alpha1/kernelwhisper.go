@@ -351,6 +351,9 @@ type Evidence struct {
 	// ThrottleDelayLowerBoundSeconds is a lower bound on how long the CPU limit delays the slowest
 	// 1% of incoming work, for any protocol. The real delay can be several times as long.
 	ThrottleDelayLowerBoundSeconds *Seconds `json:"throttleDelayLowerBoundSeconds,omitempty"`
+	// QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
+	// background work.
+	QueueSeconds *Seconds `json:"queueSeconds,omitempty"`
 
 	// CPUTakenBy lists the containers that used the CPU while the affected container waited, with
 	// the largest share first.

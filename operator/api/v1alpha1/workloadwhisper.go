@@ -64,7 +64,7 @@ type WorkloadEvidence struct {
 	// UnappliedBudgetPercentage is the budget that was set for the workload. It is present only if
 	// no limit could be computed for that budget.
 	UnappliedBudgetPercentage *Percent `json:"unappliedBudgetPercentage,omitempty"`
-	// WorstPod is the name of the replica with the most throttling.
+	// WorstPod is the name of the replica that is worst off.
 	//
 	// +kubebuilder:validation:MaxLength=253
 	WorstPod string `json:"worstPod,omitempty"`
@@ -73,12 +73,21 @@ type WorkloadEvidence struct {
 	// ThrottleDelayLowerBoundSeconds is a lower bound on how long the CPU limit delays the slowest
 	// 1% of incoming work. It is the median of the last five minutes in the most affected replica.
 	ThrottleDelayLowerBoundSeconds *Seconds `json:"throttleDelayLowerBoundSeconds,omitempty"`
+	// QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
+	// background work.
+	QueueSeconds *Seconds `json:"queueSeconds,omitempty"`
 	// Requests describes the recent requests at the current limit. It is present only for a server.
 	Requests *Requests `json:"requests,omitempty"`
 	// AlertImpact is the harm according to the alerting rules.
 	AlertImpact *Impact `json:"alertImpact,omitempty"`
+	// PastImpact is the worst harm of the last day at the current limit, according to the alerting rules.
+	PastImpact *Impact `json:"pastImpact,omitempty"`
 	// Replicas is the number of replicas.
 	Replicas *Count `json:"replicas,omitempty"`
+	// AffectedReplicas is the number of replicas that are known to have the problem.
+	AffectedReplicas *Count `json:"affectedReplicas,omitempty"`
+	// MeasuredReplicas is the number of running replicas that were measured at cpuLimitCores.
+	MeasuredReplicas *Count `json:"measuredReplicas,omitempty"`
 	// PeriodSeconds is the length of the measured window in seconds.
 	PeriodSeconds *Amount `json:"periodSeconds,omitempty"`
 	// ObservedHours is how many hours of the last week have data. The recommended values are based
@@ -93,7 +102,7 @@ type WorkloadEvidence struct {
 	// NodeCPUs is the number of CPUs of the largest node that runs a replica.
 	NodeCPUs *Count `json:"nodeCPUs,omitempty"`
 
-	// CPUUsageCores is the average CPU usage of a replica in cores.
+	// CPUUsageCores is the average CPU usage of worstPod in cores.
 	CPUUsageCores *Cores `json:"cpuUsageCores,omitempty"`
 	// RecentCPUUsageCores is the CPU usage of the busiest replica in the last five minutes. It is
 	// present only if that usage is at the limit.
@@ -204,6 +213,17 @@ type WorkloadWhisperStatus struct {
 	// TemplateLimitCores is the CPU limit in the pod template, or 0 if that limit was removed. It is
 	// absent if the template is unknown, or does not determine the pods' limit.
 	TemplateLimitCores *float64 `json:"templateLimitCores,omitempty"`
+	// LimitCores is the lowest CPU limit of any replica, or 0 if no replica has a limit.
+	LimitCores *float64 `json:"limitCores,omitempty"`
+	// WorstReplica is the replica that is worst off. If no harm continues, it has the worst harm of the
+	// last day at the current limit.
+	WorstReplica *Replica `json:"worstReplica,omitempty"`
+	// Peaks are the earlier values of worstReplica from the last day, the oldest first. A value is
+	// dropped when a later value at the same limit is at least as bad.
+	//
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=32
+	Peaks []Replica `json:"peaks,omitempty"`
 	// QuotaUse shows what used the CPU time of one replica in throttled periods.
 	QuotaUse *QuotaUse `json:"quotaUse,omitempty"`
 	// Withheld says why no CPU limit is recommended, if the reason is known.
@@ -230,8 +250,8 @@ type Manager struct {
 	Name Text `json:"name,omitempty"`
 }
 
-// WorkloadChange is a change of the CPU limit in the pod template. Percentages are shares
-// of the CFS periods of all replicas.
+// WorkloadChange is a change of the lowest CPU limit of any replica. The measurements on each side are
+// from the replica that was worst off.
 type WorkloadChange struct {
 	// ObservedAt is the time at which the new limit was first reported.
 	ObservedAt metav1.Time `json:"observedAt"`
@@ -251,6 +271,13 @@ type WorkloadChange struct {
 	// MeasuredStopSeconds is the mean throttled time of a throttled period at the new limit,
 	// summed over CPUs.
 	MeasuredStopSeconds *float64 `json:"measuredStopSeconds,omitempty"`
+	// RecommendedCores is the limit in cores that the evidence supported before the change.
+	RecommendedCores Cores `json:"recommendedCores,omitempty"`
+	// PeakLoad is the load under which the problem was worst. The new limit must be measured under a
+	// comparable load before it counts as enough.
+	PeakLoad Load `json:"peakLoad,omitempty,omitzero"`
+	// UnmeasuredReplicas is the number of replicas that were not measured at the new limit.
+	UnmeasuredReplicas Count `json:"unmeasuredReplicas,omitempty"`
 
 	Comparison `json:",inline"`
 }

@@ -390,6 +390,13 @@ spec:
                     - Burstable
                     - BestEffort
                     type: string
+                  queueSeconds:
+                    description: |-
+                      QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
+                      background work.
+                    maximum: 604800
+                    minimum: 0
+                    type: number
                   quotaUse:
                     description: QuotaUse shows what used the CPU time in throttled
                       periods.
@@ -1010,6 +1017,11 @@ spec:
                     maximum: 604800
                     minimum: 0
                     type: number
+                  lastSeen:
+                    description: LastSeen is the time at which this impact was last
+                      measured. It is absent while the impact continues.
+                    format: date-time
+                    type: string
                   lowerBound:
                     description: |-
                       LowerBound is true if delaySeconds is computed from the throttled intervals, and not from traced
@@ -1019,6 +1031,13 @@ spec:
                     description: Percentage is the share of dropped connections, or
                       of the time in which the container was stalled.
                     maximum: 100
+                    minimum: 0
+                    type: number
+                  queueSeconds:
+                    description: |-
+                      QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
+                      background work.
+                    maximum: 604800
                     minimum: 0
                     type: number
                   type:
@@ -1053,6 +1072,13 @@ spec:
                           maximum: 8192
                           minimum: 0
                           type: number
+                        queueSeconds:
+                          description: |-
+                            QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
+                            background work.
+                          maximum: 604800
+                          minimum: 0
+                          type: number
                         requestsPerSecond:
                           description: RequestsPerSecond is the rate of requests to
                             a replica.
@@ -1078,6 +1104,13 @@ spec:
                           description: CPUUsageCores is the average CPU usage of a
                             replica in cores.
                           maximum: 8192
+                          minimum: 0
+                          type: number
+                        queueSeconds:
+                          description: |-
+                            QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
+                            background work.
+                          maximum: 604800
                           minimum: 0
                           type: number
                         requestsPerSecond:
@@ -1169,6 +1202,13 @@ spec:
                   limitCores:
                     description: LimitCores is that CPU limit in cores.
                     maximum: 8192
+                    minimum: 0
+                    type: number
+                  queueSeconds:
+                    description: |-
+                      QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
+                      background work.
+                    maximum: 604800
                     minimum: 0
                     type: number
                   requestsPerSecond:

@@ -106,6 +106,12 @@ spec:
               evidence:
                 description: Evidence holds the measured and the estimated values.
                 properties:
+                  affectedReplicas:
+                    description: AffectedReplicas is the number of replicas that are
+                      known to have the problem.
+                    format: int64
+                    minimum: 0
+                    type: integer
                   alertImpact:
                     description: AlertImpact is the harm according to the alerting
                       rules.
@@ -122,6 +128,11 @@ spec:
                         maximum: 604800
                         minimum: 0
                         type: number
+                      lastSeen:
+                        description: LastSeen is the time at which this impact was
+                          last measured. It is absent while the impact continues.
+                        format: date-time
+                        type: string
                       lowerBound:
                         description: |-
                           LowerBound is true if delaySeconds is computed from the throttled intervals, and not from traced
@@ -131,6 +142,13 @@ spec:
                         description: Percentage is the share of dropped connections,
                           or of the time in which the container was stalled.
                         maximum: 100
+                        minimum: 0
+                        type: number
+                      queueSeconds:
+                        description: |-
+                          QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
+                          background work.
+                        maximum: 604800
                         minimum: 0
                         type: number
                       type:
@@ -160,7 +178,7 @@ spec:
                     minimum: 0
                     type: number
                   cpuUsageCores:
-                    description: CPUUsageCores is the average CPU usage of a replica
+                    description: CPUUsageCores is the average CPU usage of worstPod
                       in cores.
                     maximum: 8192
                     minimum: 0
@@ -210,6 +228,12 @@ spec:
                       measured window ends at this time. LastRunAt is absent while a replica runs.
                     format: date-time
                     type: string
+                  measuredReplicas:
+                    description: MeasuredReplicas is the number of running replicas
+                      that were measured at cpuLimitCores.
+                    format: int64
+                    minimum: 0
+                    type: integer
                   memoryLimitBytes:
                     description: MemoryLimitBytes is the current memory limit in bytes.
                     minimum: 0
@@ -290,6 +314,55 @@ spec:
                       on these hours.
                     minimum: 0
                     type: number
+                  pastImpact:
+                    description: PastImpact is the worst harm of the last day at the
+                      current limit, according to the alerting rules.
+                    properties:
+                      count:
+                        description: Count is the number of restarts or OOM kills
+                          in the most affected pod, if it is known.
+                        format: int64
+                        minimum: 0
+                        type: integer
+                      delaySeconds:
+                        description: DelaySeconds is how long the CPU limit delays
+                          the slowest 1% of requests.
+                        maximum: 604800
+                        minimum: 0
+                        type: number
+                      lastSeen:
+                        description: LastSeen is the time at which this impact was
+                          last measured. It is absent while the impact continues.
+                        format: date-time
+                        type: string
+                      lowerBound:
+                        description: |-
+                          LowerBound is true if delaySeconds is computed from the throttled intervals, and not from traced
+                          requests. The real delay can then be several times as long.
+                        type: boolean
+                      percentage:
+                        description: Percentage is the share of dropped connections,
+                          or of the time in which the container was stalled.
+                        maximum: 100
+                        minimum: 0
+                        type: number
+                      queueSeconds:
+                        description: |-
+                          QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
+                          background work.
+                        maximum: 604800
+                        minimum: 0
+                        type: number
+                      type:
+                        description: |-
+                          Type is Restarts, OOMKills, DelayedRequests, DroppedConnections, Stalled (on memory or waiting
+                          for a CPU), SlowerBatch or NoMeasuredHarm. NoMeasuredHarm does not mean harmless, because some
+                          latency can't be measured, such as the latency of a queue consumer.
+                        maxLength: 63
+                        type: string
+                    required:
+                    - type
+                    type: object
                   periodSeconds:
                     description: PeriodSeconds is the length of the measured window
                       in seconds.
@@ -318,6 +391,13 @@ spec:
                         type: array
                         x-kubernetes-list-type: atomic
                     type: object
+                  queueSeconds:
+                    description: |-
+                      QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
+                      background work.
+                    maximum: 604800
+                    minimum: 0
+                    type: number
                   readyCPUs:
                     description: ReadyCPUs is the number of CPUs on which a replica's
                       threads were ready to run in throttled periods.
@@ -416,8 +496,8 @@ spec:
                       lower limit or request is recommended.
                     type: boolean
                   worstPod:
-                    description: WorstPod is the name of the replica with the most
-                      throttling.
+                    description: WorstPod is the name of the replica that is worst
+                      off.
                     maxLength: 253
                     type: string
                   worstThrottlePercentage:
@@ -490,8 +570,8 @@ spec:
                   compares the predicted with the measured throttling.
                 items:
                   description: |-
-                    WorkloadChange is a change of the CPU limit in the pod template. Percentages are shares
-                    of the CFS periods of all replicas.
+                    WorkloadChange is a change of the lowest CPU limit of any replica. The measurements on each side are
+                    from the replica that was worst off.
                   properties:
                     after:
                       description: After was measured at the new limit.
@@ -500,6 +580,13 @@ spec:
                           description: CPUUsageCores is the average CPU usage of a
                             replica in cores.
                           maximum: 8192
+                          minimum: 0
+                          type: number
+                        queueSeconds:
+                          description: |-
+                            QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
+                            background work.
+                          maximum: 604800
                           minimum: 0
                           type: number
                         requestsPerSecond:
@@ -527,6 +614,13 @@ spec:
                           description: CPUUsageCores is the average CPU usage of a
                             replica in cores.
                           maximum: 8192
+                          minimum: 0
+                          type: number
+                        queueSeconds:
+                          description: |-
+                            QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
+                            background work.
+                          maximum: 604800
                           minimum: 0
                           type: number
                         requestsPerSecond:
@@ -578,10 +672,37 @@ spec:
                         first reported.
                       format: date-time
                       type: string
+                    peakLoad:
+                      description: |-
+                        PeakLoad is the load under which the problem was worst. The new limit must be measured under a
+                        comparable load before it counts as enough.
+                      properties:
+                        cpuUsageCores:
+                          description: CPUUsageCores is the average CPU usage in cores.
+                          maximum: 8192
+                          minimum: 0
+                          type: number
+                        requestsPerSecond:
+                          description: RequestsPerSecond is the rate of requests.
+                          minimum: 0
+                          type: number
+                      type: object
                     predictedPercentage:
                       description: PredictedPercentage is the share of throttled periods
                         that was predicted for the new limit.
                       type: number
+                    recommendedCores:
+                      description: RecommendedCores is the limit in cores that the
+                        evidence supported before the change.
+                      maximum: 8192
+                      minimum: 0
+                      type: number
+                    unmeasuredReplicas:
+                      description: UnmeasuredReplicas is the number of replicas that
+                        were not measured at the new limit.
+                      format: int64
+                      minimum: 0
+                      type: integer
                   required:
                   - fromCores
                   - limitCores
@@ -700,6 +821,11 @@ spec:
                     maximum: 604800
                     minimum: 0
                     type: number
+                  lastSeen:
+                    description: LastSeen is the time at which this impact was last
+                      measured. It is absent while the impact continues.
+                    format: date-time
+                    type: string
                   lowerBound:
                     description: |-
                       LowerBound is true if delaySeconds is computed from the throttled intervals, and not from traced
@@ -709,6 +835,13 @@ spec:
                     description: Percentage is the share of dropped connections, or
                       of the time in which the container was stalled.
                     maximum: 100
+                    minimum: 0
+                    type: number
+                  queueSeconds:
+                    description: |-
+                      QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
+                      background work.
+                    maximum: 604800
                     minimum: 0
                     type: number
                   type:
@@ -725,6 +858,10 @@ spec:
                 description: LastSeen is the time of the last report.
                 format: date-time
                 type: string
+              limitCores:
+                description: LimitCores is the lowest CPU limit of any replica, or
+                  0 if no replica has a limit.
+                type: number
               managedBy:
                 description: |-
                   ManagedBy is the tool or object that applies or generates the workload. If ManagedBy is set,
@@ -787,6 +924,12 @@ spec:
                     evidence:
                       description: Evidence has the same fields as spec.evidence.
                       properties:
+                        affectedReplicas:
+                          description: AffectedReplicas is the number of replicas
+                            that are known to have the problem.
+                          format: int64
+                          minimum: 0
+                          type: integer
                         alertImpact:
                           description: AlertImpact is the harm according to the alerting
                             rules.
@@ -803,6 +946,11 @@ spec:
                               maximum: 604800
                               minimum: 0
                               type: number
+                            lastSeen:
+                              description: LastSeen is the time at which this impact
+                                was last measured. It is absent while the impact continues.
+                              format: date-time
+                              type: string
                             lowerBound:
                               description: |-
                                 LowerBound is true if delaySeconds is computed from the throttled intervals, and not from traced
@@ -812,6 +960,13 @@ spec:
                               description: Percentage is the share of dropped connections,
                                 or of the time in which the container was stalled.
                               maximum: 100
+                              minimum: 0
+                              type: number
+                            queueSeconds:
+                              description: |-
+                                QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
+                                background work.
+                              maximum: 604800
                               minimum: 0
                               type: number
                             type:
@@ -842,8 +997,8 @@ spec:
                           minimum: 0
                           type: number
                         cpuUsageCores:
-                          description: CPUUsageCores is the average CPU usage of a
-                            replica in cores.
+                          description: CPUUsageCores is the average CPU usage of worstPod
+                            in cores.
                           maximum: 8192
                           minimum: 0
                           type: number
@@ -893,6 +1048,12 @@ spec:
                             measured window ends at this time. LastRunAt is absent while a replica runs.
                           format: date-time
                           type: string
+                        measuredReplicas:
+                          description: MeasuredReplicas is the number of running replicas
+                            that were measured at cpuLimitCores.
+                          format: int64
+                          minimum: 0
+                          type: integer
                         memoryLimitBytes:
                           description: MemoryLimitBytes is the current memory limit
                             in bytes.
@@ -974,6 +1135,55 @@ spec:
                             on these hours.
                           minimum: 0
                           type: number
+                        pastImpact:
+                          description: PastImpact is the worst harm of the last day
+                            at the current limit, according to the alerting rules.
+                          properties:
+                            count:
+                              description: Count is the number of restarts or OOM
+                                kills in the most affected pod, if it is known.
+                              format: int64
+                              minimum: 0
+                              type: integer
+                            delaySeconds:
+                              description: DelaySeconds is how long the CPU limit
+                                delays the slowest 1% of requests.
+                              maximum: 604800
+                              minimum: 0
+                              type: number
+                            lastSeen:
+                              description: LastSeen is the time at which this impact
+                                was last measured. It is absent while the impact continues.
+                              format: date-time
+                              type: string
+                            lowerBound:
+                              description: |-
+                                LowerBound is true if delaySeconds is computed from the throttled intervals, and not from traced
+                                requests. The real delay can then be several times as long.
+                              type: boolean
+                            percentage:
+                              description: Percentage is the share of dropped connections,
+                                or of the time in which the container was stalled.
+                              maximum: 100
+                              minimum: 0
+                              type: number
+                            queueSeconds:
+                              description: |-
+                                QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
+                                background work.
+                              maximum: 604800
+                              minimum: 0
+                              type: number
+                            type:
+                              description: |-
+                                Type is Restarts, OOMKills, DelayedRequests, DroppedConnections, Stalled (on memory or waiting
+                                for a CPU), SlowerBatch or NoMeasuredHarm. NoMeasuredHarm does not mean harmless, because some
+                                latency can't be measured, such as the latency of a queue consumer.
+                              maxLength: 63
+                              type: string
+                          required:
+                          - type
+                          type: object
                         periodSeconds:
                           description: PeriodSeconds is the length of the measured
                             window in seconds.
@@ -1002,6 +1212,13 @@ spec:
                               type: array
                               x-kubernetes-list-type: atomic
                           type: object
+                        queueSeconds:
+                          description: |-
+                            QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
+                            background work.
+                          maximum: 604800
+                          minimum: 0
+                          type: number
                         readyCPUs:
                           description: ReadyCPUs is the number of CPUs on which a
                             replica's threads were ready to run in throttled periods.
@@ -1100,8 +1317,8 @@ spec:
                             lower limit or request is recommended.
                           type: boolean
                         worstPod:
-                          description: WorstPod is the name of the replica with the
-                            most throttling.
+                          description: WorstPod is the name of the replica that is
+                            worst off.
                           maxLength: 253
                           type: string
                         worstThrottlePercentage:
@@ -1160,6 +1377,128 @@ spec:
                   Kustomize.
                 maxLength: 4096
                 type: string
+              peaks:
+                description: |-
+                  Peaks are the earlier values of worstReplica from the last day, the oldest first. A value is
+                  dropped when a later value at the same limit is at least as bad.
+                items:
+                  description: Replica describes how a container ran in one pod of
+                    a workload. A value that was not measured is absent.
+                  properties:
+                    affectedReplicas:
+                      description: AffectedReplicas is how many replicas had the problem
+                        at the same time, including this replica.
+                      format: int64
+                      minimum: 0
+                      type: integer
+                    cpuUsageCores:
+                      description: CPUUsageCores is the average CPU usage of a replica
+                        in cores.
+                      maximum: 8192
+                      minimum: 0
+                      type: number
+                    impact:
+                      description: Impact is the harm that the CPU limit caused.
+                      properties:
+                        count:
+                          description: Count is the number of restarts or OOM kills
+                            in the most affected pod, if it is known.
+                          format: int64
+                          minimum: 0
+                          type: integer
+                        delaySeconds:
+                          description: DelaySeconds is how long the CPU limit delays
+                            the slowest 1% of requests.
+                          maximum: 604800
+                          minimum: 0
+                          type: number
+                        lastSeen:
+                          description: LastSeen is the time at which this impact was
+                            last measured. It is absent while the impact continues.
+                          format: date-time
+                          type: string
+                        lowerBound:
+                          description: |-
+                            LowerBound is true if delaySeconds is computed from the throttled intervals, and not from traced
+                            requests. The real delay can then be several times as long.
+                          type: boolean
+                        percentage:
+                          description: Percentage is the share of dropped connections,
+                            or of the time in which the container was stalled.
+                          maximum: 100
+                          minimum: 0
+                          type: number
+                        queueSeconds:
+                          description: |-
+                            QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
+                            background work.
+                          maximum: 604800
+                          minimum: 0
+                          type: number
+                        type:
+                          description: |-
+                            Type is Restarts, OOMKills, DelayedRequests, DroppedConnections, Stalled (on memory or waiting
+                            for a CPU), SlowerBatch or NoMeasuredHarm. NoMeasuredHarm does not mean harmless, because some
+                            latency can't be measured, such as the latency of a queue consumer.
+                          maxLength: 63
+                          type: string
+                      required:
+                      - type
+                      type: object
+                    limitCores:
+                      description: LimitCores is the CPU limit in cores.
+                      maximum: 8192
+                      minimum: 0
+                      type: number
+                    periodSeconds:
+                      description: PeriodSeconds is the length of the window of throttlePercentage
+                        in seconds.
+                      minimum: 0
+                      type: number
+                    pod:
+                      description: Pod is the name of the pod.
+                      maxLength: 253
+                      type: string
+                    queueSeconds:
+                      description: |-
+                        QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
+                        background work.
+                      maximum: 604800
+                      minimum: 0
+                      type: number
+                    replicas:
+                      description: Replicas is how many replicas the workload had
+                        at that time.
+                      format: int64
+                      minimum: 0
+                      type: integer
+                    requestsPerSecond:
+                      description: RequestsPerSecond is the rate of requests to a
+                        replica.
+                      minimum: 0
+                      type: number
+                    restarts:
+                      description: Restarts is the number of restarts in the most
+                        affected pod.
+                      format: int64
+                      minimum: 0
+                      type: integer
+                    slowestRequestsSeconds:
+                      description: SlowestRequestsSeconds is the mean duration of
+                        the slowest 1% of requests.
+                      maximum: 604800
+                      minimum: 0
+                      type: number
+                    throttlePercentage:
+                      description: ThrottlePercentage is the share of throttled periods
+                        in percent.
+                      maximum: 100
+                      minimum: 0
+                      type: number
+                  type: object
+                maxItems: 32
+                type: array
+                x-kubernetes-list-type: atomic
               phase:
                 description: Phase is Active while at least one source reports the
                   problem, then Resolved.
@@ -1392,6 +1731,121 @@ spec:
                   reason is known.
                 maxLength: 1024
                 type: string
+              worstReplica:
+                description: |-
+                  WorstReplica is the replica that is worst off. If no harm continues, it has the worst harm of the
+                  last day at the current limit.
+                properties:
+                  affectedReplicas:
+                    description: AffectedReplicas is how many replicas had the problem
+                      at the same time, including this replica.
+                    format: int64
+                    minimum: 0
+                    type: integer
+                  cpuUsageCores:
+                    description: CPUUsageCores is the average CPU usage of a replica
+                      in cores.
+                    maximum: 8192
+                    minimum: 0
+                    type: number
+                  impact:
+                    description: Impact is the harm that the CPU limit caused.
+                    properties:
+                      count:
+                        description: Count is the number of restarts or OOM kills
+                          in the most affected pod, if it is known.
+                        format: int64
+                        minimum: 0
+                        type: integer
+                      delaySeconds:
+                        description: DelaySeconds is how long the CPU limit delays
+                          the slowest 1% of requests.
+                        maximum: 604800
+                        minimum: 0
+                        type: number
+                      lastSeen:
+                        description: LastSeen is the time at which this impact was
+                          last measured. It is absent while the impact continues.
+                        format: date-time
+                        type: string
+                      lowerBound:
+                        description: |-
+                          LowerBound is true if delaySeconds is computed from the throttled intervals, and not from traced
+                          requests. The real delay can then be several times as long.
+                        type: boolean
+                      percentage:
+                        description: Percentage is the share of dropped connections,
+                          or of the time in which the container was stalled.
+                        maximum: 100
+                        minimum: 0
+                        type: number
+                      queueSeconds:
+                        description: |-
+                          QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
+                          background work.
+                        maximum: 604800
+                        minimum: 0
+                        type: number
+                      type:
+                        description: |-
+                          Type is Restarts, OOMKills, DelayedRequests, DroppedConnections, Stalled (on memory or waiting
+                          for a CPU), SlowerBatch or NoMeasuredHarm. NoMeasuredHarm does not mean harmless, because some
+                          latency can't be measured, such as the latency of a queue consumer.
+                        maxLength: 63
+                        type: string
+                    required:
+                    - type
+                    type: object
+                  limitCores:
+                    description: LimitCores is the CPU limit in cores.
+                    maximum: 8192
+                    minimum: 0
+                    type: number
+                  periodSeconds:
+                    description: PeriodSeconds is the length of the window of throttlePercentage
+                      in seconds.
+                    minimum: 0
+                    type: number
+                  pod:
+                    description: Pod is the name of the pod.
+                    maxLength: 253
+                    type: string
+                  queueSeconds:
+                    description: |-
+                      QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
+                      background work.
+                    maximum: 604800
+                    minimum: 0
+                    type: number
+                  replicas:
+                    description: Replicas is how many replicas the workload had at
+                      that time.
+                    format: int64
+                    minimum: 0
+                    type: integer
+                  requestsPerSecond:
+                    description: RequestsPerSecond is the rate of requests to a replica.
+                    minimum: 0
+                    type: number
+                  restarts:
+                    description: Restarts is the number of restarts in the most affected
+                      pod.
+                    format: int64
+                    minimum: 0
+                    type: integer
+                  slowestRequestsSeconds:
+                    description: SlowestRequestsSeconds is the mean duration of the
+                      slowest 1% of requests.
+                    maximum: 604800
+                    minimum: 0
+                    type: number
+                  throttlePercentage:
+                    description: ThrottlePercentage is the share of throttled periods
+                      in percent.
+                    maximum: 100
+                    minimum: 0
+                    type: number
+                type: object
             type: object
         required:
         - spec

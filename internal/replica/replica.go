@@ -1,0 +1,80 @@
+// Package replica chooses the replica that speaks for a workload, and decides what the measurements of
+// that replica prove about a new CPU limit. The package does no I/O.
+package replica
+
+import (
+	"cmp"
+	"slices"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+// Compare orders replicas, the one that is worst off first. Harm counts first, and then the throttling.
+// If neither differs, the busiest replica comes first, because it is closest to its limit.
+func Compare(a, b v1alpha1.Replica) int {
+	return cmp.Or(
+		impact.CompareSize(harmOf(a), harmOf(b)),
+		cmp.Compare(excessThrottling(b), excessThrottling(a)),
+		cmp.Compare(ptr.Deref(b.CPUUsageCores, 0), ptr.Deref(a.CPUUsageCores, 0)),
+	)
+}
+
+// Worst returns the replica that is worst off. The list must not be empty, and its order does not matter.
+func Worst(all []v1alpha1.Replica) v1alpha1.Replica {
+	return slices.MinFunc(all, func(a, b v1alpha1.Replica) int {
+		return cmp.Or(Compare(a, b), cmp.Compare(a.LimitCores, b.LimitCores), cmp.Compare(a.Pod, b.Pod))
+	})
+}
+
+// IsAffected reports whether a replica is harmed, or is throttled more than the default budget allows.
+func IsAffected(r v1alpha1.Replica) bool { return impact.IsHarm(r.Impact) || excessThrottling(r) > 0 }
+
+func harmOf(r v1alpha1.Replica) *v1alpha1.Impact {
+	if impact.IsHarm(r.Impact) {
+		return r.Impact
+	}
+	return nil
+}
+
+// excessThrottling returns the percentage of throttled periods beyond the default budget.
+func excessThrottling(r v1alpha1.Replica) float64 {
+	return max(0, ptr.Deref(r.ThrottlePercentage, 0)-100*limit.Budget)
+}
+
+// FromEvidence returns the worst replica in a source's evidence. The impact may be nil.
+func FromEvidence(e v1alpha1.WorkloadEvidence, i *v1alpha1.Impact) v1alpha1.Replica {
+	r := v1alpha1.Replica{
+		Pod:                e.WorstPod,
+		LimitCores:         ptr.Deref(e.CPULimitCores, 0),
+		Impact:             i,
+		ThrottlePercentage: cmp.Or(e.WorstThrottlePercentage, e.ThrottlePercentage),
+		Performance:        PerformanceOf(e.Requests, e.CPUUsageCores),
+		AffectedReplicas:   ptr.Deref(e.AffectedReplicas, 0),
+		Replicas:           ptr.Deref(e.Replicas, 0),
+	}
+	r.Restarts = e.Restarts
+	if e.LastRunAt == nil { // Otherwise, the window does not end now.
+		r.PeriodSeconds = e.PeriodSeconds
+	}
+
+	return r
+}
+
+// PerformanceOf converts a finding's evidence. Both arguments may be nil.
+func PerformanceOf(r *v1alpha1.Requests, usageCores *float64) v1alpha1.Performance {
+	p := v1alpha1.Performance{CPUUsageCores: usageCores}
+	if r == nil {
+		return p
+	}
+
+	p.SlowestRequestsSeconds = r.SlowestSeconds
+	if r.PerSecond > 0 {
+		p.RequestsPerSecond = new(r.PerSecond)
+	}
+
+	return p
+}

@@ -1,0 +1,32 @@
+package v1alpha1
+
+// Replica describes how a container ran in one pod of a workload. A value that was not measured is absent.
+type Replica struct {
+	// Pod is the name of the pod.
+	//
+	// +kubebuilder:validation:MaxLength=253
+	Pod string `json:"pod,omitempty"`
+	// LimitCores is the CPU limit in cores.
+	LimitCores Cores `json:"limitCores,omitempty"`
+	// Impact is the harm that the CPU limit caused.
+	Impact *Impact `json:"impact,omitempty"`
+	// ThrottlePercentage is the share of throttled periods in percent.
+	ThrottlePercentage *Percent `json:"throttlePercentage,omitempty"`
+	// PeriodSeconds is the length of the window of throttlePercentage in seconds.
+	PeriodSeconds *Amount `json:"periodSeconds,omitempty"`
+
+	Performance `json:",inline"`
+
+	// AffectedReplicas is how many replicas had the problem at the same time, including this replica.
+	AffectedReplicas Count `json:"affectedReplicas,omitempty"`
+	// Replicas is how many replicas the workload had at that time.
+	Replicas Count `json:"replicas,omitempty"`
+}
+
+// Load is the amount of work that one replica gets. A value that was not measured is absent.
+type Load struct {
+	// RequestsPerSecond is the rate of requests.
+	RequestsPerSecond Amount `json:"requestsPerSecond,omitempty"`
+	// CPUUsageCores is the average CPU usage in cores.
+	CPUUsageCores Cores `json:"cpuUsageCores,omitempty"`
+}
