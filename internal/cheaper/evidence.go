@@ -18,6 +18,8 @@ const (
 	riseFactor = 3
 	// Threads must be ready on parallelFactor times as many CPUs as the limit allows.
 	parallelFactor = 3
+	// minThreads is the lowest number of threads to suggest. With one thread, requests wait behind background work.
+	minThreads = 2
 )
 
 // Evidence is what is known about a throttled container. All values are in cores, and 0 if they are unknown.
@@ -45,7 +47,7 @@ func (e Evidence) Fixes() List {
 	}
 	if e.hasManyThreads() {
 		fixes = fixes.With(Fix{Threads, fmt.Sprintf("Threads were ready to run on about %.0f CPUs, but the limit is %s. "+
-			"Fewer threads may help, so try %.0f.", math.Round(e.ReadyCPUs), limit.Format(e.Limit), max(1, math.Floor(e.Limit)))})
+			"Fewer threads may help, so try %.0f.", math.Round(e.ReadyCPUs), limit.Format(e.Limit), e.threadsToTry())})
 	}
 	if e.RequestWithoutLimit > 0 {
 		fixes = fixes.With(Fix{RemoveLimit, fmt.Sprintf("Remove the limit if your policies allow it. Keep the %s request.", limit.Format(e.RequestWithoutLimit))})
@@ -53,6 +55,16 @@ func (e Evidence) Fixes() List {
 
 	return fixes
 }
+
+// SuggestedValue returns the setting that a finding stores with a fix, or "".
+func (e Evidence) SuggestedValue(kind Kind) string {
+	if kind != Threads {
+		return ""
+	}
+	return fmt.Sprintf("GOMAXPROCS=%.0f", e.threadsToTry())
+}
+
+func (e Evidence) threadsToTry() float64 { return max(minThreads, math.Floor(e.Limit)) }
 
 func (e Evidence) usageRoseToLimit() bool {
 	atLimit := e.RecentUsage >= AtLimitShare*e.Limit
@@ -62,8 +74,8 @@ func (e Evidence) usageRoseToLimit() bool {
 }
 
 // hasManyThreads reports whether threads were ready on far more CPUs than the limit allows. It rounds the
-// CPUs, so that the helpers of a single busy thread don't count.
+// CPUs, so that the helpers of two busy threads don't count.
 func (e Evidence) hasManyThreads() bool {
 	cpus := math.Round(e.ReadyCPUs)
-	return cpus > 1 && cpus >= parallelFactor*e.Limit
+	return cpus > minThreads && cpus >= parallelFactor*e.Limit
 }

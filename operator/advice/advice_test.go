@@ -199,9 +199,11 @@ func TestBursts(t *testing.T) {
 	}
 	assert.Nil(t, small(nil), "it is not known that several threads run")
 	assert.Nil(t, small(seconds(24)), "one thread")
-	require.NotNil(t, small(seconds(60)), "at least two")
-	assert.Contains(t, small(seconds(60)).Reason, "about 2 CPUs, but the limit is 200m")
-	assert.Equal(t, Low, small(seconds(60)).Confidence, "one thread exhausts a fifth of a core")
+	assert.Nil(t, small(seconds(60)), "two threads")
+	require.NotNil(t, small(seconds(90)))
+	assert.Equal(t, "GOMAXPROCS=2", small(seconds(90)).SuggestedValue)
+	assert.Contains(t, small(seconds(90)).Reason, "about 3 CPUs, but the limit is 200m")
+	assert.Equal(t, Low, small(seconds(90)).Confidence, "one thread exhausts a fifth of a core")
 
 	assert.Nil(t, find(adviceOn(cpu(event.CPU{ThrottlePercentage: 92, CPULimit: new(2.0), ActualCPUUsage: new(1.2)})), RemoveCPULimit), "use is not far below the limit")
 	assert.Nil(t, find(adviceOn(cpu(event.CPU{ThrottlePercentage: 92, ActualCPUUsage: new(0.1)})), RemoveCPULimit), "the limit is not known")

@@ -39,7 +39,7 @@ func recommendFewerThreads(f Finding, v cpuStats) []Recommendation {
 
 	var all []Recommendation
 	for _, fix := range known.Fixes() {
-		all = append(all, Recommendation{Action: string(fix.Kind), Reason: fix.String(), Confidence: Low})
+		all = append(all, Recommendation{Action: string(fix.Kind), SuggestedValue: known.SuggestedValue(fix.Kind), Reason: fix.String(), Confidence: Low})
 	}
 
 	return all

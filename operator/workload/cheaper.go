@@ -29,9 +29,10 @@ func addCheaperFixes(w *v1alpha1.WorkloadWhisper, t Template) {
 	}
 	for _, fix := range known.Fixes() {
 		w.Status.Recommendations = append(w.Status.Recommendations, v1alpha1.Recommendation{
-			Action:     string(fix.Kind),
-			Reason:     fix.String(),
-			Confidence: advice.Low,
+			Action:         string(fix.Kind),
+			SuggestedValue: known.SuggestedValue(fix.Kind),
+			Reason:         fix.String(),
+			Confidence:     advice.Low,
 		})
 	}
 }
