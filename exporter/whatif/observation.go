@@ -15,9 +15,8 @@ const (
 	// minShareOutside is the smallest share of periods that must be outside of episodes. Below that share,
 	// the demand is unknown.
 	minShareOutside = 0.25
-	// An episode with at least longEpisode throttled periods raises the recommendation to cover the
-	// threads that were runnable throughout the episode. An episode with at least shortEpisode
-	// throttled periods does not raise the recommendation, but can mark it as an intermediate step.
+	// The threads of an episode may work until a deadline. From shortEpisode throttled periods on, that can
+	// mark the recommendation as a step. From longEpisode on, it also makes predictions less certain.
 	longEpisode  = 3
 	shortEpisode = 2
 	// tolerableShare applies if the work turns out to be bounded by time. A limit then still counts as
@@ -149,14 +148,19 @@ func observeCgroup(ps, other []trace.Period, union intervals, b Bounds) Observat
 	demand := t.demand(rate, r.maxUsage)
 	o.Peak = slices.Max(demand) / length
 	o.Needed = r.histogram(demand, t.meanUsage, t.countedPeriods)
-	o.coverTimeBoundWork(&t, r, demand)
+	o.wholeCores = r.wholeCores(o.Needed, demand)
+	o.widenPredictions(&t, r, demand)
+	if !o.Enough && !o.Backlog {
+		o.judgeEstimate(&t, r, demand)
+	}
+
 	return o
 }
 
-// coverTimeBoundWork adds a cautious estimate to o, from which the limit is recommended. It assumes that
+// widenPredictions adds a cautious estimate to o, which bounds its predictions. It assumes that
 // threads in long runs of throttled periods work until a deadline. Such threads never catch up, so their
 // usage understates their demand.
-func (o *Observation) coverTimeBoundWork(t *timeline, r replayer, demand []float64) {
+func (o *Observation) widenPredictions(t *timeline, r replayer, demand []float64) {
 	o.cautiousNeeded = o.Needed
 	minThrottled := longEpisode
 	if t.hasRequestQueue { // short requests cause long episodes by chance
@@ -169,20 +173,18 @@ func (o *Observation) coverTimeBoundWork(t *timeline, r replayer, demand []float
 	}
 
 	o.cautiousPeak = min(slices.Max(sustained), r.maxUsage) / r.periodLength
-	o.wholeCores = r.wholeCores(o.cautiousNeeded, sustained)
-	if o.Enough || o.Backlog {
-		return
-	}
+}
 
+// judgeEstimate decides how far the demand can be trusted if the limit throttled too many periods.
+func (o *Observation) judgeEstimate(t *timeline, r replayer, demand []float64) {
 	// The estimate may be too low, so wholeCores must be at least the number of cores that the
 	// throttled threads could use.
 	threads := limit.BusyCPUs(t.medianWanted() / r.periodLength)
 	o.wholeCores = max(o.wholeCores, threads)
 	o.multiThreaded = threads > 1
 
-	// The result is uncertain if the limit would throttle too often with time-bounded work in short
-	// episodes too.
-	needed, _ := o.cautiousNeeded.Enough(Target)
+	// The result is uncertain if the limit would throttle too often with time-bounded work.
+	needed, _ := o.Needed.Enough(Target)
 	recommended := limit.WithMargin(min(withEstimateMargin(needed, o.Measured), o.wholeCores))
 	worstCase := t.sustainedDemand(demand, shortEpisode, r.maxUsage, r.periodLength)
 	o.uncertain = r.throttledShare(worstCase, recommended) > tolerableShare

@@ -28,9 +28,8 @@ func (r recommendation) higher(o recommendation) recommendation {
 // phase accumulates the windows of either a container's startup or the time after the startup. Its
 // period counts decay over time.
 type phase struct {
-	// The field cautiousNeeded counts the periods that had no backlog, by the limit that they needed. See
-	// Observation.cautiousNeeded.
-	cautiousNeeded Needed
+	// The field needed counts the periods that had no backlog, by the limit that they needed.
+	needed Needed
 	// wholeCores is the highest Observation.wholeCores. It caps the limit that is derived from the
 	// histogram above, because the histogram's buckets don't end at whole numbers of cores.
 	wholeCores float64
@@ -81,7 +80,7 @@ func (p *phase) add(o *Observation, keep float64) {
 		return
 	}
 
-	p.cautiousNeeded = p.cautiousNeeded.plus(o.cautiousNeeded, 1)
+	p.needed = p.needed.plus(o.Needed, 1)
 	p.wholeCores = max(p.wholeCores, o.wholeCores)
 	if o.uncertain {
 		p.uncertainPeriods += periods
@@ -97,7 +96,7 @@ func (p *phase) add(o *Observation, keep float64) {
 
 // decay multiplies all counts of periods by the given factor.
 func (p *phase) decay(keep float64) {
-	p.cautiousNeeded = Needed{}.plus(p.cautiousNeeded, keep)
+	p.needed = Needed{}.plus(p.needed, keep)
 	p.periods *= keep
 	p.estimatedPeriods *= keep
 	p.estimatedThrottled *= keep
@@ -129,7 +128,7 @@ func withEstimateMargin(needed, throttledShare float64) float64 {
 // present limit keeps throttling within the budget, the result is at most the present limit plus
 // the margin for whole cores.
 func (p *phase) recommend(allowedShare float64) (r recommendation) {
-	if needed, _ := p.cautiousNeeded.Enough(allowedShare); needed > 0 && allowedShare < 1 {
+	if needed, _ := p.needed.Enough(allowedShare); needed > 0 && allowedShare < 1 {
 		ceiling := p.wholeCores
 		singleThreaded := needed <= 1 && p.parallelThrottled <= allowedShare*p.periods
 		if singleThreaded {

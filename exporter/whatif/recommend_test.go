@@ -93,22 +93,20 @@ func TestWorkThatIsBoundedByTime(t *testing.T) {
 	for name, c := range map[string]struct {
 		burst   time.Duration
 		threads int
-		enough  bool
 	}{
-		"one thread for half a second": {500 * ms, 1, true},
-		"four threads":                 {500 * ms, 4, false},
-		"two periods":                  {200 * ms, 1, false},
+		"one thread for half a second": {500 * ms, 1},
+		"four threads":                 {500 * ms, 4},
+		"two periods":                  {200 * ms, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			n := container{cores: 0.1, bounds: Bounds{CPUs: 8}}
 			n.timed(4*time.Minute, c.burst, c.threads)
 			r := n.Result()
 			require.Equal(t, Predicted, r.Outcome, "no backlog")
-			assert.Equal(t, c.enough, r.Recommended > float64(c.threads), "%g cores", r.Recommended)
-			assert.Equal(t, !c.enough, r.Step)
-			if r.Step {
-				assert.NotEqual(t, Predicted, r.AtRecommended.Outcome)
-			}
+			assert.Greater(t, r.Recommended, n.cores)
+			assert.Less(t, r.Recommended, float64(c.threads))
+			assert.True(t, r.Step)
+			assert.NotEqual(t, Predicted, r.AtRecommended.Outcome)
 		})
 	}
 }
@@ -223,9 +221,9 @@ func TestNewBacklogAfterQuietHours(t *testing.T) {
 func TestOneUnusualWindowDoesNotRaiseTheLimitOfOneThread(t *testing.T) {
 	window := func(highest float64, wholeCores float64, parallel bool) *Observation {
 		o := &Observation{Cores: 0.3, Periods: 200, Measured: 0.5, wholeCores: wholeCores, multiThreaded: parallel}
-		o.cautiousNeeded.Periods = make([]float64, bucketOf(highest)+1)
-		o.cautiousNeeded.Periods[bucketOf(1)] += 196
-		o.cautiousNeeded.Periods[bucketOf(highest)] += 4
+		o.Needed.Periods = make([]float64, bucketOf(highest)+1)
+		o.Needed.Periods[bucketOf(1)] += 196
+		o.Needed.Periods[bucketOf(highest)] += 4
 		return o
 	}
 	for parallel, want := range map[bool]float64{false: 1.1, true: 1.5} {
