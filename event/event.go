@@ -139,6 +139,9 @@ type CPU struct {
 	// Requests covers up to five minutes at the current limit. It is nil unless the container serves
 	// more than health checks and scrapes.
 	Requests *Requests `json:"requests,omitempty"`
+	// QueueSeconds is how long the slowest 1% of work queued behind the limit. It can include background
+	// work. It is nil unless the container's work keeps queuing, and traced requests don't describe that work.
+	QueueSeconds *float64 `json:"queue_seconds,omitempty" max:"604800"`
 
 	CPULimit *float64 `json:"cpu_limit,omitempty" above:"0" max:"8192"` // cores
 	// CPURequest is the container's CPU request in cores, or 0 if it has no request.

@@ -83,6 +83,9 @@ type ContainerRecord struct {
 	ThrottledByPod []Span `json:"throttled_by_pod,omitempty" max:"8"`
 	// QuotaUse covers the requested range. It is nil if there are too few samples.
 	QuotaUse *QuotaUse `json:"quota_use,omitempty"`
+	// QueueSeconds is the last known queue time at CPULimit, whatever the requested range is; see
+	// CPU.QueueSeconds. It is nil if the container was not throttled in the last hour.
+	QueueSeconds *float64 `json:"queue_seconds,omitempty" max:"604800"`
 	// Earlier lists the previous limits in chronological order.
 	Earlier []RecordedLimits `json:"earlier_limits,omitempty" max:"8"`
 	// Steps are in chronological order and do not overlap.

@@ -34,9 +34,20 @@ groups:
             container:kernel_gossip_requests:rate5m
           )
       # Health checks per second. If an exporter does not report this rate, assume the highest
-      # possible rate, which is one liveness and one readiness probe per second.
+      # possible rate, which is one liveness and one readiness probe per second. A few measured requests beside
+      # untraced work, which has a queue time, all count as health checks.
       - record: container:kernel_gossip_requests_health_checks:rate
         expr: |
+          max by (cluster, instance, namespace, pod, container) (
+            container:kernel_gossip_requests:rate5m
+              < on (cluster, instance, namespace, pod, container)
+            max by (cluster, instance, namespace, pod, container) (kernel_gossip_requests_health_checks_per_second{exported_container="",exported_pod=""}) + 3
+              and on (cluster, instance, namespace, pod, container)
+            kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}
+              unless on (cluster, instance, namespace, pod, container)
+            container:kernel_gossip_requests_skipped:rate5m > 0.1 * container:kernel_gossip_requests:rate5m
+          )
+            or
           max by (cluster, instance, namespace, pod, container) (kernel_gossip_requests_health_checks_per_second{exported_container="",exported_pod=""})
             or
           0 * container:kernel_gossip_requests:rate5m + 2
@@ -193,7 +204,7 @@ groups:
       - record: container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
         expr: max by (cluster, instance, namespace, pod, container) (quantile_over_time(0.5, kernel_gossip_cpu_throttle_delay_lower_bound_seconds{exported_container="",exported_pod=""}[5m]))
 
-      # The lower bound on the delay, if it is more than 30 ms and the container is a server.
+      # The lower bound on the delay, if it is more than 30 ms and a quarter of the duration of a server's slowest requests.
       # It also covers work that the measured requests miss. The real delay can be several times the lower bound.
       - record: container:kernel_gossip_work_harmful_delay_seconds:median5m
         expr: |
@@ -205,9 +216,21 @@ groups:
                 or
               container:kernel_gossip_requests:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate >= 0.5
             )
+              unless on (cluster, instance, namespace, pod, container)
+            (
+              last_over_time(kernel_gossip_requests_withheld{reason="held",exported_container="",exported_pod=""}[5m])
+                unless on (cluster, instance, namespace, pod, container)
+              kernel_gossip_requests_withheld{reason="multiplexed",exported_container="",exported_pod=""}
+            )
           )
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
           (container:kernel_gossip_server:info unless container:kernel_gossip_server_resized:info) > 0.03
+            unless on (cluster, instance, namespace, pod, container)
+          container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
+            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+          container:kernel_gossip_server:info
+            <= on (cluster, namespace, workload, workload_kind, container) group_left ()
+          0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
       # The lower bound on the delay in the most affected pod that is a server, at its current limit.
       - record: workload:kernel_gossip_server_delay_lower_bound_seconds:median5m
         expr: |
@@ -219,6 +242,12 @@ groups:
                 container:kernel_gossip_requests_measured:rate5m - container:kernel_gossip_requests_health_checks:rate >= 0.5
                   or
                 container:kernel_gossip_requests:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate >= 0.5
+              )
+                unless on (cluster, instance, namespace, pod, container)
+              (
+                last_over_time(kernel_gossip_requests_withheld{reason="held",exported_container="",exported_pod=""}[5m])
+                  unless on (cluster, instance, namespace, pod, container)
+                kernel_gossip_requests_withheld{reason="multiplexed",exported_container="",exported_pod=""}
               )
             )
               * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
@@ -238,7 +267,13 @@ groups:
             label_replace(workload:kernel_gossip_server_delay_lower_bound_seconds:median5m, "evidence", "work_delayed", "", "")
           )
             and on (cluster, namespace, workload, workload_kind, container)
-          (workload:kernel_gossip_requests_harmful_delay_seconds:mean5m or workload:kernel_gossip_server_delay_lower_bound_seconds:median5m > 0.03)
+          (
+            workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
+              or
+            workload:kernel_gossip_server_delay_lower_bound_seconds:median5m > 0.03
+              unless
+            workload:kernel_gossip_server_delay_lower_bound_seconds:median5m <= 0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
+          )
       # This alert replaces KernelGossipRequestsThrottled if the measured requests do not show the delay.
       - alert: KernelGossipIncomingWorkDelayed
         expr: |
@@ -258,7 +293,7 @@ groups:
           dashboard_url: *dashboard
           runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipIncomingWorkDelayed.md
           summary: '{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}) has a CPU limit that delays the slowest 1% of incoming work by at least {{ $value | humanizeDuration }}.'
-          description: 'The requests to {{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}) cannot be measured completely, as with gRPC or long polls. The lengths of its throttled intervals show that the CPU limit delays the slowest 1% of incoming work by at least {{ $value | humanizeDuration }}. This is a lower bound: queues can make the real delay several times as long.'
+          description: 'The requests to {{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}) cannot be measured completely, as with gRPC. The lengths of its throttled intervals show that the CPU limit delays the slowest 1% of incoming work by at least {{ $value | humanizeDuration }}. This is a lower bound: queues can make the real delay several times as long.'
 
   # Mimir accepts at most 20 rules in a group. The rules above do not read these results.
   - name: kernel-gossip-requests-rest
@@ -268,6 +303,16 @@ groups:
         expr: |
           max by (cluster, namespace, workload, workload_kind, container) (
             container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
+              * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+            max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
+          )
+
+      # How long the slowest 1% of work queued behind the CPU limit in the workload's most affected pod. The time can include
+      # background work, so no alert uses it.
+      - record: workload:kernel_gossip_cpu_throttle_queue_seconds:max
+        expr: |
+          max by (cluster, namespace, workload, workload_kind, container) (
+            kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}
               * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
             max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
           )

@@ -29,6 +29,7 @@ func classicTemplates() map[string]string {
 type harmThresholds struct {
 	Seconds, Share, BoundSeconds                            float64
 	RequestsPerSecond, SegmentsPerHealthCheck, SkippedShare float64
+	PollsPerSecond                                          float64
 }
 
 // lastingHarm is the argument of the template "lasting".
@@ -92,6 +93,7 @@ func render(name string, classic []rule) ([]byte, error) {
 		harmThresholds{
 			delay.HarmfulSeconds, delay.HarmfulShare, delay.HarmfulBoundSeconds,
 			delay.MinRequestsPerSecond, delay.SegmentsPerHealthCheck, delay.MaxSkippedShare,
+			delay.MaxPollsPerSecond,
 		},
 	})
 	if err != nil {

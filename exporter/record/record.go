@@ -128,6 +128,7 @@ func (r *Recorder) observeContainer(sample *sampler.Container, snap *sampler.Sna
 
 	c.updateMetadata(sample, snap.At)
 	c.quotaUse = sample.QuotaUse
+	c.metadata.QueueSeconds = sample.RawQueueSeconds
 	c.oneSecond.requests = sumRequests(c.oneSecond.requests, sample.Served)
 	c.tenSeconds.requests = sumRequests(c.tenSeconds.requests, sample.Served)
 	if sample.ByPod {

@@ -21,9 +21,10 @@ const (
 
 // delayState is the state from which Container.DelayLowerBound is computed. Times are on Clock.Elapsed.
 type delayState struct {
-	intervals     delay.Intervals // throttled intervals in the trailing window
-	observedSince time.Duration   // 0 if the demand probe does not observe the group
-	lastThrottled time.Duration   // when the group was last throttled by its limit or by its pod's limit; 0 if never
+	intervals      delay.Intervals // throttled intervals in the trailing window
+	observedSince  time.Duration   // 0 if the demand probe does not observe the group
+	lastThrottled  time.Duration   // when the group was last throttled by its limit or by its pod's limit; 0 if never
+	throttledShare float64         // of the trailing window's wall-clock time
 }
 
 // addThrottledIntervals records the intervals in which a limit throttled a whole group.
@@ -86,6 +87,10 @@ func (s *Sampler) setDelayLowerBounds() {
 	}
 }
 
+func (s *Sampler) wasThrottledRecently(st *state) bool {
+	return st.delay.lastThrottled != 0 && s.elapsed-st.delay.lastThrottled <= keepDelayFor
+}
+
 func (s *Sampler) delayWindowStart(st *state) time.Duration {
 	return max(s.elapsed-s.Window, st.delay.observedSince, st.limitChangedAt())
 }
@@ -101,12 +106,13 @@ func (s *Sampler) setDelayLowerBound(st *state, podIntervals delay.Intervals) {
 	}
 
 	window := s.elapsed - start
-	throttledRecently := d.lastThrottled != 0 && s.elapsed-d.lastThrottled <= keepDelayFor
 	windowTooShort := window < min(minDelayWindow, s.Window)
 	switch {
-	case !throttledRecently, windowTooShort:
+	case !s.wasThrottledRecently(st), windowTooShort:
+		d.throttledShare = 0
 		st.out.DelayLowerBound = nil
 	case st.out.DelayLowerBound == nil || s.isDueEvery(st, fullEvery): // sorting the intervals in each sample would be wasteful
 		st.out.DelayLowerBound = reuseIfEqual(st.out.DelayLowerBound, delay.LowerBound(window, d.intervals, podIntervals))
+		d.throttledShare = delay.ThrottledShare(window, d.intervals, podIntervals)
 	}
 }

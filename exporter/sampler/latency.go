@@ -1,6 +1,7 @@
 package sampler
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -9,8 +10,6 @@ import (
 )
 
 const (
-	// slotLength is the step in which the window of a Latency moves.
-	slotLength = 10 * time.Second
 	// Harm is first reported after minSlots, if minThrottledSlots of them had throttling. A single burst is
 	// therefore not reported.
 	minSlots          = 6
@@ -22,6 +21,10 @@ type Latency struct {
 	Requests event.Requests
 	// LowerBoundSeconds is the median of [Container.DelayLowerBound], or nil.
 	LowerBoundSeconds *float64
+	// Withheld is the latest reason for skipping requests, or "" if Requests has the slowest requests.
+	Withheld string
+
+	slowestMeasuredSeconds float64 // see delay.Tally.SlowestMeasured
 }
 
 // Evidence returns the values that decide whether the limit is harmful. l may be nil.
@@ -29,7 +32,7 @@ func (l *Latency) Evidence() delay.Evidence {
 	if l == nil {
 		return delay.Evidence{}
 	}
-	return delay.EvidenceOf(&event.CPU{Requests: &l.Requests, ThrottleDelayLowerBoundSeconds: l.LowerBoundSeconds})
+	return delay.EvidenceOf(&event.CPU{Requests: &l.Requests, RequestsWithheld: l.Withheld, ThrottleDelayLowerBoundSeconds: l.LowerBoundSeconds})
 }
 
 // latencyWindow is the state from which a server's Latency is computed. Times are on Clock.Elapsed.
@@ -43,10 +46,12 @@ type latencyWindow struct {
 }
 
 type latencySlot struct {
-	began     time.Duration
-	requests  *event.RecordedRequests
-	bound     *time.Duration
-	throttled bool
+	began          time.Duration
+	requests       *event.RecordedRequests
+	bound          *time.Duration
+	throttled      bool
+	throttledShare float64 // see delayState
+	withheld       string
 }
 
 // judgeLatencies sets Container.Latency and Container.RequestsHarmed.
@@ -81,24 +86,26 @@ func (s *Sampler) judgeLatency(st *state) {
 
 	w := st.latency
 	w.requests.Add(out.Served)
-	if s.elapsed-w.began < slotLength {
+	if s.elapsed-w.began < delay.Step {
 		return
 	}
 
-	w.closeSlot(s.elapsed, out.DelayLowerBound, cpu.Throttled)
+	w.closeSlot(s.elapsed, st, cpu.Throttled)
 	out.Latency = w.summarize(out.ProbesPerSecond, out.RequestsHarmed)
 	out.RequestsHarmed = w.showsHarm(out.Latency, out.RequestsHarmed)
 }
 
-// closeSlot stores the unfinished slot, drops expired slots, and begins the next slot. bound is
-// Container.DelayLowerBound, and throttledPeriods is cumulative.
-func (w *latencyWindow) closeSlot(now time.Duration, bound *time.Duration, throttledPeriods uint64) {
+// closeSlot stores the unfinished slot, drops expired slots, and begins the next slot.
+// throttledPeriods is cumulative.
+func (w *latencyWindow) closeSlot(now time.Duration, st *state, throttledPeriods uint64) {
 	slots := slices.DeleteFunc(w.slots, func(s latencySlot) bool { return now-s.began > delay.Window })
 	slots = append(slots, latencySlot{
-		began:     w.began,
-		requests:  w.requests.Recorded(),
-		bound:     bound,
-		throttled: throttledPeriods > w.throttledBefore,
+		began:          w.began,
+		requests:       w.requests.Recorded(),
+		bound:          st.out.DelayLowerBound,
+		throttled:      throttledPeriods > w.throttledBefore,
+		throttledShare: st.delay.throttledShare,
+		withheld:       st.out.RequestsWithheld(),
 	})
 	*w = latencyWindow{slots: slots, began: now, throttledBefore: throttledPeriods}
 }
@@ -108,8 +115,10 @@ func (w *latencyWindow) closeSlot(now time.Duration, bound *time.Duration, throt
 func (w *latencyWindow) summarize(healthChecksPerSecond float64, alreadyHarmed bool) *Latency {
 	var tally delay.Tally
 	var bounds []time.Duration
+	var withheld string
 	for _, slot := range w.slots {
 		tally.Add(slot.requests)
+		withheld = cmp.Or(slot.withheld, withheld)
 		if slot.bound != nil {
 			bounds = append(bounds, *slot.bound)
 		}
@@ -120,12 +129,35 @@ func (w *latencyWindow) summarize(healthChecksPerSecond float64, alreadyHarmed b
 		return nil
 	}
 
-	l := &Latency{Requests: *requests}
+	// The real work of a DNS server or a consumer is not traced, and polls must not stand for that work.
+	isMeasured := requests.SlowestSeconds != nil
+	mayBePolls := requests.PerSecond-healthChecksPerSecond < delay.MaxPollsPerSecond
+	if isMeasured && mayBePolls && !w.explainsThrottling() {
+		return nil
+	}
+
+	l := &Latency{Requests: *requests, slowestMeasuredSeconds: tally.SlowestMeasured()}
+	if !isMeasured {
+		l.Withheld = withheld
+	}
 	if len(bounds) > 0 {
 		slices.Sort(bounds)
 		l.LowerBoundSeconds = new(bounds[len(bounds)/2].Seconds())
 	}
 	return l
+}
+
+// explainsThrottling reports whether the measured requests last long enough to be the throttled work. If
+// requests cause the throttling, a request is in progress for most of the throttled time.
+func (w *latencyWindow) explainsThrottling() bool {
+	var tally delay.Tally
+	var throttledShare float64
+	for _, slot := range w.slots {
+		tally.Add(slot.requests)
+		throttledShare += slot.throttledShare / float64(len(w.slots))
+	}
+
+	return tally.InFlight() > throttledShare/2
 }
 
 // showsHarm reports whether the limit repeatedly delays requests by a harmful amount. If harm was already

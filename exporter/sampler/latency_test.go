@@ -19,6 +19,9 @@ type traffic struct {
 	every             int // seconds between arrivals
 	measured, skipped uint64
 	delay, interval   time.Duration
+	held              uint64        // the part of skipped
+	backend           time.Duration // added to each request
+	morePeriods       int           // throttled periods that follow the first
 }
 
 func startServer(kind string, age time.Duration, probesPerSecond float64) sampling {
@@ -43,13 +46,18 @@ func (s sampling) serve(t *testing.T, seconds int, load traffic) Container {
 		if len(s.m.traced) > 0 && second%max(load.every, 1) == 0 {
 			total := s.m.requests[serverID]
 			total.Skipped += load.skipped
+			total.Held += load.held
 			total.Buckets[20].Count += load.measured
-			total.Buckets[20].Duration += time.Duration(load.measured) * (load.delay + 10*time.Millisecond)
+			total.Buckets[20].Duration += time.Duration(load.measured) * (load.backend + load.delay + 10*time.Millisecond)
 			total.Buckets[20].Throttled += time.Duration(load.measured) * load.delay
 			s.m.requests[serverID] = total
 		}
 		if load.interval > 0 {
-			s.throttle(1, throttledOncePerSecond{serverID, s.m.limit[serverID].Quota, 0, load.interval})
+			var periods []throttledOncePerSecond
+			for i := range time.Duration(1 + load.morePeriods) {
+				periods = append(periods, throttledOncePerSecond{serverID, s.m.limit[serverID].Quota, i * 100 * time.Millisecond, load.interval})
+			}
+			s.throttle(1, periods...)
 			continue
 		}
 		s.m.run(serverID, 0.02, 1, 0)
@@ -73,6 +81,9 @@ func TestWhoseRequestsAreHarmed(t *testing.T) {
 		"a small delay":                  {traffic{measured: 10, delay: 20 * ms, interval: 20 * ms}, 0, true, false},
 		"gRPC":                           {traffic{skipped: 10, interval: 60 * ms}, 0.2, true, true},
 		"tracing misses the slow work":   {traffic{measured: 10, delay: ms, interval: 60 * ms}, 0, true, true},
+		"a slow backend":                 {traffic{measured: 10, backend: 400 * ms, interval: 60 * ms}, 0, true, false},
+		"held responses":                 {traffic{skipped: 10, held: 10, interval: 60 * ms}, 0, true, false},
+		"a DNS server polls itself":      {traffic{measured: 1, delay: 80 * ms, interval: 90 * ms, morePeriods: 3}, 0.2, false, false},
 		"no requests":                    {traffic{interval: 90 * ms}, 0, false, false},
 		"a scrape in every fifth second": {traffic{every: 5, measured: 1, delay: 200 * ms, interval: 90 * ms}, 0, false, false},
 		"only health checks":             {traffic{measured: 2, delay: 80 * ms, interval: 90 * ms}, 2, false, false},

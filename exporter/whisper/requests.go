@@ -1,6 +1,7 @@
 package whisper
 
 import (
+	"cmp"
 	"math"
 	"time"
 
@@ -12,7 +13,7 @@ import (
 // is reported. Health checks don't count.
 const minRequests = 20
 
-// An event is repeated if the harmful delay has changed by the share minDelayChange,
+// An event is repeated if the harmful delay or the queue time has changed by the share minDelayChange,
 // but at most once per minDelayInterval.
 const (
 	minDelayChange   = 0.25
@@ -28,25 +29,41 @@ func harmfulDelay(c *sampler.Container) float64 {
 	return 0
 }
 
+// longQueue returns the queue time in seconds, or 0 unless the container's work keeps queuing.
+func longQueue(c *sampler.Container) float64 {
+	if !c.KeepsQueuing || c.QueueSeconds == nil {
+		return 0
+	}
+	return *c.QueueSeconds
+}
+
+func isDelayed(c *sampler.Container) bool { return c.RequestsHarmed || c.KeepsQueuing }
+
 // delayChanged reports whether the delay in the last event is outdated.
 func (t *throttleFollower) delayChanged(now time.Time, c *sampler.Container, previous *condition) bool {
 	if now.Sub(previous.sentAt) < minDelayInterval {
 		return false
 	}
 
-	changeSeconds := math.Abs(harmfulDelay(c) - t.sentDelaySeconds)
-	return changeSeconds > minDelayChange*t.sentDelaySeconds
+	differs := func(sent, current float64) bool { return math.Abs(current-sent) > minDelayChange*sent }
+	return differs(t.sentDelaySeconds, harmfulDelay(c)) || differs(t.sentQueueSeconds, longQueue(c))
 }
 
 // addDelay extends the event with the latency that the CPU limit causes for the container's
 // clients.
 func addDelay(out *event.CPU, c *sampler.Container, window time.Duration) {
+	out.QueueSeconds = positiveOrNil(longQueue(c))
+	out.RequestsWithheld = c.RequestsWithheld()
 	if l := c.Latency; l != nil {
+		out.RequestsWithheld = cmp.Or(out.RequestsWithheld, l.Withheld)
 		out.Requests = &l.Requests
 		out.ThrottleDelayLowerBoundSeconds = l.LowerBoundSeconds
 	}
 
-	out.RequestsWithheld = c.RequestsWithheld()
+	hasOnlyPolls := c.Latency == nil && c.KeepsQueuing
+	if hasOnlyPolls {
+		return
+	}
 
 	// Require more requests than the health checks can explain. The health checks of a UDP server
 	// or a queue consumer say nothing about its real work.

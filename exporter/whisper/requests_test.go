@@ -8,7 +8,9 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/bpf"
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
+	"github.com/kernel-gossip/kernel-gossip/exporter/whatif"
 )
 
 func TestAddDelay(t *testing.T) {
@@ -22,6 +24,9 @@ func TestAddDelay(t *testing.T) {
 		"a gRPC server": {
 			sampler.Container{Latency: &sampler.Latency{Requests: calls, LowerBoundSeconds: new(0.026)}, Requests: &bpf.Requests{Skipped: 2000}},
 			event.CPU{Requests: &calls, ThrottleDelayLowerBoundSeconds: new(0.026), RequestsWithheld: event.RequestsMultiplexed},
+		},
+		"a DNS server that polls itself": {
+			sampler.Container{KeepsQueuing: true, QueueSeconds: new(0.7), Delayed: &sampler.Delayed{Requests: 72}}, event.CPU{QueueSeconds: new(0.7)},
 		},
 		"only health checks": {sampler.Container{ProbesPerSecond: 2, Delayed: &sampler.Delayed{Requests: 124}}, event.CPU{}},
 		"requests besides health checks": {
@@ -43,9 +48,20 @@ func TestHarmedServerIsReportedAtAnyShare(t *testing.T) {
 		return c
 	}
 
+	queuing := func(seconds, recommendedCores float64) sampler.Container {
+		c := seen(600, 120)
+		c.Limit = &cgroup.CPULimit{Quota: 20 * time.Millisecond, Period: 100 * time.Millisecond}
+		c.KeepsQueuing = true
+		c.QueueSeconds = &seconds
+		c.WhatIf = &whatif.Result{Outcome: whatif.Predicted, Recommended: recommendedCores}
+		return c
+	}
+
 	play(t, DefaultConfig(), []scenario{
 		{"harm at 2% of periods", 500, phases{0: calm, 10: harmed(12, 0.1), 400: calm}.at, []string{"10s active", "1m10s active", "6m10s active", "6m50s resolved"}},
 		{"the share falls, but the harm stays", 200, phases{0: harmed(330, 0.3), 100: harmed(60, 0.28)}.at, []string{"0s active", "1m0s active"}},
+		{"the queue doubles", 200, phases{0: queuing(0.3, 1.1), 100: queuing(0.6, 1.1)}.at, []string{"0s active", "1m0s active", "1m40s active"}},
+		{"the recommendation rises", 200, phases{0: queuing(0.3, 1.1), 130: queuing(0.3, 2.1)}.at, []string{"0s active", "1m0s active", "2m10s active"}},
 		{"the delay doubles", 200, phases{0: harmed(12, 0.1), 100: harmed(12, 0.2)}.at, []string{"0s active", "1m0s active", "1m40s active"}},
 	})
 }

@@ -1,5 +1,6 @@
 // Package delay computes the latency that a CPU limit adds, and decides whether that latency is harmful.
-// It uses measured requests, and a lower bound that holds for any protocol.
+// It uses measured requests, and a lower bound that holds for any protocol. If requests can't be traced,
+// [QueueTime] estimates the delay.
 //
 // Work that arrives while a container is throttled waits at least until the throttled interval
 // ends. Assume that work arrives at random times. The share of the work that waits longer than a
@@ -31,6 +32,8 @@ type interval struct {
 	readAt     time.Duration // on the caller's clock
 }
 
+func (in interval) length() time.Duration { return in.end - in.start }
+
 // Add records a period's throttled interval, if the period has one. now is the
 // caller's current time.
 func (in *Intervals) Add(p trace.Period, now time.Duration) {
@@ -57,32 +60,58 @@ func (in *Intervals) Expire(until time.Duration) {
 // The result is capped at one period. On a node with many CPUs, some CPU can be throttled at all
 // times, although the container gets its quota and makes progress in every period.
 func LowerBound(window time.Duration, limits ...Intervals) time.Duration {
+	var period time.Duration
+	var lengths []time.Duration
+	for _, in := range union(limits) {
+		lengths = append(lengths, in.length())
+		period = max(period, in.period)
+	}
+
+	return min(slowestWait(window, lengths), period)
+}
+
+// ThrottledShare returns the share of a window in which any of the limits throttled.
+func ThrottledShare(window time.Duration, limits ...Intervals) float64 {
+	var sum time.Duration
+	for _, in := range union(limits) {
+		sum += in.length()
+	}
+	return sum.Seconds() / window.Seconds()
+}
+
+// union sorts the intervals of several limits, and merges the intervals that overlap.
+func union(limits []Intervals) Intervals {
 	all := slices.Concat(limits...)
 	slices.SortFunc(all, func(a, b interval) int { return cmp.Compare(a.start, b.start) })
 
-	// Merge the intervals that overlap.
-	var period time.Duration
-	lengths := make([]time.Duration, 0, len(all))
-	for i := 0; i < len(all); {
-		start := all[i].start
-		end := all[i].end
-		for ; i < len(all) && all[i].start <= end; i++ {
-			end = max(end, all[i].end)
-			period = max(period, all[i].period)
+	merged := all[:0]
+	for _, in := range all {
+		if len(merged) == 0 || in.start > merged[len(merged)-1].end {
+			merged = append(merged, in)
+			continue
 		}
-		lengths = append(lengths, end-start)
+
+		last := &merged[len(merged)-1]
+		last.end = max(last.end, in.end)
+		last.period = max(last.period, in.period)
 	}
 
+	return merged
+}
+
+// slowestWait returns how long the slowest 1% of a window's work waits for the ends of intervals with the
+// given lengths. It sorts the lengths.
+func slowestWait(window time.Duration, lengths []time.Duration) time.Duration {
 	// Work waits longer than D if it arrives more than D before an interval ends. Find the D at which
 	// those moments make up 1% of the window. If exactly the n longest intervals exceed D, then D = (their
 	// sum - 1% of the window) / n. Any other n gives a smaller value, so take the maximum.
 	slices.Sort(lengths)
-	var bound, sum time.Duration
+	var wait, sum time.Duration
 	for i, length := range slices.Backward(lengths) {
 		sum += length
 		n := time.Duration(len(lengths) - i)
-		bound = max(bound, (sum-window/slowest)/n)
+		wait = max(wait, (sum-window/slowest)/n)
 	}
 
-	return min(bound, period)
+	return wait
 }

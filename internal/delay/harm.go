@@ -1,6 +1,7 @@
 package delay
 
 import (
+	"math"
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
@@ -15,11 +16,15 @@ const (
 	HarmfulSeconds = 0.05
 	HarmfulShare   = 0.25
 	// HarmfulBoundSeconds is lower than HarmfulSeconds, because the real delay is typically twice the bound.
+	// HarmfulShare applies to the bound too.
 	HarmfulBoundSeconds = 0.03
 
 	// MinRequestsPerSecond is the rate, besides health checks, at which a container counts as a server.
 	// Scrapes and the checks of load balancers rarely reach it.
 	MinRequestsPerSecond = 0.5
+	// MaxPollsPerSecond is the rate, besides health checks, below which requests may still be polls. For
+	// example, CoreDNS calls its own health endpoint every second.
+	MaxPollsPerSecond = 3
 	// SegmentsPerHealthCheck is how many requests one gRPC health check can count as.
 	SegmentsPerHealthCheck = 6
 	// MaxSkippedShare is the share of skipped requests above which the others are not representative.
@@ -53,6 +58,8 @@ type Evidence struct {
 	SlowestSeconds    *float64 // their mean duration
 	ThrottledSeconds  *float64 // the part of that duration that the CPU limit caused
 	LowerBoundSeconds *float64 // see LowerBound
+	// Held reports that many responses took several periods; see event.RequestsHeld.
+	Held bool
 }
 
 // EvidenceOf returns the evidence in an event. It is empty unless the container is known to be a server.
@@ -64,6 +71,7 @@ func EvidenceOf(c *event.CPU) Evidence {
 		SlowestSeconds:    c.Requests.SlowestSeconds,
 		ThrottledSeconds:  c.Requests.SlowestThrottledSeconds,
 		LowerBoundSeconds: c.ThrottleDelayLowerBoundSeconds,
+		Held:              c.RequestsWithheld == event.RequestsHeld,
 	}
 }
 
@@ -89,6 +97,16 @@ func (e Evidence) Harm(active bool) (d Delay, harmful bool) {
 	if bound > d.Seconds {
 		d = Delay{Seconds: bound, AtLeast: true}
 	}
-	boundIsHarmful := bound > factor*HarmfulBoundSeconds
-	return d, harmful || boundIsHarmful
+	return d, harmful || bound > factor*e.harmfulBound()
+}
+
+// harmfulBound returns the seconds above which the lower bound matters beside the requests' duration.
+func (e Evidence) harmfulBound() float64 {
+	switch {
+	case e.SlowestSeconds != nil:
+		return max(HarmfulBoundSeconds, *e.SlowestSeconds*HarmfulShare)
+	case e.Held: // A held request lasts over four periods, and the bound is at most one period.
+		return math.Inf(1)
+	}
+	return HarmfulBoundSeconds
 }

@@ -77,6 +77,30 @@ func (t *Tally) Requests() *event.Requests {
 	return r
 }
 
+// InFlight returns the mean number of measured requests that were in progress.
+func (t *Tally) InFlight() float64 {
+	if t.tracedSeconds == 0 {
+		return 0
+	}
+
+	var seconds float64
+	for _, g := range t.measured {
+		seconds += g.Seconds
+	}
+	return seconds / t.tracedSeconds
+}
+
+// SlowestMeasured returns the mean duration of the slowest 1% of the measured requests in seconds, however
+// many requests were skipped. It returns 0 if no request was measured.
+func (t *Tally) SlowestMeasured() float64 {
+	if t.countMeasured() == 0 {
+		return 0
+	}
+
+	seconds, _ := t.averageSlowest()
+	return seconds
+}
+
 func (t *Tally) countMeasured() (n uint64) {
 	for _, g := range t.measured {
 		n += g.Count

@@ -3,6 +3,7 @@ package delay
 import (
 	"fmt"
 	"math"
+	"strings"
 )
 
 const sentence = "The CPU limit delays the slowest 1% of incoming work by at least "
@@ -42,4 +43,33 @@ func WorkloadInsights(seconds *float64) []string {
 		insights[i] += " in the most affected pod"
 	}
 	return insights
+}
+
+// maxQueueSeconds is the longest queue time that is stated. A container with a longer queue hardly ever
+// catches up, so its value depends on the length of the window.
+const maxQueueSeconds = 10
+
+// FormatQueue formats a queue time with two digits, such as "about 330 ms" or "over 10 s".
+func FormatQueue(seconds float64) string {
+	switch {
+	case seconds > maxQueueSeconds:
+		return fmt.Sprintf("over %d s", maxQueueSeconds)
+	case seconds >= 0.995:
+		return fmt.Sprintf("about %.1f s", seconds)
+	case seconds >= 0.1:
+		return fmt.Sprintf("about %.0f ms", 10*math.Round(100*seconds))
+	case seconds >= 0.001:
+		return fmt.Sprintf("about %.0f ms", 1000*seconds)
+	}
+	return "0 ms"
+}
+
+// QueueCell returns a queue time for a table, such as "queued ~330ms".
+func QueueCell(seconds float64) string {
+	return "queued " + strings.NewReplacer("about ", "~", "over ", ">", " ", "").Replace(FormatQueue(seconds))
+}
+
+// DescribeQueue returns a queue time as a sentence without the final period.
+func DescribeQueue(seconds float64) string {
+	return "Work queued behind the CPU limit for " + FormatQueue(seconds) + ", which can include background work"
 }

@@ -29,6 +29,16 @@ spec:
         )
       record: container:kernel_gossip_server:info
     - expr: |
+        max by (cluster, instance, namespace, pod, container) (
+          container:kernel_gossip_requests:rate5m
+            < on (cluster, instance, namespace, pod, container)
+          max by (cluster, instance, namespace, pod, container) (kernel_gossip_requests_health_checks_per_second{exported_container="",exported_pod=""}) + 3
+            and on (cluster, instance, namespace, pod, container)
+          kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}
+            unless on (cluster, instance, namespace, pod, container)
+          container:kernel_gossip_requests_skipped:rate5m > 0.1 * container:kernel_gossip_requests:rate5m
+        )
+          or
         max by (cluster, instance, namespace, pod, container) (kernel_gossip_requests_health_checks_per_second{exported_container="",exported_pod=""})
           or
         0 * container:kernel_gossip_requests:rate5m + 2
@@ -179,9 +189,21 @@ spec:
               or
             container:kernel_gossip_requests:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate >= 0.5
           )
+            unless on (cluster, instance, namespace, pod, container)
+          (
+            last_over_time(kernel_gossip_requests_withheld{reason="held",exported_container="",exported_pod=""}[5m])
+              unless on (cluster, instance, namespace, pod, container)
+            kernel_gossip_requests_withheld{reason="multiplexed",exported_container="",exported_pod=""}
+          )
         )
           * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
         (container:kernel_gossip_server:info unless container:kernel_gossip_server_resized:info) > 0.03
+          unless on (cluster, instance, namespace, pod, container)
+        container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
+          * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+        container:kernel_gossip_server:info
+          <= on (cluster, namespace, workload, workload_kind, container) group_left ()
+        0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
       record: container:kernel_gossip_work_harmful_delay_seconds:median5m
     - expr: |
         max by (cluster, namespace, workload, workload_kind, container) (
@@ -192,6 +214,12 @@ spec:
               container:kernel_gossip_requests_measured:rate5m - container:kernel_gossip_requests_health_checks:rate >= 0.5
                 or
               container:kernel_gossip_requests:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate >= 0.5
+            )
+              unless on (cluster, instance, namespace, pod, container)
+            (
+              last_over_time(kernel_gossip_requests_withheld{reason="held",exported_container="",exported_pod=""}[5m])
+                unless on (cluster, instance, namespace, pod, container)
+              kernel_gossip_requests_withheld{reason="multiplexed",exported_container="",exported_pod=""}
             )
           )
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
@@ -209,7 +237,13 @@ spec:
           label_replace(workload:kernel_gossip_server_delay_lower_bound_seconds:median5m, "evidence", "work_delayed", "", "")
         )
           and on (cluster, namespace, workload, workload_kind, container)
-        (workload:kernel_gossip_requests_harmful_delay_seconds:mean5m or workload:kernel_gossip_server_delay_lower_bound_seconds:median5m > 0.03)
+        (
+          workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
+            or
+          workload:kernel_gossip_server_delay_lower_bound_seconds:median5m > 0.03
+            unless
+          workload:kernel_gossip_server_delay_lower_bound_seconds:median5m <= 0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
+        )
       record: workload:kernel_gossip_harmful_delay_seconds:max5m
     - alert: KernelGossipIncomingWorkDelayed
       annotations:
@@ -219,10 +253,10 @@ spec:
           }}&var-container={{ .Labels.container | urlquery }}&viewPanel=14
         description: 'The requests to {{ .Labels.namespace }}/{{ .Labels.pod }} ({{
           with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }})
-          cannot be measured completely, as with gRPC or long polls. The lengths of
-          its throttled intervals show that the CPU limit delays the slowest 1% of
-          incoming work by at least {{ $value | humanizeDuration }}. This is a lower
-          bound: queues can make the real delay several times as long.'
+          cannot be measured completely, as with gRPC. The lengths of its throttled
+          intervals show that the CPU limit delays the slowest 1% of incoming work
+          by at least {{ $value | humanizeDuration }}. This is a lower bound: queues
+          can make the real delay several times as long.'
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipIncomingWorkDelayed.md
         summary: '{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container
           }}container {{ . }}{{ else }}pod level{{ end }}) has a CPU limit that delays
@@ -250,6 +284,13 @@ spec:
           max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
         )
       record: workload:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
+    - expr: |
+        max by (cluster, namespace, workload, workload_kind, container) (
+          kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}
+            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+          max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
+        )
+      record: workload:kernel_gossip_cpu_throttle_queue_seconds:max
     - expr: |
         sum by (cluster, namespace, workload, workload_kind, container) (
           rate(kernel_gossip_requests_throttled_total{exported_container="",exported_pod=""}[5m])

@@ -309,7 +309,7 @@ tests:
               dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=mixed&var-container=app&viewPanel=14
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipIncomingWorkDelayed.md
               summary: shop/mixed-2 (container app) has a CPU limit that delays the slowest 1% of incoming work by at least 70ms.
-              description: 'The requests to shop/mixed-2 (container app) cannot be measured completely, as with gRPC or long polls. The lengths of its throttled intervals show that the CPU limit delays the slowest 1% of incoming work by at least 70ms. This is a lower bound: queues can make the real delay several times as long.'
+              description: 'The requests to shop/mixed-2 (container app) cannot be measured completely, as with gRPC. The lengths of its throttled intervals show that the CPU limit delays the slowest 1% of incoming work by at least 70ms. This is a lower bound: queues can make the real delay several times as long.'
 
   - name: the higher of the measurement and the bound counts, for servers at their current limit
     interval: 1m
@@ -357,3 +357,41 @@ tests:
           - {labels: '{workload="traced"}', value: 0.04}
           - {labels: '{workload="missed"}', value: 0.08}
           - {labels: '{workload="resized"}', value: 0.08}
+
+  - name: slow backends, polls and queued work do not fire an alert
+    interval: 1m
+    input_series:
+      - {series: 'kernel_gossip_container_info{namespace="shop",pod="gateway-1",container="app",workload="gateway",workload_kind="Deployment"}', values: 1x20}
+      - {series: 'kernel_gossip_requests_health_checks_per_second{namespace="shop",pod="gateway-1",container="app"}', values: 0.2x20}
+      - {series: 'kernel_gossip_cpu_throttle_delay_lower_bound_seconds{namespace="shop",pod="gateway-1",container="app"}', values: 0.056x20}
+      - {series: 'kernel_gossip_requests_slower_total{namespace="shop",pod="gateway-1",container="app",than="0"}', values: 0+600x20}
+      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="gateway-1",container="app",than="0",spent="all"}', values: 0+270x20}
+      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="gateway-1",container="app",than="0",spent="throttled"}', values: 0+18x20}
+      - {series: 'kernel_gossip_container_info{namespace="shop",pod="slow-gateway-1",container="app",workload="slow-gateway",workload_kind="Deployment"}', values: 1x20}
+      - {series: 'kernel_gossip_requests_health_checks_per_second{namespace="shop",pod="slow-gateway-1",container="app"}', values: 0.2x20}
+      - {series: 'kernel_gossip_cpu_throttle_delay_lower_bound_seconds{namespace="shop",pod="slow-gateway-1",container="app"}', values: 0.056x20}
+      - {series: 'kernel_gossip_requests_skipped_total{namespace="shop",pod="slow-gateway-1",container="app"}', values: 0+600x20}
+      - {series: 'kernel_gossip_requests_withheld{namespace="shop",pod="slow-gateway-1",container="app",reason="held"}', values: 1x20}
+      - {series: 'kernel_gossip_container_info{namespace="shop",pod="dns-1",container="app",workload="dns",workload_kind="Deployment"}', values: 1x20}
+      - {series: 'kernel_gossip_requests_health_checks_per_second{namespace="shop",pod="dns-1",container="app"}', values: 0.2x20}
+      - {series: 'kernel_gossip_cpu_throttle_delay_lower_bound_seconds{namespace="shop",pod="dns-1",container="app"}', values: 0.056x20}
+      - {series: 'kernel_gossip_requests_slower_total{namespace="shop",pod="dns-1",container="app",than="0"}', values: 0+72x20}
+      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="dns-1",container="app",than="0",spent="all"}', values: 0+6x20}
+      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="dns-1",container="app",than="0",spent="throttled"}', values: 0+5x20}
+      - {series: 'kernel_gossip_cpu_throttle_queue_seconds{namespace="shop",pod="dns-1",container="app"}', values: 0.7x20}
+      - {series: 'kernel_gossip_container_info{namespace="shop",pod="grpc-1",container="app",workload="grpc",workload_kind="Deployment"}', values: 1x20}
+      - {series: 'kernel_gossip_requests_health_checks_per_second{namespace="shop",pod="grpc-1",container="app"}', values: 0.2x20}
+      - {series: 'kernel_gossip_cpu_throttle_delay_lower_bound_seconds{namespace="shop",pod="grpc-1",container="app"}', values: 0.056x20}
+      - {series: 'kernel_gossip_requests_skipped_total{namespace="shop",pod="grpc-1",container="app"}', values: 0+150x20}
+      - {series: 'kernel_gossip_requests_withheld{namespace="shop",pod="grpc-1",container="app",reason="multiplexed"}', values: 1x20}
+      - {series: 'kernel_gossip_cpu_throttle_queue_seconds{namespace="shop",pod="grpc-1",container="app"}', values: 0.33x20}
+    promql_expr_test:
+      - expr: count by (workload) (ALERTS or workload:kernel_gossip_harmful_delay_seconds:max5m)
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{workload="grpc"}', value: 2}
+      - expr: sum by (workload) (workload:kernel_gossip_cpu_throttle_queue_seconds:max)
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{workload="dns"}', value: 0.7}
+          - {labels: '{workload="grpc"}', value: 0.33}

@@ -30,6 +30,16 @@ spec:
         )
       record: container:kernel_gossip_server:info
     - expr: |
+        max by (cluster, instance, namespace, pod, container) (
+          container:kernel_gossip_requests:rate5m
+            < on (cluster, instance, namespace, pod, container)
+          max by (cluster, instance, namespace, pod, container) (kernel_gossip_requests_health_checks_per_second{exported_container="",exported_pod=""}) + 3
+            and on (cluster, instance, namespace, pod, container)
+          kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}
+            unless on (cluster, instance, namespace, pod, container)
+          container:kernel_gossip_requests_skipped:rate5m > 0.1 * container:kernel_gossip_requests:rate5m
+        )
+          or
         max by (cluster, instance, namespace, pod, container) (kernel_gossip_requests_health_checks_per_second{exported_container="",exported_pod=""})
           or
         0 * container:kernel_gossip_requests:rate5m + 2
@@ -144,6 +154,12 @@ spec:
                 or
               container:kernel_gossip_requests:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate >= 0.5
             )
+              unless on (cluster, instance, namespace, pod, container)
+            (
+              last_over_time(kernel_gossip_requests_withheld{reason="held",exported_container="",exported_pod=""}[5m])
+                unless on (cluster, instance, namespace, pod, container)
+              kernel_gossip_requests_withheld{reason="multiplexed",exported_container="",exported_pod=""}
+            )
           )
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
           (container:kernel_gossip_server:info unless container:kernel_gossip_server_resized:info)
@@ -160,7 +176,13 @@ spec:
           label_replace(workload:kernel_gossip_server_delay_lower_bound_seconds:median5m, "evidence", "work_delayed", "", "")
         )
           and on (cluster, namespace, workload, workload_kind, container)
-        (workload:kernel_gossip_requests_harmful_delay_seconds:mean5m or workload:kernel_gossip_server_delay_lower_bound_seconds:median5m > 0.03)
+        (
+          workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
+            or
+          workload:kernel_gossip_server_delay_lower_bound_seconds:median5m > 0.03
+            unless
+          workload:kernel_gossip_server_delay_lower_bound_seconds:median5m <= 0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
+        )
       record: workload:kernel_gossip_harmful_delay_seconds:max5m
   - interval: 1m
     name: kernel-gossip-requests-rest
@@ -172,6 +194,13 @@ spec:
           max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
         )
       record: workload:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
+    - expr: |
+        max by (cluster, namespace, workload, workload_kind, container) (
+          kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}
+            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+          max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
+        )
+      record: workload:kernel_gossip_cpu_throttle_queue_seconds:max
     - expr: |
         sum by (cluster, namespace, workload, workload_kind, container) (
           rate(kernel_gossip_requests_throttled_total{exported_container="",exported_pod=""}[5m])

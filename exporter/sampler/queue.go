@@ -1,0 +1,148 @@
+package sampler
+
+import (
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+)
+
+const (
+	// A new container counts as starting until less than startingShare of a step's periods are throttled.
+	startingShare = 0.9
+	// maxScrapedShare is the most throttled time, as a share of all time, that scrapes can explain. Beyond
+	// that share, they probably wait behind other work.
+	maxScrapedShare = 0.2
+	// A container counts as idle if commands such as exec probes use minCommandPercent of its quota.
+	minCommandPercent = 75
+)
+
+// queueWindow is the state from which a group's queue time is computed. Times are on Clock.Elapsed.
+type queueWindow struct {
+	history delay.QueueHistory
+	// since excludes the throttling of the container's start, and of an earlier limit.
+	since    time.Duration
+	starting bool
+
+	// These fields describe the unfinished step.
+	began           time.Duration
+	throttledBefore uint64
+}
+
+// judgeQueues sets Container.RawQueueSeconds, Container.QueueSeconds and Container.KeepsQueuing.
+func (s *Sampler) judgeQueues() {
+	for _, st := range s.groups {
+		out := &st.out
+		switch {
+		case !s.wasThrottledRecently(st) || out.EffectiveCPU() == nil || out.IsBatch():
+			st.resetQueue(nil)
+			out.KeepsQueuing = false
+		case st.queue == nil || st.queue.since < st.limitChangedAt():
+			// KeepsQueuing stays, so that a limit that is still too low does not interrupt the finding.
+			st.resetQueue(&queueWindow{since: s.elapsed, starting: true, began: s.elapsed, throttledBefore: out.EffectiveCPU().Throttled})
+		case s.elapsed-st.queue.began >= delay.Step:
+			s.closeQueueStep(st)
+			s.stateQueue(st)
+		}
+	}
+}
+
+func (st *state) resetQueue(w *queueWindow) {
+	st.queue = w
+	st.out.RawQueueSeconds = nil
+	st.out.QueueSeconds = nil
+}
+
+// closeQueueStep begins the next step. Unless the container was starting, it updates Container.RawQueueSeconds.
+func (s *Sampler) closeQueueStep(st *state) {
+	w := st.queue
+	periods := float64(s.elapsed-w.began) / float64(limit.Period)
+	throttledPeriods := st.out.EffectiveCPU().Throttled - w.throttledBefore
+	w.began = s.elapsed
+	w.throttledBefore += throttledPeriods
+
+	isNew := s.Clock.Now().Sub(st.started) < limit.Startup
+	if w.starting && isNew {
+		w.since = s.elapsed
+		w.starting = float64(throttledPeriods) >= startingShare*periods
+		return
+	}
+
+	start := max(s.delayWindowStart(st), w.since)
+	limits := []delay.Intervals{st.delay.intervals}
+	if st.pod != nil {
+		limits = append(limits, st.pod.delay.intervals)
+	}
+	for i := range limits {
+		limits[i].Expire(start)
+	}
+
+	w.history.Add(delay.QueueTime(s.elapsed-start, limits...), throttledPeriods > 0)
+	st.out.RawQueueSeconds = new(w.history.Median().Seconds())
+}
+
+// stateQueue decides whether users get the queue time.
+func (s *Sampler) stateQueue(st *state) {
+	out := &st.out
+	if out.RawQueueSeconds == nil {
+		return
+	}
+
+	isLong := delay.IsLongQueue(out.RawQueueSeconds, out.KeepsQueuing)
+	isOneBurst := isLong && !out.KeepsQueuing && !st.queue.history.Recurs()
+	isPodsQueue := out.Inherits || out.ByPod
+
+	out.QueueSeconds = nil
+	if !isOneBurst && !isPodsQueue && s.hasUntracedWork(st) {
+		out.QueueSeconds = out.RawQueueSeconds
+	}
+	out.KeepsQueuing = isLong && out.QueueSeconds != nil
+}
+
+// hasUntracedWork reports whether the queue time says more about a group than its traced requests do.
+func (s *Sampler) hasUntracedWork(st *state) bool {
+	l := st.out.Latency
+	if l == nil {
+		return !st.isOnlyScraped() && !s.runsOnlyCommands(st)
+	}
+
+	// As any delay, the queue time must matter beside the requests' duration. It can be twice too high.
+	matters := *st.out.RawQueueSeconds/2 > delay.HarmfulShare*l.slowestMeasuredSeconds
+
+	switch {
+	case l.Withheld == event.RequestsHeld:
+		return matters
+	case l.Requests.SlowestSeconds == nil:
+		return true
+	}
+
+	// Tracing misses most of the delay if one thread computes a result and another thread sends it.
+	mayMissDelay := !st.out.RequestsHarmed && ptr.Deref(l.LowerBoundSeconds, 0) > delay.HarmfulBoundSeconds
+	return mayMissDelay && matters
+}
+
+// isOnlyScraped reports whether a container that is not a server is throttled only while it responds to
+// scrapes and health checks.
+func (st *state) isOnlyScraped() bool {
+	return st.latency != nil && st.delay.throttledShare < maxScrapedShare && st.latency.explainsThrottling()
+}
+
+// runsOnlyCommands reports whether commands from outside, such as exec probes, cause the throttling.
+func (s *Sampler) runsOnlyCommands(st *state) bool {
+	window := min(s.elapsed-st.queue.since, delay.Window)
+	use := st.out.QuotaUse.Between(s.Clock.Now().Add(-window), time.Time{})
+	if use == nil {
+		return false
+	}
+
+	percent := use.ProbePercent
+	for _, g := range use.Groups {
+		if g.Kind == event.QuotaExec {
+			percent += g.Percent
+		}
+	}
+	return percent >= minCommandPercent
+}

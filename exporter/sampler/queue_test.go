@@ -1,0 +1,94 @@
+package sampler
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/kernel-gossip/kernel-gossip/bpf"
+	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
+	"github.com/kernel-gossip/kernel-gossip/exporter/internal/quotause"
+)
+
+// queuing adds two throttled periods to each second, which gives a queue time of 150 ms.
+func queuing(load traffic) traffic {
+	load.interval = 80 * time.Millisecond
+	load.morePeriods = 1
+	return load
+}
+
+func TestWhoGetsAQueueTime(t *testing.T) {
+	const ms = time.Millisecond
+	for name, c := range map[string]struct {
+		load   traffic
+		stated bool
+	}{
+		"a consumer":                      {traffic{}, true},
+		"a DNS server that polls itself":  {traffic{measured: 1, delay: 10 * ms}, true},
+		"gRPC":                            {traffic{skipped: 10}, true},
+		"long polls beside fast requests": {traffic{measured: 5, skipped: 5, held: 5, delay: 150 * ms}, true},
+		"traced requests":                 {traffic{measured: 10, delay: 150 * ms}, false},
+		"a gateway":                       {traffic{measured: 10, backend: 400 * ms}, false},
+		"a gateway with held responses":   {traffic{measured: 2, skipped: 8, held: 8, backend: 3000 * ms}, false},
+		"only scrapes":                    {traffic{every: 5, measured: 1, delay: 800 * ms}, false},
+	} {
+		got := startServer("Deployment", time.Hour, 0).serve(t, 120, queuing(c.load))
+		assert.Equal(t, new(0.15), got.RawQueueSeconds, name)
+		assert.Equal(t, c.stated, got.QueueSeconds != nil, name)
+		assert.Equal(t, c.stated, got.KeepsQueuing, name)
+	}
+
+	assert.Nil(t, startServer("Job", time.Hour, 0).serve(t, 120, queuing(traffic{})).RawQueueSeconds)
+}
+
+func TestQueueTimeShowsADelayThatTracingMisses(t *testing.T) {
+	load := traffic{measured: 10, backend: 500 * time.Millisecond, interval: 80 * time.Millisecond, morePeriods: 5}
+	c := startServer("Deployment", time.Hour, 0).serve(t, 120, load)
+
+	assert.False(t, c.RequestsHarmed)
+	assert.Equal(t, new(0.47), c.QueueSeconds)
+}
+
+func TestAnExecProbeIsNotQueuedWork(t *testing.T) {
+	s := startServer("Deployment", time.Hour, 0)
+	history := &quotause.History{}
+	s.groups[serverID].out.QuotaUse = history
+
+	var period quotause.Period
+	for i := range uint32(120) {
+		period.Add(history, &bpf.ThreadSample{At: s.m.elapsed, Entered: s.m.elapsed, CPU: time.Millisecond, Periods: i, ThrottledPeriods: i}, s.m.wall)
+		require.False(t, s.serve(t, 1, queuing(traffic{})).KeepsQueuing)
+	}
+}
+
+func TestAStartOrOneBurstIsNoQueue(t *testing.T) {
+	busy := traffic{interval: 80 * time.Millisecond, morePeriods: 9}
+	for age, busySeconds := range map[time.Duration]int{0: 125, time.Hour: 35} {
+		s := startServer("Deployment", age, 0)
+		assert.Nil(t, s.serve(t, busySeconds, busy).QueueSeconds)
+		for range 300 {
+			require.False(t, s.serve(t, 1, traffic{}).KeepsQueuing, age)
+		}
+	}
+
+	s := startServer("Deployment", 0, 0)
+	s.serve(t, 125, busy)
+	assert.Equal(t, new(0.15), s.serve(t, 90, queuing(traffic{})).QueueSeconds, "only the work after the start counts")
+}
+
+func TestQueueTimeCoversOnlyTheCurrentLimit(t *testing.T) {
+	s := startServer("Deployment", time.Hour, 0)
+	s.serve(t, 300, queuing(traffic{}))
+
+	s.m.limit[serverID] = cgroup.CPULimit{Quota: 25 * time.Millisecond, Period: 100 * time.Millisecond}
+	for range 90 {
+		require.True(t, s.serve(t, 1, queuing(traffic{})).KeepsQueuing, "the new limit is too low as well")
+	}
+
+	s.m.limit[serverID] = cgroup.CPULimit{Quota: time.Second, Period: 100 * time.Millisecond}
+	c := s.serve(t, 30, traffic{})
+	assert.False(t, c.KeepsQueuing)
+	assert.Equal(t, new(0.0), c.QueueSeconds)
+}
