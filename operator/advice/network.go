@@ -1,7 +1,9 @@
 package advice
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
@@ -31,12 +33,15 @@ type networkIssue struct {
 }
 
 // adviseOnNetwork interprets the evidence of network_issue. The issue that affects the largest share of the
-// traffic determines the severity. The severity is critical at 25% or more, warning at 5% or more,
-// and info otherwise.
+// traffic comes first, and determines the severity. The severity is critical at 25% or more, warning at 5% or
+// more, and info otherwise.
 func adviseOnNetwork(f Finding) Advice {
 	n := evidence.DecodeNetwork(f.Evidence.Values)
+	issues := networkIssues(n)
+	slices.SortStableFunc(issues, func(a, b networkIssue) int { return cmp.Compare(b.percent.Or(0), a.percent.Or(0)) })
+
 	a := Advice{Severity: Info}
-	for _, issue := range networkIssues(n) {
+	for _, issue := range issues {
 		percent := issue.percent.Clamp(0, 100).Or(0)
 		if percent < 0.05 { // The text would say 0.0%.
 			continue

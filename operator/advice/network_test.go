@@ -29,6 +29,12 @@ func TestNetwork(t *testing.T) {
 			severity: Critical, actions: []string{AcceptFaster},
 		},
 		{
+			name:     "the worst issue comes first",
+			values:   map[string]float64{"retransmit_percent": 6, "connections_refused": 300, "connections": 700},
+			insights: []string{"30.0% of the connection attempts are refused (300 in total)", "TCP retransmits 6.0% of the segments"},
+			severity: Critical, actions: []string{CheckRefusedService, CheckNetworkPath},
+		},
+		{
 			name:     "refused",
 			values:   map[string]float64{"connections_refused": 5, "connections": 95, "period_seconds": 60},
 			insights: []string{"5.0% of the connection attempts are refused (5 in 60 s)"},

@@ -83,7 +83,7 @@ func TestPage(t *testing.T) {
 		"http://localhost:9955/container?container=app&amp;namespace=shop&amp;pod=web-7d4b9c5f6-x2x4q", "--field-selector spec.nodeName=node-1) 9955",
 		"https://grafana/d/kernel-gossip-container?var-container=app&amp;var-namespace=shop&amp;var-pod=web-7d4b9c5f6-x2x4q\"",
 		"https://grafana/d/kernel-gossip-workload?var-container=app&amp;var-namespace=shop&amp;var-workload=web&amp;var-workload_kind=Deployment",
-		"<li>web-7d4b9c5f6-b2b4b 60%", "<dt>Measured</dt><dd>40 minutes ago</dd>",
+		"<li>web-7d4b9c5f6-b2b4b 60%", "<b>As of 40 minutes ago:</b>",
 		"../birth/shop/web-7d4b9c5f6-x2x4q",
 	} {
 		assert.Contains(t, body, want)
@@ -253,7 +253,7 @@ func TestCheaperFixesFollowTheLimit(t *testing.T) {
 	limit.Status.Recommendations = []v1alpha1.Recommendation{{Action: "increase_cpu_limits", SuggestedValue: "12000m"}, {Action: "reduce_parallelism", Reason: "Fewer <threads>."}}
 	_, body := get(t, Config{}, "", store.Findings{Workloads: []*v1alpha1.WorkloadWhisper{limit}})
 	assert.Regexp(t, `(?s)app to 12000m.*Or try:</b> Fewer &lt;threads&gt;\. <a href="[^"]+/docs/threads.md">`, body)
-	assert.NotContains(t, body, "Alternatives")
+	assert.NotContains(t, body, "Further changes")
 }
 
 // The columns show the workload's limit, whichever finding ranks first. Findings of other kinds
