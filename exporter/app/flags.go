@@ -148,7 +148,7 @@ func (o *options) addOperatorFlags(app *kingpin.Application) {
 
 func (o *options) addCommands(app *kingpin.Application) {
 	app.Command("run", "Serve metrics and send events.").Default()
-	o.top = top.Flags(app.Command("top", "Show the containers with the most hidden throttling."))
+	o.top = top.Flags(app.Command("top", "Show the containers, the worst impact first."))
 
 	doctorCmd := app.Command("doctor", "Check what can be measured on this machine and whether the data reaches Prometheus and the operator, and print a fix for each problem. In the exporter's container, doctor uses the flags of the running exporter.\n\n"+
 		"The exit code is 1 if nothing can be measured or a flag is invalid, 2 if --strict is set and a check failed, and 0 otherwise.")

@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/kernel-gossip/kernel-gossip/exporter/internal/listing"
 	"github.com/kernel-gossip/kernel-gossip/exporter/rank"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
 )
@@ -27,16 +28,17 @@ func (o *options) showTop(ctx context.Context, out io.Writer) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 
+	var ranker listing.Ranker
 	group, ctx := errgroup.WithContext(ctx)
 	p.startSources(ctx, group)
 	group.Go(func() error {
-		p.sampler.Run(ctx, nil)
+		p.sampler.Run(ctx, ranker.Observe)
 		return nil
 	})
 	group.Go(func() error {
 		defer stop()
 		awaitFirstRanking(ctx, p.sampler)
-		return o.top.Show(ctx, out, func() (*rank.Ranking, error) { return rank.Of(p.sampler.Snapshot()), nil })
+		return o.top.Show(ctx, out, func() (*rank.Ranking, error) { return ranker.Rank(p.sampler.Snapshot()), nil })
 	})
 
 	return group.Wait()

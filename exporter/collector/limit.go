@@ -17,7 +17,7 @@ func newLimit(m *families) update {
 	unknownDemand := m.perContainer(counter, "cpu_limit_untold_periods_total",
 		"Bandwidth periods whose demand is unknown, by their actual phase. cpu_limit_needed_cores counts them under the phase backlog.", "workload", "workload_kind", "phase")
 	recommended := m.perContainer(resultGauge, "cpu_recommended_limit_cores",
-		"Recommended CPU limit in cores, including a margin, based on the past days and the container's startup. Unless it is a step, it is expected to throttle at most 1% of periods. It rises at once. It falls only after the container has run for a day at this limit or a higher limit, and that limit was enough. Absent if unknown. See https://github.com/kernel-gossip/kernel-gossip/blob/main/docs/recommended-limit.md for details.")
+		"Recommended CPU limit in cores, including a margin, based on the past days and the container's startup. Unless it is a step, it is expected to throttle at most 1% of periods. It rises at once. It falls only after the container has run for a day at this limit or a higher limit, and that limit was enough. A value below the current limit does not prove that a lower limit is safe, because it may cover only minutes of one replica. Absent if unknown. See https://github.com/kernel-gossip/kernel-gossip/blob/main/docs/recommended-limit.md for details.")
 	step := m.perContainer(resultGauge, "cpu_recommended_limit_is_step",
 		"1 while cpu_recommended_limit_cores is only an intermediate step, because heavy throttling hides the real demand. Absent otherwise.")
 	byPhase := m.perContainer(resultGauge, "cpu_recommended_limit_by_phase_cores",

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"math"
 	"strings"
+
+	"github.com/kernel-gossip/kernel-gossip/exporter/internal/listing"
 )
 
 // The chart's size is in SVG user units. The style sheet sets the size on the screen.
@@ -70,7 +72,7 @@ func drawChart(points []point, limit *float64) chart {
 
 	c.Label = "no CPU usage measured yet"
 	if c.Peak != nil {
-		c.Label = fmt.Sprintf("last %d seconds: at most %.2f cores used, throttled in %d seconds", len(points), *c.Peak, throttledSeconds)
+		c.Label = fmt.Sprintf("last %d seconds: at most %s used, throttled in %d seconds", len(points), listing.FormatCPU(c.Peak), throttledSeconds)
 	}
 
 	return c

@@ -11,8 +11,8 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 )
 
-// limitSection shows the recommended limit, and the throttling that is predicted for other
-// limits.
+// limitSection shows the recommended limit, and the throttling that is predicted for higher
+// limits. It never suggests a lower limit, because only a week of data from all replicas can justify that.
 func limitSection(c *sampler.Container) section {
 	s := section{Title: "CPU limit", Note: "for this container only; other replicas of its workload may need more"}
 	model := c.WhatIf
@@ -20,10 +20,10 @@ func limitSection(c *sampler.Container) section {
 		return s
 	}
 
-	if model.Recommended > 0 {
+	if model.Recommended > model.Cores {
 		s.add("recommended", limit.Format(model.Recommended), limitReason(c))
 	}
-	if n := c.Needed; n != nil && n.Phases.Startup > 0 {
+	if n := c.Needed; n != nil && n.Phases.Startup > model.Cores {
 		s.add("startup", limit.Format(n.Phases.Startup), limit.StartupSentence(n.Phases.Startup, n.Phases.Running))
 	}
 	if model.Reason != "" {
@@ -48,7 +48,7 @@ func limitSection(c *sampler.Container) section {
 }
 
 // limitsToCompare returns the throttling at the current limit (if any), at the recommended limit, and at
-// multiples of the current limit, sorted by limit. If two limits are equal, the measurement wins.
+// higher multiples of the current limit, sorted by limit. If two limits are equal, the measurement wins.
 func limitsToCompare(w *whatif.Result, current whatif.Prediction) []whatif.Prediction {
 	var predictions []whatif.Prediction
 	if w.Cores > 0 {
@@ -56,6 +56,7 @@ func limitsToCompare(w *whatif.Result, current whatif.Prediction) []whatif.Predi
 	}
 	predictions = append(predictions, w.AtRecommended)
 	predictions = append(predictions, w.At...)
+	predictions = slices.DeleteFunc(predictions, func(p whatif.Prediction) bool { return p.Cores < w.Cores })
 
 	slices.SortStableFunc(predictions, func(a, b whatif.Prediction) int { return cmp.Compare(a.Cores, b.Cores) })
 	return slices.CompactFunc(predictions, func(a, b whatif.Prediction) bool { return event.SameLimit(a.Cores, b.Cores) })
@@ -66,8 +67,6 @@ func limitReason(c *sampler.Container) string {
 	model := c.WhatIf
 	demandUnknown := model.Outcome == whatif.Saturated
 	switch {
-	case demandUnknown && model.Recommended <= model.Cores: // Cores is the current limit
-		return limit.RecentThrottlingReason
 	case model.Step: // the recommendation is an intermediate step, and may still be too low
 		return limit.StepReason
 	case demandUnknown:

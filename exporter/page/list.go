@@ -1,19 +1,16 @@
 package page
 
 import (
-	"math"
 	"net/url"
 	"slices"
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/bpf"
+	"github.com/kernel-gossip/kernel-gossip/exporter/internal/listing"
 	"github.com/kernel-gossip/kernel-gossip/exporter/rank"
 	"github.com/kernel-gossip/kernel-gossip/exporter/reported"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
 )
-
-// maxNamed is how many containers with hidden throttling may be listed above the table.
-const maxNamed = 3
 
 // maxRows is the maximum number of containers in the table, unless the user requests all rows.
 const maxRows = 50
@@ -26,9 +23,9 @@ type query struct {
 	all       bool
 }
 
-// parseQuery parses the URL parameters. If the sort column is unknown, the table is sorted by gap.
+// parseQuery parses the URL parameters. If the sort column is unknown, the table is sorted by impact.
 func parseQuery(v url.Values) query {
-	q := query{namespace: v.Get("namespace"), sort: rank.ByGap, all: v.Get("all") == "1"}
+	q := query{namespace: v.Get("namespace"), sort: listing.ByImpact, all: v.Get("all") == "1"}
 	if slices.ContainsFunc(rank.Columns(), func(c rank.Column) bool { return c.Key == v.Get("sort") }) {
 		q.sort = v.Get("sort")
 	}
@@ -63,7 +60,7 @@ func (q query) url() string {
 // heading is the link in a column header. The link sorts the table by that column. If the table is
 // already sorted by that column, the link reverses the order.
 type heading struct {
-	rank.Column
+	listing.Column
 	URL  string
 	Sort string // aria-sort's value; empty if the table is sorted by another column
 }
@@ -71,8 +68,10 @@ type heading struct {
 // columnHeadings returns the table's headings, each with a link that sorts by its column. The link of the
 // current sort column reverses the order.
 func (q query) columnHeadings() []heading {
+	name := listing.Column{Key: rank.ByName, Title: "Container", Hint: "namespace, pod and container; the cgroup's path outside Kubernetes"}
+
 	var out []heading
-	for _, c := range rank.Columns() {
+	for _, c := range append([]listing.Column{name}, listing.Columns(q.sort)...) {
 		target := query{namespace: q.namespace, sort: c.Key, ascending: c.Key == rank.ByName, all: q.all}
 		h := heading{Column: c}
 		if c.Key == q.sort {
@@ -95,6 +94,25 @@ type row struct {
 	rank.Row
 	URL   string // link to the container's evidence page
 	Chart chart
+	Cells []cell
+}
+
+type cell struct {
+	Title, Text string
+	Hot, Bold   bool
+}
+
+func buildCells(r *rank.Row, columns []listing.Column) []cell {
+	var cells []cell
+	for _, c := range columns {
+		cells = append(cells, cell{
+			Title: c.Title,
+			Text:  c.Text(r),
+			Hot:   c.Key == listing.ByImpact && listing.IsHarmed(r),
+			Bold:  c.Key == listing.BySetTo,
+		})
+	}
+	return cells
 }
 
 // common holds the data that both the list page and the container page show.
@@ -109,15 +127,12 @@ type common struct {
 type listView struct {
 	common
 	Total    int
-	Hidden   int   // number of containers that are throttled despite low reported usage
-	Named    []row // the first containers with hidden throttling
+	Summary  string
+	Harmed   bool
 	Rows     []row
 	Headings []heading
 	More     string // URL with all rows; empty if all are shown
 }
-
-// Unnamed returns how many containers have hidden throttling but are not listed above the table.
-func (v listView) Unnamed() int { return v.Hidden - len(v.Named) }
 
 func (p *Page) buildCommonView(snap *sampler.Snapshot) common {
 	c := common{Config: p.Config}
@@ -129,27 +144,27 @@ func (p *Page) buildCommonView(snap *sampler.Snapshot) common {
 	return c
 }
 
-// buildListView returns the data of the list page: the table of containers, and the worst cases of hidden
-// throttling (Named), which are shown above the table.
+// buildListView returns the data of the list page.
 func (p *Page) buildListView(q query) listView {
 	snap := p.snapshotOf(q.namespace)
 	v := listView{common: p.buildCommonView(snap), Headings: q.columnHeadings()}
-	ranked := rank.Top(snap, math.MaxInt)
-	v.Hidden = rank.Count(ranked, (*rank.Row).Hidden)
-
-	for _, r := range ranked {
-		if r.Hidden() && len(v.Named) < maxNamed {
-			v.Named = append(v.Named, row{Row: r, URL: evidenceURL(r.Sampled)})
-		}
+	ranking := p.ranker.Rank(snap)
+	if ranking == nil {
+		return v
 	}
 
-	rank.Sort(ranked, q.sort, q.ascending)
-	for _, r := range ranked {
+	v.Summary = listing.Summarize(ranking)
+	v.Harmed = rank.Count(ranking.Containers, listing.IsHarmed) > 0
+
+	columns := listing.Columns(q.sort)
+	listing.Sort(ranking.Containers, q.sort, q.ascending)
+	for _, r := range ranking.Containers {
 		v.Emulated = v.Emulated || r.Source == reported.SourceEmulation
 		v.Rows = append(v.Rows, row{
 			Row:   r,
 			URL:   evidenceURL(r.Sampled),
 			Chart: drawChart(p.trail.pointsOf(r.Sampled.Group.ID), r.Limit),
+			Cells: buildCells(&r, columns),
 		})
 	}
 

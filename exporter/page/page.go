@@ -1,5 +1,5 @@
 // Package page serves the exporter's web pages. The page at / lists the node's containers, sorted
-// by the gap between demand and reported usage. Each container has a page with its evidence.
+// by impact. Each container has a page with its evidence.
 package page
 
 import (
@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/exporter/internal/listing"
 	"github.com/kernel-gossip/kernel-gossip/exporter/rank"
 	"github.com/kernel-gossip/kernel-gossip/exporter/record"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
@@ -42,8 +43,9 @@ type Config struct {
 type Page struct {
 	Config
 	http.Handler
-	live  *live.Pages
-	trail *trail
+	live   *live.Pages
+	trail  *trail
+	ranker listing.Ranker
 }
 
 // New returns a Page. Its live views end when ctx is canceled.
@@ -51,10 +53,9 @@ func New(ctx context.Context, cfg Config) (*Page, error) {
 	cfg.MetricsPath = strings.TrimPrefix(cfg.MetricsPath, "/") // relative, for proxies that serve the page below a path
 	p := &Page{Config: cfg, trail: newTrail()}
 	templates, err := live.Parse(files, template.FuncMap{
-		"cores":   formatCores,
-		"percent": formatPercent,
-		"short":   rank.Short,
-		"typed":   rank.Typed,
+		"cpu":        listing.FormatCPU,
+		"millicores": rank.Millicores,
+		"short":      rank.Short,
 	})
 	if err != nil {
 		return nil, err
@@ -70,8 +71,11 @@ func New(ctx context.Context, cfg Config) (*Page, error) {
 	return p, err
 }
 
-// Observe adds a sample to the sparklines. It must be called with every sample.
-func (p *Page) Observe(snap *sampler.Snapshot) { p.trail.observe(snap) }
+// Observe adds a sample to the sparklines and the impacts. It must be called with every sample.
+func (p *Page) Observe(snap *sampler.Snapshot) {
+	p.ranker.Observe(snap)
+	p.trail.observe(snap)
+}
 
 func (p *Page) serveList(w http.ResponseWriter, r *http.Request) {
 	query := parseQuery(r.URL.Query())
@@ -95,9 +99,9 @@ func (p *Page) snapshotOf(namespace string) *sampler.Snapshot {
 	return &filtered
 }
 
-// serveJSON serves all rows for the command "top --url", with the most hidden throttling first.
+// serveJSON serves all rows for the command "top --url", with the worst impact first.
 func (p *Page) serveJSON(w http.ResponseWriter, namespace string) {
-	ranking := rank.Of(p.snapshotOf(namespace))
+	ranking := p.ranker.Rank(p.snapshotOf(namespace))
 	if ranking == nil {
 		http.Error(w, "nothing has been sampled yet", http.StatusServiceUnavailable)
 		return
@@ -112,21 +116,6 @@ func (p *Page) serveJSON(w http.ResponseWriter, namespace string) {
 func (p *Page) serveContainer(w http.ResponseWriter, r *http.Request) {
 	q := r.URL.Query()
 	p.live.Serve(w, r, "container", func() (any, int) { return p.buildContainerView(q.Get("namespace"), q.Get("pod"), q.Get("container")) })
-}
-
-// formatCores formats a number of cores, or returns a dash for nil.
-func formatCores(f *float64) string {
-	if f == nil {
-		return "–"
-	}
-	return fmt.Sprintf("%.2f", *f)
-}
-
-func formatPercent(f *float64) string {
-	if f == nil {
-		return "–"
-	}
-	return fmt.Sprintf("%.0f %%", *f*100)
 }
 
 func formatSeconds(d time.Duration) string { return fmt.Sprintf("%.0f s", d.Seconds()) }

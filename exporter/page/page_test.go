@@ -11,7 +11,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -21,9 +20,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kernel-gossip/kernel-gossip/bpf"
+	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
 	"github.com/kernel-gossip/kernel-gossip/exporter/gap"
-	"github.com/kernel-gossip/kernel-gossip/exporter/rank"
 	"github.com/kernel-gossip/kernel-gossip/exporter/record"
 	"github.com/kernel-gossip/kernel-gossip/exporter/reported"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
@@ -124,7 +123,7 @@ func TestListIsCompleteWithoutScript(t *testing.T) {
 	body := s.get("/")
 	assert.Equal(t, s.page.live.Policy(), s.ask("/", "").Header().Get("Content-Security-Policy"))
 	assert.NotContains(t, s.page.live.Policy(), "unsafe")
-	for _, want := range []string{"node-1", "92 %", "48 %", "3 of 3 containers", "the durations: no BTF", `http-equiv="refresh"`, "container?container=app&amp;namespace=shop&amp;pod=cart-1"} {
+	for _, want := range []string{"node-1", "92%", "250m", "960m", "3 of 3 containers", "the durations: no BTF", `http-equiv="refresh"`, "container?container=app&amp;namespace=shop&amp;pod=cart-1"} {
 		assert.Contains(t, body, want)
 	}
 	assert.NotContains(t, body, "gone-1")
@@ -141,7 +140,7 @@ func TestSort(t *testing.T) {
 	s := newServer(t)
 	s.tick()
 	for query, want := range map[string][]string{
-		"":                          {"cart-1", "web-1", "unknown-1"}, // by gap
+		"":                          {"cart-1", "web-1", "unknown-1"}, // by impact
 		"sort=gap&order=asc":        {"web-1", "cart-1", "unknown-1"}, // the container without a value stays last
 		"sort=share":                {"web-1", "cart-1", "unknown-1"},
 		"sort=name":                 {"cart-1", "unknown-1", "web-1"},
@@ -173,23 +172,28 @@ func TestLongNames(t *testing.T) {
 	assert.Contains(t, s.get("/"+address), "<h1>"+path+"</h1>")
 }
 
-// Containers with hidden throttling are listed above the table, regardless of the sort order.
-func TestVerdictNamesContainers(t *testing.T) {
+// The server is throttled far less than cart-1, but its requests are delayed.
+func TestPagesBeginWithTheImpact(t *testing.T) {
 	s := newServer(t)
 	snap := sample(1)
+	web := &snap.Containers[1]
+	web.Throttling = &sampler.Throttling{Window: time.Minute, Periods: 100, Throttled: 12}
+	web.Latency = &sampler.Latency{Requests: event.Requests{SlowestSeconds: new(0.17), SlowestThrottledSeconds: new(0.129)}}
 	s.set(snap)
-	body := s.get("/?sort=name&order=desc")
-	assert.Contains(t, body, `<b class="hot">1 container with hidden throttling:</b> <a href="container?container=app&amp;namespace=shop&amp;pod=cart-1">cart-1 app</a> is throttled despite low CPU usage.`)
 
-	throttled := snap.Containers[slices.IndexFunc(snap.Containers, func(c sampler.Container) bool { return c.Pod == "cart-1" })]
-	for i := range maxNamed {
-		throttled.Pod, throttled.Group = fmt.Sprintf("cart-%d", i+2), cgroup.Group{ID: cgroup.ID(100 + i)}
-		snap.Containers = append(snap.Containers, throttled)
-	}
-	s.set(snap)
-	body = s.get("/")
-	assert.Contains(t, body, "4 containers with hidden throttling:</b> <a href=")
-	assert.Contains(t, body, ">cart-3 app</a> and 1 more are throttled despite low CPU usage.")
+	assert.Regexp(t, `(?s)3 containers, 2 throttled, 1 harmed.*web-1.*class="hot">latency &#43;129ms.*cart-1.*none measured`, s.get("/"))
+	assert.Regexp(t, `<main id="live">\s*<p class="verdict"><b class="hot">Impact: latency &#43;129ms.*slowest 1%`, s.get("/container?namespace=shop&pod=web-1&container=app"))
+}
+
+func TestNoLowerLimitIsSuggested(t *testing.T) {
+	lower := whatif.Prediction{Outcome: whatif.Predicted, Cores: 0.3}
+	s := limitSection(&sampler.Container{
+		WhatIf: &whatif.Result{Outcome: whatif.Predicted, Cores: 2, Recommended: 0.3, AtRecommended: lower, At: []whatif.Prediction{lower}},
+		Needed: &sampler.LimitNeeded{Phases: whatif.Phases{Startup: 0.3, Running: 0.1}},
+	})
+
+	require.Len(t, s.Facts, 1)
+	assert.Equal(t, "at 2000m", s.Facts[0].Name)
 }
 
 func TestRound(t *testing.T) {
@@ -222,8 +226,8 @@ func TestEvidence(t *testing.T) {
 	body := s.get("/container?namespace=shop&pod=cart-1&container=app")
 	for _, want := range []string{
 		"Reported usage is 48% of the limit.", "throttled in 92% of its CPU periods", "552 of 600 periods", "nr_periods 40, nr_throttled 36",
-		"kubelet, mean of 15 s that ended 7 s before this sample", "1.200 cores", "futex", "1234",
-		`cat &#39;/sys/fs/cgroup/kubepods/it&#39;\&#39;&#39;s/cpu.stat&#39;`, "busiest second 0.48", "has no cpu.stat.local",
+		"kubelet, mean of 15 s that ended 7 s before this sample", "1200m", "futex", "1234",
+		`cat &#39;/sys/fs/cgroup/kubepods/it&#39;\&#39;&#39;s/cpu.stat&#39;`, "busiest second 480m", "has no cpu.stat.local",
 		"96.0 MiB", "3.0 GiB", "512 B", "<dt>event max</dt><dd>41 ", "1.23 s <small>io.pressure",
 		"<dd>146 <small>7.3% of those sent", "<dd>10 <small>25.0% of the connections", "packets dropped, socket_rcvbuff",
 		"<dt>ptrace</dt><dd>3 ", "last by /usr/bin/gdb (gdb, pid 77, uid 0), child of sh of &lt;b&gt;: ATTACH to 1", "executed no file on an overlayfs", "<dd>0 <small>0.0% of the connections",
@@ -411,7 +415,7 @@ func TestJSON(t *testing.T) {
 	s := newServer(t)
 	assert.Equal(t, http.StatusServiceUnavailable, s.ask("/", "application/json").Code)
 	s.tick()
-	want, err := json.Marshal(rank.Of(sample(1)))
+	want, err := json.Marshal(s.page.ranker.Rank(sample(1)))
 	require.NoError(t, err)
 	assert.JSONEq(t, string(want), s.ask("/", "application/json").Body.String())
 }
@@ -461,7 +465,6 @@ func TestTheReasonOfTheRecommendedLimit(t *testing.T) {
 	for want, c := range map[string]sampler.Container{
 		"is a step":             {WhatIf: &whatif.Result{Outcome: whatif.Saturated, Cores: 1, Recommended: 3.2, Step: true}},
 		"higher than needed":    {WhatIf: &whatif.Result{Outcome: whatif.Saturated, Cores: 0.2, Recommended: 1.1}},
-		"if the throttling":     {WhatIf: &whatif.Result{Outcome: whatif.Saturated, Cores: 0.5, Recommended: 0.4}},
 		"and 250m once it runs": {WhatIf: &whatif.Result{Recommended: 1.1}, Needed: &sampler.LimitNeeded{Phases: whatif.Phases{Startup: 1.1, Running: 0.25}}},
 		"at most 1% of periods": {WhatIf: &whatif.Result{Outcome: whatif.Predicted, Cores: 0.2, Recommended: 0.4}},
 	} {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/rules"
 )
 
@@ -21,6 +22,10 @@ type Row struct {
 	Namespace string `json:"namespace"`
 	Pod       string `json:"pod"`
 	Container string `json:"container"` // the cgroup's path outside Kubernetes
+
+	// Impact is the worst recent impact, or nil if there is no problem. It depends on earlier samples, so
+	// [Top] and [Of] do not set it.
+	Impact *v1alpha1.Impact `json:"impact,omitempty"`
 
 	Reported *float64 `json:"reported_cores"`
 	Source   string   `json:"reported_source,omitempty"`
@@ -194,19 +199,19 @@ const (
 	ByGap  = "gap"
 )
 
-// Columns returns the columns of the exporter's page and of the top command, in order.
+// Columns returns the columns by which the exporter's page and the top command can sort.
 func Columns() []Column {
 	return []Column{
 		{ByName, "Container", "namespace, pod and container; the cgroup's path outside Kubernetes", nil},
-		{ByGap, "Gap", "CPU demand minus reported usage, in cores", func(r *Row) *float64 { return r.Gap }},
+		{ByGap, "Gap", "CPU demand minus reported usage", func(r *Row) *float64 { return r.Gap }},
 		{"share", "Reported of limit", "reported usage as a share of the limit, as a dashboard shows it", func(r *Row) *float64 { return r.ReportedShare }},
-		{"throttled", "Periods throttled", "share of CPU periods in which the kernel throttled the container", func(r *Row) *float64 { return r.ThrottleRatio }},
+		{"throttled", "Throttled", "share of CPU periods in which the kernel throttled the container", func(r *Row) *float64 { return r.ThrottleRatio }},
 		{"needless", "CPU idle", "share of the throttled time in which the CPU was idle", func(r *Row) *float64 { return r.Needless }},
-		{"reported", "Reported", "usage in cores, as kubectl top shows it", func(r *Row) *float64 { return r.Reported }},
-		{"used", "Used", "usage in cores, as the kernel counts it", func(r *Row) *float64 { return r.Used }},
+		{"reported", "Reported", "usage as kubectl top shows it", func(r *Row) *float64 { return r.Reported }},
+		{"used", "Usage", "usage as the kernel counts it", func(r *Row) *float64 { return r.Used }},
 		{"limit", "Limit", "the CPU limit that the kernel enforces", func(r *Row) *float64 { return r.Limit }},
 		{"set", "Set to", "the recommended limit for this container; other replicas of its workload may need more", func(r *Row) *float64 { return r.SetTo }},
-		{"wanted", "Demand", "estimated demand in cores: time used, throttled and spent waiting for a CPU", func(r *Row) *float64 { return r.Demand }},
+		{"wanted", "Demand", "estimated demand: time used, throttled and spent waiting for a CPU", func(r *Row) *float64 { return r.Demand }},
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/kernel-gossip/kernel-gossip/exporter/internal/listing"
 	"github.com/kernel-gossip/kernel-gossip/exporter/rank"
 )
 
@@ -263,14 +264,14 @@ func (v *view) drawLines(width, height int) []line {
 	maxNotes := height / 4
 	notes = notes[:min(len(notes), maxNotes)]
 
-	const fixedLines = 5 // lines other than rows and notes: status, units, titles, a blank line, keys
+	const fixedLines = 5 // lines other than rows and notes: status, caption, titles, a blank line, keys
 	v.pageSize = max(1, height-fixedLines-len(notes))
 	lastPageTop := len(body) - v.pageSize
 	v.topRow = min(v.topRow, lastPageTop)
 	v.topRow = max(v.topRow, 0)
 	shown := body[v.topRow:min(len(body), v.topRow+v.pageSize)]
 
-	caption := describeUnits(rows) + "; " + v.order.String()
+	caption := describeWindow(rows) + "; " + v.order.String()
 	if len(shown) < len(body) {
 		caption += fmt.Sprintf("; rows %d to %d", v.topRow+1, v.topRow+len(shown))
 	}
@@ -297,14 +298,14 @@ func (v *view) drawLines(width, height int) []line {
 
 func statusLine(ranking *rank.Ranking) line {
 	summaryStyle := plain
-	if rank.Count(ranking.Containers, (*rank.Row).Hidden) > 0 {
+	if rank.Count(ranking.Containers, listing.IsHarmed) > 0 {
 		summaryStyle = alarm
 	}
 
 	return line{
 		{"kernel-gossip", strong},
 		{"  " + ranking.At.Format(time.TimeOnly) + "  ", plain},
-		{summarizeRanking(ranking), summaryStyle},
+		{listing.Summarize(ranking), summaryStyle},
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/kernel-gossip/kernel-gossip/exporter/internal/listing"
 	"github.com/kernel-gossip/kernel-gossip/exporter/rank"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
@@ -74,7 +75,7 @@ func (l line) styledText() string {
 // column is a column of the table.
 type column struct {
 	title  string
-	key    string // key in rank.Columns; empty if rows can't be sorted by this column
+	key    string // the sort key; empty if rows can't be sorted by this column
 	isText bool   // the column holds left-aligned text instead of right-aligned numbers
 	cell   func(*rank.Row) span
 }
@@ -88,18 +89,9 @@ const (
 // content selects what a table shows if there is room.
 type content struct{ bars, optionalColumns bool }
 
-// columnsFor returns the columns of a table with these rows. If show.bars is set, shares are also
-// drawn as bars.
-func columnsFor(rows []rank.Row, show content) []column {
+// columnsFor returns the columns of a table with these rows.
+func columnsFor(rows []rank.Row, sortKey string, show content) []column {
 	nameCell := func(s string) span { return span{cmp.Or(printable.Line(s), unmeasured), plain} }
-	coresCell := func(f *float64) span { return valueSpan(formatCores(f), plain) }
-	shareCell := func(f *float64, style string) span {
-		text := formatPercent(f)
-		if show.bars && f != nil {
-			text = fmt.Sprintf("%s %6s", drawBar(*f), text)
-		}
-		return valueSpan(text, style)
-	}
 
 	// Each column has a title, a sort key, whether it holds text, and a function that returns its cell.
 	var columns []column
@@ -109,29 +101,11 @@ func columnsFor(rows []rank.Row, show content) []column {
 			column{"POD", "", true, func(r *rank.Row) span { return nameCell(r.Pod) }})
 	}
 
-	columns = append(columns,
-		column{"CONTAINER", rank.ByName, true, func(r *rank.Row) span { return nameCell(cmp.Or(shortenPath(r.Container), limit.WholePod)) }},
-		column{"GAP", rank.ByGap, false, func(r *rank.Row) span { return valueSpan(formatCores(r.Gap), strong) }},
-		column{"OF LIMIT", "share", false, func(r *rank.Row) span { return shareCell(r.ReportedShare, plain) }},
-		column{"THROTTLED", "throttled", false, func(r *rank.Row) span {
-			if r.Throttled() {
-				return shareCell(r.ThrottleRatio, alarm)
-			}
-			return shareCell(r.ThrottleRatio, plain)
-		}},
-		column{"REPORTED", "reported", false, func(r *rank.Row) span { return coresCell(r.Reported) }},
-		column{"USED", "used", false, func(r *rank.Row) span { return coresCell(r.Used) }},
-		column{"LIMIT", "limit", false, func(r *rank.Row) span { return valueSpan(cmp.Or(rank.Typed(r.Limit), unmeasured), plain) }},
-	)
-
-	if slices.ContainsFunc(rows, func(r rank.Row) bool { return r.SetTo != nil }) {
-		columns = append(columns, column{"SET TO", "set", false, func(r *rank.Row) span { return valueSpan(cmp.Or(rank.Typed(r.SetTo), unmeasured), strong) }})
+	columns = append(columns, column{"CONTAINER", rank.ByName, true, func(r *rank.Row) span { return nameCell(cmp.Or(shortenPath(r.Container), limit.WholePod)) }})
+	for _, c := range listing.Columns(sortKey) {
+		columns = append(columns, column{strings.ToUpper(c.Title), c.Key, c.Key == listing.ByImpact, func(r *rank.Row) span { return drawValue(c, r, show.bars) }})
 	}
 
-	columns = append(columns, column{"DEMAND", "wanted", false, func(r *rank.Row) span { return coresCell(r.Demand) }})
-	if show.optionalColumns && slices.ContainsFunc(rows, func(r rank.Row) bool { return r.Needless != nil }) {
-		columns = append(columns, column{"CPU IDLE", "needless", false, func(r *rank.Row) span { return valueSpan(formatPercent(r.Needless), plain) }})
-	}
 	if show.optionalColumns && slices.ContainsFunc(rows, func(r rank.Row) bool { return r.TakenBy != "" }) {
 		columns = append(columns, column{"CPU TAKEN BY", "", true, func(r *rank.Row) span { return nameCell(shortenPath(r.TakenBy)) }})
 	}
@@ -139,12 +113,20 @@ func columnsFor(rows []rank.Row, show content) []column {
 	return columns
 }
 
-// valueSpan returns the formatted value, in a faint style if it is missing.
-func valueSpan(text, style string) span {
-	if text == unmeasured {
-		style = faint
+// drawValue returns a row's cell in a column. If withBar is set, the throttling is also drawn as a bar.
+func drawValue(c listing.Column, r *rank.Row, withBar bool) span {
+	text := printable.Line(c.Text(r))
+	switch {
+	case text == "":
+		return span{unmeasured, faint}
+	case c.Key == listing.ByImpact && listing.IsHarmed(r):
+		return span{text, alarm}
+	case c.Key == listing.ByThrottled && withBar:
+		return span{fmt.Sprintf("%s %4s", drawBar(*r.ThrottleRatio), text), plain}
+	case c.Key == listing.BySetTo:
+		return span{text, strong}
 	}
-	return span{text, style}
+	return span{text, plain}
 }
 
 // drawBar draws a share from 0 to 1. A share above 1 fills the whole bar.
@@ -155,10 +137,10 @@ func drawBar(share float64) string {
 
 // layOutTable returns the titles and the rows, and marks the title of the sort column. The last argument
 // is the available width, or 0 if the width is unlimited. If the table is too wide, it first
-// drops the bars, then drops the columns CPU IDLE and CPU TAKEN BY, and then cuts off the
+// drops the bars, then drops the column CPU TAKEN BY, and then cuts off the
 // beginnings of long names.
 func layOutTable(rows []rank.Row, order sorting, show content, screenWidth int) (head line, body []line) {
-	g := newGrid(columnsFor(rows, show), rows, order)
+	g := newGrid(columnsFor(rows, order.key, show), rows, order)
 	if screenWidth > 0 && g.totalWidth() > screenWidth {
 		switch {
 		case show.bars:
@@ -227,7 +209,8 @@ func (g *grid) narrowTextColumns(screenWidth int) {
 		excess := g.totalWidth() - screenWidth
 		minWidth := max(minNameWidth, utf8.RuneCountInString(g.titles[i].text))
 		narrowed := max(g.widths[i]-excess, minWidth)
-		if !c.isText || narrowed >= g.widths[i] {
+		isName := c.isText && c.key != listing.ByImpact
+		if !isName || narrowed >= g.widths[i] {
 			continue
 		}
 

@@ -1,4 +1,4 @@
-// Package top shows the containers with the most hidden throttling. It either prints them once or
+// Package top shows the containers with the worst impact. It either prints them once or
 // keeps updating them on a terminal.
 package top
 
@@ -16,22 +16,19 @@ import (
 
 	"github.com/alecthomas/kingpin/v2"
 
+	"github.com/kernel-gossip/kernel-gossip/exporter/internal/listing"
 	"github.com/kernel-gossip/kernel-gossip/exporter/rank"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 )
 
 const (
 	interval = 2 * time.Second
-	// byHiddenThrottling is the sort key for the order of rank.Top. --sort accepts it for compatibility.
-	byHiddenThrottling = "lie"
-	// hiddenFlagValue is the documented value of --sort for the same order.
-	hiddenFlagValue = "hidden"
 	// unmeasured is shown in place of a missing value, which must not look like 0.
 	unmeasured = "-"
 )
 
 func sortKeys() []string {
-	var keys []string
+	keys := []string{listing.ByImpact}
 	for _, c := range rank.Columns() {
 		keys = append(keys, c.Key)
 	}
@@ -40,7 +37,7 @@ func sortKeys() []string {
 
 // sortKey returns the internal sort key for a value of --sort. Most values are their own key.
 func sortKey(value string) string {
-	aliases := map[string]string{hiddenFlagValue: byHiddenThrottling, "demand": "wanted", "idle": "needless"}
+	aliases := map[string]string{"hidden": listing.ByHiddenThrottling, "usage": "used", "demand": "wanted", "idle": "needless"}
 	return cmp.Or(aliases[value], value)
 }
 
@@ -60,7 +57,9 @@ func Flags(command *kingpin.CmdClause) *Options {
 	command.Flag("once", "Sample for two seconds, print once and exit. This is the default if the output is not a terminal.").BoolVar(&o.once)
 	command.Flag("output", "Output format: table or json (implies --once).").Short('o').Default("table").EnumVar(&o.output, "table", "json")
 	command.Flag("rows", "Number of containers to print. The interactive view scrolls through all containers.").Default("20").IntVar(&o.rows)
-	command.Flag("sort", "Sort order: hidden (throttling despite low reported usage), "+strings.Join(sortKeys(), ", ")+". Use idle or needless for the column CPU IDLE, and demand or wanted for DEMAND.").Default(hiddenFlagValue).EnumVar(&o.sort, append(sortKeys(), hiddenFlagValue, byHiddenThrottling, "demand", "idle")...)
+	command.Flag("sort", "Sort order: impact, name, usage, throttled, limit, set, gap, reported, share (reported usage as a share of the limit), demand, "+
+		"idle (throttled while the CPU was idle) or hidden (throttled despite low reported usage).").
+		Default(listing.ByImpact).EnumVar(&o.sort, append(sortKeys(), listing.ByHiddenThrottling, "hidden", "usage", "demand", "idle")...)
 	command.Flag("url", "Show the containers of the exporter at this URL, e.g. http://localhost:9955, instead of this machine's.").PlaceHolder("URL").StringVar(&o.URL)
 	return o
 }
@@ -172,7 +171,11 @@ type sorting struct {
 // moveColumn moves the sort column to the right by the given number of columns. It wraps around at both
 // ends.
 func (t *sorting) moveColumn(by int) {
-	keys := append([]string{byHiddenThrottling}, sortKeys()...)
+	keys := []string{rank.ByName}
+	for _, c := range listing.Columns("") {
+		keys = append(keys, c.Key)
+	}
+
 	index := slices.Index(keys, t.key) + by + len(keys)
 	t.key = keys[index%len(keys)]
 	t.ascending = t.key == rank.ByName // names start at A, and numbers with the largest
@@ -185,20 +188,15 @@ func (t sorting) sortRows(ranking *rank.Ranking) []rank.Row {
 	}
 
 	rows := slices.Clone(ranking.Containers)
-	rank.Sort(rows, t.key, t.ascending)
-	// Sort ignores this key, which is not a column. The ranking arrives with the most hidden throttling first.
-	if t.key == byHiddenThrottling && t.ascending {
-		slices.Reverse(rows)
-	}
-
+	listing.Sort(rows, t.key, t.ascending)
 	return rows
 }
 
 // String describes the order.
 func (t sorting) String() string {
-	by := "most hidden throttling first"
-	if t.key != byHiddenThrottling {
-		by = "by " + t.key
+	by := "by " + t.key
+	if t.key == listing.ByHiddenThrottling {
+		by = "most hidden throttling first"
 	}
 	if t.ascending && t.key != rank.ByName {
 		by += ", reversed"
@@ -226,8 +224,8 @@ func printOnce(out io.Writer, o *Options, ranking *rank.Ranking, order sorting) 
 	}
 
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s  %s; %d shown, %s\n", ranking.At.Format(time.TimeOnly), summarizeRanking(ranking), len(rows), order)
-	fmt.Fprintf(&b, "%s\n\n", describeUnits(rows))
+	fmt.Fprintf(&b, "%s  %s; %d shown, %s\n", ranking.At.Format(time.TimeOnly), listing.Summarize(ranking), len(rows), order)
+	fmt.Fprintf(&b, "%s\n\n", describeWindow(rows))
 	head, body := layOutTable(rows, order, content{optionalColumns: true}, 0)
 
 	for _, l := range append([]line{head}, body...) {
@@ -240,23 +238,6 @@ func printOnce(out io.Writer, o *Options, ranking *rank.Ranking, order sorting) 
 
 	_, err := io.WriteString(out, b.String())
 	return err
-}
-
-// summarizeRanking describes how many containers there are, and how many of them have hidden throttling.
-func summarizeRanking(ranking *rank.Ranking) string {
-	noun := "containers"
-	if ranking.Total == 1 {
-		noun = "container"
-	}
-
-	switch hidden := rank.Count(ranking.Containers, (*rank.Row).Hidden); hidden {
-	case 0:
-		return fmt.Sprintf("%d %s, none with hidden throttling", ranking.Total, noun)
-	case 1:
-		return fmt.Sprintf("%d %s, 1 with hidden throttling (throttled despite low reported usage)", ranking.Total, noun)
-	default:
-		return fmt.Sprintf("%d %s, %d with hidden throttling (throttled despite low reported usage)", ranking.Total, noun, hidden)
-	}
 }
 
 // listNotes returns the notes below the table, which mostly explain what data is missing and why.
@@ -280,16 +261,16 @@ func listNotes(ranking *rank.Ranking) []string {
 	return out
 }
 
-// describeUnits describes the unit of the values and the window of the throttle ratio.
-func describeUnits(rows []rank.Row) string {
+// describeWindow describes the window of the throttle ratio.
+func describeWindow(rows []rank.Row) string {
 	var seconds float64
 	for _, r := range rows {
 		seconds = max(seconds, r.WindowSeconds)
 	}
 	if seconds < 1 {
-		return "CPU in cores"
+		return "No CPU periods yet"
 	}
-	return fmt.Sprintf("CPU in cores, throttled over the last %.0f s", seconds)
+	return fmt.Sprintf("Throttling over the last %.0f s", seconds)
 }
 
 // shortenPath shortens container IDs to the usual 12 digits. It cuts off the beginning of a long path,
@@ -306,18 +287,4 @@ func truncateStart(s string, maxLength int) string {
 		return "…" + string(runes[len(runes)-maxLength+1:])
 	}
 	return s
-}
-
-func formatCores(f *float64) string {
-	if f == nil {
-		return unmeasured
-	}
-	return fmt.Sprintf("%.3f", *f)
-}
-
-func formatPercent(f *float64) string {
-	if f == nil {
-		return unmeasured
-	}
-	return fmt.Sprintf("%.1f %%", *f*100)
 }

@@ -19,15 +19,17 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kernel-gossip/kernel-gossip/bpf"
+	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
 	"github.com/kernel-gossip/kernel-gossip/exporter/gap"
+	"github.com/kernel-gossip/kernel-gossip/exporter/internal/listing"
 	"github.com/kernel-gossip/kernel-gossip/exporter/page"
 	"github.com/kernel-gossip/kernel-gossip/exporter/rank"
 	"github.com/kernel-gossip/kernel-gossip/exporter/reported"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
 )
 
-// ranked returns a Snapshot with three containers. One has hidden throttling, one has no
+// ranked returns a Snapshot with three containers. One has delayed requests, one has no
 // measurements, and one was removed.
 func ranked(namespace, pod, container string) *sampler.Snapshot {
 	used, demand := 0.25, 1.2
@@ -41,6 +43,7 @@ func ranked(namespace, pod, container string) *sampler.Snapshot {
 				Throttling: &sampler.Throttling{Window: 59900 * time.Millisecond, Periods: 600, Throttled: 552},
 				Reported:   []reported.Usage{{Source: reported.SourceKubelet, Cores: 0.24}},
 				Gap:        &gap.Parts{Used: &used, Demand: &demand},
+				Latency:    &sampler.Latency{Requests: event.Requests{SlowestSeconds: new(0.17), SlowestThrottledSeconds: new(0.129)}},
 			},
 			{Container: "gone", Group: cgroup.Group{Gone: time.Unix(1, 0)}},
 		},
@@ -48,20 +51,22 @@ func ranked(namespace, pod, container string) *sampler.Snapshot {
 	}
 }
 
+func rankOf(snap *sampler.Snapshot) *rank.Ranking { return new(listing.Ranker).Rank(snap) }
+
 func table(t *testing.T, snap *sampler.Snapshot) string {
 	t.Helper()
 	var out bytes.Buffer
-	require.NoError(t, printOnce(&out, &Options{output: "table", rows: 20}, rank.Of(snap), sorting{key: byHiddenThrottling}))
+	require.NoError(t, printOnce(&out, &Options{output: "table", rows: 20}, rankOf(snap), sorting{key: listing.ByImpact}))
 	return out.String()
 }
 
 func TestTable(t *testing.T) {
-	assert.Equal(t, `03:04:05  2 containers, 1 with hidden throttling (throttled despite low reported usage); 2 shown, most hidden throttling first
-CPU in cores, throttled over the last 60 s
+	assert.Equal(t, `03:04:05  2 containers, 1 throttled, 1 harmed; 2 shown, by impact
+Throttling over the last 60 s
 
-NAMESPACE  POD     CONTAINER    GAP  OF LIMIT  THROTTLED  REPORTED   USED  LIMIT  DEMAND
-shop       cart-1  app        0.960    48.0 %     92.0 %     0.240  0.250   500m   1.200
-shop       cart-1  idle           -         -          -         -      -      -       -
+NAMESPACE  POD     CONTAINER  IMPACT▾         USAGE  THROTTLED  LIMIT  SET TO   GAP
+shop       cart-1  app        latency +129ms   250m        92%   500m       -  960m
+shop       cart-1  idle       -                   -          -      -       -     -
 
 Not measured: the durations (no BTF).
 `, table(t, ranked("shop", "cart-1", "app")))
@@ -77,12 +82,12 @@ func TestTableOffCluster(t *testing.T) {
 	id := strings.Repeat("0123456789ab", 6)[:64]
 	snap := ranked("", "", "/docker/"+id)
 	snap.Probes, snap.Containers[1].Reported = nil, nil
-	assert.Equal(t, `03:04:05  2 containers, none with hidden throttling; 2 shown, most hidden throttling first
-CPU in cores, throttled over the last 60 s
+	assert.Equal(t, `03:04:05  2 containers, 1 throttled, 1 harmed; 2 shown, by impact
+Throttling over the last 60 s
 
-CONTAINER             GAP  OF LIMIT  THROTTLED  REPORTED   USED  LIMIT  DEMAND
-/docker/0123456789ab    -         -     92.0 %         -  0.250   500m   1.200
-idle                    -         -          -         -      -      -       -
+CONTAINER             IMPACT▾         USAGE  THROTTLED  LIMIT  SET TO  GAP
+/docker/0123456789ab  latency +129ms   250m        92%   500m       -    -
+idle                  -                   -          -      -       -    -
 
 No reported usage yet. The first value takes about 15 s, because it is an average.
 `, table(t, snap))
@@ -91,14 +96,14 @@ No reported usage yet. The first value takes about 15 s, because it is an averag
 	snap.Containers = nil
 	empty := table(t, snap)
 	assert.Contains(t, empty, "\nNo container or service was found. Run kernel-gossip-exporter doctor")
-	assert.Contains(t, empty, "\nCPU in cores\n", "no window without periods")
+	assert.Contains(t, empty, "\nNo CPU periods yet\n", "no window without periods")
 	assert.NotContains(t, empty, "No reported usage")
 }
 
 func TestJSON(t *testing.T) {
 	printed := func(snap *sampler.Snapshot) (rows []map[string]any) {
 		var out bytes.Buffer
-		require.NoError(t, printOnce(&out, &Options{output: "json", rows: 20}, rank.Of(snap), sorting{key: byHiddenThrottling}))
+		require.NoError(t, printOnce(&out, &Options{output: "json", rows: 20}, rankOf(snap), sorting{key: listing.ByImpact}))
 		require.NoError(t, json.Unmarshal(out.Bytes(), &rows), out.String())
 		return rows
 	}
@@ -138,8 +143,8 @@ func TestShowsAnotherExporter(t *testing.T) {
 	defer server.Close()
 
 	var local, remote bytes.Buffer
-	o := &Options{output: "table", rows: 20, once: true, URL: server.URL, sort: hiddenFlagValue}
-	require.NoError(t, printOnce(&local, o, rank.Of(snap), sorting{key: byHiddenThrottling}))
+	o := &Options{output: "table", rows: 20, once: true, URL: server.URL, sort: listing.ByImpact}
+	require.NoError(t, printOnce(&local, o, rankOf(snap), sorting{key: listing.ByImpact}))
 	require.NoError(t, o.ShowOther(t.Context(), &remote))
 	assert.Equal(t, local.String(), remote.String())
 
@@ -152,18 +157,20 @@ func TestShowsAnotherExporter(t *testing.T) {
 }
 
 func TestKeys(t *testing.T) {
-	v := view{order: sorting{key: byHiddenThrottling}, ranking: rank.Of(ranked("shop", "cart-1", "z")), pageSize: 1}
+	v := view{order: sorting{key: listing.ByImpact}, ranking: rankOf(ranked("shop", "cart-1", "z")), pageSize: 1}
 	assert.True(t, v.handleKey('>'))
-	assert.Equal(t, sorting{key: rank.ByName, ascending: true}, v.order)
+	assert.Equal(t, sorting{key: "used"}, v.order)
 	assert.True(t, v.handleKey(keyRight))
-	assert.Equal(t, sorting{key: rank.ByGap}, v.order)
+	assert.Equal(t, sorting{key: listing.ByThrottled}, v.order)
 	assert.True(t, v.handleKey('r'))
 	assert.True(t, v.order.ascending)
 	v.handleKey('<')
 	v.handleKey(keyLeft)
-	assert.Equal(t, sorting{key: byHiddenThrottling}, v.order)
+	assert.Equal(t, sorting{key: listing.ByImpact}, v.order)
 	v.handleKey('<')
-	assert.Equal(t, "wanted", v.order.key, "the sort column wraps around")
+	assert.Equal(t, sorting{key: rank.ByName, ascending: true}, v.order)
+	v.handleKey('<')
+	assert.Equal(t, rank.ByGap, v.order.key, "the sort column wraps around")
 	assert.True(t, v.handleKey('x'), "an unbound key does nothing")
 	assert.True(t, v.handleKey(' '))
 	assert.True(t, v.paused)
@@ -174,7 +181,7 @@ func TestKeys(t *testing.T) {
 
 	var out bytes.Buffer
 	o := &Options{output: "table", rows: 1}
-	require.NoError(t, printOnce(&out, o, rank.Of(ranked("shop", "cart-1", "z")), sorting{key: rank.ByName, ascending: true}))
+	require.NoError(t, printOnce(&out, o, rankOf(ranked("shop", "cart-1", "z")), sorting{key: rank.ByName, ascending: true}))
 	assert.Contains(t, out.String(), "; 1 shown, by name\n")
 	assert.Contains(t, out.String(), "CONTAINER▴")
 	assert.Contains(t, out.String(), "idle")
@@ -197,24 +204,24 @@ func texts(lines []line) []string {
 }
 
 func TestScreen(t *testing.T) {
-	v := view{order: sorting{key: byHiddenThrottling}, ranking: rank.Of(ranked("shop", "cart-1", "app"))}
+	v := view{order: sorting{key: listing.ByImpact}, ranking: rankOf(ranked("shop", "cart-1", "app"))}
 	assert.Equal(t, []string{
-		"kernel-gossip  03:04:05  2 containers, 1 with hidden throttling (throttled despite low reported usage)",
-		"CPU in cores, throttled over the last 60 s; most hidden throttling first",
-		"NAMESPACE  POD     CONTAINER    GAP           OF LIMIT          THROTTLED  REPORTED   USED  LIMIT  DEMAND",
-		"shop       cart-1  app        0.960  █████░░░░░ 48.0 %  █████████░ 92.0 %     0.240  0.250   500m   1.200",
-		"shop       cart-1  idle           -                  -                  -         -      -      -       -",
+		"kernel-gossip  03:04:05  2 containers, 1 throttled, 1 harmed",
+		"Throttling over the last 60 s; by impact",
+		"NAMESPACE  POD     CONTAINER  IMPACT▾         USAGE        THROTTLED  LIMIT  SET TO   GAP",
+		"shop       cart-1  app        latency +129ms   250m  █████████░  92%   500m       -  960m",
+		"shop       cart-1  idle       -                   -                -      -       -     -",
 		"",
 		"Not measured: the durations (no BTF).",
 		" q  quit   ← →  sort by another column   r  reverse   ↑ ↓  scroll   space  pause",
 	}, texts(v.drawLines(120, 30)))
 
-	narrow := texts(v.drawLines(90, 30))
-	assert.Contains(t, narrow[3], "app        0.960    48.0 %     92.0 %", "without bars where there is no room for them")
+	narrow := texts(v.drawLines(85, 30))
+	assert.Contains(t, narrow[3], "250m        92%", "without bars where there is no room for them")
 	long := v
-	long.ranking = rank.Of(ranked("shop", "cart-1", "/"+strings.Repeat("x", 60)+"/end"))
+	long.ranking = rankOf(ranked("shop", "cart-1", "/"+strings.Repeat("x", 60)+"/end"))
 	cut := texts(long.drawLines(96, 30))
-	assert.Contains(t, cut[3], "…xxxxxxxxxxxx/end  0.960    48.0 %", "names are cut so that the values fit")
+	assert.Contains(t, cut[3], "…xxxxxxxxxxxxxxxxx/end  latency +129ms", "names are cut so that the values fit")
 	assert.Len(t, []rune(cut[3]), 96)
 	for _, size := range [][2]int{{1, 1}, {40, 5}, {80, 8}, {300, 2}} {
 		lines := v.drawLines(size[0], size[1])
@@ -228,22 +235,24 @@ func TestScreen(t *testing.T) {
 	assert.Len(t, (&view{}).drawLines(80, 24), 1)
 }
 
-// The columns CPU IDLE and CPU TAKEN BY are shown if the terminal is wide enough.
+// The column CPU TAKEN BY is shown if the terminal is wide enough.
 func TestExtraColumns(t *testing.T) {
 	snap := ranked("shop", "cart-1", "app")
 	c := &snap.Containers[1]
 	c.Throttling.ThrottledTime, c.Throttling.Idle, c.ThrottledIdle = 10*time.Second, 9*time.Second, new(9*time.Second)
 	c.Throttling.Waited = time.Minute
 	c.WaitedFor = []sampler.Culprit{{Neighbour: sampler.Neighbour{Namespace: "ci", Pod: "build-1", Container: "make"}, Time: time.Minute}}
-	v := view{order: sorting{key: byHiddenThrottling}, ranking: rank.Of(snap)}
+	v := view{order: sorting{key: listing.ByImpact}, ranking: rankOf(snap)}
 	wide := texts(v.drawLines(150, 30))
-	assert.Equal(t, "NAMESPACE  POD     CONTAINER    GAP           OF LIMIT          THROTTLED  REPORTED   USED  LIMIT  DEMAND  CPU IDLE  CPU TAKEN BY", wide[2])
-	assert.True(t, strings.HasSuffix(wide[3], "    90.0 %  ci/build-1/make"), wide[3])
-	assert.Contains(t, texts(v.drawLines(120, 30))[3], "48.0 %     92.0 %     0.240  0.250   500m   1.200    90.0 %  ci/build-1/make", "the bars are dropped before the extra columns")
-	narrow := texts(v.drawLines(90, 30))
-	assert.NotContains(t, narrow[2], "CPU IDLE")
-	assert.True(t, strings.HasSuffix(narrow[3], "1.200"), narrow[3])
+	assert.Contains(t, wide[2], "GAP  CPU TAKEN BY")
+	assert.Contains(t, texts(v.drawLines(100, 30))[3], "250m        92%   500m       -  960m  ci/build-1/make", "the bars are dropped before the extra column")
+	narrow := texts(v.drawLines(85, 30))
+	assert.NotContains(t, narrow[2], "CPU TAKEN BY")
+	assert.True(t, strings.HasSuffix(narrow[3], "960m"), narrow[3])
 	assert.Contains(t, table(t, snap), "ci/build-1/make")
+
+	v.order.key = sortKey("idle")
+	assert.Contains(t, texts(v.drawLines(150, 30))[3], "960m        90%", "the sort order adds its column")
 }
 
 func TestScrolls(t *testing.T) {
@@ -251,7 +260,7 @@ func TestScrolls(t *testing.T) {
 	for i := range 50 {
 		snap.Containers = append(snap.Containers, sampler.Container{Container: fmt.Sprintf("/c%02d", i)})
 	}
-	v := view{order: sorting{key: rank.ByName, ascending: true}, ranking: rank.Of(snap)}
+	v := view{order: sorting{key: rank.ByName, ascending: true}, ranking: rankOf(snap)}
 	shown := func() string { return strings.Join(texts(v.drawLines(120, 16)), "\n") }
 	require.Contains(t, shown(), "rows 1 to 10")
 	assert.Contains(t, shown(), "/c09")
@@ -270,13 +279,13 @@ func TestScrolls(t *testing.T) {
 
 // Styles do not change the text, and each style is reset after its text.
 func TestStyles(t *testing.T) {
-	v := view{order: sorting{key: byHiddenThrottling}, ranking: rank.Of(ranked("shop", "cart-1", "app"))}
+	v := view{order: sorting{key: listing.ByImpact}, ranking: rankOf(ranked("shop", "cart-1", "app"))}
 	sgr := regexp.MustCompile(`\x1b\[[0-9;]*m`)
 	for _, l := range v.drawLines(120, 30) {
 		assert.Equal(t, l.plainText(), strings.TrimRight(sgr.ReplaceAllString(l.styledText(), ""), " "))
 		assert.Len(t, sgr.FindAllString(l.styledText(), -1), 2*strings.Count(l.styledText(), "\x1b[0m"))
 	}
-	assert.Contains(t, v.drawLines(120, 30)[3].styledText(), "\x1b[1;31m█████████░ 92.0 %\x1b[0m")
+	assert.Contains(t, v.drawLines(120, 30)[3].styledText(), "\x1b[1;31mlatency +129ms\x1b[0m")
 }
 
 // Control sequences in a container's name must not reach the terminal.
@@ -288,7 +297,7 @@ func TestNamesAreText(t *testing.T) {
 }
 
 func TestSortAcceptsTheTitlesOfColumns(t *testing.T) {
-	for _, title := range []string{"demand", "idle"} {
+	for _, title := range []string{"impact", "usage", "demand", "idle"} {
 		app := kingpin.New("exporter", "")
 		o := Flags(app.Command("top", ""))
 		_, err := app.Parse([]string{"top", "--sort=" + title})

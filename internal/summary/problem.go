@@ -12,6 +12,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/ranking"
@@ -289,12 +290,7 @@ func Headline(k *v1alpha1.KernelWhisper) string {
 }
 
 // Percent formats a percentage. Only values below 10% get a decimal place.
-func Percent(value float64) string {
-	if value > 0 && value < 9.95 { // Higher values would round to 10.0%.
-		return fmt.Sprintf("%.1f%%", value)
-	}
-	return fmt.Sprintf("%.0f%%", value)
-}
+func Percent(value float64) string { return printable.Percent(value) }
 
 // Unsummarized describes the active findings of a workload that summaries leave out, such as those
 // about the network. It returns one line for each type of finding, and for each alert.

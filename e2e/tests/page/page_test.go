@@ -145,7 +145,7 @@ func (s *node) tick() {
 			Limit:      &cgroup.CPULimit{Quota: 50 * time.Millisecond, Period: 100 * time.Millisecond},
 			Throttling: &sampler.Throttling{Window: time.Minute, Periods: 100, Throttled: uint64(s.n)},
 			Reported:   []reported.Usage{{Source: reported.SourceKubelet, Cores: reportedCores, At: at, Window: 15 * time.Second}},
-			Gap:        &gap.Parts{Used: new(0.4), Demand: new(wanted)},
+			Gap:        &gap.Parts{Used: new(reportedCores), Demand: new(wanted)},
 		}
 	}
 	off := container(3, "", hostile, 0.1, 0.2)
@@ -168,7 +168,7 @@ func TestPage(t *testing.T) {
 	s, b := newNode(t), newBrowser(t)
 	b.open(s.URL + "/")
 
-	// The rows are sorted by the gap between demand and reported usage.
+	// Rows with the same impact and throttling are sorted by the gap between demand and reported usage.
 	rows := eval[[]string](b, names)
 	require.Len(t, rows, 3)
 	assert.Contains(t, rows[0], "cart-1")
@@ -184,18 +184,18 @@ func TestPage(t *testing.T) {
 	// The page updates without reloading, and keeps the focus.
 	eval[bool](b, `document.querySelectorAll(".list tbody a")[1].focus(), window.kept = true`)
 	s.tick()
-	b.await(`document.querySelector("tbody .hot, tbody td[data-label='Throttled']").textContent === "3 %"`)
+	b.await(`document.querySelector("tbody .hot, tbody td[data-label='Throttled']").textContent === "3.0%"`)
 	assert.True(t, eval[bool](b, `window.kept`))
 	assert.Contains(t, eval[string](b, `document.activeElement.textContent`), "web-1")
 
 	// The table sorts in both directions, and keeps its order after an update.
-	b.click(`thead a[href*="sort=share"]`)
-	b.await(`document.querySelector("th[aria-sort=descending] a")?.textContent === "Reported of limit" && ` + live)
+	b.click(`thead a[href*="sort=used"]`)
+	b.await(`document.querySelector("th[aria-sort=descending] a")?.textContent === "Usage" && ` + live)
 	assert.Contains(t, eval[[]string](b, names)[0], "web-1")
-	b.click(`thead a[href*="sort=share"]`)
+	b.click(`thead a[href*="sort=used"]`)
 	b.await(`document.querySelector("th[aria-sort=ascending]") !== null && ` + live)
 	s.tick()
-	b.await(`document.querySelector("td[data-label='Throttled']").textContent === "4 %"`)
+	b.await(`document.querySelector("td[data-label='Throttled']").textContent === "4.0%"`)
 	assert.Equal(t, hostile, eval[[]string](b, names)[0])
 
 	// Each row links to its evidence, even if its name is hostile.

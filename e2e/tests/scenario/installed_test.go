@@ -88,7 +88,7 @@ func (s *slowed) displays(t T) []display {
 		{"the node's page", pods, page(exporter, ":9955/"), `"Set to"><b>`},
 		{"top", pods, func(t T) string {
 			return s.kubectl(t, "-n", Nodes, "exec", exporter.Name, "--", "/kernel-gossip-exporter", "top", "--url=http://127.0.0.1:9955")
-		}, `(?m)^` + s.name + ` .* \d+m +`},
+		}, `(?m)^` + s.name + ` .*% +\d+m +`},
 		{"the dashboard", whole, func(t T) (text string) {
 			for _, v := range instant(t, s.Prometheus, `workload:kernel_gossip_cpu_limit_enough_cores:max7d{namespace="`+s.name+`"}`) {
 				text += fmt.Sprintf("%.0fm\n", 1000*v.Value)

@@ -18,18 +18,19 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/program/programtest"
 	"github.com/kernel-gossip/kernel-gossip/exporter/rank"
+	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
 const patience = 30 * time.Second
 
-// node serves an exporter's ranking of many containers. One of the containers has hidden
-// throttling.
+// node serves an exporter's ranking of many containers. One of the containers is harmed.
 func node(t *testing.T, asked *atomic.Int64) *httptest.Server {
 	t.Helper()
 	ranking := rank.Ranking{At: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), Missing: []rank.Unmeasured{}}
 	ranking.Containers = append(ranking.Containers, rank.Row{
 		Namespace: "shop", Pod: "cart-1", Container: "app", ReportedShare: new(0.48), ThrottleRatio: new(0.92), Reported: new(0.24), Gap: new(0.96), Lie: 0.5, WindowSeconds: 60,
 		Needless: new(0.94), TakenBy: "ci/build-1/make",
+		Impact: &v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.129},
 	})
 	for i := range 40 {
 		ranking.Containers = append(ranking.Containers, rank.Row{Namespace: "shop", Pod: fmt.Sprintf("calm-%02d", i), Container: "app", Gap: new(0.0), Reported: new(0.01)})
@@ -65,14 +66,14 @@ func TestTop(t *testing.T) {
 	}
 
 	term := top()
-	shows(term, "41 containers, 1 with hidden throttling")
-	assert.Contains(t, term.Screen(), "\x1b[1;31m█████████░ 92.0 %\x1b[0m")
-	assert.Contains(t, term.Screen(), "94.0 %  ci/build-1/make")
+	shows(term, "41 containers, 1 throttled, 1 harmed")
+	assert.Contains(t, term.Screen(), "\x1b[1;31mlatency +129ms\x1b[0m")
+	assert.Contains(t, term.Screen(), "960m  ci/build-1/make")
 	echoes, err := term.Echoes()
 	require.NoError(t, err)
 	assert.False(t, echoes, "the terminal is in raw mode")
 	assert.Equal(t, 20, strings.Count(term.Screen(), "\r\n")+1, "the output fills the screen exactly")
-	require.NoError(t, term.Press("\x1b[C")) // right arrow
+	require.NoError(t, term.Press("\x1b[D")) // left arrow
 	shows(term, "CONTAINER▴")
 	require.NoError(t, term.Press("\x1b[6~")) // page down
 	shows(term, "rows 16 to 30")
@@ -80,7 +81,7 @@ func TestTop(t *testing.T) {
 	shows(term, "to 22")
 	for l := range strings.SplitSeq(term.Screen(), "\r\n") {
 		assert.NotContains(t, l, "█", "no room for bars")
-		assert.NotContains(t, l, "CPU IDLE")
+		assert.NotContains(t, l, "CPU TAKEN BY")
 	}
 	before := asked.Load()
 	require.Eventually(t, func() bool { return asked.Load() > before+1 }, patience, 50*time.Millisecond, "top refreshes by itself")

@@ -1,0 +1,95 @@
+package listing
+
+import (
+	"time"
+
+	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
+	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
+	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/rules"
+)
+
+// A share covers between one and two baselineIntervals. It needs at least minSpan.
+const (
+	baselineInterval = time.Minute
+	minSpan          = 10 * time.Second
+)
+
+// counters holds a container's totals at one time.
+type counters struct {
+	at                          time.Time
+	group                       cgroup.ID
+	stalled                     time.Duration
+	oomKills, accepted, dropped uint64
+}
+
+func readCounters(c *sampler.Container, now time.Time) counters {
+	n := counters{at: now, group: c.Group.ID}
+	if c.Network != nil {
+		n.accepted = c.Network.Connections
+		n.dropped = c.Network.AcceptOverflows
+	}
+
+	switch m := c.Memory; {
+	case m.Pressure != nil && m.Pressure.Memory.HasSome:
+		n.stalled = m.Pressure.Memory.Some
+	case m.Reclaim != nil: // Cgroup v1 has no pressure files.
+		n.stalled = m.Reclaim.Memcg.Sum + m.Reclaim.Direct.Sum
+	}
+
+	switch m := c.Memory; {
+	case m.OOM != nil:
+		n.oomKills = m.OOM.Count
+	case m.Counts != nil:
+		n.oomKills = m.Counts.Group.Count[cgroup.EventOOMKill]
+	}
+
+	return n
+}
+
+// history holds the recent counters of one container.
+type history struct {
+	baseline, nextBaseline, latest counters
+	oomKilledAt                    time.Time
+}
+
+func (h *history) add(c *sampler.Container, now time.Time) {
+	n := readCounters(c, now)
+	isFirst := h.latest.at.IsZero()
+	if !isFirst && n.oomKills > h.latest.oomKills {
+		h.oomKilledAt = now
+	}
+
+	switch {
+	case isFirst, n.group != h.latest.group:
+		h.baseline = n
+		h.nextBaseline = n
+	case now.Sub(h.nextBaseline.at) >= baselineInterval:
+		h.baseline = h.nextBaseline
+		h.nextBaseline = n
+	}
+	h.latest = n
+}
+
+func (h *history) span() time.Duration { return h.latest.at.Sub(h.baseline.at) }
+
+func (h *history) impactOfMemory() *v1alpha1.Impact {
+	if h.latest.at.Sub(h.oomKilledAt) <= eventHold {
+		return &v1alpha1.Impact{Type: v1alpha1.ImpactOOMKills}
+	}
+	if h.span() < minSpan {
+		return nil
+	}
+
+	stalled := h.latest.stalled - h.baseline.stalled
+	return impactIfAbove(v1alpha1.ImpactStalled, stalled.Seconds()/h.span().Seconds(), rules.StalledRatio)
+}
+
+func (h *history) impactOfNetwork() *v1alpha1.Impact {
+	dropped := float64(h.latest.dropped) - float64(h.baseline.dropped)
+	accepted := float64(h.latest.accepted) - float64(h.baseline.accepted)
+	if h.span() < minSpan || dropped <= rules.NetworkEvents*h.span().Seconds() {
+		return nil
+	}
+	return impactIfAbove(v1alpha1.ImpactDroppedConnections, dropped/(dropped+accepted), rules.NetworkRatio)
+}
