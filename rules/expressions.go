@@ -5,17 +5,10 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 )
 
 // This file holds the PromQL expressions that several templates use.
-
-const (
-	maxByWorkload    = "max by (cluster, namespace, workload, workload_kind, container) "
-	recentLimit      = "workload:kernel_gossip_cpu_limit_cores:recent"
-	recommendedLimit = maxByWorkload + "(workload:kernel_gossip_cpu_limit_enough_cores:max7d)"
-)
 
 // history applies a function to a long range of a record about workloads. A workload that can't run
 // again has a result only while it has pods.
@@ -77,23 +70,6 @@ func throttledPeriods(function, window string) string {
 		"  " + growth(function, "throttled_periods", window),
 		"    unless",
 		"  " + growth(function, "effective_periods", window),
-		")",
-	}, "\n")
-}
-
-// limitTooLow returns the recommended limit of the containers whose throttling costs time at their
-// current limit. Throttling during startup counts only if a container terminated during its startup.
-func limitTooLow() string {
-	const costly = maxByWorkload + "(workload:kernel_gossip_cpu_limit_costly_cores:max7d"
-	return strings.Join([]string{
-		limit.TooLowPromQL(recentLimit, recommendedLimit),
-		"  and",
-		"(",
-		"  " + limit.TooLowPromQL(recentLimit, maxByWorkload+`(workload:kernel_gossip_cpu_limit_enough_by_phase_cores:max7d{phase="running"})`),
-		"    and",
-		"  " + costly + ") >= " + recentLimit,
-		"    or",
-		"  " + costly + `{run="short"}) >= ` + recentLimit,
 		")",
 	}, "\n")
 }

@@ -54,7 +54,7 @@ func render(name string, classic []rule) ([]byte, error) {
 	}
 	t, err := template.New(name).Delims("<%", "%>").Funcs(template.FuncMap{
 		"tooLow":           limit.TooLowPromQL,
-		"tooHigh":          limit.TooHighPromQL,
+		"limitTooHigh":     limit.LowerRecordsPromQL,
 		"withMargin":       limit.WithMarginPromQL,
 		"periods":          periods,
 		"throttledPeriods": throttledPeriods,
@@ -88,7 +88,7 @@ func render(name string, classic []rule) ([]byte, error) {
 		Harm                                                               harmThresholds
 	}{
 		limit.Budgets(), limit.Budget, limit.NegligibleSlowdown, limit.Period.Seconds(), limit.BacklogShare, limit.WeekHours,
-		recentLimit, recommendedLimit, limitTooLow(),
+		limit.CurrentPromQL, limit.RecommendedPromQL, limit.RaiseRecordsPromQL(),
 		owner.RecurringKindsPattern(), owner.ServiceKindsPattern(), owner.RunKindsPattern(),
 		harmThresholds{
 			delay.HarmfulSeconds, delay.HarmfulShare, delay.HarmfulBoundSeconds,
