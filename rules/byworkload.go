@@ -20,11 +20,11 @@ const byWorkloadInterval = "1m"
 const detailInterval = "3m"
 
 const byWorkloadHeader = `# Generated from ../%s by make generate. Do not edit.
-# It has the records that the alerts in this directory, the operator, the dashboards and the manual read.
+# It has the released records of this set, and the records that its alerts, the operator and the dashboards read.
 `
 
 // generateByWorkload returns the rule files of the set "workload": the given alerts, and the classic
-// files with only the records that have a reader.
+// files with only the records that were released in this set or have a reader.
 func generateByWorkload(classic map[string][]byte, alerts []byte, root fs.FS) (map[string][]byte, error) {
 	read, err := readRecords(classic, alerts, root)
 	if err != nil {
@@ -71,8 +71,8 @@ func splitDetails(g group) []group {
 	return []group{frequent, details}
 }
 
-// readRecords returns the names of the records that the alerts, the operator, the dashboards or the
-// manual read, directly or through other records. The operator reads the records of workloadRules.
+// readRecords returns the names of the records that the alerts, the operator, the dashboards or
+// users read, directly or through other records. The operator reads the records of workloadRules.
 func readRecords(classic map[string][]byte, alerts []byte, root fs.FS) (map[string]bool, error) {
 	all, err := rulesOf(classic)
 	if err != nil {
@@ -111,10 +111,10 @@ func readRecords(classic map[string][]byte, alerts []byte, root fs.FS) (map[stri
 	return read, nil
 }
 
-// listReaders returns the paths of the dashboards, the guides and the runbooks.
+// listReaders returns the paths of the dashboards, and of the list of released names, which users' queries may read.
 func listReaders(root fs.FS) ([]string, error) {
 	var paths []string
-	for _, pattern := range []string{"dashboards/*.json", "README.md", "docs/*.md", "rules/runbooks/*.md"} {
+	for _, pattern := range []string{"dashboards/*.json", ".ci/released/rules-workload.txt"} {
 		matches, err := fs.Glob(root, pattern)
 		if err != nil {
 			return nil, err
@@ -122,5 +122,5 @@ func listReaders(root fs.FS) ([]string, error) {
 		paths = append(paths, matches...)
 	}
 
-	return slices.DeleteFunc(paths, func(path string) bool { return path == recordsReference }), nil
+	return paths, nil
 }

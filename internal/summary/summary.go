@@ -42,7 +42,8 @@ type Summary struct {
 	Impact *v1alpha1.Impact `json:"impact,omitempty"`
 	// Problems are sorted by urgency. The first problem determines the recommended action.
 	Problems []Problem `json:"problems,omitempty"`
-	// Harm is the score of the workload's worst finding; see package ranking.
+	// Harm is the score of the workload's worst finding; see package ranking. The JSON field is deprecated
+	// in favor of Impact, which determines the order.
 	Harm float64 `json:"harm"`
 	// Restarts lists why containers in the workload's pods were restarted recently.
 	Restarts []string `json:"restarts,omitempty"`

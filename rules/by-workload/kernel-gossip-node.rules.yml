@@ -1,5 +1,5 @@
 # Generated from ../kernel-gossip-node.rules.yml by make generate. Do not edit.
-# It has the records that the alerts in this directory, the operator, the dashboards and the manual read.
+# It has the released records of this set, and the records that its alerts, the operator and the dashboards read.
 groups:
 - interval: 3m
   name: kernel-gossip-node-details

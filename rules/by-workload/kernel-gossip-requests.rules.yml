@@ -1,5 +1,5 @@
 # Generated from ../kernel-gossip-requests.rules.yml by make generate. Do not edit.
-# It has the records that the alerts in this directory, the operator, the dashboards and the manual read.
+# It has the released records of this set, and the records that its alerts, the operator and the dashboards read.
 groups:
 - interval: 1m
   name: kernel-gossip-requests
@@ -138,6 +138,31 @@ groups:
       kernel_gossip_cpu_throttle_delay_lower_bound_seconds{exported_container="",exported_pod=""}[5m]))
     record: container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
   - expr: |
+      (
+        container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
+          and
+        (
+          container:kernel_gossip_requests_measured:rate5m - container:kernel_gossip_requests_health_checks:rate >= 0.5
+            or
+          container:kernel_gossip_requests:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate >= 0.5
+        )
+          unless on (cluster, instance, namespace, pod, container)
+        (
+          last_over_time(kernel_gossip_requests_withheld{reason="held",exported_container="",exported_pod=""}[5m])
+            unless on (cluster, instance, namespace, pod, container)
+          kernel_gossip_requests_withheld{reason="multiplexed",exported_container="",exported_pod=""}
+        )
+      )
+        * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+      (container:kernel_gossip_server:info unless container:kernel_gossip_server_resized:info) > 0.03
+        unless on (cluster, instance, namespace, pod, container)
+      container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
+        * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+      container:kernel_gossip_server:info
+        <= on (cluster, namespace, workload, workload_kind, container) group_left ()
+      0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
+    record: container:kernel_gossip_work_harmful_delay_seconds:median5m
+  - expr: |
       max by (cluster, namespace, workload, workload_kind, container) (
         (
           container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
@@ -187,13 +212,6 @@ groups:
         max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
       )
     record: workload:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
-  - expr: |
-      max by (cluster, namespace, workload, workload_kind, container) (
-        kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}
-          * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-        max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
-      )
-    record: workload:kernel_gossip_cpu_throttle_queue_seconds:max
   - expr: |
       sum by (cluster, namespace, workload, workload_kind, container) (
         rate(kernel_gossip_requests_throttled_total{exported_container="",exported_pod=""}[5m])

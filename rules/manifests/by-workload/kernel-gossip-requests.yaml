@@ -145,6 +145,31 @@ spec:
         kernel_gossip_cpu_throttle_delay_lower_bound_seconds{exported_container="",exported_pod=""}[5m]))
       record: container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
     - expr: |
+        (
+          container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
+            and
+          (
+            container:kernel_gossip_requests_measured:rate5m - container:kernel_gossip_requests_health_checks:rate >= 0.5
+              or
+            container:kernel_gossip_requests:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate >= 0.5
+          )
+            unless on (cluster, instance, namespace, pod, container)
+          (
+            last_over_time(kernel_gossip_requests_withheld{reason="held",exported_container="",exported_pod=""}[5m])
+              unless on (cluster, instance, namespace, pod, container)
+            kernel_gossip_requests_withheld{reason="multiplexed",exported_container="",exported_pod=""}
+          )
+        )
+          * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+        (container:kernel_gossip_server:info unless container:kernel_gossip_server_resized:info) > 0.03
+          unless on (cluster, instance, namespace, pod, container)
+        container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
+          * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+        container:kernel_gossip_server:info
+          <= on (cluster, namespace, workload, workload_kind, container) group_left ()
+        0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
+      record: container:kernel_gossip_work_harmful_delay_seconds:median5m
+    - expr: |
         max by (cluster, namespace, workload, workload_kind, container) (
           (
             container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
@@ -194,13 +219,6 @@ spec:
           max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
         )
       record: workload:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
-    - expr: |
-        max by (cluster, namespace, workload, workload_kind, container) (
-          kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}
-            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-          max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
-        )
-      record: workload:kernel_gossip_cpu_throttle_queue_seconds:max
     - expr: |
         sum by (cluster, namespace, workload, workload_kind, container) (
           rate(kernel_gossip_requests_throttled_total{exported_container="",exported_pod=""}[5m])

@@ -371,6 +371,10 @@ spec:
   - interval: 3m
     name: kernel-gossip-cpu-slow
     rules:
+    - expr: sum_over_time(container:kernel_gossip_cpu_periods:increase1h[1d]) / 86400
+      record: container:kernel_gossip_cpu_periods:rate1d
+    - expr: sum_over_time(container:kernel_gossip_cpu_periods:increase1h[3d]) / 259200
+      record: container:kernel_gossip_cpu_periods:rate3d
     - alert: KernelGossipMetricsLieBurn
       annotations:
         dashboard_url: /d/kernel-gossip-container?var-cluster={{ .Labels.cluster |
@@ -463,7 +467,7 @@ spec:
             and
           (avg_over_time(container:kernel_gossip_cpu_reported_cores:avg1h[1d]) / container:kernel_gossip_cpu_limit_cores:max) < 0.6
             and
-          (sum_over_time(container:kernel_gossip_cpu_periods:increase1h[1d]) / 86400) >= 1
+          container:kernel_gossip_cpu_periods:rate1d >= 1
         )
           * on (cluster, namespace, pod, container, instance) group_left (workload, workload_kind)
         (
@@ -518,7 +522,7 @@ spec:
             and
           (avg_over_time(container:kernel_gossip_cpu_reported_cores:avg1h[3d]) / container:kernel_gossip_cpu_limit_cores:max) < 0.6
             and
-          (sum_over_time(container:kernel_gossip_cpu_periods:increase1h[3d]) / 259200) >= 1
+          container:kernel_gossip_cpu_periods:rate3d >= 1
         )
           * on (cluster, namespace, pod, container, instance) group_left (workload, workload_kind)
         (
