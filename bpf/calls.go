@@ -9,6 +9,7 @@ import (
 
 	"github.com/cilium/ebpf"
 	"github.com/cilium/ebpf/asm"
+	"github.com/cilium/ebpf/btf"
 	"github.com/cilium/ebpf/link"
 )
 
@@ -38,20 +39,41 @@ func (p *probe) openSingle(s *settings) error {
 }
 
 // variants returns the ways to hook the entries, in order of preference. fentry is the fastest hook,
-// but its programs can be preempted, unlike those of kprobes (see syscalls.bpf.c).
+// but the kernel detaches it from one function at a time, and waits up to 0.2 s for each. With
+// kprobe.multi, the kernel waits once. Also, fentry programs can be preempted (see syscalls.bpf.c).
 func (c *singleCalls) variants(s *settings) []variant {
-	h, entries := s.host, c.entries(s)
-	fentry := variant{mode: "fentry", programs: c.others, calls: callHooks{c.fentry, entries}}
-	kprobes := []variant{
-		{mode: "kprobe.multi", programs: c.others, calls: callHooks{c.kprobe, entries}, multi: true},
-		{mode: "kprobe", programs: c.others, calls: callHooks{c.kprobe, entries}},
+	h := s.host
+	entries := c.entries(s)
+
+	var multi []variant
+	if h.hasKprobeMulti() {
+		multi = []variant{{mode: "kprobe.multi", programs: c.others, calls: callHooks{c.kprobe, entries}, multi: true}}
 	}
-	if !h.preemptsSyscallPrograms {
-		return slices.Insert(kprobes, 0, fentry)
+	kprobe := []variant{{mode: "kprobe", programs: c.others, calls: callHooks{c.kprobe, entries}}}
+	fentry := c.fentryVariants(h, entries)
+
+	if h.preemptsSyscallPrograms {
+		return slices.Concat(multi, kprobe, fentry)
 	}
-	fentry.lost = "system calls" + h.lostIfPreempted()
-	return append(kprobes, fentry)
+	return slices.Concat(multi, fentry, kprobe)
 }
+
+// fentryVariants returns the variant with the fewest hooks first.
+func (c *singleCalls) fentryVariants(h host, entries []entry) []variant {
+	each := variant{mode: "fentry", programs: c.others, calls: callHooks{c.fentry, entries}}
+	if h.preemptsSyscallPrograms {
+		each.lost = "system calls" + h.lostIfPreempted()
+	}
+
+	fewer := each
+	fewer.calls.entries = h.withDispatcher(entries)
+	if fewer.calls.entries == nil {
+		return []variant{each}
+	}
+	return []variant{fewer, each}
+}
+
+func (h host) hasKprobeMulti() bool { return kernelType(h.types, "register_fprobe", new(*btf.Func)) }
 
 // callHooks is a program and the entry functions that it runs on. The zero value hooks nothing.
 type callHooks struct {

@@ -12,7 +12,6 @@ import (
 	"time"
 	"unsafe"
 
-	"github.com/cilium/ebpf/btf"
 	"github.com/cilium/ebpf/features"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -103,7 +102,7 @@ func TestSingleSyscallsEqualAllSyscalls(t *testing.T) {
 	}
 	all := attachAll(t, Config{SyscallNames: countedNames()}, ProbeSyscalls, ProbeSecurity)
 	tracers := []*Tracer{chosen}
-	if guest() && !kernelType(examine("/proc").types, "register_fprobe", new(*btf.Func)) {
+	if guest() && !examine("/proc").hasKprobeMulti() {
 		tracers = append(tracers, openInMode(t, "kprobe"))
 	}
 

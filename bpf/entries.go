@@ -51,6 +51,21 @@ func (h host) compatEntries(call string) []string {
 	return slices.Concat(h.firstFunction(name, "__ia32_compat_sys_", "__ia32_sys_"), x32)
 }
 
+// withDispatcher replaces the entries of 32-bit x86 programs with the one function that calls them all.
+// It returns nil if there are no such entries, or if the kernel lacks the function.
+func (h host) withDispatcher(all []entry) []entry {
+	const (
+		dispatcher = "ia32_sys_call"
+		byNumber   = 255 // BY_NUMBER in security.bpf.c
+	)
+
+	rest := slices.DeleteFunc(slices.Clone(all), func(e entry) bool { return strings.HasPrefix(e.function, "__ia32_") })
+	if len(rest) == len(all) || !h.hasEntry(dispatcher) {
+		return nil
+	}
+	return slices.Insert(rest, 0, entry{dispatcher, byNumber}) // first, because some kernels refuse to hook it
+}
+
 // firstFunction returns the first prefixed name that is a kernel function, or nil.
 func (h host) firstFunction(name string, prefixes ...string) []string {
 	for _, prefix := range prefixes {

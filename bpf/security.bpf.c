@@ -847,10 +847,16 @@ PROGRAM("kprobe/" ENTER, sys_enter_kprobe)
  * and keeps only the code for that reason. */
 PROGRAM("fentry/entry", sys_enter_fentry)
 {
-	u64 call;
+	enum { BY_NUMBER = 255 }; /* the function dispatches all calls of 32-bit programs */
+	struct pt_regs *regs = entered_with(ctx);
+	u64 call, n;
 
 	asm volatile("%0 = 0x726561736f6e ll" : "=r"(call));
-	return examined(entered_with(ctx), call);
+	if (call == BY_NUMBER) {
+		n = (u32)number_of(regs);
+		call = n < NUMBERS ? watched[n] >> 8 : 0;
+	}
+	return examined(regs, call);
 }
 
 /* The kprobe works only while the tracepoint is enabled, and this empty program keeps it

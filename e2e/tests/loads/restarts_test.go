@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/cilium/ebpf"
+	"github.com/cilium/ebpf/features"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
@@ -24,6 +25,11 @@ func TestRestarts(t *testing.T) {
 	background(t, func() { makePod(t) })
 	cache := fillMemory(t)
 	background(t, func() { cache.read(t, 4<<20) })
+
+	exitBound := 10 * time.Second
+	if features.HaveBPFLinkKprobeMulti() != nil { // The kernel then waits for each hook on a system call.
+		exitBound = 15 * time.Second
+	}
 
 	programs, maps := loaded()
 	rounds := 8
@@ -56,7 +62,7 @@ func TestRestarts(t *testing.T) {
 		case <-time.After(patience):
 			require.Fail(t, "the exporter does not exit", "%s in round %d", signal, round)
 		}
-		assert.Less(t, time.Since(began), 10*time.Second, "the time to exit after %s in round %d", signal, round)
+		assert.Less(t, time.Since(began), exitBound, "the time to exit after %s in round %d", signal, round)
 		assert.Eventually(t, func() bool { p, m := loaded(); return p <= programs && m <= maps }, 5*time.Second, 100*time.Millisecond,
 			"programs or maps are left after %s in round %d", signal, round)
 		fmt.Println("ended", round+1, "times")
