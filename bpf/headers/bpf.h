@@ -70,6 +70,7 @@ static void *(*const bpf_ringbuf_reserve)(void *ring, u64 size, u64 flags) = (vo
 static void (*const bpf_ringbuf_submit)(void *data, u64 flags) = (void *)132;
 static void (*const bpf_ringbuf_discard)(void *data, u64 flags) = (void *)133;
 static u64 (*const bpf_ringbuf_query)(void *ring, u64 flags) = (void *)134;
+static void *(*const bpf_skc_to_tcp_sock)(void *sk) = (void *)137;
 static void *(*const bpf_task_storage_get)(void *map, struct task_struct *task, void *value, u64 flags) = (void *)156;
 static struct task_struct *(*const bpf_get_current_task_btf)(void) = (void *)158;
 static struct pt_regs *(*const bpf_task_pt_regs)(struct task_struct *task) = (void *)175;
@@ -86,6 +87,21 @@ enum bpf_func_id {
 #define core_enum_value(type, value) __builtin_preserve_enum_value(*(typeof(enum type) *)value, 1)
 #define core_enum_exists(type, value) __builtin_preserve_enum_value(*(typeof(enum type) *)value, 0)
 #define core_read(dst, src) bpf_probe_read_kernel(dst, sizeof(*(dst)), __builtin_preserve_access_index(src))
+
+/* Reads a field of a kernel structure. With a BTF-typed pointer, that is one load. Any other pointer
+ * needs a helper, which takes about 50 instructions. The first argument must be a constant. */
+enum { COPIED, TYPED };
+#define FIELD(typed, field) ((typed) ? (field) : ({ typeof(field) copy; core_read(&copy, &(field)); copy; }))
+
+/* Turns a BTF-typed pointer into a number, for a hash or a global function. The instruction changes
+ * nothing on a little-endian machine. With CAP_PERFMON, the verifier treats its result as a scalar. */
+static __always_inline u64 address_of(void *pointer)
+{
+	u64 address = (u64)pointer;
+
+	asm volatile("%0 = le64 %0" : "+r"(address));
+	return address;
+}
 
 #define add(counter, n) __sync_fetch_and_add(counter, n)
 

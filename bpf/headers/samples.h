@@ -74,21 +74,17 @@ static __always_inline u64 count_marks(u64 position, u64 step, u64 seed)
  * container. That excludes the container's PID 1, and orphans that the pod's pause process adopted. */
 static __always_inline bool is_from_outside(struct task_struct *process, struct task_struct *parent)
 {
-	struct pid *pid = process->thread_pid, *parent_pid = parent->thread_pid;
-	u64 address = 0;
-	u32 level, nr = 0;
+	struct pid *pid = FIELD(COPIED, process->thread_pid), *parent_pid = FIELD(COPIED, parent->thread_pid);
+	struct upid *own;
+	u32 level;
 
 	if (!pid || !parent_pid) /* the process has exited */
 		return 0;
-	level = pid->level;
-	if (level && level == parent_pid->level)
+	level = FIELD(COPIED, pid->level);
+	if (level && level == FIELD(COPIED, parent_pid->level))
 		return 0;
-
-	/* The verifier allows no variable offset from a typed pointer. */
-	core_read(&address, &process->thread_pid);
-	address += core_field_offset(pid->numbers) + level * core_type_size(struct upid);
-	core_read(&nr, &((struct upid *)address)->nr);
-	return nr != 1;
+	own = (void *)pid + core_field_offset(pid->numbers) + level * core_type_size(struct upid);
+	return FIELD(COPIED, own->nr) != 1;
 }
 
 /* Returns the start time of a process's oldest ancestor in the cgroup, or 0 unless that ancestor
@@ -97,11 +93,11 @@ static __always_inline u64 find_entry_time(struct task_struct *process, struct t
 {
 #pragma clang loop unroll(disable)
 	for (int i = 0; i < MAX_ANCESTORS; i++) {
-		struct task_struct *parent = process->real_parent;
+		struct task_struct *parent = FIELD(COPIED, process->real_parent);
 
-		if (parent->sched_task_group != tg)
-			return is_from_outside(process, parent) ? process->start_time : 0;
-		process = parent->group_leader;
+		if (FIELD(COPIED, parent->sched_task_group) != tg)
+			return is_from_outside(process, parent) ? FIELD(COPIED, process->start_time) : 0;
+		process = FIELD(COPIED, parent->group_leader);
 	}
 	return 0;
 }
@@ -110,38 +106,45 @@ static __always_inline void record_thread(struct task_struct *task, struct task_
 {
 	u32 cpu = bpf_get_smp_processor_id();
 	struct sample_ring *ring = bpf_map_lookup_elem(&sample_rings, &cpu);
-	struct task_struct *process = task->group_leader;
+	struct task_struct *process = FIELD(COPIED, task->group_leader);
+	struct signal_struct___tty *signal = (void *)FIELD(COPIED, task->signal);
 	struct sample *sample;
 
 	if (!ring)
 		return;
 	sample = &ring->samples[ring->written % SAMPLES];
 	sample->at = bpf_ktime_get_ns();
-	sample->limited = group_id(limited);
-	sample->group = group_id(task->sched_task_group);
-	sample->quota = limited->cfs_bandwidth.quota;
+	sample->limited = copied_group_id(limited);
+	sample->group = copied_group_id(FIELD(COPIED, task->sched_task_group));
+	sample->quota = FIELD(COPIED, limited->cfs_bandwidth.quota);
 	sample->ns = ns;
-	sample->nr_periods = limited->cfs_bandwidth.nr_periods;
-	sample->nr_throttled = limited->cfs_bandwidth.nr_throttled;
-	sample->tid = task->pid;
-	sample->terminal = ((struct signal_struct___tty *)task->signal)->tty != 0;
+	sample->nr_periods = FIELD(COPIED, limited->cfs_bandwidth.nr_periods);
+	sample->nr_throttled = FIELD(COPIED, limited->cfs_bandwidth.nr_throttled);
+	sample->tid = FIELD(COPIED, task->pid);
+	sample->terminal = FIELD(COPIED, signal->tty) != 0;
 	core_read(&sample->thread, &task->comm);
 	core_read(&sample->process, &process->comm);
-	sample->entered = find_entry_time(process, task->sched_task_group);
+	sample->entered = find_entry_time(process, FIELD(COPIED, task->sched_task_group));
 	ring->written++;
 }
 
 /* Records a thread if its run crossed a mark, and returns the position of the next mark. The last
- * two arguments are the cgroup's total CPU time before and after the run. */
-static RARELY u64 sample_run(struct task_struct *task, struct task_group *limited, u64 from, u64 to)
+ * two arguments are the cgroup's total CPU time before and after the run.
+ *
+ * The function is global, so that the verifier checks it once, not for each path through the caller's
+ * loop. It copies its fields, because some verifiers search all of the kernel's types by name whenever
+ * they pass the load of a typed pointer from a task. */
+__noinline u64 sample_run(u64 thread, u64 group, u64 from, u64 to)
 {
-	u64 quota = limited->cfs_bandwidth.quota, seed = limited->css.serial_nr;
+	struct task_struct *task = (void *)thread;
+	struct task_group *limited = (void *)group;
+	u64 quota = FIELD(COPIED, limited->cfs_bandwidth.quota), seed = FIELD(COPIED, limited->css.serial_nr);
 	u64 step = quota / 2 < MIN_STEP ? MIN_STEP : quota / 2;
 	u64 marks, crossed;
 
 	if (quota == UNLIMITED)
 		return to + UNLIMITED_STEP;
-	if (!limited->cfs_bandwidth.nr_throttled)
+	if (!FIELD(COPIED, limited->cfs_bandwidth.nr_throttled))
 		return to + step;
 
 	marks = count_marks(to, step, seed);
