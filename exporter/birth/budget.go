@@ -9,7 +9,9 @@ const (
 	// freeCalls is the number of calls per second that do not count against the budget.
 	freeCalls = 50_000
 	// lingerBudget applies after the last pod start has ended.
-	lingerBudget = 250_000
+	lingerBudget = 25_000
+	// freeLingerCalls replaces freeCalls in that time, because no certificate needs the counts yet.
+	freeLingerCalls = 10_000
 	// waitBudget applies while a pod start waits, for example for an image or an init container. It
 	// is larger, because the certificate is incomplete if counting stops.
 	waitBudget = 4_000_000
@@ -21,7 +23,7 @@ const paused = "system calls, mounts and namespaces were not counted for part of
 // budget holds the node's system calls since the last progress of any pod start.
 type budget struct {
 	progress time.Duration // the time of that progress
-	spent    float64       // the calls in excess of freeCalls
+	spent    float64       // the calls in excess of the free calls
 	at       time.Duration // when the calls were last read
 	calls    uint64
 }
@@ -36,7 +38,12 @@ func (a *Assembler) Spend(now time.Duration, calls uint64) {
 	if progress := a.progress(); progress > b.progress {
 		b.progress, b.spent = progress, 0
 	}
-	b.spent = max(0, b.spent+float64(calls-b.calls)-freeCalls*(now-max(b.at, a.countedFrom)).Seconds())
+
+	free := float64(freeCalls)
+	if len(a.births) == 0 {
+		free = freeLingerCalls
+	}
+	b.spent = max(0, b.spent+float64(calls-b.calls)-free*(now-max(b.at, a.countedFrom)).Seconds())
 	b.at, b.calls = now, calls
 }
 

@@ -35,7 +35,7 @@ func (n *node) run(seconds int, counts ...trace.Count) (all []Certificate) {
 }
 
 func TestCountingEndsEarlierOnABusyNode(t *testing.T) {
-	for perSecond, seconds := range map[uint64]int{0: 16, 50_000: 16, 150_000: 3, 500_000: 1} {
+	for perSecond, seconds := range map[uint64]int{0: 16, 10_000: 16, 20_000: 4, 50_000: 2, 500_000: 1} {
 		n := &node{story: newPod(Config{PodsOnly: true, Expect: containers(1)}), perSecond: perSecond}
 		n.container(20, "app", true)
 		assert.Empty(t, only(t, n.run(60)).Incomplete)
