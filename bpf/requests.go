@@ -80,10 +80,10 @@ func (f *tracedGroups) set(ids []uint64) error {
 	if len(ids) == 0 {
 		errs = append(errs, p.detach())
 	}
-	if len(f.ids) < known { // free the map entries of the removed cgroups
+	removed := len(f.ids) < known
+	if removed { // free the map entries of the removed cgroups
 		errs = append(errs,
 			deleteWhere[uint32](p.coll, requestsMapThreads, func(t requestsThread) bool { return !f.ids[t.Group] }),
-			deleteWhere[requestsPlace](p.coll, requestsMapPlaces, func(s requestsServer) bool { return !f.ids[s.Group] }),
 			deleteWhere[uint64](p.coll, requestsMapConns, func(c requestsConn) bool { return !f.ids[c.Group] }))
 	}
 	for _, id := range ids {
@@ -95,6 +95,11 @@ func (f *tracedGroups) set(ids []uint64) error {
 			break
 		}
 		f.ids[id] = true
+	}
+
+	// The listeners are kept while nothing is traced, so that the measurement resumes at once after a gap.
+	if len(ids) > 0 && (removed || known == 0) {
+		errs = append(errs, deleteWhere[requestsPlace](p.coll, requestsMapPlaces, func(s requestsServer) bool { return !f.ids[s.Group] }))
 	}
 	if len(ids) > 0 && p.links == nil {
 		errs = append(errs, p.attach(nil))
@@ -112,6 +117,9 @@ func (f *tracedGroups) filter() error {
 	bits := requestsCpu{}.Servers
 	err := readBatches(places, places.BatchLookup, usual, 1, func(_ []requestsPlace, servers []requestsServer) bool {
 		for _, s := range servers {
+			if !f.ids[s.Group] {
+				continue
+			}
 			bits.Groups[s.GroupBit/8] |= 1 << (s.GroupBit % 8)
 			bits.Places[s.PlaceBit/8] |= 1 << (s.PlaceBit % 8)
 		}

@@ -246,8 +246,9 @@ func TestRequestsAreCountedOnce(t *testing.T) {
 	assert.Equal(t, idle, runs(), "programs run although nothing is traced")
 
 	other.follow(t, tracer, func() { exchange() })
-	require.NoError(t, tracer.probes[1].setPaused("by the test"))
-	assert.Equal(t, []uint64{1000, 2000}, exchange(), "a paused probe passes events on")
+	assert.Equal(t, []uint64{1000, 3000}, exchange(), "a known server is measured at once after a gap")
+	require.NoError(t, tracer.probes[0].setPaused("by the test"))
+	assert.Equal(t, []uint64{1000, 4000}, exchange(), "a paused probe passes events on")
 	tracer.Forget(other.id)
 	assert.Zero(t, requestsOf(t, tracer, other))
 	for _, m := range tracer.Maps() {

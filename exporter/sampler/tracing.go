@@ -15,26 +15,16 @@ const (
 	// compareFor is how long requests are measured after a container's start or a change of its
 	// limit. Either may be a fix, whose result the operator reports.
 	compareFor = 15 * time.Minute
-	// maxProbeRunsPerSecond is how often per second the requests probe may run on average. While any container
-	// is traced, the probe runs for every packet on the node. A run takes about 0.2 µs, so the budget
-	// is about 0.5% of one core.
-	maxProbeRunsPerSecond = 25_000
-	// If the probe exceeds the budget during tracingTurn, a gap of up to longestGap follows. Together,
-	// they are shorter than the default window, so that every window includes measured requests. Their
-	// sum does not divide a minute, so that a periodic load is not always missed.
-	tracingTurn = 6 * time.Second
-	longestGap  = 47 * time.Second
 )
 
 // tracing decides when requests are measured.
 type tracing struct {
-	tracedIDs      []uint64      // the cgroups that the probe traces
-	sampledAt      time.Duration // Clock.Elapsed at the last sample
-	turnStart      time.Duration // the start of the current turn
-	runsBeforeTurn uint64        // the probe's runs before the current turn
-	gapEnd         time.Duration
-	mapsCrowdedAt  time.Duration // when a map of the probe was last over half full; 0 if never
-	gapLogged      bool
+	tracedIDs     []uint64      // the cgroups that the probe traces
+	sampledAt     time.Duration // Clock.Elapsed at the last sample
+	turn          tracingTurn
+	gapEnd        time.Duration
+	mapsCrowdedAt time.Duration // when a map of the probe was last over half full; 0 if never
+	gapLogged     bool
 }
 
 // starvation holds how long a container recently waited for a CPU. The times decay, so that under a
@@ -126,6 +116,7 @@ func (s *Sampler) traceRequests(now time.Time, elapsed time.Duration) {
 			tracedFor = passed
 		}
 		s.updateRequests(st, wanted, tracedFor)
+		t.turn.addServer(&st.out)
 	}
 
 	if len(nextIDs) > 0 && !s.advanceTracingTurn(elapsed) {
@@ -139,47 +130,4 @@ func (s *Sampler) traceRequests(now time.Time, elapsed time.Duration) {
 	if s.checkProbeRead(readerOf(bpf.ProbeRequests), s.Tracer.FollowRequests(nextIDs)) {
 		t.tracedIDs = nextIDs
 	}
-}
-
-// advanceTracingTurn reports whether requests may be measured until the next sample. Tracing runs in turns. At
-// the end of a turn, advanceTracingTurn begins the next turn, or begins a gap without tracing if the probe ran
-// more often than maxProbeRunsPerSecond allows.
-func (s *Sampler) advanceTracingTurn(now time.Duration) bool {
-	t := &s.tracing
-	inTurn := len(t.tracedIDs) > 0
-	switch {
-	case now < t.gapEnd:
-		return false
-	case inTurn && now-t.turnStart < tracingTurn:
-		return true
-	}
-
-	runs := s.requestRuns()
-	if inTurn && runs > t.runsBeforeTurn {
-		// For example, a 6 s turn that used 10 s worth of runs is followed by a 4 s gap.
-		budgetUsed := time.Duration(runs-t.runsBeforeTurn) * (time.Second / maxProbeRunsPerSecond)
-		turnLength := now - t.turnStart
-		if gap := min(budgetUsed-turnLength, longestGap); gap >= s.Interval {
-			if !t.gapLogged {
-				s.Log.Info("Measuring requests only part of the time, because the node handles many packets; see kernel_gossip_requests_gap_seconds_total")
-			}
-			t.gapEnd = now + gap
-			t.gapLogged = true
-			return false
-		}
-	}
-
-	t.turnStart = now
-	t.runsBeforeTurn = runs
-	return true
-}
-
-// requestRuns returns how often the programs of the requests probe have run.
-func (s *Sampler) requestRuns() (runs uint64) {
-	for _, p := range s.Tracer.Programs() {
-		if p.Probe == bpf.ProbeRequests {
-			runs += p.Runs
-		}
-	}
-	return runs
 }

@@ -1,0 +1,153 @@
+package sampler
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/kernel-gossip/kernel-gossip/bpf"
+	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
+)
+
+// Tracing runs in turns. If a turn exceeds one of two budgets, a gap without tracing follows. The gap
+// applies to the whole node, because the probe runs for every packet while any container is traced.
+const (
+	// maxProbeRunsPerSecond is the node's budget for the requests probe. It is about 1% of one core.
+	maxProbeRunsPerSecond = 25_000
+	// quotaBudgetRatio is the share of a server's CPU limit that the probe may use. The probe runs on
+	// the server's threads, so its time counts against the server's quota.
+	quotaBudgetRatio = 0.01
+	// minSampleRequests is how many requests a turn needs to show the slowest 1%. A server with fewer
+	// requests causes no gap.
+	minSampleRequests = 1000
+
+	// A usual turn and the longest gap are together shorter than the default window, so that every
+	// window includes measured requests. Their sum does not divide a minute, so that a periodic load
+	// is not always missed.
+	usualTurn  = 6 * time.Second
+	longestGap = 47 * time.Second
+
+	// A request is measured only if it begins and ends in the same turn. A turn therefore lasts several
+	// times as long as the longest delay in it.
+	delaysPerTurn = 4
+	longestTurn   = 30 * time.Second
+
+	// hookCost is what the kernel's call of a program takes. The program can't measure that time.
+	hookCost = 100 * time.Nanosecond
+	// maxRunCost caps the measured cost of a run. Few runs are timed, and one of them may be interrupted.
+	maxRunCost = 2 * time.Microsecond
+	// A request is received once, and its response is queued in the pod and on the node.
+	runsPerRequest = 3
+	// A thread that waits for a CPU is woken, switched in, and later switched out.
+	runsPerWait = 3
+)
+
+// probeWork is how often the programs of the requests probe have run, and their CPU time.
+type probeWork struct {
+	runs uint64
+	time time.Duration
+}
+
+// serverWork is what a server did during a turn.
+type serverWork struct {
+	limitCores            float64
+	requests              uint64
+	firstWaits, lastWaits uint64 // cumulative numbers of waits for a CPU
+}
+
+// probeRuns estimates how many runs of the probe the server caused.
+func (w serverWork) probeRuns() uint64 {
+	return runsPerRequest*w.requests + runsPerWait*(w.lastWaits-w.firstWaits)
+}
+
+// tracingTurn is a time in which requests are traced without a gap.
+type tracingTurn struct {
+	start               time.Duration
+	workBefore          probeWork
+	servers             map[cgroup.ID]serverWork
+	longestDelaySeconds float64
+}
+
+// addServer adds a container's last sample, if its requests were traced and it has a CPU limit.
+func (t *tracingTurn) addServer(c *Container) {
+	if c.Served == nil || c.Limit == nil {
+		return
+	}
+	cores, limited := c.Limit.Cores()
+	if !limited {
+		return
+	}
+
+	server := t.servers[c.Group.ID]
+	server.limitCores = cores
+	server.lastWaits = max(server.lastWaits, c.Runqueue.Count())
+	server.firstWaits = cmp.Or(server.firstWaits, server.lastWaits)
+	server.requests += c.Served.Skipped
+	for _, group := range c.Served.Measured {
+		server.requests += group.Count
+		t.longestDelaySeconds = max(t.longestDelaySeconds, group.ThrottledSeconds/float64(group.Count))
+	}
+	t.servers[c.Group.ID] = server
+}
+
+// end returns when the turn has lasted long enough.
+func (t *tracingTurn) end() time.Duration {
+	needed := time.Duration(delaysPerTurn * t.longestDelaySeconds * float64(time.Second))
+	return t.start + min(max(needed, usualTurn), longestTurn)
+}
+
+// budgetUsed returns how long the tightest budget takes to pay for the turn.
+func (t *tracingTurn) budgetUsed(work probeWork) time.Duration {
+	if work.runs <= t.workBefore.runs {
+		return 0
+	}
+	runs := work.runs - t.workBefore.runs
+	runCost := min(hookCost+(work.time-t.workBefore.time)/time.Duration(runs), maxRunCost)
+
+	used := time.Duration(runs) * (time.Second / maxProbeRunsPerSecond)
+	for _, server := range t.servers {
+		if server.requests < minSampleRequests {
+			continue
+		}
+		cost := float64(min(server.probeRuns(), runs)) * float64(runCost)
+		used = max(used, time.Duration(cost/(quotaBudgetRatio*server.limitCores)))
+	}
+	return used
+}
+
+// advanceTracingTurn reports whether requests may be measured until the next sample. At the end of a
+// turn, it begins either a gap or the next turn.
+func (s *Sampler) advanceTracingTurn(now time.Duration) bool {
+	t := &s.tracing
+	inTurn := len(t.tracedIDs) > 0
+	switch {
+	case now < t.gapEnd:
+		return false
+	case inTurn && now < t.turn.end():
+		return true
+	}
+
+	// For example, a 6 s turn that used the budget of 10 s is followed by a 4 s gap.
+	work := s.readProbeWork()
+	gap := min(t.turn.budgetUsed(work)-(now-t.turn.start), longestGap)
+	if inTurn && gap >= s.Interval {
+		if !t.gapLogged {
+			s.Log.Info("Measuring requests only part of the time, to limit the cost for busy servers; see kernel_gossip_requests_gap_seconds_total")
+		}
+		t.gapEnd = now + gap
+		t.gapLogged = true
+		return false
+	}
+
+	t.turn = tracingTurn{start: now, workBefore: work, servers: make(map[cgroup.ID]serverWork)}
+	return true
+}
+
+func (s *Sampler) readProbeWork() (work probeWork) {
+	for _, p := range s.Tracer.Programs() {
+		if p.Probe == bpf.ProbeRequests {
+			work.runs += p.Runs
+			work.time += p.RunTime
+		}
+	}
+	return work
+}
