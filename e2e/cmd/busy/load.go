@@ -1,12 +1,16 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/throttled"
 )
 
 const (
@@ -23,6 +27,28 @@ type load struct {
 	server, client int // process IDs
 	// counter is a TCP counter of the server's namespace that is proportional to the requests.
 	counter string
+
+	serverGroup *throttled.Group
+	throttled   bool
+}
+
+// limitServer gives the server a CPU limit that it can't reach, or half a CPU if the load is throttled.
+// The period is then short, so that each sample holds five periods.
+func (l *load) limitServer() error {
+	quota := 4 * throttled.Period
+	period := throttled.Period
+	if l.throttled {
+		period = sampleLength / 5
+		quota = period / 2
+	}
+
+	write := func(file, text string) error {
+		return os.WriteFile(filepath.Join(l.serverGroup.Dirs()[0], file), []byte(text), 0o644)
+	}
+	if throttled.Version() == 2 {
+		return write("cpu.max", fmt.Sprint(quota.Microseconds(), period.Microseconds()))
+	}
+	return errors.Join(write("cpu.cfs_period_us", fmt.Sprint(period.Microseconds())), write("cpu.cfs_quota_us", fmt.Sprint(quota.Microseconds())))
 }
 
 // throughput is the increase of a load's counter in some samples.

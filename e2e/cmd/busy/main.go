@@ -60,7 +60,7 @@ func (o *options) run(ctx context.Context) (err error) {
 		return err
 	}
 
-	bed := &testbed{name: fmt.Sprintf("kernel-gossip-busy-%d", os.Getpid())}
+	bed := &testbed{name: fmt.Sprintf("kernel-gossip-busy-%d", os.Getpid()), groups: make(map[string]*throttled.Group)}
 	defer func() { err = errors.Join(err, bed.close()) }()
 	if err := bed.start(ctx, selected); err != nil {
 		return err

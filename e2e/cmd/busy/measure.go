@@ -20,6 +20,9 @@ const (
 
 // measure runs one load and a new exporter. The exporter is scraped, and a pod starts every minute.
 func (b *testbed) measure(ctx context.Context, l *load, v variant, length time.Duration) (r result, err error) {
+	if err := l.limitServer(); err != nil {
+		return r, fmt.Errorf("limiting the server: %w", err)
+	}
 	e, err := b.startExporter(ctx, v)
 	if err != nil {
 		return r, err
@@ -42,8 +45,29 @@ func (b *testbed) measure(ctx context.Context, l *load, v variant, length time.D
 		}
 		return nil
 	})
-	err = all.Wait()
+	if err := all.Wait(); err != nil || !l.throttled {
+		return r, err
+	}
+
+	r.tracedAtFullLoad, err = e.observeTracing(length)
 	return r, err
+}
+
+// observeTracing returns the share of time in which the exporter traces requests while its programs stay
+// attached. During the samples, the exporter's budget sees only half of the load, and allows more tracing.
+func (e *exporter) observeTracing(length time.Duration) (*float64, error) {
+	var observed result
+	for end := time.Now().Add(length); time.Now().Before(end); time.Sleep(roundLength / 2) {
+		if _, err := e.switchTo(false); err != nil { // Only a switch reveals the hooks.
+			return nil, err
+		}
+		hooks, err := e.switchTo(true)
+		if err != nil {
+			return nil, err
+		}
+		observed.count(hooks)
+	}
+	return new(float64(observed.tracing) / float64(observed.samples)), nil
 }
 
 // repeat calls a function at once, and then at each interval that begins before the end.
@@ -64,6 +88,7 @@ func repeat(ctx context.Context, interval time.Duration, end time.Time, do func(
 // addRound takes pairs of samples with and without the exporter's programs. The order in a pair is
 // random. With a fixed order, the delayed effects of a switch would always hit the same kind of sample.
 func (r *result) addRound(e *exporter, l *load) error {
+	before := *r
 	var with, without throughput
 	for began := time.Now(); time.Since(began) < roundLength; {
 		first := r.samples > 0 && rand.N(2) == 0 // The hooks are found when they are first detached.
@@ -85,6 +110,12 @@ func (r *result) addRound(e *exporter, l *load) error {
 	if with.count == 0 || without.count == 0 {
 		return errors.New("no request reaches the server")
 	}
-	r.ratios = append(r.ratios, with.rate()/without.rate())
+
+	ratio := with.rate() / without.rate()
+	if mostlyTraced := 2*(r.tracing-before.tracing) > r.samples-before.samples; mostlyTraced {
+		r.tracedRatios = append(r.tracedRatios, ratio)
+	} else {
+		r.ratios = append(r.ratios, ratio)
+	}
 	return nil
 }

@@ -13,7 +13,11 @@ const tableHead = "| exporter | load | lost | counting for a pod start | tracing
 
 // result holds the measurements of one load with one variant.
 type result struct {
-	ratios []float64 // for each round, the throughput with the programs divided by the throughput without
+	// A round's ratio is the throughput with the programs divided by the throughput without. The second
+	// field holds the rounds in which requests were traced.
+	ratios, tracedRatios []float64
+	// tracedAtFullLoad is the share of time that is traced if no load is hidden. It is nil if it was not observed.
+	tracedAtFullLoad *float64
 	// samples is the number of samples with the programs. The other two fields count the samples in
 	// which the exporter counted system calls for a pod start, and in which it ran for each packet.
 	samples, counting, tracing int
@@ -31,14 +35,33 @@ func (r *result) count(hooks []string) {
 }
 
 func (r *result) row(variant, load string) string {
-	var logs []float64
-	for _, ratio := range r.ratios {
-		logs = append(logs, math.Log(ratio))
-	}
-	mean, margin := meanInterval(logs)
-	share := func(n int) float64 { return 100 * float64(n) / float64(r.samples) }
+	mean, margin, traced := r.estimate()
+	counting := float64(r.counting) / float64(r.samples)
 	return fmt.Sprintf("| `%s` | %s | %.1f (%.1f to %.1f) | %.0f%% | %.0f%% | %d |\n",
-		variant, load, lost(mean), lost(mean+margin), lost(mean-margin), share(r.counting), share(r.tracing), r.samples)
+		variant, load, lost(mean), lost(mean+margin), lost(mean-margin), 100*counting, 100*traced, r.samples)
+}
+
+// estimate returns the mean logarithm of the ratios with its margin, and the share of traced time for
+// which the mean holds. If there are enough rounds of both kinds, they are weighted as at full load.
+func (r *result) estimate() (mean, margin, traced float64) {
+	if r.tracedAtFullLoad == nil || min(len(r.ratios), len(r.tracedRatios)) < minRounds {
+		mean, margin = meanInterval(logarithms(slices.Concat(r.ratios, r.tracedRatios)))
+		return mean, margin, float64(r.tracing) / float64(r.samples)
+	}
+
+	traced = *r.tracedAtFullLoad
+	tracedMean, tracedMargin := meanInterval(logarithms(r.tracedRatios))
+	otherMean, otherMargin := meanInterval(logarithms(r.ratios))
+	mean = traced*tracedMean + (1-traced)*otherMean
+	margin = math.Hypot(traced*tracedMargin, (1-traced)*otherMargin)
+	return mean, margin, traced
+}
+
+func logarithms(values []float64) (logs []float64) {
+	for _, v := range values {
+		logs = append(logs, math.Log(v))
+	}
+	return logs
 }
 
 func lost(logRatio float64) float64 { return 100 * (1 - math.Exp(logRatio)) }

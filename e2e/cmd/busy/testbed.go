@@ -30,6 +30,7 @@ const (
 type testbed struct {
 	name    string
 	loads   []*load
+	groups  map[string]*throttled.Group // by name
 	cleanup []func() error
 
 	exporter   *throttled.Group
@@ -52,6 +53,7 @@ func (b *testbed) group(name string) (*throttled.Group, error) {
 		return nil, err
 	}
 	b.cleanup = append(b.cleanup, g.Close)
+	b.groups[name] = g
 	return g, g.Prefer()
 }
 
@@ -85,8 +87,8 @@ func (b *testbed) start(ctx context.Context, selected *regexp.Regexp) (err error
 		for _, kind := range []struct {
 			name, counter string
 			flags         []string
-		}{{"persistent", "InSegs", nil}, {"short", "PassiveOpens", s.reconnect}} {
-			l := &load{name: s.name + "/" + kind.name, counter: kind.counter}
+		}{{"persistent", "InSegs", nil}, {"short", "PassiveOpens", s.reconnect}, {"throttled", "InSegs", nil}} {
+			l := &load{name: s.name + "/" + kind.name, counter: kind.counter, throttled: kind.name == "throttled"}
 			if !selected.MatchString(l.name) {
 				continue
 			}
@@ -96,6 +98,7 @@ func (b *testbed) start(ctx context.Context, selected *regexp.Regexp) (err error
 				}
 			}
 			l.server = pid
+			l.serverGroup = b.groups[s.name]
 			if l.client, err = b.run(s.name+"-"+kind.name, far, clientCPU, slices.Concat(s.client[:1], kind.flags, s.client[1:])); err != nil {
 				return fmt.Errorf("starting the client of %s: %w", l.name, err)
 			}
@@ -107,7 +110,7 @@ func (b *testbed) start(ctx context.Context, selected *regexp.Regexp) (err error
 		}
 	}
 	if len(b.loads) == 0 {
-		return fmt.Errorf("-run: %q matches no load; loads have names like redis/persistent, nginx/short and postgresql/short", selected)
+		return fmt.Errorf("-run: %q matches no load; loads have names like redis/persistent, nginx/short and postgresql/throttled", selected)
 	}
 	return nil
 }
