@@ -64,6 +64,7 @@ func BenchmarkProbe(b *testing.B) {
 		{ProbeRunqueue, "2_switches", "pingpong %d", 3000},
 		{ProbeDemand, "2_switches", "pingpong %d", 3000},
 		{ProbeNetwork, "2_segments", "exchange %d", 2000},
+		{ProbeNetwork, "connection", "reconnect %d", 200},
 		{ProbeNetwork, "drop", "unanswered %d", 2000},
 		{ProbeSecurity, "call", "call %d", 50_000},
 		{ProbeSecurity, "open_to_write", "write %d /dev/null", 3000},

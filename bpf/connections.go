@@ -31,6 +31,9 @@ func connectionSlots(maxConnections int) int {
 	return max(maxConnections, nodeConnections)
 }
 
+// fastSlots returns the size of the array in front of a map of connections that has the given size.
+func fastSlots(mapSlots uint32) uint32 { return (mapSlots + 3) / 4 }
+
 // perPacketPrograms returns the programs that count the segments of untracked connections.
 func perPacketPrograms() []string { return []string{networkProgNetDevQueue, networkProgTcpProbe} }
 
@@ -194,19 +197,32 @@ func (c *connections) addSegments(all map[uint64]Network) error {
 	return c.adapt(len(c.addresses))
 }
 
-// read returns the segments of the open connections, by owner.
-func (c *connections) read() (map[uint64]networkSegments, error) {
+// listSockets fills c.addresses with the sockets of the tracked connections.
+func (c *connections) listSockets() error {
 	coll := c.probe.coll
-	if untouched(coll, networkMapConnections) {
-		return nil, nil
-	}
 	c.addresses = c.addresses[:0]
+	err := readArray(c.probe.indexes, coll.Maps[networkMapSlots], func(slots []networkSlot) {
+		for i := range slots {
+			if socket := slots[i].Socket; socket != 0 {
+				c.addresses = append(c.addresses, socket)
+			}
+		}
+	})
+	if err != nil || untouched(coll, networkMapConnections) {
+		return err
+	}
+
 	m := coll.Maps[networkMapConnections]
-	err := readBatches(m, m.BatchLookup, 8*usual, 1, func(addresses []uint64, _ []networkConnection) bool {
+	return readBatches(m, m.BatchLookup, 8*usual, 1, func(addresses []uint64, _ []networkConnection) bool {
 		c.addresses = append(c.addresses, addresses...)
 		return true
 	})
-	if err != nil {
+}
+
+// read returns the segments of the open connections, by owner.
+func (c *connections) read() (map[uint64]networkSegments, error) {
+	coll := c.probe.coll
+	if err := c.listSockets(); err != nil {
 		return nil, err
 	}
 	slices.Sort(c.addresses)

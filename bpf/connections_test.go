@@ -91,9 +91,9 @@ func TestOldListenerWithAFullQueue(t *testing.T) {
 // If the connections do not fit into the map, the remaining connections are counted per packet.
 func TestSegmentsWithAFullMap(t *testing.T) {
 	needRoot(t)
-	others, err := entries[uint64](attachAll(t, Config{}, ProbeNetwork).probes[0].coll.Maps[networkMapConnections])
-	require.NoError(t, err)
-	room := 2*others + 200 // The machine's own connections take slots, too.
+	others := attachAll(t, Config{}, ProbeNetwork).probes[0].companion.(*sockets)
+	require.NoError(t, others.listSockets())
+	room := 2*len(others.addresses) + 200 // The machine's own connections take slots, too.
 	tracer, g := attachAll(t, Config{MaxConnections: room}, ProbeNetwork), newGroup(t)
 	p := g.startAlone(t)
 	p.do(t, "keep %d", room) // Each connection has two ends.

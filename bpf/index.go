@@ -191,6 +191,19 @@ func readIndexed[V any](x *indexes, values *ebpf.Map, visit func(id uint64, part
 	return nil
 }
 
+// readArray calls visit with all values of an array. They are valid only during the call.
+func readArray[V any](x *indexes, array *ebpf.Map, visit func([]V)) error {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+
+	all, _, err := x.memory(array)
+	if err != nil {
+		return err
+	}
+	visit(valuesIn[V](all))
+	return nil
+}
+
 // valuesIn returns a view of memory as values, without copying it.
 func valuesIn[V any](memory []byte) []V {
 	first := (*V)(unsafe.Pointer(&memory[0]))

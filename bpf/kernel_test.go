@@ -667,5 +667,5 @@ func TestMemoryPerAdditionalCPU(t *testing.T) {
 			}
 		}
 	}
-	assert.Less(t, bytes, uint32(3<<20/10), "docs/overhead.md says 0.3 MiB")
+	assert.Less(t, bytes, uint32(4<<20/10), "docs/overhead.md says 0.4 MiB")
 }

@@ -10,12 +10,11 @@
  * tracepoint for accept queue overflows. However, the kernel counts each rejected connection both
  * in ListenDrops and in the listener's sk_drops. User space runs a program that reads sk_drops of
  * the known listeners. The program subtracts the drops that have another cause. */
-#define MORE_OF_A_CPU
-#define A_CPU_IS_ALIGNED __attribute__((aligned(128)))
+#define COUNTS_ROOT 1
 
 #include "headers/connections.h"
+#include "headers/near.h"
 #include "headers/owner.h"
-#include "headers/servers.h"
 #include "headers/sockets.h"
 
 #define ETH_P_IP 0x0008 /* in network byte order, as read on a little-endian machine */
@@ -47,6 +46,25 @@ struct {
 } networks SEC(".maps");
 
 ADDED_TO(networks);
+
+/* The counts that every successful connection changes. Each CPU has its own cache line for each
+ * cgroup. User space adds these counts to those above. */
+struct traffic {
+	u64 sent, received, connections;
+	u64 padding[5];
+};
+
+struct {
+	__uint(type, BPF_MAP_TYPE_ARRAY);
+	__uint(max_entries, 4096);
+	__type(key, u32);
+	__type(value, struct traffic);
+} traffics SEC(".maps");
+
+static __always_inline struct traffic *traffic_of(struct cpu *cpu, u64 id)
+{
+	return part(&traffics, INDEX(cpu, id, id));
+}
 
 /* Once a cgroup has FLOOD drops for the same reason, further drops are counted in this per-CPU map.
  * The key is (id << 5) | reason. In a packet flood, the CPUs would otherwise contend for one
@@ -119,18 +137,32 @@ static __always_inline void count_drop(u64 id, u32 reason)
 
 /* Stops tracking a connection, and adds its segments to its owner's counts. The entry is deleted
  * first, so that user space never sees the segments both in the counts and in an open connection. */
-static __always_inline void finish(struct sock *sk)
+static __always_inline void ended(struct cpu *cpu, struct handle *h, bool typed)
 {
 	struct segments s;
-	struct counts *c;
+	struct traffic *t;
 
-	if (!untrack(sk, &s))
+	if (!untrack(h, &s, typed))
 		return;
-	c = entry(networks, s.owner, &no_counts);
-	if (!c)
+	t = traffic_of(cpu, s.owner);
+	if (!t)
 		return;
-	add(&c->events[SENT], s.sent);
-	add(&c->events[RECEIVED], s.received);
+	add(&t->sent, s.sent);
+	add(&t->received, s.received);
+}
+
+/* Does the same for the programs that user space runs. A softirq can interrupt those programs, so they
+ * do not use the CPU's cache of indexes. */
+__noinline int finish(u64 address)
+{
+	struct segments s;
+	struct handle h;
+
+	if (!look_up(&h, (void *)address, COPIED) || !h.c || !untrack(&h, &s, COPIED))
+		return 0;
+	count(s.owner, SENT, s.sent);
+	count(s.owner, RECEIVED, s.received);
+	return 0;
 }
 
 static __always_inline void listens(struct sock *sk, u64 id)
@@ -169,83 +201,133 @@ static __always_inline void collect(struct sock *sk, struct listener *l)
 		count(l->id, OVERFLOWS, new - again);
 }
 
-/* Whether a state change runs in the context of the socket's owner, which is true for connect, listen
- * and close. Other state changes run in a softirq, which can interrupt any task. */
-static __always_inline bool by_owner(u32 from, u32 to)
+/* Handles a socket that begins or ceases to listen. */
+__noinline int listener_changes(u64 address, u32 to)
 {
-	return (from == TCP_CLOSE && (to == TCP_SYN_SENT || to == TCP_LISTEN)) ||
-	       (from == TCP_ESTABLISHED && to == TCP_FIN_WAIT1) ||
-	       (from == TCP_CLOSE_WAIT && to == TCP_LAST_ACK);
+	struct listener *l = bpf_map_lookup_elem(&listeners, &address);
+	struct sock *sk = (void *)address;
+	u64 id, net;
+	u16 port;
+
+	if (l && to == TCP_CLOSE)
+		collect(sk, l);
+	bpf_map_delete_elem(&listeners, &address);
+	if (to == TCP_CLOSE) {
+		disown(sk);
+		return 0;
+	}
+	id = caller_of(sk, COPIED);
+	net = namespace_of_socket(sk, COPIED);
+	claim(net, id);
+	if (cgroup_v1) {
+		learn(address, id);
+		port = FIELD(COPIED, sk->__sk_common.skc_num);
+		if (port)
+			learn_port(net, port, id);
+	}
+	listens(sk, id);
+	return 0;
 }
 
-static __always_inline void connected(struct sock *sk)
+/* The next two functions run in the context of the socket's owner. Other state changes run in a
+ * softirq, which can interrupt any task. */
+static __always_inline void connects(struct cpu *cpu, struct handle *h, bool typed)
 {
-	count(owner_of(sk), CONNECTIONS, 1);
-	begin_receiving(sk);
+	u64 id = caller_of(h->sk, typed);
+
+	claim(namespace_of_socket(h->sk, typed), id);
+	if (traffic_of(cpu, id) && track(h, id, sent_by(h->sk, typed), IS_CONNECTING, typed))
+		return;
+	if (cgroup_v1)
+		learn(h->address, id);
 }
 
-static __always_inline void accepted(struct sock *sk)
+static __always_inline void closes(struct handle *h, bool typed)
 {
-	struct counts *c;
+	struct sock *sk = h->sk;
+	u64 id, net;
+
+	if (h->c && h->c->owner > ROOT && !FIELD(typed, sk->sk_max_ack_backlog)) /* an outgoing connection tells nothing new */
+		return;
+	id = caller_of(sk, typed);
+	net = namespace_of_socket(sk, typed);
+	claim(net, id);
+	if (cgroup_v1 && (h->c || known(h->address) <= ROOT))
+		learn_port(net, FIELD(typed, sk->__sk_common.skc_num), id);
+}
+
+static __always_inline void connected(struct cpu *cpu, struct handle *h, bool typed)
+{
+	struct traffic *t;
+	u64 id = ROOT;
+
+	if (h->c) {
+		begin_receiving(h->sk, h->c, typed);
+		id = h->c->owner;
+	}
+	t = traffic_of(cpu, id > ROOT ? id : owner_at(h->address));
+	if (t)
+		add(&t->connections, 1);
+}
+
+static __always_inline void accepted(struct cpu *cpu, struct handle *h, bool typed)
+{
+	struct sock *sk = h->sk;
+	struct traffic *t;
 	u64 id;
 
-	disown(sk); /* the probe may have missed the close of the previous socket */
-	id = owner_of(sk);
-	c = entry(networks, id, &no_counts);
-	if (c) {
-		add(&c->events[CONNECTIONS], 1);
-		add(&c->events[SENT], 1); /* the listener sent the SYN-ACK */
+	if (cgroup_v1)
+		id = known(port_key(namespace_of_socket(sk, typed), FIELD(typed, sk->__sk_common.skc_num)));
+	else
+		id = creator_of(sk, typed);
+	if (id <= ROOT)
+		id = alone(namespace_of_socket(sk, typed));
+	if (!track(h, id, 0, IS_ESTABLISHED, typed))
+		disown(sk); /* the probe may have missed the close of the previous socket */
+	t = traffic_of(cpu, id);
+	if (t) {
+		add(&t->connections, 1);
+		add(&t->sent, 1); /* the listener sent the SYN-ACK */
 	}
-	track(sk, id, 0, IS_ESTABLISHED);
 }
 
-static __always_inline int set_state(struct sock *sk, u32 from, u32 to)
+/* This runs five times for each end of a connection. Normally, it changes no hash map. */
+static __always_inline int set_state(struct cpu *cpu, struct sock *sk, u32 from, u32 to, bool typed)
 {
-	u64 key = (u64)sk, id, net;
-	u16 port = 0;
+	struct handle h;
 
 	if (to == TCP_SYN_RECV || to == TCP_FIN_WAIT2) /* these frequent changes affect no count */
 		return 0;
-	if (!is_tcp(sk))
+	if (typed)
+		sk = bpf_skc_to_tcp_sock(sk);
+	else if (!is_tcp(sk))
 		return 0;
-	if (to == TCP_ESTABLISHED) {
+	if (!sk || !look_up(&h, sk, typed))
+		return 0;
+	if (from == TCP_LISTEN || to == TCP_LISTEN)
+		return listener_changes(h.address, to);
+	switch (to) {
+	case TCP_SYN_SENT:
+		connects(cpu, &h, typed);
+		break;
+	case TCP_ESTABLISHED:
 		if (from == TCP_SYN_RECV)
-			accepted(sk);
+			accepted(cpu, &h, typed);
 		else
-			connected(sk);
-		return 0;
+			connected(cpu, &h, typed);
+		break;
+	case TCP_CLOSE:
+		if (h.c)
+			ended(cpu, &h, typed);
+		else
+			disown(sk);
+		break;
+	default:
+		if (from == TCP_ESTABLISHED && h.c)
+			h.c->received = received_on(sk, h.c, typed);
+		if (to == TCP_LAST_ACK || (from == TCP_ESTABLISHED && to == TCP_FIN_WAIT1))
+			closes(&h, typed);
 	}
-	if (to == TCP_CLOSE)
-		finish(sk);
-	else if (from == TCP_ESTABLISHED)
-		end_receiving(sk);
-	if (from == TCP_LISTEN && to == TCP_CLOSE) {
-		struct listener *l = bpf_map_lookup_elem(&listeners, &key);
-
-		if (l)
-			collect(sk, l);
-		bpf_map_delete_elem(&listeners, &key);
-	}
-	if (by_owner(from, to)) {
-		net = namespace_of(&sk->__sk_common.skc_net);
-		id = cgroup_v1 ? task_group_id((void *)bpf_get_current_task()) : cgroup_of(sk);
-		claim(net, id);
-		if (cgroup_v1) {
-			core_read(&port, &sk->__sk_common.skc_num);
-			if (from == TCP_CLOSE)
-				learn(key, id);
-			if (port && (to == TCP_LISTEN || known(key) <= ROOT))
-				learn_port(net, port, id);
-		}
-		if (to == TCP_LISTEN) {
-			bpf_map_delete_elem(&listeners, &key);
-			listens(sk, id);
-		}
-		if (to == TCP_SYN_SENT && entry(networks, id, &no_counts))
-			track(sk, id, sent_by(sk), IS_CONNECTING);
-	}
-	if (to == TCP_CLOSE)
-		disown(sk);
 	return 0;
 }
 
@@ -336,12 +418,12 @@ static __always_inline int drop(struct sk_buff *skb, u32 reason, struct sock *re
 	u16 protocol = 0;
 	u32 *place, i;
 
-	core_read(&protocol, &skb->protocol);
-	if (protocol != ETH_P_IP && protocol != ETH_P_IPV6)
-		return 0;
 	place = bpf_map_lookup_elem(&reasons, &reason);
 	i = place ? *place : REASONS - 1;
 	if (i >= REASONS)
+		return 0;
+	core_read(&protocol, &skb->protocol);
+	if (protocol != ETH_P_IP && protocol != ETH_P_IPV6)
 		return 0;
 	if (!sk)
 		core_read(&sk, &skb->sk);
@@ -354,9 +436,8 @@ static __always_inline int drop(struct sk_buff *skb, u32 reason, struct sock *re
 	PROGRAM("tp_btf/" hook, name) { return body; } \
 	PROGRAM("raw_tp/" hook, name##_raw) { return body; }
 
-PASSING("tp_btf/inet_sock_set_state", inet_sock_set_state, set_state((void *)ctx[0], ctx[1], ctx[2]),
-	ctx[2] == TCP_CLOSE ? is_accepted((void *)ctx[0]) : ctx[1] == TCP_SYN_RECV && is_served(cpu, (void *)ctx[0]))
-PROGRAM("raw_tp/inet_sock_set_state", inet_sock_set_state_raw) { return set_state((void *)ctx[0], ctx[1], ctx[2]); }
+PROGRAM("tp_btf/inet_sock_set_state", inet_sock_set_state) { return set_state(cpu, (void *)ctx[0], ctx[1], ctx[2], TYPED); }
+PROGRAM("raw_tp/inet_sock_set_state", inet_sock_set_state_raw) { return set_state(cpu, (void *)ctx[0], ctx[1], ctx[2], COPIED); }
 HOOK(tcp_retransmit_skb, "tcp_retransmit_skb", retransmit((void *)ctx[0], (void *)ctx[1], retransmit_errors ? ctx[2] : 0))
 HOOK(tcp_receive_reset, "tcp_receive_reset", receive_reset((void *)ctx[0]))
 HOOK(tcp_send_reset, "tcp_send_reset", send_reset((void *)ctx[0], (void *)ctx[1]))
@@ -410,9 +491,13 @@ int collect_overflows(u64 *ctx)
 static __always_inline void adopt(struct sock *sk)
 {
 	u64 id = owner_of(sk);
+	u64 state = state_of(sk) == TCP_ESTABLISHED ? IS_ESTABLISHED : IS_CONNECTING;
+	struct handle h;
 
-	if (entry(networks, id, &no_counts))
-		track(sk, id, sent_by(sk), state_of(sk) == TCP_ESTABLISHED ? IS_ESTABLISHED : IS_CONNECTING);
+	if (!entry(networks, id, &no_counts) || !look_up(&h, sk, COPIED))
+		return;
+	if (track(&h, id, sent_by(sk, COPIED), state, COPIED))
+		disown(sk); /* the connection now holds its owner */
 }
 
 /* The next two functions are global, so that the verifier checks each only once. */
@@ -429,7 +514,7 @@ __noinline int find_one(void)
 		claim_for(sk);
 		adopt(sk);
 		if (!is_connection(sk)) /* the socket was closed meanwhile */
-			finish(sk);
+			finish((u64)sk);
 	}
 	return 0;
 }
@@ -443,17 +528,19 @@ struct segments readings[BATCH] = {};
 __noinline int read_one(u32 i)
 {
 	struct segments s = {};
+	struct handle h;
 	struct sock *sk;
 
 	i %= BATCH;
 	sk = (void *)addresses[i];
 	/* User space has already read the counts, so s is reported even if the connection ends here. */
-	if (read_segments(sk, &s)) {
+	if (sk && look_up(&h, sk, COPIED) && h.c) {
+		read_segments(&h, &s, COPIED);
 		if (was_closed(sk)) {
-			finish(sk);
+			finish((u64)sk);
 			disown(sk);
 		} else if (cgroup_v1 && s.owner <= ROOT && owner_of(sk) > ROOT) { /* the owner has become known */
-			finish(sk);
+			finish((u64)sk);
 			adopt(sk);
 		}
 	}

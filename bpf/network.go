@@ -3,6 +3,7 @@ package bpf
 import (
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -23,8 +24,8 @@ func networkProbe() definition {
 		load:    loadNetwork,
 		ways:    func(h host) []variant { return networkVariants(dropArguments(h), h.cgroupV1) },
 		groups:  []string{networkMapNetworks},
+		indexed: networkMapTraffics,
 		lost:    "retransmits, resets, refusals, full accept queues and drops",
-		passing: true,
 		needs:   "one of the tracepoints inet_sock_set_state, tcp_retransmit_skb, tcp_retransmit_synack, tcp_receive_reset, tcp_send_reset, udp_fail_queue_rcv_skb and kfree_skb (CONFIG_INET)",
 		prepare: prepareNetwork,
 		opened: func(p *probe, s *settings) error {
@@ -212,7 +213,11 @@ func prepareNetwork(spec *ebpf.CollectionSpec, s *settings) error {
 	kernelType(s.host.types, "skb_drop_reason", &reasons)
 	spec.Maps[networkMapReasons].Contents = dropPlaces(reasons.Values)
 	spec.Maps[networkMapConnections].MaxEntries = uint32(connectionSlots(s.maxConns))
+	spec.Maps[networkMapSlots].MaxEntries = fastSlots(spec.Maps[networkMapConnections].MaxEntries)
+
 	return errors.Join(
+		set(spec, networkVarSlotCount, spec.Maps[networkMapSlots].MaxEntries),
+		set(spec, networkVarOrderedMemory, runtime.GOARCH == "amd64"),
 		set(spec, networkVarCgroupV1, s.host.cgroupV1),
 		set(spec, networkVarRetransmitErrors, len(tracepoint(s.host.types, "tcp_retransmit_skb")) >= 3),
 	)
@@ -240,6 +245,15 @@ func (t *Tracer) Network() (map[uint64]Network, error) {
 		}
 		all[id] = n
 	})
+	err = errors.Join(err, readIndexed(p.indexes, p.coll.Maps[networkMapTraffics], func(id uint64, cpus []networkTraffic) {
+		n := all[id]
+		for _, cpu := range cpus {
+			n.SegmentsSent += cpu.Sent
+			n.SegmentsReceived += cpu.Received
+			n.Connections += cpu.Connections
+		}
+		all[id] = n
+	}))
 	if err != nil {
 		return nil, fmt.Errorf("reading network counts: %w", err)
 	}

@@ -43,7 +43,12 @@ type networkCpu struct {
 		Groups [32]uint8
 		Places [32]uint8
 	}
-	_ [56]byte
+	Near [256]struct {
+		_     structs.HostLayout
+		Tag   uint32
+		Index uint32
+	}
+	_ [1208]byte
 }
 
 type networkListener struct {
@@ -73,6 +78,15 @@ type networkSegments struct {
 	Received uint32
 }
 
+type networkSlot struct {
+	_          structs.HostLayout
+	Socket     uint64
+	Writers    uint32
+	Spilled    uint32
+	Connection networkConnection
+	Padding    [3]uint64
+}
+
 type networkTable struct {
 	_      structs.HostLayout
 	First  uint64
@@ -80,19 +94,30 @@ type networkTable struct {
 	Mask   uint32
 }
 
+type networkTraffic struct {
+	_           structs.HostLayout
+	Sent        uint64
+	Received    uint64
+	Connections uint64
+	Padding     [5]uint64
+}
+
 // Names of all BPF objects in the ELF.
 //
 // Used for safe lookups in a Collection or CollectionSpec.
 const (
-	networkMapAfterInetSockSetState        = "after_inet_sock_set_state"
 	networkMapConnections                  = "connections"
 	networkMapCpuStates                    = "cpu_states"
 	networkMapFloods                       = "floods"
+	networkMapIndexes                      = "indexes"
 	networkMapListeners                    = "listeners"
 	networkMapLost                         = "lost"
 	networkMapNetworks                     = "networks"
 	networkMapOwners                       = "owners"
 	networkMapReasons                      = "reasons"
+	networkMapSlots                        = "slots"
+	networkMapTraffics                     = "traffics"
+	networkMapUnused                       = "unused"
 	networkProgCollectOverflows            = "collect_overflows"
 	networkProgFindSockets                 = "find_sockets"
 	networkProgInetSockSetState            = "inet_sock_set_state"
@@ -119,7 +144,9 @@ const (
 	networkVarAddresses                    = "addresses"
 	networkVarCgroupV1                     = "cgroup_v1"
 	networkVarConnectionsFull              = "connections_full"
+	networkVarCpus                         = "cpus"
 	networkVarFloodsFull                   = "floods_full"
+	networkVarIndexesGiven                 = "indexes_given"
 	networkVarInetSockSetStateNumber       = "inet_sock_set_state_number"
 	networkVarInetSockSetStateRawNumber    = "inet_sock_set_state_raw_number"
 	networkVarKfreeSkbNumber               = "kfree_skb_number"
@@ -133,11 +160,13 @@ const (
 	networkVarNetDevQueueNumber            = "net_dev_queue_number"
 	networkVarNetworksFull                 = "networks_full"
 	networkVarNoCounts                     = "no_counts"
-	networkVarPasses                       = "passes"
+	networkVarNoneLeft                     = "none_left"
+	networkVarOrderedMemory                = "ordered_memory"
 	networkVarPerPacket                    = "per_packet"
 	networkVarReadings                     = "readings"
 	networkVarRetransmitErrors             = "retransmit_errors"
 	networkVarSearch                       = "search"
+	networkVarSlotCount                    = "slot_count"
 	networkVarTable                        = "table"
 	networkVarTcpProbeNumber               = "tcp_probe_number"
 	networkVarTcpReceiveResetNumber        = "tcp_receive_reset_number"
@@ -225,15 +254,18 @@ type networkProgramSpecs struct {
 //
 // It can be passed ebpf.CollectionSpec.Assign.
 type networkMapSpecs struct {
-	AfterInetSockSetState *ebpf.MapSpec `ebpf:"after_inet_sock_set_state"`
-	Connections           *ebpf.MapSpec `ebpf:"connections"`
-	CpuStates             *ebpf.MapSpec `ebpf:"cpu_states"`
-	Floods                *ebpf.MapSpec `ebpf:"floods"`
-	Listeners             *ebpf.MapSpec `ebpf:"listeners"`
-	Lost                  *ebpf.MapSpec `ebpf:"lost"`
-	Networks              *ebpf.MapSpec `ebpf:"networks"`
-	Owners                *ebpf.MapSpec `ebpf:"owners"`
-	Reasons               *ebpf.MapSpec `ebpf:"reasons"`
+	Connections *ebpf.MapSpec `ebpf:"connections"`
+	CpuStates   *ebpf.MapSpec `ebpf:"cpu_states"`
+	Floods      *ebpf.MapSpec `ebpf:"floods"`
+	Indexes     *ebpf.MapSpec `ebpf:"indexes"`
+	Listeners   *ebpf.MapSpec `ebpf:"listeners"`
+	Lost        *ebpf.MapSpec `ebpf:"lost"`
+	Networks    *ebpf.MapSpec `ebpf:"networks"`
+	Owners      *ebpf.MapSpec `ebpf:"owners"`
+	Reasons     *ebpf.MapSpec `ebpf:"reasons"`
+	Slots       *ebpf.MapSpec `ebpf:"slots"`
+	Traffics    *ebpf.MapSpec `ebpf:"traffics"`
+	Unused      *ebpf.MapSpec `ebpf:"unused"`
 }
 
 // networkVariableSpecs contains global variables before they are loaded into the kernel.
@@ -243,7 +275,9 @@ type networkVariableSpecs struct {
 	Addresses                    *ebpf.VariableSpec `ebpf:"addresses"`
 	CgroupV1                     *ebpf.VariableSpec `ebpf:"cgroup_v1"`
 	ConnectionsFull              *ebpf.VariableSpec `ebpf:"connections_full"`
+	Cpus                         *ebpf.VariableSpec `ebpf:"cpus"`
 	FloodsFull                   *ebpf.VariableSpec `ebpf:"floods_full"`
+	IndexesGiven                 *ebpf.VariableSpec `ebpf:"indexes_given"`
 	InetSockSetStateNumber       *ebpf.VariableSpec `ebpf:"inet_sock_set_state_number"`
 	InetSockSetStateRawNumber    *ebpf.VariableSpec `ebpf:"inet_sock_set_state_raw_number"`
 	KfreeSkbNumber               *ebpf.VariableSpec `ebpf:"kfree_skb_number"`
@@ -257,11 +291,13 @@ type networkVariableSpecs struct {
 	NetDevQueueNumber            *ebpf.VariableSpec `ebpf:"net_dev_queue_number"`
 	NetworksFull                 *ebpf.VariableSpec `ebpf:"networks_full"`
 	NoCounts                     *ebpf.VariableSpec `ebpf:"no_counts"`
-	Passes                       *ebpf.VariableSpec `ebpf:"passes"`
+	NoneLeft                     *ebpf.VariableSpec `ebpf:"none_left"`
+	OrderedMemory                *ebpf.VariableSpec `ebpf:"ordered_memory"`
 	PerPacket                    *ebpf.VariableSpec `ebpf:"per_packet"`
 	Readings                     *ebpf.VariableSpec `ebpf:"readings"`
 	RetransmitErrors             *ebpf.VariableSpec `ebpf:"retransmit_errors"`
 	Search                       *ebpf.VariableSpec `ebpf:"search"`
+	SlotCount                    *ebpf.VariableSpec `ebpf:"slot_count"`
 	Table                        *ebpf.VariableSpec `ebpf:"table"`
 	TcpProbeNumber               *ebpf.VariableSpec `ebpf:"tcp_probe_number"`
 	TcpReceiveResetNumber        *ebpf.VariableSpec `ebpf:"tcp_receive_reset_number"`
@@ -298,28 +334,34 @@ func (o *networkObjects) Close() error {
 //
 // It can be passed to loadNetworkObjects or ebpf.CollectionSpec.LoadAndAssign.
 type networkMaps struct {
-	AfterInetSockSetState *ebpf.Map `ebpf:"after_inet_sock_set_state"`
-	Connections           *ebpf.Map `ebpf:"connections"`
-	CpuStates             *ebpf.Map `ebpf:"cpu_states"`
-	Floods                *ebpf.Map `ebpf:"floods"`
-	Listeners             *ebpf.Map `ebpf:"listeners"`
-	Lost                  *ebpf.Map `ebpf:"lost"`
-	Networks              *ebpf.Map `ebpf:"networks"`
-	Owners                *ebpf.Map `ebpf:"owners"`
-	Reasons               *ebpf.Map `ebpf:"reasons"`
+	Connections *ebpf.Map `ebpf:"connections"`
+	CpuStates   *ebpf.Map `ebpf:"cpu_states"`
+	Floods      *ebpf.Map `ebpf:"floods"`
+	Indexes     *ebpf.Map `ebpf:"indexes"`
+	Listeners   *ebpf.Map `ebpf:"listeners"`
+	Lost        *ebpf.Map `ebpf:"lost"`
+	Networks    *ebpf.Map `ebpf:"networks"`
+	Owners      *ebpf.Map `ebpf:"owners"`
+	Reasons     *ebpf.Map `ebpf:"reasons"`
+	Slots       *ebpf.Map `ebpf:"slots"`
+	Traffics    *ebpf.Map `ebpf:"traffics"`
+	Unused      *ebpf.Map `ebpf:"unused"`
 }
 
 func (m *networkMaps) Close() error {
 	return _NetworkClose(
-		m.AfterInetSockSetState,
 		m.Connections,
 		m.CpuStates,
 		m.Floods,
+		m.Indexes,
 		m.Listeners,
 		m.Lost,
 		m.Networks,
 		m.Owners,
 		m.Reasons,
+		m.Slots,
+		m.Traffics,
+		m.Unused,
 	)
 }
 
@@ -330,7 +372,9 @@ type networkVariables struct {
 	Addresses                    *ebpf.Variable `ebpf:"addresses"`
 	CgroupV1                     *ebpf.Variable `ebpf:"cgroup_v1"`
 	ConnectionsFull              *ebpf.Variable `ebpf:"connections_full"`
+	Cpus                         *ebpf.Variable `ebpf:"cpus"`
 	FloodsFull                   *ebpf.Variable `ebpf:"floods_full"`
+	IndexesGiven                 *ebpf.Variable `ebpf:"indexes_given"`
 	InetSockSetStateNumber       *ebpf.Variable `ebpf:"inet_sock_set_state_number"`
 	InetSockSetStateRawNumber    *ebpf.Variable `ebpf:"inet_sock_set_state_raw_number"`
 	KfreeSkbNumber               *ebpf.Variable `ebpf:"kfree_skb_number"`
@@ -344,11 +388,13 @@ type networkVariables struct {
 	NetDevQueueNumber            *ebpf.Variable `ebpf:"net_dev_queue_number"`
 	NetworksFull                 *ebpf.Variable `ebpf:"networks_full"`
 	NoCounts                     *ebpf.Variable `ebpf:"no_counts"`
-	Passes                       *ebpf.Variable `ebpf:"passes"`
+	NoneLeft                     *ebpf.Variable `ebpf:"none_left"`
+	OrderedMemory                *ebpf.Variable `ebpf:"ordered_memory"`
 	PerPacket                    *ebpf.Variable `ebpf:"per_packet"`
 	Readings                     *ebpf.Variable `ebpf:"readings"`
 	RetransmitErrors             *ebpf.Variable `ebpf:"retransmit_errors"`
 	Search                       *ebpf.Variable `ebpf:"search"`
+	SlotCount                    *ebpf.Variable `ebpf:"slot_count"`
 	Table                        *ebpf.Variable `ebpf:"table"`
 	TcpProbeNumber               *ebpf.Variable `ebpf:"tcp_probe_number"`
 	TcpReceiveResetNumber        *ebpf.Variable `ebpf:"tcp_receive_reset_number"`

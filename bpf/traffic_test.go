@@ -31,6 +31,7 @@ func trafficKinds(n func(int) int) map[string]func() {
 		"flood":      func() { upLoopback(); openMailbox(); mail(n(1), loopback(mailboxPort)) },
 		"unanswered": func() { upLoopback(); mail(n(1), loopback(closedPort)) },
 		"exchange":   func() { exchange(n(1)) },
+		"reconnect":  func() { reconnect(n(1)) },
 		"keep":       func() { keep(n(1)) },
 		"talk":       func() { talk(n(1)) },
 		"hangup":     func() { hangUp(n(1)) },
@@ -129,6 +130,20 @@ func exchange(n int) {
 	defer unix.Close(client)
 	defer unix.Close(server)
 	passBytes(n, client, server)
+}
+
+// reconnect opens n connections to one listener, and passes a byte back and forth over each.
+func reconnect(n int) {
+	listener, address := listen(0)
+	defer unix.Close(listener)
+	for range n {
+		client := socket(unix.SOCK_STREAM)
+		check(unix.Connect(client, address))
+		server, _, err := unix.Accept(listener)
+		check(err)
+		passBytes(1, client, server)
+		check(errors.Join(unix.Close(server), unix.Close(client)))
+	}
 }
 
 func passBytes(n, client, server int) {

@@ -4,8 +4,8 @@
  * On cgroup v2, the kernel records the cgroup that created a socket
  * (sk_cgrp_data). Accepted sockets have this field too. The field does not help if the cpu
  * controller is on cgroup v1. In that case, the owner is the cgroup in which the probe saw a
- * connect, listen or close call. The map of owners is keyed by the socket's kernel address. For
- * accepted sockets, it is keyed by network namespace and port.
+ * connect, listen or close call. A tracked connection holds its owner. For other sockets, the map of
+ * owners is keyed by the kernel address, or for accepted sockets by network namespace and port.
  *
  * A packet without a socket is attributed by its network namespace. If the probe saw sockets of
  * only one cgroup there, that cgroup is the owner. If several cgroups share the namespace, as on
@@ -13,6 +13,7 @@
  * ID ROOT. */
 #pragma once
 
+#include "connections.h"
 #include "group.h"
 #include "tcp.h"
 
@@ -55,6 +56,18 @@ static __always_inline u64 namespace_of(possible_net_t *from)
 	return (u64)random << 32 | inum;
 }
 
+static __always_inline u64 namespace_of_socket(struct sock *sk, bool typed)
+{
+	struct net *net;
+
+	if (!typed)
+		return namespace_of(&sk->__sk_common.skc_net);
+	net = sk->__sk_common.skc_net.net;
+	if (!net)
+		return 0;
+	return (core_field_exists(net->hash_mix) ? (u64)net->hash_mix << 32 : 0) | net->ns.inum;
+}
+
 static __always_inline u64 port_key(u64 net, u16 port)
 {
 	return net ^ (u64)port << 8;
@@ -82,6 +95,26 @@ static __always_inline u64 cgroup_of(struct sock *sk)
 	core_read(&kn, &cgroup->kn);
 	core_read(&id, &kn->id);
 	return id;
+}
+
+static __always_inline u64 creator_of(struct sock *sk, bool typed)
+{
+	struct cgroup *cgroup;
+
+	if (!typed || !core_field_exists(sk->sk_cgrp_data.cgroup))
+		return cgroup_of(sk);
+	cgroup = sk->sk_cgrp_data.cgroup;
+	return cgroup ? cgroup->kn->id : ROOT;
+}
+
+/* Returns the owner of a socket on which the running thread calls connect, listen or close. */
+static __always_inline u64 caller_of(struct sock *sk, bool typed)
+{
+	if (!cgroup_v1)
+		return creator_of(sk, typed);
+	if (typed && core_enum_exists(bpf_func_id, BPF_FUNC_get_current_task_btf))
+		return group_id(bpf_get_current_task_btf()->sched_task_group);
+	return task_group_id((void *)bpf_get_current_task());
 }
 
 static __always_inline u64 known(u64 key)
@@ -138,8 +171,11 @@ static __always_inline void claim(u64 net, u64 id)
 	}
 }
 
-static __always_inline u64 owner_of(struct sock *sk)
+/* The function is global, so that the verifier checks it only once. */
+__noinline u64 owner_at(u64 address)
 {
+	struct sock *sk = (void *)address;
+	struct connection *c;
 	u8 state = 0;
 	u64 net, id = ROOT;
 
@@ -149,10 +185,12 @@ static __always_inline u64 owner_of(struct sock *sk)
 		if (!sk)
 			return ROOT;
 	}
-	if (cgroup_v1)
-		id = known((u64)sk);
-	else if (state != TCP_TIME_WAIT) /* a TIME_WAIT socket is a reduced structure without a cgroup */
+	if (cgroup_v1) {
+		c = state == TCP_LISTEN || state == TCP_NEW_SYN_RECV ? 0 : tracked(sk);
+		id = c ? c->owner : known((u64)sk);
+	} else if (state != TCP_TIME_WAIT) { /* a TIME_WAIT socket is a reduced structure without a cgroup */
 		id = cgroup_of(sk);
+	}
 	if (id > ROOT)
 		return id;
 
@@ -166,6 +204,8 @@ static __always_inline u64 owner_of(struct sock *sk)
 	}
 	return id > ROOT ? id : alone(net);
 }
+
+static __always_inline u64 owner_of(struct sock *sk) { return owner_at(address_of(sk)); }
 
 /* Returns the owner of a packet that has no socket, by the network namespace of the packet's device.
  * Once a packet is in a socket's queue, skb->dev holds other data. The lookup then finds no known

@@ -214,7 +214,7 @@ func (o *options) validate() error {
 // Across all BPF maps, each cgroup takes groupKiB of memory, plus groupCPUKiB for each CPU.
 const (
 	groupKiB    = 15
-	groupCPUKiB = 0.3
+	groupCPUKiB = 0.4
 )
 
 // fitGroups lowers the maximum number of cgroups until the BPF maps fit into half of the available
