@@ -51,6 +51,7 @@ type connections struct {
 	perPacketReason string
 	forever         bool   // the per-packet programs stay attached
 	untracked       uint32 // the value of the variable untracked before the last search
+	sparse          sparseMode
 }
 
 // growing extends a count modulo 2^32 to a total that never decreases. A reading is too low if a
@@ -85,6 +86,9 @@ func (c *connections) renew() error {
 	defer c.mu.Unlock()
 	if c.forever {
 		return nil
+	}
+	if err := c.hookStateChanges(); err != nil {
+		return err
 	}
 	// A read removes the closed connections, which would hide new connections at the same addresses.
 	if _, err := c.read(); err != nil {
@@ -253,4 +257,5 @@ func (c *connections) forget(id uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	delete(c.totals, id)
+	delete(c.sparse.counts, id)
 }

@@ -110,6 +110,9 @@ ADDED_TO(listeners);
  * changes. */
 volatile u32 listeners_added = 0;
 
+/* Whether a listener was seen whose connections a search would miss. */
+volatile u32 private_tables = 0;
+
 static __always_inline void count(u64 id, u32 event, u64 n)
 {
 	struct counts *c = entry(networks, id, &no_counts);
@@ -172,7 +175,10 @@ static __always_inline void listens(struct sock *sk, u64 id)
 
 	if (old)
 		return;
-	core_read(&l.drops, &sk->sk_drops.counter);
+	if (has_private_table(sk))
+		private_tables = 1;
+	if (!sparse_since) /* otherwise the listener is new, and all of its drops count */
+		core_read(&l.drops, &sk->sk_drops.counter);
 	if (insert(listeners, &key, &l, BPF_NOEXIST))
 		count_lost();
 	else
@@ -298,6 +304,8 @@ static __always_inline int set_state(struct cpu *cpu, struct sock *sk, u32 from,
 
 	if (to == TCP_SYN_RECV || to == TCP_FIN_WAIT2) /* these frequent changes affect no count */
 		return 0;
+	if (sparse_since)
+		return 0;
 	if (typed)
 		sk = bpf_skc_to_tcp_sock(sk);
 	else if (!is_tcp(sk))
@@ -328,6 +336,49 @@ static __always_inline int set_state(struct cpu *cpu, struct sock *sk, u32 from,
 		if (to == TCP_LAST_ACK || (from == TCP_ESTABLISHED && to == TCP_FIN_WAIT1))
 			closes(&h, typed);
 	}
+	return 0;
+}
+
+/* The segments that a socket has received when it becomes established. */
+static __always_inline u32 handshake_of(bool incoming) { return incoming ? 2 : 1; }
+
+/* Counts a whole connection that was opened and closed between two searches. */
+static __always_inline void count_unseen(struct cpu *cpu, struct tcp_sock *tp)
+{
+	struct sock *sk = (void *)tp;
+	bool incoming = sk->sk_max_ack_backlog;
+	u32 not_established = handshake_of(incoming) + 1; /* one segment usually follows that state */
+	u64 id = creator_of(sk, TYPED);
+	struct traffic *t;
+
+	claim(namespace_of_socket(sk, TYPED), id);
+	t = traffic_of(cpu, id);
+	if (!t)
+		return;
+
+	add(&t->sent, tp->segs_out + incoming); /* the listener sent the SYN-ACK */
+	if (incoming || tp->bytes_acked)
+		add(&t->connections, 1);
+	if (tp->segs_in > not_established)
+		add(&t->received, tp->segs_in - not_established);
+}
+
+/* In the sparse mode, nothing else runs for a successful connection. */
+static __always_inline int destroyed(struct cpu *cpu, struct sock *sk)
+{
+	struct tcp_sock *tp = bpf_skc_to_tcp_sock(sk);
+	u64 since = sparse_since;
+	struct handle h;
+
+	if (!since || !tp || !look_up(&h, (void *)tp, TYPED))
+		return 0;
+
+	if (h.c)
+		ended(cpu, &h, TYPED);
+	else if (!tp->tcp_mstamp) /* the socket never connected */
+		listener_changes(h.address, TCP_CLOSE);
+	else if (tp->tcp_mstamp >= since) /* otherwise the socket was counted when it was closed */
+		count_unseen(cpu, tp);
 	return 0;
 }
 
@@ -438,6 +489,7 @@ static __always_inline int drop(struct sk_buff *skb, u32 reason, struct sock *re
 
 PROGRAM("tp_btf/inet_sock_set_state", inet_sock_set_state) { return set_state(cpu, (void *)ctx[0], ctx[1], ctx[2], TYPED); }
 PROGRAM("raw_tp/inet_sock_set_state", inet_sock_set_state_raw) { return set_state(cpu, (void *)ctx[0], ctx[1], ctx[2], COPIED); }
+PROGRAM("tp_btf/tcp_destroy_sock", tcp_destroy_sock) { return destroyed(cpu, (void *)ctx[0]); }
 HOOK(tcp_retransmit_skb, "tcp_retransmit_skb", retransmit((void *)ctx[0], (void *)ctx[1], retransmit_errors ? ctx[2] : 0))
 HOOK(tcp_receive_reset, "tcp_receive_reset", receive_reset((void *)ctx[0]))
 HOOK(tcp_send_reset, "tcp_send_reset", send_reset((void *)ctx[0], (void *)ctx[1]))
@@ -500,6 +552,33 @@ static __always_inline void adopt(struct sock *sk)
 		disown(sk); /* the connection now holds its owner */
 }
 
+/* Begins to track a connection that was established in the sparse mode. All of its segments count. */
+static __always_inline void adopt_unseen(struct sock *sk)
+{
+	struct connection *c;
+	struct handle h;
+	bool incoming;
+	u8 state = state_of(sk);
+	u64 id;
+
+	if (state == TCP_SYN_SENT || !look_up(&h, sk, COPIED))
+		return;
+	/* A tracked connection is new only if it was still connecting when the mode began. */
+	if (h.c && (h.c->hash || state != TCP_ESTABLISHED))
+		return;
+
+	claim_for(sk);
+	id = owner_of(sk);
+	if (!track(&h, id, 0, IS_ESTABLISHED, COPIED))
+		return;
+	incoming = FIELD(COPIED, sk->sk_max_ack_backlog);
+	count(id, CONNECTIONS, 1);
+	count(id, SENT, incoming);
+	c = tracked(sk);
+	if (c)
+		c->received = IS_ESTABLISHED | handshake_of(incoming);
+}
+
 /* The next two functions are global, so that the verifier checks each only once. */
 __noinline int find_one(void)
 {
@@ -510,7 +589,11 @@ __noinline int find_one(void)
 	if (state_of(sk) == TCP_LISTEN && is_inet(sk) && is_tcp(sk)) {
 		claim_for(sk);
 		listens(sk, owner_of(sk));
-	} else if (is_connection(sk) && !tracked(sk)) {
+	} else if (!is_connection(sk)) {
+		return 0;
+	} else if (sparse_since) {
+		adopt_unseen(sk);
+	} else if (!tracked(sk)) {
 		claim_for(sk);
 		adopt(sk);
 		if (!is_connection(sk)) /* the socket was closed meanwhile */

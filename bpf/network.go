@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/cilium/ebpf"
 	"github.com/cilium/ebpf/btf"
@@ -201,6 +202,9 @@ func networkVariants(dropArguments int, cgroupV1 bool) []variant {
 			mode: v.mode + "+run", programs: v.programs, run: networkProgCollectOverflows, lost: join(lost, before),
 			spare: append(perPacketPrograms(), networkProgFindSockets, networkProgReadConnections),
 		}
+		if v.mode == "tp_btf" && !cgroupV1 { // On cgroup v1, a socket does not record its owner.
+			run.spare = append(run.spare, networkProgTcpDestroySock)
+		}
 		v.lost = join("full accept queues, because the kernel cannot run the program that counts them", lost, before)
 		best = append(best, run, v)
 	}
@@ -224,18 +228,38 @@ func prepareNetwork(spec *ebpf.CollectionSpec, s *settings) error {
 }
 
 // Network returns the counts of each cgroup since the probe was attached. The node's counts have
-// the ID NodeGroup.
+// the ID NodeGroup. While the node opens thousands of connections per second, the counts can be up to
+// 10 seconds old.
 func (t *Tracer) Network() (map[uint64]Network, error) {
 	p, err := t.attached(ProbeNetwork)
 	if err != nil {
 		return nil, err
 	}
 	open := p.companion.(*sockets)
+	now := time.Now()
+	if counts, held := open.heldCounts(now); held {
+		return counts, nil
+	}
+
+	if err := open.findUnseen(); err != nil {
+		return nil, err
+	}
+	counts, err := readNetwork(p, open)
+	if err != nil {
+		return nil, err
+	}
+	if err := open.chooseMode(now, counts); err != nil {
+		return nil, fmt.Errorf("changing the hook for connections: %w", err)
+	}
+	return counts, nil
+}
+
+func readNetwork(p *probe, open *sockets) (map[uint64]Network, error) {
 	if err := open.listeners.collectOverflows(p.coll); err != nil {
 		return nil, fmt.Errorf("counting accept queue overflows: %w", err)
 	}
 	all := make(map[uint64]Network)
-	err = readMap(p.coll, networkMapNetworks, func(id uint64, v []networkCounts) {
+	err := readMap(p.coll, networkMapNetworks, func(id uint64, v []networkCounts) {
 		n := Network{Drops: v[0].Drops}
 		// The order matches the enum in network.bpf.c.
 		for i, to := range []*uint64{

@@ -130,6 +130,7 @@ const (
 	networkProgKfreeSkbReceiverRaw         = "kfree_skb_receiver_raw"
 	networkProgNetDevQueue                 = "net_dev_queue"
 	networkProgReadConnections             = "read_connections"
+	networkProgTcpDestroySock              = "tcp_destroy_sock"
 	networkProgTcpProbe                    = "tcp_probe"
 	networkProgTcpReceiveReset             = "tcp_receive_reset"
 	networkProgTcpReceiveResetRaw          = "tcp_receive_reset_raw"
@@ -163,11 +164,14 @@ const (
 	networkVarNoneLeft                     = "none_left"
 	networkVarOrderedMemory                = "ordered_memory"
 	networkVarPerPacket                    = "per_packet"
+	networkVarPrivateTables                = "private_tables"
 	networkVarReadings                     = "readings"
 	networkVarRetransmitErrors             = "retransmit_errors"
 	networkVarSearch                       = "search"
 	networkVarSlotCount                    = "slot_count"
+	networkVarSparseSince                  = "sparse_since"
 	networkVarTable                        = "table"
+	networkVarTcpDestroySockNumber         = "tcp_destroy_sock_number"
 	networkVarTcpProbeNumber               = "tcp_probe_number"
 	networkVarTcpReceiveResetNumber        = "tcp_receive_reset_number"
 	networkVarTcpReceiveResetRawNumber     = "tcp_receive_reset_raw_number"
@@ -237,6 +241,7 @@ type networkProgramSpecs struct {
 	KfreeSkbReceiverRaw    *ebpf.ProgramSpec `ebpf:"kfree_skb_receiver_raw"`
 	NetDevQueue            *ebpf.ProgramSpec `ebpf:"net_dev_queue"`
 	ReadConnections        *ebpf.ProgramSpec `ebpf:"read_connections"`
+	TcpDestroySock         *ebpf.ProgramSpec `ebpf:"tcp_destroy_sock"`
 	TcpProbe               *ebpf.ProgramSpec `ebpf:"tcp_probe"`
 	TcpReceiveReset        *ebpf.ProgramSpec `ebpf:"tcp_receive_reset"`
 	TcpReceiveResetRaw     *ebpf.ProgramSpec `ebpf:"tcp_receive_reset_raw"`
@@ -294,11 +299,14 @@ type networkVariableSpecs struct {
 	NoneLeft                     *ebpf.VariableSpec `ebpf:"none_left"`
 	OrderedMemory                *ebpf.VariableSpec `ebpf:"ordered_memory"`
 	PerPacket                    *ebpf.VariableSpec `ebpf:"per_packet"`
+	PrivateTables                *ebpf.VariableSpec `ebpf:"private_tables"`
 	Readings                     *ebpf.VariableSpec `ebpf:"readings"`
 	RetransmitErrors             *ebpf.VariableSpec `ebpf:"retransmit_errors"`
 	Search                       *ebpf.VariableSpec `ebpf:"search"`
 	SlotCount                    *ebpf.VariableSpec `ebpf:"slot_count"`
+	SparseSince                  *ebpf.VariableSpec `ebpf:"sparse_since"`
 	Table                        *ebpf.VariableSpec `ebpf:"table"`
+	TcpDestroySockNumber         *ebpf.VariableSpec `ebpf:"tcp_destroy_sock_number"`
 	TcpProbeNumber               *ebpf.VariableSpec `ebpf:"tcp_probe_number"`
 	TcpReceiveResetNumber        *ebpf.VariableSpec `ebpf:"tcp_receive_reset_number"`
 	TcpReceiveResetRawNumber     *ebpf.VariableSpec `ebpf:"tcp_receive_reset_raw_number"`
@@ -391,11 +399,14 @@ type networkVariables struct {
 	NoneLeft                     *ebpf.Variable `ebpf:"none_left"`
 	OrderedMemory                *ebpf.Variable `ebpf:"ordered_memory"`
 	PerPacket                    *ebpf.Variable `ebpf:"per_packet"`
+	PrivateTables                *ebpf.Variable `ebpf:"private_tables"`
 	Readings                     *ebpf.Variable `ebpf:"readings"`
 	RetransmitErrors             *ebpf.Variable `ebpf:"retransmit_errors"`
 	Search                       *ebpf.Variable `ebpf:"search"`
 	SlotCount                    *ebpf.Variable `ebpf:"slot_count"`
+	SparseSince                  *ebpf.Variable `ebpf:"sparse_since"`
 	Table                        *ebpf.Variable `ebpf:"table"`
+	TcpDestroySockNumber         *ebpf.Variable `ebpf:"tcp_destroy_sock_number"`
 	TcpProbeNumber               *ebpf.Variable `ebpf:"tcp_probe_number"`
 	TcpReceiveResetNumber        *ebpf.Variable `ebpf:"tcp_receive_reset_number"`
 	TcpReceiveResetRawNumber     *ebpf.Variable `ebpf:"tcp_receive_reset_raw_number"`
@@ -427,6 +438,7 @@ type networkPrograms struct {
 	KfreeSkbReceiverRaw    *ebpf.Program `ebpf:"kfree_skb_receiver_raw"`
 	NetDevQueue            *ebpf.Program `ebpf:"net_dev_queue"`
 	ReadConnections        *ebpf.Program `ebpf:"read_connections"`
+	TcpDestroySock         *ebpf.Program `ebpf:"tcp_destroy_sock"`
 	TcpProbe               *ebpf.Program `ebpf:"tcp_probe"`
 	TcpReceiveReset        *ebpf.Program `ebpf:"tcp_receive_reset"`
 	TcpReceiveResetRaw     *ebpf.Program `ebpf:"tcp_receive_reset_raw"`
@@ -454,6 +466,7 @@ func (p *networkPrograms) Close() error {
 		p.KfreeSkbReceiverRaw,
 		p.NetDevQueue,
 		p.ReadConnections,
+		p.TcpDestroySock,
 		p.TcpProbe,
 		p.TcpReceiveReset,
 		p.TcpReceiveResetRaw,

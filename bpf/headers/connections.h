@@ -12,6 +12,8 @@
 
 struct tcp_sock {
 	u32 segs_in, segs_out;
+	u64 bytes_acked; /* includes the SYN of an outgoing connection */
+	u64 tcp_mstamp;  /* when the last segment was sent or received: CLOCK_MONOTONIC, µs */
 } __attribute__((preserve_access_index));
 
 #define IS_CONNECTING 0
@@ -64,6 +66,10 @@ ADDED_TO(connections);
 /* User space sets these flags. The first is 0 if the kernel can't run the program that reads open
  * connections. The second is 1 while the segments of untracked connections are counted per packet. */
 volatile u32 tracking = 0, per_packet = 0;
+
+/* When the sparse mode began (CLOCK_MONOTONIC, µs), or 0. In that mode, a connection is first seen when
+ * it is destroyed, or by a search (see sparse.go). */
+volatile u64 sparse_since = 0;
 
 /* The number of times that the map had no room for a connection. */
 volatile u32 untracked = 0;
@@ -199,7 +205,12 @@ static __always_inline bool was_closed(struct sock *sk)
 {
 	struct connection *c = tracked(sk);
 
-	return c && c->hash && (c->hash != identity_of(sk, COPIED) || state_of(sk) == TCP_CLOSE);
+	if (!c || !c->hash)
+		return 0;
+	if (c->hash != identity_of(sk, COPIED))
+		return 1;
+	/* In the sparse mode, the entry must last until the socket is destroyed, or it would be counted again. */
+	return !sparse_since && state_of(sk) == TCP_CLOSE;
 }
 
 /* Stops tracking a connection, and reads its segments. If two CPUs try at once, at most one succeeds. */

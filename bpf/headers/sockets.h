@@ -36,6 +36,7 @@ struct inet_hashinfo {
 	u32 ehash_mask, lhash2_mask;
 	struct inet_listen_hashbucket *lhash2;
 	struct inet_listen_hashbucket listening_hash[LISTENING_BUCKETS]; /* before Linux 5.19 */
+	bool pernet; /* since Linux 6.1 */
 };
 
 /* include/net/netns/ipv4.h. In Linux 5.18 to 6.0, a namespace has no such path to the tables. */
@@ -103,6 +104,19 @@ static __always_inline bool find_table(struct table *t)
 	t->first = (u64)listening + core_field_offset(listening->nulls_head);
 	t->stride = core_type_size(struct inet_listen_hashbucket);
 	return listening;
+}
+
+/* Whether the walk misses the connections in a socket's network namespace. */
+static __always_inline bool has_private_table(struct sock *sk)
+{
+	struct inet_hashinfo *tables = 0;
+	struct net___tcp *net = 0;
+
+	if (!core_field_exists(tables->pernet) || !core_field_exists(net->ipv4.tcp_death_row.hashinfo))
+		return 0;
+	core_read(&net, &sk->__sk_common.skc_net.net);
+	core_read(&tables, &net->ipv4.tcp_death_row.hashinfo);
+	return FIELD(COPIED, tables->pernet);
 }
 
 /* The table of the walk's current state. */
