@@ -395,3 +395,19 @@ tests:
         exp_samples:
           - {labels: '{workload="dns"}', value: 0.7}
           - {labels: '{workload="grpc"}', value: 0.33}
+
+  - name: sampling does not change the rate of requests
+    interval: 1m
+    input_series:
+      - series: kernel_gossip_requests_slower_total{pod="whole",than="0"}
+        values: 0+6000x10
+      - series: kernel_gossip_requests_slower_total{pod="sampled",than="0"}
+        values: 0+1500x10
+      - series: kernel_gossip_requests_gap_seconds_total{pod="sampled"}
+        values: 0+45x10
+    promql_expr_test:
+      - expr: round(container:kernel_gossip_requests_received:rate5m)
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{pod="whole"}', value: 100}
+          - {labels: '{pod="sampled"}', value: 100}
