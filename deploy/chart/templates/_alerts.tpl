@@ -56,8 +56,8 @@ Usage: include "kernel-gossip.set-duration" (list $rule "1h30m") */ -}}
 {{- $seconds = regexFind (print "[0-9]+" $unit) $duration | trimSuffix $unit | atoi | mul $length | add $seconds }}
 {{- end }}
 {{- $minutes := div (add $seconds 59) 60 }}
-{{- $threshold := printf "[%dm]) >= %d # minutes to begin" (max 60 (mul 2 $minutes)) $minutes }}
-{{- $_ := set $rule "expr" (regexReplaceAllLiteral `\[1h\]\) >= \d+ # minutes to begin` $rule.expr $threshold) }}
+{{- $threshold := printf "[%dm])) >= %d # minutes to begin" (max 60 (mul 2 $minutes)) $minutes }}
+{{- $_ := set $rule "expr" (regexReplaceAllLiteral `\[1h\]\)\) >= \d+ # minutes to begin` $rule.expr $threshold) }}
 {{- end }}
 {{- end }}
 

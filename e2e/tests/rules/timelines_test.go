@@ -270,3 +270,34 @@ func TestWarningsFollowTheHarm(t *testing.T) {
 		})
 	}
 }
+
+// The first problem ends in minute 40, and its warning half an hour later. The second problem begins in minute 76.
+func TestAnEndedWarningNeedsNewMinutes(t *testing.T) {
+	files, err := filepath.Glob("../../../rules/by-workload/*.rules.yml")
+	require.NoError(t, err)
+	const stalenessMarkers = true
+	s := newSimulation(t, files, stalenessMarkers)
+
+	firing := map[int][]string{}
+	for at := range 95 {
+		for name, minutes := range map[string]int{"brief": 1, "slow-start": 6, "lasting": 20} {
+			r := replica{kind: "Deployment", workload: name, pod: name, serves: true}
+			if at < 40 || (at >= 76 && at < 76+minutes) {
+				r.harms = []harm{requestsDelayed}
+			}
+			s.scrape(r, minute)
+		}
+		s.set("exporter_build_info", 1)
+		s.advance(time.Duration(at) * minute)
+
+		for _, a := range s.listFiring() {
+			firing[at] = append(firing[at], a.Labels.Get("workload"))
+		}
+	}
+
+	assert.Len(t, firing[60], 3)
+	for at := 75; at < 90; at++ {
+		assert.Empty(t, firing[at], "minute %d", at)
+	}
+	assert.Equal(t, []string{"lasting"}, firing[94])
+}
