@@ -71,15 +71,7 @@ func (s *Summary) currentLimitSuffix() string {
 // LimitHeadline says which CPU limit to set, or whether the current limit is enough.
 func (s *Summary) LimitHeadline() string {
 	cpuLimit, limited := s.limitAndOwnerNames()
-	subject := capitalized(limited)
 	now := s.currentLimitSuffix()
-
-	need := s.NeededLimitCores
-	const hasActiveFinding = false
-	tooLow := s.LimitCores != nil && need != nil && limit.TooLow(*s.LimitCores, *need, hasActiveFinding)
-	exceedsBudget := s.ThrottlePercentage != nil && *s.ThrottlePercentage > 100*limit.Budget
-	// A step is only the next limit to try, and may be too low or too high.
-	isUnmeasuredStep := s.Step && s.ThrottlePercentage == nil
 
 	switch {
 	case s.SetTo != "":
@@ -92,16 +84,8 @@ func (s *Summary) LimitHeadline() string {
 		return fmt.Sprintf("The %s causes throttling%s.", cpuLimit, now)
 	case s.LimitCores == nil:
 		return fmt.Sprintf("The findings do not report a CPU limit for %s.", limited)
-	case need == nil, isUnmeasuredStep && !tooLow:
-		return fmt.Sprintf("It is unknown whether the %s is enough%s.", cpuLimit, now)
-	case tooLow && s.Step:
-		return fmt.Sprintf("The next CPU limit to try for %s is %s%s.", limited, limit.Format(*need), now)
-	case tooLow:
-		return fmt.Sprintf("%s needs a CPU limit of %s%s.", subject, limit.Format(*need), now)
-	case exceedsBudget:
-		return fmt.Sprintf("%s is throttled in %s of periods by its CPU limit%s.", subject, Percent(*s.ThrottlePercentage), now)
 	}
-	return fmt.Sprintf("The %s is enough%s.", cpuLimit, now)
+	return s.metricsHeadline()
 }
 
 // resolvedHeadline describes what is known since the finding was resolved. It calls a limit

@@ -104,6 +104,7 @@ type Summary struct {
 
 	resolved   bool     // the values come from a finding that has been resolved
 	window     *float64 // the seconds in which ThrottlePercentage was measured
+	judgment   Judgment
 	severity   v1alpha1.Severity
 	whyNoLimit string // why the workload's finding recommends no limit
 }

@@ -124,7 +124,7 @@ func TestHeadlineAfterAFindingHasEnded(t *testing.T) {
 
 func TestAnUnmeasuredStepIsNotCalledEnough(t *testing.T) {
 	s := &Summary{Container: "app"}
-	s.TakeEvidence(v1alpha1.WorkloadEvidence{CPULimitCores: new(2.1), NeededCPULimitCores: new(2.1), RecommendedIsStep: true})
+	s.TakeMetrics(v1alpha1.WorkloadEvidence{CPULimitCores: new(2.1), NeededCPULimitCores: new(2.1), RecommendedIsStep: true}, Judgment{LimitFits: true})
 	assert.Contains(t, s.Headline(), "It is unknown whether")
 }
 

@@ -25,7 +25,7 @@ func (m *measurements) readyCPUs() *float64 {
 		ThrottledPeriods: m.counts.throttledPeriods,
 		ThrottledSeconds: *m.counts.throttledSeconds,
 	}
-	return roundedInRange(&model.Sample{Value: model.SampleValue(counters.Wanted())}, workload.MaxCores)
+	return roundIfInRange(counters.Wanted(), workload.MaxCores)
 }
 
 // filterUsageByLimit returns the usage of the replicas that are at their limit (">=") or below it ("<").

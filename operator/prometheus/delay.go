@@ -2,84 +2,81 @@ package prometheus
 
 import (
 	"fmt"
+	"math"
+	"time"
 
 	"github.com/prometheus/common/model"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
-	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
-// The highest valid values. The lower bound of the delay can't exceed the longest CFS period.
-const (
-	maxBoundSeconds      = 1
-	maxRequestSeconds    = 24 * 60 * 60
-	maxRequestsPerSecond = 1e9
-)
+// alertDelays returns the delay that the alerts use. The callback can apply a range to a record. A delay by a
+// pod-level limit also belongs to the measurements of that limit.
+func (s selection) alertDelays(read func(record string) string) string {
+	delays := read(s.record("harmful_delay_seconds:max5m"))
+	byPodLimit := delays + " and on (" + byContainer + ") " + read(s.record("cpu_limited_by_pod:bool"))
 
-// harmfulDelay returns the query for the delay that the alerts use. A delay by a pod-level limit also
-// belongs to the measurements of that limit.
+	return "(max by (" + byContainer + ", evidence) (" + delays + ") or max by (" + byOwner + ", evidence) (" + byPodLimit + "))"
+}
+
+// harmfulDelay returns the query for the harm that continues.
 func (s selection) harmfulDelay() query {
-	delays := s.record("harmful_delay_seconds:max5m")
-	byPodLimit := delays + " and on (" + byContainer + ") " + s.record("cpu_limited_by_pod:bool")
-
 	return query{
 		about:    "harmful delay",
 		optional: true,
-		expr:     "max by (" + byContainer + ", evidence) (" + delays + ") or max by (" + byOwner + ", evidence) (" + byPodLimit + ")",
+		expr:     s.alertDelays(func(record string) string { return record }),
 		take: func(m *measurements, v *model.Sample) {
 			m.AlertImpact = impact.Worst(m.AlertImpact, impact.OfRule(string(v.Metric["evidence"]), float64(v.Value)))
 		},
 	}
 }
 
-// requestQueries returns the queries about a server's requests at its current limit.
-func (s selection) requestQueries() []query {
-	rates := "container:" + s.metric("requests:rate5m")
-	// A container counts as a server if it gets enough requests besides health checks.
-	servers := fmt.Sprintf("%s - container:%s >= %g", rates, s.metric("requests_health_checks:rate"), delay.MinRequestsPerSecond)
-	// After a resize, the averages still include the earlier limit.
-	resized := "container:" + s.metric("server_resized:info")
-	average := func(series string) string { return "avg by (" + byContainer + ") (" + s.withWorkload(series) + ")" }
-
-	// The rate of a series that is younger than its window is too low. The value 0 stands for an unknown rate.
-	mature := rates + " and " + servers + " and " + rates + " offset " + model.Duration(delay.Window).String()
-	rate := "(" + average(mature) + " or 0 * " + average(servers) + ") unless on (" + byContainer + ") " + resized
-
-	return []query{
-		{
-			about: "requests",
-			expr:  rate,
-			take: func(m *measurements, v *model.Sample) {
-				m.Requests = &v1alpha1.Requests{PerSecond: value(roundedInRange(v, maxRequestsPerSecond))}
-			},
-		},
-		{
-			about: "slowest requests",
-			expr:  "max by (" + byContainer + ", spent) (" + s.record("requests_slowest_seconds:mean5m") + ")",
-			take:  takeSlowest,
-		},
-		{
-			about: "lower bound of the delay",
-			expr:  "max by (" + byContainer + ") (" + s.record("server_delay_lower_bound_seconds:median5m") + ")",
-			take: func(m *measurements, v *model.Sample) {
-				m.ThrottleDelayLowerBoundSeconds = roundedInRange(v, maxBoundSeconds)
-			},
-		},
+// delayInLastDay returns a cheap query for the containers that need the query of pastDelay.
+func (s selection) delayInLastDay() query {
+	return query{
+		about: "past delay",
+		expr:  s.alertDelays(func(record string) string { return "max_over_time(" + record + "[1d])" }),
+		take:  func(m *measurements, _ *model.Sample) { m.wasDelayed = true },
 	}
 }
 
-// takeSlowest stores the duration of the slowest requests, or the part of it that they spent throttled.
-// m.Requests is nil unless the earlier query "requests" found a server.
-func takeSlowest(m *measurements, v *model.Sample) {
-	if m.Requests == nil {
-		return
+func (m *measurements) hasOnlyPastDelay() bool {
+	return m.wasDelayed && m.AlertImpact == nil && !m.isIdle()
+}
+
+// pastDelay returns the query for the worst delay of the last day at the current limit. The plugin has no
+// memory, and the operator may not have been running at that time.
+func (s selection) pastDelay() []query {
+	// The limit is recorded every three minutes, so it must be constant for that long around a delay.
+	limits := s.record("cpu_limit_cores:min") + "[9m]"
+	constant := "max by (" + byContainer + ") (max_over_time(" + limits + ")) == min by (" + byContainer + ") (min_over_time(" + limits + "))"
+	withLimit := " * on (" + byContainer + ") group_left (limit) count_values by (" + byContainer + `) ("limit", ` + constant + ")"
+	const offset = 3 * time.Minute
+	delays := s.alertDelays(func(record string) string {
+		return "max_over_time(" + record + "[3m] offset " + model.Duration(offset).String() + ")"
+	})
+
+	// Most stores can't return the time of a maximum, so the time is added to the milliseconds as a fraction.
+	const maxUnixSeconds = 1e10
+	stamped := fmt.Sprintf("round(1000 * %s%s) + time() / %.0f", delays, withLimit, maxUnixSeconds)
+
+	worst := query{
+		about:    "past delay",
+		optional: true,
+		expr:     "max_over_time((" + stamped + ")[1d:3m])",
+		take: func(m *measurements, v *model.Sample) {
+			milliseconds, fraction := math.Modf(float64(v.Value))
+			past := impact.OfRule(string(v.Metric["evidence"]), milliseconds/1000)
+			if past == nil {
+				return
+			}
+
+			stamp := time.Unix(int64(fraction*maxUnixSeconds), 0).UTC().Round(time.Minute)
+			past.LastSeen = new(metav1.NewTime(stamp.Add(-offset)))
+			m.PastImpact = impact.Worst(m.PastImpact, past)
+		},
 	}
 
-	switch v.Metric["spent"] {
-	case "all":
-		m.Requests.SlowestSeconds = roundedInRange(v, maxRequestSeconds)
-	case "throttled":
-		m.Requests.SlowestThrottledSeconds = roundedInRange(v, maxRequestSeconds)
-	}
+	return []query{worst.onlyAtCurrentLimit()}
 }

@@ -9,6 +9,8 @@ import (
 	"math"
 	"time"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
@@ -199,7 +201,7 @@ func (p *Poller) repeatProblem(c container, r workload.Report, m *measurements, 
 
 	// Each report makes the operator read the pod template. Only the template shows an idle workload's new
 	// limit.
-	repeatsLastRun := m.isIdle() && last.Evidence.ThrottlePercentage != nil && age >= idleRefresh
+	repeatsLastRun := m.isIdle() && last.Evidence.ThrottlePercentage != nil && age >= quickRefresh
 	if repeatsLastRun {
 		r.Evidence = last.Evidence
 		r.Evidence.LastRunAt = m.LastRunAt
@@ -301,13 +303,14 @@ func isOutdated(last *v1alpha1.Observation, m *measurements, age time.Duration) 
 	// The evidence of a new workload covers only a few minutes, so rewrite it whenever the measured
 	// time has doubled.
 	measuredTime := time.Duration(value(e.PeriodSeconds)) * time.Second
-	maxAge := max(idleRefresh, min(refresh, measuredTime))
-	if e.LastRunAt != nil {
-		maxAge = idleRefresh
+	maxAge := max(quickRefresh, min(refresh, measuredTime))
+	harmContinued := impact.Continues(impact.OfWorkload(owner.Ref{}, last.Finding, *e, nil))
+	wasScaled := !ptr.Equal(e.Replicas, m.Replicas)
+	if e.LastRunAt != nil || harmContinued || wasScaled {
+		maxAge = quickRefresh
 	}
 
-	reportedHarm := impact.OfWorkload(owner.Ref{}, last.Finding, *e, nil)
-	harmChanged := impact.HasChanged(reportedHarm, cmp.Or(m.AlertImpact, impact.None()))
+	harmChanged := impact.HasChanged(e.AlertImpact, m.AlertImpact)
 	const limitTolerance = 0.02
 	limitChanged := differByMoreThan(limitTolerance, e.CPULimitCores, m.CPULimitCores)
 

@@ -1,6 +1,8 @@
 package prometheus
 
 import (
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -21,6 +23,18 @@ func (c container) owner() container { return container{c.namespace, c.kind, c.w
 func (c container) withLowerKind() container {
 	c.kind = strings.ToLower(c.kind)
 	return c
+}
+
+// containers holds the measurements of several containers.
+type containers map[container]*measurements
+
+func (all containers) ids() []container { return slices.Collect(maps.Keys(all)) }
+
+// filter returns the containers that have a limit and meet a condition.
+func (all containers) filter(condition func(*measurements) bool) containers {
+	chosen := maps.Clone(all)
+	maps.DeleteFunc(chosen, func(_ container, m *measurements) bool { return m.CPULimitCores == nil || !condition(m) })
+	return chosen
 }
 
 // measurements holds everything that is known about one container of a workload.
@@ -54,8 +68,10 @@ type measurements struct {
 	knownHours          float64 // hours of the last week in which the demand was known
 	curvePeriods        float64 // number of periods that the curve is based on
 
-	detailed bool // whether the detail queries have run
-	counts   counts
+	detailed   bool // whether the detail queries have run
+	wasDelayed bool // whether the last day had a harmful delay, at any limit
+	counts     counts
+	candidates map[string]*candidate // by the pod's name
 }
 
 // counts holds how much the counters increased in the measured window. The values are summed over
@@ -63,6 +79,8 @@ type measurements struct {
 type counts struct {
 	periods, throttledPeriods     float64
 	throttledSeconds, usedSeconds *float64
+	// omitsResized is true if a replica is left out because it got the current limit during the window.
+	omitsResized bool
 }
 
 // recommendation is a recommended limit for either startup or normal operation.
@@ -156,7 +174,11 @@ func budgetOf(v *model.Sample) *float64 {
 // roundedInRange returns a sample's rounded value, or nil if the value is not between 0 and the given
 // maximum.
 func roundedInRange(v *model.Sample, most float64) *float64 {
-	if n := float64(v.Value); n >= 0 && n <= most {
+	return roundIfInRange(float64(v.Value), most)
+}
+
+func roundIfInRange(n, most float64) *float64 {
+	if n >= 0 && n <= most {
 		return new(workload.Round(n))
 	}
 	return nil

@@ -64,7 +64,7 @@ func (p *Poller) countFailure(ctx context.Context, about string) {
 
 // readWorkloads returns the metrics of this cluster's workloads. The callback wanted selects the containers for
 // which the detail queries run too.
-func (p *Poller) readWorkloads(ctx context.Context, at time.Time, wanted func(container, measurements) bool) (map[container]*measurements, error) {
+func (p *Poller) readWorkloads(ctx context.Context, at time.Time, wanted func(container, measurements) bool) (containers, error) {
 	const allNamespaces = ""
 	s := selectSeries(p.cluster, allNamespaces, p.Window)
 	s.includeIdle = true

@@ -28,9 +28,9 @@ const (
 	goneAfter = 2 * time.Hour
 	// refresh is the age at which a finding's evidence is rewritten even if it has hardly changed.
 	refresh = time.Hour
-	// idleRefresh replaces refresh while a workload has no running replica. A new limit is then
-	// visible only in the pod template. The operator reads the template for each report.
-	idleRefresh = 5 * time.Minute
+	// quickRefresh replaces refresh during harm, after scaling, and while no replica runs. An idle
+	// workload's new limit is visible only in the pod template, which the operator reads for each report.
+	quickRefresh = 5 * time.Minute
 )
 
 // Options of a Poller.

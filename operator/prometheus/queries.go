@@ -230,9 +230,9 @@ func (s selection) detailQueries() []query {
 			take:  func(m *measurements, v *model.Sample) { m.MemoryLimitHits = count(v) },
 		},
 		s.usageAtLimit(),
+		s.delayInLastDay(),
 	}
 
-	all = append(all, s.requestQueries()...)
 	for i := range all {
 		all[i].optional = true
 	}

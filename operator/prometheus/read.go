@@ -21,6 +21,12 @@ import (
 type Workload struct {
 	Namespace, Kind, Name, Container string
 	Evidence                         v1alpha1.WorkloadEvidence
+	// Finding is the problem that the operator would report. It is empty if there is none.
+	Finding v1alpha1.Finding
+	// LimitFits is true if the limit is at or near the recommended limit, or above it.
+	LimitFits bool
+	// BudgetOff is true if the workload accepts any throttling.
+	BudgetOff bool
 }
 
 // Workloads returns the containers of running workloads, in a namespace or in all namespaces ("").
@@ -50,8 +56,18 @@ func (c *Client) listWorkloads(ctx context.Context, of cluster, namespace string
 		if m.inherits {
 			continue
 		}
-		m.judge(nil) // The call to judge sets StartupOnly as a side effect.
-		all = append(all, Workload{id.namespace, id.kind, id.workload, id.name, m.evidence("")})
+
+		v := m.judge(nil)
+		all = append(all, Workload{
+			Namespace: id.namespace,
+			Kind:      id.kind,
+			Name:      id.workload,
+			Container: id.name,
+			Evidence:  m.evidence(""),
+			Finding:   v.found,
+			LimitFits: v.fits,
+			BudgetOff: m.budgetOff,
+		})
 	}
 	return all, err
 }
@@ -64,9 +80,9 @@ const maxEndedRuns = 10
 // fails or has a partial result. The callback wanted selects the containers that also get details.
 // If that callback is nil, all containers get details. The optional callback failed is called for
 // each failed query.
-func (c *Client) readMeasurements(ctx context.Context, s selection, at time.Time, wanted func(container, measurements) bool, failed func(query, error)) (map[container]*measurements, error) {
+func (c *Client) readMeasurements(ctx context.Context, s selection, at time.Time, wanted func(container, measurements) bool, failed func(query, error)) (containers, error) {
 	r := reader{c, failed}
-	all := map[container]*measurements{}
+	all := containers{}
 	if err := r.runQueries(ctx, at, all, append(s.containerQueries(), s.decidingQueries()...)...); err != nil {
 		return nil, err
 	}
@@ -99,8 +115,8 @@ func (c *Client) readMeasurements(ctx context.Context, s selection, at time.Time
 
 // groupByEndOfRun groups the wanted containers by the Unix time at which their last run ended. The key
 // 0 is for running containers. If wanted is nil, all containers are wanted.
-func groupByEndOfRun(all map[container]*measurements, wanted func(container, measurements) bool) map[int64]map[container]*measurements {
-	groups := map[int64]map[container]*measurements{}
+func groupByEndOfRun(all containers, wanted func(container, measurements) bool) map[int64]containers {
+	groups := map[int64]containers{}
 	for id, m := range all {
 		if wanted != nil && !wanted(id, *m) {
 			continue
@@ -111,7 +127,7 @@ func groupByEndOfRun(all map[container]*measurements, wanted func(container, mea
 			end = m.LastRunAt.Unix()
 		}
 		if groups[end] == nil {
-			groups[end] = map[container]*measurements{}
+			groups[end] = containers{}
 		}
 		groups[end][id] = m
 	}
@@ -126,7 +142,7 @@ type reader struct {
 }
 
 // runQueries runs the queries in order, and stops if a required query fails.
-func (r reader) runQueries(ctx context.Context, at time.Time, into map[container]*measurements, queries ...query) error {
+func (r reader) runQueries(ctx context.Context, at time.Time, into containers, queries ...query) error {
 	for _, q := range queries {
 		found, err := r.client.Query(ctx, q.expr, at)
 		if err != nil && r.failed != nil {
@@ -142,7 +158,7 @@ func (r reader) runQueries(ctx context.Context, at time.Time, into map[container
 
 // storeResult stores each sample of a query's result in the measurements of the containers that the
 // sample is about.
-func (q query) storeResult(result model.Vector, into map[container]*measurements) {
+func (q query) storeResult(result model.Vector, into containers) {
 	ofOwner := map[container]*model.Sample{}
 	for _, sample := range result {
 		id := containerOf(sample)
@@ -181,29 +197,27 @@ func containerOf(sample *model.Sample) container {
 }
 
 // readDetails reads the rest of the evidence of some containers.
-func (r reader) readDetails(ctx context.Context, s selection, at time.Time, some map[container]*measurements) error {
+func (r reader) readDetails(ctx context.Context, s selection, at time.Time, some containers) error {
 	// runFor runs queries for the containers that meet a condition, if there are any.
 	runFor := func(condition func(*measurements) bool, queries func(selection) []query) error {
-		chosen := maps.Clone(some)
-		maps.DeleteFunc(chosen, func(_ container, m *measurements) bool { return m.CPULimitCores == nil || !condition(m) })
+		chosen := some.filter(condition)
 		if len(chosen) == 0 {
 			return nil
 		}
-		narrowed := s.narrowTo(slices.Collect(maps.Keys(chosen)))
+		narrowed := s.narrowTo(chosen.ids())
 		return r.runQueries(ctx, at, chosen, queries(narrowed)...)
 	}
 
-	narrowed := s.narrowTo(slices.Collect(maps.Keys(some)))
+	narrowed := s.narrowTo(some.ids())
 	if err := r.runQueries(ctx, at, some, narrowed.detailQueries()...); err != nil {
 		return err
 	}
 
-	// Try ever shorter windows, until a container has a window in which its limit was constant.
-	unmeasured := func(m *measurements) bool { return m.PeriodSeconds == nil && m.counts.periods == 0 }
-	for _, window := range s.windows() {
-		if err := runFor(unmeasured, func(s selection) []query { return s.throttlingQueries(window) }); err != nil {
-			return err
-		}
+	if err := r.readThrottling(ctx, s, at, some); err != nil {
+		return err
+	}
+	if err := runFor((*measurements).hasOnlyPastDelay, selection.pastDelay); err != nil {
+		return err
 	}
 
 	for _, m := range some {
@@ -244,7 +258,7 @@ func (c *Client) Containers(ctx context.Context, name, podUID string, at time.Ti
 	}
 
 	info := "kernel_gossip_container_info{" + of.matchers() + "}"
-	containers, err := c.queryNumber(ctx, "count(group by ("+byPod+") ("+info+"))", at)
+	total, err := c.queryNumber(ctx, "count(group by ("+byPod+") ("+info+"))", at)
 	if err != nil {
 		return 0, scraped, fmt.Errorf("asking Prometheus about containers: %w", err)
 	}
@@ -254,7 +268,7 @@ func (c *Client) Containers(ctx context.Context, name, podUID string, at time.Ti
 		return 0, scraped, fmt.Errorf("asking Prometheus about containers: %w", err)
 	}
 
-	return int(containers), time.Unix(int64(lastScrape), 0), nil
+	return int(total), time.Unix(int64(lastScrape), 0), nil
 }
 
 // queryNumber returns the result of a query for a single value, or 0 if the result is empty.

@@ -83,6 +83,9 @@ func (s selection) record(name string, matchers ...string) string {
 	return "workload:kernel_gossip_" + name + "{" + strings.Join(append(matchers, s.grouped), ",") + "}"
 }
 
+// replicaRecord selects a series that the rules record for each replica.
+func (s selection) replicaRecord(name string) string { return "container:" + s.metric(name) }
+
 // overWeek aggregates a recorded series over the last week.
 func (s selection) overWeek(function, record string, matchers ...string) string {
 	return s.overHistory(function, record, "[7d]", matchers...)
@@ -106,7 +109,7 @@ func (s selection) overHistory(function, record, over string, matchers ...string
 
 // withLongLived makes the history queries include workloads that have been running for hours, although their
 // kind is not known to run again. An example is a database that an operator manages.
-func (s selection) withLongLived(all map[container]*measurements) selection {
+func (s selection) withLongLived(all containers) selection {
 	const minHours = 2
 	var kinds, names []string
 	for c, m := range all {

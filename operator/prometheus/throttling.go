@@ -1,6 +1,7 @@
 package prometheus
 
 import (
+	"context"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,6 +25,40 @@ func (s selection) windows() []time.Duration {
 	fallbacks := []time.Duration{effectAfter, 5 * time.Minute, 2 * time.Minute, time.Minute}
 	shorter := slices.DeleteFunc(fallbacks, func(d time.Duration) bool { return d >= s.window })
 	return append([]time.Duration{s.window}, shorter...)
+}
+
+// readThrottling measures each container in the longest window in which its replicas had a constant limit.
+func (r reader) readThrottling(ctx context.Context, s selection, at time.Time, some containers) error {
+	for _, window := range s.windows() {
+		chosen := some.filter(func(m *measurements) bool {
+			dilutesPeak := m.AlertImpact != nil && window > effectAfter
+			return !m.coversAllReplicas() && !dilutesPeak
+		})
+		if len(chosen) == 0 {
+			continue
+		}
+
+		for _, m := range chosen {
+			m.counts = counts{}
+			m.PeriodSeconds = nil
+		}
+		if err := r.runQueries(ctx, at, chosen, s.narrowTo(chosen.ids()).throttlingQueries(window)...); err != nil {
+			return err
+		}
+
+		running := chosen.filter(func(m *measurements) bool { return m.coversAllReplicas() && !m.isIdle() })
+		if err := r.readWorstReplicas(ctx, s, at, window, running); err != nil {
+			return err
+		}
+	}
+
+	return nil
+}
+
+// coversAllReplicas reports whether the throttling was measured for all replicas at the current limit.
+func (m *measurements) coversAllReplicas() bool {
+	measured := m.PeriodSeconds != nil || m.counts.periods > 0
+	return measured && !m.counts.omitsResized
 }
 
 // throttlingQueries returns the queries for the throttling in a window, across all replicas that had the
@@ -51,9 +86,6 @@ func (s selection) throttlingQueries(window time.Duration) []query {
 
 	// The range becomes a subquery, such as "[1h:30s]".
 	firstSample := "min_over_time(timestamp(" + limits + ")" + strings.TrimSuffix(over, "]") + ":" + model.Duration(spanStep).String() + "])"
-	throttledPeriods := s.effective("throttled_periods_total", window, increase)
-	periods := s.effective("periods_total", window, increase)
-	percentByPod := "(100 * (" + throttledPeriods + " > 0) / (" + periods + " > 0) and " + limits + ")"
 
 	all := []query{
 		{
@@ -86,13 +118,10 @@ func (s selection) throttlingQueries(window time.Duration) []query {
 			take:     func(m *measurements, v *model.Sample) { m.counts.usedSeconds = new(float64(v.Value)) },
 		},
 		{
-			about:    "most throttled pod",
+			about:    "resized replicas",
+			expr:     s.countReplicas("max_over_time(" + limits + over + ") > min_over_time(" + limits + over + ")"),
 			optional: true,
-			expr:     "topk by (" + byContainer + ", limit) (1, " + percentByPod + withLimit + ")",
-			take: func(m *measurements, v *model.Sample) {
-				m.WorstPod = string(v.Metric["pod"])
-				m.WorstThrottlePercentage = capPercentage(float64(v.Value))
-			},
+			take:     func(m *measurements, _ *model.Sample) { m.counts.omitsResized = true },
 		},
 	}
 	for i, q := range all {
@@ -183,22 +212,13 @@ func (s selection) sharerQueries() []query {
 	}
 }
 
-// deriveFromCounts computes the share of throttled periods from m.counts, and a running service's CPU usage per
-// replica.
+// deriveFromCounts computes the share of throttled periods from m.counts.
 func (m *measurements) deriveFromCounts() {
 	switch {
 	case m.counts.periods > 0:
 		m.ThrottlePercentage = capPercentage(100 * m.counts.throttledPeriods / m.counts.periods)
 	case value(m.PeriodSeconds) >= time.Minute.Seconds() && !m.isIdle():
 		m.ThrottlePercentage = new(0.0) // The container used no CPU in the window.
-	}
-
-	used := m.counts.usedSeconds
-	seconds := value(m.PeriodSeconds)
-	isRunningService := m.Replicas != nil && *m.Replicas > 0 && !m.batch
-	if isRunningService && used != nil && seconds > 0 {
-		coresPerReplica := *used / seconds / float64(*m.Replicas)
-		m.CPUUsageCores = roundedInRange(&model.Sample{Value: model.SampleValue(coresPerReplica)}, workload.MaxCores)
 	}
 }
 
@@ -212,5 +232,5 @@ func (c counts) meanThrottledSeconds() *float64 {
 
 // capPercentage caps a share at 100, because Prometheus extrapolates each increase separately.
 func capPercentage(percent float64) *float64 {
-	return roundedInRange(&model.Sample{Value: model.SampleValue(min(percent, 100))}, 100)
+	return roundIfInRange(min(percent, 100), 100)
 }

@@ -169,9 +169,7 @@ func (c *Cluster) addMetrics(ctx context.Context, all []*Workload) ([]*Workload,
 			all = append(all, &Workload{Summary: added})
 			i = len(all) - 1
 		}
-		if !all[i].IsResizedInPlace() { // Prometheus does not know the template.
-			all[i].TakeEvidence(f.Evidence)
-		}
+		all[i].TakeMetrics(f.Evidence, summary.Judgment{Finding: f.Finding, LimitFits: f.LimitFits, BudgetOff: f.BudgetOff})
 	}
 
 	slices.SortFunc(all, compare)

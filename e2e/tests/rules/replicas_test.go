@@ -1,0 +1,82 @@
+package rules_test
+
+import (
+	"fmt"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+func TestEvidenceIsAboutTheWorstReplica(t *testing.T) {
+	leader := busy(0.5, 1.1, 0.4)
+	standby := state{limit: 0.5, periods: 10, used: 0.01}
+	for name, add := range map[string]func(*story){
+		"after scaling down": func(s *story) {
+			s.run("leader", 0, forever, always(leader))
+			for i := range 10 {
+				s.run(fmt.Sprint("gone-", i), 0, 10*minute, always(leader))
+			}
+		},
+		"a young pod": func(s *story) { s.run("leader", 12*minute, forever, always(leader)) },
+		"a resized pod": func(s *story) {
+			s.run("leader", 0, forever, until(8*minute, busy(0.2, 1.1, 0.9), leader))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := story{end: 22 * minute, quiet: [2]time.Duration{0, 19 * minute}}
+			s.run("standby", 0, forever, always(standby))
+			add(&s)
+
+			e := s.play(t)[22].whisper.Spec.Evidence
+			assert.Equal(t, "leader", e.WorstPod)
+			assert.Equal(t, new(40.0), e.WorstThrottlePercentage)
+			assert.Equal(t, &leader.used, e.CPUUsageCores)
+			assert.Equal(t, new(int64(1)), e.AffectedReplicas)
+			assert.Equal(t, new(int64(2)), e.MeasuredReplicas)
+		})
+	}
+}
+
+// Two workloads are delayed in minutes 1 to 20. One of them then gets a higher limit.
+func TestThePluginReadsPastHarm(t *testing.T) {
+	files, err := filepath.Glob("../../../rules/by-workload/*.rules.yml")
+	require.NoError(t, err)
+	const stalenessMarkers = true
+	s := newSimulation(t, files, stalenessMarkers)
+	client := serve(t, s.engine)
+
+	for at := time.Duration(0); at <= 40*minute; at += minute {
+		for _, name := range []string{"fixed", "unchanged"} {
+			r := replica{kind: "Deployment", workload: name, pod: name, serves: true}
+			if at <= 20*minute {
+				r.harms = []harm{requestsDelayed}
+			}
+			s.scrape(r, minute)
+			if name == "fixed" && at > 20*minute {
+				s.set("cpu_limit_cores", 1.1, r.labels()...)
+			}
+		}
+		s.advance(at)
+	}
+
+	young, err := client.Workloads(t.Context(), "", "shop", time.Unix(120, 0))
+	require.NoError(t, err)
+	assert.InDelta(t, 100, young[0].Evidence.Requests.PerSecond, 1, "the rate of a young series")
+
+	all, err := client.Workloads(t.Context(), "", "shop", time.Unix(40*60, 0))
+	require.NoError(t, err)
+	require.Len(t, all, 2)
+	for _, w := range all {
+		past := w.Evidence.PastImpact
+		if w.Name == "fixed" {
+			assert.Nil(t, past)
+			continue
+		}
+		require.NotNil(t, past)
+		assert.Equal(t, 0.15, past.DelaySeconds)
+		assert.WithinRange(t, past.LastSeen.Time, time.Unix(20*60, 0), time.Unix(27*60, 0))
+	}
+}

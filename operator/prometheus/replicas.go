@@ -1,0 +1,242 @@
+package prometheus
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/prometheus/common/model"
+	"k8s.io/utils/ptr"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+	"github.com/kernel-gossip/kernel-gossip/internal/replica"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/workload"
+)
+
+// This file finds the replica that is worst off. A workload can have thousands of pods, so Prometheus
+// first nominates the pods that lead by one measure. Only those candidates are read in full.
+
+// maxPodPatternBytes is like maxPatternBytes for the names of candidates, which a query has at most twice.
+const maxPodPatternBytes = 2000
+
+// candidate is a running replica at the current limit.
+type candidate struct {
+	v1alpha1.WorkloadEvidence // only the values of this replica
+	slower                    slowerRequests
+}
+
+// readWorstReplicas sets the values of the worst replica for containers whose limit was constant in a window.
+func (r reader) readWorstReplicas(ctx context.Context, s selection, at time.Time, window time.Duration, some containers) error {
+	if len(some) == 0 {
+		return nil
+	}
+	if err := r.runQueries(ctx, at, some, s.narrowTo(some.ids()).nominatingQueries(window)...); err != nil {
+		return err
+	}
+
+	for _, batch := range batchCandidates(some) {
+		pods := fmt.Sprintf("pod=~%q", strings.Join(batch.pods, "|"))
+		narrowed := s.narrowTo(batch.containers.ids())
+		narrowed.grouped += "," + pods
+
+		if err := r.runQueries(ctx, at, batch.containers, narrowed.candidateQueries(window, pods)...); err != nil {
+			return err
+		}
+		if servers := batch.containers.filter((*measurements).hasServer); len(servers) > 0 {
+			if err := r.runQueries(ctx, at, servers, narrowed.latencyQueries(pods)...); err != nil {
+				return err
+			}
+		}
+	}
+
+	for _, m := range some {
+		m.takeWorstReplica()
+	}
+	return nil
+}
+
+// replicasByLimit returns a series for each running replica, with its workload and the label "limit".
+func (s selection) replicasByLimit() string {
+	return "count_values by (" + byPod + `, workload, workload_kind) ("limit", ` + s.withWorkload(s.metric("cpu_limit_cores")) + ")"
+}
+
+// countReplicas counts the running replicas that have one of the given series, by their limit.
+func (s selection) countReplicas(series string) string {
+	return "count by (" + byContainer + ", limit) (" + s.replicasByLimit() + " and on (" + byPod + ") (" + series + "))"
+}
+
+// throttlePercentages returns each replica's share of throttled periods.
+func (s selection) throttlePercentages(window time.Duration) string {
+	increase := func(name string) string { return "increase(" + s.metric(name) + rangeSelector(window) + ")" }
+	return "(100 * " + s.effective("throttled_periods_total", window, increase) + " / (" + s.effective("periods_total", window, increase) + " > 0))"
+}
+
+// nominatingQueries returns the queries that count the replicas and find the candidates.
+func (s selection) nominatingQueries(window time.Duration) []query {
+	running := s.replicasByLimit()
+	// A busy startup is normal, so a new pod's throttling counts only if all pods are new.
+	pastStartup := s.metric("cpu_limit_cores") + " offset " + model.Duration(limit.Startup).String()
+	settled := running + " and on (" + byPod + ") " + pastStartup + " or on (" + byContainer + ", limit) " + running
+
+	nominate := func(about, measure, among string) query {
+		return query{
+			about: about,
+			expr:  "topk by (" + byContainer + ", limit) (1, (" + measure + ")" + joinLabels("workload, workload_kind, limit", among) + ")",
+			take:  (*measurements).addCandidate,
+		}
+	}
+
+	percentages := s.throttlePercentages(window)
+	usage := "rate(" + s.metric("cpu_usage_seconds_total") + rangeSelector(window) + ")"
+	all := []query{
+		nominate("most throttled pod", percentages+" > 0", settled),
+		nominate("busiest pod", usage, settled),
+		nominate("most delayed pod", s.approximateDelays()+" > 0", running),
+		nominate("most delayed pod", s.serverBounds()+" > 0", running),
+		{
+			about: "measured replicas",
+			expr:  s.countReplicas(usage),
+			take:  func(m *measurements, v *model.Sample) { m.MeasuredReplicas = count(v) },
+		},
+		{
+			about: "affected replicas",
+			expr:  s.countReplicas(fmt.Sprintf("%s > %g", percentages, 100*limit.Budget)),
+			take:  func(m *measurements, v *model.Sample) { m.AffectedReplicas = count(v) },
+		},
+	}
+	for i, q := range all {
+		q.optional = true
+		all[i] = q.onlyAtCurrentLimit()
+	}
+
+	return all
+}
+
+func (m *measurements) addCandidate(v *model.Sample) {
+	if m.candidates == nil {
+		m.candidates = map[string]*candidate{}
+	}
+
+	c := &candidate{slower: slowerRequests{}}
+	c.WorstPod = string(v.Metric["pod"])
+	m.candidates[c.WorstPod] = c
+}
+
+func (m *measurements) hasServer() bool {
+	for _, c := range m.candidates {
+		if c.Requests != nil {
+			return true
+		}
+	}
+	return false
+}
+
+// candidateBatch has the containers whose candidates fit into one query.
+type candidateBatch struct {
+	containers containers
+	pods       []string // regular expressions
+	bytes      int
+}
+
+// batchCandidates keeps the containers of a namespace together, so that a query reads few series.
+func batchCandidates(some containers) []*candidateBatch {
+	ids := some.filter(func(m *measurements) bool { return len(m.candidates) > 0 }).ids()
+	slices.SortFunc(ids, func(a, b container) int { return cmp.Compare(a.namespace, b.namespace) })
+
+	var all []*candidateBatch
+	var batch *candidateBatch
+	for _, id := range ids {
+		if batch == nil || batch.bytes >= maxPodPatternBytes {
+			batch = &candidateBatch{containers: containers{}}
+			all = append(all, batch)
+		}
+
+		batch.containers[id] = some[id]
+		for pod := range some[id].candidates {
+			batch.pods = append(batch.pods, regexp.QuoteMeta(pod))
+			batch.bytes += len(pod) + len("%7C") // the separator in a URL
+		}
+	}
+
+	return all
+}
+
+// queryCandidates returns a query that passes each sample to the candidate that the sample is about.
+func (s selection) queryCandidates(about, series string, take func(*candidate, *model.Sample)) query {
+	return query{
+		about:    about,
+		optional: true,
+		expr:     s.withWorkload(series),
+		take: func(m *measurements, v *model.Sample) {
+			if c := m.candidates[string(v.Metric["pod"])]; c != nil {
+				take(c, v)
+			}
+		},
+	}
+}
+
+// candidateQueries returns the queries for the candidates' throttling and load. The argument pods is a matcher.
+func (s selection) candidateQueries(window time.Duration, pods string) []query {
+	usage := rateWhilePresent(s.metric("cpu_usage_seconds_total", pods), window)
+	requests := "sum by (" + byPod + ") (" +
+		rateWhilePresent(s.metric("requests_slower_total", `than="0"`), delay.Window) + " or " +
+		rateWhilePresent(s.metric("requests_skipped_total"), delay.Window) + ")"
+
+	return []query{
+		s.queryCandidates("most throttled pod", s.throttlePercentages(window), func(c *candidate, v *model.Sample) {
+			c.WorstThrottlePercentage = capPercentage(float64(v.Value))
+		}),
+		s.queryCandidates("CPU time", usage, func(c *candidate, v *model.Sample) {
+			c.CPUUsageCores = roundedInRange(v, workload.MaxCores)
+		}),
+		s.queryCandidates("requests", s.onlyServers(requests), func(c *candidate, v *model.Sample) {
+			// Server-side apply can turn an empty object into null, which the API server rejects.
+			if perSecond := value(roundedInRange(v, maxRequestsPerSecond)); perSecond > 0 {
+				c.Requests = &v1alpha1.Requests{PerSecond: perSecond}
+			}
+		}),
+	}
+}
+
+// rateWhilePresent returns a counter's mean rate in the part of a window in which the counter existed. The
+// result of rate() is too low for a series that is younger than the window.
+func rateWhilePresent(counter string, window time.Duration) string {
+	return "avg_over_time(irate(" + counter + "[5m])[" + model.Duration(window).String() + ":15s])"
+}
+
+// takeWorstReplica copies the values of the candidate that is worst off.
+func (m *measurements) takeWorstReplica() {
+	var all []v1alpha1.Replica
+	for _, c := range m.candidates {
+		c.slower.addSlowestTo(c.Requests)
+		harm := impact.OfWorkload(owner.Ref{}, "", c.WorkloadEvidence, nil)
+		all = append(all, replica.FromEvidence(c.WorkloadEvidence, harm))
+	}
+	if len(all) == 0 {
+		return
+	}
+
+	worst := replica.Worst(all)
+	if replica.IsAffected(worst) { // Requests can be delayed while the throttling is within the budget.
+		m.AffectedReplicas = new(max(1, ptr.Deref(m.AffectedReplicas, 0)))
+	} else if m.batch {
+		return // The runs that have ended say more than a run that is not throttled yet.
+	}
+
+	c := m.candidates[worst.Pod]
+	m.WorstPod = c.WorstPod
+	m.WorstThrottlePercentage = c.WorstThrottlePercentage
+	m.Requests = c.Requests
+	m.ThrottleDelayLowerBoundSeconds = c.ThrottleDelayLowerBoundSeconds
+	if !m.batch {
+		m.CPUUsageCores = c.CPUUsageCores
+	}
+}
