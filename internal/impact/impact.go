@@ -26,6 +26,9 @@ const (
 	minDroppedPercent     = 5
 )
 
+// noise is the share by which a delay varies under a constant load.
+const noise = 0.2
+
 // None returns the impact of a problem without measured harm.
 func None() *v1alpha1.Impact { return &v1alpha1.Impact{Type: v1alpha1.ImpactNoMeasuredHarm} }
 
@@ -57,7 +60,8 @@ func OfWorkload(workload owner.Ref, finding v1alpha1.Finding, e v1alpha1.Workloa
 	case e.LastRunAt != nil: // No request can be delayed while no replica runs.
 		return ofThrottling(workload, delay.Evidence{}, nil)
 	case e.AlertImpact != nil:
-		return e.AlertImpact
+		// The rules pool the requests of all replicas, so the worst replica can have a longer delay.
+		return Worst(e.AlertImpact, ofThrottling(workload, serverEvidence(e.Requests, nil), last))
 	}
 	return ofThrottling(workload, serverEvidence(e.Requests, e.ThrottleDelayLowerBoundSeconds), last)
 }
@@ -217,9 +221,16 @@ func Worst(a, b *v1alpha1.Impact) *v1alpha1.Impact {
 // HasChanged reports whether an impact is worth storing again, because its type has changed, it has ended
 // or resumed, or a harmful delay has changed by more than 20%. Both impacts may be nil.
 func HasChanged(before, after *v1alpha1.Impact) bool {
-	const noise = 0.2
 	if TypeOf(before) != TypeOf(after) || IsPast(before) != IsPast(after) {
 		return true
 	}
 	return IsHarm(after) && math.Abs(after.DelaySeconds-before.DelaySeconds) > noise*before.DelaySeconds
+}
+
+// IsClearlyWorse reports whether a is worse than b by more than noise, whenever they were measured.
+func IsClearlyWorse(a, b *v1alpha1.Impact) bool {
+	if CompareSize(a, b) >= 0 {
+		return false
+	}
+	return TypeOf(a) != TypeOf(b) || a.DelaySeconds > (1+noise)*b.DelaySeconds
 }

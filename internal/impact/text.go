@@ -11,6 +11,13 @@ import (
 
 // Cell returns an impact in a few words for a table, or "" for nil.
 func Cell(i *v1alpha1.Impact) string {
+	if IsPast(i) {
+		return formatSize(i) + " (past)"
+	}
+	return formatSize(i)
+}
+
+func formatSize(i *v1alpha1.Impact) string {
 	switch TypeOf(i) {
 	case v1alpha1.ImpactOOMKills:
 		return "OOM kills"
@@ -40,6 +47,23 @@ func Cell(i *v1alpha1.Impact) string {
 // Describe returns an impact as a sentence without the final period. It returns "" for nil, and for the
 // impacts that only repeat the description of their problem.
 func Describe(i *v1alpha1.Impact) string {
+	text := describeSize(i)
+	if text != "" && IsPast(i) {
+		text += " " + formatTime(i)
+	}
+	return text
+}
+
+// DescribePeak returns a sentence about past harm that was worse than the harm that continues.
+func DescribePeak(i *v1alpha1.Impact) string {
+	return "The worst of the last day was " + formatSize(i) + " " + formatTime(i)
+}
+
+func formatTime(past *v1alpha1.Impact) string {
+	return past.LastSeen.UTC().Format("on Jan 2 at 15:04 MST")
+}
+
+func describeSize(i *v1alpha1.Impact) string {
 	switch TypeOf(i) {
 	case v1alpha1.ImpactRestarts:
 		if i.Count <= 1 {
@@ -64,6 +88,9 @@ func describeDelay(i *v1alpha1.Impact) string {
 	amount := FormatSeconds(i.DelaySeconds)
 	if i.LowerBound {
 		amount = "at least " + amount
+	}
+	if IsPast(i) {
+		return "The CPU limit delayed the slowest 1% of requests by " + amount
 	}
 	return "The CPU limit delays the slowest 1% of requests by " + amount
 }

@@ -28,6 +28,11 @@ func flaggerSource(o metav1.Object) (name string, found bool) {
 	return name, isCopy && ownedByCanary
 }
 
+func isKnativeRevision(o metav1.Object) bool {
+	ref := metav1.GetControllerOfNoCopy(o)
+	return ref != nil && ref.Kind == "Revision" && strings.HasPrefix(ref.APIVersion, "serving.knative.dev/")
+}
+
 // TemplateSource returns the workload from which a workload takes its pod template, as Flagger's copy
 // and a Rollout with a workloadRef do. For any other or an unreadable workload, it returns the argument.
 func (r *Reader) TemplateSource(ctx context.Context, id change.Workload) change.Workload {

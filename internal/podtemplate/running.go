@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -17,27 +18,47 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 )
 
-// Running describes a container in the pods of a workload that have not ended.
-type Running struct {
-	// Known is false if the pods could not be read.
-	Known bool
-	// LimitCores has the container's CPU limit in each pod. The value is 0 if a pod has no such limit.
-	LimitCores []float64
+// Pod describes one container in a pod of a workload.
+type Pod struct {
+	Name, Node string
+	Owner      owner.Workload
+	// LimitCores is the container's CPU limit, or 0 if it has none.
+	LimitCores float64
+	// Resized is true if the pod was resized in place.
+	Resized bool
+	// Ended is true if the pod has succeeded or failed.
+	Ended bool
 }
 
-// collectRunningLimits collects the container's CPU limit in each running pod of a workload. complete says that the
-// list has all pods of the workload. An incomplete list can't show that no pod runs.
-func collectRunningLimits(kind string, pods []corev1.Pod, complete bool, container string) (running Running) {
+// DescribePod returns a container of a pod. The empty name stands for the pod-level limit.
+func DescribePod(p *corev1.Pod, container string) Pod {
+	return Pod{
+		Name:       p.Name,
+		Node:       p.Spec.NodeName,
+		Owner:      owner.Of(p),
+		LimitCores: CPULimitOf(p, container),
+		Resized:    wasResized(p),
+		Ended:      hasEnded(p),
+	}
+}
+
+// Replicas are the pods of a workload, except for those that are being deleted.
+type Replicas struct {
+	// Complete is false if the pods could not be read, or if there are too many.
+	Complete bool
+	Pods     []Pod
+}
+
+// describeReplicas describes a container in each pod of a workload.
+func describeReplicas(kind string, pods []corev1.Pod, container string) (all []Pod) {
 	for i := range pods {
 		p := &pods[i]
 		isStranger := kind == "CronJob" && metav1.GetControllerOfNoCopy(p) == nil // A CronJob adopts no pods.
-		if IsRunning(p) && !isStranger {
-			running.LimitCores = append(running.LimitCores, CPULimitOf(p, container))
+		if p.DeletionTimestamp == nil && !isStranger {
+			all = append(all, DescribePod(p, container))
 		}
 	}
-	running.Known = complete || len(running.LimitCores) > 0
-
-	return running
+	return all
 }
 
 // IsRunning reports whether a pod runs or will run.
@@ -79,6 +100,8 @@ func appliedResources(p *corev1.Pod, container string) *corev1.ResourceRequireme
 
 // runningPod is what is cached about each pod of a namespace.
 type runningPod struct {
+	Pod
+	labelKeys  []string
 	limitCores map[string]float64 // by container
 	custom     bool
 	generator  owner.Manager
@@ -91,32 +114,62 @@ func (p runningPod) limitedContainers() []string {
 	return slices.DeleteFunc(names, func(name string) bool { return p.limitCores[name] == 0 })
 }
 
-// findRunning returns the container's CPU limits in a workload's running pods, and one of those pods. It
-// needs no selector, because it lists the whole namespace and groups the pods by their owners.
-func (r *Reader) findRunning(ctx context.Context, id change.Workload, container string) (running Running, example runningPod) {
-	all, err := readCached(r, listKey{"running pods", id.Namespace}, func() (map[owner.Ref][]runningPod, time.Duration, error) {
-		all, err := r.listRunning(ctx, id.Namespace)
+// findRunning returns the running pods of a workload whose selector is unknown, and one of those pods.
+// The first search lists the whole namespace. Later searches list only pods with the same label keys.
+func (r *Reader) findRunning(ctx context.Context, id change.Workload, container string) (found Replicas, example runningPod) {
+	const selectorTTL = time.Hour
+	key := listKey{"selector of " + id.Ref().String(), id.Namespace}
+
+	var pods []runningPod
+	var err error
+	if selector, known := r.lists.Get(key); known {
+		pods, err = r.selectRunning(ctx, id, selector.(string))
+	}
+	if len(pods) == 0 {
+		pods, err = r.selectRunning(ctx, id, "")
+	}
+	if len(pods) > 0 {
+		r.lists.Add(key, selectCommonKeys(pods), selectorTTL)
+	}
+
+	found.Complete = err == nil
+	for _, p := range pods {
+		p.LimitCores = p.limitCores[container]
+		found.Pods = append(found.Pods, p.Pod)
+		example = p
+	}
+
+	return found, example
+}
+
+// selectCommonKeys returns a selector for the label keys that all pods have. It ignores the values,
+// because they can change in a rollout.
+func selectCommonKeys(pods []runningPod) string {
+	common := slices.Clone(pods[0].labelKeys)
+	for _, p := range pods {
+		common = slices.DeleteFunc(common, func(key string) bool { return !slices.Contains(p.labelKeys, key) })
+	}
+	return strings.Join(common, ",")
+}
+
+// selectRunning returns a workload's running pods that match a selector. Workloads share the cached list.
+func (r *Reader) selectRunning(ctx context.Context, id change.Workload, selector string) ([]runningPod, error) {
+	all, err := readCached(r, listKey{"running pods " + selector, id.Namespace}, func() (map[owner.Ref][]runningPod, time.Duration, error) {
+		all, err := r.listRunning(ctx, id.Namespace, selector)
 		if err != nil {
 			return nil, failureTTL(err), r.logReadFailure(ctx, "pods", id.Namespace, err)
 		}
 		return all, listTTL, nil
 	})
-
-	running.Known = err == nil
-	for _, p := range all[id.Ref()] {
-		running.LimitCores = append(running.LimitCores, p.limitCores[container])
-		example = p
-	}
-
-	return running, example
+	return all[id.Ref()], err
 }
 
-func (r *Reader) listRunning(ctx context.Context, namespace string) (map[owner.Ref][]runningPod, error) {
+func (r *Reader) listRunning(ctx context.Context, namespace, selector string) (map[owner.Ref][]runningPod, error) {
 	// A namespace for CI can have far more finished pods than running pods.
 	options := &client.ListOptions{
 		Namespace: namespace,
 		Limit:     maxPods,
-		Raw:       &metav1.ListOptions{FieldSelector: "status.phase!=Succeeded,status.phase!=Failed"},
+		Raw:       &metav1.ListOptions{LabelSelector: selector, FieldSelector: "status.phase!=Succeeded,status.phase!=Failed"},
 	}
 	all := map[owner.Ref][]runningPod{}
 	for {
@@ -143,7 +196,13 @@ func summarizePod(p *corev1.Pod) runningPod {
 	for _, c := range slices.Concat(p.Spec.Containers, p.Spec.InitContainers) {
 		limits[c.Name] = CPULimitOf(p, c.Name)
 	}
-	return runningPod{limitCores: limits, custom: hasCustomOwner(p), generator: owner.GeneratorOf(p.Labels)}
+	return runningPod{
+		Pod:        DescribePod(p, ""),
+		labelKeys:  slices.Sorted(maps.Keys(p.Labels)),
+		limitCores: limits,
+		custom:     hasCustomOwner(p),
+		generator:  owner.GeneratorOf(p.Labels),
+	}
 }
 
 // UseClock sets the clock by which cached lists expire. Call UseClock before the first read.

@@ -36,14 +36,17 @@ type Workload struct {
 	Target *change.Target
 	// Lacks reports that the template does not have the container. For the empty container name, it
 	// reports that the template has no pod-level CPU limit.
-	Lacks   bool
-	Rollout rollout.Rollout
-	Drift   Drift
-	Running Running
+	Lacks    bool
+	Rollout  rollout.Rollout
+	Drift    Drift
+	Replicas Replicas
 	// Limited has the names of all containers with a CPU limit, and "" for a pod-level limit.
 	Limited []string
 	// Deleted reports that the workload does not exist. The error is then ErrGone.
 	Deleted bool
+	// Revision reports that the workload runs one revision of a Knative Service. A change of the Service
+	// creates another workload, and leaves this workload without pods.
+	Revision bool
 	// Custom reports that the workload is a custom resource whose template is unknown.
 	Custom bool
 
@@ -124,6 +127,7 @@ func (r *Reader) Read(ctx context.Context, id change.Workload, container string,
 	w.Reference = &metav1.OwnerReference{APIVersion: apiVersion(id.Kind), Kind: id.Kind, Name: id.Name, UID: object.GetUID()}
 	w.Rollout = rollout.Of(object, replicas)
 	w.ManagedFields = object.GetManagedFields()
+	w.Revision = isKnativeRevision(object)
 	r.findManager(ctx, object, &w)
 	_, w.HasManifest = object.GetAnnotations()[corev1.LastAppliedConfigAnnotation]
 	knownOwners := owners{manager: owner.ManagerOf(object), references: object.GetOwnerReferences()}
@@ -135,12 +139,12 @@ func (r *Reader) Read(ctx context.Context, id change.Workload, container string,
 			w.Manager = source
 		}
 		w.Unknown = cmp.Or(w.Unknown, errors.New("the workload has no readable pod template"))
-		w.Running, _ = r.findRunning(ctx, id, container)
+		w.Replicas, _ = r.findRunning(ctx, id, container)
 		return w, nil
 	}
 
 	pods, complete, podsErr := r.listWorkloadPods(ctx, id, selectorOf(object, template))
-	w.Running = collectRunningLimits(id.Kind, pods, complete, container)
+	w.Replicas = Replicas{Complete: complete, Pods: describeReplicas(id.Kind, pods, container)}
 	w.Limited = summarizePod(&corev1.Pod{Spec: template.Spec}).limitedContainers()
 	if len(pods) > 0 { // The newest pod also has the limits that are set on admission.
 		w.Limited = summarizePod(&pods[0]).limitedContainers()
@@ -190,12 +194,13 @@ func lacksContainer(spec *corev1.PodSpec, container string) bool {
 // may show which operator generated the workload.
 func (r *Reader) readCustom(ctx context.Context, id change.Workload, container string, replicas int64) Workload {
 	running, pod := r.findRunning(ctx, id, container)
+	id.Kind = cmp.Or(pod.Owner.Kind, id.Kind) // The caller may know the kind only in lower case.
 	w := Workload{
-		Rollout: rollout.Rollout{Kind: id.Kind, Replicas: max(1, replicas)},
-		Custom:  true,
-		Running: running,
-		Limited: pod.limitedContainers(),
-		Manager: pod.generator,
+		Rollout:  rollout.Rollout{Kind: id.Kind, Replicas: max(1, replicas)},
+		Custom:   true,
+		Replicas: running,
+		Limited:  pod.limitedContainers(),
+		Manager:  pod.generator,
 	}
 
 	// An error is ignored, because a custom workload gets no command anyway.

@@ -4,10 +4,12 @@ package replica
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"k8s.io/utils/ptr"
 
+	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -57,6 +59,7 @@ func FromEvidence(e v1alpha1.WorkloadEvidence, i *v1alpha1.Impact) v1alpha1.Repl
 		Replicas:           ptr.Deref(e.Replicas, 0),
 	}
 	r.Restarts = e.Restarts
+	r.QueueSeconds = e.QueueSeconds
 	if e.LastRunAt == nil { // Otherwise, the window does not end now.
 		r.PeriodSeconds = e.PeriodSeconds
 	}
@@ -77,4 +80,33 @@ func PerformanceOf(r *v1alpha1.Requests, usageCores *float64) v1alpha1.Performan
 	}
 
 	return p
+}
+
+// FillGaps completes measurements with the values that only another source has.
+func FillGaps(p *v1alpha1.Performance, from v1alpha1.Performance) {
+	p.SlowestRequestsSeconds = cmp.Or(p.SlowestRequestsSeconds, from.SlowestRequestsSeconds)
+	p.QueueSeconds = cmp.Or(p.QueueSeconds, from.QueueSeconds)
+	p.RequestsPerSecond = cmp.Or(p.RequestsPerSecond, from.RequestsPerSecond)
+	p.CPUUsageCores = cmp.Or(p.CPUUsageCores, from.CPUUsageCores)
+	p.Restarts = cmp.Or(p.Restarts, from.Restarts)
+}
+
+// AtLimit returns the replicas that were measured at a limit.
+func AtLimit(all []v1alpha1.Replica, cores float64) []v1alpha1.Replica {
+	return slices.DeleteFunc(slices.Clone(all), func(r v1alpha1.Replica) bool { return !event.SameLimit(r.LimitCores, cores) })
+}
+
+// HasChanged reports whether a replica has its first value of a kind, or its throttling or load differs
+// by more than noise.
+func HasChanged(before, after v1alpha1.Replica) bool {
+	const noisePoints = 20
+	firstThrottling := before.ThrottlePercentage == nil && after.ThrottlePercentage != nil
+	firstLatency := before.SlowestRequestsSeconds == nil && after.SlowestRequestsSeconds != nil
+	otherThrottling := math.Abs(excessThrottling(after)-excessThrottling(before)) > noisePoints
+
+	was := LoadOf(before.Performance)
+	is := LoadOf(after.Performance)
+	otherLoad := !Reaches(is, was, ComparableLoad) || !Reaches(was, is, ComparableLoad)
+
+	return firstThrottling || firstLatency || otherThrottling || otherLoad
 }

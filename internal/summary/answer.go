@@ -167,6 +167,9 @@ func (s *Summary) AnswerAboutLimit() Answer {
 	if s.Problem(LimitTooHigh) == nil && !s.IsResizedInPlace() {
 		a.Impact = Sentence(impact.Describe(worst))
 	}
+	if s.Peak != nil {
+		a.Impact += " " + Sentence(impact.DescribePeak(s.Peak))
+	}
 
 	a.QuotaUse = quota.Describe(s.QuotaUse)
 	a.Try = s.CheaperFixes

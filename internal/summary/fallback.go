@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/replica"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
@@ -28,9 +29,10 @@ func (s *Summary) fallBackToPods() *v1alpha1.KernelWhisper {
 	}
 
 	best := slices.MinFunc(candidates, compareAdvice)
-	s.takePod(best, candidates)
+	measured := chooseMeasured(best, candidates)
+	s.takePod(best, measured)
 
-	return best
+	return measured
 }
 
 // isOverruledBy reports whether a pod's active finding says more about the current limit than the
@@ -88,23 +90,43 @@ func compareAdvice(a, b *v1alpha1.KernelWhisper) int {
 
 	return cmp.Or(
 		prefer(isVerified),
-		cmp.Compare(limitOf(b), limitOf(a)), // A higher limit is the result of earlier advice.
 		cmp.Compare(recommendedMillicores(b), recommendedMillicores(a)),
 		prefer(ownsLimit),
 		prefer(hasCommand),
+		replica.Compare(replicaOf(a), replicaOf(b)),
 	)
 }
 
-// takePod replaces the values about the CPU limit with those of a pod's finding. A restart has no
-// share of throttled periods, so the measurements then come from another finding at the same limit.
-func (s *Summary) takePod(best *v1alpha1.KernelWhisper, all []*v1alpha1.KernelWhisper) {
-	measured := best
-	hasSameLimit := func(k *v1alpha1.KernelWhisper) bool { return event.SameLimit(limitOf(k), limitOf(best)) }
-	// The caller lists the findings about throttling before the restarts.
-	if i := slices.IndexFunc(all, hasSameLimit); i >= 0 && TypeOf(best) == Restart {
-		measured = all[i]
+func replicaOf(k *v1alpha1.KernelWhisper) v1alpha1.Replica {
+	e := &k.Spec.Evidence
+	return v1alpha1.Replica{
+		Impact:             impactOf(k),
+		ThrottlePercentage: e.ThrottlePercentage,
+		Performance:        replica.PerformanceOf(e.Requests, e.ActualCPUCores),
 	}
+}
 
+// chooseMeasured returns the finding about the throttling of the pod that is worst off. If there is none,
+// it returns the finding with the best advice, which is then about a restart.
+func chooseMeasured(best *v1alpha1.KernelWhisper, all []*v1alpha1.KernelWhisper) *v1alpha1.KernelWhisper {
+	worst := best
+	for _, k := range all {
+		switch {
+		case TypeOf(k) == Restart, k.Spec.Unverified != best.Spec.Unverified:
+		case TypeOf(worst) == Restart:
+			if event.SameLimit(limitOf(k), limitOf(best)) {
+				worst = k
+			}
+		case k.Spec.ContainerName == worst.Spec.ContainerName && replica.Compare(replicaOf(k), replicaOf(worst)) < 0:
+			worst = k
+		}
+	}
+	return worst
+}
+
+// takePod replaces the values about the CPU limit with the advice of one pod's finding, and the
+// measurements of another finding or the same finding.
+func (s *Summary) takePod(best, measured *v1alpha1.KernelWhisper) {
 	s.resolved = false
 	s.Unverified = best.Spec.Unverified
 	s.severity = best.Spec.Severity
@@ -115,13 +137,13 @@ func (s *Summary) takePod(best *v1alpha1.KernelWhisper, all []*v1alpha1.KernelWh
 	s.ThrottlePercentage = e.ThrottlePercentage
 	s.window = e.PeriodSeconds
 	s.RequestCores = cmp.Or(e.CPURequestCores, s.RequestCores)
-	s.NeededLimitCores = e.RecommendedCPULimitCores
+	s.NeededLimitCores = cmp.Or(best.Spec.Evidence.RecommendedCPULimitCores, e.RecommendedCPULimitCores)
 	s.Step = e.RecommendedIsStep
 	s.NeedlessCores = nil
 	s.UsageCores = e.ActualCPUCores
 
 	s.LimitCores = nil
-	if cores := limitOf(best); cores > 0 {
+	if cores := limitOf(measured); cores > 0 {
 		s.LimitCores = &cores
 	}
 

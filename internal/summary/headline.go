@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/internal/replica"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
@@ -89,7 +90,7 @@ func (s *Summary) LimitHeadline() string {
 }
 
 // resolvedHeadline describes what is known since the finding was resolved. It calls a limit
-// sufficient only after the final measurement.
+// sufficient only if the final measurement proves that.
 func (s *Summary) resolvedHeadline() string {
 	cpuLimit := s.LimitName()
 	now := s.currentLimitSuffix()
@@ -102,6 +103,8 @@ func (s *Summary) resolvedHeadline() string {
 		return fmt.Sprintf("The %s was removed.", cpuLimit)
 	case workload.Enough(last):
 		return fmt.Sprintf("The %s is enough%s.", cpuLimit, now)
+	case last.MeasuredPercentage != nil && !replica.SawPeakLoad(last):
+		return fmt.Sprintf("The %s has changed%s, but is untested at the peak load.", cpuLimit, now)
 	case len(s.Result()) > 0:
 		return fmt.Sprintf("The %s has changed%s.", cpuLimit, now)
 	case s.ThrottlePercentage == nil:

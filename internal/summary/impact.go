@@ -22,8 +22,8 @@ func impactOf(k *v1alpha1.KernelWhisper) *v1alpha1.Impact {
 	return impact.OfPod(k)
 }
 
-// impactOfLimit returns the impact of the workload's finding. If that finding shows no harm, the pods count
-// too, because it leaves out pods that are starting.
+// impactOfLimit returns the impact of the workload's finding. If that finding shows no harm now, the pods
+// count too, because it leaves out pods that are starting.
 func (s *Summary) impactOfLimit() (worst *v1alpha1.Impact) {
 	if s.IsResizedInPlace() {
 		return impact.None()
@@ -32,7 +32,7 @@ func (s *Summary) impactOfLimit() (worst *v1alpha1.Impact) {
 	if w := s.Workload; w != nil && s.Finding != PodsThrottled {
 		worst = cmp.Or(w.Status.Impact, impact.OfWorkload(w.Ref(), w.Spec.Finding, w.Spec.Evidence, nil))
 	}
-	if impact.IsHarm(worst) {
+	if impact.Continues(worst) {
 		return worst
 	}
 

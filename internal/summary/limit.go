@@ -11,6 +11,8 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/replica"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/ranking"
@@ -95,46 +97,45 @@ func (s *Summary) takeWorkload(w *v1alpha1.WorkloadWhisper) {
 		}
 	}
 
-	if s.IsResizedInPlace() {
-		s.LimitCores = w.Status.TemplateLimitCores
-		s.ThrottlePercentage = nil
-		s.UsageCores = nil
-		s.DelayLowerBoundSeconds = nil
-		return
+	s.takeRow(replica.Row(w))
+	s.takePeak(w)
+	if n := len(s.Changes); n > 0 && s.resolved && workload.Enough(s.Changes[n-1]) {
+		s.NeededLimitCores = s.LimitCores
 	}
-
-	if len(s.Changes) == 0 {
-		return
-	}
-	last := &s.Changes[len(s.Changes)-1]
-	evidenceIsAfterChange := !s.resolved && s.LimitCores != nil && event.SameLimit(*s.LimitCores, last.LimitCores)
-	if evidenceIsAfterChange {
-		return
-	}
-	s.takeChange(*last)
 }
 
-// takeChange sets the limit, the throttling and the usage to their values after the last change of the limit.
-func (s *Summary) takeChange(last v1alpha1.WorkloadChange) {
-	s.LimitCores = &last.LimitCores
-	s.ThrottlePercentage = cmp.Or(last.MeasuredPercentage, last.InterimPercentage)
-	s.UsageCores = last.After.CPUUsageCores
-	s.DelayLowerBoundSeconds = nil
-	s.window = nil
-
-	if last.LimitCores == 0 { // The limit was removed.
-		s.LimitCores = nil
+// takeRow sets the limit, and the values that were measured at that limit.
+func (s *Summary) takeRow(r v1alpha1.Replica) {
+	if !event.SameLimit(r.LimitCores, ptr.Deref(s.LimitCores, 0)) || s.IsResizedInPlace() {
+		s.DelayLowerBoundSeconds = nil
+	}
+	if r.LimitCores == 0 {
 		s.Curve = nil
 	}
-	if s.resolved && workload.Enough(last) {
-		s.NeededLimitCores = &last.LimitCores
+
+	s.LimitCores = replica.LimitOf(r)
+	s.ThrottlePercentage = r.ThrottlePercentage
+	s.UsageCores = r.CPUUsageCores
+	s.window = r.PeriodSeconds
+}
+
+// takePeak sets the worst replica, and the worst harm of the last day if lesser harm continues.
+func (s *Summary) takePeak(w *v1alpha1.WorkloadWhisper) {
+	s.WorstReplica = w.Status.WorstReplica
+	peaks := replica.AtLimit(w.Status.Peaks, ptr.Deref(s.LimitCores, 0))
+	if len(peaks) == 0 || !impact.Continues(w.Status.Impact) {
+		return
+	}
+
+	if peak := replica.Worst(peaks).Impact; impact.IsPast(peak) && impact.IsClearlyWorse(peak, w.Status.Impact) {
+		s.Peak = peak
 	}
 }
 
 // TakeEvidence copies a workload's metrics into the summary, and recomputes the excess of the CPU requests. A
 // missing metric generally keeps its old value. The summary then no longer counts as resolved.
 func (s *Summary) TakeEvidence(e v1alpha1.WorkloadEvidence) {
-	s.ThrottlePercentage = cmp.Or(e.ThrottlePercentage, s.ThrottlePercentage)
+	s.ThrottlePercentage = cmp.Or(e.WorstThrottlePercentage, e.ThrottlePercentage, s.ThrottlePercentage)
 	s.LimitCores = cmp.Or(e.CPULimitCores, s.LimitCores)
 	s.NeededLimitCores = cmp.Or(e.NeededCPULimitCores, s.NeededLimitCores)
 	s.RequestCores = cmp.Or(e.CPURequestCores, s.RequestCores)
@@ -160,6 +161,10 @@ func (s *Summary) TakeEvidence(e v1alpha1.WorkloadEvidence) {
 		s.Curve = curve
 	}
 	s.DelayLowerBoundSeconds = cmp.Or(s.DelayLowerBoundSeconds, e.ThrottleDelayLowerBoundSeconds)
+
+	if s.WorstReplica != nil { // The row stays with the replica and the time of its impact.
+		s.takeRow(*s.WorstReplica)
+	}
 
 	s.NeedlessCores = nil
 	if need := cmp.Or(s.NeededRequestCores, s.NeededLimitCores); s.RequestCores != nil && need != nil {

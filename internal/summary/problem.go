@@ -261,9 +261,16 @@ func (s *Summary) describeThrottling(p Problem) string {
 	text := "Throttled in " + Percent(*s.ThrottlePercentage) + " of CPU periods"
 	if s.window != nil {
 		text += " in " + workload.Span(*s.window)
+	} else if impact.IsPast(p.Impact) {
+		text += " at that time"
 	}
 
-	switch {
+	switch r := s.WorstReplica; {
+	case s.countsAffectedReplicas():
+		text += fmt.Sprintf(" (%d of %d pods affected)", r.AffectedReplicas, r.Replicas)
+	case r != nil && r.Pod != "" && r.Replicas > 1:
+		text += fmt.Sprintf(", in the worst of %d pods", r.Replicas)
+	case r != nil && r.Pod != "": // There was only one pod.
 	case s.Finding == PodsThrottled && p.Pods > 1:
 		text += fmt.Sprintf(", in one of %d throttled pods", p.Pods)
 	case s.Finding != PodsThrottled && s.Replicas != nil && *s.Replicas > 1:

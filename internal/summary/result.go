@@ -11,26 +11,38 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
+	"github.com/kernel-gossip/kernel-gossip/internal/replica"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
-const (
-	// maxLoadFactor is how much the rate of requests may rise or fall in a fair comparison.
-	maxLoadFactor = 1.5
-	// resultLasts is how long an active finding shows the result of a change.
-	resultLasts = 24 * time.Hour
-)
+// resultLasts is how long an active finding shows the result of a change.
+const resultLasts = 24 * time.Hour
 
 // Result compares the container before and after the last change of its CPU limit, with one sentence for
-// each value. It returns nil if nothing but the throttling has been measured since then.
+// each value. It ends with what is still unknown.
 func (s *Summary) Result() []string {
 	if len(s.Changes) == 0 {
 		return nil
 	}
 	c := s.Changes[len(s.Changes)-1]
 	isOld := s.Updated != nil && s.Updated.Sub(c.ObservedAt.Time) > resultLasts
-	if isOld || c.After == (v1alpha1.Performance{}) {
+	if isOld {
 		return nil
+	}
+	if c.After == (v1alpha1.Performance{}) {
+		return s.listUnknowns(c)
+	}
+
+	// If the problem has returned, the result must agree with the row.
+	if r := s.WorstReplica; r != nil && replica.IsAffected(*r) && !impact.IsPast(r.Impact) && event.SameLimit(r.LimitCores, c.LimitCores) {
+		recorded := c.After
+		c.After = r.Performance
+		replica.FillGaps(&c.After, recorded)
+		c.MeasuredPercentage = cmp.Or(r.ThrottlePercentage, c.MeasuredPercentage)
+	} else if c.UnmeasuredReplicas > 0 { // The worst replica may be missing, so a comparison would mislead.
+		c.Before = v1alpha1.Performance{}
+		c.BeforePercentage = nil
 	}
 
 	var all []string
@@ -44,6 +56,22 @@ func (s *Summary) Result() []string {
 		if sentence != "" {
 			all = append(all, sentence)
 		}
+	}
+
+	return append(all, s.listUnknowns(c)...)
+}
+
+// listUnknowns says why the result of a resolved finding does not prove that the new limit is enough.
+func (s *Summary) listUnknowns(c v1alpha1.WorkloadChange) (all []string) {
+	if !s.resolved {
+		return nil
+	}
+
+	if c.UnmeasuredReplicas > 0 {
+		all = append(all, "The result lacks "+printable.Count(int(c.UnmeasuredReplicas), "pod")+" without a measurement at this limit.")
+	}
+	if replica.IsBelowRecommendation(c) && !workload.Enough(c) {
+		all = append(all, fmt.Sprintf("%s is below the %s that was recommended for the peak.", limit.Format(c.LimitCores), limit.Format(c.RecommendedCores)))
 	}
 
 	return all
@@ -85,7 +113,7 @@ func compareLoad(c v1alpha1.Comparison) string {
 		return "Too few requests were traced after the change to compare their latency."
 	case before == 0, after == 0:
 		return ""
-	case max(before, after) > maxLoadFactor*min(before, after):
+	case max(before, after) > replica.ComparableLoad*min(before, after):
 		return fmt.Sprintf("The load changed too much to compare, from %.1f to %.1f requests per second in each pod.", before, after)
 	}
 	return ""
@@ -124,6 +152,6 @@ func (s *Summary) takeResize() {
 	if s.Finding == "" {
 		s.resolved = true
 		s.Unverified = unverified
-		s.takeChange(c)
+		s.takeRow(replica.AfterChange(c))
 	}
 }

@@ -5,6 +5,7 @@ package summary
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
@@ -40,6 +41,10 @@ type Summary struct {
 
 	// Impact is the worst impact of the problems.
 	Impact *v1alpha1.Impact `json:"impact,omitempty"`
+	// Peak is the worst harm of the last day, if it was clearly worse than the harm that continues.
+	Peak *v1alpha1.Impact `json:"peak,omitempty"`
+	// WorstReplica is the replica that the throttling and the usage are about, if the operator chose one.
+	WorstReplica *v1alpha1.Replica `json:"worstReplica,omitempty"`
 	// Problems are sorted by urgency. The first problem determines the recommended action.
 	Problems []Problem `json:"problems,omitempty"`
 	// Harm is the score of the workload's worst finding; see package ranking. The JSON field is deprecated
@@ -70,7 +75,7 @@ type Summary struct {
 	// Neighbours says whether other containers needed the CPU while this container was throttled.
 	Neighbours string `json:"neighbours,omitempty"`
 
-	ThrottlePercentage *float64 `json:"throttlePercentage,omitempty"` // share of CPU periods, over all replicas
+	ThrottlePercentage *float64 `json:"throttlePercentage,omitempty"` // share of CPU periods
 	Replicas           *float64 `json:"replicas,omitempty"`
 	UsageCores         *float64 `json:"cpuUsageCores,omitempty"` // of one replica
 	LimitCores         *float64 `json:"cpuLimitCores,omitempty"`
@@ -188,6 +193,22 @@ func (s *Summary) PodCount() *float64 {
 		return new(float64(p.Pods))
 	}
 	return s.Replicas
+}
+
+// PodsCell returns how many replicas are affected, such as "1 of 3". If that is unknown, it returns the
+// result of PodCount, or "".
+func (s *Summary) PodsCell() string {
+	if s.countsAffectedReplicas() && s.Main() != nil && s.Main().ByLimit {
+		return fmt.Sprintf("%d of %d", s.WorstReplica.AffectedReplicas, s.WorstReplica.Replicas)
+	}
+	if n := s.PodCount(); n != nil {
+		return fmt.Sprintf("%.0f", *n)
+	}
+	return ""
+}
+
+func (s *Summary) countsAffectedReplicas() bool {
+	return s.WorstReplica != nil && s.WorstReplica.AffectedReplicas > 0 && s.WorstReplica.Replicas > 1
 }
 
 // CompareUrgency orders summaries by their main problems.

@@ -3,74 +3,72 @@ package app
 import (
 	"context"
 	"errors"
-	"slices"
-	"time"
+	"sync"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/operator/explain"
-	"github.com/kernel-gossip/kernel-gossip/operator/finding"
-	"github.com/kernel-gossip/kernel-gossip/operator/store"
+	"github.com/kernel-gossip/kernel-gossip/operator/internal/effect"
 )
 
-// maxRecordedNodes is the size of the sample from which the effect of a change is measured.
-const maxRecordedNodes = 10
+// concurrentNodes is the number of exporters that one query asks at a time.
+const concurrentNodes = 16
 
-// newRecordReader reads a workload's records only from nodes that run its pods. If the reader is given a
-// pod, it tries that pod first, and queries the workload's nodes only if that fails.
-func newRecordReader(exporters *explain.HTTP) store.RecordReader {
-	return func(ctx context.Context, c finding.Container, pod string, span event.Span) ([]event.Record, error) {
-		if pod != "" {
-			q := explain.Query{
-				Namespace: c.Workload.Namespace,
-				Workload:  c.Workload.String(),
-				Container: c.Name,
-				Pod:       explain.Pod{Name: pod},
-				Start:     span.Start,
-				End:       span.End,
-			}
-			if record, err := exporters.Record(ctx, &q); err == nil {
-				return []event.Record{record}, nil
-			}
+// newRecordReader returns a reader that asks the exporters over HTTP.
+func newRecordReader(exporters *explain.HTTP) effect.Reader {
+	return func(ctx context.Context, q effect.Query, visit func(event.Record)) error {
+		query := explain.Query{
+			Namespace: q.Workload.Namespace,
+			Workload:  q.Workload.String(),
+			Container: q.Container,
+			Pod:       explain.Pod{Name: q.Pod},
+			Start:     q.Span.Start,
+			End:       q.Span.End,
 		}
 
-		nodes, err := findNodes(ctx, exporters, c, span.Start)
-		if err != nil {
-			return nil, err
+		hasOneExporter := exporters.URL != ""
+		if q.AllNodes || hasOneExporter {
+			return readAllNodes(ctx, exporters, query, visit)
 		}
-
-		var all []event.Record
-		var errs []error
-		for _, node := range nodes {
-			records, missing := exporters.Records(ctx, &explain.Query{
-				Namespace: c.Workload.Namespace,
-				Workload:  c.Workload.String(),
-				Container: c.Name,
-				Pod:       explain.Pod{Node: node},
-				Start:     span.Start,
-				End:       span.End,
-			})
-			all = append(all, records...)
-			for _, reason := range missing {
-				errs = append(errs, errors.New(reason))
-			}
-		}
-
-		return all, errors.Join(errs...)
+		return readNodes(ctx, exporters, query, q.Nodes, visit)
 	}
 }
 
-// findNodes returns up to maxRecordedNodes nodes that have run the workload's pods since the given time.
-func findNodes(ctx context.Context, exporters *explain.HTTP, c finding.Container, since time.Time) (nodes []string, err error) {
-	if exporters.URL != "" { // There is only one exporter.
-		return []string{""}, nil
+func readAllNodes(ctx context.Context, exporters *explain.HTTP, q explain.Query, visit func(event.Record)) error {
+	records, missing := exporters.Records(ctx, &q)
+	for _, r := range records {
+		visit(r)
 	}
 
-	pods, err := exporters.Pods(ctx, c.Workload.Namespace, c.Workload.Name, since)
-	for _, p := range pods {
-		if len(nodes) < maxRecordedNodes && !slices.Contains(nodes, p.Node) {
-			nodes = append(nodes, p.Node)
-		}
+	if len(missing) > 0 {
+		return errors.New(missing[0])
+	}
+	return nil
+}
+
+// readNodes asks every node, even after an error, and returns the first error.
+func readNodes(ctx context.Context, exporters *explain.HTTP, q explain.Query, nodes []string, visit func(event.Record)) error {
+	var visiting sync.Mutex
+	var requests errgroup.Group
+	requests.SetLimit(concurrentNodes)
+
+	for _, node := range nodes {
+		onNode := q
+		onNode.Pod.Node = node
+		requests.Go(func() error {
+			record, err := exporters.Record(ctx, &onNode)
+			if err != nil {
+				return err
+			}
+
+			visiting.Lock()
+			defer visiting.Unlock()
+			visit(record)
+
+			return nil
+		})
 	}
 
-	return nodes, err
+	return requests.Wait()
 }

@@ -45,21 +45,34 @@ type BatchFilter struct {
 	pruned time.Time
 }
 
-// budgetCacheTTL is how long the annotation of an object is cached.
-const budgetCacheTTL = time.Minute
+const (
+	// budgetCacheTTL is how long the annotation of an object is cached.
+	budgetCacheTTL = time.Minute
+	// checkedBudgetTTL applies to events instead, if the periodic checks of a finding keep the annotation fresh.
+	checkedBudgetTTL = 7 * time.Minute
+)
+
+// budgetReader says what needs a budget.
+type budgetReader int
+
+const (
+	forEvent budgetReader = iota
+	forCheck
+)
 
 // objectName identifies a workload, or a namespace if the kind is empty.
 type objectName struct{ namespace, kind, name string }
 
 type knownBudget struct {
-	budget string // empty without a valid annotation
-	readAt time.Time
+	budget  string // empty without a valid annotation
+	readAt  time.Time
+	readFor budgetReader
 }
 
 // Accept implements intake.Sink.
 func (f *BatchFilter) Accept(ctx context.Context, s event.Signal) error {
 	if s.Type == event.TypeCPUThrottle && !s.Resolved && s.WorkloadName != "" {
-		s.Resolved = f.IsOff(ctx, s.Namespace, s.WorkloadKind, s.WorkloadName)
+		s.Resolved = f.isOff(ctx, forEvent, s.Namespace, s.WorkloadKind, s.WorkloadName)
 	}
 	return f.Next.Accept(ctx, s)
 }
@@ -67,22 +80,31 @@ func (f *BatchFilter) Accept(ctx context.Context, s event.Signal) error {
 // IsOff reports whether a workload's budget is BudgetOff. The budget falls back to the namespace's
 // budget, and then to the default.
 func (f *BatchFilter) IsOff(ctx context.Context, namespace, kind, name string) bool {
+	return f.isOff(ctx, forCheck, namespace, kind, name)
+}
+
+func (f *BatchFilter) isOff(ctx context.Context, reader budgetReader, namespace, kind, name string) bool {
 	kind = owner.CanonicalKind(kind)
 	if budgetKinds()[kind] != "" {
-		if own := f.budgetOf(ctx, objectName{namespace, kind, name}); own != "" {
+		if own := f.budgetOf(ctx, reader, objectName{namespace, kind, name}); own != "" {
 			return own == BudgetOff
 		}
 	}
-	return cmp.Or(f.budgetOf(ctx, objectName{namespace: namespace}), f.Budget) == BudgetOff
+	return cmp.Or(f.budgetOf(ctx, reader, objectName{namespace: namespace}), f.Budget) == BudgetOff
 }
 
 // budgetOf returns the budget in an object's annotation, or "". After an error, the last result stays.
-func (f *BatchFilter) budgetOf(ctx context.Context, o objectName) string {
+func (f *BatchFilter) budgetOf(ctx context.Context, reader budgetReader, o objectName) string {
 	now := f.Now()
 	f.mu.Lock()
 	last := f.known[o]
 	f.mu.Unlock()
-	if now.Sub(last.readAt) < budgetCacheTTL {
+
+	ttl := budgetCacheTTL
+	if reader == forEvent && last.readFor == forCheck {
+		ttl = checkedBudgetTTL
+	}
+	if now.Sub(last.readAt) < ttl {
 		return last.budget
 	}
 
@@ -93,7 +115,7 @@ func (f *BatchFilter) budgetOf(ctx context.Context, o objectName) string {
 			"namespace", o.namespace, "kind", o.kind, "workload", o.name, "err", err)
 		budget = last.budget
 	}
-	f.cacheBudget(o, knownBudget{budget, now})
+	f.cacheBudget(o, knownBudget{budget, now, reader})
 
 	return budget
 }

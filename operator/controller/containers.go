@@ -18,6 +18,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
+	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
 	"github.com/kernel-gossip/kernel-gossip/operator/store"
 )
 
@@ -41,28 +42,23 @@ func addContainers(mgr manager.Manager, o Options) error {
 		return []finding.Container{finding.ContainerIn(o)}
 	})
 
-	// Most status updates are the store's own results, such as the limit that is copied to the pods'
-	// findings, and must not trigger a reconciliation. A workload's phase and reason do trigger one,
-	// because they determine when the next check is due.
-	newEvidence := onStatusChange(func(before, after *v1alpha1.FindingStatus) bool {
-		return before.ObservedGeneration != after.ObservedGeneration || before.Phase != after.Phase
-	})
-	newSchedule := onStatusChange(func(before, after *v1alpha1.FindingStatus) bool {
-		return before.Phase != after.Phase || before.Reason() != after.Reason()
+	// A workload's phase and reason determine when the next check is due.
+	newSchedule := onUpdate(func(before, after *v1alpha1.WorkloadWhisper) bool {
+		return before.Status.Phase != after.Status.Phase || before.Status.Reason() != after.Status.Reason()
 	})
 
 	return builder.TypedControllerManagedBy[finding.Container](mgr).
 		Named("containers").
 		WithOptions(ctrlcontroller.TypedOptions[finding.Container]{MaxConcurrentReconciles: containerWorkers}).
-		Watches(&v1alpha1.KernelWhisper{}, enqueue, newEvidence).
+		Watches(&v1alpha1.KernelWhisper{}, enqueue, onUpdate(verdict.HasNews)).
 		Watches(&v1alpha1.WorkloadWhisper{}, enqueue, newSchedule).
 		Complete(containers{o})
 }
 
-// onStatusChange selects all creations and deletions, and the updates that the callback selects.
-func onStatusChange(matters func(before, after *v1alpha1.FindingStatus) bool) builder.Predicates {
+// onUpdate selects all creations and deletions, and the updates that the callback selects.
+func onUpdate[T client.Object](matters func(before, after T) bool) builder.Predicates {
 	return builder.WithPredicates(predicate.Funcs{UpdateFunc: func(e ctrlevent.UpdateEvent) bool {
-		return matters(finding.StatusOf(e.ObjectOld), finding.StatusOf(e.ObjectNew))
+		return matters(e.ObjectOld.(T), e.ObjectNew.(T))
 	}})
 }
 

@@ -4,9 +4,9 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/replica"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
-	"github.com/kernel-gossip/kernel-gossip/operator/internal/effect"
 )
 
 // recordLimitChange stores what a report shows about a resize of the pod. It must be called before the report
@@ -22,7 +22,7 @@ func recordLimitChange(w *v1alpha1.KernelWhisper, report advice.Finding) {
 	if storedLimit > 0 && reportedLimit > 0 && !event.SameLimit(storedLimit, reportedLimit) {
 		st.PreviousLimit = &v1alpha1.PreviousLimit{
 			LimitCores:  storedLimit,
-			Performance: effect.PerformanceOf(stored.Requests, stored.ActualCPUCores),
+			Performance: replica.PerformanceOf(stored.Requests, stored.ActualCPUCores),
 		}
 	}
 
@@ -36,7 +36,7 @@ func recordLimitChange(w *v1alpha1.KernelWhisper, report advice.Finding) {
 
 	// Each report at the new limit refreshes the result of the last change.
 	if n := len(st.LimitChanges); n > 0 && event.SameLimit(st.LimitChanges[n-1].LimitCores, reportedLimit) {
-		st.LimitChanges[n-1].After = effect.PerformanceOf(report.Evidence.Requests, report.Evidence.ActualCPUCores)
+		st.LimitChanges[n-1].After = replica.PerformanceOf(report.Evidence.Requests, report.Evidence.ActualCPUCores)
 	}
 }
 

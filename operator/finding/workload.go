@@ -5,13 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/meta"
-	"k8s.io/utils/ptr"
-
-	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
-	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
@@ -24,8 +18,6 @@ type PodLimit struct {
 	Whisper *v1alpha1.KernelWhisper
 }
 
-func (p PodLimit) isRestart() bool { return p.Whisper.Spec.SignalType == event.TypeContainerRestart }
-
 // PodLimits returns the exporters' active findings that recommend a higher limit for a container of a
 // workload. They are sorted by their current limits and then by their recommended limits, the highest
 // first.
@@ -34,7 +26,8 @@ func PodLimits(c Container, whispers []v1alpha1.KernelWhisper) (all []PodLimit) 
 		w := &whispers[i]
 		isCurrent := w.Status.Phase == v1alpha1.Active && !NeedsAnalysis(w)
 		fromVerifiedExporter := w.Spec.Source == v1alpha1.SourceEBPF && !w.Spec.Unverified
-		if !isCurrent || !fromVerifiedExporter || w.Spec.Evidence.Starting || w.Ref() != c.Workload || ContainerIn(w) != c {
+		onlyStartsSlowly := w.Spec.Evidence.Starting && !impact.IsHarm(w.Status.Impact)
+		if !isCurrent || !fromVerifiedExporter || onlyStartsSlowly || w.Ref() != c.Workload || ContainerIn(w) != c {
 			continue
 		}
 		if l, ok := advice.OfWhisper(w).OwnLimit(); ok {
@@ -91,76 +84,10 @@ func FromPods(r workload.Report, pods []PodLimit, old *v1alpha1.WorkloadWhisper)
 	return r, news
 }
 
-// observePods merges the evidence of the pods that have the same limit as the first pod. The argument is a
-// result of PodLimits, so the first pod has the highest recommendation at the highest current limit.
 func observePods(pods []PodLimit) v1alpha1.Observation {
-	highest := pods[0]
-	highestEvidence := &highest.Whisper.Spec.Evidence
-	o := v1alpha1.Observation{
-		Source:     v1alpha1.ObservedByPods,
-		Finding:    v1alpha1.LimitTooLow,
-		Reporter:   highest.Whisper.Status.Reporter,
-		Confidence: advice.Low,
-	}
-	o.Evidence = v1alpha1.WorkloadEvidence{
-		CPULimitCores:        &highest.Current,
-		NeededCPULimitCores:  new(highest.Cores()),
-		RecommendedIsStep:    highest.Kind == limit.Step,
-		NeededCPULimitSource: workload.FromReplicas,
-		BudgetPercentage:     new(100 * limit.Budget),
-		NodeCPUs:             highestEvidence.NodeCPUs,
-		StartupCPULimitCores: highestEvidence.StartupCPULimitCores,
-		RunningCPULimitCores: highestEvidence.RunningCPULimitCores,
-	}
-
-	if p := highestEvidence.Prediction; highest.Modeled && p != nil {
-		o.Confidence = cmp.Or(p.Confidence, advice.Medium)
-		if p.Outcome == event.OutcomeSaturated {
-			// The pod is throttled too much to estimate its demand, so the limit is only the next one to
-			// try.
-			o.Finding = v1alpha1.LimitUntold
-			o.Evidence.NextCPULimitCores = o.Evidence.NeededCPULimitCores
-			o.Evidence.NeededCPULimitCores = nil
-		}
-	}
-
-	var worstDelay *v1alpha1.Impact
+	var all []v1alpha1.Observation
 	for _, p := range pods {
-		if !event.SameLimit(p.Current, highest.Current) {
-			continue
-		}
-		keepWorstMeasurements(&o.Evidence, p)
-
-		e := &p.Whisper.Spec.Evidence
-		// Compare sorts the worst impact first.
-		hasWorseDelay := e.Requests != nil && impact.Compare(p.Whisper.Status.Impact, worstDelay) < 0
-		if hasWorseDelay {
-			worstDelay = p.Whisper.Status.Impact
-			o.Evidence.Requests = e.Requests
-			o.Evidence.ThrottleDelayLowerBoundSeconds = e.ThrottleDelayLowerBoundSeconds
-		}
-
-		active := meta.FindStatusCondition(p.Whisper.Status.Conditions, v1alpha1.ConditionActive)
-		if active != nil && (o.Since.IsZero() || active.LastTransitionTime.Before(&o.Since)) {
-			o.Since = active.LastTransitionTime
-		}
+		all = append(all, verdict.ObservePod(p.Whisper, p.Limit))
 	}
-
-	return o
-}
-
-// keepWorstMeasurements adds a pod's measurements to the evidence if they are the worst so far.
-func keepWorstMeasurements(e *v1alpha1.WorkloadEvidence, p PodLimit) {
-	from := &p.Whisper.Spec.Evidence
-	switch {
-	case p.isRestart():
-		restarts := int64(evidence.DecodeRestart(from.Values).Count.Or(1))
-		e.Restarts = new(max(restarts, ptr.Deref(e.Restarts, 0)))
-	case e.ThrottlePercentage == nil || *from.ThrottlePercentage > *e.ThrottlePercentage:
-		e.ThrottlePercentage = from.ThrottlePercentage
-		e.PeriodSeconds = from.PeriodSeconds
-		e.CPUUsageCores = from.ActualCPUCores
-		e.ReadyCPUs = advice.OfWhisper(p.Whisper).ReadyCPUs()
-		e.PodLimit = from.PodLimit
-	}
+	return verdict.MergePods(all)
 }

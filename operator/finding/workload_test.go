@@ -69,7 +69,7 @@ func TestTheWorkloadsLimitChangesOnlyWithNewEvidence(t *testing.T) {
 		{"a measurement replaces the estimate", limitsOf(throttledAt(0.2, 0.9)), "900m"},
 		{"the busiest replica counts", limitsOf(throttledAt(0.2, 0.9), throttledAt(0.2, 1.1)), "1100m"},
 		{"the busiest replica is gone", limitsOf(throttledAt(0.2, 0.9)), "1100m"},
-		{"the pods of a rollout count", limitsOf(throttledAt(0.2, 1.1), throttledAt(0.5, 0.8)), "800m"},
+		{"a canary does not speak for the others", limitsOf(throttledAt(0.2, 1.1), throttledAt(0.5, 0.8)), "1100m"},
 	} {
 		require.NotEmpty(t, step.pods, step.name)
 		r, _ := FromPods(workload.Report{Namespace: "shop", Kind: "Deployment", Name: "web", Container: "app", FromPods: true}, step.pods, w)

@@ -228,8 +228,12 @@ func (l *limit) Throttling() string {
 	}
 
 	text := share + " of periods"
-	if n := l.PodCount(); n != nil && *n > 0 {
-		text += ", " + printable.Count(int(*n), "pod")
+	switch pods := l.PodsCell(); pods {
+	case "", "0":
+	case "1":
+		text += ", 1 pod"
+	default:
+		text += ", " + pods + " pods"
 	}
 	return summary.Marked(l.Unverified, text)
 }

@@ -2,6 +2,7 @@ package store
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
@@ -20,7 +21,29 @@ type RecordReader func(ctx context.Context, c finding.Container, pod string, spa
 
 // UseRecords lets the store measure the effect of a new CPU limit, and find what used the quota. It may be
 // called while the store runs.
-func (s *storage) UseRecords(read RecordReader) { s.readRecords.Store(&read) }
+func (s *storage) UseRecords(read RecordReader) {
+	s.UseExporters(func(ctx context.Context, q effect.Query, visit func(event.Record)) error {
+		records, err := read(ctx, finding.Container{Workload: q.Workload, Name: q.Container}, q.Pod, q.Span)
+		for _, r := range records {
+			visit(r)
+		}
+		return err
+	})
+}
+
+// UseExporters is like UseRecords, but tells the reader which nodes to ask. It is for the operator itself.
+func (s *storage) UseExporters(read effect.Reader) { s.readRecords.Store(&read) }
+
+// queryReplicas returns a query for the nodes of the given replicas.
+func queryReplicas(w *v1alpha1.WorkloadWhisper, replicas []verdict.Replica, span event.Span) effect.Query {
+	q := effect.Query{Workload: w.Ref(), Container: w.Spec.ContainerName, Span: span}
+	for _, r := range replicas {
+		if r.Node != "" && !slices.Contains(q.Nodes, r.Node) {
+			q.Nodes = append(q.Nodes, r.Node)
+		}
+	}
+	return q
+}
 
 // awaitsEffect reports whether the last change of a finding is still being measured. w may be nil.
 func (s *storage) awaitsEffect(w *v1alpha1.WorkloadWhisper) bool {
@@ -29,23 +52,58 @@ func (s *storage) awaitsEffect(w *v1alpha1.WorkloadWhisper) bool {
 
 // measureEffect measures how a container has run since the last change of its CPU limit, from the
 // exporters' records. It returns nil if no measurement is due or possible. w may be nil.
-func (s *storage) measureEffect(ctx context.Context, w *v1alpha1.WorkloadWhisper) *effect.Effect {
-	if !s.awaitsEffect(w) {
+func (s *storage) measureEffect(ctx context.Context, w *v1alpha1.WorkloadWhisper, replicas []verdict.Replica) *effect.Effect {
+	last := verdict.LastChange(w)
+	now := s.opts.Now()
+	isDue := effect.IsDue(last, now) || effect.AwaitsProof(last, now)
+	if !isDue || s.readRecords.Load() == nil {
 		return nil
 	}
+
+	meter := s.measureLimit(ctx, queryReplicas(w, replicas, effect.SpanAfter(last, now)), last.LimitCores)
+	e := meter.Worst()
+	if e == nil {
+		return nil
+	}
+	for _, r := range replicas {
+		isMeasured := meter.Has(r.Name) && event.SameLimit(r.LimitCores, last.LimitCores)
+		if !r.Ended && !isMeasured {
+			e.Unmeasured++
+		}
+	}
+
+	hadLatency := effect.IsRecorded(last) && last.After.SlowestRequestsSeconds != nil
+	isFirstLatency := e.SlowestRequestsSeconds != nil && !hadLatency && effect.IsDue(last, now)
+	if isFirstLatency && last.Before.SlowestRequestsSeconds == nil {
+		e.Before = s.measureOldLimit(ctx, w, last)
+	}
+
+	return e
+}
+
+// measureOldLimit is for a limit that was changed before any source had reported its latency. It asks all
+// nodes, because the old pods are gone.
+func (s *storage) measureOldLimit(ctx context.Context, w *v1alpha1.WorkloadWhisper, c *v1alpha1.WorkloadChange) v1alpha1.Performance {
+	q := effect.Query{Workload: w.Ref(), Container: w.Spec.ContainerName, AllNodes: true, Span: effect.SpanBefore(c)}
+	before := s.measureLimit(ctx, q, c.FromCores).Worst()
+	if before == nil {
+		return v1alpha1.Performance{}
+	}
+
+	before.Restarts = nil // The records cover only the last minutes.
+	return before.Performance
+}
+
+func (s *storage) measureLimit(ctx context.Context, q effect.Query, cores float64) *effect.Meter {
 	ctx, cancel := context.WithTimeout(ctx, recordsTimeout)
 	defer cancel()
 
-	change := *verdict.LastChange(w)
-	// The span starts one check earlier, because a change is noticed only at the next check.
-	span := event.Span{Start: change.ObservedAt.Add(-shortCheckInterval), End: s.opts.Now()}
+	meter := effect.NewMeter(cores)
 	read := *s.readRecords.Load()
-	const allPods = ""
-	records, err := read(ctx, finding.ContainerIn(w), allPods, span)
-	if err != nil {
+	if err := read(ctx, q, meter.Add); err != nil {
 		s.opts.Logger.WarnContext(ctx, "Failed to read the exporters' records; the result of a new CPU limit is incomplete",
-			"namespace", w.Namespace, "workload", w.Ref().String(), "err", err)
+			"namespace", q.Workload.Namespace, "workload", q.Workload.String(), "err", err)
 	}
 
-	return effect.Measure(records, change, span.End)
+	return meter
 }

@@ -55,7 +55,7 @@ func TestReplicasHaveOneLimit(t *testing.T) {
 
 func TestReplicasFollowTheirWorkload(t *testing.T) {
 	b := inDirectory(t)
-	b.send(replica("web-0", 0.7), replica("web-1", 2))
+	b.send(replica("web-0", 0.7), replica("web-1", 1))
 	b.takeEvents()
 	follows := func(want string, events int) {
 		t.Helper()
@@ -70,12 +70,12 @@ func TestReplicasFollowTheirWorkload(t *testing.T) {
 		b.sendWorkload(r)
 		b.takeEvents()
 	}
-	follows("2000m", 1)
-	follows("2000m", 0)
+	follows("1000m", 1)
+	follows("1000m", 0)
 
 	report(tooLow(t))
 	follows("1200m", 2)
-	assert.Equal(t, "1200m", b.send(replica("web-1", 2)).Status.Columns.SetTo)
+	assert.Equal(t, "1200m", b.send(replica("web-1", 1)).Status.Columns.SetTo)
 	follows("1200m", 0)
 
 	raised := replica("web-1", 2)

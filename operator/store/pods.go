@@ -15,74 +15,97 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
+	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
+// maxUnlistedPods is how many pods a check reads one by one.
+const maxUnlistedPods = 10
+
 // podFindings is what the findings of a workload's pods say about one container.
 type podFindings struct {
-	// unread is true until the cache of findings is ready. The report is then empty.
+	// unread is true until the cache of findings is ready.
 	unread bool
-	report workload.Report
-	// kind is the workload's kind as Kubernetes spells it, if a pod was read.
-	kind string
-	// running is true if the pod of the report runs.
-	running bool
+	// beingWritten is true if a finding has a new spec, but not yet the status for that spec.
+	beingWritten bool
+	limits       []finding.PodLimit
 
 	throttled, starved bool
 }
 
+func (p podFindings) isComplete() bool { return !p.unread && !p.beingWritten }
+
 // retryAfter returns when to read the findings again, or 0 if they were read.
 func (p podFindings) retryAfter() time.Duration {
-	if p.unread {
+	if !p.isComplete() {
 		return time.Second
 	}
 	return 0
 }
 
-// readPods summarizes the findings of a workload's pods as one report about a container. It uses only the
-// pods' own evidence, and never the limit that was copied from the workload. The argument old is the
-// workload's finding, or nil.
-func (s *storage) readPods(ctx context.Context, c finding.Container, old *v1alpha1.WorkloadWhisper) (podFindings, error) {
-	found := podFindings{report: emptyReport(c)}
+// readPodFindings reads the cached findings of a workload's pods. It uses only the pods' own evidence,
+// and never the limit that was copied from the workload.
+func (s *storage) readPodFindings(ctx context.Context, c finding.Container) (podFindings, error) {
 	whispers, err := s.podFindingsOf(ctx, c.Workload)
 	if errors.Is(err, ErrNotRead) {
-		found.unread = true
-		return found, nil
+		return podFindings{unread: true}, nil
 	}
 	if err != nil {
-		return found, err
+		return podFindings{}, err
 	}
 
+	found := podFindings{limits: finding.PodLimits(c, whispers)}
 	for i := range whispers {
 		w := &whispers[i]
 		if showsWaiting(w, c) {
 			found.starved = true
 		}
-		if finding.IsReplica(w) && finding.ContainerIn(w) == c && w.Spec.Severity != advice.Info {
-			found.throttled = true
-		}
-	}
-
-	// The spec and the status of a finding are written one after the other. In between, the report must be
-	// firing, because it would otherwise withdraw what the pods reported earlier.
-	isBeingWritten := func(w v1alpha1.KernelWhisper) bool { return finding.NeedsAnalysis(&w) }
-	found.report.FromPods = true
-	found.report.Firing = slices.ContainsFunc(whispers, isBeingWritten)
-
-	// The first pod determines the recommended limit, so drop pods until the backend confirms one. The
-	// kind is empty for an unconfirmed pod, such as a pod that was deleted or resized.
-	for limits := finding.PodLimits(c, whispers); len(limits) > 0; limits = limits[1:] {
-		found.kind, found.running, err = s.backend.confirmPod(ctx, c, limits[0], old)
-		if err != nil {
-			return found, err
-		}
-		if found.kind != "" {
-			found.report, _ = finding.FromPods(found.report, limits, nil)
-			break
+		if finding.IsReplica(w) && finding.ContainerIn(w) == c {
+			found.throttled = found.throttled || w.Spec.Severity != advice.Info
+			found.beingWritten = found.beingWritten || finding.NeedsAnalysis(w)
 		}
 	}
 
 	return found, nil
+}
+
+// joinReplicas gives each pod the evidence of its findings. A finding counts only if its pod belongs to the
+// workload, so that an exporter can't report on a workload that has no pod on its node.
+func (s *storage) joinReplicas(ctx context.Context, c finding.Container, listed []podtemplate.Pod, limits []finding.PodLimit) ([]verdict.Replica, error) {
+	replicas := verdict.ReplicasOf(listed)
+	reads := 0
+	for _, l := range limits {
+		i := slices.IndexFunc(replicas, func(r verdict.Replica) bool { return r.Name == l.Whisper.Spec.PodName })
+		if i < 0 && reads < maxUnlistedPods { // The list may be cached or incomplete.
+			reads++
+			pod, err := s.backend.readReplica(ctx, c, l)
+			if err != nil {
+				return nil, err
+			}
+			if isPodOf(pod, c.Workload) {
+				i = len(replicas)
+				replicas = append(replicas, verdict.Replica{Pod: pod})
+			}
+		}
+
+		if i >= 0 && isPodOf(replicas[i].Pod, c.Workload) && event.SameLimit(replicas[i].LimitCores, l.Current) {
+			replicas[i].Evidence = append(replicas[i].Evidence, verdict.ObservePod(l.Whisper, l.Limit))
+		}
+	}
+
+	return replicas, nil
+}
+
+func isPodOf(p podtemplate.Pod, w owner.Ref) bool { return p.Owner.In(w.Namespace) == w && !w.IsPod() }
+
+// spellKind returns a workload's kind as its pods spell it, because findings have the kind in lower case.
+func spellKind(r workload.Report, replicas []verdict.Replica) string {
+	for _, p := range replicas {
+		if isPodOf(p.Pod, r.Ref()) {
+			return p.Owner.Kind
+		}
+	}
+	return r.Kind
 }
 
 // showsWaiting reports whether w shows that the container is waiting for a CPU. An empty container name
@@ -92,30 +115,26 @@ func showsWaiting(w *v1alpha1.KernelWhisper, c finding.Container) bool {
 	return concerns && w.Spec.SignalType == event.TypeCPUStarvation && w.Status.Phase == v1alpha1.Active
 }
 
-// confirmPod returns the kind of a pod's workload, or "" if the pod is gone, belongs to another workload,
-// or no longer has the limit in its finding. Reading the pod also keeps an exporter from reporting on a
-// workload that has no pod on its node.
-func (k *Kubernetes) confirmPod(ctx context.Context, c finding.Container, p finding.PodLimit, _ *v1alpha1.WorkloadWhisper) (kind string, running bool, err error) {
+func (k *Kubernetes) readReplica(ctx context.Context, c finding.Container, l finding.PodLimit) (podtemplate.Pod, error) {
 	pod := &corev1.Pod{}
-	if err := k.client.Get(ctx, client.ObjectKey{Namespace: p.Whisper.Namespace, Name: p.Whisper.Spec.PodName}, pod); err != nil {
-		return "", false, client.IgnoreNotFound(err)
+	err := k.client.Get(ctx, client.ObjectKey{Namespace: l.Whisper.Namespace, Name: l.Whisper.Spec.PodName}, pod)
+	if err != nil || pod.DeletionTimestamp != nil {
+		return podtemplate.Pod{}, client.IgnoreNotFound(err)
 	}
-
-	podOwner := owner.Of(pod)
-	belongs := podOwner.In(pod.Namespace) == c.Workload && !c.Workload.IsPod() && pod.DeletionTimestamp.IsZero()
-	if !belongs || !event.SameLimit(podtemplate.CPULimitOf(pod, c.Name), p.Current) {
-		return "", false, nil
-	}
-
-	return podOwner.Kind, podtemplate.IsRunning(pod), nil
+	return podtemplate.DescribePod(pod, c.Name), nil
 }
 
-// confirmPod implements backend. A directory can't read pods, so they only join an existing finding.
-func (*Directory) confirmPod(_ context.Context, _ finding.Container, _ finding.PodLimit, old *v1alpha1.WorkloadWhisper) (kind string, running bool, err error) {
-	if old == nil {
-		return "", false, nil
+// readReplica implements backend. A directory can't read pods, so they only join an existing finding, and
+// don't count as running.
+func (d *Directory) readReplica(ctx context.Context, c finding.Container, l finding.PodLimit) (podtemplate.Pod, error) {
+	stored, err := d.get(ctx, v1alpha1.WorkloadWhisperKind, c.Workload.Namespace, emptyReport(c).ObjectName())
+	w, exists := stored.(*v1alpha1.WorkloadWhisper)
+	if !exists {
+		return podtemplate.Pod{}, err
 	}
-	return old.Spec.WorkloadKind, false, nil
+
+	parent := owner.Workload{Kind: w.Spec.WorkloadKind, Name: w.Spec.WorkloadName}
+	return podtemplate.Pod{Name: l.Whisper.Spec.PodName, Owner: parent, LimitCores: l.Current, Ended: true}, nil
 }
 
 func (s *storage) podFindingsOf(ctx context.Context, of owner.Ref) (found []v1alpha1.KernelWhisper, err error) {

@@ -11,14 +11,17 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	cpuquota "github.com/kernel-gossip/kernel-gossip/internal/quota"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
+	"github.com/kernel-gossip/kernel-gossip/operator/internal/effect"
+	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
 )
 
 const (
 	// quotaUseInterval is the shortest time between two queries about one finding. It is needed
-	// because every event of every replica causes a check.
+	// because the news of every replica causes a check.
 	quotaUseInterval = 30 * time.Second
 	// quotaUseWait is how long a new finding is checked that often, while it has too few samples.
 	quotaUseWait = 3 * time.Minute
@@ -72,15 +75,18 @@ func (s *storage) awaitsQuotaUse(w *v1alpha1.WorkloadWhisper) bool {
 
 // updateQuotaUse records in w's status which threads or commands used the CPU quota. It asks the
 // exporters, because most throttled containers stay below the threshold at which an exporter sends events.
-func (s *storage) updateQuotaUse(ctx context.Context, w *v1alpha1.WorkloadWhisper) {
+func (s *storage) updateQuotaUse(ctx context.Context, w *v1alpha1.WorkloadWhisper, replicas []verdict.Replica) {
 	if s.readRecords.Load() == nil || !isThrottledContainer(w) {
 		return
+	}
+	if impact.IsPast(w.Status.Impact) && w.Status.QuotaUse != nil {
+		return // Keep the result from the time of the harm.
 	}
 
 	key := quotaUseKey{finding.ContainerIn(w), ptr.Deref(w.Spec.Evidence.CPULimitCores, 0)}
 	latest, ok := s.quotaUse.results.Get(key)
 	if !ok {
-		latest = s.readQuotaUse(ctx, w)
+		latest = s.readQuotaUse(ctx, w, replicas)
 		s.quotaUse.results.Add(key, latest, quotaUseInterval)
 	}
 
@@ -89,7 +95,7 @@ func (s *storage) updateQuotaUse(ctx context.Context, w *v1alpha1.WorkloadWhispe
 
 // readQuotaUse returns what used the CPU quota of the most throttled replica. It returns nil while
 // the queries are paused after a failure.
-func (s *storage) readQuotaUse(ctx context.Context, w *v1alpha1.WorkloadWhisper) *v1alpha1.QuotaUse {
+func (s *storage) readQuotaUse(ctx context.Context, w *v1alpha1.WorkloadWhisper, replicas []verdict.Replica) *v1alpha1.QuotaUse {
 	now := s.opts.Now()
 	if until := s.quotaUse.pausedUntil.Load(); until != nil && now.Before(*until) {
 		return nil
@@ -99,7 +105,8 @@ func (s *storage) readQuotaUse(ctx context.Context, w *v1alpha1.WorkloadWhisper)
 
 	read := *s.readRecords.Load()
 	span := event.Span{Start: now.Add(-event.QuotaWindow), End: now}
-	records, err := read(ctx, finding.ContainerIn(w), w.Spec.Evidence.WorstPod, span)
+	var runs []event.ContainerRecord
+	err := read(ctx, queryWorstReplica(w, replicas, span), func(r event.Record) { runs = append(runs, r.Containers...) })
 	if err != nil {
 		// The pause is a multiple of the time lost, so that unreachable exporters cannot delay all
 		// findings.
@@ -111,11 +118,23 @@ func (s *storage) readQuotaUse(ctx context.Context, w *v1alpha1.WorkloadWhisper)
 		})
 	}
 
-	var replicas []event.ContainerRecord
-	for _, r := range records {
-		replicas = append(replicas, r.Containers...)
-	}
-	atCurrentLimit := slices.DeleteFunc(replicas, func(c event.ContainerRecord) bool { return !isAtCPULimit(w, c.CPULimit) })
+	atCurrentLimit := slices.DeleteFunc(runs, func(c event.ContainerRecord) bool { return !isAtCPULimit(w, c.CPULimit) })
 
 	return cpuquota.OfMostThrottled(atCurrentLimit)
+}
+
+// queryWorstReplica returns a query for the worst replica, or for a sample if that replica is unknown or gone.
+func queryWorstReplica(w *v1alpha1.WorkloadWhisper, replicas []verdict.Replica, span event.Span) effect.Query {
+	const sampleSize = 10
+
+	worst := ptr.Deref(w.Status.WorstReplica, v1alpha1.Replica{}).Pod
+	i := slices.IndexFunc(replicas, func(r verdict.Replica) bool { return r.Name == worst })
+	if i < 0 {
+		return queryReplicas(w, replicas[:min(len(replicas), sampleSize)], span)
+	}
+
+	q := queryReplicas(w, replicas[i:i+1], span)
+	q.Pod = worst
+
+	return q
 }

@@ -52,7 +52,7 @@ func TestUnreachableExportersAreQueriedLessOften(t *testing.T) {
 
 	w := b.sendWorkload(tooLow(t))
 	for range 60 {
-		assert.Nil(t, b.directory.readQuotaUse(t.Context(), w))
+		assert.Nil(t, b.directory.readQuotaUse(t.Context(), w, nil))
 		b.pass(time.Second)
 	}
 	assert.Equal(t, 2, queries)

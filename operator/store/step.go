@@ -7,8 +7,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/admission"
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -71,4 +73,17 @@ func (k *Kubernetes) countWaitingWorkloads(ctx context.Context, w *v1alpha1.Kern
 		}
 	}
 	return len(all)
+}
+
+// exemptWaiting treats a workload whose budget is off as batch work if it waits for a CPU, as the alert does.
+func (k *Kubernetes) exemptWaiting(ctx context.Context, w *v1alpha1.KernelWhisper) {
+	isStarved := w.Spec.SignalType == event.TypeCPUStarvation && impact.IsHarm(w.Status.Impact)
+	if isStarved && k.budgetIsOff != nil && k.budgetIsOff(ctx, w.Namespace, w.Ref().Kind, w.Ref().Name) {
+		markAsBatch(w)
+	}
+}
+
+func markAsBatch(w *v1alpha1.KernelWhisper) {
+	w.Status.Impact = &v1alpha1.Impact{Type: v1alpha1.ImpactSlowerBatch}
+	w.Status.Columns.Impact = impact.Cell(w.Status.Impact)
 }

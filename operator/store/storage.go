@@ -26,6 +26,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
+	"github.com/kernel-gossip/kernel-gossip/operator/internal/effect"
 	"github.com/kernel-gossip/kernel-gossip/operator/notify"
 )
 
@@ -39,10 +40,10 @@ type backend interface {
 	knownAbsent(ctx context.Context, namespace string, names []string) bool
 	// readWorkload returns the cluster's configuration of a workload, as podtemplate.Reader.Read does.
 	readWorkload(ctx context.Context, id change.Workload, container string, replicas int64) (podtemplate.Workload, error)
-	// confirmPod returns the kind of a pod's workload as Kubernetes spells it, and whether the pod runs.
-	// The kind is "" if the pod is gone, has another limit, or belongs to another workload. The argument
-	// old is the workload's finding, or nil.
-	confirmPod(ctx context.Context, c finding.Container, p finding.PodLimit, old *v1alpha1.WorkloadWhisper) (kind string, running bool, err error)
+	// readReplica returns the pod of a finding, or the zero value if that pod is gone.
+	readReplica(ctx context.Context, c finding.Container, l finding.PodLimit) (podtemplate.Pod, error)
+	// mergeRepeats merges signals into their cached finding. It returns nil if that needs a read.
+	mergeRepeats(ctx context.Context, id finding.Key, signals []event.Signal) (old, next *v1alpha1.KernelWhisper)
 	// checkAdvice adjusts a finding's recommendations to the pod's actual configuration in the
 	// cluster. The argument pod may be nil.
 	checkAdvice(ctx context.Context, w *v1alpha1.KernelWhisper, pod *corev1.Pod)
@@ -81,7 +82,7 @@ type storage struct {
 	// reconciling is held while a workload's finding is read and written.
 	reconciling keymutex.KeyMutex
 	budgetIsOff func(ctx context.Context, namespace, kind, name string) bool // may be nil
-	readRecords atomic.Pointer[RecordReader]
+	readRecords atomic.Pointer[effect.Reader]
 	quotaUse    *quotaUseQueries
 }
 
@@ -171,6 +172,10 @@ func (s *storage) retryOnConflict(ctx context.Context, n int, try func(hadConfli
 // writeOnce merges signals into their object. The argument hadConflict is true if the previous attempt had
 // a conflict. The result news is the object if users should be notified of its change, and otherwise nil.
 func (s *storage) writeOnce(ctx context.Context, id finding.Key, signals []event.Signal, hadConflict bool) (news client.Object, err error) {
+	if old, next := s.backend.mergeRepeats(ctx, id, signals); next != nil && !hadConflict {
+		return nil, s.writeIfChanged(ctx, old, next, signals[0])
+	}
+
 	p, err := s.podOf(ctx, signals)
 	if err != nil {
 		return nil, err

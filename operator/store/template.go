@@ -14,36 +14,34 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
 	"github.com/kernel-gossip/kernel-gossip/internal/rollout"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
+	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
-// readTemplate returns the configuration of a report's workload. The argument old may be nil.
-func (s *storage) readTemplate(ctx context.Context, r workload.Report, old *v1alpha1.WorkloadWhisper, pods podFindings) (workload.Template, error) {
-	replicas := r.Evidence.Replicas
+// readCluster returns the configuration and the replicas of a report's workload. The argument old may be nil.
+func (s *storage) readCluster(ctx context.Context, r workload.Report, old *v1alpha1.WorkloadWhisper, pods podFindings) (workload.Template, []verdict.Replica, error) {
+	count := r.Evidence.Replicas
 	if old != nil {
-		replicas = cmp.Or(replicas, old.Spec.Evidence.Replicas)
+		count = cmp.Or(count, old.Spec.Evidence.Replicas)
 	}
 
-	id := change.Workload{Kind: r.Kind, Namespace: r.Namespace, Name: r.Name}
-	w, err := s.backend.readWorkload(ctx, id, r.Container, ptr.Deref(replicas, 0))
+	id := change.Workload{Kind: owner.CanonicalKind(r.Kind), Namespace: r.Namespace, Name: r.Name}
+	w, err := s.backend.readWorkload(ctx, id, r.Container, ptr.Deref(count, 0))
 	if err != nil && !errors.Is(err, podtemplate.ErrGone) {
-		return workload.Template{}, err
-	}
-	// Add the limit of the pod that readPods has just read, because a cached list of pods may lack that
-	// pod.
-	if pods.running {
-		w.Running.LimitCores = append(w.Running.LimitCores, *pods.report.Evidence.CPULimitCores)
+		return workload.Template{}, nil, err
 	}
 
 	t := workload.TemplateOf(w)
 	t.MemoryFloorBytes = s.opts.MemoryFloorBytes
 	t.Starved = pods.starved
+	replicas, err := s.joinReplicas(ctx, finding.Container{Workload: r.Ref(), Name: r.Container}, w.Replicas.Pods, pods.limits)
 
-	return t, nil
+	return t, replicas, err
 }
 
 func (k *Kubernetes) readWorkload(ctx context.Context, id change.Workload, container string, replicas int64) (podtemplate.Workload, error) {
@@ -73,6 +71,7 @@ func (k *Kubernetes) CheckAdvice(ctx context.Context, w *v1alpha1.KernelWhisper)
 
 // checkAdvice is like CheckAdvice. The argument pod is the finding's pod, or nil if it was not read.
 func (k *Kubernetes) checkAdvice(ctx context.Context, w *v1alpha1.KernelWhisper, pod *corev1.Pod) {
+	k.exemptWaiting(ctx, w)
 	if workload.WaitsForPods(w) {
 		k.addRequestStep(ctx, w)
 		return

@@ -102,30 +102,40 @@ func (s *storage) reconcileWorkload(ctx context.Context, r workload.Report, conf
 		r.Kind = old.Spec.WorkloadKind
 	}
 
-	pods, err := s.readPods(ctx, finding.Container{Workload: r.Ref(), Name: r.Container}, old)
+	pods, err := s.readPodFindings(ctx, finding.Container{Workload: r.Ref(), Name: r.Container})
 	if err != nil {
 		return reconciled{}, err
 	}
-	if old == nil && !showsProblem(r) && !showsProblem(pods.report) {
+
+	// A check carries no finding or measurement of its own, like the report from ReconcileWorkload.
+	isCheck := r.Finding == "" && !r.Measured
+	hasNoProblem := old == nil && !showsProblem(r) && len(pods.limits) == 0
+	canWait := isCheck && r.Firing && r.Evidence.ThrottlePercentage == nil
+	if hasNoProblem || (pods.beingWritten && canWait) {
 		return reconciled{checkAfter: pods.retryAfter()}, errIgnored
 	}
 
-	r.Kind = owner.CanonicalKind(cmp.Or(pods.kind, r.Kind))
-	template, err := s.readTemplate(ctx, r, old, pods)
+	template, replicas, err := s.readCluster(ctx, r, old, pods)
 	if err != nil {
 		return reconciled{}, err
 	}
+	r.Kind = owner.CanonicalKind(spellKind(r, replicas))
 
-	in := verdict.Input{Config: config, Previous: old, PodIsThrottled: pods.throttled, Now: s.opts.Now().UTC()}
-	in.BudgetOff = s.budgetIsOff != nil && s.budgetIsOff(ctx, r.Namespace, r.Kind, r.Name)
-	// A check carries no finding or measurement of its own, like the report from ReconcileWorkload.
-	isCheck := r.Finding == "" && !r.Measured
+	in := verdict.Input{
+		Config:          config,
+		Previous:        old,
+		Replicas:        replicas,
+		PodFindingsRead: pods.isComplete(),
+		PodIsThrottled:  pods.throttled,
+		BudgetOff:       s.budgetIsOff != nil && s.budgetIsOff(ctx, r.Namespace, r.Kind, r.Name),
+		Now:             s.opts.Now().UTC(),
+	}
 	if isCheck { // The sender of a report must not wait for exporters.
-		in.Effect = s.measureEffect(ctx, old)
+		in.Effect = s.measureEffect(ctx, old, replicas)
 	}
 	// next is nil if there should be no object. measuredChange is a change of the limit whose effect has
 	// just been measured, or nil.
-	next, measuredChange := workload.Next(in, template, r, pods.report)
+	next, measuredChange := workload.Next(in, template, r)
 
 	switch {
 	case next == nil && old == nil:
@@ -136,7 +146,7 @@ func (s *storage) reconcileWorkload(ctx context.Context, r workload.Report, conf
 
 	dropOutdatedQuotaUse(old, next)
 	if isCheck {
-		s.updateQuotaUse(ctx, next)
+		s.updateQuotaUse(ctx, next, replicas)
 	}
 	if err := s.writeWorkload(ctx, stored, next, template.Owner); err != nil {
 		return reconciled{}, err

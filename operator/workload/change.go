@@ -11,8 +11,9 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/exporter/whatif"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/internal/replica"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/internal/effect"
 	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
@@ -39,129 +40,77 @@ func Unmeasured(w *v1alpha1.WorkloadWhisper, before time.Time) bool {
 	return c != nil && c.LimitCores > 0 && c.MeasuredPercentage == nil && c.ObservedAt.Time.Before(before)
 }
 
-// recordChange records the current limit if it is new, and the throttling that was measured at that
-// limit. If a report is the first final measurement of a change, recordChange returns that change.
-func recordChange(w *v1alpha1.WorkloadWhisper, v verdict.Verdict, now time.Time) (measured *v1alpha1.WorkloadChange) {
-	if v.LimitCores != nil {
-		recordLimitIfChanged(w, *v.LimitCores, now)
-	}
-	last := verdict.LastChange(w)
-	if last == nil {
-		return nil
-	}
-
-	for _, r := range v.Reports {
-		throttled := r.Evidence.ThrottlePercentage
-		atLimit := event.SameLimit(last.LimitCores, ptr.Deref(r.Evidence.CPULimitCores, 0))
-		if throttled == nil || !atLimit || r.Finding != "" { // The throttling of a finding may include time before the change.
-			continue
-		}
-		if !effect.IsRecorded(last) { // Values from the exporters' records take precedence.
-			last.After = effect.PerformanceOf(r.Evidence.Requests, r.Evidence.CPUUsageCores)
-		}
-		if setThrottling(last, throttled, r.StopSeconds, !r.Interim) {
-			measured = last
-		}
-	}
-
-	return measured
-}
-
-// recordEffect stores a measurement from the exporters' records in the last change of the limit. If that is the
-// first final measurement of the change, recordEffect returns the change.
-func recordEffect(w *v1alpha1.WorkloadWhisper, in verdict.Input) (measured *v1alpha1.WorkloadChange) {
-	e := in.Effect
-	last := verdict.LastChange(w)
-	if e == nil || last == nil || !event.SameLimit(e.LimitCores, last.LimitCores) {
-		return nil
-	}
-
-	// The last values stay if the run or the tracing has ended.
-	after := &last.After
-	after.Restarts = e.Restarts
-	after.CPUUsageCores = cmp.Or(e.CPUUsageCores, after.CPUUsageCores)
-	if e.RequestsPerSecond != nil {
-		after.RequestsPerSecond = e.RequestsPerSecond
-		after.SlowestRequestsSeconds = e.SlowestRequestsSeconds
-	}
-
-	leftToPrometheus := in.Polled && last.InterimPercentage != nil // Prometheus knows all replicas.
-	if e.ThrottlePercentage == nil || last.MeasuredPercentage != nil || leftToPrometheus {
-		return nil
-	}
-	if setThrottling(last, e.ThrottlePercentage, e.StopSeconds, e.Final) {
-		return last
-	}
-
-	return nil
-}
-
-// setThrottling stores the throttling at the new limit, and reports whether it is the first final value.
-func setThrottling(c *v1alpha1.WorkloadChange, percentage, stopSeconds *float64, final bool) bool {
-	if !final {
-		c.InterimPercentage = percentage
-		return false
-	}
-
-	first := c.MeasuredPercentage == nil
-	c.InterimPercentage = nil
-	c.MeasuredPercentage = percentage
-	c.MeasuredStopSeconds = stopSeconds
-
-	return first
-}
-
-// performanceAt returns what a finding has stored about a limit, from any source. For each value, the first
-// source that has it wins. If no evidence is about that limit, the values after the last change apply.
-func performanceAt(w *v1alpha1.WorkloadWhisper, cores float64) v1alpha1.Performance {
-	all := []v1alpha1.WorkloadEvidence{w.Spec.Evidence}
-	for _, o := range w.Status.Observations {
-		if o.Unverified == w.Spec.Unverified {
-			all = append(all, o.Evidence)
-		}
-	}
-	all = slices.DeleteFunc(all, func(e v1alpha1.WorkloadEvidence) bool { return !event.SameLimit(cores, ptr.Deref(e.CPULimitCores, 0)) })
-	if last := verdict.LastChange(w); last != nil && len(all) == 0 {
-		return last.After
-	}
-
-	var merged v1alpha1.Performance
-	for _, e := range all {
-		p := effect.PerformanceOf(e.Requests, e.CPUUsageCores)
-		merged.SlowestRequestsSeconds = cmp.Or(merged.SlowestRequestsSeconds, p.SlowestRequestsSeconds)
-		merged.RequestsPerSecond = cmp.Or(merged.RequestsPerSecond, p.RequestsPerSecond)
-		merged.CPUUsageCores = cmp.Or(merged.CPUUsageCores, p.CPUUsageCores)
-		merged.Restarts = cmp.Or(merged.Restarts, e.Restarts)
-	}
-
-	return merged
-}
-
-// recordLimitIfChanged records a limit change and its predicted throttling, if the given limit differs from the
-// last known limit.
-func recordLimitIfChanged(w *v1alpha1.WorkloadWhisper, cores float64, now time.Time) {
-	before := w.Spec.Evidence
-	if before.CPULimitCores == nil || event.SameLimit(cores, *Limit(w)) {
+// recordLimitIfChanged records a limit change and its predicted throttling, if the lowest limit of the
+// replicas differs from the last known limit.
+func recordLimitIfChanged(w *v1alpha1.WorkloadWhisper, in verdict.Input, cores float64) {
+	if w.Spec.Evidence.CPULimitCores == nil || event.SameLimit(cores, *Limit(w)) {
 		return
 	}
-
-	c := v1alpha1.WorkloadChange{
-		ObservedAt: metav1.NewTime(now.UTC().Truncate(time.Second)),
-		FromCores:  *Limit(w),
-		LimitCores: cores,
+	from := *Limit(w)
+	if w.Status.LimitCores == nil && len(w.Status.Changes) == 0 && in.CountAtLimit(from) > 0 {
+		return // The first evidence is about a replica with a higher limit than the others.
 	}
 
-	c.Before = performanceAt(w, c.FromCores)
-	if event.SameLimit(c.FromCores, *before.CPULimitCores) {
-		c.BeforePercentage = before.ThrottlePercentage
+	before := chooseBaseline(w, from)
+	needed, _ := verdict.NeededLimit(w.Spec.Finding, w.Spec.Evidence)
+	c := v1alpha1.WorkloadChange{
+		ObservedAt:       metav1.NewTime(in.Now.UTC()),
+		FromCores:        from,
+		LimitCores:       cores,
+		BeforePercentage: before.ThrottlePercentage,
+		RecommendedCores: min(needed.Cores(), MaxCores),
+		PeakLoad:         findPeakLoad(w, before),
+		Comparison:       v1alpha1.Comparison{Before: before.Performance},
 	}
 	if cores > 0 {
-		c.PredictedPercentage = predictThrottling(before, cores)
+		c.PredictedPercentage = predictThrottling(w.Spec.Evidence, cores)
 	}
 
 	w.Status.Changes = append(w.Status.Changes, c)
 	excess := max(0, len(w.Status.Changes)-maxChanges)
 	w.Status.Changes = w.Status.Changes[excess:]
+}
+
+// chooseBaseline returns the replica with which to compare a new limit. That is the replica that the
+// finding showed last, unless its peak was over, or a rollout had already replaced the busiest pod.
+func chooseBaseline(w *v1alpha1.WorkloadWhisper, cores float64) v1alpha1.Replica {
+	shown := replica.Row(w)
+	if w.Status.Reason() == v1alpha1.ReasonResizedInPlace || !event.SameLimit(shown.LimitCores, cores) {
+		shown = replica.AfterChange(ptr.Deref(verdict.LastChange(w), v1alpha1.WorkloadChange{}))
+	}
+
+	peaks := replica.AtLimit(w.Status.Peaks, cores)
+	if len(peaks) == 0 {
+		return shown
+	}
+
+	peak := replica.Worst(peaks)
+	sameLoad := replica.Reaches(replica.LoadOf(shown.Performance), replica.LoadOf(peak.Performance), replica.SameLoad)
+	if sameLoad && impact.TypeOf(shown.Impact) == impact.TypeOf(peak.Impact) {
+		return shown
+	}
+
+	return peak
+}
+
+// findPeakLoad returns the highest load under which the finding saw its problem in the last day. If it saw
+// no problem since the last change, the load of that change still applies.
+func findPeakLoad(w *v1alpha1.WorkloadWhisper, before v1alpha1.Replica) (peak v1alpha1.Load) {
+	all := slices.Clone(w.Status.Peaks)
+	if replica.IsAffected(before) && !impact.IsPast(before.Impact) {
+		all = append(all, before)
+	}
+
+	for _, r := range all {
+		load := replica.LoadOf(r.Performance)
+		peak.RequestsPerSecond = max(peak.RequestsPerSecond, load.RequestsPerSecond)
+		peak.CPUUsageCores = max(peak.CPUUsageCores, load.CPUUsageCores)
+	}
+	if last := verdict.LastChange(w); last != nil {
+		return cmp.Or(peak, last.PeakLoad)
+	}
+
+	return peak
 }
 
 // predictThrottling returns the percentage of throttled periods at a limit, or nil if the evidence does not
@@ -248,12 +197,8 @@ func Summary(c v1alpha1.WorkloadChange) string {
 	return strings.Join(parts, "; ")
 }
 
-// Enough reports whether the final measurement of a change shows that the new limit is high enough.
-// It returns false if there is no final measurement yet.
+// Enough reports whether the final measurement of a change proves that the new limit is high enough.
+// All replicas must have been measured at that limit, under a load like the load that caused the problem.
 func Enough(c v1alpha1.WorkloadChange) bool {
-	var throttled time.Duration
-	if c.MeasuredStopSeconds != nil {
-		throttled = time.Duration(*c.MeasuredStopSeconds * float64(time.Second))
-	}
-	return c.MeasuredPercentage != nil && whatif.Enough(*c.MeasuredPercentage/100, throttled)
+	return effect.MeetsBudget(c) && replica.IsRepresentative(c)
 }

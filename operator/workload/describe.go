@@ -2,28 +2,30 @@ package workload
 
 import (
 	"cmp"
+	"slices"
+	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/internal/replica"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
 )
 
 // describeFinding writes the evidence of a verdict's best observation into a finding, with the advice.
-func describeFinding(w *v1alpha1.WorkloadWhisper, t Template, v verdict.Verdict, now time.Time) {
+func describeFinding(w *v1alpha1.WorkloadWhisper, t Template, in verdict.Input, v verdict.Verdict) {
 	basis := v.Observations[0]
 	w.Spec.Finding = basis.Finding
 	w.Spec.DetectedAt = &metav1.Time{Time: v.Since}
 	w.Spec.Unverified = basis.Unverified
 	w.Status.Impact = v.Impact
 	w.Status.Reporter = basis.Reporter
-	w.Status.FirstSeen = cmp.Or(w.Status.FirstSeen, &metav1.Time{Time: now})
+	w.Status.FirstSeen = cmp.Or(w.Status.FirstSeen, &metav1.Time{Time: in.Now})
 	w.Status.LastSeen = &basis.ObservedAt
 
 	e := basis.Evidence
@@ -31,12 +33,17 @@ func describeFinding(w *v1alpha1.WorkloadWhisper, t Template, v verdict.Verdict,
 	e.CPURequestCores = cmp.Or(e.CPURequestCores, t.CPURequestCores)
 	e.MemoryRequestBytes = cmp.Or(e.MemoryRequestBytes, t.MemoryRequestBytes)
 	w.Spec.Evidence = e
+	confirmStep(w)
 
 	w.Spec.Severity = severityOf(w.Spec)
 	w.Spec.Insights = listInsights(w.Spec, v)
 	if v.Outcome == verdict.ResizedInPlace {
 		w.Spec.Severity = advice.Info
-		w.Spec.Insights = []string{limit.ResizedInPlace(*v.LimitCores, *v.TemplateCores)}
+		w.Spec.Insights = []string{describeResize(v)}
+	}
+	// The count follows the insights, because the throttling from pods is not a share of all replicas.
+	if running := in.CountRunning(); running > 0 && basis.Source == v1alpha1.ObservedByPods {
+		w.Spec.Evidence.Replicas = &running
 	}
 
 	setAdvice(w, t)
@@ -47,6 +54,32 @@ func describeFinding(w *v1alpha1.WorkloadWhisper, t Template, v verdict.Verdict,
 		w.Spec.Insights = append(w.Spec.Insights, advice.Unverified)
 		w.Status.Patch = ""
 		advice.DropCommands(w.Status.Recommendations)
+	}
+}
+
+func describeResize(v verdict.Verdict) string {
+	text := limit.ResizedInPlace(v.ResizedCores, *v.TemplateCores)
+	if *v.LimitCores < v.ResizedCores {
+		return "Some " + strings.TrimPrefix(text, "The ")
+	}
+	return text
+}
+
+// confirmStep stops calling a limit a step if that limit was enough before a rollback, under as much load.
+func confirmStep(w *v1alpha1.WorkloadWhisper) {
+	e := &w.Spec.Evidence
+	step, _ := verdict.NeededLimit(w.Spec.Finding, *e)
+	load := replica.LoadOf(replica.PerformanceOf(e.Requests, e.CPUUsageCores))
+
+	wasEnough := slices.ContainsFunc(w.Status.Changes, func(c v1alpha1.WorkloadChange) bool {
+		sawLoad := replica.Reaches(replica.LoadOf(c.After), load, replica.SameLoad)
+		return event.SameLimit(c.LimitCores, step.Cores()) && Enough(c) && sawLoad
+	})
+	if e.RecommendedIsStep && wasEnough {
+		w.Spec.Finding = v1alpha1.LimitTooLow
+		e.NeededCPULimitCores = new(step.Cores())
+		e.NextCPULimitCores = nil
+		e.RecommendedIsStep = false
 	}
 }
 
@@ -75,7 +108,9 @@ func setPhase(w *v1alpha1.WorkloadWhisper, v verdict.Verdict, now time.Time) {
 func explainActive(v verdict.Verdict) (reason, message string) {
 	switch source := v.Observations[0].Source; {
 	case v.Outcome == verdict.ResizedInPlace:
-		return v1alpha1.ReasonResizedInPlace, "the pods were resized in place, but the limit in the pod template is still too low"
+		return v1alpha1.ReasonResizedInPlace, "pods were resized in place, but the limit in the pod template is still too low"
+	case source == v1alpha1.ObservedByPods && impact.IsPast(v.Impact):
+		return v1alpha1.ReasonPodFindings, "the findings of the pods showed harm in the last day"
 	case source == v1alpha1.ObservedByPods:
 		return v1alpha1.ReasonPodFindings, "the findings of the pods show the problem"
 	case source == v1alpha1.ObservedByPrometheus:
@@ -106,27 +141,9 @@ func explainEnd(outcome verdict.Outcome, source v1alpha1.Observer) (reason, mess
 	return v1alpha1.ReasonRecovered, "the alert is resolved"
 }
 
-// setColumns sets the columns of kubectl get. They show the current limit, and only values that were measured at
-// that limit. After an in-place resize, they show the template's limit, which is still too low.
+// setColumns sets the columns of kubectl get.
 func setColumns(w *v1alpha1.WorkloadWhisper) {
-	st := &w.Status
-	e := w.Spec.Evidence
-	last := verdict.LastChange(w)
-	measuredLimit := ptr.Deref(e.CPULimitCores, 0)
-	activeAtNewLimit := last != nil && st.Phase == v1alpha1.Active && event.SameLimit(last.LimitCores, measuredLimit)
-
-	var usage *float64
-	switch {
-	case st.Reason() == v1alpha1.ReasonResizedInPlace:
-		st.SetColumns(nil, st.TemplateLimitCores)
-	case last == nil, activeAtNewLimit:
-		st.SetColumns(e.ThrottlePercentage, e.CPULimitCores)
-		usage = performanceAt(w, measuredLimit).CPUUsageCores
-	case last.LimitCores == 0: // The limit was removed.
-		st.SetColumns(nil, nil)
-	default:
-		st.SetColumns(cmp.Or(last.MeasuredPercentage, last.InterimPercentage), &last.LimitCores)
-		usage = last.After.CPUUsageCores
-	}
-	impact.AddColumns(&st.Columns, st.Impact, usage)
+	row := replica.Row(w)
+	w.Status.SetColumns(row.ThrottlePercentage, replica.LimitOf(row))
+	impact.AddColumns(&w.Status.Columns, w.Status.Impact, row.CPUUsageCores)
 }

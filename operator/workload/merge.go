@@ -26,6 +26,9 @@ func Next(in verdict.Input, t Template, r Report, more ...Report) (*v1alpha1.Wor
 	in.Now = in.Now.Truncate(time.Second) // Stored times have no fractions.
 	in.Workload = r.Ref()
 	in.Cluster = t.cluster()
+	if in.Replicas == nil && t.read != nil {
+		in.Replicas = verdict.ReplicasOf(t.read.Replicas.Pods)
+	}
 	for _, report := range append([]Report{r}, more...) {
 		in.Reports = append(in.Reports, report.receivedAt(in.Now))
 	}
@@ -39,17 +42,20 @@ func Next(in verdict.Input, t Template, r Report, more ...Report) (*v1alpha1.Wor
 	w := in.Previous.DeepCopy()
 	if w == nil {
 		w = r.newFinding()
-		describeFinding(w, t, v, in.Now) // A change of the limit is recorded with the evidence from before it.
+		describeFinding(w, t, in, v) // A change of the limit is recorded with the evidence from before it.
 	}
 	// Record the change first, because describeFinding replaces the evidence about the old limit.
-	fromReports := recordChange(w, v, in.Now)
+	fromReports := recordChange(w, in, v)
 	fromRecords := recordEffect(w, in)
 	if in.Previous != nil && v.Outcome.IsActive() {
-		describeFinding(w, t, v, in.Now)
+		describeFinding(w, t, in, v)
 	}
 	setPhase(w, v, in.Now)
 	w.Status.Observations = v.Observations
 	w.Status.TemplateLimitCores = v.TemplateCores
+	w.Status.LimitCores = v.LimitCores
+	w.Status.WorstReplica = v.WorstReplica
+	w.Status.Peaks = v.Peaks
 	setColumns(w)
 
 	return w, cmp.Or(fromReports, fromRecords)

@@ -15,6 +15,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
 )
 
 // These are the names of the alerts about workloads.
@@ -147,7 +148,7 @@ const (
 
 // FromReplicas is a value of NeededCPULimitSource. It means that the needed limit is the highest
 // limit that the exporters recommend for any replica.
-const FromReplicas = "replicas"
+const FromReplicas = verdict.FromReplicas
 
 // parseEvidence reads the annotations of an alert. The rules of earlier releases send all annotations.
 // The current rules send only some, because the operator queries the other values.

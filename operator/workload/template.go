@@ -117,9 +117,11 @@ func (t Template) cluster() verdict.Cluster {
 
 	if w := t.read; w != nil { // What was read from a cluster replaces the exported fields.
 		c.Deleted = w.Deleted
-		c.PodsKnown = w.Running.Known
-		c.PodCores = w.Running.LimitCores
-		c.Resized = w.Drift.Resized
+		c.PodsKnown = w.Replicas.Complete
+		c.Revision = w.Revision
+		if read := int64(len(w.Replicas.Pods)); read > 0 && !c.PodsKnown {
+			c.UnreadPods = max(0, w.Rollout.Replicas-read)
+		}
 		if w.Target != nil {
 			written := *w.Target
 			written.Observed = corev1.ResourceRequirements{} // A webhook's limit is not the template's.

@@ -3,15 +3,16 @@
 package effect
 
 import (
-	"cmp"
-	"math"
+	"context"
 	"time"
 
 	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/exporter/whatif"
 	"github.com/kernel-gossip/kernel-gossip/internal/delay"
-	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+	"github.com/kernel-gossip/kernel-gossip/internal/replica"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
@@ -20,19 +21,44 @@ const (
 	Interval = time.Minute
 	// finalAfter is the age of a change at which its measurement is final.
 	finalAfter = 10 * time.Minute
-	// minSeconds is how long the container must have run at the new limit, summed over replicas.
-	minSeconds = 30
+	// proofWait is how long a change waits for the load that can prove its limit.
+	proofWait = 24 * time.Hour
+	// noticeDelay is how long a change can go unnoticed.
+	noticeDelay = 2 * time.Minute
 )
 
-// Effect is a measurement at the new limit.
+// Effect is a measurement of the replica that is worst off at one limit.
 type Effect struct {
-	v1alpha1.Performance
-	LimitCores         float64
-	ThrottlePercentage *float64
+	v1alpha1.Replica
 	// StopSeconds is the mean throttled time of a throttled period, or nil.
 	StopSeconds *float64
-	Final       bool
+	// Unmeasured is the number of running replicas without a measurement at this limit.
+	Unmeasured int64
+	// Seconds is the measured time, summed over replicas.
+	Seconds float64
+	// Before has values from the earlier limit, if they were read.
+	Before v1alpha1.Performance
 }
+
+// IsFinal reports whether a change has been measured for long enough.
+func (e *Effect) IsFinal(c *v1alpha1.WorkloadChange, now time.Time) bool {
+	return now.Sub(c.ObservedAt.Time) >= finalAfter && e.Seconds >= delay.Window.Seconds()
+}
+
+// Query selects records of a workload's container.
+type Query struct {
+	Workload  owner.Ref
+	Container string
+	// Pod is empty for all pods.
+	Pod string
+	// Nodes are the nodes to ask, unless AllNodes is true.
+	Nodes    []string
+	AllNodes bool
+	Span     event.Span
+}
+
+// Reader passes each node's record to visit, one at a time. After an error, some nodes are missing.
+type Reader func(ctx context.Context, q Query, visit func(event.Record)) error
 
 // IsDue reports whether a change is still being measured. If no pod has been measured yet, as between the
 // runs of a CronJob, the attempts continue for longer. c may be nil.
@@ -52,118 +78,28 @@ func IsDue(c *v1alpha1.WorkloadChange, now time.Time) bool {
 // restarts, so a count of restarts identifies it.
 func IsRecorded(c *v1alpha1.WorkloadChange) bool { return c.After.Restarts != nil }
 
-// PerformanceOf converts a finding's evidence. Both arguments may be nil.
-func PerformanceOf(r *v1alpha1.Requests, usageCores *float64) v1alpha1.Performance {
-	p := v1alpha1.Performance{CPUUsageCores: usageCores}
-	if r == nil {
-		return p
-	}
-
-	p.SlowestRequestsSeconds = r.SlowestSeconds
-	if r.PerSecond > 0 {
-		p.RequestsPerSecond = new(r.PerSecond)
-	}
-
-	return p
+// MeetsBudget reports whether the final measurement of a change shows almost no throttling.
+func MeetsBudget(c v1alpha1.WorkloadChange) bool {
+	throttled := time.Duration(ptr.Deref(c.MeasuredStopSeconds, 0) * float64(time.Second))
+	return c.MeasuredPercentage != nil && whatif.Enough(*c.MeasuredPercentage/100, throttled)
 }
 
-// Measure sums up the recorded intervals at a change's new limit. It returns nil if they cover less than
-// minSeconds. The records have one container of a workload, or all containers if the change is about a pod-level
-// limit.
-func Measure(records []event.Record, c v1alpha1.WorkloadChange, now time.Time) *Effect {
-	byName := map[string]*total{}
-	for _, r := range records {
-		for i := range r.Containers {
-			run := &r.Containers[i]
-			if !event.SameLimit(ptr.Deref(run.CPULimit, 0), c.LimitCores) {
-				continue
-			}
-			if byName[run.ContainerName] == nil {
-				byName[run.ContainerName] = &total{runs: map[string]int64{}}
-			}
-			byName[run.ContainerName].addRun(run, now)
-		}
-	}
-
-	e := &Effect{LimitCores: c.LimitCores}
-	var seconds float64
-	for _, t := range byName {
-		e.addContainer(t)
-		seconds = max(seconds, t.seconds)
-	}
-	if seconds < minSeconds {
-		return nil
-	}
-	e.Final = now.Sub(c.ObservedAt.Time) >= finalAfter && seconds >= delay.Window.Seconds()
-
-	return e
+// AwaitsProof reports whether a recent change seems to be enough, but has not been measured in all replicas
+// or under the peak load. c may be nil.
+func AwaitsProof(c *v1alpha1.WorkloadChange, now time.Time) bool {
+	return c != nil && MeetsBudget(*c) && !replica.IsRepresentative(*c) && now.Sub(c.ObservedAt.Time) < proofWait
 }
 
-// total has the sums of one container over all replicas.
-type total struct {
-	runs                                        map[string]int64 // by pod
-	seconds                                     float64
-	periods, throttledPeriods, throttledSeconds evidence.Number
-
-	// These fields cover only the last minutes, so that the final values exclude the startup.
-	recentSeconds, cpuSeconds evidence.Number
-	requests                  delay.Tally
+// SpanAfter returns the time in which to measure the new limit. A later proof covers only the last
+// minutes, so that the quiet time before a peak does not dilute the throttling.
+func SpanAfter(c *v1alpha1.WorkloadChange, now time.Time) event.Span {
+	if IsDue(c, now) {
+		return event.Span{Start: c.ObservedAt.Add(-noticeDelay), End: now}
+	}
+	return event.Span{Start: now.Add(-delay.Window - Interval), End: now}
 }
 
-// addRun adds one run of a container, which lasts from a start to the next exit. Only the intervals (Steps)
-// since the last in-place resize count.
-func (t *total) addRun(run *event.ContainerRecord, now time.Time) {
-	t.runs[cmp.Or(run.PodUID, run.PodName)]++
-
-	var lastResize time.Time
-	if n := len(run.Earlier); n > 0 { // Earlier lists the previous limits, the oldest first.
-		lastResize = run.Earlier[n-1].Until
-	}
-
-	for i := range run.Steps {
-		s := &run.Steps[i]
-		if s.Start.Before(lastResize) {
-			continue
-		}
-		t.seconds += s.Seconds
-		t.periods = t.periods.Plus(evidence.Optional(s.Periods))
-		t.throttledPeriods = t.throttledPeriods.Plus(evidence.Optional(s.ThrottledPeriods))
-		t.throttledSeconds = t.throttledSeconds.Plus(evidence.Optional(s.ThrottledSeconds))
-
-		// Usage and requests cover only the last minutes, so that their final values exclude the startup.
-		if now.Sub(s.Start) <= delay.Window {
-			t.recentSeconds = t.recentSeconds.Plus(evidence.Measured(s.Seconds))
-			t.cpuSeconds = t.cpuSeconds.Plus(evidence.Optional(s.CPUSeconds))
-			t.requests.Add(s.Requests)
-		}
-	}
-}
-
-// addContainer adds up the usage of containers that share a limit, and keeps the worst of their other values.
-func (e *Effect) addContainer(t *total) {
-	for _, runs := range t.runs {
-		// Each run after a pod's first run is a restart.
-		e.Restarts = new(max(ptr.Deref(e.Restarts, 0), runs-1))
-	}
-	e.CPUUsageCores = round(t.cpuSeconds.Over(t.recentSeconds).Plus(evidence.Optional(e.CPUUsageCores)))
-
-	const unknown = -1 // lower than any measured percentage
-	throttled := t.throttledPeriods.Over(t.periods).Times(100).Clamp(0, 100)
-	if throttled.Or(unknown) > ptr.Deref(e.ThrottlePercentage, unknown) {
-		e.ThrottlePercentage = round(throttled)
-		e.StopSeconds = round(t.throttledSeconds.Over(t.throttledPeriods))
-	}
-
-	if r := t.requests.Requests(); r != nil && ptr.Deref(r.SlowestSeconds, 0) >= ptr.Deref(e.SlowestRequestsSeconds, 0) {
-		e.RequestsPerSecond = round(evidence.Measured(r.PerSecond))
-		e.SlowestRequestsSeconds = round(evidence.Optional(r.SlowestSeconds))
-	}
-}
-
-// round returns a value with the precision of stored objects. It returns nil if the value is unknown or negative.
-func round(n evidence.Number) *float64 {
-	if value, known := n.Get(); known && value >= 0 {
-		return new(math.Round(value*1e4) / 1e4)
-	}
-	return nil
+// SpanBefore returns the time in which to measure the old limit.
+func SpanBefore(c *v1alpha1.WorkloadChange) event.Span {
+	return event.Span{Start: c.ObservedAt.Add(-noticeDelay - delay.Window), End: c.ObservedAt.Time}
 }

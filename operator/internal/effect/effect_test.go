@@ -21,8 +21,12 @@ func TestMeasure(t *testing.T) {
 	}
 	resized := run("a", "app", 1)
 	resized.Earlier = []event.RecordedLimits{{Until: start.Add(time.Minute), CPULimit: new(0.2)}}
-	effect := func(throttled, usage float64, restarts int64) *Effect {
-		return &Effect{LimitCores: 1, ThrottlePercentage: &throttled, Performance: v1alpha1.Performance{CPUUsageCores: &usage, Restarts: &restarts}}
+	calm := resized
+	calm.PodName = "0"
+	effect := func(throttled, usage, seconds float64, restarts int64) *Effect {
+		return &Effect{Seconds: seconds, Replica: v1alpha1.Replica{
+			Pod: "a", LimitCores: 1, ThrottlePercentage: &throttled, Performance: v1alpha1.Performance{CPUUsageCores: &usage, Restarts: &restarts},
+		}}
 	}
 
 	type runs = []event.ContainerRecord
@@ -31,12 +35,14 @@ func TestMeasure(t *testing.T) {
 		want *Effect
 	}{
 		"only the old limit": {runs{run("a", "app", 0.2)}, nil},
-		"two replicas":       {runs{run("a", "app", 1), run("b", "app", 1)}, effect(25, 0.1, 0)},
-		"a restart":          {runs{run("a", "app", 0.2), run("a", "app", 1), run("a", "app", 1)}, effect(25, 0.1, 1)},
-		"a resize in place":  {runs{resized}, effect(0, 0.1, 0)},
-		"a pod-level limit":  {runs{resized, run("a", "log", 1)}, effect(25, 0.2, 0)},
+		"two replicas":       {runs{run("a", "app", 1), run("b", "app", 1)}, effect(25, 0.1, 240, 0)},
+		"a restart":          {runs{run("a", "app", 0.2), run("a", "app", 1), run("a", "app", 1)}, effect(25, 0.1, 240, 1)},
+		"a resize in place":  {runs{resized}, effect(0, 0.1, 60, 0)},
+		"a pod-level limit":  {runs{resized, run("a", "log", 1)}, effect(25, 0.2, 120, 0)},
+		"unequal replicas":   {runs{calm, run("a", "app", 1)}, effect(25, 0.1, 180, 0)},
 	} {
-		got := Measure([]event.Record{{Containers: c.runs}}, v1alpha1.WorkloadChange{LimitCores: 1}, start.Add(2*time.Minute))
-		assert.Equal(t, c.want, got, name)
+		meter := NewMeter(1)
+		meter.Add(event.Record{Containers: c.runs})
+		assert.Equal(t, c.want, meter.Worst(), name)
 	}
 }

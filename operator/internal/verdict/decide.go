@@ -8,7 +8,8 @@
 //   - Pods: an exporter reports that the limit throttles a pod, or made a probe fail.
 //
 // The last report of each source is stored in the finding, as an observation. This file has the
-// rules that turn the observations into the finding, and impact.go selects the finding's impact.
+// rules that turn the observations into the finding. replicas.go merges the evidence of pods, impact.go
+// selects the replica that the finding shows, and peaks.go remembers the last day.
 package verdict
 
 import (
@@ -31,6 +32,8 @@ const (
 	grace = 10 * time.Minute
 	// prometheusLead is how long a throttled pod waits for Prometheus, which knows all replicas.
 	prometheusLead = 10 * time.Minute
+	// alertWindow is how far back the values of an alert reach.
+	alertWindow = time.Hour
 	// history is how long an observation counts while its workload does not run.
 	history = 7 * 24 * time.Hour
 )
@@ -40,30 +43,36 @@ const (
 func Decide(in Input) Verdict {
 	in.Cluster.TemplateCores = in.templateLimit()
 	reports := slices.DeleteFunc(slices.Clone(in.Reports), in.ignores)
+	if in.PodFindingsRead {
+		reports = append(reports, in.reportPods())
+	}
 	observed := in.record(reports)
-	s := state{Input: in, limit: in.currentLimit(observed, reports)}
+	s := state{Input: in, limit: in.currentLimit(observed, reports), peaks: in.recallPeaks(observed)}
 
-	v := Verdict{Reports: reports, TemplateCores: in.Cluster.TemplateCores}
+	v := Verdict{Reports: reports, LimitCores: s.limit, ResizedCores: in.resizedLimit(), TemplateCores: in.Cluster.TemplateCores}
 	for _, o := range observed {
 		if kept, ok := s.age(o); ok {
 			v.Observations = append(v.Observations, kept)
 		}
 	}
 	slices.SortStableFunc(v.Observations, s.compare)
+	s.promoteHigherNeed(v.Observations)
 
 	v.Outcome = s.conclude(v.Observations)
+	v.WorstReplica = s.chooseReplica(v)
+	v.Peaks = s.peaksToStore(v.WorstReplica)
 	v.Impact = s.decideImpact(v)
 	v.Since = s.since(v.Observations)
-	v.LimitCores = s.limitToRecord(v)
 	v.Forget = s.isOver() && s.hasBeenResolvedFor(grace)
 
 	return v
 }
 
-// state is the input together with the current limit.
+// state is the input together with the current limit and the peaks of the last day.
 type state struct {
 	Input
 	limit *float64 // in cores; 0 if there is no limit, and nil if the limit is unknown
+	peaks []v1alpha1.Replica
 }
 
 // conclude returns the outcome of the first rule that applies. The best observation is the first.
@@ -84,8 +93,9 @@ func (s state) conclude(observed []v1alpha1.Observation) Outcome {
 // outcomeOf returns the outcome that one observation supports.
 func (s state) outcomeOf(o v1alpha1.Observation) Outcome {
 	fixed := s.isFixed(o)
+	calm := o.EndsAt != nil && len(s.pastHarm()) == 0
 	switch {
-	case s.onlyPodsWereResized(o) && (fixed || o.EndsAt != nil):
+	case s.onlyPodsWereResized(o) && (fixed || calm):
 		return ResizedInPlace
 	case fixed:
 		return Fixed
@@ -99,7 +109,8 @@ func (s state) outcomeOf(o v1alpha1.Observation) Outcome {
 
 // isOver reports whether the workload will never run again under its name.
 func (s state) isOver() bool {
-	return s.Cluster.Deleted || (s.Cluster.isIdle() && !s.Workload.IsRecurring())
+	runsAgain := s.Workload.IsRecurring() && !s.Cluster.Revision
+	return s.Cluster.Deleted || (s.isIdle() && !runsAgain)
 }
 
 // isFixed reports whether a change of the limit has made an observation obsolete. Sources lag, and
@@ -134,15 +145,12 @@ func (s state) isFixed(o v1alpha1.Observation) bool {
 // onlyPodsWereResized reports whether the next rollout would bring back a limit that is too low.
 func (s state) onlyPodsWereResized(o v1alpha1.Observation) bool {
 	templateCores := ptr.Deref(s.Cluster.TemplateCores, 0)
-	if !s.Cluster.Resized || !s.Workload.IsRecurring() || templateCores == 0 || !recommendsHigherLimit(o) {
+	if s.resizedLimit() == 0 || !s.Workload.IsRecurring() || templateCores == 0 || !recommendsHigherLimit(o) {
 		return false
 	}
 
 	const active = false // Use the threshold for a new finding.
-	needed, _ := NeededLimit(o.Finding, o.Evidence)
-	podsHaveMore := ptr.Deref(s.limit, 0) > templateCores
-
-	return podsHaveMore && limit.TooLow(templateCores, needed.Cores(), active)
+	return limit.TooLow(templateCores, neededCores(o), active)
 }
 
 // Wait returns how much longer an observation from pods must last to begin a finding. The wait lets Prometheus,
@@ -183,6 +191,34 @@ func Precedence(a, b v1alpha1.Observation) int {
 		prefer(a.Source == v1alpha1.ObservedByAlert, b.Source == v1alpha1.ObservedByAlert),
 		cmp.Compare(a.Alert, b.Alert),
 	)
+}
+
+// promoteHigherNeed moves an observation to the front if it overrules the first observation.
+func (s state) promoteHigherNeed(sorted []v1alpha1.Observation) {
+	for i, o := range sorted {
+		if s.outcomeOf(o) == s.outcomeOf(sorted[0]) && overrules(o, sorted[0]) {
+			copy(sorted[1:], sorted[:i])
+			sorted[0] = o
+		}
+	}
+}
+
+// overrules reports whether an observation shows a higher need than the preferred source knows of. An
+// alert keeps the values of its last notification, and Prometheus can be unreachable or miss a pod.
+func overrules(o, preferred v1alpha1.Observation) bool {
+	hasOtherBudget := ptr.Deref(preferred.Evidence.BudgetPercentage, 100*limit.Budget) != 100*limit.Budget
+	if o.Unverified != preferred.Unverified || !recommendsHigherLimit(o) || isEstimate(o) || hasOtherBudget {
+		return false
+	}
+	if preferred.Source != v1alpha1.ObservedByPrometheus {
+		return neededCores(o) > neededCores(preferred)
+	}
+
+	const active = false // A small difference must not switch the source.
+	isLive := o.Source == v1alpha1.ObservedByPods && o.EndsAt == nil && o.Evidence.LastRunAt == nil
+	isNewer := isLive || o.ObservedAt.After(preferred.ObservedAt.Time)
+
+	return isNewer && limit.TooLow(neededCores(preferred), neededCores(o), active)
 }
 
 // ignores reports whether a report has no say about the finding. An unauthenticated (unverified) sender can't
@@ -230,7 +266,7 @@ func (s state) age(o v1alpha1.Observation) (v1alpha1.Observation, bool) {
 		o.EndsAt = new(metav1.NewTime(s.Now.Add(grace))) // The new pods have not been measured yet.
 	case o.Source == v1alpha1.ObservedByPods:
 		return s.agePods(o)
-	case s.Cluster.isIdle() && s.outlastedResize(o):
+	case s.isIdle() && s.outlastedResize(o):
 		return o, true
 	case o.EndsAt == nil:
 		return o, !s.isSilent(o)
@@ -247,16 +283,18 @@ func (s state) outlastedResize(o v1alpha1.Observation) bool {
 }
 
 // agePods keeps the evidence from pods while a workload is scaled to zero, and for all runs of a
-// CronJob. That evidence is the only history if there is no Prometheus.
+// CronJob. It also keeps the evidence while its harm is remembered. That evidence is the only history if
+// there is no Prometheus.
 func (s state) agePods(o v1alpha1.Observation) (v1alpha1.Observation, bool) {
 	withdrawn := o.EndsAt != nil
 	if withdrawn && s.Polled && !IsFromPods(s.Previous) {
 		return o, false // Prometheus has the history, and no active finding is based on this observation.
 	}
 
-	awaitsNextRun := s.Cluster.isIdle() || (withdrawn && s.Workload.Kind == "cronjob")
+	awaitsNextRun := s.isIdle() || (withdrawn && s.Workload.Kind == "cronjob")
 	if !awaitsNextRun {
-		return o, !s.hasEnded(o)
+		explainsHarm := len(s.pastHarm()) > 0 || (s.isFixed(o) && s.remembersHarm())
+		return o, !s.hasEnded(o) || explainsHarm
 	}
 
 	o.EndsAt = nil

@@ -1,42 +1,112 @@
 package verdict
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+	"github.com/kernel-gossip/kernel-gossip/internal/replica"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
-// decideImpact returns the worst type of harm that any source shows at the current limit. If several sources
-// show that type, the value of Prometheus applies, because the alerts have the same value.
+// decideImpact returns the impact of a verdict that has its worst replica.
 func (s state) decideImpact(v Verdict) *v1alpha1.Impact {
 	switch {
 	case !v.Outcome.IsActive():
 		return nil
 	case v.Outcome == ResizedInPlace:
 		return impact.None()
+	case v.WorstReplica != nil:
+		return v.WorstReplica.Impact
+	}
+	return s.impactWithoutEvidence(v.Observations[0])
+}
+
+func (s state) impactWithoutEvidence(basis v1alpha1.Observation) *v1alpha1.Impact {
+	return impact.OfWorkload(s.Workload, basis.Finding, v1alpha1.WorkloadEvidence{}, nil)
+}
+
+// chooseReplica returns the replica that is worst off now. If that replica is not harmed, it returns the
+// worst harm of the last day instead. It returns nil if nothing is known about the current limit.
+func (s state) chooseReplica(v Verdict) *v1alpha1.Replica {
+	if v.Outcome != Reported {
+		return nil
 	}
 
-	basis := v.Observations[0]
-	// Start with the impact that the finding has without any evidence.
-	worst := impact.OfWorkload(s.Workload, basis.Finding, v1alpha1.WorkloadEvidence{}, nil)
-	// An alert comes last, because it states the highest delay of the last half hour.
-	for _, source := range []v1alpha1.Observer{v1alpha1.ObservedByPrometheus, v1alpha1.ObservedByPods, v1alpha1.ObservedByAlert} {
-		for _, o := range v.Observations {
-			if o.Source != source || o.Unverified != basis.Unverified || !s.isCurrent(o) {
-				continue
-			}
-			found := s.impactOf(o)
-			// For the same type of harm, the value of the earlier source stays.
-			if found.Type != worst.Type || !impact.IsHarm(worst) {
-				worst = impact.Worst(worst, found)
-			}
+	now := s.mergeSources(v.Observations)
+	past := s.pastHarm()
+	harmContinues := now != nil && impact.IsHarm(now.Impact)
+	if harmContinues || len(past) == 0 || v.Observations[0].Finding == v1alpha1.LimitTooHigh {
+		return now
+	}
+
+	slices.Reverse(past) // Of equal peaks, show the latest.
+	peak := replica.Worst(past)
+	if peak.ThrottlePercentage == nil && now != nil { // Only the harm is known from that time.
+		now.Impact = peak.Impact
+		now.AffectedReplicas = 0
+		return now
+	}
+
+	return &peak
+}
+
+// mergeSources returns the worst replica that any source shows now, or nil. If several sources show
+// the same type of harm at the same limit, the values of the first source apply.
+func (s state) mergeSources(observed []v1alpha1.Observation) *v1alpha1.Replica {
+	all := s.listCurrentReplicas(observed)
+	if len(all) == 0 {
+		return nil
+	}
+
+	worst := all[0]
+	for _, r := range all[1:] {
+		showsOtherProblem := r.Impact.Type != worst.Impact.Type || !event.SameLimit(r.LimitCores, worst.LimitCores)
+		if showsOtherProblem && impact.Compare(r.Impact, worst.Impact) < 0 {
+			worst = r
 		}
 	}
 
-	return worst
+	for _, r := range replica.AtLimit(all, worst.LimitCores) {
+		if r.Pod != worst.Pod && r.Pod != "" && worst.Pod != "" {
+			continue
+		}
+		replica.FillGaps(&worst.Performance, r.Performance)
+		if worst.ThrottlePercentage == nil {
+			worst.ThrottlePercentage = r.ThrottlePercentage
+			worst.PeriodSeconds = r.PeriodSeconds
+		}
+	}
+
+	worst.Replicas = cmp.Or(s.CountRunning(), worst.Replicas)
+	worst.AffectedReplicas = min(worst.AffectedReplicas, worst.Replicas)
+
+	return &worst
+}
+
+// listCurrentReplicas returns the worst replica of each source. Prometheus comes first, unless the pods
+// have overruled it. An alert comes last, because it states the highest delay of the last half hour.
+func (s state) listCurrentReplicas(observed []v1alpha1.Observation) (all []v1alpha1.Replica) {
+	basis := observed[0]
+	sources := []v1alpha1.Observer{v1alpha1.ObservedByPrometheus, v1alpha1.ObservedByPods, v1alpha1.ObservedByAlert}
+	if basis.Source == v1alpha1.ObservedByPods {
+		slices.Reverse(sources[:2])
+	}
+
+	for _, source := range sources {
+		for _, o := range observed {
+			if o.Source == source && o.Unverified == basis.Unverified && s.isCurrent(o) {
+				all = append(all, replica.FromEvidence(o.Evidence, s.impactOf(o)))
+			}
+		}
+	}
+	if len(all) == 0 && s.isCurrentLimit(limitOf(basis)) { // The last values stay during the grace period.
+		all = append(all, replica.FromEvidence(basis.Evidence, s.impactWithoutEvidence(basis)))
+	}
+
+	return all
 }
 
 // impactOf returns the impact that an observation shows. Passing the last impact lowers the thresholds while
@@ -44,7 +114,7 @@ func (s state) decideImpact(v Verdict) *v1alpha1.Impact {
 // rules changes, so a delay below their threshold would stay for an hour.
 func (s state) impactOf(o v1alpha1.Observation) *v1alpha1.Impact {
 	var last *v1alpha1.Impact
-	if s.Previous != nil && o.Source == v1alpha1.ObservedByPods {
+	if s.Previous != nil && o.Source == v1alpha1.ObservedByPods && !impact.IsPast(s.Previous.Status.Impact) {
 		last = s.Previous.Status.Impact
 	}
 	return impact.OfWorkload(s.Workload, o.Finding, o.Evidence, last)
@@ -53,17 +123,22 @@ func (s state) impactOf(o v1alpha1.Observation) *v1alpha1.Impact {
 // isCurrent reports whether an observation describes how the workload runs now. The evidence of restarts
 // counts until it expires, because the replacement of a pod only interrupts a crash loop.
 func (s state) isCurrent(o v1alpha1.Observation) bool {
-	if o.EndsAt != nil && o.Evidence.Restarts == nil {
-		return false
-	}
+	isWithdrawn := o.EndsAt != nil && o.Evidence.Restarts == nil
+	return !isWithdrawn && !s.hasEnded(o) && !s.repeatsPeak(o) && s.isCurrentLimit(limitOf(o))
+}
 
-	measuredLimit := o.Evidence.CPULimitCores
-	if measuredLimit == nil || s.limit == nil {
-		return true
-	}
-	isMeasuredLimit := func(cores float64) bool { return event.SameLimit(cores, *measuredLimit) }
+// repeatsPeak reports whether an observation is an alert about harm that was also measured in a
+// pod. That measurement shows whether the harm continues, whereas a warning outlasts its harm.
+func (s state) repeatsPeak(o v1alpha1.Observation) bool {
+	return o.Source == v1alpha1.ObservedByAlert && slices.ContainsFunc(s.pastHarm(), func(p v1alpha1.Replica) bool {
+		duringAlert := timeOf(p).After(o.Since.Add(-alertWindow))
+		return p.Pod != "" && duringAlert && p.Impact.Type == harmIn(o).Type
+	})
+}
 
-	return isMeasuredLimit(*s.limit) || slices.ContainsFunc(s.Cluster.PodCores, isMeasuredLimit)
+// isCurrentLimit reports whether a replica has the given limit, or may have it. 0 means an unknown limit.
+func (s state) isCurrentLimit(cores float64) bool {
+	return cores == 0 || s.limit == nil || event.SameLimit(cores, *s.limit) || s.CountAtLimit(cores) > 0
 }
 
 // harmIn returns the impact that an observation shows for any kind of workload.

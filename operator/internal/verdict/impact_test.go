@@ -10,6 +10,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
 	"github.com/kernel-gossip/kernel-gossip/internal/summary"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
@@ -38,7 +39,7 @@ func TestImpactOfSeveralSources(t *testing.T) {
 		"an unverified sender":            {[]verdict.Report{calm, forged}, "none measured"},
 		"an earlier limit":                {[]verdict.Report{calm, report(v1alpha1.ObservedByAlert, 0.06, "work_delayed", 0.092)}, "none measured"},
 	} {
-		v := verdict.Decide(verdict.Input{Reports: c.reports, Cluster: verdict.Cluster{PodsKnown: true, PodCores: []float64{0.2}}})
+		v := verdict.Decide(verdict.Input{Reports: c.reports, Replicas: verdict.ReplicasOf([]podtemplate.Pod{{LimitCores: 0.2}})})
 		assert.Equal(t, c.want, impact.Cell(v.Impact), name)
 	}
 }
@@ -99,9 +100,16 @@ func TestAFixGetsItsResult(t *testing.T) {
 			w.pass(20 * time.Minute)
 
 			shown := summary.All(nil, w.findings().Workloads)[0]
-			assert.Equal(t, "The CPU limit of container app is enough (now 1100m).", shown.Headline())
 			assert.Equal(t, c.want, shown.Answer().Result)
 			assert.Nil(t, w.finding().Status.Impact)
+			if c.perSecond == 1 {
+				assert.Equal(t, "The CPU limit of container app has changed (now 1100m), but is untested at the peak load.", shown.Headline())
+				c.perSecond = 4
+				w.pass(6 * time.Minute)
+				assert.Contains(t, w.summary().Headline(), "is enough", "the next peak proves the limit")
+				return
+			}
+			assert.Equal(t, "The CPU limit of container app is enough (now 1100m).", shown.Headline())
 			assert.Less(t, lastRead.Sub(changed), 15*time.Minute, "the measurement ends")
 		})
 	}

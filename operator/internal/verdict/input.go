@@ -17,6 +17,10 @@ type Input struct {
 	// Reports are new. A source without a report keeps its observation.
 	Reports []Report
 	Cluster Cluster
+	// Replicas are the workload's pods, the newest first.
+	Replicas []Replica
+	// PodFindingsRead is true if the replicas have their evidence. Otherwise, the last observation from pods stays.
+	PodFindingsRead bool
 	// Effect is a new measurement of the last change of the limit, or nil.
 	Effect *effect.Effect
 	// BudgetOff is true if the workload accepts any throttling.
@@ -54,16 +58,13 @@ type Cluster struct {
 	Deleted bool
 	// TemplateCores is the limit that new pods get from the template, or nil if that is unknown.
 	TemplateCores *float64
-	// PodsKnown is true if the pods were read.
+	// PodsKnown is true if all pods were read.
 	PodsKnown bool
-	// PodCores has the limit of each pod that has not ended.
-	PodCores []float64
-	// Resized is true if all of those pods were resized in place.
-	Resized bool
+	// UnreadPods is the number of pods that were not read, because the workload has too many.
+	UnreadPods int64
+	// Revision is true if a change of the limit replaces the workload with another workload.
+	Revision bool
 }
-
-// isIdle reports whether the workload is known to have no running pod.
-func (c Cluster) isIdle() bool { return c.PodsKnown && len(c.PodCores) == 0 }
 
 func (in Input) wasActive() bool {
 	return in.Previous != nil && in.Previous.Status.Phase == v1alpha1.Active

@@ -66,6 +66,9 @@ func wait(d time.Duration) func(*world) { return func(w *world) { w.now = w.now.
 func upgrade(w *world) {
 	f := w.finding()
 	f.Status.Observations = nil
+	f.Status.LimitCores = nil
+	f.Status.WorstReplica = nil
+	f.Status.Peaks = nil
 	f.Status.TemplateLimitCores = nil
 	require.NoError(w, w.api.Status().Update(w.Context(), f))
 	w.startOperator()
@@ -233,6 +236,7 @@ func TestAlerts(t *testing.T) {
 		"the last alert ends the finding": {{fire("Low", new(1.1)), throttled}, {fire("Harmful", nil), throttled}, {resolve("Low"), "200m to unknown"}, {resolve("Harmful"), ended}},
 		"pods supply the limit":           {{fire("Harmful", nil), "200m to unknown"}, {setCalm(false), throttled}, {resolve("Harmful"), throttled}},
 		"an alert precedes the pods":      {{setCalm(false), throttled}, {fire("Low", new(1.5)), "200m to 1500m"}, {resolve("Low"), throttled}},
+		"pods show a higher need":         {{fire("Low", new(0.7)), "200m to 700m"}, {setCalm(false), throttled}, {fire("Low", new(0.7)), throttled}},
 		"an alert outlasts the fix":       {{fire("Harmful", nil), "200m to unknown"}, {rollOut(1.1), fixed}, {fire("Harmful", nil), fixed}},
 		"an alert is not repeated":        {{fire("Low", new(1.1)), throttled}, {wait(2 * time.Hour), throttled}, {wait(time.Hour), ended}},
 		"resized in place":                {{fire("Low", new(1.1)), throttled}, {resize(1.1), onlyResized}, {fire("Low", nil), onlyResized}, {resolve("Low"), onlyResized}, {wait(5 * time.Hour), onlyResized}},

@@ -15,11 +15,11 @@ import (
 // of a run.
 const lastRunPrecision = 5 * time.Minute
 
-// currentLimit returns the limit of the running pods, or the limit of the next run if no pod runs.
+// currentLimit returns the lowest limit of the running pods, or the limit of the next run if no pod runs.
 // The API server is more recent than any report.
 func (in Input) currentLimit(observed []v1alpha1.Observation, reports []Report) *float64 {
-	if len(in.Cluster.PodCores) > 0 {
-		return new(lowestLimit(in.Cluster.PodCores))
+	if running := in.runningLimits(); len(running) > 0 {
+		return new(lowestLimit(running))
 	}
 
 	// The API server shows no pods, so start from the stored limit, and let the new reports update it.
@@ -101,22 +101,6 @@ func (in Input) isTemplateOverridden() bool {
 	return templateUnchanged && measured && event.SameLimit(last.FromCores, *templateCores)
 }
 
-// limitToRecord returns the limit for the history of changes. During a rollout, the pods have several
-// limits, and the history follows the evidence.
-func (s state) limitToRecord(v Verdict) *float64 {
-	if v.Outcome != Reported {
-		return s.limit
-	}
-
-	shown := v.Observations[0].Evidence.CPULimitCores
-	isShown := func(cores float64) bool { return shown != nil && event.SameLimit(cores, *shown) }
-	if slices.ContainsFunc(s.Cluster.PodCores, isShown) {
-		return shown
-	}
-
-	return s.limit
-}
-
 // LastChange returns the newest change of a finding's limit, or nil. w may be nil.
 func LastChange(w *v1alpha1.WorkloadWhisper) *v1alpha1.WorkloadChange {
 	if w == nil || len(w.Status.Changes) == 0 {
@@ -134,7 +118,7 @@ func LastLimit(w *v1alpha1.WorkloadWhisper) *float64 {
 	if c := LastChange(w); c != nil {
 		return &c.LimitCores
 	}
-	return w.Spec.Evidence.CPULimitCores
+	return cmp.Or(w.Status.LimitCores, w.Spec.Evidence.CPULimitCores)
 }
 
 // ReportedLimit returns the limit in new evidence. If the evidence is about a run that ended before

@@ -12,6 +12,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/internal/replica"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
@@ -93,8 +94,11 @@ func haveSameSource(a, b v1alpha1.Observation) bool {
 }
 
 func haveSameLimit(a, b v1alpha1.Observation) bool {
-	return event.SameLimit(ptr.Deref(a.Evidence.CPULimitCores, 0), ptr.Deref(b.Evidence.CPULimitCores, 0))
+	return event.SameLimit(limitOf(a), limitOf(b))
 }
+
+// limitOf returns the limit at which an observation was made, or 0 if that limit is unknown.
+func limitOf(o v1alpha1.Observation) float64 { return ptr.Deref(o.Evidence.CPULimitCores, 0) }
 
 // withdraw sets EndsAt of an observation whose source no longer sees the problem. An observation from pods gets
 // a grace period. The classic alerts (empty Alert) share one observation, so their findings must match.
@@ -104,8 +108,8 @@ func (in Input) withdraw(stored, ended v1alpha1.Observation) v1alpha1.Observatio
 	case stored.Source == v1alpha1.ObservedByPods:
 		left := grace
 		missedRenewal := stored.Evidence.LastRunAt == nil && in.Now.Sub(stored.ObservedAt.Time) > renewAfter+grace
-		if missedRenewal {
-			left = 0 // The pods' findings ended while the operator was not running.
+		if missedRenewal || stored.Evidence.StartupOnly {
+			left = 0 // The pods' findings ended while the operator was not running, or the pods have started.
 		}
 		stored.EndsAt = new(metav1.NewTime(in.Now.Add(left)))
 	case stored.Alert != "", stored.Finding == ended.Finding: // One classic alert can't end another.
@@ -118,7 +122,7 @@ func (in Input) withdraw(stored, ended v1alpha1.Observation) v1alpha1.Observatio
 // not worth a write.
 func (in Input) update(stored, next v1alpha1.Observation) v1alpha1.Observation {
 	age := in.Now.Sub(stored.ObservedAt.Time)
-	next.Evidence.CPULimitCores = cmp.Or(next.Evidence.CPULimitCores, stored.Evidence.CPULimitCores)
+	next.Evidence.CPULimitCores = cmp.Or(next.Evidence.CPULimitCores, in.guessAlertLimit(stored, next))
 	if next.Alert != "" && recommendsHigherLimit(stored) && !recommendsHigherLimit(next) { // After a resize, an alert loses its numbers before it ends.
 		next.Finding = stored.Finding
 		next.Evidence = stored.Evidence
@@ -127,7 +131,7 @@ func (in Input) update(stored, next v1alpha1.Observation) v1alpha1.Observation {
 	}
 
 	if next.Source == v1alpha1.ObservedByPods && haveSameLimit(stored, next) {
-		if in.Cluster.isIdle() && !next.Since.After(stored.ObservedAt.Time) { // The pod of a finished run still exists.
+		if in.isIdle() && !next.Since.After(stored.ObservedAt.Time) { // The pod of a finished run still exists.
 			next.Evidence.LastRunAt = stored.Evidence.LastRunAt
 		}
 		resumed := stored.EndsAt != nil || !stored.Evidence.LastRunAt.Equal(next.Evidence.LastRunAt)
@@ -149,6 +153,23 @@ func (in Input) update(stored, next v1alpha1.Observation) v1alpha1.Observation {
 	return next
 }
 
+// guessAlertLimit returns the limit that a repeated alert is about. An alert outlasts a change of the
+// limit, so it is about the new limit only if it has new values, and still asks for more.
+func (in Input) guessAlertLimit(stored, next v1alpha1.Observation) *float64 {
+	const active = false // Use the threshold for a new finding.
+	current := lowestLimit(in.runningLimits())
+	asksForMore := current > 0 && limit.TooLow(current, neededCores(next), active)
+
+	last := LastChange(in.Previous)
+	changeIsOld := last != nil && in.Now.Sub(last.ObservedAt.Time) >= alertWindow
+	hasNewValues := changeIsOld || neededCores(next) != neededCores(stored)
+	if asksForMore && hasNewValues {
+		return &current
+	}
+
+	return stored.Evidence.CPULimitCores
+}
+
 // renewalAge returns the age at which an unchanged observation is stored again.
 func (in Input) renewalAge(o v1alpha1.Observation) time.Duration {
 	switch {
@@ -165,7 +186,7 @@ func (in Input) renewalAge(o v1alpha1.Observation) time.Duration {
 // and of a crash loop's short runs vary, so they count only if they are much higher. SteadyPods also
 // reports whether the result has news that users would act on.
 func SteadyPods(stored, next v1alpha1.Observation) (_ v1alpha1.Observation, news bool) {
-	if !haveSameLimit(stored, next) {
+	if !haveSameLimit(stored, next) || stored.Evidence.StartupOnly != next.Evidence.StartupOnly {
 		return next, true
 	}
 
@@ -193,10 +214,11 @@ func SteadyPods(stored, next v1alpha1.Observation) (_ v1alpha1.Observation, news
 	}
 
 	restartedAgain := ptr.Deref(e.Restarts, 0) > ptr.Deref(was.Restarts, 0)
-	firstMeasurement := was.ThrottlePercentage == nil && e.ThrottlePercentage != nil
 	otherHarm := impact.HasChanged(harmIn(stored), harmIn(next))
+	otherPods := !ptr.Equal(was.AffectedReplicas, e.AffectedReplicas)
+	otherValues := replica.HasChanged(replica.FromEvidence(was, nil), replica.FromEvidence(*e, nil))
 
-	return next, news || restartedAgain || firstMeasurement || otherHarm
+	return next, news || restartedAgain || otherHarm || otherPods || otherValues
 }
 
 // isEstimate reports whether a limit comes from a restart or from totals, and not from single CPU periods.

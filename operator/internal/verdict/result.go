@@ -13,7 +13,7 @@ type Outcome int
 // The outcomes. If observations support different outcomes, the earliest in this list applies.
 const (
 	Reported       Outcome = iota // a source reports the problem
-	ResizedInPlace                // the pods have a higher limit, but the template does not
+	ResizedInPlace                // pods have a higher limit, but the template does not
 	Fixed                         // the limit was changed
 	Recovered                     // no source reports a problem that counts
 	Silent                        // an alert was neither repeated nor resolved
@@ -29,6 +29,9 @@ type Verdict struct {
 	Outcome Outcome
 	// Impact is nil unless the finding is active.
 	Impact *v1alpha1.Impact
+	// WorstReplica and Peaks are to be stored in the fields of the same names.
+	WorstReplica *v1alpha1.Replica
+	Peaks        []v1alpha1.Replica
 	// Observations are to be stored. An active finding shows the first observation.
 	Observations []v1alpha1.Observation
 	// Reports are the new reports that were not ignored.
@@ -39,6 +42,8 @@ type Verdict struct {
 	LimitCores *float64
 	// TemplateCores is like LimitCores for the pod template.
 	TemplateCores *float64
+	// ResizedCores is the lowest limit of the pods that were resized to more than the template has, or 0.
+	ResizedCores float64
 	// Forget is true if the finding is to be deleted.
 	Forget bool
 }
@@ -85,6 +90,12 @@ func NeededLimit(finding v1alpha1.Finding, e v1alpha1.WorkloadEvidence) (limit.D
 	}
 
 	return limit.Decision{Millicores: limit.Millicores(limit.Round(*cores)), Kind: kind}, true
+}
+
+// neededCores returns the limit that an observation supports, or 0.
+func neededCores(o v1alpha1.Observation) float64 {
+	needed, _ := NeededLimit(o.Finding, o.Evidence)
+	return needed.Cores()
 }
 
 // recommendsHigherLimit reports whether an observation has a higher limit to recommend.

@@ -58,7 +58,7 @@ func (p Printer) listColumns(rows []*source.Workload, cost bool) []column {
 		{"THROTTLED", func(w *source.Workload) string { return orDash(w.Columns().Throttled) }},
 		{"LIMIT", func(w *source.Workload) string { return orDash(w.Columns().Limit) }},
 		{"SET TO", func(w *source.Workload) string { return orDash(markIfUnverified(w, w.Columns().SetTo)) }},
-		{"PODS", func(w *source.Workload) string { return formatNumber("%.0f", w.PodCount()) }},
+		{"PODS", func(w *source.Workload) string { return orDash(w.PodsCell()) }},
 		{"SINCE", func(w *source.Workload) string { return orDash(formatAge(mainProblem(w).Since)) }},
 	}
 

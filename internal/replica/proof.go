@@ -1,0 +1,56 @@
+package replica
+
+import (
+	"cmp"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+const (
+	// ComparableLoad is the factor by which the load may rise or fall in a fair comparison.
+	ComparableLoad = 1.5
+	// SameLoad is the factor within which two loads count as equal.
+	SameLoad = 1.1
+)
+
+// LoadOf returns the load in a replica's measurements.
+func LoadOf(p v1alpha1.Performance) v1alpha1.Load {
+	load := v1alpha1.Load{RequestsPerSecond: ptr.Deref(p.RequestsPerSecond, 0)}
+	if ptr.Deref(p.Restarts, 0) == 0 { // In a crash loop, the usage shows only the cost of starting.
+		load.CPUUsageCores = ptr.Deref(p.CPUUsageCores, 0)
+	}
+	return load
+}
+
+// Reaches reports whether a load is at most a factor below a target. It compares the CPU usage unless
+// both rates of requests are known. Every load reaches an unknown target.
+func Reaches(load, target v1alpha1.Load, factor float64) bool {
+	ratesAreKnown := load.RequestsPerSecond > 0 && target.RequestsPerSecond > 0
+	if ratesAreKnown || target.CPUUsageCores == 0 {
+		return factor*load.RequestsPerSecond >= target.RequestsPerSecond
+	}
+	return factor*load.CPUUsageCores >= target.CPUUsageCores
+}
+
+// IsBelowRecommendation reports whether a change set less than the evidence supported.
+func IsBelowRecommendation(c v1alpha1.WorkloadChange) bool {
+	const active = false // Use the threshold for a new finding.
+	return c.LimitCores > 0 && limit.TooLow(c.LimitCores, c.RecommendedCores, active)
+}
+
+// SawPeakLoad reports whether a new limit was measured under the load that caused the problem. A limit
+// below the recommendation contradicts the earlier evidence, so it must have seen that whole load.
+func SawPeakLoad(c v1alpha1.WorkloadChange) bool {
+	if IsBelowRecommendation(c) {
+		return c.PeakLoad != v1alpha1.Load{} && Reaches(LoadOf(c.After), c.PeakLoad, SameLoad)
+	}
+	return Reaches(LoadOf(c.After), cmp.Or(c.PeakLoad, LoadOf(c.Before)), ComparableLoad)
+}
+
+// IsRepresentative reports whether the values after a change hold for all replicas, and for the peak.
+func IsRepresentative(c v1alpha1.WorkloadChange) bool {
+	return c.UnmeasuredReplicas == 0 && SawPeakLoad(c)
+}

@@ -1,0 +1,58 @@
+package replica
+
+import (
+	"cmp"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+// Row returns what kubectl get, the plugin and the page show about a finding: the current limit, and only
+// values that were measured at that limit. After an in-place resize, it has the template's limit.
+func Row(w *v1alpha1.WorkloadWhisper) v1alpha1.Replica {
+	st := &w.Status
+	switch {
+	case st.Reason() == v1alpha1.ReasonResizedInPlace:
+		return v1alpha1.Replica{LimitCores: ptr.Deref(st.TemplateLimitCores, 0)}
+	case st.WorstReplica != nil:
+		return *st.WorstReplica
+	}
+
+	// The finding has ended, has no evidence about its current limit, or is from an earlier release.
+	stored := FromEvidence(w.Spec.Evidence, st.Impact)
+	if st.LimitCores == nil { // Earlier releases stored the mean usage, which belongs to the throttling of all replicas.
+		stored.ThrottlePercentage = w.Spec.Evidence.ThrottlePercentage
+	}
+
+	if n := len(st.Changes); n > 0 {
+		last := st.Changes[n-1]
+		activeAtNewLimit := st.Phase == v1alpha1.Active && event.SameLimit(last.LimitCores, stored.LimitCores)
+		if !activeAtNewLimit {
+			return AfterChange(last)
+		}
+	}
+	if st.LimitCores != nil && !event.SameLimit(*st.LimitCores, stored.LimitCores) {
+		return v1alpha1.Replica{LimitCores: *st.LimitCores} // The evidence is about a canary that is gone.
+	}
+
+	return stored
+}
+
+// AfterChange returns the replica that was worst off after a change.
+func AfterChange(c v1alpha1.WorkloadChange) v1alpha1.Replica {
+	return v1alpha1.Replica{
+		LimitCores:         c.LimitCores,
+		ThrottlePercentage: cmp.Or(c.MeasuredPercentage, c.InterimPercentage),
+		Performance:        c.After,
+	}
+}
+
+// LimitOf returns a replica's limit in cores, or nil if the replica has no known limit.
+func LimitOf(r v1alpha1.Replica) *float64 {
+	if r.LimitCores == 0 {
+		return nil
+	}
+	return &r.LimitCores
+}

@@ -1,0 +1,160 @@
+package effect
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
+	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+	"github.com/kernel-gossip/kernel-gossip/internal/replica"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+// minSeconds is how long the container must have run at the limit, summed over replicas.
+const minSeconds = 30
+
+// Meter measures each replica at one limit. It keeps no records, because a workload can have many nodes.
+type Meter struct {
+	limitCores float64
+	pods       map[string]*Effect
+}
+
+// NewMeter returns a meter for a limit. 0 means no limit.
+func NewMeter(limitCores float64) *Meter {
+	return &Meter{limitCores: limitCores, pods: map[string]*Effect{}}
+}
+
+// Add adds a node's record. It has one container of a workload, or all containers for a pod-level limit.
+func (m *Meter) Add(r event.Record) {
+	type container struct{ pod, name string }
+	totals := map[container]*total{}
+	for i := range r.Containers {
+		run := &r.Containers[i]
+		key := container{run.PodName, run.ContainerName}
+		if steps := stepsAtLimit(run, m.limitCores); len(steps) > 0 {
+			totals[key] = cmp.Or(totals[key], &total{runs: map[string]int64{}})
+			totals[key].addRun(run, steps)
+		}
+	}
+
+	pods := map[string]*Effect{}
+	for key, t := range totals {
+		pods[key.pod] = cmp.Or(pods[key.pod], &Effect{Replica: v1alpha1.Replica{Pod: key.pod, LimitCores: m.limitCores}})
+		pods[key.pod].addContainer(t)
+	}
+
+	for name, e := range pods {
+		// A pod of a StatefulSet keeps its name when it moves to another node.
+		if known := m.pods[name]; known == nil || replica.Compare(e.Replica, known.Replica) < 0 {
+			m.pods[name] = e
+		}
+	}
+}
+
+// Has reports whether a pod was measured.
+func (m *Meter) Has(pod string) bool { return m.pods[pod] != nil }
+
+// Worst returns the replica that is worst off, or nil if too little was measured. The result has the
+// highest number of restarts of any replica.
+func (m *Meter) Worst() *Effect {
+	var all []v1alpha1.Replica
+	var seconds float64
+	var restarts int64
+	for _, e := range m.pods {
+		all = append(all, e.Replica)
+		seconds += e.Seconds
+		restarts = max(restarts, *e.Restarts)
+	}
+	if seconds < minSeconds {
+		return nil
+	}
+
+	worst := *m.pods[replica.Worst(all).Pod]
+	worst.Seconds = seconds
+	worst.Restarts = &restarts
+
+	return &worst
+}
+
+// stepsAtLimit returns the intervals in which a run had a limit.
+func stepsAtLimit(run *event.ContainerRecord, cores float64) []event.RecordedStep {
+	return slices.DeleteFunc(slices.Clone(run.Steps), func(s event.RecordedStep) bool {
+		applied := run.CPULimit
+		for _, earlier := range slices.Backward(run.Earlier) {
+			if s.Start.Before(earlier.Until) {
+				applied = earlier.CPULimit
+			}
+		}
+		return !event.SameLimit(ptr.Deref(applied, 0), cores)
+	})
+}
+
+// total has the sums of one container in one pod.
+type total struct {
+	runs                                        map[string]int64 // by the pod's UID
+	seconds                                     float64
+	periods, throttledPeriods, throttledSeconds evidence.Number
+
+	// These fields cover only the last minutes of a run, so that the final values exclude the startup.
+	recentSeconds, cpuSeconds evidence.Number
+	requests                  delay.Tally
+}
+
+// addRun adds steps of a run, which lasts from a container's start to its next exit.
+func (t *total) addRun(run *event.ContainerRecord, steps []event.RecordedStep) {
+	t.runs[run.PodUID]++
+
+	last := steps[len(steps)-1].Start
+	for i := range steps {
+		s := &steps[i]
+		t.seconds += s.Seconds
+		t.periods = t.periods.Plus(evidence.Optional(s.Periods))
+		t.throttledPeriods = t.throttledPeriods.Plus(evidence.Optional(s.ThrottledPeriods))
+		t.throttledSeconds = t.throttledSeconds.Plus(evidence.Optional(s.ThrottledSeconds))
+
+		if last.Sub(s.Start) < delay.Window {
+			t.recentSeconds = t.recentSeconds.Plus(evidence.Measured(s.Seconds))
+			t.cpuSeconds = t.cpuSeconds.Plus(evidence.Optional(s.CPUSeconds))
+			t.requests.Add(s.Requests)
+		}
+	}
+}
+
+// addContainer adds up the usage of containers that share a limit, and keeps the worst of their other values.
+func (e *Effect) addContainer(t *total) {
+	for _, runs := range t.runs {
+		// Each run after a pod's first run is a restart.
+		e.Restarts = new(max(ptr.Deref(e.Restarts, 0), runs-1))
+	}
+	e.Seconds = max(e.Seconds, t.seconds)
+	e.CPUUsageCores = round(t.cpuSeconds.Over(t.recentSeconds).Plus(evidence.Optional(e.CPUUsageCores)))
+
+	const unknown = -1 // lower than any measured percentage
+	throttled := t.throttledPeriods.Over(t.periods).Times(100).Clamp(0, 100)
+	if throttled.Or(unknown) > ptr.Deref(e.ThrottlePercentage, unknown) {
+		e.ThrottlePercentage = round(throttled)
+		e.StopSeconds = round(t.throttledSeconds.Over(t.throttledPeriods))
+	}
+
+	if r := t.requests.Requests(); r != nil && ptr.Deref(r.SlowestSeconds, 0) >= ptr.Deref(e.SlowestRequestsSeconds, 0) {
+		e.RequestsPerSecond = round(evidence.Measured(r.PerSecond))
+		e.SlowestRequestsSeconds = round(evidence.Optional(r.SlowestSeconds))
+
+		requests := &v1alpha1.Requests{SlowestSeconds: r.SlowestSeconds, SlowestThrottledSeconds: r.SlowestThrottledSeconds}
+		e.Impact = impact.OfWorkload(owner.Ref{}, v1alpha1.LimitTooLow, v1alpha1.WorkloadEvidence{Requests: requests}, nil)
+	}
+}
+
+// round returns a value with the precision of stored objects. It returns nil if the value is unknown or negative.
+func round(n evidence.Number) *float64 {
+	if value, known := n.Get(); known && value >= 0 {
+		return new(math.Round(value*1e4) / 1e4)
+	}
+	return nil
+}

@@ -1,0 +1,99 @@
+package verdict_test
+
+import (
+	"context"
+	"os"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"sigs.k8s.io/yaml"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/summary"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/finding"
+)
+
+func (w *world) summary() *summary.Summary {
+	return summary.All(w.findings().Whispers, w.findings().Workloads)[0]
+}
+
+func (w *world) delayRequests(seconds float64) {
+	w.calm = false
+	w.requests = &event.Requests{PerSecond: 4, SlowestSeconds: new(seconds + 0.2), SlowestThrottledSeconds: &seconds}
+}
+
+func TestAFindingRemembersItsHarmForADay(t *testing.T) {
+	for _, interval := range []time.Duration{0, time.Minute} {
+		w := newWorld(t, "Deployment", interval)
+		w.delayRequests(0.9)
+		w.pass(10 * time.Minute)
+		w.check(step{setCalm(true), throttled}, "after the peak")
+
+		w.startOperator()
+		w.check(step{wait(12 * time.Hour), throttled}, "at night")
+		assert.Equal(t, v1alpha1.Columns{Impact: "latency +900ms (past)", Usage: "88m", Throttled: "70%", Limit: "200m", SetTo: "1100m"}, w.summary().Columns())
+		assert.Equal(t, "The CPU limit delayed the slowest 1% of requests by 900 ms on Mar 1 at 12:10 UTC.", w.summary().Answer().Impact)
+		past := w.summary()
+
+		w.delayRequests(0.3)
+		w.pass(time.Minute)
+		assert.Equal(t, "latency +300ms", w.summary().Columns().Impact)
+		assert.Contains(t, w.summary().Answer().Impact, "+900ms on Mar 1 at 12:10 UTC")
+		assert.Negative(t, summary.Compare(w.summary(), past), "harm that continues sorts first")
+
+		w.check(step{setCalm(true), throttled}, "after a lower peak")
+		w.check(step{wait(12 * time.Hour), throttled}, "a day after the first peak")
+		assert.Equal(t, "latency +300ms (past)", w.summary().Columns().Impact)
+
+		w.check(step{rollOut(needed), fixed}, "fixed")
+		w.check(step{rollOut(0.2), throttled}, "rolled back")
+		assert.Equal(t, "latency +300ms (past)", w.summary().Columns().Impact)
+
+		w.now = w.now.Add(12 * time.Hour)
+		w.pass(time.Minute)
+		assert.False(t, impact.IsHarm(w.summary().Impact))
+	}
+}
+
+// The release 3ad9216c stored these findings after six minutes of this world.
+func TestStoredFindingsAreContinued(t *testing.T) {
+	for source, interval := range map[string]time.Duration{"pods": 0, "prometheus": time.Minute} {
+		text, err := os.ReadFile("testdata/3ad9216c-" + source + ".yaml")
+		require.NoError(t, err)
+		stored := &v1alpha1.WorkloadWhisper{}
+		require.NoError(t, yaml.UnmarshalStrict(text, stored))
+
+		w := newWorld(t, "Deployment", interval)
+		require.NoError(t, w.api.Create(t.Context(), stored))
+		w.calm = true
+		w.check(step{wait(6 * time.Minute), throttled}, source)
+		w.check(step{wait(time.Hour), throttled}, source)
+		assert.Equal(t, "latency +1.3s (past)", w.summary().Columns().Impact, source)
+		assert.Empty(t, w.finding().Status.Changes, source)
+
+		w.check(step{rollOut(needed), fixed}, source)
+		assert.Equal(t, new(70.0), w.finding().Status.Changes[0].BeforePercentage, source)
+	}
+}
+
+func TestAnEarlyFixGetsTheEarlierLatency(t *testing.T) {
+	w := newWorld(t, "Deployment", 0)
+	w.pass(time.Minute) // The first event has no requests.
+
+	changed := w.now
+	w.store.UseRecords(func(context.Context, finding.Container, string, event.Span) ([]event.Record, error) {
+		old := recordNewPod(changed.Add(-time.Minute), changed, 4)[0].Containers[2]
+		old.PodName = "web-1"
+		old.CPULimit = new(0.2)
+		current := recordNewPod(changed, w.now, 4)[0].Containers[2]
+		return []event.Record{{Containers: []event.ContainerRecord{old, current}}}, nil
+	})
+	rollOut(needed)(w)
+	w.pass(12 * time.Minute)
+
+	assert.Contains(t, w.summary().Result(), "The slowest 1% of requests went from 900 ms to 180 ms.")
+}

@@ -1,0 +1,95 @@
+package verdict
+
+import (
+	"cmp"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/utils/ptr"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/internal/replica"
+	"github.com/kernel-gossip/kernel-gossip/operator/advice"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+// ObservePod converts the finding of one pod, and the higher limit that its evidence supports.
+func ObservePod(w *v1alpha1.KernelWhisper, l advice.Limit) v1alpha1.Observation {
+	from := &w.Spec.Evidence
+	o := v1alpha1.Observation{
+		Source:     v1alpha1.ObservedByPods,
+		Finding:    v1alpha1.LimitTooLow,
+		Reporter:   w.Status.Reporter,
+		Confidence: advice.Low,
+		Evidence:   measurementsOf(w),
+	}
+	if active := meta.FindStatusCondition(w.Status.Conditions, v1alpha1.ConditionActive); active != nil {
+		o.Since = active.LastTransitionTime
+	}
+
+	e := &o.Evidence
+	e.WorstPod = w.Spec.PodName
+	e.CPULimitCores = &l.Current
+	e.NeededCPULimitCores = new(l.Cores())
+	e.RecommendedIsStep = l.Kind == limit.Step
+	e.NeededCPULimitSource = FromReplicas
+	e.BudgetPercentage = new(100 * limit.Budget)
+	e.NodeCPUs = from.NodeCPUs
+	e.StartupOnly = from.Starting
+	e.StartupCPULimitCores = from.StartupCPULimitCores
+	e.RunningCPULimitCores = from.RunningCPULimitCores
+
+	if p := from.Prediction; l.Modeled && p != nil {
+		o.Confidence = cmp.Or(p.Confidence, advice.Medium)
+		if p.Outcome == event.OutcomeSaturated { // The demand is unknown, so the limit is only the next one to try.
+			o.Finding = v1alpha1.LimitUntold
+			e.NextCPULimitCores = e.NeededCPULimitCores
+			e.NeededCPULimitCores = nil
+		}
+	}
+
+	return o
+}
+
+// FromReplicas is the source of a needed limit that an exporter computed.
+const FromReplicas = "replicas"
+
+func measurementsOf(w *v1alpha1.KernelWhisper) v1alpha1.WorkloadEvidence {
+	from := &w.Spec.Evidence
+	if w.Spec.SignalType == event.TypeContainerRestart {
+		return v1alpha1.WorkloadEvidence{Restarts: new(int64(evidence.DecodeRestart(from.Values).Count.Or(1)))}
+	}
+
+	e := v1alpha1.WorkloadEvidence{
+		ThrottlePercentage: from.ThrottlePercentage,
+		PeriodSeconds:      from.PeriodSeconds,
+		CPUUsageCores:      from.ActualCPUCores,
+		ReadyCPUs:          advice.OfWhisper(w).ReadyCPUs(),
+		PodLimit:           from.PodLimit,
+		Requests:           from.Requests,
+		QueueSeconds:       from.QueueSeconds,
+	}
+	if from.Requests != nil { // Earlier exporters send the bound even for containers that serve nothing.
+		e.ThrottleDelayLowerBoundSeconds = from.ThrottleDelayLowerBoundSeconds
+	}
+
+	return e
+}
+
+// HasNews reports whether a new version of a pod's finding can change the answer about its workload.
+// Other changes wait for the next periodic check.
+func HasNews(before, after *v1alpha1.KernelWhisper) bool {
+	oldLimit, _ := advice.OfWhisper(before).OwnLimit()
+	newLimit, _ := advice.OfWhisper(after).OwnLimit()
+	was := replica.FromEvidence(measurementsOf(before), impact.OfPod(before))
+	is := replica.FromEvidence(measurementsOf(after), impact.OfPod(after))
+
+	otherState := before.Status.Phase != after.Status.Phase || before.Spec.Evidence.Starting != after.Spec.Evidence.Starting
+	otherSender := before.Spec.Source != after.Spec.Source || before.Spec.Unverified != after.Spec.Unverified ||
+		before.Status.Reporter != after.Status.Reporter
+	otherHarm := impact.HasChanged(was.Impact, is.Impact) || !ptr.Equal(was.Restarts, is.Restarts)
+
+	return oldLimit != newLimit || otherState || otherSender || otherHarm || replica.HasChanged(was, is)
+}

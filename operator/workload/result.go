@@ -1,0 +1,138 @@
+package workload
+
+import (
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/replica"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/internal/effect"
+	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
+)
+
+// recordChange records the current limit if it is new, and the throttling that was reported at that
+// limit. If a report is the first final measurement of a change, recordChange returns that change.
+func recordChange(w *v1alpha1.WorkloadWhisper, in verdict.Input, v verdict.Verdict) (measured *v1alpha1.WorkloadChange) {
+	if v.LimitCores != nil {
+		recordLimitIfChanged(w, in, *v.LimitCores)
+	}
+	last := verdict.LastChange(w)
+	if last == nil {
+		return nil
+	}
+
+	for _, r := range v.Reports {
+		e := effectInReport(r, in)
+		atLimit := event.SameLimit(last.LimitCores, e.LimitCores)
+		if e.ThrottlePercentage == nil || !atLimit || r.Finding != "" { // The throttling of a finding may include time before the change.
+			continue
+		}
+
+		// The exporters' records take precedence, unless they cover fewer replicas.
+		switch {
+		case !effect.IsRecorded(last), e.Unmeasured < last.UnmeasuredReplicas:
+			last.After = e.Performance
+		case r.Interim && e.Unmeasured > last.UnmeasuredReplicas:
+			continue
+		}
+		if r.Source == v1alpha1.ObservedByAlert && r.Evidence.WorstThrottlePercentage == nil {
+			poolBaseline(last, w.Spec.Evidence)
+		}
+		if setThrottling(last, e, !r.Interim) {
+			measured = last
+		}
+	}
+
+	return measured
+}
+
+// poolBaseline uses the earlier throttling of all replicas, for a result that has no worst replica either.
+func poolBaseline(c *v1alpha1.WorkloadChange, before v1alpha1.WorkloadEvidence) {
+	if event.SameLimit(c.FromCores, ptr.Deref(before.CPULimitCores, 0)) {
+		c.BeforePercentage = before.ThrottlePercentage
+	}
+}
+
+func effectInReport(r verdict.Report, in verdict.Input) *effect.Effect {
+	e := &effect.Effect{Replica: replica.FromEvidence(r.Evidence, nil), StopSeconds: r.StopSeconds}
+
+	atLimit := in.CountAtLimit(e.LimitCores) + in.Cluster.UnreadPods
+	measured := min(atLimit, ptr.Deref(r.Evidence.MeasuredReplicas, atLimit))
+	e.Unmeasured = in.CountRunning() - measured
+
+	return e
+}
+
+// recordEffect stores a measurement from the exporters' records in the last change of the limit. If that is the
+// first final measurement of the change, recordEffect returns the change.
+func recordEffect(w *v1alpha1.WorkloadWhisper, in verdict.Input) (measured *v1alpha1.WorkloadChange) {
+	e := in.Effect
+	last := verdict.LastChange(w)
+	if e == nil || last == nil || !event.SameLimit(e.LimitCores, last.LimitCores) {
+		return nil
+	}
+	e = new(*e)
+	e.Unmeasured += in.Cluster.UnreadPods
+	replica.FillGaps(&last.Before, e.Before)
+
+	if last.MeasuredPercentage != nil {
+		reviseResult(last, e, in.Now)
+		return nil
+	}
+	leftToPrometheus := in.Polled && last.InterimPercentage != nil
+	if leftToPrometheus && e.Unmeasured > last.UnmeasuredReplicas {
+		return nil
+	}
+
+	earlier := last.After
+	last.After = e.Performance
+	if e.RequestsPerSecond == nil { // The last values stay if the tracing has ended.
+		replica.FillGaps(&last.After, earlier)
+	}
+	last.UnmeasuredReplicas = e.Unmeasured
+
+	if e.ThrottlePercentage == nil || leftToPrometheus {
+		return nil
+	}
+	if setThrottling(last, e, e.IsFinal(last, in.Now)) {
+		return last
+	}
+
+	return nil
+}
+
+// reviseResult replaces a final result that proved nothing, once a measurement proves or refutes the limit.
+func reviseResult(c *v1alpha1.WorkloadChange, e *effect.Effect, now time.Time) {
+	if !effect.IsRecorded(c) && effect.IsDue(c, now) && e.Unmeasured == 0 {
+		replica.FillGaps(&c.After, e.Performance)
+	}
+	if !effect.AwaitsProof(c, now) || e.ThrottlePercentage == nil || !e.IsFinal(c, now) {
+		return
+	}
+
+	const final = true
+	revised := *c
+	revised.After = e.Performance
+	setThrottling(&revised, e, final)
+	if !effect.AwaitsProof(&revised, now) || revised.UnmeasuredReplicas < c.UnmeasuredReplicas {
+		*c = revised
+	}
+}
+
+// setThrottling stores the throttling at the new limit, and reports whether it is the first final value.
+func setThrottling(c *v1alpha1.WorkloadChange, e *effect.Effect, final bool) bool {
+	c.UnmeasuredReplicas = e.Unmeasured
+	if !final {
+		c.InterimPercentage = e.ThrottlePercentage
+		return false
+	}
+
+	first := c.MeasuredPercentage == nil
+	c.InterimPercentage = nil
+	c.MeasuredPercentage = e.ThrottlePercentage
+	c.MeasuredStopSeconds = e.StopSeconds
+
+	return first
+}
