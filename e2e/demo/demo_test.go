@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -20,7 +21,10 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/program/programtest"
 )
 
-const nobody = 65534
+const (
+	nobody     = 65534
+	cgroupRoot = "/sys/fs/cgroup"
+)
 
 // build builds the three programs into a world-readable directory.
 func build(t *testing.T) (bin string) {
@@ -43,7 +47,7 @@ func start(t *testing.T, bin string, unprivileged bool, args ...string) (cmd *ex
 	require.NoError(t, err)
 	t.Cleanup(func() { assert.NoError(t, os.RemoveAll(tmp)) })
 	require.NoError(t, os.Chmod(tmp, 0o777))
-	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), 6*time.Minute)
 	t.Cleanup(cancel)
 	cmd = exec.CommandContext(ctx, filepath.Join(bin, "demo"), args...)
 	cmd.Dir, cmd.Env = tmp, append(os.Environ(), "TMPDIR="+tmp)
@@ -89,12 +93,13 @@ func assertNothingLeft(t *testing.T, tmp, bin, printed string) {
 		line := strings.ReplaceAll(string(b), "\x00", " ")
 		assert.False(t, strings.Contains(line, tmp) || strings.Contains(line, bin), "process left: %s %s", c, line)
 	}
-	made := regexp.MustCompile(`cgroup of its own, (/\S+)\.`).FindStringSubmatch(printed)
+	made := regexp.MustCompile(`in the cgroup (/\S+)`).FindStringSubmatch(printed)
 	if made == nil {
 		assert.Contains(t, printed, "REPLAY", "neither a cgroup nor a replay")
 		return
 	}
-	for _, pattern := range []string{cgroupRoot + made[1], cgroupRoot + "/*" + made[1]} {
+	client := made[1] + "-client"
+	for _, pattern := range []string{cgroupRoot + made[1], cgroupRoot + "/*" + made[1], cgroupRoot + client, cgroupRoot + "/*" + client} {
 		found, err := filepath.Glob(pattern)
 		require.NoError(t, err)
 		assert.Empty(t, found, "cgroups")
@@ -114,7 +119,7 @@ func TestCleansUp(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			cmd, tmp, lines := start(t, bin, c.unprivileged)
-			printed := lines("throttled periods (kernel)") // Everything is running by then.
+			printed := lines("(15 s average)") // Everything is running by then.
 			left, err := os.ReadDir(tmp)
 			require.NoError(t, err)
 			assert.Len(t, left, 1, "the demo keeps its files elsewhere, so this test would miss them")
@@ -147,12 +152,58 @@ func TestReplay(t *testing.T) {
 	whisper, err := os.ReadFile(saved)
 	require.NoError(t, err)
 	assert.Contains(t, string(whisper), "name: "+replayName+"-kw")
-	assert.Contains(t, printed, ": agreed")
-	assert.Regexp(t, `throttled in .*% +[1-9][\d,]+`, printed, "the recorded system calls")
-	for line := range strings.Lines(printed) {
-		if strings.Contains(line, "throttled in") && strings.Contains(line, "░") {
-			assert.Contains(t, line, "replay", "each row is marked as a replay")
-		}
-	}
+	assert.Contains(t, printed, "The result (replay)")
+	assertStory(t, printed)
 	assertNothingLeft(t, tmp, bin, printed)
+}
+
+func TestLiveDemo(t *testing.T) {
+	if os.Getuid() != 0 {
+		t.Skip("cgroups and eBPF need root")
+	}
+
+	bin := build(t)
+	cmd, tmp, lines := start(t, bin, false)
+	printed := lines("")
+	require.NoError(t, cmd.Wait(), printed)
+	t.Log(printed)
+
+	assert.Contains(t, printed, "live on this machine's kernel")
+	assertStory(t, printed)
+	assertNothingLeft(t, tmp, bin, printed)
+}
+
+// assertStory checks that a server with low usage was slow and became fast, and that the client agrees.
+func assertStory(t *testing.T, printed string) {
+	t.Helper()
+	assert.Contains(t, printed, "delays the slowest 1% of requests")
+	assert.Regexp(t, `System calls +[1-9]`, printed)
+	assert.Regexp(t, `Alert +KernelGossip\w+ fired|no alert is shown`, printed)
+
+	usage, _ := resultRow(t, printed, "Average usage")
+	assert.InDelta(t, 125, usage, 25)
+
+	throttledBefore, throttledAfter := resultRow(t, printed, "Throttled periods")
+	assert.GreaterOrEqual(t, throttledBefore, 90.0)
+	assert.LessOrEqual(t, throttledAfter, 5.0)
+
+	clientBefore, clientAfter := resultRow(t, printed, "from the client")
+	oursBefore, oursAfter := resultRow(t, printed, "from kernel-gossip")
+	assert.Less(t, clientAfter, clientBefore/4)
+	assert.Less(t, max(clientBefore/oursBefore, oursBefore/clientBefore), 2.0)
+	assert.Less(t, max(clientAfter/oursAfter, oursAfter/clientAfter), 2.0)
+}
+
+// resultRow returns the numbers in a row of the final table.
+func resultRow(t *testing.T, printed, name string) (before, after float64) {
+	t.Helper()
+	const cell = ` +(\d+)(?:m|%| ms)`
+	row := regexp.MustCompile(name + cell + cell).FindStringSubmatch(strings.ReplaceAll(printed, ",", ""))
+	require.NotNil(t, row, "no row %q in:\n%s", name, printed)
+
+	before, err := strconv.ParseFloat(row[1], 64)
+	require.NoError(t, err)
+	after, err = strconv.ParseFloat(row[2], 64)
+	require.NoError(t, err)
+	return before, after
 }

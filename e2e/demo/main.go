@@ -1,14 +1,13 @@
-// Command demo shows what averages hide. It runs a workload that the kernel throttles although its
-// average CPU usage is low. It then shows the alert and the KernelWhisper, applies the recommended
-// limit, and measures the result. It uses the same binaries that are deployed.
+// Command demo shows a slow server becoming fast. It runs the sample server under a CPU limit, and
+// shows the throttling, the delayed requests, the alert and the KernelWhisper. It then applies the
+// recommended limit, and compares the latency before and after. It uses the same binaries that are deployed.
 //
-// The workload runs in its own cgroup. If no cgroup can be created, the demo replays a recording.
-// The exporter then reads copies of the cgroup's files, which change as they did during the
-// recording. No matter how the demo ends, it removes everything except the YAML files that it saves
-// for the user.
+// If no cgroup can be created, the demo replays a recording. No matter how the demo ends, it removes
+// everything except the YAML files that it saves for the user.
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -19,11 +18,9 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/throttled"
+	"github.com/kernel-gossip/kernel-gossip/e2e/sample"
+	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/program"
 )
-
-// findingTimeout is how long the demo waits for the alert and the KernelWhisper.
-const findingTimeout = 150 * time.Second
 
 type options struct {
 	keep   bool
@@ -33,13 +30,18 @@ type options struct {
 }
 
 func main() {
-	if len(os.Args) == 2 && os.Args[1] == burstArg {
-		burst()
+	if len(os.Args) == 3 && os.Args[1] == serveArg {
+		fmt.Fprintln(os.Stderr, sample.Serve(os.Args[2]))
+		os.Exit(1)
+	}
+	if len(os.Args) == 3 && os.Args[1] == burstArg {
+		program.Main("client", func(ctx context.Context) error { return printBurst(ctx, os.Args[2]) })
 		return
 	}
 	if len(os.Args) == 2 && os.Args[1] == startedArg {
 		return
 	}
+
 	var o options
 	flag.BoolVar(&o.keep, "keep", false, "keep the servers running until Ctrl-C")
 	flag.BoolVar(&o.replay, "replay", false, "replay the recording, even if a cgroup can be created")
@@ -60,19 +62,6 @@ func main() {
 	}
 }
 
-// source is the workload that the exporter observes: either a real cgroup or the replay of a
-// recording.
-type source interface {
-	// Path returns the name under which the exporter reports the workload.
-	Path() string
-	// Work starts the workload.
-	Work() error
-	// Stat reads the kernel's own cpu.stat.
-	Stat() (throttled.Stat, error)
-	// Close stops the workload and removes its cgroup.
-	Close() error
-}
-
 func run(ctx context.Context, o options) (err error) {
 	dir, err := os.MkdirTemp("", "kernel-gossip-demo-")
 	if err != nil {
@@ -81,91 +70,69 @@ func run(ctx context.Context, o options) (err error) {
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 
 	out := newScreen(os.Stdout)
-	src, err := open(o, dir, out)
+	src, err := openSource(o, out)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, src.Close()) }()
+	defer func() { err = errors.Join(err, src.close()) }()
 
-	v := &view{src: src, out: out, output: o.output}
-	var exporterArgs []string
-	if p, ok := src.(*player); ok {
-		v.tape, exporterArgs = p.tape, p.exporterArgs()
+	s := &story{source: src, servers: &servers{bin: filepath.Dir(os.Args[0]), dir: dir}, out: out, output: o.output}
+	defer s.servers.stop()
+	if err := s.tell(ctx); err != nil {
+		return cmp.Or(ctx.Err(), err) // After a signal, other errors are only its consequences.
 	}
-	bin := filepath.Dir(os.Args[0]) // the exporter and the operator are next to the demo
-	s, err := startServers(bin, dir, exporterArgs)
-	defer s.stop()
-	if err != nil {
-		return err
-	}
-	if v.tape == nil {
-		printMissingProbes(ctx, bin, out)
-	}
-	if s.prometheus == "" {
-		out.note("Prometheus or Alertmanager is not installed, so no alert is shown.")
-	} else {
-		out.note("The alerting rules run %d times faster than usual, with unchanged thresholds.", speed)
-	}
-	if err := src.Work(); err != nil {
-		return err
-	}
-	if o.record != "" {
-		w, ok := src.(*throttled.Group)
-		if !ok {
-			return errors.New("-record needs a real run, but no cgroup can be created on this machine")
-		}
-		v.record = record(w)
-	}
-	v.servers, v.began = s, time.Now()
-	if err := v.watch(ctx); err != nil {
-		return err
-	}
-	if err := v.summarize(ctx); err != nil {
-		return err
-	}
-	if v.record != nil {
-		if err := v.record.save(o.record); err != nil {
+
+	if r, ok := src.(*recorder); ok {
+		if err := r.save(o.record, s.before, s.after); err != nil {
 			return err
 		}
-		out.note("Saved the recording in %s.", o.record)
 	}
-	if err := v.cure(ctx); err != nil {
-		return err
-	}
-	out.heading("Details")
-	v.save("KernelWhisper", v.whisper)
-	if err := v.birth(ctx); err != nil {
-		return err
-	}
-	out.print("")
 	if o.keep {
-		s.print(out)
-		<-ctx.Done()
+		return s.keepRunning(ctx)
 	}
 	return nil
 }
 
-// open creates the cgroup, or prepares the replay.
-func open(o options, dir string, out *screen) (source, error) {
-	why := errors.New("-replay is set")
-	if !o.replay {
-		var w *throttled.Group
-		if w, why = newWorkload(); why == nil {
-			out.title("live on this machine's kernel", platform(), fmt.Sprintf(
-				"The workload has a CPU limit of %dm. Like a batch server, it repeatedly works for %.1f s and sleeps for %.1f s.\n"+
-					"It runs in a cgroup of its own, %s.",
-				1000*quota/throttled.Period, busy.Seconds(), idle.Seconds(), w.Path()))
-			return w, nil
-		}
+// openSource creates the cgroup, or prepares the replay. It prints the title, which says which of them happened.
+func openSource(o options, out *screen) (source, error) {
+	if o.replay {
+		return openReplay(out)
 	}
-	p, err := newPlayer(dir)
+
+	l, err := newLive()
+	if err != nil && o.record != "" {
+		return nil, fmt.Errorf("-record needs a live run: %w", err)
+	}
 	if err != nil {
-		return nil, err
+		out.note("The demo can't run live on this machine: %v.", err)
+		return openReplay(out)
 	}
+
+	out.title("live on this machine's kernel", platform()+", in the cgroup "+l.cgroup())
+	if o.record != "" {
+		return &recorder{live: l}, nil
+	}
+	return l, nil
+}
+
+func openReplay(out *screen) (source, error) {
+	tape, err := readRecording()
+	if err != nil {
+		return nil, fmt.Errorf("read the recording that ships with the demo: %w", err)
+	}
+
 	out.replay = true
-	out.title("REPLAY of a recorded run, not this machine", p.tape.Platform, fmt.Sprintf(
-		"Reason: %v.\n"+
-			"The run was recorded on %s. The exporter reads a copy of the cgroup's files, which change as they did then.\n"+
-			"The metrics, the alert and the finding are computed live. The system call counts come from the recording.", why, p.tape.Made.Format("2 January 2006")))
-	return p, nil
+	out.title("REPLAY of a recorded run, not this machine", tape.Platform+", recorded on "+tape.Made.Format(time.DateOnly))
+	out.note("The measurements are recorded. The alert and the finding are computed now.")
+	out.print("")
+	return &player{tape: tape, remaining: tape.Before}, nil
+}
+
+func sleep(ctx context.Context, d time.Duration) error {
+	select {
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-time.After(d):
+		return nil
+	}
 }

@@ -5,7 +5,6 @@ import (
 	"io"
 	"os"
 	"strings"
-	"time"
 )
 
 // These are ECMA-48 escape sequences for colors and styles.
@@ -19,15 +18,17 @@ const (
 )
 
 const (
-	indent   = "  "
-	barWidth = 10
+	indent    = "  "
+	textWidth = 78 // With the indent, the output fits a terminal of 80 columns.
+	nameWidth = 21
+	barWidth  = 10
 )
 
 // screen prints the demo's output. On a terminal, it adds colors and a progress line.
 type screen struct {
 	w        io.Writer
 	terminal bool
-	replay   bool // if set, every row is marked as a replay
+	replay   bool // if set, every heading is marked as a replay
 	waiting  bool // the last line is a progress line, which the next line overwrites
 }
 
@@ -54,65 +55,64 @@ func (s *screen) paint(color, text string) string {
 	return color + text + plain
 }
 
-func (s *screen) title(what, platform, text string) {
-	head := s.paint(bold, "kernel-gossip: "+what)
+func (s *screen) title(what, platform string) {
+	style := bold
 	if s.replay {
-		head = s.paint(bold+yellow, "kernel-gossip: "+what)
+		style += yellow
 	}
-	s.print("", indent+head, indent+s.paint(dim, platform), "")
-	for line := range strings.SplitSeq(text, "\n") {
-		s.print(indent + line)
-	}
-	s.print("")
-}
-
-func (s *screen) note(format string, args ...any) {
-	s.print(indent + s.paint(dim, fmt.Sprintf(format, args...)))
+	s.print("", indent+s.paint(style, "kernel-gossip: "+what), indent+s.paint(dim, platform), "")
 }
 
 func (s *screen) heading(text string) {
 	if s.replay {
 		text += " (replay)"
 	}
-	s.print("", indent+s.paint(bold, text))
+	s.print("", indent+s.paint(bold, text), "")
 }
 
-func (s *screen) pair(name, value string) {
-	s.print(indent + pad(name, 21) + value)
-}
+func (s *screen) say(format string, args ...any) { s.paragraph(plain, fmt.Sprintf(format, args...)) }
 
-func (s *screen) columns() {
-	s.print("", indent+s.paint(bold, pad("", 8)+pad("15 s average (kubectl top)", 30)+pad("throttled periods (kernel)", 44)+pad("getppid calls", 15)+"alert"))
-}
+func (s *screen) note(format string, args ...any) { s.paragraph(dim, fmt.Sprintf(format, args...)) }
 
-func (s *screen) row(at time.Duration, reported, kernel, syscalls, alert string) {
-	color := yellow
-	if strings.HasPrefix(alert, "FIRING") {
-		color = bold + red
+func (s *screen) paragraph(style, text string) {
+	for _, line := range wrap(text, textWidth) {
+		s.print(indent + s.paint(style, line))
 	}
-	s.print(indent + s.stamp(at) + s.paint(green, pad(reported, 30)) + s.paint(red, pad(kernel, 44)) + pad(syscalls, 15) + s.paint(color, alert))
 }
 
-// event prints a message between the rows.
-func (s *screen) event(at time.Duration, text string) {
-	s.print(indent + s.stamp(at) + s.paint(bold, "▶ "+text))
-}
+// pair prints a name and its value. It prints nothing if the value is empty.
+func (s *screen) pair(name, value string) { s.hang(name, nameWidth, value) }
 
-func (s *screen) stamp(at time.Duration) string {
-	text := fmt.Sprintf("%3.0f s", at.Seconds())
-	if s.replay {
-		return s.paint(yellow, pad("replay "+text, 15))
+func (s *screen) item(text string) { s.hang("•", 2, text) }
+
+// hang prints text with a hanging indent, and a label before the first line.
+func (s *screen) hang(label string, labelWidth int, text string) {
+	for _, line := range wrap(text, textWidth-labelWidth) {
+		s.print(indent + pad(label, labelWidth) + line)
+		label = ""
 	}
-	return pad(text, 8)
 }
 
-// wait shows what the demo is waiting for, until the next line is printed.
-func (s *screen) wait(at time.Duration, what string) {
+// progress shows what the demo is doing, until the next line is printed.
+func (s *screen) progress(text string) {
 	if !s.terminal {
 		return
 	}
-	fmt.Fprint(s.w, "\r\x1b[K"+indent+s.stamp(at)+s.paint(dim, "waiting for "+what))
+	fmt.Fprint(s.w, "\r\x1b[K"+indent+s.paint(dim, text+"…"))
 	s.waiting = true
+}
+
+// wrap breaks text into lines, between words.
+func wrap(text string, width int) (lines []string) {
+	for word := range strings.FieldsSeq(text) {
+		last := len(lines) - 1
+		if last >= 0 && len(lines[last])+1+len(word) <= width {
+			lines[last] += " " + word
+		} else {
+			lines = append(lines, word)
+		}
+	}
+	return lines
 }
 
 // bar draws a ratio. A ratio of 1 or more fills the bar.

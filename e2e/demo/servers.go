@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -9,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/program"
 	"github.com/kernel-gossip/kernel-gossip/rules"
@@ -18,50 +20,52 @@ import (
 // seconds.
 const speed = 30
 
+// startTimeout allows for a slow machine, on which the kernel takes long to verify the eBPF programs.
+const startTimeout = 3 * time.Minute
+
 // servers holds the running programs and their host:port addresses. If Prometheus or Alertmanager
 // is not installed, the addresses of both are empty.
 type servers struct {
-	dir                                          string
+	bin                                          string // contains the exporter and the operator
+	dir                                          string // for configurations, data and logs
 	exporter, operator, prometheus, alertmanager string
 	running                                      []*program.Process
 }
 
-// startServers starts everything but the workload. Even after an error, it returns the programs
-// that were started, so that the caller can stop them.
-func startServers(bin, dir string, exporterArgs []string) (*servers, error) {
-	s := &servers{dir: dir}
-	var err error
-	for _, a := range []*string{&s.exporter, &s.operator} {
-		if *a, err = program.FreeAddress(); err != nil {
-			return s, err
-		}
-	}
-	if err := s.start(filepath.Join(bin, "kernel-gossip-operator"),
-		"--web.listen-address="+s.operator, "--store.directory="+filepath.Join(dir, "whispers")); err != nil {
-		return s, err
-	}
-	if err := s.start(filepath.Join(bin, "kernel-gossip-exporter"), append([]string{"run", "--kubernetes=off", "--web.listen-address=" + s.exporter,
-		"--whisper.url=http://" + s.operator, "--syscalls.names=getppid,read,write,futex,openat", "--birth.count-always"}, exporterArgs...)...); err != nil {
-		return s, err
-	}
-	prometheus, alertmanager := installed("prometheus"), installed("prometheus-alertmanager", "alertmanager")
+func (s *servers) startOperator(ctx context.Context) (err error) {
+	s.operator, err = s.start(ctx, filepath.Join(s.bin, "kernel-gossip-operator"), "--store.directory="+filepath.Join(s.dir, "whispers"))
+	return err
+}
+
+func (s *servers) startExporter(ctx context.Context, eventsURL string) (err error) {
+	s.exporter, err = s.start(ctx, filepath.Join(s.bin, "kernel-gossip-exporter"),
+		"run", "--kubernetes=off", "--whisper.url="+eventsURL, "--birth.count-always")
+	return err
+}
+
+// startMonitoring starts Prometheus and Alertmanager, if both are installed.
+func (s *servers) startMonitoring(ctx context.Context) (err error) {
+	prometheus := installed("prometheus")
+	alertmanager := installed("prometheus-alertmanager", "alertmanager")
 	if prometheus == "" || alertmanager == "" {
-		return s, nil
+		return nil
 	}
-	for _, a := range []*string{&s.prometheus, &s.alertmanager} {
-		if *a, err = program.FreeAddress(); err != nil {
-			return s, err
-		}
+
+	if err := s.configureAlertmanager(); err != nil {
+		return fmt.Errorf("configure Alertmanager: %w", err)
 	}
-	if err := s.configure(); err != nil {
-		return s, fmt.Errorf("configure Prometheus and Alertmanager: %w", err)
+	s.alertmanager, err = s.start(ctx, alertmanager, "--config.file="+filepath.Join(s.dir, "alertmanager.yml"),
+		"--storage.path="+filepath.Join(s.dir, "alerts"), "--cluster.listen-address=")
+	if err != nil {
+		return err
 	}
-	if err := s.start(alertmanager, "--config.file="+filepath.Join(dir, "alertmanager.yml"), "--storage.path="+filepath.Join(dir, "alerts"),
-		"--web.listen-address="+s.alertmanager, "--cluster.listen-address="); err != nil {
-		return s, err
+
+	if err := s.configurePrometheus(); err != nil {
+		return fmt.Errorf("configure Prometheus: %w", err)
 	}
-	return s, s.start(prometheus, "--config.file="+filepath.Join(dir, "prometheus.yml"), "--storage.tsdb.path="+filepath.Join(dir, "tsdb"),
-		"--web.listen-address="+s.prometheus, "--enable-feature=native-histograms")
+	s.prometheus, err = s.start(ctx, prometheus, "--config.file="+filepath.Join(s.dir, "prometheus.yml"),
+		"--storage.tsdb.path="+filepath.Join(s.dir, "tsdb"), "--enable-feature=native-histograms")
+	return err
 }
 
 // installed returns the path of the first program that is installed, or "".
@@ -74,9 +78,9 @@ func installed(names ...string) string {
 	return ""
 }
 
-// configure writes the configurations of Prometheus and Alertmanager, and a copy of the shipped
+// configurePrometheus writes the configuration, and a copy of the shipped
 // rules with shortened durations.
-func (s *servers) configure() error {
+func (s *servers) configurePrometheus() error {
 	shipped := rules.Files()
 	names, err := fs.Glob(shipped, rules.Pattern)
 	if err != nil {
@@ -94,7 +98,19 @@ func (s *servers) configure() error {
 			return err
 		}
 	}
-	b, err := fs.ReadFile(shipped, rules.Alertmanager)
+
+	return os.WriteFile(filepath.Join(s.dir, "prometheus.yml"), fmt.Appendf(nil, `global: {scrape_interval: 1s, evaluation_interval: 1s}
+rule_files: [%q]
+alerting: {alertmanagers: [{static_configs: [{targets: [%q]}]}]}
+scrape_configs:
+  - job_name: kernel-gossip-exporter
+    static_configs: [{targets: [%q]}]
+`, rules.Pattern, s.alertmanager, s.exporter), 0o644)
+}
+
+// configureAlertmanager writes the shipped route, with the address of this operator.
+func (s *servers) configureAlertmanager() error {
+	b, err := fs.ReadFile(rules.Files(), rules.Alertmanager)
 	if err != nil {
 		return err
 	}
@@ -105,24 +121,45 @@ func (s *servers) configure() error {
 	// There is no ServiceAccount here, and this operator does not check the token.
 	token := filepath.Join(s.dir, "token")
 	b = []byte(strings.NewReplacer(service, s.operator, "/var/run/secrets/kernel-gossip/token", token).Replace(string(b)))
-	return errors.Join(os.WriteFile(token, []byte("none"), 0o600), os.WriteFile(filepath.Join(s.dir, "alertmanager.yml"), b, 0o644),
-		os.WriteFile(filepath.Join(s.dir, "prometheus.yml"), fmt.Appendf(nil, `global: {scrape_interval: 1s, evaluation_interval: 1s}
-rule_files: [%q]
-alerting: {alertmanagers: [{static_configs: [{targets: [%q]}]}]}
-scrape_configs:
-  - job_name: kernel-gossip-exporter
-    static_configs: [{targets: [%q]}]
-`, rules.Pattern, s.alertmanager, s.exporter), 0o644))
+	return errors.Join(os.WriteFile(token, []byte("none"), 0o600), os.WriteFile(filepath.Join(s.dir, "alertmanager.yml"), b, 0o644))
 }
 
-// start starts a program whose output goes to a file.
-func (s *servers) start(path string, args ...string) error {
-	p := program.NewProcess(s.dir, filepath.Base(path), path, nil, args...)
+// start starts a program on a free port, and waits until the program is ready. Its output goes to a file.
+func (s *servers) start(ctx context.Context, path string, args ...string) (address string, err error) {
+	address, err = program.FreeAddress()
+	if err != nil {
+		return "", err
+	}
+
+	p := program.NewProcess(s.dir, filepath.Base(path), path, nil, append(args, "--web.listen-address="+address)...)
 	if err := p.Start(); err != nil {
-		return err
+		return "", err
 	}
 	s.running = append(s.running, p)
-	return nil
+
+	return address, s.await(ctx, p.Name, func(ctx context.Context) error {
+		_, err := program.Get(ctx, "http://"+address+"/-/ready")
+		return err
+	})
+}
+
+// await repeats a check until it succeeds. It gives up at once if a program exits.
+func (s *servers) await(ctx context.Context, what string, check func(context.Context) error) error {
+	ctx, cancel := context.WithTimeout(ctx, startTimeout)
+	defer cancel()
+
+	for {
+		failure := check(ctx)
+		if failure == nil {
+			return nil
+		}
+		if err := s.dead(); err != nil {
+			return err
+		}
+		if err := sleep(ctx, 200*time.Millisecond); err != nil {
+			return fmt.Errorf("wait for %s: %w: %w", what, err, failure)
+		}
+	}
 }
 
 // dead returns an error if a program has exited. The error includes the program's last log line.
@@ -152,7 +189,7 @@ func (s *servers) stop() {
 func (s *servers) print(out *screen) {
 	out.heading("Running until Ctrl-C")
 	out.pair("exporter", "http://"+s.exporter)
-	out.pair("operator", "http://"+s.operator+"/metrics")
+	out.pair("operator", "http://"+s.operator+"/whispers/")
 	if s.prometheus != "" {
 		out.pair("Prometheus", "http://"+s.prometheus+"/alerts")
 		out.pair("Alertmanager", "http://"+s.alertmanager)
