@@ -13,7 +13,7 @@ import (
 
 var (
 	suggestedFlag = regexp.MustCompile(`(?m)(?:add (--shared)|use (--(?:limit|request) \w+)|^  (--release \S+)$)`)
-	suggestedPath = regexp.MustCompile(`pass the (?:path|directory)[\w ]*, such as ([\w/.-]*\w)`)
+	suggestedPath = regexp.MustCompile(`(?:pass the (?:path|directory)[\w ]*, such as|\n  \S+ deploys) ([\w/.-]*\w)`)
 )
 
 // followSuggestions runs each command that a message suggests. That command must find an edit, or

@@ -66,12 +66,12 @@ func (s *search) explainMissingPlace(ctx context.Context) Result {
 	case template != nil:
 		r.Reason = fmt.Errorf("%s.cpu is written in the template %s, and no value overrides it", section, template)
 		r.Patch = s.postRendererPatch()
-	case s.failure != nil:
-		r.Reason = s.failure
 	case s.sharedPlace != nil:
 		r.Reason = fmt.Errorf("the value at %s cannot be overridden for one environment; to change that line for all environments, add --shared", s.sharedPlace)
+	case s.failure != nil:
+		r.Reason = s.failure
 	case helm != nil:
-		r.Reason = fmt.Errorf("found no chart value that gives the container %s", s.describeSettings())
+		r.Reason = fmt.Errorf("recognized no chart value that gives the container %s; look in the template for a value to set by hand", s.describeSettings())
 		r.Patch = s.postRendererPatch()
 	default:
 		r.Reason = fmt.Errorf("no edit of the files gives the container %s", s.describeSettings())
@@ -90,14 +90,18 @@ func (s *search) blockedReason() error {
 		return fmt.Errorf("the file that --file selects can't give this environment %s; remove --file", s.describeSettings())
 	case s.protectedPlace != nil:
 		return fmt.Errorf("the value is set at %s, but that file %s; set %s there by hand", s.protectedPlace, f.Protected, s.describeSettings())
-	case f.Protected != "" && s.Source.Helm != nil && s.Source.Helm.IsCommand():
+	case f.Protected != "" && s.isHelmCommand():
 		return fmt.Errorf("%s %s, so it is not changed; name a plain values file of this environment with --file", f.Name, f.Protected)
 	case f.Protected != "":
 		return fmt.Errorf("%s %s, so it is not changed; set %s there by hand", f.Name, f.Protected, s.describeSettings())
-	default:
-		return fmt.Errorf("%s is shared with other environments through %s; %s, or add --shared to change all of them",
-			f.Name, abridgeList(f.UsedBy), s.SuggestEnvironment("override the value for one environment by hand"))
 	}
+
+	override := "override the value for one environment by hand"
+	if s.isHelmCommand() {
+		override = "give this environment an empty values file of its own with a last -f"
+	}
+	return fmt.Errorf("%s is shared with other environments through %s; %s, or add --shared to change all of them",
+		f.Name, abridgeList(f.UsedBy), s.SuggestEnvironment(override))
 }
 
 // abridgeList joins the first few items.

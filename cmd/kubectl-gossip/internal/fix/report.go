@@ -42,7 +42,7 @@ func (p *Plan) Summary() string {
 	return printable.Text(b.String())
 }
 
-const patchIntroduction = "Change the chart, or apply this patch with a post-renderer:"
+const patchIntroduction = "Without such a value, change the chart or apply this patch with a post-renderer:"
 
 // Markdown returns the description for a pull request. The argument holds sentences about each
 // container's measurements. The description has no diff, because the lines around an edit may hold

@@ -10,6 +10,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/yaml"
 
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/manifest"
@@ -46,7 +47,8 @@ func (p *planner) safeValues(c *manifest.Container, limit resource.Quantity) (sa
 	}
 
 	values := safeValues{limit: admission.Quantity(corev1.ResourceCPU, plan.Value), notes: plan.Notes}
-	if plan.Request != nil {
+	requestFollowsLimit := c.CPU(manifest.Requests) == nil && ptr.Equal(plan.Request, &plan.Value)
+	if plan.Request != nil && !requestFollowsLimit {
 		values.request = new(admission.Quantity(corev1.ResourceCPU, *plan.Request))
 		if c.CPU(manifest.Requests) == nil {
 			values.notes = append(values.notes, "The edit also sets the request, because Kubernetes would otherwise use the new limit as the request.")

@@ -19,7 +19,7 @@ import (
 )
 
 // maxRenderings limits the search for one container. A typical search needs two to six renderings.
-const maxRenderings = 60
+const maxRenderings = 30
 
 // setting is a CPU limit or request to write.
 type setting struct {
@@ -351,7 +351,7 @@ func (s *search) hashChanges(changes source.Changes) [sha256.Size]byte {
 
 // withNotes returns notes with those of a proposal added.
 func (s *search) withNotes(notes []string, p proposal) []string {
-	added := slices.Concat([]string{p.note, s.noteOnScope(p.file)}, p.file.Caveats, s.notesOnLaterPatches(p.file))
+	added := slices.Concat([]string{p.note, s.noteOnOtherReleases(p.file), s.noteOnScope(p.file)}, p.file.Caveats, s.notesOnLaterPatches(p.file))
 	for _, note := range added {
 		if note != "" && !slices.Contains(notes, note) {
 			notes = append(slices.Clip(notes), note)
@@ -360,6 +360,17 @@ func (s *search) withNotes(notes []string, p proposal) []string {
 	return notes
 }
 
+// noteOnOtherReleases warns about a values file of a Helm command, which never shows who else reads the file.
+func (s *search) noteOnOtherReleases(f *source.File) string {
+	hasOwnNote := f.Scope == source.Shared || f.InChart
+	if !s.isHelmCommand() || hasOwnNote {
+		return ""
+	}
+	return "Every release that uses " + f.Name + " gets the change, also in other environments."
+}
+
+func (s *search) isHelmCommand() bool { return s.Source.Helm != nil && s.Source.Helm.IsCommand() }
+
 func (s *search) noteOnScope(f *source.File) string {
 	switch {
 	case f.Scope == source.Shared:
@@ -367,7 +378,7 @@ func (s *search) noteOnScope(f *source.File) string {
 	case s.protectedPlace != nil && s.protectedPlace.file.IsGenerated:
 		return fmt.Sprintf("The edit overrides the value at %s, because that file is generated.", s.protectedPlace)
 	case s.sharedPlace != nil:
-		return fmt.Sprintf("The edit overrides the value at %s. To change that line for all environments instead, add --shared.", s.sharedPlace)
+		return fmt.Sprintf("The edit overrides the value at %s. To change that line instead, add --shared.", s.sharedPlace)
 	}
 	return ""
 }

@@ -2,6 +2,7 @@ package source
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
@@ -41,6 +42,8 @@ func leadsToPods(o *manifest.Object) bool {
 const (
 	helmForm       = "pass the command that renders one release: -- helm template RELEASE CHART -f VALUES"
 	helmfileAdvice = "A Helmfile is not supported. Instead, " + helmForm
+
+	applicationAdvice = "For a workload of an Application, pass the directory that it deploys."
 )
 
 // Advice says how to reach workloads that the documents only describe indirectly. It returns "" if
@@ -48,14 +51,15 @@ const (
 func Advice(documents []*yaml.Node) string {
 	advice := ""
 	hasObjects := false
+	var applications []string
 	for _, root := range documents {
 		switch t := typeOf(root); {
 		case t == argoApplication && yamledit.Text(root, "spec", "source", "path") != "":
-			advice = "For a workload of an Application, pass the directory that it deploys, such as " + yamledit.Text(root, "spec", "source", "path")
+			applications = append(applications, yamledit.Text(root, "metadata", "name")+" deploys "+yamledit.Text(root, "spec", "source", "path"))
 		case t == argoApplicationSet:
 			advice = "An ApplicationSet is not supported. Pass the directory that it deploys, or " + helmForm
 		case t == argoApplication:
-			advice = cmp.Or(advice, "For a workload of an Application, pass the directory that it deploys.")
+			advice = cmp.Or(advice, applicationAdvice)
 		case yamledit.Items(yamledit.Get(root, "releases")) != nil:
 			advice = helmfileAdvice
 		}
@@ -64,6 +68,10 @@ func Advice(documents []*yaml.Node) string {
 		}
 	}
 
+	if len(applications) > 0 {
+		sentences := slices.Compact([]string{cmp.Or(advice, applicationAdvice), applicationAdvice})
+		return strings.Join(sentences, "\n") + "\n  " + strings.Join(applications, "\n  ")
+	}
 	if advice == "" && !hasObjects {
 		return "There are no Kubernetes objects. For a values file, " + helmForm
 	}

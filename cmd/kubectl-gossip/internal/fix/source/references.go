@@ -84,6 +84,8 @@ var (
 	// patchedPath matches a patch that sets the path or the values files of a deployment.
 	patchedPath  = regexp.MustCompile(`/spec/(source/|sources/\d+/)?path\b|valueFiles`)
 	deployerKind = regexp.MustCompile(`(?m)^kind: *(Application|ApplicationSet|Kustomization)\s*$`)
+	chartKey     = regexp.MustCompile(`(?m)^[ -]*chart:`)
+	pathKey      = regexp.MustCompile(`\b(path|valueFiles)\b`)
 )
 
 // addComputed records a path with placeholders, such as apps/${STAGE}. Each placeholder matches any text,
@@ -178,7 +180,10 @@ func (r *references) addFile(path, text string) {
 
 	isTemplate := strings.Contains(text, "{{") && (err != nil || strings.Contains(relativeName(r.root, path), "templates/"))
 	if isTemplate && deployerKind.MatchString(text) {
-		r.addComputed(r.root, reference{from: path})
+		deploysOnlyRemoteCharts := chartKey.MatchString(text) && !pathKey.MatchString(text)
+		if !deploysOnlyRemoteCharts {
+			r.addComputed(r.root, reference{from: path})
+		}
 		return
 	}
 	if r.isKustomization(path) && patchedPath.MatchString(text) {

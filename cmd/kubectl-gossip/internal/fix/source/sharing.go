@@ -38,8 +38,8 @@ func (s *Source) markSharedFiles() {
 		}
 
 		f.shareWith(s.otherUsers(f.Path, known))
-		if user := s.findComputedUser(f.Path); user != "" && f.Scope == Own {
-			f.Caveats = append(f.Caveats, fmt.Sprintf("It is unknown whether other environments use %s too, because the paths that %s deploys could not be resolved.", f.Name, displayName(user)))
+		if user := s.describeComputedUser(f.Path); user != "" && f.Scope == Own {
+			f.Caveats = append(f.Caveats, fmt.Sprintf("It is unknown whether other environments use %s too, because the paths that %s deploys could not be resolved.", f.Name, user))
 		}
 	}
 }
@@ -54,9 +54,11 @@ func (f *File) shareWith(users []reference) {
 	f.UsedBy = slices.Compact(f.UsedBy)
 }
 
-// findComputedUser returns a file with a computed path that may lead to the given file, or "". A computed
-// path has variables or comes from a template, so it is known only as a pattern.
-func (s *Source) findComputedUser(path string) string {
+// describeComputedUser says which file has a computed path that may lead to the given file, or returns "". A
+// computed path has variables or comes from a template, so it is known only as a pattern. A pattern that matches
+// every path shows no relation between the files, so its file is not named.
+func (s *Source) describeComputedUser(path string) (user string) {
+	unrelatedPath := filepath.ToSlash(s.references.root) + "/?"
 	paths := []string{path}
 	for _, ref := range s.references.allUsers(path) {
 		paths = append(paths, ref.from)
@@ -64,14 +66,16 @@ func (s *Source) findComputedUser(path string) string {
 
 	for _, ref := range s.references.computed {
 		isInputOfTemplate := s.byPath[ref.from] != nil && s.byPath[ref.from].InChart && s.isInFirstLayer(path)
-		if isInputOfTemplate {
+		matches := slices.ContainsFunc(paths, func(path string) bool { return ref.paths.MatchString(filepath.ToSlash(path)) })
+		if isInputOfTemplate || !matches {
 			continue
 		}
-		if slices.ContainsFunc(paths, func(path string) bool { return ref.paths.MatchString(filepath.ToSlash(path)) }) {
-			return ref.from
+		if !ref.paths.MatchString(unrelatedPath) {
+			return displayName(ref.from)
 		}
+		user = "this repository"
 	}
-	return ""
+	return user
 }
 
 // allUsers returns the direct and indirect references to a file.
