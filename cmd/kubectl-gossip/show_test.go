@@ -9,6 +9,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -34,25 +37,58 @@ func endedFinding(deployment string, changes ...v1alpha1.WorkloadChange) *v1alph
 	return w
 }
 
-func TestShowMeasuresIfNoFindingDescribesTheLimit(t *testing.T) {
+func TestShowMeasuresAnInstalledClusterOnlyOnRequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := newBareCluster(t)
-		c.installed = true
-		require.NoError(t, c.Create(t.Context(), podFinding("container_restart", "calm")))
-		out := c.output(t, "show deploy/calm")
-		assert.Contains(t, out, "Container app is not throttled, limit 2000m, usage 16m.")
-		assert.Regexp(t, "Problem +calm-5d4f-0: The diagnosis.", out)
-		assert.NotContains(t, out, "has no finding")
+		unmeasured := v1alpha1.WorkloadChange{FromCores: 0.1, LimitCores: 0.6}
+		c := installFindings(t, podFinding("container_restart", "calm"), endedFinding("db", unmeasured), endedFinding("deleted"))
 
-		require.NoError(t, c.Create(t.Context(), endedFinding("db")))
-		assert.Contains(t, c.output(t, "show deploy/db"), "Container app is throttled in 25% of CPU periods, limit 600m")
+		start := time.Now()
+		for name, want := range map[string]string{
+			"web":     `no finding .*\n\nMeasure +kubectl gossip show deployment/web -n shop --from kubelets\n$`,
+			"calm":    `Problem +calm-5d4f-0: The diagnosis`,
+			"db":      `has not been measured yet`,
+			"free":    `^Container app has no CPU limit.\n$`,
+			"deleted": `has ended`,
+		} {
+			assert.Regexp(t, want, c.output(t, "show deploy/"+name))
+		}
+		assert.Zero(t, time.Since(start))
 
-		require.NoError(t, c.Create(t.Context(), endedFinding("deleted")))
-		out, warning, err := c.run(t, "show deploy/deleted")
-		require.NoError(t, err)
-		assert.Contains(t, out, "has ended")
-		assert.Contains(t, warning, "Throttling was not measured")
+		assert.Contains(t, c.output(t, "show deploy/db --from kubelets"), "Container app is throttled in 25% of CPU periods, limit 600m")
+		assert.Regexp(t, `(?s)The diagnosis.*"verdict": "NotThrottled"`, c.output(t, "show deploy/calm -o json"))
 	})
+}
+
+// The operator has no finding about the workload yet.
+func TestShowChangesTheDeploymentInItsFirstMinutes(t *testing.T) {
+	pod := podFinding("cpu_throttle", "young")
+	pod.Spec.Evidence = v1alpha1.Evidence{CPULimitCores: new(0.2), ThrottlePercentage: new(80.0), ActualCPUCores: new(0.047)}
+	pod.Status.Impact = &v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.068}
+	pod.Status.Recommendations = []v1alpha1.Recommendation{{Action: "raise_and_remeasure", SuggestedValue: "1100m", LimitKind: "Backlog", Command: "kubectl patch pod"}}
+	withDeployment := func(paused bool) *bareCluster {
+		d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "young"}}
+		d.Spec.Paused = paused
+		d.Spec.Template.Spec.Containers = []corev1.Container{{Name: "app", Resources: corev1.ResourceRequirements{
+			Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("50m")},
+			Limits:   corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("200m")},
+		}}}
+		return installFindings(t, pod.DeepCopy(), d)
+	}
+
+	c := withDeployment(false)
+	assert.Equal(t, `Set the CPU limit of container app to 1100m (now 200m).
+
+Impact   The CPU limit delays the slowest 1% of requests by 68 ms.
+Problem  Throttled in 80% of CPU periods. The CPU usage is 47m.
+Note     This limit is a step that may be higher than needed, because throttling hides the demand.
+Run      kubectl set resources deployment/young -n shop -c app --limits=cpu=1100m
+Or try   Remove the limit if your policies allow it. Keep the 50m request.
+`, c.output(t, "show deploy/young"))
+	assert.Contains(t, c.output(t, "show deploy/young -o wide"), "A rolling update")
+	assert.Contains(t, c.output(t, "patch deploy/young"), "cpu: 1100m")
+
+	assert.Contains(t, withDeployment(true).output(t, "show deploy/young"), "The Deployment is paused")
+	assert.Regexp(t, `Warning +The command changes only one pod`, installFindings(t, pod).output(t, "show deploy/young"))
 }
 
 func TestShowHasTheLimitOfARestart(t *testing.T) {
@@ -103,16 +139,6 @@ func TestOneAnswerEverywhere(t *testing.T) {
 	})
 }
 
-func TestShowMeasuresAChangeThatTheOperatorHasNotMeasured(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		c := newBareCluster(t)
-		c.installed = true
-		require.NoError(t, c.Create(t.Context(), endedFinding("db", v1alpha1.WorkloadChange{FromCores: 0.1, LimitCores: 1.1})))
-
-		assert.Contains(t, c.output(t, "show deploy/db"), "Container app is throttled in 25% of CPU periods, limit 600m")
-	})
-}
-
 func TestShowMentionsFindingsOfOtherTypes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newBareCluster(t)
@@ -126,7 +152,7 @@ func TestShowMentionsFindingsOfOtherTypes(t *testing.T) {
 		out := c.output(t, "show deploy/calm")
 		assert.Regexp(t, "Also +The diagnosis. See finding calm-kw.", out)
 		assert.NotContains(t, out, "db-kw")
-		assert.NotContains(t, out, "has no finding")
+		assert.Contains(t, out, "no finding about the throttling")
 	})
 }
 

@@ -11,6 +11,8 @@ const (
 	CappedReason = "The container needs more than the namespace allows, so this value may not be enough."
 	// BacklogReason explains a limit that covers the threads that are throttled now.
 	BacklogReason = "This limit is a step that may be higher than needed, because throttling hides the demand."
+	// FirstMinutesReason explains a limit that may be needed only during startup.
+	FirstMinutesReason = "Only the container's first minutes were measured, so it may need less later."
 	// RecentThrottlingReason explains why no higher limit is recommended for a throttled container.
 	RecentThrottlingReason = "Over the past days, at most 1% of periods needed more than the current limit. The recommended limit rises if the throttling continues."
 )
@@ -22,7 +24,7 @@ func StartupSentence(startup, running float64) string {
 
 	switch {
 	case running <= 0:
-		return "Only the container's first minutes were measured, so it may need less later."
+		return FirstMinutesReason
 	case startup < clearFactor*running:
 		return ""
 	}

@@ -35,11 +35,11 @@ func Fixes(use *v1alpha1.QuotaUse) cheaper.List {
 
 	switch {
 	case use.ProbePercent >= minProbePercent:
-		text := fmt.Sprintf("The %s probe's command used %.0f%% of the CPU time in throttled periods. Use a cheaper command, or a TCP, HTTP or gRPC probe.",
+		text := fmt.Sprintf("The %s probe's command used %.0f%% of the CPU quota. Use a cheaper command, or a TCP, HTTP or gRPC probe.",
 			cmp.Or(strings.Join(use.Probes, " or "), "exec"), use.ProbePercent)
 		return cheaper.List{{Kind: cheaper.Probe, Text: text}}
-	case use.GCPercent >= minGCPercent && use.Groups[0].Kind == event.QuotaJVMGC: // The largest group is first.
-		text := fmt.Sprintf("The JVM's GC and VM threads used %.0f%% of all CPU time. Check whether the heap is too small (-Xmx or -XX:MaxRAMPercentage).", use.GCPercent)
+	case use.GCPercent >= minGCPercent && largestGroup(use).Kind == event.QuotaJVMGC:
+		text := fmt.Sprintf("The JVM's GC and VM threads used %.0f%% of all CPU time. Check whether the heap is too small (-Xmx).", use.GCPercent)
 		return cheaper.List{{Kind: cheaper.Heap, Text: text}}
 	}
 

@@ -60,6 +60,23 @@ func Describe(use *v1alpha1.QuotaUse) string {
 	return line + "."
 }
 
+// IsUniform reports whether one group of ordinary threads used nearly all CPU time, as in most containers.
+func IsUniform(use *v1alpha1.QuotaUse) bool {
+	const nearlyAllPercent = 90
+	g := largestGroup(use)
+	return g.Kind == event.QuotaThreads && g.Percent >= nearlyAllPercent
+}
+
+// IsFromOutside reports whether a command such as kubectl exec used the most CPU time.
+func IsFromOutside(use *v1alpha1.QuotaUse) bool { return largestGroup(use).Kind == event.QuotaExec }
+
+func largestGroup(use *v1alpha1.QuotaUse) v1alpha1.QuotaGroup {
+	if use == nil || len(use.Groups) == 0 {
+		return v1alpha1.QuotaGroup{}
+	}
+	return use.Groups[0]
+}
+
 func describeGroup(g v1alpha1.QuotaGroup) string {
 	name := cmp.Or(printable.Line(g.Name), "unnamed")
 	switch g.Kind {

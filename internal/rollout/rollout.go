@@ -144,6 +144,16 @@ func (r Rollout) Pods() admission.Pods {
 	return admission.Pods{Replicas: r.Replicas, Surge: r.surge}
 }
 
+const (
+	byStrategy      = "The pods are replaced according to the workload's update strategy."
+	byRollingUpdate = "A rolling update replaces the pods, "
+)
+
+// IsOrdinary reports whether a stored text with a result of [Rollout.Describe] says only what users expect.
+func IsOrdinary(text string) bool {
+	return strings.Contains(text, byRollingUpdate) || strings.Contains(text, byStrategy)
+}
+
 // Describe returns sentences that explain when and how the change reaches the pods.
 func (r Rollout) Describe() string {
 	switch {
@@ -160,14 +170,14 @@ func (r Rollout) Describe() string {
 	case r.strategy == recreate:
 		return "All pods are terminated at once, and the new pods start after that."
 	case r.strategy != rollingUpdate:
-		return "The pods are replaced according to the workload's update strategy."
+		return byStrategy
 	case r.partition >= r.Replicas:
 		return fmt.Sprintf("The partition of the rolling update is %d, so no pod is replaced until you lower it.", r.partition)
 	case r.partition > 0:
 		return fmt.Sprintf("A rolling update replaces only the pods with an ordinal of %d or higher (the partition), %s.", r.partition, r.describePace())
 	}
 
-	return "A rolling update replaces the pods, " + r.describePace() + "."
+	return byRollingUpdate + r.describePace() + "."
 }
 
 func (r Rollout) describePace() string {

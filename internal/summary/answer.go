@@ -8,6 +8,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/quota"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -46,8 +47,6 @@ type Action struct {
 	Command  string
 	// InCheckout reports that Command runs in a checkout of the workload's source, and has placeholders.
 	InCheckout bool
-	// Brief is the essential part of Reason.
-	Brief string
 }
 
 // ActionOf returns the text of a recommendation.
@@ -59,7 +58,6 @@ func ActionOf(r v1alpha1.Recommendation) Action {
 		Command: cmp.Or(r.Command, r.SourceCommand),
 	}
 	a.InCheckout = a.Command != r.Command
-	a.Brief = a.Reason
 	warningsAreInReason := r.Explanation == "" && r.Warnings != ""
 	if warningsAreInReason { // An earlier release stored no text without the warnings.
 		return a
@@ -71,9 +69,6 @@ func ActionOf(r v1alpha1.Recommendation) Action {
 				a.Warnings = append(a.Warnings, capitalized(strings.TrimSpace(warning)))
 			}
 		}
-	}
-	if d, ok := r.Decision(); ok && r.LimitKind != "" { // The first releases stored their warnings only in the reason.
-		a.Brief = d.Caveat()
 	}
 
 	return a
@@ -101,6 +96,24 @@ func (s *Summary) Answer() Answer {
 		a.Also = append(a.Also, s.mentionProblem(p))
 		if len(p.Recommendations) > 0 {
 			a.Others = append(a.Others, ActionOf(p.Recommendations[0]))
+		}
+	}
+
+	return a
+}
+
+// ShortAnswer returns the parts of the answer that can change what the reader does.
+func (s *Summary) ShortAnswer() Answer {
+	a := s.Answer()
+	a.Try = a.Try[:min(len(a.Try), 1)]
+	if !quota.IsFromOutside(s.QuotaUse) { // Other notable results have a fix in Try.
+		a.QuotaUse = ""
+	}
+
+	a.Also = nil
+	for _, p := range s.OtherProblems() {
+		if impact.IsHarm(p.Impact) || p.ByLimit {
+			a.Also = append(a.Also, s.mentionProblem(p))
 		}
 	}
 
@@ -140,6 +153,9 @@ func (s *Summary) AnswerAboutLimit() Answer {
 	a := Answer{Result: s.Result()}
 	var worst *v1alpha1.Impact
 	for _, p := range s.Problems {
+		if p.Type == Throttling && s.ThrottlePercentage != nil && s.UsageCores != nil {
+			p.Description = Sentence(p.Description) + " The CPU usage is " + limit.Format(*s.UsageCores) + "."
+		}
 		if p.ByLimit {
 			a.Problem = append(a.Problem, p.Describe()...)
 			worst = impact.Worst(worst, p.Impact)
@@ -190,6 +206,9 @@ func (s *Summary) addLimitActions(a *Answer) {
 		case r.SetsCPULimit() && a.Action == nil:
 			a.Action = &action
 			followsMainAction = true
+			if s.AdvisesOnOnePod() && s.Patch == "" && r.Command != "" {
+				action.Warnings = append(action.Warnings, onePodWarning)
+			}
 			if k := r.KeepRequest; k != nil {
 				a.Cheaper = &Action{
 					Title:   action.Title + ", and keep the request at " + k.Request,

@@ -155,6 +155,6 @@ func TestAnEarlierReleasesWarningsAreNeverCut(t *testing.T) {
 	a := ActionOf(v1alpha1.Recommendation{
 		Action: "increase_cpu_limits", SuggestedValue: "1100m", LimitKind: "Enough", Reason: "It is enough. Warning: it is down.", Warnings: "Warning: it is down.",
 	})
-	assert.Equal(t, "It is enough. Warning: it is down.", a.Brief)
+	assert.Equal(t, "It is enough. Warning: it is down.", a.Reason)
 	assert.Empty(t, a.Warnings, "the reason has them")
 }

@@ -67,6 +67,8 @@ type Answer struct {
 	PerSecond map[string]float64 `json:"lostSecondsPerSecond,omitempty"`
 	// Requests is nil unless the container's requests were traced. It includes health checks.
 	Requests *event.Requests `json:"requests,omitempty"`
+	// Elsewhere reports that the kernel's delays explain little of the time that the slowest requests took.
+	Elsewhere bool `json:"timeWentElsewhere,omitempty"`
 	// PodLimit is set if the container's CPU limit is a pod-level limit.
 	PodLimit *v1alpha1.PodLimit `json:"podLimit,omitempty"`
 	// QuotaUse shows what used the CPU time in throttled periods.
@@ -164,16 +166,19 @@ func Explain(record event.Record, workload []event.Record, span Span, visible fu
 	a.Steps = p.stepsIn(span, visible)
 	a.QuotaUse = p.findQuotaUse(workload)
 	a.RequestChange = requestChange(p, workload, span)
-	if len(causes) == 0 {
+	a.Requests = sumRequests(a.Steps)
+	a.Elsewhere = hasOnlyTimedCauses(f) && a.delaysExplainLittle()
+
+	switch {
+	case a.Elsewhere:
+		a.Summary = a.describeTimeElsewhere() + describeUnmeasured(f)
+	case len(causes) == 0:
 		a.explainNoCause(p, f, visible)
-		a.addRequests()
-		return a
+		a.Summary += describeUnmeasured(f) + describeRequests(a.Requests)
+	default:
+		a.Summary = causes[0].Sentence(a.Pod) + "." + describeRequests(a.Requests)
 	}
 
-	a.Summary = causes[0].Sentence(a.Pod) + "."
-
-	// Both calls can append to the summary.
-	a.addRequests()
 	a.addCauses(causes, f.Evidence.CPULimitCores, p.Containers[0].CPULimit)
 	return a
 }
@@ -218,7 +223,7 @@ func wasRaised(limitInSpan, currentLimit *float64) bool {
 // if the measurements rule out throttling and waiting for a CPU.
 func (a *Answer) explainNoCause(p *containerHistory, f advice.Finding, visible func(string) bool) {
 	span := Span{a.Start, a.End}
-	missing, cpuIsUnmeasured := advice.Unmeasured(f)
+	_, cpuIsUnmeasured := advice.Unmeasured(f)
 	waited := advice.BriefWaits(f)
 	at, spike := p.worstSpike(span, visible)
 
@@ -228,7 +233,7 @@ func (a *Answer) explainNoCause(p *containerHistory, f advice.Finding, visible f
 		a.Summary = fmt.Sprintf("The average shows no delay, but for %s, %s.", seconds, spike.Sentence(a.Pod))
 		a.Changes = sortedChanges(append(a.Changes, Change{at, fmt.Sprintf("for the next %s, %s", seconds, spike.Summary)}))
 	case waited != "":
-		a.Summary = fmt.Sprintf("The kernel may have delayed %s: %s.", a.Pod, waited)
+		a.Summary = fmt.Sprintf("The kernel may have delayed %s, but only by %.0f ms of each second: %s.", a.Pod, 1000*a.PerSecond[advice.ByNeighbour], waited)
 	case cpuIsUnmeasured:
 		a.Summary = fmt.Sprintf("The cause is unknown. No delay of %s was found, but the measurements are incomplete.", a.Pod)
 	case a.RunningSeconds < minCoveredShare*span.End.Sub(span.Start).Seconds():
@@ -236,10 +241,15 @@ func (a *Answer) explainNoCause(p *containerHistory, f advice.Finding, visible f
 	default:
 		a.Summary = fmt.Sprintf("The kernel did not delay %s. Look for the cause in the application or in something that it depends on.", a.Pod)
 	}
+}
 
-	if len(missing) > 0 {
-		a.Summary += " Not measured: " + strings.Join(missing, ", ") + "."
+// describeUnmeasured returns a sentence to append, or "" if all kinds of delay were measured.
+func describeUnmeasured(f advice.Finding) string {
+	missing, _ := advice.Unmeasured(f)
+	if len(missing) == 0 {
+		return ""
 	}
+	return " Not measured: " + strings.Join(missing, ", ") + "."
 }
 
 // Node answers a question about a whole node.

@@ -2,27 +2,87 @@ package why
 
 import (
 	"fmt"
+	"slices"
+
+	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/delay"
+	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
+	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 )
 
-// addRequests adds the requests of the answer's steps, if they were traced.
-// If their latency is known, it also appends the latency to the summary.
-func (a *Answer) addRequests() {
-	var tally delay.Tally
-	for i := range a.Steps {
-		tally.Add(a.Steps[i].Requests)
-	}
+// minExplainedShare is the share of the slow requests' time below which the kernel is not their cause.
+const minExplainedShare = 0.25
 
-	a.Requests = tally.Requests()
-	if a.Requests != nil && a.Requests.SlowestSeconds != nil {
-		a.Summary += " " + describeRequests(a.Requests)
+// sumRequests returns the requests of the steps, or nil if too few were traced.
+func sumRequests(steps []event.RecordedStep) *event.Requests {
+	var tally delay.Tally
+	for i := range steps {
+		tally.Add(steps[i].Requests)
 	}
+	return tally.Requests()
 }
 
+// hasOnlyTimedCauses reports whether the kernel's delays can be weighed against a latency. OOM kills and network
+// problems have no duration.
+func hasOnlyTimedCauses(f advice.Finding) bool {
+	_, cpuIsUnmeasured := advice.Unmeasured(f)
+	_, wasKilled := evidence.DecodeMemory(f.Evidence.Values).OOMKills.Positive()
+	blamesNetwork := slices.ContainsFunc(advice.Causes(f), func(c advice.Cause) bool { return c.Name == advice.ByNetwork })
+
+	return !cpuIsUnmeasured && !wasKilled && !blamesNetwork
+}
+
+// delaysExplainLittle reports whether the slow requests would have been slow without the kernel's delays. It
+// charges each request with all delays during that request, because an average would hide a single long stall.
+func (a *Answer) delaysExplainLittle() bool {
+	if a.Requests == nil || ptr.Deref(a.Requests.SlowestSeconds, 0) < delay.HarmfulSeconds {
+		return false
+	}
+	slowSeconds := *a.Requests.SlowestSeconds / 2
+
+	var took, explained float64
+	for i := range a.Steps {
+		for _, g := range ptr.Deref(a.Steps[i].Requests, event.RecordedRequests{}).Measured {
+			count := float64(g.Count)
+			if count == 0 || g.Seconds/count < slowSeconds {
+				continue
+			}
+			stalled := count * sumStalls(a.Steps[:i+1], g.Seconds/count)
+			took += g.Seconds
+			explained += min(g.Seconds, g.ThrottledSeconds+stalled)
+		}
+	}
+
+	return explained < minExplainedShare*took
+}
+
+// sumStalls returns the most that a request which ended in the last step can have waited for a CPU, memory or a disk.
+func sumStalls(steps []event.RecordedStep, requestSeconds float64) (seconds float64) {
+	earliestEnd := steps[len(steps)-1].Start
+	for _, s := range slices.Backward(steps) {
+		endedBeforeRequest := earliestEnd.Sub(s.Start).Seconds()-s.Seconds >= requestSeconds
+		if endedBeforeRequest {
+			break
+		}
+		seconds += ptr.Deref(s.RunqueueWaitSeconds, 0) + ptr.Deref(s.MemoryStallSeconds, 0) + ptr.Deref(s.IOStallSeconds, 0)
+	}
+	return seconds
+}
+
+func (a *Answer) describeTimeElsewhere() string {
+	return fmt.Sprintf("The time went elsewhere, because the kernel's delays explain little of the %s that the slowest 1%% of requests took. "+
+		"Look in the application or in something that it depends on.", delay.Format(a.Requests.SlowestSeconds))
+}
+
+// describeRequests returns sentences to append, or "" if the latency is unknown.
 func describeRequests(r *event.Requests) string {
-	received := fmt.Sprintf("The container served %.1f requests per second", r.PerSecond)
+	if r == nil || r.SlowestSeconds == nil {
+		return ""
+	}
+
+	received := fmt.Sprintf(" The container served %.1f requests per second", r.PerSecond)
 	// Format returns "" for less than 1 ms, and for nil.
 	took := delay.Format(r.SlowestSeconds)
 	throttled := delay.Format(r.SlowestThrottledSeconds)

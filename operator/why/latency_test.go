@@ -1,6 +1,7 @@
 package why
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -23,5 +24,34 @@ func TestAnswerIncludesTheRequests(t *testing.T) {
 			}}
 		}))
 		assert.Equal(t, want, Explain(r, nil, asked(), everywhere).Summary)
+	}
+}
+
+// One request in ten seconds takes 676 ms. The cases change the second in which that request ends.
+func TestDelaysAreWeighedAgainstTheLatency(t *testing.T) {
+	for name, c := range map[string]struct {
+		change    func(*event.RecordedStep)
+		elsewhere bool
+	}{
+		"a slow backend":                {func(*event.RecordedStep) {}, true},
+		"throttling beside the request": {func(s *event.RecordedStep) { s.ThrottledPeriods = new(uint64(10)) }, true},
+		"a throttled request":           {func(s *event.RecordedStep) { s.Requests.Measured[1].ThrottledSeconds = 0.5 }, false},
+		"one long wait for a CPU":       {func(s *event.RecordedStep) { s.RunqueueWaitSeconds = new(0.4) }, false},
+		"one long wait for a disk":      {func(s *event.RecordedStep) { s.IOStallSeconds = new(0.4) }, false},
+		"an OOM kill":                   {func(s *event.RecordedStep) { s.OOMKills = new(uint64(1)) }, false},
+		"no slow request":               {func(s *event.RecordedStep) { s.Requests.Measured[1].Seconds = 0.045 }, false},
+	} {
+		r := recorded("web-0", 200, func(second int, s *event.RecordedStep) {
+			s.CPUSeconds = new(0.005)
+			s.RunqueueWaitSeconds = new(0.005)
+			s.Requests = &event.RecordedRequests{TracedSeconds: 1, Measured: []event.RequestGroup{{Count: 6, Seconds: 0.06}}}
+			if second%10 == 5 {
+				s.Requests.Measured = append(s.Requests.Measured, event.RequestGroup{Count: 1, Seconds: 0.676})
+				c.change(s)
+			}
+		})
+
+		a := Explain(r, nil, asked(), everywhere)
+		assert.Equal(t, c.elsewhere, strings.HasPrefix(a.Summary, "The time went elsewhere"), "%s: %s", name, a.Summary)
 	}
 }

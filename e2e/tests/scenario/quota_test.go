@@ -35,7 +35,7 @@ func testExecProbe(t *testing.T, e *env) {
 	for _, command := range []string{"why", "show"} {
 		var out string
 		e.until(t, 10*time.Minute, "advice about the probe from "+command, func(t T) {
-			out = e.kubectl(t, "gossip", command, "deployment/"+d.Name, "-n", e.Namespace)
+			out = e.kubectl(t, "gossip", command, "deployment/"+d.Name, "-n", e.Namespace, "-o", "wide")
 			require.Regexp(t, advice, out)
 		})
 		assert.Regexp(t, `CPU time\s+\d+% stress-ng\S* \(exec\s+probe\)`, out)

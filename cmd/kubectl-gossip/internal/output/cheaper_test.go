@@ -16,7 +16,7 @@ import (
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
-func TestCheaperFixesFitBesideTheLimit(t *testing.T) {
+func TestCheaperFixesFollowTheLimit(t *testing.T) {
 	var replicas []*survey.Container
 	for range 9 {
 		c := survey.ContainersOf(&corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "app"}}}})[0]
@@ -42,10 +42,9 @@ func TestCheaperFixesFitBesideTheLimit(t *testing.T) {
 		w.AddCheaperFix(cheaper.Evidence{Limit: 2, ReadyCPUs: 8, RequestWithoutLimit: 1}.Fixes()...)
 
 		var out strings.Builder
-		require.NoError(t, Printer{Out: &out, Width: standardWidth}.Show(w))
+		require.NoError(t, Printer{Out: &out, Format: Wide}.Show(w))
 		t.Log("\n" + out.String())
 
-		assert.LessOrEqual(t, strings.Count(out.String(), "\n"), maxLines)
 		assert.Regexp(t, `(?s)6300m.*about 8 CPUs.*docs/threads.md\n.*Remove the limit`, out.String())
 	}
 }

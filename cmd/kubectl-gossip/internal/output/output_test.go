@@ -55,8 +55,8 @@ func TestAnAnswerIsShort(t *testing.T) {
 	l.Spec.Evidence = v1alpha1.WorkloadEvidence{ThrottlePercentage: new(73.0), CPULimitCores: new(0.1), ThrottleDelayLowerBoundSeconds: new(0.057), PeriodSeconds: new(3600.0)}
 	l.Namespace, l.Status.Phase, l.Status.Recommendations = "shop", v1alpha1.Active, []v1alpha1.Recommendation{{
 		Action: "raise_and_remeasure", SuggestedValue: "1100m", LimitKind: string(limit.Backlog), Command: command, Warnings: downtime, Predicted: &v1alpha1.PredictedRatio{AfterRatio: 0.01},
-		Reason:      limit.StartupSentence(1.1, 0) + " " + limit.BacklogReason + " " + downtime,
-		Explanation: limit.StartupSentence(1.1, 0) + " " + limit.BacklogReason,
+		Reason:      limit.BacklogReason + " " + downtime,
+		Explanation: limit.BacklogReason,
 		Effect:      "The CPU limit and the request change to 1100m, so that the pod keeps the QoS class Guaranteed. All pods are terminated at once, and the new pods start after that.",
 		KeepRequest: &v1alpha1.KeepRequest{Request: "100m", Command: cheap,
 			Reason: "The container uses 8m on average. To reserve 100m instead of 1100m, keep the request. The pod then becomes Burstable, so it can be evicted earlier."},
@@ -79,8 +79,8 @@ func TestAnAnswerIsShort(t *testing.T) {
 				assert.LessOrEqual(t, utf8.RuneCountInString(line)-1, width, line)
 			}
 		}
-		if width != 40 {
-			assert.LessOrEqual(t, strings.Count(text, "\n"), maxLines)
+		if width == 0 || width == 120 {
+			assert.LessOrEqual(t, strings.Count(text, "\n"), 16)
 		}
 		for _, once := range []string{command + "\n", cheap + "\n", "downtime", "averageUtilization"} {
 			assert.Equal(t, 1, strings.Count(text, once), once)

@@ -10,13 +10,16 @@ import (
 func quotaFact(line string) fact { return fact{label: "CPU time", lines: []string{line}} }
 
 // quotaFacts says what used the quota in the time range, without repeating the workload's short answer.
-func (a Why) quotaFacts() (usedBy, try fact) {
+func (p Printer) quotaFacts(a Why) (usedBy, try fact) {
 	line := quota.Describe(a.QuotaUse)
+	if quota.IsUniform(a.QuotaUse) && !p.isDetailed() {
+		line = ""
+	}
+
 	fixes := quota.Fixes(a.QuotaUse)
 	if w := a.Current; w != nil && w.Container == a.Container {
 		fixes = slices.DeleteFunc(fixes, func(f cheaper.Fix) bool { return w.CheaperFixes.Has(f.Kind) })
-		// Update returns its first argument if the second differs only by noise.
-		if sameShares := quota.Update(w.QuotaUse, a.QuotaUse) == w.QuotaUse; sameShares && !a.Past {
+		if quota.IsFromOutside(w.QuotaUse) && !a.Past {
 			line = ""
 		}
 	}

@@ -27,7 +27,7 @@ func TestQuotaUseAndItsFixAppearOnce(t *testing.T) {
 	answer := why.Answer{Container: "app", QuotaUse: f.Evidence.QuotaUse.DeepCopy()}
 
 	for name, write := range map[string]func(Printer) error{
-		"show":                  func(p Printer) error { return p.Show(current) },
+		"show -o wide":          func(p Printer) error { return Printer{Out: p.Out, Format: Wide}.Show(current) },
 		"why with a finding":    func(p Printer) error { return p.Why(Why{Answer: answer, Current: current, Zone: time.UTC}) },
 		"why without a finding": func(p Printer) error { return p.Why(Why{Answer: answer, Zone: time.UTC}) },
 	} {

@@ -1,27 +1,20 @@
 package output
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"slices"
 	"strings"
 
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/source"
-	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
+	"github.com/kernel-gossip/kernel-gossip/internal/rollout"
 	"github.com/kernel-gossip/kernel-gossip/internal/summary"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
-const (
-	// maxLines is the length of a short answer. The problem, the commands and the warnings are never cut.
-	maxLines = 20
-	// standardWidth is the narrowest terminal for which a short answer is shortened to maxLines.
-	standardWidth = 80
-
-	timeLayout = "2006-01-02 15:04 -0700"
-)
+const timeLayout = "2006-01-02 15:04 -0700"
 
 // Show writes the answer about one workload. Only the wide format and Markdown have the details.
 func (p Printer) Show(w *source.Workload) error {
@@ -40,93 +33,45 @@ func (p Printer) Show(w *source.Workload) error {
 		}
 	}
 
-	a := answerOf(w)
-	facts := slices.Concat(answerFacts(w, a), detailFacts(w, a))
+	a := w.Answer()
+	facts := slices.Concat(p.answerFacts(w, a), detailFacts(w, a))
 	return p.print(heading, p.paragraph(headline(w)), p.formatFacts(facts), p.block(drawPredictions(w)), patch)
 }
 
-// shortAnswer returns the headline, the impact, the problem, and one action with its warnings. If
-// that text is too long, shortAnswer drops the least important parts.
+// shortAnswer returns the headline, the impact, the problem, and one action with its warnings.
 func (p Printer) shortAnswer(w *source.Workload) string {
-	a := answerOf(w)
-	render := func(p Printer) string {
-		facts := answerFacts(w, a)
-		if w.Main() != nil {
-			facts = append(facts, fact{label: "Details", command: Command("show", w) + " -o wide"})
-		}
-		return strings.TrimSuffix(p.paragraph(headline(w))+"\n"+p.formatFacts(facts), "\n")
-	}
+	short := Printer{} // The answer is short in every format.
+	facts := p.formatFacts(short.answerFacts(w, w.ShortAnswer()))
 
-	// A narrow terminal gets the same content as a terminal of the standard width.
-	standard := p
-	if p.Width > 0 {
-		standard.Width = max(p.Width, standardWidth)
-	}
-
-	// The cuts change a and w, which render reads. The first cut removes the least important part.
-	action := cmp.Or(a.Action, &summary.Action{})
-	cuts := []func(){
-		func() { a.Also = otherProblems(w) },
-		func() { action.Reason = action.Brief },
-		func() { w = shortenSurvey(w) },
-		func() { a.Try = shortenFixes(a.Try, 1) },
-		func() { a.Result = []string{strings.Join(a.Result, " ")} },
-		func() {
-			if !impact.IsHarm(w.Impact) {
-				a.Impact = ""
-			}
-		},
-		func() {
-			for i := range a.Together {
-				a.Together[i].Reason = ""
-			}
-		},
-		func() { a.Problem = a.Problem[:min(len(a.Problem), 1)] },
-		func() { action.Change = "" },
-		func() { a.Try = shortenFixes(a.Try, 0) },
-		func() { a.QuotaUse = "" },
-		func() { a.Try = nil },
-		func() { a.Result = nil },
-	}
-
-	for _, cut := range cuts {
-		if strings.Count(render(standard), "\n") >= maxLines {
-			cut()
-		}
-	}
-
-	return strings.TrimSuffix(render(p), "\n") + "\n"
+	return p.paragraph(headline(w)) + prefixUnlessEmpty("\n", facts)
 }
 
-// answerOf returns the workload's answer. If one command can change several containers in one rollout, that
-// command replaces the action's command. A workload with such a command always has an action.
-func answerOf(w *source.Workload) summary.Answer {
-	a := w.Answer()
-	if joint := w.JointCommand; joint != nil {
-		a.Action.Command = joint.Command
-		a.Action.Change += " The command also sets the recommended limit of " + strings.Join(joint.Containers, " and ") + "."
+// describeChange says what an action does to the pods. The default format omits an ordinary rollout.
+func (p Printer) describeChange(x summary.Action) string {
+	if rollout.IsOrdinary(x.Change) && !p.isDetailed() {
+		return ""
 	}
-	return a
+	return x.Change
 }
 
 // mentionContainer returns the headline of another container, and the problems that the headline leaves out.
 func mentionContainer(w *source.Workload) string {
-	return headline(w) + summary.Sentence(prefixUnlessEmpty(" It also has findings about ", otherProblems(w)[0]))
-}
-
-// otherProblems returns exactly one line, which lists the problems that the main action does not solve. The line
-// is empty if there are none.
-func otherProblems(w *source.Workload) []string {
 	var names []string
 	for _, p := range w.OtherProblems() {
 		names = append(names, p.Type.Noun())
 	}
-	return []string{strings.Join(names, ", ")}
+	return headline(w) + summary.Sentence(prefixUnlessEmpty(" It also has findings about ", strings.Join(names, ", ")))
 }
 
 // headline returns the first line of the answer. A finding's recommendation takes precedence over a measurement
 // with cAdvisor's counters.
 func headline(w *source.Workload) string {
+	if w.WithoutFinding && w.LimitCores == nil {
+		return "Container " + w.Container + " has no CPU limit."
+	}
+	if w.WithoutFinding {
+		return "kernel-gossip has no finding about the throttling of " + w.Ref() + ". A finding takes a few minutes."
+	}
 	if w.Survey != nil && !w.HasAction() {
 		return markIfUnverified(w, surveyHeadline(w))
 	}
@@ -134,7 +79,7 @@ func headline(w *source.Workload) string {
 }
 
 // answerFacts returns the labeled lines that follow the headline.
-func answerFacts(w *source.Workload, a summary.Answer) []fact {
+func (p Printer) answerFacts(w *source.Workload, a summary.Answer) []fact {
 	all := []fact{
 		{label: "Impact", lines: []string{a.Impact}},
 		{label: "Problem", lines: a.Problem},
@@ -145,7 +90,7 @@ func answerFacts(w *source.Workload, a summary.Answer) []fact {
 		all = append(all, fact{label: "Request", lines: []string{c.Sentences()}})
 	}
 
-	all = append(all, actionFacts(a)...)
+	all = append(all, p.actionFacts(a, w.JointCommand)...)
 	if w.Survey == nil { // Otherwise, the fixes belong below the estimate; see surveyFacts.
 		all = append(all, tryFact(a.Try))
 	}
@@ -153,17 +98,25 @@ func answerFacts(w *source.Workload, a summary.Answer) []fact {
 	all = append(all, fact{label: "Also", lines: slices.Concat(a.Also, w.OtherFindings)})
 	all = append(all, limitFacts(w, a)...)
 
-	return append(all, otherContainersFact(w))
+	return append(all, p.otherContainersFact(w))
 }
 
 // actionFacts returns the recommended action, the changes that it makes necessary, and its cheaper alternative.
-func actionFacts(a summary.Answer) (all []fact) {
+// A joint command, which may be nil, replaces the action's command.
+func (p Printer) actionFacts(a summary.Answer, joint *source.JointCommand) (all []fact) {
 	if action := a.Action; action != nil {
+		change := p.describeChange(*action)
+		command := action.Command
+		if joint != nil {
+			change += " The command also sets the recommended limit of " + strings.Join(joint.Containers, " and ") + "."
+			command = joint.Command
+		}
+
 		all = []fact{
-			{label: "Reason", lines: []string{action.Reason}},
-			{label: "Change", lines: []string{action.Change}},
+			{label: "Note", lines: []string{action.Reason}},
+			{label: "Change", lines: []string{change}},
 			{label: "Warning", lines: action.Warnings},
-			{label: "Run", lines: checkoutHint(*action), command: action.Command},
+			{label: "Run", lines: checkoutHint(*action), command: command},
 		}
 	}
 
@@ -185,6 +138,9 @@ func limitFacts(w *source.Workload, a summary.Answer) []fact {
 		if measuredWithoutFinding && text != w.Headline() {
 			return []fact{{label: "Limit", lines: []string{text}}}
 		}
+		if w.LimitCores != nil && !w.DescribesLimit() && !w.HasAction() {
+			return []fact{{label: "Measure", command: Command("show", w) + " --from kubelets"}}
+		}
 		return nil
 	}
 
@@ -195,10 +151,13 @@ func limitFacts(w *source.Workload, a summary.Answer) []fact {
 }
 
 // otherContainersFact mentions the first few of the workload's other containers, and counts the rest.
-func otherContainersFact(w *source.Workload) fact {
+func (p Printer) otherContainersFact(w *source.Workload) fact {
 	var others []string
 	for _, other := range w.OtherContainers {
-		others = append(others, mentionContainer(other))
+		isNews := other.Main() != nil || other.Survey != nil || len(other.Changes) > 0
+		if isNews || p.isDetailed() {
+			others = append(others, mentionContainer(other))
+		}
 	}
 	if n := len(others) - printable.MaxExamples; n > 0 {
 		others = append(others[:printable.MaxExamples], "For "+printable.Count(n, "more container")+", add --container.")
@@ -211,6 +170,15 @@ func prefixUnlessEmpty(prefix, text string) string {
 		return ""
 	}
 	return prefix + text
+}
+
+// tryFact lists the fixes that may cost less than a higher limit.
+func tryFact(fixes cheaper.List) fact {
+	f := fact{label: "Or try"}
+	for _, fix := range fixes {
+		f.lines = append(f.lines, fix.String())
+	}
+	return f
 }
 
 // titledFact formats an action with its title, reason, warnings and command.

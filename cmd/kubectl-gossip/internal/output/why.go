@@ -22,6 +22,9 @@ type Why struct {
 	why.Answer
 	// Current is what kubectl gossip show reports now. It is nil if the workload has no problem.
 	Current *source.Workload `json:"current,omitempty"`
+	// AlsoHarmed are the namespace's other workloads that were harmed in the time range, worst first. They are
+	// set only if the kernel's delays do not explain the latency.
+	AlsoHarmed []*source.Workload `json:"-"`
 
 	Subject string         `json:"-"` // such as deployment/web
 	Zone    *time.Location `json:"-"`
@@ -48,7 +51,7 @@ func (p Printer) Why(a Why) error {
 	}
 
 	explanation := p.paragraph(a.Summary) + "\n" + p.formatFacts(p.whyFacts(a, clock))
-	if a.Past {
+	if a.Past || a.Elsewhere {
 		return p.print(heading, explanation, table, current)
 	}
 
@@ -64,9 +67,15 @@ func (p Printer) whyFacts(a Why, clock func(time.Time) string) []fact {
 
 	// The short answer already has the measurements and the action for a cause that it names.
 	answered := a.Current != nil && len(a.Causes) > 0 && a.Current.HasAction() && a.Current.Explains(a.Causes[0].Name)
+	if a.Elsewhere && !p.isDetailed() { // A fix for a minor cause would not help.
+		a.Causes = nil
+		a.Recommendations = nil
+		a.QuotaUse = nil
+	}
 
-	usedBy, try := a.quotaFacts()
+	usedBy, try := p.quotaFacts(a)
 	all := []fact{
+		{label: "Look at", lines: p.listAlsoHarmed(a)},
 		{label: "When", lines: describeSpan(&a.Answer, a.Zone)},
 		{label: "Where", lines: []string{where}},
 		{label: "Per second", lines: []string{perSecond(&a.Answer)}},
@@ -83,12 +92,25 @@ func (p Printer) whyFacts(a Why, clock func(time.Time) string) []fact {
 		showAsDetail := i > 0 && p.isDetailed()
 		if showAsBest || showAsDetail {
 			action := summary.ActionOf(r)
-			action.Reason += " " + action.Change
+			action.Reason += " " + p.describeChange(action)
 			all = append(all, titledFact("To do", action))
 		}
 	}
 
 	return append(all, try, fact{label: "Missing", lines: a.Missing})
+}
+
+// listAlsoHarmed returns the other workloads that may explain the latency.
+func (p Printer) listAlsoHarmed(a Why) (lines []string) {
+	const most = 8
+	if len(a.AlsoHarmed) == 0 {
+		return nil
+	}
+
+	for _, w := range a.AlsoHarmed {
+		lines = append(lines, w.Ref()+": "+w.Columns().Impact)
+	}
+	return append(p.abridge(lines, most), "These workloads had problems at that time. It is unknown whether "+a.Subject+" depends on them.")
 }
 
 // listEvidence returns the measurements behind the causes, and a line for each delayed container of a
@@ -114,8 +136,13 @@ func (p Printer) listChanges(a Why, clock func(time.Time) string) (lines []strin
 	for _, c := range a.Changes {
 		lines = append(lines, clock(c.At)+" "+c.Text)
 	}
-	if n := len(lines) - printable.MaxExamples; n > 0 && !p.isDetailed() {
-		lines = append(lines[:printable.MaxExamples], fmt.Sprintf("and %d more, which -o wide shows", n))
+	return p.abridge(lines, printable.MaxExamples)
+}
+
+// abridge keeps the first lines, unless the format is detailed.
+func (p Printer) abridge(lines []string, most int) []string {
+	if n := len(lines) - most; n > 0 && !p.isDetailed() {
+		lines = append(lines[:most], fmt.Sprintf("and %d more, which -o wide shows", n))
 	}
 	return lines
 }

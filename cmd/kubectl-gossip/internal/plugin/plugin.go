@@ -97,7 +97,8 @@ func (p Plugin) listMeasured(ctx context.Context, order, selector string, notIns
 
 // Show prints the answer about one workload.
 func (p Plugin) Show(ctx context.Context, t source.Target) error {
-	w, err := p.Describe(ctx, t)
+	fillGaps := p.Printer.Structured() // Scripts rely on the fields from cAdvisor's counters.
+	w, err := p.Describe(ctx, t, fillGaps)
 	if err != nil {
 		return err
 	}
@@ -117,6 +118,8 @@ func (p Plugin) Patch(ctx context.Context, t source.Target) error {
 	}
 
 	found := t.Find(ctx, p.API, all)
+	p.AdviseOnTemplates(ctx, found)
+
 	// Only a finding about the CPU limit has a patch. Other matches only serve to explain why there is none.
 	aboutLimit := slices.DeleteFunc(slices.Clone(found), func(w *source.Workload) bool { return w.Finding == "" })
 	if len(aboutLimit) > 0 {

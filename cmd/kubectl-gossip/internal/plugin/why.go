@@ -12,6 +12,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/output"
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/source"
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/timeparse"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/internal/summary"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -88,12 +89,42 @@ func (p Plugin) addFindings(ctx context.Context, t source.Target, a *output.Why)
 		found = source.Target{Kind: ref.Kind, Name: ref.Name, Container: t.Container}.Among(all)
 	}
 
+	if a.Elsewhere || len(a.Causes) == 0 {
+		a.AlsoHarmed = findAlsoHarmed(a, all)
+	}
+
+	p.AdviseOnTemplates(ctx, found)
 	useWorkloadsLimit(&a.Answer, found)
 	if len(found) > 0 && found[0].Main() != nil {
 		a.Current = found[0] // the worst container
 		a.Current.OtherContainers = found[1:]
 		a.Current.Selected = t.Container != ""
 	}
+}
+
+// findAlsoHarmed returns the worst container of each other workload that was harmed in the answer's time range.
+func findAlsoHarmed(a *output.Why, all []*source.Workload) (harmed []*source.Workload) {
+	seen := map[string]bool{a.Subject: true, a.Workload: true}
+	for _, w := range all {
+		if !seen[w.Ref()] && w.Namespace == a.Namespace && wasHarmedIn(w, why.Span{Start: a.Start, End: a.End}) {
+			seen[w.Ref()] = true
+			harmed = append(harmed, w)
+		}
+	}
+	return harmed
+}
+
+// wasHarmedIn reports whether a container had a harmful problem, or queued work, in a time range.
+func wasHarmedIn(w *source.Workload, span why.Span) bool {
+	const detectionTime = 2 * time.Minute
+
+	return slices.ContainsFunc(w.Problems, func(p summary.Problem) bool {
+		delaysCallers := impact.IsHarm(p.Impact) || impact.TypeOf(p.Impact) == v1alpha1.ImpactQueuedWork
+		beganLater := p.Since != nil && p.Since.After(span.End.Add(detectionTime))
+		endedEarlier := impact.IsPast(p.Impact) && p.Impact.LastSeen.Time.Before(span.Start)
+
+		return delaysCallers && !p.Unverified && !beganLater && !endedEarlier
+	})
 }
 
 // useWorkloadsLimit replaces the CPU limit that the answer recommends for one pod. The workload's

@@ -1,12 +1,15 @@
 package plugin
 
 import (
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/output"
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/source"
 	"github.com/kernel-gossip/kernel-gossip/internal/summary"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -57,4 +60,28 @@ func TestWhyGivesNoAdviceForALimitThatARolloutHasRaised(t *testing.T) {
 	assert.Empty(t, before.Recommendations)
 	assert.Contains(t, before.Summary, "Since then, the CPU limit went from 200m to 4000m.")
 	assert.Len(t, ask(changed.Add(time.Hour)).Recommendations, 1)
+}
+
+func TestWhyPointsToWorkloadsThatWereHarmedThen(t *testing.T) {
+	noon := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
+	morning := noon.Add(-4 * time.Hour)
+	delayed := v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.536}
+	container := func(name string, since time.Time, i v1alpha1.Impact) *source.Workload {
+		problems := []summary.Problem{{Since: &since, Impact: &i}}
+		return &source.Workload{Summary: summary.Summary{Kind: "Deployment", Name: name, Impact: &i, Problems: problems}}
+	}
+
+	a := output.Why{Subject: "deployment/frontend", Zone: time.UTC, Answer: why.Answer{Start: noon, End: noon.Add(time.Minute)}}
+	a.AlsoHarmed = findAlsoHarmed(&a, []*source.Workload{
+		container("frontend", morning, delayed),
+		container("catalog", morning, delayed),
+		container("catalog", noon, delayed),
+		container("later", noon.Add(time.Hour), delayed),
+		container("earlier", morning, v1alpha1.Impact{Type: delayed.Type, LastSeen: &metav1.Time{Time: morning}}),
+		container("unharmed", morning, v1alpha1.Impact{Type: v1alpha1.ImpactNoMeasuredHarm}),
+	})
+
+	var out strings.Builder
+	require.NoError(t, output.Printer{Out: &out}.Why(a))
+	assert.Regexp(t, `Look at +deployment/catalog: latency \+536ms\n +These .* unknown whether deployment/frontend depends`, out.String())
 }

@@ -20,9 +20,9 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/survey"
 )
 
-// Describe returns the target's most urgent container. If no finding describes the target's CPU
-// limit, Describe measures the target's pods.
-func (c *Cluster) Describe(ctx context.Context, t Target) (_ *Workload, err error) {
+// Describe returns the target's most urgent container. It measures the target's pods if there are no findings to
+// read. With fillGaps, it also measures them if no finding describes their CPU limit.
+func (c *Cluster) Describe(ctx context.Context, t Target, fillGaps bool) (_ *Workload, err error) {
 	var stored findings
 	if c.From == FromAuto {
 		stored, err = listFindings(ctx, c.API, c.Namespace, t.findingSelectors()...)
@@ -44,11 +44,17 @@ func (c *Cluster) Describe(ctx context.Context, t Target) (_ *Workload, err erro
 	if isRunningCopy { // For example, Flagger's web-primary runs the pods of web.
 		t = Target{found[0].Kind, found[0].Name, t.Container}
 	}
-	if len(found) == 0 {
+
+	readsFindings := c.From == FromAuto && installed
+	switch {
+	case len(found) > 0:
+	case readsFindings && !fillGaps:
+		found, err = c.lookUpTarget(ctx, t, known)
+	default:
 		found, err = c.measureTarget(ctx, t, known, installed)
-		if err != nil {
-			return nil, err
-		}
+	}
+	if len(found) == 0 {
+		return nil, err
 	}
 
 	if slices.ContainsFunc(found, func(w *Workload) bool { return w.Namespace != found[0].Namespace }) {
@@ -56,10 +62,11 @@ func (c *Cluster) Describe(ctx context.Context, t Target) (_ *Workload, err erro
 	}
 
 	needsNoMeasurement := func(w *Workload) bool { return w.Survey != nil || w.DescribesLimit() || w.CgroupPath != "" }
-	if !slices.ContainsFunc(found, needsNoMeasurement) {
+	if fillGaps && !slices.ContainsFunc(found, needsNoMeasurement) {
 		found = c.measureAgain(ctx, t, found)
 	}
-	if c.From == FromAuto && installed {
+	if readsFindings {
+		c.AdviseOnTemplates(ctx, found)
 		c.addRequestChanges(ctx, found)
 	}
 
@@ -124,6 +131,28 @@ func (c *Cluster) measureAgain(ctx context.Context, t Target, stored []*Workload
 	return all
 }
 
+// workloadOf returns the target for a container's workload, which has the findings if t is a pod.
+func (t Target) workloadOf(x *survey.Container) Target {
+	return Target{Kind: x.Workload.Kind, Name: x.Workload.Name, Container: t.Container}
+}
+
+// lookUpTarget is like measureTarget, but measures nothing. Without a finding, it returns the container with the
+// highest CPU limit.
+func (c *Cluster) lookUpTarget(ctx context.Context, t Target, known []*Workload) ([]*Workload, error) {
+	containers, err := c.containersOf(ctx, t)
+	if err != nil {
+		return nil, err
+	}
+
+	x := slices.MaxFunc(containers, func(a, b *survey.Container) int { return cmp.Compare(a.Limit, b.Limit) })
+	if found := t.workloadOf(x).Among(known); len(found) > 0 {
+		return found, nil
+	}
+
+	s := summary.Summary{Namespace: x.Namespace, Kind: x.Workload.Kind, Name: x.Workload.Name, Container: x.Name, LimitCores: nilIfZero(x.Limit)}
+	return []*Workload{{Summary: s, WithoutFinding: true}}, nil
+}
+
 // measureTarget measures the target's containers and returns them, the most throttled first. Only the first
 // container gets the notes. known holds the workloads that need no measurement, and installed reports that the
 // cluster has kernel-gossip.
@@ -133,10 +162,7 @@ func (c *Cluster) measureTarget(ctx context.Context, t Target, known []*Workload
 		return nil, err
 	}
 
-	// If the target is a pod, its workload may have a finding. That finding's recommendation is
-	// better than an estimate.
-	workload := Target{Kind: containers[0].Workload.Kind, Name: containers[0].Workload.Name, Container: t.Container}
-	if found := workload.Among(known); len(found) > 0 {
+	if found := t.workloadOf(containers[0]).Among(known); len(found) > 0 {
 		return found, nil
 	}
 

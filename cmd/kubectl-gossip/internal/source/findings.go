@@ -30,6 +30,8 @@ type Workload struct {
 	JointCommand *JointCommand `json:"jointCommand,omitempty"`
 	// OtherFindings is set by Describe. It describes the active findings that Problems leaves out.
 	OtherFindings []string `json:"otherFindings,omitempty"`
+	// WithoutFinding is set by Describe if the container has no finding and was not measured.
+	WithoutFinding bool `json:"-"`
 	// Selected reports that the user named the container, so the workload may have a more urgent container.
 	Selected bool `json:"-"`
 }

@@ -1,0 +1,50 @@
+package source
+
+import (
+	"context"
+	"log/slog"
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/change"
+	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
+	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
+	"github.com/kernel-gossip/kernel-gossip/operator/workload"
+)
+
+// AdviseOnTemplates replaces the advice to resize one pod with the advice for its workload's template. The operator
+// stores that advice only after a workload's first minutes.
+func (c *Cluster) AdviseOnTemplates(ctx context.Context, containers []*Workload) {
+	for _, w := range containers {
+		if !w.AdvisesOnOnePod() {
+			continue
+		}
+		// Without the template, the answer warns that its command changes only one pod.
+		if template, err := c.readTemplate(ctx, w); err == nil && template.Unknown == nil {
+			w.AdviseOnTemplate(workload.TemplateOf(template), time.Now())
+		}
+	}
+}
+
+// offerRemoval suggests removing the limit of a surveyed container, if nothing requires that limit.
+func (c *Cluster) offerRemoval(ctx context.Context, w *Workload) {
+	if !w.HasEstimate() {
+		return
+	}
+
+	template, err := c.readTemplate(ctx, w)
+	if err != nil {
+		return // The constraints are unknown, and the answer is complete without this fix.
+	}
+
+	known := cheaper.Evidence{Limit: w.Row.Limit, RequestWithoutLimit: template.RequestWithoutLimit()}
+	w.AddCheaperFix(known.Fixes()...)
+}
+
+func (c *Cluster) readTemplate(ctx context.Context, w *Workload) (podtemplate.Workload, error) {
+	reader := podtemplate.NewReader(c.API, slog.New(slog.DiscardHandler))
+	id := change.Workload{Kind: w.Kind, Namespace: w.Namespace, Name: w.Name}
+
+	return reader.Read(ctx, id, w.Container, int64(ptr.Deref(w.PodCount(), 0)))
+}

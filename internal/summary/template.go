@@ -1,0 +1,66 @@
+package summary
+
+import (
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/change"
+	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/workload"
+)
+
+const onePodWarning = "The command changes only one pod, until that pod is replaced. Set the limit in the pod template too."
+
+// AdvisesOnOnePod reports whether the recommended limit comes from a pod whose workload has a template to change.
+func (s *Summary) AdvisesOnOnePod() bool {
+	hasTemplate := change.Workload{Kind: s.Kind}.Patchable()
+	return hasTemplate && s.Finding == PodsThrottled && s.SetTo != "" && !s.Unverified
+}
+
+// AdviseOnTemplate turns a pod's recommended limit into the recommendations that the workload's finding would
+// have. It requires [Summary.AdvisesOnOnePod].
+func (s *Summary) AdviseOnTemplate(t workload.Template, now time.Time) {
+	w, _ := workload.Merge(nil, t, s.reportPodsLimit(), now)
+	if w == nil || w.Status.Phase != v1alpha1.Active {
+		return
+	}
+
+	s.Recommendations = w.Status.Recommendations
+	s.SetTo = ptr.Deref(s.Advice(), v1alpha1.Recommendation{}).SuggestedValue
+	s.Patch = w.Status.Patch
+	s.whyNoLimit = w.Status.Withheld
+
+	known := cheaper.Evidence{Limit: ptr.Deref(s.LimitCores, 0), RequestWithoutLimit: ptr.Deref(w.Status.RequestWithoutLimitCores, 0)}
+	s.AddCheaperFix(known.Fixes()...)
+}
+
+func (s *Summary) reportPodsLimit() workload.Report {
+	d, _ := s.Advice().Decision()
+	r := workload.Report{
+		Namespace:  s.Namespace,
+		Kind:       s.Kind,
+		Name:       s.Name,
+		Container:  s.Container,
+		Finding:    v1alpha1.LimitTooLow,
+		FromPods:   true,
+		Firing:     true,
+		Confidence: s.Advice().Confidence,
+		Evidence: v1alpha1.WorkloadEvidence{
+			CPULimitCores:       s.LimitCores,
+			CPUUsageCores:       s.UsageCores,
+			NeededCPULimitCores: new(d.Cores()),
+			RecommendedIsStep:   d.Kind == limit.Step,
+			BudgetPercentage:    new(100 * limit.Budget),
+			PodLimit:            s.PodLimit,
+		},
+	}
+	if d.Kind == limit.Backlog {
+		r.Finding = v1alpha1.LimitUntold
+		r.Evidence.NextCPULimitCores = new(d.Cores())
+	}
+
+	return r
+}
