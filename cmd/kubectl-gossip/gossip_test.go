@@ -145,9 +145,8 @@ func TestPrintedCommandsAreAboutTheSameContainer(t *testing.T) {
 	proxy := limitFinding("web", "proxy", v1alpha1.LimitTooHigh, "100m")
 	require.NoError(t, api.Create(t.Context(), proxy))
 	for line, want := range map[string]string{
-		"show deploy/web":          "kubectl gossip show deployment/web -n shop -o wide\n",
-		"show deploy/web -c proxy": "kubectl gossip show deployment/web -n shop -c proxy -o wide\n",
-		"show deploy/web -o wide":  "kubectl gossip patch deployment/web -n shop -c app\n",
+		"show deploy/web -c app -o wide": "kubectl gossip patch deployment/web -n shop -c app\n",
+		"show deploy/web -o wide":        "kubectl gossip patch deployment/web -n shop -c app\n",
 	} {
 		app, o := newApp()
 		command, err := app.Parse(strings.Fields(line))

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -44,7 +45,7 @@ func TestShowMeasuresAnInstalledClusterOnlyOnRequest(t *testing.T) {
 
 		start := time.Now()
 		for name, want := range map[string]string{
-			"web":     `no finding .*\n\nMeasure +kubectl gossip show deployment/web -n shop --from kubelets\n$`,
+			"web":     `no finding .*\n\nMeasure .*\n +kubectl gossip show deployment/web -n shop --from kubelets\n$`,
 			"calm":    `Problem +calm-5d4f-0: The diagnosis`,
 			"db":      `has not been measured yet`,
 			"free":    `^Container app has no CPU limit.\n$`,
@@ -72,7 +73,11 @@ func TestShowChangesTheDeploymentInItsFirstMinutes(t *testing.T) {
 			Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("50m")},
 			Limits:   corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("200m")},
 		}}}
-		return installFindings(t, pod.DeepCopy(), d)
+
+		c := installFindings(t, pod.DeepCopy())
+		require.NoError(t, clientgoscheme.AddToScheme(c.Scheme()))
+		require.NoError(t, c.Create(t.Context(), d))
+		return c
 	}
 
 	c := withDeployment(false)

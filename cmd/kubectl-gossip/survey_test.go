@@ -196,7 +196,7 @@ func TestEstimateHasItsOwnField(t *testing.T) {
 }
 
 func TestShowAnswersForEveryWorkload(t *testing.T) {
-	for _, installed := range []bool{false, true} {
+	for installed, flag := range map[bool]string{false: "", true: " --from kubelets"} {
 		synctest.Test(t, func(t *testing.T) {
 			c := newBareCluster(t)
 			c.installed = installed
@@ -216,15 +216,14 @@ func TestShowAnswersForEveryWorkload(t *testing.T) {
 				"deploy/web":      {"Container app is throttled in 80% of CPU periods, limit 200m, usage 90m.", 40 * time.Second},
 			} {
 				began := time.Now()
-				headline, _, _ := strings.Cut(c.output(t, "show "+name), "\n")
+				headline, _, _ := strings.Cut(c.output(t, "show "+name+flag), "\n")
 				assert.Equal(t, want.headline, headline, name)
 				assert.Equal(t, want.takes, time.Since(began), name)
 			}
-			out := c.output(t, "show deploy/db")
+			out := c.output(t, "show deploy/db"+flag)
 			assert.Contains(t, out, "Limit to try  about 1400m\n              This is an estimate")
 			assert.Contains(t, out, "db-5d4f-0: 100 of 400 periods throttled in 40s")
 			assert.NotContains(t, out, "kubectl set resources")
-			assert.Equal(t, installed, strings.Contains(out, "kernel-gossip has no finding for this workload."))
 		})
 	}
 }

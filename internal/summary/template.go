@@ -8,6 +8,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
 	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
@@ -16,7 +17,7 @@ const onePodWarning = "The command changes only one pod, until that pod is repla
 
 // AdvisesOnOnePod reports whether the recommended limit comes from a pod whose workload has a template to change.
 func (s *Summary) AdvisesOnOnePod() bool {
-	hasTemplate := change.Workload{Kind: s.Kind}.Patchable()
+	hasTemplate := change.Workload{Kind: owner.CanonicalKind(s.Kind)}.Patchable()
 	return hasTemplate && s.Finding == PodsThrottled && s.SetTo != "" && !s.Unverified
 }
 

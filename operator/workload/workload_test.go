@@ -56,11 +56,12 @@ func TestALimitThatIsTooLow(t *testing.T) {
 	w, _ := Merge(nil, Template{Autoscalers: []Autoscaler{{"web", 80}}}, low(t), noon())
 	assert.Equal(t, "deployment.web.app", w.Name)
 	assert.Equal(t, v1alpha1.Active, w.Status.Phase)
-	assert.Equal(t, []string{"Throttled in 19.2% of periods of 10 replicas within the last hour at a CPU limit of 500m; the worst replica, web-7d4b9c-x2x4q, was throttled in 61.0%"}, w.Spec.Insights)
+	assert.Equal(t, []string{"Throttled in 19.2% of periods of 10 replicas within the last hour at a CPU limit of 500m; the worst replica, web-7d4b9c-x2x4q, was throttled in 61.0%",
+		"The needed limit is likely between 1100m and 1300m"}, w.Spec.Insights)
 	require.Len(t, w.Status.Recommendations, 3)
 	r := w.Status.Recommendations[0]
 	assert.Equal(t, "1200m", r.SuggestedValue)
-	assert.Equal(t, "This limit is expected to be enough for the load so far, but less than a day was measured.", r.Reason)
+	assert.Equal(t, "This limit is expected to be enough for the load so far, with at most 1% of CPU periods throttled.", r.Reason)
 	assert.Equal(t, "kubectl set resources deployment/web -n shop -c app --limits=cpu=1200m", r.Command)
 	assert.Equal(t, `apiVersion: apps/v1
 kind: Deployment

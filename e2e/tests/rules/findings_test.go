@@ -63,7 +63,7 @@ func TestSteadyContainers(t *testing.T) {
 
 		"the budget is off":                    {story: story{budget: "off"}, state: always(backlogged(0.2, 1.1))},
 		"within a budget without histograms":   {story: story{budget: "0.05"}, state: always(busy(0.2, 0.5, 0.04))},
-		"above that budget without histograms": {story{budget: "0.05"}, always(busy(0.2, 0.5, 0.06)), "LimitTooLow warning 500m", "expected to be enough", []string{"LimitTooLow"}, true},
+		"above that budget without histograms": {story{budget: "0.05"}, always(busy(0.2, 0.5, 0.06)), "LimitTooLow warning 500m", "at most 1%", []string{"LimitTooLow"}, true},
 
 		"only the start is throttled":       {story{}, slowStart(0.2, 0), "LimitTooLow info 1100m", "speeds up only the start", nil, false},
 		"throttled after the start as well": {story{}, slowStart(0.5, 0.3), "LimitTooLow warning 1100m", "expected to be enough", []string{"LimitTooLow"}, true},

@@ -70,7 +70,7 @@ func headline(w *source.Workload) string {
 		return "Container " + w.Container + " has no CPU limit."
 	}
 	if w.WithoutFinding {
-		return "kernel-gossip has no finding about the throttling of " + w.Ref() + ". A finding takes a few minutes."
+		return "kernel-gossip has no finding about the throttling of " + w.Ref() + "."
 	}
 	if w.Survey != nil && !w.HasAction() {
 		return markIfUnverified(w, surveyHeadline(w))
@@ -139,7 +139,7 @@ func limitFacts(w *source.Workload, a summary.Answer) []fact {
 			return []fact{{label: "Limit", lines: []string{text}}}
 		}
 		if w.LimitCores != nil && !w.DescribesLimit() && !w.HasAction() {
-			return []fact{{label: "Measure", command: Command("show", w) + " --from kubelets"}}
+			return []fact{{label: "Measure", lines: []string{"To check for new or mild throttling, run:"}, command: Command("show", w) + " --from kubelets"}}
 		}
 		return nil
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
 	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
@@ -44,7 +45,7 @@ func (c *Cluster) offerRemoval(ctx context.Context, w *Workload) {
 
 func (c *Cluster) readTemplate(ctx context.Context, w *Workload) (podtemplate.Workload, error) {
 	reader := podtemplate.NewReader(c.API, slog.New(slog.DiscardHandler))
-	id := change.Workload{Kind: w.Kind, Namespace: w.Namespace, Name: w.Name}
+	id := change.Workload{Kind: owner.CanonicalKind(w.Kind), Namespace: w.Namespace, Name: w.Name}
 
 	return reader.Read(ctx, id, w.Container, int64(ptr.Deref(w.PodCount(), 0)))
 }
