@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/fluxcd/pkg/envsubst"
+	"github.com/fluxcd/pkg/envsubst/parse"
 	"go.yaml.in/yaml/v3"
 	"k8s.io/utils/ptr"
 
@@ -66,6 +67,7 @@ func (v variables) substitute(documents []*yaml.Node) ([]*yaml.Node, error) {
 	}
 
 	var all []*yaml.Node
+	var size int64
 	for _, o := range manifest.Read(documents) {
 		text, err := yamledit.Encode(o.Root)
 		if err != nil {
@@ -76,6 +78,11 @@ func (v variables) substitute(documents []*yaml.Node) ([]*yaml.Node, error) {
 		if isDisabled || !HasVariable(text) {
 			all = append(all, o.Root)
 			continue
+		}
+
+		size += v.boundText(text)
+		if size > maxTextSize {
+			return nil, fmt.Errorf("with the variables of %s, the output can be larger than %d MiB; shorten those variables, or change the file by hand", o.ObjectID, maxTextSize>>20)
 		}
 
 		var b strings.Builder
@@ -89,6 +96,41 @@ func (v variables) substitute(documents []*yaml.Node) ([]*yaml.Node, error) {
 		all = append(all, root)
 	}
 	return all, nil
+}
+
+// boundText returns an upper bound on the size of a text after the substitution. It saturates above maxTextSize.
+// The bound is computed beforehand, because a single line can expand to gigabytes.
+func (v variables) boundText(text string) (size int64) {
+	for line := range strings.Lines(text) {
+		if tree, err := parse.Parse(line); err == nil {
+			size += v.boundNodes(tree.Root)
+		} else {
+			size += int64(len(line))
+		}
+	}
+
+	return size
+}
+
+func (v variables) boundNodes(nodes ...parse.Node) (size int64) {
+	const replaceAll = "//"
+	for _, node := range nodes {
+		switch n := node.(type) {
+		case *parse.TextNode:
+			size += int64(len(n.Value))
+		case *parse.ListNode:
+			size += v.boundNodes(n.Nodes...)
+		case *parse.FuncNode:
+			value := int64(max(len(v.values[n.Param]), len(unknownVariable(n.Param))))
+			arguments := v.boundNodes(n.Args...)
+			if n.Name == replaceAll {
+				arguments *= value + 1
+			}
+			size += value + arguments
+		}
+	}
+
+	return min(size, maxTextSize+1)
 }
 
 var aboutSize = regexp.MustCompile(`(?i)cpu|mem(ory|_)|resources`)

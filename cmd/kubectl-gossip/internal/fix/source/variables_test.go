@@ -1,9 +1,13 @@
 package source
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/yamledit"
 )
 
 func TestSubstitution(t *testing.T) {
@@ -31,4 +35,32 @@ func FuzzSubstitution(f *testing.F) {
 			assert.Equal(t, line, got)
 		}
 	})
+}
+
+func TestSubstitutionIsBounded(t *testing.T) {
+	v := variables{values: map[string]string{"BIG": strings.Repeat("x", 500_000), "HOST": "shop.example.com"}}
+	object := func(data string) string {
+		return "---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: big}\ndata:\n  text: |\n" + data + "\n"
+	}
+	for name, c := range map[string]struct {
+		text     string
+		tooLarge bool
+	}{
+		"a few uses":          {object("    ${BIG} ${BIG//x/yz} " + strings.Repeat("${HOST//./-}", 50)), false},
+		"one line":            {object("    " + strings.Repeat("${BIG}", 4000)), true},
+		"many lines":          {object(strings.Repeat("    ${BIG}\n", 4000)), true},
+		"many objects":        {strings.Repeat(object("    ${BIG}"), 100), true},
+		"defaults":            {object("    " + strings.Repeat("${UNSET:=${BIG}}", 4000)), true},
+		"a large replacement": {object("    ${BIG//x/${BIG}}"), true},
+	} {
+		documents, err := yamledit.Parse(c.text)
+		require.NoError(t, err, name)
+
+		_, err = v.substitute(documents)
+		if c.tooLarge {
+			assert.ErrorContains(t, err, "larger than 32 MiB", name)
+		} else {
+			assert.NoError(t, err, name)
+		}
+	}
 }
