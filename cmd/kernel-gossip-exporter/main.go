@@ -2,6 +2,10 @@
 // exports the results as Prometheus metrics and sends events to the operator.
 package main
 
-import "github.com/kernel-gossip/kernel-gossip/exporter/app"
+import (
+	_ "golang.org/x/crypto/x509roots/fallback" // The image has no files with public CAs.
+
+	"github.com/kernel-gossip/kernel-gossip/exporter/app"
+)
 
 func main() { app.Main() }

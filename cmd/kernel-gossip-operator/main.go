@@ -2,6 +2,10 @@
 // KernelWhisper and PodBirthCertificate objects.
 package main
 
-import "github.com/kernel-gossip/kernel-gossip/operator/app"
+import (
+	_ "golang.org/x/crypto/x509roots/fallback" // The image has no files with public CAs.
+
+	"github.com/kernel-gossip/kernel-gossip/operator/app"
+)
 
 func main() { app.Main() }
