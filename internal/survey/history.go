@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"slices"
 	"time"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 )
 
 // history holds what Prometheus has about some containers.
@@ -36,6 +38,32 @@ type span struct {
 }
 
 func (s *span) start() time.Time { return s.end.Add(-s.length) }
+
+// hasData reports whether the store returned the span. If a pod was throttled, that includes the counters. They
+// come from a second query, which can reach a replica that lacks the span.
+func (s *span) hasData() bool {
+	if len(s.values) > 0 {
+		return true
+	}
+	for _, share := range s.shares {
+		if share >= limit.EstimateMinShare {
+			return false
+		}
+	}
+
+	return len(s.shares) > 0
+}
+
+func (h *history) countHoursWithData() int {
+	count := 0
+	for _, hour := range h.hours {
+		if hour.hasData() {
+			count++
+		}
+	}
+
+	return count
+}
 
 // template describes the pods that a container's controller creates.
 type template struct {

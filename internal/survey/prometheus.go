@@ -33,8 +33,12 @@ type Prometheus struct {
 	// Namespace restricts the queries to one namespace. If it is empty, all namespaces are queried.
 	Namespace string
 
-	hoursRead atomic.Int64
+	hoursRead     atomic.Int64
+	hoursWithData int
 }
+
+// HoursWithData returns how many of the HistoryHours had data about the pods that Measure selected.
+func (p *Prometheus) HoursWithData() int { return p.hoursWithData }
 
 // HoursRead returns how many of the HistoryHours have been read. It may be called while Measure runs.
 func (p *Prometheus) HoursRead() int { return int(p.hoursRead.Load()) }
@@ -56,6 +60,7 @@ func (p *Prometheus) Measure(ctx context.Context, all []*Container, now time.Tim
 	for _, c := range containers {
 		h.measureContainer(c)
 	}
+	p.hoursWithData = h.countHoursWithData()
 
 	return nil
 }

@@ -86,3 +86,12 @@ func TestMatchPrefixesLosesNoName(t *testing.T) {
 		}
 	}
 }
+
+// Behind a load balancer, one replica can report the throttled pods of an hour, and another replica lack their counters.
+func TestAnHourWithoutCountersHasNoData(t *testing.T) {
+	share := &model.Sample{Metric: model.Metric{"namespace": model.LabelValue(web().Namespace), "pod": model.LabelValue(web().Name())}, Value: 0.5}
+	p := Prometheus{Client: throttledStore{queries: make(chan string, 1000), shares: model.Vector{share}}}
+
+	require.NoError(t, p.Measure(t.Context(), ContainersOf(web().Pod()), time.Now()))
+	assert.Zero(t, p.HoursWithData())
+}

@@ -78,11 +78,11 @@ func (q queries) selector(metric string) string {
 }
 
 // perInstance wraps an expression over a metric, so that it yields one value per run of a container. "max"
-// removes the duplicates of a kubelet that is scraped twice. The usage can have one series per CPU, so it is
-// summed too.
+// removes the duplicates of a kubelet that is scraped twice. One of them is the usage in /metrics/resource, which
+// lacks the label cpu. A standalone cAdvisor has one series per CPU, so the usage is first summed within each scrape.
 func perInstance(metric, expr string) string {
 	if metric == usageMetric {
-		return fmt.Sprintf("sum by (%s) (max by (%[1]s, cpu) (%s))", byInstance, expr)
+		expr = "sum without (cpu) (" + expr + ")"
 	}
 	return fmt.Sprintf("max by (%s) (%s)", byInstance, expr)
 }
@@ -158,7 +158,7 @@ func (q queries) addPartialUsage(ctx context.Context, to map[series]float64, end
 	usage := fmt.Sprintf("(deriv(%s[%s]) or 0 * last_over_time(%[1]s[%[2]s]))", counter, model.Duration(length))
 	existedThroughout := fmt.Sprintf("(%s and %[1]s offset %s)", counter, model.Duration(length))
 
-	values, err := q.queryPerSeries(ctx, perInstance(usageMetric, usage+" unless "+existedThroughout), end)
+	values, err := q.queryPerSeries(ctx, perInstance(usageMetric, usage)+" unless "+perInstance(usageMetric, existedThroughout), end)
 	maps.Copy(to, values)
 	return err
 }

@@ -388,14 +388,19 @@ func (t targets) clusterLabels(configured string) []model.LabelName {
 // requireOneCluster fails if the targets differ in a label that might identify clusters.
 func (t targets) requireOneCluster() error {
 	for _, name := range t.labels() {
-		if values := t.values(name); len(values) > 1 {
-			return &problemError{
-				fmt.Errorf("%w, judging by the label %s: %s", ErrClusters, name, formatValues(values)),
-				fmt.Sprintf("set %s to %s; if all series are of one cluster, set it to %s", setClusterLabel, name, defaultClusterLabel),
-			}
+		if len(t.values(name)) > 1 {
+			return t.clustersError(name)
 		}
 	}
 	return nil
+}
+
+// clustersError reports that the values of a label seem to be clusters.
+func (t targets) clustersError(label model.LabelName) error {
+	return &problemError{
+		fmt.Errorf("%w, judging by the label %s: %s", ErrClusters, label, formatValues(t.values(label))),
+		fmt.Sprintf("set %s to %s; if all series are of one cluster, set it to %s", setClusterLabel, label, defaultClusterLabel),
+	}
 }
 
 // describeClusters lists the clusters for an error message.

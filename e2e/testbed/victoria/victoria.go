@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"syscall"
 	"time"
 
 	"github.com/golang/snappy"
@@ -33,12 +34,33 @@ func Programs(ctx context.Context) (string, error) {
 	if dir := os.Getenv("VICTORIAMETRICS_BIN"); dir != "" {
 		return dir, nil
 	}
+
+	lock, err := lockDownload()
+	if err != nil {
+		return "", fmt.Errorf("locking the download of VictoriaMetrics: %w", err)
+	}
+	defer lock.Close()
+
 	cache, err := kernels.SuiteCache(ctx, suite, os.Stderr)
 	if err != nil {
 		return "", fmt.Errorf("fetching VictoriaMetrics (or set VICTORIAMETRICS_BIN): %w", err)
 	}
 	dir, err := cache.Unpacked(ctx, "victoria-metrics")
 	return filepath.Join(dir, "usr", "bin"), err
+}
+
+// lockDownload makes the tests of other packages wait until the file is closed, because they share apt's directory.
+func lockDownload() (*os.File, error) {
+	lock, err := os.OpenFile(filepath.Join(os.TempDir(), fmt.Sprintf("kernel-gossip-victoria-%d.lock", os.Getuid())), os.O_CREATE, 0o600)
+	if err != nil {
+		return nil, err
+	}
+	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX); err != nil {
+		lock.Close()
+		return nil, err
+	}
+
+	return lock, nil
 }
 
 // Server is a running single-node VictoriaMetrics.

@@ -139,6 +139,8 @@ func testHistory(t *testing.T, b *bed) {
 	assert.Equal(t, []string{"80%", "80%"}, column(out, "THROTTLED"))
 	assert.Equal(t, []string{"100m", "100m"}, column(out, "USAGE"))
 	assert.Equal(t, []string{"~1300m", "~1300m"}, column(out, "LIMIT TO TRY"))
+	assert.Regexp(t, `worst hour\.\n.*\n.* in only (9|10) of the last 24 hours`, out)
+	assert.Contains(t, b.output(t, "show deploy/noon"+flags), "of the last 24 hours")
 	assert.Contains(t, out, "Could not measure 1 container because the throttling counters are missing: history/absent-5d4f-0 (app).")
 	assert.Contains(t, b.output(t, "show deploy/recreated"+flags), "Container app is not throttled, limit 2000m, usage 100m.", "an earlier pod of that name had another limit")
 

@@ -97,7 +97,7 @@ func (p Printer) Survey(s Survey) error {
 
 	var err error
 	if p.Structured() {
-		for _, problem := range problems {
+		for _, problem := range slices.Concat(s.DescribeGaps(), problems) {
 			fmt.Fprintln(s.Cluster.Stderr, "warning:", printable.Line(problem))
 		}
 		err = p.Data(listed)
@@ -150,8 +150,15 @@ func (s Survey) heading() []string {
 			lines = append(lines, "Prometheus was not queried because the kubelets responded. To see the last day instead, add --from prometheus.")
 		}
 	case source.FromPrometheus:
-		lines[0] += "The values are for each container's worst hour of the last day."
+		gaps := s.DescribeGaps()
+		period := " of the last day"
+		if len(gaps) > 0 {
+			period = ""
+		}
+
+		lines[0] += "The values are for each container's worst hour" + period + "."
 		lines = append(lines, "They come from "+s.Store+".")
+		lines = append(lines, gaps...)
 	}
 	return lines
 }

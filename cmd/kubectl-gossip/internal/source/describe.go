@@ -177,7 +177,7 @@ func (c *Cluster) measureTarget(ctx context.Context, t Target, known []*Workload
 	if err != nil { // the limit and the usage are still worth showing
 		notes = append(notes, "Throttling was not measured: "+err.Error()+".")
 	} else {
-		notes = result.Problems()
+		notes = slices.Concat(result.DescribeGaps(), result.Problems())
 	}
 
 	lacksUsage := func(r *survey.Row) bool { return r.Usage == nil && r.Replicas[0].Node != "" }

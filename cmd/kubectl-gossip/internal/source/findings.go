@@ -149,7 +149,7 @@ var errNoExporterSeries = errors.New("the store has no series kernel_gossip_cont
 // addMetrics queries Prometheus for the exporter's metrics, and adds their values to the workloads.
 // If the error is errNoExporterSeries, the workloads are returned unchanged.
 func (c *Cluster) addMetrics(ctx context.Context, all []*Workload) ([]*Workload, error) {
-	api, err := c.connectPrometheus()
+	api, err := c.connectPrometheus(ctx)
 	if err != nil {
 		return nil, err
 	}

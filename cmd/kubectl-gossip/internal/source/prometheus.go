@@ -60,11 +60,11 @@ func (c *Cluster) findPrometheus(ctx context.Context) error {
 }
 
 // connectPrometheus returns a client for the known store.
-func (c *Cluster) connectPrometheus() (api *prometheus.Client, err error) {
+func (c *Cluster) connectPrometheus(ctx context.Context) (api *prometheus.Client, err error) {
 	p := c.Prometheus
 	timeout := cmp.Or(c.Timeout, queryTimeout)
 	if p.Service != nil {
-		api, err = c.Proxy.Connect(*p.Service, timeout)
+		api, err = c.connectService(ctx, timeout)
 	} else {
 		api, err = prometheus.NewClientWithOptions(p.URL, prometheus.ClientOptions{
 			HTTPConfig:           p.HTTPConfig,
@@ -82,6 +82,15 @@ func (c *Cluster) connectPrometheus() (api *prometheus.Client, err error) {
 	return api, nil
 }
 
+func (c *Cluster) connectService(ctx context.Context, timeout time.Duration) (*prometheus.Client, error) {
+	replica, err := c.Proxy.ChooseReplica(ctx, c.API, *c.Prometheus.Service)
+	if err != nil {
+		return nil, c.prometheusError(err)
+	}
+
+	return c.Proxy.Connect(replica, timeout)
+}
+
 // prometheusError adds the address to an error of the client, and the flags that can help.
 func (c *Cluster) prometheusError(err error) error {
 	if denied, ok := errors.AsType[*survey.PermissionError](err); ok {
@@ -96,10 +105,10 @@ func (c *Cluster) prometheusError(err error) error {
 	return fmt.Errorf("at %s: %w", c.Prometheus, err)
 }
 
-func (c *Cluster) measurePrometheus(ctx context.Context, containers []*survey.Container) error {
-	api, err := c.connectPrometheus()
+func (c *Cluster) measurePrometheus(ctx context.Context, containers []*survey.Container) (hoursWithData int, err error) {
+	api, err := c.connectPrometheus(ctx)
 	if err != nil {
-		return err
+		return 0, err
 	}
 
 	store := &survey.Prometheus{Client: api, Namespace: c.Namespace}
@@ -111,11 +120,11 @@ func (c *Cluster) measurePrometheus(ctx context.Context, containers []*survey.Co
 	now := time.Now()
 	store.Cluster, err = api.CAdvisorMatchers(ctx, survey.PeriodsMetric, c.Prometheus.Cluster, now)
 	if err != nil {
-		return c.prometheusError(err)
+		return 0, c.prometheusError(err)
 	}
 	if err := store.Measure(ctx, containers, now); err != nil {
-		return c.prometheusError(err)
+		return 0, c.prometheusError(err)
 	}
 
-	return nil
+	return store.HoursWithData(), nil
 }

@@ -17,6 +17,17 @@ type Result struct {
 	Nodes  int    // how many kubelets responded
 	Store  string // identifies the store, if Source is FromPrometheus
 	failed []survey.NodeError
+
+	hoursWithData int // if Source is FromPrometheus
+}
+
+// DescribeGaps returns a sentence if the store returned only a part of the last day.
+func (s Result) DescribeGaps() []string {
+	if s.hoursWithData == 0 || s.hoursWithData == survey.HistoryHours {
+		return nil
+	}
+
+	return []string{fmt.Sprintf("The store returned data about these pods in only %d of the last %d hours.", s.hoursWithData, survey.HistoryHours)}
 }
 
 // Survey holds the JSON fields of a workload that was measured with cAdvisor's counters.

@@ -85,7 +85,8 @@ func (c *Cluster) measureWith(ctx context.Context, containers []*survey.Containe
 		return result, err
 	}
 	result.Store = c.Prometheus.String()
-	return result, c.measurePrometheus(ctx, containers)
+	result.hoursWithData, err = c.measurePrometheus(ctx, containers)
+	return result, err
 }
 
 func (c *Cluster) measureKubelets(ctx context.Context, containers []*survey.Container, quick bool) (Result, error) {

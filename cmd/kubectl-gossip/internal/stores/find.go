@@ -40,7 +40,11 @@ func Find(ctx context.Context, api client.Reader, namespace string, check func(c
 	group.SetLimit(parallelChecks)
 	for i, c := range all {
 		group.Go(func() error {
-			problems[i] = check(ctx, c.Service)
+			if pods, _ := listReplicas(ctx, api, c.Service); areShards(pods) {
+				problems[i] = errSharded
+			} else {
+				problems[i] = check(ctx, c.Service)
+			}
 			return ctx.Err()
 		})
 	}

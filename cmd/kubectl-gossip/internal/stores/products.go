@@ -23,6 +23,8 @@ type product struct {
 	// ports holds the names and numbers of the HTTP API's port, the most likely first.
 	ports []string
 	path  string
+	// hasDataPerPod reports that the replicas do not share their data.
+	hasDataPerPod bool
 }
 
 func knownProducts() []product {
@@ -36,7 +38,8 @@ func knownProducts() []product {
 				{"app": "prometheus"},
 				{"app": "prometheus-server"},
 			},
-			ports: []string{"9090", "web", "http-web", "80"}, // "http" would also match the Thanos sidecar
+			ports:         []string{"9090", "web", "http-web", "80"}, // "http" would also match the Thanos sidecar
+			hasDataPerPod: true,
 		},
 		{
 			name: "Thanos",
@@ -65,9 +68,11 @@ func knownProducts() []product {
 // candidate is a Service that looks like a store.
 type candidate struct {
 	Service
-	product  string
-	selector labels.Set
-	headless bool
+	product       string
+	selector      labels.Set
+	headless      bool
+	port          corev1.ServicePort
+	hasDataPerPod bool
 }
 
 // recognize returns false if the Service belongs to no known product.
@@ -89,9 +94,11 @@ func recognize(service *corev1.Service) (candidate, bool) {
 					Path:      p.path,
 					TLS:       tls,
 				},
-				product:  p.name,
-				selector: service.Spec.Selector,
-				headless: service.Spec.ClusterIP == corev1.ClusterIPNone,
+				product:       p.name,
+				selector:      service.Spec.Selector,
+				headless:      service.Spec.ClusterIP == corev1.ClusterIPNone,
+				port:          port,
+				hasDataPerPod: p.hasDataPerPod,
 			}, true
 		}
 	}

@@ -22,6 +22,8 @@ import (
 const (
 	checkTimeout  = 15 * time.Second
 	maxErrorBytes = 64 << 10
+
+	countSeries = "count(" + survey.PeriodsMetric + `{pod!=""})`
 )
 
 // Proxy reaches Services through the API server, which removes the user's credentials from each
@@ -40,7 +42,7 @@ func (p Proxy) Connect(s Service, timeout time.Duration) (*prometheus.Client, er
 		return nil, fmt.Errorf("connecting to %s: %w", server, err)
 	}
 
-	address := server.JoinPath("api/v1/namespaces", s.Namespace, "services", s.proxyName(), "proxy", s.Path)
+	address := server.JoinPath("api/v1/namespaces", s.Namespace, s.proxyTarget(), "proxy", s.Path)
 	return prometheus.NewClientWithOptions(address.String(), prometheus.ClientOptions{
 		Timeout:   timeout,
 		Transport: transport{s, authenticated},
@@ -55,7 +57,7 @@ func (p Proxy) Check(ctx context.Context, s Service) error {
 		return err
 	}
 
-	found, err := store.Query(ctx, "count("+survey.PeriodsMetric+`{pod!=""})`, time.Now())
+	found, err := store.Query(ctx, countSeries, time.Now())
 	denied, isDenied := errors.AsType[*survey.PermissionError](err)
 	switch {
 	case isDenied:
@@ -107,7 +109,7 @@ func convertToGET(request *http.Request) (*http.Request, error) {
 }
 
 // explainFailure replaces an error of the API server by its message, or by the missing permission.
-// An error of the store stays as it is.
+// An error of the store stays as it is, unless the path was not found.
 func (t transport) explainFailure(response *http.Response) (*http.Response, error) {
 	defer response.Body.Close()
 	body, err := io.ReadAll(io.LimitReader(response.Body, maxErrorBytes))
@@ -124,6 +126,10 @@ func (t transport) explainFailure(response *http.Response) (*http.Response, erro
 			}
 		}
 		body = []byte(status.Message)
+	} else if response.StatusCode == http.StatusNotFound {
+		withPrefix := t.service
+		withPrefix.Path = "/PREFIX"
+		body = []byte("if the store has a route prefix, set --prometheus-service " + withPrefix.String())
 	}
 
 	response.Body = io.NopCloser(bytes.NewReader(body))

@@ -16,6 +16,9 @@ type Service struct {
 	// Path precedes /api/v1 in the store's URLs.
 	Path string
 	TLS  bool
+
+	// podAndPort is set if all queries go to one of the Service's pods.
+	podAndPort string
 }
 
 // No segment of the path begins with a dot, so that a request can't leave the Service's proxy.
@@ -31,13 +34,21 @@ func ParseService(text string) (Service, error) {
 }
 
 // String returns the format that ParseService reads.
-func (s Service) String() string { return s.Namespace + "/" + s.proxyName() + s.Path }
+func (s Service) String() string {
+	return s.Namespace + "/" + s.scheme() + s.Name + ":" + s.Port + s.Path
+}
 
-// proxyName returns the name that the Service has in the proxy's path, and in the resourceNames of a Role.
-func (s Service) proxyName() string {
-	name := s.Name + ":" + s.Port
-	if s.TLS {
-		return "https:" + name
+// proxyTarget returns the resource and the name that the store has in the proxy's path.
+func (s Service) proxyTarget() string {
+	if s.podAndPort != "" {
+		return "pods/" + s.scheme() + s.podAndPort
 	}
-	return name
+	return "services/" + s.scheme() + s.Name + ":" + s.Port
+}
+
+func (s Service) scheme() string {
+	if s.TLS {
+		return "https:"
+	}
+	return ""
 }

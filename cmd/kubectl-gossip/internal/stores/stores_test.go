@@ -95,3 +95,11 @@ func FuzzParseService(f *testing.F) {
 		}
 	})
 }
+
+func TestNotFoundSuggestsAPath(t *testing.T) {
+	apiServer := httptest.NewServer(http.NotFoundHandler())
+	defer apiServer.Close()
+
+	err := Proxy{&rest.Config{Host: apiServer.URL}}.Check(t.Context(), Service{Namespace: "m", Name: "store", Port: "80", Path: "/wrong"})
+	require.ErrorContains(t, err, "--prometheus-service m/store:80/PREFIX")
+}
