@@ -32,8 +32,9 @@ route:
       group_by: [cluster, namespace, workload, workload_kind, pod, container]
       group_wait: 5s
       group_interval: 30s
-      # Repeats a firing alert. Keep it below half of --whisper.alert-silence (2h15m).
-      repeat_interval: 1h
+      # A new recommended limit arrives only with a repetition, because Alertmanager ignores changed
+      # annotations. Keep the interval below half of --whisper.alert-silence (2h15m).
+      repeat_interval: 5m
       continue: true
     # This alert only tells the operator that a limit was changed. Nobody needs to be notified.
     - receiver: nobody
