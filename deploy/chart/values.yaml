@@ -176,7 +176,8 @@ operator:
     # Time between two polls, from 1m (the default) to 10m. Raise it if your store bills queries.
     interval: ""
   # Additional containers, such as a proxy that signs the queries to a hosted store. A container
-  # without a securityContext gets one that meets the Pod Security level "restricted".
+  # without a securityContext gets one that meets the Pod Security level "restricted", with the user
+  # 65532 except on OpenShift. Your own securityContext needs runAsUser if the image runs as root.
   extraContainers: []
   serviceAccount:
     # Annotations, e.g. {eks.amazonaws.com/role-arn: ARN} for the cloud identity of that proxy.

@@ -8,7 +8,10 @@ metadata:
   labels: {app.kubernetes.io/part-of: kernel-gossip}
 rules:
   - apiGroups: [""]
-    resources: [pods]
+    resources: [pods, services, endpoints] # Only the ServiceMonitor needs more than pods.
+    verbs: [get, list, watch]
+  - apiGroups: [discovery.k8s.io]
+    resources: [endpointslices]
     verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

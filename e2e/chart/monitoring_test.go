@@ -108,6 +108,19 @@ func TestPrometheusOperator(t *testing.T) {
 	assert.Contains(t, notes, "selects no PodMonitor")
 	assert.Contains(t, notes, `reads each PrometheusRule of namespaces that match {"matchLabels":{"team":"a"}}`)
 
+	// Imitate kube-prometheus, whose Prometheus has no permissions in other namespaces.
+	subjects := func() string {
+		return c.kubectl("", "get", "rolebindings", "-A", "--field-selector=metadata.name=kernel-gossip-discovery", "-o", "jsonpath={.items[*].subjects[*].name}")
+	}
+	assert.Empty(t, subjects(), "the ServiceAccount default gets no permissions")
+	assert.NotContains(t, notes, "NetworkPolicy")
+	c.kubectl("", "-n", "monitoring", "patch", "prometheus", "kube-prometheus-stack-prometheus", "--type=merge", "-p",
+		`{"metadata":{"labels":{"app.kubernetes.io/part-of":"kube-prometheus"}},"spec":{"serviceAccountName":"prometheus-k8s"}}`)
+	notes = upgrade("monitoring.enabled=true")
+	assert.Equal(t, "prometheus-k8s prometheus-k8s", subjects())
+	assert.Contains(t, notes, "a NetworkPolicy of kube-prometheus blocks")
+	assert.Regexp(t, `helm upgrade \S+ \S+ --version \d`, notes)
+
 	// Imitate OpenShift's Prometheus for user workloads. That Prometheus selects everything that is
 	// not explicitly excluded, and it overwrites the namespace label.
 	c.kubectl("", "-n", "monitoring", "patch", "prometheus", "kube-prometheus-stack-prometheus", "--type=merge", "-p", `{"spec":{

@@ -81,8 +81,9 @@ func TestOpenShift(t *testing.T) {
 		values values
 		want   []string
 	}{
-		"a mounted Secret": {values{"token": values{"secretName": "token"}}, []string{scc + "kernel-gossip-node"}},
-		"monitoring":       {values{"monitoring": on}, []string{scc + "kernel-gossip-node", discovery + "kernel-gossip-node", discovery + Namespace}},
+		"a mounted Secret":   {values{"token": values{"secretName": "token"}}, []string{scc + "kernel-gossip-node"}},
+		"monitoring":         {values{"monitoring": on}, []string{scc + "kernel-gossip-node", discovery + "kernel-gossip-node", discovery + Namespace}},
+		"an extra container": {values{"operator": values{"extraContainers": []any{values{"name": "proxy", "image": "proxy"}}}}, []string{scc + "kernel-gossip-node"}},
 		"one namespace": {
 			values{"monitoring": on, "exporter": values{"namespace": values{"name": Namespace}}}, []string{scc + Namespace, discovery + Namespace},
 		},
@@ -93,7 +94,7 @@ func TestOpenShift(t *testing.T) {
 		assert.Contains(t, out["exporter.yaml"], "seLinuxOptions: {type: spc_t}", name)
 
 		var granted []string
-		for doc := range strings.SplitSeq(out["openshift.yaml"], "\n---\n") {
+		for doc := range strings.SplitSeq(strings.TrimSuffix(out["openshift.yaml"]+"---\n"+out["discovery.yaml"], "---\n"), "\n---\n") {
 			if strings.Contains(doc, "\nkind: Role\n") {
 				require.NoError(t, yaml.UnmarshalStrict([]byte(doc), &rbacv1.Role{}), name)
 				continue

@@ -77,7 +77,7 @@ func TestRecipesForHostedStores(t *testing.T) {
 	}
 	assert.Contains(t, all, "--prometheus.interval=5m")
 	assert.Contains(t, all, "eks.amazonaws.com/role-arn: ROLE_ARN")
-	assert.Regexp(t, `name: sigv4\s+securityContext:\s+allowPrivilegeEscalation: false`, all)
+	assert.Regexp(t, `name: sigv4\s+securityContext:\s+allowPrivilegeEscalation: false\s+capabilities:\s+drop:\s+- ALL\s+runAsUser: 65532\n`, all)
 
 	_, err = Render(t.Context(), dir, set(t, "operator.prometheus.url=http://store,operator.prometheus.httpConfig.sigv4.region=eu"))
 	require.ErrorContains(t, err, "sigv4 is not supported; run a signing proxy")

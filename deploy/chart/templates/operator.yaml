@@ -164,6 +164,8 @@ spec:
             {{- end }}
         {{- range $o.extraContainers }}
         {{- $restricted := dict "allowPrivilegeEscalation" false "capabilities" (dict "drop" (list "ALL")) }}
+        {{- /* With runAsNonRoot, the kubelet rejects an image that has no numeric user. OpenShift assigns a user. */}}
+        {{- if not (include "kernel-gossip.openshift" $) }}{{ $_ := set $restricted "runAsUser" 65532 }}{{ end }}
         {{- list (set (deepCopy .) "securityContext" (get . "securityContext" | default $restricted)) | toYaml | nindent 8 }}
         {{- end }}
       volumes:

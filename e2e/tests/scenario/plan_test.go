@@ -77,7 +77,10 @@ var plan = []stage{{
 	},
 }, {
 	installation: withResizing,
-	inOrder:      []scenario{{"a pod without permissions raises no CPU limit", testLimits}},
+	inOrder: []scenario{
+		{"a pod without permissions raises no CPU limit", testLimits},
+		{"the proxies for hosted stores start", testExtraContainers},
+	},
 }, {
 	installation: withClassicAlerts,
 	sideBySide: []scenario{
