@@ -154,8 +154,8 @@ spec:
                       type:
                         description: |-
                           Type is Restarts, OOMKills, DelayedRequests, DroppedConnections, Stalled (on memory or waiting
-                          for a CPU), SlowerBatch or NoMeasuredHarm. NoMeasuredHarm does not mean harmless, because some
-                          latency can't be measured, such as the latency of a queue consumer.
+                          for a CPU), QueuedWork, SlowerBatch, NoMeasuredHarm or SlowerStart. NoMeasuredHarm does not mean
+                          harmless, because not every delay can be measured.
                         maxLength: 63
                         type: string
                     required:
@@ -356,8 +356,8 @@ spec:
                       type:
                         description: |-
                           Type is Restarts, OOMKills, DelayedRequests, DroppedConnections, Stalled (on memory or waiting
-                          for a CPU), SlowerBatch or NoMeasuredHarm. NoMeasuredHarm does not mean harmless, because some
-                          latency can't be measured, such as the latency of a queue consumer.
+                          for a CPU), QueuedWork, SlowerBatch, NoMeasuredHarm or SlowerStart. NoMeasuredHarm does not mean
+                          harmless, because not every delay can be measured.
                         maxLength: 63
                         type: string
                     required:
@@ -847,8 +847,8 @@ spec:
                   type:
                     description: |-
                       Type is Restarts, OOMKills, DelayedRequests, DroppedConnections, Stalled (on memory or waiting
-                      for a CPU), SlowerBatch or NoMeasuredHarm. NoMeasuredHarm does not mean harmless, because some
-                      latency can't be measured, such as the latency of a queue consumer.
+                      for a CPU), QueuedWork, SlowerBatch, NoMeasuredHarm or SlowerStart. NoMeasuredHarm does not mean
+                      harmless, because not every delay can be measured.
                     maxLength: 63
                     type: string
                 required:
@@ -972,8 +972,8 @@ spec:
                             type:
                               description: |-
                                 Type is Restarts, OOMKills, DelayedRequests, DroppedConnections, Stalled (on memory or waiting
-                                for a CPU), SlowerBatch or NoMeasuredHarm. NoMeasuredHarm does not mean harmless, because some
-                                latency can't be measured, such as the latency of a queue consumer.
+                                for a CPU), QueuedWork, SlowerBatch, NoMeasuredHarm or SlowerStart. NoMeasuredHarm does not mean
+                                harmless, because not every delay can be measured.
                               maxLength: 63
                               type: string
                           required:
@@ -1177,8 +1177,8 @@ spec:
                             type:
                               description: |-
                                 Type is Restarts, OOMKills, DelayedRequests, DroppedConnections, Stalled (on memory or waiting
-                                for a CPU), SlowerBatch or NoMeasuredHarm. NoMeasuredHarm does not mean harmless, because some
-                                latency can't be measured, such as the latency of a queue consumer.
+                                for a CPU), QueuedWork, SlowerBatch, NoMeasuredHarm or SlowerStart. NoMeasuredHarm does not mean
+                                harmless, because not every delay can be measured.
                               maxLength: 63
                               type: string
                           required:
@@ -1438,8 +1438,8 @@ spec:
                         type:
                           description: |-
                             Type is Restarts, OOMKills, DelayedRequests, DroppedConnections, Stalled (on memory or waiting
-                            for a CPU), SlowerBatch or NoMeasuredHarm. NoMeasuredHarm does not mean harmless, because some
-                            latency can't be measured, such as the latency of a queue consumer.
+                            for a CPU), QueuedWork, SlowerBatch, NoMeasuredHarm or SlowerStart. NoMeasuredHarm does not mean
+                            harmless, because not every delay can be measured.
                           maxLength: 63
                           type: string
                       required:
@@ -1789,8 +1789,8 @@ spec:
                       type:
                         description: |-
                           Type is Restarts, OOMKills, DelayedRequests, DroppedConnections, Stalled (on memory or waiting
-                          for a CPU), SlowerBatch or NoMeasuredHarm. NoMeasuredHarm does not mean harmless, because some
-                          latency can't be measured, such as the latency of a queue consumer.
+                          for a CPU), QueuedWork, SlowerBatch, NoMeasuredHarm or SlowerStart. NoMeasuredHarm does not mean
+                          harmless, because not every delay can be measured.
                         maxLength: 63
                         type: string
                     required:

@@ -115,7 +115,7 @@ func (s *Sampler) hasUntracedWork(st *state) bool {
 	switch {
 	case l.Withheld == event.RequestsHeld:
 		return matters
-	case l.Requests.SlowestSeconds == nil:
+	case l.Requests.SlowestSeconds == nil, delay.MissesWork(l.Requests.SlowestSeconds, l.LowerBoundSeconds):
 		return true
 	}
 

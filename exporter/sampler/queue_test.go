@@ -27,6 +27,7 @@ func TestWhoGetsAQueueTime(t *testing.T) {
 	}{
 		"a consumer":                      {traffic{}, true},
 		"a DNS server that polls itself":  {traffic{measured: 1, delay: 10 * ms}, true},
+		"many health checks":              {traffic{measured: 10}, true},
 		"gRPC":                            {traffic{skipped: 10}, true},
 		"long polls beside fast requests": {traffic{measured: 5, skipped: 5, held: 5, delay: 150 * ms}, true},
 		"traced requests":                 {traffic{measured: 10, delay: 150 * ms}, false},

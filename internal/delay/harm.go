@@ -53,6 +53,12 @@ func IsServer(r *event.Requests, healthChecksPerSecond float64, active bool) boo
 	return clientRequestsPerSecond >= hysteresisFactor(active)*MinRequestsPerSecond
 }
 
+// MissesWork reports whether the slowest traced requests were faster than the lower bound allows. They are
+// then not the work that the limit delays. Both arguments may be nil.
+func MissesWork(slowestSeconds, boundSeconds *float64) bool {
+	return slowestSeconds != nil && boundSeconds != nil && *boundSeconds > *slowestSeconds
+}
+
 // Evidence describes the slowest 1% of a server's requests. A nil value was not measured.
 type Evidence struct {
 	SlowestSeconds    *float64 // their mean duration

@@ -68,8 +68,3 @@ func FormatQueue(seconds float64) string {
 func QueueCell(seconds float64) string {
 	return "queued " + strings.NewReplacer("about ", "~", "over ", ">", " ", "").Replace(FormatQueue(seconds))
 }
-
-// DescribeQueue returns a queue time as a sentence without the final period.
-func DescribeQueue(seconds float64) string {
-	return "Work queued behind the CPU limit for " + FormatQueue(seconds) + ", which can include background work"
-}

@@ -41,9 +41,10 @@ func OfPod(k *v1alpha1.KernelWhisper) *v1alpha1.Impact {
 
 	// A finding about a user's alert can have evidence of every kind.
 	found := Worst(ofMemory(evidence.DecodeMemory(e.Values)), ofNetwork(evidence.DecodeNetwork(e.Values)))
-	hasThrottlingEvidence := ptr.Deref(e.ThrottlePercentage, 0) > 0 || e.Requests != nil
+	hasThrottlingEvidence := ptr.Deref(e.ThrottlePercentage, 0) > 0 || e.Requests != nil || e.QueueSeconds != nil
 	if hasThrottlingEvidence {
-		return Worst(found, ofThrottling(k.Ref(), DelayEvidence(e), k.Status.Impact))
+		byLimit := ofThrottling(k.Ref(), DelayEvidence(e), k.Status.Impact)
+		return Worst(found, WithQueue(byLimit, e.QueueSeconds))
 	}
 
 	return Worst(found, ofWaiting(k.Ref(), evidence.DecodeCPUWait(e.Values)))
@@ -59,15 +60,50 @@ func OfWorkload(workload owner.Ref, finding v1alpha1.Finding, e v1alpha1.Workloa
 		return &v1alpha1.Impact{Type: v1alpha1.ImpactRestarts, Count: *e.Restarts}
 	case e.LastRunAt != nil: // No request can be delayed while no replica runs.
 		return ofThrottling(workload, delay.Evidence{}, nil)
-	case e.AlertImpact != nil:
+	}
+
+	found := WithQueue(ofRequests(workload, e, last), e.QueueSeconds)
+	fitsAfterStart := e.StartupOnly && e.RunningCPULimitCores != nil
+	if fitsAfterStart && found.Type == v1alpha1.ImpactNoMeasuredHarm {
+		return &v1alpha1.Impact{Type: v1alpha1.ImpactSlowerStart}
+	}
+
+	return found
+}
+
+func ofRequests(workload owner.Ref, e v1alpha1.WorkloadEvidence, last *v1alpha1.Impact) *v1alpha1.Impact {
+	if e.AlertImpact != nil {
 		// The rules pool the requests of all replicas, so the worst replica can have a longer delay.
 		return Worst(e.AlertImpact, ofThrottling(workload, serverEvidence(e.Requests, nil), last))
 	}
 	return ofThrottling(workload, serverEvidence(e.Requests, e.ThrottleDelayLowerBoundSeconds), last)
 }
 
+// WithQueue returns the impact of throttling with a queue time, which may be nil. The sources report that
+// time only while work keeps queuing.
+func WithQueue(i *v1alpha1.Impact, queueSeconds *float64) *v1alpha1.Impact {
+	const alreadyReported = true
+	if !delay.IsLongQueue(queueSeconds, alreadyReported) {
+		return i
+	}
+
+	switch {
+	case i.Type == v1alpha1.ImpactNoMeasuredHarm:
+		return &v1alpha1.Impact{Type: v1alpha1.ImpactQueuedWork, QueueSeconds: *queueSeconds}
+	case i.Type == v1alpha1.ImpactDelayedRequests && *queueSeconds > i.DelaySeconds:
+		both := *i
+		both.QueueSeconds = *queueSeconds
+		return &both
+	}
+	return i
+}
+
 // DelayEvidence returns a pod's evidence about its requests. The result is empty unless the pod is a server.
 func DelayEvidence(e *v1alpha1.Evidence) delay.Evidence {
+	if e.RequestsWithheld == event.RequestsHeld { // No bound matters beside the duration of held responses.
+		return serverEvidence(e.Requests, nil)
+	}
+
 	// Exporters of earlier releases send no e.Requests, and send the lower bound for every container. For
 	// them, only the other request fields show that the pod is a server.
 	sawRequests := e.ThrottledRequestsPercent != nil || e.RequestsWithheld != ""
@@ -171,16 +207,20 @@ func TypeOf(i *v1alpha1.Impact) v1alpha1.ImpactType { return ptr.Deref(i, v1alph
 
 // IsHarm reports whether an impact is of a type that the alerts warn about. i may be nil.
 func IsHarm(i *v1alpha1.Impact) bool {
-	// A lower rank is worse, and ImpactSlowerBatch is the first harmless type.
-	return harmRank(TypeOf(i)) < harmRank(v1alpha1.ImpactSlowerBatch)
+	// A lower rank is worse, and ImpactQueuedWork is the first type without a warning.
+	return harmRank(TypeOf(i)) < harmRank(v1alpha1.ImpactQueuedWork)
 }
+
+// Matters reports whether an impact is harm or queued work, for which somebody may be waiting. i may be nil.
+func Matters(i *v1alpha1.Impact) bool { return IsHarm(i) || TypeOf(i) == v1alpha1.ImpactQueuedWork }
 
 // harmRank ranks the types, the worst first. An unknown type, as from a later release, gets -1 and
 // therefore precedes all others.
 func harmRank(t v1alpha1.ImpactType) int {
 	return slices.Index([]v1alpha1.ImpactType{
 		v1alpha1.ImpactOOMKills, v1alpha1.ImpactRestarts, v1alpha1.ImpactDelayedRequests, v1alpha1.ImpactDroppedConnections,
-		v1alpha1.ImpactStalled, v1alpha1.ImpactSlowerBatch, v1alpha1.ImpactNoMeasuredHarm, "",
+		v1alpha1.ImpactStalled, v1alpha1.ImpactQueuedWork, v1alpha1.ImpactSlowerBatch, v1alpha1.ImpactNoMeasuredHarm,
+		v1alpha1.ImpactSlowerStart, "",
 	}, t)
 }
 
@@ -191,11 +231,14 @@ func IsPast(i *v1alpha1.Impact) bool { return i != nil && i.LastSeen != nil }
 func Continues(i *v1alpha1.Impact) bool { return IsHarm(i) && !IsPast(i) }
 
 // Compare orders impacts, the worst first and nil last. Harm that continues precedes all past harm.
+// Queued work follows, in the same order.
 func Compare(a, b *v1alpha1.Impact) int {
+	sameGroup := Matters(a) && Matters(b) && IsHarm(a) == IsHarm(b)
+
 	switch {
-	case Continues(a) == Continues(b):
+	case !sameGroup || IsPast(a) == IsPast(b):
 		return CompareSize(a, b)
-	case Continues(a):
+	case IsPast(b):
 		return -1
 	}
 	return 1
@@ -207,7 +250,13 @@ func CompareSize(a, b *v1alpha1.Impact) int {
 	if a == nil || b == nil {
 		return byType
 	}
-	return cmp.Or(byType, cmp.Compare(b.Count, a.Count), cmp.Compare(b.DelaySeconds, a.DelaySeconds), cmp.Compare(b.Percentage, a.Percentage))
+	return cmp.Or(
+		byType,
+		cmp.Compare(b.Count, a.Count),
+		cmp.Compare(b.DelaySeconds, a.DelaySeconds),
+		cmp.Compare(b.QueueSeconds, a.QueueSeconds),
+		cmp.Compare(b.Percentage, a.Percentage),
+	)
 }
 
 // Worst returns the worse of two impacts. Both may be nil.
@@ -219,12 +268,14 @@ func Worst(a, b *v1alpha1.Impact) *v1alpha1.Impact {
 }
 
 // HasChanged reports whether an impact is worth storing again, because its type has changed, it has ended
-// or resumed, or a harmful delay has changed by more than 20%. Both impacts may be nil.
+// or resumed, or a harmful delay or a queue time has changed by more than 20%. Both impacts may be nil.
 func HasChanged(before, after *v1alpha1.Impact) bool {
 	if TypeOf(before) != TypeOf(after) || IsPast(before) != IsPast(after) {
 		return true
 	}
-	return IsHarm(after) && math.Abs(after.DelaySeconds-before.DelaySeconds) > noise*before.DelaySeconds
+
+	differs := func(was, is float64) bool { return math.Abs(is-was) > noise*was }
+	return Matters(after) && (differs(before.DelaySeconds, after.DelaySeconds) || differs(before.QueueSeconds, after.QueueSeconds))
 }
 
 // IsClearlyWorse reports whether a is worse than b by more than noise, whenever they were measured.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -29,13 +30,20 @@ func formatSize(i *v1alpha1.Impact) string {
 	case v1alpha1.ImpactDelayedRequests:
 		added := "latency +" + strings.ReplaceAll(FormatSeconds(i.DelaySeconds), " ", "")
 		if i.LowerBound {
-			return added + " or more"
+			added += " or more"
+		}
+		if i.QueueSeconds > 0 {
+			added += ", " + delay.QueueCell(i.QueueSeconds)
 		}
 		return added
 	case v1alpha1.ImpactDroppedConnections:
 		return fmt.Sprintf("%.0f%% not accepted", i.Percentage)
 	case v1alpha1.ImpactStalled:
 		return fmt.Sprintf("stalled %.0f%%", i.Percentage)
+	case v1alpha1.ImpactQueuedWork:
+		return delay.QueueCell(i.QueueSeconds)
+	case v1alpha1.ImpactSlowerStart:
+		return "slower start"
 	case v1alpha1.ImpactSlowerBatch:
 		return "runs longer"
 	case v1alpha1.ImpactNoMeasuredHarm:
@@ -50,6 +58,9 @@ func Describe(i *v1alpha1.Impact) string {
 	text := describeSize(i)
 	if text != "" && IsPast(i) {
 		text += " " + formatTime(i)
+	}
+	if text != "" && i.QueueSeconds > 0 {
+		text += ", including any background work"
 	}
 	return text
 }
@@ -72,13 +83,17 @@ func describeSize(i *v1alpha1.Impact) string {
 		return fmt.Sprintf("The container was restarted %d times", i.Count)
 	case v1alpha1.ImpactDelayedRequests:
 		return describeDelay(i)
+	case v1alpha1.ImpactQueuedWork:
+		return "Work queued behind the CPU limit for " + delay.FormatQueue(i.QueueSeconds)
+	case v1alpha1.ImpactSlowerStart:
+		return "The CPU limit slows down only the container's start"
 	case v1alpha1.ImpactSlowerBatch:
 		return "The batch work takes longer. If it finishes in time, no action is needed"
 	case v1alpha1.ImpactNoMeasuredHarm:
 		if i.DelaySeconds >= 0.001 {
 			return describeDelay(i) + ", which is too little for an alert"
 		}
-		return "No harm was measured, but delays of queued work would not be visible"
+		return "No harm was measured, but not every delay is visible"
 	default:
 		return ""
 	}
@@ -88,6 +103,9 @@ func describeDelay(i *v1alpha1.Impact) string {
 	amount := FormatSeconds(i.DelaySeconds)
 	if i.LowerBound {
 		amount = "at least " + amount
+	}
+	if i.QueueSeconds > 0 {
+		return "The slowest 1% of requests lost " + amount + ". Work queued for " + delay.FormatQueue(i.QueueSeconds)
 	}
 	if IsPast(i) {
 		return "The CPU limit delayed the slowest 1% of requests by " + amount

@@ -10,12 +10,13 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
-// Compare orders replicas, the one that is worst off first. Harm counts first, and then the throttling.
+// Compare orders replicas, the one that is worst off first. Harm and queued work count first, and then the throttling.
 // If neither differs, the busiest replica comes first, because it is closest to its limit.
 func Compare(a, b v1alpha1.Replica) int {
 	return cmp.Or(
@@ -32,11 +33,11 @@ func Worst(all []v1alpha1.Replica) v1alpha1.Replica {
 	})
 }
 
-// IsAffected reports whether a replica is harmed, or is throttled more than the default budget allows.
-func IsAffected(r v1alpha1.Replica) bool { return impact.IsHarm(r.Impact) || excessThrottling(r) > 0 }
+// IsAffected reports whether a replica is harmed, keeps queuing work, or is throttled more than the default budget allows.
+func IsAffected(r v1alpha1.Replica) bool { return impact.Matters(r.Impact) || excessThrottling(r) > 0 }
 
 func harmOf(r v1alpha1.Replica) *v1alpha1.Impact {
-	if impact.IsHarm(r.Impact) {
+	if impact.Matters(r.Impact) {
 		return r.Impact
 	}
 	return nil
@@ -54,12 +55,11 @@ func FromEvidence(e v1alpha1.WorkloadEvidence, i *v1alpha1.Impact) v1alpha1.Repl
 		LimitCores:         ptr.Deref(e.CPULimitCores, 0),
 		Impact:             i,
 		ThrottlePercentage: cmp.Or(e.WorstThrottlePercentage, e.ThrottlePercentage),
-		Performance:        PerformanceOf(e.Requests, e.CPUUsageCores),
+		Performance:        PerformanceOf(e),
 		AffectedReplicas:   ptr.Deref(e.AffectedReplicas, 0),
 		Replicas:           ptr.Deref(e.Replicas, 0),
 	}
 	r.Restarts = e.Restarts
-	r.QueueSeconds = e.QueueSeconds
 	if e.LastRunAt == nil { // Otherwise, the window does not end now.
 		r.PeriodSeconds = e.PeriodSeconds
 	}
@@ -67,10 +67,21 @@ func FromEvidence(e v1alpha1.WorkloadEvidence, i *v1alpha1.Impact) v1alpha1.Repl
 	return r
 }
 
-// PerformanceOf converts a finding's evidence. Both arguments may be nil.
-func PerformanceOf(r *v1alpha1.Requests, usageCores *float64) v1alpha1.Performance {
-	p := v1alpha1.Performance{CPUUsageCores: usageCores}
-	if r == nil {
+// PerformanceOfPod converts the evidence of a pod's finding.
+func PerformanceOfPod(e *v1alpha1.Evidence) v1alpha1.Performance {
+	return PerformanceOf(v1alpha1.WorkloadEvidence{
+		CPUUsageCores:                  e.ActualCPUCores,
+		Requests:                       e.Requests,
+		QueueSeconds:                   e.QueueSeconds,
+		ThrottleDelayLowerBoundSeconds: e.ThrottleDelayLowerBoundSeconds,
+	})
+}
+
+// PerformanceOf converts the evidence of a workload's finding.
+func PerformanceOf(e v1alpha1.WorkloadEvidence) v1alpha1.Performance {
+	p := v1alpha1.Performance{CPUUsageCores: e.CPUUsageCores, QueueSeconds: e.QueueSeconds}
+	r := e.Requests
+	if r == nil || delay.MissesWork(r.SlowestSeconds, e.ThrottleDelayLowerBoundSeconds) {
 		return p
 	}
 
@@ -80,6 +91,18 @@ func PerformanceOf(r *v1alpha1.Requests, usageCores *float64) v1alpha1.Performan
 	}
 
 	return p
+}
+
+// TracesWork reports whether the requests that were traced after a change are the container's work. An
+// exporter's record also has the health checks of a DNS server or a consumer.
+func TracesWork(before, after v1alpha1.Performance) bool {
+	switch {
+	case before.SlowestRequestsSeconds != nil:
+		return true
+	case before.QueueSeconds != nil:
+		return false
+	}
+	return before.RequestsPerSecond != nil || ptr.Deref(after.RequestsPerSecond, 0) >= delay.MaxPollsPerSecond
 }
 
 // FillGaps completes measurements with the values that only another source has.

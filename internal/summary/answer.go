@@ -139,7 +139,7 @@ func (p *Problem) answer() Answer {
 // mentionProblem returns one line about a problem other than the main problem.
 func (s *Summary) mentionProblem(p Problem) string {
 	line := Marked(p.Unverified, Sentence(p.Description))
-	if text := impact.Describe(p.Impact); text != "" && impact.IsHarm(p.Impact) {
+	if text := impact.Describe(p.Impact); text != "" && impact.Matters(p.Impact) {
 		line += " " + Sentence(text)
 	}
 	if p.ByLimit && s.SetTo != "" {
@@ -181,7 +181,7 @@ func (s *Summary) AnswerAboutLimit() Answer {
 		}
 	}
 	if s.Problem(LimitTooHigh) == nil && !s.IsResizedInPlace() {
-		a.Impact = Sentence(impact.Describe(worst))
+		a.Impact = s.describeImpact(worst)
 	}
 	if s.Peak != nil {
 		a.Impact += " " + Sentence(impact.DescribePeak(s.Peak))

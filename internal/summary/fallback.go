@@ -102,7 +102,7 @@ func replicaOf(k *v1alpha1.KernelWhisper) v1alpha1.Replica {
 	return v1alpha1.Replica{
 		Impact:             impactOf(k),
 		ThrottlePercentage: e.ThrottlePercentage,
-		Performance:        replica.PerformanceOf(e.Requests, e.ActualCPUCores),
+		Performance:        replica.PerformanceOfPod(e),
 	}
 }
 

@@ -30,6 +30,8 @@ func (s *Summary) problemHeadline(p *Problem) string {
 		state = "waits for a CPU"
 	case Memory:
 		state = "is short of memory"
+	case Connections:
+		state = "drops connections"
 	}
 	_, subject := s.limitAndOwnerNames()
 	text := capitalized(subject) + " " + state + "."

@@ -36,9 +36,13 @@ func (s *Summary) impactOfLimit() (worst *v1alpha1.Impact) {
 		return worst
 	}
 
+	workloadQueues := impact.TypeOf(worst) == v1alpha1.ImpactQueuedWork && !impact.IsPast(worst)
 	for _, k := range s.activeFindings(Throttling) {
 		isEquallyTrusted := k.Spec.Unverified == s.Unverified
-		if s.hasCurrentLimit(k) && isEquallyTrusted {
+		// Every new pod is throttled if the start is slow, and the workload's queue time is that of its row.
+		repeatsStart := impact.TypeOf(worst) == v1alpha1.ImpactSlowerStart && k.Spec.Evidence.Starting && !impact.Matters(impactOf(k))
+		repeatsQueue := workloadQueues && !impact.IsHarm(impactOf(k))
+		if s.hasCurrentLimit(k) && isEquallyTrusted && !repeatsStart && !repeatsQueue {
 			worst = impact.Worst(worst, impactOf(k))
 		}
 	}
@@ -48,6 +52,35 @@ func (s *Summary) impactOfLimit() (worst *v1alpha1.Impact) {
 
 func (s *Summary) hasCurrentLimit(k *v1alpha1.KernelWhisper) bool {
 	return event.SameLimit(limitOf(k), ptr.Deref(s.LimitCores, 0))
+}
+
+// takeOtherHarm keeps the findings that show harm to the container, but are none of its problems. These
+// are findings about alerts.
+func (s *Summary) takeOtherHarm(all []*v1alpha1.KernelWhisper) {
+	for _, k := range all {
+		isAboutPod := s.Kind != "Pod" || s.Name == k.Spec.PodName
+		isAboutContainer := isAboutPod && (k.Spec.ContainerName == "" || s.Concerns(k.Spec.ContainerName))
+		if isAboutContainer && TypeOf(k) == "" && k.Status.Phase == v1alpha1.Active && impact.IsHarm(impactOf(k)) {
+			s.otherHarm = append(s.otherHarm, k)
+		}
+	}
+}
+
+// describeImpact returns the sentence about the impact of the CPU limit. It never reassures the reader if
+// another finding shows harm.
+func (s *Summary) describeImpact(ofLimit *v1alpha1.Impact) string {
+	if !impact.Matters(ofLimit) && impact.IsHarm(s.Impact) {
+		return ""
+	}
+	return Sentence(impact.Describe(ofLimit))
+}
+
+// IsSlowedDown reports whether the CPU limit is too low for the running pods after their start.
+func (s *Summary) IsSlowedDown() bool {
+	if p := s.Problem(Throttling); p != nil && impact.TypeOf(p.Impact) == v1alpha1.ImpactSlowerStart {
+		return false
+	}
+	return s.Finding != "" && s.Problem(LimitTooHigh) == nil && !s.IsResizedInPlace()
 }
 
 // Measurements returns the insights other than those about the delay, which is part of the impact. Earlier
@@ -110,6 +143,9 @@ func (s *Summary) rank() Rank {
 		// An application that crashes by itself must not hide the harm that a new limit would end.
 		crashesByItself := impact.TypeOf(p.Impact) == v1alpha1.ImpactRestarts && !p.ByLimit && len(p.Recommendations) == 0
 		all = append(all, rankOf(p.Impact, p.Unverified || crashesByItself))
+	}
+	for _, k := range s.otherHarm {
+		all = append(all, rankOf(impactOf(k), k.Spec.Unverified))
 	}
 	return worstRank(all)
 }

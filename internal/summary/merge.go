@@ -68,6 +68,7 @@ func Of(w *ranking.Workload) (all []*Summary) {
 		s.takeCheaperFixes()
 		s.takeQuotaUse()
 		s.listProblems()
+		s.takeOtherHarm(w.Whispers)
 		s.Impact = s.rank().Impact
 	}
 	slices.SortFunc(all, Compare)

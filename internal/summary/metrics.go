@@ -31,7 +31,7 @@ func (s *Summary) TakeMetrics(e v1alpha1.WorkloadEvidence, j Judgment) {
 	}
 
 	harm := impact.Worst(impact.OfWorkload(owner.Ref{}, j.Finding, e, nil), e.PastImpact)
-	isHarmed := impact.IsHarm(harm) && !j.BudgetOff
+	isHarmed := impact.Matters(harm) && !j.BudgetOff
 	// Only the operator knows whether a new limit has been tested under the load that did harm.
 	hasResult := s.resolved && len(s.Changes) > 0 && event.SameLimit(ptr.Deref(s.LimitCores, 0), ptr.Deref(e.CPULimitCores, 0))
 
@@ -51,7 +51,7 @@ func (s *Summary) addHarm(harm *v1alpha1.Impact) {
 		s.Problems = append(s.Problems, p)
 	}
 	if p := s.Problem(Throttling); !impact.IsHarm(p.Impact) {
-		p.Impact = harm
+		p.Impact = impact.Worst(p.Impact, harm)
 	}
 
 	slices.SortStableFunc(s.Problems, func(a, b Problem) int { return cmp.Compare(a.urgencyOrder(), b.urgencyOrder()) })

@@ -28,6 +28,7 @@ const (
 	Restart      Type = event.TypeContainerRestart
 	Waiting      Type = event.TypeCPUStarvation
 	Memory       Type = event.TypeMemoryPressure
+	Connections  Type = event.TypeNetworkIssue // only if the accept queue drops connections
 	LimitTooHigh Type = "cpu_limit_too_high"
 )
 
@@ -42,6 +43,8 @@ func (t Type) Noun() string {
 		return "waiting for a CPU"
 	case Memory:
 		return "memory pressure"
+	case Connections:
+		return "dropped connections"
 	}
 	return "a CPU limit that is too high"
 }
@@ -52,6 +55,10 @@ func TypeOf(k *v1alpha1.KernelWhisper) Type {
 	switch t := Type(k.Spec.SignalType); t {
 	case Throttling, Restart, Waiting, Memory:
 		return t
+	case Connections:
+		if k.Status.Phase == v1alpha1.Active && impact.IsHarm(impactOf(k)) {
+			return t
+		}
 	case event.TypeAlert:
 		if k.Spec.ContainerName != "" && recommendedMillicores(k) > 0 {
 			return Throttling
@@ -133,29 +140,31 @@ func (s *Summary) Explains(cause string) bool {
 func (p *Problem) urgencyOrder() int {
 	switch {
 	case p == nil, p.Type == LimitTooHigh:
-		return 8
+		return 9
 	case p.Unverified:
-		return 7
+		return 8
 	case p.Type == Memory && p.Severity == advice.Critical:
 		return 0
 	case p.Type == Restart && (p.ByLimit || len(p.Recommendations) > 0):
 		return 1
-	case p.Type == Throttling && (p.Severity != advice.Info || impact.IsHarm(p.Impact)):
+	case p.Type == Throttling && (p.Severity != advice.Info || impact.Matters(p.Impact)):
 		return 2
 	case p.Type == Memory:
 		return 3
 	case p.Type == Waiting:
 		return 4
-	case p.Type == Throttling:
+	case p.Type == Connections: // The problems above can cause this problem.
 		return 5
+	case p.Type == Throttling:
+		return 6
 	}
 
-	return 6 // a restart without a known fix
+	return 7 // a restart without a known fix
 }
 
 // listProblems sets the restarts and the problems. The most urgent problem comes first.
 func (s *Summary) listProblems() {
-	for _, t := range []Type{Restart, Waiting, Memory} {
+	for _, t := range []Type{Restart, Waiting, Memory, Connections} {
 		if found := s.activeFindings(t); len(found) > 0 {
 			s.Problems = append(s.Problems, s.problemOf(t, found))
 		}
@@ -227,6 +236,11 @@ func (s *Summary) problemOf(t Type, found []*v1alpha1.KernelWhisper) Problem {
 	p.Since, _ = findingTimes(p.finding.Status.FindingStatus)
 	if t == Restart {
 		p.Description = s.describeRestart(p.finding)
+	}
+	if t == Connections { // The finding may begin with other errors, such as retransmits.
+		p.Description = fmt.Sprintf("The accept queue overflows for %.0f%% of the connections", p.Impact.Percentage)
+		first := slices.IndexFunc(p.Recommendations, func(r v1alpha1.Recommendation) bool { return r.Action == advice.AcceptFaster })
+		p.Recommendations = p.Recommendations[max(first, 0):]
 	}
 
 	return p
@@ -300,7 +314,7 @@ func Headline(k *v1alpha1.KernelWhisper) string {
 func Percent(value float64) string { return printable.Percent(value) }
 
 // Unsummarized describes the active findings of a workload that summaries leave out, such as those
-// about the network. It returns one line for each type of finding, and for each alert.
+// about retransmits. It returns one line for each type of finding, and for each alert.
 func Unsummarized(of owner.Ref, pods []*v1alpha1.KernelWhisper) (lines []string) {
 	byType := map[string][]*v1alpha1.KernelWhisper{}
 	for _, k := range pods {

@@ -8,6 +8,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
@@ -47,7 +48,8 @@ func (s *Summary) Result() []string {
 
 	var all []string
 	for _, sentence := range []string{
-		compareValues("The slowest 1% of requests", c.Before.SlowestRequestsSeconds, c.After.SlowestRequestsSeconds, impact.FormatSeconds),
+		compareLatency(c.Comparison),
+		compareQueues(c),
 		compareRestarts(c.Comparison),
 		compareValues("Throttled periods", c.BeforePercentage, cmp.Or(c.MeasuredPercentage, c.InterimPercentage), Percent),
 		compareValues("CPU usage", c.Before.CPUUsageCores, c.After.CPUUsageCores, limit.Format),
@@ -87,6 +89,31 @@ func compareValues(subject string, before, after *float64, format func(float64) 
 		return fmt.Sprintf("%s stayed at %s.", subject, format(*after))
 	}
 	return fmt.Sprintf("%s went from %s to %s.", subject, format(*before), format(*after))
+}
+
+func compareLatency(c v1alpha1.Comparison) string {
+	if !replica.TracesWork(c.Before, c.After) {
+		return ""
+	}
+	return compareValues("The slowest 1% of requests", c.Before.SlowestRequestsSeconds, c.After.SlowestRequestsSeconds, impact.FormatSeconds)
+}
+
+// compareQueues returns "" unless work kept queuing before a change.
+func compareQueues(c v1alpha1.WorkloadChange) string {
+	if c.Before.QueueSeconds == nil {
+		return ""
+	}
+
+	// A pod that is never throttled reports no queue time. The time is about the slowest 1% of work, so it
+	// is 0 if at most 1% of the periods are throttled.
+	after := c.After.QueueSeconds
+	percent := cmp.Or(c.MeasuredPercentage, c.InterimPercentage)
+	hardlyThrottled := c.LimitCores == 0 || (percent != nil && *percent <= 1)
+	if after == nil && hardlyThrottled {
+		after = new(0.0)
+	}
+
+	return compareValues("The queue time, including any background work,", c.Before.QueueSeconds, after, delay.FormatQueue)
 }
 
 // compareRestarts describes the restarts before and after a change. It returns "" if none are known.

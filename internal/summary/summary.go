@@ -39,7 +39,7 @@ type Summary struct {
 	// CgroupPath is set if the summary is about a cgroup outside of pods. Kind is then CgroupKind.
 	CgroupPath string `json:"cgroupPath,omitempty"`
 
-	// Impact is the worst impact of the problems.
+	// Impact is the worst impact of the container's findings.
 	Impact *v1alpha1.Impact `json:"impact,omitempty"`
 	// Peak is the worst harm of the last day, if it was clearly worse than the harm that continues.
 	Peak *v1alpha1.Impact `json:"peak,omitempty"`
@@ -106,6 +106,8 @@ type Summary struct {
 	Workload *v1alpha1.WorkloadWhisper `json:"-"`
 	// PodFindings are the findings of the workload's pods, worst first. They include resolved findings.
 	PodFindings []*v1alpha1.KernelWhisper `json:"-"`
+
+	otherHarm []*v1alpha1.KernelWhisper // see takeOtherHarm
 
 	resolved   bool     // the values come from a finding that has been resolved
 	window     *float64 // the seconds in which ThrottlePercentage was measured

@@ -5,7 +5,8 @@
 //
 //	critical  80% and more; the application is starved
 //	warning   50% and more, 25% while metrics report less than 60%, or any share that delays requests
-//	info      less; also if throttling costs almost no time or may occur only at startup
+//	info      less; also if throttling costs almost no time or may occur only at startup, and for
+//	          queued work below 50%
 //
 // The load of other workloads on the node affects neither the severity nor the first
 // recommendation.
@@ -136,7 +137,7 @@ func adviseOnThrottling(f Finding) Advice {
 	e := &f.Evidence
 	v := cpuStatsOf(e)
 	a := Advice{Severity: Info, ReportedPercent: v.reportedPercent, ReportedPercentOfLimit: v.reportedPercentOfLimit}
-	isOver := v.throttledPercent == 0 && !delaysRequests(e) // Requests are judged over a longer time.
+	isOver := v.throttledPercent == 0 && !delaysRequests(e) && e.QueueSeconds == nil // Delays are judged over a longer time.
 	if f.Resolved || isOver {
 		a.Insights = append([]string{fmt.Sprintf("CPU throttling has ended: %.1f%% throttled", v.throttledPercent)}, describeLimitChange(f.LimitChange)...)
 		return a
@@ -191,6 +192,7 @@ func contrastWithMetrics(e *v1alpha1.Evidence, v cpuStats) []string {
 func (a *Advice) rateThrottling(e *v1alpha1.Evidence, v cpuStats) {
 	isNegligible := v.hasThrottledTime() && v.usedCores != nil && limit.Negligible(*v.throttledCores, *v.usedCores)
 	isHiddenByMetrics := v.throttledPercent >= notablePercent && v.reportedPercent != nil && *v.reportedPercent < lowUsagePercent
+	reportedForQueue := e.QueueSeconds != nil // Below warningPercent, the queue time alone must cause no warning.
 
 	switch {
 	case e.Starting:
@@ -200,7 +202,7 @@ func (a *Advice) rateThrottling(e *v1alpha1.Evidence, v cpuStats) {
 	case v.throttledPercent >= criticalPercent:
 		a.Severity = Critical
 		a.Insights = append(a.Insights, starvationInsight)
-	case v.throttledPercent >= warningPercent, isHiddenByMetrics, delaysRequests(e):
+	case v.throttledPercent >= warningPercent, isHiddenByMetrics && !reportedForQueue, delaysRequests(e):
 		a.Severity = Warning
 	}
 }

@@ -22,7 +22,7 @@ func recordLimitChange(w *v1alpha1.KernelWhisper, report advice.Finding) {
 	if storedLimit > 0 && reportedLimit > 0 && !event.SameLimit(storedLimit, reportedLimit) {
 		st.PreviousLimit = &v1alpha1.PreviousLimit{
 			LimitCores:  storedLimit,
-			Performance: replica.PerformanceOf(stored.Requests, stored.ActualCPUCores),
+			Performance: replica.PerformanceOfPod(stored),
 		}
 	}
 
@@ -36,7 +36,7 @@ func recordLimitChange(w *v1alpha1.KernelWhisper, report advice.Finding) {
 
 	// Each report at the new limit refreshes the result of the last change.
 	if n := len(st.LimitChanges); n > 0 && event.SameLimit(st.LimitChanges[n-1].LimitCores, reportedLimit) {
-		st.LimitChanges[n-1].After = replica.PerformanceOf(report.Evidence.Requests, report.Evidence.ActualCPUCores)
+		st.LimitChanges[n-1].After = replica.PerformanceOfPod(&report.Evidence)
 	}
 }
 

@@ -26,7 +26,7 @@ func PodLimits(c Container, whispers []v1alpha1.KernelWhisper) (all []PodLimit) 
 		w := &whispers[i]
 		isCurrent := w.Status.Phase == v1alpha1.Active && !NeedsAnalysis(w)
 		fromVerifiedExporter := w.Spec.Source == v1alpha1.SourceEBPF && !w.Spec.Unverified
-		onlyStartsSlowly := w.Spec.Evidence.Starting && !impact.IsHarm(w.Status.Impact)
+		onlyStartsSlowly := w.Spec.Evidence.Starting && !impact.Matters(w.Status.Impact)
 		if !isCurrent || !fromVerifiedExporter || onlyStartsSlowly || w.Ref() != c.Workload || ContainerIn(w) != c {
 			continue
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/prometheus/common/model"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 )
 
@@ -29,6 +30,19 @@ func (s selection) harmfulDelay() query {
 		take: func(m *measurements, v *model.Sample) {
 			m.AlertImpact = impact.Worst(m.AlertImpact, impact.OfRule(string(v.Metric["evidence"]), float64(v.Value)))
 		},
+	}
+}
+
+// longQueues keeps the queue times that are worth a finding.
+func longQueues(series string) string { return fmt.Sprintf("(%s > %g)", series, delay.HarmfulSeconds) }
+
+// queuedWork returns the query for the containers in which a replica's work keeps queuing.
+func (s selection) queuedWork() query {
+	return query{
+		about:    "queue time",
+		optional: true,
+		expr:     "max by (" + byContainer + ") " + longQueues(s.record("cpu_throttle_queue_seconds:max")),
+		take:     func(m *measurements, _ *model.Sample) { m.keepsQueuing = true },
 	}
 }
 

@@ -305,8 +305,9 @@ func isOutdated(last *v1alpha1.Observation, m *measurements, age time.Duration) 
 	measuredTime := time.Duration(value(e.PeriodSeconds)) * time.Second
 	maxAge := max(quickRefresh, min(refresh, measuredTime))
 	harmContinued := impact.Continues(impact.OfWorkload(owner.Ref{}, last.Finding, *e, nil))
+	hasQueue := e.QueueSeconds != nil || m.keepsQueuing
 	wasScaled := !ptr.Equal(e.Replicas, m.Replicas)
-	if e.LastRunAt != nil || harmContinued || wasScaled {
+	if e.LastRunAt != nil || harmContinued || hasQueue || wasScaled {
 		maxAge = quickRefresh
 	}
 

@@ -70,8 +70,10 @@ type measurements struct {
 
 	detailed   bool // whether the detail queries have run
 	wasDelayed bool // whether the last day had a harmful delay, at any limit
-	counts     counts
-	candidates map[string]*candidate // by the pod's name
+	// keepsQueuing is true if any replica has a long queue time.
+	keepsQueuing bool
+	counts       counts
+	candidates   map[string]*candidate // by the pod's name
 }
 
 // counts holds how much the counters increased in the measured window. The values are summed over

@@ -153,6 +153,7 @@ func (s selection) decidingQueries() []query {
 			take:  func(m *measurements, _ *model.Sample) { m.WeekCovered = true },
 		},
 		s.harmfulDelay(),
+		s.queuedWork(),
 	}
 }
 

@@ -101,6 +101,7 @@ func (s selection) nominatingQueries(window time.Duration) []query {
 		nominate("busiest pod", usage, settled),
 		nominate("most delayed pod", s.approximateDelays()+" > 0", running),
 		nominate("most delayed pod", s.serverBounds()+" > 0", running),
+		nominate("queue time", longQueues(s.metric("cpu_throttle_queue_seconds")), running),
 		{
 			about: "measured replicas",
 			expr:  s.countReplicas(usage),
@@ -197,6 +198,9 @@ func (s selection) candidateQueries(window time.Duration, pods string) []query {
 		s.queryCandidates("CPU time", usage, func(c *candidate, v *model.Sample) {
 			c.CPUUsageCores = roundedInRange(v, workload.MaxCores)
 		}),
+		s.queryCandidates("queue time", longQueues(s.metric("cpu_throttle_queue_seconds")), func(c *candidate, v *model.Sample) {
+			c.QueueSeconds = roundedInRange(v, maxRequestSeconds)
+		}),
 		s.queryCandidates("requests", s.onlyServers(requests), func(c *candidate, v *model.Sample) {
 			// Server-side apply can turn an empty object into null, which the API server rejects.
 			if perSecond := value(roundedInRange(v, maxRequestsPerSecond)); perSecond > 0 {
@@ -235,6 +239,7 @@ func (m *measurements) takeWorstReplica() {
 	m.WorstPod = c.WorstPod
 	m.WorstThrottlePercentage = c.WorstThrottlePercentage
 	m.Requests = c.Requests
+	m.QueueSeconds = c.QueueSeconds
 	m.ThrottleDelayLowerBoundSeconds = c.ThrottleDelayLowerBoundSeconds
 	if !m.batch {
 		m.CPUUsageCores = c.CPUUsageCores

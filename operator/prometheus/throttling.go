@@ -31,7 +31,7 @@ func (s selection) windows() []time.Duration {
 func (r reader) readThrottling(ctx context.Context, s selection, at time.Time, some containers) error {
 	for _, window := range s.windows() {
 		chosen := some.filter(func(m *measurements) bool {
-			dilutesPeak := m.AlertImpact != nil && window > effectAfter
+			dilutesPeak := (m.AlertImpact != nil || m.keepsQueuing) && window > effectAfter
 			return !m.coversAllReplicas() && !dilutesPeak
 		})
 		if len(chosen) == 0 {

@@ -72,6 +72,8 @@ func (s *storage) measureEffect(ctx context.Context, w *v1alpha1.WorkloadWhisper
 		}
 	}
 
+	e.DropIncomparable(last.Before)
+
 	hadLatency := effect.IsRecorded(last) && last.After.SlowestRequestsSeconds != nil
 	isFirstLatency := e.SlowestRequestsSeconds != nil && !hadLatency && effect.IsDue(last, now)
 	if isFirstLatency && last.Before.SlowestRequestsSeconds == nil {
@@ -90,6 +92,7 @@ func (s *storage) measureOldLimit(ctx context.Context, w *v1alpha1.WorkloadWhisp
 		return v1alpha1.Performance{}
 	}
 
+	before.QueueSeconds = nil
 	before.Restarts = nil // The records cover only the last minutes.
 	return before.Performance
 }

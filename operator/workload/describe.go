@@ -35,7 +35,7 @@ func describeFinding(w *v1alpha1.WorkloadWhisper, t Template, in verdict.Input, 
 	w.Spec.Evidence = e
 	confirmStep(w)
 
-	w.Spec.Severity = severityOf(w.Spec)
+	w.Spec.Severity = severityOf(w.Spec, v)
 	w.Spec.Insights = listInsights(w.Spec, v)
 	if v.Outcome == verdict.ResizedInPlace {
 		w.Spec.Severity = advice.Info
@@ -69,7 +69,7 @@ func describeResize(v verdict.Verdict) string {
 func confirmStep(w *v1alpha1.WorkloadWhisper) {
 	e := &w.Spec.Evidence
 	step, _ := verdict.NeededLimit(w.Spec.Finding, *e)
-	load := replica.LoadOf(replica.PerformanceOf(e.Requests, e.CPUUsageCores))
+	load := replica.LoadOf(replica.PerformanceOf(*e))
 
 	wasEnough := slices.ContainsFunc(w.Status.Changes, func(c v1alpha1.WorkloadChange) bool {
 		sawLoad := replica.Reaches(replica.LoadOf(c.After), load, replica.SameLoad)

@@ -15,6 +15,7 @@ func TestWorkloadFindingHasTheDelayOfTheAlerts(t *testing.T) {
 		return fmt.Sprintf(`  kernel_gossip_%s{namespace="shop",pod="web-0",container="app",instance="node-1",%s} %s`+"\n", metric, labels, values)
 	}
 	bound := series("cpu_throttle_delay_lower_bound_seconds", "", "0.057x80 0.01x12")
+	queue := series("cpu_throttle_queue_seconds", "", "0.33x80 0.02x12")
 	skipped := series("requests_skipped_total", "", "0+1000x92")
 	traced := series("requests_slower_total", `than="0"`, "0+1000x92") +
 		series("requests_slower_seconds_total", `than="0",spent="all"`, "0+270x92") +
@@ -25,9 +26,10 @@ func TestWorkloadFindingHasTheDelayOfTheAlerts(t *testing.T) {
 		want    v1alpha1.Impact
 		slowest *float64
 	}{
-		"HTTP":      {bound + traced, v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.195}, new(0.27)},
-		"gRPC":      {bound + skipped, v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.057, LowerBound: true}, nil},
-		"no server": {bound, v1alpha1.Impact{Type: v1alpha1.ImpactNoMeasuredHarm}, nil},
+		"HTTP":       {bound + traced, v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.195}, new(0.27)},
+		"gRPC":       {bound + skipped + queue, v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.057, LowerBound: true, QueueSeconds: 0.33}, nil},
+		"a consumer": {bound + queue, v1alpha1.Impact{Type: v1alpha1.ImpactQueuedWork, QueueSeconds: 0.33}, nil},
+		"no server":  {bound, v1alpha1.Impact{Type: v1alpha1.ImpactNoMeasuredHarm}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := story{end: 23 * minute, more: c.series, moreRules: []string{"kernel-gossip-requests.rules.yml"}}

@@ -25,8 +25,8 @@ const (
 // Impact is the worst harm that a problem is measured to cause.
 type Impact struct {
 	// Type is Restarts, OOMKills, DelayedRequests, DroppedConnections, Stalled (on memory or waiting
-	// for a CPU), SlowerBatch or NoMeasuredHarm. NoMeasuredHarm does not mean harmless, because some
-	// latency can't be measured, such as the latency of a queue consumer.
+	// for a CPU), QueuedWork, SlowerBatch, NoMeasuredHarm or SlowerStart. NoMeasuredHarm does not mean
+	// harmless, because not every delay can be measured.
 	Type ImpactType `json:"type"`
 	// Count is the number of restarts or OOM kills in the most affected pod, if it is known.
 	Count Count `json:"count,omitempty"`

@@ -45,6 +45,17 @@ func (e *Effect) IsFinal(c *v1alpha1.WorkloadChange, now time.Time) bool {
 	return now.Sub(c.ObservedAt.Time) >= finalAfter && e.Seconds >= delay.Window.Seconds()
 }
 
+// DropIncomparable removes the values that say nothing about a change. The records have a queue time for
+// every throttled container, and the latency of health checks.
+func (e *Effect) DropIncomparable(before v1alpha1.Performance) {
+	if before.QueueSeconds == nil {
+		e.QueueSeconds = nil
+	}
+	if !replica.TracesWork(before, e.Performance) {
+		e.SlowestRequestsSeconds = nil
+	}
+}
+
 // Query selects records of a workload's container.
 type Query struct {
 	Workload  owner.Ref

@@ -40,6 +40,9 @@ func (m *Meter) Add(r event.Record) {
 		if steps := stepsAtLimit(run, m.limitCores); len(steps) > 0 {
 			totals[key] = cmp.Or(totals[key], &total{runs: map[string]int64{}})
 			totals[key].addRun(run, steps)
+			if event.SameLimit(ptr.Deref(run.CPULimit, 0), m.limitCores) {
+				totals[key].queueSeconds = run.QueueSeconds
+			}
 		}
 	}
 
@@ -104,6 +107,7 @@ type total struct {
 	// These fields cover only the last minutes of a run, so that the final values exclude the startup.
 	recentSeconds, cpuSeconds evidence.Number
 	requests                  delay.Tally
+	queueSeconds              *float64
 }
 
 // addRun adds steps of a run, which lasts from a container's start to its next exit.
@@ -135,11 +139,15 @@ func (e *Effect) addContainer(t *total) {
 	e.Seconds = max(e.Seconds, t.seconds)
 	e.CPUUsageCores = round(t.cpuSeconds.Over(t.recentSeconds).Plus(evidence.Optional(e.CPUUsageCores)))
 
-	const unknown = -1 // lower than any measured percentage
+	const unknown = -1 // lower than any measured value
 	throttled := t.throttledPeriods.Over(t.periods).Times(100).Clamp(0, 100)
 	if throttled.Or(unknown) > ptr.Deref(e.ThrottlePercentage, unknown) {
 		e.ThrottlePercentage = round(throttled)
 		e.StopSeconds = round(t.throttledSeconds.Over(t.throttledPeriods))
+	}
+
+	if ptr.Deref(t.queueSeconds, unknown) > ptr.Deref(e.QueueSeconds, unknown) {
+		e.QueueSeconds = round(evidence.Optional(t.queueSeconds))
 	}
 
 	if r := t.requests.Requests(); r != nil && ptr.Deref(r.SlowestSeconds, 0) >= ptr.Deref(e.SlowestRequestsSeconds, 0) {

@@ -155,9 +155,9 @@ func (s state) onlyPodsWereResized(o v1alpha1.Observation) bool {
 
 // Wait returns how much longer an observation from pods must last to begin a finding. The wait lets Prometheus,
 // which knows all replicas, report first. The wait is limited, because Prometheus may never see a container that
-// lives for seconds. Other sources, and observations of harm, don't wait.
+// lives for seconds. Other sources, and observations of harm or queued work, don't wait.
 func Wait(o v1alpha1.Observation, now time.Time) time.Duration {
-	if o.Source != v1alpha1.ObservedByPods || impact.IsHarm(harmIn(o)) {
+	if o.Source != v1alpha1.ObservedByPods || impact.Matters(harmIn(o)) {
 		return 0
 	}
 	return max(0, o.Since.Add(prometheusLead).Sub(now))

@@ -37,13 +37,15 @@ func (s state) chooseReplica(v Verdict) *v1alpha1.Replica {
 
 	now := s.mergeSources(v.Observations)
 	past := s.pastHarm()
-	harmContinues := now != nil && impact.IsHarm(now.Impact)
-	if harmContinues || len(past) == 0 || v.Observations[0].Finding == v1alpha1.LimitTooHigh {
+	if len(past) == 0 || v.Observations[0].Finding == v1alpha1.LimitTooHigh {
 		return now
 	}
 
 	slices.Reverse(past) // Of equal peaks, show the latest.
 	peak := replica.Worst(past)
+	if now != nil && impact.Compare(now.Impact, peak.Impact) < 0 {
+		return now
+	}
 	if peak.ThrottlePercentage == nil && now != nil { // Only the harm is known from that time.
 		now.Impact = peak.Impact
 		now.AffectedReplicas = 0
@@ -80,6 +82,9 @@ func (s state) mergeSources(observed []v1alpha1.Observation) *v1alpha1.Replica {
 		}
 	}
 
+	if impact.IsHarm(worst.Impact) { // Only another source may have the queue time.
+		worst.Impact = impact.WithQueue(worst.Impact, worst.QueueSeconds)
+	}
 	worst.Replicas = cmp.Or(s.CountRunning(), worst.Replicas)
 	worst.AffectedReplicas = min(worst.AffectedReplicas, worst.Replicas)
 

@@ -112,14 +112,14 @@ func (s state) peaksToStore(shown *v1alpha1.Replica) (kept []v1alpha1.Replica) {
 	return kept[max(0, len(kept)-maxPeaks):]
 }
 
-// pastHarm returns the peaks that show harm at a current limit.
+// pastHarm returns the peaks that show harm or queued work at a current limit.
 func (s state) pastHarm() []v1alpha1.Replica {
 	return slices.DeleteFunc(slices.Clone(s.peaks), func(p v1alpha1.Replica) bool {
-		return !impact.IsHarm(p.Impact) || !s.isCurrentLimit(p.LimitCores)
+		return !impact.Matters(p.Impact) || !s.isCurrentLimit(p.LimitCores)
 	})
 }
 
 // remembersHarm reports whether any limit caused harm in the last day. A rollback makes that harm count again.
 func (s state) remembersHarm() bool {
-	return slices.ContainsFunc(s.peaks, func(p v1alpha1.Replica) bool { return impact.IsHarm(p.Impact) })
+	return slices.ContainsFunc(s.peaks, func(p v1alpha1.Replica) bool { return impact.Matters(p.Impact) })
 }

@@ -97,3 +97,31 @@ func TestAnEarlyFixGetsTheEarlierLatency(t *testing.T) {
 
 	assert.Contains(t, w.summary().Result(), "The slowest 1% of requests went from 900 ms to 180 ms.")
 }
+
+func TestQueuedWorkIsRememberedAndGetsAResult(t *testing.T) {
+	for _, interval := range []time.Duration{0, time.Minute} {
+		w := newWorld(t, "Deployment", interval)
+		w.queueSeconds = new(0.772)
+		w.pass(10 * time.Minute)
+		assert.Equal(t, "Work queued behind the CPU limit for about 770 ms, including any background work.", w.summary().Answer().Impact)
+
+		w.check(step{setCalm(true), throttled}, "after the peak")
+		w.pass(time.Hour)
+		assert.Equal(t, "queued ~770ms (past)", w.summary().Columns().Impact)
+
+		w.calm = false
+		w.queueSeconds = new(0.3)
+		w.pass(time.Minute)
+		assert.Equal(t, "queued ~300ms", w.summary().Columns().Impact)
+
+		changed := w.now
+		w.store.UseRecords(func(context.Context, finding.Container, string, event.Span) ([]event.Record, error) {
+			run := recordNewPod(changed, w.now, 4)[0].Containers[2] // Its requests are health checks.
+			run.QueueSeconds = new(0.004)
+			return []event.Record{{Containers: []event.ContainerRecord{run}}}, nil
+		})
+		rollOut(needed)(w)
+		w.pass(12 * time.Minute)
+		assert.Equal(t, "The queue time, including any background work, went from about 300 ms to about 4 ms.", w.summary().Result()[0])
+	}
+}

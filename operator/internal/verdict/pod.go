@@ -72,7 +72,7 @@ func measurementsOf(w *v1alpha1.KernelWhisper) v1alpha1.WorkloadEvidence {
 		QueueSeconds:       from.QueueSeconds,
 	}
 	if from.Requests != nil { // Earlier exporters send the bound even for containers that serve nothing.
-		e.ThrottleDelayLowerBoundSeconds = from.ThrottleDelayLowerBoundSeconds
+		e.ThrottleDelayLowerBoundSeconds = impact.DelayEvidence(from).LowerBoundSeconds
 	}
 
 	return e

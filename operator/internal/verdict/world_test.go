@@ -55,15 +55,16 @@ type world struct {
 	api      client.Client
 	url      string
 
-	template  float64
-	pod       *corev1.Pod // nil if no pod runs
-	pods      int
-	limit     float64 // of the last pod
-	resized   bool
-	calm      bool // the container has no work
-	unscraped bool
-	requests  *event.Requests // while the container is throttled; nil unless it is a server
-	endedAt   time.Time
+	template     float64
+	pod          *corev1.Pod // nil if no pod runs
+	pods         int
+	limit        float64 // of the last pod
+	resized      bool
+	calm         bool // the container has no work
+	unscraped    bool
+	requests     *event.Requests // while the container is throttled; nil unless it is a server
+	queueSeconds *float64
+	endedAt      time.Time
 
 	store  *store.Kubernetes
 	sink   *controller.BatchFilter
@@ -252,6 +253,7 @@ func (w *world) export() {
 	if w.throttled {
 		s.CPU = &event.CPU{ThrottlePercentage: 70, CPULimit: new(w.limit), RecommendedCPULimit: new(needed), Prediction: &event.Prediction{Outcome: event.OutcomePredicted}}
 		s.CPU.Requests = w.requests
+		s.CPU.QueueSeconds = w.queueSeconds
 		s.CPU.ActualCPUUsage = new(0.088)
 	}
 	require.NoError(w, w.sink.Accept(w.Context(), s))

@@ -128,8 +128,7 @@ func countProblems(all []*source.Workload) (slowed, other int, first *source.Wor
 
 		ref := owner.NewRef(w.Namespace, w.Kind, w.Name)
 		withProblem[ref] = true
-		// Finding is only about the CPU limit. Pods that were resized in place already have a sufficient limit.
-		if w.Finding != "" && w.Problem(summary.LimitTooHigh) == nil && !w.IsResizedInPlace() {
+		if w.IsSlowedDown() {
 			slowedByLimit[ref] = true
 		}
 	}
