@@ -73,3 +73,29 @@ func TestListsOnlyGrow(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, grown, stored)
 }
+
+// The generator does not read these files. If one of them uses a new record, that record belongs in the set's list.
+func TestWorkloadSetHasTheRecordsOfTheOperatorAndTheManual(t *testing.T) {
+	classic, err := RuleSet{patterns: []string{rules.Pattern}}.ReadRules(rules.Files())
+	require.NoError(t, err)
+	workload, err := RuleSet{patterns: []string{rules.ByWorkload}}.ReadRules(rules.Files())
+	require.NoError(t, err)
+	omitted := slices.DeleteFunc(classic, func(c Rule) bool {
+		return c.Record == "" || slices.ContainsFunc(workload, func(w Rule) bool { return w.Record == c.Record })
+	})
+
+	for _, pattern := range []string{"operator/prometheus/*.go", "docs/*.md", "rules/runbooks/*.md"} {
+		paths, err := filepath.Glob(filepath.Join(root, pattern))
+		require.NoError(t, err)
+
+		for _, path := range slices.DeleteFunc(paths, regexp.MustCompile(`_test\.go$|recording-rules\.md$`).MatchString) {
+			text, err := os.ReadFile(path)
+			require.NoError(t, err)
+
+			for _, r := range omitted {
+				isUsed := regexp.MustCompile(r.Record + `\b`).Match(text)
+				assert.False(t, isUsed, "%s uses %s; add it to %s, and run make generate", path, r.Record, listPath("", "rules-workload"))
+			}
+		}
+	}
+}

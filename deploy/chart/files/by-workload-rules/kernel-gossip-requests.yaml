@@ -23,6 +23,12 @@ spec:
         )
       record: container:kernel_gossip_requests:rate5m
     - expr: |
+        container:kernel_gossip_requests:rate5m
+          / (1 - sum by (cluster, instance, namespace, pod, container) (rate(kernel_gossip_requests_gap_seconds_total{exported_container="",exported_pod=""}[5m])) > 0)
+          or on (cluster, instance, namespace, pod, container)
+        max by (cluster, instance, namespace, pod, container) (container:kernel_gossip_requests:rate5m)
+      record: container:kernel_gossip_requests_received:rate5m
+    - expr: |
         max by (cluster, instance, namespace, pod, container, workload, workload_kind) (
           kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""}
             and on (cluster, instance, namespace, pod, container)
@@ -219,6 +225,13 @@ spec:
           max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
         )
       record: workload:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
+    - expr: |
+        max by (cluster, namespace, workload, workload_kind, container) (
+          kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}
+            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+          max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
+        )
+      record: workload:kernel_gossip_cpu_throttle_queue_seconds:max
     - expr: |
         sum by (cluster, namespace, workload, workload_kind, container) (
           rate(kernel_gossip_requests_throttled_total{exported_container="",exported_pod=""}[5m])
