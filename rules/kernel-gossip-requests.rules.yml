@@ -24,13 +24,6 @@ groups:
               or container:kernel_gossip_requests_measured:rate5m
               or container:kernel_gossip_requests_skipped:rate5m
           )
-      # All requests per second of traced time. Unlike the other rates, this rate does not fall while the exporter samples requests.
-      - record: container:kernel_gossip_requests_received:rate5m
-        expr: |
-          container:kernel_gossip_requests:rate5m
-            / (1 - sum by (cluster, instance, namespace, pod, container) (rate(kernel_gossip_requests_gap_seconds_total{exported_container="",exported_pod=""}[5m])) > 0)
-            or on (cluster, instance, namespace, pod, container)
-          max by (cluster, instance, namespace, pod, container) (container:kernel_gossip_requests:rate5m)
       # 1 for a container that gets requests, with the labels of its workload. Joins with this record are cheap, because few
       # containers have it.
       - record: container:kernel_gossip_server:info
@@ -343,3 +336,10 @@ groups:
           sum by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slower_seconds:rate5m{than="0",spent="throttled"})
             /
           (workload:kernel_gossip_requests_throttled:rate5m > 0)
+      # All requests per second of traced time. Unlike the other rates, this rate does not fall while the exporter samples requests.
+      - record: container:kernel_gossip_requests_received:rate5m
+        expr: |
+          container:kernel_gossip_requests:rate5m
+            / (1 - sum by (cluster, instance, namespace, pod, container) (rate(kernel_gossip_requests_gap_seconds_total{exported_container="",exported_pod=""}[5m])) > 0)
+            or on (cluster, instance, namespace, pod, container)
+          max by (cluster, instance, namespace, pod, container) (container:kernel_gossip_requests:rate5m)

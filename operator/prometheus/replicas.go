@@ -12,7 +12,6 @@ import (
 	"github.com/prometheus/common/model"
 	"k8s.io/utils/ptr"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
@@ -187,9 +186,6 @@ func (s selection) queryCandidates(about, series string, take func(*candidate, *
 // candidateQueries returns the queries for the candidates' throttling and load. The argument pods is a matcher.
 func (s selection) candidateQueries(window time.Duration, pods string) []query {
 	usage := rateWhilePresent(s.metric("cpu_usage_seconds_total", pods), window)
-	requests := "sum by (" + byPod + ") (" +
-		rateWhilePresent(s.metric("requests_slower_total", `than="0"`), delay.Window) + " or " +
-		rateWhilePresent(s.metric("requests_skipped_total"), delay.Window) + ")"
 
 	return []query{
 		s.queryCandidates("most throttled pod", s.throttlePercentages(window), func(c *candidate, v *model.Sample) {
@@ -201,7 +197,7 @@ func (s selection) candidateQueries(window time.Duration, pods string) []query {
 		s.queryCandidates("queue time", longQueues(s.metric("cpu_throttle_queue_seconds")), func(c *candidate, v *model.Sample) {
 			c.QueueSeconds = roundedInRange(v, maxRequestSeconds)
 		}),
-		s.queryCandidates("requests", s.onlyServers(requests), func(c *candidate, v *model.Sample) {
+		s.queryCandidates("requests", s.onlyServers(s.requestLoad()), func(c *candidate, v *model.Sample) {
 			// Server-side apply can turn an empty object into null, which the API server rejects.
 			if perSecond := value(roundedInRange(v, maxRequestsPerSecond)); perSecond > 0 {
 				c.Requests = &v1alpha1.Requests{PerSecond: perSecond}
@@ -213,7 +209,12 @@ func (s selection) candidateQueries(window time.Duration, pods string) []query {
 // rateWhilePresent returns a counter's mean rate in the part of a window in which the counter existed. The
 // result of rate() is too low for a series that is younger than the window.
 func rateWhilePresent(counter string, window time.Duration) string {
-	return "avg_over_time(irate(" + counter + "[5m])[" + model.Duration(window).String() + ":15s])"
+	return "avg_over_time(" + ratesInWindow(counter, window) + ")"
+}
+
+// ratesInWindow returns a range with a counter's rate at each step in which the counter existed.
+func ratesInWindow(counter string, window time.Duration) string {
+	return "irate(" + counter + "[5m])[" + model.Duration(window).String() + ":15s]"
 }
 
 // takeWorstReplica copies the values of the candidate that is worst off.

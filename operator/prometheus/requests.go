@@ -42,6 +42,20 @@ func (s selection) serverBounds() string {
 	return s.onlyServers(s.replicaRecord("cpu_throttle_delay_lower_bound_seconds:median5m") + " unless on (" + byPod + ") (" + held + ")")
 }
 
+// requestLoad returns each replica's requests per second of traced time. That time excludes the gaps of the
+// exporter's sampling, and the part of the window before the replica's first request.
+func (s selection) requestLoad() string {
+	measured := ratesInWindow(s.metric("requests_slower_total", `than="0"`), delay.Window)
+	skipped := ratesInWindow(s.metric("requests_skipped_total"), delay.Window)
+	gaps := ratesInWindow(s.metric("requests_gap_seconds_total"), delay.Window)
+
+	rate := fmt.Sprintf("sum by (%s) (avg_over_time(%s) or avg_over_time(%s))", byPod, measured, skipped)
+	steps := fmt.Sprintf("max by (%s) (count_over_time(%s) or count_over_time(%s))", byPod, measured, skipped)
+	tracedShare := fmt.Sprintf("1 - sum by (%s) (sum_over_time(%s)) / %s", byPod, gaps, steps)
+
+	return fmt.Sprintf("(%s / (%s > 0) or %[1]s)", rate, tracedShare)
+}
+
 // requestRate returns the rate of one of the exporter's counters of requests.
 func (s selection) requestRate(counter string, matchers ...string) string {
 	return "rate(" + s.metric(counter, matchers...) + rangeSelector(delay.Window) + ")"

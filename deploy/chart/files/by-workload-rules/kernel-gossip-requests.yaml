@@ -23,12 +23,6 @@ spec:
         )
       record: container:kernel_gossip_requests:rate5m
     - expr: |
-        container:kernel_gossip_requests:rate5m
-          / (1 - sum by (cluster, instance, namespace, pod, container) (rate(kernel_gossip_requests_gap_seconds_total{exported_container="",exported_pod=""}[5m])) > 0)
-          or on (cluster, instance, namespace, pod, container)
-        max by (cluster, instance, namespace, pod, container) (container:kernel_gossip_requests:rate5m)
-      record: container:kernel_gossip_requests_received:rate5m
-    - expr: |
         max by (cluster, instance, namespace, pod, container, workload, workload_kind) (
           kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""}
             and on (cluster, instance, namespace, pod, container)
@@ -249,3 +243,9 @@ spec:
           /
         (workload:kernel_gossip_requests_throttled:rate5m > 0)
       record: workload:kernel_gossip_requests_throttled_seconds:mean5m
+    - expr: |
+        container:kernel_gossip_requests:rate5m
+          / (1 - sum by (cluster, instance, namespace, pod, container) (rate(kernel_gossip_requests_gap_seconds_total{exported_container="",exported_pod=""}[5m])) > 0)
+          or on (cluster, instance, namespace, pod, container)
+        max by (cluster, instance, namespace, pod, container) (container:kernel_gossip_requests:rate5m)
+      record: container:kernel_gossip_requests_received:rate5m
