@@ -84,7 +84,7 @@ func TestShowChangesTheDeploymentInItsFirstMinutes(t *testing.T) {
 	assert.Equal(t, `Set the CPU limit of container app to 1100m (now 200m).
 
 Impact   The CPU limit delays the slowest 1% of requests by 68 ms.
-Problem  Throttled in 80% of CPU periods. The CPU usage is 47m.
+Problem  Throttled in 80% of CPU periods. The CPU usage was 47m.
 Note     This limit is a step that may be higher than needed, because throttling hides the demand.
 Run      kubectl set resources deployment/young -n shop -c app --limits=cpu=1100m
 Or try   Remove the limit if your policies allow it. Keep the 50m request.

@@ -18,7 +18,9 @@ import (
 // Answer is the text that follows the headline. Each fact appears in only one field.
 type Answer struct {
 	// Impact says what harm the problem causes. It is empty if Problem says so.
-	Impact  string
+	Impact string
+	// Peak describes worse harm in the last day.
+	Peak    string
 	Problem []string
 	// QuotaUse says what used the CPU time in throttled periods.
 	QuotaUse string
@@ -105,6 +107,7 @@ func (s *Summary) Answer() Answer {
 // ShortAnswer returns the parts of the answer that can change what the reader does.
 func (s *Summary) ShortAnswer() Answer {
 	a := s.Answer()
+	a.Try = a.Try.With(quota.Fixes(s.QuotaUse)...) // Wasted CPU time can also cause the other problems.
 	a.Try = a.Try[:min(len(a.Try), 1)]
 	if !quota.IsFromOutside(s.QuotaUse) { // Other notable results have a fix in Try.
 		a.QuotaUse = ""
@@ -154,7 +157,7 @@ func (s *Summary) AnswerAboutLimit() Answer {
 	var worst *v1alpha1.Impact
 	for _, p := range s.Problems {
 		if p.Type == Throttling && s.ThrottlePercentage != nil && s.UsageCores != nil {
-			p.Description = Sentence(p.Description) + " The CPU usage is " + limit.Format(*s.UsageCores) + "."
+			p.Description = Sentence(p.Description) + " The CPU usage was " + limit.Format(*s.UsageCores) + "."
 		}
 		if p.ByLimit {
 			a.Problem = append(a.Problem, p.Describe()...)
@@ -184,7 +187,7 @@ func (s *Summary) AnswerAboutLimit() Answer {
 		a.Impact = s.describeImpact(worst)
 	}
 	if s.Peak != nil {
-		a.Impact += " " + Sentence(impact.DescribePeak(s.Peak))
+		a.Peak = Sentence(impact.DescribePeak(s.Peak))
 	}
 
 	a.QuotaUse = quota.Describe(s.QuotaUse)

@@ -107,7 +107,7 @@ func networkIssues(n evidence.Network) []networkIssue {
 		fix: Recommendation{
 			Action:     AcceptFaster,
 			Confidence: Medium,
-			Reason:     "The kernel drops new connections, and clients retry a second later while the server sees no error. The process accepts too slowly, or its backlog is too short for bursts. If the process is throttled or starved of CPU, fix that first. Otherwise add replicas, or raise both the backlog of listen() and its cap, net.core.somaxconn.",
+			Reason:     "If the process is stuck or short of CPU, fix that. Otherwise add replicas, or raise the listen() backlog.",
 		},
 	}, {
 		percent: n.RefusedPercent.Else(percent(n.Refused, n.Connections, n.Refused)),

@@ -146,7 +146,7 @@ groups:
             {{- end }}
             {{- range $values }}{{ $e := .Labels.evidence }}
             {{- if eq $e "recommended" }}{{ with .Labels.container }}Container {{ . }}{{ else }}The pod{{ end }} needs a CPU limit of about {{ .Value | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m. {{ end }}
-            {{- if eq $e "step" }}{{ with .Labels.container }}Container {{ . }}{{ else }}The pod{{ end }} has an unknown demand, so a CPU limit of about {{ .Value | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m is a first step. {{ end }}
+            {{- if eq $e "step" }}{{ with .Labels.container }}Container {{ . }}{{ else }}The pod{{ end }} has an unknown demand, so a CPU limit of about {{ .Value | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m is a step. {{ end }}
             {{- end -}}
             {{ $target := printf "%s/%s -n %s" (toLower .Labels.workload_kind) .Labels.workload .Labels.namespace }}{{ if match "^[a-z0-9]+/[a-z0-9.-]+ -n [a-z0-9-]+$" $target }}For details, run: kubectl gossip show {{ $target }}{{ end }}
           # The operator reads these values, such as "app/recommended=1.1 app/throttled=0.35".

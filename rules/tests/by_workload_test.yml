@@ -91,7 +91,7 @@ tests:
               dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=shared&var-container=
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPULimitLow.md
               summary: Deployment shop/shared has a CPU limit that is too low.
-              description: 'The pod had a reported CPU usage of 40% of its limit. The pod was throttled in 35% of CPU periods during the last 1h. The pod has an unknown demand, so a CPU limit of about 1100m is a first step. For details, run: kubectl gossip show deployment/shared -n shop'
+              description: 'The pod had a reported CPU usage of 40% of its limit. The pod was throttled in 35% of CPU periods during the last 1h. The pod has an unknown demand, so a CPU limit of about 1100m is a step. For details, run: kubectl gossip show deployment/shared -n shop'
               evidence: /reported=0.400 /step=1.100 /throttled=0.350
 
   # "web" has four problems, and its delay ends after 70 minutes. "bare" has no owner, and "batch" accepts throttling.

@@ -42,7 +42,7 @@ func TestAFindingRemembersItsHarmForADay(t *testing.T) {
 		w.delayRequests(0.3)
 		w.pass(time.Minute)
 		assert.Equal(t, "latency +300ms", w.summary().Columns().Impact)
-		assert.Contains(t, w.summary().Answer().Impact, "+900ms on Mar 1 at 12:10 UTC")
+		assert.Contains(t, w.summary().Answer().Peak, "+900ms on Mar 1 at 12:10 UTC")
 		assert.Negative(t, summary.Compare(w.summary(), past), "harm that continues sorts first")
 
 		w.check(step{setCalm(true), throttled}, "after a lower peak")

@@ -66,8 +66,12 @@ func (p Printer) listColumns(rows []*source.Workload, cost bool) []column {
 		all = append(all,
 			column{"TREND", func(w *source.Workload) string { return orDash(w.Trend) }},
 			column{"PROBLEM", func(w *source.Workload) string { return orDash(string(mainProblem(w).Type)) }})
-	} else if header, _, _ := strings.Cut(p.formatTable(all, rows), "\n"); len(header) >= maxListWidth {
-		all = all[:len(all)-2] // Drop PODS and SINCE. Names are never cut, because users copy them.
+	}
+	for range 2 { // Drop SINCE, and then PODS. Names are never cut, because users copy them.
+		header, _, _ := strings.Cut(p.formatTable(all, rows), "\n")
+		if len(header) >= maxListWidth && !p.isDetailed() {
+			all = all[:len(all)-1]
+		}
 	}
 	if p.Format == Wide || cost {
 		all = append(all,

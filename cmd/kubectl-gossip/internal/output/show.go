@@ -81,7 +81,7 @@ func headline(w *source.Workload) string {
 // answerFacts returns the labeled lines that follow the headline.
 func (p Printer) answerFacts(w *source.Workload, a summary.Answer) []fact {
 	all := []fact{
-		{label: "Impact", lines: []string{a.Impact}},
+		{label: "Impact", lines: []string{a.Impact, a.Peak}},
 		{label: "Problem", lines: a.Problem},
 		quotaFact(a.QuotaUse),
 		{label: "Result", lines: a.Result},

@@ -132,8 +132,8 @@ spec:
           "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m. {{ end }} {{- if eq $e "step"
           }}{{ with .Labels.container }}Container {{ . }}{{ else }}The pod{{ end }}
           has an unknown demand, so a CPU limit of about {{ .Value | printf "%.3f"
-          | reReplaceAll "^0[.]0*|[.]" "" }}m is a first step. {{ end }} {{- end -}}
-          {{ $target := printf "%s/%s -n %s" (toLower .Labels.workload_kind) .Labels.workload
+          | reReplaceAll "^0[.]0*|[.]" "" }}m is a step. {{ end }} {{- end -}} {{
+          $target := printf "%s/%s -n %s" (toLower .Labels.workload_kind) .Labels.workload
           .Labels.namespace }}{{ if match "^[a-z0-9]+/[a-z0-9.-]+ -n [a-z0-9-]+$"
           $target }}For details, run: kubectl gossip show {{ $target }}{{ end }}'
         evidence: '{{ range $i, $v := printf "max by (container, evidence) (max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m])
@@ -199,8 +199,8 @@ spec:
           "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m. {{ end }} {{- if eq $e "step"
           }}{{ with .Labels.container }}Container {{ . }}{{ else }}The pod{{ end }}
           has an unknown demand, so a CPU limit of about {{ .Value | printf "%.3f"
-          | reReplaceAll "^0[.]0*|[.]" "" }}m is a first step. {{ end }} {{- end -}}
-          {{ $target := printf "%s/%s -n %s" (toLower .Labels.workload_kind) .Labels.workload
+          | reReplaceAll "^0[.]0*|[.]" "" }}m is a step. {{ end }} {{- end -}} {{
+          $target := printf "%s/%s -n %s" (toLower .Labels.workload_kind) .Labels.workload
           .Labels.namespace }}{{ if match "^[a-z0-9]+/[a-z0-9.-]+ -n [a-z0-9-]+$"
           $target }}For details, run: kubectl gossip show {{ $target }}{{ end }}'
         evidence: '{{ range $i, $v := printf "max by (container, evidence) (max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m])
