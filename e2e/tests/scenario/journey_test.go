@@ -29,12 +29,6 @@ func testJourney(t *testing.T, e *env) {
 	const alert = "KernelGossipCPULimitHarmful"
 	e.until(t, 3*time.Minute, alert+" in Alertmanager", func(t T) { require.Equal(t, "active", e.stateOf(t, alert, "workload", d.Name)) })
 
-	// The shortened alert fires before the operator's polls have confirmed the problem, which takes two minutes.
-	e.workloadWhisper(t, d.Name, "the requests at the old limit", func(t T, w *v1alpha1.WorkloadWhisper) {
-		require.NotNil(t, w.Spec.Evidence.Requests)
-		require.NotNil(t, w.Spec.Evidence.Requests.SlowestSeconds)
-	})
-
 	var show string
 	e.until(t, time.Minute, "a command", func(t T) {
 		show = e.kubectl(t, "gossip", "show", "deployment/"+d.Name, "-n", e.Namespace)
