@@ -107,7 +107,7 @@ func (s state) listCurrentReplicas(observed []v1alpha1.Observation) (all []v1alp
 			}
 		}
 	}
-	if len(all) == 0 && s.isCurrentLimit(limitOf(basis)) { // The last values stay during the grace period.
+	if len(all) == 0 && s.isCurrentLimit(limitOf(basis)) { // The last values stay until there are new values.
 		all = append(all, replica.FromEvidence(basis.Evidence, s.impactWithoutEvidence(basis)))
 	}
 
@@ -129,7 +129,10 @@ func (s state) impactOf(o v1alpha1.Observation) *v1alpha1.Impact {
 // counts until it expires, because the replacement of a pod only interrupts a crash loop.
 func (s state) isCurrent(o v1alpha1.Observation) bool {
 	isWithdrawn := o.EndsAt != nil && o.Evidence.Restarts == nil
-	return !isWithdrawn && !s.hasEnded(o) && !s.repeatsPeak(o) && s.isCurrentLimit(limitOf(o))
+	// A finding outlasts an outage of Prometheus, but nothing shows that its harm continues.
+	isStale := o.Source == v1alpha1.ObservedByPrometheus && s.Now.Sub(o.ObservedAt.Time) > renewAfter+grace
+
+	return !isWithdrawn && !isStale && !s.hasEnded(o) && !s.repeatsPeak(o) && s.isCurrentLimit(limitOf(o))
 }
 
 // repeatsPeak reports whether an observation is an alert about harm that was also measured in a

@@ -15,6 +15,8 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/summary"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
+	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
+	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
 func (w *world) summary() *summary.Summary {
@@ -124,4 +126,19 @@ func TestQueuedWorkIsRememberedAndGetsAResult(t *testing.T) {
 		w.pass(12 * time.Minute)
 		assert.Equal(t, "The queue time, including any background work, went from about 300 ms to about 4 ms.", w.summary().Result()[0])
 	}
+}
+
+func TestHarmDoesNotContinueWithoutReports(t *testing.T) {
+	in := verdict.Input{Now: time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)}
+	check := workload.Report{Namespace: "shop", Kind: "Deployment", Name: "web", Container: "app", Firing: true}
+	polled := check
+	polled.Measured = true
+	polled.Finding = v1alpha1.LimitTooLow
+	polled.Evidence = delayedReplica("web-1", 0.2, 0.9).Evidence[0].Evidence
+	in.Previous, _ = workload.Next(in, workload.Template{}, polled)
+
+	in.Now = in.Now.Add(2 * time.Hour)
+	w, _ := workload.Next(in, workload.Template{}, check)
+
+	assert.Contains(t, impact.Describe(w.Status.Impact), "900 ms on Mar 1 at 12:00 UTC")
 }
