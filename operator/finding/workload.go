@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
@@ -24,13 +23,10 @@ type PodLimit struct {
 func PodLimits(c Container, whispers []v1alpha1.KernelWhisper) (all []PodLimit) {
 	for i := range whispers {
 		w := &whispers[i]
-		isCurrent := w.Status.Phase == v1alpha1.Active && !NeedsAnalysis(w)
-		fromVerifiedExporter := w.Spec.Source == v1alpha1.SourceEBPF && !w.Spec.Unverified
-		onlyStartsSlowly := w.Spec.Evidence.Starting && !impact.Matters(w.Status.Impact)
-		if !isCurrent || !fromVerifiedExporter || onlyStartsSlowly || w.Ref() != c.Workload || ContainerIn(w) != c {
+		if NeedsAnalysis(w) || w.Spec.Evidence.Starting || ContainerIn(w) != c {
 			continue
 		}
-		if l, ok := advice.OfWhisper(w).OwnLimit(); ok {
+		if l, ok := verdict.LimitOfPod(w); ok {
 			all = append(all, PodLimit{l, w})
 		}
 	}

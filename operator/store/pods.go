@@ -60,6 +60,11 @@ func (s *storage) readPodFindings(ctx context.Context, c finding.Container) (pod
 		if showsWaiting(w, c) {
 			found.starved = true
 		}
+		if w.Spec.Evidence.Starting && !finding.NeedsAnalysis(w) && finding.ContainerIn(w) == c {
+			if l, ok := verdict.LimitOfPod(w); ok { // PodLimits leaves out the pods that are starting.
+				found.limits = append(found.limits, finding.PodLimit{Limit: l, Whisper: w})
+			}
+		}
 		if finding.IsReplica(w) && finding.ContainerIn(w) == c {
 			found.throttled = found.throttled || w.Spec.Severity != advice.Info
 			found.beingWritten = found.beingWritten || finding.NeedsAnalysis(w)

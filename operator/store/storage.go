@@ -84,6 +84,7 @@ type storage struct {
 	budgetIsOff func(ctx context.Context, namespace, kind, name string) bool // may be nil
 	readRecords atomic.Pointer[effect.Reader]
 	quotaUse    *quotaUseQueries
+	early       earlyEvidence
 }
 
 // lockBackend locks the store if its backend does not support concurrent access.
@@ -110,6 +111,7 @@ func newStorage(b backend, opts Options) storage {
 		opts:        opts,
 		reconciling: keymutex.NewHashed(kubernetesWriters),
 		quotaUse:    newQuotaUseQueries(),
+		early:       newEarlyEvidence(opts.Now),
 		quotas: map[string]*quota{
 			v1alpha1.KernelWhisperKind:       newQuota(opts.Now),
 			v1alpha1.PodBirthCertificateKind: newQuota(opts.Now),

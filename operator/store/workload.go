@@ -109,7 +109,8 @@ func (s *storage) reconcileWorkload(ctx context.Context, r workload.Report, conf
 
 	// A check carries no finding or measurement of its own, like the report from ReconcileWorkload.
 	isCheck := r.Finding == "" && !r.Measured
-	hasNoProblem := old == nil && !showsProblem(r) && len(pods.limits) == 0
+	early := s.early.find(key)
+	hasNoProblem := old == nil && !showsProblem(r) && len(pods.limits) == 0 && early == nil
 	canWait := isCheck && r.Firing && r.Evidence.ThrottlePercentage == nil
 	if hasNoProblem || (pods.beingWritten && canWait) {
 		return reconciled{checkAfter: pods.retryAfter()}, errIgnored
@@ -125,6 +126,7 @@ func (s *storage) reconcileWorkload(ctx context.Context, r workload.Report, conf
 		Config:          config,
 		Previous:        old,
 		Replicas:        replicas,
+		Early:           early,
 		PodFindingsRead: pods.isComplete(),
 		PodIsThrottled:  pods.throttled,
 		BudgetOff:       s.budgetIsOff != nil && s.budgetIsOff(ctx, r.Namespace, r.Kind, r.Name),
@@ -139,6 +141,7 @@ func (s *storage) reconcileWorkload(ctx context.Context, r workload.Report, conf
 
 	switch {
 	case next == nil && old == nil:
+		s.early.keep(key, in.EarlyEvidence())
 		return reconciled{checkAfter: shortCheckInterval}, errIgnored
 	case next == nil:
 		return reconciled{}, s.backend.remove(ctx, v1alpha1.WorkloadWhisperKind, &old.ObjectMeta)

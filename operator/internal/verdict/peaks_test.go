@@ -83,21 +83,34 @@ func TestStoredFindingsAreContinued(t *testing.T) {
 }
 
 func TestAnEarlyFixGetsTheEarlierLatency(t *testing.T) {
-	w := newWorld(t, "Deployment", 0)
-	w.pass(time.Minute) // The first event has no requests.
+	for name, c := range map[string]struct {
+		polls    time.Duration
+		starting bool
+		state    string
+	}{
+		"a new finding":                   {0, false, throttled},
+		"a starting pod":                  {0, true, "none"},
+		"a pod that waits for Prometheus": {time.Minute, false, "none"},
+	} {
+		w := newWorld(t, "Deployment", c.polls)
+		w.starting = c.starting
+		w.pass(time.Minute) // The first event has no requests.
+		require.Equal(t, c.state, w.state(), name)
 
-	changed := w.now
-	w.store.UseRecords(func(context.Context, finding.Container, string, event.Span) ([]event.Record, error) {
-		old := recordNewPod(changed.Add(-time.Minute), changed, 4)[0].Containers[2]
-		old.PodName = "web-1"
-		old.CPULimit = new(0.2)
-		current := recordNewPod(changed, w.now, 4)[0].Containers[2]
-		return []event.Record{{Containers: []event.ContainerRecord{old, current}}}, nil
-	})
-	rollOut(needed)(w)
-	w.pass(12 * time.Minute)
+		changed := w.now
+		w.store.UseRecords(func(context.Context, finding.Container, string, event.Span) ([]event.Record, error) {
+			old := recordNewPod(changed.Add(-time.Minute), changed, 4)[0].Containers[2]
+			old.PodName = "web-1"
+			old.CPULimit = new(0.2)
+			current := recordNewPod(changed, w.now, 4)[0].Containers[2]
+			return []event.Record{{Containers: []event.ContainerRecord{old, current}}}, nil
+		})
+		rollOut(needed)(w)
+		w.pass(12 * time.Minute)
 
-	assert.Contains(t, w.summary().Result(), "The slowest 1% of requests went from 900 ms to 180 ms.")
+		assert.Contains(t, w.summary().Result(), "The slowest 1% of requests went from 900 ms to 180 ms.", name)
+		assert.Equal(t, fixed, w.state(), name)
+	}
 }
 
 func TestQueuedWorkIsRememberedAndGetsAResult(t *testing.T) {

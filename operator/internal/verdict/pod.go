@@ -15,6 +15,15 @@ import (
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
+// LimitOfPod returns the higher limit that a pod's finding supports, if a verified exporter reports the problem.
+func LimitOfPod(w *v1alpha1.KernelWhisper) (advice.Limit, bool) {
+	fromVerifiedExporter := w.Spec.Source == v1alpha1.SourceEBPF && !w.Spec.Unverified
+	if w.Status.Phase != v1alpha1.Active || !fromVerifiedExporter {
+		return advice.Limit{}, false
+	}
+	return advice.OfWhisper(w).OwnLimit()
+}
+
 // ObservePod converts the finding of one pod, and the higher limit that its evidence supports.
 func ObservePod(w *v1alpha1.KernelWhisper, l advice.Limit) v1alpha1.Observation {
 	from := &w.Spec.Evidence

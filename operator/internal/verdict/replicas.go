@@ -9,6 +9,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
 	"github.com/kernel-gossip/kernel-gossip/internal/replica"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -69,6 +70,9 @@ func (in Input) resizedLimit() float64 {
 // reportPods turns the evidence of the replicas into one report.
 func (in Input) reportPods() Report {
 	all := in.collectEvidence()
+	if in.wasFixedEarly() {
+		all = []v1alpha1.Observation{*in.Early}
+	}
 	if len(all) == 0 {
 		return Report{Observation: v1alpha1.Observation{Source: v1alpha1.ObservedByPods}}
 	}
@@ -80,18 +84,45 @@ func (in Input) reportPods() Report {
 	return Report{Observation: o, Firing: true}
 }
 
+// EarlyEvidence returns the evidence of the pods with the lowest limit, or nil. The plugin recommends a
+// limit even while those pods are starting or wait for Prometheus, and their findings are deleted with them.
+func (in Input) EarlyEvidence() *v1alpha1.Observation {
+	lowest := lowestLimit(in.runningLimits())
+	var all []v1alpha1.Observation
+	for _, r := range in.Replicas {
+		if r.LimitCores == lowest {
+			all = append(all, r.Evidence...)
+		}
+	}
+
+	if len(all) == 0 {
+		return nil
+	}
+	return new(MergePods(all))
+}
+
+// wasFixedEarly reports whether the limit was raised or removed before the workload had a finding.
+func (in Input) wasFixedEarly() bool {
+	running := in.runningLimits()
+	if in.Previous != nil || in.Early == nil || len(running) == 0 {
+		return false
+	}
+	return state{Input: in, limit: new(lowestLimit(running))}.isFixed(*in.Early)
+}
+
 // collectEvidence returns the observations of single pods that count for the workload.
 func (in Input) collectEvidence() (all []v1alpha1.Observation) {
 	for _, r := range in.Replicas {
 		for _, o := range r.Evidence {
 			ranAtEarlierLimit := r.Ended && len(all) > 0 && !haveSameLimit(all[0], o)
-			if !ranAtEarlierLimit {
+			onlyStartsSlowly := o.Evidence.StartupOnly && !impact.Matters(harmIn(o))
+			if !ranAtEarlierLimit && !onlyStartsSlowly {
 				all = append(all, o)
 			}
 		}
 	}
 
-	// Starting pods can begin a finding, so that an early fix gets a result. They replace no other evidence.
+	// Harm to starting pods can begin a finding, but it replaces no other evidence.
 	isStarting := func(o v1alpha1.Observation) bool { return o.Evidence.StartupOnly }
 	hasStarted := func(o v1alpha1.Observation) bool { return !isStarting(o) }
 	if LastChange(in.Previous) != nil || slices.ContainsFunc(slices.Concat(all, Observations(in.Previous)), hasStarted) {

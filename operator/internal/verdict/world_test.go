@@ -61,6 +61,7 @@ type world struct {
 	limit        float64 // of the last pod
 	resized      bool
 	calm         bool // the container has no work
+	starting     bool
 	unscraped    bool
 	requests     *event.Requests // while the container is throttled; nil unless it is a server
 	queueSeconds *float64
@@ -252,6 +253,7 @@ func (w *world) export() {
 	s.Resolved = !w.throttled
 	if w.throttled {
 		s.CPU = &event.CPU{ThrottlePercentage: 70, CPULimit: new(w.limit), RecommendedCPULimit: new(needed), Prediction: &event.Prediction{Outcome: event.OutcomePredicted}}
+		s.CPU.Starting = w.starting
 		s.CPU.Requests = w.requests
 		s.CPU.QueueSeconds = w.queueSeconds
 		s.CPU.ActualCPUUsage = new(0.088)
