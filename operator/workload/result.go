@@ -81,7 +81,8 @@ func recordEffect(w *v1alpha1.WorkloadWhisper, in verdict.Input) (measured *v1al
 		reviseResult(last, e, in.Now)
 		return nil
 	}
-	leftToPrometheus := in.Polled && last.InterimPercentage != nil
+	isConclusive := e.IsFinal(last, in.Now) && e.Unmeasured == 0
+	leftToPrometheus := in.Polled && last.InterimPercentage != nil && !isConclusive
 	if leftToPrometheus && e.Unmeasured > last.UnmeasuredReplicas {
 		return nil
 	}

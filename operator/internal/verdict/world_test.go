@@ -279,6 +279,8 @@ func (w *world) answerQuery(out http.ResponseWriter, r *http.Request) {
 func (w *world) valueOf(query string) (value float64, found bool) {
 	isSum := strings.HasPrefix(query, "sum by")
 	switch {
+	case strings.Contains(query, "> min_over_time("): // the replicas that were resized within the window
+		return 0, false
 	case strings.HasPrefix(query, "count by"):
 		return 1, w.pod != nil
 	case strings.Contains(query, "run_timestamp_seconds:ended"):
