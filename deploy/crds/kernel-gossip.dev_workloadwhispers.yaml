@@ -500,6 +500,12 @@ spec:
                       off.
                     maxLength: 253
                     type: string
+                  worstPodLimitCores:
+                    description: WorstPodLimitCores is the CPU limit of worstPod in
+                      cores, if it differs from cpuLimitCores.
+                    maximum: 8192
+                    minimum: 0
+                    type: number
                   worstThrottlePercentage:
                     description: WorstThrottlePercentage is the share of throttled
                       periods of worstPod, in percent.
@@ -1321,6 +1327,12 @@ spec:
                             worst off.
                           maxLength: 253
                           type: string
+                        worstPodLimitCores:
+                          description: WorstPodLimitCores is the CPU limit of worstPod
+                            in cores, if it differs from cpuLimitCores.
+                          maximum: 8192
+                          minimum: 0
+                          type: number
                         worstThrottlePercentage:
                           description: WorstThrottlePercentage is the share of throttled
                             periods of worstPod, in percent.

@@ -52,7 +52,7 @@ func excessThrottling(r v1alpha1.Replica) float64 {
 func FromEvidence(e v1alpha1.WorkloadEvidence, i *v1alpha1.Impact) v1alpha1.Replica {
 	r := v1alpha1.Replica{
 		Pod:                e.WorstPod,
-		LimitCores:         ptr.Deref(e.CPULimitCores, 0),
+		LimitCores:         cmp.Or(e.WorstPodLimitCores, ptr.Deref(e.CPULimitCores, 0)),
 		Impact:             i,
 		ThrottlePercentage: cmp.Or(e.WorstThrottlePercentage, e.ThrottlePercentage),
 		Performance:        PerformanceOf(e),

@@ -12,6 +12,7 @@ import (
 	"github.com/prometheus/common/model"
 	"k8s.io/utils/ptr"
 
+	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
@@ -26,7 +27,7 @@ import (
 // maxPodPatternBytes is like maxPatternBytes for the names of candidates, which a query has at most twice.
 const maxPodPatternBytes = 2000
 
-// candidate is a running replica at the current limit.
+// candidate is a running replica.
 type candidate struct {
 	v1alpha1.WorkloadEvidence // only the values of this replica
 	slower                    slowerRequests
@@ -78,43 +79,42 @@ func (s selection) throttlePercentages(window time.Duration) string {
 	return "(100 * " + s.effective("throttled_periods_total", window, increase) + " / (" + s.effective("periods_total", window, increase) + " > 0))"
 }
 
-// nominatingQueries returns the queries that count the replicas and find the candidates.
+// nominatingQueries returns the queries that count the replicas and find the candidates. An affected replica
+// counts at any limit, because a canary or a resized leader can be worse off than the others.
 func (s selection) nominatingQueries(window time.Duration) []query {
-	running := s.replicasByLimit()
-	// A busy startup is normal, so a new pod's throttling counts only if all pods are new.
-	pastStartup := s.metric("cpu_limit_cores") + " offset " + model.Duration(limit.Startup).String()
-	settled := running + " and on (" + byPod + ") " + pastStartup + " or on (" + byContainer + ", limit) " + running
-
-	nominate := func(about, measure, among string) query {
+	nominate := func(about, measure, per string) query {
 		return query{
 			about: about,
-			expr:  "topk by (" + byContainer + ", limit) (1, (" + measure + ")" + joinLabels("workload, workload_kind, limit", among) + ")",
+			expr:  "topk by (" + per + ") (1, (" + measure + ")" + joinLabels("workload, workload_kind, limit", s.replicasByLimit()) + ")",
 			take:  (*measurements).addCandidate,
 		}
 	}
 
-	percentages := s.throttlePercentages(window)
+	affected := fmt.Sprintf("%s > %g unless on (%s) %s", s.throttlePercentages(window), 100*limit.Budget, byPod, s.resizedReplicas(window))
+	// A busy startup is normal, so a new pod leads by throttling only if no older pod is affected.
+	limits := s.metric("cpu_limit_cores")
+	newPodsLast := fmt.Sprintf("(%s) + on (%s) group_left () max by (%[2]s) (0 * %s offset %s or 0 * %[3]s - 100)", affected, byPod, limits, model.Duration(limit.Startup))
 	usage := "rate(" + s.metric("cpu_usage_seconds_total") + rangeSelector(window) + ")"
+
 	all := []query{
-		nominate("most throttled pod", percentages+" > 0", settled),
-		nominate("busiest pod", usage, settled),
-		nominate("most delayed pod", s.approximateDelays()+" > 0", running),
-		nominate("most delayed pod", s.serverBounds()+" > 0", running),
-		nominate("queue time", longQueues(s.metric("cpu_throttle_queue_seconds")), running),
-		{
+		nominate("most throttled pod", newPodsLast, byContainer),
+		nominate("most delayed pod", s.approximateDelays()+" > 0", byContainer),
+		nominate("most delayed pod", s.serverBounds()+" > 0", byContainer),
+		nominate("queue time", longQueues(s.metric("cpu_throttle_queue_seconds")), byContainer),
+		nominate("busiest pod", usage, byContainer+", limit").onlyAtCurrentLimit(),
+		query{
 			about: "measured replicas",
 			expr:  s.countReplicas(usage),
 			take:  func(m *measurements, v *model.Sample) { m.MeasuredReplicas = count(v) },
-		},
+		}.onlyAtCurrentLimit(),
 		{
 			about: "affected replicas",
-			expr:  s.countReplicas(fmt.Sprintf("%s > %g", percentages, 100*limit.Budget)),
+			expr:  "sum without (limit) (" + s.countReplicas(affected) + ")",
 			take:  func(m *measurements, v *model.Sample) { m.AffectedReplicas = count(v) },
 		},
 	}
-	for i, q := range all {
-		q.optional = true
-		all[i] = q.onlyAtCurrentLimit()
+	for i := range all {
+		all[i].optional = true
 	}
 
 	return all
@@ -127,6 +127,9 @@ func (m *measurements) addCandidate(v *model.Sample) {
 
 	c := &candidate{slower: slowerRequests{}}
 	c.WorstPod = string(v.Metric["pod"])
+	if !event.SameLimit(limitOf(v), value(m.CPULimitCores)) {
+		c.WorstPodLimitCores = limitOf(v)
+	}
 	m.candidates[c.WorstPod] = c
 }
 
@@ -223,7 +226,10 @@ func (m *measurements) takeWorstReplica() {
 	for _, c := range m.candidates {
 		c.slower.addSlowestTo(c.Requests)
 		harm := impact.OfWorkload(owner.Ref{}, "", c.WorkloadEvidence, nil)
-		all = append(all, replica.FromEvidence(c.WorkloadEvidence, harm))
+		r := replica.FromEvidence(c.WorkloadEvidence, harm)
+		if hasLowestLimit := c.WorstPodLimitCores == 0; hasLowestLimit || replica.IsAffected(r) {
+			all = append(all, r)
+		}
 	}
 	if len(all) == 0 {
 		return
@@ -238,6 +244,7 @@ func (m *measurements) takeWorstReplica() {
 
 	c := m.candidates[worst.Pod]
 	m.WorstPod = c.WorstPod
+	m.WorstPodLimitCores = c.WorstPodLimitCores
 	m.WorstThrottlePercentage = c.WorstThrottlePercentage
 	m.Requests = c.Requests
 	m.QueueSeconds = c.QueueSeconds

@@ -119,7 +119,7 @@ func (s selection) throttlingQueries(window time.Duration) []query {
 		},
 		{
 			about:    "resized replicas",
-			expr:     s.countReplicas("max_over_time(" + limits + over + ") > min_over_time(" + limits + over + ")"),
+			expr:     s.countReplicas(s.resizedReplicas(window)),
 			optional: true,
 			take:     func(m *measurements, _ *model.Sample) { m.counts.omitsResized = true },
 		},
@@ -136,12 +136,26 @@ func (s selection) throttlingQueries(window time.Duration) []query {
 func (q query) onlyAtCurrentLimit() query {
 	take := q.take
 	q.take = func(m *measurements, v *model.Sample) {
-		cores, err := strconv.ParseFloat(string(v.Metric["limit"]), 64)
-		if err == nil && event.SameLimit(cores, value(m.CPULimitCores)) {
+		if event.SameLimit(limitOf(v), value(m.CPULimitCores)) {
 			take(m, v)
 		}
 	}
 	return q
+}
+
+// limitOf returns the label "limit" in cores, or 0 if it is invalid.
+func limitOf(v *model.Sample) float64 {
+	cores, err := strconv.ParseFloat(string(v.Metric["limit"]), 64)
+	if err != nil {
+		return 0
+	}
+	return value(roundIfInRange(cores, workload.MaxCores))
+}
+
+// resizedReplicas returns the replicas whose limit has changed in a window.
+func (s selection) resizedReplicas(window time.Duration) string {
+	limits := s.metric("cpu_limit_cores") + rangeSelector(window)
+	return "max_over_time(" + limits + ") > min_over_time(" + limits + ")"
 }
 
 // measuredSeconds returns how many whole seconds of a window have data. The age of the first sample is

@@ -57,6 +57,7 @@ func poolBaseline(c *v1alpha1.WorkloadChange, before v1alpha1.WorkloadEvidence) 
 
 func effectInReport(r verdict.Report, in verdict.Input) *effect.Effect {
 	e := &effect.Effect{Replica: replica.FromEvidence(r.Evidence, nil), StopSeconds: r.StopSeconds}
+	e.LimitCores = ptr.Deref(r.Evidence.CPULimitCores, 0) // The worst replica can have a higher limit.
 
 	atLimit := in.CountAtLimit(e.LimitCores) + in.Cluster.UnreadPods
 	measured := min(atLimit, ptr.Deref(r.Evidence.MeasuredReplicas, atLimit))

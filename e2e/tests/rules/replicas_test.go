@@ -21,6 +21,12 @@ func TestEvidenceIsAboutTheWorstReplica(t *testing.T) {
 			}
 		},
 		"a young pod": func(s *story) { s.run("leader", 12*minute, forever, always(leader)) },
+		"a canary": func(s *story) {
+			canary := leader
+			canary.limit = 0.8
+			s.run("leader", 0, forever, always(canary))
+			s.run("other", 0, forever, always(standby))
+		},
 		"a resized pod": func(s *story) {
 			s.run("leader", 0, forever, until(8*minute, busy(0.2, 1.1, 0.9), leader))
 		},
@@ -55,6 +61,9 @@ func TestThePluginReadsPastHarm(t *testing.T) {
 				r.harms = []harm{requestsDelayed}
 			}
 			s.scrape(r, minute)
+			if at > 30*minute {
+				s.increase("requests_gap_seconds_total", 30, r.labels()...)
+			}
 			if name == "fixed" && at > 20*minute {
 				s.set("cpu_limit_cores", 1.1, r.labels()...)
 			}
@@ -70,6 +79,8 @@ func TestThePluginReadsPastHarm(t *testing.T) {
 	require.NoError(t, err)
 	require.Len(t, all, 2)
 	for _, w := range all {
+		assert.InDelta(t, 2*80, w.Evidence.Requests.PerSecond, 1, "half of the time is traced")
+
 		past := w.Evidence.PastImpact
 		if w.Name == "fixed" {
 			assert.Nil(t, past)

@@ -68,6 +68,8 @@ type WorkloadEvidence struct {
 	//
 	// +kubebuilder:validation:MaxLength=253
 	WorstPod string `json:"worstPod,omitempty"`
+	// WorstPodLimitCores is the CPU limit of worstPod in cores, if it differs from cpuLimitCores.
+	WorstPodLimitCores Cores `json:"worstPodLimitCores,omitempty"`
 	// WorstThrottlePercentage is the share of throttled periods of worstPod, in percent.
 	WorstThrottlePercentage *Percent `json:"worstThrottlePercentage,omitempty"`
 	// ThrottleDelayLowerBoundSeconds is a lower bound on how long the CPU limit delays the slowest

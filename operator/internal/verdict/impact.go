@@ -107,7 +107,7 @@ func (s state) listCurrentReplicas(observed []v1alpha1.Observation) (all []v1alp
 			}
 		}
 	}
-	if len(all) == 0 && s.isCurrentLimit(limitOf(basis)) { // The last values stay until there are new values.
+	if len(all) == 0 && s.isAtCurrentLimit(basis) { // The last values stay until there are new values.
 		all = append(all, replica.FromEvidence(basis.Evidence, s.impactWithoutEvidence(basis)))
 	}
 
@@ -132,7 +132,7 @@ func (s state) isCurrent(o v1alpha1.Observation) bool {
 	// A finding outlasts an outage of Prometheus, but nothing shows that its harm continues.
 	isStale := o.Source == v1alpha1.ObservedByPrometheus && s.Now.Sub(o.ObservedAt.Time) > renewAfter+grace
 
-	return !isWithdrawn && !isStale && !s.hasEnded(o) && !s.repeatsPeak(o) && s.isCurrentLimit(limitOf(o))
+	return !isWithdrawn && !isStale && !s.hasEnded(o) && !s.repeatsPeak(o) && s.isAtCurrentLimit(o)
 }
 
 // repeatsPeak reports whether an observation is an alert about harm that was also measured in a
@@ -142,6 +142,11 @@ func (s state) repeatsPeak(o v1alpha1.Observation) bool {
 		duringAlert := timeOf(p).After(o.Since.Add(-alertWindow))
 		return p.Pod != "" && duringAlert && p.Impact.Type == harmIn(o).Type
 	})
+}
+
+// isAtCurrentLimit reports whether the limit of an observation's worst replica is still in use.
+func (s state) isAtCurrentLimit(o v1alpha1.Observation) bool {
+	return s.isCurrentLimit(cmp.Or(o.Evidence.WorstPodLimitCores, limitOf(o)))
 }
 
 // isCurrentLimit reports whether a replica has the given limit, or may have it. 0 means an unknown limit.

@@ -70,6 +70,15 @@ func (in Input) lastWatchedAt() metav1.Time {
 // source has no other values from that time, so they come from a known peak of the same hour.
 func addMissedPeak(peaks []v1alpha1.Replica, o v1alpha1.Observation) []v1alpha1.Replica {
 	past := o.Evidence.PastImpact
+
+	// The rules attribute all harm to the lowest limit, even the harm to a canary.
+	explainsHarm := func(p v1alpha1.Replica) bool {
+		return p.LimitCores > limitOf(o) && !impact.IsClearlyWorse(past, p.Impact) && past.LastSeen.Sub(timeOf(p)) < peakSpacing
+	}
+	if slices.ContainsFunc(peaks, explainsHarm) {
+		return peaks
+	}
+
 	missed := v1alpha1.Replica{LimitCores: limitOf(o)}
 	for _, p := range replica.AtLimit(peaks, limitOf(o)) {
 		if !impact.IsClearlyWorse(past, p.Impact) {
