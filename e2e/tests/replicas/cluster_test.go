@@ -1,0 +1,185 @@
+package replicas_test
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"math/rand/v2"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
+	"github.com/kernel-gossip/kernel-gossip/exporter/whisper"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+	"github.com/kernel-gossip/kernel-gossip/internal/summary"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/finding"
+	"github.com/kernel-gossip/kernel-gossip/operator/intake"
+	"github.com/kernel-gossip/kernel-gossip/operator/prometheus"
+	"github.com/kernel-gossip/kernel-gossip/operator/store"
+)
+
+// cluster connects the model to the product.
+type cluster struct {
+	t        *testing.T
+	random   *rand.Rand
+	now      time.Time
+	services []*service
+	checked  map[string]int
+
+	api        *apiServer
+	probes     map[*pod]*probe
+	exporter   *whisper.Engine
+	monitoring *monitoring // nil without Prometheus
+
+	// A restart of the operator replaces these fields.
+	store     *store.Kubernetes
+	intake    http.Handler
+	poller    *prometheus.Poller
+	nextCheck map[string]time.Time // by workload
+}
+
+// newCluster generates a workload for each given number of replicas.
+func newCluster(t *testing.T, random *rand.Rand, m *monitoring, replicas ...int) *cluster {
+	c := &cluster{
+		t:          t,
+		random:     random,
+		now:        firstMidnight.Add(dailyScenes[0].start),
+		checked:    map[string]int{},
+		api:        newAPIServer(),
+		probes:     map[*pod]*probe{},
+		exporter:   whisper.NewEngine(whisper.DefaultConfig()),
+		monitoring: m,
+	}
+	for i, n := range replicas {
+		c.services = append(c.services, newService(random, fmt.Sprint("web", i), n, c.now))
+	}
+	c.startOperator()
+
+	return c
+}
+
+func (c *cluster) startOperator() {
+	now := func() time.Time { return c.now }
+	logger := slog.New(slog.NewTextHandler(c.t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn}))
+
+	c.store = store.NewKubernetes(c.t.Context(), c.api, store.Options{Polled: c.monitoring != nil, Now: now, Logger: logger})
+	c.store.UseCache(c.api)
+	c.store.UseRecords(c.readRecords)
+	c.intake = intake.New(c.store, intake.Options{Now: now, Logger: logger}).Handler()
+
+	c.nextCheck = map[string]time.Time{}
+	for _, s := range c.services {
+		c.nextCheck[s.name] = c.now
+	}
+
+	if c.monitoring == nil {
+		return
+	}
+	c.poller = prometheus.New(prometheus.Options{
+		Client: c.monitoring.connect(), Window: time.Hour, Store: c.store, Now: now, Logger: logger,
+		Alerts: func(context.Context, []prometheus.Alert) error { return nil },
+		Workloads: func(ctx context.Context) ([]*v1alpha1.WorkloadWhisper, error) {
+			found, err := c.store.Findings(ctx)
+			return found.Workloads, err
+		},
+	})
+}
+
+func (c *cluster) passMinute() {
+	running := map[*pod]*probe{}
+	for _, s := range c.services {
+		for _, p := range s.pods {
+			running[p] = c.probes[p]
+			if running[p] == nil {
+				running[p] = newProbe(s, p)
+			}
+			running[p].measure(p.state, c.now)
+		}
+	}
+
+	c.probes = running
+	c.now = c.now.Add(time.Minute)
+	if c.monitoring != nil {
+		c.monitoring.scrape(running, c.now)
+	}
+}
+
+// runOperator delivers the events, polls Prometheus, and runs the checks that are due.
+func (c *cluster) runOperator() {
+	c.sendEvents()
+	if c.monitoring != nil {
+		c.monitoring.evaluateRules(c.now)
+		c.poller.Poll(c.t.Context())
+	}
+
+	for _, s := range c.services {
+		if c.now.Before(c.nextCheck[s.name]) {
+			continue
+		}
+
+		container := finding.Container{Workload: owner.NewRef(s.name, "Deployment", s.name), Name: "app"}
+		wait, err := c.store.ReconcileWorkload(c.t.Context(), container, finding.Retention{Polled: c.monitoring != nil})
+		require.NoError(c.t, err)
+		c.nextCheck[s.name] = c.now.Add(wait)
+	}
+}
+
+func (c *cluster) sendEvents() {
+	snapshot := &sampler.Snapshot{At: c.now, Window: time.Minute}
+	for _, s := range c.services {
+		for _, p := range s.pods {
+			snapshot.Containers = append(snapshot.Containers, c.probes[p].sample())
+		}
+	}
+
+	for _, e := range c.exporter.Observe(snapshot) {
+		body, err := json.Marshal(e)
+		require.NoError(c.t, err)
+
+		request := httptest.NewRequest(http.MethodPost, intake.PathEBPF, bytes.NewReader(body))
+		request.Header.Set("Content-Type", "application/json")
+		response := httptest.NewRecorder()
+		c.intake.ServeHTTP(response, request)
+		require.Less(c.t, response.Code, http.StatusMultipleChoices, response.Body.String())
+
+		c.nextCheck[e.(event.CPUThrottle).WorkloadName] = c.now
+	}
+}
+
+// readRecords is a store.RecordReader. Each pod has a node of its own.
+func (c *cluster) readRecords(_ context.Context, of finding.Container, podName string, span event.Span) (all []event.Record, _ error) {
+	for _, p := range c.probes {
+		if p.Workload != of.Workload.String() || (podName != "" && podName != p.PodName) {
+			continue
+		}
+
+		run := p.ContainerRecord
+		run.Steps = slices.DeleteFunc(slices.Clone(run.Steps), func(s event.RecordedStep) bool { return s.Start.Before(span.Start) })
+		all = append(all, event.Record{Node: p.PodName, Covered: []event.Span{span}, Containers: []event.ContainerRecord{run}})
+	}
+	return all, nil
+}
+
+func (c *cluster) show(s *service) (a answer) {
+	all := summary.All(listStored[*v1alpha1.KernelWhisper](c.api, s.name), listStored[*v1alpha1.WorkloadWhisper](c.api, s.name))
+	if len(all) == 0 {
+		return a
+	}
+	require.Len(c.t, all, 1)
+	require.NoError(c.t, convert(all[0], &a))
+
+	text := all[0].Answer()
+	a.text = strings.Join(slices.Concat([]string{all[0].Headline(), text.Impact}, text.Problem, text.Result), " ")
+
+	return a
+}

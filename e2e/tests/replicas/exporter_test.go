@@ -1,0 +1,96 @@
+package replicas_test
+
+import (
+	"math"
+	"time"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
+	"github.com/kernel-gossip/kernel-gossip/exporter/pods"
+	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
+	"github.com/kernel-gossip/kernel-gossip/exporter/whatif"
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
+)
+
+const (
+	period           = 100 * time.Millisecond
+	periodsPerMinute = 600
+)
+
+// probe holds what the exporter has measured about a pod, in steps of a minute.
+type probe struct {
+	event.ContainerRecord
+	minutesAtLimit int
+	recommended    float64
+}
+
+func newProbe(s *service, p *pod) *probe {
+	return &probe{ContainerRecord: event.ContainerRecord{
+		Namespace: s.name, Workload: "deployment/" + s.name, PodName: p.name, PodUID: p.name, ContainerName: "app",
+		Started: &p.created, CPULimit: new(p.limit),
+	}}
+}
+
+// measure adds the minute that begins at the given time.
+func (p *probe) measure(s state, start time.Time) {
+	if *p.CPULimit != s.limit {
+		p.Earlier = append(p.Earlier, event.RecordedLimits{Until: start, CPULimit: p.CPULimit})
+		p.CPULimit = &s.limit
+		p.minutesAtLimit = 0
+	}
+	p.minutesAtLimit++
+	p.recommended = max(p.recommended, math.Ceil(12*s.need)/10)
+
+	tenth := math.Round(6 * s.requestsPerSecond())
+	throttled := math.Round(periodsPerMinute * s.throttledShare())
+	p.Steps = append(p.lastSteps(int(event.RecordKept/time.Minute)), event.RecordedStep{
+		Start:            start,
+		Seconds:          60,
+		Periods:          new(uint64(periodsPerMinute)),
+		ThrottledPeriods: new(uint64(throttled)),
+		ThrottledSeconds: new(throttled * period.Seconds() / 2),
+		CPUSeconds:       new(60 * s.usage()),
+		Requests: &event.RecordedRequests{TracedSeconds: 60, Measured: []event.RequestGroup{
+			{Count: uint64(9 * tenth), Seconds: 9 * tenth * baseSeconds},
+			{Count: uint64(tenth), Seconds: tenth * (baseSeconds + s.delaySeconds()), ThrottledSeconds: tenth * s.delaySeconds()},
+		}},
+	})
+}
+
+func (p *probe) lastSteps(n int) []event.RecordedStep { return p.Steps[max(0, len(p.Steps)-n):] }
+
+func toDuration(seconds float64) time.Duration { return time.Duration(seconds * float64(time.Second)) }
+
+// sample returns the input of the event engine. As in the sampler, the latency covers five minutes,
+// and the other values cover one minute.
+func (p *probe) sample() sampler.Container {
+	var requests delay.Tally
+	for _, step := range p.lastSteps(min(5, p.minutesAtLimit)) {
+		requests.Add(step.Requests)
+	}
+	latency := &sampler.Latency{Requests: *requests.Requests()}
+	_, harmed := latency.Evidence().Harm(false)
+
+	last := p.lastSteps(1)[0]
+	return sampler.Container{
+		Namespace: p.Namespace, Pod: p.PodName, PodUID: p.PodUID, Container: p.ContainerName,
+		Workload: &pods.Workload{Kind: "Deployment", Name: p.Namespace},
+		Group:    cgroup.Group{Identity: cgroup.Identity{Kind: cgroup.KindContainer, QoS: cgroup.QoSBurstable}},
+		CPU:      &cgroup.CPUStat{HasUsage: true, HasBandwidth: true},
+		Limit:    &cgroup.CPULimit{Quota: toDuration(*p.CPULimit * period.Seconds()).Round(time.Millisecond), Period: period},
+		Request:  new(0.1),
+		Throttling: &sampler.Throttling{
+			Window: time.Minute, Periods: periodsPerMinute, Throttled: *last.ThrottledPeriods,
+			ThrottledTime: toDuration(*last.ThrottledSeconds), Used: toDuration(*last.CPUSeconds),
+		},
+		Latency:        latency,
+		RequestsHarmed: harmed,
+		Needed:         &sampler.LimitNeeded{Recommended: p.recommended},
+		WhatIf: &whatif.Result{
+			Outcome: whatif.Predicted, Confidence: "high", Periods: periodsPerMinute, Window: time.Minute,
+			Measured:      float64(*last.ThrottledPeriods) / periodsPerMinute,
+			Recommended:   p.recommended,
+			AtRecommended: whatif.Prediction{Outcome: whatif.Predicted, Cores: p.recommended},
+		},
+	}
+}

@@ -1,0 +1,184 @@
+package replicas_test
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"math"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"slices"
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/prometheus/prometheus/model/labels"
+	"github.com/prometheus/prometheus/model/value"
+	"github.com/prometheus/prometheus/promql"
+	"github.com/prometheus/prometheus/promql/parser"
+	"github.com/prometheus/prometheus/rules"
+	"github.com/prometheus/prometheus/storage"
+	"github.com/prometheus/prometheus/util/teststorage"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/operator/prometheus"
+)
+
+// monitoring is Prometheus's storage and engine, with the rules of the set "workload".
+type monitoring struct {
+	t       *testing.T
+	storage storage.AppendableV2
+	query   rules.QueryFunc
+	groups  []*rules.Group
+	series  map[seriesKey]*series
+}
+
+type seriesKey struct {
+	probe               *probe
+	metric, than, spent string
+}
+
+type series struct {
+	labels labels.Labels
+	ref    storage.SeriesRef
+	value  float64
+}
+
+func newMonitoring(t *testing.T) *monitoring {
+	db := teststorage.New(t)
+	db.DisableCompactions()
+	engine := promql.NewEngine(promql.EngineOpts{MaxSamples: 50_000_000, Timeout: time.Hour})
+	m := &monitoring{t: t, storage: db, query: rules.EngineQueryFunc(engine, db), series: map[seriesKey]*series{}}
+
+	manager := rules.NewManager(&rules.ManagerOptions{
+		ExternalURL: &url.URL{}, QueryFunc: m.query, AppendableV2: db, Context: t.Context(),
+		Parser: parser.NewParser(parser.Options{}), NotifyFunc: func(context.Context, string, ...*rules.Alert) {},
+	})
+	for _, file := range []string{"requests", "workload", "alerts"} {
+		groups, errs := manager.LoadGroups(time.Minute, labels.EmptyLabels(), "", nil, false, "../../../rules/by-workload/kernel-gossip-"+file+".rules.yml")
+		require.Empty(t, errs)
+		for _, key := range slices.Sorted(maps.Keys(groups)) {
+			m.groups = append(m.groups, groups[key])
+			for _, alert := range groups[key].AlertingRules() {
+				alert.SetRestored(true) // Otherwise, the rule does not write ALERTS.
+			}
+		}
+	}
+
+	return m
+}
+
+func (m *monitoring) findSeries(key seriesKey) *series {
+	if s := m.series[key]; s != nil {
+		return s
+	}
+
+	p := key.probe
+	pairs := []string{
+		"__name__", "kernel_gossip_" + key.metric, "than", key.than, "spent", key.spent,
+		"namespace", p.Namespace, "pod", p.PodName, "container", p.ContainerName, "instance", p.PodName,
+	}
+	if key.metric == "container_info" {
+		pairs = append(pairs, "workload", p.Namespace, "workload_kind", "Deployment")
+	}
+	m.series[key] = &series{labels: labels.FromStrings(pairs...).WithoutEmpty()}
+
+	return m.series[key]
+}
+
+// expose updates a pod's series with its last minute.
+func (m *monitoring) expose(p *probe) {
+	metric := func(name string) *series { return m.findSeries(seriesKey{probe: p, metric: name}) }
+	step := p.lastSteps(1)[0]
+
+	metric("container_info").value = 1
+	metric("cpu_limit_cores").value = *p.CPULimit
+	metric("cpu_recommended_limit_cores").value = p.recommended
+	metric("requests_health_checks_per_second").value = 0.1
+	metric("cpu_usage_seconds_total").value += *step.CPUSeconds
+	metric("cpu_periods_total").value += float64(*step.Periods)
+	metric("cpu_throttled_periods_total").value += float64(*step.ThrottledPeriods)
+	metric("cpu_throttled_seconds_total").value += *step.ThrottledSeconds
+
+	// Two thresholds are enough to tell the delayed requests from the others.
+	for than, seconds := range map[string]float64{"0": 0, "0.0625": 0.0625} {
+		for _, group := range step.Requests.Measured {
+			if group.Seconds <= seconds*float64(group.Count) {
+				group = event.RequestGroup{}
+			}
+			m.findSeries(seriesKey{p, "requests_slower_total", than, ""}).value += float64(group.Count)
+			m.findSeries(seriesKey{p, "requests_slower_seconds_total", than, "all"}).value += group.Seconds
+			m.findSeries(seriesKey{p, "requests_slower_seconds_total", than, "throttled"}).value += group.ThrottledSeconds
+		}
+	}
+}
+
+func (m *monitoring) scrape(probes map[*pod]*probe, now time.Time) {
+	running := map[*probe]bool{}
+	for _, p := range probes {
+		running[p] = true
+		m.expose(p)
+	}
+
+	appender := m.storage.AppenderV2(m.t.Context())
+	for key, s := range m.series {
+		if !running[key.probe] {
+			s.value = math.Float64frombits(value.StaleNaN)
+			delete(m.series, key)
+		}
+
+		var err error
+		s.ref, err = appender.Append(s.ref, s.labels, 0, now.UnixMilli(), s.value, nil, nil, storage.AOptions{})
+		if err != nil {
+			m.t.Fatal(err)
+		}
+	}
+	require.NoError(m.t, appender.Commit())
+}
+
+func (m *monitoring) evaluateRules(now time.Time) {
+	for _, group := range m.groups {
+		if now.Sub(firstMidnight)%group.Interval() != 0 {
+			continue
+		}
+		group.Eval(m.t.Context(), now)
+		for _, r := range group.Rules() {
+			require.NoError(m.t, r.LastError(), r.Name())
+		}
+	}
+}
+
+func (m *monitoring) warnsAbout(s *service, now time.Time) bool {
+	firing, err := m.query(m.t.Context(), fmt.Sprintf(`ALERTS{alertname="KernelGossipCPULimitHarmful",workload=%q}`, s.name), now)
+	require.NoError(m.t, err)
+	return len(firing) > 0
+}
+
+func (m *monitoring) connect() *prometheus.Client {
+	client, err := prometheus.NewClientWithOptions("http://prometheus.test", prometheus.ClientOptions{Transport: m, Timeout: time.Hour})
+	require.NoError(m.t, err)
+	return client
+}
+
+// RoundTrip responds to instant queries.
+func (m *monitoring) RoundTrip(r *http.Request) (*http.Response, error) {
+	w := httptest.NewRecorder()
+	if r.URL.Path != "/api/v1/query" {
+		http.NotFound(w, r)
+		return w.Result(), nil
+	}
+
+	seconds, err := strconv.ParseInt(r.FormValue("time"), 10, 64)
+	assert.NoError(m.t, err)
+	found, err := m.query(r.Context(), r.FormValue("query"), time.Unix(seconds, 0))
+	assert.NoError(m.t, err, r.FormValue("query"))
+
+	result, err := json.Marshal(append(promql.Vector{}, found...))
+	fmt.Fprintf(w, `{"status":"success","data":{"resultType":"vector","result":%s}}`, result)
+
+	return w.Result(), err
+}
