@@ -93,10 +93,11 @@ func (s *Sampler) stateQueue(st *state) {
 
 	isLong := delay.IsLongQueue(out.RawQueueSeconds, out.KeepsQueuing)
 	isOneBurst := isLong && !out.KeepsQueuing && !st.queue.history.Recurs()
+	isOutdated := isLong && st.queue.history.HasEnded()
 	isPodsQueue := out.Inherits || out.ByPod
 
 	out.QueueSeconds = nil
-	if !isOneBurst && !isPodsQueue && s.hasUntracedWork(st) {
+	if !isOneBurst && !isOutdated && !isPodsQueue && s.hasUntracedWork(st) {
 		out.QueueSeconds = out.RawQueueSeconds
 	}
 	out.KeepsQueuing = isLong && out.QueueSeconds != nil

@@ -79,6 +79,14 @@ func TestAStartOrOneBurstIsNoQueue(t *testing.T) {
 	assert.Equal(t, new(0.15), s.serve(t, 90, queuing(traffic{})).QueueSeconds, "only the work after the start counts")
 }
 
+func TestQueuingEndsAfterACalmMinute(t *testing.T) {
+	s := startServer("Deployment", time.Hour, 0)
+	s.serve(t, 300, queuing(traffic{}))
+
+	assert.True(t, s.serve(t, 40, traffic{}).KeepsQueuing)
+	assert.False(t, s.serve(t, 30, traffic{}).KeepsQueuing)
+}
+
 func TestQueueTimeCoversOnlyTheCurrentLimit(t *testing.T) {
 	s := startServer("Deployment", time.Hour, 0)
 	s.serve(t, 300, queuing(traffic{}))

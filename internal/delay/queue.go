@@ -64,6 +64,10 @@ func (h *QueueHistory) Median() time.Duration {
 	return times[(len(times)-1)/2]
 }
 
+// HasEnded reports whether the latest queue time is 0, which the median shows only minutes later. The history
+// must not be empty.
+func (h *QueueHistory) HasEnded() bool { return h.steps[len(h.steps)-1].queueTime == 0 }
+
 // Recurs reports whether the container was throttled for longer than one burst.
 func (h *QueueHistory) Recurs() bool {
 	throttled := 0
