@@ -28,7 +28,7 @@ func TestImpactOfThrottling(t *testing.T) {
 		"no socket":             {"deployment", v1alpha1.Evidence{}, 0.088, "", "none measured"},
 		"a slow backend":        {"deployment", traced(0.45, 0.02), 0.056, "", "none measured"},
 		"held responses":        {"deployment", v1alpha1.Evidence{Requests: &v1alpha1.Requests{}, RequestsWithheld: event.RequestsHeld}, 0.056, "", "none measured"},
-		"gRPC":                  {"deployment", v1alpha1.Evidence{Requests: &v1alpha1.Requests{}, QueueSeconds: new(0.332)}, 0.044, "", "latency +44ms or more, queued ~330ms"},
+		"gRPC":                  {"deployment", v1alpha1.Evidence{Requests: &v1alpha1.Requests{}, QueueSeconds: new(0.332)}, 0.044, "", "delayed, queued ~330ms"},
 		"a consumer":            {"deployment", v1alpha1.Evidence{QueueSeconds: new(0.772)}, 0.07, "", "queued ~770ms"},
 		"a Job has no queue":    {"job", v1alpha1.Evidence{QueueSeconds: new(58.0)}, 0.1, "", "runs longer"},
 		"batch work":            {"cronjob", v1alpha1.Evidence{}, 0.088, "", "runs longer"},
@@ -42,6 +42,7 @@ func TestImpactOfThrottling(t *testing.T) {
 		k.Status.Impact = &v1alpha1.Impact{Type: c.last}
 
 		assert.Equal(t, c.want, Cell(OfPod(k)), name)
+		assert.LessOrEqual(t, len(c.want+" (past)"), 32, "the API server would reject the column")
 	}
 }
 

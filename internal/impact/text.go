@@ -10,7 +10,7 @@ import (
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
-// Cell returns an impact in a few words for a table, or "" for nil.
+// Cell returns an impact in a few words for a table, or "" for nil. The CRDs allow 32 bytes.
 func Cell(i *v1alpha1.Impact) string {
 	if IsPast(i) {
 		return formatSize(i) + " (past)"
@@ -28,12 +28,12 @@ func formatSize(i *v1alpha1.Impact) string {
 		}
 		return printable.Count(int(i.Count), "restart")
 	case v1alpha1.ImpactDelayedRequests:
+		if i.QueueSeconds > 0 { // The queue time is usually closer to the real delay than the bound is.
+			return "delayed, " + delay.QueueCell(i.QueueSeconds)
+		}
 		added := "latency +" + strings.ReplaceAll(FormatSeconds(i.DelaySeconds), " ", "")
 		if i.LowerBound {
-			added += " or more"
-		}
-		if i.QueueSeconds > 0 {
-			added += ", " + delay.QueueCell(i.QueueSeconds)
+			return added + " or more"
 		}
 		return added
 	case v1alpha1.ImpactDroppedConnections:

@@ -45,6 +45,7 @@ func TestPodFindingsThatSayNothingAboutTheWorkload(t *testing.T) {
 	for name, w := range map[string]v1alpha1.KernelWhisper{
 		"the limit is enough":          throttledAt(1.1, 1.1),
 		"only the startup":             throttledAt(0.2, 1.1, func(s *event.Signal) { s.CPU.Starting = true }),
+		"calm after a resize":          throttledAt(0.35, 0.4, func(s *event.Signal) { s.CPU.ThrottlePercentage = 0 }),
 		"unverified":                   throttledAt(0.2, 1.1, func(s *event.Signal) { s.Unverified = true }),
 		"the application hangs":        restartedAt(1.1, 2, 0),
 		"neighbors are the main cause": restartedAt(1.1, 20, 80),

@@ -85,7 +85,12 @@ func chooseBaseline(w *v1alpha1.WorkloadWhisper, cores float64) v1alpha1.Replica
 	}
 
 	peak := replica.Worst(peaks)
-	sameLoad := replica.Reaches(replica.LoadOf(shown.Performance), replica.LoadOf(peak.Performance), replica.SameLoad)
+	tolerance := replica.SameLoad
+	if shown.QueueSeconds != nil && shown.RequestsPerSecond == nil { // The usage of one minute varies more than a rate of requests.
+		tolerance = replica.ComparableLoad
+	}
+
+	sameLoad := replica.Reaches(replica.LoadOf(shown.Performance), replica.LoadOf(peak.Performance), tolerance)
 	if sameLoad && impact.TypeOf(shown.Impact) == impact.TypeOf(peak.Impact) {
 		return shown
 	}

@@ -21,6 +21,13 @@ func LimitOfPod(w *v1alpha1.KernelWhisper) (advice.Limit, bool) {
 	if w.Status.Phase != v1alpha1.Active || !fromVerifiedExporter {
 		return advice.Limit{}, false
 	}
+
+	// Right after a resize, a pod that is no longer throttled still has the estimate from its old limit.
+	isCalm := w.Spec.SignalType == event.TypeCPUThrottle && ptr.Deref(w.Spec.Evidence.ThrottlePercentage, 0) == 0
+	if isCalm && !impact.Matters(w.Status.Impact) {
+		return advice.Limit{}, false
+	}
+
 	return advice.OfWhisper(w).OwnLimit()
 }
 
