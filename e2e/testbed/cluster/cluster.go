@@ -221,6 +221,7 @@ func (c *Cluster) writeFiles() error {
 		c.ca.issue("metrics-server", "metrics-server", nil, []string{nodeIP}, "metrics-server.kube-system.svc"),
 		front.issue("front-proxy-client", "front-proxy-client", nil, nil),
 		c.node().write(c.Dir, c.ca),
+		c.writeBaseSpec(),
 	); err != nil {
 		return err
 	}
@@ -232,7 +233,7 @@ func (c *Cluster) writeFiles() error {
 func (c *Cluster) node() NodeConfig {
 	return NodeConfig{
 		Name: NodeName, IP: nodeIP, PodCIDR: podCIDR, Dir: c.Dir, Bin: c.bin.Node, CNI: filepath.Join(c.bin.Node, "cni"),
-		Groups: "/" + groupName, Traces: c.Traces(), Kubelet: `failCgroupV1: false
+		Groups: "/" + groupName, Traces: c.Traces(), Spec: c.path(baseSpecFile), Kubelet: `failCgroupV1: false
 maxPods: 200
 featureGates: {KubeletInUserNamespace: true}
 nodeStatusUpdateFrequency: 2s

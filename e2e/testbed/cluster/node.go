@@ -20,6 +20,7 @@ type NodeConfig struct {
 	CNI     string // the CNI plugins
 	Groups  string // the cgroup under which the kubelet creates its cgroups
 	Traces  string // the directory for the strace logs of TracedHandler, or empty to omit that handler
+	Spec    string // the file with the containers' base OCI specification, or empty for containerd's default
 	Kubelet string // further lines of the kubelet's configuration
 }
 
@@ -62,6 +63,7 @@ state = '/run/containerd'
 [plugins.'io.containerd.cri.v1.runtime'.containerd]
   default_runtime_name = 'runc'
 [plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc]
+  base_runtime_spec = '%[5]s'
   runtime_type = 'io.containerd.runc.v2'
 [plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc.options]
   BinaryName = '%[2]s/runc'
@@ -69,7 +71,7 @@ state = '/run/containerd'
 [plugins.'io.containerd.cri.v1.runtime'.cni]
   bin_dirs = ['%[3]s']
   conf_dir = '%[1]s/cni'
-`, n.Dir, n.Bin, n.CNI, PauseImage),
+`, n.Dir, n.Bin, n.CNI, PauseImage, n.Spec),
 		"kubelet.yaml": fmt.Sprintf(`apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
 cgroupDriver: cgroupfs
