@@ -63,15 +63,15 @@ install-commands: ## test the documented installation commands against a local r
 	cd e2e && $(AS_ROOT) go test ./tests/install -count=1 -v -timeout 30m -exec "$$PWD/tests/install/machine"
 
 .PHONY: demo
-demo: build ## throttle a workload on this kernel, show the finding, and apply the recommended limit (KEEP=1 keeps it running, REPLAY=1 replays a recording)
+demo: build ## find and fix a slow server on this kernel (KEEP=1 keeps it running, REPLAY=1 replays a recording)
 	$(if $(REPLAY),,@.ci/need --optional prometheus prometheus-alertmanager runc)
 	@cd e2e && go build -o ../bin/demo ./demo
 	@root=; [ -n "$(REPLAY)" ] || [ "$$(id -u)" = 0 ] || ! command -v sudo >/dev/null || ! sudo -v || root=sudo; \
-	exec $$root bin/demo $(if $(KEEP),-keep) $(if $(REPLAY),-replay)
+	exec $$root bin/demo $(if $(KEEP),-keep) $(if $(REPLAY),-replay) $(if $(RECORD),-record '$(RECORD)')
 
 .PHONY: try try-clean
-try: ## build the images, and install the chart and a throttled sample in your current cluster (set REGISTRY=registry.example/team unless it is kind, minikube or k3d)
-	@cd e2e && go run ./cmd/try -ldflags '$(LDFLAGS)' $(if $(REGISTRY),-registry '$(REGISTRY)') $(if $(YES),-yes)
+try: ## install in your current cluster, and fix a slow sample server (INSTALL_ONLY=1 skips the fix; set REGISTRY unless it is kind, minikube or k3d)
+	@cd e2e && go run ./cmd/try -ldflags '$(LDFLAGS)' $(if $(REGISTRY),-registry '$(REGISTRY)') $(if $(YES),-yes) $(if $(INSTALL_ONLY),-install-only)
 try-clean: ## remove everything that make try installed
 	@cd e2e && go run ./cmd/try -clean $(if $(YES),-yes)
 

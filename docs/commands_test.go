@@ -21,26 +21,21 @@ var testedCommands = []struct {
 }{
 	{"e2e/tests/install/source_test.go", "TestInstallFromSource", []string{
 		"make try",
+		"make try INSTALL_ONLY=1",
 		"make try REGISTRY=registry.example/team",
 		"make try-clean",
 		"go install ./cmd/kubectl-gossip",
 		`export PATH="$PATH:$(go env GOPATH)/bin"`,
 	}},
 	// The make target only builds and starts the demo program. These two tests run that program.
-	{"e2e/demo/demo_test.go", "TestCleansUp", []string{"make demo"}},
+	{"e2e/demo/demo_test.go", "TestLiveDemo", []string{"make demo"}},
 	{"e2e/demo/demo_test.go", "TestReplay", []string{"make demo REPLAY=1"}},
 	{".ci/run", "", []string{"make test"}},
 	{"e2e/tests/scenario/estimate_test.go", "testWithoutInstallation", []string{"kubectl gossip -A"}},
 	{"e2e/tests/scenario/tutorial_test.go", "testTutorial", []string{
-		"kubectl -n kernel-gossip rollout status deployment/kernel-gossip-operator",
-		"kubectl create namespace tutorial",
-		"kubectl apply -n tutorial -f deploy/sample.yaml",
-		"kubectl rollout status deployment/sample -n tutorial",
-		"kubectl gossip show deployment/sample -n tutorial --from kubelets",
-		"kubectl get findings -n tutorial",
-		"kubectl gossip show deployment/sample -n tutorial",
-		"kubectl set resources deployment/sample -n tutorial -c app --limits=cpu=1100m",
-		"kubectl delete namespace tutorial",
+		"kubectl gossip -n kernel-gossip-try",
+		"kubectl gossip show deployment/sample -n kernel-gossip-try",
+		"kubectl logs deployment/sample -n kernel-gossip-try -c client --tail=3",
 	}},
 }
 

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -41,7 +42,11 @@ type cluster struct {
 // kubectl runs kubectl with the cluster's context, even if the current context has changed in the
 // meantime.
 func (c cluster) kubectl(ctx context.Context, args ...string) (string, error) {
-	return program.Output(exec.CommandContext(ctx, "kubectl", append([]string{"--context", c.context}, args...)...))
+	return program.Output(c.kubectlCommand(ctx, args...))
+}
+
+func (c cluster) kubectlCommand(ctx context.Context, args ...string) *exec.Cmd {
+	return exec.CommandContext(ctx, "kubectl", append([]string{"--context", c.context}, args...)...)
 }
 
 // ofK3d matches the name of a k3d node.
@@ -93,14 +98,21 @@ func current(ctx context.Context) (cluster, error) {
 	return c, nil
 }
 
-// image is one of the product's container images.
+// image is a container image of the product or the sample.
 type image struct {
 	name  string
 	index v1.ImageIndex // has an image for each of the cluster's architectures
 }
 
-// productImages builds the images for the cluster's nodes.
-func productImages(ctx context.Context, t *trial) ([]image, error) {
+var sampleImage = images.Product{Name: "kernel-gossip-sample", Package: "./cmd/sample", User: "65532:65532", Port: "8000/tcp"}
+
+// reference returns the name under which the cluster finds an image.
+func (t *trial) reference(image string) string {
+	return strings.TrimSuffix(cmp.Or(t.registry, local), "/") + "/" + image + ":" + tag
+}
+
+// buildImages builds the images for the cluster's nodes.
+func buildImages(ctx context.Context, t *trial) ([]image, error) {
 	work, err := os.MkdirTemp("", "kernel-gossip-try-")
 	if err != nil {
 		return nil, err
@@ -114,14 +126,19 @@ func productImages(ctx context.Context, t *trial) ([]image, error) {
 		}
 		all = append(all, image{p.Name, index})
 	}
-	return all, nil
+
+	index, err := sampleImage.Make(ctx, filepath.Join(t.root, "e2e"), work, tag, t.ldflags, t.architectures...)
+	if err != nil {
+		return nil, err
+	}
+	return append(all, image{sampleImage.Name, index}), nil
 }
 
 // bring pushes the images to the registry, or loads them into the local cluster.
 func (t *trial) bring(ctx context.Context, images []image) error {
 	if t.registry != "" {
 		for _, i := range images {
-			to, err := name.NewTag(strings.TrimSuffix(t.registry, "/") + "/" + i.name + ":" + tag)
+			to, err := name.NewTag(t.reference(i.name))
 			if err == nil {
 				err = remote.WriteIndex(to, i.index, remote.WithAuthFromKeychain(authn.DefaultKeychain), remote.WithContext(ctx))
 			}
@@ -141,8 +158,13 @@ func (t *trial) bring(ctx context.Context, images []image) error {
 		if err := i.save(archive); err != nil {
 			return fmt.Errorf("writing the image %s: %w", i.name, err)
 		}
-		if err := program.Run(exec.CommandContext(ctx, t.load[0], append(slices.Clone(t.load[1:]), archive)...)); err != nil {
-			return err
+
+		// Always show the tool's output, because k3d logs a failed import and still exits with status 0.
+		load := exec.CommandContext(ctx, t.load[0], append(slices.Clone(t.load[1:]), archive)...)
+		load.Stdout = t.out
+		load.Stderr = t.out
+		if err := load.Run(); err != nil {
+			return fmt.Errorf("loading the image %s with %s: %w. To use a registry instead, run make try REGISTRY=registry.example/team", i.name, t.load[0], err)
 		}
 	}
 	return nil

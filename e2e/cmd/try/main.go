@@ -1,6 +1,6 @@
 // Command try builds kernel-gossip from this checkout, and installs it in the cluster of kubectl's
-// current context. It then starts a throttled sample container, and prints the finding about it.
-// With -clean, it removes only what it created.
+// current context. It then starts a slow sample server, sets the recommended limit, and prints the
+// latency before and after. With -clean, it removes only what it created.
 package main
 
 import (
@@ -21,24 +21,27 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/kernel-gossip/kernel-gossip/e2e/sample"
 	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/program"
-	"github.com/kernel-gossip/kernel-gossip/operator/advice"
-	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
 const (
 	release = "kernel-gossip" // the name of the Helm release and of its namespace
 	nodes   = "kernel-gossip-node"
-	sample  = "kernel-gossip-try"
 	made    = "kernel-gossip.dev/made" // This annotation on the sample's namespace lists what else this command created.
 	crds    = "kernelwhispers.kernel-gossip.dev podbirthcertificates.kernel-gossip.dev workloadwhispers.kernel-gossip.dev"
+
+	allFindings      = "workloadlimits,findings"
+	sampleDeployment = "deployment/sample"
+	sampleContainer  = "server"
 )
 
 func main() {
-	t := trial{in: os.Stdin, out: os.Stdout, images: productImages, patience: 5 * time.Minute}
+	t := trial{in: os.Stdin, out: os.Stdout, images: buildImages, patience: 8 * time.Minute}
 	flag.StringVar(&t.registry, "registry", "", "`registry` and prefix to push the images to, for clusters other than kind, minikube and k3d")
 	flag.StringVar(&t.ldflags, "ldflags", "-s -w", "flags of the linker")
 	flag.BoolVar(&t.yes, "yes", false, "don't ask for confirmation")
+	flag.BoolVar(&t.installOnly, "install-only", false, "leave the sample slow, as the tutorial needs it")
 	clean := flag.Bool("clean", false, "remove what this command created")
 	flag.Parse()
 	program.Main("try", func(ctx context.Context) error {
@@ -59,7 +62,7 @@ func main() {
 
 type trial struct {
 	root, registry, ldflags string
-	yes                     bool
+	yes, installOnly        bool
 	patience                time.Duration // how long to wait for a finding
 	in                      io.Reader
 	out                     io.Writer
@@ -76,7 +79,7 @@ func (t *trial) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	left, err := t.kubectl(ctx, "get", "namespaces", nodes, sample, "--ignore-not-found", "-o", "name")
+	left, err := t.kubectl(ctx, "get", "namespaces", nodes, sample.Namespace, "--ignore-not-found", "-o", "name")
 	if err != nil {
 		return err
 	}
@@ -87,19 +90,24 @@ func (t *trial) run(ctx context.Context) error {
 		return err
 	}
 
-	t.say("building the images")
+	t.say("Building the images.")
 	images, err := t.images(ctx, t)
 	if err != nil {
 		return err
 	}
-	t.say("copying the images to the cluster")
+	t.say("Copying the images to the cluster.")
 	if err := t.bring(ctx, images); err != nil {
 		return err
 	}
 	if err := t.install(ctx); err != nil {
-		return fmt.Errorf("%w\nRun make try-clean to remove what was created", err)
+		return fmt.Errorf("%w\n%sRun make try-clean to remove what was created", err, t.warnings(ctx))
 	}
-	return t.show(ctx)
+
+	defer t.printNextSteps()
+	if t.installOnly {
+		return nil
+	}
+	return t.fixSample(ctx)
 }
 
 // install installs the chart and starts the sample. Before that, it records what it is about to
@@ -132,84 +140,54 @@ func (t *trial) install(ctx context.Context) error {
 	if namespace == "" {
 		makes = append(makes, "namespace")
 	}
-	if _, err := t.kubectl(ctx, "create", "namespace", sample); err != nil {
+	if _, err := t.kubectl(ctx, "create", "namespace", sample.Namespace); err != nil {
 		return err
 	}
-	if _, err := t.kubectl(ctx, "annotate", "namespace", sample, made+"="+strings.Join(makes, ",")); err != nil {
+	if _, err := t.kubectl(ctx, "annotate", "namespace", sample.Namespace, made+"="+strings.Join(makes, ",")); err != nil {
 		return err
 	}
 
 	chart := filepath.Join(t.root, "deploy", "chart")
 	recommended := filepath.Join(chart, "values-recommended.yaml")
-	t.say("installing the chart with its recommended values and " + strings.Join(values, ","))
+	t.say("Installing the chart with its recommended values and " + strings.Join(values, ","))
 	if err := t.helm(ctx, "install", release, chart, "--create-namespace", "--wait", "--timeout", "5m", "-f", recommended, "--set", strings.Join(values, ",")); err != nil {
 		return err
 	}
-	_, err = t.kubectl(ctx, "apply", "-n", sample, "-f", filepath.Join(t.root, "deploy", "sample.yaml"))
+	return t.startSample(ctx)
+}
+
+func (t *trial) startSample(ctx context.Context) error {
+	t.say("Starting the sample: an HTTP server, and a client that sends bursts of requests.")
+	apply := t.kubectlCommand(ctx, "apply", "-n", sample.Namespace, "-f", "-")
+	apply.Stdin = strings.NewReader(sample.Manifest(t.reference(sampleImage.Name)))
+	if err := program.Run(apply); err != nil {
+		return err
+	}
+
+	_, err := t.kubectl(ctx, "rollout", "status", sampleDeployment, "-n", sample.Namespace, "--timeout=5m")
 	return err
 }
 
-// show waits for a finding about the sample and prints it.
-func (t *trial) show(ctx context.Context) error {
-	t.say("waiting for the finding about the sample, whose CPU limit is 200m")
-	limit, err := t.limit(ctx)
-	if err != nil {
-		return err
+// warnings returns the warning Events of the installation. They say why an image can't be pulled, or why a pod can't start.
+func (t *trial) warnings(ctx context.Context) string {
+	var all strings.Builder
+	for _, namespace := range []string{release, nodes, sample.Namespace} {
+		events, _ := t.kubectl(ctx, "get", "events", "-n", namespace, "--field-selector=type=Warning") // The caller already has an error to report.
+		all.WriteString(events)
 	}
-	table, err := t.kubectl(ctx, "get", "findings", "-n", sample)
-	if err != nil {
-		return err
-	}
-	fmt.Fprintf(t.out, `
-$ kubectl get findings -n %s
-%s
-The recommended CPU limit is %s: %s
-  %s
-
-All findings:  kubectl get findings -A
-As a page:     kubectl -n %s port-forward svc/kernel-gossip-operator 8080, then http://localhost:8080/whispers/
-Remove it:     make try-clean
-`, sample, table, limit.SuggestedValue, limit.Reason, limit.Command, release)
-	return nil
+	return all.String()
 }
 
-// limit returns the CPU limit that the finding recommends. The first recommendation may be based on
-// only a few seconds of data. If its confidence is low, this method waits for a better
-// recommendation. That wait lasts at most t.patience/5.
-func (t *trial) limit(ctx context.Context) (v1alpha1.Recommendation, error) {
-	var limit v1alpha1.Recommendation
-	var known time.Time
-	for began := time.Now(); ; time.Sleep(t.patience / 150) {
-		text, err := t.kubectl(ctx, "get", "kernelwhispers", "-n", sample, "-o", "json")
-		if err != nil {
-			return limit, err
-		}
-		var found v1alpha1.KernelWhisperList
-		if err := json.Unmarshal([]byte(text), &found); err != nil {
-			return limit, fmt.Errorf("reading the findings: %w", err)
-		}
-		for _, w := range found.Items {
-			for _, r := range w.Status.Recommendations {
-				if r.Action == advice.IncreaseCPULimits || r.Action == advice.RaiseAndRemeasure {
-					limit = r
-				}
-			}
-		}
-		switch {
-		case limit.SuggestedValue == "" && time.Since(began) > t.patience:
-			said, err := t.kubectl(ctx, "-n", nodes, "exec", "daemonset/kernel-gossip-exporter", "--", "/kernel-gossip-exporter", "doctor")
-			return limit, errors.Join(fmt.Errorf("no finding after %s. The output of an exporter's doctor is:\n%s", t.patience, said), err)
-		case limit.SuggestedValue == "":
-		case known.IsZero():
-			known = time.Now()
-		case limit.Confidence != advice.Low || time.Since(known) > t.patience/5:
-			return limit, nil
-		}
-	}
+func (t *trial) printNextSteps() {
+	fmt.Fprintf(t.out, `
+All findings:  kubectl gossip -A, or without the plugin: kubectl get %s -A
+As a page:     kubectl -n %s port-forward svc/kernel-gossip-operator 8080, then http://localhost:8080/whispers/
+Remove it:     make try-clean
+`, allFindings, release)
 }
 
 func (t *trial) clean(ctx context.Context) error {
-	text, err := t.kubectl(ctx, "get", "namespace", sample, "--ignore-not-found", "-o", "json")
+	text, err := t.kubectl(ctx, "get", "namespace", sample.Namespace, "--ignore-not-found", "-o", "json")
 	if err != nil {
 		return err
 	}
@@ -219,7 +197,7 @@ func (t *trial) clean(ctx context.Context) error {
 	}
 	var namespace corev1.Namespace
 	if err := json.Unmarshal([]byte(text), &namespace); err != nil {
-		return fmt.Errorf("reading the namespace %s: %w", sample, err)
+		return fmt.Errorf("reading the namespace %s: %w", sample.Namespace, err)
 	}
 	makes := strings.Split(namespace.Annotations[made], ",")
 	what := "This removes the sample"
@@ -247,7 +225,7 @@ func (t *trial) clean(ctx context.Context) error {
 		namespaces = append(namespaces, release)
 	}
 	// Delete the sample's namespace last, because it records what this command created.
-	_, err = t.kubectl(ctx, append(namespaces, sample)...)
+	_, err = t.kubectl(ctx, append(namespaces, sample.Namespace)...)
 	if err == nil {
 		t.say("removed; the images stay in the nodes or the registry")
 	}
@@ -281,6 +259,6 @@ func (t *trial) helm(ctx context.Context, args ...string) error {
 	if path, err := exec.LookPath("helm"); err == nil {
 		return program.Run(exec.CommandContext(ctx, path, args...))
 	}
-	t.say("building Helm, which is not installed")
+	t.say("Building Helm, which is not installed.")
 	return program.Run(exec.CommandContext(ctx, "go", append([]string{"-C", filepath.Join(t.root, "e2e", "chart"), "run", "helm.sh/helm/v4/cmd/helm"}, args...)...))
 }

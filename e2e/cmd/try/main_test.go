@@ -20,12 +20,12 @@ import (
 
 // standIn is a fake program that logs its calls. It prints the answer from the first matching line
 // of the file "answers", whose lines have the form PATTERN => ANSWER. If no line matches, it prints
-// nothing.
+// nothing. If the answer contains FAIL, the program fails.
 const standIn = `#!/bin/bash
 call="${0##*/} $*"
 echo "$call" >>"${0%/*}/calls"
 while IFS= read -r line; do
-	if [[ $call =~ ${line%% => *} ]]; then printf '%s\n' "${line#* => }"; exit; fi
+	if [[ $call =~ ${line%% => *} ]]; then printf '%s\n' "${line#* => }"; [[ $line != *FAIL* ]]; exit; fi
 done <"${0%/*}/answers"
 `
 
@@ -34,7 +34,7 @@ const (
 	minikubeNode = `{"items":[{"metadata":{"name":"minikube","labels":{"minikube.k8s.io/name":"mine"}},"status":{"nodeInfo":{"architecture":"amd64"}}}]}`
 	k3dNode      = `{"items":[{"metadata":{"name":"k3d-my-own-server-0"},"status":{"nodeInfo":{"architecture":"amd64"}}}]}`
 	cloudNode    = `{"items":[{"metadata":{"name":"kind-of-blue"},"spec":{"providerID":"aws:///a/i-1"},"status":{"nodeInfo":{"architecture":"amd64"}}}]}`
-	finding      = `{"items":[{"status":{"recommendations":[{"action":"review_resource_requests","suggestedValue":"150m"},{"action":"increase_cpu_limits","suggestedValue":"1000m","reason":"Enough.","command":"kubectl set resources x"}]}}]}`
+	finding      = `{"items":[{"status":{"impact":{"type":"DelayedRequests","delaySeconds":2},"recommendations":[{"action":"review_resource_requests","suggestedValue":"150m"},{"action":"increase_cpu_limits","suggestedValue":"1100m"}],"changes":[{"before":{"slowestRequestsSeconds":2.3},"after":{"slowestRequestsSeconds":0.046}}]}}]}`
 )
 
 // begin puts fake programs on the PATH, and returns a trial that uses their fake cluster.
@@ -65,7 +65,7 @@ func begin(t *testing.T, answers ...string) (*trial, *bytes.Buffer, func() strin
 
 // changes returns the calls that change a cluster.
 func changes(calls string) []string {
-	return regexp.MustCompile(`(?m)^(?:helm|kind|minikube|k3d|kubectl (?:create|annotate|apply|delete)) .*$`).FindAllString(calls, -1)
+	return regexp.MustCompile(`(?m)^(?:helm|kind|minikube|k3d|kubectl (?:create|annotate|apply|set|delete)) .*$`).FindAllString(calls, -1)
 }
 
 func TestLocalClusters(t *testing.T) {
@@ -74,10 +74,10 @@ func TestLocalClusters(t *testing.T) {
 		minikubeNode: `^minikube --profile mine image load /\S+/kernel-gossip-exporter.tar$`,
 		k3dNode:      `^k3d image import --cluster my-own /\S+/kernel-gossip-exporter.tar$`,
 	} {
-		trial, out, calls := begin(t, "get nodes => "+node, "get kernelwhispers -n kernel-gossip-try -o json => "+finding, "get findings => NAME  SET TO")
+		trial, out, calls := begin(t, "get nodes => "+node, "get workloadwhispers -n kernel-gossip-try -o json => "+finding)
 		require.NoError(t, trial.run(t.Context()))
 		did := changes(calls())
-		require.Len(t, did, 5, calls())
+		require.Len(t, did, 6, calls())
 		assert.Regexp(t, load, did[0])
 		assert.Equal(t, "kubectl create namespace kernel-gossip-try", did[1])
 		assert.Equal(t, "kubectl annotate namespace kernel-gossip-try kernel-gossip.dev/made=release,crds,namespace", did[2])
@@ -86,11 +86,37 @@ func TestLocalClusters(t *testing.T) {
 		assert.Contains(t, did[3], "monitoring.enabled=false", "the cluster has no Prometheus Operator")
 		assert.Contains(t, did[3], "--namespace kernel-gossip --kube-context somewhere")
 		assert.Equal(t, node != k3dNode, strings.Contains(did[3], "insecureSkipVerify=true"), "whether kubeadm created the cluster")
-		assert.Equal(t, "kubectl apply -n kernel-gossip-try -f /checkout/deploy/sample.yaml", did[4])
+		assert.Equal(t, "kubectl apply -n kernel-gossip-try -f -", did[4])
 		assert.Contains(t, out.String(), "context somewhere")
-		assert.Contains(t, out.String(), "SET TO\n")
-		assert.Contains(t, out.String(), "The recommended CPU limit is 1000m: Enough.\n  kubectl set resources x\n")
+		assert.Equal(t, "kubectl set resources deployment/sample -n kernel-gossip-try -c server --limits=cpu=1100m", did[5])
+		assert.Regexp(t, `(?s)requests by 2.0 s.*limit is 1100m.*went from 2.3 s to 46 ms.*get workloadlimits,findings -A`, out.String())
 	}
+}
+
+func TestInstallOnlyLeavesTheSampleSlow(t *testing.T) {
+	trial, _, calls := begin(t, "get nodes => "+kindNode, "get workloadwhispers => "+finding)
+	trial.installOnly = true
+
+	require.NoError(t, trial.run(t.Context()))
+	assert.Contains(t, calls(), "kubectl apply")
+	assert.NotContains(t, calls(), "set resources")
+}
+
+func TestFailedImportIsExplained(t *testing.T) {
+	t.Run("the tool fails", func(t *testing.T) {
+		trial, out, calls := begin(t, "get nodes => "+kindNode, "^kind load => FAIL no space left")
+
+		require.ErrorContains(t, trial.run(t.Context()), "REGISTRY=")
+		assert.Contains(t, out.String(), "no space left")
+		assert.NotContains(t, calls(), "helm")
+	})
+
+	t.Run("the tool only logs the error", func(t *testing.T) {
+		trial, out, _ := begin(t, "get nodes => "+k3dNode, "^k3d image => no space left", "^helm install => FAIL timeout", "get events => ErrImagePull")
+
+		require.ErrorContains(t, trial.run(t.Context()), "ErrImagePull")
+		assert.Contains(t, out.String(), "no space left")
+	})
 }
 
 func TestMonitoringStaysEnabledWithThePrometheusOperator(t *testing.T) {
@@ -136,7 +162,7 @@ func TestInstalledAlready(t *testing.T) {
 }
 
 func TestNoFinding(t *testing.T) {
-	trial, _, _ := begin(t, "get nodes => "+kindNode, `get kernelwhispers => {"items":[]}`, "doctor => no BTF")
+	trial, _, _ := begin(t, "get nodes => "+kindNode, `get workloadwhispers => {"items":[]}`, "doctor => no BTF")
 	require.ErrorContains(t, trial.run(t.Context()), "no BTF")
 }
 

@@ -76,9 +76,9 @@ func steps() []step {
 			{"", "helm install kernel-gossip oci://REGISTRY", "images registry.example v0.0.1 && monitored"},
 		}, uninstall, []step{
 			{"bin/publish -dir bin/release/images", "helm install kernel-gossip oci://ghcr.io", "images ghcr.io/kernel-gossip v0.0.1 && monitored"},
-			{"", "kubectl apply -f deploy/sample.yaml", "kubectl get deployment sample"},
+			{"", "kubectl apply -f deploy/busy-loop.yaml", "kubectl get deployment busy-loop"},
 			{"", "kubectl get findings -A", ""},
-			{"", "kubectl get kernelwhispers -A", ""},
+			{"", "kubectl get workloadlimits,findings -A", ""},
 			{"bin/publish -dir /run/v1.0.0/images", "helm upgrade", "images ghcr.io/kernel-gossip v1.0.0"},
 			{"", "helm rollback", "images ghcr.io/kernel-gossip v0.0.1"},
 		}, uninstall, []step{

@@ -24,7 +24,7 @@ echo "${0##*/} $*" >>"${0%/*}/calls"
 case "$*" in
 *current-context*) echo kind-test ;;
 *"get nodes"*) echo '{"items":[{"spec":{"providerID":"kind://docker/test/a"},"status":{"nodeInfo":{"architecture":"` + runtime.GOARCH + `"}}}]}' ;;
-*"get kernelwhispers"*) echo '{"items":[{"status":{"recommendations":[{"action":"increase_cpu_limits","suggestedValue":"1100m"}]}}]}' ;;
+*"get workloadwhispers"*) echo '{"items":[{"status":{"impact":{"type":"DelayedRequests","delaySeconds":2},"recommendations":[{"action":"increase_cpu_limits","suggestedValue":"1100m"}],"changes":[{"before":{"slowestRequestsSeconds":2.3},"after":{"slowestRequestsSeconds":0.046}}]}}]}' ;;
 *"get namespace kernel-gossip-try"*) echo '{"metadata":{"annotations":{"kernel-gossip.dev/made":"release"}}}' ;;
 "load image-archive"*) tar -tf "${@: -1}" manifest.json ;;
 esac
@@ -78,16 +78,17 @@ func TestInstallFromSource(t *testing.T) {
 		block := regexp.MustCompile("(?s)```sh\n(.*?)```").FindStringSubmatch(string(page))
 		require.NotNil(t, block, "the tutorial has no installation commands")
 		out := here().run(t, clone, block[1], "command -v kubectl-gossip", "kubectl-gossip version", "make try-clean", `cat "$WORK/tools/calls"`)
-		assert.Contains(t, out, "The recommended CPU limit is 1100m")
+		assert.NotContains(t, out, "set resources", "the reader applies the fix")
 		assert.Contains(t, out, filepath.Join(gopath, "bin", "kubectl-gossip"))
-		assert.Regexp(t, `(?s)kind load [^\n]*exporter.tar.*helm install kernel-gossip .*helm uninstall kernel-gossip `, out)
+		assert.Regexp(t, `(?s)kind load [^\n]*exporter.tar.*sample.tar.*helm install kernel-gossip .*helm uninstall kernel-gossip `, out)
 	})
 
 	t.Run("registry", func(t *testing.T) {
 		server := httptest.NewServer(registry.New(registry.Logger(log.New(io.Discard, "", 0))))
 		defer server.Close()
-		here().run(t, `cd "$WORK/kernel-gossip"`, "make try REGISTRY="+server.Listener.Addr().String()+"/team")
-		for _, program := range []string{"exporter", "operator"} {
+		out := here().run(t, `cd "$WORK/kernel-gossip"`, "make try REGISTRY="+server.Listener.Addr().String()+"/team")
+		assert.Contains(t, out, "went from 2.3 s to 46 ms")
+		for _, program := range []string{"exporter", "operator", "sample"} {
 			response, err := server.Client().Get(server.URL + "/v2/team/kernel-gossip-" + program + "/manifests/try")
 			require.NoError(t, err)
 			require.NoError(t, response.Body.Close())

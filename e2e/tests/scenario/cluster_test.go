@@ -28,7 +28,7 @@ func TestCluster(t *testing.T) {
 	}
 	e := startCluster(t)
 	say("images")
-	for _, image := range append(images(programs, false), stressImage(t), sampleImage(t)) {
+	for _, image := range append(images(programs, false), stressImage(t), busyboxImage(t)) {
 		require.NoError(t, e.Import(ctx, image))
 	}
 	e.installMonitoring(t)

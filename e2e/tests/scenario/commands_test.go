@@ -25,14 +25,14 @@ func testDocumented(t *testing.T, e *env) {
 		e.until(t, time.Minute, line, func(t T) {
 			out = must(e.Shell(ctx, root, line))(t)
 			healthy(t, line, out)
-			if line == "kubectl get kernelwhispers -A" {
-				require.Contains(t, out, "sample-", "there is no finding about the sample")
+			if line == "kubectl get workloadlimits,findings -A" {
+				require.Contains(t, out, "busy-loop-", "there is no finding about the busy loop")
 			}
 		})
 		all := strings.Split(strings.TrimSpace(out), "\n")
 		note(t, "%s: %s", line, all[len(all)-1])
 	}
-	must(e.Shell(ctx, root, "kubectl delete -f deploy/sample.yaml"))(t)
+	must(e.Shell(ctx, root, "kubectl delete -f deploy/busy-loop.yaml"))(t)
 }
 
 // healthy checks that `doctor` found no problem. It does nothing for any other command line.

@@ -35,7 +35,7 @@ func testCrashLoops(t *testing.T, e *env) {
 	probed.ReadinessProbe = probed.LivenessProbe.DeepCopy()
 
 	slow := load("app", "50m")
-	slow.Image = sampleImage(t).Reference
+	slow.Image = busyboxImage(t).Reference
 	slow.Command = []string{"/bin/sh", "-c", `i=0; while [ $i -lt 3000000 ]; do i=$((i+1)); done; : >/started; exec /bin/sleep 3600`}
 	slow.StartupProbe = &corev1.Probe{
 		ProbeHandler:   corev1.ProbeHandler{Exec: &corev1.ExecAction{Command: []string{"/bin/sh", "-c", "test -e /started"}}},

@@ -37,7 +37,7 @@ type estimated struct {
 	Pods       []struct{ Counters survey.Counts }
 }
 
-// testWithoutInstallation runs ten trials with deploy/sample.yaml: one as the README describes,
+// testWithoutInstallation runs ten trials with deploy/busy-loop.yaml: one as the README describes,
 // four on an otherwise idle node, and five on a busy node. In each trial, the plugin must list the
 // sample first, and the test then applies the estimated limit. With COMPARE_ESTIMATES=1, each trial
 // also tries a limit that the plain formula computes from the container's own counters.
@@ -92,10 +92,10 @@ func (e *env) sampleAmongNeighbors(t *testing.T) int {
 	return inDefault.tryEstimates(t, []*appsv1.Deployment{sample}, rows)
 }
 
-// sample returns a copy of deploy/sample.yaml.
+// sample returns a copy of deploy/busy-loop.yaml.
 func (e *env) sample(t T, name string) *appsv1.Deployment {
 	var original appsv1.Deployment
-	require.NoError(t, yaml.Unmarshal(must(os.ReadFile(filepath.Join(root, "deploy", "sample.yaml")))(t), &original))
+	require.NoError(t, yaml.Unmarshal(must(os.ReadFile(filepath.Join(root, "deploy", "busy-loop.yaml")))(t), &original))
 	d := e.deploymentOf(name, 1, original.Spec.Template.Spec.Containers[0])
 	d.Spec.Template.Spec.TerminationGracePeriodSeconds = new(int64)
 	return d

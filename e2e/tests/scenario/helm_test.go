@@ -32,6 +32,8 @@ var (
 	withResizing      = installation{name: "resizing", values: "operator.resize.enabled=true"}
 	withClassicAlerts = installation{name: "classic alerts", values: classicAlerts}
 	withDefaults      = installation{name: "full, classic alerts", values: "exporter.profile=full," + classicAlerts}
+	// Nothing is scraped, no rules are loaded, and the operator has no Prometheus to query.
+	withoutPrometheus = installation{name: "without Prometheus", values: "monitoring.enabled=false"}
 	// The scenarios with this installation replace the Helm release by themselves.
 	fromManifests = installation{name: "manifests"}
 )
@@ -101,6 +103,10 @@ func (e *env) switchInstallation(t T, wanted installation) {
 	must(e.Shell(ctx, root, upgrade))(t)
 
 	e.awaitRollout(t)
+	if wanted == withoutPrometheus {
+		e.until(t, time.Minute, "no rules in Prometheus", func(t T) { require.NotContains(t, e.loadedAlerts(t), limitLowAlert) })
+		return
+	}
 	e.until(t, time.Minute, "the rules in Prometheus", func(t T) { require.Contains(t, e.loadedAlerts(t), wanted.limitAlert()) })
 }
 

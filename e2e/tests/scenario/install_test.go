@@ -25,6 +25,8 @@ const (
 	StressImage = "bed.test/stress:1"
 	// ShopImage contains a web application that exports a histogram of its response times.
 	ShopImage = "bed.test/shop:1"
+	// SampleImage contains the server and the client of the tutorial.
+	SampleImage = "bed.test/sample:1"
 )
 
 // built lists the binaries to build, each with its package, its image and the image's user.
@@ -33,6 +35,7 @@ var built = []struct{ name, module, pkg, image, user string }{
 	{"kernel-gossip-operator", "", "./cmd/kernel-gossip-operator", "kernel-gossip-operator:dev", "65532:65532"},
 	{"load", "e2e", "./cmd/load", LoadImage, "65532:65532"},
 	{"shop", "e2e", "./cmd/shop", ShopImage, "65532:65532"},
+	{"sample", "e2e", "./cmd/sample", SampleImage, "65532:65532"},
 	{"pause", "e2e", "./cmd/pause", cluster.PauseImage, "65535:65535"},
 	// The scenarios run the plugin directly, so it has no image.
 	{"kubectl-gossip", "", "./cmd/kubectl-gossip", "", ""},
@@ -54,11 +57,12 @@ func build(dir string) error {
 }
 
 // images returns the images of the binaries in dir, under the names that the manifests use. For a
-// worker node, it omits the images of the operator and the shop.
+// worker node, it omits the images of the operator, the shop and the sample.
 func images(dir string, worker bool) []cluster.Image {
 	images := make([]cluster.Image, 0, len(built))
 	for _, b := range built {
-		if b.image == "" || worker && (b.name == "kernel-gossip-operator" || b.image == ShopImage) {
+		onlyOnFirstNode := b.name == "kernel-gossip-operator" || b.image == ShopImage || b.image == SampleImage
+		if b.image == "" || worker && onlyOnFirstNode {
 			continue
 		}
 		images = append(images, cluster.Image{
@@ -69,8 +73,8 @@ func images(dir string, worker bool) []cluster.Image {
 	return images
 }
 
-// sampleImage returns the image of deploy/sample.yaml, with this machine's busybox.
-func sampleImage(t T) cluster.Image {
+// busyboxImage returns the image of deploy/busy-loop.yaml, with this machine's busybox.
+func busyboxImage(t T) cluster.Image {
 	busybox := must(exec.LookPath("busybox"))(t)
 	return cluster.Image{Reference: "docker.io/library/busybox:1.37", Files: map[string]string{"bin/sh": busybox, "bin/sleep": busybox}}
 }

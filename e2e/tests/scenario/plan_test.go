@@ -60,7 +60,6 @@ var plan = []stage{{
 		{"exporter restarted", testExporterRestart},
 		{"documented commands", testDocumented},
 		{"examples for users of Prometheus", testPrometheusPage},
-		{"the tutorial", testTutorial},
 		{"60 more pods at once", testCrowd},
 		{"API server down for a minute", testOutage}, // For a minute afterwards, the kubelet notices new pods late.
 	},
@@ -75,6 +74,9 @@ var plan = []stage{{
 		{"CPU limit of a Deployment that is always throttled", testSaturated},
 		{"kubectl gossip fix with Helm and Kustomize", testFix},
 	},
+}, {
+	installation: withoutPrometheus,
+	inOrder:      []scenario{{"the tutorial", testTutorial}},
 }, {
 	installation: withResizing,
 	inOrder: []scenario{

@@ -1,6 +1,9 @@
 package scenario
 
 import (
+	"fmt"
+	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -8,71 +11,99 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/kernel-gossip/kernel-gossip/e2e/sample"
+	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/cluster"
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
-const (
-	tutorialPage = "docs/tutorial.md"
-	// tutorialLimit is the limit in the page's commands. Readers replace it with the limit that is recommended to them.
-	tutorialLimit = "1100m"
-)
+const tutorialPage = "docs/tutorial.md"
 
-// tutorialSteps lists the tutorial's commands in order. Each entry has the beginning of a command,
-// and a regular expression for the command's output. The group "limit" captures the recommended
-// limit, and the group "run" captures a printed command that the reader may run.
+// tutorialSteps has a pattern for the output of each command in the tutorial. The page quotes each output.
 var tutorialSteps = []struct{ command, output string }{
-	{"kubectl -n kernel-gossip rollout status", `successfully rolled out`},
-	{"kubectl create namespace", `created`},
-	{"kubectl apply", `created`},
-	{"kubectl rollout status", `successfully rolled out`},
-	{"kubectl gossip show deployment/sample -n tutorial --from kubelets", `Container app is throttled in \d+% of CPU periods, limit 200m`},
-	{"kubectl get findings", `(?m) cpu_throttle .* [\d.]+% +200m +\d+m +Active`},
-	{"kubectl gossip show", `Set the CPU limit of container app to (?P<limit>\d+m) \(now 200m\)(?s:.*)\nRun +(?P<run>kubectl .*)`},
-	{"kubectl set resources", `resource requirements updated|^\s*$`},
-	{"kubectl rollout status", `successfully rolled out`},
-	{"kubectl gossip show deployment/sample -n tutorial --from kubelets", `Container app is (not|only slightly) throttled, limit ` + tutorialLimit},
-	{"kubectl delete namespace", `deleted`},
+	{"kubectl gossip -n", `deployment/sample +server +latency \+\d.* 250m .* \d+m`},
+	{"kubectl gossip show", `(?s)slowest 1% of requests by \d.*kubectl set resources deployment/sample `},
+	{"kubectl gossip show", `slowest 1% of requests went from [\d.]+ s to \d+ ms`},
+	{"kubectl logs", `requests took \d+ ms`},
 }
 
-// testTutorial runs the tutorial's commands after the installation, and logs the output that the page quotes.
-// Like a reader, it repeats a command until the expected output appears.
+// testTutorial installs the sample as make try does, and runs the tutorial's commands. Like an impatient
+// reader, it repeats a command until the expected output appears, and runs the printed fix at once.
 func testTutorial(t *testing.T, e *env) {
-	lines := must(Commands(root, tutorialPage, ""))(t)
-	require.Len(t, lines, len(tutorialSteps))
-	t.Cleanup(func() { // the sample must not take CPU time from later scenarios
-		_, _ = e.Shell(ctx, root, "kubectl delete deployment sample -n tutorial --ignore-not-found")
+	e = e.in(t, sample.Namespace)
+	must(e.Kubectl(ctx, sample.Manifest(SampleImage), "apply", "-n", e.Namespace, "-f", "-"))(t)
+	t.Cleanup(func() { // The sample must not take CPU time from later scenarios.
+		e.kubectl(t, "delete", "deployment/sample", "-n", e.Namespace, "--cascade=foreground")
 	})
-	began, recommended := time.Now(), tutorialLimit
-	for i, step := range tutorialSteps {
-		line := strings.ReplaceAll(lines[i], tutorialLimit, recommended)
-		want := regexp.MustCompile(strings.ReplaceAll(step.output, tutorialLimit, recommended))
+	e.kubectl(t, "rollout", "status", "deployment/sample", "-n", e.Namespace, "--timeout=5m")
+	e.assertHookRan(t)
+
+	began := time.Now()
+	var outputs []string
+	for i, line := range must(Commands(root, tutorialPage, ""))(t) {
 		var out string
-		e.until(t, 90*time.Second, line, func(t T) {
+		e.until(t, 3*time.Minute, line, func(t T) {
 			out = must(e.Shell(ctx, root, line))(t)
-			require.Regexp(t, want, out)
+			require.Regexp(t, tutorialSteps[i].output, out)
 		})
 		t.Logf("after %.0f s: %s\n%s", time.Since(began).Seconds(), line, out)
-		if group := want.SubexpIndex("limit"); group >= 0 {
-			match := want.FindStringSubmatch(out)
-			recommended = match[group]
-			printed := match[want.SubexpIndex("run")]
-			require.Contains(t, printed, recommended)
-			e.asked(t, printed, func(t T) { must(e.Shell(ctx, root, printed))(t) })
+		outputs = append(outputs, out)
+
+		e.assertOnlyThrottlingFindings(t)
+		if fix := printedCommand.FindString(out); fix != "" {
+			must(e.Shell(ctx, root, fix))(t)
 		}
 	}
-	e.until(t, time.Minute, "the end of the sample", func(t T) {
-		var pods corev1.PodList
-		require.NoError(t, e.API.List(ctx, &pods, client.InNamespace("tutorial")))
-		require.Empty(t, pods.Items)
+
+	assert.NotRegexp(t, printedCommand, outputs[2], "the result recommends a second limit")
+	note(t, "the tutorial took %.0f s; %s quotes this run", time.Since(began).Seconds(), writeTutorial(t, outputs))
+}
+
+// assertHookRan checks that the hook's mount is in the server's container.
+func (e *env) assertHookRan(t T) {
+	for _, process := range must(filepath.Glob("/proc/[0-9]*"))(t) {
+		command, _ := os.ReadFile(filepath.Join(process, "cmdline")) // The process may have exited.
+		if string(command) == "/sample\x00server\x00" {
+			assert.Contains(t, string(must(os.ReadFile(filepath.Join(process, "mountinfo")))(t)), cluster.HookMount)
+			return
+		}
+	}
+	assert.Fail(t, "the sample's server does not run")
+}
+
+func (e *env) assertOnlyThrottlingFindings(t T) {
+	var findings v1alpha1.KernelWhisperList
+	require.NoError(t, e.API.List(ctx, &findings, client.InNamespace(e.Namespace)))
+
+	for _, w := range findings.Items {
+		assert.Equal(t, event.FindingType(event.TypeCPUThrottle), w.Spec.SignalType, "%s: %v", w.Name, w.Spec.Insights)
+	}
+}
+
+// writeTutorial writes a copy of the page that quotes the given outputs, and returns the path of the copy.
+func writeTutorial(t T, outputs []string) string {
+	page := must(os.ReadFile(filepath.Join(root, tutorialPage)))(t)
+	page = regexp.MustCompile("(?s)```text\n.*?```").ReplaceAllFunc(page, func([]byte) []byte {
+		quote := strings.TrimSpace(outputs[0])
+		outputs = outputs[1:]
+		return fmt.Appendf(nil, "```text\n%s\n```", quote)
 	})
-	note(t, "%d commands; the recommended limit of %s ended the throttling", len(lines), recommended)
+
+	const path = "bin/tutorial.txt"
+	require.NoError(t, os.WriteFile(filepath.Join(root, path), page, 0o644))
+	return path
 }
 
 func TestEachTutorialCommandHasAStep(t *testing.T) {
 	lines := must(Commands(root, tutorialPage, ""))(t)
+	quotes := must(readBlocks(root, tutorialPage, "", "text"))(t)
 	require.Len(t, lines, len(tutorialSteps))
+	require.Len(t, quotes, len(tutorialSteps))
+
 	for i, step := range tutorialSteps {
 		assert.True(t, strings.HasPrefix(lines[i], step.command), "%q does not begin with %q", lines[i], step.command)
+		assert.Regexp(t, step.output, quotes[i])
 	}
 }

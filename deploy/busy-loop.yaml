@@ -4,13 +4,13 @@
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  name: sample
+  name: busy-loop
 spec:
   selector:
-    matchLabels: {app: sample}
+    matchLabels: {app: busy-loop}
   template:
     metadata:
-      labels: {app: sample}
+      labels: {app: busy-loop}
     spec:
       terminationGracePeriodSeconds: 0
       containers:
