@@ -8,7 +8,7 @@ screenshots: build ## draw the operator's page and the plugin's output for examp
 	bin/screenshots
 
 .PHONY: dashboards-pictures
-dashboards-pictures: ## draw every dashboard panel with Grafana's libraries into bin/dashboards, and list those that are cut, empty or unreadable (RUN=node selects, IMAGES=1 makes the picture in docs/images instead)
+dashboards-pictures: ## draw every dashboard panel with Grafana's libraries into bin/dashboards, and list those that are cut, empty or unreadable (RUN=node selects, IMAGES=1 makes the pictures in docs/images instead)
 	$(call need,chromium)
 	@command -v npm >/dev/null || .ci/need nodejs npm # it may be another than Debian's
 	cd e2e && go run ./cmd/dashboards $(if $(RUN),-run '$(RUN)') $(if $(IMAGES),-images ../docs/images)
@@ -79,6 +79,11 @@ eval-whatif: ## evaluate the recorded runs again
 .PHONY: record
 record: ## record five minutes of a cluster for the dashboards' tests, as root
 	@$(MAKE) --no-print-directory e2e RECORD=$(CURDIR)/dashboards/testdata
+
+.PHONY: record-incident
+record-incident: build ## record 24 minutes of harmed, harmless and fixed workloads for the dashboards, as root
+	cd e2e && go build -o ../bin/ ./cmd/incident
+	$(AS_ROOT) bin/incident
 
 .PHONY: test-accuracy
 test-accuracy: ## measure the causes of 20 spikes and of waits for a CPU, and the reported latency of nine kinds of servers; takes 25 minutes on a quiet machine, as root

@@ -33,15 +33,12 @@ func births() Dashboard {
 			stat(panelBirthsFailed, "Failed", count, "Pod starts in the selected time range in which a container never reached its entrypoint. `kubectl get pbc "+
 				"-A` lists them, and each certificate shows the reason.",
 				"round("+failed+")").lines(above(1, "red")...),
-			stat(6, "Failed, share", "percentunit", "Share of the pod starts in the selected time range in which a container never reached its entrypoint.",
-				"("+failed+" or vector(0)) / ("+all+" > 0)").lines(above(0.01, "red")...),
 			stat(3, "Median", "s", "Median time from a pod's first event on its node to its last entrypoint, in the selected time range. It "+
 				"includes init containers and image pulls.",
 				quantile(0.5, "", "increase", duration, total+shown)),
 			stat(4, "95th percentile", "s", "5% of the pods in the selected time range took longer than this to start.",
 				quantile(0.95, "", "increase", duration, total+shown)),
-			stat(5, "In progress", count, "Pods that are starting and have not reached their last entrypoint.", "sum(kernel_gossip_pod_births_in_flight"+of+")"),
-		}},
+		}}.each(6, 4),
 		section{title: "Stages", panels: []*Panel{
 			series(7, "Mean time by stage", "s",
 				"prepare: from the creation of the pod's cgroup to the first process of the runtime or of CNI, including "+
@@ -49,21 +46,19 @@ func births() Dashboard {
 					"entrypoint. total also includes the time between the stages, such as image pulls, running init containers "+
 					"and delays in the kubelet.",
 				q("{{stage}}", mean(duration, of, "stage"))),
+			series(10, "Slowest nodes", "s", "95th percentile of the start time on the eight slowest nodes.",
+				q("{{instance}}", "topk(8, "+quantile(0.95, "instance", "rate", duration, total+window)+" > 0)")),
+		}},
+		details("Distribution, cost and results",
 			series(8, "95th percentile by stage", "s", "5% of pod starts spend longer than this in the stage.",
 				q("{{stage}}", quantile(0.95, "stage", "rate", duration, of+window))),
 			heat(9, "Time to start", "s", "Distribution of the time from a pod's first event to its last entrypoint. Brighter cells contain more pod starts.",
 				q("", distribution(duration, total+window))),
-			series(10, "Slowest nodes", "s", "95th percentile of the start time on the eight slowest nodes.",
-				q("{{instance}}", "topk(8, "+quantile(0.95, "instance", "rate", duration, total+window)+" > 0)")),
-		}},
-		details("Cost and results",
 			series(11, "System calls of a pod start", "short",
 				"Mean number of system calls per pod start. total: all calls by the processes that start the pod. setup: "+
 					"excludes calls that depend on the load, such as those for threads, signals, memory and waiting. Neither "+
 					"includes work that daemons do for several pods at once.",
 				q("{{kind}}", mean(calls, of, "kind"))),
-			heat(14, "System calls of pod starts, distribution", "short", "Distribution of the number of system calls per pod start, in powers of two. Brighter cells contain more pod starts.",
-				q("", distribution(calls, `{`+selector+`, kind="total"}`+window))),
 			series(12, "Pod starts by result", count,
 				"complete: the whole start was recorded. incomplete: a part was missed, and the certificate says which "+
 					"part. failed: a container never reached its entrypoint.",

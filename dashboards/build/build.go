@@ -34,7 +34,7 @@ const (
 
 // All returns all dashboards.
 func All() []Dashboard {
-	return []Dashboard{lying().clusterWide(), workload(), container(), node().clusterWide(), births().clusterWide(), self().clusterWide()}
+	return []Dashboard{overview().clusterWide(), workload(), container(), node().clusterWide(), births().clusterWide(), self().clusterWide()}
 }
 
 // Generate returns the dashboards and the ConfigMaps that provision them, by their path under dashboards/.
@@ -128,7 +128,7 @@ func workloadChoice(selector string) variable {
 	return choice("workload", "Workload", "kernel_gossip_container_info{"+selector+"}", ".*")
 }
 
-// An annotation shades the graphs for as long as its condition lasts. Annotations are off by
+// An annotation shades the graphs for as long as its condition lasts. These annotations are off by
 // default, because several at once would hide the lines. Switches at the top of the dashboard turn
 // them on.
 

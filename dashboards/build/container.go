@@ -3,6 +3,7 @@ package build
 import (
 	"fmt"
 
+	cpulimit "github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/rules"
 )
 
@@ -31,7 +32,7 @@ func container() Dashboard {
 	whileIdle := "sum(rate(" + metric + "throttled_idle_seconds_total" + rated + ")) / (sum(rate(" + metric + "throttled_seconds_total" + rated + ")) > 0)"
 	used := "sum(rate(" + metric + "usage_seconds_total" + rated + "))"
 	whatIf := func(end string) string {
-		return "avg by (limit_multiple) (" + metric + "whatif_throttle_ratio" + end + of + ")"
+		return "avg by (limit_multiple) (" + metric + "whatif_throttle_ratio" + end + "{" + selector + `, limit_multiple!~"0.*"})`
 	}
 	waited := "(sum(rate(" + wait + "_sum" + rated + ")) or sum(container:" + wait + "_native:rate5m" + of + "))"
 
@@ -45,24 +46,21 @@ func container() Dashboard {
 			choice("container", "Container", usage+"{"+there+`, pod=~"$pod"}`, "")},
 		[]annotation{whispers(whispered), alerts(firing(selector), firingForWorkloads(selector))},
 		section{title: "Now", panels: []*Panel{
-			stat(1, "CPU reported, of limit", "percentunit",
-				"CPU usage as kubectl top shows it, divided by the CPU limit. It is an average over 15 s or more, which hides shorter bursts.",
-				"sum(max by ("+by+") ("+metric+"reported_cores"+of+")) / "+limit),
+			stat(23, "Usage", millicores, "The CPU usage of the container, as the kernel counts it.", used),
 			stat(2, "Throttled", "percentunit",
 				"Share of CPU periods in the last 5 minutes in which the container was throttled, by its own CPU quota or by "+
 					"its pod's quota. A period usually lasts 100 ms.",
 				recent).lines(throttledLines()...),
-			stat(3, "CPU denied", cores,
-				"CPU that the container was ready to use but did not get.",
-				"sum("+metric+`gap_cores{`+selector+`, kind=~"throttled|contended"})`),
-			stat(4, "CPU limit", cores,
+			stat(4, "Limit", millicores,
 				"The CPU limit that the kernel currently enforces (cpu.max). It can differ from the pod's spec.",
 				limit),
-			stat(5, "Recommended CPU limit", cores,
-				"The CPU limit that is expected to throttle at most 1% of periods, including a margin. It is an estimate. "+
-					"If the container's demand is unknown because of heavy throttling, it is only the next limit to try. "+
-					"If the pod has a pod-level limit, open the row (pod) in the table below.",
-				"sum("+metric+"recommended_limit_cores"+of+")"),
+			stat(5, "Set to", millicores,
+				"The recommended limit for this container, if its limit is too low. Other replicas may need more, so prefer the value on the "+
+					"dashboard Workload. If the pod has a pod-level limit, open the row (pod) in the table below.",
+				cpulimit.TooLowPromQL(limit, "sum("+metric+"recommended_limit_cores"+of+")")).optional(),
+			stat(1, "CPU reported, of limit", "percentunit",
+				"CPU usage as kubectl top shows it, divided by the CPU limit. It is an average over 15 s or more, which hides shorter bursts.",
+				"sum(max by ("+by+") ("+metric+"reported_cores"+of+")) / "+limit),
 			stat(19, "Throttled while idle", "percentunit",
 				"Share of the throttled time in which the CPU was idle. If it is high, the limit protects no other "+
 					"container, and raising or removing it costs the neighbors little. It is only measured while the container "+
@@ -81,12 +79,12 @@ func container() Dashboard {
 			).size(gridWidth, 5),
 		}},
 		section{title: "CPU", panels: []*Panel{
-			series(7, "CPU usage and demand", cores,
-				"reported: usage as kubectl top shows it. used: usage as the kernel counts it. demand: used plus denied. "+
+			series(7, "CPU usage and demand", millicores,
+				"reported: usage as kubectl top shows it. usage: as the kernel counts it. demand: usage plus denied. "+
 					"limit: the limit that the kernel enforces. If reported is far below the limit while demand is above it, "+
 					"the usual metrics are misleading.",
 				q("reported", "sum(max by ("+by+") ("+metric+"reported_cores"+of+"))"),
-				q("used", used),
+				q("usage", used),
 				q("demand", "sum("+metric+"demand_cores"+of+")"),
 				q("limit", limit)),
 			series(panelThrottled, "Throttled periods", "percentunit",
@@ -97,7 +95,66 @@ func container() Dashboard {
 					"the threshold of %.0f%% above which a container that is not throttled counts as starved.", 100*rules.StarvedRatio),
 				q("waiting", waited+" / ("+waited+" + "+used+")")).share().drawn(rules.StarvedRatio),
 		}},
-		section{title: "Memory", panels: []*Panel{
+		details("Effect of a higher CPU limit",
+			curve(13, "Throttled periods at higher limits", "percentunit",
+				fmt.Sprintf("Predicted share of throttled periods at up to twice the current CPU limit. The band is the likely "+
+					"interval, and the dot at 1 is the current measurement. The line shows the alert threshold of %.0f%%. The "+
+					"prediction needs --collector.whatif. If no prediction is possible, only the dot is shown, and the next "+
+					"table gives the reason.", 100*rules.ThrottledRatio),
+				axis{label: "limit_multiple", title: "Multiple of the limit", min: 1},
+				line{title: "Low", expr: whatIf("_low"), color: "light-blue"},
+				line{title: "Expected", expr: whatIf(""), color: "blue", bold: true},
+				line{title: "High", expr: whatIf("_high"), color: "light-blue", down: "Low"},
+				// If no query has a result, Grafana reports a missing field. The fallback to NaN
+				// prevents that error, and NaN is not drawn.
+				line{title: "Measured now", color: "orange", point: true,
+					expr: "label_replace(avg(" + metric + "throttle_ratio" + of + `) or vector(NaN), "limit_multiple", "1", "", "")`},
+			).drawn(rules.ThrottledRatio),
+			table(20, "Basis of the estimate",
+				"predicted: a prediction is available. too_short: the container must be observed for longer. saturated: "+
+					"the container is throttled so often that its demand is unknown, so the recommended limit is a step. "+
+					"Periods is the number of periods observed at the current limit.",
+				column{label: "pod", title: "Pod"},
+				column{label: "outcome", title: "Outcome"},
+				column{label: "confidence", title: "Confidence"},
+				column{title: "Periods", expr: "max by (pod, outcome, confidence) (" + metric + "whatif_outcome" + of + " * on (" + by + ") group_left () " + metric + "whatif_periods" + of + ")", unit: "short"},
+			).whenEmpty("Needs --collector.whatif and a CPU limit.").size(12, 8),
+		),
+		details("CPU in detail",
+			series(9, "CPU denied or not reported, by cause", millicores,
+				"throttled: time spent waiting because of the CPU limit. contended: time spent waiting for a CPU that "+
+					"others use. averaging: the busiest second minus the reported average. accounting: the kernel's "+
+					"measurement minus the reported usage over the same time, which can be negative.",
+				parts("sum("+metric+"gap_cores"+of+")")...).signed(),
+			series(10, "Age of the reported usage", "s",
+				"The time since the end of the window over which the reported usage is averaged.",
+				q("{{source}}", "max by (source) ("+metric+"reported_age_seconds"+of+")")),
+			series(12, "Throttled time", millicores,
+				"throttled: time throttled by the container's own limit, summed over CPUs. while idle: the part of that "+
+					"time in which the CPU was idle, so that the limit protected no other container. by any limit: also "+
+					"includes throttling by the limit of the pod or a parent cgroup (Linux 6.6 or newer).",
+				q("throttled", "sum(rate("+metric+"throttled_seconds_total"+rated+"))"),
+				q("while idle", "sum(rate("+metric+"throttled_idle_seconds_total"+rated+"))"),
+				q("by any limit", "sum(rate("+metric+"hierarchical_throttled_seconds_total"+rated+"))")),
+			series(21, "CPU used by others during waits", millicores,
+				"CPU time of the containers that ran while this container waited for a CPU without being throttled. node: "+
+					"kernel threads. other: all containers except the top three. CPU requests determine each container's "+
+					"share, so raise this container's request or spread the load.",
+				q("{{by_namespace}} {{by_pod}} {{by_container}}", most("by_namespace, by_pod, by_container",
+					"sum by (by_namespace, by_pod, by_container) (rate("+metric+"wait_by_seconds_total"+rated+"))",
+					grown("by_namespace, by_pod, by_container", metric+"wait_by_seconds_total", of)))).whenEmpty(notRecorded),
+			heat(11, "Duration of throttling", "s",
+				"Distribution of the length of throttled intervals. Brighter cells contain more intervals. If the kernel "+
+					"does not allow measuring each interval, the panel shows the CPU time denied in each throttled period. A "+
+					"request that is in progress during an interval is delayed by at least its length.",
+				q("", native(distribution(metric+"throttle_duration_seconds", rated), distribution(metric+"denied_period_seconds", rated)))).whenEmpty(notRecorded),
+			heat(15, "Run queue latency", "s",
+				"Distribution of the time that runnable threads waited for a CPU. Brighter cells contain more waits. "+
+					"Throttling appears as a band at tens of milliseconds. Contention appears as waits of up to a few "+
+					"milliseconds.",
+				q("", distribution(wait, rated))),
+		),
+		details("Memory and pressure",
 			series(30, "Memory", "bytes",
 				"reported: usage as kubectl top shows it. working set: the same value, read directly from the kernel. "+
 					"charged: all memory that counts against the limit, including the page cache, which the kernel reclaims "+
@@ -109,74 +166,6 @@ func container() Dashboard {
 			series(panelKilled, "OOM kills", count,
 				"Processes that the OOM killer killed in the last 10 minutes. This includes child processes, which Kubernetes does not report.",
 				q("OOM kills", "sum(container:kernel_gossip_oom_kills:increase10m"+of+")")).rare(),
-		}},
-		details("Effect of another CPU limit",
-			curve(13, "Throttled periods at other limits", "percentunit",
-				fmt.Sprintf("Predicted share of throttled periods at 0.5 to 2 times the current CPU limit. The band is the likely "+
-					"interval, and the dot at 1 is the current measurement. The line shows the alert threshold of %.0f%%. The "+
-					"prediction needs --collector.whatif. If no prediction is possible, only the dot is shown, and the next "+
-					"table gives the reason.", 100*rules.ThrottledRatio),
-				axis{label: "limit_multiple", title: "Multiple of the limit", min: 0.5},
-				line{title: "Low", expr: whatIf("_low"), color: "light-blue"},
-				line{title: "Expected", expr: whatIf(""), color: "blue", bold: true},
-				line{title: "High", expr: whatIf("_high"), color: "light-blue", down: "Low"},
-				// If no query has a result, Grafana reports a missing field. The fallback to NaN
-				// prevents that error, and NaN is not drawn.
-				line{title: "Measured now", color: "orange", point: true,
-					expr: "label_replace(avg(" + metric + "throttle_ratio" + of + `) or vector(NaN), "limit_multiple", "1", "", "")`},
-			).drawn(rules.ThrottledRatio),
-			table(20, "Basis of the estimate",
-				"predicted: a prediction is available. too_short: the container must be observed for longer. saturated: "+
-					"the container is throttled so often that its demand is unknown, so raise the limit and check again. "+
-					"Periods is the number of periods observed at the current limit.",
-				column{label: "pod", title: "Pod"},
-				column{label: "outcome", title: "Outcome"},
-				column{label: "confidence", title: "Confidence"},
-				column{title: "Periods", expr: "max by (pod, outcome, confidence) (" + metric + "whatif_outcome" + of + " * on (" + by + ") group_left () " + metric + "whatif_periods" + of + ")", unit: "short"},
-			).whenEmpty("Needs --collector.whatif and a CPU limit.").size(12, 8),
-		),
-		details("CPU in detail",
-			series(9, "CPU denied or not reported, by cause", cores,
-				"throttled: time spent waiting because of the CPU limit. contended: time spent waiting for a CPU that "+
-					"others use. averaging: the busiest second minus the reported average. accounting: the kernel's "+
-					"measurement minus the reported usage over the same time, which can be negative.",
-				parts("sum("+metric+"gap_cores"+of+")")...).signed(),
-			series(10, "Age of the reported usage", "s",
-				"The time since the end of the window over which the reported usage is averaged.",
-				q("{{source}}", "max by (source) ("+metric+"reported_age_seconds"+of+")")),
-			series(12, "Throttled time", cores,
-				"throttled: time throttled by the container's own limit, summed over CPUs. while idle: the part of that "+
-					"time in which the CPU was idle, so that the limit protected no other container. by any limit: also "+
-					"includes throttling by the limit of the pod or a parent cgroup (Linux 6.6 or newer).",
-				q("throttled", "sum(rate("+metric+"throttled_seconds_total"+rated+"))"),
-				q("while idle", "sum(rate("+metric+"throttled_idle_seconds_total"+rated+"))"),
-				q("by any limit", "sum(rate("+metric+"hierarchical_throttled_seconds_total"+rated+"))")),
-			series(6, "Burst", cores,
-				"CPU that the container may use beyond its limit, from quota that it saved in earlier periods "+
-					"(cpu.max.burst). Kubernetes does not set this value.",
-				q("burst", "sum("+metric+"burst_cores"+of+")")).rare(),
-			series(21, "CPU used by others during waits", cores,
-				"CPU time of the containers that ran while this container waited for a CPU without being throttled. node: "+
-					"kernel threads. other: all containers except the top three. CPU requests determine each container's "+
-					"share, so raise this container's request or spread the load.",
-				q("{{by_namespace}} {{by_pod}} {{by_container}}", most("by_namespace, by_pod, by_container",
-					"sum by (by_namespace, by_pod, by_container) (rate("+metric+"wait_by_seconds_total"+rated+"))",
-					grown("by_namespace, by_pod, by_container", metric+"wait_by_seconds_total", of)))).whenEmpty(notRecorded).size(gridWidth, 8),
-			heat(11, "Duration of throttling", "s",
-				"Distribution of the length of throttled intervals. Brighter cells contain more intervals. If the kernel "+
-					"does not allow measuring each interval, the panel shows the CPU time denied in each throttled period. A "+
-					"request that is in progress during an interval is delayed by at least its length.",
-				q("", native(distribution(metric+"throttle_duration_seconds", rated), distribution(metric+"denied_period_seconds", rated)))).whenEmpty(notRecorded),
-			heat(15, "Run queue latency", "s",
-				"Distribution of the time that runnable threads waited for a CPU. Brighter cells contain more waits. "+
-					"Throttling appears as a band at tens of milliseconds. Contention appears as waits of up to a few "+
-					"milliseconds.",
-				q("", distribution(wait, rated))),
-			series(16, "Run queue latency, median and 99th percentile", "s",
-				"Median and 99th percentile of the time that runnable threads waited for a CPU.",
-				q("median", quantile(0.5, "", "rate", wait, rated)), q("99th percentile", quantile(0.99, "", "rate", wait, rated))),
-		),
-		details("Memory and pressure in detail",
 			series(panelMemoryStalled, "Time lost waiting for memory", "percentunit",
 				fmt.Sprintf("Share of the last 5 minutes in which at least one task waited for memory (PSI). On cgroup v1, it is "+
 					"computed from the waits of the container's threads. Such stalls can occur while usage is below the limit. "+

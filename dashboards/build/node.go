@@ -3,6 +3,7 @@ package build
 import (
 	"fmt"
 
+	cpulimit "github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/rules"
 )
 
@@ -30,7 +31,6 @@ func node() Dashboard {
 	highest := func(series, of string) string {
 		return most(by, "max by ("+by+") ("+series+of+")", filtered(peak(by, series, of)))
 	}
-	gap := func(kind string) string { return highest(metric+"gap_cores", "{"+selector+`, kind="`+kind+`"}`) }
 	const pressure = "kernel_gossip_pressure_seconds_total{" + selector + `, kind="some"}`
 	const taken = by + ", by_namespace, by_pod, by_container"
 	return newDashboard(UIDNode, "kernel-gossip / Node",
@@ -42,18 +42,14 @@ func node() Dashboard {
 			stat(1, "Containers monitored", count, "Containers and services that are monitored on the selected nodes.",
 				"count("+withoutPods("kernel_gossip_container_info{"+selector+`, workload=~"$workload"}`)+")"),
 			stat(2, "Containers throttled", count,
-				fmt.Sprintf("Containers that are throttled in more than %.0f%% of their active CPU periods. A pod with a pod-level CPU limit counts once.", 100*rules.ThrottledRatio),
-				fmt.Sprintf("count((%s > %s) and %s >= %s) or 0 * count(%s)", responsible(ratio), num(rules.ThrottledRatio), periods, num(rules.ActivePeriods), filtered(periods))).
-				lines(above(1, "orange")...),
-			stat(3, "CPU used", cores, "Total CPU usage of all containers, as the kernel counts it.", "sum("+withoutPods(used)+")"),
-			stat(4, "CPU denied", cores, "CPU that containers were ready to use but did not get, because they were throttled or waited for each other.",
-				"sum("+filtered(withoutPods(metric+"gap_cores{"+selector+`, kind=~"throttled|contended"}`))+")"),
-			stat(5, "CPU limits", cores, "Sum of the CPU limits that the kernel enforces. It often exceeds the node's CPUs, because containers "+
+				fmt.Sprintf("Containers that are throttled in more than %.0f%% of their active CPU periods. A pod with a pod-level CPU limit counts once. "+
+					"The dashboard Overview shows who is harmed.", 100*cpulimit.Budget),
+				fmt.Sprintf("count((%s > %s) and %s >= %s) or 0 * count(%s)", responsible(ratio), num(cpulimit.Budget), periods, num(rules.ActivePeriods), filtered(periods))),
+			stat(3, "CPU usage", millicores, "Total CPU usage of all containers, as the kernel counts it.", "sum("+withoutPods(used)+")"),
+			stat(5, "CPU limits", millicores, "Sum of the CPU limits that the kernel enforces. It often exceeds the node's CPUs, because containers "+
 				"rarely peak at the same time.",
 				"sum("+filtered(outermost(record+"cpu_limit_cores:max"))+")"),
-			stat(13, "OOM kills", count, "Processes that the OOM killer killed in the last 10 minutes.",
-				"sum("+filtered(withoutPods("container:kernel_gossip_oom_kills:increase10m"+of))+")").lines(above(1, "red")...),
-		}},
+		}}.each(6, 3),
 		section{title: "Containers", panels: []*Panel{
 			table(12, "Containers", "One row per container, the most throttled first. A pod-level CPU limit is shown as the container (pod). "+
 				"Click a container to open its dashboard.",
@@ -61,30 +57,22 @@ func node() Dashboard {
 				column{label: "pod", title: "Pod"},
 				column{label: "container", title: "Container", link: toContainer()},
 				column{label: "instance", title: "Node"},
-				column{title: "Throttled periods", expr: ratio, unit: "percentunit", lines: throttledLines()},
-				column{title: "Reported", expr: reported, unit: cores},
-				column{title: "Used", expr: used, unit: cores},
-				column{title: "Demand", expr: filtered("max by (" + by + ") (" + metric + "demand_cores" + of + ")"), unit: cores},
-				column{title: "Limit", expr: limit, unit: cores},
+				column{title: "Usage", expr: used, unit: millicores},
+				column{title: "Throttled", expr: ratio, unit: "percentunit", lines: throttledLines(), sorts: true},
+				column{title: "Limit", expr: limit, unit: millicores},
+				column{title: "Reported", expr: reported, unit: millicores},
+				column{title: "Demand", expr: filtered("max by (" + by + ") (" + metric + "demand_cores" + of + ")"), unit: millicores},
 			),
 		}},
 		section{title: "CPU", panels: []*Panel{
-			series(6, "CPU usage and demand", cores,
-				"Sums over the containers with a reported usage. reported: usage as kubectl top shows it. used: usage as "+
-					"the kernel counts it. demand: used plus denied.",
-				q("reported", "sum("+withoutPods(reported)+")"),
-				q("used", "sum("+withoutPods(used)+" and on ("+by+") "+metric+"reported_cores"+of+")"),
-				q("demand", "sum("+metric+"demand_cores"+of+" and on ("+by+") "+withoutPods(reported)+")")),
 			series(7, "Throttled periods", "percentunit",
 				fmt.Sprintf("Share of active CPU periods that were throttled, for the most throttled containers. The line shows the "+
 					"alert threshold of %.0f%%.", 100*rules.ThrottledRatio),
 				q(name, highest(record+"cpu_throttled_periods:ratio_rate5m", of))).share().drawn(rules.ThrottledRatio),
-			series(8, "CPU denied by limits", cores, "CPU that containers were denied by their own limits, even if the node had idle CPU.",
-				q(name, gap("throttled"))),
-			series(9, "CPU denied by other containers", cores,
+			series(9, "CPU denied by other containers", millicores,
 				"CPU that containers waited for because other containers, system services or their own threads used it. If "+
 					"this value is high, the node has more work than CPUs, and limits are not the cause.",
-				q(name, gap("contended"))),
+				q(name, highest(metric+"gap_cores", "{"+selector+`, kind="contended"}`))),
 			table(27, "Who used the CPU while others waited",
 				"Each row shows a container that waited for a CPU without being throttled, and a container that ran during "+
 					"the wait. The 50 rows with the most CPU time per second are shown. If another pod ran, raise the CPU request "+
@@ -93,19 +81,22 @@ func node() Dashboard {
 				column{label: "pod", title: "Pod"},
 				column{label: "container", title: "Container", link: toContainer()},
 				column{label: "instance", title: "Node"},
-				column{title: "CPU taken", expr: "topk(50, " + withoutPods(rate(taken, metric+"wait_by_seconds_total")) + " > 0)", unit: cores},
+				column{title: "CPU taken", expr: "topk(50, " + withoutPods(rate(taken, metric+"wait_by_seconds_total")) + " > 0)", unit: millicores},
 				column{label: "by_namespace", title: "By namespace"},
 				column{label: "by_pod", title: "By pod"},
 				column{label: "by_container", title: "By container"},
 			).whenEmpty(notRecorded).size(gridWidth, 7),
 		}},
 		details("CPU in detail",
-			series(10, "Threads waiting", "short",
-				"Average number of threads that were runnable but not running, including throttled threads.",
-				q(name, highest(record+"cpu_runqueue_wait_seconds:rate5m", of))),
-			series(11, "CPU used by container", cores, "The containers with the highest CPU usage, as the kernel counts it.",
+			series(6, "CPU usage and demand", millicores,
+				"Sums over the containers with a reported usage. reported: usage as kubectl top shows it. usage: as "+
+					"the kernel counts it. demand: usage plus denied.",
+				q("reported", "sum("+withoutPods(reported)+")"),
+				q("usage", "sum("+withoutPods(used)+" and on ("+by+") "+metric+"reported_cores"+of+")"),
+				q("demand", "sum("+metric+"demand_cores"+of+" and on ("+by+") "+withoutPods(reported)+")")),
+			series(11, "CPU used by container", millicores, "The containers with the highest CPU usage, as the kernel counts it.",
 				q(name, highest(record+"cpu_usage_cores:rate5m", of))),
-			series(28, "Steal time", cores,
+			series(28, "Steal time", millicores,
 				"CPU time that the hypervisor gave to other virtual machines. No container causes it, and limits and "+
 					"requests do not affect it.",
 				q("{{instance}}", most("instance", "sum by (instance) (rate(kernel_gossip_node_cpu_steal_seconds_total"+ofNode+"[$__rate_interval]))", grown("instance", "kernel_gossip_node_cpu_steal_seconds_total", ofNode)))).rare(),

@@ -24,26 +24,40 @@ type query struct{ expr, legend string }
 
 func q(legend, expr string) query { return query{expr: expr, legend: legend} }
 
-// cores is a unit that Grafana appends to each value.
-const cores = "suffix:cores"
+const (
+	// millicores shows 1100m. Grafana puts a space before a suffix, so this unit is a time format, in which
+	// x is the plain number. Queries are written in cores, and inUnit converts them.
+	millicores = "time:x[m]"
+	// cores is for values that can be far below 1m.
+	cores = "suffix:cores"
+	// age shows seconds as "19 minutes".
+	age = "dtdurations"
+)
+
+func inUnit(unit, expr string) string {
+	if unit == millicores {
+		return "round(1000 * (" + expr + "))"
+	}
+	return expr
+}
 
 // look returns the color and line style of a series name, which are the same in all graphs. Limits
-// and requests are dashed, because they are settings and not measurements.
+// are dashed, because they are settings and not measurements.
 func look(name string) (color string, dashed bool) {
 	for color, names := range map[string][]string{
-		"blue":         {"reported", "total"},
-		"green":        {"used", "working set", "complete", "established", "container"},
+		"blue":         {"reported", "total", "duration"},
+		"green":        {"usage", "working set", "complete", "established", "container"},
 		"orange":       {"demand", "incomplete", "retransmitted", "sandbox", "needed for 1%{{source}}"},
-		"red":          {"denied", "throttled", "failed", "OOM kills", "accept queue full", "too low", "needed for 0.5%"},
-		"dark-red":     {"needed for 0.1%"},
-		"yellow":       {"contended", "waiting", "charged", "refused", "prepare", "setup", "needed for 5%"},
-		"light-blue":   {"averaging", "while idle", "too high"},
+		"red":          {"denied", "throttled", "failed", "OOM kills", "accept queue full", "added by throttling", "needed for 0.5%"},
+		"dark-red":     {"needed for 0.1%", "added, lower bound"},
+		"yellow":       {"contended", "waiting", "waiting for a CPU", "charged", "refused", "prepare", "setup", "needed for 5%"},
+		"light-blue":   {"averaging", "while idle", "queued work"},
 		"light-green":  {"accounting"},
-		"purple":       {"dropped", "by any limit", "network", "limit", "limits"},
-		"light-purple": {"requests"},
+		"purple":       {"dropped", "by any limit", "network", "limit"},
+		"light-purple": {"highest limit"},
 	} {
 		if slices.Contains(names, name) {
-			return color, slices.Contains([]string{"limit", "limits", "requests"}, name)
+			return color, slices.Contains([]string{"limit", "highest limit"}, name)
 		}
 	}
 	return "", false
@@ -102,7 +116,7 @@ func newPanel(id int, kind, title, unit, description string, queries ...query) *
 	}
 	for i, q := range queries {
 		p.Targets = append(p.Targets, target{
-			RefID: string(rune('A' + i)), Datasource: ds, Expr: q.expr, LegendFormat: q.legend,
+			RefID: string(rune('A' + i)), Datasource: ds, Expr: inUnit(unit, q.expr), LegendFormat: q.legend,
 			Format: "time_series", Range: true, EditorMode: "code",
 		})
 	}
@@ -159,11 +173,16 @@ func stat(id int, title, unit, description, expr string) *Panel {
 	return p.lines(step{Color: "text"}).size(4, 4)
 }
 
-// axis is the x axis of a curve. By default, the x values come from a numeric label. If expr is
-// set, they are the results of expr for each value of that label.
+// optional makes a stat show a dash if it has no value.
+func (p *Panel) optional() *Panel {
+	p.FieldConfig.Defaults.Mappings = nil
+	return p.whenEmpty("–")
+}
+
+// axis is the x axis of a curve. Its values come from a numeric label.
 type axis struct {
-	label, title, expr string
-	min                float64
+	label, title string
+	min          float64
 }
 
 // line is one line in a curve panel. If the field down holds the title of another line, the area
@@ -178,27 +197,19 @@ type line struct {
 // axis other than time.
 func curve(id int, title, unit, description string, x axis, lines ...line) *Panel {
 	var queries []query
-	if x.expr != "" {
-		queries = append(queries, q(x.title, x.expr))
-	}
 	for _, l := range lines {
 		queries = append(queries, q(l.title, l.expr))
 	}
 	p := newPanel(id, "trend", title, unit, description, queries...).now("table")
 	rename, order, exclude := map[string]string{x.label: x.title}, map[string]int{x.label: 0}, map[string]bool{"Time": true}
-	ascending := x.label
-	if x.expr != "" {
-		ascending = "Value #A"
-		rename[x.label], exclude[x.label] = x.label, true
-	}
 	for i, t := range p.Targets {
 		rename["Value #"+t.RefID], order["Value #"+t.RefID] = t.LegendFormat, i+1
 	}
 	// The panel needs a single data frame that is sorted by a numeric field, in ascending order.
 	p.Transformations = []object{
 		{"id": "merge", "options": object{}},
-		{"id": "convertFieldType", "options": object{"conversions": []object{{"targetField": ascending, "destinationType": "number"}}}},
-		{"id": "sortBy", "options": object{"sort": []object{{"field": ascending}}}},
+		{"id": "convertFieldType", "options": object{"conversions": []object{{"targetField": x.label, "destinationType": "number"}}}},
+		{"id": "sortBy", "options": object{"sort": []object{{"field": x.label}}}},
 		{"id": "organize", "options": object{"excludeByName": exclude, "renameByName": rename, "indexByName": order}},
 	}
 	p.Options = object{
@@ -252,98 +263,6 @@ func heat(id int, title, unit, description string, queries ...query) *Panel {
 	return p.size(12, 8)
 }
 
-// column is a column of a table. It shows the result of expr or, if expr is empty, the value of a
-// label.
-type column struct {
-	label string // label name, if the column shows a label
-	title string
-	expr  string
-	unit  string
-	lines []step
-	texts []mapping // colored texts that replace the values
-	link  *link
-	// hidden hides the column. A table that shows only labels still needs a query, whose column is
-	// then hidden.
-	hidden bool
-}
-
-// table returns a table with one row per label set and one column per query. It
-// is sorted by the first query's column.
-func table(id int, title, description string, columns ...column) *Panel {
-	var queries []query
-	for _, c := range columns {
-		if c.expr != "" {
-			queries = append(queries, q(c.title, c.expr))
-		}
-	}
-	p := newPanel(id, "table", title, "none", description, queries...).now("table")
-	rename, order, exclude := map[string]string{}, map[string]int{}, map[string]bool{"Time": true}
-	sortBy := ""
-	n := 0
-	for i, c := range columns {
-		field := c.label
-		if c.expr != "" {
-			field = "Value #" + p.Targets[n].RefID
-			if len(queries) == 1 {
-				field = "Value"
-			}
-			n++
-			if sortBy == "" && !c.hidden {
-				sortBy = c.title
-			}
-		}
-		rename[field], order[field] = c.title, i
-		if c.hidden {
-			exclude[field] = true
-		}
-		// Without this setting, every empty cell would show the panel's "no data" text.
-		properties := []property{{"noValue", "–"}}
-		if c.label == "container" {
-			properties = []property{{"noValue", limit.WholePod}}
-		}
-		if c.unit != "" {
-			properties = append(properties, property{"unit", c.unit})
-			if d := decimals(c.unit); d != nil {
-				properties = append(properties, property{"decimals", *d})
-			}
-		}
-		if c.lines != nil {
-			properties = append(properties, property{"thresholds", absolute(c.lines)},
-				property{"custom.cellOptions", object{"type": "color-text"}})
-		}
-		if c.texts != nil {
-			properties = append(properties, property{"mappings", c.texts}, property{"custom.width", 130},
-				property{"custom.cellOptions", object{"type": "color-text"}})
-		}
-		if c.label == "workload" {
-			properties = append(properties, property{"custom.minWidth", 140})
-		}
-		if wide := 24 + 8*len(c.title); wide > columnWidth {
-			properties = append(properties, property{"custom.minWidth", wide}) // wide enough for the heading
-		}
-		if c.label == "pod" {
-			properties = append(properties, property{"custom.width", 230}) // wide enough for a Deployment's pod names
-		}
-		if c.link != nil {
-			properties = append(properties, property{"links", []link{*c.link}})
-		}
-		if !c.hidden {
-			p.FieldConfig.Overrides = append(p.FieldConfig.Overrides, override("byName", c.title, properties...))
-		}
-	}
-	p.Transformations = []object{
-		{"id": "merge", "options": object{}},
-		{"id": "organize", "options": object{"excludeByName": exclude, "renameByName": rename, "indexByName": order}},
-	}
-	p.Options = object{
-		"showHeader": true, "cellHeight": "sm", "frameIndex": 0,
-		"sortBy": []object{{"displayName": cmp.Or(sortBy, columns[0].title), "desc": true}},
-		"footer": object{"show": false, "reducer": []string{"sum"}, "countRows": false},
-	}
-	p.FieldConfig.Defaults.Custom = object{"align": "auto", "minWidth": columnWidth, "inspect": false}
-	return p.size(gridWidth, 10)
-}
-
 func (p *Panel) size(w, h int) *Panel {
 	p.GridPos.W, p.GridPos.H = w, h
 	return p
@@ -370,6 +289,28 @@ func (p *Panel) lines(steps ...step) *Panel {
 func (p *Panel) drawn(threshold float64) *Panel {
 	p.FieldConfig.Defaults.Thresholds = absolute(above(threshold, "orange"))
 	p.FieldConfig.Defaults.Custom["thresholdsStyle"] = object{"mode": "dashed"}
+	return p
+}
+
+// aligned gives a graph the full width and fixed margins, so that its time axis matches the graphs above and below.
+func (p *Panel) aligned(height int) *Panel {
+	p.Options["legend"].(object)["width"] = 380
+	p.Options["legend"].(object)["calcs"] = []string{"min", "max", "lastNotNull"}
+	p.FieldConfig.Defaults.Custom["axisWidth"] = 70
+	p.FieldConfig.Defaults.Custom["lineWidth"] = 2
+	return p.size(gridWidth, height)
+}
+
+// withPlainLegend lists the names below a graph, which leaves the full width to its lines.
+func (p *Panel) withPlainLegend() *Panel {
+	p.Options["legend"] = object{"displayMode": "list", "placement": "bottom", "showLegend": true, "calcs": []string{}}
+	p.FieldConfig.Defaults.Custom["lineWidth"] = 2
+	return p
+}
+
+// styled sets properties on the lines whose names match a pattern.
+func (p *Panel) styled(pattern string, properties ...property) *Panel {
+	p.FieldConfig.Overrides = append(p.FieldConfig.Overrides, override("byRegexp", "/"+pattern+"/", properties...))
 	return p
 }
 
@@ -433,7 +374,7 @@ func above(value float64, color string) []step {
 // decimals returns the number of decimals for a unit, or nil to let Grafana
 // decide.
 func decimals(unit string) *int {
-	if n, ok := map[string]int{cores: 2, "percentunit": 1, count: 0}[unit]; ok {
+	if n, ok := map[string]int{cores: 2, "percentunit": 1, count: 0, age: 0}[unit]; ok {
 		return &n
 	}
 	return nil

@@ -16,9 +16,8 @@ func self() Dashboard {
 		whisper         = "kernel_gossip_whisper_"
 		operator        = "kernel_gossip_operator_"
 		predictionError = operator + "workload_prediction_error_ratio"
-		// Older exporter versions read the kernel's BPF statistics, which are off by default.
-		noAccount = "No program has been measured yet. Older exporters need the sysctl kernel.bpf_stats_enabled."
-		ours      = " and on (job, instance) {__name__=~\"kernel_gossip_(exporter|operator)_build_info\", " + selector + "}"
+		noAccount       = "No program has been measured yet."
+		ours            = " and on (job, instance) {__name__=~\"kernel_gossip_(exporter|operator)_build_info\", " + selector + "}"
 	)
 	return newDashboard(UIDSelf, "kernel-gossip / Exporter and operator",
 		"The cost of kernel-gossip, the health of its parts, and lost events. This dashboard explains why metrics are absent elsewhere.",
@@ -33,7 +32,7 @@ func self() Dashboard {
 				"count("+exporter+"probe_attached"+of+" == 0 unless "+exporter+"probe_unsupported"+of+" == 1) or 0 * count("+exporter+"probe_attached"+of+")").lines(above(1, "orange")...),
 			stat(3, "Collectors failing", count, "Collectors that failed to produce metrics from the last sample. Their metrics are absent.",
 				"count("+exporter+"collector_success"+of+" == 0) or 0 * count("+exporter+"collector_success"+of+")").lines(above(1, "red")...),
-			stat(4, "CPU of an exporter", cores, "CPU usage of the busiest exporter process, excluding its BPF programs.",
+			stat(4, "CPU of an exporter", millicores, "CPU usage of the busiest exporter process, excluding its BPF programs.",
 				"max(rate(process_cpu_seconds_total"+rated+") and on (job, instance) "+exporter+"build_info"+of+")"),
 			stat(5, "Memory of an exporter", "bytes", "Resident memory of the largest exporter process.",
 				"max(process_resident_memory_bytes"+of+" and on (job, instance) "+exporter+"build_info"+of+")"),

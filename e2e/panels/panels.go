@@ -13,6 +13,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -50,14 +51,35 @@ type Fault struct {
 
 func (f Fault) String() string { return fmt.Sprintf("[%d] %s: %s", f.Panel, f.Title, f.Fault) }
 
-// Scenes returns all dashboards with the query results from the recordings. The argument repository
-// is the root of the checkout.
-func Scenes(ctx context.Context, repository string) (scenes []play.Scene, err error) {
-	recording, err := play.Read(filepath.Join(repository, "dashboards", "testdata", "*.promql"))
+// Scenes returns the dashboards whose UID contains a text, with the query results from the recordings. The
+// argument repository is the root of the checkout.
+func Scenes(ctx context.Context, repository, only string) ([]play.Scene, error) {
+	var scenes []play.Scene
+	for _, d := range build.All() {
+		if !strings.Contains(d.UID, only) {
+			continue
+		}
+		views, err := playDashboard(ctx, repository, d)
+		if err != nil {
+			return nil, err
+		}
+		scenes = append(scenes, views...)
+	}
+	return scenes, nil
+}
+
+// playDashboard uses the recommended alert set. The dashboards about workloads show the recorded incident.
+func playDashboard(ctx context.Context, repository string, d build.Dashboard) (_ []play.Scene, err error) {
+	dir := filepath.Join(repository, "dashboards", "testdata")
+	if d.UID == build.UIDLying || d.UID == build.UIDWorkload {
+		dir = filepath.Join(dir, "incident")
+	}
+	recording, err := play.Read(filepath.Join(dir, "*.promql"))
 	if err != nil {
 		return nil, err
 	}
-	ruleFiles, err := filepath.Glob(filepath.Join(repository, "rules", rules.Pattern))
+
+	ruleFiles, err := filepath.Glob(filepath.Join(repository, "rules", rules.ByWorkload))
 	if err != nil {
 		return nil, err
 	}
@@ -66,18 +88,12 @@ func Scenes(ctx context.Context, repository string) (scenes []play.Scene, err er
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, player.Close()) }()
-	for _, d := range build.All() {
-		file, err := d.JSON()
-		if err != nil {
-			return nil, err
-		}
-		views, err := player.Views(ctx, d.UID, file)
-		if err != nil {
-			return nil, err
-		}
-		scenes = append(scenes, views...)
+
+	file, err := d.JSON()
+	if err != nil {
+		return nil, err
 	}
-	return scenes, nil
+	return player.Views(ctx, d.UID, file)
 }
 
 // Painter is a browser page on which dashboards are drawn.

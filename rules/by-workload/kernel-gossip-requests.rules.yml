@@ -112,6 +112,17 @@ groups:
       (0.01 * workload:kernel_gossip_requests_slower:rate5m{than="0"})
     record: workload:kernel_gossip_requests_slowest_seconds:mean5m
   - expr: |
+      group by (cluster, namespace, workload, workload_kind, container) (
+        kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""}
+          and on (cluster, instance, namespace, pod, container)
+        group by (cluster, instance, namespace, pod, container) (
+          kernel_gossip_cpu_limit_inherited{exported_container="",exported_pod=""}
+            or
+          last_over_time(kernel_gossip_cpu_throttled_by_pod{exported_container="",exported_pod=""}[5m])
+        )
+      )
+    record: workload:kernel_gossip_cpu_limited_by_pod:bool
+  - expr: |
       container:kernel_gossip_server:info
         and on (cluster, instance, namespace, pod, container)
       (

@@ -10,9 +10,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
-	"strings"
 
+	"github.com/kernel-gossip/kernel-gossip/dashboards/build"
 	"github.com/kernel-gossip/kernel-gossip/e2e/panels"
 	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/play"
 	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/program"
@@ -20,13 +19,13 @@ import (
 
 func main() {
 	only := flag.String("run", "", "draw only dashboards with this in their name")
-	images := flag.String("images", "", "write the documentation's picture into this directory instead")
+	images := flag.String("images", "", "write the documentation's pictures into this directory instead")
 	flag.Parse()
 	program.Main("dashboards", func(ctx context.Context) error { return run(ctx, *only, *images) })
 }
 
 func run(ctx context.Context, only, images string) error {
-	scenes, err := panels.Scenes(ctx, "..")
+	scenes, err := panels.Scenes(ctx, "..", only)
 	if err != nil {
 		return err
 	}
@@ -44,9 +43,6 @@ func run(ctx context.Context, only, images string) error {
 	}
 	unexplained := 0
 	for _, scene := range scenes {
-		if !strings.Contains(scene.Name, only) {
-			continue
-		}
 		for _, mode := range []string{"light", "dark"} {
 			faults, err := painter.Draw(scene, panels.Look{Mode: mode, Width: panels.Width, Expand: true})
 			if err != nil {
@@ -74,16 +70,29 @@ func run(ctx context.Context, only, images string) error {
 	return nil
 }
 
-// document draws the upper part of the dashboard Overview for the documentation.
+// document draws the first screen of the dashboard Overview and the whole dashboard Workload for the documentation.
 func document(painter *panels.Painter, scenes []play.Scene, dir string) error {
-	i := slices.IndexFunc(scenes, func(s play.Scene) bool { return s.Name == "kernel-gossip-lying" })
-	if i < 0 {
-		return errors.New("the dashboard Overview has no scene")
+	pictures := map[string]struct {
+		file   string
+		height float64
+	}{
+		build.UIDLying:    {"dashboard.png", 804},
+		build.UIDWorkload: {"dashboard-workload.png", 0},
 	}
-	if _, err := painter.Draw(scenes[i], panels.Look{Mode: "light", Width: panels.Width}); err != nil {
-		return err
+
+	for _, scene := range scenes {
+		picture, ok := pictures[scene.Name]
+		if !ok {
+			continue
+		}
+		if _, err := painter.Draw(scene, panels.Look{Mode: "light", Width: panels.Width}); err != nil {
+			return err
+		}
+		if err := save(painter, filepath.Join(dir, picture.file), picture.height); err != nil {
+			return err
+		}
 	}
-	return save(painter, filepath.Join(dir, "dashboard.png"), 980)
+	return nil
 }
 
 func save(painter *panels.Painter, file string, height float64) error {

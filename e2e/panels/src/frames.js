@@ -8,8 +8,12 @@ const named = (format, labels) => format.replace(/\{\{\s*(\w+)\s*\}\}/g, (_, nam
 const series = ({ __name__: name = '', ...labels }) =>
   `${name}{${Object.entries(labels).map(([k, v]) => `${k}="${v}"`).join(', ')}}`;
 
+// Grafana interrupts a line where a step has no value.
+const withGaps = (points, interval) =>
+  points.flatMap((point, i) => (points[i + 1]?.[0] > point[0] + interval ? [point, [point[0] + interval, null]] : [point]));
+
 const graph = ({ refId, legendFormat }, answers, interval) =>
-  answers.map(({ labels, points = [] }) =>
+  answers.map(({ labels, points = [] }) => [labels, withGaps(points, interval)]).map(([labels, points]) =>
     createDataFrame({
       refId,
       fields: [

@@ -37,6 +37,7 @@ function Variables({ scene }) {
           <span>{v.type === 'datasource' ? 'Prometheus' : v.includeAll && [v.allValue, undefined].includes(scene.variables[v.name]) ? 'All' : scene.variables[v.name] || 'None'}</span>
         </label>
       ))}
+      {scene.dashboard.annotations.list.map((a) => <label key={a.name}>{a.name}<span>{a.enable ? 'On' : 'Off'}</span></label>)}
     </div>
   );
 }

@@ -58,8 +58,8 @@ export function Content({ panel, scene, theme, data, width, height, onPlot }) {
   if (panel.type === 'stat') return <Stat {...{ panel, theme, data, width, height }} />;
   if (empty(panel, data)) return <div className="nothing">{panel.fieldConfig.defaults.noValue ?? 'No data'}</div>;
   switch (panel.type) {
-    case 'timeseries': return <Graph {...{ panel, scene, data, width, height, onPlot }} />;
-    case 'trend': return <Graph {...{ panel, scene, data, width, height, onPlot, x: panel.options.xField }} />;
+    case 'timeseries': return <Graph {...{ panel, scene, theme, data, width, height, onPlot }} />;
+    case 'trend': return <Graph {...{ panel, scene, theme, data, width, height, onPlot, x: panel.options.xField }} />;
     case 'table': return <Table data={data.series[0]} width={width} height={height} initialSortBy={panel.options.sortBy} columnMinWidth={data.fieldConfig.defaults.custom?.minWidth} />;
     case 'heatmap': return <Heatmap {...{ panel, scene, theme, data, width, height }} />;
     default: throw new Error(`no panel of type ${panel.type} is drawn`);
@@ -74,7 +74,24 @@ function Stat({ panel, theme, data, width, height }) {
   ));
 }
 
-function Graph({ panel, scene, data, width, height, onPlot, x }) {
+// Draws the annotations as Grafana does: a dashed line with a triangle below it. Their text appears only on hover.
+function drawMarks(u, scene, theme) {
+  const bottom = u.bbox.top + u.bbox.height;
+  u.ctx.save();
+  u.ctx.setLineDash([5, 5]);
+  u.ctx.lineWidth = 2;
+  for (const { name, iconColor } of scene.dashboard.annotations.list) {
+    u.ctx.strokeStyle = u.ctx.fillStyle = theme.visualization.getColorByName(iconColor);
+    for (const [at] of (scene.marks[name] ?? []).flatMap((mark) => mark.points)) {
+      const x = u.valToPos(at, 'x', true);
+      u.ctx.stroke(new Path2D(`M${x} ${u.bbox.top}V${bottom}`));
+      u.ctx.fill(new Path2D(`M${x} ${bottom}l5 5h-10z`));
+    }
+  }
+  u.ctx.restore();
+}
+
+function Graph({ panel, scene, theme, data, width, height, onPlot, x }) {
   const timeRange = { from: dateTime(scene.from), to: dateTime(scene.to), raw: { from: 'now-1h', to: 'now' } };
   const over = x && {
     fields: { x: fieldMatchers.get(FieldMatcherID.byName).get(x), y: fieldMatchers.get(FieldMatcherID.numeric).get({}) },
@@ -88,6 +105,7 @@ function Graph({ panel, scene, data, width, height, onPlot, x }) {
     <TimeSeries frames={data.series} width={width} height={height} timeRange={timeRange} timeZone="utc" legend={panel.options.legend} {...over}>
       {(builder, frame) => {
         builder.addHook('draw', (u) => onPlot({ frame, scales: Object.fromEntries(Object.entries(u.scales).map(([k, s]) => [k, { min: s.min, max: s.max }])) }));
+        if (!x) builder.addHook('draw', (u) => drawMarks(u, scene, theme));
         return null;
       }}
     </TimeSeries>

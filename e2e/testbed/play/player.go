@@ -182,6 +182,8 @@ func (r Recording) Fill(expr string, variables map[string]string) string {
 		switch name {
 		case "$__rate_interval":
 			return model.Duration(4 * r.Interval).String()
+		case "$__interval":
+			return model.Duration(r.Interval).String()
 		case "$__range":
 			return model.Duration(r.End().Sub(r.Start())).String()
 		}

@@ -25,6 +25,8 @@ type Scene struct {
 	Step      int64             `json:"step"`
 	// Answers holds the results by panel ID and by the query's refId.
 	Answers map[int]map[string][]Answer `json:"answers"`
+	// Marks holds the results of the annotations that are on by default, by name.
+	Marks map[string][]Answer `json:"marks"`
 }
 
 // Answer is one series of a query result. NaN and infinite values are nil.
@@ -41,9 +43,15 @@ type Distribution struct {
 }
 
 type dashboard struct {
-	UID        string
-	Templating struct{ List []variable }
-	Panels     []panel
+	UID         string
+	Templating  struct{ List []variable }
+	Annotations struct{ List []annotation }
+	Panels      []panel
+}
+
+type annotation struct {
+	Name, Expr string
+	Enable     bool
 }
 
 type variable struct {
@@ -85,6 +93,16 @@ func (p *Player) Scene(ctx context.Context, name string, file []byte, chosen map
 		}
 		s.Answers[panel.ID] = answers
 	}
+
+	s.Marks = map[string][]Answer{}
+	for _, a := range d.Annotations.List {
+		if !a.Enable {
+			continue
+		}
+		if s.Marks[a.Name], err = p.answer(ctx, p.Fill(a.Expr, s.Variables), false); err != nil {
+			return s, fmt.Errorf("%s, annotation %s: %w", name, a.Name, err)
+		}
+	}
 	return s, nil
 }
 
@@ -105,7 +123,7 @@ func (p *Player) Views(ctx context.Context, uid string, file []byte) ([]Scene, e
 			{"-network", map[string]string{"instance": "bed", "namespace": "shop", "pod": "gateway"}},
 		}
 	case build.UIDWorkload:
-		views = []view{{"", map[string]string{"namespace": "shop", "workload": "checkout"}}}
+		views = []view{{"", map[string]string{"namespace": "shop", "workload": "storefront"}}}
 	}
 	var scenes []Scene
 	for _, v := range views {

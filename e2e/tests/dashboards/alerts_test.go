@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kernel-gossip/kernel-gossip/dashboards/build"
 	"github.com/kernel-gossip/kernel-gossip/e2e/testbed/play"
 	"github.com/kernel-gossip/kernel-gossip/rules"
 )
@@ -51,10 +52,20 @@ func TestAlertsAreMarked(t *testing.T) {
 	}
 }
 
-// The set "workload" leaves out recording rules, but none that a dashboard needs.
+// The set "workload" leaves out recording rules, but none that a dashboard needs. Only the impact differs,
+// because each set has its own rules for stalls and dropped connections.
 func TestPanelsAreTheSameWithBothAlertSets(t *testing.T) {
 	classic, byWorkload := open(t, recorded(t)), openWith(t, recorded(t), ruleFiles(t, rules.ByWorkload))
+	showImpact := map[string][]int{build.UIDLying: {harmedTile, findingsTable}, build.UIDWorkload: {20}}
+
 	for _, d := range all(t) {
-		assert.InDeltaMapValues(t, numbers(scene(t, classic, d, nil)), numbers(scene(t, byWorkload, d, nil)), 1e-6, d.UID)
+		read := func(player *play.Player) map[string]float64 {
+			s := scene(t, player, d, nil)
+			for _, id := range showImpact[d.UID] {
+				delete(s.Answers, id)
+			}
+			return numbers(s)
+		}
+		assert.InDeltaMapValues(t, read(classic), read(byWorkload), 1e-6, d.UID)
 	}
 }

@@ -99,10 +99,12 @@ func grouping(expr parser.Node) []string {
 		// An alert that selects a recorded series keeps the labels of that series.
 		if s, ok := node.(*parser.VectorSelector); ok {
 			switch {
+			case s.Name == "container:kernel_gossip_server:info":
+				labels = append(labels, "namespace", "pod", "container", "instance", "workload_kind", "workload")
 			case strings.HasPrefix(s.Name, "container:"):
 				labels = append(labels, "namespace", "pod", "container", "instance")
 			case strings.HasPrefix(s.Name, "workload:"):
-				labels = append(labels, "namespace", "workload_kind", "workload", "container", "budget", "phase", "source")
+				labels = append(labels, "namespace", "workload_kind", "workload", "container", "budget", "phase", "source", "step")
 			}
 		}
 		return nil

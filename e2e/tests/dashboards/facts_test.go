@@ -54,13 +54,13 @@ func TestReplicasHaveNoGap(t *testing.T) {
 	}
 	v := map[string]string{"cluster": "", "instance": ".+", "namespace": "shop", "pod": ".*", "container": "app"}
 	got := last(t, load(t, series...), panelOf(t, "kernel-gossip-container", 7), v)
-	for name, want := range map[string]float64{"reported": 1.2, "used": 1.2, "demand": 1.2, "limit": 3} {
+	for name, want := range map[string]float64{"reported": 1200, "usage": 1200, "demand": 1200, "limit": 3000} {
 		assert.InDelta(t, want, got[name], 0.001, name)
 	}
 }
 
 // Without native histograms, the needed limit is the highest recommendation among the replicas, and
-// the legend says so. The CPU to add is summed over all replicas.
+// the legend says so.
 func TestWorkloadWithoutNativeHistograms(t *testing.T) {
 	var series []string
 	for pod, recommended := range map[string]string{"a": "0.4", "b": "0.6"} {
@@ -72,14 +72,7 @@ func TestWorkloadWithoutNativeHistograms(t *testing.T) {
 	player := load(t, series...)
 	v := map[string]string{"cluster": "", "namespace": "shop", "workload_kind": "Deployment", "workload": "web", "container": "app"}
 	got := last(t, player, panelOf(t, "kernel-gossip-workload", 9), v)
-	assert.Equal(t, map[string]float64{"limit": 0.2, "needed for 1%{{source}}": 0.6}, got)
-	for id, want := range map[int]float64{2: 0.6, 6: 2, 7: 0.8, 8: 0} { // needed limit, replicas, CPU to add, CPU to free
-		answer, err := player.Instant(t.Context(), player.Fill(panelOf(t, "kernel-gossip-workload", id).Targets[0].Expr, v))
-		require.NoError(t, err)
-		if assert.Len(t, answer, 1, id) {
-			assert.InDelta(t, want, answer[0].F, 1e-6, id)
-		}
-	}
+	assert.Equal(t, map[string]float64{"limit": 200, "needed for 1%{{source}}": 600}, got)
 	matrix, err := player.Range(t.Context(), player.Fill(panelOf(t, "kernel-gossip-workload", 9).Targets[3].Expr, v))
 	require.NoError(t, err)
 	assert.Equal(t, ", by replica", matrix[0].Metric.Get("source"))

@@ -41,8 +41,8 @@ func TestVariablesNarrowQueries(t *testing.T) {
 func TestWorkloadsAddUp(t *testing.T) {
 	player := open(t, recorded(t))
 	for uid, sums := range map[string][]int{
-		"kernel-gossip-lying": {1, 2, 4, 5, 14, 15},
-		"kernel-gossip-node":  {1, 2, 3, 4, 5, 13},
+		"kernel-gossip-lying": {19},
+		"kernel-gossip-node":  {1, 2, 5},
 	} {
 		d := dashboardOf(t, uid)
 		names, err := player.Choices(t.Context(), d.variable("workload").Query, everyValue(d))

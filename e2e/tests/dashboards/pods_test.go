@@ -56,9 +56,9 @@ func TestPanelsShowEffectiveThrottling(t *testing.T) {
 			id     int
 			legend string
 		}{
-			{"kernel-gossip-lying", 3, ""}, {"kernel-gossip-lying", 7, "Throttled periods"}, {"kernel-gossip-lying", 16, "Throttled"},
-			{"kernel-gossip-node", 12, "Throttled periods"}, {"kernel-gossip-container", 2, ""}, {"kernel-gossip-container", 8, "throttled"},
-			{"kernel-gossip-workload", 3, ""}, {"kernel-gossip-workload", 11, "Throttled periods"},
+			{"kernel-gossip-lying", 7, "Throttled"}, {"kernel-gossip-lying", 16, "Throttled"},
+			{"kernel-gossip-node", 12, "Throttled"}, {"kernel-gossip-container", 2, ""}, {"kernel-gossip-container", 8, "throttled"},
+			{"kernel-gossip-workload", 20, "Throttled"}, {"kernel-gossip-workload", 12, "{{pod}}"}, {"kernel-gossip-workload", 11, "Throttled"},
 		} {
 			got := values(t, player, c.uid, c.id, c.legend, nil)
 			assert.InDelta(t, want, got["app"]+got[""], 0.001, "%v", c)
@@ -86,25 +86,19 @@ func TestPodLevelLimit(t *testing.T) {
 		legend string
 		want   byContainer
 	}{
-		{"kernel-gossip-lying", 1, "", byContainer{"": 1}},
-		{"kernel-gossip-lying", 4, "", byContainer{"": 0.1}},
-		{"kernel-gossip-lying", 7, "Throttled periods", byContainer{"": 0.8}},
-		{"kernel-gossip-lying", 8, "used", byContainer{"": 0.1}},
-		{"kernel-gossip-lying", 11, "Requests", byContainer{"": 0.1}},
-		{"kernel-gossip-lying", 11, "Limits", byContainer{"": 0.2}},
-		{"kernel-gossip-lying", 11, "Used", byContainer{"": 0.1}},
-		{"kernel-gossip-lying", 16, "Recommended limit", byContainer{"": 0.7}},
+		{"kernel-gossip-lying", 18, "", byContainer{"": 1}},
+		{"kernel-gossip-lying", 7, "Throttled", byContainer{"": 0.8}},
+		{"kernel-gossip-lying", 16, "Set to", byContainer{"": 700}},
 		{"kernel-gossip-node", 1, "", byContainer{"": 2}},
 		{"kernel-gossip-node", 2, "", byContainer{"": 1}},
-		{"kernel-gossip-node", 3, "", byContainer{"": 0.1}},
-		{"kernel-gossip-node", 5, "", byContainer{"": 0.2}},
-		{"kernel-gossip-node", 12, "Throttled periods", byContainer{"": 0.8, "app": 0.8, "sidecar": 0.8}},
+		{"kernel-gossip-node", 3, "", byContainer{"": 100}},
+		{"kernel-gossip-node", 5, "", byContainer{"": 200}},
+		{"kernel-gossip-node", 12, "Throttled", byContainer{"": 0.8, "app": 0.8, "sidecar": 0.8}},
 		// A link from the pod's row sets the variable container to the empty value.
 		{"kernel-gossip-container", 2, "", byContainer{"": 0.8}},
-		{"kernel-gossip-container", 5, "", byContainer{"": 0.7}},
+		{"kernel-gossip-container", 5, "", byContainer{"": 700}},
 		{"kernel-gossip-container", 8, "throttled", byContainer{"": 0.8}},
-		{"kernel-gossip-workload", 2, "", byContainer{"": 0.7}},
-		{"kernel-gossip-workload", 6, "", byContainer{"": 1}},
+		{"kernel-gossip-workload", 20, "Set to", byContainer{"": 700}},
 	} {
 		assert.InDeltaMapValues(t, c.want, values(t, player, c.uid, c.id, c.legend, map[string]string{"container": ""}), 0.001, "%s, panel %d, %s", c.uid, c.id, c.legend)
 	}

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -135,4 +136,17 @@ func TestCheckFindsFaults(t *testing.T) {
 	}
 	faults, _ := c.check(dashboard{}.parse(t, `histogram_quantile(0.9, sum by (le, pod) (rate(b_seconds_bucket{instance="i"}[1m])))`))
 	assert.Empty(t, faults)
+}
+
+// By default, VictoriaMetrics rejects queries above 16 KiB.
+func TestQueriesFitEveryStore(t *testing.T) {
+	long := strings.Repeat("x", 30)
+	names := map[string]string{"cluster": long, "namespace": long, "workload": long}
+	for _, d := range all(t) {
+		for _, p := range d.content() {
+			for _, q := range p.Targets {
+				assert.Less(t, len(play.Recording{}.Fill(q.Expr, names)), 16<<10, "%s %s %s", d.UID, p, q.RefID)
+			}
+		}
+	}
 }

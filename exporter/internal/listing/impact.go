@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/rules"
@@ -14,13 +15,21 @@ import (
 const eventHold = 10 * time.Minute
 
 func impactOfLimit(c *sampler.Container) *v1alpha1.Impact {
+	found := impactOfThrottling(c)
+	if c.KeepsQueuing {
+		return impact.WithQueue(found, c.QueueSeconds)
+	}
+	return found
+}
+
+func impactOfThrottling(c *sampler.Container) *v1alpha1.Impact {
 	added, harmful := c.Latency.Evidence().Harm(c.RequestsHarmed)
 	ratio, _ := c.Throttling.Ratio()
 
 	switch {
 	case harmful:
 		return &v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: added.Seconds, LowerBound: added.AtLeast}
-	case ratio <= limit.Budget:
+	case ratio <= limit.Budget && !c.KeepsQueuing:
 		return nil
 	case c.IsBatch():
 		return &v1alpha1.Impact{Type: v1alpha1.ImpactSlowerBatch}

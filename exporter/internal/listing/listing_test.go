@@ -30,6 +30,7 @@ func sampleAt(elapsed time.Duration) *sampler.Snapshot {
 		{Pod: "calm", Throttling: throttledIn(0)},
 		{Pod: "finished", Restart: &pods.Restart{Count: 1, Ended: start}},
 		{Pod: "loop", Throttling: throttledIn(100)},
+		{Pod: "consumer", Throttling: throttledIn(40), QueueSeconds: new(0.33), KeepsQueuing: true},
 		{Pod: "job", Throttling: throttledIn(90), Workload: &pods.Workload{Kind: "Job"}},
 		{Pod: "server", Throttling: throttledIn(12), Latency: slow, RequestsHarmed: true},
 		{Pod: "starved", Throttling: &sampler.Throttling{Window: time.Minute, Used: 10 * time.Second, Waited: 30 * time.Second}},
@@ -62,12 +63,13 @@ func TestWorstImpactComesFirst(t *testing.T) {
 		"full: 30% not accepted",
 		"starved: stalled 75%",
 		"thrashing: stalled 25%",
+		"consumer: queued ~330ms",
 		"job: runs longer",
 		"loop: none measured",
 		"calm: ",
 		"finished: ",
 	}, got)
-	assert.Equal(t, "10 containers, 3 throttled, 6 harmed", Summarize(ranking))
+	assert.Equal(t, "11 containers, 4 throttled, 6 harmed", Summarize(ranking))
 
 	Sort(ranking.Containers, ByHiddenThrottling, false)
 	assert.Equal(t, "loop", ranking.Containers[0].Pod)
