@@ -87,6 +87,9 @@ func BriefWaits(f Finding) string {
 	}
 
 	waited := fmt.Sprintf("it waited for a CPU %.0f%% of the time that it was runnable (%.1f s in total)", percent, seconds)
+	if _, hasCulprit := f.Waiting().Culprit(); !hasCulprit { // Small shares of a brief wait lead nowhere.
+		return waited
+	}
 	return joinSentences(waited, f.Waiting().Sentence())
 }
 

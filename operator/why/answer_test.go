@@ -258,8 +258,7 @@ func TestBriefWaitsDoNotClearTheKernel(t *testing.T) {
 		s.WaitedFor = []event.RecordedNeighbour{{Name: "shop/web-0/app", Seconds: 0.0063}}
 	})
 	a := Explain(r, nil, asked(), everywhere)
-	assert.Equal(t, "The kernel may have delayed web-0, but only by 45 ms of each second: it waited for a CPU 42% of the time that it was runnable (0.9 s in total). "+
-		"The cause of most of the waiting (73%) is unknown. The largest known shares: its own threads 14%.", a.Summary)
+	assert.Equal(t, "The kernel may have delayed web-0, but only by 45 ms of each second: it waited for a CPU 42% of the time that it was runnable (0.9 s in total).", a.Summary)
 	assert.Equal(t, &v1alpha1.CPUWait{Group: "unknown", OwnPercent: 14, PodsPercent: 13}, a.CPUWait)
 
 	kept := &v1alpha1.KernelWhisper{Spec: v1alpha1.KernelWhisperSpec{PodName: "web-0", Recording: Keep(r, asked())}}

@@ -2,6 +2,7 @@ package why
 
 import (
 	"fmt"
+	"math"
 	"slices"
 
 	"k8s.io/utils/ptr"
@@ -58,15 +59,17 @@ func (a *Answer) delaysExplainLittle() bool {
 	return explained < minExplainedShare*took
 }
 
-// sumStalls returns the most that a request which ended in the last step can have waited for a CPU, memory or a disk.
+// sumStalls returns the waiting for a CPU, memory or a disk in the seconds that a request can have touched. The
+// request ended in the last step. Exporters merge only calm seconds, so a longer step counts in proportion.
 func sumStalls(steps []event.RecordedStep, requestSeconds float64) (seconds float64) {
-	earliestEnd := steps[len(steps)-1].Start
+	remaining := math.Ceil(requestSeconds) + 1
 	for _, s := range slices.Backward(steps) {
-		endedBeforeRequest := earliestEnd.Sub(s.Start).Seconds()-s.Seconds >= requestSeconds
-		if endedBeforeRequest {
+		if remaining <= 0 {
 			break
 		}
-		seconds += ptr.Deref(s.RunqueueWaitSeconds, 0) + ptr.Deref(s.MemoryStallSeconds, 0) + ptr.Deref(s.IOStallSeconds, 0)
+		stalled := ptr.Deref(s.RunqueueWaitSeconds, 0) + ptr.Deref(s.MemoryStallSeconds, 0) + ptr.Deref(s.IOStallSeconds, 0)
+		seconds += stalled * min(1, remaining/s.Seconds)
+		remaining -= s.Seconds
 	}
 	return seconds
 }

@@ -55,3 +55,12 @@ func TestDelaysAreWeighedAgainstTheLatency(t *testing.T) {
 		assert.Equal(t, c.elsewhere, strings.HasPrefix(a.Summary, "The time went elsewhere"), "%s: %s", name, a.Summary)
 	}
 }
+
+// The values are from a frontend on a busy node, whose backend was throttled.
+func TestMergedSecondsAreNoSingleStall(t *testing.T) {
+	step := event.RecordedStep{Seconds: 10, RunqueueWaitSeconds: new(0.214)}
+	step.Requests = &event.RecordedRequests{Measured: []event.RequestGroup{{Count: 9, Seconds: 3.028}}}
+	a := Answer{Steps: []event.RecordedStep{step, step}, Requests: &event.Requests{SlowestSeconds: new(0.669)}}
+
+	assert.True(t, a.delaysExplainLittle())
+}
