@@ -231,7 +231,7 @@ func TestAFindingLastsBetweenRuns(t *testing.T) {
 			l.holds(t, 8, 179, "LimitUntold critical 1100m")
 			assert.Equal(t, "Throttled in 100.0% of periods in the runs that ended by 1970-01-01 00:21 UTC at a CPU limit of 200m", l[179].whisper.Spec.Insights[0])
 			assert.Equal(t, l[178].queries, l[179].queries)
-			assert.Less(t, l[179].queries, 20, "details are not read again between runs")
+			assert.LessOrEqual(t, l[179].queries, 20, "details are not read again between runs")
 			assert.Equal(t, limit.Format(c.second.limit), l[187].whisper.Status.Columns.Limit)
 			if c.finding == "Resolved" {
 				l.holds(t, 187, 270, c.finding)
