@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"os"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -34,16 +36,26 @@ const (
 	warmUp = 5*time.Minute + 30*time.Second
 	// polls covers two rounds of the periodic checks.
 	polls = 10
+
+	maxMebibytes = 128.0
 )
 
-// Both clusters run at the same time, so that they meet the same noise.
+// Both clusters run at the same time, so that they meet the same noise. The older cluster also has twice
+// as many events, and the pods that are not throttled. Neither may make the operator download more pods.
 func BenchmarkChurn(b *testing.B) {
 	if *binary == "" {
 		*binary = programtest.Build(b, "cmd/kernel-gossip-operator")
 	}
-	clusters := map[string]*cluster{"3h": newCluster(b, 3*time.Hour), "week": newCluster(b, 7*24*time.Hour)}
+	clusters := map[string]*cluster{
+		"3h":   newCluster(b, shape{age: 3 * time.Hour, eventInterval: repeatInterval}),
+		"week": newCluster(b, shape{age: 7 * 24 * time.Hour, eventInterval: repeatInterval / 2, unrelatedPods: true}),
+	}
 	for _, c := range clusters {
-		c.operator = programtest.Start(b, *binary, "--kubeconfig="+c.kubeconfig, "--prometheus.url="+c.serve(b))
+		c.operator = programtest.Start(b, *binary, "--kubeconfig="+c.startProxy(b), "--prometheus.url="+c.serve(b))
+
+		var exporter sync.WaitGroup
+		exporter.Go(func() { c.reportPods(b) })
+		b.Cleanup(exporter.Wait)
 	}
 	run := func(d time.Duration) {
 		for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(time.Second) {
@@ -54,46 +66,91 @@ func BenchmarkChurn(b *testing.B) {
 	}
 
 	run(warmUp)
-	before := map[string]float64{}
+	before := map[string]totals{}
 	for name, c := range clusters {
-		before[name] = c.scrape(b)["process_cpu_seconds_total"]
+		before[name] = c.readTotals(b)
 	}
 	for b.Loop() {
 		run(polls * time.Minute)
 	}
 
-	for name, c := range clusters {
-		after := c.scrape(b)
-		b.ReportMetric((after["process_cpu_seconds_total"]-before[name])/float64(polls*b.N), name+"-cpu-sec/poll")
-		b.ReportMetric(c.peakMebibytes(b), name+"-peak-MiB")
-		assert.Zero(b, after["kernel_gossip_operator_prometheus_query_failures_total"])
-
-		active := c.countActive(b)
-		b.ReportMetric(float64(active["Job"]), name+"-findings-of-jobs")
-		assert.Equal(b, 3*deployments/10, active["Deployment"])
-	}
+	young := clusters["3h"].report(b, "3h", before["3h"])
+	old := clusters["week"].report(b, "week", before["week"])
+	assert.Greater(b, old.events, 1.5*young.events, "accepted events; the machine may be too busy")
+	assert.Less(b, old.pods, 1.1*young.pods, "downloaded pods")
 }
 
-// cluster has the objects of the model that the operator may read. It lacks the pods and Jobs that are not throttled.
+// report checks a cluster, and returns the growth of its totals per minute.
+func (c *cluster) report(b *testing.B, name string, before totals) totals {
+	b.Helper()
+	after := c.readTotals(b)
+	minutes := float64(polls * b.N)
+	rates := totals{
+		cpuSeconds: (after.cpuSeconds - before.cpuSeconds) / minutes,
+		events:     (after.events - before.events) / minutes,
+		pods:       (after.pods - before.pods) / minutes,
+	}
+	peak := c.peakMebibytes(b)
+	active := c.countActive(b)
+
+	b.Logf("%s: %.0f MiB, and per minute %+v", name, peak, rates) // A failed benchmark prints no metrics.
+	b.ReportMetric(rates.cpuSeconds, name+"-cpu-sec/poll")
+	b.ReportMetric(rates.events, name+"-events/min")
+	b.ReportMetric(rates.pods, name+"-pods/min")
+	b.ReportMetric(peak, name+"-peak-MiB")
+	b.ReportMetric(float64(active["Job"]), name+"-findings-of-jobs")
+
+	assert.Less(b, peak, maxMebibytes)
+	assert.Zero(b, c.scrape(b)["kernel_gossip_operator_prometheus_query_failures_total"])
+	assert.Equal(b, throttledDeployments, active["Deployment"])
+
+	return rates
+}
+
+// totals are the operator's CPU time, the events that it accepted, and the pods that it downloaded.
+type totals struct{ cpuSeconds, events, pods float64 }
+
+func (c *cluster) readTotals(b *testing.B) totals {
+	b.Helper()
+	return totals{c.scrape(b)["process_cpu_seconds_total"], float64(c.events.Load()), float64(c.downloadedPods.Load())}
+}
+
+// shape has the differences between the clusters.
+type shape struct {
+	age, eventInterval time.Duration
+	unrelatedPods      bool
+}
+
+// cluster has the objects of the model that the operator may read. It lacks the Jobs that are not throttled.
 type cluster struct {
 	model
-	api        client.Client
-	kubeconfig string
-	operator   *program.Program
-	jobs       map[int][]client.Object
+	shape
+	server   *apiserver.Server
+	api      client.Client
+	operator *program.Program
+	jobs     map[int][]client.Object
+	podUIDs  map[string]string // of the Deployments' pods
+
+	events, downloadedPods atomic.Int64
 }
 
-func newCluster(b *testing.B, age time.Duration) *cluster {
+func newCluster(b *testing.B, s shape) *cluster {
 	b.Helper()
 	server, err := apiserver.Start(b.Context(), apiserver.Options{CRDs: []string{"../../../deploy/crds"}})
 	require.NoError(b, err)
 	b.Cleanup(func() { assert.NoError(b, server.Stop()) })
 
-	c := &cluster{model: model{storage.NoopQuerier(), time.Now().Add(-age)}, kubeconfig: server.Kubeconfig(), jobs: map[int][]client.Object{}}
+	c := &cluster{
+		model:   model{storage.NoopQuerier(), time.Now().Add(-s.age)},
+		shape:   s,
+		server:  server,
+		jobs:    map[int][]client.Object{},
+		podUIDs: map[string]string{},
+	}
 	c.api, err = server.Client()
 	require.NoError(b, err)
 
-	namespaces := map[string]bool{"kernel-gossip": true, "ci": true}
+	namespaces := map[string]bool{"kernel-gossip": true, exporterNamespace: true, "ci": true}
 	for i := range deployments {
 		namespaces[c.deployment(i).namespace] = true
 	}
@@ -101,12 +158,16 @@ func newCluster(b *testing.B, age time.Duration) *cluster {
 		require.NoError(b, c.api.Create(b.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}))
 	}
 	for i := range deployments {
-		c.create(b, c.deployment(i))
+		for _, pod := range c.create(b, c.deployment(i))[1:] {
+			c.podUIDs[pod.GetName()] = string(pod.GetUID())
+		}
 	}
+	c.registerExporter(b)
 
 	return c
 }
 
+// create returns the workload, followed by its pods.
 func (c *cluster) create(b *testing.B, w modeled) []client.Object {
 	b.Helper()
 	name := metav1.ObjectMeta{Namespace: w.namespace, Name: w.name}
@@ -124,14 +185,17 @@ func (c *cluster) create(b *testing.B, w modeled) []client.Object {
 		all[0] = &batchv1.Job{ObjectMeta: name, Spec: batchv1.JobSpec{ManualSelector: new(true), Selector: selector, Template: template}}
 		parent = metav1.OwnerReference{APIVersion: "batch/v1", Kind: "Job", Name: w.name, UID: "1", Controller: new(true)}
 	}
-	for i := 0; i < w.pods && w.throttled; i++ {
+	template.Spec.NodeName = nodeName
+	for i := 0; i < w.pods && (w.throttled || c.unrelatedPods); i++ {
 		all = append(all, &corev1.Pod{Spec: template.Spec, ObjectMeta: metav1.ObjectMeta{
 			Namespace: w.namespace, Name: w.podName(i), Labels: selector.MatchLabels, OwnerReferences: []metav1.OwnerReference{parent},
 		}})
 	}
 
 	for _, o := range all {
-		require.NoError(b, c.api.Create(b.Context(), o.DeepCopyObject().(client.Object)))
+		created := o.DeepCopyObject().(client.Object)
+		require.NoError(b, c.api.Create(b.Context(), created))
+		o.SetUID(created.GetUID())
 	}
 
 	return all
@@ -152,7 +216,7 @@ func (c *cluster) runJobs(b *testing.B) {
 			continue
 		}
 		for _, o := range objects {
-			require.NoError(b, c.api.Delete(b.Context(), o, client.PropagationPolicy(metav1.DeletePropagationBackground)))
+			require.NoError(b, c.api.Delete(b.Context(), o, client.GracePeriodSeconds(0), client.PropagationPolicy(metav1.DeletePropagationBackground)))
 		}
 		delete(c.jobs, i)
 	}

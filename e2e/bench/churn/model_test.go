@@ -21,10 +21,11 @@ import (
 )
 
 const (
-	deployments = 1000
-	replicas    = 3
-	jobEvery    = time.Hour / 2000
-	jobLength   = 4 * time.Minute
+	deployments          = 1000
+	throttledDeployments = 3 * deployments / 10
+	replicas             = 3
+	jobEvery             = time.Hour / 2000
+	jobLength            = 4 * time.Minute
 )
 
 // modeled is a workload. All containers have a limit of 500m.
