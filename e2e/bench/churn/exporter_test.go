@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -54,6 +55,12 @@ func (c *cluster) reportPods(b *testing.B) {
 	ticker := time.NewTicker(c.eventInterval / (throttledDeployments * replicas))
 	defer ticker.Stop()
 
+	// The exporters of different nodes do not wait for each other.
+	const exporters = 30
+	var sending errgroup.Group
+	sending.SetLimit(exporters)
+	defer func() { _ = sending.Wait() }()
+
 	for i := 0; ; i = (i + 1) % (deployments * replicas) {
 		w := c.deployment(i / replicas)
 		if !w.throttled {
@@ -64,7 +71,10 @@ func (c *cluster) reportPods(b *testing.B) {
 		case <-b.Context().Done():
 			return
 		case <-ticker.C:
-			c.sendEvent(b, w, w.podName(i%replicas))
+			sending.Go(func() error {
+				c.sendEvent(b, w, w.podName(i%replicas))
+				return nil
+			})
 		}
 	}
 }
