@@ -35,7 +35,7 @@ func Fixes(use *v1alpha1.QuotaUse) cheaper.List {
 
 	switch {
 	case use.ProbePercent >= minProbePercent:
-		text := fmt.Sprintf("The %s probe's command used %.0f%% of the CPU quota. Use a cheaper command, or a TCP, HTTP or gRPC probe.",
+		text := fmt.Sprintf("The %s probe's command used %.0f%% of the CPU time. Use a cheaper command, or a TCP, HTTP or gRPC probe.",
 			cmp.Or(strings.Join(use.Probes, " or "), "exec"), use.ProbePercent)
 		return cheaper.List{{Kind: cheaper.Probe, Text: text}}
 	case use.GCPercent >= minGCPercent && largestGroup(use).Kind == event.QuotaJVMGC:

@@ -77,6 +77,8 @@ func (s *Summary) LimitHeadline() string {
 	now := s.currentLimitSuffix()
 
 	switch {
+	case s.SetTo != "" && s.slowsOnlyStart():
+		return fmt.Sprintf("Set the %s to %s%s only if the start takes too long.", cpuLimit, s.SetTo, now)
 	case s.SetTo != "":
 		return fmt.Sprintf("Set the %s to %s%s.", cpuLimit, s.SetTo, now)
 	case s.resolved:

@@ -75,6 +75,9 @@ func (s *Summary) describeImpact(ofLimit *v1alpha1.Impact) string {
 	return Sentence(impact.Describe(ofLimit))
 }
 
+// slowsOnlyStart reports whether a slower start is the container's worst impact.
+func (s *Summary) slowsOnlyStart() bool { return impact.TypeOf(s.Impact) == v1alpha1.ImpactSlowerStart }
+
 // IsSlowedDown reports whether the CPU limit is too low for the running pods after their start.
 func (s *Summary) IsSlowedDown() bool {
 	if p := s.Problem(Throttling); p != nil && impact.TypeOf(p.Impact) == v1alpha1.ImpactSlowerStart {
