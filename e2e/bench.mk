@@ -64,8 +64,8 @@ bench-whatif-pod: ## measure that accuracy in a pod, with periodic loads too; ta
 	@$(MAKE) --no-print-directory eval-whatif
 
 .PHONY: bench-servers
-bench-servers: build ## compare the findings and the recommended limits of seven real servers with their clients' latency, into bin/servers; takes 16 minutes, as root (SEED=1, RESULTS=1 publishes the run)
-	$(call need,default-jre-headless etcd-server gunicorn haproxy nginx openssl php-fpm php-mbstring php-parsedown php-twig prometheus prometheus-node-exporter puma python3-django tomcat10-user xz-utils)
+bench-servers: build ## compare the findings and the recommended limits of nine real servers with their clients' latency, into bin/servers; takes 16 minutes, as root (SEED=1, RESULTS=1 publishes the run)
+	$(call need,default-jre-headless etcd-server gunicorn haproxy knot nginx nodejs openssl php-fpm php-mbstring php-parsedown php-twig prometheus prometheus-node-exporter puma python3-django redis-server ruby-sidekiq tomcat10-user xz-utils)
 	cd e2e && $(AS_ROOT) go test ./bench/servers -run '^$$' -bench . -benchtime 1x -timeout 0 -seed $(or $(SEED),1)
 ifdef RESULTS
 	cp bin/servers/results.json bin/servers/periods.txt.gz e2e/bench/servers/testdata

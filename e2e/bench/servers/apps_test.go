@@ -9,16 +9,19 @@ import (
 
 // app describes a program and its load. The script testdata/apps/NAME.sh starts the program.
 type app struct {
-	name  string
-	limit millicores // the initial limit
-	kind  string     // the kind of workload
+	name    string
+	limit   millicores // the initial limit
+	kind    string     // the kind of workload
+	control bool       // The program is throttled without harming a client.
 
-	// The controls have none of the following fields.
+	// A program without a client has none of the following fields.
 	share    float64 // The request rate is calibrated to use this share of the initial limit.
 	connect  func(address string) (sender, error)
 	fill     []string // requests that create the server's data
 	requests []string // the mix of requests
 	warmUp   time.Duration
+	burst    int // the mean number of requests that arrive together, if that is more than one
+	backend  backend
 }
 
 const (
@@ -32,22 +35,27 @@ var apps = []app{
 	{name: "django", kind: deployment, limit: 250, share: 0.35, connect: connectHTTP, requests: adminPages()},
 	{name: "etcd", kind: deployment, limit: 100, share: 0.45, connect: connectEtcd, requests: etcdCalls(), fill: etcdKeys()},
 	{name: "haproxy", kind: deployment, limit: 100, share: 0.6, connect: connectTLS, requests: []string{"/"}},
+	{name: "knot", kind: deployment, limit: 50, share: 0.45, connect: connectDNS, burst: 10, requests: []string{"shop.test.", "missing.test."}},
 	{name: "php", kind: deployment, limit: 100, share: 0.65, connect: connectHTTP, requests: mix("/?n=20", "/?n=80", "/?n=300")},
 	{
 		name: "prometheus", kind: deployment, limit: 200, share: 0.35, connect: connectHTTP,
 		requests: mix(rangeQuery("j7"), rangeQuery("j[1-5]"), rangeQuery("j.*")),
 	},
 	{name: "puma", kind: deployment, limit: 100, share: 0.4, connect: connectHTTP, requests: mix("/?n=50", "/?n=250", "/?n=1000")},
+	{name: "sidekiq", kind: deployment, limit: 150, share: 0.5, connect: connectSidekiq, backend: startRedis, burst: 3, requests: mix("20", "60", "200")},
 	{
 		name: "tomcat", kind: deployment, limit: 150, share: 0.4, connect: connectHTTP, warmUp: 45 * time.Second,
 		requests: mix("/orders.jsp?n=100", "/orders.jsp?n=500", "/orders.jsp?n=2000"),
 	},
-	{name: "node-exporter", kind: daemonSet, limit: 100},
-	{name: "xz", kind: job, limit: 20},
+	{
+		name: "gateway", kind: deployment, limit: 100, control: true, share: 0.5, connect: connectHTTP, backend: startSlowService,
+		fill: times(500, "/"), requests: []string{"/?wait=1s", "/?wait=1.5s", "/?wait=2s", "/?wait=2.5s", "/?wait=3s"},
+	},
+	{name: "node-exporter", kind: daemonSet, limit: 100, control: true},
+	{name: "xz", kind: job, limit: 20, control: true},
 }
 
-// isControl reports whether the program is throttled without delaying a client.
-func (a app) isControl() bool { return a.connect == nil }
+func (a app) hasClient() bool { return a.connect != nil }
 
 func times(count int, request string) []string { return slices.Repeat([]string{request}, count) }
 

@@ -89,16 +89,19 @@ type call struct {
 	took    time.Duration
 }
 
-// schedule returns requests with Poisson arrival times. A shorter schedule for the same program and
+// schedule returns requests, or bursts of requests, with Poisson arrival times. A shorter schedule for the same program and
 // rate is a prefix of a longer schedule.
 func (a app) schedule(perSecond float64, length time.Duration) []call {
 	random := rand.New(rand.NewPCG(*seed, uint64(crc32.ChecksumIEEE([]byte(a.name)))))
+	burst := max(a.burst, 1)
 
 	var calls []call
 	var due time.Duration
 	for {
 		for _, i := range random.Perm(len(a.requests)) {
-			due += time.Duration(random.ExpFloat64() / perSecond * float64(time.Second))
+			if beginsBurst := burst == 1 || random.IntN(burst) == 0; beginsBurst {
+				due += time.Duration(random.ExpFloat64() * float64(burst) / perSecond * float64(time.Second))
+			}
 			if due > length {
 				return calls
 			}

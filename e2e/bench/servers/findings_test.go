@@ -98,6 +98,9 @@ func (s *statement) update(active []v1alpha1.FindingStatus, elapsed time.Duratio
 	if s.DelayedAfter == 0 && s.Impact.Type == v1alpha1.ImpactDelayedRequests {
 		s.DelayedAfter = elapsed.Seconds()
 	}
+	if s.QueuedAfter == 0 && s.Impact.QueueSeconds > 0 {
+		s.QueuedAfter = elapsed.Seconds()
+	}
 }
 
 // runPlugin returns the output of kubectl gossip.

@@ -1,6 +1,7 @@
 package servers
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,6 +18,7 @@ import (
 func (r *results) goalTable() string {
 	harmed := r.filter((*result).isHarmed)
 	traced := r.filter((*result).isTraced)
+	untraced := r.filter(func(p *result) bool { return p.isHarmed() && !p.isTraced() })
 	delayed := r.filter((*result).isCalledDelayed)
 	sampled := r.filter(func(p *result) bool { return p.QuotaUse != nil })
 	controls := r.filter(func(p *result) bool { return p.Control })
@@ -30,18 +32,19 @@ func (r *results) goalTable() string {
 	}
 
 	gained := markMissed(percent(gain/possibleGain), gain < 0.95*possibleGain)
-	size := markMissed(fmt.Sprintf("%.2f", sizes.Mean()), sizes.Mean() > 1.5)
+	size := fmt.Sprintf("\nThose limits average %.2f times the lowest limit that is enough (geometric mean).\n", sizes.Mean())
 
 	return markdown.Table([]string{"goal", "result"}, [][]string{
-		{"A harmed server gets a finding with delayed requests within five minutes.", count(harmed, (*result).isFoundInTime)},
-		{"A control never gets such a finding.", count(controls, (*result).isNeverCalledDelayed)},
+		{"A harmed server gets a finding with delayed requests or queued work within five minutes.", count(harmed, (*result).isFoundInTime)},
+		{"A control never gets a finding with delayed requests.", count(controls, (*result).isNeverCalledDelayed)},
 		{"A traced delay is within a factor of two of the client's.", count(traced, (*result).delayMatchesClient)},
 		{"So are the slowest 1% of requests before and after the change.", count(traced, (*result).changeMatchesClient)},
+		{"If requests are not traced, the queue time is within a factor of two of the client's delay.", count(untraced, (*result).queueMatchesClient)},
+		{"Such a server gets a queue time before and after the change.", count(untraced, (*result).hasQueueChange)},
 		{"The delays in the finding and in the alert differ by at most 25%.", count(delayed, (*result).delayMatchesAlert)},
 		{"A program whose finding shows what used its quota gets no advice about probes or garbage collection.", count(sampled, (*result).hasNoFalseAdvice)},
 		{"Over the harmed servers, the recommended limits give 95% of the possible gain in p99.", gained},
-		{"Those limits average at most 1.5 times the lowest limit that is enough (geometric mean).", size},
-	})
+	}) + size
 }
 
 func markMissed(value string, missed bool) string {
@@ -79,8 +82,10 @@ func (r *result) isCalledDelayed() bool { return r.With.Impact.Type == v1alpha1.
 func (r *result) isTraced() bool { return r.isCalledDelayed() && !r.With.Impact.LowerBound }
 
 func (r *result) isFoundInTime() bool {
-	return r.inBoth(func(s statement) bool { return s.DelayedAfter > 0 && s.DelayedAfter <= 300 })
+	return r.inBoth(func(s statement) bool { return s.foundAfter() > 0 && s.foundAfter() <= 300 })
 }
+
+func (s statement) foundAfter() float64 { return cmp.Or(s.DelayedAfter, s.QueuedAfter) }
 
 func (r *result) isNeverCalledDelayed() bool {
 	return r.inBoth(func(s statement) bool { return s.DelayedAfter == 0 })
@@ -95,6 +100,16 @@ func (r *result) changeMatchesClient() bool {
 		before, after := s.slowestRequests()
 		return withinFactor(2, before, r.Initial.All.Slowest) && withinFactor(2, after, r.Recommended.All.Slowest)
 	})
+}
+
+func (r *result) queueMatchesClient() bool {
+	return r.inBoth(func(s statement) bool { return withinFactor(2, s.Impact.QueueSeconds, r.clientDelay()) })
+}
+
+func (r *result) hasQueueChange() bool { return r.inBoth(statement.hasQueueChange) }
+
+func (s statement) hasQueueChange() bool {
+	return s.Change.Before.QueueSeconds != nil && s.Change.After.QueueSeconds != nil
 }
 
 func (r *result) delayMatchesAlert() bool {

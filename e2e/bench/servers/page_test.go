@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/markdown"
 )
 
@@ -39,7 +40,7 @@ func (r *results) limitTable() string {
 	header := []string{"server", "requests", "usage", "initial limit (throttled)", "p99", "recommended (throttled)", "p99", "p99 without a limit", "lowest limit that is enough"}
 
 	var rows [][]string
-	for _, p := range r.filter(func(p *result) bool { return !p.Control }) {
+	for _, p := range r.filter(func(p *result) bool { return p.Initial.All.Requests > 0 }) {
 		name := p.Name
 		if !p.isHarmed() {
 			name += " (not harmed)"
@@ -67,11 +68,9 @@ func (r *results) findingTable() string {
 }
 
 func (r *results) changeTable() string {
-	stated := func(s statement) string { return formatChange(s.slowestRequests()) }
-
 	var rows [][]string
-	for _, p := range r.filter((*result).isCalledDelayed) {
-		rows = append(rows, []string{p.Name, formatChange(p.Initial.All.Slowest, p.Recommended.All.Slowest), p.formatBoth(stated)})
+	for _, p := range r.filter((*result).isHarmed) {
+		rows = append(rows, []string{p.Name, formatChange(p.Initial.All.Slowest, p.Recommended.All.Slowest), p.formatBoth(statement.formatChange)})
 	}
 	return markdown.Table([]string{"slowest 1%, before and after the change", "client", "finding"}, rows)
 }
@@ -95,21 +94,30 @@ func (s step) formatLimit() string {
 }
 
 func (s statement) formatTime() string {
-	if s.DelayedAfter == 0 {
+	if s.foundAfter() == 0 {
 		return absent
 	}
-	return fmt.Sprintf("%.0f s", s.DelayedAfter)
+	return fmt.Sprintf("%.0f s", s.foundAfter())
 }
 
 func (s statement) formatImpact() string {
 	switch {
-	case s.Impact.DelaySeconds == 0:
+	case s.Impact.QueueSeconds > 0:
+		return "queued " + milliseconds(s.Impact.QueueSeconds)
+	case s.Impact.Type != v1alpha1.ImpactDelayedRequests:
 		return cmp.Or(string(s.Impact.Type), absent)
 	case s.Impact.LowerBound:
 		return "at least " + milliseconds(s.Impact.DelaySeconds)
 	default:
 		return milliseconds(s.Impact.DelaySeconds)
 	}
+}
+
+func (s statement) formatChange() string {
+	if s.hasQueueChange() {
+		return fmt.Sprintf("queued %.0f ms → %.0f ms", 1000**s.Change.Before.QueueSeconds, 1000**s.Change.After.QueueSeconds)
+	}
+	return formatChange(s.slowestRequests())
 }
 
 func formatChange(before, after float64) string {

@@ -60,19 +60,22 @@ func startPod(b *testing.B, a app, parent *throttled.Group, uid types.UID) *pod 
 	address, err := program.FreeAddress()
 	require.NoError(b, err)
 
-	p := &pod{app: a, address: address, result: &result{Name: a.name, Control: a.isControl()}}
+	p := &pod{app: a, address: address, result: &result{Name: a.name, Control: a.control}}
 	p.cgroup = makeCgroup(b, fmt.Sprint(parent.Path(), "/kubepods/burstable/pod", uid))
 	p.container = makeCgroup(b, p.cgroup.Path()+"/"+a.containerID())
-	if a.isControl() {
-		err = p.setLimit(a.limit)
-	} else {
+	if a.hasClient() {
 		p.send, err = a.connect(address)
+	} else {
+		err = p.setLimit(a.limit)
 	}
 	require.NoError(b, err)
 
 	scripts, err := filepath.Abs("testdata/apps")
 	require.NoError(b, err)
 	cmd := exec.Command("env", "--chdir", makePublicDir(b), "APPS="+scripts, "ADDRESS="+address, "sh", "-e", filepath.Join(scripts, a.name+".sh"))
+	if a.backend != nil {
+		cmd.Env = append(os.Environ(), "BACKEND="+a.backend(b, address))
+	}
 	program.AsContainerInit(cmd)
 	require.NoError(b, p.container.Run(logged(b, a.name, cmd)))
 	return p
@@ -107,7 +110,7 @@ func (p *pod) warm(ctx context.Context) error {
 
 // calibrate finds the request rate at which the server uses its share of the initial limit.
 func (p *pod) calibrate(ctx context.Context) error {
-	p.perSecond = 8
+	p.perSecond = 8 * float64(max(p.burst, 1))
 	for _, length := range []time.Duration{4 * time.Second, 12 * time.Second} {
 		s, err := p.measure(ctx, unlimited, length)
 		if err != nil {
@@ -154,7 +157,7 @@ func (p *pod) measure(ctx context.Context, limit millicores, length time.Duratio
 	}
 
 	var calls []call
-	if !p.isControl() {
+	if p.hasClient() {
 		calls = p.schedule(p.perSecond, length)
 	}
 	if err := p.send.play(ctx, calls); err != nil {
@@ -165,7 +168,7 @@ func (p *pod) measure(ctx context.Context, limit millicores, length time.Duratio
 	after, err := p.readCounters()
 	return step{
 		Limit:     limit,
-		Usage:     toMillicores((after.used - before.used).Seconds() / time.Since(start).Seconds()),
+		Usage:     toMillicores((after.used - before.used).Seconds() / length.Seconds()),
 		Periods:   after.container.Periods - before.container.Periods,
 		Throttled: max(after.container.Throttled-before.container.Throttled, after.pod.Throttled-before.pod.Throttled),
 		All:       latencyOf(calls, length),

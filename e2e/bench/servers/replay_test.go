@@ -53,21 +53,78 @@ func TestReplayedLimitsAreEnoughAndDoNotGrow(t *testing.T) {
 	assert.LessOrEqual(t, growth.Mean(), 1.1)
 }
 
+func replayBound(periods []trace.Period) (seconds float64) {
+	var intervals delay.Intervals
+	for _, p := range periods {
+		intervals.Add(p, 0)
+	}
+	return delay.LowerBound(initialLength, intervals).Seconds()
+}
+
 func TestReplayedBoundIsBelowTheClientsDelay(t *testing.T) {
 	published := readPublished(t)
 
 	for _, run := range readPeriods(t, "testdata").Runs {
-		var intervals delay.Intervals
-		for _, p := range slices.Concat(run.Trace, run.Pod) {
-			intervals.Add(p, 0)
-		}
-
 		if server := published.find(run.Shape); server.isHarmed() {
-			bound := delay.LowerBound(initialLength, intervals).Seconds()
+			bound := replayBound(slices.Concat(run.Trace, run.Pod))
 			assert.Positive(t, bound, server.Name)
 			assert.Less(t, bound, server.clientDelay(), server.Name)
 		}
 	}
+}
+
+func TestReplayedGatewayIsNotHarmed(t *testing.T) {
+	gateway := readPublished(t).find("gateway")
+	require.False(t, gateway.isHarmed())
+
+	var periods []trace.Period
+	for _, run := range readPeriods(t, "testdata").Runs {
+		if run.Shape == gateway.Name {
+			periods = slices.Concat(run.Trace, run.Pod)
+		}
+	}
+	bound := replayBound(periods)
+	require.Greater(t, bound, delay.HarmfulBoundSeconds, "the bound would harm a fast server")
+
+	for _, e := range []delay.Evidence{{SlowestSeconds: &gateway.Initial.All.Slowest}, {Held: true}} {
+		e.LowerBoundSeconds = &bound
+		_, harmful := e.Harm(true)
+		assert.False(t, harmful)
+	}
+}
+
+// replayQueueTime returns the exporter's queue time at the end of a run, in seconds.
+func replayQueueTime(periods []trace.Period) float64 {
+	var history delay.QueueHistory
+	for end := delay.Step; end <= initialLength; end += delay.Step {
+		start := max(0, end-time.Minute)
+
+		var intervals delay.Intervals
+		for _, p := range periods {
+			if p.Start >= start && p.Start < end {
+				intervals.Add(p, 0)
+			}
+		}
+		history.Add(delay.QueueTime(end-start, intervals), len(intervals) > 0)
+	}
+	return history.Median().Seconds()
+}
+
+func TestReplayedQueueTimeMatchesTheClientsDelay(t *testing.T) {
+	published := readPublished(t)
+
+	var checked []string
+	for _, run := range readPeriods(t, "testdata").Runs {
+		server := published.find(run.Shape)
+		if !server.isHarmed() || server.isTraced() {
+			continue
+		}
+
+		seconds := replayQueueTime(slices.Concat(run.Trace, run.Pod))
+		assert.True(t, withinFactor(2, seconds, server.clientDelay()), "%s: %.3f s instead of %.3f s", server.Name, seconds, server.clientDelay())
+		checked = append(checked, server.Name)
+	}
+	assert.Subset(t, checked, []string{"etcd", "knot", "sidekiq"})
 }
 
 // The rule for short requests was tuned on these recordings. Each covers one minute on a quiet machine.

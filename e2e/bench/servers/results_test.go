@@ -66,6 +66,7 @@ type latency struct {
 // statement holds what an operator's findings said.
 type statement struct {
 	DelayedAfter float64             `json:",omitzero"` // the time until a finding first reported delayed requests
+	QueuedAfter  float64             `json:",omitzero"` // the time until a finding first reported a queue time
 	Impact       v1alpha1.Impact     `json:",omitzero"` // at the end of the initial step
 	Change       v1alpha1.Comparison `json:",omitzero"`
 }

@@ -46,7 +46,7 @@ func scaled(length time.Duration) time.Duration { return time.Duration(*scale * 
 type bench struct {
 	*monitoring
 	pods    []*pod
-	servers []*pod // the pods without the controls
+	servers []*pod // the pods that have a client
 	results results
 }
 
@@ -79,7 +79,7 @@ func setUp(ctx context.Context, b *testing.B) *bench {
 		r.pods = append(r.pods, p)
 		r.results.Programs = append(r.results.Programs, p.result)
 	}
-	r.servers = slices.DeleteFunc(slices.Clone(r.pods), (*pod).isControl)
+	r.servers = slices.DeleteFunc(slices.Clone(r.pods), func(p *pod) bool { return !p.hasClient() })
 
 	inParallel(b, r.servers, func(p *pod) error { return p.warm(ctx) })
 	inParallel(b, r.servers, func(p *pod) error { return p.calibrate(ctx) })
