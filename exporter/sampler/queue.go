@@ -121,7 +121,8 @@ func (s *Sampler) hasUntracedWork(st *state) bool {
 	}
 
 	// Tracing misses most of the delay if one thread computes a result and another thread sends it.
-	mayMissDelay := !st.out.RequestsHarmed && ptr.Deref(l.LowerBoundSeconds, 0) > delay.HarmfulBoundSeconds
+	_, showsDelay := l.Evidence().Harm(st.out.RequestsHarmed)
+	mayMissDelay := !showsDelay && ptr.Deref(l.LowerBoundSeconds, 0) > delay.HarmfulBoundSeconds
 	return mayMissDelay && matters
 }
 

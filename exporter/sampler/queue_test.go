@@ -52,6 +52,15 @@ func TestQueueTimeShowsADelayThatTracingMisses(t *testing.T) {
 	assert.Equal(t, new(0.47), c.QueueSeconds)
 }
 
+func TestTracedRequestsNeverGetAQueueTime(t *testing.T) {
+	s := startServer("Deployment", time.Hour, 0)
+	s.serve(t, 20, queuing(traffic{})) // The queue's window fills before the requests count as harmed.
+
+	for range 90 {
+		require.False(t, s.serve(t, 1, queuing(traffic{measured: 10, delay: 150 * time.Millisecond})).KeepsQueuing)
+	}
+}
+
 func TestAnExecProbeIsNotQueuedWork(t *testing.T) {
 	s := startServer("Deployment", time.Hour, 0)
 	history := &quotause.History{}

@@ -90,7 +90,7 @@ func WithQueue(i *v1alpha1.Impact, queueSeconds *float64) *v1alpha1.Impact {
 	switch {
 	case i.Type == v1alpha1.ImpactNoMeasuredHarm:
 		return &v1alpha1.Impact{Type: v1alpha1.ImpactQueuedWork, QueueSeconds: *queueSeconds}
-	case i.Type == v1alpha1.ImpactDelayedRequests && *queueSeconds > i.DelaySeconds:
+	case i.Type == v1alpha1.ImpactDelayedRequests && i.LowerBound && *queueSeconds > i.DelaySeconds:
 		both := *i
 		both.QueueSeconds = *queueSeconds
 		return &both
