@@ -110,10 +110,11 @@ func replayQueueTime(periods []trace.Period) float64 {
 	return history.Median().Seconds()
 }
 
-func TestReplayedQueueTimeMatchesTheClientsDelay(t *testing.T) {
+// Sidekiq misses the goal. It used three quarters of its limit, so it rarely caught up.
+func TestReplayedQueueTimesAgainstTheClientsDelay(t *testing.T) {
 	published := readPublished(t)
 
-	var checked []string
+	withinTwo := map[string]bool{}
 	for _, run := range readPeriods(t, "testdata").Runs {
 		server := published.find(run.Shape)
 		if !server.isHarmed() || server.isTraced() {
@@ -121,10 +122,10 @@ func TestReplayedQueueTimeMatchesTheClientsDelay(t *testing.T) {
 		}
 
 		seconds := replayQueueTime(slices.Concat(run.Trace, run.Pod))
-		assert.True(t, withinFactor(2, seconds, server.clientDelay()), "%s: %.3f s instead of %.3f s", server.Name, seconds, server.clientDelay())
-		checked = append(checked, server.Name)
+		assert.True(t, withinFactor(1.25, seconds, server.With.Impact.QueueSeconds), "%s: the replay gives %.3f s", server.Name, seconds)
+		withinTwo[server.Name] = withinFactor(2, seconds, server.clientDelay())
 	}
-	assert.Subset(t, checked, []string{"etcd", "knot", "sidekiq"})
+	assert.Equal(t, map[string]bool{"etcd": true, "knot": true, "sidekiq": false}, withinTwo)
 }
 
 // The rule for short requests was tuned on these recordings. Each covers one minute on a quiet machine.

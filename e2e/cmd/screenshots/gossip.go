@@ -38,7 +38,7 @@ func gossip(ctx context.Context) (_ []byte, err error) {
 		}
 	}
 	var screen strings.Builder
-	commands := []string{"kubectl gossip", "kubectl gossip show deployment/puma"}
+	commands := []string{"kubectl gossip", "kubectl gossip show deployment/prometheus"}
 	for i, command := range commands {
 		if i > 0 {
 			screen.WriteString("\n\x1b[2m$ " + command + "\x1b[0m\n")
