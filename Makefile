@@ -31,52 +31,64 @@ help:
 	@grep -v $(foreach target,$(FIRST_TARGETS),-e '^$(target):') Makefile | $(describe)
 	@printf '\nBenchmarks and pictures:\n'
 	@<e2e/bench.mk $(describe)
+	@printf '\nThe options of a target are described above it, in Makefile or e2e/bench.mk.\n'
 
 VERSION := $(shell git describe --tags --always 2>/dev/null || echo unknown)
 LDFLAGS := -s -w -X github.com/prometheus/common/version.Version=$(VERSION) -X github.com/prometheus/common/version.Revision=$(VERSION)
 
 .PHONY: build
-build: ## build static binaries into bin/ (GOARCH=arm64 for the other architecture)
+# Build static binaries into bin/ (GOARCH=arm64 for the other architecture).
+build: ## build static binaries into bin/
 	$(PROGRESS) build go build -ldflags '$(LDFLAGS)' -o bin/ ./cmd/...
 
 .PHONY: plugin
-plugin: ## build kubectl gossip for each platform, and its krew manifest, into bin/krew
+# Build kubectl gossip for each platform, and its krew manifest, into bin/krew.
+plugin: ## build kubectl gossip for each platform
 	cmd/kubectl-gossip/krew.sh '$(VERSION)' '$(LDFLAGS)'
 
 .PHONY: images
-images: ## build reproducible container images for amd64 and arm64, with SBOMs, into bin/images
+# Build reproducible container images for amd64 and arm64, with SBOMs, into bin/images.
+images: ## build the container images
 	cd e2e && go run ./cmd/images -version '$(VERSION)' -ldflags '$(LDFLAGS)'
 
 .PHONY: deb
-deb: build ## build a Debian package with the exporter, the operator and their systemd units into bin/ (GOARCH=arm64 for the other architecture)
+# Build a Debian package with the exporter, the operator and their systemd units into bin/ (GOARCH=arm64 for the other
+# architecture).
+deb: build ## build a Debian package
 	SOURCE_DATE_EPOCH=$$(git log -1 --format=%ct 2>/dev/null || echo 0) packaging/deb '$(VERSION)' "$$(go env GOARCH)" bin bin
 
 .PHONY: release
-release: ## build all release artifacts into bin/release, without publishing them (VERSION=v1.0.0)
+# Build all release artifacts into bin/release, without publishing them (VERSION=v1.0.0).
+release: ## build all release files, without publishing
 	packaging/release '$(VERSION)' '$(LDFLAGS)'
 
 .PHONY: install-commands
-install-commands: ## test the documented installation commands against a local release, on a copy of this machine and in a virtual machine; needs root
+# Test the documented installation commands against a local release, on a copy of this machine and in a virtual machine; needs root.
+install-commands: ## test the documented installation commands
 	$(call need,curl debian-archive-keyring e2fsprogs etcd-server git golang-github-containers-common iproute2 mmdebstrap openssh-client openssl qemu-system-$(if $(filter aarch64,$(shell uname -m)),arm,x86) skopeo)
 	@command -v docker >/dev/null || .ci/need podman-docker
 	@$(MAKE) --no-print-directory release VERSION=v1.0.0
 	cd e2e && $(AS_ROOT) go test ./tests/install -count=1 -v -timeout 30m -exec "$$PWD/tests/install/machine"
 
 .PHONY: demo
-demo: build ## find and fix a slow server on this kernel (KEEP=1 keeps it running, REPLAY=1 replays a recording)
+# Find and fix a slow server on this kernel (KEEP=1 keeps it running, REPLAY=1 replays a recording).
+demo: build ## find and fix a slow server on this kernel
 	$(if $(REPLAY),,@.ci/need --optional prometheus prometheus-alertmanager runc)
 	@cd e2e && go build -o ../bin/demo ./demo
 	@root=; [ -n "$(REPLAY)" ] || [ "$$(id -u)" = 0 ] || ! command -v sudo >/dev/null || ! sudo -v || root=sudo; \
 	exec $$root bin/demo $(if $(KEEP),-keep) $(if $(REPLAY),-replay) $(if $(RECORD),-record '$(RECORD)')
 
 .PHONY: try try-clean
-try: ## install in your current cluster, and fix a slow sample server (INSTALL_ONLY=1 skips the fix; set REGISTRY unless it is kind, minikube or k3d)
+# Install in your current cluster, and fix a slow sample server (INSTALL_ONLY=1 skips the fix; set REGISTRY unless it is kind,
+# minikube or k3d).
+try: ## install in your cluster, and fix a sample server
 	@cd e2e && go run ./cmd/try -ldflags '$(LDFLAGS)' $(if $(REGISTRY),-registry '$(REGISTRY)') $(if $(YES),-yes) $(if $(INSTALL_ONLY),-install-only)
 try-clean: ## remove everything that make try installed
 	@cd e2e && go run ./cmd/try -clean $(if $(YES),-yes)
 
 .PHONY: check
-check: ## check formatting and the released Go API, and run the quick tests; needs no root and installs nothing
+# Check formatting and the released Go API, and run the quick tests; needs no root and installs nothing.
+check: ## run the quick checks for a pull request
 	@unformatted=$$(gofmt -l $$(git ls-files --cached --others --exclude-standard '*.go') 2>/dev/null || true); \
 	[ -z "$$unformatted" ] || { echo "Run gofmt -w on:" $$unformatted; exit 1; }
 	.ci/check-versions
@@ -85,19 +97,24 @@ check: ## check formatting and the released Go API, and run the quick tests; nee
 
 # These three targets are divided by what they need. Each of their stages is also a target.
 .PHONY: test verify test-root test-all
-test: ## run the unit, rules, chart, fix and API server tests; needs no root
+# Run the unit, rules, chart, fix and API server tests; needs no root.
+test: ## run the tests that need no root
 	@.ci/stages test-tools test-unit rules-test test-chart test-servers
-verify: ## run the linters and the race detector, and check generated files, other platforms and the builds
+# Run the linters and the race detector, and check generated files, other platforms and the builds.
+verify: ## run the linters and the race detector
 	@.ci/stages lint check-api check-generated check-platforms test-race test-builds
-test-root: root-packages test-tools ## run the eBPF, browser and measuring tests on this kernel; needs root
+# Run the eBPF, browser and measuring tests on this kernel; needs root.
+test-root: root-packages test-tools ## run the eBPF and browser tests, as root
 	@.ci/stages test-exporter test-programs test-measuring
 test-all: ## run test, verify and test-root
 	@.ci/stages test verify test-root
 
 .PHONY: ci test-full
-ci: ## run what every change must pass: test, test-root, the static checks, one boot and a few cluster scenarios
+# Run what every change must pass: test, test-root, the static checks, one boot and a few cluster scenarios.
+ci: ## run what every change must pass
 	@.ci/run
-test-full: ## run every test, with all kernels and all cluster scenarios; takes hours (RESULTS=1 publishes the results)
+# Run every test, with all kernels and all cluster scenarios; takes hours (RESULTS=1 publishes the results).
+test-full: ## run every test; takes hours
 	@.ci/run --full
 
 # A package that is in none of these lists belongs to make test.
@@ -164,12 +181,14 @@ compile-cluster:
 	@for server in newest-kubernetes node prometheus prometheus-operator; do $(FIND) $$server >/dev/null; done
 
 .PHONY: test-oldest-kubernetes
-test-oldest-kubernetes: ## run the operator's API server tests on the oldest tested Kubernetes (OLDEST_KUBERNETES=1.29)
+# Run the operator's API server tests on the oldest tested Kubernetes (OLDEST_KUBERNETES=1.29).
+test-oldest-kubernetes: ## test the operator on the oldest Kubernetes
 	assets=$$($(FIND) oldest-kubernetes); \
 	KUBEBUILDER_ASSETS=$$assets go -C e2e test -vet=off -count=1 -timeout 20m ./tests/operator ./tests/deploy
 
 .PHONY: lint
-lint: ## run golangci-lint, including gofmt and go vet, and lint the workflows
+# Run golangci-lint, including gofmt and go vet, and lint the workflows.
+lint: ## lint the Go code and the workflows
 	.ci/check-versions
 	PATH=$$($(FIND) actionlint):$$PATH; actionlint
 	PATH=$$($(FIND) golangci-lint):$$PATH; status=0; \
@@ -179,7 +198,8 @@ lint: ## run golangci-lint, including gofmt and go vet, and lint the workflows
 FUZZTIME ?= 60s
 
 .PHONY: fuzz
-fuzz: ## run each fuzz target of both modules (FUZZTIME=60s, FUZZ=CPU selects by name)
+# Run each fuzz target of both modules (FUZZTIME=60s, FUZZ=CPU selects by name).
+fuzz: ## run the fuzz targets
 	@failed=; for module in . e2e; do cd $(CURDIR)/$$module; \
 	for dir in $$(grep -rl --include='*_test.go' --exclude-dir=e2e '^func Fuzz' . | xargs -n1 dirname | sort -u); do \
 	targets=$$(go test -list '^Fuzz.*$(FUZZ)' $$dir) || { echo "$$targets"; exit 1; }; \
@@ -190,16 +210,23 @@ fuzz: ## run each fuzz target of both modules (FUZZTIME=60s, FUZZ=CPU selects by
 	[ -z "$$failed" ] || { echo "These found an input that breaks them, kept in testdata/fuzz:$$failed"; exit 1; }
 
 .PHONY: kernels
-kernels: ## run the BPF tests and stress tests in QEMU, on kernels from 5.10 to the newest (KERNELS="oldest 6.1-memory" and RUN=TestX select, UNLESS_CURRENT=newest adds boots unless they have passed with this eBPF code, SHORT=1 shortens the stress tests, BENCH=Probe counts the instructions of benchmarks instead, CPUS=16 uses 16 CPUs instead of 2, RESULTS=1 writes the tables)
+# Run the BPF tests and stress tests in QEMU, on kernels from 5.10 to the newest (KERNELS="oldest 6.1-memory" and RUN=TestX select,
+# UNLESS_CURRENT=newest adds boots unless they have passed with this eBPF code, SHORT=1 shortens the stress tests, BENCH=Probe
+# counts the instructions of benchmarks instead, CPUS=16 uses 16 CPUs instead of 2, RESULTS=1 writes the tables).
+kernels: ## run the eBPF tests and the loads in QEMU
 	$(call need,qemu-system-x86 $(if $(findstring arm64,$(or $(KERNELS),arm64) $(UNLESS_CURRENT)),qemu-system-arm) debian-archive-keyring xz-utils zstd)
 	cd e2e && go run ./cmd/kernels $(if $(UNLESS_CURRENT),-unless-current '$(UNLESS_CURRENT)') $(if $(RUN),-run '$(RUN)') $(if $(BENCH),-bench '$(BENCH)') $(if $(CPUS),-cpus $(CPUS)) $(if $(SHORT),-short) $(if $(EXPORTER),-exporter '$(abspath $(EXPORTER))') $(if $(FAILED),-failed '$(FAILED)') $(if $(RESULTS),-markdown testbed/kernels/RESULTS.md)
 
 .PHONY: check-kernels
-check-kernels: ## fail unless every boot in the published kernel table has passed with this eBPF code; a release requires it
+# Fail unless every boot in the published kernel table has passed with this eBPF code; a release requires it.
+check-kernels: ## check that every boot has passed with this code
 	cd e2e && go run ./cmd/kernels -check
 
 .PHONY: e2e
-e2e: ## run the scenarios on a cluster with the newest Kubernetes, as root (RUN="static|guest: loss" selects, KEEP=1 keeps the cluster running, and without RUN only installs with the recommended values, PROFILE=lean installs the lean profile, RESULTS=1 writes the table, RUNS=20 tries each cause of a restart 20 times, STARTS=8 measures pod starts instead)
+# Run the scenarios on a cluster with the newest Kubernetes, as root (RUN="static|guest: loss" selects, KEEP=1 keeps the cluster
+# running, and without RUN only installs with the recommended values, PROFILE=lean installs the lean profile, RESULTS=1 writes the
+# table, RUNS=20 tries each cause of a restart 20 times, STARTS=8 measures pod starts instead).
+e2e: ## run the scenarios on a local cluster
 	$(call need,$(CLUSTER_PACKAGES))
 	$(if $(or $(findstring requests,$(RUN)),$(if $(RUN)$(KEEP),,all)),$(call need,nginx default-jdk-headless python3))
 	go -C e2e test -vet=off -c -o ../bin/cluster ./tests/scenario
@@ -212,14 +239,16 @@ e2e-real-speed:
 	@$(MAKE) --no-print-directory e2e RUN=README
 
 .PHONY: rules-test
-rules-test: ## test the rules with promtool and the Alertmanager route with amtool
+# Test the rules with promtool and the Alertmanager route with amtool.
+rules-test: ## test the rules and the Alertmanager route
 	$(with_servers); \
 	promtool check rules rules/*.rules.yml rules/*/*.rules.yml; \
 	promtool test rules rules/tests/*.yml; \
 	rules/tests/routes.sh
 
 .PHONY: generate
-generate: ## generate the BPF objects, CRDs, deep copies, PrometheusRules, dashboards, manifests and reference tables
+# Generate the BPF objects, CRDs, deep copies, PrometheusRules, dashboards, manifests and reference tables.
+generate: ## write all generated files
 	$(call need,$(BPF_PACKAGES))
 	go generate ./...
 	go -C e2e/chart run ./cmd/generate
