@@ -52,7 +52,7 @@ func births() Dashboard {
 		details("Distribution, cost and results",
 			series(8, "95th percentile by stage", "s", "5% of pod starts spend longer than this in the stage.",
 				q("{{stage}}", quantile(0.95, "stage", "rate", duration, of+window))),
-			heat(9, "Time to start", "s", "Distribution of the time from a pod's first event to its last entrypoint. Brighter cells contain more pod starts.",
+			heat(9, "Time to start", "Distribution of the time from a pod's first event to its last entrypoint. Brighter cells contain more pod starts.",
 				q("", distribution(duration, total+window))),
 			series(11, "System calls of a pod start", "short",
 				"Mean number of system calls per pod start. total: all calls by the processes that start the pod. setup: "+

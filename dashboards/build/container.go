@@ -143,12 +143,12 @@ func container() Dashboard {
 				q("{{by_namespace}} {{by_pod}} {{by_container}}", most("by_namespace, by_pod, by_container",
 					"sum by (by_namespace, by_pod, by_container) (rate("+metric+"wait_by_seconds_total"+rated+"))",
 					grown("by_namespace, by_pod, by_container", metric+"wait_by_seconds_total", of)))).whenEmpty(notRecorded),
-			heat(11, "Duration of throttling", "s",
+			heat(11, "Duration of throttling",
 				"Distribution of the length of throttled intervals. Brighter cells contain more intervals. If the kernel "+
 					"does not allow measuring each interval, the panel shows the CPU time denied in each throttled period. A "+
 					"request that is in progress during an interval is delayed by at least its length.",
 				q("", native(distribution(metric+"throttle_duration_seconds", rated), distribution(metric+"denied_period_seconds", rated)))).whenEmpty(notRecorded),
-			heat(15, "Run queue latency", "s",
+			heat(15, "Run queue latency",
 				"Distribution of the time that runnable threads waited for a CPU. Brighter cells contain more waits. "+
 					"Throttling appears as a band at tens of milliseconds. Contention appears as waits of up to a few "+
 					"milliseconds.",
@@ -176,7 +176,7 @@ func container() Dashboard {
 					"limit, and the kernel had to reclaim memory. oom: no memory could be reclaimed. The scope group includes "+
 					"the container's child cgroups.",
 				q("{{event}} ({{scope}})", happened("event, scope", "kernel_gossip_memory_events_total", of))).rare(),
-			heat(32, "Memory reclaim latency", "s",
+			heat(32, "Memory reclaim latency",
 				"Distribution of the time that allocations waited while the kernel reclaimed memory. Brighter cells "+
 					"contain more waits. These waits delay requests, but no usage metric shows them.",
 				q("", distribution("kernel_gossip_memory_reclaim_stall_seconds", rated))).whenEmpty(notRecorded),

@@ -241,8 +241,9 @@ func curve(id int, title, unit, description string, x axis, lines ...line) *Pane
 	return p.size(12, 8)
 }
 
-// heat returns a heatmap that shows the distribution of a histogram over time.
-func heat(id int, title, unit, description string, queries ...query) *Panel {
+// heat returns a heatmap that shows the distribution of durations over time.
+func heat(id int, title, description string, queries ...query) *Panel {
+	const unit = "s"
 	p := newPanel(id, "heatmap", title, unit, description, queries...)
 	for i := range p.Targets {
 		p.Targets[i].Format = "heatmap"
