@@ -162,17 +162,27 @@ func describeCounts(slowed, other int, where string) string {
 	return text
 }
 
-// describeHarmed returns a sentence to append, or "" if no harm was measured.
+// describeHarmed returns the sentences to append, or "" if no harm was measured. Queued work does not
+// count as harm, because it can be background work.
 func describeHarmed(all []*source.Workload) string {
 	harmed := map[owner.Ref]bool{}
+	harmedOrQueuing := map[owner.Ref]bool{}
 	for _, w := range all {
+		ref := owner.NewRef(w.Namespace, w.Kind, w.Name)
 		if impact.IsHarm(w.Impact) {
-			harmed[owner.NewRef(w.Namespace, w.Kind, w.Name)] = true
+			harmed[ref] = true
+		}
+		if impact.Matters(w.Impact) {
+			harmedOrQueuing[ref] = true
 		}
 	}
-
 	if len(harmed) == 0 {
 		return ""
 	}
-	return " Harm was measured in " + printable.Count(len(harmed), "workload") + "."
+
+	text := " Harm was measured in " + printable.Count(len(harmed), "workload") + "."
+	if queuing := len(harmedOrQueuing) - len(harmed); queuing > 0 {
+		text += fmt.Sprintf(" Work queued in %d more.", queuing)
+	}
+	return text
 }
