@@ -49,7 +49,7 @@ func table(id int, title, description string, columns ...column) *Panel {
 				field = "Value"
 			}
 			n++
-			if c.sorts || sortBy == "" && !c.hidden {
+			if c.sorts || (sortBy == "" && !c.hidden) {
 				sortBy = c.title
 			}
 		}
