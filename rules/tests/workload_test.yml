@@ -226,3 +226,23 @@ tests:
         eval_time: 6m
         exp_samples:
           - {labels: '{workload="stays"}', value: 2}
+
+  - name: a higher need counts at once, but a limit that the exporter only retains does not
+    interval: 1m
+    input_series:
+      - {series: 'kernel_gossip_container_info{namespace="shop",pod="rises-0",container="app",workload="rises",workload_kind="Deployment"}', values: 1x7}
+      - {series: 'kernel_gossip_cpu_recommended_limit_cores{namespace="shop",pod="rises-0",container="app"}', values: 1x4 3x2}
+      - {series: 'kernel_gossip_cpu_recommended_limit_by_phase_cores{namespace="shop",pod="rises-0",container="app",phase="running"}', values: 0.5x4 stale}
+      - {series: 'kernel_gossip_container_info{namespace="shop",pod="retains-0",container="app",workload="retains",workload_kind="Deployment"}', values: 1x7}
+      - {series: 'kernel_gossip_cpu_recommended_limit_cores{namespace="shop",pod="retains-0",container="app"}', values: 1x7}
+      - {series: 'kernel_gossip_cpu_recommended_limit_by_phase_cores{namespace="shop",pod="retains-0",container="app",phase="running"}', values: 0.5x7}
+      - {series: 'kernel_gossip_container_info{namespace="shop",pod="ends-0",container="app",workload="ends",workload_kind="Deployment"}', values: 1x4 stale}
+      - {series: 'kernel_gossip_cpu_recommended_limit_cores{namespace="shop",pod="ends-0",container="app"}', values: 1x4 stale}
+      - {series: 'kernel_gossip_cpu_recommended_limit_by_phase_cores{namespace="shop",pod="ends-0",container="app",phase="running"}', values: 0.5x4 stale}
+    promql_expr_test:
+      - expr: max by (workload) (workload:kernel_gossip_cpu_recommended_limit_by_phase_cores:max4m{phase="running"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{workload="rises"}', value: 3}
+          - {labels: '{workload="retains"}', value: 0.5}
+          - {labels: '{workload="ends"}', value: 0.5}
