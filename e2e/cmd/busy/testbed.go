@@ -102,7 +102,7 @@ func (b *testbed) start(ctx context.Context, selected *regexp.Regexp) (err error
 			if l.client, err = b.run(s.name+"-"+kind.name, far, clientCPU, slices.Concat(s.client[:1], kind.flags, s.client[1:])); err != nil {
 				return fmt.Errorf("starting the client of %s: %w", l.name, err)
 			}
-			time.Sleep(time.Second / 4) // the client opens its connections
+			time.Sleep(settle) // PostgreSQL closes a connection that is suspended before its authentication.
 			if err := syscall.Kill(l.client, syscall.SIGSTOP); err != nil {
 				return fmt.Errorf("%s: %w", l.name, err)
 			}
