@@ -95,9 +95,8 @@ spec:
               the evidence and its explanation.'
             properties:
               alertName:
-                description: |-
-                  AlertName is the name of the alert that this finding explains, if signalType is alert. The
-                  alert comes from your own rules, not from the rules of kernel-gossip.
+                description: AlertName is the name of the alert that this finding
+                  explains, if signalType is alert.
                 maxLength: 253
                 type: string
               cgroupPath:

@@ -144,8 +144,7 @@ type KernelWhisperSpec struct {
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="signalType is immutable"
 	SignalType event.FindingType `json:"signalType"`
 
-	// AlertName is the name of the alert that this finding explains, if signalType is alert. The
-	// alert comes from your own rules, not from the rules of kernel-gossip.
+	// AlertName is the name of the alert that this finding explains, if signalType is alert.
 	//
 	// +kubebuilder:validation:MaxLength=253
 	AlertName string `json:"alertName,omitempty"`
