@@ -103,9 +103,10 @@ func TestHeldResponsesAreSkipped(t *testing.T) {
 }
 
 // Requests wait for over a second in the queue of an overloaded server, whose threads also sleep briefly.
+// Two requests arrive for each response, so that the queue grows in the same steps on a slow machine.
 func TestOverloadIsNotALongPoll(t *testing.T) {
 	tracer := attachRequests(t)
-	const n = 20
+	const n = 24
 	want := []bounds{atLeast(90, "measured requests, in percent"), atLeast(50, "throttled part of the client's latency, in percent")}
 	assertMedians(t, want, func() []float64 {
 		g := newGroup(t)
@@ -116,9 +117,15 @@ func TestOverloadIsNotALongPoll(t *testing.T) {
 
 		var took atomic.Int64
 		var clients sync.WaitGroup
-		for range n {
-			clients.Go(func() { took.Add(int64(c.get(t, "/20000/1000?queue"))) })
-			time.Sleep(30 * time.Millisecond) // The pause is part of the load.
+		answered := make(chan struct{}, n)
+		request := func() {
+			took.Add(int64(c.get(t, "/20000/1000?queue")))
+			answered <- struct{}{}
+		}
+		for range n / 2 {
+			clients.Go(request)
+			clients.Go(request)
+			<-answered
 		}
 		clients.Wait()
 
