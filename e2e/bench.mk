@@ -88,11 +88,17 @@ bench-whatif-pod: ## measure that accuracy in a pod
 # minutes, as root (SEED=1, RESULTS=1 publishes the run).
 bench-servers: build ## compare findings with real servers' latency
 	$(call need,default-jre-headless etcd-server gunicorn haproxy knot nginx nodejs openssl php-fpm php-mbstring php-parsedown php-twig prometheus prometheus-node-exporter puma python3-django redis-server ruby-sidekiq tomcat10-user xz-utils)
-	cd e2e && $(AS_ROOT) go test ./bench/servers -run '^$$' -bench . -benchtime 1x -timeout 0 -seed $(or $(SEED),1)
+	cd e2e && $(AS_ROOT) go test ./bench/servers -run '^$$' -bench Servers -benchtime 1x -timeout 0 -seed $(or $(SEED),1)
 ifdef RESULTS
 	cp bin/servers/results.json bin/servers/periods.txt.gz e2e/bench/servers/testdata
 	cd e2e && go test ./bench/servers -update
 endif
+
+.PHONY: bench-sampling
+# Compare the delay of a server whose requests are only sampled with its client's latency; takes 8 minutes, as root.
+bench-sampling: build ## compare a sampled delay with the client's latency
+	$(call need,etcd-server nginx prometheus prometheus-node-exporter)
+	cd e2e && $(AS_ROOT) go test ./bench/servers -run '^$$' -bench Sampling -benchtime 1x -timeout 0
 
 .PHONY: eval-whatif
 eval-whatif: ## evaluate the recorded runs again

@@ -30,6 +30,8 @@ const (
 	job        = "Job"
 )
 
+var nodeExporter = app{name: "node-exporter", kind: daemonSet, limit: 100, control: true}
+
 // The limits are low, so that all programs together leave most of two CPUs idle.
 var apps = []app{
 	{name: "django", kind: deployment, limit: 250, share: 0.35, connect: connectHTTP, requests: adminPages()},
@@ -51,7 +53,7 @@ var apps = []app{
 		name: "gateway", kind: deployment, limit: 100, control: true, share: 0.5, connect: connectHTTP, backend: startSlowService,
 		fill: times(500, "/"), requests: []string{"/?wait=1s", "/?wait=1.5s", "/?wait=2s", "/?wait=2.5s", "/?wait=3s"},
 	},
-	{name: "node-exporter", kind: daemonSet, limit: 100, control: true},
+	nodeExporter,
 	{name: "xz", kind: job, limit: 20, control: true},
 }
 

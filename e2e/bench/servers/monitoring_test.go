@@ -68,8 +68,8 @@ func (m *monitoring) start(ctx context.Context, b *testing.B, pods []*pod) {
 		"--profile=production", "--kubernetes=on", "--node-name="+nodeName, "--kubeconfig="+m.with.server.Kubeconfig(),
 		"--kubelet.url="+serveKubeletMetrics(b, pods), "--whisper.url=http://"+relay.Listener.Addr().String(), "--whisper.token-file="+token)
 
-	nodeExporter := pods[slices.IndexFunc(pods, func(p *pod) bool { return p.name == "node-exporter" })]
-	prometheus := startPrometheus(ctx, b, exporter.Host, nodeExporter.address)
+	scraped := pods[slices.IndexFunc(pods, func(p *pod) bool { return p.name == nodeExporter.name })]
+	prometheus := startPrometheus(ctx, b, exporter.Host, scraped.address)
 	client, err := api.NewClient(api.Config{Address: prometheus})
 	require.NoError(b, err)
 	m.prometheus = promv1.NewAPI(client)
@@ -112,7 +112,12 @@ func (m *monitoring) relayEvents(b *testing.B, with, without *url.URL) http.Hand
 
 // query returns the value of a metric for a container, or 0 if the series is absent.
 func (m *monitoring) query(ctx context.Context, b *testing.B, metric, container string) float64 {
-	value, _, _, err := m.prometheus.Query(ctx, fmt.Sprintf("max(%s{container=%q}) or vector(0)", metric, container), time.Now())
+	return m.queryMax(ctx, b, fmt.Sprintf("%s{container=%q}", metric, container))
+}
+
+// queryMax returns the highest value of an expression, or 0 if it has no result.
+func (m *monitoring) queryMax(ctx context.Context, b *testing.B, expression string) float64 {
+	value, _, _, err := m.prometheus.Query(ctx, "max("+expression+") or vector(0)", time.Now())
 	require.NoError(b, err)
 	return float64(value.(model.Vector)[0].Value)
 }

@@ -27,7 +27,7 @@ func TestPageShowsThePublishedRun(t *testing.T) {
 		r.Machine, 100*r.BusyRatio, 100*r.StolenRatio)
 
 	for section, text := range map[string]string{
-		"goals":    machine + r.goalTable(),
+		"summary":  machine + r.checkTable(),
 		"limits":   r.limitTable(),
 		"findings": r.findingTable() + "\n" + r.changeTable(),
 		"output":   r.quoteOutput(),

@@ -110,7 +110,7 @@ func replayQueueTime(periods []trace.Period) float64 {
 	return history.Median().Seconds()
 }
 
-// Sidekiq misses the goal. It used three quarters of its limit, so it rarely caught up.
+// Sidekiq's queue time is too high. It used three quarters of its limit, so it rarely caught up.
 func TestReplayedQueueTimesAgainstTheClientsDelay(t *testing.T) {
 	published := readPublished(t)
 

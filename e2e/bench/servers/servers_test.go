@@ -51,13 +51,8 @@ type bench struct {
 }
 
 func BenchmarkServers(b *testing.B) {
-	// Handle signals, so that the cleanup removes the cgroups.
-	ctx, stop := signal.NotifyContext(b.Context(), os.Interrupt, syscall.SIGTERM)
-	b.Cleanup(stop)
-	require.NoError(b, os.MkdirAll(outputDir, 0o755))
-	debug.SetGCPercent(800) // The client shares the CPUs with the servers.
-
-	run := setUp(ctx, b)
+	ctx := untilSignal(b)
+	run := setUp(ctx, b, apps)
 	defer run.results.save(b)
 	busySince := watchMachine(b)
 
@@ -67,10 +62,20 @@ func BenchmarkServers(b *testing.B) {
 	run.searchLowestLimits(ctx, b)
 
 	run.results.BusyRatio, run.results.StolenRatio = busySince()
-	fmt.Println(run.results.goalTable())
+	fmt.Println(run.results.checkTable())
 }
 
-func setUp(ctx context.Context, b *testing.B) *bench {
+// untilSignal returns a context that ends at an interrupt, so that the cleanup removes the cgroups.
+func untilSignal(b *testing.B) context.Context {
+	ctx, stop := signal.NotifyContext(b.Context(), os.Interrupt, syscall.SIGTERM)
+	b.Cleanup(stop)
+	return ctx
+}
+
+func setUp(ctx context.Context, b *testing.B, apps []app) *bench {
+	require.NoError(b, os.MkdirAll(outputDir, 0o755))
+	debug.SetGCPercent(800) // The client shares the CPUs with the servers.
+
 	log.Print("Starting the servers")
 	r := &bench{monitoring: startClusters(ctx, b), results: results{Machine: performance.Machine()}}
 	parent := takePrecedence(b)

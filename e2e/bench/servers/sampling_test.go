@@ -1,0 +1,36 @@
+package servers
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+)
+
+// busyServer has so many short requests that the exporter traces only a sample of them.
+var busyServer = app{
+	name: "nginx", kind: deployment, limit: 100, share: 0.6, connect: connectHTTP, burst: 20,
+	requests: slices.Concat(times(499, "/"), times(1, "/report.html")),
+}
+
+// The server runs without the others, because sampling applies to the whole node.
+func BenchmarkSampling(b *testing.B) {
+	ctx := untilSignal(b)
+	run := setUp(ctx, b, []app{busyServer, nodeExporter})
+	server := run.servers[0]
+
+	run.observeInitialLimits(ctx, b)
+	tracedRatio := 1 - run.queryMax(ctx, b, "rate(kernel_gossip_requests_gap_seconds_total[5m])")
+	reportedRate := run.query(ctx, b, "container:kernel_gossip_requests_received:rate5m", server.name)
+	sentRate := float64(server.result.Initial.All.Requests) / scaled(initialLength).Seconds()
+	run.removeLimits(ctx, b)
+
+	fmt.Println(run.results.findingTable())
+	fmt.Printf("%s of the time was traced. The client sent %.0f requests per second, and the rules reported %.0f.\n", percent(tracedRatio), sentRate, reportedRate)
+
+	assert.Less(b, tracedRatio, 0.75, "the server is not busy enough")
+	assert.True(b, server.result.isTraced(), "the finding has no traced delay")
+	assert.True(b, server.result.delayMatchesClient(), "the delay differs from the client's")
+	assert.True(b, withinFactor(1.25, reportedRate, sentRate), "sampling looks like a change of the load")
+}
