@@ -69,10 +69,10 @@ func newGroup(path string) (*throttled.Group, error) {
 	return throttled.Make(path, "cpuset", "memory", "pids", "blkio")
 }
 
-func rivals(baseline string) []*rival {
+func rivals(baseline, operatorURL string) []*rival {
 	exporter := func(name, program, address string) *rival {
 		return &rival{name: name, url: "http://" + address + "/metrics", command: []string{
-			program, "--web.listen-address=" + address, "--kubernetes=off", "--log.level=error"}}
+			program, "--web.listen-address=" + address, "--profile=production", "--whisper.url=" + operatorURL, "--kubernetes=off", "--log.level=error"}}
 	}
 	all := []*rival{
 		exporter("**kernel-gossip**", "../bin/kernel-gossip-exporter", "127.0.0.1:19955"),
@@ -88,6 +88,18 @@ func rivals(baseline string) []*rival {
 }
 
 func run(ctx context.Context, numbers, churns []string, baseline string) error {
+	store, err := os.MkdirTemp("", "kernel-gossip-exporters-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(store)
+
+	operator, err := program.StartCommand(ctx, exec.Command("../bin/kernel-gossip-operator", "--store.directory="+store))
+	if err != nil {
+		return fmt.Errorf("starting the operator: %w", err)
+	}
+	defer operator.Stop()
+
 	var results []result
 	for _, number := range numbers {
 		n, err := strconv.Atoi(number)
@@ -100,7 +112,7 @@ func run(ctx context.Context, numbers, churns []string, baseline string) error {
 				return err
 			}
 			fmt.Fprintf(os.Stderr, "%s %d containers, %d created and removed per second: %s\n", time.Now().Format(time.TimeOnly), n, churn, settle+length)
-			r, err := measure(ctx, rivals(baseline), n, churn)
+			r, err := measure(ctx, rivals(baseline, operator.URL), n, churn)
 			if err != nil {
 				return fmt.Errorf("%d containers, %d created and removed per second: %w", n, churn, err)
 			}
