@@ -163,11 +163,16 @@ func TestReclaimStallsAgreeWithTheKernel(t *testing.T) {
 		t.Logf("group %d of the pair: %d reclaims, %d times at the limit", i, got.Count(), hits)
 		assert.LessOrEqual(t, got.Count(), hits)
 		assert.InEpsilon(t, hits, got.Count(), 0.02)
-		// On a shared CPU, Linux 6.12 counts more "max" events for the same work, so the reference for
-		// a rival is the pair's count.
-		shared := stalls[rivals[i].id].Memcg
-		assert.LessOrEqual(t, shared.Count(), rivals[i].counter(t, "memory.events", "max"))
-		assert.InEpsilon(t, hits, shared.Count(), 0.1)
+
+		shared, sharedHits := stalls[rivals[i].id].Memcg, rivals[i].counter(t, "memory.events", "max")
+		t.Logf("rival %d: %d reclaims, %d times at the limit", i, shared.Count(), sharedHits)
+		assert.LessOrEqual(t, shared.Count(), sharedHits)
+
+		// On a shared CPU, Linux 6.12 counts more "max" events than reclaims. The only reference is
+		// then the pair's count, which comes from another run of the same work.
+		if hasExtraEvents := float64(shared.Count()) < 0.98*float64(sharedHits); hasExtraEvents {
+			assert.InEpsilon(t, hits, shared.Count(), 0.1)
+		}
 	}
 	got, hits := stalls[alone.id].Memcg, alone.counter(t, "memory.events", "max")
 	assert.LessOrEqual(t, got.Count(), hits)
