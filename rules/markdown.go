@@ -12,48 +12,75 @@ import (
 // runbook returns the file name at the end of the alert's runbook_url.
 func (r rule) runbook() string { return path.Base(r.Annotations["runbook_url"]) }
 
+var (
+	minutesOfHarm = regexp.MustCompile(`(\d+) # minutes to begin`)
+	heldEarlier   = regexp.MustCompile(`:bool offset (\w+)`)
+)
+
 // wait returns how long an alert's condition must hold.
 func (r rule) wait() string {
-	if minutes := regexp.MustCompile(`(\d+) # minutes to begin`).FindStringSubmatch(r.Expr); minutes != nil {
+	if minutes := minutesOfHarm.FindStringSubmatch(r.Expr); minutes != nil {
 		return minutes[1] + "m of 1h"
+	}
+	if offset := heldEarlier.FindStringSubmatch(r.Expr); offset != nil {
+		return offset[1] + " + " + r.For
 	}
 
 	return r.For
 }
 
-// tables returns three Markdown tables: the alerts of the set "workload", the classic alerts about
-// containers, and the classic alerts about kernel-gossip. Each row shows an alert's severities, its
-// "for" durations, and the first sentence of its runbook.
-func tables(rules []rule, root fs.FS) (map[string]string, error) {
-	out := map[string]string{}
-	for i, r := range rules {
-		if r.Alert == "" || slices.ContainsFunc(rules[:i], func(x rule) bool { return x.Alert == r.Alert && x.file == r.file }) {
+// alertPages returns the pages that list the alerts, by their paths in the repository.
+func alertPages(rules []rule, root fs.FS) (map[string][]byte, error) {
+	workload := "| alert | severity | after | meaning |\n|---|---|---|---|\n"
+	classic := "| alert | severity | after |\n|---|---|---|\n"
+	for _, variants := range groupAlerts(rules) {
+		if variants[0].file != alertRules {
+			classic += formatAlert(variants) + "\n"
 			continue
 		}
-		var severities, waits []string
-		for _, same := range rules[i:] {
-			if same.Alert == r.Alert && same.file == r.file {
-				severities, waits = append(severities, same.Labels["severity"]), append(waits, same.wait())
-			}
-		}
-		meaning, err := meaning(root, r.runbook())
+
+		sentence, err := meaning(root, variants[0].runbook())
 		if err != nil {
 			return nil, err
 		}
-		of := "containers"
-		switch r.file {
-		case alertRules:
-			of = "workloads"
-		case "kernel-gossip-exporter.rules.yml":
-			of = "kernel-gossip"
-		}
-		if out[of] == "" {
-			out[of] = "| alert | severity | after | meaning |\n|---|---|---|---|\n"
-		}
-		out[of] += fmt.Sprintf("| [%s](../rules/runbooks/%s) | %s | %s | %s |\n",
-			r.Alert, r.runbook(), strings.Join(slices.Compact(severities), ", "), strings.Join(slices.Compact(waits), ", "), meaning)
+		workload += formatAlert(variants) + " " + sentence + " |\n"
 	}
-	return out, nil
+
+	pages := map[string][]byte{}
+	for name, table := range map[string]string{"docs/alerts.md": workload, "docs/profiles.md": classic} {
+		page, err := insertAlerts(root, name, table)
+		if err != nil {
+			return nil, err
+		}
+		pages[name] = page
+	}
+	return pages, nil
+}
+
+// groupAlerts groups the alerting rules that have the same name and file.
+func groupAlerts(rules []rule) (groups [][]rule) {
+	for _, r := range rules {
+		i := slices.IndexFunc(groups, func(g []rule) bool { return g[0].Alert == r.Alert && g[0].file == r.file })
+		switch {
+		case i >= 0:
+			groups[i] = append(groups[i], r)
+		case r.Alert != "":
+			groups = append(groups, []rule{r})
+		}
+	}
+	return groups
+}
+
+// formatAlert returns the cells with an alert's name, its severities and its waits.
+func formatAlert(variants []rule) string {
+	var severities, waits []string
+	for _, r := range variants {
+		severities = append(severities, r.Labels["severity"])
+		waits = append(waits, r.wait())
+	}
+
+	return fmt.Sprintf("| [%s](../rules/runbooks/%s) | %s | %s |",
+		variants[0].Alert, variants[0].runbook(), strings.Join(slices.Compact(severities), ", "), strings.Join(slices.Compact(waits), ", "))
 }
 
 // meaning returns the first sentence of a runbook.
@@ -71,26 +98,18 @@ func meaning(root fs.FS, name string) (string, error) {
 	return strings.NewReplacer("](../../docs/", "](", "|", `\|`).Replace(sentence), nil
 }
 
-// markdownPage returns docs/alerts.md with up-to-date tables. root is the repository's root
-// directory.
-func markdownPage(rules []rule, root fs.FS) ([]byte, error) {
-	made, err := tables(rules, root)
+// insertAlerts returns a page with a new table of alerts.
+func insertAlerts(root fs.FS, name, table string) ([]byte, error) {
+	page, err := fs.ReadFile(root, name)
 	if err != nil {
 		return nil, err
 	}
-	page, err := fs.ReadFile(root, "docs/alerts.md")
-	if err != nil {
-		return nil, err
+
+	const begin, end = "<!-- alerts -->\n", "<!-- /alerts -->"
+	before, rest, begun := strings.Cut(string(page), begin)
+	_, after, ended := strings.Cut(rest, end)
+	if !begun || !ended {
+		return nil, fmt.Errorf("%s lacks the markers for its alerts: %s", name, begin+end)
 	}
-	text := string(page)
-	for of, table := range made {
-		begin, end := "<!-- "+of+" -->\n", "<!-- /"+of+" -->"
-		before, rest, begun := strings.Cut(text, begin)
-		_, after, ended := strings.Cut(rest, end)
-		if !begun || !ended {
-			return nil, fmt.Errorf("docs/alerts.md has no place for the alerts about %s: %s", of, begin+end)
-		}
-		text = before + begin + table + end + after
-	}
-	return []byte(text), nil
+	return []byte(before + begin + table + end + after), nil
 }

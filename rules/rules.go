@@ -91,9 +91,11 @@ func Generate(root fs.FS) (map[string][]byte, error) {
 	documented := maps.Clone(classic)
 	documented[alertRules] = alerts
 	documentedRules, invalid := rulesOf(documented)
-	page, unwritten := markdownPage(documentedRules, root)
+	pages, unwritten := alertPages(documentedRules, root)
 	fragment, unread := routed(documentedRules)
-	generated["../docs/alerts.md"] = page
+	for name, page := range pages {
+		generated["../"+name] = page
+	}
 	generated["../"+recordsReference] = recordsPage(documented, workloadSet, classicRules)
 	generated[Alertmanager] = fragment
 

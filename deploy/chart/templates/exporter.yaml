@@ -100,7 +100,7 @@ spec:
       tolerations:
         {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- /* With the production profile, an exit took up to 20 s on Linux 6.x in QEMU. */}}
+      {{- /* Without kprobe.multi, an exit can take 15 s. */}}
       terminationGracePeriodSeconds: 30
       securityContext:
         # RuntimeDefault allows bpf and perf_event_open in containers that have the capabilities.

@@ -47,14 +47,19 @@ func testPrometheusPage(t *testing.T, e *env) {
 	throttled := pod("queried", load("app", "100m", "-busy=1h"))
 	e.start(t, throttled)
 
+	server := e.slowServer()
+	e.create(t, server)
+	_, stopRequests := e.sendRequests(t, server)
+
 	dashboards := must(e.Shell(ctx, root, examples.dashboards))(t)
 	assert.Equal(t, 6, strings.Count(dashboards, "kernel-gossip-dashboard-"), dashboards)
 	assert.Contains(t, must(e.Shell(ctx, root, "set -e\n"+examples.ruleTests))(t), "SUCCESS")
 
 	e.checkWebhookExample(t, examples.webhook)
 	for _, query := range examples.queries {
-		e.checkQueryExample(t, query, throttled)
+		e.checkQueryExample(t, query, throttled, server.Name)
 	}
+	stopRequests()
 	e.checkRouteExample(t, examples.route, throttled)
 }
 
@@ -71,14 +76,18 @@ func (e *env) checkWebhookExample(t *testing.T, script string) {
 	e.kubectl(t, "-n", "default", "delete", "kernelwhisper/"+w.Name, "rolebinding/pixie", "serviceaccount/pixie")
 }
 
-// checkQueryExample waits until a query has a positive result for the pod.
-func (e *env) checkQueryExample(t *testing.T, query string, p *corev1.Pod) {
-	ofPod := fmt.Sprintf("sum((%s) and on (namespace, pod) kernel_gossip_cpu_periods_total{namespace=%q, pod=%q})", query, p.Namespace, p.Name)
+// checkQueryExample waits until a query has a positive result for the pod. A query about workloads needs
+// that result for the given workload instead.
+func (e *env) checkQueryExample(t *testing.T, query string, p *corev1.Pod, workload string) {
+	subject := fmt.Sprintf("on (namespace, pod) kernel_gossip_container_info{namespace=%q, pod=%q}", p.Namespace, p.Name)
+	if strings.HasPrefix(query, "workload:") {
+		subject = fmt.Sprintf("on (namespace, workload) kernel_gossip_container_info{namespace=%q, workload=%q}", p.Namespace, workload)
+	}
 
 	var value float64
-	e.until(t, time.Minute, query, func(t T) {
+	e.until(t, 3*time.Minute, query, func(t T) {
 		e.exec(t, p.Name, "-order", "burst") // A new process makes system calls that the production profile counts.
-		value = e.query(t, ofPod)
+		value = e.query(t, fmt.Sprintf("sum((%s) and %s)", query, subject))
 		require.Positive(t, value)
 	})
 	note(t, "%s is %.2f", strings.TrimSpace(query), value)
@@ -107,8 +116,8 @@ func (e *env) checkRouteExample(t *testing.T, config string, p *corev1.Pod) {
 	note(t, "the route turns %s into a finding", alert)
 }
 
-func TestPrometheusPageHasThreeQueries(t *testing.T) {
-	assert.Len(t, readPageExamples(t).queries, 3)
+func TestPrometheusPageHasFiveQueries(t *testing.T) {
+	assert.Len(t, readPageExamples(t).queries, 5)
 }
 
 func TestRouteExampleNotifiesTheTeamOnlyOfWarnings(t *testing.T) {

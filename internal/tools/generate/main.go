@@ -1,4 +1,4 @@
-// Command generate writes the manifests, docs/alerts.md and the dashboards' JSON. These files are
+// Command generate writes the manifests, the tables of alerts and the dashboards' JSON. These files are
 // derived from the alerting rules, the dashboards and the PxL scripts. Run the command in its own
 // directory.
 package main
