@@ -156,6 +156,13 @@ func TestReclaimStallsAgreeWithTheKernel(t *testing.T) {
 		report(tracer, ProbeReclaim, "reclaims, at most memory.failcnt", 100)
 		return
 	}
+
+	// Since Linux 7.0, a rival can be preempted inside a program. The kernel then skips the other's runs.
+	var missed uint64
+	for _, p := range tracer.Programs() {
+		missed += p.Missed
+	}
+
 	// If a charge reaches the limit, the kernel counts a "max" event and reclaims once. Kernels after
 	// 5.10 also count charges that can't wait for reclaim.
 	for i, g := range pair {
@@ -165,12 +172,12 @@ func TestReclaimStallsAgreeWithTheKernel(t *testing.T) {
 		assert.InEpsilon(t, hits, got.Count(), 0.02)
 
 		shared, sharedHits := stalls[rivals[i].id].Memcg, rivals[i].counter(t, "memory.events", "max")
-		t.Logf("rival %d: %d reclaims, %d times at the limit", i, shared.Count(), sharedHits)
+		t.Logf("rival %d: %d reclaims, %d times at the limit, at most %d missed", i, shared.Count(), sharedHits, missed)
 		assert.LessOrEqual(t, shared.Count(), sharedHits)
 
 		// On a shared CPU, Linux 6.12 counts more "max" events than reclaims. The only reference is
 		// then the pair's count, which comes from another run of the same work.
-		if hasExtraEvents := float64(shared.Count()) < 0.98*float64(sharedHits); hasExtraEvents {
+		if hasExtraEvents := float64(shared.Count()+missed) < 0.98*float64(sharedHits); hasExtraEvents {
 			assert.InEpsilon(t, hits, shared.Count(), 0.1)
 		}
 	}
