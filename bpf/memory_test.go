@@ -175,7 +175,7 @@ func TestReclaimStallsAgreeWithTheKernel(t *testing.T) {
 		t.Logf("rival %d: %d reclaims, %d times at the limit, at most %d missed", i, shared.Count(), sharedHits, missed)
 		assert.LessOrEqual(t, shared.Count(), sharedHits)
 
-		// On a shared CPU, Linux 6.12 counts more "max" events than reclaims. The only reference is
+		// On a shared CPU, some kernels count more "max" events than reclaims. The only reference is
 		// then the pair's count, which comes from another run of the same work.
 		if hasExtraEvents := float64(shared.Count()+missed) < 0.98*float64(sharedHits); hasExtraEvents {
 			assert.InEpsilon(t, hits, shared.Count(), 0.1)

@@ -41,7 +41,7 @@ func matrix(ctx context.Context) error {
 		short    = flag.Bool("short", false, "run the loads for a shorter time")
 		mirror   = flag.String("mirror", "", "root URL of Debian's main archive, which is the part before /dists (default: from this machine's apt sources)")
 		security = flag.String("security-mirror", "", "root URL of Debian's security archive (default: from this machine's apt sources)")
-		silence  = flag.Duration("silence", 90*time.Second, "how long a guest may print nothing before it counts as hung")
+		silence  = flag.Duration("silence", 90*time.Second, "how long a guest may print nothing before it counts as hung; doubled on arm64")
 		timeout  = flag.Duration("timeout", 40*time.Minute, "how long one attempt at a boot may take")
 		again    = flag.String("failed", "", "file to write the failed boots and tests to, as make variables")
 	)
@@ -100,6 +100,9 @@ func matrix(ctx context.Context) error {
 			runner = &kernels.Runner{
 				Modules: kernels.TestModules(), Code: code, Logs: logs, Run: *tests, Bench: *bench, CPUs: *cpus,
 				Silence: *silence, Timeout: *timeout, Single: !emulator.PatchesText(), KVM: kernels.HasKVM(boot.Arch), Short: *short, Progress: os.Stderr,
+			}
+			if boot.Arch == kernels.ARM64 { // Its emulation is slower, so a test can be silent for over 90 s.
+				runner.Silence *= 2
 			}
 			runners[boot.Arch] = runner
 			if runner.Cache, err = kernels.UserCache(ctx, boot.Arch, kernels.Mirrors{Main: strings.Fields(*mirror), Security: strings.Fields(*security)}, os.Stderr); err != nil {
