@@ -51,7 +51,7 @@ bench-busy: ## measure the throughput that busy servers lose
 	$(SUDO) env PATH="$$PATH:/usr/sbin" bin/busy $(if $(BASELINE),-baseline bin/busy-baseline) $(if $(RUN),-run '$(RUN)') $(if $(LENGTH),-length $(LENGTH)) -- $(VARIANTS)
 
 .PHONY: bench-churn
-# Benchmark the operator with 1,000 Deployments, after three hours and after a week of 2,000 Jobs an hour; takes 17 minutes
+# Benchmark the operator with 1,000 Deployments, after three hours and after a week of 2,000 Jobs an hour; takes 20 minutes
 # (OPERATOR=path measures another version).
 bench-churn: ## measure the operator in a large cluster
 	cd e2e && go test ./bench/churn -bench . -benchtime 1x -timeout 0 $(if $(OPERATOR),-operator '$(abspath $(OPERATOR))')

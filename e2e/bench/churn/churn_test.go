@@ -32,8 +32,11 @@ import (
 var binary = flag.String("operator", "", "the operator to measure, instead of the one in this checkout")
 
 const (
-	// warmUp is the time in which the Deployments get their findings.
-	warmUp = 5*time.Minute + 30*time.Second
+	// maxWarmUp is the time within which the Deployments must get their findings.
+	maxWarmUp = 15 * time.Minute
+	// settling covers the three minutes in which the operator checks a new finding every 30 seconds, to
+	// learn what used its quota.
+	settling = 3*time.Minute + 30*time.Second
 	// polls covers two rounds of the periodic checks.
 	polls = 10
 
@@ -65,7 +68,17 @@ func BenchmarkChurn(b *testing.B) {
 		}
 	}
 
-	run(warmUp)
+	// The clusters create their findings at different speeds, so measure only after both have finished.
+	run(repeatInterval)
+	deadline := time.Now().Add(maxWarmUp - repeatInterval)
+	for name, c := range clusters {
+		for c.countActive(b)["Deployment"] < throttledDeployments {
+			require.True(b, time.Now().Before(deadline), "%s lacks findings; the machine may be too busy", name)
+			run(10 * time.Second)
+		}
+	}
+	run(settling)
+
 	before := map[string]totals{}
 	for name, c := range clusters {
 		before[name] = c.readTotals(b)
