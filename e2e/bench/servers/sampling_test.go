@@ -10,8 +10,8 @@ import (
 
 // busyServer has so many short requests that the exporter traces only a sample of them.
 var busyServer = app{
-	name: "nginx", kind: deployment, limit: 100, share: 0.6, connect: connectHTTP, burst: 20,
-	requests: slices.Concat(times(499, "/"), times(1, "/report.html")),
+	name: "nginx", kind: deployment, limit: 150, share: 0.7, connect: connectHTTP, burst: 50,
+	requests: slices.Concat(times(1999, "/"), times(1, "/report.html")),
 }
 
 // The server runs without the others, because sampling applies to the whole node.
