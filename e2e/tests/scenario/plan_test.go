@@ -67,12 +67,17 @@ var plan = []stage{{
 	installation: recommended,
 	sideBySide: []scenario{
 		{"commands of the runbooks", testRunbooks},
-		{"crash loops up to the eighth restart", testCrashLoops},
 		{"an expensive exec probe", testExecProbe},
-		{"containers that fail to start", testFailedStarts},
 		{"predicted and measured throttling after a new limit", testPrediction},
 		{"CPU limit of a Deployment that is always throttled", testSaturated},
 		{"kubectl gossip fix with Helm and Kustomize", testFix},
+	},
+}, {
+	installation: recommended,
+	// The previous stage can saturate two CPUs. The restarts would then rightly be blamed on contention.
+	sideBySide: []scenario{
+		{"crash loops up to the eighth restart", testCrashLoops},
+		{"containers that fail to start", testFailedStarts},
 	},
 }, {
 	installation: withoutPrometheus,
