@@ -2,6 +2,7 @@ package servers
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 	"testing"
 
@@ -10,8 +11,13 @@ import (
 
 // busyServer has so many short requests that the exporter traces only a sample of them.
 var busyServer = app{
-	name: "nginx", kind: deployment, limit: 150, share: 0.7, connect: connectHTTP, burst: 50,
+	name: "nginx", kind: deployment, limit: 150, share: 0.55, connect: connectPool, burst: 50,
 	requests: slices.Concat(times(1999, "/"), times(1, "/report.html")),
+}
+
+// connectPool keeps its connections between bursts, as a proxy does.
+func connectPool(address string) (sender, error) {
+	return httpSender("http://"+address, &http.Transport{MaxIdleConnsPerHost: 2048}), nil
 }
 
 // The server runs without the others, because sampling applies to the whole node.
