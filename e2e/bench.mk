@@ -95,7 +95,7 @@ ifdef RESULTS
 endif
 
 .PHONY: bench-sampling
-# Compare the delay of a server whose requests are only sampled with its client's latency; takes 8 minutes, as root.
+# Compare the delay of a server whose requests are only sampled with its client's latency; takes 9 minutes, as root.
 bench-sampling: build ## compare a sampled delay with the client's latency
 	$(call need,etcd-server nginx prometheus prometheus-node-exporter)
 	cd e2e && $(AS_ROOT) go test ./bench/servers -run '^$$' -bench Sampling -benchtime 1x -timeout 0

@@ -5,8 +5,10 @@ import (
 	"net/http"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 // busyServer has so many short requests that the exporter traces only a sample of them.
@@ -27,6 +29,11 @@ func BenchmarkSampling(b *testing.B) {
 	server := run.servers[0]
 
 	run.observeInitialLimits(ctx, b)
+
+	// A rate over five minutes is too low until its series is that old, and a record can be a minute old.
+	_, err := server.measure(ctx, server.limit, scaled(90*time.Second))
+	require.NoError(b, err)
+
 	tracedRatio := 1 - run.queryMax(ctx, b, "rate(kernel_gossip_requests_gap_seconds_total[5m])")
 	reportedRate := run.query(ctx, b, "container:kernel_gossip_requests_received:rate5m", server.name)
 	sentRate := float64(server.result.Initial.All.Requests) / scaled(initialLength).Seconds()
