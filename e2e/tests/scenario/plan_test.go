@@ -74,7 +74,7 @@ var plan = []stage{{
 	},
 }, {
 	installation: recommended,
-	// The previous stage can saturate two CPUs. The restarts would then rightly be blamed on contention.
+	// The previous stage can saturate two CPUs. The pods then wait for a CPU, and the diagnoses blame contention.
 	sideBySide: []scenario{
 		{"crash loops up to the eighth restart", testCrashLoops},
 		{"containers that fail to start", testFailedStarts},
