@@ -110,7 +110,6 @@ func replayQueueTime(periods []trace.Period) float64 {
 	return history.Median().Seconds()
 }
 
-// Sidekiq's queue time is too high. It used three quarters of its limit, so it rarely caught up.
 func TestReplayedQueueTimesAgainstTheClientsDelay(t *testing.T) {
 	published := readPublished(t)
 
@@ -125,7 +124,7 @@ func TestReplayedQueueTimesAgainstTheClientsDelay(t *testing.T) {
 		assert.True(t, withinFactor(1.25, seconds, server.With.Impact.QueueSeconds), "%s: the replay gives %.3f s", server.Name, seconds)
 		withinTwo[server.Name] = withinFactor(2, seconds, server.clientDelay())
 	}
-	assert.Equal(t, map[string]bool{"etcd": true, "knot": true, "sidekiq": false}, withinTwo)
+	assert.Equal(t, map[string]bool{"etcd": true, "knot": true, "sidekiq": true}, withinTwo)
 }
 
 // The rule for short requests was tuned on these recordings. Each covers one minute on a quiet machine.

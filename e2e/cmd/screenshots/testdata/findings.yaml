@@ -5,263 +5,134 @@ items:
   metadata:
     labels:
       app.kubernetes.io/managed-by: kernel-gossip
-      kernel-gossip.dev/workload-hash: 2303824a4e
-    name: daemonset.node-exporter.node-exporter
-    namespace: default
-  spec:
-    containerName: node-exporter
-    detectedAt: "2026-12-30T11:06:17Z"
-    evidence:
-      affectedReplicas: 1
-      budgetPercentage: 1
-      cpuLimitCores: 0.1
-      cpuRequestCores: 0.05
-      cpuUsageCores: 0.0016
-      curve:
-      - limitCores: 1.1
-        throttlePercentage: 1
-      measuredReplicas: 1
-      memoryLimitHits: 0
-      neededCPULimitSource: replicas
-      nextCPULimitCores: 1.1
-      nodeCPUs: 2
-      periodSeconds: 289
-      readyCPUs: 0.9831
-      replicas: 1
-      throttlePercentage: 48.1054
-      worstPod: node-exporter-x7k2p
-      worstThrottlePercentage: 48.1054
-    finding: LimitUntold
-    insights:
-    - Throttled in 48.1% of periods in the last 5 minutes at a CPU limit of 100m
-    - The container often has more work than its limit allows, so its CPU demand is
-      not known yet
-    severity: warning
-    workloadKind: DaemonSet
-    workloadName: node-exporter
-  status:
-    columns:
-      impact: none measured
-      limit: 100m
-      setTo: 1100m
-      throttled: 48%
-      usage: 2m
-    conditions:
-    - lastTransitionTime: "2026-12-30T11:06:18Z"
-      message: the metrics in Prometheus show the problem
-      observedGeneration: 1
-      reason: Measured
-      status: 'True'
-      type: Active
-    firstSeen: "2026-12-30T11:06:18Z"
-    impact:
-      type: NoMeasuredHarm
-    lastSeen: "2026-12-30T11:06:18Z"
-    limitCores: 0.1
-    observations:
-    - evidence:
-        affectedReplicas: 1
-        budgetPercentage: 1
-        cpuLimitCores: 0.1
-        cpuRequestCores: 0.05
-        cpuUsageCores: 0.0016
-        curve:
-        - limitCores: 1.1
-          throttlePercentage: 1
-        measuredReplicas: 1
-        memoryLimitHits: 0
-        neededCPULimitSource: replicas
-        nextCPULimitCores: 1.1
-        nodeCPUs: 2
-        periodSeconds: 289
-        readyCPUs: 0.9831
-        replicas: 1
-        throttlePercentage: 48.1054
-        worstPod: node-exporter-x7k2p
-        worstThrottlePercentage: 48.1054
-      finding: LimitUntold
-      observedAt: "2026-12-30T11:06:18Z"
-      reporter: kernel-gossip-operator
-      since: "2026-12-30T11:06:17Z"
-      source: Prometheus
-    observedGeneration: 1
-    patch: "apiVersion: apps/v1\nkind: DaemonSet\nmetadata:\n  name: node-exporter\n\
-      \  namespace: default\nspec:\n  template:\n    spec:\n      containers:\n  \
-      \    - name: node-exporter\n        resources:\n          limits:\n        \
-      \    cpu: 1100m\n"
-    phase: Active
-    quotaUse:
-      groups:
-      - kind: threads
-        name: prometheus-node
-        percent: 100
-        threads: 3
-      samples: 115
-    recommendations:
-    - action: raise_and_remeasure
-      command: kubectl set resources daemonset/node-exporter -n default -c node-exporter
-        --limits=cpu=1100m
-      confidence: medium
-      effect: Only the CPU limit changes, to 1100m. A rolling update replaces the
-        pods, one at a time, and terminates each pod before its replacement starts.
-      explanation: This limit is a step that may be higher than needed, because throttling
-        hides the demand.
-      limitKind: Backlog
-      predicted:
-        afterRatio: 0.01
-        beforeRatio: 0.48105400000000004
-      reason: 'This limit is a step that may be higher than needed, because throttling
-        hides the demand. Warning: the rollout terminates the only pod before its
-        replacement is ready, which causes downtime.'
-      suggestedValue: 1100m
-      warnings: 'Warning: the rollout terminates the only pod before its replacement
-        is ready, which causes downtime.'
-    reporter: kernel-gossip-operator
-    requestWithoutLimitCores: 0.05
-    templateLimitCores: 0.1
-    worstReplica:
-      affectedReplicas: 1
-      cpuUsageCores: 0.0016
-      impact:
-        type: NoMeasuredHarm
-      limitCores: 0.1
-      periodSeconds: 289
-      pod: node-exporter-x7k2p
-      replicas: 1
-      throttlePercentage: 48.1054
-- apiVersion: kernel-gossip.dev/v1alpha1
-  kind: WorkloadWhisper
-  metadata:
-    labels:
-      app.kubernetes.io/managed-by: kernel-gossip
       kernel-gossip.dev/workload-hash: 7d8a0838ce
     name: deployment.django.django
     namespace: default
   spec:
     containerName: django
-    detectedAt: "2026-12-30T11:01:20Z"
+    detectedAt: "2026-12-31T02:52:43Z"
     evidence:
       affectedReplicas: 1
       alertImpact:
-        delaySeconds: 0.8179
+        delaySeconds: 0.7206
         type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.25
       cpuRequestCores: 0.125
-      cpuUsageCores: 0.1169
+      cpuUsageCores: 0.0945
       measuredReplicas: 1
       memoryLimitHits: 0
       neededCPULimitCores: 2.1
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 229
-      readyCPUs: 1.184
+      periodSeconds: 282
+      readyCPUs: 1.1585
       replicas: 1
       requests:
-        perSecond: 4.4859
-        slowestSeconds: 0.985
-        slowestThrottledSeconds: 0.7709
-      throttleDelayLowerBoundSeconds: 0.063
-      throttlePercentage: 44.956
+        perSecond: 3.3704
+        slowestSeconds: 0.874
+        slowestThrottledSeconds: 0.7033
+      throttleDelayLowerBoundSeconds: 0.0672
+      throttlePercentage: 41.1166
       worstPod: django-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 44.956
+      worstThrottlePercentage: 41.1166
     finding: LimitTooLow
     insights:
-    - Throttled in 45.0% of periods in the last 4 minutes at a CPU limit of 250m
-    - The CPU limit delays the slowest 1% of requests by 818 ms
+    - Throttled in 41.1% of periods in the last 5 minutes at a CPU limit of 250m
+    - The CPU limit delays the slowest 1% of requests by 721 ms
     severity: warning
     workloadKind: Deployment
     workloadName: django
   status:
     columns:
-      impact: latency +818ms
+      impact: latency +721ms
       limit: 250m
       setTo: 2100m
-      throttled: 45%
-      usage: 117m
+      throttled: 41%
+      usage: 94m
     conditions:
-    - lastTransitionTime: "2026-12-30T11:02:19Z"
+    - lastTransitionTime: "2026-12-31T02:53:41Z"
       message: the metrics in Prometheus show the problem
-      observedGeneration: 4
+      observedGeneration: 3
       reason: Measured
       status: 'True'
       type: Active
-    firstSeen: "2026-12-30T11:02:19Z"
+    firstSeen: "2026-12-31T02:53:41Z"
     impact:
-      delaySeconds: 0.8179
+      delaySeconds: 0.7206
       type: DelayedRequests
-    lastSeen: "2026-12-30T11:05:19Z"
+    lastSeen: "2026-12-31T02:57:41Z"
     limitCores: 0.25
     observations:
     - evidence:
         affectedReplicas: 1
         alertImpact:
-          delaySeconds: 0.8179
+          delaySeconds: 0.7206
           type: DelayedRequests
         budgetPercentage: 1
         cpuLimitCores: 0.25
         cpuRequestCores: 0.125
-        cpuUsageCores: 0.1169
+        cpuUsageCores: 0.0945
         measuredReplicas: 1
         memoryLimitHits: 0
         neededCPULimitCores: 2.1
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 229
-        readyCPUs: 1.184
+        periodSeconds: 282
+        readyCPUs: 1.1585
         replicas: 1
         requests:
-          perSecond: 4.4859
-          slowestSeconds: 0.985
-          slowestThrottledSeconds: 0.7709
-        throttleDelayLowerBoundSeconds: 0.063
-        throttlePercentage: 44.956
+          perSecond: 3.3704
+          slowestSeconds: 0.874
+          slowestThrottledSeconds: 0.7033
+        throttleDelayLowerBoundSeconds: 0.0672
+        throttlePercentage: 41.1166
         worstPod: django-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 44.956
+        worstThrottlePercentage: 41.1166
       finding: LimitTooLow
-      observedAt: "2026-12-30T11:05:19Z"
+      observedAt: "2026-12-31T02:57:41Z"
       reporter: kernel-gossip-operator
-      since: "2026-12-30T11:05:17Z"
+      since: "2026-12-31T02:57:40Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.25
-        cpuUsageCores: 0.1283
+        cpuUsageCores: 0.0856
         neededCPULimitCores: 2.1
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.099
-        readyCPUs: 1.98
+        periodSeconds: 60.076
+        readyCPUs: 1.99
         requests:
-          perSecond: 4.66
-          slowestSeconds: 0.9098
-          slowestThrottledSeconds: 0.7108
-        throttleDelayLowerBoundSeconds: 0.066
-        throttlePercentage: 49.15
+          perSecond: 3.29
+          slowestSeconds: 0.703
+          slowestThrottledSeconds: 0.5368
+        throttleDelayLowerBoundSeconds: 0.0672
+        throttlePercentage: 38.67
         worstPod: django-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2026-12-30T11:06:31Z"
-      since: "2026-12-30T11:01:20Z"
+      observedAt: "2026-12-31T02:58:03Z"
+      since: "2026-12-31T02:52:43Z"
       source: Pods
-    observedGeneration: 4
+    observedGeneration: 3
     patch: "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: django\n  namespace:\
       \ default\nspec:\n  template:\n    spec:\n      containers:\n      - name: django\n\
       \        resources:\n          limits:\n            cpu: 2100m\n"
     peaks:
     - affectedReplicas: 1
-      cpuUsageCores: 0.1127
+      cpuUsageCores: 0.0915
       impact:
-        delaySeconds: 1.3093
-        lastSeen: "2026-12-30T11:02:21Z"
+        delaySeconds: 1.18
+        lastSeen: "2026-12-31T02:54:43Z"
         type: DelayedRequests
       limitCores: 0.25
       pod: django-5d8f7c9b6d-x7k2p
       replicas: 1
-      requestsPerSecond: 4.63
-      slowestRequestsSeconds: 1.637
-      throttlePercentage: 43.57
+      requestsPerSecond: 3.49
+      slowestRequestsSeconds: 1.383
+      throttlePercentage: 40.75
     phase: Active
     quotaUse:
       groups:
@@ -269,7 +140,7 @@ items:
         name: python3
         percent: 100
         threads: 4
-      samples: 723
+      samples: 554
     recommendations:
     - action: increase_cpu_limits
       command: kubectl set resources deployment/django -n default -c django --limits=cpu=2100m
@@ -280,7 +151,7 @@ items:
       limitKind: Enough
       predicted:
         afterRatio: 0.01
-        beforeRatio: 0.44956
+        beforeRatio: 0.411166
       reason: This limit is expected to be enough for the load so far, with at most
         1% of CPU periods throttled.
       suggestedValue: 2100m
@@ -289,17 +160,17 @@ items:
     templateLimitCores: 0.25
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.1169
+      cpuUsageCores: 0.0945
       impact:
-        delaySeconds: 0.8179
+        delaySeconds: 0.7206
         type: DelayedRequests
       limitCores: 0.25
-      periodSeconds: 229
+      periodSeconds: 282
       pod: django-5d8f7c9b6d-x7k2p
       replicas: 1
-      requestsPerSecond: 4.4859
-      slowestRequestsSeconds: 0.985
-      throttlePercentage: 44.956
+      requestsPerSecond: 3.3704
+      slowestRequestsSeconds: 0.874
+      throttlePercentage: 41.1166
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -310,136 +181,136 @@ items:
     namespace: default
   spec:
     containerName: etcd
-    detectedAt: "2026-12-30T11:02:19Z"
+    detectedAt: "2026-12-31T02:53:41Z"
     evidence:
       affectedReplicas: 1
       alertImpact:
-        delaySeconds: 0.0794
+        delaySeconds: 0.0737
         lowerBound: true
         type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
-      cpuUsageCores: 0.0514
+      cpuUsageCores: 0.0464
       measuredReplicas: 1
       memoryLimitHits: 0
-      neededCPULimitCores: 0.45
+      neededCPULimitCores: 0.5
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 229
-      queueSeconds: 0.2933
-      readyCPUs: 1.0423
+      periodSeconds: 282
+      queueSeconds: 0.3526
+      readyCPUs: 1.1937
       recommendedIsStep: true
       replicas: 1
       requests:
-        perSecond: 52.6703
-      throttleDelayLowerBoundSeconds: 0.0794
-      throttlePercentage: 21.0889
+        perSecond: 42.3481
+      throttleDelayLowerBoundSeconds: 0.0737
+      throttlePercentage: 19.145
       worstPod: etcd-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 21.0889
+      worstThrottlePercentage: 19.145
     finding: LimitTooLow
     insights:
-    - Throttled in 21.1% of periods in the last 4 minutes at a CPU limit of 100m
-    - The slowest 1% of requests lost at least 79 ms. Work queued for about 290 ms,
+    - Throttled in 19.1% of periods in the last 5 minutes at a CPU limit of 100m
+    - The slowest 1% of requests lost at least 74 ms. Work queued for about 350 ms,
       including any background work
     severity: warning
     workloadKind: Deployment
     workloadName: etcd
   status:
     columns:
-      impact: delayed, queued ~290ms
+      impact: delayed, queued ~350ms
       limit: 100m
-      setTo: 450m
-      throttled: 21%
-      usage: 51m
+      setTo: 500m
+      throttled: 19%
+      usage: 46m
     conditions:
-    - lastTransitionTime: "2026-12-30T11:02:19Z"
+    - lastTransitionTime: "2026-12-31T02:53:41Z"
       message: the metrics in Prometheus show the problem
-      observedGeneration: 3
+      observedGeneration: 2
       reason: Measured
       status: 'True'
       type: Active
-    firstSeen: "2026-12-30T11:02:19Z"
+    firstSeen: "2026-12-31T02:53:41Z"
     impact:
-      delaySeconds: 0.0794
+      delaySeconds: 0.0737
       lowerBound: true
-      queueSeconds: 0.2933
+      queueSeconds: 0.3526
       type: DelayedRequests
-    lastSeen: "2026-12-30T11:05:19Z"
+    lastSeen: "2026-12-31T02:57:41Z"
     limitCores: 0.1
     observations:
     - evidence:
         affectedReplicas: 1
         alertImpact:
-          delaySeconds: 0.0794
+          delaySeconds: 0.0737
           lowerBound: true
           type: DelayedRequests
         budgetPercentage: 1
         cpuLimitCores: 0.1
         cpuRequestCores: 0.05
-        cpuUsageCores: 0.0514
+        cpuUsageCores: 0.0464
         measuredReplicas: 1
         memoryLimitHits: 0
-        neededCPULimitCores: 0.45
+        neededCPULimitCores: 0.5
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 229
-        queueSeconds: 0.2933
-        readyCPUs: 1.0423
+        periodSeconds: 282
+        queueSeconds: 0.3526
+        readyCPUs: 1.1937
         recommendedIsStep: true
         replicas: 1
         requests:
-          perSecond: 52.6703
-        throttleDelayLowerBoundSeconds: 0.0794
-        throttlePercentage: 21.0889
+          perSecond: 42.3481
+        throttleDelayLowerBoundSeconds: 0.0737
+        throttlePercentage: 19.145
         worstPod: etcd-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 21.0889
+        worstThrottlePercentage: 19.145
       finding: LimitTooLow
-      observedAt: "2026-12-30T11:05:19Z"
+      observedAt: "2026-12-31T02:57:41Z"
       reporter: kernel-gossip-operator
-      since: "2026-12-30T11:05:17Z"
+      since: "2026-12-31T02:57:40Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.1
-        cpuUsageCores: 0.0499
-        neededCPULimitCores: 0.45
+        cpuUsageCores: 0.0456
+        neededCPULimitCores: 0.5
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.086
-        queueSeconds: 0.3373
-        readyCPUs: 1.97
+        periodSeconds: 60.099
+        queueSeconds: 0.3664
+        readyCPUs: 1.96
         recommendedIsStep: true
         requests:
-          perSecond: 52.49
-        throttleDelayLowerBoundSeconds: 0.0794
-        throttlePercentage: 20.63
+          perSecond: 41
+        throttleDelayLowerBoundSeconds: 0.0785
+        throttlePercentage: 18.64
         worstPod: etcd-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2026-12-30T11:02:50Z"
-      since: "2026-12-30T11:02:19Z"
+      observedAt: "2026-12-31T02:53:41Z"
+      since: "2026-12-31T02:53:41Z"
       source: Pods
-    observedGeneration: 3
+    observedGeneration: 2
     patch: "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: etcd\n  namespace:\
       \ default\nspec:\n  template:\n    spec:\n      containers:\n      - name: etcd\n\
-      \        resources:\n          limits:\n            cpu: 450m\n"
+      \        resources:\n          limits:\n            cpu: 500m\n"
     peaks:
     - affectedReplicas: 1
-      cpuUsageCores: 0.0499
+      cpuUsageCores: 0.0456
       impact:
-        delaySeconds: 0.0794
-        lastSeen: "2026-12-30T11:05:19Z"
+        delaySeconds: 0.0785
+        lastSeen: "2026-12-31T02:57:41Z"
         lowerBound: true
-        queueSeconds: 0.3373
+        queueSeconds: 0.3664
         type: DelayedRequests
       limitCores: 0.1
       pod: etcd-5d8f7c9b6d-x7k2p
-      queueSeconds: 0.3373
+      queueSeconds: 0.3664
       replicas: 1
-      requestsPerSecond: 52.49
-      throttlePercentage: 20.63
+      requestsPerSecond: 41
+      throttlePercentage: 18.64
     phase: Active
     quotaUse:
       groups:
@@ -447,35 +318,35 @@ items:
         name: etcd
         percent: 100
         threads: 5
-      samples: 473
+      samples: 402
     recommendations:
     - action: raise_and_remeasure
-      command: kubectl set resources deployment/etcd -n default -c etcd --limits=cpu=450m
+      command: kubectl set resources deployment/etcd -n default -c etcd --limits=cpu=500m
       confidence: medium
-      effect: Only the CPU limit changes, to 450m. A rolling update replaces the pods,
+      effect: Only the CPU limit changes, to 500m. A rolling update replaces the pods,
         up to 1 at a time, and terminates each pod after its replacement is ready.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
         hides the demand.
-      suggestedValue: 450m
+      suggestedValue: 500m
     reporter: kernel-gossip-operator
     requestWithoutLimitCores: 0.05
     templateLimitCores: 0.1
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0514
+      cpuUsageCores: 0.0464
       impact:
-        delaySeconds: 0.0794
+        delaySeconds: 0.0737
         lowerBound: true
-        queueSeconds: 0.2933
+        queueSeconds: 0.3526
         type: DelayedRequests
       limitCores: 0.1
-      periodSeconds: 229
+      periodSeconds: 282
       pod: etcd-5d8f7c9b6d-x7k2p
-      queueSeconds: 0.2933
+      queueSeconds: 0.3526
       replicas: 1
-      requestsPerSecond: 52.6703
-      throttlePercentage: 21.0889
+      requestsPerSecond: 42.3481
+      throttlePercentage: 19.145
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -486,30 +357,30 @@ items:
     namespace: default
   spec:
     containerName: gateway
-    detectedAt: "2026-12-30T11:05:17Z"
+    detectedAt: "2026-12-31T02:57:40Z"
     evidence:
       affectedReplicas: 1
       budgetPercentage: 1
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
-      cpuUsageCores: 0.0517
+      cpuUsageCores: 0.0456
       measuredReplicas: 1
       memoryLimitHits: 0
       neededCPULimitCores: 0.35
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 229
-      readyCPUs: 0.5749
+      periodSeconds: 282
+      readyCPUs: 0.5781
       recommendedIsStep: true
       replicas: 1
       requests:
-        perSecond: 8.7317
-      throttlePercentage: 20.2905
+        perSecond: 7.4482
+      throttlePercentage: 17.8417
       worstPod: gateway-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 20.2905
+      worstThrottlePercentage: 17.8417
     finding: LimitTooLow
     insights:
-    - Throttled in 20.3% of periods in the last 4 minutes at a CPU limit of 100m
+    - Throttled in 17.8% of periods in the last 5 minutes at a CPU limit of 100m
     severity: warning
     workloadKind: Deployment
     workloadName: gateway
@@ -518,19 +389,19 @@ items:
       impact: none measured
       limit: 100m
       setTo: 350m
-      throttled: 20%
-      usage: 52m
+      throttled: 18%
+      usage: 46m
     conditions:
-    - lastTransitionTime: "2026-12-30T11:05:19Z"
+    - lastTransitionTime: "2026-12-31T02:57:41Z"
       message: the metrics in Prometheus show the problem
       observedGeneration: 1
       reason: Measured
       status: 'True'
       type: Active
-    firstSeen: "2026-12-30T11:05:19Z"
+    firstSeen: "2026-12-31T02:57:41Z"
     impact:
       type: NoMeasuredHarm
-    lastSeen: "2026-12-30T11:05:19Z"
+    lastSeen: "2026-12-31T02:57:41Z"
     limitCores: 0.1
     observations:
     - evidence:
@@ -538,25 +409,25 @@ items:
         budgetPercentage: 1
         cpuLimitCores: 0.1
         cpuRequestCores: 0.05
-        cpuUsageCores: 0.0517
+        cpuUsageCores: 0.0456
         measuredReplicas: 1
         memoryLimitHits: 0
         neededCPULimitCores: 0.35
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 229
-        readyCPUs: 0.5749
+        periodSeconds: 282
+        readyCPUs: 0.5781
         recommendedIsStep: true
         replicas: 1
         requests:
-          perSecond: 8.7317
-        throttlePercentage: 20.2905
+          perSecond: 7.4482
+        throttlePercentage: 17.8417
         worstPod: gateway-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 20.2905
+        worstThrottlePercentage: 17.8417
       finding: LimitTooLow
-      observedAt: "2026-12-30T11:05:19Z"
+      observedAt: "2026-12-31T02:57:41Z"
       reporter: kernel-gossip-operator
-      since: "2026-12-30T11:05:17Z"
+      since: "2026-12-31T02:57:40Z"
       source: Prometheus
     observedGeneration: 1
     patch: "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: gateway\n  namespace:\
@@ -569,7 +440,7 @@ items:
         name: node
         percent: 100
         threads: 5
-      samples: 1549
+      samples: 1732
     recommendations:
     - action: raise_and_remeasure
       command: kubectl set resources deployment/gateway -n default -c gateway --limits=cpu=350m
@@ -585,15 +456,15 @@ items:
     templateLimitCores: 0.1
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0517
+      cpuUsageCores: 0.0456
       impact:
         type: NoMeasuredHarm
       limitCores: 0.1
-      periodSeconds: 229
+      periodSeconds: 282
       pod: gateway-5d8f7c9b6d-x7k2p
       replicas: 1
-      requestsPerSecond: 8.7317
-      throttlePercentage: 20.2905
+      requestsPerSecond: 7.4482
+      throttlePercentage: 17.8417
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -604,134 +475,119 @@ items:
     namespace: default
   spec:
     containerName: haproxy
-    detectedAt: "2026-12-30T11:01:20Z"
+    detectedAt: "2026-12-31T02:53:42Z"
     evidence:
       affectedReplicas: 1
       alertImpact:
-        delaySeconds: 0.4973
+        delaySeconds: 0.2974
         type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
-      cpuUsageCores: 0.0754
+      cpuUsageCores: 0.0643
       measuredReplicas: 1
       memoryLimitHits: 0
-      neededCPULimitCores: 0.75
+      neededCPULimitCores: 0.45
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 229
-      readyCPUs: 0.9543
+      periodSeconds: 282
+      readyCPUs: 0.8678
       recommendedIsStep: true
       replicas: 1
       requests:
-        perSecond: 21.2241
-        slowestSeconds: 0.5138
-        slowestThrottledSeconds: 0.5021
-      throttleDelayLowerBoundSeconds: 0.0854
-      throttlePercentage: 47.1238
+        perSecond: 16.1111
+        slowestSeconds: 0.2923
+        slowestThrottledSeconds: 0.284
+      throttleDelayLowerBoundSeconds: 0.075
+      throttlePercentage: 37.721
       worstPod: haproxy-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 47.1238
+      worstThrottlePercentage: 37.721
     finding: LimitTooLow
     insights:
-    - Throttled in 47.1% of periods in the last 4 minutes at a CPU limit of 100m
-    - The CPU limit delays the slowest 1% of requests by 502 ms
+    - Throttled in 37.7% of periods in the last 5 minutes at a CPU limit of 100m
+    - The CPU limit delays the slowest 1% of requests by 297 ms
     severity: warning
     workloadKind: Deployment
     workloadName: haproxy
   status:
     columns:
-      impact: latency +502ms
+      impact: latency +297ms
       limit: 100m
-      setTo: 750m
-      throttled: 47%
-      usage: 75m
+      setTo: 450m
+      throttled: 38%
+      usage: 64m
     conditions:
-    - lastTransitionTime: "2026-12-30T11:02:19Z"
+    - lastTransitionTime: "2026-12-31T02:53:42Z"
       message: the metrics in Prometheus show the problem
-      observedGeneration: 3
+      observedGeneration: 4
       reason: Measured
       status: 'True'
       type: Active
-    firstSeen: "2026-12-30T11:02:19Z"
+    firstSeen: "2026-12-31T02:53:42Z"
     impact:
-      delaySeconds: 0.5021
+      delaySeconds: 0.2974
       type: DelayedRequests
-    lastSeen: "2026-12-30T11:05:18Z"
+    lastSeen: "2026-12-31T02:57:40Z"
     limitCores: 0.1
     observations:
     - evidence:
         affectedReplicas: 1
         alertImpact:
-          delaySeconds: 0.4973
+          delaySeconds: 0.2974
           type: DelayedRequests
         budgetPercentage: 1
         cpuLimitCores: 0.1
         cpuRequestCores: 0.05
-        cpuUsageCores: 0.0754
+        cpuUsageCores: 0.0643
         measuredReplicas: 1
         memoryLimitHits: 0
-        neededCPULimitCores: 0.75
+        neededCPULimitCores: 0.45
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 229
-        readyCPUs: 0.9543
+        periodSeconds: 282
+        readyCPUs: 0.8678
         recommendedIsStep: true
         replicas: 1
         requests:
-          perSecond: 21.2241
-          slowestSeconds: 0.5138
-          slowestThrottledSeconds: 0.5021
-        throttleDelayLowerBoundSeconds: 0.0854
-        throttlePercentage: 47.1238
+          perSecond: 16.1111
+          slowestSeconds: 0.2923
+          slowestThrottledSeconds: 0.284
+        throttleDelayLowerBoundSeconds: 0.075
+        throttlePercentage: 37.721
         worstPod: haproxy-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 47.1238
+        worstThrottlePercentage: 37.721
       finding: LimitTooLow
-      observedAt: "2026-12-30T11:05:18Z"
+      observedAt: "2026-12-31T02:57:40Z"
       reporter: kernel-gossip-operator
-      since: "2026-12-30T11:05:17Z"
+      since: "2026-12-31T02:57:40Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.1
-        cpuUsageCores: 0.0771
-        neededCPULimitCores: 0.75
+        cpuUsageCores: 0.0679
+        neededCPULimitCores: 0.45
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.089
-        readyCPUs: 1.98
+        periodSeconds: 60.092
+        readyCPUs: 1.96
         recommendedIsStep: true
         requests:
-          perSecond: 22.42
-          slowestSeconds: 0.4559
-          slowestThrottledSeconds: 0.447
-        throttleDelayLowerBoundSeconds: 0.0875
-        throttlePercentage: 53.37
+          perSecond: 16.16
+          slowestSeconds: 0.3027
+          slowestThrottledSeconds: 0.2941
+        throttleDelayLowerBoundSeconds: 0.0758
+        throttlePercentage: 41.98
         worstPod: haproxy-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2026-12-30T11:02:50Z"
-      since: "2026-12-30T11:01:20Z"
+      observedAt: "2026-12-31T02:57:03Z"
+      since: "2026-12-31T02:53:42Z"
       source: Pods
-    observedGeneration: 3
+    observedGeneration: 4
     patch: "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: haproxy\n  namespace:\
       \ default\nspec:\n  template:\n    spec:\n      containers:\n      - name: haproxy\n\
-      \        resources:\n          limits:\n            cpu: 750m\n"
-    peaks:
-    - affectedReplicas: 1
-      cpuUsageCores: 0.0752
-      impact:
-        delaySeconds: 0.5196
-        lastSeen: "2026-12-30T11:02:50Z"
-        queueSeconds: 1.5413
-        type: DelayedRequests
-      limitCores: 0.1
-      pod: haproxy-5d8f7c9b6d-x7k2p
-      queueSeconds: 1.5413
-      replicas: 1
-      requestsPerSecond: 22.6
-      slowestRequestsSeconds: 0.5293
-      throttlePercentage: 48.49
+      \        resources:\n          limits:\n            cpu: 450m\n"
     phase: Active
     quotaUse:
       groups:
@@ -739,33 +595,33 @@ items:
         name: haproxy
         percent: 100
         threads: 2
-      samples: 1129
+      samples: 803
     recommendations:
     - action: raise_and_remeasure
-      command: kubectl set resources deployment/haproxy -n default -c haproxy --limits=cpu=750m
+      command: kubectl set resources deployment/haproxy -n default -c haproxy --limits=cpu=450m
       confidence: medium
-      effect: Only the CPU limit changes, to 750m. A rolling update replaces the pods,
+      effect: Only the CPU limit changes, to 450m. A rolling update replaces the pods,
         up to 1 at a time, and terminates each pod after its replacement is ready.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
         hides the demand.
-      suggestedValue: 750m
+      suggestedValue: 450m
     reporter: kernel-gossip-operator
     requestWithoutLimitCores: 0.05
     templateLimitCores: 0.1
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0754
+      cpuUsageCores: 0.0643
       impact:
-        delaySeconds: 0.5021
+        delaySeconds: 0.2974
         type: DelayedRequests
       limitCores: 0.1
-      periodSeconds: 229
+      periodSeconds: 282
       pod: haproxy-5d8f7c9b6d-x7k2p
       replicas: 1
-      requestsPerSecond: 21.2241
-      slowestRequestsSeconds: 0.5138
-      throttlePercentage: 47.1238
+      requestsPerSecond: 16.1111
+      slowestRequestsSeconds: 0.2923
+      throttlePercentage: 37.721
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -776,53 +632,52 @@ items:
     namespace: default
   spec:
     containerName: knot
-    detectedAt: "2026-12-30T11:01:24Z"
+    detectedAt: "2026-12-31T02:52:52Z"
     evidence:
       affectedReplicas: 1
       budgetPercentage: 1
       cpuLimitCores: 0.05
       cpuRequestCores: 0.025
-      cpuUsageCores: 0.028
+      cpuUsageCores: 0.0225
       measuredReplicas: 1
       memoryLimitHits: 0
       neededCPULimitCores: 0.55
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 229
-      queueSeconds: 0.8526
-      readyCPUs: 1.0361
+      periodSeconds: 282
+      queueSeconds: 1.0084
+      readyCPUs: 0.9828
       recommendedIsStep: true
       replicas: 1
-      throttlePercentage: 51.3939
+      throttlePercentage: 46.8504
       worstPod: knot-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 51.3939
+      worstThrottlePercentage: 46.8504
     finding: LimitTooLow
     insights:
-    - Throttled in 51.4% of periods in the last 4 minutes at a CPU limit of 50m
-    - Work queued behind the CPU limit for about 850 ms, including any background
-      work
+    - Throttled in 46.9% of periods in the last 5 minutes at a CPU limit of 50m
+    - Work queued behind the CPU limit for about 1.0 s, including any background work
     severity: warning
     workloadKind: Deployment
     workloadName: knot
   status:
     columns:
-      impact: queued ~850ms
+      impact: queued ~1.0s
       limit: 50m
       setTo: 550m
-      throttled: 51%
-      usage: 28m
+      throttled: 47%
+      usage: 22m
     conditions:
-    - lastTransitionTime: "2026-12-30T11:02:25Z"
+    - lastTransitionTime: "2026-12-31T02:53:53Z"
       message: the metrics in Prometheus show the problem
-      observedGeneration: 4
+      observedGeneration: 6
       reason: Measured
       status: 'True'
       type: Active
-    firstSeen: "2026-12-30T11:02:25Z"
+    firstSeen: "2026-12-31T02:53:53Z"
     impact:
-      queueSeconds: 0.8526
+      queueSeconds: 1.0084
       type: QueuedWork
-    lastSeen: "2026-12-30T11:05:18Z"
+    lastSeen: "2026-12-31T02:57:41Z"
     limitCores: 0.05
     observations:
     - evidence:
@@ -830,68 +685,68 @@ items:
         budgetPercentage: 1
         cpuLimitCores: 0.05
         cpuRequestCores: 0.025
-        cpuUsageCores: 0.028
+        cpuUsageCores: 0.0225
         measuredReplicas: 1
         memoryLimitHits: 0
         neededCPULimitCores: 0.55
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 229
-        queueSeconds: 0.8526
-        readyCPUs: 1.0361
+        periodSeconds: 282
+        queueSeconds: 1.0084
+        readyCPUs: 0.9828
         recommendedIsStep: true
         replicas: 1
-        throttlePercentage: 51.3939
+        throttlePercentage: 46.8504
         worstPod: knot-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 51.3939
+        worstThrottlePercentage: 46.8504
       finding: LimitTooLow
-      observedAt: "2026-12-30T11:05:18Z"
+      observedAt: "2026-12-31T02:57:41Z"
       reporter: kernel-gossip-operator
-      since: "2026-12-30T11:05:17Z"
+      since: "2026-12-31T02:57:40Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.05
-        cpuUsageCores: 0.0276
+        cpuUsageCores: 0.0222
         neededCPULimitCores: 0.55
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.086
-        queueSeconds: 1.0309
+        periodSeconds: 60.093
+        queueSeconds: 1.0084
         readyCPUs: 1.97
         recommendedIsStep: true
-        throttlePercentage: 48.29
+        throttlePercentage: 44.76
         worstPod: knot-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2026-12-30T11:06:09Z"
-      since: "2026-12-30T11:01:24Z"
+      observedAt: "2026-12-31T02:57:12Z"
+      since: "2026-12-31T02:52:52Z"
       source: Pods
-    observedGeneration: 4
+    observedGeneration: 6
     patch: "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: knot\n  namespace:\
       \ default\nspec:\n  template:\n    spec:\n      containers:\n      - name: knot\n\
       \        resources:\n          limits:\n            cpu: 550m\n"
     peaks:
     - affectedReplicas: 1
-      cpuUsageCores: 0.0272
+      cpuUsageCores: 0.0222
       impact:
-        lastSeen: "2026-12-30T11:03:39Z"
-        queueSeconds: 1.3206
+        lastSeen: "2026-12-31T02:56:43Z"
+        queueSeconds: 1.1235
         type: QueuedWork
       limitCores: 0.05
       pod: knot-5d8f7c9b6d-x7k2p
-      queueSeconds: 1.3206
+      queueSeconds: 1.1235
       replicas: 1
-      throttlePercentage: 51.08
+      throttlePercentage: 47.01
     phase: Active
     quotaUse:
       groups:
       - kind: threads
         name: knotd
         percent: 100
-        threads: 3
-      samples: 736
+        threads: 4
+      samples: 623
     recommendations:
     - action: raise_and_remeasure
       command: kubectl set resources deployment/knot -n default -c knot --limits=cpu=550m
@@ -907,16 +762,16 @@ items:
     templateLimitCores: 0.05
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.028
+      cpuUsageCores: 0.0225
       impact:
-        queueSeconds: 0.8526
+        queueSeconds: 1.0084
         type: QueuedWork
       limitCores: 0.05
-      periodSeconds: 229
+      periodSeconds: 282
       pod: knot-5d8f7c9b6d-x7k2p
-      queueSeconds: 0.8526
+      queueSeconds: 1.0084
       replicas: 1
-      throttlePercentage: 51.3939
+      throttlePercentage: 46.8504
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -927,160 +782,159 @@ items:
     namespace: default
   spec:
     containerName: php
-    detectedAt: "2026-12-30T11:01:20Z"
+    detectedAt: "2026-12-31T02:52:43Z"
     evidence:
       affectedReplicas: 1
       alertImpact:
-        delaySeconds: 7.5096
+        delaySeconds: 2.1935
         type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
-      cpuUsageCores: 0.0962
+      cpuUsageCores: 0.0675
       measuredReplicas: 1
       memoryLimitHits: 0
+      neededCPULimitCores: 1.4
       neededCPULimitSource: replicas
-      nextCPULimitCores: 1.1
       nodeCPUs: 2
-      periodSeconds: 289
-      readyCPUs: 1.8081
-      recommendedIsStep: true
+      periodSeconds: 282
+      readyCPUs: 1.486
       replicas: 1
       requests:
-        perSecond: 7.5309
-        slowestSeconds: 9.1894
-        slowestThrottledSeconds: 7.9087
-      throttleDelayLowerBoundSeconds: 0.0956
-      throttlePercentage: 95.7198
+        perSecond: 5.0815
+        slowestSeconds: 2.3797
+        slowestThrottledSeconds: 2.1422
+      throttleDelayLowerBoundSeconds: 0.0922
+      throttlePercentage: 67.0315
       worstPod: php-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 95.7198
-    finding: LimitUntold
+      worstThrottlePercentage: 67.0315
+    finding: LimitTooLow
     insights:
-    - Throttled in 95.7% of periods in the last 5 minutes at a CPU limit of 100m
-    - The CPU limit delays the slowest 1% of requests by 7.9 s
-    - The container often has more work than its limit allows, so its CPU demand is
-      not known yet
-    severity: critical
+    - Throttled in 67.0% of periods in the last 5 minutes at a CPU limit of 100m
+    - The CPU limit delays the slowest 1% of requests by 2.2 s
+    severity: warning
     workloadKind: Deployment
     workloadName: php
   status:
     columns:
-      impact: latency +7.9s
+      impact: latency +2.2s
       limit: 100m
-      setTo: 1100m
-      throttled: 96%
-      usage: 96m
+      setTo: 1400m
+      throttled: 67%
+      usage: 68m
     conditions:
-    - lastTransitionTime: "2026-12-30T11:02:18Z"
+    - lastTransitionTime: "2026-12-31T02:53:40Z"
       message: the metrics in Prometheus show the problem
-      observedGeneration: 5
+      observedGeneration: 3
       reason: Measured
       status: 'True'
       type: Active
-    firstSeen: "2026-12-30T11:02:18Z"
+    firstSeen: "2026-12-31T02:53:40Z"
     impact:
-      delaySeconds: 7.9087
+      delaySeconds: 2.1935
       type: DelayedRequests
-    lastSeen: "2026-12-30T11:06:18Z"
+    lastSeen: "2026-12-31T02:57:41Z"
     limitCores: 0.1
     observations:
     - evidence:
         affectedReplicas: 1
         alertImpact:
-          delaySeconds: 7.5096
+          delaySeconds: 2.1935
           type: DelayedRequests
         budgetPercentage: 1
         cpuLimitCores: 0.1
         cpuRequestCores: 0.05
-        cpuUsageCores: 0.0962
+        cpuUsageCores: 0.0675
         measuredReplicas: 1
         memoryLimitHits: 0
+        neededCPULimitCores: 1.4
         neededCPULimitSource: replicas
-        nextCPULimitCores: 1.1
         nodeCPUs: 2
-        periodSeconds: 289
-        readyCPUs: 1.8081
-        recommendedIsStep: true
+        periodSeconds: 282
+        readyCPUs: 1.486
         replicas: 1
         requests:
-          perSecond: 7.5309
-          slowestSeconds: 9.1894
-          slowestThrottledSeconds: 7.9087
-        throttleDelayLowerBoundSeconds: 0.0956
-        throttlePercentage: 95.7198
+          perSecond: 5.0815
+          slowestSeconds: 2.3797
+          slowestThrottledSeconds: 2.1422
+        throttleDelayLowerBoundSeconds: 0.0922
+        throttlePercentage: 67.0315
         worstPod: php-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 95.7198
-      finding: LimitUntold
-      observedAt: "2026-12-30T11:06:18Z"
+        worstThrottlePercentage: 67.0315
+      finding: LimitTooLow
+      observedAt: "2026-12-31T02:57:41Z"
       reporter: kernel-gossip-operator
-      since: "2026-12-30T11:06:17Z"
+      since: "2026-12-31T02:57:40Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.1
-        cpuUsageCores: 0.099
+        cpuUsageCores: 0.0662
         neededCPULimitSource: replicas
-        nextCPULimitCores: 1.1
+        nextCPULimitCores: 1.4
         nodeCPUs: 2
-        periodSeconds: 60.085
+        periodSeconds: 60.094
         readyCPUs: 1.99
         recommendedIsStep: true
         requests:
-          perSecond: 8.27
-          slowestSeconds: 8.3963
-          slowestThrottledSeconds: 7.2512
-        throttleDelayLowerBoundSeconds: 0.0955
-        throttlePercentage: 99.5
+          perSecond: 5.1
+          slowestSeconds: 1.9913
+          slowestThrottledSeconds: 1.8026
+        throttleDelayLowerBoundSeconds: 0.0919
+        throttlePercentage: 65.42
         worstPod: php-5d8f7c9b6d-x7k2p
       finding: LimitUntold
-      observedAt: "2026-12-30T11:04:30Z"
-      since: "2026-12-30T11:01:20Z"
+      observedAt: "2026-12-31T02:55:59Z"
+      since: "2026-12-31T02:52:43Z"
       source: Pods
-    observedGeneration: 5
+    observedGeneration: 3
     patch: "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: php\n  namespace:\
       \ default\nspec:\n  template:\n    spec:\n      containers:\n      - name: php\n\
-      \        resources:\n          limits:\n            cpu: 1100m\n"
+      \        resources:\n          limits:\n            cpu: 1400m\n"
     phase: Active
     quotaUse:
       groups:
       - kind: threads
         name: php-fpm8.2
-        percent: 94
-        threads: 6
+        percent: 96
+        threads: 5
       - kind: threads
         name: nginx
-        percent: 6
+        percent: 4
         threads: 2
-      samples: 2049
+      samples: 1129
     recommendations:
-    - action: raise_and_remeasure
-      command: kubectl set resources deployment/php -n default -c php --limits=cpu=1100m
+    - action: increase_cpu_limits
+      command: kubectl set resources deployment/php -n default -c php --limits=cpu=1400m
       confidence: medium
-      effect: Only the CPU limit changes, to 1100m. A rolling update replaces the
+      effect: Only the CPU limit changes, to 1400m. A rolling update replaces the
         pods, up to 1 at a time, and terminates each pod after its replacement is
         ready.
-      limitKind: Step
-      reason: This limit is a step that may be too low or too high, because throttling
-        hides the demand.
-      suggestedValue: 1100m
+      limitKind: Enough
+      predicted:
+        afterRatio: 0.01
+        beforeRatio: 0.670315
+      reason: This limit is expected to be enough for the load so far, with at most
+        1% of CPU periods throttled.
+      suggestedValue: 1400m
     reporter: kernel-gossip-operator
     requestWithoutLimitCores: 0.05
     templateLimitCores: 0.1
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0962
+      cpuUsageCores: 0.0675
       impact:
-        delaySeconds: 7.9087
+        delaySeconds: 2.1935
         type: DelayedRequests
       limitCores: 0.1
-      periodSeconds: 289
+      periodSeconds: 282
       pod: php-5d8f7c9b6d-x7k2p
       replicas: 1
-      requestsPerSecond: 7.5309
-      slowestRequestsSeconds: 9.1894
-      throttlePercentage: 95.7198
+      requestsPerSecond: 5.0815
+      slowestRequestsSeconds: 2.3797
+      throttlePercentage: 67.0315
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -1091,130 +945,117 @@ items:
     namespace: default
   spec:
     containerName: prometheus
-    detectedAt: "2026-12-30T11:02:19Z"
+    detectedAt: "2026-12-31T02:53:42Z"
     evidence:
       affectedReplicas: 1
       alertImpact:
-        delaySeconds: 0.8502
+        delaySeconds: 0.8947
         type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.2
       cpuRequestCores: 0.1
-      cpuUsageCores: 0.0975
+      cpuUsageCores: 0.0742
       measuredReplicas: 1
       memoryLimitHits: 0
-      neededCPULimitCores: 1.4
+      neededCPULimitCores: 1.1
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 229
-      readyCPUs: 1.1945
+      periodSeconds: 282
+      readyCPUs: 1.118
       replicas: 1
       requests:
-        perSecond: 8.9868
-        slowestSeconds: 1.0614
-        slowestThrottledSeconds: 0.8525
-      throttleDelayLowerBoundSeconds: 0.0761
-      throttlePercentage: 32.4218
+        perSecond: 6.1556
+        slowestSeconds: 1.1871
+        slowestThrottledSeconds: 0.9104
+      throttleDelayLowerBoundSeconds: 0.069
+      throttlePercentage: 29.8283
       worstPod: prometheus-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 32.4218
+      worstThrottlePercentage: 29.8283
     finding: LimitTooLow
     insights:
-    - Throttled in 32.4% of periods in the last 4 minutes at a CPU limit of 200m
-    - The CPU limit delays the slowest 1% of requests by 852 ms
+    - Throttled in 29.8% of periods in the last 5 minutes at a CPU limit of 200m
+    - The CPU limit delays the slowest 1% of requests by 910 ms
     severity: warning
     workloadKind: Deployment
     workloadName: prometheus
   status:
     columns:
-      impact: latency +852ms
+      impact: latency +910ms
       limit: 200m
-      setTo: 1400m
-      throttled: 32%
-      usage: 98m
+      setTo: 1100m
+      throttled: 30%
+      usage: 74m
     conditions:
-    - lastTransitionTime: "2026-12-30T11:02:20Z"
+    - lastTransitionTime: "2026-12-31T02:53:43Z"
       message: the metrics in Prometheus show the problem
       observedGeneration: 2
       reason: Measured
       status: 'True'
       type: Active
-    firstSeen: "2026-12-30T11:02:20Z"
+    firstSeen: "2026-12-31T02:53:43Z"
     impact:
-      delaySeconds: 0.8525
+      delaySeconds: 0.9104
       type: DelayedRequests
-    lastSeen: "2026-12-30T11:05:19Z"
+    lastSeen: "2026-12-31T02:57:40Z"
     limitCores: 0.2
     observations:
     - evidence:
         affectedReplicas: 1
         alertImpact:
-          delaySeconds: 0.8502
+          delaySeconds: 0.8947
           type: DelayedRequests
         budgetPercentage: 1
         cpuLimitCores: 0.2
         cpuRequestCores: 0.1
-        cpuUsageCores: 0.0975
+        cpuUsageCores: 0.0742
         measuredReplicas: 1
         memoryLimitHits: 0
-        neededCPULimitCores: 1.4
+        neededCPULimitCores: 1.1
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 229
-        readyCPUs: 1.1945
+        periodSeconds: 282
+        readyCPUs: 1.118
         replicas: 1
         requests:
-          perSecond: 8.9868
-          slowestSeconds: 1.0614
-          slowestThrottledSeconds: 0.8525
-        throttleDelayLowerBoundSeconds: 0.0761
-        throttlePercentage: 32.4218
+          perSecond: 6.1556
+          slowestSeconds: 1.1871
+          slowestThrottledSeconds: 0.9104
+        throttleDelayLowerBoundSeconds: 0.069
+        throttlePercentage: 29.8283
         worstPod: prometheus-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 32.4218
+        worstThrottlePercentage: 29.8283
       finding: LimitTooLow
-      observedAt: "2026-12-30T11:05:19Z"
+      observedAt: "2026-12-31T02:57:40Z"
       reporter: kernel-gossip-operator
-      since: "2026-12-30T11:05:17Z"
+      since: "2026-12-31T02:57:40Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.2
-        cpuUsageCores: 0.0973
-        neededCPULimitCores: 1.4
+        cpuUsageCores: 0.0723
+        neededCPULimitCores: 1.1
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.09
-        readyCPUs: 1.98
+        periodSeconds: 60.095
+        readyCPUs: 1.96
         requests:
-          perSecond: 9.19
-          slowestSeconds: 1.1622
-          slowestThrottledSeconds: 0.9485
-        throttleDelayLowerBoundSeconds: 0.078
-        throttlePercentage: 36.11
+          perSecond: 6.22
+          slowestSeconds: 1.1299
+          slowestThrottledSeconds: 0.8458
+        throttleDelayLowerBoundSeconds: 0.0682
+        throttlePercentage: 28.26
         worstPod: prometheus-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2026-12-30T11:02:20Z"
-      since: "2026-12-30T11:02:19Z"
+      observedAt: "2026-12-31T02:53:43Z"
+      since: "2026-12-31T02:53:42Z"
       source: Pods
     observedGeneration: 2
     patch: "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: prometheus\n\
       \  namespace: default\nspec:\n  template:\n    spec:\n      containers:\n  \
       \    - name: prometheus\n        resources:\n          limits:\n           \
-      \ cpu: 1400m\n"
-    peaks:
-    - affectedReplicas: 1
-      cpuUsageCores: 0.0973
-      impact:
-        delaySeconds: 0.9485
-        lastSeen: "2026-12-30T11:05:19Z"
-        type: DelayedRequests
-      limitCores: 0.2
-      pod: prometheus-5d8f7c9b6d-x7k2p
-      replicas: 1
-      requestsPerSecond: 9.19
-      slowestRequestsSeconds: 1.1622
-      throttlePercentage: 36.11
+      \ cpu: 1100m\n"
     phase: Active
     quotaUse:
       groups:
@@ -1222,38 +1063,38 @@ items:
         name: prometheus
         percent: 100
         threads: 5
-      samples: 726
+      samples: 473
     recommendations:
     - action: increase_cpu_limits
       command: kubectl set resources deployment/prometheus -n default -c prometheus
-        --limits=cpu=1400m
+        --limits=cpu=1100m
       confidence: medium
-      effect: Only the CPU limit changes, to 1400m. A rolling update replaces the
+      effect: Only the CPU limit changes, to 1100m. A rolling update replaces the
         pods, up to 1 at a time, and terminates each pod after its replacement is
         ready.
       limitKind: Enough
       predicted:
         afterRatio: 0.01
-        beforeRatio: 0.32421799999999995
+        beforeRatio: 0.29828299999999996
       reason: This limit is expected to be enough for the load so far, with at most
         1% of CPU periods throttled.
-      suggestedValue: 1400m
+      suggestedValue: 1100m
     reporter: kernel-gossip-operator
     requestWithoutLimitCores: 0.1
     templateLimitCores: 0.2
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0975
+      cpuUsageCores: 0.0742
       impact:
-        delaySeconds: 0.8525
+        delaySeconds: 0.9104
         type: DelayedRequests
       limitCores: 0.2
-      periodSeconds: 229
+      periodSeconds: 282
       pod: prometheus-5d8f7c9b6d-x7k2p
       replicas: 1
-      requestsPerSecond: 8.9868
-      slowestRequestsSeconds: 1.0614
-      throttlePercentage: 32.4218
+      requestsPerSecond: 6.1556
+      slowestRequestsSeconds: 1.1871
+      throttlePercentage: 29.8283
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -1264,136 +1105,132 @@ items:
     namespace: default
   spec:
     containerName: puma
-    detectedAt: "2026-12-30T11:02:19Z"
+    detectedAt: "2026-12-31T02:53:42Z"
     evidence:
       affectedReplicas: 1
       alertImpact:
-        delaySeconds: 0.6985
+        delaySeconds: 0.7599
         type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
-      cpuUsageCores: 0.0441
+      cpuUsageCores: 0.0389
       measuredReplicas: 1
       memoryLimitHits: 0
       neededCPULimitCores: 0.7
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 229
-      readyCPUs: 0.7946
+      periodSeconds: 282
+      readyCPUs: 0.7698
       recommendedIsStep: true
       replicas: 1
       requests:
-        perSecond: 6.6313
-        slowestSeconds: 0.8096
-        slowestThrottledSeconds: 0.6834
-      throttleDelayLowerBoundSeconds: 0.0737
-      throttlePercentage: 30.8765
+        perSecond: 5.2148
+        slowestSeconds: 0.8984
+        slowestThrottledSeconds: 0.7494
+      throttleDelayLowerBoundSeconds: 0.0779
+      throttlePercentage: 29.4409
       worstPod: puma-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 30.8765
+      worstThrottlePercentage: 29.4409
     finding: LimitTooLow
     insights:
-    - Throttled in 30.9% of periods in the last 4 minutes at a CPU limit of 100m
-    - The slowest 1% of requests lost 698 ms. Work queued for about 870 ms, including
-      any background work
+    - Throttled in 29.4% of periods in the last 5 minutes at a CPU limit of 100m
+    - The CPU limit delays the slowest 1% of requests by 760 ms
     severity: warning
     workloadKind: Deployment
     workloadName: puma
   status:
     columns:
-      impact: delayed, queued ~870ms
+      impact: latency +760ms
       limit: 100m
       setTo: 700m
-      throttled: 31%
-      usage: 44m
+      throttled: 29%
+      usage: 39m
     conditions:
-    - lastTransitionTime: "2026-12-30T11:02:19Z"
+    - lastTransitionTime: "2026-12-31T02:53:43Z"
       message: the metrics in Prometheus show the problem
-      observedGeneration: 2
+      observedGeneration: 3
       reason: Measured
       status: 'True'
       type: Active
-    firstSeen: "2026-12-30T11:02:19Z"
+    firstSeen: "2026-12-31T02:53:43Z"
     impact:
-      delaySeconds: 0.6985
-      queueSeconds: 0.8682
+      delaySeconds: 0.7599
       type: DelayedRequests
-    lastSeen: "2026-12-30T11:05:18Z"
+    lastSeen: "2026-12-31T02:57:41Z"
     limitCores: 0.1
     observations:
     - evidence:
         affectedReplicas: 1
         alertImpact:
-          delaySeconds: 0.6985
+          delaySeconds: 0.7599
           type: DelayedRequests
         budgetPercentage: 1
         cpuLimitCores: 0.1
         cpuRequestCores: 0.05
-        cpuUsageCores: 0.0441
+        cpuUsageCores: 0.0389
         measuredReplicas: 1
         memoryLimitHits: 0
         neededCPULimitCores: 0.7
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 229
-        readyCPUs: 0.7946
+        periodSeconds: 282
+        readyCPUs: 0.7698
         recommendedIsStep: true
         replicas: 1
         requests:
-          perSecond: 6.6313
-          slowestSeconds: 0.8096
-          slowestThrottledSeconds: 0.6834
-        throttleDelayLowerBoundSeconds: 0.0737
-        throttlePercentage: 30.8765
+          perSecond: 5.2148
+          slowestSeconds: 0.8984
+          slowestThrottledSeconds: 0.7494
+        throttleDelayLowerBoundSeconds: 0.0779
+        throttlePercentage: 29.4409
         worstPod: puma-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 30.8765
+        worstThrottlePercentage: 29.4409
       finding: LimitTooLow
-      observedAt: "2026-12-30T11:05:18Z"
+      observedAt: "2026-12-31T02:57:41Z"
       reporter: kernel-gossip-operator
-      since: "2026-12-30T11:05:17Z"
+      since: "2026-12-31T02:57:40Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.1
-        cpuUsageCores: 0.0446
+        cpuUsageCores: 0.0412
         neededCPULimitCores: 0.7
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.089
-        queueSeconds: 0.8682
+        periodSeconds: 60.119
         readyCPUs: 1
         recommendedIsStep: true
         requests:
-          perSecond: 6.65
-          slowestSeconds: 1.0442
-          slowestThrottledSeconds: 0.8865
-        throttleDelayLowerBoundSeconds: 0.0769
-        throttlePercentage: 32.01
+          perSecond: 5.01
+          slowestSeconds: 1.3206
+          slowestThrottledSeconds: 1.1087
+        throttleDelayLowerBoundSeconds: 0.0781
+        throttlePercentage: 32.91
         worstPod: puma-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2026-12-30T11:02:19Z"
-      since: "2026-12-30T11:02:19Z"
+      observedAt: "2026-12-31T02:54:13Z"
+      since: "2026-12-31T02:53:42Z"
       source: Pods
-    observedGeneration: 2
+    observedGeneration: 3
     patch: "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: puma\n  namespace:\
       \ default\nspec:\n  template:\n    spec:\n      containers:\n      - name: puma\n\
       \        resources:\n          limits:\n            cpu: 700m\n"
     peaks:
     - affectedReplicas: 1
-      cpuUsageCores: 0.0446
+      cpuUsageCores: 0.0412
       impact:
-        delaySeconds: 0.8865
-        lastSeen: "2026-12-30T11:05:18Z"
+        delaySeconds: 1.1087
+        lastSeen: "2026-12-31T02:57:41Z"
         type: DelayedRequests
       limitCores: 0.1
       pod: puma-5d8f7c9b6d-x7k2p
-      queueSeconds: 0.8682
       replicas: 1
-      requestsPerSecond: 6.65
-      slowestRequestsSeconds: 1.0442
-      throttlePercentage: 32.01
+      requestsPerSecond: 5.01
+      slowestRequestsSeconds: 1.3206
+      throttlePercentage: 32.91
     phase: Active
     quotaUse:
       groups:
@@ -1403,9 +1240,9 @@ items:
         threads: 5
       - kind: threads
         name: puma reactor
-        percent: 2
+        percent: 1
         threads: 1
-      samples: 633
+      samples: 859
     recommendations:
     - action: raise_and_remeasure
       command: kubectl set resources deployment/puma -n default -c puma --limits=cpu=700m
@@ -1421,19 +1258,17 @@ items:
     templateLimitCores: 0.1
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0441
+      cpuUsageCores: 0.0389
       impact:
-        delaySeconds: 0.6985
-        queueSeconds: 0.8682
+        delaySeconds: 0.7599
         type: DelayedRequests
       limitCores: 0.1
-      periodSeconds: 229
+      periodSeconds: 282
       pod: puma-5d8f7c9b6d-x7k2p
-      queueSeconds: 0.8682
       replicas: 1
-      requestsPerSecond: 6.6313
-      slowestRequestsSeconds: 0.8096
-      throttlePercentage: 30.8765
+      requestsPerSecond: 5.2148
+      slowestRequestsSeconds: 0.8984
+      throttlePercentage: 29.4409
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -1444,54 +1279,51 @@ items:
     namespace: default
   spec:
     containerName: sidekiq
-    detectedAt: "2026-12-30T11:01:20Z"
+    detectedAt: "2026-12-31T02:52:43Z"
     evidence:
       affectedReplicas: 1
       budgetPercentage: 1
       cpuLimitCores: 0.15
       cpuRequestCores: 0.075
-      cpuUsageCores: 0.1121
+      cpuUsageCores: 0.0817
       measuredReplicas: 1
       memoryLimitHits: 0
+      neededCPULimitCores: 1.1
       neededCPULimitSource: replicas
-      nextCPULimitCores: 1.7
       nodeCPUs: 2
-      periodSeconds: 289
-      queueSeconds: 4.1203
-      readyCPUs: 0.8889
-      recommendedIsStep: true
+      periodSeconds: 282
+      queueSeconds: 1.3697
+      readyCPUs: 0.8486
       replicas: 1
-      throttlePercentage: 71.0245
+      throttlePercentage: 54.0528
       worstPod: sidekiq-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 71.0245
-    finding: LimitUntold
+      worstThrottlePercentage: 54.0528
+    finding: LimitTooLow
     insights:
-    - Throttled in 71.0% of periods in the last 5 minutes at a CPU limit of 150m
-    - Work queued behind the CPU limit for about 4.1 s, including any background work
-    - The container often has more work than its limit allows, so its CPU demand is
-      not known yet
+    - Throttled in 54.1% of periods in the last 5 minutes at a CPU limit of 150m
+    - Work queued behind the CPU limit for about 1.4 s, including any background work
     severity: warning
     workloadKind: Deployment
     workloadName: sidekiq
   status:
     columns:
-      impact: queued ~4.1s
+      impact: queued ~1.4s
       limit: 150m
-      setTo: 1700m
-      throttled: 71%
-      usage: 112m
+      setTo: 1100m
+      throttled: 54%
+      usage: 82m
     conditions:
-    - lastTransitionTime: "2026-12-30T11:02:22Z"
+    - lastTransitionTime: "2026-12-31T02:53:44Z"
       message: the metrics in Prometheus show the problem
-      observedGeneration: 6
+      observedGeneration: 3
       reason: Measured
       status: 'True'
       type: Active
-    firstSeen: "2026-12-30T11:02:22Z"
+    firstSeen: "2026-12-31T02:53:44Z"
     impact:
-      queueSeconds: 4.1203
+      queueSeconds: 1.3697
       type: QueuedWork
-    lastSeen: "2026-12-30T11:06:18Z"
+    lastSeen: "2026-12-31T02:57:40Z"
     limitCores: 0.15
     observations:
     - evidence:
@@ -1499,59 +1331,58 @@ items:
         budgetPercentage: 1
         cpuLimitCores: 0.15
         cpuRequestCores: 0.075
-        cpuUsageCores: 0.1121
+        cpuUsageCores: 0.0817
         measuredReplicas: 1
         memoryLimitHits: 0
+        neededCPULimitCores: 1.1
         neededCPULimitSource: replicas
-        nextCPULimitCores: 1.7
         nodeCPUs: 2
-        periodSeconds: 289
-        queueSeconds: 4.1203
-        readyCPUs: 0.8889
-        recommendedIsStep: true
+        periodSeconds: 282
+        queueSeconds: 1.3697
+        readyCPUs: 0.8486
         replicas: 1
-        throttlePercentage: 71.0245
+        throttlePercentage: 54.0528
         worstPod: sidekiq-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 71.0245
-      finding: LimitUntold
-      observedAt: "2026-12-30T11:06:18Z"
+        worstThrottlePercentage: 54.0528
+      finding: LimitTooLow
+      observedAt: "2026-12-31T02:57:40Z"
       reporter: kernel-gossip-operator
-      since: "2026-12-30T11:06:17Z"
+      since: "2026-12-31T02:57:40Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.15
-        cpuUsageCores: 0.1216
-        neededCPULimitCores: 1.7
+        cpuUsageCores: 0.081
+        neededCPULimitCores: 1.1
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.084
-        queueSeconds: 4.1203
-        readyCPUs: 1.21
-        throttlePercentage: 79.15
+        periodSeconds: 60.122
+        queueSeconds: 1.2064
+        readyCPUs: 1.05
+        throttlePercentage: 53.65
         worstPod: sidekiq-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2026-12-30T11:06:10Z"
-      since: "2026-12-30T11:01:20Z"
+      observedAt: "2026-12-31T02:54:22Z"
+      since: "2026-12-31T02:52:43Z"
       source: Pods
-    observedGeneration: 6
+    observedGeneration: 3
     patch: "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: sidekiq\n  namespace:\
       \ default\nspec:\n  template:\n    spec:\n      containers:\n      - name: sidekiq\n\
-      \        resources:\n          limits:\n            cpu: 1700m\n"
+      \        resources:\n          limits:\n            cpu: 1100m\n"
     peaks:
     - affectedReplicas: 1
-      cpuUsageCores: 0.1216
+      cpuUsageCores: 0.092
       impact:
-        lastSeen: "2026-12-30T11:06:18Z"
-        queueSeconds: 4.1203
+        lastSeen: "2026-12-31T02:54:22Z"
+        queueSeconds: 1.6778
         type: QueuedWork
       limitCores: 0.15
       pod: sidekiq-5d8f7c9b6d-x7k2p
-      queueSeconds: 4.1203
+      queueSeconds: 1.6778
       replicas: 1
-      throttlePercentage: 79.15
+      throttlePercentage: 60
     phase: Active
     quotaUse:
       groups:
@@ -1559,33 +1390,36 @@ items:
         name: processor
         percent: 100
         threads: 5
-      samples: 1540
+      samples: 1221
     recommendations:
-    - action: raise_and_remeasure
-      command: kubectl set resources deployment/sidekiq -n default -c sidekiq --limits=cpu=1700m
+    - action: increase_cpu_limits
+      command: kubectl set resources deployment/sidekiq -n default -c sidekiq --limits=cpu=1100m
       confidence: medium
-      effect: Only the CPU limit changes, to 1700m. A rolling update replaces the
+      effect: Only the CPU limit changes, to 1100m. A rolling update replaces the
         pods, up to 1 at a time, and terminates each pod after its replacement is
         ready.
-      limitKind: Step
-      reason: This limit is a step that may be too low or too high, because throttling
-        hides the demand.
-      suggestedValue: 1700m
+      limitKind: Enough
+      predicted:
+        afterRatio: 0.01
+        beforeRatio: 0.540528
+      reason: This limit is expected to be enough for the load so far, with at most
+        1% of CPU periods throttled.
+      suggestedValue: 1100m
     reporter: kernel-gossip-operator
     requestWithoutLimitCores: 0.075
     templateLimitCores: 0.15
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.1121
+      cpuUsageCores: 0.0817
       impact:
-        queueSeconds: 4.1203
+        queueSeconds: 1.3697
         type: QueuedWork
       limitCores: 0.15
-      periodSeconds: 289
+      periodSeconds: 282
       pod: sidekiq-5d8f7c9b6d-x7k2p
-      queueSeconds: 4.1203
+      queueSeconds: 1.3697
       replicas: 1
-      throttlePercentage: 71.0245
+      throttlePercentage: 54.0528
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -1596,307 +1430,174 @@ items:
     namespace: default
   spec:
     containerName: tomcat
-    detectedAt: "2026-12-30T11:01:26Z"
+    detectedAt: "2026-12-31T02:53:42Z"
     evidence:
       affectedReplicas: 1
       alertImpact:
-        delaySeconds: 0.2573
+        delaySeconds: 0.596
         type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.15
       cpuRequestCores: 0.075
-      cpuUsageCores: 0.0747
+      cpuUsageCores: 0.0765
       measuredReplicas: 1
       memoryLimitHits: 0
-      neededCPULimitCores: 0.75
+      neededCPULimitCores: 1.6
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 229
-      readyCPUs: 1.024
-      recommendedIsStep: true
+      periodSeconds: 282
+      readyCPUs: 1.1815
       replicas: 1
       requests:
-        perSecond: 17.5834
-        slowestSeconds: 0.2966
-        slowestThrottledSeconds: 0.2464
-      throttleDelayLowerBoundSeconds: 0.0659
-      throttlePercentage: 21.1357
+        perSecond: 14.1259
+        slowestSeconds: 0.6444
+        slowestThrottledSeconds: 0.5679
+      throttleDelayLowerBoundSeconds: 0.0797
+      throttlePercentage: 29.4118
       worstPod: tomcat-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 21.1357
+      worstThrottlePercentage: 29.4118
     finding: LimitTooLow
     insights:
-    - Throttled in 21.1% of periods in the last 4 minutes at a CPU limit of 150m
-    - The CPU limit delays the slowest 1% of requests by 257 ms
+    - Throttled in 29.4% of periods in the last 5 minutes at a CPU limit of 150m
+    - The CPU limit delays the slowest 1% of requests by 596 ms
     severity: warning
     workloadKind: Deployment
     workloadName: tomcat
   status:
     columns:
-      impact: latency +257ms
+      impact: latency +596ms
       limit: 150m
-      setTo: 750m
-      throttled: 21%
-      usage: 75m
+      setTo: 1600m
+      throttled: 29%
+      usage: 76m
     conditions:
-    - lastTransitionTime: "2026-12-30T11:02:18Z"
+    - lastTransitionTime: "2026-12-31T02:53:43Z"
       message: the metrics in Prometheus show the problem
-      observedGeneration: 5
+      observedGeneration: 4
       reason: Measured
       status: 'True'
       type: Active
-    firstSeen: "2026-12-30T11:02:18Z"
+    firstSeen: "2026-12-31T02:53:43Z"
     impact:
-      delaySeconds: 0.2573
+      delaySeconds: 0.596
       type: DelayedRequests
-    lastSeen: "2026-12-30T11:05:18Z"
+    lastSeen: "2026-12-31T02:57:41Z"
     limitCores: 0.15
     observations:
     - evidence:
         affectedReplicas: 1
         alertImpact:
-          delaySeconds: 0.2573
+          delaySeconds: 0.596
           type: DelayedRequests
         budgetPercentage: 1
         cpuLimitCores: 0.15
         cpuRequestCores: 0.075
-        cpuUsageCores: 0.0747
+        cpuUsageCores: 0.0765
         measuredReplicas: 1
         memoryLimitHits: 0
-        neededCPULimitCores: 0.75
+        neededCPULimitCores: 1.6
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 229
-        readyCPUs: 1.024
-        recommendedIsStep: true
+        periodSeconds: 282
+        readyCPUs: 1.1815
         replicas: 1
         requests:
-          perSecond: 17.5834
-          slowestSeconds: 0.2966
-          slowestThrottledSeconds: 0.2464
-        throttleDelayLowerBoundSeconds: 0.0659
-        throttlePercentage: 21.1357
+          perSecond: 14.1259
+          slowestSeconds: 0.6444
+          slowestThrottledSeconds: 0.5679
+        throttleDelayLowerBoundSeconds: 0.0797
+        throttlePercentage: 29.4118
         worstPod: tomcat-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 21.1357
+        worstThrottlePercentage: 29.4118
       finding: LimitTooLow
-      observedAt: "2026-12-30T11:05:18Z"
+      observedAt: "2026-12-31T02:57:41Z"
       reporter: kernel-gossip-operator
-      since: "2026-12-30T11:05:17Z"
+      since: "2026-12-31T02:57:40Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.15
-        cpuUsageCores: 0.0815
-        neededCPULimitCores: 0.8
+        cpuUsageCores: 0.0822
+        neededCPULimitCores: 1.6
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.084
-        readyCPUs: 1.97
-        recommendedIsStep: true
+        periodSeconds: 60.101
+        readyCPUs: 1.99
         requests:
-          perSecond: 18.34
-          slowestSeconds: 0.3808
-          slowestThrottledSeconds: 0.3181
-        throttleDelayLowerBoundSeconds: 0.0672
-        throttlePercentage: 28.28
+          perSecond: 14.17
+          slowestSeconds: 0.7255
+          slowestThrottledSeconds: 0.6424
+        throttleDelayLowerBoundSeconds: 0.0803
+        throttlePercentage: 34.3
         worstPod: tomcat-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2026-12-30T11:06:18Z"
-      since: "2026-12-30T11:01:26Z"
+      observedAt: "2026-12-31T02:56:24Z"
+      since: "2026-12-31T02:53:42Z"
       source: Pods
-    observedGeneration: 5
+    observedGeneration: 4
     patch: "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: tomcat\n  namespace:\
       \ default\nspec:\n  template:\n    spec:\n      containers:\n      - name: tomcat\n\
-      \        resources:\n          limits:\n            cpu: 750m\n"
+      \        resources:\n          limits:\n            cpu: 1600m\n"
     peaks:
     - affectedReplicas: 1
-      cpuUsageCores: 0.0754
+      cpuUsageCores: 0.0764
       impact:
-        delaySeconds: 0.2705
-        lastSeen: "2026-12-30T11:05:18Z"
+        delaySeconds: 0.6545
+        lastSeen: "2026-12-31T02:56:24Z"
         type: DelayedRequests
       limitCores: 0.15
       pod: tomcat-5d8f7c9b6d-x7k2p
       replicas: 1
-      requestsPerSecond: 18.1
-      slowestRequestsSeconds: 0.3215
-      throttlePercentage: 22.83
+      requestsPerSecond: 14.14
+      slowestRequestsSeconds: 0.7364
+      throttlePercentage: 28.2
     phase: Active
     quotaUse:
       gcPercent: 1
       groups:
       - kind: threads
         name: http-nio-*.*.
-        percent: 81
-        threads: 12
+        percent: 62
+        threads: 11
       - kind: jvm_compiler
-        percent: 18
+        percent: 36
         threads: 2
       - kind: jvm_gc
         percent: 1
         threads: 1
-      samples: 1986
+      samples: 628
     recommendations:
-    - action: raise_and_remeasure
-      command: kubectl set resources deployment/tomcat -n default -c tomcat --limits=cpu=750m
+    - action: increase_cpu_limits
+      command: kubectl set resources deployment/tomcat -n default -c tomcat --limits=cpu=1600m
       confidence: medium
-      effect: Only the CPU limit changes, to 750m. A rolling update replaces the pods,
-        up to 1 at a time, and terminates each pod after its replacement is ready.
-      limitKind: Step
-      reason: This limit is a step that may be too low or too high, because throttling
-        hides the demand.
-      suggestedValue: 750m
+      effect: Only the CPU limit changes, to 1600m. A rolling update replaces the
+        pods, up to 1 at a time, and terminates each pod after its replacement is
+        ready.
+      limitKind: Enough
+      predicted:
+        afterRatio: 0.01
+        beforeRatio: 0.294118
+      reason: This limit is expected to be enough for the load so far, with at most
+        1% of CPU periods throttled.
+      suggestedValue: 1600m
     reporter: kernel-gossip-operator
     requestWithoutLimitCores: 0.075
     templateLimitCores: 0.15
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0747
+      cpuUsageCores: 0.0765
       impact:
-        delaySeconds: 0.2573
+        delaySeconds: 0.596
         type: DelayedRequests
       limitCores: 0.15
-      periodSeconds: 229
+      periodSeconds: 282
       pod: tomcat-5d8f7c9b6d-x7k2p
       replicas: 1
-      requestsPerSecond: 17.5834
-      slowestRequestsSeconds: 0.2966
-      throttlePercentage: 21.1357
-- apiVersion: kernel-gossip.dev/v1alpha1
-  kind: WorkloadWhisper
-  metadata:
-    labels:
-      app.kubernetes.io/managed-by: kernel-gossip
-      kernel-gossip.dev/workload-hash: 8ec5e9e6f7
-    name: job.xz.xz
-    namespace: default
-  spec:
-    containerName: xz
-    detectedAt: "2026-12-30T11:01:19Z"
-    evidence:
-      affectedReplicas: 1
-      budgetPercentage: 1
-      cpuLimitCores: 0.02
-      cpuRequestCores: 0.01
-      curve:
-      - limitCores: 1.1
-        throttlePercentage: 1
-      measuredReplicas: 1
-      neededCPULimitSource: replicas
-      nextCPULimitCores: 1.1
-      nodeCPUs: 2
-      periodSeconds: 289
-      readyCPUs: 0.9827
-      replicas: 1
-      throttlePercentage: 100
-      worstPod: xz-x7k2p
-      worstThrottlePercentage: 100
-    finding: LimitUntold
-    insights:
-    - Throttled in 100.0% of periods in the last 5 minutes at a CPU limit of 20m
-    - The container often has more work than its limit allows, so its CPU demand is
-      not known yet
-    severity: critical
-    workloadKind: Job
-    workloadName: xz
-  status:
-    columns:
-      impact: runs longer
-      limit: 20m
-      setTo: 1100m
-      throttled: 100%
-      usage: 20m
-    conditions:
-    - lastTransitionTime: "2026-12-30T11:06:18Z"
-      message: the metrics in Prometheus show the problem
-      observedGeneration: 1
-      reason: Measured
-      status: 'True'
-      type: Active
-    firstSeen: "2026-12-30T11:06:18Z"
-    impact:
-      type: SlowerBatch
-    lastSeen: "2026-12-30T11:06:18Z"
-    limitCores: 0.02
-    observations:
-    - evidence:
-        affectedReplicas: 1
-        budgetPercentage: 1
-        cpuLimitCores: 0.02
-        cpuRequestCores: 0.01
-        curve:
-        - limitCores: 1.1
-          throttlePercentage: 1
-        measuredReplicas: 1
-        neededCPULimitSource: replicas
-        nextCPULimitCores: 1.1
-        nodeCPUs: 2
-        periodSeconds: 289
-        readyCPUs: 0.9827
-        replicas: 1
-        throttlePercentage: 100
-        worstPod: xz-x7k2p
-        worstThrottlePercentage: 100
-      finding: LimitUntold
-      observedAt: "2026-12-30T11:06:18Z"
-      reporter: kernel-gossip-operator
-      since: "2026-12-30T11:06:17Z"
-      source: Prometheus
-    - confidence: medium
-      evidence:
-        affectedReplicas: 1
-        budgetPercentage: 1
-        cpuLimitCores: 0.02
-        cpuUsageCores: 0.02
-        neededCPULimitSource: replicas
-        nextCPULimitCores: 1.1
-        nodeCPUs: 2
-        periodSeconds: 60.089
-        readyCPUs: 1.04
-        throttlePercentage: 100
-        worstPod: xz-x7k2p
-      finding: LimitUntold
-      observedAt: "2026-12-30T11:06:18Z"
-      since: "2026-12-30T11:01:19Z"
-      source: Pods
-    observedGeneration: 1
-    phase: Active
-    quotaUse:
-      groups:
-      - kind: threads
-        name: xz
-        percent: 100
-        threads: 1
-      samples: 2785
-    recommendations:
-    - action: raise_and_remeasure
-      confidence: medium
-      explanation: This limit is a step that may be higher than needed, because throttling
-        hides the demand.
-      limitKind: Backlog
-      predicted:
-        afterRatio: 0.01
-        beforeRatio: 1
-      reason: This limit is a step that may be higher than needed, because throttling
-        hides the demand. The template of Job xz is immutable. Make the change where
-        the Job is created.
-      suggestedValue: 1100m
-      warnings: The template of Job xz is immutable. Make the change where the Job
-        is created.
-    reporter: kernel-gossip-operator
-    requestWithoutLimitCores: 0.01
-    templateLimitCores: 0.02
-    worstReplica:
-      affectedReplicas: 1
-      cpuUsageCores: 0.02
-      impact:
-        type: SlowerBatch
-      limitCores: 0.02
-      periodSeconds: 289
-      pod: xz-x7k2p
-      replicas: 1
-      throttlePercentage: 100
+      requestsPerSecond: 14.1259
+      slowestRequestsSeconds: 0.6444
+      throttlePercentage: 29.4118
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -1908,22 +1609,22 @@ items:
     namespace: default
   spec:
     containerName: django
-    detectedAt: "2026-12-30T11:06:30Z"
+    detectedAt: "2026-12-31T02:58:02Z"
     evidence:
-      actualCPUCores: 0.1283
+      actualCPUCores: 0.0856
       cpuLimitCores: 0.25
       cpuRequestCores: 0.125
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.099
+      periodSeconds: 60.076
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 1.9074
-        periods: 939
-        readyCPUs: 1.98
-        throttleRatio: 0.4667
-        windowSeconds: 120
+        peakCores: 1.6222
+        periods: 773
+        readyCPUs: 1.99
+        throttleRatio: 0.3845
+        windowSeconds: 119.9
       qosClass: Burstable
       quotaUse:
         groups:
@@ -1931,64 +1632,64 @@ items:
           name: python3
           percent: 100
           threads: 4
-        samples: 4026
+        samples: 3008
       recommendedCPULimitCores: 2.1
-      reportedCPUCores: 0.143
-      reportedPercent: 57.2
-      reportedPercentOfLimit: 57.2
+      reportedCPUCores: 0.1022
+      reportedPercent: 40.88
+      reportedPercentOfLimit: 40.88
       requests:
-        perSecond: 4.66
-        slowestSeconds: 0.9098
-        slowestThrottledSeconds: 0.7108
-      throttleDelayLowerBoundSeconds: 0.066
-      throttlePercentage: 49.15
-      throttledIdlePercent: 40.37
-      throttledRequestSeconds: 0.1647
-      throttledRequestsPercent: 63.45
-      throttledSeconds: 21.061776
+        perSecond: 3.29
+        slowestSeconds: 0.703
+        slowestThrottledSeconds: 0.5368
+      throttleDelayLowerBoundSeconds: 0.0672
+      throttlePercentage: 38.67
+      throttledIdlePercent: 56.99
+      throttledRequestSeconds: 0.1487
+      throttledRequestsPercent: 55.72
+      throttledSeconds: 11.47264
       whatIf:
-      - high: 0.0381
+      - high: 0.0335
         limitCores: 2.1
         low: 0
         throttleRatio: 0
     insights:
-    - The CPU limit delayed 63.5% of requests, by 165 ms on average
-    - 'CPU throttling detected: 49.1% throttled'
-    - Metrics show 57% usage, kernel shows 49% throttled
-    - Threads were throttled for 21.1 s in 60 s, summed over CPUs
-    - Other workloads used the CPU for 60% of the throttled time
+    - The CPU limit delayed 55.7% of requests, by 149 ms on average
+    - 'CPU throttling detected: 38.7% throttled'
+    - Metrics show 41% usage, kernel shows 39% throttled
+    - Threads were throttled for 11.5 s in 60 s, summed over CPUs
+    - The CPU was idle for 57% of the throttled time
     nodeName: node
     podName: django-5d8f7c9b6d-x7k2p
-    podUID: a5613ab7-799f-4153-87a0-6bf4260b4391
+    podUID: 1a1e0105-6bb8-4a02-99bf-747943191784
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/django
   status:
     columns:
-      impact: latency +711ms
+      impact: latency +537ms
       limit: 250m
       setTo: 2100m
-      throttled: 49%
-      usage: 128m
+      throttled: 39%
+      usage: 86m
     conditions:
-    - lastTransitionTime: "2026-12-30T11:01:20Z"
+    - lastTransitionTime: "2026-12-31T02:52:43Z"
       message: reported by at least one source and not resolved
       observedGeneration: 7
       reason: Signalled
       status: 'True'
       type: Active
-    - lastTransitionTime: "2026-12-30T11:01:20Z"
+    - lastTransitionTime: "2026-12-31T02:52:43Z"
       message: the recommendations match the current spec
       observedGeneration: 7
       reason: AdviceGiven
       status: 'True'
       type: Analysed
-    firstSeen: "2026-12-30T11:01:20Z"
+    firstSeen: "2026-12-31T02:52:43Z"
     impact:
-      delaySeconds: 0.7108
+      delaySeconds: 0.5368
       type: DelayedRequests
-    lastSeen: "2026-12-30T11:06:30Z"
+    lastSeen: "2026-12-31T02:58:02Z"
     observedGeneration: 7
     occurrences: 7
     phase: Active
@@ -2002,26 +1703,25 @@ items:
       limitKind: Enough
       predicted:
         afterRatio: 0
-        beforeRatio: 0.4667
-        high: 0.0381
+        beforeRatio: 0.3845
+        high: 0.0335
         low: 0
-      reason: The container is throttled in 46.7% of 939 periods at 250m. At 2100m,
-        the prediction is 0.0% (likely 0.0% to 3.8%).
+      reason: The container is throttled in 38.5% of 773 periods at 250m. At 2100m,
+        the prediction is 0.0% (likely 0.0% to 3.4%).
       suggestedValue: 2100m
-    - action: review_resource_requests
-      confidence: medium
-      reason: The CPU request determines where the pod is scheduled, and how much
-        CPU it gets on a busy node. Request at least 150m, because the container uses
-        128m while it is throttled.
-      suggestedValue: 150m
-    - action: spread_load
-      confidence: medium
-      reason: Other workloads on the node use the CPU. Spread the load with topology
-        spread constraints, pod anti-affinity, more replicas or more nodes.
+    - action: remove_cpu_limit
+      confidence: low
+      reason: Without a limit, bursts can use idle CPU. On a busy node, the CPU request
+        sets the container's share, but a small request can still mean long waits.
+        The container may then use about 1622m instead of 250m in its busiest period,
+        which can delay neighbors on a full node. A LimitRange or a ResourceQuota
+        may require a limit. A Guaranteed pod becomes Burstable. A limit can't be
+        removed in place, so change the pod template. kernel-gossip gives no CPU limit
+        advice for a container without a limit.
     sources:
     - active: true
       name: ebpf
-      observedAt: "2026-12-30T11:06:30.694172Z"
+      observedAt: "2026-12-31T02:58:02.937686Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2033,122 +1733,127 @@ items:
     namespace: default
   spec:
     containerName: etcd
-    detectedAt: "2026-12-30T11:03:19Z"
+    detectedAt: "2026-12-31T02:54:41Z"
     evidence:
-      actualCPUCores: 0.0474
+      actualCPUCores: 0.0442
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.08
+      periodSeconds: 60.106
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 0.503
-        periods: 601
-        readyCPUs: 1.97
-        throttleRatio: 0.205
-        windowSeconds: 60.1
+        peakCores: 0.5205
+        periods: 590
+        readyCPUs: 1.96
+        throttleRatio: 0.19
+        windowSeconds: 59
       qosClass: Burstable
-      queueSeconds: 0.2933
+      queueSeconds: 0.3777
       quotaUse:
         groups:
         - kind: threads
           name: etcd
           percent: 100
-          threads: 6
-        samples: 870
-      recommendedCPULimitCores: 0.45
+          threads: 5
+        samples: 791
+      recommendedCPULimitCores: 0.5
       recommendedIsStep: true
-      reportedCPUCores: 0.0458
-      reportedPercent: 45.8
-      reportedPercentOfLimit: 45.8
+      reportedCPUCores: 0.0462
+      reportedPercent: 46.2
+      reportedPercentOfLimit: 46.2
       requests:
-        perSecond: 53.31
+        perSecond: 41.17
       requestsWithheld: multiplexed
-      throttleDelayLowerBoundSeconds: 0.0796
-      throttlePercentage: 16.83
-      throttledIdlePercent: 47.63
-      throttledSeconds: 9.382012
+      throttleDelayLowerBoundSeconds: 0.0762
+      throttlePercentage: 18.03
+      throttledIdlePercent: 54.39
+      throttledSeconds: 10.968539
       whatIf:
-      - high: 0.1728
+      - high: 0.1541
         limitCores: 0.15
-        low: 0.0049
-        throttleRatio: 0.0691
-      - high: 0.1112
+        low: 0.0002
+        throttleRatio: 0.0649
+      - high: 0.1037
         limitCores: 0.2
         low: 0
-        throttleRatio: 0.04
+        throttleRatio: 0.0339
     insights:
-    - 'CPU throttling detected: 16.8% throttled'
-    - Metrics show 46% usage, kernel shows 17% throttled
-    - Threads were throttled for 9.4 s in 60 s, summed over CPUs
-    - The CPU limit delays the slowest 1% of incoming work by at least 79 ms
+    - 'CPU throttling detected: 18.0% throttled'
+    - Metrics show 46% usage, kernel shows 18% throttled
+    - Threads were throttled for 11.0 s in 60 s, summed over CPUs
+    - The CPU limit delays the slowest 1% of incoming work by at least 76 ms
     - Request latency is not measured because more than 10% of requests overlap on
       their connection (HTTP/2, gRPC) or arrive slowly
-    - Other workloads used the CPU for 52% of the throttled time
+    - The CPU was idle for 54% of the throttled time
     nodeName: node
     podName: etcd-5d8f7c9b6d-x7k2p
-    podUID: d5226f4a-e9a2-4233-be7b-fe57c5b0fbd1
+    podUID: 20789cf6-c7d2-4bc0-8e4e-ff559442264d
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/etcd
   status:
     columns:
-      impact: delayed, queued ~290ms
+      impact: delayed, queued ~380ms
       limit: 100m
-      setTo: 450m
-      throttled: 17%
-      usage: 47m
+      setTo: 500m
+      throttled: 18%
+      usage: 44m
     conditions:
-    - lastTransitionTime: "2026-12-30T11:02:19Z"
+    - lastTransitionTime: "2026-12-31T02:53:41Z"
       message: reported by at least one source and not resolved
-      observedGeneration: 3
+      observedGeneration: 2
       reason: Signalled
       status: 'True'
       type: Active
-    - lastTransitionTime: "2026-12-30T11:02:19Z"
+    - lastTransitionTime: "2026-12-31T02:53:41Z"
       message: the recommendations match the current spec
-      observedGeneration: 3
+      observedGeneration: 2
       reason: AdviceGiven
       status: 'True'
       type: Analysed
-    firstSeen: "2026-12-30T11:02:19Z"
+    firstSeen: "2026-12-31T02:53:41Z"
     impact:
-      delaySeconds: 0.0796
+      delaySeconds: 0.0762
       lowerBound: true
-      queueSeconds: 0.2933
+      queueSeconds: 0.3777
       type: DelayedRequests
-    lastSeen: "2026-12-30T11:03:19Z"
-    observedGeneration: 3
-    occurrences: 3
+    lastSeen: "2026-12-31T02:54:41Z"
+    observedGeneration: 2
+    occurrences: 2
     phase: Active
     recommendations:
     - action: raise_and_remeasure
       command: kubectl patch pod etcd-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"etcd","resources":{"limits":{"cpu":"450m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"etcd","resources":{"limits":{"cpu":"500m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 450m. The container is resized without
+      effect: Only the CPU limit changes, to 500m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
         hides the demand.
-      suggestedValue: 450m
+      suggestedValue: 500m
+    - action: remove_cpu_limit
+      confidence: low
+      reason: Without a limit, bursts can use idle CPU. On a busy node, the CPU request
+        sets the container's share, but a small request can still mean long waits.
+        The container may then use about 520m instead of 100m in its busiest period,
+        which can delay neighbors on a full node. A LimitRange or a ResourceQuota
+        may require a limit. A Guaranteed pod becomes Burstable. A limit can't be
+        removed in place, so change the pod template. kernel-gossip gives no CPU limit
+        advice for a container without a limit.
     - action: review_resource_requests
       confidence: medium
       reason: The CPU request determines where the pod is scheduled, and how much
         CPU it gets on a busy node. Request at least 50m, because the container uses
-        50m while it is throttled.
+        46m while it is throttled.
       suggestedValue: 50m
-    - action: spread_load
-      confidence: medium
-      reason: Other workloads on the node use the CPU. Spread the load with topology
-        spread constraints, pod anti-affinity, more replicas or more nodes.
     sources:
     - active: true
       name: ebpf
-      observedAt: "2026-12-30T11:03:19.423527Z"
+      observedAt: "2026-12-31T02:54:41.644992Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2160,22 +1865,22 @@ items:
     namespace: default
   spec:
     containerName: haproxy
-    detectedAt: "2026-12-30T11:02:50Z"
+    detectedAt: "2026-12-31T02:57:02Z"
     evidence:
-      actualCPUCores: 0.0771
+      actualCPUCores: 0.0679
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.089
+      periodSeconds: 60.092
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 0.8314
-        periods: 592
-        readyCPUs: 1.98
-        throttleRatio: 0.5017
-        windowSeconds: 60
+        peakCores: 0.7624
+        periods: 1164
+        readyCPUs: 1.96
+        throttleRatio: 0.3969
+        windowSeconds: 120
       qosClass: Burstable
       quotaUse:
         groups:
@@ -2183,101 +1888,97 @@ items:
           name: haproxy
           percent: 100
           threads: 2
-        samples: 1724
-      recommendedCPULimitCores: 0.75
+        samples: 3394
+      recommendedCPULimitCores: 0.45
       recommendedIsStep: true
-      reportedCPUCores: 0.0748
-      reportedPercent: 74.8
-      reportedPercentOfLimit: 74.8
+      reportedCPUCores: 0.0666
+      reportedPercent: 66.6
+      reportedPercentOfLimit: 66.6
       requests:
-        perSecond: 22.42
-        slowestSeconds: 0.4559
-        slowestThrottledSeconds: 0.447
-      throttleDelayLowerBoundSeconds: 0.0875
-      throttlePercentage: 53.37
-      throttledIdlePercent: 44.32
-      throttledRequestSeconds: 0.101
-      throttledRequestsPercent: 47.54
-      throttledSeconds: 27.956032
+        perSecond: 16.16
+        slowestSeconds: 0.3027
+        slowestThrottledSeconds: 0.2941
+      throttleDelayLowerBoundSeconds: 0.0758
+      throttlePercentage: 41.98
+      throttledIdlePercent: 51.01
+      throttledRequestSeconds: 0.0695
+      throttledRequestsPercent: 43.43
+      throttledSeconds: 18.227028
       whatIf:
       - high: 1
         limitCores: 0.05
-        low: 0.9655
+        low: 0.9677
         throttleRatio: 1
-      - high: 0.2868
+      - high: 0.2165
         limitCores: 0.15
-        low: 0.0196
-        throttleRatio: 0.1205
-      - high: 0.159
+        low: 0.0077
+        throttleRatio: 0.0885
+      - high: 0.1187
         limitCores: 0.2
         low: 0
-        throttleRatio: 0.0557
+        throttleRatio: 0.038
     insights:
-    - The CPU limit delayed 47.5% of requests, by 101 ms on average
-    - 'CPU throttling detected: 53.4% throttled'
-    - Metrics show 75% usage, kernel shows 53% throttled
-    - Threads were throttled for 28.0 s in 60 s, summed over CPUs
-    - Other workloads used the CPU for 56% of the throttled time
+    - The CPU limit delayed 43.4% of requests, by 70 ms on average
+    - 'CPU throttling detected: 42.0% throttled'
+    - Metrics show 67% usage, kernel shows 42% throttled
+    - Threads were throttled for 18.2 s in 60 s, summed over CPUs
+    - The CPU was idle for 51% of the throttled time
     nodeName: node
     podName: haproxy-5d8f7c9b6d-x7k2p
-    podUID: 7ef1bf3a-f2e6-46d7-adc3-22345c87a52f
+    podUID: 2c7aa2d7-2cc4-4100-b306-05b95fd6b6e7
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/haproxy
   status:
     columns:
-      impact: latency +447ms
+      impact: latency +294ms
       limit: 100m
-      setTo: 750m
-      throttled: 53%
-      usage: 77m
+      setTo: 450m
+      throttled: 42%
+      usage: 68m
     conditions:
-    - lastTransitionTime: "2026-12-30T11:01:20Z"
+    - lastTransitionTime: "2026-12-31T02:53:42Z"
       message: reported by at least one source and not resolved
-      observedGeneration: 6
+      observedGeneration: 4
       reason: Signalled
       status: 'True'
       type: Active
-    - lastTransitionTime: "2026-12-30T11:01:20Z"
+    - lastTransitionTime: "2026-12-31T02:53:42Z"
       message: the recommendations match the current spec
-      observedGeneration: 6
+      observedGeneration: 4
       reason: AdviceGiven
       status: 'True'
       type: Analysed
-    firstSeen: "2026-12-30T11:01:20Z"
+    firstSeen: "2026-12-31T02:53:42Z"
     impact:
-      delaySeconds: 0.447
+      delaySeconds: 0.2941
       type: DelayedRequests
-    lastSeen: "2026-12-30T11:02:50Z"
-    observedGeneration: 6
-    occurrences: 6
+    lastSeen: "2026-12-31T02:57:02Z"
+    observedGeneration: 4
+    occurrences: 4
     phase: Active
     recommendations:
     - action: raise_and_remeasure
       command: kubectl patch pod haproxy-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"haproxy","resources":{"limits":{"cpu":"750m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"haproxy","resources":{"limits":{"cpu":"450m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 750m. The container is resized without
+      effect: Only the CPU limit changes, to 450m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
         hides the demand.
-      suggestedValue: 750m
+      suggestedValue: 450m
     - action: review_resource_requests
       confidence: medium
       reason: The CPU request determines where the pod is scheduled, and how much
-        CPU it gets on a busy node. Request at least 80m, because the container uses
-        77m while it is throttled.
-      suggestedValue: 80m
-    - action: spread_load
-      confidence: medium
-      reason: Other workloads on the node use the CPU. Spread the load with topology
-        spread constraints, pod anti-affinity, more replicas or more nodes.
+        CPU it gets on a busy node. Request at least 70m, because the container uses
+        68m while it is throttled.
+      suggestedValue: 70m
     sources:
     - active: true
       name: ebpf
-      observedAt: "2026-12-30T11:02:50.383531Z"
+      observedAt: "2026-12-31T02:57:02.861645Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2289,47 +1990,47 @@ items:
     namespace: default
   spec:
     containerName: knot
-    detectedAt: "2026-12-30T11:06:08Z"
+    detectedAt: "2026-12-31T02:57:11Z"
     evidence:
-      actualCPUCores: 0.0276
+      actualCPUCores: 0.0222
       cpuLimitCores: 0.05
       cpuRequestCores: 0.025
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.086
+      periodSeconds: 60.093
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 0.5684
-        periods: 1057
+        peakCores: 0.934
+        periods: 995
         readyCPUs: 1.97
-        throttleRatio: 0.4588
-        windowSeconds: 120.4
+        throttleRatio: 0.4472
+        windowSeconds: 120
       qosClass: Burstable
-      queueSeconds: 1.0309
+      queueSeconds: 1.0084
       quotaUse:
         groups:
         - kind: threads
           name: knotd
           percent: 100
-          threads: 7
-        samples: 3033
+          threads: 6
+        samples: 2355
       recommendedCPULimitCores: 0.55
       recommendedIsStep: true
-      reportedCPUCores: 0.0272
-      reportedPercent: 54.4
-      reportedPercentOfLimit: 54.4
-      throttlePercentage: 48.29
-      throttledIdlePercent: 44.52
-      throttledSeconds: 23.389348
+      reportedCPUCores: 0.0239
+      reportedPercent: 47.8
+      reportedPercentOfLimit: 47.8
+      throttlePercentage: 44.76
+      throttledIdlePercent: 50.51
+      throttledSeconds: 19.986359
     insights:
-    - 'CPU throttling detected: 48.3% throttled'
-    - Metrics show 54% usage, kernel shows 48% throttled
-    - Threads were throttled for 23.4 s in 60 s, summed over CPUs
-    - Other workloads used the CPU for 55% of the throttled time
+    - 'CPU throttling detected: 44.8% throttled'
+    - Metrics show 48% usage, kernel shows 45% throttled
+    - Threads were throttled for 20.0 s in 60 s, summed over CPUs
+    - The CPU was idle for 51% of the throttled time
     nodeName: node
     podName: knot-5d8f7c9b6d-x7k2p
-    podUID: 1df867e7-b1e0-475c-8943-796e5eb4d462
+    podUID: dd34ae9a-cb4f-4056-933f-dca2685c116a
     severity: info
     signalType: cpu_throttle
     source: ebpf
@@ -2339,28 +2040,28 @@ items:
       impact: queued ~1.0s
       limit: 50m
       setTo: 550m
-      throttled: 48%
-      usage: 28m
+      throttled: 45%
+      usage: 22m
     conditions:
-    - lastTransitionTime: "2026-12-30T11:01:24Z"
+    - lastTransitionTime: "2026-12-31T02:52:52Z"
       message: reported by at least one source and not resolved
-      observedGeneration: 7
+      observedGeneration: 8
       reason: Signalled
       status: 'True'
       type: Active
-    - lastTransitionTime: "2026-12-30T11:01:24Z"
+    - lastTransitionTime: "2026-12-31T02:52:52Z"
       message: the recommendations match the current spec
-      observedGeneration: 7
+      observedGeneration: 8
       reason: AdviceGiven
       status: 'True'
       type: Analysed
-    firstSeen: "2026-12-30T11:01:24Z"
+    firstSeen: "2026-12-31T02:52:52Z"
     impact:
-      queueSeconds: 1.0309
+      queueSeconds: 1.0084
       type: QueuedWork
-    lastSeen: "2026-12-30T11:06:08Z"
-    observedGeneration: 7
-    occurrences: 7
+    lastSeen: "2026-12-31T02:57:11Z"
+    observedGeneration: 8
+    occurrences: 8
     phase: Active
     recommendations:
     - action: raise_and_remeasure
@@ -2373,20 +2074,25 @@ items:
       reason: This limit is a step that may be too low or too high, because throttling
         hides the demand.
       suggestedValue: 550m
+    - action: remove_cpu_limit
+      confidence: low
+      reason: Without a limit, bursts can use idle CPU. On a busy node, the CPU request
+        sets the container's share, but a small request can still mean long waits.
+        The container may then use about 934m instead of 50m in its busiest period,
+        which can delay neighbors on a full node. A LimitRange or a ResourceQuota
+        may require a limit. A Guaranteed pod becomes Burstable. A limit can't be
+        removed in place, so change the pod template. kernel-gossip gives no CPU limit
+        advice for a container without a limit.
     - action: review_resource_requests
       confidence: medium
       reason: The CPU request determines where the pod is scheduled, and how much
         CPU it gets on a busy node. Request at least 30m, because the container uses
-        28m while it is throttled.
+        22m while it is throttled.
       suggestedValue: 30m
-    - action: spread_load
-      confidence: medium
-      reason: Other workloads on the node use the CPU. Spread the load with topology
-        spread constraints, pod anti-affinity, more replicas or more nodes.
     sources:
     - active: true
       name: ebpf
-      observedAt: "2026-12-30T11:06:08.659978Z"
+      observedAt: "2026-12-31T02:57:11.876511Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2398,115 +2104,110 @@ items:
     namespace: default
   spec:
     containerName: php
-    detectedAt: "2026-12-30T11:04:29Z"
+    detectedAt: "2026-12-31T02:57:24Z"
     evidence:
-      actualCPUCores: 0.099
+      actualCPUCores: 0.0736
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.085
+      periodSeconds: 60.088
       prediction:
-        nextCPULimitCores: 1.1
+        nextCPULimitCores: 1.4
         outcome: saturated
         peakCores: 1
-        periods: 1179
+        periods: 1074
         readyCPUs: 1.99
-        throttleRatio: 0.9383
+        throttleRatio: 0.6778
         windowSeconds: 120
       qosClass: Burstable
       quotaUse:
         groups:
         - kind: threads
           name: php-fpm8.2
-          percent: 95
+          percent: 96
           threads: 6
         - kind: threads
           name: nginx
-          percent: 5
+          percent: 4
           threads: 2
-        samples: 6699
-      recommendedCPULimitCores: 1.1
-      recommendedIsStep: true
-      reportedCPUCores: 0.0999
-      reportedPercent: 99.9
-      reportedPercentOfLimit: 99.9
+        samples: 6001
+      recommendedCPULimitCores: 1.4
+      reportedCPUCores: 0.0642
+      reportedPercent: 64.2
+      reportedPercentOfLimit: 64.2
       requests:
-        perSecond: 8.27
-        slowestSeconds: 8.3963
-        slowestThrottledSeconds: 7.2512
-      throttleDelayLowerBoundSeconds: 0.0955
-      throttlePercentage: 99.5
-      throttledIdlePercent: 48.24
-      throttledRequestSeconds: 2.8255
-      throttledRequestsPercent: 99.59
-      throttledSeconds: 105.129466
+        perSecond: 5.08
+        slowestSeconds: 2.3934
+        slowestThrottledSeconds: 2.1543
+      throttleDelayLowerBoundSeconds: 0.0922
+      throttlePercentage: 75.58
+      throttledIdlePercent: 54.2
+      throttledRequestSeconds: 0.5287
+      throttledRequestsPercent: 77.4
+      throttledSeconds: 59.247389
     insights:
-    - The CPU limit delayed 99.6% of requests, by 2826 ms on average
-    - 'CPU throttling detected: 99.5% throttled'
-    - Application experiencing severe resource starvation
-    - Threads were throttled for 105.1 s in 60 s, summed over CPUs
-    - Other workloads used the CPU for 52% of the throttled time
+    - The CPU limit delayed 77.4% of requests, by 529 ms on average
+    - 'CPU throttling detected: 75.6% throttled'
+    - Metrics show 64% usage, kernel shows 76% throttled
+    - Threads were throttled for 59.2 s in 60 s, summed over CPUs
+    - The CPU was idle for 54% of the throttled time
     nodeName: node
     podName: php-5d8f7c9b6d-x7k2p
-    podUID: 5cdc6f86-0cca-454a-8a6d-430c2375c9b0
-    severity: critical
+    podUID: 86f9522a-6647-44ec-a706-e76a29eb955b
+    severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/php
   status:
     columns:
-      impact: latency +7.3s
+      impact: latency +2.2s
       limit: 100m
-      setTo: 1100m
-      throttled: 100%
-      usage: 99m
+      setTo: 1400m
+      throttled: 76%
+      usage: 74m
     conditions:
-    - lastTransitionTime: "2026-12-30T11:01:20Z"
+    - lastTransitionTime: "2026-12-31T02:52:43Z"
       message: reported by at least one source and not resolved
       observedGeneration: 10
       reason: Signalled
       status: 'True'
       type: Active
-    - lastTransitionTime: "2026-12-30T11:01:20Z"
+    - lastTransitionTime: "2026-12-31T02:52:43Z"
       message: the recommendations match the current spec
       observedGeneration: 10
       reason: AdviceGiven
       status: 'True'
       type: Analysed
-    firstSeen: "2026-12-30T11:01:20Z"
+    firstSeen: "2026-12-31T02:52:43Z"
     impact:
-      delaySeconds: 7.2512
+      delaySeconds: 2.1543
       type: DelayedRequests
-    lastSeen: "2026-12-30T11:04:29Z"
+    lastSeen: "2026-12-31T02:57:24Z"
     observedGeneration: 10
     occurrences: 10
     phase: Active
     recommendations:
     - action: raise_and_remeasure
       command: kubectl patch pod php-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"php","resources":{"limits":{"cpu":"1100m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"php","resources":{"limits":{"cpu":"1400m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 1100m. The container is resized without
+      effect: Only the CPU limit changes, to 1400m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
         hides the demand.
-      suggestedValue: 1100m
+      suggestedValue: 1400m
     - action: review_resource_requests
       confidence: medium
       reason: The CPU request determines where the pod is scheduled, and how much
-        CPU it gets on a busy node. Request at least 100m, because the container uses
-        99m while it is throttled.
-      suggestedValue: 100m
-    - action: spread_load
-      confidence: medium
-      reason: Other workloads on the node use the CPU. Spread the load with topology
-        spread constraints, pod anti-affinity, more replicas or more nodes.
+        CPU it gets on a busy node. Request at least 70m, because the container uses
+        66m while it is throttled.
+      suggestedValue: 70m
     sources:
     - active: true
       name: ebpf
-      observedAt: "2026-12-30T11:04:29.516887Z"
+      observedAt: "2026-12-31T02:57:24.890208Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2518,22 +2219,22 @@ items:
     namespace: default
   spec:
     containerName: prometheus
-    detectedAt: "2026-12-30T11:03:19Z"
+    detectedAt: "2026-12-31T02:54:42Z"
     evidence:
-      actualCPUCores: 0.0928
+      actualCPUCores: 0.0716
       cpuLimitCores: 0.2
       cpuRequestCores: 0.1
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.081
+      periodSeconds: 60.103
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 1.4971
-        periods: 533
-        readyCPUs: 1.98
-        throttleRatio: 0.364
-        windowSeconds: 59.9
+        peakCores: 1.6151
+        periods: 459
+        readyCPUs: 1.96
+        throttleRatio: 0.2941
+        windowSeconds: 60
       qosClass: Burstable
       quotaUse:
         groups:
@@ -2541,105 +2242,104 @@ items:
           name: prometheus
           percent: 100
           threads: 5
-        samples: 1313
-      recommendedCPULimitCores: 1.4
-      reportedCPUCores: 0.0991
-      reportedPercent: 49.55
-      reportedPercentOfLimit: 49.55
+        samples: 982
+      recommendedCPULimitCores: 1.1
+      reportedCPUCores: 0.0569
+      reportedPercent: 28.45
+      reportedPercentOfLimit: 28.45
       requests:
-        perSecond: 9.36
-        slowestSeconds: 1.092
-        slowestThrottledSeconds: 0.8843
-      throttleDelayLowerBoundSeconds: 0.0776
-      throttlePercentage: 28.31
-      throttledIdlePercent: 48.14
-      throttledRequestSeconds: 0.0852
-      throttledRequestsPercent: 21.65
-      throttledSeconds: 13.390655
+        perSecond: 6.07
+        slowestSeconds: 1.1898
+        slowestThrottledSeconds: 0.9145
+      throttleDelayLowerBoundSeconds: 0.0684
+      throttlePercentage: 29.69
+      throttledIdlePercent: 57.24
+      throttledRequestSeconds: 0.1252
+      throttledRequestsPercent: 30.7
+      throttledSeconds: 13.66902
       whatIf:
-      - high: 0.2887
+      - high: 0.2483
         limitCores: 0.3
-        low: 0.0449
-        throttleRatio: 0.1507
-      - high: 0.19
+        low: 0.0258
+        throttleRatio: 0.1257
+      - high: 0.1675
         limitCores: 0.4
-        low: 0.0102
-        throttleRatio: 0.0834
-      - high: 0.0412
-        limitCores: 1.4
+        low: 0.002
+        throttleRatio: 0.0634
+      - high: 0.0563
+        limitCores: 1.1
         low: 0
-        throttleRatio: 0.0019
+        throttleRatio: 0.0022
     insights:
-    - The CPU limit delayed 21.6% of requests, by 85 ms on average
-    - 'CPU throttling detected: 28.3% throttled'
-    - Metrics show 50% usage, kernel shows 28% throttled
-    - Threads were throttled for 13.4 s in 60 s, summed over CPUs
-    - Other workloads used the CPU for 52% of the throttled time
+    - The CPU limit delayed 30.7% of requests, by 125 ms on average
+    - 'CPU throttling detected: 29.7% throttled'
+    - Metrics show 28% usage, kernel shows 30% throttled
+    - Threads were throttled for 13.7 s in 60 s, summed over CPUs
+    - The CPU was idle for 57% of the throttled time
     nodeName: node
     podName: prometheus-5d8f7c9b6d-x7k2p
-    podUID: 0f511578-28ff-48f4-afe6-12b3e6cff8e0
+    podUID: 4e3cc2eb-0219-4d3d-951a-dcac8322b24a
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/prometheus
   status:
     columns:
-      impact: latency +884ms
+      impact: latency +914ms
       limit: 200m
-      setTo: 1400m
-      throttled: 28%
-      usage: 93m
+      setTo: 1100m
+      throttled: 30%
+      usage: 72m
     conditions:
-    - lastTransitionTime: "2026-12-30T11:02:19Z"
+    - lastTransitionTime: "2026-12-31T02:53:42Z"
       message: reported by at least one source and not resolved
       observedGeneration: 2
       reason: Signalled
       status: 'True'
       type: Active
-    - lastTransitionTime: "2026-12-30T11:02:19Z"
+    - lastTransitionTime: "2026-12-31T02:53:42Z"
       message: the recommendations match the current spec
       observedGeneration: 2
       reason: AdviceGiven
       status: 'True'
       type: Analysed
-    firstSeen: "2026-12-30T11:02:19Z"
+    firstSeen: "2026-12-31T02:53:42Z"
     impact:
-      delaySeconds: 0.8843
+      delaySeconds: 0.9145
       type: DelayedRequests
-    lastSeen: "2026-12-30T11:03:19Z"
+    lastSeen: "2026-12-31T02:54:42Z"
     observedGeneration: 2
     occurrences: 2
     phase: Active
     recommendations:
     - action: increase_cpu_limits
       command: kubectl patch pod prometheus-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"prometheus","resources":{"limits":{"cpu":"1400m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"prometheus","resources":{"limits":{"cpu":"1100m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 1400m. The container is resized without
+      effect: Only the CPU limit changes, to 1100m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Enough
       predicted:
-        afterRatio: 0.0019
-        beforeRatio: 0.364
-        high: 0.0412
+        afterRatio: 0.0022
+        beforeRatio: 0.2941
+        high: 0.0563
         low: 0
-      reason: The container is throttled in 36.4% of 533 periods at 200m. At 1400m,
-        the prediction is 0.2% (likely 0.0% to 4.1%).
-      suggestedValue: 1400m
-    - action: review_resource_requests
-      confidence: medium
-      reason: The CPU request determines where the pod is scheduled, and how much
-        CPU it gets on a busy node. Request at least 100m, because the container uses
-        97m while it is throttled.
-      suggestedValue: 100m
-    - action: spread_load
-      confidence: medium
-      reason: Other workloads on the node use the CPU. Spread the load with topology
-        spread constraints, pod anti-affinity, more replicas or more nodes.
+      reason: The container is throttled in 29.4% of 459 periods at 200m. At 1100m,
+        the prediction is 0.2% (likely 0.0% to 5.6%).
+      suggestedValue: 1100m
+    - action: remove_cpu_limit
+      confidence: low
+      reason: Without a limit, bursts can use idle CPU. On a busy node, the CPU request
+        sets the container's share, but a small request can still mean long waits.
+        The container may then use about 1615m instead of 200m in its busiest period,
+        which can delay neighbors on a full node. A LimitRange or a ResourceQuota
+        may require a limit. A Guaranteed pod becomes Burstable. A limit can't be
+        removed in place, so change the pod template. kernel-gossip gives no CPU limit
+        advice for a container without a limit.
     sources:
     - active: true
       name: ebpf
-      observedAt: "2026-12-30T11:03:19.423527Z"
+      observedAt: "2026-12-31T02:54:42.645676Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2651,21 +2351,21 @@ items:
     namespace: default
   spec:
     containerName: puma
-    detectedAt: "2026-12-30T11:03:19Z"
+    detectedAt: "2026-12-31T02:54:42Z"
     evidence:
-      actualCPUCores: 0.0399
+      actualCPUCores: 0.0366
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.081
+      periodSeconds: 60.103
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 0.9049
-        periods: 552
+        peakCores: 0.8141
+        periods: 499
         readyCPUs: 1
-        throttleRatio: 0.2857
+        throttleRatio: 0.2591
         windowSeconds: 60
       qosClass: Burstable
       quotaUse:
@@ -2676,71 +2376,71 @@ items:
           threads: 5
         - kind: threads
           name: puma reactor
-          percent: 2
+          percent: 1
           threads: 1
-        samples: 1095
+        samples: 1049
       recommendedCPULimitCores: 0.7
       recommendedIsStep: true
-      reportedCPUCores: 0.0404
-      reportedPercent: 40.4
-      reportedPercentOfLimit: 40.4
+      reportedCPUCores: 0.0405
+      reportedPercent: 40.5
+      reportedPercentOfLimit: 40.5
       requests:
-        perSecond: 6.82
-        slowestSeconds: 0.8664
-        slowestThrottledSeconds: 0.7316
-      throttleDelayLowerBoundSeconds: 0.0766
-      throttlePercentage: 24.8
-      throttledIdlePercent: 47.97
-      throttledRequestSeconds: 0.121
-      throttledRequestsPercent: 28.18
-      throttledSeconds: 8.173253
+        perSecond: 5.02
+        slowestSeconds: 1.1657
+        slowestThrottledSeconds: 0.9778
+      throttleDelayLowerBoundSeconds: 0.0788
+      throttlePercentage: 28.54
+      throttledIdlePercent: 54.77
+      throttledRequestSeconds: 0.1951
+      throttledRequestsPercent: 34.22
+      throttledSeconds: 8.807411
       whatIf:
-      - high: 0.2372
+      - high: 0.2446
         limitCores: 0.15
-        low: 0.0256
-        throttleRatio: 0.114
-      - high: 0.1514
+        low: 0.032
+        throttleRatio: 0.1224
+      - high: 0.1587
         limitCores: 0.2
         low: 0
-        throttleRatio: 0.0616
+        throttleRatio: 0.0694
     insights:
-    - The CPU limit delayed 28.2% of requests, by 121 ms on average
-    - 'CPU throttling detected: 24.8% throttled'
-    - Metrics show 40% usage, kernel shows 25% throttled
-    - Threads were throttled for 8.2 s in 60 s, summed over CPUs
-    - Other workloads used the CPU for 52% of the throttled time
+    - The CPU limit delayed 34.2% of requests, by 195 ms on average
+    - 'CPU throttling detected: 28.5% throttled'
+    - Metrics show 40% usage, kernel shows 29% throttled
+    - Threads were throttled for 8.8 s in 60 s, summed over CPUs
+    - The CPU was idle for 55% of the throttled time
     nodeName: node
     podName: puma-5d8f7c9b6d-x7k2p
-    podUID: 21682faf-b324-489e-8d80-67a74c06a006
+    podUID: 7ed05f4b-aa99-408c-99c1-3968990a90f0
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/puma
   status:
     columns:
-      impact: latency +732ms
+      impact: latency +978ms
       limit: 100m
       setTo: 700m
-      throttled: 25%
-      usage: 40m
+      throttled: 29%
+      usage: 37m
     conditions:
-    - lastTransitionTime: "2026-12-30T11:02:19Z"
+    - lastTransitionTime: "2026-12-31T02:53:42Z"
       message: reported by at least one source and not resolved
       observedGeneration: 3
       reason: Signalled
       status: 'True'
       type: Active
-    - lastTransitionTime: "2026-12-30T11:02:19Z"
+    - lastTransitionTime: "2026-12-31T02:53:42Z"
       message: the recommendations match the current spec
       observedGeneration: 3
       reason: AdviceGiven
       status: 'True'
       type: Analysed
-    firstSeen: "2026-12-30T11:02:19Z"
+    firstSeen: "2026-12-31T02:53:42Z"
     impact:
-      delaySeconds: 0.7316
+      delaySeconds: 0.9778
       type: DelayedRequests
-    lastSeen: "2026-12-30T11:03:19Z"
+    lastSeen: "2026-12-31T02:54:42Z"
     observedGeneration: 3
     occurrences: 3
     phase: Active
@@ -2755,14 +2455,19 @@ items:
       reason: This limit is a step that may be too low or too high, because throttling
         hides the demand.
       suggestedValue: 700m
-    - action: spread_load
-      confidence: medium
-      reason: Other workloads on the node use the CPU. Spread the load with topology
-        spread constraints, pod anti-affinity, more replicas or more nodes.
+    - action: remove_cpu_limit
+      confidence: low
+      reason: Without a limit, bursts can use idle CPU. On a busy node, the CPU request
+        sets the container's share, but a small request can still mean long waits.
+        The container may then use about 814m instead of 100m in its busiest period,
+        which can delay neighbors on a full node. A LimitRange or a ResourceQuota
+        may require a limit. A Guaranteed pod becomes Burstable. A limit can't be
+        removed in place, so change the pod template. kernel-gossip gives no CPU limit
+        advice for a container without a limit.
     sources:
     - active: true
       name: ebpf
-      observedAt: "2026-12-30T11:03:19.423527Z"
+      observedAt: "2026-12-31T02:54:42.645676Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2774,116 +2479,118 @@ items:
     namespace: default
   spec:
     containerName: sidekiq
-    detectedAt: "2026-12-30T11:06:09Z"
+    detectedAt: "2026-12-31T02:54:21Z"
     evidence:
-      actualCPUCores: 0.1216
+      actualCPUCores: 0.081
       cpuLimitCores: 0.15
       cpuRequestCores: 0.075
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.084
+      periodSeconds: 60.122
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 1.8198
-        periods: 1084
-        readyCPUs: 1.21
-        throttleRatio: 0.6624
-        windowSeconds: 120.2
+        peakCores: 1.1201
+        periods: 494
+        readyCPUs: 1.05
+        throttleRatio: 0.6032
+        windowSeconds: 59.6
       qosClass: Burstable
-      queueSeconds: 4.1203
+      queueSeconds: 1.2064
       quotaUse:
         groups:
         - kind: threads
           name: processor
           percent: 100
           threads: 5
-        samples: 7184
-      recommendedCPULimitCores: 1.7
-      reportedCPUCores: 0.132
-      reportedPercent: 88
-      reportedPercentOfLimit: 88
-      throttlePercentage: 79.15
-      throttledIdlePercent: 48.66
-      throttledSeconds: 33.637378
+        samples: 1766
+      recommendedCPULimitCores: 1.1
+      reportedCPUCores: 0.0704
+      reportedPercent: 46.93
+      reportedPercentOfLimit: 46.93
+      throttlePercentage: 53.65
+      throttledIdlePercent: 55.4
+      throttledSeconds: 16.917378
       whatIf:
-      - high: 1
-        limitCores: 0.075
-        low: 0.9675
-        throttleRatio: 1
-      - high: 0.0405
-        limitCores: 1.7
+      - high: 0.0754
+        limitCores: 1.1
         low: 0
-        throttleRatio: 0.0008
+        throttleRatio: 0.0018
     insights:
-    - 'CPU throttling detected: 79.2% throttled'
-    - Threads were throttled for 33.6 s in 60 s, summed over CPUs
-    - Other workloads used the CPU for 51% of the throttled time
+    - 'CPU throttling detected: 53.6% throttled'
+    - Metrics show 47% usage, kernel shows 54% throttled
+    - Threads were throttled for 16.9 s in 60 s, summed over CPUs
+    - The CPU was idle for 55% of the throttled time
     nodeName: node
     podName: sidekiq-5d8f7c9b6d-x7k2p
-    podUID: 2712163e-e9e8-4fe4-bb59-4fed9d7fd328
+    podUID: 6e33350b-53ec-4854-9f09-3b4518ca156a
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/sidekiq
   status:
     columns:
-      impact: queued ~4.1s
+      impact: queued ~1.2s
       limit: 150m
-      setTo: 1700m
-      throttled: 79%
-      usage: 122m
+      setTo: 1100m
+      throttled: 54%
+      usage: 81m
     conditions:
-    - lastTransitionTime: "2026-12-30T11:01:20Z"
+    - lastTransitionTime: "2026-12-31T02:52:43Z"
       message: reported by at least one source and not resolved
-      observedGeneration: 10
+      observedGeneration: 5
       reason: Signalled
       status: 'True'
       type: Active
-    - lastTransitionTime: "2026-12-30T11:01:20Z"
+    - lastTransitionTime: "2026-12-31T02:52:43Z"
       message: the recommendations match the current spec
-      observedGeneration: 10
+      observedGeneration: 5
       reason: AdviceGiven
       status: 'True'
       type: Analysed
-    firstSeen: "2026-12-30T11:01:20Z"
+    firstSeen: "2026-12-31T02:52:43Z"
     impact:
-      queueSeconds: 4.1203
+      queueSeconds: 1.2064
       type: QueuedWork
-    lastSeen: "2026-12-30T11:06:09Z"
-    observedGeneration: 10
-    occurrences: 10
+    lastSeen: "2026-12-31T02:54:21Z"
+    observedGeneration: 5
+    occurrences: 5
     phase: Active
     recommendations:
     - action: increase_cpu_limits
       command: kubectl patch pod sidekiq-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"sidekiq","resources":{"limits":{"cpu":"1700m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"sidekiq","resources":{"limits":{"cpu":"1100m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 1700m. The container is resized without
+      effect: Only the CPU limit changes, to 1100m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Enough
       predicted:
-        afterRatio: 0.0008
-        beforeRatio: 0.6624
-        high: 0.0405
+        afterRatio: 0.0018
+        beforeRatio: 0.6032
+        high: 0.0754
         low: 0
-      reason: The container is throttled in 66.2% of 1084 periods at 150m. At 1700m,
-        the prediction is 0.1% (likely 0.0% to 4.0%).
-      suggestedValue: 1700m
+      reason: The container is throttled in 60.3% of 494 periods at 150m. At 1100m,
+        the prediction is 0.2% (likely 0.0% to 7.5%).
+      suggestedValue: 1100m
+    - action: remove_cpu_limit
+      confidence: low
+      reason: Without a limit, bursts can use idle CPU. On a busy node, the CPU request
+        sets the container's share, but a small request can still mean long waits.
+        The container may then use about 1120m instead of 150m in its busiest period,
+        which can delay neighbors on a full node. A LimitRange or a ResourceQuota
+        may require a limit. A Guaranteed pod becomes Burstable. A limit can't be
+        removed in place, so change the pod template. kernel-gossip gives no CPU limit
+        advice for a container without a limit.
     - action: review_resource_requests
       confidence: medium
       reason: The CPU request determines where the pod is scheduled, and how much
-        CPU it gets on a busy node. Request at least 150m, because the container uses
-        122m while it is throttled.
-      suggestedValue: 150m
-    - action: spread_load
-      confidence: medium
-      reason: Other workloads on the node use the CPU. Spread the load with topology
-        spread constraints, pod anti-affinity, more replicas or more nodes.
+        CPU it gets on a busy node. Request at least 90m, because the container uses
+        81m while it is throttled.
+      suggestedValue: 90m
     sources:
     - active: true
       name: ebpf
-      observedAt: "2026-12-30T11:06:09.662002Z"
+      observedAt: "2026-12-31T02:54:21.615905Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2895,21 +2602,21 @@ items:
     namespace: default
   spec:
     containerName: tomcat
-    detectedAt: "2026-12-30T11:06:17Z"
+    detectedAt: "2026-12-31T02:56:22Z"
     evidence:
-      actualCPUCores: 0.0815
+      actualCPUCores: 0.0822
       cpuLimitCores: 0.15
       cpuRequestCores: 0.075
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.084
+      periodSeconds: 60.101
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 1.7394
+        peakCores: 1.7793
         periods: 1200
-        readyCPUs: 1.97
-        throttleRatio: 0.2587
+        readyCPUs: 1.99
+        throttleRatio: 0.3386
         windowSeconds: 120
       qosClass: Burstable
       quotaUse:
@@ -2917,106 +2624,110 @@ items:
         groups:
         - kind: threads
           name: http-nio-*.*.
-          percent: 79
-          threads: 12
+          percent: 65
+          threads: 17
         - kind: jvm_compiler
-          percent: 19
+          percent: 33
           threads: 2
         - kind: jvm_gc
           percent: 1
           threads: 1
-        samples: 2600
-      recommendedCPULimitCores: 0.8
-      recommendedIsStep: true
-      reportedCPUCores: 0.0868
-      reportedPercent: 57.87
-      reportedPercentOfLimit: 57.87
+        samples: 2503
+      recommendedCPULimitCores: 1.6
+      reportedCPUCores: 0.0683
+      reportedPercent: 45.53
+      reportedPercentOfLimit: 45.53
       requests:
-        perSecond: 18.34
-        slowestSeconds: 0.3808
-        slowestThrottledSeconds: 0.3181
-      throttleDelayLowerBoundSeconds: 0.0672
-      throttlePercentage: 28.28
-      throttledIdlePercent: 44.61
-      throttledRequestSeconds: 0.0959
-      throttledRequestsPercent: 31.03
-      throttledSeconds: 17.356878
+        perSecond: 14.17
+        slowestSeconds: 0.7255
+        slowestThrottledSeconds: 0.6424
+      throttleDelayLowerBoundSeconds: 0.0803
+      throttlePercentage: 34.3
+      throttledIdlePercent: 54.71
+      throttledRequestSeconds: 0.1236
+      throttledRequestsPercent: 35.85
+      throttledSeconds: 19.695792
       whatIf:
-      - high: 0.1976
-        limitCores: 0.225
-        low: 0.0203
-        throttleRatio: 0.0947
-      - high: 0.1279
-        limitCores: 0.3
+      - high: 0.0447
+        limitCores: 1.6
         low: 0
-        throttleRatio: 0.0531
+        throttleRatio: 0.0027
     insights:
-    - The CPU limit delayed 31.0% of requests, by 96 ms on average
-    - 'CPU throttling detected: 28.3% throttled'
-    - Metrics show 58% usage, kernel shows 28% throttled
-    - Threads were throttled for 17.4 s in 60 s, summed over CPUs
-    - Other workloads used the CPU for 55% of the throttled time
+    - The CPU limit delayed 35.9% of requests, by 124 ms on average
+    - 'CPU throttling detected: 34.3% throttled'
+    - Metrics show 46% usage, kernel shows 34% throttled
+    - Threads were throttled for 19.7 s in 60 s, summed over CPUs
+    - The CPU was idle for 55% of the throttled time
     nodeName: node
     podName: tomcat-5d8f7c9b6d-x7k2p
-    podUID: 146c6356-31a1-4678-ad03-d4c926b36fb5
+    podUID: f7d6a7af-602f-4c79-a286-36ce65f2acf3
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/tomcat
   status:
     columns:
-      impact: latency +318ms
+      impact: latency +642ms
       limit: 150m
-      setTo: 750m
-      throttled: 28%
+      setTo: 1600m
+      throttled: 34%
       usage: 82m
     conditions:
-    - lastTransitionTime: "2026-12-30T11:01:26Z"
+    - lastTransitionTime: "2026-12-31T02:53:42Z"
       message: reported by at least one source and not resolved
-      observedGeneration: 7
+      observedGeneration: 4
       reason: Signalled
       status: 'True'
       type: Active
-    - lastTransitionTime: "2026-12-30T11:01:26Z"
+    - lastTransitionTime: "2026-12-31T02:53:42Z"
       message: the recommendations match the current spec
-      observedGeneration: 7
+      observedGeneration: 4
       reason: AdviceGiven
       status: 'True'
       type: Analysed
-    firstSeen: "2026-12-30T11:01:26Z"
+    firstSeen: "2026-12-31T02:53:42Z"
     impact:
-      delaySeconds: 0.3181
+      delaySeconds: 0.6424
       type: DelayedRequests
-    lastSeen: "2026-12-30T11:06:17Z"
-    observedGeneration: 7
-    occurrences: 7
+    lastSeen: "2026-12-31T02:56:22Z"
+    observedGeneration: 4
+    occurrences: 4
     phase: Active
     recommendations:
-    - action: raise_and_remeasure
+    - action: increase_cpu_limits
       command: kubectl patch pod tomcat-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"tomcat","resources":{"limits":{"cpu":"750m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"tomcat","resources":{"limits":{"cpu":"1600m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 750m. The container is resized without
+      effect: Only the CPU limit changes, to 1600m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
-      limitKind: Step
-      reason: This limit applies to all replicas of deployment/tomcat. It is based
-        on the replica that needs the most. This limit is a step that may be too low
-        or too high, because throttling hides the demand.
-      suggestedValue: 750m
+      limitKind: Enough
+      predicted:
+        afterRatio: 0.0027
+        beforeRatio: 0.3386
+        high: 0.0447
+        low: 0
+      reason: The container is throttled in 33.9% of 1200 periods at 150m. At 1600m,
+        the prediction is 0.3% (likely 0.0% to 4.5%).
+      suggestedValue: 1600m
+    - action: remove_cpu_limit
+      confidence: low
+      reason: Without a limit, bursts can use idle CPU. On a busy node, the CPU request
+        sets the container's share, but a small request can still mean long waits.
+        The container may then use about 1779m instead of 150m in its busiest period,
+        which can delay neighbors on a full node. A LimitRange or a ResourceQuota
+        may require a limit. A Guaranteed pod becomes Burstable. A limit can't be
+        removed in place, so change the pod template. kernel-gossip gives no CPU limit
+        advice for a container without a limit.
     - action: review_resource_requests
       confidence: medium
       reason: The CPU request determines where the pod is scheduled, and how much
         CPU it gets on a busy node. Request at least 90m, because the container uses
         82m while it is throttled.
       suggestedValue: 90m
-    - action: spread_load
-      confidence: medium
-      reason: Other workloads on the node use the CPU. Spread the load with topology
-        spread constraints, pod anti-affinity, more replicas or more nodes.
     sources:
     - active: true
       name: ebpf
-      observedAt: "2026-12-30T11:06:17.673990Z"
+      observedAt: "2026-12-31T02:56:22.804709Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -3028,21 +2739,21 @@ items:
     namespace: default
   spec:
     containerName: xz
-    detectedAt: "2026-12-30T11:02:19Z"
+    detectedAt: "2026-12-31T02:53:41Z"
     evidence:
       actualCPUCores: 0.02
       cpuLimitCores: 0.02
       cpuRequestCores: 0.01
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.089
+      periodSeconds: 60.102
       prediction:
         nextCPULimitCores: 1.1
         outcome: saturated
         peakCores: 1
         periods: 600
-        readyCPUs: 1.04
-        throttleRatio: 0.9983
+        readyCPUs: 2
+        throttleRatio: 1
         windowSeconds: 60
       qosClass: Burstable
       quotaUse:
@@ -3051,14 +2762,14 @@ items:
           name: xz
           percent: 100
           threads: 1
-        samples: 568
+        samples: 572
       recommendedCPULimitCores: 1.1
-      reportedCPUCores: 0.0198
-      reportedPercent: 99
-      reportedPercentOfLimit: 99
+      reportedCPUCores: 0.02
+      reportedPercent: 100
+      reportedPercentOfLimit: 100
       throttlePercentage: 100
-      throttledIdlePercent: 45.22
-      throttledSeconds: 58.20281
+      throttledIdlePercent: 52.57
+      throttledSeconds: 58.412169
       whatIf:
       - high: 0.0345
         limitCores: 1.1
@@ -3067,11 +2778,11 @@ items:
     insights:
     - 'CPU throttling detected: 100.0% throttled'
     - Application experiencing severe resource starvation
-    - Threads were throttled for 58.2 s in 60 s, summed over CPUs
-    - Other workloads used the CPU for 55% of the throttled time
+    - Threads were throttled for 58.4 s in 60 s, summed over CPUs
+    - The CPU was idle for 53% of the throttled time
     nodeName: node
     podName: xz-x7k2p
-    podUID: 720e661e-7879-4dc0-a867-31cec4287a67
+    podUID: 9d5ffe29-5812-40f0-97d1-2547361106cc
     severity: critical
     signalType: cpu_throttle
     source: ebpf
@@ -3084,22 +2795,22 @@ items:
       throttled: 100%
       usage: 20m
     conditions:
-    - lastTransitionTime: "2026-12-30T11:01:19Z"
+    - lastTransitionTime: "2026-12-31T02:52:41Z"
       message: reported by at least one source and not resolved
       observedGeneration: 4
       reason: Signalled
       status: 'True'
       type: Active
-    - lastTransitionTime: "2026-12-30T11:01:19Z"
+    - lastTransitionTime: "2026-12-31T02:52:41Z"
       message: the recommendations match the current spec
       observedGeneration: 4
       reason: AdviceGiven
       status: 'True'
       type: Analysed
-    firstSeen: "2026-12-30T11:01:19Z"
+    firstSeen: "2026-12-31T02:52:41Z"
     impact:
       type: SlowerBatch
-    lastSeen: "2026-12-30T11:02:19Z"
+    lastSeen: "2026-12-31T02:53:41Z"
     observedGeneration: 4
     occurrences: 4
     phase: Active
@@ -3120,12 +2831,8 @@ items:
         CPU it gets on a busy node. Request at least 30m, because the container uses
         20m while it is throttled.
       suggestedValue: 30m
-    - action: spread_load
-      confidence: medium
-      reason: Other workloads on the node use the CPU. Spread the load with topology
-        spread constraints, pod anti-affinity, more replicas or more nodes.
     sources:
     - active: true
       name: ebpf
-      observedAt: "2026-12-30T11:02:19.340272Z"
+      observedAt: "2026-12-31T02:53:41.541586Z"
 kind: List
