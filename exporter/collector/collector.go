@@ -78,7 +78,7 @@ func registrations() []registration {
 		},
 		{
 			name:         "birth",
-			help:         "Pod starts: PodBirthCertificates for the operator, duration by stage, system calls. While a pod starts, each system call on the node takes about 0.1 µs longer; otherwise there is no measurable cost.",
+			help:         "Pod starts: PodBirthCertificates for the operator, duration by stage, system calls. While a pod starts, each system call on the node takes about 0.2 µs longer; otherwise there is no measurable cost.",
 			probes:       []bpf.Probe{bpf.ProbeBirth},
 			newCollector: newBirth,
 		},
