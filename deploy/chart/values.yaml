@@ -221,9 +221,9 @@ monitoring:
     # Scrape native histograms (Prometheus 3.8 or newer): true, false or auto. auto enables them if
     # the cluster's PodMonitor CRD has the field.
     scrapeNativeHistograms: auto
-    # Also store the classic buckets, which adds 22 series per container. Without classic buckets, a
-    # remote write destination gets no histograms, unless the Prometheus object sets
-    # sendNativeHistograms for it.
+    # Also store the classic buckets, which adds 14 to 23 series per container with the full profile.
+    # Without classic buckets, a remote write destination gets no histograms, unless the Prometheus
+    # object sets sendNativeHistograms for it.
     scrapeClassicHistograms: true
     # Relabeling before ingestion, e.g. [{action: drop, sourceLabels: [__name__], regex: kernel_gossip_syscalls_total}].
     metricRelabelings: []
