@@ -127,6 +127,16 @@ func TestReplayedQueueTimesAgainstTheClientsDelay(t *testing.T) {
 	assert.Equal(t, map[string]bool{"etcd": true, "knot": true, "sidekiq": true}, withinTwo)
 }
 
+// In this recording, Sidekiq used three quarters of its limit, so it rarely caught up.
+// docs/development/real-servers.md quotes the error.
+func TestQueueTimeIsTooHighNearTheLimit(t *testing.T) {
+	const clientDelaySeconds = 1.536
+	run := readPeriods(t, "testdata/near-limit").Runs[0]
+
+	seconds := replayQueueTime(slices.Concat(run.Trace, run.Pod))
+	assert.InDelta(t, 2.7, seconds/clientDelaySeconds, 0.3)
+}
+
 // The rule for short requests was tuned on these recordings. Each covers one minute on a quiet machine.
 func TestQuietServersGetTightLimits(t *testing.T) {
 	// These are the lowest tested limits that met the budget, in cores.
