@@ -60,7 +60,8 @@ kubectl replace --subresource=status -f e2e/tests/install/testdata/finding.yaml`
 const profileOutlastsUpgrade = `manifests=https://github.com/kernel-gossip/kernel-gossip/releases/latest/download/kernel-gossip.yaml
 kubectl apply -f $manifests
 kubectl -n kernel-gossip-node set env daemonset/kernel-gossip-exporter --list | grep -x KERNEL_GOSSIP_PROFILE=production
-kubectl delete -f $manifests`
+kubectl delete --ignore-not-found -f $manifests
+gone namespace kernel-gossip && gone namespace kernel-gossip-node`
 
 func steps() []step {
 	uninstall := []step{
