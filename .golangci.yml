@@ -32,7 +32,7 @@ linters:
     rules:
       - path: _test\.go
         linters: [gochecknoglobals, noctx]
-      - path: (^|/)e2e/ # test beds: processes outlive the call that starts them
+      - path: (^|/)dev/ # test beds: processes outlive the call that starts them
         linters: [gochecknoglobals, noctx, nilerr]
 formatters:
   enable: [gofmt]

@@ -2,8 +2,8 @@
 SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 PROGRESS := '$(CURDIR)/.ci/progress'
-MODULES := . e2e e2e/chart e2e/bench/cadvisor
-FIND := '$(CURDIR)/e2e/servers/find'
+MODULES := . dev dev/release/chart dev/bench/cadvisor
+FIND := '$(CURDIR)/dev/servers/find'
 CONTROLLER_GEN := go run sigs.k8s.io/controller-tools/cmd/controller-gen@v0.23.0
 # One way of building for programs, tests and linters, so that each package is compiled once. One
 # thread for each compiler, fewer garbage collections and no debugging information save CPU time.
@@ -30,8 +30,8 @@ help:
 	@printf '\nOther tests, and releases:\n'
 	@grep -v $(foreach target,$(FIRST_TARGETS),-e '^$(target):') Makefile | $(describe)
 	@printf '\nBenchmarks and pictures:\n'
-	@<e2e/bench.mk $(describe)
-	@printf '\nThe options of a target are described above it, in Makefile or e2e/bench.mk.\n'
+	@<dev/bench.mk $(describe)
+	@printf '\nThe options of a target are described above it, in Makefile or dev/bench.mk.\n'
 
 VERSION := $(shell git describe --tags --always 2>/dev/null || echo unknown)
 LDFLAGS := -s -w -X github.com/prometheus/common/version.Version=$(VERSION) -X github.com/prometheus/common/version.Revision=$(VERSION)
@@ -49,7 +49,7 @@ plugin: ## build kubectl gossip for each platform
 .PHONY: images
 # Build reproducible container images for amd64 and arm64, with SBOMs, into bin/images.
 images: ## build the container images
-	cd e2e && go run ./cmd/images -version '$(VERSION)' -ldflags '$(LDFLAGS)'
+	cd dev && go run ./release/cmd/images -version '$(VERSION)' -ldflags '$(LDFLAGS)'
 
 .PHONY: deb
 # Build a Debian package with the exporter, the operator and their systemd units into bin/ (GOARCH=arm64 for the other
@@ -68,13 +68,13 @@ install-commands: ## test the documented installation commands
 	$(call need,curl debian-archive-keyring e2fsprogs etcd-server git golang-github-containers-common iproute2 mmdebstrap openssh-client openssl qemu-system-$(if $(filter aarch64,$(shell uname -m)),arm,x86) skopeo)
 	@command -v docker >/dev/null || .ci/need podman-docker
 	@$(MAKE) --no-print-directory release VERSION=v1.0.0
-	cd e2e && $(AS_ROOT) go test ./tests/install -count=1 -v -timeout 30m -exec "$$PWD/tests/install/machine"
+	cd dev && $(AS_ROOT) go test ./tests/install -count=1 -v -timeout 30m -exec "$$PWD/tests/install/machine"
 
 .PHONY: demo
 # Find and fix a slow server on this kernel (KEEP=1 keeps it running, REPLAY=1 replays a recording).
 demo: build ## find and fix a slow server on this kernel
 	$(if $(REPLAY),,@.ci/need --optional prometheus prometheus-alertmanager runc)
-	@cd e2e && go build -o ../bin/demo ./demo
+	@cd dev && go build -o ../bin/demo ./demo
 	@root=; [ -n "$(REPLAY)" ] || [ "$$(id -u)" = 0 ] || ! command -v sudo >/dev/null || ! sudo -v || root=sudo; \
 	exec $$root bin/demo $(if $(KEEP),-keep) $(if $(REPLAY),-replay) $(if $(RECORD),-record '$(RECORD)')
 
@@ -82,9 +82,9 @@ demo: build ## find and fix a slow server on this kernel
 # Install in your current cluster, and fix a slow sample server (INSTALL_ONLY=1 skips the fix; set REGISTRY unless it is kind,
 # minikube or k3d).
 try: ## install in your cluster, and fix a sample server
-	@cd e2e && go run ./cmd/try -ldflags '$(LDFLAGS)' $(if $(REGISTRY),-registry '$(REGISTRY)') $(if $(YES),-yes) $(if $(INSTALL_ONLY),-install-only)
+	@cd dev && go run ./demo/cmd/try -ldflags '$(LDFLAGS)' $(if $(REGISTRY),-registry '$(REGISTRY)') $(if $(YES),-yes) $(if $(INSTALL_ONLY),-install-only)
 try-clean: ## remove everything that make try installed
-	@cd e2e && go run ./cmd/try -clean $(if $(YES),-yes)
+	@cd dev && go run ./demo/cmd/try -clean $(if $(YES),-yes)
 
 .PHONY: check
 # Check formatting and the released Go API, and run the quick tests; needs no root and installs nothing.
@@ -119,8 +119,8 @@ test-full: ## run every test; takes hours
 
 # A package that is in none of these lists belongs to make test.
 NEED_ROOT := bpf exporter/app exporter/cgroup exporter/podstart packaging
-E2E_NEED_ROOT := tests/plugin demo tests/kills tests/page tests/privileges tests/why testbed/throttled
-E2E_BUILDS := tests/images tests/install
+DEV_NEED_ROOT := tests/plugin demo tests/kills tests/page tests/privileges tests/why testbed/throttled
+DEV_BUILDS := release/images tests/install
 # except sets $packages to the current module's packages, without the given directories.
 except = packages=$$(go list ./... | grep -vxF $(addprefix -e $$(go list -m)/,$(1)))
 # with_servers puts etcd, Prometheus and Alertmanager on the PATH.
@@ -134,15 +134,15 @@ rules-test test-chart test-servers lint: export GOMEMLIMIT := 3GiB
 
 .PHONY: test-tools test-unit test-chart test-servers
 test-tools: # 16 downloads at a time; a build alone downloads as many modules as there are CPUs
-	@for module in . e2e e2e/chart; do GOMAXPROCS=16 go -C $$module list -deps -test ./... >/dev/null; done
+	@for module in . dev dev/release/chart; do GOMAXPROCS=16 go -C $$module list -deps -test ./... >/dev/null; done
 	@for tool in etcd-and-prometheus alertmanager kubernetes helm; do $(FIND) $$tool >/dev/null; done
 test-unit:
 	$(call except,$(NEED_ROOT)); $(GO_TEST) $$packages
 	$(GO_TEST) -short $(addprefix ./,$(NEED_ROOT))
 test-chart: # Go's cache of results misses changes outside of the module, so -count=1 disables it.
-	$(with_servers); cd e2e/chart; $(GO_TEST) -count=1 ./...
+	$(with_servers); cd dev/release/chart; $(GO_TEST) -count=1 ./...
 test-servers: # The longest package starts first.
-	$(with_servers); cd e2e; $(call except,$(E2E_NEED_ROOT) $(E2E_BUILDS) tests/operator); $(GO_TEST) -count=1 ./tests/operator $$packages
+	$(with_servers); cd dev; $(call except,$(DEV_NEED_ROOT) $(DEV_BUILDS) tests/operator); $(GO_TEST) -count=1 ./tests/operator $$packages
 
 .PHONY: check-api check-platforms test-race test-builds
 check-api:
@@ -153,7 +153,7 @@ test-race: # The stage test-exporter runs the other packages with the race detec
 	$(call need,gcc libc6-dev)
 	$(call except,$(NEED_ROOT)); $(RACE) $(GO_TEST) -race $$packages
 test-builds:
-	cd e2e; $(GO_TEST) -count=1 $(addprefix ./,$(E2E_BUILDS))
+	cd dev; $(GO_TEST) -count=1 $(addprefix ./,$(DEV_BUILDS))
 
 .PHONY: root-packages test-exporter test-programs test-measuring
 root-packages:
@@ -162,13 +162,13 @@ root-packages:
 test-exporter: # These tests mostly wait, so one more package runs than there are CPUs.
 	$(AS_ROOT) $(RACE) $(GO_TEST) -race -count=1 -p $$(($$(nproc) + 1)) $(addprefix ./,$(NEED_ROOT))
 test-programs: # For an ordinary user, make test may skip three tests of the operator.
-	cd e2e; $(AS_ROOT) $(GO_TEST) -count=1 $(addprefix ./,$(E2E_NEED_ROOT))
-	$(if $(SUDO),cd e2e; $(AS_ROOT) $(GO_TEST) -count=1 -run TestAlertmanagerDeliversThroughAnOutage ./tests/operator)
+	cd dev; $(AS_ROOT) $(GO_TEST) -count=1 $(addprefix ./,$(DEV_NEED_ROOT))
+	$(if $(SUDO),cd dev; $(AS_ROOT) $(GO_TEST) -count=1 -run TestAlertmanagerDeliversThroughAnOutage ./tests/operator)
 	$(if $(SUDO),$(AS_ROOT) $(GO_TEST) -count=1 -run 'TestDiskFaults|TestTenThousandAlerts' ./operator/app)
 test-measuring:
 	@status=0; \
 	$(AS_ROOT) STAGES="$${STAGES-}" $(RACE) .ci/measure -race || status=1; \
-	cd e2e; $(AS_ROOT) STAGES="$${STAGES-}" ../.ci/measure || status=1; \
+	cd dev; $(AS_ROOT) STAGES="$${STAGES-}" ../.ci/measure || status=1; \
 	exit $$status
 
 # .ci/run prepares later stages with these targets while tests wait.
@@ -184,7 +184,7 @@ compile-cluster:
 # Run the operator's API server tests on the oldest tested Kubernetes (OLDEST_KUBERNETES=1.29).
 test-oldest-kubernetes: ## test the operator on the oldest Kubernetes
 	assets=$$($(FIND) oldest-kubernetes); \
-	KUBEBUILDER_ASSETS=$$assets go -C e2e test -vet=off -count=1 -timeout 20m ./tests/operator ./tests/deploy
+	KUBEBUILDER_ASSETS=$$assets go -C dev test -vet=off -count=1 -timeout 20m ./tests/operator ./tests/deploy
 
 .PHONY: lint
 # Run golangci-lint, including gofmt and go vet, and lint the workflows.
@@ -200,8 +200,8 @@ FUZZTIME ?= 60s
 .PHONY: fuzz
 # Run each fuzz target of both modules (FUZZTIME=60s, FUZZ=CPU selects by name).
 fuzz: ## run the fuzz targets
-	@failed=; for module in . e2e; do cd $(CURDIR)/$$module; \
-	for dir in $$(grep -rl --include='*_test.go' --exclude-dir=e2e '^func Fuzz' . | xargs -n1 dirname | sort -u); do \
+	@failed=; for module in . dev; do cd $(CURDIR)/$$module; \
+	for dir in $$(grep -rl --include='*_test.go' --exclude-dir=dev '^func Fuzz' . | xargs -n1 dirname | sort -u); do \
 	targets=$$(go test -list '^Fuzz.*$(FUZZ)' $$dir) || { echo "$$targets"; exit 1; }; \
 	for target in $$(grep '^Fuzz' <<<"$$targets" || true); do \
 		echo "$$module/$${dir#./} $$target, $(FUZZTIME)"; \
@@ -215,12 +215,12 @@ fuzz: ## run the fuzz targets
 # counts the instructions of benchmarks instead, CPUS=16 uses 16 CPUs instead of 2, RESULTS=1 writes the tables).
 kernels: ## run the eBPF tests and the loads in QEMU
 	$(call need,qemu-system-x86 $(if $(findstring arm64,$(or $(KERNELS),arm64) $(UNLESS_CURRENT)),qemu-system-arm) debian-archive-keyring xz-utils zstd)
-	cd e2e && go run ./cmd/kernels $(if $(UNLESS_CURRENT),-unless-current '$(UNLESS_CURRENT)') $(if $(RUN),-run '$(RUN)') $(if $(BENCH),-bench '$(BENCH)') $(if $(CPUS),-cpus $(CPUS)) $(if $(SHORT),-short) $(if $(EXPORTER),-exporter '$(abspath $(EXPORTER))') $(if $(FAILED),-failed '$(FAILED)') $(if $(RESULTS),-markdown testbed/kernels/RESULTS.md)
+	cd dev && go run ./testbed/cmd/kernels $(if $(UNLESS_CURRENT),-unless-current '$(UNLESS_CURRENT)') $(if $(RUN),-run '$(RUN)') $(if $(BENCH),-bench '$(BENCH)') $(if $(CPUS),-cpus $(CPUS)) $(if $(SHORT),-short) $(if $(EXPORTER),-exporter '$(abspath $(EXPORTER))') $(if $(FAILED),-failed '$(FAILED)') $(if $(RESULTS),-markdown testbed/kernels/RESULTS.md)
 
 .PHONY: check-kernels
 # Fail unless every boot in the published kernel table has passed with this eBPF code; a release requires it.
 check-kernels: ## check that every boot has passed with this code
-	cd e2e && go run ./cmd/kernels -check
+	cd dev && go run ./testbed/cmd/kernels -check
 
 .PHONY: e2e
 # Run the scenarios on a cluster with the newest Kubernetes, as root (RUN="static|guest: loss" selects, KEEP=1 keeps the cluster
@@ -229,8 +229,8 @@ check-kernels: ## check that every boot has passed with this code
 e2e: ## run the scenarios on a local cluster
 	$(call need,$(CLUSTER_PACKAGES))
 	$(if $(or $(findstring requests,$(RUN)),$(if $(RUN)$(KEEP),,all)),$(call need,nginx default-jdk-headless python3))
-	go -C e2e test -vet=off -c -o ../bin/cluster ./tests/scenario
-	cd e2e/tests/scenario && $(AS_ROOT) ../../../bin/cluster -cluster -test.v -test.timeout $$((150 + 4 * $(or $(STARTS),0)))m \
+	go -C dev test -vet=off -c -o ../bin/cluster ./tests/scenario
+	cd dev/tests/scenario && $(AS_ROOT) ../../../bin/cluster -cluster -test.v -test.timeout $$((150 + 4 * $(or $(STARTS),0)))m \
 		$(if $(RUN)$(STARTS)$(RECORD)$(if $(KEEP),,all),-test.run 'TestCluster/($(RUN))',-test.run 'TestCluster/^$$' -real-speed) $(if $(filter README,$(RUN)),-real-speed) \
 		$(if $(FAILED),-failed '$(abspath $(FAILED))') $(if $(RUNS),-runs $(RUNS)) $(if $(STARTS),-starts $(STARTS)) $(if $(RECORD),-record '$(abspath $(RECORD))') $(if $(KEEP),-keep) $(if $(PROFILE),-profile $(PROFILE)) $(if $(RESULTS),-markdown RESULTS.md)
 
@@ -251,11 +251,11 @@ rules-test: ## test the rules and the Alertmanager route
 generate: ## write all generated files
 	$(call need,$(BPF_PACKAGES))
 	go generate ./...
-	go -C e2e/chart run ./cmd/generate
+	go -C dev/release/chart run ./cmd/generate
 
 .PHONY: check-generated
 check-generated: ## list stale generated files; changes nothing
 	$(call need,$(BPF_PACKAGES))
 	@.ci/check-generated
 
-include e2e/bench.mk
+include dev/bench.mk

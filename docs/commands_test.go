@@ -19,7 +19,7 @@ var testedCommands = []struct {
 	file, function string
 	commands       []string
 }{
-	{"e2e/tests/install/source_test.go", "TestInstallFromSource", []string{
+	{"dev/tests/install/source_test.go", "TestInstallFromSource", []string{
 		"make try",
 		"make try INSTALL_ONLY=1",
 		"make try REGISTRY=registry.example/team",
@@ -28,11 +28,11 @@ var testedCommands = []struct {
 		`export PATH="$PATH:$(go env GOPATH)/bin"`,
 	}},
 	// The make target only builds and starts the demo program. These two tests run that program.
-	{"e2e/demo/demo_test.go", "TestLiveDemo", []string{"make demo"}},
-	{"e2e/demo/demo_test.go", "TestReplay", []string{"make demo REPLAY=1"}},
+	{"dev/demo/demo_test.go", "TestLiveDemo", []string{"make demo"}},
+	{"dev/demo/demo_test.go", "TestReplay", []string{"make demo REPLAY=1"}},
 	{".ci/run", "", []string{"make test"}},
-	{"e2e/tests/scenario/estimate_test.go", "testWithoutInstallation", []string{"kubectl gossip -A"}},
-	{"e2e/tests/scenario/tutorial_test.go", "testTutorial", []string{
+	{"dev/tests/scenario/estimate_test.go", "testWithoutInstallation", []string{"kubectl gossip -A"}},
+	{"dev/tests/scenario/tutorial_test.go", "testTutorial", []string{
 		"kubectl gossip -n kernel-gossip-try",
 		"kubectl gossip show deployment/sample -n kernel-gossip-try",
 		"kubectl logs deployment/sample -n kernel-gossip-try -c client --tail=3",

@@ -147,7 +147,7 @@ func commands(text string) []string {
 // The commands in a page must use only make targets, flags and kubectl input files that exist.
 func TestCommandsExist(t *testing.T) {
 	all := files(t, ".md")
-	targets := captured(regexp.MustCompile(`(?m)^([a-z0-9-]+):`), files(t, "Makefile")["Makefile"]+files(t, ".mk")["e2e/bench.mk"])
+	targets := captured(regexp.MustCompile(`(?m)^([a-z0-9-]+):`), files(t, "Makefile")["Makefile"]+files(t, ".mk")["dev/bench.mk"])
 	known := map[string][]string{}
 	for _, program := range []string{"exporter", "operator"} {
 		table, err := markdown.Section(all["docs/flags.md"], program+" flags") // generated from the program

@@ -94,7 +94,7 @@ func sentences(source string) (out []passage) {
 
 // notForUsers matches the files that are not checked: tests, their recorded results, and generated
 // copies of other files.
-var notForUsers = regexp.MustCompile(`_test\.(go|yml)$|RESULTS\.md$|^e2e/(bench|chart|servers|testbed|tests)/|^deploy/chart/files/|/manifests/|^\.`)
+var notForUsers = regexp.MustCompile(`_test\.(go|yml)$|RESULTS\.md$|^dev/(bench|chart|servers|testbed|tests)/|^deploy/chart/files/|/manifests/|^\.`)
 
 func TestProseUsesStandardTerms(t *testing.T) {
 	for _, suffix := range []string{".md", ".go", ".yml", ".yaml", ".tmpl", ".tpl", ".html", "NOTES.txt"} {

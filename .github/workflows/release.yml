@@ -60,7 +60,7 @@ jobs:
           GH_TOKEN: ${{ github.token }}
         run: |
           docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
-          go -C e2e run ./cmd/publish -registry "ghcr.io/$GITHUB_REPOSITORY_OWNER" | tee pushed
+          go -C dev run ./release/cmd/publish -registry "ghcr.io/$GITHUB_REPOSITORY_OWNER" | tee pushed
           xargs cosign sign --yes <pushed
           cosign sign-blob --yes --bundle bin/release/files/checksums.txt.sigstore.json bin/release/files/checksums.txt
           for program in exporter operator; do

@@ -14,10 +14,10 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/discovery"
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/output"
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/plugin"
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/source"
-	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/stores"
 	"github.com/kernel-gossip/kernel-gossip/internal/survey"
 )
 
@@ -83,7 +83,7 @@ Reference: https://github.com/kernel-gossip/kernel-gossip/blob/main/docs/kubectl
 }
 
 func (o *options) setPrometheusService(text string) error {
-	service, err := stores.ParseService(text)
+	service, err := discovery.ParseService(text)
 	o.cluster.Prometheus.Service = &service
 	return err
 }

@@ -19,7 +19,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	fixsource "github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/source"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/render"
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/plugin"
 )
 
@@ -28,7 +28,7 @@ type fixOptions struct {
 	*options
 	plugin.Fix
 	limitText, requestText string
-	capabilities           fixsource.Capabilities
+	capabilities           render.Capabilities
 }
 
 // recommendedRequest is the value of a bare --request.
@@ -86,7 +86,7 @@ func (f *fixOptions) connectAndRun(c *cobra.Command, _ []string) error {
 	ctx, stop := surviveHangup(c.Context())
 	defer stop()
 
-	f.Source.Capabilities = func() fixsource.Capabilities {
+	f.Source.Capabilities = func() render.Capabilities {
 		if api != nil {
 			f.readCapabilities() // adds to f.capabilities
 		}

@@ -16,7 +16,7 @@ import (
 )
 
 // Requests and responses must work as with the full clientset. Tests against a real API server are
-// in e2e.
+// in the module dev.
 func TestClient(t *testing.T) {
 	const pod = `{"kind":"Pod","apiVersion":"v1","metadata":{"name":"web","namespace":"shop","uid":"1"},"spec":{"nodeName":"worker"}}`
 	var asked []string

@@ -10,7 +10,7 @@ import (
 )
 
 // The tests for complete recommendations are in package store. The tests against an API server are
-// in e2e/tests/operator.
+// in dev/tests/operator.
 
 func TestClosestAgreesWithALinearSearch(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))

@@ -104,7 +104,7 @@ func TestAfterTheLimitChanged(t *testing.T) {
 	assert.Contains(t, adviceOn(s).Insights, "A limit of 2000m was set where there was none: 0.4% of periods are throttled")
 }
 
-// TestResize in e2e/tests/operator checks that a real API server accepts these commands.
+// TestResize in dev/tests/operator checks that a real API server accepts these commands.
 func TestResizeCommand(t *testing.T) {
 	const kubectl = `kubectl patch pod web-0 --namespace shop --subresource resize --patch '{"spec":{`
 	for name, c := range map[string]struct {

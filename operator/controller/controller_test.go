@@ -37,7 +37,7 @@ func noon() time.Time { return time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC) }
 func at(d time.Duration) *metav1.Time { return &metav1.Time{Time: noon().Add(d)} }
 
 // bed is a reconciler with a fake API server and a clock that is fixed at noon. The tests in
-// e2e/tests/operator use a real API server.
+// dev/tests/operator use a real API server.
 type bed struct {
 	reconciler
 	t        *testing.T
@@ -213,7 +213,7 @@ func TestManualWhisperIsAnalyzed(t *testing.T) {
 	b.look(w)
 	require.True(t, b.exists(w))
 	assert.Equal(t, v1alpha1.Active, w.Status.Phase)
-	assert.NotEmpty(t, w.Status.Recommendations) // The fake client can't apply a partial spec, so e2e/tests/operator checks the insights.
+	assert.NotEmpty(t, w.Status.Recommendations) // The fake client can't apply a partial spec, so dev/tests/operator checks the insights.
 	assert.Equal(t, 1, b.told())
 }
 

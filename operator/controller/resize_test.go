@@ -55,7 +55,7 @@ func respond(pod *corev1.Pod, into client.Object, patch client.Patch, admit func
 	return nil
 }
 
-// This test covers failed resizes. The tests in e2e/tests/operator check how a real API server
+// This test covers failed resizes. The tests in dev/tests/operator check how a real API server
 // handles the patch.
 func TestResizeFaults(t *testing.T) {
 	forbidden := apierrors.NewForbidden(schema.GroupResource{Resource: "pods/resize"}, "web-0", errors.New("no such right"))

@@ -16,7 +16,7 @@ import (
 )
 
 // recordedRound holds a delay whose cause is known, and the exporter's samples. The tests in
-// e2e/tests/why record these rounds on a real kernel.
+// dev/tests/why record these rounds on a real kernel.
 type recordedRound struct {
 	Pod, Cause, Neighbor string
 	Group, Culprit       string

@@ -86,7 +86,7 @@ func open(t *testing.T, dir string) *bed {
 }
 
 // inCluster returns a bed with a fake API server. It is used to test the store's decisions, and to
-// simulate errors that a healthy API server does not return. The tests in e2e/tests/operator use a
+// simulate errors that a healthy API server does not return. The tests in dev/tests/operator use a
 // real API server.
 func inCluster(t *testing.T, faults interceptor.Funcs, objects ...client.Object) *bed {
 	t.Helper()

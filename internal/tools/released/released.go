@@ -14,7 +14,7 @@ import (
 )
 
 //go:generate env ADD_RELEASED_NAMES=1 go test -vet=off -count=1 -run ^TestReleased . ../../../exporter/collector
-//go:generate env ADD_RELEASED_NAMES=1 go -C ../../../e2e test -vet=off -count=1 -run ^TestReleased ./tests/released
+//go:generate env ADD_RELEASED_NAMES=1 go -C ../../../dev test -vet=off -count=1 -run ^TestReleased ./tests/released
 
 const (
 	directory   = ".ci/released"

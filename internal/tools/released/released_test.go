@@ -16,7 +16,7 @@ import (
 
 const root = "../../.."
 
-// The labels of the rules are checked in e2e/tests/released, because that needs a parser for PromQL.
+// The labels of the rules are checked in dev/tests/released, because that needs a parser for PromQL.
 func TestReleasedRules(t *testing.T) {
 	for _, set := range RuleSets() {
 		released, err := Read(root, set.List)

@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/manifest"
-	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/source"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/render"
 )
 
 // fixTogether makes the ordinary edits for many targets with a few renderings in total. The size of
@@ -142,7 +142,7 @@ func (p *planner) applyFirstProposals(ctx context.Context, searches []*search) (
 			}
 		}
 
-		documents, err := p.Source.Render(ctx, source.Input{Changes: changes})
+		documents, err := p.Source.Render(ctx, render.Input{Changes: changes})
 		if err != nil {
 			return nil, nil, err
 		}

@@ -15,7 +15,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix"
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/manifest"
-	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/source"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/render"
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/yamledit"
 )
 
@@ -23,7 +23,7 @@ func TestManyFindingsShareRenderings(t *testing.T) {
 	if testing.Short() {
 		t.Skip("needs kubectl")
 	}
-	find := exec.Command("../../../../e2e/servers/find", "kubernetes")
+	find := exec.Command("../../../../dev/servers/find", "kubernetes")
 	find.Stderr = os.Stderr
 	directory, err := find.Output()
 	require.NoError(t, err)
@@ -58,7 +58,7 @@ func fixOverlay(t *testing.T, kubectl string, n int) int {
 	require.NoError(t, os.WriteFile(counting, fmt.Appendf(nil, "#!/bin/sh\necho >>'%s'\nexec '%s' \"$@\"\n", log, kubectl), 0o755))
 	baseBefore := readFiles(t, "base")
 
-	src, err := source.Open(t.Context(), source.Spec{Command: []string{counting, "kustomize", "prod"}, Progress: &source.Progress{}})
+	src, err := render.Open(t.Context(), render.Spec{Command: []string{counting, "kustomize", "prod"}, Progress: &render.Progress{}})
 	require.NoError(t, err)
 	defer src.Close()
 	checkout, err := fix.Render(t.Context(), src)

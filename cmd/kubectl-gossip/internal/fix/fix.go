@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/manifest"
-	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/source"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/render"
 	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 )
@@ -105,25 +105,25 @@ type Plan struct {
 
 // Edit is the new content of a file.
 type Edit struct {
-	File *source.File
+	File *render.File
 	Text string
 }
 
 // Checkout is a source together with the rendering of its unchanged files.
 type Checkout struct {
-	Source    *source.Source
+	Source    *render.Source
 	Rendering manifest.Rendering
 	// Advice says how to reach workloads that the source only refers to. It may be empty.
 	Advice string
 }
 
 // Render renders a source without changes.
-func Render(ctx context.Context, src *source.Source) (*Checkout, error) {
-	documents, err := src.Render(ctx, source.Input{})
+func Render(ctx context.Context, src *render.Source) (*Checkout, error) {
+	documents, err := src.Render(ctx, render.Input{})
 	if err != nil {
 		return nil, err
 	}
-	return &Checkout{src, manifest.Read(documents), source.Advice(documents)}, nil
+	return &Checkout{src, manifest.Read(documents), render.Advice(documents)}, nil
 }
 
 // SuggestEnvironment advises to pass the path of one environment, if several environments use the
@@ -137,7 +137,7 @@ func (c *Checkout) SuggestEnvironment(otherwise string) string {
 
 // state is the checkout after some edits.
 type state struct {
-	changes   source.Changes
+	changes   render.Changes
 	rendering manifest.Rendering
 	notes     []string
 }
@@ -204,7 +204,7 @@ func (c *Checkout) newPlanner(targets []Target, options Options) *planner {
 		Checkout:     c,
 		Options:      options,
 		neededLimits: neededLimits,
-		current:      &state{changes: source.Changes{}, rendering: c.Rendering},
+		current:      &state{changes: render.Changes{}, rendering: c.Rendering},
 		byHand:       slices.ContainsFunc(targets, func(t Target) bool { return t.ByHand }),
 		live:         map[manifest.ID]podtemplate.Workload{},
 	}

@@ -4,7 +4,7 @@ import (
 	"context"
 	"iter"
 
-	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/source"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/render"
 )
 
 // addToInflatedChart proposes to add a key to the values of a chart that Kustomize renders. A patch
@@ -24,7 +24,7 @@ func (s *search) addToInflatedChart(ctx context.Context, from *state) iter.Seq[p
 					continue
 				}
 
-				var blocks []source.Location
+				var blocks []render.Location
 				for _, key := range keys {
 					blocks = append(blocks, values.Below(key.path))
 				}

@@ -7,7 +7,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/source"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/render"
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/yamledit"
 )
 
@@ -43,7 +43,7 @@ func (s *search) addToDefaultList(ctx context.Context, from *state) iter.Seq[pro
 		}
 
 		// Find the container's block: give each block its own marker value, and see which one is rendered.
-		mark := func(candidates []int) source.Input {
+		mark := func(candidates []int) render.Input {
 			marked := maps.Clone(from.changes)
 			for _, i := range candidates {
 				if text, err := copyList(marked.Text(own.File), blocks[i]); err == nil {
@@ -53,7 +53,7 @@ func (s *search) addToDefaultList(ctx context.Context, from *state) iter.Seq[pro
 			for _, i := range candidates {
 				markBlock(marked, own.Below(blocks[i]), section, i)
 			}
-			return source.Input{Changes: marked}
+			return render.Input{Changes: marked}
 		}
 
 		i, ok := s.findArrivingMarker(ctx, &markers{section: section, mark: mark}, indices(len(blocks)))

@@ -11,7 +11,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/manifest"
-	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/source"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/render"
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/yamledit"
 )
 
@@ -28,7 +28,7 @@ func (s *search) patchOverlays(_ context.Context, from *state) iter.Seq[proposal
 }
 
 // patchOverlay returns one proposal for each way in which a patch can address the container's object.
-func (s *search) patchOverlay(overlay source.Overlay, from *state) []proposal {
+func (s *search) patchOverlay(overlay render.Overlay, from *state) []proposal {
 	settings := s.pendingSettings(from)
 	id := overlay.Target(s.before.ObjectID)
 	written, _ := s.Source.WrittenID(id)
@@ -43,18 +43,18 @@ func (s *search) patchOverlay(overlay source.Overlay, from *state) []proposal {
 		target *yaml.Node
 		patch  func(spelling) string
 	}{
-		{source.PatchTarget(id), merge(unqualified)},
+		{render.PatchTarget(id), merge(unqualified)},
 		// Try a patch without a target selector. A selector would also match objects that had this
 		// name before a base renamed them.
 		{nil, merge(id)},
 		// Try the original name, because a transformer may rename the object after the patches are
 		// applied.
-		{source.PatchTarget(original), merge(original)},
+		{render.PatchTarget(original), merge(original)},
 		// Try the name as it is written before Flux substitutes variables.
-		{source.PatchTarget(written), merge(unqualified)},
+		{render.PatchTarget(written), merge(unqualified)},
 		// Try a JSON patch, because a strategic merge patch would replace the whole list of
 		// containers in a custom resource.
-		{source.PatchTarget(id), func(spell spelling) string { return s.jsonPatch(from, settings, spell) }},
+		{render.PatchTarget(id), func(spell spelling) string { return s.jsonPatch(from, settings, spell) }},
 	}
 
 	var all []proposal

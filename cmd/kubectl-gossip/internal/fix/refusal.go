@@ -9,7 +9,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/manifest"
-	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/source"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/render"
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/yamledit"
 )
 
@@ -86,7 +86,7 @@ func (s *search) blockedReason() error {
 	switch {
 	case f.IsGenerated:
 		return fmt.Errorf("%s is generated, so an edit would not last; set %s in the input of its generator", f.Name, s.describeSettings())
-	case f.Protected == source.NotSelected:
+	case f.Protected == render.NotSelected:
 		return fmt.Errorf("the file that --file selects can't give this environment %s; remove --file", s.describeSettings())
 	case s.protectedPlace != nil:
 		return fmt.Errorf("the value is set at %s, but that file %s; set %s there by hand", s.protectedPlace, f.Protected, s.describeSettings())
@@ -143,8 +143,8 @@ func (s *search) valuesToAdd(ctx context.Context) []string {
 // request. It returns nil if there is no such place.
 func (s *search) traceTemplates(ctx context.Context) (manifest.Section, *place) {
 	s.renderCount = 0 // Reset the count, because the search may have reached maxRenderings.
-	isTemplate := func(f *source.File) bool {
-		return f.Scope == source.ReadOnly && strings.Contains(f.Name, "templates/")
+	isTemplate := func(f *render.File) bool {
+		return f.Scope == render.ReadOnly && strings.Contains(f.Name, "templates/")
 	}
 	for _, want := range s.settings {
 		if at := s.traceValue(ctx, s.current, want.section, isTemplate); at != nil {

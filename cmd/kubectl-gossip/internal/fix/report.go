@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/manifest"
-	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/source"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/render"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 )
 
@@ -96,7 +96,7 @@ func (p *Plan) writeVerification(b *strings.Builder) {
 func (r Result) markdown(evidence []string) string {
 	var b strings.Builder
 	headline := r.headline()
-	if failure, ok := errors.AsType[*source.ProgramError](r.Reason); ok {
+	if failure, ok := errors.AsType[*render.ProgramError](r.Reason); ok {
 		headline = "Not changed: " + failure.Command + " failed. The command's standard error has the message, which may quote secret values."
 	}
 

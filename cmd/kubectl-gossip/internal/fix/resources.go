@@ -12,20 +12,20 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/manifest"
-	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/source"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/render"
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/yamledit"
 )
 
 // setDetached returns the text with a value set at the keys below a location. If the path leads through a
 // YAML alias, the anchored value is left unchanged.
-func setDetached(text string, at source.Location, value *yaml.Node, keys ...string) (string, error) {
+func setDetached(text string, at render.Location, value *yaml.Node, keys ...string) (string, error) {
 	text, err := addScaffold(text, at)
 	if err != nil {
 		return "", err
 	}
 
 	present := yamledit.Text(at.Below(yamledit.Keys(keys...)).In(text))
-	if source.HasVariable(present) {
+	if render.HasVariable(present) {
 		return "", fmt.Errorf("the value comes from %s; change that variable by hand", present)
 	}
 
@@ -35,12 +35,12 @@ func setDetached(text string, at source.Location, value *yaml.Node, keys ...stri
 }
 
 // addScaffold adds the structure that must enclose a location, such as a new patch, if the text lacks it.
-func addScaffold(text string, at source.Location) (string, error) {
+func addScaffold(text string, at render.Location) (string, error) {
 	if at.Scaffold == nil {
 		return text, nil
 	}
 
-	scaffold := source.Location{Document: at.Document, Path: at.Scaffold.Path}
+	scaffold := render.Location{Document: at.Document, Path: at.Scaffold.Path}
 	if scaffold.In(text) != nil {
 		return text, nil
 	}
@@ -48,7 +48,7 @@ func addScaffold(text string, at source.Location) (string, error) {
 }
 
 // setResources proposes to write settings into a block of resources, which need not exist yet.
-func (s *search) setResources(at source.Location, settings []setting) proposal {
+func (s *search) setResources(at render.Location, settings []setting) proposal {
 	write := func(text string, spell spelling) (_ string, err error) {
 		for _, want := range settings {
 			text, err = setDetached(text, at, spell(want.value), string(want.section), "cpu")
@@ -66,7 +66,7 @@ func (s *search) setResources(at source.Location, settings []setting) proposal {
 
 // preserveOtherResources extends a proposal for a block of resources, so that the container's other
 // resources stay as they were. The argument got is the container after the plain proposal, or nil.
-func (s *search) preserveOtherResources(plain proposal, at source.Location, got *manifest.Container) proposal {
+func (s *search) preserveOtherResources(plain proposal, at render.Location, got *manifest.Container) proposal {
 	lost := differingResources(s.before, got)
 	gained := s.gainedResources(got)
 	edit := func(text string, spell spelling) (_ string, err error) {
@@ -167,7 +167,7 @@ func isNestedBlock(path yamledit.Path, n *yaml.Node) bool {
 // belongs to the container.
 func (s *search) addToNestedBlock(ctx context.Context, from *state) iter.Seq[proposal] {
 	return func(yield func(proposal) bool) {
-		var blocks []source.Location
+		var blocks []render.Location
 		for _, f := range s.Source.Files {
 			if !s.mayEdit(f) {
 				continue
@@ -175,7 +175,7 @@ func (s *search) addToNestedBlock(ctx context.Context, from *state) iter.Seq[pro
 			for i, root := range s.Source.Documents(f, from.changes) {
 				yamledit.Walk(root, nil, func(path yamledit.Path, n *yaml.Node) {
 					if isNestedBlock(path, n) {
-						blocks = append(blocks, source.Location{File: f, Document: i, Path: path})
+						blocks = append(blocks, render.Location{File: f, Document: i, Path: path})
 					}
 				})
 			}
@@ -189,14 +189,14 @@ func (s *search) addToNestedBlock(ctx context.Context, from *state) iter.Seq[pro
 
 // addToTracedBlock proposes to edit the block of resources whose marker reaches the container. A marker is a
 // unique CPU value that is written into a block for a trial rendering.
-func (s *search) addToTracedBlock(ctx context.Context, from *state, blocks []source.Location) (p proposal, found bool) {
+func (s *search) addToTracedBlock(ctx context.Context, from *state, blocks []render.Location) (p proposal, found bool) {
 	section := s.pendingSettings(from)[0].section
-	mark := func(candidates []int) source.Input {
+	mark := func(candidates []int) render.Input {
 		marked := maps.Clone(from.changes)
 		for _, i := range candidates {
 			markBlock(marked, blocks[i], section, i)
 		}
-		return source.Input{Changes: marked}
+		return render.Input{Changes: marked}
 	}
 
 	i, found := s.findArrivingMarker(ctx, &markers{section: section, mark: mark}, indices(len(blocks)))
@@ -207,7 +207,7 @@ func (s *search) addToTracedBlock(ctx context.Context, from *state, blocks []sou
 }
 
 // markBlock writes a candidate's marker into a block of resources, unless the block can't be edited.
-func markBlock(changes source.Changes, block source.Location, section manifest.Section, candidate int) {
+func markBlock(changes render.Changes, block render.Location, section manifest.Section, candidate int) {
 	value := yamledit.String(marker(candidate, ""))
 	text, err := setDetached(changes.Text(block.File), block, value, string(section), "cpu")
 	if err == nil {
@@ -220,7 +220,7 @@ func markBlock(changes source.Changes, block source.Location, section manifest.S
 func (s *search) addToContainer(_ context.Context, from *state) iter.Seq[proposal] {
 	const maxCandidates = 8
 	type candidate struct {
-		source.Location
+		render.Location
 		distance int
 	}
 
@@ -235,7 +235,7 @@ func (s *search) addToContainer(_ context.Context, from *state) iter.Seq[proposa
 		for i, root := range s.Source.Documents(f, from.changes) {
 			yamledit.Walk(root, nil, func(path yamledit.Path, n *yaml.Node) {
 				if distance, ok := s.resemblesContainer(root, path, n); ok && s.mayEditOrRecord(f) {
-					resources := source.Location{File: f, Document: i, Path: path.Key("resources")}
+					resources := render.Location{File: f, Document: i, Path: path.Key("resources")}
 					all = append(all, candidate{resources, distance})
 				}
 			})

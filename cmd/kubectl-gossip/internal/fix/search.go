@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/manifest"
-	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/source"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/render"
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/yamledit"
 )
 
@@ -42,7 +42,7 @@ func asNumber(q resource.Quantity) *yaml.Node {
 // proposal is an edit of one file. The edit is meant to write either one pending setting or all of
 // them.
 type proposal struct {
-	file *source.File
+	file *render.File
 	edit func(text string, spell spelling) (string, error)
 	// fallback is tried if this edit does not render, or if it changes other resources of the container.
 	// Its argument is the container after this edit, or nil.
@@ -108,7 +108,7 @@ type search struct {
 	renderCount     int
 	tried           map[[sha256.Size]byte]bool
 	// uneditableFile is a file that the edit belongs in, but that must not change. It may be nil.
-	uneditableFile *source.File
+	uneditableFile *render.File
 	failure        error
 	failureRank    obstacle
 	// sharedPlace is the position of the limit if the limit is set in a shared file that the search
@@ -326,8 +326,8 @@ func (s *search) renderProposal(ctx context.Context, from *state, p proposal, sp
 	}
 	s.tried[key] = true
 
-	next.rendering, err = s.render(ctx, source.Input{Changes: next.changes})
-	var other *source.OtherWorkloadError
+	next.rendering, err = s.render(ctx, render.Input{Changes: next.changes})
+	var other *render.OtherWorkloadError
 	switch {
 	case err == nil:
 		return next
@@ -341,7 +341,7 @@ func (s *search) renderProposal(ctx context.Context, from *state, p proposal, sp
 }
 
 // hashChanges identifies the contents of all edited files.
-func (s *search) hashChanges(changes source.Changes) [sha256.Size]byte {
+func (s *search) hashChanges(changes render.Changes) [sha256.Size]byte {
 	hash := sha256.New()
 	for _, f := range s.Source.Files {
 		hash.Write([]byte(changes[f] + "\x00"))
@@ -361,8 +361,8 @@ func (s *search) withNotes(notes []string, p proposal) []string {
 }
 
 // noteOnOtherReleases warns about a values file of a Helm command, which never shows who else reads the file.
-func (s *search) noteOnOtherReleases(f *source.File) string {
-	hasOwnNote := f.Scope == source.Shared || f.InChart
+func (s *search) noteOnOtherReleases(f *render.File) string {
+	hasOwnNote := f.Scope == render.Shared || f.InChart
 	if !s.isHelmCommand() || hasOwnNote {
 		return ""
 	}
@@ -371,9 +371,9 @@ func (s *search) noteOnOtherReleases(f *source.File) string {
 
 func (s *search) isHelmCommand() bool { return s.Source.Helm != nil && s.Source.Helm.IsCommand() }
 
-func (s *search) noteOnScope(f *source.File) string {
+func (s *search) noteOnScope(f *render.File) string {
 	switch {
-	case f.Scope == source.Shared:
+	case f.Scope == render.Shared:
 		return f.Name + " is shared. Other environments that use it get the change too, and they were not rendered."
 	case s.protectedPlace != nil && s.protectedPlace.file.IsGenerated:
 		return fmt.Sprintf("The edit overrides the value at %s, because that file is generated.", s.protectedPlace)
@@ -384,8 +384,8 @@ func (s *search) noteOnScope(f *source.File) string {
 }
 
 // notesOnLaterPatches warns about the environments that an edit of a shared file may not reach.
-func (s *search) notesOnLaterPatches(edited *source.File) []string {
-	if edited.Scope != source.Shared {
+func (s *search) notesOnLaterPatches(edited *render.File) []string {
+	if edited.Scope != render.Shared {
 		return nil
 	}
 
@@ -396,7 +396,7 @@ func (s *search) notesOnLaterPatches(edited *source.File) []string {
 	return []string{fmt.Sprintf("The change may not reach every environment, because resources are patched in %s.", abridgeList(files))}
 }
 
-func (s *search) render(ctx context.Context, in source.Input) (manifest.Rendering, error) {
+func (s *search) render(ctx context.Context, in render.Input) (manifest.Rendering, error) {
 	s.renderCount++
 	documents, err := s.Source.Render(ctx, in)
 	return manifest.Read(documents), err
@@ -404,24 +404,24 @@ func (s *search) render(ctx context.Context, in source.Input) (manifest.Renderin
 
 // mayEdit reports whether the search may change a file. A shared file needs --shared, and is ruled out if
 // unknown Helm values may override it.
-func (s *search) mayEdit(f *source.File) bool {
+func (s *search) mayEdit(f *render.File) bool {
 	if f.Protected != "" {
 		return false
 	}
-	if f.Scope == source.Shared {
+	if f.Scope == render.Shared {
 		return s.Shared && !s.lacksHelmValues()
 	}
-	return f.Scope == source.Own
+	return f.Scope == render.Own
 }
 
 // mayEditOrRecord reports whether a file that the edit belongs in may change. If not, the first such file is
 // kept for the refusal.
-func (s *search) mayEditOrRecord(f *source.File) bool {
+func (s *search) mayEditOrRecord(f *render.File) bool {
 	if s.mayEdit(f) {
 		return true
 	}
 
-	isOverridable := f.InChart && f.Protected != "" && f.Scope != source.Own // by any values file
+	isOverridable := f.InChart && f.Protected != "" && f.Scope != render.Own // by any values file
 	explainsRefusal := f.Protected != "" || f.UsedBy != nil
 	if s.uneditableFile == nil && explainsRefusal && !isOverridable {
 		s.uneditableFile = f
@@ -431,8 +431,8 @@ func (s *search) mayEditOrRecord(f *source.File) bool {
 
 // ownValues returns the places at which the search may add Helm values. For a later refusal, it records
 // whether there is such a place, and the first file that must not change.
-func (s *search) ownValues() []source.Location {
-	places := slices.DeleteFunc(slices.Clone(s.Source.Helm.OwnValues), func(at source.Location) bool {
+func (s *search) ownValues() []render.Location {
+	places := slices.DeleteFunc(slices.Clone(s.Source.Helm.OwnValues), func(at render.Location) bool {
 		return !s.mayEditOrRecord(at.File)
 	})
 	s.hasOwnPlace = len(places) > 0

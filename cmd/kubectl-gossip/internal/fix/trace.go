@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/manifest"
-	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/source"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/render"
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/yamledit"
 )
 
@@ -34,7 +34,7 @@ func marker(i int, replaced string) string {
 // markers are the marker values for a numbered list of candidates.
 type markers struct {
 	section manifest.Section
-	mark    func(candidates []int) source.Input
+	mark    func(candidates []int) render.Input
 	// rejected lists the candidates whose marker made a rendering fail even when no other marker
 	// was set.
 	rejected []int
@@ -173,7 +173,7 @@ func mayReferToCPU(text string, at span) bool {
 
 // place is the position of a quantity in a file.
 type place struct {
-	file *source.File
+	file *render.File
 	text string
 	span
 }
@@ -185,7 +185,7 @@ func (p *place) String() string {
 // traceValue returns the place that sets the container's present limit or request, or nil. It searches
 // only the files that the given filter accepts. Each occurrence of the value is replaced with a unique
 // marker, and a rendering shows which marker reaches the container.
-func (s *search) traceValue(ctx context.Context, from *state, section manifest.Section, include func(*source.File) bool) *place {
+func (s *search) traceValue(ctx context.Context, from *state, section manifest.Section, include func(*render.File) bool) *place {
 	if t := s.traced; t != nil && t.from == from { // A batch has already rendered the markers.
 		if i := s.markerIn(t.rendering, section); 0 <= i && i < len(t.places) {
 			return t.places[i]
@@ -195,7 +195,7 @@ func (s *search) traceValue(ctx context.Context, from *state, section manifest.S
 
 	present := from.rendering.Find(s.before.ID).CPU(section)
 	places := s.placesOf(from, include, present)
-	mark := func(candidates []int) source.Input { return markPlaces(from, places, candidates) }
+	mark := func(candidates []int) render.Input { return markPlaces(from, places, candidates) }
 	i, ok := s.findArrivingMarker(ctx, &markers{section: section, mark: mark}, indices(len(places)))
 	if !ok {
 		return nil
@@ -203,7 +203,7 @@ func (s *search) traceValue(ctx context.Context, from *state, section manifest.S
 	return places[i]
 }
 
-func isInput(f *source.File) bool { return f.Scope != source.ReadOnly }
+func isInput(f *render.File) bool { return f.Scope != render.ReadOnly }
 
 // traced is a rendering with a marker at each of the places.
 type traced struct {
@@ -222,7 +222,7 @@ func (p *planner) traceAll(ctx context.Context, from *state, values []*resource.
 }
 
 // placesOf returns the places that have one of the values.
-func (p *planner) placesOf(from *state, include func(*source.File) bool, values ...*resource.Quantity) []*place {
+func (p *planner) placesOf(from *state, include func(*render.File) bool, values ...*resource.Quantity) []*place {
 	var places []*place
 	for _, f := range p.Source.Files {
 		if text := from.changes.Text(f); include(f) {
@@ -236,7 +236,7 @@ func (p *planner) placesOf(from *state, include func(*source.File) bool, values 
 
 // markPlaces returns an input in which markers replace the quantities at some places. The candidates are
 // indexes into places, and must be in ascending order.
-func markPlaces(from *state, places []*place, candidates []int) source.Input {
+func markPlaces(from *state, places []*place, candidates []int) render.Input {
 	marked := maps.Clone(from.changes)
 	var b strings.Builder
 	copied := 0 // how many bytes of the current file have been handled
@@ -253,7 +253,7 @@ func markPlaces(from *state, places []*place, candidates []int) source.Input {
 			b.Reset()
 		}
 	}
-	return source.Input{Changes: marked, Trial: true}
+	return render.Input{Changes: marked, Trial: true}
 }
 
 // scalarAt returns the path of the YAML scalar that contains a span of a text. The last result
@@ -316,7 +316,7 @@ func (s *search) replaceValue(ctx context.Context, from *state) iter.Seq[proposa
 			blockEnd := len(path) - 2
 			isInBlock := whole && blockEnd >= 0 && slices.Equal(path[blockEnd:], yamledit.Keys("limits", "cpu"))
 			if isInBlock {
-				block := source.Location{File: at.file, Document: document, Path: path[:blockEnd]}
+				block := render.Location{File: at.file, Document: document, Path: path[:blockEnd]}
 				yield(s.setResources(block, []setting{want}))
 			}
 			return

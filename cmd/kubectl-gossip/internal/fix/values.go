@@ -10,7 +10,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/source"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/render"
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/yamledit"
 )
 
@@ -97,8 +97,8 @@ func (s *search) groupValueKeys(ctx context.Context, from *state) []keyGroup {
 	}
 
 	for i, group := range groups {
-		mark := func(candidates []int) source.Input {
-			return source.Input{Changes: from.changes, Values: markValues(group.keys, candidates, want)}
+		mark := func(candidates []int) render.Input {
+			return render.Input{Changes: from.changes, Values: markValues(group.keys, candidates, want)}
 		}
 		groups[i].markers = &markers{section: want.section, mark: mark}
 	}
@@ -107,7 +107,7 @@ func (s *search) groupValueKeys(ctx context.Context, from *state) []keyGroup {
 
 // setArrivingKeys proposes, for each place, to set the key whose marker appears in the container.
 // That key may hide a more specific key, so the search is repeated without the proposed key.
-func (s *search) setArrivingKeys(ctx context.Context, from *state, group keyGroup, places []source.Location) iter.Seq[proposal] {
+func (s *search) setArrivingKeys(ctx context.Context, from *state, group keyGroup, places []render.Location) iter.Seq[proposal] {
 	const maxRounds = 3
 	return func(yield func(proposal) bool) {
 		candidates := indices(len(group.keys))
@@ -142,7 +142,7 @@ func (s *search) setArrivingKeys(ctx context.Context, from *state, group keyGrou
 
 // setRejectedKeys proposes to set the keys whose markers were rejected. A template that enforces a
 // maximum, or requires a complete block, may reject a marker but accept the real edit.
-func (s *search) setRejectedKeys(from *state, group keyGroup, at source.Location) iter.Seq[proposal] {
+func (s *search) setRejectedKeys(from *state, group keyGroup, at render.Location) iter.Seq[proposal] {
 	const maxRejected = 3
 	return func(yield func(proposal) bool) {
 		rejected := group.markers.rejected
@@ -158,8 +158,8 @@ func (s *search) setRejectedKeys(from *state, group keyGroup, at source.Location
 
 // nearestFirst sorts the places for a new key. The environment's own files precede shared files. Within a
 // scope, a place wins if more of the key's path already exists there.
-func (s *search) nearestFirst(places []source.Location, key yamledit.Path, from *state) []source.Location {
-	missingKeys := func(at source.Location) int {
+func (s *search) nearestFirst(places []render.Location, key yamledit.Path, from *state) []render.Location {
+	missingKeys := func(at render.Location) int {
 		present := len(key)
 		for present > 0 && s.Source.Node(at.Below(key[:present]), from.changes) == nil {
 			present--
@@ -167,7 +167,7 @@ func (s *search) nearestFirst(places []source.Location, key yamledit.Path, from 
 		return len(key) - present
 	}
 
-	return slices.SortedStableFunc(slices.Values(places), func(a, b source.Location) int {
+	return slices.SortedStableFunc(slices.Values(places), func(a, b render.Location) int {
 		return cmp.Or(cmp.Compare(a.File.Scope, b.File.Scope), cmp.Compare(missingKeys(a), missingKeys(b)))
 	})
 }
@@ -223,7 +223,7 @@ func addMarker(to, from *yaml.Node, marker string) {
 // setValue proposes to set a key in the environment's values. A key for a block of resources takes all
 // settings that the container still lacks. Any other key holds one quantity, so it takes only the first of
 // those settings, for which the key was found.
-func (s *search) setValue(values source.Location, key valueKey, soFar *state) proposal {
+func (s *search) setValue(values render.Location, key valueKey, soFar *state) proposal {
 	at := values.Below(key.path)
 	if key.isBlock {
 		return s.setResources(at, s.pendingSettings(soFar))

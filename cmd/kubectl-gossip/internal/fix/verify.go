@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/manifest"
-	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/source"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/render"
 )
 
 // The errors in this file are worded to follow the prefix "the edit of FILE".
@@ -91,7 +91,7 @@ func (s *search) stableDifference(ctx context.Context, next *state) (manifest.Di
 	if rest := d.Without(s.unstable); len(rest.Objects)+len(rest.Fields) == 0 {
 		return rest, nil
 	}
-	again, err := s.render(ctx, source.Input{Changes: s.current.changes, Fresh: true})
+	again, err := s.render(ctx, render.Input{Changes: s.current.changes, Fresh: true})
 	if err != nil {
 		return d, err
 	}

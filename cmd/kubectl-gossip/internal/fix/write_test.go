@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/source"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/render"
 )
 
 func TestWriteChangesAllFilesOrNone(t *testing.T) {
@@ -25,7 +25,7 @@ func TestWriteChangesAllFilesOrNone(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			dir, plan := t.TempDir(), &Plan{}
 			for _, name := range []string{"a", "b"} {
-				f := &source.File{Path: filepath.Join(dir, name), Name: name, Text: "old"}
+				f := &render.File{Path: filepath.Join(dir, name), Name: name, Text: "old"}
 				require.NoError(t, os.WriteFile(f.Path, []byte(f.Text), 0o750))
 				plan.Edits = append(plan.Edits, Edit{f, "new"})
 			}
@@ -55,6 +55,6 @@ func TestWriteChangesAllFilesOrNone(t *testing.T) {
 }
 
 func TestDiffMarksAMissingFinalLineBreak(t *testing.T) {
-	plan := &Plan{Edits: []Edit{{&source.File{Name: "my app.yaml", Text: "a: 1\r\nb: 2"}, "a: 1\r\nb: 3"}}}
+	plan := &Plan{Edits: []Edit{{&render.File{Name: "my app.yaml", Text: "a: 1\r\nb: 2"}, "a: 1\r\nb: 3"}}}
 	assert.Equal(t, "--- a/my app.yaml\t\n+++ b/my app.yaml\t\n@@ -1,2 +1,2 @@\n a: 1\r\n-b: 2\n\\ No newline at end of file\n+b: 3\n\\ No newline at end of file\n", plan.Diff())
 }

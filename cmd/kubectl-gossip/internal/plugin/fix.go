@@ -17,7 +17,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix"
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/manifest"
-	fixsource "github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/source"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/render"
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/source"
 	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
@@ -25,7 +25,7 @@ import (
 
 // Fix holds the flags and arguments of kubectl gossip fix.
 type Fix struct {
-	Source                fixsource.Spec
+	Source                render.Spec
 	Kind, Name, Container string
 	// Namespace applies to objects without a namespace. OnlyNamespace is the value of --namespace.
 	Namespace, OnlyNamespace string
@@ -58,7 +58,7 @@ func (f *Fix) Run(ctx context.Context, api client.Reader, out io.Writer) error {
 
 	f.configureSource()
 	stop := f.showRendering()
-	src, err := fixsource.Open(ctx, f.Source)
+	src, err := render.Open(ctx, f.Source)
 	if err != nil {
 		stop()
 		return err
@@ -116,7 +116,7 @@ func (f *Fix) configureSource() {
 	if !f.AllNamespaces {
 		f.Source.OnlyNamespace = f.OnlyNamespace
 	}
-	f.Source.Progress = &fixsource.Progress{}
+	f.Source.Progress = &render.Progress{}
 }
 
 // printPlan writes the diff, or its description in Markdown. The summary goes to stderr, so that the user can

@@ -13,7 +13,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix"
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/manifest"
-	fixsource "github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/source"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/render"
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/output"
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/source"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
@@ -84,7 +84,7 @@ func (s *fixSelection) namedContainers() []*manifest.Container {
 
 // namespaceOf returns the namespace in which a rendered object is applied.
 func (s *fixSelection) namespaceOf(id manifest.ObjectID) string {
-	if s.checkout.Source.ForcesNamespace || fixsource.HasVariable(id.Namespace) {
+	if s.checkout.Source.ForcesNamespace || render.HasVariable(id.Namespace) {
 		id.Namespace = ""
 	}
 	return cmp.Or(id.Namespace, s.namespaces[id], s.checkout.Source.Namespace, "default")

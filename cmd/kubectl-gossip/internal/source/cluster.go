@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/stores"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/discovery"
 )
 
 // The values of Cluster.From.
@@ -26,7 +26,7 @@ type Cluster struct {
 	API client.Reader
 	// Get fetches a path from the API server.
 	Get   func(ctx context.Context, path string) (io.ReadCloser, error)
-	Proxy stores.Proxy
+	Proxy discovery.Proxy
 	// Namespace is empty for all namespaces.
 	Namespace  string
 	Prometheus Prometheus

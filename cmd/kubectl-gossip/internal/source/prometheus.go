@@ -8,7 +8,7 @@ import (
 	"net/url"
 	"time"
 
-	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/stores"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/discovery"
 	"github.com/kernel-gossip/kernel-gossip/internal/survey"
 	"github.com/kernel-gossip/kernel-gossip/operator/prometheus"
 )
@@ -20,7 +20,7 @@ const queryTimeout = 2 * time.Minute
 type Prometheus struct {
 	URL, HTTPConfig string
 	// Service is used if URL is empty. If both are unset, a measurement searches for the Service.
-	Service               *stores.Service
+	Service               *discovery.Service
 	Cluster, ClusterLabel string
 }
 
@@ -51,7 +51,7 @@ func (c *Cluster) findPrometheus(ctx context.Context) error {
 	stop := c.showProgress(func(time.Duration) string { return "Searching for Prometheus" })
 	defer stop()
 
-	found, err := stores.Find(ctx, c.API, c.Namespace, c.Proxy.Check)
+	found, err := discovery.Find(ctx, c.API, c.Namespace, c.Proxy.Check)
 	if err != nil {
 		return err
 	}

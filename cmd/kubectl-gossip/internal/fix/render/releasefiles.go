@@ -1,0 +1,140 @@
+package render
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// addReleaseFiles adds the files that a release lists to the command. It appends the files that it can't
+// find to r.missing. A file is decisive if no missing values can override it, and no other rendered release
+// lists it.
+func (h *Helm) addReleaseFiles(ctx context.Context, r *release) error {
+	s := h.source
+	chart := cmp.Or(r.chart.directory, h.directory, h.chart)
+	for _, name := range []string{".argocd-source.yaml", ".argocd-source-" + r.id.Name + ".yaml"} {
+		text, _ := readText(filepath.Join(chart, name), maxTextSize) // The file is optional.
+		if typeOf(r.root) == argoApplication && aboutResources.MatchString(text) {
+			return fmt.Errorf("the chart's %s overrides the resources of %s; change the limit there", name, r.id)
+		}
+	}
+
+	roots := keep([]string{s.references.root, repositoryRoot(chart)}, func(dir string) bool { return dir != "" })
+	// So far, r.missing lists only items of valuesFrom, which take precedence over all files.
+	lacksLaterValues := len(r.missing) > 0
+	for _, file := range r.valuesFiles {
+		switch paths, isAbsent := file.find(chart, roots); {
+		case len(paths) == 0 && file.optional && isAbsent:
+			continue
+		case len(paths) == 0:
+			r.missing = append(r.missing, file.name)
+			h.decisiveFiles = nil // The missing file may override the files before it.
+		case file.key != "":
+			h.command = h.command.withFile(file.key, paths[0])
+		default:
+			for _, path := range paths {
+				if err := h.addValuesFile(ctx, path); err != nil {
+					return err
+				}
+			}
+			if !lacksLaterValues && !s.isListedByOthers(r, file) {
+				added := h.valuesFiles[len(h.valuesFiles)-len(paths):]
+				h.decisiveFiles = append(h.decisiveFiles, added...)
+			}
+		}
+	}
+
+	if r.replacesDefaults && len(r.missing) == 0 {
+		return h.dropDefaults()
+	}
+	return nil
+}
+
+// dropDefaults empties the copy of the chart's values.yaml, unless that file is among the values files.
+func (h *Helm) dropDefaults() error {
+	defaults := h.defaultsFile()
+	if defaults == nil || slices.Contains(h.valuesFiles, defaults) {
+		return nil
+	}
+
+	defaults.Scope = ReadOnly
+	return createFile(h.source.workspace.path(defaults.Path), strings.NewReader(""), 0)
+}
+
+// find returns the paths that match the name. If there are none, isAbsent reports that the file
+// does not exist for the release either. Otherwise, it may be in another repository.
+func (f valuesFile) find(chart string, roots []string) (paths []string, isAbsent bool) {
+	var dirs []string
+	if f.inChart {
+		dirs = append(dirs, chart)
+	}
+	if f.inRepository {
+		dirs = append(dirs, roots...)
+	}
+
+	for _, dir := range dirs {
+		if path := filepath.Join(dir, f.name); isFile(path) {
+			return []string{path}, false
+		}
+		if paths, _ := filepath.Glob(filepath.Join(dir, f.name)); len(paths) > 0 {
+			return paths, false
+		}
+
+		// If even the name's first directory is missing, the name may belong to another repository.
+		top, _, isNested := strings.Cut(f.name, "/")
+		topMatches, _ := filepath.Glob(filepath.Join(dir, top))
+		if dir == chart || !isNested || len(topMatches) > 0 {
+			isAbsent = true
+		}
+	}
+
+	isURLOrVariable := strings.Contains(f.name, "://") || strings.Contains(f.name, "$")
+	return nil, isAbsent && !isURLOrVariable
+}
+
+// isListedByOthers reports whether another rendered release lists the same values file. A name that is
+// relative to a chart means the same file only if both releases use that chart.
+func (s *Source) isListedByOthers(r *release, file valuesFile) bool {
+	out := s.layer.unchanged
+	return slices.ContainsFunc(s.releasesIn(out.objects, out.visible), func(other *release) bool {
+		hasSameBase := file.inRepository || other.chart.name == r.chart.name
+		listsName := slices.ContainsFunc(other.valuesFiles, func(f valuesFile) bool { return f.name == file.name })
+		return !r.is(other) && hasSameBase && listsName
+	})
+}
+
+// chooseReleaseFiles prefers the release's own values files to its inline values, which would hide
+// those files. The function markSharedFiles later withdraws the files that have other users.
+func (h *Helm) chooseReleaseFiles() {
+	s := h.source
+	r := h.release
+	files := h.decisiveFiles
+
+	// An Application often deploys a small chart that only holds the values for its dependency.
+	hasNoValues := len(r.valuesFiles)+len(r.values) == 0
+	if defaults := h.defaultsFile(); hasNoValues && typeOf(r.root) == argoApplication && defaults != nil {
+		files = []*File{defaults}
+	}
+	files = keep(files, func(f *File) bool {
+		return f.Scope != ReadOnly && f.Protected == "" && !secretName.MatchString(filepath.Base(f.Path))
+	})
+
+	for i, f := range files {
+		// Two signs suggest that a file belongs to this environment: it comes last, and it is not generic.
+		// Both are required, unless the index of references can reveal the file's other users.
+		isLast := i == len(files)-1
+		isGeneric := f.InChart || hasGenericName(f)
+		isIndexed := slices.ContainsFunc(s.references.usesOf(f.Path), s.isRendered)
+		isOwn := isLast && !isGeneric
+		if isIndexed { // The index then knows the other users too.
+			isOwn = isLast || !isGeneric
+		}
+		if isOwn {
+			f.Scope = Own
+			h.OwnValues = slices.Insert(h.OwnValues, 0, s.valuesIn(f))
+		}
+	}
+}

@@ -1,0 +1,78 @@
+package main
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program"
+)
+
+const scrapeEvery = 15 * time.Second
+
+// exporter is a running exporter whose tracepoints can be switched off and on.
+type exporter struct {
+	*program.Program
+	control net.Conn
+	replies *bufio.Reader
+}
+
+// startExporter runs a variant as an exporter, in a cgroup that has the same CPU weight as the
+// servers.
+func (b *testbed) startExporter(ctx context.Context, v variant) (*exporter, error) {
+	socket := filepath.Join(b.bundle, "switch")
+	listener, err := net.Listen("unix", socket)
+	if err != nil {
+		return nil, err
+	}
+	defer listener.Close()
+	const join = `while [ "$1" != -- ]; do echo $$ >"$1/cgroup.procs" || exit; shift; done; shift; exec "$@"`
+	cmd := exec.Command("sh", slices.Concat([]string{"-c", join, "sh"}, b.exporter.Dirs(), []string{"--", v.program, "--kubernetes=off", "--log.level=error"}, v.flags)...)
+	cmd.Stderr, cmd.Env = os.Stderr, append(os.Environ(), switchSocket+"="+socket)
+	p, err := program.StartCommand(ctx, cmd)
+	if err != nil {
+		return nil, err
+	}
+	control, err := listener.Accept()
+	if err != nil {
+		p.Stop()
+		return nil, err
+	}
+	return &exporter{p, control, bufio.NewReader(control)}, nil
+}
+
+func (e *exporter) stop() {
+	e.Stop()
+	_ = e.control.Close()
+}
+
+// switchTo attaches or detaches the exporter's programs, and returns the hooks that the exporter uses
+// at the moment.
+func (e *exporter) switchTo(on bool) ([]string, error) {
+	if _, err := fmt.Fprintln(e.control, on); err != nil {
+		return nil, fmt.Errorf("switching the exporter's programs: %w", err)
+	}
+	reply, err := e.replies.ReadString('\n')
+	if err != nil {
+		return nil, fmt.Errorf("switching the exporter's programs: %w", err)
+	}
+	hooks := strings.Fields(reply)
+	if len(hooks) == 0 {
+		return nil, errors.New("the exporter attached no program; its doctor command shows why")
+	}
+	return hooks, nil
+}
+
+// scrape reads the exporter's metrics, as Prometheus would.
+func (e *exporter) scrape(ctx context.Context) error {
+	_, err := program.Get(ctx, e.URL+"/metrics")
+	return err
+}

@@ -1,0 +1,153 @@
+package servers
+
+import (
+	"encoding/json"
+	"os"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/kernel-gossip/kernel-gossip/bpf/trace"
+	"github.com/kernel-gossip/kernel-gossip/dev/bench/whatif"
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
+)
+
+func readPublished(t *testing.T) *results {
+	t.Helper()
+	content, err := os.ReadFile("testdata/results.json")
+	require.NoError(t, err)
+
+	var r results
+	require.NoError(t, json.Unmarshal(content, &r))
+	return &r
+}
+
+func readPeriods(t *testing.T, dir string) whatif.Traces {
+	t.Helper()
+	traces, err := whatif.ReadDir(dir)
+	require.NoError(t, err)
+	require.NotEmpty(t, traces.Runs)
+	return traces
+}
+
+// The replay's windows begin at other times than the exporter's did. That can change the limit of a
+// nearly overloaded server, so only the mean is compared with the published limits.
+func TestReplayedLimitsAreEnoughAndDoNotGrow(t *testing.T) {
+	published := readPublished(t)
+	traces := readPeriods(t, "testdata")
+
+	var growth whatif.Sizes
+	for _, run := range traces.Runs {
+		server := published.find(run.Shape)
+		_, enough := server.bracket()
+
+		// The exporter had completed only the windows of the first five minutes.
+		run.Trace = slices.DeleteFunc(run.Trace, func(p trace.Period) bool { return p.Start >= 5*time.Minute })
+		replayed := toMillicores(run.Recommended(traces.CPUs))
+		assert.GreaterOrEqual(t, replayed, enough, server.Name)
+		growth = append(growth, float64(replayed)/float64(server.Recommended.Limit))
+	}
+	assert.LessOrEqual(t, growth.Mean(), 1.1)
+}
+
+func replayBound(periods []trace.Period) (seconds float64) {
+	var intervals delay.Intervals
+	for _, p := range periods {
+		intervals.Add(p, 0)
+	}
+	return delay.LowerBound(initialLength, intervals).Seconds()
+}
+
+func TestReplayedBoundIsBelowTheClientsDelay(t *testing.T) {
+	published := readPublished(t)
+
+	for _, run := range readPeriods(t, "testdata").Runs {
+		if server := published.find(run.Shape); server.isHarmed() {
+			bound := replayBound(slices.Concat(run.Trace, run.Pod))
+			assert.Positive(t, bound, server.Name)
+			assert.Less(t, bound, server.clientDelay(), server.Name)
+		}
+	}
+}
+
+func TestReplayedGatewayIsNotHarmed(t *testing.T) {
+	gateway := readPublished(t).find("gateway")
+	require.False(t, gateway.isHarmed())
+
+	var periods []trace.Period
+	for _, run := range readPeriods(t, "testdata").Runs {
+		if run.Shape == gateway.Name {
+			periods = slices.Concat(run.Trace, run.Pod)
+		}
+	}
+	bound := replayBound(periods)
+	require.Greater(t, bound, delay.HarmfulBoundSeconds, "the bound would harm a fast server")
+
+	for _, e := range []delay.Evidence{{SlowestSeconds: &gateway.Initial.All.Slowest}, {Held: true}} {
+		e.LowerBoundSeconds = &bound
+		_, harmful := e.Harm(true)
+		assert.False(t, harmful)
+	}
+}
+
+// replayQueueTime returns the exporter's queue time at the end of a run, in seconds.
+func replayQueueTime(periods []trace.Period) float64 {
+	var history delay.QueueHistory
+	for end := delay.Step; end <= initialLength; end += delay.Step {
+		start := max(0, end-time.Minute)
+
+		var intervals delay.Intervals
+		for _, p := range periods {
+			if p.Start >= start && p.Start < end {
+				intervals.Add(p, 0)
+			}
+		}
+		history.Add(delay.QueueTime(end-start, intervals), len(intervals) > 0)
+	}
+	return history.Median().Seconds()
+}
+
+func TestReplayedQueueTimesAgainstTheClientsDelay(t *testing.T) {
+	published := readPublished(t)
+
+	withinTwo := map[string]bool{}
+	for _, run := range readPeriods(t, "testdata").Runs {
+		server := published.find(run.Shape)
+		if !server.isHarmed() || server.isTraced() {
+			continue
+		}
+
+		seconds := replayQueueTime(slices.Concat(run.Trace, run.Pod))
+		assert.True(t, withinFactor(1.25, seconds, server.With.Impact.QueueSeconds), "%s: the replay gives %.3f s", server.Name, seconds)
+		withinTwo[server.Name] = withinFactor(2, seconds, server.clientDelay())
+	}
+	assert.Equal(t, map[string]bool{"etcd": true, "knot": true, "sidekiq": true}, withinTwo)
+}
+
+// In this recording, Sidekiq used three quarters of its limit, so it rarely caught up.
+// docs/development/real-servers.md quotes the error.
+func TestQueueTimeIsTooHighNearTheLimit(t *testing.T) {
+	const clientDelaySeconds = 1.536
+	run := readPeriods(t, "testdata/near-limit").Runs[0]
+
+	seconds := replayQueueTime(slices.Concat(run.Trace, run.Pod))
+	assert.InDelta(t, 2.7, seconds/clientDelaySeconds, 0.3)
+}
+
+// The rule for short requests was tuned on these recordings. Each covers one minute on a quiet machine.
+func TestQuietServersGetTightLimits(t *testing.T) {
+	// These are the lowest tested limits that met the budget, in cores.
+	enough := map[string]float64{"django": 1.02, "etcd": 0.43, "haproxy": 0.3, "node": 0.4, "php": 0.65, "prometheus": 1.1, "tomcat": 0.37}
+	traces := readPeriods(t, "testdata/quiet")
+
+	var sizes whatif.Sizes
+	for _, run := range traces.Runs {
+		sizes = append(sizes, run.Recommended(traces.CPUs)/enough[run.Shape])
+	}
+	assert.GreaterOrEqual(t, slices.Min(sizes), 1.0)
+	assert.LessOrEqual(t, slices.Max(sizes), 2.0)
+	assert.LessOrEqual(t, sizes.Mean(), 1.5)
+}

@@ -1,0 +1,200 @@
+package chart
+
+import (
+	"context"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/yaml"
+
+	"github.com/kernel-gossip/kernel-gossip/dev/testbed/apiserver"
+	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program"
+)
+
+// helmDirectory returns the directory of the Helm CLI.
+var helmDirectory = sync.OnceValues(func() (string, error) { return program.BuildServers(context.Background(), os.Stderr, "helm") })
+
+// helm runs the Helm CLI with a temporary home directory.
+type helm struct{ home, kubeconfig string }
+
+func (h helm) run(ctx context.Context, args ...string) (string, error) {
+	dir, err := helmDirectory()
+	if err != nil {
+		return "", err
+	}
+	cmd := exec.CommandContext(ctx, filepath.Join(dir, "helm"), args...)
+	cmd.Env = append(os.Environ(), "KUBECONFIG="+h.kubeconfig,
+		"HELM_CACHE_HOME="+h.home, "HELM_CONFIG_HOME="+h.home, "HELM_DATA_HOME="+h.home)
+	return program.Output(cmd)
+}
+
+// cluster holds an API server and a Helm CLI that is configured for that server.
+type cluster struct {
+	*apiserver.Server
+	helm
+	t *testing.T
+}
+
+func start(t *testing.T) cluster {
+	t.Helper()
+	s, err := apiserver.Start(t.Context(), apiserver.Options{})
+	require.NoError(t, err)
+	t.Cleanup(func() { assert.NoError(t, s.Stop()) })
+	return cluster{Server: s, helm: helm{home: t.TempDir(), kubeconfig: s.Kubeconfig()}, t: t}
+}
+
+func (c cluster) kubectl(in string, args ...string) string {
+	c.t.Helper()
+	out, err := c.Kubectl(c.t.Context(), strings.NewReader(in), args...)
+	require.NoError(c.t, err)
+	return out
+}
+
+// must runs helm in the chart's namespace.
+func (c cluster) must(args ...string) string {
+	c.t.Helper()
+	out, err := c.run(c.t.Context(), append(args, "--namespace", Namespace)...)
+	require.NoError(c.t, err)
+	return out
+}
+
+// TestTemplate checks that Render returns the same objects as helm template.
+func TestTemplate(t *testing.T) {
+	h := helm{home: t.TempDir(), kubeconfig: os.DevNull}
+	out, err := h.run(t.Context(), "template", Release, dir, "--namespace", Namespace)
+	require.NoError(t, err)
+	ours := slices.Collect(maps.Values(render(t, nil)))
+	assert.Equal(t, objects(t, strings.Join(ours, "\n---\n")), objects(t, out))
+
+	_, err = h.run(t.Context(), "template", Release, dir, "--set", "operator.replica=3")
+	require.ErrorContains(t, err, "additional properties 'replica' not allowed", "the error reports the misspelled value")
+}
+
+// objects parses the YAML documents in text, and returns them by kind, namespace and name.
+func objects(t *testing.T, text string) map[string]any {
+	t.Helper()
+	found := map[string]any{}
+	for doc := range strings.SplitSeq("\n"+text, "\n---\n") {
+		var o unstructured.Unstructured
+		require.NoError(t, yaml.UnmarshalStrict([]byte(doc), &o.Object))
+		if o.Object != nil {
+			found[o.GetKind()+" "+o.GetNamespace()+"/"+o.GetName()] = o.Object
+		}
+	}
+	require.NotEmpty(t, found)
+	return found
+}
+
+// TestLife upgrades from the first release's chart to the current chart, uninstalls it, and
+// installs it again.
+func TestLife(t *testing.T) {
+	t.Parallel()
+	c := start(t)
+	const crd = "crd/kernelwhispers.kernel-gossip.dev"
+	column := func() string {
+		return c.kubectl("", "get", crd, "-o", "jsonpath={.spec.versions[0].additionalPrinterColumns[*].name}")
+	}
+
+	notes := c.must("install", Release, released(t, "3c5cdba"), "--create-namespace")
+	assert.Contains(t, notes, "kubectl get kernelwhispers -A")
+	assert.Contains(t, notes, "kubectl -n kernel-gossip-node port-forward daemonset/kernel-gossip-exporter 9955")
+	require.NotContains(t, column(), "Summary", "the first release's CRD")
+	c.kubectl("", "wait", crd, "--for=condition=Established", "--timeout=30s")
+	c.kubectl("", "create", "namespace", "shop")
+	c.kubectl(`apiVersion: kernel-gossip.dev/v1alpha1
+kind: KernelWhisper
+metadata: {name: web-0-kw, namespace: shop}
+spec: {signalType: cpu_throttle, podName: web-0, severity: warning, source: manual, detectedAt: "2026-01-02T03:04:05Z", evidence: {throttlePercentage: 92.3}}
+`, "apply", "-f", "-")
+
+	requiresToken := func() bool {
+		args := c.kubectl("", "get", "-A", "-l", "app.kubernetes.io/part-of=kernel-gossip", "daemonset,deployment", "-o", "jsonpath={.items[*].spec.template.spec.containers[0].args}")
+		n := strings.Count(args, "--web.require-token")
+		require.Contains(t, []int{0, 2}, n, "both or none: %s", args)
+		return n == 2
+	}
+	notes = c.must("upgrade", Release, dir)
+	assert.False(t, requiresToken(), "after an upgrade, senders without a token still work")
+	assert.Contains(t, notes, "--set token.required=true")
+	assert.Contains(t, column(), "Summary", "an upgrade brings the new CRD")
+	assert.Equal(t, "web-0", c.kubectl("", "-n", "shop", "get", "kw", "web-0-kw", "-o", "jsonpath={.spec.podName}"))
+
+	generation := func() string {
+		return c.kubectl("", "get", "-A", "-l", "app.kubernetes.io/part-of=kernel-gossip", "daemonset,deployment", "-o", "jsonpath={.items[*].metadata.generation}")
+	}
+	before := generation()
+	c.must("upgrade", Release, dir, "--reset-values")
+	assert.Equal(t, before, generation(), "an identical upgrade causes no rollout")
+	c.must("upgrade", Release, dir, "--set", "operator.replicas=3,exporter.collectors.syscalls=false")
+	assert.NotEqual(t, before, generation())
+	assert.Contains(t, c.kubectl("", "-n", "kernel-gossip-node", "get", "ds", "kernel-gossip-exporter", "-o", "jsonpath={.spec.template.spec.containers[0].args}"), "--no-collector.syscalls")
+
+	c.must("uninstall", Release)
+	assert.Empty(t, c.kubectl("", "get", "-A", "-l", "app.kubernetes.io/part-of=kernel-gossip", "--ignore-not-found",
+		"daemonset,deployment,service,serviceaccount,role,rolebinding,clusterrole,clusterrolebinding,networkpolicy,poddisruptionbudget,priorityclass", "-o", "name"))
+	assert.Equal(t, "web-0", c.kubectl("", "-n", "shop", "get", "kw", "web-0-kw", "-o", "jsonpath={.spec.podName}"), "an uninstall keeps CRDs and objects")
+
+	finish := func() { // No controller runs here to finalize the namespace.
+		c.kubectl(`{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"kernel-gossip-node"},"spec":{"finalizers":[]}}`,
+			"replace", "--raw", "/api/v1/namespaces/kernel-gossip-node/finalize", "-f", "-")
+	}
+	finish()
+	c.must("install", Release, released(t, "96d6e36"))
+	c.must("upgrade", Release, dir, "--reset-then-reuse-values")
+	assert.False(t, requiresToken(), "an upgrade from the second release requires no token either")
+	c.must("uninstall", Release)
+	finish()
+	c.must("install", Release, dir)
+	assert.True(t, requiresToken(), "a new installation requires tokens")
+	c.must("upgrade", Release, dir)
+	assert.True(t, requiresToken(), "an upgrade keeps requiring tokens")
+	c.must("upgrade", Release, dir, "--set", "token.required=false")
+	assert.False(t, requiresToken())
+	c.must("upgrade", Release, dir, "--reset-values")
+	assert.False(t, requiresToken(), "an upgrade keeps tokens optional")
+	c.must("uninstall", Release)
+
+	t.Run("into namespaces that were created for Secrets", func(t *testing.T) {
+		const nodes, hint = "kernel-gossip-node", "pod-security.kubernetes.io/enforce=privileged"
+		finish()
+		c.kubectl("", "create", "namespace", nodes)
+
+		assert.Contains(t, c.must("install", Release, dir, "--set", "tls.secretName=tls,token.secretName=token,image.pullSecrets={pull}"), hint)
+		c.kubectl("", "label", "namespace", nodes, hint)
+		assert.NotContains(t, c.must("upgrade", Release, dir), hint)
+		c.must("uninstall", Release)
+
+		assert.Equal(t, "Active", c.kubectl("", "get", "namespace", nodes, "-o", "jsonpath={.status.phase}"), "the user's Secrets stay")
+		c.kubectl("", "delete", "namespace", nodes, "--wait=false")
+	})
+
+	t.Run("over CRDs that kubectl created", func(t *testing.T) {
+		finish()
+		c.kubectl("", "delete", "crd", "--all")
+		c.kubectl("", "apply", "--server-side", "-f", root+"/deploy/crds")
+		_, err := c.run(t.Context(), "install", Release, dir, "--namespace", Namespace)
+		require.ErrorContains(t, err, "cannot be imported into the current release")
+		c.must("install", Release, dir, "--take-ownership", "--force-conflicts")
+	})
+}
+
+// released extracts the chart of a released commit, and returns its directory.
+func released(t *testing.T, commit string) string {
+	t.Helper()
+	to := t.TempDir()
+	archive := filepath.Join(to, "chart.tar")
+	if err := program.Run(exec.Command("git", "-C", root, "archive", "-o", archive, commit, "deploy/chart")); err != nil {
+		t.Skipf("the chart of an earlier release needs the full Git history (run git fetch --unshallow): %v", err)
+	}
+	require.NoError(t, program.Run(exec.Command("tar", "-xf", archive, "-C", to)))
+	return filepath.Join(to, "deploy", "chart")
+}

@@ -1,0 +1,278 @@
+// Package install runs the commands of README.md and the installation page exactly as written. The
+// commands run on a throwaway copy of this machine. Commands that need systemd run in a virtual
+// machine. The test serves stand-ins for GitHub and the registries. Run it with `make
+// install-commands`.
+package install
+
+import (
+	"context"
+	"io"
+	"log"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-containerregistry/pkg/registry"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/kernel-gossip/kernel-gossip/dev/testbed/apiserver"
+	"github.com/kernel-gossip/kernel-gossip/dev/tests/scenario"
+)
+
+const root = "../../.."
+
+// step identifies a documented command by its prefix.
+type step struct {
+	before  string // a script that prepares for the command
+	command string
+	after   string // a script that succeeds if the command did its work
+}
+
+// helpers defines shell functions for the scripts.
+const helpers = `set -euo pipefail
+# images REGISTRY VERSION checks that both workloads use these images, and the registry has them for both architectures.
+images() {
+	for program in exporter operator; do
+		image=$1/kernel-gossip-$program:$2
+		kubectl get daemonsets,deployments -A -o jsonpath='{.items[*].spec.template.spec.containers[*].image}' | grep -wF "$image" &&
+			[ "$(skopeo inspect --raw "docker://$image" | grep -o '"architecture":"a[a-z0-9]*64"' | wc -l)" = 2 ] || return 1
+	done
+}
+monitored() { kubectl -n kernel-gossip-node get podmonitor kernel-gossip-exporter && kubectl -n kernel-gossip get prometheusrule kernel-gossip-alerts; }
+gone() { ! kubectl get "$@" 2>/dev/null; }
+# docker prompts for the name and the password, so it needs a terminal.
+docker() { printf 'somebody\nsecret\n' | script --quiet --return --command "docker $*" /dev/null; }
+trap 'jobs -p | xargs -r kill || true' EXIT
+`
+
+// findings is a script that creates a finding about the Deployment "web", which the documentation uses as its example.
+const findings = `kubectl create -f dev/tests/install/testdata/finding.yaml
+kubectl replace --subresource=status -f dev/tests/install/testdata/finding.yaml`
+
+// profileOutlastsUpgrade is a script that applies the manifests again, checks the profile, and uninstalls.
+const profileOutlastsUpgrade = `manifests=https://github.com/kernel-gossip/kernel-gossip/releases/latest/download/kernel-gossip.yaml
+kubectl apply -f $manifests
+kubectl -n kernel-gossip-node set env daemonset/kernel-gossip-exporter --list | grep -x KERNEL_GOSSIP_PROFILE=production
+kubectl delete --ignore-not-found -f $manifests
+gone namespace kernel-gossip && gone namespace kernel-gossip-node`
+
+func steps() []step {
+	uninstall := []step{
+		{"", "helm uninstall", "gone -n kernel-gossip deployment kernel-gossip-operator && kubectl get crd kernelwhispers.kernel-gossip.dev"},
+		{"", "kubectl delete crd", `[ -z "$(kubectl get crd -o name | grep kernel-gossip)" ]`},
+		{"", "kubectl delete namespace", "gone namespace kernel-gossip && kubectl wait --for=delete namespace/kernel-gossip-node"},
+	}
+	return slices.Concat(
+		[]step{
+			{"", "make release VERSION=v0.0.1", "ls bin/release/files/kernel-gossip-0.0.1.tgz"},
+			{"", "docker login REGISTRY", "grep registry.example ~/.docker/config.json"},
+			{"", "go -C dev run ./release/cmd/publish", "skopeo list-tags docker://registry.example/kernel-gossip-operator | grep v0.0.1"},
+			{"", "helm install kernel-gossip oci://REGISTRY", "images registry.example v0.0.1 && monitored"},
+		}, uninstall, []step{
+			{"bin/publish -dir bin/release/images", "helm install kernel-gossip oci://ghcr.io", "images ghcr.io/kernel-gossip v0.0.1 && monitored"},
+			{"", "kubectl apply -f deploy/busy-loop.yaml", "kubectl get deployment busy-loop"},
+			{"", "kubectl get findings -A", ""},
+			{"", "kubectl get workloadlimits,findings -A", ""},
+			{"bin/publish -dir /run/v1.0.0/images", "helm upgrade", "images ghcr.io/kernel-gossip v1.0.0"},
+			{"", "helm rollback", "images ghcr.io/kernel-gossip v0.0.1"},
+		}, uninstall, []step{
+			{"", "--set 'token.required=true", "images ghcr.io/kernel-gossip v1.0.0 && kubectl -n kernel-gossip get networkpolicy -o yaml | grep 'kubernetes.io/metadata.name: monitoring'"},
+		}, uninstall, []step{
+			{"", "kubectl apply -f https://github.com", "images ghcr.io/kernel-gossip v1.0.0"},
+			{"", "kubectl -n kernel-gossip-node set env", profileOutlastsUpgrade},
+			{"", "skopeo copy --all docker://ghcr.io/kernel-gossip/kernel-gossip-exporter", ""},
+			{"", "skopeo copy --all docker://ghcr.io/kernel-gossip/kernel-gossip-operator", ""},
+			{"", "helm pull", "ls kernel-gossip/Chart.yaml"},
+			{"", "helm install kernel-gossip ./kernel-gossip", "images registry.example v1.0.0 && monitored"},
+
+			{"", "kubectl krew install", ""},
+			{`mkdir -p "$(go env GOPATH)/bin"`, "ln -sf", `PATH=$PATH:$(go env GOPATH)/bin kubectl __complete gossip sh | grep show`},
+			{"kubectl create deployment web --image=app", "kubectl annotate deployment web", "kubectl get deployment web -o yaml | grep 'throttle-budget: 0.1%'"},
+			{"kubectl create cronjob backup --image=app --schedule=@daily", "kubectl annotate cronjob backup", "kubectl get cronjob backup -o yaml | grep 'throttle-budget: \"off\"'"},
+			{findings, "kubectl gossip -A", ""},
+			{"", "kubectl get workloadlimits -A", ""},
+			{"", "kubectl gossip show", ""},
+			{"", "kubectl gossip patch", "kubectl patch deployment web --patch-file cpu-limit.yaml && kubectl get deployment web -o yaml | grep 'cpu: 1100m'"},
+
+			{"rm -f bin/*.deb", "make deb", ""},
+			{"", "sudo apt install ./bin/kernel-gossip_*.deb", "dpkg-query -W kernel-gossip"},
+			{
+				"curl -fL https://github.com/kernel-gossip/kernel-gossip/releases/latest/download/kernel-gossip_linux_amd64.tar.gz | tar -xz",
+				"sudo ./kernel-gossip-exporter", "until curl -fs --fail-early http://127.0.0.1:9955/-/ready http://127.0.0.1:8080/-/ready; do sleep 1; done; ls -d whispers",
+			},
+			{"", "sed -i -E", "grep -F '.Labels.NAME' rules/*.rules.yml && ! grep -F '.Labels.cluster' rules/*.rules.yml"},
+		},
+	)
+}
+
+// elsewhere returns the commands that this test can't run, each with the reason.
+func elsewhere() map[string]string {
+	const cluster, signed = "make e2e runs it, in a cluster with nodes", "only the workflow of a real release signs, because signatures go to public logs"
+	const source = "TestInstallFromSource runs it"
+	return map[string]string{
+		"kubectl -n kernel-gossip-node exec":    cluster,
+		"kubectl -n kernel-gossip-node rollout": cluster,
+		"kubectl gossip why":                    cluster,
+		"go install github.com/kernel-gossip":   source,
+		"go install ./cmd/kubectl-gossip":       source,
+		"export PATH=":                          source,
+		"make demo":                             "the tests of dev/demo run it",
+		"make try":                              source,
+		"make test":                             ".ci/run runs it",
+		"cosign verify":                         signed,
+		"gh attestation verify":                 signed,
+	}
+}
+
+// commands returns the commands in the code blocks of the pages. It joins a background command with
+// the command after it.
+func commands(t *testing.T) []string {
+	t.Helper()
+	var all []string
+	for _, page := range []struct{ name, heading string }{{"README.md", ""}, {"docs/install.md", ""}, {"docs/kubectl-gossip.md", ""}, {"docs/findings.md", ""}, {"docs/recommended-limit.md", ""}} {
+		lines, err := scenario.Commands(root, page.name, page.heading)
+		require.NoError(t, err)
+		for _, line := range lines {
+			if last := len(all) - 1; last >= 0 && strings.HasSuffix(all[last], " &") {
+				all[last] += "\n" + line
+			} else {
+				all = append(all, line)
+			}
+		}
+	}
+	return all
+}
+
+// Every command in the pages needs either a step, or an entry in elsewhere() that says why it can't
+// run.
+func TestEachCommandHasItsStep(t *testing.T) {
+	lines := commands(t)
+	known := elsewhere()
+	for _, s := range append(steps(), singleMachine()...) {
+		known[s.command] = ""
+	}
+	rest := slices.Clone(lines)
+	for command := range known {
+		find(t, lines, command)
+		rest = slices.DeleteFunc(rest, func(line string) bool { return strings.HasPrefix(line, command) })
+	}
+	assert.Empty(t, rest, "these commands are in neither steps nor elsewhere")
+}
+
+// `go install` rejects a module whose go.mod has replace or exclude directives.
+func TestGoInstallIsPossible(t *testing.T) {
+	module, err := os.ReadFile(filepath.Join(root, "go.mod"))
+	require.NoError(t, err)
+	assert.NotRegexp(t, `(?m)^\s*(replace|exclude)\b`, string(module))
+}
+
+// find returns the first documented command that has the given prefix.
+func find(t *testing.T, lines []string, command string) string {
+	t.Helper()
+	i := slices.IndexFunc(lines, func(line string) bool { return strings.HasPrefix(line, command) })
+	require.GreaterOrEqual(t, i, 0, "no page has a command that begins with %q", command)
+	return lines[i]
+}
+
+// serve runs stand-ins for the registries and for GitHub. The GitHub stand-in serves a release and
+// krew's index.
+func serve(t *testing.T) {
+	t.Helper()
+	quiet := registry.Logger(log.New(io.Discard, "", 0))
+	private := registry.New(quiet)
+	const repository = "github.com/kernel-gossip/kernel-gossip/releases/"
+	mux := http.NewServeMux()
+	mux.Handle("ghcr.io/", registry.New(quiet))
+	mux.HandleFunc("registry.example/", func(w http.ResponseWriter, r *http.Request) {
+		if name, password, _ := r.BasicAuth(); name != "somebody" || password != "secret" {
+			w.Header().Set("WWW-Authenticate", `Basic realm="registry.example"`)
+			http.Error(w, "log in", http.StatusUnauthorized)
+			return
+		}
+		private.ServeHTTP(w, r)
+	})
+	mux.HandleFunc(repository+"latest/download/{file}", func(w http.ResponseWriter, r *http.Request) {
+		http.Redirect(w, r, "/kernel-gossip/kernel-gossip/releases/download/v1.0.0/"+r.PathValue("file"), http.StatusFound)
+	})
+	mux.HandleFunc(repository+"download/v1.0.0/{file}", func(w http.ResponseWriter, r *http.Request) {
+		http.ServeFile(w, r, filepath.Join("/run/v1.0.0/files", r.PathValue("file")))
+	})
+	const index = "/kubernetes-sigs/krew-index.git/"
+	mux.Handle("github.com"+index, http.StripPrefix(index, http.FileServer(http.Dir("/run/index/.git"))))
+	// Use HTTP/1. The registry reads one upload at a time. On a shared HTTP/2 connection, the
+	// waiting uploads would fill the flow-control window and block the active upload.
+	var http1 http.Protocols
+	http1.SetHTTP1(true)
+	server := &http.Server{Addr: "127.0.0.1:443", Handler: mux, ReadHeaderTimeout: time.Minute, Protocols: &http1}
+	t.Cleanup(func() { assert.NoError(t, server.Close()) })
+	go func() {
+		assert.ErrorIs(t, server.ListenAndServeTLS("/run/cert.pem", "/run/key.pem"), http.ErrServerClosed)
+	}()
+}
+
+// shell is a command line that runs a script, which is appended as the last argument.
+type shell []string
+
+// here returns a shell on the throwaway copy of this machine.
+func here() shell { return shell{"bash", "-c"} }
+
+// run runs scripts one after the other, and returns their output. The working directory is the
+// repository, or root's home directory in the virtual machine.
+func (s shell) run(t *testing.T, scripts ...string) string {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, s[0], append(s[1:len(s):len(s)], helpers+strings.Join(scripts, "\n"))...)
+	cmd.Dir, cmd.WaitDelay = root, 10*time.Second
+	out, err := cmd.CombinedOutput()
+	require.NoError(t, err, "%s", out)
+	return string(out)
+}
+
+func TestCommands(t *testing.T) {
+	if os.Getenv("TYPED") == "" {
+		t.Skip("make install-commands runs it")
+	}
+	serve(t)
+	s, err := apiserver.Start(t.Context(), apiserver.Options{CRDs: []string{os.Getenv("CRDS")}})
+	require.NoError(t, err)
+	t.Cleanup(func() { assert.NoError(t, s.Stop()) })
+	t.Setenv("KUBECONFIG", s.Kubeconfig())
+	manager := exec.CommandContext(t.Context(), "kube-controller-manager", "--kubeconfig="+s.Kubeconfig(), "--controllers=namespace-controller", "--leader-elect=false")
+	require.NoError(t, manager.Start())
+	t.Cleanup(func() { _ = manager.Wait() }) // The process is killed when the test's context ends.
+
+	here().each(t, steps())
+}
+
+// each runs the command of each step.
+func (s shell) each(t *testing.T, steps []step) {
+	t.Helper()
+	lines := commands(t)
+	install := find(t, lines, "helm install")
+	replace := strings.NewReplacer("REGISTRY", "registry.example", "_amd64", "_"+runtime.GOARCH).Replace
+	for _, step := range steps {
+		line := find(t, lines, step.command)
+		if strings.HasPrefix(line, "--") {
+			line = install + " " + line
+		}
+		line = replace(line)
+		ok := t.Run(line, func(t *testing.T) {
+			if step.before != "" {
+				s.run(t, replace(step.before))
+			}
+			if strings.Contains(line, " &\n") {
+				line += " &" // Run the last command in the background too.
+			}
+			t.Logf("$ %s\n%s", line, s.run(t, line, step.after))
+		})
+		require.True(t, ok)
+	}
+}
