@@ -41,8 +41,8 @@ func TestKilledAtRandom(t *testing.T) {
 	length, err := time.ParseDuration(cmp.Or(os.Getenv("LENGTH"), "1m"))
 	require.NoError(t, err, "LENGTH")
 	store := t.TempDir()
-	operator := programtest.Start(t, programtest.Build(t, "operator"), "--store.directory="+store, "--whisper.max-per-namespace=0")
-	binary := programtest.Build(t, "exporter")
+	operator := programtest.Start(t, programtest.Build(t, "cmd/kernel-gossip-operator"), "--store.directory="+store, "--whisper.max-per-namespace=0")
+	binary := programtest.Build(t, "cmd/kernel-gossip-exporter")
 	flags := []string{"--kubernetes=off", "--node-name=" + node, "--whisper.url=" + operator.URL, "--syscalls.names=getppid", "--throttle.window=10s"}
 	exporter := programtest.Start(t, binary, flags...)
 	probes := attached(t, exporter)
