@@ -19,7 +19,7 @@ BPF_PACKAGES := clang-14 llvm-14 libbpf-dev
 CLUSTER_PACKAGES := curl etcd-server prometheus prometheus-alertmanager gcc libc6-dev libseccomp-dev pkg-config iptables iproute2 \
 	qemu-system-x86 debian-archive-keyring e2fsprogs strace busybox-static stress-ng xz-utils
 
-FIRST_TARGETS := demo build try check test lint generate test-root ci test-full
+FIRST_TARGETS := demo build try test test-servers lint generate test-root ci test-full
 # describe formats the targets on its input.
 describe = sed -nE 's/^([a-z0-9-]+):.*\#\# (.*)/  \1\t\2/p' | expand -t 26
 
@@ -72,8 +72,10 @@ install-commands: ## test the documented installation commands
 
 .PHONY: demo
 # Find and fix a slow server on this kernel (KEEP=1 keeps it running, REPLAY=1 replays a recording).
-demo: build ## find and fix a slow server on this kernel
-	$(if $(REPLAY),,@.ci/need --optional prometheus prometheus-alertmanager runc)
+demo: ## find and fix a slow server on this kernel
+	$(if $(REPLAY),,@.ci/need --optional --ask prometheus prometheus-alertmanager)
+	$(if $(REPLAY),,@.ci/need --optional runc)
+	$(PROGRESS) build go build -ldflags '$(LDFLAGS)' -o bin/ ./cmd/kernel-gossip-operator $(if $(REPLAY),,./cmd/kernel-gossip-exporter)
 	@cd dev && go build -o ../bin/demo ./demo
 	@root=; [ -n "$(REPLAY)" ] || [ "$$(id -u)" = 0 ] || ! command -v sudo >/dev/null || ! sudo -v || root=sudo; \
 	exec $$root bin/demo $(if $(KEEP),-keep) $(if $(REPLAY),-replay) $(if $(RECORD),-record '$(RECORD)')
@@ -86,40 +88,36 @@ try: ## install in your cluster, and fix a sample server
 try-clean: ## remove everything that make try installed
 	@cd dev && go run ./demo/cmd/try -clean $(if $(YES),-yes)
 
-.PHONY: check
-# Check formatting and the released Go API, and run the quick tests; needs no root and installs nothing.
-check: ## run the quick checks for a pull request
-	@unformatted=$$(gofmt -l $$(git ls-files --cached --others --exclude-standard '*.go') 2>/dev/null || true); \
-	[ -z "$$unformatted" ] || { echo "Run gofmt -w on:" $$unformatted; exit 1; }
-	.ci/check-versions
-	go run ./internal/tools/apiguard
-	go test -short -vet=off ./...
-
-# These three targets are divided by what they need. Each of their stages is also a target.
-.PHONY: test verify test-root test-all
-# Run the unit, rules, chart, fix and API server tests; needs no root.
-test: ## run the tests that need no root
-	@.ci/stages test-tools test-unit rules-test test-chart test-servers
+# These four targets are divided by what they need. Each of their stages is also a target.
+.PHONY: test check test-servers verify test-root test-all
+# Test the logic; needs no root, starts no API server or browser, and installs no system package.
+test: ## run the quick tests of the logic
+	@.ci/stages test-unit+test-tools+rules-test test-findings+test-chart+check-source
+check: test
+# Run the tests with a real API server, Prometheus and Alertmanager, and the load tests; needs no root.
+test-servers: ## run the tests with real servers, and the load tests
+	@.ci/stages server-tools test-load test-helm test-integration
 # Run the linters and the race detector, and check generated files, other platforms and the builds.
 verify: ## run the linters and the race detector
-	@.ci/stages lint check-api check-generated check-platforms test-race test-builds
+	@.ci/stages lint check-generated check-platforms test-race test-builds
 # Run the eBPF, browser and measuring tests on this kernel; needs root.
-test-root: root-packages test-tools ## run the eBPF and browser tests, as root
+test-root: root-packages server-tools ## run the eBPF and browser tests, as root
 	@.ci/stages test-exporter test-programs test-measuring
-test-all: ## run test, verify and test-root
-	@.ci/stages test verify test-root
+test-all: ## run test, test-servers, verify and test-root
+	@.ci/stages test test-servers verify test-root
 
 .PHONY: ci test-full
-# Run what every change must pass: test, test-root, the static checks, one boot and a few cluster scenarios.
+# Run what every change must pass: test, test-servers, test-root, the static checks, one boot and a few cluster scenarios.
 ci: ## run what every change must pass
 	@.ci/run
 # Run every test, with all kernels and all cluster scenarios; takes hours (RESULTS=1 publishes the results).
 test-full: ## run every test; takes hours
 	@.ci/run --full
 
-# A package that is in none of these lists belongs to make test.
+# A package that is in none of these lists belongs to make test, or in the module dev to make test-servers.
 NEED_ROOT := bpf exporter/app exporter/cgroup exporter/podstart packaging
 DEV_NEED_ROOT := tests/plugin demo tests/kills tests/page tests/privileges tests/why testbed/throttled
+DEV_QUICK := tests/replicas
 DEV_BUILDS := release/images tests/install
 # except sets $packages to the current module's packages, without the given directories.
 except = packages=$$(go list ./... | grep -vxF $(addprefix -e $$(go list -m)/,$(1)))
@@ -129,20 +127,39 @@ RACE := CGO_ENABLED=1 GOFLAGS="$(filter-out -trimpath,$(GOFLAGS))"
 # go vet is among the linters. The measuring tests have their own stage.
 GO_TEST := go test -vet=off -timeout 20m -skip '^($(shell grep '^Test' .ci/measuring-tests | paste -sd '|'))$$'
 # These stages measure no memory, so their programs can save CPU time with fewer garbage collections.
-rules-test test-chart test-servers lint: export GOGC := 400
-rules-test test-chart test-servers lint: export GOMEMLIMIT := 3GiB
+rules-test test-findings test-chart test-helm test-integration lint: export GOGC := 400
+rules-test test-findings test-chart test-helm test-integration lint: export GOMEMLIMIT := 3GiB
 
-.PHONY: test-tools test-unit test-chart test-servers
-test-tools: # 16 downloads at a time; a build alone downloads as many modules as there are CPUs
-	@for module in . dev dev/release/chart; do GOMAXPROCS=16 go -C $$module list -deps -test ./... >/dev/null; done
-	@for tool in etcd-and-prometheus alertmanager kubernetes helm; do $(FIND) $$tool >/dev/null; done
+.PHONY: test-tools check-source test-unit test-findings test-chart
+# download fetches the modules that packages need, 16 at a time. A build alone fetches as many as there are CPUs.
+download = GOMAXPROCS=16 go -C $(1) list -deps -test $(2) >/dev/null
+test-tools:
+	@$(call download,dev,$(addprefix ./,$(DEV_QUICK))); $(call download,dev/release/chart,./...)
+	@$(FIND) helm >/dev/null
+check-source: check-api
+	@unformatted=$$(gofmt -l $$(git ls-files --cached --others --exclude-standard '*.go') 2>/dev/null || true); \
+	[ -z "$$unformatted" ] || { echo "Run gofmt -w on:" $$unformatted; exit 1; }
+	.ci/check-versions
 test-unit:
-	$(call except,$(NEED_ROOT)); $(GO_TEST) $$packages
-	$(GO_TEST) -short $(addprefix ./,$(NEED_ROOT))
-test-chart: # Go's cache of results misses changes outside of the module, so -count=1 disables it.
-	$(with_servers); cd dev/release/chart; $(GO_TEST) -count=1 ./...
-test-servers: # The longest package starts first.
-	$(with_servers); cd dev; $(call except,$(DEV_NEED_ROOT) $(DEV_BUILDS) tests/operator); $(GO_TEST) -count=1 ./tests/operator $$packages
+	@$(call download,.,./...)
+	@$(call except,$(NEED_ROOT)); $(PROGRESS) test-unit $(GO_TEST) $$packages
+	@$(GO_TEST) -short $(addprefix ./,$(NEED_ROOT))
+test-findings: # Go's cache of results misses changes outside of the module, so -count=1 disables it.
+	@cd dev; $(GO_TEST) -count=1 $(addprefix ./,$(DEV_QUICK))
+test-chart: # -short skips the tests that start servers.
+	@cd dev/release/chart; $(GO_TEST) -count=1 -short ./...
+
+.PHONY: server-tools test-load test-helm test-integration
+server-tools:
+	@$(call download,dev,./...)
+	@for tool in etcd-and-prometheus alertmanager kubernetes helm; do $(FIND) $$tool >/dev/null; done
+test-load:
+	@LOAD_TESTS=1 $(GO_TEST) -count=1 ./operator/app
+test-helm: # The tests of fix use kubectl's Kustomize.
+	@$(with_servers); cd dev/release/chart; $(GO_TEST) -count=1 ./...
+	@PATH=$$($(FIND) kubernetes):$$PATH; $(GO_TEST) -count=1 ./cmd/kubectl-gossip/internal/fix
+test-integration: # The longest package starts first.
+	@$(with_servers); cd dev; $(call except,$(DEV_QUICK) $(DEV_NEED_ROOT) $(DEV_BUILDS) tests/operator); $(GO_TEST) -count=1 ./tests/operator $$packages
 
 .PHONY: check-api check-platforms test-race test-builds
 check-api:
@@ -151,7 +168,7 @@ check-platforms: # A release links the plugin for these platforms.
 	go run ./internal/tools/typecheck ./cmd/kubectl-gossip windows/amd64 darwin/arm64
 test-race: # The stage test-exporter runs the other packages with the race detector.
 	$(call need,gcc libc6-dev)
-	$(call except,$(NEED_ROOT)); $(RACE) $(GO_TEST) -race $$packages
+	$(call except,$(NEED_ROOT)); PATH=$$($(FIND) kubernetes):$$PATH LOAD_TESTS=1 $(RACE) $(GO_TEST) -race $$packages
 test-builds:
 	cd dev; $(GO_TEST) -count=1 $(addprefix ./,$(DEV_BUILDS))
 
@@ -161,10 +178,10 @@ root-packages:
 	@.ci/need --optional runc crun strace busybox-static podman stress-ng xz-utils
 test-exporter: # These tests mostly wait, so one more package runs than there are CPUs.
 	$(AS_ROOT) $(RACE) $(GO_TEST) -race -count=1 -p $$(($$(nproc) + 1)) $(addprefix ./,$(NEED_ROOT))
-test-programs: # For an ordinary user, make test may skip three tests of the operator.
+test-programs: # For an ordinary user, make test-servers may skip three tests of the operator.
 	cd dev; $(AS_ROOT) $(GO_TEST) -count=1 $(addprefix ./,$(DEV_NEED_ROOT))
 	$(if $(SUDO),cd dev; $(AS_ROOT) $(GO_TEST) -count=1 -run TestAlertmanagerDeliversThroughAnOutage ./tests/operator)
-	$(if $(SUDO),$(AS_ROOT) $(GO_TEST) -count=1 -run 'TestDiskFaults|TestTenThousandAlerts' ./operator/app)
+	$(if $(SUDO),$(AS_ROOT) LOAD_TESTS=1 $(GO_TEST) -count=1 -run 'TestDiskFaults|TestTenThousandAlerts' ./operator/app)
 test-measuring:
 	@status=0; \
 	$(AS_ROOT) STAGES="$${STAGES-}" $(RACE) .ci/measure -race || status=1; \
@@ -241,7 +258,7 @@ e2e-real-speed:
 .PHONY: rules-test
 # Test the rules with promtool and the Alertmanager route with amtool.
 rules-test: ## test the rules and the Alertmanager route
-	$(with_servers); \
+	PATH=$$($(FIND) promtool):$$($(FIND) amtool):$$PATH; \
 	promtool check rules rules/*.rules.yml rules/*/*.rules.yml; \
 	promtool test rules rules/tests/*.yml; \
 	rules/tests/routes.sh

@@ -16,7 +16,7 @@ defaults:
     shell: bash
 
 jobs:
-  # This part runs as a newcomer would run it, on Ubuntu and without root.
+  # These parts run as a newcomer would run them, on Ubuntu and without root.
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
@@ -29,7 +29,7 @@ jobs:
         with:
           go-version: "1.26"
           check-latest: true
-      - run: .ci/run test
+      - run: .ci/run test servers
 
   debian:
     name: ${{ matrix.part }} ${{ matrix.shard }}

@@ -167,6 +167,13 @@ func tmpfs(t *testing.T, options string) string {
 	return dir
 }
 
+func skipUnlessLoadTestsAreRequested(t *testing.T) {
+	t.Helper()
+	if os.Getenv("LOAD_TESTS") == "" {
+		t.Skip("this load test runs only with LOAD_TESTS=1, which make test-servers sets")
+	}
+}
+
 // A full or read-only disk causes error responses, but no acknowledged event is lost. The operator
 // recovers when the disk is writable again.
 func TestDiskFaults(t *testing.T) {
@@ -224,9 +231,8 @@ func TestDiskFaults(t *testing.T) {
 // The operator loses no acknowledged event and leaves no incomplete file, even if it is killed
 // repeatedly during writes.
 func TestKilledAgainAndAgain(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it is a load test")
-	}
+	skipUnlessLoadTestsAreRequested(t)
+
 	const rounds, senders, pods = 8, 8, 40
 	dir := t.TempDir()
 	var mu sync.Mutex
@@ -285,9 +291,8 @@ func TestKilledAgainAndAgain(t *testing.T) {
 // If ten thousand alerts fire at once, a single notification with all of them is rejected with
 // instructions. If they are split into smaller notifications, all alerts are stored.
 func TestTenThousandAlerts(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it is a load test")
-	}
+	skipUnlessLoadTestsAreRequested(t)
+
 	const all, containers, batch = 10_000, stormContainers, 100 // The batch size equals max_alerts in the shipped configuration.
 	if !ownMounts(t) {
 		return

@@ -215,11 +215,9 @@ func child(t *testing.T, variable string) *exec.Cmd {
 // The test sends 64 expensive requests and 64 slow requests concurrently. The operator stays below
 // the chart's memory limit and still stores ordinary events. Set LENGTH=1m to run the test longer.
 func TestMemoryIsBounded(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it is a load test")
-	}
+	skipUnlessLoadTestsAreRequested(t)
 	if raceDetector {
-		t.Skip("the race detector takes several times the memory; make test runs this test without it")
+		t.Skip("the race detector takes several times the memory; make test-servers runs this test without it")
 	}
 	length := 5 * time.Second
 	if given := os.Getenv("LENGTH"); given != "" {

@@ -46,6 +46,10 @@ type cluster struct {
 
 func start(t *testing.T) cluster {
 	t.Helper()
+	if testing.Short() {
+		t.Skip("this test needs an API server")
+	}
+
 	s, err := apiserver.Start(t.Context(), apiserver.Options{})
 	require.NoError(t, err)
 	t.Cleanup(func() { assert.NoError(t, s.Stop()) })

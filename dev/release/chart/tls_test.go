@@ -54,6 +54,10 @@ func endpoints(t *testing.T, rendered map[string]string) (exporter, operator end
 // TestTLS runs both programs with the chart's flags and volumes. It connects to them as the chart
 // tells the kubelet, Prometheus and the exporter to connect.
 func TestTLS(t *testing.T) {
+	if testing.Short() {
+		t.Skip("this test builds and runs both programs")
+	}
+
 	const secretName, operatorName = "certificate", "kernel-gossip-operator.kernel-gossip.svc"
 	// Each namespace has a Secret with the name that values.yaml requires. The test reaches the
 	// operator by its address, because no DNS server knows the Service.

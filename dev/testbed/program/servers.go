@@ -18,7 +18,7 @@ var serverSets = map[string]string{
 }
 
 // FindServer returns the path of etcd, Prometheus, Alertmanager or one of their tools. If the program
-// is not on the PATH, it returns the copy that make test uses, which it downloads if necessary.
+// is not on the PATH, it returns the copy that make test-servers uses, which it downloads if necessary.
 func FindServer(ctx context.Context, name string) (string, error) {
 	if path, err := exec.LookPath(name); err == nil {
 		return path, nil

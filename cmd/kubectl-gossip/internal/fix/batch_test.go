@@ -20,14 +20,10 @@ import (
 )
 
 func TestManyFindingsShareRenderings(t *testing.T) {
-	if testing.Short() {
-		t.Skip("needs kubectl")
+	kubectl, err := exec.LookPath("kubectl")
+	if err != nil {
+		t.Skip("this test needs kubectl, which make test-servers provides")
 	}
-	find := exec.Command("../../../../dev/servers/find", "kubernetes")
-	find.Stderr = os.Stderr
-	directory, err := find.Output()
-	require.NoError(t, err)
-	kubectl := filepath.Join(strings.TrimSpace(string(directory)), "kubectl")
 
 	renderings := map[int]int{}
 	for _, n := range []int{10, 30} {
