@@ -1,5 +1,6 @@
-// Package rank ranks containers by the difference between their reported usage and the kernel's measurements.
-// It does no input or output.
+// Package rank defines the rows about one node's containers, and their JSON. It ranks the containers by the
+// difference between their reported usage and the kernel's measurements, and does no I/O. Package listing
+// prepares the rows for display. The operator's package ranking orders findings instead.
 package rank
 
 import (

@@ -1,5 +1,5 @@
 // Package quota describes what used a container's CPU time in throttled periods, and decides which
-// cheaper fixes follow from that.
+// cheaper fixes follow from that. The exporter's package quotause measures those shares.
 package quota
 
 import (

@@ -1,5 +1,5 @@
-// Package explain adds the kernel's measurements to alerts from the user's own rules. It requests
-// the measurements from the exporter on the node of the alert's pod.
+// Package explain fetches the exporters' records over the network, for kubectl gossip why and for alerts
+// from the user's own rules. Package why finds the cause of a delay in those records.
 package explain
 
 import (

@@ -1,5 +1,6 @@
-// Package ranking orders findings by harm and groups them by workload, for the operator's page and
-// kubectl gossip. The package does no I/O.
+// Package ranking groups the cluster's findings by workload and orders them by harm, for the operator's page
+// and kubectl gossip. The package does no I/O. The exporter's packages rank and listing order one node's
+// containers instead.
 package ranking
 
 import (

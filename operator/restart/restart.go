@@ -1,5 +1,6 @@
 // Package restart adds the kubelet's Events to the report of a container's restart, and counts
 // restarts by cause. Only the Events show for certain why the kubelet terminated a container.
+// Package crashloop decides the cause.
 package restart
 
 import (

@@ -1,5 +1,5 @@
 // Package store keeps reports about pods as custom resources, either in an API server or in a
-// directory of YAML files.
+// directory of YAML files. It also reconciles the findings about workloads, as package verdict decides.
 //
 // Each object covers one signal type of one container or pod. Reports that arrive while their
 // object is being written are merged into the next write, so a burst of requests needs few writes.

@@ -1,6 +1,5 @@
-// Package why uses the exporters' records to explain why pods were slow at a given time. The
-// package does no I/O, so that both the operator and kubectl gossip can use it. The plugin uses the
-// package when falling back to the recordings stored in findings.
+// Package why finds the cause of a delay in the exporters' records, which package explain fetches. The
+// package does no I/O, so that kubectl gossip can also use it for the recordings stored in findings.
 package why
 
 import (

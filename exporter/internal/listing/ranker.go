@@ -1,5 +1,5 @@
-// Package listing decides what the exporter's page and the top command show about containers. It uses the
-// columns, the words and the order of kubectl gossip.
+// Package listing gives the rows of package rank the impact, the columns and the order of kubectl gossip.
+// The exporter's page and the top command show the result.
 package listing
 
 import (

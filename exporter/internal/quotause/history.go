@@ -1,5 +1,5 @@
 // Package quotause turns samples of threads into shares of a container's CPU time in throttled
-// periods.
+// periods. Package quota describes those shares.
 package quotause
 
 import (

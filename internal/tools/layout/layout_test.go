@@ -68,7 +68,7 @@ func layerOf(path string) int {
 func TestImportsPointDownward(t *testing.T) {
 	for path, imports := range listPackages(t, "Imports") {
 		for _, imported := range imports {
-			assert.LessOrEqual(t, layerOf(imported), layerOf(path), "%s must not import %s; see Architecture in docs/development/code.md", path, imported)
+			assert.LessOrEqual(t, layerOf(imported), layerOf(path), "%s must not import %s; see docs/development/map.md", path, imported)
 		}
 	}
 }
