@@ -138,6 +138,14 @@ func (p *Poller) needsDetails(c container, m *measurements, w *v1alpha1.Workload
 	case v.found == "":
 		return false
 	}
+
+	// With the recording rules, the details can't change the judgment, so they are not needed while a new problem waits.
+	judgedByRules := m.costlyCores != nil
+	if v.found != v.active && judgedByRules && !m.isIdle() {
+		pending := p.pendingChanges[c]
+		return pending.finding == v.found && now.Sub(pending.since) >= beginsAfter
+	}
+
 	return m.isIdle() || v.found != v.active || isOutdated(last, m, p.reportAge(c, last, now))
 }
 

@@ -105,8 +105,15 @@ func (c *Client) readMeasurements(ctx context.Context, s selection, at time.Time
 		if s.afterRun {
 			queryTime = time.Unix(end, 0)
 		}
-		if err := r.readDetails(ctx, s, queryTime, groups[end]); err != nil {
-			return nil, err
+
+		batches := []containers{groups[end]}
+		if wanted != nil { // If all containers are wanted, narrower queries would save nothing.
+			batches = splitIntoBatches(groups[end])
+		}
+		for _, batch := range batches {
+			if err := r.readDetails(ctx, s, queryTime, batch); err != nil {
+				return nil, err
+			}
 		}
 	}
 

@@ -2,6 +2,7 @@ package prometheus
 
 import (
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -50,14 +51,48 @@ func selectSeries(of cluster, namespace string, window time.Duration) selection 
 // narrowTo narrows the selection to the namespaces and workloads of the given containers, if their
 // names fit into a URL.
 func (s selection) narrowTo(some []container) selection {
-	var namespaces, workloads []string
+	namespaces, workloads := listPatterns(some)
+	s.own += oneOf("namespace", namespaces)
+	s.grouped = `workload_kind!~"(?i:|Pod|StaticPod)",` + s.own + oneOf("workload", workloads)
+	return s
+}
+
+func listPatterns(some []container) (namespaces, workloads []string) {
 	for _, c := range some {
 		namespaces = append(namespaces, c.namespace)
 		workloads = append(workloads, regexp.QuoteMeta(c.workload))
 	}
-	s.own += oneOf("namespace", namespaces)
-	s.grouped = `workload_kind!~"(?i:|Pod|StaticPod)",` + s.own + oneOf("workload", workloads)
-	return s
+	return namespaces, workloads
+}
+
+// splitIntoBatches splits containers into batches that narrowTo can select. Otherwise, a query about a few containers
+// in many namespaces would read the whole cluster. A namespace is never split, because the exporters' series have no
+// workload label, and would be read twice.
+func splitIntoBatches(some containers) []containers {
+	byNamespace := map[string][]container{}
+	for id := range some {
+		byNamespace[id.namespace] = append(byNamespace[id.namespace], id)
+	}
+
+	var batches []containers
+	for _, namespace := range slices.Sorted(maps.Keys(byNamespace)) {
+		ids := byNamespace[namespace]
+		fitsLastBatch := len(batches) > 0 && fitInMatchers(slices.Concat(batches[len(batches)-1].ids(), ids))
+		if !fitsLastBatch {
+			batches = append(batches, containers{})
+		}
+
+		for _, id := range ids {
+			batches[len(batches)-1][id] = some[id]
+		}
+	}
+
+	return batches
+}
+
+func fitInMatchers(some []container) bool {
+	namespaces, workloads := listPatterns(some)
+	return oneOf("namespace", namespaces) != "" && oneOf("workload", workloads) != ""
 }
 
 // oneOf returns a matcher for any of the patterns, with a leading comma. It returns "" if there are no
