@@ -153,13 +153,22 @@ struct answers {
 	u64 n, duration, throttled, waited;
 };
 
+/* The sockets of two requests. The probe checks one request until the server has read it, and then
+ * continues with the latest request. See check_for_queue. */
+struct watch {
+	u64 socket, latest;
+	u64 checked; /* the time of the last check */
+};
+
 struct requests {
 	struct answers answers[QUARTERS]; /* one entry per duration bucket */
 	u64 throttled;           /* responses that a limit delayed */
 	u64 multiplexed, held; /* skipped requests */
 	struct streak episode; /* the latest series of throttled intervals with gaps of under a period */
 	u64 backlog;           /* the longest throttled time of the recent requests */
-	u64 watched;           /* the socket of a recent request, or 0; see check_for_queue */
+	/* New connections wait in the accept queue, where requests on reused connections overtake them. */
+	struct watch on_new, on_reused;
+	struct span unread; /* the longest recent time in which a request stayed unread */
 	struct span intervals[INTERVALS];
 	u32 next; /* the next slot to write in the ring of intervals */
 	u32 unused;
@@ -440,6 +449,38 @@ static __always_inline struct conn *new_conn(struct sock *sk)
 	return c;
 }
 
+/* Returns when a socket's request arrived, or 0 unless the server has yet to read the request. */
+static __always_inline u64 unread_since(u64 socket)
+{
+	struct conn *c = bpf_map_lookup_elem(&conns, &socket);
+
+	return c && !c->skip && unread_from((void *)socket) == c->first ? c->start : 0;
+}
+
+/* A server reads a long poll at once, so a request that stays unread proves that there is a queue.
+ * The proof is kept for as long as it took, so that the next watched request can take over. */
+static __always_inline void check_for_queue(struct requests *r, struct watch *w, u64 now)
+{
+	u64 start = unread_since(w->socket), longest = r->unread.end - r->unread.start;
+
+	w->checked = now;
+	if (!start) {
+		w->socket = w->latest;
+		start = unread_since(w->socket);
+	}
+	if (start && (start + longest < now || r->unread.end + longest < now))
+		r->unread = (struct span){start, now};
+}
+
+static __always_inline void watch_request(struct requests *r, struct conn *c, u64 socket)
+{
+	struct watch *w = c->sent ? &r->on_reused : &r->on_new;
+
+	w->latest = socket;
+	if (c->start > w->checked + PERIOD)
+		check_for_queue(r, w, c->start);
+}
+
 static __always_inline int arrives(struct sock *sk, struct sk_buff *skb)
 {
 	u64 key = (u64)sk, now;
@@ -470,11 +511,11 @@ static __always_inline int arrives(struct sock *sk, struct sk_buff *skb)
 	r = bpf_map_lookup_elem(&requests, &c->group);
 	if (c->skip && --c->skip && r)
 		add(&r->multiplexed, 1);
-	if (r && !r->watched)
-		r->watched = key;
 	c->first = seq;
 	c->sent = sent_on(sk);
 	c->start = now;
+	if (r && !c->skip)
+		watch_request(r, c, key);
 	return 0;
 }
 
@@ -485,6 +526,7 @@ static __always_inline void established(struct sock *sk)
 	struct tcp_sock *tp = (void *)sk;
 	u64 received = 0;
 	u32 segments = 0;
+	struct requests *r;
 	struct conn *c;
 
 	if (sk->sk_protocol != IPPROTO_TCP)
@@ -496,6 +538,9 @@ static __always_inline void established(struct sock *sk)
 		return;
 	c->first = unread_from(sk);
 	c->start = bpf_ktime_get_ns();
+	r = bpf_map_lookup_elem(&requests, &c->group);
+	if (r)
+		watch_request(r, c, (u64)sk);
 }
 
 /* Returns the queueing delay of a request. This delay is how much earlier the thread would have
@@ -555,17 +600,19 @@ static __always_inline void update_backlog(struct requests *r, u64 throttled)
 		r->backlog = r->backlog * 15 / 16;
 }
 
-/* A server reads a long poll at once, so a request that stays unread proves that there is a queue. This
- * reveals a queue that was already long when the tracing began. */
-static __always_inline void check_for_queue(struct requests *r, u64 now)
+/* Returns the throttled time of a request that stayed unread after the given start, or 0. Unlike the
+ * backlog, this time does not depend on the responses. It therefore reveals a queue that was already
+ * long when the tracing began, and a queue that many fast requests overtake. */
+static __always_inline u64 throttled_while_unread(struct requests *r, u64 id, u64 start, u64 now)
 {
-	u64 key = r->watched;
-	struct conn *c = bpf_map_lookup_elem(&conns, &key);
+	u64 throttled;
 
-	if (!c || !c->start || c->skip || unread_from((void *)key) != c->first)
-		r->watched = 0;
-	else
-		update_backlog(r, sum_throttled(c->group, c->start, now));
+	check_for_queue(r, &r->on_new, now);
+	check_for_queue(r, &r->on_reused, now);
+	if (r->unread.end < start)
+		return 0;
+	throttled = sum_throttled(id, r->unread.start, r->unread.end);
+	return throttled > 2 * PERIOD ? throttled : 0;
 }
 
 /* Explains why a request waited until the time "elsewhere", at which the responding thread was last
@@ -574,14 +621,13 @@ static __always_inline void check_for_queue(struct requests *r, u64 now)
  * A long wait for a lock or for a worker looks like a long poll, and background work can use up the
  * quota during a long poll. So the limit is blamed only if it delays other requests about as long, or
  * if the throttling began when the request arrived and recurred in every period since. */
-static __always_inline enum wait explain_wait(struct requests *r, u64 start, u64 elsewhere, u64 now)
+static __always_inline enum wait explain_wait(struct requests *r, u64 id, u64 start, u64 elsewhere, u64 now)
 {
 	struct streak *e = &r->episode;
 
 	if (elsewhere < start + HOLD)
 		return ORDINARY;
-	check_for_queue(r, now);
-	if (elsewhere < start + SPREAD * r->backlog)
+	if (elsewhere < start + SPREAD * greater(r->backlog, throttled_while_unread(r, id, start, now)))
 		return ORDINARY;
 	if (e->start < start || e->start > start + 2 * PERIOD || e->end + PERIOD < elsewhere)
 		return MAYBE_HELD;
@@ -693,7 +739,7 @@ static __always_inline int sends(struct sock *sk)
 		throttled = throttled_between(r, c->group, start, now);
 		elsewhere = now;
 	}
-	wait = explain_wait(r, start, elsewhere, now);
+	wait = explain_wait(r, c->group, start, elsewhere, now);
 	if (wait == MAYBE_HELD) {
 		/* Only a delay in reading the request or in sending the response is certain. */
 		u64 certain = sum_throttled(c->group, start, start + PERIOD) + sum_throttled(c->group, elsewhere, now);

@@ -231,3 +231,25 @@ func (t *Tracer) Requests() (map[uint64]Requests, error) {
 		return r
 	})
 }
+
+// OpenRequests returns how long the oldest request of each traced cgroup has waited for its response. It
+// omits multiplexed connections, and cgroups without an open request. It reads all traced connections.
+func (t *Tracer) OpenRequests() (map[uint64]time.Duration, error) {
+	p, err := t.attached(ProbeRequests)
+	if err != nil {
+		return nil, err
+	}
+
+	now := monotonic()
+	oldest := make(map[uint64]time.Duration)
+	err = readMap(p.coll, requestsMapConns, func(_ uint64, v []requestsConn) {
+		if c := &v[0]; c.Start != 0 && c.Skip == 0 {
+			oldest[c.Group] = max(oldest[c.Group], now-time.Duration(c.Start))
+		}
+	})
+	if err != nil {
+		return nil, fmt.Errorf("reading the open requests: %w", err)
+	}
+
+	return oldest, nil
+}

@@ -26,8 +26,8 @@ import (
 
 // answer runs an HTTP server on loopback in a child process, and prints its port. For the path
 // /CPU/SLEEP, the server sleeps for SLEEP µs and computes for CPU µs before it responds. The query
-// selects one of the modes in the function respond. The option "tls" enables TLS, and "defer"
-// enables TCP_DEFER_ACCEPT.
+// selects one of the modes in the function respond. The option "tls" enables TLS, "defer"
+// enables TCP_DEFER_ACCEPT, and "costly" makes each connection cost CPU time.
 func answer(options []string) {
 	upLoopback()
 	l := must(net.Listen("tcp4", "127.0.0.1:0"))
@@ -38,6 +38,9 @@ func answer(options []string) {
 	}
 	if slices.Contains(options, "tls") {
 		l = handshaking{tls.NewListener(l, httptest.NewTLSServer(nil).TLS)}
+	}
+	if slices.Contains(options, "costly") {
+		l = costly{l}
 	}
 	fmt.Println(l.Addr().(*net.TCPAddr).Port)
 	server := http.Server{Handler: http.HandlerFunc(respond), Protocols: new(http.Protocols), ReadHeaderTimeout: time.Minute}
@@ -98,6 +101,15 @@ func (l handshaking) Accept() (net.Conn, error) {
 			return conn, nil
 		}
 	}
+}
+
+// costly is a listener that computes for each connection, while later connections wait in the accept queue.
+type costly struct{ net.Listener }
+
+func (l costly) Accept() (net.Conn, error) {
+	conn, err := l.Listener.Accept()
+	use(30 * time.Millisecond)
+	return conn, err
 }
 
 // use consumes about the given CPU time, even if the goroutine changes threads.

@@ -135,6 +135,64 @@ func TestOverloadIsNotALongPoll(t *testing.T) {
 	})
 }
 
+// New connections wait for seconds in the accept queue, while many fast requests on reused connections overtake them.
+func TestOvertakenConnectionsAreNotLongPolls(t *testing.T) {
+	if guest() {
+		t.Skip("in an emulator, the fast requests alone use up the quota")
+	}
+	tracer := attachRequests(t)
+	const reused, fresh = 24, 16
+	assertMedian(t, atLeast(90, "measured requests on new connections, in percent"), func() float64 {
+		g := newGroup(t)
+		g.favour(t)
+		c := g.serveWith(t, tracer, serverInGo("costly"))
+		defer c.server.kill()
+		var fast []*client
+		for i := range reused {
+			fast = append(fast, &client{port: c.port})
+			fast[i].get(t, "/0/0")
+		}
+		g.limit(t, 20*time.Millisecond, 100*time.Millisecond)
+
+		var done atomic.Bool
+		var overtaking, waiting sync.WaitGroup
+		for _, one := range fast {
+			overtaking.Go(func() {
+				for !done.Load() {
+					one.get(t, "/0/0")
+					time.Sleep(50 * time.Millisecond) // The pause is part of the load.
+				}
+			})
+		}
+		for range fresh {
+			waiting.Go(func() { (&client{port: c.port}).get(t, "/0/0") })
+			time.Sleep(100 * time.Millisecond) // Most connections then arrive after the throttling has begun.
+		}
+		waiting.Wait()
+		done.Store(true)
+		overtaking.Wait()
+
+		return 100 - 100*float64(requestsOf(t, tracer, g).Held)/fresh
+	})
+}
+
+func TestOpenRequests(t *testing.T) {
+	tracer, g := attachRequests(t), newGroup(t)
+	c := g.serve(t, tracer)
+	k := c.idle[0]
+
+	sent := time.Now()
+	k.send(t, "GET /100/5000?pause HTTP/1.1\r\nHost: x\r\n\r\n")
+	c.server.answer(t)
+	age := reading(t, tracer.OpenRequests)[g.id]
+	assert.GreaterOrEqual(t, age, 5*time.Millisecond)
+	assert.LessOrEqual(t, age, time.Since(sent))
+
+	c.server.order(t, "respond")
+	k.receive(t)
+	assert.Empty(t, reading(t, tracer.OpenRequests))
+}
+
 // Each request has a new TLS connection, and follows the handshake at once. The handshakes use up the quota.
 func TestThrottledHandshakeDelaysTheFirstRequest(t *testing.T) {
 	tracer := attachRequests(t)

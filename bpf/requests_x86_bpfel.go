@@ -69,8 +69,24 @@ type requestsRequests struct {
 		End    uint64
 		Waited uint64
 	}
-	Backlog   uint64
-	Watched   uint64
+	Backlog uint64
+	OnNew   struct {
+		_       structs.HostLayout
+		Socket  uint64
+		Latest  uint64
+		Checked uint64
+	}
+	OnReused struct {
+		_       structs.HostLayout
+		Socket  uint64
+		Latest  uint64
+		Checked uint64
+	}
+	Unread struct {
+		_     structs.HostLayout
+		Start uint64
+		End   uint64
+	}
 	Intervals [64]struct {
 		_     structs.HostLayout
 		Start uint64
