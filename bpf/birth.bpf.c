@@ -21,6 +21,7 @@
 #define VARIABLE 256  /* the maximum number of bytes that are kept per variable */
 #define VARIABLES 96  /* the maximum number of variables that are examined */
 #define PATH 256
+#define CGROUP_PATH 1024 /* the size of the kernel's own buffer, TRACE_CGROUP_PATH_LEN */
 #define CNI 0x5f494e43u /* "CNI_" as a number */
 
 /* Maps executable names to enum role. User space fills it. */
@@ -69,7 +70,7 @@ struct group {
 	struct head head; /* describes the process that creates the cgroup or moves the task */
 	u32 task; /* the thread group that is moved */
 	s32 hierarchy;
-	char path[PATH];
+	char path[CGROUP_PATH];
 };
 
 /* These pointers keep the types in the object's BTF, from which the Go types are generated. */
@@ -397,7 +398,7 @@ static __always_inline int group_event(u32 kind, struct cgroup *cgroup, const ch
 	e->task = task;
 	core_read(&root, &cgroup->root);
 	core_read(&e->hierarchy, &root->hierarchy_id);
-	if (bpf_probe_read_kernel_str(e->path, PATH, path) < 0)
+	if (bpf_probe_read_kernel_str(e->path, CGROUP_PATH, path) < 0)
 		e->path[0] = 0;
 	if (kind == MKDIR)
 		BEGIN(e);

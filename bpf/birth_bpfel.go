@@ -69,7 +69,7 @@ type birthGroup struct {
 	Head      birthHead
 	Task      uint32
 	Hierarchy int32
-	Path      [256]int8
+	Path      [1024]int8
 }
 
 type birthHead struct {

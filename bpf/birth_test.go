@@ -368,3 +368,31 @@ func TestBeginningOfABirthIsReportedAtOnce(t *testing.T) {
 	require.NoError(t, births.Count(false), "this call wakes up Run")
 	done.Wait()
 }
+
+// A pod's cgroup has a long path if its node is a container. The kernel itself truncates the path at 1,023 bytes.
+func TestLongCgroupPathsAreReported(t *testing.T) {
+	needRoot(t)
+	tracer := attachAll(t, Config{}, ProbeBirth)
+	births := reading(t, tracer.Births)
+	var made sync.Map
+	var done sync.WaitGroup
+	ctx, cancel := context.WithCancel(t.Context())
+	defer done.Wait()
+	defer cancel()
+	done.Go(func() {
+		record := func(e *trace.Event) { made.Store(e.Path, true) }
+		assert.NoError(t, births.Run(ctx, 10*time.Millisecond, record, func(time.Duration) {}))
+	})
+
+	root, path := filepath.Split(newGroup(t).dirs[0])
+	for range 5 {
+		path = filepath.Join("/", path, strings.Repeat("x", 230))
+		dir := filepath.Join(root, path)
+		require.NoError(t, os.Mkdir(dir, 0o755))
+		t.Cleanup(func() { removeGroup(t, dir) })
+
+		want := path[:min(len(path), 1023)]
+		isReported := func() bool { _, ok := made.Load(want); return ok }
+		assert.Eventually(t, isReported, 20*time.Second, 10*time.Millisecond, "a path of %d bytes", len(path))
+	}
+}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/bpf/trace"
+	"github.com/kernel-gossip/kernel-gossip/exporter/internal/cgrouppath"
 )
 
 // Config configures an Assembler. A limit of zero selects the default.
@@ -124,6 +125,7 @@ type birth struct {
 	incomplete []string
 	late       bool // the pod start began before tracing did
 	machine    bool // the pod's containers run in a virtual machine (Kata)
+	truncated  bool // the path of a cgroup in the pod was too long to show its container
 	failure    string
 }
 
@@ -505,8 +507,24 @@ func (b *birth) lack(reason string) {
 	}
 }
 
+// identify returns the pod and the container of a cgroup. If a truncated path ends before the container's ID,
+// identify marks the pod start as incomplete, and returns neither.
+func (a *Assembler) identify(reported string) (pod, container string) {
+	intact, truncated := cgrouppath.Intact(reported)
+	pod, container = a.cfg.Identify(intact)
+	if !truncated || container != "" {
+		return pod, container
+	}
+
+	if b := a.births[pod]; b != nil {
+		b.truncated = true
+		b.lack(fmt.Sprintf("a container is missing, because its cgroup path is too long; the kernel reports only the first %d bytes", cgrouppath.MaxBytes))
+	}
+	return "", ""
+}
+
 func (a *Assembler) mkdir(e *trace.Event) {
-	pod, container := a.cfg.Identify(e.Path)
+	pod, container := a.identify(e.Path)
 	machine := strings.HasPrefix(path.Base(e.Path), "kata_")
 	switch {
 	case pod == "":
@@ -553,7 +571,7 @@ func (a *Assembler) belongs(container, pod string, at time.Duration) {
 }
 
 func (a *Assembler) attach(e *trace.Event) {
-	pod, container := a.cfg.Identify(e.Path)
+	pod, container := a.identify(e.Path)
 	if pod != "" && container != "" {
 		a.belongs(container, pod, e.At)
 	}

@@ -108,6 +108,8 @@ func (a *Assembler) over(b *birth) (over bool, failure string) {
 		expected, known = a.cfg.Expect(b.pod)
 	}
 	switch {
+	case b.truncated && failed == "" && quiet:
+		return true, ""
 	case b.pod != "" && entered == 0 && waiting == 0 && quiet && a.cfg.Started(b.pod):
 		b.lack(unseen)
 		return true, ""

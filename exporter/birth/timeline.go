@@ -69,7 +69,7 @@ func (a *Assembler) timeline(b *birth, members []*image, c *Certificate) {
 			c.Stages[stage] = append(c.Stages[stage], x.entered-x.created)
 		}
 	}
-	if c.Failure == "" {
+	if c.Failure == "" && !b.truncated {
 		c.Stages[StageTotal] = append(c.Stages[StageTotal], c.Duration)
 	}
 	slices.SortStableFunc(steps, func(x, y Step) int { return cmp.Compare(x.Offset, y.Offset) })

@@ -15,6 +15,8 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/exporter/birth"
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
+	"github.com/kernel-gossip/kernel-gossip/exporter/internal/cgrouppath"
+	"github.com/kernel-gossip/kernel-gossip/exporter/internal/nested"
 	"github.com/kernel-gossip/kernel-gossip/exporter/pods"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
 )
@@ -72,6 +74,9 @@ type Follower struct {
 	counted   []trace.Count // system call counts from the latest read
 	waiting   []unsent
 
+	nodeIsContainer bool
+	warnedOfPath    bool
+
 	mu  sync.Mutex
 	now sampler.Births
 }
@@ -85,7 +90,12 @@ type unsent struct {
 // New returns a Follower. It does nothing until Run is called.
 func New(config Config) *Follower {
 	b := &Follower{Config: config, now: sampler.Births{Durations: map[string]bpf.Histogram{}}}
+	_, b.nodeIsContainer = b.Pods.(nested.Pods)
+
 	cfg := birth.Config{Identify: identify}
+	if b.nodeIsContainer || b.Pods == nil {
+		cfg.Identify = identifyInnermost
+	}
 	if b.Pods != nil {
 		cfg.PodsOnly = true
 		cfg.Expect = func(uid string) (int, bool) {
@@ -109,6 +119,11 @@ func identify(path string) (podUID, containerID string) {
 	return id.PodUID, id.ContainerID
 }
 
+func identifyInnermost(path string) (podUID, containerID string) {
+	id := nested.Identify(path)
+	return id.PodUID, id.ContainerID
+}
+
 // Run traces pod starts until ctx ends.
 func (b *Follower) Run(ctx context.Context) error {
 	if b.Always {
@@ -118,6 +133,11 @@ func (b *Follower) Run(ctx context.Context) error {
 }
 
 func (b *Follower) handle(e *trace.Event) {
+	if intact, truncated := cgrouppath.Intact(e.Path); truncated && !b.warnedOfPath {
+		b.warnedOfPath = true
+		b.Log.Warn("A cgroup path is too long; pod starts below it are incomplete or missing", "path", intact, "max_bytes", cgrouppath.MaxBytes)
+	}
+
 	b.assembler.Event(e)
 	if !b.counting && b.assembler.Counting() {
 		b.count(true)
@@ -162,7 +182,10 @@ func (b *Follower) tick(now time.Duration) {
 	for i := range done {
 		b.waiting = append(b.waiting, unsent{done[i], now})
 	}
-	b.observe(done)
+	b.mu.Lock()
+	b.now.InFlight, b.now.Refused = b.assembler.InFlight(), b.assembler.Refused()
+	b.mu.Unlock()
+
 	for _, c := range b.due(now, b.assembler.InFlight()) {
 		b.send(&c)
 	}
@@ -206,22 +229,30 @@ func (b *Follower) counts() []trace.Count {
 	return b.counted
 }
 
-func (b *Follower) observe(done []birth.Certificate) {
+// observe adds a pod start to the metrics. The result comes from the event, which is also incomplete if it had
+// to omit entries.
+func (b *Follower) observe(c *birth.Certificate, e *event.PodCreation) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.now.InFlight, b.now.Refused = b.assembler.InFlight(), b.assembler.Refused()
-	for i := range done {
-		c := &done[i]
-		for stage, durations := range c.Stages {
-			h := b.now.Durations[stage]
-			for _, d := range durations {
-				h.Observe(d)
-			}
-			b.now.Durations[stage] = h
-		}
-		b.now.Syscalls.Observe(c.Total)
-		b.now.Setup.Observe(c.Setup)
+
+	switch {
+	case e.Failed:
+		b.now.Failed++
+	case !*e.Complete:
+		b.now.Incomplete++
+	default:
+		b.now.Complete++
 	}
+
+	for stage, durations := range c.Stages {
+		h := b.now.Durations[stage]
+		for _, d := range durations {
+			h.Observe(d)
+		}
+		b.now.Durations[stage] = h
+	}
+	b.now.Syscalls.Observe(c.Total)
+	b.now.Setup.Observe(c.Setup)
 }
 
 // Totals returns a snapshot of the pod start metrics.
@@ -249,18 +280,22 @@ func (b *Follower) named(c *birth.Certificate) bool {
 	return true
 }
 
-func (b *Follower) send(c *birth.Certificate) {
-	event := b.event(c, func(at time.Duration) time.Time { return time.Now().Add(at - b.Kernel.Now()) })
-	b.mu.Lock()
-	switch { // classify by the event, because it is also incomplete if it had to omit observed entries
-	case event.Failed:
-		b.now.Failed++
-	case !*event.Complete:
-		b.now.Incomplete++
-	default:
-		b.now.Complete++
+// isOfAnotherNode reports whether a pod belongs to another node on the same kernel.
+func (b *Follower) isOfAnotherNode(podUID string) bool {
+	if !b.nodeIsContainer {
+		return false
 	}
-	b.mu.Unlock()
+	_, isOwn := b.Pods.ByPodUID(podUID)
+	return !isOwn
+}
+
+func (b *Follower) send(c *birth.Certificate) {
+	if b.isOfAnotherNode(c.PodUID) {
+		return
+	}
+
+	event := b.event(c, func(at time.Duration) time.Time { return time.Now().Add(at - b.Kernel.Now()) })
+	b.observe(c, &event)
 	b.Log.Info("Recorded a pod start", "namespace", event.Namespace, "pod", event.PodName, "duration", c.Duration.Round(time.Millisecond),
 		"syscalls", c.Total, "setup_syscalls", c.Setup, "complete", *event.Complete, "failure", c.Failure)
 	if b.Report != nil {

@@ -1,11 +1,14 @@
 package kernels
 
 import (
+	"bytes"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"path"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -21,10 +24,21 @@ const (
 	notRun          = "not run"
 )
 
-// Code returns a hash of the eBPF code in the directory of package bpf. It covers the compiled
-// programs, and the Go code that chooses how to load and attach them on each kernel.
-func Code(dir fs.FS) (string, error) {
-	files, err := fs.ReadDir(dir, ".")
+var moduleDirective = regexp.MustCompile(`(?m)^module (\S+)`)
+
+// Code returns a hash of the eBPF code in a checkout. It covers the compiled programs, and the Go code that
+// chooses how to load and attach them on each kernel. It omits the module's path, so that a fork keeps its results.
+func Code(checkout fs.FS) (string, error) {
+	goMod, err := fs.ReadFile(checkout, "go.mod")
+	if err != nil {
+		return "", fmt.Errorf("reading the module's path: %w", err)
+	}
+	module := moduleDirective.FindSubmatch(goMod)
+	if module == nil {
+		return "", errors.New("go.mod has no module directive")
+	}
+
+	files, err := fs.ReadDir(checkout, "bpf")
 	if err != nil {
 		return "", fmt.Errorf("listing the eBPF code: %w", err)
 	}
@@ -34,10 +48,11 @@ func Code(dir fs.FS) (string, error) {
 		if ext := path.Ext(name); (ext != ".o" && ext != ".go") || strings.HasSuffix(name, "_test.go") {
 			continue
 		}
-		content, err := fs.ReadFile(dir, name)
+		content, err := fs.ReadFile(checkout, path.Join("bpf", name))
 		if err != nil {
 			return "", fmt.Errorf("reading the eBPF code: %w", err)
 		}
+		content = bytes.ReplaceAll(content, module[1], nil)
 		_, _ = fmt.Fprintf(hash, "%x %s\n", sha256.Sum256(content), name)
 	}
 	return fmt.Sprintf("%.5x", hash.Sum(nil)), nil

@@ -12,16 +12,28 @@ import (
 )
 
 func TestCodeCoversProgramsAndLoader(t *testing.T) {
-	dir := fstest.MapFS{"oom_bpfel.o": {}, "oom.go": {}, "oom_test.go": {}, "LICENSE": {}}
+	dir := fstest.MapFS{"go.mod": {Data: []byte("module example.com/a/b\n")}, "bpf/oom_bpfel.o": {}, "bpf/oom.go": {}, "bpf/oom_test.go": {}, "bpf/LICENSE": {}}
 	before, err := Code(dir)
 	require.NoError(t, err)
 	for name, counts := range map[string]bool{"oom_bpfel.o": true, "oom.go": true, "new.go": true, "oom_test.go": false, "LICENSE": false} {
 		changed := maps.Clone(dir)
-		changed[name] = &fstest.MapFile{Data: []byte("changed")}
+		changed["bpf/"+name] = &fstest.MapFile{Data: []byte("changed")}
 		after, err := Code(changed)
 		require.NoError(t, err)
 		assert.Equal(t, counts, after != before, name)
 	}
+}
+
+func TestCodeIgnoresTheModulePath(t *testing.T) {
+	code := func(module string) string {
+		hash, err := Code(fstest.MapFS{
+			"go.mod":     {Data: []byte("module " + module + "\n")},
+			"bpf/oom.go": {Data: []byte(`import "` + module + `/bpf/trace"`)},
+		})
+		require.NoError(t, err)
+		return hash
+	}
+	assert.Equal(t, code("example.com/a/b"), code("example.com/another/name"))
 }
 
 // publish returns the document after a run with these results.

@@ -50,7 +50,7 @@ func matrix(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	code, err := kernels.Code(os.DirFS(filepath.Join(module, "..", "bpf")))
+	code, err := kernels.Code(os.DirFS(filepath.Join(module, "..")))
 	if err != nil {
 		return err
 	}
