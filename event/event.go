@@ -139,7 +139,8 @@ type CPU struct {
 	// Requests covers up to five minutes at the current limit. It is nil unless the container serves
 	// more than health checks and scrapes.
 	Requests *Requests `json:"requests,omitempty"`
-	// QueueSeconds is how long the slowest 1% of work queued behind the limit. It can include background
+	// QueueSeconds is how long the slowest 1% of work queued behind the limit. A value above 30 means
+	// that the container is saturated, so its backlog keeps growing. The time can include background
 	// work. It is nil unless the container's work keeps queuing, and traced requests don't describe that work.
 	QueueSeconds *float64 `json:"queue_seconds,omitempty" max:"604800"`
 

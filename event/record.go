@@ -97,6 +97,8 @@ type RecordedLimits struct {
 	Until            time.Time `json:"until"`
 	CPULimit         *float64  `json:"cpu_limit,omitempty"`
 	MemoryLimitBytes *float64  `json:"memory_limit_bytes,omitempty"`
+	// QueueSeconds is the last queue time at these limits; see ContainerRecord.QueueSeconds.
+	QueueSeconds *float64 `json:"queue_seconds,omitempty" max:"604800"`
 }
 
 // RecordedStep holds the measurements for one interval, which begins at Start and has the length

@@ -197,7 +197,7 @@ groups:
           dashboard_url: &dashboard '/d/kernel-gossip-workload?var-cluster={{ .Labels.cluster | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{ .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery }}&var-container={{ .Labels.container | urlquery }}&viewPanel=14'
           runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipRequestsThrottled.md
           summary: '{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}) has a CPU limit that delays its slowest requests by {{ $value | humanizeDuration }}.'
-          description: 'The slowest 1% of requests to {{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}) are throttled for {{ $value | humanizeDuration }} on average. A sufficient CPU limit is likely to make them that much faster.'
+          description: 'The slowest 1% of requests to {{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}) are throttled for {{ $value | humanizeDuration }} on average, not counting any wait in a client''s connection pool. A sufficient CPU limit is likely to make them that much faster.'
 
       # A lower bound on the delay that throttling adds, for any protocol. The median ignores a
       # single bad minute.
@@ -308,7 +308,7 @@ groups:
           )
 
       # How long the slowest 1% of work queued behind the CPU limit in the workload's most affected pod. The time can include
-      # background work, so no alert uses it.
+      # background work, so no alert uses it. A value of 60 means that the pod is saturated.
       - record: workload:kernel_gossip_cpu_throttle_queue_seconds:max
         expr: |
           max by (cluster, namespace, workload, workload_kind, container) (

@@ -14,7 +14,7 @@ func newThrottle(m *families) update {
 	bound := m.perContainer(gauge, "cpu_throttle_delay_lower_bound_seconds",
 		"Lower bound in seconds on how long the CPU limit delayed the slowest 1% of incoming work. Covers the trailing window and works for any protocol (BPF, from the lengths of throttled intervals). The real delay can be several times as long, and a value of 0 does not rule out a delay. Present for an hour after the container was last throttled.")
 	queue := m.perContainer(gauge, "cpu_throttle_queue_seconds",
-		"Estimated time in seconds that the slowest 1% of work queued behind the CPU limit (BPF, from consecutive throttled intervals). It can include background work, so it is not request latency. The value is the median of five minutes at the current limit, without the container's start. Present for up to an hour after throttling, except for batch work, idle containers, and servers whose traced requests show the delay.")
+		"Estimated time in seconds that the slowest 1% of work queued behind the CPU limit (BPF, from consecutive throttled intervals and the unused quota around them). A value of 60 means that the container is saturated, so its backlog keeps growing and the wait is unknown. The time can include background work, so it is not request latency. The value is the median of five minutes at the current limit, without the container's start. Present for up to an hour after throttling, except for batch work, idle containers, and servers whose traced requests show the delay.")
 
 	return func(out *Exposition) {
 		measuresDurations := slices.ContainsFunc(out.Snapshot.Probes, func(p bpf.Status) bool {

@@ -318,7 +318,7 @@ func (c *container) updateMetadata(sample *sampler.Container, at time.Time) {
 // updateLimits stores the current limits. If a limit has changed, it also keeps the earlier limits.
 func (c *container) updateLimits(sample *sampler.Container, at time.Time) {
 	about := &c.metadata
-	before := event.RecordedLimits{Until: at.UTC(), CPULimit: about.CPULimit, MemoryLimitBytes: about.MemoryLimitBytes}
+	before := event.RecordedLimits{Until: at.UTC(), CPULimit: about.CPULimit, MemoryLimitBytes: about.MemoryLimitBytes, QueueSeconds: about.QueueSeconds}
 	if sample.Limit != nil {
 		cores, _ := sample.LimitCores()
 		about.CPULimit = limitPointer(about.CPULimit, cores)

@@ -22,6 +22,7 @@ const (
 // delayState is the state from which Container.DelayLowerBound is computed. Times are on Clock.Elapsed.
 type delayState struct {
 	intervals      delay.Intervals // throttled intervals in the trailing window
+	usage          delay.Usage     // kept only while the group was throttled recently, because most groups never are
 	observedSince  time.Duration   // 0 if the demand probe does not observe the group
 	lastThrottled  time.Duration   // when the group was last throttled by its limit or by its pod's limit; 0 if never
 	throttledShare float64         // of the trailing window's wall-clock time
@@ -43,6 +44,11 @@ func (s *Sampler) addThrottledIntervals(periods map[uint64][]trace.Period) {
 			continue
 		}
 
+		keepsUsage := len(st.delay.intervals) > 0 || s.wasThrottledRecently(st)
+		if !keepsUsage {
+			st.delay.usage = nil
+		}
+
 		for _, p := range ps {
 			// crun repeats the container's limit on a nested cgroup. Any other nested limit throttles
 			// only a part of the container.
@@ -50,6 +56,9 @@ func (s *Sampler) addThrottledIntervals(periods map[uint64][]trace.Period) {
 				continue
 			}
 			st.delay.intervals.Add(p, s.elapsed)
+			if keepsUsage && !nested { // A group's usage includes its nested cgroups.
+				st.delay.usage.Add(p, s.Window)
+			}
 			if st.model != nil && !st.model.coarse {
 				st.model.AddInterval(p)
 			}

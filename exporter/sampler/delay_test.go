@@ -24,7 +24,7 @@ func (s sampling) throttle(seconds int, all ...throttledOncePerSecond) *Snapshot
 	for range seconds {
 		s.m.periods = map[uint64][]trace.Period{}
 		for _, c := range all {
-			s.m.periods[c.id] = append(s.m.periods[c.id], trace.Period{Start: s.m.elapsed + c.phase, Length: 100 * time.Millisecond, Quota: c.quota, Throttled: true, ThrottledFor: c.length})
+			s.m.periods[c.id] = append(s.m.periods[c.id], trace.Period{Start: s.m.elapsed + c.phase, Length: 100 * time.Millisecond, Quota: c.quota, Used: c.quota, Throttled: true, ThrottledFor: c.length})
 			s.m.run(cgroup.ID(c.id), 0.02, 1, 1)
 		}
 		s.next()

@@ -80,9 +80,16 @@ func (s *Sampler) closeQueueStep(st *state) {
 		limits[i].Expire(start)
 	}
 
-	w.history.Add(delay.QueueTime(s.elapsed-start, limits...), throttledPeriods > 0)
-	st.out.RawQueueSeconds = new(w.history.Median().Seconds())
+	usage := st.delay.usage
+	if st.pod != nil && st.out.isLimitedByPod() {
+		usage = st.pod.delay.usage
+	}
+
+	w.history.Add(delay.QueueTime(s.elapsed-start, usage, limits...), throttledPeriods > 0)
+	st.out.RawQueueSeconds = new(w.history.Typical().Seconds())
 }
+
+func (c *Container) isLimitedByPod() bool { return c.Inherits || c.ByPod }
 
 // stateQueue decides whether users get the queue time.
 func (s *Sampler) stateQueue(st *state) {
@@ -94,10 +101,9 @@ func (s *Sampler) stateQueue(st *state) {
 	isLong := delay.IsLongQueue(out.RawQueueSeconds, out.KeepsQueuing)
 	isOneBurst := isLong && !out.KeepsQueuing && !st.queue.history.Recurs()
 	isOutdated := isLong && st.queue.history.HasEnded()
-	isPodsQueue := out.Inherits || out.ByPod
 
 	out.QueueSeconds = nil
-	if !isOneBurst && !isOutdated && !isPodsQueue && s.hasUntracedWork(st) {
+	if !isOneBurst && !isOutdated && !out.isLimitedByPod() && s.hasUntracedWork(st) {
 		out.QueueSeconds = out.RawQueueSeconds
 	}
 	out.KeepsQueuing = isLong && out.QueueSeconds != nil
@@ -117,6 +123,8 @@ func (s *Sampler) hasUntracedWork(st *state) bool {
 	case l.Withheld == event.RequestsHeld:
 		return matters
 	case l.Requests.SlowestSeconds == nil, delay.MissesWork(l.Requests.SlowestSeconds, l.LowerBoundSeconds):
+		return true
+	case delay.MissesQueue(l.Requests.SlowestSeconds, st.out.RawQueueSeconds):
 		return true
 	}
 

@@ -10,6 +10,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/bpf"
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
 	"github.com/kernel-gossip/kernel-gossip/exporter/internal/quotause"
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 )
 
 // queuing adds two throttled periods to each second, which gives a queue time of 150 ms.
@@ -49,7 +50,24 @@ func TestQueueTimeShowsADelayThatTracingMisses(t *testing.T) {
 	c := startServer("Deployment", time.Hour, 0).serve(t, 120, load)
 
 	assert.False(t, c.RequestsHarmed)
-	assert.Equal(t, new(0.47), c.QueueSeconds)
+	require.NotNil(t, c.QueueSeconds)
+	assert.InDelta(t, 0.372, *c.QueueSeconds, 0.001)
+}
+
+func TestQueueTimeShowsTheWaitInAPool(t *testing.T) {
+	load := traffic{measured: 1000, delay: 80 * time.Millisecond, interval: 80 * time.Millisecond, morePeriods: 5}
+	c := startServer("Deployment", time.Hour, 0).serve(t, 120, load)
+
+	assert.True(t, c.RequestsHarmed)
+	assert.True(t, delay.MissesQueue(c.Latency.Requests.SlowestSeconds, c.QueueSeconds))
+}
+
+func TestASaturatedContainerHasNoShortQueue(t *testing.T) {
+	s := startServer("Deployment", time.Hour, 0)
+	s.serve(t, 300, queuing(traffic{}))
+
+	c := s.serve(t, 45, traffic{interval: 80 * time.Millisecond, morePeriods: 9})
+	assert.Equal(t, new(delay.Saturated.Seconds()), c.QueueSeconds)
 }
 
 func TestTracedRequestsNeverGetAQueueTime(t *testing.T) {

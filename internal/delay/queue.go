@@ -3,33 +3,116 @@ package delay
 import (
 	"slices"
 	"time"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
 )
 
 const (
-	// Step is the time by which the Window moves.
-	Step = 10 * time.Second
-	// minThrottledSteps is how many steps must have throttling, so that one burst does not count as a queue.
-	minThrottledSteps = 6
+	// Saturated is the queue time of a container that does not catch up. Its real wait is unknown.
+	Saturated = time.Minute
+	// SaturatedSeconds is the highest estimate. Any longer queue time means that the container is saturated.
+	SaturatedSeconds = 30
+	// MissedQueueFactor is how many times as long as the slowest traced requests work must queue before
+	// the duration of those requests no longer counts as the latency.
+	MissedQueueFactor = 2
+
+	// A container is saturated if it has not caught up for saturatedAfter, or has left less than
+	// minUnusedShare of its quota unused in that time.
+	saturatedAfter = SaturatedSeconds * time.Second
+	minUnusedShare = 0.02
+
+	// The edges of a run are the times just before and after it. Each is the run's duration divided by
+	// edgeDivisor, but at least minEdgePeriods.
+	edgeDivisor    = 4
+	minEdgePeriods = 3
 )
 
-// QueueTime estimates how long the slowest 1% of a window's work queued behind the limits. A container that
-// is throttled again within a period has not caught up, so such intervals add up.
-//
-// The result is not a bound. It is far too high for requests that overtake background work.
-func QueueTime(window time.Duration, limits ...Intervals) time.Duration {
-	intervals := union(limits)
+// run is a series of throttled intervals that are less than a period apart. The container had a backlog
+// throughout.
+type run struct {
+	end, period time.Duration
+	throttled   time.Duration
+	intervals   int
+}
 
-	var sums []time.Duration
-	for i, in := range intervals {
-		caughtUp := i == 0 || in.start-intervals[i-1].end >= in.period
+func findRuns(limits []Intervals) (runs []run) {
+	for _, in := range union(limits) {
+		caughtUp := len(runs) == 0 || in.start-runs[len(runs)-1].end >= in.period
 		if caughtUp {
-			sums = append(sums, 0)
+			runs = append(runs, run{})
 		}
-		sums[len(sums)-1] += in.length()
+
+		r := &runs[len(runs)-1]
+		r.end = in.end
+		r.period = in.period
+		r.throttled += in.length()
+		r.intervals++
+	}
+	return runs
+}
+
+func (r run) duration() time.Duration { return time.Duration(r.intervals) * r.period }
+
+func (r run) hasEnded(u Usage) bool { return u.end()-r.end > r.period/2 }
+
+// longestWait estimates the wait at the peak of a run's backlog. A backlog drains at the unused share of the
+// quota. If it grew as fast as it drained, its peak is that share of half of the run's duration. Work can also
+// wait for one throttled interval without any backlog.
+func (r run) longestWait(u Usage) time.Duration {
+	start := r.end - r.duration()
+	edge := max(minEdgePeriods*r.period, (r.duration() / edgeDivisor).Round(r.period))
+
+	unused := u.unusedShare(start-edge, start)
+	if r.hasEnded(u) {
+		unused = (unused + u.unusedShare(r.end, min(r.end+edge, u.end()))) / 2
 	}
 
-	return slowestWait(window, sums)
+	peak := time.Duration(unused * float64(r.duration()) / 2)
+	oneInterval := r.throttled / time.Duration(r.intervals)
+	return min(peak+oneInterval, r.throttled)
 }
+
+// QueueTime estimates how long the slowest 1% of a window's work queued behind the limits, or returns
+// Saturated. The usage is that of the limit that throttles most.
+//
+// The result is not a bound. It is far too high for requests that overtake background work.
+func QueueTime(window time.Duration, u Usage, limits ...Intervals) time.Duration {
+	runs := findRuns(limits)
+	if len(runs) == 0 {
+		return 0
+	}
+	if isSaturated(window, u, runs[len(runs)-1]) {
+		return Saturated
+	}
+
+	// Begin with the time for which work would wait if all of it arrived at the start of its run.
+	var sums []time.Duration
+	for _, r := range runs {
+		sums = append(sums, r.throttled)
+	}
+	upperLimit := slowestWait(window, sums)
+
+	// Scale that time by the runs that contain the slowest work.
+	var waited, throttled time.Duration
+	for _, r := range runs {
+		if r.throttled >= upperLimit {
+			waited += r.longestWait(u)
+			throttled += r.throttled
+		}
+	}
+	estimate := time.Duration(float64(upperLimit) * (float64(waited) / float64(throttled)))
+
+	return min(estimate, saturatedAfter)
+}
+
+func isSaturated(window time.Duration, u Usage, last run) bool {
+	staysBehind := !last.hasEnded(u) && last.duration() >= saturatedAfter
+	hasNoRoom := u.unusedShare(u.end()-min(window, saturatedAfter), u.end()) < minUnusedShare
+	return staysBehind || hasNoRoom
+}
+
+// IsSaturated reports whether a queue time means that the backlog keeps growing.
+func IsSaturated(queueSeconds float64) bool { return queueSeconds > SaturatedSeconds }
 
 // IsLongQueue reports whether a queue time is worth a finding. seconds may be nil. Set active if the queue
 // was already reported.
@@ -37,44 +120,19 @@ func IsLongQueue(seconds *float64, active bool) bool {
 	return seconds != nil && *seconds > hysteresisFactor(active)*HarmfulSeconds
 }
 
-// QueueHistory has one queue time for each Step of the Window. The zero value is empty.
-type QueueHistory struct{ steps []queueStep }
-
-type queueStep struct {
-	queueTime time.Duration
-	throttled bool
+// MissesQueue reports whether work queued for much longer than the slowest traced requests took. Requests
+// that wait in a client's connection pool have not reached the server, so the traced duration may then be
+// a small part of the latency. Both arguments may be nil.
+func MissesQueue(slowestSeconds, queueSeconds *float64) bool {
+	const active = false
+	return slowestSeconds != nil && IsLongQueue(queueSeconds, active) && *queueSeconds > MissedQueueFactor**slowestSeconds
 }
 
-// Add records the queue time at the end of a step, and whether that step had throttling.
-func (h *QueueHistory) Add(queueTime time.Duration, throttled bool) {
-	if len(h.steps) == int(Window/Step) {
-		h.steps = slices.Delete(h.steps, 0, 1)
+// RecordedQueue returns the last queue time at the limits that applied at the given time, or nil.
+func RecordedQueue(c *event.ContainerRecord, at time.Time) *float64 {
+	i := slices.IndexFunc(c.Earlier, func(l event.RecordedLimits) bool { return at.Before(l.Until) })
+	if i < 0 {
+		return c.QueueSeconds
 	}
-	h.steps = append(h.steps, queueStep{queueTime, throttled})
-}
-
-// Median returns the typical queue time. The history must not be empty.
-func (h *QueueHistory) Median() time.Duration {
-	times := make([]time.Duration, len(h.steps))
-	for i, step := range h.steps {
-		times[i] = step.queueTime
-	}
-
-	slices.Sort(times)
-	return times[(len(times)-1)/2]
-}
-
-// HasEnded reports whether the latest queue time is 0, which the median shows only minutes later. The history
-// must not be empty.
-func (h *QueueHistory) HasEnded() bool { return h.steps[len(h.steps)-1].queueTime == 0 }
-
-// Recurs reports whether the container was throttled for longer than one burst.
-func (h *QueueHistory) Recurs() bool {
-	throttled := 0
-	for _, step := range h.steps {
-		if step.throttled {
-			throttled++
-		}
-	}
-	return throttled >= minThrottledSteps
+	return c.Earlier[i].QueueSeconds
 }

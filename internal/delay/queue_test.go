@@ -1,40 +1,104 @@
 package delay
 
 import (
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 
 	"github.com/kernel-gossip/kernel-gossip/bpf/trace"
+	"github.com/kernel-gossip/kernel-gossip/event"
 )
 
-// throttledIn returns 80 ms of throttling in each of the numbered periods.
-func throttledIn(numbers ...int) (in Intervals) {
-	const length = 100 * time.Millisecond
-	for _, n := range numbers {
-		in.Add(trace.Period{Start: time.Duration(n) * length, Length: length, ThrottledFor: 80 * time.Millisecond}, 0)
+// drawn returns one period for each character. A "T" uses its quota and is throttled for 80 ms. A digit is the
+// used quota in tenths.
+func drawn(periods string) (u Usage, in Intervals) {
+	const length, quota = 100 * time.Millisecond, 20 * time.Millisecond
+	for i, c := range periods {
+		p := trace.Period{Start: time.Duration(i) * length, Length: length, Quota: quota, Used: quota, ThrottledFor: length - quota}
+		if c != 'T' {
+			p.Used = quota * time.Duration(c-'0') / 10
+			p.ThrottledFor = 0
+		}
+		u.Add(p, time.Minute)
+		in.Add(p, 0)
 	}
-	return in
+	return u, in
 }
 
 func TestQueueTime(t *testing.T) {
+	times := strings.Repeat
 	for name, c := range map[string]struct {
-		limits           []Intervals
-		wantMilliseconds int64
+		periods string
+		want    time.Duration
 	}{
-		"no throttling":              {nil, 0},
-		"consecutive periods add up": {[]Intervals{throttledIn(0, 1, 2, 3)}, 310},
-		"a free period ends a queue": {[]Intervals{throttledIn(0, 1, 3, 4)}, 155},
-		"two limits take turns":      {[]Intervals{throttledIn(0, 2), throttledIn(1, 3)}, 310},
-		"overlaps count once":        {[]Intervals{throttledIn(0, 1), throttledIn(0, 1)}, 150},
+		"no throttling":                          {"555555", 0},
+		"one interval":                           {"000T000000", 70 * time.Millisecond},
+		"a burst in an idle container":           {"000TTTT000", 271 * time.Millisecond},
+		"less room means a smaller backlog":      {"555TTTT555", 174 * time.Millisecond},
+		"at least one interval":                  {"999TTTT999", 97 * time.Millisecond},
+		"a free period ends a run":               {"999TT9TT99", 84 * time.Millisecond},
+		"a long run just above the limit":        {times("8", 250) + times("T", 100) + times("8", 250), 999 * time.Millisecond},
+		"a run that has only begun":              {times("5", 580) + times("T", 20), 363 * time.Millisecond},
+		"a run that does not end":                {times("0", 290) + times("T", 310), Saturated},
+		"hardly any room":                        {times(times("T", 19)+"9", 30), Saturated},
+		"saturated since the limit was changed":  {times("T", 100), Saturated},
+		"a container that has caught up at last": {times("0", 100) + times("T", 400) + times("0", 100), 19704 * time.Millisecond},
 	} {
-		assert.Equal(t, c.wantMilliseconds, QueueTime(time.Second, c.limits...).Milliseconds(), name)
+		u, in := drawn(c.periods)
+		window := time.Duration(len(c.periods)) * 100 * time.Millisecond
+		assert.InDelta(t, c.want.Seconds(), QueueTime(window, u, in).Seconds(), 0.001, name)
 	}
 }
 
+func TestQueueTimeOfTwoLimits(t *testing.T) {
+	u, both := drawn("000TTTT000")
+	_, even := drawn("0000T0T000")
+	_, odd := drawn("000T0T0000")
+
+	want := QueueTime(time.Second, u, both)
+	assert.Equal(t, want, QueueTime(time.Second, u, even, odd), "the limits take turns")
+	assert.Equal(t, want, QueueTime(time.Second, u, both, both), "overlaps count once")
+}
+
+func TestUsageKeepsOnlyTheWindowAndItsEdge(t *testing.T) {
+	u, _ := drawn(strings.Repeat("5", 2000))
+	assert.Len(t, u, 750)
+}
+
+func TestSaturationDoesNotWaitForTheMedian(t *testing.T) {
+	var h QueueHistory
+	for range 20 {
+		h.Add(time.Second, true)
+	}
+
+	h.Add(Saturated, true)
+	assert.Equal(t, Saturated, h.Typical())
+	h.Add(2*time.Second, true)
+	assert.Equal(t, time.Second, h.Typical())
+}
+
+func TestMissesQueue(t *testing.T) {
+	assert.True(t, MissesQueue(new(0.06), new(2.5)))
+	assert.True(t, MissesQueue(new(4.7), new(Saturated.Seconds())))
+	assert.False(t, MissesQueue(new(0.9), new(1.4)), "the estimate is not that exact")
+	assert.False(t, MissesQueue(new(0.001), new(0.02)), "the queue is too short to matter")
+	assert.False(t, MissesQueue(nil, new(2.5)))
+	assert.False(t, MissesQueue(new(0.06), nil))
+}
+
+func TestRecordedQueue(t *testing.T) {
+	resized := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
+	c := &event.ContainerRecord{QueueSeconds: new(0.0), Earlier: []event.RecordedLimits{{Until: resized, QueueSeconds: new(2.5)}}}
+
+	assert.Equal(t, new(2.5), RecordedQueue(c, resized.Add(-time.Second)))
+	assert.Equal(t, new(0.0), RecordedQueue(c, resized))
+}
+
 func TestQueueCell(t *testing.T) {
-	for seconds, want := range map[float64]string{0: "0ms", 0.0574: "~57ms", 0.332: "~330ms", 0.998: "~1.0s", 58: ">10s"} {
+	for seconds, want := range map[float64]string{0: "0ms", 0.0574: "~60ms", 0.097: "~100ms", 0.332: "~300ms", 0.96: "~1s", 2.5: "~3s", 12: ">10s"} {
 		assert.Equal(t, "queued "+want, QueueCell(seconds))
 	}
+	assert.Equal(t, "backlog grows", QueueCell(Saturated.Seconds()))
 }

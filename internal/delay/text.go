@@ -45,26 +45,53 @@ func WorkloadInsights(seconds *float64) []string {
 	return insights
 }
 
-// maxQueueSeconds is the longest queue time that is stated. A container with a longer queue hardly ever
-// catches up, so its value depends on the length of the window.
+// maxQueueSeconds is the longest queue time that is stated. A longer time depends on the length of the window.
 const maxQueueSeconds = 10
 
-// FormatQueue formats a queue time with two digits, such as "about 330 ms" or "over 10 s".
+// QueueCaveat follows a sentence about a queue time.
+const QueueCaveat = ", including any background work"
+
+// FormatQueue formats a queue time, such as "about 300 ms" or "over 10 s". It prints one digit, because the
+// estimate can be wrong by a factor of two or more.
 func FormatQueue(seconds float64) string {
 	switch {
 	case seconds > maxQueueSeconds:
 		return fmt.Sprintf("over %d s", maxQueueSeconds)
-	case seconds >= 0.995:
-		return fmt.Sprintf("about %.1f s", seconds)
-	case seconds >= 0.1:
-		return fmt.Sprintf("about %.0f ms", 10*math.Round(100*seconds))
+	case seconds >= 0.95:
+		return fmt.Sprintf("about %.0f s", math.Round(seconds))
 	case seconds >= 0.001:
-		return fmt.Sprintf("about %.0f ms", 1000*seconds)
+		milliseconds := 1000 * seconds
+		unit := math.Pow(10, math.Floor(math.Log10(milliseconds)))
+		return fmt.Sprintf("about %.0f ms", unit*math.Round(milliseconds/unit))
 	}
 	return "0 ms"
 }
 
-// QueueCell returns a queue time for a table, such as "queued ~330ms".
+// QueueCell returns a queue time for a table, such as "queued ~300ms".
 func QueueCell(seconds float64) string {
+	if IsSaturated(seconds) {
+		return "backlog grows"
+	}
 	return "queued " + strings.NewReplacer("about ", "~", "over ", ">", " ", "").Replace(FormatQueue(seconds))
+}
+
+// DescribeQueue returns a sentence about a queue time, without the final period.
+func DescribeQueue(seconds float64, isPast bool) string {
+	switch {
+	case !IsSaturated(seconds):
+		return "Work queued behind the CPU limit for " + FormatQueue(seconds)
+	case isPast:
+		return "The container was saturated, and its backlog kept growing"
+	}
+	return "The container is saturated, and its backlog keeps growing"
+}
+
+// PoolCaveat is the sentence that follows a traced duration for which MissesQueue holds.
+const PoolCaveat = "That excludes any wait in a client's connection pool"
+
+// DescribeMissedQueue returns the sentences that follow a past duration for which MissesQueue holds, without
+// the final period.
+func DescribeMissedQueue(seconds float64) string {
+	const isPast = true
+	return PoolCaveat + ". " + DescribeQueue(seconds, isPast) + QueueCaveat
 }

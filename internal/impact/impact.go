@@ -87,10 +87,14 @@ func WithQueue(i *v1alpha1.Impact, queueSeconds *float64) *v1alpha1.Impact {
 		return i
 	}
 
+	exceedsBound := i.LowerBound && *queueSeconds > i.DelaySeconds
+	// The exporter has compared the queue time with the requests' duration, of which the delay is a part.
+	isMissed := delay.MissesQueue(&i.DelaySeconds, queueSeconds)
+
 	switch {
 	case i.Type == v1alpha1.ImpactNoMeasuredHarm:
 		return &v1alpha1.Impact{Type: v1alpha1.ImpactQueuedWork, QueueSeconds: *queueSeconds}
-	case i.Type == v1alpha1.ImpactDelayedRequests && i.LowerBound && *queueSeconds > i.DelaySeconds:
+	case i.Type == v1alpha1.ImpactDelayedRequests && (exceedsBound || isMissed):
 		both := *i
 		both.QueueSeconds = *queueSeconds
 		return &both

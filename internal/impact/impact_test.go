@@ -28,8 +28,8 @@ func TestImpactOfThrottling(t *testing.T) {
 		"no socket":             {"deployment", v1alpha1.Evidence{}, 0.088, "", "none measured"},
 		"a slow backend":        {"deployment", traced(0.45, 0.02), 0.056, "", "none measured"},
 		"held responses":        {"deployment", v1alpha1.Evidence{Requests: &v1alpha1.Requests{}, RequestsWithheld: event.RequestsHeld}, 0.056, "", "none measured"},
-		"gRPC":                  {"deployment", v1alpha1.Evidence{Requests: &v1alpha1.Requests{}, QueueSeconds: new(0.332)}, 0.044, "", "delayed, queued ~330ms"},
-		"a consumer":            {"deployment", v1alpha1.Evidence{QueueSeconds: new(0.772)}, 0.07, "", "queued ~770ms"},
+		"gRPC":                  {"deployment", v1alpha1.Evidence{Requests: &v1alpha1.Requests{}, QueueSeconds: new(0.332)}, 0.044, "", "delayed, queued ~300ms"},
+		"a consumer":            {"deployment", v1alpha1.Evidence{QueueSeconds: new(0.772)}, 0.07, "", "queued ~800ms"},
 		"a Job has no queue":    {"job", v1alpha1.Evidence{QueueSeconds: new(58.0)}, 0.1, "", "runs longer"},
 		"batch work":            {"cronjob", v1alpha1.Evidence{}, 0.088, "", "runs longer"},
 		"a Job that serves":     {"job", traced(0.27, 0.195), 0, "", "latency +195ms"},
@@ -43,6 +43,26 @@ func TestImpactOfThrottling(t *testing.T) {
 
 		assert.Equal(t, c.want, Cell(OfPod(k)), name)
 		assert.LessOrEqual(t, len(c.want+" (past)"), 32, "the API server would reject the column")
+	}
+}
+
+func TestATracedDelayNeverHidesAQueue(t *testing.T) {
+	const (
+		traced = "The CPU limit delays the slowest 1% of requests by 60 ms"
+		pool   = traced + " in the server. That excludes any wait in a client's connection pool. "
+	)
+	for _, c := range []struct {
+		queueSeconds   float64
+		cell, sentence string
+	}{
+		{0.1, "latency +60ms", traced},
+		{2.4, "delayed, queued ~2s", pool + "Work queued behind the CPU limit for about 2 s, including any background work"},
+		{60, "delayed, backlog grows", pool + "The container is saturated, and its backlog keeps growing, including any background work"},
+	} {
+		i := WithQueue(&v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.06}, &c.queueSeconds)
+		assert.Equal(t, c.cell, Cell(i))
+		assert.Equal(t, c.sentence, Describe(i))
+		assert.LessOrEqual(t, len(c.cell+" (past)"), 32, "the API server would reject the column")
 	}
 }
 

@@ -28,7 +28,7 @@ func formatSize(i *v1alpha1.Impact) string {
 		}
 		return printable.Count(int(i.Count), "restart")
 	case v1alpha1.ImpactDelayedRequests:
-		if i.QueueSeconds > 0 { // The queue time is usually closer to the real delay than the bound is.
+		if i.QueueSeconds > 0 { // The queue time is usually closer to the clients' delay than DelaySeconds is.
 			return "delayed, " + delay.QueueCell(i.QueueSeconds)
 		}
 		added := "latency +" + strings.ReplaceAll(FormatSeconds(i.DelaySeconds), " ", "")
@@ -60,7 +60,7 @@ func Describe(i *v1alpha1.Impact) string {
 		text += " " + formatTime(i)
 	}
 	if text != "" && i.QueueSeconds > 0 {
-		text += ", including any background work"
+		text += delay.QueueCaveat
 	}
 	return text
 }
@@ -84,7 +84,7 @@ func describeSize(i *v1alpha1.Impact) string {
 	case v1alpha1.ImpactDelayedRequests:
 		return describeDelay(i)
 	case v1alpha1.ImpactQueuedWork:
-		return "Work queued behind the CPU limit for " + delay.FormatQueue(i.QueueSeconds)
+		return delay.DescribeQueue(i.QueueSeconds, IsPast(i))
 	case v1alpha1.ImpactSlowerStart:
 		return "The CPU limit slows down only the container's start"
 	case v1alpha1.ImpactSlowerBatch:
@@ -104,13 +104,22 @@ func describeDelay(i *v1alpha1.Impact) string {
 	if i.LowerBound {
 		amount = "at least " + amount
 	}
-	if i.QueueSeconds > 0 {
-		return "The slowest 1% of requests lost " + amount + ". Work queued for " + delay.FormatQueue(i.QueueSeconds)
-	}
+
+	verb := "delays"
 	if IsPast(i) {
-		return "The CPU limit delayed the slowest 1% of requests by " + amount
+		verb = "delayed"
 	}
-	return "The CPU limit delays the slowest 1% of requests by " + amount
+	text := "The CPU limit " + verb + " the slowest 1% of requests by " + amount
+
+	switch {
+	case i.QueueSeconds == 0:
+		return text
+	case i.LowerBound:
+		text = "The slowest 1% of requests lost " + amount
+	default:
+		text += " in the server. " + delay.PoolCaveat
+	}
+	return text + ". " + delay.DescribeQueue(i.QueueSeconds, IsPast(i))
 }
 
 // FormatSeconds formats a latency, such as "0.4 ms", "195 ms" or "1.5 s".

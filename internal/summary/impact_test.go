@@ -63,7 +63,7 @@ func TestAResultNeverDescribesHealthChecks(t *testing.T) {
 		before v1alpha1.WorkloadEvidence
 		first  string
 	}{
-		"queued work":           {v1alpha1.WorkloadEvidence{QueueSeconds: new(0.65)}, "The queue time, including any background work, went from about 650 ms to 0 ms."},
+		"queued work":           {v1alpha1.WorkloadEvidence{QueueSeconds: new(0.72)}, "The queue time, including any background work, went from about 700 ms to 0 ms."},
 		"faster than the bound": {v1alpha1.WorkloadEvidence{Requests: checks, ThrottleDelayLowerBoundSeconds: new(0.091)}, throttling},
 		"no server":             {v1alpha1.WorkloadEvidence{}, throttling},
 	} {

@@ -118,7 +118,7 @@ tests:
               dashboard_url: /d/kernel-gossip-workload?var-cluster=a&var-namespace=shop&var-workload_kind=Deployment&var-workload=web&var-container=app&viewPanel=14
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipRequestsThrottled.md
               summary: Deployment shop/web (container app) has a CPU limit that delays its slowest requests by 81.67ms.
-              description: The slowest 1% of requests to Deployment shop/web (container app) are throttled for 81.67ms on average. A sufficient CPU limit is likely to make them that much faster.
+              description: The slowest 1% of requests to Deployment shop/web (container app) are throttled for 81.67ms on average, not counting any wait in a client's connection pool. A sufficient CPU limit is likely to make them that much faster.
 
   # In "slow", 2% of requests take over 8 s. In "brief", requests are throttled for 49 ms. In
   # "patient", they are throttled for 24% of their duration. "rare" gets 17 requests per minute.

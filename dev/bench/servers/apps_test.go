@@ -16,6 +16,9 @@ type app struct {
 
 	// A program without a client has none of the following fields.
 	share    float64 // The request rate is calibrated to use this share of the initial limit.
+	rate     float64 // requests per second, instead of share
+	swing    float64 // the share by which the rate swings around its mean
+	probed   bool    // The pod has an HTTP liveness and readiness probe.
 	connect  func(address string) (sender, error)
 	fill     []string // requests that create the server's data
 	requests []string // the mix of requests
@@ -28,6 +31,12 @@ const (
 	deployment = "Deployment"
 	daemonSet  = "DaemonSet"
 	job        = "Job"
+)
+
+const (
+	swingLength = 20 * time.Second
+	probePeriod = 10 * time.Second
+	probePath   = "/healthz"
 )
 
 var nodeExporter = app{name: "node-exporter", kind: daemonSet, limit: 100, control: true}

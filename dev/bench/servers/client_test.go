@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io"
+	"math"
 	"math/rand/v2"
 	"net/http"
 	"slices"
@@ -100,7 +101,8 @@ func (a app) schedule(perSecond float64, length time.Duration) []call {
 	for {
 		for _, i := range random.Perm(len(a.requests)) {
 			if beginsBurst := burst == 1 || random.IntN(burst) == 0; beginsBurst {
-				due += time.Duration(random.ExpFloat64() * float64(burst) / perSecond * float64(time.Second))
+				swing := a.swing * math.Sin(2*math.Pi*due.Seconds()/swingLength.Seconds())
+				due += time.Duration(random.ExpFloat64() * float64(burst) / (perSecond * (1 + swing)) * float64(time.Second))
 			}
 			if due > length {
 				return calls

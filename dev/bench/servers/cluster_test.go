@@ -18,6 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/intstr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
@@ -78,6 +79,12 @@ func (a app) objects() ([]client.Object, *corev1.Pod) {
 	template := corev1.PodTemplateSpec{
 		ObjectMeta: metav1.ObjectMeta{Labels: labels},
 		Spec:       corev1.PodSpec{NodeName: nodeName, Containers: []corev1.Container{{Name: a.name, Image: a.name, Resources: resources}}},
+	}
+	if a.probed {
+		probe := &corev1.Probe{PeriodSeconds: int32(probePeriod.Seconds())}
+		probe.HTTPGet = &corev1.HTTPGetAction{Path: probePath, Port: intstr.FromInt32(8080)}
+		template.Spec.Containers[0].LivenessProbe = probe
+		template.Spec.Containers[0].ReadinessProbe = probe
 	}
 	pod := &corev1.Pod{ObjectMeta: named(a.podName()), Spec: template.Spec}
 

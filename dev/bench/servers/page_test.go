@@ -9,11 +9,13 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/markdown"
 )
 
 const (
+	page = root + "docs/development/real-servers.md"
 	// example is the server whose findings the page quotes.
 	example = "puma"
 	absent  = "–"
@@ -23,17 +25,19 @@ var update = flag.Bool("update", false, "write the published run into the docume
 
 func TestPageShowsThePublishedRun(t *testing.T) {
 	r := readPublished(t)
-	machine := fmt.Sprintf("This is one run on %s. The CPUs were %.0f%% busy, including other work and %.0f%% steal time.\n\n",
-		r.Machine, 100*r.BusyRatio, 100*r.StolenRatio)
-
 	for section, text := range map[string]string{
-		"summary":  machine + r.checkTable(),
+		"summary":  r.describeMachine() + "\n\n" + r.checkTable(),
 		"limits":   r.limitTable(),
 		"findings": r.findingTable() + "\n" + r.changeTable(),
 		"output":   r.quoteOutput(),
 	} {
-		assert.NoError(t, markdown.Check(root+"docs/development/real-servers.md", section, text, *update))
+		assert.NoError(t, markdown.Check(page, section, text, *update))
 	}
+}
+
+func (r *results) describeMachine() string {
+	return fmt.Sprintf("This is one run on %s. The CPUs were %.0f%% busy, including other work and %.0f%% steal time.",
+		r.Machine, 100*r.BusyRatio, 100*r.StolenRatio)
 }
 
 func (r *results) limitTable() string {
@@ -102,6 +106,8 @@ func (s statement) formatTime() string {
 
 func (s statement) formatImpact() string {
 	switch {
+	case delay.IsSaturated(s.Impact.QueueSeconds):
+		return "saturated"
 	case s.Impact.QueueSeconds > 0:
 		return "queued " + milliseconds(s.Impact.QueueSeconds)
 	case s.Impact.Type != v1alpha1.ImpactDelayedRequests:

@@ -110,6 +110,11 @@ func (p *pod) warm(ctx context.Context) error {
 
 // calibrate finds the request rate at which the server uses its share of the initial limit.
 func (p *pod) calibrate(ctx context.Context) error {
+	if p.rate > 0 {
+		p.perSecond = p.rate
+		return nil
+	}
+
 	p.perSecond = 8 * float64(max(p.burst, 1))
 	for _, length := range []time.Duration{4 * time.Second, 12 * time.Second} {
 		s, err := p.measure(ctx, unlimited, length)
@@ -154,6 +159,13 @@ func (p *pod) measure(ctx context.Context, limit millicores, length time.Duratio
 	before, err := p.readCounters()
 	if err != nil {
 		return step{}, err
+	}
+
+	if p.probed {
+		const probes = 2
+		// Like a kubelet's probe, a failed request does not end the load.
+		stopProbing := poll(ctx, probePeriod/probes, func() { _ = p.send(ctx, probePath) })
+		defer stopProbing()
 	}
 
 	var calls []call

@@ -13,11 +13,17 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/bpf/trace"
 	"github.com/kernel-gossip/kernel-gossip/dev/bench/whatif"
 	"github.com/kernel-gossip/kernel-gossip/internal/delay"
+	"github.com/kernel-gossip/kernel-gossip/operator/markdown"
 )
 
 func readPublished(t *testing.T) *results {
 	t.Helper()
-	content, err := os.ReadFile("testdata/results.json")
+	return readResults(t, "testdata")
+}
+
+func readResults(t *testing.T, dir string) *results {
+	t.Helper()
+	content, err := os.ReadFile(dir + "/results.json")
 	require.NoError(t, err)
 
 	var r results
@@ -94,47 +100,60 @@ func TestReplayedGatewayIsNotHarmed(t *testing.T) {
 }
 
 // replayQueueTime returns the exporter's queue time at the end of a run, in seconds.
-func replayQueueTime(periods []trace.Period) float64 {
+func replayQueueTime(run *whatif.Run) float64 {
 	var history delay.QueueHistory
 	for end := delay.Step; end <= initialLength; end += delay.Step {
 		start := max(0, end-time.Minute)
 
+		var usage delay.Usage
+		for _, p := range run.Trace {
+			if p.Start < end {
+				usage.Add(p, time.Minute)
+			}
+		}
+
 		var intervals delay.Intervals
-		for _, p := range periods {
+		for _, p := range slices.Concat(run.Trace, run.Pod) {
 			if p.Start >= start && p.Start < end {
 				intervals.Add(p, 0)
 			}
 		}
-		history.Add(delay.QueueTime(end-start, intervals), len(intervals) > 0)
+		history.Add(delay.QueueTime(end-start, usage, intervals), len(intervals) > 0)
 	}
-	return history.Median().Seconds()
+	return history.Typical().Seconds()
 }
 
 func TestReplayedQueueTimesAgainstTheClientsDelay(t *testing.T) {
 	published := readPublished(t)
 
-	withinTwo := map[string]bool{}
-	for _, run := range readPeriods(t, "testdata").Runs {
-		server := published.find(run.Shape)
-		if !server.isHarmed() || server.isTraced() {
-			continue
-		}
-
-		seconds := replayQueueTime(slices.Concat(run.Trace, run.Pod))
-		assert.True(t, withinFactor(1.25, seconds, server.With.Impact.QueueSeconds), "%s: the replay gives %.3f s", server.Name, seconds)
-		withinTwo[server.Name] = withinFactor(2, seconds, server.clientDelay())
+	var rows [][]string
+	compare := func(name string, run *whatif.Run, clientSeconds float64) {
+		seconds := replayQueueTime(run)
+		assert.True(t, withinFactor(2, seconds, clientSeconds), "%s: the replay gives %.3f s", name, seconds)
+		rows = append(rows, []string{name, milliseconds(clientSeconds), milliseconds(seconds)})
 	}
-	assert.Equal(t, map[string]bool{"etcd": true, "knot": true, "sidekiq": true}, withinTwo)
+
+	for _, run := range readPeriods(t, "testdata").Runs {
+		if server := published.find(run.Shape); server.isHarmed() && !server.isTraced() {
+			compare(server.Name, run, server.clientDelay())
+		}
+	}
+	const nearLimitClientSeconds = 1.536
+	compare("sidekiq at 75% of its limit, in another run", readPeriods(t, "testdata/near-limit").Runs[0], nearLimitClientSeconds)
+
+	table := markdown.Table([]string{"server", "client's delay", "queue time"}, rows)
+	assert.NoError(t, markdown.Check(page, "queue", table, *update))
 }
 
-// In this recording, Sidekiq used three quarters of its limit, so it rarely caught up.
-// docs/development/real-servers.md quotes the error.
-func TestQueueTimeIsTooHighNearTheLimit(t *testing.T) {
-	const clientDelaySeconds = 1.536
-	run := readPeriods(t, "testdata/near-limit").Runs[0]
+// Responses of gRPC can't be matched to requests, so only the lower bound may be stated.
+func TestPublishedGRPCServerGetsOnlyABound(t *testing.T) {
+	etcd := readPublished(t).find("etcd")
 
-	seconds := replayQueueTime(slices.Concat(run.Trace, run.Pod))
-	assert.InDelta(t, 2.7, seconds/clientDelaySeconds, 0.3)
+	for _, s := range []statement{etcd.With, etcd.Without} {
+		assert.True(t, s.Impact.LowerBound)
+		assert.Less(t, s.Impact.DelaySeconds, etcd.clientDelay())
+		assert.Nil(t, s.Change.Before.SlowestRequestsSeconds)
+	}
 }
 
 // The rule for short requests was tuned on these recordings. Each covers one minute on a quiet machine.

@@ -30,6 +30,7 @@ type results struct {
 	Machine     string
 	BusyRatio   float64 // includes the machine's other work
 	StolenRatio float64 // the part of BusyRatio that the hypervisor took
+	GapRatio    float64 `json:",omitzero"` // the share of the time that sampling left out
 	List        string  // the output of kubectl gossip at the initial limits
 	Programs    []*result
 }

@@ -63,7 +63,7 @@ func TestWorstImpactComesFirst(t *testing.T) {
 		"full: 30% not accepted",
 		"starved: stalled 75%",
 		"thrashing: stalled 25%",
-		"consumer: queued ~330ms",
+		"consumer: queued ~300ms",
 		"job: runs longer",
 		"loop: none measured",
 		"calm: ",

@@ -38,7 +38,7 @@ type Impact struct {
 	// Percentage is the share of dropped connections, or of the time in which the container was stalled.
 	Percentage Percent `json:"percentage,omitempty"`
 	// QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-	// background work.
+	// background work. A value above 30 means that the container is saturated, and the wait is unknown.
 	QueueSeconds Seconds `json:"queueSeconds,omitempty"`
 	// LastSeen is the time at which this impact was last measured. It is absent while the impact continues.
 	LastSeen *metav1.Time `json:"lastSeen,omitempty"`
@@ -67,7 +67,7 @@ type Performance struct {
 	// SlowestRequestsSeconds is the mean duration of the slowest 1% of requests.
 	SlowestRequestsSeconds *Seconds `json:"slowestRequestsSeconds,omitempty"`
 	// QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-	// background work.
+	// background work. A value above 30 means that the container is saturated, and the wait is unknown.
 	QueueSeconds *Seconds `json:"queueSeconds,omitempty"`
 	// RequestsPerSecond is the rate of requests to a replica.
 	RequestsPerSecond *Amount `json:"requestsPerSecond,omitempty"`

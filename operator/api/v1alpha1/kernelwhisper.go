@@ -351,7 +351,7 @@ type Evidence struct {
 	// 1% of incoming work, for any protocol. The real delay can be several times as long.
 	ThrottleDelayLowerBoundSeconds *Seconds `json:"throttleDelayLowerBoundSeconds,omitempty"`
 	// QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-	// background work.
+	// background work. A value above 30 means that the container is saturated, and the wait is unknown.
 	QueueSeconds *Seconds `json:"queueSeconds,omitempty"`
 
 	// CPUTakenBy lists the containers that used the CPU while the affected container waited, with

@@ -76,7 +76,7 @@ type WorkloadEvidence struct {
 	// 1% of incoming work. It is the median of the last five minutes in the most affected replica.
 	ThrottleDelayLowerBoundSeconds *Seconds `json:"throttleDelayLowerBoundSeconds,omitempty"`
 	// QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-	// background work.
+	// background work. A value above 30 means that the container is saturated, and the wait is unknown.
 	QueueSeconds *Seconds `json:"queueSeconds,omitempty"`
 	// Requests describes the recent requests at the current limit. It is present only for a server.
 	Requests *Requests `json:"requests,omitempty"`

@@ -118,11 +118,11 @@ func TestQueuedWorkIsRememberedAndGetsAResult(t *testing.T) {
 		w := newWorld(t, "Deployment", interval)
 		w.queueSeconds = new(0.772)
 		w.pass(10 * time.Minute)
-		assert.Equal(t, "Work queued behind the CPU limit for about 770 ms, including any background work.", w.summary().Answer().Impact)
+		assert.Equal(t, "Work queued behind the CPU limit for about 800 ms, including any background work.", w.summary().Answer().Impact)
 
 		w.check(step{setCalm(true), throttled}, "after the peak")
 		w.pass(time.Hour)
-		assert.Equal(t, "queued ~770ms (past)", w.summary().Columns().Impact)
+		assert.Equal(t, "queued ~800ms (past)", w.summary().Columns().Impact)
 
 		w.calm = false
 		w.queueSeconds = new(0.3)

@@ -115,27 +115,28 @@ spec:
           $values }}{{ $e := .Labels.evidence }} {{- if eq $e "requests_delayed" }}{{
           with .Labels.container }}Container {{ . }}{{ else }}The pod{{ end }} was
           throttled for up to {{ .Value | humanizeDuration }} in the slowest 1% of
-          its requests. {{ end }} {{- if eq $e "work_delayed" }}{{ with .Labels.container
-          }}Container {{ . }}{{ else }}The pod{{ end }} was throttled for at least
-          {{ .Value | humanizeDuration }} in the slowest 1% of its incoming work.
-          {{ end }} {{- if eq $e "restarted" }}{{ with .Labels.container }}Container
-          {{ . }}{{ else }}The pod{{ end }} was restarted because a probe failed while
-          the container was throttled. {{ end }} {{- end }} {{- range $values }}{{
-          $e := .Labels.evidence }} {{- if eq $e "reported" }}{{ with .Labels.container
-          }}Container {{ . }}{{ else }}The pod{{ end }} had a reported CPU usage of
-          {{ .Value | humanizePercentage }} of its limit. {{ end }} {{- if eq $e "throttled"
+          its requests, not counting any wait in a client''s connection pool. {{ end
+          }} {{- if eq $e "work_delayed" }}{{ with .Labels.container }}Container {{
+          . }}{{ else }}The pod{{ end }} was throttled for at least {{ .Value | humanizeDuration
+          }} in the slowest 1% of its incoming work. {{ end }} {{- if eq $e "restarted"
           }}{{ with .Labels.container }}Container {{ . }}{{ else }}The pod{{ end }}
-          was throttled in {{ .Value | humanizePercentage }} of CPU periods during
-          the last 1h. {{ end }} {{- end }} {{- range $values }}{{ $e := .Labels.evidence
-          }} {{- if eq $e "recommended" }}{{ with .Labels.container }}Container {{
-          . }}{{ else }}The pod{{ end }} needs a CPU limit of about {{ .Value | printf
-          "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m. {{ end }} {{- if eq $e "step"
+          was restarted because a probe failed while the container was throttled.
+          {{ end }} {{- end }} {{- range $values }}{{ $e := .Labels.evidence }} {{-
+          if eq $e "reported" }}{{ with .Labels.container }}Container {{ . }}{{ else
+          }}The pod{{ end }} had a reported CPU usage of {{ .Value | humanizePercentage
+          }} of its limit. {{ end }} {{- if eq $e "throttled" }}{{ with .Labels.container
+          }}Container {{ . }}{{ else }}The pod{{ end }} was throttled in {{ .Value
+          | humanizePercentage }} of CPU periods during the last 1h. {{ end }} {{-
+          end }} {{- range $values }}{{ $e := .Labels.evidence }} {{- if eq $e "recommended"
           }}{{ with .Labels.container }}Container {{ . }}{{ else }}The pod{{ end }}
-          has an unknown demand, so a CPU limit of about {{ .Value | printf "%.3f"
-          | reReplaceAll "^0[.]0*|[.]" "" }}m is a step. {{ end }} {{- end -}} {{
-          $target := printf "%s/%s -n %s" (toLower .Labels.workload_kind) .Labels.workload
-          .Labels.namespace }}{{ if match "^[a-z0-9]+/[a-z0-9.-]+ -n [a-z0-9-]+$"
-          $target }}For details, run: kubectl gossip show {{ $target }}{{ end }}'
+          needs a CPU limit of about {{ .Value | printf "%.3f" | reReplaceAll "^0[.]0*|[.]"
+          "" }}m. {{ end }} {{- if eq $e "step" }}{{ with .Labels.container }}Container
+          {{ . }}{{ else }}The pod{{ end }} has an unknown demand, so a CPU limit
+          of about {{ .Value | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m is
+          a step. {{ end }} {{- end -}} {{ $target := printf "%s/%s -n %s" (toLower
+          .Labels.workload_kind) .Labels.workload .Labels.namespace }}{{ if match
+          "^[a-z0-9]+/[a-z0-9.-]+ -n [a-z0-9-]+$" $target }}For details, run: kubectl
+          gossip show {{ $target }}{{ end }}'
         evidence: '{{ range $i, $v := printf "max by (container, evidence) (max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m])
           or workload:kernel_gossip_cpu_limit_evidence:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q})"
           .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind
@@ -182,27 +183,28 @@ spec:
           $values }}{{ $e := .Labels.evidence }} {{- if eq $e "requests_delayed" }}{{
           with .Labels.container }}Container {{ . }}{{ else }}The pod{{ end }} was
           throttled for up to {{ .Value | humanizeDuration }} in the slowest 1% of
-          its requests. {{ end }} {{- if eq $e "work_delayed" }}{{ with .Labels.container
-          }}Container {{ . }}{{ else }}The pod{{ end }} was throttled for at least
-          {{ .Value | humanizeDuration }} in the slowest 1% of its incoming work.
-          {{ end }} {{- if eq $e "restarted" }}{{ with .Labels.container }}Container
-          {{ . }}{{ else }}The pod{{ end }} was restarted because a probe failed while
-          the container was throttled. {{ end }} {{- end }} {{- range $values }}{{
-          $e := .Labels.evidence }} {{- if eq $e "reported" }}{{ with .Labels.container
-          }}Container {{ . }}{{ else }}The pod{{ end }} had a reported CPU usage of
-          {{ .Value | humanizePercentage }} of its limit. {{ end }} {{- if eq $e "throttled"
+          its requests, not counting any wait in a client''s connection pool. {{ end
+          }} {{- if eq $e "work_delayed" }}{{ with .Labels.container }}Container {{
+          . }}{{ else }}The pod{{ end }} was throttled for at least {{ .Value | humanizeDuration
+          }} in the slowest 1% of its incoming work. {{ end }} {{- if eq $e "restarted"
           }}{{ with .Labels.container }}Container {{ . }}{{ else }}The pod{{ end }}
-          was throttled in {{ .Value | humanizePercentage }} of CPU periods during
-          the last 1h. {{ end }} {{- end }} {{- range $values }}{{ $e := .Labels.evidence
-          }} {{- if eq $e "recommended" }}{{ with .Labels.container }}Container {{
-          . }}{{ else }}The pod{{ end }} needs a CPU limit of about {{ .Value | printf
-          "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m. {{ end }} {{- if eq $e "step"
+          was restarted because a probe failed while the container was throttled.
+          {{ end }} {{- end }} {{- range $values }}{{ $e := .Labels.evidence }} {{-
+          if eq $e "reported" }}{{ with .Labels.container }}Container {{ . }}{{ else
+          }}The pod{{ end }} had a reported CPU usage of {{ .Value | humanizePercentage
+          }} of its limit. {{ end }} {{- if eq $e "throttled" }}{{ with .Labels.container
+          }}Container {{ . }}{{ else }}The pod{{ end }} was throttled in {{ .Value
+          | humanizePercentage }} of CPU periods during the last 1h. {{ end }} {{-
+          end }} {{- range $values }}{{ $e := .Labels.evidence }} {{- if eq $e "recommended"
           }}{{ with .Labels.container }}Container {{ . }}{{ else }}The pod{{ end }}
-          has an unknown demand, so a CPU limit of about {{ .Value | printf "%.3f"
-          | reReplaceAll "^0[.]0*|[.]" "" }}m is a step. {{ end }} {{- end -}} {{
-          $target := printf "%s/%s -n %s" (toLower .Labels.workload_kind) .Labels.workload
-          .Labels.namespace }}{{ if match "^[a-z0-9]+/[a-z0-9.-]+ -n [a-z0-9-]+$"
-          $target }}For details, run: kubectl gossip show {{ $target }}{{ end }}'
+          needs a CPU limit of about {{ .Value | printf "%.3f" | reReplaceAll "^0[.]0*|[.]"
+          "" }}m. {{ end }} {{- if eq $e "step" }}{{ with .Labels.container }}Container
+          {{ . }}{{ else }}The pod{{ end }} has an unknown demand, so a CPU limit
+          of about {{ .Value | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m is
+          a step. {{ end }} {{- end -}} {{ $target := printf "%s/%s -n %s" (toLower
+          .Labels.workload_kind) .Labels.workload .Labels.namespace }}{{ if match
+          "^[a-z0-9]+/[a-z0-9.-]+ -n [a-z0-9-]+$" $target }}For details, run: kubectl
+          gossip show {{ $target }}{{ end }}'
         evidence: '{{ range $i, $v := printf "max by (container, evidence) (max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m])
           or workload:kernel_gossip_cpu_limit_evidence:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q})"
           .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind

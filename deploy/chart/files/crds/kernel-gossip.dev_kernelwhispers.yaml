@@ -392,7 +392,7 @@ spec:
                   queueSeconds:
                     description: |-
                       QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                      background work.
+                      background work. A value above 30 means that the container is saturated, and the wait is unknown.
                     maximum: 604800
                     minimum: 0
                     type: number
@@ -1035,7 +1035,7 @@ spec:
                   queueSeconds:
                     description: |-
                       QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                      background work.
+                      background work. A value above 30 means that the container is saturated, and the wait is unknown.
                     maximum: 604800
                     minimum: 0
                     type: number
@@ -1074,7 +1074,7 @@ spec:
                         queueSeconds:
                           description: |-
                             QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                            background work.
+                            background work. A value above 30 means that the container is saturated, and the wait is unknown.
                           maximum: 604800
                           minimum: 0
                           type: number
@@ -1108,7 +1108,7 @@ spec:
                         queueSeconds:
                           description: |-
                             QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                            background work.
+                            background work. A value above 30 means that the container is saturated, and the wait is unknown.
                           maximum: 604800
                           minimum: 0
                           type: number
@@ -1206,7 +1206,7 @@ spec:
                   queueSeconds:
                     description: |-
                       QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                      background work.
+                      background work. A value above 30 means that the container is saturated, and the wait is unknown.
                     maximum: 604800
                     minimum: 0
                     type: number

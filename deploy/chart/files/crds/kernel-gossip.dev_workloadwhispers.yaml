@@ -147,7 +147,7 @@ spec:
                       queueSeconds:
                         description: |-
                           QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                          background work.
+                          background work. A value above 30 means that the container is saturated, and the wait is unknown.
                         maximum: 604800
                         minimum: 0
                         type: number
@@ -349,7 +349,7 @@ spec:
                       queueSeconds:
                         description: |-
                           QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                          background work.
+                          background work. A value above 30 means that the container is saturated, and the wait is unknown.
                         maximum: 604800
                         minimum: 0
                         type: number
@@ -394,7 +394,7 @@ spec:
                   queueSeconds:
                     description: |-
                       QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                      background work.
+                      background work. A value above 30 means that the container is saturated, and the wait is unknown.
                     maximum: 604800
                     minimum: 0
                     type: number
@@ -591,7 +591,7 @@ spec:
                         queueSeconds:
                           description: |-
                             QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                            background work.
+                            background work. A value above 30 means that the container is saturated, and the wait is unknown.
                           maximum: 604800
                           minimum: 0
                           type: number
@@ -625,7 +625,7 @@ spec:
                         queueSeconds:
                           description: |-
                             QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                            background work.
+                            background work. A value above 30 means that the container is saturated, and the wait is unknown.
                           maximum: 604800
                           minimum: 0
                           type: number
@@ -846,7 +846,7 @@ spec:
                   queueSeconds:
                     description: |-
                       QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                      background work.
+                      background work. A value above 30 means that the container is saturated, and the wait is unknown.
                     maximum: 604800
                     minimum: 0
                     type: number
@@ -971,7 +971,7 @@ spec:
                             queueSeconds:
                               description: |-
                                 QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                                background work.
+                                background work. A value above 30 means that the container is saturated, and the wait is unknown.
                               maximum: 604800
                               minimum: 0
                               type: number
@@ -1176,7 +1176,7 @@ spec:
                             queueSeconds:
                               description: |-
                                 QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                                background work.
+                                background work. A value above 30 means that the container is saturated, and the wait is unknown.
                               maximum: 604800
                               minimum: 0
                               type: number
@@ -1221,7 +1221,7 @@ spec:
                         queueSeconds:
                           description: |-
                             QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                            background work.
+                            background work. A value above 30 means that the container is saturated, and the wait is unknown.
                           maximum: 604800
                           minimum: 0
                           type: number
@@ -1443,7 +1443,7 @@ spec:
                         queueSeconds:
                           description: |-
                             QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                            background work.
+                            background work. A value above 30 means that the container is saturated, and the wait is unknown.
                           maximum: 604800
                           minimum: 0
                           type: number
@@ -1474,7 +1474,7 @@ spec:
                     queueSeconds:
                       description: |-
                         QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                        background work.
+                        background work. A value above 30 means that the container is saturated, and the wait is unknown.
                       maximum: 604800
                       minimum: 0
                       type: number
@@ -1794,7 +1794,7 @@ spec:
                       queueSeconds:
                         description: |-
                           QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                          background work.
+                          background work. A value above 30 means that the container is saturated, and the wait is unknown.
                         maximum: 604800
                         minimum: 0
                         type: number
@@ -1825,7 +1825,7 @@ spec:
                   queueSeconds:
                     description: |-
                       QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                      background work.
+                      background work. A value above 30 means that the container is saturated, and the wait is unknown.
                     maximum: 604800
                     minimum: 0
                     type: number

@@ -160,7 +160,8 @@ spec:
         description: The slowest 1% of requests to {{ .Labels.workload_kind }} {{
           .Labels.namespace }}/{{ .Labels.workload }} ({{ with .Labels.container }}container
           {{ . }}{{ else }}pod level{{ end }}) are throttled for {{ $value | humanizeDuration
-          }} on average. A sufficient CPU limit is likely to make them that much faster.
+          }} on average, not counting any wait in a client's connection pool. A sufficient
+          CPU limit is likely to make them that much faster.
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipRequestsThrottled.md
         summary: '{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload
           }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end
