@@ -26,6 +26,8 @@ type Pod struct {
 	LimitCores float64
 	// Resized is true if the pod was resized in place.
 	Resized bool
+	// Pending is true if the pod has not started its containers.
+	Pending bool
 	// Ended is true if the pod has succeeded or failed.
 	Ended bool
 }
@@ -38,6 +40,7 @@ func DescribePod(p *corev1.Pod, container string) Pod {
 		Owner:      owner.Of(p),
 		LimitCores: CPULimitOf(p, container),
 		Resized:    wasResized(p),
+		Pending:    p.Status.Phase == corev1.PodPending,
 		Ended:      hasEnded(p),
 	}
 }

@@ -105,6 +105,11 @@ func TracesWork(before, after v1alpha1.Performance) bool {
 	return before.RequestsPerSecond != nil || ptr.Deref(after.RequestsPerSecond, 0) >= delay.MaxPollsPerSecond
 }
 
+// MissesQueue reports whether the traced requests of a replica are only a part of its clients' latency.
+func MissesQueue(p v1alpha1.Performance) bool {
+	return delay.MissesQueue(p.SlowestRequestsSeconds, p.QueueSeconds)
+}
+
 // FillGaps completes measurements with the values that only another source has.
 func FillGaps(p *v1alpha1.Performance, from v1alpha1.Performance) {
 	p.SlowestRequestsSeconds = cmp.Or(p.SlowestRequestsSeconds, from.SlowestRequestsSeconds)

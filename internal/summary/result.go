@@ -3,6 +3,7 @@ package summary
 import (
 	"cmp"
 	"fmt"
+	"strings"
 	"time"
 
 	"k8s.io/utils/ptr"
@@ -31,8 +32,10 @@ func (s *Summary) Result() []string {
 	if isOld {
 		return nil
 	}
+
+	unknowns := s.listUnknowns(c)
 	if c.After == (v1alpha1.Performance{}) {
-		return s.listUnknowns(c)
+		return unknowns
 	}
 
 	// If the problem has returned, the result must agree with the row.
@@ -41,18 +44,16 @@ func (s *Summary) Result() []string {
 		c.After = r.Performance
 		replica.FillGaps(&c.After, recorded)
 		c.MeasuredPercentage = cmp.Or(r.ThrottlePercentage, c.MeasuredPercentage)
-	} else if c.UnmeasuredReplicas > 0 { // The worst replica may be missing, so a comparison would mislead.
-		c.Before = v1alpha1.Performance{}
-		c.BeforePercentage = nil
+		c.UnmeasuredReplicas = 0 // The worst replica is known.
 	}
 
 	var all []string
 	for _, sentence := range []string{
-		compareLatency(c.Comparison),
+		compareLatency(c),
 		compareQueues(c),
-		compareRestarts(c.Comparison),
-		compareValues("Throttled periods", c.BeforePercentage, cmp.Or(c.MeasuredPercentage, c.InterimPercentage), Percent),
-		compareValues("CPU usage", c.Before.CPUUsageCores, c.After.CPUUsageCores, limit.Format),
+		compareRestarts(c),
+		compareValues(c, "Throttled periods", c.BeforePercentage, cmp.Or(c.MeasuredPercentage, c.InterimPercentage), Percent),
+		compareValues(c, "CPU usage", c.Before.CPUUsageCores, c.After.CPUUsageCores, limit.Format),
 		compareLoad(c.Comparison),
 	} {
 		if sentence != "" {
@@ -60,7 +61,7 @@ func (s *Summary) Result() []string {
 		}
 	}
 
-	return append(all, s.listUnknowns(c)...)
+	return append(all, unknowns...)
 }
 
 // listUnknowns says why the result of a resolved finding does not prove that the new limit is enough.
@@ -79,28 +80,37 @@ func (s *Summary) listUnknowns(c v1alpha1.WorkloadChange) (all []string) {
 	return all
 }
 
-func compareValues(subject string, before, after *float64, format func(float64) string) string {
+func compareValues(c v1alpha1.WorkloadChange, subject string, before, after *float64, format func(float64) string) string {
 	switch {
 	case after == nil:
 		return ""
 	case before == nil:
 		return fmt.Sprintf("%s averaged %s after the change.", subject, format(*after))
+	case c.UnmeasuredReplicas > 0: // The worst replica may be missing, so the difference may be no gain.
+		return fmt.Sprintf("%s averaged %s before the change, and %s in the pods that were measured afterward.", subject, format(*before), format(*after))
 	case format(*before) == format(*after):
 		return fmt.Sprintf("%s stayed at %s.", subject, format(*after))
 	}
 	return fmt.Sprintf("%s went from %s to %s.", subject, format(*before), format(*after))
 }
 
-func compareLatency(c v1alpha1.Comparison) string {
+func compareLatency(c v1alpha1.WorkloadChange) string {
 	if !replica.TracesWork(c.Before, c.After) {
 		return ""
 	}
-	return compareValues("The slowest 1% of requests", c.Before.SlowestRequestsSeconds, c.After.SlowestRequestsSeconds, impact.FormatSeconds)
+
+	before := c.Before.SlowestRequestsSeconds
+	after := c.After.SlowestRequestsSeconds
+	if after != nil && (replica.MissesQueue(c.Before) || replica.MissesQueue(c.After)) {
+		return compareValues(c, "In the server, the slowest 1% of requests", before, after, impact.FormatSeconds) + " " + Sentence(delay.PoolCaveat)
+	}
+	return compareValues(c, "The slowest 1% of requests", before, after, impact.FormatSeconds)
 }
 
-// compareQueues returns "" unless work kept queuing before a change.
+// compareQueues returns "" unless work kept queuing before a change, or the requests after it miss a queue.
 func compareQueues(c v1alpha1.WorkloadChange) string {
-	if c.Before.QueueSeconds == nil {
+	before := c.Before.QueueSeconds
+	if before == nil && !replica.MissesQueue(c.After) {
 		return ""
 	}
 
@@ -113,17 +123,27 @@ func compareQueues(c v1alpha1.WorkloadChange) string {
 		after = new(0.0)
 	}
 
-	return compareValues("The queue time, including any background work,", c.Before.QueueSeconds, after, delay.FormatQueue)
+	// A saturated container has no queue time to compare.
+	const subject = "The queue time" + delay.QueueCaveat + ","
+	switch {
+	case after != nil && delay.IsSaturated(*after):
+		return "The container is saturated at the new limit, and its backlog keeps growing."
+	case before != nil && delay.IsSaturated(*before):
+		return strings.TrimSpace("The backlog kept growing before the change. " + compareValues(c, subject, nil, after, delay.FormatQueue))
+	}
+	return compareValues(c, subject, before, after, delay.FormatQueue)
 }
 
 // compareRestarts describes the restarts before and after a change. It returns "" if none are known.
-func compareRestarts(c v1alpha1.Comparison) string {
+func compareRestarts(c v1alpha1.WorkloadChange) string {
 	before := ptr.Deref(c.Before.Restarts, 0)
 	switch after := c.After.Restarts; {
 	case after == nil, before+*after == 0:
 		return ""
 	case c.Before.Restarts == nil:
 		return "The container has had " + printable.Count(int(*after), "restart") + " since the change."
+	case c.UnmeasuredReplicas > 0:
+		return fmt.Sprintf("The container had %s before the change, and %d in the pods that were measured afterward.", printable.Count(int(before), "restart"), *after)
 	default:
 		return fmt.Sprintf("Restarts went from %d to %d.", before, *after)
 	}

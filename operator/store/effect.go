@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/replica"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 	"github.com/kernel-gossip/kernel-gossip/operator/internal/effect"
@@ -67,7 +68,7 @@ func (s *storage) measureEffect(ctx context.Context, w *v1alpha1.WorkloadWhisper
 	}
 	for _, r := range replicas {
 		isMeasured := meter.Has(r.Name) && event.SameLimit(r.LimitCores, last.LimitCores)
-		if !r.Ended && !isMeasured {
+		if !r.Ended && !r.Pending && !isMeasured {
 			e.Unmeasured++
 		}
 	}
@@ -92,7 +93,9 @@ func (s *storage) measureOldLimit(ctx context.Context, w *v1alpha1.WorkloadWhisp
 		return v1alpha1.Performance{}
 	}
 
-	before.QueueSeconds = nil
+	if !replica.MissesQueue(before.Performance) {
+		before.QueueSeconds = nil
+	}
 	before.Restarts = nil // The records cover only the last minutes.
 	return before.Performance
 }

@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"slices"
 	"time"
 
 	"k8s.io/utils/ptr"
@@ -59,6 +60,8 @@ func effectInReport(r verdict.Report, in verdict.Input) *effect.Effect {
 	e := &effect.Effect{Replica: replica.FromEvidence(r.Evidence, nil), StopSeconds: r.StopSeconds}
 	e.LimitCores = ptr.Deref(r.Evidence.CPULimitCores, 0) // The worst replica can have a higher limit.
 
+	// A pending pod runs nothing that could be measured.
+	in.Replicas = slices.DeleteFunc(slices.Clone(in.Replicas), func(r verdict.Replica) bool { return r.Pending })
 	atLimit := in.CountAtLimit(e.LimitCores) + in.Cluster.UnreadPods
 	measured := min(atLimit, ptr.Deref(r.Evidence.MeasuredReplicas, atLimit))
 	e.Unmeasured = in.CountRunning() - measured

@@ -48,11 +48,11 @@ func (e *Effect) IsFinal(c *v1alpha1.WorkloadChange, now time.Time) bool {
 // DropIncomparable removes the values that say nothing about a change. The records have a queue time for
 // every throttled container, and the latency of health checks.
 func (e *Effect) DropIncomparable(before v1alpha1.Performance) {
-	if before.QueueSeconds == nil {
-		e.QueueSeconds = nil
-	}
 	if !replica.TracesWork(before, e.Performance) {
 		e.SlowestRequestsSeconds = nil
+	}
+	if before.QueueSeconds == nil && !replica.MissesQueue(e.Performance) {
+		e.QueueSeconds = nil
 	}
 }
 

@@ -40,9 +40,6 @@ func (m *Meter) Add(r event.Record) {
 		if steps := stepsAtLimit(run, m.limitCores); len(steps) > 0 {
 			totals[key] = cmp.Or(totals[key], &total{runs: map[string]int64{}})
 			totals[key].addRun(run, steps)
-			if event.SameLimit(ptr.Deref(run.CPULimit, 0), m.limitCores) {
-				totals[key].queueSeconds = run.QueueSeconds
-			}
 		}
 	}
 
@@ -115,6 +112,7 @@ func (t *total) addRun(run *event.ContainerRecord, steps []event.RecordedStep) {
 	t.runs[run.PodUID]++
 
 	last := steps[len(steps)-1].Start
+	t.queueSeconds = delay.RecordedQueue(run, last)
 	for i := range steps {
 		s := &steps[i]
 		t.seconds += s.Seconds

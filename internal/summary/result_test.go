@@ -1,0 +1,61 @@
+package summary
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+func TestResultComparesTheSameMeasure(t *testing.T) {
+	const (
+		inServer = "In the server, the slowest 1% of requests went from 60 ms to 10 ms. That excludes any wait in a client's connection pool."
+		queue    = "The queue time, including any background work, "
+	)
+	measured := func(slowest, queued *float64) v1alpha1.Performance {
+		return v1alpha1.Performance{SlowestRequestsSeconds: slowest, QueueSeconds: queued}
+	}
+
+	for name, c := range map[string]struct {
+		before, after v1alpha1.Performance
+		want          []string
+	}{
+		"a pool": {
+			measured(new(0.06), new(2.4)), measured(new(0.01), new(0.0)),
+			[]string{inServer, queue + "went from about 2 s to 0 ms."},
+		},
+		"a pool only afterward": {
+			measured(new(0.06), nil), measured(new(0.01), new(0.4)),
+			[]string{inServer, queue + "averaged about 400 ms after the change."},
+		},
+		"traced only afterward": {
+			measured(nil, new(1.1)), measured(new(0.04), new(0.0)),
+			[]string{queue + "went from about 1 s to 0 ms."},
+		},
+		"saturated before": {
+			measured(nil, new(60.0)), measured(nil, new(0.2)),
+			[]string{"The backlog kept growing before the change. " + queue + "averaged about 200 ms after the change."},
+		},
+		"still saturated": {
+			measured(nil, new(60.0)), measured(nil, new(60.0)),
+			[]string{"The container is saturated at the new limit, and its backlog keeps growing."},
+		},
+	} {
+		s := Summary{Changes: []v1alpha1.WorkloadChange{{LimitCores: 1, Comparison: v1alpha1.Comparison{Before: c.before, After: c.after}}}}
+		assert.Equal(t, c.want, s.Result(), name)
+	}
+}
+
+func TestAnUnmeasuredPodKeepsTheEarlierValues(t *testing.T) {
+	change := v1alpha1.WorkloadChange{LimitCores: 1.1, UnmeasuredReplicas: 1}
+	change.Before = v1alpha1.Performance{SlowestRequestsSeconds: new(0.91), Restarts: new(int64(4))}
+	change.After = v1alpha1.Performance{SlowestRequestsSeconds: new(0.01), Restarts: new(int64(0))}
+	s := Summary{Changes: []v1alpha1.WorkloadChange{change}, resolved: true}
+
+	assert.Equal(t, []string{
+		"The slowest 1% of requests averaged 910 ms before the change, and 10 ms in the pods that were measured afterward.",
+		"The container had 4 restarts before the change, and 0 in the pods that were measured afterward.",
+		"The result lacks 1 pod without a measurement at this limit.",
+	}, s.Result())
+}
