@@ -33,6 +33,8 @@ type options struct {
 	workload     []string
 	container    string
 	why          plugin.Question
+	// prometheusService is the value of --prometheus-service, as the user typed it.
+	prometheusService string
 }
 
 // rootCommand returns the root of the command tree. Without a subcommand, it lists workloads.
@@ -42,7 +44,7 @@ func (o *options) rootCommand() *cobra.Command {
 	root.Annotations = map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl gossip"}
 	root.Long = `Lists workloads that are throttled by their CPU limits, and recommends new limits.
 
-If kernel-gossip is installed, the plugin shows its findings. Otherwise it measures for 40 seconds with the
+If kernel-gossip is running, the plugin shows its findings. Otherwise it measures for 40 seconds with the
 kubelets' counters, and estimates a limit. If you may not read the kubelets, the plugin finds Prometheus in the
 cluster and reads the counters there. It never writes to the cluster.
 
@@ -85,6 +87,7 @@ Reference: https://github.com/kernel-gossip/kernel-gossip/blob/main/docs/kubectl
 func (o *options) setPrometheusService(text string) error {
 	service, err := discovery.ParseService(text)
 	o.cluster.Prometheus.Service = &service
+	o.prometheusService = text
 	return err
 }
 
@@ -239,6 +242,7 @@ func (o *options) run(ctx context.Context, command string, api client.Reader, ou
 	o.cluster.API = api
 	o.cluster.Operator.KubectlArgs = o.kubectlArgs()
 	p := plugin.Plugin{Cluster: &o.cluster, Printer: output.NewPrinter(out, o.output)}
+	p.Printer.Selection = o.selection()
 	if command == "list" {
 		return p.List(ctx, o.sort, o.selector)
 	}

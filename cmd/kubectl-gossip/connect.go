@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
 	batchv1 "k8s.io/api/batch/v1"
+	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
@@ -66,6 +67,7 @@ func (o *options) connect() (client.Client, error) {
 		corev1.AddToScheme(scheme),
 		autoscalingv2.AddToScheme(scheme),
 		batchv1.AddToScheme(scheme),
+		coordinationv1.AddToScheme(scheme),
 	)
 	if err != nil {
 		return nil, fmt.Errorf("building the scheme: %w", err)
@@ -89,7 +91,8 @@ func (o *options) connect() (client.Client, error) {
 }
 
 // kubectlArgs returns the flags that make kubectl use the same cluster and user as this command. It omits
-// --namespace, because kubectl port-forward needs the operator's namespace.
+// --namespace, because kubectl port-forward needs the operator's namespace. The flags include credentials, so they
+// must not be printed.
 func (o *options) kubectlArgs() (args []string) {
 	if o.kubeconfig != "" {
 		args = append(args, "--kubeconfig="+o.kubeconfig)

@@ -122,6 +122,7 @@ func (f *fixOptions) run(ctx context.Context, api client.Reader, out io.Writer) 
 	f.Namespace = f.cluster.Namespace
 	f.OnlyNamespace = f.kubectl.Context.Namespace
 	f.AllNamespaces = f.all
+	f.Selection = f.selection()
 	return f.Run(ctx, api, out)
 }
 

@@ -48,12 +48,12 @@ func cluster(t *testing.T) client.Client {
 	}
 	ended := whisper("alone-0")
 	ended.Name, ended.Spec.SignalType, ended.Spec.Insights = "alone-0-restart-kw", "container_restart", []string{"Its process ended by itself, with exit code 3."}
-	return fake.NewClientBuilder().WithScheme(scheme).WithObjects(
+	return &withParts{Client: fake.NewClientBuilder().WithScheme(scheme).WithObjects(
 		about("web", v1alpha1.LimitTooLow, v1alpha1.WorkloadEvidence{ThrottlePercentage: new(19.2), CPULimitCores: new(0.5), NeededCPULimitCores: new(1.2), CPURequestCores: new(0.25),
 			Curve: []v1alpha1.CurvePoint{{LimitCores: 0.8, ThrottlePercentage: 5}}}),
 		about("idle", v1alpha1.LimitTooHigh, v1alpha1.WorkloadEvidence{ThrottlePercentage: new(0.0), CPULimitCores: new(4.0), NeededCPULimitCores: new(0.5), CPURequestCores: new(2.0), Replicas: new(int64(10))}),
 		whisper("web-7d4b9c5f6-x2x4q"), whisper("alone-0"), ended,
-	).Build()
+	).Build()}
 }
 
 func run(t *testing.T, args ...string) (string, error) {
@@ -87,7 +87,7 @@ func TestList(t *testing.T) {
 	assert.Equal(t, strings.Fields("NAMESPACE WORKLOAD CONTAINER IMPACT USAGE THROTTLED LIMIT SET TO PODS SINCE"), strings.Fields(lines[0]))
 	assert.Equal(t, strings.Fields("shop pod/alone-0 app restarts - 61% - - 1 -"), strings.Fields(lines[1]))
 	assert.Equal(t, strings.Fields("shop deployment/web app none measured - 19% 500m 1200m 1 16m"), strings.Fields(lines[2]))
-	assert.Equal(t, []string{"", "2 workloads are slowed down by their CPU limits. Harm was measured in 1 workload.", "For the reason and the fix, run: kubectl gossip show pod/alone-0 -n shop", leftOut, ""}, lines[4:])
+	assert.Equal(t, []string{"", "2 workloads are throttled by their CPU limits. Harm was measured in 1 workload.", "For the reason and the fix, run: kubectl gossip show pod/alone-0 -n shop", leftOut, ""}, lines[4:])
 
 	out = printed(t, "list", "--sort=cost", "-o", "markdown")
 	assert.Equal(t, "| shop | deployment/idle | app | none measured | - | 0% | 4000m | 1200m | 10 | 16m | - | cpu\\_limit\\_too\\_high | 500m | 2000m | 15000m | LimitTooHigh |", strings.Split(out, "\n")[2])
@@ -243,7 +243,7 @@ func TestNamespace(t *testing.T) {
 	require.ErrorContains(t, o.run(t.Context(), command, api, out), `namespace "calm" not found`)
 	require.NoError(t, api.Create(t.Context(), namespace))
 	require.NoError(t, o.run(t.Context(), command, api, out))
-	assert.Equal(t, "No workload in namespace calm is known to be slowed down by its CPU limit.\n"+
+	assert.Equal(t, "No workload in namespace calm is known to be throttled by its CPU limit.\n"+
 		leftOut+"\n", out.String())
 }
 

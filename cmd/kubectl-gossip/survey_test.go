@@ -35,6 +35,7 @@ import (
 // bareCluster is a cluster without kernel-gossip. Its node named "down" is unreachable.
 type bareCluster struct {
 	client.Client
+	parts                *withParts
 	loads                []surveytest.Load
 	installed, forbidden bool
 }
@@ -43,7 +44,8 @@ func newBareCluster(t *testing.T) *bareCluster {
 	t.Helper()
 	scheme := runtime.NewScheme()
 	require.NoError(t, errors.Join(corev1.AddToScheme(scheme), batchv1.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)))
-	c := &bareCluster{Client: fake.NewClientBuilder().WithScheme(scheme).Build(), loads: []surveytest.Load{
+	parts := &withParts{Client: fake.NewClientBuilder().WithScheme(scheme).Build()}
+	c := &bareCluster{Client: parts, parts: parts, loads: []surveytest.Load{
 		{Deployment: "db", Node: "n1", Limit: 0.6, Usage: 0.41, Share: 0.25, Wanted: 1.1},
 		{Deployment: "web", Node: "n1", Limit: 0.2, Usage: 0.09, Share: 0.8, Wanted: 1},
 		{Deployment: "web", Node: "n2", Limit: 0.2, Usage: 0.09, Share: 0.8, Wanted: 1, Replica: 1},

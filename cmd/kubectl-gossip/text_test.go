@@ -21,5 +21,5 @@ func TestAStoredFindingWithAnInvalidOwnerIsAboutItsPod(t *testing.T) {
 	all, err := source.Findings(t.Context(), api, "other")
 	require.NoError(t, err)
 	require.Len(t, all, 1)
-	assert.Equal(t, "kubectl gossip show pod/cart -n other", output.Command("show", all[0]))
+	assert.Equal(t, "kubectl gossip show pod/cart -n other", output.Selection{}.Command("show", all[0]))
 }

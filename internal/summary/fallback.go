@@ -131,7 +131,8 @@ func (s *Summary) takePod(best, measured *v1alpha1.KernelWhisper) {
 	s.Unverified = best.Spec.Unverified
 	s.severity = best.Spec.Severity
 	s.Patch = ""
-	s.Insights = measured.Spec.Insights
+	s.measured = measured.Status.LastSeen
+	s.Insights = DatedAll(measured.Spec.Insights, s.measured)
 
 	e := &measured.Spec.Evidence
 	s.ThrottlePercentage = e.ThrottlePercentage

@@ -65,6 +65,9 @@ func (s *Summary) currentLimitSuffix() string {
 	if s.LimitCores == nil {
 		return ""
 	}
+	if s.ChangedLimitCores != nil {
+		return " (now " + limit.Format(*s.ChangedLimitCores) + ", measured at " + limit.Format(*s.LimitCores) + ")"
+	}
 	if s.IsResizedInPlace() {
 		return " (the template has " + limit.Format(*s.LimitCores) + ")"
 	}
@@ -77,6 +80,8 @@ func (s *Summary) LimitHeadline() string {
 	now := s.currentLimitSuffix()
 
 	switch {
+	case s.SetTo == "" && s.ChangedLimitCores != nil:
+		return s.changedHeadline()
 	case s.SetTo != "" && s.slowsOnlyStart():
 		return fmt.Sprintf("Set the %s to %s%s only if the start takes too long.", cpuLimit, s.SetTo, now)
 	case s.SetTo != "":

@@ -81,13 +81,14 @@ func phaseBeganAt(st v1alpha1.FindingStatus) time.Time {
 // were measured before a change of the limit.
 func (s *Summary) takeWorkload(w *v1alpha1.WorkloadWhisper) {
 	s.TakeEvidence(w.Spec.Evidence)
+	s.measured = s.measuredAt(w)
 	s.Unverified = w.Spec.Unverified
 	s.Changes = w.Status.Changes
 	s.resolved = w.Status.Phase != v1alpha1.Active
 	if s.resolved { // The advice was either followed, or is out of date.
 		s.DelayLowerBoundSeconds = nil
 	} else {
-		s.Insights = w.Spec.Insights
+		s.Insights = DatedAll(w.Spec.Insights, s.measured)
 		s.Patch = w.Status.Patch
 		s.severity = w.Spec.Severity
 		s.takeAdvice(string(w.Spec.Finding), w.Status.FindingStatus)
@@ -230,7 +231,7 @@ func describePod(k *v1alpha1.KernelWhisper) string {
 	if e.ThrottlePercentage != nil {
 		line += fmt.Sprintf(" is throttled in %.1f%% of periods", *e.ThrottlePercentage)
 		if e.PeriodSeconds != nil {
-			line += " in " + workload.Span(*e.PeriodSeconds)
+			line += Dated(" in "+workload.Span(*e.PeriodSeconds), k.Status.LastSeen)
 		}
 	}
 	return line

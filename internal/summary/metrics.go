@@ -36,6 +36,9 @@ func (s *Summary) TakeMetrics(e v1alpha1.WorkloadEvidence, j Judgment) {
 	hasResult := s.resolved && len(s.Changes) > 0 && event.SameLimit(ptr.Deref(s.LimitCores, 0), ptr.Deref(e.CPULimitCores, 0))
 
 	s.TakeEvidence(e)
+	if s.WorstReplica == nil { // Otherwise, the row keeps the values of the finding.
+		s.measured = nil
+	}
 	s.judgment = j
 	s.resolved = hasResult && !isHarmed && !j.isTooLow() && !j.BudgetOff
 	if isHarmed {

@@ -274,7 +274,7 @@ func (s *Summary) describeThrottling(p Problem) string {
 
 	text := "Throttled in " + Percent(*s.ThrottlePercentage) + " of CPU periods"
 	if s.window != nil {
-		text += " in " + workload.Span(*s.window)
+		text += Dated(" in "+workload.Span(*s.window), s.measured)
 	} else if impact.IsPast(p.Impact) {
 		text += " at that time"
 	}
@@ -305,7 +305,7 @@ func Headline(k *v1alpha1.KernelWhisper) string {
 	case k.Spec.SignalType != event.TypeContainerRestart && e.Process != nil && e.Process.Event != "":
 		return fmt.Sprintf("Suspicious action: %s by %s", e.Process.Event, cmp.Or(e.Process.Binary, e.Process.Comm, "an unknown process"))
 	case len(k.Spec.Insights) > 0:
-		return k.Spec.Insights[0]
+		return Dated(k.Spec.Insights[0], k.Status.LastSeen)
 	}
 	return nameToWords(string(k.Spec.SignalType))
 }

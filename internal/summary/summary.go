@@ -7,8 +7,10 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
@@ -87,6 +89,9 @@ type Summary struct {
 	// NeedlessCores is the amount by which the CPU requests exceed NeededRequestCores, summed over
 	// all replicas. If NeededRequestCores is unknown, the needed limit takes its place.
 	NeedlessCores *float64 `json:"needlessCores,omitempty"`
+	// ChangedLimitCores is the current CPU limit if it has changed since LimitCores was measured. 0 means that
+	// the limit was removed.
+	ChangedLimitCores *float64 `json:"changedCPULimitCores,omitempty"`
 	// DelayLowerBoundSeconds is a lower bound on how long the CPU limit delays the slowest 1% of
 	// incoming work.
 	DelayLowerBoundSeconds *float64 `json:"throttleDelayLowerBoundSeconds,omitempty"`
@@ -109,8 +114,9 @@ type Summary struct {
 
 	otherHarm []*v1alpha1.KernelWhisper // see takeOtherHarm
 
-	resolved   bool     // the values come from a finding that has been resolved
-	window     *float64 // the seconds in which ThrottlePercentage was measured
+	resolved   bool         // the values come from a finding that has been resolved
+	window     *float64     // the seconds in which ThrottlePercentage was measured
+	measured   *metav1.Time // when the window ended
 	judgment   Judgment
 	severity   v1alpha1.Severity
 	whyNoLimit string // why the workload's finding recommends no limit
@@ -184,6 +190,9 @@ func (s *Summary) Columns() v1alpha1.Columns {
 	}
 	if s.LimitCores != nil {
 		c.Limit = limit.Format(*s.LimitCores)
+	}
+	if s.ChangedLimitCores != nil {
+		c.Limit = strings.TrimSpace(c.Limit + " (changed)")
 	}
 	return c
 }

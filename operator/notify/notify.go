@@ -14,8 +14,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/events"
+	"k8s.io/utils/lru"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/installation"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/resize"
@@ -28,6 +30,8 @@ const (
 	eventsBurst     = 50
 	// noteBytes is the API server's limit for an Event's note.
 	noteBytes = 1024
+	// maxFullNamespaces limits the memory for the rate limits of rejections.
+	maxFullNamespaces = 1000
 )
 
 // Recorder logs changes and creates Events.
@@ -36,17 +40,23 @@ type Recorder struct {
 	events           events.EventRecorder
 	eventLimiter     *rate.Limiter
 	rejectionLimiter *rate.Limiter
+	// namespaceLimiters has a *rate.Limiter for the Events about each full namespace. The plugin relies on these
+	// Events, so one namespace must not use up the Events of the others.
+	namespaceLimiters *lru.Cache
 }
 
 // New returns a Recorder. The event recorder is nil without a cluster.
 func New(log *slog.Logger, recorder events.EventRecorder) *Recorder {
 	return &Recorder{
-		log:              log,
-		events:           recorder,
-		eventLimiter:     rate.NewLimiter(eventsPerSecond, eventsBurst),
-		rejectionLimiter: rate.NewLimiter(rate.Limit(1.0/60), 3),
+		log:               log,
+		events:            recorder,
+		eventLimiter:      rate.NewLimiter(eventsPerSecond, eventsBurst),
+		rejectionLimiter:  newRejectionLimiter(),
+		namespaceLimiters: lru.New(maxFullNamespaces),
 	}
 }
+
+func newRejectionLimiter() *rate.Limiter { return rate.NewLimiter(rate.Limit(1.0/60), 3) }
 
 // Changed logs a change of an object and creates an Event. It is called for changes that users
 // would act on. A nil object is ignored.
@@ -148,13 +158,11 @@ func (r *Recorder) recordPodStart(ctx context.Context, b *v1alpha1.PodBirthCerti
 // Refused records that an object was rejected because of an object limit. The scope is "namespace"
 // or "all".
 func (r *Recorder) Refused(ctx context.Context, s event.Signal, scope string, limit int) {
-	if !r.rejectionLimiter.Allow() {
-		return
+	if r.rejectionLimiter.Allow() {
+		r.log.WarnContext(ctx, "Object limit reached; rejecting new object", "scope", scope, "limit", limit,
+			"namespace", s.Namespace, "pod", s.PodName, "container", s.ContainerName, "signal", s.Type)
 	}
-
-	r.log.WarnContext(ctx, "Object limit reached; rejecting new object", "scope", scope, "limit", limit,
-		"namespace", s.Namespace, "pod", s.PodName, "container", s.ContainerName, "signal", s.Type)
-	if r.events == nil {
+	if r.events == nil || !r.allowRejectionEvent(s.Namespace) {
 		return
 	}
 
@@ -164,8 +172,19 @@ func (r *Recorder) Refused(ctx context.Context, s event.Signal, scope string, li
 		flag = "--whisper.max"
 	}
 
-	r.events.Eventf(regarding, nil, corev1.EventTypeWarning, "KernelWhisperCapped", "Refuse", "%s",
+	r.events.Eventf(regarding, nil, corev1.EventTypeWarning, installation.ReasonRejected, "Refuse", "%s",
 		truncateNote(fmt.Sprintf("the %s finding of pod %s was not stored because the limit %s=%d is reached", s.Type, s.PodName, flag, limit)))
+}
+
+// allowRejectionEvent applies the rate limit of a namespace, and then the rate limit of all Events.
+func (r *Recorder) allowRejectionEvent(namespace string) bool {
+	limiter, known := r.namespaceLimiters.Get(namespace)
+	if !known {
+		limiter = newRejectionLimiter()
+		r.namespaceLimiters.Add(namespace, limiter)
+	}
+
+	return limiter.(*rate.Limiter).Allow() && r.eventLimiter.Allow()
 }
 
 // Resized reports that the resize of w's container has reached a phase. These Events are not rate

@@ -144,6 +144,17 @@ func TestObjectLimitEventsAreRateLimited(t *testing.T) {
 	assert.Contains(t, noted[0], "--whisper.max=10")
 }
 
+func TestEachFullNamespaceGetsAnEvent(t *testing.T) {
+	_, noted, _ := recorded(t, func(a *Recorder) {
+		for range 100 {
+			a.Refused(t.Context(), event.Signal{Head: event.Head{Namespace: "noisy"}}, "namespace", 500)
+		}
+		a.Refused(t.Context(), event.Signal{Head: event.Head{Namespace: "shop", PodName: "web-0"}}, "namespace", 500)
+	})
+
+	assert.Contains(t, noted[len(noted)-1], "web-0")
+}
+
 func TestResizeCreatesEventOnPod(t *testing.T) {
 	log, noted, r := recorded(t, func(a *Recorder) {
 		a.Resized(t.Context(), whisper(), resize.Applied, "from 200m to 750m")

@@ -50,6 +50,7 @@ func startCluster(ctx context.Context, b *testing.B) *cluster {
 	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: nodeName}}
 	node.Status.Capacity = cpu(toMillicores(float64(runtime.NumCPU())))
 	require.NoError(b, api.Create(ctx, node))
+	require.NoError(b, apiserver.AddExporterPod(ctx, api, nodeName))
 	require.NoError(b, api.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "kernel-gossip"}}))
 	return &cluster{api, server}
 }

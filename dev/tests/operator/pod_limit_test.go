@@ -170,7 +170,7 @@ func TestPodLevelLimit(t *testing.T) {
 
 	list := gossip()
 	assert.Regexp(t, `deployment/web +\(pod\) +1 restart +\d+m +80% +150m +1100m`, list)
-	assert.Contains(t, list, "1 workload is slowed down")
+	assert.Contains(t, list, "1 workload is throttled")
 	assert.Contains(t, gossip("-o", "json"), `"container": "(pod)"`)
 	for _, container := range []string{"", "(pod)", "app", "log"} {
 		show := gossip("show", "deployment/web", "--container="+container)

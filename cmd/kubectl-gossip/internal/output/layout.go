@@ -30,6 +30,7 @@ type fact struct {
 func (p Printer) paragraph(texts ...string) string {
 	var b strings.Builder
 	for _, text := range texts {
+		text = p.Selection.addToText(text)
 		if p.Format == Markdown {
 			text = printable.Markdown(text)
 		}
@@ -65,9 +66,10 @@ func (p Printer) formatFacts(all []fact) string {
 	}
 
 	for _, f := range all {
+		f.command = p.Selection.AddTo(f.command)
 		var lines []string
 		for _, line := range f.lines {
-			lines = append(lines, wrap(line, width)...)
+			lines = append(lines, wrap(p.Selection.addToText(line), width)...)
 		}
 		if p.Format == Markdown {
 			for _, line := range lines {
@@ -151,6 +153,36 @@ func (p Printer) formatTable(columns []column, all []*source.Workload) string {
 	}
 
 	return b.String()
+}
+
+// fitColumns drops the named columns in the given order, until the table fits into the width. Cells are never
+// cut, because users copy the names.
+func (p Printer) fitColumns(columns []column, rows []*source.Workload, width int, expendable ...string) []column {
+	if width == 0 || p.isDetailed() {
+		return columns
+	}
+
+	for _, name := range expendable {
+		widest := 0
+		for line := range strings.Lines(p.formatTable(columns, rows)) {
+			widest = max(widest, utf8.RuneCountInString(strings.TrimSuffix(line, "\n")))
+		}
+		if widest <= width {
+			break
+		}
+
+		columns = slices.DeleteFunc(columns, func(c column) bool { return c.name == name })
+	}
+
+	return columns
+}
+
+// namespaceIfSelected returns the name of the column NAMESPACE if the user selected one namespace, or else "".
+func namespaceIfSelected(where string) string {
+	if where == "" {
+		return ""
+	}
+	return "NAMESPACE"
 }
 
 // fitTable drops the last rows of a table if the first rows would scroll off the terminal. The other

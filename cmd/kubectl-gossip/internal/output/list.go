@@ -3,7 +3,6 @@ package output
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/duration"
@@ -17,7 +16,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
-// maxListWidth is the width at which the default list omits the columns PODS and SINCE.
+// maxListWidth is the width above which the list omits the columns PODS and SINCE, if the output is not a terminal.
 const maxListWidth = 120
 
 // List is the result of listing the findings.
@@ -29,6 +28,8 @@ type List struct {
 	Complete bool
 	// Cost adds the columns about unused CPU requests.
 	Cost bool
+	// Coverage is the line about what the findings leave out, or "".
+	Coverage string
 }
 
 // List writes a table of workloads, what the table leaves out, and what to do next.
@@ -39,15 +40,15 @@ func (p Printer) List(l List) error {
 	rows := slices.DeleteFunc(slices.Clone(l.Workloads), func(w *source.Workload) bool {
 		return w.Main() == nil && !l.Complete
 	})
-	table := p.formatTable(p.listColumns(rows, l.Cost), rows)
+	table := p.formatTable(p.listColumns(rows, l), rows)
 	if p.Format == Markdown {
-		return p.print(table)
+		return p.print(table, p.paragraph(l.Coverage))
 	}
 	conclusion := p.conclusion(l)
 	return p.print(p.fitTable(table, conclusion), conclusion)
 }
 
-func (p Printer) listColumns(rows []*source.Workload, cost bool) []column {
+func (p Printer) listColumns(rows []*source.Workload, l List) []column {
 	mainProblem := func(w *source.Workload) summary.Problem { return ptr.Deref(w.Main(), summary.Problem{}) }
 	all := []column{
 		{"NAMESPACE", func(w *source.Workload) string { return w.Namespace }},
@@ -67,13 +68,10 @@ func (p Printer) listColumns(rows []*source.Workload, cost bool) []column {
 			column{"TREND", func(w *source.Workload) string { return orDash(w.Trend) }},
 			column{"PROBLEM", func(w *source.Workload) string { return orDash(string(mainProblem(w).Type)) }})
 	}
-	for range 2 { // Drop SINCE, and then PODS. Names are never cut, because users copy them.
-		header, _, _ := strings.Cut(p.formatTable(all, rows), "\n")
-		if len(header) >= maxListWidth && !p.isDetailed() {
-			all = all[:len(all)-1]
-		}
+	if p.Width == 0 {
+		all = p.fitColumns(all, rows, maxListWidth, "SINCE", "PODS")
 	}
-	if p.Format == Wide || cost {
+	if p.Format == Wide || l.Cost {
 		all = append(all,
 			column{"NEEDED", func(w *source.Workload) string { return formatCores(w.NeededLimitCores) }},
 			column{"REQUEST", func(w *source.Workload) string { return formatCores(w.RequestCores) }},
@@ -81,7 +79,7 @@ func (p Printer) listColumns(rows []*source.Workload, cost bool) []column {
 			column{"FINDING", func(w *source.Workload) string { return orDash(markIfUnverified(w, w.Finding)) }})
 	}
 
-	return all
+	return p.fitColumns(all, rows, p.Width, "SINCE", "PODS", "FINDING", "USAGE", namespaceIfSelected(l.Where), "THROTTLED", "CONTAINER", "LIMIT")
 }
 
 // markIfUnverified appends "(not verified)" to text if the finding's sender was not authenticated.
@@ -102,9 +100,9 @@ func formatAge(since *time.Time) string {
 // conclusion says how many workloads have a problem, which command to run next, and what the list may omit.
 func (p Printer) conclusion(l List) string {
 	slowed, other, first := countProblems(l.Workloads)
-	text := p.paragraph(describeCounts(slowed, other, l.Where) + describeHarmed(l.Workloads))
+	text := p.paragraph(describeCounts(slowed, other, l.Where)+describeHarmed(l.Workloads), l.Coverage)
 	if first != nil {
-		text += "For the reason and the fix, run: " + Command("show", first) + "\n"
+		text += "For the reason and the fix, run: " + p.Selection.Command("show", first) + "\n"
 	}
 
 	operatorMeasures := slices.ContainsFunc(l.Workloads, func(w *source.Workload) bool {
@@ -140,16 +138,16 @@ func countProblems(all []*source.Workload) (slowed, other int, first *source.Wor
 	return len(slowedByLimit), len(withProblem) - len(slowedByLimit), first
 }
 
-// describeCounts says how many workloads are slowed down, and how many have other problems.
+// describeCounts says how many workloads are throttled, and how many have other problems.
 func describeCounts(slowed, other int, where string) string {
 	var text string
 	switch slowed {
 	case 0:
-		text = "No workload" + where + " is known to be slowed down by its CPU limit."
+		text = "No workload" + where + " is known to be throttled by its CPU limit."
 	case 1:
-		text = "1 workload is slowed down by its CPU limit."
+		text = "1 workload is throttled by its CPU limit."
 	default:
-		text = fmt.Sprintf("%d workloads are slowed down by their CPU limits.", slowed)
+		text = fmt.Sprintf("%d workloads are throttled by their CPU limits.", slowed)
 	}
 
 	switch {

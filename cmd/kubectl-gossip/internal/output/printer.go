@@ -13,7 +13,6 @@ import (
 	"golang.org/x/term"
 	"sigs.k8s.io/yaml"
 
-	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/source"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 	"github.com/kernel-gossip/kernel-gossip/internal/summary"
@@ -34,7 +33,8 @@ type Printer struct {
 	// Width is the column at which text wraps. Text does not wrap if Width is 0.
 	Width int
 	// Height is the number of lines of the terminal, or 0.
-	Height int
+	Height    int
+	Selection Selection
 }
 
 // NewPrinter returns a printer that wraps text if it writes to a terminal.
@@ -54,17 +54,21 @@ func (p Printer) isDetailed() bool { return p.Format == Wide || p.Format == Mark
 
 // Data writes v as JSON or YAML. Both have the same fields.
 func (p Printer) Data(v any) error {
+	encoded, err := json.MarshalIndent(v, "", "  ")
+	if err != nil {
+		return fmt.Errorf("encoding JSON: %w", err)
+	}
+	text := []byte(p.Selection.addToJSON(string(encoded)) + "\n")
+
 	if p.Format == YAML {
-		text, err := yaml.Marshal(v)
+		text, err = yaml.JSONToYAML(text)
 		if err != nil {
 			return fmt.Errorf("encoding YAML: %w", err)
 		}
-		_, err = p.Out.Write(text)
-		return err
 	}
-	e := json.NewEncoder(p.Out)
-	e.SetIndent("", "  ")
-	return e.Encode(v)
+
+	_, err = p.Out.Write(text)
+	return err
 }
 
 // print writes blocks of text with an empty line between them. It skips empty blocks.
@@ -74,17 +78,6 @@ func (p Printer) print(blocks ...string) error {
 
 	_, err := io.WriteString(p.Out, text)
 	return err
-}
-
-// Command returns the command line that runs a subcommand of kubectl gossip on a workload. It names
-// the container if the subcommand might otherwise choose another container, or refuse to choose.
-func Command(subcommand string, w *source.Workload) string {
-	words := []string{"kubectl", "gossip", subcommand, w.Ref(), "-n", w.Namespace}
-	isAmbiguous := subcommand == "patch" && len(w.OtherContainers) > 0
-	if w.Selected || isAmbiguous {
-		words = append(words, "-c", w.ContainerName())
-	}
-	return printable.Command(words...)
 }
 
 func formatPercent(f *float64) string {

@@ -69,6 +69,9 @@ func headline(w *source.Workload) string {
 	if w.WithoutFinding && w.LimitCores == nil {
 		return "Container " + w.Container + " has no CPU limit."
 	}
+	if w.WithoutFinding && len(w.Alerts) > 0 {
+		return w.Ref() + " has a finding from " + printable.Examples(w.Alerts) + ", but no recommended CPU limit."
+	}
 	if w.WithoutFinding {
 		return "kernel-gossip has no finding about the throttling of " + w.Ref() + "."
 	}
@@ -83,6 +86,7 @@ func (p Printer) answerFacts(w *source.Workload, a summary.Answer) []fact {
 	all := []fact{
 		{label: "Impact", lines: []string{a.Impact, a.Peak}},
 		{label: "Problem", lines: a.Problem},
+		{label: "Default", lines: []string{describeDefault(w)}},
 		quotaFact(a.QuotaUse),
 		{label: "Result", lines: a.Result},
 	}
@@ -98,7 +102,16 @@ func (p Printer) answerFacts(w *source.Workload, a summary.Answer) []fact {
 	all = append(all, fact{label: "Also", lines: slices.Concat(a.Also, w.OtherFindings)})
 	all = append(all, limitFacts(w, a)...)
 
-	return append(all, p.otherContainersFact(w))
+	return append(all, p.otherContainersFact(w), fact{label: "Missing", lines: []string{w.Coverage}})
+}
+
+// describeDefault says where a CPU limit that is too low comes from, if the manifest has none.
+func describeDefault(w *source.Workload) string {
+	hasEstimate := w.Survey != nil && w.HasEstimate()
+	if w.DefaultOf == "" || (w.Finding == "" && !hasEstimate) {
+		return ""
+	}
+	return "The manifest has no CPU limit, so the limit is the default of " + w.DefaultOf + "."
 }
 
 // actionFacts returns the recommended action, the changes that it makes necessary, and its cheaper alternative.
@@ -139,7 +152,7 @@ func limitFacts(w *source.Workload, a summary.Answer) []fact {
 			return []fact{{label: "Limit", lines: []string{text}}}
 		}
 		if w.LimitCores != nil && !w.DescribesLimit() && !w.HasAction() {
-			return []fact{{label: "Measure", lines: []string{"To check for new or mild throttling, run:"}, command: Command("show", w) + " --from kubelets"}}
+			return []fact{{label: "Measure", lines: []string{"To check for new or mild throttling, run:"}, command: commandFor("show", w) + " --from kubelets"}}
 		}
 		return nil
 	}
@@ -228,7 +241,7 @@ func detailFacts(w *source.Workload, a summary.Answer) []fact {
 		all = append(all, titledFact("Consider", x))
 	}
 	if w.Patch != "" {
-		all = append(all, fact{label: "Manifest", command: Command("patch", w)})
+		all = append(all, fact{label: "Manifest", command: commandFor("patch", w)})
 	}
 
 	return all

@@ -81,8 +81,8 @@ func notesCell(w *source.Workload) string {
 type Survey struct {
 	source.Result
 	Cluster *source.Cluster
-	// NotInstalled reports that the plugin looked for findings, and the cluster lacks the CRDs.
-	NotInstalled bool
+	// Absence says why the plugin measured although it looked for findings. It may be empty.
+	Absence string
 }
 
 // Survey writes the throttled workloads, followed by a summary of all other containers.
@@ -114,7 +114,8 @@ func (p Printer) Survey(s Survey) error {
 // surveyText returns the blocks of text to print. In the default format, a table gets only a short footer.
 func (p Printer) surveyText(s Survey, listed []*source.Workload) []string {
 	heading := p.paragraph(s.heading()...)
-	table := p.formatTable(p.surveyColumns(listed), listed)
+	columns := p.fitColumns(p.surveyColumns(listed), listed, p.Width, "PODS", "USAGE", namespaceIfSelected(s.Cluster.Where()), "CONTAINER")
+	table := p.formatTable(columns, listed)
 	if len(listed) > 0 && !p.isDetailed() {
 		footer := p.paragraph(append(explainMarks(listed), s.notListed(), s.SummarizeProblems())...)
 		return []string{heading, p.fitTable(table, heading, footer), footer}
@@ -130,7 +131,7 @@ func (p Printer) surveyText(s Survey, listed []*source.Workload) []string {
 		blocks = append(blocks, p.paragraph("No pods found"+s.Cluster.Where()+"."))
 	}
 	blocks = append(blocks, p.paragraph(s.notListed(), s.describeShortHistories())+p.paragraph(s.Problems()...))
-	if s.NotInstalled {
+	if s.Absence != "" {
 		blocks = append(blocks, p.paragraph(source.ExporterAdds()...))
 	}
 	return blocks
@@ -139,8 +140,8 @@ func (p Printer) surveyText(s Survey, listed []*source.Workload) []string {
 // heading says where the values come from.
 func (s Survey) heading() []string {
 	lines := []string{""}
-	if s.NotInstalled {
-		lines[0] = "kernel-gossip is not installed. "
+	if s.Absence != "" {
+		lines[0] = s.Absence + " "
 	}
 
 	switch s.Source {

@@ -18,6 +18,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix"
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/manifest"
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/render"
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/output"
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/source"
 	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
@@ -38,6 +39,7 @@ type Fix struct {
 	Write, Shared bool
 	AllowDrift    bool
 	KeepRequest   bool
+	Selection     output.Selection
 	Stderr        io.Writer
 }
 
@@ -79,6 +81,7 @@ func (f *Fix) Run(ctx context.Context, api client.Reader, out io.Writer) error {
 		checkout:  checkout,
 		api:       api,
 		templates: templates,
+		live:      source.NewLiveReader(api),
 		evidence:  map[manifest.ID][]string{},
 	}
 

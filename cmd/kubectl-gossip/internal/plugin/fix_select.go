@@ -14,7 +14,6 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix"
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/manifest"
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/render"
-	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/output"
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/source"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
@@ -29,6 +28,7 @@ type fixSelection struct {
 	checkout  *fix.Checkout
 	api       client.Reader // nil without a cluster
 	templates *podtemplate.Reader
+	live      source.LiveReader
 
 	targets, recommended []fix.Target
 	refused              []fix.Result
@@ -274,7 +274,7 @@ func (s *fixSelection) addRecommendedLimit(ctx context.Context, c *manifest.Cont
 	switch {
 	case err == nil && s.isSelected(c):
 		s.targets = append(s.targets, *target)
-		s.evidence[c.ID] = fixEvidence(found[0])
+		s.evidence[c.ID] = s.fixEvidence(found[0])
 	case err == nil:
 		s.recommended = append(s.recommended, *target)
 	case s.isSelected(c):
@@ -332,6 +332,13 @@ func (s *fixSelection) recommendedTarget(ctx context.Context, c *manifest.Contai
 		return nil, fmt.Errorf("the finding recommends %s and does not reflect the present limit of %s yet", limit, rendered)
 	}
 
+	// The checkout and the cluster can agree on a limit that is newer than the finding, or on having none.
+	checked := &source.Workload{Summary: w.Summary}
+	s.live.DropOutdated(ctx, checked)
+	if checked.SetTo == "" {
+		return nil, errors.New("the finding is out of date. " + strings.TrimSuffix(checked.LimitHeadline(), "."))
+	}
+
 	target := &fix.Target{ID: c.ID, Limit: *limit}
 	if live != nil {
 		target.MatchesCluster, err = s.checkDrift(c, liveContainer(live, c.Container))
@@ -343,7 +350,7 @@ func (s *fixSelection) recommendedTarget(ctx context.Context, c *manifest.Contai
 }
 
 // fixEvidence returns sentences that justify the change, for use in a pull request.
-func fixEvidence(w *source.Workload) []string {
+func (f *Fix) fixEvidence(w *source.Workload) []string {
 	answer := w.AnswerAboutLimit()
 	all := append([]string{answer.Impact}, answer.Problem...)
 
@@ -356,7 +363,7 @@ func fixEvidence(w *source.Workload) []string {
 	decision, _ := r.Decision()
 	all = append(all, decision.Caveat())
 	if r.Confidence != "" {
-		all = append(all, fmt.Sprintf("The confidence of the recommendation is %s. For details, run: %s", r.Confidence, output.Command("show", w)))
+		all = append(all, fmt.Sprintf("The confidence of the recommendation is %s. For details, run: %s", r.Confidence, f.Selection.Command("show", w)))
 	}
 	return slices.DeleteFunc(all, func(sentence string) bool { return sentence == "" })
 }

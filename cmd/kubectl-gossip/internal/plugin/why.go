@@ -93,8 +93,9 @@ func (p Plugin) addFindings(ctx context.Context, t source.Target, a *output.Why)
 		a.AlsoHarmed = findAlsoHarmed(a, all)
 	}
 
-	p.AdviseOnTemplates(ctx, found)
+	p.UpdateAdvice(ctx, found)
 	useWorkloadsLimit(&a.Answer, found)
+	source.NewLiveReader(p.API).DropOutdatedAdvice(ctx, &a.Answer)
 	if len(found) > 0 && found[0].Main() != nil {
 		a.Current = found[0] // the worst container
 		a.Current.OtherContainers = found[1:]

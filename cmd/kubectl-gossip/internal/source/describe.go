@@ -14,46 +14,89 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 	"github.com/kernel-gossip/kernel-gossip/internal/summary"
 	"github.com/kernel-gossip/kernel-gossip/internal/survey"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
 // Describe returns the target's most urgent container. It measures the target's pods if there are no findings to
 // read. With fillGaps, it also measures them if no finding describes their CPU limit.
-func (c *Cluster) Describe(ctx context.Context, t Target, fillGaps bool) (_ *Workload, err error) {
-	var stored findings
-	if c.From == FromAuto {
-		stored, err = listFindings(ctx, c.API, c.Namespace, t.findingSelectors()...)
+func (c *Cluster) Describe(ctx context.Context, t Target, fillGaps bool) (*Workload, error) {
+	if c.From != FromAuto {
+		return c.describeMeasured(ctx, t)
 	}
 
-	known := stored.summarize()
-	if c.From == FromAuto && err == nil && c.Prometheus.IsKnown() {
-		known, err = c.addMetrics(ctx, known)
+	stored, err := listFindings(ctx, c.API, c.Namespace, t.findingSelectors()...)
+	if errors.Is(err, ErrNotInstalled) {
+		return c.describeMeasured(ctx, t)
 	}
-
-	// Without the CRDs or the exporter's series, the pods can still be measured.
-	installed := !errors.Is(err, ErrNotInstalled)
-	if err != nil && installed && !errors.Is(err, errNoExporterSeries) {
+	if err != nil {
 		return nil, err
 	}
 
-	found := t.Find(ctx, c.API, known)
+	known := stored.summarize()
+	p := c.readParts(ctx)
+	if c.Prometheus.IsKnown() {
+		known, err = c.addMetrics(ctx, known)
+		if err != nil && !errors.Is(err, errNoExporterSeries) { // Without those series, the pods can still be measured.
+			return nil, err
+		}
+		p.hasSeries = err == nil
+	}
+
+	if p.IsGone() {
+		// What an uninstalled operator left behind is shown only if nothing can be measured.
+		w, err := c.describeMeasured(ctx, t)
+		if err == nil && (w.Source != "" || len(known) == 0) {
+			w.Coverage = NotRunning
+			return w, nil
+		}
+	}
+
+	found, err := c.describeFindings(ctx, t, known, fillGaps && !p.IsGone())
+	if err != nil {
+		return nil, err
+	}
+
+	mostUrgent := selectMostUrgent(found, t)
+	mostUrgent.addOtherFindings(stored)
+	mostUrgent.Coverage = c.describeCoverage(ctx, p, found)
+	c.addJointCommand(ctx, mostUrgent)
+
+	return mostUrgent, ctx.Err()
+}
+
+// describeMeasured is like Describe, but uses no findings.
+func (c *Cluster) describeMeasured(ctx context.Context, t Target) (*Workload, error) {
+	const installed = false
+	found, err := c.measureTarget(ctx, t, nil, installed)
+	if err != nil {
+		return nil, err
+	}
+
+	return selectMostUrgent(found, t), ctx.Err()
+}
+
+// describeFindings returns at least one of the target's containers, the most urgent first.
+func (c *Cluster) describeFindings(ctx context.Context, t Target, known []*Workload, fillGaps bool) (found []*Workload, err error) {
+	found = t.Find(ctx, c.API, known)
 	isRunningCopy := len(t.Among(found)) < len(found)
 	if isRunningCopy { // For example, Flagger's web-primary runs the pods of web.
 		t = Target{found[0].Kind, found[0].Name, t.Container}
 	}
 
-	readsFindings := c.From == FromAuto && installed
 	switch {
 	case len(found) > 0:
-	case readsFindings && !fillGaps:
-		found, err = c.lookUpTarget(ctx, t, known)
-	default:
+	case fillGaps:
+		const installed = true
 		found, err = c.measureTarget(ctx, t, known, installed)
+	default:
+		found, err = c.lookUpTarget(ctx, t, known)
 	}
-	if len(found) == 0 {
+	if err != nil {
 		return nil, err
 	}
 
@@ -65,18 +108,19 @@ func (c *Cluster) Describe(ctx context.Context, t Target, fillGaps bool) (_ *Wor
 	if fillGaps && !slices.ContainsFunc(found, needsNoMeasurement) {
 		found = c.measureAgain(ctx, t, found)
 	}
-	if readsFindings {
-		c.AdviseOnTemplates(ctx, found)
-		c.addRequestChanges(ctx, found)
-	}
 
-	mostUrgent := found[0]
-	mostUrgent.OtherContainers = found[1:]
-	mostUrgent.Selected = t.Container != ""
-	mostUrgent.addOtherFindings(stored)
-	c.addJointCommand(ctx, mostUrgent)
+	c.UpdateAdvice(ctx, found)
+	c.addRequestChanges(ctx, found)
 
-	return mostUrgent, ctx.Err()
+	return found, nil
+}
+
+// selectMostUrgent returns the first container, together with the others.
+func selectMostUrgent(found []*Workload, t Target) *Workload {
+	w := found[0]
+	w.OtherContainers = found[1:]
+	w.Selected = t.Container != ""
+	return w
 }
 
 // addOtherFindings describes the findings that the summary leaves out, such as those about the network. If there
@@ -88,6 +132,13 @@ func (w *Workload) addOtherFindings(stored findings) {
 	}
 
 	w.OtherFindings = summary.Unsummarized(ref, stored.pods)
+	for _, k := range stored.pods {
+		isAlert := k.Spec.SignalType == event.TypeAlert && k.Status.Phase == v1alpha1.Active && k.Ref() == ref
+		if name := "the alert " + k.Spec.AlertName; isAlert && !slices.Contains(w.Alerts, name) {
+			w.Alerts = append(w.Alerts, name)
+		}
+	}
+
 	if w.Survey != nil && len(w.OtherFindings) > 0 {
 		w.Notes = slices.DeleteFunc(w.Notes, func(note string) bool { return note == noFinding })
 	}
@@ -203,13 +254,11 @@ func (c *Cluster) measureTarget(ctx context.Context, t Target, known []*Workload
 
 // containersOf returns the containers of the target's pods, or of its pod template if it has no pods.
 func (c *Cluster) containersOf(ctx context.Context, t Target) ([]*survey.Container, error) {
-	all, err := survey.ListContainers(ctx, c.API, c.Namespace, c.selectorOf(ctx, c.Namespace, t.Kind, t.Name))
+	all, err := c.runningContainers(ctx, c.Namespace, t)
 	if err != nil {
 		return nil, err
 	}
 
-	isTarget := func(w owner.Workload) bool { return w.Name == t.Name && IsKind(w.Kind, t.Kind) }
-	all = slices.DeleteFunc(all, func(x *survey.Container) bool { return !slices.ContainsFunc(x.Owners(), isTarget) })
 	if len(all) == 0 {
 		all, err = c.templateContainers(ctx, t)
 		if err != nil {
@@ -236,6 +285,14 @@ func (c *Cluster) containersOf(ctx context.Context, t Target) ([]*survey.Contain
 	}
 
 	return all, nil
+}
+
+// runningContainers returns all containers of the target's pods.
+func (c *Cluster) runningContainers(ctx context.Context, namespace string, t Target) ([]*survey.Container, error) {
+	all, err := survey.ListContainers(ctx, c.API, namespace, c.selectorOf(ctx, namespace, t.Kind, t.Name))
+	isTarget := func(w owner.Workload) bool { return w.Name == t.Name && IsKind(w.Kind, t.Kind) }
+
+	return slices.DeleteFunc(all, func(x *survey.Container) bool { return !slices.ContainsFunc(x.Owners(), isTarget) }), err
 }
 
 // templateContainers returns the containers of a workload that runs no pods, such as a CronJob between runs.

@@ -30,6 +30,12 @@ type Workload struct {
 	JointCommand *JointCommand `json:"jointCommand,omitempty"`
 	// OtherFindings is set by Describe. It describes the active findings that Problems leaves out.
 	OtherFindings []string `json:"otherFindings,omitempty"`
+	// Alerts is set by Describe. It names the user's own alerts among OtherFindings.
+	Alerts []string `json:"-"`
+	// DefaultOf is set by Describe if the CPU limit is a default, such as "LimitRange small".
+	DefaultOf string `json:"cpuLimitIsDefaultOf,omitempty"`
+	// Coverage is set by Describe. It says what the findings leave out, and is empty for a healthy installation.
+	Coverage string `json:"coverage,omitempty"`
 	// WithoutFinding is set by Describe if the container has no finding and was not measured.
 	WithoutFinding bool `json:"-"`
 	// Selected reports that the user named the container, so the workload may have a more urgent container.
@@ -46,6 +52,12 @@ func (w *Workload) MarshalJSON() ([]byte, error) {
 
 // ErrNotInstalled reports that the cluster lacks kernel-gossip's CRDs.
 var ErrNotInstalled = errors.New("kernel-gossip is not installed in this cluster")
+
+// The reasons why the plugin measures although it looked for findings.
+const (
+	NotInstalled = "kernel-gossip is not installed."
+	NotRunning   = "kernel-gossip is not running."
+)
 
 // listError explains why findings could not be listed.
 func listError(resource, namespace string, err error) error {
@@ -141,6 +153,28 @@ func (c *Cluster) Known(ctx context.Context) ([]*Workload, error) {
 		return all, err
 	}
 	return c.addMetrics(ctx, all)
+}
+
+// List is like Known, but also returns what the findings leave out.
+func (c *Cluster) List(ctx context.Context) ([]*Workload, Coverage, error) {
+	stored, err := listFindings(ctx, c.API, c.Namespace, labels.Everything())
+	if err != nil {
+		return nil, Coverage{}, err
+	}
+
+	all := stored.summarize()
+	coverage := c.coverageOfList(ctx, c.readParts(ctx), stored, all)
+	if !c.Prometheus.IsKnown() {
+		return all, coverage, nil
+	}
+
+	all, err = c.addMetrics(ctx, all)
+	if coverage.IsGone() && errors.Is(err, errNoExporterSeries) {
+		return all, coverage, nil
+	}
+
+	coverage.hasSeries = true
+	return all, coverage, err
 }
 
 // errNoExporterSeries reports that Prometheus has no exporter metrics for any selected workload.

@@ -14,9 +14,15 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
-// AdviseOnTemplates replaces the advice to resize one pod with the advice for its workload's template. The operator
+// UpdateAdvice makes the advice of findings safe to print. Every command that shows advice must call it.
+func (c *Cluster) UpdateAdvice(ctx context.Context, containers []*Workload) {
+	c.adviseOnTemplates(ctx, containers)
+	NewLiveReader(c.API).DropOutdated(ctx, containers...)
+}
+
+// adviseOnTemplates replaces the advice to resize one pod with the advice for its workload's template. The operator
 // stores that advice only after a workload's first minutes.
-func (c *Cluster) AdviseOnTemplates(ctx context.Context, containers []*Workload) {
+func (c *Cluster) adviseOnTemplates(ctx context.Context, containers []*Workload) {
 	for _, w := range containers {
 		if !w.AdvisesOnOnePod() {
 			continue
@@ -28,7 +34,8 @@ func (c *Cluster) AdviseOnTemplates(ctx context.Context, containers []*Workload)
 	}
 }
 
-// offerRemoval suggests removing the limit of a surveyed container, if nothing requires that limit.
+// offerRemoval suggests removing the limit of a surveyed container, if nothing requires that limit. It also notes
+// whether the limit is a default.
 func (c *Cluster) offerRemoval(ctx context.Context, w *Workload) {
 	if !w.HasEstimate() {
 		return
@@ -37,6 +44,10 @@ func (c *Cluster) offerRemoval(ctx context.Context, w *Workload) {
 	template, err := c.readTemplate(ctx, w)
 	if err != nil {
 		return // The constraints are unknown, and the answer is complete without this fix.
+	}
+
+	if template.Target != nil {
+		w.DefaultOf = findDefaultingRange(template.Target)
 	}
 
 	known := cheaper.Evidence{Limit: w.Row.Limit, RequestWithoutLimit: template.RequestWithoutLimit()}

@@ -10,8 +10,12 @@ import (
 	"os/exec"
 	"strings"
 
+	coordinationv1 "k8s.io/api/coordination/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/apiserver"
 	"github.com/kernel-gossip/kernel-gossip/dev/tests/terminal"
+	"github.com/kernel-gossip/kernel-gossip/internal/installation"
 )
 
 // findings are the objects that the operator wrote in `make bench-servers`, at the initial limits.
@@ -19,6 +23,20 @@ import (
 //
 //go:embed testdata/findings.yaml
 var findings []byte
+
+// addInstallation creates the objects by which the plugin recognizes a running operator and exporter.
+func addInstallation(ctx context.Context, server *apiserver.Server) error {
+	api, err := server.Client()
+	if err != nil {
+		return err
+	}
+
+	lease := &coordinationv1.Lease{
+		ObjectMeta: metav1.ObjectMeta{Namespace: metav1.NamespaceSystem, Name: installation.LeaseName},
+		Spec:       coordinationv1.LeaseSpec{HolderIdentity: new("operator"), RenewTime: new(metav1.NowMicro())},
+	}
+	return errors.Join(apiserver.AddExporterPod(ctx, api, "node"), api.Create(ctx, lease))
+}
 
 // gossip stores the example findings in a real API server, and draws the output of `kubectl gossip`
 // for them.
@@ -37,6 +55,10 @@ func gossip(ctx context.Context) (_ []byte, err error) {
 			return nil, err
 		}
 	}
+	if err := addInstallation(ctx, server); err != nil {
+		return nil, err
+	}
+
 	var screen strings.Builder
 	commands := []string{"kubectl gossip", "kubectl gossip show deployment/prometheus"}
 	for i, command := range commands {

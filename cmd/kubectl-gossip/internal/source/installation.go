@@ -1,0 +1,152 @@
+package source
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/installation"
+	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
+)
+
+// The label that identifies kernel-gossip's pods in any namespace, and its values.
+const (
+	nameLabel    = "app.kubernetes.io/name"
+	exporterName = "kernel-gossip-exporter"
+	operatorName = "kernel-gossip-operator"
+)
+
+const (
+	// coverageTimeout limits the requests about the installation, because the findings are useful without them.
+	coverageTimeout = 20 * time.Second
+	// leaseExpiry is twice the duration of the operator's Lease.
+	leaseExpiry = 30 * time.Second
+	// renewalWait is longer than the two seconds between two renewals of the Lease.
+	renewalWait = 3 * time.Second
+)
+
+// parts is what the cluster shows about the operator and the exporters.
+type parts struct {
+	// podsErr is why the pods are unknown.
+	podsErr error
+	hasPods bool
+	// measuredNodes has the nodes with a ready exporter.
+	measuredNodes map[string]bool
+
+	// hasSeries reports that the user's Prometheus has metrics of exporters, which need not run in pods.
+	hasSeries bool
+
+	// operatorIsDown is false if the operator's state is unknown.
+	operatorIsDown bool
+	// downSince is zero if the time is unknown.
+	downSince time.Time
+	// maximum is nil if it is unknown.
+	maximum *installation.Maximum
+}
+
+// IsGone reports whether nothing but the CRDs and the findings is left of an installation.
+func (p parts) IsGone() bool {
+	return p.podsErr == nil && !p.hasPods && !p.hasSeries && p.operatorIsDown
+}
+
+// readParts finds the operator and the exporters. For a healthy installation, it makes two requests.
+func (c *Cluster) readParts(ctx context.Context) parts {
+	ctx, cancel := context.WithTimeout(ctx, cmp.Or(c.Timeout, coverageTimeout))
+	defer cancel()
+
+	var pods corev1.PodList
+	p := parts{measuredNodes: map[string]bool{}}
+	p.podsErr = c.API.List(ctx, &pods, fromCache(metav1.ListOptions{LabelSelector: nameLabel + " in (" + exporterName + "," + operatorName + ")"}))
+
+	var hasOperator, hasReadyOperator bool
+	for i := range pods.Items {
+		pod := &pods.Items[i]
+		switch name := pod.Labels[nameLabel]; {
+		case !podtemplate.IsRunning(pod):
+		case name == operatorName:
+			p.hasPods = true
+			hasOperator = true
+			hasReadyOperator = hasReadyOperator || isReady(pod)
+		case name == exporterName:
+			p.hasPods = true
+			if isReady(pod) {
+				p.measuredNodes[pod.Spec.NodeName] = true
+			}
+		}
+	}
+
+	lease, err := c.findLease(ctx)
+	switch {
+	case err != nil: // The ClusterRole "view" includes pods, but not Leases.
+		p.operatorIsDown = p.podsErr == nil && !hasReadyOperator
+	case lease == nil:
+		p.operatorIsDown = true
+	case !c.isRenewed(ctx, lease):
+		p.operatorIsDown = true
+		p.downSince = renewedAt(lease)
+	default:
+		p.operatorIsDown = hasOperator && !hasReadyOperator // The exporters reach only ready pods.
+		p.maximum = installation.MaximumOf(lease.Labels)
+	}
+
+	return p
+}
+
+// fromCache lets the API server answer from its cache, so that it does not scan etcd for a selector.
+func fromCache(o metav1.ListOptions) *client.ListOptions {
+	o.ResourceVersion = "0"
+	return &client.ListOptions{Raw: &o}
+}
+
+func isReady(p *corev1.Pod) bool {
+	isUnready := slices.ContainsFunc(p.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodReady && c.Status != corev1.ConditionTrue
+	})
+	return p.Status.Phase == corev1.PodRunning && !isUnready
+}
+
+// findLease returns the operator's Lease, or nil. An earlier installation may have left a Lease in another namespace.
+func (c *Cluster) findLease(ctx context.Context) (latest *coordinationv1.Lease, _ error) {
+	var list coordinationv1.LeaseList
+	if err := c.API.List(ctx, &list, fromCache(metav1.ListOptions{FieldSelector: "metadata.name=" + installation.LeaseName})); err != nil {
+		return nil, err
+	}
+
+	for i := range list.Items {
+		if l := &list.Items[i]; latest == nil || renewedAt(l).After(renewedAt(latest)) {
+			latest = l
+		}
+	}
+	return latest, nil
+}
+
+func renewedAt(l *coordinationv1.Lease) time.Time {
+	return ptr.Deref(l.Spec.RenewTime, metav1.MicroTime{}).Time
+}
+
+// isRenewed reports whether an operator holds the Lease. If the time of the last renewal is implausible, it waits
+// for the next renewal, because the user's clock may differ from the operator's clock.
+func (c *Cluster) isRenewed(ctx context.Context, lease *coordinationv1.Lease) bool {
+	if isReleased := ptr.Deref(lease.Spec.HolderIdentity, "") == ""; isReleased {
+		return false
+	}
+	if time.Since(renewedAt(lease)).Abs() < leaseExpiry {
+		return true
+	}
+
+	select {
+	case <-ctx.Done():
+		return false
+	case <-time.After(renewalWait):
+	}
+
+	later, err := c.findLease(ctx)
+	return err == nil && later != nil && renewedAt(later).After(renewedAt(lease))
+}
