@@ -91,6 +91,8 @@ func setSubject(w *v1alpha1.KernelWhisper, p Pod, s event.Signal) {
 
 	if s.WorkloadName != "" && s.WorkloadKind != "" {
 		w.Spec.Workload = owner.NewRef(s.Namespace, s.WorkloadKind, s.WorkloadName).String()
+	} else if s.Type == event.TypeAlert && p.Spec != nil { // No exporter has a record of the pod.
+		w.Spec.Workload = owner.Of(p.Spec).In(s.Namespace).String()
 	}
 	w.Spec.CgroupPath = cmp.Or(s.CgroupPath, w.Spec.CgroupPath)
 	if s.Type == event.TypeAlert {

@@ -91,9 +91,9 @@ func (k *Kubernetes) Ready(ctx context.Context) error {
 // signal.
 func (k *Kubernetes) lookUpPod(ctx context.Context, s event.Signal) (finding.Pod, error) {
 	key := client.ObjectKey{Namespace: s.Namespace, Name: s.PodName}
-	// Read only the metadata, unless the advice needs the pod's resources.
+	// Read only the metadata, unless the advice needs the pod's resources, or the finding needs its workload.
 	var o client.Object = &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}}
-	if finding.NeedsSpec(s) || recommendsResources(s) {
+	if finding.NeedsSpec(s) || recommendsResources(s) || s.Type == event.TypeAlert {
 		o = &corev1.Pod{}
 	}
 

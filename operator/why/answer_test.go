@@ -284,3 +284,10 @@ func TestRequestChange(t *testing.T) {
 	assert.Nil(t, change(110, first, second), "too early")
 	assert.Nil(t, change(300, first, pod("web-1", nil, 100, 0.7)), "resized in place")
 }
+
+func TestAnAlertGetsTheWorkloadOfItsPod(t *testing.T) {
+	s := event.Signal{Head: event.Head{Namespace: "shop", PodName: "web-0"}}
+	Summarize(&s, recorded("web-0", 200, nil), asked(), everywhere)
+
+	assert.Equal(t, "deployment/web", advice.Of(s).Workload)
+}

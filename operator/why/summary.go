@@ -9,6 +9,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 )
 
 // Span is the time that a question is about.
@@ -20,6 +21,8 @@ type Span struct{ Start, End time.Time }
 // names.
 func Summarize(e *event.Signal, r event.Record, span Span, visible func(namespace string) bool) {
 	e.NodeName = cmp.Or(r.Node, e.NodeName)
+	addWorkload(e, r)
+
 	totals := totalsOf(r, span)
 	if len(totals) == 0 {
 		return // The exporter has no record of the pod, or the pod was not running.
@@ -37,6 +40,17 @@ func Summarize(e *event.Signal, r event.Record, span Span, visible func(namespac
 	addThrottling(e, &w, totals)
 	addCPUWait(e, &w, totals, visible)
 	e.Values = w.Values()
+}
+
+// addWorkload copies the pod's workload from a record, because most alerts identify only the pod.
+func addWorkload(e *event.Signal, r event.Record) {
+	for _, c := range r.Containers {
+		workload, known := owner.ParseRef(e.Namespace, c.Workload)
+		if known && c.PodName == e.PodName && e.WorkloadName == "" {
+			e.WorkloadKind = owner.CanonicalKind(workload.Kind)
+			e.WorkloadName = workload.Name
+		}
+	}
 }
 
 // addThrottling adds the values of the container that was throttled longest to a signal and its window.
