@@ -56,7 +56,7 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 		capped:   counter("store_capped_total", "Objects rejected because an object limit was reached, by the limit's scope.", "scope"),
 		expired:  counter("store_expired_total", "Objects deleted because their retention time expired.", "kind"),
 		evicted: counter("store_evicted_total", "Objects deleted because an object limit was reached. The oldest PodBirthCertificates and resolved "+
-			"findings are deleted first.").WithLabelValues(),
+			"findings are deleted first, and then findings that a worse finding replaces.").WithLabelValues(),
 		resizes: counter("resizes_total", "In-place changes of CPU limits, by phase. Applied is followed by Kept, RolledBack, Unverified (no "+
 			"measurement arrived) or Superseded (someone else changed the limit). Refused means that the API server "+
 			"rejected the change.", "phase"),

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -47,6 +48,8 @@ type scope struct {
 type allowance struct {
 	remaining     int // how many objects may be created before the next count
 	countWhenFull int // the number of objects if the scope is full and nothing could be evicted; otherwise 0
+	// replaceable lists the active findings of a full scope, the mildest first. It is nil until it is needed.
+	replaceable []replaceable
 }
 
 func newQuota(now func() time.Time) *quota {
@@ -61,7 +64,8 @@ func (c cacheClock) Now() time.Time { return c() }
 
 // admitObject reserves room for a new object within the limits of its namespace and of the whole store. It
 // may evict other objects to make room, and returns an error if a limit is still reached.
-func (s *storage) admitObject(ctx context.Context, kind string, r event.Signal) error {
+func (s *storage) admitObject(ctx context.Context, o client.Object, r event.Signal) error {
+	kind := kindOf(o)
 	q := s.quotas[kind]
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -74,9 +78,21 @@ func (s *storage) admitObject(ctx context.Context, kind string, r event.Signal) 
 		if limit.max <= 0 {
 			continue
 		}
-		if err := s.reserveRoom(ctx, kind, r, limit); err != nil {
+
+		full, err := s.reserveRoom(ctx, kind, r, limit)
+		if err != nil {
 			return err
 		}
+		if full == nil {
+			continue
+		}
+
+		// A replacement changes no count, so the other limit needs no check.
+		replaced, err := s.replaceMildest(ctx, o, limit, full)
+		if replaced || err != nil {
+			return err
+		}
+		return s.rejectOverLimit(ctx, r, limit, full.countWhenFull)
 	}
 
 	return nil
@@ -90,9 +106,9 @@ type objectLimit struct {
 	max       int
 }
 
-// reserveRoom counts a new object against a limit, or returns an error if the limit is reached. The
-// caller must hold the lock of the kind's quota.
-func (s *storage) reserveRoom(ctx context.Context, kind string, r event.Signal, limit objectLimit) error {
+// reserveRoom counts a new object against a limit, and returns nil. If the limit is reached, it returns the
+// state of the full scope. The caller must hold the lock of the kind's quota.
+func (s *storage) reserveRoom(ctx context.Context, kind string, r event.Signal, limit objectLimit) (full *allowance, err error) {
 	allowances := s.quotas[kind].left
 	key := scope{namespace: limit.namespace, unverified: r.Unverified}
 
@@ -102,25 +118,26 @@ func (s *storage) reserveRoom(ctx context.Context, kind string, r event.Signal, 
 		switch {
 		case known.remaining > 0:
 			known.remaining--
-			return nil
+			return nil, nil
 		case known.countWhenFull != 0: // The scope was full at the last count.
-			return s.rejectOverLimit(ctx, r, limit, known.countWhenFull)
+			return known, nil
 		}
 	}
 
 	count, err := s.countAndEvict(ctx, kind, key, limit.max)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if count >= limit.max {
-		allowances.Add(key, &allowance{countWhenFull: count}, fullScopeTTL)
-		return s.rejectOverLimit(ctx, r, limit, count)
+		full = &allowance{countWhenFull: count}
+		allowances.Add(key, full, fullScopeTTL)
+		return full, nil
 	}
 
 	// Count again after half of the capacity is used, because other replicas also create objects.
 	allowances.Add(key, &allowance{remaining: (limit.max - count) / 2}, allowanceTTL)
 
-	return nil
+	return nil, nil
 }
 
 // rejectOverLimit records that a signal was rejected because count objects exist, and returns the
@@ -162,7 +179,7 @@ func (s *storage) countAndEvict(ctx context.Context, kind string, within scope, 
 }
 
 // listExpendable lists the objects that may be evicted: PodBirthCertificates and resolved findings. A
-// verified sender may also evict active, unverified KernelWhispers, so that forged reports cannot crowd
+// verified sender may also evict active, unverified findings, so that forged reports cannot crowd
 // out real reports.
 func (s *storage) listExpendable(ctx context.Context, kind string, within scope) (all []entry, err error) {
 	if kind == v1alpha1.PodBirthCertificateKind {
@@ -179,6 +196,8 @@ func (s *storage) listExpendable(ctx context.Context, kind string, within scope)
 		case *v1alpha1.WorkloadWhisper:
 			if w.Status.ResolvedAt != nil {
 				all = append(all, entry{ObjectMeta: w.ObjectMeta, since: w.Status.ResolvedAt.Time, unverified: w.Spec.Unverified})
+			} else if w.Spec.Unverified && !within.unverified {
+				all = append(all, entry{ObjectMeta: w.ObjectMeta, since: w.CreationTimestamp.Time, unverified: true})
 			}
 		case *v1alpha1.KernelWhisper:
 			if w.Status.Phase == v1alpha1.Resolved && w.Status.ResolvedAt != nil {

@@ -35,7 +35,7 @@ func TestObjectLimits(t *testing.T) {
 	})
 }
 
-// Resolved findings are deleted to make room, but Active findings are not.
+// Resolved findings are deleted to make room, but Active findings with the same impact are not.
 func TestResolvedWhispersMakeRoom(t *testing.T) {
 	inBoth(t, func(t *testing.T, b *bed) {
 		b.opts.Limits.PerNamespace = 3

@@ -318,7 +318,7 @@ func (s *storage) discardObject(ctx context.Context, o client.Object) error {
 // object is new, and writeIfChanged first checks the object limits for the given signal.
 func (s *storage) writeIfChanged(ctx context.Context, old, next client.Object, about event.Signal) error {
 	if old == nil {
-		if err := s.admitObject(ctx, kindOf(next), about); err != nil {
+		if err := s.admitObject(ctx, next, about); err != nil {
 			return err
 		}
 	}

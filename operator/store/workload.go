@@ -190,15 +190,20 @@ func (s *storage) writeWorkload(ctx context.Context, old client.Object, next *v1
 		next.OwnerReferences = []metav1.OwnerReference{*parent}
 	}
 
-	// The object limits are checked for a signal, so describe the workload as a signal.
-	about := event.Head{
-		Namespace:     next.Namespace,
-		PodName:       next.Spec.WorkloadName,
-		ContainerName: next.Spec.ContainerName,
-		Type:          "workload",
-	}
+	return s.writeIfChanged(ctx, old, next, signalAbout(next))
+}
 
-	return s.writeIfChanged(ctx, old, next, event.Signal{Head: about})
+// signalAbout describes a workload's finding as a signal, because the object limits are checked for signals.
+func signalAbout(w *v1alpha1.WorkloadWhisper) event.Signal {
+	s := event.Signal{Head: event.Head{
+		Namespace:     w.Namespace,
+		PodName:       w.Spec.WorkloadName,
+		ContainerName: w.Spec.ContainerName,
+		Type:          "workload",
+	}}
+	s.Unverified = w.Spec.Unverified
+
+	return s
 }
 
 // nextCheck returns the time until a workload's finding must be checked again.
