@@ -108,6 +108,8 @@ type probeFailure struct {
 	startedAt, firstRunAt, endedAt time.Time
 	// These two times bound the moment at which the probe's last run failed.
 	earliestKill, latestKill time.Time
+	// baseline has the steps just before the probe began to fail. It is empty if the probe never passed.
+	baseline steps
 }
 
 // addMeasurements adds to the event what the kernel measured while the probe was failing.
@@ -170,7 +172,8 @@ func (f *probeFailure) addBaseline(out *event.ContainerRestart, firstFailure tim
 	start := firstFailure.Add(-length)
 
 	out.AnsweredSeconds = new(passedFor.Seconds())
-	out.RunqueueWaitBeforePercent = f.history.between(start, firstFailure).waitPercent()
+	f.baseline = f.history.between(start, firstFailure)
+	out.RunqueueWaitBeforePercent = f.baseline.waitPercent()
 
 	if perRun := f.throttledInRuns(start, firstFailure); len(perRun) > 0 {
 		slices.Sort(perRun)
@@ -195,6 +198,12 @@ func (f *probeFailure) addLongWaits(out *event.ContainerRestart, from time.Time)
 
 	out.RunqueueWaitPercent = untilEnd.waitPercentAbove(minSeconds)
 	untilEnd.addContention(out)
+
+	// If such short waits count now, then similar waits count for the baseline too.
+	if out.RunqueueWaitPercent != nil && out.RunqueueWaitBeforePercent == nil {
+		halfAsMuch := untilEnd.waitPerSecond() / 2
+		out.RunqueueWaitBeforePercent = f.baseline.waitPercentAbove(halfAsMuch * f.baseline.totalSeconds())
+	}
 }
 
 // higherOf returns the higher value, and ignores nil.

@@ -387,3 +387,29 @@ func TestRestartReportsAGuaranteedPod(t *testing.T) {
 		assert.Equal(t, want, events[0].(event.ContainerRestart).Guaranteed, class)
 	}
 }
+
+// An idle container waits for 0.8 s whenever it is probed, which is too little to count as starvation.
+func TestTheBaselineHasWaitsThatAreAsLong(t *testing.T) {
+	began := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
+	ended := began.Add(200 * time.Second)
+
+	for waitsFrom, wantsBaseline := range map[int]bool{0: true, 170: false} {
+		f := probeFailure{
+			probe: &pods.Probe{Timeout: time.Second, Period: 10 * time.Second, Failures: 3}, cpus: 2,
+			startedAt: began, firstRunAt: began, earliestKill: ended, latestKill: ended, endedAt: ended,
+		}
+		for second := range 200 {
+			step := event.RecordedStep{Start: began.Add(time.Duration(second) * time.Second), Seconds: 1, CPUSeconds: new(0.01), RunqueueWaitSeconds: new(0.01)}
+			if second >= waitsFrom && second%10 == 5 {
+				step.RunqueueWaitSeconds = new(0.8)
+			}
+			f.history = append(f.history, step)
+		}
+
+		var got event.ContainerRestart
+		f.addMeasurements(&got)
+
+		require.NotNil(t, got.RunqueueWaitPercent)
+		assert.Equal(t, wantsBaseline, got.RunqueueWaitBeforePercent != nil)
+	}
+}

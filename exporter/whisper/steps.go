@@ -7,6 +7,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/waiting"
+	"k8s.io/utils/ptr"
 )
 
 // steps holds consecutive steps of a container's record.
@@ -69,11 +70,19 @@ func (all steps) throttledPercent(cpus int) *float64 {
 // returns nil if the total wait is tiny. Even on a healthy node, nearly idle threads wait about as
 // long as they run.
 func (all steps) waitPercent() *float64 {
-	var seconds float64
+	return all.waitPercentAbove(minWaitPerSecond * all.totalSeconds())
+}
+
+func (all steps) totalSeconds() (seconds float64) {
 	for _, s := range all {
 		seconds += s.Seconds
 	}
-	return all.waitPercentAbove(minWaitPerSecond * seconds)
+	return seconds
+}
+
+// waitPerSecond returns the mean wait for a CPU. There must be a step with a measured wait.
+func (all steps) waitPerSecond() float64 {
+	return ptr.Deref(all.waitSeconds(), 0) / all.totalSeconds()
 }
 
 // waitPercentAbove returns the percentage of the runnable time that threads spent waiting for a CPU. It

@@ -177,6 +177,8 @@ func roleOfCPUWait(f evidence.Failing) Role {
 	// time, summed over threads.
 	summedWaitPercent := f.CPUWaitSeconds.Over(f.Seconds).Times(100)
 	switch {
+	case WaitedAsBefore(f): // The probe passed despite this waiting, so something else changed.
+		return Contributed
 	case f.CPUWaitPercent.AtLeast(explainsPercent) == evidence.Yes:
 		return Explains
 	case f.CPUWaitPercent.AtLeast(negligibleWaitPercent) == evidence.Yes,
@@ -227,4 +229,21 @@ func ThrottledAsBefore(f evidence.Failing) evidence.Truth {
 	notMuchWorse := 3*unthrottledDuring >= unthrottledBefore
 
 	return evidence.TruthOf(wasThrottled && notMuchWorse)
+}
+
+// WaitedAsBefore reports whether the container waited for a CPU for much of its runnable time while the
+// probe failed, but about as much while the probe still passed.
+func WaitedAsBefore(f evidence.Failing) bool {
+	before, knownBefore := f.CPUWaitBeforePercent.Get()
+	during := f.CPUWaitPercent.Or(0)
+	if !knownBefore || during < explainsPercent {
+		return false
+	}
+
+	// From 80% to 90%, the wait per second of CPU time goes from 4 to 9 seconds. Near 100%, that
+	// ratio is mostly noise.
+	const noisePercent = 5
+	waitDoubled := during*(100-before) > 2*before*(100-during)
+
+	return !waitDoubled || during-before <= noisePercent
 }

@@ -42,3 +42,19 @@ func TestSignalName(t *testing.T) {
 		assert.Equal(t, want, SignalName(signal))
 	}
 }
+
+func TestContentionMustHaveGrownToExplainAFailedProbe(t *testing.T) {
+	for _, c := range []struct {
+		before, during float64
+		want           Cause
+	}{
+		{80, 80, Probe}, {90, 60, Probe}, {45, 55, Probe}, {96, 99, Probe}, {100, 100, Probe},
+		{0, 50, Neighbor}, {30, 60, Neighbor}, {75, 99, Neighbor},
+	} {
+		d := Diagnose(evidence.DecodeRestart(map[string]float64{
+			"probe_killed": 1, "stopped_percent": 0, "runqueue_wait_before_percent": c.before, "runqueue_wait_percent": c.during,
+		}))
+		assert.Equal(t, c.want, d.Cause, c)
+		assert.False(t, d.ApplicationAtFault(), "the waiting is not ruled out: %v", c)
+	}
+}

@@ -33,6 +33,9 @@ func explainProbeFailure(f Finding, r evidence.Restart, d crashloop.Diagnosis) A
 		a.Recommendations = []Recommendation{fix}
 	case d.ApplicationAtFault():
 		verdict = "The container was neither throttled nor waiting for a CPU long enough to explain the failure, so the cause is in the application or in something that it depends on. " + previousLogsHint
+	case crashloop.WaitedAsBefore(r.Failing) && d.Throttling == crashloop.RuledOut && !d.MemoryStalled:
+		verdict = fmt.Sprintf("The cause is unknown. The container waited about as much for a CPU while the probe still passed (%.0f%% of its runnable time, and then %.0f%%). Look for a hang in the application. %s",
+			r.Failing.CPUWaitBeforePercent.Or(0), r.Failing.CPUWaitPercent.Or(0), previousLogsHint)
 	default:
 		verdict = "The cause is unknown. " + strings.Join(openQuestions(r, d), ". ")
 	}

@@ -28,6 +28,14 @@ func blamesTheLimit(t T, diagnosis string) {
 	assert.Contains(t, diagnosis, "the CPU limit is the likely cause: raise the CPU limit")
 }
 
+// blamesOnlyNewContention matters for the deadlocks, because other scenarios keep the node busy.
+func blamesOnlyNewContention(t T, f evidence.Failing, diagnosis string) {
+	before, known := f.CPUWaitBeforePercent.Get()
+	if known && f.CPUWaitPercent.Or(0) <= before+5 {
+		assert.NotContains(t, diagnosis, "CPU contention", "the container waited as much while its probe passed")
+	}
+}
+
 // testCrashLoops checks the diagnosis of every restart in four crash loops. A CPU limit causes two
 // of the loops, and a deadlock causes the other two.
 func testCrashLoops(t *testing.T, e *env) {
@@ -78,6 +86,7 @@ func (e *env) watchCrashLoop(t *testing.T, l crashLoop) {
 				diagnoses[n] = append(diagnoses[n], diagnosis)
 				t.Logf("%s, restart %d: %q %v", l.pod.Name, n, w.Spec.Insights, w.Spec.Evidence.Values)
 				l.check(t, diagnosis)
+				blamesOnlyNewContention(t, r.Failing, diagnosis)
 			}
 		}
 	}
