@@ -361,6 +361,8 @@ type CPUStarvation struct {
 	// waited / (waited + ran).
 	RunqueueWaitPercent float64  `json:"runqueue_wait_percent"`
 	PeriodSeconds       *float64 `json:"period_seconds,omitempty"`
+	// Server is 1 if the container serves requests other than health checks.
+	Server *uint64 `json:"server,omitempty"`
 	Contention
 }
 

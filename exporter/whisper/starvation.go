@@ -81,10 +81,15 @@ func (s *starvationFollower) event(head event.Head, c *sampler.Container) event.
 	window := s.throttling.Window.Seconds()
 	waitsSinceBaseline := c.Waiting(s.baseline.groups, s.baseline.culprits)
 
-	return event.CPUStarvation{
+	out := event.CPUStarvation{
 		Head:                head,
 		RunqueueWaitPercent: 100 * waitShare(s.throttling),
 		PeriodSeconds:       &window,
 		Contention:          waitsSinceBaseline,
 	}
+	if c.Latency != nil {
+		out.Server = new(uint64(1))
+	}
+
+	return out
 }

@@ -80,3 +80,16 @@ func TestStarvationListsCompetingContainers(t *testing.T) {
 	assert.Equal(t, []event.Neighbour{{Name: "ci/build-1/make", WaitPercent: 25}},
 		c.Waiting(sampler.WaitGroups{Pods: time.Hour}, []sampler.Culprit{{Neighbour: build, Time: time.Hour}}).CPUTakenBy)
 }
+
+func TestStarvationSaysWhetherTheContainerIsAServer(t *testing.T) {
+	for latency, want := range map[*sampler.Latency]*uint64{nil: nil, {}: new(uint64(1))} {
+		_, events := observe(Config{Starvation: 0.5, Window: time.Minute}, 301, func(int) []sampler.Container {
+			c := cart()
+			c.Throttling = &sampler.Throttling{Window: time.Minute, Waited: 30 * time.Second, Used: 10 * time.Second}
+			c.Latency = latency
+			return []sampler.Container{c}
+		})
+		require.Len(t, events, 1)
+		assert.Equal(t, want, events[0].(event.CPUStarvation).Server)
+	}
+}

@@ -69,6 +69,7 @@ func (w Window) DiskWaitPercent() Number {
 type CPUWait struct {
 	Percent Number `key:"runqueue_wait_percent"`
 	Seconds Number `key:"runqueue_wait_seconds"` // summed over threads
+	Server  Truth  `key:"server"`
 }
 
 // DecodeCPUWait reads the values of a cpu_starvation finding.

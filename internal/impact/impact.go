@@ -47,7 +47,7 @@ func OfPod(k *v1alpha1.KernelWhisper) *v1alpha1.Impact {
 		return Worst(found, WithQueue(byLimit, e.QueueSeconds))
 	}
 
-	return Worst(found, ofWaiting(k.Ref(), evidence.DecodeCPUWait(e.Values)))
+	return Worst(found, ofWaiting(k))
 }
 
 // OfWorkload returns the impact that one source's evidence about a workload shows. The argument last is the
@@ -186,10 +186,13 @@ func ofNetwork(n evidence.Network) *v1alpha1.Impact {
 	return impactIfAbove(v1alpha1.ImpactDroppedConnections, n.OverflowPercent(), minDroppedPercent)
 }
 
-// ofWaiting returns the impact of waiting for a CPU. A batch workload only runs longer, which is no harm.
-func ofWaiting(workload owner.Ref, w evidence.CPUWait) *v1alpha1.Impact {
+// ofWaiting returns the impact of waiting for a CPU. Batch work only runs longer, which is no harm.
+func ofWaiting(k *v1alpha1.KernelWhisper) *v1alpha1.Impact {
+	w := evidence.DecodeCPUWait(k.Spec.Evidence.Values)
+	workload, known := owner.ParseRef(k.Namespace, k.Spec.Workload)
+
 	found := impactIfAbove(v1alpha1.ImpactStalled, w.Percent, minWaitingPercent)
-	if IsHarm(found) && workload.IsBatch() {
+	if IsHarm(found) && known && workload.MayWait(w.Server == evidence.Yes) {
 		return &v1alpha1.Impact{Type: v1alpha1.ImpactSlowerBatch}
 	}
 	return found

@@ -87,3 +87,24 @@ func TestImpactOfOtherProblems(t *testing.T) {
 		assert.Equal(t, c.want, Cell(OfPod(k)), c.values)
 	}
 }
+
+// These are the cases in which KernelGossipWaitingForCPU fires, and in which it does not.
+func TestWaitingHarmsOnlyServices(t *testing.T) {
+	for _, c := range []struct {
+		workload string
+		server   float64
+		want     string
+	}{
+		{"deployment/web", 0, "stalled 70%"},
+		{"staticpod/etcd", 0, "stalled 70%"},
+		{"pod/build", 0, "runs longer"},
+		{"pod/proxy", 1, "stalled 70%"},
+		{"sparkapplication/etl", 0, "runs longer"},
+		{"job/report", 0, "runs longer"},
+		{"job/notebook", 1, "stalled 70%"},
+	} {
+		k := &v1alpha1.KernelWhisper{Spec: v1alpha1.KernelWhisperSpec{SignalType: event.TypeCPUStarvation, Workload: c.workload}}
+		k.Spec.Evidence.Values = map[string]float64{"runqueue_wait_percent": 70, "server": c.server}
+		assert.Equal(t, c.want, Cell(OfPod(k)), c.workload)
+	}
+}

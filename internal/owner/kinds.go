@@ -59,6 +59,11 @@ func (r Ref) IsBatch() bool { return findKind(r.Kind).batch }
 // IsService reports whether the workload's pods are known to keep running.
 func (r Ref) IsService() bool { return findKind(r.Kind).service }
 
+// MayWait reports whether waiting for a CPU only makes the workload run longer. Bare pods and custom
+// kinds are often batch work, but a pod of any kind is a service if it serves requests. The alert
+// KernelGossipWaitingForCPU applies this rule with [ServiceKindsPattern].
+func (r Ref) MayWait(isServer bool) bool { return !r.IsService() && !isServer }
+
 // IsRecurring reports whether the workload is known to run again under the same name.
 func (r Ref) IsRecurring() bool { return findKind(r.Kind).recurring }
 

@@ -42,7 +42,8 @@ func (k *Kubernetes) mergeRepeats(ctx context.Context, id finding.Key, signals [
 	// Keep what was adjusted to the cluster and to the other replicas.
 	next.Status.Recommendations = old.Status.Recommendations
 	next.Status.Columns.SetTo = old.Status.Columns.SetTo
-	if impact.TypeOf(old.Status.Impact) == v1alpha1.ImpactSlowerBatch {
+	wasExemptedByBudget := impact.TypeOf(old.Status.Impact) == v1alpha1.ImpactSlowerBatch && impact.IsHarm(impact.OfPod(old))
+	if wasExemptedByBudget {
 		markAsBatch(next)
 	}
 	if finding.News(old, next) {

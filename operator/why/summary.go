@@ -85,6 +85,9 @@ func addCPUWait(e *event.Signal, w *evidence.Window, totals []*total, visible fu
 	})
 	w.RunningSeconds = evidence.Measured(longestWaiter.seconds)
 	w.CPUWait.Seconds = longestWaiter.waitSeconds
+	if longestWaiter.servedRequests {
+		w.CPUWait.Server = evidence.Yes
+	}
 	if longestWaiter.cpuSeconds.Known() {
 		runnable := longestWaiter.waitSeconds.Plus(longestWaiter.cpuSeconds)
 		w.CPUWait.Percent = percent(longestWaiter.waitSeconds, runnable)

@@ -7,6 +7,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/rules"
 )
@@ -51,7 +52,8 @@ func impactOfWaiting(c *sampler.Container) *v1alpha1.Impact {
 	}
 
 	found := impactIfAbove(v1alpha1.ImpactStalled, t.Waited.Seconds()/(t.Waited+t.Used).Seconds(), rules.StarvedRatio)
-	if found != nil && c.IsBatch() {
+	mayWait := c.Workload != nil && owner.NewRef(c.Namespace, c.Workload.Kind, c.Workload.Name).MayWait(c.Latency != nil)
+	if found != nil && mayWait {
 		return &v1alpha1.Impact{Type: v1alpha1.ImpactSlowerBatch}
 	}
 	return found
