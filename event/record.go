@@ -4,7 +4,8 @@ import "time"
 
 // PathPrometheusCheck is the endpoint at which the operator reports whether it can read from
 // Prometheus. If the operator cannot, the response has one line with the problem and one line with
-// the fix. The exporter's doctor command calls this endpoint.
+// the fix. If no Prometheus is configured, the status is 200 and the response begins with "not used".
+// The exporter's doctor command calls this endpoint.
 const PathPrometheusCheck = "/-/prometheus"
 
 // PathRecord is the exporter's endpoint for a Record:

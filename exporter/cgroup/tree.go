@@ -107,9 +107,6 @@ func openWithNotifier(cfg Config, openNotifier func() (*notifier, error)) (*Tree
 
 	log := cmp.Or(cfg.Log, slog.Default()).With("component", "cgroup")
 	log.Info("Found the cgroup hierarchies", "layout", mounts.Layout(), "cpu", mounts.CPU, "cpuacct", mounts.CPUAcct, "cpuset", mounts.CPUSet)
-	if mounts.Partial != "" {
-		log.Warn("Some of the host's cgroups are not visible", "reason", mounts.Partial)
-	}
 
 	inotify, err := openNotifier()
 	if err != nil {
@@ -129,6 +126,13 @@ func openWithNotifier(cfg Config, openNotifier func() (*notifier, error)) (*Tree
 	}
 
 	t.walk()
+
+	// If the node is itself a container, as on kind, a part of the machine's tree has all of its pods.
+	seesPods := slices.ContainsFunc(t.Groups(), func(g Group) bool { return g.PodUID != "" })
+	if mounts.Partial != "" && !seesPods {
+		log.Warn("Some of the host's cgroups are not visible", "reason", mounts.Partial)
+	}
+
 	return t, nil
 }
 

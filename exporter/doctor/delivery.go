@@ -34,6 +34,11 @@ const (
 	// reports.
 	reportedUsageWarmup = time.Minute
 
+	// maxScrapeInterval is the longest interval at which all rules work, plus the time that a scrape may take.
+	maxScrapeInterval = time.Minute + 15*time.Second
+
+	prometheusCheck = "Prometheus for the operator"
+
 	// alertNames extracts the names of our alerts from a response of Prometheus's rules API.
 	alertNames = " | grep -o 'KernelGossip[A-Za-z]*' | sort -u"
 )
@@ -43,11 +48,13 @@ func (c Config) examineDelivery(ctx context.Context) []finding {
 	ctx, cancel := context.WithTimeout(ctx, responseTimeout)
 	defer cancel()
 
-	findings := c.examineRunningExporter(ctx)
+	var operator []finding
 	if c.Operator.URL != "" {
-		findings = append(findings, c.examineOperator(ctx)...)
+		operator = c.examineOperator(ctx)
 	}
+	withoutPrometheus := slices.ContainsFunc(operator, func(f finding) bool { return f.What == prometheusCheck && f.Note })
 
+	findings := append(c.examineRunningExporter(ctx, withoutPrometheus), operator...)
 	return append(findings, finding{
 		What:    "alerting rules",
 		Untried: true,
@@ -57,7 +64,7 @@ func (c Config) examineDelivery(ctx context.Context) []finding {
 }
 
 // examineRunningExporter checks the metrics of the exporter that runs on this machine.
-func (c Config) examineRunningExporter(ctx context.Context) []finding {
+func (c Config) examineRunningExporter(ctx context.Context, withoutPrometheus bool) []finding {
 	metrics, err := c.fetchMetrics(ctx)
 	if err != nil {
 		fix := "Start the exporter, and run doctor with the same flags."
@@ -67,7 +74,7 @@ func (c Config) examineRunningExporter(ctx context.Context) []finding {
 		return []finding{{What: "running exporter", Untried: true, How: err.Error(), Fix: fix}}
 	}
 
-	return []finding{metrics.judgeScrapes(time.Now()), metrics.judgeReportedUsage(time.Now()), metrics.judgeEvents()}
+	return []finding{metrics.judgeScrapes(time.Now(), withoutPrometheus), metrics.judgeReportedUsage(time.Now()), metrics.judgeEvents()}
 }
 
 // howToListRules returns a command that lists the loaded alerts. It uses kubectl only in a cluster.
@@ -84,7 +91,7 @@ func (c Config) howToListRules() string {
 
 // examinePrometheus asks the operator whether it can read from Prometheus.
 func examinePrometheus(ctx context.Context, sender *whisper.Sender) finding {
-	f := finding{What: "Prometheus for the operator"}
+	f := finding{What: prometheusCheck}
 	resp, err := sender.Get(ctx, event.PathPrometheusCheck)
 	if err != nil {
 		f.Untried = true
@@ -97,6 +104,11 @@ func examinePrometheus(ctx context.Context, sender *whisper.Sender) finding {
 	// The first line of the response is the result. Any further lines are the fix.
 	how, fix, hasFix := strings.Cut(strings.TrimSpace(string(body)), "\n")
 	switch {
+	case err == nil && resp.StatusCode == http.StatusOK && strings.HasPrefix(how, "not used"):
+		f.OK = true
+		f.Note = true
+		f.How = how
+		f.Lost = "limits that cover a week, findings about light throttling, and explanations for alerts that are not sent to the operator"
 	case err == nil && resp.StatusCode == http.StatusOK && hasFix:
 		f.OK = true
 		f.Warning = true
@@ -221,14 +233,20 @@ func (f exporterMetrics) ageOf(name string, now time.Time) time.Duration {
 
 const processStart = "process_start_time_seconds"
 
-// judgeScrapes checks that Prometheus has scraped the running exporter recently.
-func (f exporterMetrics) judgeScrapes(now time.Time) finding {
+// judgeScrapes checks that Prometheus has scraped the running exporter recently. If the operator
+// uses no Prometheus, missing scrapes are likely intended.
+func (f exporterMetrics) judgeScrapes(now time.Time, withoutPrometheus bool) finding {
 	result := finding{What: "scrapes"}
 	switch uptime := f.ageOf(processStart, now); {
 	case f[LastScrape] != nil:
 		age := f.ageOf(LastScrape, now)
 		result.OK = age < maxScrapeAge
 		result.How = fmt.Sprintf("the last scrape was %s ago", age)
+		if result.OK && age > maxScrapeInterval {
+			result.Warning = true
+			result.Lost = "warnings about delayed requests and waiting for a CPU, if the scrape interval is this long"
+			result.Fix = "Scrape the exporters at least every 60 seconds (monitoring.podMonitor.interval in the chart)."
+		}
 	case uptime < maxScrapeAge:
 		result.Untried = true
 		result.How = fmt.Sprintf("none yet; the exporter started %s ago", uptime)
@@ -241,6 +259,15 @@ func (f exporterMetrics) judgeScrapes(now time.Time) finding {
 	}
 
 	result.Lost = "alerts and dashboards about this node"
+	if withoutPrometheus {
+		result.OK = true
+		result.Note = f[LastScrape] == nil
+		result.Warning = !result.Note // Something used to scrape the exporter.
+	}
+	if result.Note {
+		return result
+	}
+
 	result.Fix = "Configure Prometheus to scrape the exporter. With the Prometheus Operator, set monitoring.enabled=true in the chart; the chart's notes show which label Prometheus requires. Otherwise, add the scrape job from https://github.com/kernel-gossip/kernel-gossip/tree/main/deploy/prometheus."
 	return result
 }

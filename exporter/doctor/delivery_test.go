@@ -30,7 +30,7 @@ func examine(t *testing.T, metrics, operator string) map[string]finding {
 	findings := map[string]finding{}
 	for _, f := range c.examineDelivery(t.Context()) {
 		findings[f.What] = f
-		assert.False(t, f.OK && !f.Warning && (f.Lost != "" || f.Fix != ""), "%+v", f)
+		assert.False(t, f.OK && !f.Warning && !f.Note && (f.Lost != "" || f.Fix != ""), "%+v", f)
 		assert.True(t, f.OK && !f.Warning || f.Untried || f.Lost != "" && f.Fix != "", "a failure or a warning has an effect and a fix: %+v", f)
 	}
 	return findings
@@ -50,6 +50,7 @@ func TestExamineDelivery(t *testing.T) {
 	scraped := func(d time.Duration) string { return LastScrape + " " + ago(d) + "\n" }
 	for name, tc := range map[string]struct{ metrics, what, mark, how string }{
 		"scraped":                  {up(time.Hour) + scraped(20*time.Second), "scrapes", "ok", "the last scrape was 2"},
+		"scraped rarely":           {up(time.Hour) + scraped(2*time.Minute), "scrapes", "warning", "the last scrape was 2m"},
 		"no longer scraped":        {up(9*time.Hour) + scraped(2*time.Hour), "scrapes", "failed", "the last scrape was 2h0m"},
 		"never scraped":            {up(time.Hour), "scrapes", "failed", "none since the exporter started 1h0m"},
 		"not yet scraped":          {up(time.Minute), "scrapes", "?", "none yet; the exporter started 1m"},
@@ -133,4 +134,26 @@ func TestExaminePrometheus(t *testing.T) {
 	assert.Equal(t, finding{What: "Prometheus for the operator", How: "no address", Fix: "set operator.prometheus.url", Lost: "findings about workloads, and explanations for your own alerts"}, check())
 	status = http.StatusNotFound
 	assert.True(t, check().Untried)
+}
+
+func TestNoPrometheusIsNoFailure(t *testing.T) {
+	operator := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path != "/-/prometheus" {
+			w.WriteHeader(http.StatusMethodNotAllowed)
+		}
+		_, _ = io.WriteString(w, "not used, because the operator has no --prometheus.url\n")
+	}))
+	defer operator.Close()
+
+	hourAgo := time.Now().Add(-time.Hour).Unix()
+	metrics := fmt.Sprintf("kernel_gossip_exporter_build_info 1\n%s %d\n", processStart, hourAgo)
+	findings := examine(t, metrics, operator.URL)
+	for _, f := range findings {
+		assert.False(t, f.failed(), "%+v", f)
+	}
+	assert.True(t, findings["scrapes"].Note)
+	assert.True(t, findings[prometheusCheck].Note)
+
+	scrapedEarlier := examine(t, fmt.Sprintf("%s%s %d\n", metrics, LastScrape, hourAgo), operator.URL)["scrapes"]
+	assert.True(t, scrapedEarlier.OK && scrapedEarlier.Warning, "%+v", scrapedEarlier)
 }

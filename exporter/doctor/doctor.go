@@ -33,7 +33,7 @@ type finding struct {
 	// Warning reports that the check passed, but that an optional feature is missing or has an avoidable cost,
 	// or that data was lost earlier.
 	Warning bool `json:"warning,omitempty"`
-	// Note reports that the machine lacks a feature, and that nothing is broken. The check counts as passed.
+	// Note reports that the machine or the installation lacks an optional feature, and that nothing is broken. The check counts as passed.
 	Note bool `json:"note,omitempty"`
 
 	How  string `json:"how"`            // the details, or the reason for the failure

@@ -35,28 +35,20 @@ type prometheusOptions struct {
 // check responds with whether the operator can query Prometheus. A problem is reported in two lines: what
 // is wrong, and the fix. A short retention is only a warning, so it has status 200.
 func (o *prometheusOptions) check(w http.ResponseWriter, r *http.Request) {
-	var problem *poll.Problem
-	switch {
-	case o.polling != nil:
-		problem = o.polling.Check(r.Context())
-	case o.podUID != "": // The operator runs in a pod without --prometheus.url. The nil client reports that.
-		problem = o.client.Check(r.Context())
-	default:
-		fmt.Fprintln(w, "not used on a single machine without --prometheus.url")
+	if o.polling == nil {
+		fmt.Fprintln(w, "not used, because the operator has no --prometheus.url") // See event.PathPrometheusCheck.
 		return
 	}
 
-	if problem != nil {
+	if problem := o.polling.Check(r.Context()); problem != nil {
 		oneLine := strings.Join(strings.Fields(problem.What), " ")
 		http.Error(w, oneLine+"\n"+problem.Remedy, http.StatusServiceUnavailable)
 		return
 	}
 
-	if o.polling != nil {
-		if short := o.polling.CheckRetention(r.Context()); short != nil {
-			fmt.Fprintln(w, short.What+"\n"+short.Remedy)
-			return
-		}
+	if short := o.polling.CheckRetention(r.Context()); short != nil {
+		fmt.Fprintln(w, short.What+"\n"+short.Remedy)
+		return
 	}
 
 	fmt.Fprintln(w, "Prometheus answers the operator's queries")

@@ -53,7 +53,8 @@ func (s *Refusals) Note(r *http.Request, endpoint string, err error) *Refusal {
 	s.rejected.WithLabelValues(endpoint, refusal.Reason).Inc()
 
 	level := slog.LevelWarn
-	if !s.logLimiter.Allow() { // The metric still counts every rejected request.
+	isCheck := r.Method == http.MethodGet && refusal.Status == http.StatusMethodNotAllowed // This is how doctor tests its token.
+	if isCheck || !s.logLimiter.Allow() {                                                  // The metric still counts every rejected request.
 		level = slog.LevelDebug
 	}
 
