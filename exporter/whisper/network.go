@@ -12,20 +12,39 @@ import (
 // failure in three segments is 33%, but is not significant.
 const minFailures = 10
 
+// A peer that disappears, such as a replaced pod, causes a few retransmits on each of its connections.
+// Fewer than manyRetransmits in the window therefore count only after they have recurred for retransmitDelay.
+const (
+	manyRetransmits = 50
+	retransmitDelay = 3 * time.Minute
+)
+
 // networkFollower reports a container whose network traffic fails. It uses the share of traffic
 // that fails, never the failure count alone.
-type networkFollower struct{ trail trail[traffic] }
+type networkFollower struct {
+	trail trail[traffic]
+	// retransmitsSince is since when the window has had minFailures retransmits, or zero.
+	retransmitsSince time.Time
+}
 
 type traffic struct{ *sampler.Network }
 
 // read records the network counters, and returns the share of recent traffic that failed.
-func (f *networkFollower) read(now time.Time, c *sampler.Container, _ *condition) (result reading) {
+func (f *networkFollower) read(now time.Time, c *sampler.Container, was *condition) (result reading) {
 	if c == nil || c.Network == nil || c.Group.Kind == cgroup.KindPod || !c.Group.Gone.IsZero() {
 		return result
 	}
 
 	f.trail.add(now, traffic{c.Network})
-	if increase, span := f.recentIncrease(); span >= minTrailSpan {
+	increase, span := f.recentIncrease()
+
+	trackSince(&f.retransmitsSince, increase.Retransmits >= minFailures, now)
+	mayBeLostPeer := increase.Retransmits < manyRetransmits && now.Sub(f.retransmitsSince) < retransmitDelay
+	if mayBeLostPeer && !was.active {
+		increase.Retransmits = 0
+	}
+
+	if span >= minTrailSpan {
 		result.share = worstFailureShare(&increase)
 	}
 	return result

@@ -44,6 +44,10 @@ func TestNetwork(t *testing.T) {
 		{"many retransmits that are a small share", 200, steady(1000, bpf.Network{SegmentsSent: 1_000_000, Retransmits: 1000}), nil},
 		{"a share of them, once the window is long enough, and again after five minutes", 320,
 			steady(1000, bpf.Network{SegmentsSent: 100, Retransmits: 6}), []string{"10s active", "5m10s active"}},
+		{"a peer disappears", 300, steady(11, bpf.Network{SegmentsSent: 2, Retransmits: 1}), nil},
+		{"few retransmits that recur", 260, func(s int) []sampler.Container {
+			return withNetwork(sampler.Network{Network: bpf.Network{SegmentsSent: uint64(2 * s), Retransmits: uint64(s / 2)}})
+		}, []string{"3m20s active"}},
 		{"a third of three segments", 60, steady(3, bpf.Network{SegmentsSent: 1, Retransmits: 1}), nil},
 		{"resolved when the window has few failures", 200, steady(20, bpf.Network{SegmentsSent: 100, Retransmits: 6}), []string{"10s active", "59s resolved"}},
 		{"a full accept queue", 20, steady(1000, bpf.Network{SegmentsSent: 10, Connections: 5, AcceptOverflows: 5}), []string{"10s active"}},

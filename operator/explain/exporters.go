@@ -3,10 +3,8 @@ package explain
 import (
 	"context"
 	"crypto/tls"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"net/http"
 	"net/url"
@@ -33,7 +31,8 @@ const (
 	// addressTTL is how long an exporter's address is cached.
 	addressTTL   = time.Minute
 	maxAddresses = 10_000
-	maxResponse  = 4 << 20
+	// maxStepsPerQuery bounds the memory for the records of all nodes. A step needs about 300 bytes.
+	maxStepsPerQuery = 200_000
 	// connections is the maximum number of connections to one exporter. It is small because an
 	// exporter reads one record at a time.
 	connections = 4
@@ -55,6 +54,7 @@ type HTTP struct {
 	CA string
 
 	client    *http.Client
+	responses *responseReader
 	exporters *cache.LRUExpireCache // URLs by node
 }
 
@@ -82,16 +82,21 @@ func (h HTTP) Open() (*HTTP, error) {
 		h.client.Transport = promconfig.NewAuthorizationCredentialsRoundTripper("Bearer", textfile.Token(h.Token), transport)
 	}
 
+	h.responses = newResponseReader()
 	h.exporters = cache.NewLRUExpireCache(maxAddresses)
 	return &h, nil
 }
 
 func (h *HTTP) newTransport() (http.RoundTripper, error) {
+	dialer := newDialer()
 	withTLS := func(config *tls.Config) (http.RoundTripper, error) {
 		transport := http.DefaultTransport.(*http.Transport).Clone()
 		transport.MaxConnsPerHost = connections
 		transport.MaxIdleConnsPerHost = connections
 		transport.TLSClientConfig = config
+		if h.URL == "" {
+			transport.DialContext = dialer.dial
+		}
 		return transport, nil
 	}
 
@@ -231,6 +236,7 @@ func (h *HTTP) Records(ctx context.Context, q *Query) (records []event.Record, m
 	}
 
 	var mu sync.Mutex
+	stepsLeft := maxStepsPerQuery
 	var requests errgroup.Group
 	requests.SetLimit(concurrency)
 	for _, baseURL := range baseURLs {
@@ -242,9 +248,13 @@ func (h *HTTP) Records(ctx context.Context, q *Query) (records []event.Record, m
 			mu.Lock()
 			defer mu.Unlock()
 
-			if err != nil {
+			switch steps := countSteps(r); {
+			case err != nil:
 				missing = append(missing, fmt.Sprintf("the exporter at %s did not respond: %s", baseURL, err))
-			} else {
+			case steps > stepsLeft:
+				missing = append(missing, fmt.Sprintf("the record from %s was left out, because the records of all nodes are too large", baseURL))
+			default:
+				stepsLeft -= steps
 				records = append(records, r)
 			}
 
@@ -255,6 +265,13 @@ func (h *HTTP) Records(ctx context.Context, q *Query) (records []event.Record, m
 	_ = requests.Wait()
 	slices.Sort(missing)
 	return records, missing
+}
+
+func countSteps(r event.Record) (n int) {
+	for i := range r.Containers {
+		n += len(r.Containers[i].Steps)
+	}
+	return n
 }
 
 // nodeSince returns the node on which a pod has run since the given time. It returns "" if the pod
@@ -307,7 +324,7 @@ func (h *HTTP) findExporters(ctx context.Context, node string) (map[string]strin
 	found := map[string]string{}
 	for i := range pods.Items {
 		p := &pods.Items[i]
-		isReachable := p.Status.Phase == corev1.PodRunning && p.Status.PodIP != ""
+		isReachable := p.Status.Phase == corev1.PodRunning && p.Status.PodIP != "" && p.DeletionTimestamp == nil
 		isOnOtherNode := node != "" && p.Spec.NodeName != node
 		if !isReachable || isOnOtherNode {
 			continue
@@ -347,38 +364,16 @@ func (h *HTTP) fetchRecord(ctx context.Context, baseURL string, q *Query) (event
 		parameters.Set("step", fmt.Sprint(max(1, q.Step.Seconds())))
 	}
 
-	var r event.Record
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, baseURL+event.PathRecord+"?"+parameters.Encode(), nil)
 	if err != nil {
-		return r, fmt.Errorf("creating the request: %w", err)
+		return event.Record{}, fmt.Errorf("creating the request: %w", err)
 	}
 
 	response, err := h.client.Do(request)
 	if err != nil {
-		return r, err
+		return event.Record{}, err
 	}
 	defer response.Body.Close()
 
-	body, err := io.ReadAll(io.LimitReader(response.Body, maxResponse))
-	switch {
-	case err != nil:
-		return r, fmt.Errorf("reading the response: %w", err)
-	case response.StatusCode == http.StatusNotFound:
-		return r, errors.New("the exporter is older than the operator and keeps no records; upgrade the exporter")
-	case response.StatusCode != http.StatusOK:
-		var p event.Problem
-		if json.Unmarshal(body, &p) != nil {
-			p.Message = fmt.Sprintf("%.200q", body)
-		}
-		return r, fmt.Errorf("%s: %s", response.Status, p.Message)
-	}
-
-	if err := event.Unmarshal(body, &r); err != nil {
-		return r, fmt.Errorf("reading the response: %w", err)
-	}
-	if err := event.Validate(r, time.Now()); err != nil {
-		return r, fmt.Errorf("reading the response: %w", err)
-	}
-
-	return r, nil
+	return h.responses.readRecord(ctx, response)
 }

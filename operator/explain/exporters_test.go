@@ -1,12 +1,16 @@
 package explain
 
 import (
+	"context"
 	"crypto/tls"
+	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -15,6 +19,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/client-go/util/cert"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
 )
 
 func TestExportersOverTLS(t *testing.T) {
@@ -53,4 +59,47 @@ func TestExportersOverTLS(t *testing.T) {
 
 	_, err := HTTP{CA: filepath.Join(t.TempDir(), "missing")}.Open()
 	assert.ErrorContains(t, err, "--exporter.ca-file")
+}
+
+func TestLargeRecordsAreBounded(t *testing.T) {
+	steps := strings.Repeat(`{"start":"2026-03-01T12:00:00Z","seconds":1},`, 1700)
+	container := `{"container_name":"app","steps":[` + strings.TrimSuffix(steps, ",") + `]}`
+	body := `{"covered":[],"containers":[` + strings.Repeat(container+",", 11) + container + `]}`
+	require.Greater(t, len(body), usualResponse)
+
+	reader := newResponseReader()
+	read := func(ctx context.Context, body string) (event.Record, error) {
+		return reader.readRecord(ctx, &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(strings.NewReader(body))})
+	}
+
+	r, err := read(t.Context(), body)
+	require.NoError(t, err)
+	assert.Equal(t, 12*1700, countSteps(r))
+
+	_, err = read(t.Context(), `{"containers":[`+strings.Repeat("{},", maxObjects)+`{}]}`)
+	assert.ErrorContains(t, err, "objects")
+
+	require.True(t, reader.readingLarge.TryAcquire(2))
+	ended, cancel := context.WithCancel(t.Context())
+	cancel()
+	_, err = read(ended, body)
+	assert.ErrorContains(t, err, "waiting for other large responses")
+}
+
+func TestAnUnreachableExporterIsNotDialedAgainAtOnce(t *testing.T) {
+	server := httptest.NewServer(http.NotFoundHandler())
+	server.Close()
+
+	attempts := 0
+	d := newDialer()
+	d.network.Control = func(string, string, syscall.RawConn) error {
+		attempts++
+		return nil
+	}
+	for range 20 {
+		_, err := d.dial(t.Context(), "tcp", server.Listener.Addr().String())
+		require.Error(t, err)
+	}
+
+	assert.Equal(t, 1, attempts)
 }
