@@ -150,3 +150,21 @@ groups:
           runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipLabelsOverwritten.md
           summary: 'Job {{ .Labels.job }} scrapes the kernel-gossip exporters without honor_labels.'
           description: 'Prometheus replaced the labels namespace, pod and container of {{ $value }} measured container(s) with the labels of the exporter''s pod. The rules ignore these series, so no alert fires for these containers.'
+
+      # Some rules need two samples within 3m. The interval belongs to the job, so nodes that come and go do not count.
+      # The series up also has a sample for each failed scrape.
+      - alert: KernelGossipScrapeIntervalTooLong
+        expr: |
+          max by (cluster, job) (
+            count_over_time(up[15m])
+              and on (cluster, job, instance)
+            last_over_time(kernel_gossip_exporter_build_info[15m])
+          ) < 12
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          dashboard_url: '/d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery }}&viewPanel=1'
+          runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipScrapeIntervalTooLong.md
+          summary: 'Job {{ .Labels.job }} scrapes the kernel-gossip exporters too rarely.'
+          description: 'Each exporter was scraped at most {{ $value }} times in 15m. With a scrape interval above 60s, warnings about delayed requests and waiting for a CPU fire late or never.'

@@ -217,6 +217,7 @@ monitoring:
   enabled: false
   podMonitor:
     enabled: false
+    # With more than 60s, warnings fire late or never.
     interval: 15s
     # Scrape native histograms (Prometheus 3.8 or newer): true, false or auto. auto enables them if
     # the cluster's PodMonitor CRD has the field.

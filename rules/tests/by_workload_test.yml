@@ -410,6 +410,44 @@ tests:
           - {labels: '{alertname="KernelGossipDegraded",reason="CollectorFailing"}', value: 1}
           - {labels: '{alertname="KernelGossipFindingsStale"}', value: 1}
 
+  # After 20 minutes, the operator of cluster "off" is configured to use no Prometheus, and the other's queries fail.
+  - name: findings are not stale without Prometheus
+    interval: 1m
+    input_series:
+      - series: kernel_gossip_operator_prometheus_last_answer_timestamp_seconds{cluster="off",instance="old"}
+        values: 0+60x20 stale
+      - series: kernel_gossip_operator_build_info{cluster="off",instance="new"}
+        values: _x20 1x30
+      - series: kernel_gossip_operator_prometheus_last_answer_timestamp_seconds{cluster="failing",instance="leader"}
+        values: 0+60x20 1200x30
+      - series: kernel_gossip_operator_build_info{cluster="failing",instance="leader"}
+        values: 1x50
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="KernelGossipFindingsStale",alertstate="firing"})
+        eval_time: 50m
+        exp_samples:
+          - {labels: '{cluster="failing"}', value: 1}
+
+  # After ten minutes, one workload's pod is replaced by a pod without a limit, and the other workload is scaled to zero.
+  - name: a removed limit is not remembered
+    interval: 1m
+    input_series:
+      - series: kernel_gossip_container_info{namespace="shop",pod="removed-1",container="app",workload="removed",workload_kind="Deployment"}
+        values: 1x10 stale
+      - series: kernel_gossip_cpu_limit_cores{namespace="shop",pod="removed-1",container="app"}
+        values: 0.5x10 stale
+      - series: kernel_gossip_container_info{namespace="shop",pod="removed-2",container="app",workload="removed",workload_kind="Deployment"}
+        values: _x10 1x10
+      - series: kernel_gossip_container_info{namespace="shop",pod="idle-1",container="app",workload="idle",workload_kind="Deployment"}
+        values: 1x10 stale
+      - series: kernel_gossip_cpu_limit_cores{namespace="shop",pod="idle-1",container="app"}
+        values: 0.5x10 stale
+    promql_expr_test:
+      - expr: max by (workload) (workload:kernel_gossip_cpu_limit_cores:recent)
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{workload="idle"}', value: 0.5}
+
   # Throttling causes 60% of the wait of "limited", and 40% of the wait of "crowded".
   - name: throttled time is not starvation
     interval: 1m

@@ -262,3 +262,33 @@ tests:
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipLabelsOverwritten.md
               summary: 'Job pods scrapes the kernel-gossip exporters without honor_labels.'
               description: 'Prometheus replaced the labels namespace, pod and container of 2 measured container(s) with the labels of the exporter''s pod. The rules ignore these series, so no alert fires for these containers.'
+
+  # The job "often" has a new node, and its other exporter fails most scrapes.
+  - name: scraped too rarely
+    interval: 1m
+    input_series:
+      - series: up{job="rarely",instance="a"}
+        values: 1 _ _ 1 _ _ 1 _ _ 1 _ _ 1 _ _ 1 _ _ 1 _ _ 1 _ _
+      - series: kernel_gossip_exporter_build_info{job="rarely",instance="a"}
+        values: 1 _ _ 1 _ _ 1 _ _ 1 _ _ 1 _ _ 1 _ _ 1 _ _ 1 _ _
+      - series: up{job="often",instance="a"}
+        values: 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0 1 0 0
+      - series: kernel_gossip_exporter_build_info{job="often",instance="a"}
+        values: 1 _ _ 1 _ _ 1 _ _ 1 _ _ 1 _ _ 1 _ _ 1 _ _ 1 _ _
+      - series: up{job="often",instance="b"}
+        values: _x11 1x10
+      - series: kernel_gossip_exporter_build_info{job="often",instance="b"}
+        values: _x11 1x10
+      - series: up{job="other",instance="a"}
+        values: 1 _ _ 1 _ _ 1 _ _ 1 _ _ 1 _ _ 1 _ _ 1 _ _ 1 _ _
+    alert_rule_test:
+      - {eval_time: 14m, alertname: KernelGossipScrapeIntervalTooLong}
+      - eval_time: 16m
+        alertname: KernelGossipScrapeIntervalTooLong
+        exp_alerts:
+          - exp_labels: {severity: warning, job: rarely}
+            exp_annotations:
+              dashboard_url: /d/kernel-gossip-self?var-cluster=&viewPanel=1
+              runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipScrapeIntervalTooLong.md
+              summary: 'Job rarely scrapes the kernel-gossip exporters too rarely.'
+              description: 'Each exporter was scraped at most 5 times in 15m. With a scrape interval above 60s, warnings about delayed requests and waiting for a CPU fire late or never.'

@@ -67,6 +67,8 @@ func TestPrometheusOperator(t *testing.T) {
 	notes := upgrade("monitoring.enabled=true")
 	assert.Contains(t, notes, "No Prometheus object was found")
 	assert.Contains(t, notes, "--set operator.prometheus.url=http://HOST:PORT")
+	assert.Contains(t, upgrade("monitoring.enabled=true,monitoring.podMonitor.interval=1m30s"), "The scrape interval of 1m30s is too long")
+	assert.NotContains(t, upgrade("monitoring.enabled=true,monitoring.podMonitor.interval=60000ms"), "scrape interval")
 
 	// The CRDs accept the monitors and rules with all optional fields.
 	out := render(t, set(t, "monitoring.enabled=true,tls.secretName=tls,monitoring.podMonitor.metricRelabelings[0].action=drop,"+

@@ -74,7 +74,7 @@ func TestAlertsLeadToPanels(t *testing.T) {
 	titles := map[string]string{
 		"KernelGossipWaitingForCPU": "Threads waiting for a CPU", "KernelGossipDroppingConnections": "Connections dropped by a full accept queue",
 		"KernelGossipShortOfMemory": "Memory stalls and OOM kills", "KernelGossipHostTampering": "Suspicious actions",
-		"KernelGossipDegraded": "Exporters", "KernelGossipFindingsStale": "Age of the findings about workloads", "KernelGossipIncomingWorkDelayed": "Slowest 1% of requests, over 5 minutes",
+		"KernelGossipScrapeIntervalTooLong": "Exporters", "KernelGossipDegraded": "Exporters", "KernelGossipFindingsStale": "Age of the findings about workloads", "KernelGossipIncomingWorkDelayed": "Slowest 1% of requests, over 5 minutes",
 	}
 	for _, r := range rulesOf(t, slices.Concat(ruleFiles(t, rules.Pattern), ruleFiles(t, rules.ByWorkload))) {
 		if r.Alert == "" {
