@@ -61,13 +61,13 @@ func recommendAgainstWaiting(causes waiting.Attribution) []Recommendation {
 		return []Recommendation{{
 			Action:     ReviewResourceRequests,
 			Confidence: Medium,
-			Reason:     "Other pods use the CPU. The CPU request sets the container's share of a busy node, so compare it with their requests. A higher limit would not help.",
+			Reason:     "Other pods use the CPU. The CPU request, not the limit, sets the container's share of a busy node, so compare it with their requests.",
 		}, recommendSpreading()}
 	default:
 		return []Recommendation{{
 			Action:     ReviewResourceRequests,
 			Confidence: Low,
-			Reason:     "Find out what uses the node's CPUs. A higher CPU request helps only against other pods, and a higher limit would not help.",
+			Reason:     "Find out what uses the node's CPUs. The CPU request, not the limit, sets the container's share of a busy node, but only against other pods.",
 		}, recommendSpreading()}
 	}
 }

@@ -175,15 +175,32 @@ func Explain(record event.Record, workload []event.Record, span Span, visible fu
 		a.explainNoCause(p, f, visible)
 		a.Summary += describeUnmeasured(f) + describeRequests(a.Requests)
 	default:
-		a.Summary = causes[0].Sentence(a.Pod) + "." + describeRequests(a.Requests)
+		a.Summary = causes[0].Sentence(a.Pod) + "." + describeSecondCause(causes) + describeRequests(a.Requests)
 	}
 
 	a.addCauses(causes, f.Evidence.CPULimitCores, p.Containers[0].CPULimit)
 	return a
 }
 
-// addCauses adds the causes, and their recommendations without duplicates.
+// describeSecondCause returns a sentence to append if both the CPU limit and something else cost time.
+// Otherwise the answer would seem to contradict the workload's finding about one of them.
+func describeSecondCause(causes []advice.Cause) string {
+	limitIndex := slices.IndexFunc(causes, func(c advice.Cause) bool { return c.Name == advice.ByLimit })
+	nodeIndex := slices.IndexFunc(causes, func(c advice.Cause) bool { return c.Name == advice.ByNeighbour })
+
+	switch {
+	case limitIndex > 0:
+		return " In addition, " + causes[limitIndex].Summary + "."
+	case limitIndex == 0 && nodeIndex > 0:
+		return " In addition, " + causes[nodeIndex].Summary + "."
+	}
+	return ""
+}
+
+// addCauses adds the causes, and their recommendations without duplicates. The best recommendation of
+// each cause precedes all others.
 func (a *Answer) addCauses(causes []advice.Cause, limitInSpan, currentLimit *float64) {
+	var best, others []v1alpha1.Recommendation
 	for _, c := range causes {
 		a.Causes = append(a.Causes, Cause{
 			Name:      c.Name,
@@ -198,11 +215,16 @@ func (a *Answer) addCauses(causes []advice.Cause, limitInSpan, currentLimit *flo
 			continue
 		}
 
-		for _, r := range c.Recommendations {
-			hasSameAction := func(known v1alpha1.Recommendation) bool { return known.Action == r.Action }
-			if !slices.ContainsFunc(a.Recommendations, hasSameAction) {
-				a.Recommendations = append(a.Recommendations, r)
-			}
+		if len(c.Recommendations) > 0 {
+			best = append(best, c.Recommendations[0])
+			others = append(others, c.Recommendations[1:]...)
+		}
+	}
+
+	for _, r := range append(best, others...) {
+		hasSameAction := func(known v1alpha1.Recommendation) bool { return known.Action == r.Action }
+		if !slices.ContainsFunc(a.Recommendations, hasSameAction) {
+			a.Recommendations = append(a.Recommendations, r)
 		}
 	}
 }

@@ -291,3 +291,22 @@ func TestAnAlertGetsTheWorkloadOfItsPod(t *testing.T) {
 
 	assert.Equal(t, "deployment/web", advice.Of(s).Workload)
 }
+
+func TestBothTheLimitAndTheNode(t *testing.T) {
+	for throttledSeconds, want := range map[float64][]string{
+		0.131: {"^web-0 was starved of CPU: .* In addition, its CPU limit throttled it for 131 ms", advice.ReviewResourceRequests, advice.IncreaseCPULimits},
+		0.5:   {"^web-0 was throttled: .* In addition, it waited for a CPU for 400 ms", advice.IncreaseCPULimits, advice.ReviewResourceRequests},
+	} {
+		a := Explain(recorded("web-0", 200, during(func(s *event.RecordedStep) {
+			taken(s, "shop/batch-0/etl")
+			s.ThrottledPeriods = new(uint64(6))
+			s.ThrottledSeconds = &throttledSeconds
+		})), nil, asked(), everywhere)
+
+		assert.Regexp(t, want[0], a.Summary)
+		assert.Equal(t, want[1:], []string{a.Recommendations[0].Action, a.Recommendations[1].Action})
+		for _, r := range a.Recommendations {
+			assert.NotContains(t, r.Reason, "limit would not help")
+		}
+	}
+}

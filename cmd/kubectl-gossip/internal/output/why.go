@@ -9,7 +9,6 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/source"
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
-	"github.com/kernel-gossip/kernel-gossip/internal/summary"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	"github.com/kernel-gossip/kernel-gossip/operator/why"
 )
@@ -66,7 +65,7 @@ func (p Printer) whyFacts(a Why, clock func(time.Time) string) []fact {
 	}
 
 	// The short answer already has the measurements and the action for a cause that it names.
-	answered := a.Current != nil && len(a.Causes) > 0 && a.Current.HasAction() && a.Current.Explains(a.Causes[0].Name)
+	answered := len(a.Causes) > 0 && a.isAnswered(a.Causes[0].Name)
 	if a.Elsewhere && !p.isDetailed() { // A fix for a minor cause would not help.
 		a.Causes = nil
 		a.Recommendations = nil
@@ -87,17 +86,10 @@ func (p Printer) whyFacts(a Why, clock func(time.Time) string) []fact {
 		all = append(all, fact{label: "Request", lines: []string{c.Sentences()}})
 	}
 
-	for i, r := range a.Recommendations { // The best entry comes first.
-		showAsBest := i == 0 && !answered
-		showAsDetail := i > 0 && p.isDetailed()
-		if showAsBest || showAsDetail {
-			action := summary.ActionOf(r)
-			action.Reason += " " + p.describeChange(action)
-			all = append(all, titledFact("To do", action))
-		}
-	}
+	all = append(all, fact{label: "Missing", lines: a.Missing})
+	all = append(all, p.toDoFacts(a)...)
 
-	return append(all, try, fact{label: "Missing", lines: a.Missing})
+	return append(all, try)
 }
 
 // listAlsoHarmed returns the other workloads that may explain the latency.

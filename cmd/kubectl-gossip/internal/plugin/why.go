@@ -143,8 +143,11 @@ func useWorkloadsLimit(a *why.Answer, containers []*source.Workload) {
 	}
 
 	w := containers[containerIndex]
-	recommendsHigherLimit := w.SetTo != "" && w.Problem(summary.LimitTooHigh) == nil
-	if recommendsHigherLimit {
+	if w.Problem(summary.LimitTooHigh) != nil { // The throttling was rare enough for the week's budget.
+		a.Recommendations = slices.Delete(a.Recommendations, adviceIndex, adviceIndex+1)
+		return
+	}
+	if w.SetTo != "" {
 		a.Recommendations[adviceIndex] = *w.Advice()
 		return
 	}
