@@ -61,17 +61,15 @@ func TestHarmReplacesAMilderFinding(t *testing.T) {
 func TestHarmReplacesAMilderWorkload(t *testing.T) {
 	inBoth(t, func(t *testing.T, b *bed) {
 		b.opts.Limits.PerNamespace = 1
-		stored := func(name string, i *v1alpha1.Impact) *v1alpha1.WorkloadWhisper {
-			w := &v1alpha1.WorkloadWhisper{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name}}
-			w.Status.Phase = v1alpha1.Active
-			w.Status.Impact = i
-			return w
-		}
+		harmless := tooLow(t)
+		harmless.Name = "tool"
+		restarted := tooLow(t)
+		restarted.Evidence.Restarts = new(int64(2))
 
-		require.NoError(t, b.writeWorkload(t.Context(), nil, stored("tool", nil), nil))
-		require.NoError(t, b.writeWorkload(t.Context(), nil, stored("web", &v1alpha1.Impact{Type: v1alpha1.ImpactRestarts}), nil))
-		require.ErrorIs(t, b.writeWorkload(t.Context(), nil, stored("tool", nil), nil), event.ErrCapacity)
-		assert.Equal(t, []string{"web"}, b.names(v1alpha1.WorkloadWhisperKind))
+		require.NotNil(t, b.sendWorkload(harmless))
+		require.NotNil(t, b.sendWorkload(restarted))
+		require.ErrorIs(t, b.AcceptWorkload(t.Context(), harmless), event.ErrCapacity)
+		assert.Equal(t, []string{restarted.ObjectName()}, b.names(v1alpha1.WorkloadWhisperKind))
 	})
 }
 
