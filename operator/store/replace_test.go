@@ -7,6 +7,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
@@ -61,6 +63,15 @@ func TestHarmReplacesAMilderFinding(t *testing.T) {
 func TestHarmReplacesAMilderWorkload(t *testing.T) {
 	inBoth(t, func(t *testing.T, b *bed) {
 		b.opts.Limits.PerNamespace = 1
+		if b.cluster != nil {
+			half := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("500m")}
+			app := corev1.Container{Name: "app", Resources: corev1.ResourceRequirements{Limits: half, Requests: half}}
+			tool := deployment(app)
+			tool.Name = "tool"
+			require.NoError(t, b.cluster.client.Create(t.Context(), tool))
+			require.NoError(t, b.cluster.client.Create(t.Context(), deployment(app)))
+		}
+
 		harmless := tooLow(t)
 		harmless.Name = "tool"
 		restarted := tooLow(t)

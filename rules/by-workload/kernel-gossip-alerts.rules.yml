@@ -363,9 +363,29 @@ groups:
           runbook_url: "https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipLabelsOverwritten.md"
           summary: "Job {{ .Labels.job }} scrapes the kernel-gossip exporters without honor_labels."
 
+      - alert: KernelGossipScrapeIntervalTooLong
+        expr: |
+          max by (cluster, job) (
+            count_over_time(up[15m])
+              and on (cluster, job, instance)
+            last_over_time(kernel_gossip_exporter_build_info[15m])
+          ) < 12
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          dashboard_url: "/d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery }}&viewPanel=1"
+          description: "Each exporter was scraped at most {{ $value }} times in 15m. With a scrape interval above 60s, warnings about delayed requests and waiting for a CPU fire late or never."
+          runbook_url: "https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipScrapeIntervalTooLong.md"
+          summary: "Job {{ .Labels.job }} scrapes the kernel-gossip exporters too rarely."
+
       # The gauge is 0 on standby replicas, and after a restart. The range also covers an operator that is down.
+      # An operator that runs without the gauge was configured to use no Prometheus.
       - alert: KernelGossipFindingsStale
-        expr: time() - max by (cluster) (max_over_time(kernel_gossip_operator_prometheus_last_answer_timestamp_seconds[1d])) > 600
+        expr: |
+          time() - max by (cluster) (max_over_time(kernel_gossip_operator_prometheus_last_answer_timestamp_seconds[1d])) > 600
+            unless on (cluster)
+          (kernel_gossip_operator_build_info unless on (cluster) kernel_gossip_operator_prometheus_last_answer_timestamp_seconds)
         for: 15m
         labels:
           severity: warning

@@ -143,6 +143,16 @@ spec:
             or
           last_over_time(workload:kernel_gossip_cpu_limit_cores:ended[7m]) > 0
         )
+          unless
+        (
+          group by (cluster, namespace, workload, workload_kind, container) (timestamp(kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}) > time() - 60)
+            unless
+          group by (cluster, namespace, workload, workload_kind, container) (
+            (kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""} unless kernel_gossip_cpu_limit_inherited{exported_container="",exported_pod=""})
+              * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+              topk by (cluster, instance, namespace, pod, container) (1, kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""})
+          )
+        )
       record: workload:kernel_gossip_cpu_limit_cores:recent
     - expr: |
         group by (cluster, namespace, workload, workload_kind, budget) (

@@ -443,6 +443,24 @@ spec:
       for: 15m
       labels:
         severity: warning
+    - alert: KernelGossipScrapeIntervalTooLong
+      annotations:
+        dashboard_url: /d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery
+          }}&viewPanel=1
+        description: Each exporter was scraped at most {{ $value }} times in 15m.
+          With a scrape interval above 60s, warnings about delayed requests and waiting
+          for a CPU fire late or never.
+        runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipScrapeIntervalTooLong.md
+        summary: Job {{ .Labels.job }} scrapes the kernel-gossip exporters too rarely.
+      expr: |
+        max by (cluster, job) (
+          count_over_time(up[15m])
+            and on (cluster, job, instance)
+          last_over_time(kernel_gossip_exporter_build_info[15m])
+        ) < 12
+      for: 15m
+      labels:
+        severity: warning
     - alert: KernelGossipFindingsStale
       annotations:
         dashboard_url: /d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery
@@ -452,8 +470,10 @@ spec:
           get no finding.
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipFindingsStale.md
         summary: The findings of kernel-gossip about workloads are not updated.
-      expr: time() - max by (cluster) (max_over_time(kernel_gossip_operator_prometheus_last_answer_timestamp_seconds[1d]))
-        > 600
+      expr: |
+        time() - max by (cluster) (max_over_time(kernel_gossip_operator_prometheus_last_answer_timestamp_seconds[1d])) > 600
+          unless on (cluster)
+        (kernel_gossip_operator_build_info unless on (cluster) kernel_gossip_operator_prometheus_last_answer_timestamp_seconds)
       for: 15m
       labels:
         severity: warning

@@ -171,3 +171,21 @@ spec:
       for: 15m
       labels:
         severity: warning
+    - alert: KernelGossipScrapeIntervalTooLong
+      annotations:
+        dashboard_url: /d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery
+          }}&viewPanel=1
+        description: Each exporter was scraped at most {{ $value }} times in 15m.
+          With a scrape interval above 60s, warnings about delayed requests and waiting
+          for a CPU fire late or never.
+        runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipScrapeIntervalTooLong.md
+        summary: Job {{ .Labels.job }} scrapes the kernel-gossip exporters too rarely.
+      expr: |
+        max by (cluster, job) (
+          count_over_time(up[15m])
+            and on (cluster, job, instance)
+          last_over_time(kernel_gossip_exporter_build_info[15m])
+        ) < 12
+      for: 15m
+      labels:
+        severity: warning
