@@ -1,6 +1,7 @@
 package why
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -79,22 +80,51 @@ func (a *Answer) describeTimeElsewhere() string {
 		"Look in the application or in something that it depends on.", delay.Format(a.Requests.SlowestSeconds))
 }
 
-// describeRequests returns sentences to append, or "" if the latency is unknown.
-func describeRequests(r *event.Requests) string {
+// findMissedQueue returns the queue time if work queued for much longer than the traced requests took,
+// and otherwise nil. A record's queue time is not specific to the span, so it counts only if the span was throttled.
+func (p *containerHistory) findMissedQueue(r *event.Requests, causes []advice.Cause, span Span) *float64 {
+	wasThrottled := slices.ContainsFunc(causes, func(c advice.Cause) bool { return c.Name == advice.ByLimit })
+	if r == nil || !wasThrottled {
+		return nil
+	}
+
+	for i := range p.Containers {
+		run := &p.Containers[i]
+		firstThrottled := slices.IndexFunc(run.Steps, func(s event.RecordedStep) bool {
+			return span.shareOfStep(&s) > 0 && ptr.Deref(s.ThrottledPeriods, 0) > 0
+		})
+		if firstThrottled < 0 {
+			continue
+		}
+
+		queueSeconds := delay.RecordedQueue(run, run.Steps[firstThrottled].Start)
+		if delay.MissesQueue(r.SlowestSeconds, queueSeconds) {
+			return queueSeconds
+		}
+	}
+
+	return nil
+}
+
+// describeRequests returns sentences to append, or "" if the latency is unknown. missedQueue may be nil.
+func describeRequests(r *event.Requests, missedQueue *float64) string {
 	if r == nil || r.SlowestSeconds == nil {
 		return ""
 	}
 
 	received := fmt.Sprintf(" The container served %.1f requests per second", r.PerSecond)
 	// Format returns "" for less than 1 ms, and for nil.
-	took := delay.Format(r.SlowestSeconds)
+	took := cmp.Or(delay.Format(r.SlowestSeconds), "less than 1 ms")
 	throttled := delay.Format(r.SlowestThrottledSeconds)
 
-	switch {
-	case took == "":
-		return received + ", and the slowest 1% took less than 1 ms."
-	case throttled == "":
-		return fmt.Sprintf("%s, and the slowest 1%% took %s.", received, took)
+	var caveat string
+	if missedQueue != nil {
+		took += " in the server"
+		caveat = " " + delay.DescribeMissedQueue(*missedQueue) + "."
 	}
-	return fmt.Sprintf("%s. The slowest 1%% took %s, of which the CPU limit caused %s.", received, took, throttled)
+
+	if throttled == "" {
+		return fmt.Sprintf("%s, and the slowest 1%% took %s.%s", received, took, caveat)
+	}
+	return fmt.Sprintf("%s. The slowest 1%% took %s, of which the CPU limit caused %s.%s", received, took, throttled, caveat)
 }

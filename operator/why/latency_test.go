@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 )
 
 func TestAnswerIncludesTheRequests(t *testing.T) {
@@ -63,4 +64,31 @@ func TestMergedSecondsAreNoSingleStall(t *testing.T) {
 	a := Answer{Steps: []event.RecordedStep{step, step}, Requests: &event.Requests{SlowestSeconds: new(0.669)}}
 
 	assert.True(t, a.delaysExplainLittle())
+}
+
+// Only eight requests can be in this server at once, and the others wait in its client's pool.
+func TestRequestsThatMissTheQueueAreNotTheLatency(t *testing.T) {
+	for name, c := range map[string]struct {
+		queueSeconds, requestThrottledSeconds float64
+		throttledPeriods                      uint64
+		missesQueue                           bool
+	}{
+		"a pool":                           {2.5, 0.06, 9, true},
+		"a pool, and unthrottled requests": {2.5, 0, 9, true},
+		"a short queue":                    {0.08, 0.06, 9, false},
+		"a queue at another time":          {2.5, 0, 0, false},
+	} {
+		r := recorded("cache-0", 200, during(func(s *event.RecordedStep) {
+			s.ThrottledPeriods = &c.throttledPeriods
+			s.Requests = &event.RecordedRequests{TracedSeconds: 1, Measured: []event.RequestGroup{
+				{Count: 49, Seconds: 0.1},
+				{Count: 1, Seconds: 0.06, ThrottledSeconds: c.requestThrottledSeconds},
+			}}
+		}))
+		r.Containers[0].QueueSeconds = &c.queueSeconds
+
+		summary := Explain(r, nil, asked(), everywhere).Summary
+		assert.Equal(t, c.missesQueue, strings.Contains(summary, "took 60 ms in the server"), "%s: %s", name, summary)
+		assert.Equal(t, c.missesQueue, strings.Contains(summary, delay.DescribeMissedQueue(c.queueSeconds)), "%s: %s", name, summary)
+	}
 }
