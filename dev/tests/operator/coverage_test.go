@@ -1,4 +1,4 @@
-package operator_test
+package operator
 
 import (
 	"fmt"
@@ -28,7 +28,7 @@ func TestThePluginSaysWhatItCovers(t *testing.T) {
 	)
 
 	b := setUp(t)
-	b.kubectl(t, "apply", "-f", "../../../deploy/manifests/0-namespaces.yaml", "-f", "../../../deploy/manifests/operator-rbac.yaml")
+	b.manifests(t)
 	addNode := func(name string) {
 		require.NoError(t, b.api.Create(t.Context(), &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}}))
 	}
@@ -39,7 +39,7 @@ func TestThePluginSaysWhatItCovers(t *testing.T) {
 
 	shipped, err := b.server.UserKubeconfig("system:serviceaccount:kernel-gossip:kernel-gossip-operator")
 	require.NoError(t, err)
-	o := b.startWith(t, shipped, freeAddress(t), "--namespace="+namespace, fmt.Sprint("--whisper.max-per-namespace=", maximum))
+	o := b.startWith(t, shipped, freeAddress(t), "--namespace="+namespace, fmt.Sprint("--whisper.max-per-namespace=", maximum)).as(b.exporterToken(t))
 	b.leads(t, "")
 
 	e := predicted(b.web(t, ns, "100m", "200m", nil))
