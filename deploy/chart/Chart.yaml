@@ -8,6 +8,7 @@ appVersion: dev
 # The chart uses Pod Security Admission, named ports in NetworkPolicies, and unhealthyPodEvictionPolicy.
 kubeVersion: ">=1.27.0-0"
 home: https://github.com/kernel-gossip/kernel-gossip
+icon: https://github.com/kernel-gossip/kernel-gossip/raw/main/docs/images/icon.svg
 sources: [https://github.com/kernel-gossip/kernel-gossip]
 keywords: [ebpf, throttling, cfs, prometheus]
 maintainers:
@@ -20,6 +21,10 @@ annotations:
   artifacthub.io/links: |
     - name: Documentation
       url: https://github.com/kernel-gossip/kernel-gossip/tree/main/docs
+  artifacthub.io/changes: |
+    - kind: changed
+      description: The changelog lists the changes and the upgrade steps.
+      links: [{name: Changelog, url: "https://github.com/kernel-gossip/kernel-gossip/blob/main/CHANGELOG.md"}]
   artifacthub.io/crds: |
     - kind: KernelWhisper
       version: v1alpha1

@@ -38,8 +38,9 @@ token:
   # PodMonitor and the ServiceMonitor a token that does not expire. This needs required: true.
   metrics: false
   # Additional ServiceAccounts that may report, e.g. {namespace: monitoring, name: alertmanager}.
-  # An entry without a name allows all ServiceAccounts of the namespace. If the list is empty, the
-  # ServiceAccounts of the cluster's Alertmanager and Prometheus objects are allowed.
+  # They may report on every namespace, so give each entry a name. An entry without a name allows
+  # all ServiceAccounts of the namespace. If the list is empty, the ServiceAccounts of the cluster's
+  # Alertmanager and Prometheus objects are allowed.
   # If a sender cannot renew its token, add secret: true. The chart then creates the Secret
   # kernel-gossip-NAME in the ServiceAccount's namespace, with a token that does not expire. On EKS
   # and GKE, tokens from kubectl create token expire after a day or two, regardless of --duration.

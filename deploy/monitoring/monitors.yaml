@@ -16,7 +16,7 @@ spec:
       honorLabels: true
       relabelings:
         # Use the node's name, so that a restarted exporter continues its series.
-        - {sourceLabels: [__meta_kubernetes_pod_node_name], targetLabel: instance}
+        - {action: replace, sourceLabels: [__meta_kubernetes_pod_node_name], targetLabel: instance}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor

@@ -133,3 +133,11 @@ include "kernel-gossip.with-cluster-label" (list $ $text) */ -}}
 {{- $text := regexReplaceAll "([({,] ?)cluster([,)=])" (index . 1) (printf "${1}%s${2}" $label) }}
 {{- regexReplaceAll "[.]Labels[.]cluster\\b" $text (printf ".Labels.%s" $label) }}
 {{- end }}
+
+{{- /* Returns a list of relabelings in which each has an action. The API server would add the default action,
+and Argo CD would then report a difference. */ -}}
+{{- define "kernel-gossip.relabelings" -}}
+{{- $all := deepCopy . }}
+{{- range $all }}{{ $_ := set . "action" (get . "action" | default "replace") }}{{ end }}
+{{- toYaml $all }}
+{{- end }}

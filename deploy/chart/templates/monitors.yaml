@@ -27,11 +27,11 @@ spec:
       {{- end }}
       {{- with $m.podMonitor.metricRelabelings }}
       metricRelabelings:
-        {{- toYaml . | nindent 8 }}
+        {{- include "kernel-gossip.relabelings" . | nindent 8 }}
       {{- end }}
       relabelings:
         # Use the node's name, so that a restarted exporter continues its series.
-        - {sourceLabels: [__meta_kubernetes_pod_node_name], targetLabel: instance}
+        - {action: replace, sourceLabels: [__meta_kubernetes_pod_node_name], targetLabel: instance}
 {{- end }}
 {{- if and .Values.operator.enabled (or $m.enabled $m.serviceMonitor.enabled) }}
 ---
@@ -57,6 +57,6 @@ spec:
       {{- end }}
       {{- with $m.serviceMonitor.metricRelabelings }}
       metricRelabelings:
-        {{- toYaml . | nindent 8 }}
+        {{- include "kernel-gossip.relabelings" . | nindent 8 }}
       {{- end }}
 {{- end }}

@@ -159,7 +159,7 @@ func TestDocumented(t *testing.T) {
 		}
 		for key, p := range properties {
 			switch sub, there := v[key]; {
-			case path == "" && key == "global", path == ".exporter.seLinuxOptions", path == ".exporter.resources", path == ".operator.resources":
+			case path == "" && (key == "global" || key == "enabled"), path == ".exporter.seLinuxOptions", path == ".exporter.resources", path == ".operator.resources":
 			case !there:
 				t.Errorf("%s.%s: not in values.yaml", path, key)
 			default:
@@ -235,10 +235,15 @@ func TestRender(t *testing.T) {
 		}
 	})
 	t.Run("metric relabelings", func(t *testing.T) {
-		out := render(t, set(t, "monitoring.enabled=true,monitoring.podMonitor.metricRelabelings[0].regex=a,monitoring.serviceMonitor.metricRelabelings[0].regex=b"))
+		out := render(t, set(t, "monitoring.enabled=true,monitoring.podMonitor.metricRelabelings[0].regex=a,monitoring.serviceMonitor.metricRelabelings[0].regex=b,"+
+			"monitoring.serviceMonitor.metricRelabelings[0].action=drop"))
 		exporter, operator := endpoints(t, out)
-		assert.Equal(t, []relabeling{{Regex: "a"}}, exporter.MetricRelabelings)
-		assert.Equal(t, []relabeling{{Regex: "b"}}, operator.MetricRelabelings)
+		assert.Equal(t, []relabeling{{Action: "replace"}}, exporter.Relabelings, "the API server must not add an action")
+		assert.Equal(t, []relabeling{{Action: "replace", Regex: "a"}}, exporter.MetricRelabelings)
+		assert.Equal(t, []relabeling{{Action: "drop", Regex: "b"}}, operator.MetricRelabelings)
+	})
+	t.Run("a parent chart's condition", func(t *testing.T) {
+		assert.Equal(t, render(t, nil), render(t, set(t, "enabled=true")))
 	})
 	t.Run("one value for all monitoring", func(t *testing.T) {
 		out := render(t, values{"monitoring": values{"enabled": true}})

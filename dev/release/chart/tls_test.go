@@ -33,10 +33,10 @@ type endpoint struct {
 		CA         struct{ Secret corev1.SecretKeySelector }
 		ServerName string
 	}
-	MetricRelabelings []relabeling
+	Relabelings, MetricRelabelings []relabeling
 }
 
-type relabeling struct{ Regex string }
+type relabeling struct{ Action, Regex string }
 
 func endpoints(t *testing.T, rendered map[string]string) (exporter, operator endpoint) {
 	t.Helper()
