@@ -33,6 +33,7 @@ type Exposition struct {
 	metrics     slab[dto.Metric]
 	counters    slab[dto.Counter]
 	gauges      slab[dto.Gauge]
+	untyped     slab[dto.Untyped]
 	histograms  slab[nativeHistogram]
 	buckets     slab[dto.Bucket]
 	labelPairs  slab[dto.LabelPair]
@@ -138,10 +139,14 @@ func (e *Exposition) addFor(c *Subject, f *Family, value float64, labels ...stri
 	}
 
 	stored := e.floats.store(value)
-	if f.kind == counter {
+	switch f.kind {
+	case counter:
 		m.Counter = e.counters.takeOne()
 		m.Counter.Value = stored
-	} else {
+	case untyped:
+		m.Untyped = e.untyped.takeOne()
+		m.Untyped.Value = stored
+	default:
 		m.Gauge = e.gauges.takeOne()
 		m.Gauge.Value = stored
 	}

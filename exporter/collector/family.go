@@ -17,6 +17,7 @@ const (
 	histogram
 	infoGauge   // a gauge that is always 1 and has its information in labels; it outlives the container
 	resultGauge // a gauge that is still exposed after a batch run has ended
+	untyped     // a counter whose name does not end in _total
 )
 
 func (k kind) metricType() *dto.MetricType {
@@ -25,6 +26,8 @@ func (k kind) metricType() *dto.MetricType {
 		return dto.MetricType_COUNTER.Enum()
 	case histogram:
 		return dto.MetricType_HISTOGRAM.Enum()
+	case untyped:
+		return dto.MetricType_UNTYPED.Enum()
 	default:
 		return dto.MetricType_GAUGE.Enum()
 	}

@@ -120,7 +120,7 @@ func keepsMemoryEvent(c *Subject, count float64, labels []string) bool {
 // newRunqueueSum exposes only the sum of the histogram cpu_runqueue_wait_seconds, because the rules
 // read no other series of that histogram.
 func newRunqueueSum(m *families) update {
-	sum := m.perContainer(counter, "cpu_runqueue_wait_seconds_sum",
+	sum := m.perContainer(untyped, "cpu_runqueue_wait_seconds_sum",
 		"Sum of the histogram cpu_runqueue_wait_seconds. The profile leaves out its buckets and its count.")
 	return func(out *Exposition) {
 		for _, c := range out.Containers {

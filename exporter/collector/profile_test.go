@@ -4,7 +4,9 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/prometheus/client_golang/prometheus/testutil"
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/kernel-gossip/kernel-gossip/bpf"
 )
@@ -60,6 +62,15 @@ func TestProductionProfile(t *testing.T) {
 		assert.NotContains(t, got, prefix+metric)
 	}
 	assert.Contains(t, gather(t, set(fixture(), selection("--profile=production", "--collector.memory"))), prefix+"memory_usage_bytes")
+}
+
+// promtool check metrics uses the same linter.
+func TestEveryProfilePassesTheLinter(t *testing.T) {
+	for _, p := range []profile{profileFull, profileProduction, profileLean} {
+		problems, err := testutil.GatherAndLint(set(fixture(), selection("--profile="+string(p))))
+		require.NoError(t, err)
+		assert.Empty(t, problems, p)
+	}
 }
 
 func TestMetricsOfProfilesExist(t *testing.T) {
