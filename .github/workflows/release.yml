@@ -20,12 +20,14 @@ jobs:
       - uses: actions/checkout@93cb6efe18208431cddfb8368fd83d5badbf9bfd # v5.0.1
         with:
           persist-credentials: false
+      - name: Check the owner, the version and the changelog
+        run: packaging/check-tag "$GITHUB_REPOSITORY" "$GITHUB_REF_NAME"
       - uses: actions/setup-go@4a3601121dd01d1626a1e23e37211e3254c1c06c # v6.4.0
         with:
           go-version: "1.26"
           check-latest: true
       - run: make check-kernels # the published table must describe this release
-      - run: make check
+      - run: make check-source
 
   test:
     needs: quick
@@ -60,23 +62,24 @@ jobs:
           GH_TOKEN: ${{ github.token }}
         run: |
           docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
-          go -C dev run ./release/cmd/publish -registry "ghcr.io/$GITHUB_REPOSITORY_OWNER" | tee pushed
+          go -C dev run ./release/cmd/publish | tee pushed
           xargs cosign sign --yes <pushed
           cosign sign-blob --yes --bundle bin/release/files/checksums.txt.sigstore.json bin/release/files/checksums.txt
           for program in exporter operator; do
             echo "$program=$(sed -n "s/.*kernel-gossip-$program@//p" pushed)" >>"$GITHUB_OUTPUT"
           done
+          echo "registry=ghcr.io/${GITHUB_REPOSITORY_OWNER,,}" >>"$GITHUB_OUTPUT"
         id: push
       - name: Provenance of the exporter's image
         uses: actions/attest-build-provenance@977bb373ede98d70efdf65b84cb5f73e068dcc2a # v3.0.0
         with:
-          subject-name: ghcr.io/${{ github.repository_owner }}/kernel-gossip-exporter
+          subject-name: ${{ steps.push.outputs.registry }}/kernel-gossip-exporter
           subject-digest: ${{ steps.push.outputs.exporter }}
           push-to-registry: true
       - name: Provenance of the operator's image
         uses: actions/attest-build-provenance@977bb373ede98d70efdf65b84cb5f73e068dcc2a # v3.0.0
         with:
-          subject-name: ghcr.io/${{ github.repository_owner }}/kernel-gossip-operator
+          subject-name: ${{ steps.push.outputs.registry }}/kernel-gossip-operator
           subject-digest: ${{ steps.push.outputs.operator }}
           push-to-registry: true
       - name: Provenance of the files
@@ -87,4 +90,5 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
-          gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes ${{ contains(github.ref_name, '-') && '--prerelease' || '' }} bin/release/files/*
+          packaging/check-tag "$GITHUB_REPOSITORY" "$GITHUB_REF_NAME" >bin/notes.md
+          gh release create "$GITHUB_REF_NAME" --verify-tag --notes-file bin/notes.md ${{ contains(github.ref_name, '-') && '--prerelease' || '' }} bin/release/files/*

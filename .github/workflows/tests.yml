@@ -71,4 +71,7 @@ jobs:
             **/go.sum
             bin/part
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      # Without this module, a pod can't reach a Service. Only the runner has the module's file.
+      - if: matrix.part == 'cluster'
+        run: nsenter --target 1 --mount modprobe br_netfilter
       - run: .ci/run ${{ inputs.full && '--full' || '' }} ${{ matrix.part }}

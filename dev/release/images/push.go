@@ -13,6 +13,9 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 )
 
+// Registry is the prefix of the published images. packaging/check-tag reads this line.
+const Registry = "ghcr.io/kernel-gossip"
+
 // Push pushes each OCI image layout under dir to the registry. The layout's relative path is the
 // name of the repository. Push returns a digest reference for each pushed entry. It uses the
 // credentials of `docker login`.

@@ -4,6 +4,13 @@
 set -eu
 work=$1 tap=$2 node=$3 dns=$4
 
+# Replies between pods on the bridge must pass netfilter, which translates them back to the Service's address.
+bridge_setting=/proc/sys/net/bridge/bridge-nf-call-iptables
+[ -e $bridge_setting ] || {
+	echo "Pods can't reach Services without the kernel module br_netfilter. Run: sudo modprobe br_netfilter" >&2
+	exit 1
+}
+
 mount --make-rprivate /
 mount -t proc proc /proc
 for target in /var/lib /var/log /opt /usr/libexec /etc; do
@@ -31,8 +38,7 @@ ip tuntap add dev "$tap" mode tap
 ip addr add "$node/24" dev "$tap"
 ip link set "$tap" up
 ip route add default dev "$tap"
-for setting in net/ipv4/ip_forward net/bridge/bridge-nf-call-iptables; do
-	echo 1 >"/proc/sys/$setting" || true # The second setting exists only with br_netfilter.
-done
+echo 1 >/proc/sys/net/ipv4/ip_forward
+echo 1 >$bridge_setting
 
 mount --make-rshared / # As under systemd, mounts for pods propagate to the container runtime.

@@ -31,7 +31,7 @@ const description = `KernelWhisper resources say why a container is slow althoug
 The operator writes them from alerts and from reports of the exporters. The Operator Lifecycle Manager installs no DaemonSets, so
 install the exporters with the Helm chart, where NAMESPACE is the operator's:
 
-    helm install kernel-gossip oci://` + Registry + `/charts/kernel-gossip --version %s -n kernel-gossip --create-namespace \
+    helm install kernel-gossip oci://` + images.Registry + `/charts/kernel-gossip --version %s -n kernel-gossip --create-namespace \
       --set exporter.profile=production,operator.enabled=false,crds.install=false,exporter.whisperURL=http://kernel-gossip-operator.NAMESPACE.svc:8080
 `
 

@@ -29,9 +29,6 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/dev/release/images"
 )
 
-// Registry is the prefix of the published images.
-const Registry = "ghcr.io/kernel-gossip"
-
 // Semantic converts a Git tag to the semantic version of the chart and the bundle. A commit without
 // a tag becomes a pre-release of 0.0.0.
 func Semantic(version string) string {
@@ -102,7 +99,7 @@ func load(dir, version string) (*chartv2.Chart, error) {
 	c.Metadata.Version, c.Metadata.AppVersion = Semantic(version), version
 	published := ""
 	for _, program := range []string{"exporter", "operator"} {
-		published += fmt.Sprintf("- name: %s\n  image: %s/kernel-gossip-%s:%s\n", program, Registry, program, version)
+		published += fmt.Sprintf("- name: %s\n  image: %s/kernel-gossip-%s:%s\n", program, images.Registry, program, version)
 	}
 	c.Metadata.Annotations["artifacthub.io/images"] = published
 	const unset = "\n  registry: \"\"\n"
@@ -113,9 +110,9 @@ func load(dir, version string) (*chartv2.Chart, error) {
 		if !bytes.Contains(f.Data, []byte(unset)) {
 			return nil, fmt.Errorf("%s has no line %q", f.Name, strings.TrimSpace(unset))
 		}
-		f.Data = bytes.Replace(f.Data, []byte(unset), []byte("\n  registry: "+Registry+"\n"), 1)
+		f.Data = bytes.Replace(f.Data, []byte(unset), []byte("\n  registry: "+images.Registry+"\n"), 1)
 	}
-	c.Values["image"].(map[string]any)["registry"] = Registry
+	c.Values["image"].(map[string]any)["registry"] = images.Registry
 	// Reset the modification times, so that the archive is reproducible.
 	c.ModTime = time.Unix(0, 0)
 	for _, f := range slices.Concat(c.Raw, c.Templates, c.Files) {

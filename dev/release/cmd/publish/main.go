@@ -13,7 +13,7 @@ import (
 
 func main() {
 	dir := flag.String("dir", "../bin/release/images", "directory of OCI image layouts")
-	registry := flag.String("registry", "ghcr.io/kernel-gossip", "registry and prefix of the repositories")
+	registry := flag.String("registry", images.Registry, "registry and prefix of the repositories")
 	flag.Parse()
 	program.Main("publish", func(ctx context.Context) error {
 		pushed, err := images.Push(ctx, *dir, *registry)
