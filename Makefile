@@ -58,16 +58,21 @@ deb: build ## build a Debian package
 	SOURCE_DATE_EPOCH=$$(git log -1 --format=%ct 2>/dev/null || echo 0) packaging/deb '$(VERSION)' "$$(go env GOARCH)" bin bin
 
 .PHONY: release
-# Build all release artifacts into bin/release, without publishing them (VERSION=v1.0.0).
+# Build all release artifacts into bin/release, without publishing them (VERSION=v0.1.0).
 release: ## build all release files, without publishing
 	packaging/release '$(VERSION)' '$(LDFLAGS)'
+
+.PHONY: rename
+# Move the module, its links and its images to another repository (MODULE=github.com/OWNER/NAME).
+rename: ## move the project to another GitHub repository
+	packaging/rename '$(MODULE)'
 
 .PHONY: install-commands
 # Test the documented installation commands against a local release, on a copy of this machine and in a virtual machine; needs root.
 install-commands: ## test the documented installation commands
 	$(call need,curl debian-archive-keyring e2fsprogs etcd-server git golang-github-containers-common iproute2 mmdebstrap openssh-client openssl qemu-system-$(if $(filter aarch64,$(shell uname -m)),arm,x86) skopeo)
 	@command -v docker >/dev/null || .ci/need podman-docker
-	@$(MAKE) --no-print-directory release VERSION=v1.0.0
+	@$(MAKE) --no-print-directory release VERSION=v$$(sed -n 's/^version: //p' deploy/chart/Chart.yaml)
 	cd dev && $(AS_ROOT) go test ./tests/install -count=1 -v -timeout 30m -exec "$$PWD/tests/install/machine"
 
 .PHONY: demo
@@ -80,13 +85,21 @@ demo: ## find and fix a slow server on this kernel
 	@root=; [ -n "$(REPLAY)" ] || [ "$$(id -u)" = 0 ] || ! command -v sudo >/dev/null || ! sudo -v || root=sudo; \
 	exec $$root bin/demo $(if $(KEEP),-keep) $(if $(REPLAY),-replay) $(if $(RECORD),-record '$(RECORD)')
 
-.PHONY: try try-clean
+.PHONY: try try-clean build-try
 # Install in your current cluster, and fix a slow sample server (INSTALL_ONLY=1 skips the fix; set REGISTRY unless it is kind,
 # minikube or k3d).
-try: ## install in your cluster, and fix a sample server
-	@cd dev && go run ./demo/cmd/try -ldflags '$(LDFLAGS)' $(if $(REGISTRY),-registry '$(REGISTRY)') $(if $(YES),-yes) $(if $(INSTALL_ONLY),-install-only)
-try-clean: ## remove everything that make try installed
-	@cd dev && go run ./demo/cmd/try -clean $(if $(YES),-yes)
+try: build-try ## install in your cluster, and fix a sample server
+	@cd dev && ../bin/try -ldflags '$(LDFLAGS)' $(if $(REGISTRY),-registry '$(REGISTRY)') $(if $(YES),-yes) $(if $(INSTALL_ONLY),-install-only)
+try-clean: build-try ## remove everything that make try installed
+	@cd dev && ../bin/try -clean $(if $(YES),-yes)
+build-try:
+	@command -v kubectl >/dev/null || { echo 'kubectl is not on the PATH. Install it: https://kubernetes.io/docs/tasks/tools/' >&2; exit 1; }
+	@$(PROGRESS) 'building the installer' go -C dev build -o ../bin/try ./demo/cmd/try
+
+.PHONY: install-plugin
+# Install kubectl gossip into Go's bin directory. Unlike a plain go install, this reuses the packages that make try compiled.
+install-plugin: ## install kubectl gossip
+	@$(PROGRESS) 'building the plugin' go install -ldflags '$(LDFLAGS)' ./cmd/kubectl-gossip
 
 # These four targets are divided by what they need. Each of their stages is also a target.
 .PHONY: test check test-servers verify test-root test-all
@@ -166,6 +179,8 @@ check-api:
 	go run ./internal/tools/apiguard
 check-platforms: # A release links the plugin for these platforms.
 	go run ./internal/tools/typecheck ./cmd/kubectl-gossip windows/amd64 darwin/arm64
+	go build -o bin/ ./internal/tools/typecheck
+	cd dev && ../bin/typecheck ./demo/cmd/try darwin/arm64
 test-race: # The stage test-exporter runs the other packages with the race detector.
 	$(call need,gcc libc6-dev)
 	$(call except,$(NEED_ROOT)); PATH=$$($(FIND) kubernetes):$$PATH LOAD_TESTS=1 $(RACE) $(GO_TEST) -race $$packages

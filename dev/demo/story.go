@@ -68,6 +68,8 @@ func (s *story) tell(ctx context.Context) error {
 
 	s.out.heading("2. What kernel-gossip found")
 	s.out.problem(s.before, &s.finding, s.alert)
+	s.out.note("The demo uses the full profile and the classic alerts. The recommended installation counts only the system calls " +
+		"that create processes and containers, and its alert is KernelGossipCPULimitHarmful.")
 
 	s.out.heading("3. The same requests at the recommended limit of " + limit.Format(s.finding.recommendedCores()))
 	if err := s.applyLimit(ctx); err != nil {

@@ -49,6 +49,13 @@ func (c cluster) kubectlCommand(ctx context.Context, args ...string) *exec.Cmd {
 	return exec.CommandContext(ctx, "kubectl", append([]string{"--context", c.context}, args...)...)
 }
 
+// loaderPages say how to install the programs that load images.
+var loaderPages = map[string]string{
+	"kind":     "https://kind.sigs.k8s.io",
+	"minikube": "https://minikube.sigs.k8s.io",
+	"k3d":      "https://k3d.io",
+}
+
 // ofK3d matches the name of a k3d node.
 var ofK3d = regexp.MustCompile(`^k3d-(.+)-(?:server|agent)-\d+$`)
 
@@ -57,7 +64,7 @@ var ofK3d = regexp.MustCompile(`^k3d-(.+)-(?:server|agent)-\d+$`)
 func current(ctx context.Context) (cluster, error) {
 	named, err := program.Output(exec.CommandContext(ctx, "kubectl", "config", "current-context"))
 	if err != nil {
-		return cluster{}, err
+		return cluster{}, fmt.Errorf("%w\nSelect a cluster with kubectl config use-context, or create one with kind create cluster", err)
 	}
 	c := cluster{context: strings.TrimSpace(named)}
 	text, err := c.kubectl(ctx, "get", "nodes", "-o", "json")
@@ -136,6 +143,8 @@ func buildImages(ctx context.Context, t *trial) ([]image, error) {
 
 // bring pushes the images to the registry, or loads them into the local cluster.
 func (t *trial) bring(ctx context.Context, images []image) error {
+	defer t.showProgress("copying the images")()
+
 	if t.registry != "" {
 		for _, i := range images {
 			to, err := name.NewTag(t.reference(i.name))
@@ -161,9 +170,9 @@ func (t *trial) bring(ctx context.Context, images []image) error {
 
 		// Always show the tool's output, because k3d logs a failed import and still exits with status 0.
 		load := exec.CommandContext(ctx, t.load[0], append(slices.Clone(t.load[1:]), archive)...)
-		load.Stdout = t.out
-		load.Stderr = t.out
-		if err := load.Run(); err != nil {
+		output, err := load.CombinedOutput()
+		fmt.Fprintf(t.out, "%s", output)
+		if err != nil {
 			return fmt.Errorf("loading the image %s with %s: %w. To use a registry instead, run make try REGISTRY=registry.example/team", i.name, t.load[0], err)
 		}
 	}

@@ -72,6 +72,7 @@ func describeResult(w *v1alpha1.WorkloadWhisper) string {
 // awaitFinding polls the sample's finding until it is ready. After a timeout, the error has a diagnosis.
 func (t *trial) awaitFinding(ctx context.Context, what string, ready func(*v1alpha1.WorkloadWhisper) bool) (*v1alpha1.WorkloadWhisper, error) {
 	const polls = 150
+	defer t.showProgress("waiting")()
 
 	for began := time.Now(); time.Since(began) < t.patience; time.Sleep(t.patience / polls) {
 		text, err := t.kubectl(ctx, "get", "workloadwhispers", "-n", sample.Namespace, "-o", "json")

@@ -17,6 +17,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -37,7 +38,7 @@ const (
 )
 
 func main() {
-	t := trial{in: os.Stdin, out: os.Stdout, images: buildImages, patience: 8 * time.Minute}
+	t := trial{in: os.Stdin, out: os.Stdout, images: buildImages, patience: 8 * time.Minute, progressEvery: 15 * time.Second}
 	flag.StringVar(&t.registry, "registry", "", "`registry` and prefix to push the images to, for clusters other than kind, minikube and k3d")
 	flag.StringVar(&t.ldflags, "ldflags", "-s -w", "flags of the linker")
 	flag.BoolVar(&t.yes, "yes", false, "don't ask for confirmation")
@@ -64,6 +65,7 @@ type trial struct {
 	root, registry, ldflags string
 	yes, installOnly        bool
 	patience                time.Duration // how long to wait for a finding
+	progressEvery           time.Duration
 	in                      io.Reader
 	out                     io.Writer
 	images                  func(ctx context.Context, t *trial) ([]image, error)
@@ -72,8 +74,8 @@ type trial struct {
 }
 
 func (t *trial) run(ctx context.Context) error {
-	if t.load == nil && t.registry == "" {
-		return fmt.Errorf("the cluster of the context %s is not kind, minikube or k3d: set a registry that you can push to and that the cluster can pull from, as in make try REGISTRY=registry.example/team", t.context)
+	if err := t.checkLoader(); err != nil {
+		return err
 	}
 	installed, err := t.kubectl(ctx, "get", "daemonsets,deployments", "-A", "-l", "app.kubernetes.io/part-of=kernel-gossip", "-o", "name")
 	if err != nil {
@@ -91,7 +93,9 @@ func (t *trial) run(ctx context.Context) error {
 	}
 
 	t.say("Building the images.")
+	stop := t.showProgress("building the images")
 	images, err := t.images(ctx, t)
+	stop()
 	if err != nil {
 		return err
 	}
@@ -108,6 +112,24 @@ func (t *trial) run(ctx context.Context) error {
 		return nil
 	}
 	return t.fixSample(ctx)
+}
+
+// checkLoader fails unless there is a way to get the images into the cluster.
+func (t *trial) checkLoader() error {
+	const useRegistry = "set a registry that you can push to and that the cluster can pull from, as in make try REGISTRY=registry.example/team"
+	if t.registry != "" {
+		return nil
+	}
+	if t.load == nil {
+		return fmt.Errorf("the cluster of the context %s is not kind, minikube or k3d: %s", t.context, useRegistry)
+	}
+
+	loader := t.load[0]
+	if _, err := exec.LookPath(loader); err != nil {
+		return fmt.Errorf("the program %s is not on the PATH, and is needed to load the images into the cluster of the context %s: install it (%s), or %s",
+			loader, t.context, loaderPages[loader], useRegistry)
+	}
+	return nil
 }
 
 // install installs the chart and starts the sample. Before that, it records what it is about to
@@ -164,6 +186,7 @@ func (t *trial) startSample(ctx context.Context) error {
 		return err
 	}
 
+	defer t.showProgress("starting the sample")()
 	_, err := t.kubectl(ctx, "rollout", "status", sampleDeployment, "-n", sample.Namespace, "--timeout=5m")
 	return err
 }
@@ -253,12 +276,51 @@ func (t *trial) ask(what string) error {
 
 func (t *trial) say(what string) { fmt.Fprintln(t.out, what) }
 
-// helm runs Helm in the release's namespace. If Helm is not installed, it is built from source.
-func (t *trial) helm(ctx context.Context, args ...string) error {
-	args = append(args, "--namespace", release, "--kube-context", t.context)
-	if path, err := exec.LookPath("helm"); err == nil {
-		return program.Run(exec.CommandContext(ctx, path, args...))
+// showProgress prints a line at intervals, like .ci/progress, until the returned function is called.
+func (t *trial) showProgress(step string) (stop func()) {
+	began := time.Now()
+	ticker := time.NewTicker(t.progressEvery)
+	done := make(chan struct{})
+
+	var printer sync.WaitGroup
+	printer.Go(func() {
+		for {
+			select {
+			case <-ticker.C:
+				fmt.Fprintf(t.out, "  … %s, %.0f s\n", step, time.Since(began).Seconds())
+			case <-done:
+				return
+			}
+		}
+	})
+
+	return func() {
+		ticker.Stop()
+		close(done)
+		printer.Wait()
 	}
+}
+
+// helm runs Helm in the release's namespace.
+func (t *trial) helm(ctx context.Context, args ...string) error {
+	path, err := t.findHelm(ctx)
+	if err != nil {
+		return err
+	}
+
+	defer t.showProgress("helm " + args[0])()
+	return program.Run(exec.CommandContext(ctx, path, append(args, "--namespace", release, "--kube-context", t.context)...))
+}
+
+// findHelm returns the path of Helm. If Helm is not installed, it is built from source.
+func (t *trial) findHelm(ctx context.Context) (string, error) {
+	if path, err := exec.LookPath("helm"); err == nil {
+		return path, nil
+	}
+
 	t.say("Building Helm, which is not installed.")
-	return program.Run(exec.CommandContext(ctx, "go", append([]string{"-C", filepath.Join(t.root, "dev", "release", "chart"), "run", "helm.sh/helm/v4/cmd/helm"}, args...)...))
+	defer t.showProgress("building Helm")()
+	path := filepath.Join(t.root, "bin", "helm")
+	module := filepath.Join(t.root, "dev", "release", "chart")
+	return path, program.Run(exec.CommandContext(ctx, "go", "-C", module, "build", "-o", path, "helm.sh/helm/v4/cmd/helm"))
 }

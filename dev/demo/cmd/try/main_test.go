@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-containerregistry/pkg/v1/empty"
@@ -51,7 +52,7 @@ func begin(t *testing.T, answers ...string) (*trial, *bytes.Buffer, func() strin
 	require.NoError(t, err)
 	out := &bytes.Buffer{}
 	return &trial{
-			root: "/checkout", patience: time.Second, in: strings.NewReader(""), out: out, cluster: c,
+			root: "/checkout", patience: time.Second, progressEvery: time.Hour, in: strings.NewReader(""), out: out, cluster: c,
 			images: func(context.Context, *trial) ([]image, error) {
 				one, err := random.Image(10, 1)
 				return []image{{"kernel-gossip-exporter", mutate.AppendManifests(empty.Index, mutate.IndexAddendum{Add: one})}}, err
@@ -116,6 +117,42 @@ func TestFailedImportIsExplained(t *testing.T) {
 
 		require.ErrorContains(t, trial.run(t.Context()), "ErrImagePull")
 		assert.Contains(t, out.String(), "no space left")
+	})
+}
+
+func TestMissingLoaderIsReportedBeforeTheBuild(t *testing.T) {
+	for loader, node := range map[string]string{"kind": kindNode, "minikube": minikubeNode, "k3d": k3dNode} {
+		t.Run(loader, func(t *testing.T) {
+			trial, out, _ := begin(t, "get nodes => "+node)
+			t.Setenv("PATH", t.TempDir())
+
+			assert.ErrorContains(t, trial.run(t.Context()), "the program "+loader+" is not on the PATH")
+			assert.Empty(t, out.String())
+
+			trial.registry = "registry.example/team"
+			assert.NoError(t, trial.checkLoader())
+		})
+	}
+}
+
+func TestMissingContextSuggestsKind(t *testing.T) {
+	dir := t.TempDir()
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "kubectl"), []byte("#!/bin/sh\nexit 1\n"), 0o700))
+	t.Setenv("PATH", dir)
+
+	_, err := current(t.Context())
+	assert.ErrorContains(t, err, "kind create cluster")
+}
+
+func TestLongStepsShowProgress(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var out bytes.Buffer
+		stop := (&trial{out: &out, progressEvery: 15 * time.Second}).showProgress("building")
+		time.Sleep(40 * time.Second)
+		stop()
+		time.Sleep(time.Minute)
+
+		assert.Equal(t, "  … building, 15 s\n  … building, 30 s\n", out.String())
 	})
 }
 
