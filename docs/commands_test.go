@@ -24,8 +24,12 @@ var testedCommands = []struct {
 		"make try INSTALL_ONLY=1",
 		"make try REGISTRY=registry.example/team",
 		"make try-clean",
-		"go install ./cmd/kubectl-gossip",
+		"make install-plugin",
 		`export PATH="$PATH:$(go env GOPATH)/bin"`,
+	}},
+	{"dev/tests/install/install_test.go", "TestCommands", []string{
+		"helm install kernel-gossip oci://REGISTRY/charts/kernel-gossip -n kernel-gossip --create-namespace " +
+			"  -f deploy/chart/values-recommended.yaml --set image.registry=REGISTRY",
 	}},
 	// The make target only builds and starts the demo program. These two tests run that program.
 	{"dev/demo/demo_test.go", "TestLiveDemo", []string{"make demo"}},
@@ -82,7 +86,7 @@ func TestOnlyTheInstallationGuideNeedsARelease(t *testing.T) {
 			continue
 		}
 		for _, command := range commandsToTest(text) {
-			assert.NotRegexp(t, `(github\.com|ghcr\.io)/kernel-gossip`, command, page)
+			assert.NotRegexp(t, `github.com/kernel-gossip/kernel-gossip|ghcr.io/kernel-gossip`, command, page)
 		}
 	}
 }
@@ -98,4 +102,16 @@ func TestEachHelmInstallationUsesTheRecommendedValues(t *testing.T) {
 		}
 	}
 	assert.Positive(t, checked)
+}
+
+func TestExamplesUseTheChartsVersion(t *testing.T) {
+	chart := files(t, "Chart.yaml")["deploy/chart/Chart.yaml"]
+	want := captured(regexp.MustCompile(`(?m)^version: (\S+)`), chart)
+	require.Len(t, want, 1)
+
+	pinned := regexp.MustCompile(`(?:(?:exporter|operator):v|refs/tags/v|--version |targetRevision: |tag: )(\d+\.\d+\.\d+)`)
+	pages := files(t, ".md")
+	for _, page := range []string{"docs/install.md", "docs/production.md"} {
+		assert.Equal(t, want, slices.Compact(captured(pinned, pages[page])), page)
+	}
 }

@@ -1,14 +1,14 @@
 # A route that turns the alerts of both sets into findings, and inhibitions between the classic alerts.
 # The route is only needed if the operator cannot read from Prometheus. The set "workload" needs no
-# inhibit_rules. This file is a complete, valid configuration.
+# inhibit_rules. This file is a complete, valid configuration. To notify a team, see docs/prometheus.md.
 #
-# To add it to your own configuration, copy the receivers, the inhibit_rules and all three routes.
-# Put the first two routes before your own routes, and the last route after them. Replace "default"
+# To add it to your own configuration, copy the receivers, the inhibit_rules and all four routes.
+# Put the first three routes before your own routes, and the last route after them. Replace "default"
 # with the name of your root receiver. WITHOUT THE LAST ROUTE, THESE ALERTS REACH ONLY THE OPERATOR,
 # because Alertmanager uses the root receiver only for alerts that match no other route. The routing
 # of other alerts does not change.
 #
-# If Prometheus sends its alerts directly to the operator, only the route to "nobody" is needed.
+# If Prometheus sends its alerts directly to the operator, only the routes to "nobody" are needed.
 # See prometheus.yml.
 #
 # Alertmanager reports neither the beginning nor the end of an alert that is silenced, muted by a
@@ -39,6 +39,9 @@ route:
     # This alert only tells the operator that a limit was changed. Nobody needs to be notified.
     - receiver: nobody
       matchers: [alertname = "KernelGossipWorkloadLimitChanged"]
+    # These alerts show no harm.
+    - receiver: nobody
+      matchers: [alertname =~ "KernelGossip.+", severity = "info"]
     # Your own routes stand here.
     # Also send the alerts that the operator receives to the root receiver.
     - receiver: default
@@ -54,14 +57,7 @@ receivers:
         send_resolved: true
         max_alerts: 100
         # A token of Alertmanager's ServiceAccount that is only valid for the operator. The API server
-        # rejects it. Mount it in Alertmanager's pod. In kube-prometheus-stack, use these values:
-        #   alertmanager:
-        #     alertmanagerSpec:
-        #       volumes:
-        #         - name: kernel-gossip
-        #           projected: {sources: [{serviceAccountToken: {audience: kernel-gossip, path: token}}]}
-        #       volumeMounts:
-        #         - {name: kernel-gossip, mountPath: /var/run/secrets/kernel-gossip}
+        # rejects it. Mount it in Alertmanager's pod, as docs/prometheus.md shows.
         # Outside of the cluster, use a file with the operator's own token (--web.bearer-token-file),
         # or omit http_config if the operator requires no token.
         http_config:

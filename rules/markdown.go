@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/prometheus/common/model"
 )
 
 // runbook returns the file name at the end of the alert's runbook_url.
@@ -20,10 +22,12 @@ var (
 // wait returns how long an alert's condition must hold.
 func (r rule) wait() string {
 	if minutes := minutesOfHarm.FindStringSubmatch(r.Expr); minutes != nil {
-		return minutes[1] + "m of 1h"
+		return minutes[1] + "m within 1h"
 	}
 	if offset := heldEarlier.FindStringSubmatch(r.Expr); offset != nil {
-		return offset[1] + " + " + r.For
+		earlier, _ := model.ParseDuration(offset[1]) // Prometheus accepts the rule.
+		pending, _ := model.ParseDuration(r.For)
+		return (earlier + pending).String()
 	}
 
 	return r.For

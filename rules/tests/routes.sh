@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Tests the routes in ../alertmanager.yml. The operator must get the alerts in its list, and the
-# user's receivers must get the same alerts as without these routes.
+# user's receivers must get the same alerts as without these routes, except for our info alerts.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -30,6 +30,10 @@ for alert in CPULimitHarmful CPULimitLow WaitingForCPU DroppingConnections Short
 done
 goes "$theirs" kernel-gossip-operator,chat      alertname=KernelGossipCPULimitHarmful team=shop
 goes "$theirs" pagerduty                        alertname=KernelGossipDegraded
+
+goes "$theirs" kernel-gossip-operator,nobody    alertname=KernelGossipCPULimitLow severity=info team=shop
+goes "$theirs" nobody                           alertname=KernelGossipDegraded severity=info
+goes "$theirs" pagerduty                        alertname=CPUThrottlingHigh severity=info
 
 goes "$theirs" kernel-gossip-operator,pagerduty alertname=KernelGossipOOMKilled
 goes "$theirs" kernel-gossip-operator,pagerduty alertname=KernelGossipMetricsLieBurn

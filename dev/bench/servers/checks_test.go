@@ -23,16 +23,12 @@ func (r *results) checkTable() string {
 	sampled := r.filter(func(p *result) bool { return p.QuotaUse != nil })
 	controls := r.filter(func(p *result) bool { return p.Control })
 
-	var gain, possibleGain float64
 	var sizes whatif.Sizes
 	for _, p := range harmed {
-		gain += p.gain()
-		possibleGain += p.possibleGain()
 		sizes = append(sizes, p.sizeOf(p.Recommended.Limit))
 	}
 
-	limits := fmt.Sprintf("\nOver the harmed servers, the recommended limits gave %s of the possible gain in p99.\n", percent(gain/possibleGain))
-	limits += fmt.Sprintf("Those limits average %.2f times the lowest limit that is enough (geometric mean).\n", sizes.Mean())
+	limits := fmt.Sprintf("\nOver the harmed servers, the recommended limits average %.2f times the lowest limit that is enough (geometric mean).\n", sizes.Mean())
 
 	return markdown.Table([]string{"statement", "true for"}, [][]string{
 		{"A harmed server gets a finding with delayed requests or queued work within five minutes.", count(harmed, (*result).isFoundInTime)},

@@ -5,6 +5,7 @@ import (
 	"flag"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -38,6 +39,22 @@ func TestPageShowsThePublishedRun(t *testing.T) {
 func (r *results) describeMachine() string {
 	return fmt.Sprintf("This is one run on %s. The CPUs were %.0f%% busy, including other work and %.0f%% steal time.",
 		r.Machine, 100*r.BusyRatio, 100*r.StolenRatio)
+}
+
+// The README uses the same statistic and the same limits as its picture of the plugin's output.
+func TestReadmeShowsThePublishedRun(t *testing.T) {
+	r := readPublished(t)
+
+	var rows [][]string
+	for _, name := range []string{"Prometheus", "Puma", "Tomcat", "HAProxy"} {
+		p := r.find(strings.ToLower(name))
+		rows = append(rows, []string{
+			name, p.Initial.Limit.String(), milliseconds(p.Initial.All.Slowest), p.Recommended.Limit.String(), milliseconds(p.Recommended.All.Slowest),
+		})
+	}
+
+	table := markdown.Table([]string{"server", "limit", "latency", "recommended limit", "latency afterward"}, rows)
+	assert.NoError(t, markdown.Check(root+"README.md", "servers", table, *update))
 }
 
 func (r *results) limitTable() string {

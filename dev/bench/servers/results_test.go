@@ -85,12 +85,6 @@ func (r *result) isHarmed() bool { return r.possibleGain() >= max(r.Unlimited.Co
 
 func (r *result) possibleGain() float64 { return r.Initial.Common.P99 - r.Unlimited.Common.P99 }
 
-// gain returns how much the recommended limit lowered the 99th percentile. A limit can't be better
-// than no limit, so a higher gain is noise and does not count.
-func (r *result) gain() float64 {
-	return min(r.Initial.Common.P99-r.Recommended.Common.P99, r.possibleGain())
-}
-
 // clientDelay returns the time that the initial limit added to the slowest 1% of requests.
 func (r *result) clientDelay() float64 { return r.Initial.All.Slowest - r.Unlimited.All.Slowest }
 

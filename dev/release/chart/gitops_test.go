@@ -2,6 +2,7 @@ package chart
 
 import (
 	"os"
+	"path/filepath"
 	"regexp"
 	"testing"
 
@@ -45,7 +46,32 @@ func checkProduction(t *testing.T, v values) map[string]string {
 	assert.NotContains(t, out["prometheus-rules.yaml"], "alert: KernelGossipMetricsLie")
 	assert.Contains(t, out["monitors.yaml"], "kind: PodMonitor")
 	assert.Contains(t, out["network-policy.yaml"], "kubernetes.io/metadata.name: monitoring")
+	checkReportersAreNamed(t, out)
 	return out
+}
+
+// checkReportersAreNamed fails if a binding has the group of all ServiceAccounts in a namespace.
+func checkReportersAreNamed(t *testing.T, rendered map[string]string) {
+	t.Helper()
+	for file, text := range rendered {
+		assert.NotContains(t, text, "system:serviceaccounts:", file)
+	}
+}
+
+func TestGuidesLetNoWholeNamespaceReport(t *testing.T) {
+	pages, err := filepath.Glob(root + "/docs/*.md")
+	require.NoError(t, err)
+
+	checked := 0
+	for _, page := range pages {
+		text, err := os.ReadFile(page)
+		require.NoError(t, err)
+		for _, option := range regexp.MustCompile("--set '?(token\\.[^'`\\s]+)").FindAllSubmatch(text, -1) {
+			checkReportersAreNamed(t, render(t, set(t, string(option[1]))))
+			checked++
+		}
+	}
+	assert.Positive(t, checked)
 }
 
 func TestArgoCDExample(t *testing.T) {

@@ -35,7 +35,7 @@ type step struct {
 	after   string // a script that succeeds if the command did its work
 }
 
-// helpers defines shell functions for the scripts.
+// helpers defines shell functions for the scripts. The variable RELEASE has the chart's version.
 const helpers = `set -euo pipefail
 # images REGISTRY VERSION checks that both workloads use these images, and the registry has them for both architectures.
 images() {
@@ -80,17 +80,17 @@ func steps() []step {
 			{"", "kubectl apply -f deploy/busy-loop.yaml", "kubectl get deployment busy-loop"},
 			{"", "kubectl get findings -A", ""},
 			{"", "kubectl get workloadlimits,findings -A", ""},
-			{"bin/publish -dir /run/v1.0.0/images", "helm upgrade", "images ghcr.io/kernel-gossip v1.0.0"},
+			{"bin/publish -dir /run/release/images", "helm upgrade", "images ghcr.io/kernel-gossip v$RELEASE"},
 			{"", "helm rollback", "images ghcr.io/kernel-gossip v0.0.1"},
 		}, uninstall, []step{
-			{"", "--set 'token.required=true", "images ghcr.io/kernel-gossip v1.0.0 && kubectl -n kernel-gossip get networkpolicy -o yaml | grep 'kubernetes.io/metadata.name: monitoring'"},
+			{"", "--set token.required=true", "images ghcr.io/kernel-gossip v$RELEASE && kubectl -n kernel-gossip get networkpolicy -o yaml | grep 'kubernetes.io/metadata.name: monitoring'"},
 		}, uninstall, []step{
-			{"", "kubectl apply -f https://github.com", "images ghcr.io/kernel-gossip v1.0.0"},
+			{"", "kubectl apply -f https://github.com", "images ghcr.io/kernel-gossip v$RELEASE"},
 			{"", "kubectl -n kernel-gossip-node set env", profileOutlastsUpgrade},
 			{"", "skopeo copy --all docker://ghcr.io/kernel-gossip/kernel-gossip-exporter", ""},
 			{"", "skopeo copy --all docker://ghcr.io/kernel-gossip/kernel-gossip-operator", ""},
 			{"", "helm pull", "ls kernel-gossip/Chart.yaml"},
-			{"", "helm install kernel-gossip ./kernel-gossip", "images registry.example v1.0.0 && monitored"},
+			{"", "helm install kernel-gossip ./kernel-gossip", "images registry.example v$RELEASE && monitored"},
 
 			{"", "kubectl krew install", ""},
 			{`mkdir -p "$(go env GOPATH)/bin"`, "ln -sf", `PATH=$PATH:$(go env GOPATH)/bin kubectl __complete gossip sh | grep show`},
@@ -120,8 +120,8 @@ func elsewhere() map[string]string {
 		"kubectl -n kernel-gossip-node exec":    cluster,
 		"kubectl -n kernel-gossip-node rollout": cluster,
 		"kubectl gossip why":                    cluster,
-		"go install github.com/kernel-gossip":   source,
-		"go install ./cmd/kubectl-gossip":       source,
+		"go install github.com/":                source,
+		"make install-plugin":                   source,
 		"export PATH=":                          source,
 		"make demo":                             "the tests of dev/demo run it",
 		"make try":                              source,
@@ -188,6 +188,7 @@ func serve(t *testing.T) {
 	quiet := registry.Logger(log.New(io.Discard, "", 0))
 	private := registry.New(quiet)
 	const repository = "github.com/kernel-gossip/kernel-gossip/releases/"
+	download := "download/v" + os.Getenv("RELEASE") + "/"
 	mux := http.NewServeMux()
 	mux.Handle("ghcr.io/", registry.New(quiet))
 	mux.HandleFunc("registry.example/", func(w http.ResponseWriter, r *http.Request) {
@@ -199,10 +200,10 @@ func serve(t *testing.T) {
 		private.ServeHTTP(w, r)
 	})
 	mux.HandleFunc(repository+"latest/download/{file}", func(w http.ResponseWriter, r *http.Request) {
-		http.Redirect(w, r, "/kernel-gossip/kernel-gossip/releases/download/v1.0.0/"+r.PathValue("file"), http.StatusFound)
+		http.Redirect(w, r, "https://"+repository+download+r.PathValue("file"), http.StatusFound)
 	})
-	mux.HandleFunc(repository+"download/v1.0.0/{file}", func(w http.ResponseWriter, r *http.Request) {
-		http.ServeFile(w, r, filepath.Join("/run/v1.0.0/files", r.PathValue("file")))
+	mux.HandleFunc(repository+download+"{file}", func(w http.ResponseWriter, r *http.Request) {
+		http.ServeFile(w, r, filepath.Join("/run/release/files", r.PathValue("file")))
 	})
 	const index = "/kubernetes-sigs/krew-index.git/"
 	mux.Handle("github.com"+index, http.StripPrefix(index, http.FileServer(http.Dir("/run/index/.git"))))
@@ -256,7 +257,7 @@ func TestCommands(t *testing.T) {
 func (s shell) each(t *testing.T, steps []step) {
 	t.Helper()
 	lines := commands(t)
-	install := find(t, lines, "helm install")
+	install := find(t, lines, "helm install kernel-gossip oci://ghcr.io")
 	replace := strings.NewReplacer("REGISTRY", "registry.example", "_amd64", "_"+runtime.GOARCH).Replace
 	for _, step := range steps {
 		line := find(t, lines, step.command)

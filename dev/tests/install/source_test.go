@@ -100,8 +100,8 @@ func TestInstallFromSource(t *testing.T) {
 		// A separate module cache keeps the test's version of kernel-gossip out of the developer's
 		// cache. The dependencies still come from the developer's cache.
 		const isolate = `export GOPROXY="file://$GOMODCACHE/cache/download,$(go env GOPROXY)" GOMODCACHE=$WORK/modules GOBIN=$WORK/latest
-export GOPRIVATE=github.com/kernel-gossip GOSUMDB=off GOTOOLCHAIN=local GOFLAGS="$(go env GOFLAGS) -modcacherw"`
-		line := find(t, commands(t), "go install github.com/kernel-gossip")
+export GOPRIVATE=github.com/kernel-gossip/kernel-gossip GOSUMDB=off GOTOOLCHAIN=local GOFLAGS="$(go env GOFLAGS) -modcacherw"`
+		line := find(t, commands(t), "go install github.com/")
 		assert.Contains(t, here().run(t, isolate, `cd "$WORK"`, line, `"$GOBIN/kubectl-gossip" version`), "v0.0.0-")
 	})
 }

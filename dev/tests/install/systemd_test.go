@@ -18,7 +18,7 @@ import (
 func singleMachine() []step {
 	return []step{
 		{"", "curl -fLO", ""},
-		{"", "sudo apt install ./kernel-gossip", "dpkg-query -W kernel-gossip | grep 1.0.0"},
+		{"", "sudo apt install ./kernel-gossip", "dpkg-query -W kernel-gossip | grep -F " + os.Getenv("RELEASE")},
 		// The services have no series until one of them has a CPU limit.
 		{"systemd-run --unit=busy --property=CPUQuota=10% sh -c 'while :; do :; done'", "echo KERNEL_GOSSIP_PROFILE", ""},
 		{"", "sudo systemctl restart", `until curl -fs http://127.0.0.1:9955/metrics | grep 'syscall="clone"'; do sleep 1; done`}, // The default profile has no such series.

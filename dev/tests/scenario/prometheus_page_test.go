@@ -2,8 +2,6 @@ package scenario
 
 import (
 	"fmt"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -18,24 +16,24 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
+const prometheusPage = "docs/prometheus.md"
+
 // pageExamples are the code blocks of docs/prometheus.md.
 type pageExamples struct {
-	queries                               []string
-	dashboards, route, webhook, ruleTests string
+	queries                        []string
+	dashboards, webhook, ruleTests string
 }
 
 func readPageExamples(t T) pageExamples {
-	const page = "docs/prometheus.md"
 	only := func(heading, language string) string {
-		blocks := must(readBlocks(root, page, heading, language))(t)
+		blocks := must(readBlocks(root, prometheusPage, heading, language))(t)
 		require.Len(t, blocks, 1, heading)
 		return blocks[0]
 	}
 
 	return pageExamples{
-		queries:    must(readBlocks(root, page, "Queries", "promql"))(t),
+		queries:    must(readBlocks(root, prometheusPage, "Queries", "promql"))(t),
 		dashboards: only("Dashboards", ""),
-		route:      only("Route the alerts", "yaml"),
 		webhook:    only("Pixie's webhook", ""),
 		ruleTests:  only("Test changed rules", ""),
 	}
@@ -60,7 +58,7 @@ func testPrometheusPage(t *testing.T, e *env) {
 		e.checkQueryExample(t, query, throttled, server.Name)
 	}
 	stopRequests()
-	e.checkRouteExample(t, examples.route, throttled)
+	e.checkRouteExample(t, throttled)
 }
 
 func (e *env) checkWebhookExample(t *testing.T, script string) {
@@ -93,8 +91,9 @@ func (e *env) checkQueryExample(t *testing.T, query string, p *corev1.Pod, workl
 	note(t, "%s is %.2f", strings.TrimSpace(query), value)
 }
 
-// checkRouteExample starts a second Alertmanager with the configuration, and gives it an alert about the pod.
-func (e *env) checkRouteExample(t *testing.T, config string, p *corev1.Pod) {
+// checkRouteExample starts a second Alertmanager with both examples of routes, and gives it an alert about the pod.
+func (e *env) checkRouteExample(t *testing.T, p *corev1.Pod) {
+	config := routeExample(t, newInbox(t).URL, withWebhook)
 	file := must(e.WriteFile("example/alertmanager.yml", config))(t)
 	address := must(program.FreeAddress())(t)
 	alertmanager := program.NewProcess(e.Logs, "alertmanager-example", "prometheus-alertmanager", nil, "--config.file="+file,
@@ -118,22 +117,4 @@ func (e *env) checkRouteExample(t *testing.T, config string, p *corev1.Pod) {
 
 func TestPrometheusPageHasFiveQueries(t *testing.T) {
 	assert.Len(t, readPageExamples(t).queries, 5)
-}
-
-func TestRouteExampleNotifiesTheTeamOnlyOfWarnings(t *testing.T) {
-	if _, err := exec.LookPath("amtool"); err != nil {
-		t.Skip("amtool is not installed")
-	}
-	file := filepath.Join(t.TempDir(), "alertmanager.yml")
-	require.NoError(t, os.WriteFile(file, []byte(readPageExamples(t).route), 0o600))
-
-	for labels, receivers := range map[string]string{
-		"alertname=KernelGossipCPULimitHarmful severity=warning workload=web": "kernel-gossip,team",
-		"alertname=KernelGossipCPULimitLow severity=info workload=web":        "kernel-gossip,nobody",
-		"alertname=KernelGossipExporterAbsent severity=warning":               "team",
-		"alertname=ShopSlow severity=info workload=web":                       "team",
-	} {
-		args := append([]string{"config", "routes", "test", "--config.file=" + file, "--verify.receivers=" + receivers}, strings.Fields(labels)...)
-		assert.NoError(t, program.Run(exec.CommandContext(t.Context(), "amtool", args...)), labels)
-	}
 }
