@@ -15,6 +15,22 @@ jobs:
     permissions:
       contents: read
 
+  # The other runs use seed 0. To repeat a failure, pass its seed to -first-seed.
+  seeds:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@93cb6efe18208431cddfb8368fd83d5badbf9bfd # v5.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@4a3601121dd01d1626a1e23e37211e3254c1c06c # v6.4.0
+        with:
+          go-version: "1.26"
+          check-latest: true
+      - run: go -C dev test -v -timeout 50m ./tests/replicas -seeds 10 -first-seed "$GITHUB_RUN_ID"
+
   vulnerabilities:
     runs-on: ubuntu-24.04
     timeout-minutes: 30

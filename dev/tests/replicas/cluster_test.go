@@ -99,6 +99,10 @@ func (c *cluster) passMinute() {
 	running := map[*pod]*probe{}
 	for _, s := range c.services {
 		for _, p := range s.pods {
+			if p.unmeasured {
+				continue
+			}
+
 			running[p] = c.probes[p]
 			if running[p] == nil {
 				running[p] = newProbe(s, p)
@@ -138,7 +142,9 @@ func (c *cluster) sendEvents() {
 	snapshot := &sampler.Snapshot{At: c.now, Window: time.Minute}
 	for _, s := range c.services {
 		for _, p := range s.pods {
-			snapshot.Containers = append(snapshot.Containers, c.probes[p].sample())
+			if !p.unmeasured {
+				snapshot.Containers = append(snapshot.Containers, c.probes[p].sample())
+			}
 		}
 	}
 

@@ -20,12 +20,14 @@ const (
 // probe holds what the exporter has measured about a pod, in steps of a minute.
 type probe struct {
 	event.ContainerRecord
+	tracedShare    float64
 	minutesAtLimit int
-	recommended    float64
+	needed         sampler.LimitNeeded
+	saturated      bool
 }
 
 func newProbe(s *service, p *pod) *probe {
-	return &probe{ContainerRecord: event.ContainerRecord{
+	return &probe{tracedShare: s.tracedShare, ContainerRecord: event.ContainerRecord{
 		Namespace: s.name, Workload: "deployment/" + s.name, PodName: p.name, PodUID: p.name, ContainerName: "app",
 		Started: &p.created, CPULimit: new(p.limit),
 	}}
@@ -39,9 +41,10 @@ func (p *probe) measure(s state, start time.Time) {
 		p.minutesAtLimit = 0
 	}
 	p.minutesAtLimit++
-	p.recommended = max(p.recommended, math.Ceil(12*s.need)/10)
+	p.saturated = s.isSaturated()
+	p.rememberNeed(s)
 
-	tenth := math.Round(6 * s.requestsPerSecond())
+	tenth := math.Ceil(6 * p.tracedShare * s.requestsPerSecond())
 	throttled := math.Round(periodsPerMinute * s.throttledShare())
 	p.Steps = append(p.lastSteps(int(event.RecordKept/time.Minute)), event.RecordedStep{
 		Start:            start,
@@ -50,11 +53,22 @@ func (p *probe) measure(s state, start time.Time) {
 		ThrottledPeriods: new(uint64(throttled)),
 		ThrottledSeconds: new(throttled * period.Seconds() / 2),
 		CPUSeconds:       new(60 * s.usage()),
-		Requests: &event.RecordedRequests{TracedSeconds: 60, Measured: []event.RequestGroup{
+		Requests: &event.RecordedRequests{TracedSeconds: 60 * p.tracedShare, Measured: []event.RequestGroup{
 			{Count: uint64(9 * tenth), Seconds: 9 * tenth * baseSeconds},
 			{Count: uint64(tenth), Seconds: tenth * (baseSeconds + s.delaySeconds()), ThrottledSeconds: tenth * s.delaySeconds()},
 		}},
 	})
+}
+
+// rememberNeed keeps the highest recommendation of the pod's life. A measured need gets a margin.
+func (p *probe) rememberNeed(s state) {
+	needed := sampler.LimitNeeded{Recommended: math.Ceil(12*s.need) / 10}
+	if s.isSaturated() {
+		needed = sampler.LimitNeeded{Recommended: s.visibleNeed(), Step: true}
+	}
+	if needed.Recommended > p.needed.Recommended {
+		p.needed = needed
+	}
 }
 
 func (p *probe) lastSteps(n int) []event.RecordedStep { return p.Steps[max(0, len(p.Steps)-n):] }
@@ -85,12 +99,23 @@ func (p *probe) sample() sampler.Container {
 		},
 		Latency:        latency,
 		RequestsHarmed: harmed,
-		Needed:         &sampler.LimitNeeded{Recommended: p.recommended},
-		WhatIf: &whatif.Result{
-			Outcome: whatif.Predicted, Confidence: "high", Periods: periodsPerMinute, Window: time.Minute,
-			Measured:      float64(*last.ThrottledPeriods) / periodsPerMinute,
-			Recommended:   p.recommended,
-			AtRecommended: whatif.Prediction{Outcome: whatif.Predicted, Cores: p.recommended},
-		},
+		Needed:         new(p.needed),
+		WhatIf:         p.predict(),
 	}
+}
+
+func (p *probe) predict() *whatif.Result {
+	r := &whatif.Result{
+		Outcome: whatif.Saturated, Confidence: "low", Periods: periodsPerMinute, Window: time.Minute,
+		Measured:    float64(*p.lastSteps(1)[0].ThrottledPeriods) / periodsPerMinute,
+		Recommended: p.needed.Recommended,
+		Step:        p.needed.Step,
+	}
+	if !p.saturated {
+		r.Outcome = whatif.Predicted
+		r.Confidence = "high"
+		r.AtRecommended = whatif.Prediction{Outcome: whatif.Predicted, Cores: r.Recommended}
+	}
+
+	return r
 }

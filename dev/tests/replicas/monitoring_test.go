@@ -97,12 +97,23 @@ func (m *monitoring) expose(p *probe) {
 
 	metric("container_info").value = 1
 	metric("cpu_limit_cores").value = *p.CPULimit
-	metric("cpu_recommended_limit_cores").value = p.recommended
+	metric("cpu_recommended_limit_cores").value = p.needed.Recommended
 	metric("requests_health_checks_per_second").value = 0.1
 	metric("cpu_usage_seconds_total").value += *step.CPUSeconds
 	metric("cpu_periods_total").value += float64(*step.Periods)
 	metric("cpu_throttled_periods_total").value += float64(*step.ThrottledPeriods)
 	metric("cpu_throttled_seconds_total").value += *step.ThrottledSeconds
+	if p.tracedShare < 1 {
+		metric("requests_gap_seconds_total").value += step.Seconds - step.Requests.TracedSeconds
+	}
+
+	isStep := seriesKey{probe: p, metric: "cpu_recommended_limit_is_step"}
+	switch {
+	case p.needed.Step:
+		m.findSeries(isStep).value = 1
+	case m.series[isStep] != nil:
+		m.series[isStep].value = math.Float64frombits(value.StaleNaN)
+	}
 
 	// Two thresholds are enough to tell the delayed requests from the others.
 	for than, seconds := range map[string]float64{"0": 0, "0.0625": 0.0625} {

@@ -25,15 +25,19 @@ type answer struct {
 		DelaySeconds float64
 		LastSeen     time.Time
 	}
-	SetCPULimitTo                                    resource.Quantity
-	CPULimitCores, CPUUsageCores, ThrottlePercentage float64
-	WorstReplica                                     struct{ Replicas, AffectedReplicas int }
-	Changes                                          []struct {
+	SetCPULimitTo resource.Quantity
+	CPULimitCores float64
+	measurements
+	PeakReplica  measurements
+	WorstReplica struct{ Replicas, AffectedReplicas int }
+	Changes      []struct {
 		FromCores, LimitCores                float64
 		BeforePercentage, MeasuredPercentage float64
 		Before, After                        struct{ SlowestRequestsSeconds, CPUUsageCores float64 }
 	}
 }
+
+type measurements struct{ CPUUsageCores, ThrottlePercentage float64 }
 
 func (a answer) String() string  { return "show: " + a.text }
 func (a answer) showsHarm() bool { return a.Impact.Type == "DelayedRequests" }
@@ -64,11 +68,18 @@ func (t truth) within(d time.Duration) []scene {
 	return slices.DeleteFunc(slices.Clone(t.scenes), func(s scene) bool { return t.now.Sub(s.end()) > d })
 }
 
-// unfixedDelay returns the worst recent delay of a replica whose limit is still the same. If the replica
-// was scaled away, the template's limit counts.
+// stillCounts reports whether any replica still has a limit as low as the limit that did harm.
+func (t truth) stillCounts(harmed state) bool { return t.present().limits()[0] <= harmed.limit }
+
+// unfixedDelay returns the worst recent delay that still counts. A replica that was not the worst of its time
+// counts while its own limit is the same. If that replica was scaled away, the template's limit counts.
 func (t truth) unfixedDelay(d time.Duration) (seconds float64) {
 	recent := t.within(d)
 	for age, s := range recent {
+		if t.stillCounts(s.worst()) {
+			seconds = max(seconds, s.worst().delaySeconds())
+		}
+
 		for i, r := range s.replicas {
 			changesLimit := func(later scene) bool {
 				if i < len(later.replicas) {
@@ -132,6 +143,11 @@ var rulesAtAnyTime = []rule{
 		func(t truth, a answer) bool { return a.saysEnough() && t.isSettled() },
 		checkProof,
 	},
+	{
+		"a capped load proves nothing",
+		func(t truth, a answer) bool { return a.saysEnough() && t.isSettled() },
+		checkProofAfterSaturation,
+	},
 }
 
 var rulesAfterAScene = []rule{
@@ -141,12 +157,16 @@ var rulesAfterAScene = []rule{
 		checkRow,
 	},
 	{
-		"the recommended limit covers the present need",
-		func(t truth, _ answer) bool { return t.present().worst().isHarmed() },
-		func(t truth, a answer) error {
-			need := highestNeed([]scene{{replicas: t.present().harmed()}})
-			return expect(a.SetCPULimitTo.AsApproximateFloat64() >= need, "a harmed replica needs %.2f", need)
+		"the recommended limit covers the last day",
+		func(t truth, a answer) bool {
+			return t.present().worst().isHarmed() || a.showsHarm() || !a.SetCPULimitTo.IsZero()
 		},
+		checkRecommendation,
+	},
+	{
+		"current values are current",
+		func(t truth, a answer) bool { return !t.present().worst().isHarmed() && a.showsHarm() },
+		checkCurrentValues,
 	},
 	{
 		"harm is remembered",
@@ -172,7 +192,7 @@ var rulesAfterAScene = []rule{
 		"a proven limit is called enough",
 		func(t truth, _ answer) bool {
 			worst := t.present().worst()
-			return t.followsFix() && worst.need >= highestNeed(t.scenes) && worst.limit > 1.3*worst.need
+			return t.followsFix() && t.present().isMeasured() && worst.need >= highestNeed(t.scenes) && worst.limit > 1.3*worst.need
 		},
 		func(_ truth, a answer) error { return expect(a.saysEnough(), "the limit has passed the highest load") },
 	},
@@ -184,22 +204,51 @@ func checkRow(t truth, a answer) error {
 
 	return errors.Join(
 		expect(a.showsHarm() && a.Impact.LastSeen.IsZero(), "the harm continues"),
-		compareReplica(worst, a),
+		compareReplica(worst, a.Impact.DelaySeconds, a.measurements),
 		expect(a.CPULimitCores == worst.limit, "the limit is shown as %g", a.CPULimitCores),
 		expect(a.WorstReplica.AffectedReplicas == len(now.harmed()) && a.WorstReplica.Replicas == len(now.replicas),
 			"the counts are %+v", a.WorstReplica),
 	)
 }
 
-func compareReplica(r state, a answer) error {
+func compareReplica(r state, delaySeconds float64, shown measurements) error {
 	return errors.Join(
-		compare("the delay", a.Impact.DelaySeconds, r.delaySeconds()),
-		compare("the usage", a.CPUUsageCores, r.usage()),
-		compare("the throttling", a.ThrottlePercentage, 100*r.throttledShare()),
+		compare("the delay", delaySeconds, r.delaySeconds()),
+		compare("the usage", shown.CPUUsageCores, r.usage()),
+		compare("the throttling", shown.ThrottlePercentage, 100*r.throttledShare()),
 	)
 }
 
-// checkPastHarm looks for a replica that had the row's values at the stated time, at a limit that is still in use.
+func checkRecommendation(t truth, a answer) error {
+	var need float64
+	for _, s := range t.within(surelyRemembered) {
+		for _, r := range s.harmed() {
+			need = max(need, r.visibleNeed())
+		}
+	}
+
+	const roundingError = 1e-9
+	return expect(a.SetCPULimitTo.AsApproximateFloat64() >= need-roundingError, "a harmed replica needed %.2f", need)
+}
+
+// checkCurrentValues applies after a peak. Only Prometheus has current values then, which are averages of an hour.
+func checkCurrentValues(t truth, a answer) error {
+	var highest measurements
+	for _, s := range t.within(time.Hour) {
+		for _, r := range s.replicas {
+			highest.CPUUsageCores = max(highest.CPUUsageCores, r.usage())
+			highest.ThrottlePercentage = max(highest.ThrottlePercentage, 100*r.throttledShare())
+		}
+	}
+
+	return errors.Join(
+		expect(slices.Contains(t.present().limits(), a.CPULimitCores), "the limit is shown as %g", a.CPULimitCores),
+		expect(a.ThrottlePercentage <= (1+tolerance)*highest.ThrottlePercentage, "the throttling is shown as %.0f%%", a.ThrottlePercentage),
+		expect(a.CPUUsageCores <= (1+tolerance)*highest.CPUUsageCores, "the usage is shown as %.3f", a.CPUUsageCores),
+	)
+}
+
+// checkPastHarm looks for a replica that had the peak's values at the stated time, at a limit that still counts.
 func checkPastHarm(t truth, a answer) error {
 	at := a.Impact.LastSeen
 	for _, s := range t.within(surelyForgotten) {
@@ -209,14 +258,14 @@ func checkPastHarm(t truth, a answer) error {
 		for _, r := range s.harmed() {
 			// While a peak leaves the last day, only the end of its average delay remains in Prometheus.
 			isFading := t.now.Sub(at) > day-time.Hour && a.Impact.DelaySeconds <= (1+tolerance)*r.delaySeconds()
-			if slices.Contains(t.present().limits(), r.limit) && (isFading || compareReplica(r, a) == nil) {
+			if t.stillCounts(r) && (isFading || compareReplica(r, a.Impact.DelaySeconds, a.PeakReplica) == nil) {
 				return nil
 			}
 		}
 	}
 
 	return fmt.Errorf("at %s, no replica had +%.3f s with a usage of %.3f and %.0f%% of periods throttled",
-		at.Format(clock), a.Impact.DelaySeconds, a.CPUUsageCores, a.ThrottlePercentage)
+		at.Format(clock), a.Impact.DelaySeconds, a.PeakReplica.CPUUsageCores, a.PeakReplica.ThrottlePercentage)
 }
 
 func checkProof(t truth, a answer) error {
@@ -233,9 +282,27 @@ func checkProof(t truth, a answer) error {
 
 	return errors.Join(
 		compare("the lowest limit", a.CPULimitCores, t.present().limits()[0]),
+		expect(t.present().isMeasured(), "a replica was not measured"),
 		expect(!harmedSince, "a replica was harmed after the change"),
 		expect(1.5*highestNeed(since) >= harmfulNeed, "the load has not been comparable to any harmful load"),
 	)
+}
+
+// checkProofAfterSaturation requires a load that no saturated limit of the day before the change could carry.
+func checkProofAfterSaturation(t truth, _ answer) error {
+	before, since := t.splitAtChange()
+
+	var usage, saturatedLimit float64
+	for _, s := range since {
+		usage = max(usage, s.worst().usage())
+	}
+	for _, s := range before.within(surelyRemembered) {
+		if s.worst().isSaturated() {
+			saturatedLimit = max(saturatedLimit, s.worst().limit)
+		}
+	}
+
+	return expect(usage > saturatedLimit, "a usage of %.2f fits into the saturated limit of %g", usage, saturatedLimit)
 }
 
 func checkResult(t truth, a answer) error {

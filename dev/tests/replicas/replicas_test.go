@@ -13,7 +13,10 @@ import (
 	"time"
 )
 
-var seeds = flag.Uint64("seeds", 1, "the number of clusters to generate")
+var (
+	seeds     = flag.Uint64("seeds", 1, "the number of clusters to generate")
+	firstSeed = flag.Uint64("first-seed", 0, "the seed of the first cluster")
+)
 
 const (
 	day  = 24 * time.Hour
@@ -52,7 +55,7 @@ func TestAnswersWithPrometheus(t *testing.T) {
 }
 
 func forEachSeed(t *testing.T, test func(*testing.T, *rand.Rand)) {
-	for seed := range *seeds {
+	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { test(t, rand.New(rand.NewPCG(seed, 0))) })
 	}
 }
