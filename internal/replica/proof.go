@@ -25,10 +25,27 @@ func LoadOf(p v1alpha1.Performance) v1alpha1.Load {
 	return load
 }
 
+// PeakLoadOf returns the load of a replica that had the problem, and whether its limit capped that load.
+func PeakLoadOf(r v1alpha1.Replica) v1alpha1.Load {
+	load := LoadOf(r.Performance)
+	demandIsUnknown := r.RecommendedIsStep || ptr.Deref(r.ThrottlePercentage, 0) >= limit.SaturatedPercent
+	if demandIsUnknown && SameLoad*load.CPUUsageCores >= r.LimitCores {
+		load.CappedAtCores = r.LimitCores
+	}
+	return load
+}
+
 // Reaches reports whether a load is at most a factor below a target. It compares the CPU usage unless
-// both rates of requests are known. Every load reaches an unknown target.
+// both rates of requests are known. Every load reaches an unknown target. A capped target also requires a
+// load that its limit could not carry.
 func Reaches(load, target v1alpha1.Load, factor float64) bool {
 	ratesAreKnown := load.RequestsPerSecond > 0 && target.RequestsPerSecond > 0
+	servesMore := ratesAreKnown && load.RequestsPerSecond > SameLoad*target.RequestsPerSecond
+	fitsIntoCap := target.CappedAtCores > 0 && load.CPUUsageCores <= target.CappedAtCores
+	if fitsIntoCap && !servesMore {
+		return false
+	}
+
 	if ratesAreKnown || target.CPUUsageCores == 0 {
 		return factor*load.RequestsPerSecond >= target.RequestsPerSecond
 	}
@@ -44,10 +61,15 @@ func IsBelowRecommendation(c v1alpha1.WorkloadChange) bool {
 // SawPeakLoad reports whether a new limit was measured under the load that caused the problem. A limit
 // below the recommendation contradicts the earlier evidence, so it must have seen that whole load.
 func SawPeakLoad(c v1alpha1.WorkloadChange) bool {
+	before := PeakLoadOf(v1alpha1.Replica{LimitCores: c.FromCores, ThrottlePercentage: c.BeforePercentage, Performance: c.Before})
+	peak := cmp.Or(c.PeakLoad, before)
+	peak.CappedAtCores = max(peak.CappedAtCores, before.CappedAtCores) // Earlier releases stored no cap.
+
 	if IsBelowRecommendation(c) {
-		return c.PeakLoad != v1alpha1.Load{} && Reaches(LoadOf(c.After), c.PeakLoad, SameLoad)
+		peak.CappedAtCores *= SameLoad
+		return c.PeakLoad != v1alpha1.Load{} && Reaches(LoadOf(c.After), peak, SameLoad)
 	}
-	return Reaches(LoadOf(c.After), cmp.Or(c.PeakLoad, LoadOf(c.Before)), ComparableLoad)
+	return Reaches(LoadOf(c.After), peak, ComparableLoad)
 }
 
 // IsRepresentative reports whether the values after a change hold for all replicas, and for the peak.

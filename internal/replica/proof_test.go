@@ -8,6 +8,31 @@ import (
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
+func TestACappedLoadProvesNothing(t *testing.T) {
+	for name, c := range map[string]struct {
+		limit, usage, rate float64
+		want               bool
+	}{
+		"a load that the old limit carried":   {4.2, 3.7, 90, false},
+		"the same load at the step":           {8, 3.7, 90, false},
+		"slightly more, far below the step":   {4.2, 4.1, 102, false},
+		"clearly more, below the step":        {6, 5, 125, true},
+		"more at the step":                    {8, 4.3, 107, true},
+		"more requests with less wasted time": {8, 3.7, 130, true},
+	} {
+		change := v1alpha1.WorkloadChange{FromCores: 4, LimitCores: c.limit, RecommendedCores: 8, BeforePercentage: new(100.0)}
+		change.Before = v1alpha1.Performance{RequestsPerSecond: new(100.0), CPUUsageCores: new(4.0)}
+		change.After = v1alpha1.Performance{RequestsPerSecond: &c.rate, CPUUsageCores: &c.usage}
+		change.PeakLoad = LoadOf(change.Before)
+		assert.Equal(t, c.want, SawPeakLoad(change), name+", stored without the cap")
+
+		change.FromCores = 4.1
+		change.BeforePercentage = new(0.0)
+		change.PeakLoad.CappedAtCores = 4
+		assert.Equal(t, c.want, SawPeakLoad(change), name+", after a second change")
+	}
+}
+
 func TestIsRepresentative(t *testing.T) {
 	peak := v1alpha1.Load{RequestsPerSecond: 100, CPUUsageCores: 0.35}
 	for name, c := range map[string]struct {

@@ -6,16 +6,23 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
 // Row returns what kubectl get, the plugin and the page show about a finding: the current limit, and only
-// values that were measured at that limit. After an in-place resize, it has the template's limit.
+// values that count at that limit. After an in-place resize, it has the template's limit.
 func Row(w *v1alpha1.WorkloadWhisper) v1alpha1.Replica {
 	st := &w.Status
 	switch {
 	case st.Reason() == v1alpha1.ReasonResizedInPlace:
 		return v1alpha1.Replica{LimitCores: ptr.Deref(st.TemplateLimitCores, 0)}
+	case ShowsPeak(w) && st.WorstReplica.ThrottlePercentage == nil: // Only the harm is known from that time.
+		return Current(w)
+	case ShowsPeak(w):
+		row := *st.WorstReplica
+		row.LimitCores = Current(w).LimitCores
+		return row
 	case st.WorstReplica != nil:
 		return *st.WorstReplica
 	}
@@ -38,6 +45,22 @@ func Row(w *v1alpha1.WorkloadWhisper) v1alpha1.Replica {
 	}
 
 	return stored
+}
+
+// ShowsPeak reports whether a finding's row has harm that has ended.
+func ShowsPeak(w *v1alpha1.WorkloadWhisper) bool {
+	return w.Status.WorstReplica != nil && impact.IsPast(w.Status.WorstReplica.Impact)
+}
+
+// Current is like Row, but never has the values of a peak that has ended.
+func Current(w *v1alpha1.WorkloadWhisper) v1alpha1.Replica {
+	if !ShowsPeak(w) {
+		return Row(w)
+	}
+
+	st := &w.Status
+	unmeasured := v1alpha1.Replica{LimitCores: ptr.Deref(st.LimitCores, st.WorstReplica.LimitCores)}
+	return ptr.Deref(st.CurrentReplica, unmeasured)
 }
 
 // AfterChange returns the replica that was worst off after a change.

@@ -156,8 +156,8 @@ func (s *Summary) AnswerAboutLimit() Answer {
 	a := Answer{Result: s.Result()}
 	var worst *v1alpha1.Impact
 	for _, p := range s.Problems {
-		if p.Type == Throttling && s.ThrottlePercentage != nil && s.UsageCores != nil {
-			p.Description = Sentence(p.Description) + " The CPU usage was " + limit.Format(*s.UsageCores) + "."
+		if r := s.row(); p.Type == Throttling && r.ThrottlePercentage != nil && r.CPUUsageCores != nil {
+			p.Description = Sentence(p.Description) + " The CPU usage was " + limit.Format(*r.CPUUsageCores) + "."
 		}
 		if p.ByLimit {
 			a.Problem = append(a.Problem, p.Describe()...)

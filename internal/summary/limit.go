@@ -12,6 +12,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/peak"
 	"github.com/kernel-gossip/kernel-gossip/internal/replica"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -98,7 +99,7 @@ func (s *Summary) takeWorkload(w *v1alpha1.WorkloadWhisper) {
 		}
 	}
 
-	s.takeRow(replica.Row(w))
+	s.takeRow(replica.Current(w))
 	s.takePeak(w)
 	if n := len(s.Changes); n > 0 && s.resolved && workload.Enough(s.Changes[n-1]) {
 		s.NeededLimitCores = s.LimitCores
@@ -120,17 +121,36 @@ func (s *Summary) takeRow(r v1alpha1.Replica) {
 	s.window = r.PeriodSeconds
 }
 
-// takePeak sets the worst replica, and the worst harm of the last day if lesser harm continues.
+// takePeak sets the replica that is worst off now, and the worst peak that still counts.
 func (s *Summary) takePeak(w *v1alpha1.WorkloadWhisper) {
 	s.WorstReplica = w.Status.WorstReplica
-	peaks := replica.AtLimit(w.Status.Peaks, ptr.Deref(s.LimitCores, 0))
-	if len(peaks) == 0 || !impact.Continues(w.Status.Impact) {
+	if replica.ShowsPeak(w) {
+		s.WorstReplica = w.Status.CurrentReplica
+		s.PeakReplica = w.Status.WorstReplica
+		s.DelayLowerBoundSeconds = nil
 		return
 	}
 
-	if peak := replica.Worst(peaks).Impact; impact.IsPast(peak) && impact.IsClearlyWorse(peak, w.Status.Impact) {
-		s.Peak = peak
+	worst := peak.WorstHarm(peak.Counting(w.Status.Peaks, w.Status.LimitCores))
+	if worst != nil && impact.Continues(w.Status.Impact) && impact.IsClearlyWorse(worst.Impact, w.Status.Impact) {
+		s.PeakReplica = worst
+		s.Peak = worst.Impact
 	}
+}
+
+// row returns the values that the text shows beside the impact. If the harm has ended, they are from its peak.
+func (s *Summary) row() v1alpha1.Replica {
+	if p := s.PeakReplica; p != nil && s.Peak == nil && p.ThrottlePercentage != nil {
+		return *p
+	}
+
+	r := ptr.Deref(s.WorstReplica, v1alpha1.Replica{})
+	r.LimitCores = ptr.Deref(s.LimitCores, 0)
+	r.ThrottlePercentage = s.ThrottlePercentage
+	r.CPUUsageCores = s.UsageCores
+	r.PeriodSeconds = s.window
+
+	return r
 }
 
 // TakeEvidence copies a workload's metrics into the summary, and recomputes the excess of the CPU requests. A
@@ -163,7 +183,7 @@ func (s *Summary) TakeEvidence(e v1alpha1.WorkloadEvidence) {
 	}
 	s.DelayLowerBoundSeconds = cmp.Or(s.DelayLowerBoundSeconds, e.ThrottleDelayLowerBoundSeconds)
 
-	if s.WorstReplica != nil { // The row stays with the replica and the time of its impact.
+	if s.WorstReplica != nil { // The values stay with the replica of the impact.
 		s.takeRow(*s.WorstReplica)
 	}
 

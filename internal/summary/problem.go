@@ -8,9 +8,12 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
@@ -175,7 +178,7 @@ func (s *Summary) listProblems() {
 
 	// If the limit caused restarts and its throttling was not measured, the limit is not a separate problem.
 	restart := s.Problem(Restart)
-	coveredByRestart := restart != nil && restart.ByLimit && s.ThrottlePercentage == nil && !s.IsResizedInPlace()
+	coveredByRestart := restart != nil && restart.ByLimit && s.ShownThrottling() == nil && !s.IsResizedInPlace()
 	if s.Finding != "" && !coveredByRestart {
 		s.Problems = append(s.Problems, s.problemOfLimit())
 	}
@@ -263,28 +266,32 @@ func (s *Summary) describeRestart(k *v1alpha1.KernelWhisper) string {
 }
 
 func (s *Summary) describeThrottling(p Problem) string {
+	r := s.row()
 	switch {
 	case p.Type == LimitTooHigh:
 		return "The CPU limit is much higher than the container needs"
-	case s.ThrottlePercentage == nil && s.Finding != PodsThrottled && len(s.Measurements()) > 0: // a crash loop, an alert without numbers, or resized pods
+	case r.ThrottlePercentage == nil && s.Finding != PodsThrottled && len(s.Measurements()) > 0: // a crash loop, an alert without numbers, or resized pods
 		return strings.Join(s.Measurements(), ". ")
-	case s.ThrottlePercentage == nil:
+	case r.ThrottlePercentage == nil:
 		return "The CPU limit throttled the container"
 	}
 
-	text := "Throttled in " + Percent(*s.ThrottlePercentage) + " of CPU periods"
-	if s.window != nil {
-		text += Dated(" in "+workload.Span(*s.window), s.measured)
+	text := "Throttled in " + Percent(*r.ThrottlePercentage) + " of CPU periods"
+	if r.PeriodSeconds != nil {
+		text += Dated(" in "+workload.Span(*r.PeriodSeconds), s.measured)
 	} else if impact.IsPast(p.Impact) {
 		text += " at that time"
 	}
+	if !event.SameLimit(r.LimitCores, ptr.Deref(s.LimitCores, 0)) {
+		text += ", with a limit of " + limit.Format(r.LimitCores)
+	}
 
-	switch r := s.WorstReplica; {
-	case s.countsAffectedReplicas():
+	switch {
+	case countsAffectedReplicas(r):
 		text += fmt.Sprintf(" (%d of %d pods affected)", r.AffectedReplicas, r.Replicas)
-	case r != nil && r.Pod != "" && r.Replicas > 1:
+	case r.Pod != "" && r.Replicas > 1:
 		text += fmt.Sprintf(", in the worst of %d pods", r.Replicas)
-	case r != nil && r.Pod != "": // There was only one pod.
+	case r.Pod != "": // There was only one pod.
 	case s.Finding == PodsThrottled && p.Pods > 1:
 		text += fmt.Sprintf(", in one of %d throttled pods", p.Pods)
 	case s.Finding != PodsThrottled && s.Replicas != nil && *s.Replicas > 1:

@@ -45,6 +45,8 @@ type Summary struct {
 	Impact *v1alpha1.Impact `json:"impact,omitempty"`
 	// Peak is the worst harm of the last day, if it was clearly worse than the harm that continues.
 	Peak *v1alpha1.Impact `json:"peak,omitempty"`
+	// PeakReplica has the values at the time of Peak, or at the time of Impact if that harm has ended.
+	PeakReplica *v1alpha1.Replica `json:"peakReplica,omitempty"`
 	// WorstReplica is the replica that the throttling and the usage are about, if the operator chose one.
 	WorstReplica *v1alpha1.Replica `json:"worstReplica,omitempty"`
 	// Problems are sorted by urgency. The first problem determines the recommended action.
@@ -183,10 +185,11 @@ func (s *Summary) Columns() v1alpha1.Columns {
 		return c
 	}
 
+	row := s.row()
 	c := v1alpha1.Columns{SetTo: s.SetTo}
-	impact.AddColumns(&c, s.Impact, s.UsageCores)
-	if s.ThrottlePercentage != nil {
-		c.Throttled = Percent(*s.ThrottlePercentage)
+	impact.AddColumns(&c, s.Impact, row.CPUUsageCores)
+	if row.ThrottlePercentage != nil {
+		c.Throttled = Percent(*row.ThrottlePercentage)
 	}
 	if s.LimitCores != nil {
 		c.Limit = limit.Format(*s.LimitCores)
@@ -209,8 +212,8 @@ func (s *Summary) PodCount() *float64 {
 // PodsCell returns how many replicas are affected, such as "1 of 3". If that is unknown, it returns the
 // result of PodCount, or "".
 func (s *Summary) PodsCell() string {
-	if s.countsAffectedReplicas() && s.Main() != nil && s.Main().ByLimit {
-		return fmt.Sprintf("%d of %d", s.WorstReplica.AffectedReplicas, s.WorstReplica.Replicas)
+	if r := s.row(); countsAffectedReplicas(r) && s.Main() != nil && s.Main().ByLimit {
+		return fmt.Sprintf("%d of %d", r.AffectedReplicas, r.Replicas)
 	}
 	if n := s.PodCount(); n != nil {
 		return fmt.Sprintf("%.0f", *n)
@@ -218,9 +221,10 @@ func (s *Summary) PodsCell() string {
 	return ""
 }
 
-func (s *Summary) countsAffectedReplicas() bool {
-	return s.WorstReplica != nil && s.WorstReplica.AffectedReplicas > 0 && s.WorstReplica.Replicas > 1
-}
+func countsAffectedReplicas(r v1alpha1.Replica) bool { return r.AffectedReplicas > 0 && r.Replicas > 1 }
+
+// ShownThrottling returns the percentage in the column about throttling, or nil.
+func (s *Summary) ShownThrottling() *float64 { return s.row().ThrottlePercentage }
 
 // CompareUrgency orders summaries by their main problems.
 func CompareUrgency(a, b *Summary) int {
@@ -229,7 +233,7 @@ func CompareUrgency(a, b *Summary) int {
 
 // Compare orders summaries by impact. Equal impacts are ordered by the score of package ranking, and by urgency.
 func Compare(a, b *Summary) int {
-	throttling := func(s *Summary) float64 { return ptr.Deref(s.ThrottlePercentage, -1) }
+	throttling := func(s *Summary) float64 { return ptr.Deref(s.ShownThrottling(), -1) }
 
 	return cmp.Or(
 		a.rank().Compare(b.rank()),

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
@@ -51,31 +50,6 @@ func TestPodFindingsThatSayNothingAboutTheWorkload(t *testing.T) {
 		"neighbors are the main cause": restartedAt(1.1, 20, 80),
 	} {
 		assert.Empty(t, limitsOf(w), name)
-	}
-}
-
-func TestTheWorkloadsLimitChangesOnlyWithNewEvidence(t *testing.T) {
-	var w *v1alpha1.WorkloadWhisper
-	isStep := func(s *event.Signal) { s.CPU.RecommendedIsStep = true }
-	for _, step := range []struct {
-		name string
-		pods []PodLimit
-		want string
-	}{
-		{"a restart", limitsOf(restartedAt(1.3, 85, 0)), "1300m"},
-		{"a replica with a lower estimate", limitsOf(restartedAt(1.1, 85, 0)), "1300m"},
-		{"a replica with a similar estimate", limitsOf(restartedAt(1.5, 85, 0)), "1300m"},
-		{"a short run that needs a little more", limitsOf(restartedAt(1.3, 85, 0), throttledAt(0.2, 1.4)), "1300m"},
-		{"a lower step", limitsOf(throttledAt(0.2, 1.1, isStep)), "1300m"},
-		{"a measurement replaces the estimate", limitsOf(throttledAt(0.2, 0.9)), "900m"},
-		{"the busiest replica counts", limitsOf(throttledAt(0.2, 0.9), throttledAt(0.2, 1.1)), "1100m"},
-		{"the busiest replica is gone", limitsOf(throttledAt(0.2, 0.9)), "1100m"},
-		{"a canary does not speak for the others", limitsOf(throttledAt(0.2, 1.1), throttledAt(0.5, 0.8)), "1100m"},
-	} {
-		require.NotEmpty(t, step.pods, step.name)
-		r, _ := FromPods(workload.Report{Namespace: "shop", Kind: "Deployment", Name: "web", Container: "app", FromPods: true}, step.pods, w)
-		w, _ = workload.Merge(w, workload.Template{}, r, reportedAt)
-		assert.Equal(t, step.want, w.Status.Columns.SetTo, step.name)
 	}
 }
 

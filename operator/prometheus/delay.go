@@ -10,6 +10,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/peak"
 )
 
 // alertDelays returns the delay that the alerts use. The callback can apply a range to a record. A delay by a
@@ -50,7 +51,7 @@ func (s selection) queuedWork() query {
 func (s selection) delayInLastDay() query {
 	return query{
 		about: "past delay",
-		expr:  s.alertDelays(func(record string) string { return "max_over_time(" + record + "[1d])" }),
+		expr:  s.alertDelays(func(record string) string { return "max_over_time(" + record + "[" + peak.Range() + "])" }),
 		take:  func(m *measurements, _ *model.Sample) { m.wasDelayed = true },
 	}
 }
@@ -59,7 +60,7 @@ func (m *measurements) hasOnlyPastDelay() bool {
 	return m.wasDelayed && m.AlertImpact == nil && !m.isIdle()
 }
 
-// pastDelay returns the query for the worst delay of the last day at the current limit. The plugin has no
+// pastDelay returns the query for the worst delay of the last day that still counts. The plugin has no
 // memory, and the operator may not have been running at that time.
 func (s selection) pastDelay() []query {
 	// The limit is recorded every three minutes, so it must be constant for that long around a delay.
@@ -78,11 +79,11 @@ func (s selection) pastDelay() []query {
 	worst := query{
 		about:    "past delay",
 		optional: true,
-		expr:     "max_over_time((" + stamped + ")[1d:3m])",
+		expr:     "max_over_time((" + stamped + ")[" + peak.Range() + ":3m])",
 		take: func(m *measurements, v *model.Sample) {
 			milliseconds, fraction := math.Modf(float64(v.Value))
 			past := impact.OfRule(string(v.Metric["evidence"]), milliseconds/1000)
-			if past == nil {
+			if past == nil || !peak.Counts(limitOf(v), value(m.CPULimitCores)) {
 				return
 			}
 
@@ -92,5 +93,5 @@ func (s selection) pastDelay() []query {
 		},
 	}
 
-	return []query{worst.onlyAtCurrentLimit()}
+	return []query{worst}
 }

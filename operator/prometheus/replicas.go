@@ -13,6 +13,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
@@ -79,6 +80,18 @@ func (s selection) throttlePercentages(window time.Duration) string {
 	return "(100 * " + s.effective("throttled_periods_total", window, increase) + " / (" + s.effective("periods_total", window, increase) + " > 0))"
 }
 
+// idleReplicas returns the replicas that have had no throttling and almost no load for five minutes. An idle
+// replica has few periods, so its share of throttled periods stays high until the window has passed.
+func (s selection) idleReplicas() string {
+	const idleShareOfLimit = 0.1
+	over := rangeSelector(delay.Window)
+	unthrottled := s.effective("throttled_periods_total", delay.Window, func(name string) string { return "increase(" + s.metric(name) + over + ")" }) + " == 0"
+	limits := "max by (" + byPod + ") (" + s.metric("cpu_limit_cores") + ")"
+	unloaded := fmt.Sprintf("max by (%s) (rate(%s%s)) < %g * %s", byPod, s.metric("cpu_usage_seconds_total"), over, idleShareOfLimit, limits)
+
+	return "(" + unthrottled + " and on (" + byPod + ") " + unloaded + ")"
+}
+
 // nominatingQueries returns the queries that count the replicas and find the candidates. An affected replica
 // counts at any limit, because a canary or a resized leader can be worse off than the others.
 func (s selection) nominatingQueries(window time.Duration) []query {
@@ -109,7 +122,7 @@ func (s selection) nominatingQueries(window time.Duration) []query {
 		}.onlyAtCurrentLimit(),
 		{
 			about: "affected replicas",
-			expr:  "sum without (limit) (" + s.countReplicas(affected) + ")",
+			expr:  "sum without (limit) (" + s.countReplicas("("+affected+") unless on ("+byPod+") "+s.idleReplicas()) + ")",
 			take:  func(m *measurements, v *model.Sample) { m.AffectedReplicas = count(v) },
 		},
 	}
@@ -236,9 +249,10 @@ func (m *measurements) takeWorstReplica() {
 	}
 
 	worst := replica.Worst(all)
-	if replica.IsAffected(worst) { // Requests can be delayed while the throttling is within the budget.
+	if impact.Matters(worst.Impact) { // Requests can be delayed while the throttling is within the budget.
 		m.AffectedReplicas = new(max(1, ptr.Deref(m.AffectedReplicas, 0)))
-	} else if m.batch {
+	}
+	if m.batch && !replica.IsAffected(worst) {
 		return // The runs that have ended say more than a run that is not throttled yet.
 	}
 

@@ -13,6 +13,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/internal/peak"
 	"github.com/kernel-gossip/kernel-gossip/internal/replica"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/internal/effect"
@@ -79,43 +80,47 @@ func chooseBaseline(w *v1alpha1.WorkloadWhisper, cores float64) v1alpha1.Replica
 		shown = replica.AfterChange(ptr.Deref(verdict.LastChange(w), v1alpha1.WorkloadChange{}))
 	}
 
-	peaks := replica.AtLimit(w.Status.Peaks, cores)
+	peaks := peak.Counting(w.Status.Peaks, &cores)
 	if len(peaks) == 0 {
 		return shown
 	}
 
-	peak := replica.Worst(peaks)
+	worst := replica.Worst(peaks)
 	tolerance := replica.SameLoad
 	if shown.QueueSeconds != nil && shown.RequestsPerSecond == nil { // The usage of one minute varies more than a rate of requests.
 		tolerance = replica.ComparableLoad
 	}
 
-	sameLoad := replica.Reaches(replica.LoadOf(shown.Performance), replica.LoadOf(peak.Performance), tolerance)
-	if sameLoad && impact.TypeOf(shown.Impact) == impact.TypeOf(peak.Impact) {
+	sameLoad := replica.Reaches(replica.LoadOf(shown.Performance), replica.LoadOf(worst.Performance), tolerance)
+	if sameLoad && impact.TypeOf(shown.Impact) == impact.TypeOf(worst.Impact) {
 		return shown
 	}
 
-	return peak
+	return worst
 }
 
 // findPeakLoad returns the highest load under which the finding saw its problem in the last day. If it saw
 // no problem since the last change, the load of that change still applies.
-func findPeakLoad(w *v1alpha1.WorkloadWhisper, before v1alpha1.Replica) (peak v1alpha1.Load) {
+func findPeakLoad(w *v1alpha1.WorkloadWhisper, before v1alpha1.Replica) v1alpha1.Load {
 	all := slices.Clone(w.Status.Peaks)
 	if replica.IsAffected(before) && !impact.IsPast(before.Impact) {
 		all = append(all, before)
 	}
 
-	for _, r := range all {
-		load := replica.LoadOf(r.Performance)
-		peak.RequestsPerSecond = max(peak.RequestsPerSecond, load.RequestsPerSecond)
-		peak.CPUUsageCores = max(peak.CPUUsageCores, load.CPUUsageCores)
-	}
 	if last := verdict.LastChange(w); last != nil {
-		return cmp.Or(peak, last.PeakLoad)
+		return cmp.Or(highestLoad(all), last.PeakLoad)
 	}
+	return highestLoad(all)
+}
 
-	return peak
+func highestLoad(all []v1alpha1.Replica) (highest v1alpha1.Load) {
+	for _, r := range all {
+		load := replica.PeakLoadOf(r)
+		highest.RequestsPerSecond = max(highest.RequestsPerSecond, load.RequestsPerSecond)
+		highest.CPUUsageCores = max(highest.CPUUsageCores, load.CPUUsageCores)
+		highest.CappedAtCores = max(highest.CappedAtCores, load.CappedAtCores)
+	}
+	return highest
 }
 
 // predictThrottling returns the percentage of throttled periods at a limit, or nil if the evidence does not

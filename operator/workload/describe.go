@@ -19,7 +19,7 @@ import (
 
 // describeFinding writes the evidence of a verdict's best observation into a finding, with the advice.
 func describeFinding(w *v1alpha1.WorkloadWhisper, t Template, in verdict.Input, v verdict.Verdict) {
-	basis := v.Observations[0]
+	basis := v.Shown()
 	w.Spec.Finding = basis.Finding
 	w.Spec.DetectedAt = &metav1.Time{Time: v.Since}
 	w.Spec.Unverified = basis.Unverified
@@ -33,7 +33,7 @@ func describeFinding(w *v1alpha1.WorkloadWhisper, t Template, in verdict.Input, 
 	e.CPURequestCores = cmp.Or(e.CPURequestCores, t.CPURequestCores)
 	e.MemoryRequestBytes = cmp.Or(e.MemoryRequestBytes, t.MemoryRequestBytes)
 	w.Spec.Evidence = e
-	confirmStep(w)
+	confirmStep(w, v.Peaks)
 
 	w.Spec.Severity = severityOf(w.Spec, v)
 	w.Spec.Insights = listInsights(w.Spec, v)
@@ -66,10 +66,12 @@ func describeResize(v verdict.Verdict) string {
 }
 
 // confirmStep stops calling a limit a step if that limit was enough before a rollback, under as much load.
-func confirmStep(w *v1alpha1.WorkloadWhisper) {
+func confirmStep(w *v1alpha1.WorkloadWhisper, peaks []v1alpha1.Replica) {
 	e := &w.Spec.Evidence
 	step, _ := verdict.NeededLimit(w.Spec.Finding, *e)
-	load := replica.LoadOf(replica.PerformanceOf(*e))
+	current := replica.FromEvidence(*e, nil)
+	current.RecommendedIsStep = e.RecommendedIsStep
+	load := highestLoad(append(slices.Clone(peaks), current))
 
 	wasEnough := slices.ContainsFunc(w.Status.Changes, func(c v1alpha1.WorkloadChange) bool {
 		sawLoad := replica.Reaches(replica.LoadOf(c.After), load, replica.SameLoad)

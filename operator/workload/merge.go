@@ -55,6 +55,7 @@ func Next(in verdict.Input, t Template, r Report, more ...Report) (*v1alpha1.Wor
 	w.Status.TemplateLimitCores = v.TemplateCores
 	w.Status.LimitCores = v.LimitCores
 	w.Status.WorstReplica = v.WorstReplica
+	w.Status.CurrentReplica = v.CurrentReplica
 	w.Status.Peaks = v.Peaks
 	setColumns(w)
 

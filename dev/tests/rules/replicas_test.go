@@ -27,6 +27,10 @@ func TestEvidenceIsAboutTheWorstReplica(t *testing.T) {
 			s.run("leader", 0, forever, always(canary))
 			s.run("other", 0, forever, always(standby))
 		},
+		"an idle former leader": func(s *story) {
+			s.run("leader", 0, forever, always(leader))
+			s.run("former", 0, forever, until(14*minute, leader, standby))
+		},
 		"a resized pod": func(s *story) {
 			s.run("leader", 0, forever, until(8*minute, busy(0.2, 1.1, 0.9), leader))
 		},
@@ -41,12 +45,12 @@ func TestEvidenceIsAboutTheWorstReplica(t *testing.T) {
 			assert.Equal(t, new(40.0), e.WorstThrottlePercentage)
 			assert.Equal(t, &leader.used, e.CPUUsageCores)
 			assert.Equal(t, new(int64(1)), e.AffectedReplicas)
-			assert.Equal(t, new(int64(2)), e.MeasuredReplicas)
+			assert.Equal(t, e.Replicas, e.MeasuredReplicas)
 		})
 	}
 }
 
-// Two workloads are delayed in minutes 1 to 20. One of them then gets a higher limit.
+// Three workloads are delayed in minutes 1 to 20. One of them then gets a higher limit, and one a lower limit.
 func TestThePluginReadsPastHarm(t *testing.T) {
 	files, err := filepath.Glob("../../../rules/by-workload/*.rules.yml")
 	require.NoError(t, err)
@@ -55,7 +59,7 @@ func TestThePluginReadsPastHarm(t *testing.T) {
 	client := serve(t, s.engine)
 
 	for at := time.Duration(0); at <= 40*minute; at += minute {
-		for _, name := range []string{"fixed", "unchanged"} {
+		for _, name := range []string{"fixed", "lowered", "unchanged"} {
 			r := replica{kind: "Deployment", workload: name, pod: name, serves: true}
 			if at <= 20*minute {
 				r.harms = []harm{requestsDelayed}
@@ -67,6 +71,9 @@ func TestThePluginReadsPastHarm(t *testing.T) {
 			if name == "fixed" && at > 20*minute {
 				s.set("cpu_limit_cores", 1.1, r.labels()...)
 			}
+			if name == "lowered" && at > 20*minute {
+				s.set("cpu_limit_cores", 0.1, r.labels()...)
+			}
 		}
 		s.advance(at)
 	}
@@ -77,7 +84,7 @@ func TestThePluginReadsPastHarm(t *testing.T) {
 
 	all, err := client.Workloads(t.Context(), "", "shop", time.Unix(40*60, 0))
 	require.NoError(t, err)
-	require.Len(t, all, 2)
+	require.Len(t, all, 3)
 	for _, w := range all {
 		assert.InDelta(t, 2*80, w.Evidence.Requests.PerSecond, 1, "half of the time is traced")
 

@@ -17,6 +17,10 @@ type Replica struct {
 
 	Performance `json:",inline"`
 
+	// NeededCPULimitCores is the highest CPU limit in cores that the findings of the pods recommended at that time.
+	NeededCPULimitCores Cores `json:"neededCPULimitCores,omitempty"`
+	// RecommendedIsStep is true if the demand was unknown, so that neededCPULimitCores was only a limit to try.
+	RecommendedIsStep bool `json:"recommendedIsStep,omitempty"`
 	// AffectedReplicas is how many replicas had the problem at the same time, including this replica.
 	AffectedReplicas Count `json:"affectedReplicas,omitempty"`
 	// Replicas is how many replicas the workload had at that time.
@@ -29,4 +33,7 @@ type Load struct {
 	RequestsPerSecond Amount `json:"requestsPerSecond,omitempty"`
 	// CPUUsageCores is the average CPU usage in cores.
 	CPUUsageCores Cores `json:"cpuUsageCores,omitempty"`
+	// CappedAtCores is the CPU limit in cores, if the container used it up. The real load was then higher than
+	// the other values show.
+	CappedAtCores Cores `json:"cappedAtCores,omitempty"`
 }

@@ -82,7 +82,7 @@ type WorkloadEvidence struct {
 	Requests *Requests `json:"requests,omitempty"`
 	// AlertImpact is the harm according to the alerting rules.
 	AlertImpact *Impact `json:"alertImpact,omitempty"`
-	// PastImpact is the worst harm of the last day at the current limit, according to the alerting rules.
+	// PastImpact is the worst harm of the last day at the current limit or a higher limit, according to the alerting rules.
 	PastImpact *Impact `json:"pastImpact,omitempty"`
 	// Replicas is the number of replicas.
 	Replicas *Count `json:"replicas,omitempty"`
@@ -218,10 +218,13 @@ type WorkloadWhisperStatus struct {
 	// LimitCores is the lowest CPU limit of any replica, or 0 if no replica has a limit.
 	LimitCores *float64 `json:"limitCores,omitempty"`
 	// WorstReplica is the replica that is worst off. If no harm continues, it has the worst harm of the
-	// last day at the current limit.
+	// last day at the current limit or a higher limit.
 	WorstReplica *Replica `json:"worstReplica,omitempty"`
-	// Peaks are the earlier values of worstReplica from the last day, the oldest first. A value is
-	// dropped when a later value at the same limit is at least as bad.
+	// CurrentReplica is the replica that is worst off now. It is present only if worstReplica has past harm,
+	// and a source still reports values.
+	CurrentReplica *Replica `json:"currentReplica,omitempty"`
+	// Peaks are the replicas that were worst off in the last day, the oldest first. A peak is dropped when a
+	// later peak at the same limit is at least as bad, and needs at least as much.
 	//
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=32

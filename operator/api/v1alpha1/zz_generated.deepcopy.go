@@ -1696,6 +1696,11 @@ func (in *WorkloadWhisperStatus) DeepCopyInto(out *WorkloadWhisperStatus) {
 		*out = new(Replica)
 		(*in).DeepCopyInto(*out)
 	}
+	if in.CurrentReplica != nil {
+		in, out := &in.CurrentReplica, &out.CurrentReplica
+		*out = new(Replica)
+		(*in).DeepCopyInto(*out)
+	}
 	if in.Peaks != nil {
 		in, out := &in.Peaks, &out.Peaks
 		*out = make([]Replica, len(*in))

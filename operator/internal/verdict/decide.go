@@ -9,7 +9,7 @@
 //
 // The last report of each source is stored in the finding, as an observation. This file has the
 // rules that turn the observations into the finding. replicas.go merges the evidence of pods, impact.go
-// selects the replica that the finding shows, and peaks.go remembers the last day.
+// selects the replica that the finding shows, and peaks.go adds the harm and the need of the last day.
 package verdict
 
 import (
@@ -23,6 +23,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/internal/peak"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
@@ -48,6 +49,7 @@ func Decide(in Input) Verdict {
 	}
 	observed := in.record(reports)
 	s := state{Input: in, limit: in.currentLimit(observed, reports), peaks: in.recallPeaks(observed)}
+	s.pastHarm = peak.WorstHarm(peak.Counting(s.peaks, s.limit))
 
 	v := Verdict{Reports: reports, LimitCores: s.limit, ResizedCores: in.resizedLimit(), TemplateCores: in.Cluster.TemplateCores}
 	for _, o := range observed {
@@ -56,11 +58,11 @@ func Decide(in Input) Verdict {
 		}
 	}
 	slices.SortStableFunc(v.Observations, s.compare)
-	s.promoteHigherNeed(v.Observations)
 
 	v.Outcome = s.conclude(v.Observations)
-	v.WorstReplica = s.chooseReplica(v)
-	v.Peaks = s.peaksToStore(v.WorstReplica)
+	current := s.mergeSources(v)
+	v.Peaks = peak.Prune(s.peaks, current)
+	v.WorstReplica, v.CurrentReplica = s.chooseReplica(v, current)
 	v.Impact = s.decideImpact(v)
 	v.Since = s.since(v.Observations)
 	v.Forget = s.isOver() && s.hasBeenResolvedFor(grace)
@@ -73,6 +75,8 @@ type state struct {
 	Input
 	limit *float64 // in cores; 0 if there is no limit, and nil if the limit is unknown
 	peaks []v1alpha1.Replica
+	// pastHarm is the worst peak that counts at the current limit, or nil if none of them did harm.
+	pastHarm *v1alpha1.Replica
 }
 
 // conclude returns the outcome of the first rule that applies. The best observation is the first.
@@ -92,13 +96,17 @@ func (s state) conclude(observed []v1alpha1.Observation) Outcome {
 
 // outcomeOf returns the outcome that one observation supports.
 func (s state) outcomeOf(o v1alpha1.Observation) Outcome {
-	fixed := s.isFixed(o)
-	calm := o.EndsAt != nil && len(s.pastHarm()) == 0
+	fromPods := o.Source == v1alpha1.ObservedByPods
+	standsForPeak := fromPods && s.pastHarm != nil
+	fixed := s.isFixed(o) && !standsForPeak
+	calm := o.EndsAt != nil && s.pastHarm == nil
 	switch {
 	case s.onlyPodsWereResized(o) && (fixed || calm):
 		return ResizedInPlace
 	case fixed:
 		return Fixed
+	case fromPods && calm && s.hasEnded(o):
+		return Recovered
 	case o.Finding == v1alpha1.LimitTooHigh && s.PodIsThrottled:
 		return Recovered // A throttled pod contradicts the advice to lower the limit.
 	case s.Polled && !s.wasActive() && Wait(o, s.Now) > 0:
@@ -150,7 +158,7 @@ func (s state) onlyPodsWereResized(o v1alpha1.Observation) bool {
 	}
 
 	const active = false // Use the threshold for a new finding.
-	return limit.TooLow(templateCores, neededCores(o), active)
+	return limit.TooLow(templateCores, neededCores(coverPeaks(o, s.peaks)), active)
 }
 
 // Wait returns how much longer an observation from pods must last to begin a finding. The wait lets Prometheus,
@@ -189,36 +197,9 @@ func Precedence(a, b v1alpha1.Observation) int {
 		prefer(a.EndsAt == nil, b.EndsAt == nil),
 		prefer(a.Source == v1alpha1.ObservedByPrometheus, b.Source == v1alpha1.ObservedByPrometheus),
 		prefer(a.Source == v1alpha1.ObservedByAlert, b.Source == v1alpha1.ObservedByAlert),
+		cmp.Compare(neededCores(b), neededCores(a)),
 		cmp.Compare(a.Alert, b.Alert),
 	)
-}
-
-// promoteHigherNeed moves an observation to the front if it overrules the first observation.
-func (s state) promoteHigherNeed(sorted []v1alpha1.Observation) {
-	for i, o := range sorted {
-		if s.outcomeOf(o) == s.outcomeOf(sorted[0]) && overrules(o, sorted[0]) {
-			copy(sorted[1:], sorted[:i])
-			sorted[0] = o
-		}
-	}
-}
-
-// overrules reports whether an observation shows a higher need than the preferred source knows of. An
-// alert keeps the values of its last notification, and Prometheus can be unreachable or miss a pod.
-func overrules(o, preferred v1alpha1.Observation) bool {
-	hasOtherBudget := ptr.Deref(preferred.Evidence.BudgetPercentage, 100*limit.Budget) != 100*limit.Budget
-	if o.Unverified != preferred.Unverified || !recommendsHigherLimit(o) || isEstimate(o) || hasOtherBudget {
-		return false
-	}
-	if preferred.Source != v1alpha1.ObservedByPrometheus {
-		return neededCores(o) > neededCores(preferred)
-	}
-
-	const active = false // A small difference must not switch the source.
-	isLive := o.Source == v1alpha1.ObservedByPods && o.EndsAt == nil && o.Evidence.LastRunAt == nil
-	isNewer := isLive || o.ObservedAt.After(preferred.ObservedAt.Time)
-
-	return isNewer && limit.TooLow(neededCores(preferred), neededCores(o), active)
 }
 
 // ignores reports whether a report has no say about the finding. An unauthenticated (unverified) sender can't
@@ -282,19 +263,18 @@ func (s state) outlastedResize(o v1alpha1.Observation) bool {
 	return haveSameSource(basis, o) && basis.EndsAt != nil
 }
 
-// agePods keeps the evidence from pods while a workload is scaled to zero, and for all runs of a
-// CronJob. It also keeps the evidence while its harm is remembered. That evidence is the only history if
-// there is no Prometheus.
+// agePods keeps the evidence from pods while a workload is scaled to zero, and for all runs of a CronJob. It
+// also keeps the evidence while any harm is remembered, because a rollback makes that harm count again.
 func (s state) agePods(o v1alpha1.Observation) (v1alpha1.Observation, bool) {
 	withdrawn := o.EndsAt != nil
-	if withdrawn && s.Polled && !IsFromPods(s.Previous) {
-		return o, false // Prometheus has the history, and no active finding is based on this observation.
+	remembersHarm := peak.WorstHarm(s.peaks) != nil
+	if withdrawn && !IsFromPods(s.Previous) && (s.Polled || s.hasEnded(o)) {
+		return o, remembersHarm // No active finding is based on this observation.
 	}
 
 	awaitsNextRun := s.isIdle() || (withdrawn && s.Workload.Kind == "cronjob")
 	if !awaitsNextRun {
-		explainsHarm := len(s.pastHarm()) > 0 || (s.isFixed(o) && s.remembersHarm())
-		return o, !s.hasEnded(o) || explainsHarm
+		return o, !s.hasEnded(o) || remembersHarm
 	}
 
 	o.EndsAt = nil
@@ -303,8 +283,8 @@ func (s state) agePods(o v1alpha1.Observation) (v1alpha1.Observation, bool) {
 	return o, s.Now.Sub(o.Evidence.LastRunAt.Time) < history
 }
 
-func (s state) hasEnded(o v1alpha1.Observation) bool {
-	return o.EndsAt != nil && !s.Now.Before(o.EndsAt.Time)
+func (in Input) hasEnded(o v1alpha1.Observation) bool {
+	return o.EndsAt != nil && !in.Now.Before(o.EndsAt.Time)
 }
 
 // SilentAt returns when an observation expires unless it is repeated. The zero time means never. An

@@ -7,6 +7,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+	"github.com/kernel-gossip/kernel-gossip/internal/peak"
 	"github.com/kernel-gossip/kernel-gossip/internal/replica"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
@@ -28,37 +29,25 @@ func (s state) impactWithoutEvidence(basis v1alpha1.Observation) *v1alpha1.Impac
 	return impact.OfWorkload(s.Workload, basis.Finding, v1alpha1.WorkloadEvidence{}, nil)
 }
 
-// chooseReplica returns the replica that is worst off now. If that replica is not harmed, it returns the
-// worst harm of the last day instead. It returns nil if nothing is known about the current limit.
-func (s state) chooseReplica(v Verdict) *v1alpha1.Replica {
-	if v.Outcome != Reported {
-		return nil
+// chooseReplica returns the current replica as the worst replica. If that replica is not harmed, it returns the
+// worst harm of the last day instead, and the current replica beside it. The results may be nil.
+func (s state) chooseReplica(v Verdict, current *v1alpha1.Replica) (worst, beside *v1alpha1.Replica) {
+	switch past := s.pastHarm; {
+	case v.Outcome != Reported, past == nil, v.Observations[0].Finding == v1alpha1.LimitTooHigh:
+		return current, nil
+	case current != nil && impact.Compare(current.Impact, past.Impact) < 0:
+		return current, nil
 	}
-
-	now := s.mergeSources(v.Observations)
-	past := s.pastHarm()
-	if len(past) == 0 || v.Observations[0].Finding == v1alpha1.LimitTooHigh {
-		return now
-	}
-
-	slices.Reverse(past) // Of equal peaks, show the latest.
-	peak := replica.Worst(past)
-	if now != nil && impact.Compare(now.Impact, peak.Impact) < 0 {
-		return now
-	}
-	if peak.ThrottlePercentage == nil && now != nil { // Only the harm is known from that time.
-		now.Impact = peak.Impact
-		now.AffectedReplicas = 0
-		return now
-	}
-
-	return &peak
+	return s.pastHarm, current
 }
 
 // mergeSources returns the worst replica that any source shows now, or nil. If several sources show
 // the same type of harm at the same limit, the values of the first source apply.
-func (s state) mergeSources(observed []v1alpha1.Observation) *v1alpha1.Replica {
-	all := s.listCurrentReplicas(observed)
+func (s state) mergeSources(v Verdict) *v1alpha1.Replica {
+	if v.Outcome != Reported {
+		return nil
+	}
+	all := s.listCurrentReplicas(v.Observations)
 	if len(all) == 0 {
 		return nil
 	}
@@ -82,6 +71,11 @@ func (s state) mergeSources(observed []v1alpha1.Observation) *v1alpha1.Replica {
 		}
 	}
 
+	for _, o := range v.Observations {
+		if s.isCurrent(o) {
+			takeNeed(&worst, o)
+		}
+	}
 	if impact.IsHarm(worst.Impact) { // Only another source may have the queue time.
 		worst.Impact = impact.WithQueue(worst.Impact, worst.QueueSeconds)
 	}
@@ -91,23 +85,18 @@ func (s state) mergeSources(observed []v1alpha1.Observation) *v1alpha1.Replica {
 	return &worst
 }
 
-// listCurrentReplicas returns the worst replica of each source. Prometheus comes first, unless the pods
-// have overruled it. An alert comes last, because it states the highest delay of the last half hour.
+// listCurrentReplicas returns the worst replica of each source. Prometheus comes first. An alert comes last,
+// because it states the highest delay of the last half hour.
 func (s state) listCurrentReplicas(observed []v1alpha1.Observation) (all []v1alpha1.Replica) {
 	basis := observed[0]
-	sources := []v1alpha1.Observer{v1alpha1.ObservedByPrometheus, v1alpha1.ObservedByPods, v1alpha1.ObservedByAlert}
-	if basis.Source == v1alpha1.ObservedByPods {
-		slices.Reverse(sources[:2])
-	}
-
-	for _, source := range sources {
+	for _, source := range []v1alpha1.Observer{v1alpha1.ObservedByPrometheus, v1alpha1.ObservedByPods, v1alpha1.ObservedByAlert} {
 		for _, o := range observed {
 			if o.Source == source && o.Unverified == basis.Unverified && s.isCurrent(o) {
 				all = append(all, replica.FromEvidence(o.Evidence, s.impactOf(o)))
 			}
 		}
 	}
-	if len(all) == 0 && s.isAtCurrentLimit(basis) { // The last values stay until there are new values.
+	if len(all) == 0 && s.pastHarm == nil && s.isAtCurrentLimit(basis) { // The last values stay until there are new values.
 		all = append(all, replica.FromEvidence(basis.Evidence, s.impactWithoutEvidence(basis)))
 	}
 
@@ -138,19 +127,15 @@ func (s state) isCurrent(o v1alpha1.Observation) bool {
 // repeatsPeak reports whether an observation is an alert about harm that was also measured in a
 // pod. That measurement shows whether the harm continues, whereas a warning outlasts its harm.
 func (s state) repeatsPeak(o v1alpha1.Observation) bool {
-	return o.Source == v1alpha1.ObservedByAlert && slices.ContainsFunc(s.pastHarm(), func(p v1alpha1.Replica) bool {
-		duringAlert := timeOf(p).After(o.Since.Add(-alertWindow))
-		return p.Pod != "" && duringAlert && p.Impact.Type == harmIn(o).Type
+	return o.Source == v1alpha1.ObservedByAlert && slices.ContainsFunc(peak.Counting(s.peaks, s.limit), func(p v1alpha1.Replica) bool {
+		duringAlert := peak.Time(p).After(o.Since.Add(-alertWindow))
+		return p.Pod != "" && duringAlert && impact.Matters(p.Impact) && p.Impact.Type == harmIn(o).Type
 	})
 }
 
-// isAtCurrentLimit reports whether the limit of an observation's worst replica is still in use.
+// isAtCurrentLimit reports whether the limit of an observation's worst replica may still be in use.
 func (s state) isAtCurrentLimit(o v1alpha1.Observation) bool {
-	return s.isCurrentLimit(cmp.Or(o.Evidence.WorstPodLimitCores, limitOf(o)))
-}
-
-// isCurrentLimit reports whether a replica has the given limit, or may have it. 0 means an unknown limit.
-func (s state) isCurrentLimit(cores float64) bool {
+	cores := cmp.Or(o.Evidence.WorstPodLimitCores, limitOf(o))
 	return cores == 0 || s.limit == nil || event.SameLimit(cores, *s.limit) || s.CountAtLimit(cores) > 0
 }
 

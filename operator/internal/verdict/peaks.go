@@ -2,52 +2,44 @@ package verdict
 
 import (
 	"slices"
-	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
+	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/internal/peak"
 	"github.com/kernel-gossip/kernel-gossip/internal/replica"
+	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
-const (
-	// Memory is how long a finding remembers a peak.
-	Memory = 24 * time.Hour
-	// peakSpacing is the shortest time between two stored peaks at one limit.
-	peakSpacing = time.Hour
-	// maxPeaks is the maximum in the CRD.
-	maxPeaks = 32
-)
-
-// recallPeaks returns the peaks of the last day, the oldest first. They include the replica that the
-// finding has shown until now, because its values may be about to change.
+// recallPeaks returns the peaks of the last day, the oldest first. They include the replica that was worst off
+// until now, because its values may be about to change.
 func (in Input) recallPeaks(observed []v1alpha1.Observation) (peaks []v1alpha1.Replica) {
 	isVerified := func(o v1alpha1.Observation) bool { return !o.Unverified }
 	needsVerified := slices.ContainsFunc(observed, isVerified)
 
 	if w := in.Previous; w != nil && (!w.Spec.Unverified || !needsVerified) {
 		peaks = slices.Clone(w.Status.Peaks)
-		shown := replica.Row(w)
-		wasCurrent := shown.Impact != nil && !impact.IsPast(shown.Impact)
-		if wasCurrent && replica.IsAffected(shown) && !w.Spec.Evidence.StartupOnly {
-			shown.PeriodSeconds = nil // The window no longer ends now.
-			shown.Impact = shown.Impact.DeepCopy()
-			shown.Impact.LastSeen = new(in.lastWatchedAt())
-			peaks = append(peaks, shown)
+		last := replica.Current(w)
+		if last.Impact != nil && replica.IsAffected(last) && !w.Spec.Evidence.StartupOnly {
+			last.PeriodSeconds = nil // The window no longer ends now.
+			last.Impact = last.Impact.DeepCopy()
+			last.Impact.LastSeen = new(in.lastWatchedAt())
+			peaks = append(peaks, last)
 		}
+		addMissingNeeds(peaks, Observations(w))
 	}
 
 	for _, o := range observed {
 		if impact.IsPast(o.Evidence.PastImpact) && !o.Evidence.StartupOnly {
-			peaks = addMissedPeak(peaks, o)
+			peaks = peak.AddHarm(peaks, o.Evidence.PastImpact, limitOf(o))
 		}
 	}
 
-	peaks = slices.DeleteFunc(peaks, func(p v1alpha1.Replica) bool { return in.Now.Sub(timeOf(p)) >= Memory })
-	slices.SortStableFunc(peaks, func(a, b v1alpha1.Replica) int { return timeOf(a).Compare(timeOf(b)) })
-
-	return peaks
+	return peak.Recent(peaks, in.Now)
 }
 
 // lastWatchedAt returns the last time at which the stored finding is known to have been right. That is
@@ -66,69 +58,62 @@ func (in Input) lastWatchedAt() metav1.Time {
 	return metav1.NewTime(in.Now)
 }
 
-// addMissedPeak adds the past harm that a source reports, unless a similar or worse peak is known. The
-// source has no other values from that time, so they come from a known peak of the same hour.
-func addMissedPeak(peaks []v1alpha1.Replica, o v1alpha1.Observation) []v1alpha1.Replica {
-	past := o.Evidence.PastImpact
-
-	// The rules attribute all harm to the lowest limit, even the harm to a canary.
-	explainsHarm := func(p v1alpha1.Replica) bool {
-		return p.LimitCores > limitOf(o) && !impact.IsClearlyWorse(past, p.Impact) && past.LastSeen.Sub(timeOf(p)) < peakSpacing
-	}
-	if slices.ContainsFunc(peaks, explainsHarm) {
-		return peaks
-	}
-
-	missed := v1alpha1.Replica{LimitCores: limitOf(o)}
-	for _, p := range replica.AtLimit(peaks, limitOf(o)) {
-		if !impact.IsClearlyWorse(past, p.Impact) {
-			return peaks
-		}
-		if impact.IsHarm(p.Impact) && timeOf(p).Sub(past.LastSeen.Time).Abs() < peakSpacing {
-			missed = p
+// addMissingNeeds completes the peaks of earlier releases, which stored a need only in the observation.
+func addMissingNeeds(peaks []v1alpha1.Replica, stored []v1alpha1.Observation) {
+	for _, o := range stored {
+		for i, p := range peaks {
+			wasObserved := !peak.Time(p).Before(o.Since.Time) && (o.EndsAt == nil || peak.Time(p).Before(o.EndsAt.Time))
+			if wasObserved && event.SameLimit(p.LimitCores, limitOf(o)) && p.NeededCPULimitCores == 0 {
+				takeNeed(&peaks[i], o)
+			}
 		}
 	}
-	missed.Impact = past
-
-	return append(peaks, missed)
 }
 
-func timeOf(peak v1alpha1.Replica) time.Time {
-	if !impact.IsPast(peak.Impact) {
-		return time.Time{}
+// takeNeed copies the need that the pods report. The other sources remember a week by themselves.
+func takeNeed(r *v1alpha1.Replica, o v1alpha1.Observation) {
+	if needed, known := NeededLimit(o.Finding, o.Evidence); known && o.Source == v1alpha1.ObservedByPods {
+		r.NeededCPULimitCores = needed.Cores()
+		r.RecommendedIsStep = needed.Kind != limit.Enough
 	}
-	return peak.Impact.LastSeen.Time
 }
 
-// peaksToStore drops the peaks that can never again be the worst of the last day. shown may be nil.
-func (s state) peaksToStore(shown *v1alpha1.Replica) (kept []v1alpha1.Replica) {
-	all := slices.Clone(s.peaks)
-	if shown != nil && !impact.IsPast(shown.Impact) {
-		all = append(all, *shown)
-	}
-
-	for i, p := range s.peaks {
-		isAsBad := func(later v1alpha1.Replica) bool { return replica.Compare(later, p) <= 0 }
-		isClose := func(earlier v1alpha1.Replica) bool { return timeOf(p).Sub(timeOf(earlier)) < peakSpacing }
-
-		isSurpassed := slices.ContainsFunc(replica.AtLimit(all[i+1:], p.LimitCores), isAsBad)
-		trailsWorsePeak := slices.ContainsFunc(replica.AtLimit(kept, p.LimitCores), isClose)
-		if !isSurpassed && !trailsWorsePeak {
-			kept = append(kept, p)
+// coverPeaks returns an observation with the highest need of the last day. Unlike its harm, the need of a peak
+// outlasts a raise that does not cover it.
+func coverPeaks(o v1alpha1.Observation, peaks []v1alpha1.Replica) v1alpha1.Observation {
+	for _, p := range peaks {
+		if !needsMore(p, o) {
+			continue
 		}
+
+		need := v1alpha1.WorkloadEvidence{RecommendedIsStep: o.Evidence.RecommendedIsStep || p.RecommendedIsStep, NodeCPUs: o.Evidence.NodeCPUs}
+		if o.Finding == v1alpha1.LimitUntold {
+			need.NextCPULimitCores = &p.NeededCPULimitCores
+		} else {
+			need.NeededCPULimitCores = &p.NeededCPULimitCores
+		}
+		if p.RecommendedIsStep {
+			o.Confidence = advice.Low
+		}
+
+		copyNeed(&o.Evidence, need)
+		o.Evidence.NeededCPULimitSource = FromReplicas
+		o.Evidence.StartupOnly = false
+		o.Evidence.Curve = nil // The predictions are about a lower load.
+		o.Evidence.NeededCPULimitLowCores = nil
+		o.Evidence.NeededCPULimitHighCores = nil
 	}
 
-	return kept[max(0, len(kept)-maxPeaks):]
+	return o
 }
 
-// pastHarm returns the peaks that show harm or queued work at a current limit.
-func (s state) pastHarm() []v1alpha1.Replica {
-	return slices.DeleteFunc(slices.Clone(s.peaks), func(p v1alpha1.Replica) bool {
-		return !impact.Matters(p.Impact) || !s.isCurrentLimit(p.LimitCores)
-	})
-}
+// needsMore reports whether a peak's need replaces the need in an observation. An alert keeps the values of its
+// last notification, and Prometheus can be unreachable or miss a pod. Both know more than a step does.
+func needsMore(p v1alpha1.Replica, o v1alpha1.Observation) bool {
+	const active = false // A small difference must not contradict the dashboards.
+	hasDefaultBudget := ptr.Deref(o.Evidence.BudgetPercentage, 100*limit.Budget) == 100*limit.Budget
+	isReliable := !p.RecommendedIsStep || o.Source == v1alpha1.ObservedByPods
+	isClear := o.Source != v1alpha1.ObservedByPrometheus || limit.TooLow(neededCores(o), p.NeededCPULimitCores, active)
 
-// remembersHarm reports whether any limit caused harm in the last day. A rollback makes that harm count again.
-func (s state) remembersHarm() bool {
-	return slices.ContainsFunc(s.peaks, func(p v1alpha1.Replica) bool { return impact.Matters(p.Impact) })
+	return recommendsHigherLimit(o) && hasDefaultBudget && isReliable && isClear && p.NeededCPULimitCores > neededCores(o)
 }

@@ -61,16 +61,44 @@ func TestAFindingRemembersItsHarmForADay(t *testing.T) {
 	}
 }
 
-// The release 3ad9216c stored these findings after six minutes of this world.
-func TestStoredFindingsAreContinued(t *testing.T) {
+func readStored(t *testing.T, name string) *v1alpha1.WorkloadWhisper {
+	text, err := os.ReadFile("testdata/" + name + ".yaml")
+	require.NoError(t, err)
+
+	stored := &v1alpha1.WorkloadWhisper{}
+	require.NoError(t, yaml.UnmarshalStrict(text, stored))
+	return stored
+}
+
+// The release fa524f1b stored these findings after a peak of ten minutes and a calm hour in this world.
+func TestStoredPeaksAreContinued(t *testing.T) {
 	for source, interval := range map[string]time.Duration{"pods": 0, "prometheus": time.Minute} {
-		text, err := os.ReadFile("testdata/3ad9216c-" + source + ".yaml")
-		require.NoError(t, err)
-		stored := &v1alpha1.WorkloadWhisper{}
-		require.NoError(t, yaml.UnmarshalStrict(text, stored))
+		stored := readStored(t, "fa524f1b-"+source)
+		require.NotEmpty(t, stored.Status.Peaks)
 
 		w := newWorld(t, "Deployment", interval)
 		require.NoError(t, w.api.Create(t.Context(), stored))
+		w.calm = true
+		w.check(step{wait(70 * time.Minute), throttled}, source)
+		assert.Equal(t, "The CPU limit delayed the slowest 1% of requests by 900 ms on Mar 1 at 12:10 UTC.", w.summary().Answer().Impact, source)
+
+		w.check(step{rollOut(0.15), "150m to 1100m"}, source)
+		assert.Equal(t, "latency +900ms (past)", w.summary().Columns().Impact, source)
+
+		w.check(step{rollOut(needed), fixed}, source)
+		assert.Equal(t, new(70.0), verdict.LastChange(w.finding()).BeforePercentage, source)
+	}
+
+	stored := readStored(t, "fa524f1b-pods")
+	stored = decideInTurn(stored, stored.Status.LastSeen.Add(2*time.Hour), [][]verdict.Replica{{needing(0.6, delayedReplica("new", 0.3, 0.1))}})
+	assert.Equal(t, "1100m", stored.Status.Columns.SetTo, "the stored peak gets its need")
+}
+
+// The release 3ad9216c stored these findings after six minutes of this world.
+func TestStoredFindingsAreContinued(t *testing.T) {
+	for source, interval := range map[string]time.Duration{"pods": 0, "prometheus": time.Minute} {
+		w := newWorld(t, "Deployment", interval)
+		require.NoError(t, w.api.Create(t.Context(), readStored(t, "3ad9216c-"+source)))
 		w.calm = true
 		w.check(step{wait(6 * time.Minute), throttled}, source)
 		w.check(step{wait(time.Hour), throttled}, source)

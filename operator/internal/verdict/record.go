@@ -130,7 +130,7 @@ func (in Input) update(stored, next v1alpha1.Observation) v1alpha1.Observation {
 		next.Unverified = next.Unverified || stored.Unverified
 	}
 
-	if next.Source == v1alpha1.ObservedByPods && haveSameLimit(stored, next) {
+	if next.Source == v1alpha1.ObservedByPods && haveSameLimit(stored, next) && !in.hasEnded(stored) {
 		if in.isIdle() && !next.Since.After(stored.ObservedAt.Time) { // The pod of a finished run still exists.
 			next.Evidence.LastRunAt = stored.Evidence.LastRunAt
 		}
@@ -222,6 +222,7 @@ func SteadyPods(stored, next v1alpha1.Observation) (_ v1alpha1.Observation, news
 }
 
 // isEstimate reports whether a limit comes from a restart or from totals, and not from single CPU periods.
+// The step of a saturated container is no estimate, because saturation refutes any lower need.
 func isEstimate(o v1alpha1.Observation) bool {
-	return o.Confidence == advice.Low && o.Evidence.RecommendedIsStep
+	return o.Confidence == advice.Low && o.Evidence.RecommendedIsStep && o.Finding != v1alpha1.LimitUntold
 }

@@ -1,6 +1,8 @@
 package verdict
 
 import (
+	"cmp"
+	"slices"
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
@@ -29,9 +31,9 @@ type Verdict struct {
 	Outcome Outcome
 	// Impact is nil unless the finding is active.
 	Impact *v1alpha1.Impact
-	// WorstReplica and Peaks are to be stored in the fields of the same names.
-	WorstReplica *v1alpha1.Replica
-	Peaks        []v1alpha1.Replica
+	// WorstReplica, CurrentReplica and Peaks are to be stored in the fields of the same names.
+	WorstReplica, CurrentReplica *v1alpha1.Replica
+	Peaks                        []v1alpha1.Replica
 	// Observations are to be stored. An active finding shows the first observation.
 	Observations []v1alpha1.Observation
 	// Reports are the new reports that were not ignored.
@@ -46,6 +48,12 @@ type Verdict struct {
 	ResizedCores float64
 	// Forget is true if the finding is to be deleted.
 	Forget bool
+}
+
+// Shown returns the first observation with the highest need of the last day. There must be an observation.
+func (v Verdict) Shown() v1alpha1.Observation {
+	current := cmp.Or(v.CurrentReplica, v.WorstReplica, &v1alpha1.Replica{})
+	return coverPeaks(v.Observations[0], append(slices.Clone(v.Peaks), *current))
 }
 
 // Basis returns the observation that a stored finding shows. It returns false unless the finding is
@@ -70,7 +78,12 @@ func LimitForResizing(w *v1alpha1.WorkloadWhisper) (limit.Decision, bool) {
 	if !active || basis.Source == v1alpha1.ObservedByPods || basis.Finding == v1alpha1.LimitTooHigh || w.Status.Reporter == "" {
 		return limit.Decision{}, false
 	}
-	return w.Status.Decision()
+
+	d, decided := w.Status.Decision()
+	shown, _ := NeededLimit(w.Spec.Finding, w.Spec.Evidence)
+	needIsFromPods := shown.Cores() > neededCores(basis)
+
+	return d, decided && !needIsFromPods
 }
 
 // NeededLimit returns the limit that the evidence supports, before any rule of the cluster applies.

@@ -79,7 +79,7 @@ func (p Plugin) listFindings(ctx context.Context, order string, all []*source.Wo
 	switch order {
 	case "throttling":
 		slices.SortStableFunc(all, func(a, b *source.Workload) int {
-			return descending(a.ThrottlePercentage, b.ThrottlePercentage)
+			return descending(a.ShownThrottling(), b.ShownThrottling())
 		})
 	case "cost":
 		slices.SortStableFunc(all, func(a, b *source.Workload) int {

@@ -1,0 +1,110 @@
+package peak
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/replica"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+// One record holds a peak: the replica that was worst off, with its harm, its limit, its load and its need.
+
+const (
+	// spacing is the time in which records belong to the same peak.
+	spacing = time.Hour
+	// maxRecords is the maximum in the CRD.
+	maxRecords = 32
+)
+
+// Time returns when a peak was last measured.
+func Time(p v1alpha1.Replica) time.Time {
+	if !impact.IsPast(p.Impact) {
+		return time.Time{}
+	}
+	return p.Impact.LastSeen.Time
+}
+
+// Counting returns the peaks that count at the current limit. If that limit is nil (unknown), all peaks count.
+func Counting(all []v1alpha1.Replica, currentCores *float64) []v1alpha1.Replica {
+	return slices.DeleteFunc(slices.Clone(all), func(p v1alpha1.Replica) bool {
+		return currentCores != nil && !Counts(p.LimitCores, *currentCores)
+	})
+}
+
+// WorstHarm returns the peak with the worst harm or queued work, or nil. Of equal peaks, it returns the latest.
+func WorstHarm(all []v1alpha1.Replica) *v1alpha1.Replica {
+	harmful := slices.DeleteFunc(slices.Clone(all), func(p v1alpha1.Replica) bool { return !impact.Matters(p.Impact) })
+	if len(harmful) == 0 {
+		return nil
+	}
+
+	slices.Reverse(harmful)
+	return new(replica.Worst(harmful))
+}
+
+// AddHarm adds past harm of which no other values are known, unless a peak that counts at that limit is about as
+// bad. The other values come from a milder record of the same peak.
+func AddHarm(all []v1alpha1.Replica, past *v1alpha1.Impact, limitCores float64) []v1alpha1.Replica {
+	added := v1alpha1.Replica{LimitCores: limitCores}
+	for _, p := range Counting(all, &limitCores) {
+		if !impact.IsClearlyWorse(past, p.Impact) {
+			return all
+		}
+		if impact.IsHarm(p.Impact) && Time(p).Sub(past.LastSeen.Time).Abs() < spacing {
+			added = p
+		}
+	}
+	added.Impact = past
+
+	return append(all, added)
+}
+
+// Recent returns the peaks that are still remembered, the oldest first.
+func Recent(all []v1alpha1.Replica, now time.Time) []v1alpha1.Replica {
+	recent := slices.DeleteFunc(slices.Clone(all), func(p v1alpha1.Replica) bool { return now.Sub(Time(p)) >= Memory })
+	slices.SortStableFunc(recent, func(a, b v1alpha1.Replica) int { return Time(a).Compare(Time(b)) })
+	return recent
+}
+
+// Prune drops the peaks that add nothing to a later peak, to the current replica, or to the previous record of
+// the same peak. The peaks must be sorted by time. current may be nil.
+func Prune(peaks []v1alpha1.Replica, current *v1alpha1.Replica) (kept []v1alpha1.Replica) {
+	all := slices.Clone(peaks)
+	if current != nil {
+		all = append(all, *current)
+	}
+
+	for i, p := range peaks {
+		if current != nil && replacesStep(*current, p) {
+			p.NeededCPULimitCores = current.NeededCPULimitCores
+			p.RecommendedIsStep = false
+		}
+
+		surpasses := func(later v1alpha1.Replica) bool { return replica.Compare(later, p) <= 0 && needsAsMuch(later, p) }
+		precedes := func(earlier v1alpha1.Replica) bool {
+			return Time(p).Sub(Time(earlier)) < spacing && replica.Compare(earlier, p) <= 0 && needsAsMuch(earlier, p)
+		}
+
+		isSurpassed := slices.ContainsFunc(replica.AtLimit(all[i+1:], p.LimitCores), surpasses)
+		isTail := slices.ContainsFunc(replica.AtLimit(kept, p.LimitCores), precedes)
+		if !isSurpassed && !isTail {
+			kept = append(kept, p)
+		}
+	}
+
+	return kept[max(0, len(kept)-maxRecords):]
+}
+
+func needsAsMuch(a, b v1alpha1.Replica) bool { return a.NeededCPULimitCores >= b.NeededCPULimitCores }
+
+// replacesStep reports whether a replica has a measured need under the load for which a peak had only a step. If
+// the limit capped that load, no later load is known to be the same.
+func replacesStep(current, p v1alpha1.Replica) bool {
+	isMeasured := current.NeededCPULimitCores > 0 && !current.RecommendedIsStep
+	load := replica.PeakLoadOf(p)
+	hasSameLoad := load.CappedAtCores == 0 && replica.Reaches(replica.LoadOf(current.Performance), load, replica.SameLoad)
+
+	return p.RecommendedIsStep && isMeasured && hasSameLoad
+}
