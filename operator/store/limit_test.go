@@ -12,8 +12,8 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
-// replica returns an exporter's report on a pod of Deployment web, with a limit of 500m.
-func replica(pod string, recommended float64) event.Signal {
+// reportOn returns an exporter's report on a pod of Deployment web, with a limit of 500m.
+func reportOn(pod string, recommended float64) event.Signal {
 	s := about(pod)
 	s.WorkloadName, s.WorkloadKind, s.Reporter = "web", "Deployment", "exporter"
 	s.CPU = &event.CPU{ThrottlePercentage: 82, CPULimit: new(0.5), RecommendedCPULimit: &recommended, QOSClass: "Burstable"}
@@ -42,7 +42,7 @@ func TestReplicasHaveOneLimit(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			inBoth(t, func(t *testing.T, b *bed) {
-				first, second := replica("web-0", 2), replica("web-1", 0.7)
+				first, second := reportOn("web-0", 2), reportOn("web-1", 0.7)
 				c.change(&first, &second)
 				w := b.send(first, second)
 				assert.Equal(t, v1alpha1.Columns{Impact: "none measured", Throttled: "82%", Limit: "500m", SetTo: c.want}, w.Status.Columns)
@@ -55,7 +55,7 @@ func TestReplicasHaveOneLimit(t *testing.T) {
 
 func TestReplicasFollowTheirWorkload(t *testing.T) {
 	b := inDirectory(t)
-	b.send(replica("web-0", 0.7), replica("web-1", 1))
+	b.send(reportOn("web-0", 0.7), reportOn("web-1", 1))
 	b.takeEvents()
 	follows := func(want string, events int) {
 		t.Helper()
@@ -75,10 +75,10 @@ func TestReplicasFollowTheirWorkload(t *testing.T) {
 
 	report(tooLow(t))
 	follows("1200m", 2)
-	assert.Equal(t, "1200m", b.send(replica("web-1", 1)).Status.Columns.SetTo)
+	assert.Equal(t, "1200m", b.send(reportOn("web-1", 1)).Status.Columns.SetTo)
 	follows("1200m", 0)
 
-	raised := replica("web-1", 2)
+	raised := reportOn("web-1", 2)
 	raised.CPU.CPULimit = new(1.2)
 	assert.Equal(t, "2000m", b.send(raised).Status.Columns.SetTo, "the workload's limit was not enough")
 }
