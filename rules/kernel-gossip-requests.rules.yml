@@ -16,7 +16,7 @@ groups:
       # Requests per second that could not be measured.
       - record: container:kernel_gossip_requests_skipped:rate5m
         expr: sum by (cluster, instance, namespace, pod, container) (rate(kernel_gossip_requests_skipped_total{exported_container="",exported_pod=""}[5m]))
-      # All requests per second, measured or skipped.
+      # All requests per second, measured or skipped. Like the two rates above, this rate falls while the exporter samples.
       - record: container:kernel_gossip_requests:rate5m
         expr: |
           max by (cluster, instance, namespace, pod, container) (
@@ -24,6 +24,15 @@ groups:
               or container:kernel_gossip_requests_measured:rate5m
               or container:kernel_gossip_requests_skipped:rate5m
           )
+      # The share of the time in which requests were traced. It is below 1 while the exporter samples requests.
+      - record: container:kernel_gossip_requests_traced:ratio_rate5m
+        expr: |
+          1 - sum by (cluster, instance, namespace, pod, container) (rate(kernel_gossip_requests_gap_seconds_total{exported_container="",exported_pod=""}[5m])) > 0
+            or
+          group by (cluster, instance, namespace, pod, container) (container:kernel_gossip_requests:rate5m)
+      # All requests per second of traced time. This rate does not fall while the exporter samples requests.
+      - record: container:kernel_gossip_requests_received:rate5m
+        expr: container:kernel_gossip_requests:rate5m / container:kernel_gossip_requests_traced:ratio_rate5m
       # 1 for a container that gets requests, with the labels of its workload. Joins with this record are cheap, because few
       # containers have it.
       - record: container:kernel_gossip_server:info
@@ -39,7 +48,7 @@ groups:
       - record: container:kernel_gossip_requests_health_checks:rate
         expr: |
           max by (cluster, instance, namespace, pod, container) (
-            container:kernel_gossip_requests:rate5m
+            container:kernel_gossip_requests_received:rate5m
               < on (cluster, instance, namespace, pod, container)
             max by (cluster, instance, namespace, pod, container) (kernel_gossip_requests_health_checks_per_second{exported_container="",exported_pod=""}) + 3
               and on (cluster, instance, namespace, pod, container)
@@ -51,6 +60,35 @@ groups:
           max by (cluster, instance, namespace, pod, container) (kernel_gossip_requests_health_checks_per_second{exported_container="",exported_pod=""})
             or
           0 * container:kernel_gossip_requests:rate5m + 2
+      # 1 for a server, which gets more requests than health checks, scrapes and polls can explain. The exporter decides.
+      # If an earlier exporter reports no decision, a server needs 0.5 requests per second besides its health checks.
+      - record: container:kernel_gossip_is_server:bool
+        expr: |
+          group by (cluster, instance, namespace, pod, container) (
+            kernel_gossip_requests_is_server{exported_container="",exported_pod=""} == 1
+              or on (cluster, instance, namespace, pod, container)
+            (
+              (
+                container:kernel_gossip_requests_received:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate
+                  and
+                container:kernel_gossip_requests_skipped:rate5m > 0.1 * container:kernel_gossip_requests:rate5m
+                  or
+                container:kernel_gossip_requests_received:rate5m - container:kernel_gossip_requests_health_checks:rate
+              ) >= 0.5
+                or
+              (
+                container:kernel_gossip_requests_received:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate
+                  and
+                container:kernel_gossip_requests_skipped:rate5m > 0.1 * container:kernel_gossip_requests:rate5m
+                  or
+                container:kernel_gossip_requests_received:rate5m - container:kernel_gossip_requests_health_checks:rate
+              ) >= 0.25
+                and
+              last_over_time(container:kernel_gossip_is_server:bool[5m])
+            )
+              unless on (cluster, instance, namespace, pod, container)
+            kernel_gossip_requests_is_server{exported_container="",exported_pod=""}
+          )
 
       # The share of requests that could not be measured. If it is above 10%, the measured requests
       # are not representative, and the following rules have no result for the workload.
@@ -59,13 +97,13 @@ groups:
           sum by (cluster, namespace, workload, workload_kind, container) (
             container:kernel_gossip_requests_skipped:rate5m
               * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-            container:kernel_gossip_server:info
+            (container:kernel_gossip_server:info / on (cluster, instance, namespace, pod, container) group_left () container:kernel_gossip_requests_traced:ratio_rate5m)
           )
             /
           (sum by (cluster, namespace, workload, workload_kind, container) (
             container:kernel_gossip_requests:rate5m
               * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-            container:kernel_gossip_server:info
+            (container:kernel_gossip_server:info / on (cluster, instance, namespace, pod, container) group_left () container:kernel_gossip_requests_traced:ratio_rate5m)
           ) > 0)
       # Requests per second that took longer than the number of seconds in the label "than".
       - record: workload:kernel_gossip_requests_slower:rate5m
@@ -73,7 +111,7 @@ groups:
           sum by (cluster, namespace, workload, workload_kind, container, than) (
             rate(kernel_gossip_requests_slower_total{exported_container="",exported_pod=""}[5m])
               * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-              container:kernel_gossip_server:info
+              (container:kernel_gossip_server:info / on (cluster, instance, namespace, pod, container) group_left () container:kernel_gossip_requests_traced:ratio_rate5m)
           )
             unless on (cluster, namespace, workload, workload_kind, container)
           workload:kernel_gossip_requests_skipped:ratio_rate5m > 0.1
@@ -89,7 +127,7 @@ groups:
           sum by (cluster, namespace, workload, workload_kind, container, than, spent) (
             rate(kernel_gossip_requests_slower_seconds_total{exported_container="",exported_pod=""}[5m])
               * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-              container:kernel_gossip_server:info
+              (container:kernel_gossip_server:info / on (cluster, instance, namespace, pod, container) group_left () container:kernel_gossip_requests_traced:ratio_rate5m)
           )
             unless on (cluster, namespace, workload, workload_kind, container)
           workload:kernel_gossip_requests_skipped:ratio_rate5m > 0.1
@@ -138,20 +176,6 @@ groups:
             / on (cluster, namespace, workload, workload_kind, container) group_left ()
           (0.01 * workload:kernel_gossip_requests_slower:rate5m{than="0"})
 
-      # 1 if the pod's quota is the limit that throttles the container. Alerts about such a container
-      # are about the pod.
-      - record: workload:kernel_gossip_cpu_limited_by_pod:bool
-        expr: |
-          group by (cluster, namespace, workload, workload_kind, container) (
-            kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""}
-              and on (cluster, instance, namespace, pod, container)
-            group by (cluster, instance, namespace, pod, container) (
-              kernel_gossip_cpu_limit_inherited{exported_container="",exported_pod=""}
-                or
-              last_over_time(kernel_gossip_cpu_throttled_by_pod{exported_container="",exported_pod=""}[5m])
-            )
-          )
-
       # 1 for a server whose CPU limit was changed or removed within 5m. Its averages still include the earlier limit.
       - record: container:kernel_gossip_server_resized:info
         expr: |
@@ -163,74 +187,31 @@ groups:
             (kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""} and max_over_time(kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""}[5m]) == min_over_time(kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""}[5m]))
           )
 
-      # The throttled time of the slowest 1% of requests, if it is more than 50 ms and a quarter of
-      # their duration. At least one replica must get 0.5 requests per second besides its health
-      # checks. Scrapes and load balancer checks rarely reach that rate.
+      # The throttled time of a server's slowest 1% of requests, if it is more than 50 ms and a quarter of
+      # their duration. If requests are rare, one outlier can lower that share, so only the time must stay high.
       - record: workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
         expr: |
-          sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.05
-            and
-          sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"})
-            / sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"}) > 0.25
-            and
-          max by (cluster, namespace, workload, workload_kind, container) (
-            (container:kernel_gossip_requests_measured:rate5m - container:kernel_gossip_requests_health_checks:rate)
-              * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-            container:kernel_gossip_server:info
-          ) >= 0.5
+          (
+            sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.05
+              and
+            sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
+              or
+            sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.035
+              and
+            last_over_time(workload:kernel_gossip_requests_harmful_delay_seconds:mean5m[5m])
+              unless on (cluster, namespace, workload, workload_kind, container)
+            (container:kernel_gossip_server:info and on (cluster, instance, namespace, pod, container) container:kernel_gossip_requests_received:rate5m > 2)
+          )
+            and on (cluster, namespace, workload, workload_kind, container)
+          (container:kernel_gossip_server:info and on (cluster, instance, namespace, pod, container) container:kernel_gossip_is_server:bool)
             unless on (cluster, namespace, workload, workload_kind, container)
           container:kernel_gossip_server_resized:info
-      - alert: KernelGossipRequestsThrottled
-        expr: |
-          max by (cluster, namespace, workload, workload_kind, container) (
-            workload:kernel_gossip_requests_harmful_delay_seconds:mean5m unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
-              or
-            max by (cluster, namespace, workload, workload_kind) (
-              workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
-            )
-          )
-        for: 15m
-        labels:
-          severity: warning
-        annotations:
-          # The path is relative to Grafana's URL.
-          dashboard_url: &dashboard '/d/kernel-gossip-workload?var-cluster={{ .Labels.cluster | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{ .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery }}&var-container={{ .Labels.container | urlquery }}&viewPanel=14'
-          runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipRequestsThrottled.md
-          summary: '{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}) has a CPU limit that delays its slowest requests by {{ $value | humanizeDuration }}.'
-          description: 'The slowest 1% of requests to {{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}) are throttled for {{ $value | humanizeDuration }} on average, not counting any wait in a client''s connection pool. A sufficient CPU limit is likely to make them that much faster.'
 
       # A lower bound on the delay that throttling adds, for any protocol. The median ignores a
       # single bad minute.
       - record: container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
         expr: max by (cluster, instance, namespace, pod, container) (quantile_over_time(0.5, kernel_gossip_cpu_throttle_delay_lower_bound_seconds{exported_container="",exported_pod=""}[5m]))
 
-      # The lower bound on the delay, if it is more than 30 ms and a quarter of the duration of a server's slowest requests.
-      # It also covers work that the measured requests miss. The real delay can be several times the lower bound.
-      - record: container:kernel_gossip_work_harmful_delay_seconds:median5m
-        expr: |
-          (
-            container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
-              and
-            (
-              container:kernel_gossip_requests_measured:rate5m - container:kernel_gossip_requests_health_checks:rate >= 0.5
-                or
-              container:kernel_gossip_requests:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate >= 0.5
-            )
-              unless on (cluster, instance, namespace, pod, container)
-            (
-              last_over_time(kernel_gossip_requests_withheld{reason="held",exported_container="",exported_pod=""}[5m])
-                unless on (cluster, instance, namespace, pod, container)
-              kernel_gossip_requests_withheld{reason="multiplexed",exported_container="",exported_pod=""}
-            )
-          )
-            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-          (container:kernel_gossip_server:info unless container:kernel_gossip_server_resized:info) > 0.03
-            unless on (cluster, instance, namespace, pod, container)
-          container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
-            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-          container:kernel_gossip_server:info
-            <= on (cluster, namespace, workload, workload_kind, container) group_left ()
-          0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
       # The lower bound on the delay in the most affected pod that is a server, at its current limit.
       - record: workload:kernel_gossip_server_delay_lower_bound_seconds:median5m
         expr: |
@@ -238,11 +219,7 @@ groups:
             (
               container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
                 and
-              (
-                container:kernel_gossip_requests_measured:rate5m - container:kernel_gossip_requests_health_checks:rate >= 0.5
-                  or
-                container:kernel_gossip_requests:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate >= 0.5
-              )
+              container:kernel_gossip_is_server:bool
                 unless on (cluster, instance, namespace, pod, container)
               (
                 last_over_time(kernel_gossip_requests_withheld{reason="held",exported_container="",exported_pod=""}[5m])
@@ -274,26 +251,6 @@ groups:
               unless
             workload:kernel_gossip_server_delay_lower_bound_seconds:median5m <= 0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
           )
-      # This alert replaces KernelGossipRequestsThrottled if the measured requests do not show the delay.
-      - alert: KernelGossipIncomingWorkDelayed
-        expr: |
-          max by (cluster, instance, namespace, pod, workload, workload_kind, container) (
-            container:kernel_gossip_work_harmful_delay_seconds:median5m unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
-              unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
-              or
-            max by (cluster, instance, namespace, pod, workload, workload_kind) (
-              container:kernel_gossip_work_harmful_delay_seconds:median5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
-                unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
-            )
-          )
-        for: 15m
-        labels:
-          severity: warning
-        annotations:
-          dashboard_url: *dashboard
-          runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipIncomingWorkDelayed.md
-          summary: '{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}) has a CPU limit that delays the slowest 1% of incoming work by at least {{ $value | humanizeDuration }}.'
-          description: 'The requests to {{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}) cannot be measured completely, as with gRPC. The lengths of its throttled intervals show that the CPU limit delays the slowest 1% of incoming work by at least {{ $value | humanizeDuration }}. This is a lower bound: queues can make the real delay several times as long.'
 
   # Mimir accepts at most 20 rules in a group. The rules above do not read these results.
   - name: kernel-gossip-requests-rest
@@ -323,7 +280,7 @@ groups:
           sum by (cluster, namespace, workload, workload_kind, container) (
             rate(kernel_gossip_requests_throttled_total{exported_container="",exported_pod=""}[5m])
               * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-              container:kernel_gossip_server:info
+              (container:kernel_gossip_server:info / on (cluster, instance, namespace, pod, container) group_left () container:kernel_gossip_requests_traced:ratio_rate5m)
           )
             unless on (cluster, namespace, workload, workload_kind, container)
           workload:kernel_gossip_requests_skipped:ratio_rate5m > 0.1
@@ -336,10 +293,96 @@ groups:
           sum by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slower_seconds:rate5m{than="0",spent="throttled"})
             /
           (workload:kernel_gossip_requests_throttled:rate5m > 0)
-      # All requests per second of traced time. Unlike the other rates, this rate does not fall while the exporter samples requests.
-      - record: container:kernel_gossip_requests_received:rate5m
+
+      # 1 if the pod's quota is the limit that throttles the container. Alerts about such a container
+      # are about the pod.
+      - record: workload:kernel_gossip_cpu_limited_by_pod:bool
         expr: |
-          container:kernel_gossip_requests:rate5m
-            / (1 - sum by (cluster, instance, namespace, pod, container) (rate(kernel_gossip_requests_gap_seconds_total{exported_container="",exported_pod=""}[5m])) > 0)
-            or on (cluster, instance, namespace, pod, container)
-          max by (cluster, instance, namespace, pod, container) (container:kernel_gossip_requests:rate5m)
+          group by (cluster, namespace, workload, workload_kind, container) (
+            kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""}
+              and on (cluster, instance, namespace, pod, container)
+            group by (cluster, instance, namespace, pod, container) (
+              kernel_gossip_cpu_limit_inherited{exported_container="",exported_pod=""}
+                or
+              last_over_time(kernel_gossip_cpu_throttled_by_pod{exported_container="",exported_pod=""}[5m])
+            )
+          )
+
+      - alert: KernelGossipRequestsThrottled
+        expr: |
+          max by (cluster, namespace, workload, workload_kind, container) (
+            (
+              workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
+                or
+              last_over_time(workload:kernel_gossip_requests_harmful_delay_seconds:mean5m[5m])
+                and on (cluster, namespace, workload, workload_kind, container)
+              (container:kernel_gossip_server:info and on (cluster, instance, namespace, pod, container) container:kernel_gossip_requests_traced:ratio_rate5m < 1)
+                unless on (cluster, namespace, workload, workload_kind, container)
+              container:kernel_gossip_server_resized:info
+            ) unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
+              or
+            max by (cluster, namespace, workload, workload_kind) (
+              (
+                workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
+                  or
+                last_over_time(workload:kernel_gossip_requests_harmful_delay_seconds:mean5m[5m])
+                  and on (cluster, namespace, workload, workload_kind, container)
+                (container:kernel_gossip_server:info and on (cluster, instance, namespace, pod, container) container:kernel_gossip_requests_traced:ratio_rate5m < 1)
+                  unless on (cluster, namespace, workload, workload_kind, container)
+                container:kernel_gossip_server_resized:info
+              ) and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
+            )
+          )
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          # The path is relative to Grafana's URL.
+          dashboard_url: &dashboard '/d/kernel-gossip-workload?var-cluster={{ .Labels.cluster | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{ .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery }}&var-container={{ .Labels.container | urlquery }}&viewPanel=14'
+          runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipRequestsThrottled.md
+          summary: '{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}) has a CPU limit that delays its slowest requests by {{ $value | humanizeDuration }}.'
+          description: 'The slowest 1% of requests to {{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}) are throttled for {{ $value | humanizeDuration }} on average, not counting any wait in a client''s connection pool. A sufficient CPU limit is likely to make them that much faster.'
+
+      # The lower bound on the delay, if it is more than 30 ms and a quarter of the duration of a server's slowest requests.
+      # It also covers work that the measured requests miss. The real delay can be several times the lower bound.
+      - record: container:kernel_gossip_work_harmful_delay_seconds:median5m
+        expr: |
+          (
+            container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
+              and
+            container:kernel_gossip_is_server:bool
+              unless on (cluster, instance, namespace, pod, container)
+            (
+              last_over_time(kernel_gossip_requests_withheld{reason="held",exported_container="",exported_pod=""}[5m])
+                unless on (cluster, instance, namespace, pod, container)
+              kernel_gossip_requests_withheld{reason="multiplexed",exported_container="",exported_pod=""}
+            )
+          )
+            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+          (container:kernel_gossip_server:info unless container:kernel_gossip_server_resized:info) > 0.03
+            unless on (cluster, instance, namespace, pod, container)
+          container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
+            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+          container:kernel_gossip_server:info
+            <= on (cluster, namespace, workload, workload_kind, container) group_left ()
+          0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
+      # This alert replaces KernelGossipRequestsThrottled if the measured requests do not show the delay.
+      - alert: KernelGossipIncomingWorkDelayed
+        expr: |
+          max by (cluster, instance, namespace, pod, workload, workload_kind, container) (
+            container:kernel_gossip_work_harmful_delay_seconds:median5m unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
+              unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
+              or
+            max by (cluster, instance, namespace, pod, workload, workload_kind) (
+              container:kernel_gossip_work_harmful_delay_seconds:median5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
+                unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
+            )
+          )
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          dashboard_url: *dashboard
+          runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipIncomingWorkDelayed.md
+          summary: '{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}) has a CPU limit that delays the slowest 1% of incoming work by at least {{ $value | humanizeDuration }}.'
+          description: 'The requests to {{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}) cannot be measured completely, as with gRPC. The lengths of its throttled intervals show that the CPU limit delays the slowest 1% of incoming work by at least {{ $value | humanizeDuration }}. This is a lower bound: queues can make the real delay several times as long.'

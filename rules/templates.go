@@ -29,7 +29,8 @@ func classicTemplates() map[string]string {
 type harmThresholds struct {
 	Seconds, Share, BoundSeconds                            float64
 	RequestsPerSecond, SegmentsPerHealthCheck, SkippedShare float64
-	PollsPerSecond                                          float64
+	PollsPerSecond, RarePerSecond                           float64
+	ContinuingSeconds, ContinuingRequestsPerSecond          float64
 }
 
 // lastingHarm is the argument of the template "lasting".
@@ -93,7 +94,8 @@ func render(name string, classic []rule) ([]byte, error) {
 		harmThresholds{
 			delay.HarmfulSeconds, delay.HarmfulShare, delay.HarmfulBoundSeconds,
 			delay.MinRequestsPerSecond, delay.SegmentsPerHealthCheck, delay.MaxSkippedShare,
-			delay.MaxPollsPerSecond,
+			delay.MaxPollsPerSecond, delay.MaxRarePerSecond,
+			delay.ContinuingFactor * delay.HarmfulSeconds, delay.ContinuingRateFactor * delay.MinRequestsPerSecond,
 		},
 	})
 	if err != nil {

@@ -50,7 +50,7 @@ type latencySlot struct {
 	requests       *event.RecordedRequests
 	bound          *time.Duration
 	throttled      bool
-	throttledShare float64 // see delayState
+	throttledShare float64 // of the slot's wall-clock time
 	withheld       string
 }
 
@@ -90,54 +90,70 @@ func (s *Sampler) judgeLatency(st *state) {
 		return
 	}
 
-	w.closeSlot(s.elapsed, st, cpu.Throttled)
+	w.closeSlot(s.elapsed, st, cpu.Throttled, s.throttledShareSince(st, w.began))
 	out.Latency = w.summarize(out.ProbesPerSecond, out.RequestsHarmed)
 	out.RequestsHarmed = w.showsHarm(out.Latency, out.RequestsHarmed)
 }
 
+// throttledShareSince returns the share of the time in which the group's limit or its pod's limit throttled.
+func (s *Sampler) throttledShareSince(st *state, since time.Duration) float64 {
+	since = max(since, s.elapsed-s.Window) // Older intervals have expired.
+
+	own := st.delay.intervals
+	own.Expire(since)
+	var ofPod delay.Intervals
+	if st.pod != nil {
+		ofPod = st.pod.delay.intervals
+		ofPod.Expire(since)
+	}
+
+	return delay.ThrottledShare(s.elapsed-since, own, ofPod)
+}
+
 // closeSlot stores the unfinished slot, drops expired slots, and begins the next slot.
 // throttledPeriods is cumulative.
-func (w *latencyWindow) closeSlot(now time.Duration, st *state, throttledPeriods uint64) {
+func (w *latencyWindow) closeSlot(now time.Duration, st *state, throttledPeriods uint64, throttledShare float64) {
 	slots := slices.DeleteFunc(w.slots, func(s latencySlot) bool { return now-s.began > delay.Window })
 	slots = append(slots, latencySlot{
 		began:          w.began,
 		requests:       w.requests.Recorded(),
 		bound:          st.out.DelayLowerBound,
 		throttled:      throttledPeriods > w.throttledBefore,
-		throttledShare: st.delay.throttledShare,
+		throttledShare: throttledShare,
 		withheld:       st.out.RequestsWithheld(),
 	})
 	*w = latencyWindow{slots: slots, began: now, throttledBefore: throttledPeriods}
 }
 
+// addUp returns the requests of all slots, and the share of their time in which the container was throttled.
+func (w *latencyWindow) addUp() (tally delay.Tally, throttledShare float64) {
+	for _, slot := range w.slots {
+		tally.Add(slot.requests)
+		throttledShare += slot.throttledShare / float64(len(w.slots))
+	}
+	return tally, throttledShare
+}
+
 // summarize adds up the requests of all slots, and takes the median of their lower bounds. It returns nil
-// if health checks and scrapes can explain the requests.
+// unless the container is a server.
 func (w *latencyWindow) summarize(healthChecksPerSecond float64, alreadyHarmed bool) *Latency {
-	var tally delay.Tally
+	tally, throttledShare := w.addUp()
+	requests := tally.ServerRequests(delay.Container{HealthChecksPerSecond: healthChecksPerSecond, ThrottledShare: throttledShare, Harmed: alreadyHarmed})
+	if requests == nil {
+		return nil
+	}
+
 	var bounds []time.Duration
 	var withheld string
 	for _, slot := range w.slots {
-		tally.Add(slot.requests)
 		withheld = cmp.Or(slot.withheld, withheld)
 		if slot.bound != nil {
 			bounds = append(bounds, *slot.bound)
 		}
 	}
 
-	requests := tally.Requests()
-	if !delay.IsServer(requests, healthChecksPerSecond, alreadyHarmed) {
-		return nil
-	}
-
-	// The real work of a DNS server or a consumer is not traced, and polls must not stand for that work.
-	isMeasured := requests.SlowestSeconds != nil
-	mayBePolls := requests.PerSecond-healthChecksPerSecond < delay.MaxPollsPerSecond
-	if isMeasured && mayBePolls && !w.explainsThrottling() {
-		return nil
-	}
-
 	l := &Latency{Requests: *requests, slowestMeasuredSeconds: tally.SlowestMeasured()}
-	if !isMeasured {
+	if requests.SlowestSeconds == nil {
 		l.Withheld = withheld
 	}
 	if len(bounds) > 0 {
@@ -147,17 +163,9 @@ func (w *latencyWindow) summarize(healthChecksPerSecond float64, alreadyHarmed b
 	return l
 }
 
-// explainsThrottling reports whether the measured requests last long enough to be the throttled work. If
-// requests cause the throttling, a request is in progress for most of the throttled time.
 func (w *latencyWindow) explainsThrottling() bool {
-	var tally delay.Tally
-	var throttledShare float64
-	for _, slot := range w.slots {
-		tally.Add(slot.requests)
-		throttledShare += slot.throttledShare / float64(len(w.slots))
-	}
-
-	return tally.InFlight() > throttledShare/2
+	tally, throttledShare := w.addUp()
+	return tally.ExplainsThrottling(throttledShare)
 }
 
 // showsHarm reports whether the limit repeatedly delays requests by a harmful amount. If harm was already

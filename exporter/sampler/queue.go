@@ -113,7 +113,7 @@ func (s *Sampler) stateQueue(st *state) {
 func (s *Sampler) hasUntracedWork(st *state) bool {
 	l := st.out.Latency
 	if l == nil {
-		return !st.isOnlyScraped() && !s.runsOnlyCommands(st)
+		return !s.mayBeOnlyScraped(st) && !s.runsOnlyCommands(st)
 	}
 
 	// As any delay, the queue time must matter beside the requests' duration. It can be twice too high.
@@ -134,10 +134,13 @@ func (s *Sampler) hasUntracedWork(st *state) bool {
 	return mayMissDelay && matters
 }
 
-// isOnlyScraped reports whether a container that is not a server is throttled only while it responds to
+// mayBeOnlyScraped reports whether a container that is not a server may be throttled only while it responds to
 // scrapes and health checks.
-func (st *state) isOnlyScraped() bool {
-	return st.latency != nil && st.delay.throttledShare < maxScrapedShare && st.latency.explainsThrottling()
+func (s *Sampler) mayBeOnlyScraped(st *state) bool {
+	isExplained := st.latency != nil && st.latency.explainsThrottling()
+	isUnknown := !st.out.KeepsQueuing && s.mayHaveMissedRequests(st)
+
+	return st.delay.throttledShare < maxScrapedShare && (isExplained || isUnknown)
 }
 
 // runsOnlyCommands reports whether commands from outside, such as exec probes, cause the throttling.

@@ -12,6 +12,10 @@ import (
 // waited under the earlier limit.
 const drainTime = 5 * time.Second
 
+// minRequestsToWithhold is how many requests should show the share of skipped requests. If the trailing window has
+// fewer, because requests are rare or sampled, up to delay.Window counts. Otherwise two skipped requests could decide.
+const minRequestsToWithhold = 200
+
 // Delayed holds the measured requests of a window, and the delay that the CPU limit added to them.
 type Delayed struct {
 	Requests, Throttled uint64        // all measured requests, and the requests that the limit delayed
@@ -74,27 +78,42 @@ type requestState struct {
 	lastDelayed        time.Duration // Clock.Elapsed when the container was last throttled or starved; 0 if never
 	serving            bool          // the container is traced, and has responded to a request
 	starvation         starvation
+	throttledPeriods   uint64                           // cumulative, as of the last sample
+	throttledTurns     [minThrottledTurns]time.Duration // the starts of the last turns with throttling, newest first
 	readings           []requestReading
 	lastRaw, published *bpf.Requests // totals as of the last sample; the two are equal until requests are first withheld
 	loggedReason       string        // the last reason for withholding that was logged
 }
 
-// requestReading is a cumulative reading within the trailing window.
+// requestReading is a cumulative reading.
 type requestReading struct {
 	at time.Duration
 	requestCounts
 }
 
-// addReading adds a reading and returns the requests of the trailing window. It stores about ten readings
-// per window. The oldest stored reading is the baseline.
-func (r *requestState) addReading(reading requestReading, window time.Duration) requestCounts {
-	for len(r.readings) > 1 && r.readings[1].at <= reading.at-window {
+// addReading adds a reading, and returns the requests of the trailing window. It also returns the recent requests,
+// which can begin earlier; see minRequestsToWithhold. It stores about ten readings per window.
+func (r *requestState) addReading(reading requestReading, window time.Duration) (trailing, recent requestCounts) {
+	isBaseline := func(old requestReading) bool {
+		since := reading.increaseSince(old.requestCounts)
+		age := reading.at - old.at
+		return age >= window && (since.Requests+since.skipped >= minRequestsToWithhold || age >= delay.Window)
+	}
+	for len(r.readings) > 1 && isBaseline(r.readings[1]) {
 		r.readings = r.readings[1:]
 	}
 	if n := len(r.readings); n == 0 || reading.at-r.readings[n-1].at >= window/10 {
 		r.readings = append(r.readings, reading)
 	}
-	return reading.increaseSince(r.readings[0].requestCounts)
+
+	windowStart := r.readings[0]
+	for _, old := range r.readings {
+		if reading.at-old.at >= window {
+			windowStart = old
+		}
+	}
+
+	return reading.increaseSince(windowStart.requestCounts), reading.increaseSince(r.readings[0].requestCounts)
 }
 
 // totalsToPublish takes the probe's totals and returns the totals to publish. While the request
@@ -197,12 +216,12 @@ func (s *Sampler) updateRequests(st *state, traced bool, measured time.Duration)
 		out.Served = servedBetween(r.lastRaw, out.Requests, measured)
 	}
 	if traced {
-		recent := r.addReading(requestReading{s.elapsed, countsOf(out.Requests)}, s.Window)
+		trailing, recent := r.addReading(requestReading{s.elapsed, countsOf(out.Requests)}, s.Window)
 		if recent.Requests+recent.skipped > 0 {
 			out.recentRequests = &recent
 		}
 		if recent.reasonToWithhold() == "" {
-			out.Delayed = &recent.Delayed
+			out.Delayed = &trailing.Delayed
 		}
 	}
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/bpf"
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 )
 
 const (
@@ -15,6 +16,8 @@ const (
 	// compareFor is how long requests are measured after a container's start or a change of its
 	// limit. Either may be a fix, whose result the operator reports.
 	compareFor = 15 * time.Minute
+	// minThrottledTurns is how many turns with throttling show whether requests cause that throttling.
+	minThrottledTurns = 3
 )
 
 // tracing decides when requests are measured.
@@ -54,6 +57,32 @@ func (w *starvation) updateWaits(current WaitGroups, passed, window time.Duratio
 // wasThrottled reports whether the group's limit or its pod's limit throttled it in the window.
 func (t *Throttling) wasThrottled() bool {
 	return t != nil && (t.Throttled > 0 || t.WaitedThrottled > 0)
+}
+
+// updateThrottled reports whether the container was throttled since the last call.
+func (r *requestState) updateThrottled(c *Container) bool {
+	before := r.throttledPeriods
+	if cpu := c.EffectiveCPU(); cpu != nil {
+		r.throttledPeriods = cpu.Throttled
+	}
+	return r.throttledPeriods > before
+}
+
+func (r *requestState) addThrottledTurn(start time.Duration) {
+	if turns := &r.throttledTurns; turns[0] != start {
+		copy(turns[1:], turns[:])
+		turns[0] = start
+	}
+}
+
+// mayHaveMissedRequests reports whether the gaps may hide the requests that cause a container's throttling, such as
+// scrapes. The first turn with such a request only discovers the listener.
+func (s *Sampler) mayHaveMissedRequests(st *state) bool {
+	isSampled := s.tracing.gapEnd > 0 && s.elapsed-s.tracing.gapEnd < longestTurn
+	oldest := st.requests.throttledTurns[minThrottledTurns-1]
+	sawThrottling := oldest > 0 && s.elapsed-oldest <= delay.Window
+
+	return isSampled && !sawThrottling
 }
 
 // wantsTracing reports whether a container was recently throttled or starved, or may just have been
@@ -96,7 +125,7 @@ func (s *Sampler) traceRequests(now time.Time, elapsed time.Duration) {
 		t.mapsCrowdedAt = elapsed
 	}
 
-	var nextIDs []uint64
+	var nextIDs, throttledServers []uint64
 	for id, st := range s.groups {
 		starved := st.requests.starvation.updateWaits(st.out.WaitedForGroups, passed, s.Window)
 		if starved || st.out.Trailing.wasThrottled() {
@@ -117,9 +146,17 @@ func (s *Sampler) traceRequests(now time.Time, elapsed time.Duration) {
 		}
 		s.updateRequests(st, wanted, tracedFor)
 		t.turn.addServer(&st.out)
+
+		isThrottled := st.requests.updateThrottled(&st.out)
+		if isThrottled && tracedFor > 0 {
+			st.requests.addThrottledTurn(t.turn.start)
+		}
+		if isThrottled && st.out.Served != nil && st.out.RequestsWithheld() == "" {
+			throttledServers = append(throttledServers, uint64(id))
+		}
 	}
 
-	if len(nextIDs) > 0 && !s.advanceTracingTurn(elapsed) {
+	if len(nextIDs) > 0 && !s.advanceTracingTurn(elapsed, throttledServers) {
 		nextIDs = nil
 	}
 	nothingToStartOrStop := len(nextIDs) == 0 && len(t.tracedIDs) == 0

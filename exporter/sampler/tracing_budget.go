@@ -2,6 +2,7 @@ package sampler
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/bpf"
@@ -11,8 +12,10 @@ import (
 // Tracing runs in turns. If a turn exceeds one of two budgets, a gap without tracing follows. The gap
 // applies to the whole node, because the probe runs for every packet while any container is traced.
 const (
-	// maxProbeRunsPerSecond is the node's budget for the requests probe. It is about 1% of one core.
-	maxProbeRunsPerSecond = 25_000
+	// probeRunsPerCPUSecond is the node's budget for the requests probe. It is about 0.5% of each CPU. A
+	// node with fewer than minBudgetCPUs gets the budget of that many.
+	probeRunsPerCPUSecond = 12_500
+	minBudgetCPUs         = 2
 	// quotaBudgetRatio is the share of a server's CPU limit that the probe may use. The probe runs on
 	// the server's threads, so its time counts against the server's quota.
 	quotaBudgetRatio = 0.01
@@ -27,7 +30,7 @@ const (
 	longestGap = 47 * time.Second
 
 	// A request is measured only if it begins and ends in the same turn. A turn therefore lasts several
-	// times as long as the longest delay in it.
+	// times as long as the longest delay in it, and waits for the open requests of throttled servers.
 	delaysPerTurn = 4
 	longestTurn   = 30 * time.Second
 
@@ -40,6 +43,13 @@ const (
 	// A thread that waits for a CPU is woken, switched in, and later switched out.
 	runsPerWait = 3
 )
+
+// openRequestReader is not part of Tracer, because a released interface can't get new methods.
+type openRequestReader interface {
+	OpenRequests() (map[uint64]time.Duration, error)
+}
+
+var _ openRequestReader = (*bpf.Tracer)(nil)
 
 // probeWork is how often the programs of the requests probe have run, and their CPU time.
 type probeWork struct {
@@ -65,6 +75,7 @@ type tracingTurn struct {
 	workBefore          probeWork
 	servers             map[cgroup.ID]serverWork
 	longestDelaySeconds float64
+	gapDueAt            time.Duration // since when only open requests prolong the turn, or 0
 }
 
 // addServer adds a container's last sample, if its requests were traced and it has a CPU limit.
@@ -96,14 +107,14 @@ func (t *tracingTurn) end() time.Duration {
 }
 
 // budgetUsed returns how long the tightest budget takes to pay for the turn.
-func (t *tracingTurn) budgetUsed(work probeWork) time.Duration {
+func (t *tracingTurn) budgetUsed(work probeWork, nodeCPUs int) time.Duration {
 	if work.runs <= t.workBefore.runs {
 		return 0
 	}
 	runs := work.runs - t.workBefore.runs
 	runCost := min(hookCost+(work.time-t.workBefore.time)/time.Duration(runs), maxRunCost)
 
-	used := time.Duration(runs) * (time.Second / maxProbeRunsPerSecond)
+	used := time.Duration(runs) * (time.Second / probeRunsPerCPUSecond) / time.Duration(max(nodeCPUs, minBudgetCPUs))
 	for _, server := range t.servers {
 		if server.requests < minSampleRequests {
 			continue
@@ -116,20 +127,26 @@ func (t *tracingTurn) budgetUsed(work probeWork) time.Duration {
 
 // advanceTracingTurn reports whether requests may be measured until the next sample. At the end of a
 // turn, it begins either a gap or the next turn.
-func (s *Sampler) advanceTracingTurn(now time.Duration) bool {
+func (s *Sampler) advanceTracingTurn(now time.Duration, throttledServers []uint64) bool {
 	t := &s.tracing
 	inTurn := len(t.tracedIDs) > 0
 	switch {
 	case now < t.gapEnd:
 		return false
 	case inTurn && now < t.turn.end():
+		t.turn.gapDueAt = 0
 		return true
 	}
 
 	// For example, a 6 s turn that used the budget of 10 s is followed by a 4 s gap.
 	work := s.readProbeWork()
-	gap := min(t.turn.budgetUsed(work)-(now-t.turn.start), longestGap)
+	gap := min(t.turn.budgetUsed(work, s.nodeCPUs())-(now-t.turn.start), longestGap)
 	if inTurn && gap >= s.Interval {
+		t.turn.gapDueAt = cmp.Or(t.turn.gapDueAt, now)
+		if now < t.turn.start+longestTurn && s.hasRequestOpenFor(now-t.turn.gapDueAt, throttledServers) {
+			return true
+		}
+
 		if !t.gapLogged {
 			s.Log.Info("Measuring requests only part of the time, to limit the cost for busy servers; see kernel_gossip_requests_gap_seconds_total")
 		}
@@ -140,6 +157,29 @@ func (s *Sampler) advanceTracingTurn(now time.Duration) bool {
 
 	t.turn = tracingTurn{start: now, workBefore: work, servers: make(map[cgroup.ID]serverWork)}
 	return true
+}
+
+// hasRequestOpenFor reports whether one of the servers has a request that is older than the given age. Younger
+// requests don't count, because a busy server always has some.
+func (s *Sampler) hasRequestOpenFor(age time.Duration, servers []uint64) bool {
+	tracer, ok := s.Tracer.(openRequestReader)
+	if !ok || len(servers) == 0 {
+		return false
+	}
+	oldest, err := tracer.OpenRequests()
+	if !s.checkProbeRead(readerOf(bpf.ProbeRequests), err) {
+		return false
+	}
+
+	return slices.ContainsFunc(servers, func(id uint64) bool { return oldest[id] > age })
+}
+
+// nodeCPUs returns 0 before the first Snapshot.
+func (s *Sampler) nodeCPUs() int {
+	if last := s.last.Load(); last != nil {
+		return last.CPUs
+	}
+	return 0
 }
 
 func (s *Sampler) readProbeWork() (work probeWork) {

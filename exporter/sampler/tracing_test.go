@@ -1,6 +1,7 @@
 package sampler
 
 import (
+	"cmp"
 	"strings"
 	"testing"
 	"time"
@@ -8,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/kernel-gossip/kernel-gossip/bpf"
+	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
 )
 
 func TestWaitingStartsTracingOnlyBehindOtherProcesses(t *testing.T) {
@@ -42,6 +44,18 @@ type busyMachine struct {
 	*machine
 	runTime time.Duration
 	runs    uint64
+	cpus    int
+	open    map[uint64]time.Duration
+}
+
+func (m *busyMachine) CPUs(cgroup.Group) (int, error) { return cmp.Or(m.cpus, 2), nil }
+
+func (m *busyMachine) OpenRequests() (map[uint64]time.Duration, error) { return m.open, nil }
+
+func (m *busyMachine) sampler(cfg Config) sampling {
+	s := m.machine.sampler(cfg)
+	s.Tree = m
+	return s
 }
 
 func (m *busyMachine) Programs() []bpf.ProgramStats {
@@ -50,8 +64,14 @@ func (m *busyMachine) Programs() []bpf.ProgramStats {
 
 func TestTracingHasABudget(t *testing.T) {
 	const seconds = 600
-	for runsPerSecond, share := range map[uint64]float64{1000: 1, maxProbeRunsPerSecond: 1, 4 * maxProbeRunsPerSecond: 0.25, 100 * maxProbeRunsPerSecond: 6.0 / 53} {
-		m := &busyMachine{machine: newMachine()}
+	for _, load := range []struct {
+		cpus          int
+		runsPerSecond uint64
+		share         float64
+	}{
+		{1, 25_000, 1}, {2, 1000, 1}, {2, 25_000, 1}, {2, 100_000, 0.25}, {2, 2_500_000, 6.0 / 53}, {64, 800_000, 1}, {64, 3_200_000, 0.25},
+	} {
+		m := &busyMachine{machine: newMachine(), cpus: load.cpus}
 		m.group(1, "/a")
 		s := m.sampler(Config{Tracer: m})
 		s.Sample()
@@ -59,7 +79,7 @@ func TestTracingHasABudget(t *testing.T) {
 		var c Container
 		for second := range seconds {
 			if len(m.traced) > 0 {
-				m.runs += runsPerSecond
+				m.runs += load.runsPerSecond
 				total.Buckets[20].Count++
 				m.requests = map[uint64]bpf.Requests{1: total}
 			}
@@ -70,7 +90,7 @@ func TestTracingHasABudget(t *testing.T) {
 			}
 		}
 		measured := time.Duration(total.Buckets[20].Count) * time.Second
-		assert.InDelta(t, share, measured.Seconds()/seconds, 0.01, "%d runs per second", runsPerSecond)
+		assert.InDelta(t, load.share, measured.Seconds()/seconds, 0.01, "%+v", load)
 		assert.Equal(t, (seconds-1)*time.Second, measured+c.RequestGaps, "each second is measured or marked as a gap")
 	}
 }
@@ -115,6 +135,42 @@ func TestTracingIsBudgetedByTheServersQuota(t *testing.T) {
 			}
 
 			assert.Contains(t, timeline.String(), "-"+strings.Repeat("T", c.turn)+strings.Repeat("-", c.gap)+"T")
+		})
+	}
+}
+
+// The server gets a request in each second, and each request waits equally long.
+func TestATurnWaitsForOpenRequests(t *testing.T) {
+	for name, c := range map[string]struct {
+		wait             time.Duration
+		throttledPeriods uint64
+		turn             int // seconds
+	}{
+		"no request is open":          {0, 5, 6},
+		"requests are always open":    {200 * time.Millisecond, 5, 7},
+		"requests wait for 8 seconds": {8 * time.Second, 5, 14},
+		"requests get no response":    {time.Hour, 5, 30},
+		"the throttling has ended":    {time.Hour, 0, 6},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := &busyMachine{machine: newMachine()}
+			m.group(1, "/a")
+			m.requests = map[uint64]bpf.Requests{1: {}}
+			s := m.sampler(Config{Tracer: m})
+			s.Sample()
+			m.run(1, 0.2, 10, 5)
+			s.next()
+
+			var turn int
+			for len(m.traced) > 0 && turn < 100 {
+				turn++
+				m.runs += 1_000_000
+				m.open = map[uint64]time.Duration{1: min(c.wait, time.Duration(turn)*time.Second)}
+				m.run(1, 0.2, 10, c.throttledPeriods)
+				s.next()
+			}
+
+			assert.Equal(t, c.turn, turn)
 		})
 	}
 }

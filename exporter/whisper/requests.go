@@ -10,7 +10,7 @@ import (
 )
 
 // minRequests is how many requests the window must contain before the share of throttled requests
-// is reported. Health checks don't count.
+// is reported.
 const minRequests = 20
 
 // An event is repeated if the harmful delay or the queue time has changed by the share minDelayChange,
@@ -65,11 +65,14 @@ func addDelay(out *event.CPU, c *sampler.Container, window time.Duration) {
 		return
 	}
 
-	// Require more requests than the health checks can explain. The health checks of a UDP server
-	// or a queue consumer say nothing about its real work.
+	// Unless the container is a server, require more requests than the health checks can explain. The
+	// health checks of a UDP server or a queue consumer say nothing about its real work.
+	needed := float64(minRequests)
+	if c.Latency == nil {
+		needed += c.ProbesPerSecond * window.Seconds()
+	}
 	d := c.Delayed
-	healthChecks := c.ProbesPerSecond * window.Seconds()
-	if d == nil || float64(d.Requests) < minRequests+healthChecks {
+	if d == nil || float64(d.Requests) < needed {
 		return
 	}
 

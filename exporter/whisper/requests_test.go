@@ -29,6 +29,10 @@ func TestAddDelay(t *testing.T) {
 			sampler.Container{KeepsQueuing: true, QueueSeconds: new(0.7), Delayed: &sampler.Delayed{Requests: 72}}, event.CPU{QueueSeconds: new(0.7)},
 		},
 		"only health checks": {sampler.Container{ProbesPerSecond: 2, Delayed: &sampler.Delayed{Requests: 124}}, event.CPU{}},
+		"a sampled server": {
+			sampler.Container{ProbesPerSecond: 2, Latency: &sampler.Latency{Requests: calls}, Delayed: &sampler.Delayed{Requests: 30}},
+			event.CPU{Requests: &calls, ThrottledRequestsPercent: new(0.0)},
+		},
 		"requests besides health checks": {
 			sampler.Container{ProbesPerSecond: 2, Delayed: &sampler.Delayed{Requests: 140}}, event.CPU{ThrottledRequestsPercent: new(0.0)},
 		},

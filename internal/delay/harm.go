@@ -19,38 +19,22 @@ const (
 	// HarmfulShare applies to the bound too.
 	HarmfulBoundSeconds = 0.03
 
-	// MinRequestsPerSecond is the rate, besides health checks, at which a container counts as a server.
-	// Scrapes and the checks of load balancers rarely reach it.
-	MinRequestsPerSecond = 0.5
-	// MaxPollsPerSecond is the rate, besides health checks, below which requests may still be polls. For
-	// example, CoreDNS calls its own health endpoint every second.
-	MaxPollsPerSecond = 3
-	// SegmentsPerHealthCheck is how many requests one gRPC health check can count as.
-	SegmentsPerHealthCheck = 6
+	// MaxRarePerSecond is the rate up to which a server's requests are rare. The slowest 1% in a Window are then
+	// only a few requests, so any outlier can make the delay a small share of their duration. If such a server was
+	// already harmed, HarmfulShare does not apply to its measured delay.
+	MaxRarePerSecond = 2
+	// ContinuingFactor lowers the thresholds for harm that was already reported, so that findings do not flap.
+	ContinuingFactor = 0.7
+
 	// MaxSkippedShare is the share of skipped requests above which the others are not representative.
 	MaxSkippedShare = 0.1
 )
 
-// hysteresisFactor lowers the thresholds for harm that was already reported, so that findings do not flap.
 func hysteresisFactor(active bool) float64 {
 	if active {
-		return 0.7
+		return ContinuingFactor
 	}
 	return 1
-}
-
-// IsServer reports whether a container gets more requests than health checks and scrapes can explain. r may
-// be nil. Set active if harm to the container was already reported.
-func IsServer(r *event.Requests, healthChecksPerSecond float64, active bool) bool {
-	if r == nil {
-		return false
-	}
-	if r.SlowestSeconds == nil {
-		// Many requests were skipped, as happens with gRPC, where one health check counts several times.
-		healthChecksPerSecond *= SegmentsPerHealthCheck
-	}
-	clientRequestsPerSecond := r.PerSecond - healthChecksPerSecond
-	return clientRequestsPerSecond >= hysteresisFactor(active)*MinRequestsPerSecond
 }
 
 // MissesWork reports whether the slowest traced requests were faster than the lower bound allows. They are
@@ -66,7 +50,12 @@ type Evidence struct {
 	LowerBoundSeconds *float64 // see LowerBound
 	// Held reports that many responses took several periods; see event.RequestsHeld.
 	Held bool
+	// PerSecond is the rate of requests, or 0 if the rate is unknown.
+	PerSecond float64
 }
+
+// HasRareRequests reports whether the slowest 1% are only a few requests; see MaxRarePerSecond.
+func (e Evidence) HasRareRequests() bool { return e.PerSecond > 0 && e.PerSecond <= MaxRarePerSecond }
 
 // EvidenceOf returns the evidence in an event. It is empty unless the container is known to be a server.
 func EvidenceOf(c *event.CPU) Evidence {
@@ -78,6 +67,7 @@ func EvidenceOf(c *event.CPU) Evidence {
 		ThrottledSeconds:  c.Requests.SlowestThrottledSeconds,
 		LowerBoundSeconds: c.ThrottleDelayLowerBoundSeconds,
 		Held:              c.RequestsWithheld == event.RequestsHeld,
+		PerSecond:         c.Requests.PerSecond,
 	}
 }
 
@@ -93,7 +83,9 @@ func (e Evidence) Harm(active bool) (d Delay, harmful bool) {
 	factor := hysteresisFactor(active)
 	if e.SlowestSeconds != nil && e.ThrottledSeconds != nil {
 		d.Seconds = *e.ThrottledSeconds
-		harmful = d.Seconds > factor*max(HarmfulSeconds, *e.SlowestSeconds*HarmfulShare)
+		isLong := d.Seconds > factor*HarmfulSeconds
+		isLargeShare := d.Seconds > *e.SlowestSeconds*HarmfulShare*factor
+		harmful = isLong && (isLargeShare || active && e.HasRareRequests())
 	}
 	if e.LowerBoundSeconds == nil {
 		return d, harmful

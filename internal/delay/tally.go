@@ -63,8 +63,16 @@ func (t *Tally) Recorded() *event.RecordedRequests {
 // Requests summarizes the Tally. The window is the traced time, so the rate is per replica. Requests returns
 // nil if there are too few requests.
 func (t *Tally) Requests() *event.Requests {
+	if t.countMeasured()+t.skipped < minRequests {
+		return nil
+	}
+	return t.summarize()
+}
+
+// summarize returns nil if no request was traced.
+func (t *Tally) summarize() *event.Requests {
 	all := float64(t.countMeasured() + t.skipped)
-	if all < minRequests || t.tracedSeconds == 0 {
+	if all == 0 || t.tracedSeconds == 0 {
 		return nil
 	}
 

@@ -130,7 +130,7 @@ func serverEvidence(r *v1alpha1.Requests, boundSeconds *float64) delay.Evidence 
 	if r == nil {
 		return delay.Evidence{}
 	}
-	return delay.Evidence{SlowestSeconds: r.SlowestSeconds, ThrottledSeconds: r.SlowestThrottledSeconds, LowerBoundSeconds: boundSeconds}
+	return delay.Evidence{SlowestSeconds: r.SlowestSeconds, ThrottledSeconds: r.SlowestThrottledSeconds, LowerBoundSeconds: boundSeconds, PerSecond: r.PerSecond}
 }
 
 // OfRule returns the impact that the Prometheus rules record with the given label "evidence" and the given
@@ -152,7 +152,10 @@ func OfRule(label string, value float64) *v1alpha1.Impact {
 // ofThrottling returns the impact of throttling on a workload. last is the stored impact, or nil. If last
 // already reports delayed requests, lower thresholds apply, so that the impact does not flap.
 func ofThrottling(workload owner.Ref, e delay.Evidence, last *v1alpha1.Impact) *v1alpha1.Impact {
-	d, harmful := e.Harm(TypeOf(last) == v1alpha1.ImpactDelayedRequests)
+	// An exporter that has restarted needs some time to see enough rare requests, and the harm is past meanwhile.
+	continues := TypeOf(last) == v1alpha1.ImpactDelayedRequests && (!IsPast(last) || e.HasRareRequests())
+
+	d, harmful := e.Harm(continues)
 	switch {
 	case harmful:
 		return &v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: d.Seconds, LowerBound: d.AtLeast}

@@ -4,10 +4,21 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
+
+func TestPastHarmToRareRequestsResumes(t *testing.T) {
+	past := &v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.077, LastSeen: new(metav1.Now())}
+	for perSecond, want := range map[float64]v1alpha1.ImpactType{0.7: v1alpha1.ImpactDelayedRequests, 10: v1alpha1.ImpactNoMeasuredHarm} {
+		requests := &v1alpha1.Requests{PerSecond: perSecond, SlowestSeconds: new(0.41), SlowestThrottledSeconds: new(0.077)}
+		got := OfWorkload(owner.Ref{}, v1alpha1.LimitTooLow, v1alpha1.WorkloadEvidence{Requests: requests}, past)
+		assert.Equal(t, want, got.Type, perSecond)
+	}
+}
 
 func TestImpactOfThrottling(t *testing.T) {
 	traced := func(slowest, throttled float64) v1alpha1.Evidence {

@@ -24,14 +24,10 @@ const (
 	maxRequestsPerSecond = 1e9
 )
 
-// onlyServers keeps the replicas for which delay.IsServer holds. It drops a replica that was just resized,
-// because its averages still include the earlier limit.
+// onlyServers keeps the replicas that are servers. It drops a replica that was just resized, because its averages
+// still include the earlier limit.
 func (s selection) onlyServers(series string) string {
-	healthChecks := s.replicaRecord("requests_health_checks:rate")
-	traced := fmt.Sprintf("%s - %s >= %g", s.replicaRecord("requests_measured:rate5m"), healthChecks, delay.MinRequestsPerSecond)
-	untraced := fmt.Sprintf("%s - %d * %s >= %g", s.replicaRecord("requests:rate5m"), delay.SegmentsPerHealthCheck, healthChecks, delay.MinRequestsPerSecond)
-
-	return "(" + series + " and on (" + byPod + ") (" + traced + " or " + untraced + ") unless on (" + byPod + ") " + s.replicaRecord("server_resized:info") + ")"
+	return "(" + series + " and on (" + byPod + ") " + s.replicaRecord("is_server:bool") + " unless on (" + byPod + ") " + s.replicaRecord("server_resized:info") + ")"
 }
 
 // serverBounds returns the lower bound of each server's delay. Like the rules, it omits servers with held responses.

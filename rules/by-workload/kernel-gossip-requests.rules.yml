@@ -16,6 +16,13 @@ groups:
       )
     record: container:kernel_gossip_requests:rate5m
   - expr: |
+      1 - sum by (cluster, instance, namespace, pod, container) (rate(kernel_gossip_requests_gap_seconds_total{exported_container="",exported_pod=""}[5m])) > 0
+        or
+      group by (cluster, instance, namespace, pod, container) (container:kernel_gossip_requests:rate5m)
+    record: container:kernel_gossip_requests_traced:ratio_rate5m
+  - expr: container:kernel_gossip_requests:rate5m / container:kernel_gossip_requests_traced:ratio_rate5m
+    record: container:kernel_gossip_requests_received:rate5m
+  - expr: |
       max by (cluster, instance, namespace, pod, container, workload, workload_kind) (
         kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""}
           and on (cluster, instance, namespace, pod, container)
@@ -24,7 +31,7 @@ groups:
     record: container:kernel_gossip_server:info
   - expr: |
       max by (cluster, instance, namespace, pod, container) (
-        container:kernel_gossip_requests:rate5m
+        container:kernel_gossip_requests_received:rate5m
           < on (cluster, instance, namespace, pod, container)
         max by (cluster, instance, namespace, pod, container) (kernel_gossip_requests_health_checks_per_second{exported_container="",exported_pod=""}) + 3
           and on (cluster, instance, namespace, pod, container)
@@ -38,23 +45,50 @@ groups:
       0 * container:kernel_gossip_requests:rate5m + 2
     record: container:kernel_gossip_requests_health_checks:rate
   - expr: |
+      group by (cluster, instance, namespace, pod, container) (
+        kernel_gossip_requests_is_server{exported_container="",exported_pod=""} == 1
+          or on (cluster, instance, namespace, pod, container)
+        (
+          (
+            container:kernel_gossip_requests_received:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate
+              and
+            container:kernel_gossip_requests_skipped:rate5m > 0.1 * container:kernel_gossip_requests:rate5m
+              or
+            container:kernel_gossip_requests_received:rate5m - container:kernel_gossip_requests_health_checks:rate
+          ) >= 0.5
+            or
+          (
+            container:kernel_gossip_requests_received:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate
+              and
+            container:kernel_gossip_requests_skipped:rate5m > 0.1 * container:kernel_gossip_requests:rate5m
+              or
+            container:kernel_gossip_requests_received:rate5m - container:kernel_gossip_requests_health_checks:rate
+          ) >= 0.25
+            and
+          last_over_time(container:kernel_gossip_is_server:bool[5m])
+        )
+          unless on (cluster, instance, namespace, pod, container)
+        kernel_gossip_requests_is_server{exported_container="",exported_pod=""}
+      )
+    record: container:kernel_gossip_is_server:bool
+  - expr: |
       sum by (cluster, namespace, workload, workload_kind, container) (
         container:kernel_gossip_requests_skipped:rate5m
           * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-        container:kernel_gossip_server:info
+        (container:kernel_gossip_server:info / on (cluster, instance, namespace, pod, container) group_left () container:kernel_gossip_requests_traced:ratio_rate5m)
       )
         /
       (sum by (cluster, namespace, workload, workload_kind, container) (
         container:kernel_gossip_requests:rate5m
           * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-        container:kernel_gossip_server:info
+        (container:kernel_gossip_server:info / on (cluster, instance, namespace, pod, container) group_left () container:kernel_gossip_requests_traced:ratio_rate5m)
       ) > 0)
     record: workload:kernel_gossip_requests_skipped:ratio_rate5m
   - expr: |
       sum by (cluster, namespace, workload, workload_kind, container, than) (
         rate(kernel_gossip_requests_slower_total{exported_container="",exported_pod=""}[5m])
           * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-          container:kernel_gossip_server:info
+          (container:kernel_gossip_server:info / on (cluster, instance, namespace, pod, container) group_left () container:kernel_gossip_requests_traced:ratio_rate5m)
       )
         unless on (cluster, namespace, workload, workload_kind, container)
       workload:kernel_gossip_requests_skipped:ratio_rate5m > 0.1
@@ -68,7 +102,7 @@ groups:
       sum by (cluster, namespace, workload, workload_kind, container, than, spent) (
         rate(kernel_gossip_requests_slower_seconds_total{exported_container="",exported_pod=""}[5m])
           * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-          container:kernel_gossip_server:info
+          (container:kernel_gossip_server:info / on (cluster, instance, namespace, pod, container) group_left () container:kernel_gossip_requests_traced:ratio_rate5m)
       )
         unless on (cluster, namespace, workload, workload_kind, container)
       workload:kernel_gossip_requests_skipped:ratio_rate5m > 0.1
@@ -112,17 +146,6 @@ groups:
       (0.01 * workload:kernel_gossip_requests_slower:rate5m{than="0"})
     record: workload:kernel_gossip_requests_slowest_seconds:mean5m
   - expr: |
-      group by (cluster, namespace, workload, workload_kind, container) (
-        kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""}
-          and on (cluster, instance, namespace, pod, container)
-        group by (cluster, instance, namespace, pod, container) (
-          kernel_gossip_cpu_limit_inherited{exported_container="",exported_pod=""}
-            or
-          last_over_time(kernel_gossip_cpu_throttled_by_pod{exported_container="",exported_pod=""}[5m])
-        )
-      )
-    record: workload:kernel_gossip_cpu_limited_by_pod:bool
-  - expr: |
       container:kernel_gossip_server:info
         and on (cluster, instance, namespace, pod, container)
       (
@@ -132,16 +155,19 @@ groups:
       )
     record: container:kernel_gossip_server_resized:info
   - expr: |
-      sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.05
-        and
-      sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"})
-        / sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"}) > 0.25
-        and
-      max by (cluster, namespace, workload, workload_kind, container) (
-        (container:kernel_gossip_requests_measured:rate5m - container:kernel_gossip_requests_health_checks:rate)
-          * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-        container:kernel_gossip_server:info
-      ) >= 0.5
+      (
+        sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.05
+          and
+        sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
+          or
+        sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.035
+          and
+        last_over_time(workload:kernel_gossip_requests_harmful_delay_seconds:mean5m[5m])
+          unless on (cluster, namespace, workload, workload_kind, container)
+        (container:kernel_gossip_server:info and on (cluster, instance, namespace, pod, container) container:kernel_gossip_requests_received:rate5m > 2)
+      )
+        and on (cluster, namespace, workload, workload_kind, container)
+      (container:kernel_gossip_server:info and on (cluster, instance, namespace, pod, container) container:kernel_gossip_is_server:bool)
         unless on (cluster, namespace, workload, workload_kind, container)
       container:kernel_gossip_server_resized:info
     record: workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
@@ -149,40 +175,11 @@ groups:
       kernel_gossip_cpu_throttle_delay_lower_bound_seconds{exported_container="",exported_pod=""}[5m]))
     record: container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
   - expr: |
-      (
-        container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
-          and
-        (
-          container:kernel_gossip_requests_measured:rate5m - container:kernel_gossip_requests_health_checks:rate >= 0.5
-            or
-          container:kernel_gossip_requests:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate >= 0.5
-        )
-          unless on (cluster, instance, namespace, pod, container)
-        (
-          last_over_time(kernel_gossip_requests_withheld{reason="held",exported_container="",exported_pod=""}[5m])
-            unless on (cluster, instance, namespace, pod, container)
-          kernel_gossip_requests_withheld{reason="multiplexed",exported_container="",exported_pod=""}
-        )
-      )
-        * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-      (container:kernel_gossip_server:info unless container:kernel_gossip_server_resized:info) > 0.03
-        unless on (cluster, instance, namespace, pod, container)
-      container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
-        * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-      container:kernel_gossip_server:info
-        <= on (cluster, namespace, workload, workload_kind, container) group_left ()
-      0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
-    record: container:kernel_gossip_work_harmful_delay_seconds:median5m
-  - expr: |
       max by (cluster, namespace, workload, workload_kind, container) (
         (
           container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
             and
-          (
-            container:kernel_gossip_requests_measured:rate5m - container:kernel_gossip_requests_health_checks:rate >= 0.5
-              or
-            container:kernel_gossip_requests:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate >= 0.5
-          )
+          container:kernel_gossip_is_server:bool
             unless on (cluster, instance, namespace, pod, container)
           (
             last_over_time(kernel_gossip_requests_withheld{reason="held",exported_container="",exported_pod=""}[5m])
@@ -234,7 +231,7 @@ groups:
       sum by (cluster, namespace, workload, workload_kind, container) (
         rate(kernel_gossip_requests_throttled_total{exported_container="",exported_pod=""}[5m])
           * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-          container:kernel_gossip_server:info
+          (container:kernel_gossip_server:info / on (cluster, instance, namespace, pod, container) group_left () container:kernel_gossip_requests_traced:ratio_rate5m)
       )
         unless on (cluster, namespace, workload, workload_kind, container)
       workload:kernel_gossip_requests_skipped:ratio_rate5m > 0.1
@@ -248,8 +245,34 @@ groups:
       (workload:kernel_gossip_requests_throttled:rate5m > 0)
     record: workload:kernel_gossip_requests_throttled_seconds:mean5m
   - expr: |
-      container:kernel_gossip_requests:rate5m
-        / (1 - sum by (cluster, instance, namespace, pod, container) (rate(kernel_gossip_requests_gap_seconds_total{exported_container="",exported_pod=""}[5m])) > 0)
-        or on (cluster, instance, namespace, pod, container)
-      max by (cluster, instance, namespace, pod, container) (container:kernel_gossip_requests:rate5m)
-    record: container:kernel_gossip_requests_received:rate5m
+      group by (cluster, namespace, workload, workload_kind, container) (
+        kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""}
+          and on (cluster, instance, namespace, pod, container)
+        group by (cluster, instance, namespace, pod, container) (
+          kernel_gossip_cpu_limit_inherited{exported_container="",exported_pod=""}
+            or
+          last_over_time(kernel_gossip_cpu_throttled_by_pod{exported_container="",exported_pod=""}[5m])
+        )
+      )
+    record: workload:kernel_gossip_cpu_limited_by_pod:bool
+  - expr: |
+      (
+        container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
+          and
+        container:kernel_gossip_is_server:bool
+          unless on (cluster, instance, namespace, pod, container)
+        (
+          last_over_time(kernel_gossip_requests_withheld{reason="held",exported_container="",exported_pod=""}[5m])
+            unless on (cluster, instance, namespace, pod, container)
+          kernel_gossip_requests_withheld{reason="multiplexed",exported_container="",exported_pod=""}
+        )
+      )
+        * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+      (container:kernel_gossip_server:info unless container:kernel_gossip_server_resized:info) > 0.03
+        unless on (cluster, instance, namespace, pod, container)
+      container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
+        * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
+      container:kernel_gossip_server:info
+        <= on (cluster, namespace, workload, workload_kind, container) group_left ()
+      0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
+    record: container:kernel_gossip_work_harmful_delay_seconds:median5m

@@ -411,3 +411,59 @@ tests:
         exp_samples:
           - {labels: '{pod="whole"}', value: 100}
           - {labels: '{pod="sampled"}', value: 100}
+
+  # The limit delays each request by 80 ms until minute 20. From minute 10, requests take 500 ms instead of 200 ms.
+  - name: rare requests stay harmed while they are delayed
+    interval: 1m
+    input_series:
+      - {series: 'kernel_gossip_container_info{namespace="shop",pod="rare-1",container="app",workload="rare",workload_kind="Deployment"}', values: 1x30}
+      - {series: 'kernel_gossip_requests_is_server{namespace="shop",pod="rare-1",container="app"}', values: 1x30}
+      - {series: 'kernel_gossip_requests_slower_total{namespace="shop",pod="rare-1",container="app",than="0"}', values: 0+30x30}
+      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="rare-1",container="app",than="0",spent="all"}', values: 0+6x9 60+15x20}
+      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="rare-1",container="app",than="0",spent="throttled"}', values: 0+2.4x19 48x10}
+      - {series: 'kernel_gossip_container_info{namespace="shop",pod="frequent-1",container="app",workload="frequent",workload_kind="Deployment"}', values: 1x30}
+      - {series: 'kernel_gossip_requests_is_server{namespace="shop",pod="frequent-1",container="app"}', values: 1x30}
+      - {series: 'kernel_gossip_requests_slower_total{namespace="shop",pod="frequent-1",container="app",than="0"}', values: 0+600x30}
+      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="frequent-1",container="app",than="0",spent="all"}', values: 0+120x9 1200+300x20}
+      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="frequent-1",container="app",than="0",spent="throttled"}', values: 0+48x19 960x10}
+    promql_expr_test:
+      - expr: count(workload:kernel_gossip_harmful_delay_seconds:max5m)
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{}', value: 2}
+      - expr: count by (workload) (workload:kernel_gossip_harmful_delay_seconds:max5m)
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{workload="rare"}', value: 1}
+      - expr: workload:kernel_gossip_harmful_delay_seconds:max5m
+        eval_time: 25m
+        exp_samples: []
+
+  - name: the exporter's decision overrides the rates
+    interval: 1m
+    input_series:
+      - {series: 'kernel_gossip_requests_slower_total{pod="polled",than="0"}', values: 0+170x10}
+      - {series: 'kernel_gossip_requests_is_server{pod="polled"}', values: 0x10}
+      - {series: 'kernel_gossip_requests_slower_total{pod="slow",than="0"}', values: 0+18x10}
+      - {series: 'kernel_gossip_requests_is_server{pod="slow"}', values: 1x10}
+    promql_expr_test:
+      - expr: container:kernel_gossip_is_server:bool
+        eval_time: 10m
+        exp_samples:
+          - {labels: 'container:kernel_gossip_is_server:bool{pod="slow"}', value: 1}
+
+  # Both replicas get the same load. Only the replica whose node samples is slow.
+  - name: a sampled replica counts as much as the others
+    interval: 1m
+    input_series:
+      - {series: 'kernel_gossip_container_info{pod="whole",workload="web",workload_kind="Deployment"}', values: 1x10}
+      - {series: 'kernel_gossip_requests_slower_total{pod="whole",than="0"}', values: 0+6000x10}
+      - {series: 'kernel_gossip_container_info{pod="sampled",workload="web",workload_kind="Deployment"}', values: 1x10}
+      - {series: 'kernel_gossip_requests_slower_total{pod="sampled",than="0"}', values: 0+1500x10}
+      - {series: 'kernel_gossip_requests_slower_total{pod="sampled",than="0.5"}', values: 0+1500x10}
+      - {series: 'kernel_gossip_requests_gap_seconds_total{pod="sampled"}', values: 0+45x10}
+    promql_expr_test:
+      - expr: sum(workload:kernel_gossip_requests_slower:ratio_rate5m{than="0.5"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{}', value: 0.5}

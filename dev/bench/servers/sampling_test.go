@@ -2,7 +2,6 @@ package servers
 
 import (
 	"fmt"
-	"net/http"
 	"slices"
 	"testing"
 	"time"
@@ -11,15 +10,11 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// busyServer has so many short requests that the exporter traces only a sample of them.
+// busyServer has so many short requests that the exporter traces only a sample of them. Its client reconnects in
+// each burst, which overloads the server.
 var busyServer = app{
-	name: "nginx", kind: deployment, limit: 150, share: 0.55, connect: connectPool, burst: 50,
+	name: "nginx", kind: deployment, limit: 150, share: 0.7, connect: connectHTTP, burst: 50,
 	requests: slices.Concat(times(1999, "/"), times(1, "/report.html")),
-}
-
-// connectPool keeps its connections between bursts, as a proxy does.
-func connectPool(address string) (sender, error) {
-	return httpSender("http://"+address, &http.Transport{MaxIdleConnsPerHost: 2048}), nil
 }
 
 // The server runs without the others, because sampling applies to the whole node.
@@ -45,5 +40,6 @@ func BenchmarkSampling(b *testing.B) {
 	assert.Less(b, tracedRatio, 0.75, "the server is not busy enough")
 	assert.True(b, server.result.isTraced(), "the finding has no traced delay")
 	assert.True(b, server.result.delayMatchesClient(), "the delay differs from the client's")
+	assert.True(b, server.result.delayMatchesAlert(), "the delay differs from the alert's")
 	assert.True(b, withinFactor(1.25, reportedRate, sentRate), "sampling looks like a change of the load")
 }

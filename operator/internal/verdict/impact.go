@@ -108,7 +108,7 @@ func (s state) listCurrentReplicas(observed []v1alpha1.Observation) (all []v1alp
 // rules changes, so a delay below their threshold would stay for an hour.
 func (s state) impactOf(o v1alpha1.Observation) *v1alpha1.Impact {
 	var last *v1alpha1.Impact
-	if s.Previous != nil && o.Source == v1alpha1.ObservedByPods && !impact.IsPast(s.Previous.Status.Impact) {
+	if s.Previous != nil && o.Source == v1alpha1.ObservedByPods {
 		last = s.Previous.Status.Impact
 	}
 	return impact.OfWorkload(s.Workload, o.Finding, o.Evidence, last)

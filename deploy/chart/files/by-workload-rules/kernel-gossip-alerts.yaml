@@ -37,7 +37,7 @@ spec:
             (
               last_over_time(kernel_gossip_container_info{workload_kind!~"DaemonSet|Deployment|ReplicaSet|ReplicationController|Rollout|StatefulSet|StaticPod",exported_container="",exported_pod=""}[3m])
                 unless on (cluster, namespace, pod, container)
-              container:kernel_gossip_requests:rate5m - container:kernel_gossip_requests_health_checks:rate >= 0.5
+              container:kernel_gossip_is_server:bool
             )
               unless on (cluster, namespace, pod, container)
             last_over_time(container:kernel_gossip_cpu_throttle_budget_off:info[3m])

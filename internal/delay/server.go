@@ -1,0 +1,90 @@
+package delay
+
+import "github.com/kernel-gossip/kernel-gossip/event"
+
+// These thresholds decide whether a container is a server. The exporter decides, and the Prometheus rules read
+// its decision. All rates are per second of traced time, and exclude health checks.
+const (
+	// MinRequestsPerSecond is the rate at which a container counts as a server. Scrapes and the checks of load
+	// balancers rarely reach it.
+	MinRequestsPerSecond = 0.5
+	// Half of that rate is enough if the requests take slowRequestSeconds on average. The checks of load balancers
+	// are faster, and scrapes are rarer.
+	slowRequestSeconds = 0.1
+	// ContinuingRateFactor lowers the needed rate for a server that is harmed. While the exporter samples, a low
+	// rate is estimated from about 20 requests.
+	ContinuingRateFactor = 0.5
+
+	// MaxPollsPerSecond is the rate below which requests may still be polls. For example, CoreDNS calls its own
+	// health endpoint every second.
+	MaxPollsPerSecond = 3
+	// SegmentsPerHealthCheck is how many requests one gRPC health check can count as.
+	SegmentsPerHealthCheck = 6
+
+	// A short traced time can contain more than its share of health checks and scrapes. A new server therefore
+	// needs a number of other requests.
+	minMeasuredFromClients = 10
+	minSkippedFromClients  = 20
+)
+
+// Container is what must be known about a container, besides its requests, to decide whether it is a server.
+type Container struct {
+	HealthChecksPerSecond float64
+	// ThrottledShare is the share of the window in which the container was throttled.
+	ThrottledShare float64
+	// Harmed reports that harm to the container's requests was already reported.
+	Harmed bool
+}
+
+// ServerRequests summarizes the Tally of one container. It returns nil unless the container is a server, which
+// means that health checks, scrapes and polls can't explain the requests.
+func (t *Tally) ServerRequests(c Container) *event.Requests {
+	r := t.summarize()
+	if r == nil {
+		return nil
+	}
+
+	isServer := t.hasMeasuredClients
+	if r.SlowestSeconds == nil {
+		isServer = t.hasSkippedClients
+	}
+	if !isServer(r.PerSecond, c) {
+		return nil
+	}
+	return r
+}
+
+func (t *Tally) hasMeasuredClients(perSecond float64, c Container) bool {
+	fromClients := perSecond - c.HealthChecksPerSecond
+
+	// The real work of a DNS server or a consumer is not traced, and polls must not stand for that work.
+	mayBePolls := fromClients < MaxPollsPerSecond
+	if mayBePolls && !t.ExplainsThrottling(hysteresisFactor(c.Harmed)*c.ThrottledShare) {
+		return false
+	}
+
+	neededRate := MinRequestsPerSecond
+	if isSlow := t.InFlight() >= slowRequestSeconds*fromClients; isSlow {
+		neededRate /= 2
+	}
+	return t.reaches(fromClients, neededRate, minMeasuredFromClients, c.Harmed)
+}
+
+// hasSkippedClients applies if many requests were skipped, as happens with gRPC.
+func (t *Tally) hasSkippedClients(perSecond float64, c Container) bool {
+	fromClients := perSecond - SegmentsPerHealthCheck*c.HealthChecksPerSecond
+	return t.reaches(fromClients, MinRequestsPerSecond, minSkippedFromClients, c.Harmed)
+}
+
+func (t *Tally) reaches(perSecond, neededRate, neededCount float64, harmed bool) bool {
+	if harmed {
+		return perSecond >= ContinuingRateFactor*neededRate
+	}
+	return perSecond >= neededRate && perSecond*t.tracedSeconds >= neededCount
+}
+
+// ExplainsThrottling reports whether the measured requests last long enough to be the throttled work. If requests
+// cause the throttling, a request is in progress for most of the throttled time.
+func (t *Tally) ExplainsThrottling(throttledShare float64) bool {
+	return t.InFlight() > throttledShare/2
+}
