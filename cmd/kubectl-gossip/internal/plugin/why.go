@@ -151,6 +151,10 @@ func useWorkloadsLimit(a *why.Answer, containers []*source.Workload) {
 		a.Recommendations[adviceIndex] = *w.Advice()
 		return
 	}
+	if w.ChangedLimitCores != nil { // The short answer says that the limit has changed.
+		a.Recommendations = slices.Delete(a.Recommendations, adviceIndex, adviceIndex+1)
+		return
+	}
 
 	if len(w.Changes) == 0 {
 		return
