@@ -14,7 +14,7 @@ import (
 )
 
 // lastWindow matches the words with which a finding describes a window that ended when the finding was stored.
-var lastWindow = regexp.MustCompile(`\b(in|within) the last (hour|(\d+) (second|minute)s?)\b`)
+var lastWindow = regexp.MustCompile(`\b(In|in|within) the last (hour|(\d+) (second|minute)s?)\b`)
 
 // Dated keeps the words "in the last 60 seconds" in a text only if they are still true. Otherwise, it says when
 // the window ended. measured is nil if that time is unknown.
@@ -36,8 +36,11 @@ func Dated(text string, measured *metav1.Time) string {
 			return words
 		}
 
-		if preposition == "in" {
+		switch preposition {
+		case "in":
 			preposition = "over"
+		case "In":
+			preposition = "Over"
 		}
 		return preposition + " " + strings.Replace(span, "hour", "one hour", 1) + " ending " + duration.HumanDuration(age) + " ago"
 	})

@@ -24,6 +24,7 @@ func TestDated(t *testing.T) {
 			{"80% in the last 60 seconds.", -time.Minute, "80% in the last 60 seconds."},
 			{"80% in the last 60 seconds.", 4 * time.Minute, "80% over 60 seconds ending 4m ago."},
 			{"80% in the last 5 minutes at 200m", 72 * time.Hour, "80% over 5 minutes ending 3d ago at 200m"},
+			{"In the last 67 seconds, the pod waited", time.Hour, "Over 67 seconds ending 60m ago, the pod waited"},
 			{"80% in the last hour", 10 * time.Minute, "80% in the last hour"},
 			{"80% within the last hour", 40 * time.Minute, "80% within one hour ending 40m ago"},
 		} {
