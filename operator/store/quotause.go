@@ -106,7 +106,12 @@ func (s *storage) readQuotaUse(ctx context.Context, w *v1alpha1.WorkloadWhisper,
 	read := *s.readRecords.Load()
 	span := event.Span{Start: now.Add(-event.QuotaWindow), End: now}
 	var runs []event.ContainerRecord
-	err := read(ctx, queryWorstReplica(w, replicas, span), func(r event.Record) { runs = append(runs, r.Containers...) })
+	err := read(ctx, queryWorstReplica(w, replicas, span), func(r event.Record) {
+		for _, run := range r.Containers {
+			run.Steps = nil // The steps of many nodes could exceed the memory limit.
+			runs = append(runs, run)
+		}
+	})
 	if err != nil {
 		// The pause is a multiple of the time lost, so that unreachable exporters cannot delay all
 		// findings.
