@@ -9,7 +9,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          dashboard_url: '/d/kernel-gossip-self?viewPanel=1'
+          dashboard_url: '/d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery }}&viewPanel=1'
           runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipExporterAbsent.md
           summary: 'No kernel-gossip exporter is scraped.'
           description: 'This Prometheus has had no sample of any kernel-gossip exporter for 10m. The other alerts can''t fire until this is fixed.'
@@ -43,7 +43,7 @@ groups:
         labels:
           severity: info
         annotations:
-          dashboard_url: '/d/kernel-gossip-self?viewPanel=11'
+          dashboard_url: '/d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery }}&viewPanel=11'
           runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipProbeNotAttached.md
           summary: 'The kernel-gossip probe {{ .Labels.probe }} is not attached on {{ $value }} node(s).'
           description: 'The kernels of {{ $value }} node(s) reject the {{ .Labels.probe }} probe, so its metrics are absent there. The exporter''s log and `kernel-gossip-exporter doctor` show the reason.'

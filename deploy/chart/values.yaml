@@ -253,6 +253,9 @@ monitoring:
     labels: {}
     # Namespaces for which no alert fires. Their workloads still get findings.
     excludeNamespaces: []
+    # Take the cluster in the alerts' dashboard links from the external labels of Prometheus. Set this if the cluster's
+    # own Prometheus evaluates the rules, and Grafana reads a store that several clusters share.
+    linkExternalCluster: false
   # Name of the label that identifies a cluster in a shared store, such as k8s_cluster_name. The rules, the
   # dashboards and the operator use it. By default, rules and dashboards use "cluster", and the operator accepts any
   # label with that word in its name.

@@ -342,7 +342,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          dashboard_url: "/d/kernel-gossip-self?viewPanel=1"
+          dashboard_url: "/d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery }}&viewPanel=1"
           description: "This Prometheus has had no sample of any kernel-gossip exporter for 10m. The other alerts can't fire until this is fixed."
           runbook_url: "https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipExporterAbsent.md"
           summary: "No kernel-gossip exporter is scraped."

@@ -16,7 +16,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning}
             exp_annotations:
-              dashboard_url: /d/kernel-gossip-self?viewPanel=1
+              dashboard_url: /d/kernel-gossip-self?var-cluster=&viewPanel=1
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipExporterAbsent.md
               summary: 'No kernel-gossip exporter is scraped.'
               description: 'This Prometheus has had no sample of any kernel-gossip exporter for 10m. The other alerts can''t fire until this is fixed.'
@@ -74,7 +74,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: info, probe: throttle}
             exp_annotations:
-              dashboard_url: /d/kernel-gossip-self?viewPanel=11
+              dashboard_url: /d/kernel-gossip-self?var-cluster=&viewPanel=11
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipProbeNotAttached.md
               summary: 'The kernel-gossip probe throttle is not attached on 2 node(s).'
               description: 'The kernels of 2 node(s) reject the throttle probe, so its metrics are absent there. The exporter''s log and `kernel-gossip-exporter doctor` show the reason.'

@@ -1,7 +1,7 @@
 {{- /* Returns monitoring.alerts as JSON, with all of its fields. Fields are missing after
 helm upgrade --reuse-values from a chart that did not have them. */ -}}
 {{- define "kernel-gossip.alerts" -}}
-{{- $defaults := dict "set" "classic" "disabled" dict "overrides" dict "labels" dict "excludeNamespaces" list }}
+{{- $defaults := dict "set" "classic" "disabled" dict "overrides" dict "labels" dict "excludeNamespaces" list "linkExternalCluster" false }}
 {{- range $key, $value := .Values.monitoring.alerts }}{{ $_ := set $defaults $key $value }}{{ end }}
 {{- toJson $defaults }}
 {{- end }}
@@ -94,6 +94,9 @@ Usage: include "kernel-gossip.with-alert-values" (list $ $spec) */ -}}
 {{- $_ := mergeOverwrite $rule (dict "labels" (merge (pick $override "severity") $rule.labels $v.labels)) }}
 {{- with get $override "for" }}{{ include "kernel-gossip.set-duration" (list $rule .) }}{{ end }}
 {{- if eq $name "KernelGossipCPULimitLow" }}{{ include "kernel-gossip.respect-severities" (list $rule $v.overrides) }}{{ end }}
+{{- if $v.linkExternalCluster }}
+{{- $_ := set $rule.annotations "dashboard_url" (regexReplaceAll `(var-cluster=\S+ )\.Labels` $rule.annotations.dashboard_url "${1}.ExternalLabels") }}
+{{- end }}
 {{- $identity := toJson (list $name $rule.labels) }}
 {{- if has $identity $seen }}
 {{- fail (printf "monitoring.alerts.overrides.%s.severity: this alert has several rules that differ only in their severity. Remove the override, and route the severities in Alertmanager." $name) }}

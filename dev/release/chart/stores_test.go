@@ -26,6 +26,30 @@ func TestClusterLabelIsRenamedEverywhere(t *testing.T) {
 	}
 }
 
+// An alert's labels lack the external labels, by which a central store tells the clusters apart.
+func TestLinksCanUseTheExternalClusterLabel(t *testing.T) {
+	for settings, want := range map[string]string{
+		"monitoring.alerts.set=workload":                                            "?var-cluster={{ .Labels.cluster | urlquery }}&",
+		"monitoring.alerts.set=workload,monitoring.alerts.linkExternalCluster=true": "?var-cluster={{ .ExternalLabels.cluster | urlquery }}&",
+		"monitoring.clusterLabel=site,monitoring.alerts.linkExternalCluster=true":   "?var-cluster={{ .ExternalLabels.site | urlquery }}&",
+	} {
+		var links []string
+		for _, g := range rulesOf(t, settings) {
+			for _, r := range g.Rules {
+				if r.Alert != "" {
+					links = append(links, r.Annotations["dashboard_url"])
+				}
+			}
+		}
+
+		require.NotEmpty(t, links, settings)
+		for _, link := range links {
+			assert.Contains(t, link, want, settings)
+			assert.LessOrEqual(t, strings.Count(link, ".ExternalLabels"), 1, "the link's other labels are the alert's own")
+		}
+	}
+}
+
 func TestLeanProfile(t *testing.T) {
 	const longRecord = "record: container:kernel_gossip_cpu_throttled_periods:ratio_rate3d"
 	full, lean := render(t, set(t, "monitoring.enabled=true")), render(t, set(t, "monitoring.enabled=true,exporter.profile=lean"))

@@ -414,7 +414,8 @@ spec:
     rules:
     - alert: KernelGossipExporterAbsent
       annotations:
-        dashboard_url: /d/kernel-gossip-self?viewPanel=1
+        dashboard_url: /d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery
+          }}&viewPanel=1
         description: This Prometheus has had no sample of any kernel-gossip exporter
           for 10m. The other alerts can't fire until this is fixed.
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipExporterAbsent.md

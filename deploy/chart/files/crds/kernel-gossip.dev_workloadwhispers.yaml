@@ -316,7 +316,7 @@ spec:
                     type: number
                   pastImpact:
                     description: PastImpact is the worst harm of the last day at the
-                      current limit, according to the alerting rules.
+                      current limit or a higher limit, according to the alerting rules.
                     properties:
                       count:
                         description: Count is the number of restarts or OOM kills
@@ -683,6 +683,13 @@ spec:
                         PeakLoad is the load under which the problem was worst. The new limit must be measured under a
                         comparable load before it counts as enough.
                       properties:
+                        cappedAtCores:
+                          description: |-
+                            CappedAtCores is the CPU limit in cores, if the container used it up. The real load was then higher than
+                            the other values show.
+                          maximum: 8192
+                          minimum: 0
+                          type: number
                         cpuUsageCores:
                           description: CPUUsageCores is the average CPU usage in cores.
                           maximum: 8192
@@ -807,6 +814,131 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              currentReplica:
+                description: |-
+                  CurrentReplica is the replica that is worst off now. It is present only if worstReplica has past harm,
+                  and a source still reports values.
+                properties:
+                  affectedReplicas:
+                    description: AffectedReplicas is how many replicas had the problem
+                      at the same time, including this replica.
+                    format: int64
+                    minimum: 0
+                    type: integer
+                  cpuUsageCores:
+                    description: CPUUsageCores is the average CPU usage of a replica
+                      in cores.
+                    maximum: 8192
+                    minimum: 0
+                    type: number
+                  impact:
+                    description: Impact is the harm that the CPU limit caused.
+                    properties:
+                      count:
+                        description: Count is the number of restarts or OOM kills
+                          in the most affected pod, if it is known.
+                        format: int64
+                        minimum: 0
+                        type: integer
+                      delaySeconds:
+                        description: DelaySeconds is how long the CPU limit delays
+                          the slowest 1% of requests.
+                        maximum: 604800
+                        minimum: 0
+                        type: number
+                      lastSeen:
+                        description: LastSeen is the time at which this impact was
+                          last measured. It is absent while the impact continues.
+                        format: date-time
+                        type: string
+                      lowerBound:
+                        description: |-
+                          LowerBound is true if delaySeconds is computed from the throttled intervals, and not from traced
+                          requests. The real delay can then be several times as long.
+                        type: boolean
+                      percentage:
+                        description: Percentage is the share of dropped connections,
+                          or of the time in which the container was stalled.
+                        maximum: 100
+                        minimum: 0
+                        type: number
+                      queueSeconds:
+                        description: |-
+                          QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
+                          background work.
+                        maximum: 604800
+                        minimum: 0
+                        type: number
+                      type:
+                        description: |-
+                          Type is Restarts, OOMKills, DelayedRequests, DroppedConnections, Stalled (on memory or waiting
+                          for a CPU), QueuedWork, SlowerBatch, NoMeasuredHarm or SlowerStart. NoMeasuredHarm does not mean
+                          harmless, because not every delay can be measured.
+                        maxLength: 63
+                        type: string
+                    required:
+                    - type
+                    type: object
+                  limitCores:
+                    description: LimitCores is the CPU limit in cores.
+                    maximum: 8192
+                    minimum: 0
+                    type: number
+                  neededCPULimitCores:
+                    description: NeededCPULimitCores is the highest CPU limit in cores
+                      that the findings of the pods recommended at that time.
+                    maximum: 8192
+                    minimum: 0
+                    type: number
+                  periodSeconds:
+                    description: PeriodSeconds is the length of the window of throttlePercentage
+                      in seconds.
+                    minimum: 0
+                    type: number
+                  pod:
+                    description: Pod is the name of the pod.
+                    maxLength: 253
+                    type: string
+                  queueSeconds:
+                    description: |-
+                      QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
+                      background work.
+                    maximum: 604800
+                    minimum: 0
+                    type: number
+                  recommendedIsStep:
+                    description: RecommendedIsStep is true if the demand was unknown,
+                      so that neededCPULimitCores was only a limit to try.
+                    type: boolean
+                  replicas:
+                    description: Replicas is how many replicas the workload had at
+                      that time.
+                    format: int64
+                    minimum: 0
+                    type: integer
+                  requestsPerSecond:
+                    description: RequestsPerSecond is the rate of requests to a replica.
+                    minimum: 0
+                    type: number
+                  restarts:
+                    description: Restarts is the number of restarts in the most affected
+                      pod.
+                    format: int64
+                    minimum: 0
+                    type: integer
+                  slowestRequestsSeconds:
+                    description: SlowestRequestsSeconds is the mean duration of the
+                      slowest 1% of requests.
+                    maximum: 604800
+                    minimum: 0
+                    type: number
+                  throttlePercentage:
+                    description: ThrottlePercentage is the share of throttled periods
+                      in percent.
+                    maximum: 100
+                    minimum: 0
+                    type: number
+                type: object
               firstSeen:
                 description: FirstSeen is the time of the first report.
                 format: date-time
@@ -1143,7 +1275,8 @@ spec:
                           type: number
                         pastImpact:
                           description: PastImpact is the worst harm of the last day
-                            at the current limit, according to the alerting rules.
+                            at the current limit or a higher limit, according to the
+                            alerting rules.
                           properties:
                             count:
                               description: Count is the number of restarts or OOM
@@ -1391,8 +1524,8 @@ spec:
                 type: string
               peaks:
                 description: |-
-                  Peaks are the earlier values of worstReplica from the last day, the oldest first. A value is
-                  dropped when a later value at the same limit is at least as bad.
+                  Peaks are the replicas that were worst off in the last day, the oldest first. A peak is dropped when a
+                  later peak at the same limit is at least as bad, and needs at least as much.
                 items:
                   description: Replica describes how a container ran in one pod of
                     a workload. A value that was not measured is absent.
@@ -1462,6 +1595,12 @@ spec:
                       maximum: 8192
                       minimum: 0
                       type: number
+                    neededCPULimitCores:
+                      description: NeededCPULimitCores is the highest CPU limit in
+                        cores that the findings of the pods recommended at that time.
+                      maximum: 8192
+                      minimum: 0
+                      type: number
                     periodSeconds:
                       description: PeriodSeconds is the length of the window of throttlePercentage
                         in seconds.
@@ -1478,6 +1617,10 @@ spec:
                       maximum: 604800
                       minimum: 0
                       type: number
+                    recommendedIsStep:
+                      description: RecommendedIsStep is true if the demand was unknown,
+                        so that neededCPULimitCores was only a limit to try.
+                      type: boolean
                     replicas:
                       description: Replicas is how many replicas the workload had
                         at that time.
@@ -1746,7 +1889,7 @@ spec:
               worstReplica:
                 description: |-
                   WorstReplica is the replica that is worst off. If no harm continues, it has the worst harm of the
-                  last day at the current limit.
+                  last day at the current limit or a higher limit.
                 properties:
                   affectedReplicas:
                     description: AffectedReplicas is how many replicas had the problem
@@ -1813,6 +1956,12 @@ spec:
                     maximum: 8192
                     minimum: 0
                     type: number
+                  neededCPULimitCores:
+                    description: NeededCPULimitCores is the highest CPU limit in cores
+                      that the findings of the pods recommended at that time.
+                    maximum: 8192
+                    minimum: 0
+                    type: number
                   periodSeconds:
                     description: PeriodSeconds is the length of the window of throttlePercentage
                       in seconds.
@@ -1829,6 +1978,10 @@ spec:
                     maximum: 604800
                     minimum: 0
                     type: number
+                  recommendedIsStep:
+                    description: RecommendedIsStep is true if the demand was unknown,
+                      so that neededCPULimitCores was only a limit to try.
+                    type: boolean
                   replicas:
                     description: Replicas is how many replicas the workload had at
                       that time.

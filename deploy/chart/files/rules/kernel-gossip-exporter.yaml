@@ -12,7 +12,8 @@ spec:
     rules:
     - alert: KernelGossipExporterAbsent
       annotations:
-        dashboard_url: /d/kernel-gossip-self?viewPanel=1
+        dashboard_url: /d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery
+          }}&viewPanel=1
         description: This Prometheus has had no sample of any kernel-gossip exporter
           for 10m. The other alerts can't fire until this is fixed.
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipExporterAbsent.md
@@ -44,7 +45,8 @@ spec:
         severity: warning
     - alert: KernelGossipProbeNotAttached
       annotations:
-        dashboard_url: /d/kernel-gossip-self?viewPanel=11
+        dashboard_url: /d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery
+          }}&viewPanel=11
         description: The kernels of {{ $value }} node(s) reject the {{ .Labels.probe
           }} probe, so its metrics are absent there. The exporter's log and `kernel-gossip-exporter
           doctor` show the reason.
