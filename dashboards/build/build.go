@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/kernel-gossip/kernel-gossip/dashboards"
-	"github.com/kernel-gossip/kernel-gossip/rules"
 )
 
 // UIDs of the dashboards. They must not change, because alerts and bookmarks
@@ -34,7 +33,11 @@ const (
 
 // All returns all dashboards.
 func All() []Dashboard {
-	return []Dashboard{overview().clusterWide(), workload(), container(), node().clusterWide(), births().clusterWide(), self().clusterWide()}
+	all := []Dashboard{overview().clusterWide(), workload(), container(), node().clusterWide(), births().clusterWide(), self().clusterWide()}
+	for i, d := range all {
+		all[i].Links = linkToOthers(d, all)
+	}
+	return all
 }
 
 // Generate returns the dashboards and the ConfigMaps that provision them, by their path under dashboards/.
@@ -55,7 +58,6 @@ func Generate() (map[string][]byte, error) {
 
 // newDashboard returns a dashboard with the settings that all dashboards share.
 func newDashboard(uid, title, description string, variables []variable, annotations []annotation, sections ...section) Dashboard {
-	datasource := variable{Name: "datasource", Label: "Data source", Type: "datasource", Query: "prometheus"}
 	metrics := newSources()
 	for _, s := range sections {
 		for _, p := range s.panels {
@@ -67,10 +69,8 @@ func newDashboard(uid, title, description string, variables []variable, annotati
 		GraphTooltip: 1, Refresh: "30s", SchemaVersion: 39, Timezone: "browser",
 		Time:        object{"from": "now-1h", "to": "now"},
 		Annotations: object{"list": append([]annotation{}, annotations...)},
-		Links: []menu{{Title: "kernel-gossip", Type: "dashboards", Tags: []string{tag}, Icon: "external link",
-			Tooltip: "The other dashboards of kernel-gossip", AsDropdown: true, IncludeVars: true, KeepTime: true}},
-		Templating: object{"list": append([]variable{datasource, cluster()}, variables...)},
-		Panels:     lay(sections...),
+		Templating:  object{"list": append([]variable{dataSource(), cluster()}, variables...)},
+		Panels:      lay(sections...),
 	}
 }
 
@@ -78,54 +78,6 @@ func newDashboard(uid, title, description string, variables []variable, annotati
 func (d Dashboard) clusterWide() Dashboard {
 	d.Refresh = "5m"
 	return d
-}
-
-// cluster returns a single-choice variable, so that data from two clusters in one store is never
-// mixed. If the series have no cluster label, the variable is empty, and the empty value matches
-// those series.
-func cluster() variable { return choice("cluster", "Cluster", usage, "") }
-
-const inCluster = `cluster="$cluster", `
-
-// choice returns a variable that offers the values of a label. The last argument is the pattern
-// that the option "All" stands for. If that pattern is empty, the user must choose one value.
-func choice(name, label, metric, all string) variable {
-	ds := prometheus()
-	expr := "label_values(" + metric + ", " + name + ")"
-	v := variable{
-		Name: name, Label: label, Type: "query", Query: expr, Definition: expr, Datasource: &ds,
-		Refresh: 2, Sort: 1, // refresh when the time range changes; sort alphabetically
-	}
-	if all != "" {
-		v.IncludeAll, v.Multi, v.AllValue = true, true, all
-		v.Current = object{"text": "All", "value": "$__all"}
-	}
-	return v
-}
-
-const usage = "kernel_gossip_cpu_usage_seconds_total"
-
-func instance(metric string) variable {
-	return choice("instance", "Instance", narrowed(metric), ".+")
-}
-
-// narrowed adds a matcher for the cluster label to a selector.
-func narrowed(metric string) string {
-	if name, rest, ok := strings.Cut(metric, "{"); ok {
-		return name + "{" + inCluster + rest
-	}
-	return metric + "{" + strings.TrimSuffix(inCluster, ", ") + "}"
-}
-
-// namespace returns the namespace variable. Its option "All" also matches the empty value, because
-// cgroups outside Kubernetes have no namespace.
-func namespace() variable {
-	return choice("namespace", "Namespace", usage+"{"+inCluster+`instance=~"$instance"}`, ".*")
-}
-
-// workloadChoice returns a variable that lists the workloads of the selected containers.
-func workloadChoice(selector string) variable {
-	return choice("workload", "Workload", "kernel_gossip_container_info{"+selector+"}", ".*")
 }
 
 // An annotation shades the graphs for as long as its condition lasts. These annotations are off by
@@ -145,7 +97,7 @@ func whispers(selector string) annotation {
 // alerts marks the times at which one of the given alerts fires.
 func alerts(alerts ...string) annotation {
 	return annotation{
-		Name: "Alerts", Datasource: prometheus(), IconColor: "red", Step: "60s",
+		Name: "Alerts", Datasource: prometheus(), IconColor: "yellow", Step: "60s",
 		// Grafana would print the name of a label that an alert lacks, so the query joins the labels.
 		Expr: "label_join(" + strings.Join(alerts, " or ") +
 			`, "subject", " ", "namespace", "workload_kind", "workload", "pod", "container", "reason")`,
@@ -170,62 +122,6 @@ func alertsOfSelection() annotation {
 	return alerts(ofSelectedWorkloads(firing(selected)), firingForWorkloads(selected+`, workload=~"$workload"`))
 }
 
-// clickedContainer is the container label in a link of the column Container. The column's text would
-// be "(pod)" where the label is empty.
-const clickedContainer = "__value.raw"
-
-// toContainer returns a link from a table's column Container to the container's dashboard.
-func toContainer() *link {
-	return containerLink("__data.fields.Node", "__data.fields.Namespace", "__data.fields.Pod", clickedContainer)
-}
-
-func containerLink(node, namespace, pod, container string) *link {
-	return &link{
-		Title: "Open the container",
-		URL: "/d/" + UIDContainer + "?${datasource:queryparam}&${__url_time_range}&${cluster:queryparam}&var-instance=${" + node +
-			"}&var-namespace=${" + namespace + "}&var-pod=${" + pod + "}&var-container=${" + container + "}",
-	}
-}
-
-// toWorkload returns a link from a table row to its workload's dashboard.
-func toWorkload() *link {
-	return &link{
-		Title: "Open the workload",
-		URL: "/d/" + UIDWorkload + "?${datasource:queryparam}&${cluster:queryparam}&var-namespace=${__data.fields.Namespace}" +
-			"&var-workload_kind=${__data.fields.Kind}&var-workload=${__data.fields.Workload}",
-	}
-}
-
-// with adds a query parameter to a link.
-func (l *link) with(parameter string) *link {
-	l.URL += "&" + parameter
-	return l
-}
-
-// toNode returns a link from a table row to its node's dashboard.
-func toNode() *link { return nodeLink("__data.fields.Node") }
-
-func nodeLink(node string) *link {
-	return &link{
-		Title: "Open the node",
-		URL:   "/d/" + UIDNode + "?${datasource:queryparam}&${__url_time_range}&${cluster:queryparam}&var-instance=${" + node + "}",
-	}
-}
-
-// linksOf returns links to the containers, workloads or nodes that the lines of
-// a graph show.
-func linksOf(queries []query) []link {
-	for _, q := range queries {
-		switch {
-		case strings.Contains(q.legend, "{{pod}}"):
-			return []link{*containerLink("__field.labels.instance", "__field.labels.namespace", "__field.labels.pod", "__field.labels.container")}
-		case strings.Contains(q.legend, "{{instance}}"):
-			return []link{*nodeLink("__field.labels.instance")}
-		}
-	}
-	return nil
-}
-
 // ofWorkload omits the annotations of workloads that are not selected.
 func (a annotation) ofWorkload() annotation {
 	a.Expr = ofSelectedWorkloads(a.Expr)
@@ -235,17 +131,6 @@ func (a annotation) ofWorkload() annotation {
 // ofSelectedWorkloads is like filtered for alerts and findings, whose instance may not be a node.
 func ofSelectedWorkloads(expr string) string {
 	return expr + otherWorkloads("namespace, pod, container", wholeRange)
-}
-
-// throttledLines returns the color thresholds for a throttle ratio. Values turn orange at the alert
-// threshold, and red at the threshold of the fastest burn rate. Lower values are not green, because they
-// may exceed the workload's budget.
-func throttledLines() []step {
-	return []step{
-		{Color: "text"},
-		{Color: "orange", Value: new(rules.ThrottledRatio)},
-		{Color: "red", Value: new(rules.BurnRates()["1h"] * rules.BurnBudget)},
-	}
 }
 
 // native returns an expression over a native histogram, with a fallback to the

@@ -46,18 +46,19 @@ func container() Dashboard {
 			choice("container", "Container", usage+"{"+there+`, pod=~"$pod"}`, "")},
 		[]annotation{whispers(whispered), alerts(firing(selector), firingForWorkloads(selector))},
 		section{title: "Now", panels: []*Panel{
-			stat(23, "Usage", millicores, "The CPU usage of the container, as the kernel counts it.", used),
+			showImpact(info+of+" or "+info+ofPods).size(6, 4),
+			stat(23, "Usage", millicores, "The CPU usage of the container, as the kernel counts it.", used).size(2, 4),
 			stat(2, "Throttled", "percentunit",
 				"Share of CPU periods in the last 5 minutes in which the container was throttled, by its own CPU quota or by "+
 					"its pod's quota. A period usually lasts 100 ms.",
-				recent).lines(throttledLines()...),
+				recent).size(3, 4),
 			stat(4, "Limit", millicores,
 				"The CPU limit that the kernel currently enforces (cpu.max). It can differ from the pod's spec.",
-				limit),
+				limit).size(2, 4),
 			stat(5, "Set to", millicores,
 				"The recommended limit for this container, if its limit is too low. Other replicas may need more, so prefer the value on the "+
 					"dashboard Workload. If the pod has a pod-level limit, open the row (pod) in the table below.",
-				cpulimit.TooLowPromQL(limit, "sum("+metric+"recommended_limit_cores"+of+")")).optional(),
+				cpulimit.TooLowPromQL(limit, "sum("+metric+"recommended_limit_cores"+of+")")).optional().size(3, 4),
 			stat(1, "CPU reported, of limit", "percentunit",
 				"CPU usage as kubectl top shows it, divided by the CPU limit. It is an average over 15 s or more, which hides shorter bursts.",
 				"sum(max by ("+by+") ("+metric+"reported_cores"+of+")) / "+limit),
@@ -65,14 +66,14 @@ func container() Dashboard {
 				"Share of the throttled time in which the CPU was idle. If it is high, the limit protects no other "+
 					"container, and raising or removing it costs the neighbors little. It is only measured while the container "+
 					"is throttled.",
-				whileIdle).lines(above(0.5, "orange")...),
+				atMostOne(whileIdle)),
 			table(18, "Containers shown", "The pods and nodes that this dashboard shows, and their workloads. If a pod has a pod-level CPU limit, "+
 				"the additional row (pod) opens that limit.",
 				column{label: "namespace", title: "Namespace"},
 				column{label: "workload_kind", title: "Kind"},
 				column{label: "workload", title: "Workload", link: toWorkload().with("${container:queryparam}")},
 				column{label: "pod", title: "Pod"},
-				column{label: "container", title: "Container", link: toContainer()},
+				column{label: "container", title: "Container", link: selectContainer(UIDContainer, "instance", "namespace", "workload", "pod")},
 				column{label: "instance", title: "Node", link: toNode()},
 				column{label: "qos", title: "QoS"},
 				column{title: "Series", expr: "label_replace(count by (" + by + ", workload_kind, workload, qos) (" + info + of + " or " + info + ofPods + `), "workload", "", "workload_kind", "Pod|StaticPod")`, hidden: true},
@@ -136,8 +137,8 @@ func container() Dashboard {
 				q("throttled", "sum(rate("+metric+"throttled_seconds_total"+rated+"))"),
 				q("while idle", "sum(rate("+metric+"throttled_idle_seconds_total"+rated+"))"),
 				q("by any limit", "sum(rate("+metric+"hierarchical_throttled_seconds_total"+rated+"))")),
-			series(21, "CPU used by others during waits", millicores,
-				"CPU time of the containers that ran while this container waited for a CPU without being throttled. node: "+
+			series(21, "Threads waiting, by who ran", "short",
+				"Average number of this container's threads that waited for a CPU without being throttled, by the container that ran meanwhile. node: "+
 					"kernel threads. other: all containers except the top three. CPU requests determine each container's "+
 					"share, so raise this container's request or spread the load.",
 				q("{{by_namespace}} {{by_pod}} {{by_container}}", most("by_namespace, by_pod, by_container",
@@ -245,4 +246,14 @@ func container() Dashboard {
 			).size(gridWidth, 5),
 		),
 	)
+}
+
+// showImpact returns a tile with the worst impact on the workloads of some containers.
+func showImpact(containers string) *Panel {
+	s := scope{namespaces: inCluster + `namespace=~"$namespace"`}
+	impact := "max(" + s.impact(s.info()) + " and on (" + byWorkload + ") (" + containers + "))"
+
+	return stat(24, "Impact on the workload", count,
+		"The worst impact on any replica of this container, or on its pod-level limit, as on the dashboard Workload. "+impactLegend,
+		impact).withTexts(impactTexts())
 }

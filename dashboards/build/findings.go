@@ -2,9 +2,11 @@ package build
 
 import "github.com/kernel-gossip/kernel-gossip/internal/limit"
 
+const impactLegend = "Impact: latency is what the CPU limit adds to the slowest 1% of requests. queued is how long other work " +
+	"queued behind the limit, and can include background work. Red is measured harm, and (past) marks harm that has paused."
+
 // impactDescription explains the columns of findingColumns.
-const impactDescription = "Impact: latency is what the CPU limit adds to the slowest 1% of requests. queued is how long other work " +
-	"queued behind the limit, and can include background work. (past) marks harm that has paused. Usage and Throttled describe the most " +
+const impactDescription = impactLegend + " Usage and Throttled describe the most " +
 	"throttled replica in the last 5 minutes. Set to: the recommended limit, which is lower than the current limit only after a week of data. " +
 	"Pods: how many replicas are throttled. `kubectl gossip show` says how certain the limit is, and prints the command."
 

@@ -6,6 +6,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+	peaks "github.com/kernel-gossip/kernel-gossip/internal/peak"
 )
 
 // A query returns only numbers, so an impact is a code with ten digits. Two digits are its rank, seven are
@@ -21,6 +22,7 @@ const (
 	stalled
 	droppedConnections
 	addedLatency
+	delayedAndQueued // The amount is the queue time.
 	restarted
 	oomKilled
 
@@ -28,12 +30,14 @@ const (
 	continuing impactRank = 10
 )
 
+const maxAmount = 9_999_999
+
 // warningHold is how long a warning outlasts its harm.
 const warningHold = "30m"
 
 // withAmount returns the code for each series of an amount.
 func (r impactRank) withAmount(amount string) string {
-	return fmt.Sprintf("%de8 + 10 * round(clamp_max(%s, 9999999))", r, maxByWorkload(amount))
+	return fmt.Sprintf("%de8 + 10 * round(clamp_max(%s, %d))", r, maxByWorkload(amount), maxAmount)
 }
 
 // where returns the code for each series of a condition.
@@ -41,27 +45,48 @@ func (r impactRank) where(condition string) string {
 	return fmt.Sprintf("%de8 * group by (%s) (%s)", r, byWorkload, condition)
 }
 
+// ofReplicas is like where for a condition that lacks a workload's labels. See withOwners.
+func (r impactRank) ofReplicas(condition string) string {
+	return fmt.Sprintf("%de8 * group by (%s) (%s)", r, byPodName, condition)
+}
+
 func (s scope) harmfulDelay(matchers ...string) string {
 	return s.record("harmful_delay_seconds:max5m", matchers...)
 }
 
-// latencyCodes returns the codes of delayed requests. A delay by a pod-level limit belongs to the pod's row.
-func (s scope) latencyCodes() string {
-	codes := anyOf(
-		addedLatency.withAmount("1000 * "+s.harmfulDelay(`evidence="requests_delayed"`)),
-		addedLatency.withAmount("1000 * "+s.harmfulDelay(`evidence="work_delayed"`))+" + 1")
+// latencyCodes returns the codes of delays that have the label evidence.
+func latencyCodes(delays string) string {
+	const isBound = `(label_replace(vector(0), "evidence", "requests_delayed", "", "") or label_replace(vector(1), "evidence", "work_delayed", "", ""))`
+	return maxByWorkload(fmt.Sprintf("%de8 + 10 * round(clamp_max(1000 * %s, %d)) + on (evidence) group_left () %s", addedLatency, delays, maxAmount, isBound))
+}
+
+func (s scope) longQueue() string {
+	return "(" + s.record("cpu_throttle_queue_seconds:max") + " > " + num(delay.HarmfulSeconds) + ")"
+}
+
+// queueBeyondDelay returns the queue times that the measured delay does not explain, like impact.WithQueue.
+func (s scope) queueBeyondDelay() string {
+	traced := s.harmfulDelay(`evidence="requests_delayed"`)
+	bound := s.harmfulDelay(`evidence="work_delayed"`)
+	explained := maxByWorkload(num(delay.MissedQueueFactor) + " * " + traced + " or " + bound)
+	return "(" + s.longQueue() + " > on (" + byWorkload + ") " + explained + ")"
+}
+
+// byResponsibleLimit moves the values that a pod-level limit causes to the pod's row, and omits the workloads that opted out.
+func (s scope) byResponsibleLimit(values string) string {
 	byPodLimit := " on (" + byWorkload + ") " + s.record("cpu_limited_by_pod:bool")
-
-	return "(" + anyOf(codes+" unless"+byPodLimit, "max by ("+byOwner+") ("+codes+" and"+byPodLimit+")") + s.unlessOptedOut() + ")"
+	ofPods := "max by (" + byOwner + ", evidence) (" + values + " and" + byPodLimit + ")"
+	return "(" + anyOf(values+" unless"+byPodLimit, ofPods) + s.unlessOptedOut() + ")"
 }
 
-// ownersOf returns the workloads of some containers, including containers that wait for a restart.
-func (s scope) ownersOf(containers string) string {
-	return maxByWorkload("last_over_time(" + s.info() + "[10m]) and on (namespace, pod, container) " + containers)
+// withOwners adds the labels of their workloads to the values of containers, including containers that wait for a restart.
+func (s scope) withOwners(containers string) string {
+	owners := "group by (" + byWorkload + ", pod) (last_over_time(" + s.info() + "[10m]))"
+	return owners + " * on (" + byPodName + ") group_left () max by (" + byPodName + ") (" + containers + ")"
 }
 
-func (s scope) restarts() string {
-	return s.ownersOf(s.ofContainers("kernel_gossip_operator_last_cpu_limit_restart_timestamp_seconds") + " > time() - 1800")
+func (s scope) restartedContainers() string {
+	return s.ofContainers("kernel_gossip_operator_last_cpu_limit_restart_timestamp_seconds") + " > time() - 1800"
 }
 
 // evidence selects a record that only the alert set "workload" has.
@@ -71,29 +96,42 @@ func (s scope) evidence(pattern string) string {
 
 // classicAlerts replaces evidence in the classic alert set. Alerts have no amount.
 func (s scope) classicAlerts(pattern string) string {
-	return s.ownersOf(`ALERTS{alertname=~"KernelGossip(` + pattern + `)", alertstate="firing", ` + s.namespaces + "}")
+	return `ALERTS{alertname=~"KernelGossip(` + pattern + `)", alertstate="firing", ` + s.namespaces + "}"
 }
 
 func (s scope) continuingHarm() string {
-	return fmt.Sprintf("%de8 + ", continuing) + anyOf(
-		oomKilled.where(s.ownersOf(s.ofContainers("container:kernel_gossip_oom_kills:increase10m")+" > 0")),
-		restarted.where(s.restarts()),
-		s.latencyCodes(),
+	ofReplicas := anyOf(
+		oomKilled.ofReplicas(s.ofContainers("container:kernel_gossip_oom_kills:increase10m")+" > 0"),
+		restarted.ofReplicas(s.restartedContainers()),
+		droppedConnections.ofReplicas(s.classicAlerts("AcceptQueueFull")),
+		stalled.ofReplicas(s.classicAlerts("CPUStarved|MemoryStalled")))
+
+	return fmt.Sprintf("%de8 + ", continuing) + maxByWorkload(anyOf(
+		s.withOwners(ofReplicas),
+		s.byResponsibleLimit(anyOf(delayedAndQueued.withAmount("1000 * "+s.queueBeyondDelay()), latencyCodes(s.harmfulDelay()))),
 		droppedConnections.withAmount("100 * "+s.evidence("accept_queue_full")),
-		droppedConnections.where(s.classicAlerts("AcceptQueueFull")),
-		stalled.withAmount("100 * "+s.evidence("starved|memory_stalled")),
-		stalled.where(s.classicAlerts("CPUStarved|MemoryStalled")))
+		stalled.withAmount("100 * "+s.evidence("starved|memory_stalled"))))
 }
 
-// pastHarm returns the last day's worst delay at the current limit, and other harm whose warning may still fire.
+// pastDelay returns the worst delay of the peaks that still count. Each step of its subquery repeats the
+// work, so the subquery omits the containers whose delay continues, and compares only the limits of the others.
+func (s scope) pastDelay() string {
+	continues := " unless on (" + byWorkload + ") " + s.harmfulDelay() + " @ end()"
+	wasDelayed := "(count_over_time(" + s.harmfulDelay() + "[" + peaks.Range() + "] @ end())" + continues + ")"
+	limits := s.record("cpu_limit_cores:min")
+	stillCounts := peaks.CountsExpr("min_over_time("+limits+"[6m])", "("+limits+" @ end() and on ("+byOwner+") "+wasDelayed+")")
+
+	delays := s.byResponsibleLimit("(" + s.harmfulDelay() + continues + ")")
+	return "max_over_time((" + delays + " and on (" + byWorkload + ") " + stillCounts + ")[" + peaks.Range() + ":5m])"
+}
+
+// pastHarm returns past delays, and other harm whose warning may still fire.
 func (s scope) pastHarm() string {
 	recent := func(selector string) string { return "max_over_time(" + selector + "[" + warningHold + "])" }
-	limits := s.record("cpu_limit_cores:min")
-	notRaisedSince := "min_over_time(" + limits + "[6m]) >= " + limits + " @ end()"
 
 	return anyOf(
 		oomKilled.where(recent(s.evidence("oom_killed"))),
-		"max_over_time(("+s.latencyCodes()+" and on ("+byWorkload+") "+notRaisedSince+")[1d:5m])",
+		latencyCodes(s.pastDelay()),
 		addedLatency.withAmount("1000 * "+recent(s.harmfulDelay(barePods))),
 		droppedConnections.withAmount("100 * "+recent(s.evidence("accept_queue_full"))),
 		stalled.withAmount("100 * "+recent(s.evidence("starved|memory_stalled"))))
@@ -102,59 +140,26 @@ func (s scope) pastHarm() string {
 // harm returns the code of each harmed container.
 func (s scope) harm() string { return anyOf(s.continuingHarm(), s.pastHarm()) }
 
-// impact returns the code of each container with an impact. The remaining series of others get noneMeasured.
+// impact returns the code of each container that has an impact, or whose limit is too low. The remaining series of
+// others get noneMeasured.
 func (s scope) impact(others string) string {
-	batch := s
-	batch.workloads = append([]string{`workload_kind=~"` + owner.BatchKindsPattern() + `"`}, s.workloads...)
-	queueTime := s.record("cpu_throttle_queue_seconds:max") + " > " + num(delay.HarmfulSeconds) + s.unlessOptedOut()
+	ifTooLow := anyOf(
+		runsLonger.where(s.record("cpu_limit_cores:recent", `workload_kind=~"`+owner.BatchKindsPattern()+`"`)),
+		noneMeasured.where(s.narrow(limit.RaiseRecordsPromQL())),
+		slowerStart.where(s.record("cpu_limit_cores:recent")))
 
 	return anyOf(
 		s.harm(),
-		queuedWork.withAmount("round(1000 * ("+queueTime+"), 10)"),
-		runsLonger.where(batch.tooLow()),
-		slowerStart.where(s.tooLow()+" unless "+s.narrow(limit.RaiseRecordsPromQL())),
+		queuedWork.withAmount("1000 * "+s.longQueue()+s.unlessOptedOut()),
+		ifTooLow+" and "+s.tooLow(),
 		noneMeasured.where(others))
 }
 
-// harmAge returns the seconds since the first harm of the last day.
+// harmAge returns the seconds since the first harm of the last day. Only the last hour is exact to the minute.
 func (s scope) harmAge() string {
-	first := func(selector string) string { return "min_over_time(timestamp(" + selector + ")[1d:1m])" }
-	return maxByWorkload("time() - " + anyOf(first(s.harmfulDelay()), first(s.record("harm:max", `evidence!="host_tampering"`))))
-}
-
-// impactTexts returns the mappings from codes to texts. The first match applies.
-func impactTexts() []mapping {
-	const (
-		seconds = `0*([1-9]\d*)(\d)\d\d`
-		number  = `0*([1-9]\d*)`
-		ignored = `\d+`
-	)
-
-	var texts []mapping
-	add := func(rank impactRank, digits, text, color string) {
-		texts = append(texts, replacing(fmt.Sprintf("^%d%s$", rank, digits), text, color))
+	since := func(window string) string {
+		first := func(selector string) string { return "min_over_time(timestamp(" + selector + ")" + window + ")" }
+		return maxByWorkload("time() - " + anyOf(first(s.harmfulDelay()), first(s.record("harm:max", `evidence!~"host_tampering|.+_delayed"`))))
 	}
-	addHarm := func(rank impactRank, digits, text string) {
-		add(rank+continuing, digits, text, "red")
-		add(rank, digits, text+" (past)", "orange")
-	}
-
-	addHarm(oomKilled, ignored, "OOM kills")
-	addHarm(restarted, ignored, "restarts")
-	addHarm(addedLatency, seconds+"0", "latency +$1.$2s")
-	addHarm(addedLatency, seconds+"1", "latency +$1.$2s or more")
-	addHarm(addedLatency, number+"0", "latency +$1ms")
-	addHarm(addedLatency, number+"1", "latency +$1ms or more")
-	addHarm(droppedConnections, number+"0", "$1% not accepted")
-	addHarm(droppedConnections, ignored, "some not accepted")
-	addHarm(stalled, number+"0", "stalled $1%")
-	addHarm(stalled, ignored, "stalled")
-	add(queuedWork, `0*[1-9]\d{5,}`, "queued >10s", "text")
-	add(queuedWork, seconds+"0", "queued ~$1.$2s", "text")
-	add(queuedWork, number+"0", "queued ~$1ms", "text")
-	add(runsLonger, ignored, "runs longer", "text")
-	add(noneMeasured, ignored, "none measured", "text")
-	add(slowerStart, ignored, "slower start", "text")
-
-	return texts
+	return anyOf(since("["+peaks.Range()+":5m]")+" > 3600", since("[65m:1m]"))
 }

@@ -42,10 +42,11 @@ func (d Dashboard) JSON() ([]byte, error) {
 // File is the name of the dashboard's file.
 func (d Dashboard) File() string { return d.UID + ".json" }
 
-// menu is a link at the top of a dashboard that lists all dashboards with the given tags.
+// menu is a link at the top of a dashboard.
 type menu struct {
 	Title       string   `json:"title"`
 	Type        string   `json:"type"`
+	URL         string   `json:"url"`
 	Tags        []string `json:"tags"`
 	Icon        string   `json:"icon"`
 	Tooltip     string   `json:"tooltip"`
@@ -156,6 +157,7 @@ type target struct {
 	Expr         string `json:"expr"`
 	LegendFormat string `json:"legendFormat,omitempty"`
 	Format       string `json:"format"`
+	MinStep      string `json:"interval,omitempty"`
 	Instant      bool   `json:"instant"`
 	Range        bool   `json:"range"`
 	EditorMode   string `json:"editorMode"`

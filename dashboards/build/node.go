@@ -31,6 +31,10 @@ func node() Dashboard {
 	highest := func(series, of string) string {
 		return most(by, "max by ("+by+") ("+series+of+")", filtered(peak(by, series, of)))
 	}
+	// Among equally throttled containers, the busiest come first. The last two alternatives stand in for missing records.
+	busy := filtered(record + "cpu_usage_cores:rate5m" + of)
+	rows := fmt.Sprintf("topk(%d, max by (%s) %s)", maxRows, by, anyOf("1e6 * "+ratio+" + "+busy, busy, ratio, "0 * "+used))
+	inRows := func(containers string) string { return containers + " and on (" + by + ") " + rows }
 	const pressure = "kernel_gossip_pressure_seconds_total{" + selector + `, kind="some"}`
 	const taken = by + ", by_namespace, by_pod, by_container"
 	return newDashboard(UIDNode, "kernel-gossip / Node",
@@ -51,17 +55,18 @@ func node() Dashboard {
 				"sum("+filtered(outermost(record+"cpu_limit_cores:max"))+")"),
 		}}.each(6, 3),
 		section{title: "Containers", panels: []*Panel{
-			table(12, "Containers", "One row per container, the most throttled first. A pod-level CPU limit is shown as the container (pod). "+
-				"Click a container to open its dashboard.",
+			table(12, fmt.Sprintf("The %d most throttled or busiest containers", maxRows),
+				"To see other containers, select a node, a namespace or a workload. A pod-level CPU limit is shown as the container (pod). "+
+					"Click a container to open its dashboard.",
 				column{label: "namespace", title: "Namespace"},
 				column{label: "pod", title: "Pod"},
 				column{label: "container", title: "Container", link: toContainer()},
 				column{label: "instance", title: "Node"},
-				column{title: "Usage", expr: used, unit: millicores},
-				column{title: "Throttled", expr: ratio, unit: "percentunit", lines: throttledLines(), sorts: true},
-				column{title: "Limit", expr: limit, unit: millicores},
-				column{title: "Reported", expr: reported, unit: millicores},
-				column{title: "Demand", expr: filtered("max by (" + by + ") (" + metric + "demand_cores" + of + ")"), unit: millicores},
+				column{title: "Usage", expr: inRows(used), unit: millicores},
+				column{title: "Throttled", expr: inRows(ratio), unit: "percentunit", sorts: true},
+				column{title: "Limit", expr: inRows(limit), unit: millicores},
+				column{title: "Reported", expr: inRows(reported), unit: millicores},
+				column{title: "Demand", expr: inRows("max by (" + by + ") (" + metric + "demand_cores" + of + ")"), unit: millicores},
 			),
 		}},
 		section{title: "CPU", panels: []*Panel{
@@ -73,15 +78,15 @@ func node() Dashboard {
 				"CPU that containers waited for because other containers, system services or their own threads used it. If "+
 					"this value is high, the node has more work than CPUs, and limits are not the cause.",
 				q(name, highest(metric+"gap_cores", "{"+selector+`, kind="contended"}`))),
-			table(27, "Who used the CPU while others waited",
+			table(27, fmt.Sprintf("Who ran while others waited: the %d longest waits", maxRows),
 				"Each row shows a container that waited for a CPU without being throttled, and a container that ran during "+
-					"the wait. The 50 rows with the most CPU time per second are shown. If another pod ran, raise the CPU request "+
+					"the wait. Threads waiting is an average, and can exceed the number of CPUs. If another pod ran, raise the CPU request "+
 					"of the waiting container, or move one of the two pods to another node.",
 				column{label: "namespace", title: "Namespace"},
 				column{label: "pod", title: "Pod"},
 				column{label: "container", title: "Container", link: toContainer()},
 				column{label: "instance", title: "Node"},
-				column{title: "CPU taken", expr: "topk(50, " + withoutPods(rate(taken, metric+"wait_by_seconds_total")) + " > 0)", unit: millicores},
+				column{title: "Threads waiting", expr: fmt.Sprintf("topk(%d, %s > 0)", maxRows, withoutPods(rate(taken, metric+"wait_by_seconds_total"))), unit: "short"},
 				column{label: "by_namespace", title: "By namespace"},
 				column{label: "by_pod", title: "By pod"},
 				column{label: "by_container", title: "By container"},

@@ -1,6 +1,7 @@
 package build
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
@@ -15,7 +16,7 @@ func overview() Dashboard {
 	columns := append(s.findingColumns(listImpacts(s)), column{title: "Since", expr: s.harmAge(), unit: age})
 	countWorkloads := func(expr string) string { return "count(group by (" + byOwner + ") (" + expr + "))" }
 	// A tile shows 0 only if the rules have results. Otherwise it has no data.
-	orZero := " or 0 * count(" + s.replicas(s.ofContainers("container:kernel_gossip_cpu_usage_cores:rate5m")) + ")"
+	orZero := " or 0 * count(" + s.ofContainers("container:kernel_gossip_cpu_usage_cores:rate5m") + " and on (" + by + ") " + s.info() + ")"
 	fromOne := func(color string) []step { return []step{{Color: "text"}, {Color: color, Value: new(1.0)}} }
 
 	return newDashboard(UIDLying, "kernel-gossip / Overview",
@@ -35,8 +36,8 @@ func overview() Dashboard {
 				countWorkloads(s.info())).size(8, 3),
 			table(16, "Impact and recommended CPU limits",
 				"One row per container that is harmed or whose limit should change, the worst first. Since: the first harm of the last day. "+impactDescription,
-				columns...).whenEmpty("No harm was measured, and no limit is known to be wrong.").size(gridWidth, 7),
-			drawUsageBesideThrottling(s),
+				columns...).withManyRows().whenEmpty("No harm was measured, and no limit is known to be wrong.").size(gridWidth, 7),
+			drawUsageBesideDemand(s),
 			series(21, "Latency added by the CPU limit", "s",
 				"Time that throttling added to the slowest 1% of requests over 5 minutes, or a lower bound, for the eight most "+
 					"delayed containers. A line exists only while the delay is harmful.",
@@ -62,37 +63,52 @@ func overview() Dashboard {
 // workload only at the end, because some stores limit the length of a query.
 func listImpacts(s scope) string {
 	all := scope{namespaces: s.namespaces}
-	needsAnotherLimit := anyOf(all.tooLow(), all.heavilyThrottled(), all.lowerLimit())
+	needsAnotherLimit := anyOf(all.heavilyThrottled(), all.lowerLimit())
 	notChosen := "last_over_time(" + all.info(`workload!~"$workload"`) + "[1h])"
 
 	return all.impact(needsAnotherLimit) + " unless on (workload) " + notChosen
 }
 
-// drawUsageBesideThrottling shows that the reported usage of the worst workloads looks low while the kernel throttles them.
-func drawUsageBesideThrottling(s scope) *Panel {
-	delayedNow := "1e6 + " + maxByWorkload(s.harmfulDelay()+" @ end()")
-	delayedEarlier := "1 + " + peak(byWorkload, s.harmfulDelay(), "")
-	throttled := peak(byWorkload, s.record("cpu_throttled_periods:ratio_rate1h"), "")
-	ranked := anyOf(delayedNow, delayedEarlier, throttled)
-	worst := "topk(1, " + ranked + ")"
-	second := "topk(1, " + ranked + " unless " + worst + ")"
+// worstReplica returns the most throttled replica of the most delayed container, or else of all containers. It
+// reads the end of the time range, so Prometheus computes it only once for all steps of a graph.
+func worstReplica(s scope) string {
+	const atEnd = " @ end()"
+	delayedNow := "1e6 + " + maxByWorkload(s.harmfulDelay()+atEnd)
+	mostDelayed := "topk(1, " + anyOf(delayedNow, peak(byWorkload, s.harmfulDelay(), "")) + ")"
+	delayedReplicas := "(" + s.info() + atEnd + " and on (" + byWorkload + ") " + mostDelayed + ")"
 
-	var queries []query
-	for _, chosen := range []string{worst, second} {
-		queries = append(queries,
-			q("{{workload}} {{container}}: throttled periods", maxByWorkload(s.throttledReplicas())+" and "+chosen),
-			q("{{workload}} {{container}}: usage of limit", atMostOne(s.ofWorstReplica("container:kernel_gossip_cpu_reported:ratio_limit_avg5m"))+" and "+chosen))
+	throttled := s.ofContainers(throttledRatio) + atEnd
+	notChosen := scope{namespaces: s.namespaces}.info(`workload!~"$workload"`) + atEnd
+	ofDelayed := "topk(1, " + throttled + " and on (" + by + ") " + delayedReplicas + ")"
+	ofAll := "topk(1, " + throttled + " unless on (" + by + ") " + notChosen + ")"
+
+	return "(" + ofDelayed + " or on () " + ofAll + ")"
+}
+
+// drawUsageBesideDemand shows that the reported usage looks low while the container needs more than its limit.
+func drawUsageBesideDemand(s scope) *Panel {
+	ofWorst := func(gauge string) string {
+		return "max by (" + by + ") (" + s.ofContainers("kernel_gossip_cpu_"+gauge) + " and on (" + by + ") " + worstReplica(s) + ")"
+	}
+	currentLimit := "max by (" + by + ") (" + s.ofContainers("kernel_gossip_cpu_limit_cores") + " @ end() and on (" + by + ") " + worstReplica(s) + ")"
+	const subject = "{{pod}} {{container}}: "
+
+	p := series(20, "Reported usage and demand of the worst container", millicores,
+		"The most throttled replica of the most delayed container, or else of the most throttled container. reported: the usage as kubectl "+
+			"top shows it. demand: the usage, plus the time that the kernel made threads wait. Both are averages. The recommended limit "+
+			"also covers the replica's bursts, and is shown if the current limit is too low.",
+		q(subject+"reported", ofWorst("reported_cores")),
+		q(subject+"demand", ofWorst("demand_cores")),
+		q(subject+"limit", ofWorst("limit_cores")),
+		q(subject+"recommended limit", limit.TooLowPromQL(currentLimit, ofWorst("recommended_limit_cores"))))
+
+	for i, t := range p.Targets {
+		p.Targets[i].MinStep = "1m" // Each step reads every container.
+		name := strings.TrimPrefix(t.LegendFormat, subject)
+		p.styled(": "+name+"$", styleOf(name)...)
 	}
 
-	p := series(20, "Reported usage and throttling of the worst workloads", "percentunit",
-		"The most throttled replica of the two worst containers, over 5 minutes. The usage is what kubectl top reports, as a share of the "+
-			"CPU limit. It is an average, so it can look low while the kernel throttles each burst.", queries...)
-	for i, color := range []string{"dark-red", "dark-blue", "orange", "dark-green"} {
-		p.FieldConfig.Overrides = append(p.FieldConfig.Overrides, override("byFrameRefID", p.Targets[i].RefID, fixed(color)))
-	}
-	p.styled("throttled periods$", property{"custom.fillOpacity", 30}, property{"custom.lineWidth", 0})
-
-	return p.share().withPlainLegend().whenEmpty(notRecorded)
+	return p.styled(": reported$", property{"custom.fillOpacity", 30}).withPlainLegend().whenEmpty(notRecorded)
 }
 
 // listThrottledContainers shows the gap between the reported usage and the kernel's measurements. It also works outside Kubernetes.
@@ -102,13 +118,13 @@ func listThrottledContainers() *Panel {
 		record = "container:kernel_gossip_cpu_"
 	)
 	active := responsible(record + "periods:rate5m" + of + " >= " + num(rules.ActivePeriods))
-	top := "topk(50, " + filtered(record+"throttled_periods:ratio_rate5m"+of) + " > " + num(limit.Budget) + " and " + active + ")"
+	top := fmt.Sprintf("topk(%d, %s > %s and %s)", maxRows, filtered(record+"throttled_periods:ratio_rate5m"+of), num(limit.Budget), active)
 	ofTop := func(metric string) string {
-		return "max by (" + by + ") (" + metric + of + ") and on (" + by + ") " + top
+		return "max by (" + by + ") (" + metric + of + " and on (" + by + ") " + top + ")"
 	}
 
-	return table(7, "Reported usage and demand of throttled containers",
-		"The 50 most throttled containers of the last 5 minutes. Reported: the usage as kubectl top shows it. Usage: as the kernel counts it. "+
+	return table(7, fmt.Sprintf("The %d most throttled containers", maxRows),
+		"The values cover the last 5 minutes. Throttling alone is no harm, so the first table shows the impact. Reported: the usage as kubectl top shows it. Usage: as the kernel counts it. "+
 			"Demand: the usage, plus the time that was spent throttled or waiting for a CPU. Demand is an average, and not a recommended limit. "+
 			"A pod-level CPU limit is shown as the container (pod).",
 		column{label: "namespace", title: "Namespace"},
@@ -116,7 +132,7 @@ func listThrottledContainers() *Panel {
 		column{label: "container", title: "Container", link: toContainer()},
 		column{label: "instance", title: "Node", link: toNode()},
 		column{title: "Usage", expr: ofTop(record + "usage_cores:rate5m"), unit: millicores},
-		column{title: "Throttled", expr: ofTop(record + "throttled_periods:ratio_rate5m"), unit: "percentunit", lines: throttledLines(), sorts: true},
+		column{title: "Throttled", expr: ofTop(record + "throttled_periods:ratio_rate5m"), unit: "percentunit", sorts: true},
 		column{title: "Limit", expr: ofTop(record + "limit_cores:max"), unit: millicores},
 		column{title: "Reported", expr: ofTop(record + "reported_cores:avg5m"), unit: millicores},
 		column{title: "Demand", expr: ofTop("kernel_gossip_cpu_demand_cores"), unit: millicores},

@@ -41,15 +41,16 @@ func inUnit(unit, expr string) string {
 	return expr
 }
 
-// look returns the color and line style of a series name, which are the same in all graphs. Limits
-// are dashed, because they are settings and not measurements.
+// look returns the color and line style of a series name, which are the same in all graphs. Red is only for
+// measured harm, which throttling alone is not. Limits are dashed, because they are settings and not measurements.
 func look(name string) (color string, dashed bool) {
 	for color, names := range map[string][]string{
-		"blue":         {"reported", "total", "duration"},
+		"blue":         {"reported", "total", "duration", "needed for 0.5%"},
 		"green":        {"usage", "working set", "complete", "established", "container"},
-		"orange":       {"demand", "incomplete", "retransmitted", "sandbox", "needed for 1%{{source}}"},
-		"red":          {"denied", "throttled", "failed", "OOM kills", "accept queue full", "added by throttling", "needed for 0.5%"},
-		"dark-red":     {"needed for 0.1%", "added, lower bound"},
+		"orange":       {"demand", "throttled", "incomplete", "retransmitted", "sandbox", "needed for 1%{{source}}"},
+		"red":          {"failed", "OOM kills", "accept queue full", "added by throttling"},
+		"dark-red":     {"added, lower bound"},
+		"dark-green":   {"needed for 0.1%", "recommended limit"},
 		"yellow":       {"contended", "waiting", "waiting for a CPU", "charged", "refused", "prepare", "setup", "needed for 5%"},
 		"light-blue":   {"averaging", "while idle", "queued work"},
 		"light-green":  {"accounting"},
@@ -57,7 +58,7 @@ func look(name string) (color string, dashed bool) {
 		"light-purple": {"highest limit"},
 	} {
 		if slices.Contains(names, name) {
-			return color, slices.Contains([]string{"limit", "highest limit"}, name)
+			return color, slices.Contains([]string{"limit", "highest limit", "recommended limit"}, name)
 		}
 	}
 	return "", false
@@ -94,18 +95,24 @@ func looks(queries []query) []object {
 			names, colored = valuesOf(label), ""
 		}
 		for _, name := range names {
-			color, dashed := look(cmp.Or(colored, name))
-			if color == "" {
-				continue
+			if properties := styleOf(cmp.Or(colored, name)); properties != nil {
+				out = append(out, override("byName", name, properties...))
 			}
-			properties := []property{fixed(color)}
-			if dashed {
-				properties = append(properties, property{"custom.lineStyle", object{"fill": "dash", "dash": []int{10, 10}}}, property{"custom.fillOpacity", 0})
-			}
-			out = append(out, override("byName", name, properties...))
 		}
 	}
 	return out
+}
+
+// styleOf returns the properties for the look of a series name, or nil if the name has no look.
+func styleOf(name string) []property {
+	color, dashed := look(name)
+	switch {
+	case color == "":
+		return nil
+	case dashed:
+		return []property{fixed(color), {"custom.lineStyle", object{"fill": "dash", "dash": []int{10, 10}}}, {"custom.fillOpacity", 0}}
+	}
+	return []property{fixed(color)}
 }
 
 func newPanel(id int, kind, title, unit, description string, queries ...query) *Panel {
@@ -177,6 +184,15 @@ func stat(id int, title, unit, description, expr string) *Panel {
 func (p *Panel) optional() *Panel {
 	p.FieldConfig.Defaults.Mappings = nil
 	return p.whenEmpty("–")
+}
+
+// withTexts makes a stat show the text that the mappings give to its value.
+func (p *Panel) withTexts(texts []mapping) *Panel {
+	p.Targets[0].Format = "table"
+	p.Transformations = []object{convertToText("Value")}
+	p.Options["reduceOptions"].(object)["fields"] = "/^Value$/"
+	p.FieldConfig.Defaults.Mappings = append(texts, p.FieldConfig.Defaults.Mappings...)
+	return p
 }
 
 // axis is the x axis of a curve. Its values come from a numeric label.

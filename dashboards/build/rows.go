@@ -11,6 +11,8 @@ const (
 	byPod = "namespace, pod, instance"
 	// selected matches the series of the selected nodes and namespaces.
 	selected = inCluster + `instance=~"$instance", namespace=~"$namespace"`
+	// maxRows limits a table of containers to the worst ones. The table's title must say so.
+	maxRows = 50
 )
 
 // filtered removes the containers of unselected workloads from an expression. It must consult

@@ -14,6 +14,8 @@ const (
 	byOwner = "namespace, workload_kind, workload"
 	// byWorkload lists the labels that identify a workload's container.
 	byWorkload = byOwner + ", container"
+	// byPodName lists the labels that identify a container in the operator's series, whose instance is not a node.
+	byPodName = "namespace, pod, container"
 	// barePods matches the pods without an owner. They have no records about their limits.
 	barePods = `workload_kind=~"Pod|StaticPod"`
 
@@ -70,9 +72,9 @@ func (s scope) throttledReplicas() string {
 
 // ofWorstReplica returns a metric of the most throttled replica. Among equally throttled replicas, the highest value wins.
 func (s scope) ofWorstReplica(metric string) string {
-	score := s.replicas("(" + s.ofContainers(throttledRatio) + " + 1e-9 * " + s.ofContainers(metric) + ")")
-	worst := "topk by (" + byWorkload + ") (1, " + score + ")"
-	return maxByWorkload("0 * " + worst + " + on (" + by + ") group_left () " + s.ofContainers(metric))
+	plusMetric := " + on (" + by + ") group_left () " + s.ofContainers(metric)
+	worst := "topk by (" + byWorkload + ") (1, 1e9 * " + s.throttledReplicas() + plusMetric + ")"
+	return maxByWorkload("0 * " + worst + plusMetric)
 }
 
 // currentLimit returns the lowest limit of the replicas, or the limit of the last run.
@@ -88,7 +90,8 @@ func (s scope) higherLimit() string {
 	recommended := maxByWorkload(anyOf(s.record("cpu_limit_enough_cores:max7d"), ofBarePods))
 
 	didHarm := maxByWorkload("last_over_time(" + s.harmfulDelay() + "[" + warningHold + "])")
-	return "(" + limit.TooLowPromQL(current, recommended) + " and " + anyOf(s.costsTime(), didHarm, s.restarts(), s.heavilyThrottled()) + ")"
+	restarts := maxByWorkload(s.withOwners(s.restartedContainers()))
+	return "(" + limit.TooLowPromQL(current, recommended) + " and " + anyOf(s.costsTime(), didHarm, restarts, s.heavilyThrottled()) + ")"
 }
 
 // costsTime returns the containers that lost more than negligible time at their current limit in the last week.

@@ -31,7 +31,7 @@ func self() Dashboard {
 					"reason and the fix.",
 				"count("+exporter+"probe_attached"+of+" == 0 unless "+exporter+"probe_unsupported"+of+" == 1) or 0 * count("+exporter+"probe_attached"+of+")").lines(above(1, "orange")...),
 			stat(3, "Collectors failing", count, "Collectors that failed to produce metrics from the last sample. Their metrics are absent.",
-				"count("+exporter+"collector_success"+of+" == 0) or 0 * count("+exporter+"collector_success"+of+")").lines(above(1, "red")...),
+				"count("+exporter+"collector_success"+of+" == 0) or 0 * count("+exporter+"collector_success"+of+")").lines(above(1, "orange")...),
 			stat(4, "CPU of an exporter", millicores, "CPU usage of the busiest exporter process, excluding its BPF programs.",
 				"max(rate(process_cpu_seconds_total"+rated+") and on (job, instance) "+exporter+"build_info"+of+")"),
 			stat(5, "Memory of an exporter", "bytes", "Resident memory of the largest exporter process.",
@@ -57,10 +57,15 @@ func self() Dashboard {
 				q("{{job}} {{instance}}", most("job, instance", "process_resident_memory_bytes"+of+ours, peak("job, instance", "process_resident_memory_bytes", of)+ours))),
 		),
 		section{title: "Probes", panels: []*Panel{
-			table(11, "Probes", "The probes of each node, with missing probes first. If a probe is missing, only its own metrics are absent.",
+			table(11, "Probes", "The probes of each node, with missing probes first. If a probe is missing, only its own metrics are absent. "+
+				"Unsupported means that the kernel lacks a feature, so there is nothing to fix.",
 				column{label: "instance", title: "Node", link: toNode()},
 				column{label: "probe", title: "Probe"},
-				column{title: "Attached", expr: "max by (instance, probe) (" + exporter + "probe_attached" + of + ")", unit: "bool_yes_no", lines: []step{{Color: "orange"}, {Color: "green", Value: new(1.0)}}},
+				column{
+					title: "Attached",
+					expr:  anyOf("max by (instance, probe) ("+exporter+"probe_unsupported"+of+" == 1)", "2 * max by (instance, probe) ("+exporter+"probe_attached"+of+")"),
+					texts: []mapping{replacing("^0$", "No", "orange"), replacing("^1$", "Unsupported", "text"), replacing("^2$", "Yes", "green")},
+				},
 			).ascending().size(gridWidth, 8),
 		}},
 		details("Exporter",

@@ -2,6 +2,8 @@ package build
 
 import (
 	"cmp"
+	"fmt"
+	"slices"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 )
@@ -13,7 +15,6 @@ type column struct {
 	title string
 	expr  string
 	unit  string
-	lines []step
 	// texts replace the digits of the values.
 	texts []mapping
 	link  *link
@@ -28,6 +29,38 @@ type column struct {
 	width int
 }
 
+// rowKey is a hidden label that identifies a row. Grafana merges the results of a table's queries by the labels that they
+// have. Without this label, a result that has only pod-level series, and so no label container, would fill the containers' rows too.
+const rowKey = "row"
+
+// addRowKey adds the label rowKey to the queries of a table of containers.
+func addRowKey(queries []query, columns []column) {
+	hasContainers := slices.ContainsFunc(columns, func(c column) bool { return c.label == "container" })
+	if !hasContainers || len(queries) == 1 {
+		return
+	}
+
+	var labels string
+	for _, c := range columns {
+		if c.label != "" {
+			labels += fmt.Sprintf(", %q", c.label)
+		}
+	}
+	for i := range queries {
+		queries[i].expr = fmt.Sprintf(`label_join(%s, %q, "/"%s)`, queries[i].expr, rowKey, labels)
+	}
+}
+
+// withManyRows gives each empty result of a table of containers a placeholder row, and drops that row after the merge.
+// An empty result has no labels, so Grafana would compare all pairs of rows, which takes seconds in a large cluster.
+func (p *Panel) withManyRows() *Panel {
+	for i := range p.Targets {
+		p.Targets[i].Expr += fmt.Sprintf(` or on () label_replace(vector(0), %q, "none", "", "")`, rowKey)
+	}
+	p.Transformations = append(p.Transformations, dropRowsWithout("Workload"))
+	return p
+}
+
 // table returns a table with one row per label set and one column per query. By default,
 // it is sorted by the first query's column.
 func table(id int, title, description string, columns ...column) *Panel {
@@ -37,8 +70,10 @@ func table(id int, title, description string, columns ...column) *Panel {
 			queries = append(queries, q(c.title, inUnit(c.unit, c.expr)))
 		}
 	}
+	addRowKey(queries, columns)
+
 	p := newPanel(id, "table", title, "none", description, queries...).now("table")
-	rename, order, exclude := map[string]string{}, map[string]int{}, map[string]bool{"Time": true}
+	rename, order, exclude := map[string]string{}, map[string]int{}, map[string]bool{"Time": true, rowKey: true}
 	sortBy := ""
 	n := 0
 	for i, c := range columns {
@@ -67,10 +102,6 @@ func table(id int, title, description string, columns ...column) *Panel {
 			if d := decimals(c.unit); d != nil {
 				properties = append(properties, property{"decimals", *d})
 			}
-		}
-		if c.lines != nil {
-			properties = append(properties, property{"thresholds", absolute(c.lines)},
-				property{"custom.cellOptions", object{"type": "color-text"}})
 		}
 		if c.texts != nil {
 			properties = append(properties, property{"mappings", c.texts}, property{"custom.cellOptions", object{"type": "color-text"}})
@@ -128,4 +159,9 @@ func convertToText(title string) object {
 // replacing returns a mapping whose text can refer to the groups of the pattern.
 func replacing(pattern, text, color string) mapping {
 	return mapping{Type: "regex", Options: object{"pattern": pattern, "result": object{"text": text, "color": color}}}
+}
+
+// inRange returns a mapping for the values between two numbers, inclusive.
+func inRange(from, to int64, text, color string) mapping {
+	return mapping{Type: "range", Options: object{"from": from, "to": to, "result": object{"text": text, "color": color}}}
 }

@@ -1,6 +1,8 @@
 package build
 
 import (
+	"fmt"
+
 	"github.com/kernel-gossip/kernel-gossip/rules"
 )
 
@@ -104,7 +106,8 @@ func drawSlowestRequests(s scope) *Panel {
 		"Mean duration of the slowest 1% of requests, and the parts of it that were spent throttled and waiting for a CPU. After an in-place resize, "+
 			"the lines pause for 5 minutes, because they would mix both limits. "+
 			"Where requests can't be traced, the panel shows a lower bound of the added time, and how long work "+
-			"queued behind the limit. Queued work can include background work.",
+			"queued behind the limit. Queued work can include background work, and 60 s means that the backlog grows. "+
+			"The durations exclude the time that a request waits in a client's connection pool.",
 		q("duration", slowest("all")),
 		q("added by throttling", slowest("throttled")),
 		q("waiting for a CPU", slowest("waiting")),
@@ -115,19 +118,22 @@ func drawSlowestRequests(s scope) *Panel {
 
 func listReplicas(s scope) *Panel {
 	const record = "container:kernel_gossip_cpu_"
+	throttled := s.ofChosenReplicas(record + "throttled_periods:ratio_rate5m")
+	rows := fmt.Sprintf("topk(%d, %s)", maxRows, anyOf(throttled, "0 * max by ("+by+") ("+s.info(chosenContainer)+")"))
+	inRows := func(metric string) string { return s.ofChosenReplicas(metric) + " and " + rows }
 
-	return table(11, "Replicas side by side",
+	return table(11, fmt.Sprintf("The %d most throttled replicas", maxRows),
 		"One row per pod, the most throttled first. If the rows differ widely, the load is spread unevenly, and a higher limit helps only a few pods.",
 		column{label: "namespace", title: "Namespace"},
 		column{label: "pod", title: "Pod"},
 		column{label: "container", title: "Container", link: toContainer()},
 		column{label: "instance", title: "Node", link: toNode()},
-		column{title: "Usage", expr: s.ofChosenReplicas(record + "usage_cores:rate5m"), unit: millicores},
-		column{title: "Throttled", expr: s.ofChosenReplicas(record + "throttled_periods:ratio_rate5m"), unit: "percentunit", lines: throttledLines(), sorts: true},
-		column{title: "Limit", expr: s.ofChosenReplicas("kernel_gossip_cpu_limit_cores"), unit: millicores},
-		column{title: "Request", expr: s.ofChosenReplicas("kernel_gossip_cpu_request_cores"), unit: millicores},
-		column{title: "Reported", expr: s.ofChosenReplicas(record + "reported_cores:avg5m"), unit: millicores},
-		column{title: "Demand", expr: s.ofChosenReplicas("kernel_gossip_cpu_demand_cores"), unit: millicores},
+		column{title: "Usage", expr: inRows(record + "usage_cores:rate5m"), unit: millicores},
+		column{title: "Throttled", expr: inRows(record + "throttled_periods:ratio_rate5m"), unit: "percentunit", sorts: true},
+		column{title: "Limit", expr: inRows("kernel_gossip_cpu_limit_cores"), unit: millicores},
+		column{title: "Request", expr: inRows("kernel_gossip_cpu_request_cores"), unit: millicores},
+		column{title: "Reported", expr: inRows(record + "reported_cores:avg5m"), unit: millicores},
+		column{title: "Demand", expr: inRows("kernel_gossip_cpu_demand_cores"), unit: millicores},
 	).size(gridWidth, 7)
 }
 

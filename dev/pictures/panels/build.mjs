@@ -5,7 +5,13 @@ import { readFileSync } from 'node:fs';
 const { overrides } = JSON.parse(readFileSync('package.json', 'utf8'));
 
 // package.json replaces some packages with an empty one, because only unused parts of Grafana's
-// libraries need them. Importing such a package yields an empty object.
+// libraries need them. The libraries call some of these packages while they load, so every import is a
+// function that does nothing.
+const nothing = `
+  function nothing() { return nothing; }
+  const get = (known, name) => (name in known || typeof name === 'symbol' || name === '__esModule' ? known[name] : nothing);
+  module.exports = Object.setPrototypeOf(nothing, new Proxy(Function.prototype, { get }));`;
+
 const left = {
   name: 'left-out',
   setup(b) {
@@ -14,7 +20,7 @@ const left = {
       const wanted = scope.startsWith('@') ? `${scope}/${name}` : scope;
       return wanted in overrides ? { path: wanted, namespace: 'left-out' } : undefined;
     });
-    b.onLoad({ filter: /.*/, namespace: 'left-out' }, () => ({ contents: 'module.exports = {}' }));
+    b.onLoad({ filter: /.*/, namespace: 'left-out' }, () => ({ contents: nothing }));
   },
 };
 

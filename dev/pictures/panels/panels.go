@@ -1,11 +1,10 @@
-// Package panels draws dashboards with Grafana's own libraries in a headless Chromium. The data
-// comes from recordings.
+// Package panels draws dashboards and runs their variables with Grafana's own libraries, in a headless
+// Chromium. The data comes from recordings.
 package panels
 
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -105,6 +104,11 @@ type Painter struct {
 
 // New installs the libraries if they are missing or outdated, bundles them, and opens the page.
 func New(ctx context.Context, repository string) (*Painter, error) {
+	return newPainter(ctx, repository, http.NewServeMux())
+}
+
+// newPainter adds the page's files to some routes, and serves them.
+func newPainter(ctx context.Context, repository string, files *http.ServeMux) (*Painter, error) {
 	source := filepath.Join(repository, "dev", "pictures", "panels")
 	if err := install(ctx, source); err != nil {
 		return nil, err
@@ -118,7 +122,6 @@ func New(ctx context.Context, repository string) (*Painter, error) {
 		p.Close()
 		return nil, err
 	}
-	files := http.NewServeMux()
 	files.Handle("/", http.FileServer(http.Dir(dir)))
 	// Grafana's components load their icons from here.
 	files.Handle("/public/", http.StripPrefix("/public/", http.FileServer(http.Dir(filepath.Join(source, "node_modules", "@grafana", "ui", "dist", "public")))))
@@ -166,20 +169,12 @@ func (p *Painter) Close() {
 
 // Draw draws a dashboard and looks for faults in it.
 func (p *Painter) Draw(s play.Scene, look Look) ([]Fault, error) {
-	scene, err := json.Marshal(s)
-	if err != nil {
-		return nil, err
-	}
-	options, err := json.Marshal(look)
-	if err != nil {
-		return nil, err
-	}
 	if err := chromedp.Do(p.ctx, chromedp.EmulateViewport(look.Width+32, 1000)); err != nil {
 		return nil, err
 	}
-	found, err := chromedp.Run(p.ctx, chromedp.Evaluate[[]Fault](fmt.Sprintf("window.draw(%s, %s)", scene, options), chromedp.EvalAwaitPromise))
+	found, err := call[[]Fault](p, "draw", s, look)
 	if err != nil {
-		return nil, fmt.Errorf("drawing %s: %w %v", s.Name, err, p.problem.Load())
+		return nil, fmt.Errorf("drawing %s: %w", s.Name, err)
 	}
 	return found, nil
 }
@@ -204,27 +199,16 @@ func (p *Painter) Picture(height float64) ([]byte, error) {
 	return browser.Smaller(shot.Data)
 }
 
-// Installed reports whether the packages of the lock file are installed, so that drawing needs no
-// network.
-func Installed(repository string) bool {
-	_, missing := wanted(filepath.Join(repository, "dev", "pictures", "panels"))
-	return !missing
-}
-
-// wanted returns the contents of the lock file, and reports whether its packages still have to be
-// installed.
-func wanted(source string) (lock []byte, missing bool) {
-	lock, err := os.ReadFile(filepath.Join(source, "package-lock.json"))
-	have, _ := os.ReadFile(filepath.Join(source, "node_modules", ".installed"))
-	return lock, err != nil || !bytes.Equal(have, lock)
-}
-
 // install installs the packages of the lock file, unless they are already installed.
 func install(ctx context.Context, source string) error {
-	lock, missing := wanted(source)
-	if !missing {
+	lock, err := os.ReadFile(filepath.Join(source, "package-lock.json"))
+	if err != nil {
+		return err
+	}
+	if have, _ := os.ReadFile(filepath.Join(source, "node_modules", ".installed")); bytes.Equal(have, lock) {
 		return nil
 	}
+
 	if err := run(ctx, source, "npm", "ci"); err != nil {
 		return err
 	}

@@ -56,7 +56,7 @@ func TestAlertsAreMarked(t *testing.T) {
 // because each set has its own rules for stalls and dropped connections.
 func TestPanelsAreTheSameWithBothAlertSets(t *testing.T) {
 	classic, byWorkload := open(t, recorded(t)), openWith(t, recorded(t), ruleFiles(t, rules.ByWorkload))
-	showImpact := map[string][]int{build.UIDLying: {harmedTile, findingsTable}, build.UIDWorkload: {20}}
+	showImpact := map[string][]int{build.UIDLying: {harmedTile, findingsTable}, build.UIDWorkload: {20}, build.UIDContainer: {24}}
 
 	for _, d := range all(t) {
 		read := func(player *play.Player) map[string]float64 {

@@ -36,11 +36,8 @@ type (
 		file []byte
 	}
 	link struct {
-		Type string
-		URL  string
-		Tags []string
-
-		IncludeVars, KeepTime bool
+		URL      string
+		KeepTime bool
 	}
 	annotation struct {
 		Name string
@@ -286,6 +283,7 @@ func TestTablesNameTheirFields(t *testing.T) {
 				for _, series := range vector {
 					labels := series.Metric.Map()
 					delete(labels, "__name__") // Grafana omits this label.
+					delete(labels, "row")      // The table hides this label.
 					assert.Subset(t, p.columns(), slices.Collect(maps.Keys(labels)), "%s %s %s", d.UID, p, q.RefID)
 				}
 			}

@@ -26,11 +26,16 @@ func last(t *testing.T, player *play.Player, p panel, variables map[string]strin
 	return out
 }
 
-func load(t *testing.T, series ...string) *play.Player {
+func parse(t *testing.T, series ...string) play.Recording {
 	t.Helper()
 	r, err := play.Parse("load 15s\n  " + strings.Join(series, "\n  "))
 	require.NoError(t, err)
-	return open(t, r)
+	return r
+}
+
+func load(t *testing.T, series ...string) *play.Player {
+	t.Helper()
+	return open(t, parse(t, series...))
 }
 
 // The counter's series first appears with the first OOM kill, so the series shows no increase yet

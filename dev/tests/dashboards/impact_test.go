@@ -37,22 +37,29 @@ func askOverview(t *testing.T, player *play.Player, id int, column string, at ti
 
 	result, err := player.InstantAt(t.Context(), player.Fill(queries[i].Expr, everyValue(dashboardOf(t, build.UIDLying))), at)
 	require.NoError(t, err)
-	return result
+	return slices.DeleteFunc(result, isPlaceholder)
 }
+
+// isPlaceholder reports whether a sample stands for an empty result. The table drops its row.
+func isPlaceholder(s promql.Sample) bool { return s.Metric.Get("row") == "none" }
 
 // impactText applies the mappings of the column Impact, as Grafana does.
 func impactText(t *testing.T, code float64) string {
 	type mapping struct {
 		Options struct {
-			Pattern string
-			Result  struct{ Text string }
+			Pattern  string
+			From, To float64
+			Result   struct{ Text string }
 		}
 	}
 	goSyntax := strings.NewReplacer("$1", "${1}", "$2", "${2}")
 
 	digits := fmt.Sprintf("%.0f", code)
 	for _, m := range overridden[[]mapping](t, panelOf(t, build.UIDLying, findingsTable), "mappings")[0] {
-		if pattern := regexp.MustCompile(m.Options.Pattern); pattern.MatchString(digits) {
+		if m.Options.From <= code && code <= m.Options.To {
+			return m.Options.Result.Text
+		}
+		if pattern := regexp.MustCompile(m.Options.Pattern); m.Options.Pattern != "" && pattern.MatchString(digits) {
 			return pattern.ReplaceAllString(digits, goSyntax.Replace(m.Options.Result.Text))
 		}
 	}
@@ -121,6 +128,8 @@ func TestOverviewListsEveryKindOfImpact(t *testing.T) {
 		modelWorkload("Deployment", "loop", throttled, needsMore),
 		modelWorkload("Job", "batch", throttled, needsMore),
 		modelWorkload("Deployment", "consumer", throttled, needsMore, "cpu_throttle_queue_seconds 0.33x40"),
+		modelWorkload("Deployment", "saturated", throttled, needsMore, "cpu_throttle_queue_seconds 60x40"),
+		modelWorkload("Deployment", "pooled", throttled, needsMore, serves, delayed+"0.04x40", "cpu_throttle_queue_seconds 2.4x40"),
 		modelWorkload("Deployment", "slow", throttled, needsMore, serves, delayed+"0.04x40"),
 		modelWorkload("Pod", "bare", throttled, needsMore, serves, delayed+"0.06x40"),
 		modelWorkload("Deployment", "peak", throttled, needsMore, serves, delayed+"0.09x20 0x19"),
@@ -137,6 +146,7 @@ func TestOverviewListsEveryKindOfImpact(t *testing.T) {
 	assert.Equal(t, []finding{
 		{"killed", "OOM kills", ""},
 		{"crashing", "restarts", ""},
+		{"pooled", "delayed, queued ~2s", "1100m"},
 		{"bare", "latency +60ms or more", "1100m"},
 		{"slow", "latency +40ms or more", "1100m"},
 		{"full", "30% not accepted", ""},
@@ -144,22 +154,25 @@ func TestOverviewListsEveryKindOfImpact(t *testing.T) {
 		{"thrashing", "stalled 25%", ""},
 		{"killed-earlier", "OOM kills (past)", ""},
 		{"peak", "latency +90ms or more (past)", "1100m"},
-		{"consumer", "queued ~330ms", "1100m"},
+		{"saturated", "backlog grows", "1100m"},
+		{"consumer", "queued ~300ms", "1100m"},
 		{"batch", "runs longer", "1100m"},
 		{"loop", "none measured", "1100m"},
 	}, rows)
-	assert.Equal(t, 9, harmed)
+	assert.Equal(t, 10, harmed)
 
 	// The classic alerts have no amounts, and end with the OOM kill.
 	harmed, rows = readOverview(t, open(t, player.Recording), player.End())
 	assert.Subset(t, rows, []finding{{"full", "some not accepted", ""}, {"starved", "stalled", ""}, {"slow", "latency +40ms or more", "1100m"}})
-	assert.Equal(t, 8, harmed)
+	assert.Equal(t, 9, harmed)
 }
 
 func TestOverviewUsesTheWordsOfThePlugin(t *testing.T) {
 	for code, want := range map[float64]v1alpha1.Impact{
-		28_0000000_0: {Type: v1alpha1.ImpactOOMKills},
-		27_0000000_0: {Type: v1alpha1.ImpactRestarts},
+		29_0000000_0: {Type: v1alpha1.ImpactOOMKills},
+		28_0000000_0: {Type: v1alpha1.ImpactRestarts},
+		27_0002400_0: {Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.06, QueueSeconds: 2.4},
+		27_0060000_0: {Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.06, QueueSeconds: 60},
 		26_0001900_0: {Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 1.9},
 		26_0000100_0: {Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.1},
 		26_0000068_1: {Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.068, LowerBound: true},
@@ -167,6 +180,7 @@ func TestOverviewUsesTheWordsOfThePlugin(t *testing.T) {
 		24_0000075_0: {Type: v1alpha1.ImpactStalled, Percentage: 75},
 		13_0000330_0: {Type: v1alpha1.ImpactQueuedWork, QueueSeconds: 0.33},
 		13_0012000_0: {Type: v1alpha1.ImpactQueuedWork, QueueSeconds: 12},
+		13_0060000_0: {Type: v1alpha1.ImpactQueuedWork, QueueSeconds: 60},
 		12_0000000_0: {Type: v1alpha1.ImpactSlowerBatch},
 		11_0000000_0: {Type: v1alpha1.ImpactNoMeasuredHarm},
 		10_0000000_0: {Type: v1alpha1.ImpactSlowerStart},

@@ -3,6 +3,7 @@ package dashboards_test
 import (
 	"fmt"
 	"maps"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -21,7 +22,7 @@ func values(t *testing.T, player *play.Player, uid string, id int, legend string
 		if q.LegendFormat == legend {
 			vector, err := player.Instant(t.Context(), player.Fill(q.Expr, variables))
 			require.NoError(t, err)
-			for _, s := range vector {
+			for _, s := range slices.DeleteFunc(vector, isPlaceholder) {
 				out[s.Metric.Get("container")] = s.F
 			}
 		}
@@ -66,8 +67,8 @@ func TestPanelsShowEffectiveThrottling(t *testing.T) {
 	}
 }
 
-// Two containers inherit a pod-level limit of 200m. The pod has its own row, and no sum counts it twice.
-func TestPodLevelLimit(t *testing.T) {
+// podLevelLimit returns the series of two containers that inherit a pod-level limit of 200m.
+func podLevelLimit() []string {
 	series := cpu("", map[string]string{
 		"periods_total": "0+150x30", "throttled_periods_total": "0+30x30", "effective_periods_total": "0+50x30", "effective_throttled_periods_total": "0+40x30",
 		"limit_cores": "0.2x30", "request_cores": "0.1x30", "recommended_limit_cores": "0.7x30", "usage_seconds_total": "0+1.5x30", "reported_cores": "0.1x30",
@@ -78,7 +79,12 @@ func TestPodLevelLimit(t *testing.T) {
 			"limit_cores": "0.2x30", "request_cores": "0.05x30", "usage_seconds_total": fmt.Sprintf("0+%gx30", 15*cores), "reported_cores": fmt.Sprintf("%gx30", cores),
 		})...)
 	}
-	player := load(t, series...)
+	return series
+}
+
+// The pod has its own row, and no sum counts it twice.
+func TestPodLevelLimit(t *testing.T) {
+	player := load(t, podLevelLimit()...)
 	type byContainer = map[string]float64
 	for _, c := range []struct {
 		uid    string

@@ -39,8 +39,11 @@ func scene(t *testing.T, player *play.Player, d dashboard, chosen map[string]str
 	return s
 }
 
-// hasData reports whether a series has at least one value.
+// hasData reports whether a series has at least one value, and is no placeholder for an empty result.
 func hasData(a play.Answer) bool {
+	if a.Labels["row"] == "none" {
+		return false
+	}
 	return len(a.Histograms) > 0 || slices.ContainsFunc(a.Points, func(p [2]*float64) bool { return p[1] != nil })
 }
 

@@ -27,7 +27,6 @@ const graph = ({ refId, legendFormat }, answers, interval) =>
   );
 
 const table = ({ refId }, answers, alone) => {
-  if (answers.length === 0) return [];
   const labels = [...new Set(answers.flatMap((a) => Object.keys(a.labels)))].filter((l) => l !== '__name__').sort();
   return [
     createDataFrame({
@@ -41,11 +40,14 @@ const table = ({ refId }, answers, alone) => {
   ];
 };
 
-// Returns the data frames of any panel except a heatmap.
+// Returns the data frames of any panel except a heatmap. An empty result is a frame without fields. Beside the other
+// queries of a table, it gets the fields for the time and the value.
 export function frames(panel, answers, interval) {
   return panel.targets.flatMap((target) => {
     const of = answers[target.refId] ?? [];
-    return target.format === 'table' ? table(target, of, panel.targets.length === 1) : graph(target, of, interval);
+    const alone = panel.targets.length === 1;
+    if (of.length === 0 && (alone || target.format !== 'table')) return [createDataFrame({ refId: target.refId, fields: [] })];
+    return target.format === 'table' ? table(target, of, alone) : graph(target, of, interval);
   });
 }
 

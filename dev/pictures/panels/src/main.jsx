@@ -7,6 +7,7 @@ import { createRoot } from 'react-dom/client';
 import { faults } from './faults.js';
 import { Content, prepare } from './panels.jsx';
 import './main.css';
+import './tab.js';
 
 const cell = 30, gap = 8; // Grafana's grid sizes, in pixels
 
@@ -38,6 +39,7 @@ function Variables({ scene }) {
         </label>
       ))}
       {scene.dashboard.annotations.list.map((a) => <label key={a.name}>{a.name}<span>{a.enable ? 'On' : 'Off'}</span></label>)}
+      <nav>{scene.dashboard.links.map((link) => <span key={link.title}>{link.title}</span>)}</nav>
     </div>
   );
 }

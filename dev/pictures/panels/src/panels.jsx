@@ -35,13 +35,12 @@ function steps(config) {
 }
 
 // Returns the data that a panel shows, after its transformations and overrides.
-export async function prepare(panel, scene, theme) {
+export async function prepare(panel, scene, theme, replaceVariables = (text) => text) {
   const answers = scene.answers[panel.id] ?? {};
   if (panel.type === 'heatmap') return { cells: cells(panel, answers) };
   const fieldConfig = steps(panel.fieldConfig);
   // This is the default for Grafana's graphs.
   if (['timeseries', 'trend'].includes(panel.type)) fieldConfig.defaults.color = { mode: 'palette-classic' };
-  const replaceVariables = (text) => text;
   const raw = frames(panel, answers, scene.step);
   const data = await firstValueFrom(transformDataFrame(panel.transformations ?? [], raw, { interpolate: replaceVariables }));
   const series = applyFieldOverrides({ data, fieldConfig, replaceVariables, theme, timeZone: 'utc', fieldConfigRegistry: options(fieldConfig) });
@@ -102,7 +101,7 @@ function Graph({ panel, scene, theme, data, width, height, onPlot, x }) {
     }),
   };
   return (
-    <TimeSeries frames={data.series} width={width} height={height} timeRange={timeRange} timeZone="utc" legend={panel.options.legend} {...over}>
+    <TimeSeries frames={data.series.filter((frame) => frame.fields.length > 0)} width={width} height={height} timeRange={timeRange} timeZone="utc" legend={panel.options.legend} {...over}>
       {(builder, frame) => {
         builder.addHook('draw', (u) => onPlot({ frame, scales: Object.fromEntries(Object.entries(u.scales).map(([k, s]) => [k, { min: s.min, max: s.max }])) }));
         if (!x) builder.addHook('draw', (u) => drawMarks(u, scene, theme));
