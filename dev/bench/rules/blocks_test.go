@@ -35,17 +35,30 @@ func open(b *testing.B, dir string) *tsdb.DB {
 	options.MinBlockDuration, options.MaxBlockDuration = 30*day, 30*day // The model is not written in the order of time.
 	db, err := tsdb.Open(dir, slog.New(slog.DiscardHandler), nil, options, nil)
 	require.NoError(b, err)
+	b.Cleanup(func() { require.NoError(b, db.Close()) })
 	db.DisableCompactions()
 	return db
 }
 
-// cluster returns a TSDB with copies of the model, each in its own namespace and on its own nodes.
-func cluster(b *testing.B, groups []*promrules.Group, copies int) *tsdb.DB {
+// original is the model, with the results of the rules.
+type original struct {
+	db   *tsdb.DB
+	read history // the part that is copied
+}
+
+func newOriginal(b *testing.B, groups []*promrules.Group, otherReads history) original {
 	b.Helper()
-	read, needed := histories(groups)
-	original, dir := open(b, b.TempDir()), b.TempDir()
-	storeScrapes(b, original, needed)
-	storeResults(b, original, groups, needed)
+	read, needed := histories(groups, otherReads)
+	db := open(b, b.TempDir())
+	storeScrapes(b, db, needed)
+	storeResults(b, db, groups, needed)
+	return original{db, read}
+}
+
+// cluster returns a TSDB with copies of the model, each in its own namespace and on its own nodes.
+func (o original) cluster(b *testing.B, copies int) *tsdb.DB {
+	b.Helper()
+	dir := b.TempDir()
 	for from, until := start, start; from < end; from = until {
 		switch left := end - from; {
 		case left > blockSpan:
@@ -56,12 +69,9 @@ func cluster(b *testing.B, groups []*promrules.Group, copies int) *tsdb.DB {
 			until += headSpan
 		}
 		// A block excludes its end, so the shift by one includes the last sample.
-		writeBlock(b, dir, from+1, until+1, copied(chunksOf(b, original, from+1, until+1, read), copies))
+		writeBlock(b, dir, from+1, until+1, copied(chunksOf(b, o.db, from+1, until+1, o.read), copies))
 	}
-	require.NoError(b, original.Close())
-	db := open(b, dir)
-	b.Cleanup(func() { require.NoError(b, db.Close()) })
-	return db
+	return open(b, dir)
 }
 
 type chunked struct {
@@ -101,7 +111,7 @@ func copied(original map[string]chunked, copies int) (all []chunked) {
 	for _, s := range original {
 		for i := range copies {
 			series := labels.NewBuilder(s.labels)
-			for _, name := range []string{"namespace", "instance"} {
+			for _, name := range []string{"namespace", "instance", "workload"} {
 				if s.labels.Has(name) {
 					series.Set(name, fmt.Sprint(s.labels.Get(name), "-", i))
 				}

@@ -1,6 +1,9 @@
 package rules_test
 
 import (
+	"maps"
+	"time"
+
 	"github.com/prometheus/prometheus/promql/parser"
 	promrules "github.com/prometheus/prometheus/rules"
 )
@@ -18,18 +21,24 @@ const (
 // history says how far back each metric is needed. Other samples would only slow down the setup.
 type history map[string]int64
 
-// since returns the time of the first sample. Each metric has samples for at least 15 minutes.
-func (h history) since(name string) int64 { return max(start, end-h[name]-15*minute) }
+// since returns the time of the first sample. Each metric has samples for at least 90 minutes.
+func (h history) since(name string) int64 { return max(start, end-h[name]-90*minute) }
 
 // inputs returns how far back a rule reads each metric.
-func inputs(r promrules.Rule) history {
+func inputs(r promrules.Rule) history { return inputsOf(r.Query(), 0) }
+
+// inputsOf returns how far back a query over a span of time reads each metric.
+func inputsOf(query parser.Expr, span time.Duration) history {
 	h := history{}
-	parser.Inspect(r.Query(), func(node parser.Node, path []parser.Node) error {
+	parser.Inspect(query, func(node parser.Node, path []parser.Node) error {
 		selector, ok := node.(*parser.VectorSelector)
 		if !ok {
 			return nil
 		}
 		back := selector.OriginalOffset
+		if selector.StartOrEnd != parser.END {
+			back += span
+		}
 		for _, parent := range path {
 			switch p := parent.(type) {
 			case *parser.MatrixSelector:
@@ -44,10 +53,11 @@ func inputs(r promrules.Rule) history {
 	return h
 }
 
-// histories returns what the rules read in one evaluation, and what is needed to compute the
+// histories returns what one evaluation of the rules and some other queries read, and what is needed to compute the
 // records among those metrics.
-func histories(groups []*promrules.Group) (read, needed history) {
-	read, needed = history{}, history{}
+func histories(groups []*promrules.Group, otherReads history) (read, needed history) {
+	read = maps.Clone(otherReads)
+	needed = maps.Clone(otherReads)
 	for changed := true; changed; {
 		changed = false
 		for _, g := range groups {

@@ -1,4 +1,4 @@
-// Package rules_test measures the CPU time that the rules cost Prometheus after eight days.
+// Package rules_test measures what the rules, the dashboard Overview and the operator cost Prometheus after eight days.
 // docs/development/benchmarks.md describes the method.
 package rules_test
 
@@ -36,7 +36,7 @@ var (
 )
 
 func newEngine() *promql.Engine {
-	return promql.NewEngine(promql.EngineOpts{MaxSamples: 50_000_000, Timeout: time.Hour})
+	return promql.NewEngine(promql.EngineOpts{MaxSamples: 50_000_000, Timeout: time.Hour, EnableAtModifier: true})
 }
 
 func cpuTime(b *testing.B) time.Duration {
@@ -131,8 +131,13 @@ func (s *ruleSet) report(b *testing.B, rounds int) {
 	b.ReportMetric(float64(*containers)/busiest, s.name+"-max-containers")
 }
 
-func BenchmarkRules(b *testing.B) {
+func countCopies(b *testing.B) int {
+	b.Helper()
 	require.True(b, *containers > 0 && *containers%modelContainers == 0, "-containers must be a multiple of %d", modelContainers)
+	return *containers / modelContainers
+}
+
+func BenchmarkRules(b *testing.B) {
 	sets := []*ruleSet{load(b, "workload", "../../../rules/"+rules.ByWorkload), load(b, "classic", "../../../rules/"+rules.Pattern)}
 	if *baseline != "" {
 		sets = append(sets, load(b, "baseline", filepath.Join(*baseline, rules.Pattern)))
@@ -141,7 +146,7 @@ func BenchmarkRules(b *testing.B) {
 	for _, s := range sets {
 		groups = append(groups, s.groups...)
 	}
-	data := cluster(b, groups, *containers/modelContainers)
+	data := newOriginal(b, groups, history{}).cluster(b, countCopies(b))
 	covered, err := promrules.EngineQueryFunc(newEngine(), data)(b.Context(), "workload:kernel_gossip_week_covered:bool", time.UnixMilli(end))
 	require.NoError(b, err)
 	require.Len(b, covered, *containers/2, "every workload must have a week of records")
