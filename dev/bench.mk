@@ -100,6 +100,17 @@ bench-sampling: build ## compare a sampled delay with the client's latency
 	$(call need,etcd-server nginx prometheus prometheus-node-exporter)
 	cd dev && $(AS_ROOT) go test ./bench/servers -run '^$$' -bench Sampling -benchtime 1x -timeout 0
 
+.PHONY: bench-busy-servers
+# Compare the findings of two busy servers and a small neighbor with their clients' latency, into bin/servers; takes 7 minutes,
+# as root (RESULTS=1 publishes the run).
+bench-busy-servers: build ## compare findings on a busy node with the clients' latency
+	$(call need,etcd-server nodejs prometheus prometheus-node-exporter python3 redis-server)
+	cd dev && $(AS_ROOT) go test ./bench/servers -run '^$$' -bench BusyNode -benchtime 1x -timeout 0
+ifdef RESULTS
+	cp bin/servers/results.json bin/servers/periods.txt.gz dev/bench/servers/testdata/busy
+	cd dev && go test ./bench/servers -update
+endif
+
 .PHONY: eval-whatif
 eval-whatif: ## evaluate the recorded runs again
 	cd dev && go run ./bench/cmd/whatif evaluate

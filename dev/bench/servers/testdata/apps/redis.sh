@@ -1,0 +1,1 @@
+exec redis-server --bind "${ADDRESS%:*}" --port "${ADDRESS#*:}" --save ''
