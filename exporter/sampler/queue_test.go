@@ -51,7 +51,7 @@ func TestQueueTimeShowsADelayThatTracingMisses(t *testing.T) {
 
 	assert.False(t, c.RequestsHarmed)
 	require.NotNil(t, c.QueueSeconds)
-	assert.InDelta(t, 0.372, *c.QueueSeconds, 0.001)
+	assert.InDelta(t, 0.47, *c.QueueSeconds, 0.001)
 }
 
 func TestQueueTimeShowsTheWaitInAPool(t *testing.T) {

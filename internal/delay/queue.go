@@ -30,16 +30,16 @@ const (
 // run is a series of throttled intervals that are less than a period apart. The container had a backlog
 // throughout.
 type run struct {
-	end, period time.Duration
-	throttled   time.Duration
-	intervals   int
+	start, end, period time.Duration // start is the start of the first period
+	throttled          time.Duration
+	intervals          int
 }
 
 func findRuns(limits []Intervals) (runs []run) {
 	for _, in := range union(limits) {
 		caughtUp := len(runs) == 0 || in.start-runs[len(runs)-1].end >= in.period
 		if caughtUp {
-			runs = append(runs, run{})
+			runs = append(runs, run{start: in.end - in.period})
 		}
 
 		r := &runs[len(runs)-1]
@@ -51,23 +51,25 @@ func findRuns(limits []Intervals) (runs []run) {
 	return runs
 }
 
-func (r run) duration() time.Duration { return time.Duration(r.intervals) * r.period }
+func (r run) duration() time.Duration { return r.end - r.start }
 
 func (r run) hasEnded(u Usage) bool { return u.end()-r.end > r.period/2 }
 
 // longestWait estimates the wait at the peak of a run's backlog. A backlog drains at the unused share of the
-// quota. If it grew as fast as it drained, its peak is that share of half of the run's duration. Work can also
-// wait for one throttled interval without any backlog.
+// quota. Work can also wait for one throttled interval without any backlog.
 func (r run) longestWait(u Usage) time.Duration {
-	start := r.end - r.duration()
 	edge := max(minEdgePeriods*r.period, (r.duration() / edgeDivisor).Round(r.period))
-
-	unused := u.unusedShare(start-edge, start)
+	unusedBefore := u.unusedShare(r.start-edge, r.start)
+	unused := unusedBefore
 	if r.hasEnded(u) {
-		unused = (unused + u.unusedShare(r.end, min(r.end+edge, u.end()))) / 2
+		unused = (unusedBefore + u.unusedShare(r.end, min(r.end+edge, u.end()))) / 2
 	}
 
-	peak := time.Duration(unused * float64(r.duration()) / 2)
+	// If the load rose slowly to the limit, the backlog grows for half of the run, and then drains. If the
+	// container was idle, the work arrived at once, and drains for the whole run.
+	drainingShare := 1 / (2 - unusedBefore)
+	peak := time.Duration(unused * drainingShare * float64(r.duration()))
+
 	oneInterval := r.throttled / time.Duration(r.intervals)
 	return min(peak+oneInterval, r.throttled)
 }

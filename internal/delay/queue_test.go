@@ -35,16 +35,16 @@ func TestQueueTime(t *testing.T) {
 	}{
 		"no throttling":                          {"555555", 0},
 		"one interval":                           {"000T000000", 70 * time.Millisecond},
-		"a burst in an idle container":           {"000TTTT000", 271 * time.Millisecond},
-		"less room means a smaller backlog":      {"555TTTT555", 174 * time.Millisecond},
+		"a burst in an idle container":           {"000TTTT000", 310 * time.Millisecond},
+		"less room means a smaller backlog":      {"555TTTT555", 207 * time.Millisecond},
 		"at least one interval":                  {"999TTTT999", 97 * time.Millisecond},
 		"a free period ends a run":               {"999TT9TT99", 84 * time.Millisecond},
-		"a long run just above the limit":        {times("8", 250) + times("T", 100) + times("8", 250), 999 * time.Millisecond},
-		"a run that has only begun":              {times("5", 580) + times("T", 20), 363 * time.Millisecond},
+		"a long run just above the limit":        {times("8", 250) + times("T", 100) + times("8", 250), 1102 * time.Millisecond},
+		"a run that has only begun":              {times("5", 580) + times("T", 20), 467 * time.Millisecond},
 		"a run that does not end":                {times("0", 290) + times("T", 310), Saturated},
 		"hardly any room":                        {times(times("T", 19)+"9", 30), Saturated},
 		"saturated since the limit was changed":  {times("T", 100), Saturated},
-		"a container that has caught up at last": {times("0", 100) + times("T", 400) + times("0", 100), 19704 * time.Millisecond},
+		"a container that has caught up at last": {times("0", 100) + times("T", 400) + times("0", 100), SaturatedSeconds * time.Second},
 	} {
 		u, in := drawn(c.periods)
 		window := time.Duration(len(c.periods)) * 100 * time.Millisecond
@@ -53,13 +53,24 @@ func TestQueueTime(t *testing.T) {
 }
 
 func TestQueueTimeOfTwoLimits(t *testing.T) {
-	u, both := drawn("000TTTT000")
+	u, both := drawn("555TTTT555")
 	_, even := drawn("0000T0T000")
 	_, odd := drawn("000T0T0000")
 
 	want := QueueTime(time.Second, u, both)
 	assert.Equal(t, want, QueueTime(time.Second, u, even, odd), "the limits take turns")
 	assert.Equal(t, want, QueueTime(time.Second, u, both, both), "overlaps count once")
+}
+
+func TestAPodsIntervalsDoNotLengthenARun(t *testing.T) {
+	const length, phase = 100 * time.Millisecond, 15 * time.Millisecond
+	u, container := drawn(strings.Repeat("8", 50) + strings.Repeat("T", 100) + strings.Repeat("8", 50))
+
+	var pod Intervals
+	for i := range time.Duration(99) {
+		pod.Add(trace.Period{Start: (50+i)*length + phase, Length: length, ThrottledFor: time.Millisecond}, 0)
+	}
+	assert.InEpsilon(t, QueueTime(time.Minute, u, container), QueueTime(time.Minute, u, container, pod), 0.05)
 }
 
 func TestUsageKeepsOnlyTheWindowAndItsEdge(t *testing.T) {
