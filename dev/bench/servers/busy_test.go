@@ -93,25 +93,25 @@ func BenchmarkBusyNode(b *testing.B) {
 
 	run.results.BusyRatio, run.results.StolenRatio = busySince()
 	fmt.Println(run.results.busyTable())
-	checkBusyNode(b, &run.results)
+	checkSmallNeighbor(b, &run.results)
+
+	for _, name := range []string{"redis", "udp"} {
+		server := run.results.find(name)
+		isRight := server.inBoth(func(s statement) bool { return isCloseOrSaturated(s.Impact.QueueSeconds, server.clientDelay()) })
+		assert.True(b, isRight, "%s: the queue time differs from the client's delay", name)
+	}
 }
 
-func checkBusyNode(t testing.TB, r *results) {
-	t.Helper()
-	for _, name := range []string{"redis", "udp"} {
-		server := r.find(name)
-		isRight := server.inBoth(func(s statement) bool { return isCloseOrSaturated(s.Impact.QueueSeconds, server.clientDelay()) })
-		assert.True(t, isRight, "%s: the queue time differs from the client's delay", name)
-	}
-
+func checkSmallNeighbor(tb testing.TB, r *results) {
+	tb.Helper()
 	small := r.find("small")
-	assert.Positive(t, r.GapRatio, "the node is not busy enough")
-	assert.True(t, small.delayMatchesClient(), "the small server's delay differs from the client's")
-	assert.Positive(t, small.AlertDelay, "the small server gets no warning")
+	assert.Positive(tb, r.GapRatio, "the node is not busy enough")
+	assert.True(tb, small.delayMatchesClient(), "the small server's delay differs from the client's")
+	assert.Positive(tb, small.AlertDelay, "the small server gets no warning")
 }
 
 func isCloseOrSaturated(queueSeconds, clientSeconds float64) bool {
-	return delay.IsSaturated(queueSeconds) || withinFactor(4, queueSeconds, clientSeconds)
+	return delay.IsSaturated(queueSeconds) || withinFactor(busyFactor, queueSeconds, clientSeconds)
 }
 
 func (r *results) busyTable() string {
@@ -130,15 +130,6 @@ func (r *results) busyTable() string {
 
 func TestPublishedBusyNode(t *testing.T) {
 	published := readResults(t, busyDir)
-	checkBusyNode(t, published)
+	checkSmallNeighbor(t, published)
 	assert.NoError(t, markdown.Check(page, "busy", published.busyTable(), *update))
-}
-
-func TestReplayedQueueTimesOfABusyNode(t *testing.T) {
-	published := readResults(t, busyDir)
-
-	for _, run := range readPeriods(t, busyDir).Runs {
-		seconds := replayQueueTime(run)
-		assert.True(t, isCloseOrSaturated(seconds, published.find(run.Shape).clientDelay()), "%s: the replay gives %.3f s", run.Shape, seconds)
-	}
 }

@@ -123,23 +123,35 @@ func replayQueueTime(run *whatif.Run) float64 {
 	return history.Typical().Seconds()
 }
 
+// These are the factors by which a queue time may differ from the client's delay.
+const (
+	quietFactor = 2
+	busyFactor  = 4
+)
+
 func TestReplayedQueueTimesAgainstTheClientsDelay(t *testing.T) {
 	published := readPublished(t)
 
 	var rows [][]string
-	compare := func(name string, run *whatif.Run, clientSeconds float64) {
+	compare := func(name string, run *whatif.Run, clientSeconds, factor float64) {
 		seconds := replayQueueTime(run)
-		assert.True(t, withinFactor(2, seconds, clientSeconds), "%s: the replay gives %.3f s", name, seconds)
+		assert.True(t, withinFactor(factor, seconds, clientSeconds), "%s: the replay gives %.3f s", name, seconds)
 		rows = append(rows, []string{name, milliseconds(clientSeconds), milliseconds(seconds)})
 	}
 
 	for _, run := range readPeriods(t, "testdata").Runs {
 		if server := published.find(run.Shape); server.isHarmed() && !server.isTraced() {
-			compare(server.Name, run, server.clientDelay())
+			compare(server.Name, run, server.clientDelay(), quietFactor)
 		}
 	}
+
 	const nearLimitClientSeconds = 1.536
-	compare("sidekiq at 75% of its limit, in another run", readPeriods(t, "testdata/near-limit").Runs[0], nearLimitClientSeconds)
+	compare("sidekiq at 75% of its limit, in another run", readPeriods(t, "testdata/near-limit").Runs[0], nearLimitClientSeconds, quietFactor)
+
+	busy := readResults(t, busyDir)
+	for _, run := range readPeriods(t, busyDir).Runs {
+		compare(run.Shape+", on the busy node", run, busy.find(run.Shape).clientDelay(), busyFactor)
+	}
 
 	table := markdown.Table([]string{"server", "client's delay", "queue time"}, rows)
 	assert.NoError(t, markdown.Check(page, "queue", table, *update))
