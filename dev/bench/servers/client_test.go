@@ -121,6 +121,11 @@ func (send sender) play(ctx context.Context, calls []call) error {
 	var pending sync.WaitGroup
 	for i := range calls {
 		sleep(ctx, calls[i].due-time.Since(start))
+		if ctx.Err() != nil { // Otherwise, an interrupt would send all remaining requests at once.
+			errs[i] = ctx.Err()
+			break
+		}
+
 		pending.Go(func() {
 			ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 			defer cancel()
