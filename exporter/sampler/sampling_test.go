@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 // lumpyLoad has clients that arrive at random, two health checks in every tenth second, and optional scrapes.
@@ -79,28 +80,47 @@ func TestSamplingChangesNoDecision(t *testing.T) {
 	} {
 		for _, runsPerSecond := range []uint64{0, 150_000, 1_000_000} { // 100%, 17% and 11% of the time are traced
 			t.Run(fmt.Sprint(name, ", ", runsPerSecond), func(t *testing.T) {
-				for seed := range uint64(1) {
-					random := rand.New(rand.NewPCG(seed, runsPerSecond))
-					s := startServer("Deployment", time.Hour, 0.2)
-					node := &busyMachine{machine: s.m}
-					s.Tracer = node
-					s.Tree = node
+				random := rand.New(rand.NewPCG(0, runsPerSecond))
+				s := startServer("Deployment", time.Hour, 0.2)
+				node := &busyMachine{machine: s.m}
+				s.Tracer = node
+				s.Tree = node
 
-					var wrongSeconds []int
-					for second := range 1200 {
-						if len(s.m.traced) > 0 {
-							node.runs += runsPerSecond
-						}
-
-						got := s.serveLumpy(t, random, second, c.load)
-						isRight := got.RequestsHarmed == c.harmed && (c.harmed || got.KeepsQueuing == c.queuing)
-						if second >= c.after && second%10 == 0 && !isRight {
-							wrongSeconds = append(wrongSeconds, second)
-						}
+				var wrongSeconds []int
+				for second := range 1200 {
+					if len(s.m.traced) > 0 {
+						node.runs += runsPerSecond
 					}
-					assert.Empty(t, wrongSeconds, "seed %d", seed)
+
+					got := s.serveLumpy(t, random, second, c.load)
+					isRight := got.RequestsHarmed == c.harmed && (c.harmed || got.KeepsQueuing == c.queuing)
+					if second >= c.after && second%10 == 0 && !isRight {
+						wrongSeconds = append(wrongSeconds, second)
+					}
 				}
+				assert.Empty(t, wrongSeconds)
 			})
+		}
+	}
+}
+
+// The probe's runs would give cycles of 30 and 35 seconds, in which the turns see too many of the health checks.
+func TestTurnsAreOutOfStepWithHealthChecks(t *testing.T) {
+	load := lumpyLoad{background: true, delay: 100 * time.Millisecond, isGRPC: true}
+	for _, runsPerSecond := range []uint64{125_000, 145_833} {
+		for phase := range 5 {
+			s := startServer("Deployment", time.Hour, 0.2)
+			node := &busyMachine{machine: s.m}
+			s.Tracer = node
+			s.Tree = node
+
+			random := rand.New(rand.NewPCG(1, 1))
+			for second := range 300 {
+				if len(s.m.traced) > 0 {
+					node.runs += runsPerSecond
+				}
+				require.Nil(t, s.serveLumpy(t, random, second+2*phase, load).Latency, "%d runs, phase %d", runsPerSecond, phase)
+			}
 		}
 	}
 }

@@ -150,13 +150,33 @@ func (s *Sampler) advanceTracingTurn(now time.Duration, throttledServers []uint6
 		if !t.gapLogged {
 			s.Log.Info("Measuring requests only part of the time, to limit the cost for busy servers; see kernel_gossip_requests_gap_seconds_total")
 		}
-		t.gapEnd = now + gap
+		t.gapEnd = now + outOfStep(now-t.turn.start, gap)
 		t.gapLogged = true
 		return false
 	}
 
 	t.turn = tracingTurn{start: now, workBefore: work, servers: make(map[cgroup.ID]serverWork)}
 	return true
+}
+
+// outOfStep adjusts a gap by up to three seconds, so that the turns do not recur in step with health checks and
+// scrapes. Otherwise every turn could contain more than its share of them, and they would look like clients.
+func outOfStep(turn, gap time.Duration) time.Duration {
+	const commonPeriod = 10 * time.Second
+	isInStep := func(gap time.Duration) bool {
+		phase := (turn + gap).Round(time.Second) % commonPeriod
+		return phase <= time.Second || phase >= commonPeriod-time.Second || phase == commonPeriod/2
+	}
+
+	change := time.Second
+	if gap+3*time.Second > longestGap {
+		change = -time.Second
+	}
+	for isInStep(gap) {
+		gap += change
+	}
+
+	return gap
 }
 
 // hasRequestOpenFor reports whether one of the servers has a request that is older than the given age. Younger

@@ -123,7 +123,8 @@ func playLumpy(t *testing.T, files []string, servers []*lumpyServer) map[string]
 	return firedAt
 }
 
-// The gaps of 29 and 47 seconds leave 17% and 11% of the time.
+// The gaps of 30 and 47 seconds leave 17% and 11% of the time. The exporter avoids gaps that keep the turns in
+// step with the health checks.
 func TestSamplingChangesNoWarning(t *testing.T) {
 	const dir = "../../../rules/"
 	cases := []struct {
@@ -146,7 +147,7 @@ func TestSamplingChangesNoWarning(t *testing.T) {
 			servers := []*lumpyServer{{name: "busy", perSecond: 6000, slowShare: 0.1, gapSeconds: 47, decides: true}}
 			latest := map[string]int{}
 			for _, c := range cases {
-				for _, gap := range []int{0, 29, 47} {
+				for _, gap := range []int{0, 30, 47} {
 					for i, later := range []int{c.later, c.laterByRates} {
 						l := c.server
 						l.name = fmt.Sprint(l.name, "-", gap, "-", i)
@@ -159,7 +160,6 @@ func TestSamplingChangesNoWarning(t *testing.T) {
 			}
 
 			firedAt := playLumpy(t, files, servers)
-			t.Log(firedAt)
 			for _, l := range servers {
 				assert.Equal(t, l.perSecond > 0, firedAt[l.name] > 0, l.name)
 				assert.LessOrEqual(t, firedAt[l.name], firedAt["busy"]+latest[l.name], l.name)
