@@ -43,7 +43,7 @@ func Unmeasured(w *v1alpha1.WorkloadWhisper, before time.Time) bool {
 
 // recordLimitIfChanged records a limit change and its predicted throttling, if the lowest limit of the
 // replicas differs from the last known limit.
-func recordLimitIfChanged(w *v1alpha1.WorkloadWhisper, in verdict.Input, cores float64) {
+func recordLimitIfChanged(w *v1alpha1.WorkloadWhisper, in verdict.Input, cores float64, peaks []v1alpha1.Replica) {
 	if w.Spec.Evidence.CPULimitCores == nil || event.SameLimit(cores, *Limit(w)) {
 		return
 	}
@@ -52,7 +52,7 @@ func recordLimitIfChanged(w *v1alpha1.WorkloadWhisper, in verdict.Input, cores f
 		return // The first evidence is about a replica with a higher limit than the others.
 	}
 
-	before := chooseBaseline(w, from)
+	before := chooseBaseline(w, from, peaks)
 	needed, _ := verdict.NeededLimit(w.Spec.Finding, w.Spec.Evidence)
 	c := v1alpha1.WorkloadChange{
 		ObservedAt:       metav1.NewTime(in.Now.UTC()),
@@ -60,7 +60,7 @@ func recordLimitIfChanged(w *v1alpha1.WorkloadWhisper, in verdict.Input, cores f
 		LimitCores:       cores,
 		BeforePercentage: before.ThrottlePercentage,
 		RecommendedCores: min(needed.Cores(), MaxCores),
-		PeakLoad:         findPeakLoad(w, before),
+		PeakLoad:         findPeakLoad(w, before, peaks),
 		Comparison:       v1alpha1.Comparison{Before: before.Performance},
 	}
 	if cores > 0 {
@@ -74,13 +74,13 @@ func recordLimitIfChanged(w *v1alpha1.WorkloadWhisper, in verdict.Input, cores f
 
 // chooseBaseline returns the replica with which to compare a new limit. That is the replica that the
 // finding showed last, unless its peak was over, or a rollout had already replaced the busiest pod.
-func chooseBaseline(w *v1alpha1.WorkloadWhisper, cores float64) v1alpha1.Replica {
+func chooseBaseline(w *v1alpha1.WorkloadWhisper, cores float64, peaks []v1alpha1.Replica) v1alpha1.Replica {
 	shown := replica.Row(w)
 	if w.Status.Reason() == v1alpha1.ReasonResizedInPlace || !event.SameLimit(shown.LimitCores, cores) {
 		shown = replica.AfterChange(ptr.Deref(verdict.LastChange(w), v1alpha1.WorkloadChange{}))
 	}
 
-	peaks := peak.Counting(w.Status.Peaks, &cores)
+	peaks = peak.Counting(peaks, &cores)
 	if len(peaks) == 0 {
 		return shown
 	}
@@ -101,8 +101,8 @@ func chooseBaseline(w *v1alpha1.WorkloadWhisper, cores float64) v1alpha1.Replica
 
 // findPeakLoad returns the highest load under which the finding saw its problem in the last day. If it saw
 // no problem since the last change, the load of that change still applies.
-func findPeakLoad(w *v1alpha1.WorkloadWhisper, before v1alpha1.Replica) v1alpha1.Load {
-	all := slices.Clone(w.Status.Peaks)
+func findPeakLoad(w *v1alpha1.WorkloadWhisper, before v1alpha1.Replica, peaks []v1alpha1.Replica) v1alpha1.Load {
+	all := slices.Clone(peaks)
 	if replica.IsAffected(before) && !impact.IsPast(before.Impact) {
 		all = append(all, before)
 	}

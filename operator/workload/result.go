@@ -17,7 +17,7 @@ import (
 // limit. If a report is the first final measurement of a change, recordChange returns that change.
 func recordChange(w *v1alpha1.WorkloadWhisper, in verdict.Input, v verdict.Verdict) (measured *v1alpha1.WorkloadChange) {
 	if v.LimitCores != nil {
-		recordLimitIfChanged(w, in, *v.LimitCores)
+		recordLimitIfChanged(w, in, *v.LimitCores, v.Peaks)
 	}
 	last := verdict.LastChange(w)
 	if last == nil {

@@ -103,6 +103,14 @@ func TestAPeakKeepsItsHarmAndItsNeed(t *testing.T) {
 	}
 }
 
+func TestAFixIsComparedWithAHarmedCanary(t *testing.T) {
+	canary := using(0.6, asStep(delayedReplica("canary", 0.6, 0.3)))
+	before := []verdict.Replica{delayedReplica("old", 0.4, 0), canary}
+	w := decideInTurn(nil, noon, [][]verdict.Replica{before, {delayedReplica("new", 1.5, 0)}})
+
+	assert.Equal(t, v1alpha1.Load{CPUUsageCores: 0.6, CappedAtCores: 0.6}, verdict.LastChange(w).PeakLoad)
+}
+
 func TestAPeakOutlastsALowerNeedFromPrometheus(t *testing.T) {
 	for budget, want := range map[float64]string{1: "1800m", 5: "900m"} {
 		peak := needing(1.8, delayedReplica("unscraped", 0.4, 1.2))
