@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/replica"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -83,18 +85,28 @@ func Prune(peaks []v1alpha1.Replica, current *v1alpha1.Replica) (kept []v1alpha1
 		}
 
 		surpasses := func(later v1alpha1.Replica) bool { return replica.Compare(later, p) <= 0 && needsAsMuch(later, p) }
-		precedes := func(earlier v1alpha1.Replica) bool {
-			return Time(p).Sub(Time(earlier)) < spacing && replica.Compare(earlier, p) <= 0 && needsAsMuch(earlier, p)
-		}
-
 		isSurpassed := slices.ContainsFunc(replica.AtLimit(all[i+1:], p.LimitCores), surpasses)
-		isTail := slices.ContainsFunc(replica.AtLimit(kept, p.LimitCores), precedes)
-		if !isSurpassed && !isTail {
+		if !isSurpassed && !Repeats(p, kept) {
 			kept = append(kept, p)
 		}
 	}
 
 	return kept[max(0, len(kept)-maxRecords):]
+}
+
+// Repeats reports whether a record adds nothing to an earlier record of the same peak.
+func Repeats(p v1alpha1.Replica, earlier []v1alpha1.Replica) bool {
+	return slices.ContainsFunc(replica.AtLimit(earlier, p.LimitCores), func(e v1alpha1.Replica) bool {
+		return Time(p).Sub(Time(e)) < spacing && replica.Compare(e, p) <= 0 && needsAsMuch(e, p)
+	})
+}
+
+// EndedAt returns the record of a replica that was last measured at the given time. The replica must have an impact.
+func EndedAt(r v1alpha1.Replica, at time.Time) v1alpha1.Replica {
+	r.PeriodSeconds = nil // The window no longer ends now.
+	r.Impact = r.Impact.DeepCopy()
+	r.Impact.LastSeen = new(metav1.NewTime(at))
+	return r
 }
 
 func needsAsMuch(a, b v1alpha1.Replica) bool { return a.NeededCPULimitCores >= b.NeededCPULimitCores }

@@ -84,6 +84,7 @@ func TestAPeakKeepsItsHarmAndItsNeed(t *testing.T) {
 		"a removed limit, set again":  {checks{{peak}, {calm(0)}, {calm(0)}, {calm(0.3)}}, pastPeak, "300m", "1800m"},
 		"a rollback after throttling": {checks{{peak}, {harmless}, {calm(0.6)}, {calm(0.6)}, {calm(0.4)}}, pastPeak, "400m", "1800m"},
 		"an aborted canary":           {checks{{calm(0.4), mild(0.6)}, {calm(0.4)}, {calm(0.4)}}, "latency +170ms (past)", "400m", "900m"},
+		"a canary's limit for all":    {checks{{peak, mild(0.6)}, {calm(0.6)}, {calm(0.6)}}, "latency +170ms (past)", "600m", "1800m"},
 		"the next day":                {slices.Concat(checks{{peak}}, aDay[:48], checks{{mild(0.4)}}, aDay[:52]), "latency +170ms (past)", "400m", "900m"},
 		"a step and less load":        {checks{{asStep(peak)}, {mild(0.4)}}, "latency +170ms", "400m", "1800m"},
 		"a step and the same load":    {checks{{asStep(peak)}, {using(0.3, mild(0.4))}}, "latency +170ms", "400m", "900m"},

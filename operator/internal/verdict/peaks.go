@@ -2,6 +2,7 @@ package verdict
 
 import (
 	"slices"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
@@ -25,10 +26,7 @@ func (in Input) recallPeaks(observed []v1alpha1.Observation) (peaks []v1alpha1.R
 		peaks = slices.Clone(w.Status.Peaks)
 		last := replica.Current(w)
 		if last.Impact != nil && replica.IsAffected(last) && !w.Spec.Evidence.StartupOnly {
-			last.PeriodSeconds = nil // The window no longer ends now.
-			last.Impact = last.Impact.DeepCopy()
-			last.Impact.LastSeen = new(in.lastWatchedAt())
-			peaks = append(peaks, last)
+			peaks = append(peaks, peak.EndedAt(last, in.lastWatchedAt()))
 		}
 		addMissingNeeds(peaks, Observations(w))
 	}
@@ -39,12 +37,30 @@ func (in Input) recallPeaks(observed []v1alpha1.Observation) (peaks []v1alpha1.R
 		}
 	}
 
-	return peak.Recent(peaks, in.Now)
+	return peak.Recent(in.addCanaries(peaks), in.Now)
+}
+
+// addCanaries adds the harm to pods with more than the lowest limit. A worse replica may hide that harm now, but
+// it still counts once all pods have that limit.
+func (in Input) addCanaries(peaks []v1alpha1.Replica) []v1alpha1.Replica {
+	lowest := lowestLimit(in.runningLimits())
+	for _, r := range in.Replicas {
+		for _, o := range r.Evidence {
+			p := peak.EndedAt(replica.FromEvidence(o.Evidence, harmIn(o)), in.Now)
+			takeNeed(&p, o)
+
+			isCanary := !r.Ended && !o.Evidence.StartupOnly && !event.SameLimit(p.LimitCores, lowest) && event.SameLimit(p.LimitCores, r.LimitCores)
+			if isCanary && impact.Matters(p.Impact) && !peak.Repeats(p, peaks) {
+				peaks = append(peaks, p)
+			}
+		}
+	}
+	return peaks
 }
 
 // lastWatchedAt returns the last time at which the stored finding is known to have been right. That is
 // now, unless no source has renewed its report, as while the operator was not running.
-func (in Input) lastWatchedAt() metav1.Time {
+func (in Input) lastWatchedAt() time.Time {
 	var last metav1.Time
 	for _, o := range Observations(in.Previous) {
 		if last.Before(&o.ObservedAt) {
@@ -53,9 +69,9 @@ func (in Input) lastWatchedAt() metav1.Time {
 	}
 
 	if in.Now.Sub(last.Time) > renewAfter+grace {
-		return last
+		return last.Time
 	}
-	return metav1.NewTime(in.Now)
+	return in.Now
 }
 
 // addMissingNeeds completes the peaks of earlier releases, which stored a need only in the observation.
