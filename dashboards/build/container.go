@@ -143,7 +143,7 @@ func container() Dashboard {
 					"share, so raise this container's request or spread the load.",
 				q("{{by_namespace}} {{by_pod}} {{by_container}}", most("by_namespace, by_pod, by_container",
 					"sum by (by_namespace, by_pod, by_container) (rate("+metric+"wait_by_seconds_total"+rated+"))",
-					grown("by_namespace, by_pod, by_container", metric+"wait_by_seconds_total", of)))).whenEmpty(notRecorded),
+					grown("by_namespace, by_pod, by_container", metric+"wait_by_seconds_total", of)))).whenEmpty(notRecorded).withPlainLegend(),
 			heat(11, "Duration of throttling",
 				"Distribution of the length of throttled intervals. Brighter cells contain more intervals. If the kernel "+
 					"does not allow measuring each interval, the panel shows the CPU time denied in each throttled period. A "+

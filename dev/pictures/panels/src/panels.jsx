@@ -50,7 +50,7 @@ export async function prepare(panel, scene, theme, replaceVariables = (text) => 
 export const empty = ({ type }, { series, cells }) => {
   if (cells) return cells.length === 0;
   if (type === 'table') return !series.some((f) => f.length > 0);
-  return !series.some((f) => f.fields.some((g) => g.type === FieldType.number && g.values.some((v) => v != null)));
+  return !series.some((f) => f.fields.some((g) => (g.type === FieldType.number || g.name === 'Value') && g.values.some((v) => v != null)));
 };
 
 export function Content({ panel, scene, theme, data, width, height, onPlot }) {
