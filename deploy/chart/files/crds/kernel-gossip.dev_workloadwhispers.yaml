@@ -865,7 +865,7 @@ spec:
                       queueSeconds:
                         description: |-
                           QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                          background work.
+                          background work. A value above 30 means that the container is saturated, and the wait is unknown.
                         maximum: 604800
                         minimum: 0
                         type: number
@@ -902,7 +902,7 @@ spec:
                   queueSeconds:
                     description: |-
                       QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                      background work.
+                      background work. A value above 30 means that the container is saturated, and the wait is unknown.
                     maximum: 604800
                     minimum: 0
                     type: number
