@@ -27,10 +27,6 @@ func TestEvidenceIsAboutTheWorstReplica(t *testing.T) {
 			s.run("leader", 0, forever, always(canary))
 			s.run("other", 0, forever, always(standby))
 		},
-		"an idle former leader": func(s *story) {
-			s.run("leader", 0, forever, always(leader))
-			s.run("former", 0, forever, until(14*minute, leader, standby))
-		},
 		"a resized pod": func(s *story) {
 			s.run("leader", 0, forever, until(8*minute, busy(0.2, 1.1, 0.9), leader))
 		},
@@ -45,9 +41,18 @@ func TestEvidenceIsAboutTheWorstReplica(t *testing.T) {
 			assert.Equal(t, new(40.0), e.WorstThrottlePercentage)
 			assert.Equal(t, &leader.used, e.CPUUsageCores)
 			assert.Equal(t, new(int64(1)), e.AffectedReplicas)
-			assert.Equal(t, e.Replicas, e.MeasuredReplicas)
+			assert.Equal(t, new(int64(2)), e.MeasuredReplicas)
 		})
 	}
+}
+
+func TestAnIdleReplicaIsNotAffected(t *testing.T) {
+	leader := busy(0.5, 1.1, 0.4)
+	s := story{end: 22 * minute, quiet: [2]time.Duration{0, 19 * minute}}
+	s.run("leader", 0, forever, always(leader))
+	s.run("former", 0, forever, until(14*minute, leader, state{limit: 0.5, periods: 10, used: 0.01}))
+
+	assert.Equal(t, new(int64(1)), s.play(t)[22].whisper.Spec.Evidence.AffectedReplicas)
 }
 
 // Three workloads are delayed in minutes 1 to 20. One of them then gets a higher limit, and one a lower limit.
@@ -95,6 +100,11 @@ func TestThePluginReadsPastHarm(t *testing.T) {
 		}
 		require.NotNil(t, past)
 		assert.Equal(t, 0.15, past.DelaySeconds)
-		assert.WithinRange(t, past.LastSeen.Time, time.Unix(20*60, 0), time.Unix(27*60, 0))
+
+		earliest := time.Unix(20*60, 0)
+		if w.Name == "lowered" { // The limit must be constant around a delay.
+			earliest = earliest.Add(-6 * minute)
+		}
+		assert.WithinRange(t, past.LastSeen.Time, earliest, time.Unix(27*60, 0))
 	}
 }
