@@ -129,7 +129,7 @@ test-full: ## run every test; takes hours
 
 # A package that is in none of these lists belongs to make test, or in the module dev to make test-servers.
 NEED_ROOT := bpf exporter/app exporter/cgroup exporter/podstart packaging
-DEV_NEED_ROOT := tests/plugin demo tests/kills tests/page tests/privileges tests/why testbed/throttled
+DEV_NEED_ROOT := tests/dashboards tests/plugin demo tests/kills tests/page tests/privileges tests/why testbed/throttled
 DEV_QUICK := tests/replicas
 DEV_BUILDS := release/images tests/install
 # except sets $packages to the current module's packages, without the given directories.
@@ -190,6 +190,7 @@ test-builds:
 .PHONY: root-packages test-exporter test-programs test-measuring
 root-packages:
 	$(call need,gcc libc6-dev etcd-server prometheus prometheus-alertmanager chromium)
+	@command -v npm >/dev/null || .ci/need nodejs npm
 	@.ci/need --optional runc crun strace busybox-static podman stress-ng xz-utils
 test-exporter: # These tests mostly wait, so one more package runs than there are CPUs.
 	$(AS_ROOT) $(RACE) $(GO_TEST) -race -count=1 -p $$(($$(nproc) + 1)) $(addprefix ./,$(NEED_ROOT))
