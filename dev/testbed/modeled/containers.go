@@ -63,6 +63,7 @@ func ThrottledServer(name string, age time.Duration) sampler.Container {
 	c := Starved(name, age)
 	c.CPU.Throttled, c.CPU.ThrottledTime, c.ThrottledIdle = c.CPU.Periods*9/10, age/2, new(age/3)
 	c.DelayLowerBound, c.Requests = new(40*time.Millisecond), &bpf.Requests{}
+	c.Latency = &sampler.Latency{} // Only a server has a latency.
 	c.Requests.Buckets[10] = bpf.RequestTimes{Count: c.CPU.Periods, Duration: age / 20}
 	c.Needed.Running.Periods[44], c.Needed.Running.Periods[56] = 0, float64(c.CPU.Periods)
 	c.Needed.Backlog.Periods = []float64{0, 10}
