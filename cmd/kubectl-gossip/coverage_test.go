@@ -32,6 +32,9 @@ type withParts struct {
 	released                 bool
 	renewed                  func() time.Time
 	deniesPods, deniesLeases bool
+	deniesEvents             bool
+	// handsOver makes the Lease appear released in every second response.
+	handsOver bool
 }
 
 func (c *withParts) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
@@ -43,8 +46,15 @@ func (c *withParts) List(ctx context.Context, list client.ObjectList, opts ...cl
 		if c.deniesLeases {
 			return forbidden
 		}
+		if c.handsOver {
+			c.released = !c.released
+		}
 		list.Items = c.leases()
 		return nil
+	case *corev1.EventList:
+		if c.deniesEvents {
+			return forbidden
+		}
 	case *corev1.PodList:
 		if options.Raw == nil || !strings.Contains(options.Raw.LabelSelector, "kernel-gossip-exporter") {
 			break
@@ -122,7 +132,9 @@ func TestAnswersSayWhatTheyCover(t *testing.T) {
 		"clocks differ":                 {parts: withParts{renewed: slowClock}},
 		"operator outside of a pod":     {parts: withParts{noOperator: true}},
 		"may read pods, but not Leases": {parts: withParts{deniesLeases: true}},
-		"operator shut down":            {withParts{released: true}, "The operator is not running (last seen 0s ago)"},
+		"another replica takes over":    {parts: withParts{handsOver: true}},
+		"may not read Events":           {withParts{deniesEvents: true}, "It is unknown whether the operator rejected findings, because you may not list Events."},
+		"operator shut down":            {withParts{released: true}, "The operator is not running (last seen 3s ago)"},
 		"operator killed":               {withParts{renewed: longAgo}, "The operator is not running (last seen 3d ago)"},
 		"operator never led":            {withParts{noLease: true}, "The operator is not running, so"},
 		"operator not ready":            {withParts{unreadyOperator: true}, "The operator is not running, so"},

@@ -30,16 +30,18 @@ type Coverage struct {
 	nodesErr error
 	// fullNamespaces have recently lost findings because of the operator's maximum.
 	fullNamespaces []string
+	// eventsErr is why fullNamespaces is unknown.
+	eventsErr error
 	// staleSince is the time of the newest report, if all findings of the answer are stale.
 	staleSince time.Time
 }
 
 // SelectDoubtful returns the workloads whose findings may not follow the cluster.
 func (v Coverage) SelectDoubtful(all []*Workload) []*Workload {
-	return slices.DeleteFunc(slices.Clone(all), func(w *Workload) bool {
-		mayBeAbandoned := v.podsErr != nil && w.IsStale()
-		return w.Main() == nil || (!v.operatorIsDown && !mayBeAbandoned)
-	})
+	if operatorRuns := !v.operatorIsDown && v.podsErr == nil; operatorRuns {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(w *Workload) bool { return w.Main() == nil })
 }
 
 // String returns one line about what is missing or unknown, or "" for a healthy installation.
@@ -61,6 +63,8 @@ func (v Coverage) String() string {
 		return v.describeUnknown("its own pods", v.podsErr)
 	case v.nodesErr != nil:
 		return v.describeUnknown("the pods and their nodes", v.nodesErr)
+	case v.eventsErr != nil:
+		return "It is unknown whether the operator rejected findings, because " + describeListError("Events", v.eventsErr) + "."
 	}
 	return ""
 }
@@ -90,13 +94,15 @@ func (v Coverage) describeRejections() string {
 		", because it stores the maximum number (--whisper.max-per-namespace or --whisper.max)."
 }
 
-func (v Coverage) describeUnknown(objects string, err error) string {
-	reason := "listing " + objects + " failed"
+func describeListError(objects string, err error) string {
 	if apierrors.IsForbidden(err) {
-		reason = "you may not list " + objects
+		return "you may not list " + objects
 	}
+	return "listing " + objects + " failed"
+}
 
-	text := "It is unknown whether kernel-gossip is running and measures all pods, because " + reason + "."
+func (v Coverage) describeUnknown(objects string, err error) string {
+	text := "It is unknown whether kernel-gossip is running and measures all pods, because " + describeListError(objects, err) + "."
 	if !v.staleSince.IsZero() {
 		text += " The newest finding is " + duration.HumanDuration(time.Since(v.staleSince)) + " old."
 	}
@@ -119,7 +125,7 @@ func (c *Cluster) coverageOfList(ctx context.Context, p parts, stored findings, 
 
 	// Only the findings of all namespaces can show that no maximum is reached.
 	if c.Namespace != "" || stored.mayReach(p.maximum) {
-		v.fullNamespaces = c.findFullNamespaces(ctx, c.Namespace)
+		v.fullNamespaces, v.eventsErr = c.findFullNamespaces(ctx, c.Namespace)
 	}
 
 	return v
@@ -140,7 +146,7 @@ func (c *Cluster) describeCoverage(ctx context.Context, p parts, containers []*W
 		running, v.nodesErr = c.runningContainers(ctx, w.Namespace, Target{Kind: w.Kind, Name: w.Name})
 		v.unmeasuredNodes = p.selectUnmeasured(nodesOf(running))
 	}
-	v.fullNamespaces = c.findFullNamespaces(ctx, w.Namespace)
+	v.fullNamespaces, v.eventsErr = c.findFullNamespaces(ctx, w.Namespace)
 
 	// An answer about a current problem does not claim that anything else is healthy.
 	hasCurrentProblem := w.Main() != nil && v.staleSince.IsZero()
@@ -169,7 +175,8 @@ func staleSince(all []*Workload) time.Time {
 func (c *Cluster) findUnmeasuredNodes(ctx context.Context, p parts) ([]string, error) {
 	if c.Namespace == "" { // The nodes are far fewer than the pods, but the user may not be allowed to list them.
 		nodes := &metav1.PartialObjectMetadataList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "NodeList"}}
-		if c.API.List(ctx, nodes, fromCache(metav1.ListOptions{})) == nil {
+		notWindows := metav1.ListOptions{LabelSelector: corev1.LabelOSStable + "!=" + string(corev1.Windows)} // Windows has no CFS quota.
+		if c.API.List(ctx, nodes, fromCache(notWindows)) == nil {
 			var names []string
 			for i := range nodes.Items {
 				names = append(names, nodes.Items[i].Name)
@@ -229,11 +236,11 @@ func countByNamespace[T client.Object](objects []T) map[string]int {
 
 // findFullNamespaces returns the namespaces in which the operator has rejected a finding in the last hour. A
 // shorter time would not do, because a repeated Event is updated only twice per hour.
-func (c *Cluster) findFullNamespaces(ctx context.Context, namespace string) []string {
+func (c *Cluster) findFullNamespaces(ctx context.Context, namespace string) ([]string, error) {
 	var events corev1.EventList
 	options := &client.ListOptions{Namespace: namespace, Raw: &metav1.ListOptions{FieldSelector: "reason=" + installation.ReasonRejected}}
-	if c.API.List(ctx, &events, options) != nil {
-		return nil // Who may not list Events usually may not list the operator's pods, and is told so.
+	if err := c.API.List(ctx, &events, options); err != nil {
+		return nil, fmt.Errorf("listing Events: %w", err)
 	}
 
 	full := map[string]bool{}
@@ -248,5 +255,5 @@ func (c *Cluster) findFullNamespaces(ctx context.Context, namespace string) []st
 		}
 	}
 
-	return slices.Sorted(maps.Keys(full))
+	return slices.Sorted(maps.Keys(full)), nil
 }

@@ -131,13 +131,12 @@ func renewedAt(l *coordinationv1.Lease) time.Time {
 	return ptr.Deref(l.Spec.RenewTime, metav1.MicroTime{}).Time
 }
 
-// isRenewed reports whether an operator holds the Lease. If the time of the last renewal is implausible, it waits
-// for the next renewal, because the user's clock may differ from the operator's clock.
+func isHeld(l *coordinationv1.Lease) bool { return ptr.Deref(l.Spec.HolderIdentity, "") != "" }
+
+// isRenewed reports whether an operator holds the Lease. In doubt, it waits for the next renewal, because another
+// replica may be taking over, and because the user's clock may differ from the operator's clock.
 func (c *Cluster) isRenewed(ctx context.Context, lease *coordinationv1.Lease) bool {
-	if isReleased := ptr.Deref(lease.Spec.HolderIdentity, "") == ""; isReleased {
-		return false
-	}
-	if time.Since(renewedAt(lease)).Abs() < leaseExpiry {
+	if isHeld(lease) && time.Since(renewedAt(lease)).Abs() < leaseExpiry {
 		return true
 	}
 
@@ -148,5 +147,5 @@ func (c *Cluster) isRenewed(ctx context.Context, lease *coordinationv1.Lease) bo
 	}
 
 	later, err := c.findLease(ctx)
-	return err == nil && later != nil && renewedAt(later).After(renewedAt(lease))
+	return err == nil && later != nil && isHeld(later) && renewedAt(later).After(renewedAt(lease))
 }
