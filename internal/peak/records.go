@@ -6,6 +6,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/replica"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -54,7 +55,9 @@ func AddHarm(all []v1alpha1.Replica, past *v1alpha1.Impact, limitCores float64) 
 		if !impact.IsClearlyWorse(past, p.Impact) {
 			return all
 		}
-		if impact.IsHarm(p.Impact) && Time(p).Sub(past.LastSeen.Time).Abs() < spacing {
+
+		isSamePeak := event.SameLimit(p.LimitCores, limitCores) && Time(p).Sub(past.LastSeen.Time).Abs() < spacing
+		if isSamePeak && impact.IsHarm(p.Impact) {
 			added = p
 		}
 	}
@@ -109,14 +112,22 @@ func EndedAt(r v1alpha1.Replica, at time.Time) v1alpha1.Replica {
 	return r
 }
 
-func needsAsMuch(a, b v1alpha1.Replica) bool { return a.NeededCPULimitCores >= b.NeededCPULimitCores }
+// needsAsMuch reports whether a demands as much of a new limit as b. A capped load demands a proof above the cap.
+func needsAsMuch(a, b v1alpha1.Replica) bool {
+	keepsTheCap := replica.PeakLoadOf(a).CappedAtCores >= replica.PeakLoadOf(b).CappedAtCores
+	return keepsTheCap && a.NeededCPULimitCores >= b.NeededCPULimitCores
+}
 
 // replacesStep reports whether a replica has a measured need under the load for which a peak had only a step. If
-// the limit capped that load, no later load is known to be the same.
+// the limit capped that load, no later load is known to be the same. If the load is unknown, as in a crash loop,
+// only a replica that is harmed too stands for the peak.
 func replacesStep(current, p v1alpha1.Replica) bool {
 	isMeasured := current.NeededCPULimitCores > 0 && !current.RecommendedIsStep
 	load := replica.PeakLoadOf(p)
 	hasSameLoad := load.CappedAtCores == 0 && replica.Reaches(replica.LoadOf(current.Performance), load, replica.SameLoad)
+	if load == (v1alpha1.Load{}) {
+		hasSameLoad = impact.IsHarm(current.Impact)
+	}
 
 	return p.RecommendedIsStep && isMeasured && hasSameLoad
 }

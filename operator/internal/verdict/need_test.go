@@ -169,6 +169,7 @@ func TestEstimatesChangeTheLimitOnlyIfTheyAreMuchHigher(t *testing.T) {
 		"a similar estimate":     {restarted(1.5), "1300m"},
 		"a much higher estimate": {restarted(2.2), "2200m"},
 		"a measurement":          {needing(0.9, delayedReplica("web", 0.2, 0.3)), "900m"},
+		"harmless throttling":    {needing(0.5, delayedReplica("web", 0.2, 0.001)), "1300m"},
 	} {
 		w := decideInTurn(nil, noon, [][]verdict.Replica{{restarted(1.3)}, {c.next}})
 		assert.Equal(t, c.want, w.Status.Columns.SetTo, name)
