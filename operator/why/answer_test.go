@@ -304,7 +304,8 @@ func TestBothTheLimitAndTheNode(t *testing.T) {
 		})), nil, asked(), everywhere)
 
 		assert.Regexp(t, want[0], a.Summary)
-		assert.Equal(t, want[1:], []string{a.Recommendations[0].Action, a.Recommendations[1].Action})
+		actions := []string{a.Recommendations[0].Action, a.Recommendations[1].Action}
+		assert.Equal(t, want[1:], actions)
 		for _, r := range a.Recommendations {
 			assert.NotContains(t, r.Reason, "limit would not help")
 		}

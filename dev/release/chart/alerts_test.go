@@ -24,6 +24,9 @@ import (
 // beforeAlertSets is the last commit whose chart had only the classic alerts.
 const beforeAlertSets = "dde09d8e"
 
+// addedAlert is the only alert that the classic set has gained since then. It reports a fault of the installation.
+const addedAlert = "KernelGossipScrapeIntervalTooLong warning"
+
 type rule struct {
 	Record        string            `json:"record,omitempty"`
 	Alert         string            `json:"alert,omitempty"`
@@ -94,7 +97,7 @@ func TestEarlierValuesKeepTheirAlerts(t *testing.T) {
 	} {
 		before, err := Render(t.Context(), old, set(t, settings))
 		require.NoError(t, err)
-		want := severities(groupsOf(t, before["prometheus-rules.yaml"]))
+		want := append(severities(groupsOf(t, before["prometheus-rules.yaml"])), addedAlert)
 		require.Contains(t, want, "KernelGossipMetricsLieBurn critical")
 		assert.ElementsMatch(t, want, severities(rulesOf(t, settings)), settings)
 	}
@@ -117,7 +120,7 @@ func TestAlertsInUpgrades(t *testing.T) {
 		return severities(groupsOf(t, manifests.String()))
 	}
 	c.must("install", Release, old, "--create-namespace", settings)
-	classic := installed()
+	classic := append(installed(), addedAlert)
 	require.Contains(t, classic, "KernelGossipOOMKilled critical")
 
 	// With --reuse-values, the templates see none of the chart's new defaults.
