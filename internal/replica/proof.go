@@ -61,6 +61,10 @@ func IsBelowRecommendation(c v1alpha1.WorkloadChange) bool {
 // SawPeakLoad reports whether a new limit was measured under the load that caused the problem. A limit
 // below the recommendation contradicts the earlier evidence, so it must have seen that whole load.
 func SawPeakLoad(c v1alpha1.WorkloadChange) bool {
+	if hasForgottenPeak(c) {
+		return false
+	}
+
 	before := PeakLoadOf(v1alpha1.Replica{LimitCores: c.FromCores, ThrottlePercentage: c.BeforePercentage, Performance: c.Before})
 	peak := cmp.Or(c.PeakLoad, before)
 	peak.CappedAtCores = max(peak.CappedAtCores, before.CappedAtCores) // Earlier releases stored no cap.
@@ -70,6 +74,15 @@ func SawPeakLoad(c v1alpha1.WorkloadChange) bool {
 		return c.PeakLoad != v1alpha1.Load{} && Reaches(LoadOf(c.After), peak, SameLoad)
 	}
 	return Reaches(LoadOf(c.After), peak, ComparableLoad)
+}
+
+// hasForgottenPeak reports whether a limit was raised in a calm time, when no load of the problem was known any
+// more. Prometheus remembers a need for a week, but a finding remembers a load only for a day.
+func hasForgottenPeak(c v1alpha1.WorkloadChange) bool {
+	isRaise := c.LimitCores > c.FromCores
+	wasCalm := c.BeforePercentage != nil && *c.BeforePercentage == 0 && ptr.Deref(c.Before.Restarts, 0) == 0
+
+	return isRaise && wasCalm && c.PeakLoad == v1alpha1.Load{}
 }
 
 // IsRepresentative reports whether the values after a change hold for all replicas, and for the peak.

@@ -55,3 +55,14 @@ func TestIsRepresentative(t *testing.T) {
 		assert.Equal(t, c.want, IsRepresentative(change), name)
 	}
 }
+
+func TestACalmTimeAfterAForgottenPeakProvesNothing(t *testing.T) {
+	calm := v1alpha1.Performance{RequestsPerSecond: new(2.0), CPUUsageCores: new(0.04)}
+	change := v1alpha1.WorkloadChange{FromCores: 0.4, LimitCores: 0.8, RecommendedCores: 0.8, BeforePercentage: new(0.0)}
+	change.Before = calm
+	change.After = calm
+	assert.False(t, SawPeakLoad(change))
+
+	change.FromCores = 2
+	assert.True(t, SawPeakLoad(change), "a limit that was too high had no peak")
+}
