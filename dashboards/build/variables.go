@@ -34,7 +34,9 @@ func choice(name, label, metric, all string) variable {
 		Current: object{"text": "-", "value": "-"},
 	}
 	if all != "" {
-		v.IncludeAll, v.Multi, v.AllValue = true, true, all
+		v.IncludeAll = true
+		v.Multi = true
+		v.AllValue = all
 		v.Current = object{"text": "All", "value": "$__all"}
 	}
 	return v

@@ -85,7 +85,8 @@ func (e Evidence) Harm(active bool) (d Delay, harmful bool) {
 		d.Seconds = *e.ThrottledSeconds
 		isLong := d.Seconds > factor*HarmfulSeconds
 		isLargeShare := d.Seconds > *e.SlowestSeconds*HarmfulShare*factor
-		harmful = isLong && (isLargeShare || active && e.HasRareRequests())
+		continuesInSlowAPI := active && e.HasRareRequests()
+		harmful = isLong && (isLargeShare || continuesInSlowAPI)
 	}
 	if e.LowerBoundSeconds == nil {
 		return d, harmful
