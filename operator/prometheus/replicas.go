@@ -32,6 +32,7 @@ const maxPodPatternBytes = 2000
 type candidate struct {
 	v1alpha1.WorkloadEvidence // only the values of this replica
 	slower                    slowerRequests
+	idle                      bool
 }
 
 // readWorstReplicas sets the values of the worst replica for containers whose limit was constant in a window.
@@ -103,7 +104,8 @@ func (s selection) nominatingQueries(window time.Duration) []query {
 		}
 	}
 
-	affected := fmt.Sprintf("%s > %g unless on (%s) %s", s.throttlePercentages(window), 100*limit.Budget, byPod, s.resizedReplicas(window))
+	affected := fmt.Sprintf("%s > %g unless on (%s) %s unless on (%[3]s) %[5]s",
+		s.throttlePercentages(window), 100*limit.Budget, byPod, s.resizedReplicas(window), s.idleReplicas())
 	// A busy startup is normal, so a new pod leads by throttling only if no older pod is affected.
 	limits := s.metric("cpu_limit_cores")
 	newPodsLast := fmt.Sprintf("(%s) + on (%s) group_left () max by (%[2]s) (0 * %s offset %s or 0 * %[3]s - 100)", affected, byPod, limits, model.Duration(limit.Startup))
@@ -122,7 +124,7 @@ func (s selection) nominatingQueries(window time.Duration) []query {
 		}.onlyAtCurrentLimit(),
 		{
 			about: "affected replicas",
-			expr:  "sum without (limit) (" + s.countReplicas("("+affected+") unless on ("+byPod+") "+s.idleReplicas()) + ")",
+			expr:  "sum without (limit) (" + s.countReplicas(affected) + ")",
 			take:  func(m *measurements, v *model.Sample) { m.AffectedReplicas = count(v) },
 		},
 	}
@@ -207,6 +209,7 @@ func (s selection) candidateQueries(window time.Duration, pods string) []query {
 		s.queryCandidates("most throttled pod", s.throttlePercentages(window), func(c *candidate, v *model.Sample) {
 			c.WorstThrottlePercentage = capPercentage(float64(v.Value))
 		}),
+		s.queryCandidates("idle replicas", s.idleReplicas(), func(c *candidate, _ *model.Sample) { c.idle = true }),
 		s.queryCandidates("CPU time", usage, func(c *candidate, v *model.Sample) {
 			c.CPUUsageCores = roundedInRange(v, workload.MaxCores)
 		}),
@@ -246,6 +249,12 @@ func (m *measurements) takeWorstReplica() {
 	}
 	if len(all) == 0 {
 		return
+	}
+
+	// An idle replica may have been worse off earlier in the window, but it no longer has the problem.
+	isAffectedNow := func(r v1alpha1.Replica) bool { return replica.IsAffected(r) && !m.candidates[r.Pod].idle }
+	if slices.ContainsFunc(all, isAffectedNow) {
+		all = slices.DeleteFunc(all, func(r v1alpha1.Replica) bool { return !isAffectedNow(r) })
 	}
 
 	worst := replica.Worst(all)

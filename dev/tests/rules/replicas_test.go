@@ -46,13 +46,25 @@ func TestEvidenceIsAboutTheWorstReplica(t *testing.T) {
 	}
 }
 
-func TestAnIdleReplicaIsNotAffected(t *testing.T) {
+func TestAnIdleFormerLeaderIsNeitherAffectedNorWorst(t *testing.T) {
 	leader := busy(0.5, 1.1, 0.4)
-	s := story{end: 22 * minute, quiet: [2]time.Duration{0, 19 * minute}}
-	s.run("leader", 0, forever, always(leader))
-	s.run("former", 0, forever, until(14*minute, leader, state{limit: 0.5, periods: 10, used: 0.01}))
+	standby := state{limit: 0.5, periods: 10, used: 0.01}
+	saturated := busy(0.5, 1.1, 0.9)
+	saturated.used = 0.5
 
-	assert.Equal(t, new(int64(1)), s.play(t)[22].whisper.Spec.Evidence.AffectedReplicas)
+	for name, earlier := range map[string]state{"the same load": leader, "a higher load": saturated} {
+		t.Run(name, func(t *testing.T) {
+			s := story{end: 22 * minute, quiet: [2]time.Duration{0, 19 * minute}}
+			s.run("leader", 0, forever, always(leader))
+			s.run("former", 0, forever, until(14*minute, earlier, standby))
+
+			e := s.play(t)[22].whisper.Spec.Evidence
+			assert.Equal(t, "leader", e.WorstPod)
+			assert.Equal(t, new(40.0), e.WorstThrottlePercentage)
+			assert.Equal(t, &leader.used, e.CPUUsageCores)
+			assert.Equal(t, new(int64(1)), e.AffectedReplicas)
+		})
+	}
 }
 
 // Three workloads are delayed in minutes 1 to 20. One of them then gets a higher limit, and one a lower limit.
