@@ -237,6 +237,7 @@ func (p *Poller) endProblem(c container, r workload.Report, v reading, m *measur
 
 	raisedEnough := v.raised && v.fits
 	lowersWithoutHistory := v.active == v1alpha1.LimitTooHigh && !lastReport(w).Evidence.WeekCovered
+	onlyUnmeasuredKeepLimit := v.raised && event.SameLimit(value(workload.Limit(w)), value(lastReport(w).Evidence.CPULimitCores))
 	wait := endsAfter
 	switch {
 	case r.NoLimit: // Wait briefly, because a container that has just ended also shows no limit.
@@ -245,6 +246,8 @@ func (p *Poller) endProblem(c container, r workload.Report, v reading, m *measur
 		wait = 0
 	case m.inherits, lowersWithoutHistory: // The stored advice is not safe to follow.
 		wait = 0
+	case onlyUnmeasuredKeepLimit: // The last report would still count as current, although nothing measures its limit.
+		wait = beginsAfter
 	}
 
 	const noProblem = ""
