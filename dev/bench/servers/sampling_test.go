@@ -2,6 +2,7 @@ package servers
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 	"testing"
 	"time"
@@ -13,14 +14,22 @@ import (
 // busyServer has so many short requests that the exporter traces only a sample of them. Its client reconnects in
 // each burst, which overloads the server.
 var busyServer = app{
-	name: "nginx", kind: deployment, limit: 150, share: 0.7, connect: connectHTTP, burst: 50,
+	name: "nginx", kind: deployment, limit: 150, rate: 2060, connect: connectOften, burst: 50,
 	requests: slices.Concat(times(1999, "/"), times(1, "/report.html")),
+}
+
+// connectOften keeps few idle connections. Without the upper limit, each late response would cause more
+// connections, until the client runs out of ports and file descriptors.
+func connectOften(address string) (sender, error) {
+	const maxConnections = 3500 // nginx closes connections when it comes close to its 4,096.
+	return httpSender("http://"+address, &http.Transport{MaxIdleConnsPerHost: 64, MaxConnsPerHost: maxConnections}), nil
 }
 
 // The server runs without the others, because sampling applies to the whole node.
 func BenchmarkSampling(b *testing.B) {
 	ctx := untilSignal(b)
 	run := setUp(ctx, b, []app{busyServer, nodeExporter})
+	defer run.results.save(b)
 	server := run.servers[0]
 
 	run.observeInitialLimits(ctx, b)
