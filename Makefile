@@ -291,4 +291,5 @@ check-generated: ## list stale generated files; changes nothing
 	$(call need,$(BPF_PACKAGES))
 	@.ci/check-generated
 
-include dev/bench.mk
+# The Dockerfiles build without dev/.
+-include dev/bench.mk

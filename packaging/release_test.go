@@ -18,7 +18,7 @@ func newCheckout(t *testing.T) checkout {
 	t.Helper()
 	c := checkout(t.TempDir())
 	for _, name := range []string{
-		"go.mod", "CHANGELOG.md", "deploy/chart/Chart.yaml", "dev/release/images/push.go", "docs/install.md",
+		"go.mod", "Makefile", "CHANGELOG.md", "deploy/chart/Chart.yaml", "dev/release/images/push.go", "docs/install.md",
 		"cmd/kubectl-gossip/krew.sh", "packaging/check-tag", "packaging/rename",
 	} {
 		content, err := os.ReadFile(filepath.Join("..", name))
@@ -28,7 +28,7 @@ func newCheckout(t *testing.T) checkout {
 		require.NoError(t, os.WriteFile(path, content, 0o755))
 	}
 
-	c.mustRun(t, "git init -q && git add .")
+	c.mustRun(t, "sed -i s/unreleased/2027-01-01/ CHANGELOG.md && git init -q && git add .")
 	return c
 }
 
@@ -62,16 +62,22 @@ func TestReleaseNotesAreTheChangelogEntry(t *testing.T) {
 
 func TestWrongTagsAreRefused(t *testing.T) {
 	for script, reason := range map[string]string{
-		"packaging/check-tag somebody/fork $TAG":                                             "make rename MODULE=github.com/somebody/fork",
-		"sed -i s,$REPOSITORY,somebody/fork, go.mod; packaging/check-tag somebody/fork $TAG": "does not belong to somebody",
-		"packaging/check-tag $REPOSITORY v99.0.0":                                            "Chart.yaml has the version",
-		"packaging/check-tag $REPOSITORY $TAG+build":                                         "Chart.yaml has the version",
-		": >CHANGELOG.md; packaging/check-tag $REPOSITORY $TAG":                              "CHANGELOG.md has no entry",
+		"packaging/check-tag somebody/fork $TAG":                                                  "make rename MODULE=github.com/somebody/fork",
+		"sed -i s,$REPOSITORY,somebody/fork, go.mod; packaging/check-tag somebody/fork $TAG":      "does not belong to somebody",
+		"packaging/check-tag $REPOSITORY v99.0.0":                                                 "Chart.yaml has the version",
+		"packaging/check-tag $REPOSITORY $TAG+build":                                              "Chart.yaml has the version",
+		": >CHANGELOG.md; packaging/check-tag $REPOSITORY $TAG":                                   "CHANGELOG.md has no entry",
+		"sed -i '/^## /s, /.*, / unreleased,' CHANGELOG.md; packaging/check-tag $REPOSITORY $TAG": "has no date",
 	} {
 		out, err := newCheckout(t).run(t, script)
 		assert.Error(t, err, script)
 		assert.Contains(t, out, reason, script)
 	}
+}
+
+// .dockerignore omits dev/ from the context of the Dockerfiles.
+func TestMakeBuildNeedsNoDevDirectory(t *testing.T) {
+	assert.Contains(t, newCheckout(t).mustRun(t, "rm -r dev; make -n build"), "go build")
 }
 
 func TestRename(t *testing.T) {
