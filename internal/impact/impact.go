@@ -263,11 +263,16 @@ func CompareSize(a, b *v1alpha1.Impact) int {
 	return cmp.Or(
 		byType,
 		cmp.Compare(b.Count, a.Count),
+		cmp.Compare(longestWait(b), longestWait(a)),
 		cmp.Compare(b.DelaySeconds, a.DelaySeconds),
 		cmp.Compare(b.QueueSeconds, a.QueueSeconds),
 		cmp.Compare(b.Percentage, a.Percentage),
 	)
 }
+
+// longestWait returns the time that is closest to the clients' delay. Behind a connection pool, the traced
+// delay stays near one period, however long the clients wait.
+func longestWait(i *v1alpha1.Impact) float64 { return max(i.DelaySeconds, i.QueueSeconds) }
 
 // Worst returns the worse of two impacts. Both may be nil.
 func Worst(a, b *v1alpha1.Impact) *v1alpha1.Impact {
@@ -293,5 +298,5 @@ func IsClearlyWorse(a, b *v1alpha1.Impact) bool {
 	if CompareSize(a, b) >= 0 {
 		return false
 	}
-	return TypeOf(a) != TypeOf(b) || a.DelaySeconds > (1+noise)*b.DelaySeconds
+	return TypeOf(a) != TypeOf(b) || longestWait(a) > (1+noise)*longestWait(b)
 }

@@ -119,3 +119,14 @@ func TestWaitingHarmsOnlyServices(t *testing.T) {
 		assert.Equal(t, c.want, Cell(OfPod(k)), c.workload)
 	}
 }
+
+func TestALongQueueIsWorseThanASlightlyLongerTracedDelay(t *testing.T) {
+	pooled := &v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.06, QueueSeconds: 2.5}
+	mild := &v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.085}
+	severe := &v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 4}
+
+	assert.Same(t, pooled, Worst(mild, pooled))
+	assert.Same(t, severe, Worst(pooled, severe))
+	assert.True(t, IsClearlyWorse(pooled, mild))
+	assert.False(t, IsClearlyWorse(mild, pooled))
+}
