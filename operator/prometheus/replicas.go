@@ -81,12 +81,16 @@ func (s selection) throttlePercentages(window time.Duration) string {
 	return "(100 * " + s.effective("throttled_periods_total", window, increase) + " / (" + s.effective("periods_total", window, increase) + " > 0))"
 }
 
-// idleReplicas returns the replicas that have had no throttling and almost no load for five minutes. An idle
+// idleReplicas returns the replicas that have had almost no throttling and almost no load for five minutes. An idle
 // replica has few periods, so its share of throttled periods stays high until the window has passed.
 func (s selection) idleReplicas() string {
-	const idleShareOfLimit = 0.1
+	const (
+		idleShareOfLimit = 0.1
+		strayPeriods     = 5 // Even an idle runtime collects garbage.
+	)
 	over := rangeSelector(delay.Window)
-	unthrottled := s.effective("throttled_periods_total", delay.Window, func(name string) string { return "increase(" + s.metric(name) + over + ")" }) + " == 0"
+	increase := func(name string) string { return "increase(" + s.metric(name) + over + ")" }
+	unthrottled := fmt.Sprintf("%s < %d", s.effective("throttled_periods_total", delay.Window, increase), strayPeriods)
 	limits := "max by (" + byPod + ") (" + s.metric("cpu_limit_cores") + ")"
 	unloaded := fmt.Sprintf("max by (%s) (rate(%s%s)) < %g * %s", byPod, s.metric("cpu_usage_seconds_total"), over, idleShareOfLimit, limits)
 
