@@ -546,3 +546,20 @@ tests:
       - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
         eval_time: 40m
         exp_samples: []
+
+  # Behind a connection pool, the measured delay and the lower bound are both near one period.
+  - name: the minutes of both kinds of delay add up
+    interval: 1m
+    input_series:
+      - series: workload:kernel_gossip_harm:max{namespace="shop",workload="cache",workload_kind="Deployment",container="app",evidence="requests_delayed"}
+        values: 0.061x7
+      - series: workload:kernel_gossip_harm:max{namespace="shop",workload="cache",workload_kind="Deployment",container="app",evidence="work_delayed"}
+        values: _x8 0.066x7
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="KernelGossipCPULimitHarmful"})
+        eval_time: 13m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="KernelGossipCPULimitHarmful"})
+        eval_time: 14m
+        exp_samples:
+          - value: 1

@@ -148,19 +148,18 @@ spec:
           }} was slowed down or restarted because of its CPU limit.'
       expr: |
         group by (cluster, namespace, workload, workload_kind) (
-          last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed"}[30m])
-            and
-          (
+          sum without (evidence) (
             # If a pause in the harm has ended the warning, only the minutes after that pause count.
             (count_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed"}[30m])
               and count_over_time(last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed"}[30m])[30m:1m]) < 30
               and on (cluster, namespace, workload, workload_kind) last_over_time(ALERTS{alertname="KernelGossipCPULimitHarmful",alertstate="firing"}[30m])
-              or count_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed"}[1h])) >= 15 # minutes to begin
-              or
-            count_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed"}[1h]) >= 5 # minutes to continue
-              and on (cluster, namespace, workload, workload_kind)
-            ALERTS{alertname="KernelGossipCPULimitHarmful",alertstate="firing"}
-          )
+              or count_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed"}[1h]))
+              and last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed"}[30m])
+          ) >= 15 # minutes to begin
+            or
+          sum without (evidence) (count_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed"}[1h]) and last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed"}[30m])) >= 5 # minutes to continue
+            and on (cluster, namespace, workload, workload_kind)
+          ALERTS{alertname="KernelGossipCPULimitHarmful",alertstate="firing"}
             or
           last_over_time(container:kernel_gossip_harm:max{evidence="restarted"}[2m])
         )
@@ -241,19 +240,18 @@ spec:
           }} waited for a CPU.'
       expr: |
         group by (cluster, namespace, workload, workload_kind) (
-          last_over_time(container:kernel_gossip_harm:max{evidence="starved"}[30m])
-            and
-          (
+          sum without (evidence) (
             # If a pause in the harm has ended the warning, only the minutes after that pause count.
             (count_over_time(container:kernel_gossip_harm:max{evidence="starved"}[30m])
               and count_over_time(last_over_time(container:kernel_gossip_harm:max{evidence="starved"}[30m])[30m:1m]) < 30
               and on (cluster, namespace, workload, workload_kind) last_over_time(ALERTS{alertname="KernelGossipWaitingForCPU",alertstate="firing"}[30m])
-              or count_over_time(container:kernel_gossip_harm:max{evidence="starved"}[1h])) >= 15 # minutes to begin
-              or
-            count_over_time(container:kernel_gossip_harm:max{evidence="starved"}[1h]) >= 5 # minutes to continue
-              and on (cluster, namespace, workload, workload_kind)
-            ALERTS{alertname="KernelGossipWaitingForCPU",alertstate="firing"}
-          )
+              or count_over_time(container:kernel_gossip_harm:max{evidence="starved"}[1h]))
+              and last_over_time(container:kernel_gossip_harm:max{evidence="starved"}[30m])
+          ) >= 15 # minutes to begin
+            or
+          sum without (evidence) (count_over_time(container:kernel_gossip_harm:max{evidence="starved"}[1h]) and last_over_time(container:kernel_gossip_harm:max{evidence="starved"}[30m])) >= 5 # minutes to continue
+            and on (cluster, namespace, workload, workload_kind)
+          ALERTS{alertname="KernelGossipWaitingForCPU",alertstate="firing"}
         )
       labels:
         severity: warning
@@ -277,19 +275,18 @@ spec:
           }} dropped connections because its accept queue was full.'
       expr: |
         group by (cluster, namespace, workload, workload_kind) (
-          last_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[30m])
-            and
-          (
+          sum without (evidence) (
             # If a pause in the harm has ended the warning, only the minutes after that pause count.
             (count_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[30m])
               and count_over_time(last_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[30m])[30m:1m]) < 30
               and on (cluster, namespace, workload, workload_kind) last_over_time(ALERTS{alertname="KernelGossipDroppingConnections",alertstate="firing"}[30m])
-              or count_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[1h])) >= 10 # minutes to begin
-              or
-            count_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[1h]) >= 5 # minutes to continue
-              and on (cluster, namespace, workload, workload_kind)
-            ALERTS{alertname="KernelGossipDroppingConnections",alertstate="firing"}
-          )
+              or count_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[1h]))
+              and last_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[30m])
+          ) >= 10 # minutes to begin
+            or
+          sum without (evidence) (count_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[1h]) and last_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[30m])) >= 5 # minutes to continue
+            and on (cluster, namespace, workload, workload_kind)
+          ALERTS{alertname="KernelGossipDroppingConnections",alertstate="firing"}
         )
       labels:
         severity: warning
@@ -315,19 +312,18 @@ spec:
           }} was stalled on memory or had an OOM kill.'
       expr: |
         group by (cluster, namespace, workload, workload_kind) (
-          last_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[30m])
-            and
-          (
+          sum without (evidence) (
             # If a pause in the harm has ended the warning, only the minutes after that pause count.
             (count_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[30m])
               and count_over_time(last_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[30m])[30m:1m]) < 30
               and on (cluster, namespace, workload, workload_kind) last_over_time(ALERTS{alertname="KernelGossipShortOfMemory",alertstate="firing"}[30m])
-              or count_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[1h])) >= 5 # minutes to begin
-              or
-            count_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[1h]) >= 5 # minutes to continue
-              and on (cluster, namespace, workload, workload_kind)
-            ALERTS{alertname="KernelGossipShortOfMemory",alertstate="firing"}
-          )
+              or count_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[1h]))
+              and last_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[30m])
+          ) >= 5 # minutes to begin
+            or
+          sum without (evidence) (count_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[1h]) and last_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[30m])) >= 5 # minutes to continue
+            and on (cluster, namespace, workload, workload_kind)
+          ALERTS{alertname="KernelGossipShortOfMemory",alertstate="firing"}
             or
           last_over_time(container:kernel_gossip_harm:max{evidence="oom_killed"}[22m])
         )
