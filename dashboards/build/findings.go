@@ -2,8 +2,8 @@ package build
 
 import "github.com/kernel-gossip/kernel-gossip/internal/limit"
 
-const impactLegend = "Impact: latency is what the CPU limit adds to the slowest 1% of requests. queued is how long other work " +
-	"queued behind the limit, and can include background work. Red is measured harm, and (past) marks harm that has paused."
+const impactLegend = "Impact: latency is what the CPU limit adds to the slowest 1% of requests, without any wait in a client's " +
+	"connection pool. queued is how long work queued behind the limit, and can include background work. Red is measured harm, and (past) marks harm that has paused."
 
 // impactDescription explains the columns of findingColumns.
 const impactDescription = impactLegend + " Usage and Throttled describe the most " +

@@ -40,7 +40,7 @@ func overview() Dashboard {
 			drawUsageBesideDemand(s),
 			series(21, "Latency added by the CPU limit", "s",
 				"Time that throttling added to the slowest 1% of requests over 5 minutes, or a lower bound, for the eight most "+
-					"delayed containers. A line exists only while the delay is harmful.",
+					"delayed containers. It excludes any wait in a client's connection pool. A line exists only while the delay is harmful.",
 				q("{{namespace}}/{{workload}} {{container}}", most(byWorkload, maxByWorkload(s.harmfulDelay()), peak(byWorkload, s.harmfulDelay(), "")))).
 				whenEmpty("No harmful delay was measured in this time range.").withPlainLegend(),
 		}},

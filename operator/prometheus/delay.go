@@ -60,7 +60,7 @@ func (m *measurements) hasOnlyPastDelay() bool {
 	return m.wasDelayed && m.AlertImpact == nil && !m.isIdle()
 }
 
-// pastDelay returns the query for the worst delay of the last day that still counts. The plugin has no
+// pastDelay returns the queries for the worst delay of the last day that still counts. The plugin has no
 // memory, and the operator may not have been running at that time.
 func (s selection) pastDelay() []query {
 	// The limit is recorded every three minutes, so it must be constant for that long around a delay.
@@ -93,5 +93,26 @@ func (s selection) pastDelay() []query {
 		},
 	}
 
-	return []query{worst}
+	return []query{worst, s.pastQueue()}
+}
+
+// pastQueue returns the query for the queue time that belongs to a past delay. After a raise of the limit, that
+// time may be from a peak that no longer counts, so it stays unknown.
+func (s selection) pastQueue() query {
+	overDay := func(function, record string) string {
+		return "max by (" + byContainer + ") (" + function + "(" + s.record(record) + "[" + peak.Range() + "]))"
+	}
+	currentLimit := "max by (" + byContainer + ") (last_over_time(" + s.record("cpu_limit_cores:min") + "[9m]))"
+	wasNotRaised := peak.CountsExpr(overDay("min_over_time", "cpu_limit_cores:min"), currentLimit)
+
+	return query{
+		about:    "past delay",
+		optional: true,
+		expr:     overDay("max_over_time", "cpu_throttle_queue_seconds:max") + " and (" + wasNotRaised + ")",
+		take: func(m *measurements, v *model.Sample) {
+			if m.PastImpact != nil {
+				m.PastImpact = impact.WithQueue(m.PastImpact, roundedInRange(v, maxRequestSeconds))
+			}
+		},
+	}
 }

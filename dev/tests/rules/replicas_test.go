@@ -57,6 +57,7 @@ func TestAnIdleFormerLeaderIsNeitherAffectedNorWorst(t *testing.T) {
 			s := story{end: 22 * minute, quiet: [2]time.Duration{0, 19 * minute}}
 			s.run("leader", 0, forever, always(leader))
 			s.run("former", 0, forever, until(14*minute, earlier, standby))
+			s.run("collects-garbage", 0, forever, always(state{limit: 0.5, periods: 0.01, throttledPeriods: 0.01, used: 0.001}))
 
 			e := s.play(t)[22].whisper.Spec.Evidence
 			assert.Equal(t, "leader", e.WorstPod)
@@ -85,6 +86,9 @@ func TestThePluginReadsPastHarm(t *testing.T) {
 			if at > 30*minute {
 				s.increase("requests_gap_seconds_total", 30, r.labels()...)
 			}
+			if name == "unchanged" {
+				s.set("cpu_throttle_queue_seconds", 2.5*float64(len(r.harms)), r.labels()...)
+			}
 			if name == "fixed" && at > 20*minute {
 				s.set("cpu_limit_cores", 1.1, r.labels()...)
 			}
@@ -112,6 +116,7 @@ func TestThePluginReadsPastHarm(t *testing.T) {
 		}
 		require.NotNil(t, past)
 		assert.Equal(t, 0.15, past.DelaySeconds)
+		assert.Equal(t, map[string]float64{"unchanged": 2.5}[w.Name], past.QueueSeconds, "the wait in a client's pool")
 
 		earliest := time.Unix(20*60, 0)
 		if w.Name == "lowered" { // The limit must be constant around a delay.
