@@ -87,6 +87,8 @@ type ContainerRecord struct {
 	// QueueSeconds is the last known queue time at CPULimit, whatever the requested range is; see
 	// CPU.QueueSeconds. It is nil if the container was not throttled in the last hour.
 	QueueSeconds *float64 `json:"queue_seconds,omitempty" max:"604800"`
+	// QueueMeasuredAt is the end of the five minutes that QueueSeconds describes. Earlier exporters omit it.
+	QueueMeasuredAt time.Time `json:"queue_measured_at,omitzero"`
 	// Earlier lists the previous limits in chronological order.
 	Earlier []RecordedLimits `json:"earlier_limits,omitempty" max:"8"`
 	// Steps are in chronological order and do not overlap.

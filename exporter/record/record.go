@@ -128,7 +128,7 @@ func (r *Recorder) observeContainer(sample *sampler.Container, snap *sampler.Sna
 
 	c.updateMetadata(sample, snap.At)
 	c.quotaUse = sample.QuotaUse
-	c.metadata.QueueSeconds = sample.RawQueueSeconds
+	c.updateQueue(sample, snap.At)
 	c.oneSecond.requests = sumRequests(c.oneSecond.requests, sample.Served)
 	c.tenSeconds.requests = sumRequests(c.tenSeconds.requests, sample.Served)
 	if sample.ByPod {
@@ -313,6 +313,14 @@ func (c *container) updateMetadata(sample *sampler.Container, at time.Time) {
 	}
 
 	c.updateLimits(sample, at)
+}
+
+func (c *container) updateQueue(sample *sampler.Container, at time.Time) {
+	c.metadata.QueueSeconds = sample.RawQueueSeconds
+	c.metadata.QueueMeasuredAt = time.Time{}
+	if sample.RawQueueSeconds != nil {
+		c.metadata.QueueMeasuredAt = at.UTC()
+	}
 }
 
 // updateLimits stores the current limits. If a limit has changed, it also keeps the earlier limits.

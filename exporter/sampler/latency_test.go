@@ -22,6 +22,7 @@ type traffic struct {
 	held              uint64        // the part of skipped
 	backend           time.Duration // added to each request
 	morePeriods       int           // throttled periods that follow the first
+	silent            bool          // The container has never responded to a request.
 }
 
 func startServer(kind string, age time.Duration, probesPerSecond float64) sampling {
@@ -43,7 +44,7 @@ func startServer(kind string, age time.Duration, probesPerSecond float64) sampli
 func (s sampling) serve(t *testing.T, seconds int, load traffic) Container {
 	t.Helper()
 	for second := range seconds {
-		if len(s.m.traced) > 0 && second%max(load.every, 1) == 0 {
+		if len(s.m.traced) > 0 && !load.silent && second%max(load.every, 1) == 0 {
 			total := s.m.requests[serverID]
 			total.Skipped += load.skipped
 			total.Held += load.held

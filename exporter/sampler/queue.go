@@ -85,8 +85,31 @@ func (s *Sampler) closeQueueStep(st *state) {
 		usage = st.pod.delay.usage
 	}
 
-	w.history.Add(delay.QueueTime(s.elapsed-start, usage, limits...), throttledPeriods > 0)
-	st.out.RawQueueSeconds = new(w.history.Typical().Seconds())
+	estimate := delay.QueueTime
+	if st.hasPooledClients() {
+		estimate = delay.PooledQueueTime
+	}
+	w.history.Add(estimate(s.elapsed-start, usage, limits...), throttledPeriods > 0)
+
+	queueTime := w.history.Typical()
+	if st.out.hasTracedHarm() {
+		queueTime = w.history.TypicalWhileQueuing()
+	}
+	st.out.RawQueueSeconds = new(queueTime.Seconds())
+}
+
+func (st *state) hasPooledClients() bool {
+	d := st.out.Delayed
+	if st.out.Latency == nil || d == nil || d.Requests == 0 {
+		return false
+	}
+	return delay.HasPooledClients(float64(d.Throttled)/float64(d.Requests), st.delay.throttledShare)
+}
+
+// hasTracedHarm reports whether traced requests show harm. That harm begins sooner and lasts longer than queued
+// work does. The queue time must then cover the same time, because it shows any wait in a client's pool.
+func (c *Container) hasTracedHarm() bool {
+	return c.RequestsHarmed && c.Latency != nil && c.Latency.Requests.SlowestSeconds != nil
 }
 
 func (c *Container) isLimitedByPod() bool { return c.Inherits || c.ByPod }
@@ -101,9 +124,10 @@ func (s *Sampler) stateQueue(st *state) {
 	isLong := delay.IsLongQueue(out.RawQueueSeconds, out.KeepsQueuing)
 	isOneBurst := isLong && !out.KeepsQueuing && !st.queue.history.Recurs()
 	isOutdated := isLong && st.queue.history.HasEnded()
+	lasts := out.hasTracedHarm() || (!isOneBurst && !isOutdated)
 
 	out.QueueSeconds = nil
-	if !isOneBurst && !isOutdated && !out.isLimitedByPod() && s.hasUntracedWork(st) {
+	if lasts && !out.isLimitedByPod() && s.hasUntracedWork(st) {
 		out.QueueSeconds = out.RawQueueSeconds
 	}
 	out.KeepsQueuing = isLong && out.QueueSeconds != nil

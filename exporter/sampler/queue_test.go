@@ -62,6 +62,22 @@ func TestQueueTimeShowsTheWaitInAPool(t *testing.T) {
 	assert.True(t, delay.MissesQueue(c.Latency.Requests.SlowestSeconds, c.QueueSeconds))
 }
 
+func TestAShortPeakShowsTheWaitInAPoolWhileItsHarmLasts(t *testing.T) {
+	s := startServer("Deployment", time.Hour, 0)
+	calm := traffic{measured: 1000}
+	s.serve(t, 1, queuing(calm))
+	s.serve(t, 400, calm)
+
+	c := s.serve(t, 70, traffic{measured: 1000, delay: 80 * time.Millisecond, interval: 80 * time.Millisecond, morePeriods: 5})
+	require.True(t, c.RequestsHarmed)
+
+	for second := 0; c.RequestsHarmed; second++ {
+		require.True(t, delay.MissesQueue(c.Latency.Requests.SlowestSeconds, c.QueueSeconds), "%d s after the peak", second)
+		c = s.serve(t, 1, calm)
+	}
+	assert.False(t, s.serve(t, 10, calm).KeepsQueuing)
+}
+
 func TestASaturatedContainerHasNoShortQueue(t *testing.T) {
 	s := startServer("Deployment", time.Hour, 0)
 	s.serve(t, 300, queuing(traffic{}))

@@ -124,3 +124,28 @@ func TestTurnsAreOutOfStepWithHealthChecks(t *testing.T) {
 		}
 	}
 }
+
+// On the busiest node, at most two turns in five minutes overlap a burst.
+func TestSamplingKeepsTheQueueTimeOfABurstyConsumer(t *testing.T) {
+	for _, runsPerSecond := range []uint64{0, 1_000_000} {
+		s := startServer("Deployment", time.Hour, 0)
+		node := &busyMachine{machine: s.m}
+		s.Tracer = node
+		s.Tree = node
+
+		for second := range 2400 {
+			if len(s.m.traced) > 0 {
+				node.runs += runsPerSecond
+			}
+
+			var load traffic
+			if isBurst := second%45 < 4; isBurst {
+				load = traffic{interval: 80 * time.Millisecond, morePeriods: 9}
+			}
+			load.silent = true
+			if got := s.serve(t, 1, load); second >= 1200 {
+				require.True(t, got.KeepsQueuing, "%d runs, second %d", runsPerSecond, second)
+			}
+		}
+	}
+}

@@ -80,7 +80,12 @@ func (r *requestState) addThrottledTurn(start time.Duration) {
 func (s *Sampler) mayHaveMissedRequests(st *state) bool {
 	isSampled := s.tracing.gapEnd > 0 && s.elapsed-s.tracing.gapEnd < longestTurn
 	oldest := st.requests.throttledTurns[minThrottledTurns-1]
-	sawThrottling := oldest > 0 && s.elapsed-oldest <= delay.Window
+
+	maxAge := delay.Window
+	if !st.requests.serving { // Few turns overlap the short bursts of a consumer.
+		maxAge = keepDelayFor
+	}
+	sawThrottling := oldest > 0 && s.elapsed-oldest <= maxAge
 
 	return isSampled && !sawThrottling
 }

@@ -35,9 +35,32 @@ func (h *QueueHistory) Typical() time.Duration {
 		return Saturated
 	}
 
-	times := make([]time.Duration, len(h.steps))
-	for i, step := range h.steps {
-		times[i] = step.queueTime
+	return h.median(func(time.Duration) bool { return true })
+}
+
+// TypicalWhileQueuing is like Typical, but omits the steps without a queue time, so that it also describes a short
+// peak. After the peak, it omits saturation too, because the backlog no longer grows.
+func (h *QueueHistory) TypicalWhileQueuing() time.Duration {
+	if h.latest() == Saturated {
+		return Saturated
+	}
+
+	return h.median(func(queueTime time.Duration) bool {
+		isOutdated := queueTime == Saturated && h.HasEnded()
+		return queueTime > 0 && !isOutdated
+	})
+}
+
+// median returns 0 if no queue time counts.
+func (h *QueueHistory) median(counts func(time.Duration) bool) time.Duration {
+	var times []time.Duration
+	for _, step := range h.steps {
+		if counts(step.queueTime) {
+			times = append(times, step.queueTime)
+		}
+	}
+	if len(times) == 0 {
+		return 0
 	}
 
 	slices.Sort(times)

@@ -25,6 +25,11 @@ const (
 	// edgeDivisor, but at least minEdgePeriods.
 	edgeDivisor    = 4
 	minEdgePeriods = 3
+
+	// A client's pause lasts at most maxPausePeriods, and at most the duration of the runs around it divided
+	// by pauseDivisor.
+	maxPausePeriods = 10
+	pauseDivisor    = 4
 )
 
 // run is a series of throttled intervals that are less than a period apart. The container had a backlog
@@ -79,7 +84,43 @@ func (r run) longestWait(u Usage) time.Duration {
 //
 // The result is not a bound. It is far too high for requests that overtake background work.
 func QueueTime(window time.Duration, u Usage, limits ...Intervals) time.Duration {
-	runs := findRuns(limits)
+	return queueTimeOf(findRuns(limits), window, u)
+}
+
+// PooledQueueTime is like QueueTime for a server whose backlog is in its clients; see HasPooledClients.
+func PooledQueueTime(window time.Duration, u Usage, limits ...Intervals) time.Duration {
+	return queueTimeOf(joinAcrossPauses(findRuns(limits)), window, u)
+}
+
+// HasPooledClients reports whether a server's clients stop sending while the server is throttled, as a connection
+// pool does. Otherwise, the share of throttled requests is at least the share of throttled time.
+func HasPooledClients(throttledRequestsShare, throttledTimeShare float64) bool {
+	return throttledRequestsShare < throttledTimeShare/2
+}
+
+// joinAcrossPauses joins runs that only a short pause separates. If a client pauses, for example to wait for a CPU,
+// its server has no work, although the backlog in the client's pool remains.
+func joinAcrossPauses(runs []run) (joined []run) {
+	for _, next := range runs {
+		if len(joined) == 0 || !joined[len(joined)-1].pausesUntil(next) {
+			joined = append(joined, next)
+			continue
+		}
+
+		r := &joined[len(joined)-1]
+		r.end = next.end
+		r.throttled += next.throttled
+		r.intervals += next.intervals
+	}
+	return joined
+}
+
+func (r run) pausesUntil(next run) bool {
+	gap := next.start - r.end
+	return gap <= maxPausePeriods*r.period && gap*pauseDivisor <= r.duration()+next.duration()
+}
+
+func queueTimeOf(runs []run, window time.Duration, u Usage) time.Duration {
 	if len(runs) == 0 {
 		return 0
 	}
@@ -130,11 +171,12 @@ func MissesQueue(slowestSeconds, queueSeconds *float64) bool {
 	return slowestSeconds != nil && IsLongQueue(queueSeconds, active) && *queueSeconds > MissedQueueFactor**slowestSeconds
 }
 
-// RecordedQueue returns the last queue time at the limits that applied at the given time, or nil.
-func RecordedQueue(c *event.ContainerRecord, at time.Time) *float64 {
+// RecordedQueue returns the last queue time at the limits that applied at the given time, or nil. It also returns
+// when that queue time was measured, or the zero time if that is unknown.
+func RecordedQueue(c *event.ContainerRecord, at time.Time) (seconds *float64, measuredAt time.Time) {
 	i := slices.IndexFunc(c.Earlier, func(l event.RecordedLimits) bool { return at.Before(l.Until) })
 	if i < 0 {
-		return c.QueueSeconds
+		return c.QueueSeconds, c.QueueMeasuredAt
 	}
-	return c.Earlier[i].QueueSeconds
+	return c.Earlier[i].QueueSeconds, c.Earlier[i].Until
 }

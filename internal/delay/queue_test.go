@@ -52,6 +52,24 @@ func TestQueueTime(t *testing.T) {
 	}
 }
 
+func TestOnlyAShortPauseOfAPooledClientContinuesARun(t *testing.T) {
+	calm := strings.Repeat("5", 50)
+	long := strings.Repeat("T", 20)
+	for periods, continues := range map[string]bool{
+		long + "4" + long:                     true,
+		long + strings.Repeat("4", 11) + long: false,
+		"TT44TT":                              false,
+	} {
+		u, in := drawn(calm + periods + calm)
+		assert.Equal(t, continues, PooledQueueTime(time.Minute, u, in) > QueueTime(time.Minute, u, in), periods)
+	}
+}
+
+func TestHasPooledClients(t *testing.T) {
+	assert.True(t, HasPooledClients(0.025, 0.49), "Redis with eight connections")
+	assert.False(t, HasPooledClients(0.26, 0.2), "independent clients")
+}
+
 func TestQueueTimeOfTwoLimits(t *testing.T) {
 	u, both := drawn("555TTTT555")
 	_, even := drawn("0000T0T000")
@@ -101,10 +119,16 @@ func TestMissesQueue(t *testing.T) {
 
 func TestRecordedQueue(t *testing.T) {
 	resized := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
-	c := &event.ContainerRecord{QueueSeconds: new(0.0), Earlier: []event.RecordedLimits{{Until: resized, QueueSeconds: new(2.5)}}}
+	now := resized.Add(time.Hour)
+	c := &event.ContainerRecord{QueueSeconds: new(0.0), QueueMeasuredAt: now, Earlier: []event.RecordedLimits{{Until: resized, QueueSeconds: new(2.5)}}}
 
-	assert.Equal(t, new(2.5), RecordedQueue(c, resized.Add(-time.Second)))
-	assert.Equal(t, new(0.0), RecordedQueue(c, resized))
+	seconds, measuredAt := RecordedQueue(c, resized.Add(-time.Second))
+	assert.Equal(t, new(2.5), seconds)
+	assert.Equal(t, resized, measuredAt)
+
+	seconds, measuredAt = RecordedQueue(c, resized)
+	assert.Equal(t, new(0.0), seconds)
+	assert.Equal(t, now, measuredAt)
 }
 
 func TestQueueCell(t *testing.T) {

@@ -166,17 +166,17 @@ func Explain(record event.Record, workload []event.Record, span Span, visible fu
 	a.QuotaUse = p.findQuotaUse(workload)
 	a.RequestChange = requestChange(p, workload, span)
 	a.Requests = sumRequests(a.Steps)
-	missedQueue := p.findMissedQueue(a.Requests, causes, span)
-	a.Elsewhere = missedQueue == nil && hasOnlyTimedCauses(f) && a.delaysExplainLittle()
+	queue := p.findQueue(a.Requests, causes, span)
+	a.Elsewhere = queue.missedSeconds == nil && hasOnlyTimedCauses(f) && a.delaysExplainLittle()
 
 	switch {
 	case a.Elsewhere:
 		a.Summary = a.describeTimeElsewhere() + describeUnmeasured(f)
 	case len(causes) == 0:
 		a.explainNoCause(p, f, visible)
-		a.Summary += describeUnmeasured(f) + describeRequests(a.Requests, missedQueue)
+		a.Summary += describeUnmeasured(f) + describeRequests(a.Requests, queue)
 	default:
-		a.Summary = causes[0].Sentence(a.Pod) + "." + describeSecondCause(causes) + describeRequests(a.Requests, missedQueue)
+		a.Summary = causes[0].Sentence(a.Pod) + "." + describeSecondCause(causes) + describeRequests(a.Requests, queue)
 	}
 
 	a.addCauses(causes, f.Evidence.CPULimitCores, p.Containers[0].CPULimit)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"time"
 
 	"k8s.io/utils/ptr"
 
@@ -80,34 +81,63 @@ func (a *Answer) describeTimeElsewhere() string {
 		"Look in the application or in something that it depends on.", delay.Format(a.Requests.SlowestSeconds))
 }
 
-// findMissedQueue returns the queue time if work queued for much longer than the traced requests took,
-// and otherwise nil. A record's queue time is not specific to the span, so it counts only if the span was throttled.
-func (p *containerHistory) findMissedQueue(r *event.Requests, causes []advice.Cause, span Span) *float64 {
+// queueEvidence says whether the traced requests of a span may be only a part of their clients' latency.
+type queueEvidence struct {
+	// missedSeconds is the queue time if work queued for much longer than the traced requests took.
+	missedSeconds *float64
+	// isUnknown is true if the span was throttled, but its queue time is no longer recorded.
+	isUnknown bool
+}
+
+// findQueue reads the queue time of a throttled span. A record has only the last queue time at each limit, which
+// describes the last five minutes at that limit.
+func (p *containerHistory) findQueue(r *event.Requests, causes []advice.Cause, span Span) (found queueEvidence) {
 	wasThrottled := slices.ContainsFunc(causes, func(c advice.Cause) bool { return c.Name == advice.ByLimit })
 	if r == nil || !wasThrottled {
-		return nil
+		return found
 	}
 
 	for i := range p.Containers {
 		run := &p.Containers[i]
-		firstThrottled := slices.IndexFunc(run.Steps, func(s event.RecordedStep) bool {
-			return span.shareOfStep(&s) > 0 && ptr.Deref(s.ThrottledPeriods, 0) > 0
-		})
-		if firstThrottled < 0 {
+		throttledAt, ok := findLastThrottling(run, span)
+		if !ok {
 			continue
 		}
 
-		queueSeconds := delay.RecordedQueue(run, run.Steps[firstThrottled].Start)
-		if delay.MissesQueue(r.SlowestSeconds, queueSeconds) {
-			return queueSeconds
+		queueSeconds, measuredAt := delay.RecordedQueue(run, throttledAt)
+		switch {
+		case measuredAt.Sub(throttledAt) > delay.Window:
+			found.isUnknown = true
+		case delay.MissesQueue(r.SlowestSeconds, queueSeconds):
+			return queueEvidence{missedSeconds: queueSeconds}
 		}
 	}
 
-	return nil
+	return found
 }
 
-// describeRequests returns sentences to append, or "" if the latency is unknown. missedQueue may be nil.
-func describeRequests(r *event.Requests, missedQueue *float64) string {
+func findLastThrottling(run *event.ContainerRecord, span Span) (at time.Time, found bool) {
+	for i := range slices.Backward(run.Steps) {
+		if s := &run.Steps[i]; span.shareOfStep(s) > 0 && ptr.Deref(s.ThrottledPeriods, 0) > 0 {
+			return s.Start, true
+		}
+	}
+	return at, false
+}
+
+// caveat returns the sentences that follow the duration of the requests, or "".
+func (q queueEvidence) caveat() string {
+	switch {
+	case q.missedSeconds != nil:
+		return " " + delay.DescribeMissedQueue(*q.missedSeconds) + "."
+	case q.isUnknown:
+		return " " + delay.PoolCaveat + "."
+	}
+	return ""
+}
+
+// describeRequests returns sentences to append, or "" if the latency is unknown.
+func describeRequests(r *event.Requests, queue queueEvidence) string {
 	if r == nil || r.SlowestSeconds == nil {
 		return ""
 	}
@@ -117,10 +147,9 @@ func describeRequests(r *event.Requests, missedQueue *float64) string {
 	took := cmp.Or(delay.Format(r.SlowestSeconds), "less than 1 ms")
 	throttled := delay.Format(r.SlowestThrottledSeconds)
 
-	var caveat string
-	if missedQueue != nil {
+	caveat := queue.caveat()
+	if caveat != "" {
 		took += " in the server"
-		caveat = " " + delay.DescribeMissedQueue(*missedQueue) + "."
 	}
 
 	if throttled == "" {

@@ -92,3 +92,21 @@ func TestRequestsThatMissTheQueueAreNotTheLatency(t *testing.T) {
 		assert.Equal(t, c.missesQueue, strings.Contains(summary, delay.DescribeMissedQueue(c.queueSeconds)), "%s: %s", name, summary)
 	}
 }
+
+func TestALaterQueueTimeSaysNothingAboutAnIncident(t *testing.T) {
+	for _, queueSeconds := range []float64{0, delay.Saturated.Seconds()} {
+		r := recorded("cache-0", 200, during(func(s *event.RecordedStep) {
+			s.ThrottledPeriods = new(uint64(9))
+			s.Requests = &event.RecordedRequests{TracedSeconds: 1, Measured: []event.RequestGroup{
+				{Count: 49, Seconds: 0.1},
+				{Count: 1, Seconds: 0.06, ThrottledSeconds: 0.06},
+			}}
+		}))
+		r.Containers[0].QueueSeconds = &queueSeconds
+		r.Containers[0].QueueMeasuredAt = at(900)
+
+		summary := Explain(r, nil, asked(), everywhere).Summary
+		assert.Contains(t, summary, "took 60 ms in the server")
+		assert.True(t, strings.HasSuffix(summary, delay.PoolCaveat+"."), summary)
+	}
+}

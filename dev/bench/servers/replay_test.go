@@ -99,8 +99,13 @@ func TestReplayedGatewayIsNotHarmed(t *testing.T) {
 	}
 }
 
-// replayQueueTime returns the exporter's queue time at the end of a run, in seconds.
-func replayQueueTime(run *whatif.Run) float64 {
+// replayQueueTimes returns the exporter's queue time after each step of a run, in seconds.
+func replayQueueTimes(run *whatif.Run) (seconds []float64) {
+	estimate := delay.QueueTime
+	if hasPooledClients := run.Shape == "redis"; hasPooledClients {
+		estimate = delay.PooledQueueTime
+	}
+
 	var history delay.QueueHistory
 	for end := delay.Step; end <= initialLength; end += delay.Step {
 		start := max(0, end-time.Minute)
@@ -118,9 +123,10 @@ func replayQueueTime(run *whatif.Run) float64 {
 				intervals.Add(p, 0)
 			}
 		}
-		history.Add(delay.QueueTime(end-start, usage, intervals), len(intervals) > 0)
+		history.Add(estimate(end-start, usage, intervals), len(intervals) > 0)
+		seconds = append(seconds, history.Typical().Seconds())
 	}
-	return history.Typical().Seconds()
+	return seconds
 }
 
 // These are the factors by which a queue time may differ from the client's delay.
@@ -134,7 +140,8 @@ func TestReplayedQueueTimesAgainstTheClientsDelay(t *testing.T) {
 
 	var rows [][]string
 	compare := func(name string, run *whatif.Run, clientSeconds, factor float64) {
-		seconds := replayQueueTime(run)
+		steps := replayQueueTimes(run)
+		seconds := steps[len(steps)-1]
 		assert.True(t, withinFactor(factor, seconds, clientSeconds), "%s: the replay gives %.3f s", name, seconds)
 		rows = append(rows, []string{name, milliseconds(clientSeconds), milliseconds(seconds)})
 	}
@@ -155,6 +162,15 @@ func TestReplayedQueueTimesAgainstTheClientsDelay(t *testing.T) {
 
 	table := markdown.Table([]string{"server", "client's delay", "queue time"}, rows)
 	assert.NoError(t, markdown.Check(page, "queue", table, *update))
+}
+
+// The recording is from a cluster. A neighbor used both CPUs about once per second, which paused the client.
+// In every minute, the slowest 1% of requests took over 13 seconds.
+func TestAPausingClientDoesNotHideSaturation(t *testing.T) {
+	const firstMinute = 6
+	for _, seconds := range replayQueueTimes(readPeriods(t, "testdata/pausing-client").Runs[0])[firstMinute:] {
+		assert.True(t, delay.IsSaturated(seconds), "the replay gives %.3f s", seconds)
+	}
 }
 
 // Responses of gRPC can't be matched to requests, so only the lower bound may be stated.

@@ -112,7 +112,7 @@ func (t *total) addRun(run *event.ContainerRecord, steps []event.RecordedStep) {
 	t.runs[run.PodUID]++
 
 	last := steps[len(steps)-1].Start
-	t.queueSeconds = delay.RecordedQueue(run, last)
+	t.queueSeconds, _ = delay.RecordedQueue(run, last)
 	for i := range steps {
 		s := &steps[i]
 		t.seconds += s.Seconds
