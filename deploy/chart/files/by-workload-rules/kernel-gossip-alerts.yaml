@@ -150,12 +150,11 @@ spec:
         group by (cluster, namespace, workload, workload_kind) (
           sum without (evidence) (
             # If a pause in the harm has ended the warning, only the minutes after that pause count.
-            (count_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed"}[30m])
+            count_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed"}[30m])
               and count_over_time(last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed"}[30m])[30m:1m]) < 30
               and on (cluster, namespace, workload, workload_kind) last_over_time(ALERTS{alertname="KernelGossipCPULimitHarmful",alertstate="firing"}[30m])
-              or count_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed"}[1h]))
-              and last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed"}[30m])
-          ) >= 15 # minutes to begin
+              or
+            0 * last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed"}[30m]) + count_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed"}[1h])) >= 15 # minutes to begin
             or
           sum without (evidence) (count_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed"}[1h]) and last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed"}[30m])) >= 5 # minutes to continue
             and on (cluster, namespace, workload, workload_kind)
@@ -242,12 +241,11 @@ spec:
         group by (cluster, namespace, workload, workload_kind) (
           sum without (evidence) (
             # If a pause in the harm has ended the warning, only the minutes after that pause count.
-            (count_over_time(container:kernel_gossip_harm:max{evidence="starved"}[30m])
+            count_over_time(container:kernel_gossip_harm:max{evidence="starved"}[30m])
               and count_over_time(last_over_time(container:kernel_gossip_harm:max{evidence="starved"}[30m])[30m:1m]) < 30
               and on (cluster, namespace, workload, workload_kind) last_over_time(ALERTS{alertname="KernelGossipWaitingForCPU",alertstate="firing"}[30m])
-              or count_over_time(container:kernel_gossip_harm:max{evidence="starved"}[1h]))
-              and last_over_time(container:kernel_gossip_harm:max{evidence="starved"}[30m])
-          ) >= 15 # minutes to begin
+              or
+            0 * last_over_time(container:kernel_gossip_harm:max{evidence="starved"}[30m]) + count_over_time(container:kernel_gossip_harm:max{evidence="starved"}[1h])) >= 15 # minutes to begin
             or
           sum without (evidence) (count_over_time(container:kernel_gossip_harm:max{evidence="starved"}[1h]) and last_over_time(container:kernel_gossip_harm:max{evidence="starved"}[30m])) >= 5 # minutes to continue
             and on (cluster, namespace, workload, workload_kind)
@@ -277,12 +275,11 @@ spec:
         group by (cluster, namespace, workload, workload_kind) (
           sum without (evidence) (
             # If a pause in the harm has ended the warning, only the minutes after that pause count.
-            (count_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[30m])
+            count_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[30m])
               and count_over_time(last_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[30m])[30m:1m]) < 30
               and on (cluster, namespace, workload, workload_kind) last_over_time(ALERTS{alertname="KernelGossipDroppingConnections",alertstate="firing"}[30m])
-              or count_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[1h]))
-              and last_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[30m])
-          ) >= 10 # minutes to begin
+              or
+            0 * last_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[30m]) + count_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[1h])) >= 10 # minutes to begin
             or
           sum without (evidence) (count_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[1h]) and last_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[30m])) >= 5 # minutes to continue
             and on (cluster, namespace, workload, workload_kind)
@@ -314,12 +311,11 @@ spec:
         group by (cluster, namespace, workload, workload_kind) (
           sum without (evidence) (
             # If a pause in the harm has ended the warning, only the minutes after that pause count.
-            (count_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[30m])
+            count_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[30m])
               and count_over_time(last_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[30m])[30m:1m]) < 30
               and on (cluster, namespace, workload, workload_kind) last_over_time(ALERTS{alertname="KernelGossipShortOfMemory",alertstate="firing"}[30m])
-              or count_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[1h]))
-              and last_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[30m])
-          ) >= 5 # minutes to begin
+              or
+            0 * last_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[30m]) + count_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[1h])) >= 5 # minutes to begin
             or
           sum without (evidence) (count_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[1h]) and last_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[30m])) >= 5 # minutes to continue
             and on (cluster, namespace, workload, workload_kind)
