@@ -68,7 +68,7 @@ func (s scope) longQueue() string {
 func (s scope) queueBeyondDelay() string {
 	traced := s.harmfulDelay(`evidence="requests_delayed"`)
 	bound := s.harmfulDelay(`evidence="work_delayed"`)
-	explained := maxByWorkload(s.byResponsibleLimit("(" + num(delay.MissedQueueFactor) + " * " + traced + " or " + bound + ")"))
+	explained := maxByWorkload(num(delay.MissedQueueFactor) + " * " + traced + " or " + bound)
 	return "(" + s.longQueue() + " > on (" + byWorkload + ") " + explained + ")"
 }
 

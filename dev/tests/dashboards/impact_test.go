@@ -167,16 +167,6 @@ func TestOverviewListsEveryKindOfImpact(t *testing.T) {
 	assert.Equal(t, 9, harmed)
 }
 
-// The exporter publishes the delay for the container, and the queue time for the pod.
-func TestOverviewShowsTheQueueBehindAPodLevelLimit(t *testing.T) {
-	container := modelWorkload("Deployment", "pooled", "cpu_limit_inherited 1x40", "requests_skipped_total 0+6000x40", "cpu_throttle_delay_lower_bound_seconds 0.04x40")
-	pod := modelWorkload("Deployment", "pooled", "cpu_throttled_periods_total 0+120x40", "cpu_recommended_limit_cores 1.1x40", "cpu_throttle_queue_seconds 2.4x40")
-	player := playModel(t, container, strings.ReplaceAll(pod, `container="app",`, ""))
-
-	_, rows := readOverview(t, player, player.End())
-	assert.Equal(t, []finding{{"pooled", "delayed, queued ~2s", "1100m"}}, rows)
-}
-
 func TestOverviewUsesTheWordsOfThePlugin(t *testing.T) {
 	for code, want := range map[float64]v1alpha1.Impact{
 		29_0000000_0: {Type: v1alpha1.ImpactOOMKills},
