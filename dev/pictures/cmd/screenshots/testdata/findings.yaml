@@ -5,134 +5,285 @@ items:
   metadata:
     labels:
       app.kubernetes.io/managed-by: kernel-gossip
+      kernel-gossip.dev/workload-hash: 2303824a4e
+    name: daemonset.node-exporter.node-exporter
+    namespace: default
+  spec:
+    containerName: node-exporter
+    detectedAt: "2026-12-31T18:29:54Z"
+    evidence:
+      affectedReplicas: 1
+      budgetPercentage: 1
+      cpuLimitCores: 0.1
+      cpuRequestCores: 0.05
+      cpuUsageCores: 0.0011
+      curve:
+      - limitCores: 1.1
+        throttlePercentage: 1
+      measuredReplicas: 1
+      memoryLimitHits: 0
+      neededCPULimitSource: replicas
+      nextCPULimitCores: 1.1
+      nodeCPUs: 2
+      periodSeconds: 276
+      readyCPUs: 0.6846
+      replicas: 1
+      throttlePercentage: 35.7458
+      worstPod: node-exporter-x7k2p
+      worstThrottlePercentage: 35.7458
+    finding: LimitUntold
+    insights:
+    - Throttled in 35.7% of periods in the last 5 minutes at a CPU limit of 100m
+    - The container often has more work than its limit allows, so its CPU demand is
+      not known yet
+    severity: warning
+    workloadKind: DaemonSet
+    workloadName: node-exporter
+  status:
+    columns:
+      impact: none measured
+      limit: 100m
+      setTo: 1100m
+      throttled: 36%
+      usage: 1m
+    conditions:
+    - lastTransitionTime: "2026-12-31T18:29:55Z"
+      message: the metrics in Prometheus show the problem
+      observedGeneration: 1
+      reason: Measured
+      status: "True"
+      type: Active
+    firstSeen: "2026-12-31T18:29:55Z"
+    impact:
+      type: NoMeasuredHarm
+    lastSeen: "2026-12-31T18:29:55Z"
+    limitCores: 0.1
+    observations:
+    - evidence:
+        affectedReplicas: 1
+        budgetPercentage: 1
+        cpuLimitCores: 0.1
+        cpuRequestCores: 0.05
+        cpuUsageCores: 0.0011
+        curve:
+        - limitCores: 1.1
+          throttlePercentage: 1
+        measuredReplicas: 1
+        memoryLimitHits: 0
+        neededCPULimitSource: replicas
+        nextCPULimitCores: 1.1
+        nodeCPUs: 2
+        periodSeconds: 276
+        readyCPUs: 0.6846
+        replicas: 1
+        throttlePercentage: 35.7458
+        worstPod: node-exporter-x7k2p
+        worstThrottlePercentage: 35.7458
+      finding: LimitUntold
+      observedAt: "2026-12-31T18:29:55Z"
+      reporter: kernel-gossip-operator
+      since: "2026-12-31T18:29:54Z"
+      source: Prometheus
+    observedGeneration: 1
+    patch: |
+      apiVersion: apps/v1
+      kind: DaemonSet
+      metadata:
+        name: node-exporter
+        namespace: default
+      spec:
+        template:
+          spec:
+            containers:
+            - name: node-exporter
+              resources:
+                limits:
+                  cpu: 1100m
+    phase: Active
+    quotaUse:
+      groups:
+      - kind: threads
+        name: prometheus-node
+        percent: 100
+        threads: 4
+      samples: 101
+    recommendations:
+    - action: raise_and_remeasure
+      command: kubectl set resources daemonset/node-exporter -n default -c node-exporter
+        --limits=cpu=1100m
+      confidence: medium
+      effect: Only the CPU limit changes, to 1100m. A rolling update replaces the
+        pods, one at a time, and terminates each pod before its replacement starts.
+      explanation: This limit is a step that may be higher than needed, because throttling
+        hides the demand.
+      limitKind: Backlog
+      predicted:
+        afterRatio: 0.01
+        beforeRatio: 0.35745800000000005
+      reason: 'This limit is a step that may be higher than needed, because throttling
+        hides the demand. Warning: the rollout terminates the only pod before its
+        replacement is ready, which causes downtime.'
+      suggestedValue: 1100m
+      warnings: 'Warning: the rollout terminates the only pod before its replacement
+        is ready, which causes downtime.'
+    reporter: kernel-gossip-operator
+    requestWithoutLimitCores: 0.05
+    templateLimitCores: 0.1
+    worstReplica:
+      affectedReplicas: 1
+      cpuUsageCores: 0.0011
+      impact:
+        type: NoMeasuredHarm
+      limitCores: 0.1
+      periodSeconds: 276
+      pod: node-exporter-x7k2p
+      replicas: 1
+      throttlePercentage: 35.7458
+- apiVersion: kernel-gossip.dev/v1alpha1
+  kind: WorkloadWhisper
+  metadata:
+    labels:
+      app.kubernetes.io/managed-by: kernel-gossip
       kernel-gossip.dev/workload-hash: 7d8a0838ce
     name: deployment.django.django
     namespace: default
   spec:
     containerName: django
-    detectedAt: "2026-12-31T02:52:43Z"
+    detectedAt: "2026-12-31T18:25:56Z"
     evidence:
       affectedReplicas: 1
       alertImpact:
-        delaySeconds: 0.7206
+        delaySeconds: 0.3072
         type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.25
       cpuRequestCores: 0.125
-      cpuUsageCores: 0.0945
+      cpuUsageCores: 0.0987
       measuredReplicas: 1
       memoryLimitHits: 0
-      neededCPULimitCores: 2.1
+      neededCPULimitCores: 1.1
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 282
-      readyCPUs: 1.1585
+      periodSeconds: 276
+      readyCPUs: 1.0542
       replicas: 1
       requests:
-        perSecond: 3.3704
-        slowestSeconds: 0.874
-        slowestThrottledSeconds: 0.7033
-      throttleDelayLowerBoundSeconds: 0.0672
-      throttlePercentage: 41.1166
+        perSecond: 5.9889
+        slowestSeconds: 0.3915
+        slowestThrottledSeconds: 0.3042
+      throttleDelayLowerBoundSeconds: 0.0641
+      throttlePercentage: 25.7625
       worstPod: django-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 41.1166
+      worstThrottlePercentage: 25.7625
     finding: LimitTooLow
     insights:
-    - Throttled in 41.1% of periods in the last 5 minutes at a CPU limit of 250m
-    - The CPU limit delays the slowest 1% of requests by 721 ms
+    - Throttled in 25.8% of periods in the last 5 minutes at a CPU limit of 250m
+    - The CPU limit delays the slowest 1% of requests by 307 ms
     severity: warning
     workloadKind: Deployment
     workloadName: django
   status:
     columns:
-      impact: latency +721ms
+      impact: latency +307ms
       limit: 250m
-      setTo: 2100m
-      throttled: 41%
-      usage: 94m
+      setTo: 1100m
+      throttled: 26%
+      usage: 99m
     conditions:
-    - lastTransitionTime: "2026-12-31T02:53:41Z"
+    - lastTransitionTime: "2026-12-31T18:25:56Z"
       message: the metrics in Prometheus show the problem
       observedGeneration: 3
       reason: Measured
-      status: 'True'
+      status: "True"
       type: Active
-    firstSeen: "2026-12-31T02:53:41Z"
+    firstSeen: "2026-12-31T18:25:56Z"
     impact:
-      delaySeconds: 0.7206
+      delaySeconds: 0.3072
       type: DelayedRequests
-    lastSeen: "2026-12-31T02:57:41Z"
+    lastSeen: "2026-12-31T18:29:55Z"
     limitCores: 0.25
     observations:
     - evidence:
         affectedReplicas: 1
         alertImpact:
-          delaySeconds: 0.7206
+          delaySeconds: 0.3072
           type: DelayedRequests
         budgetPercentage: 1
         cpuLimitCores: 0.25
         cpuRequestCores: 0.125
-        cpuUsageCores: 0.0945
+        cpuUsageCores: 0.0987
         measuredReplicas: 1
         memoryLimitHits: 0
-        neededCPULimitCores: 2.1
+        neededCPULimitCores: 1.1
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 282
-        readyCPUs: 1.1585
+        periodSeconds: 276
+        readyCPUs: 1.0542
         replicas: 1
         requests:
-          perSecond: 3.3704
-          slowestSeconds: 0.874
-          slowestThrottledSeconds: 0.7033
-        throttleDelayLowerBoundSeconds: 0.0672
-        throttlePercentage: 41.1166
+          perSecond: 5.9889
+          slowestSeconds: 0.3915
+          slowestThrottledSeconds: 0.3042
+        throttleDelayLowerBoundSeconds: 0.0641
+        throttlePercentage: 25.7625
         worstPod: django-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 41.1166
+        worstThrottlePercentage: 25.7625
       finding: LimitTooLow
-      observedAt: "2026-12-31T02:57:41Z"
+      observedAt: "2026-12-31T18:29:55Z"
       reporter: kernel-gossip-operator
-      since: "2026-12-31T02:57:40Z"
+      since: "2026-12-31T18:29:54Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.25
-        cpuUsageCores: 0.0856
-        neededCPULimitCores: 2.1
+        cpuUsageCores: 0.0945
+        neededCPULimitCores: 1.1
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.076
-        readyCPUs: 1.99
+        periodSeconds: 60.078
+        readyCPUs: 1.98
         requests:
-          perSecond: 3.29
-          slowestSeconds: 0.703
-          slowestThrottledSeconds: 0.5368
-        throttleDelayLowerBoundSeconds: 0.0672
-        throttlePercentage: 38.67
+          perSecond: 6.01
+          slowestSeconds: 0.3481
+          slowestThrottledSeconds: 0.259
+        throttleDelayLowerBoundSeconds: 0.064
+        throttlePercentage: 21.05
         worstPod: django-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2026-12-31T02:58:03Z"
-      since: "2026-12-31T02:52:43Z"
+      observedAt: "2026-12-31T18:30:07Z"
+      since: "2026-12-31T18:25:56Z"
       source: Pods
     observedGeneration: 3
-    patch: "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: django\n  namespace:\
-      \ default\nspec:\n  template:\n    spec:\n      containers:\n      - name: django\n\
-      \        resources:\n          limits:\n            cpu: 2100m\n"
+    patch: |
+      apiVersion: apps/v1
+      kind: Deployment
+      metadata:
+        name: django
+        namespace: default
+      spec:
+        template:
+          spec:
+            containers:
+            - name: django
+              resources:
+                limits:
+                  cpu: 1100m
     peaks:
     - affectedReplicas: 1
-      cpuUsageCores: 0.0915
+      cpuUsageCores: 0.1049
       impact:
-        delaySeconds: 1.18
-        lastSeen: "2026-12-31T02:54:43Z"
+        delaySeconds: 0.4403
+        lastSeen: "2026-12-31T18:26:56Z"
         type: DelayedRequests
       limitCores: 0.25
+      neededCPULimitCores: 1.1
       pod: django-5d8f7c9b6d-x7k2p
       replicas: 1
-      requestsPerSecond: 3.49
-      slowestRequestsSeconds: 1.383
-      throttlePercentage: 40.75
+      requestsPerSecond: 6.12
+      slowestRequestsSeconds: 0.5261
+      throttlePercentage: 29.24
     phase: Active
     quotaUse:
       groups:
@@ -140,37 +291,38 @@ items:
         name: python3
         percent: 100
         threads: 4
-      samples: 554
+      samples: 515
     recommendations:
     - action: increase_cpu_limits
-      command: kubectl set resources deployment/django -n default -c django --limits=cpu=2100m
+      command: kubectl set resources deployment/django -n default -c django --limits=cpu=1100m
       confidence: medium
-      effect: Only the CPU limit changes, to 2100m. A rolling update replaces the
+      effect: Only the CPU limit changes, to 1100m. A rolling update replaces the
         pods, up to 1 at a time, and terminates each pod after its replacement is
         ready.
       limitKind: Enough
       predicted:
         afterRatio: 0.01
-        beforeRatio: 0.411166
+        beforeRatio: 0.257625
       reason: This limit is expected to be enough for the load so far, with at most
         1% of CPU periods throttled.
-      suggestedValue: 2100m
+      suggestedValue: 1100m
     reporter: kernel-gossip-operator
     requestWithoutLimitCores: 0.125
     templateLimitCores: 0.25
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0945
+      cpuUsageCores: 0.0987
       impact:
-        delaySeconds: 0.7206
+        delaySeconds: 0.3072
         type: DelayedRequests
       limitCores: 0.25
-      periodSeconds: 282
+      neededCPULimitCores: 1.1
+      periodSeconds: 276
       pod: django-5d8f7c9b6d-x7k2p
       replicas: 1
-      requestsPerSecond: 3.3704
-      slowestRequestsSeconds: 0.874
-      throttlePercentage: 41.1166
+      requestsPerSecond: 5.9889
+      slowestRequestsSeconds: 0.3915
+      throttlePercentage: 25.7625
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -181,136 +333,132 @@ items:
     namespace: default
   spec:
     containerName: etcd
-    detectedAt: "2026-12-31T02:53:41Z"
+    detectedAt: "2026-12-31T18:25:56Z"
     evidence:
       affectedReplicas: 1
       alertImpact:
-        delaySeconds: 0.0737
+        delaySeconds: 0.0697
         lowerBound: true
         type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
-      cpuUsageCores: 0.0464
+      cpuUsageCores: 0.043
       measuredReplicas: 1
       memoryLimitHits: 0
-      neededCPULimitCores: 0.5
+      neededCPULimitCores: 0.35
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 282
-      queueSeconds: 0.3526
-      readyCPUs: 1.1937
+      periodSeconds: 276
+      queueSeconds: 0.1312
+      readyCPUs: 0.9221
       recommendedIsStep: true
       replicas: 1
       requests:
-        perSecond: 42.3481
-      throttleDelayLowerBoundSeconds: 0.0737
-      throttlePercentage: 19.145
+        perSecond: 59.526
+      throttleDelayLowerBoundSeconds: 0.0697
+      throttlePercentage: 12.1245
       worstPod: etcd-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 19.145
+      worstThrottlePercentage: 12.1245
     finding: LimitTooLow
     insights:
-    - Throttled in 19.1% of periods in the last 5 minutes at a CPU limit of 100m
-    - The slowest 1% of requests lost at least 74 ms. Work queued for about 350 ms,
-      including any background work
+    - Throttled in 12.1% of periods in the last 5 minutes at a CPU limit of 100m
+    - The slowest 1% of requests lost at least 70 ms. Work queued behind the CPU limit
+      for about 100 ms, including any background work
     severity: warning
     workloadKind: Deployment
     workloadName: etcd
   status:
     columns:
-      impact: delayed, queued ~350ms
+      impact: delayed, queued ~100ms
       limit: 100m
-      setTo: 500m
-      throttled: 19%
-      usage: 46m
+      setTo: 350m
+      throttled: 12%
+      usage: 43m
     conditions:
-    - lastTransitionTime: "2026-12-31T02:53:41Z"
+    - lastTransitionTime: "2026-12-31T18:25:56Z"
       message: the metrics in Prometheus show the problem
       observedGeneration: 2
       reason: Measured
-      status: 'True'
+      status: "True"
       type: Active
-    firstSeen: "2026-12-31T02:53:41Z"
+    firstSeen: "2026-12-31T18:25:56Z"
     impact:
-      delaySeconds: 0.0737
+      delaySeconds: 0.0697
       lowerBound: true
-      queueSeconds: 0.3526
+      queueSeconds: 0.1312
       type: DelayedRequests
-    lastSeen: "2026-12-31T02:57:41Z"
+    lastSeen: "2026-12-31T18:29:54Z"
     limitCores: 0.1
     observations:
     - evidence:
         affectedReplicas: 1
         alertImpact:
-          delaySeconds: 0.0737
+          delaySeconds: 0.0697
           lowerBound: true
           type: DelayedRequests
         budgetPercentage: 1
         cpuLimitCores: 0.1
         cpuRequestCores: 0.05
-        cpuUsageCores: 0.0464
+        cpuUsageCores: 0.043
         measuredReplicas: 1
         memoryLimitHits: 0
-        neededCPULimitCores: 0.5
+        neededCPULimitCores: 0.35
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 282
-        queueSeconds: 0.3526
-        readyCPUs: 1.1937
+        periodSeconds: 276
+        queueSeconds: 0.1312
+        readyCPUs: 0.9221
         recommendedIsStep: true
         replicas: 1
         requests:
-          perSecond: 42.3481
-        throttleDelayLowerBoundSeconds: 0.0737
-        throttlePercentage: 19.145
+          perSecond: 59.526
+        throttleDelayLowerBoundSeconds: 0.0697
+        throttlePercentage: 12.1245
         worstPod: etcd-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 19.145
+        worstThrottlePercentage: 12.1245
       finding: LimitTooLow
-      observedAt: "2026-12-31T02:57:41Z"
+      observedAt: "2026-12-31T18:29:54Z"
       reporter: kernel-gossip-operator
-      since: "2026-12-31T02:57:40Z"
+      since: "2026-12-31T18:29:54Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.1
-        cpuUsageCores: 0.0456
-        neededCPULimitCores: 0.5
+        cpuUsageCores: 0.044
+        neededCPULimitCores: 0.35
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.099
-        queueSeconds: 0.3664
-        readyCPUs: 1.96
+        periodSeconds: 60.084
+        queueSeconds: 0.1079
+        readyCPUs: 1.97
         recommendedIsStep: true
         requests:
-          perSecond: 41
-        throttleDelayLowerBoundSeconds: 0.0785
-        throttlePercentage: 18.64
+          perSecond: 58.42
+        throttleDelayLowerBoundSeconds: 0.0616
+        throttlePercentage: 12.81
         worstPod: etcd-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2026-12-31T02:53:41Z"
-      since: "2026-12-31T02:53:41Z"
+      observedAt: "2026-12-31T18:25:56Z"
+      since: "2026-12-31T18:25:56Z"
       source: Pods
     observedGeneration: 2
-    patch: "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: etcd\n  namespace:\
-      \ default\nspec:\n  template:\n    spec:\n      containers:\n      - name: etcd\n\
-      \        resources:\n          limits:\n            cpu: 500m\n"
-    peaks:
-    - affectedReplicas: 1
-      cpuUsageCores: 0.0456
-      impact:
-        delaySeconds: 0.0785
-        lastSeen: "2026-12-31T02:57:41Z"
-        lowerBound: true
-        queueSeconds: 0.3664
-        type: DelayedRequests
-      limitCores: 0.1
-      pod: etcd-5d8f7c9b6d-x7k2p
-      queueSeconds: 0.3664
-      replicas: 1
-      requestsPerSecond: 41
-      throttlePercentage: 18.64
+    patch: |
+      apiVersion: apps/v1
+      kind: Deployment
+      metadata:
+        name: etcd
+        namespace: default
+      spec:
+        template:
+          spec:
+            containers:
+            - name: etcd
+              resources:
+                limits:
+                  cpu: 350m
     phase: Active
     quotaUse:
       groups:
@@ -318,132 +466,10 @@ items:
         name: etcd
         percent: 100
         threads: 5
-      samples: 402
+      samples: 315
     recommendations:
     - action: raise_and_remeasure
-      command: kubectl set resources deployment/etcd -n default -c etcd --limits=cpu=500m
-      confidence: medium
-      effect: Only the CPU limit changes, to 500m. A rolling update replaces the pods,
-        up to 1 at a time, and terminates each pod after its replacement is ready.
-      limitKind: Step
-      reason: This limit is a step that may be too low or too high, because throttling
-        hides the demand.
-      suggestedValue: 500m
-    reporter: kernel-gossip-operator
-    requestWithoutLimitCores: 0.05
-    templateLimitCores: 0.1
-    worstReplica:
-      affectedReplicas: 1
-      cpuUsageCores: 0.0464
-      impact:
-        delaySeconds: 0.0737
-        lowerBound: true
-        queueSeconds: 0.3526
-        type: DelayedRequests
-      limitCores: 0.1
-      periodSeconds: 282
-      pod: etcd-5d8f7c9b6d-x7k2p
-      queueSeconds: 0.3526
-      replicas: 1
-      requestsPerSecond: 42.3481
-      throttlePercentage: 19.145
-- apiVersion: kernel-gossip.dev/v1alpha1
-  kind: WorkloadWhisper
-  metadata:
-    labels:
-      app.kubernetes.io/managed-by: kernel-gossip
-      kernel-gossip.dev/workload-hash: 4ea5ee68fe
-    name: deployment.gateway.gateway
-    namespace: default
-  spec:
-    containerName: gateway
-    detectedAt: "2026-12-31T02:57:40Z"
-    evidence:
-      affectedReplicas: 1
-      budgetPercentage: 1
-      cpuLimitCores: 0.1
-      cpuRequestCores: 0.05
-      cpuUsageCores: 0.0456
-      measuredReplicas: 1
-      memoryLimitHits: 0
-      neededCPULimitCores: 0.35
-      neededCPULimitSource: replicas
-      nodeCPUs: 2
-      periodSeconds: 282
-      readyCPUs: 0.5781
-      recommendedIsStep: true
-      replicas: 1
-      requests:
-        perSecond: 7.4482
-      throttlePercentage: 17.8417
-      worstPod: gateway-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 17.8417
-    finding: LimitTooLow
-    insights:
-    - Throttled in 17.8% of periods in the last 5 minutes at a CPU limit of 100m
-    severity: warning
-    workloadKind: Deployment
-    workloadName: gateway
-  status:
-    columns:
-      impact: none measured
-      limit: 100m
-      setTo: 350m
-      throttled: 18%
-      usage: 46m
-    conditions:
-    - lastTransitionTime: "2026-12-31T02:57:41Z"
-      message: the metrics in Prometheus show the problem
-      observedGeneration: 1
-      reason: Measured
-      status: 'True'
-      type: Active
-    firstSeen: "2026-12-31T02:57:41Z"
-    impact:
-      type: NoMeasuredHarm
-    lastSeen: "2026-12-31T02:57:41Z"
-    limitCores: 0.1
-    observations:
-    - evidence:
-        affectedReplicas: 1
-        budgetPercentage: 1
-        cpuLimitCores: 0.1
-        cpuRequestCores: 0.05
-        cpuUsageCores: 0.0456
-        measuredReplicas: 1
-        memoryLimitHits: 0
-        neededCPULimitCores: 0.35
-        neededCPULimitSource: replicas
-        nodeCPUs: 2
-        periodSeconds: 282
-        readyCPUs: 0.5781
-        recommendedIsStep: true
-        replicas: 1
-        requests:
-          perSecond: 7.4482
-        throttlePercentage: 17.8417
-        worstPod: gateway-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 17.8417
-      finding: LimitTooLow
-      observedAt: "2026-12-31T02:57:41Z"
-      reporter: kernel-gossip-operator
-      since: "2026-12-31T02:57:40Z"
-      source: Prometheus
-    observedGeneration: 1
-    patch: "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: gateway\n  namespace:\
-      \ default\nspec:\n  template:\n    spec:\n      containers:\n      - name: gateway\n\
-      \        resources:\n          limits:\n            cpu: 350m\n"
-    phase: Active
-    quotaUse:
-      groups:
-      - kind: threads
-        name: node
-        percent: 100
-        threads: 5
-      samples: 1732
-    recommendations:
-    - action: raise_and_remeasure
-      command: kubectl set resources deployment/gateway -n default -c gateway --limits=cpu=350m
+      command: kubectl set resources deployment/etcd -n default -c etcd --limits=cpu=350m
       confidence: medium
       effect: Only the CPU limit changes, to 350m. A rolling update replaces the pods,
         up to 1 at a time, and terminates each pod after its replacement is ready.
@@ -456,15 +482,150 @@ items:
     templateLimitCores: 0.1
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0456
+      cpuUsageCores: 0.043
+      impact:
+        delaySeconds: 0.0697
+        lowerBound: true
+        queueSeconds: 0.1312
+        type: DelayedRequests
+      limitCores: 0.1
+      neededCPULimitCores: 0.35
+      periodSeconds: 276
+      pod: etcd-5d8f7c9b6d-x7k2p
+      queueSeconds: 0.1312
+      recommendedIsStep: true
+      replicas: 1
+      requestsPerSecond: 59.526
+      throttlePercentage: 12.1245
+- apiVersion: kernel-gossip.dev/v1alpha1
+  kind: WorkloadWhisper
+  metadata:
+    labels:
+      app.kubernetes.io/managed-by: kernel-gossip
+      kernel-gossip.dev/workload-hash: 4ea5ee68fe
+    name: deployment.gateway.gateway
+    namespace: default
+  spec:
+    containerName: gateway
+    detectedAt: "2026-12-31T18:29:54Z"
+    evidence:
+      affectedReplicas: 1
+      budgetPercentage: 1
+      cpuLimitCores: 0.1
+      cpuRequestCores: 0.05
+      cpuUsageCores: 0.0457
+      measuredReplicas: 1
+      memoryLimitHits: 0
+      neededCPULimitCores: 0.3
+      neededCPULimitSource: replicas
+      nodeCPUs: 2
+      periodSeconds: 276
+      readyCPUs: 0.4741
+      recommendedIsStep: true
+      replicas: 1
+      requests:
+        perSecond: 12.1148
+      throttlePercentage: 8.744
+      worstPod: gateway-5d8f7c9b6d-x7k2p
+      worstThrottlePercentage: 8.744
+    finding: LimitTooLow
+    insights:
+    - Throttled in 8.7% of periods in the last 5 minutes at a CPU limit of 100m
+    severity: warning
+    workloadKind: Deployment
+    workloadName: gateway
+  status:
+    columns:
+      impact: none measured
+      limit: 100m
+      setTo: 300m
+      throttled: 9%
+      usage: 46m
+    conditions:
+    - lastTransitionTime: "2026-12-31T18:29:55Z"
+      message: the metrics in Prometheus show the problem
+      observedGeneration: 1
+      reason: Measured
+      status: "True"
+      type: Active
+    firstSeen: "2026-12-31T18:29:55Z"
+    impact:
+      type: NoMeasuredHarm
+    lastSeen: "2026-12-31T18:29:55Z"
+    limitCores: 0.1
+    observations:
+    - evidence:
+        affectedReplicas: 1
+        budgetPercentage: 1
+        cpuLimitCores: 0.1
+        cpuRequestCores: 0.05
+        cpuUsageCores: 0.0457
+        measuredReplicas: 1
+        memoryLimitHits: 0
+        neededCPULimitCores: 0.3
+        neededCPULimitSource: replicas
+        nodeCPUs: 2
+        periodSeconds: 276
+        readyCPUs: 0.4741
+        recommendedIsStep: true
+        replicas: 1
+        requests:
+          perSecond: 12.1148
+        throttlePercentage: 8.744
+        worstPod: gateway-5d8f7c9b6d-x7k2p
+        worstThrottlePercentage: 8.744
+      finding: LimitTooLow
+      observedAt: "2026-12-31T18:29:55Z"
+      reporter: kernel-gossip-operator
+      since: "2026-12-31T18:29:54Z"
+      source: Prometheus
+    observedGeneration: 1
+    patch: |
+      apiVersion: apps/v1
+      kind: Deployment
+      metadata:
+        name: gateway
+        namespace: default
+      spec:
+        template:
+          spec:
+            containers:
+            - name: gateway
+              resources:
+                limits:
+                  cpu: 300m
+    phase: Active
+    quotaUse:
+      groups:
+      - kind: threads
+        name: node
+        percent: 100
+        threads: 5
+      samples: 860
+    recommendations:
+    - action: raise_and_remeasure
+      command: kubectl set resources deployment/gateway -n default -c gateway --limits=cpu=300m
+      confidence: medium
+      effect: Only the CPU limit changes, to 300m. A rolling update replaces the pods,
+        up to 1 at a time, and terminates each pod after its replacement is ready.
+      limitKind: Step
+      reason: This limit is a step that may be too low or too high, because throttling
+        hides the demand.
+      suggestedValue: 300m
+    reporter: kernel-gossip-operator
+    requestWithoutLimitCores: 0.05
+    templateLimitCores: 0.1
+    worstReplica:
+      affectedReplicas: 1
+      cpuUsageCores: 0.0457
       impact:
         type: NoMeasuredHarm
       limitCores: 0.1
-      periodSeconds: 282
+      periodSeconds: 276
       pod: gateway-5d8f7c9b6d-x7k2p
       replicas: 1
-      requestsPerSecond: 7.4482
-      throttlePercentage: 17.8417
+      requestsPerSecond: 12.1148
+      throttlePercentage: 8.744
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -475,119 +636,147 @@ items:
     namespace: default
   spec:
     containerName: haproxy
-    detectedAt: "2026-12-31T02:53:42Z"
+    detectedAt: "2026-12-31T18:25:55Z"
     evidence:
       affectedReplicas: 1
       alertImpact:
-        delaySeconds: 0.2974
+        delaySeconds: 0.1797
         type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
-      cpuUsageCores: 0.0643
+      cpuUsageCores: 0.0628
       measuredReplicas: 1
       memoryLimitHits: 0
-      neededCPULimitCores: 0.45
+      neededCPULimitCores: 0.4
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 282
-      readyCPUs: 0.8678
+      periodSeconds: 276
+      readyCPUs: 0.5998
       recommendedIsStep: true
       replicas: 1
       requests:
-        perSecond: 16.1111
-        slowestSeconds: 0.2923
-        slowestThrottledSeconds: 0.284
-      throttleDelayLowerBoundSeconds: 0.075
-      throttlePercentage: 37.721
+        perSecond: 26.5111
+        slowestSeconds: 0.1798
+        slowestThrottledSeconds: 0.1747
+      throttleDelayLowerBoundSeconds: 0.0554
+      throttlePercentage: 23.3166
       worstPod: haproxy-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 37.721
+      worstThrottlePercentage: 23.3166
     finding: LimitTooLow
     insights:
-    - Throttled in 37.7% of periods in the last 5 minutes at a CPU limit of 100m
-    - The CPU limit delays the slowest 1% of requests by 297 ms
+    - Throttled in 23.3% of periods in the last 5 minutes at a CPU limit of 100m
+    - The CPU limit delays the slowest 1% of requests by 180 ms
     severity: warning
     workloadKind: Deployment
     workloadName: haproxy
   status:
     columns:
-      impact: latency +297ms
+      impact: latency +180ms
       limit: 100m
-      setTo: 450m
-      throttled: 38%
-      usage: 64m
+      setTo: 400m
+      throttled: 23%
+      usage: 63m
     conditions:
-    - lastTransitionTime: "2026-12-31T02:53:42Z"
+    - lastTransitionTime: "2026-12-31T18:25:55Z"
       message: the metrics in Prometheus show the problem
-      observedGeneration: 4
+      observedGeneration: 3
       reason: Measured
-      status: 'True'
+      status: "True"
       type: Active
-    firstSeen: "2026-12-31T02:53:42Z"
+    firstSeen: "2026-12-31T18:25:55Z"
     impact:
-      delaySeconds: 0.2974
+      delaySeconds: 0.1797
       type: DelayedRequests
-    lastSeen: "2026-12-31T02:57:40Z"
+    lastSeen: "2026-12-31T18:29:55Z"
     limitCores: 0.1
     observations:
     - evidence:
         affectedReplicas: 1
         alertImpact:
-          delaySeconds: 0.2974
+          delaySeconds: 0.1797
           type: DelayedRequests
         budgetPercentage: 1
         cpuLimitCores: 0.1
         cpuRequestCores: 0.05
-        cpuUsageCores: 0.0643
+        cpuUsageCores: 0.0628
         measuredReplicas: 1
         memoryLimitHits: 0
-        neededCPULimitCores: 0.45
+        neededCPULimitCores: 0.4
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 282
-        readyCPUs: 0.8678
+        periodSeconds: 276
+        readyCPUs: 0.5998
         recommendedIsStep: true
         replicas: 1
         requests:
-          perSecond: 16.1111
-          slowestSeconds: 0.2923
-          slowestThrottledSeconds: 0.284
-        throttleDelayLowerBoundSeconds: 0.075
-        throttlePercentage: 37.721
+          perSecond: 26.5111
+          slowestSeconds: 0.1798
+          slowestThrottledSeconds: 0.1747
+        throttleDelayLowerBoundSeconds: 0.0554
+        throttlePercentage: 23.3166
         worstPod: haproxy-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 37.721
+        worstThrottlePercentage: 23.3166
       finding: LimitTooLow
-      observedAt: "2026-12-31T02:57:40Z"
+      observedAt: "2026-12-31T18:29:55Z"
       reporter: kernel-gossip-operator
-      since: "2026-12-31T02:57:40Z"
+      since: "2026-12-31T18:29:54Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.1
-        cpuUsageCores: 0.0679
-        neededCPULimitCores: 0.45
+        cpuUsageCores: 0.0639
+        neededCPULimitCores: 0.4
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.092
-        readyCPUs: 1.96
+        periodSeconds: 60.091
+        readyCPUs: 1.93
         recommendedIsStep: true
         requests:
-          perSecond: 16.16
-          slowestSeconds: 0.3027
-          slowestThrottledSeconds: 0.2941
-        throttleDelayLowerBoundSeconds: 0.0758
-        throttlePercentage: 41.98
+          perSecond: 27.25
+          slowestSeconds: 0.1401
+          slowestThrottledSeconds: 0.1346
+        throttleDelayLowerBoundSeconds: 0.0591
+        throttlePercentage: 26.21
         worstPod: haproxy-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2026-12-31T02:57:03Z"
-      since: "2026-12-31T02:53:42Z"
+      observedAt: "2026-12-31T18:26:26Z"
+      since: "2026-12-31T18:25:55Z"
       source: Pods
-    observedGeneration: 4
-    patch: "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: haproxy\n  namespace:\
-      \ default\nspec:\n  template:\n    spec:\n      containers:\n      - name: haproxy\n\
-      \        resources:\n          limits:\n            cpu: 450m\n"
+    observedGeneration: 3
+    patch: |
+      apiVersion: apps/v1
+      kind: Deployment
+      metadata:
+        name: haproxy
+        namespace: default
+      spec:
+        template:
+          spec:
+            containers:
+            - name: haproxy
+              resources:
+                limits:
+                  cpu: 400m
+    peaks:
+    - affectedReplicas: 1
+      cpuUsageCores: 0.0671
+      impact:
+        delaySeconds: 0.0885
+        lastSeen: "2026-12-31T18:26:26Z"
+        queueSeconds: 0.2046
+        type: DelayedRequests
+      limitCores: 0.1
+      neededCPULimitCores: 0.4
+      pod: haproxy-5d8f7c9b6d-x7k2p
+      queueSeconds: 0.2046
+      recommendedIsStep: true
+      replicas: 1
+      requestsPerSecond: 27.56
+      slowestRequestsSeconds: 0.0914
+      throttlePercentage: 31.49
     phase: Active
     quotaUse:
       groups:
@@ -595,33 +784,35 @@ items:
         name: haproxy
         percent: 100
         threads: 2
-      samples: 803
+      samples: 680
     recommendations:
     - action: raise_and_remeasure
-      command: kubectl set resources deployment/haproxy -n default -c haproxy --limits=cpu=450m
+      command: kubectl set resources deployment/haproxy -n default -c haproxy --limits=cpu=400m
       confidence: medium
-      effect: Only the CPU limit changes, to 450m. A rolling update replaces the pods,
+      effect: Only the CPU limit changes, to 400m. A rolling update replaces the pods,
         up to 1 at a time, and terminates each pod after its replacement is ready.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
         hides the demand.
-      suggestedValue: 450m
+      suggestedValue: 400m
     reporter: kernel-gossip-operator
     requestWithoutLimitCores: 0.05
     templateLimitCores: 0.1
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0643
+      cpuUsageCores: 0.0628
       impact:
-        delaySeconds: 0.2974
+        delaySeconds: 0.1797
         type: DelayedRequests
       limitCores: 0.1
-      periodSeconds: 282
+      neededCPULimitCores: 0.4
+      periodSeconds: 276
       pod: haproxy-5d8f7c9b6d-x7k2p
+      recommendedIsStep: true
       replicas: 1
-      requestsPerSecond: 16.1111
-      slowestRequestsSeconds: 0.2923
-      throttlePercentage: 37.721
+      requestsPerSecond: 26.5111
+      slowestRequestsSeconds: 0.1798
+      throttlePercentage: 23.3166
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -632,52 +823,53 @@ items:
     namespace: default
   spec:
     containerName: knot
-    detectedAt: "2026-12-31T02:52:52Z"
+    detectedAt: "2026-12-31T18:25:56Z"
     evidence:
       affectedReplicas: 1
       budgetPercentage: 1
       cpuLimitCores: 0.05
       cpuRequestCores: 0.025
-      cpuUsageCores: 0.0225
+      cpuUsageCores: 0.0233
       measuredReplicas: 1
       memoryLimitHits: 0
-      neededCPULimitCores: 0.55
+      neededCPULimitCores: 0.2
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 282
-      queueSeconds: 1.0084
-      readyCPUs: 0.9828
+      periodSeconds: 276
+      queueSeconds: 0.2661
+      readyCPUs: 0.5688
       recommendedIsStep: true
       replicas: 1
-      throttlePercentage: 46.8504
+      throttlePercentage: 31.6513
       worstPod: knot-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 46.8504
+      worstThrottlePercentage: 31.6513
     finding: LimitTooLow
     insights:
-    - Throttled in 46.9% of periods in the last 5 minutes at a CPU limit of 50m
-    - Work queued behind the CPU limit for about 1.0 s, including any background work
+    - Throttled in 31.7% of periods in the last 5 minutes at a CPU limit of 50m
+    - Work queued behind the CPU limit for about 300 ms, including any background
+      work
     severity: warning
     workloadKind: Deployment
     workloadName: knot
   status:
     columns:
-      impact: queued ~1.0s
+      impact: queued ~300ms
       limit: 50m
-      setTo: 550m
-      throttled: 47%
-      usage: 22m
+      setTo: 200m
+      throttled: 32%
+      usage: 23m
     conditions:
-    - lastTransitionTime: "2026-12-31T02:53:53Z"
+    - lastTransitionTime: "2026-12-31T18:25:56Z"
       message: the metrics in Prometheus show the problem
-      observedGeneration: 6
+      observedGeneration: 2
       reason: Measured
-      status: 'True'
+      status: "True"
       type: Active
-    firstSeen: "2026-12-31T02:53:53Z"
+    firstSeen: "2026-12-31T18:25:56Z"
     impact:
-      queueSeconds: 1.0084
+      queueSeconds: 0.2661
       type: QueuedWork
-    lastSeen: "2026-12-31T02:57:41Z"
+    lastSeen: "2026-12-31T18:29:55Z"
     limitCores: 0.05
     observations:
     - evidence:
@@ -685,93 +877,108 @@ items:
         budgetPercentage: 1
         cpuLimitCores: 0.05
         cpuRequestCores: 0.025
-        cpuUsageCores: 0.0225
+        cpuUsageCores: 0.0233
         measuredReplicas: 1
         memoryLimitHits: 0
-        neededCPULimitCores: 0.55
+        neededCPULimitCores: 0.2
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 282
-        queueSeconds: 1.0084
-        readyCPUs: 0.9828
+        periodSeconds: 276
+        queueSeconds: 0.2661
+        readyCPUs: 0.5688
         recommendedIsStep: true
         replicas: 1
-        throttlePercentage: 46.8504
+        throttlePercentage: 31.6513
         worstPod: knot-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 46.8504
+        worstThrottlePercentage: 31.6513
       finding: LimitTooLow
-      observedAt: "2026-12-31T02:57:41Z"
+      observedAt: "2026-12-31T18:29:55Z"
       reporter: kernel-gossip-operator
-      since: "2026-12-31T02:57:40Z"
+      since: "2026-12-31T18:29:54Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.05
-        cpuUsageCores: 0.0222
-        neededCPULimitCores: 0.55
+        cpuUsageCores: 0.0244
+        neededCPULimitCores: 0.2
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.093
-        queueSeconds: 1.0084
-        readyCPUs: 1.97
+        periodSeconds: 60.084
+        queueSeconds: 0.2809
+        readyCPUs: 1.9
         recommendedIsStep: true
-        throttlePercentage: 44.76
+        throttlePercentage: 34.26
         worstPod: knot-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2026-12-31T02:57:12Z"
-      since: "2026-12-31T02:52:52Z"
+      observedAt: "2026-12-31T18:25:56Z"
+      since: "2026-12-31T18:25:56Z"
       source: Pods
-    observedGeneration: 6
-    patch: "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: knot\n  namespace:\
-      \ default\nspec:\n  template:\n    spec:\n      containers:\n      - name: knot\n\
-      \        resources:\n          limits:\n            cpu: 550m\n"
+    observedGeneration: 2
+    patch: |
+      apiVersion: apps/v1
+      kind: Deployment
+      metadata:
+        name: knot
+        namespace: default
+      spec:
+        template:
+          spec:
+            containers:
+            - name: knot
+              resources:
+                limits:
+                  cpu: 200m
     peaks:
     - affectedReplicas: 1
-      cpuUsageCores: 0.0222
+      cpuUsageCores: 0.0244
       impact:
-        lastSeen: "2026-12-31T02:56:43Z"
-        queueSeconds: 1.1235
+        lastSeen: "2026-12-31T18:29:55Z"
+        queueSeconds: 0.2809
         type: QueuedWork
       limitCores: 0.05
+      neededCPULimitCores: 0.2
       pod: knot-5d8f7c9b6d-x7k2p
-      queueSeconds: 1.1235
+      queueSeconds: 0.2809
+      recommendedIsStep: true
       replicas: 1
-      throttlePercentage: 47.01
+      throttlePercentage: 34.26
     phase: Active
     quotaUse:
       groups:
       - kind: threads
         name: knotd
         percent: 100
-        threads: 4
-      samples: 623
+        threads: 3
+      samples: 459
     recommendations:
     - action: raise_and_remeasure
-      command: kubectl set resources deployment/knot -n default -c knot --limits=cpu=550m
+      command: kubectl set resources deployment/knot -n default -c knot --limits=cpu=200m
       confidence: medium
-      effect: Only the CPU limit changes, to 550m. A rolling update replaces the pods,
+      effect: Only the CPU limit changes, to 200m. A rolling update replaces the pods,
         up to 1 at a time, and terminates each pod after its replacement is ready.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
         hides the demand.
-      suggestedValue: 550m
+      suggestedValue: 200m
     reporter: kernel-gossip-operator
     requestWithoutLimitCores: 0.025
     templateLimitCores: 0.05
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0225
+      cpuUsageCores: 0.0233
       impact:
-        queueSeconds: 1.0084
+        queueSeconds: 0.2661
         type: QueuedWork
       limitCores: 0.05
-      periodSeconds: 282
+      neededCPULimitCores: 0.2
+      periodSeconds: 276
       pod: knot-5d8f7c9b6d-x7k2p
-      queueSeconds: 1.0084
+      queueSeconds: 0.2661
+      recommendedIsStep: true
       replicas: 1
-      throttlePercentage: 46.8504
+      throttlePercentage: 31.6513
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -782,159 +989,184 @@ items:
     namespace: default
   spec:
     containerName: php
-    detectedAt: "2026-12-31T02:52:43Z"
+    detectedAt: "2026-12-31T18:24:57Z"
     evidence:
       affectedReplicas: 1
       alertImpact:
-        delaySeconds: 2.1935
+        delaySeconds: 1.2562
         type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
-      cpuUsageCores: 0.0675
+      cpuUsageCores: 0.0697
       measuredReplicas: 1
       memoryLimitHits: 0
-      neededCPULimitCores: 1.4
+      neededCPULimitCores: 1.1
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 282
-      readyCPUs: 1.486
+      periodSeconds: 276
+      readyCPUs: 1.3129
       replicas: 1
       requests:
-        perSecond: 5.0815
-        slowestSeconds: 2.3797
-        slowestThrottledSeconds: 2.1422
-      throttleDelayLowerBoundSeconds: 0.0922
-      throttlePercentage: 67.0315
+        perSecond: 9.0259
+        slowestSeconds: 1.3516
+        slowestThrottledSeconds: 1.2523
+      throttleDelayLowerBoundSeconds: 0.0916
+      throttlePercentage: 57.1305
       worstPod: php-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 67.0315
+      worstThrottlePercentage: 57.1305
     finding: LimitTooLow
     insights:
-    - Throttled in 67.0% of periods in the last 5 minutes at a CPU limit of 100m
-    - The CPU limit delays the slowest 1% of requests by 2.2 s
+    - Throttled in 57.1% of periods in the last 5 minutes at a CPU limit of 100m
+    - The CPU limit delays the slowest 1% of requests by 1.3 s
     severity: warning
     workloadKind: Deployment
     workloadName: php
   status:
     columns:
-      impact: latency +2.2s
+      impact: latency +1.3s
       limit: 100m
-      setTo: 1400m
-      throttled: 67%
-      usage: 68m
+      setTo: 1100m
+      throttled: 57%
+      usage: 70m
     conditions:
-    - lastTransitionTime: "2026-12-31T02:53:40Z"
+    - lastTransitionTime: "2026-12-31T18:25:55Z"
       message: the metrics in Prometheus show the problem
       observedGeneration: 3
       reason: Measured
-      status: 'True'
+      status: "True"
       type: Active
-    firstSeen: "2026-12-31T02:53:40Z"
+    firstSeen: "2026-12-31T18:25:55Z"
     impact:
-      delaySeconds: 2.1935
+      delaySeconds: 1.2562
       type: DelayedRequests
-    lastSeen: "2026-12-31T02:57:41Z"
+    lastSeen: "2026-12-31T18:29:55Z"
     limitCores: 0.1
     observations:
     - evidence:
         affectedReplicas: 1
         alertImpact:
-          delaySeconds: 2.1935
+          delaySeconds: 1.2562
           type: DelayedRequests
         budgetPercentage: 1
         cpuLimitCores: 0.1
         cpuRequestCores: 0.05
-        cpuUsageCores: 0.0675
+        cpuUsageCores: 0.0697
         measuredReplicas: 1
         memoryLimitHits: 0
-        neededCPULimitCores: 1.4
+        neededCPULimitCores: 1.1
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 282
-        readyCPUs: 1.486
+        periodSeconds: 276
+        readyCPUs: 1.3129
         replicas: 1
         requests:
-          perSecond: 5.0815
-          slowestSeconds: 2.3797
-          slowestThrottledSeconds: 2.1422
-        throttleDelayLowerBoundSeconds: 0.0922
-        throttlePercentage: 67.0315
+          perSecond: 9.0259
+          slowestSeconds: 1.3516
+          slowestThrottledSeconds: 1.2523
+        throttleDelayLowerBoundSeconds: 0.0916
+        throttlePercentage: 57.1305
         worstPod: php-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 67.0315
+        worstThrottlePercentage: 57.1305
       finding: LimitTooLow
-      observedAt: "2026-12-31T02:57:41Z"
+      observedAt: "2026-12-31T18:29:55Z"
       reporter: kernel-gossip-operator
-      since: "2026-12-31T02:57:40Z"
+      since: "2026-12-31T18:29:54Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.1
-        cpuUsageCores: 0.0662
+        cpuUsageCores: 0.0721
+        neededCPULimitCores: 1.1
         neededCPULimitSource: replicas
-        nextCPULimitCores: 1.4
         nodeCPUs: 2
-        periodSeconds: 60.094
+        periodSeconds: 60.112
         readyCPUs: 1.99
-        recommendedIsStep: true
         requests:
-          perSecond: 5.1
-          slowestSeconds: 1.9913
-          slowestThrottledSeconds: 1.8026
-        throttleDelayLowerBoundSeconds: 0.0919
-        throttlePercentage: 65.42
+          perSecond: 9.13
+          slowestSeconds: 1.3529
+          slowestThrottledSeconds: 1.2583
+        throttleDelayLowerBoundSeconds: 0.091
+        throttlePercentage: 60.96
         worstPod: php-5d8f7c9b6d-x7k2p
-      finding: LimitUntold
-      observedAt: "2026-12-31T02:55:59Z"
-      since: "2026-12-31T02:52:43Z"
+      finding: LimitTooLow
+      observedAt: "2026-12-31T18:27:54Z"
+      since: "2026-12-31T18:24:57Z"
       source: Pods
     observedGeneration: 3
-    patch: "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: php\n  namespace:\
-      \ default\nspec:\n  template:\n    spec:\n      containers:\n      - name: php\n\
-      \        resources:\n          limits:\n            cpu: 1400m\n"
+    patch: |
+      apiVersion: apps/v1
+      kind: Deployment
+      metadata:
+        name: php
+        namespace: default
+      spec:
+        template:
+          spec:
+            containers:
+            - name: php
+              resources:
+                limits:
+                  cpu: 1100m
+    peaks:
+    - affectedReplicas: 1
+      cpuUsageCores: 0.0721
+      impact:
+        delaySeconds: 1.2583
+        lastSeen: "2026-12-31T18:29:55Z"
+        type: DelayedRequests
+      limitCores: 0.1
+      neededCPULimitCores: 1.1
+      pod: php-5d8f7c9b6d-x7k2p
+      replicas: 1
+      requestsPerSecond: 9.13
+      slowestRequestsSeconds: 1.3529
+      throttlePercentage: 60.96
     phase: Active
     quotaUse:
       groups:
       - kind: threads
         name: php-fpm8.2
         percent: 96
-        threads: 5
+        threads: 6
       - kind: threads
         name: nginx
         percent: 4
         threads: 2
-      samples: 1129
+      samples: 1287
     recommendations:
     - action: increase_cpu_limits
-      command: kubectl set resources deployment/php -n default -c php --limits=cpu=1400m
+      command: kubectl set resources deployment/php -n default -c php --limits=cpu=1100m
       confidence: medium
-      effect: Only the CPU limit changes, to 1400m. A rolling update replaces the
+      effect: Only the CPU limit changes, to 1100m. A rolling update replaces the
         pods, up to 1 at a time, and terminates each pod after its replacement is
         ready.
       limitKind: Enough
       predicted:
         afterRatio: 0.01
-        beforeRatio: 0.670315
+        beforeRatio: 0.571305
       reason: This limit is expected to be enough for the load so far, with at most
         1% of CPU periods throttled.
-      suggestedValue: 1400m
+      suggestedValue: 1100m
     reporter: kernel-gossip-operator
     requestWithoutLimitCores: 0.05
     templateLimitCores: 0.1
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0675
+      cpuUsageCores: 0.0697
       impact:
-        delaySeconds: 2.1935
+        delaySeconds: 1.2562
         type: DelayedRequests
       limitCores: 0.1
-      periodSeconds: 282
+      neededCPULimitCores: 1.1
+      periodSeconds: 276
       pod: php-5d8f7c9b6d-x7k2p
       replicas: 1
-      requestsPerSecond: 5.0815
-      slowestRequestsSeconds: 2.3797
-      throttlePercentage: 67.0315
+      requestsPerSecond: 9.0259
+      slowestRequestsSeconds: 1.3516
+      throttlePercentage: 57.1305
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -945,117 +1177,141 @@ items:
     namespace: default
   spec:
     containerName: prometheus
-    detectedAt: "2026-12-31T02:53:42Z"
+    detectedAt: "2026-12-31T18:25:58Z"
     evidence:
       affectedReplicas: 1
       alertImpact:
-        delaySeconds: 0.8947
+        delaySeconds: 0.3643
         type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.2
       cpuRequestCores: 0.1
-      cpuUsageCores: 0.0742
+      cpuUsageCores: 0.073
       measuredReplicas: 1
       memoryLimitHits: 0
-      neededCPULimitCores: 1.1
+      neededCPULimitCores: 1.3
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 282
-      readyCPUs: 1.118
+      periodSeconds: 276
+      readyCPUs: 1.0865
       replicas: 1
       requests:
-        perSecond: 6.1556
-        slowestSeconds: 1.1871
-        slowestThrottledSeconds: 0.9104
-      throttleDelayLowerBoundSeconds: 0.069
-      throttlePercentage: 29.8283
+        perSecond: 11.7482
+        slowestSeconds: 0.4695
+        slowestThrottledSeconds: 0.36
+      throttleDelayLowerBoundSeconds: 0.0559
+      throttlePercentage: 16.8965
       worstPod: prometheus-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 29.8283
+      worstThrottlePercentage: 16.8965
     finding: LimitTooLow
     insights:
-    - Throttled in 29.8% of periods in the last 5 minutes at a CPU limit of 200m
-    - The CPU limit delays the slowest 1% of requests by 910 ms
+    - Throttled in 16.9% of periods in the last 5 minutes at a CPU limit of 200m
+    - The CPU limit delays the slowest 1% of requests by 364 ms
     severity: warning
     workloadKind: Deployment
     workloadName: prometheus
   status:
     columns:
-      impact: latency +910ms
+      impact: latency +364ms
       limit: 200m
-      setTo: 1100m
-      throttled: 30%
-      usage: 74m
+      setTo: 1300m
+      throttled: 17%
+      usage: 73m
     conditions:
-    - lastTransitionTime: "2026-12-31T02:53:43Z"
+    - lastTransitionTime: "2026-12-31T18:25:58Z"
       message: the metrics in Prometheus show the problem
-      observedGeneration: 2
+      observedGeneration: 3
       reason: Measured
-      status: 'True'
+      status: "True"
       type: Active
-    firstSeen: "2026-12-31T02:53:43Z"
+    firstSeen: "2026-12-31T18:25:58Z"
     impact:
-      delaySeconds: 0.9104
+      delaySeconds: 0.3643
       type: DelayedRequests
-    lastSeen: "2026-12-31T02:57:40Z"
+    lastSeen: "2026-12-31T18:29:55Z"
     limitCores: 0.2
     observations:
     - evidence:
         affectedReplicas: 1
         alertImpact:
-          delaySeconds: 0.8947
+          delaySeconds: 0.3643
           type: DelayedRequests
         budgetPercentage: 1
         cpuLimitCores: 0.2
         cpuRequestCores: 0.1
-        cpuUsageCores: 0.0742
+        cpuUsageCores: 0.073
         measuredReplicas: 1
         memoryLimitHits: 0
-        neededCPULimitCores: 1.1
+        neededCPULimitCores: 1.3
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 282
-        readyCPUs: 1.118
+        periodSeconds: 276
+        readyCPUs: 1.0865
         replicas: 1
         requests:
-          perSecond: 6.1556
-          slowestSeconds: 1.1871
-          slowestThrottledSeconds: 0.9104
-        throttleDelayLowerBoundSeconds: 0.069
-        throttlePercentage: 29.8283
+          perSecond: 11.7482
+          slowestSeconds: 0.4695
+          slowestThrottledSeconds: 0.36
+        throttleDelayLowerBoundSeconds: 0.0559
+        throttlePercentage: 16.8965
         worstPod: prometheus-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 29.8283
+        worstThrottlePercentage: 16.8965
       finding: LimitTooLow
-      observedAt: "2026-12-31T02:57:40Z"
+      observedAt: "2026-12-31T18:29:55Z"
       reporter: kernel-gossip-operator
-      since: "2026-12-31T02:57:40Z"
+      since: "2026-12-31T18:29:54Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.2
-        cpuUsageCores: 0.0723
-        neededCPULimitCores: 1.1
+        cpuUsageCores: 0.0729
+        neededCPULimitCores: 1.3
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.095
-        readyCPUs: 1.96
+        periodSeconds: 60.082
+        readyCPUs: 1.97
         requests:
-          perSecond: 6.22
-          slowestSeconds: 1.1299
-          slowestThrottledSeconds: 0.8458
-        throttleDelayLowerBoundSeconds: 0.0682
-        throttlePercentage: 28.26
+          perSecond: 11.71
+          slowestSeconds: 0.4688
+          slowestThrottledSeconds: 0.3595
+        throttleDelayLowerBoundSeconds: 0.0559
+        throttlePercentage: 16.52
         worstPod: prometheus-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2026-12-31T02:53:43Z"
-      since: "2026-12-31T02:53:42Z"
+      observedAt: "2026-12-31T18:29:56Z"
+      since: "2026-12-31T18:25:58Z"
       source: Pods
-    observedGeneration: 2
-    patch: "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: prometheus\n\
-      \  namespace: default\nspec:\n  template:\n    spec:\n      containers:\n  \
-      \    - name: prometheus\n        resources:\n          limits:\n           \
-      \ cpu: 1100m\n"
+    observedGeneration: 3
+    patch: |
+      apiVersion: apps/v1
+      kind: Deployment
+      metadata:
+        name: prometheus
+        namespace: default
+      spec:
+        template:
+          spec:
+            containers:
+            - name: prometheus
+              resources:
+                limits:
+                  cpu: 1300m
+    peaks:
+    - affectedReplicas: 1
+      cpuUsageCores: 0.0749
+      impact:
+        delaySeconds: 0.3657
+        lastSeen: "2026-12-31T18:27:59Z"
+        type: DelayedRequests
+      limitCores: 0.2
+      neededCPULimitCores: 1.3
+      pod: prometheus-5d8f7c9b6d-x7k2p
+      replicas: 1
+      requestsPerSecond: 11.37
+      slowestRequestsSeconds: 0.4834
+      throttlePercentage: 19.74
     phase: Active
     quotaUse:
       groups:
@@ -1063,38 +1319,39 @@ items:
         name: prometheus
         percent: 100
         threads: 5
-      samples: 473
+      samples: 416
     recommendations:
     - action: increase_cpu_limits
       command: kubectl set resources deployment/prometheus -n default -c prometheus
-        --limits=cpu=1100m
+        --limits=cpu=1300m
       confidence: medium
-      effect: Only the CPU limit changes, to 1100m. A rolling update replaces the
+      effect: Only the CPU limit changes, to 1300m. A rolling update replaces the
         pods, up to 1 at a time, and terminates each pod after its replacement is
         ready.
       limitKind: Enough
       predicted:
         afterRatio: 0.01
-        beforeRatio: 0.29828299999999996
+        beforeRatio: 0.168965
       reason: This limit is expected to be enough for the load so far, with at most
         1% of CPU periods throttled.
-      suggestedValue: 1100m
+      suggestedValue: 1300m
     reporter: kernel-gossip-operator
     requestWithoutLimitCores: 0.1
     templateLimitCores: 0.2
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0742
+      cpuUsageCores: 0.073
       impact:
-        delaySeconds: 0.9104
+        delaySeconds: 0.3643
         type: DelayedRequests
       limitCores: 0.2
-      periodSeconds: 282
+      neededCPULimitCores: 1.3
+      periodSeconds: 276
       pod: prometheus-5d8f7c9b6d-x7k2p
       replicas: 1
-      requestsPerSecond: 6.1556
-      slowestRequestsSeconds: 1.1871
-      throttlePercentage: 29.8283
+      requestsPerSecond: 11.7482
+      slowestRequestsSeconds: 0.4695
+      throttlePercentage: 16.8965
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -1105,170 +1362,185 @@ items:
     namespace: default
   spec:
     containerName: puma
-    detectedAt: "2026-12-31T02:53:42Z"
+    detectedAt: "2026-12-31T18:25:56Z"
     evidence:
       affectedReplicas: 1
       alertImpact:
-        delaySeconds: 0.7599
+        delaySeconds: 0.3602
         type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
-      cpuUsageCores: 0.0389
+      cpuUsageCores: 0.0407
       measuredReplicas: 1
       memoryLimitHits: 0
-      neededCPULimitCores: 0.7
+      neededCPULimitCores: 0.55
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 282
-      readyCPUs: 0.7698
+      periodSeconds: 276
+      readyCPUs: 0.7059
       recommendedIsStep: true
       replicas: 1
       requests:
-        perSecond: 5.2148
-        slowestSeconds: 0.8984
-        slowestThrottledSeconds: 0.7494
-      throttleDelayLowerBoundSeconds: 0.0779
-      throttlePercentage: 29.4409
+        perSecond: 9.863
+        slowestSeconds: 0.4364
+        slowestThrottledSeconds: 0.365
+      throttleDelayLowerBoundSeconds: 0.0624
+      throttlePercentage: 20.0524
       worstPod: puma-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 29.4409
+      worstThrottlePercentage: 20.0524
     finding: LimitTooLow
     insights:
-    - Throttled in 29.4% of periods in the last 5 minutes at a CPU limit of 100m
-    - The CPU limit delays the slowest 1% of requests by 760 ms
+    - Throttled in 20.1% of periods in the last 5 minutes at a CPU limit of 100m
+    - The CPU limit delays the slowest 1% of requests by 365 ms
     severity: warning
     workloadKind: Deployment
     workloadName: puma
   status:
     columns:
-      impact: latency +760ms
+      impact: latency +365ms
       limit: 100m
-      setTo: 700m
-      throttled: 29%
-      usage: 39m
+      setTo: 550m
+      throttled: 20%
+      usage: 41m
     conditions:
-    - lastTransitionTime: "2026-12-31T02:53:43Z"
+    - lastTransitionTime: "2026-12-31T18:25:56Z"
       message: the metrics in Prometheus show the problem
-      observedGeneration: 3
+      observedGeneration: 4
       reason: Measured
-      status: 'True'
+      status: "True"
       type: Active
-    firstSeen: "2026-12-31T02:53:43Z"
+    firstSeen: "2026-12-31T18:25:56Z"
     impact:
-      delaySeconds: 0.7599
+      delaySeconds: 0.365
       type: DelayedRequests
-    lastSeen: "2026-12-31T02:57:41Z"
+    lastSeen: "2026-12-31T18:29:55Z"
     limitCores: 0.1
     observations:
     - evidence:
         affectedReplicas: 1
         alertImpact:
-          delaySeconds: 0.7599
+          delaySeconds: 0.3602
           type: DelayedRequests
         budgetPercentage: 1
         cpuLimitCores: 0.1
         cpuRequestCores: 0.05
-        cpuUsageCores: 0.0389
+        cpuUsageCores: 0.0407
         measuredReplicas: 1
         memoryLimitHits: 0
-        neededCPULimitCores: 0.7
+        neededCPULimitCores: 0.55
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 282
-        readyCPUs: 0.7698
+        periodSeconds: 276
+        readyCPUs: 0.7059
         recommendedIsStep: true
         replicas: 1
         requests:
-          perSecond: 5.2148
-          slowestSeconds: 0.8984
-          slowestThrottledSeconds: 0.7494
-        throttleDelayLowerBoundSeconds: 0.0779
-        throttlePercentage: 29.4409
+          perSecond: 9.863
+          slowestSeconds: 0.4364
+          slowestThrottledSeconds: 0.365
+        throttleDelayLowerBoundSeconds: 0.0624
+        throttlePercentage: 20.0524
         worstPod: puma-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 29.4409
+        worstThrottlePercentage: 20.0524
       finding: LimitTooLow
-      observedAt: "2026-12-31T02:57:41Z"
+      observedAt: "2026-12-31T18:29:55Z"
       reporter: kernel-gossip-operator
-      since: "2026-12-31T02:57:40Z"
+      since: "2026-12-31T18:29:54Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.1
-        cpuUsageCores: 0.0412
-        neededCPULimitCores: 0.7
+        cpuUsageCores: 0.0423
+        neededCPULimitCores: 0.55
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.119
+        periodSeconds: 60.073
         readyCPUs: 1
         recommendedIsStep: true
         requests:
-          perSecond: 5.01
-          slowestSeconds: 1.3206
-          slowestThrottledSeconds: 1.1087
-        throttleDelayLowerBoundSeconds: 0.0781
-        throttlePercentage: 32.91
+          perSecond: 9.75
+          slowestSeconds: 0.4434
+          slowestThrottledSeconds: 0.3715
+        throttleDelayLowerBoundSeconds: 0.0624
+        throttlePercentage: 21.32
         worstPod: puma-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2026-12-31T02:54:13Z"
-      since: "2026-12-31T02:53:42Z"
+      observedAt: "2026-12-31T18:29:07Z"
+      since: "2026-12-31T18:25:56Z"
       source: Pods
-    observedGeneration: 3
-    patch: "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: puma\n  namespace:\
-      \ default\nspec:\n  template:\n    spec:\n      containers:\n      - name: puma\n\
-      \        resources:\n          limits:\n            cpu: 700m\n"
+    observedGeneration: 4
+    patch: |
+      apiVersion: apps/v1
+      kind: Deployment
+      metadata:
+        name: puma
+        namespace: default
+      spec:
+        template:
+          spec:
+            containers:
+            - name: puma
+              resources:
+                limits:
+                  cpu: 550m
     peaks:
     - affectedReplicas: 1
-      cpuUsageCores: 0.0412
+      cpuUsageCores: 0.0417
       impact:
-        delaySeconds: 1.1087
-        lastSeen: "2026-12-31T02:57:41Z"
+        delaySeconds: 0.7113
+        lastSeen: "2026-12-31T18:26:47Z"
         type: DelayedRequests
       limitCores: 0.1
+      neededCPULimitCores: 0.55
       pod: puma-5d8f7c9b6d-x7k2p
+      recommendedIsStep: true
       replicas: 1
-      requestsPerSecond: 5.01
-      slowestRequestsSeconds: 1.3206
-      throttlePercentage: 32.91
+      requestsPerSecond: 9.25
+      slowestRequestsSeconds: 0.8486
+      throttlePercentage: 22.28
     phase: Active
     quotaUse:
       groups:
       - kind: threads
         name: puma srv tp *
-        percent: 98
+        percent: 97
         threads: 5
       - kind: threads
         name: puma reactor
-        percent: 1
+        percent: 2
         threads: 1
-      samples: 859
+      samples: 444
     recommendations:
     - action: raise_and_remeasure
-      command: kubectl set resources deployment/puma -n default -c puma --limits=cpu=700m
+      command: kubectl set resources deployment/puma -n default -c puma --limits=cpu=550m
       confidence: medium
-      effect: Only the CPU limit changes, to 700m. A rolling update replaces the pods,
+      effect: Only the CPU limit changes, to 550m. A rolling update replaces the pods,
         up to 1 at a time, and terminates each pod after its replacement is ready.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
         hides the demand.
-      suggestedValue: 700m
+      suggestedValue: 550m
     reporter: kernel-gossip-operator
     requestWithoutLimitCores: 0.05
     templateLimitCores: 0.1
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0389
+      cpuUsageCores: 0.0407
       impact:
-        delaySeconds: 0.7599
+        delaySeconds: 0.365
         type: DelayedRequests
       limitCores: 0.1
-      periodSeconds: 282
+      neededCPULimitCores: 0.55
+      periodSeconds: 276
       pod: puma-5d8f7c9b6d-x7k2p
+      recommendedIsStep: true
       replicas: 1
-      requestsPerSecond: 5.2148
-      slowestRequestsSeconds: 0.8984
-      throttlePercentage: 29.4409
+      requestsPerSecond: 9.863
+      slowestRequestsSeconds: 0.4364
+      throttlePercentage: 20.0524
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -1279,51 +1551,53 @@ items:
     namespace: default
   spec:
     containerName: sidekiq
-    detectedAt: "2026-12-31T02:52:43Z"
+    detectedAt: "2026-12-31T18:25:14Z"
     evidence:
       affectedReplicas: 1
       budgetPercentage: 1
       cpuLimitCores: 0.15
       cpuRequestCores: 0.075
-      cpuUsageCores: 0.0817
+      cpuUsageCores: 0.0881
       measuredReplicas: 1
       memoryLimitHits: 0
       neededCPULimitCores: 1.1
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 282
-      queueSeconds: 1.3697
-      readyCPUs: 0.8486
+      periodSeconds: 276
+      queueSeconds: 0.5719
+      readyCPUs: 0.8369
+      recommendedIsStep: true
       replicas: 1
-      throttlePercentage: 54.0528
+      throttlePercentage: 47.1829
       worstPod: sidekiq-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 54.0528
+      worstThrottlePercentage: 47.1829
     finding: LimitTooLow
     insights:
-    - Throttled in 54.1% of periods in the last 5 minutes at a CPU limit of 150m
-    - Work queued behind the CPU limit for about 1.4 s, including any background work
+    - Throttled in 47.2% of periods in the last 5 minutes at a CPU limit of 150m
+    - Work queued behind the CPU limit for about 600 ms, including any background
+      work
     severity: warning
     workloadKind: Deployment
     workloadName: sidekiq
   status:
     columns:
-      impact: queued ~1.4s
+      impact: queued ~600ms
       limit: 150m
       setTo: 1100m
-      throttled: 54%
-      usage: 82m
+      throttled: 47%
+      usage: 88m
     conditions:
-    - lastTransitionTime: "2026-12-31T02:53:44Z"
+    - lastTransitionTime: "2026-12-31T18:25:56Z"
       message: the metrics in Prometheus show the problem
-      observedGeneration: 3
+      observedGeneration: 4
       reason: Measured
-      status: 'True'
+      status: "True"
       type: Active
-    firstSeen: "2026-12-31T02:53:44Z"
+    firstSeen: "2026-12-31T18:25:56Z"
     impact:
-      queueSeconds: 1.3697
+      queueSeconds: 0.5719
       type: QueuedWork
-    lastSeen: "2026-12-31T02:57:40Z"
+    lastSeen: "2026-12-31T18:29:55Z"
     limitCores: 0.15
     observations:
     - evidence:
@@ -1331,58 +1605,58 @@ items:
         budgetPercentage: 1
         cpuLimitCores: 0.15
         cpuRequestCores: 0.075
-        cpuUsageCores: 0.0817
+        cpuUsageCores: 0.0881
         measuredReplicas: 1
         memoryLimitHits: 0
         neededCPULimitCores: 1.1
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 282
-        queueSeconds: 1.3697
-        readyCPUs: 0.8486
+        periodSeconds: 276
+        queueSeconds: 0.5719
+        readyCPUs: 0.8369
+        recommendedIsStep: true
         replicas: 1
-        throttlePercentage: 54.0528
+        throttlePercentage: 47.1829
         worstPod: sidekiq-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 54.0528
+        worstThrottlePercentage: 47.1829
       finding: LimitTooLow
-      observedAt: "2026-12-31T02:57:40Z"
+      observedAt: "2026-12-31T18:29:55Z"
       reporter: kernel-gossip-operator
-      since: "2026-12-31T02:57:40Z"
+      since: "2026-12-31T18:29:54Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.15
-        cpuUsageCores: 0.081
+        cpuUsageCores: 0.0934
         neededCPULimitCores: 1.1
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.122
-        queueSeconds: 1.2064
-        readyCPUs: 1.05
-        throttlePercentage: 53.65
+        periodSeconds: 60.108
+        queueSeconds: 0.5719
+        readyCPUs: 1.18
+        throttlePercentage: 52.14
         worstPod: sidekiq-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2026-12-31T02:54:22Z"
-      since: "2026-12-31T02:52:43Z"
+      observedAt: "2026-12-31T18:29:55Z"
+      since: "2026-12-31T18:25:14Z"
       source: Pods
-    observedGeneration: 3
-    patch: "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: sidekiq\n  namespace:\
-      \ default\nspec:\n  template:\n    spec:\n      containers:\n      - name: sidekiq\n\
-      \        resources:\n          limits:\n            cpu: 1100m\n"
-    peaks:
-    - affectedReplicas: 1
-      cpuUsageCores: 0.092
-      impact:
-        lastSeen: "2026-12-31T02:54:22Z"
-        queueSeconds: 1.6778
-        type: QueuedWork
-      limitCores: 0.15
-      pod: sidekiq-5d8f7c9b6d-x7k2p
-      queueSeconds: 1.6778
-      replicas: 1
-      throttlePercentage: 60
+    observedGeneration: 4
+    patch: |
+      apiVersion: apps/v1
+      kind: Deployment
+      metadata:
+        name: sidekiq
+        namespace: default
+      spec:
+        template:
+          spec:
+            containers:
+            - name: sidekiq
+              resources:
+                limits:
+                  cpu: 1100m
     phase: Active
     quotaUse:
       groups:
@@ -1390,36 +1664,34 @@ items:
         name: processor
         percent: 100
         threads: 5
-      samples: 1221
+      samples: 1187
     recommendations:
-    - action: increase_cpu_limits
+    - action: raise_and_remeasure
       command: kubectl set resources deployment/sidekiq -n default -c sidekiq --limits=cpu=1100m
       confidence: medium
       effect: Only the CPU limit changes, to 1100m. A rolling update replaces the
         pods, up to 1 at a time, and terminates each pod after its replacement is
         ready.
-      limitKind: Enough
-      predicted:
-        afterRatio: 0.01
-        beforeRatio: 0.540528
-      reason: This limit is expected to be enough for the load so far, with at most
-        1% of CPU periods throttled.
+      limitKind: Step
+      reason: This limit is a step that may be too low or too high, because throttling
+        hides the demand.
       suggestedValue: 1100m
     reporter: kernel-gossip-operator
     requestWithoutLimitCores: 0.075
     templateLimitCores: 0.15
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0817
+      cpuUsageCores: 0.0881
       impact:
-        queueSeconds: 1.3697
+        queueSeconds: 0.5719
         type: QueuedWork
       limitCores: 0.15
-      periodSeconds: 282
+      neededCPULimitCores: 1.1
+      periodSeconds: 276
       pod: sidekiq-5d8f7c9b6d-x7k2p
-      queueSeconds: 1.3697
+      queueSeconds: 0.5719
       replicas: 1
-      throttlePercentage: 54.0528
+      throttlePercentage: 47.1829
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -1430,174 +1702,323 @@ items:
     namespace: default
   spec:
     containerName: tomcat
-    detectedAt: "2026-12-31T02:53:42Z"
+    detectedAt: "2026-12-31T18:25:57Z"
     evidence:
       affectedReplicas: 1
       alertImpact:
-        delaySeconds: 0.596
+        delaySeconds: 0.1597
         type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.15
       cpuRequestCores: 0.075
-      cpuUsageCores: 0.0765
+      cpuUsageCores: 0.0669
       measuredReplicas: 1
       memoryLimitHits: 0
-      neededCPULimitCores: 1.6
+      neededCPULimitCores: 0.75
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 282
-      readyCPUs: 1.1815
+      periodSeconds: 276
+      readyCPUs: 0.8837
+      recommendedIsStep: true
       replicas: 1
       requests:
-        perSecond: 14.1259
-        slowestSeconds: 0.6444
-        slowestThrottledSeconds: 0.5679
-      throttleDelayLowerBoundSeconds: 0.0797
-      throttlePercentage: 29.4118
+        perSecond: 30.4852
+        slowestSeconds: 0.1804
+        slowestThrottledSeconds: 0.1556
+      throttleDelayLowerBoundSeconds: 0.0617
+      throttlePercentage: 11.4398
       worstPod: tomcat-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 29.4118
+      worstThrottlePercentage: 11.4398
     finding: LimitTooLow
     insights:
-    - Throttled in 29.4% of periods in the last 5 minutes at a CPU limit of 150m
-    - The CPU limit delays the slowest 1% of requests by 596 ms
+    - Throttled in 11.4% of periods in the last 5 minutes at a CPU limit of 150m
+    - The CPU limit delays the slowest 1% of requests by 160 ms
     severity: warning
     workloadKind: Deployment
     workloadName: tomcat
   status:
     columns:
-      impact: latency +596ms
+      impact: latency +160ms
       limit: 150m
-      setTo: 1600m
-      throttled: 29%
-      usage: 76m
+      setTo: 750m
+      throttled: 11%
+      usage: 67m
     conditions:
-    - lastTransitionTime: "2026-12-31T02:53:43Z"
+    - lastTransitionTime: "2026-12-31T18:25:57Z"
       message: the metrics in Prometheus show the problem
-      observedGeneration: 4
+      observedGeneration: 7
       reason: Measured
-      status: 'True'
+      status: "True"
       type: Active
-    firstSeen: "2026-12-31T02:53:43Z"
+    firstSeen: "2026-12-31T18:25:57Z"
     impact:
-      delaySeconds: 0.596
+      delaySeconds: 0.1597
       type: DelayedRequests
-    lastSeen: "2026-12-31T02:57:41Z"
+    lastSeen: "2026-12-31T18:29:55Z"
     limitCores: 0.15
     observations:
     - evidence:
         affectedReplicas: 1
         alertImpact:
-          delaySeconds: 0.596
+          delaySeconds: 0.1597
           type: DelayedRequests
         budgetPercentage: 1
         cpuLimitCores: 0.15
         cpuRequestCores: 0.075
-        cpuUsageCores: 0.0765
+        cpuUsageCores: 0.0669
         measuredReplicas: 1
         memoryLimitHits: 0
-        neededCPULimitCores: 1.6
+        neededCPULimitCores: 0.75
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 282
-        readyCPUs: 1.1815
+        periodSeconds: 276
+        readyCPUs: 0.8837
+        recommendedIsStep: true
         replicas: 1
         requests:
-          perSecond: 14.1259
-          slowestSeconds: 0.6444
-          slowestThrottledSeconds: 0.5679
-        throttleDelayLowerBoundSeconds: 0.0797
-        throttlePercentage: 29.4118
+          perSecond: 30.4852
+          slowestSeconds: 0.1804
+          slowestThrottledSeconds: 0.1556
+        throttleDelayLowerBoundSeconds: 0.0617
+        throttlePercentage: 11.4398
         worstPod: tomcat-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 29.4118
+        worstThrottlePercentage: 11.4398
       finding: LimitTooLow
-      observedAt: "2026-12-31T02:57:41Z"
+      observedAt: "2026-12-31T18:29:55Z"
       reporter: kernel-gossip-operator
-      since: "2026-12-31T02:57:40Z"
+      since: "2026-12-31T18:29:54Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.15
-        cpuUsageCores: 0.0822
-        neededCPULimitCores: 1.6
+        cpuUsageCores: 0.0651
+        neededCPULimitCores: 0.75
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.101
-        readyCPUs: 1.99
+        periodSeconds: 60.074
+        readyCPUs: 1.94
         requests:
-          perSecond: 14.17
-          slowestSeconds: 0.7255
-          slowestThrottledSeconds: 0.6424
-        throttleDelayLowerBoundSeconds: 0.0803
-        throttlePercentage: 34.3
+          perSecond: 30.62
+          slowestSeconds: 0.2107
+          slowestThrottledSeconds: 0.183
+        throttleDelayLowerBoundSeconds: 0.0602
+        throttlePercentage: 11.71
         worstPod: tomcat-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2026-12-31T02:56:24Z"
-      since: "2026-12-31T02:53:42Z"
+      observedAt: "2026-12-31T18:29:38Z"
+      since: "2026-12-31T18:25:57Z"
       source: Pods
-    observedGeneration: 4
-    patch: "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: tomcat\n  namespace:\
-      \ default\nspec:\n  template:\n    spec:\n      containers:\n      - name: tomcat\n\
-      \        resources:\n          limits:\n            cpu: 1600m\n"
+    observedGeneration: 7
+    patch: |
+      apiVersion: apps/v1
+      kind: Deployment
+      metadata:
+        name: tomcat
+        namespace: default
+      spec:
+        template:
+          spec:
+            containers:
+            - name: tomcat
+              resources:
+                limits:
+                  cpu: 750m
     peaks:
     - affectedReplicas: 1
-      cpuUsageCores: 0.0764
+      cpuUsageCores: 0.0755
       impact:
-        delaySeconds: 0.6545
-        lastSeen: "2026-12-31T02:56:24Z"
+        delaySeconds: 0.2031
+        lastSeen: "2026-12-31T18:26:49Z"
+        queueSeconds: 0.701
         type: DelayedRequests
       limitCores: 0.15
+      neededCPULimitCores: 0.75
       pod: tomcat-5d8f7c9b6d-x7k2p
+      queueSeconds: 0.701
       replicas: 1
-      requestsPerSecond: 14.14
-      slowestRequestsSeconds: 0.7364
-      throttlePercentage: 28.2
+      requestsPerSecond: 30.66
+      slowestRequestsSeconds: 0.2362
+      throttlePercentage: 16.83
     phase: Active
     quotaUse:
       gcPercent: 1
       groups:
       - kind: threads
         name: http-nio-*.*.
-        percent: 62
-        threads: 11
+        percent: 75
+        threads: 12
       - kind: jvm_compiler
-        percent: 36
+        percent: 24
         threads: 2
       - kind: jvm_gc
         percent: 1
         threads: 1
-      samples: 628
+      samples: 517
     recommendations:
-    - action: increase_cpu_limits
-      command: kubectl set resources deployment/tomcat -n default -c tomcat --limits=cpu=1600m
+    - action: raise_and_remeasure
+      command: kubectl set resources deployment/tomcat -n default -c tomcat --limits=cpu=750m
       confidence: medium
-      effect: Only the CPU limit changes, to 1600m. A rolling update replaces the
-        pods, up to 1 at a time, and terminates each pod after its replacement is
-        ready.
-      limitKind: Enough
-      predicted:
-        afterRatio: 0.01
-        beforeRatio: 0.294118
-      reason: This limit is expected to be enough for the load so far, with at most
-        1% of CPU periods throttled.
-      suggestedValue: 1600m
+      effect: Only the CPU limit changes, to 750m. A rolling update replaces the pods,
+        up to 1 at a time, and terminates each pod after its replacement is ready.
+      limitKind: Step
+      reason: This limit is a step that may be too low or too high, because throttling
+        hides the demand.
+      suggestedValue: 750m
     reporter: kernel-gossip-operator
     requestWithoutLimitCores: 0.075
     templateLimitCores: 0.15
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0765
+      cpuUsageCores: 0.0669
       impact:
-        delaySeconds: 0.596
+        delaySeconds: 0.1597
         type: DelayedRequests
       limitCores: 0.15
-      periodSeconds: 282
+      neededCPULimitCores: 0.75
+      periodSeconds: 276
       pod: tomcat-5d8f7c9b6d-x7k2p
       replicas: 1
-      requestsPerSecond: 14.1259
-      slowestRequestsSeconds: 0.6444
-      throttlePercentage: 29.4118
+      requestsPerSecond: 30.4852
+      slowestRequestsSeconds: 0.1804
+      throttlePercentage: 11.4398
+- apiVersion: kernel-gossip.dev/v1alpha1
+  kind: WorkloadWhisper
+  metadata:
+    labels:
+      app.kubernetes.io/managed-by: kernel-gossip
+      kernel-gossip.dev/workload-hash: 8ec5e9e6f7
+    name: job.xz.xz
+    namespace: default
+  spec:
+    containerName: xz
+    detectedAt: "2026-12-31T18:24:56Z"
+    evidence:
+      affectedReplicas: 1
+      budgetPercentage: 1
+      cpuLimitCores: 0.02
+      cpuRequestCores: 0.01
+      curve:
+      - limitCores: 1.1
+        throttlePercentage: 1
+      measuredReplicas: 1
+      neededCPULimitSource: replicas
+      nextCPULimitCores: 1.1
+      nodeCPUs: 2
+      periodSeconds: 276
+      readyCPUs: 0.9852
+      replicas: 1
+      throttlePercentage: 100
+      worstPod: xz-x7k2p
+      worstThrottlePercentage: 100
+    finding: LimitUntold
+    insights:
+    - Throttled in 100.0% of periods in the last 5 minutes at a CPU limit of 20m
+    - The container often has more work than its limit allows, so its CPU demand is
+      not known yet
+    severity: critical
+    workloadKind: Job
+    workloadName: xz
+  status:
+    columns:
+      impact: runs longer
+      limit: 20m
+      setTo: 1100m
+      throttled: 100%
+      usage: 20m
+    conditions:
+    - lastTransitionTime: "2026-12-31T18:29:54Z"
+      message: the metrics in Prometheus show the problem
+      observedGeneration: 1
+      reason: Measured
+      status: "True"
+      type: Active
+    firstSeen: "2026-12-31T18:29:54Z"
+    impact:
+      type: SlowerBatch
+    lastSeen: "2026-12-31T18:29:54Z"
+    limitCores: 0.02
+    observations:
+    - evidence:
+        affectedReplicas: 1
+        budgetPercentage: 1
+        cpuLimitCores: 0.02
+        cpuRequestCores: 0.01
+        curve:
+        - limitCores: 1.1
+          throttlePercentage: 1
+        measuredReplicas: 1
+        neededCPULimitSource: replicas
+        nextCPULimitCores: 1.1
+        nodeCPUs: 2
+        periodSeconds: 276
+        readyCPUs: 0.9852
+        replicas: 1
+        throttlePercentage: 100
+        worstPod: xz-x7k2p
+        worstThrottlePercentage: 100
+      finding: LimitUntold
+      observedAt: "2026-12-31T18:29:54Z"
+      reporter: kernel-gossip-operator
+      since: "2026-12-31T18:29:54Z"
+      source: Prometheus
+    - confidence: medium
+      evidence:
+        affectedReplicas: 1
+        budgetPercentage: 1
+        cpuLimitCores: 0.02
+        cpuUsageCores: 0.02
+        neededCPULimitSource: replicas
+        nextCPULimitCores: 1.1
+        nodeCPUs: 2
+        periodSeconds: 60.084
+        readyCPUs: 1.06
+        throttlePercentage: 100
+        worstPod: xz-x7k2p
+      finding: LimitUntold
+      observedAt: "2026-12-31T18:29:54Z"
+      since: "2026-12-31T18:24:56Z"
+      source: Pods
+    observedGeneration: 1
+    phase: Active
+    quotaUse:
+      groups:
+      - kind: threads
+        name: xz
+        percent: 100
+        threads: 1
+      samples: 2848
+    recommendations:
+    - action: raise_and_remeasure
+      confidence: medium
+      explanation: This limit is a step that may be higher than needed, because throttling
+        hides the demand.
+      limitKind: Backlog
+      predicted:
+        afterRatio: 0.01
+        beforeRatio: 1
+      reason: This limit is a step that may be higher than needed, because throttling
+        hides the demand. The template of Job xz is immutable. Make the change where
+        the Job is created.
+      suggestedValue: 1100m
+      warnings: The template of Job xz is immutable. Make the change where the Job
+        is created.
+    reporter: kernel-gossip-operator
+    requestWithoutLimitCores: 0.01
+    templateLimitCores: 0.02
+    worstReplica:
+      affectedReplicas: 1
+      cpuUsageCores: 0.02
+      impact:
+        type: SlowerBatch
+      limitCores: 0.02
+      neededCPULimitCores: 1.1
+      periodSeconds: 276
+      pod: xz-x7k2p
+      recommendedIsStep: true
+      replicas: 1
+      throttlePercentage: 100
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -1609,21 +2030,21 @@ items:
     namespace: default
   spec:
     containerName: django
-    detectedAt: "2026-12-31T02:58:02Z"
+    detectedAt: "2026-12-31T18:30:06Z"
     evidence:
-      actualCPUCores: 0.0856
+      actualCPUCores: 0.0945
       cpuLimitCores: 0.25
       cpuRequestCores: 0.125
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.076
+      periodSeconds: 60.078
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 1.6222
-        periods: 773
-        readyCPUs: 1.99
-        throttleRatio: 0.3845
+        peakCores: 1.5447
+        periods: 979
+        readyCPUs: 1.98
+        throttleRatio: 0.2572
         windowSeconds: 119.9
       qosClass: Burstable
       quotaUse:
@@ -1632,88 +2053,96 @@ items:
           name: python3
           percent: 100
           threads: 4
-        samples: 3008
-      recommendedCPULimitCores: 2.1
-      reportedCPUCores: 0.1022
-      reportedPercent: 40.88
-      reportedPercentOfLimit: 40.88
+        samples: 2272
+      recommendedCPULimitCores: 1.1
+      reportedCPUCores: 0.0945
+      reportedPercent: 37.8
+      reportedPercentOfLimit: 37.8
       requests:
-        perSecond: 3.29
-        slowestSeconds: 0.703
-        slowestThrottledSeconds: 0.5368
-      throttleDelayLowerBoundSeconds: 0.0672
-      throttlePercentage: 38.67
-      throttledIdlePercent: 56.99
-      throttledRequestSeconds: 0.1487
-      throttledRequestsPercent: 55.72
-      throttledSeconds: 11.47264
+        perSecond: 6.01
+        slowestSeconds: 0.3481
+        slowestThrottledSeconds: 0.259
+      throttleDelayLowerBoundSeconds: 0.064
+      throttlePercentage: 21.05
+      throttledIdlePercent: 58.15
+      throttledRequestSeconds: 0.0791
+      throttledRequestsPercent: 27.82
+      throttledSeconds: 7.047911
       whatIf:
-      - high: 0.0335
-        limitCores: 2.1
+      - high: 0.1994
+        limitCores: 0.375
+        low: 0.0107
+        throttleRatio: 0.0889
+      - high: 0.1194
+        limitCores: 0.5
         low: 0
-        throttleRatio: 0
+        throttleRatio: 0.0432
+      - high: 0.0405
+        limitCores: 1.1
+        low: 0
+        throttleRatio: 0.0011
     insights:
-    - The CPU limit delayed 55.7% of requests, by 149 ms on average
-    - 'CPU throttling detected: 38.7% throttled'
-    - Metrics show 41% usage, kernel shows 39% throttled
-    - Threads were throttled for 11.5 s in 60 s, summed over CPUs
-    - The CPU was idle for 57% of the throttled time
+    - The CPU limit delayed 27.8% of requests, by 79 ms on average
+    - 'CPU throttling detected: 21.1% throttled'
+    - Metrics show 38% usage, kernel shows 21% throttled
+    - Threads were throttled for 7.0 s in 60 s, summed over CPUs
+    - The CPU was idle for 58% of the throttled time
     nodeName: node
     podName: django-5d8f7c9b6d-x7k2p
-    podUID: 1a1e0105-6bb8-4a02-99bf-747943191784
+    podUID: 82ffe5ef-f505-4c52-b3f0-623ec330e71e
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/django
   status:
     columns:
-      impact: latency +537ms
+      impact: latency +259ms
       limit: 250m
-      setTo: 2100m
-      throttled: 39%
-      usage: 86m
+      setTo: 1100m
+      throttled: 21%
+      usage: 94m
     conditions:
-    - lastTransitionTime: "2026-12-31T02:52:43Z"
+    - lastTransitionTime: "2026-12-31T18:25:56Z"
       message: reported by at least one source and not resolved
-      observedGeneration: 7
+      observedGeneration: 3
       reason: Signalled
-      status: 'True'
+      status: "True"
       type: Active
-    - lastTransitionTime: "2026-12-31T02:52:43Z"
+    - lastTransitionTime: "2026-12-31T18:25:56Z"
       message: the recommendations match the current spec
-      observedGeneration: 7
+      observedGeneration: 3
       reason: AdviceGiven
-      status: 'True'
+      status: "True"
       type: Analysed
-    firstSeen: "2026-12-31T02:52:43Z"
+    firstSeen: "2026-12-31T18:25:56Z"
     impact:
-      delaySeconds: 0.5368
+      delaySeconds: 0.259
       type: DelayedRequests
-    lastSeen: "2026-12-31T02:58:02Z"
-    observedGeneration: 7
-    occurrences: 7
+    lastSeen: "2026-12-31T18:30:06Z"
+    observedGeneration: 3
+    occurrences: 3
     phase: Active
     recommendations:
     - action: increase_cpu_limits
       command: kubectl patch pod django-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"django","resources":{"limits":{"cpu":"2100m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"django","resources":{"limits":{"cpu":"1100m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 2100m. The container is resized without
+      effect: Only the CPU limit changes, to 1100m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Enough
       predicted:
-        afterRatio: 0
-        beforeRatio: 0.3845
-        high: 0.0335
+        afterRatio: 0.0011
+        beforeRatio: 0.2572
+        high: 0.0405
         low: 0
-      reason: The container is throttled in 38.5% of 773 periods at 250m. At 2100m,
-        the prediction is 0.0% (likely 0.0% to 3.4%).
-      suggestedValue: 2100m
+      reason: The container is throttled in 25.7% of 979 periods at 250m. At 1100m,
+        the prediction is 0.1% (likely 0.0% to 4.0%).
+      suggestedValue: 1100m
     - action: remove_cpu_limit
       confidence: low
       reason: Without a limit, bursts can use idle CPU. On a busy node, the CPU request
         sets the container's share, but a small request can still mean long waits.
-        The container may then use about 1622m instead of 250m in its busiest period,
+        The container may then use about 1545m instead of 250m in its busiest period,
         which can delay neighbors on a full node. A LimitRange or a ResourceQuota
         may require a limit. A Guaranteed pod becomes Burstable. A limit can't be
         removed in place, so change the pod template. kernel-gossip gives no CPU limit
@@ -1721,7 +2150,7 @@ items:
     sources:
     - active: true
       name: ebpf
-      observedAt: "2026-12-31T02:58:02.937686Z"
+      observedAt: "2026-12-31T18:30:06.763260Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -1733,127 +2162,121 @@ items:
     namespace: default
   spec:
     containerName: etcd
-    detectedAt: "2026-12-31T02:54:41Z"
+    detectedAt: "2026-12-31T18:26:56Z"
     evidence:
-      actualCPUCores: 0.0442
+      actualCPUCores: 0.0399
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.106
+      periodSeconds: 60.083
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 0.5205
-        periods: 590
-        readyCPUs: 1.96
-        throttleRatio: 0.19
-        windowSeconds: 59
+        peakCores: 0.281
+        periods: 600
+        readyCPUs: 1.97
+        throttleRatio: 0.125
+        windowSeconds: 60
       qosClass: Burstable
-      queueSeconds: 0.3777
+      queueSeconds: 0.1169
       quotaUse:
         groups:
         - kind: threads
           name: etcd
           percent: 100
           threads: 5
-        samples: 791
-      recommendedCPULimitCores: 0.5
+        samples: 567
+      recommendedCPULimitCores: 0.35
       recommendedIsStep: true
-      reportedCPUCores: 0.0462
-      reportedPercent: 46.2
-      reportedPercentOfLimit: 46.2
+      reportedCPUCores: 0.0357
+      reportedPercent: 35.7
+      reportedPercentOfLimit: 35.7
       requests:
-        perSecond: 41.17
+        perSecond: 58.42
       requestsWithheld: multiplexed
-      throttleDelayLowerBoundSeconds: 0.0762
-      throttlePercentage: 18.03
-      throttledIdlePercent: 54.39
-      throttledSeconds: 10.968539
+      throttleDelayLowerBoundSeconds: 0.0669
+      throttlePercentage: 10.02
+      throttledIdlePercent: 56.44
+      throttledSeconds: 4.201567
       whatIf:
-      - high: 0.1541
+      - high: 0.1313
         limitCores: 0.15
-        low: 0.0002
-        throttleRatio: 0.0649
-      - high: 0.1037
+        low: 0
+        throttleRatio: 0.0456
+      - high: 0.0832
         limitCores: 0.2
         low: 0
-        throttleRatio: 0.0339
+        throttleRatio: 0.0186
     insights:
-    - 'CPU throttling detected: 18.0% throttled'
-    - Metrics show 46% usage, kernel shows 18% throttled
-    - Threads were throttled for 11.0 s in 60 s, summed over CPUs
-    - The CPU limit delays the slowest 1% of incoming work by at least 76 ms
+    - 'CPU throttling detected: 10.0% throttled'
+    - Metrics show 36% usage, kernel shows 10% throttled
+    - Threads were throttled for 4.2 s in 60 s, summed over CPUs
+    - The CPU limit delays the slowest 1% of incoming work by at least 66 ms
     - Request latency is not measured because more than 10% of requests overlap on
       their connection (HTTP/2, gRPC) or arrive slowly
-    - The CPU was idle for 54% of the throttled time
+    - The CPU was idle for 56% of the throttled time
     nodeName: node
     podName: etcd-5d8f7c9b6d-x7k2p
-    podUID: 20789cf6-c7d2-4bc0-8e4e-ff559442264d
+    podUID: 40f0a2e3-de1a-4698-a475-1130f446c4cb
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/etcd
   status:
     columns:
-      impact: delayed, queued ~380ms
+      impact: delayed, queued ~100ms
       limit: 100m
-      setTo: 500m
-      throttled: 18%
-      usage: 44m
+      setTo: 350m
+      throttled: 10%
+      usage: 40m
     conditions:
-    - lastTransitionTime: "2026-12-31T02:53:41Z"
+    - lastTransitionTime: "2026-12-31T18:25:56Z"
       message: reported by at least one source and not resolved
       observedGeneration: 2
       reason: Signalled
-      status: 'True'
+      status: "True"
       type: Active
-    - lastTransitionTime: "2026-12-31T02:53:41Z"
+    - lastTransitionTime: "2026-12-31T18:25:56Z"
       message: the recommendations match the current spec
       observedGeneration: 2
       reason: AdviceGiven
-      status: 'True'
+      status: "True"
       type: Analysed
-    firstSeen: "2026-12-31T02:53:41Z"
+    firstSeen: "2026-12-31T18:25:56Z"
     impact:
-      delaySeconds: 0.0762
+      delaySeconds: 0.0669
       lowerBound: true
-      queueSeconds: 0.3777
+      queueSeconds: 0.1169
       type: DelayedRequests
-    lastSeen: "2026-12-31T02:54:41Z"
+    lastSeen: "2026-12-31T18:26:56Z"
     observedGeneration: 2
     occurrences: 2
     phase: Active
     recommendations:
     - action: raise_and_remeasure
       command: kubectl patch pod etcd-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"etcd","resources":{"limits":{"cpu":"500m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"etcd","resources":{"limits":{"cpu":"350m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 500m. The container is resized without
+      effect: Only the CPU limit changes, to 350m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
         hides the demand.
-      suggestedValue: 500m
+      suggestedValue: 350m
     - action: remove_cpu_limit
       confidence: low
       reason: Without a limit, bursts can use idle CPU. On a busy node, the CPU request
         sets the container's share, but a small request can still mean long waits.
-        The container may then use about 520m instead of 100m in its busiest period,
+        The container may then use about 281m instead of 100m in its busiest period,
         which can delay neighbors on a full node. A LimitRange or a ResourceQuota
         may require a limit. A Guaranteed pod becomes Burstable. A limit can't be
         removed in place, so change the pod template. kernel-gossip gives no CPU limit
         advice for a container without a limit.
-    - action: review_resource_requests
-      confidence: medium
-      reason: The CPU request determines where the pod is scheduled, and how much
-        CPU it gets on a busy node. Request at least 50m, because the container uses
-        46m while it is throttled.
-      suggestedValue: 50m
     sources:
     - active: true
       name: ebpf
-      observedAt: "2026-12-31T02:54:41.644992Z"
+      observedAt: "2026-12-31T18:26:56.509755Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -1865,22 +2288,22 @@ items:
     namespace: default
   spec:
     containerName: haproxy
-    detectedAt: "2026-12-31T02:57:02Z"
+    detectedAt: "2026-12-31T18:27:36Z"
     evidence:
-      actualCPUCores: 0.0679
+      actualCPUCores: 0.0619
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.092
+      periodSeconds: 60.08
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 0.7624
-        periods: 1164
-        readyCPUs: 1.96
-        throttleRatio: 0.3969
-        windowSeconds: 120
+        peakCores: 0.6218
+        periods: 592
+        readyCPUs: 1.93
+        throttleRatio: 0.3487
+        windowSeconds: 60
       qosClass: Burstable
       quotaUse:
         groups:
@@ -1888,97 +2311,97 @@ items:
           name: haproxy
           percent: 100
           threads: 2
-        samples: 3394
-      recommendedCPULimitCores: 0.45
+        samples: 1380
+      recommendedCPULimitCores: 0.4
       recommendedIsStep: true
-      reportedCPUCores: 0.0666
-      reportedPercent: 66.6
-      reportedPercentOfLimit: 66.6
+      reportedCPUCores: 0.0675
+      reportedPercent: 67.5
+      reportedPercentOfLimit: 67.5
       requests:
-        perSecond: 16.16
-        slowestSeconds: 0.3027
-        slowestThrottledSeconds: 0.2941
-      throttleDelayLowerBoundSeconds: 0.0758
-      throttlePercentage: 41.98
-      throttledIdlePercent: 51.01
-      throttledRequestSeconds: 0.0695
-      throttledRequestsPercent: 43.43
-      throttledSeconds: 18.227028
+        perSecond: 27.13
+        slowestSeconds: 0.1582
+        slowestThrottledSeconds: 0.1529
+      throttleDelayLowerBoundSeconds: 0.055
+      throttlePercentage: 20.57
+      throttledIdlePercent: 58.96
+      throttledRequestSeconds: 0.0427
+      throttledRequestsPercent: 15.56
+      throttledSeconds: 6.712149
       whatIf:
       - high: 1
         limitCores: 0.05
-        low: 0.9677
+        low: 0.9655
         throttleRatio: 1
-      - high: 0.2165
+      - high: 0.1986
         limitCores: 0.15
-        low: 0.0077
-        throttleRatio: 0.0885
-      - high: 0.1187
+        low: 0
+        throttleRatio: 0.0676
+      - high: 0.0995
         limitCores: 0.2
         low: 0
-        throttleRatio: 0.038
+        throttleRatio: 0.019
     insights:
-    - The CPU limit delayed 43.4% of requests, by 70 ms on average
-    - 'CPU throttling detected: 42.0% throttled'
-    - Metrics show 67% usage, kernel shows 42% throttled
-    - Threads were throttled for 18.2 s in 60 s, summed over CPUs
-    - The CPU was idle for 51% of the throttled time
+    - The CPU limit delayed 15.6% of requests, by 43 ms on average
+    - 'CPU throttling detected: 20.6% throttled'
+    - Metrics show 68% usage, kernel shows 21% throttled
+    - Threads were throttled for 6.7 s in 60 s, summed over CPUs
+    - The CPU was idle for 59% of the throttled time
     nodeName: node
     podName: haproxy-5d8f7c9b6d-x7k2p
-    podUID: 2c7aa2d7-2cc4-4100-b306-05b95fd6b6e7
+    podUID: 8e1e0815-a4fb-444a-92f6-5ae864405062
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/haproxy
   status:
     columns:
-      impact: latency +294ms
+      impact: latency +153ms
       limit: 100m
-      setTo: 450m
-      throttled: 42%
-      usage: 68m
+      setTo: 400m
+      throttled: 21%
+      usage: 62m
     conditions:
-    - lastTransitionTime: "2026-12-31T02:53:42Z"
+    - lastTransitionTime: "2026-12-31T18:25:55Z"
       message: reported by at least one source and not resolved
       observedGeneration: 4
       reason: Signalled
-      status: 'True'
+      status: "True"
       type: Active
-    - lastTransitionTime: "2026-12-31T02:53:42Z"
+    - lastTransitionTime: "2026-12-31T18:25:55Z"
       message: the recommendations match the current spec
       observedGeneration: 4
       reason: AdviceGiven
-      status: 'True'
+      status: "True"
       type: Analysed
-    firstSeen: "2026-12-31T02:53:42Z"
+    firstSeen: "2026-12-31T18:25:55Z"
     impact:
-      delaySeconds: 0.2941
+      delaySeconds: 0.1529
       type: DelayedRequests
-    lastSeen: "2026-12-31T02:57:02Z"
+    lastSeen: "2026-12-31T18:27:36Z"
     observedGeneration: 4
     occurrences: 4
     phase: Active
     recommendations:
     - action: raise_and_remeasure
       command: kubectl patch pod haproxy-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"haproxy","resources":{"limits":{"cpu":"450m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"haproxy","resources":{"limits":{"cpu":"400m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 450m. The container is resized without
+      effect: Only the CPU limit changes, to 400m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
         hides the demand.
-      suggestedValue: 450m
+      suggestedValue: 400m
     - action: review_resource_requests
       confidence: medium
       reason: The CPU request determines where the pod is scheduled, and how much
         CPU it gets on a busy node. Request at least 70m, because the container uses
-        68m while it is throttled.
+        62m while it is throttled.
       suggestedValue: 70m
     sources:
     - active: true
       name: ebpf
-      observedAt: "2026-12-31T02:57:02.861645Z"
+      observedAt: "2026-12-31T18:27:36.567086Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -1990,95 +2413,104 @@ items:
     namespace: default
   spec:
     containerName: knot
-    detectedAt: "2026-12-31T02:57:11Z"
+    detectedAt: "2026-12-31T18:26:56Z"
     evidence:
-      actualCPUCores: 0.0222
+      actualCPUCores: 0.0229
       cpuLimitCores: 0.05
       cpuRequestCores: 0.025
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.093
+      periodSeconds: 60.083
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 0.934
-        periods: 995
-        readyCPUs: 1.97
-        throttleRatio: 0.4472
-        windowSeconds: 120
+        peakCores: 0.2569
+        periods: 555
+        readyCPUs: 1.9
+        throttleRatio: 0.3225
+        windowSeconds: 60
       qosClass: Burstable
-      queueSeconds: 1.0084
+      queueSeconds: 0.2832
       quotaUse:
         groups:
         - kind: threads
           name: knotd
           percent: 100
-          threads: 6
-        samples: 2355
-      recommendedCPULimitCores: 0.55
+          threads: 3
+        samples: 847
+      recommendedCPULimitCores: 0.2
       recommendedIsStep: true
-      reportedCPUCores: 0.0239
-      reportedPercent: 47.8
-      reportedPercentOfLimit: 47.8
-      throttlePercentage: 44.76
-      throttledIdlePercent: 50.51
-      throttledSeconds: 19.986359
+      reportedCPUCores: 0.0208
+      reportedPercent: 41.6
+      reportedPercentOfLimit: 41.6
+      throttlePercentage: 31.64
+      throttledIdlePercent: 52.58
+      throttledSeconds: 8.247624
+      whatIf:
+      - high: 0.2051
+        limitCores: 0.075
+        low: 0.0058
+        throttleRatio: 0.0869
+      - high: 0.1252
+        limitCores: 0.1
+        low: 0
+        throttleRatio: 0.0386
     insights:
-    - 'CPU throttling detected: 44.8% throttled'
-    - Metrics show 48% usage, kernel shows 45% throttled
-    - Threads were throttled for 20.0 s in 60 s, summed over CPUs
-    - The CPU was idle for 51% of the throttled time
+    - 'CPU throttling detected: 31.6% throttled'
+    - Metrics show 42% usage, kernel shows 32% throttled
+    - Threads were throttled for 8.2 s in 60 s, summed over CPUs
+    - The CPU was idle for 53% of the throttled time
     nodeName: node
     podName: knot-5d8f7c9b6d-x7k2p
-    podUID: dd34ae9a-cb4f-4056-933f-dca2685c116a
+    podUID: 4b1eaf49-1e20-4fd8-80f9-974bc95c45b0
     severity: info
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/knot
   status:
     columns:
-      impact: queued ~1.0s
+      impact: queued ~300ms
       limit: 50m
-      setTo: 550m
-      throttled: 45%
-      usage: 22m
+      setTo: 200m
+      throttled: 32%
+      usage: 23m
     conditions:
-    - lastTransitionTime: "2026-12-31T02:52:52Z"
+    - lastTransitionTime: "2026-12-31T18:25:56Z"
       message: reported by at least one source and not resolved
-      observedGeneration: 8
+      observedGeneration: 2
       reason: Signalled
-      status: 'True'
+      status: "True"
       type: Active
-    - lastTransitionTime: "2026-12-31T02:52:52Z"
+    - lastTransitionTime: "2026-12-31T18:25:56Z"
       message: the recommendations match the current spec
-      observedGeneration: 8
+      observedGeneration: 2
       reason: AdviceGiven
-      status: 'True'
+      status: "True"
       type: Analysed
-    firstSeen: "2026-12-31T02:52:52Z"
+    firstSeen: "2026-12-31T18:25:56Z"
     impact:
-      queueSeconds: 1.0084
+      queueSeconds: 0.2832
       type: QueuedWork
-    lastSeen: "2026-12-31T02:57:11Z"
-    observedGeneration: 8
-    occurrences: 8
+    lastSeen: "2026-12-31T18:26:56Z"
+    observedGeneration: 2
+    occurrences: 2
     phase: Active
     recommendations:
     - action: raise_and_remeasure
       command: kubectl patch pod knot-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"knot","resources":{"limits":{"cpu":"550m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"knot","resources":{"limits":{"cpu":"200m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 550m. The container is resized without
+      effect: Only the CPU limit changes, to 200m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
         hides the demand.
-      suggestedValue: 550m
+      suggestedValue: 200m
     - action: remove_cpu_limit
       confidence: low
       reason: Without a limit, bursts can use idle CPU. On a busy node, the CPU request
         sets the container's share, but a small request can still mean long waits.
-        The container may then use about 934m instead of 50m in its busiest period,
+        The container may then use about 257m instead of 50m in its busiest period,
         which can delay neighbors on a full node. A LimitRange or a ResourceQuota
         may require a limit. A Guaranteed pod becomes Burstable. A limit can't be
         removed in place, so change the pod template. kernel-gossip gives no CPU limit
@@ -2087,12 +2519,12 @@ items:
       confidence: medium
       reason: The CPU request determines where the pod is scheduled, and how much
         CPU it gets on a busy node. Request at least 30m, because the container uses
-        22m while it is throttled.
+        24m while it is throttled.
       suggestedValue: 30m
     sources:
     - active: true
       name: ebpf
-      observedAt: "2026-12-31T02:57:11.876511Z"
+      observedAt: "2026-12-31T18:26:56.509755Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2104,110 +2536,123 @@ items:
     namespace: default
   spec:
     containerName: php
-    detectedAt: "2026-12-31T02:57:24Z"
+    detectedAt: "2026-12-31T18:27:54Z"
     evidence:
-      actualCPUCores: 0.0736
+      actualCPUCores: 0.0721
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.088
+      periodSeconds: 60.112
       prediction:
-        nextCPULimitCores: 1.4
-        outcome: saturated
-        peakCores: 1
-        periods: 1074
+        confidence: medium
+        outcome: predicted
+        peakCores: 1.9617
+        periods: 1119
         readyCPUs: 1.99
-        throttleRatio: 0.6778
+        throttleRatio: 0.5573
         windowSeconds: 120
       qosClass: Burstable
       quotaUse:
         groups:
         - kind: threads
           name: php-fpm8.2
-          percent: 96
+          percent: 95
           threads: 6
         - kind: threads
           name: nginx
-          percent: 4
+          percent: 5
           threads: 2
-        samples: 6001
-      recommendedCPULimitCores: 1.4
-      reportedCPUCores: 0.0642
-      reportedPercent: 64.2
-      reportedPercentOfLimit: 64.2
+        samples: 3616
+      recommendedCPULimitCores: 1.1
+      reportedCPUCores: 0.0829
+      reportedPercent: 82.9
+      reportedPercentOfLimit: 82.9
       requests:
-        perSecond: 5.08
-        slowestSeconds: 2.3934
-        slowestThrottledSeconds: 2.1543
-      throttleDelayLowerBoundSeconds: 0.0922
-      throttlePercentage: 75.58
-      throttledIdlePercent: 54.2
-      throttledRequestSeconds: 0.5287
-      throttledRequestsPercent: 77.4
-      throttledSeconds: 59.247389
+        perSecond: 9.13
+        slowestSeconds: 1.3529
+        slowestThrottledSeconds: 1.2583
+      throttleDelayLowerBoundSeconds: 0.091
+      throttlePercentage: 60.96
+      throttledIdlePercent: 58.42
+      throttledRequestSeconds: 0.3294
+      throttledRequestsPercent: 61.22
+      throttledSeconds: 43.663667
+      whatIf:
+      - high: 1
+        limitCores: 0.05
+        low: 0.9676
+        throttleRatio: 1
+      - high: 0.0568
+        limitCores: 1.1
+        low: 0
+        throttleRatio: 0.0052
     insights:
-    - The CPU limit delayed 77.4% of requests, by 529 ms on average
-    - 'CPU throttling detected: 75.6% throttled'
-    - Metrics show 64% usage, kernel shows 76% throttled
-    - Threads were throttled for 59.2 s in 60 s, summed over CPUs
-    - The CPU was idle for 54% of the throttled time
+    - The CPU limit delayed 61.2% of requests, by 329 ms on average
+    - 'CPU throttling detected: 61.0% throttled'
+    - Threads were throttled for 43.7 s in 60 s, summed over CPUs
+    - The CPU was idle for 58% of the throttled time
     nodeName: node
     podName: php-5d8f7c9b6d-x7k2p
-    podUID: 86f9522a-6647-44ec-a706-e76a29eb955b
+    podUID: 97da257e-f3e8-4555-bd10-7020d318ea8e
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/php
   status:
     columns:
-      impact: latency +2.2s
+      impact: latency +1.3s
       limit: 100m
-      setTo: 1400m
-      throttled: 76%
-      usage: 74m
+      setTo: 1100m
+      throttled: 61%
+      usage: 72m
     conditions:
-    - lastTransitionTime: "2026-12-31T02:52:43Z"
+    - lastTransitionTime: "2026-12-31T18:24:57Z"
       message: reported by at least one source and not resolved
-      observedGeneration: 10
+      observedGeneration: 6
       reason: Signalled
-      status: 'True'
+      status: "True"
       type: Active
-    - lastTransitionTime: "2026-12-31T02:52:43Z"
+    - lastTransitionTime: "2026-12-31T18:24:57Z"
       message: the recommendations match the current spec
-      observedGeneration: 10
+      observedGeneration: 6
       reason: AdviceGiven
-      status: 'True'
+      status: "True"
       type: Analysed
-    firstSeen: "2026-12-31T02:52:43Z"
+    firstSeen: "2026-12-31T18:24:57Z"
     impact:
-      delaySeconds: 2.1543
+      delaySeconds: 1.2583
       type: DelayedRequests
-    lastSeen: "2026-12-31T02:57:24Z"
-    observedGeneration: 10
-    occurrences: 10
+    lastSeen: "2026-12-31T18:27:54Z"
+    observedGeneration: 6
+    occurrences: 6
     phase: Active
     recommendations:
-    - action: raise_and_remeasure
+    - action: increase_cpu_limits
       command: kubectl patch pod php-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"php","resources":{"limits":{"cpu":"1400m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"php","resources":{"limits":{"cpu":"1100m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 1400m. The container is resized without
+      effect: Only the CPU limit changes, to 1100m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
-      limitKind: Step
-      reason: This limit is a step that may be too low or too high, because throttling
-        hides the demand.
-      suggestedValue: 1400m
+      limitKind: Enough
+      predicted:
+        afterRatio: 0.0052
+        beforeRatio: 0.5573
+        high: 0.0568
+        low: 0
+      reason: The container is throttled in 55.7% of 1119 periods at 100m. At 1100m,
+        the prediction is 0.5% (likely 0.0% to 5.7%).
+      suggestedValue: 1100m
     - action: review_resource_requests
       confidence: medium
       reason: The CPU request determines where the pod is scheduled, and how much
-        CPU it gets on a busy node. Request at least 70m, because the container uses
-        66m while it is throttled.
-      suggestedValue: 70m
+        CPU it gets on a busy node. Request at least 80m, because the container uses
+        72m while it is throttled.
+      suggestedValue: 80m
     sources:
     - active: true
       name: ebpf
-      observedAt: "2026-12-31T02:57:24.890208Z"
+      observedAt: "2026-12-31T18:27:54.594625Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2219,22 +2664,22 @@ items:
     namespace: default
   spec:
     containerName: prometheus
-    detectedAt: "2026-12-31T02:54:42Z"
+    detectedAt: "2026-12-31T18:29:55Z"
     evidence:
-      actualCPUCores: 0.0716
+      actualCPUCores: 0.0729
       cpuLimitCores: 0.2
       cpuRequestCores: 0.1
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.103
+      periodSeconds: 60.082
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 1.6151
-        periods: 459
-        readyCPUs: 1.96
-        throttleRatio: 0.2941
-        windowSeconds: 60
+        peakCores: 0.9858
+        periods: 1113
+        readyCPUs: 1.97
+        throttleRatio: 0.1815
+        windowSeconds: 120
       qosClass: Burstable
       quotaUse:
         groups:
@@ -2242,96 +2687,96 @@ items:
           name: prometheus
           percent: 100
           threads: 5
-        samples: 982
-      recommendedCPULimitCores: 1.1
-      reportedCPUCores: 0.0569
-      reportedPercent: 28.45
-      reportedPercentOfLimit: 28.45
+        samples: 1702
+      recommendedCPULimitCores: 1.3
+      reportedCPUCores: 0.0585
+      reportedPercent: 29.25
+      reportedPercentOfLimit: 29.25
       requests:
-        perSecond: 6.07
-        slowestSeconds: 1.1898
-        slowestThrottledSeconds: 0.9145
-      throttleDelayLowerBoundSeconds: 0.0684
-      throttlePercentage: 29.69
-      throttledIdlePercent: 57.24
-      throttledRequestSeconds: 0.1252
-      throttledRequestsPercent: 30.7
-      throttledSeconds: 13.66902
+        perSecond: 11.71
+        slowestSeconds: 0.4688
+        slowestThrottledSeconds: 0.3595
+      throttleDelayLowerBoundSeconds: 0.0559
+      throttlePercentage: 16.52
+      throttledIdlePercent: 57.92
+      throttledRequestSeconds: 0.094
+      throttledRequestsPercent: 15.75
+      throttledSeconds: 8.015797
       whatIf:
-      - high: 0.2483
+      - high: 0.1527
         limitCores: 0.3
-        low: 0.0258
-        throttleRatio: 0.1257
-      - high: 0.1675
+        low: 0.0053
+        throttleRatio: 0.0675
+      - high: 0.0993
         limitCores: 0.4
-        low: 0.002
-        throttleRatio: 0.0634
-      - high: 0.0563
-        limitCores: 1.1
         low: 0
-        throttleRatio: 0.0022
+        throttleRatio: 0.0374
+      - high: 0.0324
+        limitCores: 1.3
+        low: 0
+        throttleRatio: 0
     insights:
-    - The CPU limit delayed 30.7% of requests, by 125 ms on average
-    - 'CPU throttling detected: 29.7% throttled'
-    - Metrics show 28% usage, kernel shows 30% throttled
-    - Threads were throttled for 13.7 s in 60 s, summed over CPUs
-    - The CPU was idle for 57% of the throttled time
+    - The CPU limit delayed 15.8% of requests, by 94 ms on average
+    - 'CPU throttling detected: 16.5% throttled'
+    - Metrics show 29% usage, kernel shows 17% throttled
+    - Threads were throttled for 8.0 s in 60 s, summed over CPUs
+    - The CPU was idle for 58% of the throttled time
     nodeName: node
     podName: prometheus-5d8f7c9b6d-x7k2p
-    podUID: 4e3cc2eb-0219-4d3d-951a-dcac8322b24a
+    podUID: fe3effa6-4d3d-4f80-99c7-2aa92719492f
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/prometheus
   status:
     columns:
-      impact: latency +914ms
+      impact: latency +360ms
       limit: 200m
-      setTo: 1100m
-      throttled: 30%
-      usage: 72m
+      setTo: 1300m
+      throttled: 17%
+      usage: 73m
     conditions:
-    - lastTransitionTime: "2026-12-31T02:53:42Z"
+    - lastTransitionTime: "2026-12-31T18:25:58Z"
       message: reported by at least one source and not resolved
-      observedGeneration: 2
+      observedGeneration: 4
       reason: Signalled
-      status: 'True'
+      status: "True"
       type: Active
-    - lastTransitionTime: "2026-12-31T02:53:42Z"
+    - lastTransitionTime: "2026-12-31T18:25:58Z"
       message: the recommendations match the current spec
-      observedGeneration: 2
+      observedGeneration: 4
       reason: AdviceGiven
-      status: 'True'
+      status: "True"
       type: Analysed
-    firstSeen: "2026-12-31T02:53:42Z"
+    firstSeen: "2026-12-31T18:25:58Z"
     impact:
-      delaySeconds: 0.9145
+      delaySeconds: 0.3595
       type: DelayedRequests
-    lastSeen: "2026-12-31T02:54:42Z"
-    observedGeneration: 2
-    occurrences: 2
+    lastSeen: "2026-12-31T18:29:55Z"
+    observedGeneration: 4
+    occurrences: 4
     phase: Active
     recommendations:
     - action: increase_cpu_limits
       command: kubectl patch pod prometheus-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"prometheus","resources":{"limits":{"cpu":"1100m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"prometheus","resources":{"limits":{"cpu":"1300m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 1100m. The container is resized without
+      effect: Only the CPU limit changes, to 1300m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Enough
       predicted:
-        afterRatio: 0.0022
-        beforeRatio: 0.2941
-        high: 0.0563
+        afterRatio: 0
+        beforeRatio: 0.1815
+        high: 0.0324
         low: 0
-      reason: The container is throttled in 29.4% of 459 periods at 200m. At 1100m,
-        the prediction is 0.2% (likely 0.0% to 5.6%).
-      suggestedValue: 1100m
+      reason: The container is throttled in 18.1% of 1113 periods at 200m. At 1300m,
+        the prediction is 0.0% (likely 0.0% to 3.2%).
+      suggestedValue: 1300m
     - action: remove_cpu_limit
       confidence: low
       reason: Without a limit, bursts can use idle CPU. On a busy node, the CPU request
         sets the container's share, but a small request can still mean long waits.
-        The container may then use about 1615m instead of 200m in its busiest period,
+        The container may then use about 986m instead of 200m in its busiest period,
         which can delay neighbors on a full node. A LimitRange or a ResourceQuota
         may require a limit. A Guaranteed pod becomes Burstable. A limit can't be
         removed in place, so change the pod template. kernel-gossip gives no CPU limit
@@ -2339,7 +2784,7 @@ items:
     sources:
     - active: true
       name: ebpf
-      observedAt: "2026-12-31T02:54:42.645676Z"
+      observedAt: "2026-12-31T18:29:55.752495Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2351,22 +2796,22 @@ items:
     namespace: default
   spec:
     containerName: puma
-    detectedAt: "2026-12-31T02:54:42Z"
+    detectedAt: "2026-12-31T18:29:06Z"
     evidence:
-      actualCPUCores: 0.0366
+      actualCPUCores: 0.0423
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.103
+      periodSeconds: 60.073
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 0.8141
-        periods: 499
+        peakCores: 0.3822
+        periods: 1158
         readyCPUs: 1
-        throttleRatio: 0.2591
-        windowSeconds: 60
+        throttleRatio: 0.1592
+        windowSeconds: 120.3
       qosClass: Burstable
       quotaUse:
         groups:
@@ -2376,98 +2821,104 @@ items:
           threads: 5
         - kind: threads
           name: puma reactor
-          percent: 1
+          percent: 2
           threads: 1
-        samples: 1049
-      recommendedCPULimitCores: 0.7
+        samples: 1577
+      recommendedCPULimitCores: 0.55
       recommendedIsStep: true
-      reportedCPUCores: 0.0405
-      reportedPercent: 40.5
-      reportedPercentOfLimit: 40.5
+      reportedCPUCores: 0.0416
+      reportedPercent: 41.6
+      reportedPercentOfLimit: 41.6
       requests:
-        perSecond: 5.02
-        slowestSeconds: 1.1657
-        slowestThrottledSeconds: 0.9778
-      throttleDelayLowerBoundSeconds: 0.0788
-      throttlePercentage: 28.54
-      throttledIdlePercent: 54.77
-      throttledRequestSeconds: 0.1951
-      throttledRequestsPercent: 34.22
-      throttledSeconds: 8.807411
+        perSecond: 9.75
+        slowestSeconds: 0.4434
+        slowestThrottledSeconds: 0.3715
+      throttleDelayLowerBoundSeconds: 0.0624
+      throttlePercentage: 21.32
+      throttledIdlePercent: 55.8
+      throttledRequestSeconds: 0.0975
+      throttledRequestsPercent: 24.62
+      throttledSeconds: 6.699331
       whatIf:
-      - high: 0.2446
+      - high: 0.1347
         limitCores: 0.15
-        low: 0.032
-        throttleRatio: 0.1224
-      - high: 0.1587
+        low: 0
+        throttleRatio: 0.0559
+      - high: 0.0878
         limitCores: 0.2
         low: 0
-        throttleRatio: 0.0694
+        throttleRatio: 0.0308
     insights:
-    - The CPU limit delayed 34.2% of requests, by 195 ms on average
-    - 'CPU throttling detected: 28.5% throttled'
-    - Metrics show 40% usage, kernel shows 29% throttled
-    - Threads were throttled for 8.8 s in 60 s, summed over CPUs
-    - The CPU was idle for 55% of the throttled time
+    - The CPU limit delayed 24.6% of requests, by 98 ms on average
+    - 'CPU throttling detected: 21.3% throttled'
+    - Metrics show 42% usage, kernel shows 21% throttled
+    - Threads were throttled for 6.7 s in 60 s, summed over CPUs
+    - The CPU was idle for 56% of the throttled time
     nodeName: node
     podName: puma-5d8f7c9b6d-x7k2p
-    podUID: 7ed05f4b-aa99-408c-99c1-3968990a90f0
+    podUID: 83a232df-f529-4188-b85e-eecadf44112a
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/puma
   status:
     columns:
-      impact: latency +978ms
+      impact: latency +372ms
       limit: 100m
-      setTo: 700m
-      throttled: 29%
-      usage: 37m
+      setTo: 550m
+      throttled: 21%
+      usage: 42m
     conditions:
-    - lastTransitionTime: "2026-12-31T02:53:42Z"
+    - lastTransitionTime: "2026-12-31T18:25:56Z"
       message: reported by at least one source and not resolved
-      observedGeneration: 3
+      observedGeneration: 4
       reason: Signalled
-      status: 'True'
+      status: "True"
       type: Active
-    - lastTransitionTime: "2026-12-31T02:53:42Z"
+    - lastTransitionTime: "2026-12-31T18:25:56Z"
       message: the recommendations match the current spec
-      observedGeneration: 3
+      observedGeneration: 4
       reason: AdviceGiven
-      status: 'True'
+      status: "True"
       type: Analysed
-    firstSeen: "2026-12-31T02:53:42Z"
+    firstSeen: "2026-12-31T18:25:56Z"
     impact:
-      delaySeconds: 0.9778
+      delaySeconds: 0.3715
       type: DelayedRequests
-    lastSeen: "2026-12-31T02:54:42Z"
-    observedGeneration: 3
-    occurrences: 3
+    lastSeen: "2026-12-31T18:29:06Z"
+    observedGeneration: 4
+    occurrences: 4
     phase: Active
     recommendations:
     - action: raise_and_remeasure
       command: kubectl patch pod puma-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"puma","resources":{"limits":{"cpu":"700m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"puma","resources":{"limits":{"cpu":"550m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 700m. The container is resized without
+      effect: Only the CPU limit changes, to 550m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
         hides the demand.
-      suggestedValue: 700m
+      suggestedValue: 550m
     - action: remove_cpu_limit
       confidence: low
       reason: Without a limit, bursts can use idle CPU. On a busy node, the CPU request
         sets the container's share, but a small request can still mean long waits.
-        The container may then use about 814m instead of 100m in its busiest period,
+        The container may then use about 382m instead of 100m in its busiest period,
         which can delay neighbors on a full node. A LimitRange or a ResourceQuota
         may require a limit. A Guaranteed pod becomes Burstable. A limit can't be
         removed in place, so change the pod template. kernel-gossip gives no CPU limit
         advice for a container without a limit.
+    - action: review_resource_requests
+      confidence: medium
+      reason: The CPU request determines where the pod is scheduled, and how much
+        CPU it gets on a busy node. Request at least 50m, because the container uses
+        42m while it is throttled.
+      suggestedValue: 50m
     sources:
     - active: true
       name: ebpf
-      observedAt: "2026-12-31T02:54:42.645676Z"
+      observedAt: "2026-12-31T18:29:06.684223Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2479,82 +2930,90 @@ items:
     namespace: default
   spec:
     containerName: sidekiq
-    detectedAt: "2026-12-31T02:54:21Z"
+    detectedAt: "2026-12-31T18:29:54Z"
     evidence:
-      actualCPUCores: 0.081
+      actualCPUCores: 0.0934
       cpuLimitCores: 0.15
       cpuRequestCores: 0.075
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.122
+      periodSeconds: 60.108
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 1.1201
-        periods: 494
-        readyCPUs: 1.05
-        throttleRatio: 0.6032
-        windowSeconds: 59.6
+        peakCores: 0.973
+        periods: 1079
+        readyCPUs: 1.18
+        throttleRatio: 0.5134
+        windowSeconds: 120
       qosClass: Burstable
-      queueSeconds: 1.2064
+      queueSeconds: 0.5719
       quotaUse:
         groups:
         - kind: threads
           name: processor
           percent: 100
           threads: 5
-        samples: 1766
+        samples: 4772
       recommendedCPULimitCores: 1.1
-      reportedCPUCores: 0.0704
-      reportedPercent: 46.93
-      reportedPercentOfLimit: 46.93
-      throttlePercentage: 53.65
-      throttledIdlePercent: 55.4
-      throttledSeconds: 16.917378
+      reportedCPUCores: 0.0747
+      reportedPercent: 49.8
+      reportedPercentOfLimit: 49.8
+      throttlePercentage: 52.14
+      throttledIdlePercent: 59.63
+      throttledSeconds: 19.224573
       whatIf:
-      - high: 0.0754
+      - high: 0.3446
+        limitCores: 0.225
+        low: 0.0602
+        throttleRatio: 0.1768
+      - high: 0.203
+        limitCores: 0.3
+        low: 0.0161
+        throttleRatio: 0.0884
+      - high: 0.0387
         limitCores: 1.1
         low: 0
-        throttleRatio: 0.0018
+        throttleRatio: 0
     insights:
-    - 'CPU throttling detected: 53.6% throttled'
-    - Metrics show 47% usage, kernel shows 54% throttled
-    - Threads were throttled for 16.9 s in 60 s, summed over CPUs
-    - The CPU was idle for 55% of the throttled time
+    - 'CPU throttling detected: 52.1% throttled'
+    - Metrics show 50% usage, kernel shows 52% throttled
+    - Threads were throttled for 19.2 s in 60 s, summed over CPUs
+    - The CPU was idle for 60% of the throttled time
     nodeName: node
     podName: sidekiq-5d8f7c9b6d-x7k2p
-    podUID: 6e33350b-53ec-4854-9f09-3b4518ca156a
+    podUID: a65cda3d-6a4d-4b4a-9075-f365c094826e
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/sidekiq
   status:
     columns:
-      impact: queued ~1.2s
+      impact: queued ~600ms
       limit: 150m
       setTo: 1100m
-      throttled: 54%
-      usage: 81m
+      throttled: 52%
+      usage: 93m
     conditions:
-    - lastTransitionTime: "2026-12-31T02:52:43Z"
+    - lastTransitionTime: "2026-12-31T18:25:14Z"
       message: reported by at least one source and not resolved
-      observedGeneration: 5
+      observedGeneration: 6
       reason: Signalled
-      status: 'True'
+      status: "True"
       type: Active
-    - lastTransitionTime: "2026-12-31T02:52:43Z"
+    - lastTransitionTime: "2026-12-31T18:25:14Z"
       message: the recommendations match the current spec
-      observedGeneration: 5
+      observedGeneration: 6
       reason: AdviceGiven
-      status: 'True'
+      status: "True"
       type: Analysed
-    firstSeen: "2026-12-31T02:52:43Z"
+    firstSeen: "2026-12-31T18:25:14Z"
     impact:
-      queueSeconds: 1.2064
+      queueSeconds: 0.5719
       type: QueuedWork
-    lastSeen: "2026-12-31T02:54:21Z"
-    observedGeneration: 5
-    occurrences: 5
+    lastSeen: "2026-12-31T18:29:54Z"
+    observedGeneration: 6
+    occurrences: 6
     phase: Active
     recommendations:
     - action: increase_cpu_limits
@@ -2565,32 +3024,23 @@ items:
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Enough
       predicted:
-        afterRatio: 0.0018
-        beforeRatio: 0.6032
-        high: 0.0754
+        afterRatio: 0
+        beforeRatio: 0.5134
+        high: 0.0387
         low: 0
-      reason: The container is throttled in 60.3% of 494 periods at 150m. At 1100m,
-        the prediction is 0.2% (likely 0.0% to 7.5%).
+      reason: The container is throttled in 51.3% of 1079 periods at 150m. At 1100m,
+        the prediction is 0.0% (likely 0.0% to 3.9%).
       suggestedValue: 1100m
-    - action: remove_cpu_limit
-      confidence: low
-      reason: Without a limit, bursts can use idle CPU. On a busy node, the CPU request
-        sets the container's share, but a small request can still mean long waits.
-        The container may then use about 1120m instead of 150m in its busiest period,
-        which can delay neighbors on a full node. A LimitRange or a ResourceQuota
-        may require a limit. A Guaranteed pod becomes Burstable. A limit can't be
-        removed in place, so change the pod template. kernel-gossip gives no CPU limit
-        advice for a container without a limit.
     - action: review_resource_requests
       confidence: medium
       reason: The CPU request determines where the pod is scheduled, and how much
-        CPU it gets on a busy node. Request at least 90m, because the container uses
-        81m while it is throttled.
-      suggestedValue: 90m
+        CPU it gets on a busy node. Request at least 100m, because the container uses
+        93m while it is throttled.
+      suggestedValue: 100m
     sources:
     - active: true
       name: ebpf
-      observedAt: "2026-12-31T02:54:21.615905Z"
+      observedAt: "2026-12-31T18:29:54.750789Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2602,21 +3052,21 @@ items:
     namespace: default
   spec:
     containerName: tomcat
-    detectedAt: "2026-12-31T02:56:22Z"
+    detectedAt: "2026-12-31T18:29:37Z"
     evidence:
-      actualCPUCores: 0.0822
+      actualCPUCores: 0.0651
       cpuLimitCores: 0.15
       cpuRequestCores: 0.075
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.101
+      periodSeconds: 60.074
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 1.7793
+        peakCores: 1.6555
         periods: 1200
-        readyCPUs: 1.99
-        throttleRatio: 0.3386
+        readyCPUs: 1.94
+        throttleRatio: 0.1067
         windowSeconds: 120
       qosClass: Burstable
       quotaUse:
@@ -2624,110 +3074,112 @@ items:
         groups:
         - kind: threads
           name: http-nio-*.*.
-          percent: 65
-          threads: 17
+          percent: 72
+          threads: 12
         - kind: jvm_compiler
-          percent: 33
+          percent: 25
           threads: 2
         - kind: jvm_gc
-          percent: 1
+          percent: 2
           threads: 1
-        samples: 2503
-      recommendedCPULimitCores: 1.6
-      reportedCPUCores: 0.0683
-      reportedPercent: 45.53
-      reportedPercentOfLimit: 45.53
+        samples: 1265
+      recommendedCPULimitCores: 0.75
+      reportedCPUCores: 0.0676
+      reportedPercent: 45.07
+      reportedPercentOfLimit: 45.07
       requests:
-        perSecond: 14.17
-        slowestSeconds: 0.7255
-        slowestThrottledSeconds: 0.6424
-      throttleDelayLowerBoundSeconds: 0.0803
-      throttlePercentage: 34.3
-      throttledIdlePercent: 54.71
-      throttledRequestSeconds: 0.1236
-      throttledRequestsPercent: 35.85
-      throttledSeconds: 19.695792
+        perSecond: 30.62
+        slowestSeconds: 0.2107
+        slowestThrottledSeconds: 0.183
+      throttleDelayLowerBoundSeconds: 0.0602
+      throttlePercentage: 11.71
+      throttledIdlePercent: 58.12
+      throttledRequestSeconds: 0.0408
+      throttledRequestsPercent: 8.92
+      throttledSeconds: 4.322971
       whatIf:
-      - high: 0.0447
-        limitCores: 1.6
+      - high: 0.1011
+        limitCores: 0.225
         low: 0
-        throttleRatio: 0.0027
+        throttleRatio: 0.033
+      - high: 0.0681
+        limitCores: 0.3
+        low: 0
+        throttleRatio: 0.0172
+      - high: 0.0396
+        limitCores: 0.75
+        low: 0
+        throttleRatio: 0.0033
     insights:
-    - The CPU limit delayed 35.9% of requests, by 124 ms on average
-    - 'CPU throttling detected: 34.3% throttled'
-    - Metrics show 46% usage, kernel shows 34% throttled
-    - Threads were throttled for 19.7 s in 60 s, summed over CPUs
-    - The CPU was idle for 55% of the throttled time
+    - The CPU limit delayed 8.9% of requests, by 41 ms on average
+    - 'CPU throttling detected: 11.7% throttled'
+    - Metrics show 45% usage, kernel shows 12% throttled
+    - Threads were throttled for 4.3 s in 60 s, summed over CPUs
+    - The CPU was idle for 58% of the throttled time
     nodeName: node
     podName: tomcat-5d8f7c9b6d-x7k2p
-    podUID: f7d6a7af-602f-4c79-a286-36ce65f2acf3
+    podUID: bb4f6723-7d59-4cfc-89bc-660649281992
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/tomcat
   status:
     columns:
-      impact: latency +642ms
+      impact: latency +183ms
       limit: 150m
-      setTo: 1600m
-      throttled: 34%
-      usage: 82m
+      setTo: 750m
+      throttled: 12%
+      usage: 65m
     conditions:
-    - lastTransitionTime: "2026-12-31T02:53:42Z"
+    - lastTransitionTime: "2026-12-31T18:25:57Z"
       message: reported by at least one source and not resolved
-      observedGeneration: 4
+      observedGeneration: 7
       reason: Signalled
-      status: 'True'
+      status: "True"
       type: Active
-    - lastTransitionTime: "2026-12-31T02:53:42Z"
+    - lastTransitionTime: "2026-12-31T18:25:57Z"
       message: the recommendations match the current spec
-      observedGeneration: 4
+      observedGeneration: 7
       reason: AdviceGiven
-      status: 'True'
+      status: "True"
       type: Analysed
-    firstSeen: "2026-12-31T02:53:42Z"
+    firstSeen: "2026-12-31T18:25:57Z"
     impact:
-      delaySeconds: 0.6424
+      delaySeconds: 0.183
       type: DelayedRequests
-    lastSeen: "2026-12-31T02:56:22Z"
-    observedGeneration: 4
-    occurrences: 4
+    lastSeen: "2026-12-31T18:29:37Z"
+    observedGeneration: 7
+    occurrences: 7
     phase: Active
     recommendations:
     - action: increase_cpu_limits
       command: kubectl patch pod tomcat-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"tomcat","resources":{"limits":{"cpu":"1600m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"tomcat","resources":{"limits":{"cpu":"750m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 1600m. The container is resized without
+      effect: Only the CPU limit changes, to 750m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Enough
       predicted:
-        afterRatio: 0.0027
-        beforeRatio: 0.3386
-        high: 0.0447
+        afterRatio: 0.0033
+        beforeRatio: 0.1067
+        high: 0.0396
         low: 0
-      reason: The container is throttled in 33.9% of 1200 periods at 150m. At 1600m,
-        the prediction is 0.3% (likely 0.0% to 4.5%).
-      suggestedValue: 1600m
+      reason: The container is throttled in 10.7% of 1200 periods at 150m. At 750m,
+        the prediction is 0.3% (likely 0.0% to 4.0%).
+      suggestedValue: 750m
     - action: remove_cpu_limit
       confidence: low
       reason: Without a limit, bursts can use idle CPU. On a busy node, the CPU request
         sets the container's share, but a small request can still mean long waits.
-        The container may then use about 1779m instead of 150m in its busiest period,
+        The container may then use about 1656m instead of 150m in its busiest period,
         which can delay neighbors on a full node. A LimitRange or a ResourceQuota
         may require a limit. A Guaranteed pod becomes Burstable. A limit can't be
         removed in place, so change the pod template. kernel-gossip gives no CPU limit
         advice for a container without a limit.
-    - action: review_resource_requests
-      confidence: medium
-      reason: The CPU request determines where the pod is scheduled, and how much
-        CPU it gets on a busy node. Request at least 90m, because the container uses
-        82m while it is throttled.
-      suggestedValue: 90m
     sources:
     - active: true
       name: ebpf
-      observedAt: "2026-12-31T02:56:22.804709Z"
+      observedAt: "2026-12-31T18:29:37.722785Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2739,20 +3191,20 @@ items:
     namespace: default
   spec:
     containerName: xz
-    detectedAt: "2026-12-31T02:53:41Z"
+    detectedAt: "2026-12-31T18:25:56Z"
     evidence:
       actualCPUCores: 0.02
       cpuLimitCores: 0.02
       cpuRequestCores: 0.01
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.102
+      periodSeconds: 60.084
       prediction:
         nextCPULimitCores: 1.1
         outcome: saturated
         peakCores: 1
         periods: 600
-        readyCPUs: 2
+        readyCPUs: 1.06
         throttleRatio: 1
         windowSeconds: 60
       qosClass: Burstable
@@ -2762,14 +3214,14 @@ items:
           name: xz
           percent: 100
           threads: 1
-        samples: 572
+        samples: 596
       recommendedCPULimitCores: 1.1
-      reportedCPUCores: 0.02
-      reportedPercent: 100
-      reportedPercentOfLimit: 100
+      reportedCPUCores: 0.0199
+      reportedPercent: 99.5
+      reportedPercentOfLimit: 99.5
       throttlePercentage: 100
-      throttledIdlePercent: 52.57
-      throttledSeconds: 58.412169
+      throttledIdlePercent: 53.13
+      throttledSeconds: 58.228029
       whatIf:
       - high: 0.0345
         limitCores: 1.1
@@ -2778,11 +3230,11 @@ items:
     insights:
     - 'CPU throttling detected: 100.0% throttled'
     - Application experiencing severe resource starvation
-    - Threads were throttled for 58.4 s in 60 s, summed over CPUs
+    - Threads were throttled for 58.2 s in 60 s, summed over CPUs
     - The CPU was idle for 53% of the throttled time
     nodeName: node
     podName: xz-x7k2p
-    podUID: 9d5ffe29-5812-40f0-97d1-2547361106cc
+    podUID: 1e5d372f-c565-40a5-8761-97725f5f24a9
     severity: critical
     signalType: cpu_throttle
     source: ebpf
@@ -2795,22 +3247,22 @@ items:
       throttled: 100%
       usage: 20m
     conditions:
-    - lastTransitionTime: "2026-12-31T02:52:41Z"
+    - lastTransitionTime: "2026-12-31T18:24:56Z"
       message: reported by at least one source and not resolved
       observedGeneration: 4
       reason: Signalled
-      status: 'True'
+      status: "True"
       type: Active
-    - lastTransitionTime: "2026-12-31T02:52:41Z"
+    - lastTransitionTime: "2026-12-31T18:24:56Z"
       message: the recommendations match the current spec
       observedGeneration: 4
       reason: AdviceGiven
-      status: 'True'
+      status: "True"
       type: Analysed
-    firstSeen: "2026-12-31T02:52:41Z"
+    firstSeen: "2026-12-31T18:24:56Z"
     impact:
       type: SlowerBatch
-    lastSeen: "2026-12-31T02:53:41Z"
+    lastSeen: "2026-12-31T18:25:56Z"
     observedGeneration: 4
     occurrences: 4
     phase: Active
@@ -2828,11 +3280,13 @@ items:
     - action: review_resource_requests
       confidence: medium
       reason: The CPU request determines where the pod is scheduled, and how much
-        CPU it gets on a busy node. Request at least 30m, because the container uses
+        CPU it gets on a busy node. Request at least 20m, because the container uses
         20m while it is throttled.
-      suggestedValue: 30m
+      suggestedValue: 20m
     sources:
     - active: true
       name: ebpf
-      observedAt: "2026-12-31T02:53:41.541586Z"
+      observedAt: "2026-12-31T18:25:56.427680Z"
 kind: List
+metadata:
+  resourceVersion: ""
