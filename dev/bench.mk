@@ -83,6 +83,9 @@ bench-whatif-pod: ## measure that accuracy in a pod
 	$(SUDO) bin/whatif -pod $(if $(BUSY),-busy) -seed $(or $(SEED),21) -traces bin/pod.txt && gzip -9nc bin/pod.txt >$(TRACES)/$(if $(BUSY),busy,pod)/$(or $(SEED),21).txt.gz
 	@$(MAKE) --no-print-directory eval-whatif
 
+# These sed commands remove the metadata that ties objects to one API server. The resourceVersion follows the ownerReferences.
+WITHOUT_SERVER_METADATA := -e '/^    ownerReferences:/,/^    resourceVersion:/d' -e '/^    (creationTimestamp|generation|resourceVersion|uid):/d'
+
 .PHONY: bench-servers
 # Compare the findings and the recommended limits of nine real servers with their clients' latency, into bin/servers; takes 16
 # minutes, as root (SEED=1, RESULTS=1 publishes the run).
@@ -91,6 +94,8 @@ bench-servers: build ## compare findings with real servers' latency
 	cd dev && $(AS_ROOT) go test ./bench/servers -run '^$$' -bench Servers -benchtime 1x -timeout 0 -seed $(or $(SEED),1)
 ifdef RESULTS
 	cp bin/servers/results.json bin/servers/periods.txt.gz dev/bench/servers/testdata
+	sed -E $(WITHOUT_SERVER_METADATA) bin/servers/initial-with-prometheus.yaml >dev/pictures/cmd/screenshots/testdata/findings.yaml
+	@$(MAKE) --no-print-directory screenshots
 	cd dev && go test ./bench/servers -update
 endif
 

@@ -4,11 +4,14 @@ import (
 	"cmp"
 	"flag"
 	"fmt"
+	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -55,6 +58,25 @@ func TestReadmeShowsThePublishedRun(t *testing.T) {
 
 	table := markdown.Table([]string{"server", "limit", "latency", "recommended limit", "latency afterward"}, rows)
 	assert.NoError(t, markdown.Check(root+"README.md", "servers", table, *update))
+}
+
+func TestReadmePictureShowsThePublishedRun(t *testing.T) {
+	svg, err := os.ReadFile(root + "docs/images/gossip.svg")
+	require.NoError(t, err)
+
+	picture := regexp.MustCompile(`<[^>]*>`).ReplaceAllString(string(svg), " ")
+	published := findAddedLatencies(readPublished(t).List)
+
+	require.NotEmpty(t, published)
+	assert.ElementsMatch(t, published, findAddedLatencies(picture))
+}
+
+// findAddedLatencies returns texts such as "deployment/puma puma latency +365ms" from the plugin's list.
+func findAddedLatencies(list string) []string {
+	singleSpaced := strings.Join(strings.Fields(list), " ")
+	workloadAndImpact := regexp.MustCompile(`deployment/\S+ \S+ latency \+\S+`)
+
+	return workloadAndImpact.FindAllString(singleSpaced, -1)
 }
 
 func (r *results) limitTable() string {
