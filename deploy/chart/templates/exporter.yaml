@@ -100,7 +100,7 @@ spec:
       tolerations:
         {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- /* Without kprobe.multi, an exit can take 15 s, or 25 s on a real-time kernel. */}}
+      {{- /* Without kprobe.multi, an exit can take 15 s, and longer on a real-time kernel. */}}
       terminationGracePeriodSeconds: 30
       securityContext:
         # RuntimeDefault allows bpf and perf_event_open in containers that have the capabilities.

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 	"time"
 
@@ -27,7 +26,11 @@ func TestRestarts(t *testing.T) {
 	cache := fillMemory(t)
 	background(t, func() { cache.read(t, 4<<20) })
 
-	exitBound := maxTimeToExit(t)
+	exitBound := 10 * time.Second
+	if features.HaveBPFLinkKprobeMulti() != nil { // The kernel then waits for each hook on a system call.
+		exitBound = 15 * time.Second
+	}
+
 	programs, maps := loaded()
 	rounds := 8
 	if testing.Short() {
@@ -65,23 +68,6 @@ func TestRestarts(t *testing.T) {
 		fmt.Println("ended", round+1, "times")
 	}
 	report("the exporter was started and ended %d times; the slowest exit took %s", rounds, longest.Round(10*time.Millisecond))
-}
-
-// maxTimeToExit returns how long the exporter may take to exit on this kernel. Without kprobe.multi, the
-// kernel detaches the hooks on system calls one by one, and waits for an RCU grace period after each.
-func maxTimeToExit(t *testing.T) time.Duration {
-	if features.HaveBPFLinkKprobeMulti() == nil {
-		return 10 * time.Second
-	}
-
-	var kernel unix.Utsname
-	require.NoError(t, unix.Uname(&kernel))
-	isRealTime := strings.Contains(unix.ByteSliceToString(kernel.Version[:]), "PREEMPT_RT")
-	if isRealTime {
-		return 25 * time.Second // the chart's terminationGracePeriodSeconds, minus the time to send the remaining events
-	}
-
-	return 15 * time.Second
 }
 
 // background calls the given function repeatedly until the test ends. It leaves most of the CPU to
