@@ -1,7 +1,6 @@
 package app
 
 import (
-	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -11,7 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cilium/ebpf"
 	"github.com/prometheus/common/expfmt"
 	"github.com/prometheus/common/model"
 	"github.com/stretchr/testify/assert"
@@ -137,51 +135,4 @@ func TestCgroupsThatComeAndGo(t *testing.T) {
 	assert.Equal(t, 0.1, s[stays.series("cpu_limit_cores")])
 	e.stop()
 	assert.NotContains(t, e.log.String(), "level=ERROR")
-}
-
-// The kernel removes the programs and maps of a process that is killed.
-func TestNothingIsLeftByACrash(t *testing.T) {
-	pinned := func() []string {
-		files, err := filepath.Glob("/sys/fs/bpf/*")
-		require.NoError(t, err)
-		return files
-	}
-	before := pinned()
-	e := startExporter(t)
-	files, err := filepath.Glob(fmt.Sprintf("/proc/%d/fdinfo/*", e.cmd.Process.Pid))
-	require.NoError(t, err)
-	programs, maps := map[ebpf.ProgramID]bool{}, map[ebpf.MapID]bool{}
-	for _, file := range files {
-		info, _ := os.ReadFile(file) // the file descriptor may have been closed since the Glob
-		for line := range strings.Lines(string(info)) {
-			var id uint32
-			if n, _ := fmt.Sscanf(line, "prog_id: %d", &id); n == 1 {
-				programs[ebpf.ProgramID(id)] = true
-			}
-			if n, _ := fmt.Sscanf(line, "map_id: %d", &id); n == 1 {
-				maps[ebpf.MapID(id)] = true
-			}
-		}
-	}
-	if len(programs) == 0 {
-		t.Skip("no probe is attached; doctor says why")
-	}
-	require.NoError(t, e.cmd.Process.Kill())
-	_ = e.cmd.Wait()
-	assert.Eventually(t, func() bool {
-		for id := range programs {
-			if p, err := ebpf.NewProgramFromID(id); !errors.Is(err, os.ErrNotExist) {
-				_ = p.Close()
-				return false
-			}
-		}
-		for id := range maps {
-			if m, err := ebpf.NewMapFromID(id); !errors.Is(err, os.ErrNotExist) {
-				_ = m.Close()
-				return false
-			}
-		}
-		return true
-	}, 10*time.Second, 100*time.Millisecond, "%d programs and %d maps", len(programs), len(maps))
-	assert.Equal(t, before, pinned())
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"runtime"
+	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -47,10 +48,14 @@ func runExporter(ctx context.Context, o *options) error {
 	if p == nil || err != nil { // both are nil if ctx ended during startup
 		return err
 	}
-	defer p.close(o.log)
+	closeParts := sync.OnceFunc(func() { p.close(o.log) })
+	defer closeParts()
+
+	// Only the first group uses the probes. An error in either group ends both groups.
+	measuring, ctx := errgroup.WithContext(ctx)
+	publishing, ctx := errgroup.WithContext(ctx)
 
 	registry := newOwnRegistry(p, sender)
-	group, ctx := errgroup.WithContext(ctx)
 	records := record.New(o.node)
 	pages := http.NewServeMux()
 	landing, err := page.New(ctx, page.Config{
@@ -73,11 +78,15 @@ func runExporter(ctx context.Context, o *options) error {
 	if err != nil {
 		return err
 	}
+	handler, err = o.withAuthentication(handler)
+	if err != nil {
+		return err
+	}
 
 	reduceFootprint(o.log)
-	p.startSources(ctx, group)
+	p.startSources(ctx, measuring)
 	engine := whisper.NewEngine(o.engineConfig(p.informer != nil, records))
-	group.Go(func() error {
+	measuring.Go(func() error {
 		var pacer gcPacer
 		p.sampler.Run(ctx, func(snap *sampler.Snapshot) {
 			pacer.adjustGOGC()
@@ -89,20 +98,20 @@ func runExporter(ctx context.Context, o *options) error {
 		})
 		return nil
 	})
-	if sender != nil {
-		group.Go(func() error { return sender.Run(ctx) })
-	}
 	if p.births != nil {
-		group.Go(func() error { return p.births.Run(ctx) })
+		measuring.Go(func() error { return p.births.Run(ctx) })
 	}
 
-	handler, err = o.withAuthentication(handler)
-	if err != nil {
-		return err
+	if sender != nil {
+		publishing.Go(func() error { return sender.Run(ctx) })
 	}
-	o.startServer(ctx, group, handler)
+	o.startServer(ctx, publishing, handler)
 
-	return group.Wait()
+	// The kernel can take many seconds to detach the probes, so the last scrapes and events finish meanwhile.
+	err = measuring.Wait()
+	closeParts()
+
+	return errors.Join(err, publishing.Wait())
 }
 
 // newOwnRegistry returns a registry with the metrics about the exporter itself. sender may be nil.
