@@ -134,5 +134,13 @@ func testOutage(t *testing.T, e *env) {
 	require.Equal(t, w.UID, now.UID, "the outage created a second finding")
 	next, took := e.held(t, "")
 	note(t, "the lease is renewed after %.0f s; by the same replica: %t", took.Seconds(), next == holder)
+
+	// The kubelet and the exporter back off independently, so the exporter can be the last to see a new pod.
+	fresh := pod("after-outage", load("app", "50m"))
+	e.start(t, fresh)
+	note(t, "a new pod runs %.0f s after the outage", time.Since(back).Seconds())
+	e.counts(t, fresh.Name, "app")
+	note(t, "the exporter reports that pod by name %.0f s after the outage", time.Since(back).Seconds())
+
 	e.remove(t, patient, falls, rises)
 }

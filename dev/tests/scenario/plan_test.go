@@ -61,7 +61,7 @@ var plan = []stage{{
 		{"documented commands", testDocumented},
 		{"examples for users of Prometheus", testPrometheusPage},
 		{"60 more pods at once", testCrowd},
-		{"API server down for a minute", testOutage}, // For a minute afterwards, the kubelet notices new pods late.
+		{"API server down for a minute", testOutage},
 	},
 }, {
 	installation: recommended,
