@@ -57,7 +57,7 @@ jobs:
           cache: false # nothing that another workflow wrote gets into a release
       - uses: sigstore/cosign-installer@d7543c93d881b35a8faa02e8e3605f69b7a1ce62 # v3.10.0
       - run: make release VERSION="$GITHUB_REF_NAME"
-      - name: Push images, chart and OLM bundle, and sign them
+      - name: Push the images and the chart, and sign them
         env:
           GH_TOKEN: ${{ github.token }}
         run: |

@@ -1,5 +1,5 @@
-// Package release builds the release artifacts that are derived from the chart: its archive, the
-// manifests, and the bundle for the Operator Lifecycle Manager.
+// Package release builds the release artifacts that are derived from the chart: its archive and the
+// manifests.
 package release
 
 import (
@@ -29,8 +29,8 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/dev/release/images"
 )
 
-// Semantic converts a Git tag to the semantic version of the chart and the bundle. A commit without
-// a tag becomes a pre-release of 0.0.0.
+// Semantic converts a Git tag to the semantic version of the chart. A commit without a tag
+// becomes a pre-release of 0.0.0.
 func Semantic(version string) string {
 	if v, err := semver.NewVersion(version); err == nil && strings.Count(version, ".") >= 2 {
 		return v.String()
@@ -38,9 +38,9 @@ func Semantic(version string) string {
 	return "0.0.0-" + strings.TrimPrefix("g"+version, "gv")
 }
 
-// Make writes the chart's archive and the manifests into out/files. It writes the OCI layouts of
-// the chart, Artifact Hub's metadata and the OLM bundle into out/images. The argument root is the
-// repository's directory.
+// Make writes the chart's archive and the manifests into out/files. It writes the OCI layout of
+// the chart and of Artifact Hub's metadata into out/images. The argument root is the repository's
+// directory.
 func Make(ctx context.Context, root, out, version string) error {
 	c, err := load(filepath.Join(root, "deploy", "chart"), version)
 	if err != nil {
@@ -84,10 +84,7 @@ func Make(ctx context.Context, root, out, version string) error {
 	if err != nil {
 		return err
 	}
-	if err := os.WriteFile(filepath.Join(files, "kernel-gossip.yaml"), []byte(joined(rendered)), 0o644); err != nil {
-		return err
-	}
-	return writeBundle(ctx, c, out)
+	return os.WriteFile(filepath.Join(files, "kernel-gossip.yaml"), []byte(joined(rendered)), 0o644)
 }
 
 // load loads the chart, sets its version, and makes the published images its default.

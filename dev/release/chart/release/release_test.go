@@ -9,8 +9,6 @@ import (
 	"testing"
 
 	"github.com/google/go-containerregistry/pkg/registry"
-	"github.com/operator-framework/api/pkg/manifests"
-	"github.com/operator-framework/api/pkg/validation"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"helm.sh/helm/v4/pkg/chart/v2/loader"
@@ -40,7 +38,7 @@ func TestChart(t *testing.T) {
 	address := strings.TrimPrefix(server.URL, "http://")
 	pushed, err := images.Push(t.Context(), filepath.Join(out, "images"), address+"/kernel-gossip")
 	require.NoError(t, err)
-	assert.Len(t, pushed, 3, "chart, its metadata for Artifact Hub, bundle")
+	assert.Len(t, pushed, 2, "the chart, and its metadata for Artifact Hub")
 
 	pulled := t.TempDir()
 	helm, err := program.BuildServers(t.Context(), os.Stderr, "helm")
@@ -66,31 +64,4 @@ func TestChart(t *testing.T) {
 	require.NoError(t, err)
 	assert.Contains(t, string(all), `image: "ghcr.io/kernel-gossip/kernel-gossip-exporter:v1.2.3"`+"\n")
 	assert.Less(t, strings.Index(string(all), "kind: Namespace"), strings.Index(string(all), "kind: DaemonSet"))
-}
-
-// The Operator Framework's own checks accept the bundle.
-func TestBundle(t *testing.T) {
-	c, err := load(filepath.Join(root, "deploy", "chart"), "v1.2.3")
-	require.NoError(t, err)
-	files, err := bundle(t.Context(), c)
-	require.NoError(t, err)
-	dir := t.TempDir()
-	for name, text := range files {
-		require.NoError(t, os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o700))
-		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
-	}
-	loaded, err := manifests.GetBundleFromDir(dir)
-	require.NoError(t, err)
-	assert.Equal(t, "kernel-gossip", loaded.Package)
-	require.Len(t, loaded.CSV.Spec.InstallStrategy.StrategySpec.DeploymentSpecs, 1)
-	assert.NotEmpty(t, loaded.CSV.Spec.InstallStrategy.StrategySpec.ClusterPermissions)
-	assert.Len(t, loaded.CSV.Spec.CustomResourceDefinitions.Owned, len(loaded.V1CRDs))
-	checks := validation.DefaultBundleValidators.WithValidators(validation.OperatorHubV2Validator,
-		validation.StandardCapabilitiesValidator, validation.StandardCategoriesValidator)
-	for _, result := range checks.Validate(loaded.ObjectsToValidate()...) {
-		assert.Empty(t, result.Errors, result.Name)
-		for _, warning := range result.Warnings {
-			t.Log(warning)
-		}
-	}
 }
