@@ -230,9 +230,8 @@ groups:
               * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
             (container:kernel_gossip_server:info unless container:kernel_gossip_server_resized:info)
           )
-      # The time that the CPU limit adds to the slowest 1% of requests, if that time is harmful. It is the higher of the
-      # measurement (evidence="requests_delayed") and the lower bound (work_delayed).
-      - record: workload:kernel_gossip_harmful_delay_seconds:max5m
+      # The harmful delay of a workload with a server whose exporter is too old to decide.
+      - record: workload:kernel_gossip_fallback_delay_seconds:max5m
         expr: |
           topk by (cluster, namespace, workload, workload_kind, container) (1,
             label_replace(
@@ -250,6 +249,19 @@ groups:
             workload:kernel_gossip_server_delay_lower_bound_seconds:median5m > 0.03
               unless
             workload:kernel_gossip_server_delay_lower_bound_seconds:median5m <= 0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
+          )
+            and on (cluster, namespace, workload, workload_kind, container)
+          (container:kernel_gossip_server:info and on (cluster, instance, namespace, pod, container) container:kernel_gossip_is_server:bool unless on (cluster, instance, namespace, pod, container) last_over_time(kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""}[5m]))
+      # The time that the CPU limit adds to the slowest 1% of the worst replica's requests, if that time is harmful. It is
+      # a measurement (evidence="requests_delayed") or a lower bound (work_delayed).
+      - record: workload:kernel_gossip_harmful_delay_seconds:max5m
+        expr: |
+          topk by (cluster, namespace, workload, workload_kind, container) (1,
+            max by (cluster, namespace, workload, workload_kind, container, evidence) (
+              kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""} > 0
+                or
+              workload:kernel_gossip_fallback_delay_seconds:max5m
+            )
           )
 
   # Mimir accepts at most 20 rules in a group. The rules above do not read these results.

@@ -215,6 +215,17 @@ spec:
             unless
           workload:kernel_gossip_server_delay_lower_bound_seconds:median5m <= 0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
         )
+          and on (cluster, namespace, workload, workload_kind, container)
+        (container:kernel_gossip_server:info and on (cluster, instance, namespace, pod, container) container:kernel_gossip_is_server:bool unless on (cluster, instance, namespace, pod, container) last_over_time(kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""}[5m]))
+      record: workload:kernel_gossip_fallback_delay_seconds:max5m
+    - expr: |
+        topk by (cluster, namespace, workload, workload_kind, container) (1,
+          max by (cluster, namespace, workload, workload_kind, container, evidence) (
+            kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""} > 0
+              or
+            workload:kernel_gossip_fallback_delay_seconds:max5m
+          )
+        )
       record: workload:kernel_gossip_harmful_delay_seconds:max5m
   - name: kernel-gossip-requests-rest
     rules:
