@@ -39,17 +39,17 @@ func metricsTable(t *testing.T) string {
 			}
 		}
 		rows = append(rows, []string{
-			"`" + strings.TrimPrefix(m.Name, "kernel_gossip_") + "`", m.Type, strings.Join(labels, ", "), markdown.Cell(m.Help), m.Collector, strings.Join(m.OmittedBy, ", "),
+			"`" + m.Name + "`", m.Type, strings.Join(labels, ", "), markdown.Cell(m.Help), m.Collector, strings.Join(m.OmittedBy, ", "),
 		})
 	}
 	kubelet, err := reported.NewKubelet(reported.KubeletConfig{URL: "http://localhost", Log: slog.New(slog.DiscardHandler)})
 	require.NoError(t, err)
 	sender, err := whisper.NewSender(whisper.SenderConfig{URL: "http://localhost"})
 	require.NoError(t, err)
-	others, err := markdown.Metrics("kernel_gossip_", []prometheus.Collector{kubelet, sender, newLastScrape(), versioncollector.NewCollector("kernel_gossip_exporter")})
+	others, err := markdown.Metrics("", []prometheus.Collector{kubelet, sender, newLastScrape(), versioncollector.NewCollector("kernel_gossip_exporter")})
 	require.NoError(t, err)
 	for _, row := range others {
 		rows = append(rows, append(row, "–", ""))
 	}
-	return markdown.Table([]string{"`kernel_gossip_` +", "type", "labels", "description", "collector", "omitted by profile"}, rows)
+	return markdown.Table([]string{"metric", "type", "labels", "description", "collector", "omitted by profile"}, rows)
 }

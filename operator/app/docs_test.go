@@ -48,7 +48,7 @@ func metricsTable(t *testing.T) string {
 	restart.New(nil, nil, nil, &d, options.Logger)
 	otlp.New(nil, otlp.Options{Logger: options.Logger, Registerer: &d})
 	poller.New(poller.Options{Registerer: &d})
-	rows, err := markdown.Metrics("kernel_gossip_operator_", append(d.all, versioncollector.NewCollector("kernel_gossip_operator")))
+	rows, err := markdown.Metrics("", append(d.all, versioncollector.NewCollector("kernel_gossip_operator")))
 	require.NoError(t, err)
-	return markdown.Table([]string{"`kernel_gossip_operator_` +", "type", "labels", "description"}, rows)
+	return markdown.Table([]string{"metric", "type", "labels", "description"}, rows)
 }

@@ -40,7 +40,6 @@ func TestReleasedMetrics(t *testing.T) {
 	const nameColumn, labelsColumn = 1, 3
 	word := regexp.MustCompile(`\w+`)
 	current := Names{}
-	prefix := ""
 	for line := range strings.Lines(string(reference)) {
 		if !strings.HasPrefix(line, "| `") {
 			continue
@@ -48,11 +47,7 @@ func TestReleasedMetrics(t *testing.T) {
 
 		cells := strings.Split(line, "|")
 		name := word.FindString(cells[nameColumn])
-		if isHeader := strings.Contains(cells[nameColumn], "+"); isHeader {
-			prefix = name
-			continue
-		}
-		current.Add(prefix+name, word.FindAllString(cells[labelsColumn], -1)...)
+		current.Add(name, word.FindAllString(cells[labelsColumn], -1)...)
 	}
 
 	require.NoError(t, Check(root, "metrics", current))
