@@ -6,6 +6,37 @@ Operator is not installed, and under helm template, which cannot see the cluster
 {{- else }}{"items": []}{{ end }}
 {{- end }}
 
+{{- /* Fails if the cluster lacks a CRD of the Prometheus Operator that the values need. Skipping the objects instead
+would leave an installation without alerts. helm template and Argo CD cannot see the cluster, so they always pass. */ -}}
+{{- define "kernel-gossip.check-monitoring-crds" -}}
+{{- $m := .Values.monitoring }}
+{{- $missing := list }}
+{{- $settings := list }}
+{{- range $kind, $applies := dict "PodMonitor" .Values.exporter.enabled "ServiceMonitor" .Values.operator.enabled "PrometheusRule" true }}
+{{- $enabledAlone := (get $m (untitle $kind)).enabled }}
+{{- $isWanted := and $applies (or $m.enabled $enabledAlone) }}
+{{- if and $isWanted (include "kernel-gossip.lacks-crd" (list $ $kind)) }}
+{{- $missing = append $missing $kind }}
+{{- if $m.enabled }}{{ $settings = append $settings "monitoring.enabled=false" }}{{ end }}
+{{- if $enabledAlone }}{{ $settings = append $settings (printf "monitoring.%s.enabled=false" (untitle $kind)) }}{{ end }}
+{{- end }}
+{{- end }}
+{{- if $missing }}
+{{- fail (printf "The cluster lacks CRDs of the Prometheus Operator (%s). Install that operator first, or add --set %s" (join ", " $missing) (join "," (uniq $settings))) }}
+{{- end }}
+{{- end }}
+
+{{- /* Returns "true" if Helm can see the cluster, and the cluster lacks a kind of the Prometheus Operator.
+Usage: include "kernel-gossip.lacks-crd" (list $ "PodMonitor") */ -}}
+{{- define "kernel-gossip.lacks-crd" -}}
+{{- $root := index . 0 }}{{ $kind := index . 1 }}
+{{- if not ($root.Capabilities.APIVersions.Has (print "monitoring.coreos.com/v1/" $kind)) }}
+{{- $seesCluster := lookup "v1" "Namespace" "" "kube-system" }}
+{{- $crd := lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" (printf "%ss.monitoring.coreos.com" (lower $kind)) }}
+{{- if and $seesCluster (not $crd) }}true{{ end }}
+{{- end }}
+{{- end }}
+
 {{- /* Returns, as YAML, the labels that an object of the given kind needs for Prometheus to select it.
 They come from monitoring.labels or, if that is empty, from the selectors of the cluster's
 Prometheus objects.

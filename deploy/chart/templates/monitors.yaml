@@ -1,3 +1,4 @@
+{{- include "kernel-gossip.check-monitoring-crds" . }}
 {{- $m := .Values.monitoring }}
 {{- if and .Values.exporter.enabled (or $m.enabled $m.podMonitor.enabled) }}
 apiVersion: monitoring.coreos.com/v1

@@ -126,7 +126,9 @@ func TestAlertsInUpgrades(t *testing.T) {
 	// With --reuse-values, the templates see none of the chart's new defaults.
 	notes := c.must("upgrade", Release, dir, "--reuse-values")
 	assert.ElementsMatch(t, classic, installed())
-	assert.Contains(t, notes, "--reset-then-reuse-values --set monitoring.alerts.set=workload\n")
+	assert.Contains(t, notes, " --set monitoring.alerts.set=workload\n")
+	assert.Contains(t, notes, " --reset-then-reuse-values\n")
+	assert.NotContains(t, notes, "oci://", "a chart does not know its own registry")
 
 	notes = c.must("upgrade", Release, dir, "--reuse-values", "--set=monitoring.alerts.set=workload,monitoring.alerts.disabled.KernelGossipOOMKilled=true")
 	assert.ElementsMatch(t, severities(rulesOf(t, "monitoring.alerts.set=workload")), installed(), "no classic alert is left")

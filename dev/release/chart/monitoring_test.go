@@ -60,6 +60,17 @@ func TestPrometheusOperator(t *testing.T) {
 		return c.kubectl("", "-n", namespace, "get", kind, "-o", "jsonpath={.items[*].metadata.labels.release}")
 	}
 
+	for option, fix := range map[string]string{
+		"--values=" + dir + "/values-recommended.yaml":                     "monitoring.enabled=false",
+		"--set=monitoring.prometheusRule.enabled=true":                     "monitoring.prometheusRule.enabled=false",
+		"--set=monitoring.enabled=true,monitoring.podMonitor.enabled=true": "monitoring.enabled=false,monitoring.podMonitor.enabled=false",
+	} {
+		_, err := c.run(t.Context(), "install", Release, dir, "--namespace", Namespace, option)
+		require.ErrorContains(t, err, "Install that operator first, or add --set "+fix)
+
+		c.must("install", Release, dir, "--dry-run=server", option, "--set", fix)
+		assert.Contains(t, c.must("template", Release, dir, option), "kind: PrometheusRule", "helm template does not depend on the cluster")
+	}
 	assert.Contains(t, upgrade("monitoring.enabled=false"), "does not configure Prometheus to scrape the exporters")
 
 	c.kubectl("", "apply", "--server-side", "-f", operatorCRDs(t))
