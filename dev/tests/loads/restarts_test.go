@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -26,11 +27,7 @@ func TestRestarts(t *testing.T) {
 	cache := fillMemory(t)
 	background(t, func() { cache.read(t, 4<<20) })
 
-	exitBound := 10 * time.Second
-	if features.HaveBPFLinkKprobeMulti() != nil { // The kernel then waits for each hook on a system call.
-		exitBound = 15 * time.Second
-	}
-
+	exitBound := chooseExitBound(t)
 	programs, maps := loaded()
 	rounds := 8
 	if testing.Short() {
@@ -68,6 +65,22 @@ func TestRestarts(t *testing.T) {
 		fmt.Println("ended", round+1, "times")
 	}
 	report("the exporter was started and ended %d times; the slowest exit took %s", rounds, longest.Round(10*time.Millisecond))
+}
+
+// chooseExitBound returns the time within which the exporter must exit. The chart allows 30 seconds.
+func chooseExitBound(t *testing.T) time.Duration {
+	var kernel unix.Utsname
+	require.NoError(t, unix.Uname(&kernel))
+	isRealTime := strings.Contains(unix.ByteSliceToString(kernel.Version[:]), "PREEMPT_RT")
+	detachesOneByOne := features.HaveBPFLinkKprobeMulti() != nil
+
+	switch {
+	case detachesOneByOne && isRealTime: // Each hook waits for RCU Tasks grace periods, which take longer here.
+		return 25 * time.Second
+	case detachesOneByOne:
+		return 15 * time.Second
+	}
+	return 10 * time.Second
 }
 
 // background calls the given function repeatedly until the test ends. It leaves most of the CPU to
