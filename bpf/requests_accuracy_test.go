@@ -37,6 +37,7 @@ func (r Requests) since(earlier Requests) Requests {
 	r.Throttled -= earlier.Throttled
 	r.Skipped -= earlier.Skipped
 	r.Held -= earlier.Held
+	r.Internal -= earlier.Internal
 	for i, b := range earlier.Buckets {
 		r.Buckets[i].Count -= b.Count
 		r.Buckets[i].Duration -= b.Duration

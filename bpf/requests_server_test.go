@@ -26,7 +26,7 @@ import (
 
 // answer runs an HTTP server on loopback in a child process, and prints its port. For the path
 // /CPU/SLEEP, the server sleeps for SLEEP µs and computes for CPU µs before it responds. The query
-// selects one of the modes in the function respond. The option "tls" enables TLS, "defer"
+// selects one of the modes in the function respond. The options "tls" and "tickets" enable TLS, "defer"
 // enables TCP_DEFER_ACCEPT, and "costly" makes each connection cost CPU time.
 func answer(options []string) {
 	upLoopback()
@@ -38,6 +38,11 @@ func answer(options []string) {
 	}
 	if slices.Contains(options, "tls") {
 		l = handshaking{tls.NewListener(l, httptest.NewTLSServer(nil).TLS)}
+	}
+	if slices.Contains(options, "tickets") {
+		config := httptest.NewTLSServer(nil).TLS.Clone()
+		config.ClientAuth = tls.RequestClientCert // Go then sends its ticket after the handshake, as OpenSSL does.
+		l = tls.NewListener(l, config)
 	}
 	if slices.Contains(options, "costly") {
 		l = costly{l}
@@ -53,6 +58,12 @@ func answer(options []string) {
 var worker = make(chan struct{}, 1)
 
 func respond(w http.ResponseWriter, r *http.Request) {
+	if r.URL.RawQuery == "upload" { // prints a line before it reads each byte of the body
+		for range r.ContentLength {
+			fmt.Println(1)
+			must(io.CopyN(io.Discard, r.Body, 1))
+		}
+	}
 	_, _ = io.Copy(io.Discard, r.Body)
 	var cpu, sleep time.Duration
 	if _, err := fmt.Sscanf(r.URL.Path, "/%d/%d", &cpu, &sleep); err != nil {
@@ -79,6 +90,12 @@ func respond(w http.ResponseWriter, r *http.Request) {
 		runtime.LockOSThread()
 		defer runtime.UnlockOSThread()
 		inThreads(1, work)
+	case "forward": // like a proxy that passes the request to one of its own ports
+		request := must(http.NewRequest(http.MethodGet, fmt.Sprint("http://", r.Context().Value(http.LocalAddrContextKey), r.URL.Path), nil))
+		request.Close = true
+		response, err := http.DefaultClient.Do(request)
+		check(err)
+		check(response.Body.Close())
 	case "queue": // one request at a time
 		worker <- struct{}{}
 		work()

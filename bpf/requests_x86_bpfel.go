@@ -19,10 +19,21 @@ type requestsConn struct {
 	Sent      uint64
 	Group     uint64
 	Handshake uint64
+	Answered  uint64
+	Latest    struct {
+		_         structs.HostLayout
+		Duration  uint64
+		Throttled uint64
+		Waited    uint64
+	}
 	First     uint32
-	Skip      uint16
+	Skip      uint8
+	Suspicion uint8
+	Doubt     uint8
 	Next      uint8
 	Tls       uint8
+	Internal  uint8
+	Unused    [6]uint8
 }
 
 type requestsCpu struct {
@@ -63,6 +74,7 @@ type requestsRequests struct {
 	Throttled   uint64
 	Multiplexed uint64
 	Held        uint64
+	Internal    uint64
 	Episode     struct {
 		_      structs.HostLayout
 		Start  uint64

@@ -213,8 +213,8 @@ func (o *options) validate() error {
 
 // Across all BPF maps, each cgroup takes groupKiB of memory, plus groupCPUKiB for each CPU.
 const (
-	groupKiB    = 15
-	groupCPUKiB = 0.4
+	groupKiB    = 18
+	groupCPUKiB = 0.5
 )
 
 // fitGroups lowers the maximum number of cgroups until the BPF maps fit into half of the available
