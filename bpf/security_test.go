@@ -68,7 +68,9 @@ func securityKinds(paths []string) map[string]func() {
 		"become": func() {
 			spawn(self, "setuid 1\n", &syscall.SysProcAttr{Credential: user, AmbientCaps: []uintptr{unix.CAP_SETUID}})
 		},
-		"new_mounts": raw(0, unix.SYS_UNSHARE, unix.CLONE_NEWNS, 0),
+		"mapped_root":   func() { spawn(self, "setuid 1\n", inUserNamespace(0, must(strconv.Atoi(paths[0])))) },
+		"mapped_become": func() { spawn(self, "setuid 1\n", inUserNamespace(1, must(strconv.Atoi(paths[0])))) },
+		"new_mounts":    raw(0, unix.SYS_UNSHARE, unix.CLONE_NEWNS, 0),
 		"hook": func() {
 			spawn(self, "mount 1\nclone 1\nnested_hook 1\n", nil)
 		},
@@ -93,6 +95,20 @@ func securityKinds(paths []string) map[string]func() {
 		"write":        func() { openFiles(paths, os.O_WRONLY) },
 		"read":         func() { openFiles(paths, os.O_RDONLY) },
 		"write_openat": func() { must(unix.Openat2(unix.AT_FDCWD, paths[0], &unix.OpenHow{Flags: unix.O_RDWR})) },
+	}
+}
+
+// inUserNamespace returns the attributes of a user with CAP_SETUID in a new user namespace. Root is the
+// last entry of the namespace's map.
+func inUserNamespace(uid uint32, entries int) *syscall.SysProcAttr {
+	var ids []syscall.SysProcIDMap
+	for id := entries - 1; id >= 0; id-- {
+		ids = append(ids, syscall.SysProcIDMap{ContainerID: id, HostID: 655360 + id, Size: 1})
+	}
+
+	return &syscall.SysProcAttr{
+		Cloneflags: unix.CLONE_NEWUSER, UidMappings: ids, GidMappings: ids,
+		Credential: &syscall.Credential{Uid: uid, NoSetGroups: true}, AmbientCaps: []uintptr{unix.CAP_SETUID},
 	}
 }
 
@@ -148,6 +164,20 @@ func openDir(t testing.TB) string {
 		require.NoError(t, os.Chmod(d, 0o755))
 	}
 	return dir
+}
+
+func TestRootInUserNamespace(t *testing.T) {
+	tracer := attachAll(t, Config{}, ProbeSecurity)
+	for _, entries := range []int{2, 5, 8} { // The kernel stores more than five entries differently.
+		g, p := container(t)
+		gains := func() uint64 { return reading(t, tracer.Security)[g.id].Counts[SecurityPrivilegeGain] }
+
+		p.do(t, "mapped_root 1 %d", entries)
+		assert.Zero(t, gains(), "root stays root, %d entries", entries)
+
+		p.do(t, "mapped_become 1 %d", entries)
+		assert.EqualValues(t, 1, gains(), "a user becomes root, %d entries", entries)
+	}
 }
 
 func TestSecurityEventsAreCountedExactly(t *testing.T) {
