@@ -76,6 +76,12 @@ func (p *process) settled(t testing.TB) {
 	}, time.Minute, 20*time.Millisecond)
 }
 
+// disableLossProbes makes RetransSegs count the same segments as Network.Retransmits.
+func (p *process) disableLossProbes(t testing.TB) {
+	t.Helper()
+	p.do(t, "lossprobe 0")
+}
+
 func dropsOf(t testing.TB, n Network, reason string) uint64 {
 	t.Helper()
 	names := DropReasons()
@@ -94,6 +100,7 @@ func TestNetworkAgreesWithTheKernel(t *testing.T) {
 
 	calm := newGroup(t)
 	neighbour := calm.startAlone(t)
+	neighbour.disableLossProbes(t)
 	neighbour.do(t, "transfer %d 0", 1<<20)
 	read := func(t *testing.T, g *group) Network {
 		return reading(t, tracer.Network)[g.id]
@@ -102,6 +109,7 @@ func TestNetworkAgreesWithTheKernel(t *testing.T) {
 	t.Run("loss", func(t *testing.T) {
 		g := newGroup(t)
 		p := g.startAlone(t)
+		p.disableLossProbes(t)
 		p.do(t, "transfer %d 5", 4<<20) // The transfer needs about 70 segments or more.
 		p.settled(t)
 		n := read(t, g)
@@ -127,11 +135,11 @@ func TestNetworkAgreesWithTheKernel(t *testing.T) {
 		p := g.startAlone(t)
 		p.do(t, "queue 20")
 		n := read(t, g)
-		full, turned := p.counted(t, "netstat", "TcpExt", "ListenOverflows"), p.counted(t, "netstat", "TcpExt", "ListenDrops")
+		full := p.counted(t, "netstat", "TcpExt", "ListenOverflows")
 		require.GreaterOrEqual(t, full, uint64(20))
-		assert.Equal(t, turned, n.AcceptOverflows)
+		assert.Equal(t, full, n.AcceptOverflows)
 		assert.Equal(t, n.AcceptOverflows, read(t, g).AcceptOverflows, "read twice, counted once")
-		report(tracer, ProbeNetwork, "turned away at the accept queue, ListenDrops", near(n.AcceptOverflows, turned))
+		report(tracer, ProbeNetwork, "turned away at the accept queue, ListenOverflows", near(n.AcceptOverflows, full))
 
 		// The drops of a second listener must count even if that listener is closed before the next read.
 		p.do(t, "queue 10")
@@ -276,11 +284,11 @@ func TestListenerOlderThanTheProbe(t *testing.T) {
 	g := newGroup(t)
 	p := g.startAlone(t)
 	p.do(t, "queue 5") // leaves a listener with a full queue
-	old := p.counted(t, "netstat", "TcpExt", "ListenDrops")
+	old := p.counted(t, "netstat", "TcpExt", "ListenOverflows")
 	tracer := attachAll(t, Config{}, ProbeNetwork)
 	p.do(t, "queue 5") // This opens a second listener.
 	all := reading(t, tracer.Network)
-	assert.Equal(t, p.counted(t, "netstat", "TcpExt", "ListenDrops")-old, all[g.id].AcceptOverflows)
+	assert.Equal(t, p.counted(t, "netstat", "TcpExt", "ListenOverflows")-old, all[g.id].AcceptOverflows)
 }
 
 // Two containers are connected by a veth pair that loses packets. Retransmits must count for the
@@ -294,7 +302,9 @@ func TestLossAndDropsBetweenNamespaces(t *testing.T) {
 	p.do(t, "plug 1")
 	q.do(t, "plug 2")
 	q.do(t, "serve")
+	neighbour.disableLossProbes(t)
 	neighbour.do(t, "transfer %d 0", 1<<20)
+	p.disableLossProbes(t)
 	hasNetem := p.do(t, "lossy 10") > 0
 	p.do(t, "send %d", 2<<20) // About 150 segments are lost.
 	for _, p := range []*process{p, q} {
@@ -334,9 +344,9 @@ func TestLossAndDropsBetweenNamespaces(t *testing.T) {
 		q.settled(t)
 		all = reading(t, tracer.Network)
 		n, again := all[receiver.id], q.counted(t, "snmp", "Tcp", "RetransSegs")
-		t.Logf("the receiver sent %d segments again; %d drops of its listener", again, q.counted(t, "netstat", "TcpExt", "ListenDrops"))
+		t.Logf("the receiver sent %d segments again; %d overflows of its listener", again, q.counted(t, "netstat", "TcpExt", "ListenOverflows"))
 		assert.Equal(t, again, n.Retransmits)
-		assert.Equal(t, q.counted(t, "netstat", "TcpExt", "ListenDrops"), n.AcceptOverflows)
+		assert.Equal(t, q.counted(t, "netstat", "TcpExt", "ListenOverflows"), n.AcceptOverflows)
 		before = n
 	}
 	p.do(t, "mail 100 %d", closedPort)

@@ -18,7 +18,7 @@ import (
 )
 
 // communicate opens loopback connections in a separate network namespace until stop is set. It then
-// prints the kernel's ListenDrops counter. If full is set, the listener accepts no connections, so
+// prints the kernel's ListenOverflows counter. If full is set, the listener accepts no connections, so
 // its accept queue overflows.
 func communicate(full bool, stop *atomic.Bool) {
 	fd, err := unix.Socket(unix.AF_INET, unix.SOCK_DGRAM|unix.SOCK_CLOEXEC, 0)
@@ -51,7 +51,7 @@ func communicate(full bool, stop *atomic.Bool) {
 	netstat, err := os.ReadFile("/proc/net/netstat")
 	must(err)
 	tcp := strings.Split(string(netstat), "TcpExt:") // a line of names, then a line of values
-	answer(strings.Fields(tcp[2])[slices.Index(strings.Fields(tcp[1]), "ListenDrops")])
+	answer(strings.Fields(tcp[2])[slices.Index(strings.Fields(tcp[1]), "ListenOverflows")])
 	runtime.KeepAlive(l) // the exporter reads the drop counter from the open socket
 }
 

@@ -9,13 +9,13 @@ func newNetwork(m *families) update {
 	segments := m.perContainer(counter, "network_tcp_segments_total",
 		"TCP segments that the container's sockets sent (retransmits included) or received on established connections, from the sockets' own counters. A packet that the device splits (GSO) counts as the resulting number of segments (BPF).", "direction")
 	retransmits := m.perContainer(counter, "network_tcp_retransmits_total",
-		"TCP segments that the container's sockets retransmitted, including SYN and SYN-ACK. This is the kernel's RetransSegs, counted per container (BPF).")
+		"TCP segments that the container's sockets retransmitted, including SYN and SYN-ACK. This is the kernel's RetransSegs, counted per container, without early tail loss probes and repeats of an acknowledged SYN-ACK (BPF).")
 	connections := m.perContainer(counter, "network_tcp_connections_total",
 		"Established TCP connections of the container, incoming and outgoing (BPF).")
 	overflows := m.perContainer(counter, "network_accept_queue_overflows_total",
-		"Connections dropped by the container's listening sockets because the accept queue was full. This is the kernel's ListenDrops, counted per container, so it includes drops due to lack of memory (BPF).")
+		"Connections dropped by the container's listening sockets because the accept queue was full. This is the kernel's ListenOverflows, counted per container (BPF).")
 	resets := m.perContainer(counter, "network_tcp_resets_total",
-		"TCP resets of the container's sockets (BPF). kind=received counts resets received on a connection, kind=sent counts resets that the container sent, and kind=refused counts its connection attempts that were refused. Absent until the first reset.", "kind")
+		"TCP resets of the container's sockets (BPF). kind=received counts resets received on a connection, kind=sent counts resets that the container sent, and kind=refused counts its connection attempts that were refused, unless the server listens on the other address of localhost. Absent until the first reset.", "kind")
 	drops := m.perContainer(counter, "network_drops_total",
 		"Packets of the container that the kernel dropped, by the kernel's reason (BPF, kfree_skb; enum skb_drop_reason). Kernels before 5.17 report only not_specified, which is not always a loss. The reason other does not count as a loss either. Each reason is absent until its first drop.", "reason")
 	nodeEvents := m.perNode(counter, "node_network_events_total",

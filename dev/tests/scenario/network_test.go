@@ -99,24 +99,25 @@ func testNetem(t *testing.T, e *env) {
 }
 
 // retransmits checks that the exporter's count of a pod's retransmissions lies between the kernel's
-// counts before and after the scrape.
+// counts before and after the scrape. The exporter may leave out tail loss probes.
 func (e *env) retransmits(t *testing.T, p *corev1.Pod) {
-	read := func() (n float64) {
+	read := func(file, protocol, counter string) (n float64) {
 		e.asked(t, "reading the retransmissions of "+p.Name, func(t T) {
 			// The file has one line of names and one line of values.
-			tcp := regexp.MustCompile(`(?m)^Tcp: .*`).FindAllString(e.exec(t, p.Name, "-print", "/proc/net/snmp"), -1)
+			tcp := regexp.MustCompile(`(?m)^`+protocol+`: .*`).FindAllString(e.exec(t, p.Name, "-print", "/proc/net/"+file), -1)
 			require.Len(t, tcp, 2)
-			n = must(strconv.ParseFloat(strings.Fields(tcp[1])[slices.Index(strings.Fields(tcp[0]), "RetransSegs")], 64))(t)
+			n = must(strconv.ParseFloat(strings.Fields(tcp[1])[slices.Index(strings.Fields(tcp[0]), counter)], 64))(t)
 		})
 		return n
 	}
-	before := read()
+	before := read("snmp", "Tcp", "RetransSegs")
+	probes := read("netstat", "TcpExt", "TCPLossProbes")
 	var ours float64
 	e.until(t, 30*time.Second, "the exporter's retransmits of "+p.Name, func(t T) {
 		ours = e.scrape(t).need(t, "kernel_gossip_network_tcp_retransmits_total", appOf(p))
-		require.GreaterOrEqual(t, ours, before)
+		require.GreaterOrEqual(t, ours, before-probes)
 	})
-	after := read()
+	after := read("snmp", "Tcp", "RetransSegs")
 	require.LessOrEqual(t, ours, after, p.Name)
 	note(t, "%s: %.0f segments were retransmitted; the kernel's RetransSegs was %.0f before the scrape and %.0f after it", p.Name, ours, before, after)
 }
