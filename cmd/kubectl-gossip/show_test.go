@@ -85,12 +85,16 @@ func TestShowChangesTheDeploymentInItsFirstMinutes(t *testing.T) {
 
 Impact   The CPU limit delays the slowest 1% of requests by 68 ms.
 Problem  Throttled in 80% of CPU periods. The CPU usage was 47m.
-Note     This limit is a step that may be higher than needed, because throttling hides the demand.
+Note     A limit must cover bursts, not the average usage: 200m allows 20 ms of CPU time per 100 ms, and 1100m lets one thread run without a pause. This limit is a step that may be higher than needed, because throttling hides the demand. The request stays, so no more CPU is reserved.
 Run      kubectl set resources deployment/young -n shop -c app --limits=cpu=1100m
 Or try   Remove the limit if your policies allow it. Keep the 50m request.
 `, c.output(t, "show deploy/young"))
 	assert.Contains(t, c.output(t, "show deploy/young -o wide"), "A rolling update")
 	assert.Contains(t, c.output(t, "patch deploy/young"), "cpu: 1100m")
+
+	pod.Spec.Evidence.StartupCPULimitCores = new(1.1)
+	pod.Spec.Evidence.RunningCPULimitCores = new(0.4)
+	assert.Contains(t, withDeployment(false).output(t, "show deploy/young"), "The startup determines this limit, and the running container needs only 400m.")
 
 	assert.Contains(t, withDeployment(true).output(t, "show deploy/young"), "The Deployment is paused")
 	assert.Regexp(t, `Warning +The command changes only one pod`, installFindings(t, pod).output(t, "show deploy/young"))

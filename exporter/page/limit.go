@@ -67,8 +67,9 @@ func limitReason(c *sampler.Container) string {
 	model := c.WhatIf
 	demandUnknown := model.Outcome == whatif.Saturated
 	switch {
-	case model.Step: // the recommendation is an intermediate step, and may still be too low
-		return limit.StepReason
+	case model.Step:
+		step := limit.Decision{Millicores: limit.Millicores(model.Recommended), Kind: limit.Step}
+		return step.CaveatFrom(model.Cores)
 	case demandUnknown:
 		return limit.BacklogReason
 	}

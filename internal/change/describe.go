@@ -100,6 +100,17 @@ func (p *Planner) explainRequestChange(c Change, request int64) string {
 	return ", because a LimitRange bounds the ratio of limit to request"
 }
 
+// ReservesNothing explains a higher CPU limit for which [Planner.KeepsRequests] is true.
+const ReservesNothing = "The request stays, so no more CPU is reserved."
+
+// KeepsRequests reports whether a change leaves the requests of the container and of the pod as they are.
+func (p *Planner) KeepsRequests(c Change) bool {
+	_, request := p.Present(c.Resource)
+	keepsOwnRequest := c.Request == nil || *c.Request == request
+
+	return keepsOwnRequest && p.PodRequestAfter(c) == p.PodRequest(c.Resource)
+}
+
 // Reserves returns a sentence about the additional capacity that the scheduler reserves if each
 // pod's request grows by the given amount.
 func Reserves(name corev1.ResourceName, growth int64, pods admission.Pods) string {

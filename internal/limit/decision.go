@@ -16,7 +16,7 @@ const (
 	Step Kind = "Step"
 )
 
-// Cap is what keeps a recommended limit below the need. The values are stored in findings.
+// Cap is what keeps a recommended limit below the estimate. The values are stored in findings.
 type Cap string
 
 // ByNamespace stands for a LimitRange or a ResourceQuota.
@@ -26,7 +26,7 @@ const ByNamespace Cap = "Namespace"
 type Decision struct {
 	Millicores int64
 	Kind       Kind
-	// CappedBy is empty unless the container needs more than Millicores.
+	// CappedBy is empty unless the estimate is higher than Millicores.
 	CappedBy Cap
 }
 
@@ -52,4 +52,15 @@ func (d Decision) Caveat() string {
 	}
 
 	return ""
+}
+
+// CaveatFrom is like [Decision.Caveat], but also warns about a large step from the current limit. That
+// limit is in cores, or 0 if it is unknown.
+func (d Decision) CaveatFrom(current float64) string {
+	isLargeStep := d.Kind == Step && current > 0 && ExceedsStep(current, d.Cores())
+	if isLargeStep && d.CappedBy == "" {
+		return LargeStepReason
+	}
+
+	return d.Caveat()
 }

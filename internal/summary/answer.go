@@ -207,6 +207,7 @@ func (s *Summary) addLimitActions(a *Answer) {
 		action := ActionOf(r)
 		switch {
 		case r.SetsCPULimit() && a.Action == nil:
+			action.Reason = strings.TrimSpace(s.explainIncrease() + " " + action.Reason)
 			a.Action = &action
 			followsMainAction = true
 			if s.AdvisesOnOnePod() && s.Patch == "" && r.Command != "" {

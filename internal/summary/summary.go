@@ -114,7 +114,8 @@ type Summary struct {
 	// PodFindings are the findings of the workload's pods, worst first. They include resolved findings.
 	PodFindings []*v1alpha1.KernelWhisper `json:"-"`
 
-	otherHarm []*v1alpha1.KernelWhisper // see takeOtherHarm
+	otherHarm  []*v1alpha1.KernelWhisper // see takeOtherHarm
+	adviceFrom *v1alpha1.KernelWhisper   // the finding with the recommended limit, if Finding is PodsThrottled
 
 	resolved   bool         // the values come from a finding that has been resolved
 	window     *float64     // the seconds in which ThrottlePercentage was measured

@@ -58,6 +58,11 @@ func (s *Summary) reportPodsLimit() workload.Report {
 			PodLimit:            s.PodLimit,
 		},
 	}
+	if pod := s.adviceFrom; pod != nil {
+		r.Evidence.StartupOnly = pod.Spec.Evidence.Starting
+		r.Evidence.StartupCPULimitCores = pod.Spec.Evidence.StartupCPULimitCores
+		r.Evidence.RunningCPULimitCores = pod.Spec.Evidence.RunningCPULimitCores
+	}
 	if d.Kind == limit.Backlog {
 		r.Finding = v1alpha1.LimitUntold
 		r.Evidence.NextCPULimitCores = new(d.Cores())

@@ -70,6 +70,9 @@ func CheckResizeCommand(w *v1alpha1.KernelWhisper, pod *corev1.Pod, target chang
 	}
 
 	how, warning := describeRestart(pod, w.Spec.ContainerName)
+	if plan.Value > present && planner.KeepsRequests(plan.Change) {
+		plan.Notes = append(plan.Notes, change.ReservesNothing)
+	}
 	if r.Effect == "" { // An effect shows that an earlier check has already added the notes.
 		r.Reason = change.Explain(r.Reason, plan.Notes...)
 		addWarning(r, warning)

@@ -107,9 +107,23 @@ func (x *recommender) addCPULimit(d limit.Decision, plan change.Plan, warning st
 		r.KeepRequest.Reason += " To choose this, run kubectl gossip fix with --keep-request."
 	}
 
+	if x.raisesOnlyLimit(plan) {
+		plan.Notes = append(plan.Notes, change.ReservesNothing)
+	}
+
 	r.Warn(warning)
 	plan.Notes = append(plan.Notes, x.cluster.Drift.Note(plan.Change))
 	x.addRecommendation(r, plan, obstacle)
+}
+
+// raisesOnlyLimit reports whether a plan is known to raise the CPU limit without reserving more CPU.
+func (x *recommender) raisesOnlyLimit(plan change.Plan) bool {
+	knowsRequests := x.template.read != nil && x.template.read.Target != nil
+	if !knowsRequests || x.blocked || !x.raisesLimit(plan.Value) {
+		return false
+	}
+
+	return x.planner.KeepsRequests(plan.Change)
 }
 
 // addRequestOrMemoryLimit adds a recommendation for a request or a memory limit. It adds nothing and returns false
@@ -121,7 +135,10 @@ func (x *recommender) addRequestOrMemoryLimit(action, reason string, plan change
 		return false
 	}
 	if plan.Capped {
-		reason = limit.CappedReason
+		reason = limit.CappedRequestReason
+		if action == SetMemoryLimits {
+			reason = limit.CappedReason
+		}
 	}
 
 	obstacle := ""

@@ -463,6 +463,9 @@ func (c *trial) checkAnnounced(r v1alpha1.Recommendation, after *corev1.Pod) {
 	assert.Equal(t, direction < 0, strings.Contains(r.Reason, "request shrinks"), text)
 	growth := usage(after, changed) - usage(c.before, changed)
 	assert.Equal(t, growth > 0, strings.Contains(r.Reason, "will reserve"), text)
+	if growth > 0 || direction != 0 {
+		assert.NotContains(t, r.Reason, "no more CPU is reserved", text)
+	}
 	if direction == 0 {
 		assert.Zero(t, growth, "the pod's request changed")
 	}

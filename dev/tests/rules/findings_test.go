@@ -49,7 +49,7 @@ func TestSteadyContainers(t *testing.T) {
 	}{
 		"throttled": {story{}, always(busy(0.2, 0.5, 0.4)), "LimitTooLow warning 500m", "expected to be enough", []string{"LimitTooLow"}, true},
 		"backlog":   {story{}, always(backlogged(0.2, 1.1)), "LimitUntold critical 1100m", limit.BacklogReason, []string{"LimitUntold"}, true},
-		"a step":    {story{}, always(step), "LimitUntold critical 8800m", limit.StepReason, []string{"LimitUntold"}, false},
+		"a step":    {story{}, always(step), "LimitUntold critical 8800m", limit.LargeStepReason, []string{"LimitUntold"}, false},
 
 		"only the margin of one core is missing":  {state: always(busy(1, 1.1, 0.05))},
 		"only the margin of two cores is missing": {state: always(backlogged(2, 2.1))},
@@ -66,7 +66,7 @@ func TestSteadyContainers(t *testing.T) {
 		"above that budget without histograms": {story{budget: "0.05"}, always(busy(0.2, 0.5, 0.06)), "LimitTooLow warning 500m", "at most 1%", []string{"LimitTooLow"}, true},
 
 		"only the start is throttled":       {story{}, slowStart(0.2, 0), "LimitTooLow info 1100m", "speeds up only the start", nil, false},
-		"throttled after the start as well": {story{}, slowStart(0.5, 0.3), "LimitTooLow warning 1100m", "expected to be enough", []string{"LimitTooLow"}, true},
+		"throttled after the start as well": {story{}, slowStart(0.5, 0.3), "LimitTooLow warning 1100m", "the running container needs only 500m", []string{"LimitTooLow"}, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := c.story

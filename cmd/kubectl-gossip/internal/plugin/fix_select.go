@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix"
@@ -361,7 +362,7 @@ func (f *Fix) fixEvidence(w *source.Workload) []string {
 	}
 
 	decision, _ := r.Decision()
-	all = append(all, decision.Caveat())
+	all = append(all, decision.CaveatFrom(ptr.Deref(w.LimitCores, 0)))
 	if r.Confidence != "" {
 		all = append(all, fmt.Sprintf("The confidence of the recommendation is %s. For details, run: %s", r.Confidence, f.Selection.Command("show", w)))
 	}
