@@ -96,6 +96,8 @@ ifdef RESULTS
 	cp bin/servers/results.json bin/servers/periods.txt.gz dev/bench/servers/testdata
 	sed -E $(WITHOUT_SERVER_METADATA) bin/servers/initial-with-prometheus.yaml >dev/pictures/cmd/screenshots/testdata/findings.yaml
 	@$(MAKE) --no-print-directory screenshots
+	cd dev && go test ./bench/servers -run ShowsThePublishedRun -update
+	@$(MAKE) --no-print-directory eval-whatif
 	cd dev && go test ./bench/servers -update
 endif
 

@@ -39,6 +39,7 @@ func (r *results) checkTable() string {
 		{"Such a server gets a queue time before and after the change.", count(untraced, (*result).hasQueueChange)},
 		{"The delays in the finding and in the alert differ by at most 25%.", count(delayed, (*result).delayMatchesAlert)},
 		{"A program whose finding shows what used its quota gets no advice about probes or garbage collection.", count(sampled, (*result).hasNoFalseAdvice)},
+		{"The recommended limit gives a harmed server at least 90% of the gain in p99 that removing the limit gives.", count(harmed, (*result).getsMostOfTheGain)},
 	}) + limits
 }
 
@@ -103,6 +104,8 @@ func (s statement) hasQueueChange() bool {
 func (r *result) delayMatchesAlert() bool {
 	return withinFactor(1.25, r.With.Impact.DelaySeconds, r.AlertDelay)
 }
+
+func (r *result) getsMostOfTheGain() bool { return r.gainShare() >= 0.9 }
 
 func (r *result) hasNoFalseAdvice() bool { return len(quota.Fixes(r.QuotaUse)) == 0 }
 

@@ -2,6 +2,7 @@ package servers
 
 import (
 	"cmp"
+	"encoding/json"
 	"flag"
 	"fmt"
 	"os"
@@ -13,6 +14,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kernel-gossip/kernel-gossip/dev/bench/whatif"
 	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/markdown"
@@ -37,6 +39,27 @@ func TestPageShowsThePublishedRun(t *testing.T) {
 	} {
 		assert.NoError(t, markdown.Check(page, section, text, *update))
 	}
+}
+
+// make eval-whatif reads this file.
+func TestNeedsFileShowsThePublishedRun(t *testing.T) {
+	const path = "testdata/" + whatif.NeedsFile
+
+	needs := map[string]float64{}
+	for _, p := range readPublished(t).filter((*result).isHarmed) {
+		_, enough := p.bracket()
+		require.NotZero(t, enough, "no tested limit was enough for %s", p.Name)
+		needs[p.Name] = float64(enough) / 1000
+	}
+	want, err := json.MarshalIndent(needs, "", " ")
+	require.NoError(t, err)
+
+	if *update {
+		require.NoError(t, os.WriteFile(path, append(want, '\n'), 0o644))
+	}
+	got, err := os.ReadFile(path)
+	require.NoError(t, err)
+	assert.JSONEq(t, string(want), string(got))
 }
 
 func (r *results) describeMachine() string {
@@ -80,12 +103,14 @@ func findAddedLatencies(list string) []string {
 }
 
 func (r *results) limitTable() string {
-	header := []string{"server", "requests", "usage", "initial limit (throttled)", "p99", "recommended (throttled)", "p99", "p99 without a limit", "lowest limit that is enough"}
+	header := []string{"server", "requests", "usage", "initial limit (throttled)", "p99", "recommended (throttled)", "p99", "p99 without a limit", "share of the gain", "lowest limit that is enough"}
 
 	var rows [][]string
 	for _, p := range r.filter(func(p *result) bool { return p.Initial.All.Requests > 0 }) {
 		name := p.Name
+		gain := percent(p.gainShare())
 		if !p.isHarmed() {
+			gain = absent
 			name += " (not harmed)"
 		}
 		_, enough := p.bracket()
@@ -94,7 +119,7 @@ func (r *results) limitTable() string {
 			name, fmt.Sprint(p.Initial.Common.Requests), p.Initial.Usage.String(),
 			p.Initial.formatLimit(), milliseconds(p.Initial.Common.P99),
 			p.Recommended.formatLimit(), milliseconds(p.Recommended.Common.P99),
-			milliseconds(p.Unlimited.Common.P99), enough.String(),
+			milliseconds(p.Unlimited.Common.P99), gain, enough.String(),
 		})
 	}
 	return markdown.Table(header, rows)
@@ -119,9 +144,9 @@ func (r *results) changeTable() string {
 }
 
 func (r *results) quoteOutput() string {
-	const format = "At the initial limits:\n\n```text\n$ kubectl gossip -n default\n%s\n$ kubectl gossip show deployment/%s\n%s```\n\nAt the recommended limit:\n\n```text\n%s```\n"
+	const format = "At the initial limit:\n\n```text\n$ kubectl gossip show deployment/%s\n%s```\n\nAt the recommended limit:\n\n```text\n%s```\n"
 	p := r.find(example)
-	return fmt.Sprintf(format, r.List, example, p.ShowBefore, p.ShowAfter)
+	return fmt.Sprintf(format, example, p.ShowBefore, p.ShowAfter)
 }
 
 func (r *results) find(name string) *result {

@@ -85,6 +85,11 @@ func (r *result) isHarmed() bool { return r.possibleGain() >= max(r.Unlimited.Co
 
 func (r *result) possibleGain() float64 { return r.Initial.Common.P99 - r.Unlimited.Common.P99 }
 
+// gainShare returns the recommended limit's share of the gain in p99 that removing the limit gives.
+func (r *result) gainShare() float64 {
+	return (r.Initial.Common.P99 - r.Recommended.Common.P99) / r.possibleGain()
+}
+
 // clientDelay returns the time that the initial limit added to the slowest 1% of requests.
 func (r *result) clientDelay() float64 { return r.Initial.All.Slowest - r.Unlimited.All.Slowest }
 

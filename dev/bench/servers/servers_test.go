@@ -62,6 +62,7 @@ func BenchmarkServers(b *testing.B) {
 	run.searchLowestLimits(ctx, b)
 
 	run.results.BusyRatio, run.results.StolenRatio = busySince()
+	fmt.Println(run.results.limitTable())
 	fmt.Println(run.results.checkTable())
 }
 

@@ -85,17 +85,21 @@ func Advisors() []Advisor {
 	}
 }
 
+// oneThread is the limit for one busy thread, in cores.
+const oneThread = 1.1
+
+func alwaysOneThread() Advisor {
+	return Advisor{"always 1100m", func(*Run, int) limit.Estimate { return limit.Estimate{Cores: oneThread, Step: true} }}
+}
+
 // baselines returns methods that need no measurement. Their limits suit the recordings on two CPUs.
 func baselines() []Advisor {
-	const oneThread = 1.1
 	return []Advisor{
 		{"doubling, at least 1100m", func(r *Run, cpus int) limit.Estimate {
 			doubled := min(2*r.Cores(), limit.Highest(cpus))
 			return limit.Estimate{Cores: max(doubled, oneThread), Step: true}
 		}},
-		{"always 1100m", func(*Run, int) limit.Estimate {
-			return limit.Estimate{Cores: oneThread, Step: true}
-		}},
+		alwaysOneThread(),
 		{"always the whole machine", func(_ *Run, cpus int) limit.Estimate {
 			return limit.Estimate{Cores: float64(cpus), Step: true}
 		}},

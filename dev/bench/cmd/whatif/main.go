@@ -26,6 +26,9 @@ import (
 const (
 	asChild = "shape"
 
+	testdata = "bench/whatif/testdata"
+	page     = "../docs/development/limit-accuracy.md"
+
 	length = 12 * time.Second // per run
 	phases = 4                // recordings of each periodic shape
 )
@@ -52,6 +55,7 @@ func run(ctx context.Context) error {
 		return whatif.Child(ctx, flag.Args()[1:])
 	case "evaluate":
 		return errors.Join(
+			compareWithRules(),
 			evaluate("pod", whatif.StepTable, "pod"),
 			evaluate("busy", whatif.StepTable, "busy"),
 			evaluate("many", first(whatif.ManyCPUsTable), "many"),
@@ -59,6 +63,16 @@ func run(ctx context.Context) error {
 			evaluate("programs", first(whatif.ProgramAccuracy), "programs"))
 	}
 	return record(ctx, o)
+}
+
+func compareWithRules() error {
+	table, err := whatif.RulesTable(testdata, "bench/servers/testdata")
+	if err != nil {
+		return err
+	}
+
+	fmt.Println(table)
+	return markdown.Update(page, "rules", table)
 }
 
 // first returns a function that renders the given tables and joins them. That function uses only
@@ -79,7 +93,7 @@ func evaluate(section string, table func(...whatif.Traces) string, dirs ...strin
 	var all []whatif.Traces
 	text := ""
 	for _, dir := range dirs {
-		traces, err := whatif.ReadDir(filepath.Join("bench/whatif/testdata", dir))
+		traces, err := whatif.ReadDir(filepath.Join(testdata, dir))
 		if err != nil {
 			return err
 		}
@@ -87,7 +101,7 @@ func evaluate(section string, table func(...whatif.Traces) string, dirs ...strin
 	}
 	text += "\n" + table(all...)
 	fmt.Println(text)
-	return markdown.Update("../docs/development/limit-accuracy.md", section, text)
+	return markdown.Update(page, section, text)
 }
 
 func record(ctx context.Context, o options) (err error) {
