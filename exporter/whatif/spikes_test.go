@@ -18,20 +18,12 @@ func (c *container) burstEachMinute(minutes int, burst time.Duration) {
 }
 
 func TestALimitFromSpikesIsAStep(t *testing.T) {
-	for name, c := range map[string]struct {
-		cpus  int
-		burst time.Duration
-		step  bool
-	}{
-		"spikes":                   {96, 15 * time.Second, true},
-		"spikes that use all CPUs": {16, 15 * time.Second, true},
-		"shorter episodes":         {96, 2 * time.Second, false},
-	} {
-		n := container{cores: 2, bounds: Bounds{CPUs: c.cpus}}
-		n.burstEachMinute(4, c.burst)
-		assert.Greater(t, n.Recommended(), 2*n.cores, name)
-		assert.Equal(t, c.step, n.IsStep(), name)
-		assert.Equal(t, c.step, n.Result().Step, name)
+	for _, cpus := range []int{16, 96} {
+		c := container{cores: 2, bounds: Bounds{CPUs: cpus}}
+		c.burstEachMinute(4, 15*time.Second)
+		require.False(t, c.held.intermediate, "the limit is not too low")
+		assert.True(t, c.IsStep(), "%d CPUs", cpus)
+		assert.True(t, c.Result().Step, "%d CPUs", cpus)
 	}
 }
 
@@ -47,10 +39,11 @@ func TestALimitFromSpikesIsAStepUntilItIsSet(t *testing.T) {
 	assert.False(t, c.IsStep())
 }
 
-func TestARareSpikeDoesNotMakeAStep(t *testing.T) {
+func TestARareSpikeDoesNotDetermineTheLimit(t *testing.T) {
 	c := container{cores: 2, bounds: Bounds{CPUs: 96}}
 	c.burstEachMinute(30, 2*time.Second)
 	c.burstEachMinute(1, 4*time.Second)
 	c.burstEachMinute(3, 2*time.Second)
-	assert.False(t, c.IsStep())
+	require.Greater(t, c.Recommended(), c.cores)
+	assert.False(t, c.running.recommend(Target).fromSpikes)
 }

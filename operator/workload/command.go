@@ -123,7 +123,10 @@ func (x *recommender) raisesOnlyLimit(plan change.Plan) bool {
 		return false
 	}
 
-	return x.planner.KeepsRequests(plan.Change)
+	// A missing request follows the limit. The command writes that request, but a change by hand may not.
+	mayFollowLimit := plan.Request != nil && x.explainManualChange(plan.Change) != ""
+
+	return !mayFollowLimit && x.planner.KeepsRequests(plan.Change)
 }
 
 // addRequestOrMemoryLimit adds a recommendation for a request or a memory limit. It adds nothing and returns false
