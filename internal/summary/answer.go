@@ -19,6 +19,8 @@ import (
 type Answer struct {
 	// Impact says what harm the problem causes. It is empty if Problem says so.
 	Impact string
+	// MissingWarning says that no warning covers the impact. It is empty otherwise.
+	MissingWarning string
 	// Peak describes worse harm in the last day.
 	Peak    string
 	Problem []string
@@ -185,6 +187,7 @@ func (s *Summary) AnswerAboutLimit() Answer {
 	}
 	if s.Problem(LimitTooHigh) == nil && !s.IsResizedInPlace() {
 		a.Impact = s.describeImpact(worst)
+		a.MissingWarning = s.describeMissingWarning(worst)
 	}
 	if s.Peak != nil {
 		a.Peak = Sentence(impact.DescribePeak(s.Peak))

@@ -84,7 +84,7 @@ func headline(w *source.Workload) string {
 // answerFacts returns the labeled lines that follow the headline.
 func (p Printer) answerFacts(w *source.Workload, a summary.Answer) []fact {
 	all := []fact{
-		{label: "Impact", lines: []string{a.Impact, a.Peak}},
+		{label: "Impact", lines: []string{a.Impact + prefixUnlessEmpty(" ", a.MissingWarning), a.Peak}},
 		{label: "Problem", lines: a.Problem},
 		{label: "Default", lines: []string{describeDefault(w)}},
 		quotaFact(a.QuotaUse),
