@@ -28,12 +28,16 @@ var testedCommands = []struct {
 		`export PATH="$PATH:$(go env GOPATH)/bin"`,
 	}},
 	{"dev/tests/install/install_test.go", "TestCommands", []string{
-		"helm install kernel-gossip oci://REGISTRY/charts/kernel-gossip -n kernel-gossip --create-namespace " +
-			"  -f deploy/chart/values-recommended.yaml --set image.registry=REGISTRY",
+		"helm install kernel-gossip ./deploy/chart -n kernel-gossip --create-namespace " +
+			"  -f deploy/chart/values-recommended.yaml --set image.registry=REGISTRY,image.tag=v0.0.1",
 	}},
 	// The make target only builds and starts the demo program. These two tests run that program.
 	{"dev/demo/demo_test.go", "TestLiveDemo", []string{"make demo"}},
 	{"dev/demo/demo_test.go", "TestReplay", []string{"make demo REPLAY=1"}},
+	{"dev/tests/readme/exporter_linux_test.go", "TestOnlyTheExporter", []string{
+		"make run-exporter",
+		"curl -s localhost:9955/metrics | grep ^kernel_gossip",
+	}},
 	{".ci/run", "", []string{"make test"}},
 	{"dev/tests/scenario/estimate_test.go", "testWithoutInstallation", []string{"kubectl gossip -A"}},
 	{"dev/tests/scenario/tutorial_test.go", "testTutorial", []string{

@@ -71,22 +71,16 @@ func (p Product) Index(version string, architectures []string, binaries map[stri
 	return index, nil
 }
 
-// Write writes an image or index to dir as an OCI image layout. The layout has a single entry,
+// Write writes an image index to dir as an OCI image layout. The layout has a single entry,
 // which is named after the tag. `crane push` and `skopeo copy oci:…` accept only layouts with
 // exactly one entry.
-func Write(dir, tag string, image mutate.Appendable) error {
+func Write(dir, tag string, index v1.ImageIndex) error {
 	l, err := layout.Write(dir, empty.Index)
 	if err != nil {
 		return err
 	}
 	named := layout.WithAnnotations(map[string]string{RefName: tag})
-	switch image := image.(type) {
-	case v1.ImageIndex:
-		return l.AppendIndex(image, named)
-	case v1.Image:
-		return l.AppendImage(image, named)
-	}
-	return fmt.Errorf("%T is neither an image nor an index", image)
+	return l.AppendIndex(index, named)
 }
 
 func (p Product) image(version, architecture, binary string) (v1.Image, error) {

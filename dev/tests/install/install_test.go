@@ -37,12 +37,12 @@ type step struct {
 
 // helpers defines shell functions for the scripts. The variable RELEASE has the chart's version.
 const helpers = `set -euo pipefail
-# images REGISTRY VERSION checks that both workloads use these images, and the registry has them for both architectures.
+# images REGISTRY VERSION [COUNT] checks that both workloads use these images, and the registry has them for two or COUNT architectures.
 images() {
 	for program in exporter operator; do
 		image=$1/kernel-gossip-$program:$2
 		kubectl get daemonsets,deployments -A -o jsonpath='{.items[*].spec.template.spec.containers[*].image}' | grep -wF "$image" &&
-			[ "$(skopeo inspect --raw "docker://$image" | grep -o '"architecture":"a[a-z0-9]*64"' | wc -l)" = 2 ] || return 1
+			[ "$(skopeo inspect --raw "docker://$image" | grep -o '"architecture":"a[a-z0-9]*64"' | wc -l)" = "${3-2}" ] || return 1
 	done
 }
 monitored() { kubectl -n kernel-gossip-node get podmonitor kernel-gossip-exporter && kubectl -n kernel-gossip get prometheusrule kernel-gossip-alerts; }
@@ -71,12 +71,12 @@ func steps() []step {
 	}
 	return slices.Concat(
 		[]step{
-			{"", "make release VERSION=v0.0.1", "ls bin/release/files/kernel-gossip-0.0.1.tgz"},
+			{"", "make images VERSION=v0.0.1", "ls bin/images/kernel-gossip-{exporter,operator}/index.json"},
 			{"", "docker login REGISTRY", "grep registry.example ~/.docker/config.json"},
 			{"", "go -C dev run ./release/cmd/publish", "skopeo list-tags docker://registry.example/kernel-gossip-operator | grep v0.0.1"},
-			{"", "helm install kernel-gossip oci://REGISTRY", "images registry.example v0.0.1 && monitored"},
+			{"", "helm install kernel-gossip ./deploy/chart", "images registry.example v0.0.1 1 && monitored"},
 		}, uninstall, []step{
-			{"bin/publish -dir bin/release/images", "helm install kernel-gossip oci://ghcr.io", "images ghcr.io/kernel-gossip v0.0.1 && monitored"},
+			{"make release VERSION=v0.0.1 && bin/publish -dir bin/release/images", "helm install kernel-gossip oci://ghcr.io", "images ghcr.io/kernel-gossip v0.0.1 && monitored"},
 			{"", "kubectl apply -f deploy/busy-loop.yaml", "kubectl get deployment busy-loop"},
 			{"", "kubectl get findings -A", ""},
 			{"", "kubectl get workloadlimits,findings -A", ""},
@@ -116,6 +116,7 @@ func steps() []step {
 func elsewhere() map[string]string {
 	const cluster, signed = "make e2e runs it, in a cluster with nodes", "only the workflow of a real release signs, because signatures go to public logs"
 	const source = "TestInstallFromSource runs it"
+	const readme = "TestOnlyTheExporter runs it"
 	return map[string]string{
 		"kubectl -n kernel-gossip-node exec":    cluster,
 		"kubectl -n kernel-gossip-node rollout": cluster,
@@ -124,6 +125,8 @@ func elsewhere() map[string]string {
 		"make install-plugin":                   source,
 		"export PATH=":                          source,
 		"make demo":                             "the tests of dev/demo run it",
+		"make run-exporter":                     readme,
+		"curl -s localhost:9955":                readme,
 		"make try":                              source,
 		"make test":                             ".ci/run runs it",
 		"cosign verify":                         signed,

@@ -36,7 +36,7 @@ func newSimulation(t *testing.T, files []string, stalenessMarkers bool) *simulat
 	t.Helper()
 	db := teststorage.New(t)
 	db.DisableCompactions()
-	engine := promql.NewEngine(promql.EngineOpts{MaxSamples: 50_000_000, Timeout: time.Hour})
+	engine := promql.NewEngine(promql.EngineOpts{MaxSamples: 50_000_000, Timeout: time.Hour, EnableAtModifier: true})
 
 	s := &simulation{t: t, files: files, storage: db, engine: promrules.EngineQueryFunc(engine, db), current: map[string]promql.Sample{}}
 	if !stalenessMarkers {

@@ -14,7 +14,7 @@ import (
 // Commands returns the command lines in the code blocks below a heading of a page. If no heading is
 // given, it reads the whole page. It removes comments and joins lines that end with a backslash.
 func Commands(root, page, heading string) ([]string, error) {
-	blocks, err := readBlocks(root, page, heading, "") // A block with a language is YAML or a diagram.
+	blocks, err := Blocks(root, page, heading, "") // A block with a language is YAML or a diagram.
 	if err != nil {
 		return nil, err
 	}
@@ -34,8 +34,8 @@ func Commands(root, page, heading string) ([]string, error) {
 	return lines, nil
 }
 
-// readBlocks returns the code blocks of one language below a heading, or on the whole page if the heading is empty.
-func readBlocks(root, page, heading, language string) ([]string, error) {
+// Blocks returns the code blocks of one language below a heading, or on the whole page if the heading is empty.
+func Blocks(root, page, heading, language string) ([]string, error) {
 	text, err := os.ReadFile(filepath.Join(root, page))
 	if err != nil {
 		return nil, err

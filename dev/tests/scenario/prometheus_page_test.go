@@ -20,21 +20,22 @@ const prometheusPage = "docs/prometheus.md"
 
 // pageExamples are the code blocks of docs/prometheus.md.
 type pageExamples struct {
-	queries                        []string
-	dashboards, webhook, ruleTests string
+	queries                                    []string
+	dashboards, webhook, routeCheck, ruleTests string
 }
 
 func readPageExamples(t T) pageExamples {
 	only := func(heading, language string) string {
-		blocks := must(readBlocks(root, prometheusPage, heading, language))(t)
+		blocks := must(Blocks(root, prometheusPage, heading, language))(t)
 		require.Len(t, blocks, 1, heading)
 		return blocks[0]
 	}
 
 	return pageExamples{
-		queries:    must(readBlocks(root, prometheusPage, "Queries", "promql"))(t),
+		queries:    must(Blocks(root, prometheusPage, "Queries", "promql"))(t),
 		dashboards: only("Dashboards", ""),
 		webhook:    only("Pixie's webhook", ""),
+		routeCheck: only("Alertmanager's webhook", ""),
 		ruleTests:  only("Test changed rules", ""),
 	}
 }
@@ -59,6 +60,7 @@ func testPrometheusPage(t *testing.T, e *env) {
 	}
 	stopRequests()
 	e.checkRouteExample(t, throttled)
+	assert.Contains(t, must(e.Shell(ctx, root, examples.routeCheck))(t), throttled.Name)
 }
 
 func (e *env) checkWebhookExample(t *testing.T, script string) {

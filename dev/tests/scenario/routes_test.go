@@ -61,7 +61,7 @@ func replaceOnce(t T, text, old, replacement string) string {
 
 // routeExample returns the configuration of kube-prometheus-stack's Alertmanager after a user has followed docs/prometheus.md.
 func routeExample(t T, slackURL string, webhook bool) string {
-	blocks := must(readBlocks(root, prometheusPage, "Route the alerts", "yaml"))(t)
+	blocks := must(Blocks(root, prometheusPage, "Route the alerts", "yaml"))(t)
 	require.Len(t, blocks, 1)
 	var values stackValues
 	require.NoError(t, yaml.UnmarshalStrict([]byte(replaceOnce(t, blocks[0], "https://slack.example/YOUR-WEBHOOK", slackURL)), &values))
@@ -80,7 +80,7 @@ func routeExample(t T, slackURL string, webhook bool) string {
 
 // readWebhookExample returns the path at which the example mounts the token, and the entries to add.
 func readWebhookExample(t T) (tokenFile string, routes, receivers []any) {
-	blocks := must(readBlocks(root, prometheusPage, "Alertmanager's webhook", "yaml"))(t)
+	blocks := must(Blocks(root, prometheusPage, "Alertmanager's webhook", "yaml"))(t)
 	require.Len(t, blocks, 3)
 	var values stackValues
 	require.NoError(t, yaml.UnmarshalStrict([]byte(blocks[0]), &values))

@@ -98,7 +98,7 @@ func writeTutorial(t T, outputs []string) string {
 
 func TestEachTutorialCommandHasAStep(t *testing.T) {
 	lines := must(Commands(root, tutorialPage, ""))(t)
-	quotes := must(readBlocks(root, tutorialPage, "", "text"))(t)
+	quotes := must(Blocks(root, tutorialPage, "", "text"))(t)
 	require.Len(t, lines, len(tutorialSteps))
 	require.Len(t, quotes, len(tutorialSteps))
 

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/kernel-gossip/kernel-gossip/dev/release/images"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program"
@@ -18,11 +19,14 @@ func main() {
 	ldflags := flag.String("ldflags", "-s -w", "flags of the linker")
 	out := flag.String("out", "../bin/images", "directory for the images")
 	binaries := flag.String("binaries", "", "directory in which to keep the binaries, by architecture; if empty, they are deleted")
+	architectures := flag.String("architectures", "amd64,arm64", "comma-separated values of GOARCH")
 	flag.Parse()
-	program.Main("images", func(ctx context.Context) error { return run(ctx, *out, *binaries, *version, *ldflags) })
+	program.Main("images", func(ctx context.Context) error {
+		return run(ctx, *out, *binaries, *version, *ldflags, strings.Split(*architectures, ","))
+	})
 }
 
-func run(ctx context.Context, out, binaries, version, ldflags string) error {
+func run(ctx context.Context, out, binaries, version, ldflags string, architectures []string) error {
 	if binaries == "" {
 		work, err := os.MkdirTemp("", "kernel-gossip-images-")
 		if err != nil {
@@ -36,7 +40,7 @@ func run(ctx context.Context, out, binaries, version, ldflags string) error {
 		return err
 	}
 	for _, p := range images.Products() {
-		index, err := p.Make(ctx, "..", binaries, version, ldflags, "amd64", "arm64")
+		index, err := p.Make(ctx, "..", binaries, version, ldflags, architectures...)
 		if err != nil {
 			return err
 		}

@@ -1,0 +1,113 @@
+package rules_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/kernel-gossip/kernel-gossip/dev/tests/scenario"
+)
+
+// readExample returns the only code block of a language below a heading.
+func readExample(t *testing.T, page, heading, language string) string {
+	t.Helper()
+	blocks, err := scenario.Blocks("../../..", page, heading, language)
+	require.NoError(t, err)
+	require.Len(t, blocks, 1)
+
+	return blocks[0]
+}
+
+// playRecommendedRules evaluates the set "workload" and further files, with one call of expose per minute.
+func playRecommendedRules(t *testing.T, end time.Duration, expose func(*simulation), further ...string) *simulation {
+	t.Helper()
+	files, err := filepath.Glob("../../../rules/by-workload/*.rules.yml")
+	require.NoError(t, err)
+
+	const stalenessMarkers = true
+	s := newSimulation(t, append(files, further...), stalenessMarkers)
+	for now := time.Duration(0); now <= end; now += minute {
+		s.set("exporter_build_info", 1)
+		expose(s)
+		s.advance(now)
+	}
+
+	return s
+}
+
+func TestReadmeQueryAndAlert(t *testing.T) {
+	const heading, end = "Who is harmed?", 25 * minute
+	s := playRecommendedRules(t, end, func(s *simulation) {
+		s.scrape(replica{kind: "Deployment", workload: "web", pod: "web-0", serves: true, harms: []harm{requestsDelayed}}, minute)
+		s.scrape(replica{kind: "Deployment", workload: "calm", pod: "calm-0", serves: true}, minute)
+	})
+
+	harmed := s.query(readExample(t, "README.md", heading, "promql"), end)
+	require.Len(t, harmed, 1)
+	assert.Equal(t, "web", harmed[0].Metric.Get("workload"))
+	assert.InDelta(t, 0.15, harmed[0].F, 0.001)
+
+	firing := s.listFiring()
+	require.Len(t, firing, 1)
+	alert := firing[0]
+	assert.Equal(t, "KernelGossipCPULimitHarmful", alert.Labels.Get("alertname"))
+
+	shown := strings.Join(strings.Fields(readExample(t, "README.md", heading, "text")), " ")
+	assert.Equal(t, alert.Annotations.Get("description"), shown)
+}
+
+// A throttled workload gets our warning or the guide's alert, unless its requests show that it is unharmed.
+func TestMigrationLosesNoAlert(t *testing.T) {
+	const ours, guides = "KernelGossipCPULimitHarmful", "CPUThrottlingHighUncovered"
+	file := filepath.Join(t.TempDir(), "migration.yml")
+	rules := readExample(t, "docs/comparison.md", "Migrating from CPUThrottlingHigh", "yaml")
+	require.NoError(t, os.WriteFile(file, []byte(rules), 0o600))
+
+	workloads := map[string]struct {
+		serves                                 bool
+		harms                                  []harm
+		throttleRatio, queueSeconds, saturated float64
+		withheld                               string
+		want                                   []string
+	}{
+		"unix-socket":     {throttleRatio: 0.4, queueSeconds: 0.6, want: []string{guides}},
+		"batch":           {throttleRatio: 0.9, want: []string{guides}},
+		"long-polls":      {serves: true, throttleRatio: 0.4, withheld: "held", want: []string{guides}},
+		"behind-a-pool":   {serves: true, throttleRatio: 0.4, queueSeconds: 0.6, want: []string{guides}},
+		"delayed":         {serves: true, harms: []harm{requestsDelayed}, throttleRatio: 0.4, queueSeconds: 0.6, want: []string{ours}},
+		"unharmed-server": {serves: true, throttleRatio: 0.4},
+		"short-queue":     {serves: true, throttleRatio: 0.4, queueSeconds: 0.01},
+		"saturated":       {serves: true, throttleRatio: 1, saturated: 1, want: []string{guides}},
+		"calm-consumer":   {throttleRatio: 0.009},
+	}
+	s := playRecommendedRules(t, 25*minute, func(s *simulation) {
+		for name, w := range workloads {
+			s.scrape(replica{kind: "Deployment", workload: name, pod: name + "-calm", serves: w.serves}, minute)
+
+			r := replica{kind: "Deployment", workload: name, pod: name + "-busy", serves: w.serves, harms: w.harms}
+			s.scrape(r, minute)
+			s.increase("cpu_effective_throttled_periods_total", 600*w.throttleRatio, r.labels()...)
+			s.set("cpu_saturated", w.saturated, r.labels()...)
+			if w.queueSeconds > 0 {
+				s.set("cpu_throttle_queue_seconds", w.queueSeconds, r.labels()...)
+			}
+			if w.withheld != "" {
+				s.set("requests_withheld", 1, r.labels("reason", w.withheld)...)
+			}
+		}
+	}, file)
+
+	firing := map[string][]string{}
+	for _, alert := range s.listFiring() {
+		name := alert.Labels.Get("workload")
+		firing[name] = append(firing[name], alert.Labels.Get("alertname"))
+	}
+	for name, w := range workloads {
+		assert.Equal(t, w.want, firing[name], name)
+	}
+}
