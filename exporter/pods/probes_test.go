@@ -20,7 +20,5 @@ func TestProbesPerSecond(t *testing.T) {
 			{Name: "none"},
 		},
 	}}
-	for name, want := range map[string]float64{"sidecar": 0.5, "both": 1.1, "tcp": 0, "none": 0, "ephemeral": 0} {
-		assert.InDelta(t, want, probesPerSecond(p, name), 1e-9, name)
-	}
+	assert.InDelta(t, 0.5+0.1+1, probesPerSecond(p), 1e-9)
 }

@@ -18,7 +18,7 @@ type Container struct {
 	// Sidecar reports whether this is an init container that keeps running alongside the others
 	// (restartPolicy: Always).
 	Sidecar bool
-	// ProbesPerSecond is how often the liveness and readiness probes run. It counts only probes
+	// ProbesPerSecond is how often the pod's liveness and readiness probes run. It counts only probes
 	// that can send a request to the container.
 	ProbesPerSecond float64
 	// ExecProbes is set only for the current container.

@@ -18,6 +18,7 @@ const serverID = 2
 type traffic struct {
 	every             int // seconds between arrivals
 	measured, skipped uint64
+	internal          uint64 // the part of measured
 	delay, interval   time.Duration
 	held              uint64        // the part of skipped
 	backend           time.Duration // added to each request
@@ -48,6 +49,7 @@ func (s sampling) serve(t *testing.T, seconds int, load traffic) Container {
 			total := s.m.requests[serverID]
 			total.Skipped += load.skipped
 			total.Held += load.held
+			total.Internal += load.internal
 			total.Buckets[20].Count += load.measured
 			total.Buckets[20].Duration += time.Duration(load.measured) * (load.backend + load.delay + 10*time.Millisecond)
 			total.Buckets[20].Throttled += time.Duration(load.measured) * load.delay
@@ -93,6 +95,30 @@ func TestWhoseRequestsAreHarmed(t *testing.T) {
 		got := startServer("Deployment", time.Hour, c.probes).serve(t, 120, c.load)
 		assert.Equal(t, c.server, got.Latency != nil, name)
 		assert.Equal(t, c.harmed, got.RequestsHarmed, name)
+	}
+}
+
+func TestRequestsToItselfAreNoClients(t *testing.T) {
+	const seconds = 15
+	for name, c := range map[string]struct {
+		requests, internal, probes uint64 // in those seconds
+		exec                       []pods.ExecProbe
+		server                     bool
+	}{
+		"an idle sidecar passes a scrape and a probe on": {requests: 9, internal: 4, probes: 4},
+		"as many requests from clients":                  {requests: 9, probes: 4, server: true},
+		"a proxy and its backend in one container":       {requests: 18, internal: 9, probes: 4, server: true},
+		"an exec probe is subtracted once":               {requests: 10, internal: 5, probes: 5, exec: []pods.ExecProbe{{Period: 3 * time.Second}}, server: true},
+		"a busy client in the container":                 {requests: 60, internal: 60, server: true},
+	} {
+		s := startServer("Deployment", time.Hour, float64(c.probes)/seconds)
+		container := s.m.containers["c1"]
+		container.ExecProbes = c.exec
+		s.m.containers["c1"] = container
+
+		got := s.serve(t, 400, traffic{every: seconds, measured: c.requests, internal: c.internal, delay: 300 * time.Millisecond, interval: 80 * time.Millisecond})
+		assert.Equal(t, c.server, got.Latency != nil, name)
+		assert.Equal(t, c.server, got.RequestsHarmed, name)
 	}
 }
 
