@@ -425,6 +425,12 @@ type ContainerRestart struct {
 	StoppedBeforePercent      *float64 `json:"stopped_before_percent,omitempty"`
 	RunqueueWaitBeforePercent *float64 `json:"runqueue_wait_before_percent,omitempty"`
 
+	// ThrottledSidecar is another container of the pod that was throttled for at least half of the time
+	// while the probe failed. Its two percentages correspond to StoppedPercent and StoppedBeforePercent.
+	ThrottledSidecar              string   `json:"throttled_sidecar,omitempty" is:"label"`
+	SidecarThrottledPercent       *float64 `json:"sidecar_throttled_percent,omitempty"`
+	SidecarThrottledBeforePercent *float64 `json:"sidecar_throttled_before_percent,omitempty"`
+
 	CPULimit            *float64 `json:"cpu_limit,omitempty"`             // cores
 	PodCPULimit         *float64 `json:"pod_cpu_limit,omitempty"`         // cores, if the pod has a limit of its own
 	RecommendedCPULimit *float64 `json:"recommended_cpu_limit,omitempty"` // cores

@@ -36,6 +36,8 @@ type Signal struct {
 	Process  *Process  // security_event and container_restart; may be nil
 	// Contention is set for cpu_starvation and container_restart.
 	Contention Contention
+	// ThrottledSidecar may be set for container_restart.
+	ThrottledSidecar string
 	// Values holds the evidence of all other signal types, as numbers by field name.
 	Values map[string]float64
 	// Alert is set for TypeAlert. Its evidence is in CPU and Values.
@@ -234,6 +236,7 @@ func (s *Signal) decodeAs(kind string, item []byte) error {
 	case *ContainerRestart:
 		s.Contention = e.Contention
 		s.Process = e.Process
+		s.ThrottledSidecar = e.ThrottledSidecar
 	}
 
 	if err != nil {
@@ -417,6 +420,12 @@ func (s Signal) Validate(now time.Time) error {
 	for _, part := range []any{&s.Head, s.CPU, s.Reported, s.Birth, s.Process, s.Alert, &s.Contention} {
 		if err := Validate(part, now); err != nil {
 			return err
+		}
+	}
+
+	if s.ThrottledSidecar != "" {
+		if err := checkText(s.ThrottledSidecar, `is:"label"`); err != nil {
+			return At("throttled_sidecar", err)
 		}
 	}
 

@@ -114,6 +114,7 @@ func TestValidateNamesTheField(t *testing.T) {
 		{"throttled_idle_percent", throttle, func(s *Signal) { s.CPU.ThrottledIdlePercent = new(101.0) }},
 		{"throttled_requests_percent", throttle, func(s *Signal) { s.CPU.ThrottledRequestsPercent = new(101.0) }},
 		{"throttled_request_seconds", throttle, func(s *Signal) { s.CPU.ThrottledRequestSeconds = new(-1.0) }},
+		{"throttled_sidecar", starvation, func(s *Signal) { s.ThrottledSidecar = "a\nb" }},
 		{"cpu_taken_by", starvation, func(s *Signal) { s.Contention.CPUTakenBy = make([]Neighbour, 4) }},
 		{"cpu_taken_by[0].name", starvation, func(s *Signal) { s.Contention.CPUTakenBy[0].Name = "a\nb" }},
 		{"cpu_taken_by[0].wait_percent", starvation, func(s *Signal) { s.Contention.CPUTakenBy[0].WaitPercent = 101 }},
@@ -193,7 +194,8 @@ func TestEveryFieldIsRead(t *testing.T) {
 		case *ContainerRestart:
 			assert.Equal(t, e.Contention, s.Contention)
 			assert.Equal(t, e.Process, s.Process)
-			assert.Len(t, s.Values, reflect.TypeOf(*e).NumField()-3, "Head, Contention and Process add no values")
+			assert.Equal(t, e.ThrottledSidecar, s.ThrottledSidecar)
+			assert.Len(t, s.Values, reflect.TypeOf(*e).NumField()-4, "Head, Contention, Process and ThrottledSidecar add no values")
 		}
 		assert.Equal(t, made.About(), s.Head)
 	}

@@ -633,6 +633,12 @@ spec:
                       the measured window.
                     minimum: 0
                     type: number
+                  throttledSidecar:
+                    description: |-
+                      ThrottledSidecar is another container of the pod that was throttled while the restarted
+                      container's probe failed.
+                    maxLength: 63
+                    type: string
                   values:
                     additionalProperties:
                       type: number

@@ -31,7 +31,6 @@ type instance struct {
 
 	cpuLimit, recommendedLimit float64 // in cores; 0 if the value is absent or unknown
 	unlimited                  bool    // the container is known to have no CPU limit
-	cpus                       int
 	cpuPeriod                  time.Duration
 	workingSet, memoryLimit    uint64
 
@@ -86,7 +85,6 @@ func (i *instance) observeSample(now time.Time, c *sampler.Container) {
 	if c.Limit != nil {
 		i.cpuPeriod = c.Limit.Period
 	}
-	i.cpus = c.CPUs
 	i.cpuLimit, _ = c.LimitCores()
 	i.unlimited = c.Limit != nil && i.cpuLimit == 0
 	if c.Needed != nil && c.Needed.Recommended > i.cpuLimit {

@@ -1,6 +1,7 @@
 package whisper
 
 import (
+	"cmp"
 	"slices"
 	"syscall"
 	"time"
@@ -17,10 +18,13 @@ const (
 	usualBaselineLength = time.Minute
 	// minGrace is the least time that the kubelet leaves between the stop signal and SIGKILL.
 	minGrace = 2 * time.Second
+	// defaultCPUPeriod is assumed for a pod's other containers if the restarted container has no limit.
+	defaultCPUPeriod = 100 * time.Millisecond
 )
 
 // addProbeFailure extends the event with the probe whose failure may have ended the instance. It
-// also adds the kernel's measurements for the time in which that probe would have failed.
+// also adds the kernel's measurements for the time in which that probe would have failed. history
+// covers the whole pod.
 func (i *instance) addProbeFailure(out *event.ContainerRestart, restart *pods.Restart, history event.Record) {
 	probe, startup := i.activeProbe(restart)
 	if probe != nil {
@@ -39,10 +43,11 @@ func (i *instance) addProbeFailure(out *event.ContainerRestart, restart *pods.Re
 	recorded := &history.Containers[index]
 	life := steps(recorded.Steps)
 	ended := *recorded.Ended
+	cpuPeriod := cmp.Or(i.cpuPeriod, defaultCPUPeriod)
 	if probe == nil { // no probe can have caused the restart, so describe the last minute
 		lastMinute := life.between(ended.Add(-maxTrailSpan), ended)
 		out.PeriodSeconds = new(maxTrailSpan.Seconds())
-		out.StoppedPercent = lastMinute.throttledPercent(i.cpus)
+		out.StoppedPercent = lastMinute.throttledPercentAt(cpuPeriod)
 		out.RunqueueWaitPercent = lastMinute.waitPercent()
 		lastMinute.addContention(out)
 	} else {
@@ -55,8 +60,7 @@ func (i *instance) addProbeFailure(out *event.ContainerRestart, restart *pods.Re
 			probe:          probe,
 			isStartupProbe: startup,
 			history:        life,
-			cpus:           i.cpus,
-			cpuPeriod:      i.cpuPeriod,
+			cpuPeriod:      cpuPeriod,
 			startedAt:      began,
 			firstRunAt:     began.Add(probe.Delay),
 			endedAt:        ended,
@@ -70,6 +74,7 @@ func (i *instance) addProbeFailure(out *event.ContainerRestart, restart *pods.Re
 
 		f.earliestKill, f.latestKill = i.killDecisionRange(restart, ended, probe.Grace)
 		f.addMeasurements(out)
+		f.addThrottledSidecar(out, history.Containers)
 	}
 
 	if i.unlimited && out.StoppedPercent == nil {
@@ -101,7 +106,6 @@ type probeFailure struct {
 	probe          *pods.Probe
 	isStartupProbe bool
 	history        steps
-	cpus           int
 	cpuPeriod      time.Duration
 	// startedAt is when the container started or, if there is a startup probe, when that
 	// probe passed.
@@ -159,7 +163,7 @@ func (f *probeFailure) addThrottlingSinceStart(out *event.ContainerRestart) {
 	for _, killAt := range []time.Time{f.earliestKill, f.latestKill} {
 		if killAt.Sub(f.startedAt) >= minTimeToKill {
 			sinceStart := f.history.between(f.startedAt, killAt)
-			out.StoppedPercent = higherOf(out.StoppedPercent, sinceStart.throttledPercent(f.cpus))
+			out.StoppedPercent = higherOf(out.StoppedPercent, sinceStart.throttledPercentAt(f.cpuPeriod))
 		}
 	}
 }
@@ -245,7 +249,7 @@ func (f *probeFailure) throttledInRuns(from, to time.Time) (perRun []float64) {
 	interval := probeInterval(f.probe)
 	for end := to; !end.Add(-interval).Before(from) && end.After(f.history[0].Start); end = end.Add(-interval) {
 		inInterval := f.history.between(end.Add(-interval), end)
-		if worst := inInterval.peakThrottledPercent(f.probe.Timeout, f.cpus); worst != nil {
+		if worst := inInterval.peakThrottledPercent(f.probe.Timeout, f.cpuPeriod); worst != nil {
 			perRun = append(perRun, max(*worst, f.splitBurstPercent(inInterval)))
 		}
 	}
@@ -259,7 +263,7 @@ func (f *probeFailure) throttledInRuns(from, to time.Time) (perRun []float64) {
 func (f *probeFailure) splitBurstPercent(interval steps) (peak float64) {
 	timeout := max(f.probe.Timeout.Seconds(), 1)
 	windowSteps := int(timeout) + 1
-	usualPercent := interval.medianThrottledPercent(f.cpus)
+	usualPercent := interval.medianThrottledPercent(f.cpuPeriod)
 
 	for start := 0; start+windowSteps <= len(interval); start++ {
 		window := interval[start : start+windowSteps]
@@ -269,7 +273,7 @@ func (f *probeFailure) splitBurstPercent(interval steps) (peak float64) {
 			burstSeconds += float64(ptr.Deref(s.ThrottledPeriods, 0)) * f.cpuPeriod.Seconds()
 		}
 
-		percent := ptr.Deref(window.throttledPercent(f.cpus), 0)
+		percent := ptr.Deref(window.throttledPercentAt(f.cpuPeriod), 0)
 		inBurst := percent*seconds - usualPercent*(seconds-timeout)
 		peak = max(peak, inBurst/max(timeout, burstSeconds)) // A longer burst does not fit into one run.
 	}
@@ -278,10 +282,10 @@ func (f *probeFailure) splitBurstPercent(interval steps) (peak float64) {
 }
 
 // medianThrottledPercent returns the throttled share of a typical step. There must be at least one step.
-func (all steps) medianThrottledPercent(cpus int) float64 {
+func (all steps) medianThrottledPercent(cpuPeriod time.Duration) float64 {
 	percents := make([]float64, len(all))
 	for i := range all {
-		percents[i] = ptr.Deref(all[i:i+1].throttledPercent(cpus), 0)
+		percents[i] = ptr.Deref(all[i:i+1].throttledPercentAt(cpuPeriod), 0)
 	}
 
 	slices.Sort(percents)
@@ -290,12 +294,12 @@ func (all steps) medianThrottledPercent(cpus int) float64 {
 
 // peakThrottledPercent slides a window over one-second steps, and returns the highest percentage of throttled
 // time in that window. It returns nil if throttling was not measured.
-func (all steps) peakThrottledPercent(window time.Duration, cpus int) (peak *float64) {
+func (all steps) peakThrottledPercent(window time.Duration, cpuPeriod time.Duration) (peak *float64) {
 	windowSteps := min(int(window.Seconds()), len(all))
 	windowSteps = max(windowSteps, 1)
 
 	for start := 0; start+windowSteps <= len(all); start++ {
-		peak = higherOf(peak, all[start:start+windowSteps].throttledPercent(cpus))
+		peak = higherOf(peak, all[start:start+windowSteps].throttledPercentAt(cpuPeriod))
 	}
 
 	return peak

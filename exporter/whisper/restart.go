@@ -139,7 +139,6 @@ func (r *restartFollower) event(head event.Head, c *sampler.Container) event.Eve
 		Namespace: head.Namespace,
 		Pod:       head.PodName,
 		PodUID:    head.PodUID,
-		Container: head.ContainerName,
 		Step:      time.Second,
 	}))
 

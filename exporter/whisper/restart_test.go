@@ -388,6 +388,18 @@ func TestRestartReportsAGuaranteedPod(t *testing.T) {
 	}
 }
 
+func TestThrottledShareIgnoresTheNumberOfCPUs(t *testing.T) {
+	for _, cpus := range []float64{1, 10, 64, 192} {
+		// Threads on all CPUs are throttled for 20 ms of each period.
+		busy := steps{{Seconds: 1, Periods: new(uint64(10)), ThrottledPeriods: new(uint64(10)), ThrottledSeconds: new(0.2 * cpus), CPUSeconds: new(0.8 * cpus)}}
+		assert.InDelta(t, 20, *busy.throttledPercentAt(defaultCPUPeriod), 0.1, "busy on %v CPUs", cpus)
+
+		// An idle container is throttled for 95 ms in each of two periods.
+		burst := steps{{Seconds: 1, Periods: new(uint64(4)), ThrottledPeriods: new(uint64(2)), ThrottledSeconds: new(0.19 * cpus), CPUSeconds: new(0.01 * cpus)}}
+		assert.InDelta(t, 19, *burst.throttledPercentAt(defaultCPUPeriod), 1.1, "a burst on %v CPUs", cpus)
+	}
+}
+
 // An idle container waits for 0.8 s whenever it is probed, which is too little to count as starvation.
 func TestTheBaselineHasWaitsThatAreAsLong(t *testing.T) {
 	began := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
@@ -395,7 +407,7 @@ func TestTheBaselineHasWaitsThatAreAsLong(t *testing.T) {
 
 	for waitsFrom, wantsBaseline := range map[int]bool{0: true, 170: false} {
 		f := probeFailure{
-			probe: &pods.Probe{Timeout: time.Second, Period: 10 * time.Second, Failures: 3}, cpus: 2,
+			probe:     &pods.Probe{Timeout: time.Second, Period: 10 * time.Second, Failures: 3},
 			startedAt: began, firstRunAt: began, earliestKill: ended, latestKill: ended, endedAt: ended,
 		}
 		for second := range 200 {

@@ -58,6 +58,9 @@ type Diagnosis struct {
 	ProbeNotRuledOut bool
 	// Throttling and CPUWait are set if a probe failed.
 	Throttling, CPUWait Role
+	// SidecarSuspected reports that the throttling of another container of the pod can explain the failed
+	// probe. It does not change Cause, because the path of the probe is unknown.
+	SidecarSuspected bool
 	// MemoryStalled reports that stalls on memory may have made the probe fail.
 	MemoryStalled bool
 }
@@ -76,7 +79,7 @@ func (d Diagnosis) NeedsHigherLimit() bool {
 // ApplicationAtFault reports whether the application is to blame for a failed probe. That is the
 // case if the measurements show that the kernel did not delay the container.
 func (d Diagnosis) ApplicationAtFault() bool {
-	return d.Cause == Probe && d.Throttling == RuledOut && d.CPUWait == RuledOut && !d.MemoryStalled
+	return d.Cause == Probe && d.Throttling == RuledOut && d.CPUWait == RuledOut && !d.MemoryStalled && !d.SidecarSuspected
 }
 
 // Diagnose determines the cause of a restart from the evidence.
@@ -140,10 +143,11 @@ func looksTerminated(r evidence.Restart) bool {
 
 func diagnoseProbeFailure(r evidence.Restart) Diagnosis {
 	d := Diagnosis{
-		Cause:         Probe,
-		Throttling:    roleOfThrottling(r),
-		CPUWait:       roleOfCPUWait(r.Failing),
-		MemoryStalled: r.Failing.MemoryStallPercent.AtLeast(negligiblePercent) == evidence.Yes,
+		Cause:            Probe,
+		Throttling:       roleOfThrottling(r),
+		CPUWait:          roleOfCPUWait(r.Failing),
+		SidecarSuspected: isSidecarSuspected(r.Failing),
+		MemoryStalled:    r.Failing.MemoryStallPercent.AtLeast(negligiblePercent) == evidence.Yes,
 	}
 
 	switch {
@@ -169,6 +173,13 @@ func roleOfThrottling(r evidence.Restart) Role {
 	}
 
 	return RuledOut
+}
+
+// isSidecarSuspected reports whether another container was throttled enough to make the probe fail. A
+// sidecar that was throttled as much while the probe passed is no suspect.
+func isSidecarSuspected(f evidence.Failing) bool {
+	sidecar := evidence.Failing{ThrottledPercent: f.SidecarThrottledPercent, ThrottledBeforePercent: f.SidecarThrottledBeforePercent}
+	return sidecar.ThrottledPercent.Or(0) >= explainsPercent && ThrottledAsBefore(sidecar) != evidence.Yes
 }
 
 // roleOfCPUWait returns how much waiting for a CPU contributed to the failure of a probe.

@@ -73,6 +73,9 @@ type Failing struct {
 	CPUWaitPercent         Number `key:"runqueue_wait_percent"`
 	CPUWaitBeforePercent   Number `key:"runqueue_wait_before_percent"`
 	MemoryStallPercent     Number `key:"memory_stall_percent"`
+
+	SidecarThrottledPercent       Number `key:"sidecar_throttled_percent"`
+	SidecarThrottledBeforePercent Number `key:"sidecar_throttled_before_percent"`
 }
 
 // DecodeRestart reads the values of a container_restart finding.

@@ -12,6 +12,7 @@ import (
 // kubelet did, what the kernel measured while the probe was failing, and what follows from that.
 func explainProbeFailure(f Finding, r evidence.Restart, d crashloop.Diagnosis) Advice {
 	a := Advice{Severity: Warning}
+	sidecar := describeSidecar(f.Evidence.ThrottledSidecar, r.Failing)
 	var verdict, caveat string
 	switch {
 	case d.Cause == crashloop.CPULimit:
@@ -31,6 +32,10 @@ func explainProbeFailure(f Finding, r evidence.Restart, d crashloop.Diagnosis) A
 		verdict = fmt.Sprintf("%s, so the CPU limit likely contributed but may not be the only cause. To rule it out, %s", describeThrottlingDuringProbe(r), clause)
 		caveat, _ = hangCaveat(r)
 		a.Recommendations = []Recommendation{fix}
+	case d.SidecarSuspected:
+		verdict = sidecar + ". If the probe passes through that container or depends on it, that container's CPU limit is the likely cause: raise that limit"
+		caveat = "If the probe does not involve that container, look for a hang in the application. " + previousLogsHint
+		sidecar = "" // It needs no insight of its own.
 	case d.ApplicationAtFault():
 		verdict = "The container was neither throttled nor waiting for a CPU long enough to explain the failure, so the cause is in the application or in something that it depends on. " + previousLogsHint
 	case crashloop.WaitedAsBefore(r.Failing) && d.Throttling == crashloop.RuledOut && !d.MemoryStalled:
@@ -43,6 +48,9 @@ func explainProbeFailure(f Finding, r evidence.Restart, d crashloop.Diagnosis) A
 	a.Insights = []string{describeKill(r.Probe, d) + ". " + verdict}
 	if caveat != "" {
 		a.Insights = append(a.Insights, caveat)
+	}
+	if sidecar != "" {
+		a.Insights = append(a.Insights, sidecar+". If the probe passes through that container, check its CPU limit too")
 	}
 	if d.Inferred {
 		a.Insights = append(a.Insights, "The probe failure is inferred from how the container was stopped. The kubelet's Event is missing, which is normal in a crash loop because Events are rate-limited")
@@ -81,6 +89,25 @@ func describeThrottlingDuringProbe(r evidence.Restart) string {
 	return fmt.Sprintf("The container was throttled %.0f%% of the time while the probe failed", r.Failing.ThrottledPercent.Or(0))
 }
 
+// describeSidecar describes the throttling of another container of the pod, or returns "" if there was none.
+func describeSidecar(name string, f evidence.Failing) string {
+	during, throttled := f.SidecarThrottledPercent.Positive()
+	if !throttled {
+		return ""
+	}
+
+	subject := "The pod's container " + name
+	if name == "" { // An outdated CRD drops the name.
+		subject = "Another container of the pod"
+	}
+
+	text := fmt.Sprintf("%s was throttled %.0f%% of the time while the probe failed", subject, during)
+	if before, known := f.SidecarThrottledBeforePercent.Get(); known {
+		text += fmt.Sprintf(", and %.0f%% before", before)
+	}
+	return text
+}
+
 // raiseForProbe returns the recommendation for a container whose probe failed while it was throttled,
 // and the same advice as a clause. The clause has no number, because the limit of the workload may
 // replace the pod's.
@@ -108,7 +135,6 @@ func describeProbeChange(f *Finding) string {
 func hangCaveat(r evidence.Restart) (string, Confidence) {
 	const nextStep = "If the restarts continue at the higher limit, look for a hang in the application"
 	before := r.Failing.ThrottledBeforePercent.Or(0)
-	failedWithoutTimeout := r.Probe.Failed.Known() && r.Probe.TimedOut.Or(0) == 0
 	switch wasAlreadyThrottled := crashloop.ThrottledAsBefore(r.Failing); {
 	case wasAlreadyThrottled == evidence.Yes:
 		return fmt.Sprintf("The container was already throttled %.0f%% of the time while the probe still passed, so the throttling does not rule out a deadlock. %s", before, nextStep), Low
@@ -116,8 +142,6 @@ func hangCaveat(r evidence.Restart) (string, Confidence) {
 		return "The container did not finish starting before the probe gave up. " + nextStep, Medium
 	case wasAlreadyThrottled == evidence.Unknown:
 		return "The container may have started so slowly that the probe never passed. " + nextStep, Medium
-	case failedWithoutTimeout:
-		return fmt.Sprintf("While the probe still passed, the container was throttled %.0f%% of the time. The failures that the kubelet reported were errors, not timeouts, so throttling is a less likely cause. %s", before, nextStep), Low
 	}
 
 	return fmt.Sprintf("While the probe still passed, the container was throttled %.0f%% of the time. %s", before, nextStep), Medium

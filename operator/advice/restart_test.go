@@ -22,7 +22,7 @@ func merged(all ...values) values {
 }
 
 func restartWith(v values, p *event.Process) Advice {
-	s := event.Signal{Head: event.Head{Type: event.TypeContainerRestart}, Values: v, Process: p}
+	s := event.Signal{Head: event.Head{Type: event.TypeContainerRestart}, Values: v, Process: p, ThrottledSidecar: "proxy"}
 	s.Contention.CPUTakenBy = []event.Neighbour{{Name: "ci/build/make", WaitPercent: 70}}
 	return adviceOn(s)
 }
@@ -46,8 +46,8 @@ func TestRestartAfterAFailedProbe(t *testing.T) {
 			killed + limit, "the throttling does not rule out a deadlock", Low},
 		{"connection refused from the start", RestartByLimit, merged(probe, values{"probe_killed": 1, "probe_failed": 3, "stopped_percent": 87}),
 			killed + limit, "started so slowly", Medium},
-		{"status 500", RestartByLimit, merged(probe, values{"probe_killed": 1, "probe_failed": 3, "stopped_percent": 87, "stopped_before_percent": 0}),
-			killed + limit, "errors, not timeouts", Low},
+		{"a proxy turns the timeout into status 500", RestartByLimit, merged(probe, values{"probe_killed": 1, "probe_failed": 3, "stopped_percent": 87, "stopped_before_percent": 0}),
+			killed + limit, "the container was throttled 0%", Medium},
 		{"startup probe", RestartByLimit, merged(timedOut, values{"startup_probe": 1, "stopped_percent": 87}),
 			"Killed by the kubelet. Its startup probe (1 s) failed 3 times. " + limit, "did not finish starting", Medium},
 		{"no Events", RestartByLimit, merged(probe, values{"signal": 3, "runtime_signal": 1, "exit_code": 0, "stopped_percent": 87}),
@@ -64,6 +64,12 @@ func TestRestartAfterAFailedProbe(t *testing.T) {
 			killed + "The cause is unknown. The container waited about as much for a CPU while the probe still passed (72% of its runnable time, and then 80%). Look for a hang in the application. See kubectl logs --previous.", "", ""},
 		{"a deadlock", RestartByProbe, merged(timedOut, values{"stopped_percent": 0, "runqueue_wait_seconds": 0.2}),
 			killed + "The container was neither throttled nor waiting for a CPU long enough to explain the failure, so the cause is in the application or in something that it depends on. See kubectl logs --previous.", "", ""},
+		{"a sidecar became throttled", RestartByProbe, merged(timedOut, values{"stopped_percent": 0, "runqueue_wait_seconds": 0, "sidecar_throttled_percent": 90, "sidecar_throttled_before_percent": 0}),
+			killed + "The pod's container proxy was throttled 90% of the time while the probe failed, and 0% before. If the probe passes through that container or depends on it, that container's CPU limit is the likely cause: raise that limit.", "look for a hang", ""},
+		{"a deadlock beside a sidecar that is always throttled", RestartByProbe, merged(timedOut, values{"stopped_percent": 0, "runqueue_wait_seconds": 0, "sidecar_throttled_percent": 90, "sidecar_throttled_before_percent": 88}),
+			killed + "The container was neither throttled nor waiting for a CPU long enough to explain the failure, so the cause is in the application or in something that it depends on. See kubectl logs --previous.", "and 88% before", ""},
+		{"both containers are throttled", RestartByLimit, merged(timedOut, values{"stopped_percent": 87, "sidecar_throttled_percent": 90}),
+			killed + limit, "container proxy was throttled 90%", Medium},
 		{"nothing measured", RestartByProbe, timedOut,
 			killed + "The cause is unknown. Throttling was not measured. Waiting for a CPU was not measured.", "", ""},
 		{"waits not measured", RestartByProbe, merged(timedOut, values{"stopped_percent": 0}),

@@ -354,6 +354,12 @@ type Evidence struct {
 	// background work. A value above 30 means that the container is saturated, and the wait is unknown.
 	QueueSeconds *Seconds `json:"queueSeconds,omitempty"`
 
+	// ThrottledSidecar is another container of the pod that was throttled while the restarted
+	// container's probe failed.
+	//
+	// +kubebuilder:validation:MaxLength=63
+	ThrottledSidecar string `json:"throttledSidecar,omitempty"`
+
 	// CPUTakenBy lists the containers that used the CPU while the affected container waited, with
 	// the largest share first.
 	//
