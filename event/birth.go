@@ -142,34 +142,57 @@ const unixMs = 1e11
 
 // normalize converts the shorthand forms that senders may use to the canonical form.
 func (b *Birth) normalize() {
+	b.makeTimelineRelative()
+	b.mergeUntimedSyscalls()
+	b.moveIptablesRules()
+}
+
+// makeTimelineRelative converts Unix times to the time since the earliest step.
+func (b *Birth) makeTimelineRelative() {
 	start := math.Inf(1)
 	for _, s := range b.Timeline {
 		start = min(start, s.TimestampMs)
 	}
-	if len(b.Timeline) > 0 && start >= unixMs {
-		for i := range b.Timeline {
-			b.Timeline[i].TimestampMs -= start
-		}
+	if start < unixMs {
+		return
 	}
-	known := map[string]int{}
-	calls := b.Syscalls[:0]
+
+	for i := range b.Timeline {
+		b.Timeline[i].TimestampMs -= start
+	}
+}
+
+// mergeUntimedSyscalls adds up the entries that have the same name and no timestamp. An entry without a
+// count stands for one call.
+func (b *Birth) mergeUntimedSyscalls() {
+	indexByName := map[string]int{}
+	merged := b.Syscalls[:0]
 	for _, c := range b.Syscalls {
 		c.Count = max(c.Count, 1)
-		if i, ok := known[c.Name]; ok && c.Timestamp.IsZero() {
-			calls[i].Count += c.Count
-			continue
+
+		switch i, seen := indexByName[c.Name]; {
+		case !c.Timestamp.IsZero():
+			merged = append(merged, c)
+		case seen:
+			merged[i].Count += c.Count
+		default:
+			indexByName[c.Name] = len(merged)
+			merged = append(merged, c)
 		}
-		if c.Timestamp.IsZero() {
-			known[c.Name] = len(calls)
-		}
-		calls = append(calls, c)
 	}
-	b.Syscalls = calls
-	if b.IptablesRules != nil {
-		b.Network = cmp.Or(b.Network, &BirthNetwork{})
-		b.Network.FirewallRules = cmp.Or(b.Network.FirewallRules, b.IptablesRules)
-		b.IptablesRules = nil
+
+	b.Syscalls = merged
+}
+
+// moveIptablesRules replaces IptablesRules with Network.FirewallRules, which takes precedence.
+func (b *Birth) moveIptablesRules() {
+	if b.IptablesRules == nil {
+		return
 	}
+
+	b.Network = cmp.Or(b.Network, &BirthNetwork{})
+	b.Network.FirewallRules = cmp.Or(b.Network.FirewallRules, b.IptablesRules)
+	b.IptablesRules = nil
 }
 
 // consistent checks fields that depend on each other, which tags can't express.

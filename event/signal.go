@@ -196,8 +196,7 @@ func typeOf(fields map[string]json.RawMessage) (kind string, wrapped bool, err e
 	return found[0], true, nil
 }
 
-// decodeAs fills s from an event of a known type. If the type has no struct in Signal, the event's numbers
-// are stored in s.Values.
+// decodeAs fills s from an event of a known type.
 func (s *Signal) decodeAs(kind string, item []byte) error {
 	d, err := newDecoder(item)
 	if err != nil {
@@ -205,44 +204,14 @@ func (s *Signal) decodeAs(kind string, item []byte) error {
 	}
 
 	decoded := newEventsByType()[kind]
-	err = d.decode(decoded)
-	s.Head = decoded.About()
-	hasTypedEvidence := kind == TypeCPUThrottle || kind == TypePodCreation || kind == TypeCPUReported
-	if err == nil && !hasTypedEvidence {
-		s.Values, err = readNumericFields(item)
+	if err := d.decode(decoded); err != nil {
+		return err
 	}
-
-	switch e := decoded.(type) {
-	case *CPUThrottle:
-		s.CPU = &e.CPU
-		if e.Resolved && d.missingNumberErr != nil { // a resolved event may omit throttle_percentage
-			s.CPU = nil
-		}
-	case *PodCreation:
-		e.normalize()
-		s.Birth = &e.Birth
-	case *CPUReported:
-		s.Reported = &e.Reported
-	case *SecurityEvent:
-		if err == nil {
-			err = s.storeSecurityEvent(e)
-		}
-	case *NetworkIssue:
-		if err == nil {
-			err = s.storeCounts("drop_reasons", "drops_", e.DropReasons)
-		}
-	case *CPUStarvation:
-		s.Contention = e.Contention
-	case *ContainerRestart:
-		s.Contention = e.Contention
-		s.Process = e.Process
-		s.ThrottledSidecar = e.ThrottledSidecar
-	}
-
-	if err != nil {
+	if err := s.storeEvidence(decoded, item); err != nil {
 		return err
 	}
 
+	s.Head = decoded.About()
 	s.Type = kind
 	if s.EBPFDetection {
 		s.Source = SourceEBPF
@@ -253,10 +222,52 @@ func (s *Signal) decodeAs(kind string, item []byte) error {
 	}
 
 	mayOmitNumbers := s.Resolved && s.Birth == nil && s.Reported == nil
-	if mayOmitNumbers {
-		return nil
+	if !mayOmitNumbers {
+		return d.missingNumberErr
 	}
-	return d.missingNumberErr
+	if d.missingNumberErr != nil {
+		s.CPU = nil // The event has no throttle_percentage.
+	}
+	return nil
+}
+
+// storeEvidence copies the evidence of a decoded event to s. item is the event's JSON.
+func (s *Signal) storeEvidence(decoded Event, item []byte) error {
+	switch e := decoded.(type) {
+	case *CPUThrottle:
+		s.CPU = &e.CPU
+	case *PodCreation:
+		e.normalize()
+		s.Birth = &e.Birth
+	case *CPUReported:
+		s.Reported = &e.Reported
+	default:
+		return s.storeUntypedEvidence(decoded, item)
+	}
+	return nil
+}
+
+// storeUntypedEvidence handles the types that have no struct in Signal. Their numbers are stored in s.Values.
+func (s *Signal) storeUntypedEvidence(decoded Event, item []byte) error {
+	values, err := readNumericFields(item)
+	if err != nil {
+		return err
+	}
+	s.Values = values
+
+	switch e := decoded.(type) {
+	case *SecurityEvent:
+		return s.storeSecurityEvent(e)
+	case *NetworkIssue:
+		return s.storeCounts("drop_reasons", "drops_", e.DropReasons)
+	case *CPUStarvation:
+		s.Contention = e.Contention
+	case *ContainerRestart:
+		s.Contention = e.Contention
+		s.Process = e.Process
+		s.ThrottledSidecar = e.ThrottledSidecar
+	}
+	return nil
 }
 
 // readNumericFields returns an event's numeric fields, except for fields with invalid names.

@@ -256,7 +256,7 @@ func (a *Assembler) certify(b *birth) Certificate {
 	a.countSyscalls(b, members, &c)
 	a.describe(b, members, &c)
 	a.timeline(b, members, &c)
-	c.Incomplete = a.lacking(b, members)
+	c.Incomplete = a.describeGaps(b, members)
 	return c
 }
 
@@ -358,31 +358,51 @@ func (a *Assembler) describe(b *birth, members []*image, c *Certificate) {
 	}
 }
 
-func (a *Assembler) lacking(b *birth, members []*image) []string {
-	out := slices.Clone(b.incomplete)
+// describeGaps returns the reasons why a pod start's certificate is incomplete. The oldest member comes first.
+func (a *Assembler) describeGaps(b *birth, members []*image) []string {
+	gaps := slices.Clone(b.incomplete)
 	if b.late {
-		out = append(out, "the start began before tracing did")
+		gaps = append(gaps, "the start began before tracing did")
 	}
+	if len(members) > 0 {
+		if gap := a.describeCountingGap(b, members[0].begin); gap != "" {
+			gaps = append(gaps, gap)
+		}
+	}
+
+	return append(gaps, a.describeLosses(b)...)
+}
+
+// describeCountingGap says for which part of a pod start no system calls were counted, or returns "".
+func (a *Assembler) describeCountingGap(b *birth, firstProcessAt time.Duration) string {
+	neverCounted := a.countedFrom == 0
+	lateBy := a.countedFrom - firstProcessAt // countedFrom is when counting was last turned on
+	countedThroughout := a.counting && lateBy <= 0
+
 	switch {
-	case len(members) == 0:
-	case a.countedFrom == 0:
-		out = append(out, "system calls were not counted")
-	case b.paused && (!a.counting || members[0].begin < a.countedFrom):
-		out = append(out, paused)
-	case members[0].begin < a.countedFrom:
-		out = append(out, fmt.Sprintf("system calls in the first %s were not counted, because counting started late", (a.countedFrom-members[0].begin).Round(10*time.Microsecond)))
+	case neverCounted:
+		return "system calls were not counted"
+	case b.paused && !countedThroughout:
+		return paused
+	case lateBy > 0:
+		return fmt.Sprintf("system calls in the first %s were not counted, because counting started late", lateBy.Round(10*time.Microsecond))
 	}
+	return ""
+}
+
+// describeLosses says what the probe has lost since a pod start began.
+func (a *Assembler) describeLosses(b *birth) (out []string) {
 	for _, l := range []struct {
-		now, then uint64
-		what      string
+		now, atBegin uint64
+		what         string
 	}{
 		{a.losses.Events, b.losses.Events, "events were lost (the ring buffer was full, or the kernel skipped the program)"},
 		{a.losses.Processes, b.losses.Processes, "processes were not traced (the map was full, or the kernel skipped the program)"},
 		{a.losses.Counts, b.losses.Counts, "system calls were not counted (the map was full, or the kernel skipped the program)"},
 		{a.losses.Unreadable, b.losses.Unreadable, "arguments could not be read"},
 	} {
-		if l.now > l.then {
-			out = append(out, fmt.Sprintf("%d %s (shared by all pods that were starting)", l.now-l.then, l.what))
+		if l.now > l.atBegin {
+			out = append(out, fmt.Sprintf("%d %s (shared by all pods that were starting)", l.now-l.atBegin, l.what))
 		}
 	}
 	return out

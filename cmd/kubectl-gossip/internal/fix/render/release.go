@@ -198,24 +198,34 @@ func (r *releaseStep) afterChanges(ctx context.Context, in Input) (*release, err
 	return all[i], checkUnchanged(before, after)
 }
 
-// surroundingObjects returns the objects of the last layer that an edit must not change, because the final
-// rendering would not show the effect. These are the other Flux Kustomizations, the Helm inputs of the
-// other releases and, if rendered is not nil, the workloads outside of that release.
+// surroundingObjects returns the objects in out that an edit must not change, because the final rendering
+// would not show the effect. rendered is the Helm release from which the final rendering comes. If rendered
+// is nil, out is the final rendering.
 func (s *Source) surroundingObjects(rendered *release, out *output) manifest.Rendering {
+	rendersRelease := rendered != nil
 	all := keep(out.objects, func(o *manifest.Object) bool {
-		if isDeployer(o) {
-			return s.layer.deployer == nil || s.layer.deployer.ObjectID != o.ObjectID
+		if typeOf(o.Root) == fluxKustomization {
+			return !s.isRenderedKustomization(o)
 		}
-		return rendered != nil && len(o.Containers) > 0
+		isWorkload := len(o.Containers) > 0
+		return rendersRelease && isWorkload // The release's own workloads are not in out.
 	})
 
+	// Other releases are not rendered, so their inputs stand for their workloads.
 	for _, other := range s.releasesIn(out.objects, out.visible) {
-		if rendered != nil && rendered.is(other) {
+		if rendersRelease && rendered.is(other) {
 			continue
 		}
 		all = append(all, &manifest.Object{ObjectID: other.id, Root: other.listInputs()})
 	}
+
 	return all
+}
+
+// isRenderedKustomization reports whether o is the Flux Kustomization whose directory is being rendered.
+// That directory can contain the Kustomization itself.
+func (s *Source) isRenderedKustomization(o *manifest.Object) bool {
+	return s.layer.deployer != nil && s.layer.deployer.ObjectID == o.ObjectID
 }
 
 // listInputs returns the release's values, flags and post-renderers as one list, for a comparison.

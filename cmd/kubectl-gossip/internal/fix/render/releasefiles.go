@@ -9,46 +9,89 @@ import (
 	"strings"
 )
 
-// addReleaseFiles adds the files that a release lists to the command. It appends the files that it can't
-// find to r.missing. A file is decisive if no missing values can override it, and no other rendered release
-// lists it.
+// addReleaseFiles adds the files that a release lists to the command, in their order of precedence. It
+// appends the files that it can't find to r.missing.
 func (h *Helm) addReleaseFiles(ctx context.Context, r *release) error {
-	s := h.source
 	chart := cmp.Or(r.chart.directory, h.directory, h.chart)
+	if err := checkArgoOverrides(r, chart); err != nil {
+		return err
+	}
+
+	found, missing := h.source.findReleaseFiles(r, chart)
+	for _, file := range found {
+		if err := h.addReleaseFile(ctx, file); err != nil {
+			return err
+		}
+	}
+	r.missing = append(r.missing, missing...)
+
+	if r.replacesDefaults && len(r.missing) == 0 {
+		return h.dropDefaults()
+	}
+	return nil
+}
+
+// checkArgoOverrides fails if a file in the chart's directory overrides the resources of an Argo CD Application.
+func checkArgoOverrides(r *release, chart string) error {
 	for _, name := range []string{".argocd-source.yaml", ".argocd-source-" + r.id.Name + ".yaml"} {
 		text, _ := readText(filepath.Join(chart, name), maxTextSize) // The file is optional.
 		if typeOf(r.root) == argoApplication && aboutResources.MatchString(text) {
 			return fmt.Errorf("the chart's %s overrides the resources of %s; change the limit there", name, r.id)
 		}
 	}
+	return nil
+}
 
+// foundFile is an item of a release's values files, with the paths that match its name.
+type foundFile struct {
+	valuesFile
+	paths []string
+	// decisive reports that no missing values can override the file, and that no other rendered release lists it.
+	decisive bool
+}
+
+// findReleaseFiles looks for the files that a release lists. It changes nothing.
+func (s *Source) findReleaseFiles(r *release, chart string) (found []foundFile, missing []string) {
 	roots := keep([]string{s.references.root, repositoryRoot(chart)}, func(dir string) bool { return dir != "" })
 	// So far, r.missing lists only items of valuesFrom, which take precedence over all files.
 	lacksLaterValues := len(r.missing) > 0
+
 	for _, file := range r.valuesFiles {
-		switch paths, isAbsent := file.find(chart, roots); {
-		case len(paths) == 0 && file.optional && isAbsent:
+		paths, isAbsent := file.find(chart, roots)
+		if len(paths) > 0 {
+			decisive := !lacksLaterValues && !s.isListedByOthers(r, file)
+			found = append(found, foundFile{file, paths, decisive})
 			continue
-		case len(paths) == 0:
-			r.missing = append(r.missing, file.name)
-			h.decisiveFiles = nil // The missing file may override the files before it.
-		case file.key != "":
-			h.command = h.command.withFile(file.key, paths[0])
-		default:
-			for _, path := range paths {
-				if err := h.addValuesFile(ctx, path); err != nil {
-					return err
-				}
-			}
-			if !lacksLaterValues && !s.isListedByOthers(r, file) {
-				added := h.valuesFiles[len(h.valuesFiles)-len(paths):]
-				h.decisiveFiles = append(h.decisiveFiles, added...)
-			}
+		}
+		if file.optional && isAbsent {
+			continue
+		}
+
+		missing = append(missing, file.name)
+		for i := range found {
+			found[i].decisive = false // The missing file may override the files before it.
 		}
 	}
 
-	if r.replacesDefaults && len(r.missing) == 0 {
-		return h.dropDefaults()
+	return found, missing
+}
+
+// addReleaseFile passes a file to Helm, either as the value of one key or as a values file.
+func (h *Helm) addReleaseFile(ctx context.Context, file foundFile) error {
+	if file.key != "" {
+		h.command = h.command.withFile(file.key, file.paths[0])
+		return nil
+	}
+
+	for _, path := range file.paths {
+		if err := h.addValuesFile(ctx, path); err != nil {
+			return err
+		}
+	}
+
+	if file.decisive {
+		added := h.valuesFiles[len(h.valuesFiles)-len(file.paths):]
+		h.decisiveFiles = append(h.decisiveFiles, added...)
 	}
 	return nil
 }
