@@ -139,10 +139,12 @@ type CPU struct {
 	// Requests covers up to five minutes at the current limit. It is nil unless the container serves
 	// more than health checks and scrapes.
 	Requests *Requests `json:"requests,omitempty"`
-	// QueueSeconds is how long the slowest 1% of work queued behind the limit. A value above 30 means
-	// that the container is saturated, so its backlog keeps growing. The time can include background
+	// QueueSeconds is how long the slowest 1% of work queued behind the limit. The time can include background
 	// work. It is nil unless the container's work keeps queuing, and traced requests don't describe that work.
+	// A value above 30 is a deprecated form of Saturated.
 	QueueSeconds *float64 `json:"queue_seconds,omitempty" max:"604800"`
+	// Saturated reports that the container keeps using its whole quota, so that a backlog may grow.
+	Saturated bool `json:"saturated,omitempty"`
 
 	CPULimit *float64 `json:"cpu_limit,omitempty" above:"0" max:"8192"` // cores
 	// CPURequest is the container's CPU request in cores, or 0 if it has no request.

@@ -89,6 +89,8 @@ type ContainerRecord struct {
 	QueueSeconds *float64 `json:"queue_seconds,omitempty" max:"604800"`
 	// QueueMeasuredAt is the end of the five minutes that QueueSeconds describes. Earlier exporters omit it.
 	QueueMeasuredAt time.Time `json:"queue_measured_at,omitzero"`
+	// SaturatedAt is when the container was last saturated at CPULimit, or zero; see CPU.Saturated.
+	SaturatedAt time.Time `json:"saturated_at,omitzero"`
 	// Earlier lists the previous limits in chronological order.
 	Earlier []RecordedLimits `json:"earlier_limits,omitempty" max:"8"`
 	// Steps are in chronological order and do not overlap.
@@ -102,6 +104,8 @@ type RecordedLimits struct {
 	MemoryLimitBytes *float64  `json:"memory_limit_bytes,omitempty"`
 	// QueueSeconds is the last queue time at these limits; see ContainerRecord.QueueSeconds.
 	QueueSeconds *float64 `json:"queue_seconds,omitempty" max:"604800"`
+	// SaturatedAt is when the container was last saturated at these limits, or zero.
+	SaturatedAt time.Time `json:"saturated_at,omitzero"`
 }
 
 // RecordedStep holds the measurements for one interval, which begins at Start and has the length

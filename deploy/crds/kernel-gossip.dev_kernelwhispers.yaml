@@ -392,7 +392,7 @@ spec:
                   queueSeconds:
                     description: |-
                       QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                      background work. A value above 30 means that the container is saturated, and the wait is unknown.
+                      background work. A value above 30 is no duration, but a deprecated form of saturated.
                     maximum: 604800
                     minimum: 0
                     type: number
@@ -577,6 +577,10 @@ spec:
                       for a CPU, in percent of the window.
                     minimum: 0
                     type: number
+                  saturated:
+                    description: Saturated is true if the container keeps using its
+                      whole CPU quota, so that a backlog may grow.
+                    type: boolean
                   sidecar:
                     description: Sidecar is true for an init container that keeps
                       running next to the pod's main containers.
@@ -1041,10 +1045,14 @@ spec:
                   queueSeconds:
                     description: |-
                       QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                      background work. A value above 30 means that the container is saturated, and the wait is unknown.
+                      background work. A value above 30 is no duration, but a deprecated form of saturated.
                     maximum: 604800
                     minimum: 0
                     type: number
+                  saturated:
+                    description: Saturated is true if the container keeps using its
+                      whole CPU quota, so that a backlog may grow.
+                    type: boolean
                   type:
                     description: |-
                       Type is Restarts, OOMKills, DelayedRequests, DroppedConnections, Stalled (on memory or waiting
@@ -1080,7 +1088,7 @@ spec:
                         queueSeconds:
                           description: |-
                             QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                            background work. A value above 30 means that the container is saturated, and the wait is unknown.
+                            background work. A value above 30 is no duration, but a deprecated form of saturated.
                           maximum: 604800
                           minimum: 0
                           type: number
@@ -1095,6 +1103,10 @@ spec:
                           format: int64
                           minimum: 0
                           type: integer
+                        saturated:
+                          description: Saturated is true if the container keeps using
+                            its whole CPU quota, so that a backlog may grow.
+                          type: boolean
                         slowestRequestsSeconds:
                           description: SlowestRequestsSeconds is the mean duration
                             of the slowest 1% of requests.
@@ -1114,7 +1126,7 @@ spec:
                         queueSeconds:
                           description: |-
                             QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                            background work. A value above 30 means that the container is saturated, and the wait is unknown.
+                            background work. A value above 30 is no duration, but a deprecated form of saturated.
                           maximum: 604800
                           minimum: 0
                           type: number
@@ -1129,6 +1141,10 @@ spec:
                           format: int64
                           minimum: 0
                           type: integer
+                        saturated:
+                          description: Saturated is true if the container keeps using
+                            its whole CPU quota, so that a backlog may grow.
+                          type: boolean
                         slowestRequestsSeconds:
                           description: SlowestRequestsSeconds is the mean duration
                             of the slowest 1% of requests.
@@ -1212,7 +1228,7 @@ spec:
                   queueSeconds:
                     description: |-
                       QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                      background work. A value above 30 means that the container is saturated, and the wait is unknown.
+                      background work. A value above 30 is no duration, but a deprecated form of saturated.
                     maximum: 604800
                     minimum: 0
                     type: number
@@ -1226,6 +1242,10 @@ spec:
                     format: int64
                     minimum: 0
                     type: integer
+                  saturated:
+                    description: Saturated is true if the container keeps using its
+                      whole CPU quota, so that a backlog may grow.
+                    type: boolean
                   slowestRequestsSeconds:
                     description: SlowestRequestsSeconds is the mean duration of the
                       slowest 1% of requests.

@@ -147,10 +147,14 @@ spec:
                       queueSeconds:
                         description: |-
                           QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                          background work. A value above 30 means that the container is saturated, and the wait is unknown.
+                          background work. A value above 30 is no duration, but a deprecated form of saturated.
                         maximum: 604800
                         minimum: 0
                         type: number
+                      saturated:
+                        description: Saturated is true if the container keeps using
+                          its whole CPU quota, so that a backlog may grow.
+                        type: boolean
                       type:
                         description: |-
                           Type is Restarts, OOMKills, DelayedRequests, DroppedConnections, Stalled (on memory or waiting
@@ -349,10 +353,14 @@ spec:
                       queueSeconds:
                         description: |-
                           QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                          background work. A value above 30 means that the container is saturated, and the wait is unknown.
+                          background work. A value above 30 is no duration, but a deprecated form of saturated.
                         maximum: 604800
                         minimum: 0
                         type: number
+                      saturated:
+                        description: Saturated is true if the container keeps using
+                          its whole CPU quota, so that a backlog may grow.
+                        type: boolean
                       type:
                         description: |-
                           Type is Restarts, OOMKills, DelayedRequests, DroppedConnections, Stalled (on memory or waiting
@@ -394,7 +402,7 @@ spec:
                   queueSeconds:
                     description: |-
                       QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                      background work. A value above 30 means that the container is saturated, and the wait is unknown.
+                      background work. A value above 30 is no duration, but a deprecated form of saturated.
                     maximum: 604800
                     minimum: 0
                     type: number
@@ -457,6 +465,10 @@ spec:
                     maximum: 8192
                     minimum: 0
                     type: number
+                  saturated:
+                    description: Saturated is true if the container keeps using its
+                      whole CPU quota, so that a backlog may grow.
+                    type: boolean
                   startupCPULimitCores:
                     description: |-
                       StartupCPULimitCores is the CPU limit in cores that the container needs in its first five
@@ -591,7 +603,7 @@ spec:
                         queueSeconds:
                           description: |-
                             QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                            background work. A value above 30 means that the container is saturated, and the wait is unknown.
+                            background work. A value above 30 is no duration, but a deprecated form of saturated.
                           maximum: 604800
                           minimum: 0
                           type: number
@@ -606,6 +618,10 @@ spec:
                           format: int64
                           minimum: 0
                           type: integer
+                        saturated:
+                          description: Saturated is true if the container keeps using
+                            its whole CPU quota, so that a backlog may grow.
+                          type: boolean
                         slowestRequestsSeconds:
                           description: SlowestRequestsSeconds is the mean duration
                             of the slowest 1% of requests.
@@ -625,7 +641,7 @@ spec:
                         queueSeconds:
                           description: |-
                             QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                            background work. A value above 30 means that the container is saturated, and the wait is unknown.
+                            background work. A value above 30 is no duration, but a deprecated form of saturated.
                           maximum: 604800
                           minimum: 0
                           type: number
@@ -640,6 +656,10 @@ spec:
                           format: int64
                           minimum: 0
                           type: integer
+                        saturated:
+                          description: Saturated is true if the container keeps using
+                            its whole CPU quota, so that a backlog may grow.
+                          type: boolean
                         slowestRequestsSeconds:
                           description: SlowestRequestsSeconds is the mean duration
                             of the slowest 1% of requests.
@@ -865,10 +885,14 @@ spec:
                       queueSeconds:
                         description: |-
                           QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                          background work. A value above 30 means that the container is saturated, and the wait is unknown.
+                          background work. A value above 30 is no duration, but a deprecated form of saturated.
                         maximum: 604800
                         minimum: 0
                         type: number
+                      saturated:
+                        description: Saturated is true if the container keeps using
+                          its whole CPU quota, so that a backlog may grow.
+                        type: boolean
                       type:
                         description: |-
                           Type is Restarts, OOMKills, DelayedRequests, DroppedConnections, Stalled (on memory or waiting
@@ -902,7 +926,7 @@ spec:
                   queueSeconds:
                     description: |-
                       QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                      background work. A value above 30 means that the container is saturated, and the wait is unknown.
+                      background work. A value above 30 is no duration, but a deprecated form of saturated.
                     maximum: 604800
                     minimum: 0
                     type: number
@@ -926,6 +950,10 @@ spec:
                     format: int64
                     minimum: 0
                     type: integer
+                  saturated:
+                    description: Saturated is true if the container keeps using its
+                      whole CPU quota, so that a backlog may grow.
+                    type: boolean
                   slowestRequestsSeconds:
                     description: SlowestRequestsSeconds is the mean duration of the
                       slowest 1% of requests.
@@ -978,10 +1006,14 @@ spec:
                   queueSeconds:
                     description: |-
                       QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                      background work. A value above 30 means that the container is saturated, and the wait is unknown.
+                      background work. A value above 30 is no duration, but a deprecated form of saturated.
                     maximum: 604800
                     minimum: 0
                     type: number
+                  saturated:
+                    description: Saturated is true if the container keeps using its
+                      whole CPU quota, so that a backlog may grow.
+                    type: boolean
                   type:
                     description: |-
                       Type is Restarts, OOMKills, DelayedRequests, DroppedConnections, Stalled (on memory or waiting
@@ -1103,10 +1135,14 @@ spec:
                             queueSeconds:
                               description: |-
                                 QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                                background work. A value above 30 means that the container is saturated, and the wait is unknown.
+                                background work. A value above 30 is no duration, but a deprecated form of saturated.
                               maximum: 604800
                               minimum: 0
                               type: number
+                            saturated:
+                              description: Saturated is true if the container keeps
+                                using its whole CPU quota, so that a backlog may grow.
+                              type: boolean
                             type:
                               description: |-
                                 Type is Restarts, OOMKills, DelayedRequests, DroppedConnections, Stalled (on memory or waiting
@@ -1309,10 +1345,14 @@ spec:
                             queueSeconds:
                               description: |-
                                 QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                                background work. A value above 30 means that the container is saturated, and the wait is unknown.
+                                background work. A value above 30 is no duration, but a deprecated form of saturated.
                               maximum: 604800
                               minimum: 0
                               type: number
+                            saturated:
+                              description: Saturated is true if the container keeps
+                                using its whole CPU quota, so that a backlog may grow.
+                              type: boolean
                             type:
                               description: |-
                                 Type is Restarts, OOMKills, DelayedRequests, DroppedConnections, Stalled (on memory or waiting
@@ -1354,7 +1394,7 @@ spec:
                         queueSeconds:
                           description: |-
                             QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                            background work. A value above 30 means that the container is saturated, and the wait is unknown.
+                            background work. A value above 30 is no duration, but a deprecated form of saturated.
                           maximum: 604800
                           minimum: 0
                           type: number
@@ -1417,6 +1457,10 @@ spec:
                           maximum: 8192
                           minimum: 0
                           type: number
+                        saturated:
+                          description: Saturated is true if the container keeps using
+                            its whole CPU quota, so that a backlog may grow.
+                          type: boolean
                         startupCPULimitCores:
                           description: |-
                             StartupCPULimitCores is the CPU limit in cores that the container needs in its first five
@@ -1576,10 +1620,14 @@ spec:
                         queueSeconds:
                           description: |-
                             QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                            background work. A value above 30 means that the container is saturated, and the wait is unknown.
+                            background work. A value above 30 is no duration, but a deprecated form of saturated.
                           maximum: 604800
                           minimum: 0
                           type: number
+                        saturated:
+                          description: Saturated is true if the container keeps using
+                            its whole CPU quota, so that a backlog may grow.
+                          type: boolean
                         type:
                           description: |-
                             Type is Restarts, OOMKills, DelayedRequests, DroppedConnections, Stalled (on memory or waiting
@@ -1613,7 +1661,7 @@ spec:
                     queueSeconds:
                       description: |-
                         QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                        background work. A value above 30 means that the container is saturated, and the wait is unknown.
+                        background work. A value above 30 is no duration, but a deprecated form of saturated.
                       maximum: 604800
                       minimum: 0
                       type: number
@@ -1638,6 +1686,10 @@ spec:
                       format: int64
                       minimum: 0
                       type: integer
+                    saturated:
+                      description: Saturated is true if the container keeps using
+                        its whole CPU quota, so that a backlog may grow.
+                      type: boolean
                     slowestRequestsSeconds:
                       description: SlowestRequestsSeconds is the mean duration of
                         the slowest 1% of requests.
@@ -1937,10 +1989,14 @@ spec:
                       queueSeconds:
                         description: |-
                           QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                          background work. A value above 30 means that the container is saturated, and the wait is unknown.
+                          background work. A value above 30 is no duration, but a deprecated form of saturated.
                         maximum: 604800
                         minimum: 0
                         type: number
+                      saturated:
+                        description: Saturated is true if the container keeps using
+                          its whole CPU quota, so that a backlog may grow.
+                        type: boolean
                       type:
                         description: |-
                           Type is Restarts, OOMKills, DelayedRequests, DroppedConnections, Stalled (on memory or waiting
@@ -1974,7 +2030,7 @@ spec:
                   queueSeconds:
                     description: |-
                       QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                      background work. A value above 30 means that the container is saturated, and the wait is unknown.
+                      background work. A value above 30 is no duration, but a deprecated form of saturated.
                     maximum: 604800
                     minimum: 0
                     type: number
@@ -1998,6 +2054,10 @@ spec:
                     format: int64
                     minimum: 0
                     type: integer
+                  saturated:
+                    description: Saturated is true if the container keeps using its
+                      whole CPU quota, so that a backlog may grow.
+                    type: boolean
                   slowestRequestsSeconds:
                     description: SlowestRequestsSeconds is the mean duration of the
                       slowest 1% of requests.

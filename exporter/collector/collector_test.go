@@ -86,6 +86,7 @@ func full(syscalls int) sampler.Container {
 	c.Requests.Buckets[30] = bpf.RequestTimes{Count: 14, Duration: 2 * time.Second, Throttled: 1500 * time.Millisecond, Waited: 200 * time.Millisecond}
 	c.ProbesPerSecond, c.DelayLowerBound = 0.2, new(26*time.Millisecond)
 	c.QueueSeconds = new(0.33)
+	c.Saturated = new(false)
 	c.Security = &sampler.Security{}
 	c.ThrottledIdle = new(600 * time.Second)
 	for i, who := range []sampler.Neighbour{
@@ -266,6 +267,7 @@ func TestSeriesPerContainer(t *testing.T) {
 	snap.Containers[0].Requests = nil        // only for throttled or starved servers; see docs/requests.md
 	snap.Containers[0].DelayLowerBound = nil // only for throttled containers
 	snap.Containers[0].QueueSeconds = nil
+	snap.Containers[0].Saturated = nil
 	snap.Containers[0].Denied = &bpf.Histogram{}
 	snap.Containers[0].Reported = snap.Containers[0].Reported[:1] // the metrics API is queried only if enabled
 	series := strings.Count(scrape(t, set(snap, selection())), `container="cart"`)

@@ -14,7 +14,9 @@ func newThrottle(m *families) update {
 	bound := m.perContainer(gauge, "cpu_throttle_delay_lower_bound_seconds",
 		"Lower bound in seconds on how long the CPU limit delayed the slowest 1% of incoming work. Covers the trailing window and works for any protocol (BPF, from the lengths of throttled intervals). The real delay can be several times as long, and a value of 0 does not rule out a delay. Present for an hour after the container was last throttled.")
 	queue := m.perContainer(gauge, "cpu_throttle_queue_seconds",
-		"Estimated time in seconds that the slowest 1% of work queued behind the CPU limit (BPF, from consecutive throttled intervals and the unused quota around them). A value of 60 means that the container is saturated, so its backlog keeps growing and the wait is unknown. The time can include background work, so it is not request latency. The value is the median of five minutes at the current limit, without the container's start. Present for up to an hour after throttling, except for batch work, idle containers, and servers whose traced requests show the delay.")
+		"Estimated time in seconds that the slowest 1% of work queued behind the CPU limit (BPF, from consecutive throttled intervals and the unused quota around them). While the container is saturated, the wait is unknown. The metric is then absent for a traced server, and otherwise has the deprecated value 60; use cpu_saturated instead. The time can include background work, so it is not request latency. The value is the median of five minutes at the current limit, without the container's start. Present for up to an hour after throttling, except for batch work, idle containers, and servers whose traced requests show the delay.")
+	saturated := m.perContainer(gauge, "cpu_saturated",
+		"1 while the container keeps using its whole CPU quota, so that a backlog may grow, and 0 otherwise (BPF). A single burst does not count. Present for up to an hour after throttling, except for batch work and during the container's start.")
 
 	return func(out *Exposition) {
 		measuresDurations := slices.ContainsFunc(out.Snapshot.Probes, func(p bpf.Status) bool {
@@ -27,6 +29,9 @@ func newThrottle(m *families) update {
 			}
 			if c.QueueSeconds != nil {
 				out.addFor(c, queue, *c.QueueSeconds)
+			}
+			if c.Saturated != nil {
+				out.addFor(c, saturated, boolToFloat(*c.Saturated))
 			}
 
 			_, limited := c.LimitCores()

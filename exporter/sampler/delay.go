@@ -23,6 +23,7 @@ const (
 type delayState struct {
 	intervals      delay.Intervals // throttled intervals in the trailing window
 	usage          delay.Usage     // kept only while the group was throttled recently, because most groups never are
+	usageReadAt    time.Duration   // when the latest period of usage was read
 	observedSince  time.Duration   // 0 if the demand probe does not observe the group
 	lastThrottled  time.Duration   // when the group was last throttled by its limit or by its pod's limit; 0 if never
 	throttledShare float64         // of the trailing window's wall-clock time
@@ -58,6 +59,7 @@ func (s *Sampler) addThrottledIntervals(periods map[uint64][]trace.Period) {
 			st.delay.intervals.Add(p, s.elapsed)
 			if keepsUsage && !nested { // A group's usage includes its nested cgroups.
 				st.delay.usage.Add(p, s.Window)
+				st.delay.usageReadAt = s.elapsed
 			}
 			if st.model != nil && !st.model.coarse {
 				st.model.AddInterval(p)

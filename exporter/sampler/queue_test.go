@@ -37,7 +37,7 @@ func TestWhoGetsAQueueTime(t *testing.T) {
 		"only scrapes":                    {traffic{every: 5, measured: 1, delay: 800 * ms}, false},
 	} {
 		got := startServer("Deployment", time.Hour, 0).serve(t, 120, queuing(c.load))
-		assert.Equal(t, new(0.15), got.RawQueueSeconds, name)
+		assert.InDelta(t, 0.15, *got.RawQueueSeconds, 0.001, name)
 		assert.Equal(t, c.stated, got.QueueSeconds != nil, name)
 		assert.Equal(t, c.stated, got.KeepsQueuing, name)
 	}
@@ -59,7 +59,7 @@ func TestQueueTimeShowsTheWaitInAPool(t *testing.T) {
 	c := startServer("Deployment", time.Hour, 0).serve(t, 120, load)
 
 	assert.True(t, c.RequestsHarmed)
-	assert.True(t, delay.MissesQueue(c.Latency.Requests.SlowestSeconds, c.QueueSeconds))
+	assert.True(t, delay.MissesQueue(c.Latency.Requests.SlowestSeconds, c.LastingQueue()))
 }
 
 func TestAShortPeakShowsTheWaitInAPoolWhileItsHarmLasts(t *testing.T) {
@@ -72,7 +72,7 @@ func TestAShortPeakShowsTheWaitInAPoolWhileItsHarmLasts(t *testing.T) {
 	require.True(t, c.RequestsHarmed)
 
 	for second := 0; c.RequestsHarmed; second++ {
-		require.True(t, delay.MissesQueue(c.Latency.Requests.SlowestSeconds, c.QueueSeconds), "%d s after the peak", second)
+		require.True(t, delay.MissesQueue(c.Latency.Requests.SlowestSeconds, c.LastingQueue()), "%d s after the peak", second)
 		c = s.serve(t, 1, calm)
 	}
 	assert.False(t, s.serve(t, 10, calm).KeepsQueuing)
@@ -83,7 +83,43 @@ func TestASaturatedContainerHasNoShortQueue(t *testing.T) {
 	s.serve(t, 300, queuing(traffic{}))
 
 	c := s.serve(t, 45, traffic{interval: 80 * time.Millisecond, morePeriods: 9})
-	assert.Equal(t, new(delay.Saturated.Seconds()), c.QueueSeconds)
+	assert.Equal(t, delay.Queue{Seconds: new(delay.SaturatedMarker), Saturated: true}, c.LastingQueue())
+}
+
+func TestSaturationEndsWhenAWorkerSleeps(t *testing.T) {
+	for busySeconds := 70; busySeconds < 80; busySeconds++ {
+		s := startServer("Deployment", time.Hour, 0)
+		require.Equal(t, new(true), s.serve(t, busySeconds, traffic{interval: 80 * time.Millisecond, morePeriods: 9}).Saturated)
+
+		c := s.serve(t, 13, traffic{})
+		for range 30 {
+			require.Equal(t, new(false), c.Saturated, busySeconds)
+			require.Zero(t, c.LastingQueue(), busySeconds)
+
+			s.serve(t, 1, traffic{interval: 5 * time.Millisecond})
+			c = s.serve(t, 9, traffic{})
+		}
+	}
+}
+
+// One client sends each request as soon as it has the last response.
+func TestATracedServersSaturationNeverBecomesAQueueTime(t *testing.T) {
+	calm := traffic{measured: 1}
+	busy := traffic{measured: 10, delay: 80 * time.Millisecond, interval: 80 * time.Millisecond, morePeriods: 9}
+	s := startServer("Deployment", time.Hour, 0)
+	s.serve(t, 1, queuing(calm))
+	s.serve(t, 100, calm)
+
+	for _, load := range []traffic{busy, calm} {
+		var c Container
+		for second := range 145 {
+			c = s.serve(t, 1, load)
+			require.Nil(t, c.LastingQueue().Seconds, second)
+		}
+		assert.True(t, c.RequestsHarmed)
+		assert.Equal(t, new(load == busy), c.Saturated)
+		assert.Nil(t, c.QueueSeconds)
+	}
 }
 
 func TestTracedRequestsNeverGetAQueueTime(t *testing.T) {

@@ -78,7 +78,7 @@ func (s service) simulate(limited bool) (slowestSeconds float64, periods []trace
 }
 
 // replay returns the exporter's queue time after each step.
-func replay(periods []trace.Period) (seconds []float64) {
+func replay(periods []trace.Period) (steps []Queue) {
 	var history QueueHistory
 	var usage Usage
 	var intervals Intervals
@@ -88,11 +88,11 @@ func replay(periods []trace.Period) (seconds []float64) {
 		usage.Add(p, time.Minute)
 		if now%Step == 0 {
 			intervals.Expire(now - time.Minute)
-			history.Add(QueueTime(min(now, time.Minute), usage, intervals), len(intervals) > 0)
-			seconds = append(seconds, history.Typical().Seconds())
+			history.Add(Throttling{Window: min(now, time.Minute), Usage: usage, Limits: []Intervals{intervals}}, len(intervals) > 0)
+			steps = append(steps, history.Typical())
 		}
 	}
-	return seconds
+	return steps
 }
 
 func TestQueueTimeOfModeledServices(t *testing.T) {
@@ -112,7 +112,7 @@ func TestQueueTimeOfModeledServices(t *testing.T) {
 		without, _ := s.simulate(false)
 		estimates := replay(periods)
 
-		ratio := estimates[len(estimates)-1] / (with - without)
+		ratio := *estimates[len(estimates)-1].Seconds / (with - without)
 		t.Logf("%+v: the limit adds %.3f s, and the estimate is %.2f times that", s, with-without, ratio)
 		assert.LessOrEqual(t, ratio, 4.0, "%+v", s)
 		if with-without > HarmfulSeconds {
@@ -125,6 +125,8 @@ func TestAnOverloadedServiceIsAlwaysSaturated(t *testing.T) {
 	for _, s := range []service{{500, 2, 1.02, 0, 32}, {500, 2, 1.1, 0.5, 32}, {10, 0.1, 1.5, 0, 2}} {
 		_, periods := s.simulate(true)
 		const firstMinute = 6
-		assert.Equal(t, Saturated.Seconds(), slices.Min(replay(periods)[firstMinute:]), "%+v", s)
+		for _, q := range replay(periods)[firstMinute:] {
+			assert.Equal(t, Queue{Saturated: true}, q, "%+v", s)
+		}
 	}
 }

@@ -1,21 +1,8 @@
 package delay
 
-import (
-	"slices"
-	"time"
-
-	"github.com/kernel-gossip/kernel-gossip/event"
-)
+import "time"
 
 const (
-	// Saturated is the queue time of a container that does not catch up. Its real wait is unknown.
-	Saturated = time.Minute
-	// SaturatedSeconds is the highest estimate. Any longer queue time means that the container is saturated.
-	SaturatedSeconds = 30
-	// MissedQueueFactor is how many times as long as the slowest traced requests work must queue before
-	// the duration of those requests no longer counts as the latency.
-	MissedQueueFactor = 2
-
 	// A container is saturated if it has not caught up for saturatedAfter, or has left less than
 	// minUnusedShare of its quota unused in that time.
 	saturatedAfter = SaturatedSeconds * time.Second
@@ -79,17 +66,23 @@ func (r run) longestWait(u Usage) time.Duration {
 	return min(peak+oneInterval, r.throttled)
 }
 
-// QueueTime estimates how long the slowest 1% of a window's work queued behind the limits, or returns
-// Saturated. The usage is that of the limit that throttles most.
-//
-// The result is not a bound. It is far too high for requests that overtake background work.
-func QueueTime(window time.Duration, u Usage, limits ...Intervals) time.Duration {
-	return queueTimeOf(findRuns(limits), window, u)
+// Throttling describes a container in a trailing window.
+type Throttling struct {
+	Window time.Duration
+	// Usage belongs to the limit that throttles most.
+	Usage  Usage
+	Limits []Intervals
+	// Traced is true for a server whose requests are measured.
+	Traced bool
+	// Pooled is true for a server whose backlog is in its clients; see HasPooledClients.
+	Pooled bool
 }
 
-// PooledQueueTime is like QueueTime for a server whose backlog is in its clients; see HasPooledClients.
-func PooledQueueTime(window time.Duration, u Usage, limits ...Intervals) time.Duration {
-	return queueTimeOf(joinAcrossPauses(findRuns(limits)), window, u)
+func (t Throttling) runs() []run {
+	if t.Pooled {
+		return joinAcrossPauses(findRuns(t.Limits))
+	}
+	return findRuns(t.Limits)
 }
 
 // HasPooledClients reports whether a server's clients stop sending while the server is throttled, as a connection
@@ -120,12 +113,11 @@ func (r run) pausesUntil(next run) bool {
 	return gap <= maxPausePeriods*r.period && gap*pauseDivisor <= r.duration()+next.duration()
 }
 
-func queueTimeOf(runs []run, window time.Duration, u Usage) time.Duration {
+// estimateQueueTime estimates how long the slowest 1% of a window's work queued in the given runs. The result is
+// not a bound. It is far too high for requests that overtake background work.
+func estimateQueueTime(runs []run, window time.Duration, u Usage) time.Duration {
 	if len(runs) == 0 {
 		return 0
-	}
-	if isSaturated(window, u, runs[len(runs)-1]) {
-		return Saturated
 	}
 
 	// Begin with the time for which work would wait if all of it arrived at the start of its run.
@@ -152,31 +144,4 @@ func isSaturated(window time.Duration, u Usage, last run) bool {
 	staysBehind := !last.hasEnded(u) && last.duration() >= saturatedAfter
 	hasNoRoom := u.unusedShare(u.end()-min(window, saturatedAfter), u.end()) < minUnusedShare
 	return staysBehind || hasNoRoom
-}
-
-// IsSaturated reports whether a queue time means that the backlog keeps growing.
-func IsSaturated(queueSeconds float64) bool { return queueSeconds > SaturatedSeconds }
-
-// IsLongQueue reports whether a queue time is worth a finding. seconds may be nil. Set active if the queue
-// was already reported.
-func IsLongQueue(seconds *float64, active bool) bool {
-	return seconds != nil && *seconds > hysteresisFactor(active)*HarmfulSeconds
-}
-
-// MissesQueue reports whether work queued for much longer than the slowest traced requests took. Requests
-// that wait in a client's connection pool have not reached the server, so the traced duration may then be
-// a small part of the latency. Both arguments may be nil.
-func MissesQueue(slowestSeconds, queueSeconds *float64) bool {
-	const active = false
-	return slowestSeconds != nil && IsLongQueue(queueSeconds, active) && *queueSeconds > MissedQueueFactor**slowestSeconds
-}
-
-// RecordedQueue returns the last queue time at the limits that applied at the given time, or nil. It also returns
-// when that queue time was measured, or the zero time if that is unknown.
-func RecordedQueue(c *event.ContainerRecord, at time.Time) (seconds *float64, measuredAt time.Time) {
-	i := slices.IndexFunc(c.Earlier, func(l event.RecordedLimits) bool { return at.Before(l.Until) })
-	if i < 0 {
-		return c.QueueSeconds, c.QueueMeasuredAt
-	}
-	return c.Earlier[i].QueueSeconds, c.Earlier[i].Until
 }

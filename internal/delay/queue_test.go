@@ -27,28 +27,56 @@ func drawn(periods string) (u Usage, in Intervals) {
 	return u, in
 }
 
+func judge(t Throttling) Queue {
+	var h QueueHistory
+	h.Add(t, true)
+	return h.Typical()
+}
+
+func queueSeconds(window time.Duration, u Usage, limits ...Intervals) float64 {
+	return *judge(Throttling{Window: window, Usage: u, Limits: limits}).Seconds
+}
+
+func TestSaturation(t *testing.T) {
+	times := strings.Repeat
+	for name, c := range map[string]struct {
+		periods string
+		idle    time.Duration
+		want    bool
+	}{
+		"a run that does not end":        {times("0", 290) + times("T", 310), 0, true},
+		"hardly any room":                {times(times("T", 19)+"9", 30), 0, true},
+		"since the limit was changed":    {times("T", 100), 0, true},
+		"a container that has caught up": {times("T", 500) + times("0", 100), 0, false},
+		"a container that sleeps":        {times("T", 600), time.Second, false},
+	} {
+		u, in := drawn(c.periods)
+		window := time.Duration(len(c.periods)) * 100 * time.Millisecond
+		q := judge(Throttling{Window: window, Usage: u.WithIdleTime(c.idle), Limits: []Intervals{in}})
+
+		assert.Equal(t, c.want, q.Saturated, name)
+		assert.Equal(t, c.want, q.Seconds == nil, name)
+	}
+}
+
 func TestQueueTime(t *testing.T) {
 	times := strings.Repeat
 	for name, c := range map[string]struct {
 		periods string
 		want    time.Duration
 	}{
-		"no throttling":                          {"555555", 0},
-		"one interval":                           {"000T000000", 70 * time.Millisecond},
-		"a burst in an idle container":           {"000TTTT000", 310 * time.Millisecond},
-		"less room means a smaller backlog":      {"555TTTT555", 207 * time.Millisecond},
-		"at least one interval":                  {"999TTTT999", 97 * time.Millisecond},
-		"a free period ends a run":               {"999TT9TT99", 84 * time.Millisecond},
-		"a long run just above the limit":        {times("8", 250) + times("T", 100) + times("8", 250), 1102 * time.Millisecond},
-		"a run that has only begun":              {times("5", 580) + times("T", 20), 467 * time.Millisecond},
-		"a run that does not end":                {times("0", 290) + times("T", 310), Saturated},
-		"hardly any room":                        {times(times("T", 19)+"9", 30), Saturated},
-		"saturated since the limit was changed":  {times("T", 100), Saturated},
-		"a container that has caught up at last": {times("0", 100) + times("T", 400) + times("0", 100), SaturatedSeconds * time.Second},
+		"no throttling":                     {"555555", 0},
+		"one interval":                      {"000T000000", 70 * time.Millisecond},
+		"a burst in an idle container":      {"000TTTT000", 310 * time.Millisecond},
+		"less room means a smaller backlog": {"555TTTT555", 207 * time.Millisecond},
+		"at least one interval":             {"999TTTT999", 97 * time.Millisecond},
+		"a free period ends a run":          {"999TT9TT99", 84 * time.Millisecond},
+		"a long run just above the limit":   {times("8", 250) + times("T", 100) + times("8", 250), 1102 * time.Millisecond},
+		"a run that has only begun":         {times("5", 580) + times("T", 20), 467 * time.Millisecond},
 	} {
 		u, in := drawn(c.periods)
 		window := time.Duration(len(c.periods)) * 100 * time.Millisecond
-		assert.InDelta(t, c.want.Seconds(), QueueTime(window, u, in).Seconds(), 0.001, name)
+		assert.InDelta(t, c.want.Seconds(), queueSeconds(window, u, in), 0.001, name)
 	}
 }
 
@@ -61,7 +89,8 @@ func TestOnlyAShortPauseOfAPooledClientContinuesARun(t *testing.T) {
 		"TT44TT":                              false,
 	} {
 		u, in := drawn(calm + periods + calm)
-		assert.Equal(t, continues, PooledQueueTime(time.Minute, u, in) > QueueTime(time.Minute, u, in), periods)
+		pooled := judge(Throttling{Window: time.Minute, Usage: u, Limits: []Intervals{in}, Pooled: true})
+		assert.Equal(t, continues, *pooled.Seconds > queueSeconds(time.Minute, u, in), periods)
 	}
 }
 
@@ -75,9 +104,9 @@ func TestQueueTimeOfTwoLimits(t *testing.T) {
 	_, even := drawn("0000T0T000")
 	_, odd := drawn("000T0T0000")
 
-	want := QueueTime(time.Second, u, both)
-	assert.Equal(t, want, QueueTime(time.Second, u, even, odd), "the limits take turns")
-	assert.Equal(t, want, QueueTime(time.Second, u, both, both), "overlaps count once")
+	want := queueSeconds(time.Second, u, both)
+	assert.Equal(t, want, queueSeconds(time.Second, u, even, odd), "the limits take turns")
+	assert.Equal(t, want, queueSeconds(time.Second, u, both, both), "overlaps count once")
 }
 
 func TestAPodsIntervalsDoNotLengthenARun(t *testing.T) {
@@ -88,7 +117,7 @@ func TestAPodsIntervalsDoNotLengthenARun(t *testing.T) {
 	for i := range time.Duration(99) {
 		pod.Add(trace.Period{Start: (50+i)*length + phase, Length: length, ThrottledFor: time.Millisecond}, 0)
 	}
-	assert.InEpsilon(t, QueueTime(time.Minute, u, container), QueueTime(time.Minute, u, container, pod), 0.05)
+	assert.InEpsilon(t, queueSeconds(time.Minute, u, container), queueSeconds(time.Minute, u, container, pod), 0.05)
 }
 
 func TestUsageKeepsOnlyTheWindowAndItsEdge(t *testing.T) {
@@ -96,44 +125,32 @@ func TestUsageKeepsOnlyTheWindowAndItsEdge(t *testing.T) {
 	assert.Len(t, u, 750)
 }
 
-func TestSaturationDoesNotWaitForTheMedian(t *testing.T) {
-	var h QueueHistory
-	for range 20 {
-		h.Add(time.Second, true)
-	}
-
-	h.Add(Saturated, true)
-	assert.Equal(t, Saturated, h.Typical())
-	h.Add(2*time.Second, true)
-	assert.Equal(t, time.Second, h.Typical())
-}
-
 func TestMissesQueue(t *testing.T) {
-	assert.True(t, MissesQueue(new(0.06), new(2.5)))
-	assert.True(t, MissesQueue(new(4.7), new(Saturated.Seconds())))
-	assert.False(t, MissesQueue(new(0.9), new(1.4)), "the estimate is not that exact")
-	assert.False(t, MissesQueue(new(0.001), new(0.02)), "the queue is too short to matter")
-	assert.False(t, MissesQueue(nil, new(2.5)))
-	assert.False(t, MissesQueue(new(0.06), nil))
+	assert.True(t, MissesQueue(new(0.06), Queue{Seconds: new(2.5)}))
+	assert.True(t, MissesQueue(new(4.7), Queue{Saturated: true}))
+	assert.False(t, MissesQueue(new(0.9), Queue{Seconds: new(1.4)}), "the estimate is not that exact")
+	assert.False(t, MissesQueue(new(0.001), Queue{Seconds: new(0.02)}), "the queue is too short to matter")
+	assert.False(t, MissesQueue(nil, Queue{Seconds: new(2.5)}))
+	assert.False(t, MissesQueue(new(0.06), Queue{}))
 }
 
 func TestRecordedQueue(t *testing.T) {
 	resized := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
+	before := resized.Add(-time.Second)
+	after := resized.Add(time.Minute)
 	now := resized.Add(time.Hour)
-	c := &event.ContainerRecord{QueueSeconds: new(0.0), QueueMeasuredAt: now, Earlier: []event.RecordedLimits{{Until: resized, QueueSeconds: new(2.5)}}}
+	c := &event.ContainerRecord{
+		QueueSeconds: new(2.5), QueueMeasuredAt: now, SaturatedAt: after,
+		Earlier: []event.RecordedLimits{{Until: resized, SaturatedAt: before}},
+	}
 
-	seconds, measuredAt := RecordedQueue(c, resized.Add(-time.Second))
-	assert.Equal(t, new(2.5), seconds)
-	assert.Equal(t, resized, measuredAt)
-
-	seconds, measuredAt = RecordedQueue(c, resized)
-	assert.Equal(t, new(0.0), seconds)
-	assert.Equal(t, now, measuredAt)
+	assert.Equal(t, QueueRecord{Queue{Saturated: true}, resized, before}, RecordedQueue(c, before))
+	assert.Equal(t, QueueRecord{Queue{Seconds: new(2.5)}, now, after}, RecordedQueue(c, resized))
 }
 
 func TestQueueCell(t *testing.T) {
 	for seconds, want := range map[float64]string{0: "0ms", 0.0574: "~60ms", 0.097: "~100ms", 0.332: "~300ms", 0.96: "~1s", 2.5: "~3s", 12: ">10s"} {
 		assert.Equal(t, "queued "+want, QueueCell(seconds))
 	}
-	assert.Equal(t, "backlog grows", QueueCell(Saturated.Seconds()))
+	assert.Equal(t, "saturated", QueueCell(SaturatedMarker))
 }

@@ -67,23 +67,27 @@ func FormatQueue(seconds float64) string {
 	return "0 ms"
 }
 
+// SaturatedCell describes saturation in a table.
+const SaturatedCell = "saturated"
+
 // QueueCell returns a queue time for a table, such as "queued ~300ms".
 func QueueCell(seconds float64) string {
-	if IsSaturated(seconds) {
-		return "backlog grows"
+	if seconds > SaturatedSeconds {
+		return SaturatedCell
 	}
 	return "queued " + strings.NewReplacer("about ", "~", "over ", ">", " ", "").Replace(FormatQueue(seconds))
 }
 
-// DescribeQueue returns a sentence about a queue time, without the final period.
-func DescribeQueue(seconds float64, isPast bool) string {
+// DescribeQueue returns a sentence about a reported queue, without the final period. when is empty, or a past
+// time with a leading space.
+func DescribeQueue(q Queue, when string) string {
 	switch {
-	case !IsSaturated(seconds):
-		return "Work queued behind the CPU limit for " + FormatQueue(seconds)
-	case isPast:
-		return "The container was saturated, and its backlog kept growing"
+	case !q.IsSaturated():
+		return "Work queued behind the CPU limit for " + FormatQueue(*q.Seconds) + when + QueueCaveat
+	case when != "":
+		return "The container was saturated" + when + ", so a backlog may have grown"
 	}
-	return "The container is saturated, and its backlog keeps growing"
+	return "The container is saturated, so a backlog may grow"
 }
 
 // PoolCaveat is the sentence that follows a traced duration for which MissesQueue holds.
@@ -91,7 +95,10 @@ const PoolCaveat = "That excludes any wait in a client's connection pool"
 
 // DescribeMissedQueue returns the sentences that follow a past duration for which MissesQueue holds, without
 // the final period.
-func DescribeMissedQueue(seconds float64) string {
-	const isPast = true
-	return PoolCaveat + ". " + DescribeQueue(seconds, isPast) + QueueCaveat
+func DescribeMissedQueue(q Queue) string {
+	when := ""
+	if q.IsSaturated() {
+		when = " at that time"
+	}
+	return PoolCaveat + ". " + DescribeQueue(q, when)
 }

@@ -31,6 +31,15 @@ func (u *Usage) Add(p trace.Period, window time.Duration) {
 	*u = (*u)[u.countUntil(end-window-window/edgeDivisor):]
 }
 
+// WithIdleTime returns the usage with an idle time after its latest period. The kernel reports no periods while
+// a cgroup sleeps.
+func (u Usage) WithIdleTime(idle time.Duration) Usage {
+	if len(u) == 0 || idle <= 0 {
+		return u
+	}
+	return append(slices.Clip(u), periodUsage{end: u.end() + idle})
+}
+
 // end returns the end of the latest period, or 0.
 func (u Usage) end() time.Duration {
 	if len(u) == 0 {

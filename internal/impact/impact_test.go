@@ -7,16 +7,42 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
-func TestPastHarmToRareRequestsResumes(t *testing.T) {
-	past := &v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.077, LastSeen: new(metav1.Now())}
-	for perSecond, want := range map[float64]v1alpha1.ImpactType{0.7: v1alpha1.ImpactDelayedRequests, 10: v1alpha1.ImpactNoMeasuredHarm} {
-		requests := &v1alpha1.Requests{PerSecond: perSecond, SlowestSeconds: new(0.41), SlowestThrottledSeconds: new(0.077)}
-		got := OfWorkload(owner.Ref{}, v1alpha1.LimitTooLow, v1alpha1.WorkloadEvidence{Requests: requests}, past)
-		assert.Equal(t, want, got.Type, perSecond)
+func TestOneBadMinuteDoesNotMakeASmallShareHarmful(t *testing.T) {
+	last := &v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 1.5}
+	requests := &v1alpha1.Requests{PerSecond: 1, SlowestSeconds: new(2.0), SlowestThrottledSeconds: new(0.04)}
+
+	got := OfWorkload(owner.Ref{}, v1alpha1.LimitTooLow, v1alpha1.WorkloadEvidence{Requests: requests}, last)
+	assert.Equal(t, v1alpha1.ImpactNoMeasuredHarm, got.Type)
+}
+
+func TestSaturationIsNoDuration(t *testing.T) {
+	const delayed, queued = v1alpha1.ImpactDelayedRequests, v1alpha1.ImpactQueuedWork
+	for name, server := range map[string]v1alpha1.Impact{
+		"the field":          {Type: delayed, DelaySeconds: 0.1, LowerBound: true, Saturated: true},
+		"an earlier release": {Type: delayed, DelaySeconds: 0.1, LowerBound: true, QueueSeconds: 60},
+	} {
+		consumer := v1alpha1.Impact{Type: queued, QueueSeconds: server.QueueSeconds, Saturated: server.Saturated}
+		unsaturated := &v1alpha1.Impact{Type: delayed, DelaySeconds: 0.1}
+
+		assert.True(t, IsClearlyWorse(&v1alpha1.Impact{Type: delayed, DelaySeconds: 2.5}, &server), name)
+		assert.True(t, IsClearlyWorse(&v1alpha1.Impact{Type: queued, QueueSeconds: 2.5}, &consumer), name)
+		assert.Negative(t, Compare(&server, unsaturated), name)
+		assert.False(t, ExceedsByFactor(&server, unsaturated, 2), name)
+		assert.True(t, HasChanged(&server, unsaturated), name)
+
+		assert.Equal(t, "latency +100ms or more, saturated", Cell(&server), name)
+		assert.Equal(t, "latency +100ms or more", Column(&server), name)
+		assert.Equal(t, "saturated", Cell(&consumer), name)
+
+		server.LastSeen = new(metav1.Unix(0, 0))
+		consumer.LastSeen = server.LastSeen
+		assert.Equal(t, "latency +100ms or more (past)", Cell(&server), name)
+		assert.Equal(t, "The container was saturated on Jan 1 at 00:00 UTC, so a backlog may have grown", Describe(&consumer), name)
 	}
 }
 
@@ -68,9 +94,9 @@ func TestATracedDelayNeverHidesAQueue(t *testing.T) {
 	}{
 		{0.1, "latency +60ms", traced},
 		{2.4, "delayed, queued ~2s", pool + "Work queued behind the CPU limit for about 2 s, including any background work"},
-		{60, "delayed, backlog grows", pool + "The container is saturated, and its backlog keeps growing, including any background work"},
+		{60, "latency +60ms, saturated", pool + "The container is saturated, so a backlog may grow"},
 	} {
-		i := WithQueue(&v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.06}, &c.queueSeconds)
+		i := WithQueue(&v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.06}, delay.Queue{Seconds: &c.queueSeconds})
 		assert.Equal(t, c.cell, Cell(i))
 		assert.Equal(t, c.sentence, Describe(i))
 		assert.LessOrEqual(t, len(c.cell+" (past)"), 32, "the API server would reject the column")
@@ -117,6 +143,11 @@ func TestWaitingHarmsOnlyServices(t *testing.T) {
 		k := &v1alpha1.KernelWhisper{Spec: v1alpha1.KernelWhisperSpec{SignalType: event.TypeCPUStarvation, Workload: c.workload}}
 		k.Spec.Evidence.Values = map[string]float64{"runqueue_wait_percent": 70, "server": c.server}
 		assert.Equal(t, c.want, Cell(OfPod(k)), c.workload)
+
+		for _, percent := range []float64{0.02, 2} {
+			k.Spec.Evidence.ThrottlePercentage = &percent
+			assert.Equal(t, c.want, Cell(OfPod(k)), "%s, throttled in %g%%", c.workload, percent)
+		}
 	}
 }
 

@@ -35,11 +35,11 @@ func TestResultComparesTheSameMeasure(t *testing.T) {
 		},
 		"saturated before": {
 			measured(nil, new(60.0)), measured(nil, new(0.2)),
-			[]string{"The backlog kept growing before the change. " + queue + "averaged about 200 ms after the change."},
+			[]string{"The container was saturated before the change. " + queue + "averaged about 200 ms after the change."},
 		},
 		"still saturated": {
-			measured(nil, new(60.0)), measured(nil, new(60.0)),
-			[]string{"The container is saturated at the new limit, and its backlog keeps growing."},
+			measured(nil, new(60.0)), v1alpha1.Performance{Saturated: true},
+			[]string{"The container was saturated at the new limit, so a backlog may have grown."},
 		},
 	} {
 		s := Summary{Changes: []v1alpha1.WorkloadChange{{LimitCores: 1, Comparison: v1alpha1.Comparison{Before: c.before, After: c.after}}}}

@@ -54,7 +54,7 @@ func Explained(w *v1alpha1.KernelWhisper, signals []event.Signal) []event.Signal
 // setImpact decides the impact of an active finding from its evidence.
 func setImpact(w *v1alpha1.KernelWhisper) {
 	w.Status.Impact = impact.OfPod(w)
-	w.Status.Columns.Impact = impact.Cell(w.Status.Impact)
+	w.Status.Columns.Impact = impact.Column(w.Status.Impact)
 }
 
 // setColumns sets the values that kubectl get shows. For memory findings, the limits are memory

@@ -111,7 +111,7 @@ func (s selection) pastQueue() query {
 		expr:     overDay("max_over_time", "cpu_throttle_queue_seconds:max") + " and (" + wasNotRaised + ")",
 		take: func(m *measurements, v *model.Sample) {
 			if m.PastImpact != nil {
-				m.PastImpact = impact.WithQueue(m.PastImpact, roundedInRange(v, maxRequestSeconds))
+				m.PastImpact = impact.WithQueue(m.PastImpact, delay.Queue{Seconds: roundedInRange(v, maxRequestSeconds)})
 			}
 		},
 	}

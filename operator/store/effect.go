@@ -95,6 +95,7 @@ func (s *storage) measureOldLimit(ctx context.Context, w *v1alpha1.WorkloadWhisp
 
 	if !replica.MissesQueue(before.Performance) {
 		before.QueueSeconds = nil
+		before.Saturated = false
 	}
 	before.Restarts = nil // The records cover only the last minutes.
 	return before.Performance

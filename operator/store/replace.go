@@ -139,11 +139,5 @@ func outweighs(a, b *v1alpha1.Impact) bool {
 		return true
 	}
 
-	withMargin := *b
-	withMargin.Count *= replaceFactor
-	withMargin.DelaySeconds *= replaceFactor
-	withMargin.QueueSeconds *= replaceFactor
-	withMargin.Percentage *= replaceFactor
-
-	return impact.Matters(a) && impact.Compare(a, &withMargin) <= 0
+	return impact.Matters(a) && impact.ExceedsByFactor(a, b, replaceFactor)
 }

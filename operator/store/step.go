@@ -85,5 +85,5 @@ func (k *Kubernetes) exemptWaiting(ctx context.Context, w *v1alpha1.KernelWhispe
 
 func markAsBatch(w *v1alpha1.KernelWhisper) {
 	w.Status.Impact = &v1alpha1.Impact{Type: v1alpha1.ImpactSlowerBatch}
-	w.Status.Columns.Impact = impact.Cell(w.Status.Impact)
+	w.Status.Columns.Impact = impact.Column(w.Status.Impact)
 }

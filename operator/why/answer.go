@@ -167,7 +167,7 @@ func Explain(record event.Record, workload []event.Record, span Span, visible fu
 	a.RequestChange = requestChange(p, workload, span)
 	a.Requests = sumRequests(a.Steps)
 	queue := p.findQueue(a.Requests, causes, span)
-	a.Elsewhere = queue.missedSeconds == nil && hasOnlyTimedCauses(f) && a.delaysExplainLittle()
+	a.Elsewhere = !queue.missed.IsReported() && hasOnlyTimedCauses(f) && a.delaysExplainLittle()
 
 	switch {
 	case a.Elsewhere:

@@ -83,8 +83,8 @@ func (a *Answer) describeTimeElsewhere() string {
 
 // queueEvidence says whether the traced requests of a span may be only a part of their clients' latency.
 type queueEvidence struct {
-	// missedSeconds is the queue time if work queued for much longer than the traced requests took.
-	missedSeconds *float64
+	// missed is set if work may have queued for much longer than the traced requests took.
+	missed delay.Queue
 	// isUnknown is true if the span was throttled, but its queue time is no longer recorded.
 	isUnknown bool
 }
@@ -104,12 +104,16 @@ func (p *containerHistory) findQueue(r *event.Requests, causes []advice.Cause, s
 			continue
 		}
 
-		queueSeconds, measuredAt := delay.RecordedQueue(run, throttledAt)
+		recorded := delay.RecordedQueue(run, throttledAt)
+		// The exporter notices the end of saturation up to two steps late.
+		saturatedLater := recorded.SaturatedAt.After(span.End.Add(2 * delay.Step))
 		switch {
-		case measuredAt.Sub(throttledAt) > delay.Window:
+		case recorded.SaturatedAt.After(span.Start) && !saturatedLater:
+			return queueEvidence{missed: delay.Queue{Saturated: true}}
+		case saturatedLater, recorded.MeasuredAt.Sub(throttledAt) > delay.Window:
 			found.isUnknown = true
-		case delay.MissesQueue(r.SlowestSeconds, queueSeconds):
-			return queueEvidence{missedSeconds: queueSeconds}
+		case delay.MissesQueue(r.SlowestSeconds, recorded.Queue):
+			return queueEvidence{missed: recorded.Queue}
 		}
 	}
 
@@ -128,8 +132,8 @@ func findLastThrottling(run *event.ContainerRecord, span Span) (at time.Time, fo
 // caveat returns the sentences that follow the duration of the requests, or "".
 func (q queueEvidence) caveat() string {
 	switch {
-	case q.missedSeconds != nil:
-		return " " + delay.DescribeMissedQueue(*q.missedSeconds) + "."
+	case q.missed.IsReported():
+		return " " + delay.DescribeMissedQueue(q.missed) + "."
 	case q.isUnknown:
 		return " " + delay.PoolCaveat + "."
 	}

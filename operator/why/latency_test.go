@@ -3,6 +3,7 @@ package why
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 
@@ -89,12 +90,12 @@ func TestRequestsThatMissTheQueueAreNotTheLatency(t *testing.T) {
 
 		summary := Explain(r, nil, asked(), everywhere).Summary
 		assert.Equal(t, c.missesQueue, strings.Contains(summary, "took 60 ms in the server"), "%s: %s", name, summary)
-		assert.Equal(t, c.missesQueue, strings.Contains(summary, delay.DescribeMissedQueue(c.queueSeconds)), "%s: %s", name, summary)
+		assert.Equal(t, c.missesQueue, strings.Contains(summary, delay.DescribeMissedQueue(delay.Queue{Seconds: &c.queueSeconds})), "%s: %s", name, summary)
 	}
 }
 
 func TestALaterQueueTimeSaysNothingAboutAnIncident(t *testing.T) {
-	for _, queueSeconds := range []float64{0, delay.Saturated.Seconds()} {
+	for _, queueSeconds := range []float64{0, delay.SaturatedMarker} {
 		r := recorded("cache-0", 200, during(func(s *event.RecordedStep) {
 			s.ThrottledPeriods = new(uint64(9))
 			s.Requests = &event.RecordedRequests{TracedSeconds: 1, Measured: []event.RequestGroup{
@@ -108,5 +109,24 @@ func TestALaterQueueTimeSaysNothingAboutAnIncident(t *testing.T) {
 		summary := Explain(r, nil, asked(), everywhere).Summary
 		assert.Contains(t, summary, "took 60 ms in the server")
 		assert.True(t, strings.HasSuffix(summary, delay.PoolCaveat+"."), summary)
+	}
+}
+
+func TestSaturationIsStatedOnlyForItsOwnTime(t *testing.T) {
+	span := asked()
+	for saturatedAt, want := range map[time.Time]string{
+		span.Start.Add(-time.Minute): "caused 60 ms.",
+		span.End:                     "The container was saturated at that time, so a backlog may have grown.",
+		span.End.Add(time.Minute):    delay.PoolCaveat + ".",
+	} {
+		r := recorded("cache-0", 200, during(func(s *event.RecordedStep) {
+			s.ThrottledPeriods = new(uint64(9))
+			s.Requests = &event.RecordedRequests{TracedSeconds: 1, Measured: []event.RequestGroup{{Count: 10, Seconds: 0.6, ThrottledSeconds: 0.6}}}
+		}))
+		r.Containers[0].SaturatedAt = saturatedAt
+		r.Containers[0].QueueMeasuredAt = span.End.Add(time.Minute)
+
+		summary := Explain(r, nil, span, everywhere).Summary
+		assert.True(t, strings.HasSuffix(summary, want), summary)
 	}
 }

@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/delay"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/operator/markdown"
 )
 
@@ -97,7 +97,7 @@ func BenchmarkBusyNode(b *testing.B) {
 
 	for _, name := range []string{"redis", "udp"} {
 		server := run.results.find(name)
-		isRight := server.inBoth(func(s statement) bool { return isCloseOrSaturated(s.Impact.QueueSeconds, server.clientDelay()) })
+		isRight := server.inBoth(func(s statement) bool { return isCloseOrSaturated(&s.Impact, server.clientDelay()) })
 		assert.True(b, isRight, "%s: the queue time differs from the client's delay", name)
 	}
 }
@@ -110,8 +110,8 @@ func checkSmallNeighbor(tb testing.TB, r *results) {
 	assert.Positive(tb, small.AlertDelay, "the small server gets no warning")
 }
 
-func isCloseOrSaturated(queueSeconds, clientSeconds float64) bool {
-	return delay.IsSaturated(queueSeconds) || withinFactor(busyFactor, queueSeconds, clientSeconds)
+func isCloseOrSaturated(i *v1alpha1.Impact, clientSeconds float64) bool {
+	return impact.IsSaturated(i) || withinFactor(busyFactor, i.QueueSeconds, clientSeconds)
 }
 
 func (r *results) busyTable() string {

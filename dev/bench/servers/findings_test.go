@@ -98,7 +98,7 @@ func (s *statement) update(active []v1alpha1.FindingStatus, elapsed time.Duratio
 	if s.DelayedAfter == 0 && s.Impact.Type == v1alpha1.ImpactDelayedRequests {
 		s.DelayedAfter = elapsed.Seconds()
 	}
-	if s.QueuedAfter == 0 && s.Impact.QueueSeconds > 0 {
+	if s.QueuedAfter == 0 && (s.Impact.QueueSeconds > 0 || s.Impact.Saturated) {
 		s.QueuedAfter = elapsed.Seconds()
 	}
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kernel-gossip/kernel-gossip/dev/bench/whatif"
-	"github.com/kernel-gossip/kernel-gossip/internal/delay"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/markdown"
 )
@@ -170,7 +170,7 @@ func (s statement) formatTime() string {
 
 func (s statement) formatImpact() string {
 	switch {
-	case delay.IsSaturated(s.Impact.QueueSeconds):
+	case impact.IsSaturated(&s.Impact):
 		return "saturated"
 	case s.Impact.QueueSeconds > 0:
 		return "queued " + milliseconds(s.Impact.QueueSeconds)

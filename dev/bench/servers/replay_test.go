@@ -99,12 +99,9 @@ func TestReplayedGatewayIsNotHarmed(t *testing.T) {
 	}
 }
 
-// replayQueueTimes returns the exporter's queue time after each step of a run, in seconds.
-func replayQueueTimes(run *whatif.Run) (seconds []float64) {
-	estimate := delay.QueueTime
-	if hasPooledClients := run.Shape == "redis"; hasPooledClients {
-		estimate = delay.PooledQueueTime
-	}
+// replayQueues returns the exporter's queue after each step of a run.
+func replayQueues(run *whatif.Run) (steps []delay.Queue) {
+	isRedis := run.Shape == "redis"
 
 	var history delay.QueueHistory
 	for end := delay.Step; end <= initialLength; end += delay.Step {
@@ -123,10 +120,11 @@ func replayQueueTimes(run *whatif.Run) (seconds []float64) {
 				intervals.Add(p, 0)
 			}
 		}
-		history.Add(estimate(end-start, usage, intervals), len(intervals) > 0)
-		seconds = append(seconds, history.Typical().Seconds())
+		window := delay.Throttling{Window: end - start, Usage: usage, Limits: []delay.Intervals{intervals}, Traced: isRedis, Pooled: isRedis}
+		history.Add(window, len(intervals) > 0)
+		steps = append(steps, history.Typical())
 	}
-	return seconds
+	return steps
 }
 
 // These are the factors by which a queue time may differ from the client's delay.
@@ -140,8 +138,9 @@ func TestReplayedQueueTimesAgainstTheClientsDelay(t *testing.T) {
 
 	var rows [][]string
 	compare := func(name string, run *whatif.Run, clientSeconds, factor float64) {
-		steps := replayQueueTimes(run)
-		seconds := steps[len(steps)-1]
+		steps := replayQueues(run)
+		require.False(t, steps[len(steps)-1].Saturated, name)
+		seconds := *steps[len(steps)-1].Seconds
 		assert.True(t, withinFactor(factor, seconds, clientSeconds), "%s: the replay gives %.3f s", name, seconds)
 		rows = append(rows, []string{name, milliseconds(clientSeconds), milliseconds(seconds)})
 	}
@@ -168,8 +167,8 @@ func TestReplayedQueueTimesAgainstTheClientsDelay(t *testing.T) {
 // In every minute, the slowest 1% of requests took over 13 seconds.
 func TestAPausingClientDoesNotHideSaturation(t *testing.T) {
 	const firstMinute = 6
-	for _, seconds := range replayQueueTimes(readPeriods(t, "testdata/pausing-client").Runs[0])[firstMinute:] {
-		assert.True(t, delay.IsSaturated(seconds), "the replay gives %.3f s", seconds)
+	for step, q := range replayQueues(readPeriods(t, "testdata/pausing-client").Runs[0])[firstMinute:] {
+		assert.True(t, q.Saturated, step)
 	}
 }
 

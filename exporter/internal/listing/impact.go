@@ -16,11 +16,7 @@ import (
 const eventHold = 10 * time.Minute
 
 func impactOfLimit(c *sampler.Container) *v1alpha1.Impact {
-	found := impactOfThrottling(c)
-	if c.KeepsQueuing {
-		return impact.WithQueue(found, c.QueueSeconds)
-	}
-	return found
+	return impact.WithQueue(impactOfThrottling(c), c.LastingQueue())
 }
 
 func impactOfThrottling(c *sampler.Container) *v1alpha1.Impact {

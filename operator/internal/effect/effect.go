@@ -51,8 +51,9 @@ func (e *Effect) DropIncomparable(before v1alpha1.Performance) {
 	if !replica.TracesWork(before, e.Performance) {
 		e.SlowestRequestsSeconds = nil
 	}
-	if before.QueueSeconds == nil && !replica.MissesQueue(e.Performance) {
+	if !replica.QueueOf(before).IsReported() && !replica.MissesQueue(e.Performance) {
 		e.QueueSeconds = nil
+		e.Saturated = false
 	}
 }
 

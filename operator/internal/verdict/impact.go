@@ -77,7 +77,7 @@ func (s state) mergeSources(v Verdict) *v1alpha1.Replica {
 		}
 	}
 	if impact.IsHarm(worst.Impact) { // Only another source may have the queue time.
-		worst.Impact = impact.WithQueue(worst.Impact, worst.QueueSeconds)
+		worst.Impact = impact.WithQueue(worst.Impact, replica.QueueOf(worst.Performance))
 	}
 	worst.Replicas = cmp.Or(s.CountRunning(), worst.Replicas)
 	worst.AffectedReplicas = min(worst.AffectedReplicas, worst.Replicas)

@@ -86,6 +86,7 @@ func measurementsOf(w *v1alpha1.KernelWhisper) v1alpha1.WorkloadEvidence {
 		PodLimit:           from.PodLimit,
 		Requests:           from.Requests,
 		QueueSeconds:       from.QueueSeconds,
+		Saturated:          from.Saturated,
 	}
 	if from.Requests != nil { // Earlier exporters send the bound even for containers that serve nothing.
 		e.ThrottleDelayLowerBoundSeconds = impact.DelayEvidence(from).LowerBoundSeconds
