@@ -82,6 +82,8 @@ type ContainerRecord struct {
 	// ThrottledByPod lists the latest intervals in which mostly the pod's quota throttled the
 	// container, in chronological order.
 	ThrottledByPod []Span `json:"throttled_by_pod,omitempty" max:"8"`
+	// HealthChecksPerSecond is the rate of the kubelet's health checks that the steps may count as requests.
+	HealthChecksPerSecond float64 `json:"health_checks_per_second,omitempty"`
 	// QuotaUse covers the requested range. It is nil if there are too few samples.
 	QuotaUse *QuotaUse `json:"quota_use,omitempty"`
 	// QueueSeconds is the last known queue time at CPULimit, whatever the requested range is; see

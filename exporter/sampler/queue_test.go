@@ -180,3 +180,13 @@ func TestQueueTimeCoversOnlyTheCurrentLimit(t *testing.T) {
 	assert.False(t, c.KeepsQueuing)
 	assert.Equal(t, new(0.0), c.QueueSeconds)
 }
+
+func TestStrayPeriodsDoNotMakeOneBurstRecur(t *testing.T) {
+	s := startServer("Deployment", time.Hour, 0)
+	for range 12 {
+		s.serve(t, 1, traffic{interval: 5 * time.Millisecond})
+		s.serve(t, 19, traffic{})
+	}
+
+	assert.False(t, s.serve(t, 42, traffic{interval: 80 * time.Millisecond, morePeriods: 9}).KeepsQueuing)
+}

@@ -44,3 +44,12 @@ func TestPastHarmIsNotAttributedToACanary(t *testing.T) {
 	assert.Equal(t, delayed(5, 0.4, 1.2), all[2])
 	assert.Equal(t, &stored[1], WorstHarm(Counting(all, new(0.6))), "the harm at 400m ends with the raise")
 }
+
+func TestSaturationDoesNotEraseAMeasuredPeak(t *testing.T) {
+	peaks := []v1alpha1.Replica{delayed(0, 0.4, 4)}
+	current := delayed(10, 0.4, 0.08)
+	current.Impact.Saturated = true
+	current.Impact.QueueSeconds = 60
+
+	assert.Equal(t, peaks, Prune(peaks, &current))
+}

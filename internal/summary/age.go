@@ -1,7 +1,7 @@
 package summary
 
 import (
-	"regexp"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -10,49 +10,55 @@ import (
 	"k8s.io/apimachinery/pkg/util/duration"
 	"k8s.io/utils/ptr"
 
+	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
+	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
-// lastWindow matches the words with which a finding describes a window that ended when the finding was stored.
-var lastWindow = regexp.MustCompile(`\b(In|in|within) the last (hour|(\d+) (second|minute)s?)\b`)
-
-// Dated keeps the words "in the last 60 seconds" in a text only if they are still true. Otherwise, it says when
-// the window ended. measured is nil if that time is unknown.
-func Dated(text string, measured *metav1.Time) string {
-	if measured == nil {
-		return text
-	}
-	age := time.Since(measured.Time)
-
-	return lastWindow.ReplaceAllStringFunc(text, func(words string) string {
-		match := lastWindow.FindStringSubmatch(words)
-		preposition, span, count, unit := match[1], match[2], match[3], match[4]
-
-		length := time.Hour
-		if count != "" {
-			length, _ = time.ParseDuration(count + unit[:1]) // An overflow gives 0, which is never recent.
-		}
-		if isRecent := age <= length/4; isRecent {
-			return words
-		}
-
-		switch preposition {
-		case "in":
-			preposition = "over"
-		case "In":
-			preposition = "Over"
-		}
-		return preposition + " " + strings.Replace(span, "hour", "one hour", 1) + " ending " + duration.HumanDuration(age) + " ago"
-	})
+// window is the time that a measurement covers. end is nil if it is unknown.
+type window struct {
+	seconds float64
+	end     *metav1.Time
 }
 
-// DatedAll applies Dated to a copy of several texts.
-func DatedAll(texts []string, measured *metav1.Time) []string {
-	texts = slices.Clone(texts)
-	for i, text := range texts {
-		texts[i] = Dated(text, measured)
+func (w window) isRecent() bool {
+	return w.end == nil || time.Since(w.end.Time).Seconds() <= w.seconds/4
+}
+
+// String returns words such as "in the last 60 seconds" only while they are true.
+func (w window) String() string {
+	if w.isRecent() {
+		return "in " + printable.LastSpan(w.seconds)
 	}
-	return texts
+	return "over " + w.describeEnded()
+}
+
+func (w window) describeEnded() string {
+	return printable.Span(w.seconds) + " ending " + duration.HumanDuration(time.Since(w.end.Time)) + " ago"
+}
+
+// dateInsights returns a copy of stored insights. If the window is no longer recent, the copy says when it ended.
+func (w window) dateInsights(stored []string) []string {
+	dated := slices.Clone(stored)
+	if w.isRecent() {
+		return dated
+	}
+
+	for i, text := range stored {
+		dated[i] = strings.ReplaceAll(text, printable.LastSpan(w.seconds), w.describeEnded())
+	}
+	return dated
+}
+
+// WorkloadInsights returns the insights of a workload's finding whose values were measured at the given time.
+func WorkloadInsights(w *v1alpha1.WorkloadWhisper, measured *metav1.Time) []string {
+	return window{ptr.Deref(w.Spec.Evidence.PeriodSeconds, 0), measured}.dateInsights(w.Spec.Insights)
+}
+
+// PodInsights returns the insights of a pod's finding. Only a finding about an alert mentions its window.
+func PodInsights(k *v1alpha1.KernelWhisper) []string {
+	seconds := evidence.DecodeWindow(k.Spec.Evidence.Values).Seconds.Or(0)
+	return window{math.Ceil(seconds), k.Status.LastSeen}.dateInsights(k.Spec.Insights)
 }
 
 // measuredAt returns when the values of a workload's finding were measured. The operator may have copied them

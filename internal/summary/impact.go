@@ -23,17 +23,17 @@ func impactOf(k *v1alpha1.KernelWhisper) *v1alpha1.Impact {
 }
 
 // impactOfLimit returns the impact of the workload's finding. If that finding shows no harm now, the pods
-// count too, because it leaves out pods that are starting.
-func (s *Summary) impactOfLimit() (worst *v1alpha1.Impact) {
+// count too, because it leaves out pods that are starting. pod is nil unless the impact is from a pod's finding.
+func (s *Summary) impactOfLimit() (worst *v1alpha1.Impact, pod *v1alpha1.KernelWhisper) {
 	if s.IsResizedInPlace() {
-		return impact.None()
+		return impact.None(), nil
 	}
 
 	if w := s.Workload; w != nil && s.Finding != PodsThrottled {
 		worst = cmp.Or(w.Status.Impact, impact.OfWorkload(w.Ref(), w.Spec.Finding, w.Spec.Evidence, nil))
 	}
 	if impact.Continues(worst) {
-		return worst
+		return worst, nil
 	}
 
 	workloadQueues := impact.TypeOf(worst) == v1alpha1.ImpactQueuedWork && !impact.IsPast(worst)
@@ -42,12 +42,33 @@ func (s *Summary) impactOfLimit() (worst *v1alpha1.Impact) {
 		// Every new pod is throttled if the start is slow, and the workload's queue time is that of its row.
 		repeatsStart := impact.TypeOf(worst) == v1alpha1.ImpactSlowerStart && k.Spec.Evidence.Starting && !impact.Matters(impactOf(k))
 		repeatsQueue := workloadQueues && !impact.IsHarm(impactOf(k))
-		if s.hasCurrentLimit(k) && isEquallyTrusted && !repeatsStart && !repeatsQueue {
-			worst = impact.Worst(worst, impactOf(k))
+		counts := s.hasCurrentLimit(k) && isEquallyTrusted && !repeatsStart && !repeatsQueue
+		if counts && impact.Compare(impactOf(k), worst) < 0 {
+			worst = impactOf(k)
+			pod = k
 		}
 	}
 
-	return cmp.Or(worst, impact.None())
+	return cmp.Or(worst, impact.None()), pod
+}
+
+// takeRowOfHarmedPod applies if a pod's finding shows harm that the workload's finding lacks. The usage and the
+// throttling beside that harm must then be from the pod's finding too.
+func (s *Summary) takeRowOfHarmedPod() {
+	worst, pod := s.impactOfLimit()
+	if pod == nil || !impact.Matters(worst) || pod.Spec.ContainerName != s.Container {
+		return
+	}
+
+	r := replicaOf(pod)
+	r.Pod = pod.Spec.PodName
+	r.LimitCores = limitOf(pod)
+	r.PeriodSeconds = pod.Spec.Evidence.PeriodSeconds
+
+	s.takeRow(r)
+	s.WorstReplica = &r
+	s.measured = pod.Status.LastSeen
+	s.takeWorsePeak(s.PeakReplica, worst)
 }
 
 func (s *Summary) hasCurrentLimit(k *v1alpha1.KernelWhisper) bool {

@@ -29,6 +29,9 @@ func (s *Summary) takeLimit() {
 
 	throttled := s.activeFindings(Throttling)
 	fallback := s.fallBackToPods()
+	if fallback == nil && s.Finding != "" {
+		s.takeRowOfHarmedPod()
+	}
 	if s.Workload == nil {
 		throttled = slices.DeleteFunc(throttled, func(k *v1alpha1.KernelWhisper) bool { return k == fallback }) // s.Insights already describes this pod.
 	}
@@ -89,7 +92,7 @@ func (s *Summary) takeWorkload(w *v1alpha1.WorkloadWhisper) {
 	if s.resolved { // The advice was either followed, or is out of date.
 		s.DelayLowerBoundSeconds = nil
 	} else {
-		s.Insights = DatedAll(w.Spec.Insights, s.measured)
+		s.Insights = WorkloadInsights(w, s.measured)
 		s.Patch = w.Status.Patch
 		s.severity = w.Spec.Severity
 		s.takeAdvice(string(w.Spec.Finding), w.Status.FindingStatus)
@@ -132,9 +135,18 @@ func (s *Summary) takePeak(w *v1alpha1.WorkloadWhisper) {
 	}
 
 	worst := peak.WorstHarm(peak.Counting(w.Status.Peaks, w.Status.LimitCores))
-	if worst != nil && impact.Continues(w.Status.Impact) && impact.IsClearlyWorse(worst.Impact, w.Status.Impact) {
-		s.PeakReplica = worst
-		s.Peak = worst.Impact
+	if impact.Continues(w.Status.Impact) || impact.IsSaturated(w.Status.Impact) {
+		s.takeWorsePeak(worst, w.Status.Impact)
+	}
+}
+
+// takeWorsePeak shows a peak, which may be nil, only if it was clearly worse than the current impact.
+func (s *Summary) takeWorsePeak(p *v1alpha1.Replica, current *v1alpha1.Impact) {
+	s.PeakReplica = nil
+	s.Peak = nil
+	if p != nil && impact.IsClearlyWorse(p.Impact, current) {
+		s.PeakReplica = p
+		s.Peak = p.Impact
 	}
 }
 
@@ -251,7 +263,7 @@ func describePod(k *v1alpha1.KernelWhisper) string {
 	if e.ThrottlePercentage != nil {
 		line += fmt.Sprintf(" is throttled in %.1f%% of periods", *e.ThrottlePercentage)
 		if e.PeriodSeconds != nil {
-			line += Dated(" in "+workload.Span(*e.PeriodSeconds), k.Status.LastSeen)
+			line += " " + window{*e.PeriodSeconds, k.Status.LastSeen}.String()
 		}
 	}
 	return line

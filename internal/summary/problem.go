@@ -19,7 +19,6 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/ranking"
-	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
 // Type is the kind of a problem. The names are those in the column PROBLEM of kubectl get findings.
@@ -203,7 +202,7 @@ func (s *Summary) problemOfLimit() Problem {
 		p.Type = LimitTooHigh
 	}
 
-	p.Impact = s.impactOfLimit()
+	p.Impact, _ = s.impactOfLimit()
 	p.Description = s.describeThrottling(p)
 	return p
 }
@@ -278,7 +277,7 @@ func (s *Summary) describeThrottling(p Problem) string {
 
 	text := "Throttled in " + Percent(*r.ThrottlePercentage) + " of CPU periods"
 	if r.PeriodSeconds != nil {
-		text += Dated(" in "+workload.Span(*r.PeriodSeconds), s.measured)
+		text += " " + window{*r.PeriodSeconds, s.measured}.String()
 	} else if impact.IsPast(p.Impact) {
 		text += " at that time"
 	}
@@ -312,7 +311,7 @@ func Headline(k *v1alpha1.KernelWhisper) string {
 	case k.Spec.SignalType != event.TypeContainerRestart && e.Process != nil && e.Process.Event != "":
 		return fmt.Sprintf("Suspicious action: %s by %s", e.Process.Event, cmp.Or(e.Process.Binary, e.Process.Comm, "an unknown process"))
 	case len(k.Spec.Insights) > 0:
-		return Dated(k.Spec.Insights[0], k.Status.LastSeen)
+		return PodInsights(k)[0]
 	}
 	return nameToWords(string(k.Spec.SignalType))
 }

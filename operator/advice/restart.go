@@ -57,7 +57,7 @@ func explainRestart(f Finding) Advice {
 
 	if d.ProbeNotRuledOut {
 		note := "A failed probe is not ruled out. The kubelet may have dropped the probe's Event, and the exporter did not record who stopped the container"
-		if throttled, ok := r.Failing.ThrottledPercent.Positive(); ok {
+		if throttled := r.Failing.ThrottledPercent.Or(0); throttled >= 1 {
 			note += fmt.Sprintf(". The container was throttled %.0f%% of the time before it ended", throttled)
 		}
 		a.Insights = append(a.Insights, note)

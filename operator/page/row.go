@@ -160,7 +160,7 @@ func (v *view) buildLimit(s *summary.Summary) *limit {
 	}
 
 	if w := s.Workload; w != nil {
-		l.Evidence = summary.DatedAll(w.Spec.Insights, w.Status.LastSeen)
+		l.Evidence = summary.WorkloadInsights(w, w.Status.LastSeen)
 		l.Dashboard = v.dashboardURL("workload", url.Values{
 			"var-namespace":     {w.Namespace},
 			"var-workload_kind": {w.Spec.WorkloadKind},
@@ -260,7 +260,7 @@ func (v *view) buildFinding(k *v1alpha1.KernelWhisper) finding {
 		Headline:      summary.Marked(k.Spec.Unverified, summary.Headline(k)),
 		Resolved:      k.Status.Phase == v1alpha1.Resolved,
 		Measured:      v.formatAge(lastSeen(k)),
-		Insights:      summary.DatedAll(k.Spec.Insights[:min(len(k.Spec.Insights), maxInsights)], k.Status.LastSeen),
+		Insights:      summary.PodInsights(k)[:min(len(k.Spec.Insights), maxInsights)],
 	}
 
 	for _, r := range k.Status.Recommendations[:min(len(k.Status.Recommendations), maxDetails)] {

@@ -122,7 +122,7 @@ func (p *containerHistory) findQueue(r *event.Requests, causes []advice.Cause, s
 
 func findLastThrottling(run *event.ContainerRecord, span Span) (at time.Time, found bool) {
 	for i := range slices.Backward(run.Steps) {
-		if s := &run.Steps[i]; span.shareOfStep(s) > 0 && ptr.Deref(s.ThrottledPeriods, 0) > 0 {
+		if s := &run.Steps[i]; span.shareOfStep(s) > 0 && ptr.Deref(s.ThrottledPeriods, 0) >= delay.MinQueuingPeriods {
 			return s.Start, true
 		}
 	}

@@ -64,11 +64,7 @@ func (s state) mergeSources(v Verdict) *v1alpha1.Replica {
 		if r.Pod != worst.Pod && r.Pod != "" && worst.Pod != "" {
 			continue
 		}
-		replica.FillGaps(&worst.Performance, r.Performance)
-		if worst.ThrottlePercentage == nil {
-			worst.ThrottlePercentage = r.ThrottlePercentage
-			worst.PeriodSeconds = r.PeriodSeconds
-		}
+		completeReplica(&worst, r)
 	}
 
 	for _, o := range v.Observations {
@@ -76,13 +72,30 @@ func (s state) mergeSources(v Verdict) *v1alpha1.Replica {
 			takeNeed(&worst, o)
 		}
 	}
-	if impact.IsHarm(worst.Impact) { // Only another source may have the queue time.
-		worst.Impact = impact.WithQueue(worst.Impact, replica.QueueOf(worst.Performance))
-	}
 	worst.Replicas = cmp.Or(s.CountRunning(), worst.Replicas)
 	worst.AffectedReplicas = min(worst.AffectedReplicas, worst.Replicas)
 
 	return &worst
+}
+
+// completeReplica adds what only another source knows about a replica. If that changes the impact, the usage and
+// the throttling come from that source too, so that all three describe the same time.
+func completeReplica(r *v1alpha1.Replica, from v1alpha1.Replica) {
+	replica.FillGaps(&r.Performance, from.Performance)
+
+	before := r.Impact
+	if impact.IsHarm(before) {
+		r.Impact = impact.WithQueue(before, replica.QueueOf(r.Performance))
+	}
+	rewritesImpact := impact.HasChanged(before, r.Impact)
+
+	if rewritesImpact {
+		r.CPUUsageCores = from.CPUUsageCores
+	}
+	if rewritesImpact || r.ThrottlePercentage == nil {
+		r.ThrottlePercentage = from.ThrottlePercentage
+		r.PeriodSeconds = from.PeriodSeconds
+	}
 }
 
 // listCurrentReplicas returns the worst replica of each source. Prometheus comes first. An alert comes last,

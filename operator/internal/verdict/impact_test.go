@@ -44,6 +44,25 @@ func TestImpactOfSeveralSources(t *testing.T) {
 	}
 }
 
+func TestUsageAndThrottlingAreRewrittenWithTheImpact(t *testing.T) {
+	report := func(source v1alpha1.Observer, usage, percent float64) verdict.Report {
+		e := v1alpha1.WorkloadEvidence{
+			CPULimitCores: new(0.2), NeededCPULimitCores: new(needed), AlertImpact: impact.OfRule("requests_delayed", 0.06),
+			CPUUsageCores: &usage, ThrottlePercentage: &percent,
+		}
+		return verdict.Report{Firing: true, Observation: v1alpha1.Observation{Source: source, Finding: v1alpha1.LimitTooLow, Evidence: e}}
+	}
+	polled := report(v1alpha1.ObservedByPrometheus, 0.012, 16)
+	pods := report(v1alpha1.ObservedByPods, 0.2, 100)
+	pods.Evidence.Saturated = true
+
+	v := verdict.Decide(verdict.Input{Reports: []verdict.Report{polled, pods}, Replicas: verdict.ReplicasOf([]podtemplate.Pod{{LimitCores: 0.2}})})
+
+	assert.Equal(t, "latency +60ms, saturated", impact.Cell(v.Impact))
+	assert.Equal(t, new(0.2), v.WorstReplica.CPUUsageCores)
+	assert.Equal(t, new(100.0), v.WorstReplica.ThrottlePercentage)
+}
+
 // recordNewPod returns the records of an unthrottled pod whose requests are slow in its first two minutes.
 func recordNewPod(started, now time.Time, perSecond uint64) []event.Record {
 	run := event.ContainerRecord{PodName: "web-2", ContainerName: "app", CPULimit: new(needed)}

@@ -23,7 +23,7 @@ func LimitOfPod(w *v1alpha1.KernelWhisper) (advice.Limit, bool) {
 	}
 
 	// Right after a resize, a pod that is no longer throttled still has the estimate from its old limit.
-	isCalm := w.Spec.SignalType == event.TypeCPUThrottle && ptr.Deref(w.Spec.Evidence.ThrottlePercentage, 0) == 0
+	isCalm := w.Spec.SignalType == event.TypeCPUThrottle && ptr.Deref(w.Spec.Evidence.ThrottlePercentage, 0) <= 100*limit.Budget
 	if isCalm && !impact.Matters(w.Status.Impact) {
 		return advice.Limit{}, false
 	}
