@@ -3,6 +3,7 @@ package replicas_test
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -57,7 +58,9 @@ func (s state) throttledShare() float64 {
 	case s.isHarmed():
 		return 1.1 - s.limit/s.need
 	}
-	return 0
+
+	// A calm replica has one to five stray periods per minute, which is 0.17 to 0.83%.
+	return (1 + math.Round(4*s.need/s.limit)) / periodsPerMinute
 }
 
 // delaySeconds is added to a tenth of the requests.
