@@ -19,12 +19,20 @@ const (
 	retransmitDelay = 3 * time.Minute
 )
 
+// refusalDelay is how long refusals must recur before they count. Probes, health checks and clients that
+// retry are refused whenever a server starts or is replaced.
+const refusalDelay = time.Minute
+
 // networkFollower reports a container whose network traffic fails. It uses the share of traffic
 // that fails, never the failure count alone.
 type networkFollower struct {
 	trail trail[traffic]
 	// retransmitsSince is since when the window has had minFailures retransmits, or zero.
 	retransmitsSince time.Time
+
+	refused       uint64    // the count in the latest sample
+	refusalsSince time.Time // since when the window has had refusals, or zero
+	lastRefusalAt time.Time
 }
 
 type traffic struct{ *sampler.Network }
@@ -44,10 +52,24 @@ func (f *networkFollower) read(now time.Time, c *sampler.Container, was *conditi
 		increase.Retransmits = 0
 	}
 
+	f.trackRefusals(now, c.Network.Refused, increase.Refused)
+	mayBeStartingPeer := f.lastRefusalAt.Sub(f.refusalsSince) < refusalDelay
+	if mayBeStartingPeer && !was.active {
+		increase.Refused = 0
+	}
+
 	if span >= minTrailSpan {
 		result.share = worstFailureShare(&increase)
 	}
 	return result
+}
+
+func (f *networkFollower) trackRefusals(now time.Time, total, inWindow uint64) {
+	trackSince(&f.refusalsSince, inWindow > 0, now)
+	if total != f.refused {
+		f.lastRefusalAt = now
+	}
+	f.refused = total
 }
 
 // follows reports whether t can be a later sample of the same container as last.
