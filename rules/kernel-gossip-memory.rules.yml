@@ -71,8 +71,17 @@ groups:
             unless on (cluster, namespace, pod, container, instance)
           last_over_time(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[10m])
 
+      # A container with a small working set and almost no refaults only evicts unused file cache, as a backup does.
       - alert: KernelGossipMemoryStalled
-        expr: container:kernel_gossip_memory_stalled:ratio_rate5m > 0.1
+        expr: |
+          container:kernel_gossip_memory_stalled:ratio_rate5m > 0.1
+            unless on (cluster, namespace, pod, container, instance)
+          (
+            max_over_time(kernel_gossip_memory_working_set_bytes{exported_container="",exported_pod=""}[5m])
+              / kernel_gossip_memory_limit_bytes{exported_container="",exported_pod=""} < 0.3
+              and on (cluster, namespace, pod, container, instance)
+            rate(kernel_gossip_memory_refaults_total{exported_container="",exported_pod=""}[5m]) < 10
+          )
         for: 5m
         labels:
           severity: warning

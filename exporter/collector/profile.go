@@ -3,6 +3,7 @@ package collector
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
 )
@@ -46,7 +47,7 @@ func detailMetrics() []string {
 	return []string{
 		"cpu_burst_cores", "cpu_hierarchical_throttled_seconds_total",
 		"cpu_throttle_duration_seconds", "cpu_denied_period_seconds", "cpu_runqueue_wait_seconds", "request_duration_seconds",
-		"memory_usage_bytes", "memory_reported_bytes", "memory_page_faults_total", "memory_refaults_total",
+		"memory_usage_bytes", "memory_reported_bytes", "memory_page_faults_total",
 	}
 }
 
@@ -82,6 +83,8 @@ func (r registration) newCollectorFor(p profile, m *families) update {
 			f.keeps = func(*Subject, float64, []string) bool { return false }
 		case name == "memory_events_total":
 			f.keeps = keepsMemoryEvent
+		case name == "memory_refaults_total":
+			f.keeps = keepsRefaults
 		case name == "pressure_seconds_total":
 			// The labels are resource and kind.
 			f.keeps = func(_ *Subject, _ float64, labels []string) bool { return labels[0] == "memory" && labels[1] == "some" }
@@ -98,6 +101,18 @@ func (r registration) newCollectorFor(p profile, m *families) update {
 		collect(out)
 		collectSum(out)
 	}
+}
+
+// keepsRefaults selects the containers that have stalled on memory, because the rules need refaults only to
+// judge a stall.
+func keepsRefaults(c *Subject, _ float64, _ []string) bool {
+	const minStall = time.Second // An alert needs 30 seconds.
+
+	if p := c.Memory.Pressure; p != nil && p.Memory.HasSome {
+		return p.Memory.Some >= minStall
+	}
+	r := c.Memory.Reclaim
+	return r != nil && r.Memcg.Sum+r.Direct.Sum >= minStall
 }
 
 // keepsMemoryEvent selects the series of memory_events_total that the smaller profiles keep. The Prometheus rules

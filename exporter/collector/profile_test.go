@@ -112,3 +112,13 @@ func TestLeanProfileKeepsTheRequestsOfHarmedServers(t *testing.T) {
 	}
 	assert.NotContains(t, got, prefix+"request_duration_seconds")
 }
+
+func TestProductionProfileOmitsRefaultsWithoutStalls(t *testing.T) {
+	snapshot := fixture()
+	for i := range snapshot.Containers {
+		snapshot.Containers[i].Memory.Pressure = nil
+		snapshot.Containers[i].Memory.Reclaim = nil
+	}
+
+	assert.NotContains(t, gather(t, set(snapshot, selection("--profile=production"))), prefix+"memory_refaults_total")
+}

@@ -105,6 +105,26 @@ func (m Memory) StalledPercent() Number {
 	return m.SomePressurePercent.Else(m.ReclaimStallPercent).Clamp(0, 100)
 }
 
+// These thresholds match those of KernelGossipMemoryStalled.
+const (
+	// SmallWorkingSetRatio is the share of the memory limit below which a working set has ample room.
+	SmallWorkingSetRatio = 0.3
+	// FewRefaultsPerSecond is a rate of pages that is too low to explain a stall, even on a slow disk.
+	FewRefaultsPerSecond = 10
+
+	pageBytes = 4096
+)
+
+// EvictsOnlyUnusedCache reports whether reclaim only drops file data that the container does not read again,
+// as in a backup. Such data fills any limit, so the stalls show no lack of memory.
+func (m Memory) EvictsOnlyUnusedCache() bool {
+	hadKill := m.OOMKills.AtLeast(1) == Yes
+	hasRoom := m.WorkingSetBytes.Over(m.LimitBytes).AtLeast(SmallWorkingSetRatio) == No
+	rarelyRereads := m.RefaultedBytes.Over(m.PeriodSeconds).AtLeast(FewRefaultsPerSecond*pageBytes) == No
+
+	return hasRoom && rarelyRereads && !hadKill
+}
+
 // Network is the evidence of a network_issue finding. See event.NetworkIssue.
 type Network struct {
 	PeriodSeconds    Number `key:"period_seconds"`

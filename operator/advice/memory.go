@@ -30,7 +30,7 @@ const (
 
 // adviseOnMemory interprets the evidence of memory_pressure (see event.MemoryPressure). The severity is
 // critical after an OOM kill, or if the container was stalled for at least 60% of the time. It is
-// warning at 10% or more, and info otherwise.
+// warning at 10% or more, and info otherwise or if only unused file cache is evicted.
 func adviseOnMemory(f Finding) Advice {
 	m := evidence.DecodeMemory(f.Evidence.Values)
 	stalledPercent, known := m.StalledPercent().Get()
@@ -43,6 +43,11 @@ func adviseOnMemory(f Finding) Advice {
 		percent := 100 * usedBytes / limit
 		a.ReportedPercent = &percent
 		a.ReportedPercentOfLimit = &percent
+	}
+
+	if known && m.EvictsOnlyUnusedCache() {
+		a.Insights = []string{fmt.Sprintf("The container spent %.1f%% of the time evicting cached files that it did not read again. Its working set is far below the limit", stalledPercent)}
+		return a
 	}
 
 	if known {

@@ -29,6 +29,30 @@ func TestMemoryStalledBelowItsLimit(t *testing.T) {
 	assert.Equal(t, "80Mi", find(a, ReviewResourceRequests).SuggestedValue)
 }
 
+func TestBackupIsNotShortOfMemory(t *testing.T) {
+	for name, c := range map[string]struct {
+		change  func(values map[string]float64)
+		isShort bool
+	}{
+		"a backup":             {func(map[string]float64) {}, false},
+		"pages are read again": {func(v map[string]float64) { v["refaulted_bytes"] = 40 * mebibyte }, true},
+		"unknown refaults":     {func(v map[string]float64) { delete(v, "refaulted_bytes") }, true},
+		"a large working set":  {func(v map[string]float64) { v["working_set_bytes"] = 90 * mebibyte }, true},
+		"no limit":             {func(v map[string]float64) { delete(v, "memory_limit_bytes") }, true},
+		"an OOM kill":          {func(v map[string]float64) { v["oom_kills"] = 1 }, true},
+	} {
+		values := map[string]float64{
+			"some_pressure_percent": 17, "period_seconds": 60, "refaulted_bytes": 70_000,
+			"working_set_bytes": 3 * mebibyte, "memory_limit_bytes": 128 * mebibyte,
+		}
+		c.change(values)
+
+		a := adviceOnValues(event.TypeMemoryPressure, values)
+		assert.Equal(t, c.isShort, a.Severity != Info, name)
+		assert.Equal(t, c.isShort, find(a, IncreaseMemoryLimits) != nil, name)
+	}
+}
+
 func TestMemoryKill(t *testing.T) {
 	values := map[string]float64{
 		"oom_kills": 1, "oom_victim_pid": 7, "oom_trigger_pid": 8, "oom_victim_rss_bytes": 99 * mebibyte, "oom_limit_bytes": 100 * mebibyte,

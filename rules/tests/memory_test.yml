@@ -75,6 +75,42 @@ tests:
           - labels: '{container="old"}'
             value: 1
 
+  - name: a backup that fills the page cache
+    interval: 1m
+    input_series:
+      - series: kernel_gossip_pressure_seconds_total{container="backup",resource="memory",kind="some"}
+        values: 0+12x30
+      - series: kernel_gossip_memory_limit_bytes{container="backup"}
+        values: 100000000x30
+      - series: kernel_gossip_memory_working_set_bytes{container="backup"}
+        values: 3000000x30
+      - series: kernel_gossip_memory_refaults_total{container="backup"}
+        values: 0+60x30
+      - series: kernel_gossip_pressure_seconds_total{container="rereads",resource="memory",kind="some"}
+        values: 0+12x30
+      - series: kernel_gossip_memory_limit_bytes{container="rereads"}
+        values: 100000000x30
+      - series: kernel_gossip_memory_working_set_bytes{container="rereads"}
+        values: 3000000x30
+      - series: kernel_gossip_memory_refaults_total{container="rereads"}
+        values: 0+6000x30
+      - series: kernel_gossip_pressure_seconds_total{container="tight",resource="memory",kind="some"}
+        values: 0+12x30
+      - series: kernel_gossip_memory_limit_bytes{container="tight"}
+        values: 100000000x30
+      - series: kernel_gossip_memory_working_set_bytes{container="tight"}
+        values: 90000000x30
+      - series: kernel_gossip_memory_refaults_total{container="tight"}
+        values: 0+60x30
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="KernelGossipMemoryStalled"}) by (container)
+        eval_time: 20m
+        exp_samples:
+          - labels: '{container="rereads"}'
+            value: 1
+          - labels: '{container="tight"}'
+            value: 1
+
   - name: a kill before the first scrape
     interval: 1m
     input_series:

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 	"github.com/kernel-gossip/kernel-gossip/rules"
 )
 
@@ -80,7 +81,11 @@ func TestAlertsCompareWithTheThresholds(t *testing.T) {
 			container + "throttled_periods:ratio_rate5m": rules.ThrottledRatio,
 			container + "wait_by:ratio_rate5m":           rules.WaitByRatio,
 		},
-		"KernelGossipMemoryStalled":      {"container:kernel_gossip_memory_stalled:ratio_rate5m": rules.StalledRatio},
+		"KernelGossipMemoryStalled": {
+			"container:kernel_gossip_memory_stalled:ratio_rate5m": rules.StalledRatio,
+			"kernel_gossip_memory_working_set_bytes":              evidence.SmallWorkingSetRatio,
+			"kernel_gossip_memory_refaults_total":                 evidence.FewRefaultsPerSecond,
+		},
 		"KernelGossipOOMKilled":          {"container:kernel_gossip_oom_kills:increase10m": 0},
 		"KernelGossipTCPRetransmits":     network("retransmits"),
 		"KernelGossipAcceptQueueFull":    network("accept_overflows"),

@@ -80,7 +80,15 @@ spec:
           {{ .Labels.container }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance
           }}{{ end }} is stalled on memory for {{ $value | humanizePercentage }} of
           the time.'
-      expr: container:kernel_gossip_memory_stalled:ratio_rate5m > 0.1
+      expr: |
+        container:kernel_gossip_memory_stalled:ratio_rate5m > 0.1
+          unless on (cluster, namespace, pod, container, instance)
+        (
+          max_over_time(kernel_gossip_memory_working_set_bytes{exported_container="",exported_pod=""}[5m])
+            / kernel_gossip_memory_limit_bytes{exported_container="",exported_pod=""} < 0.3
+            and on (cluster, namespace, pod, container, instance)
+          rate(kernel_gossip_memory_refaults_total{exported_container="",exported_pod=""}[5m]) < 10
+        )
       for: 5m
       labels:
         severity: warning
