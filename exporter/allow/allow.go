@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 
@@ -16,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/kernel-gossip/kernel-gossip/bpf"
+	"github.com/kernel-gossip/kernel-gossip/internal/bounded"
 	"github.com/kernel-gossip/kernel-gossip/internal/textfile"
 )
 
@@ -92,7 +92,7 @@ func Read(path string) (*List, error) {
 	if path == "" {
 		return Parse(nil)
 	}
-	b, err := os.ReadFile(path)
+	b, err := bounded.ReadFile(path)
 	if err != nil {
 		return nil, fmt.Errorf("reading the rules: %w", err)
 	}

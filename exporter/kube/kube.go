@@ -15,6 +15,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/serializer"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/rest"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/bounded"
 )
 
 // Client is a client for one API server. It is safe for concurrent use.
@@ -27,6 +29,7 @@ func New(config *rest.Config) (*Client, error) {
 		return nil, fmt.Errorf("registering the core API types: %w", err)
 	}
 	c := rest.CopyConfig(config)
+	c.Wrap(bounded.APIServer)
 	c.GroupVersion, c.APIPath = &corev1.SchemeGroupVersion, "/api"
 	c.NegotiatedSerializer = rest.CodecFactoryForGeneratedClient(scheme, serializer.NewCodecFactory(scheme)).WithoutConversion()
 	client, err := rest.RESTClientFor(c)

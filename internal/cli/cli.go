@@ -14,6 +14,8 @@ import (
 	"github.com/prometheus/common/version"
 	"github.com/prometheus/exporter-toolkit/web"
 	"go.yaml.in/yaml/v2"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/bounded"
 )
 
 // SetVersion sets version.Version to the module's version, which go install embeds in the program.
@@ -37,7 +39,7 @@ func Parse(app *kingpin.Application, args []string) (command string, err error) 
 
 	command, err = app.Parse(args)
 	if err == nil {
-		return command, nil
+		return command, checkFileSizes(app)
 	}
 
 	context, syntaxErr := app.ParseContext(args)
@@ -57,6 +59,27 @@ func Parse(app *kingpin.Application, args []string) (command string, err error) 
 	}
 
 	return "", err
+}
+
+// checkFileSizes checks the files that libraries would read without a limit.
+func checkFileSizes(app *kingpin.Application) error {
+	model := app.Model()
+	flags := model.Flags
+	for _, command := range model.Commands {
+		flags = append(flags, command.Flags...)
+	}
+
+	for _, flag := range flags {
+		isReadByLibrary := strings.HasSuffix(flag.Name, "ca-file") || flag.Name == "web.config.file" || flag.Name == "kubeconfig"
+		if !isReadByLibrary {
+			continue
+		}
+		if err := bounded.CheckFile(flag.String()); err != nil {
+			return fmt.Errorf("--%s: %w", flag.Name, err)
+		}
+	}
+
+	return nil
 }
 
 // CheckWeb validates the file given by --web.config.file.
@@ -80,7 +103,7 @@ func CheckWeb(flags *web.FlagConfig) error {
 
 // userWithPlainPassword returns the first user whose password is not a bcrypt hash.
 func userWithPlainPassword(path string) string {
-	content, err := os.ReadFile(path)
+	content, err := bounded.ReadFile(path)
 	if err != nil {
 		return ""
 	}

@@ -7,13 +7,13 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
 
 	"github.com/prometheus/common/config"
 
+	"github.com/kernel-gossip/kernel-gossip/internal/bounded"
 	"github.com/kernel-gossip/kernel-gossip/internal/textfile"
 )
 
@@ -32,7 +32,7 @@ func NewProxiedClient(file, name string) (*http.Client, error) { return newClien
 func newClient(file, name string, useEnvironmentProxy bool) (*http.Client, error) {
 	settings := &config.HTTPClientConfig{EnableHTTP2: true}
 	if file != "" {
-		content, err := os.ReadFile(file)
+		content, err := bounded.ReadFile(file)
 		if err == nil {
 			settings, err = config.LoadHTTPConfig(string(textfile.UTF8(content)))
 		}
@@ -107,7 +107,7 @@ func referToFiles(settings *config.HTTPClientConfig) {
 type files struct{}
 
 func (files) Fetch(_ context.Context, path string) (string, error) {
-	content, err := os.ReadFile(path)
+	content, err := bounded.ReadFile(path)
 	if err != nil {
 		return "", err
 	}

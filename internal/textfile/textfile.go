@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"os"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -14,6 +13,8 @@ import (
 	"golang.org/x/text/encoding"
 	textunicode "golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/bounded"
 )
 
 // UTF8 converts content to UTF-8 without a byte-order mark. Editors and shells on Windows write
@@ -40,7 +41,7 @@ type Token string
 
 // Fetch reads the token. Errors include the file's path.
 func (t Token) Fetch(context.Context) (string, error) {
-	content, err := os.ReadFile(string(t))
+	content, err := bounded.ReadFile(string(t))
 	if err != nil {
 		return "", fmt.Errorf("reading the bearer token: %w", err)
 	}

@@ -8,13 +8,13 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
-	"os"
 	"path/filepath"
 	"time"
 
 	"github.com/prometheus/exporter-toolkit/web"
 	"go.yaml.in/yaml/v2"
 
+	"github.com/kernel-gossip/kernel-gossip/internal/bounded"
 	"github.com/kernel-gossip/kernel-gossip/operator/access"
 	"github.com/kernel-gossip/kernel-gossip/operator/otlp"
 )
@@ -96,7 +96,7 @@ func otlpTLS(path string, requiresToken bool) (*tls.Config, error) {
 		return nil, nil
 	}
 
-	content, err := os.ReadFile(path)
+	content, err := bounded.ReadFile(path)
 	if err != nil {
 		return nil, fmt.Errorf("reading --web.config.file for OTLP: %w", err)
 	}

@@ -29,6 +29,7 @@ import (
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/bounded"
 	"github.com/kernel-gossip/kernel-gossip/internal/textfile"
 )
 
@@ -76,6 +77,9 @@ type state map[string][]time.Time
 // fewer rows in common.
 const remembered = 64
 
+// maxStateBytes limits the state file. The timestamps of one key take about 2 kB.
+const maxStateBytes = 256 << 20
+
 func (s state) has(r row) bool {
 	times := s[r.key]
 	_, found := slices.BinarySearchFunc(times, r.time, time.Time.Compare)
@@ -107,7 +111,7 @@ func New(c Config) (*Bridge, error) {
 		c.Wait = sleep
 	}
 	b := &Bridge{config: c, target: u.JoinPath("webhook", "pixie").String(), state: state{}}
-	content, err := os.ReadFile(c.StateFile)
+	content, err := bounded.ReadFileUpTo(c.StateFile, maxStateBytes)
 	if errors.Is(err, os.ErrNotExist) { // An empty StateFile also ends up here.
 		return b, nil
 	}

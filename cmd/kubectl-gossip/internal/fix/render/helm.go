@@ -17,6 +17,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/manifest"
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/yamledit"
+	"github.com/kernel-gossip/kernel-gossip/internal/bounded"
 )
 
 // Helm holds the fields of a Source that apply only to Helm charts.
@@ -233,7 +234,7 @@ func (h *Helm) unpackChart(archive, reference string) error {
 // copyChart copies a chart directory. It copies the chart's file:// dependencies only if
 // withDependencies is set, because Helm needs them only for a dependency update.
 func (h *Helm) copyChart(ctx context.Context, dir string, withDependencies bool) error {
-	description, err := os.ReadFile(filepath.Join(dir, "Chart.yaml"))
+	description, err := bounded.ReadFile(filepath.Join(dir, "Chart.yaml"))
 	if err != nil {
 		return err
 	}
