@@ -65,3 +65,17 @@ managedFields:
 	assert.Zero(t, ApplierOf(entries, "containers", Named("log"), "limits", "cpu"))
 	assert.Zero(t, ApplierOf(entries, "containers", Named("app"), "requests", "cpu"), "an update causes no conflict later")
 }
+
+func TestProvidersAddOnsHaveNoSource(t *testing.T) {
+	for text, want := range map[string]bool{
+		"labels: {addonmanager.kubernetes.io/mode: Reconcile}":                                                 true,
+		"labels: {kubernetes.azure.com/managedby: aks, app.kubernetes.io/managed-by: Helm}":                    true,
+		"labels: {helm.toolkit.fluxcd.io/name: a}\nannotations: {meta.helm.sh/release-name: aks-managed-keda}": true,
+		"annotations: {meta.helm.sh/release-name: aks-store}":                                                  false,
+		"labels: {addonmanager.kubernetes.io/mode: Reconcile, kustomize.toolkit.fluxcd.io/name: dns}":          false,
+	} {
+		m := ManagerOf(metadata(t, text))
+		assert.Equal(t, want, m.IsProvider(), text)
+		assert.Equal(t, !want, m.HasSource(), text)
+	}
+}

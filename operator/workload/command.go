@@ -215,6 +215,8 @@ func (x *site) explainManualChange(c change.Change) string {
 	m := x.findManager(c)
 	name := id.Kind + " " + id.Name
 	switch {
+	case m.IsProvider():
+		return name + " is an add-on. The cluster's provider sets its resources, and reverts a direct change. Use the provider's settings for this add-on, or ask its support."
 	case m.Tool == owner.Controller && x.cluster.MayHaveOwner:
 		return fmt.Sprintf("%s is generated from %s. Make the change in that object. If that object has an owner, change the owner instead.", name, m)
 	case x.cluster.OwnersManager.HasSource():
