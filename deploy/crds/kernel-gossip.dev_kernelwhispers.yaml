@@ -1053,6 +1053,11 @@ spec:
                     description: Saturated is true if the container keeps using its
                       whole CPU quota, so that a backlog may grow.
                     type: boolean
+                  sourceSilent:
+                    description: |-
+                      SourceSilent is true if the reports stopped at lastSeen. It is then unknown whether the impact
+                      has ended.
+                    type: boolean
                   type:
                     description: |-
                       Type is Restarts, OOMKills, DelayedRequests, DroppedConnections, Stalled (on memory or waiting

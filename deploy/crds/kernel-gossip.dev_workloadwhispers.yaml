@@ -155,6 +155,11 @@ spec:
                         description: Saturated is true if the container keeps using
                           its whole CPU quota, so that a backlog may grow.
                         type: boolean
+                      sourceSilent:
+                        description: |-
+                          SourceSilent is true if the reports stopped at lastSeen. It is then unknown whether the impact
+                          has ended.
+                        type: boolean
                       type:
                         description: |-
                           Type is Restarts, OOMKills, DelayedRequests, DroppedConnections, Stalled (on memory or waiting
@@ -360,6 +365,11 @@ spec:
                       saturated:
                         description: Saturated is true if the container keeps using
                           its whole CPU quota, so that a backlog may grow.
+                        type: boolean
+                      sourceSilent:
+                        description: |-
+                          SourceSilent is true if the reports stopped at lastSeen. It is then unknown whether the impact
+                          has ended.
                         type: boolean
                       type:
                         description: |-
@@ -893,6 +903,11 @@ spec:
                         description: Saturated is true if the container keeps using
                           its whole CPU quota, so that a backlog may grow.
                         type: boolean
+                      sourceSilent:
+                        description: |-
+                          SourceSilent is true if the reports stopped at lastSeen. It is then unknown whether the impact
+                          has ended.
+                        type: boolean
                       type:
                         description: |-
                           Type is Restarts, OOMKills, DelayedRequests, DroppedConnections, Stalled (on memory or waiting
@@ -1013,6 +1028,11 @@ spec:
                   saturated:
                     description: Saturated is true if the container keeps using its
                       whole CPU quota, so that a backlog may grow.
+                    type: boolean
+                  sourceSilent:
+                    description: |-
+                      SourceSilent is true if the reports stopped at lastSeen. It is then unknown whether the impact
+                      has ended.
                     type: boolean
                   type:
                     description: |-
@@ -1142,6 +1162,11 @@ spec:
                             saturated:
                               description: Saturated is true if the container keeps
                                 using its whole CPU quota, so that a backlog may grow.
+                              type: boolean
+                            sourceSilent:
+                              description: |-
+                                SourceSilent is true if the reports stopped at lastSeen. It is then unknown whether the impact
+                                has ended.
                               type: boolean
                             type:
                               description: |-
@@ -1352,6 +1377,11 @@ spec:
                             saturated:
                               description: Saturated is true if the container keeps
                                 using its whole CPU quota, so that a backlog may grow.
+                              type: boolean
+                            sourceSilent:
+                              description: |-
+                                SourceSilent is true if the reports stopped at lastSeen. It is then unknown whether the impact
+                                has ended.
                               type: boolean
                             type:
                               description: |-
@@ -1627,6 +1657,11 @@ spec:
                         saturated:
                           description: Saturated is true if the container keeps using
                             its whole CPU quota, so that a backlog may grow.
+                          type: boolean
+                        sourceSilent:
+                          description: |-
+                            SourceSilent is true if the reports stopped at lastSeen. It is then unknown whether the impact
+                            has ended.
                           type: boolean
                         type:
                           description: |-
@@ -1996,6 +2031,11 @@ spec:
                       saturated:
                         description: Saturated is true if the container keeps using
                           its whole CPU quota, so that a backlog may grow.
+                        type: boolean
+                      sourceSilent:
+                        description: |-
+                          SourceSilent is true if the reports stopped at lastSeen. It is then unknown whether the impact
+                          has ended.
                         type: boolean
                       type:
                         description: |-

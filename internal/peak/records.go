@@ -112,6 +112,13 @@ func EndedAt(r v1alpha1.Replica, at time.Time) v1alpha1.Replica {
 	return r
 }
 
+// SilentSince is like EndedAt, for a replica whose reports stopped while its impact continued.
+func SilentSince(r v1alpha1.Replica, lastReport time.Time) v1alpha1.Replica {
+	r = EndedAt(r, lastReport)
+	r.Impact.SourceSilent = true
+	return r
+}
+
 // needsAsMuch reports whether a demands as much of a new limit as b. A capped load demands a proof above the cap.
 func needsAsMuch(a, b v1alpha1.Replica) bool {
 	keepsTheCap := replica.PeakLoadOf(a).CappedAtCores >= replica.PeakLoadOf(b).CappedAtCores

@@ -78,9 +78,9 @@ func (r *Recorder) recordPodFinding(ctx context.Context, w *v1alpha1.KernelWhisp
 	related := objectReference(w, v1alpha1.KernelWhisperKind)
 
 	if w.Status.Phase == v1alpha1.Resolved {
-		log.InfoContext(ctx, "resolved", "occurrences", w.Status.Occurrences)
+		log.InfoContext(ctx, "resolved", "reason", w.Status.Reason(), "occurrences", w.Status.Occurrences)
 		r.createEvent(ctx, regarding, related, corev1.EventTypeNormal, "KernelWhisperResolved", "Resolve",
-			fmt.Sprintf("%s is over (reports: %d)", w.Spec.SignalType, w.Status.Occurrences))
+			fmt.Sprintf("%s %s (reports: %d)", w.Spec.SignalType, describeEnd(&w.Status.FindingStatus), w.Status.Occurrences))
 		return
 	}
 
@@ -123,8 +123,8 @@ func (r *Recorder) recordWorkloadFinding(ctx context.Context, w *v1alpha1.Worklo
 	}
 
 	if w.Status.Phase == v1alpha1.Resolved {
-		log.InfoContext(ctx, "resolved", "finding", w.Spec.Finding)
-		r.createEvent(ctx, regarding, whisper, corev1.EventTypeNormal, "WorkloadWhisperResolved", "Resolve", string(w.Spec.Finding)+" is over")
+		log.InfoContext(ctx, "resolved", "finding", w.Spec.Finding, "reason", w.Status.Reason())
+		r.createEvent(ctx, regarding, whisper, corev1.EventTypeNormal, "WorkloadWhisperResolved", "Resolve", string(w.Spec.Finding)+" "+describeEnd(&w.Status.FindingStatus))
 		return
 	}
 
@@ -135,6 +135,14 @@ func (r *Recorder) recordWorkloadFinding(ctx context.Context, w *v1alpha1.Worklo
 
 	log.InfoContext(ctx, text, "finding", w.Spec.Finding, "severity", w.Spec.Severity)
 	r.createEvent(ctx, regarding, whisper, eventType(w.Spec.Severity), string(w.Spec.Finding), "Observe", text)
+}
+
+// describeEnd says how a resolved finding ended. Silence is no evidence that the problem is over.
+func describeEnd(st *v1alpha1.FindingStatus) string {
+	if st.Reason() == v1alpha1.ReasonSilent {
+		return "is no longer reported"
+	}
+	return "is over"
 }
 
 func (r *Recorder) recordPodStart(ctx context.Context, b *v1alpha1.PodBirthCertificate) {

@@ -183,3 +183,18 @@ func TestNoteFits(t *testing.T) {
 	assert.True(t, utf8.ValidString(long))
 	assert.True(t, strings.HasSuffix(long, "é…"))
 }
+
+func TestSilenceIsNoRecovery(t *testing.T) {
+	for reason, want := range map[string]string{v1alpha1.ReasonSilent: "is no longer reported", v1alpha1.ReasonRecovered: "is over"} {
+		pod := whisper()
+		pod.Status.SetPhase(v1alpha1.Resolved, reason, "", time.Now())
+		workload := &v1alpha1.WorkloadWhisper{}
+		workload.Status.FindingStatus = pod.Status.FindingStatus
+
+		for _, o := range []metav1.Object{pod, workload} {
+			_, noted, _ := recorded(t, func(a *Recorder) { a.Changed(t.Context(), o) })
+			require.Len(t, noted, 1)
+			assert.Contains(t, noted[0], want)
+		}
+	}
+}

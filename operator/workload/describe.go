@@ -129,6 +129,8 @@ func explainEnd(outcome verdict.Outcome, source v1alpha1.Observer) (reason, mess
 		return v1alpha1.ReasonPodGone, "the workload has ended or was deleted"
 	case outcome == verdict.OptedOut:
 		return v1alpha1.ReasonBudgetOff, "the throttle budget is off"
+	case outcome == verdict.Silent && source == v1alpha1.ObservedByPods:
+		return v1alpha1.ReasonSilent, "the exporter has not repeated it"
 	case outcome == verdict.Silent:
 		return v1alpha1.ReasonSilent, "Alertmanager has not repeated it"
 	case outcome == verdict.Fixed:

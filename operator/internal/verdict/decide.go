@@ -305,7 +305,11 @@ func (s state) isSilent(o v1alpha1.Observation) bool {
 
 // hasFallenSilent reports whether a stored observation has expired because its source did not repeat it.
 func (s state) hasFallenSilent() bool {
-	return slices.ContainsFunc(Observations(s.Previous), s.isSilent)
+	basis, _ := Basis(s.Previous)
+	_, podIsSilent := s.SilentPods[basis.Evidence.WorstPod]
+	exporterIsSilent := podIsSilent && basis.Source == v1alpha1.ObservedByPods
+
+	return exporterIsSilent || slices.ContainsFunc(Observations(s.Previous), s.isSilent)
 }
 
 // since returns when the problem of the best observation began, whichever source saw it first. The best
