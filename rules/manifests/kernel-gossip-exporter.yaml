@@ -22,6 +22,24 @@ spec:
       for: 10m
       labels:
         severity: warning
+    - alert: KernelGossipDelaysNotMeasured
+      annotations:
+        dashboard_url: /d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery
+          }}&viewPanel=11
+        description: The eBPF probes that measure delays run on no node, so warnings
+          about delayed requests can't fire. `kernel-gossip-exporter doctor` shows
+          the reason.
+        runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipDelaysNotMeasured.md
+        summary: No kernel-gossip exporter can measure delays.
+      expr: |
+        (
+          max by (cluster) (kernel_gossip_exporter_probe_attached{probe="requests"})
+            or
+          max by (cluster) (kernel_gossip_exporter_probe_attached{probe=~"demand|runqueue"})
+        ) == 0
+      for: 15m
+      labels:
+        severity: warning
     - alert: KernelGossipExporterDown
       annotations:
         dashboard_url: /d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery

@@ -21,6 +21,50 @@ tests:
               summary: 'No kernel-gossip exporter is scraped.'
               description: 'This Prometheus has had no sample of any kernel-gossip exporter for 10m. The other alerts can''t fire until this is fixed.'
 
+  - name: no exporter of a cluster measures delays
+    interval: 1m
+    input_series:
+      - series: kernel_gossip_exporter_probe_attached{cluster="blind",instance="a",probe="requests"}
+        values: 0x30
+      - series: kernel_gossip_exporter_probe_attached{cluster="blind",instance="a",probe="demand"}
+        values: 1x30
+      - series: kernel_gossip_exporter_probe_attached{cluster="blind-without-requests",instance="a",probe="demand"}
+        values: 0x30
+      - series: kernel_gossip_exporter_probe_attached{cluster="one-node",instance="a",probe="requests"}
+        values: 0x30
+      - series: kernel_gossip_exporter_probe_attached{cluster="one-node",instance="b",probe="requests"}
+        values: 1x30
+      - series: kernel_gossip_exporter_probe_attached{cluster="turned-off",instance="a",probe="demand"}
+        values: 1x30
+      - series: kernel_gossip_exporter_probe_attached{cluster="turned-off",instance="a",probe="throttle"}
+        values: 0x30
+      - series: kernel_gossip_exporter_probe_attached{cluster="paused",instance="a",probe="requests"}
+        values: 1x15 0x15
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="KernelGossipDelaysNotMeasured",alertstate="firing",severity="warning"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{cluster="blind"}', value: 1}
+          - {labels: '{cluster="blind-without-requests"}', value: 1}
+
+  - name: the only exporter has no probes
+    interval: 1m
+    input_series:
+      - series: kernel_gossip_exporter_probe_attached{instance="a",probe="requests"}
+        values: 0x30
+    alert_rule_test:
+      - eval_time: 14m
+        alertname: KernelGossipDelaysNotMeasured
+      - eval_time: 15m
+        alertname: KernelGossipDelaysNotMeasured
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              dashboard_url: /d/kernel-gossip-self?var-cluster=&viewPanel=11
+              runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipDelaysNotMeasured.md
+              summary: 'No kernel-gossip exporter can measure delays.'
+              description: 'The eBPF probes that measure delays run on no node, so warnings about delayed requests can''t fire. `kernel-gossip-exporter doctor` shows the reason.'
+
   - name: one of two exporters goes down
     interval: 1m
     input_series:

@@ -24,8 +24,8 @@ import (
 // beforeAlertSets is the last commit whose chart had only the classic alerts.
 const beforeAlertSets = "dde09d8e"
 
-// addedAlert is the only alert that the classic set has gained since then. It reports a fault of the installation.
-const addedAlert = "KernelGossipScrapeIntervalTooLong warning"
+// addedAlerts are the only alerts that the classic set has gained since then. They report faults of the installation.
+var addedAlerts = []string{"KernelGossipScrapeIntervalTooLong warning", "KernelGossipDelaysNotMeasured warning"}
 
 type rule struct {
 	Record        string            `json:"record,omitempty"`
@@ -97,7 +97,7 @@ func TestEarlierValuesKeepTheirAlerts(t *testing.T) {
 	} {
 		before, err := Render(t.Context(), old, set(t, settings))
 		require.NoError(t, err)
-		want := append(severities(groupsOf(t, before["prometheus-rules.yaml"])), addedAlert)
+		want := append(severities(groupsOf(t, before["prometheus-rules.yaml"])), addedAlerts...)
 		require.Contains(t, want, "KernelGossipMetricsLieBurn critical")
 		assert.ElementsMatch(t, want, severities(rulesOf(t, settings)), settings)
 	}
@@ -120,7 +120,7 @@ func TestAlertsInUpgrades(t *testing.T) {
 		return severities(groupsOf(t, manifests.String()))
 	}
 	c.must("install", Release, old, "--create-namespace", settings)
-	classic := append(installed(), addedAlert)
+	classic := append(installed(), addedAlerts...)
 	require.Contains(t, classic, "KernelGossipOOMKilled critical")
 
 	// With --reuse-values, the templates see none of the chart's new defaults.
