@@ -175,7 +175,7 @@ func (o *options) whyCommand() *cobra.Command {
 func (o *options) addOperatorFlags(f *pflag.FlagSet) {
 	f.StringVar(&o.cluster.Operator.URL, "operator-url", "", "URL of the operator. By default, the plugin connects with kubectl port-forward.")
 	f.StringVar(&o.cluster.Operator.HTTPConfig, "operator-http-config", "", "File with a token, a CA and headers for --operator-url, in the format of Prometheus's http_config.")
-	f.StringVar(&o.cluster.Operator.Namespace, "operator-namespace", "kernel-gossip", "Namespace of the operator.")
+	f.StringVar(&o.cluster.Operator.Namespace, "operator-namespace", "", "Namespace of the operator. By default, the plugin searches for it, and otherwise uses kernel-gossip.")
 }
 
 func (o *options) addSourceFlags(f *pflag.FlagSet) {

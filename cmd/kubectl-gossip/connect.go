@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	authorizationv1 "k8s.io/api/authorization/v1"
 	autoscalingv2 "k8s.io/api/autoscaling/v2"
 	batchv1 "k8s.io/api/batch/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -17,6 +18,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/kernel-gossip/kernel-gossip/internal/bounded"
 	"github.com/kernel-gossip/kernel-gossip/internal/cli"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
@@ -54,6 +56,7 @@ func (o *options) connect() (client.Client, error) {
 		return nil, fmt.Errorf("reading the kubeconfig: %w", err)
 	}
 
+	rest.Wrap(bounded.APIServer)
 	o.cluster.Timeout = rest.Timeout
 	o.cluster.Proxy.Config = rest
 	o.cluster.Namespace, _, err = config.Namespace()
@@ -65,6 +68,7 @@ func (o *options) connect() (client.Client, error) {
 	err = errors.Join(
 		v1alpha1.AddToScheme(scheme),
 		corev1.AddToScheme(scheme),
+		authorizationv1.AddToScheme(scheme),
 		autoscalingv2.AddToScheme(scheme),
 		batchv1.AddToScheme(scheme),
 		coordinationv1.AddToScheme(scheme),
@@ -87,6 +91,8 @@ func (o *options) connect() (client.Client, error) {
 	if err != nil {
 		return nil, fmt.Errorf("connecting to %s: %w", rest.Host, err)
 	}
+
+	o.cluster.Reviews = api
 	return api, nil
 }
 

@@ -16,6 +16,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/installation"
@@ -35,6 +36,8 @@ type withParts struct {
 	deniesEvents             bool
 	// handsOver makes the Lease appear released in every second response.
 	handsOver bool
+	// faults is published on the Lease. An exporter's ID is the name of its node.
+	faults installation.Faults
 }
 
 func (c *withParts) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
@@ -75,6 +78,7 @@ func (c *withParts) leases() []coordinationv1.Lease {
 	}
 
 	lease := coordinationv1.Lease{Spec: coordinationv1.LeaseSpec{HolderIdentity: new("leader"), RenewTime: new(metav1.NowMicro())}}
+	lease.Annotations = c.faults.Annotate(nil)
 	if c.released {
 		lease.Spec.HolderIdentity = new("")
 	}
@@ -87,6 +91,7 @@ func (c *withParts) leases() []coordinationv1.Lease {
 func (c *withParts) pods() (all []corev1.Pod) {
 	add := func(name, node string, ready bool) {
 		p := corev1.Pod{Spec: corev1.PodSpec{NodeName: node}, Status: corev1.PodStatus{Phase: corev1.PodRunning}}
+		p.ObjectMeta = metav1.ObjectMeta{Namespace: "own", Name: "pod-" + node, UID: types.UID(node)}
 		p.Labels = map[string]string{"app.kubernetes.io/name": name}
 		if !ready {
 			p.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionFalse}}
@@ -120,7 +125,7 @@ func webFinding(age time.Duration) *v1alpha1.WorkloadWhisper {
 }
 
 func TestAnswersSayWhatTheyCover(t *testing.T) {
-	const anyGap = `(?i)unknown whether|not running|no exporter|rejected`
+	const anyGap = `(?i)unknown whether|not running|no exporter|do not reach|rejected`
 	longAgo := func() time.Time { return time.Date(1999, 12, 29, 0, 0, 0, 0, time.UTC) }
 	slowClock := func() time.Time { return time.Now().Add(-4 * time.Minute) }
 
@@ -134,7 +139,7 @@ func TestAnswersSayWhatTheyCover(t *testing.T) {
 		"may read pods, but not Leases": {parts: withParts{deniesLeases: true}},
 		"another replica takes over":    {parts: withParts{handsOver: true}},
 		"may not read Events":           {withParts{deniesEvents: true}, "It is unknown whether the operator rejected findings, because you may not list Events."},
-		"operator shut down":            {withParts{released: true}, "The operator is not running (last seen 3s ago)"},
+		"operator shut down":            {withParts{released: true}, "The operator is not running (last seen 5s ago)"},
 		"operator killed":               {withParts{renewed: longAgo}, "The operator is not running (last seen 3d ago)"},
 		"operator never led":            {withParts{noLease: true}, "The operator is not running, so"},
 		"operator not ready":            {withParts{unreadyOperator: true}, "The operator is not running, so"},
@@ -142,6 +147,10 @@ func TestAnswersSayWhatTheyCover(t *testing.T) {
 		"no exporter":                   {withParts{exporters: map[string]bool{}}, "No exporter is ready, so no pod is measured."},
 		"exporters crash":               {withParts{exporters: map[string]bool{"n1": false}}, "No exporter is ready, so no pod is measured."},
 		"one node pool":                 {withParts{exporters: map[string]bool{"n1": true, "n3": true, "down": true}}, "No exporter is ready on 1 node (n2)"},
+		"no probes":                     {withParts{faults: installation.Faults{"n2": installation.ProbesFailed}}, "eBPF probes are not running on 1 node (n2)"},
+		"events fail":                   {withParts{faults: installation.Faults{"n2": installation.Undelivered}}, "Events from 1 node (n2) do not reach the operator"},
+		"firewall":                      {withParts{faults: installation.Faults{"n2": installation.Unreachable}}, "The operator cannot reach the exporter on 1 node (n2)"},
+		"faulty exporter was replaced":  {parts: withParts{faults: installation.Faults{"earlier": installation.ProbesFailed}}},
 		"one namespace":                 {withParts{deniesPods: true, deniesLeases: true}, "because you may not list its own pods. The newest finding is 3d old."},
 	} {
 		synctest.Test(t, func(t *testing.T) {
@@ -163,6 +172,17 @@ func TestAnswersSayWhatTheyCover(t *testing.T) {
 			assert.Contains(t, stderr, c.want, name)
 			assert.Equal(t, c.want == "", stderr == "", name)
 		})
+	}
+}
+
+func TestTheCommandForDoctorSelectsTheCluster(t *testing.T) {
+	c := installFindings(t, webFinding(0))
+	c.parts.faults = installation.Faults{"n2": installation.ProbesFailed}
+
+	for _, line := range []string{"list", "list -o json", "list -o markdown", "show deploy/web", "show deploy/web -o json"} {
+		stdout, stderr, err := c.run(t, line+" --context prod")
+		require.NoError(t, err)
+		assert.Contains(t, stdout+stderr, "kubectl exec pod-n2 -n own --context=prod -- /kernel-gossip-exporter doctor", line)
 	}
 }
 

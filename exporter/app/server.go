@@ -18,6 +18,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/exporter/record"
 	"github.com/kernel-gossip/kernel-gossip/internal/identity"
+	"github.com/kernel-gossip/kernel-gossip/internal/installation"
 )
 
 // serverLimits limits the resources that one client can tie up by sending its request slowly, by not
@@ -182,6 +183,10 @@ func (o *options) newHandler(p *parts, registry *prometheus.Registry, containers
 		if why := p.whyNotReady(time.Now()); why != "" {
 			http.Error(w, "not ready: "+why, http.StatusServiceUnavailable)
 			return
+		}
+
+		if fault := p.findFault(); fault != "" {
+			w.Header().Set(installation.FaultHeader, string(fault))
 		}
 		fmt.Fprintln(w, "ready")
 	})

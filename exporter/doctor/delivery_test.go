@@ -152,6 +152,7 @@ func TestNoPrometheusIsNoFailure(t *testing.T) {
 		assert.False(t, f.failed(), "%+v", f)
 	}
 	assert.True(t, findings["scrapes"].Note)
+	assert.Contains(t, findings["scrapes"].Fix, "monitoring.enabled")
 	assert.True(t, findings[prometheusCheck].Note)
 
 	scrapedEarlier := examine(t, fmt.Sprintf("%s%s %d\n", metrics, LastScrape, hourAgo), operator.URL)["scrapes"]

@@ -1,5 +1,5 @@
-// Package installation defines what a running operator publishes about itself. The plugin reads it to tell
-// whether the findings are complete.
+// Package installation defines what the operator and the exporters publish about themselves. The plugin reads
+// it to tell whether the findings are complete.
 package installation
 
 import "strconv"
@@ -10,6 +10,10 @@ const (
 	// ReasonRejected is the reason of the Event that the operator creates in a namespace if a finding is lost
 	// because of a Maximum.
 	ReasonRejected = "KernelWhisperCapped"
+
+	// PrometheusUnused is the response to event.PathPrometheusCheck if the operator uses no Prometheus. Operators
+	// and exporters of different releases rely on this value, so it must not change.
+	PrometheusUnused = "not used, because the operator has no --prometheus.url"
 
 	labelPerNamespace = "kernel-gossip.dev/max-per-namespace"
 	labelTotal        = "kernel-gossip.dev/max"

@@ -109,6 +109,8 @@ func ContainersOf(p *corev1.Pod) []*Container {
 	shared := &pod{
 		uid:            cmp.Or(owner.StaticHash(p), string(p.UID)),
 		created:        p.CreationTimestamp.Time,
+		onWindows:      runsOnWindows(p),
+		onLostNode:     isOnLostNode(p),
 		guaranteed:     p.Status.QOSClass == corev1.PodQOSGuaranteed,
 		alwaysRestarts: cmp.Or(p.Spec.RestartPolicy, corev1.RestartPolicyAlways) == corev1.RestartPolicyAlways,
 	}

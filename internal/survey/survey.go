@@ -80,6 +80,7 @@ type pod struct {
 	// The field "initialized" is when the last init container ended. It is zero if that is unknown.
 	initialized                         time.Time
 	hasInit, guaranteed, alwaysRestarts bool
+	onWindows, onLostNode               bool
 }
 
 // Problem is the reason why a container with a CPU limit was not measured.

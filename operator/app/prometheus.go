@@ -17,6 +17,7 @@ import (
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 
+	"github.com/kernel-gossip/kernel-gossip/internal/installation"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/intake"
 	poll "github.com/kernel-gossip/kernel-gossip/operator/prometheus"
@@ -36,7 +37,7 @@ type prometheusOptions struct {
 // is wrong, and the fix. A short retention is only a warning, so it has status 200.
 func (o *prometheusOptions) check(w http.ResponseWriter, r *http.Request) {
 	if o.polling == nil {
-		fmt.Fprintln(w, "not used, because the operator has no --prometheus.url") // See event.PathPrometheusCheck.
+		fmt.Fprintln(w, installation.PrometheusUnused)
 		return
 	}
 

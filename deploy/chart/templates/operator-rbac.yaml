@@ -154,6 +154,11 @@ rules:
   - apiGroups: [kernel-gossip.dev]
     resources: [kernelwhispers, podbirthcertificates, workloadwhispers]
     verbs: [get, list, watch]
+  # The operator's Lease shows which exporters do not cover their nodes.
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    resourceNames: [kernel-gossip-operator]
+    verbs: [list]
 ---
 # This role grants access to the lease that elects the replica that reconciles the objects.
 apiVersion: rbac.authorization.k8s.io/v1

@@ -2,20 +2,25 @@ package operator
 
 import (
 	"fmt"
+	"net"
 	"net/http"
+	"net/http/httptest"
 	"os/exec"
 	"regexp"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/apiserver"
+	"github.com/kernel-gossip/kernel-gossip/internal/installation"
 )
 
 // The steps take a healthy installation apart, so each step builds on the previous step.
@@ -85,21 +90,59 @@ func TestThePluginSaysWhatItCovers(t *testing.T) {
 	require.NoError(t, err)
 
 	t.Run("a user of one namespace", func(t *testing.T) {
-		assert.Regexp(t, `(?s)deployment/web .*It is unknown whether .* you may not list`, gossip(developer, "-n shop"))
-		assert.NotRegexp(t, gap, gossip(developer, show), "a current problem claims nothing about other pods")
+		for _, args := range []string{"-n shop", show} {
+			assert.NotRegexp(t, gap+"|--from kubelets", gossip(developer, args), "a recent finding shows that the operator runs")
+		}
+		assert.Contains(t, gossip(admin, "-n shop"), "--from kubelets")
 	})
 
 	t.Run("a node without an exporter", func(t *testing.T) {
 		addNode("other-pool")
 		assert.NotRegexp(t, gap, gossip(admin, "-A"), "the node has no pods")
 
-		pod := b.pod(t, b.namespace(t, "batch"), "lonely", onNode("other-pool"))
+		pod := b.pod(t, b.namespace(t, "batch"), "lonely", onNode("other-pool"), func(p *corev1.Pod) {
+			p.Spec.Containers[0].Resources.Limits = corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("200m")}
+		})
 		pod.Status.Phase = corev1.PodRunning
 		require.NoError(t, b.api.Status().Update(t.Context(), pod))
 		for _, args := range []string{"-A", "-n batch", "show pod/lonely -n batch"} {
 			assert.Contains(t, gossip(admin, args), "No exporter is ready on 1 node (other-pool)")
 		}
 		assert.NotRegexp(t, gap, gossip(admin, "-n shop"))
+	})
+
+	t.Run("an exporter without probes", func(t *testing.T) {
+		var repaired atomic.Bool
+		exporter := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			if !repaired.Load() {
+				w.Header().Set(installation.FaultHeader, string(installation.ProbesFailed))
+			}
+		}))
+		defer exporter.Close()
+
+		address := exporter.Listener.Addr().(*net.TCPAddr)
+		pod := b.pod(t, "kernel-gossip-node", "blind", onNode("other-pool"), func(p *corev1.Pod) {
+			p.Labels = map[string]string{"app.kubernetes.io/name": "kernel-gossip-exporter"}
+			p.Spec.Containers[0].Ports = []corev1.ContainerPort{{Name: "metrics", ContainerPort: int32(address.Port)}}
+		})
+		pod.Status.Phase = corev1.PodRunning
+		pod.Status.PodIP = address.IP.String()
+		require.NoError(t, b.api.Status().Update(t.Context(), pod))
+
+		b.kubectl(t, "create", "clusterrole", "pods", "--verb=list", "--resource=pods")
+		for _, role := range []string{"pods", "kernel-gossip-viewer"} {
+			b.kubectl(t, "create", "clusterrolebinding", role, "--clusterrole="+role, "--user=viewer")
+		}
+		viewer, err := b.server.UserKubeconfig("viewer")
+		require.NoError(t, err)
+
+		isReported := func() bool { return strings.Contains(gossip(admin, "-A"), "kubectl exec blind") }
+		require.Eventually(t, isReported, 3*time.Minute, 5*time.Second)
+		assert.Regexp(t, `probes are not running on 1 node \(other-pool\).* Ask an administrator`, gossip(viewer, "-A"))
+
+		repaired.Store(true)
+		require.Eventually(t, func() bool { return !isReported() }, 3*time.Minute, 5*time.Second)
+		assert.NotRegexp(t, gap+"|--from kubelets", gossip(viewer, "-A"))
 	})
 
 	t.Run("rejected findings", func(t *testing.T) {

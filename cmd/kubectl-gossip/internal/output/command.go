@@ -29,15 +29,15 @@ func (s Selection) AddTo(command string) string {
 		return command
 	}
 
-	// The words after -- belong to helm template, which does not use the cluster.
+	// The words after -- belong to another program, such as helm template.
 	own, _, _ := strings.Cut(command, " -- ")
 	return own + " " + printable.Command(flags...) + command[len(own):]
 }
 
 var inlineCommand = regexp.MustCompile("`kubectl [^`]*`")
 
-// addToText adds the flags to each command in backticks.
-func (s Selection) addToText(text string) string {
+// AddToText adds the flags to each command in backticks.
+func (s Selection) AddToText(text string) string {
 	return inlineCommand.ReplaceAllStringFunc(text, func(code string) string {
 		return printable.Code(s.AddTo(strings.Trim(code, "`")))
 	})
@@ -66,7 +66,7 @@ func (s Selection) addToJSON(document string) string {
 		if commandField != "" {
 			text = s.AddTo(text)
 		} else {
-			text = s.addToText(text)
+			text = s.AddToText(text)
 		}
 
 		encoded, _ := json.Marshal(text) // Encoding a string can't fail.

@@ -30,7 +30,7 @@ type fact struct {
 func (p Printer) paragraph(texts ...string) string {
 	var b strings.Builder
 	for _, text := range texts {
-		text = p.Selection.addToText(text)
+		text = p.Selection.AddToText(text)
 		if p.Format == Markdown {
 			text = printable.Markdown(text)
 		}
@@ -69,7 +69,7 @@ func (p Printer) formatFacts(all []fact) string {
 		f.command = p.Selection.AddTo(f.command)
 		var lines []string
 		for _, line := range f.lines {
-			lines = append(lines, wrap(p.Selection.addToText(line), width)...)
+			lines = append(lines, wrap(p.Selection.AddToText(line), width)...)
 		}
 		if p.Format == Markdown {
 			for _, line := range lines {

@@ -26,6 +26,8 @@ type List struct {
 	Where string
 	// Complete reports that the list includes the workloads without a finding.
 	Complete bool
+	// KubeletsDenied reports that the user may not use --from kubelets.
+	KubeletsDenied bool
 	// Cost adds the columns about unused CPU requests.
 	Cost bool
 	// Coverage is the line about what the findings leave out, or "".
@@ -109,7 +111,11 @@ func (p Printer) conclusion(l List) string {
 		return w.Workload != nil && workload.IsMeasured(w.Workload)
 	})
 	if !l.Complete && !operatorMeasures {
-		text += p.paragraph("This list may omit workloads that have no measured harm and are throttled in less than half of their CPU periods. To measure all workloads, add `--from kubelets`.")
+		omitted := "This list may omit workloads that have no measured harm and are throttled in less than half of their CPU periods."
+		if !l.KubeletsDenied {
+			omitted += " To measure all workloads, add `--from kubelets`."
+		}
+		text += p.paragraph(omitted)
 	}
 
 	return text

@@ -151,7 +151,7 @@ func limitFacts(w *source.Workload, a summary.Answer) []fact {
 		if measuredWithoutFinding && text != w.Headline() {
 			return []fact{{label: "Limit", lines: []string{text}}}
 		}
-		if w.LimitCores != nil && !w.DescribesLimit() && !w.HasAction() {
+		if w.LimitCores != nil && !w.DescribesLimit() && !w.HasAction() && !w.KubeletsDenied {
 			return []fact{{label: "Measure", lines: []string{"To check for new or mild throttling, run:"}, command: commandFor("show", w) + " --from kubelets"}}
 		}
 		return nil

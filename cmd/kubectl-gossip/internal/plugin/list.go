@@ -63,7 +63,7 @@ func (p Plugin) listFindings(ctx context.Context, order string, all []*source.Wo
 
 	gaps := coverage.String()
 	if gaps != "" && p.Printer.Structured() { // The array has no place for the line.
-		fmt.Fprintln(p.Stderr, "warning:", printable.Line(gaps))
+		fmt.Fprintln(p.Stderr, "warning:", printable.Line(p.Printer.Selection.AddToText(gaps)))
 	}
 
 	switch order {
@@ -78,11 +78,12 @@ func (p Plugin) listFindings(ctx context.Context, order string, all []*source.Wo
 	}
 
 	return p.Printer.List(output.List{
-		Workloads: all,
-		Where:     p.Where(),
-		Complete:  p.Prometheus.IsKnown(),
-		Cost:      order == "cost",
-		Coverage:  gaps,
+		Workloads:      all,
+		Where:          p.Where(),
+		Complete:       p.Prometheus.IsKnown(),
+		Cost:           order == "cost",
+		Coverage:       gaps,
+		KubeletsDenied: coverage.KubeletsDenied,
 	})
 }
 

@@ -27,6 +27,8 @@ type Cluster struct {
 	// Get fetches a path from the API server.
 	Get   func(ctx context.Context, path string) (io.ReadCloser, error)
 	Proxy discovery.Proxy
+	// Reviews creates SelfSubjectAccessReviews. If it is nil, the user counts as having every permission.
+	Reviews client.Writer
 	// Namespace is empty for all namespaces.
 	Namespace  string
 	Prometheus Prometheus

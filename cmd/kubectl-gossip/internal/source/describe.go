@@ -56,8 +56,11 @@ func (c *Cluster) Describe(ctx context.Context, t Target, fillGaps bool) (*Workl
 
 	mostUrgent := selectMostUrgent(found, t)
 	mostUrgent.addOtherFindings(stored)
-	mostUrgent.Coverage = c.describeCoverage(ctx, p, found)
 	c.addJointCommand(ctx, mostUrgent)
+
+	coverage := c.coverageOfWorkload(ctx, p, found)
+	mostUrgent.Coverage = coverage.String()
+	mostUrgent.KubeletsDenied = coverage.KubeletsDenied
 
 	return mostUrgent, ctx.Err()
 }

@@ -36,6 +36,8 @@ type Workload struct {
 	DefaultOf string `json:"cpuLimitIsDefaultOf,omitempty"`
 	// Coverage is set by Describe. It says what the findings leave out, and is empty for a healthy installation.
 	Coverage string `json:"coverage,omitempty"`
+	// KubeletsDenied is set by Describe if the user may not use --from kubelets.
+	KubeletsDenied bool `json:"-"`
 	// WithoutFinding is set by Describe if the container has no finding and was not measured.
 	WithoutFinding bool `json:"-"`
 	// Selected reports that the user named the container, so the workload may have a more urgent container.

@@ -3,7 +3,6 @@ package source
 import (
 	"cmp"
 	"context"
-	"slices"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -28,8 +27,8 @@ const (
 	coverageTimeout = 20 * time.Second
 	// leaseExpiry is twice the duration of the operator's Lease.
 	leaseExpiry = 30 * time.Second
-	// renewalWait is longer than the two seconds between two renewals of the Lease.
-	renewalWait = 3 * time.Second
+	// renewalWait is longer than the 4.4 seconds after which a standby replica takes over a released Lease.
+	renewalWait = 5 * time.Second
 )
 
 // parts is what the cluster shows about the operator and the exporters.
@@ -37,8 +36,10 @@ type parts struct {
 	// podsErr is why the pods are unknown.
 	podsErr error
 	hasPods bool
-	// measuredNodes has the nodes with a ready exporter.
-	measuredNodes map[string]bool
+	// exporters has the ready exporter of each node.
+	exporters map[string]*corev1.Pod
+	// faults is empty if the Lease is unknown.
+	faults installation.Faults
 
 	// hasSeries reports that the user's Prometheus has metrics of exporters, which need not run in pods.
 	hasSeries bool
@@ -62,7 +63,7 @@ func (c *Cluster) readParts(ctx context.Context) parts {
 	defer cancel()
 
 	var pods corev1.PodList
-	p := parts{measuredNodes: map[string]bool{}}
+	p := parts{exporters: map[string]*corev1.Pod{}}
 	p.podsErr = c.API.List(ctx, &pods, fromCache(metav1.ListOptions{LabelSelector: nameLabel + " in (" + exporterName + "," + operatorName + ")"}))
 
 	var hasOperator, hasReadyOperator bool
@@ -73,18 +74,18 @@ func (c *Cluster) readParts(ctx context.Context) parts {
 		case name == operatorName:
 			p.hasPods = true
 			hasOperator = true
-			hasReadyOperator = hasReadyOperator || isReady(pod)
+			hasReadyOperator = hasReadyOperator || installation.IsReady(pod)
 		case name == exporterName:
 			p.hasPods = true
-			if isReady(pod) {
-				p.measuredNodes[pod.Spec.NodeName] = true
+			if installation.IsReady(pod) {
+				p.exporters[pod.Spec.NodeName] = pod
 			}
 		}
 	}
 
 	lease, err := c.findLease(ctx)
 	switch {
-	case err != nil: // The ClusterRole "view" includes pods, but not Leases.
+	case err != nil: // The user may be allowed to list pods, but not Leases.
 		p.operatorIsDown = p.podsErr == nil && !hasReadyOperator
 	case lease == nil:
 		p.operatorIsDown = true
@@ -94,6 +95,7 @@ func (c *Cluster) readParts(ctx context.Context) parts {
 	default:
 		p.operatorIsDown = hasOperator && !hasReadyOperator // The exporters reach only ready pods.
 		p.maximum = installation.MaximumOf(lease.Labels)
+		p.faults = installation.FaultsOf(lease.Annotations)
 	}
 
 	return p
@@ -103,13 +105,6 @@ func (c *Cluster) readParts(ctx context.Context) parts {
 func fromCache(o metav1.ListOptions) *client.ListOptions {
 	o.ResourceVersion = "0"
 	return &client.ListOptions{Raw: &o}
-}
-
-func isReady(p *corev1.Pod) bool {
-	isUnready := slices.ContainsFunc(p.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodReady && c.Status != corev1.ConditionTrue
-	})
-	return p.Status.Phase == corev1.PodRunning && !isUnready
 }
 
 // findLease returns the operator's Lease, or nil. An earlier installation may have left a Lease in another namespace.
@@ -125,6 +120,20 @@ func (c *Cluster) findLease(ctx context.Context) (latest *coordinationv1.Lease, 
 		}
 	}
 	return latest, nil
+}
+
+// findOperatorNamespace returns the namespace of the operator's Lease or pods, or "" if the user can see neither.
+func (c *Cluster) findOperatorNamespace(ctx context.Context) string {
+	if lease, err := c.findLease(ctx); err == nil && lease != nil {
+		return lease.Namespace
+	}
+
+	var pods corev1.PodList
+	err := c.API.List(ctx, &pods, fromCache(metav1.ListOptions{LabelSelector: nameLabel + "=" + operatorName}))
+	if err != nil || len(pods.Items) == 0 {
+		return ""
+	}
+	return pods.Items[0].Namespace
 }
 
 func renewedAt(l *coordinationv1.Lease) time.Time {
