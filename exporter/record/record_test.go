@@ -272,3 +272,20 @@ func TestRequestsOfSteps(t *testing.T) {
 		assert.Equal(t, served(10), steps[2].Requests, name)
 	}
 }
+
+func TestSaturationStaysWithItsLimit(t *testing.T) {
+	r := New("node-1")
+	record(r, 0, 60, func(s int) []sampler.Container {
+		c := limited(7, 0)
+		c.Saturated = new(s <= 30)
+		if s >= 40 {
+			c.Limit = &cgroup.CPULimit{Quota: 50 * time.Millisecond, Period: 100 * time.Millisecond}
+		}
+		return one(c)
+	})
+
+	c := r.Record(Query{Namespace: "shop", Pod: "cart-1"}).Containers[0]
+	require.Len(t, c.Earlier, 1)
+	assert.Equal(t, began().Add(30*time.Second), c.Earlier[0].SaturatedAt)
+	assert.Zero(t, c.SaturatedAt)
+}

@@ -61,7 +61,12 @@ func TestHarmedServerIsReportedAtAnyShare(t *testing.T) {
 		return c
 	}
 
+	saturated := harmed(600, 0.1)
+	saturated.KeepsQueuing = true
+	saturated.Saturated = new(true)
+
 	play(t, DefaultConfig(), []scenario{
+		{"saturation ends", 200, phases{0: saturated, 100: harmed(600, 0.1)}.at, []string{"0s active", "1m0s active", "1m40s active"}},
 		{"harm at 2% of periods", 500, phases{0: calm, 10: harmed(12, 0.1), 400: calm}.at, []string{"10s active", "1m10s active", "6m10s active", "6m50s resolved"}},
 		{"the share falls, but the harm stays", 200, phases{0: harmed(330, 0.3), 100: harmed(60, 0.28)}.at, []string{"0s active", "1m0s active"}},
 		{"the queue doubles", 200, phases{0: queuing(0.3, 1.1), 100: queuing(0.6, 1.1)}.at, []string{"0s active", "1m0s active", "1m40s active"}},
