@@ -130,6 +130,21 @@ func TestNetworkAgreesWithTheKernel(t *testing.T) {
 		}
 	})
 
+	t.Run("loss with tail loss probes", func(t *testing.T) {
+		g := newGroup(t)
+		p := g.startAlone(t)
+		p.do(t, "transfer %d 5", 4<<20)
+		p.settled(t)
+
+		n := read(t, g)
+		again := p.counted(t, "snmp", "Tcp", "RetransSegs")
+		probes := p.counted(t, "netstat", "TcpExt", "TCPLossProbes")
+		t.Logf("%d retransmits, RetransSegs %d, TCPLossProbes %d", n.Retransmits, again, probes)
+		assert.NotZero(t, n.Retransmits)
+		assert.LessOrEqual(t, n.Retransmits, again)
+		assert.GreaterOrEqual(t, n.Retransmits+probes, again)
+	})
+
 	t.Run("full accept queue", func(t *testing.T) {
 		g := newGroup(t)
 		p := g.startAlone(t)
