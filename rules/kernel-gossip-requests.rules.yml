@@ -188,20 +188,12 @@ groups:
           )
 
       # The throttled time of a server's slowest 1% of requests, if it is more than 50 ms and a quarter of
-      # their duration. If requests are rare, one outlier can lower that share, so only the time must stay high.
+      # their duration. This record pools all replicas.
       - record: workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
         expr: |
-          (
-            sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.05
-              and
-            sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
-              or
-            sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.035
-              and
-            last_over_time(workload:kernel_gossip_requests_harmful_delay_seconds:mean5m[5m])
-              unless on (cluster, namespace, workload, workload_kind, container)
-            (container:kernel_gossip_server:info and on (cluster, instance, namespace, pod, container) container:kernel_gossip_requests_received:rate5m > 2)
-          )
+          sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.05
+            and
+          sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
             and on (cluster, namespace, workload, workload_kind, container)
           (container:kernel_gossip_server:info and on (cluster, instance, namespace, pod, container) container:kernel_gossip_is_server:bool)
             unless on (cluster, namespace, workload, workload_kind, container)
@@ -230,39 +222,52 @@ groups:
               * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
             (container:kernel_gossip_server:info unless container:kernel_gossip_server_resized:info)
           )
-      # The harmful delay of a workload with a server whose exporter is too old to decide.
-      - record: workload:kernel_gossip_fallback_delay_seconds:max5m
-        expr: |
-          topk by (cluster, namespace, workload, workload_kind, container) (1,
-            label_replace(
-              sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0
-                unless on (cluster, namespace, workload, workload_kind, container)
-              container:kernel_gossip_server_resized:info
-            , "evidence", "requests_delayed", "", "")
-              or
-            label_replace(workload:kernel_gossip_server_delay_lower_bound_seconds:median5m, "evidence", "work_delayed", "", "")
-          )
-            and on (cluster, namespace, workload, workload_kind, container)
-          (
-            workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
-              or
-            workload:kernel_gossip_server_delay_lower_bound_seconds:median5m > 0.03
-              unless
-            workload:kernel_gossip_server_delay_lower_bound_seconds:median5m <= 0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
-          )
-            and on (cluster, namespace, workload, workload_kind, container)
-          (container:kernel_gossip_server:info and on (cluster, instance, namespace, pod, container) container:kernel_gossip_is_server:bool unless on (cluster, instance, namespace, pod, container) last_over_time(kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""}[5m]))
-      # The time that the CPU limit adds to the slowest 1% of the worst replica's requests, if that time is harmful. It is
-      # a measurement (evidence="requests_delayed") or a lower bound (work_delayed).
+      # Who is harmed, and by how much: the seconds that the CPU limit adds to the slowest 1% of the worst replica's requests.
+      # The value is a measurement (evidence="requests_delayed") or a lower bound (work_delayed).
       - record: workload:kernel_gossip_harmful_delay_seconds:max5m
         expr: |
-          topk by (cluster, namespace, workload, workload_kind, container) (1,
-            max by (cluster, namespace, workload, workload_kind, container, evidence) (
+          topk by (cluster, namespace, workload, workload_kind, container) (1, max by (cluster, namespace, workload, workload_kind, container, evidence) (
+            kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""} > 0
+              and on (cluster, namespace, workload, workload_kind, container)
+            (
+              # Among many replicas, some replica always has an outlier. Either a replica has more than a few delayed requests,
               kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""} > 0
+                unless on (cluster, instance, namespace, pod, container)
+              (
+                kernel_gossip_requests_throttled_total{exported_container="",exported_pod=""}
+                  unless
+                increase(kernel_gossip_requests_throttled_total{exported_container="",exported_pod=""}[5m]) >= 30
+                  unless on (cluster, instance, namespace, pod, container)
+                max by (cluster, instance, namespace, pod, container) (increase(kernel_gossip_requests_throttled_total{exported_container="",exported_pod=""}[15m]))
+                  >= clamp_min(0.01 * 15 * 60 * max by (cluster, instance, namespace, pod, container) (container:kernel_gossip_requests_measured:rate5m), 10)
+                  unless on (cluster, instance, namespace, pod, container)
+                container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m > 0.03
+              )
                 or
-              workload:kernel_gossip_fallback_delay_seconds:max5m
+              # or it is the only replica, or the mean of all replicas is harmful.
+              sum by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""} > 0)
+                unless
+              sum by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""} > 0)
+                <= 0.05 * (count by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""}) > 1)
             )
-          )
+              or
+            # If a server's exporter is too old to report a verdict, the pooled requests of the workload count too.
+            (
+              label_replace(sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0 unless on (cluster, namespace, workload, workload_kind, container) container:kernel_gossip_server_resized:info, "evidence", "requests_delayed", "", "")
+                or
+              label_replace(workload:kernel_gossip_server_delay_lower_bound_seconds:median5m, "evidence", "work_delayed", "", "")
+            )
+              and on (cluster, namespace, workload, workload_kind, container)
+            (
+              workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
+                or
+              workload:kernel_gossip_server_delay_lower_bound_seconds:median5m > 0.03
+                unless
+              workload:kernel_gossip_server_delay_lower_bound_seconds:median5m <= 0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
+            )
+              and on (cluster, namespace, workload, workload_kind, container)
+            (container:kernel_gossip_server:info and on (cluster, instance, namespace, pod, container) container:kernel_gossip_is_server:bool unless on (cluster, instance, namespace, pod, container) last_over_time(kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""}[5m]))
+          ))
 
   # Mimir accepts at most 20 rules in a group. The rules above do not read these results.
   - name: kernel-gossip-requests-rest
@@ -276,8 +281,8 @@ groups:
             max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
           )
 
-      # How long the slowest 1% of work queued behind the CPU limit in the workload's most affected pod. The time can include
-      # background work, so no alert uses it. A value of 60 means that the pod is saturated.
+      # How long the slowest 1% of work queued behind the CPU limit in the workload's most affected pod, or the deprecated
+      # value 60 if an untraced pod is saturated. The time can include background work, so no alert uses it.
       - record: workload:kernel_gossip_cpu_throttle_queue_seconds:max
         expr: |
           max by (cluster, namespace, workload, workload_kind, container) (
@@ -324,7 +329,7 @@ groups:
         expr: |
           max by (cluster, namespace, workload, workload_kind, container) (
             (
-              workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
+              (max without (evidence) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and ignoring (evidence) workload:kernel_gossip_harmful_delay_seconds:max5m)
                 or
               last_over_time(workload:kernel_gossip_requests_harmful_delay_seconds:mean5m[5m])
                 and on (cluster, namespace, workload, workload_kind, container)
@@ -335,7 +340,7 @@ groups:
               or
             max by (cluster, namespace, workload, workload_kind) (
               (
-                workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
+                (max without (evidence) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and ignoring (evidence) workload:kernel_gossip_harmful_delay_seconds:max5m)
                   or
                 last_over_time(workload:kernel_gossip_requests_harmful_delay_seconds:mean5m[5m])
                   and on (cluster, namespace, workload, workload_kind, container)
@@ -383,11 +388,11 @@ groups:
         expr: |
           max by (cluster, instance, namespace, pod, workload, workload_kind, container) (
             container:kernel_gossip_work_harmful_delay_seconds:median5m unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
-              unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
+              unless on (cluster, namespace, workload, workload_kind, container) (max without (evidence) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and ignoring (evidence) workload:kernel_gossip_harmful_delay_seconds:max5m)
               or
             max by (cluster, instance, namespace, pod, workload, workload_kind) (
               container:kernel_gossip_work_harmful_delay_seconds:median5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
-                unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
+                unless on (cluster, namespace, workload, workload_kind, container) (max without (evidence) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and ignoring (evidence) workload:kernel_gossip_harmful_delay_seconds:max5m)
             )
           )
         for: 15m

@@ -45,12 +45,12 @@ func inUnit(unit, expr string) string {
 // measured harm, which throttling alone is not. Limits are dashed, because they are settings and not measurements.
 func look(name string) (color string, dashed bool) {
 	for color, names := range map[string][]string{
-		"blue":         {"reported", "total", "duration", "needed for 0.5%"},
+		"blue":         {"reported", "reported average", "total", "duration", "needed for 0.5%"},
 		"green":        {"usage", "working set", "complete", "established", "container"},
-		"orange":       {"demand", "throttled", "incomplete", "retransmitted", "sandbox", "needed for 1%{{source}}"},
+		"orange":       {"demand", "average demand", "throttled", "incomplete", "retransmitted", "sandbox", "needed for 1%{{source}}"},
 		"red":          {"failed", "OOM kills", "accept queue full", "added by throttling"},
 		"dark-red":     {"added, lower bound"},
-		"dark-green":   {"needed for 0.1%", "recommended limit"},
+		"dark-green":   {"needed for 0.1%", "limit that covers bursts"},
 		"yellow":       {"contended", "waiting", "waiting for a CPU", "charged", "refused", "prepare", "setup", "needed for 5%"},
 		"light-blue":   {"averaging", "while idle", "queued work"},
 		"light-green":  {"accounting"},
@@ -58,7 +58,7 @@ func look(name string) (color string, dashed bool) {
 		"light-purple": {"highest limit"},
 	} {
 		if slices.Contains(names, name) {
-			return color, slices.Contains([]string{"limit", "highest limit", "recommended limit"}, name)
+			return color, slices.Contains([]string{"limit", "highest limit", "limit that covers bursts"}, name)
 		}
 	}
 	return "", false

@@ -17,6 +17,7 @@ import (
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 
+	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/installation"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/intake"
@@ -82,6 +83,23 @@ func addPrometheus(app *kingpin.Application, o *prometheusOptions) {
 		Default("1m").Action(o.checkInterval).DurationVar(&o.interval)
 	app.Flag("pod-uid", "UID of the operator's pod.").
 		Envar("POD_UID").Hidden().StringVar(&o.podUID)
+}
+
+// outlierFilter removes the delays that Prometheus shows to be outliers among a workload's replicas.
+type outlierFilter struct {
+	poller *poll.Poller
+	next   intake.Sink
+}
+
+func (f outlierFilter) Accept(ctx context.Context, s event.Signal) error {
+	return f.next.Accept(ctx, f.poller.OmitOutlier(ctx, s))
+}
+
+func (o *prometheusOptions) withoutOutliers(next intake.Sink) intake.Sink {
+	if o.polling == nil {
+		return next
+	}
+	return outlierFilter{o.polling, next}
 }
 
 // checkInterval validates --prometheus.interval. Above the maximum, the alert

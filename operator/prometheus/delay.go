@@ -22,27 +22,40 @@ func (s selection) alertDelays(read func(record string) string) string {
 	return "(max by (" + byContainer + ", evidence) (" + delays + ") or max by (" + byOwner + ", evidence) (" + byPodLimit + "))"
 }
 
+func (s selection) currentDelays() string {
+	return s.alertDelays(func(record string) string { return record })
+}
+
 // harmfulDelay returns the query for the harm that continues.
 func (s selection) harmfulDelay() query {
 	return query{
 		about:    "harmful delay",
 		optional: true,
-		expr:     s.alertDelays(func(record string) string { return record }),
+		expr:     s.currentDelays(),
 		take: func(m *measurements, v *model.Sample) {
 			m.AlertImpact = impact.Worst(m.AlertImpact, impact.OfRule(string(v.Metric["evidence"]), float64(v.Value)))
 		},
 	}
 }
 
-// longQueues keeps the queue times that are worth a finding.
-func longQueues(series string) string { return fmt.Sprintf("(%s > %g)", series, delay.HarmfulSeconds) }
+// longQueues returns the replicas' queue times that are worth a finding. It omits the value that stands for saturation.
+func (s selection) longQueues() string {
+	return fmt.Sprintf("(%s > %g <= %d)", s.metric("cpu_throttle_queue_seconds"), delay.HarmfulSeconds, delay.SaturatedSeconds)
+}
 
-// queuedWork returns the query for the containers in which a replica's work keeps queuing.
+// saturatedReplicas has the deprecated queue time of 60 if a replica reports it, as all earlier exporters do, and otherwise 1.
+func (s selection) saturatedReplicas() string {
+	return fmt.Sprintf("(%s > %d or %s == 1)", s.metric("cpu_throttle_queue_seconds"), delay.SaturatedSeconds, s.metric("cpu_saturated"))
+}
+
+// queuedWork returns the query for the containers in which a replica is saturated, or its work keeps queuing.
 func (s selection) queuedWork() query {
+	queues := fmt.Sprintf("%s > %g", s.record("cpu_throttle_queue_seconds:max"), delay.HarmfulSeconds)
+
 	return query{
 		about:    "queue time",
 		optional: true,
-		expr:     "max by (" + byContainer + ") " + longQueues(s.record("cpu_throttle_queue_seconds:max")),
+		expr:     "group by (" + byContainer + ") (" + queues + " or " + s.record("impact:max", `evidence="saturated"`) + ")",
 		take:     func(m *measurements, _ *model.Sample) { m.keepsQueuing = true },
 	}
 }
@@ -96,19 +109,12 @@ func (s selection) pastDelay() []query {
 	return []query{worst, s.pastQueue()}
 }
 
-// pastQueue returns the query for the queue time that belongs to a past delay. After a raise of the limit, that
-// time may be from a peak that no longer counts, so it stays unknown.
+// pastQueue returns the query for the queue time that belongs to a past delay.
 func (s selection) pastQueue() query {
-	overDay := func(function, record string) string {
-		return "max by (" + byContainer + ") (" + function + "(" + s.record(record) + "[" + peak.Range() + "]))"
-	}
-	currentLimit := "max by (" + byContainer + ") (last_over_time(" + s.record("cpu_limit_cores:min") + "[9m]))"
-	wasNotRaised := peak.CountsExpr(overDay("min_over_time", "cpu_limit_cores:min"), currentLimit)
-
 	return query{
 		about:    "past delay",
 		optional: true,
-		expr:     overDay("max_over_time", "cpu_throttle_queue_seconds:max") + " and (" + wasNotRaised + ")",
+		expr:     "max by (" + byContainer + ") (" + s.record("impact:max", `harm="past"`, `evidence="delayed_and_queued"`) + ")",
 		take: func(m *measurements, v *model.Sample) {
 			if m.PastImpact != nil {
 				m.PastImpact = impact.WithQueue(m.PastImpact, delay.Queue{Seconds: roundedInRange(v, maxRequestSeconds)})

@@ -10,8 +10,8 @@ import (
 	"github.com/prometheus/common/model"
 )
 
-// recentCluster caches the cluster's identity, which is needed to check incoming alerts. Every
-// replica of the operator receives alerts, but only the leader polls.
+// recentCluster caches the cluster's identity, which is needed to check incoming alerts and events. Every
+// replica of the operator receives them, but only the leader polls.
 type recentCluster struct {
 	mu      sync.Mutex
 	expires time.Time
@@ -21,6 +21,17 @@ type recentCluster struct {
 // IsOfOtherCluster reports whether an alert's labels identify another cluster. Such alerts can come
 // from a central Alertmanager, for example. The method queries Prometheus at most once per interval.
 func (p *Poller) IsOfOtherCluster(ctx context.Context, labels map[string]string) bool {
+	known := p.recallCluster(ctx)
+	if known == nil { // The cluster is not identified yet, so rely on the flags.
+		label := model.LabelName(cmp.Or(p.Client.locator.Label, defaultClusterLabel))
+		known = &cluster{names: model.LabelSet{label: model.LabelValue(p.Cluster)}}
+	}
+
+	return known.excludes(labels, p.Cluster != "")
+}
+
+// recallCluster returns the cluster's cached identity, or nil if the cluster is not identified yet.
+func (p *Poller) recallCluster(ctx context.Context) *cluster {
 	r := &p.recent
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -30,13 +41,7 @@ func (p *Poller) IsOfOtherCluster(ctx context.Context, labels map[string]string)
 		p.refreshCluster(ctx, now)
 	}
 
-	known := r.cluster.Load()
-	if known == nil { // The cluster is not identified yet, so rely on the flags.
-		label := model.LabelName(cmp.Or(p.Client.locator.Label, defaultClusterLabel))
-		known = &cluster{names: model.LabelSet{label: model.LabelValue(p.Cluster)}}
-	}
-
-	return known.excludes(labels, p.Cluster != "")
+	return r.cluster.Load()
 }
 
 // refreshCluster identifies the cluster in the background. If the cluster is still unknown, it waits

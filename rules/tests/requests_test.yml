@@ -413,7 +413,7 @@ tests:
           - {labels: '{pod="sampled"}', value: 100}
 
   # The limit delays each request by 80 ms until minute 20. From minute 10, requests take 500 ms instead of 200 ms.
-  - name: rare requests stay harmed while they are delayed
+  - name: harm ends at any rate if the delay becomes a small share
     interval: 1m
     input_series:
       - {series: 'kernel_gossip_container_info{namespace="shop",pod="rare-1",container="app",workload="rare",workload_kind="Deployment"}', values: 1x30}
@@ -431,12 +431,8 @@ tests:
         eval_time: 10m
         exp_samples:
           - {labels: '{}', value: 2}
-      - expr: count by (workload) (workload:kernel_gossip_harmful_delay_seconds:max5m)
-        eval_time: 20m
-        exp_samples:
-          - {labels: '{workload="rare"}', value: 1}
       - expr: workload:kernel_gossip_harmful_delay_seconds:max5m
-        eval_time: 25m
+        eval_time: 20m
         exp_samples: []
 
   - name: the exporter's decision overrides the rates
@@ -467,3 +463,44 @@ tests:
         eval_time: 10m
         exp_samples:
           - {labels: '{}', value: 0.5}
+
+  - name: the worst replica counts, unless it has only outliers
+    interval: 1m
+    input_series:
+      - {series: 'kernel_gossip_container_info{pod="alone-0",workload="alone",workload_kind="Deployment"}', values: 1x15}
+      - {series: 'kernel_gossip_requests_harmful_delay_seconds{pod="alone-0",workload="alone",workload_kind="Deployment",evidence="requests_delayed"}', values: 0.0625x15}
+      - {series: 'kernel_gossip_requests_throttled_total{pod="alone-0"}', values: 0x13 1 1}
+      - {series: 'kernel_gossip_requests_slower_total{pod="alone-0",than="0"}', values: 0+60x15}
+      - {series: 'kernel_gossip_container_info{pod="outlier-0",workload="outlier",workload_kind="Deployment"}', values: 1x15}
+      - {series: 'kernel_gossip_requests_harmful_delay_seconds{pod="outlier-0",workload="outlier",workload_kind="Deployment",evidence="requests_delayed"}', values: 0.0625x15}
+      - {series: 'kernel_gossip_requests_throttled_total{pod="outlier-0"}', values: 0x13 1 1}
+      - {series: 'kernel_gossip_requests_slower_total{pod="outlier-0",than="0"}', values: 0+60x15}
+      - {series: 'kernel_gossip_container_info{pod="outlier-1",workload="outlier",workload_kind="Deployment"}', values: 1x15}
+      - {series: 'kernel_gossip_container_info{pod="mean-0",workload="mean",workload_kind="Deployment"}', values: 1x15}
+      - {series: 'kernel_gossip_requests_harmful_delay_seconds{pod="mean-0",workload="mean",workload_kind="Deployment",evidence="requests_delayed"}', values: 0.125x15}
+      - {series: 'kernel_gossip_requests_throttled_total{pod="mean-0"}', values: 0x13 1 1}
+      - {series: 'kernel_gossip_requests_slower_total{pod="mean-0",than="0"}', values: 0+60x15}
+      - {series: 'kernel_gossip_container_info{pod="mean-1",workload="mean",workload_kind="Deployment"}', values: 1x15}
+      - {series: 'kernel_gossip_container_info{pod="several-0",workload="several",workload_kind="Deployment"}', values: 1x15}
+      - {series: 'kernel_gossip_requests_harmful_delay_seconds{pod="several-0",workload="several",workload_kind="Deployment",evidence="requests_delayed"}', values: 0.0625x15}
+      - {series: 'kernel_gossip_requests_throttled_total{pod="several-0"}', values: 0+1x15}
+      - {series: 'kernel_gossip_requests_slower_total{pod="several-0",than="0"}', values: 0+60x15}
+      - {series: 'kernel_gossip_container_info{pod="several-1",workload="several",workload_kind="Deployment"}', values: 1x15}
+      - {series: 'kernel_gossip_container_info{pod="small-share-0",workload="small-share",workload_kind="Deployment"}', values: 1x15}
+      - {series: 'kernel_gossip_requests_harmful_delay_seconds{pod="small-share-0",workload="small-share",workload_kind="Deployment",evidence="requests_delayed"}', values: 0.0625x15}
+      - {series: 'kernel_gossip_requests_throttled_total{pod="small-share-0"}', values: 0+1x15}
+      - {series: 'kernel_gossip_requests_slower_total{pod="small-share-0",than="0"}', values: 0+300x15}
+      - {series: 'kernel_gossip_container_info{pod="small-share-1",workload="small-share",workload_kind="Deployment"}', values: 1x15}
+      - {series: 'kernel_gossip_container_info{pod="many-0",workload="many",workload_kind="Deployment"}', values: 1x15}
+      - {series: 'kernel_gossip_requests_harmful_delay_seconds{pod="many-0",workload="many",workload_kind="Deployment",evidence="requests_delayed"}', values: 0.0625x15}
+      - {series: 'kernel_gossip_requests_throttled_total{pod="many-0"}', values: 0+7x15}
+      - {series: 'kernel_gossip_requests_slower_total{pod="many-0",than="0"}', values: 0+6000x15}
+      - {series: 'kernel_gossip_container_info{pod="many-1",workload="many",workload_kind="Deployment"}', values: 1x15}
+    promql_expr_test:
+      - expr: sum by (workload) (workload:kernel_gossip_harmful_delay_seconds:max5m)
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{workload="alone"}', value: 0.0625}
+          - {labels: '{workload="mean"}', value: 0.125}
+          - {labels: '{workload="several"}', value: 0.0625}
+          - {labels: '{workload="many"}', value: 0.0625}

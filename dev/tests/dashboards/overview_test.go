@@ -25,9 +25,9 @@ func TestGraphShowsTheGapOfTheWorstContainer(t *testing.T) {
 		got[name] = *line.Points[len(line.Points)-1][1]
 	}
 
-	assert.Less(t, got["reported"], got["limit"]/2)
-	assert.Greater(t, got["demand"], 2*got["reported"])
-	assert.Equal(t, 1100.0, got["recommended limit"])
+	assert.Less(t, got["reported average"], got["limit"]/2)
+	assert.Greater(t, got["average demand"], 2*got["reported average"])
+	assert.Equal(t, 1100.0, got["limit that covers bursts"])
 }
 
 func TestTablesOfContainersShowTheWorstRows(t *testing.T) {

@@ -138,14 +138,14 @@ func TestCheckFindsFaults(t *testing.T) {
 	assert.Empty(t, faults)
 }
 
-// By default, VictoriaMetrics rejects queries above 16 KiB.
+// Users must be able to read and adapt a query. VictoriaMetrics also rejects queries above 16 KiB.
 func TestQueriesFitEveryStore(t *testing.T) {
 	long := strings.Repeat("x", 30)
 	names := map[string]string{"cluster": long, "namespace": long, "workload": long}
 	for _, d := range all(t) {
 		for _, p := range d.content() {
 			for _, q := range p.Targets {
-				assert.Less(t, len(play.Recording{}.Fill(q.Expr, names)), 16<<10, "%s %s %s", d.UID, p, q.RefID)
+				assert.Less(t, len(play.Recording{}.Fill(q.Expr, names)), 3<<10, "%s %s %s", d.UID, p, q.RefID)
 			}
 		}
 	}

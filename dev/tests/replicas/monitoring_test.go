@@ -51,7 +51,7 @@ type series struct {
 func newMonitoring(t *testing.T) *monitoring {
 	db := teststorage.New(t)
 	db.DisableCompactions()
-	engine := promql.NewEngine(promql.EngineOpts{MaxSamples: 50_000_000, Timeout: time.Hour})
+	engine := promql.NewEngine(promql.EngineOpts{MaxSamples: 50_000_000, Timeout: time.Hour, EnableAtModifier: true})
 	m := &monitoring{t: t, storage: db, query: rules.EngineQueryFunc(engine, db), series: map[seriesKey]*series{}}
 
 	manager := rules.NewManager(&rules.ManagerOptions{
@@ -82,8 +82,11 @@ func (m *monitoring) findSeries(key seriesKey) *series {
 		"__name__", "kernel_gossip_" + key.metric, "than", key.than, "spent", key.spent,
 		"namespace", p.Namespace, "pod", p.PodName, "container", p.ContainerName, "instance", p.PodName,
 	}
-	if key.metric == "container_info" {
+	switch key.metric {
+	case "container_info":
 		pairs = append(pairs, "workload", p.Namespace, "workload_kind", "Deployment")
+	case "requests_harmful_delay_seconds":
+		pairs = append(pairs, "workload", p.Namespace, "workload_kind", "Deployment", "evidence", "requests_delayed")
 	}
 	m.series[key] = &series{labels: labels.FromStrings(pairs...).WithoutEmpty()}
 
@@ -106,6 +109,11 @@ func (m *monitoring) expose(p *probe) {
 	if p.tracedShare < 1 {
 		metric("requests_gap_seconds_total").value += step.Seconds - step.Requests.TracedSeconds
 	}
+
+	c := p.sample()
+	metric("requests_harmful_delay_seconds").value = c.HarmfulDelay().Seconds
+	m.findSeries(seriesKey{p, "requests_slowest_seconds", "", "all"}).value = *c.Latency.Requests.SlowestSeconds
+	m.findSeries(seriesKey{p, "requests_slowest_seconds", "", "throttled"}).value = *c.Latency.Requests.SlowestThrottledSeconds
 
 	isStep := seriesKey{probe: p, metric: "cpu_recommended_limit_is_step"}
 	switch {

@@ -162,17 +162,9 @@ spec:
         )
       record: container:kernel_gossip_server_resized:info
     - expr: |
-        (
-          sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.05
-            and
-          sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
-            or
-          sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.035
-            and
-          last_over_time(workload:kernel_gossip_requests_harmful_delay_seconds:mean5m[5m])
-            unless on (cluster, namespace, workload, workload_kind, container)
-          (container:kernel_gossip_server:info and on (cluster, instance, namespace, pod, container) container:kernel_gossip_requests_received:rate5m > 2)
-        )
+        sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.05
+          and
+        sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
           and on (cluster, namespace, workload, workload_kind, container)
         (container:kernel_gossip_server:info and on (cluster, instance, namespace, pod, container) container:kernel_gossip_is_server:bool)
           unless on (cluster, namespace, workload, workload_kind, container)
@@ -199,34 +191,48 @@ spec:
         )
       record: workload:kernel_gossip_server_delay_lower_bound_seconds:median5m
     - expr: |
-        topk by (cluster, namespace, workload, workload_kind, container) (1,
-          label_replace(
-            sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0
-              unless on (cluster, namespace, workload, workload_kind, container)
-            container:kernel_gossip_server_resized:info
-          , "evidence", "requests_delayed", "", "")
-            or
-          label_replace(workload:kernel_gossip_server_delay_lower_bound_seconds:median5m, "evidence", "work_delayed", "", "")
-        )
-          and on (cluster, namespace, workload, workload_kind, container)
-        (
-          workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
-            or
-          workload:kernel_gossip_server_delay_lower_bound_seconds:median5m > 0.03
-            unless
-          workload:kernel_gossip_server_delay_lower_bound_seconds:median5m <= 0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
-        )
-          and on (cluster, namespace, workload, workload_kind, container)
-        (container:kernel_gossip_server:info and on (cluster, instance, namespace, pod, container) container:kernel_gossip_is_server:bool unless on (cluster, instance, namespace, pod, container) last_over_time(kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""}[5m]))
-      record: workload:kernel_gossip_fallback_delay_seconds:max5m
-    - expr: |
-        topk by (cluster, namespace, workload, workload_kind, container) (1,
-          max by (cluster, namespace, workload, workload_kind, container, evidence) (
+        topk by (cluster, namespace, workload, workload_kind, container) (1, max by (cluster, namespace, workload, workload_kind, container, evidence) (
+          kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""} > 0
+            and on (cluster, namespace, workload, workload_kind, container)
+          (
+            # Among many replicas, some replica always has an outlier. Either a replica has more than a few delayed requests,
             kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""} > 0
+              unless on (cluster, instance, namespace, pod, container)
+            (
+              kernel_gossip_requests_throttled_total{exported_container="",exported_pod=""}
+                unless
+              increase(kernel_gossip_requests_throttled_total{exported_container="",exported_pod=""}[5m]) >= 30
+                unless on (cluster, instance, namespace, pod, container)
+              max by (cluster, instance, namespace, pod, container) (increase(kernel_gossip_requests_throttled_total{exported_container="",exported_pod=""}[15m]))
+                >= clamp_min(0.01 * 15 * 60 * max by (cluster, instance, namespace, pod, container) (container:kernel_gossip_requests_measured:rate5m), 10)
+                unless on (cluster, instance, namespace, pod, container)
+              container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m > 0.03
+            )
               or
-            workload:kernel_gossip_fallback_delay_seconds:max5m
+            # or it is the only replica, or the mean of all replicas is harmful.
+            sum by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""} > 0)
+              unless
+            sum by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""} > 0)
+              <= 0.05 * (count by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""}) > 1)
           )
-        )
+            or
+          # If a server's exporter is too old to report a verdict, the pooled requests of the workload count too.
+          (
+            label_replace(sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0 unless on (cluster, namespace, workload, workload_kind, container) container:kernel_gossip_server_resized:info, "evidence", "requests_delayed", "", "")
+              or
+            label_replace(workload:kernel_gossip_server_delay_lower_bound_seconds:median5m, "evidence", "work_delayed", "", "")
+          )
+            and on (cluster, namespace, workload, workload_kind, container)
+          (
+            workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
+              or
+            workload:kernel_gossip_server_delay_lower_bound_seconds:median5m > 0.03
+              unless
+            workload:kernel_gossip_server_delay_lower_bound_seconds:median5m <= 0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
+          )
+            and on (cluster, namespace, workload, workload_kind, container)
+          (container:kernel_gossip_server:info and on (cluster, instance, namespace, pod, container) container:kernel_gossip_is_server:bool unless on (cluster, instance, namespace, pod, container) last_over_time(kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""}[5m]))
+        ))
       record: workload:kernel_gossip_harmful_delay_seconds:max5m
   - interval: 1m
     name: kernel-gossip-requests-rest

@@ -494,53 +494,6 @@ spec:
           topk by (cluster, instance, namespace, pod, container) (1, last_over_time(kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[4m]))
         )
       record: workload:kernel_gossip_memory_limit_hits:max4m
-  - interval: 3m
-    name: kernel-gossip-workload-span
-    rules:
-    - expr: |
-        max by (cluster, namespace, workload, workload_kind, container, evidence) (max_over_time((
-          (
-            (
-              workload:kernel_gossip_harmful_delay_seconds:max5m unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
-                or
-              max without (container) (workload:kernel_gossip_harmful_delay_seconds:max5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool)
-            )
-              unless on (cluster, namespace, workload, workload_kind) workload:kernel_gossip_throttle_budget:info{budget="off"}
-              or
-            label_replace(
-              workload:kernel_gossip_cpu_throttle_queue_seconds:max > 0.05
-                > on (cluster, namespace, workload, workload_kind, container)
-              max by (cluster, namespace, workload, workload_kind, container) (
-                2 * workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}
-                  or
-                workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="work_delayed"}
-              )
-                unless on (cluster, namespace, workload, workload_kind) workload:kernel_gossip_throttle_budget:info{budget="off"}
-            , "evidence", "delayed_and_queued", "", "")
-          )
-            and on (cluster, namespace, workload, workload_kind, container)
-          min_over_time(workload:kernel_gossip_cpu_limit_cores:min[6m]) >= workload:kernel_gossip_cpu_limit_cores:min @ end()
-        )[1d:5m]))
-      record: workload:kernel_gossip_past_delay_seconds:max1d
-    - expr: |
-        max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_enough_cores:max7d) < (workload:kernel_gossip_cpu_limit_cores:min - 0.000001) / 2
-          and
-        workload:kernel_gossip_week_covered:bool
-          and
-        workload:kernel_gossip_observed_hours:count7d >= 156
-          and
-        max by (cluster, namespace, workload, workload_kind, container) (
-          count_over_time(workload:kernel_gossip_cpu_limit_known_periods:increase1h{workload_kind!~"EphemeralRunner|Job|TaskRun|Workflow"}[7d])
-            or
-          count_over_time(workload:kernel_gossip_cpu_limit_needed_cores:quantile1h{phase="running",workload_kind!~"EphemeralRunner|Job|TaskRun|Workflow"}[7d])
-        ) >= 156
-          unless
-        max by (cluster, namespace, workload, workload_kind, container) (max_over_time(workload:kernel_gossip_cpu_limit_untold_periods:increase1h{workload_kind!~"EphemeralRunner|Job|TaskRun|Workflow"}[1d])) > 0
-          unless on (cluster, namespace, workload, workload_kind, container)
-        (workload:kernel_gossip_cpu_limit_enough_cores:max7d{budget="0.01"} and on (cluster, namespace, workload, workload_kind) workload:kernel_gossip_throttle_budget:info{budget=~"0.001|0.005"})
-          unless on (cluster, namespace, workload, workload_kind, container)
-        workload:kernel_gossip_cpu_limit_enough_by_phase_cores:max7d{step="true"}
-      record: workload:kernel_gossip_cpu_lower_limit_cores:max
   - interval: 1m
     name: kernel-gossip-workload-summary
     rules:
@@ -557,7 +510,7 @@ spec:
             or
           max by (cluster, namespace, pod, container, evidence) (
             label_replace(container:kernel_gossip_oom_kills:increase10m > 0, "evidence", "oom_killed", "", "")
-              or label_replace(kernel_gossip_operator_last_cpu_limit_restart_timestamp_seconds > time() - 1800, "evidence", "restarted", "", "")
+              or label_replace(sgn(kernel_gossip_operator_last_cpu_limit_restart_timestamp_seconds > time() - 1800), "evidence", "restarted", "", "")
               or label_replace(0 * ALERTS{alertname="KernelGossipAcceptQueueFull",alertstate="firing"}, "evidence", "accept_queue_full", "", "")
               or label_replace(0 * ALERTS{alertname="KernelGossipCPUStarved",alertstate="firing"}, "evidence", "starved", "", "")
               or label_replace(0 * ALERTS{alertname="KernelGossipMemoryStalled",alertstate="firing"}, "evidence", "memory_stalled", "", "")
@@ -569,46 +522,19 @@ spec:
         harm: now
       record: workload:kernel_gossip_impact:max
     - expr: |
-        workload:kernel_gossip_cpu_throttle_queue_seconds:max > 0.05
-          > on (cluster, namespace, workload, workload_kind, container)
-        max by (cluster, namespace, workload, workload_kind, container) (
-          2 * workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}
-            or
-          workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="work_delayed"}
-        )
-          unless on (cluster, namespace, workload, workload_kind) workload:kernel_gossip_throttle_budget:info{budget="off"}
-      labels:
-        evidence: delayed_and_queued
-        harm: now
-      record: workload:kernel_gossip_impact:max
-    - expr: |
         max by (cluster, namespace, workload, workload_kind, container, evidence) (
-          workload:kernel_gossip_past_delay_seconds:max1d
-            or max_over_time(workload:kernel_gossip_harmful_delay_seconds:max5m{workload_kind=~"Pod|StaticPod"}[30m])
-            or max_over_time(workload:kernel_gossip_harm:max{evidence=~"oom_killed|accept_queue_full|starved|memory_stalled"}[30m])
-        )
-      labels:
-        harm: past
-      record: workload:kernel_gossip_impact:max
-    - expr: workload:kernel_gossip_cpu_throttle_queue_seconds:max > 0.05 unless on
-        (cluster, namespace, workload, workload_kind) workload:kernel_gossip_throttle_budget:info{budget="off"}
-      labels:
-        evidence: queued
-        harm: none
-      record: workload:kernel_gossip_impact:max
-    - expr: |
-        max by (cluster, namespace, workload, workload_kind, container) (
-          (container:kernel_gossip_cpu_throttled_periods:ratio_rate5m >= 0.5)
+          (
+            label_replace(kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""} > 0.05 <= 30, "evidence", "queued", "", "")
+              or label_replace(kernel_gossip_cpu_saturated{exported_container="",exported_pod=""} == 1 or sgn(kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""} > 30), "evidence", "saturated", "", "")
+              or label_replace(container:kernel_gossip_cpu_throttled_periods:ratio_rate5m >= 0.5, "evidence", "throttled", "", "")
+          )
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
           topk by (cluster, instance, namespace, pod, container) (1, kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
         )
           unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
           unless on (cluster, namespace, workload, workload_kind) workload:kernel_gossip_throttle_budget:info{budget="off"}
-      labels:
-        evidence: throttled
-        harm: none
-      record: workload:kernel_gossip_impact:max
-    - expr: |
+          or
+        # What a limit that is too low costs, even without harm.
         group by (cluster, namespace, workload, workload_kind, container, evidence) (
           label_replace(workload:kernel_gossip_cpu_limit_cores:recent{workload_kind=~"CronJob|EphemeralRunner|Job|TaskRun|Workflow"}, "evidence", "runs_longer", "", "")
             or on (cluster, namespace, workload, workload_kind, container)
@@ -632,6 +558,18 @@ spec:
         harm: none
       record: workload:kernel_gossip_impact:max
     - expr: |
+        max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_impact:max{evidence="queued"})
+          >
+        max by (cluster, namespace, workload, workload_kind, container) (
+          2 * workload:kernel_gossip_impact:max{harm="now",evidence="requests_delayed"}
+            or
+          workload:kernel_gossip_impact:max{harm="now",evidence="work_delayed"}
+        )
+      labels:
+        evidence: delayed_and_queued
+        harm: now
+      record: workload:kernel_gossip_impact:max
+    - expr: |
         max by (cluster, namespace, workload, workload_kind, container) (
           workload:kernel_gossip_cpu_limit_enough_cores:max7d
             or
@@ -649,7 +587,9 @@ spec:
             or last_over_time(workload:kernel_gossip_harmful_delay_seconds:max5m[30m])
             or workload:kernel_gossip_impact:max{evidence=~"restarted|throttled"}
         )
-      record: workload:kernel_gossip_cpu_higher_limit_cores:max
+      labels:
+        change: raise
+      record: workload:kernel_gossip_cpu_limit_to_set_cores:max
     - expr: |
         max by (cluster, namespace, workload, workload_kind, container) (
           (
@@ -661,12 +601,65 @@ spec:
               or 15e8 + 10 * round(100 * workload:kernel_gossip_impact:max{evidence="accept_queue_full"})
               or 14e8 + 10 * round(100 * workload:kernel_gossip_impact:max{evidence=~"starved|memory_stalled"})
               or 13e8 + 10 * round(1000 * workload:kernel_gossip_impact:max{evidence="queued"})
+              or 13e8 * workload:kernel_gossip_impact:max{evidence="saturated"}
               or 12e8 * workload:kernel_gossip_impact:max{evidence="runs_longer"}
               or 11e8 * workload:kernel_gossip_impact:max{evidence="limit_too_low"}
               or 10e8 * workload:kernel_gossip_impact:max{evidence="slower_start"}
           )
-            + (10e8 + 0 * workload:kernel_gossip_impact:max{harm="now"} or 0 * workload:kernel_gossip_impact:max)
+            +
+          (
+            10e8 + 2 + 0 * workload:kernel_gossip_impact:max{harm="now",evidence=~".+_delayed"} and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_impact:max{evidence="saturated"}
+              or 10e8 + 0 * workload:kernel_gossip_impact:max{harm="now"}
+              or 0 * workload:kernel_gossip_impact:max
+          )
         )
           or
         11e8 * group by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
       record: workload:kernel_gossip_impact:rank
+  - interval: 3m
+    name: kernel-gossip-workload-span
+    rules:
+    - expr: |
+        max by (cluster, namespace, workload, workload_kind, container, evidence) (
+          max_over_time((
+            (
+              max_over_time(workload:kernel_gossip_impact:max{harm="now",evidence=~".*delayed.*"}[5m])
+                or
+              # This record also covers the time before an upgrade of the rules.
+              (
+                workload:kernel_gossip_harmful_delay_seconds:max5m unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
+                  or
+                max without (container) (workload:kernel_gossip_harmful_delay_seconds:max5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool)
+              )
+                unless on (cluster, namespace, workload, workload_kind) workload:kernel_gossip_throttle_budget:info{budget="off"}
+            )
+              and on (cluster, namespace, workload, workload_kind, container)
+            min_over_time(workload:kernel_gossip_cpu_limit_cores:min[9m]) >= workload:kernel_gossip_cpu_limit_cores:min @ end()
+          )[1d:5m])
+            or max_over_time(workload:kernel_gossip_harmful_delay_seconds:max5m{workload_kind=~"Pod|StaticPod"}[30m])
+            or max_over_time(workload:kernel_gossip_harm:max{evidence=~"oom_killed|accept_queue_full|starved|memory_stalled"}[30m])
+        )
+      labels:
+        harm: past
+      record: workload:kernel_gossip_impact:max
+    - expr: |
+        max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_enough_cores:max7d) < (workload:kernel_gossip_cpu_limit_cores:min - 0.000001) / 2
+          and
+        workload:kernel_gossip_week_covered:bool
+          and
+        workload:kernel_gossip_observed_hours:count7d >= 156
+          and
+        max by (cluster, namespace, workload, workload_kind, container) (
+          count_over_time(workload:kernel_gossip_cpu_limit_known_periods:increase1h{workload_kind!~"EphemeralRunner|Job|TaskRun|Workflow"}[7d])
+            or
+          count_over_time(workload:kernel_gossip_cpu_limit_needed_cores:quantile1h{phase="running",workload_kind!~"EphemeralRunner|Job|TaskRun|Workflow"}[7d])
+        ) >= 156
+          unless
+        max by (cluster, namespace, workload, workload_kind, container) (max_over_time(workload:kernel_gossip_cpu_limit_untold_periods:increase1h{workload_kind!~"EphemeralRunner|Job|TaskRun|Workflow"}[1d])) > 0
+          unless on (cluster, namespace, workload, workload_kind, container)
+        (workload:kernel_gossip_cpu_limit_enough_cores:max7d{budget="0.01"} and on (cluster, namespace, workload, workload_kind) workload:kernel_gossip_throttle_budget:info{budget=~"0.001|0.005"})
+          unless on (cluster, namespace, workload, workload_kind, container)
+        workload:kernel_gossip_cpu_limit_enough_by_phase_cores:max7d{step="true"}
+      labels:
+        change: lower
+      record: workload:kernel_gossip_cpu_limit_to_set_cores:max

@@ -1,0 +1,170 @@
+package dashboards_test
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/kernel-gossip/kernel-gossip/dev/testbed/modeled"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/rules"
+)
+
+const (
+	ms = time.Millisecond
+
+	harmfulDelay = "workload:kernel_gossip_harmful_delay_seconds:max5m"
+	// warnedMinutes covers both alert sets.
+	warnedMinutes = `count_over_time(ALERTS{alertname=~"KernelGossip(CPULimitHarmful|RequestsThrottled|IncomingWorkDelayed)",alertstate="firing"}[1h])`
+)
+
+func traffic(perSecond, slowShare float64, delay time.Duration) modeled.Load {
+	return modeled.Load{PerSecond: perSecond, SlowShare: slowShare, Delay: delay}
+}
+
+func steady(count int, l modeled.Load) replicas {
+	return replicas{count: count, phases: []phase{{Load: l}}}
+}
+
+func changing(phases ...phase) replicas { return replicas{count: 1, phases: phases} }
+
+func hardCases() map[string][]replicas {
+	calm := traffic(20, 0, 0)
+	slow := traffic(20, 0.05, 300*ms)
+	slight := modeled.Load{PerSecond: 20, SlowShare: 0.05, Delay: 42 * ms, Interval: 20 * ms}
+	slowAPI := modeled.Load{PerSecond: 1, Base: 2 * time.Second, SlowShare: 0.1, Delay: 40 * ms}
+	sampled := modeled.Load{PerSecond: 0.7, SlowShare: 1, Delay: 300 * ms, ProbeRuns: 1e6}
+	saturated := modeled.Load{PerSecond: 200, SlowShare: 0.5, Delay: 72 * ms, Saturated: true}
+
+	var rollouts []replicas
+	for minute := 0; minute < fleetMinutes; minute += 10 {
+		rollouts = append(rollouts, replicas{count: 1, from: minute, until: minute + 10, phases: []phase{{Load: slow}}})
+	}
+	withBadMinute := func(usual modeled.Load) replicas {
+		bad := usual
+		bad.Delay = 1500 * ms
+		return changing(phase{Load: usual}, phase{from: 10, Load: bad}, phase{from: 11, Load: usual})
+	}
+	resized := func(l modeled.Load, quota time.Duration) replicas {
+		l.Quota = quota
+		return changing(phase{Load: slow}, phase{from: 31, Load: l})
+	}
+
+	return map[string][]replicas{
+		"calm":               {steady(1, calm)},
+		"steady":             {steady(2, slow)},
+		"grpc":               {steady(1, modeled.Load{PerSecond: 20, SlowShare: 0.05, Delay: 300 * ms, GRPC: true})},
+		"gateway":            {steady(1, modeled.Load{PerSecond: 20, Base: 800 * ms, SlowShare: 0.05, Delay: 80 * ms})},
+		"bursts":             {changing(phase{Load: traffic(20, 1, 300*ms), bursts: true})},
+		"hot-replica":        {steady(1, traffic(20, 0.02, 400*ms)), steady(9, calm)},
+		"hot-quiet":          {steady(1, traffic(1, 0.05, 100*ms)), steady(9, traffic(1, 0, 0))},
+		"hot-slow-api":       {steady(1, modeled.Load{PerSecond: 20, Base: 400 * ms, SlowShare: 0.02, Delay: 400 * ms}), steady(9, modeled.Load{PerSecond: 20, Base: 400 * ms})},
+		"fading":             {changing(phase{Load: traffic(20, 0.05, 80*ms)}, phase{from: 6, Load: slight})},
+		"bad-minute":         {withBadMinute(slight)},
+		"bad-minute-api":     {withBadMinute(slowAPI)},
+		"resized-too-little": {resized(slow, 25*ms)},
+		"fixed":              {resized(calm, 110*ms)},
+		"saturated-peak":     {changing(phase{Load: saturated}, phase{from: 20, Load: traffic(200, 0, 0)})},
+		"saturated-worker":   {steady(1, modeled.Load{Saturated: true})},
+		"old-worker":         {changing(phase{Load: modeled.Load{Saturated: true}, oldExporter: true})},
+		"rollouts":           rollouts,
+		"restart":            {changing(phase{Load: slow}, phase{from: 31, Load: slow, restartsExporter: true})},
+		"restart-sampled":    {changing(phase{Load: sampled}, phase{from: 31, Load: sampled, restartsExporter: true})},
+		"upgrade":            {changing(phase{Load: slow, oldExporter: true}, phase{from: 31, Load: slow, restartsExporter: true}), steady(1, calm)},
+		"many-harmed":        {steady(30, traffic(1, 0.003, 500*ms))},
+		"many-tiny":          {steady(20, traffic(0.1, 0.3, 300*ms))}, // No replica gets enough requests to be a server.
+	}
+}
+
+// assertSameCell allows the durations in two cells to differ by 25%. A finding is not rewritten for a smaller change,
+// even if a measurement replaces a lower bound.
+func assertSameCell(t *testing.T, want, got, where string) {
+	t.Helper()
+	duration := regexp.MustCompile(`[\d.]+m?s`)
+	parse := func(cell string) (words string, seconds float64) {
+		cell = strings.Replace(cell, " or more", "", 1)
+		d, err := time.ParseDuration(cmp.Or(duration.FindString(cell), "0s"))
+		require.NoError(t, err)
+		return duration.ReplaceAllString(cmp.Or(cell, "none measured"), ""), d.Seconds()
+	}
+
+	wantWords, wantSeconds := parse(want)
+	gotWords, gotSeconds := parse(got)
+	isClose := min(wantSeconds, gotSeconds) >= 0.8*max(wantSeconds, gotSeconds)
+	assert.True(t, wantWords == gotWords && isClose, "%s: %q, but the Overview has %q", where, got, want)
+}
+
+func TestAllViewsAgreeAboutAFleet(t *testing.T) {
+	if testing.Short() {
+		t.Skip("samples 100 replicas for an hour")
+	}
+	f := recordFleet(t, 1, hardCases())
+	f.play(ruleFiles(t, rules.ByWorkload))
+
+	for minute := 1; minute <= fleetMinutes; minute++ {
+		list := f.runOperator(minute)
+		if minute < 10 { // A quiet replica needs some minutes to show more than outliers.
+			continue
+		}
+
+		recorded := f.query(harmfulDelay, minute)
+		for name, verdicts := range f.verdicts {
+			assert.InDelta(t, verdicts[minute], recorded[name], verdicts[minute]/4, "the record of %s in minute %d", name, minute)
+		}
+		if minute%5 != 0 {
+			continue
+		}
+
+		overview := map[string]string{}
+		_, rows := readOverview(t, f.player, atMinute(minute))
+		for _, row := range rows {
+			overview[row.workload] = row.impact
+		}
+		polled := f.readPoller(minute)
+		for name := range f.verdicts {
+			assertSameCell(t, overview[name], impact.Cell(polled[name]), fmt.Sprintf("the poller about %s in minute %d", name, minute))
+			assertSameCell(t, overview[name], impact.Cell(list[name]), fmt.Sprintf("the list about %s in minute %d", name, minute))
+		}
+	}
+
+	harmed := []string{
+		"steady", "grpc", "bursts", "hot-replica", "hot-quiet", "hot-slow-api", "resized-too-little", "fixed", "saturated-peak",
+		"rollouts", "restart", "restart-sampled", "upgrade", "many-harmed",
+	}
+	listWarned := func() []string { return slices.Collect(maps.Keys(f.query(warnedMinutes, fleetMinutes))) }
+	assert.ElementsMatch(t, append(harmed, "fading"), listWarned())
+
+	// The classic alerts have no lower thresholds for harm that continues.
+	f.play([]string{"../../../rules/kernel-gossip-requests.rules.yml"})
+	assert.ElementsMatch(t, harmed, listWarned())
+}
+
+// When pooled, the slowest 1% of these requests lose 20 ms. One delayed request is 67 ms for its replica.
+func TestOutliersInAFleetAreNoHarm(t *testing.T) {
+	for seed := range uint64(10) {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			if testing.Short() && seed > 0 {
+				t.Skip("One seed is enough for a short run.")
+			}
+			f := recordFleet(t, seed, map[string][]replicas{"web": {steady(30, traffic(1, 0.001, 200*ms))}})
+			require.NotEmpty(t, f.events, "single exporters see harm")
+			f.play(ruleFiles(t, rules.ByWorkload))
+
+			for minute := 1; minute <= fleetMinutes; minute++ {
+				harmed, _ := readOverview(t, f.player, atMinute(minute))
+				require.Zero(t, harmed, "the Overview in minute %d", minute)
+				require.False(t, impact.IsHarm(f.runOperator(minute)["web"]), "the list in minute %d", minute)
+			}
+			assert.False(t, impact.IsHarm(f.readPoller(fleetMinutes)["web"]))
+			assert.Empty(t, f.query(warnedMinutes, fleetMinutes))
+		})
+	}
+}
