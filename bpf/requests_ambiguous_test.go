@@ -43,7 +43,7 @@ func TestSeveralRequestsAtATime(t *testing.T) {
 	assert.EqualValues(t, 10, r.Slower(0).Count)
 }
 
-// Unlike most gRPC clients, this client sends no pings. Only every tenth call overlaps with another.
+// Unlike most gRPC clients, this client sends no pings. Only every twentieth call overlaps with another.
 func TestHTTP2WithoutPingsIsSkipped(t *testing.T) {
 	tracer, g := attachRequests(t), newGroup(t)
 	c := g.serve(t, tracer)
@@ -58,20 +58,19 @@ func TestHTTP2WithoutPingsIsSkipped(t *testing.T) {
 		}
 	}
 
-	for range 10 {
+	for range 5 {
 		var slow sync.WaitGroup
 		slow.Go(func() { call("/0/5000?pause") })
 		c.server.answer(t)
 		call("/0/0")
-		time.Sleep(5 * time.Millisecond) // The pause is part of the load.
 		c.server.order(t, "respond")
 		slow.Wait()
-		for range 8 {
+		for range 18 {
 			call("/0/0")
 		}
 	}
 
-	assert.GreaterOrEqual(t, requestsOf(t, tracer, g).Skipped, uint64(80))
+	assert.GreaterOrEqual(t, requestsOf(t, tracer, g).Skipped, uint64(90))
 }
 
 func TestLateBodies(t *testing.T) {
