@@ -64,7 +64,10 @@ func histories(groups []*promrules.Group, otherReads history) (read, needed hist
 			for _, r := range g.Rules() {
 				for name, back := range inputs(r) {
 					read[name] = max(read[name], back)
-					if back = min(back+needed[r.Name()], end-start); back > needed[name] {
+					if name != r.Name() { // Otherwise, a record that reads itself would need all of its history.
+						back += needed[r.Name()]
+					}
+					if back = min(back, end-start); back > needed[name] {
 						needed[name], changed = back, true
 					}
 				}

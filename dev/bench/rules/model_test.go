@@ -110,12 +110,15 @@ func storeResults(b *testing.B, db *tsdb.DB, groups []*promrules.Group, needed h
 			return
 		}
 		done[name] = true
-		for _, r := range groups[i].Rules() {
-			if r.Name() == name {
+		for _, g := range groups {
+			for _, r := range g.Rules() {
+				if r.Name() != name || g.File() != groups[i].File() {
+					continue
+				}
 				for input := range inputs(r) {
 					backfill(input)
 				}
-				storeResult(b, db, engine, r, needed.since(name), groups[i].Interval().Milliseconds())
+				storeResult(b, db, engine, r, needed.since(name), g.Interval().Milliseconds())
 			}
 		}
 	}
