@@ -179,3 +179,12 @@ func TestPodLevelLimitHasTheWorstLatency(t *testing.T) {
 	assert.True(t, pod.out.RequestsHarmed)
 	assert.Same(t, pod.members[1].out.Latency, pod.out.Latency)
 }
+
+func TestLowerThresholdsContinueOnlyLastingHarm(t *testing.T) {
+	slight := traffic{measured: 10, delay: 42 * time.Millisecond, interval: 20 * time.Millisecond}
+	for badMinutes, want := range map[int]bool{0: false, 1: false, 6: true} {
+		s := startServer("Deployment", time.Hour, 0)
+		s.serve(t, 60*badMinutes, slowTraffic())
+		assert.Equal(t, want, s.serve(t, 600, slight).RequestsHarmed, "after %d bad minutes", badMinutes)
+	}
+}
