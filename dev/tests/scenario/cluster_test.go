@@ -52,7 +52,7 @@ func chosenStages() []stage {
 	case *recordTo != "":
 		return []stage{{installation: withDefaults, inOrder: []scenario{{"a recording", record}}, onGuest: []scenario{{"guest: a recording", record}}}}
 	case *realSpeed:
-		return []stage{{installation: recommended, inOrder: []scenario{atRealSpeed}}}
+		return []stage{{installation: recommended, inOrder: atRealSpeed}}
 	}
 
 	var chosen []stage

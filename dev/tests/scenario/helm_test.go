@@ -34,6 +34,8 @@ var (
 	withDefaults      = installation{name: "full, classic alerts", values: "exporter.profile=full," + classicAlerts}
 	// Nothing is scraped, no rules are loaded, and the operator has no Prometheus to query.
 	withoutPrometheus = installation{name: "without Prometheus", values: "monitoring.enabled=false"}
+	// The exporter is Ready, but loads no eBPF probe.
+	withoutCapabilities = installation{name: "without capabilities", values: "exporter.capabilities=null"}
 	// The scenarios with this installation replace the Helm release by themselves.
 	fromManifests = installation{name: "manifests"}
 )

@@ -77,16 +77,21 @@ func (e *env) slowServer() *appsv1.Deployment {
 // is called or the test ends.
 func (e *env) sendRequests(t *testing.T, d *appsv1.Deployment) (podName string, stop func()) {
 	names, _ := e.runningOf(t, d)
+	return names[0], e.requestEvery(t, 500*time.Millisecond, names[0], "/")
+}
+
+// requestEvery sends requests to a pod of the shop, until stop is called or the test ends.
+func (e *env) requestEvery(t *testing.T, interval time.Duration, podName, path string) (stop func()) {
 	var p corev1.Pod
-	e.get(t, names[0], &p)
+	e.get(t, podName, &p)
 
 	sending, stop := context.WithCancel(t.Context())
 	var client sync.WaitGroup
 	t.Cleanup(client.Wait)
 	client.Go(func() {
-		for tick := time.Tick(500 * time.Millisecond); sending.Err() == nil; <-tick {
-			_, _ = program.Get(sending, "http://"+p.Status.PodIP+":8000/") // The server may not listen yet.
+		for tick := time.Tick(interval); sending.Err() == nil; <-tick {
+			_, _ = program.Get(sending, "http://"+p.Status.PodIP+":8000"+path) // The server may not listen yet.
 		}
 	})
-	return p.Name, stop
+	return stop
 }

@@ -26,6 +26,7 @@ var (
 	profile     = flag.String("profile", "", "the exporter's profile, instead of the recommended one")
 	keep        = flag.Bool("keep", false, "leave the cluster up after the scenarios, until interrupted")
 	runs        = flag.Int("runs", 0, "how often the restart scenarios try each cause (default 2)")
+	healthySpan = flag.Duration("healthy-span", fullHealthySpan, "how long healthy software runs; the throttled control needs about 17 minutes for its warning")
 	starts      = flag.Int("starts", 0, "instead of running the scenarios, measure pod starts with and without the exporter in this many `rounds`")
 	recordTo    = flag.String("record", "", "instead of the scenarios, record both nodes' scrapes for the dashboards' tests into this `directory`")
 	markdownTo  = flag.String("markdown", "", "`file` to write the results to")
@@ -73,6 +74,9 @@ func isolate() (err error) {
 	}
 	if *markdownTo != "" && *profile != "" {
 		return errors.New("published results describe the recommended profile, so leave out either RESULTS or PROFILE")
+	}
+	if *markdownTo != "" && *healthySpan != fullHealthySpan {
+		return errors.New("published results describe the full time, so leave out either RESULTS or SPAN")
 	}
 	if err := cluster.Lock(say); err != nil {
 		return err

@@ -33,8 +33,11 @@ var beforeInstallation = []scenario{
 	{"a viewer finds Prometheus without an installation", testWithoutKubelets},
 }
 
-// atRealSpeed is the only scenario that runs with -real-speed.
-var atRealSpeed = scenario{"findings as installed by the README", testInstalled}
+// atRealSpeed lists the scenarios that run with -real-speed. Each of them needs a new cluster.
+var atRealSpeed = []scenario{
+	{"findings as installed by the README", testInstalled},
+	{"healthy software gets no warning", testHealthy},
+}
 
 // plan lists the stages in the order in which they run. A stage has at most as much load as two CPUs can carry.
 var plan = []stage{{
@@ -79,6 +82,9 @@ var plan = []stage{{
 		{"crash loops up to the eighth restart", testCrashLoops},
 		{"containers that fail to start", testFailedStarts},
 	},
+}, {
+	installation: recommended,
+	inOrder:      []scenario{{"an exporter without its capabilities", testMissingCapabilities}},
 }, {
 	installation: withoutPrometheus,
 	inOrder:      []scenario{{"the tutorial", testTutorial}},

@@ -170,7 +170,7 @@ func readOutcomes(page string) outcomes {
 }
 
 func scenarioNames() (names []string) {
-	all := append([]scenario{atRealSpeed}, beforeInstallation...)
+	all := slices.Concat(atRealSpeed, beforeInstallation)
 	for _, s := range plan {
 		all = append(all, s.scenarios()...)
 	}

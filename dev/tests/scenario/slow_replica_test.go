@@ -1,0 +1,141 @@
+package scenario
+
+import (
+	"encoding/json"
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+)
+
+// startSlowReplica starts a Deployment whose four replicas get cheap requests. One replica also gets
+// requests that need the quota of five periods.
+func (e *env) startSlowReplica(t *testing.T) (name string) {
+	server := shop("", "200m", "-work=100ms", "-every=1h").Spec.Containers[0]
+	server.Resources.Requests[corev1.ResourceCPU] = resource.MustParse("100m")
+	d := e.deploymentOf("storefront", 4, server)
+	e.create(t, d)
+
+	pods, _ := e.runningOf(t, d)
+	for _, podName := range pods {
+		e.requestEvery(t, 500*time.Millisecond, podName, "/metrics")
+	}
+	e.requestEvery(t, 1530*time.Millisecond, pods[0], "/") // The requests arrive in all phases of a period.
+	return d.Name
+}
+
+// checkOneDelay checks that the list, the Overview and the warning show the same delay for a workload.
+func (e *env) checkOneDelay(t *testing.T, workload string) {
+	inList := parseDelay(t, workload+` +app +`, e.kubectl(t, "gossip", "-n", e.Namespace))
+	inOverview := parseDelay(t, `^`, e.overviewImpact(t, workload))
+	note(t, "the delay is %.3f s in the list, and %.3f s in the Overview", inList, inOverview)
+	inAlert := e.alertedDelay(t, workload)
+	note(t, "the delay is %.3f s in the alert", inAlert)
+
+	assert.LessOrEqual(t, max(inList, inOverview, inAlert), 1.25*min(inList, inOverview, inAlert))
+}
+
+// parseDelay returns the seconds of an impact such as "latency +400ms", which follows the given pattern.
+func parseDelay(t T, prefix, text string) float64 {
+	match := regexp.MustCompile(prefix + `latency \+([\d.]+m?s)`).FindStringSubmatch(text)
+	require.NotNil(t, match, "no delay in %q", text)
+	return must(time.ParseDuration(match[1]))(t).Seconds()
+}
+
+func (e *env) alertedDelay(t T, workload string) float64 {
+	var evidence string
+	for _, a := range must(e.Prometheus.Alerts(ctx))(t).Alerts {
+		if a.Labels["alertname"] == harmfulAlert && string(a.Labels["workload"]) == workload {
+			evidence = string(a.Annotations["evidence"])
+		}
+	}
+
+	match := regexp.MustCompile(`app/requests_delayed=([\d.]+)`).FindStringSubmatch(evidence)
+	require.NotNil(t, match, "%s does not fire with a delay; its evidence is %q", harmfulAlert, evidence)
+	return must(strconv.ParseFloat(match[1], 64))(t)
+}
+
+// overviewImpact returns a workload's cell in the Overview's column Impact.
+func (e *env) overviewImpact(t T, workload string) string {
+	query, mappings := readImpactColumn(t)
+	rows := instant(t, e.Prometheus, strings.NewReplacer("$cluster", "", "$namespace", e.Namespace, "$workload", workload).Replace(query))
+
+	for _, row := range rows {
+		if string(row.Metric["workload"]) == workload {
+			return mapValue(mappings, fmt.Sprintf("%.0f", row.Value))
+		}
+	}
+	return ""
+}
+
+type valueMapping struct {
+	Type    string
+	Options struct {
+		Pattern string
+		Result  struct{ Text string }
+	}
+}
+
+// mapValue applies the first matching regular expression, as Grafana does.
+func mapValue(mappings []valueMapping, value string) string {
+	goSyntax := strings.NewReplacer("$1", "${1}", "$2", "${2}")
+	for _, m := range mappings {
+		if pattern := regexp.MustCompile(m.Options.Pattern); m.Type == "regex" && pattern.MatchString(value) {
+			return pattern.ReplaceAllString(value, goSyntax.Replace(m.Options.Result.Text))
+		}
+	}
+	return value
+}
+
+type overviewPanel struct {
+	Targets     []struct{ Expr, LegendFormat string }
+	FieldConfig struct {
+		Overrides []struct {
+			Matcher    struct{ Options string }
+			Properties []struct {
+				ID    string
+				Value json.RawMessage
+			}
+		}
+	}
+}
+
+func readImpactColumn(t T) (query string, mappings []valueMapping) {
+	const column = "Impact"
+	var overview struct{ Panels []overviewPanel }
+	require.NoError(t, json.Unmarshal([]byte(read(t, "dashboards/kernel-gossip-lying.json")), &overview))
+
+	for _, panel := range overview.Panels {
+		for _, target := range panel.Targets {
+			if target.LegendFormat == column {
+				return target.Expr, panel.mappingsOf(t, column)
+			}
+		}
+	}
+	return "", nil
+}
+
+func (p overviewPanel) mappingsOf(t T, column string) (mappings []valueMapping) {
+	for _, override := range p.FieldConfig.Overrides {
+		for _, property := range override.Properties {
+			if override.Matcher.Options == column && property.ID == "mappings" {
+				require.NoError(t, json.Unmarshal(property.Value, &mappings))
+			}
+		}
+	}
+	return mappings
+}
+
+// Without this test, only the end of the long scenario would show that the dashboard has changed.
+func TestImpactColumnIsReadable(t *testing.T) {
+	query, mappings := readImpactColumn(t)
+	assert.NotEmpty(t, mappings)
+	assert.Subset(t, []string{"$cluster", "$namespace", "$workload"}, regexp.MustCompile(`\$[a-z_{]+`).FindAllString(query, -1))
+}

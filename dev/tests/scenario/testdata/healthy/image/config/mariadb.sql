@@ -1,0 +1,3 @@
+CREATE DATABASE shop;
+CREATE USER app;
+GRANT ALL ON shop.* TO app;
