@@ -48,7 +48,7 @@ func (c *Cluster) writeBaseSpec() error {
 		return err
 	}
 
-	hook := c.path("mount-hook")
+	const hook = "/run/mount-hook" // The root of a user namespace can't enter c.Dir. /run is private to the cluster.
 	spec["hooks"] = fmt.Appendf(nil, `{"createContainer": [{"path": %q}]}`, hook)
 	text, err := json.Marshal(spec)
 	if err != nil {

@@ -32,6 +32,10 @@ for setting in vm/overcommit_memory=1 vm/panic_on_oom=0 kernel/panic=10 kernel/p
 	mount --bind "$stand" "$target"
 done
 
+# A pod with a user namespace can mount /proc only if the node has a proc mount without covered files.
+mkdir /run/proc
+mount -t proc proc /run/proc
+
 ip link set lo up
 ip addr add "$dns/32" dev lo
 ip tuntap add dev "$tap" mode tap
