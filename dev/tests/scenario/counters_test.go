@@ -22,6 +22,7 @@ import (
 // podCounters are the counters behind warnings, summed over a pod's containers.
 type podCounters struct {
 	periods, throttledPeriods, throttledSeconds float64
+	effectivePeriods                            float64 // throttled by the quota of the container or of the pod
 	oomKills                                    float64
 	overflows, connections                      float64
 	retransmits, refused, losses                float64
@@ -57,6 +58,8 @@ func comparePodCounters(t *testing.T, podName string, ours, before, after podCou
 		{"periods", ours.periods, after.periods, before.periods, after.periods},
 		{"throttled periods", ours.throttledPeriods, after.throttledPeriods, before.throttledPeriods, after.throttledPeriods},
 		{"throttled seconds", ours.throttledSeconds, after.throttledSeconds, before.throttledSeconds - rounding, after.throttledSeconds + rounding},
+		// If both quotas run out in one period, the kernel counts that period twice.
+		{"effective throttled periods", ours.effectivePeriods, after.effectivePeriods, before.throttledPeriods, after.effectivePeriods},
 		{"OOM kills", ours.oomKills, after.oomKills, before.oomKills, after.oomKills},
 		{"overflows", ours.overflows, after.overflows, 0.9 * after.overflows, 1.1 * after.overflows},
 		{"connections", ours.connections, after.connections, 0.9 * before.connections, 1.1 * after.connections},
@@ -86,6 +89,7 @@ func (s *scrape) podCounters(t T, p corev1.Pod) (sum podCounters) {
 
 		sum.periods += count("cpu_periods_total")
 		sum.throttledPeriods += count("cpu_throttled_periods_total")
+		sum.effectivePeriods += count("cpu_effective_throttled_periods_total")
 		sum.throttledSeconds += count("cpu_throttled_seconds_total")
 		sum.oomKills += count("oom_kills_total")
 		sum.overflows += count("network_accept_queue_overflows_total")
@@ -110,14 +114,17 @@ func readKernelCounters(t T, p corev1.Pod) (sum podCounters) {
 
 	containers := runningContainers(p)
 	for _, c := range containers {
-		cpu := must(parseCgroup(readCgroupFile(t, p, c, "cpu", "cpu.stat")))(t)
+		cpuDir := cgroupDir(p, c, "cpu")
+		cpu := readCgroupFile(t, cpuDir, "cpu.stat")
 		sum.periods += cpu["nr_periods"]
 		sum.throttledPeriods += cpu["nr_throttled"]
-		sum.throttledSeconds += cpu["throttled_time"]/1e9 + cpu["throttled_usec"]/1e6 // Each cgroup version has one of these keys.
-		sum.oomKills += must(parseCgroup(readCgroupFile(t, p, c, "memory", oomFile)))(t)["oom_kill"]
+		sum.effectivePeriods += cpu["nr_throttled"] + readCgroupFile(t, filepath.Dir(cpuDir), "cpu.stat")["nr_throttled"]
+		sum.throttledSeconds += readThrottledSeconds(t, cpuDir)
+		sum.oomKills += readCgroupFile(t, cgroupDir(p, c, "memory"), oomFile)["oom_kill"]
 	}
 
-	pid, _, _ := strings.Cut(readCgroupFile(t, p, containers[0], "cpu", "cgroup.procs"), "\n")
+	pids := must(os.ReadFile(filepath.Join(cgroupDir(p, containers[0], "cpu"), "cgroup.procs")))(t)
+	pid, _, _ := strings.Cut(string(pids), "\n")
 	network := readNetworkCounters(t, pid)
 	sum.overflows = network["TcpExt:ListenOverflows"]
 	sum.retransmits = network["Tcp:RetransSegs"]
@@ -129,11 +136,27 @@ func readKernelCounters(t T, p corev1.Pod) (sum podCounters) {
 	return sum
 }
 
-// readCgroupFile reads a file of a container in a Burstable pod. The controller matters only with cgroup v1.
-func readCgroupFile(t T, p corev1.Pod, c corev1.ContainerStatus, controller, file string) string {
+// cgroupDir returns the cgroup of a container in a Burstable pod. The controller matters only with cgroup v1.
+func cgroupDir(p corev1.Pod, c corev1.ContainerStatus, controller string) string {
 	tree := strings.Replace(cluster.Group(), "cpuacct", controller, 1)
 	_, id, _ := strings.Cut(c.ContainerID, "://")
-	return string(must(os.ReadFile(filepath.Join(tree, "kubepods", "burstable", "pod"+string(p.UID), id, file)))(t))
+	return filepath.Join(tree, "kubepods", "burstable", "pod"+string(p.UID), id)
+}
+
+func readCgroupFile(t T, dir, file string) map[string]float64 {
+	text := must(os.ReadFile(filepath.Join(dir, file)))(t)
+	return must(parseCgroup(string(text)))(t)
+}
+
+// readThrottledSeconds includes the throttling by the pod's quota, if the kernel counts that time.
+func readThrottledSeconds(t T, dir string) float64 {
+	file := "cpu.stat.local"
+	if _, err := os.Stat(filepath.Join(dir, file)); err != nil {
+		file = "cpu.stat"
+	}
+
+	stat := readCgroupFile(t, dir, file)
+	return stat["throttled_time"]/1e9 + stat["throttled_usec"]/1e6 // Each cgroup version has one of these keys.
 }
 
 // readNetworkCounters returns the counters of a process's network namespace, by names such as "Tcp:RetransSegs".
