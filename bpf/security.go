@@ -71,6 +71,9 @@ func (e SecurityEvent) String() string {
 // runtime's actions are excluded.
 type Security struct {
 	Counts [SecurityEvents]uint64
+	// RoutineGains is the part of Counts[SecurityPrivilegeGain] in which a file granted only
+	// CAP_NET_BIND_SERVICE or CAP_NET_RAW. Last omits these events.
+	RoutineGains uint64
 	// ImageKnown reports whether the cgroup has executed a file from an overlayfs. Files outside
 	// the image can be recognized only in that case.
 	ImageKnown bool
@@ -185,7 +188,9 @@ func (t *Tracer) Security() (map[uint64]Security, error) {
 		return nil, fmt.Errorf("reading the evidence of security events: %w", err)
 	}
 	return readGroups(t, ProbeSecurity, securityMapSecurities, func(id uint64, v []securityCounts) Security {
-		return Security{Counts: v[0].N, ImageKnown: v[0].OnOverlay > 0, Last: last[id]}
+		counts := v[0].N
+		counts[SecurityPrivilegeGain] += v[0].RoutineGains
+		return Security{Counts: counts, RoutineGains: v[0].RoutineGains, ImageKnown: v[0].OnOverlay > 0, Last: last[id]}
 	})
 }
 

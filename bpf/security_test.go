@@ -180,6 +180,38 @@ func TestRootInUserNamespace(t *testing.T) {
 	}
 }
 
+func TestFileCapabilities(t *testing.T) {
+	tracer := attachAll(t, Config{}, ProbeSecurity)
+	for name, tc := range map[string]struct {
+		permitted uint16
+		mode      os.FileMode
+		routine   uint64
+	}{
+		"a web server":       {permitted: 1 << unix.CAP_NET_BIND_SERVICE, routine: 2},
+		"ping":               {permitted: 1 << unix.CAP_NET_RAW, routine: 2},
+		"another capability": {permitted: 1<<unix.CAP_NET_RAW | 1<<unix.CAP_SETUID},
+		"also setuid root":   {permitted: 1 << unix.CAP_NET_RAW, mode: os.ModeSetuid},
+	} {
+		t.Run(name, func(t *testing.T) {
+			path := filepath.Join(openDir(t), "program")
+			copyOfThis(t, path, 0o755|tc.mode)
+			attribute := [20]byte{3: 2, 4: byte(tc.permitted), 5: byte(tc.permitted >> 8)} // struct vfs_cap_data, revision 2
+			err := unix.Setxattr(path, "security.capability", attribute[:], 0)
+			if errors.Is(err, unix.ENOTSUP) {
+				t.Skip("the file system does not support file capabilities")
+			}
+			require.NoError(t, err)
+
+			g, p := container(t)
+			p.do(t, "as_user 2 %s", path)
+
+			got := reading(t, tracer.Security)[g.id]
+			assert.EqualValues(t, 2, got.Counts[SecurityPrivilegeGain])
+			assert.Equal(t, tc.routine, got.RoutineGains)
+		})
+	}
+}
+
 func TestSecurityEventsAreCountedExactly(t *testing.T) {
 	for name, probes := range map[string][]Probe{"alone": {ProbeSecurity}, "called by the syscalls probe": {ProbeSyscalls, ProbeSecurity}} {
 		t.Run(name, func(t *testing.T) { countSecurityEvents(t, probes) })

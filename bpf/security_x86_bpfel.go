@@ -14,9 +14,10 @@ import (
 )
 
 type securityCounts struct {
-	_         structs.HostLayout
-	N         [11]uint64
-	OnOverlay uint64
+	_            structs.HostLayout
+	N            [11]uint64
+	OnOverlay    uint64
+	RoutineGains uint64
 }
 
 type securityCpu struct {

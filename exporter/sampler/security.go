@@ -14,21 +14,29 @@ type Security struct {
 	Allowed [bpf.SecurityEvents]bool
 }
 
+// In a total, these counters follow the counts of the events.
+const (
+	imageKnownIndex = bpf.SecurityEvents + iota
+	routineGainsIndex
+	securityCounters
+)
+
 // readSecurity adds the counts of security events to the owners' totals, and keeps the last event
-// of each kind. ImageKnown is stored as an additional counter after the events.
+// of each kind.
 func (s *Sampler) readSecurity() {
 	raw, err := s.Tracer.Security()
 	if !s.checkProbeRead(readerOf(bpf.ProbeSecurity), err) {
 		return
 	}
-	var total [bpf.SecurityEvents + 1]uint64
+	var total [securityCounters]uint64
 	for id, r := range raw {
 		if st := s.ownerOf(id); st != nil {
 			st.keepEvidence(r.Last)
 		}
 		copy(total[:], r.Counts[:])
-		if total[bpf.SecurityEvents] = 0; r.ImageKnown {
-			total[bpf.SecurityEvents] = 1
+		total[routineGainsIndex] = r.RoutineGains
+		if total[imageKnownIndex] = 0; r.ImageKnown {
+			total[imageKnownIndex] = 1
 		}
 		s.security.addEntry(id, total[:], s.Tree.Owner)
 	}
@@ -63,7 +71,8 @@ func (s *Sampler) joinSecurity(st *state) {
 	now := Security{Security: bpf.Security{Last: st.evidence}}
 	if total := s.security.owned[id]; total != nil {
 		copy(now.Counts[:], total)
-		now.ImageKnown = total[bpf.SecurityEvents] > 0
+		now.RoutineGains = total[routineGainsIndex]
+		now.ImageKnown = total[imageKnownIndex] > 0
 	}
 	if s.Allowed != nil {
 		now.Allowed = s.Allowed(st.out.Namespace, st.out.Labels)

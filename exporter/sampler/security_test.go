@@ -23,12 +23,14 @@ func TestSecurityEventsAreSummedOverNestedGroups(t *testing.T) {
 	one.Counts[bpf.SecurityPtrace], one.Counts[bpf.SecurityMount] = 2, 1
 	nested := bpf.Security{ImageKnown: true, Last: map[bpf.SecurityEvent]bpf.SecurityEvidence{bpf.SecurityPtrace: {At: 7, Comm: "late"}}}
 	nested.Counts[bpf.SecurityPtrace] = 4
+	nested.Counts[bpf.SecurityPrivilegeGain], nested.RoutineGains = 5, 3
 	m.security = map[uint64]bpf.Security{3: one, 11: nested, 4: nested}
 	s := m.sampler(Config{Tracer: m})
 	snap := s.Sample()
 	got := find(t, snap, "/a").Security
 	assert.EqualValues(t, 6, got.Counts[bpf.SecurityPtrace])
 	assert.EqualValues(t, 1, got.Counts[bpf.SecurityMount])
+	assert.EqualValues(t, 3, got.RoutineGains)
 	assert.True(t, got.ImageKnown)
 	assert.Equal(t, "late", got.Last[bpf.SecurityPtrace].Comm)
 	assert.Equal(t, "mount", got.Last[bpf.SecurityMount].Comm)

@@ -60,7 +60,10 @@ func (s *securityFollower) read(now time.Time, c *sampler.Container, was *condit
 
 // count adds new events. A count that decreased belongs to a new cgroup, whose count began at 0.
 func (s *securityFollower) count(now time.Time, is *sampler.Security) {
-	for i, n := range is.Counts {
+	unusual := is.Counts
+	unusual[bpf.SecurityPrivilegeGain] -= is.RoutineGains
+
+	for i, n := range unusual {
 		before := s.counted[i]
 		if s.counted[i] = n; n < before {
 			before = 0

@@ -29,6 +29,11 @@ func did(events counts) sampler.Container {
 
 func TestSecurity(t *testing.T) {
 	traced := func(times uint64) sampler.Container { return did(counts{"ptrace": times}) }
+	gained := func(all, routine uint64) sampler.Container {
+		c := did(counts{"privilege_gain": all})
+		c.Security.RoutineGains = routine
+		return c
+	}
 	flood := func(s int) []sampler.Container { return one(traced(1_000_000 * uint64(s+1))) }
 	play(t, DefaultConfig(), []scenario{
 		{"nothing", 60, inTurn(did(nil)), nil},
@@ -43,6 +48,8 @@ func TestSecurity(t *testing.T) {
 		{"more of the same before the end", 400, until(5, flood), []string{"0s ptrace"}},
 		{"another life counts from 0", 400, phases{0: traced(5), 310: traced(2)}.at, []string{"0s ptrace", "5m10s ptrace"}},
 		{"a second time", 1400, phases{0: traced(1), 700: traced(4)}.at, []string{"0s ptrace", "10m0s resolved", "11m40s ptrace", "21m40s resolved"}},
+		{"a server that may bind port 80", 60, phases{0: gained(1, 1), 20: gained(4, 4)}.at, nil},
+		{"sudo beside that server", 60, phases{0: gained(1, 1), 20: gained(4, 3)}.at, []string{"20s privilege_gain"}},
 		{"what is allowed", 60, func(s int) []sampler.Container {
 			c := traced(uint64(s))
 			c.Security.Allowed[bpf.SecurityPtrace] = true
