@@ -25,16 +25,19 @@ const (
 	warningTrafficPercent  = 5
 )
 
+// warningDropsPerSecond is the rate from which dropped packets can cause a warning.
+const warningDropsPerSecond = 10
+
 // networkIssue is one way in which traffic fails.
 type networkIssue struct {
 	percent, count evidence.Number
 	format, detail string
 	fix            Recommendation
+	maxSeverity    Severity
 }
 
 // adviseOnNetwork interprets the evidence of network_issue. The issue that affects the largest share of the
-// traffic comes first, and determines the severity. The severity is critical at 25% or more, warning at 5% or
-// more, and info otherwise.
+// traffic comes first. The most severe issue determines the severity.
 func adviseOnNetwork(f Finding) Advice {
 	n := evidence.DecodeNetwork(f.Evidence.Values)
 	issues := networkIssues(n)
@@ -62,11 +65,12 @@ func adviseOnNetwork(f Finding) Advice {
 		}
 
 		a.Recommendations = append(a.Recommendations, issue.fix)
-		switch {
-		case percent >= criticalTrafficPercent:
-			a.Severity = Critical
-		case a.Severity == Info:
-			a.Severity = Warning
+		severity := issue.maxSeverity
+		if severity == Critical && percent < criticalTrafficPercent {
+			severity = Warning
+		}
+		if rank(severity) > rank(a.Severity) {
+			a.Severity = severity
 		}
 	}
 
@@ -92,18 +96,20 @@ func networkIssues(n evidence.Network) []networkIssue {
 	}
 
 	return []networkIssue{{
-		percent: n.RetransmitPercent.Else(percent(n.Retransmits, n.SegmentsSent, evidence.Number{})),
-		count:   n.Retransmits,
-		format:  "TCP retransmits %.1f%% of the segments",
+		percent:     n.RetransmitPercent.Else(percent(n.Retransmits, n.SegmentsSent, evidence.Number{})),
+		count:       n.Retransmits,
+		format:      "TCP retransmits %.1f%% of the segments",
+		maxSeverity: Critical,
 		fix: Recommendation{
 			Action:     CheckNetworkPath,
 			Confidence: Medium,
 			Reason:     "Segments or their acknowledgments are lost or arrive late. Look for drops on this node (node_network_*, tc -s qdisc), at the peer, and in between. An MTU that is too large for an overlay network loses only large packets. A throttled peer responds late, which also causes retransmits, so check the peer's findings too.",
 		},
 	}, {
-		percent: n.OverflowPercent(),
-		count:   n.AcceptOverflows,
-		format:  "The accept queue overflows for %.1f%% of the connections",
+		percent:     n.OverflowPercent(),
+		count:       n.AcceptOverflows,
+		format:      "The accept queue overflows for %.1f%% of the connections",
+		maxSeverity: Critical,
 		fix: Recommendation{
 			Action:     AcceptFaster,
 			Confidence: Medium,
@@ -113,6 +119,8 @@ func networkIssues(n evidence.Network) []networkIssue {
 		percent: n.RefusedPercent.Else(percent(n.Refused, n.Connections, n.Refused)),
 		count:   n.Refused,
 		format:  "%.1f%% of the connection attempts are refused",
+		// If a client keeps its working connections open, retries to one optional peer are all of its attempts.
+		maxSeverity: Info,
 		fix: Recommendation{
 			Action:     CheckRefusedService,
 			Confidence: Medium,
@@ -120,12 +128,23 @@ func networkIssues(n evidence.Network) []networkIssue {
 				"ready endpoints, a wrong port, or a dependency that is still starting.",
 		},
 	}, {
-		percent: n.DropPercent.Else(percent(n.Drops, n.SegmentsSent, n.SegmentsReceived.Plus(n.Drops))),
-		count:   n.Drops,
-		format:  "The kernel drops %.1f%% of the packets",
-		detail:  listDropReasons(n.DropReasons),
-		fix:     recommendAgainstDrops(n.DropReasons),
+		percent:     n.DropPercent.Else(percent(n.Drops, n.SegmentsSent, n.SegmentsReceived.Plus(n.Drops))),
+		count:       n.Drops,
+		format:      "The kernel drops up to %.1f%% of the packets",
+		maxSeverity: maxDropSeverity(n),
+		detail:      listDropReasons(n.DropReasons),
+		fix:         recommendAgainstDrops(n.DropReasons),
 	}}
+}
+
+// maxDropSeverity limits the severity of drops, because their share is only an upper bound. Delivered UDP
+// datagrams are not counted, so a DNS server that drops ten of a million queries has a share of 100%.
+func maxDropSeverity(n evidence.Network) Severity {
+	perSecond, known := n.Drops.Over(n.PeriodSeconds).Get()
+	if known && perSecond < warningDropsPerSecond {
+		return Info
+	}
+	return Warning
 }
 
 func listDropReasons(reasons []evidence.DropReason) string {
