@@ -43,6 +43,9 @@ type group struct {
 	Rules         []rule `json:"rules"`
 }
 
+// resultName returns the record or the alert of a group with one rule.
+func (g group) resultName() string { return cmp.Or(g.Rules[0].Record, g.Rules[0].Alert) }
+
 // rule is a Prometheus rule without its annotations, because vmalert can't run the queries in
 // annotations during a replay.
 type rule struct {
@@ -75,11 +78,13 @@ func (s *Server) Replay(ctx context.Context, files [][]byte, interval time.Durat
 	input := regexp.MustCompile(`\w+:\w+:\w+|KernelGossip\w+`) // a record, or an alert in a selector of ALERTS
 	for len(waiting) > 0 {
 		var ready, blocked []group
-		for _, g := range waiting {
+		for i, g := range waiting {
 			inputs := input.FindAllString(g.Rules[0].Expr, -1)
-			if slices.ContainsFunc(waiting, func(other group) bool {
-				return other.Name != g.Name && slices.Contains(inputs, cmp.Or(other.Rules[0].Record, other.Rules[0].Alert))
-			}) {
+			isInput := func(other group) bool { return slices.Contains(inputs, other.resultName()) }
+			// If several rules write a record, each rule reads only what the earlier rules write.
+			isOtherInput := func(other group) bool { return other.resultName() != g.resultName() && isInput(other) }
+
+			if slices.ContainsFunc(waiting[:i], isInput) || slices.ContainsFunc(waiting[i+1:], isOtherInput) {
 				blocked = append(blocked, g)
 			} else {
 				ready = append(ready, g)

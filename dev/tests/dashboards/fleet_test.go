@@ -154,6 +154,8 @@ func TestOutliersInAFleetAreNoHarm(t *testing.T) {
 			if testing.Short() && seed > 0 {
 				t.Skip("One seed is enough for a short run.")
 			}
+			t.Parallel()
+
 			f := recordFleet(t, seed, map[string][]replicas{"web": {steady(30, traffic(1, 0.001, 200*ms))}})
 			require.NotEmpty(t, f.events, "single exporters see harm")
 			f.play(ruleFiles(t, rules.ByWorkload))
