@@ -32,7 +32,8 @@ type podCounters struct {
 func (e *env) compareCounters(t *testing.T, pods []corev1.Pod) {
 	readKernel := func() (all []podCounters) {
 		for _, p := range pods {
-			all = append(all, readKernelCounters(t, p))
+			// The process through which the network's counters are read may exit.
+			e.asked(t, "reading the counters of "+p.Name, func(t T) { all = append(all, readKernelCounters(t, p)) })
 		}
 		return all
 	}

@@ -125,6 +125,9 @@ func (e *env) readAlarms(report func(a alarm, severity, text string)) error {
 		return err
 	}
 	for _, w := range ofPods.Items {
+		if w.Spec.CgroupPath != "" { // The exporter also sees the machine's cgroups outside of the cluster.
+			continue
+		}
 		report(alarm{w.Namespace, w.Spec.Workload, string(w.Spec.SignalType)}, string(w.Spec.Severity), strings.Join(w.Spec.Insights, ". "))
 	}
 

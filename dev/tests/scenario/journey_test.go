@@ -26,8 +26,7 @@ func testJourney(t *testing.T, e *env) {
 	_, stopRequests := e.sendRequests(t, d)
 
 	e.workloadWhisper(t, d.Name, "Active", func(t T, w *v1alpha1.WorkloadWhisper) { require.Equal(t, v1alpha1.Active, w.Status.Phase) })
-	const alert = "KernelGossipCPULimitHarmful"
-	e.until(t, 3*time.Minute, alert+" in Alertmanager", func(t T) { require.Equal(t, "active", e.stateOf(t, alert, "workload", d.Name)) })
+	e.until(t, 3*time.Minute, harmfulAlert+" in Alertmanager", func(t T) { require.Equal(t, "active", e.stateOf(t, harmfulAlert, "workload", d.Name)) })
 
 	var show string
 	e.until(t, time.Minute, "a command", func(t T) {
@@ -36,7 +35,7 @@ func testJourney(t *testing.T, e *env) {
 		require.Regexp(t, `Impact +The CPU limit delays the slowest 1% of requests by \d`, show)
 		require.Regexp(t, d.Name+` +app +latency \+\d`, e.kubectl(t, "gossip", "-n", e.Namespace))
 	})
-	note(t, "%s fires, and kubectl gossip show prints:\n%s", alert, show)
+	note(t, "%s fires, and kubectl gossip show prints:\n%s", harmfulAlert, show)
 
 	stopRequests()
 	must(e.Shell(ctx, root, printedCommand.FindString(show)))(t)
