@@ -55,8 +55,13 @@ func (s selection) queuedWork() query {
 	return query{
 		about:    "queue time",
 		optional: true,
-		expr:     "group by (" + byContainer + ") (" + queues + " or " + s.record("impact:max", `evidence="saturated"`) + ")",
-		take:     func(m *measurements, _ *model.Sample) { m.keepsQueuing = true },
+		expr:     "max by (" + byContainer + ", evidence) (" + queues + " or " + s.record("impact:max", `evidence="saturated"`) + ")",
+		take: func(m *measurements, v *model.Sample) {
+			m.keepsQueuing = true
+			if v.Metric["evidence"] == "saturated" || v.Value > delay.SaturatedSeconds {
+				m.hasSaturatedReplica = true
+			}
+		},
 	}
 }
 
