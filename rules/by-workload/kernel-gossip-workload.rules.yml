@@ -581,13 +581,13 @@ groups:
       )
     labels:
       change: raise
-    record: workload:kernel_gossip_cpu_limit_to_set_cores:max
+    record: workload:kernel_gossip_cpu_limit_advice_cores:max
   - expr: |
       max by (cluster, namespace, workload, workload_kind, container) (
         (
-          19e8 + 0 * workload:kernel_gossip_impact:max{evidence="oom_killed"}
-            or 18e8 + 0 * workload:kernel_gossip_impact:max{evidence="restarted"}
-            or 17e8 + 10 * round(1000 * workload:kernel_gossip_impact:max{evidence="delayed_and_queued"})
+          18e8 + 0 * workload:kernel_gossip_impact:max{evidence="oom_killed"}
+            or 17e8 + 0 * workload:kernel_gossip_impact:max{evidence="restarted"}
+            or 16e8 + 10 * round(1000 * workload:kernel_gossip_impact:max{evidence="delayed_and_queued"}) + 4
             or 16e8 + 10 * round(1000 * clamp_max(workload:kernel_gossip_impact:max{evidence="requests_delayed"}, 9999))
             or 16e8 + 10 * round(1000 * workload:kernel_gossip_impact:max{evidence="work_delayed"}) + 1
             or 15e8 + 10 * round(100 * workload:kernel_gossip_impact:max{evidence="accept_queue_full"})
@@ -654,4 +654,4 @@ groups:
       workload:kernel_gossip_cpu_limit_enough_by_phase_cores:max7d{step="true"}
     labels:
       change: lower
-    record: workload:kernel_gossip_cpu_limit_to_set_cores:max
+    record: workload:kernel_gossip_cpu_limit_advice_cores:max
