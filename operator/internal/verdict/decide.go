@@ -298,9 +298,9 @@ func (c Config) SilentAt(o v1alpha1.Observation) time.Time {
 }
 
 // isSilent reports whether an observation has expired because its source did not repeat it.
-func (s state) isSilent(o v1alpha1.Observation) bool {
-	at := s.SilentAt(o)
-	return !at.IsZero() && !s.Now.Before(at)
+func (in Input) isSilent(o v1alpha1.Observation) bool {
+	at := in.SilentAt(o)
+	return !at.IsZero() && !in.Now.Before(at)
 }
 
 // hasFallenSilent reports whether a stored observation has expired because its source did not repeat it.

@@ -52,3 +52,20 @@ func TestSilentThrottlingHasNotRecovered(t *testing.T) {
 
 	assert.Equal(t, v1alpha1.ReasonSilent, w.finding().Status.Reason())
 }
+
+func TestHarmFromASilentAlertHasNotEnded(t *testing.T) {
+	w := newWorld(t, "Deployment", 0)
+	w.delayRequests(0.9)
+	w.pass(11 * time.Minute)
+
+	found := w.finding()
+	require.Len(t, found.Status.Observations, 1)
+	alert := &found.Status.Observations[0]
+	alert.Source = v1alpha1.ObservedByAlert
+	reported := alert.ObservedAt.Time
+
+	require.True(t, w.retention().EndSilent(found, w.retention().SilentAt(found)))
+	require.Len(t, found.Status.Peaks, 1)
+	assert.True(t, found.Status.Peaks[0].Impact.SourceSilent)
+	assert.WithinDuration(t, reported, found.Status.Peaks[0].Impact.LastSeen.Time, 0)
+}
