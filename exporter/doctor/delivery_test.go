@@ -158,3 +158,13 @@ func TestNoPrometheusIsNoFailure(t *testing.T) {
 	scrapedEarlier := examine(t, fmt.Sprintf("%s%s %d\n", metrics, LastScrape, hourAgo), operator.URL)["scrapes"]
 	assert.True(t, scrapedEarlier.OK && scrapedEarlier.Warning, "%+v", scrapedEarlier)
 }
+
+func TestPausedProbeIsAWarning(t *testing.T) {
+	findings := examine(t, `kernel_gossip_exporter_build_info 1
+kernel_gossip_exporter_probe_paused{probe="requests"} 1
+kernel_gossip_exporter_probe_paused{probe="demand"} 0
+`, "")
+
+	assert.True(t, findings["running probe requests"].Warning)
+	assert.NotContains(t, findings, "running probe demand")
+}
