@@ -34,6 +34,7 @@ type withParts struct {
 	renewed                  func() time.Time
 	deniesPods, deniesLeases bool
 	deniesEvents             bool
+	leaseErr                 error
 	// handsOver makes the Lease appear released in every second response.
 	handsOver bool
 	// faults is published on the Lease. An exporter's ID is the name of its node.
@@ -53,7 +54,7 @@ func (c *withParts) List(ctx context.Context, list client.ObjectList, opts ...cl
 			c.released = !c.released
 		}
 		list.Items = c.leases()
-		return nil
+		return c.leaseErr
 	case *corev1.EventList:
 		if c.deniesEvents {
 			return forbidden
@@ -150,6 +151,8 @@ func TestAnswersSayWhatTheyCover(t *testing.T) {
 		"no probes":                     {withParts{faults: installation.Faults{"n2": installation.ProbesFailed}}, "eBPF probes are not running on 1 node (n2)"},
 		"events fail":                   {withParts{faults: installation.Faults{"n2": installation.Undelivered}}, "Events from 1 node (n2) do not reach the operator"},
 		"firewall":                      {withParts{faults: installation.Faults{"n2": installation.Unreachable}}, "The operator cannot reach the exporter on 1 node (n2)"},
+		"next step for a firewall":      {withParts{faults: installation.Faults{"n2": installation.Unreachable}}, "Check the firewalls and NetworkPolicies"},
+		"request for the Lease fails":   {withParts{leaseErr: apierrors.NewTooManyRequests("busy", 0)}, "because listing its Lease failed."},
 		"faulty exporter was replaced":  {parts: withParts{faults: installation.Faults{"earlier": installation.ProbesFailed}}},
 		"one namespace":                 {withParts{deniesPods: true, deniesLeases: true}, "because you may not list its own pods. The newest finding is 3d old."},
 	} {

@@ -28,6 +28,8 @@ type List struct {
 	Complete bool
 	// KubeletsDenied reports that the user may not use --from kubelets.
 	KubeletsDenied bool
+	// KubeletsUnchecked reports that it is unknown whether the user may use that flag.
+	KubeletsUnchecked bool
 	// Cost adds the columns about unused CPU requests.
 	Cost bool
 	// Coverage is the line about what the findings leave out, or "".
@@ -112,7 +114,10 @@ func (p Printer) conclusion(l List) string {
 	})
 	if !l.Complete && !operatorMeasures {
 		omitted := "This list may omit workloads that have no measured harm and are throttled in less than half of their CPU periods."
-		if !l.KubeletsDenied {
+		switch {
+		case l.KubeletsUnchecked:
+			omitted += " An administrator can measure all workloads with `--from kubelets`."
+		case !l.KubeletsDenied:
 			omitted += " To measure all workloads, add `--from kubelets`."
 		}
 		text += p.paragraph(omitted)

@@ -78,12 +78,13 @@ func (p Plugin) listFindings(ctx context.Context, order string, all []*source.Wo
 	}
 
 	return p.Printer.List(output.List{
-		Workloads:      all,
-		Where:          p.Where(),
-		Complete:       p.Prometheus.IsKnown(),
-		Cost:           order == "cost",
-		Coverage:       gaps,
-		KubeletsDenied: coverage.KubeletsDenied,
+		Workloads:         all,
+		Where:             p.Where(),
+		Complete:          p.Prometheus.IsKnown(),
+		Cost:              order == "cost",
+		Coverage:          gaps,
+		KubeletsDenied:    coverage.KubeletsDenied,
+		KubeletsUnchecked: coverage.KubeletsUnchecked,
 	})
 }
 

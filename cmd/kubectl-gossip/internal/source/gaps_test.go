@@ -70,6 +70,16 @@ func TestWhatIsAGap(t *testing.T) {
 	}
 }
 
+func TestListingNodesDoesNotProveAccessToKubelets(t *testing.T) {
+	api := fake.NewClientBuilder().Build()
+	p := parts{exporters: map[string]*corev1.Pod{"covered": {}}}
+
+	for namespace, isUnchecked := range map[string]bool{"": true, "shop": false} {
+		c := &Cluster{API: api, Reviews: api, Namespace: namespace}
+		assert.Equal(t, isUnchecked, c.coverageOfList(t.Context(), p, findings{}, nil).KubeletsUnchecked, namespace)
+	}
+}
+
 func TestFindOperatorNamespace(t *testing.T) {
 	own := metav1.ObjectMeta{Namespace: "monitoring", Name: installation.LeaseName, Labels: map[string]string{nameLabel: operatorName}}
 	for _, o := range []client.Object{&coordinationv1.Lease{ObjectMeta: own}, &corev1.Pod{ObjectMeta: own}} {

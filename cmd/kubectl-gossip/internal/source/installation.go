@@ -40,6 +40,8 @@ type parts struct {
 	exporters map[string]*corev1.Pod
 	// faults is empty if the Lease is unknown.
 	faults installation.Faults
+	// leaseErr is why the Lease is unknown.
+	leaseErr error
 
 	// hasSeries reports that the user's Prometheus has metrics of exporters, which need not run in pods.
 	hasSeries bool
@@ -86,6 +88,7 @@ func (c *Cluster) readParts(ctx context.Context) parts {
 	lease, err := c.findLease(ctx)
 	switch {
 	case err != nil: // The user may be allowed to list pods, but not Leases.
+		p.leaseErr = err
 		p.operatorIsDown = p.podsErr == nil && !hasReadyOperator
 	case lease == nil:
 		p.operatorIsDown = true
