@@ -69,7 +69,7 @@ func limitReason(c *sampler.Container) string {
 	switch {
 	case model.Step:
 		step := limit.Decision{Millicores: limit.Millicores(model.Recommended), Kind: limit.Step}
-		return step.CaveatFrom(model.Cores)
+		return limit.CaveatFrom(step, model.Cores)
 	case demandUnknown:
 		return limit.BacklogReason
 	}

@@ -56,7 +56,7 @@ func (d Decision) Caveat() string {
 
 // CaveatFrom is like [Decision.Caveat], but also warns about a large step from the current limit. That
 // limit is in cores, or 0 if it is unknown.
-func (d Decision) CaveatFrom(current float64) string {
+func CaveatFrom(d Decision, current float64) string {
 	isLargeStep := d.Kind == Step && current > 0 && ExceedsStep(current, d.Cores())
 	if isLargeStep && d.CappedBy == "" {
 		return LargeStepReason

@@ -42,6 +42,6 @@ func TestCaveatFrom(t *testing.T) {
 		"capped by the namespace": {Decision{15800, Step, ByNamespace}, 2, CappedReason},
 		"a measured demand":       {Decision{15800, Enough, ""}, 2, ""},
 	} {
-		assert.Equal(t, c.want, c.decision.CaveatFrom(c.current), name)
+		assert.Equal(t, c.want, CaveatFrom(c.decision, c.current), name)
 	}
 }

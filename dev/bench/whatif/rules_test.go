@@ -46,7 +46,7 @@ func TestLimitsThatSurgesInflateSaySo(t *testing.T) {
 		inflated++
 		assert.True(t, next.Step, "%s at %s", from.Shape, from.Limit)
 		step := limit.Decision{Millicores: limit.Millicores(next.Cores), Kind: limit.Step}
-		assert.Equal(t, limit.LargeStepReason, step.CaveatFrom(from.Cores()), "%s at %s", from.Shape, from.Limit)
+		assert.Equal(t, limit.LargeStepReason, limit.CaveatFrom(step, from.Cores()), "%s at %s", from.Shape, from.Limit)
 	}
 	assert.Positive(t, inflated)
 }
