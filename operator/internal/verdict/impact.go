@@ -152,6 +152,12 @@ func (s state) isAtCurrentLimit(o v1alpha1.Observation) bool {
 	return cores == 0 || s.limit == nil || event.SameLimit(cores, *s.limit) || s.CountAtLimit(cores) > 0
 }
 
+// mayContinueHarm reports whether an observation shows harm at the lower thresholds; see impactOf.
+func mayContinueHarm(o v1alpha1.Observation) bool {
+	last := &v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests}
+	return impact.IsHarm(impact.OfWorkload(owner.Ref{}, o.Finding, o.Evidence, last))
+}
+
 // harmIn returns the impact that an observation shows for any kind of workload.
 func harmIn(o v1alpha1.Observation) *v1alpha1.Impact {
 	return impact.OfWorkload(owner.Ref{}, o.Finding, o.Evidence, nil)

@@ -63,6 +63,19 @@ func TestUsageAndThrottlingAreRewrittenWithTheImpact(t *testing.T) {
 	assert.Equal(t, new(100.0), v.WorstReplica.ThrottlePercentage)
 }
 
+func TestEndOfFadingHarmIsNews(t *testing.T) {
+	delayedBy := func(seconds float64) v1alpha1.Observation {
+		requests := &v1alpha1.Requests{PerSecond: 20, SlowestSeconds: new(seconds + 0.01), SlowestThrottledSeconds: &seconds}
+		e := v1alpha1.WorkloadEvidence{CPULimitCores: new(0.2), Requests: requests}
+		return v1alpha1.Observation{Source: v1alpha1.ObservedByPods, Finding: v1alpha1.LimitTooLow, Evidence: e}
+	}
+
+	for seconds, want := range map[float64]bool{0.04: false, 0.005: true} {
+		_, news := verdict.SteadyPods(delayedBy(0.042), delayedBy(seconds))
+		assert.Equal(t, want, news, "%g s", seconds)
+	}
+}
+
 // recordNewPod returns the records of an unthrottled pod whose requests are slow in its first two minutes.
 func recordNewPod(started, now time.Time, perSecond uint64) []event.Record {
 	run := event.ContainerRecord{PodName: "web-2", ContainerName: "app", CPULimit: new(needed)}
