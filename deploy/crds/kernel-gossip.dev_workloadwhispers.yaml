@@ -443,6 +443,11 @@ spec:
                     description: Requests describes the recent requests at the current
                       limit. It is present only for a server.
                     properties:
+                      belowThreshold:
+                        description: BelowThreshold is true if the exporter measured
+                          a delay that is too small to count as harm. Other sources
+                          omit it.
+                        type: boolean
                       perSecond:
                         description: PerSecond is the rate of requests to a replica.
                           It is absent if it is unknown.
@@ -1455,6 +1460,11 @@ spec:
                           description: Requests describes the recent requests at the
                             current limit. It is present only for a server.
                           properties:
+                            belowThreshold:
+                              description: BelowThreshold is true if the exporter
+                                measured a delay that is too small to count as harm.
+                                Other sources omit it.
+                              type: boolean
                             perSecond:
                               description: PerSecond is the rate of requests to a
                                 replica. It is absent if it is unknown.

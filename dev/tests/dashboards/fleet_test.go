@@ -147,6 +147,22 @@ func TestAllViewsAgreeAboutAFleet(t *testing.T) {
 	assert.ElementsMatch(t, harmed, listWarned())
 }
 
+// The throttling alone keeps this pod's finding active.
+func TestHarmInAFindingEndsWithTheVerdict(t *testing.T) {
+	slight := modeled.Load{PerSecond: 20, SlowShare: 0.5, Delay: 42 * ms, Interval: 20 * ms}
+	bad := slight
+	bad.Delay = 1500 * ms
+	f := recordFleet(t, 1, map[string][]replicas{"web": {changing(phase{Load: slight}, phase{from: 10, Load: bad}, phase{from: 11, Load: slight})}})
+	f.play(ruleFiles(t, rules.ByWorkload))
+
+	for minute := 1; minute <= fleetMinutes; minute++ {
+		listed := impact.Cell(f.runOperator(minute)["web"])
+		if minute >= 20 {
+			require.Equal(t, "latency +1.5s (past)", listed, "minute %d", minute)
+		}
+	}
+}
+
 // When pooled, the slowest 1% of these requests lose 20 ms. One delayed request is 67 ms for its replica.
 func TestOutliersInAFleetAreNoHarm(t *testing.T) {
 	for seed := range uint64(10) {
