@@ -23,7 +23,7 @@ func TestAddDelay(t *testing.T) {
 		"a queue consumer": {sampler.Container{DelayLowerBound: bound}, event.CPU{}},
 		"a gRPC server": {
 			sampler.Container{Latency: &sampler.Latency{Requests: calls, LowerBoundSeconds: new(0.026)}, Requests: &bpf.Requests{Skipped: 2000}},
-			event.CPU{Requests: &calls, ThrottleDelayLowerBoundSeconds: new(0.026), RequestsWithheld: event.RequestsMultiplexed},
+			event.CPU{Requests: &event.Requests{PerSecond: 30, BelowThreshold: true}, ThrottleDelayLowerBoundSeconds: new(0.026), RequestsWithheld: event.RequestsMultiplexed},
 		},
 		"a DNS server that polls itself": {
 			sampler.Container{KeepsQueuing: true, QueueSeconds: new(0.7), Delayed: &sampler.Delayed{Requests: 72}}, event.CPU{QueueSeconds: new(0.7)},
