@@ -25,18 +25,18 @@ type pageExamples struct {
 }
 
 func readPageExamples(t T) pageExamples {
-	only := func(heading, language string) string {
-		blocks := must(Blocks(root, prometheusPage, heading, language))(t)
+	only := func(heading string) string {
+		blocks := must(Blocks(root, prometheusPage, heading, ""))(t)
 		require.Len(t, blocks, 1, heading)
 		return blocks[0]
 	}
 
 	return pageExamples{
 		queries:    must(Blocks(root, prometheusPage, "Queries", "promql"))(t),
-		dashboards: only("Dashboards", ""),
-		webhook:    only("Pixie's webhook", ""),
-		routeCheck: only("Alertmanager's webhook", ""),
-		ruleTests:  only("Test changed rules", ""),
+		dashboards: only("Dashboards"),
+		webhook:    only("Pixie's webhook"),
+		routeCheck: only("Alertmanager's webhook"),
+		ruleTests:  only("Test changed rules"),
 	}
 }
 
