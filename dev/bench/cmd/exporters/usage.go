@@ -141,23 +141,14 @@ func median(scrapes []scrape) scrape {
 	return scrapes[len(scrapes)/2]
 }
 
-// table formats the results. It compares each result with the exporter's result for the same
-// containers. The exporter's result comes first.
 func table(results []result) string {
 	var b strings.Builder
-	b.WriteString("| containers | made and removed a second | | CPU, % of a core | relative cost, probes included | charged to its cgroup, MiB | anonymous + files + kernel | scrape, ms | relative cost | series | kB |\n" +
-		"|---|---|---|---|---|---|---|---|---|---|---|\n")
-	var ours result
-	for i, r := range results {
-		cpu, scrape := "", ""
-		if i == 0 || r.Containers != ours.Containers || r.Churn != ours.Churn {
-			ours = r
-		} else {
-			cpu, scrape = ratio(ours.Cores+ours.Probes, r.Cores+r.Probes), ratio(float64(ours.Scrape.Took), float64(r.Scrape.Took))
-		}
-		fmt.Fprintf(&b, "| %d | %g | %s | %.2f%s | %s | %.1f | %.1f + %.1f + %.1f | %.1f | %s | %d | %.0f |\n", r.Containers, r.Churn, r.Name,
-			100*r.Cores, probes(r.Probes), cpu, mib(r.Usage.Charged), mib(r.Usage.Anonymous), mib(r.Usage.File), mib(r.Usage.Kernel()),
-			float64(r.Scrape.Took.Microseconds())/1000, scrape, r.Scrape.Series, float64(r.Scrape.Bytes)/1000)
+	b.WriteString("| containers | made and removed a second | | CPU, % of a core | charged to its cgroup, MiB | anonymous + files + kernel | scrape, ms | series | kB |\n" +
+		"|---|---|---|---|---|---|---|---|---|\n")
+	for _, r := range results {
+		fmt.Fprintf(&b, "| %d | %g | %s | %.2f%s | %.1f | %.1f + %.1f + %.1f | %.1f | %d | %.0f |\n", r.Containers, r.Churn, r.Name,
+			100*r.Cores, probes(r.Probes), mib(r.Usage.Charged), mib(r.Usage.Anonymous), mib(r.Usage.File), mib(r.Usage.Kernel()),
+			float64(r.Scrape.Took.Microseconds())/1000, r.Scrape.Series, float64(r.Scrape.Bytes)/1000)
 	}
 	return b.String()
 }
@@ -167,13 +158,6 @@ func probes(cores float64) string {
 		return ""
 	}
 	return fmt.Sprintf(", and %.2f in its probes", 100*cores)
-}
-
-func ratio(a, b float64) string {
-	if b <= 0 {
-		return "–"
-	}
-	return fmt.Sprintf("%.2f", a/b)
 }
 
 func mib(bytes int64) float64 { return float64(bytes) / (1 << 20) }
