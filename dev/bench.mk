@@ -41,14 +41,15 @@ bench-beside: build ## compare the cost with cAdvisor and node_exporter
 	cd dev && $(SUDO) ../bin/exporters $(if $(CONTAINERS),-containers $(CONTAINERS)) $(if $(BASELINE),-baseline '$(abspath $(BASELINE))')
 
 .PHONY: bench-busy
-# Benchmark the throughput that saturated Redis, nginx and PostgreSQL lose, as root (RUN=redis/short selects loads,
+# Benchmark the capacity that a Go service, Redis, nginx and PostgreSQL lose; takes 45 minutes on an idle machine, as root
+# (RESULTS=1 publishes the run, RUN=redis/short selects loads,
 # VARIANTS="--profile=lean '--profile=production --no-collector.birth'" sets the exporters' flags, LENGTH=5m for each load and
 # variant, BASELINE=directory adds the exporter of another checkout).
 bench-busy: ## measure the throughput that busy servers lose
 	$(call need,redis-server nginx wrk postgresql iproute2 runc busybox-static)
 	cd dev && go build -o ../bin/ ./bench/cmd/busy
 	$(if $(BASELINE),go -C '$(BASELINE)/dev' build -o '$(CURDIR)/bin/busy-baseline' ./bench/cmd/busy)
-	$(SUDO) env PATH="$$PATH:/usr/sbin" bin/busy $(if $(BASELINE),-baseline bin/busy-baseline) $(if $(RUN),-run '$(RUN)') $(if $(LENGTH),-length $(LENGTH)) -- $(VARIANTS)
+	cd dev && $(SUDO) env PATH="$$PATH:/usr/sbin" ../bin/busy $(if $(RESULTS),-publish) $(if $(BASELINE),-baseline ../bin/busy-baseline) $(if $(RUN),-run '$(RUN)') $(if $(LENGTH),-length $(LENGTH)) -- $(VARIANTS)
 
 .PHONY: bench-churn
 # Benchmark the operator with 1,000 Deployments, after three hours and after a week of 2,000 Jobs an hour; takes 20 minutes

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -35,7 +36,8 @@ func (b *testbed) startExporter(ctx context.Context, v variant) (*exporter, erro
 	}
 	defer listener.Close()
 	const join = `while [ "$1" != -- ]; do echo $$ >"$1/cgroup.procs" || exit; shift; done; shift; exec "$@"`
-	cmd := exec.Command("sh", slices.Concat([]string{"-c", join, "sh"}, b.exporter.Dirs(), []string{"--", v.program, "--kubernetes=off", "--log.level=error"}, v.flags)...)
+	command := []string{cmp.Or(v.baseline, ownPath()), "--kubernetes=off", "--log.level=error"}
+	cmd := exec.Command("sh", slices.Concat([]string{"-c", join, "sh"}, b.exporter.Dirs(), []string{"--"}, command, strings.Fields(v.flags))...)
 	cmd.Stderr, cmd.Env = os.Stderr, append(os.Environ(), switchSocket+"="+socket)
 	p, err := program.StartCommand(ctx, cmd)
 	if err != nil {
@@ -69,6 +71,23 @@ func (e *exporter) switchTo(on bool) ([]string, error) {
 		return nil, errors.New("the exporter attached no program; its doctor command shows why")
 	}
 	return hooks, nil
+}
+
+// attachedProbes returns the sorted names of the probes that the exporter reports as attached.
+func (e *exporter) attachedProbes(ctx context.Context) ([]string, error) {
+	metrics, err := program.Scrape(ctx, e.URL+"/metrics")
+	if err != nil {
+		return nil, err
+	}
+
+	var probes []string
+	for _, series := range metrics["kernel_gossip_exporter_probe_attached"].GetMetric() {
+		if program.Value(series) == 1 {
+			probes = append(probes, program.Labels(series)["probe"])
+		}
+	}
+	slices.Sort(probes)
+	return probes, nil
 }
 
 // scrape reads the exporter's metrics, as Prometheus would.

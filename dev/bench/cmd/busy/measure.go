@@ -16,40 +16,53 @@ const (
 	settle = 2 * time.Second
 	// roundLength is the time in which samples are added up for one ratio.
 	roundLength = time.Second
+	// maxObservation covers two of the exporter's longest cycles, in which it traces for 6 s and pauses for 47 s.
+	maxObservation = 2 * 53 * time.Second
 )
 
 // measure runs one load and a new exporter. The exporter is scraped, and a pod starts every minute.
-func (b *testbed) measure(ctx context.Context, l *load, v variant, length time.Duration) (r result, err error) {
-	if err := l.limitServer(); err != nil {
+func (b *testbed) measure(ctx context.Context, t trial) (r result, err error) {
+	l := b.loads[t.load]
+	if err := l.serverGroup.Limit(l.quota); err != nil {
 		return r, fmt.Errorf("limiting the server: %w", err)
 	}
-	e, err := b.startExporter(ctx, v)
+	e, err := b.startExporter(ctx, t.variant)
 	if err != nil {
 		return r, err
 	}
 	defer e.stop()
+
+	r.probes, err = e.attachedProbes(ctx)
+	if err != nil {
+		return r, err
+	}
+
 	if err := syscall.Kill(l.client, syscall.SIGCONT); err != nil {
 		return r, fmt.Errorf("resuming the client: %w", err)
 	}
 	defer func() { err = errors.Join(err, syscall.Kill(l.client, syscall.SIGSTOP)) }()
 	time.Sleep(settle)
-	end := time.Now().Add(length)
+
+	end := time.Now().Add(t.length)
 	all, ctx := errgroup.WithContext(ctx)
 	all.Go(func() error { return repeat(ctx, podStartEvery, end, b.startPod) })
 	all.Go(func() error { return repeat(ctx, scrapeEvery, end, e.scrape) })
 	all.Go(func() error {
 		for time.Now().Before(end) {
-			if err := errors.Join(r.addRound(e, l), ctx.Err()); err != nil {
+			if err := errors.Join(r.addRound(e, l, t.variant), ctx.Err()); err != nil {
 				return err
 			}
 		}
 		return nil
 	})
-	if err := all.Wait(); err != nil || !l.throttled {
+	if err := all.Wait(); err != nil {
 		return r, err
 	}
+	if l.kind != throttledKind || t.variant.control {
+		return r, nil
+	}
 
-	r.tracedAtFullLoad, err = e.observeTracing(length)
+	r.tracedAtFullLoad, err = e.observeTracing(min(t.length, maxObservation))
 	return r, err
 }
 
@@ -87,13 +100,13 @@ func repeat(ctx context.Context, interval time.Duration, end time.Time, do func(
 
 // addRound takes pairs of samples with and without the exporter's programs. The order in a pair is
 // random. With a fixed order, the delayed effects of a switch would always hit the same kind of sample.
-func (r *result) addRound(e *exporter, l *load) error {
+func (r *result) addRound(e *exporter, l *load, v variant) error {
 	before := *r
 	var with, without throughput
 	for began := time.Now(); time.Since(began) < roundLength; {
 		first := r.samples > 0 && rand.N(2) == 0 // The hooks are found when they are first detached.
 		for _, on := range []bool{first, !first} {
-			hooks, err := e.switchTo(on)
+			hooks, err := e.switchTo(on && !v.control)
 			if err != nil {
 				return err
 			}

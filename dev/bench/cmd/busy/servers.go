@@ -13,10 +13,14 @@ import (
 )
 
 // server describes a server and its client. The server listens on all addresses of its network
-// namespace. The client keeps 20 connections busy for up to a day, and sends one request at a time
-// on each.
+// namespace. The client runs for up to a day, and sends one request at a time on each connection.
 type server struct {
-	name    string
+	name  string
+	title string
+	kinds []kind
+	// usesBothCPUs is true if the server may also run on the client's CPU.
+	usesBothCPUs bool
+
 	prepare func(ctx context.Context, dir string) (command []string, err error)
 	ready   []string // a command that succeeds once the server is ready
 	client  []string
@@ -25,9 +29,19 @@ type server struct {
 }
 
 func servers() []server {
+	atFullSpeed := []kind{persistentKind, shortKind, throttledKind}
+
 	return []server{
 		{
-			name: "redis",
+			name: "go", title: "Go", kinds: []kind{ordinaryKind}, usesBothCPUs: true,
+			prepare: func(context.Context, string) ([]string, error) {
+				return []string{ownPath(), serviceCommand}, nil
+			},
+			ready:  []string{"wrk", "-t1", "-c1", "-d1s", "http://127.0.0.1:8080/"},
+			client: []string{ownPath(), clientCommand},
+		},
+		{
+			name: "redis", title: "Redis", kinds: atFullSpeed,
 			prepare: func(_ context.Context, dir string) ([]string, error) {
 				return []string{"redis-server", "--protected-mode", "no", "--save", "", "--dir", dir}, nil
 			},
@@ -36,19 +50,52 @@ func servers() []server {
 			reconnect: []string{"-k", "0"},
 		},
 		{
-			name: "nginx", prepare: prepareNginx,
+			name: "nginx", title: "nginx", kinds: atFullSpeed, prepare: prepareNginx,
 			ready:     []string{"wrk", "-t1", "-c1", "-d1s", "http://127.0.0.1/"},
 			client:    []string{"wrk", "-t1", "-c20", "-d24h", "http://" + serverAddress + "/"},
 			reconnect: []string{"-H", "Connection: close"},
 		},
 		{
-			name: "postgresql", prepare: preparePostgres,
+			name: "postgresql", title: "PostgreSQL", kinds: atFullSpeed, prepare: preparePostgres,
 			ready:     []string{"pgbench", "-i", "-q", "-h", "127.0.0.1", "-U", "postgres", "postgres"},
 			client:    []string{"pgbench", "-n", "-S", "-M", "prepared", "-c", "20", "-T", "86400", "-h", serverAddress, "-U", "postgres", "postgres"},
 			reconnect: []string{"--connect"},
 		},
 	}
 }
+
+func (s server) loadName(k kind) string { return s.name + "/" + k.name }
+
+func (s server) clientCommand(k kind) []string {
+	if k == shortKind {
+		return slices.Concat(s.client[:1], s.reconnect, s.client[1:])
+	}
+	return s.client
+}
+
+func loadNames() (names []string) {
+	for _, s := range servers() {
+		for _, k := range s.kinds {
+			names = append(names, s.loadName(k))
+		}
+	}
+	return names
+}
+
+// describeLoad explains the name of a load in words.
+func describeLoad(name string) string {
+	for _, s := range servers() {
+		for _, k := range s.kinds {
+			if s.loadName(k) == name {
+				return s.title + " " + k.description
+			}
+		}
+	}
+	return name
+}
+
+// ownPath returns a path by which other processes can start this program.
+func ownPath() string { return fmt.Sprintf("/proc/%d/exe", os.Getpid()) }
 
 func prepareNginx(_ context.Context, dir string) ([]string, error) {
 	config := fmt.Sprintf(`daemon off; master_process off; pid %[1]q; events {}

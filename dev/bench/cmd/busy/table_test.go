@@ -1,10 +1,16 @@
 package main
 
 import (
+	"os"
 	"slices"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/kernel-gossip/kernel-gossip/operator/markdown"
 )
 
 // The expected values come from statistical tables.
@@ -16,12 +22,73 @@ func TestStudentT(t *testing.T) {
 
 func TestRowShowsLosses(t *testing.T) {
 	for want, r := range map[string]result{
-		"10.0 (10.0 to 10.0) | 0% | 0% | 50":    {ratios: []float64{0.9, 0.9, 0.9, 0.9, 0.9}, samples: 50},
-		"12.9 (-27.9 to 40.8) | 20% | 10% | 50": {ratios: []float64{1, 1, 1, 1, 0.5}, samples: 50, counting: 10, tracing: 5},
-		"10.0 (10.0 to 10.0) | 0% | 25% | 50": { // 0.9 is the fourth root of 0.6561.
+		"10.0% (10.0 to 10.0) | 0% | 0%":    {ratios: []float64{0.9, 0.9, 0.9, 0.9, 0.9}, samples: 50},
+		"12.9% (-27.9 to 40.8) | 20% | 10%": {ratios: []float64{1, 1, 1, 1, 0.5}, samples: 50, counting: 10, tracing: 5},
+		"10.0% (10.0 to 10.0) | 0% | 25%": { // 0.9 is the fourth root of 0.6561.
 			ratios: []float64{1, 1, 1, 1, 1}, tracedRatios: slices.Repeat([]float64{0.6561}, 5), tracedAtFullLoad: new(0.25), samples: 50, tracing: 25,
 		},
 	} {
-		assert.Equal(t, "| `--profile=lean` | redis | "+want+" |\n", r.row("--profile=lean", "redis"))
+		cells := row{trial{load: "redis/short", length: 5 * time.Minute}, r}.cells()
+		assert.Equal(t, "redis/short | 5 | "+want, strings.Join(cells, " | "))
+	}
+}
+
+func steadyRow(load string, v variant, ratio float64, probes ...string) row {
+	return row{trial{load, v, time.Minute}, result{ratios: slices.Repeat([]float64{ratio}, minRounds), samples: 1, probes: probes}}
+}
+
+func TestTablesShowTheFlagsAndProbesOfEachRow(t *testing.T) {
+	lean := variant{flags: "--profile=lean"}
+	tables := formatTables([]row{
+		steadyRow("redis/short", lean, 0.9, "demand", "runqueue"),
+		steadyRow("redis/persistent", lean, 0.9, "demand"),
+		steadyRow("nginx/short", lean, 0.9, "demand", "runqueue"),
+	})
+
+	assert.Regexp(t, `(?s)^With .--profile=lean. \(attached probes: demand, runqueue\).*redis/short.*nginx/short.*probes: demand\).*redis/persistent`, tables)
+	assert.Equal(t, 2, strings.Count(tables, "attached probes"))
+}
+
+func TestSummaryShowsTheWorstLoadWithoutTheHook(t *testing.T) {
+	unhooked := variant{flags: unhookedFlags}
+	summary := formatSummary([]row{
+		steadyRow("redis/throttled", variant{flags: unhookedFlags, control: true}, 0.5),
+		steadyRow(ordinaryLoad, unhooked, 0.99),
+		steadyRow("postgresql/throttled", unhooked, 0.9),
+		steadyRow("nginx/short", unhooked, 0.95),
+		steadyRow(ordinaryLoad, variant{flags: recommendedFlags}, 0.5),
+	})
+
+	assert.Contains(t, summary, "| An ordinary Go service | 1.0% (1.0 to 1.0) |")
+	assert.Contains(t, summary, "PostgreSQL at its CPU limit | 10.0% (10.0 to 10.0) |")
+}
+
+func TestOnlyTheCompleteRunIsPublished(t *testing.T) {
+	for _, o := range []options{{loads: "redis"}, {length: time.Minute}, {variants: []string{"--profile=lean"}}, {baseline: "busy"}} {
+		o.publish = true
+		assert.ErrorContains(t, o.run(t.Context()), "only the complete run")
+	}
+}
+
+func TestReadmeAndManualShowTheSameRun(t *testing.T) {
+	readSection := func(file, name string) string {
+		document, err := os.ReadFile("../../../../" + file)
+		require.NoError(t, err)
+		section, err := markdown.Section(string(document), name)
+		require.NoError(t, err)
+		return section
+	}
+	tables := readSection("docs/development/benchmarks.md", "servers")
+	summary := readSection("README.md", "cost")
+
+	for _, trial := range publishedTrials() {
+		assert.Contains(t, loadNames(), trial.load)
+		assert.Contains(t, tables, trial.load)
+	}
+
+	lines := slices.Collect(strings.Lines(summary))
+	require.Len(t, lines, 4)
+	for _, line := range lines[2:] {
+		assert.Contains(t, tables, strings.Split(line, "|")[2])
 	}
 }

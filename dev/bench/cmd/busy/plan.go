@@ -1,0 +1,103 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"time"
+)
+
+const (
+	recommendedFlags = "--profile=production"
+	// If the kernel has neither fentry nor kprobes, only these flags leave the loads' system calls unhooked.
+	unhookedFlags = recommendedFlags + " --no-collector.syscalls --no-collector.security"
+
+	ordinaryLoad = "go/ordinary"
+)
+
+// variant is one way to run the exporter.
+type variant struct {
+	flags    string
+	baseline string // the path of another commit's build of this command, if its exporter runs
+	control  bool   // the programs are detached in both samples of a pair
+}
+
+// trial is one row of the results.
+type trial struct {
+	load    string
+	variant variant
+	length  time.Duration
+}
+
+// publishedTrials begins with the control, so that a run on a noisy machine ends early.
+func publishedTrials() []trial {
+	control := variant{flags: unhookedFlags, control: true}
+	unhooked := variant{flags: unhookedFlags}
+	recommended := variant{flags: recommendedFlags}
+
+	return []trial{
+		{"redis/throttled", control, 5 * time.Minute},
+		{ordinaryLoad, unhooked, 2 * time.Minute},
+		{"redis/throttled", unhooked, 5 * time.Minute},
+		{"nginx/throttled", unhooked, 5 * time.Minute},
+		{"postgresql/throttled", unhooked, 5 * time.Minute},
+		{"redis/persistent", unhooked, time.Minute},
+		{"nginx/persistent", unhooked, time.Minute},
+		{"postgresql/persistent", unhooked, time.Minute},
+		{"redis/short", unhooked, time.Minute},
+		{"nginx/short", unhooked, time.Minute},
+		{ordinaryLoad, recommended, 2 * time.Minute},
+		{"redis/throttled", recommended, 5 * time.Minute},
+	}
+}
+
+// changesTrials reports whether the options ask for anything but the published trials.
+func (o *options) changesTrials() bool {
+	return o.loads != "" || len(o.variants) > 0 || o.length != 0 || o.baseline != ""
+}
+
+// listTrials returns the published trials, or else each selected load with each variant.
+func (o *options) listTrials() ([]trial, error) {
+	if !o.changesTrials() {
+		return publishedTrials(), nil
+	}
+
+	selected, err := regexp.Compile(o.loads)
+	if err != nil {
+		return nil, fmt.Errorf("-run: %w", err)
+	}
+	length := cmp.Or(o.length, 5*time.Minute)
+	if length < minRounds*roundLength {
+		return nil, fmt.Errorf("-length: must be at least %s", minRounds*roundLength)
+	}
+
+	var trials []trial
+	for _, load := range loadNames() {
+		if !selected.MatchString(load) {
+			continue
+		}
+		for _, v := range o.listVariants() {
+			trials = append(trials, trial{load, v, length})
+		}
+	}
+	if len(trials) == 0 {
+		return nil, fmt.Errorf("-run: %q matches none of the loads %v", o.loads, loadNames())
+	}
+	return trials, nil
+}
+
+func (o *options) listVariants() []variant {
+	flagSets := o.variants
+	if len(flagSets) == 0 {
+		flagSets = []string{unhookedFlags, recommendedFlags}
+	}
+
+	var variants []variant
+	for _, flags := range flagSets {
+		variants = append(variants, variant{flags: flags})
+		if o.baseline != "" {
+			variants = append(variants, variant{flags: flags, baseline: o.baseline})
+		}
+	}
+	return variants
+}
