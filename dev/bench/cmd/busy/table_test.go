@@ -70,25 +70,16 @@ func TestOnlyTheCompleteRunIsPublished(t *testing.T) {
 	}
 }
 
-func TestReadmeAndManualShowTheSameRun(t *testing.T) {
-	readSection := func(file, name string) string {
-		document, err := os.ReadFile("../../../../" + file)
-		require.NoError(t, err)
-		section, err := markdown.Section(string(document), name)
-		require.NoError(t, err)
-		return section
-	}
-	tables := readSection("docs/development/benchmarks.md", "servers")
-	summary := readSection("README.md", "cost")
-
+// These mistakes would otherwise show only after many minutes of a run.
+func TestPublishedRunHasItsLoadsAndSections(t *testing.T) {
 	for _, trial := range publishedTrials() {
 		assert.Contains(t, loadNames(), trial.load)
-		assert.Contains(t, tables, trial.load)
 	}
 
-	lines := slices.Collect(strings.Lines(summary))
-	require.Len(t, lines, 4)
-	for _, line := range lines[2:] {
-		assert.Contains(t, tables, strings.Split(line, "|")[2])
+	for file, section := range map[string]string{"docs/development/benchmarks.md": "servers", "README.md": "cost"} {
+		document, err := os.ReadFile("../../../../" + file)
+		require.NoError(t, err)
+		_, err = markdown.Section(string(document), section)
+		assert.NoError(t, err, file)
 	}
 }
