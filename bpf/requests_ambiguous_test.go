@@ -58,6 +58,9 @@ func TestHTTP2WithoutPingsIsSkipped(t *testing.T) {
 		}
 	}
 
+	// The server may acknowledge the connection's settings after it has read the first call, which ends that call.
+	call("/0/0")
+
 	for range 5 {
 		var slow sync.WaitGroup
 		slow.Go(func() { call("/0/5000?pause") })
