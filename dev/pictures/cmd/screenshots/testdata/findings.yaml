@@ -10,32 +10,28 @@ items:
     namespace: default
   spec:
     containerName: node-exporter
-    detectedAt: "2026-12-31T18:29:54Z"
+    detectedAt: "2027-01-01T04:01:29Z"
     evidence:
       affectedReplicas: 1
       budgetPercentage: 1
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
       cpuUsageCores: 0.0011
-      curve:
-      - limitCores: 1.1
-        throttlePercentage: 1
       measuredReplicas: 1
       memoryLimitHits: 0
+      neededCPULimitCores: 0.3
       neededCPULimitSource: replicas
-      nextCPULimitCores: 1.1
       nodeCPUs: 2
-      periodSeconds: 276
-      readyCPUs: 0.6846
+      periodSeconds: 217
+      readyCPUs: 0.6571
+      recommendedIsStep: true
       replicas: 1
-      throttlePercentage: 35.7458
+      throttlePercentage: 32.291
       worstPod: node-exporter-x7k2p
-      worstThrottlePercentage: 35.7458
-    finding: LimitUntold
+      worstThrottlePercentage: 32.291
+    finding: LimitTooLow
     insights:
-    - Throttled in 35.7% of periods in the last 5 minutes at a CPU limit of 100m
-    - The container often has more work than its limit allows, so its CPU demand is
-      not known yet
+    - Throttled in 32.3% of periods in the last 4 minutes at a CPU limit of 100m
     severity: warning
     workloadKind: DaemonSet
     workloadName: node-exporter
@@ -43,20 +39,20 @@ items:
     columns:
       impact: none measured
       limit: 100m
-      setTo: 1100m
-      throttled: 36%
+      setTo: 300m
+      throttled: 32%
       usage: 1m
     conditions:
-    - lastTransitionTime: "2026-12-31T18:29:55Z"
+    - lastTransitionTime: "2027-01-01T04:01:29Z"
       message: the metrics in Prometheus show the problem
       observedGeneration: 1
       reason: Measured
       status: "True"
       type: Active
-    firstSeen: "2026-12-31T18:29:55Z"
+    firstSeen: "2027-01-01T04:01:29Z"
     impact:
       type: NoMeasuredHarm
-    lastSeen: "2026-12-31T18:29:55Z"
+    lastSeen: "2027-01-01T04:01:29Z"
     limitCores: 0.1
     observations:
     - evidence:
@@ -65,24 +61,22 @@ items:
         cpuLimitCores: 0.1
         cpuRequestCores: 0.05
         cpuUsageCores: 0.0011
-        curve:
-        - limitCores: 1.1
-          throttlePercentage: 1
         measuredReplicas: 1
         memoryLimitHits: 0
+        neededCPULimitCores: 0.3
         neededCPULimitSource: replicas
-        nextCPULimitCores: 1.1
         nodeCPUs: 2
-        periodSeconds: 276
-        readyCPUs: 0.6846
+        periodSeconds: 217
+        readyCPUs: 0.6571
+        recommendedIsStep: true
         replicas: 1
-        throttlePercentage: 35.7458
+        throttlePercentage: 32.291
         worstPod: node-exporter-x7k2p
-        worstThrottlePercentage: 35.7458
-      finding: LimitUntold
-      observedAt: "2026-12-31T18:29:55Z"
+        worstThrottlePercentage: 32.291
+      finding: LimitTooLow
+      observedAt: "2027-01-01T04:01:29Z"
       reporter: kernel-gossip-operator
-      since: "2026-12-31T18:29:54Z"
+      since: "2027-01-01T04:01:29Z"
       source: Prometheus
     observedGeneration: 1
     patch: |
@@ -98,32 +92,30 @@ items:
             - name: node-exporter
               resources:
                 limits:
-                  cpu: 1100m
+                  cpu: 300m
     phase: Active
     quotaUse:
       groups:
       - kind: threads
         name: prometheus-node
         percent: 100
-        threads: 4
-      samples: 101
+        threads: 3
+      samples: 69
     recommendations:
     - action: raise_and_remeasure
       command: kubectl set resources daemonset/node-exporter -n default -c node-exporter
-        --limits=cpu=1100m
+        --limits=cpu=300m
       confidence: medium
-      effect: Only the CPU limit changes, to 1100m. A rolling update replaces the
-        pods, one at a time, and terminates each pod before its replacement starts.
-      explanation: This limit is a step that may be higher than needed, because throttling
-        hides the demand.
-      limitKind: Backlog
-      predicted:
-        afterRatio: 0.01
-        beforeRatio: 0.35745800000000005
-      reason: 'This limit is a step that may be higher than needed, because throttling
-        hides the demand. Warning: the rollout terminates the only pod before its
-        replacement is ready, which causes downtime.'
-      suggestedValue: 1100m
+      effect: Only the CPU limit changes, to 300m. A rolling update replaces the pods,
+        one at a time, and terminates each pod before its replacement starts.
+      explanation: This limit is a step that may be too low or too high, because throttling
+        hides the demand. The request stays, so no more CPU is reserved.
+      limitKind: Step
+      reason: 'This limit is a step that may be too low or too high, because throttling
+        hides the demand. The request stays, so no more CPU is reserved. Warning:
+        the rollout terminates the only pod before its replacement is ready, which
+        causes downtime.'
+      suggestedValue: 300m
       warnings: 'Warning: the rollout terminates the only pod before its replacement
         is ready, which causes downtime.'
     reporter: kernel-gossip-operator
@@ -135,10 +127,10 @@ items:
       impact:
         type: NoMeasuredHarm
       limitCores: 0.1
-      periodSeconds: 276
+      periodSeconds: 217
       pod: node-exporter-x7k2p
       replicas: 1
-      throttlePercentage: 35.7458
+      throttlePercentage: 32.291
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -149,113 +141,113 @@ items:
     namespace: default
   spec:
     containerName: django
-    detectedAt: "2026-12-31T18:25:56Z"
+    detectedAt: "2027-01-01T03:58:31Z"
     evidence:
       affectedReplicas: 1
       alertImpact:
-        delaySeconds: 0.3072
+        delaySeconds: 0.3164
         type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.25
       cpuRequestCores: 0.125
-      cpuUsageCores: 0.0987
+      cpuUsageCores: 0.1001
       measuredReplicas: 1
       memoryLimitHits: 0
       neededCPULimitCores: 1.1
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 276
-      readyCPUs: 1.0542
+      periodSeconds: 217
+      readyCPUs: 1.0842
       replicas: 1
       requests:
-        perSecond: 5.9889
-        slowestSeconds: 0.3915
-        slowestThrottledSeconds: 0.3042
-      throttleDelayLowerBoundSeconds: 0.0641
-      throttlePercentage: 25.7625
+        perSecond: 6.9095
+        slowestSeconds: 0.477
+        slowestThrottledSeconds: 0.3677
+      throttleDelayLowerBoundSeconds: 0.051
+      throttlePercentage: 27.2671
       worstPod: django-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 25.7625
+      worstThrottlePercentage: 27.2671
     finding: LimitTooLow
     insights:
-    - Throttled in 25.8% of periods in the last 5 minutes at a CPU limit of 250m
-    - The CPU limit delays the slowest 1% of requests by 307 ms
+    - Throttled in 27.3% of periods in the last 4 minutes at a CPU limit of 250m
+    - The CPU limit delays the slowest 1% of requests by 368 ms
     severity: warning
     workloadKind: Deployment
     workloadName: django
   status:
     columns:
-      impact: latency +307ms
+      impact: latency +368ms
       limit: 250m
       setTo: 1100m
-      throttled: 26%
-      usage: 99m
+      throttled: 27%
+      usage: 100m
     conditions:
-    - lastTransitionTime: "2026-12-31T18:25:56Z"
+    - lastTransitionTime: "2027-01-01T03:58:31Z"
       message: the metrics in Prometheus show the problem
-      observedGeneration: 3
+      observedGeneration: 2
       reason: Measured
       status: "True"
       type: Active
-    firstSeen: "2026-12-31T18:25:56Z"
+    firstSeen: "2027-01-01T03:58:31Z"
     impact:
-      delaySeconds: 0.3072
+      delaySeconds: 0.3677
       type: DelayedRequests
-    lastSeen: "2026-12-31T18:29:55Z"
+    lastSeen: "2027-01-01T04:01:30Z"
     limitCores: 0.25
     observations:
     - evidence:
         affectedReplicas: 1
         alertImpact:
-          delaySeconds: 0.3072
+          delaySeconds: 0.3164
           type: DelayedRequests
         budgetPercentage: 1
         cpuLimitCores: 0.25
         cpuRequestCores: 0.125
-        cpuUsageCores: 0.0987
+        cpuUsageCores: 0.1001
         measuredReplicas: 1
         memoryLimitHits: 0
         neededCPULimitCores: 1.1
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 276
-        readyCPUs: 1.0542
+        periodSeconds: 217
+        readyCPUs: 1.0842
         replicas: 1
         requests:
-          perSecond: 5.9889
-          slowestSeconds: 0.3915
-          slowestThrottledSeconds: 0.3042
-        throttleDelayLowerBoundSeconds: 0.0641
-        throttlePercentage: 25.7625
+          perSecond: 6.9095
+          slowestSeconds: 0.477
+          slowestThrottledSeconds: 0.3677
+        throttleDelayLowerBoundSeconds: 0.051
+        throttlePercentage: 27.2671
         worstPod: django-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 25.7625
+        worstThrottlePercentage: 27.2671
       finding: LimitTooLow
-      observedAt: "2026-12-31T18:29:55Z"
+      observedAt: "2027-01-01T04:01:30Z"
       reporter: kernel-gossip-operator
-      since: "2026-12-31T18:29:54Z"
+      since: "2027-01-01T04:01:29Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.25
-        cpuUsageCores: 0.0945
+        cpuUsageCores: 0.1361
         neededCPULimitCores: 1.1
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.078
+        periodSeconds: 60.106
         readyCPUs: 1.98
         requests:
-          perSecond: 6.01
-          slowestSeconds: 0.3481
-          slowestThrottledSeconds: 0.259
-        throttleDelayLowerBoundSeconds: 0.064
-        throttlePercentage: 21.05
+          perSecond: 6.96
+          slowestSeconds: 0.7135
+          slowestThrottledSeconds: 0.5603
+        throttleDelayLowerBoundSeconds: 0.0518
+        throttlePercentage: 43.07
         worstPod: django-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2026-12-31T18:30:07Z"
-      since: "2026-12-31T18:25:56Z"
+      observedAt: "2027-01-01T04:01:52Z"
+      since: "2027-01-01T03:58:31Z"
       source: Pods
-    observedGeneration: 3
+    observedGeneration: 2
     patch: |
       apiVersion: apps/v1
       kind: Deployment
@@ -270,20 +262,6 @@ items:
               resources:
                 limits:
                   cpu: 1100m
-    peaks:
-    - affectedReplicas: 1
-      cpuUsageCores: 0.1049
-      impact:
-        delaySeconds: 0.4403
-        lastSeen: "2026-12-31T18:26:56Z"
-        type: DelayedRequests
-      limitCores: 0.25
-      neededCPULimitCores: 1.1
-      pod: django-5d8f7c9b6d-x7k2p
-      replicas: 1
-      requestsPerSecond: 6.12
-      slowestRequestsSeconds: 0.5261
-      throttlePercentage: 29.24
     phase: Active
     quotaUse:
       groups:
@@ -291,7 +269,7 @@ items:
         name: python3
         percent: 100
         threads: 4
-      samples: 515
+      samples: 404
     recommendations:
     - action: increase_cpu_limits
       command: kubectl set resources deployment/django -n default -c django --limits=cpu=1100m
@@ -302,27 +280,27 @@ items:
       limitKind: Enough
       predicted:
         afterRatio: 0.01
-        beforeRatio: 0.257625
-      reason: This limit is expected to be enough for the load so far, with at most
-        1% of CPU periods throttled.
+        beforeRatio: 0.272671
+      reason: This limit is expected to be enough for the load so far. The request
+        stays, so no more CPU is reserved.
       suggestedValue: 1100m
     reporter: kernel-gossip-operator
     requestWithoutLimitCores: 0.125
     templateLimitCores: 0.25
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0987
+      cpuUsageCores: 0.1001
       impact:
-        delaySeconds: 0.3072
+        delaySeconds: 0.3677
         type: DelayedRequests
       limitCores: 0.25
       neededCPULimitCores: 1.1
-      periodSeconds: 276
+      periodSeconds: 217
       pod: django-5d8f7c9b6d-x7k2p
       replicas: 1
-      requestsPerSecond: 5.9889
-      slowestRequestsSeconds: 0.3915
-      throttlePercentage: 25.7625
+      requestsPerSecond: 6.9095
+      slowestRequestsSeconds: 0.477
+      throttlePercentage: 27.2671
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -333,37 +311,37 @@ items:
     namespace: default
   spec:
     containerName: etcd
-    detectedAt: "2026-12-31T18:25:56Z"
+    detectedAt: "2027-01-01T03:58:31Z"
     evidence:
       affectedReplicas: 1
       alertImpact:
-        delaySeconds: 0.0697
+        delaySeconds: 0.0492
         lowerBound: true
         type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
-      cpuUsageCores: 0.043
+      cpuUsageCores: 0.0404
       measuredReplicas: 1
       memoryLimitHits: 0
-      neededCPULimitCores: 0.35
+      neededCPULimitCores: 0.3
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 276
-      queueSeconds: 0.1312
-      readyCPUs: 0.9221
+      periodSeconds: 217
+      queueSeconds: 0.127
+      readyCPUs: 0.9633
       recommendedIsStep: true
       replicas: 1
       requests:
-        perSecond: 59.526
-      throttleDelayLowerBoundSeconds: 0.0697
-      throttlePercentage: 12.1245
+        perSecond: 64.3332
+      throttleDelayLowerBoundSeconds: 0.0475
+      throttlePercentage: 11.8293
       worstPod: etcd-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 12.1245
+      worstThrottlePercentage: 11.8293
     finding: LimitTooLow
     insights:
-    - Throttled in 12.1% of periods in the last 5 minutes at a CPU limit of 100m
-    - The slowest 1% of requests lost at least 70 ms. Work queued behind the CPU limit
+    - Throttled in 11.8% of periods in the last 4 minutes at a CPU limit of 100m
+    - The slowest 1% of requests lost at least 49 ms. Work queued behind the CPU limit
       for about 100 ms, including any background work
     severity: warning
     workloadKind: Deployment
@@ -372,79 +350,79 @@ items:
     columns:
       impact: delayed, queued ~100ms
       limit: 100m
-      setTo: 350m
+      setTo: 300m
       throttled: 12%
-      usage: 43m
+      usage: 40m
     conditions:
-    - lastTransitionTime: "2026-12-31T18:25:56Z"
+    - lastTransitionTime: "2027-01-01T03:58:31Z"
       message: the metrics in Prometheus show the problem
-      observedGeneration: 2
+      observedGeneration: 3
       reason: Measured
       status: "True"
       type: Active
-    firstSeen: "2026-12-31T18:25:56Z"
+    firstSeen: "2027-01-01T03:58:31Z"
     impact:
-      delaySeconds: 0.0697
+      delaySeconds: 0.0492
       lowerBound: true
-      queueSeconds: 0.1312
+      queueSeconds: 0.127
       type: DelayedRequests
-    lastSeen: "2026-12-31T18:29:54Z"
+    lastSeen: "2027-01-01T04:01:30Z"
     limitCores: 0.1
     observations:
     - evidence:
         affectedReplicas: 1
         alertImpact:
-          delaySeconds: 0.0697
+          delaySeconds: 0.0492
           lowerBound: true
           type: DelayedRequests
         budgetPercentage: 1
         cpuLimitCores: 0.1
         cpuRequestCores: 0.05
-        cpuUsageCores: 0.043
+        cpuUsageCores: 0.0404
         measuredReplicas: 1
         memoryLimitHits: 0
-        neededCPULimitCores: 0.35
+        neededCPULimitCores: 0.3
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 276
-        queueSeconds: 0.1312
-        readyCPUs: 0.9221
+        periodSeconds: 217
+        queueSeconds: 0.127
+        readyCPUs: 0.9633
         recommendedIsStep: true
         replicas: 1
         requests:
-          perSecond: 59.526
-        throttleDelayLowerBoundSeconds: 0.0697
-        throttlePercentage: 12.1245
+          perSecond: 64.3332
+        throttleDelayLowerBoundSeconds: 0.0475
+        throttlePercentage: 11.8293
         worstPod: etcd-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 12.1245
+        worstThrottlePercentage: 11.8293
       finding: LimitTooLow
-      observedAt: "2026-12-31T18:29:54Z"
+      observedAt: "2027-01-01T04:01:30Z"
       reporter: kernel-gossip-operator
-      since: "2026-12-31T18:29:54Z"
+      since: "2027-01-01T04:01:29Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.1
-        cpuUsageCores: 0.044
+        cpuUsageCores: 0.0526
         neededCPULimitCores: 0.35
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.084
-        queueSeconds: 0.1079
-        readyCPUs: 1.97
+        periodSeconds: 60.167
+        queueSeconds: 0.1331
+        readyCPUs: 1.98
         recommendedIsStep: true
         requests:
-          perSecond: 58.42
-        throttleDelayLowerBoundSeconds: 0.0616
-        throttlePercentage: 12.81
+          perSecond: 63.67
+        throttleDelayLowerBoundSeconds: 0.0497
+        throttlePercentage: 22.63
         worstPod: etcd-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2026-12-31T18:25:56Z"
-      since: "2026-12-31T18:25:56Z"
+      observedAt: "2027-01-01T04:02:31Z"
+      since: "2027-01-01T03:58:31Z"
       source: Pods
-    observedGeneration: 2
+    observedGeneration: 3
     patch: |
       apiVersion: apps/v1
       kind: Deployment
@@ -458,174 +436,62 @@ items:
             - name: etcd
               resources:
                 limits:
-                  cpu: 350m
+                  cpu: 300m
+    peaks:
+    - affectedReplicas: 1
+      cpuUsageCores: 0.0407
+      impact:
+        delaySeconds: 0.0492
+        lastSeen: "2027-01-01T04:01:30Z"
+        lowerBound: true
+        queueSeconds: 0.1331
+        type: DelayedRequests
+      limitCores: 0.1
+      neededCPULimitCores: 0.3
+      pod: etcd-5d8f7c9b6d-x7k2p
+      queueSeconds: 0.1331
+      recommendedIsStep: true
+      replicas: 1
+      requestsPerSecond: 62.57
+      throttlePercentage: 11.98
     phase: Active
     quotaUse:
       groups:
       - kind: threads
         name: etcd
         percent: 100
-        threads: 5
-      samples: 315
+        threads: 6
+      samples: 213
     recommendations:
     - action: raise_and_remeasure
-      command: kubectl set resources deployment/etcd -n default -c etcd --limits=cpu=350m
-      confidence: medium
-      effect: Only the CPU limit changes, to 350m. A rolling update replaces the pods,
-        up to 1 at a time, and terminates each pod after its replacement is ready.
-      limitKind: Step
-      reason: This limit is a step that may be too low or too high, because throttling
-        hides the demand.
-      suggestedValue: 350m
-    reporter: kernel-gossip-operator
-    requestWithoutLimitCores: 0.05
-    templateLimitCores: 0.1
-    worstReplica:
-      affectedReplicas: 1
-      cpuUsageCores: 0.043
-      impact:
-        delaySeconds: 0.0697
-        lowerBound: true
-        queueSeconds: 0.1312
-        type: DelayedRequests
-      limitCores: 0.1
-      neededCPULimitCores: 0.35
-      periodSeconds: 276
-      pod: etcd-5d8f7c9b6d-x7k2p
-      queueSeconds: 0.1312
-      recommendedIsStep: true
-      replicas: 1
-      requestsPerSecond: 59.526
-      throttlePercentage: 12.1245
-- apiVersion: kernel-gossip.dev/v1alpha1
-  kind: WorkloadWhisper
-  metadata:
-    labels:
-      app.kubernetes.io/managed-by: kernel-gossip
-      kernel-gossip.dev/workload-hash: 4ea5ee68fe
-    name: deployment.gateway.gateway
-    namespace: default
-  spec:
-    containerName: gateway
-    detectedAt: "2026-12-31T18:29:54Z"
-    evidence:
-      affectedReplicas: 1
-      budgetPercentage: 1
-      cpuLimitCores: 0.1
-      cpuRequestCores: 0.05
-      cpuUsageCores: 0.0457
-      measuredReplicas: 1
-      memoryLimitHits: 0
-      neededCPULimitCores: 0.3
-      neededCPULimitSource: replicas
-      nodeCPUs: 2
-      periodSeconds: 276
-      readyCPUs: 0.4741
-      recommendedIsStep: true
-      replicas: 1
-      requests:
-        perSecond: 12.1148
-      throttlePercentage: 8.744
-      worstPod: gateway-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 8.744
-    finding: LimitTooLow
-    insights:
-    - Throttled in 8.7% of periods in the last 5 minutes at a CPU limit of 100m
-    severity: warning
-    workloadKind: Deployment
-    workloadName: gateway
-  status:
-    columns:
-      impact: none measured
-      limit: 100m
-      setTo: 300m
-      throttled: 9%
-      usage: 46m
-    conditions:
-    - lastTransitionTime: "2026-12-31T18:29:55Z"
-      message: the metrics in Prometheus show the problem
-      observedGeneration: 1
-      reason: Measured
-      status: "True"
-      type: Active
-    firstSeen: "2026-12-31T18:29:55Z"
-    impact:
-      type: NoMeasuredHarm
-    lastSeen: "2026-12-31T18:29:55Z"
-    limitCores: 0.1
-    observations:
-    - evidence:
-        affectedReplicas: 1
-        budgetPercentage: 1
-        cpuLimitCores: 0.1
-        cpuRequestCores: 0.05
-        cpuUsageCores: 0.0457
-        measuredReplicas: 1
-        memoryLimitHits: 0
-        neededCPULimitCores: 0.3
-        neededCPULimitSource: replicas
-        nodeCPUs: 2
-        periodSeconds: 276
-        readyCPUs: 0.4741
-        recommendedIsStep: true
-        replicas: 1
-        requests:
-          perSecond: 12.1148
-        throttlePercentage: 8.744
-        worstPod: gateway-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 8.744
-      finding: LimitTooLow
-      observedAt: "2026-12-31T18:29:55Z"
-      reporter: kernel-gossip-operator
-      since: "2026-12-31T18:29:54Z"
-      source: Prometheus
-    observedGeneration: 1
-    patch: |
-      apiVersion: apps/v1
-      kind: Deployment
-      metadata:
-        name: gateway
-        namespace: default
-      spec:
-        template:
-          spec:
-            containers:
-            - name: gateway
-              resources:
-                limits:
-                  cpu: 300m
-    phase: Active
-    quotaUse:
-      groups:
-      - kind: threads
-        name: node
-        percent: 100
-        threads: 5
-      samples: 860
-    recommendations:
-    - action: raise_and_remeasure
-      command: kubectl set resources deployment/gateway -n default -c gateway --limits=cpu=300m
+      command: kubectl set resources deployment/etcd -n default -c etcd --limits=cpu=300m
       confidence: medium
       effect: Only the CPU limit changes, to 300m. A rolling update replaces the pods,
         up to 1 at a time, and terminates each pod after its replacement is ready.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
-        hides the demand.
+        hides the demand. The request stays, so no more CPU is reserved.
       suggestedValue: 300m
     reporter: kernel-gossip-operator
     requestWithoutLimitCores: 0.05
     templateLimitCores: 0.1
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0457
+      cpuUsageCores: 0.0404
       impact:
-        type: NoMeasuredHarm
+        delaySeconds: 0.0492
+        lowerBound: true
+        queueSeconds: 0.127
+        type: DelayedRequests
       limitCores: 0.1
-      periodSeconds: 276
-      pod: gateway-5d8f7c9b6d-x7k2p
+      neededCPULimitCores: 0.35
+      periodSeconds: 217
+      pod: etcd-5d8f7c9b6d-x7k2p
+      queueSeconds: 0.127
+      recommendedIsStep: true
       replicas: 1
-      requestsPerSecond: 12.1148
-      throttlePercentage: 8.744
+      requestsPerSecond: 64.3332
+      throttlePercentage: 11.8293
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -636,114 +502,77 @@ items:
     namespace: default
   spec:
     containerName: haproxy
-    detectedAt: "2026-12-31T18:25:55Z"
+    detectedAt: "2027-01-01T03:58:34Z"
     evidence:
       affectedReplicas: 1
-      alertImpact:
-        delaySeconds: 0.1797
-        type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
-      cpuUsageCores: 0.0628
-      measuredReplicas: 1
-      memoryLimitHits: 0
-      neededCPULimitCores: 0.4
+      cpuUsageCores: 0.0755
+      neededCPULimitCores: 0.3
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 276
-      readyCPUs: 0.5998
+      periodSeconds: 60.1
+      readyCPUs: 1.95
       recommendedIsStep: true
       replicas: 1
       requests:
-        perSecond: 26.5111
-        slowestSeconds: 0.1798
-        slowestThrottledSeconds: 0.1747
-      throttleDelayLowerBoundSeconds: 0.0554
-      throttlePercentage: 23.3166
+        perSecond: 30.58
+        slowestSeconds: 0.2563
+        slowestThrottledSeconds: 0.2398
+      throttleDelayLowerBoundSeconds: 0.0545
+      throttlePercentage: 44
       worstPod: haproxy-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 23.3166
     finding: LimitTooLow
     insights:
-    - Throttled in 23.3% of periods in the last 5 minutes at a CPU limit of 100m
-    - The CPU limit delays the slowest 1% of requests by 180 ms
+    - Throttled in 44.0% of periods in the last 60 seconds at a CPU limit of 100m
+    - The CPU limit delays the slowest 1% of requests by 240 ms
     severity: warning
     workloadKind: Deployment
     workloadName: haproxy
   status:
     columns:
-      impact: latency +180ms
+      impact: latency +240ms
       limit: 100m
-      setTo: 400m
-      throttled: 23%
-      usage: 63m
+      setTo: 300m
+      throttled: 44%
+      usage: 76m
     conditions:
-    - lastTransitionTime: "2026-12-31T18:25:55Z"
-      message: the metrics in Prometheus show the problem
+    - lastTransitionTime: "2027-01-01T03:58:34Z"
+      message: the findings of the pods show the problem
       observedGeneration: 3
-      reason: Measured
+      reason: PodFindings
       status: "True"
       type: Active
-    firstSeen: "2026-12-31T18:25:55Z"
+    firstSeen: "2027-01-01T03:58:34Z"
     impact:
-      delaySeconds: 0.1797
+      delaySeconds: 0.2398
       type: DelayedRequests
-    lastSeen: "2026-12-31T18:29:55Z"
+    lastSeen: "2027-01-01T04:01:56Z"
     limitCores: 0.1
     observations:
-    - evidence:
-        affectedReplicas: 1
-        alertImpact:
-          delaySeconds: 0.1797
-          type: DelayedRequests
-        budgetPercentage: 1
-        cpuLimitCores: 0.1
-        cpuRequestCores: 0.05
-        cpuUsageCores: 0.0628
-        measuredReplicas: 1
-        memoryLimitHits: 0
-        neededCPULimitCores: 0.4
-        neededCPULimitSource: replicas
-        nodeCPUs: 2
-        periodSeconds: 276
-        readyCPUs: 0.5998
-        recommendedIsStep: true
-        replicas: 1
-        requests:
-          perSecond: 26.5111
-          slowestSeconds: 0.1798
-          slowestThrottledSeconds: 0.1747
-        throttleDelayLowerBoundSeconds: 0.0554
-        throttlePercentage: 23.3166
-        worstPod: haproxy-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 23.3166
-      finding: LimitTooLow
-      observedAt: "2026-12-31T18:29:55Z"
-      reporter: kernel-gossip-operator
-      since: "2026-12-31T18:29:54Z"
-      source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.1
-        cpuUsageCores: 0.0639
-        neededCPULimitCores: 0.4
+        cpuUsageCores: 0.0755
+        neededCPULimitCores: 0.3
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.091
-        readyCPUs: 1.93
+        periodSeconds: 60.1
+        readyCPUs: 1.95
         recommendedIsStep: true
         requests:
-          perSecond: 27.25
-          slowestSeconds: 0.1401
-          slowestThrottledSeconds: 0.1346
-        throttleDelayLowerBoundSeconds: 0.0591
-        throttlePercentage: 26.21
+          perSecond: 30.58
+          slowestSeconds: 0.2563
+          slowestThrottledSeconds: 0.2398
+        throttleDelayLowerBoundSeconds: 0.0545
+        throttlePercentage: 44
         worstPod: haproxy-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2026-12-31T18:26:26Z"
-      since: "2026-12-31T18:25:55Z"
+      observedAt: "2027-01-01T04:01:56Z"
+      since: "2027-01-01T03:58:34Z"
       source: Pods
     observedGeneration: 3
     patch: |
@@ -759,24 +588,7 @@ items:
             - name: haproxy
               resources:
                 limits:
-                  cpu: 400m
-    peaks:
-    - affectedReplicas: 1
-      cpuUsageCores: 0.0671
-      impact:
-        delaySeconds: 0.0885
-        lastSeen: "2026-12-31T18:26:26Z"
-        queueSeconds: 0.2046
-        type: DelayedRequests
-      limitCores: 0.1
-      neededCPULimitCores: 0.4
-      pod: haproxy-5d8f7c9b6d-x7k2p
-      queueSeconds: 0.2046
-      recommendedIsStep: true
-      replicas: 1
-      requestsPerSecond: 27.56
-      slowestRequestsSeconds: 0.0914
-      throttlePercentage: 31.49
+                  cpu: 300m
     phase: Active
     quotaUse:
       groups:
@@ -784,35 +596,34 @@ items:
         name: haproxy
         percent: 100
         threads: 2
-      samples: 680
+      samples: 439
     recommendations:
     - action: raise_and_remeasure
-      command: kubectl set resources deployment/haproxy -n default -c haproxy --limits=cpu=400m
+      command: kubectl set resources deployment/haproxy -n default -c haproxy --limits=cpu=300m
       confidence: medium
-      effect: Only the CPU limit changes, to 400m. A rolling update replaces the pods,
+      effect: Only the CPU limit changes, to 300m. A rolling update replaces the pods,
         up to 1 at a time, and terminates each pod after its replacement is ready.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
-        hides the demand.
-      suggestedValue: 400m
-    reporter: kernel-gossip-operator
+        hides the demand. The request stays, so no more CPU is reserved.
+      suggestedValue: 300m
     requestWithoutLimitCores: 0.05
     templateLimitCores: 0.1
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0628
+      cpuUsageCores: 0.0755
       impact:
-        delaySeconds: 0.1797
+        delaySeconds: 0.2398
         type: DelayedRequests
       limitCores: 0.1
-      neededCPULimitCores: 0.4
-      periodSeconds: 276
+      neededCPULimitCores: 0.3
+      periodSeconds: 60.1
       pod: haproxy-5d8f7c9b6d-x7k2p
       recommendedIsStep: true
       replicas: 1
-      requestsPerSecond: 26.5111
-      slowestRequestsSeconds: 0.1798
-      throttlePercentage: 23.3166
+      requestsPerSecond: 30.58
+      slowestRequestsSeconds: 0.2563
+      throttlePercentage: 44
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -823,29 +634,29 @@ items:
     namespace: default
   spec:
     containerName: knot
-    detectedAt: "2026-12-31T18:25:56Z"
+    detectedAt: "2027-01-01T03:58:31Z"
     evidence:
       affectedReplicas: 1
       budgetPercentage: 1
       cpuLimitCores: 0.05
       cpuRequestCores: 0.025
-      cpuUsageCores: 0.0233
+      cpuUsageCores: 0.0228
       measuredReplicas: 1
       memoryLimitHits: 0
-      neededCPULimitCores: 0.2
+      neededCPULimitCores: 0.15
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 276
-      queueSeconds: 0.2661
-      readyCPUs: 0.5688
+      periodSeconds: 217
+      queueSeconds: 0.2966
+      readyCPUs: 0.6774
       recommendedIsStep: true
       replicas: 1
-      throttlePercentage: 31.6513
+      throttlePercentage: 31.0212
       worstPod: knot-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 31.6513
+      worstThrottlePercentage: 31.0212
     finding: LimitTooLow
     insights:
-    - Throttled in 31.7% of periods in the last 5 minutes at a CPU limit of 50m
+    - Throttled in 31.0% of periods in the last 4 minutes at a CPU limit of 50m
     - Work queued behind the CPU limit for about 300 ms, including any background
       work
     severity: warning
@@ -855,21 +666,21 @@ items:
     columns:
       impact: queued ~300ms
       limit: 50m
-      setTo: 200m
-      throttled: 32%
+      setTo: 150m
+      throttled: 31%
       usage: 23m
     conditions:
-    - lastTransitionTime: "2026-12-31T18:25:56Z"
+    - lastTransitionTime: "2027-01-01T03:58:31Z"
       message: the metrics in Prometheus show the problem
-      observedGeneration: 2
+      observedGeneration: 4
       reason: Measured
       status: "True"
       type: Active
-    firstSeen: "2026-12-31T18:25:56Z"
+    firstSeen: "2027-01-01T03:58:31Z"
     impact:
-      queueSeconds: 0.2661
+      queueSeconds: 0.2966
       type: QueuedWork
-    lastSeen: "2026-12-31T18:29:55Z"
+    lastSeen: "2027-01-01T04:01:30Z"
     limitCores: 0.05
     observations:
     - evidence:
@@ -877,45 +688,45 @@ items:
         budgetPercentage: 1
         cpuLimitCores: 0.05
         cpuRequestCores: 0.025
-        cpuUsageCores: 0.0233
+        cpuUsageCores: 0.0228
         measuredReplicas: 1
         memoryLimitHits: 0
-        neededCPULimitCores: 0.2
+        neededCPULimitCores: 0.15
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 276
-        queueSeconds: 0.2661
-        readyCPUs: 0.5688
+        periodSeconds: 217
+        queueSeconds: 0.2966
+        readyCPUs: 0.6774
         recommendedIsStep: true
         replicas: 1
-        throttlePercentage: 31.6513
+        throttlePercentage: 31.0212
         worstPod: knot-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 31.6513
+        worstThrottlePercentage: 31.0212
       finding: LimitTooLow
-      observedAt: "2026-12-31T18:29:55Z"
+      observedAt: "2027-01-01T04:01:30Z"
       reporter: kernel-gossip-operator
-      since: "2026-12-31T18:29:54Z"
+      since: "2027-01-01T04:01:29Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.05
-        cpuUsageCores: 0.0244
-        neededCPULimitCores: 0.2
+        cpuUsageCores: 0.0234
+        neededCPULimitCores: 0.15
         neededCPULimitSource: replicas
         nodeCPUs: 2
         periodSeconds: 60.084
-        queueSeconds: 0.2809
-        readyCPUs: 1.9
+        queueSeconds: 0.2825
+        readyCPUs: 1.53
         recommendedIsStep: true
-        throttlePercentage: 34.26
+        throttlePercentage: 33.02
         worstPod: knot-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2026-12-31T18:25:56Z"
-      since: "2026-12-31T18:25:56Z"
+      observedAt: "2027-01-01T04:00:02Z"
+      since: "2027-01-01T03:58:31Z"
       source: Pods
-    observedGeneration: 2
+    observedGeneration: 4
     patch: |
       apiVersion: apps/v1
       kind: Deployment
@@ -929,56 +740,42 @@ items:
             - name: knot
               resources:
                 limits:
-                  cpu: 200m
-    peaks:
-    - affectedReplicas: 1
-      cpuUsageCores: 0.0244
-      impact:
-        lastSeen: "2026-12-31T18:29:55Z"
-        queueSeconds: 0.2809
-        type: QueuedWork
-      limitCores: 0.05
-      neededCPULimitCores: 0.2
-      pod: knot-5d8f7c9b6d-x7k2p
-      queueSeconds: 0.2809
-      recommendedIsStep: true
-      replicas: 1
-      throttlePercentage: 34.26
+                  cpu: 150m
     phase: Active
     quotaUse:
       groups:
       - kind: threads
         name: knotd
         percent: 100
-        threads: 3
-      samples: 459
+        threads: 5
+      samples: 320
     recommendations:
     - action: raise_and_remeasure
-      command: kubectl set resources deployment/knot -n default -c knot --limits=cpu=200m
+      command: kubectl set resources deployment/knot -n default -c knot --limits=cpu=150m
       confidence: medium
-      effect: Only the CPU limit changes, to 200m. A rolling update replaces the pods,
+      effect: Only the CPU limit changes, to 150m. A rolling update replaces the pods,
         up to 1 at a time, and terminates each pod after its replacement is ready.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
-        hides the demand.
-      suggestedValue: 200m
+        hides the demand. The request stays, so no more CPU is reserved.
+      suggestedValue: 150m
     reporter: kernel-gossip-operator
     requestWithoutLimitCores: 0.025
     templateLimitCores: 0.05
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0233
+      cpuUsageCores: 0.0228
       impact:
-        queueSeconds: 0.2661
+        queueSeconds: 0.2966
         type: QueuedWork
       limitCores: 0.05
-      neededCPULimitCores: 0.2
-      periodSeconds: 276
+      neededCPULimitCores: 0.15
+      periodSeconds: 217
       pod: knot-5d8f7c9b6d-x7k2p
-      queueSeconds: 0.2661
+      queueSeconds: 0.2966
       recommendedIsStep: true
       replicas: 1
-      throttlePercentage: 31.6513
+      throttlePercentage: 31.0212
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -989,113 +786,120 @@ items:
     namespace: default
   spec:
     containerName: php
-    detectedAt: "2026-12-31T18:24:57Z"
+    detectedAt: "2027-01-01T03:58:20Z"
     evidence:
       affectedReplicas: 1
       alertImpact:
-        delaySeconds: 1.2562
+        delaySeconds: 1.4678
         type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
-      cpuUsageCores: 0.0697
+      cpuUsageCores: 0.0813
       measuredReplicas: 1
       memoryLimitHits: 0
-      neededCPULimitCores: 1.1
+      neededCPULimitCores: 1.5
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 276
-      readyCPUs: 1.3129
+      periodSeconds: 277
+      readyCPUs: 1.4949
       replicas: 1
       requests:
-        perSecond: 9.0259
-        slowestSeconds: 1.3516
-        slowestThrottledSeconds: 1.2523
-      throttleDelayLowerBoundSeconds: 0.0916
-      throttlePercentage: 57.1305
+        perSecond: 11.7222
+        slowestSeconds: 5.5761
+        slowestThrottledSeconds: 4.6278
+      saturated: true
+      throttleDelayLowerBoundSeconds: 0.0929
+      throttlePercentage: 71.8825
       worstPod: php-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 57.1305
+      worstThrottlePercentage: 71.8825
     finding: LimitTooLow
     insights:
-    - Throttled in 57.1% of periods in the last 5 minutes at a CPU limit of 100m
-    - The CPU limit delays the slowest 1% of requests by 1.3 s
+    - Throttled in 71.9% of periods in the last 5 minutes at a CPU limit of 100m
+    - The CPU limit delays the slowest 1% of requests by 4.6 s in the server. That
+      excludes any wait in a client's connection pool. The container is saturated,
+      so a backlog may grow
     severity: warning
     workloadKind: Deployment
     workloadName: php
   status:
     columns:
-      impact: latency +1.3s
+      impact: latency +4.6s, saturated
       limit: 100m
-      setTo: 1100m
-      throttled: 57%
-      usage: 70m
+      setTo: 1500m
+      throttled: 72%
+      usage: 81m
     conditions:
-    - lastTransitionTime: "2026-12-31T18:25:55Z"
+    - lastTransitionTime: "2027-01-01T03:58:30Z"
       message: the metrics in Prometheus show the problem
-      observedGeneration: 3
+      observedGeneration: 4
       reason: Measured
       status: "True"
       type: Active
-    firstSeen: "2026-12-31T18:25:55Z"
+    firstSeen: "2027-01-01T03:58:30Z"
     impact:
-      delaySeconds: 1.2562
+      delaySeconds: 4.6278
+      saturated: true
       type: DelayedRequests
-    lastSeen: "2026-12-31T18:29:55Z"
+    lastSeen: "2027-01-01T04:02:30Z"
     limitCores: 0.1
     observations:
     - evidence:
         affectedReplicas: 1
         alertImpact:
-          delaySeconds: 1.2562
+          delaySeconds: 1.4678
           type: DelayedRequests
         budgetPercentage: 1
         cpuLimitCores: 0.1
         cpuRequestCores: 0.05
-        cpuUsageCores: 0.0697
+        cpuUsageCores: 0.0813
         measuredReplicas: 1
         memoryLimitHits: 0
-        neededCPULimitCores: 1.1
+        neededCPULimitCores: 1.5
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 276
-        readyCPUs: 1.3129
+        periodSeconds: 277
+        readyCPUs: 1.4949
         replicas: 1
         requests:
-          perSecond: 9.0259
-          slowestSeconds: 1.3516
-          slowestThrottledSeconds: 1.2523
-        throttleDelayLowerBoundSeconds: 0.0916
-        throttlePercentage: 57.1305
+          perSecond: 11.7222
+          slowestSeconds: 5.5761
+          slowestThrottledSeconds: 4.6278
+        saturated: true
+        throttleDelayLowerBoundSeconds: 0.0929
+        throttlePercentage: 71.8825
         worstPod: php-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 57.1305
+        worstThrottlePercentage: 71.8825
       finding: LimitTooLow
-      observedAt: "2026-12-31T18:29:55Z"
+      observedAt: "2027-01-01T04:02:30Z"
       reporter: kernel-gossip-operator
-      since: "2026-12-31T18:29:54Z"
+      since: "2027-01-01T04:01:29Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.1
-        cpuUsageCores: 0.0721
-        neededCPULimitCores: 1.1
+        cpuUsageCores: 0.0973
+        neededCPULimitCores: 1.9
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.112
+        periodSeconds: 60.087
         readyCPUs: 1.99
+        recommendedIsStep: true
         requests:
-          perSecond: 9.13
-          slowestSeconds: 1.3529
-          slowestThrottledSeconds: 1.2583
-        throttleDelayLowerBoundSeconds: 0.091
-        throttlePercentage: 60.96
+          perSecond: 11.71
+          slowestSeconds: 5.4348
+          slowestThrottledSeconds: 4.4955
+        saturated: true
+        throttleDelayLowerBoundSeconds: 0.0932
+        throttlePercentage: 96.49
         worstPod: php-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2026-12-31T18:27:54Z"
-      since: "2026-12-31T18:24:57Z"
+      observedAt: "2027-01-01T04:02:20Z"
+      since: "2027-01-01T03:58:20Z"
       source: Pods
-    observedGeneration: 3
+    observedGeneration: 4
     patch: |
       apiVersion: apps/v1
       kind: Deployment
@@ -1109,64 +913,70 @@ items:
             - name: php
               resources:
                 limits:
-                  cpu: 1100m
+                  cpu: 1500m
     peaks:
     - affectedReplicas: 1
-      cpuUsageCores: 0.0721
+      cpuUsageCores: 0.0973
       impact:
-        delaySeconds: 1.2583
-        lastSeen: "2026-12-31T18:29:55Z"
+        delaySeconds: 1.4932
+        lastSeen: "2027-01-01T04:02:30Z"
+        saturated: true
         type: DelayedRequests
       limitCores: 0.1
-      neededCPULimitCores: 1.1
+      neededCPULimitCores: 1.9
       pod: php-5d8f7c9b6d-x7k2p
+      recommendedIsStep: true
       replicas: 1
-      requestsPerSecond: 9.13
-      slowestRequestsSeconds: 1.3529
-      throttlePercentage: 60.96
+      requestsPerSecond: 11.8238
+      saturated: true
+      slowestRequestsSeconds: 1.6245
+      throttlePercentage: 96.49
     phase: Active
     quotaUse:
       groups:
       - kind: threads
         name: php-fpm8.2
-        percent: 96
+        percent: 95
         threads: 6
       - kind: threads
         name: nginx
-        percent: 4
+        percent: 5
         threads: 2
-      samples: 1287
+      samples: 1305
     recommendations:
     - action: increase_cpu_limits
-      command: kubectl set resources deployment/php -n default -c php --limits=cpu=1100m
+      command: kubectl set resources deployment/php -n default -c php --limits=cpu=1500m
       confidence: medium
-      effect: Only the CPU limit changes, to 1100m. A rolling update replaces the
+      effect: Only the CPU limit changes, to 1500m. A rolling update replaces the
         pods, up to 1 at a time, and terminates each pod after its replacement is
         ready.
       limitKind: Enough
       predicted:
         afterRatio: 0.01
-        beforeRatio: 0.571305
-      reason: This limit is expected to be enough for the load so far, with at most
-        1% of CPU periods throttled.
-      suggestedValue: 1100m
+        beforeRatio: 0.7188249999999999
+      reason: This limit is expected to be enough for the load so far. The request
+        stays, so no more CPU is reserved.
+      suggestedValue: 1500m
     reporter: kernel-gossip-operator
     requestWithoutLimitCores: 0.05
     templateLimitCores: 0.1
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0697
+      cpuUsageCores: 0.0813
       impact:
-        delaySeconds: 1.2562
+        delaySeconds: 4.6278
+        saturated: true
         type: DelayedRequests
       limitCores: 0.1
-      neededCPULimitCores: 1.1
-      periodSeconds: 276
+      neededCPULimitCores: 1.9
+      periodSeconds: 277
       pod: php-5d8f7c9b6d-x7k2p
+      recommendedIsStep: true
       replicas: 1
-      requestsPerSecond: 9.0259
-      slowestRequestsSeconds: 1.3516
-      throttlePercentage: 57.1305
+      requestsPerSecond: 11.7222
+      saturated: true
+      slowestRequestsSeconds: 5.5761
+      throttlePercentage: 71.8825
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -1177,111 +987,111 @@ items:
     namespace: default
   spec:
     containerName: prometheus
-    detectedAt: "2026-12-31T18:25:58Z"
+    detectedAt: "2027-01-01T03:58:33Z"
     evidence:
       affectedReplicas: 1
       alertImpact:
-        delaySeconds: 0.3643
+        delaySeconds: 0.3085
         type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.2
       cpuRequestCores: 0.1
-      cpuUsageCores: 0.073
+      cpuUsageCores: 0.0694
       measuredReplicas: 1
       memoryLimitHits: 0
-      neededCPULimitCores: 1.3
+      neededCPULimitCores: 0.85
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 276
-      readyCPUs: 1.0865
+      periodSeconds: 217
+      readyCPUs: 1.0527
       replicas: 1
       requests:
-        perSecond: 11.7482
-        slowestSeconds: 0.4695
-        slowestThrottledSeconds: 0.36
-      throttleDelayLowerBoundSeconds: 0.0559
-      throttlePercentage: 16.8965
+        perSecond: 12.9143
+        slowestSeconds: 0.4452
+        slowestThrottledSeconds: 0.3414
+      throttleDelayLowerBoundSeconds: 0.0547
+      throttlePercentage: 15.1802
       worstPod: prometheus-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 16.8965
+      worstThrottlePercentage: 15.1802
     finding: LimitTooLow
     insights:
-    - Throttled in 16.9% of periods in the last 5 minutes at a CPU limit of 200m
-    - The CPU limit delays the slowest 1% of requests by 364 ms
+    - Throttled in 15.2% of periods in the last 4 minutes at a CPU limit of 200m
+    - The CPU limit delays the slowest 1% of requests by 341 ms
     severity: warning
     workloadKind: Deployment
     workloadName: prometheus
   status:
     columns:
-      impact: latency +364ms
+      impact: latency +341ms
       limit: 200m
-      setTo: 1300m
-      throttled: 17%
-      usage: 73m
+      setTo: 850m
+      throttled: 15%
+      usage: 69m
     conditions:
-    - lastTransitionTime: "2026-12-31T18:25:58Z"
+    - lastTransitionTime: "2027-01-01T03:58:33Z"
       message: the metrics in Prometheus show the problem
       observedGeneration: 3
       reason: Measured
       status: "True"
       type: Active
-    firstSeen: "2026-12-31T18:25:58Z"
+    firstSeen: "2027-01-01T03:58:33Z"
     impact:
-      delaySeconds: 0.3643
+      delaySeconds: 0.3414
       type: DelayedRequests
-    lastSeen: "2026-12-31T18:29:55Z"
+    lastSeen: "2027-01-01T04:01:30Z"
     limitCores: 0.2
     observations:
     - evidence:
         affectedReplicas: 1
         alertImpact:
-          delaySeconds: 0.3643
+          delaySeconds: 0.3085
           type: DelayedRequests
         budgetPercentage: 1
         cpuLimitCores: 0.2
         cpuRequestCores: 0.1
-        cpuUsageCores: 0.073
+        cpuUsageCores: 0.0694
         measuredReplicas: 1
         memoryLimitHits: 0
-        neededCPULimitCores: 1.3
+        neededCPULimitCores: 0.85
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 276
-        readyCPUs: 1.0865
+        periodSeconds: 217
+        readyCPUs: 1.0527
         replicas: 1
         requests:
-          perSecond: 11.7482
-          slowestSeconds: 0.4695
-          slowestThrottledSeconds: 0.36
-        throttleDelayLowerBoundSeconds: 0.0559
-        throttlePercentage: 16.8965
+          perSecond: 12.9143
+          slowestSeconds: 0.4452
+          slowestThrottledSeconds: 0.3414
+        throttleDelayLowerBoundSeconds: 0.0547
+        throttlePercentage: 15.1802
         worstPod: prometheus-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 16.8965
+        worstThrottlePercentage: 15.1802
       finding: LimitTooLow
-      observedAt: "2026-12-31T18:29:55Z"
+      observedAt: "2027-01-01T04:01:30Z"
       reporter: kernel-gossip-operator
-      since: "2026-12-31T18:29:54Z"
+      since: "2027-01-01T04:01:29Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.2
-        cpuUsageCores: 0.0729
-        neededCPULimitCores: 1.3
+        cpuUsageCores: 0.0866
+        neededCPULimitCores: 0.85
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.082
+        periodSeconds: 60.085
         readyCPUs: 1.97
         requests:
-          perSecond: 11.71
-          slowestSeconds: 0.4688
-          slowestThrottledSeconds: 0.3595
-        throttleDelayLowerBoundSeconds: 0.0559
-        throttlePercentage: 16.52
+          perSecond: 12.77
+          slowestSeconds: 0.5321
+          slowestThrottledSeconds: 0.4004
+        throttleDelayLowerBoundSeconds: 0.0586
+        throttlePercentage: 23.24
         worstPod: prometheus-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2026-12-31T18:29:56Z"
-      since: "2026-12-31T18:25:58Z"
+      observedAt: "2027-01-01T04:02:35Z"
+      since: "2027-01-01T03:58:33Z"
       source: Pods
     observedGeneration: 3
     patch: |
@@ -1297,21 +1107,7 @@ items:
             - name: prometheus
               resources:
                 limits:
-                  cpu: 1300m
-    peaks:
-    - affectedReplicas: 1
-      cpuUsageCores: 0.0749
-      impact:
-        delaySeconds: 0.3657
-        lastSeen: "2026-12-31T18:27:59Z"
-        type: DelayedRequests
-      limitCores: 0.2
-      neededCPULimitCores: 1.3
-      pod: prometheus-5d8f7c9b6d-x7k2p
-      replicas: 1
-      requestsPerSecond: 11.37
-      slowestRequestsSeconds: 0.4834
-      throttlePercentage: 19.74
+                  cpu: 850m
     phase: Active
     quotaUse:
       groups:
@@ -1319,39 +1115,38 @@ items:
         name: prometheus
         percent: 100
         threads: 5
-      samples: 416
+      samples: 281
     recommendations:
     - action: increase_cpu_limits
       command: kubectl set resources deployment/prometheus -n default -c prometheus
-        --limits=cpu=1300m
+        --limits=cpu=850m
       confidence: medium
-      effect: Only the CPU limit changes, to 1300m. A rolling update replaces the
-        pods, up to 1 at a time, and terminates each pod after its replacement is
-        ready.
+      effect: Only the CPU limit changes, to 850m. A rolling update replaces the pods,
+        up to 1 at a time, and terminates each pod after its replacement is ready.
       limitKind: Enough
       predicted:
         afterRatio: 0.01
-        beforeRatio: 0.168965
-      reason: This limit is expected to be enough for the load so far, with at most
-        1% of CPU periods throttled.
-      suggestedValue: 1300m
+        beforeRatio: 0.151802
+      reason: This limit is expected to be enough for the load so far. The request
+        stays, so no more CPU is reserved.
+      suggestedValue: 850m
     reporter: kernel-gossip-operator
     requestWithoutLimitCores: 0.1
     templateLimitCores: 0.2
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.073
+      cpuUsageCores: 0.0694
       impact:
-        delaySeconds: 0.3643
+        delaySeconds: 0.3414
         type: DelayedRequests
       limitCores: 0.2
-      neededCPULimitCores: 1.3
-      periodSeconds: 276
+      neededCPULimitCores: 0.85
+      periodSeconds: 217
       pod: prometheus-5d8f7c9b6d-x7k2p
       replicas: 1
-      requestsPerSecond: 11.7482
-      slowestRequestsSeconds: 0.4695
-      throttlePercentage: 16.8965
+      requestsPerSecond: 12.9143
+      slowestRequestsSeconds: 0.4452
+      throttlePercentage: 15.1802
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -1362,116 +1157,116 @@ items:
     namespace: default
   spec:
     containerName: puma
-    detectedAt: "2026-12-31T18:25:56Z"
+    detectedAt: "2027-01-01T03:58:32Z"
     evidence:
       affectedReplicas: 1
       alertImpact:
-        delaySeconds: 0.3602
+        delaySeconds: 0.316
         type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
-      cpuUsageCores: 0.0407
+      cpuUsageCores: 0.0409
       measuredReplicas: 1
       memoryLimitHits: 0
-      neededCPULimitCores: 0.55
+      neededCPULimitCores: 0.35
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 276
-      readyCPUs: 0.7059
+      periodSeconds: 217
+      readyCPUs: 0.6733
       recommendedIsStep: true
       replicas: 1
       requests:
-        perSecond: 9.863
-        slowestSeconds: 0.4364
-        slowestThrottledSeconds: 0.365
-      throttleDelayLowerBoundSeconds: 0.0624
-      throttlePercentage: 20.0524
+        perSecond: 11.9381
+        slowestSeconds: 0.4274
+        slowestThrottledSeconds: 0.3467
+      throttleDelayLowerBoundSeconds: 0.0611
+      throttlePercentage: 16.6789
       worstPod: puma-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 20.0524
+      worstThrottlePercentage: 16.6789
     finding: LimitTooLow
     insights:
-    - Throttled in 20.1% of periods in the last 5 minutes at a CPU limit of 100m
-    - The CPU limit delays the slowest 1% of requests by 365 ms
+    - Throttled in 16.7% of periods in the last 4 minutes at a CPU limit of 100m
+    - The CPU limit delays the slowest 1% of requests by 347 ms
     severity: warning
     workloadKind: Deployment
     workloadName: puma
   status:
     columns:
-      impact: latency +365ms
+      impact: latency +347ms
       limit: 100m
-      setTo: 550m
-      throttled: 20%
+      setTo: 350m
+      throttled: 17%
       usage: 41m
     conditions:
-    - lastTransitionTime: "2026-12-31T18:25:56Z"
+    - lastTransitionTime: "2027-01-01T03:58:32Z"
       message: the metrics in Prometheus show the problem
-      observedGeneration: 4
+      observedGeneration: 2
       reason: Measured
       status: "True"
       type: Active
-    firstSeen: "2026-12-31T18:25:56Z"
+    firstSeen: "2027-01-01T03:58:32Z"
     impact:
-      delaySeconds: 0.365
+      delaySeconds: 0.3467
       type: DelayedRequests
-    lastSeen: "2026-12-31T18:29:55Z"
+    lastSeen: "2027-01-01T04:01:30Z"
     limitCores: 0.1
     observations:
     - evidence:
         affectedReplicas: 1
         alertImpact:
-          delaySeconds: 0.3602
+          delaySeconds: 0.316
           type: DelayedRequests
         budgetPercentage: 1
         cpuLimitCores: 0.1
         cpuRequestCores: 0.05
-        cpuUsageCores: 0.0407
+        cpuUsageCores: 0.0409
         measuredReplicas: 1
         memoryLimitHits: 0
-        neededCPULimitCores: 0.55
+        neededCPULimitCores: 0.35
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 276
-        readyCPUs: 0.7059
+        periodSeconds: 217
+        readyCPUs: 0.6733
         recommendedIsStep: true
         replicas: 1
         requests:
-          perSecond: 9.863
-          slowestSeconds: 0.4364
-          slowestThrottledSeconds: 0.365
-        throttleDelayLowerBoundSeconds: 0.0624
-        throttlePercentage: 20.0524
+          perSecond: 11.9381
+          slowestSeconds: 0.4274
+          slowestThrottledSeconds: 0.3467
+        throttleDelayLowerBoundSeconds: 0.0611
+        throttlePercentage: 16.6789
         worstPod: puma-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 20.0524
+        worstThrottlePercentage: 16.6789
       finding: LimitTooLow
-      observedAt: "2026-12-31T18:29:55Z"
+      observedAt: "2027-01-01T04:01:30Z"
       reporter: kernel-gossip-operator
-      since: "2026-12-31T18:29:54Z"
+      since: "2027-01-01T04:01:29Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.1
-        cpuUsageCores: 0.0423
-        neededCPULimitCores: 0.55
+        cpuUsageCores: 0.0374
+        neededCPULimitCores: 0.35
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.073
+        periodSeconds: 60.084
         readyCPUs: 1
         recommendedIsStep: true
         requests:
-          perSecond: 9.75
-          slowestSeconds: 0.4434
-          slowestThrottledSeconds: 0.3715
-        throttleDelayLowerBoundSeconds: 0.0624
-        throttlePercentage: 21.32
+          perSecond: 11.35
+          slowestSeconds: 0.415
+          slowestThrottledSeconds: 0.3209
+        throttleDelayLowerBoundSeconds: 0.0597
+        throttlePercentage: 13.08
         worstPod: puma-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2026-12-31T18:29:07Z"
-      since: "2026-12-31T18:25:56Z"
+      observedAt: "2027-01-01T03:58:32Z"
+      since: "2027-01-01T03:58:32Z"
       source: Pods
-    observedGeneration: 4
+    observedGeneration: 2
     patch: |
       apiVersion: apps/v1
       kind: Deployment
@@ -1485,62 +1280,47 @@ items:
             - name: puma
               resources:
                 limits:
-                  cpu: 550m
-    peaks:
-    - affectedReplicas: 1
-      cpuUsageCores: 0.0417
-      impact:
-        delaySeconds: 0.7113
-        lastSeen: "2026-12-31T18:26:47Z"
-        type: DelayedRequests
-      limitCores: 0.1
-      neededCPULimitCores: 0.55
-      pod: puma-5d8f7c9b6d-x7k2p
-      recommendedIsStep: true
-      replicas: 1
-      requestsPerSecond: 9.25
-      slowestRequestsSeconds: 0.8486
-      throttlePercentage: 22.28
+                  cpu: 350m
     phase: Active
     quotaUse:
       groups:
       - kind: threads
         name: puma srv tp *
-        percent: 97
+        percent: 98
         threads: 5
       - kind: threads
         name: puma reactor
         percent: 2
         threads: 1
-      samples: 444
+      samples: 299
     recommendations:
     - action: raise_and_remeasure
-      command: kubectl set resources deployment/puma -n default -c puma --limits=cpu=550m
+      command: kubectl set resources deployment/puma -n default -c puma --limits=cpu=350m
       confidence: medium
-      effect: Only the CPU limit changes, to 550m. A rolling update replaces the pods,
+      effect: Only the CPU limit changes, to 350m. A rolling update replaces the pods,
         up to 1 at a time, and terminates each pod after its replacement is ready.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
-        hides the demand.
-      suggestedValue: 550m
+        hides the demand. The request stays, so no more CPU is reserved.
+      suggestedValue: 350m
     reporter: kernel-gossip-operator
     requestWithoutLimitCores: 0.05
     templateLimitCores: 0.1
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0407
+      cpuUsageCores: 0.0409
       impact:
-        delaySeconds: 0.365
+        delaySeconds: 0.3467
         type: DelayedRequests
       limitCores: 0.1
-      neededCPULimitCores: 0.55
-      periodSeconds: 276
+      neededCPULimitCores: 0.35
+      periodSeconds: 217
       pod: puma-5d8f7c9b6d-x7k2p
       recommendedIsStep: true
       replicas: 1
-      requestsPerSecond: 9.863
-      slowestRequestsSeconds: 0.4364
-      throttlePercentage: 20.0524
+      requestsPerSecond: 11.9381
+      slowestRequestsSeconds: 0.4274
+      throttlePercentage: 16.6789
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -1551,53 +1331,52 @@ items:
     namespace: default
   spec:
     containerName: sidekiq
-    detectedAt: "2026-12-31T18:25:14Z"
+    detectedAt: "2027-01-01T03:58:30Z"
     evidence:
       affectedReplicas: 1
       budgetPercentage: 1
       cpuLimitCores: 0.15
       cpuRequestCores: 0.075
-      cpuUsageCores: 0.0881
+      cpuUsageCores: 0.0843
       measuredReplicas: 1
       memoryLimitHits: 0
-      neededCPULimitCores: 1.1
+      neededCPULimitCores: 0.7
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 276
-      queueSeconds: 0.5719
-      readyCPUs: 0.8369
-      recommendedIsStep: true
+      periodSeconds: 217
+      queueSeconds: 0.7132
+      readyCPUs: 0.7947
       replicas: 1
-      throttlePercentage: 47.1829
+      throttlePercentage: 43.4405
       worstPod: sidekiq-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 47.1829
+      worstThrottlePercentage: 43.4405
     finding: LimitTooLow
     insights:
-    - Throttled in 47.2% of periods in the last 5 minutes at a CPU limit of 150m
-    - Work queued behind the CPU limit for about 600 ms, including any background
+    - Throttled in 43.4% of periods in the last 4 minutes at a CPU limit of 150m
+    - Work queued behind the CPU limit for about 700 ms, including any background
       work
     severity: warning
     workloadKind: Deployment
     workloadName: sidekiq
   status:
     columns:
-      impact: queued ~600ms
+      impact: queued ~700ms
       limit: 150m
-      setTo: 1100m
-      throttled: 47%
-      usage: 88m
+      setTo: 700m
+      throttled: 43%
+      usage: 84m
     conditions:
-    - lastTransitionTime: "2026-12-31T18:25:56Z"
+    - lastTransitionTime: "2027-01-01T03:58:30Z"
       message: the metrics in Prometheus show the problem
-      observedGeneration: 4
+      observedGeneration: 3
       reason: Measured
       status: "True"
       type: Active
-    firstSeen: "2026-12-31T18:25:56Z"
+    firstSeen: "2027-01-01T03:58:30Z"
     impact:
-      queueSeconds: 0.5719
+      queueSeconds: 0.7132
       type: QueuedWork
-    lastSeen: "2026-12-31T18:29:55Z"
+    lastSeen: "2027-01-01T04:01:30Z"
     limitCores: 0.15
     observations:
     - evidence:
@@ -1605,44 +1384,44 @@ items:
         budgetPercentage: 1
         cpuLimitCores: 0.15
         cpuRequestCores: 0.075
-        cpuUsageCores: 0.0881
+        cpuUsageCores: 0.0843
         measuredReplicas: 1
         memoryLimitHits: 0
-        neededCPULimitCores: 1.1
+        neededCPULimitCores: 0.7
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 276
-        queueSeconds: 0.5719
-        readyCPUs: 0.8369
-        recommendedIsStep: true
+        periodSeconds: 217
+        queueSeconds: 0.7132
+        readyCPUs: 0.7947
         replicas: 1
-        throttlePercentage: 47.1829
+        throttlePercentage: 43.4405
         worstPod: sidekiq-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 47.1829
+        worstThrottlePercentage: 43.4405
       finding: LimitTooLow
-      observedAt: "2026-12-31T18:29:55Z"
+      observedAt: "2027-01-01T04:01:30Z"
       reporter: kernel-gossip-operator
-      since: "2026-12-31T18:29:54Z"
+      since: "2027-01-01T04:01:29Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.15
-        cpuUsageCores: 0.0934
-        neededCPULimitCores: 1.1
+        cpuUsageCores: 0.121
+        neededCPULimitCores: 0.85
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.108
-        queueSeconds: 0.5719
-        readyCPUs: 1.18
-        throttlePercentage: 52.14
+        periodSeconds: 60.099
+        queueSeconds: 0.7441
+        readyCPUs: 1.85
+        recommendedIsStep: true
+        throttlePercentage: 75.13
         worstPod: sidekiq-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2026-12-31T18:29:55Z"
-      since: "2026-12-31T18:25:14Z"
+      observedAt: "2027-01-01T04:02:05Z"
+      since: "2027-01-01T03:58:30Z"
       source: Pods
-    observedGeneration: 4
+    observedGeneration: 3
     patch: |
       apiVersion: apps/v1
       kind: Deployment
@@ -1656,7 +1435,7 @@ items:
             - name: sidekiq
               resources:
                 limits:
-                  cpu: 1100m
+                  cpu: 700m
     phase: Active
     quotaUse:
       groups:
@@ -1664,34 +1443,37 @@ items:
         name: processor
         percent: 100
         threads: 5
-      samples: 1187
+      samples: 690
     recommendations:
-    - action: raise_and_remeasure
-      command: kubectl set resources deployment/sidekiq -n default -c sidekiq --limits=cpu=1100m
+    - action: increase_cpu_limits
+      command: kubectl set resources deployment/sidekiq -n default -c sidekiq --limits=cpu=700m
       confidence: medium
-      effect: Only the CPU limit changes, to 1100m. A rolling update replaces the
-        pods, up to 1 at a time, and terminates each pod after its replacement is
-        ready.
-      limitKind: Step
-      reason: This limit is a step that may be too low or too high, because throttling
-        hides the demand.
-      suggestedValue: 1100m
+      effect: Only the CPU limit changes, to 700m. A rolling update replaces the pods,
+        up to 1 at a time, and terminates each pod after its replacement is ready.
+      limitKind: Enough
+      predicted:
+        afterRatio: 0.01
+        beforeRatio: 0.434405
+      reason: This limit is expected to be enough for the load so far. The request
+        stays, so no more CPU is reserved.
+      suggestedValue: 700m
     reporter: kernel-gossip-operator
     requestWithoutLimitCores: 0.075
     templateLimitCores: 0.15
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0881
+      cpuUsageCores: 0.0843
       impact:
-        queueSeconds: 0.5719
+        queueSeconds: 0.7132
         type: QueuedWork
       limitCores: 0.15
-      neededCPULimitCores: 1.1
-      periodSeconds: 276
+      neededCPULimitCores: 0.85
+      periodSeconds: 217
       pod: sidekiq-5d8f7c9b6d-x7k2p
-      queueSeconds: 0.5719
+      queueSeconds: 0.7132
+      recommendedIsStep: true
       replicas: 1
-      throttlePercentage: 47.1829
+      throttlePercentage: 43.4405
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -1702,115 +1484,77 @@ items:
     namespace: default
   spec:
     containerName: tomcat
-    detectedAt: "2026-12-31T18:25:57Z"
+    detectedAt: "2027-01-01T03:58:41Z"
     evidence:
       affectedReplicas: 1
-      alertImpact:
-        delaySeconds: 0.1597
-        type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.15
       cpuRequestCores: 0.075
-      cpuUsageCores: 0.0669
-      measuredReplicas: 1
-      memoryLimitHits: 0
-      neededCPULimitCores: 0.75
+      cpuUsageCores: 0.0627
+      neededCPULimitCores: 0.65
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 276
-      readyCPUs: 0.8837
-      recommendedIsStep: true
+      periodSeconds: 60.086
+      readyCPUs: 1.89
       replicas: 1
       requests:
-        perSecond: 30.4852
-        slowestSeconds: 0.1804
-        slowestThrottledSeconds: 0.1556
-      throttleDelayLowerBoundSeconds: 0.0617
-      throttlePercentage: 11.4398
+        perSecond: 34.65
+        slowestSeconds: 0.1462
+        slowestThrottledSeconds: 0.1284
+      throttleDelayLowerBoundSeconds: 0.0512
+      throttlePercentage: 8
       worstPod: tomcat-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 11.4398
     finding: LimitTooLow
     insights:
-    - Throttled in 11.4% of periods in the last 5 minutes at a CPU limit of 150m
-    - The CPU limit delays the slowest 1% of requests by 160 ms
+    - Throttled in 8.0% of periods in the last 60 seconds at a CPU limit of 150m
+    - The CPU limit delays the slowest 1% of requests by 128 ms
     severity: warning
     workloadKind: Deployment
     workloadName: tomcat
   status:
     columns:
-      impact: latency +160ms
+      impact: latency +128ms
       limit: 150m
-      setTo: 750m
-      throttled: 11%
-      usage: 67m
+      setTo: 650m
+      throttled: 8%
+      usage: 63m
     conditions:
-    - lastTransitionTime: "2026-12-31T18:25:57Z"
-      message: the metrics in Prometheus show the problem
-      observedGeneration: 7
-      reason: Measured
+    - lastTransitionTime: "2027-01-01T03:58:41Z"
+      message: the findings of the pods show the problem
+      observedGeneration: 2
+      reason: PodFindings
       status: "True"
       type: Active
-    firstSeen: "2026-12-31T18:25:57Z"
+    firstSeen: "2027-01-01T03:58:41Z"
     impact:
-      delaySeconds: 0.1597
+      delaySeconds: 0.1284
       type: DelayedRequests
-    lastSeen: "2026-12-31T18:29:55Z"
+    lastSeen: "2027-01-01T03:59:32Z"
     limitCores: 0.15
     observations:
-    - evidence:
-        affectedReplicas: 1
-        alertImpact:
-          delaySeconds: 0.1597
-          type: DelayedRequests
-        budgetPercentage: 1
-        cpuLimitCores: 0.15
-        cpuRequestCores: 0.075
-        cpuUsageCores: 0.0669
-        measuredReplicas: 1
-        memoryLimitHits: 0
-        neededCPULimitCores: 0.75
-        neededCPULimitSource: replicas
-        nodeCPUs: 2
-        periodSeconds: 276
-        readyCPUs: 0.8837
-        recommendedIsStep: true
-        replicas: 1
-        requests:
-          perSecond: 30.4852
-          slowestSeconds: 0.1804
-          slowestThrottledSeconds: 0.1556
-        throttleDelayLowerBoundSeconds: 0.0617
-        throttlePercentage: 11.4398
-        worstPod: tomcat-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 11.4398
-      finding: LimitTooLow
-      observedAt: "2026-12-31T18:29:55Z"
-      reporter: kernel-gossip-operator
-      since: "2026-12-31T18:29:54Z"
-      source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.15
-        cpuUsageCores: 0.0651
-        neededCPULimitCores: 0.75
+        cpuUsageCores: 0.0627
+        neededCPULimitCores: 0.65
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.074
-        readyCPUs: 1.94
+        periodSeconds: 60.086
+        readyCPUs: 1.89
         requests:
-          perSecond: 30.62
-          slowestSeconds: 0.2107
-          slowestThrottledSeconds: 0.183
-        throttleDelayLowerBoundSeconds: 0.0602
-        throttlePercentage: 11.71
+          perSecond: 34.65
+          slowestSeconds: 0.1462
+          slowestThrottledSeconds: 0.1284
+        throttleDelayLowerBoundSeconds: 0.0512
+        throttlePercentage: 8
         worstPod: tomcat-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2026-12-31T18:29:38Z"
-      since: "2026-12-31T18:25:57Z"
+      observedAt: "2027-01-01T03:59:32Z"
+      since: "2027-01-01T03:58:41Z"
       source: Pods
-    observedGeneration: 7
+    observedGeneration: 2
     patch: |
       apiVersion: apps/v1
       kind: Deployment
@@ -1824,201 +1568,65 @@ items:
             - name: tomcat
               resources:
                 limits:
-                  cpu: 750m
+                  cpu: 650m
     peaks:
     - affectedReplicas: 1
-      cpuUsageCores: 0.0755
+      cpuUsageCores: 0.0674
       impact:
-        delaySeconds: 0.2031
-        lastSeen: "2026-12-31T18:26:49Z"
-        queueSeconds: 0.701
+        delaySeconds: 0.1723
+        lastSeen: "2027-01-01T03:59:32Z"
         type: DelayedRequests
       limitCores: 0.15
-      neededCPULimitCores: 0.75
+      neededCPULimitCores: 0.65
       pod: tomcat-5d8f7c9b6d-x7k2p
-      queueSeconds: 0.701
       replicas: 1
-      requestsPerSecond: 30.66
-      slowestRequestsSeconds: 0.2362
-      throttlePercentage: 16.83
+      requestsPerSecond: 34.42
+      slowestRequestsSeconds: 0.1961
+      throttlePercentage: 12.35
     phase: Active
     quotaUse:
       gcPercent: 1
       groups:
       - kind: threads
         name: http-nio-*.*.
-        percent: 75
+        percent: 69
         threads: 12
       - kind: jvm_compiler
-        percent: 24
+        percent: 28
         threads: 2
       - kind: jvm_gc
         percent: 1
         threads: 1
-      samples: 517
+      samples: 387
     recommendations:
-    - action: raise_and_remeasure
-      command: kubectl set resources deployment/tomcat -n default -c tomcat --limits=cpu=750m
+    - action: increase_cpu_limits
+      command: kubectl set resources deployment/tomcat -n default -c tomcat --limits=cpu=650m
       confidence: medium
-      effect: Only the CPU limit changes, to 750m. A rolling update replaces the pods,
+      effect: Only the CPU limit changes, to 650m. A rolling update replaces the pods,
         up to 1 at a time, and terminates each pod after its replacement is ready.
-      limitKind: Step
-      reason: This limit is a step that may be too low or too high, because throttling
-        hides the demand.
-      suggestedValue: 750m
-    reporter: kernel-gossip-operator
+      limitKind: Enough
+      predicted:
+        afterRatio: 0.01
+        beforeRatio: 0.08
+      reason: This limit is expected to be enough for the load so far. The request
+        stays, so no more CPU is reserved.
+      suggestedValue: 650m
     requestWithoutLimitCores: 0.075
     templateLimitCores: 0.15
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0669
+      cpuUsageCores: 0.0627
       impact:
-        delaySeconds: 0.1597
+        delaySeconds: 0.1284
         type: DelayedRequests
       limitCores: 0.15
-      neededCPULimitCores: 0.75
-      periodSeconds: 276
+      neededCPULimitCores: 0.65
+      periodSeconds: 60.086
       pod: tomcat-5d8f7c9b6d-x7k2p
       replicas: 1
-      requestsPerSecond: 30.4852
-      slowestRequestsSeconds: 0.1804
-      throttlePercentage: 11.4398
-- apiVersion: kernel-gossip.dev/v1alpha1
-  kind: WorkloadWhisper
-  metadata:
-    labels:
-      app.kubernetes.io/managed-by: kernel-gossip
-      kernel-gossip.dev/workload-hash: 8ec5e9e6f7
-    name: job.xz.xz
-    namespace: default
-  spec:
-    containerName: xz
-    detectedAt: "2026-12-31T18:24:56Z"
-    evidence:
-      affectedReplicas: 1
-      budgetPercentage: 1
-      cpuLimitCores: 0.02
-      cpuRequestCores: 0.01
-      curve:
-      - limitCores: 1.1
-        throttlePercentage: 1
-      measuredReplicas: 1
-      neededCPULimitSource: replicas
-      nextCPULimitCores: 1.1
-      nodeCPUs: 2
-      periodSeconds: 276
-      readyCPUs: 0.9852
-      replicas: 1
-      throttlePercentage: 100
-      worstPod: xz-x7k2p
-      worstThrottlePercentage: 100
-    finding: LimitUntold
-    insights:
-    - Throttled in 100.0% of periods in the last 5 minutes at a CPU limit of 20m
-    - The container often has more work than its limit allows, so its CPU demand is
-      not known yet
-    severity: critical
-    workloadKind: Job
-    workloadName: xz
-  status:
-    columns:
-      impact: runs longer
-      limit: 20m
-      setTo: 1100m
-      throttled: 100%
-      usage: 20m
-    conditions:
-    - lastTransitionTime: "2026-12-31T18:29:54Z"
-      message: the metrics in Prometheus show the problem
-      observedGeneration: 1
-      reason: Measured
-      status: "True"
-      type: Active
-    firstSeen: "2026-12-31T18:29:54Z"
-    impact:
-      type: SlowerBatch
-    lastSeen: "2026-12-31T18:29:54Z"
-    limitCores: 0.02
-    observations:
-    - evidence:
-        affectedReplicas: 1
-        budgetPercentage: 1
-        cpuLimitCores: 0.02
-        cpuRequestCores: 0.01
-        curve:
-        - limitCores: 1.1
-          throttlePercentage: 1
-        measuredReplicas: 1
-        neededCPULimitSource: replicas
-        nextCPULimitCores: 1.1
-        nodeCPUs: 2
-        periodSeconds: 276
-        readyCPUs: 0.9852
-        replicas: 1
-        throttlePercentage: 100
-        worstPod: xz-x7k2p
-        worstThrottlePercentage: 100
-      finding: LimitUntold
-      observedAt: "2026-12-31T18:29:54Z"
-      reporter: kernel-gossip-operator
-      since: "2026-12-31T18:29:54Z"
-      source: Prometheus
-    - confidence: medium
-      evidence:
-        affectedReplicas: 1
-        budgetPercentage: 1
-        cpuLimitCores: 0.02
-        cpuUsageCores: 0.02
-        neededCPULimitSource: replicas
-        nextCPULimitCores: 1.1
-        nodeCPUs: 2
-        periodSeconds: 60.084
-        readyCPUs: 1.06
-        throttlePercentage: 100
-        worstPod: xz-x7k2p
-      finding: LimitUntold
-      observedAt: "2026-12-31T18:29:54Z"
-      since: "2026-12-31T18:24:56Z"
-      source: Pods
-    observedGeneration: 1
-    phase: Active
-    quotaUse:
-      groups:
-      - kind: threads
-        name: xz
-        percent: 100
-        threads: 1
-      samples: 2848
-    recommendations:
-    - action: raise_and_remeasure
-      confidence: medium
-      explanation: This limit is a step that may be higher than needed, because throttling
-        hides the demand.
-      limitKind: Backlog
-      predicted:
-        afterRatio: 0.01
-        beforeRatio: 1
-      reason: This limit is a step that may be higher than needed, because throttling
-        hides the demand. The template of Job xz is immutable. Make the change where
-        the Job is created.
-      suggestedValue: 1100m
-      warnings: The template of Job xz is immutable. Make the change where the Job
-        is created.
-    reporter: kernel-gossip-operator
-    requestWithoutLimitCores: 0.01
-    templateLimitCores: 0.02
-    worstReplica:
-      affectedReplicas: 1
-      cpuUsageCores: 0.02
-      impact:
-        type: SlowerBatch
-      limitCores: 0.02
-      neededCPULimitCores: 1.1
-      periodSeconds: 276
-      pod: xz-x7k2p
-      recommendedIsStep: true
-      replicas: 1
-      throttlePercentage: 100
+      requestsPerSecond: 34.65
+      slowestRequestsSeconds: 0.1462
+      throttlePercentage: 8
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2030,22 +1638,22 @@ items:
     namespace: default
   spec:
     containerName: django
-    detectedAt: "2026-12-31T18:30:06Z"
+    detectedAt: "2027-01-01T04:01:51Z"
     evidence:
-      actualCPUCores: 0.0945
+      actualCPUCores: 0.1361
       cpuLimitCores: 0.25
       cpuRequestCores: 0.125
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.078
+      periodSeconds: 60.106
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 1.5447
-        periods: 979
+        peakCores: 0.9102
+        periods: 994
         readyCPUs: 1.98
-        throttleRatio: 0.2572
-        windowSeconds: 119.9
+        throttleRatio: 0.2676
+        windowSeconds: 120
       qosClass: Burstable
       quotaUse:
         groups:
@@ -2053,72 +1661,72 @@ items:
           name: python3
           percent: 100
           threads: 4
-        samples: 2272
+        samples: 2249
       recommendedCPULimitCores: 1.1
-      reportedCPUCores: 0.0945
-      reportedPercent: 37.8
-      reportedPercentOfLimit: 37.8
+      reportedCPUCores: 0.1248
+      reportedPercent: 49.92
+      reportedPercentOfLimit: 49.92
       requests:
-        perSecond: 6.01
-        slowestSeconds: 0.3481
-        slowestThrottledSeconds: 0.259
-      throttleDelayLowerBoundSeconds: 0.064
-      throttlePercentage: 21.05
-      throttledIdlePercent: 58.15
-      throttledRequestSeconds: 0.0791
-      throttledRequestsPercent: 27.82
-      throttledSeconds: 7.047911
+        perSecond: 6.96
+        slowestSeconds: 0.7135
+        slowestThrottledSeconds: 0.5603
+      throttleDelayLowerBoundSeconds: 0.0518
+      throttlePercentage: 43.07
+      throttledIdlePercent: 47.06
+      throttledRequestSeconds: 0.1467
+      throttledRequestsPercent: 52.57
+      throttledSeconds: 21.687408
       whatIf:
-      - high: 0.1994
+      - high: 0.1846
         limitCores: 0.375
-        low: 0.0107
-        throttleRatio: 0.0889
-      - high: 0.1194
+        low: 0.0011
+        throttleRatio: 0.0765
+      - high: 0.1095
         limitCores: 0.5
         low: 0
-        throttleRatio: 0.0432
-      - high: 0.0405
+        throttleRatio: 0.0317
+      - high: 0.0344
         limitCores: 1.1
         low: 0
-        throttleRatio: 0.0011
+        throttleRatio: 0
     insights:
-    - The CPU limit delayed 27.8% of requests, by 79 ms on average
-    - 'CPU throttling detected: 21.1% throttled'
-    - Metrics show 38% usage, kernel shows 21% throttled
-    - Threads were throttled for 7.0 s in 60 s, summed over CPUs
-    - The CPU was idle for 58% of the throttled time
+    - The CPU limit delayed 52.6% of requests, by 147 ms on average
+    - 'CPU throttling detected: 43.1% throttled'
+    - Metrics show 50% usage, kernel shows 43% throttled
+    - Threads were throttled for 21.7 s in 60 s, summed over CPUs
+    - Other workloads used the CPU for 53% of the throttled time
     nodeName: node
     podName: django-5d8f7c9b6d-x7k2p
-    podUID: 82ffe5ef-f505-4c52-b3f0-623ec330e71e
+    podUID: 8c3d1eea-232d-4f4d-aef5-402352e206fe
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/django
   status:
     columns:
-      impact: latency +259ms
+      impact: latency +560ms
       limit: 250m
       setTo: 1100m
-      throttled: 21%
-      usage: 94m
+      throttled: 43%
+      usage: 136m
     conditions:
-    - lastTransitionTime: "2026-12-31T18:25:56Z"
+    - lastTransitionTime: "2027-01-01T03:58:31Z"
       message: reported by at least one source and not resolved
       observedGeneration: 3
       reason: Signalled
       status: "True"
       type: Active
-    - lastTransitionTime: "2026-12-31T18:25:56Z"
+    - lastTransitionTime: "2027-01-01T03:58:31Z"
       message: the recommendations match the current spec
       observedGeneration: 3
       reason: AdviceGiven
       status: "True"
       type: Analysed
-    firstSeen: "2026-12-31T18:25:56Z"
+    firstSeen: "2027-01-01T03:58:31Z"
     impact:
-      delaySeconds: 0.259
+      delaySeconds: 0.5603
       type: DelayedRequests
-    lastSeen: "2026-12-31T18:30:06Z"
+    lastSeen: "2027-01-01T04:01:51Z"
     observedGeneration: 3
     occurrences: 3
     phase: Active
@@ -2131,26 +1739,28 @@ items:
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Enough
       predicted:
-        afterRatio: 0.0011
-        beforeRatio: 0.2572
-        high: 0.0405
+        afterRatio: 0
+        beforeRatio: 0.2676
+        high: 0.0344
         low: 0
-      reason: The container is throttled in 25.7% of 979 periods at 250m. At 1100m,
-        the prediction is 0.1% (likely 0.0% to 4.0%).
+      reason: The container is throttled in 26.8% of 994 periods at 250m. At 1100m,
+        the prediction is 0.0% (likely 0.0% to 3.4%). The request stays, so no more
+        CPU is reserved.
       suggestedValue: 1100m
-    - action: remove_cpu_limit
-      confidence: low
-      reason: Without a limit, bursts can use idle CPU. On a busy node, the CPU request
-        sets the container's share, but a small request can still mean long waits.
-        The container may then use about 1545m instead of 250m in its busiest period,
-        which can delay neighbors on a full node. A LimitRange or a ResourceQuota
-        may require a limit. A Guaranteed pod becomes Burstable. A limit can't be
-        removed in place, so change the pod template. kernel-gossip gives no CPU limit
-        advice for a container without a limit.
+    - action: review_resource_requests
+      confidence: medium
+      reason: The CPU request determines where the pod is scheduled, and how much
+        CPU it gets on a busy node. Request at least 150m, because the container uses
+        136m while it is throttled.
+      suggestedValue: 150m
+    - action: spread_load
+      confidence: medium
+      reason: Other workloads on the node use the CPU. Spread the load with topology
+        spread constraints, pod anti-affinity, more replicas or more nodes.
     sources:
     - active: true
       name: ebpf
-      observedAt: "2026-12-31T18:30:06.763260Z"
+      observedAt: "2027-01-01T04:01:51.838497Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2162,63 +1772,63 @@ items:
     namespace: default
   spec:
     containerName: etcd
-    detectedAt: "2026-12-31T18:26:56Z"
+    detectedAt: "2027-01-01T04:02:29Z"
     evidence:
-      actualCPUCores: 0.0399
+      actualCPUCores: 0.0526
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.083
+      periodSeconds: 60.167
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 0.281
-        periods: 600
-        readyCPUs: 1.97
-        throttleRatio: 0.125
-        windowSeconds: 60
+        peakCores: 0.3276
+        periods: 1200
+        readyCPUs: 1.98
+        throttleRatio: 0.1975
+        windowSeconds: 120
       qosClass: Burstable
-      queueSeconds: 0.1169
+      queueSeconds: 0.1331
       quotaUse:
         groups:
         - kind: threads
           name: etcd
           percent: 100
-          threads: 5
-        samples: 567
+          threads: 6
+        samples: 1556
       recommendedCPULimitCores: 0.35
       recommendedIsStep: true
-      reportedCPUCores: 0.0357
-      reportedPercent: 35.7
-      reportedPercentOfLimit: 35.7
+      reportedCPUCores: 0.0494
+      reportedPercent: 49.4
+      reportedPercentOfLimit: 49.4
       requests:
-        perSecond: 58.42
+        perSecond: 63.67
       requestsWithheld: multiplexed
-      throttleDelayLowerBoundSeconds: 0.0669
-      throttlePercentage: 10.02
-      throttledIdlePercent: 56.44
-      throttledSeconds: 4.201567
+      throttleDelayLowerBoundSeconds: 0.0497
+      throttlePercentage: 22.63
+      throttledIdlePercent: 36.87
+      throttledSeconds: 13.245822
       whatIf:
-      - high: 0.1313
+      - high: 0.1325
         limitCores: 0.15
         low: 0
-        throttleRatio: 0.0456
-      - high: 0.0832
+        throttleRatio: 0.0493
+      - high: 0.0851
         limitCores: 0.2
         low: 0
-        throttleRatio: 0.0186
+        throttleRatio: 0.021
     insights:
-    - 'CPU throttling detected: 10.0% throttled'
-    - Metrics show 36% usage, kernel shows 10% throttled
-    - Threads were throttled for 4.2 s in 60 s, summed over CPUs
-    - The CPU limit delays the slowest 1% of incoming work by at least 66 ms
+    - 'CPU throttling detected: 22.6% throttled'
+    - Metrics show 49% usage, kernel shows 23% throttled
+    - Threads were throttled for 13.2 s in 60 s, summed over CPUs
+    - The CPU limit delays the slowest 1% of incoming work by at least 49 ms
     - Request latency is not measured because more than 10% of requests overlap on
       their connection (HTTP/2, gRPC) or arrive slowly
-    - The CPU was idle for 56% of the throttled time
+    - Other workloads used the CPU for 63% of the throttled time
     nodeName: node
     podName: etcd-5d8f7c9b6d-x7k2p
-    podUID: 40f0a2e3-de1a-4698-a475-1130f446c4cb
+    podUID: ba4447d0-f026-4312-9fcb-27e90476228a
     severity: warning
     signalType: cpu_throttle
     source: ebpf
@@ -2227,56 +1837,59 @@ items:
     columns:
       impact: delayed, queued ~100ms
       limit: 100m
-      setTo: 350m
-      throttled: 10%
-      usage: 40m
+      setTo: 300m
+      throttled: 23%
+      usage: 53m
     conditions:
-    - lastTransitionTime: "2026-12-31T18:25:56Z"
+    - lastTransitionTime: "2027-01-01T03:58:31Z"
       message: reported by at least one source and not resolved
-      observedGeneration: 2
+      observedGeneration: 4
       reason: Signalled
       status: "True"
       type: Active
-    - lastTransitionTime: "2026-12-31T18:25:56Z"
+    - lastTransitionTime: "2027-01-01T03:58:31Z"
       message: the recommendations match the current spec
-      observedGeneration: 2
+      observedGeneration: 4
       reason: AdviceGiven
       status: "True"
       type: Analysed
-    firstSeen: "2026-12-31T18:25:56Z"
+    firstSeen: "2027-01-01T03:58:31Z"
     impact:
-      delaySeconds: 0.0669
+      delaySeconds: 0.0497
       lowerBound: true
-      queueSeconds: 0.1169
+      queueSeconds: 0.1331
       type: DelayedRequests
-    lastSeen: "2026-12-31T18:26:56Z"
-    observedGeneration: 2
-    occurrences: 2
+    lastSeen: "2027-01-01T04:02:30Z"
+    observedGeneration: 4
+    occurrences: 4
     phase: Active
     recommendations:
     - action: raise_and_remeasure
       command: kubectl patch pod etcd-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"etcd","resources":{"limits":{"cpu":"350m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"etcd","resources":{"limits":{"cpu":"300m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 350m. The container is resized without
+      effect: Only the CPU limit changes, to 300m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Step
-      reason: This limit is a step that may be too low or too high, because throttling
-        hides the demand.
-      suggestedValue: 350m
-    - action: remove_cpu_limit
-      confidence: low
-      reason: Without a limit, bursts can use idle CPU. On a busy node, the CPU request
-        sets the container's share, but a small request can still mean long waits.
-        The container may then use about 281m instead of 100m in its busiest period,
-        which can delay neighbors on a full node. A LimitRange or a ResourceQuota
-        may require a limit. A Guaranteed pod becomes Burstable. A limit can't be
-        removed in place, so change the pod template. kernel-gossip gives no CPU limit
-        advice for a container without a limit.
+      reason: This limit applies to all replicas of deployment/etcd. It is based on
+        the replica that needs the most. This limit is a step that may be too low
+        or too high, because throttling hides the demand. The request stays, so no
+        more CPU is reserved.
+      suggestedValue: 300m
+    - action: review_resource_requests
+      confidence: medium
+      reason: The CPU request determines where the pod is scheduled, and how much
+        CPU it gets on a busy node. Request at least 60m, because the container uses
+        53m while it is throttled.
+      suggestedValue: 60m
+    - action: spread_load
+      confidence: medium
+      reason: Other workloads on the node use the CPU. Spread the load with topology
+        spread constraints, pod anti-affinity, more replicas or more nodes.
     sources:
     - active: true
       name: ebpf
-      observedAt: "2026-12-31T18:26:56.509755Z"
+      observedAt: "2027-01-01T04:02:29.889619Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2288,22 +1901,22 @@ items:
     namespace: default
   spec:
     containerName: haproxy
-    detectedAt: "2026-12-31T18:27:36Z"
+    detectedAt: "2027-01-01T04:01:54Z"
     evidence:
-      actualCPUCores: 0.0619
+      actualCPUCores: 0.0755
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.08
+      periodSeconds: 60.1
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 0.6218
-        periods: 592
-        readyCPUs: 1.93
-        throttleRatio: 0.3487
-        windowSeconds: 60
+        peakCores: 0.2909
+        periods: 1198
+        readyCPUs: 1.95
+        throttleRatio: 0.2425
+        windowSeconds: 120
       qosClass: Burstable
       quotaUse:
         groups:
@@ -2311,97 +1924,96 @@ items:
           name: haproxy
           percent: 100
           threads: 2
-        samples: 1380
-      recommendedCPULimitCores: 0.4
+        samples: 2385
+      recommendedCPULimitCores: 0.3
       recommendedIsStep: true
-      reportedCPUCores: 0.0675
-      reportedPercent: 67.5
-      reportedPercentOfLimit: 67.5
+      reportedCPUCores: 0.0805
+      reportedPercent: 80.5
+      reportedPercentOfLimit: 80.5
       requests:
-        perSecond: 27.13
-        slowestSeconds: 0.1582
-        slowestThrottledSeconds: 0.1529
-      throttleDelayLowerBoundSeconds: 0.055
-      throttlePercentage: 20.57
-      throttledIdlePercent: 58.96
-      throttledRequestSeconds: 0.0427
-      throttledRequestsPercent: 15.56
-      throttledSeconds: 6.712149
+        perSecond: 30.58
+        slowestSeconds: 0.2563
+        slowestThrottledSeconds: 0.2398
+      throttleDelayLowerBoundSeconds: 0.0545
+      throttlePercentage: 44
+      throttledIdlePercent: 44.69
+      throttledRequestSeconds: 0.07
+      throttledRequestsPercent: 37.43
+      throttledSeconds: 20.016464
       whatIf:
       - high: 1
         limitCores: 0.05
-        low: 0.9655
+        low: 0.9678
         throttleRatio: 1
-      - high: 0.1986
+      - high: 0.1279
         limitCores: 0.15
         low: 0
-        throttleRatio: 0.0676
-      - high: 0.0995
-        limitCores: 0.2
-        low: 0
-        throttleRatio: 0.019
+        throttleRatio: 0.0346
     insights:
-    - The CPU limit delayed 15.6% of requests, by 43 ms on average
-    - 'CPU throttling detected: 20.6% throttled'
-    - Metrics show 68% usage, kernel shows 21% throttled
-    - Threads were throttled for 6.7 s in 60 s, summed over CPUs
-    - The CPU was idle for 59% of the throttled time
+    - The CPU limit delayed 37.4% of requests, by 70 ms on average
+    - 'CPU throttling detected: 44.0% throttled'
+    - Threads were throttled for 20.0 s in 60 s, summed over CPUs
+    - Other workloads used the CPU for 55% of the throttled time
     nodeName: node
     podName: haproxy-5d8f7c9b6d-x7k2p
-    podUID: 8e1e0815-a4fb-444a-92f6-5ae864405062
+    podUID: 7f2a0e9a-cd0e-4bf2-a148-dad9e0ea2acd
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/haproxy
   status:
     columns:
-      impact: latency +153ms
+      impact: latency +240ms
       limit: 100m
-      setTo: 400m
-      throttled: 21%
-      usage: 62m
+      setTo: 300m
+      throttled: 44%
+      usage: 76m
     conditions:
-    - lastTransitionTime: "2026-12-31T18:25:55Z"
+    - lastTransitionTime: "2027-01-01T03:58:34Z"
       message: reported by at least one source and not resolved
       observedGeneration: 4
       reason: Signalled
       status: "True"
       type: Active
-    - lastTransitionTime: "2026-12-31T18:25:55Z"
+    - lastTransitionTime: "2027-01-01T03:58:34Z"
       message: the recommendations match the current spec
       observedGeneration: 4
       reason: AdviceGiven
       status: "True"
       type: Analysed
-    firstSeen: "2026-12-31T18:25:55Z"
+    firstSeen: "2027-01-01T03:58:34Z"
     impact:
-      delaySeconds: 0.1529
+      delaySeconds: 0.2398
       type: DelayedRequests
-    lastSeen: "2026-12-31T18:27:36Z"
+    lastSeen: "2027-01-01T04:01:54Z"
     observedGeneration: 4
     occurrences: 4
     phase: Active
     recommendations:
     - action: raise_and_remeasure
       command: kubectl patch pod haproxy-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"haproxy","resources":{"limits":{"cpu":"400m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"haproxy","resources":{"limits":{"cpu":"300m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 400m. The container is resized without
+      effect: Only the CPU limit changes, to 300m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
-        hides the demand.
-      suggestedValue: 400m
+        hides the demand. The request stays, so no more CPU is reserved.
+      suggestedValue: 300m
     - action: review_resource_requests
       confidence: medium
       reason: The CPU request determines where the pod is scheduled, and how much
-        CPU it gets on a busy node. Request at least 70m, because the container uses
-        62m while it is throttled.
-      suggestedValue: 70m
+        CPU it gets on a busy node. Request at least 80m, because the container uses
+        76m while it is throttled.
+      suggestedValue: 80m
+    - action: spread_load
+      confidence: medium
+      reason: Other workloads on the node use the CPU. Spread the load with topology
+        spread constraints, pod anti-affinity, more replicas or more nodes.
     sources:
     - active: true
       name: ebpf
-      observedAt: "2026-12-31T18:27:36.567086Z"
+      observedAt: "2027-01-01T04:01:54.843484Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2413,56 +2025,56 @@ items:
     namespace: default
   spec:
     containerName: knot
-    detectedAt: "2026-12-31T18:26:56Z"
+    detectedAt: "2027-01-01T04:00:01Z"
     evidence:
-      actualCPUCores: 0.0229
+      actualCPUCores: 0.0234
       cpuLimitCores: 0.05
       cpuRequestCores: 0.025
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.083
+      periodSeconds: 60.084
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 0.2569
-        periods: 555
-        readyCPUs: 1.9
-        throttleRatio: 0.3225
+        peakCores: 0.1402
+        periods: 545
+        readyCPUs: 1.53
+        throttleRatio: 0.2716
         windowSeconds: 60
       qosClass: Burstable
-      queueSeconds: 0.2832
+      queueSeconds: 0.2825
       quotaUse:
         groups:
         - kind: threads
           name: knotd
           percent: 100
-          threads: 3
-        samples: 847
-      recommendedCPULimitCores: 0.2
+          threads: 5
+        samples: 890
+      recommendedCPULimitCores: 0.15
       recommendedIsStep: true
-      reportedCPUCores: 0.0208
-      reportedPercent: 41.6
-      reportedPercentOfLimit: 41.6
-      throttlePercentage: 31.64
-      throttledIdlePercent: 52.58
-      throttledSeconds: 8.247624
+      reportedCPUCores: 0.0287
+      reportedPercent: 57.4
+      reportedPercentOfLimit: 57.4
+      throttlePercentage: 33.02
+      throttledIdlePercent: 52.26
+      throttledSeconds: 11.739371
       whatIf:
-      - high: 0.2051
+      - high: 0.1423
         limitCores: 0.075
-        low: 0.0058
-        throttleRatio: 0.0869
-      - high: 0.1252
+        low: 0
+        throttleRatio: 0.0472
+      - high: 0.0738
         limitCores: 0.1
         low: 0
-        throttleRatio: 0.0386
+        throttleRatio: 0.0105
     insights:
-    - 'CPU throttling detected: 31.6% throttled'
-    - Metrics show 42% usage, kernel shows 32% throttled
-    - Threads were throttled for 8.2 s in 60 s, summed over CPUs
-    - The CPU was idle for 53% of the throttled time
+    - 'CPU throttling detected: 33.0% throttled'
+    - Metrics show 57% usage, kernel shows 33% throttled
+    - Threads were throttled for 11.7 s in 60 s, summed over CPUs
+    - The CPU was idle for 52% of the throttled time
     nodeName: node
     podName: knot-5d8f7c9b6d-x7k2p
-    podUID: 4b1eaf49-1e20-4fd8-80f9-974bc95c45b0
+    podUID: 484bc5c8-40c2-487e-9cee-0af570d64470
     severity: info
     signalType: cpu_throttle
     source: ebpf
@@ -2471,46 +2083,46 @@ items:
     columns:
       impact: queued ~300ms
       limit: 50m
-      setTo: 200m
-      throttled: 32%
+      setTo: 150m
+      throttled: 33%
       usage: 23m
     conditions:
-    - lastTransitionTime: "2026-12-31T18:25:56Z"
+    - lastTransitionTime: "2027-01-01T03:58:31Z"
       message: reported by at least one source and not resolved
-      observedGeneration: 2
+      observedGeneration: 4
       reason: Signalled
       status: "True"
       type: Active
-    - lastTransitionTime: "2026-12-31T18:25:56Z"
+    - lastTransitionTime: "2027-01-01T03:58:31Z"
       message: the recommendations match the current spec
-      observedGeneration: 2
+      observedGeneration: 4
       reason: AdviceGiven
       status: "True"
       type: Analysed
-    firstSeen: "2026-12-31T18:25:56Z"
+    firstSeen: "2027-01-01T03:58:31Z"
     impact:
-      queueSeconds: 0.2832
+      queueSeconds: 0.2825
       type: QueuedWork
-    lastSeen: "2026-12-31T18:26:56Z"
-    observedGeneration: 2
-    occurrences: 2
+    lastSeen: "2027-01-01T04:00:01Z"
+    observedGeneration: 4
+    occurrences: 4
     phase: Active
     recommendations:
     - action: raise_and_remeasure
       command: kubectl patch pod knot-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"knot","resources":{"limits":{"cpu":"200m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"knot","resources":{"limits":{"cpu":"150m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 200m. The container is resized without
+      effect: Only the CPU limit changes, to 150m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
-        hides the demand.
-      suggestedValue: 200m
+        hides the demand. The request stays, so no more CPU is reserved.
+      suggestedValue: 150m
     - action: remove_cpu_limit
       confidence: low
       reason: Without a limit, bursts can use idle CPU. On a busy node, the CPU request
         sets the container's share, but a small request can still mean long waits.
-        The container may then use about 257m instead of 50m in its busiest period,
+        The container may then use about 140m instead of 50m in its busiest period,
         which can delay neighbors on a full node. A LimitRange or a ResourceQuota
         may require a limit. A Guaranteed pod becomes Burstable. A limit can't be
         removed in place, so change the pod template. kernel-gossip gives no CPU limit
@@ -2519,12 +2131,12 @@ items:
       confidence: medium
       reason: The CPU request determines where the pod is scheduled, and how much
         CPU it gets on a busy node. Request at least 30m, because the container uses
-        24m while it is throttled.
+        23m while it is throttled.
       suggestedValue: 30m
     sources:
     - active: true
       name: ebpf
-      observedAt: "2026-12-31T18:26:56.509755Z"
+      observedAt: "2027-01-01T04:00:01.679505Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2536,123 +2148,122 @@ items:
     namespace: default
   spec:
     containerName: php
-    detectedAt: "2026-12-31T18:27:54Z"
+    detectedAt: "2027-01-01T04:02:19Z"
     evidence:
-      actualCPUCores: 0.0721
+      actualCPUCores: 0.0973
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.112
+      periodSeconds: 60.087
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 1.9617
-        periods: 1119
+        peakCores: 1.9887
+        periods: 1159
         readyCPUs: 1.99
-        throttleRatio: 0.5573
+        throttleRatio: 0.6615
         windowSeconds: 120
       qosClass: Burstable
       quotaUse:
         groups:
         - kind: threads
           name: php-fpm8.2
-          percent: 95
+          percent: 94
           threads: 6
         - kind: threads
           name: nginx
-          percent: 5
+          percent: 6
           threads: 2
-        samples: 3616
-      recommendedCPULimitCores: 1.1
-      reportedCPUCores: 0.0829
-      reportedPercent: 82.9
-      reportedPercentOfLimit: 82.9
+        samples: 7681
+      recommendedCPULimitCores: 1.9
+      recommendedIsStep: true
+      reportedCPUCores: 0.0994
+      reportedPercent: 99.4
+      reportedPercentOfLimit: 99.4
       requests:
-        perSecond: 9.13
-        slowestSeconds: 1.3529
-        slowestThrottledSeconds: 1.2583
-      throttleDelayLowerBoundSeconds: 0.091
-      throttlePercentage: 60.96
-      throttledIdlePercent: 58.42
-      throttledRequestSeconds: 0.3294
-      throttledRequestsPercent: 61.22
-      throttledSeconds: 43.663667
+        perSecond: 11.71
+        slowestSeconds: 5.4348
+        slowestThrottledSeconds: 4.4955
+      saturated: true
+      throttleDelayLowerBoundSeconds: 0.0932
+      throttlePercentage: 96.49
+      throttledIdlePercent: 44.42
+      throttledRequestSeconds: 2.555
+      throttledRequestsPercent: 97.48
+      throttledSeconds: 94.858516
       whatIf:
       - high: 1
         limitCores: 0.05
-        low: 0.9676
+        low: 0.9677
         throttleRatio: 1
-      - high: 0.0568
-        limitCores: 1.1
-        low: 0
-        throttleRatio: 0.0052
     insights:
-    - The CPU limit delayed 61.2% of requests, by 329 ms on average
-    - 'CPU throttling detected: 61.0% throttled'
-    - Threads were throttled for 43.7 s in 60 s, summed over CPUs
-    - The CPU was idle for 58% of the throttled time
+    - The CPU limit delayed 97.5% of requests, by 2555 ms on average
+    - 'CPU throttling detected: 96.5% throttled'
+    - Application experiencing severe resource starvation
+    - Threads were throttled for 94.9 s in 60 s, summed over CPUs
+    - Other workloads used the CPU for 56% of the throttled time
     nodeName: node
     podName: php-5d8f7c9b6d-x7k2p
-    podUID: 97da257e-f3e8-4555-bd10-7020d318ea8e
-    severity: warning
+    podUID: c62e7526-a650-4c79-8fd0-0cf1db03378b
+    severity: critical
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/php
   status:
     columns:
-      impact: latency +1.3s
+      impact: latency +4.5s, saturated
       limit: 100m
-      setTo: 1100m
-      throttled: 61%
-      usage: 72m
+      setTo: 1500m
+      throttled: 96%
+      usage: 97m
     conditions:
-    - lastTransitionTime: "2026-12-31T18:24:57Z"
+    - lastTransitionTime: "2027-01-01T03:58:20Z"
       message: reported by at least one source and not resolved
-      observedGeneration: 6
+      observedGeneration: 8
       reason: Signalled
       status: "True"
       type: Active
-    - lastTransitionTime: "2026-12-31T18:24:57Z"
+    - lastTransitionTime: "2027-01-01T03:58:20Z"
       message: the recommendations match the current spec
-      observedGeneration: 6
+      observedGeneration: 8
       reason: AdviceGiven
       status: "True"
       type: Analysed
-    firstSeen: "2026-12-31T18:24:57Z"
+    firstSeen: "2027-01-01T03:58:20Z"
     impact:
-      delaySeconds: 1.2583
+      delaySeconds: 4.4955
+      saturated: true
       type: DelayedRequests
-    lastSeen: "2026-12-31T18:27:54Z"
-    observedGeneration: 6
-    occurrences: 6
+    lastSeen: "2027-01-01T04:02:19Z"
+    observedGeneration: 8
+    occurrences: 8
     phase: Active
     recommendations:
     - action: increase_cpu_limits
       command: kubectl patch pod php-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"php","resources":{"limits":{"cpu":"1100m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"php","resources":{"limits":{"cpu":"1500m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 1100m. The container is resized without
+      effect: Only the CPU limit changes, to 1500m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Enough
-      predicted:
-        afterRatio: 0.0052
-        beforeRatio: 0.5573
-        high: 0.0568
-        low: 0
-      reason: The container is throttled in 55.7% of 1119 periods at 100m. At 1100m,
-        the prediction is 0.5% (likely 0.0% to 5.7%).
-      suggestedValue: 1100m
+      reason: This limit applies to all replicas of deployment/php. It is based on
+        the replica that needs the most. The request stays, so no more CPU is reserved.
+      suggestedValue: 1500m
     - action: review_resource_requests
       confidence: medium
       reason: The CPU request determines where the pod is scheduled, and how much
-        CPU it gets on a busy node. Request at least 80m, because the container uses
-        72m while it is throttled.
-      suggestedValue: 80m
+        CPU it gets on a busy node. Request at least 100m, because the container uses
+        97m while it is throttled.
+      suggestedValue: 100m
+    - action: spread_load
+      confidence: medium
+      reason: Other workloads on the node use the CPU. Spread the load with topology
+        spread constraints, pod anti-affinity, more replicas or more nodes.
     sources:
     - active: true
       name: ebpf
-      observedAt: "2026-12-31T18:27:54.594625Z"
+      observedAt: "2027-01-01T04:02:19.877449Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2664,22 +2275,22 @@ items:
     namespace: default
   spec:
     containerName: prometheus
-    detectedAt: "2026-12-31T18:29:55Z"
+    detectedAt: "2027-01-01T04:02:33Z"
     evidence:
-      actualCPUCores: 0.0729
+      actualCPUCores: 0.0866
       cpuLimitCores: 0.2
       cpuRequestCores: 0.1
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.082
+      periodSeconds: 60.085
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 0.9858
-        periods: 1113
+        peakCores: 0.8874
+        periods: 1136
         readyCPUs: 1.97
-        throttleRatio: 0.1815
-        windowSeconds: 120
+        throttleRatio: 0.2267
+        windowSeconds: 120.2
       qosClass: Burstable
       quotaUse:
         groups:
@@ -2687,104 +2298,100 @@ items:
           name: prometheus
           percent: 100
           threads: 5
-        samples: 1702
-      recommendedCPULimitCores: 1.3
-      reportedCPUCores: 0.0585
-      reportedPercent: 29.25
-      reportedPercentOfLimit: 29.25
+        samples: 1803
+      recommendedCPULimitCores: 0.85
+      reportedCPUCores: 0.0806
+      reportedPercent: 40.3
+      reportedPercentOfLimit: 40.3
       requests:
-        perSecond: 11.71
-        slowestSeconds: 0.4688
-        slowestThrottledSeconds: 0.3595
-      throttleDelayLowerBoundSeconds: 0.0559
-      throttlePercentage: 16.52
-      throttledIdlePercent: 57.92
-      throttledRequestSeconds: 0.094
-      throttledRequestsPercent: 15.75
-      throttledSeconds: 8.015797
+        perSecond: 12.77
+        slowestSeconds: 0.5321
+        slowestThrottledSeconds: 0.4004
+      throttleDelayLowerBoundSeconds: 0.0586
+      throttlePercentage: 23.24
+      throttledIdlePercent: 41.92
+      throttledRequestSeconds: 0.0941
+      throttledRequestsPercent: 23.96
+      throttledSeconds: 11.207132
       whatIf:
-      - high: 0.1527
+      - high: 0.1574
         limitCores: 0.3
-        low: 0.0053
-        throttleRatio: 0.0675
-      - high: 0.0993
+        low: 0.0044
+        throttleRatio: 0.072
+      - high: 0.1022
         limitCores: 0.4
         low: 0
-        throttleRatio: 0.0374
-      - high: 0.0324
-        limitCores: 1.3
+        throttleRatio: 0.0384
+      - high: 0.0467
+        limitCores: 0.85
         low: 0
-        throttleRatio: 0
+        throttleRatio: 0.0008
     insights:
-    - The CPU limit delayed 15.8% of requests, by 94 ms on average
-    - 'CPU throttling detected: 16.5% throttled'
-    - Metrics show 29% usage, kernel shows 17% throttled
-    - Threads were throttled for 8.0 s in 60 s, summed over CPUs
-    - The CPU was idle for 58% of the throttled time
+    - The CPU limit delayed 24.0% of requests, by 94 ms on average
+    - 'CPU throttling detected: 23.2% throttled'
+    - Metrics show 40% usage, kernel shows 23% throttled
+    - Threads were throttled for 11.2 s in 60 s, summed over CPUs
+    - Other workloads used the CPU for 58% of the throttled time
     nodeName: node
     podName: prometheus-5d8f7c9b6d-x7k2p
-    podUID: fe3effa6-4d3d-4f80-99c7-2aa92719492f
+    podUID: 8464ad0a-155b-4661-9ec7-d7367b338827
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/prometheus
   status:
     columns:
-      impact: latency +360ms
+      impact: latency +400ms
       limit: 200m
-      setTo: 1300m
-      throttled: 17%
-      usage: 73m
+      setTo: 850m
+      throttled: 23%
+      usage: 87m
     conditions:
-    - lastTransitionTime: "2026-12-31T18:25:58Z"
+    - lastTransitionTime: "2027-01-01T03:58:33Z"
       message: reported by at least one source and not resolved
       observedGeneration: 4
       reason: Signalled
       status: "True"
       type: Active
-    - lastTransitionTime: "2026-12-31T18:25:58Z"
+    - lastTransitionTime: "2027-01-01T03:58:33Z"
       message: the recommendations match the current spec
       observedGeneration: 4
       reason: AdviceGiven
       status: "True"
       type: Analysed
-    firstSeen: "2026-12-31T18:25:58Z"
+    firstSeen: "2027-01-01T03:58:33Z"
     impact:
-      delaySeconds: 0.3595
+      delaySeconds: 0.4004
       type: DelayedRequests
-    lastSeen: "2026-12-31T18:29:55Z"
+    lastSeen: "2027-01-01T04:02:33Z"
     observedGeneration: 4
     occurrences: 4
     phase: Active
     recommendations:
     - action: increase_cpu_limits
       command: kubectl patch pod prometheus-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"prometheus","resources":{"limits":{"cpu":"1300m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"prometheus","resources":{"limits":{"cpu":"850m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 1300m. The container is resized without
+      effect: Only the CPU limit changes, to 850m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Enough
       predicted:
-        afterRatio: 0
-        beforeRatio: 0.1815
-        high: 0.0324
+        afterRatio: 0.0008
+        beforeRatio: 0.2267
+        high: 0.0467
         low: 0
-      reason: The container is throttled in 18.1% of 1113 periods at 200m. At 1300m,
-        the prediction is 0.0% (likely 0.0% to 3.2%).
-      suggestedValue: 1300m
-    - action: remove_cpu_limit
-      confidence: low
-      reason: Without a limit, bursts can use idle CPU. On a busy node, the CPU request
-        sets the container's share, but a small request can still mean long waits.
-        The container may then use about 986m instead of 200m in its busiest period,
-        which can delay neighbors on a full node. A LimitRange or a ResourceQuota
-        may require a limit. A Guaranteed pod becomes Burstable. A limit can't be
-        removed in place, so change the pod template. kernel-gossip gives no CPU limit
-        advice for a container without a limit.
+      reason: The container is throttled in 22.7% of 1136 periods at 200m. At 850m,
+        the prediction is 0.1% (likely 0.0% to 4.7%). The request stays, so no more
+        CPU is reserved.
+      suggestedValue: 850m
+    - action: spread_load
+      confidence: medium
+      reason: Other workloads on the node use the CPU. Spread the load with topology
+        spread constraints, pod anti-affinity, more replicas or more nodes.
     sources:
     - active: true
       name: ebpf
-      observedAt: "2026-12-31T18:29:55.752495Z"
+      observedAt: "2027-01-01T04:02:33.895022Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2796,22 +2403,22 @@ items:
     namespace: default
   spec:
     containerName: puma
-    detectedAt: "2026-12-31T18:29:06Z"
+    detectedAt: "2027-01-01T04:01:22Z"
     evidence:
-      actualCPUCores: 0.0423
+      actualCPUCores: 0.0472
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.073
+      periodSeconds: 60.087
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 0.3822
-        periods: 1158
+        peakCores: 0.3716
+        periods: 1174
         readyCPUs: 1
-        throttleRatio: 0.1592
-        windowSeconds: 120.3
+        throttleRatio: 0.1491
+        windowSeconds: 120
       qosClass: Burstable
       quotaUse:
         groups:
@@ -2823,102 +2430,97 @@ items:
           name: puma reactor
           percent: 2
           threads: 1
-        samples: 1577
-      recommendedCPULimitCores: 0.55
+        samples: 1391
+      recommendedCPULimitCores: 0.35
       recommendedIsStep: true
-      reportedCPUCores: 0.0416
-      reportedPercent: 41.6
-      reportedPercentOfLimit: 41.6
+      reportedCPUCores: 0.0522
+      reportedPercent: 52.2
+      reportedPercentOfLimit: 52.2
       requests:
-        perSecond: 9.75
-        slowestSeconds: 0.4434
-        slowestThrottledSeconds: 0.3715
-      throttleDelayLowerBoundSeconds: 0.0624
-      throttlePercentage: 21.32
-      throttledIdlePercent: 55.8
-      throttledRequestSeconds: 0.0975
-      throttledRequestsPercent: 24.62
-      throttledSeconds: 6.699331
+        perSecond: 11.91
+        slowestSeconds: 0.4361
+        slowestThrottledSeconds: 0.3583
+      throttleDelayLowerBoundSeconds: 0.0625
+      throttlePercentage: 23.98
+      throttledIdlePercent: 46.08
+      throttledRequestSeconds: 0.1171
+      throttledRequestsPercent: 23.76
+      throttledSeconds: 7.988528
       whatIf:
-      - high: 0.1347
+      - high: 0.1313
         limitCores: 0.15
         low: 0
-        throttleRatio: 0.0559
-      - high: 0.0878
+        throttleRatio: 0.0486
+      - high: 0.0807
         limitCores: 0.2
         low: 0
-        throttleRatio: 0.0308
+        throttleRatio: 0.0198
     insights:
-    - The CPU limit delayed 24.6% of requests, by 98 ms on average
-    - 'CPU throttling detected: 21.3% throttled'
-    - Metrics show 42% usage, kernel shows 21% throttled
-    - Threads were throttled for 6.7 s in 60 s, summed over CPUs
-    - The CPU was idle for 56% of the throttled time
+    - The CPU limit delayed 23.8% of requests, by 117 ms on average
+    - 'CPU throttling detected: 24.0% throttled'
+    - Metrics show 52% usage, kernel shows 24% throttled
+    - Threads were throttled for 8.0 s in 60 s, summed over CPUs
+    - Other workloads used the CPU for 54% of the throttled time
     nodeName: node
     podName: puma-5d8f7c9b6d-x7k2p
-    podUID: 83a232df-f529-4188-b85e-eecadf44112a
+    podUID: f2e56d92-aef0-42ab-a6af-03fa1e617be8
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/puma
   status:
     columns:
-      impact: latency +372ms
+      impact: latency +358ms
       limit: 100m
-      setTo: 550m
-      throttled: 21%
-      usage: 42m
+      setTo: 350m
+      throttled: 24%
+      usage: 47m
     conditions:
-    - lastTransitionTime: "2026-12-31T18:25:56Z"
+    - lastTransitionTime: "2027-01-01T03:58:32Z"
       message: reported by at least one source and not resolved
-      observedGeneration: 4
+      observedGeneration: 3
       reason: Signalled
       status: "True"
       type: Active
-    - lastTransitionTime: "2026-12-31T18:25:56Z"
+    - lastTransitionTime: "2027-01-01T03:58:32Z"
       message: the recommendations match the current spec
-      observedGeneration: 4
+      observedGeneration: 3
       reason: AdviceGiven
       status: "True"
       type: Analysed
-    firstSeen: "2026-12-31T18:25:56Z"
+    firstSeen: "2027-01-01T03:58:32Z"
     impact:
-      delaySeconds: 0.3715
+      delaySeconds: 0.3583
       type: DelayedRequests
-    lastSeen: "2026-12-31T18:29:06Z"
-    observedGeneration: 4
-    occurrences: 4
+    lastSeen: "2027-01-01T04:01:22Z"
+    observedGeneration: 3
+    occurrences: 3
     phase: Active
     recommendations:
     - action: raise_and_remeasure
       command: kubectl patch pod puma-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"puma","resources":{"limits":{"cpu":"550m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"puma","resources":{"limits":{"cpu":"350m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 550m. The container is resized without
+      effect: Only the CPU limit changes, to 350m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
-        hides the demand.
-      suggestedValue: 550m
-    - action: remove_cpu_limit
-      confidence: low
-      reason: Without a limit, bursts can use idle CPU. On a busy node, the CPU request
-        sets the container's share, but a small request can still mean long waits.
-        The container may then use about 382m instead of 100m in its busiest period,
-        which can delay neighbors on a full node. A LimitRange or a ResourceQuota
-        may require a limit. A Guaranteed pod becomes Burstable. A limit can't be
-        removed in place, so change the pod template. kernel-gossip gives no CPU limit
-        advice for a container without a limit.
+        hides the demand. The request stays, so no more CPU is reserved.
+      suggestedValue: 350m
     - action: review_resource_requests
       confidence: medium
       reason: The CPU request determines where the pod is scheduled, and how much
         CPU it gets on a busy node. Request at least 50m, because the container uses
-        42m while it is throttled.
+        47m while it is throttled.
       suggestedValue: 50m
+    - action: spread_load
+      confidence: medium
+      reason: Other workloads on the node use the CPU. Spread the load with topology
+        spread constraints, pod anti-affinity, more replicas or more nodes.
     sources:
     - active: true
       name: ebpf
-      observedAt: "2026-12-31T18:29:06.684223Z"
+      observedAt: "2027-01-01T04:01:22.791303Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2930,117 +2532,112 @@ items:
     namespace: default
   spec:
     containerName: sidekiq
-    detectedAt: "2026-12-31T18:29:54Z"
+    detectedAt: "2027-01-01T04:02:03Z"
     evidence:
-      actualCPUCores: 0.0934
+      actualCPUCores: 0.121
       cpuLimitCores: 0.15
       cpuRequestCores: 0.075
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.108
+      periodSeconds: 60.099
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 0.973
-        periods: 1079
-        readyCPUs: 1.18
-        throttleRatio: 0.5134
+        peakCores: 0.9585
+        periods: 1088
+        readyCPUs: 1.85
+        throttleRatio: 0.4253
         windowSeconds: 120
       qosClass: Burstable
-      queueSeconds: 0.5719
+      queueSeconds: 0.7441
       quotaUse:
         groups:
         - kind: threads
           name: processor
           percent: 100
           threads: 5
-        samples: 4772
-      recommendedCPULimitCores: 1.1
-      reportedCPUCores: 0.0747
-      reportedPercent: 49.8
-      reportedPercentOfLimit: 49.8
-      throttlePercentage: 52.14
-      throttledIdlePercent: 59.63
-      throttledSeconds: 19.224573
+        samples: 4567
+      recommendedCPULimitCores: 0.85
+      recommendedIsStep: true
+      reportedCPUCores: 0.1243
+      reportedPercent: 82.87
+      reportedPercentOfLimit: 82.87
+      throttlePercentage: 75.13
+      throttledIdlePercent: 48.98
+      throttledSeconds: 29.975691
       whatIf:
-      - high: 0.3446
+      - high: 0.2745
         limitCores: 0.225
-        low: 0.0602
-        throttleRatio: 0.1768
-      - high: 0.203
+        low: 0.0263
+        throttleRatio: 0.1293
+      - high: 0.1542
         limitCores: 0.3
-        low: 0.0161
-        throttleRatio: 0.0884
-      - high: 0.0387
-        limitCores: 1.1
         low: 0
-        throttleRatio: 0
+        throttleRatio: 0.0552
     insights:
-    - 'CPU throttling detected: 52.1% throttled'
-    - Metrics show 50% usage, kernel shows 52% throttled
-    - Threads were throttled for 19.2 s in 60 s, summed over CPUs
-    - The CPU was idle for 60% of the throttled time
+    - 'CPU throttling detected: 75.1% throttled'
+    - Threads were throttled for 30.0 s in 60 s, summed over CPUs
+    - Other workloads used the CPU for 51% of the throttled time
     nodeName: node
     podName: sidekiq-5d8f7c9b6d-x7k2p
-    podUID: a65cda3d-6a4d-4b4a-9075-f365c094826e
+    podUID: 4f52ae57-13af-46ca-8633-fbaa34bf5724
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/sidekiq
   status:
     columns:
-      impact: queued ~600ms
+      impact: queued ~700ms
       limit: 150m
-      setTo: 1100m
-      throttled: 52%
-      usage: 93m
+      setTo: 700m
+      throttled: 75%
+      usage: 121m
     conditions:
-    - lastTransitionTime: "2026-12-31T18:25:14Z"
+    - lastTransitionTime: "2027-01-01T03:58:30Z"
       message: reported by at least one source and not resolved
-      observedGeneration: 6
+      observedGeneration: 4
       reason: Signalled
       status: "True"
       type: Active
-    - lastTransitionTime: "2026-12-31T18:25:14Z"
+    - lastTransitionTime: "2027-01-01T03:58:30Z"
       message: the recommendations match the current spec
-      observedGeneration: 6
+      observedGeneration: 4
       reason: AdviceGiven
       status: "True"
       type: Analysed
-    firstSeen: "2026-12-31T18:25:14Z"
+    firstSeen: "2027-01-01T03:58:30Z"
     impact:
-      queueSeconds: 0.5719
+      queueSeconds: 0.7441
       type: QueuedWork
-    lastSeen: "2026-12-31T18:29:54Z"
-    observedGeneration: 6
-    occurrences: 6
+    lastSeen: "2027-01-01T04:02:03Z"
+    observedGeneration: 4
+    occurrences: 4
     phase: Active
     recommendations:
     - action: increase_cpu_limits
       command: kubectl patch pod sidekiq-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"sidekiq","resources":{"limits":{"cpu":"1100m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"sidekiq","resources":{"limits":{"cpu":"700m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 1100m. The container is resized without
+      effect: Only the CPU limit changes, to 700m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Enough
-      predicted:
-        afterRatio: 0
-        beforeRatio: 0.5134
-        high: 0.0387
-        low: 0
-      reason: The container is throttled in 51.3% of 1079 periods at 150m. At 1100m,
-        the prediction is 0.0% (likely 0.0% to 3.9%).
-      suggestedValue: 1100m
+      reason: This limit applies to all replicas of deployment/sidekiq. It is based
+        on the replica that needs the most. The request stays, so no more CPU is reserved.
+      suggestedValue: 700m
     - action: review_resource_requests
       confidence: medium
       reason: The CPU request determines where the pod is scheduled, and how much
-        CPU it gets on a busy node. Request at least 100m, because the container uses
-        93m while it is throttled.
-      suggestedValue: 100m
+        CPU it gets on a busy node. Request at least 150m, because the container uses
+        121m while it is throttled.
+      suggestedValue: 150m
+    - action: spread_load
+      confidence: medium
+      reason: Other workloads on the node use the CPU. Spread the load with topology
+        spread constraints, pod anti-affinity, more replicas or more nodes.
     sources:
     - active: true
       name: ebpf
-      observedAt: "2026-12-31T18:29:54.750789Z"
+      observedAt: "2027-01-01T04:02:03.857367Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -3052,126 +2649,127 @@ items:
     namespace: default
   spec:
     containerName: tomcat
-    detectedAt: "2026-12-31T18:29:37Z"
+    detectedAt: "2027-01-01T03:59:41Z"
     evidence:
-      actualCPUCores: 0.0651
+      actualCPUCores: 0.0619
       cpuLimitCores: 0.15
       cpuRequestCores: 0.075
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.074
+      periodSeconds: 60.079
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 1.6555
-        periods: 1200
-        readyCPUs: 1.94
-        throttleRatio: 0.1067
-        windowSeconds: 120
+        peakCores: 0.8381
+        periods: 591
+        readyCPUs: 1.89
+        throttleRatio: 0.11
+        windowSeconds: 59.1
       qosClass: Burstable
       quotaUse:
         gcPercent: 1
         groups:
         - kind: threads
           name: http-nio-*.*.
-          percent: 72
+          percent: 70
           threads: 12
         - kind: jvm_compiler
-          percent: 25
+          percent: 28
           threads: 2
         - kind: jvm_gc
           percent: 2
           threads: 1
-        samples: 1265
-      recommendedCPULimitCores: 0.75
-      reportedCPUCores: 0.0676
-      reportedPercent: 45.07
-      reportedPercentOfLimit: 45.07
+        samples: 440
+      recommendedCPULimitCores: 0.65
+      reportedCPUCores: 0.0629
+      reportedPercent: 41.93
+      reportedPercentOfLimit: 41.93
       requests:
-        perSecond: 30.62
-        slowestSeconds: 0.2107
-        slowestThrottledSeconds: 0.183
-      throttleDelayLowerBoundSeconds: 0.0602
-      throttlePercentage: 11.71
-      throttledIdlePercent: 58.12
-      throttledRequestSeconds: 0.0408
-      throttledRequestsPercent: 8.92
-      throttledSeconds: 4.322971
+        perSecond: 34.6
+        slowestSeconds: 0.1424
+        slowestThrottledSeconds: 0.1252
+      throttleDelayLowerBoundSeconds: 0.0512
+      throttlePercentage: 8.33
+      throttledIdlePercent: 56.3
+      throttledRequestSeconds: 0.0341
+      throttledRequestsPercent: 5.55
+      throttledSeconds: 3.069451
       whatIf:
-      - high: 0.1011
+      - high: 0.0984
         limitCores: 0.225
         low: 0
-        throttleRatio: 0.033
-      - high: 0.0681
+        throttleRatio: 0.0338
+      - high: 0.0734
         limitCores: 0.3
         low: 0
-        throttleRatio: 0.0172
-      - high: 0.0396
-        limitCores: 0.75
+        throttleRatio: 0.0167
+      - high: 0.0404
+        limitCores: 0.65
         low: 0
-        throttleRatio: 0.0033
+        throttleRatio: 0.0017
     insights:
-    - The CPU limit delayed 8.9% of requests, by 41 ms on average
-    - 'CPU throttling detected: 11.7% throttled'
-    - Metrics show 45% usage, kernel shows 12% throttled
-    - Threads were throttled for 4.3 s in 60 s, summed over CPUs
-    - The CPU was idle for 58% of the throttled time
+    - The CPU limit delayed 5.5% of requests, by 34 ms on average
+    - 'CPU throttling detected: 8.3% throttled'
+    - Metrics show 42% usage, kernel shows 8% throttled
+    - Threads were throttled for 3.1 s in 60 s, summed over CPUs
+    - The CPU was idle for 56% of the throttled time
     nodeName: node
     podName: tomcat-5d8f7c9b6d-x7k2p
-    podUID: bb4f6723-7d59-4cfc-89bc-660649281992
+    podUID: 4891b367-5072-44bf-8d77-7ba4966b4502
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/tomcat
   status:
     columns:
-      impact: latency +183ms
+      impact: latency +125ms
       limit: 150m
-      setTo: 750m
-      throttled: 12%
-      usage: 65m
+      setTo: 650m
+      throttled: 8%
+      usage: 62m
     conditions:
-    - lastTransitionTime: "2026-12-31T18:25:57Z"
+    - lastTransitionTime: "2027-01-01T03:58:41Z"
       message: reported by at least one source and not resolved
-      observedGeneration: 7
+      observedGeneration: 3
       reason: Signalled
       status: "True"
       type: Active
-    - lastTransitionTime: "2026-12-31T18:25:57Z"
+    - lastTransitionTime: "2027-01-01T03:58:41Z"
       message: the recommendations match the current spec
-      observedGeneration: 7
+      observedGeneration: 3
       reason: AdviceGiven
       status: "True"
       type: Analysed
-    firstSeen: "2026-12-31T18:25:57Z"
+    firstSeen: "2027-01-01T03:58:41Z"
     impact:
-      delaySeconds: 0.183
+      delaySeconds: 0.1252
       type: DelayedRequests
-    lastSeen: "2026-12-31T18:29:37Z"
-    observedGeneration: 7
-    occurrences: 7
+    lastSeen: "2027-01-01T03:59:41Z"
+    observedGeneration: 3
+    occurrences: 3
     phase: Active
     recommendations:
     - action: increase_cpu_limits
       command: kubectl patch pod tomcat-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"tomcat","resources":{"limits":{"cpu":"750m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"tomcat","resources":{"limits":{"cpu":"650m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 750m. The container is resized without
+      effect: Only the CPU limit changes, to 650m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Enough
       predicted:
-        afterRatio: 0.0033
-        beforeRatio: 0.1067
-        high: 0.0396
+        afterRatio: 0.0017
+        beforeRatio: 0.11
+        high: 0.0404
         low: 0
-      reason: The container is throttled in 10.7% of 1200 periods at 150m. At 750m,
-        the prediction is 0.3% (likely 0.0% to 4.0%).
-      suggestedValue: 750m
+      reason: The container is throttled in 11.0% of 591 periods at 150m. At 650m,
+        the prediction is 0.2% (likely 0.0% to 4.0%). The request stays, so no more
+        CPU is reserved.
+      suggestedValue: 650m
     - action: remove_cpu_limit
       confidence: low
       reason: Without a limit, bursts can use idle CPU. On a busy node, the CPU request
         sets the container's share, but a small request can still mean long waits.
-        The container may then use about 1656m instead of 150m in its busiest period,
+        The container may then use about 838m instead of 150m in its busiest period,
         which can delay neighbors on a full node. A LimitRange or a ResourceQuota
         may require a limit. A Guaranteed pod becomes Burstable. A limit can't be
         removed in place, so change the pod template. kernel-gossip gives no CPU limit
@@ -3179,7 +2777,7 @@ items:
     sources:
     - active: true
       name: ebpf
-      observedAt: "2026-12-31T18:29:37.722785Z"
+      observedAt: "2027-01-01T03:59:41.649492Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -3191,7 +2789,7 @@ items:
     namespace: default
   spec:
     containerName: xz
-    detectedAt: "2026-12-31T18:25:56Z"
+    detectedAt: "2027-01-01T03:58:31Z"
     evidence:
       actualCPUCores: 0.02
       cpuLimitCores: 0.02
@@ -3204,7 +2802,7 @@ items:
         outcome: saturated
         peakCores: 1
         periods: 600
-        readyCPUs: 1.06
+        readyCPUs: 1.18
         throttleRatio: 1
         windowSeconds: 60
       qosClass: Burstable
@@ -3214,14 +2812,14 @@ items:
           name: xz
           percent: 100
           threads: 1
-        samples: 596
+        samples: 574
       recommendedCPULimitCores: 1.1
-      reportedCPUCores: 0.0199
-      reportedPercent: 99.5
-      reportedPercentOfLimit: 99.5
+      reportedCPUCores: 0.0202
+      reportedPercent: 101
+      reportedPercentOfLimit: 101
       throttlePercentage: 100
-      throttledIdlePercent: 53.13
-      throttledSeconds: 58.228029
+      throttledIdlePercent: 58.71
+      throttledSeconds: 58.391399
       whatIf:
       - high: 0.0345
         limitCores: 1.1
@@ -3230,11 +2828,11 @@ items:
     insights:
     - 'CPU throttling detected: 100.0% throttled'
     - Application experiencing severe resource starvation
-    - Threads were throttled for 58.2 s in 60 s, summed over CPUs
-    - The CPU was idle for 53% of the throttled time
+    - Threads were throttled for 58.4 s in 60 s, summed over CPUs
+    - The CPU was idle for 59% of the throttled time
     nodeName: node
     podName: xz-x7k2p
-    podUID: 1e5d372f-c565-40a5-8761-97725f5f24a9
+    podUID: d0b66fb4-c87a-49ba-8c1f-40b503aa3009
     severity: critical
     signalType: cpu_throttle
     source: ebpf
@@ -3247,22 +2845,22 @@ items:
       throttled: 100%
       usage: 20m
     conditions:
-    - lastTransitionTime: "2026-12-31T18:24:56Z"
+    - lastTransitionTime: "2027-01-01T03:57:31Z"
       message: reported by at least one source and not resolved
       observedGeneration: 4
       reason: Signalled
       status: "True"
       type: Active
-    - lastTransitionTime: "2026-12-31T18:24:56Z"
+    - lastTransitionTime: "2027-01-01T03:57:31Z"
       message: the recommendations match the current spec
       observedGeneration: 4
       reason: AdviceGiven
       status: "True"
       type: Analysed
-    firstSeen: "2026-12-31T18:24:56Z"
+    firstSeen: "2027-01-01T03:57:31Z"
     impact:
       type: SlowerBatch
-    lastSeen: "2026-12-31T18:25:56Z"
+    lastSeen: "2027-01-01T03:58:31Z"
     observedGeneration: 4
     occurrences: 4
     phase: Active
@@ -3275,7 +2873,7 @@ items:
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Backlog
       reason: This limit is a step that may be higher than needed, because throttling
-        hides the demand.
+        hides the demand. The request stays, so no more CPU is reserved.
       suggestedValue: 1100m
     - action: review_resource_requests
       confidence: medium
@@ -3286,7 +2884,7 @@ items:
     sources:
     - active: true
       name: ebpf
-      observedAt: "2026-12-31T18:25:56.427680Z"
+      observedAt: "2027-01-01T03:58:31.549926Z"
 kind: List
 metadata:
   resourceVersion: ""
