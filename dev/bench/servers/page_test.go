@@ -170,6 +170,8 @@ func (s statement) formatTime() string {
 
 func (s statement) formatImpact() string {
 	switch {
+	case impact.IsSaturated(&s.Impact) && s.Impact.Type == v1alpha1.ImpactDelayedRequests:
+		return milliseconds(s.Impact.DelaySeconds) + ", saturated"
 	case impact.IsSaturated(&s.Impact):
 		return "saturated"
 	case s.Impact.QueueSeconds > 0:
