@@ -463,6 +463,11 @@ func TestCountersEqualTheKernels(t *testing.T) {
 		if len(samples) > 0 && samples[len(samples)-1].at == last.at {
 			continue
 		}
+		// After a slow reading, the exporter skips the files, and its samples repeat the old counters.
+		// Such a sample can't begin or end a window.
+		if len(samples) > 0 && samples[len(samples)-1].periods == last.periods {
+			samples = nil
+		}
 		samples = append(samples, last)
 		// Alternate between a low and a high limit, so that the ratio is neither 0 nor 1.
 		g.limit([]time.Duration{2 * time.Millisecond, 10 * time.Second}[len(samples)%2])
