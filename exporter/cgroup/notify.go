@@ -30,6 +30,10 @@ func (n *notifier) addWatch(dir string, modify bool) (int, error) {
 	mask := created | deleted | unix.IN_ONLYDIR | unix.IN_DONT_FOLLOW | unix.IN_EXCL_UNLINK
 	if modify {
 		mask |= modified
+
+		// If a process starts inside a cgroup (CLONE_INTO_CGROUP), only cgroup.events changes. The kernel
+		// reports that change only while the file's inode is cached. Cgroup v1 lacks the file.
+		_, _ = os.Lstat(dir + "/cgroup.events")
 	}
 	return unix.InotifyAddWatch(n.fd, dir, uint32(mask))
 }
