@@ -7,6 +7,8 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"os"
+	"regexp"
 	"slices"
 	"sync"
 	"testing"
@@ -26,7 +28,7 @@ func TestSeveralRequestsAtATime(t *testing.T) {
 		before := requestsOf(t, tracer, g)
 		k.send(t, "GET /100/5000?pause HTTP/1.1\r\nHost: x\r\n\r\n")
 		c.server.answer(t)
-		k.send(t, "GET /100/5000 HTTP/1.1\r\nHost: x\r\n\r\n")
+		k.sendAndAwaitRead(t, "GET /100/5000 HTTP/1.1\r\nHost: x\r\n\r\n")
 		c.server.order(t, "respond")
 		k.receive(t)
 		k.receive(t)
@@ -41,6 +43,21 @@ func TestSeveralRequestsAtATime(t *testing.T) {
 	r := overlapAndContinue(40)
 	assert.EqualValues(t, 31, r.Skipped, "the second request, and thirty of the next forty")
 	assert.EqualValues(t, 10, r.Slower(0).Count)
+}
+
+// sendAndAwaitRead sends a request during another request, and waits until the server has begun to read it.
+// Go's server reads one byte ahead. Until then, the two requests do not overlap in the server.
+func (k *kept) sendAndAwaitRead(t *testing.T, request string) {
+	k.send(t, request)
+
+	serverPort := k.RemoteAddr().(*net.TCPAddr).Port
+	clientPort := k.LocalAddr().(*net.TCPAddr).Port
+	unread := len(request) - 1
+	// The columns are the two addresses, the state, and the lengths of the send and receive queues.
+	serverSocket := regexp.MustCompile(fmt.Sprintf(`:%04X \w+:%04X \w+ \w+:%08X `, serverPort, clientPort, unread))
+
+	hasRead := func() bool { return serverSocket.Match(must(os.ReadFile("/proc/thread-self/net/tcp"))) }
+	require.Eventually(t, hasRead, time.Minute, time.Millisecond, "the server did not read ahead")
 }
 
 // Unlike most gRPC clients, this client sends no pings. Only every twentieth call overlaps with another.
