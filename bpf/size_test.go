@@ -50,7 +50,7 @@ func TestMemoryOfAllProbes(t *testing.T) {
 	assert.EventuallyWithT(t, func(c *assert.CollectT) { // the kernel frees the verifier's memory with a delay
 		after, _ := kernels()
 		mib = (after - before) / (1 << 20)
-		assert.LessOrEqual(c, mib, 32+0.5*float64(cpus))
+		assert.LessOrEqual(c, mib, 31.5+0.4*float64(cpus))
 	}, 30*time.Second, time.Second)
 	t.Logf("%.1f MiB with %d CPUs", mib, cpus)
 }
