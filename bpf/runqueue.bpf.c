@@ -43,7 +43,7 @@ struct {
 	__type(value, struct waits);
 } waits SEC(".maps");
 
-/* The state of a thread, padded to one cache line. */
+/* The state of a thread. */
 struct thread {
 	u32 pid;   /* owner of the slot; 0 if it is free */
 	u32 takers;
@@ -52,7 +52,13 @@ struct thread {
 	u64 run_delay; /* the thread's run_delay when its current wait began */
 	u64 charged;   /* the run_delay up to which the wait is already attributed to other cgroups */
 	struct began began;
-	u64 room[2];
+};
+
+/* A slot of the array below fills one cache line. The other maps do not align their values, so
+ * padding would only waste memory there. */
+struct padded_thread {
+	struct thread thread;
+	u64 padding[2];
 };
 
 /* User space increments this after a pause, which invalidates the state of all threads. */
@@ -68,7 +74,7 @@ struct {
 	__uint(max_entries, THREADS);
 	__uint(map_flags, BPF_F_MMAPABLE); /* user space clears it after a pause */
 	__type(key, u32);
-	__type(value, struct thread);
+	__type(value, struct padded_thread);
 } places SEC(".maps");
 
 /* Task storage is freed with the thread. The probe uses task storage only on Linux 6.4 and later,

@@ -59,6 +59,12 @@ type runqueueCpu struct {
 	_ [136]byte
 }
 
+type runqueuePaddedThread struct {
+	_       structs.HostLayout
+	Thread  runqueueThread
+	Padding [2]uint64
+}
+
 type runqueuePair struct {
 	_      structs.HostLayout
 	Waited uint32
@@ -83,7 +89,6 @@ type runqueueThread struct {
 		Clock uint64
 		Queue uint64
 	}
-	Room [2]uint64
 }
 
 type runqueueWaits struct {

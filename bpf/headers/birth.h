@@ -28,9 +28,10 @@ struct process {
 	u16 level; /* the depth of the runtime's PID namespace */
 };
 
+/* The traced processes. The size is the largest number of tallies in birth_calls.bpf.c. */
 struct {
 	__uint(type, BPF_MAP_TYPE_HASH);
-	__uint(max_entries, 8192);
+	__uint(max_entries, 4096);
 	__type(key, u32);
 	__type(value, struct process);
 } processes SEC(".maps");
