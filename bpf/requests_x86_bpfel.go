@@ -81,6 +81,12 @@ type requestsRequests struct {
 		End    uint64
 		Waited uint64
 	}
+	PreviousEpisode struct {
+		_      structs.HostLayout
+		Start  uint64
+		End    uint64
+		Waited uint64
+	}
 	Backlog uint64
 	OnNew   struct {
 		_       structs.HostLayout
