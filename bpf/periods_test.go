@@ -88,7 +88,11 @@ func TestRealTimeThreadsNeedNoLimit(t *testing.T) {
 		}
 		return sum
 	}
+
+	// The threads can run before their policy changes. Demand returns that time only after its period has ended.
+	awaitIdle(t, 100*time.Millisecond, g)
 	used()
+
 	before := g.stat(t).used
 	p.do(t, "burn 1 1s")
 	awaitIdle(t, 100*time.Millisecond, g)
