@@ -64,11 +64,14 @@ func (c *Cluster) StartPrometheusOperator(ctx context.Context, objects string) e
 // writes the account's tokens to the paths where a pod would find them. One token is for the API
 // server, and the other is only for kernel-gossip's operator.
 func (c *Cluster) mountAccount(ctx context.Context, name string) error {
-	token, err := c.Kubectl(ctx, "", "-n", monitoringNamespace, "create", "token", name)
+	// No kubelet renews these tokens, and all scenarios together outlast the default of an hour.
+	const lifetime = "--duration=24h"
+
+	token, err := c.Kubectl(ctx, "", "-n", monitoringNamespace, "create", "token", name, lifetime)
 	if err != nil {
 		return err
 	}
-	reports, err := c.Kubectl(ctx, "", "-n", monitoringNamespace, "create", "token", name, "--audience=kernel-gossip")
+	reports, err := c.Kubectl(ctx, "", "-n", monitoringNamespace, "create", "token", name, lifetime, "--audience=kernel-gossip")
 	if err != nil {
 		return err
 	}
