@@ -157,6 +157,14 @@ func Negligible(throttled, used float64) bool {
 	return throttled < NegligibleThrottledShare && throttled <= NegligibleSlowdown*used
 }
 
+// NearlyIdle reports whether a container uses less than a tenth of its limit. Both arguments are in cores.
+// The kernel counts periods only while a container runs, so a few probes or scrapes can throttle most of such
+// a container's periods. A throttled period uses the whole quota, so those periods are under a tenth of the time.
+func NearlyIdle(used, limit float64) bool {
+	const share = 0.1
+	return used > 0 && used < share*limit
+}
+
 // LargeShare reports whether the node has 8 or more CPUs and the limit is at least half of them. In
 // that case, using fewer threads or removing the limit is a better fix than such a high limit.
 func LargeShare(cores float64, nodeCPUs int) bool {
