@@ -57,8 +57,8 @@ func TestSteadyContainers(t *testing.T) {
 
 		"node_exporter at 250m":               {state: always(at250m)},
 		"node_exporter at 250m without rules": {story: story{noRules: true}, state: always(at250m)},
-		"node_exporter at 100m":               {story{}, always(at100m), "LimitTooLow warning 300m", "", []string{"LimitTooLow"}, true},
-		"node_exporter at 100m without rules": {story{noRules: true}, always(at100m), "LimitTooLow warning 300m", "", nil, true},
+		"node_exporter at 100m":               {story{}, always(at100m), "LimitTooLow info 300m", "", []string{"LimitTooLow"}, true},
+		"node_exporter at 100m without rules": {story{noRules: true}, always(at100m), "LimitTooLow info 300m", "", nil, true},
 		"node_exporter with a strict budget":  {story{budget: "0.001"}, always(at250m), "LimitTooLow warning 450m", "", []string{"LimitTooLow"}, true},
 
 		"the budget is off":                    {story: story{budget: "off"}, state: always(backlogged(0.2, 1.1))},
