@@ -2,8 +2,10 @@ package chart
 
 import (
 	"encoding/json"
+	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -71,11 +73,21 @@ func TestPrometheusOperator(t *testing.T) {
 		c.must("install", Release, dir, "--dry-run=server", option, "--set", fix)
 		assert.Contains(t, c.must("template", Release, dir, option), "kind: PrometheusRule", "helm template does not depend on the cluster")
 	}
-	assert.Contains(t, upgrade("monitoring.enabled=false"), "does not configure Prometheus to scrape the exporters")
+	notes := upgrade("monitoring.enabled=false")
+	assert.Contains(t, notes, "does not configure Prometheus to scrape the exporters")
+	assert.Contains(t, notes, "--reset-then-reuse-values --set exporter.profile=production\n", "monitors would fail without their CRDs")
 
 	c.kubectl("", "apply", "--server-side", "-f", operatorCRDs(t))
 	c.kubectl("", "wait", "crd", "--all", "--for=condition=Established", "--timeout=30s")
-	notes := upgrade("monitoring.enabled=true")
+
+	command := regexp.MustCompile(`helm (upgrade .* --set .*)`).FindStringSubmatch(upgrade("monitoring.enabled=false"))
+	require.NotNil(t, command)
+	assert.NotContains(t, c.must(strings.Fields(strings.Replace(command[1], "CHART", dir, 1))...), "recommended values")
+	recommended, err := os.ReadFile(dir + "/values-recommended.yaml")
+	require.NoError(t, err)
+	assert.YAMLEq(t, string(recommended), c.must("get", "values", Release, "--output=yaml"))
+
+	notes = upgrade("monitoring.enabled=true")
 	assert.Contains(t, notes, "No Prometheus object was found")
 	assert.Contains(t, notes, "--set operator.prometheus.url=http://HOST:PORT")
 	assert.Contains(t, upgrade("monitoring.enabled=true,monitoring.podMonitor.interval=1m30s"), "The scrape interval of 1m30s is too long")

@@ -56,10 +56,10 @@ trap 'jobs -p | xargs -r kill || true' EXIT
 const findings = `kubectl create -f dev/tests/install/testdata/finding.yaml
 kubectl replace --subresource=status -f dev/tests/install/testdata/finding.yaml`
 
-// profileOutlastsUpgrade is a script that applies the manifests again, checks the profile, and uninstalls.
-const profileOutlastsUpgrade = `manifests=https://github.com/kernel-gossip/kernel-gossip/releases/latest/download/kernel-gossip.yaml
-kubectl apply -f $manifests
-kubectl -n kernel-gossip-node set env daemonset/kernel-gossip-exporter --list | grep -x KERNEL_GOSSIP_PROFILE=production
+// checkManifests is a script that checks the images and the profile of the manifests, and uninstalls.
+const checkManifests = `manifests=https://github.com/kernel-gossip/kernel-gossip/releases/latest/download/kernel-gossip-recommended.yaml
+images ghcr.io/kernel-gossip v$RELEASE
+kubectl -n kernel-gossip-node get daemonset/kernel-gossip-exporter -o yaml | grep -e --profile=production
 kubectl delete --ignore-not-found -f $manifests
 gone namespace kernel-gossip && gone namespace kernel-gossip-node`
 
@@ -85,8 +85,7 @@ func steps() []step {
 		}, uninstall, []step{
 			{"", "--set token.required=true", "images ghcr.io/kernel-gossip v$RELEASE && kubectl -n kernel-gossip get networkpolicy -o yaml | grep 'kubernetes.io/metadata.name: monitoring'"},
 		}, uninstall, []step{
-			{"", "kubectl apply -f https://github.com", "images ghcr.io/kernel-gossip v$RELEASE"},
-			{"", "kubectl -n kernel-gossip-node set env", profileOutlastsUpgrade},
+			{"", "kubectl apply -f https://github.com", checkManifests},
 			{"", "skopeo copy --all docker://ghcr.io/kernel-gossip/kernel-gossip-exporter", ""},
 			{"", "skopeo copy --all docker://ghcr.io/kernel-gossip/kernel-gossip-operator", ""},
 			{"", "helm pull", "ls kernel-gossip/Chart.yaml"},

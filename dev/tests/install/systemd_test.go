@@ -17,12 +17,15 @@ import (
 // singleMachine returns the steps for a machine with systemd.
 func singleMachine() []step {
 	return []step{
+		{"", "echo KERNEL_GOSSIP_PROFILE", ""},
 		{"", "curl -fLO", ""},
 		{"", "sudo apt install ./kernel-gossip", "dpkg-query -W kernel-gossip | grep -F " + os.Getenv("RELEASE")},
 		// The services have no series until one of them has a CPU limit.
-		{"systemd-run --unit=busy --property=CPUQuota=10% sh -c 'while :; do :; done'", "echo KERNEL_GOSSIP_PROFILE", ""},
-		{"", "sudo systemctl restart", `until curl -fs http://127.0.0.1:9955/metrics | grep 'syscall="clone"'; do sleep 1; done`}, // The default profile has no such series.
-		{"", "sudo kernel-gossip-exporter doctor", ""},
+		{
+			"systemd-run --unit=busy --property=CPUQuota=10% sh -c 'while :; do :; done'",
+			"sudo kernel-gossip-exporter doctor",
+			`until curl -fs http://127.0.0.1:9955/metrics | grep 'syscall="clone"'; do sleep 1; done`, // The default profile has no such series.
+		},
 		{"", "sudo kernel-gossip-exporter top", ""},
 		{"", "systemctl status", working},
 		{"", "sudo apt purge", "! find /etc /usr /var -name '*kernel-gossip*' | grep ."},

@@ -24,6 +24,7 @@ import (
 	"helm.sh/helm/v4/pkg/chart/v2/loader"
 	chartutil "helm.sh/helm/v4/pkg/chart/v2/util"
 	"helm.sh/helm/v4/pkg/registry"
+	"helm.sh/helm/v4/pkg/strvals"
 
 	"github.com/kernel-gossip/kernel-gossip/dev/release/chart"
 	"github.com/kernel-gossip/kernel-gossip/dev/release/images"
@@ -80,11 +81,25 @@ func Make(ctx context.Context, root, out, version string) error {
 		}
 	}
 
-	rendered, err := chart.RenderChart(ctx, c, map[string]any{"namespace": map[string]any{"create": true}})
+	if err := writeManifests(ctx, c, filepath.Join(files, "kernel-gossip.yaml"), "namespace.create=true"); err != nil {
+		return err
+	}
+	// The other recommended values need the Prometheus Operator.
+	return writeManifests(ctx, c, filepath.Join(files, "kernel-gossip-recommended.yaml"), "namespace.create=true,exporter.profile=production")
+}
+
+// writeManifests renders the chart into one file. The settings have the format of Helm's --set.
+func writeManifests(ctx context.Context, c *chartv2.Chart, path, settings string) error {
+	values, err := strvals.Parse(settings)
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(filepath.Join(files, "kernel-gossip.yaml"), []byte(joined(rendered)), 0o644)
+	rendered, err := chart.RenderChart(ctx, c, values)
+	if err != nil {
+		return err
+	}
+
+	return os.WriteFile(path, []byte(joined(rendered)), 0o644)
 }
 
 // load loads the chart, sets its version, and makes the published images its default.
