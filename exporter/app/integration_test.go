@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -28,6 +27,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
+	"github.com/kernel-gossip/kernel-gossip/internal/testport"
 )
 
 // These tests run the real binary against this machine's kernel, with workloads in separate
@@ -146,10 +146,7 @@ type instance struct {
 func startExporter(t *testing.T, flags ...string) *instance {
 	t.Helper()
 	path := exporterBinary(t)
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	require.NoError(t, err)
-	address := free.Addr().String()
-	require.NoError(t, free.Close())
+	address := testport.Address(t)
 
 	e := &instance{t: t, url: "http://" + address}
 	e.cmd = exec.Command(path, append([]string{"--web.listen-address=" + address, "--kubernetes=off"}, flags...)...)

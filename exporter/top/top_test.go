@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"net/http/httptest"
 	"regexp"
 	"strings"
 	"sync/atomic"
@@ -27,6 +26,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/exporter/rank"
 	"github.com/kernel-gossip/kernel-gossip/exporter/reported"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
+	"github.com/kernel-gossip/kernel-gossip/internal/testport"
 )
 
 // ranked returns a Snapshot with three containers. One has delayed requests, one has no
@@ -139,7 +139,7 @@ func TestShowsAnotherExporter(t *testing.T) {
 	served.Store(snap)
 	landing, err := page.New(t.Context(), page.Config{Snapshot: served.Load, Log: slog.New(slog.DiscardHandler)})
 	require.NoError(t, err)
-	server := httptest.NewServer(landing)
+	server := testport.NewServer(t, landing)
 	defer server.Close()
 
 	var local, remote bytes.Buffer

@@ -29,6 +29,7 @@ import (
 	"golang.org/x/sys/unix"
 	"sigs.k8s.io/yaml"
 
+	"github.com/kernel-gossip/kernel-gossip/internal/testport"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
@@ -57,7 +58,7 @@ func TestMain(m *testing.M) {
 // serve runs the operator on a directory until the test ends or calls the returned function stop.
 func serve(t *testing.T, dir string, log io.Writer) (url string, stop func()) {
 	t.Helper()
-	address := freeAddress(t)
+	address := testport.Address(t)
 	o := parse(t, "--store.directory="+dir, "--web.listen-address="+address)
 	ctx, cancel := context.WithCancel(t.Context())
 	var running sync.WaitGroup
@@ -238,7 +239,7 @@ func TestKilledAgainAndAgain(t *testing.T) {
 	var mu sync.Mutex
 	acknowledged, sent := map[string]int{}, map[string]int{}
 	for range rounds {
-		address := freeAddress(t)
+		address := testport.Address(t)
 		cmd := child(t, operatorVariable+"=--store.directory="+dir+"\n--web.listen-address="+address)
 		require.NoError(t, cmd.Start())
 		url := "http://" + address

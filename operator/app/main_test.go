@@ -18,14 +18,6 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func freeAddress(t *testing.T) string {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	require.NoError(t, err)
-	defer l.Close()
-	return l.Addr().String()
-}
-
 func parse(t *testing.T, args ...string) *options {
 	t.Helper()
 	app, o := newApp()

@@ -22,6 +22,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/testport"
 )
 
 // shippedMemory is the operator's memory limit in the chart.
@@ -225,7 +227,7 @@ func TestMemoryIsBounded(t *testing.T) {
 		length, err = time.ParseDuration(given)
 		require.NoError(t, err)
 	}
-	dir, address, otlpAddress := t.TempDir(), freeAddress(t), freeAddress(t)
+	dir, address, otlpAddress := t.TempDir(), testport.Address(t), testport.Address(t)
 	operator := child(t, operatorVariable+"=--store.directory="+dir+"\n--web.listen-address="+address+"\n--otlp.listen-address="+otlpAddress)
 	require.NoError(t, operator.Start())
 	limitMemory(t, operator.Process.Pid)

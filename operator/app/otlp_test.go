@@ -28,6 +28,7 @@ import (
 	"google.golang.org/protobuf/types/known/emptypb"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/testport"
 	"github.com/kernel-gossip/kernel-gossip/operator/access"
 	"github.com/kernel-gossip/kernel-gossip/operator/otlp"
 )
@@ -43,7 +44,7 @@ func (c *counter) Accept(context.Context, event.Signal) error {
 func connect(t *testing.T, sink *counter, opts access.Options) *grpc.ClientConn {
 	t.Helper()
 	opts.Logger = slog.New(slog.DiscardHandler)
-	address := freeAddress(t)
+	address := testport.Address(t)
 	end, err := serveOTLP(t.Context(), address, "", access.New(opts), otlp.New(sink, otlp.Options{}), opts.Logger)
 	require.NoError(t, err)
 	t.Cleanup(end)

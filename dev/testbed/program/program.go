@@ -6,12 +6,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"os/signal"
 	"syscall"
 	"time"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/testport"
 )
 
 const giveUp = time.Minute
@@ -34,14 +35,8 @@ type Program struct {
 	cmd *exec.Cmd
 }
 
-// FreeAddress returns a loopback address with an unused port.
-func FreeAddress() (string, error) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		return "", fmt.Errorf("finding a free port: %w", err)
-	}
-	return l.Addr().String(), l.Close()
-}
+// FreeAddress returns a loopback address whose port no other process takes.
+func FreeAddress() (string, error) { return testport.Reserve() }
 
 // Start runs a binary on a free loopback port, and returns when the binary is ready.
 func Start(ctx context.Context, binary string, args ...string) (*Program, error) {
