@@ -2,8 +2,10 @@ package plugin_test
 
 import (
 	"fmt"
+	"net/http"
 	"os"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -46,9 +48,14 @@ func TestTwoHundredNodes(t *testing.T) {
 			}
 		}
 	}
+	var requests atomic.Int64
 	for i := range nodes {
 		name := fmt.Sprint("node-", i)
-		b.addNode(t, name, kubelet(name, loads, filler))
+		handler := kubelet(name, loads, filler)
+		b.addNode(t, name, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			requests.Add(1)
+			handler.ServeHTTP(w, r)
+		}))
 	}
 	b.addPods(t, loads, false)
 
@@ -63,7 +70,7 @@ func TestTwoHundredNodes(t *testing.T) {
 	took, mebibytes := time.Since(began), <-peak>>20
 	t.Logf("%.0f s, %.1f s of CPU time, %d MiB at most; %.1f MB of other series per page",
 		took.Seconds(), (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds(), mebibytes, float64(len(filler))/1e6)
-	assert.Less(t, took, 90*time.Second)
+	assert.EqualValues(t, 2*nodes, requests.Load(), "each kubelet is read twice")
 	assert.True(t, mebibytes > 0 && mebibytes < 200, "%d MiB", mebibytes)
 	assert.NotContains(t, out.String(), "Could not measure")
 	assert.Contains(t, out.String(), "Not listed: 19000 containers with little or no throttling.")

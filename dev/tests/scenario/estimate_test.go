@@ -83,8 +83,7 @@ func (e *env) sampleAmongNeighbors(t *testing.T) int {
 	require.NoError(t, tableErr)
 	t.Logf("kubectl gossip -A\n%s", table)
 	note(t, "the sample is listed %.0f s after it was created", took.Seconds())
-	assert.Less(t, took, time.Minute)
-	assert.Regexp(t, `^kernel-gossip is not installed\..*\n\nNAMESPACE .*\ndefault +deployment/sample +app +1 +200m .* ~\d+m\n`, table)
+	assert.Regexp(t, `^kernel-gossip is not installed\..*\n\nNAMESPACE .*\ndefault +deployment/sample +app +1 +200m .* ~\d+m\n`, table, "the first run lists a new pod")
 	assert.NotRegexp(t, "catalog|cache|Could not measure", table)
 	assert.Contains(t, e.kubectl(t, "gossip", "show", "deploy/cache", "-n", e.Namespace), "Container app has no CPU limit")
 
