@@ -62,36 +62,64 @@ func parseNetlink(b []byte) (n Network) {
 		if size < unix.NLMSG_HDRLEN {
 			break
 		}
-		n.route(binary.NativeEndian.Uint16(b[4:]), b[unix.NLMSG_HDRLEN:min(size, len(b))])
+		n.addMessage(binary.NativeEndian.Uint16(b[4:]), b[unix.NLMSG_HDRLEN:min(size, len(b))])
 		b = b[min(aligned(size), len(b)):]
 	}
 	return n
 }
 
-func (n *Network) route(kind uint16, body []byte) {
+// addMessage records the interface, address or route that an rtnetlink message configures.
+func (n *Network) addMessage(kind uint16, body []byte) {
 	switch kind {
 	case unix.RTM_NEWLINK, unix.RTM_SETLINK:
-		if s := attribute(body, unix.SizeofIfInfomsg, unix.IFLA_IFNAME); s != nil {
-			n.Interfaces = append(n.Interfaces, printable(unix.ByteSliceToString(s)))
-		}
+		n.addInterface(body)
 	case unix.RTM_NEWADDR:
-		ip := attribute(body, unix.SizeofIfAddrmsg, unix.IFA_LOCAL)
-		if ip == nil {
-			ip = attribute(body, unix.SizeofIfAddrmsg, unix.IFA_ADDRESS)
-		}
-		if a, ok := netip.AddrFromSlice(ip); ok && len(body) > 1 {
-			n.Addresses = append(n.Addresses, a.String()+"/"+strconv.Itoa(int(body[1])))
-		}
+		n.addAddress(body)
 	case unix.RTM_NEWROUTE:
-		to := "default"
-		if a, ok := netip.AddrFromSlice(attribute(body, unix.SizeofRtMsg, unix.RTA_DST)); ok && len(body) > 1 {
-			to = a.String() + "/" + strconv.Itoa(int(body[1]))
-		}
-		if a, ok := netip.AddrFromSlice(attribute(body, unix.SizeofRtMsg, unix.RTA_GATEWAY)); ok {
-			to += " via " + a.String()
-		}
-		n.Routes = append(n.Routes, to)
+		n.addRoute(body)
 	}
+}
+
+func (n *Network) addInterface(body []byte) {
+	if name := attribute(body, unix.SizeofIfInfomsg, unix.IFLA_IFNAME); name != nil {
+		n.Interfaces = append(n.Interfaces, printable(unix.ByteSliceToString(name)))
+	}
+}
+
+func (n *Network) addAddress(body []byte) {
+	// On a point-to-point interface, IFA_ADDRESS is the peer's address.
+	ip := attribute(body, unix.SizeofIfAddrmsg, unix.IFA_LOCAL)
+	if ip == nil {
+		ip = attribute(body, unix.SizeofIfAddrmsg, unix.IFA_ADDRESS)
+	}
+
+	if address, ok := formatCIDR(ip, body); ok {
+		n.Addresses = append(n.Addresses, address)
+	}
+}
+
+func (n *Network) addRoute(body []byte) {
+	route, hasDestination := formatCIDR(attribute(body, unix.SizeofRtMsg, unix.RTA_DST), body)
+	if !hasDestination {
+		route = "default"
+	}
+	if gateway, ok := netip.AddrFromSlice(attribute(body, unix.SizeofRtMsg, unix.RTA_GATEWAY)); ok {
+		route += " via " + gateway.String()
+	}
+
+	n.Routes = append(n.Routes, route)
+}
+
+// formatCIDR joins an IP address with the prefix length in the body of its message.
+func formatCIDR(ip, body []byte) (cidr string, ok bool) {
+	const prefixLengthOffset = 1 // of ifaddrmsg.ifa_prefixlen, and of rtmsg.rtm_dst_len
+
+	address, ok := netip.AddrFromSlice(ip)
+	if !ok || len(body) <= prefixLengthOffset {
+		return "", false
+	}
+
+	return address.String() + "/" + strconv.Itoa(int(body[prefixLengthOffset])), true
 }
 
 // attribute returns the value of a netlink attribute. The attributes follow a family-specific

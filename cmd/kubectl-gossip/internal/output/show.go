@@ -145,22 +145,44 @@ func (p Printer) actionFacts(a summary.Answer, joint *source.JointCommand) (all 
 
 // limitFacts returns what is known about the CPU limit and is not in the headline.
 func limitFacts(w *source.Workload, a summary.Answer) []fact {
-	if w.Survey == nil {
-		text := w.LimitHeadline()
-		measuredWithoutFinding := w.Finding == "" && w.DescribesLimit()
-		if measuredWithoutFinding && text != w.Headline() {
-			return []fact{{label: "Limit", lines: []string{text}}}
-		}
-		if w.LimitCores != nil && !w.DescribesLimit() && !w.HasAction() && !w.KubeletsDenied {
-			return []fact{{label: "Measure", lines: []string{"To check for new or mild throttling, run:"}, command: commandFor("show", w) + " --from kubelets"}}
-		}
+	switch {
+	case w.Survey != nil:
+		return estimatedLimitFacts(w, a)
+	case w.DescribesLimit():
+		return measuredLimitFacts(w)
+	default:
+		return unmeasuredLimitFacts(w)
+	}
+}
+
+// estimatedLimitFacts describes the estimate from cAdvisor's counters. If a finding already has an
+// action, the estimate gets no second command.
+func estimatedLimitFacts(w *source.Workload, a summary.Answer) []fact {
+	if !w.HasAction() {
+		return surveyFacts(w, a.Try)
+	}
+
+	return []fact{{label: "Limit", lines: []string{surveyHeadline(w), prefixUnlessEmpty("Limit to try: ", limitToTry(w))}}}
+}
+
+// measuredLimitFacts describes a measured limit, unless a finding or the headline already does.
+func measuredLimitFacts(w *source.Workload) []fact {
+	text := w.LimitHeadline()
+	if w.Finding != "" || text == w.Headline() {
 		return nil
 	}
 
-	if w.HasAction() {
-		return []fact{{label: "Limit", lines: []string{surveyHeadline(w), prefixUnlessEmpty("Limit to try: ", limitToTry(w))}}}
+	return []fact{{label: "Limit", lines: []string{text}}}
+}
+
+// unmeasuredLimitFacts says how to measure the throttling, unless the user already has an action to take.
+func unmeasuredLimitFacts(w *source.Workload) []fact {
+	canMeasure := w.LimitCores != nil && !w.KubeletsDenied
+	if !canMeasure || w.HasAction() {
+		return nil
 	}
-	return surveyFacts(w, a.Try)
+
+	return []fact{{label: "Measure", lines: []string{"To check for new or mild throttling, run:"}, command: commandFor("show", w) + " --from kubelets"}}
 }
 
 // otherContainersFact mentions the first few of the workload's other containers, and counts the rest.

@@ -165,15 +165,22 @@ func (s Result) groupUnmeasured() map[survey.Problem][]*survey.Container {
 	byProblem := map[survey.Problem][]*survey.Container{}
 	for _, r := range s.Rows {
 		for _, c := range r.Replicas {
-			// The row of a restarting container says why its measurement is incomplete.
-			explained := r.Restarting && c.Verdict().Listed() && c.Problem != survey.NodeUnreachable
-			if c.Problem != "" && c.Pod != "" && !explained {
+			isPodTemplate := c.Pod == "" // A workload without pods has nothing to measure.
+			if c.Problem != "" && !isPodTemplate && !rowExplainsProblem(r, c) {
 				byProblem[c.Problem] = append(byProblem[c.Problem], c)
 			}
 		}
 	}
 
 	return byProblem
+}
+
+// rowExplainsProblem reports whether a container's row already says why its measurement is
+// incomplete. A listed row mentions restarts, but restarts do not explain an unreachable node.
+func rowExplainsProblem(r *survey.Row, c *survey.Container) bool {
+	mentionsRestarts := r.Restarting && c.Verdict().Listed()
+
+	return mentionsRestarts && c.Problem != survey.NodeUnreachable
 }
 
 // SummarizeProblems is like Problems, but returns one sentence with the most frequent reason. It

@@ -36,8 +36,8 @@ type Helm struct {
 	chart       string // the directory of the chart's copy
 	directory   string // the original of that copy, unless the chart is packaged
 	valuesFiles []*File
-	// decisiveFiles are the values files that no other rendered release lists, and that no missing values override.
-	decisiveFiles []*File
+	// editableFiles are the values files that no other rendered release lists, and that no missing values override.
+	editableFiles []*File
 	// parent is the chart that renders the release, as in an app of apps. It may be nil.
 	parent    *Helm
 	unchanged []*yaml.Node // the rendering without changes

@@ -46,8 +46,10 @@ func checkArgoOverrides(r *release, chart string) error {
 type foundFile struct {
 	valuesFile
 	paths []string
-	// decisive reports that no missing values can override the file, and that no other rendered release lists it.
-	decisive bool
+	// shared reports that another rendered release lists the file.
+	shared bool
+	// mayBeOverridden reports that values with a higher precedence are missing from the checkout.
+	mayBeOverridden bool
 }
 
 // findReleaseFiles looks for the files that a release lists. It changes nothing.
@@ -59,8 +61,7 @@ func (s *Source) findReleaseFiles(r *release, chart string) (found []foundFile, 
 	for _, file := range r.valuesFiles {
 		paths, isAbsent := file.find(chart, roots)
 		if len(paths) > 0 {
-			decisive := !lacksLaterValues && !s.isListedByOthers(r, file)
-			found = append(found, foundFile{file, paths, decisive})
+			found = append(found, foundFile{valuesFile: file, paths: paths, shared: s.isListedByOthers(r, file), mayBeOverridden: lacksLaterValues})
 			continue
 		}
 		if file.optional && isAbsent {
@@ -69,7 +70,7 @@ func (s *Source) findReleaseFiles(r *release, chart string) (found []foundFile, 
 
 		missing = append(missing, file.name)
 		for i := range found {
-			found[i].decisive = false // The missing file may override the files before it.
+			found[i].mayBeOverridden = true
 		}
 	}
 
@@ -83,15 +84,16 @@ func (h *Helm) addReleaseFile(ctx context.Context, file foundFile) error {
 		return nil
 	}
 
+	firstAdded := len(h.valuesFiles)
 	for _, path := range file.paths {
 		if err := h.addValuesFile(ctx, path); err != nil {
 			return err
 		}
 	}
 
-	if file.decisive {
-		added := h.valuesFiles[len(h.valuesFiles)-len(file.paths):]
-		h.decisiveFiles = append(h.decisiveFiles, added...)
+	// An edit must take effect, and must change no other release.
+	if !file.mayBeOverridden && !file.shared {
+		h.editableFiles = append(h.editableFiles, h.valuesFiles[firstAdded:]...)
 	}
 	return nil
 }
@@ -154,7 +156,7 @@ func (s *Source) isListedByOthers(r *release, file valuesFile) bool {
 func (h *Helm) chooseReleaseFiles() {
 	s := h.source
 	r := h.release
-	files := h.decisiveFiles
+	files := h.editableFiles
 
 	// An Application often deploys a small chart that only holds the values for its dependency.
 	hasNoValues := len(r.valuesFiles)+len(r.values) == 0
