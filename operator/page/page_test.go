@@ -76,8 +76,8 @@ func TestPage(t *testing.T) {
 	for _, want := range []string{
 		"2 workloads</p>", `<span class="impact">none measured</span>`, `<span>19% of periods, 2 pods</span>`, "<small>limit </small>500m", "<small>set to </small><b>1200m</b>",
 		`<span>95% of periods, 1 pod</span>`, `<small class="since">3 hours ago</small>`,
-		"<b>Set the CPU limit of container app to 1200m (now 500m).</b></p>", " No harm was measured, but not every delay is visible. Throttled in 19% of CPU periods.</p>\n<p>Enough. </p>\n<pre>kubectl patch deployment web</pre>\n<table class=\"bars\">", "kind: Deployment\n",
-		"<b>Set the CPU request to 90m.</b>", "<b>Set the CPU limit of container app to 750m.</b></p>", " No harm was measured, but not every delay is visible. Throttled in 95% of CPU periods.</p>\n<p>It was denied. </p>\n<pre>kubectl patch pod needed-0</pre>",
+		"<b>Set the CPU limit of container app to 1200m (now 500m).</b></p>\n<pre>kubectl patch deployment web</pre>", " No harm was measured, but not every delay is visible. Throttled in 19% of CPU periods.</p>\n<p>Enough. </p>\n<table class=\"bars\">", "kind: Deployment\n",
+		"<b>Set the CPU request to 90m.</b>", "<b>Set the CPU limit of container app to 750m.</b></p>\n<pre>kubectl patch pod needed-0</pre>", " No harm was measured, but not every delay is visible. Throttled in 95% of CPU periods.</p>\n<p>It was denied. </p>",
 		`at 500m</th><td><svg viewBox="0 0 100 8" preserveAspectRatio="none" aria-hidden="true"><rect width="19.2" height="8"/></svg></td><td>19%</td><td>now</td>`,
 		`<rect width="5.0" height="8"/></svg></td><td>5%</td><td></td>`, `<rect width="0.5" height="8"/></svg></td><td>0%</td><td>recommended</td>`,
 		"http://localhost:9955/container?container=app&amp;namespace=shop&amp;pod=web-7d4b9c5f6-x2x4q", "--field-selector spec.nodeName=node-1) 9955",
