@@ -36,6 +36,7 @@ var testedCommands = []struct {
 	{"dev/demo/demo_test.go", "TestReplay", []string{"make demo REPLAY=1"}},
 	{"dev/tests/readme/exporter_linux_test.go", "TestOnlyTheExporter", []string{
 		"make run-exporter",
+		"make run-sample",
 		"curl -s localhost:9955/metrics | grep ^kernel_gossip",
 	}},
 	{".ci/run", "", []string{"make test"}},

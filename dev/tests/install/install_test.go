@@ -125,6 +125,7 @@ func elsewhere() map[string]string {
 		"export PATH=":                          source,
 		"make demo":                             "the tests of dev/demo run it",
 		"make run-exporter":                     readme,
+		"make run-sample":                       readme,
 		"curl -s localhost:9955":                readme,
 		"make try":                              source,
 		"make test":                             ".ci/run runs it",

@@ -15,15 +15,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program"
-	"github.com/kernel-gossip/kernel-gossip/dev/testbed/throttled"
 	"github.com/kernel-gossip/kernel-gossip/dev/tests/scenario"
 )
 
 const (
 	root    = "../../.."
 	heading = "Only the exporter"
-
-	bursts = `while :; do timeout 1 sh -c 'while :; do :; done'; sleep 1; done`
 
 	// twoTerminals runs one command in the background, and keeps the other command's latest output in the file $OUTPUT.
 	twoTerminals = `cd ` + root + `
@@ -41,7 +38,7 @@ func TestOnlyTheExporter(t *testing.T) {
 
 	commands, err := scenario.Commands(root, "README.md", heading)
 	require.NoError(t, err)
-	require.Len(t, commands, 2)
+	require.Len(t, commands, 3)
 	samples, err := scenario.Blocks(root, "README.md", heading, "text")
 	require.NoError(t, err)
 	require.Len(t, samples, 1)
@@ -52,15 +49,17 @@ func TestOnlyTheExporter(t *testing.T) {
 	t.Setenv("MAKEFLAGS", "")
 	require.NoError(t, program.Run(exec.CommandContext(t.Context(), "make", "-C", root, "run-exporter", "ARGS=--version")))
 
-	group, err := throttled.New("sample", 20*time.Millisecond, "unshare", "--pid", "--kill-child", "sh", "-c", bursts)
-	require.NoError(t, err)
-	t.Cleanup(func() { assert.NoError(t, group.Close()) })
-	require.NoError(t, group.Prefer())
-	require.NoError(t, group.Work())
+	sample := program.NewProcess(t.TempDir(), "sample", "sh", nil, "-c", "cd "+root+" && exec "+commands[1])
+	require.NoError(t, sample.Start())
+	t.Cleanup(func() {
+		assert.NoError(t, sample.Stop())
+		assert.NoDirExists(t, "/sys/fs/cgroup/sample")
+		assert.NoDirExists(t, "/sys/fs/cgroup/cpu/sample")
+	})
 
 	output := filepath.Join(t.TempDir(), "output")
 	terminals := program.NewProcess(t.TempDir(), "terminals", "unshare", []string{"OUTPUT=" + output},
-		"--net", "--pid", "--mount-proc", "--kill-child", "bash", "-c", fmt.Sprintf(twoTerminals, commands[0], commands[1]))
+		"--net", "--pid", "--mount-proc", "--kill-child", "bash", "-c", fmt.Sprintf(twoTerminals, commands[0], commands[2]))
 	require.NoError(t, terminals.Start())
 	t.Cleanup(func() { assert.NoError(t, terminals.Kill()) })
 
@@ -71,7 +70,7 @@ func TestOnlyTheExporter(t *testing.T) {
 
 		measured = parseSeries(t, string(text))
 		for series := range shown {
-			require.Positive(t, measured[series], "%s in:\n%s", series, text)
+			require.Positive(t, measured[series], "%s in:\n%s%s", series, text, program.Tail(sample.Log))
 		}
 	}, 3*time.Minute, time.Second)
 
