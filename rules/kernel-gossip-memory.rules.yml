@@ -22,7 +22,7 @@ groups:
         expr: |
           max by (cluster, namespace, pod, container, instance) (
             container:kernel_gossip_memory_pressure:ratio_rate5m
-              or
+              or on (cluster, namespace, pod, container, instance)
             clamp_max(container:kernel_gossip_memory_reclaim_stall:ratio_rate5m, 1)
           )
             unless on (cluster, namespace, pod, container, instance)

@@ -12,7 +12,7 @@ groups:
       - record: container:kernel_gossip_network_retransmits:ratio_rate5m
         expr: |
           container:kernel_gossip_network_retransmits:rate5m
-            /
+            / on (cluster, namespace, pod, container, instance)
           (sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_network_tcp_segments_total{direction="sent",exported_container="",exported_pod=""}[5m])) > 0)
 
       # TCP connections established per second.
@@ -25,8 +25,8 @@ groups:
       - record: container:kernel_gossip_network_accept_overflows:ratio_rate5m
         expr: |
           container:kernel_gossip_network_accept_overflows:rate5m
-            /
-          (container:kernel_gossip_network_accept_overflows:rate5m + container:kernel_gossip_network_connections:rate5m > 0)
+            / on (cluster, namespace, pod, container, instance)
+          (container:kernel_gossip_network_accept_overflows:rate5m + on (cluster, namespace, pod, container, instance) container:kernel_gossip_network_connections:rate5m > 0)
       # Outgoing connections refused per second.
       - record: container:kernel_gossip_network_refused:rate5m
         expr: sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_network_tcp_resets_total{kind="refused",exported_container="",exported_pod=""}[5m]))
@@ -34,8 +34,8 @@ groups:
       - record: container:kernel_gossip_network_refused:ratio_rate5m
         expr: |
           container:kernel_gossip_network_refused:rate5m
-            /
-          (container:kernel_gossip_network_refused:rate5m + container:kernel_gossip_network_connections:rate5m > 0)
+            / on (cluster, namespace, pod, container, instance)
+          (container:kernel_gossip_network_refused:rate5m + on (cluster, namespace, pod, container, instance) container:kernel_gossip_network_connections:rate5m > 0)
 
       # Packets dropped per second.
       - record: container:kernel_gossip_network_drops:rate5m
@@ -44,13 +44,13 @@ groups:
       - record: container:kernel_gossip_network_drops:ratio_rate5m
         expr: |
           container:kernel_gossip_network_drops:rate5m
-            /
-          (container:kernel_gossip_network_drops:rate5m + sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_network_tcp_segments_total{exported_container="",exported_pod=""}[5m])) > 0)
+            / on (cluster, namespace, pod, container, instance)
+          (container:kernel_gossip_network_drops:rate5m + on (cluster, namespace, pod, container, instance) sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_network_tcp_segments_total{exported_container="",exported_pod=""}[5m])) > 0)
 
       - alert: KernelGossipTCPRetransmits
         expr: |
           container:kernel_gossip_network_retransmits:ratio_rate5m > 0.05
-            and
+            and on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_network_retransmits:rate5m > 0.05
         for: 5m
         labels:
@@ -68,7 +68,7 @@ groups:
       - alert: KernelGossipAcceptQueueFull
         expr: |
           container:kernel_gossip_network_accept_overflows:ratio_rate5m > 0.05
-            and
+            and on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_network_accept_overflows:rate5m > 0.05
         for: 5m
         labels:
@@ -84,7 +84,7 @@ groups:
       - alert: KernelGossipConnectionsRefused
         expr: |
           container:kernel_gossip_network_refused:ratio_rate5m > 0.05
-            and
+            and on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_network_refused:rate5m > 0.05
         for: 5m
         labels:
@@ -100,7 +100,7 @@ groups:
       - alert: KernelGossipPacketsDropped
         expr: |
           container:kernel_gossip_network_drops:ratio_rate5m > 0.05
-            and
+            and on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_network_drops:rate5m > 0.05
         for: 5m
         labels:

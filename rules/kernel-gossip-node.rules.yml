@@ -16,8 +16,8 @@ groups:
       - record: node:kernel_gossip_cpu_contention:ratio
         expr: |
           node:kernel_gossip_cpu_contention_seconds:rate5m
-            /
-          (node:kernel_gossip_cpu_contention_seconds:rate5m + sum by (cluster, instance) (container:kernel_gossip_cpu_usage_cores:rate5m{container!=""}) > 0)
+            / on (cluster, instance)
+          (node:kernel_gossip_cpu_contention_seconds:rate5m + on (cluster, instance) sum by (cluster, instance) (container:kernel_gossip_cpu_usage_cores:rate5m{container!=""}) > 0)
 
       # Seconds per second that threads spent reclaiming memory because the whole node was short of memory.
       - record: node:kernel_gossip_memory_contention_seconds:rate5m
@@ -31,5 +31,5 @@ groups:
       - record: node:kernel_gossip_memory_contention:ratio
         expr: |
           node:kernel_gossip_memory_contention_seconds:rate5m
-            /
-          (node:kernel_gossip_memory_contention_seconds:rate5m + sum by (cluster, instance) (container:kernel_gossip_cpu_usage_cores:rate5m{container!=""}) > 0)
+            / on (cluster, instance)
+          (node:kernel_gossip_memory_contention_seconds:rate5m + on (cluster, instance) sum by (cluster, instance) (container:kernel_gossip_cpu_usage_cores:rate5m{container!=""}) > 0)

@@ -20,9 +20,9 @@ groups:
       - record: container:kernel_gossip_requests:rate5m
         expr: |
           max by (cluster, instance, namespace, pod, container) (
-            (container:kernel_gossip_requests_measured:rate5m + container:kernel_gossip_requests_skipped:rate5m)
-              or container:kernel_gossip_requests_measured:rate5m
-              or container:kernel_gossip_requests_skipped:rate5m
+            (container:kernel_gossip_requests_measured:rate5m + on (cluster, instance, namespace, pod, container) container:kernel_gossip_requests_skipped:rate5m)
+              or on (cluster, instance, namespace, pod, container) container:kernel_gossip_requests_measured:rate5m
+              or on (cluster, instance, namespace, pod, container) container:kernel_gossip_requests_skipped:rate5m
           )
       # The share of the time in which requests were traced. It is below 1 while the exporter samples requests.
       - record: container:kernel_gossip_requests_traced:ratio_rate5m
@@ -32,7 +32,7 @@ groups:
           group by (cluster, instance, namespace, pod, container) (container:kernel_gossip_requests:rate5m)
       # All requests per second of traced time. This rate does not fall while the exporter samples requests.
       - record: container:kernel_gossip_requests_received:rate5m
-        expr: container:kernel_gossip_requests:rate5m / container:kernel_gossip_requests_traced:ratio_rate5m
+        expr: container:kernel_gossip_requests:rate5m / on (cluster, instance, namespace, pod, container) container:kernel_gossip_requests_traced:ratio_rate5m
       # 1 for a container that gets requests, with the labels of its workload. Joins with this record are cheap, because few
       # containers have it.
       - record: container:kernel_gossip_server:info
@@ -54,11 +54,11 @@ groups:
               and on (cluster, instance, namespace, pod, container)
             kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}
               unless on (cluster, instance, namespace, pod, container)
-            container:kernel_gossip_requests_skipped:rate5m > 0.1 * container:kernel_gossip_requests:rate5m
+            container:kernel_gossip_requests_skipped:rate5m > on (cluster, instance, namespace, pod, container) 0.1 * container:kernel_gossip_requests:rate5m
           )
             or
           max by (cluster, instance, namespace, pod, container) (kernel_gossip_requests_health_checks_per_second{exported_container="",exported_pod=""})
-            or
+            or on (cluster, instance, namespace, pod, container)
           0 * container:kernel_gossip_requests:rate5m + 2
       # 1 for a server, which gets more requests than health checks, scrapes and polls can explain. The exporter decides.
       # If an earlier exporter reports no decision, a server needs 0.5 requests per second besides its health checks.
@@ -69,21 +69,21 @@ groups:
               or on (cluster, instance, namespace, pod, container)
             (
               (
-                container:kernel_gossip_requests_received:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate
-                  and
-                container:kernel_gossip_requests_skipped:rate5m > 0.1 * container:kernel_gossip_requests:rate5m
+                container:kernel_gossip_requests_received:rate5m - on (cluster, instance, namespace, pod, container) 6 * container:kernel_gossip_requests_health_checks:rate
+                  and on (cluster, instance, namespace, pod, container)
+                container:kernel_gossip_requests_skipped:rate5m > on (cluster, instance, namespace, pod, container) 0.1 * container:kernel_gossip_requests:rate5m
                   or
-                container:kernel_gossip_requests_received:rate5m - container:kernel_gossip_requests_health_checks:rate
+                container:kernel_gossip_requests_received:rate5m - on (cluster, instance, namespace, pod, container) container:kernel_gossip_requests_health_checks:rate
               ) >= 0.5
                 or
               (
-                container:kernel_gossip_requests_received:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate
-                  and
-                container:kernel_gossip_requests_skipped:rate5m > 0.1 * container:kernel_gossip_requests:rate5m
+                container:kernel_gossip_requests_received:rate5m - on (cluster, instance, namespace, pod, container) 6 * container:kernel_gossip_requests_health_checks:rate
+                  and on (cluster, instance, namespace, pod, container)
+                container:kernel_gossip_requests_skipped:rate5m > on (cluster, instance, namespace, pod, container) 0.1 * container:kernel_gossip_requests:rate5m
                   or
-                container:kernel_gossip_requests_received:rate5m - container:kernel_gossip_requests_health_checks:rate
+                container:kernel_gossip_requests_received:rate5m - on (cluster, instance, namespace, pod, container) container:kernel_gossip_requests_health_checks:rate
               ) >= 0.25
-                and
+                and on (cluster, instance, namespace, pod, container)
               last_over_time(container:kernel_gossip_is_server:bool[5m])
             )
               unless on (cluster, instance, namespace, pod, container)
@@ -191,9 +191,9 @@ groups:
       # their duration. This record pools all replicas.
       - record: workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
         expr: |
-          sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.05
+          max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.05
             and
-          sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
+          max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.25 * max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
             and on (cluster, namespace, workload, workload_kind, container)
           (container:kernel_gossip_server:info and on (cluster, instance, namespace, pod, container) container:kernel_gossip_is_server:bool)
             unless on (cluster, namespace, workload, workload_kind, container)
@@ -210,7 +210,7 @@ groups:
           max by (cluster, namespace, workload, workload_kind, container) (
             (
               container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
-                and
+                and on (cluster, instance, namespace, pod, container)
               container:kernel_gossip_is_server:bool
                 unless on (cluster, instance, namespace, pod, container)
               (
@@ -253,7 +253,7 @@ groups:
               or
             # If a server's exporter is too old to report a verdict, the pooled requests of the workload count too.
             (
-              label_replace(sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0 unless on (cluster, namespace, workload, workload_kind, container) container:kernel_gossip_server_resized:info, "evidence", "requests_delayed", "", "")
+              label_replace(max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0 unless on (cluster, namespace, workload, workload_kind, container) container:kernel_gossip_server_resized:info, "evidence", "requests_delayed", "", "")
                 or
               label_replace(workload:kernel_gossip_server_delay_lower_bound_seconds:median5m, "evidence", "work_delayed", "", "")
             )
@@ -262,8 +262,8 @@ groups:
               workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
                 or
               workload:kernel_gossip_server_delay_lower_bound_seconds:median5m > 0.03
-                unless
-              workload:kernel_gossip_server_delay_lower_bound_seconds:median5m <= 0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
+                unless on (cluster, namespace, workload, workload_kind, container)
+              workload:kernel_gossip_server_delay_lower_bound_seconds:median5m <= on (cluster, namespace, workload, workload_kind, container) 0.25 * max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
             )
               and on (cluster, namespace, workload, workload_kind, container)
             (container:kernel_gossip_server:info and on (cluster, instance, namespace, pod, container) container:kernel_gossip_is_server:bool unless on (cluster, instance, namespace, pod, container) last_over_time(kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""}[5m]))
@@ -303,12 +303,12 @@ groups:
           workload:kernel_gossip_requests_skipped:ratio_rate5m > 0.1
       # The share of requests that the CPU limit delayed.
       - record: workload:kernel_gossip_requests_throttled:ratio_rate5m
-        expr: workload:kernel_gossip_requests_throttled:rate5m / ignoring (than) (workload:kernel_gossip_requests_slower:rate5m{than="0"} > 0)
+        expr: workload:kernel_gossip_requests_throttled:rate5m / on (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slower:rate5m{than="0"} > 0)
       # The mean throttled time of the requests that the CPU limit delayed.
       - record: workload:kernel_gossip_requests_throttled_seconds:mean5m
         expr: |
           sum by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slower_seconds:rate5m{than="0",spent="throttled"})
-            /
+            / on (cluster, namespace, workload, workload_kind, container)
           (workload:kernel_gossip_requests_throttled:rate5m > 0)
 
       # 1 if the pod's quota is the limit that throttles the container. Alerts about such a container
@@ -329,8 +329,8 @@ groups:
         expr: |
           max by (cluster, namespace, workload, workload_kind, container) (
             (
-              (max without (evidence) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and ignoring (evidence) workload:kernel_gossip_harmful_delay_seconds:max5m)
-                or
+              (max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_harmful_delay_seconds:max5m)
+                or on (cluster, namespace, workload, workload_kind, container)
               last_over_time(workload:kernel_gossip_requests_harmful_delay_seconds:mean5m[5m])
                 and on (cluster, namespace, workload, workload_kind, container)
               (container:kernel_gossip_server:info and on (cluster, instance, namespace, pod, container) container:kernel_gossip_requests_traced:ratio_rate5m < 1)
@@ -340,8 +340,8 @@ groups:
               or
             max by (cluster, namespace, workload, workload_kind) (
               (
-                (max without (evidence) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and ignoring (evidence) workload:kernel_gossip_harmful_delay_seconds:max5m)
-                  or
+                (max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_harmful_delay_seconds:max5m)
+                  or on (cluster, namespace, workload, workload_kind, container)
                 last_over_time(workload:kernel_gossip_requests_harmful_delay_seconds:mean5m[5m])
                   and on (cluster, namespace, workload, workload_kind, container)
                 (container:kernel_gossip_server:info and on (cluster, instance, namespace, pod, container) container:kernel_gossip_requests_traced:ratio_rate5m < 1)
@@ -350,15 +350,19 @@ groups:
               ) and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
             )
           )
+            or
+          max by (cluster, instance, namespace, pod, container) (kernel_gossip_requests_harmful_delay_seconds{workload_kind="",exported_container="",exported_pod=""} > 0)
+            and on (cluster, instance, namespace, pod, container)
+          max_over_time(kernel_gossip_requests_harmful_delay_seconds{evidence="requests_delayed",workload_kind="",exported_container="",exported_pod=""}[15m]) > 0
         for: 15m
         labels:
           severity: warning
         annotations:
           # The path is relative to Grafana's URL.
-          dashboard_url: &dashboard '/d/kernel-gossip-workload?var-cluster={{ .Labels.cluster | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{ .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery }}&var-container={{ .Labels.container | urlquery }}&viewPanel=14'
+          dashboard_url: &dashboard '/d/kernel-gossip-{{ if .Labels.workload }}workload?var-cluster={{ .Labels.cluster | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{ .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery }}&var-container={{ .Labels.container | urlquery }}&viewPanel=14{{ else }}lying?var-cluster={{ .Labels.cluster | urlquery }}&viewPanel=21{{ end }}'
           runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipRequestsThrottled.md
-          summary: '{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}) has a CPU limit that delays its slowest requests by {{ $value | humanizeDuration }}.'
-          description: 'The slowest 1% of requests to {{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}) are throttled for {{ $value | humanizeDuration }} on average, not counting any wait in a client''s connection pool. A sufficient CPU limit is likely to make them that much faster.'
+          summary: '{{ if .Labels.workload }}{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }}{{ end }} has a CPU limit that delays its slowest requests by {{ $value | humanizeDuration }}.'
+          description: 'The slowest 1% of requests to {{ if .Labels.workload }}{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }}{{ end }} are throttled for {{ $value | humanizeDuration }} on average, not counting any wait in a client''s connection pool. A sufficient CPU limit is likely to make them that much faster.'
 
       # The lower bound on the delay, if it is more than 30 ms and a quarter of the duration of a server's slowest requests.
       # It also covers work that the measured requests miss. The real delay can be several times the lower bound.
@@ -366,7 +370,7 @@ groups:
         expr: |
           (
             container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
-              and
+              and on (cluster, instance, namespace, pod, container)
             container:kernel_gossip_is_server:bool
               unless on (cluster, instance, namespace, pod, container)
             (
@@ -382,24 +386,28 @@ groups:
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
           container:kernel_gossip_server:info
             <= on (cluster, namespace, workload, workload_kind, container) group_left ()
-          0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
+          0.25 * max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
       # This alert replaces KernelGossipRequestsThrottled if the measured requests do not show the delay.
       - alert: KernelGossipIncomingWorkDelayed
         expr: |
           max by (cluster, instance, namespace, pod, workload, workload_kind, container) (
             container:kernel_gossip_work_harmful_delay_seconds:median5m unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
-              unless on (cluster, namespace, workload, workload_kind, container) (max without (evidence) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and ignoring (evidence) workload:kernel_gossip_harmful_delay_seconds:max5m)
+              unless on (cluster, namespace, workload, workload_kind, container) (max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_harmful_delay_seconds:max5m)
               or
             max by (cluster, instance, namespace, pod, workload, workload_kind) (
               container:kernel_gossip_work_harmful_delay_seconds:median5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
-                unless on (cluster, namespace, workload, workload_kind, container) (max without (evidence) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and ignoring (evidence) workload:kernel_gossip_harmful_delay_seconds:max5m)
+                unless on (cluster, namespace, workload, workload_kind, container) (max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_harmful_delay_seconds:max5m)
             )
           )
+            or
+          max by (cluster, instance, namespace, pod, container) (kernel_gossip_requests_harmful_delay_seconds{workload_kind="",exported_container="",exported_pod=""} > 0)
+            unless on (cluster, instance, namespace, pod, container)
+          max_over_time(kernel_gossip_requests_harmful_delay_seconds{evidence="requests_delayed",workload_kind="",exported_container="",exported_pod=""}[15m]) > 0
         for: 15m
         labels:
           severity: warning
         annotations:
           dashboard_url: *dashboard
           runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipIncomingWorkDelayed.md
-          summary: '{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}) has a CPU limit that delays the slowest 1% of incoming work by at least {{ $value | humanizeDuration }}.'
-          description: 'The requests to {{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}) cannot be measured completely, as with gRPC. The lengths of its throttled intervals show that the CPU limit delays the slowest 1% of incoming work by at least {{ $value | humanizeDuration }}. This is a lower bound: queues can make the real delay several times as long.'
+          summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} has a CPU limit that delays the slowest 1% of incoming work by at least {{ $value | humanizeDuration }}.'
+          description: 'The requests to {{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} cannot be measured completely, as with gRPC. The lengths of its throttled intervals show that the CPU limit delays the slowest 1% of incoming work by at least {{ $value | humanizeDuration }}. This is a lower bound: queues can make the real delay several times as long.'

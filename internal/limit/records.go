@@ -13,7 +13,7 @@ const (
 	maxByWorkload = "max by " + byWorkload + " "
 
 	// CurrentPromQL and RecommendedPromQL return the limits of each container of a workload.
-	CurrentPromQL     = "workload:kernel_gossip_cpu_limit_cores:recent"
+	CurrentPromQL     = maxByWorkload + "(workload:kernel_gossip_cpu_limit_cores:recent)"
 	RecommendedPromQL = maxByWorkload + "(workload:kernel_gossip_cpu_limit_enough_cores:max7d)"
 )
 
@@ -44,10 +44,10 @@ func LowerRecordsPromQL(runKinds string) string {
 	const hasStricterBudget = `workload:kernel_gossip_throttle_budget:info{budget=~"0.001|0.005"}`
 
 	return strings.Join([]string{
-		TooHighPromQL("workload:kernel_gossip_cpu_limit_cores:min", RecommendedPromQL),
-		"  and",
+		TooHighPromQL(maxByWorkload+"(workload:kernel_gossip_cpu_limit_cores:min)", RecommendedPromQL),
+		"  and on " + byWorkload,
 		"workload:kernel_gossip_week_covered:bool",
-		"  and",
+		"  and on " + byWorkload,
 		"workload:kernel_gossip_observed_hours:count7d >= " + week,
 		"  and",
 		maxByWorkload + "(",

@@ -10,9 +10,9 @@ groups:
     record: container:kernel_gossip_requests_skipped:rate5m
   - expr: |
       max by (cluster, instance, namespace, pod, container) (
-        (container:kernel_gossip_requests_measured:rate5m + container:kernel_gossip_requests_skipped:rate5m)
-          or container:kernel_gossip_requests_measured:rate5m
-          or container:kernel_gossip_requests_skipped:rate5m
+        (container:kernel_gossip_requests_measured:rate5m + on (cluster, instance, namespace, pod, container) container:kernel_gossip_requests_skipped:rate5m)
+          or on (cluster, instance, namespace, pod, container) container:kernel_gossip_requests_measured:rate5m
+          or on (cluster, instance, namespace, pod, container) container:kernel_gossip_requests_skipped:rate5m
       )
     record: container:kernel_gossip_requests:rate5m
   - expr: |
@@ -20,7 +20,8 @@ groups:
         or
       group by (cluster, instance, namespace, pod, container) (container:kernel_gossip_requests:rate5m)
     record: container:kernel_gossip_requests_traced:ratio_rate5m
-  - expr: container:kernel_gossip_requests:rate5m / container:kernel_gossip_requests_traced:ratio_rate5m
+  - expr: container:kernel_gossip_requests:rate5m / on (cluster, instance, namespace,
+      pod, container) container:kernel_gossip_requests_traced:ratio_rate5m
     record: container:kernel_gossip_requests_received:rate5m
   - expr: |
       max by (cluster, instance, namespace, pod, container, workload, workload_kind) (
@@ -37,11 +38,11 @@ groups:
           and on (cluster, instance, namespace, pod, container)
         kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}
           unless on (cluster, instance, namespace, pod, container)
-        container:kernel_gossip_requests_skipped:rate5m > 0.1 * container:kernel_gossip_requests:rate5m
+        container:kernel_gossip_requests_skipped:rate5m > on (cluster, instance, namespace, pod, container) 0.1 * container:kernel_gossip_requests:rate5m
       )
         or
       max by (cluster, instance, namespace, pod, container) (kernel_gossip_requests_health_checks_per_second{exported_container="",exported_pod=""})
-        or
+        or on (cluster, instance, namespace, pod, container)
       0 * container:kernel_gossip_requests:rate5m + 2
     record: container:kernel_gossip_requests_health_checks:rate
   - expr: |
@@ -50,21 +51,21 @@ groups:
           or on (cluster, instance, namespace, pod, container)
         (
           (
-            container:kernel_gossip_requests_received:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate
-              and
-            container:kernel_gossip_requests_skipped:rate5m > 0.1 * container:kernel_gossip_requests:rate5m
+            container:kernel_gossip_requests_received:rate5m - on (cluster, instance, namespace, pod, container) 6 * container:kernel_gossip_requests_health_checks:rate
+              and on (cluster, instance, namespace, pod, container)
+            container:kernel_gossip_requests_skipped:rate5m > on (cluster, instance, namespace, pod, container) 0.1 * container:kernel_gossip_requests:rate5m
               or
-            container:kernel_gossip_requests_received:rate5m - container:kernel_gossip_requests_health_checks:rate
+            container:kernel_gossip_requests_received:rate5m - on (cluster, instance, namespace, pod, container) container:kernel_gossip_requests_health_checks:rate
           ) >= 0.5
             or
           (
-            container:kernel_gossip_requests_received:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate
-              and
-            container:kernel_gossip_requests_skipped:rate5m > 0.1 * container:kernel_gossip_requests:rate5m
+            container:kernel_gossip_requests_received:rate5m - on (cluster, instance, namespace, pod, container) 6 * container:kernel_gossip_requests_health_checks:rate
+              and on (cluster, instance, namespace, pod, container)
+            container:kernel_gossip_requests_skipped:rate5m > on (cluster, instance, namespace, pod, container) 0.1 * container:kernel_gossip_requests:rate5m
               or
-            container:kernel_gossip_requests_received:rate5m - container:kernel_gossip_requests_health_checks:rate
+            container:kernel_gossip_requests_received:rate5m - on (cluster, instance, namespace, pod, container) container:kernel_gossip_requests_health_checks:rate
           ) >= 0.25
-            and
+            and on (cluster, instance, namespace, pod, container)
           last_over_time(container:kernel_gossip_is_server:bool[5m])
         )
           unless on (cluster, instance, namespace, pod, container)
@@ -155,9 +156,9 @@ groups:
       )
     record: container:kernel_gossip_server_resized:info
   - expr: |
-      sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.05
+      max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.05
         and
-      sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
+      max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.25 * max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
         and on (cluster, namespace, workload, workload_kind, container)
       (container:kernel_gossip_server:info and on (cluster, instance, namespace, pod, container) container:kernel_gossip_is_server:bool)
         unless on (cluster, namespace, workload, workload_kind, container)
@@ -170,7 +171,7 @@ groups:
       max by (cluster, namespace, workload, workload_kind, container) (
         (
           container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
-            and
+            and on (cluster, instance, namespace, pod, container)
           container:kernel_gossip_is_server:bool
             unless on (cluster, instance, namespace, pod, container)
           (
@@ -211,7 +212,7 @@ groups:
           or
         # If a server's exporter is too old to report a verdict, the pooled requests of the workload count too.
         (
-          label_replace(sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0 unless on (cluster, namespace, workload, workload_kind, container) container:kernel_gossip_server_resized:info, "evidence", "requests_delayed", "", "")
+          label_replace(max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0 unless on (cluster, namespace, workload, workload_kind, container) container:kernel_gossip_server_resized:info, "evidence", "requests_delayed", "", "")
             or
           label_replace(workload:kernel_gossip_server_delay_lower_bound_seconds:median5m, "evidence", "work_delayed", "", "")
         )
@@ -220,8 +221,8 @@ groups:
           workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
             or
           workload:kernel_gossip_server_delay_lower_bound_seconds:median5m > 0.03
-            unless
-          workload:kernel_gossip_server_delay_lower_bound_seconds:median5m <= 0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
+            unless on (cluster, namespace, workload, workload_kind, container)
+          workload:kernel_gossip_server_delay_lower_bound_seconds:median5m <= on (cluster, namespace, workload, workload_kind, container) 0.25 * max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
         )
           and on (cluster, namespace, workload, workload_kind, container)
         (container:kernel_gossip_server:info and on (cluster, instance, namespace, pod, container) container:kernel_gossip_is_server:bool unless on (cluster, instance, namespace, pod, container) last_over_time(kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""}[5m]))
@@ -253,12 +254,13 @@ groups:
         unless on (cluster, namespace, workload, workload_kind, container)
       workload:kernel_gossip_requests_skipped:ratio_rate5m > 0.1
     record: workload:kernel_gossip_requests_throttled:rate5m
-  - expr: workload:kernel_gossip_requests_throttled:rate5m / ignoring (than) (workload:kernel_gossip_requests_slower:rate5m{than="0"}
+  - expr: workload:kernel_gossip_requests_throttled:rate5m / on (cluster, namespace,
+      workload, workload_kind, container) (workload:kernel_gossip_requests_slower:rate5m{than="0"}
       > 0)
     record: workload:kernel_gossip_requests_throttled:ratio_rate5m
   - expr: |
       sum by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slower_seconds:rate5m{than="0",spent="throttled"})
-        /
+        / on (cluster, namespace, workload, workload_kind, container)
       (workload:kernel_gossip_requests_throttled:rate5m > 0)
     record: workload:kernel_gossip_requests_throttled_seconds:mean5m
   - expr: |
@@ -275,7 +277,7 @@ groups:
   - expr: |
       (
         container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
-          and
+          and on (cluster, instance, namespace, pod, container)
         container:kernel_gossip_is_server:bool
           unless on (cluster, instance, namespace, pod, container)
         (
@@ -291,5 +293,5 @@ groups:
         * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
       container:kernel_gossip_server:info
         <= on (cluster, namespace, workload, workload_kind, container) group_left ()
-      0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
+      0.25 * max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
     record: container:kernel_gossip_work_harmful_delay_seconds:median5m

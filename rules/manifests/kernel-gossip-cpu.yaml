@@ -102,28 +102,40 @@ spec:
           kernel_gossip_cpu_reported_age_seconds{exported_container="",exported_pod=""} > 120
         )
       record: container:kernel_gossip_cpu_reported_cores:avg5m
-    - expr: container:kernel_gossip_cpu_reported_cores:avg5m / container:kernel_gossip_cpu_limit_cores:max
+    - expr: container:kernel_gossip_cpu_reported_cores:avg5m / on (cluster, namespace,
+        pod, container, instance) container:kernel_gossip_cpu_limit_cores:max
       record: container:kernel_gossip_cpu_reported:ratio_limit_avg5m
     - expr: |
         max by (cluster, namespace, pod, container, instance) (avg_over_time(kernel_gossip_cpu_reported_cores{exported_container="",exported_pod=""}[1h]))
-          /
+          / on (cluster, namespace, pod, container, instance)
         container:kernel_gossip_cpu_limit_cores:max
       record: container:kernel_gossip_cpu_reported:ratio_limit_avg1h
     - expr: |
         sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_runqueue_wait_seconds_sum{exported_container="",exported_pod=""}[5m]))
-          or
+          or on (cluster, namespace, pod, container, instance)
         container:kernel_gossip_cpu_runqueue_wait_seconds_native:rate5m
       record: container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m
     - expr: |
         container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m
-          /
-        (container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m + container:kernel_gossip_cpu_usage_cores:rate5m > 0)
+          / on (cluster, namespace, pod, container, instance)
+        (container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m + on (cluster, namespace, pod, container, instance) container:kernel_gossip_cpu_usage_cores:rate5m > 0)
       record: container:kernel_gossip_cpu_runqueue_wait:ratio_rate5m
     - expr: |
         sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_wait_by_seconds_total{exported_container="",exported_pod=""}[5m]))
-          /
+          / on (cluster, namespace, pod, container, instance)
         (container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m > 0)
       record: container:kernel_gossip_cpu_wait_by:ratio_rate5m
+    - expr: |
+        sum by (cluster, namespace, pod, container, instance) (
+          label_replace(rate(kernel_gossip_cpu_throttled_seconds_total{exported_container="",exported_pod=""}[5m]), "kind", "throttled", "", "")
+            or
+          clamp_min(max by (cluster, instance) (kernel_gossip_node_cpus) - on (cluster, instance) group_right () container:kernel_gossip_cpu_usage_cores:rate5m, 0)
+            < on (cluster, namespace, pod, container, instance)
+          sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_wait_by_seconds_total{exported_container="",exported_pod=""}[5m]))
+            or
+          sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_wait_by_seconds_total{exported_container="",exported_pod=""}[5m]))
+        )
+      record: container:kernel_gossip_cpu_gap_cores:rate5m
   - name: kernel-gossip-cpu-throttled
     rules:
     - expr: |
@@ -167,7 +179,7 @@ spec:
       expr: |
         (
           container:kernel_gossip_cpu_throttled_periods:ratio_rate5m > 0.25
-            and
+            and on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_cpu_periods:rate5m >= 1
         )
           * on (cluster, namespace, pod, container, instance) group_left (workload, workload_kind)
@@ -219,11 +231,11 @@ spec:
       expr: |
         (
           container:kernel_gossip_cpu_throttled_periods:ratio_rate1h > 0.25
-            and
+            and on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_cpu_throttled_periods:ratio_rate5m > 0.25
-            and
+            and on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_cpu_throttled_idle:ratio_rate1h >= 0.5
-            and
+            and on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_cpu_periods:rate1h >= 1
         )
           * on (cluster, namespace, pod, container, instance) group_left (workload, workload_kind)
@@ -251,7 +263,7 @@ spec:
             / ignoring (by_namespace, by_pod, by_container) group_left ()
           (
             sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_wait_by_seconds_total{exported_container="",exported_pod=""}[5m])) > 0
-              and
+              and on (cluster, namespace, pod, container, instance)
             container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m >= 0.1
           )
         )
@@ -289,14 +301,14 @@ spec:
           for a CPU for {{ $value | humanizePercentage }} of its runnable time.'
       expr: |
         container:kernel_gossip_cpu_runqueue_wait:ratio_rate5m > 0.5
-          and
+          and on (cluster, namespace, pod, container, instance)
         container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m >= 0.1
-          unless
+          unless on (cluster, namespace, pod, container, instance)
         container:kernel_gossip_cpu_wait_by:ratio_rate5m <= 0.5
-          unless
+          unless on (cluster, namespace, pod, container, instance)
         (
           container:kernel_gossip_cpu_throttled_periods:ratio_rate5m > 0.25
-            unless
+            unless on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_cpu_wait_by:ratio_rate5m > 0.5
         )
       for: 10m
@@ -334,9 +346,9 @@ spec:
       expr: |
         (
           container:kernel_gossip_cpu_throttled_periods:ratio_rate5m > 0.25
-            and
+            and on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_cpu_reported:ratio_limit_avg5m < 0.6
-            and
+            and on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_cpu_periods:rate5m >= 1
         )
           * on (cluster, namespace, pod, container, instance) group_left (workload, workload_kind)
@@ -388,13 +400,13 @@ spec:
       expr: |
         (
           container:kernel_gossip_cpu_throttled_periods:ratio_rate1h > 14.4 * 0.05
-            and
+            and on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_cpu_throttled_periods:ratio_rate5m > 14.4 * 0.05
-            and
+            and on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_cpu_reported:ratio_limit_avg1h < 0.6
-            and
+            and on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_cpu_periods:rate1h >= 1
-            unless
+            unless on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_cpu_throttled_idle:ratio_rate1h < 0.5
         )
           * on (cluster, namespace, pod, container, instance) group_left (workload, workload_kind)
@@ -448,9 +460,11 @@ spec:
           increase(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[6h])
         ) / 21600
       record: container:kernel_gossip_cpu_periods:rate6h
-    - expr: sum_over_time(container:kernel_gossip_cpu_periods:increase1h[1d]) / 86400
+    - expr: sum by (cluster, namespace, pod, container, instance) (sum_over_time(container:kernel_gossip_cpu_periods:increase1h[1d]))
+        / 86400
       record: container:kernel_gossip_cpu_periods:rate1d
-    - expr: sum_over_time(container:kernel_gossip_cpu_periods:increase1h[3d]) / 259200
+    - expr: sum by (cluster, namespace, pod, container, instance) (sum_over_time(container:kernel_gossip_cpu_periods:increase1h[3d]))
+        / 259200
       record: container:kernel_gossip_cpu_periods:rate3d
     - expr: |
         clamp_max(
@@ -482,33 +496,37 @@ spec:
               increase(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[6h])
             )
           ) / 21600
-            /
+            / on (cluster, namespace, pod, container, instance)
           (container:kernel_gossip_cpu_periods:rate6h > 0)
         , 1)
       record: container:kernel_gossip_cpu_throttled_periods:ratio_rate6h
     - expr: |
         clamp_max(
-          sum_over_time(container:kernel_gossip_cpu_throttled_periods:increase1h[1d])
+          sum by (cluster, namespace, pod, container, instance) (sum_over_time(container:kernel_gossip_cpu_throttled_periods:increase1h[1d]))
             /
-          (sum_over_time(container:kernel_gossip_cpu_periods:increase1h[1d]) > 0)
+          (sum by (cluster, namespace, pod, container, instance) (sum_over_time(container:kernel_gossip_cpu_periods:increase1h[1d])) > 0)
         , 1)
       record: container:kernel_gossip_cpu_throttled_periods:ratio_rate1d
     - expr: |
         clamp_max(
-          sum_over_time(container:kernel_gossip_cpu_throttled_periods:increase1h[3d])
+          sum by (cluster, namespace, pod, container, instance) (sum_over_time(container:kernel_gossip_cpu_throttled_periods:increase1h[3d]))
             /
-          (sum_over_time(container:kernel_gossip_cpu_periods:increase1h[3d]) > 0)
+          (sum by (cluster, namespace, pod, container, instance) (sum_over_time(container:kernel_gossip_cpu_periods:increase1h[3d])) > 0)
         , 1)
       record: container:kernel_gossip_cpu_throttled_periods:ratio_rate3d
     - expr: |
         max by (cluster, namespace, pod, container, instance) (avg_over_time(kernel_gossip_cpu_reported_cores{exported_container="",exported_pod=""}[6h]))
-          /
+          / on (cluster, namespace, pod, container, instance)
         container:kernel_gossip_cpu_limit_cores:max
       record: container:kernel_gossip_cpu_reported:ratio_limit_avg6h
-    - expr: avg_over_time(container:kernel_gossip_cpu_reported_cores:avg1h[1d]) /
+    - expr: |
+        max by (cluster, namespace, pod, container, instance) (avg_over_time(container:kernel_gossip_cpu_reported_cores:avg1h[1d]))
+          / on (cluster, namespace, pod, container, instance)
         container:kernel_gossip_cpu_limit_cores:max
       record: container:kernel_gossip_cpu_reported:ratio_limit_avg1d
-    - expr: avg_over_time(container:kernel_gossip_cpu_reported_cores:avg1h[3d]) /
+    - expr: |
+        max by (cluster, namespace, pod, container, instance) (avg_over_time(container:kernel_gossip_cpu_reported_cores:avg1h[3d]))
+          / on (cluster, namespace, pod, container, instance)
         container:kernel_gossip_cpu_limit_cores:max
       record: container:kernel_gossip_cpu_reported:ratio_limit_avg3d
     - alert: KernelGossipMetricsLieBurn
@@ -541,13 +559,13 @@ spec:
       expr: |
         (
           container:kernel_gossip_cpu_throttled_periods:ratio_rate6h > 6 * 0.05
-            and
+            and on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_cpu_throttled_periods:ratio_rate30m > 6 * 0.05
-            and
+            and on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_cpu_reported:ratio_limit_avg6h < 0.6
-            and
+            and on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_cpu_periods:rate6h >= 1
-            unless
+            unless on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_cpu_throttled_idle:ratio_rate1h < 0.5
         )
           * on (cluster, namespace, pod, container, instance) group_left (workload, workload_kind)
@@ -598,11 +616,11 @@ spec:
       expr: |
         (
           container:kernel_gossip_cpu_throttled_periods:ratio_rate1d > 3 * 0.05
-            and
+            and on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_cpu_throttled_periods:ratio_rate2h > 3 * 0.05
-            and
+            and on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_cpu_reported:ratio_limit_avg1d < 0.6
-            and
+            and on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_cpu_periods:rate1d >= 1
         )
           * on (cluster, namespace, pod, container, instance) group_left (workload, workload_kind)
@@ -653,11 +671,11 @@ spec:
       expr: |
         (
           container:kernel_gossip_cpu_throttled_periods:ratio_rate3d > 1 * 0.05
-            and
+            and on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_cpu_throttled_periods:ratio_rate6h > 1 * 0.05
-            and
+            and on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_cpu_reported:ratio_limit_avg3d < 0.6
-            and
+            and on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_cpu_periods:rate3d >= 1
         )
           * on (cluster, namespace, pod, container, instance) group_left (workload, workload_kind)

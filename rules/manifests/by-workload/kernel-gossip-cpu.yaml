@@ -48,23 +48,35 @@ spec:
           kernel_gossip_cpu_reported_age_seconds{exported_container="",exported_pod=""} > 120
         )
       record: container:kernel_gossip_cpu_reported_cores:avg5m
-    - expr: container:kernel_gossip_cpu_reported_cores:avg5m / container:kernel_gossip_cpu_limit_cores:max
+    - expr: container:kernel_gossip_cpu_reported_cores:avg5m / on (cluster, namespace,
+        pod, container, instance) container:kernel_gossip_cpu_limit_cores:max
       record: container:kernel_gossip_cpu_reported:ratio_limit_avg5m
     - expr: |
         sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_runqueue_wait_seconds_sum{exported_container="",exported_pod=""}[5m]))
-          or
+          or on (cluster, namespace, pod, container, instance)
         container:kernel_gossip_cpu_runqueue_wait_seconds_native:rate5m
       record: container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m
     - expr: |
         container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m
-          /
-        (container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m + container:kernel_gossip_cpu_usage_cores:rate5m > 0)
+          / on (cluster, namespace, pod, container, instance)
+        (container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m + on (cluster, namespace, pod, container, instance) container:kernel_gossip_cpu_usage_cores:rate5m > 0)
       record: container:kernel_gossip_cpu_runqueue_wait:ratio_rate5m
     - expr: |
         sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_wait_by_seconds_total{exported_container="",exported_pod=""}[5m]))
-          /
+          / on (cluster, namespace, pod, container, instance)
         (container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m > 0)
       record: container:kernel_gossip_cpu_wait_by:ratio_rate5m
+    - expr: |
+        sum by (cluster, namespace, pod, container, instance) (
+          label_replace(rate(kernel_gossip_cpu_throttled_seconds_total{exported_container="",exported_pod=""}[5m]), "kind", "throttled", "", "")
+            or
+          clamp_min(max by (cluster, instance) (kernel_gossip_node_cpus) - on (cluster, instance) group_right () container:kernel_gossip_cpu_usage_cores:rate5m, 0)
+            < on (cluster, namespace, pod, container, instance)
+          sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_wait_by_seconds_total{exported_container="",exported_pod=""}[5m]))
+            or
+          sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_wait_by_seconds_total{exported_container="",exported_pod=""}[5m]))
+        )
+      record: container:kernel_gossip_cpu_gap_cores:rate5m
   - interval: 1m
     name: kernel-gossip-cpu-throttled
     rules:

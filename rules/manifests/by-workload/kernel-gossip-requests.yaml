@@ -17,9 +17,9 @@ spec:
       record: container:kernel_gossip_requests_skipped:rate5m
     - expr: |
         max by (cluster, instance, namespace, pod, container) (
-          (container:kernel_gossip_requests_measured:rate5m + container:kernel_gossip_requests_skipped:rate5m)
-            or container:kernel_gossip_requests_measured:rate5m
-            or container:kernel_gossip_requests_skipped:rate5m
+          (container:kernel_gossip_requests_measured:rate5m + on (cluster, instance, namespace, pod, container) container:kernel_gossip_requests_skipped:rate5m)
+            or on (cluster, instance, namespace, pod, container) container:kernel_gossip_requests_measured:rate5m
+            or on (cluster, instance, namespace, pod, container) container:kernel_gossip_requests_skipped:rate5m
         )
       record: container:kernel_gossip_requests:rate5m
     - expr: |
@@ -27,7 +27,8 @@ spec:
           or
         group by (cluster, instance, namespace, pod, container) (container:kernel_gossip_requests:rate5m)
       record: container:kernel_gossip_requests_traced:ratio_rate5m
-    - expr: container:kernel_gossip_requests:rate5m / container:kernel_gossip_requests_traced:ratio_rate5m
+    - expr: container:kernel_gossip_requests:rate5m / on (cluster, instance, namespace,
+        pod, container) container:kernel_gossip_requests_traced:ratio_rate5m
       record: container:kernel_gossip_requests_received:rate5m
     - expr: |
         max by (cluster, instance, namespace, pod, container, workload, workload_kind) (
@@ -44,11 +45,11 @@ spec:
             and on (cluster, instance, namespace, pod, container)
           kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}
             unless on (cluster, instance, namespace, pod, container)
-          container:kernel_gossip_requests_skipped:rate5m > 0.1 * container:kernel_gossip_requests:rate5m
+          container:kernel_gossip_requests_skipped:rate5m > on (cluster, instance, namespace, pod, container) 0.1 * container:kernel_gossip_requests:rate5m
         )
           or
         max by (cluster, instance, namespace, pod, container) (kernel_gossip_requests_health_checks_per_second{exported_container="",exported_pod=""})
-          or
+          or on (cluster, instance, namespace, pod, container)
         0 * container:kernel_gossip_requests:rate5m + 2
       record: container:kernel_gossip_requests_health_checks:rate
     - expr: |
@@ -57,21 +58,21 @@ spec:
             or on (cluster, instance, namespace, pod, container)
           (
             (
-              container:kernel_gossip_requests_received:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate
-                and
-              container:kernel_gossip_requests_skipped:rate5m > 0.1 * container:kernel_gossip_requests:rate5m
+              container:kernel_gossip_requests_received:rate5m - on (cluster, instance, namespace, pod, container) 6 * container:kernel_gossip_requests_health_checks:rate
+                and on (cluster, instance, namespace, pod, container)
+              container:kernel_gossip_requests_skipped:rate5m > on (cluster, instance, namespace, pod, container) 0.1 * container:kernel_gossip_requests:rate5m
                 or
-              container:kernel_gossip_requests_received:rate5m - container:kernel_gossip_requests_health_checks:rate
+              container:kernel_gossip_requests_received:rate5m - on (cluster, instance, namespace, pod, container) container:kernel_gossip_requests_health_checks:rate
             ) >= 0.5
               or
             (
-              container:kernel_gossip_requests_received:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate
-                and
-              container:kernel_gossip_requests_skipped:rate5m > 0.1 * container:kernel_gossip_requests:rate5m
+              container:kernel_gossip_requests_received:rate5m - on (cluster, instance, namespace, pod, container) 6 * container:kernel_gossip_requests_health_checks:rate
+                and on (cluster, instance, namespace, pod, container)
+              container:kernel_gossip_requests_skipped:rate5m > on (cluster, instance, namespace, pod, container) 0.1 * container:kernel_gossip_requests:rate5m
                 or
-              container:kernel_gossip_requests_received:rate5m - container:kernel_gossip_requests_health_checks:rate
+              container:kernel_gossip_requests_received:rate5m - on (cluster, instance, namespace, pod, container) container:kernel_gossip_requests_health_checks:rate
             ) >= 0.25
-              and
+              and on (cluster, instance, namespace, pod, container)
             last_over_time(container:kernel_gossip_is_server:bool[5m])
           )
             unless on (cluster, instance, namespace, pod, container)
@@ -162,9 +163,9 @@ spec:
         )
       record: container:kernel_gossip_server_resized:info
     - expr: |
-        sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.05
+        max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.05
           and
-        sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
+        max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.25 * max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
           and on (cluster, namespace, workload, workload_kind, container)
         (container:kernel_gossip_server:info and on (cluster, instance, namespace, pod, container) container:kernel_gossip_is_server:bool)
           unless on (cluster, namespace, workload, workload_kind, container)
@@ -177,7 +178,7 @@ spec:
         max by (cluster, namespace, workload, workload_kind, container) (
           (
             container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
-              and
+              and on (cluster, instance, namespace, pod, container)
             container:kernel_gossip_is_server:bool
               unless on (cluster, instance, namespace, pod, container)
             (
@@ -218,7 +219,7 @@ spec:
             or
           # If a server's exporter is too old to report a verdict, the pooled requests of the workload count too.
           (
-            label_replace(sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0 unless on (cluster, namespace, workload, workload_kind, container) container:kernel_gossip_server_resized:info, "evidence", "requests_delayed", "", "")
+            label_replace(max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0 unless on (cluster, namespace, workload, workload_kind, container) container:kernel_gossip_server_resized:info, "evidence", "requests_delayed", "", "")
               or
             label_replace(workload:kernel_gossip_server_delay_lower_bound_seconds:median5m, "evidence", "work_delayed", "", "")
           )
@@ -227,8 +228,8 @@ spec:
             workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
               or
             workload:kernel_gossip_server_delay_lower_bound_seconds:median5m > 0.03
-              unless
-            workload:kernel_gossip_server_delay_lower_bound_seconds:median5m <= 0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
+              unless on (cluster, namespace, workload, workload_kind, container)
+            workload:kernel_gossip_server_delay_lower_bound_seconds:median5m <= on (cluster, namespace, workload, workload_kind, container) 0.25 * max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
           )
             and on (cluster, namespace, workload, workload_kind, container)
           (container:kernel_gossip_server:info and on (cluster, instance, namespace, pod, container) container:kernel_gossip_is_server:bool unless on (cluster, instance, namespace, pod, container) last_over_time(kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""}[5m]))
@@ -260,12 +261,13 @@ spec:
           unless on (cluster, namespace, workload, workload_kind, container)
         workload:kernel_gossip_requests_skipped:ratio_rate5m > 0.1
       record: workload:kernel_gossip_requests_throttled:rate5m
-    - expr: workload:kernel_gossip_requests_throttled:rate5m / ignoring (than) (workload:kernel_gossip_requests_slower:rate5m{than="0"}
+    - expr: workload:kernel_gossip_requests_throttled:rate5m / on (cluster, namespace,
+        workload, workload_kind, container) (workload:kernel_gossip_requests_slower:rate5m{than="0"}
         > 0)
       record: workload:kernel_gossip_requests_throttled:ratio_rate5m
     - expr: |
         sum by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slower_seconds:rate5m{than="0",spent="throttled"})
-          /
+          / on (cluster, namespace, workload, workload_kind, container)
         (workload:kernel_gossip_requests_throttled:rate5m > 0)
       record: workload:kernel_gossip_requests_throttled_seconds:mean5m
     - expr: |
@@ -282,7 +284,7 @@ spec:
     - expr: |
         (
           container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
-            and
+            and on (cluster, instance, namespace, pod, container)
           container:kernel_gossip_is_server:bool
             unless on (cluster, instance, namespace, pod, container)
           (
@@ -298,5 +300,5 @@ spec:
           * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
         container:kernel_gossip_server:info
           <= on (cluster, namespace, workload, workload_kind, container) group_left ()
-        0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
+        0.25 * max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
       record: container:kernel_gossip_work_harmful_delay_seconds:median5m

@@ -18,8 +18,8 @@ spec:
       record: node:kernel_gossip_cpu_contention_seconds:rate5m
     - expr: |
         node:kernel_gossip_cpu_contention_seconds:rate5m
-          /
-        (node:kernel_gossip_cpu_contention_seconds:rate5m + sum by (cluster, instance) (container:kernel_gossip_cpu_usage_cores:rate5m{container!=""}) > 0)
+          / on (cluster, instance)
+        (node:kernel_gossip_cpu_contention_seconds:rate5m + on (cluster, instance) sum by (cluster, instance) (container:kernel_gossip_cpu_usage_cores:rate5m{container!=""}) > 0)
       record: node:kernel_gossip_cpu_contention:ratio
     - expr: |
         sum by (cluster, instance) (rate(kernel_gossip_memory_reclaim_stall_seconds_sum{kind="direct",exported_container="",exported_pod=""}[5m]))
@@ -30,6 +30,6 @@ spec:
       record: node:kernel_gossip_memory_contention_seconds:rate5m
     - expr: |
         node:kernel_gossip_memory_contention_seconds:rate5m
-          /
-        (node:kernel_gossip_memory_contention_seconds:rate5m + sum by (cluster, instance) (container:kernel_gossip_cpu_usage_cores:rate5m{container!=""}) > 0)
+          / on (cluster, instance)
+        (node:kernel_gossip_memory_contention_seconds:rate5m + on (cluster, instance) sum by (cluster, instance) (container:kernel_gossip_cpu_usage_cores:rate5m{container!=""}) > 0)
       record: node:kernel_gossip_memory_contention:ratio

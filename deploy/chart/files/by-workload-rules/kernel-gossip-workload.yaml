@@ -18,40 +18,40 @@ spec:
       record: workload:kernel_gossip_cpu_limit_untold_periods:increase1h
     - expr: |
         sum by (cluster, namespace, workload, workload_kind, container, phase) (increase(kernel_gossip_cpu_limit_needed_cores_count{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[1h]))
-          or
+          or on (cluster, namespace, workload, workload_kind, container, phase)
         workload:kernel_gossip_cpu_limit_needed_periods_native:increase1h
       record: workload:kernel_gossip_cpu_limit_needed_periods:increase1h
     - expr: |
         sum by (cluster, namespace, workload, workload_kind, container) (
           sum by (cluster, namespace, workload, workload_kind, container, phase) (increase(kernel_gossip_cpu_limit_needed_cores_count{phase="running",workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[1h]))
-            or
+            or on (cluster, namespace, workload, workload_kind, container, phase)
           workload:kernel_gossip_cpu_limit_needed_periods_native:increase1h{phase="running"}
         ) >= 600
       record: workload:kernel_gossip_cpu_limit_known_periods:increase1h
     - expr: |
         histogram_quantile(0.999, workload:kernel_gossip_cpu_limit_needed_cores:increase1h)
-          and
+          and on (cluster, namespace, workload, workload_kind, container, phase)
         workload:kernel_gossip_cpu_limit_needed_periods:increase1h >= 600
       labels:
         budget: "0.001"
       record: workload:kernel_gossip_cpu_limit_needed_cores:quantile1h
     - expr: |
         histogram_quantile(0.995, workload:kernel_gossip_cpu_limit_needed_cores:increase1h)
-          and
+          and on (cluster, namespace, workload, workload_kind, container, phase)
         workload:kernel_gossip_cpu_limit_needed_periods:increase1h >= 600
       labels:
         budget: "0.005"
       record: workload:kernel_gossip_cpu_limit_needed_cores:quantile1h
     - expr: |
         histogram_quantile(0.99, workload:kernel_gossip_cpu_limit_needed_cores:increase1h)
-          and
+          and on (cluster, namespace, workload, workload_kind, container, phase)
         workload:kernel_gossip_cpu_limit_needed_periods:increase1h >= 600
       labels:
         budget: "0.01"
       record: workload:kernel_gossip_cpu_limit_needed_cores:quantile1h
     - expr: |
         histogram_quantile(0.95, workload:kernel_gossip_cpu_limit_needed_cores:increase1h)
-          and
+          and on (cluster, namespace, workload, workload_kind, container, phase)
         workload:kernel_gossip_cpu_limit_needed_periods:increase1h >= 600
       labels:
         budget: "0.05"
@@ -87,7 +87,7 @@ spec:
         )
       record: workload:kernel_gossip_cpu_wait:max_ratio1h
     - expr: |
-        (
+        min by (cluster, namespace, workload, workload_kind, container) (
           min_over_time(workload:kernel_gossip_cpu_limit_cores:min{workload_kind=~"(?i:CronJob|DaemonSet|Deployment|Rollout|StatefulSet)"}[8d])
             or
           (
@@ -138,9 +138,9 @@ spec:
     - expr: |
         max by (cluster, namespace, workload, workload_kind, container) (
           workload:kernel_gossip_cpu_limit_cores:min
-            or
+            or on (cluster, namespace, workload, workload_kind, container)
           last_over_time(workload:kernel_gossip_cpu_limit_cores:ended{workload_kind="CronJob"}[1h]) > 0
-            or
+            or on (cluster, namespace, workload, workload_kind, container)
           last_over_time(workload:kernel_gossip_cpu_limit_cores:ended[7m]) > 0
         )
           unless
@@ -281,13 +281,13 @@ spec:
           topk by (cluster, instance, namespace, pod, container) (1, last_over_time(kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""}[4m]))
             or
           workload:kernel_gossip_cpu_limit_cores:min
-            and
+            and on (cluster, namespace, workload, workload_kind, container)
           workload:kernel_gossip_cpu_throttled_periods:ratio_rate1h > 0.001
             and on (cluster, namespace, workload, workload_kind)
           workload:kernel_gossip_throttle_budget:info{budget="0.001"}
             or
           workload:kernel_gossip_cpu_limit_cores:min
-            and
+            and on (cluster, namespace, workload, workload_kind, container)
           workload:kernel_gossip_cpu_throttled_periods:ratio_rate1h > 0.005
             and on (cluster, namespace, workload, workload_kind)
           workload:kernel_gossip_throttle_budget:info{budget="0.005"}
@@ -376,7 +376,7 @@ spec:
         )
       record: workload:kernel_gossip_cpu_recommended_limit_by_phase_cores:max4m
     - expr: |
-        (
+        max by (cluster, namespace, workload, workload_kind, container, phase, budget) (
           max_over_time(workload:kernel_gossip_cpu_limit_needed_cores:quantile1h{workload_kind=~"(?i:CronJob|DaemonSet|Deployment|Rollout|StatefulSet)",phase!="backlog"}[7d])
             or
           (
@@ -395,7 +395,9 @@ spec:
       record: workload:kernel_gossip_cpu_limit_needed_cores:max7d
     - expr: |
         group by (cluster, namespace, workload, workload_kind, container) (
-          min_over_time(workload:kernel_gossip_cpu_limit_cores:min{workload_kind!~"EphemeralRunner|Job|TaskRun|Workflow"}[1d]) > last_over_time(workload:kernel_gossip_cpu_limit_cores:min8d[3h])
+          min by (cluster, namespace, workload, workload_kind, container) (min_over_time(workload:kernel_gossip_cpu_limit_cores:min{workload_kind!~"EphemeralRunner|Job|TaskRun|Workflow"}[1d]))
+            >
+          min by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_cpu_limit_cores:min8d[3h]))
             and on (cluster, namespace, workload, workload_kind, container)
           (
             max_over_time(workload:kernel_gossip_cpu_limit_untold_periods:increase1h{workload_kind!~"EphemeralRunner|Job|TaskRun|Workflow"}[8d]) > 0
@@ -406,8 +408,8 @@ spec:
       record: workload:kernel_gossip_history_shortened:bool
     - expr: |
         max by (cluster, namespace, workload, workload_kind, container) (
-          count_over_time(workload:kernel_gossip_cpu_usage_cores:max1h{workload_kind!~"EphemeralRunner|Job|TaskRun|Workflow"}[1d]) and workload:kernel_gossip_history_shortened:bool
-            or
+          count_over_time(workload:kernel_gossip_cpu_usage_cores:max1h{workload_kind!~"EphemeralRunner|Job|TaskRun|Workflow"}[1d]) and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_history_shortened:bool
+            or on (cluster, namespace, workload, workload_kind, container)
           (
             count_over_time(workload:kernel_gossip_cpu_usage_cores:max1h{workload_kind=~"(?i:CronJob|DaemonSet|Deployment|Rollout|StatefulSet)"}[7d])
               or
@@ -423,13 +425,13 @@ spec:
       record: workload:kernel_gossip_observed_hours:count7d
     - expr: |
         group by (cluster, namespace, workload, workload_kind, container) (count_over_time(workload:kernel_gossip_cpu_usage_cores:max1h{workload_kind!~"EphemeralRunner|Job|TaskRun|Workflow"}[12h] offset 156h))
-          and
+          and on (cluster, namespace, workload, workload_kind, container)
         workload:kernel_gossip_observed_hours:count7d
-          unless
+          unless on (cluster, namespace, workload, workload_kind, container)
         workload:kernel_gossip_history_shortened:bool
       record: workload:kernel_gossip_week_covered:bool
     - expr: |
-        (
+        max by (cluster, namespace, workload, workload_kind, container, phase, step, budget, source) (
           (
             ceil(110 * workload:kernel_gossip_cpu_limit_needed_by_phase_cores:max7d - 0.01) / 100 <= 0.1
               or
@@ -539,21 +541,21 @@ spec:
           label_replace(workload:kernel_gossip_cpu_limit_cores:recent{workload_kind=~"CronJob|EphemeralRunner|Job|TaskRun|Workflow"}, "evidence", "runs_longer", "", "")
             or on (cluster, namespace, workload, workload_kind, container)
           label_replace(
-            max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_enough_cores:max7d) > 1.1 * workload:kernel_gossip_cpu_limit_cores:recent + 0.000001
+            max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_enough_cores:max7d) > 1.1 * max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_cores:recent) + 0.000001
               and
             (
-              max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_enough_by_phase_cores:max7d{phase="running"}) > 1.1 * workload:kernel_gossip_cpu_limit_cores:recent + 0.000001
+              max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_enough_by_phase_cores:max7d{phase="running"}) > 1.1 * max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_cores:recent) + 0.000001
                 and
-              max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_costly_cores:max7d) >= workload:kernel_gossip_cpu_limit_cores:recent
+              max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_costly_cores:max7d) >= max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_cores:recent)
                 or
-              max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_costly_cores:max7d{run="short"}) >= workload:kernel_gossip_cpu_limit_cores:recent
+              max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_costly_cores:max7d{run="short"}) >= max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_cores:recent)
             )
           , "evidence", "limit_too_low", "", "")
             or on (cluster, namespace, workload, workload_kind, container)
           label_replace(workload:kernel_gossip_cpu_limit_cores:recent, "evidence", "slower_start", "", "")
         )
           and on (cluster, namespace, workload, workload_kind, container)
-        (max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_enough_cores:max7d) > 1.1 * workload:kernel_gossip_cpu_limit_cores:recent + 0.000001 and max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_costly_cores:max7d) >= workload:kernel_gossip_cpu_limit_cores:recent)
+        (max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_enough_cores:max7d) > 1.1 * max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_cores:recent) + 0.000001 and max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_costly_cores:max7d) >= max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_cores:recent))
       labels:
         harm: none
       record: workload:kernel_gossip_impact:max
@@ -580,10 +582,10 @@ spec:
           kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""}
           * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
           topk by (cluster, instance, namespace, pod, container) (1, kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
-        ) or workload:kernel_gossip_cpu_limit_cores:recent) + 0.000001
+        ) or max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_cores:recent)) + 0.000001
           and on (cluster, namespace, workload, workload_kind, container)
         (
-          max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_costly_cores:max7d) >= workload:kernel_gossip_cpu_limit_cores:recent
+          max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_costly_cores:max7d) >= max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_cores:recent)
             or last_over_time(workload:kernel_gossip_harmful_delay_seconds:max5m[30m])
             or workload:kernel_gossip_impact:max{evidence=~"restarted|throttled"}
         )
@@ -634,7 +636,7 @@ spec:
                 unless on (cluster, namespace, workload, workload_kind) workload:kernel_gossip_throttle_budget:info{budget="off"}
             )
               and on (cluster, namespace, workload, workload_kind, container)
-            min_over_time(workload:kernel_gossip_cpu_limit_cores:min[9m]) >= workload:kernel_gossip_cpu_limit_cores:min @ end()
+            min by (cluster, namespace, workload, workload_kind, container) (min_over_time(workload:kernel_gossip_cpu_limit_cores:min[9m])) >= min by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_cores:min @ end())
           )[1d:5m])
             or max_over_time(workload:kernel_gossip_harmful_delay_seconds:max5m{workload_kind=~"Pod|StaticPod"}[30m])
             or max_over_time(workload:kernel_gossip_harm:max{evidence=~"oom_killed|accept_queue_full|starved|memory_stalled"}[30m])
@@ -643,10 +645,10 @@ spec:
         harm: past
       record: workload:kernel_gossip_impact:max
     - expr: |
-        max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_enough_cores:max7d) < (workload:kernel_gossip_cpu_limit_cores:min - 0.000001) / 2
-          and
+        max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_enough_cores:max7d) < (max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_cores:min) - 0.000001) / 2
+          and on (cluster, namespace, workload, workload_kind, container)
         workload:kernel_gossip_week_covered:bool
-          and
+          and on (cluster, namespace, workload, workload_kind, container)
         workload:kernel_gossip_observed_hours:count7d >= 156
           and
         max by (cluster, namespace, workload, workload_kind, container) (

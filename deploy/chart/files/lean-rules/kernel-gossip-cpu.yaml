@@ -47,13 +47,25 @@ spec:
           kernel_gossip_cpu_reported_age_seconds{exported_container="",exported_pod=""} > 120
         )
       record: container:kernel_gossip_cpu_reported_cores:avg5m
-    - expr: container:kernel_gossip_cpu_reported_cores:avg5m / container:kernel_gossip_cpu_limit_cores:max
+    - expr: container:kernel_gossip_cpu_reported_cores:avg5m / on (cluster, namespace,
+        pod, container, instance) container:kernel_gossip_cpu_limit_cores:max
       record: container:kernel_gossip_cpu_reported:ratio_limit_avg5m
     - expr: |
         sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_runqueue_wait_seconds_sum{exported_container="",exported_pod=""}[5m]))
-          or
+          or on (cluster, namespace, pod, container, instance)
         container:kernel_gossip_cpu_runqueue_wait_seconds_native:rate5m
       record: container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m
+    - expr: |
+        sum by (cluster, namespace, pod, container, instance) (
+          label_replace(rate(kernel_gossip_cpu_throttled_seconds_total{exported_container="",exported_pod=""}[5m]), "kind", "throttled", "", "")
+            or
+          clamp_min(max by (cluster, instance) (kernel_gossip_node_cpus) - on (cluster, instance) group_right () container:kernel_gossip_cpu_usage_cores:rate5m, 0)
+            < on (cluster, namespace, pod, container, instance)
+          sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_wait_by_seconds_total{exported_container="",exported_pod=""}[5m]))
+            or
+          sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_wait_by_seconds_total{exported_container="",exported_pod=""}[5m]))
+        )
+      record: container:kernel_gossip_cpu_gap_cores:rate5m
   - name: kernel-gossip-cpu-throttled
     rules:
     - expr: |
@@ -97,7 +109,7 @@ spec:
       expr: |
         (
           container:kernel_gossip_cpu_throttled_periods:ratio_rate5m > 0.25
-            and
+            and on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_cpu_periods:rate5m >= 1
         )
           * on (cluster, namespace, pod, container, instance) group_left (workload, workload_kind)
@@ -149,11 +161,11 @@ spec:
       expr: |
         (
           (clamp_max( sum by (cluster, namespace, pod, container, instance) ( max without (counter) ( label_replace(rate(kernel_gossip_cpu_effective_throttled_periods_total{exported_container="",exported_pod=""}[1h]), "counter", "effective", "", "") or rate(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[1h]) unless rate(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[1h]) ) ) / (sum by (cluster, namespace, pod, container, instance) ( rate(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[1h]) or rate(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[1h]) ) > 0) , 1)) > 0.25
-            and
+            and on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_cpu_throttled_periods:ratio_rate5m > 0.25
-            and
+            and on (cluster, namespace, pod, container, instance)
           (sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_throttled_idle_seconds_total{exported_container="",exported_pod=""}[1h])) / (sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_throttled_seconds_total{exported_container="",exported_pod=""}[1h])) > 0)) >= 0.5
-            and
+            and on (cluster, namespace, pod, container, instance)
           (sum by (cluster, namespace, pod, container, instance) ( increase(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[1h]) or increase(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[1h]) ) / 3600) >= 1
         )
           * on (cluster, namespace, pod, container, instance) group_left (workload, workload_kind)
@@ -181,7 +193,7 @@ spec:
             / ignoring (by_namespace, by_pod, by_container) group_left ()
           (
             sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_wait_by_seconds_total{exported_container="",exported_pod=""}[5m])) > 0
-              and
+              and on (cluster, namespace, pod, container, instance)
             container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m >= 0.1
           )
         )
@@ -218,16 +230,16 @@ spec:
           else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} waits
           for a CPU for {{ $value | humanizePercentage }} of its runnable time.'
       expr: |
-        (container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m / (container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m + container:kernel_gossip_cpu_usage_cores:rate5m > 0)) > 0.5
-          and
+        (container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m / on (cluster, namespace, pod, container, instance) (container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m + on (cluster, namespace, pod, container, instance) container:kernel_gossip_cpu_usage_cores:rate5m > 0)) > 0.5
+          and on (cluster, namespace, pod, container, instance)
         container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m >= 0.1
-          unless
-        (sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_wait_by_seconds_total{exported_container="",exported_pod=""}[5m])) / (container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m > 0)) <= 0.5
-          unless
+          unless on (cluster, namespace, pod, container, instance)
+        (sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_wait_by_seconds_total{exported_container="",exported_pod=""}[5m])) / on (cluster, namespace, pod, container, instance) (container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m > 0)) <= 0.5
+          unless on (cluster, namespace, pod, container, instance)
         (
           container:kernel_gossip_cpu_throttled_periods:ratio_rate5m > 0.25
-            unless
-          (sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_wait_by_seconds_total{exported_container="",exported_pod=""}[5m])) / (container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m > 0)) > 0.5
+            unless on (cluster, namespace, pod, container, instance)
+          (sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_wait_by_seconds_total{exported_container="",exported_pod=""}[5m])) / on (cluster, namespace, pod, container, instance) (container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m > 0)) > 0.5
         )
       for: 10m
       labels:
@@ -264,9 +276,9 @@ spec:
       expr: |
         (
           container:kernel_gossip_cpu_throttled_periods:ratio_rate5m > 0.25
-            and
+            and on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_cpu_reported:ratio_limit_avg5m < 0.6
-            and
+            and on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_cpu_periods:rate5m >= 1
         )
           * on (cluster, namespace, pod, container, instance) group_left (workload, workload_kind)
@@ -318,13 +330,13 @@ spec:
       expr: |
         (
           (clamp_max( sum by (cluster, namespace, pod, container, instance) ( max without (counter) ( label_replace(rate(kernel_gossip_cpu_effective_throttled_periods_total{exported_container="",exported_pod=""}[1h]), "counter", "effective", "", "") or rate(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[1h]) unless rate(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[1h]) ) ) / (sum by (cluster, namespace, pod, container, instance) ( rate(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[1h]) or rate(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[1h]) ) > 0) , 1)) > 14.4 * 0.05
-            and
+            and on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_cpu_throttled_periods:ratio_rate5m > 14.4 * 0.05
-            and
-          (max by (cluster, namespace, pod, container, instance) (avg_over_time(kernel_gossip_cpu_reported_cores{exported_container="",exported_pod=""}[1h])) / container:kernel_gossip_cpu_limit_cores:max) < 0.6
-            and
+            and on (cluster, namespace, pod, container, instance)
+          (max by (cluster, namespace, pod, container, instance) (avg_over_time(kernel_gossip_cpu_reported_cores{exported_container="",exported_pod=""}[1h])) / on (cluster, namespace, pod, container, instance) container:kernel_gossip_cpu_limit_cores:max) < 0.6
+            and on (cluster, namespace, pod, container, instance)
           (sum by (cluster, namespace, pod, container, instance) ( increase(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[1h]) or increase(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[1h]) ) / 3600) >= 1
-            unless
+            unless on (cluster, namespace, pod, container, instance)
           (sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_throttled_idle_seconds_total{exported_container="",exported_pod=""}[1h])) / (sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_throttled_seconds_total{exported_container="",exported_pod=""}[1h])) > 0)) < 0.5
         )
           * on (cluster, namespace, pod, container, instance) group_left (workload, workload_kind)
@@ -371,9 +383,11 @@ spec:
   - interval: 3m
     name: kernel-gossip-cpu-slow
     rules:
-    - expr: sum_over_time(container:kernel_gossip_cpu_periods:increase1h[1d]) / 86400
+    - expr: sum by (cluster, namespace, pod, container, instance) (sum_over_time(container:kernel_gossip_cpu_periods:increase1h[1d]))
+        / 86400
       record: container:kernel_gossip_cpu_periods:rate1d
-    - expr: sum_over_time(container:kernel_gossip_cpu_periods:increase1h[3d]) / 259200
+    - expr: sum by (cluster, namespace, pod, container, instance) (sum_over_time(container:kernel_gossip_cpu_periods:increase1h[3d]))
+        / 259200
       record: container:kernel_gossip_cpu_periods:rate3d
     - alert: KernelGossipMetricsLieBurn
       annotations:
@@ -404,14 +418,14 @@ spec:
           }}'
       expr: |
         (
-          (clamp_max( sum by (cluster, namespace, pod, container, instance) ( max without (counter) ( label_replace(increase(kernel_gossip_cpu_effective_throttled_periods_total{exported_container="",exported_pod=""}[6h]), "counter", "effective", "", "") or increase(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[6h]) unless increase(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[6h]) ) ) / 21600 / ((sum by (cluster, namespace, pod, container, instance) ( increase(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[6h]) or increase(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[6h]) ) / 21600) > 0) , 1)) > 6 * 0.05
-            and
+          (clamp_max( sum by (cluster, namespace, pod, container, instance) ( max without (counter) ( label_replace(increase(kernel_gossip_cpu_effective_throttled_periods_total{exported_container="",exported_pod=""}[6h]), "counter", "effective", "", "") or increase(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[6h]) unless increase(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[6h]) ) ) / 21600 / on (cluster, namespace, pod, container, instance) ((sum by (cluster, namespace, pod, container, instance) ( increase(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[6h]) or increase(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[6h]) ) / 21600) > 0) , 1)) > 6 * 0.05
+            and on (cluster, namespace, pod, container, instance)
           (clamp_max( sum by (cluster, namespace, pod, container, instance) ( max without (counter) ( label_replace(rate(kernel_gossip_cpu_effective_throttled_periods_total{exported_container="",exported_pod=""}[30m]), "counter", "effective", "", "") or rate(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[30m]) unless rate(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[30m]) ) ) / (sum by (cluster, namespace, pod, container, instance) ( rate(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[30m]) or rate(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[30m]) ) > 0) , 1)) > 6 * 0.05
-            and
-          (max by (cluster, namespace, pod, container, instance) (avg_over_time(kernel_gossip_cpu_reported_cores{exported_container="",exported_pod=""}[6h])) / container:kernel_gossip_cpu_limit_cores:max) < 0.6
-            and
+            and on (cluster, namespace, pod, container, instance)
+          (max by (cluster, namespace, pod, container, instance) (avg_over_time(kernel_gossip_cpu_reported_cores{exported_container="",exported_pod=""}[6h])) / on (cluster, namespace, pod, container, instance) container:kernel_gossip_cpu_limit_cores:max) < 0.6
+            and on (cluster, namespace, pod, container, instance)
           (sum by (cluster, namespace, pod, container, instance) ( increase(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[6h]) or increase(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[6h]) ) / 21600) >= 1
-            unless
+            unless on (cluster, namespace, pod, container, instance)
           (sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_throttled_idle_seconds_total{exported_container="",exported_pod=""}[1h])) / (sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_throttled_seconds_total{exported_container="",exported_pod=""}[1h])) > 0)) < 0.5
         )
           * on (cluster, namespace, pod, container, instance) group_left (workload, workload_kind)
@@ -461,12 +475,12 @@ spec:
           }}'
       expr: |
         (
-          (clamp_max( sum_over_time(container:kernel_gossip_cpu_throttled_periods:increase1h[1d]) / (sum_over_time(container:kernel_gossip_cpu_periods:increase1h[1d]) > 0) , 1)) > 3 * 0.05
-            and
+          (clamp_max( sum by (cluster, namespace, pod, container, instance) (sum_over_time(container:kernel_gossip_cpu_throttled_periods:increase1h[1d])) / (sum by (cluster, namespace, pod, container, instance) (sum_over_time(container:kernel_gossip_cpu_periods:increase1h[1d])) > 0) , 1)) > 3 * 0.05
+            and on (cluster, namespace, pod, container, instance)
           (clamp_max( sum by (cluster, namespace, pod, container, instance) ( max without (counter) ( label_replace(rate(kernel_gossip_cpu_effective_throttled_periods_total{exported_container="",exported_pod=""}[2h]), "counter", "effective", "", "") or rate(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[2h]) unless rate(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[2h]) ) ) / (sum by (cluster, namespace, pod, container, instance) ( rate(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[2h]) or rate(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[2h]) ) > 0) , 1)) > 3 * 0.05
-            and
-          (avg_over_time(container:kernel_gossip_cpu_reported_cores:avg1h[1d]) / container:kernel_gossip_cpu_limit_cores:max) < 0.6
-            and
+            and on (cluster, namespace, pod, container, instance)
+          (max by (cluster, namespace, pod, container, instance) (avg_over_time(container:kernel_gossip_cpu_reported_cores:avg1h[1d])) / on (cluster, namespace, pod, container, instance) container:kernel_gossip_cpu_limit_cores:max) < 0.6
+            and on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_cpu_periods:rate1d >= 1
         )
           * on (cluster, namespace, pod, container, instance) group_left (workload, workload_kind)
@@ -516,12 +530,12 @@ spec:
           }}'
       expr: |
         (
-          (clamp_max( sum_over_time(container:kernel_gossip_cpu_throttled_periods:increase1h[3d]) / (sum_over_time(container:kernel_gossip_cpu_periods:increase1h[3d]) > 0) , 1)) > 1 * 0.05
-            and
-          (clamp_max( sum by (cluster, namespace, pod, container, instance) ( max without (counter) ( label_replace(increase(kernel_gossip_cpu_effective_throttled_periods_total{exported_container="",exported_pod=""}[6h]), "counter", "effective", "", "") or increase(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[6h]) unless increase(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[6h]) ) ) / 21600 / ((sum by (cluster, namespace, pod, container, instance) ( increase(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[6h]) or increase(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[6h]) ) / 21600) > 0) , 1)) > 1 * 0.05
-            and
-          (avg_over_time(container:kernel_gossip_cpu_reported_cores:avg1h[3d]) / container:kernel_gossip_cpu_limit_cores:max) < 0.6
-            and
+          (clamp_max( sum by (cluster, namespace, pod, container, instance) (sum_over_time(container:kernel_gossip_cpu_throttled_periods:increase1h[3d])) / (sum by (cluster, namespace, pod, container, instance) (sum_over_time(container:kernel_gossip_cpu_periods:increase1h[3d])) > 0) , 1)) > 1 * 0.05
+            and on (cluster, namespace, pod, container, instance)
+          (clamp_max( sum by (cluster, namespace, pod, container, instance) ( max without (counter) ( label_replace(increase(kernel_gossip_cpu_effective_throttled_periods_total{exported_container="",exported_pod=""}[6h]), "counter", "effective", "", "") or increase(kernel_gossip_cpu_throttled_periods_total{exported_container="",exported_pod=""}[6h]) unless increase(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[6h]) ) ) / 21600 / on (cluster, namespace, pod, container, instance) ((sum by (cluster, namespace, pod, container, instance) ( increase(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[6h]) or increase(kernel_gossip_cpu_periods_total{exported_container="",exported_pod=""}[6h]) ) / 21600) > 0) , 1)) > 1 * 0.05
+            and on (cluster, namespace, pod, container, instance)
+          (max by (cluster, namespace, pod, container, instance) (avg_over_time(container:kernel_gossip_cpu_reported_cores:avg1h[3d])) / on (cluster, namespace, pod, container, instance) container:kernel_gossip_cpu_limit_cores:max) < 0.6
+            and on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_cpu_periods:rate3d >= 1
         )
           * on (cluster, namespace, pod, container, instance) group_left (workload, workload_kind)

@@ -16,9 +16,9 @@ spec:
       record: container:kernel_gossip_requests_skipped:rate5m
     - expr: |
         max by (cluster, instance, namespace, pod, container) (
-          (container:kernel_gossip_requests_measured:rate5m + container:kernel_gossip_requests_skipped:rate5m)
-            or container:kernel_gossip_requests_measured:rate5m
-            or container:kernel_gossip_requests_skipped:rate5m
+          (container:kernel_gossip_requests_measured:rate5m + on (cluster, instance, namespace, pod, container) container:kernel_gossip_requests_skipped:rate5m)
+            or on (cluster, instance, namespace, pod, container) container:kernel_gossip_requests_measured:rate5m
+            or on (cluster, instance, namespace, pod, container) container:kernel_gossip_requests_skipped:rate5m
         )
       record: container:kernel_gossip_requests:rate5m
     - expr: |
@@ -26,7 +26,8 @@ spec:
           or
         group by (cluster, instance, namespace, pod, container) (container:kernel_gossip_requests:rate5m)
       record: container:kernel_gossip_requests_traced:ratio_rate5m
-    - expr: container:kernel_gossip_requests:rate5m / container:kernel_gossip_requests_traced:ratio_rate5m
+    - expr: container:kernel_gossip_requests:rate5m / on (cluster, instance, namespace,
+        pod, container) container:kernel_gossip_requests_traced:ratio_rate5m
       record: container:kernel_gossip_requests_received:rate5m
     - expr: |
         max by (cluster, instance, namespace, pod, container, workload, workload_kind) (
@@ -43,11 +44,11 @@ spec:
             and on (cluster, instance, namespace, pod, container)
           kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}
             unless on (cluster, instance, namespace, pod, container)
-          container:kernel_gossip_requests_skipped:rate5m > 0.1 * container:kernel_gossip_requests:rate5m
+          container:kernel_gossip_requests_skipped:rate5m > on (cluster, instance, namespace, pod, container) 0.1 * container:kernel_gossip_requests:rate5m
         )
           or
         max by (cluster, instance, namespace, pod, container) (kernel_gossip_requests_health_checks_per_second{exported_container="",exported_pod=""})
-          or
+          or on (cluster, instance, namespace, pod, container)
         0 * container:kernel_gossip_requests:rate5m + 2
       record: container:kernel_gossip_requests_health_checks:rate
     - expr: |
@@ -56,21 +57,21 @@ spec:
             or on (cluster, instance, namespace, pod, container)
           (
             (
-              container:kernel_gossip_requests_received:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate
-                and
-              container:kernel_gossip_requests_skipped:rate5m > 0.1 * container:kernel_gossip_requests:rate5m
+              container:kernel_gossip_requests_received:rate5m - on (cluster, instance, namespace, pod, container) 6 * container:kernel_gossip_requests_health_checks:rate
+                and on (cluster, instance, namespace, pod, container)
+              container:kernel_gossip_requests_skipped:rate5m > on (cluster, instance, namespace, pod, container) 0.1 * container:kernel_gossip_requests:rate5m
                 or
-              container:kernel_gossip_requests_received:rate5m - container:kernel_gossip_requests_health_checks:rate
+              container:kernel_gossip_requests_received:rate5m - on (cluster, instance, namespace, pod, container) container:kernel_gossip_requests_health_checks:rate
             ) >= 0.5
               or
             (
-              container:kernel_gossip_requests_received:rate5m - 6 * container:kernel_gossip_requests_health_checks:rate
-                and
-              container:kernel_gossip_requests_skipped:rate5m > 0.1 * container:kernel_gossip_requests:rate5m
+              container:kernel_gossip_requests_received:rate5m - on (cluster, instance, namespace, pod, container) 6 * container:kernel_gossip_requests_health_checks:rate
+                and on (cluster, instance, namespace, pod, container)
+              container:kernel_gossip_requests_skipped:rate5m > on (cluster, instance, namespace, pod, container) 0.1 * container:kernel_gossip_requests:rate5m
                 or
-              container:kernel_gossip_requests_received:rate5m - container:kernel_gossip_requests_health_checks:rate
+              container:kernel_gossip_requests_received:rate5m - on (cluster, instance, namespace, pod, container) container:kernel_gossip_requests_health_checks:rate
             ) >= 0.25
-              and
+              and on (cluster, instance, namespace, pod, container)
             last_over_time(container:kernel_gossip_is_server:bool[5m])
           )
             unless on (cluster, instance, namespace, pod, container)
@@ -161,9 +162,9 @@ spec:
         )
       record: container:kernel_gossip_server_resized:info
     - expr: |
-        sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.05
+        max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.05
           and
-        sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
+        max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.25 * max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
           and on (cluster, namespace, workload, workload_kind, container)
         (container:kernel_gossip_server:info and on (cluster, instance, namespace, pod, container) container:kernel_gossip_is_server:bool)
           unless on (cluster, namespace, workload, workload_kind, container)
@@ -176,7 +177,7 @@ spec:
         max by (cluster, namespace, workload, workload_kind, container) (
           (
             container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
-              and
+              and on (cluster, instance, namespace, pod, container)
             container:kernel_gossip_is_server:bool
               unless on (cluster, instance, namespace, pod, container)
             (
@@ -217,7 +218,7 @@ spec:
             or
           # If a server's exporter is too old to report a verdict, the pooled requests of the workload count too.
           (
-            label_replace(sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0 unless on (cluster, namespace, workload, workload_kind, container) container:kernel_gossip_server_resized:info, "evidence", "requests_delayed", "", "")
+            label_replace(max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0 unless on (cluster, namespace, workload, workload_kind, container) container:kernel_gossip_server_resized:info, "evidence", "requests_delayed", "", "")
               or
             label_replace(workload:kernel_gossip_server_delay_lower_bound_seconds:median5m, "evidence", "work_delayed", "", "")
           )
@@ -226,8 +227,8 @@ spec:
             workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
               or
             workload:kernel_gossip_server_delay_lower_bound_seconds:median5m > 0.03
-              unless
-            workload:kernel_gossip_server_delay_lower_bound_seconds:median5m <= 0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
+              unless on (cluster, namespace, workload, workload_kind, container)
+            workload:kernel_gossip_server_delay_lower_bound_seconds:median5m <= on (cluster, namespace, workload, workload_kind, container) 0.25 * max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
           )
             and on (cluster, namespace, workload, workload_kind, container)
           (container:kernel_gossip_server:info and on (cluster, instance, namespace, pod, container) container:kernel_gossip_is_server:bool unless on (cluster, instance, namespace, pod, container) last_over_time(kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""}[5m]))
@@ -258,12 +259,13 @@ spec:
           unless on (cluster, namespace, workload, workload_kind, container)
         workload:kernel_gossip_requests_skipped:ratio_rate5m > 0.1
       record: workload:kernel_gossip_requests_throttled:rate5m
-    - expr: workload:kernel_gossip_requests_throttled:rate5m / ignoring (than) (workload:kernel_gossip_requests_slower:rate5m{than="0"}
+    - expr: workload:kernel_gossip_requests_throttled:rate5m / on (cluster, namespace,
+        workload, workload_kind, container) (workload:kernel_gossip_requests_slower:rate5m{than="0"}
         > 0)
       record: workload:kernel_gossip_requests_throttled:ratio_rate5m
     - expr: |
         sum by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slower_seconds:rate5m{than="0",spent="throttled"})
-          /
+          / on (cluster, namespace, workload, workload_kind, container)
         (workload:kernel_gossip_requests_throttled:rate5m > 0)
       record: workload:kernel_gossip_requests_throttled_seconds:mean5m
     - expr: |
@@ -279,25 +281,33 @@ spec:
       record: workload:kernel_gossip_cpu_limited_by_pod:bool
     - alert: KernelGossipRequestsThrottled
       annotations:
-        dashboard_url: /d/kernel-gossip-workload?var-cluster={{ .Labels.cluster |
-          urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{
-          .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery
-          }}&var-container={{ .Labels.container | urlquery }}&viewPanel=14
-        description: The slowest 1% of requests to {{ .Labels.workload_kind }} {{
-          .Labels.namespace }}/{{ .Labels.workload }} ({{ with .Labels.container }}container
-          {{ . }}{{ else }}pod level{{ end }}) are throttled for {{ $value | humanizeDuration
+        dashboard_url: /d/kernel-gossip-{{ if .Labels.workload }}workload?var-cluster={{
+          .Labels.cluster | urlquery }}&var-namespace={{ .Labels.namespace | urlquery
+          }}&var-workload_kind={{ .Labels.workload_kind | urlquery }}&var-workload={{
+          .Labels.workload | urlquery }}&var-container={{ .Labels.container | urlquery
+          }}&viewPanel=14{{ else }}lying?var-cluster={{ .Labels.cluster | urlquery
+          }}&viewPanel=21{{ end }}
+        description: The slowest 1% of requests to {{ if .Labels.workload }}{{ .Labels.workload_kind
+          }} {{ .Labels.namespace }}/{{ .Labels.workload }} ({{ with .Labels.container
+          }}container {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ if .Labels.pod
+          }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container
+          {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ .Labels.container }} on
+          {{ .Labels.instance }}{{ end }}{{ end }} are throttled for {{ $value | humanizeDuration
           }} on average, not counting any wait in a client's connection pool. A sufficient
           CPU limit is likely to make them that much faster.
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipRequestsThrottled.md
-        summary: '{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload
-          }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end
-          }}) has a CPU limit that delays its slowest requests by {{ $value | humanizeDuration
-          }}.'
+        summary: '{{ if .Labels.workload }}{{ .Labels.workload_kind }} {{ .Labels.namespace
+          }}/{{ .Labels.workload }} ({{ with .Labels.container }}container {{ . }}{{
+          else }}pod level{{ end }}){{ else }}{{ if .Labels.pod }}{{ .Labels.namespace
+          }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else
+          }}pod level{{ end }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance
+          }}{{ end }}{{ end }} has a CPU limit that delays its slowest requests by
+          {{ $value | humanizeDuration }}.'
       expr: |
         max by (cluster, namespace, workload, workload_kind, container) (
           (
-            (max without (evidence) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and ignoring (evidence) workload:kernel_gossip_harmful_delay_seconds:max5m)
-              or
+            (max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_harmful_delay_seconds:max5m)
+              or on (cluster, namespace, workload, workload_kind, container)
             last_over_time(workload:kernel_gossip_requests_harmful_delay_seconds:mean5m[5m])
               and on (cluster, namespace, workload, workload_kind, container)
             (container:kernel_gossip_server:info and on (cluster, instance, namespace, pod, container) container:kernel_gossip_requests_traced:ratio_rate5m < 1)
@@ -307,8 +317,8 @@ spec:
             or
           max by (cluster, namespace, workload, workload_kind) (
             (
-              (max without (evidence) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and ignoring (evidence) workload:kernel_gossip_harmful_delay_seconds:max5m)
-                or
+              (max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_harmful_delay_seconds:max5m)
+                or on (cluster, namespace, workload, workload_kind, container)
               last_over_time(workload:kernel_gossip_requests_harmful_delay_seconds:mean5m[5m])
                 and on (cluster, namespace, workload, workload_kind, container)
               (container:kernel_gossip_server:info and on (cluster, instance, namespace, pod, container) container:kernel_gossip_requests_traced:ratio_rate5m < 1)
@@ -317,13 +327,17 @@ spec:
             ) and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
           )
         )
+          or
+        max by (cluster, instance, namespace, pod, container) (kernel_gossip_requests_harmful_delay_seconds{workload_kind="",exported_container="",exported_pod=""} > 0)
+          and on (cluster, instance, namespace, pod, container)
+        max_over_time(kernel_gossip_requests_harmful_delay_seconds{evidence="requests_delayed",workload_kind="",exported_container="",exported_pod=""}[15m]) > 0
       for: 15m
       labels:
         severity: warning
     - expr: |
         (
           container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
-            and
+            and on (cluster, instance, namespace, pod, container)
           container:kernel_gossip_is_server:bool
             unless on (cluster, instance, namespace, pod, container)
           (
@@ -339,35 +353,43 @@ spec:
           * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
         container:kernel_gossip_server:info
           <= on (cluster, namespace, workload, workload_kind, container) group_left ()
-        0.25 * sum without (spent) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
+        0.25 * max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
       record: container:kernel_gossip_work_harmful_delay_seconds:median5m
     - alert: KernelGossipIncomingWorkDelayed
       annotations:
-        dashboard_url: /d/kernel-gossip-workload?var-cluster={{ .Labels.cluster |
-          urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{
-          .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery
-          }}&var-container={{ .Labels.container | urlquery }}&viewPanel=14
-        description: 'The requests to {{ .Labels.namespace }}/{{ .Labels.pod }} ({{
-          with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }})
-          cannot be measured completely, as with gRPC. The lengths of its throttled
-          intervals show that the CPU limit delays the slowest 1% of incoming work
-          by at least {{ $value | humanizeDuration }}. This is a lower bound: queues
-          can make the real delay several times as long.'
+        dashboard_url: /d/kernel-gossip-{{ if .Labels.workload }}workload?var-cluster={{
+          .Labels.cluster | urlquery }}&var-namespace={{ .Labels.namespace | urlquery
+          }}&var-workload_kind={{ .Labels.workload_kind | urlquery }}&var-workload={{
+          .Labels.workload | urlquery }}&var-container={{ .Labels.container | urlquery
+          }}&viewPanel=14{{ else }}lying?var-cluster={{ .Labels.cluster | urlquery
+          }}&viewPanel=21{{ end }}
+        description: 'The requests to {{ if .Labels.pod }}{{ .Labels.namespace }}/{{
+          .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod
+          level{{ end }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance
+          }}{{ end }} cannot be measured completely, as with gRPC. The lengths of
+          its throttled intervals show that the CPU limit delays the slowest 1% of
+          incoming work by at least {{ $value | humanizeDuration }}. This is a lower
+          bound: queues can make the real delay several times as long.'
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipIncomingWorkDelayed.md
-        summary: '{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container
-          }}container {{ . }}{{ else }}pod level{{ end }}) has a CPU limit that delays
-          the slowest 1% of incoming work by at least {{ $value | humanizeDuration
-          }}.'
+        summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{
+          with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{
+          else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} has a
+          CPU limit that delays the slowest 1% of incoming work by at least {{ $value
+          | humanizeDuration }}.'
       expr: |
         max by (cluster, instance, namespace, pod, workload, workload_kind, container) (
           container:kernel_gossip_work_harmful_delay_seconds:median5m unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
-            unless on (cluster, namespace, workload, workload_kind, container) (max without (evidence) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and ignoring (evidence) workload:kernel_gossip_harmful_delay_seconds:max5m)
+            unless on (cluster, namespace, workload, workload_kind, container) (max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_harmful_delay_seconds:max5m)
             or
           max by (cluster, instance, namespace, pod, workload, workload_kind) (
             container:kernel_gossip_work_harmful_delay_seconds:median5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
-              unless on (cluster, namespace, workload, workload_kind, container) (max without (evidence) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and ignoring (evidence) workload:kernel_gossip_harmful_delay_seconds:max5m)
+              unless on (cluster, namespace, workload, workload_kind, container) (max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_harmful_delay_seconds:max5m)
           )
         )
+          or
+        max by (cluster, instance, namespace, pod, container) (kernel_gossip_requests_harmful_delay_seconds{workload_kind="",exported_container="",exported_pod=""} > 0)
+          unless on (cluster, instance, namespace, pod, container)
+        max_over_time(kernel_gossip_requests_harmful_delay_seconds{evidence="requests_delayed",workload_kind="",exported_container="",exported_pod=""}[15m]) > 0
       for: 15m
       labels:
         severity: warning
