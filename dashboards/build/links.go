@@ -62,7 +62,7 @@ func containerLink(node, namespace, pod, container string) *link {
 func toWorkload() *link {
 	return &link{
 		Title: "Open the workload",
-		URL: "/d/" + UIDWorkload + "?${datasource:queryparam}&${cluster:queryparam}&var-namespace=${__data.fields.Namespace}" +
+		URL: "/d/" + UIDWorkload + "?${datasource:queryparam}&${__url_time_range}&${cluster:queryparam}&var-namespace=${__data.fields.Namespace}" +
 			"&var-workload_kind=${__data.fields.Kind}&var-workload=${__data.fields.Workload}",
 	}
 }

@@ -19,27 +19,28 @@ func node() Dashboard {
 		periods  = record + "cpu_periods:rate5m" + of
 		name     = "{{namespace}}/{{pod}} {{container}}"
 	)
-	ratio := filtered(record + "cpu_throttled_periods:ratio_rate5m" + of)
+	recorded := func(name string) string { return "max by (" + by + ") (" + name + of + ")" }
+	ratio := filtered(recorded(throttledRatio))
 	// A rate includes the pods that were deleted within its window, so the workload filter needs that window too.
 	rate := func(labels, counter string) string {
 		return "(sum by (" + labels + ") (rate(" + counter + rated + "))" + otherWorkloads(by, "[$__rate_interval]") + ")"
 	}
 	used := rate(by, usage)
-	reported := filtered("max by (" + by + ") (" + metric + "reported_cores" + of + ")")
+	reported := filtered("max by (" + by + ") (" + meanOfStep(metric+"reported_cores"+of) + ")")
 	limit := filtered("max by (" + by + ") (" + metric + "limit_cores" + of + ")")
 	// highest selects the containers with the highest values of a gauge or a recording rule.
 	highest := func(series, of string) string {
 		return most(by, "max by ("+by+") ("+series+of+")", filtered(peak(by, series, of)))
 	}
 	// Among equally throttled containers, the busiest come first. The last two alternatives stand in for missing records.
-	busy := filtered(record + "cpu_usage_cores:rate5m" + of)
-	rows := fmt.Sprintf("topk(%d, max by (%s) %s)", maxRows, by, anyOf("1e6 * "+ratio+" + "+busy, busy, ratio, "0 * "+used))
+	busy := filtered(recorded(record + "cpu_usage_cores:rate5m"))
+	rows := fmt.Sprintf("topk(%d, %s)", maxRows, anyOf("1e6 * "+ratio+" + "+busy, busy, ratio, "0 * "+used))
 	inRows := func(containers string) string { return containers + " and on (" + by + ") " + rows }
 	const pressure = "kernel_gossip_pressure_seconds_total{" + selector + `, kind="some"}`
 	const taken = by + ", by_namespace, by_pod, by_container"
 	return newDashboard(UIDNode, "kernel-gossip / Node",
 		"Shows which containers of a node are throttled by their limits, which wait for each other, and how much "+
-			"CPU demand the usual metrics miss.",
+			"waiting time the usual metrics miss.",
 		[]variable{instance(usage), namespace(), workloadChoice(selector)},
 		[]annotation{alertsOfSelection()},
 		section{title: "Now", panels: []*Panel{
@@ -48,7 +49,7 @@ func node() Dashboard {
 			stat(2, "Containers throttled", count,
 				fmt.Sprintf("Containers that are throttled in more than %.0f%% of their active CPU periods. A pod with a pod-level CPU limit counts once. "+
 					"The dashboard Overview shows who is harmed.", 100*cpulimit.Budget),
-				fmt.Sprintf("count((%s > %s) and %s >= %s) or 0 * count(%s)", responsible(ratio), num(cpulimit.Budget), periods, num(rules.ActivePeriods), filtered(periods))),
+				fmt.Sprintf("count((%s > %s) and on (%s) %s >= %s) or 0 * count(%s)", responsible(ratio), num(cpulimit.Budget), by, periods, num(rules.ActivePeriods), filtered(periods))),
 			stat(3, "CPU usage", millicores, "Total CPU usage of all containers, as the kernel counts it.", "sum("+withoutPods(used)+")"),
 			stat(5, "CPU limits", millicores, "Sum of the CPU limits that the kernel enforces. It often exceeds the node's CPUs, because containers "+
 				"rarely peak at the same time.",
@@ -57,16 +58,16 @@ func node() Dashboard {
 		section{title: "Containers", panels: []*Panel{
 			table(12, fmt.Sprintf("The %d most throttled or busiest containers", maxRows),
 				"To see other containers, select a node, a namespace or a workload. A pod-level CPU limit is shown as the container (pod). "+
-					"Click a container to open its dashboard.",
+					"Click a container to open its dashboard. The values cover the last 5 minutes. "+gapDescription,
 				column{label: "namespace", title: "Namespace"},
 				column{label: "pod", title: "Pod"},
 				column{label: "container", title: "Container", link: toContainer()},
 				column{label: "instance", title: "Node"},
-				column{title: "Usage", expr: inRows(used), unit: millicores},
+				column{title: "Usage", expr: inRows(anyOf(recorded(record+"cpu_usage_cores:rate5m"), "sum by ("+by+") (rate("+usage+rated+"))")), unit: millicores},
 				column{title: "Throttled", expr: inRows(ratio), unit: "percentunit", sorts: true},
 				column{title: "Limit", expr: inRows(limit), unit: millicores},
-				column{title: "Reported", expr: inRows(reported), unit: millicores},
-				column{title: "Demand", expr: inRows("max by (" + by + ") (" + metric + "demand_cores" + of + ")"), unit: millicores},
+				column{title: "Reported", expr: inRows(recorded(record + "cpu_reported_cores:avg5m")), unit: millicores},
+				column{title: gapTitle, expr: inRows(recorded(gapRecord)), unit: millicores},
 			),
 		}},
 		section{title: "CPU", panels: []*Panel{
@@ -74,8 +75,8 @@ func node() Dashboard {
 				fmt.Sprintf("Share of active CPU periods that were throttled, for the most throttled containers. The line shows the "+
 					"alert threshold of %.0f%%.", 100*rules.ThrottledRatio),
 				q(name, highest(record+"cpu_throttled_periods:ratio_rate5m", of))).share().drawn(rules.ThrottledRatio),
-			series(9, "CPU denied by other containers", millicores,
-				"CPU that containers waited for because other containers, system services or their own threads used it. If "+
+			series(9, "Time spent waiting for a busy CPU", millicores,
+				"Time per second that containers waited for a CPU because other containers, system services or their own threads used it. If "+
 					"this value is high, the node has more work than CPUs, and limits are not the cause.",
 				q(name, highest(metric+"gap_cores", "{"+selector+`, kind="contended"}`))),
 			table(27, fmt.Sprintf("Who ran while others waited: the %d longest waits", maxRows),
@@ -93,12 +94,12 @@ func node() Dashboard {
 			).whenEmpty(notRecorded).size(gridWidth, 7),
 		}},
 		details("CPU in detail",
-			series(6, "CPU usage and demand", millicores,
+			series(6, "CPU usage and waiting time", millicores,
 				"Sums over the containers with a reported usage. reported: usage as kubectl top shows it. usage: as "+
-					"the kernel counts it. demand: usage plus denied.",
+					"the kernel counts it. usage plus waiting: the usage plus the gap. "+gapDescription,
 				q("reported", "sum("+withoutPods(reported)+")"),
-				q("usage", "sum("+withoutPods(used)+" and on ("+by+") "+metric+"reported_cores"+of+")"),
-				q("demand", "sum("+metric+"demand_cores"+of+" and on ("+by+") "+withoutPods(reported)+")")),
+				q("usage", "sum("+withoutPods(used)+" and on ("+by+") "+meanOfStep(metric+"reported_cores"+of)+")"),
+				q(usagePlusWaiting, "sum("+meanOfStep(metric+"demand_cores"+of)+" and on ("+by+") "+withoutPods(reported)+")")),
 			series(11, "CPU used by container", millicores, "The containers with the highest CPU usage, as the kernel counts it.",
 				q(name, highest(record+"cpu_usage_cores:rate5m", of))),
 			series(28, "Steal time", millicores,

@@ -95,7 +95,7 @@ func self() Dashboard {
 				q("overflows", "sum(increase("+exporter+"cgroup_watch_overflows_total"+rated+"))")),
 			series(20, "Error of predictions", "percentunit", "Mean difference between the predicted and the measured share of throttled periods after a CPU limit "+
 				"changed. This panel needs --collector.whatif.",
-				q("{{instance}}", exporter+"whatif_error_ratio"+of)).few().whenEmpty("No limit has changed yet."),
+				q("{{instance}}", exporter+"whatif_error_ratio"+of)).few().whenEmpty("No change of a limit was recorded."),
 			series(32, "Predictions checked", count, "Changes of CPU limits for which the prediction was compared with a measurement. This panel needs --collector.whatif.",
 				q("checks", "sum(increase("+exporter+"whatif_checks_total"+rated+"))")).rare(),
 		),
@@ -113,12 +113,12 @@ func self() Dashboard {
 		),
 		details("Operator",
 			series(26, "Events by source", "eps", "Events by the endpoint that received them and by result. Senders retry failed events.",
-				q("{{door}} {{result}}", happened("door, result", operator+"intake_events_total", of))).whenEmpty("No events in this time range."),
+				q("{{door}} {{result}}", happened("door, result", operator+"intake_events_total", of))).whenEmpty(notRecorded),
 			series(27, "Response time, 99th percentile", "s", "99th percentile of the time until a sender gets the response that its event is stored.",
 				q("{{door}}", quantile(0.99, "door", "rate", operator+"intake_request_duration_seconds", rated))),
 			series(28, "Events stored", "eps", "Result of each event in the store: stored, ignored (the pod was deleted), invalid, capped (an object "+
 				"limit was reached) or failed.",
-				q("{{result}}", happened("result", operator+"store_signals_total", of))).whenEmpty("No events in this time range."),
+				q("{{result}}", happened("result", operator+"store_signals_total", of))).whenEmpty(notRecorded),
 			series(29, "Time to store, 99th percentile", "s", "99th percentile of the time to write the pending changes of one object.",
 				q("99th percentile", quantile(0.99, "", "rate", operator+"store_duration_seconds", rated))),
 			series(30, "Writes and conflicts", "ops", "Successful writes, and conflicts with another writer. Conflicts are retried immediately.",
@@ -130,11 +130,11 @@ func self() Dashboard {
 				q("alerts truncated", "sum(increase("+operator+"intake_truncated_alerts_total"+rated+"))")).rare(),
 			series(34, "Age of the findings about workloads", "s", "Time since the operator last got a complete response from Prometheus. "+
 				"The operator polls once a minute. While this value grows, findings about workloads are not updated.",
-				q("age", "time() - max("+operator+"prometheus_last_answer_timestamp_seconds"+of+" > 0)")).whenEmpty("The operator has had no response from Prometheus."),
+				q("age", "time() - max("+operator+"prometheus_last_answer_timestamp_seconds"+of+" > 0)")).whenEmpty("The operator is not scraped, or has had no response from Prometheus."),
 			series(33, "Error of predictions for workloads", "percentunit", "Mean difference between the predicted and the measured share of throttled periods, over all changes of "+
 				"workloads' CPU limits so far.",
 				q("error", "sum("+predictionError+"_sum"+of+") / (sum("+predictionError+"_count"+of+") > 0)"+
-					" or sum(instance:"+predictionError+"_sum_native:sum"+of+") / (sum(instance:"+predictionError+"_count_native:sum"+of+") > 0)")).few().whenEmpty("No workload's limit has changed yet."),
+					" or sum(instance:"+predictionError+"_sum_native:sum"+of+") / (sum(instance:"+predictionError+"_count_native:sum"+of+") > 0)")).few().whenEmpty("No change of a limit was recorded."),
 		),
 	)
 }

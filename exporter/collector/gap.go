@@ -6,9 +6,9 @@ func newGap(m *families) update {
 	age := m.perContainer(gauge, "cpu_reported_age_seconds",
 		"Age of the reported CPU usage in seconds: time since the end of its averaging window.", "source")
 	gap := m.perContainer(gauge, "cpu_gap_cores",
-		"Components of the difference between reported CPU usage and demand, in cores, over the window of the reported value (the trailing window if nothing is reported). kind=accounting: the kernel's value minus the reported one, can be negative. kind=throttled: throttled CPU time per second, summed over CPUs. kind=contended: run-queue wait not explained by throttling, at most the unused CPUs. kind=averaging: busiest second minus mean; it is not part of the difference, so exclude it from sums.", "kind")
+		"Waiting time that the reported CPU usage does not show, in seconds per second. It is not CPU that the container would use without a limit. It covers only the window of the reported value, about 15 seconds (the trailing window if nothing is reported). For five minutes, query container:kernel_gossip_cpu_gap_cores:rate5m. kind=accounting: the kernel's value minus the reported one, can be negative. kind=throttled: throttled CPU time per second, summed over CPUs. kind=contended: run-queue wait not explained by throttling, at most the unused CPUs. kind=averaging: busiest second minus mean; it is not part of the gap, so exclude it from sums.", "kind")
 	demand := m.perContainer(gauge, "cpu_demand_cores",
-		"Estimated CPU demand of the container in cores: the sum of used time, throttled time and, if measured, time spent waiting for a CPU. It is capped at the number of CPUs that the container may run on. See https://github.com/kernel-gossip/kernel-gossip/blob/main/docs/concepts.md for details.")
+		"CPU usage plus waiting time, in seconds per second: the sum of used time, throttled time and, if measured, time spent waiting for a CPU. It can be many times what the container would use without a limit. It covers the same window as cpu_gap_cores. It is capped at the number of CPUs that the container may run on. See https://github.com/kernel-gossip/kernel-gossip/blob/main/docs/concepts.md for details.")
 
 	return func(out *Exposition) {
 		for _, c := range out.Containers {

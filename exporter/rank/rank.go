@@ -204,7 +204,7 @@ const (
 func Columns() []Column {
 	return []Column{
 		{ByName, "Container", "namespace, pod and container; the cgroup's path outside Kubernetes", nil},
-		{ByGap, "Gap", "CPU demand minus reported usage", func(r *Row) *float64 { return r.Gap }},
+		{ByGap, "Gap", "waiting time that the reported usage does not show", func(r *Row) *float64 { return r.Gap }},
 		{"share", "Reported of limit", "reported usage as a share of the limit, as a dashboard shows it", func(r *Row) *float64 { return r.ReportedShare }},
 		{"throttled", "Throttled", "share of CPU periods in which the kernel throttled the container", func(r *Row) *float64 { return r.ThrottleRatio }},
 		{"needless", "CPU idle", "share of the throttled time in which the CPU was idle", func(r *Row) *float64 { return r.Needless }},
@@ -212,7 +212,7 @@ func Columns() []Column {
 		{"used", "Usage", "usage as the kernel counts it", func(r *Row) *float64 { return r.Used }},
 		{"limit", "Limit", "the CPU limit that the kernel enforces", func(r *Row) *float64 { return r.Limit }},
 		{"set", "Set to", "the recommended limit for this container; other replicas of its workload may need more", func(r *Row) *float64 { return r.SetTo }},
-		{"wanted", "Demand", "estimated demand: time used, throttled and spent waiting for a CPU", func(r *Row) *float64 { return r.Demand }},
+		{"wanted", "Demand", "usage plus waiting time; not the usage without a limit", func(r *Row) *float64 { return r.Demand }},
 	}
 }
 

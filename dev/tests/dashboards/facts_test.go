@@ -59,7 +59,7 @@ func TestReplicasHaveNoGap(t *testing.T) {
 	}
 	v := map[string]string{"cluster": "", "instance": ".+", "namespace": "shop", "pod": ".*", "container": "app"}
 	got := last(t, load(t, series...), panelOf(t, "kernel-gossip-container", 7), v)
-	for name, want := range map[string]float64{"reported": 1200, "usage": 1200, "demand": 1200, "limit": 3000} {
+	for name, want := range map[string]float64{"reported": 1200, "usage": 1200, "usage plus waiting": 1200, "limit": 3000} {
 		assert.InDelta(t, want, got[name], 0.001, name)
 	}
 }

@@ -45,6 +45,7 @@ func TestLinksResolve(t *testing.T) {
 		answers := scene(t, player, d, nil).Answers
 		for _, p := range d.content() {
 			for _, l := range append(slices.Concat(overridden[[]link](t, p, "links")...), p.FieldConfig.Defaults.Links...) {
+				assert.Contains(t, l.URL, "${__url_time_range}", "%s %s drops the time range", d.UID, p)
 				to, _ := follow(t, l.URL)
 				opened[d.UID] = append(opened[d.UID], to.UID)
 				for _, label := range ofSeries.FindAllStringSubmatch(l.URL, -1) {
@@ -68,6 +69,7 @@ func TestLinksResolve(t *testing.T) {
 // Each alert links to a panel that shows the alert's metric.
 func TestAlertsLeadToPanels(t *testing.T) {
 	template := regexp.MustCompile(`{{.*?}}`)
+	ifWorkload := regexp.MustCompile(`{{ if .Labels.workload }}(.*){{ else }}.*{{ end }}`)
 	// These alerts read records that combine several metrics.
 	titles := map[string]string{
 		"KernelGossipWaitingForCPU": "Threads waiting for a CPU", "KernelGossipDroppingConnections": "Connections dropped by a full accept queue",
@@ -78,7 +80,7 @@ func TestAlertsLeadToPanels(t *testing.T) {
 		if r.Alert == "" {
 			continue
 		}
-		link := r.Annotations["dashboard_url"]
+		link := ifWorkload.ReplaceAllString(r.Annotations["dashboard_url"], "$1")
 		require.NotEmpty(t, link, "%s has no dashboard_url", r.Alert)
 		d, query := follow(t, template.ReplaceAllString(link, "x"))
 		if strings.HasPrefix(r.Alert, "KernelGossipCPULimit") {

@@ -26,7 +26,7 @@ func TestGraphShowsTheGapOfTheWorstContainer(t *testing.T) {
 	}
 
 	assert.Less(t, got["reported average"], got["limit"]/2)
-	assert.Greater(t, got["average demand"], 2*got["reported average"])
+	assert.Greater(t, got["usage plus waiting"], 2*got["reported average"])
 	assert.Equal(t, 1100.0, got["limit that covers bursts"])
 }
 
@@ -61,5 +61,29 @@ func TestContainerShowsTheImpactOnItsWorkload(t *testing.T) {
 	for pod, want := range map[string]string{"checkout-1": `^latency \+\d+ms$`, "export-0": "runs longer", "reports-0": "none measured"} {
 		code := values(t, player, build.UIDContainer, 24, "", map[string]string{"pod": pod})
 		assert.Regexp(t, want, impactText(t, code[""]), pod)
+	}
+}
+
+// The batch job is throttled most, but has no clients.
+func TestOverviewShowsADelayedServiceOfASingleMachine(t *testing.T) {
+	series := []string{
+		`kernel_gossip_requests_harmful_delay_seconds{container="/slow",instance="n",evidence="requests_delayed"} 0.2x40`,
+		`kernel_gossip_requests_harmful_delay_seconds{container="/healthy",instance="n",evidence="requests_delayed"} 0x40`,
+	}
+	for service, throttled := range map[string]int{"/slow": 30, "/healthy": 0, "/batch": 150} {
+		of := fmt.Sprintf(`{container=%q,instance="n"} `, service)
+		series = append(series, "kernel_gossip_container_info"+of+"1x40", "kernel_gossip_cpu_limit_cores"+of+"0.1x40",
+			"kernel_gossip_cpu_periods_total"+of+"0+150x40", fmt.Sprintf("kernel_gossip_cpu_throttled_periods_total%s0+%dx40", of, throttled))
+	}
+	player := load(t, series...)
+
+	harmed, _ := readOverview(t, player, player.End())
+	assert.Equal(t, 1, harmed)
+
+	answers := scene(t, player, dashboardOf(t, build.UIDLying), nil).Answers
+	for _, graph := range []int{20, 21} {
+		drawn := lines(answers[graph])
+		require.Len(t, drawn, 1, "panel %d", graph)
+		assert.Equal(t, "/slow", drawn[0].Labels["container"])
 	}
 }

@@ -148,5 +148,8 @@ func TestQueriesFitEveryStore(t *testing.T) {
 				assert.Less(t, len(play.Recording{}.Fill(q.Expr, names)), 3<<10, "%s %s %s", d.UID, p, q.RefID)
 			}
 		}
+		for _, a := range d.Annotations.List {
+			assert.Less(t, len(play.Recording{}.Fill(a.Expr, names)), 3<<10, "%s, annotation %s", d.UID, a.Name)
+		}
 	}
 }
