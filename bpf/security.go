@@ -51,7 +51,7 @@ const (
 	SecurityBPF                            // the bpf system call
 	SecurityExecOutsideImage               // execution of an unnamed file, or of a file in overlayfs' upper layer
 	SecurityPrivilegeGain                  // a process gains UID 0 or capabilities, except in a new user namespace
-	SecurityReleaseAgent                   // a file named release_agent is opened for writing
+	SecurityReleaseAgent                   // a cgroup's release_agent is opened for writing
 	SecurityCorePattern
 	SecurityEvents // number of events
 )

@@ -96,6 +96,7 @@ const (
 	securityMapRuntimes                  = "runtimes"
 	securityMapScratches                 = "scratches"
 	securityMapSecurities                = "securities"
+	securityMapWalks                     = "walks"
 	securityProgCgroupAttachTask         = "cgroup_attach_task"
 	securityProgCgroupAttachTaskRaw      = "cgroup_attach_task_raw"
 	securityProgSchedProcessExec         = "sched_process_exec"
@@ -201,6 +202,7 @@ type securityMapSpecs struct {
 	Runtimes   *ebpf.MapSpec `ebpf:"runtimes"`
 	Scratches  *ebpf.MapSpec `ebpf:"scratches"`
 	Securities *ebpf.MapSpec `ebpf:"securities"`
+	Walks      *ebpf.MapSpec `ebpf:"walks"`
 }
 
 // securityVariableSpecs contains global variables before they are loaded into the kernel.
@@ -258,6 +260,7 @@ type securityMaps struct {
 	Runtimes   *ebpf.Map `ebpf:"runtimes"`
 	Scratches  *ebpf.Map `ebpf:"scratches"`
 	Securities *ebpf.Map `ebpf:"securities"`
+	Walks      *ebpf.Map `ebpf:"walks"`
 }
 
 func (m *securityMaps) Close() error {
@@ -271,6 +274,7 @@ func (m *securityMaps) Close() error {
 		m.Runtimes,
 		m.Scratches,
 		m.Securities,
+		m.Walks,
 	)
 }
 

@@ -92,9 +92,12 @@ func securityKinds(paths []string) map[string]func() {
 			must(unix.Write(fd, must(os.ReadFile(self))))
 			spawn(fmt.Sprintf("/proc/self/fd/%d", fd), "", nil) // The child resolves this path, so it gets this thread's file table.
 		},
-		"write":        func() { openFiles(paths, os.O_WRONLY) },
-		"read":         func() { openFiles(paths, os.O_RDONLY) },
-		"write_openat": func() { must(unix.Openat2(unix.AT_FDCWD, paths[0], &unix.OpenHow{Flags: unix.O_RDWR})) },
+		"write":          func() { openFiles(paths, os.O_WRONLY) },
+		"read":           func() { openFiles(paths, os.O_RDONLY) },
+		"create":         func() { openFiles(paths, os.O_WRONLY|os.O_CREATE) },
+		"create_at":      func() { createAt(paths[0], paths[1], 0) },
+		"create_in_root": func() { createAt(paths[0], paths[1], unix.RESOLVE_IN_ROOT) },
+		"settings":       func() { makeSettingsAndCopies(paths[0]) },
 	}
 }
 
@@ -224,10 +227,9 @@ func countSecurityEvents(t *testing.T, probes []Probe) {
 		return
 	}
 	dir := openDir(t)
-	setuid, plain, agent := filepath.Join(dir, "setuid"), filepath.Join(dir, "plain"), filepath.Join(dir, "release_agent")
+	setuid, plain, agent := filepath.Join(dir, "setuid"), filepath.Join(dir, "plain"), filepath.Join(dir, "missing", "release_agent")
 	copyOfThis(t, setuid, 0o755|os.ModeSetuid)
 	copyOfThis(t, plain, 0o755)
-	require.NoError(t, os.WriteFile(agent, nil, 0o644))
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "my_core_pattern"), nil, 0o644))
 
 	one, p := container(t)
@@ -253,9 +255,8 @@ func countSecurityEvents(t *testing.T, probes []Probe) {
 	p.do(t, "as_user 4 %s", plain)
 	q.do(t, "become 2")
 	q.do(t, "setuid 5")
-	p.do(t, "write 2 %s", agent)
-	p.do(t, "write_openat 1 %s", agent)
-	p.do(t, "read 5 %s /proc/sys/kernel/core_pattern", agent)
+	p.do(t, "create_at 3 / %s", agent) // A failed attempt counts too.
+	p.do(t, "read 5 /proc/sys/kernel/core_pattern")
 	q.do(t, "write 3 /proc/sys/kernel/core_pattern")
 	q.do(t, "write 3 %s", filepath.Join(dir, "my_core_pattern"))
 	r.do(t, "exec 3 %s", plain)
