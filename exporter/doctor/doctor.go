@@ -230,8 +230,20 @@ func judgeVisibility(mounts cgroup.Mounts, groups []cgroup.Group) finding {
 		return strings.Contains(g.Path, "kubepods/") || strings.Contains(g.Path, "kubepods.slice/")
 	})
 
+	const mountWholeTree = "Mount the host's whole cgroup tree (hostPath /sys/fs/cgroup) and set --cgroup.root to its path."
+	seesWholeTree := mounts.Partial == "" // Partial is the reason why a part of the tree is hidden
+
 	switch {
-	case mounts.Partial == "": // Partial is the reason why a part of the tree is hidden
+	case len(groups) == 0 && seesWholeTree:
+		return finding{What: "cgroups", OK: true, Note: true, How: how + "; nothing can be measured until a container or service starts"}
+	case len(groups) == 0:
+		return finding{
+			What: "cgroups",
+			How:  mounts.Partial,
+			Lost: lostEverything,
+			Fix:  mountWholeTree + " To measure only the exporter's own container, give that container a CPU limit.",
+		}
+	case seesWholeTree:
 		return finding{What: "cgroups", OK: true, How: how}
 	case seesAllPods:
 		return finding{
@@ -245,7 +257,7 @@ func judgeVisibility(mounts cgroup.Mounts, groups []cgroup.Group) finding {
 		What: "cgroups",
 		How:  mounts.Partial,
 		Lost: "all containers outside the visible part of the cgroup tree",
-		Fix:  "Mount the host's whole cgroup tree (hostPath /sys/fs/cgroup) and set --cgroup.root to its path.",
+		Fix:  mountWholeTree,
 	}
 }
 

@@ -79,7 +79,7 @@ func TestRunTimeIsUnknownWithoutProbes(t *testing.T) {
 	assert.Equal(t, finding{What: "run time of the probes", Untried: true, How: "no probe is attached"}, examineRuns(t.Context(), tracer))
 }
 
-// For every reason why a probe is not attached, fixFor returns a fix.
+// For every reason why a probe is not attached, doctor gives a fix.
 func TestFixFor(t *testing.T) {
 	for reason, want := range map[string]string{
 		"needs CAP_BPF and CAP_PERFMON":  "Run as root",
@@ -89,7 +89,7 @@ func TestFixFor(t *testing.T) {
 		"not enough memory for the maps": "--bpf.max-cgroups",
 		"an unforeseen reason":           "other probes work",
 	} {
-		assert.Contains(t, fixFor(bpf.Status{Reason: reason}), want, reason)
+		assert.Contains(t, probeFinding(bpf.Status{Reason: reason}).Fix, want, reason)
 	}
 }
 
@@ -200,4 +200,17 @@ func TestSubtreeFailsUnlessItHasAllPods(t *testing.T) {
 		assert.Equal(t, passes, f.Note, path)
 		assert.Equal(t, !passes, f.failed(), path)
 	}
+}
+
+func TestDoctorSaysThatNothingIsMeasured(t *testing.T) {
+	container := cgroup.Mounts{Partial: "a private cgroup namespace"}
+	withoutQuota := judgeVisibility(container, nil)
+	assert.ErrorContains(t, exitError([]finding{withoutQuota}, false), "nothing can be measured")
+
+	withQuota := judgeVisibility(container, []cgroup.Group{{Path: "/"}})
+	assert.NoError(t, exitError([]finding{withQuota}, false))
+
+	emptyHost := judgeVisibility(cgroup.Mounts{}, nil)
+	assert.Contains(t, emptyHost.How, "nothing can be measured until")
+	assert.NoError(t, exitError([]finding{emptyHost}, true))
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/bpf"
+	"github.com/kernel-gossip/kernel-gossip/internal/probefix"
 )
 
 // doctor usually runs in the exporter's container and shares its memory limit. These limits keep
@@ -76,7 +77,7 @@ func probeFinding(s bpf.Status) finding {
 		f.How = s.Reason
 	case !s.Attached:
 		f.How = s.Reason
-		f.Fix = fixFor(s)
+		f.Fix = probefix.ForFailure(s.Reason)
 	case s.Overhead != "":
 		f.Warning = true
 		f.How = s.Mode + "; " + s.Overhead
@@ -91,8 +92,7 @@ func fixForOverhead(probe bpf.Probe) string {
 		return "If the node has too many open TCP connections, set --requests.max-connections to 1.5 times their number, " +
 			"and raise the memory limit by 20 MiB for every 100,000. Otherwise, avoid the cost with --no-collector.network."
 	}
-	return "Use a kernel that allows fentry or kprobes, and list only system calls that the kernel has in --syscalls.names. " +
-		"The exporter's log shows why these hooks failed. Otherwise, avoid the cost with --no-collector.syscalls and --no-collector.security."
+	return probefix.ForEveryCall + " The exporter's log shows why the cheaper hooks failed."
 }
 
 // examineRuns returns how long the BPF programs take on average. Only one run in a thousand is
@@ -125,23 +125,4 @@ func examineRuns(ctx context.Context, tracer *bpf.Tracer) finding {
 	f.OK = true
 	f.How = "on average " + strings.Join(means, ", ")
 	return f
-}
-
-// fixFor returns the fix for a probe that is not attached.
-func fixFor(s bpf.Status) string {
-	reason := s.Reason
-	switch {
-	case strings.Contains(reason, "CAP_BPF"):
-		return "Run as root, or grant CAP_BPF and CAP_PERFMON (in Kubernetes, with securityContext.capabilities.add)."
-	case strings.Contains(reason, "BTF"):
-		return "Use a kernel built with CONFIG_DEBUG_INFO_BTF. Most distribution kernels since 5.10 have this option."
-	case strings.Contains(reason, "locked down"):
-		return "Boot with lockdown=integrity or without lockdown."
-	case strings.Contains(reason, "seccomp"):
-		return "Allow the bpf system call in the seccomp profile and the LSM policy. On kernels before 5.11, also raise RLIMIT_MEMLOCK."
-	case strings.Contains(reason, "memory"):
-		return "Lower --bpf.max-cgroups."
-	}
-
-	return "Use a kernel that supports this probe. The other probes work without it."
 }
