@@ -13,7 +13,8 @@
 // [Identify] uses only a cgroup's path. The cgroup of each container is a [Group], and so are the
 // cgroups of pods, the cgroups of systemd units, and cgroups with other names. Pods are Groups
 // because a pod-level quota can throttle too. Containers and pods are always listed. Any other
-// cgroup is listed from the time it first has a process or a quota until it is removed.
+// cgroup is listed from the time it first has a process or a quota until it is removed. The root
+// is listed only if it has a quota, as it can in a container's cgroup namespace.
 //
 // A cgroup nested in a container or unit is not a Group, because the usage of the enclosing Group
 // already includes the nested cgroup. [Tree.Owner] maps the ID of a nested cgroup, as seen in

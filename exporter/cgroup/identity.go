@@ -9,7 +9,7 @@ import (
 // the hierarchy and has a leading slash. The second result is the path of the owner, which is the
 // cgroup that has the returned identity. If the cgroup is nested in a container, pod or unit, the
 // owner is that ancestor. Otherwise the cgroup is its own owner. The root and the cgroup of a
-// runtime's monitor process (conmon) belong to no Group, so their owner is empty.
+// runtime's monitor process (conmon) have no identity, so their owner is empty.
 //
 // If a path contains several known names, a Kubernetes pod takes precedence, because a kind node is
 // itself a container. Next comes the outermost container, and then the innermost systemd unit. Any

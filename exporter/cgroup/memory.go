@@ -118,6 +118,12 @@ func (r *Reader) MemoryCounts(g Group) (counts MemoryCounts, err error) {
 	counts.Group, _ = readValue(files, fileMemoryEvents, parseMemoryEvents)
 	if r.mounts.Version == 1 {
 		counts.Group.Count[EventFailcnt], counts.Group.Known[EventFailcnt] = readValue(files, fileFailcnt, parseNumber)
+		if r.mayNest(g) { // On cgroup v1, these counters exclude nested cgroups.
+			nested, _ := readValue(files, fileNestedMemoryEventsLocal, parseMemoryEvents)
+			nestedFailures, _ := readValue(files, fileNestedFailcnt, parseNumber)
+			counts.Group.Count[EventOOMKill] += nested.Count[EventOOMKill]
+			counts.Group.Count[EventFailcnt] += nestedFailures
+		}
 		return counts, files.err
 	}
 

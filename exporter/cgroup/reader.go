@@ -45,7 +45,8 @@ const (
 	fileNestedStat
 	fileNestedStatLocal
 	fileNestedMax
-	fileNestedMemoryEventsLocal
+	fileNestedMemoryEventsLocal // or memory.oom_control
+	fileNestedFailcnt           // v1
 	fileKinds
 )
 
@@ -142,7 +143,7 @@ func (r *Reader) CPU(g Group) (CPUStat, error) {
 
 	localStatFile := fileStatLocal
 	var nested CPUStat
-	if r.mayNest(g) && files.readCPUStat(fileNestedStat, &nested) && nested.HasBandwidth {
+	if stat.HasBandwidth && r.mayNest(g) && files.readCPUStat(fileNestedStat, &nested) && nested.HasBandwidth {
 		// The nested cgroup contains all threads, so either quota can throttle them. The two quotas run
 		// out together and the kernel counts the same time for each, so the counters must not be added.
 		stat.Periods = max(stat.Periods, nested.Periods)
@@ -220,11 +221,10 @@ func (s *fileSet) storeResult(stat CPUStat) (CPUStat, error) {
 	return stat, nil
 }
 
-// mayNest reports whether g may contain a nested cgroup with the same limits. On cgroup v2, crun
-// creates a cgroup named "container" in the scope that systemd created, and sets the container's
-// limits on both.
+// mayNest reports whether g may contain a nested cgroup with the same limits. crun creates a cgroup
+// named "container" in the scope that systemd created, and sets the container's limits on both.
 func (r *Reader) mayNest(g Group) bool {
-	return r.mounts.Version == 2 && g.Kind == KindContainer
+	return g.Kind == KindContainer
 }
 
 // Rested returns the last result of [Reader.CPU] with the current time, and reads no file. Call it
@@ -287,12 +287,23 @@ func (r *Reader) Limit(g Group) (CPULimit, error) {
 
 	limit.Burst, _ = readValue(files, fileBurst, parseBurst) // the file exists since Linux 5.14
 	if r.mayNest(g) && limit.Quota > 0 {
-		if nested, _ := readValue(files, fileNestedMax, parseCPUMax); limit.Rounds(nested) {
+		if nested := files.readNestedLimit(limit.Period); limit.Rounds(nested) {
 			limit.Quota = nested.Quota
 		}
 	}
 
 	return limit, files.err
+}
+
+// readNestedLimit reads the limit of crun's nested cgroup. On cgroup v1, it assumes the container's period.
+func (s *fileSet) readNestedLimit(period time.Duration) CPULimit {
+	if s.reader.mounts.Version == 2 {
+		limit, _ := readValue(s, fileNestedMax, parseCPUMax)
+		return limit
+	}
+
+	quota, _ := readValue(s, fileNestedMax, parseQuota)
+	return CPULimit{Quota: quota, Period: period}
 }
 
 // readQuotaAndPeriod reads a limit without its burst. cgroup v2 has one file for both values, and
@@ -481,8 +492,9 @@ func (r *Reader) locateFile(kind fileKind) (dir, name string) {
 		fileFailcnt:                 {m.Memory, "memory.failcnt", ""},
 		fileNestedStat:              {m.CPU, "container/cpu.stat", ""},
 		fileNestedStatLocal:         {m.CPU, "container/cpu.stat.local", ""},
-		fileNestedMax:               {m.CPU, "container/cpu.max", ""},
-		fileNestedMemoryEventsLocal: {m.Memory, "container/memory.events.local", ""},
+		fileNestedMax:               {m.CPU, "container/cpu.cfs_quota_us", "container/cpu.max"},
+		fileNestedMemoryEventsLocal: {m.Memory, "container/memory.oom_control", "container/memory.events.local"},
+		fileNestedFailcnt:           {m.Memory, "container/memory.failcnt", ""},
 	}[kind]
 
 	if m.Version == 2 && file.v2 != "" {

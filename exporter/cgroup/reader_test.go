@@ -27,6 +27,30 @@ func pass(tree *Tree, d time.Duration) {
 	}
 }
 
+func TestCrunOnCgroupV1(t *testing.T) {
+	root := t.TempDir()
+	for file, content := range map[string]string{
+		"cgroup.procs":                        "",
+		app + "/cpuacct.usage":                "500\n",
+		app + "/cpu.cfs_period_us":            "100000\n",
+		app + "/cpu.cfs_quota_us":             "13000\n",
+		app + "/cpu.stat":                     "nr_periods 83\nnr_throttled 2\nthrottled_time 10\n",
+		app + "/container/cpu.cfs_quota_us":   "12500\n",
+		app + "/container/cpu.stat":           "nr_periods 82\nnr_throttled 81\nthrottled_time 4150\n",
+		app + "/memory.failcnt":               "0\n",
+		app + "/container/memory.failcnt":     "7\n",
+		app + "/container/memory.oom_control": "oom_kill_disable 0\nunder_oom 0\noom_kill 2\n",
+	} {
+		write(t, filepath.Join(root, "cpu,cpuacct,memory", file), content)
+	}
+
+	tree := openTree(t, Config{Root: root})
+	g := alive(t, tree, app)
+	assert.EqualValues(t, 81, must(tree.CPU(g)).Throttled)
+	assert.Equal(t, 12500*time.Microsecond, must(tree.Limit(g)).Quota)
+	assert.Equal(t, [MemoryEventKinds]uint64{EventFailcnt: 7, EventOOMKill: 2}, must(tree.MemoryCounts(g)).Group.Count)
+}
+
 // crun sets a container's quota on two nested cgroups, and either quota can throttle the container.
 // Both cgroups count the same time and about the same number of throttled periods.
 func TestBothQuotasOfCrunCount(t *testing.T) {

@@ -119,11 +119,12 @@ func openWithNotifier(cfg Config, openNotifier func() (*notifier, error)) (*Tree
 		notifier:   inotify,
 		noInotify:  inotify == nil,
 		maxWatches: watchBudget(procfs),
-		root:       &node{path: "/", id: rootID, children: map[string]*node{}},
+		root:       &node{path: "/", id: rootID, children: map[string]*node{}, identity: Identity{Kind: KindOther}},
 		watches:    map[int]*node{},
 		removed:    map[ID]time.Time{},
 		owners:     map[ID]ID{},
 	}
+	t.root.owner = t.root
 
 	t.walk()
 
@@ -484,6 +485,9 @@ func (t *Tree) listOwnerIfQualified(n *node) {
 // qualifiesOwner reports whether n makes its owner (n or the ancestor that n is counted in) worth
 // monitoring. Containers and pods always are. Other owners need a process, or a quota of their own.
 func (t *Tree) qualifiesOwner(n *node) bool {
+	if n == t.root { // A host's root never has a quota, so a root with a quota is a container.
+		return t.hasQuota(n)
+	}
 	if kind := n.owner.identity.Kind; kind == KindContainer || kind == KindPod {
 		return true
 	}

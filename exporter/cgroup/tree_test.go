@@ -264,3 +264,17 @@ func churn(t *testing.T, tree *Tree, base string) {
 func TestChurn(t *testing.T) {
 	churn(t, run(t, openTree(t, Config{Root: plainTree(t)})), "/docker")
 }
+
+func TestRootIsListedOnlyWithAQuota(t *testing.T) {
+	for limit, want := range map[string]bool{"": false, "max 100000\n": false, "20000 100000\n": true} {
+		root := plainTree(t)
+		write(t, root+"/cgroup.procs", "1\n")
+		if limit != "" {
+			write(t, root+"/cpu.max", limit)
+		}
+
+		tree := openTree(t, Config{Root: root})
+		isRoot := func(g Group) bool { return g.Path == "/" && owns(tree, g, g.ID) }
+		assert.Equal(t, want, slices.ContainsFunc(tree.Groups(), isRoot), "cpu.max is %q", limit)
+	}
+}

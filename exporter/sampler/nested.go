@@ -1,12 +1,52 @@
 package sampler
 
 import (
+	"maps"
 	"slices"
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/bpf/trace"
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
 )
+
+// withNestedCgroups returns the given groups and the nested cgroups in which their threads have run. The
+// probes know only a thread's own cgroup, and crun runs all of a container's threads in a nested cgroup.
+func (s *Sampler) withNestedCgroups(groups []uint64) []uint64 {
+	all := slices.Clone(groups)
+	addIfNested := func(id uint64) {
+		st := s.ownerOf(id)
+		if st == nil || uint64(st.out.Group.ID) == id {
+			return
+		}
+		if slices.Contains(groups, uint64(st.out.Group.ID)) && !s.hasTighterLimit(id, st) {
+			all = append(all, id)
+		}
+	}
+
+	// Two probes find nested cgroups, so that either can be off.
+	for id := range s.waits.readings {
+		addIfNested(id)
+	}
+	for id := range s.nestedLimits {
+		addIfNested(id)
+	}
+
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+// hasTighterLimit reports whether a container has given a nested cgroup a lower limit than its own. Raising
+// the container's limit would not shorten that cgroup's delays.
+func (s *Sampler) hasTighterLimit(nestedID uint64, container *state) bool {
+	nested := s.nestedLimits[nestedID]
+	nestedCores, nestedIsLimited := nested.Cores()
+	cores, isLimited := container.out.LimitCores()
+	if !nestedIsLimited || !isLimited {
+		return nestedIsLimited
+	}
+
+	return nestedCores < cores && !container.out.Limit.Rounds(nested)
+}
 
 // withNested merges the periods of nested cgroups into the periods of their containers. It modifies
 // the given map.
@@ -41,6 +81,7 @@ func (s *Sampler) withNested(periods map[uint64][]trace.Period) map[uint64][]tra
 		}
 	}
 
+	maps.DeleteFunc(s.nestedLimits, func(id uint64, _ cgroup.CPULimit) bool { return s.ownerOf(id) == nil })
 	for id, nested := range periods {
 		group, ok := s.Tree.Owner(cgroup.ID(id))
 		owner := uint64(group)
@@ -51,6 +92,7 @@ func (s *Sampler) withNested(periods map[uint64][]trace.Period) map[uint64][]tra
 
 		own := periods[owner]
 		lastNested := nested[len(nested)-1]
+		s.nestedLimits[id] = limitOf(lastNested)
 		if len(own) == 0 {
 			postponeLast(id)
 			continue

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/kernel-gossip/kernel-gossip/bpf"
 	"github.com/kernel-gossip/kernel-gossip/bpf/trace"
 )
 
@@ -75,4 +76,51 @@ func TestPeriodsOfBothQuotasAcrossReads(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestRequestsOfNestedCgroupsAreTraced(t *testing.T) {
+	const container, nested, calm, nestedInCalm = 1, 2, 3, 4
+	for name, c := range map[string]struct {
+		quota  time.Duration // of the nested cgroup; the container has 20 ms
+		waits  bool
+		traced []uint64
+	}{
+		"crun":                            {20 * time.Millisecond, true, []uint64{container, nested}},
+		"crun without the runqueue probe": {20 * time.Millisecond, false, []uint64{container, nested}},
+		"no nested limit":                 {0, true, []uint64{container, nested}},
+		"a higher nested limit":           {50 * time.Millisecond, true, []uint64{container, nested}},
+		"a lower nested limit":            {5 * time.Millisecond, true, []uint64{container}},
+	} {
+		m := newMachine()
+		m.group(container, "/a")
+		m.group(calm, "/b")
+		m.owners[nested] = container
+		m.owners[nestedInCalm] = calm
+		s := m.sampler(Config{Tracer: m})
+		s.Sample()
+
+		if c.waits {
+			m.waits = map[uint64]bpf.RunqueueWait{container: {Throttled: time.Second}, nested: {Throttled: time.Second}, nestedInCalm: {}}
+		}
+		if c.quota > 0 {
+			m.periods = map[uint64][]trace.Period{nested: {{Quota: c.quota, Length: 100 * time.Millisecond}}}
+		}
+		m.run(container, 0.2, 10, 5)
+		s.next()
+
+		assert.Equal(t, c.traced, m.traced, name)
+	}
+}
+
+func TestOpenRequestsOfNestedCgroupsCount(t *testing.T) {
+	m := &busyMachine{machine: newMachine(), open: map[uint64]time.Duration{2: time.Minute}}
+	m.group(1, "/a")
+	m.group(3, "/b")
+	m.owners[2] = 1
+	m.waits = map[uint64]bpf.RunqueueWait{2: {}}
+	s := m.sampler(Config{Tracer: m})
+	s.Sample()
+
+	assert.True(t, s.hasRequestOpenFor(time.Second, []uint64{1}))
+	assert.False(t, s.hasRequestOpenFor(time.Second, []uint64{3}))
 }

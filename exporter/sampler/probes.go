@@ -43,7 +43,8 @@ type probeTotals struct {
 	requests                   *totals
 	totals                     []*totals // all of the totals above
 
-	postponedPeriods map[uint64]trace.Period // by cgroup, the period that withNested keeps for the next read
+	postponedPeriods map[uint64]trace.Period    // by cgroup, the period that withNested keeps for the next read
+	nestedLimits     map[uint64]cgroup.CPULimit // by nested cgroup, the limit in its last period
 }
 
 func newProbeTotals() (all probeTotals) {
@@ -61,6 +62,7 @@ func newProbeTotals() (all probeTotals) {
 	all.network = register(bpf.ProbeNetwork, asCounters(&bpf.Network{}))
 	all.security = register(bpf.ProbeSecurity, nil)
 	all.requests = register(bpf.ProbeRequests, nil) // a group that was never traced has no totals
+	all.nestedLimits = map[uint64]cgroup.CPULimit{}
 
 	return all
 }
