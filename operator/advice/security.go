@@ -111,6 +111,10 @@ func security(f Finding) Advice {
 	investigate := Recommendation{Action: InvestigateProcess, Confidence: High,
 		Reason: "First find out who started this process. Keep the pod running, and check the process and its parents, the " +
 			"image, and who has permission to exec into the pod."}
+	isPod := f.Namespace != "" && f.CgroupPath == "" // The allow file applies only to pods.
+	if isPod && slices.Contains(events, "module_load") {
+		investigate.Reason += " " + howToAllowDriver(f.Namespace)
+	}
 	if p := f.Evidence.Process; p != nil {
 		a.Insights = append(a.Insights, who(p))
 		investigate.SuggestedValue = event.Truncate(p.Comm, 64)
@@ -121,6 +125,12 @@ func security(f Finding) Advice {
 		Reason: "If this activity is expected, add the pod's namespace and labels to the exporter's --security.allow-file. " +
 			"Allowed events are still counted, but they create no finding."})
 	return a
+}
+
+// howToAllowDriver ends with a rule for the allow file.
+func howToAllowDriver(namespace string) string {
+	return "If the pod is a driver and you trust every pod in its namespace, add this rule to exporter.security.allow in the chart, " +
+		fmt.Sprintf("or to the rules of --security.allow-file: {namespaces: [%q], events: [module_load]}", namespace)
 }
 
 // who describes the process that caused the event. The process chooses its own name, so the name
