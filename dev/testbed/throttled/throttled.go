@@ -83,6 +83,10 @@ func hierarchies(others []string) []string {
 }
 
 func (g *Group) makeIn(root string, others []string) error {
+	if _, err := os.Stat(filepath.Join(root, "cgroup.procs")); err != nil {
+		return fmt.Errorf("%s is not a cgroup file system", root)
+	}
+
 	above, names := root, strings.Split(g.path[1:], "/")
 	for i, name := range names {
 		if root == mount { // On v2, each cgroup enables the controllers for its children.

@@ -49,3 +49,11 @@ func TestMakeWithParents(t *testing.T) {
 		assert.NoDirExists(t, filepath.Dir(dir))
 	}
 }
+
+func TestOrdinaryDirectoryIsRejected(t *testing.T) {
+	root := t.TempDir()
+	g := &Group{path: "/web"}
+
+	require.ErrorContains(t, g.makeIn(root, nil), "is not a cgroup file system")
+	assert.NoDirExists(t, root+"/web")
+}
