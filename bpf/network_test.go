@@ -90,9 +90,18 @@ func dropsOf(t testing.TB, n Network, reason string) uint64 {
 	return n.Drops[i]
 }
 
+// needQuietNetwork skips a test that fails if the kernel skips any run of the network probe.
+func needQuietNetwork(t *testing.T) {
+	t.Helper()
+	if !guest() {
+		t.Skip("runs only in the kernel matrix, because any other traffic on the machine can spoil it")
+	}
+}
+
 func near(a, b uint64) float64 { return agreement(time.Duration(a), time.Duration(b)) }
 
 func TestNetworkAgreesWithTheKernel(t *testing.T) {
+	needQuietNetwork(t)
 	tracer := attachAll(t, Config{}, ProbeNetwork)
 	require.True(t, tracer.OverflowsCounted())
 	arguments := dropArguments(examine("/proc"))
@@ -310,6 +319,7 @@ func TestListenerOlderThanTheProbe(t *testing.T) {
 // sender. Drops at a full or missing socket must count for the receiver. A third cgroup must have
 // neither.
 func TestLossAndDropsBetweenNamespaces(t *testing.T) {
+	needQuietNetwork(t)
 	tracer := attachAll(t, Config{}, ProbeNetwork)
 	sender, receiver, quiet := newGroup(t), newGroup(t), newGroup(t)
 	p, q, neighbour := sender.startAlone(t), receiver.startAlone(t), quiet.startAlone(t)

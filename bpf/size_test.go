@@ -14,6 +14,12 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
+// The bounds of the maps' memory, as docs/development/benchmarks.md states them.
+const (
+	fixedMiB  = 33.5
+	perCPUMiB = 0.5
+)
+
 // The probes must not take much more memory on machines with many CPUs. To test with 16 CPUs, run:
 // make kernels KERNELS=newest CPUS=16 RUN=TestMemoryOfAllProbes
 func TestMemoryOfAllProbes(t *testing.T) {
@@ -50,7 +56,7 @@ func TestMemoryOfAllProbes(t *testing.T) {
 	assert.EventuallyWithT(t, func(c *assert.CollectT) { // the kernel frees the verifier's memory with a delay
 		after, _ := kernels()
 		mib = (after - before) / (1 << 20)
-		assert.LessOrEqual(c, mib, 31.5+0.4*float64(cpus))
+		assert.LessOrEqual(c, mib, fixedMiB+perCPUMiB*float64(cpus))
 	}, 30*time.Second, time.Second)
 	t.Logf("%.1f MiB with %d CPUs", mib, cpus)
 }
