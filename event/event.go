@@ -137,8 +137,13 @@ type CPU struct {
 	// of incoming work. The exporter sends it only together with Requests.
 	ThrottleDelayLowerBoundSeconds *float64 `json:"throttle_delay_lower_bound_seconds,omitempty" max:"604800"`
 	// Requests covers up to five minutes at the current limit. It is nil unless the container serves
-	// more than health checks and scrapes.
+	// more than health checks and scrapes, or its requests keep losing over five seconds.
 	Requests *Requests `json:"requests,omitempty"`
+	// RareRequestDelaySeconds is the typical throttled time of requests that explain the throttling, but are too
+	// rare for Requests. They may be probes or scrapes.
+	RareRequestDelaySeconds *float64 `json:"rare_request_delay_seconds,omitempty" max:"604800"`
+	// ThrottlingExplained reports that measured requests, or commands such as exec probes, explain the throttling.
+	ThrottlingExplained bool `json:"throttling_explained,omitempty"`
 	// QueueSeconds is how long the slowest 1% of work queued behind the limit. The time can include background
 	// work. It is nil unless the container's work keeps queuing, and traced requests don't describe that work.
 	// A value above 30 is a deprecated form of Saturated.

@@ -337,8 +337,14 @@ type Evidence struct {
 	// the affected requests.
 	ThrottledRequestSeconds *Seconds `json:"throttledRequestSeconds,omitempty"`
 
-	// Requests describes the recent requests at the current limit. It is present only for a server.
+	// Requests describes the recent requests at the current limit. It is present only for a server,
+	// or if requests keep losing over five seconds.
 	Requests *Requests `json:"requests,omitempty"`
+	// RareRequestDelaySeconds is the typical throttled time of rare requests, which may be probes or scrapes.
+	RareRequestDelaySeconds *Seconds `json:"rareRequestDelaySeconds,omitempty"`
+	// ThrottlingExplained is true if measured requests, or commands such as exec probes, explain the throttling.
+	// It is false while requests are harmed or work keeps queuing.
+	ThrottlingExplained bool `json:"throttlingExplained,omitempty"`
 
 	// RequestsWithheld is the reason why the request measurements are absent. It is set if more
 	// than 10% of the requests could not be measured. The reason is "multiplexed" (HTTP/2, gRPC) or

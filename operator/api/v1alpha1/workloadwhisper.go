@@ -80,8 +80,11 @@ type WorkloadEvidence struct {
 	QueueSeconds *Seconds `json:"queueSeconds,omitempty"`
 	// Saturated is true if the container keeps using its whole CPU quota, so that a backlog may grow.
 	Saturated bool `json:"saturated,omitempty"`
-	// Requests describes the recent requests at the current limit. It is present only for a server.
+	// Requests describes the recent requests at the current limit. It is present only for a server,
+	// or if requests keep losing over five seconds.
 	Requests *Requests `json:"requests,omitempty"`
+	// RareRequestDelaySeconds is the typical throttled time of rare requests, which may be probes or scrapes.
+	RareRequestDelaySeconds *Seconds `json:"rareRequestDelaySeconds,omitempty"`
 	// AlertImpact is the harm according to the alerting rules.
 	AlertImpact *Impact `json:"alertImpact,omitempty"`
 	// PastImpact is the worst harm of the last day at the current limit or a higher limit, according to the alerting rules.

@@ -261,6 +261,11 @@ func (in *Evidence) DeepCopyInto(out *Evidence) {
 		*out = new(Requests)
 		(*in).DeepCopyInto(*out)
 	}
+	if in.RareRequestDelaySeconds != nil {
+		in, out := &in.RareRequestDelaySeconds, &out.RareRequestDelaySeconds
+		*out = new(Seconds)
+		**out = **in
+	}
 	if in.ThrottleDelayLowerBoundSeconds != nil {
 		in, out := &in.ThrottleDelayLowerBoundSeconds, &out.ThrottleDelayLowerBoundSeconds
 		*out = new(Seconds)
@@ -663,6 +668,16 @@ func (in *Performance) DeepCopyInto(out *Performance) {
 	*out = *in
 	if in.SlowestRequestsSeconds != nil {
 		in, out := &in.SlowestRequestsSeconds, &out.SlowestRequestsSeconds
+		*out = new(Seconds)
+		**out = **in
+	}
+	if in.DelaySeconds != nil {
+		in, out := &in.DelaySeconds, &out.DelaySeconds
+		*out = new(Seconds)
+		**out = **in
+	}
+	if in.RareRequestDelaySeconds != nil {
+		in, out := &in.RareRequestDelaySeconds, &out.RareRequestDelaySeconds
 		*out = new(Seconds)
 		**out = **in
 	}
@@ -1407,6 +1422,11 @@ func (in *WorkloadEvidence) DeepCopyInto(out *WorkloadEvidence) {
 		in, out := &in.Requests, &out.Requests
 		*out = new(Requests)
 		(*in).DeepCopyInto(*out)
+	}
+	if in.RareRequestDelaySeconds != nil {
+		in, out := &in.RareRequestDelaySeconds, &out.RareRequestDelaySeconds
+		*out = new(Seconds)
+		**out = **in
 	}
 	if in.AlertImpact != nil {
 		in, out := &in.AlertImpact, &out.AlertImpact
