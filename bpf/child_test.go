@@ -110,6 +110,12 @@ func execute(words []string) int {
 		startMixedThreads()
 	case "pingpong":
 		pingpong(n(1))
+	case "fetch":
+		fetch(words[1], words[2], n(3))
+	case "socketpair":
+		useSocketpair(n(1))
+	case "datagrams":
+		sendDatagrams(words[1], n(2), n(3), n(4))
 	case "kill":
 		check(unix.Kill(n(2), syscall.Signal(n(1))))
 	case "churn", "hog":

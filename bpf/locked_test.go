@@ -16,7 +16,7 @@ import (
 
 // source embeds the C files, because the virtual machines of the kernel matrix have no checkout.
 //
-//go:embed *.bpf.c headers/*.h
+//go:embed *.bpf.c headers
 var source embed.FS
 
 // lockedHooks returns the hooks whose programs run while the run queue is locked.

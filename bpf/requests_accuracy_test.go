@@ -38,6 +38,7 @@ func (r Requests) since(earlier Requests) Requests {
 	r.Skipped -= earlier.Skipped
 	r.Held -= earlier.Held
 	r.Internal -= earlier.Internal
+	r.FromPod -= earlier.FromPod
 	for i, b := range earlier.Buckets {
 		r.Buckets[i].Count -= b.Count
 		r.Buckets[i].Duration -= b.Duration

@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"os"
 	"regexp"
-	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -132,13 +131,6 @@ func TestLateBodies(t *testing.T) {
 	}
 }
 
-// awaitClosedConnections waits until the probe has counted each response that could have been a session ticket.
-func awaitClosedConnections(t *testing.T, tracer *Tracer) {
-	t.Helper()
-	hasConnections := func(m MapStats) bool { return m.Probe == ProbeRequests && m.Map == requestsMapConns && m.Entries > 0 }
-	require.Eventually(t, func() bool { return !slices.ContainsFunc(tracer.Maps(), hasConnections) }, time.Minute, 10*time.Millisecond)
-}
-
 // coalescing is a connection that sends nothing until it reads. The end of a TLS 1.3 handshake and the first
 // request therefore share a segment.
 type coalescing struct {
@@ -167,7 +159,7 @@ func TestSessionTicketIsNotAResponse(t *testing.T) {
 			address := fmt.Sprint("127.0.0.1:", p.answer(t))
 			connect := func(requests uint64) {
 				conn := must(net.Dial("tcp4", address))
-				defer conn.Close()
+				t.Cleanup(func() { _ = conn.Close() }) // An idle connection must not hide its request.
 				config := &tls.Config{InsecureSkipVerify: true, ClientSessionCache: tls.NewLRUClientSessionCache(1)}
 				secure := tls.Client(coalescing{conn, bufio.NewWriter(conn)}, config)
 				k := &kept{secure, bufio.NewReader(secure)}
@@ -184,8 +176,8 @@ func TestSessionTicketIsNotAResponse(t *testing.T) {
 				connect(requests)
 				took := time.Since(began)
 
-				awaitClosedConnections(t, tracer)
-				r := requestsOf(t, tracer, g).since(before)
+				s := tracedServer{group: g, tracer: tracer}
+				r := s.await(t, before.Slower(0).Count+requests).since(before)
 				assert.Equal(t, requests, r.Slower(0).Count)
 				assert.Zero(t, r.Skipped)
 				assert.GreaterOrEqual(t, r.Slower(0).Duration, time.Duration(requests)*work)

@@ -27,7 +27,7 @@ import (
 // answer runs an HTTP server on loopback in a child process, and prints its port. For the path
 // /CPU/SLEEP, the server sleeps for SLEEP µs and computes for CPU µs before it responds. The query
 // selects one of the modes in the function respond. The options "tls" and "tickets" enable TLS, "defer"
-// enables TCP_DEFER_ACCEPT, and "costly" makes each connection cost CPU time.
+// enables TCP_DEFER_ACCEPT, "unix" adds a Unix socket, and "costly" makes each connection cost CPU time.
 func answer(options []string) {
 	upLoopback()
 	l := must(net.Listen("tcp4", "127.0.0.1:0"))
@@ -47,14 +47,21 @@ func answer(options []string) {
 	if slices.Contains(options, "costly") {
 		l = costly{l}
 	}
-	fmt.Println(l.Addr().(*net.TCPAddr).Port)
+
 	server := http.Server{Handler: http.HandlerFunc(respond), Protocols: new(http.Protocols), ReadHeaderTimeout: time.Minute}
 	server.Protocols.SetHTTP1(true)
 	server.Protocols.SetUnencryptedHTTP2(true)
+	port := l.Addr().(*net.TCPAddr).Port
+	if slices.Contains(options, "unix") {
+		local := must(net.Listen("unix", unixAddress(port)))
+		go func() { check(server.Serve(local)) }()
+	}
+
+	fmt.Println(port)
 	check(server.Serve(l))
 }
 
-// worker is full while a request of the mode "queue" is being handled.
+// worker is full while a request of the mode "queue" or "turns" computes.
 var worker = make(chan struct{}, 1)
 
 func respond(w http.ResponseWriter, r *http.Request) {
@@ -90,6 +97,24 @@ func respond(w http.ResponseWriter, r *http.Request) {
 		runtime.LockOSThread()
 		defer runtime.UnlockOSThread()
 		inThreads(1, work)
+	case "sleep": // the responding thread itself sleeps
+		runtime.LockOSThread()
+		defer runtime.UnlockOSThread()
+		for left := unix.NsecToTimespec(int64(sleep)); unix.Nanosleep(&left, &left) != nil; {
+		}
+		use(cpu)
+	case "turns": // like threads that share an interpreter lock
+		runtime.LockOSThread()
+		defer runtime.UnlockOSThread()
+		time.Sleep(sleep)
+		for range cpu / time.Millisecond {
+			worker <- struct{}{}
+			use(time.Millisecond)
+			<-worker
+		}
+	case "abort": // closes the connection without a response
+		work()
+		panic(http.ErrAbortHandler)
 	case "forward": // like a proxy that passes the request to one of its own ports
 		request := must(http.NewRequest(http.MethodGet, fmt.Sprint("http://", r.Context().Value(http.LocalAddrContextKey), r.URL.Path), nil))
 		request.Close = true

@@ -19,12 +19,10 @@ type requestsConn struct {
 	Sent      uint64
 	Group     uint64
 	Handshake uint64
-	Answered  uint64
 	Latest    struct {
-		_         structs.HostLayout
-		Duration  uint64
-		Throttled uint64
-		Waited    uint64
+		_     structs.HostLayout
+		Start uint64
+		End   uint64
 	}
 	First     uint32
 	Skip      uint8
@@ -32,8 +30,9 @@ type requestsConn struct {
 	Doubt     uint8
 	Next      uint8
 	Tls       uint8
-	Internal  uint8
-	Unused    [6]uint8
+	Origin    uint8
+	TimedOut  uint8
+	Unused    [5]uint8
 }
 
 type requestsCpu struct {
@@ -56,6 +55,28 @@ type requestsCpu struct {
 	_    [184]byte
 }
 
+type requestsOrigin uint32
+
+const (
+	requestsOriginOUTSIDE        requestsOrigin = 0
+	requestsOriginSAME_CONTAINER requestsOrigin = 1
+	requestsOriginSAME_POD       requestsOrigin = 2
+)
+
+type requestsPendingRequest struct {
+	_           structs.HostLayout
+	Measurement struct {
+		_         structs.HostLayout
+		Duration  uint64
+		Throttled uint64
+		Waited    uint64
+		Origin    requestsOrigin
+		Unused    uint32
+	}
+	Group  uint64
+	Bucket uint64
+}
+
 type requestsPlace struct {
 	_    structs.HostLayout
 	Net  uint32
@@ -63,32 +84,43 @@ type requestsPlace struct {
 }
 
 type requestsRequests struct {
-	_       structs.HostLayout
-	Answers [61]struct {
-		_         structs.HostLayout
-		N         uint64
-		Duration  uint64
-		Throttled uint64
-		Waited    uint64
-	}
-	Throttled   uint64
-	Multiplexed uint64
-	Held        uint64
-	Internal    uint64
-	Episode     struct {
+	_        structs.HostLayout
+	Tcp      requestsTotals
+	Pod      uint64
+	Episodes struct {
 		_      structs.HostLayout
-		Start  uint64
-		End    uint64
-		Waited uint64
+		Latest struct {
+			_      structs.HostLayout
+			Start  uint64
+			End    uint64
+			Waited uint64
+		}
+		Previous struct {
+			_      structs.HostLayout
+			Start  uint64
+			End    uint64
+			Waited uint64
+		}
 	}
-	PreviousEpisode struct {
+	Surges struct {
 		_      structs.HostLayout
-		Start  uint64
-		End    uint64
-		Waited uint64
+		Latest struct {
+			_      structs.HostLayout
+			Start  uint64
+			End    uint64
+			Waited uint64
+		}
+		Previous struct {
+			_      structs.HostLayout
+			Start  uint64
+			End    uint64
+			Waited uint64
+		}
 	}
-	Backlog uint64
-	OnNew   struct {
+	CalmArrival uint64
+	CalmHold    uint64
+	Backlog     uint64
+	OnNew       struct {
 		_       structs.HostLayout
 		Socket  uint64
 		Latest  uint64
@@ -151,6 +183,35 @@ type requestsThread struct {
 	}
 }
 
+type requestsTotals struct {
+	_       structs.HostLayout
+	Answers [61]struct {
+		_         structs.HostLayout
+		N         uint64
+		Duration  uint64
+		Throttled uint64
+		Waited    uint64
+	}
+	Throttled   uint64
+	Multiplexed uint64
+	Held        uint64
+	Internal    uint64
+	FromPod     uint64
+	UdpSecond   uint32
+	UdpPolls    uint32
+}
+
+type requestsUnixConn struct {
+	_      structs.HostLayout
+	Start  uint64
+	Group  uint64
+	Client uint32
+	Size   uint8
+	Origin uint8
+	Skip   uint8
+	Reused uint8
+}
+
 // Names of all BPF objects in the ELF.
 //
 // Used for safe lookups in a Collection or CollectionSpec.
@@ -159,14 +220,18 @@ const (
 	requestsMapCpuStates              = "cpu_states"
 	requestsMapFollowed               = "followed"
 	requestsMapLost                   = "lost"
+	requestsMapNonTcp                 = "non_tcp"
+	requestsMapPending                = "pending"
 	requestsMapPlaces                 = "places"
 	requestsMapRequests               = "requests"
 	requestsMapThreads                = "threads"
+	requestsMapUnixConns              = "unix_conns"
 	requestsProgInetSockSetState      = "inet_sock_set_state"
 	requestsProgNetDevQueue           = "net_dev_queue"
 	requestsProgSchedProcessFree      = "sched_process_free"
 	requestsProgSchedSwitch           = "sched_switch"
 	requestsProgSchedWakeup           = "sched_wakeup"
+	requestsProgSockSendLength        = "sock_send_length"
 	requestsProgTcpProbe              = "tcp_probe"
 	requestsVarConnsFull              = "conns_full"
 	requestsVarInetSockSetStateNumber = "inet_sock_set_state_number"
@@ -174,14 +239,19 @@ const (
 	requestsVarNoConn                 = "no_conn"
 	requestsVarNoRequests             = "no_requests"
 	requestsVarNoThread               = "no_thread"
+	requestsVarNoTotals               = "no_totals"
+	requestsVarNonTcpFull             = "non_tcp_full"
 	requestsVarPasses                 = "passes"
+	requestsVarPendingFull            = "pending_full"
 	requestsVarPlacesFull             = "places_full"
 	requestsVarRequestsFull           = "requests_full"
 	requestsVarSchedProcessFreeNumber = "sched_process_free_number"
 	requestsVarSchedSwitchNumber      = "sched_switch_number"
 	requestsVarSchedWakeupNumber      = "sched_wakeup_number"
+	requestsVarSockSendLengthNumber   = "sock_send_length_number"
 	requestsVarTcpProbeNumber         = "tcp_probe_number"
 	requestsVarThreadsFull            = "threads_full"
+	requestsVarUnixConnsFull          = "unix_conns_full"
 )
 
 // loadRequests returns the embedded CollectionSpec for requests.
@@ -231,6 +301,7 @@ type requestsProgramSpecs struct {
 	SchedProcessFree *ebpf.ProgramSpec `ebpf:"sched_process_free"`
 	SchedSwitch      *ebpf.ProgramSpec `ebpf:"sched_switch"`
 	SchedWakeup      *ebpf.ProgramSpec `ebpf:"sched_wakeup"`
+	SockSendLength   *ebpf.ProgramSpec `ebpf:"sock_send_length"`
 	TcpProbe         *ebpf.ProgramSpec `ebpf:"tcp_probe"`
 }
 
@@ -242,9 +313,12 @@ type requestsMapSpecs struct {
 	CpuStates *ebpf.MapSpec `ebpf:"cpu_states"`
 	Followed  *ebpf.MapSpec `ebpf:"followed"`
 	Lost      *ebpf.MapSpec `ebpf:"lost"`
+	NonTcp    *ebpf.MapSpec `ebpf:"non_tcp"`
+	Pending   *ebpf.MapSpec `ebpf:"pending"`
 	Places    *ebpf.MapSpec `ebpf:"places"`
 	Requests  *ebpf.MapSpec `ebpf:"requests"`
 	Threads   *ebpf.MapSpec `ebpf:"threads"`
+	UnixConns *ebpf.MapSpec `ebpf:"unix_conns"`
 }
 
 // requestsVariableSpecs contains global variables before they are loaded into the kernel.
@@ -257,14 +331,19 @@ type requestsVariableSpecs struct {
 	NoConn                 *ebpf.VariableSpec `ebpf:"no_conn"`
 	NoRequests             *ebpf.VariableSpec `ebpf:"no_requests"`
 	NoThread               *ebpf.VariableSpec `ebpf:"no_thread"`
+	NoTotals               *ebpf.VariableSpec `ebpf:"no_totals"`
+	NonTcpFull             *ebpf.VariableSpec `ebpf:"non_tcp_full"`
 	Passes                 *ebpf.VariableSpec `ebpf:"passes"`
+	PendingFull            *ebpf.VariableSpec `ebpf:"pending_full"`
 	PlacesFull             *ebpf.VariableSpec `ebpf:"places_full"`
 	RequestsFull           *ebpf.VariableSpec `ebpf:"requests_full"`
 	SchedProcessFreeNumber *ebpf.VariableSpec `ebpf:"sched_process_free_number"`
 	SchedSwitchNumber      *ebpf.VariableSpec `ebpf:"sched_switch_number"`
 	SchedWakeupNumber      *ebpf.VariableSpec `ebpf:"sched_wakeup_number"`
+	SockSendLengthNumber   *ebpf.VariableSpec `ebpf:"sock_send_length_number"`
 	TcpProbeNumber         *ebpf.VariableSpec `ebpf:"tcp_probe_number"`
 	ThreadsFull            *ebpf.VariableSpec `ebpf:"threads_full"`
+	UnixConnsFull          *ebpf.VariableSpec `ebpf:"unix_conns_full"`
 }
 
 // requestsObjects contains all objects after they have been loaded into the kernel.
@@ -291,9 +370,12 @@ type requestsMaps struct {
 	CpuStates *ebpf.Map `ebpf:"cpu_states"`
 	Followed  *ebpf.Map `ebpf:"followed"`
 	Lost      *ebpf.Map `ebpf:"lost"`
+	NonTcp    *ebpf.Map `ebpf:"non_tcp"`
+	Pending   *ebpf.Map `ebpf:"pending"`
 	Places    *ebpf.Map `ebpf:"places"`
 	Requests  *ebpf.Map `ebpf:"requests"`
 	Threads   *ebpf.Map `ebpf:"threads"`
+	UnixConns *ebpf.Map `ebpf:"unix_conns"`
 }
 
 func (m *requestsMaps) Close() error {
@@ -302,9 +384,12 @@ func (m *requestsMaps) Close() error {
 		m.CpuStates,
 		m.Followed,
 		m.Lost,
+		m.NonTcp,
+		m.Pending,
 		m.Places,
 		m.Requests,
 		m.Threads,
+		m.UnixConns,
 	)
 }
 
@@ -318,14 +403,19 @@ type requestsVariables struct {
 	NoConn                 *ebpf.Variable `ebpf:"no_conn"`
 	NoRequests             *ebpf.Variable `ebpf:"no_requests"`
 	NoThread               *ebpf.Variable `ebpf:"no_thread"`
+	NoTotals               *ebpf.Variable `ebpf:"no_totals"`
+	NonTcpFull             *ebpf.Variable `ebpf:"non_tcp_full"`
 	Passes                 *ebpf.Variable `ebpf:"passes"`
+	PendingFull            *ebpf.Variable `ebpf:"pending_full"`
 	PlacesFull             *ebpf.Variable `ebpf:"places_full"`
 	RequestsFull           *ebpf.Variable `ebpf:"requests_full"`
 	SchedProcessFreeNumber *ebpf.Variable `ebpf:"sched_process_free_number"`
 	SchedSwitchNumber      *ebpf.Variable `ebpf:"sched_switch_number"`
 	SchedWakeupNumber      *ebpf.Variable `ebpf:"sched_wakeup_number"`
+	SockSendLengthNumber   *ebpf.Variable `ebpf:"sock_send_length_number"`
 	TcpProbeNumber         *ebpf.Variable `ebpf:"tcp_probe_number"`
 	ThreadsFull            *ebpf.Variable `ebpf:"threads_full"`
+	UnixConnsFull          *ebpf.Variable `ebpf:"unix_conns_full"`
 }
 
 // requestsPrograms contains all programs after they have been loaded into the kernel.
@@ -337,6 +427,7 @@ type requestsPrograms struct {
 	SchedProcessFree *ebpf.Program `ebpf:"sched_process_free"`
 	SchedSwitch      *ebpf.Program `ebpf:"sched_switch"`
 	SchedWakeup      *ebpf.Program `ebpf:"sched_wakeup"`
+	SockSendLength   *ebpf.Program `ebpf:"sock_send_length"`
 	TcpProbe         *ebpf.Program `ebpf:"tcp_probe"`
 }
 
@@ -347,6 +438,7 @@ func (p *requestsPrograms) Close() error {
 		p.SchedProcessFree,
 		p.SchedSwitch,
 		p.SchedWakeup,
+		p.SockSendLength,
 		p.TcpProbe,
 	)
 }

@@ -215,7 +215,7 @@ func checkFlags(t *testing.T, page, command string, known, words []string) {
 // Each BPF source file must declare both licenses. The GPL is needed because the kernel allows
 // helpers marked gpl_only only in GPL-compatible programs (kernel/bpf/verifier.c).
 func TestBPFLicences(t *testing.T) {
-	for _, pattern := range []string{"bpf/*.bpf.c", "bpf/headers/*.h"} {
+	for _, pattern := range []string{"bpf/*.bpf.c", "bpf/headers/*.h", "bpf/headers/*/*.h"} {
 		files, err := filepath.Glob(filepath.Join(root, pattern))
 		require.NoError(t, err)
 		require.NotEmpty(t, files)
