@@ -111,5 +111,5 @@ static __always_inline bool measure_unanswered(u64 id, u64 start, u64 now, struc
 
 	m->duration = now - start;
 	m->throttled = lesser(sum_throttled(id, start, now), m->duration);
-	return m->throttled > m->duration / 2 && explain_long_wait(id, start, recorded_until, now) != MAYBE_HELD;
+	return m->throttled > m->duration / 4 && explain_long_wait(id, start, recorded_until, now) != MAYBE_HELD;
 }
