@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"net/http"
 	"sync"
 	"testing"
 	"time"
@@ -196,6 +197,7 @@ func TestGuardsAndTheirHarmedTwins(t *testing.T) {
 	}{
 		{name: "sleep", transport: "tcp", habit: waitsIn("sleep")},
 		{name: "lock", transport: "tcp", habit: waitsIn("lock")},
+		{name: "call to itself", transport: "tcp", habit: waitsIn("forward")},
 		{name: "late body", transport: "tcp", habit: sendsBodyLate},
 		{name: "retransmission", transport: "tcp", habit: retransmits},
 		{name: "timeout", transport: "tcp", habit: timesOut("lock")},
@@ -226,8 +228,10 @@ func TestGuardsAndTheirHarmedTwins(t *testing.T) {
 				assert.Zero(t, *s.requests(t))
 				return
 			}
+
 			// Any request can be throttled when it arrives and when it is answered.
-			assert.LessOrEqual(t, s.await(t, 1).Slower(0).Throttled, lost+2*period)
+			measured := s.await(t, 1).Slower(0)
+			assert.LessOrEqual(t, measured.Throttled, time.Duration(measured.Count)*(lost+2*period))
 		})
 
 		t.Run(c.transport+"/"+c.name+"/harmed", func(t *testing.T) {
@@ -321,6 +325,34 @@ func TestSlowMultiplexedRequestsAreNotHeld(t *testing.T) {
 			assert.Zero(t, r.Held)
 		})
 	}
+
+	t.Run("overlapping calls without pings", func(t *testing.T) {
+		if guest() {
+			t.Skip("in an emulator, reading a request takes several periods")
+		}
+		s := probe.start(t, "tcp")
+		transport := &http.Transport{Protocols: new(http.Protocols)}
+		transport.Protocols.SetUnencryptedHTTP2(true)
+		defer transport.CloseIdleConnections()
+		call := func() {
+			response, err := (&http.Client{Transport: transport}).Get(fmt.Sprint("http://127.0.0.1:", s.port, "/60000/0?lock"))
+			if assert.NoError(t, err) {
+				assert.NoError(t, response.Body.Close())
+			}
+		}
+		call()
+		s.limit(t, 30*time.Millisecond, 100*time.Millisecond)
+
+		var calls sync.WaitGroup
+		for range 10 {
+			calls.Go(call)
+			time.Sleep(150 * time.Millisecond) // Each call takes at least 200 ms.
+		}
+		calls.Wait()
+
+		r := s.requests(t)
+		assert.Greater(t, r.Skipped, 2*r.Held)
+	})
 }
 
 // http2Preface includes an empty SETTINGS frame.

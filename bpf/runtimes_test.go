@@ -92,14 +92,20 @@ func (n node) compute(t *testing.T, path string) *os.Process {
 		_ = cmd.Process.Kill()
 		_ = cmd.Wait()
 	})
-	for _, dir := range n.dirs(path) {
-		require.Eventually(t, func() bool { // Old kernels reject the move until all threads have run.
-			return os.WriteFile(filepath.Join(dir, "cgroup.procs"), []byte(fmt.Sprint(cmd.Process.Pid)), 0o644) == nil
-		}, 5*time.Second, 10*time.Millisecond)
-	}
+	n.adopt(t, path, cmd.Process)
 	_, err = in.Write([]byte("\n"))
 	require.NoError(t, err)
 	return cmd.Process
+}
+
+// adopt moves a process to a cgroup.
+func (n node) adopt(t *testing.T, path string, p *os.Process) {
+	t.Helper()
+	for _, dir := range n.dirs(path) {
+		require.Eventually(t, func() bool { // Old kernels reject the move until all threads have run.
+			return os.WriteFile(filepath.Join(dir, "cgroup.procs"), []byte(fmt.Sprint(p.Pid)), 0o644) == nil
+		}, 5*time.Second, 10*time.Millisecond)
+	}
 }
 
 // pod creates the cgroups of a pod with one container. As in Kubernetes, the pod's quota is the sum
