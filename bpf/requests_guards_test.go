@@ -102,7 +102,11 @@ func (k *kept) get(t *testing.T, cpu, sleep time.Duration, mode string) {
 }
 
 func TestEveryAnsweredRequestIsCounted(t *testing.T) {
-	const requests = 50
+	requests := uint64(50)
+	if guest() {
+		requests = 5 // In an emulator, each throttled handshake takes a second.
+	}
+
 	probe := &sharedProbe{Tracer: attachRequests(t)}
 	for _, transport := range []string{"tcp", "tls", "tickets", "unix"} {
 		for _, connections := range []string{"new", "reused", "idle"} {
@@ -122,7 +126,7 @@ func TestEveryAnsweredRequestIsCounted(t *testing.T) {
 					}
 				}
 
-				r := s.await(t, requests*0.98)
+				r := s.await(t, requests-requests/50)
 				assert.InEpsilon(t, requests, r.Slower(0).Count+r.Skipped, 0.02)
 			})
 		}
