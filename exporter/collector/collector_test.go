@@ -87,6 +87,8 @@ func full(syscalls int) sampler.Container {
 	c.ProbesPerSecond, c.DelayLowerBound = 0.2, new(26*time.Millisecond)
 	c.QueueSeconds = new(0.33)
 	c.Saturated = new(false)
+	c.RareRequestDelaySeconds = new(0.45)
+	c.ThrottlingExplained = true
 	c.Security = &sampler.Security{}
 	c.ThrottledIdle = new(600 * time.Second)
 	for i, who := range []sampler.Neighbour{
@@ -268,6 +270,8 @@ func TestSeriesPerContainer(t *testing.T) {
 	snap.Containers[0].DelayLowerBound = nil // only for throttled containers
 	snap.Containers[0].QueueSeconds = nil
 	snap.Containers[0].Saturated = nil
+	snap.Containers[0].RareRequestDelaySeconds = nil
+	snap.Containers[0].ThrottlingExplained = false
 	snap.Containers[0].Denied = &bpf.Histogram{}
 	snap.Containers[0].Reported = snap.Containers[0].Reported[:1] // the metrics API is queried only if enabled
 	series := strings.Count(scrape(t, set(snap, selection())), `container="cart"`)

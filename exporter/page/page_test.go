@@ -178,6 +178,7 @@ func TestPagesBeginWithTheImpact(t *testing.T) {
 	snap := sample(1)
 	web := &snap.Containers[1]
 	web.Throttling = &sampler.Throttling{Window: time.Minute, Periods: 100, Throttled: 12}
+	web.RequestsHarmed = true
 	web.Latency = &sampler.Latency{Requests: event.Requests{SlowestSeconds: new(0.17), SlowestThrottledSeconds: new(0.129)}}
 	s.set(snap)
 

@@ -21,6 +21,8 @@ type Container struct {
 	// ProbesPerSecond is how often the pod's liveness and readiness probes run. It counts only probes
 	// that can send a request to the container.
 	ProbesPerSecond float64
+	// IndirectProbesPerSecond is the part of ProbesPerSecond that arrives only if another container passes it on.
+	IndirectProbesPerSecond float64
 	// ExecProbes is set only for the current container.
 	ExecProbes []ExecProbe
 	// Started is the container's start time, or zero if it is not running.

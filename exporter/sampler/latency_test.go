@@ -73,31 +73,6 @@ func slowTraffic() traffic {
 	return traffic{measured: 10, delay: 200 * time.Millisecond, interval: 80 * time.Millisecond}
 }
 
-func TestWhoseRequestsAreHarmed(t *testing.T) {
-	const ms = time.Millisecond
-	for name, c := range map[string]struct {
-		load           traffic
-		probes         float64
-		server, harmed bool
-	}{
-		"one slow request per second":    {traffic{measured: 1, delay: 80 * ms, interval: 20 * ms}, 0.2, true, true},
-		"a small delay":                  {traffic{measured: 10, delay: 20 * ms, interval: 20 * ms}, 0, true, false},
-		"gRPC":                           {traffic{skipped: 10, interval: 60 * ms}, 0.2, true, true},
-		"tracing misses the slow work":   {traffic{measured: 10, delay: ms, interval: 60 * ms}, 0, true, true},
-		"a slow backend":                 {traffic{measured: 10, backend: 400 * ms, interval: 60 * ms}, 0, true, false},
-		"held responses":                 {traffic{skipped: 10, held: 10, interval: 60 * ms}, 0, true, false},
-		"a DNS server polls itself":      {traffic{measured: 1, delay: 80 * ms, interval: 90 * ms, morePeriods: 3}, 0.2, false, false},
-		"no requests":                    {traffic{interval: 90 * ms}, 0, false, false},
-		"a scrape in every fifth second": {traffic{every: 5, measured: 1, delay: 200 * ms, interval: 90 * ms}, 0, false, false},
-		"only health checks":             {traffic{measured: 2, delay: 80 * ms, interval: 90 * ms}, 2, false, false},
-		"only gRPC health checks":        {traffic{skipped: 6, interval: 90 * ms}, 1, false, false},
-	} {
-		got := startServer("Deployment", time.Hour, c.probes).serve(t, 120, c.load)
-		assert.Equal(t, c.server, got.Latency != nil, name)
-		assert.Equal(t, c.harmed, got.RequestsHarmed, name)
-	}
-}
-
 func TestRequestsToItselfAreNoClients(t *testing.T) {
 	const seconds = 15
 	for name, c := range map[string]struct {
@@ -180,11 +155,15 @@ func TestPodLevelLimitHasTheWorstLatency(t *testing.T) {
 	assert.Same(t, pod.members[1].out.Latency, pod.out.Latency)
 }
 
-func TestLowerThresholdsContinueOnlyLastingHarm(t *testing.T) {
+func TestLowerThresholdsEndAfterThreeMinutes(t *testing.T) {
 	slight := traffic{measured: 10, delay: 42 * time.Millisecond, interval: 20 * time.Millisecond}
-	for badMinutes, want := range map[int]bool{0: false, 1: false, 6: true} {
+	for _, badMinutes := range []int{1, 6} {
 		s := startServer("Deployment", time.Hour, 0)
 		s.serve(t, 60*badMinutes, slowTraffic())
-		assert.Equal(t, want, s.serve(t, 600, slight).RequestsHarmed, "after %d bad minutes", badMinutes)
+
+		// The slow requests stay in the window for five minutes.
+		assert.True(t, s.serve(t, 8*60-30, slight).RequestsHarmed, badMinutes)
+		assert.False(t, s.serve(t, 40, slight).RequestsHarmed, badMinutes)
+		assert.True(t, s.serve(t, 20, slowTraffic()).RequestsHarmed, "the next peak")
 	}
 }

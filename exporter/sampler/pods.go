@@ -50,6 +50,7 @@ func (s *Sampler) joinNames(st *state, now time.Time) bool {
 		out.Workload = c.Workload
 		out.Restart = c.Restart
 		out.ProbesPerSecond = c.ProbesPerSecond
+		st.requests.indirectProbesPerSecond = c.IndirectProbesPerSecond
 		out.Lifecycle = c.Lifecycle
 		st.quota.probes = c.ExecProbes
 		if !c.Started.IsZero() {

@@ -141,6 +141,16 @@ func TestAnExecProbeIsNotQueuedWork(t *testing.T) {
 		period.Add(history, &bpf.ThreadSample{At: s.m.elapsed, Entered: s.m.elapsed, CPU: time.Millisecond, Periods: i, ThrottledPeriods: i}, s.m.wall)
 		require.False(t, s.serve(t, 1, queuing(traffic{})).KeepsQueuing)
 	}
+	assert.True(t, s.serve(t, 1, queuing(traffic{})).ThrottlingExplained)
+}
+
+func TestHarmByTheLowerBoundHasItsQueueTime(t *testing.T) {
+	s := startServer("Deployment", time.Hour, 0)
+	c := s.serve(t, 55, traffic{skipped: 100, interval: 80 * time.Millisecond, morePeriods: 5})
+
+	require.True(t, c.HarmfulDelay().AtLeast)
+	require.NotNil(t, c.LastingQueue().Estimate())
+	assert.InDelta(t, 6*0.08, *c.QueueSeconds, 0.05)
 }
 
 func TestAStartOrOneBurstIsNoQueue(t *testing.T) {

@@ -29,6 +29,14 @@ func TestAddDelay(t *testing.T) {
 			sampler.Container{KeepsQueuing: true, QueueSeconds: new(0.7), Delayed: &sampler.Delayed{Requests: 72}}, event.CPU{QueueSeconds: new(0.7)},
 		},
 		"only health checks": {sampler.Container{ProbesPerSecond: 2, Delayed: &sampler.Delayed{Requests: 124}}, event.CPU{}},
+		"rare requests": {
+			sampler.Container{RareRequestDelaySeconds: new(1.1), ThrottlingExplained: true},
+			event.CPU{RareRequestDelaySeconds: new(1.1), ThrottlingExplained: true},
+		},
+		"one burst": {
+			sampler.Container{Latency: &sampler.Latency{Requests: calls, LowerBoundSeconds: new(0.09)}},
+			event.CPU{Requests: &event.Requests{PerSecond: 30, BelowThreshold: true}, ThrottleDelayLowerBoundSeconds: new(0.09)},
+		},
 		"a sampled server": {
 			sampler.Container{ProbesPerSecond: 2, Latency: &sampler.Latency{Requests: calls}, Delayed: &sampler.Delayed{Requests: 30}},
 			event.CPU{Requests: &calls, ThrottledRequestsPercent: new(0.0)},
@@ -65,7 +73,11 @@ func TestHarmedServerIsReportedAtAnyShare(t *testing.T) {
 	saturated.KeepsQueuing = true
 	saturated.Saturated = new(true)
 
+	rare := seen(600, 400)
+	rare.RareRequestDelaySeconds = new(1.1)
+
 	play(t, DefaultConfig(), []scenario{
+		{"rare requests are measured", 200, phases{0: seen(600, 400), 100: rare}.at, []string{"0s active", "1m0s active", "1m40s active"}},
 		{"saturation ends", 200, phases{0: saturated, 100: harmed(600, 0.1)}.at, []string{"0s active", "1m0s active", "1m40s active"}},
 		{"harm at 2% of periods", 500, phases{0: calm, 10: harmed(12, 0.1), 400: calm}.at, []string{"10s active", "1m10s active", "6m10s active", "6m50s resolved"}},
 		{"the share falls, but the harm stays", 200, phases{0: harmed(330, 0.3), 100: harmed(60, 0.28)}.at, []string{"0s active", "1m0s active"}},

@@ -1,9 +1,11 @@
 package summary
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
@@ -17,6 +19,8 @@ func (s *Summary) describeMissingWarning(ofLimit *v1alpha1.Impact) string {
 		return ""
 	case impact.TypeOf(ofLimit) == v1alpha1.ImpactQueuedWork:
 		return "No latency warning covers queued work."
+	case impact.HasRareRequests(ofLimit):
+		return fmt.Sprintf("A warning needs a recurring delay above %d s.", delay.SevereSeconds)
 	case hasNoDelay && !s.hasMeasuredRequests():
 		return "Without measured requests, no latency warning covers this container."
 	}

@@ -37,12 +37,14 @@ func (s *Summary) impactOfLimit() (worst *v1alpha1.Impact, pod *v1alpha1.KernelW
 	}
 
 	workloadQueues := impact.TypeOf(worst) == v1alpha1.ImpactQueuedWork && !impact.IsPast(worst)
+	workloadHasRareDelay := impact.HasRareRequests(worst)
 	for _, k := range s.activeFindings(Throttling) {
 		isEquallyTrusted := k.Spec.Unverified == s.Unverified
-		// Every new pod is throttled if the start is slow, and the workload's queue time is that of its row.
+		// Every new pod is throttled if the start is slow, and the workload's times are those of its row.
 		repeatsStart := impact.TypeOf(worst) == v1alpha1.ImpactSlowerStart && k.Spec.Evidence.Starting && !impact.Matters(impactOf(k))
 		repeatsQueue := workloadQueues && !impact.IsHarm(impactOf(k))
-		counts := s.hasCurrentLimit(k) && isEquallyTrusted && !repeatsStart && !repeatsQueue
+		repeatsRareDelay := workloadHasRareDelay && impact.HasRareRequests(impactOf(k))
+		counts := s.hasCurrentLimit(k) && isEquallyTrusted && !repeatsStart && !repeatsQueue && !repeatsRareDelay
 		if counts && impact.Compare(impactOf(k), worst) < 0 {
 			worst = impactOf(k)
 			pod = k

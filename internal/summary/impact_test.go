@@ -2,6 +2,7 @@ package summary
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -57,6 +58,7 @@ func TestDroppedConnectionsAreNeverCalledHarmless(t *testing.T) {
 
 func TestAResultNeverDescribesHealthChecks(t *testing.T) {
 	const throttling = "Throttled periods went from 40% to 0%."
+	const bound = "The latency that the CPU limit adds went from at least 91 ms to 0 ms."
 	checks := &v1alpha1.Requests{PerSecond: 1.2, SlowestSeconds: new(0.015)}
 
 	for name, c := range map[string]struct {
@@ -64,7 +66,7 @@ func TestAResultNeverDescribesHealthChecks(t *testing.T) {
 		first  string
 	}{
 		"queued work":           {v1alpha1.WorkloadEvidence{QueueSeconds: new(0.72)}, "The queue time, including any background work, went from about 700 ms to 0 ms."},
-		"faster than the bound": {v1alpha1.WorkloadEvidence{Requests: checks, ThrottleDelayLowerBoundSeconds: new(0.091)}, throttling},
+		"faster than the bound": {v1alpha1.WorkloadEvidence{Requests: checks, ThrottleDelayLowerBoundSeconds: new(0.091)}, bound},
 		"no server":             {v1alpha1.WorkloadEvidence{}, throttling},
 	} {
 		change := v1alpha1.WorkloadChange{LimitCores: 0.3, BeforePercentage: new(40.0), InterimPercentage: new(0.0)}
@@ -73,5 +75,6 @@ func TestAResultNeverDescribesHealthChecks(t *testing.T) {
 
 		s := Summary{Changes: []v1alpha1.WorkloadChange{change}}
 		assert.Equal(t, c.first, s.Result()[0], name)
+		assert.NotContains(t, strings.Join(s.Result(), " "), "slowest", name)
 	}
 }

@@ -41,7 +41,7 @@ func (s *Summary) TakeMetrics(e v1alpha1.WorkloadEvidence, j Judgment) {
 	}
 	s.judgment = j
 	s.resolved = hasResult && !isHarmed && !j.isTooLow() && !j.BudgetOff
-	if isHarmed {
+	if isHarmed || (impact.HasRareRequests(harm) && j.isTooLow()) {
 		s.addHarm(harm)
 	}
 }

@@ -23,7 +23,7 @@ func TestResultComparesTheSameMeasure(t *testing.T) {
 	}{
 		"a pool": {
 			measured(new(0.06), new(2.4)), measured(new(0.01), new(0.0)),
-			[]string{inServer, queue + "went from about 2 s to 0 ms."},
+			[]string{queue + "went from about 2 s to 0 ms.", inServer},
 		},
 		"a pool only afterward": {
 			measured(new(0.06), nil), measured(new(0.01), new(0.4)),
@@ -54,8 +54,35 @@ func TestAnUnmeasuredPodKeepsTheEarlierValues(t *testing.T) {
 	s := Summary{Changes: []v1alpha1.WorkloadChange{change}, resolved: true}
 
 	assert.Equal(t, []string{
-		"The slowest 1% of requests averaged 910 ms before the change, and 10 ms in the pods that were measured afterward.",
 		"The container had 4 restarts before the change, and 0 in the pods that were measured afterward.",
+		"The slowest 1% of requests averaged 910 ms before the change, and 10 ms in the pods that were measured afterward.",
 		"The result lacks 1 pod without a measurement at this limit.",
 	}, s.Result())
+}
+
+func TestResultBeginsWithTheReportedHarm(t *testing.T) {
+	type values = v1alpha1.Performance
+	longPoll := values{SlowestRequestsSeconds: new(0.691), DelaySeconds: new(0.0)}
+
+	for want, c := range map[string]v1alpha1.Comparison{
+		"The latency that the CPU limit adds went from 450 ms to 0 ms.": {
+			Before: values{SlowestRequestsSeconds: new(0.671), DelaySeconds: new(0.45)}, After: longPoll,
+		},
+		"The queue time, including any background work, went from about 1 s to 0 ms.": {
+			Before: values{SlowestRequestsSeconds: new(0.671), DelaySeconds: new(0.45), QueueSeconds: new(1.2)}, After: longPoll,
+		},
+		"The latency that the CPU limit adds stayed at 450 ms.": {
+			Before: values{SlowestRequestsSeconds: new(0.9), DelaySeconds: new(0.45)},
+			After:  values{SlowestRequestsSeconds: new(0.5), DelaySeconds: new(0.45)},
+		},
+		"The latency that the CPU limit adds was at least 80 ms before the change.": {
+			Before: values{DelaySeconds: new(0.08), DelayIsLowerBound: true}, After: values{CPUUsageCores: new(0.1)},
+		},
+		"The delay of rare requests went from 1.1 s to 12 ms.": {
+			Before: values{RareRequestDelaySeconds: new(1.1)}, After: values{RareRequestDelaySeconds: new(0.012)},
+		},
+	} {
+		s := Summary{Changes: []v1alpha1.WorkloadChange{{LimitCores: 1, MeasuredPercentage: new(0.5), Comparison: c}}}
+		assert.Equal(t, want, s.Result()[0])
+	}
 }

@@ -38,7 +38,7 @@ func (s selection) unharmedFleetQuery() query {
 // omitOutlier removes a measured delay that would count as harm. The candidate must be in an unharmed fleet.
 func (c *candidate) omitOutlier() {
 	r := c.Requests
-	if r != nil && mayCountAsHarm(delay.Evidence{SlowestSeconds: r.SlowestSeconds, ThrottledSeconds: r.SlowestThrottledSeconds}) {
+	if r != nil && mayCountAsHarm(delay.Evidence{SlowestSeconds: r.SlowestSeconds, ThrottledSeconds: r.SlowestThrottledSeconds, BelowThreshold: r.BelowThreshold}) {
 		r.SlowestThrottledSeconds = nil
 	}
 }
@@ -68,7 +68,8 @@ func (p *Poller) OmitOutlier(ctx context.Context, s event.Signal) event.Signal {
 // does not wait for the rules.
 func restsOnFewRequests(c *event.CPU) bool {
 	hasHighBound := value(c.ThrottleDelayLowerBoundSeconds) > delay.HarmfulBoundSeconds
-	if hasHighBound || !mayCountAsHarm(delay.EvidenceOf(c)) {
+	isSevere := delay.EvidenceOf(c).Delay().Seconds > delay.SevereSeconds
+	if hasHighBound || isSevere || !mayCountAsHarm(delay.EvidenceOf(c)) {
 		return false
 	}
 

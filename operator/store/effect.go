@@ -97,7 +97,8 @@ func (s *storage) measureOldLimit(ctx context.Context, w *v1alpha1.WorkloadWhisp
 		before.QueueSeconds = nil
 		before.Saturated = false
 	}
-	before.Restarts = nil // The records cover only the last minutes.
+	before.RareRequestDelaySeconds = nil // Only the exporter decides whether requests are rare.
+	before.Restarts = nil                // The records cover only the last minutes.
 	return before.Performance
 }
 

@@ -18,11 +18,15 @@ import (
 // minExplainedShare is the share of the slow requests' time below which the kernel is not their cause.
 const minExplainedShare = 0.25
 
-// sumRequests returns the requests of the steps, or nil if too few were traced.
+// sumRequests returns the requests of the steps, or nil if too few were traced. A delayed request is always enough.
 func sumRequests(steps []event.RecordedStep) *event.Requests {
 	var tally delay.Tally
 	for i := range steps {
 		tally.Add(steps[i].Requests)
+	}
+
+	if tally.LongestDelay() > delay.HarmfulSeconds {
+		return tally.Summarize()
 	}
 	return tally.Requests()
 }
@@ -147,6 +151,10 @@ func describeRequests(r *event.Requests, queue queueEvidence) string {
 	}
 
 	received := fmt.Sprintf(" The container served %.1f requests per second", r.PerSecond)
+	if r.PerSecond < 0.1 {
+		received = fmt.Sprintf(" The container served %.1f requests per minute", 60*r.PerSecond)
+	}
+
 	// Format returns "" for less than 1 ms, and for nil.
 	took := cmp.Or(delay.Format(r.SlowestSeconds), "less than 1 ms")
 	throttled := delay.Format(r.SlowestThrottledSeconds)

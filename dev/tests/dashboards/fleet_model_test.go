@@ -41,9 +41,13 @@ const fleetMinutes = 60
 type phase struct {
 	modeled.Load
 	from             int
-	bursts           bool // Requests are slow only for 4 seconds in 4 minutes.
+	burstEvery       int // Requests are slow only for 4 seconds in this many minutes.
 	restartsExporter bool
 	oldExporter      bool // The exporter publishes no verdict.
+}
+
+func (p phase) pausesAt(minute, second int) bool {
+	return p.burstEvery > 0 && (minute%p.burstEvery != 1 || second >= 4)
 }
 
 // replicas are equal pods, each on its own node.
@@ -57,9 +61,7 @@ type fleet struct {
 	t       *testing.T
 	scraper *modeled.Scraper
 	series  map[string]play.Series
-	// verdicts has each workload's longest harmful delay in any exporter, by minute.
-	verdicts map[string][]float64
-	events   []event.Event
+	events  []event.Event
 
 	now    time.Time
 	player *play.Player
@@ -71,9 +73,8 @@ func recordFleet(t *testing.T, seed uint64, workloads map[string][]replicas) *fl
 	scraper, err := modeled.NewScraper("production")
 	require.NoError(t, err)
 
-	f := &fleet{t: t, scraper: scraper, series: map[string]play.Series{}, verdicts: map[string][]float64{}}
+	f := &fleet{t: t, scraper: scraper, series: map[string]play.Series{}}
 	for workload, groups := range workloads {
-		f.verdicts[workload] = make([]float64, fleetMinutes+1)
 		for g, group := range groups {
 			for i := range group.count {
 				pod := fmt.Sprintf("%s-%d-%d", workload, g, i)
@@ -104,7 +105,7 @@ func (f *fleet) runReplica(server *modeled.Server, r replicas) {
 		var snapshot *sampler.Snapshot
 		for second := range 60 {
 			load := current.Load
-			if inBurst := minute%4 == 1 && second < 4; current.bursts && !inBurst {
+			if current.pausesAt(minute, second) {
 				load.SlowShare = 0
 			}
 			snapshot = server.Serve(load)
@@ -122,9 +123,6 @@ var (
 )
 
 func (f *fleet) scrape(c sampler.Container, minute int, oldExporter bool) {
-	verdicts := f.verdicts[c.Workload.Name]
-	verdicts[minute] = max(verdicts[minute], c.HarmfulDelay().Seconds)
-
 	c.Needed = &sampler.LimitNeeded{Recommended: 1.1}
 	samples, err := f.scraper.Scrape(textparse.ParserOptions{}, time.Duration(minute)*time.Minute, c)
 	require.NoError(f.t, err)

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/prometheus/prometheus/model/labels"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
@@ -63,7 +64,11 @@ func hardCases() map[string][]replicas {
 		"steady":             {steady(2, slow)},
 		"grpc":               {steady(1, modeled.Load{PerSecond: 20, SlowShare: 0.05, Delay: 300 * ms, GRPC: true})},
 		"gateway":            {steady(1, modeled.Load{PerSecond: 20, Base: 800 * ms, SlowShare: 0.05, Delay: 80 * ms})},
-		"bursts":             {changing(phase{Load: traffic(20, 1, 300*ms), bursts: true})},
+		"bursts":             {changing(phase{Load: traffic(20, 1, 300*ms), burstEvery: 4})},
+		"rare-bursts":        {changing(phase{Load: traffic(20, 1, 300*ms), burstEvery: 8})},
+		"one-burst":          {changing(phase{Load: traffic(20, 1, 300*ms), burstEvery: fleetMinutes})},
+		"webhook":            {steady(1, traffic(0.05, 1, 800*ms))},
+		"timeouts":           {steady(1, traffic(0.03, 1, 7*time.Second))},
 		"hot-replica":        {steady(1, traffic(20, 0.02, 400*ms)), steady(9, calm)},
 		"hot-quiet":          {steady(1, traffic(1, 0.05, 100*ms)), steady(9, traffic(1, 0, 0))},
 		"hot-slow-api":       {steady(1, modeled.Load{PerSecond: 20, Base: 400 * ms, SlowShare: 0.02, Delay: 400 * ms}), steady(9, modeled.Load{PerSecond: 20, Base: 400 * ms})},
@@ -81,6 +86,40 @@ func hardCases() map[string][]replicas {
 		"upgrade":            {changing(phase{Load: slow, oldExporter: true}, phase{from: 31, Load: slow, restartsExporter: true}), steady(1, calm)},
 		"many-harmed":        {steady(30, traffic(1, 0.003, 500*ms))},
 		"many-tiny":          {steady(20, traffic(0.1, 0.3, 300*ms))}, // No replica gets enough requests to be a server.
+	}
+}
+
+// assertModeledDelays compares the harmful delays with the time that the model adds to the slowest requests.
+func assertModeledDelays(t *testing.T, recorded map[string]float64, minute int) {
+	t.Helper()
+	between := func(from, until int, seconds float64) float64 {
+		if minute < from || minute > until {
+			return 0
+		}
+		return seconds
+	}
+	want := map[string]float64{
+		"steady": 0.3, "bursts": 0.3, "hot-replica": 0.4, "hot-quiet": 0.1, "hot-slow-api": 0.4, "rollouts": 0.3, "timeouts": 7,
+		"resized-too-little": 0.3, "restart": 0.3, "restart-sampled": 0.3, "upgrade": 0.3,
+		"grpc":        0.08, // the length of an interval
+		"many-harmed": 0.5,
+		"fixed":       between(0, 31, 0.3),
+		// A delay stays in the window for five minutes, and the lower thresholds apply for three more.
+		"saturated-peak": between(0, 24, 0.072),
+		"bad-minute":     between(11, 15, 1.5) + between(16, 18, 0.042),
+		"bad-minute-api": between(11, 15, 1.5),
+		"fading":         between(0, 10, 0.08) + between(11, 13, 0.042),
+	}
+	if sinceBurst := (minute - 1) % 8; sinceBurst >= 1 && sinceBurst <= 5 {
+		want["rare-bursts"] = 0.3
+	}
+
+	for name := range hardCases() {
+		tolerance := want[name] / 4
+		if name == "many-harmed" { // The slowest 1% of a replica are three requests, of which one to three are slow.
+			tolerance = 0.7 * want[name]
+		}
+		assert.InDelta(t, want[name], recorded[name], tolerance, "the record of %s in minute %d", name, minute)
 	}
 }
 
@@ -115,10 +154,7 @@ func TestAllViewsAgreeAboutAFleet(t *testing.T) {
 			continue
 		}
 
-		recorded := f.query(harmfulDelay, minute)
-		for name, verdicts := range f.verdicts {
-			assert.InDelta(t, verdicts[minute], recorded[name], verdicts[minute]/4, "the record of %s in minute %d", name, minute)
-		}
+		assertModeledDelays(t, f.query(harmfulDelay, minute), minute)
 		if minute%5 != 0 {
 			continue
 		}
@@ -129,20 +165,23 @@ func TestAllViewsAgreeAboutAFleet(t *testing.T) {
 			overview[row.workload] = row.impact
 		}
 		polled := f.readPoller(minute)
-		for name := range f.verdicts {
+		for name := range hardCases() {
 			assertSameCell(t, overview[name], impact.Cell(polled[name]), fmt.Sprintf("the poller about %s in minute %d", name, minute))
 			assertSameCell(t, overview[name], impact.Cell(list[name]), fmt.Sprintf("the list about %s in minute %d", name, minute))
 		}
+		assert.Equal(t, "rare requests +800ms", impact.Cell(list["webhook"]), minute)
+		assert.Equal(t, "rare requests +300ms", impact.Cell(list["many-tiny"]), minute)
+		assert.False(t, impact.IsHarm(list["one-burst"]), minute)
 	}
 
 	harmed := []string{
 		"steady", "grpc", "bursts", "hot-replica", "hot-quiet", "hot-slow-api", "resized-too-little", "fixed", "saturated-peak",
-		"rollouts", "restart", "restart-sampled", "upgrade", "many-harmed",
+		"rollouts", "restart", "restart-sampled", "upgrade", "many-harmed", "timeouts",
 	}
 	listWarned := func() []string { return slices.Collect(maps.Keys(f.query(warnedMinutes, fleetMinutes))) }
-	assert.ElementsMatch(t, append(harmed, "fading"), listWarned())
+	assert.ElementsMatch(t, append(harmed, "rare-bursts"), listWarned())
 
-	// The classic alerts have no lower thresholds for harm that continues.
+	// The classic alerts need harm without a pause.
 	f.play([]string{"../../../rules/kernel-gossip-requests.rules.yml"})
 	assert.ElementsMatch(t, harmed, listWarned())
 }
@@ -185,4 +224,26 @@ func TestOutliersInAFleetAreNoHarm(t *testing.T) {
 			assert.Empty(t, f.query(warnedMinutes, fleetMinutes))
 		})
 	}
+}
+
+// Both delays are rare, and too small for the mean of 200 replicas.
+func TestASevereDelayIsNoOutlier(t *testing.T) {
+	f := recordFleet(t, 1, map[string][]replicas{
+		"severe":  {changing(phase{Load: traffic(1, 1, 7*time.Second), burstEvery: 8})},
+		"outlier": {changing(phase{Load: traffic(1, 1, time.Second), burstEvery: 8})},
+	})
+	for _, s := range maps.Clone(f.series) {
+		if s.Labels.Get("__name__") != "kernel_gossip_container_info" {
+			continue
+		}
+		for i := range 200 {
+			s.Labels = labels.NewBuilder(s.Labels).Set("pod", fmt.Sprint(s.Labels.Get("workload"), i)).Labels()
+			f.series[s.Labels.String()] = s
+		}
+	}
+	f.play([]string{"../../../rules/kernel-gossip-requests.rules.yml"})
+
+	const minute = 12 // after the second burst
+	require.Len(t, f.query("kernel_gossip_requests_harmful_delay_seconds > 0", minute), 2)
+	assert.Equal(t, []string{"severe"}, slices.Collect(maps.Keys(f.query(harmfulDelay, minute))))
 }

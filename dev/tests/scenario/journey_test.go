@@ -52,7 +52,7 @@ func testJourney(t *testing.T, e *env) {
 
 	e.until(t, 4*time.Minute, "the result of the fix", func(t T) {
 		show = e.kubectl(t, "gossip", "show", "deployment/"+d.Name, "-n", e.Namespace)
-		require.Regexp(t, `Result +The slowest 1% of requests went from`, show)
+		require.Regexp(t, `Result +The (latency that the CPU limit adds|queue time, .*) went from`, show)
 	})
 	note(t, "after the fix, kubectl gossip show prints:\n%s", show)
 

@@ -16,15 +16,15 @@ import (
 const eventHold = 10 * time.Minute
 
 func impactOfLimit(c *sampler.Container) *v1alpha1.Impact {
-	return impact.WithQueue(impactOfThrottling(c), c.LastingQueue())
+	return impact.WithQueue(impact.WithRareRequests(impactOfThrottling(c), c.RareRequestDelaySeconds), c.LastingQueue())
 }
 
 func impactOfThrottling(c *sampler.Container) *v1alpha1.Impact {
-	added, harmful := c.Latency.Evidence().Harm(c.RequestsHarmed)
+	added := c.Latency.Evidence().Delay()
 	ratio, _ := c.Throttling.Ratio()
 
 	switch {
-	case harmful:
+	case c.HarmfulDelay().Seconds > 0:
 		return &v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: added.Seconds, LowerBound: added.AtLeast}
 	case ratio <= limit.Budget && !c.KeepsQueuing:
 		return nil

@@ -30,6 +30,9 @@ func sampleAt(elapsed time.Duration) *sampler.Snapshot {
 		{Pod: "calm", Throttling: throttledIn(0)},
 		{Pod: "finished", Restart: &pods.Restart{Count: 1, Ended: start}},
 		{Pod: "loop", Throttling: throttledIn(100)},
+		{Pod: "scraped", Throttling: throttledIn(70), RareRequestDelaySeconds: new(0.3)},
+		{Pod: "webhook", Throttling: throttledIn(60), RareRequestDelaySeconds: new(1.1)},
+		{Pod: "burst", Throttling: throttledIn(12), Latency: slow},
 		{Pod: "consumer", Throttling: throttledIn(40), QueueSeconds: new(0.33), KeepsQueuing: true},
 		{Pod: "job", Throttling: throttledIn(90), Workload: &pods.Workload{Kind: "Job"}},
 		{Pod: "server", Throttling: throttledIn(12), Latency: slow, RequestsHarmed: true},
@@ -65,11 +68,14 @@ func TestWorstImpactComesFirst(t *testing.T) {
 		"thrashing: stalled 25%",
 		"consumer: queued ~300ms",
 		"job: runs longer",
+		"webhook: rare requests +1.1s",
+		"scraped: rare requests +300ms",
+		"burst: none measured",
 		"loop: none measured",
 		"calm: ",
 		"finished: ",
 	}, got)
-	assert.Equal(t, "11 containers, 4 throttled, 6 harmed", Summarize(ranking))
+	assert.Equal(t, "14 containers, 7 throttled, 6 harmed", Summarize(ranking))
 
 	Sort(ranking.Containers, ByHiddenThrottling, false)
 	assert.Equal(t, "loop", ranking.Containers[0].Pod)

@@ -50,6 +50,10 @@ func (e *Effect) IsFinal(c *v1alpha1.WorkloadChange, now time.Time) bool {
 func (e *Effect) DropIncomparable(before v1alpha1.Performance) {
 	if !replica.TracesWork(before, e.Performance) {
 		e.SlowestRequestsSeconds = nil
+		e.DelaySeconds = nil
+	}
+	if before.RareRequestDelaySeconds == nil {
+		e.RareRequestDelaySeconds = nil
 	}
 	if !replica.QueueOf(before).IsReported() && !replica.MissesQueue(e.Performance) {
 		e.QueueSeconds = nil

@@ -84,6 +84,7 @@ func completeReplica(r *v1alpha1.Replica, from v1alpha1.Replica) {
 	replica.FillGaps(&r.Performance, from.Performance)
 
 	before := r.Impact
+	r.Impact = impact.WithRareRequests(before, r.RareRequestDelaySeconds)
 	if impact.IsHarm(before) {
 		r.Impact = impact.WithQueue(before, replica.QueueOf(r.Performance))
 	}

@@ -98,6 +98,7 @@ func recordNewPod(started, now time.Time, perSecond uint64) []event.Record {
 
 func TestAFixGetsItsResult(t *testing.T) {
 	const (
+		added      = "The latency that the CPU limit adds went from 1.3 s to 0 ms."
 		latency    = "The slowest 1% of requests went from 1.5 s to 180 ms."
 		throttling = "Throttled periods went from 70% to 0%."
 		usage      = "CPU usage went from 88m to 95m."
@@ -107,10 +108,10 @@ func TestAFixGetsItsResult(t *testing.T) {
 		perSecond uint64
 		want      []string
 	}{
-		"without Prometheus": {0, 4, []string{latency, throttling, usage}},
-		"with Prometheus":    {time.Minute, 4, []string{latency, throttling, usage}},
-		"less load":          {0, 1, []string{latency, throttling, usage, "The load changed too much to compare, from 4.0 to 1.0 requests per second in each pod."}},
-		"no load":            {0, 0, []string{throttling, usage, "Too few requests were traced after the change to compare their latency."}},
+		"without Prometheus": {0, 4, []string{added, latency, throttling, usage}},
+		"with Prometheus":    {time.Minute, 4, []string{added, latency, throttling, usage}},
+		"less load":          {0, 1, []string{added, latency, throttling, usage, "The load changed too much to compare, from 4.0 to 1.0 requests per second in each pod."}},
+		"no load":            {0, 0, []string{"The latency that the CPU limit adds was 1.3 s before the change.", throttling, usage, "Too few requests were traced after the change to compare their latency."}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, "Deployment", c.polls)

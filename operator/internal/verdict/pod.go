@@ -88,6 +88,7 @@ func measurementsOf(w *v1alpha1.KernelWhisper) v1alpha1.WorkloadEvidence {
 		QueueSeconds:       from.QueueSeconds,
 		Saturated:          from.Saturated,
 	}
+	e.RareRequestDelaySeconds = from.RareRequestDelaySeconds
 	if from.Requests != nil { // Earlier exporters send the bound even for containers that serve nothing.
 		e.ThrottleDelayLowerBoundSeconds = impact.DelayEvidence(from).LowerBoundSeconds
 	}

@@ -466,6 +466,12 @@ spec:
                     required:
                     - samples
                     type: object
+                  rareRequestDelaySeconds:
+                    description: RareRequestDelaySeconds is the typical throttled
+                      time of rare requests, which may be probes or scrapes.
+                    maximum: 604800
+                    minimum: 0
+                    type: number
                   recommendedCPULimitCores:
                     description: |-
                       RecommendedCPULimitCores is the recommended CPU limit in cores for this pod,
@@ -537,13 +543,13 @@ spec:
                     minimum: 0
                     type: number
                   requests:
-                    description: Requests describes the recent requests at the current
-                      limit. It is present only for a server.
+                    description: |-
+                      Requests describes the recent requests at the current limit. It is present only for a server,
+                      or if requests keep losing over five seconds.
                     properties:
                       belowThreshold:
                         description: BelowThreshold is true if the exporter measured
-                          a delay that is too small to count as harm. Other sources
-                          omit it.
+                          a delay that is too small or too brief to count as harm.
                         type: boolean
                       perSecond:
                         description: PerSecond is the rate of requests to a replica.
@@ -648,6 +654,11 @@ spec:
                       container's probe failed.
                     maxLength: 63
                     type: string
+                  throttlingExplained:
+                    description: |-
+                      ThrottlingExplained is true if measured requests, or commands such as exec probes, explain the throttling.
+                      It is false while requests are harmed or work keeps queuing.
+                    type: boolean
                   values:
                     additionalProperties:
                       type: number
@@ -1054,6 +1065,12 @@ spec:
                     maximum: 604800
                     minimum: 0
                     type: number
+                  rareRequestDelaySeconds:
+                    description: RareRequestDelaySeconds is the typical throttled
+                      time of rare requests, which may be probes or scrapes.
+                    maximum: 604800
+                    minimum: 0
+                    type: number
                   saturated:
                     description: Saturated is true if the container keeps using its
                       whole CPU quota, so that a backlog may grow.
@@ -1095,10 +1112,26 @@ spec:
                           maximum: 8192
                           minimum: 0
                           type: number
+                        delayIsLowerBound:
+                          description: DelayIsLowerBound is true if the real delay
+                            can be several times as long as delaySeconds.
+                          type: boolean
+                        delaySeconds:
+                          description: DelaySeconds is how long the CPU limit delays
+                            the slowest 1% of requests.
+                          maximum: 604800
+                          minimum: 0
+                          type: number
                         queueSeconds:
                           description: |-
                             QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
                             background work. A value above 30 is no duration, but a deprecated form of saturated.
+                          maximum: 604800
+                          minimum: 0
+                          type: number
+                        rareRequestDelaySeconds:
+                          description: RareRequestDelaySeconds is the typical throttled
+                            time of rare requests, which may be probes or scrapes.
                           maximum: 604800
                           minimum: 0
                           type: number
@@ -1133,10 +1166,26 @@ spec:
                           maximum: 8192
                           minimum: 0
                           type: number
+                        delayIsLowerBound:
+                          description: DelayIsLowerBound is true if the real delay
+                            can be several times as long as delaySeconds.
+                          type: boolean
+                        delaySeconds:
+                          description: DelaySeconds is how long the CPU limit delays
+                            the slowest 1% of requests.
+                          maximum: 604800
+                          minimum: 0
+                          type: number
                         queueSeconds:
                           description: |-
                             QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
                             background work. A value above 30 is no duration, but a deprecated form of saturated.
+                          maximum: 604800
+                          minimum: 0
+                          type: number
+                        rareRequestDelaySeconds:
+                          description: RareRequestDelaySeconds is the typical throttled
+                            time of rare requests, which may be probes or scrapes.
                           maximum: 604800
                           minimum: 0
                           type: number
@@ -1230,6 +1279,16 @@ spec:
                     maximum: 8192
                     minimum: 0
                     type: number
+                  delayIsLowerBound:
+                    description: DelayIsLowerBound is true if the real delay can be
+                      several times as long as delaySeconds.
+                    type: boolean
+                  delaySeconds:
+                    description: DelaySeconds is how long the CPU limit delays the
+                      slowest 1% of requests.
+                    maximum: 604800
+                    minimum: 0
+                    type: number
                   limitCores:
                     description: LimitCores is that CPU limit in cores.
                     maximum: 8192
@@ -1239,6 +1298,12 @@ spec:
                     description: |-
                       QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
                       background work. A value above 30 is no duration, but a deprecated form of saturated.
+                    maximum: 604800
+                    minimum: 0
+                    type: number
+                  rareRequestDelaySeconds:
+                    description: RareRequestDelaySeconds is the typical throttled
+                      time of rare requests, which may be probes or scrapes.
                     maximum: 604800
                     minimum: 0
                     type: number

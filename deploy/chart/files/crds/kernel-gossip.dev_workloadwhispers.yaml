@@ -151,6 +151,12 @@ spec:
                         maximum: 604800
                         minimum: 0
                         type: number
+                      rareRequestDelaySeconds:
+                        description: RareRequestDelaySeconds is the typical throttled
+                          time of rare requests, which may be probes or scrapes.
+                        maximum: 604800
+                        minimum: 0
+                        type: number
                       saturated:
                         description: Saturated is true if the container keeps using
                           its whole CPU quota, so that a backlog may grow.
@@ -362,6 +368,12 @@ spec:
                         maximum: 604800
                         minimum: 0
                         type: number
+                      rareRequestDelaySeconds:
+                        description: RareRequestDelaySeconds is the typical throttled
+                          time of rare requests, which may be probes or scrapes.
+                        maximum: 604800
+                        minimum: 0
+                        type: number
                       saturated:
                         description: Saturated is true if the container keeps using
                           its whole CPU quota, so that a backlog may grow.
@@ -416,6 +428,12 @@ spec:
                     maximum: 604800
                     minimum: 0
                     type: number
+                  rareRequestDelaySeconds:
+                    description: RareRequestDelaySeconds is the typical throttled
+                      time of rare requests, which may be probes or scrapes.
+                    maximum: 604800
+                    minimum: 0
+                    type: number
                   readyCPUs:
                     description: ReadyCPUs is the number of CPUs on which a replica's
                       threads were ready to run in throttled periods.
@@ -440,13 +458,13 @@ spec:
                     minimum: 0
                     type: integer
                   requests:
-                    description: Requests describes the recent requests at the current
-                      limit. It is present only for a server.
+                    description: |-
+                      Requests describes the recent requests at the current limit. It is present only for a server,
+                      or if requests keep losing over five seconds.
                     properties:
                       belowThreshold:
                         description: BelowThreshold is true if the exporter measured
-                          a delay that is too small to count as harm. Other sources
-                          omit it.
+                          a delay that is too small or too brief to count as harm.
                         type: boolean
                       perSecond:
                         description: PerSecond is the rate of requests to a replica.
@@ -615,10 +633,26 @@ spec:
                           maximum: 8192
                           minimum: 0
                           type: number
+                        delayIsLowerBound:
+                          description: DelayIsLowerBound is true if the real delay
+                            can be several times as long as delaySeconds.
+                          type: boolean
+                        delaySeconds:
+                          description: DelaySeconds is how long the CPU limit delays
+                            the slowest 1% of requests.
+                          maximum: 604800
+                          minimum: 0
+                          type: number
                         queueSeconds:
                           description: |-
                             QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
                             background work. A value above 30 is no duration, but a deprecated form of saturated.
+                          maximum: 604800
+                          minimum: 0
+                          type: number
+                        rareRequestDelaySeconds:
+                          description: RareRequestDelaySeconds is the typical throttled
+                            time of rare requests, which may be probes or scrapes.
                           maximum: 604800
                           minimum: 0
                           type: number
@@ -653,10 +687,26 @@ spec:
                           maximum: 8192
                           minimum: 0
                           type: number
+                        delayIsLowerBound:
+                          description: DelayIsLowerBound is true if the real delay
+                            can be several times as long as delaySeconds.
+                          type: boolean
+                        delaySeconds:
+                          description: DelaySeconds is how long the CPU limit delays
+                            the slowest 1% of requests.
+                          maximum: 604800
+                          minimum: 0
+                          type: number
                         queueSeconds:
                           description: |-
                             QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
                             background work. A value above 30 is no duration, but a deprecated form of saturated.
+                          maximum: 604800
+                          minimum: 0
+                          type: number
+                        rareRequestDelaySeconds:
+                          description: RareRequestDelaySeconds is the typical throttled
+                            time of rare requests, which may be probes or scrapes.
                           maximum: 604800
                           minimum: 0
                           type: number
@@ -866,6 +916,16 @@ spec:
                     maximum: 8192
                     minimum: 0
                     type: number
+                  delayIsLowerBound:
+                    description: DelayIsLowerBound is true if the real delay can be
+                      several times as long as delaySeconds.
+                    type: boolean
+                  delaySeconds:
+                    description: DelaySeconds is how long the CPU limit delays the
+                      slowest 1% of requests.
+                    maximum: 604800
+                    minimum: 0
+                    type: number
                   impact:
                     description: Impact is the harm that the CPU limit caused.
                     properties:
@@ -901,6 +961,12 @@ spec:
                         description: |-
                           QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
                           background work. A value above 30 is no duration, but a deprecated form of saturated.
+                        maximum: 604800
+                        minimum: 0
+                        type: number
+                      rareRequestDelaySeconds:
+                        description: RareRequestDelaySeconds is the typical throttled
+                          time of rare requests, which may be probes or scrapes.
                         maximum: 604800
                         minimum: 0
                         type: number
@@ -947,6 +1013,12 @@ spec:
                     description: |-
                       QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
                       background work. A value above 30 is no duration, but a deprecated form of saturated.
+                    maximum: 604800
+                    minimum: 0
+                    type: number
+                  rareRequestDelaySeconds:
+                    description: RareRequestDelaySeconds is the typical throttled
+                      time of rare requests, which may be probes or scrapes.
                     maximum: 604800
                     minimum: 0
                     type: number
@@ -1027,6 +1099,12 @@ spec:
                     description: |-
                       QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
                       background work. A value above 30 is no duration, but a deprecated form of saturated.
+                    maximum: 604800
+                    minimum: 0
+                    type: number
+                  rareRequestDelaySeconds:
+                    description: RareRequestDelaySeconds is the typical throttled
+                      time of rare requests, which may be probes or scrapes.
                     maximum: 604800
                     minimum: 0
                     type: number
@@ -1161,6 +1239,13 @@ spec:
                               description: |-
                                 QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
                                 background work. A value above 30 is no duration, but a deprecated form of saturated.
+                              maximum: 604800
+                              minimum: 0
+                              type: number
+                            rareRequestDelaySeconds:
+                              description: RareRequestDelaySeconds is the typical
+                                throttled time of rare requests, which may be probes
+                                or scrapes.
                               maximum: 604800
                               minimum: 0
                               type: number
@@ -1379,6 +1464,13 @@ spec:
                               maximum: 604800
                               minimum: 0
                               type: number
+                            rareRequestDelaySeconds:
+                              description: RareRequestDelaySeconds is the typical
+                                throttled time of rare requests, which may be probes
+                                or scrapes.
+                              maximum: 604800
+                              minimum: 0
+                              type: number
                             saturated:
                               description: Saturated is true if the container keeps
                                 using its whole CPU quota, so that a backlog may grow.
@@ -1433,6 +1525,12 @@ spec:
                           maximum: 604800
                           minimum: 0
                           type: number
+                        rareRequestDelaySeconds:
+                          description: RareRequestDelaySeconds is the typical throttled
+                            time of rare requests, which may be probes or scrapes.
+                          maximum: 604800
+                          minimum: 0
+                          type: number
                         readyCPUs:
                           description: ReadyCPUs is the number of CPUs on which a
                             replica's threads were ready to run in throttled periods.
@@ -1457,13 +1555,14 @@ spec:
                           minimum: 0
                           type: integer
                         requests:
-                          description: Requests describes the recent requests at the
-                            current limit. It is present only for a server.
+                          description: |-
+                            Requests describes the recent requests at the current limit. It is present only for a server,
+                            or if requests keep losing over five seconds.
                           properties:
                             belowThreshold:
                               description: BelowThreshold is true if the exporter
-                                measured a delay that is too small to count as harm.
-                                Other sources omit it.
+                                measured a delay that is too small or too brief to
+                                count as harm.
                               type: boolean
                             perSecond:
                               description: PerSecond is the rate of requests to a
@@ -1626,6 +1725,16 @@ spec:
                       maximum: 8192
                       minimum: 0
                       type: number
+                    delayIsLowerBound:
+                      description: DelayIsLowerBound is true if the real delay can
+                        be several times as long as delaySeconds.
+                      type: boolean
+                    delaySeconds:
+                      description: DelaySeconds is how long the CPU limit delays the
+                        slowest 1% of requests.
+                      maximum: 604800
+                      minimum: 0
+                      type: number
                     impact:
                       description: Impact is the harm that the CPU limit caused.
                       properties:
@@ -1661,6 +1770,12 @@ spec:
                           description: |-
                             QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
                             background work. A value above 30 is no duration, but a deprecated form of saturated.
+                          maximum: 604800
+                          minimum: 0
+                          type: number
+                        rareRequestDelaySeconds:
+                          description: RareRequestDelaySeconds is the typical throttled
+                            time of rare requests, which may be probes or scrapes.
                           maximum: 604800
                           minimum: 0
                           type: number
@@ -1707,6 +1822,12 @@ spec:
                       description: |-
                         QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
                         background work. A value above 30 is no duration, but a deprecated form of saturated.
+                      maximum: 604800
+                      minimum: 0
+                      type: number
+                    rareRequestDelaySeconds:
+                      description: RareRequestDelaySeconds is the typical throttled
+                        time of rare requests, which may be probes or scrapes.
                       maximum: 604800
                       minimum: 0
                       type: number
@@ -2000,6 +2121,16 @@ spec:
                     maximum: 8192
                     minimum: 0
                     type: number
+                  delayIsLowerBound:
+                    description: DelayIsLowerBound is true if the real delay can be
+                      several times as long as delaySeconds.
+                    type: boolean
+                  delaySeconds:
+                    description: DelaySeconds is how long the CPU limit delays the
+                      slowest 1% of requests.
+                    maximum: 604800
+                    minimum: 0
+                    type: number
                   impact:
                     description: Impact is the harm that the CPU limit caused.
                     properties:
@@ -2035,6 +2166,12 @@ spec:
                         description: |-
                           QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
                           background work. A value above 30 is no duration, but a deprecated form of saturated.
+                        maximum: 604800
+                        minimum: 0
+                        type: number
+                      rareRequestDelaySeconds:
+                        description: RareRequestDelaySeconds is the typical throttled
+                          time of rare requests, which may be probes or scrapes.
                         maximum: 604800
                         minimum: 0
                         type: number
@@ -2081,6 +2218,12 @@ spec:
                     description: |-
                       QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
                       background work. A value above 30 is no duration, but a deprecated form of saturated.
+                    maximum: 604800
+                    minimum: 0
+                    type: number
+                  rareRequestDelaySeconds:
+                    description: RareRequestDelaySeconds is the typical throttled
+                      time of rare requests, which may be probes or scrapes.
                     maximum: 604800
                     minimum: 0
                     type: number

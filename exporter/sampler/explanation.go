@@ -1,0 +1,75 @@
+package sampler
+
+import (
+	"k8s.io/utils/ptr"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
+)
+
+// explanation says which work a container's latest throttling has hit. The zero value means unknown work.
+type explanation struct {
+	requestDelaySeconds *float64 // see delay.Tally.TypicalDelay; nil unless requests explain the throttling
+	isServer            bool
+	byCommands          bool
+}
+
+// explainThrottling sets Container.RareRequestDelaySeconds and Container.ThrottlingExplained. An explanation stays
+// during a pause in the throttling, because findings outlast such a pause too.
+func (s *Sampler) explainThrottling() {
+	for _, st := range s.groups {
+		out := &st.out
+		e := &st.explanation
+		switch {
+		case !s.wasThrottledRecently(st), s.isDraining(st):
+			*e = explanation{}
+		case out.Trailing.wasThrottled() && s.isDueEvery(st, fullEvery):
+			s.explainByRequests(st)
+			e.byCommands = e.requestDelaySeconds == nil && st.queue != nil && s.runsOnlyCommands(st)
+		}
+
+		isKnownWork := e.requestDelaySeconds != nil || e.byCommands
+		out.ThrottlingExplained = isKnownWork && !out.RequestsHarmed && !out.KeepsQueuing
+
+		out.RareRequestDelaySeconds = nil
+		if !e.isServer && out.Latency == nil {
+			out.RareRequestDelaySeconds = e.requestDelaySeconds
+		}
+	}
+
+	for _, pod := range s.podStates {
+		if pod.out.PodLevel {
+			pod.adoptLongestRareDelay()
+		}
+	}
+}
+
+func (s *Sampler) explainByRequests(st *state) {
+	e := &st.explanation
+	if st.latency == nil {
+		e.requestDelaySeconds = nil
+		return
+	}
+
+	tally, throttledShare := st.latency.addUp()
+	if e.requestDelaySeconds != nil {
+		throttledShare *= delay.ContinuingFactor
+	}
+
+	e.isServer = st.out.IsServer()
+	switch typical := tally.TypicalDelay(); {
+	case typical >= delay.MinStatedSeconds && tally.ExplainsThrottling(throttledShare):
+		e.requestDelaySeconds = &typical
+	case !s.mayHaveMissedRequests(st):
+		e.requestDelaySeconds = nil
+	}
+}
+
+// adoptLongestRareDelay is like adoptWorstLatency for rare requests.
+func (st *state) adoptLongestRareDelay() {
+	pod := &st.out
+	for _, m := range st.members {
+		if m.out.isLimitedByPod() && ptr.Deref(m.out.RareRequestDelaySeconds, 0) > ptr.Deref(pod.RareRequestDelaySeconds, 0) {
+			pod.RareRequestDelaySeconds = m.out.RareRequestDelaySeconds
+		}
+	}
+}
