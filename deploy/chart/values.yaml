@@ -251,7 +251,7 @@ monitoring:
     overrides: {}
     # Labels to add to every alert, e.g. {team: platform}. Prometheus expands the values as templates.
     labels: {}
-    # Namespaces for which no alert fires. Their workloads still get findings.
+    # Namespaces whose workloads get no alerts. These workloads still get findings.
     excludeNamespaces: []
     # Take the cluster in the alerts' dashboard links from the external labels of Prometheus. Set this if the cluster's
     # own Prometheus evaluates the rules, and Grafana reads a store that several clusters share.

@@ -82,6 +82,10 @@ Usage: include "kernel-gossip.with-alert-values" (list $ $spec) */ -}}
 {{- range uniq $v.excludeNamespaces }}
 {{- $excluded = append $excluded (printf `label_replace(vector(1), "namespace", %q, "", "")` .) }}
 {{- end }}
+{{- /* These warnings are about the whole installation. An AlertmanagerConfig routes only the alerts of its own namespace.
+A rule's labels are added after its expression is evaluated, so excludeNamespaces does not match this namespace. */}}
+{{- $aboutInstallation := list "KernelGossipExporterAbsent" "KernelGossipDelaysNotMeasured" "KernelGossipLabelsOverwritten" "KernelGossipScrapeIntervalTooLong" "KernelGossipFindingsStale" }}
+{{- $namespace := (index . 0).Release.Namespace }}
 {{- $groups := list }}{{ $seen := list }}
 {{- range $group := (index . 1).groups }}
 {{- $rules := list }}
@@ -92,6 +96,7 @@ Usage: include "kernel-gossip.with-alert-values" (list $ $spec) */ -}}
 {{- else if not (get $v.disabled $name) }}
 {{- $override := get $v.overrides $name | default dict }}
 {{- $_ := mergeOverwrite $rule (dict "labels" (merge (pick $override "severity") $rule.labels $v.labels)) }}
+{{- if has $name $aboutInstallation }}{{ $_ := set $rule.labels "namespace" $namespace }}{{ end }}
 {{- with get $override "for" }}{{ include "kernel-gossip.set-duration" (list $rule .) }}{{ end }}
 {{- if eq $name "KernelGossipCPULimitLow" }}{{ include "kernel-gossip.respect-severities" (list $rule $v.overrides) }}{{ end }}
 {{- if $v.linkExternalCluster }}

@@ -157,6 +157,19 @@ func TestAlertSets(t *testing.T) {
 	}
 }
 
+// An AlertmanagerConfig routes only the alerts of its own namespace.
+func TestEveryRecommendedWarningHasANamespace(t *testing.T) {
+	for _, r := range alertsOf(rulesOf(t, "monitoring.alerts.set=workload")) {
+		isAboutWorkload := strings.Contains(r.Annotations["summary"], ".Labels.namespace")
+		switch {
+		case isAboutWorkload:
+			assert.NotContains(t, r.Labels, "namespace", r.Alert)
+		case r.Labels["severity"] == "warning":
+			assert.Equal(t, Namespace, r.Labels["namespace"], r.Alert)
+		}
+	}
+}
+
 // Users of Kustomize get the same rules as users of the chart.
 func TestKustomizeChoosesASet(t *testing.T) {
 	repository, err := filepath.Abs(root)
@@ -174,7 +187,11 @@ func TestKustomizeChoosesASet(t *testing.T) {
 		require.NoError(t, err)
 		manifests, err := built.AsYaml()
 		require.NoError(t, err)
-		assert.Equal(t, rulesOf(t, "monitoring.prometheusRule.nativeHistograms=true,monitoring.alerts.set="+name), groupsOf(t, string(manifests)), name)
+		ofChart := rulesOf(t, "monitoring.prometheusRule.nativeHistograms=true,monitoring.alerts.set="+name)
+		for _, r := range alertsOf(ofChart) {
+			delete(r.Labels, "namespace") // Only the chart has a release.
+		}
+		assert.Equal(t, ofChart, groupsOf(t, string(manifests)), name)
 		assert.Subset(t, slices.Collect(maps.Keys(objects(t, string(manifests)))),
 			[]string{"PodMonitor kernel-gossip-node/kernel-gossip-exporter", "ConfigMap kernel-gossip/kernel-gossip-lying"})
 	}
@@ -260,7 +277,7 @@ func TestExcludedNamespaces(t *testing.T) {
       - {series: 'kernel_gossip_oom_kills_total{%[1]s}', values: 0+1x10}`, of)
 	}
 	for name, alert := range map[string]string{"classic": "KernelGossipOOMKilled", "workload": "KernelGossipShortOfMemory"} {
-		groups := rulesOf(t, "monitoring.alerts.excludeNamespaces={ci,dev},monitoring.alerts.set="+name)
+		groups := rulesOf(t, "monitoring.alerts.excludeNamespaces={ci,dev,"+Namespace+"},monitoring.alerts.set="+name)
 		rules, err := yaml.Marshal(map[string][]group{"groups": groups})
 		require.NoError(t, err)
 		test := fmt.Sprintf(`
@@ -272,10 +289,10 @@ tests:
       - expr: count by (namespace) (ALERTS{alertname=%q})
         eval_time: 10m
         exp_samples: [{labels: '{namespace="ci-tools"}', value: 1}]
-      - expr: count(ALERTS{alertname="KernelGossipExporterAbsent"}) # an alert without a namespace
+      - expr: count by (namespace) (ALERTS{alertname="KernelGossipExporterAbsent"}) # never excluded
         eval_time: 10m
-        exp_samples: [{labels: '{}', value: 1}]
-`, &input, alert)
+        exp_samples: [{labels: '{namespace=%q}', value: 1}]
+`, &input, alert, Namespace)
 		cmd := exec.CommandContext(t.Context(), promtool, "test", "rules", "test.yml")
 		cmd.Dir = t.TempDir()
 		require.NoError(t, os.WriteFile(filepath.Join(cmd.Dir, "rules.yml"), rules, 0o600))
