@@ -6,7 +6,6 @@ package identity
 import (
 	"context"
 	"crypto/sha256"
-	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -14,7 +13,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/golang-jwt/jwt/v5"
 	"golang.org/x/time/rate"
 	authenticationv1 "k8s.io/api/authentication/v1"
 	authorizationv1 "k8s.io/api/authorization/v1"
@@ -125,14 +123,14 @@ func (r *Reviewer) Identify(ctx context.Context, token string) (*User, error) {
 		return known.(*User), nil
 	}
 
-	audiences, isJWT := claimedAudiences(token)
+	claimed, isJWT := readClaims(token)
 	if !isJWT && !r.opaqueTokenLimit.Allow() {
 		return nil, fmt.Errorf("%w: too many concurrent reviews", ErrUnavailable)
 	}
 
 	review := &authenticationv1.TokenReview{Spec: authenticationv1.TokenReviewSpec{Token: token}}
 	// A review without audiences accepts only tokens for the API server.
-	if slices.Contains(audiences, Audience) {
+	if slices.Contains(claimed.Audience, Audience) {
 		review.Spec.Audiences = []string{Audience}
 	}
 	if err := r.postReview(ctx, "authentication.k8s.io/v1", "TokenReview", review); err != nil {
@@ -158,26 +156,6 @@ func (r *Reviewer) Identify(ctx context.Context, token string) (*User, error) {
 
 	r.tokens.Add(key, user, cacheTTL)
 	return user, nil
-}
-
-// claimedAudiences returns the unverified audiences of a JSON Web Token, and reports whether token is a JWT.
-func claimedAudiences(token string) ([]string, bool) {
-	parts := strings.Split(token, ".")
-	if len(parts) != 3 {
-		return nil, false
-	}
-
-	content, err := base64.RawURLEncoding.DecodeString(parts[1])
-	if err != nil {
-		return nil, false
-	}
-
-	var claims struct {
-		Audience jwt.ClaimStrings `json:"aud"` // missing in legacy tokens that are stored in Secrets
-	}
-
-	err = json.Unmarshal(content, &claims)
-	return claims.Audience, err == nil
 }
 
 // May reports whether the user has the permission. If the review fails, the error wraps

@@ -1,6 +1,7 @@
 package identity
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"net/http"
@@ -55,7 +56,8 @@ func (a Readers) Identify(w http.ResponseWriter, r *http.Request) *Reader {
 			return &Reader{} // A Reader without a user may read everything.
 		}
 
-		user, err := a.Reviewer.Identify(r.Context(), Token(r.Header.Get("Authorization")))
+		token := Token(r.Header.Get("Authorization"))
+		user, err := a.Reviewer.Identify(r.Context(), token)
 		if err != nil {
 			a.respondUnavailable(w, r, err)
 			return nil
@@ -64,7 +66,7 @@ func (a Readers) Identify(w http.ResponseWriter, r *http.Request) *Reader {
 			return &Reader{a.Reviewer, user}
 		}
 
-		unauthorizedMessage = "this page needs the bearer token of a user who may get pods; alternatively, use kubectl port-forward"
+		unauthorizedMessage = cmp.Or(DescribeExpiry(token), "this page needs the bearer token of a user who may get pods; alternatively, use kubectl port-forward")
 	}
 
 	w.Header().Set("WWW-Authenticate", "Bearer")

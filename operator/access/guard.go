@@ -112,7 +112,8 @@ func (g *Guard) authenticateSender(r *http.Request) (*sender, error) {
 		}
 	}
 
-	if token := identity.Token(authorization); token != "" && g.Reviewer != nil {
+	token := identity.Token(authorization)
+	if token != "" && g.Reviewer != nil {
 		user, err := g.Reviewer.Identify(r.Context(), token)
 		if err != nil {
 			return nil, &intake.Refusal{
@@ -132,11 +133,24 @@ func (g *Guard) authenticateSender(r *http.Request) (*sender, error) {
 		return nil, &intake.Refusal{
 			Status: http.StatusUnauthorized,
 			Reason: "unauthorized",
-			Err:    errors.New(`the request needs the header "Authorization: Bearer <token>" with a ServiceAccount token or the operator's token`),
+			Err:    errors.New(g.describeRejection(token)),
 		}
 	}
 
 	return &sender{trusted: g.Outside && identity.Local(r)}, nil
+}
+
+// describeRejection says why a sender is not authenticated. The token may be empty.
+func (g *Guard) describeRejection(token string) string {
+	switch {
+	case token == "":
+		return `the request needs the header "Authorization: Bearer <token>" with a ServiceAccount token or the operator's token`
+	case g.Reviewer == nil:
+		return "the bearer token is not the operator's token; send the content of --web.bearer-token-file"
+	}
+
+	const invalid = "the bearer token is not valid; send a ServiceAccount token with the audience " + identity.Audience + ", or the operator's token"
+	return cmp.Or(identity.DescribeExpiry(token), invalid)
 }
 
 // endpointOf returns the value of the metric label "door" for a request. Package intake uses
