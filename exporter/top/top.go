@@ -18,6 +18,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/exporter/internal/listing"
 	"github.com/kernel-gossip/kernel-gossip/exporter/rank"
+	"github.com/kernel-gossip/kernel-gossip/internal/bounded"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 )
 
@@ -96,14 +97,19 @@ func queryExporter(ctx context.Context, address string) (*rank.Ranking, error) {
 	}
 	defer resp.Body.Close()
 
-	body := io.LimitReader(resp.Body, maxBody)
+	body := bounded.Reader(resp.Body, maxBody)
 	if resp.StatusCode != http.StatusOK {
 		why, _ := io.ReadAll(io.LimitReader(body, 200)) // the response body, if there is one
 		return nil, fmt.Errorf("querying the exporter at %s: %s: %s", req.URL.Redacted(), resp.Status, strings.TrimSpace(string(why)))
 	}
 
+	content, err := io.ReadAll(body)
+	if err != nil {
+		return nil, fmt.Errorf("querying the exporter at %s: %w", req.URL.Redacted(), err)
+	}
+
 	var ranking rank.Ranking
-	if err := json.NewDecoder(body).Decode(&ranking); err != nil {
+	if err := json.Unmarshal(content, &ranking); err != nil {
 		return nil, fmt.Errorf("querying the exporter at %s: unexpected response, possibly from another version or program: %w", req.URL.Redacted(), err)
 	}
 

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"net/http"
+	"net/http/httptest"
 	"regexp"
 	"strings"
 	"sync/atomic"
@@ -155,6 +157,16 @@ func TestShowsAnotherExporter(t *testing.T) {
 	assert.ErrorContains(t, o.ShowOther(t.Context(), io.Discard), "querying the exporter")
 	o.URL = "node-1:9955"
 	assert.ErrorContains(t, o.ShowOther(t.Context(), io.Discard), "such as http://node-1:9955")
+}
+
+func TestAnUnusableResponseShowsItsCause(t *testing.T) {
+	for size, want := range map[int]string{16 << 20: "unexpected response", 16<<20 + 1: "the response is too large; the limit is 16 MiB"} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(make([]byte, size)) }))
+		t.Cleanup(server.Close)
+
+		_, err := queryExporter(t.Context(), server.URL)
+		assert.ErrorContains(t, err, server.URL+": "+want)
+	}
 }
 
 func TestKeys(t *testing.T) {

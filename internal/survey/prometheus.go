@@ -18,6 +18,9 @@ const (
 	ShortHistory = 12 * time.Hour
 	// HistoryHours is how far back Prometheus is searched for the most throttled hour.
 	HistoryHours = 24
+	// MaxResponseBytes limits a response of Prometheus. It allows 5 kB for each of 50,000 containers. The
+	// counters of a pod with one container take about 3.3 kB.
+	MaxResponseBytes = 250 << 20
 	// lastMinutesLength is the length of the queried range for a container that was resized within the
 	// last hour. This range replaces the last hour.
 	lastMinutesLength = 5 * time.Minute

@@ -3,6 +3,7 @@ package app
 import (
 	"io/fs"
 	"log/slog"
+	"math"
 	"os"
 	"path"
 	"runtime/debug"
@@ -24,6 +25,25 @@ func setGoMemoryLimit(log *slog.Logger) {
 		debug.SetMemoryLimit(soft)
 		log.Info("Derived the Go memory limit from the container's limit", "bytes", soft)
 	}
+}
+
+// goMemoryLimit returns the Go memory limit in bytes, or 0 if there is none.
+func goMemoryLimit() int64 {
+	const unchanged = -1
+	if limit := debug.SetMemoryLimit(unchanged); limit != math.MaxInt64 {
+		return limit
+	}
+	return 0
+}
+
+// maxResponseBytes returns the largest response of Prometheus that fits into a Go memory limit. Decoded series take
+// up to ten times the size of their response.
+func maxResponseBytes(memoryLimit int64) int64 {
+	const (
+		shippedLimit    = 200 << 20 // about heapShare of the chart's limit
+		shippedResponse = 15 << 20
+	)
+	return shippedResponse * max(1, memoryLimit/shippedLimit)
 }
 
 // readMemoryLimit returns the memory limit of the process's cgroup. In a container, that cgroup is

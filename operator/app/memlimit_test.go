@@ -27,3 +27,9 @@ func TestReadMemoryLimit(t *testing.T) {
 		assert.Equal(t, c.want > 0, limited, name)
 	}
 }
+
+func TestResponsesMayGrowWithTheMemoryLimit(t *testing.T) {
+	for limitMiB, wantMiB := range map[int64]int64{0: 15, 100: 15, 204: 15, 409: 30, 819: 60} {
+		assert.Equal(t, wantMiB<<20, maxResponseBytes(limitMiB<<20), limitMiB)
+	}
+}

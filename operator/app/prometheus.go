@@ -119,7 +119,10 @@ func (o *prometheusOptions) newPoller(objectStore objects, pods corev1client.Pod
 	}
 
 	var err error
-	o.client, err = poll.NewClient(o.url, o.httpConfig)
+	o.client, err = poll.NewClientWithOptions(o.url, poll.ClientOptions{
+		HTTPConfig:       o.httpConfig,
+		MaxResponseBytes: maxResponseBytes(goMemoryLimit()),
+	})
 	if err != nil {
 		return nil, err
 	}

@@ -30,10 +30,9 @@ type Alert struct {
 // itself, and receive the results of other rules by remote write.
 func (c *Client) Alerts(ctx context.Context, at time.Time) ([]Alert, error) {
 	var fromRules []Alert
-	var byName alertsByName
 	var rulesErr error
 	if !c.filtered { // VictoriaMetrics does not apply the URL's filters to the rules API.
-		fromRules, byName, rulesErr = c.alertsOfRules(ctx)
+		fromRules, rulesErr = c.alertsOfRules(ctx)
 	}
 
 	series, err := c.Query(ctx, "ALERTS", at)
@@ -42,19 +41,20 @@ func (c *Client) Alerts(ctx context.Context, at time.Time) ([]Alert, error) {
 	}
 
 	all := fromRules
-	seen := map[string]bool{}
+	known := alertIndex{}
 	for _, a := range fromRules {
-		seen[a.key()] = true
+		known[a.hash()] = append(known[a.hash()], a)
 	}
 
-	for _, s := range series {
+	for i, s := range series {
+		series[i] = nil // Otherwise, the labels of all alerts would be in memory twice.
 		a := Alert{Labels: map[string]string{}, Since: at, Pending: s.Metric["alertstate"] != "firing"}
 		for name, v := range s.Metric {
 			if name != model.MetricNameLabel && name != "alertstate" {
 				a.Labels[string(name)] = string(v)
 			}
 		}
-		if !seen[a.key()] && !byName.covers(a) {
+		if !known.covers(a) {
 			all = append(all, a)
 		}
 	}
@@ -77,13 +77,29 @@ func (a Alert) key() string {
 	return set.String()
 }
 
-// alertsByName holds the alerts from the rules API by alert name.
-type alertsByName map[string][]Alert
+// hash is equal for alerts that differ only in the labels that identify a server.
+func (a Alert) hash() uint64 {
+	labels := maps.Clone(a.Labels)
+	maps.DeleteFunc(labels, func(name, _ string) bool { return identifiesServer(name) })
+
+	return model.LabelsToSignature(labels)
+}
+
+func identifiesServer(label string) bool {
+	return label == "prometheus" || strings.Contains(label, "replica")
+}
+
+// alertIndex holds the alerts from the rules API by their hash.
+type alertIndex map[uint64][]Alert
 
 // covers reports whether an ALERTS series duplicates an alert from the rules API. The series may
 // have additional external labels, as long as they don't identify a cluster.
-func (n alertsByName) covers(series Alert) bool {
-	return slices.ContainsFunc(n[series.Labels[model.AlertNameLabel]], func(ruled Alert) bool {
+func (n alertIndex) covers(series Alert) bool {
+	return slices.ContainsFunc(n[series.hash()], func(ruled Alert) bool {
+		if ruled.key() == series.key() {
+			return true
+		}
+
 		for name, v := range ruled.Labels {
 			if series.Labels[name] != v {
 				return false
@@ -92,8 +108,7 @@ func (n alertsByName) covers(series Alert) bool {
 
 		for name := range series.Labels {
 			_, inBoth := ruled.Labels[name]
-			identifiesServer := name == "prometheus" || strings.Contains(name, "replica")
-			if !inBoth && !identifiesServer {
+			if !inBoth && !identifiesServer(name) {
 				return false
 			}
 		}
@@ -103,7 +118,7 @@ func (n alertsByName) covers(series Alert) bool {
 
 // alertsOfRules calls the rules API directly, because the client library can't request only the
 // alerting rules.
-func (c *Client) alertsOfRules(ctx context.Context) ([]Alert, alertsByName, error) {
+func (c *Client) alertsOfRules(ctx context.Context) ([]Alert, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
 
@@ -111,23 +126,22 @@ func (c *Client) alertsOfRules(ctx context.Context) ([]Alert, alertsByName, erro
 	u.RawQuery = "type=alert"
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, u.String(), nil)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 
 	response, body, err := c.client.Do(ctx, request) //nolint:bodyclose // the client reads and closes it
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	if response.StatusCode != http.StatusOK {
-		return nil, nil, fmt.Errorf("%s: %.200q", response.Status, body)
+		return nil, fmt.Errorf("%s: %.200q", response.Status, body)
 	}
 
 	return parseRuleAlerts(body)
 }
 
-// parseRuleAlerts returns the firing and pending alerts in a response of the rules API, as a list and
-// by name.
-func parseRuleAlerts(body []byte) ([]Alert, alertsByName, error) {
+// parseRuleAlerts returns the firing and pending alerts in a response of the rules API.
+func parseRuleAlerts(body []byte) ([]Alert, error) {
 	var parsed struct {
 		Warnings []string `json:"warnings"`
 		Data     struct {
@@ -138,25 +152,20 @@ func parseRuleAlerts(body []byte) ([]Alert, alertsByName, error) {
 	}
 
 	if err := json.Unmarshal(body, &parsed); err != nil {
-		return nil, nil, fmt.Errorf("reading the rules: %w", err)
+		return nil, fmt.Errorf("reading the rules: %w", err)
 	}
 	if len(parsed.Warnings) > 0 {
-		return nil, nil, fmt.Errorf("%w: %s", errPartial, strings.Join(parsed.Warnings, "; "))
+		return nil, fmt.Errorf("%w: %s", errPartial, strings.Join(parsed.Warnings, "; "))
 	}
 
 	var all []Alert
-	names := alertsByName{}
 	for _, g := range parsed.Data.Groups {
 		for _, r := range g.Rules {
-			for _, a := range r.activeAlerts() {
-				name := a.Labels[model.AlertNameLabel]
-				all = append(all, a)
-				names[name] = append(names[name], a)
-			}
+			all = append(all, r.activeAlerts()...)
 		}
 	}
 
-	return all, names, nil
+	return all, nil
 }
 
 type alertingRule struct {

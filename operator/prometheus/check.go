@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"regexp"
 	"time"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/bounded"
 )
 
 // limitRecord is the name of a recorded series. If the recording rules are loaded, the series
@@ -27,6 +29,9 @@ func (e *problemError) Unwrap() error { return e.error }
 // exceeds their limits.
 var tooLarge = regexp.MustCompile(`(?i)too many|exceed(s|ed) .*(limit|max)|limit .*exceeded|err-mimir-max|-search\.max|timed out|deadline exceeded|not enough memory`)
 
+// raiseMemoryLimit is the fix for a response that exceeds the operator's own limit.
+const raiseMemoryLimit = "double the operator's memory limit (operator.resources, or GOMEMLIMIT), which determines the limit for responses"
+
 // problemOf pairs an error with its most likely fix. It returns nil if err is nil.
 func problemOf(err error) *Problem {
 	known, ok := errors.AsType[*problemError](err)
@@ -35,6 +40,8 @@ func problemOf(err error) *Problem {
 		return nil
 	case ok:
 		return &Problem{err.Error(), known.fix}
+	case errors.Is(err, bounded.ErrTooLarge):
+		return &Problem{err.Error(), raiseMemoryLimit}
 	case tooLarge.MatchString(err.Error()):
 		return &Problem{err.Error(), "check that the server is reachable, and raise its limits on samples, series, time range or duration; the operator's queries cover up to a week"}
 	}

@@ -7,6 +7,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/bounded"
 )
 
 // Poll queries Prometheus once and updates the findings. It identifies the cluster first, because
@@ -51,6 +53,8 @@ func (p *Poller) warnOnError(ctx context.Context, message string, err error) {
 	attributes := []any{"err", err}
 	if problem, ok := errors.AsType[*problemError](err); ok {
 		attributes = append(attributes, "fix", problem.fix)
+	} else if errors.Is(err, bounded.ErrTooLarge) {
+		attributes = append(attributes, "fix", raiseMemoryLimit)
 	}
 	p.Logger.WarnContext(ctx, message, attributes...)
 }

@@ -20,9 +20,10 @@ func TestAnEndlessResponseIsAnError(t *testing.T) {
 	}))
 	defer server.Close()
 
-	store, err := NewClientWithOptions(server.URL, ClientOptions{Timeout: time.Hour})
+	store, err := NewClientWithOptions(server.URL, ClientOptions{Timeout: time.Hour, MaxResponseBytes: 3 << 20})
 	require.NoError(t, err)
 
 	_, err = store.Query(t.Context(), "up", time.Now())
-	assert.ErrorContains(t, err, "the response is too large; the limit is 60 MiB")
+	assert.ErrorContains(t, err, "the response is too large; the limit is 3 MiB")
+	assert.Contains(t, problemOf(err).Remedy, "memory limit")
 }

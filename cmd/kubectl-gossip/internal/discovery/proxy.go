@@ -44,8 +44,9 @@ func (p Proxy) Connect(s Service, timeout time.Duration) (*prometheus.Client, er
 
 	address := server.JoinPath("api/v1/namespaces", s.Namespace, s.proxyTarget(), "proxy", s.Path)
 	return prometheus.NewClientWithOptions(address.String(), prometheus.ClientOptions{
-		Timeout:   timeout,
-		Transport: transport{s, authenticated},
+		Timeout:          timeout,
+		MaxResponseBytes: survey.MaxResponseBytes,
+		Transport:        transport{s, authenticated},
 	})
 }
 

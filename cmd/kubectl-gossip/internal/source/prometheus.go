@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/discovery"
+	"github.com/kernel-gossip/kernel-gossip/internal/bounded"
 	"github.com/kernel-gossip/kernel-gossip/internal/survey"
 	"github.com/kernel-gossip/kernel-gossip/operator/prometheus"
 )
@@ -69,6 +70,7 @@ func (c *Cluster) connectPrometheus(ctx context.Context) (api *prometheus.Client
 		api, err = prometheus.NewClientWithOptions(p.URL, prometheus.ClientOptions{
 			HTTPConfig:           p.HTTPConfig,
 			Timeout:              timeout,
+			MaxResponseBytes:     survey.MaxResponseBytes,
 			ProxyFromEnvironment: true,
 		})
 	}
@@ -99,10 +101,15 @@ func (c *Cluster) prometheusError(err error) error {
 	if errors.Is(err, prometheus.ErrClusters) {
 		return fmt.Errorf("asking Prometheus at %s: %w: select one with --prometheus-cluster, or set the right label with --prometheus-cluster-label", c.Prometheus, err)
 	}
-	if failed, ok := errors.AsType[*url.Error](err); ok { // Its URL can contain a query of several kilobytes.
-		return fmt.Errorf("asking Prometheus at %s: %w", c.Prometheus, failed.Err)
+
+	hint := ""
+	if errors.Is(err, bounded.ErrTooLarge) && c.Namespace == "" {
+		hint = "; select one namespace with -n"
 	}
-	return fmt.Errorf("at %s: %w", c.Prometheus, err)
+	if failed, ok := errors.AsType[*url.Error](err); ok { // Its URL can contain a query of several kilobytes.
+		return fmt.Errorf("asking Prometheus at %s: %w%s", c.Prometheus, failed.Err, hint)
+	}
+	return fmt.Errorf("at %s: %w%s", c.Prometheus, err, hint)
 }
 
 func (c *Cluster) measurePrometheus(ctx context.Context, containers []*survey.Container) (hoursWithData int, err error) {
