@@ -20,6 +20,7 @@ type origin uint8
 const (
 	notKnownYet          origin = iota // there is no number, because the measurement is too short
 	currentLimitSuffices               // there is no number, because the current limit is enough
+	currentLimitUnknown                // there is no number, because the sender's number may be below the current limit
 	fromModel                          // the exporter's model
 	fromSender                         // a sender that has no result of the model
 	fromTotals                         // the counters of the measured window
@@ -136,6 +137,9 @@ func (f *Finding) decideFromEvidence() decision {
 		current = cpuStatsOf(e).limitCores
 	}
 
+	if current == nil && p == nil && !isRestart {
+		return decision{origin: currentLimitUnknown}
+	}
 	if current != nil {
 		const findingIsActive = true
 		lacksOnlyMargin := !isRestart && !limit.TooLow(*current, *target, findingIsActive)

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
+	"maps"
 	"slices"
 	"time"
 
@@ -380,6 +381,7 @@ func (s *Sink) addRecord(ctx context.Context, e event.Signal, pod Pod) (event.Si
 	record, err := s.exporters.Record(requestCtx, &q)
 	cancel()
 
+	sent := e
 	alert := *e.Alert // Change a copy, because other signals share the Alert.
 	e.Alert = &alert
 	if err != nil {
@@ -391,9 +393,30 @@ func (s *Sink) addRecord(ctx context.Context, e event.Signal, pod Pod) (event.Si
 	// result.
 	isVisible := func(namespace string) bool { return namespace == e.Namespace }
 	why.Summarize(&e, record, why.Span{Start: q.Start, End: q.End}, isVisible)
+	keepSentValues(&e, sent)
 	e.Alert.Cause = advice.Explaining(advice.Of(e))
 
 	return e, nil
+}
+
+// keepSentValues completes the summary of a record with the values that only kernel-gossip's own alert has. Those
+// values apply only to the container and the limit at which they were measured.
+func keepSentValues(e *event.Signal, sent event.Signal) {
+	if sent.CPU == nil || e.CPU == nil || e.CPU == sent.CPU {
+		return
+	}
+
+	limitsKnown := e.CPU.CPULimit != nil && sent.CPU.CPULimit != nil
+	sameLimit := limitsKnown && event.SameLimit(*e.CPU.CPULimit, *sent.CPU.CPULimit)
+	if !sameLimit || e.Alert.Container != sent.Alert.Container {
+		return
+	}
+
+	e.CPU.ReportedCPUUsage = sent.CPU.ReportedCPUUsage
+	e.CPU.RecommendedCPULimit = sent.CPU.RecommendedCPULimit
+	e.CPU.RecommendedIsStep = sent.CPU.RecommendedIsStep
+	e.CPU.QueueSeconds = sent.CPU.QueueSeconds
+	maps.Copy(e.Values, sent.Values)
 }
 
 func laterOf(a, b time.Time) time.Time {

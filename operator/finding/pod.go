@@ -85,6 +85,12 @@ func addResources(s *event.Signal, pod *corev1.Pod) {
 	if hasPodLimit && !hasOwnLimit && cpu.PodLimit == nil {
 		cpu.PodLimit = &event.PodLimit{} // Even an empty value marks the limit as pod-level.
 	}
+	// A recommended limit means nothing without the current limit, which the alerts of earlier rules lack.
+	lacksLimit := cpu.RecommendedCPULimit != nil && cpu.CPULimit == nil
+	if current := resources.Limits.Cpu(); lacksLimit && !current.IsZero() {
+		cpu.CPULimit = new(current.AsApproximateFloat64())
+	}
+
 	cpu.QOSClass = string(pod.Status.QOSClass)
 	cpu.Sidecar = sidecar
 	cpu.CPURequest = new(resources.Requests.Cpu().AsApproximateFloat64())

@@ -61,3 +61,18 @@ func (in *Intake) firingSubjects(latest *notificationID) map[subjectKey]bool {
 
 	return subjects
 }
+
+// hasLatencyAlert reports whether an alert about latency fires for a subject. Such an alert has a second entry in
+// in.firing, whose identity is the alert's name.
+func (in *Intake) hasLatencyAlert(subject subjectKey, latest *notificationID) bool {
+	for _, name := range latencyAlerts() {
+		value, isTracked := in.firing.Get(firingAlert{subject, name})
+		lastListedIn, _ := value.(*notificationID)
+		isSilenced := latest != nil && latest.supersedes(lastListedIn)
+		if isTracked && !isSilenced {
+			return true
+		}
+	}
+
+	return false
+}

@@ -1,31 +1,38 @@
 package intake
 
 import (
-	"fmt"
 	"maps"
 	"slices"
-	"strings"
-	"time"
 
-	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
-// This file reads the alerts of the set "workload". An alert about the CPU limit becomes a report for the
-// workload's finding. The other alerts are explained like the user's own alerts.
+// This file reads the alerts of the set "workload", and the classic alerts about latency. An alert about a workload's
+// CPU limit becomes a report for the workload's finding. The set's other alerts are explained like the user's own alerts.
 
-// maxAlertContainers is the maximum number of findings that one alert can create.
-const maxAlertContainers = 32
+// latencyAlert is the name of a classic alert about delayed requests. Its labels identify one container of a workload
+// or a pod, or a cgroup outside of pods.
+type latencyAlert string
 
+func latencyAlerts() []latencyAlert {
+	return []latencyAlert{"KernelGossipRequestsThrottled", "KernelGossipIncomingWorkDelayed"}
+}
+
+func (a *alert) isAboutLatency() bool {
+	return slices.Contains(latencyAlerts(), latencyAlert(a.Labels["alertname"]))
+}
+
+// isAboutLimit reports whether the alert blames the CPU limit of a whole workload.
 func (a *alert) isAboutLimit() bool {
+	if a.isAboutLatency() {
+		return a.Labels["workload"] != "" && a.Labels["pod"] == ""
+	}
 	return slices.Contains([]string{"KernelGossipCPULimitHarmful", "KernelGossipCPULimitLow"}, a.Labels["alertname"])
 }
 
-// isOfWorkloadSet reports whether the alert belongs to the chart's alert set "workload", whose alerts are about
-// whole workloads.
-func (a *alert) isOfWorkloadSet() bool {
+// isAboutWorkload reports whether the alert is one of those that this file reads, and is about a whole workload.
+func (a *alert) isAboutWorkload() bool {
 	others := []string{"KernelGossipWaitingForCPU", "KernelGossipDroppingConnections", "KernelGossipShortOfMemory", "KernelGossipHostTampering"}
 	return a.isAboutLimit() || slices.Contains(others, a.Labels["alertname"])
 }
@@ -51,15 +58,17 @@ func (a *alert) limitReports() ([]workload.Report, error) {
 		return nil, a.invalidStatus()
 	}
 
-	annotation := strings.TrimSpace(a.Annotations["evidence"])
-	if !report.Firing || annotation == "" { // The annotations of a resolved alert are outdated.
-		report.UnknownContainer = true
+	if !report.Firing || !a.hasEvidence() { // The annotations of a resolved alert are outdated.
+		report.UnknownContainer = !a.isAboutLatency()
+		if !report.UnknownContainer {
+			report.Container = a.Labels["container"]
+		}
 		return []workload.Report{report}, report.Validate()
 	}
 
-	evidence, err := parseLimitEvidence(annotation)
+	evidence, err := a.readEvidence()
 	if err != nil {
-		return nil, &event.InvalidError{Field: "annotations.evidence", Problem: err.Error()}
+		return nil, err
 	}
 
 	var reports []workload.Report
@@ -85,44 +94,4 @@ func containersToReport(evidence map[string]v1alpha1.WorkloadEvidence) []string 
 	}
 
 	return tooLow
-}
-
-// parseLimitEvidence parses a text such as "app/recommended=1.1 app/throttled=0.35", and returns the values by
-// container. A pod-level limit has no container name. Unknown values are ignored.
-func parseLimitEvidence(text string) (map[string]v1alpha1.WorkloadEvidence, error) {
-	all := map[string]v1alpha1.WorkloadEvidence{}
-	for field := range strings.FieldsSeq(text) {
-		container, assignment, _ := strings.Cut(field, "/")
-		name, number, ok := strings.Cut(assignment, "=")
-		value, err := workload.Decimal(number)
-		if !ok || err != nil {
-			return nil, fmt.Errorf(`want values such as "app/recommended=1.1", got %.80q`, field)
-		}
-
-		e := all[container]
-		switch {
-		case value == nil: // The rule's query had no usable result.
-		case name == "recommended", name == "step": // A step is a limit to try, which may not be enough.
-			if *value <= 0 || *value > workload.MaxCores {
-				return nil, fmt.Errorf("want more than 0 and at most %d cores, got %.80q", workload.MaxCores, field)
-			}
-			e.NeededCPULimitCores = new(workload.Round(*value))
-			e.RecommendedIsStep = name == "step"
-		case name == "throttled":
-			if *value < 0 || *value > 1 {
-				return nil, fmt.Errorf("want a share from 0 to 1, got %.80q", field)
-			}
-			e.ThrottlePercentage = new(workload.Round(100 * *value))
-			e.PeriodSeconds = new(time.Hour.Seconds())
-		default: // The value may describe harm, such as "restarted" or "requests_delayed".
-			e.AlertImpact = impact.Worst(e.AlertImpact, impact.OfRule(name, *value))
-		}
-		all[container] = e
-
-		if len(all) > maxAlertContainers {
-			return nil, fmt.Errorf("want at most %d containers", maxAlertContainers)
-		}
-	}
-
-	return all, nil
 }
