@@ -216,6 +216,9 @@ func (c cluster) owns(a Alert) bool {
 	return true
 }
 
+// maxFiringAlerts limits the alerts that are explained, because each takes several kilobytes and a query of an exporter.
+const maxFiringAlerts = 20_000
+
 // readAlerts updates the firing alerts. An alert that is pending again after a restart of Prometheus still counts
 // as firing.
 func (p *Poller) readAlerts(ctx context.Context, now time.Time) error {
@@ -226,6 +229,8 @@ func (p *Poller) readAlerts(ctx context.Context, now time.Time) error {
 	}
 
 	firing := map[string]Alert{}
+	room := maxFiringAlerts - len(p.firing) // Known alerts keep their findings.
+	skipped := 0
 	for _, a := range all {
 		if !p.cluster.owns(a) {
 			continue
@@ -235,9 +240,16 @@ func (p *Poller) readAlerts(ctx context.Context, now time.Time) error {
 		switch {
 		case ok: // Keep the known start time, because each replica of Prometheus reports a different one.
 			firing[key] = known
-		case !a.Pending:
+		case a.Pending:
+		case room > 0:
 			firing[key] = a
+			room--
+		default:
+			skipped++
 		}
+	}
+	if skipped > 0 {
+		p.Logger.WarnContext(ctx, "Too many alerts are firing; the new alerts get no findings until others end", "limit", maxFiringAlerts, "skipped", skipped)
 	}
 
 	p.firing = firing
