@@ -28,7 +28,7 @@ route:
     - receiver: kernel-gossip-operator
       matchers: &for-the-operator
         # make generate fills this list from the rules. Add the names of your own alerts here.
-        - alertname =~ "KernelGossipCPULimitHarmful|KernelGossipCPULimitLow|KernelGossipWaitingForCPU|KernelGossipDroppingConnections|KernelGossipShortOfMemory|KernelGossipHostTampering|KernelGossipCPUThrottled|KernelGossipCPUThrottledNeedlessly|KernelGossipCPUStarved|KernelGossipMetricsLie|KernelGossipMetricsLieBurn|KernelGossipMemoryStalled|KernelGossipOOMKilled|KernelGossipTCPRetransmits|KernelGossipAcceptQueueFull|KernelGossipConnectionsRefused|KernelGossipPacketsDropped|KernelGossipSecurityEvent|KernelGossipWorkloadLimitTooLow|KernelGossipWorkloadLimitUntold|KernelGossipWorkloadLimitTooHigh|KernelGossipWorkloadLimitChanged"
+        - alertname =~ "KernelGossipCPULimitHarmful|KernelGossipCPULimitLow|KernelGossipWaitingForCPU|KernelGossipDroppingConnections|KernelGossipShortOfMemory|KernelGossipHostTampering|KernelGossipCPUThrottled|KernelGossipCPUThrottledNeedlessly|KernelGossipCPUStarved|KernelGossipMetricsLie|KernelGossipMetricsLieBurn|KernelGossipMemoryStalled|KernelGossipOOMKilled|KernelGossipTCPRetransmits|KernelGossipAcceptQueueFull|KernelGossipConnectionsRefused|KernelGossipPacketsDropped|KernelGossipRequestsThrottled|KernelGossipIncomingWorkDelayed|KernelGossipSecurityEvent|KernelGossipWorkloadLimitTooLow|KernelGossipWorkloadLimitUntold|KernelGossipWorkloadLimitTooHigh|KernelGossipWorkloadLimitChanged|CPUThrottlingHigh"
       group_by: [cluster, namespace, workload, workload_kind, pod, container]
       group_wait: 5s
       group_interval: 30s

@@ -123,16 +123,19 @@ func classicFiles() (map[string][]byte, error) {
 }
 
 // routed returns the Alertmanager fragment with an up-to-date route to the operator. The route
-// matches the alerts that have a signal_type annotation, and the alerts about workloads.
+// matches the alerts that have values for the operator, the alerts about workloads, and the alert of kubernetes-mixin.
 func routed(rules []rule) ([]byte, error) {
 	var names []string
 	for _, r := range rules {
 		ofWorkloadSet := r.file == alertRules && strings.Contains(r.Annotations["summary"], ".Labels.workload")
-		becomesFinding := ofWorkloadSet || r.Annotations["signal_type"] != "" || strings.HasPrefix(r.Alert, "KernelGossipWorkload")
+		hasValues := r.Annotations["signal_type"] != "" || r.Annotations["evidence"] != ""
+		becomesFinding := ofWorkloadSet || hasValues || strings.HasPrefix(r.Alert, "KernelGossipWorkload")
 		if becomesFinding && !slices.Contains(names, r.Alert) {
 			names = append(names, r.Alert)
 		}
 	}
+	names = append(names, "CPUThrottlingHigh")
+
 	text, err := files.ReadFile(Alertmanager)
 	route := regexp.MustCompile(`(?m)^( {8}- alertname =~ ).*$`)
 	return route.ReplaceAll(text, []byte(`${1}"`+strings.Join(names, "|")+`"`)), err

@@ -139,7 +139,7 @@ func TestIncrease(t *testing.T) {
 				WhatIf: []event.WhatIf{{LimitCores: 1.5, High: new(0.0)}}},
 			value: "1500m", confidence: Medium, says: "is a step"},
 		"the model, limit unknown": {
-			cpu: event.CPU{ThrottlePercentage: 60, RecommendedCPULimit: new(0.042)}, value: "50m", confidence: Medium, says: "is expected to"},
+			cpu: event.CPU{ThrottlePercentage: 60, RecommendedCPULimit: new(0.042)}, confidence: Low, says: "If it is below 50m, raise it to 50m"},
 		"sustained demand": {
 			cpu:   event.CPU{ThrottlePercentage: 90, CPULimit: new(1.0), ActualCPUUsage: new(0.95), ThrottleNs: seconds(30)},
 			value: "2100m", confidence: Low, says: "a limit of 1000m. In a throttled period, it would use about 556m more"},

@@ -22,6 +22,10 @@ const maxAlertContainers = 32
 
 func (a *alert) hasEvidence() bool { return strings.TrimSpace(a.Annotations["evidence"]) != "" }
 
+func (a *alert) hasThrottleRatio() bool {
+	return strings.Contains(a.Annotations["evidence"], "throttled_5m=")
+}
+
 // readEvidence returns the alert's values by container, or an *event.InvalidError.
 func (a *alert) readEvidence() (all map[string]v1alpha1.WorkloadEvidence, err error) {
 	text := a.Annotations["evidence"]

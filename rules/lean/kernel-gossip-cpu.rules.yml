@@ -87,10 +87,16 @@ groups:
         .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
         | query }} The recommended CPU limit is {{ . | first | value | printf "%.3f"
         | reReplaceAll "^0[.]0*|[.]" "" }}m.{{ end }}
+      limit_cores: '{{ with printf "container:kernel_gossip_cpu_limit_cores:max{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}"
+        .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
+        | query }}{{ . | first | value | printf "%.4f" }}{{ end }}'
       period_seconds: "300"
       recommended_limit_cores: '{{ with printf "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})"
         .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
         | query }}{{ . | first | value | printf "%.3f" }}{{ end }}'
+      reported_cores: '{{ with printf "container:kernel_gossip_cpu_reported_cores:avg5m{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}"
+        .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
+        | query }}{{ . | first | value | printf "%.4f" }}{{ end }}'
       runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPUThrottled.md
       signal_type: cpu_throttle
       summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{
@@ -137,10 +143,16 @@ groups:
         .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
         | query }} The recommended CPU limit is {{ . | first | value | printf "%.3f"
         | reReplaceAll "^0[.]0*|[.]" "" }}m.{{ end }}
-      period_seconds: "300"
+      limit_cores: '{{ with printf "container:kernel_gossip_cpu_limit_cores:max{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}"
+        .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
+        | query }}{{ . | first | value | printf "%.4f" }}{{ end }}'
+      period_seconds: "3600"
       recommended_limit_cores: '{{ with printf "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})"
         .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
         | query }}{{ . | first | value | printf "%.3f" }}{{ end }}'
+      reported_cores: '{{ with printf "max(avg_over_time(kernel_gossip_cpu_reported_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}[1h]))"
+        .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
+        | query }}{{ . | first | value | printf "%.4f" }}{{ end }}'
       runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPUThrottledNeedlessly.md
       signal_type: cpu_throttle
       summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{
@@ -251,10 +263,16 @@ groups:
         .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
         | query }} The recommended CPU limit is {{ . | first | value | printf "%.3f"
         | reReplaceAll "^0[.]0*|[.]" "" }}m.{{ end }}
+      limit_cores: '{{ with printf "container:kernel_gossip_cpu_limit_cores:max{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}"
+        .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
+        | query }}{{ . | first | value | printf "%.4f" }}{{ end }}'
       period_seconds: "300"
       recommended_limit_cores: '{{ with printf "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})"
         .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
         | query }}{{ . | first | value | printf "%.3f" }}{{ end }}'
+      reported_cores: '{{ with printf "container:kernel_gossip_cpu_reported_cores:avg5m{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}"
+        .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
+        | query }}{{ . | first | value | printf "%.4f" }}{{ end }}'
       runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipMetricsLie.md
       signal_type: cpu_throttle
       summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{
@@ -303,10 +321,16 @@ groups:
         .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
         | query }} The recommended CPU limit is {{ . | first | value | printf "%.3f"
         | reReplaceAll "^0[.]0*|[.]" "" }}m.{{ end }}
+      limit_cores: '{{ with printf "container:kernel_gossip_cpu_limit_cores:max{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}"
+        .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
+        | query }}{{ . | first | value | printf "%.4f" }}{{ end }}'
       period_seconds: "3600"
       recommended_limit_cores: '{{ with printf "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})"
         .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
         | query }}{{ . | first | value | printf "%.3f" }}{{ end }}'
+      reported_cores: '{{ with printf "max(avg_over_time(kernel_gossip_cpu_reported_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}[1h]))"
+        .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
+        | query }}{{ . | first | value | printf "%.4f" }}{{ end }}'
       runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipMetricsLieBurn.md
       signal_type: cpu_throttle
       summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{
@@ -391,10 +415,16 @@ groups:
         .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
         | query }} The recommended CPU limit is {{ . | first | value | printf "%.3f"
         | reReplaceAll "^0[.]0*|[.]" "" }}m.{{ end }}
+      limit_cores: '{{ with printf "container:kernel_gossip_cpu_limit_cores:max{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}"
+        .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
+        | query }}{{ . | first | value | printf "%.4f" }}{{ end }}'
       period_seconds: "21600"
       recommended_limit_cores: '{{ with printf "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})"
         .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
         | query }}{{ . | first | value | printf "%.3f" }}{{ end }}'
+      reported_cores: '{{ with printf "max(avg_over_time(kernel_gossip_cpu_reported_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}[6h]))"
+        .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
+        | query }}{{ . | first | value | printf "%.4f" }}{{ end }}'
       runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipMetricsLieBurn.md
       signal_type: cpu_throttle
       summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{
@@ -447,10 +477,16 @@ groups:
         .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
         | query }} The recommended CPU limit is {{ . | first | value | printf "%.3f"
         | reReplaceAll "^0[.]0*|[.]" "" }}m.{{ end }}
+      limit_cores: '{{ with printf "container:kernel_gossip_cpu_limit_cores:max{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}"
+        .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
+        | query }}{{ . | first | value | printf "%.4f" }}{{ end }}'
       period_seconds: "86400"
       recommended_limit_cores: '{{ with printf "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})"
         .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
         | query }}{{ . | first | value | printf "%.3f" }}{{ end }}'
+      reported_cores: '{{ with printf "avg_over_time(container:kernel_gossip_cpu_reported_cores:avg1h{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}[1d])"
+        .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
+        | query }}{{ . | first | value | printf "%.4f" }}{{ end }}'
       runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipMetricsLieBurn.md
       signal_type: cpu_throttle
       summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{
@@ -501,10 +537,16 @@ groups:
         .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
         | query }} The recommended CPU limit is {{ . | first | value | printf "%.3f"
         | reReplaceAll "^0[.]0*|[.]" "" }}m.{{ end }}
+      limit_cores: '{{ with printf "container:kernel_gossip_cpu_limit_cores:max{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}"
+        .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
+        | query }}{{ . | first | value | printf "%.4f" }}{{ end }}'
       period_seconds: "259200"
       recommended_limit_cores: '{{ with printf "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})"
         .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
         | query }}{{ . | first | value | printf "%.3f" }}{{ end }}'
+      reported_cores: '{{ with printf "avg_over_time(container:kernel_gossip_cpu_reported_cores:avg1h{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}[3d])"
+        .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
+        | query }}{{ . | first | value | printf "%.4f" }}{{ end }}'
       runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipMetricsLieBurn.md
       signal_type: cpu_throttle
       summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{

@@ -298,6 +298,23 @@ spec:
           {{ .Labels.instance }}{{ end }}{{ end }} are throttled for {{ $value | humanizeDuration
           }} on average, not counting any wait in a client's connection pool. A sufficient
           CPU limit is likely to make them that much faster.
+        evidence: '{{ $own := printf "{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}"
+          .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
+          }}{{ $filter := "" }} {{- if .Labels.workload }} {{- $own = printf "{cluster=%q,namespace=%q,container=%q}"
+          .Labels.cluster .Labels.namespace .Labels.container }} {{- $filter = printf
+          "and on (pod) kernel_gossip_container_info{cluster=%q,namespace=%q,workload=%q,workload_kind=%q}"
+          .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind
+          }} {{- end -}} requests_delayed={{ $value | printf "%.4f" }}{{ range printf
+          `max by (evidence) (( label_replace(container:kernel_gossip_cpu_throttled_periods:ratio_rate5m%[1]s,
+          "evidence", "throttled_5m", "", "") or label_replace(container:kernel_gossip_cpu_reported_cores:avg5m%[1]s,
+          "evidence", "reported_cores", "", "") or label_replace(kernel_gossip_cpu_limit_cores%[1]s,
+          "evidence", "limit", "", "") or label_replace(kernel_gossip_cpu_recommended_limit_cores%[1]s,
+          "evidence", "recommended", "", "") or label_replace(kernel_gossip_cpu_recommended_limit_cores%[1]s
+          and kernel_gossip_cpu_recommended_limit_is_step%[1]s, "evidence", "step",
+          "", "") or label_replace(kernel_gossip_cpu_throttle_queue_seconds%[1]s >
+          0.05 <= 30, "evidence", "queued", "", "") ) %[2]s)` $own $filter | query
+          | sortByLabel "evidence" }} {{ .Labels.evidence }}={{ .Value | printf "%.4f"
+          }}{{ end }}'
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipRequestsThrottled.md
         summary: '{{ if .Labels.workload }}{{ .Labels.workload_kind }} {{ .Labels.namespace
           }}/{{ .Labels.workload }} ({{ with .Labels.container }}container {{ . }}{{
@@ -372,7 +389,25 @@ spec:
           }}{{ end }} cannot be measured completely, as with gRPC. The lengths of
           its throttled intervals show that the CPU limit delays the slowest 1% of
           incoming work by at least {{ $value | humanizeDuration }}. This is a lower
-          bound: queues can make the real delay several times as long.'
+          bound: queues can make the real delay several times as long.{{ with printf
+          "round(kernel_gossip_cpu_throttle_queue_seconds%[1]s > 0.05 <= 30 > %[2]f,
+          0.01)" (printf "{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}"
+          .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance)
+          $value | query }} Work queued behind the CPU limit for about {{ . | first
+          | value | humanizeDuration }}, including any background work.{{ end }}'
+        evidence: '{{ $own := printf "{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}"
+          .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
+          }}{{ $filter := "" -}} work_delayed={{ $value | printf "%.4f" }}{{ range
+          printf `max by (evidence) (( label_replace(container:kernel_gossip_cpu_throttled_periods:ratio_rate5m%[1]s,
+          "evidence", "throttled_5m", "", "") or label_replace(container:kernel_gossip_cpu_reported_cores:avg5m%[1]s,
+          "evidence", "reported_cores", "", "") or label_replace(kernel_gossip_cpu_limit_cores%[1]s,
+          "evidence", "limit", "", "") or label_replace(kernel_gossip_cpu_recommended_limit_cores%[1]s,
+          "evidence", "recommended", "", "") or label_replace(kernel_gossip_cpu_recommended_limit_cores%[1]s
+          and kernel_gossip_cpu_recommended_limit_is_step%[1]s, "evidence", "step",
+          "", "") or label_replace(kernel_gossip_cpu_throttle_queue_seconds%[1]s >
+          0.05 <= 30, "evidence", "queued", "", "") ) %[2]s)` $own $filter | query
+          | sortByLabel "evidence" }} {{ .Labels.evidence }}={{ .Value | printf "%.4f"
+          }}{{ end }}'
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipIncomingWorkDelayed.md
         summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{
           with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{

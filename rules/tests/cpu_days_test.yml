@@ -95,6 +95,8 @@ tests:
               signal_type: cpu_throttle
               period_seconds: "86400"
               throttle_percentage: "50"
+              limit_cores: "1.0000"
+              reported_cores: "0.2815"
               recommended_limit_cores: ""
               dashboard_url: /d/kernel-gossip-container?var-cluster=&var-instance=&var-namespace=shop&var-pod=batch-1&var-container=app&viewPanel=8
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipMetricsLieBurn.md

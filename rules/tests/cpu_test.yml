@@ -53,6 +53,8 @@ tests:
               signal_type: cpu_throttle
               period_seconds: "300"
               throttle_percentage: "92"
+              limit_cores: "0.4000"
+              reported_cores: "0.1920"
               recommended_limit_cores: "1.500"
               dashboard_url: /d/kernel-gossip-container?var-cluster=&var-instance=node-1&var-namespace=shop&var-pod=checkout-1&var-container=app&viewPanel=8
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipMetricsLie.md
@@ -68,6 +70,8 @@ tests:
               signal_type: cpu_throttle
               period_seconds: "300"
               throttle_percentage: "92"
+              limit_cores: "0.4000"
+              reported_cores: "0.1920"
               recommended_limit_cores: "1.500"
               dashboard_url: /d/kernel-gossip-container?var-cluster=&var-instance=node-1&var-namespace=shop&var-pod=checkout-1&var-container=app&viewPanel=8
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPUThrottled.md
@@ -277,6 +281,8 @@ tests:
               signal_type: cpu_throttle
               period_seconds: "3600"
               throttle_percentage: "90"
+              limit_cores: "1.0000"
+              reported_cores: "0.4000"
               recommended_limit_cores: ""
               dashboard_url: /d/kernel-gossip-container?var-cluster=&var-instance=&var-namespace=shop&var-pod=checkout-1&var-container=app&viewPanel=8
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipMetricsLieBurn.md
@@ -413,8 +419,10 @@ tests:
           - exp_labels: {severity: warning, namespace: shop, pod: needless, container: app, instance: node-1}
             exp_annotations:
               signal_type: cpu_throttle
-              period_seconds: "300"
+              period_seconds: "3600"
               throttle_percentage: "75"
+              limit_cores: "1.0000"
+              reported_cores: "0.5000"
               recommended_limit_cores: ""
               dashboard_url: /d/kernel-gossip-container?var-cluster=&var-instance=node-1&var-namespace=shop&var-pod=needless&var-container=app&viewPanel=8
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPUThrottledNeedlessly.md
@@ -492,6 +500,8 @@ tests:
               signal_type: cpu_throttle
               period_seconds: "300"
               throttle_percentage: "90"
+              limit_cores: "0.5000"
+              reported_cores: ""
               recommended_limit_cores: ""
               dashboard_url: /d/kernel-gossip-container?var-cluster=a&var-instance=node-1&var-namespace=shop&var-pod=web-0&var-container=app&viewPanel=8
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPUThrottled.md

@@ -144,6 +144,8 @@ tests:
               signal_type: cpu_throttle
               period_seconds: "300"
               throttle_percentage: "35"
+              limit_cores: "0.5000"
+              reported_cores: "0.2000"
               recommended_limit_cores: "1.100"
               dashboard_url: /d/kernel-gossip-container?var-cluster=&var-instance=&var-namespace=shop&var-pod=shared-1&var-container=&viewPanel=8
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipMetricsLie.md

@@ -117,6 +117,7 @@ tests:
             exp_annotations:
               dashboard_url: /d/kernel-gossip-workload?var-cluster=a&var-namespace=shop&var-workload_kind=Deployment&var-workload=web&var-container=app&viewPanel=14
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipRequestsThrottled.md
+              evidence: requests_delayed=0.0817
               summary: Deployment shop/web (container app) has a CPU limit that delays its slowest requests by 81.67ms.
               description: The slowest 1% of requests to Deployment shop/web (container app) are throttled for 81.67ms on average, not counting any wait in a client's connection pool. A sufficient CPU limit is likely to make them that much faster.
 
@@ -272,6 +273,7 @@ tests:
       - {series: 'kernel_gossip_requests_skipped_total{namespace="shop",pod="mixed-2",container="app"}', values: 0+110x30}
       - {series: 'kernel_gossip_requests_health_checks_per_second{namespace="shop",pod="mixed-2",container="app"}', values: 0x30}
       - {series: 'kernel_gossip_cpu_throttle_delay_lower_bound_seconds{namespace="shop",pod="mixed-2",container="app"}', values: 0.07x30}
+      - {series: 'kernel_gossip_cpu_throttle_queue_seconds{namespace="shop",pod="mixed-2",container="app"}', values: 1.804x30}
       # The bound is below the threshold.
       - {series: 'kernel_gossip_container_info{namespace="shop",pod="mild-1",container="app",workload="mild",workload_kind="Deployment"}', values: 1x30}
       - {series: 'kernel_gossip_requests_slower_total{namespace="shop",pod="mild-1",container="app",than="0"}', values: 0+556x30}
@@ -308,8 +310,9 @@ tests:
             exp_annotations:
               dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=mixed&var-container=app&viewPanel=14
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipIncomingWorkDelayed.md
+              evidence: work_delayed=0.0700 queued=1.8040
               summary: shop/mixed-2 (container app) has a CPU limit that delays the slowest 1% of incoming work by at least 70ms.
-              description: 'The requests to shop/mixed-2 (container app) cannot be measured completely, as with gRPC. The lengths of its throttled intervals show that the CPU limit delays the slowest 1% of incoming work by at least 70ms. This is a lower bound: queues can make the real delay several times as long.'
+              description: 'The requests to shop/mixed-2 (container app) cannot be measured completely, as with gRPC. The lengths of its throttled intervals show that the CPU limit delays the slowest 1% of incoming work by at least 70ms. This is a lower bound: queues can make the real delay several times as long. Work queued behind the CPU limit for about 1.8s, including any background work.'
 
   - name: the higher of the measurement and the bound counts, for servers at their current limit
     interval: 1m

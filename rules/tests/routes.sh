@@ -25,7 +25,7 @@ amtool check-config alertmanager.yml
 goes alertmanager.yml kernel-gossip-operator,default alertname=KernelGossipMetricsLie
 goes alertmanager.yml default                        alertname=KubePodCrashLooping
 
-for alert in CPULimitHarmful CPULimitLow WaitingForCPU DroppingConnections ShortOfMemory HostTampering; do
+for alert in CPULimitHarmful CPULimitLow WaitingForCPU DroppingConnections ShortOfMemory HostTampering RequestsThrottled IncomingWorkDelayed; do
 	goes "$theirs" kernel-gossip-operator,pagerduty alertname=KernelGossip$alert
 done
 goes "$theirs" kernel-gossip-operator,chat      alertname=KernelGossipCPULimitHarmful team=shop
@@ -33,7 +33,7 @@ goes "$theirs" pagerduty                        alertname=KernelGossipDegraded
 
 goes "$theirs" kernel-gossip-operator,nobody    alertname=KernelGossipCPULimitLow severity=info team=shop
 goes "$theirs" nobody                           alertname=KernelGossipDegraded severity=info
-goes "$theirs" pagerduty                        alertname=CPUThrottlingHigh severity=info
+goes "$theirs" kernel-gossip-operator,pagerduty alertname=CPUThrottlingHigh severity=info
 
 goes "$theirs" kernel-gossip-operator,pagerduty alertname=KernelGossipOOMKilled
 goes "$theirs" kernel-gossip-operator,pagerduty alertname=KernelGossipMetricsLieBurn

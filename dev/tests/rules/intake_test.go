@@ -78,10 +78,10 @@ func TestOperatorAcceptsEveryAlert(t *testing.T) {
 	firing := replayEach(t, load, 90*time.Second, 12*time.Hour)
 
 	throttle := func(window float64) *event.CPU {
-		return &event.CPU{ThrottlePercentage: 92, RecommendedCPULimit: new(1.5), PeriodSeconds: window}
+		return &event.CPU{ThrottlePercentage: 92, ReportedCPUUsage: new(0.192), CPULimit: new(0.4), RecommendedCPULimit: new(1.5), PeriodSeconds: window}
 	}
 	want := map[string]*event.CPU{
-		"KernelGossipCPUThrottled": throttle(300), "KernelGossipCPUThrottledNeedlessly": throttle(300), "KernelGossipMetricsLie": throttle(300),
+		"KernelGossipCPUThrottled": throttle(300), "KernelGossipCPUThrottledNeedlessly": throttle(3600), "KernelGossipMetricsLie": throttle(300),
 		"KernelGossipMetricsLieBurn/1h": throttle(3600), "KernelGossipMetricsLieBurn/6h": throttle(6 * 3600),
 		"KernelGossipMetricsLieBurn/1d": throttle(24 * 3600), "KernelGossipMetricsLieBurn/3d": throttle(72 * 3600),
 		"KernelGossipCPUStarved": nil,
