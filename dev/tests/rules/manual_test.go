@@ -2,6 +2,7 @@ package rules_test
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -10,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program/programtest"
 	"github.com/kernel-gossip/kernel-gossip/dev/tests/scenario"
 )
 
@@ -59,6 +61,31 @@ func TestReadmeQueryAndAlert(t *testing.T) {
 
 	shown := strings.Join(strings.Fields(readExample(t, "README.md", heading, "text")), " ")
 	assert.Equal(t, alert.Annotations.Get("description"), shown)
+}
+
+func TestTheGuidesPromtoolExample(t *testing.T) {
+	const page, heading = "docs/prometheus.md", "Test changed rules"
+	example := readExample(t, page, heading, "yaml")
+	command := strings.Fields(readExample(t, page, heading, ""))
+	rules, err := filepath.Abs("../../../rules")
+	require.NoError(t, err)
+
+	run := func(test string) (string, error) {
+		cmd := exec.CommandContext(t.Context(), programtest.Server(t, command[0]), command[1:]...)
+		cmd.Dir = t.TempDir()
+		require.NoError(t, os.Symlink(rules, filepath.Join(cmd.Dir, "rules")))
+		require.NoError(t, os.WriteFile(filepath.Join(cmd.Dir, "harm_test.yml"), []byte(test), 0o600))
+		out, err := cmd.CombinedOutput()
+
+		return string(out), err
+	}
+
+	out, err := run(example)
+	require.NoError(t, err, out)
+
+	out, err = run(strings.Replace(example, "0.15x", "0x", 1))
+	require.Error(t, err, "a harmless delay fires the alert")
+	assert.Contains(t, out, "got: nil")
 }
 
 // A throttled workload gets our warning or the guide's alert, unless its requests show that it is unharmed.

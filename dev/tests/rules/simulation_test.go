@@ -199,6 +199,11 @@ func (s *simulation) scrape(r replica, interval time.Duration) {
 		return
 	}
 
+	s.set("requests_is_server", 1, r.labels()...)
+	for h, seconds := range map[harm]float64{requestsDelayed: 0.15, workDelayed: 0.05} {
+		s.set("requests_harmful_delay_seconds", seconds*has[h], r.labels("workload", r.workload, "workload_kind", r.kind, "evidence", string(h))...)
+	}
+
 	count("network_tcp_connections_total", 10)
 	count("network_accept_queue_overflows_total", 3*has[acceptQueueFull])
 	for than, fast := range map[string]float64{"0": 80, "0.125": 0} {

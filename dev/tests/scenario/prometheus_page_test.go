@@ -20,8 +20,8 @@ const prometheusPage = "docs/prometheus.md"
 
 // pageExamples are the code blocks of docs/prometheus.md.
 type pageExamples struct {
-	queries                                    []string
-	dashboards, webhook, routeCheck, ruleTests string
+	queries             []string
+	webhook, routeCheck string
 }
 
 func readPageExamples(t T) pageExamples {
@@ -33,14 +33,12 @@ func readPageExamples(t T) pageExamples {
 
 	return pageExamples{
 		queries:    must(Blocks(root, prometheusPage, "Queries", "promql"))(t),
-		dashboards: only("Dashboards"),
 		webhook:    only("Pixie's webhook"),
 		routeCheck: only("Alertmanager's webhook"),
-		ruleTests:  only("Test changed rules"),
 	}
 }
 
-// testPrometheusPage runs every example of docs/prometheus.md as it is written.
+// testPrometheusPage runs the examples of docs/prometheus.md that need a cluster, as they are written.
 func testPrometheusPage(t *testing.T, e *env) {
 	examples := readPageExamples(t)
 	throttled := pod("queried", load("app", "100m", "-busy=1h"))
@@ -50,9 +48,8 @@ func testPrometheusPage(t *testing.T, e *env) {
 	e.create(t, server)
 	_, stopRequests := e.sendRequests(t, server)
 
-	dashboards := must(e.Shell(ctx, root, examples.dashboards))(t)
+	dashboards := must(e.Shell(ctx, root, "kubectl get configmaps -n kernel-gossip -l grafana_dashboard=1"))(t)
 	assert.Equal(t, 6, strings.Count(dashboards, "kernel-gossip-dashboard-"), dashboards)
-	assert.Contains(t, must(e.Shell(ctx, root, "set -e\n"+examples.ruleTests))(t), "SUCCESS")
 
 	e.checkWebhookExample(t, examples.webhook)
 	for _, query := range examples.queries {
