@@ -64,7 +64,8 @@ func (s *Sampler) isHostService(g cgroup.Group) bool {
 // services are left out, because the administrator controls what they do, and because a service's
 // startup can't be distinguished from normal operation.
 func (s *Sampler) joinSecurity(st *state) {
-	if s.isHostService(st.out.Group) || !s.isAttached(bpf.ProbeSecurity) {
+	isOwnContainer := st.out.Group.Path == "/" // The exporter would report its own use of BPF.
+	if isOwnContainer || s.isHostService(st.out.Group) || !s.isAttached(bpf.ProbeSecurity) {
 		return
 	}
 	id := st.out.Group.ID
