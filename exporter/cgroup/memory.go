@@ -85,6 +85,10 @@ func (r *Reader) Memory(g Group) (MemoryStat, bool, error) {
 
 	usage, hasUsage := readValue(files, fileMemory, parseNumber)
 	limit, hasLimit := readValue(files, fileMemoryMax, parseNumber) // the root cgroup of v2 has no limit file
+	if limit >= unlimited && r.mayNest(g) {
+		limit, _ = readValue(files, fileNestedMemoryMax, parseNumber)
+	}
+
 	m := MemoryStat{At: time.Now(), Usage: usage, Limit: limit}
 	inactive, hasStat := readValue(files, fileMemoryStat, func(b []byte) (uint64, error) {
 		return parseMemoryStat(b, r.mounts.Version, &m)

@@ -45,6 +45,7 @@ const (
 	fileNestedStat
 	fileNestedStatLocal
 	fileNestedMax
+	fileNestedMemoryMax
 	fileNestedMemoryEventsLocal // or memory.oom_control
 	fileNestedFailcnt           // v1
 	fileKinds
@@ -222,7 +223,8 @@ func (s *fileSet) storeResult(stat CPUStat) (CPUStat, error) {
 }
 
 // mayNest reports whether g may contain a nested cgroup with the same limits. crun creates a cgroup
-// named "container" in the scope that systemd created, and sets the container's limits on both.
+// named "container" in the scope that systemd created, and sets the container's limits on both. Older
+// versions, such as 1.8.1, leave the scope without limits.
 func (r *Reader) mayNest(g Group) bool {
 	return g.Kind == KindContainer
 }
@@ -275,7 +277,7 @@ func (s *fileSet) reuseLastResult(now time.Time) CPUStat {
 
 // Limit reads the cgroup's own limit. The zero CPULimit means that there is no limit. For a
 // container that crun started, Limit returns the exact limit of the nested cgroup, because the
-// limit of the systemd scope is rounded up.
+// limit of the systemd scope is rounded up or missing.
 func (r *Reader) Limit(g Group) (CPULimit, error) {
 	files := r.lockFiles(g)
 	defer r.mu.Unlock()
@@ -286,9 +288,12 @@ func (r *Reader) Limit(g Group) (CPULimit, error) {
 	}
 
 	limit.Burst, _ = readValue(files, fileBurst, parseBurst) // the file exists since Linux 5.14
-	if r.mayNest(g) && limit.Quota > 0 {
-		if nested := files.readNestedLimit(limit.Period); limit.Rounds(nested) {
+	if r.mayNest(g) {
+		nested := files.readNestedLimit(limit.Period)
+		onlyNestedIsLimited := limit.Quota <= 0 && nested.Quota > 0
+		if onlyNestedIsLimited || limit.Rounds(nested) {
 			limit.Quota = nested.Quota
+			limit.Period = nested.Period
 		}
 	}
 
@@ -494,6 +499,7 @@ func (r *Reader) locateFile(kind fileKind) (dir, name string) {
 		fileNestedStatLocal:         {m.CPU, "container/cpu.stat.local", ""},
 		fileNestedMax:               {m.CPU, "container/cpu.cfs_quota_us", "container/cpu.max"},
 		fileNestedMemoryEventsLocal: {m.Memory, "container/memory.oom_control", "container/memory.events.local"},
+		fileNestedMemoryMax:         {m.Memory, "container/memory.limit_in_bytes", "container/memory.max"},
 		fileNestedFailcnt:           {m.Memory, "container/memory.failcnt", ""},
 	}[kind]
 

@@ -27,6 +27,13 @@ func pass(tree *Tree, d time.Duration) {
 	}
 }
 
+func TestOlderCrunLimitsOnlyTheNestedCgroup(t *testing.T) {
+	tree, g, dir := openGroup(t, "v2-systemd-crio", cid("web/app"))
+	write(t, dir+"/cpu.max", "max 100000\n")
+	write(t, dir+"/container/cpu.max", "12500 50000\n")
+	assert.Equal(t, CPULimit{Quota: 12500 * time.Microsecond, Period: 50 * time.Millisecond}, must(tree.Limit(g)))
+}
+
 func TestCrunOnCgroupV1(t *testing.T) {
 	root := t.TempDir()
 	for file, content := range map[string]string{

@@ -14,11 +14,8 @@ import (
 func (s *Sampler) withNestedCgroups(groups []uint64) []uint64 {
 	all := slices.Clone(groups)
 	addIfNested := func(id uint64) {
-		st := s.ownerOf(id)
-		if st == nil || uint64(st.out.Group.ID) == id {
-			return
-		}
-		if slices.Contains(groups, uint64(st.out.Group.ID)) && !s.hasTighterLimit(id, st) {
+		st := s.groupAround(id)
+		if st != nil && slices.Contains(groups, uint64(st.out.Group.ID)) && !s.hasTighterLimit(id, st) {
 			all = append(all, id)
 		}
 	}
@@ -46,6 +43,46 @@ func (s *Sampler) hasTighterLimit(nestedID uint64, container *state) bool {
 	}
 
 	return nestedCores < cores && !container.out.Limit.Rounds(nested)
+}
+
+// groupAround returns the group in which a cgroup is nested, or nil.
+func (s *Sampler) groupAround(id uint64) *state {
+	if s.groups[cgroup.ID(id)] != nil {
+		return nil
+	}
+	return s.ownerOf(id)
+}
+
+func (s *Sampler) noteNestedLimits(periods map[uint64][]trace.Period) {
+	maps.DeleteFunc(s.nestedLimits, func(id uint64, _ cgroup.CPULimit) bool { return s.ownerOf(id) == nil })
+	for id, ps := range periods {
+		if s.groupAround(id) != nil {
+			s.nestedLimits[id] = limitOf(ps[len(ps)-1])
+		}
+	}
+}
+
+// adoptNestedPeriods moves a nested cgroup's periods to its container, if only the nested cgroup has the
+// container's limit. Older versions of crun set limits in that way.
+func (s *Sampler) adoptNestedPeriods(periods map[uint64][]trace.Period) {
+	for id, limit := range s.nestedLimits {
+		st := s.groupAround(id)
+		hasContainersLimit := st != nil && st.out.Limit != nil && st.out.Limit.Rounds(limit)
+		if !hasContainersLimit || len(periods[id]) == 0 {
+			continue
+		}
+
+		owner := uint64(st.out.Group.ID)
+		_, ownerHasQuota := s.chargeOf(st.out.Group.ID)
+		if own := periods[owner]; len(own) > 0 {
+			ownerHasQuota = own[0].Quota > 0 // With Config.Unlimited, a cgroup without a quota has periods too.
+		}
+
+		if !ownerHasQuota {
+			periods[owner] = periods[id]
+			delete(periods, id)
+		}
+	}
 }
 
 // withNested merges the periods of nested cgroups into the periods of their containers. It modifies
@@ -81,7 +118,6 @@ func (s *Sampler) withNested(periods map[uint64][]trace.Period) map[uint64][]tra
 		}
 	}
 
-	maps.DeleteFunc(s.nestedLimits, func(id uint64, _ cgroup.CPULimit) bool { return s.ownerOf(id) == nil })
 	for id, nested := range periods {
 		group, ok := s.Tree.Owner(cgroup.ID(id))
 		owner := uint64(group)
@@ -92,7 +128,6 @@ func (s *Sampler) withNested(periods map[uint64][]trace.Period) map[uint64][]tra
 
 		own := periods[owner]
 		lastNested := nested[len(nested)-1]
-		s.nestedLimits[id] = limitOf(lastNested)
 		if len(own) == 0 {
 			postponeLast(id)
 			continue

@@ -124,3 +124,17 @@ func TestOpenRequestsOfNestedCgroupsCount(t *testing.T) {
 	assert.True(t, s.hasRequestOpenFor(time.Second, []uint64{1}))
 	assert.False(t, s.hasRequestOpenFor(time.Second, []uint64{3}))
 }
+
+func TestPeriodsOfAQuotaThatIsOnlyNested(t *testing.T) {
+	const ms = time.Millisecond
+	for quota, want := range map[time.Duration]time.Duration{20 * ms: 80 * ms, 5 * ms: 0} { // The container's limit is 20 ms.
+		m := newMachine()
+		m.group(1, "/a")
+		m.owners[2] = 1
+		s := m.sampler(Config{Tracer: m})
+		s.Sample()
+
+		m.periods = map[uint64][]trace.Period{2: {{Start: time.Second, Used: quota, Denied: 80 * ms, Throttled: true, Quota: quota, Length: 100 * ms}}}
+		assert.Equal(t, want, find(t, s.next(), "/a").Denied.Sum, quota)
+	}
+}
