@@ -256,11 +256,11 @@ func (a *Apt) Extract(ctx context.Context, dir string, names ...string) error {
 	return nil
 }
 
-// Needs returns the names of a package and of all its dependencies.
-func (a *Apt) Needs(ctx context.Context, name string) ([]string, error) {
-	out, err := a.apt(ctx, a.dir, "apt-get", "--simulate", "--no-install-recommends", "install", name)
+// Needs returns the names of packages and of all their dependencies.
+func (a *Apt) Needs(ctx context.Context, names ...string) ([]string, error) {
+	out, err := a.apt(ctx, a.dir, "apt-get", append([]string{"--simulate", "--no-install-recommends", "install"}, names...)...)
 	if err != nil {
-		return nil, fmt.Errorf("resolving the dependencies of %s: %w", name, err)
+		return nil, fmt.Errorf("resolving the dependencies of %s: %w", strings.Join(names, ", "), err)
 	}
 	return parseInstalled(out), nil
 }

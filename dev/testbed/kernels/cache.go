@@ -96,18 +96,18 @@ func (c *Cache) Busybox(ctx context.Context) (string, error) {
 	return c.fetch(ctx, p, []string{p.Name}, func(name string) bool { return name == "busybox" })
 }
 
-// Program returns a directory with the files of a package and its dependencies, laid out as they
-// would be installed.
-func (c *Cache) Program(ctx context.Context, name string) (string, error) {
-	p, err := c.Apt.Show(ctx, name)
+// Program returns a directory with the files of packages and their dependencies, laid out as they
+// would be installed. The directory is renewed when the first package changes.
+func (c *Cache) Program(ctx context.Context, packages ...string) (string, error) {
+	p, err := c.Apt.Show(ctx, packages[0])
 	if err != nil {
 		return "", err
 	}
-	dir := filepath.Join(c.Dir, p.Name+"_"+p.Version)
+	dir := filepath.Join(c.Dir, strings.Join(packages, "+")+"_"+p.Version)
 	if _, err := os.Stat(dir); err == nil {
 		return dir, nil
 	}
-	names, err := c.Apt.Needs(ctx, name)
+	names, err := c.Apt.Needs(ctx, packages...)
 	if err != nil {
 		return "", err
 	}

@@ -15,8 +15,9 @@ type Load struct {
 	// otherwise takes too long.
 	Fast bool
 	// Idle is true if the CPUs sleep most of the time.
-	Idle    bool
-	Kernels string // the kernels of the matrix to run on, separated by spaces
+	Idle     bool
+	Kernels  string // the kernels of the matrix to run on, separated by spaces
+	Packages string // the Debian packages that the tests need, separated by spaces
 }
 
 // countsInstructions reports whether instructions drive the guest's clock. The CPUs then take turns, so a
@@ -32,6 +33,7 @@ var Loads = []Load{
 	{Name: "crowd", Run: "TestCrowd", CPUs: 1, MemoryMiB: 1024, Kernels: "5.10 newest"},
 	{Name: "groups", Run: "TestManyCgroups", CPUs: 1, Fast: true, MemoryMiB: 1536, Kernels: "6.1 newest"},
 	{Name: "quota", Run: "TestPodQuota", CPUs: 1, MemoryMiB: 512, Kernels: "5.10 6.1 newest"},
+	{Name: "crun", Run: "TestCrun", CPUs: 1, MemoryMiB: 1024, Kernels: "6.1", Packages: "crun systemd dbus-daemon"},
 	{Name: "healthy", Run: "TestHealthy|TestDoctor", CPUs: 1, MemoryMiB: 1024, Kernels: "5.10 6.1"},
 	// Since Linux 6.12, sleeping threads can migrate. Linux 5.10 does not boot on two CPUs that take turns.
 	{Name: "healthy-2cpus", Run: "TestHealthy|TestDoctor", CPUs: 2, Idle: true, MemoryMiB: 1024, Kernels: "6.12 6.18 newest"},

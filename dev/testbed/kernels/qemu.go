@@ -82,6 +82,12 @@ func (r *Runner) Do(ctx context.Context, boot Boot) (Result, error) {
 	if boot.Load != (Load{}) {
 		content = r.Loads
 	}
+	if packages := strings.Fields(boot.Load.Packages); len(packages) > 0 {
+		content.Programs, err = r.Cache.Program(ctx, packages...)
+		if err != nil {
+			return Result{}, fmt.Errorf("fetching %s: %w", boot.Load.Packages, err)
+		}
+	}
 	content.Init = initScript
 	if content.Modules, err = r.Cache.Modules(ctx, boot.Kernel, r.Modules...); err != nil {
 		return Result{}, fmt.Errorf("fetching modules of kernel %s: %w", boot.Kernel, err)

@@ -36,6 +36,8 @@ func TestMain(m *testing.M) {
 		fmt.Println(bursts(os.Args[1:]))
 	case "pool":
 		runPool(os.Args[1])
+	case "server":
+		serveWork(os.Args[1])
 	case "hog":
 		hogCPU()
 	case "keepalives":
