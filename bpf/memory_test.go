@@ -233,12 +233,44 @@ func TestOOMKillReportsWhoAndUnderWhichLimit(t *testing.T) {
 	var now unix.Timespec
 	require.NoError(t, unix.ClockGettime(unix.CLOCK_MONOTONIC, &now))
 	assert.Less(t, k.At, time.Duration(now.Nano()))
-	if tracer.Status()[0].Mode == "fentry" {
-		assert.Equal(t, OOMCgroup, k.Scope)
-	} else {
-		assert.Equal(t, OOMUnknown, k.Scope)
-	}
+	assert.Equal(t, OOMCgroup, k.Scope)
+	assert.EqualValues(t, limit, k.OwnLimitBytes)
+	assert.InEpsilon(t, limit, k.OwnUsageBytes, 0.05)
 	report(tracer, ProbeOOM, "kills, oom_kill", 100)
+}
+
+func TestOOMKillAtTheLimitOfAParent(t *testing.T) {
+	tracer := attachAll(t, Config{}, ProbeOOM)
+	const parentLimit, ownLimit = 48 * megabyte, 512 * megabyte
+	parent := newMemoryGroup(t, parentLimit)
+	parent.noSwap(t, parentLimit)
+	write := func(dir, file string, value any) {
+		require.NoError(t, os.WriteFile(filepath.Join(dir, file), fmt.Append(nil, value), 0o644))
+	}
+
+	// The child has only the memory controller, so its kill is counted for the parent.
+	child := filepath.Join(parent.dir, "child")
+	if !parent.v2 {
+		write(parent.dir, "memory.use_hierarchy", 1)
+	}
+	require.NoError(t, os.Mkdir(child, 0o755))
+	t.Cleanup(func() { removeGroup(t, child) })
+	p := parent.start(t)
+	write(child, "cgroup.procs", p.pid)
+	if parent.v2 {
+		write(parent.dir, "cgroup.subtree_control", "+memory")
+		write(child, "memory.max", ownLimit)
+	} else {
+		write(child, "memory.limit_in_bytes", ownLimit)
+	}
+
+	p.order(t, "hog %d", 96*megabyte)
+	require.False(t, p.out.Scan(), "it was to be killed")
+
+	k := reading(t, tracer.OOMKills)[parent.id].Last
+	assert.Equal(t, OOMCgroup, k.Scope)
+	assert.EqualValues(t, parentLimit, k.LimitBytes)
+	assert.EqualValues(t, ownLimit, k.OwnLimitBytes)
 }
 
 // If an OOM-killed process has no memory limit at any cgroup level, the reported limit must be 0,
@@ -260,6 +292,7 @@ func TestOOMKillWithoutALimit(t *testing.T) {
 	kills := reading(t, tracer.OOMKills)
 	require.EqualValues(t, 1, kills[g.id].Count)
 	assert.Zero(t, kills[g.id].Last.LimitBytes)
+	assert.Equal(t, OOMNode, kills[g.id].Last.Scope)
 }
 
 func TestComm(t *testing.T) {

@@ -14,6 +14,7 @@
 
 #define COMM 16
 #define ANCESTORS 8
+#define SAME_SHORTAGE 1000000000 /* ns between two kills */
 
 enum { SCOPE_UNKNOWN, SCOPE_CGROUP, SCOPE_NODE };
 
@@ -23,6 +24,8 @@ struct kills {
 	u64 at; /* CLOCK_MONOTONIC, ns */
 	u64 rss_pages;
 	u64 limit_pages; /* 0 if there is no limit or the limit is unknown */
+	u64 own_limit_pages; /* of the victim's own cgroup */
+	u64 own_usage_pages;
 	u32 victim;
 	u32 trigger;
 	u32 scope;
@@ -77,18 +80,30 @@ static __always_inline u64 limit_of(struct mem_cgroup *memcg)
 	return max >= no_limit ? 0 : max;
 }
 
-/* Returns the smallest memory limit of the task's cgroup and its ancestors, or 0 if there is none. */
-static __always_inline u64 smallest_limit(struct task_struct *task)
+static __always_inline struct cgroup_subsys_state *memory_css(struct task_struct *task)
 {
 	struct cgroup_subsys_state *css = 0;
 	struct css_set *set = 0;
-	u64 smallest = 0;
 	u32 memory = core_enum_value(cgroup_subsys_id, memory_cgrp_id);
 
 	core_read(&set, &task->cgroups);
 	bpf_probe_read_kernel(&css, sizeof(css), (void *)set + core_field_offset(set->subsys) + memory * sizeof(css));
+	return css;
+}
+
+static __always_inline struct mem_cgroup *memcg_of(struct cgroup_subsys_state *css)
+{
+	return (void *)css - core_field_offset(((struct mem_cgroup *)0)->css);
+}
+
+/* Returns the smallest memory limit of the task's cgroup and its ancestors, or 0 if there is none. */
+static __always_inline u64 smallest_limit(struct task_struct *task)
+{
+	struct cgroup_subsys_state *css = memory_css(task);
+	u64 smallest = 0;
+
 	for (u32 i = 0; i < ANCESTORS && css; i++) {
-		u64 limit = limit_of((struct mem_cgroup *)((void *)css - core_field_offset(((struct mem_cgroup *)0)->css)));
+		u64 limit = limit_of(memcg_of(css));
 
 		if (limit && (!smallest || limit < smallest))
 			smallest = limit;
@@ -97,10 +112,39 @@ static __always_inline u64 smallest_limit(struct task_struct *task)
 	return smallest;
 }
 
+/* Infers what ran out of memory, while the victim still holds its pages. If a cgroup is full, the
+ * function stores that cgroup's limit. The node is to blame only if no cgroup was ever full, because
+ * other processes may have freed memory since the allocation failed. */
+static __always_inline u32 infer_scope(struct task_struct *victim, u64 *reached_limit)
+{
+	struct cgroup_subsys_state *css = memory_css(victim);
+	u32 scope = SCOPE_NODE;
+
+	for (u32 i = 0; i < ANCESTORS && css; i++) {
+		struct mem_cgroup *memcg = memcg_of(css);
+		u64 limit = limit_of(memcg);
+		u64 full = limit - limit / 32;
+		u64 usage = 0, peak = 0;
+
+		core_read(&usage, &memcg->memory.usage.counter);
+		core_read(&peak, &memcg->memory.watermark);
+		if (limit && usage >= full) {
+			*reached_limit = limit;
+			return SCOPE_CGROUP;
+		}
+		if (limit && peak >= full)
+			scope = SCOPE_UNKNOWN;
+		core_read(&css, &css->parent);
+	}
+	return css ? SCOPE_UNKNOWN : scope;
+}
+
 static __always_inline int count(struct task_struct *victim, u32 scope, u64 limit)
 {
+	struct mem_cgroup *own = memcg_of(memory_css(victim));
 	struct kills *k;
 	u64 id = task_group_id(victim);
+	u64 now = bpf_ktime_get_ns();
 	u32 pid = 0;
 
 	if (id <= ROOT)
@@ -111,15 +155,20 @@ static __always_inline int count(struct task_struct *victim, u32 scope, u64 limi
 	 * allocate memory before they exit. */
 	if (!k || k->victim == pid)
 		return 0;
-	/* These writes cannot race, because the kernel holds oom_lock. */
-	k->at = bpf_ktime_get_ns();
+	/* These writes cannot race, because the kernel holds oom_lock. With memory.oom.group, the first
+	 * victims free their memory before the last are marked, so the earlier scope stays. */
+	if (scope != SCOPE_UNKNOWN || now - k->at > SAME_SHORTAGE) {
+		k->scope = scope;
+		k->limit_pages = limit;
+		k->own_limit_pages = limit_of(own);
+		core_read(&k->own_usage_pages, &own->memory.usage.counter);
+	}
+	k->at = now;
 	k->rss_pages = rss(victim);
-	k->limit_pages = limit;
 	k->victim = pid;
 	core_read(&k->victim_comm, &victim->comm);
 	k->trigger = bpf_get_current_pid_tgid();
 	bpf_get_current_comm(k->trigger_comm, sizeof(k->trigger_comm));
-	k->scope = scope;
 	add(&k->count, 1);
 	return 0;
 }
@@ -137,16 +186,20 @@ PROGRAM("fentry/oom_kill_process", kill_process)
 	return count(victim, SCOPE_NODE, smallest_limit(victim));
 }
 
+static __always_inline int count_marked(struct task_struct *victim)
+{
+	u64 limit = smallest_limit(victim);
+	u32 scope = infer_scope(victim, &limit);
+
+	return count(victim, scope, limit);
+}
+
 PROGRAM("tp_btf/mark_victim", mark_victim)
 {
-	struct task_struct *victim = (void *)ctx[0];
-
-	return count(victim, SCOPE_UNKNOWN, smallest_limit(victim));
+	return count_marked((void *)ctx[0]);
 }
 
 PROGRAM("raw_tp/mark_victim", mark_victim_raw)
 {
-	struct task_struct *victim = (void *)ctx[0];
-
-	return count(victim, SCOPE_UNKNOWN, smallest_limit(victim));
+	return count_marked((void *)ctx[0]);
 }

@@ -9,6 +9,8 @@ import (
 	"github.com/cilium/ebpf"
 	"github.com/cilium/ebpf/btf"
 	"golang.org/x/sys/unix"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/shortage"
 )
 
 //go:generate ./object -target bpfel oom oom.bpf.c
@@ -33,7 +35,7 @@ func oomProbe() definition {
 func oomVariants(victimIsTask bool) []variant {
 	all := []variant{{mode: "fentry", programs: []string{oomProgKillProcess}}}
 	if victimIsTask {
-		const lost = "whether the node or a cgroup ran out of memory, which requires fentry"
+		const lost = "for some kills, whether the node or a cgroup ran out of memory, which requires fentry"
 		all = append(all,
 			variant{mode: "tp_btf", programs: []string{oomProgMarkVictim}, lost: lost},
 			variant{mode: "raw_tp", programs: []string{oomProgMarkVictimRaw}, lost: lost})
@@ -59,8 +61,8 @@ func noLimit(pageSize int) uint64 { return math.MaxInt64 / uint64(pageSize) }
 // OOMScope is the scope that ran out of memory.
 type OOMScope string
 
-// The possible scopes. If the probe uses the tracepoint mark_victim, the scope is always
-// OOMUnknown.
+// The possible scopes. If the probe uses the tracepoint mark_victim, the scope is inferred from the
+// cgroups' usage, and can be OOMUnknown.
 const (
 	OOMUnknown OOMScope = ""
 	OOMCgroup  OOMScope = "cgroup"
@@ -85,6 +87,10 @@ type OOMKill struct {
 	// it is the smallest limit of the victim's cgroup and its ancestors. It is 0 if there is no
 	// limit.
 	LimitBytes uint64
+	// OwnLimitBytes and OwnUsageBytes describe the victim's own cgroup. A limit of 0 means none.
+	OwnLimitBytes, OwnUsageBytes uint64
+	// Shortage relates the reached limit to the victim's container. The sampler sets it.
+	Shortage shortage.Scope
 	// TriggerPID and TriggerComm identify the process whose allocation triggered the kill.
 	TriggerPID  uint32
 	TriggerComm string
@@ -100,6 +106,7 @@ func (t *Tracer) OOMKills() (map[uint64]OOMKills, error) {
 		return OOMKills{Count: k.Count, Last: OOMKill{
 			At: time.Duration(k.At), Scope: oomScope(k.Scope),
 			PID: k.Victim, Comm: comm(k.VictimComm[:]), RSSBytes: page * k.RssPages, LimitBytes: page * k.LimitPages,
+			OwnLimitBytes: page * k.OwnLimitPages, OwnUsageBytes: page * k.OwnUsagePages,
 			TriggerPID: k.Trigger, TriggerComm: comm(k.TriggerComm[:]),
 		}}
 	})

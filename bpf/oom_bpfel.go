@@ -32,17 +32,19 @@ type oomCpu struct {
 }
 
 type oomKills struct {
-	_           structs.HostLayout
-	Count       uint64
-	At          uint64
-	RssPages    uint64
-	LimitPages  uint64
-	Victim      uint32
-	Trigger     uint32
-	Scope       uint32
-	Unused      uint32
-	VictimComm  [16]int8
-	TriggerComm [16]int8
+	_             structs.HostLayout
+	Count         uint64
+	At            uint64
+	RssPages      uint64
+	LimitPages    uint64
+	OwnLimitPages uint64
+	OwnUsagePages uint64
+	Victim        uint32
+	Trigger       uint32
+	Scope         uint32
+	Unused        uint32
+	VictimComm    [16]int8
+	TriggerComm   [16]int8
 }
 
 // Names of all BPF objects in the ELF.
