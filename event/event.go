@@ -288,8 +288,14 @@ type MemoryPressure struct {
 	// has grown steadily for several minutes.
 	GrowthBytesPerHour *float64 `json:"growth_bytes_per_hour,omitempty"`
 
+	// One of these fields is 1 if it is known whose memory ran out. The parent is the pod, or any parent of a cgroup
+	// outside of pods. After an OOM kill, the fields describe the last kill.
+	AtOwnMemoryLimit    *uint64 `json:"at_own_memory_limit,omitempty"`
+	AtParentMemoryLimit *uint64 `json:"at_parent_memory_limit,omitempty"`
+	NodeShortOfMemory   *uint64 `json:"node_short_of_memory,omitempty"`
+
 	// These fields describe the last OOM kill: the victim and the process whose allocation
-	// triggered it. OOMNode is 1 if the node, not a cgroup, was out of memory.
+	// triggered it. OOMNode is 1 if the node was out of memory, or out of allocatable memory.
 	OOMVictimPID      *uint64  `json:"oom_victim_pid,omitempty"`
 	OOMVictimRSSBytes *float64 `json:"oom_victim_rss_bytes,omitempty"`
 	OOMTriggerPID     *uint64  `json:"oom_trigger_pid,omitempty"`
@@ -371,6 +377,8 @@ type CPUStarvation struct {
 	PeriodSeconds       *float64 `json:"period_seconds,omitempty"`
 	// Server is 1 if the container serves requests other than health checks.
 	Server *uint64 `json:"server,omitempty"`
+	// WaitIsHarmless is 1 if the threads wait for each other, and the container is no server with overloaded CPUs.
+	WaitIsHarmless *uint64 `json:"wait_is_harmless,omitempty"`
 	Contention
 }
 
@@ -407,6 +415,8 @@ type ContainerRestart struct {
 	Process           *Process `json:"process,omitempty"`
 	OOMVictimRSSBytes *float64 `json:"oom_victim_rss_bytes,omitempty"`
 	OOMNode           *uint64  `json:"oom_node,omitempty"` // 1: the node ran out of memory
+	// AtParentMemoryLimit is defined in MemoryPressure.
+	AtParentMemoryLimit *uint64 `json:"at_parent_memory_limit,omitempty"`
 
 	// ProbeTimeoutSeconds and ProbeFailures are the timeout and the failure threshold of the
 	// liveness probe. If StartupProbe is 1, they describe the startup probe instead. Both are nil

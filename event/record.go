@@ -134,6 +134,8 @@ type RecordedStep struct {
 	WaitedFor []RecordedNeighbour `json:"waited_for,omitempty" max:"8"`
 	// WaitedForGroups divides RunqueueWaitSeconds among groups of processes.
 	WaitedForGroups RecordedGroups `json:"waited_for_groups,omitzero"`
+	// WaitIsHarmless is defined in CPUStarvation.
+	WaitIsHarmless bool `json:"wait_is_harmless,omitempty"`
 
 	// MemoryStallSeconds is the time in which at least one thread stalled on memory ("some" in
 	// PSI). With cgroup v1, it is the time that threads spent in memory reclaim, summed over
@@ -142,6 +144,10 @@ type RecordedStep struct {
 	IOStallSeconds     *float64 `json:"io_stall_seconds,omitempty"` // from the "some" line of PSI
 	WorkingSetBytes    *float64 `json:"working_set_bytes,omitempty"`
 	OOMKills           *uint64  `json:"oom_kills,omitempty"`
+	RefaultedBytes     *float64 `json:"refaulted_bytes,omitempty"` // pages evicted and read again
+	// MemoryShortage says whose memory ran out in a stall or an OOM kill: container, parent or node. It is empty if
+	// that is unknown. See MemoryPressure.
+	MemoryShortage string `json:"memory_shortage,omitempty" is:"line" max:"63"`
 
 	SegmentsSent         *uint64 `json:"segments_sent,omitempty"` // TCP, including retransmits
 	TCPRetransmits       *uint64 `json:"tcp_retransmits,omitempty"`

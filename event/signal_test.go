@@ -188,7 +188,7 @@ func TestEveryFieldIsRead(t *testing.T) {
 			assert.Len(t, s.Values, reflect.TypeOf(*e).NumField()-1, "Head adds no values, and DropReasons adds one")
 		case *CPUStarvation:
 			assert.Equal(t, e.Contention, s.Contention)
-			assert.Equal(t, map[string]float64{"runqueue_wait_percent": 1, "period_seconds": 1, "server": 1}, s.Values)
+			assert.Equal(t, map[string]float64{"runqueue_wait_percent": 1, "period_seconds": 1, "server": 1, "wait_is_harmless": 1}, s.Values)
 		case *MemoryPressure:
 			assert.Len(t, s.Values, reflect.TypeOf(*e).NumField()-1)
 		case *ContainerRestart:

@@ -139,7 +139,7 @@ func (o *options) addOperatorFlags(app *kingpin.Application) {
 		app.Flag(name, help).Default(fmt.Sprint(*value)).Float64Var(value)
 	}
 	addShareFlag("whisper.threshold", "Report a container to the operator if it is throttled in at least this share of its CFS periods, 0 to 1. A server with delayed requests is reported at any share.", &o.whisper.CPU)
-	addShareFlag("whisper.starvation-threshold", "Report a container if, for 5 minutes, its threads spend at least this share of their runnable time (0 to 1) waiting for CPUs that other workloads use.", &o.whisper.Starvation)
+	addShareFlag("whisper.starvation-threshold", "Report a container if, for 5 minutes, its threads spend at least this share of their runnable time (0 to 1) waiting for busy CPUs.", &o.whisper.Starvation)
 	addShareFlag("whisper.memory-threshold", "Report a container if it waits for memory for at least this share of the time, 0 to 1. OOM kills are always reported.", &o.whisper.Memory)
 	addShareFlag("whisper.network-threshold", "Report a container if at least this share of its traffic, 0 to 1, is retransmitted, dropped at the accept queue, refused or dropped by the kernel.", &o.whisper.Network)
 

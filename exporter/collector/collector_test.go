@@ -89,6 +89,7 @@ func full(syscalls int) sampler.Container {
 	c.Saturated = new(false)
 	c.RareRequestDelaySeconds = new(0.45)
 	c.ThrottlingExplained = true
+	c.WaitIsHarmless = true
 	c.Security = &sampler.Security{}
 	c.ThrottledIdle = new(600 * time.Second)
 	for i, who := range []sampler.Neighbour{
@@ -272,6 +273,7 @@ func TestSeriesPerContainer(t *testing.T) {
 	snap.Containers[0].Saturated = nil
 	snap.Containers[0].RareRequestDelaySeconds = nil
 	snap.Containers[0].ThrottlingExplained = false
+	snap.Containers[0].WaitIsHarmless = false // only while threads mostly wait for each other
 	snap.Containers[0].Denied = &bpf.Histogram{}
 	snap.Containers[0].Reported = snap.Containers[0].Reported[:1] // the metrics API is queried only if enabled
 	series := strings.Count(scrape(t, set(snap, selection())), `container="cart"`)

@@ -47,7 +47,7 @@ func detailMetrics() []string {
 	return []string{
 		"cpu_burst_cores", "cpu_hierarchical_throttled_seconds_total",
 		"cpu_throttle_duration_seconds", "cpu_denied_period_seconds", "cpu_runqueue_wait_seconds", "request_duration_seconds",
-		"memory_usage_bytes", "memory_reported_bytes", "memory_page_faults_total",
+		"memory_reported_bytes", "memory_page_faults_total",
 	}
 }
 
@@ -60,7 +60,7 @@ func leanMetrics() []string {
 		"cpu_effective_throttled_periods_total", "cpu_effective_periods_total", "cpu_limit_inherited", "cpu_throttled_by_pod",
 		"cpu_usage_seconds_total", "cpu_request_cores", "cpu_limit_cores", "cpu_reported_cores", "cpu_reported_age_seconds",
 		"cpu_wait_by_seconds_total", "cpu_throttle_delay_lower_bound_seconds", "cpu_throttle_queue_seconds", "cpu_saturated",
-		"cpu_throttling_explained", "requests_rare_delay_seconds",
+		"cpu_throttling_explained", "requests_rare_delay_seconds", "cpu_wait_harmless",
 		"cpu_limit_needed_cores", "cpu_limit_untold_periods_total",
 		"cpu_recommended_limit_cores", "cpu_recommended_limit_is_step", "cpu_recommended_limit_by_phase_cores",
 		"memory_working_set_bytes", "memory_limit_bytes", "memory_events_total", "oom_kills_total",
@@ -84,8 +84,8 @@ func (r registration) newCollectorFor(p profile, m *families) update {
 			f.keeps = func(*Subject, float64, []string) bool { return false }
 		case name == "memory_events_total":
 			f.keeps = keepsMemoryEvent
-		case name == "memory_refaults_total":
-			f.keeps = keepsRefaults
+		case name == "memory_refaults_total", name == "memory_usage_bytes":
+			f.keeps = hasStalledOnMemory
 		case name == "pressure_seconds_total":
 			// The labels are resource and kind.
 			f.keeps = func(_ *Subject, _ float64, labels []string) bool { return labels[0] == "memory" && labels[1] == "some" }
@@ -104,9 +104,9 @@ func (r registration) newCollectorFor(p profile, m *families) update {
 	}
 }
 
-// keepsRefaults selects the containers that have stalled on memory, because the rules need refaults only to
-// judge a stall.
-func keepsRefaults(c *Subject, _ float64, _ []string) bool {
+// hasStalledOnMemory selects the containers that have stalled on memory, because the rules need the usage and
+// the refaults only to judge a stall.
+func hasStalledOnMemory(c *Subject, _ float64, _ []string) bool {
 	const minStall = time.Second // An alert needs 30 seconds.
 
 	if p := c.Memory.Pressure; p != nil && p.Memory.HasSome {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
+	"github.com/kernel-gossip/kernel-gossip/internal/shortage"
 )
 
 const (
@@ -16,6 +17,8 @@ const (
 	blockLength = 2 * time.Minute
 	// blockOverheadBytes is the size of a block without its steps.
 	blockOverheadBytes = 128
+	// harmlessWaitBit shares a byte with the scope of a memory shortage.
+	harmlessWaitBit = 1 << 6
 )
 
 // block holds consecutive steps. Each step takes about 15 to 40 bytes, because most counters are 0 and the
@@ -42,7 +45,7 @@ func resolutionOf(field int) float64 {
 	switch field {
 	case throttledTime, throttledIdle, cpuTime, waited, waitedForOwn, waitedForPods, waitedForSystem, memoryStall, ioStall:
 		return 1e-6
-	case workingSet:
+	case workingSet, refaulted:
 		return 4096
 	}
 	return 1
@@ -50,7 +53,7 @@ func resolutionOf(field int) float64 {
 
 // appendStep appends a step to the block. The encoding begins with the step's start and length in
 // µs. Two bit sets follow, which mark the measured fields and the nonzero fields. The nonzero
-// values, the requests and the neighbors come last.
+// values, the verdicts, the requests and the neighbors come last.
 func (b *block) appendStep(s *step) {
 	var nonzero uint64
 	var values [fields]uint64
@@ -69,6 +72,12 @@ func (b *block) appendStep(s *step) {
 	for ; nonzero > 0; nonzero &= nonzero - 1 { // clear the lowest bit
 		data = binary.AppendUvarint(data, values[bits.TrailingZeros64(nonzero)])
 	}
+
+	verdicts := uint64(s.shortage)
+	if s.waitIsHarmless {
+		verdicts |= harmlessWaitBit
+	}
+	data = binary.AppendUvarint(data, verdicts)
 
 	data = appendRequests(data, s.requests)
 	data = append(data, byte(len(s.neighborWaits)))
@@ -106,6 +115,10 @@ func (b *block) decodeSteps() iter.Seq[step] {
 				f := bits.TrailingZeros64(nonzero)
 				s.values[f] = float64(next()) * resolutionOf(f)
 			}
+
+			verdicts := next()
+			s.shortage = shortage.Scope(verdicts &^ harmlessWaitBit)
+			s.waitIsHarmless = verdicts&harmlessWaitBit != 0
 
 			s.requests = decodeRequests(next)
 			for range next() { // the number of neighbors

@@ -2,12 +2,14 @@ package record
 
 import (
 	"cmp"
+	"os"
 	"slices"
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
+	"github.com/kernel-gossip/kernel-gossip/internal/shortage"
 )
 
 // The recorded counters. Times are in seconds.
@@ -30,6 +32,7 @@ const (
 	waitedForOwn
 	waitedForPods
 	waitedForSystem
+	refaulted  // in bytes
 	workingSet // not a counter: the last value
 	fields
 )
@@ -41,6 +44,10 @@ const maxNeighbors = 8
 type counters struct {
 	values       [fields]float64
 	measuredBits uint32
+
+	// These are the sampler's latest verdicts.
+	stallShortage, killShortage shortage.Scope
+	waitIsHarmless              bool
 }
 
 func (c *counters) set(field int, v float64) {
@@ -49,6 +56,9 @@ func (c *counters) set(field int, v float64) {
 }
 
 func countersOf(s *sampler.Container) (c counters) {
+	c.stallShortage = s.Memory.Shortage
+	c.waitIsHarmless = s.WaitIsHarmless
+
 	if cpu := s.EffectiveCPU(); cpu != nil {
 		if cpu.HasUsage {
 			c.set(cpuTime, cpu.Usage.Seconds())
@@ -86,13 +96,18 @@ func countersOf(s *sampler.Container) (c counters) {
 
 	if m := s.Memory.Stat; m != nil {
 		c.set(workingSet, float64(m.WorkingSet))
+		if m.HasRefaults {
+			c.set(refaulted, float64(m.Refaults)*float64(os.Getpagesize()))
+		}
 	}
 
 	switch counts := s.Memory.Counts; {
 	case s.Memory.OOM != nil:
 		c.set(oomKills, float64(s.Memory.OOM.Count))
+		c.killShortage = s.Memory.OOM.Last.Shortage
 	case counts != nil && counts.Group.Known[cgroup.EventOOMKill]:
 		c.set(oomKills, float64(counts.Group.Count[cgroup.EventOOMKill]))
+		c.killShortage = s.Memory.Shortage
 	}
 
 	if n := s.Network; n != nil {
@@ -117,6 +132,9 @@ type step struct {
 	values        [fields]float64
 	neighborWaits []sampler.Culprit // the neighbors that ran while the container waited
 	requests      *event.RecordedRequests
+
+	shortage       shortage.Scope // of the last OOM kill, or else of the stalls
+	waitIsHarmless bool
 }
 
 func (s *step) end() time.Time { return s.start.Add(s.length) }
@@ -142,6 +160,14 @@ func (i *interval) stepUntil(at time.Time, last *counters) (step, bool) {
 		s.values[workingSet] = last.values[workingSet]
 	}
 
+	s.waitIsHarmless = last.waitIsHarmless
+	switch {
+	case s.values[oomKills] > 0:
+		s.shortage = last.killShortage
+	case s.values[memoryStall] > 0:
+		s.shortage = last.stallShortage
+	}
+
 	return s, true
 }
 
@@ -165,6 +191,14 @@ func (s *step) showsDelay() bool {
 
 // add merges a later step into s.
 func (s *step) add(next *step) {
+	s.waitIsHarmless = s.waitIsHarmless || next.waitIsHarmless
+	switch {
+	case next.values[oomKills] > 0:
+		s.shortage = next.shortage
+	case s.values[oomKills] == 0:
+		s.shortage = cmp.Or(next.shortage, s.shortage)
+	}
+
 	s.length = next.end().Sub(s.start)
 	for f := range s.values {
 		if f != workingSet {
@@ -219,6 +253,9 @@ func (s *step) toRecordedStep() event.RecordedStep {
 		IOStallSeconds:       number(ioStall),
 		WorkingSetBytes:      number(workingSet),
 		OOMKills:             count(oomKills),
+		RefaultedBytes:       number(refaulted),
+		MemoryShortage:       s.shortage.String(),
+		WaitIsHarmless:       s.waitIsHarmless,
 		SegmentsSent:         count(segments),
 		TCPRetransmits:       count(retransmits),
 		Connections:          count(connections),

@@ -8,6 +8,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/bpf"
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
 	"github.com/kernel-gossip/kernel-gossip/exporter/reported"
+	"github.com/kernel-gossip/kernel-gossip/internal/shortage"
 )
 
 // Memory holds a cgroup's memory and pressure values.
@@ -16,6 +17,8 @@ type Memory struct {
 	Counts   *cgroup.MemoryCounts
 	Pressure *cgroup.Pressure
 	Reclaim  *bpf.ReclaimStalls
+	// Shortage says whose memory was recently short. It explains stalls. Each OOM kill has its own scope.
+	Shortage shortage.Scope
 	// OOM counts the kills in all cgroups that had the container's name, so that the count survives a
 	// restart of the container.
 	OOM *bpf.OOMKills
@@ -67,6 +70,8 @@ func (s *Sampler) readMemory(st *state, now time.Time) {
 	memory := &st.out.Memory
 	if s.Memory && st.mayHaveAllocated && !s.maySkipMemoryFiles(st, now) {
 		st.mayHaveAllocated = false
+		reclaim := s.reclaimSinceRead(st)
+		earlierCounts := memory.Counts
 		st.reclaimsAtLastRead = s.reclaimStallsOf(st)
 
 		counts, err := s.Tree.MemoryCounts(g)
@@ -77,6 +82,8 @@ func (s *Sampler) readMemory(st *state, now time.Time) {
 		if err == nil && !ok {
 			memory.Stat = nil
 		}
+
+		s.judgeShortage(st, reclaim, earlierCounts)
 	}
 
 	// A task that waits for a disk uses no CPU, so the pressure of an idle group can keep growing.
@@ -148,6 +155,7 @@ func (s *Sampler) readKills() {
 		s.kills.addEntry(id, []uint64{k.Count}, s.Tree.Owner)
 		if st := s.ownerOf(id); st != nil && k.Last.At > st.lastKill.At {
 			st.lastKill = k.Last
+			st.lastKill.Shortage = s.judgeKill(st, cgroup.ID(id), k.Last)
 			s.Log.Warn("The OOM killer killed a process", "cgroup_id", uint64(st.out.Group.ID),
 				"victim", k.Last.Comm, "pid", k.Last.PID, "rss_bytes", k.Last.RSSBytes, "limit_bytes", k.Last.LimitBytes,
 				"scope", k.Last.Scope, "triggered_by", k.Last.TriggerComm, "trigger_pid", k.Last.TriggerPID)

@@ -52,6 +52,7 @@ type machine struct {
 	traced         []uint64
 	signals        map[uint64]bpf.Kill
 	memory         map[cgroup.ID]cgroup.MemoryStat
+	ancestorMemory map[string]cgroup.MemoryStat
 	counts         map[cgroup.ID]cgroup.MemoryCounts
 	pressure       map[cgroup.ID]cgroup.Pressure
 	fault          error
@@ -114,6 +115,9 @@ func (m *machine) Limit(g cgroup.Group) (cgroup.CPULimit, error) {
 func (m *machine) CPUs(cgroup.Group) (int, error) { return 4, nil }
 func (m *machine) Memory(g cgroup.Group) (cgroup.MemoryStat, bool, error) {
 	stat, ok := m.memory[g.ID]
+	if g.ID == 0 {
+		stat, ok = m.ancestorMemory[g.Path]
+	}
 	return stat, ok, m.fails[g.ID]
 }
 func (m *machine) MemoryCounts(g cgroup.Group) (cgroup.MemoryCounts, error) {

@@ -5,14 +5,18 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kernel-gossip/kernel-gossip/bpf"
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
+	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
+	"github.com/kernel-gossip/kernel-gossip/internal/shortage"
 )
 
 // killHold is how long the condition stays active after an OOM kill.
 const killHold = 5 * time.Minute
+
+// causeInterval is the least time after an event before another event reports a changed cause.
+const causeInterval = 30 * time.Second
 
 // memoryFollower reports a container whose tasks wait for memory or are OOM-killed.
 //
@@ -26,6 +30,14 @@ type memoryFollower struct {
 	hasBaseline bool   // whether the field kills holds an earlier count to compare with
 	killedAt    time.Time
 	recentKills uint64 // kills since the condition began
+
+	sentCause memoryCause // in the last event
+}
+
+// memoryCause holds the facts that decide the advice.
+type memoryCause struct {
+	scope           shortage.Scope
+	onlyUnusedCache bool
 }
 
 // memoryCounters holds cumulative counters.
@@ -83,7 +95,7 @@ func hasMemoryEvidence(c *sampler.Container) bool {
 
 // read returns the share of the time that was lost to memory stalls. A new OOM kill causes an event at any
 // share, and keeps the condition active for killHold.
-func (p *memoryFollower) read(now time.Time, c *sampler.Container, _ *condition) (result reading) {
+func (p *memoryFollower) read(now time.Time, c *sampler.Container, was *condition) (result reading) {
 	if hasMemoryEvidence(c) {
 		s := memoryCountersOf(&c.Memory)
 		p.trail.add(now, s)
@@ -93,6 +105,11 @@ func (p *memoryFollower) read(now time.Time, c *sampler.Container, _ *condition)
 
 		result.share = p.stalledShare()
 		result.forceEvent = p.countKills(now, &c.Memory)
+
+		keepsStalling := was.active && was.recoveredSince.IsZero() && p.recentKills == 0
+		if keepsStalling && now.Sub(was.sentAt) >= causeInterval {
+			result.forceEvent = p.findCause(&c.Memory) != p.sentCause
+		}
 	}
 
 	if !p.killedAt.IsZero() {
@@ -148,6 +165,26 @@ func oomKillsOf(m *sampler.Memory) (n uint64, ok bool) {
 	return 0, false
 }
 
+// findCause returns the cause of the last recent OOM kill, or else of the stalls.
+func (p *memoryFollower) findCause(m *sampler.Memory) memoryCause {
+	if p.recentKills > 0 && m.OOM != nil {
+		return memoryCause{scope: m.OOM.Last.Shortage}
+	}
+
+	var window event.MemoryPressure
+	p.addWindowValues(&window)
+	stall := evidence.Memory{
+		PeriodSeconds:   evidence.Optional(window.PeriodSeconds),
+		WorkingSetBytes: evidence.Optional(window.WorkingSetBytes),
+		RefaultedBytes:  evidence.Optional(window.RefaultedBytes),
+	}
+	if m.Stat != nil {
+		stall.LimitBytes = evidence.Measured(float64(m.Stat.Limit))
+	}
+
+	return memoryCause{scope: m.Shortage, onlyUnusedCache: stall.WithShortage(m.Shortage).EvictsOnlyUnusedCache()}
+}
+
 // event builds the MemoryPressure event. An event that resolves the condition also resets the count of OOM
 // kills.
 func (p *memoryFollower) event(head event.Head, c *sampler.Container) event.Event {
@@ -156,6 +193,11 @@ func (p *memoryFollower) event(head event.Head, c *sampler.Container) event.Even
 	if s := c.Memory.Stat; s != nil && s.Limit > 0 {
 		out.MemoryLimitBytes = new(float64(s.Limit))
 	}
+
+	p.sentCause = p.findCause(&c.Memory)
+	out.AtOwnMemoryLimit = oneIf(p.sentCause.scope == shortage.Container)
+	out.AtParentMemoryLimit = oneIf(p.sentCause.scope == shortage.Parent)
+	out.NodeShortOfMemory = oneIf(p.sentCause.scope == shortage.Node)
 
 	for _, u := range c.Reported {
 		if u.MemoryBytes != nil {
@@ -175,8 +217,11 @@ func (p *memoryFollower) event(head event.Head, c *sampler.Container) event.Even
 		out.OOMTriggerPID = &trigger
 		out.OOMVictimRSSBytes = new(float64(oom.Last.RSSBytes))
 		out.OOMLimitBytes = positiveOrNil(float64(oom.Last.LimitBytes))
-		if oom.Last.Scope == bpf.OOMNode {
-			out.OOMNode = new(uint64(1)) // 1 means true
+		out.OOMNode = out.NodeShortOfMemory
+
+		// A slow node may have read the cgroup's files before the runtime set the limit.
+		if out.MemoryLimitBytes == nil && oom.Last.Shortage == shortage.Container {
+			out.MemoryLimitBytes = out.OOMLimitBytes
 		}
 	}
 

@@ -13,6 +13,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
 	"github.com/kernel-gossip/kernel-gossip/exporter/reported"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
+	"github.com/kernel-gossip/kernel-gossip/internal/shortage"
 )
 
 func withMemory(m sampler.Memory) []sampler.Container {
@@ -135,4 +136,40 @@ func TestQueueKeepsTypesApart(t *testing.T) {
 	superseded, _ := q.put([]event.Event{throttledEvent("a", 1), event.MemoryPressure{Head: head}, event.MemoryPressure{Head: head}})
 	assert.Equal(t, 1, superseded)
 	assert.Equal(t, 2, q.len())
+}
+
+func TestMemoryReportsAChangedCause(t *testing.T) {
+	backupUntil := func(change func(*sampler.Memory)) func(int) []sampler.Container {
+		return func(s int) []sampler.Container {
+			m := sampler.Memory{Reclaim: reclaiming(0.2, s), Shortage: shortage.Container, Stat: &cgroup.MemoryStat{Limit: 100e6, HasRefaults: true}}
+			if s >= 60 {
+				change(&m)
+			}
+			return withMemory(m)
+		}
+	}
+
+	play(t, DefaultConfig(), []scenario{
+		{"no change", 100, backupUntil(func(*sampler.Memory) {}), []string{"10s active"}},
+		{"the node fills up", 100, backupUntil(func(m *sampler.Memory) { m.Shortage = shortage.Node }), []string{"10s active", "1m0s active"}},
+		{"it rereads files", 100, backupUntil(func(m *sampler.Memory) { m.Stat.Refaults = 1e6 }), []string{"10s active", "1m0s active"}},
+	})
+}
+
+func TestKillHasItsOwnScopeAndLimit(t *testing.T) {
+	killed := func(scope shortage.Scope) event.MemoryPressure {
+		_, events := observe(DefaultConfig(), 1, func(int) []sampler.Container {
+			kill := bpf.OOMKill{At: 1, LimitBytes: 100e6, Shortage: scope}
+			return withMemory(sampler.Memory{Shortage: shortage.Container, OOM: &bpf.OOMKills{Count: 1, Last: kill}})
+		})
+		require.Len(t, events, 1)
+		return events[0].(event.MemoryPressure)
+	}
+
+	assert.Equal(t, new(100e6), killed(shortage.Container).MemoryLimitBytes, "the cgroup's files were never read")
+
+	byNode := killed(shortage.Node)
+	assert.NotNil(t, byNode.OOMNode)
+	assert.Nil(t, byNode.AtOwnMemoryLimit)
+	assert.Nil(t, byNode.MemoryLimitBytes)
 }

@@ -6,17 +6,14 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
+	"github.com/kernel-gossip/kernel-gossip/internal/waiting"
 )
 
-const (
-	// minWaitPerSecond is the minimum run-queue wait that counts as starvation, in seconds per second.
-	minWaitPerSecond = 0.1
-	// starvationDelay is how long the waits must stay high before they are reported. It is normal for a
-	// node to be busy for a minute while it starts a workload.
-	starvationDelay = 5 * time.Minute
-)
+// starvationDelay is how long the waits must stay high before they are reported. It is normal for a
+// node to be busy for a minute while it starts a workload.
+const starvationDelay = 5 * time.Minute
 
-// starvationFollower reports a container whose threads wait for CPUs that other workloads use.
+// starvationFollower reports a container whose threads wait for busy CPUs.
 // Waits caused by the container's own limit do not count. If the waits caused by the limit
 // dominate, the cause is throttling rather than starvation.
 type starvationFollower struct {
@@ -26,6 +23,9 @@ type starvationFollower struct {
 	// windows old.
 	baseline, nextBaseline waitCounters
 	rotatedAt              time.Time
+
+	// isHarmless is the verdict on the latest sample with long waits. sentHarmless is the verdict in the last event.
+	isHarmless, sentHarmless bool
 }
 
 type waitCounters struct {
@@ -35,7 +35,7 @@ type waitCounters struct {
 
 // read returns the share of runnable time that the container waited for a busy CPU. The share is 0 if the
 // waits are short, or if the container's own limit causes more waiting.
-func (s *starvationFollower) read(now time.Time, c *sampler.Container, _ *condition) (result reading) {
+func (s *starvationFollower) read(now time.Time, c *sampler.Container, was *condition) (result reading) {
 	if c == nil || c.Throttling == nil || c.Group.Kind == cgroup.KindPod || !c.Group.Gone.IsZero() {
 		return result
 	}
@@ -45,10 +45,16 @@ func (s *starvationFollower) read(now time.Time, c *sampler.Container, _ *condit
 
 	t := c.Throttling
 	mostlyThrottled := t.Waited < t.WaitedThrottled
-	waitsNoticeably := t.Waited.Seconds() >= minWaitPerSecond*t.Window.Seconds()
+	waitsNoticeably := t.Waited.Seconds() >= waiting.MinSecondsPerSecond*t.Window.Seconds()
 	if waitsNoticeably && !mostlyThrottled {
 		result.share = waitShare(t)
 	}
+
+	// The sampler judges only long waits, so a finding that is ending keeps its verdict.
+	if waitsNoticeably && t.Waited >= t.Used {
+		s.isHarmless = c.WaitIsHarmless
+	}
+	result.forceEvent = was.active && s.isHarmless != s.sentHarmless
 
 	return result
 }
@@ -80,14 +86,16 @@ func waitShare(t *sampler.Throttling) float64 {
 func (s *starvationFollower) event(head event.Head, c *sampler.Container) event.Event {
 	window := s.throttling.Window.Seconds()
 	waitsSinceBaseline := c.Waiting(s.baseline.groups, s.baseline.culprits)
+	s.sentHarmless = s.isHarmless
 
 	out := event.CPUStarvation{
 		Head:                head,
 		RunqueueWaitPercent: 100 * waitShare(s.throttling),
 		PeriodSeconds:       &window,
+		WaitIsHarmless:      oneIf(s.isHarmless),
 		Contention:          waitsSinceBaseline,
 	}
-	if c.Latency != nil {
+	if c.IsServer() {
 		out.Server = new(uint64(1))
 	}
 

@@ -93,3 +93,15 @@ func TestStarvationSaysWhetherTheContainerIsAServer(t *testing.T) {
 		assert.Equal(t, want, events[0].(event.CPUStarvation).Server)
 	}
 }
+
+func TestStarvationReportsAChangedVerdictAtOnce(t *testing.T) {
+	_, events := observe(DefaultConfig(), 321, func(second int) []sampler.Container {
+		c := cart()
+		c.Throttling = &sampler.Throttling{Window: time.Minute, Waited: 30 * time.Second, Used: 10 * time.Second}
+		c.WaitIsHarmless = second < 320
+		return []sampler.Container{c}
+	})
+	require.Len(t, events, 2)
+	assert.NotNil(t, events[0].(event.CPUStarvation).WaitIsHarmless)
+	assert.Nil(t, events[1].(event.CPUStarvation).WaitIsHarmless)
+}

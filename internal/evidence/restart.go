@@ -31,6 +31,7 @@ type Restart struct {
 
 	OutOfMemory       Truth  `key:"out_of_memory"`
 	NodeOutOfMemory   Truth  `key:"oom_node"`
+	PodOutOfMemory    Truth  `key:"at_parent_memory_limit"`
 	SurvivedOOMKill   Truth  `key:"survived_oom_kill"`
 	OOMVictimRSSBytes Number `key:"oom_victim_rss_bytes"`
 	WorkingSetBytes   Number `key:"working_set_bytes"`

@@ -67,63 +67,14 @@ func (w Window) DiskWaitPercent() Number {
 
 // CPUWait is the evidence of a cpu_starvation finding. See event.CPUStarvation.
 type CPUWait struct {
-	Percent Number `key:"runqueue_wait_percent"`
-	Seconds Number `key:"runqueue_wait_seconds"` // summed over threads
-	Server  Truth  `key:"server"`
+	Percent  Number `key:"runqueue_wait_percent"`
+	Seconds  Number `key:"runqueue_wait_seconds"` // summed over threads
+	Server   Truth  `key:"server"`
+	Harmless Truth  `key:"wait_is_harmless"`
 }
 
 // DecodeCPUWait reads the values of a cpu_starvation finding.
 func DecodeCPUWait(values map[string]float64) CPUWait { return decodeFields[CPUWait](values) }
-
-// Memory is the evidence of a memory_pressure finding. See event.MemoryPressure.
-type Memory struct {
-	PeriodSeconds       Number `key:"period_seconds"`
-	SomePressurePercent Number `key:"some_pressure_percent"`
-	FullPressurePercent Number `key:"full_pressure_percent"`
-	ReclaimStallPercent Number `key:"reclaim_stall_percent"`
-	WorkingSetBytes     Number `key:"working_set_bytes"`
-	ReportedBytes       Number `key:"reported_memory_bytes"`
-	LimitBytes          Number `key:"memory_limit_bytes"`
-	RefaultedBytes      Number `key:"refaulted_bytes"`
-	GrowthBytesPerHour  Number `key:"growth_bytes_per_hour"`
-
-	OOMKills          Number `key:"oom_kills"`
-	OOMVictimPID      Number `key:"oom_victim_pid"`
-	OOMVictimRSSBytes Number `key:"oom_victim_rss_bytes"`
-	OOMTriggerPID     Number `key:"oom_trigger_pid"`
-	OOMLimitBytes     Number `key:"oom_limit_bytes"`
-	NodeOutOfMemory   Truth  `key:"oom_node"`
-}
-
-// DecodeMemory reads the values of a memory_pressure finding.
-func DecodeMemory(values map[string]float64) Memory { return decodeFields[Memory](values) }
-
-// StalledPercent returns the share of the time in which the container was stalled on memory. It
-// uses PSI if the kernel provides PSI for cgroups, and otherwise the time that threads spent in
-// reclaim.
-func (m Memory) StalledPercent() Number {
-	return m.SomePressurePercent.Else(m.ReclaimStallPercent).Clamp(0, 100)
-}
-
-// These thresholds match those of KernelGossipMemoryStalled.
-const (
-	// SmallWorkingSetRatio is the share of the memory limit below which a working set has ample room.
-	SmallWorkingSetRatio = 0.3
-	// FewRefaultsPerSecond is a rate of pages that is too low to explain a stall, even on a slow disk.
-	FewRefaultsPerSecond = 10
-
-	pageBytes = 4096
-)
-
-// EvictsOnlyUnusedCache reports whether reclaim only drops file data that the container does not read again,
-// as in a backup. Such data fills any limit, so the stalls show no lack of memory.
-func (m Memory) EvictsOnlyUnusedCache() bool {
-	hadKill := m.OOMKills.AtLeast(1) == Yes
-	hasRoom := m.WorkingSetBytes.Over(m.LimitBytes).AtLeast(SmallWorkingSetRatio) == No
-	rarelyRereads := m.RefaultedBytes.Over(m.PeriodSeconds).AtLeast(FewRefaultsPerSecond*pageBytes) == No
-
-	return hasRoom && rarelyRereads && !hadKill
-}
 
 // Network is the evidence of a network_issue finding. See event.NetworkIssue.
 type Network struct {

@@ -151,9 +151,9 @@ func (p *Problem) urgencyOrder() int {
 		return 1
 	case p.Type == Throttling && (p.Severity != advice.Info || impact.Matters(p.Impact)):
 		return 2
-	case p.Type == Memory:
+	case p.Type == Memory && p.Severity != advice.Info:
 		return 3
-	case p.Type == Waiting:
+	case p.Type == Waiting && p.Severity != advice.Info:
 		return 4
 	case p.Type == Connections: // The problems above can cause this problem.
 		return 5
@@ -303,11 +303,14 @@ func (s *Summary) describeThrottling(p Problem) string {
 // Headline says what a pod's finding is about.
 func Headline(k *v1alpha1.KernelWhisper) string {
 	e := &k.Spec.Evidence
-	switch kills := evidence.DecodeMemory(e.Values).OOMKills.Or(0); {
+	memory := evidence.DecodeMemory(e.Values)
+	memoryCause := memory.Shortage().Clause(k.Spec.CgroupPath == "")
+
+	switch kills := memory.OOMKills.Or(0); {
 	case kills == 1:
-		return "A process was killed because memory ran out"
+		return "A process was killed because " + memoryCause
 	case kills > 1:
-		return fmt.Sprintf("%.0f processes were killed because memory ran out", kills)
+		return fmt.Sprintf("%.0f processes were killed because %s", kills, memoryCause)
 	case k.Spec.SignalType != event.TypeContainerRestart && e.Process != nil && e.Process.Event != "":
 		return fmt.Sprintf("Suspicious action: %s by %s", e.Process.Event, cmp.Or(e.Process.Binary, e.Process.Comm, "an unknown process"))
 	case len(k.Spec.Insights) > 0:

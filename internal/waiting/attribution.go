@@ -23,6 +23,9 @@ const (
 	Mixed Group = "mixed"
 )
 
+// MinSecondsPerSecond is the least waiting that counts as starvation, summed over threads.
+const MinSecondsPerSecond = 0.1
+
 // Subject is the container that waited. Without a Container, it is the whole pod. A cgroup outside
 // pods has a CgroupPath.
 type Subject struct{ Namespace, Pod, Container, CgroupPath string }
@@ -88,6 +91,24 @@ func (a Attribution) Main() Group {
 		}
 	}
 	return Mixed
+}
+
+// WaitsForItself reports whether the container's own threads are the cause of the waiting. They must determine
+// the remedy while other pods cause no majority, or else be the largest known cause.
+func (a Attribution) WaitsForItself() bool {
+	needsFewerThreads := a.Remedy() == FewerThreads && a.Main() != Pods
+	isLargestKnownCause := a.percent[Own] > max(a.percent[Pods], a.percent[System])
+
+	return needsFewerThreads || isLargestKnownCause
+}
+
+// Overloads reports whether a container that waits for itself has work on its CPUs for most of the time. New work
+// then waits longer for earlier work than it runs. The container gets only a share of the CPUs during that time.
+func (a Attribution) Overloads(usedCores float64, cpus int) bool {
+	ownShare := a.percent[Own] / (a.percent[Own] + a.percent[Pods] + a.percent[System])
+	availableCores := ownShare * float64(cpus)
+
+	return usedCores > availableCores/2
 }
 
 // Culprit returns the one neighbor that caused most of the waiting, if there is such a neighbor.

@@ -37,6 +37,8 @@ type Cause struct {
 	PerSecond float64
 	Summary   string // a clause in which "it" is the pod
 	Advice
+
+	isHarmless bool // the delay shows no lack of CPU or memory
 }
 
 // Sentence describes the cause in a sentence. The argument is the sentence's subject, such as a
@@ -48,8 +50,14 @@ func (c *Cause) Sentence(subject string) string {
 		what = "was throttled"
 	case ByNeighbour, ByItself:
 		what = "was starved of CPU"
+		if c.isHarmless {
+			what = "ran more threads than there are CPUs"
+		}
 	case ByMemory:
 		what = "was short of memory"
+		if c.isHarmless {
+			what = "evicted file cache that it did not read again"
+		}
 	case ByDisk:
 		what = "was delayed by I/O"
 	}
@@ -111,7 +119,7 @@ func blameWaiting(f Finding, w evidence.Window, isThrottled bool) *Cause {
 
 	name := ByNeighbour
 	causes := f.Waiting()
-	if causes.Main() == waiting.Own {
+	if causes.Main() == waiting.Own || w.CPUWait.Harmless == evidence.Yes {
 		name = ByItself
 	}
 
@@ -122,10 +130,11 @@ func blameWaiting(f Finding, w evidence.Window, isThrottled bool) *Cause {
 
 	summary := fmt.Sprintf("it waited for a CPU for %.0f ms of each second", 1000*perSecond)
 	return &Cause{
-		Name:      name,
-		PerSecond: perSecond,
-		Summary:   joinSentences(summary, causes.Sentence()),
-		Advice:    adviseOnStarvation(f),
+		Name:       name,
+		PerSecond:  perSecond,
+		Summary:    joinSentences(summary, causes.Sentence()),
+		Advice:     adviseOnStarvation(f),
+		isHarmless: w.CPUWait.Harmless == evidence.Yes,
 	}
 }
 
@@ -139,7 +148,7 @@ func blameMemory(f Finding, w evidence.Window) *Cause {
 
 	if stalledPercent := w.Memory.SomePressurePercent.Or(0); stalledPercent >= minMemoryStall {
 		summary := fmt.Sprintf("it waited for memory for %.0f ms of each second", 10*stalledPercent)
-		return &Cause{Name: ByMemory, PerSecond: stalledPercent / 100, Summary: summary, Advice: adviseOnMemory(f)}
+		return &Cause{Name: ByMemory, PerSecond: stalledPercent / 100, Summary: summary, Advice: adviseOnMemory(f), isHarmless: w.Memory.EvictsOnlyUnusedCache()}
 	}
 
 	return nil

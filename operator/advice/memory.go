@@ -6,6 +6,7 @@ import (
 	"math"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
+	"github.com/kernel-gossip/kernel-gossip/internal/shortage"
 )
 
 // Actions on memory.
@@ -37,6 +38,8 @@ func adviseOnMemory(f Finding) Advice {
 	kills := orZero(m.OOMKills)
 	limit := orZero(m.LimitBytes)
 	usedBytes := cmp.Or(orZero(m.ReportedBytes), orZero(m.WorkingSetBytes)) // Prefer the cluster's metrics to the kernel's value.
+	inPod := f.CgroupPath == ""
+	cause := m.Shortage().Clause(inPod)
 
 	a := Advice{Severity: Info}
 	if limit > 0 && usedBytes > 0 {
@@ -46,12 +49,16 @@ func adviseOnMemory(f Finding) Advice {
 	}
 
 	if known && m.EvictsOnlyUnusedCache() {
-		a.Insights = []string{fmt.Sprintf("The container spent %.1f%% of the time evicting cached files that it did not read again. Its working set is far below the limit", stalledPercent)}
+		a.Insights = []string{fmt.Sprintf("The container spent %.1f%% of the time evicting cached files that it did not read again. Its working set fits within the limit", stalledPercent)}
 		return a
 	}
 
 	if known {
-		a.Insights = append(a.Insights, fmt.Sprintf("Memory pressure detected: stalled %.1f%% of the time while reclaiming memory", stalledPercent))
+		line := fmt.Sprintf("Memory pressure detected: stalled %.1f%% of the time while reclaiming memory", stalledPercent)
+		if kills == 0 && m.Shortage() != shortage.Unknown {
+			line += ", because " + cause
+		}
+		a.Insights = append(a.Insights, line)
 		if p := a.ReportedPercentOfLimit; p != nil && stalledPercent >= warningStallPercent {
 			a.Insights = append(a.Insights, fmt.Sprintf("Reported usage is %.0f%% of the limit, but the container spent %.0f%% of the time reclaiming memory", *p, stalledPercent))
 		}
@@ -66,7 +73,7 @@ func adviseOnMemory(f Finding) Advice {
 	}
 
 	if kills > 0 {
-		a.Insights = append(a.Insights, describeOOMKills(m, kills))
+		a.Insights = append(a.Insights, describeOOMKills(m, kills, cause))
 	}
 	if refaulted := orZero(m.RefaultedBytes); refaulted >= mebibyte {
 		line := fmt.Sprintf("%s of pages were evicted while in use and had to be read again", formatBytes(refaulted))
@@ -79,24 +86,42 @@ func adviseOnMemory(f Finding) Advice {
 		return listValues("Memory pressure", f.Evidence.Values)
 	}
 
-	a.addMemoryFixes(m)
+	a.addMemoryFixes(m, inPod)
 	return a
 }
 
-// addMemoryFixes adds the recommendations against memory pressure, and an insight if the memory leaks.
-func (a *Advice) addMemoryFixes(m evidence.Memory) {
+// addMemoryFixes adds the recommendations for whoever ran out of memory.
+func (a *Advice) addMemoryFixes(m evidence.Memory, inPod bool) {
+	scope := m.Shortage()
+
+	var fix string
+	switch {
+	case scope == shortage.Node:
+		fix = "Requests decide how many pods share a node and which are killed first (oom_score_adj). Request what the pods really use, or spread them."
+	case scope == shortage.Parent && inPod:
+		fix = "The pod's containers and memory-backed volumes share that limit. Raise it, or reduce their usage."
+	case scope == shortage.Parent:
+		fix = "Raise that limit, for example with MemoryMax of the systemd slice, or reduce the usage of the cgroups that share it."
+	default:
+		a.addContainerMemoryFixes(m)
+		return
+	}
+
+	a.Recommendations = append(a.Recommendations, Recommendation{
+		Action:     ReviewResourceRequests,
+		Confidence: Medium,
+		Reason:     fmt.Sprintf("The container's own limit is not the cause, because %s. %s", scope.Clause(inPod), fix),
+	})
+}
+
+// addContainerMemoryFixes adds the recommendations about the container itself, and an insight if its memory leaks.
+func (a *Advice) addContainerMemoryFixes(m evidence.Memory) {
 	kills := orZero(m.OOMKills)
 	growth := orZero(m.GrowthBytesPerHour)
 	limit := orZero(m.LimitBytes)
+	atOwnLimit := m.Shortage() == shortage.Container
 
 	switch {
-	case m.NodeOutOfMemory == evidence.Yes:
-		a.Recommendations = append(a.Recommendations, Recommendation{
-			Action:     ReviewResourceRequests,
-			Confidence: Medium,
-			Reason:     "The node ran out of memory; the container did not reach its own limit. Requests decide how many pods share a node and which are killed first (oom_score_adj). Request what the pods really use, or spread them.",
-		})
-		return
 	case growth > 0:
 		a.Insights = append(a.Insights, fmt.Sprintf("The working set grows steadily, by %s per hour", formatBytes(growth)))
 		a.Recommendations = append(a.Recommendations, Recommendation{
@@ -104,22 +129,18 @@ func (a *Advice) addMemoryFixes(m evidence.Memory) {
 			Confidence: Medium,
 			Reason:     fmt.Sprintf("The working set grew steadily by %s per hour, so a higher limit would only delay the next OOM kill. Check heap profiles, unbounded caches, and files on tmpfs.", formatBytes(growth)),
 		})
-	case limit > 0:
+	case limit > 0 && atOwnLimit:
 		a.Recommendations = append(a.Recommendations, increaseMemory(m, limit, kills))
 	default:
-		a.Recommendations = append(a.Recommendations, Recommendation{
-			Action:     IncreaseMemoryLimits,
-			Confidence: Low,
-			Reason: "No value can be recommended, because the current limit is unknown. The effective limit may be the limit " +
-				"of a parent cgroup, or the node's memory.",
-		})
+		a.Recommendations = append(a.Recommendations, recommendFindingShortage(m, limit, kills))
+		return
 	}
 
 	// Consider the OOM victim too, because its memory is not part of the working set after the
 	// kill.
 	peak := max(orZero(m.WorkingSetBytes), orZero(m.OOMVictimRSSBytes))
-	if kills > 0 && peak > 0 {
-		peak = max(peak, limit) // the container had reached its limit
+	if kills > 0 && peak > 0 && atOwnLimit {
+		peak = max(peak, limit)
 	}
 	if peak > 0 {
 		a.Recommendations = append(a.Recommendations, Recommendation{
@@ -131,20 +152,35 @@ func (a *Advice) addMemoryFixes(m evidence.Memory) {
 	}
 }
 
+// recommendFindingShortage has no value and no command, because a higher limit could make a full node worse.
+func recommendFindingShortage(m evidence.Memory, limit, kills float64) Recommendation {
+	check := "If the container reached a memory limit of its own, raise that limit."
+	if limit > 0 {
+		check = fmt.Sprintf("If the container's usage, including file cache, reached its limit of %s, raise that limit to %s.",
+			formatBytes(limit), increaseMemory(m, limit, kills).SuggestedValue)
+	}
+
+	return Recommendation{
+		Action:     ReviewResourceRequests,
+		Confidence: Low,
+		Reason:     "It is unknown whether the container, its pod or the node ran out of memory. " + check + " Otherwise, check the requests of the node's pods.",
+	}
+}
+
 // orZero returns 0 for an unknown or negative value.
 func orZero(n evidence.Number) float64 { return max(0, n.Or(0)) }
 
-func describeOOMKills(m evidence.Memory, kills float64) string {
-	line := "The kernel killed a process because memory ran out"
+func describeOOMKills(m evidence.Memory, kills float64, cause string) string {
+	line := "The kernel killed a process because " + cause
 	last := ". The process"
 	if kills > 1 {
-		line = fmt.Sprintf("The kernel killed %.0f processes because memory ran out", kills)
+		line = fmt.Sprintf("The kernel killed %.0f processes because %s", kills, cause)
 		last = ". The last process"
 	}
 
 	if rss := orZero(m.OOMVictimRSSBytes); rss > 0 {
 		line += last + " used " + formatBytes(rss)
-		if limit := orZero(m.OOMLimitBytes); limit > 0 {
+		if limit := orZero(m.OOMLimitBytes); limit > 0 && m.Shortage() != shortage.Node {
 			line += " under a limit of " + formatBytes(limit)
 		}
 

@@ -13,10 +13,10 @@ func TestMemoryStalledBelowItsLimit(t *testing.T) {
 	a := adviceOnValues(event.TypeMemoryPressure, map[string]float64{
 		"some_pressure_percent": 34, "full_pressure_percent": 20, "period_seconds": 60,
 		"reported_memory_bytes": 61 * mebibyte, "working_set_bytes": 80 * mebibyte, "memory_limit_bytes": 100 * mebibyte,
-		"refaulted_bytes": 40 * mebibyte, "oom_kills": 0,
+		"refaulted_bytes": 40 * mebibyte, "oom_kills": 0, "at_own_memory_limit": 1,
 	})
 	assert.Equal(t, []string{
-		"Memory pressure detected: stalled 34.0% of the time while reclaiming memory",
+		"Memory pressure detected: stalled 34.0% of the time while reclaiming memory, because the container reached its memory limit",
 		"Reported usage is 61% of the limit, but the container spent 34% of the time reclaiming memory",
 		"40 MiB of pages were evicted while in use and had to be read again, in 60 s",
 	}, a.Insights)
@@ -34,22 +34,25 @@ func TestBackupIsNotShortOfMemory(t *testing.T) {
 		change  func(values map[string]float64)
 		isShort bool
 	}{
-		"a backup":             {func(map[string]float64) {}, false},
-		"pages are read again": {func(v map[string]float64) { v["refaulted_bytes"] = 40 * mebibyte }, true},
-		"unknown refaults":     {func(v map[string]float64) { delete(v, "refaulted_bytes") }, true},
-		"a large working set":  {func(v map[string]float64) { v["working_set_bytes"] = 90 * mebibyte }, true},
-		"no limit":             {func(v map[string]float64) { delete(v, "memory_limit_bytes") }, true},
-		"an OOM kill":          {func(v map[string]float64) { v["oom_kills"] = 1 }, true},
+		"a backup":                 {func(map[string]float64) {}, false},
+		"pages are read again":     {func(v map[string]float64) { v["refaulted_bytes"] = 40 * mebibyte }, true},
+		"unknown refaults":         {func(v map[string]float64) { delete(v, "refaulted_bytes") }, true},
+		"a large working set":      {func(v map[string]float64) { v["working_set_bytes"] = 120 * mebibyte }, true},
+		"a heap of half the limit": {func(v map[string]float64) { v["working_set_bytes"] = 64 * mebibyte }, false},
+		"below its limit":          {func(v map[string]float64) { delete(v, "at_own_memory_limit") }, true},
+		"a full node":              {func(v map[string]float64) { v["node_short_of_memory"] = 1 }, true},
+		"no limit":                 {func(v map[string]float64) { delete(v, "memory_limit_bytes") }, true},
+		"an OOM kill":              {func(v map[string]float64) { v["oom_kills"] = 1 }, true},
 	} {
 		values := map[string]float64{
 			"some_pressure_percent": 17, "period_seconds": 60, "refaulted_bytes": 70_000,
-			"working_set_bytes": 3 * mebibyte, "memory_limit_bytes": 128 * mebibyte,
+			"working_set_bytes": 3 * mebibyte, "memory_limit_bytes": 128 * mebibyte, "at_own_memory_limit": 1,
 		}
 		c.change(values)
 
 		a := adviceOnValues(event.TypeMemoryPressure, values)
 		assert.Equal(t, c.isShort, a.Severity != Info, name)
-		assert.Equal(t, c.isShort, find(a, IncreaseMemoryLimits) != nil, name)
+		assert.Equal(t, c.isShort, len(a.Recommendations) > 0, name)
 	}
 }
 
@@ -59,7 +62,7 @@ func TestMemoryKill(t *testing.T) {
 		"memory_limit_bytes": 100 * mebibyte, "working_set_bytes": 40 * mebibyte,
 	}
 	a := adviceOnValues(event.TypeMemoryPressure, values)
-	assert.Equal(t, []string{"The kernel killed a process because memory ran out. The process used 99 MiB under a limit of 100 MiB (pid 7, triggered by pid 8)"}, a.Insights)
+	assert.Equal(t, []string{"The kernel killed a process because the container reached its memory limit. The process used 99 MiB under a limit of 100 MiB (pid 7, triggered by pid 8)"}, a.Insights)
 	assert.Equal(t, Critical, a.Severity)
 	r := find(a, IncreaseMemoryLimits)
 	require.NotNil(t, r)
@@ -67,12 +70,12 @@ func TestMemoryKill(t *testing.T) {
 	assert.Equal(t, Low, r.Confidence)
 	assert.Equal(t, "112Mi", find(a, ReviewResourceRequests).SuggestedValue, "the request covers the usage before the kill")
 
-	child := adviceOnValues(event.TypeMemoryPressure, map[string]float64{"oom_kills": 1, "oom_victim_rss_bytes": 5 * mebibyte, "memory_limit_bytes": 128 * mebibyte})
+	child := adviceOnValues(event.TypeMemoryPressure, map[string]float64{"oom_kills": 1, "oom_victim_rss_bytes": 5 * mebibyte, "memory_limit_bytes": 128 * mebibyte, "at_own_memory_limit": 1})
 	assert.Equal(t, "128Mi", find(child, ReviewResourceRequests).SuggestedValue, "the container reached its limit, however small the victim was")
 
 	values["growth_bytes_per_hour"], values["oom_kills"] = 360*mebibyte, 3
 	a = adviceOnValues(event.TypeMemoryPressure, values)
-	assert.Contains(t, a.Insights[0], "killed 3 processes because memory ran out. The last process used 99 MiB")
+	assert.Contains(t, a.Insights[0], "killed 3 processes because the container reached its memory limit. The last process used 99 MiB")
 	assert.Contains(t, a.Insights, "The working set grows steadily, by 360 MiB per hour")
 	assert.NotNil(t, find(a, FindMemoryLeak))
 	assert.Nil(t, find(a, IncreaseMemoryLimits), "a higher limit does not fix a leak")
@@ -105,9 +108,27 @@ func TestMemoryStepIsBounded(t *testing.T) {
 
 func TestMemoryWithIncompleteEvidence(t *testing.T) {
 	a := adviceOnValues(event.TypeMemoryPressure, map[string]float64{"some_pressure_percent": 20})
-	r := find(a, IncreaseMemoryLimits)
+	r := find(a, ReviewResourceRequests)
 	require.NotNil(t, r)
 	assert.Empty(t, r.SuggestedValue, "no number without a limit")
 	assert.Equal(t, "1088Mi", memoryQuantity(1025*mebibyte))
 	assert.Equal(t, []string{"2.0 GiB", "3 MiB", "4 KiB"}, []string{formatBytes(2 * gibibyte), formatBytes(3 * mebibyte), formatBytes(4096)})
+}
+
+func TestOnlyTheContainersOwnLimitIsRaised(t *testing.T) {
+	for verdict, want := range map[string]string{
+		"at_own_memory_limit":    "The container needed more than its limit",
+		"at_parent_memory_limit": "reached its memory limit",
+		"node_short_of_memory":   "the node ran out of memory",
+		"no_verdict":             "It is unknown whether",
+	} {
+		for _, harm := range []string{"oom_kills", "some_pressure_percent"} {
+			a := adviceOnValues(event.TypeMemoryPressure, map[string]float64{
+				verdict: 1, harm: 70, "working_set_bytes": 128 * mebibyte, "memory_limit_bytes": 256 * mebibyte,
+			})
+			assert.Equal(t, Critical, a.Severity, verdict)
+			assert.Contains(t, a.Recommendations[0].Reason, want)
+			assert.Equal(t, verdict == "at_own_memory_limit", find(a, IncreaseMemoryLimits) != nil, verdict)
+		}
+	}
 }

@@ -141,9 +141,12 @@ func describeFailedStart(r evidence.Restart, p *v1alpha1.Process) string {
 
 func describeOOMKill(r evidence.Restart, victim *v1alpha1.Process) string {
 	text := "Killed for lack of memory"
-	if r.NodeOutOfMemory == evidence.Yes {
+	switch limit, hasLimit := r.MemoryLimitBytes.Positive(); {
+	case r.NodeOutOfMemory == evidence.Yes:
 		text = "Killed because the node ran out of memory"
-	} else if limit, ok := r.MemoryLimitBytes.Positive(); ok {
+	case r.PodOutOfMemory == evidence.Yes:
+		text = "Killed because the pod reached its memory limit"
+	case hasLimit:
 		text += ", at a limit of " + formatBytes(limit)
 	}
 

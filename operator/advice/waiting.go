@@ -20,7 +20,8 @@ const (
 
 // adviseOnStarvation returns the advice for a container that waits for a CPU.
 func adviseOnStarvation(f Finding) Advice {
-	wait := evidence.DecodeCPUWait(f.Evidence.Values).Percent.Or(0)
+	w := evidence.DecodeCPUWait(f.Evidence.Values)
+	wait := w.Percent.Or(0)
 	causes := f.Waiting()
 	a := Advice{Severity: Info, Insights: []string{describeWaiting(wait)}, Recommendations: recommendAgainstWaiting(causes)}
 	if causes.Measured() {
@@ -28,6 +29,13 @@ func adviseOnStarvation(f Finding) Advice {
 	}
 
 	switch {
+	case w.Harmless == evidence.Yes:
+		a.Insights[0] = fmt.Sprintf("Threads waited for a CPU %.1f%% of the time that they were runnable, largely for each other", wait)
+		a.Recommendations = []Recommendation{{
+			Action:     ReduceParallelism,
+			Confidence: Low,
+			Reason:     "The container runs more threads at once than there are CPUs. If its work finishes in time, no action is needed. Otherwise, run fewer threads, or use a node with more CPUs.",
+		}}
 	case wait >= criticalPercent:
 		a.Severity = Critical
 		a.Insights = append(a.Insights, starvationInsight)

@@ -8,6 +8,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/shortage"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
@@ -74,7 +75,11 @@ func setColumns(w *v1alpha1.KernelWhisper) {
 	}
 
 	memory := evidence.DecodeMemory(e.Values)
-	if limit := cmp.Or(memory.LimitBytes.Or(0), memory.OOMLimitBytes.Or(0)); limit > 0 {
+	limit := memory.LimitBytes.Or(0)
+	if memory.Shortage() != shortage.Node {
+		limit = cmp.Or(limit, memory.OOMLimitBytes.Or(0))
+	}
+	if limit > 0 {
 		w.Status.Columns.Limit = fmt.Sprintf("%.0fMi", limit/(1<<20))
 	}
 

@@ -331,7 +331,7 @@ func TestCommandForAPod(t *testing.T) {
 func TestNoLowerMemoryRequestIsRecommendedForAPod(t *testing.T) {
 	memory := throttled(noon())
 	memory.Type, memory.CPU = event.TypeMemoryPressure, nil
-	memory.Values = map[string]float64{"some_pressure_percent": 30, "working_set_bytes": 100 << 20, "memory_limit_bytes": 1 << 30}
+	memory.Values = map[string]float64{"some_pressure_percent": 30, "working_set_bytes": 100 << 20, "memory_limit_bytes": 1 << 30, "at_own_memory_limit": 1}
 	cpu := throttled(noon())
 	cpu.CPU.ActualCPUUsage = new(0.05)
 	for _, s := range []event.Signal{memory, cpu} {

@@ -66,6 +66,10 @@ func TestAnswers(t *testing.T) {
 			"web-0 was starved of CPU: it waited for a CPU for 400 ms of each second. Most of the waiting (75%) was caused by processes outside the namespace."},
 		"own threads": {func(s *event.RecordedStep) { taken(s, "shop/web-0/app") }, []string{advice.ByItself},
 			"web-0 was starved of CPU: it waited for a CPU for 400 ms of each second. Most of the waiting (75%) was caused by its own threads."},
+		"own threads, without harm": {func(s *event.RecordedStep) {
+			taken(s, "shop/web-0/app")
+			s.WaitIsHarmless = true
+		}, []string{advice.ByItself}, "web-0 ran more threads than there are CPUs: it waited for a CPU for 400 ms of each second. Most of the waiting (75%) was caused by its own threads."},
 		"disk": {func(s *event.RecordedStep) { s.IOStallSeconds = new(0.34) }, []string{advice.ByDisk}, "web-0 was delayed by I/O: it waited for a disk for 340 ms of each second."},
 		"memory, and reading it back": {func(s *event.RecordedStep) { s.MemoryStallSeconds, s.IOStallSeconds = new(0.3), new(0.35) }, []string{advice.ByMemory},
 			"web-0 was short of memory: it waited for memory for 300 ms of each second."},

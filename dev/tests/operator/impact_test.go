@@ -85,7 +85,7 @@ func (m mixedWorkload) report(t *testing.T, o *process, p *corev1.Pod) {
 		o.send(t, e)
 	}
 	if m.name == "leaky" {
-		o.send(t, event.MemoryPressure{Head: head(event.TypeMemoryPressure, "app"), OOMKills: new(uint64(1)), MemoryLimitBytes: new(float64(64 << 20))})
+		o.send(t, event.MemoryPressure{Head: head(event.TypeMemoryPressure, "app"), OOMKills: new(uint64(1)), MemoryLimitBytes: new(float64(64 << 20)), AtOwnMemoryLimit: new(uint64(1))})
 	}
 	if m.throttledPercent == 0 {
 		return

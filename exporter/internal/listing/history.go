@@ -1,10 +1,14 @@
 package listing
 
 import (
+	"os"
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
+	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/shortage"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/rules"
 )
@@ -21,10 +25,12 @@ type counters struct {
 	group                       cgroup.ID
 	stalled                     time.Duration
 	oomKills, accepted, dropped uint64
+	memory                      *cgroup.MemoryStat
+	shortage                    shortage.Scope
 }
 
 func readCounters(c *sampler.Container, now time.Time) counters {
-	n := counters{at: now, group: c.Group.ID}
+	n := counters{at: now, group: c.Group.ID, memory: c.Memory.Stat, shortage: c.Memory.Shortage}
 	if c.Network != nil {
 		n.accepted = c.Network.Connections
 		n.dropped = c.Network.AcceptOverflows
@@ -82,7 +88,27 @@ func (h *history) impactOfMemory() *v1alpha1.Impact {
 	}
 
 	stalled := h.latest.stalled - h.baseline.stalled
-	return impactIfAbove(v1alpha1.ImpactStalled, stalled.Seconds()/h.span().Seconds(), rules.StalledRatio)
+	found := impactIfAbove(v1alpha1.ImpactStalled, stalled.Seconds()/h.span().Seconds(), rules.StalledRatio)
+	if found != nil && h.evictsOnlyUnusedCache() {
+		return impact.None()
+	}
+	return found
+}
+
+func (h *history) evictsOnlyUnusedCache() bool {
+	first := h.baseline.memory
+	last := h.latest.memory
+	if first == nil || last == nil || !last.HasRefaults {
+		return false
+	}
+
+	stall := evidence.Memory{
+		PeriodSeconds:   evidence.Measured(h.span().Seconds()),
+		WorkingSetBytes: evidence.Measured(float64(last.WorkingSet)),
+		LimitBytes:      evidence.Measured(float64(last.Limit)),
+		RefaultedBytes:  evidence.Measured(float64(last.Refaults-first.Refaults) * float64(os.Getpagesize())),
+	}
+	return stall.WithShortage(h.latest.shortage).EvictsOnlyUnusedCache()
 }
 
 func (h *history) impactOfNetwork() *v1alpha1.Impact {

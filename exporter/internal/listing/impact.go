@@ -48,7 +48,11 @@ func impactOfWaiting(c *sampler.Container) *v1alpha1.Impact {
 	}
 
 	found := impactIfAbove(v1alpha1.ImpactStalled, t.Waited.Seconds()/(t.Waited+t.Used).Seconds(), rules.StarvedRatio)
-	mayWait := c.Workload != nil && owner.NewRef(c.Namespace, c.Workload.Kind, c.Workload.Name).MayWait(c.Latency != nil)
+	if found != nil && c.WaitIsHarmless {
+		return impact.None()
+	}
+
+	mayWait := c.Workload != nil && owner.NewRef(c.Namespace, c.Workload.Kind, c.Workload.Name).MayWait(c.IsServer())
 	if found != nil && mayWait {
 		return &v1alpha1.Impact{Type: v1alpha1.ImpactSlowerBatch}
 	}

@@ -1,0 +1,32 @@
+package record
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/kernel-gossip/kernel-gossip/bpf"
+	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
+	"github.com/kernel-gossip/kernel-gossip/internal/shortage"
+)
+
+func TestStepsKeepTheVerdicts(t *testing.T) {
+	r := New("node-1")
+	record(r, 0, 21, func(s int) []sampler.Container {
+		c := limited(7, s)
+		c.WaitIsHarmless = s <= 10
+		c.Memory.Shortage = shortage.Container
+		c.Memory.Reclaim = &bpf.ReclaimStalls{Memcg: bpf.Histogram{Sum: time.Duration(s) * time.Second}}
+		if s >= 15 {
+			c.Memory.OOM = &bpf.OOMKills{Count: 1, Last: bpf.OOMKill{Shortage: shortage.Node}}
+		}
+		return one(c)
+	})
+
+	steps := r.Record(Query{Namespace: "shop", Pod: "cart-1"}).Containers[0].Steps
+	assert.True(t, steps[0].WaitIsHarmless)
+	assert.False(t, steps[1].WaitIsHarmless)
+	assert.Equal(t, "container", steps[0].MemoryShortage)
+	assert.Equal(t, "node", steps[1].MemoryShortage, "an OOM kill outweighs later stalls")
+}

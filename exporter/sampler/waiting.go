@@ -1,0 +1,83 @@
+package sampler
+
+import (
+	"math"
+	"time"
+
+	"github.com/kernel-gossip/kernel-gossip/bpf"
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/waiting"
+)
+
+const (
+	// waitDecay is the time constant of recentWaits. It spans several bursts of a periodic load.
+	waitDecay = 2 * time.Minute
+	// harmlessHold bridges a moment in which a neighbor runs too. It is shorter than the delay of any warning.
+	harmlessHold = 3 * time.Minute
+)
+
+// recentWaits holds the sums from which a container's waiting for a CPU is judged. The sums decay exponentially.
+type recentWaits struct {
+	last      WaitGroups
+	sampledAt time.Duration
+
+	waitSeconds float64
+	groups      event.RecordedGroups
+
+	// overloadsCPUs reports that the container's own threads keep a queue on its CPUs.
+	overloadsCPUs bool
+	harmlessUntil time.Duration
+}
+
+// judgeWaits decides for each container whether its waiting for a CPU is harmless.
+func (s *Sampler) judgeWaits() {
+	canTraceRequests := s.isAttached(bpf.ProbeRequests)
+	for _, st := range s.groups {
+		c := &st.out
+		if c.Trailing != nil && c.Trailing.Window > 0 {
+			st.recentWaits.add(c.WaitedForGroups, s.elapsed)
+			st.recentWaits.judge(c, canTraceRequests, s.elapsed)
+		}
+		c.WaitIsHarmless = s.elapsed < st.recentWaits.harmlessUntil
+	}
+}
+
+func (w *recentWaits) add(current WaitGroups, now time.Duration) {
+	fade := math.Exp(-(now - w.sampledAt).Seconds() / waitDecay.Seconds())
+
+	w.waitSeconds = fade*w.waitSeconds + (current.total() - w.last.total()).Seconds()
+	w.groups.OwnSeconds = fade*w.groups.OwnSeconds + (current.Own - w.last.Own).Seconds()
+	w.groups.PodsSeconds = fade*w.groups.PodsSeconds + (current.Pods - w.last.Pods).Seconds()
+	w.groups.SystemSeconds = fade*w.groups.SystemSeconds + (current.System - w.last.System).Seconds()
+
+	w.last = current
+	w.sampledAt = now
+}
+
+// judge excuses threads that wait for each other, unless clients may be waiting for overloaded CPUs.
+func (w *recentWaits) judge(c *Container, canTraceRequests bool, now time.Duration) {
+	w.overloadsCPUs = false
+	if !c.Trailing.mostlyWaits() {
+		return
+	}
+
+	var tally waiting.Tally
+	tally.Add(w.waitSeconds, w.groups)
+	causes := waiting.Attribute(waiting.Subject{}, tally.Contention())
+	if !causes.WaitsForItself() {
+		return
+	}
+
+	usedCores := c.Trailing.Used.Seconds() / c.Trailing.Window.Seconds()
+	w.overloadsCPUs = causes.Overloads(usedCores, c.CPUs)
+	mayHaveClients := c.IsServer() || !canTraceRequests
+	if !w.overloadsCPUs || !mayHaveClients {
+		w.harmlessUntil = now + harmlessHold
+	}
+}
+
+// mostlyWaits reports whether threads wait long enough for an alert. Like the alert, it includes throttled time.
+func (t *Throttling) mostlyWaits() bool {
+	waited := t.Waited + t.WaitedThrottled
+	return waited >= t.Used && waited.Seconds() >= waiting.MinSecondsPerSecond*t.Window.Seconds()
+}

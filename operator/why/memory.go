@@ -1,0 +1,79 @@
+package why
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
+	"github.com/kernel-gossip/kernel-gossip/internal/shortage"
+)
+
+// memoryTotal holds the memory values of one container's steps.
+type memoryTotal struct {
+	stallSeconds, refaultedBytes, workingSetBytes, oomKills evidence.Number
+
+	stallSecondsByScope [shortage.Node + 1]float64
+	lastKillAt          time.Time
+	lastKillScope       shortage.Scope
+}
+
+func (m *memoryTotal) add(s *event.RecordedStep, fraction float64) {
+	stalled := evidence.Optional(s.MemoryStallSeconds).Times(fraction)
+	kills := evidence.Optional(s.OOMKills)
+	scope := shortage.Parse(s.MemoryShortage)
+
+	m.stallSeconds = m.stallSeconds.Plus(stalled)
+	m.refaultedBytes = m.refaultedBytes.Plus(evidence.Optional(s.RefaultedBytes).Times(fraction))
+	m.workingSetBytes = m.workingSetBytes.Max(evidence.Optional(s.WorkingSetBytes))
+	m.oomKills = m.oomKills.Plus(kills)
+
+	m.stallSecondsByScope[scope] += stalled.Or(0)
+	if kills.Or(0) > 0 && s.Start.After(m.lastKillAt) {
+		m.lastKillAt = s.Start
+		m.lastKillScope = scope
+	}
+}
+
+// scope returns whose memory ran out in the last OOM kill, or else in most of the stalled time.
+func (m *memoryTotal) scope() shortage.Scope {
+	if !m.lastKillAt.IsZero() {
+		return m.lastKillScope
+	}
+
+	seconds := m.stallSecondsByScope[:]
+	return shortage.Scope(slices.Index(seconds, slices.Max(seconds)))
+}
+
+func (t *total) memoryEvidence() evidence.Memory {
+	seconds := evidence.Measured(t.seconds)
+	m := evidence.Memory{
+		SomePressurePercent:     percent(t.memory.stallSeconds, seconds),
+		WorkingSetBytes:         t.memory.workingSetBytes,
+		LimitBytes:              evidence.Optional(t.limits.MemoryLimitBytes),
+		OOMKills:                t.memory.oomKills,
+		RefaultedBytesPerSecond: t.memory.refaultedBytes.Over(seconds),
+	}
+	return m.WithShortage(t.memory.scope())
+}
+
+// worstMemory returns the evidence of the container that lacked memory most, with the OOM kills of all containers.
+func worstMemory(totals []*total) evidence.Memory {
+	var kills evidence.Number
+	all := make([]evidence.Memory, len(totals))
+	for i, t := range totals {
+		all[i] = t.memoryEvidence()
+		kills = kills.Plus(t.memory.oomKills)
+	}
+
+	worst := slices.MaxFunc(all, func(a, b evidence.Memory) int {
+		return cmp.Or(
+			cmp.Compare(a.OOMKills.Or(0), b.OOMKills.Or(0)),
+			cmp.Compare(a.SomePressurePercent.Or(-1), b.SomePressurePercent.Or(-1)),
+			cmp.Compare(a.WorkingSetBytes.Or(-1), b.WorkingSetBytes.Or(-1)),
+		)
+	})
+	worst.OOMKills = kills
+	return worst
+}
