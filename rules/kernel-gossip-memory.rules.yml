@@ -40,24 +40,23 @@ groups:
 
       # The number of OOM kills.
       # The exporter's counter outlives the killed cgroup. The kernel's counter does not, and is the fallback for nodes
-      # without the probe. A series begins with its first kill, so a new series counts in full. After a gap in the
-      # scrapes, a series is not new if it had the same value an hour ago, or if its exporter has run for longer than
-      # it has been scraped. The factor after increase() is needed because VictoriaMetrics counts a first value from 0.
+      # without the probe. The counter is compared with its last value before the range, so that a gap in the scrapes
+      # neither hides nor repeats a kill. A new series counts in full, unless its exporter has run for longer than it has
+      # been scraped. increase() covers resets. Its factor is needed because VictoriaMetrics counts a first value from 0.
       - record: container:kernel_gossip_oom_kills:increase10m
         expr: |
           (
             sum by (cluster, namespace, pod, container, instance) (
+              last_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m])
+                -
               (
-                last_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m])
-                  unless
-                kernel_gossip_oom_kills_total{exported_container="",exported_pod=""} offset 10m
-                  unless
-                (last_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m]) <= last_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[1h] offset 10m)
-                  unless on (cluster, job, instance) time() - process_start_time_seconds < 4200)
+                1 * last_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[1h] offset 10m)
+                  or
+                0 * last_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m])
                   unless on (cluster, job, instance)
-                (time() - process_start_time_seconds > 600
-                  unless on (cluster, job, instance) kernel_gossip_exporter_build_info offset 10m)
-              )
+                (time() - last_over_time(process_start_time_seconds[10m]) > 600
+                  unless on (cluster, job, instance) last_over_time(kernel_gossip_exporter_build_info[10m] offset 10m))
+              ) > 0
                 or
               increase(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m])
                 * (stddev_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m]) > bool 0)
@@ -71,16 +70,27 @@ groups:
             unless on (cluster, namespace, pod, container, instance)
           last_over_time(kernel_gossip_cpu_effective_periods_total{exported_container="",exported_pod=""}[10m])
 
-      # A container with a small working set and almost no refaults only evicts unused file cache, as a backup does.
+      # A container only evicts unused file cache, as a backup does, if it is at its own limit, its working set is not,
+      # and it rereads little. Direct reclaim means that the node is short of memory.
       - alert: KernelGossipMemoryStalled
         expr: |
           container:kernel_gossip_memory_stalled:ratio_rate5m > 0.1
             unless on (cluster, namespace, pod, container, instance)
           (
+            max_over_time(kernel_gossip_memory_usage_bytes{exported_container="",exported_pod=""}[5m])
+              / kernel_gossip_memory_limit_bytes{exported_container="",exported_pod=""} >= 0.9
+              and on (cluster, namespace, pod, container, instance)
             max_over_time(kernel_gossip_memory_working_set_bytes{exported_container="",exported_pod=""}[5m])
-              / kernel_gossip_memory_limit_bytes{exported_container="",exported_pod=""} < 0.3
+              / kernel_gossip_memory_limit_bytes{exported_container="",exported_pod=""} < 0.9
               and on (cluster, namespace, pod, container, instance)
             rate(kernel_gossip_memory_refaults_total{exported_container="",exported_pod=""}[5m]) < 10
+              unless on (cluster, namespace, pod, container, instance)
+            sum by (cluster, namespace, pod, container, instance) (
+              rate(kernel_gossip_memory_reclaim_stall_seconds_sum{kind="direct",exported_container="",exported_pod=""}[5m])
+                or on (cluster, namespace, pod, container, instance)
+              container:kernel_gossip_memory_reclaim_stall_seconds_native:rate5m{kind="direct"}
+            )
+              / sum by (cluster, namespace, pod, container, instance) (container:kernel_gossip_memory_reclaim_stall:ratio_rate5m) > 0.5
           )
         for: 5m
         labels:

@@ -523,3 +523,25 @@ tests:
         values: 0+540x60
     promql_expr_test:
       - {expr: count(ALERTS), eval_time: 40m, exp_samples: []}
+
+  # After ten minutes, search-2 waits for a neighbor.
+  - name: threads that wait for each other
+    interval: 1m
+    input_series:
+      - {series: 'kernel_gossip_cpu_usage_seconds_total{namespace="shop",pod="build-1",container="app"}', values: 0+12x40}
+      - {series: 'kernel_gossip_cpu_runqueue_wait_seconds_sum{namespace="shop",pod="build-1",container="app"}', values: 0+60x40}
+      - {series: 'kernel_gossip_cpu_wait_by_seconds_total{namespace="shop",pod="build-1",container="app"}', values: 0+60x40}
+      - {series: 'kernel_gossip_cpu_wait_harmless{namespace="shop",pod="build-1",container="app"}', values: 1x40}
+      - {series: 'kernel_gossip_cpu_usage_seconds_total{namespace="shop",pod="search-1",container="app"}', values: 0+12x40}
+      - {series: 'kernel_gossip_cpu_runqueue_wait_seconds_sum{namespace="shop",pod="search-1",container="app"}', values: 0+60x40}
+      - {series: 'kernel_gossip_cpu_wait_by_seconds_total{namespace="shop",pod="search-1",container="app"}', values: 0+60x40}
+      - {series: 'kernel_gossip_cpu_wait_harmless{namespace="shop",pod="search-1",container="app"}', values: 1x40}
+      - {series: 'kernel_gossip_cpu_usage_seconds_total{namespace="shop",pod="search-2",container="app"}', values: 0+12x40}
+      - {series: 'kernel_gossip_cpu_runqueue_wait_seconds_sum{namespace="shop",pod="search-2",container="app"}', values: 0+60x40}
+      - {series: 'kernel_gossip_cpu_wait_by_seconds_total{namespace="shop",pod="search-2",container="app"}', values: 0+60x40}
+      - {series: 'kernel_gossip_cpu_wait_harmless{namespace="shop",pod="search-2",container="app"}', values: 1x10 stale}
+    promql_expr_test:
+      - expr: count by (pod) (ALERTS{alertname="KernelGossipCPUStarved",alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{pod="search-2"}', value: 1}

@@ -78,35 +78,46 @@ tests:
   - name: a backup that fills the page cache
     interval: 1m
     input_series:
-      - series: kernel_gossip_pressure_seconds_total{container="backup",resource="memory",kind="some"}
-        values: 0+12x30
-      - series: kernel_gossip_memory_limit_bytes{container="backup"}
-        values: 100000000x30
-      - series: kernel_gossip_memory_working_set_bytes{container="backup"}
-        values: 3000000x30
-      - series: kernel_gossip_memory_refaults_total{container="backup"}
-        values: 0+60x30
-      - series: kernel_gossip_pressure_seconds_total{container="rereads",resource="memory",kind="some"}
-        values: 0+12x30
-      - series: kernel_gossip_memory_limit_bytes{container="rereads"}
-        values: 100000000x30
-      - series: kernel_gossip_memory_working_set_bytes{container="rereads"}
-        values: 3000000x30
-      - series: kernel_gossip_memory_refaults_total{container="rereads"}
-        values: 0+6000x30
-      - series: kernel_gossip_pressure_seconds_total{container="tight",resource="memory",kind="some"}
-        values: 0+12x30
-      - series: kernel_gossip_memory_limit_bytes{container="tight"}
-        values: 100000000x30
-      - series: kernel_gossip_memory_working_set_bytes{container="tight"}
-        values: 90000000x30
-      - series: kernel_gossip_memory_refaults_total{container="tight"}
-        values: 0+60x30
+      - {series: 'kernel_gossip_pressure_seconds_total{container="backup",resource="memory",kind="some"}', values: 0+12x30}
+      - {series: 'kernel_gossip_memory_limit_bytes{container="backup"}', values: 100x30}
+      - {series: 'kernel_gossip_memory_usage_bytes{container="backup"}', values: 99x30}
+      - {series: 'kernel_gossip_memory_working_set_bytes{container="backup"}', values: 3x30}
+      - {series: 'kernel_gossip_memory_refaults_total{container="backup"}', values: 0+60x30}
+      - {series: 'kernel_gossip_pressure_seconds_total{container="heap",resource="memory",kind="some"}', values: 0+12x30}
+      - {series: 'kernel_gossip_memory_limit_bytes{container="heap"}', values: 100x30}
+      - {series: 'kernel_gossip_memory_usage_bytes{container="heap"}', values: 99x30}
+      - {series: 'kernel_gossip_memory_working_set_bytes{container="heap"}', values: 50x30}
+      - {series: 'kernel_gossip_memory_refaults_total{container="heap"}', values: 0+60x30}
+      - {series: 'kernel_gossip_pressure_seconds_total{container="rereads",resource="memory",kind="some"}', values: 0+12x30}
+      - {series: 'kernel_gossip_memory_limit_bytes{container="rereads"}', values: 100x30}
+      - {series: 'kernel_gossip_memory_usage_bytes{container="rereads"}', values: 99x30}
+      - {series: 'kernel_gossip_memory_working_set_bytes{container="rereads"}', values: 3x30}
+      - {series: 'kernel_gossip_memory_refaults_total{container="rereads"}', values: 0+6000x30}
+      - {series: 'kernel_gossip_pressure_seconds_total{container="tight",resource="memory",kind="some"}', values: 0+12x30}
+      - {series: 'kernel_gossip_memory_limit_bytes{container="tight"}', values: 100x30}
+      - {series: 'kernel_gossip_memory_usage_bytes{container="tight"}', values: 99x30}
+      - {series: 'kernel_gossip_memory_working_set_bytes{container="tight"}', values: 90x30}
+      - {series: 'kernel_gossip_memory_refaults_total{container="tight"}', values: 0+60x30}
+      - {series: 'kernel_gossip_pressure_seconds_total{container="below its limit",resource="memory",kind="some"}', values: 0+12x30}
+      - {series: 'kernel_gossip_memory_limit_bytes{container="below its limit"}', values: 100x30}
+      - {series: 'kernel_gossip_memory_usage_bytes{container="below its limit"}', values: 25x30}
+      - {series: 'kernel_gossip_memory_working_set_bytes{container="below its limit"}', values: 20x30}
+      - {series: 'kernel_gossip_memory_refaults_total{container="below its limit"}', values: 0+60x30}
+      - {series: 'kernel_gossip_pressure_seconds_total{container="full node",resource="memory",kind="some"}', values: 0+12x30}
+      - {series: 'kernel_gossip_memory_limit_bytes{container="full node"}', values: 100x30}
+      - {series: 'kernel_gossip_memory_usage_bytes{container="full node"}', values: 99x30}
+      - {series: 'kernel_gossip_memory_working_set_bytes{container="full node"}', values: 3x30}
+      - {series: 'kernel_gossip_memory_refaults_total{container="full node"}', values: 0+60x30}
+      - {series: 'kernel_gossip_memory_reclaim_stall_seconds_sum{container="full node",kind="direct"}', values: 0+12x30}
     promql_expr_test:
       - expr: count(ALERTS{alertname="KernelGossipMemoryStalled"}) by (container)
         eval_time: 20m
         exp_samples:
           - labels: '{container="rereads"}'
+            value: 1
+          - labels: '{container="below its limit"}'
+            value: 1
+          - labels: '{container="full node"}'
             value: 1
           - labels: '{container="tight"}'
             value: 1
@@ -231,3 +242,26 @@ tests:
         eval_time: 18m
         exp_samples:
           - {labels: 'container:kernel_gossip_oom_kills:increase10m{container="/system.slice/web.service",instance="db-1"}', value: 3}
+
+  # An overloaded exporter omits the containers' series, or its scrapes fail. This exporter started at minute 0.
+  - name: one kill fires once on an overloaded node
+    interval: 1m
+    input_series:
+      - series: kernel_gossip_oom_kills_total{container="before the gaps",instance="node-1"}
+        values: 0x14 1x4 stale stale stale 1x12 stale stale stale 1x30
+      - series: kernel_gossip_oom_kills_total{container="in a gap",instance="node-1"}
+        values: 0x19 stale stale stale 1x12 stale stale stale 1x30
+      - series: kernel_gossip_oom_kills_total{container="new",instance="node-1"}
+        values: _x40 1x30
+      - series: kernel_gossip_exporter_build_info{instance="node-1"}
+        values: 1x35 stale stale stale 1x30
+      - series: process_start_time_seconds{instance="node-1"}
+        values: 0x35 stale stale stale 0x30
+    promql_expr_test:
+      # Each firing begins with one pending minute.
+      - expr: sum by (container) (count_over_time(ALERTS{alertname="KernelGossipOOMKilled",alertstate="pending"}[1h]))
+        eval_time: 1h
+        exp_samples:
+          - {labels: '{container="before the gaps"}', value: 1}
+          - {labels: '{container="in a gap"}', value: 1}
+          - {labels: '{container="new"}', value: 1}

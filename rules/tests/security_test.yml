@@ -79,3 +79,21 @@ tests:
           - {labels: '{container="cart"}', value: 1}
       - {expr: 'count(ALERTS{alertname="KernelGossipSecurityEvent"})', eval_time: 14m, exp_samples: []}
       - {expr: 'count(ALERTS{alertname="KernelGossipSecurityEvent"})', eval_time: 32m, exp_samples: []}
+
+  # An overloaded exporter omits the containers' series. A restarted exporter omits them until the next event.
+  - name: a series returns in an exporter's first hour
+    interval: 1m
+    input_series:
+      - {series: 'kernel_gossip_security_events_total{instance="overloaded",event="module_load",allowed="false"}', values: 1x19 stale _x14 1x20}
+      - {series: 'kernel_gossip_exporter_collector_success{instance="overloaded",collector="security"}', values: 1x19 0x14 1x20}
+      - {series: 'kernel_gossip_exporter_build_info{instance="overloaded"}', values: 1x60}
+      - {series: 'process_start_time_seconds{instance="overloaded"}', values: 0+0x60}
+      - {series: 'kernel_gossip_security_events_total{instance="restarted",event="module_load",allowed="false"}', values: 1x19 stale _x14 1x20}
+      - {series: 'kernel_gossip_exporter_collector_success{instance="restarted",collector="security"}', values: 1x60}
+      - {series: 'kernel_gossip_exporter_build_info{instance="restarted"}', values: 1x60}
+      - {series: 'process_start_time_seconds{instance="restarted"}', values: 0x19 1200x40}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="KernelGossipSecurityEvent"})
+        eval_time: 40m
+        exp_samples:
+          - {labels: '{instance="restarted"}', value: 1}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
+	"github.com/kernel-gossip/kernel-gossip/internal/shortage"
 	"github.com/kernel-gossip/kernel-gossip/rules"
 )
 
@@ -83,7 +84,9 @@ func TestAlertsCompareWithTheThresholds(t *testing.T) {
 		},
 		"KernelGossipMemoryStalled": {
 			"container:kernel_gossip_memory_stalled:ratio_rate5m": rules.StalledRatio,
-			"kernel_gossip_memory_working_set_bytes":              evidence.SmallWorkingSetRatio,
+			"kernel_gossip_memory_working_set_bytes":              shortage.FullRatio,
+			"kernel_gossip_memory_usage_bytes":                    shortage.FullRatio,
+			"kernel_gossip_memory_reclaim_stall_seconds_sum":      0.5, // direct reclaim is the majority
 			"kernel_gossip_memory_refaults_total":                 evidence.FewRefaultsPerSecond,
 		},
 		"KernelGossipOOMKilled":          {"container:kernel_gossip_oom_kills:increase10m": 0},
