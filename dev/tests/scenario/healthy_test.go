@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -31,6 +32,8 @@ var controls = []struct {
 	alert   string
 }{
 	{"storefront", throttle, harmfulAlert},
+	{"throttled-php", throttle, harmfulAlert},
+	{"throttled-dns", throttle, harmfulAlert},
 	{"full-queue", networkIssue, "KernelGossipDroppingConnections"},
 	{"full-deferred-queue", networkIssue, "KernelGossipDroppingConnections"},
 	{"out-of-memory", memoryPressure, "KernelGossipShortOfMemory"},
@@ -64,6 +67,8 @@ func testHealthy(t *testing.T, e *env) {
 	t.Run("the jobs succeeded", e.checkJobs)
 	t.Run("the counters match the kernel's", func(t *testing.T) { e.compareCounters(t, append(e.runningPods(t), faulty.runningPods(t)...)) })
 	t.Run("one slow replica has one delay", func(t *testing.T) { faulty.checkOneDelay(t, slowWorkload) })
+	t.Run("the delay behind a Unix socket matches the client's", faulty.checkDelayOfPHP)
+	t.Run("threads waited for each other", e.checkThreadsWaited)
 	note(t, "kubectl gossip -A prints:\n%s", e.kubectl(t, "gossip", "-A"))
 
 	seen := stopWatching()
@@ -173,6 +178,32 @@ func (e *env) checkServed(t *testing.T, apps []app) {
 		note(t, "%s served %d requests, and %d failed", a.Name, total.Served, total.Failed)
 		assert.Zero(t, total.Failed, "%s: %s", a.Name, total.LastError)
 		assert.Greater(t, float64(total.Served), 0.8*healthySpan.Seconds(), "%s must serve about one request per second", a.Name)
+	}
+}
+
+// checkDelayOfPHP compares the warning's delay with what the client gains from a server without a limit.
+func (e *env) checkDelayOfPHP(t *testing.T) {
+	var slowest map[string]float64
+	line := e.kubectl(t, "-n", e.Namespace, "logs", "--tail=1", "deployment/visitors")
+	require.NoError(t, json.Unmarshal([]byte(line), &slowest), line)
+	require.Len(t, slowest, 3, "a server never responded: %s", line)
+
+	gain := slowest["throttled-php"] - slowest["unlimited-php"]
+	stated := e.alertedDelay(t, "throttled-php")
+	note(t, "the delay of PHP-FPM is %.3f s in the alert, and its client gains %.3f s", stated, gain)
+	assert.LessOrEqual(t, max(stated, gain), 2*min(stated, gain))
+}
+
+// checkThreadsWaited checks that the parallel workloads waited long enough to need their exception.
+func (e *env) checkThreadsWaited(t *testing.T) {
+	if runtime.NumCPU() > 2 {
+		note(t, "with more than two CPUs, the parallel workloads may not wait")
+		return
+	}
+
+	for _, name := range []string{"build", "fanout"} {
+		query := fmt.Sprintf(`last_over_time(kernel_gossip_cpu_wait_harmless{namespace=%q,pod=~"%s-.+"}[15m])`, e.Namespace, name)
+		assert.NotEmpty(t, instant(t, e.Prometheus, query), name)
 	}
 }
 

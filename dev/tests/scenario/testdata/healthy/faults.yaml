@@ -22,3 +22,28 @@
           sleep 60
           python3 -c 'b"x" * (256 << 20)' || exec sleep infinity
       resources: {requests: {cpu: 10m}, limits: {memory: 64Mi}}
+
+# PHP-FPM listens on a Unix socket. Its twin has no CPU limit, which shows what the client would gain.
+- name: throttled-php
+  port: 8000
+  containers:
+    - args: &php [exec "$(ls /usr/sbin/php-fpm* | tail -n 1)" --no-php-ini --nodaemonize --fpm-config /config/php-fpm-unix.conf]
+      resources: {requests: {cpu: 25m}, limits: {cpu: 50m, memory: 128Mi}}
+    - &nginx {name: nginx, args: [exec nginx -e stderr -c /config/nginx-php-unix.conf]}
+
+- name: unlimited-php
+  port: 8000
+  containers:
+    - args: *php
+      resources: {requests: {cpu: 25m}, limits: {memory: 128Mi}}
+    - *nginx
+
+- name: throttled-dns
+  port: 5353
+  containers:
+    - args: [exec dnsmasq --keep-in-foreground --port 5353 --no-resolv --pid-file=/tmp/pid --address=/shop.test/192.0.2.1 --log-queries --log-facility=/dev/null]
+      resources: {requests: {cpu: 20m}, limits: {cpu: 20m, memory: 128Mi}}
+
+- name: visitors
+  containers:
+    - args: [exec python3 /srv/visitors.py]

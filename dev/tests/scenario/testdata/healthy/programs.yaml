@@ -222,6 +222,24 @@
       securityContext: *root
       readinessProbe: {httpGet: {port: 8089}}
 
+# The next two workloads run more threads at once than the node has CPUs.
+- name: fanout
+  port: 8090
+  containers:
+    - args: [exec node /srv/fanout.js]
+      env: [{name: UV_THREADPOOL_SIZE, value: "16"}]
+      resources: &no_cpu_limit {requests: {cpu: 30m, memory: 64Mi}, limits: {memory: 1Gi}}
+      readinessProbe: {tcpSocket: {port: 8090}}
+
+- name: build
+  containers:
+    - args:
+        - |
+          while sleep 20; do
+            seq 8 | xargs -P 8 -I JOB sh -c 'head -c 700000 /usr/bin/python3 | xz >/tmp/JOB.xz'
+          done
+      resources: *no_cpu_limit
+
 - name: client
   containers:
     - args: [exec python3 /srv/client.py]

@@ -92,6 +92,7 @@ SERVERS = {
     "caddy": lambda host: web(host, 8443, reuse=3, tls=True),
     "dnsmasq": lambda host: dns(host, 5353),
     "etcd": lambda host: web(host, 2379, "/v3/kv/put", '{"key": "b2s=", "value": "b2s="}', b"revision", reuse=100),
+    "fanout": lambda host: web(host, 8090, reuse=10),
     "gunicorn": lambda host: web(host, 8087),
     "haproxy": lambda host: web(host, 8083, reuse=10),
     "lighttpd": lambda host: web(host, 8084),
