@@ -26,6 +26,8 @@ spec:
                   unless on (cluster, namespace, pod, container, instance)
                 container:kernel_gossip_cpu_wait_by:ratio_rate5m > 0.5
               )
+                unless on (cluster, namespace, pod, container, instance)
+              last_over_time(kernel_gossip_cpu_wait_harmless{exported_container="",exported_pod=""}[2m])
             )
               # This factor removes the throttled time from the wait.
               * on (cluster, namespace, pod, container, instance) clamp_max(container:kernel_gossip_cpu_wait_by:ratio_rate5m, 1)
@@ -55,10 +57,20 @@ spec:
             container:kernel_gossip_memory_stalled:ratio_rate5m > 0.1
               unless on (cluster, namespace, pod, container, instance)
             (
+              max_over_time(kernel_gossip_memory_usage_bytes{exported_container="",exported_pod=""}[5m])
+                / kernel_gossip_memory_limit_bytes{exported_container="",exported_pod=""} >= 0.9
+                and on (cluster, namespace, pod, container, instance)
               max_over_time(kernel_gossip_memory_working_set_bytes{exported_container="",exported_pod=""}[5m])
-                / kernel_gossip_memory_limit_bytes{exported_container="",exported_pod=""} < 0.3
+                / kernel_gossip_memory_limit_bytes{exported_container="",exported_pod=""} < 0.9
                 and on (cluster, namespace, pod, container, instance)
               rate(kernel_gossip_memory_refaults_total{exported_container="",exported_pod=""}[5m]) < 10
+                unless on (cluster, namespace, pod, container, instance)
+              sum by (cluster, namespace, pod, container, instance) (
+                rate(kernel_gossip_memory_reclaim_stall_seconds_sum{kind="direct",exported_container="",exported_pod=""}[5m])
+                  or on (cluster, namespace, pod, container, instance)
+                container:kernel_gossip_memory_reclaim_stall_seconds_native:rate5m{kind="direct"}
+              )
+                / sum by (cluster, namespace, pod, container, instance) (container:kernel_gossip_memory_reclaim_stall:ratio_rate5m) > 0.5
             )
               and on (cluster, namespace, pod, container)
             sum by (cluster, namespace, pod, container) (

@@ -30,17 +30,16 @@ spec:
     - expr: |
         (
           sum by (cluster, namespace, pod, container, instance) (
+            last_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m])
+              -
             (
-              last_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m])
-                unless
-              kernel_gossip_oom_kills_total{exported_container="",exported_pod=""} offset 10m
-                unless
-              (last_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m]) <= last_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[1h] offset 10m)
-                unless on (cluster, job, instance) time() - process_start_time_seconds < 4200)
+              1 * last_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[1h] offset 10m)
+                or
+              0 * last_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m])
                 unless on (cluster, job, instance)
-              (time() - process_start_time_seconds > 600
-                unless on (cluster, job, instance) kernel_gossip_exporter_build_info offset 10m)
-            )
+              (time() - last_over_time(process_start_time_seconds[10m]) > 600
+                unless on (cluster, job, instance) last_over_time(kernel_gossip_exporter_build_info[10m] offset 10m))
+            ) > 0
               or
             increase(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m])
               * (stddev_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m]) > bool 0)

@@ -19,7 +19,12 @@ spec:
             kernel_gossip_security_events_total{allowed="false",exported_container="",exported_pod=""} offset 10m
               unless
             (last_over_time(kernel_gossip_security_events_total{allowed="false",exported_container="",exported_pod=""}[10m]) <= last_over_time(kernel_gossip_security_events_total{allowed="false",exported_container="",exported_pod=""}[1h] offset 10m)
-              unless on (cluster, job, instance) time() - process_start_time_seconds < 4200)
+              unless on (cluster, job, instance)
+              # After the exporter's restart, a series is new if a complete scrape lacked it.
+              (time() - process_start_time_seconds < 600
+                or
+              time() - process_start_time_seconds < 4200
+                and on (cluster, job, instance) kernel_gossip_exporter_collector_success{collector="security"} offset 10m == 1))
               unless on (cluster, job, instance)
             (time() - process_start_time_seconds > 600
               unless on (cluster, job, instance) kernel_gossip_exporter_build_info offset 10m)

@@ -253,6 +253,8 @@ spec:
             unless on (cluster, namespace, pod, container, instance)
           (sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_wait_by_seconds_total{exported_container="",exported_pod=""}[5m])) / on (cluster, namespace, pod, container, instance) (container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m > 0)) > 0.5
         )
+          unless on (cluster, namespace, pod, container, instance)
+        last_over_time(kernel_gossip_cpu_wait_harmless{exported_container="",exported_pod=""}[2m])
       for: 10m
       labels:
         severity: warning

@@ -323,6 +323,8 @@ spec:
             unless on (cluster, namespace, pod, container, instance)
           container:kernel_gossip_cpu_wait_by:ratio_rate5m > 0.5
         )
+          unless on (cluster, namespace, pod, container, instance)
+        last_over_time(kernel_gossip_cpu_wait_harmless{exported_container="",exported_pod=""}[2m])
       for: 10m
       labels:
         severity: warning

@@ -35,17 +35,16 @@ spec:
     - expr: |
         (
           sum by (cluster, namespace, pod, container, instance) (
+            last_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m])
+              -
             (
-              last_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m])
-                unless
-              kernel_gossip_oom_kills_total{exported_container="",exported_pod=""} offset 10m
-                unless
-              (last_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m]) <= last_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[1h] offset 10m)
-                unless on (cluster, job, instance) time() - process_start_time_seconds < 4200)
+              1 * last_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[1h] offset 10m)
+                or
+              0 * last_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m])
                 unless on (cluster, job, instance)
-              (time() - process_start_time_seconds > 600
-                unless on (cluster, job, instance) kernel_gossip_exporter_build_info offset 10m)
-            )
+              (time() - last_over_time(process_start_time_seconds[10m]) > 600
+                unless on (cluster, job, instance) last_over_time(kernel_gossip_exporter_build_info[10m] offset 10m))
+            ) > 0
               or
             increase(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m])
               * (stddev_over_time(kernel_gossip_oom_kills_total{exported_container="",exported_pod=""}[10m]) > bool 0)
@@ -84,10 +83,20 @@ spec:
         container:kernel_gossip_memory_stalled:ratio_rate5m > 0.1
           unless on (cluster, namespace, pod, container, instance)
         (
+          max_over_time(kernel_gossip_memory_usage_bytes{exported_container="",exported_pod=""}[5m])
+            / kernel_gossip_memory_limit_bytes{exported_container="",exported_pod=""} >= 0.9
+            and on (cluster, namespace, pod, container, instance)
           max_over_time(kernel_gossip_memory_working_set_bytes{exported_container="",exported_pod=""}[5m])
-            / kernel_gossip_memory_limit_bytes{exported_container="",exported_pod=""} < 0.3
+            / kernel_gossip_memory_limit_bytes{exported_container="",exported_pod=""} < 0.9
             and on (cluster, namespace, pod, container, instance)
           rate(kernel_gossip_memory_refaults_total{exported_container="",exported_pod=""}[5m]) < 10
+            unless on (cluster, namespace, pod, container, instance)
+          sum by (cluster, namespace, pod, container, instance) (
+            rate(kernel_gossip_memory_reclaim_stall_seconds_sum{kind="direct",exported_container="",exported_pod=""}[5m])
+              or on (cluster, namespace, pod, container, instance)
+            container:kernel_gossip_memory_reclaim_stall_seconds_native:rate5m{kind="direct"}
+          )
+            / sum by (cluster, namespace, pod, container, instance) (container:kernel_gossip_memory_reclaim_stall:ratio_rate5m) > 0.5
         )
       for: 5m
       labels:

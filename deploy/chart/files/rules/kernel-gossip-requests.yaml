@@ -209,6 +209,9 @@ spec:
               container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m > 0.03
             )
               or
+            # or its requests keep losing over 5 s,
+            kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""} > 5
+              or
             # or it is the only replica, or the mean of all replicas is harmful.
             sum by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""} > 0)
               unless
