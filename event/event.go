@@ -443,6 +443,9 @@ type ContainerRestart struct {
 	StoppedBeforePercent      *float64 `json:"stopped_before_percent,omitempty"`
 	RunqueueWaitBeforePercent *float64 `json:"runqueue_wait_before_percent,omitempty"`
 
+	// FinalThrottledPercent is the percentage of its last ten seconds in which the container was throttled.
+	FinalThrottledPercent *float64 `json:"final_throttled_percent,omitempty"`
+
 	// ThrottledSidecar is another container of the pod that was throttled for at least half of the time
 	// while the probe failed. Its two percentages correspond to StoppedPercent and StoppedBeforePercent.
 	ThrottledSidecar              string   `json:"throttled_sidecar,omitempty" is:"label"`

@@ -45,6 +45,8 @@ func (i *instance) addProbeFailure(out *event.ContainerRestart, restart *pods.Re
 	life := steps(recorded.Steps)
 	ended := *recorded.Ended
 	cpuPeriod := cmp.Or(i.cpuPeriod, defaultCPUPeriod)
+	out.FinalThrottledPercent = life.throttledPercentBefore(ended, cpuPeriod)
+
 	if probe == nil { // no probe can have caused the restart, so describe the last minute
 		lastMinute := life.between(ended.Add(-maxTrailSpan), ended)
 		out.PeriodSeconds = new(maxTrailSpan.Seconds())

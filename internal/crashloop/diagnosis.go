@@ -63,6 +63,9 @@ type Diagnosis struct {
 	SidecarSuspected bool
 	// MemoryStalled reports that stalls on memory may have made the probe fail.
 	MemoryStalled bool
+	// ExitedWhileThrottled reports that the container exited by itself right after heavy throttling. It does not
+	// change Cause, because only the container's logs show why it exited.
+	ExitedWhileThrottled bool
 }
 
 // ProbeFailed reports whether the kubelet killed the container because a probe failed.
@@ -216,6 +219,8 @@ func diagnoseOtherExit(r evidence.Restart) Diagnosis {
 		d.Cause = Unknown
 	case sentByProcesses(ExitSignal(r)):
 		d.Cause = Signal
+	default:
+		d.ExitedWhileThrottled = r.FinalThrottledPercent.AtLeast(explainsPercent) == evidence.Yes
 	}
 
 	return d

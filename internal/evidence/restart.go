@@ -42,6 +42,8 @@ type Restart struct {
 	RecommendedCPULimit Number `key:"recommended_cpu_limit"`
 	Guaranteed          Truth  `key:"guaranteed"`
 
+	FinalThrottledPercent Number `key:"final_throttled_percent"`
+
 	Probe   Probe
 	Failing Failing
 }

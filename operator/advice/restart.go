@@ -7,6 +7,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/internal/crashloop"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
@@ -57,7 +58,7 @@ func explainRestart(f Finding) Advice {
 
 	if d.ProbeNotRuledOut {
 		note := "A failed probe is not ruled out. The kubelet may have dropped the probe's Event, and the exporter did not record who stopped the container"
-		if throttled := r.Failing.ThrottledPercent.Or(0); throttled >= 1 {
+		if throttled := r.Failing.ThrottledPercent.Or(0); throttled >= 1 && !d.ExitedWhileThrottled {
 			note += fmt.Sprintf(". The container was throttled %.0f%% of the time before it ended", throttled)
 		}
 		a.Insights = append(a.Insights, note)
@@ -116,10 +117,20 @@ func describeEnd(r evidence.Restart, d crashloop.Diagnosis, p *v1alpha1.Process)
 	case d.Cause == crashloop.Unknown:
 		return fmt.Sprintf("The container ended with exit code %.0f, and it is unknown whether the kubelet stopped it. %s", code, previousLogsHint)
 	case signal > 0:
-		return fmt.Sprintf("The container's process crashed (%s). %s", crashloop.SignalName(signal), previousLogsHint)
+		return fmt.Sprintf("The container's process crashed (%s). %s", crashloop.SignalName(signal), adviseAfterExit(r, d))
 	}
 
-	return fmt.Sprintf("The container's process exited with exit code %.0f. %s", code, previousLogsHint)
+	return fmt.Sprintf("The container's process exited with exit code %.0f. %s", code, adviseAfterExit(r, d))
+}
+
+// adviseAfterExit returns the next step for a container that exited by itself.
+func adviseAfterExit(r evidence.Restart, d crashloop.Diagnosis) string {
+	if !d.ExitedWhileThrottled {
+		return previousLogsHint
+	}
+
+	const nextStep = "If kubectl logs --previous shows a timeout or a lost lease, raise the CPU limit"
+	return fmt.Sprintf("The container was throttled for %.0f%% of its last %.0f seconds. %s", r.FinalThrottledPercent.Or(0), limit.ExitWindow.Seconds(), nextStep)
 }
 
 // describeFailedStart describes a failed postStart hook or, if r.StartFailed is set, a failure of the runtime. p

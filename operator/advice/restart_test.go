@@ -159,3 +159,20 @@ func TestRestartAdviceKeepsWholeCPUs(t *testing.T) {
 		})
 	}
 }
+
+func TestExitAfterThrottling(t *testing.T) {
+	const hint = "The container was throttled for 88% of its last 10 seconds. If kubectl logs --previous shows a timeout or a lost lease, raise the CPU limit."
+
+	for name, c := range map[string]struct {
+		values values
+		want   string
+	}{
+		"a lost lease":       {values{"exit_code": 1, "final_throttled_percent": 88}, "The container's process exited with exit code 1. " + hint},
+		"a watchdog's abort": {values{"exit_code": 134, "final_throttled_percent": 88}, "The container's process crashed (SIGABRT). " + hint},
+		"a short burst":      {values{"exit_code": 1, "final_throttled_percent": 18}, "The container's process exited with exit code 1. See kubectl logs --previous."},
+		"a signal":           {values{"exit_code": 137, "signal": 9, "final_throttled_percent": 88}, "Killed by SIGKILL from another process."},
+	} {
+		assert.Equal(t, c.want, restartWith(c.values, nil).Insights[0], name)
+		assert.NotEqual(t, RestartByLimit, RestartCause(c.values), "%s must fire no alert", name)
+	}
+}
