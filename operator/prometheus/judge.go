@@ -72,7 +72,7 @@ func (m *measurements) judge(last *v1alpha1.Observation) reading {
 	}
 
 	stillWarning := stillTooLow && !last.Evidence.StartupOnly
-	m.StartupOnly = m.slowsOnlyStartup(current, stillWarning)
+	m.StartupOnly = m.slowsOnlyStartup(m.WorkloadEvidence, current, stillWarning)
 	knownToFitAfterStartup := m.StartupOnly && m.RunningCPULimitCores != nil
 	v.found = v1alpha1.LimitTooLow
 	if demandUnknown && !knownToFitAfterStartup {
@@ -83,11 +83,11 @@ func (m *measurements) judge(last *v1alpha1.Observation) reading {
 	return v
 }
 
-// slowsOnlyStartup reports whether a limit that is too low is enough after the container's startup. If
-// the last report said otherwise (stillWarning), a lower threshold applies.
-func (m *measurements) slowsOnlyStartup(current float64, stillWarning bool) bool {
-	startupNeedsMore := m.StartupCPULimitCores != nil
-	tooLowAfterStartup := limit.TooLow(current, value(m.RunningCPULimitCores), stillWarning)
+// slowsOnlyStartup reports whether a limit that is too low is enough after the startup, given the needs of the
+// workload or of one replica. If the last report said otherwise (stillWarning), a lower threshold applies.
+func (m *measurements) slowsOnlyStartup(needs v1alpha1.WorkloadEvidence, current float64, stillWarning bool) bool {
+	startupNeedsMore := needs.StartupCPULimitCores != nil
+	tooLowAfterStartup := limit.TooLow(current, value(needs.RunningCPULimitCores), stillWarning)
 	// A replica that ends or restarts during its startup is slowed for its whole run.
 	slowsShortRuns := covers(m.costlyShortRunCores, current)
 
@@ -156,6 +156,9 @@ func (m *measurements) keepLongerHistory(e v1alpha1.WorkloadEvidence) {
 // in.
 func (m *measurements) evidence(finding v1alpha1.Finding) v1alpha1.WorkloadEvidence {
 	e := m.WorkloadEvidence
+	if finding != "" {
+		e.ReplicaSeverity = m.rateReplicas()
+	}
 	if m.podLevel {
 		e.PodLimit = advice.PodLimitOf(m.sharers, m.limitInheritors)
 	}

@@ -35,10 +35,9 @@ func describeFinding(w *v1alpha1.WorkloadWhisper, t Template, in verdict.Input, 
 	w.Spec.Evidence = e
 	confirmStep(w, v.Peaks)
 
-	w.Spec.Severity = severityOf(w.Spec, v)
+	w.Spec.Severity = v.Severity
 	w.Spec.Insights = listInsights(w.Spec, v)
 	if v.Outcome == verdict.ResizedInPlace {
-		w.Spec.Severity = advice.Info
 		w.Spec.Insights = []string{describeResize(v)}
 	}
 	// The count follows the insights, because the throttling from pods is not a share of all replicas.

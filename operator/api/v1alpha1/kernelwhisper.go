@@ -191,7 +191,9 @@ type KernelWhisperSpec struct {
 	// +kubebuilder:validation:items:MaxLength=1024
 	Insights []string `json:"insights,omitempty"`
 
-	// Severity is the severity of the finding. The operator fills it in if it is omitted.
+	// Severity is info if the finding is not urgent, warning if harm was measured or is likely, and
+	// critical if the problem is extreme, such as an OOM kill or throttling in 80% of periods.
+	// The operator fills it in if it is omitted.
 	Severity Severity `json:"severity,omitempty"`
 
 	// Source is the sender of the evidence.

@@ -40,7 +40,8 @@ type WorkloadWhisperSpec struct {
 	// Finding is the problem with the CPU limit. LimitUntold means that the container is
 	// throttled too much to estimate its demand.
 	Finding Finding `json:"finding,omitempty"`
-	// Severity is the severity of the finding.
+	// Severity is the highest severity of any replica. It is at least warning if harm was measured in the
+	// last day, or if the workload exceeds its own budget. A limit that is too high is info.
 	Severity Severity `json:"severity,omitempty"`
 	// Insights explain the evidence.
 	//
@@ -93,6 +94,9 @@ type WorkloadEvidence struct {
 	Replicas *Count `json:"replicas,omitempty"`
 	// AffectedReplicas is the number of replicas that are known to have the problem.
 	AffectedReplicas *Count `json:"affectedReplicas,omitempty"`
+	// ReplicaSeverity is the highest severity of the measured replicas. It can belong to another
+	// replica than worstPod.
+	ReplicaSeverity Severity `json:"replicaSeverity,omitempty"`
 	// MeasuredReplicas is the number of running replicas that were measured at cpuLimitCores.
 	MeasuredReplicas *Count `json:"measuredReplicas,omitempty"`
 	// PeriodSeconds is the length of the measured window in seconds.

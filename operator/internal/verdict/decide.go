@@ -64,6 +64,7 @@ func Decide(in Input) Verdict {
 	v.Peaks = peak.Prune(s.peaks, current)
 	v.WorstReplica, v.CurrentReplica = s.chooseReplica(v, current)
 	v.Impact = s.decideImpact(v)
+	v.Severity = s.decideSeverity(v)
 	v.Since = s.since(v.Observations)
 	v.Forget = s.isOver() && s.hasBeenResolvedFor(grace)
 

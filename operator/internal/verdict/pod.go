@@ -11,6 +11,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/replica"
+	"github.com/kernel-gossip/kernel-gossip/internal/severity"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
@@ -89,6 +90,7 @@ func measurementsOf(w *v1alpha1.KernelWhisper) v1alpha1.WorkloadEvidence {
 		Saturated:          from.Saturated,
 	}
 	e.RareRequestDelaySeconds = from.RareRequestDelaySeconds
+	e.ReplicaSeverity = severity.FromPod(*from).Severity()
 	if from.Requests != nil { // Earlier exporters send the bound even for containers that serve nothing.
 		e.ThrottleDelayLowerBoundSeconds = impact.DelayEvidence(from).LowerBoundSeconds
 	}
@@ -108,6 +110,7 @@ func HasNews(before, after *v1alpha1.KernelWhisper) bool {
 	otherSender := before.Spec.Source != after.Spec.Source || before.Spec.Unverified != after.Spec.Unverified ||
 		before.Status.Reporter != after.Status.Reporter
 	otherHarm := impact.HasChanged(was.Impact, is.Impact) || !ptr.Equal(was.Restarts, is.Restarts)
+	otherSeverity := before.Spec.Severity != after.Spec.Severity
 
-	return oldLimit != newLimit || otherState || otherSender || otherHarm || replica.HasChanged(was, is)
+	return oldLimit != newLimit || otherState || otherSender || otherHarm || otherSeverity || replica.HasChanged(was, is)
 }

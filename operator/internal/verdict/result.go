@@ -30,7 +30,8 @@ func (o Outcome) IsActive() bool { return o == Reported || o == ResizedInPlace }
 type Verdict struct {
 	Outcome Outcome
 	// Impact is nil unless the finding is active.
-	Impact *v1alpha1.Impact
+	Impact   *v1alpha1.Impact
+	Severity v1alpha1.Severity
 	// WorstReplica, CurrentReplica and Peaks are to be stored in the fields of the same names.
 	WorstReplica, CurrentReplica *v1alpha1.Replica
 	Peaks                        []v1alpha1.Replica

@@ -1,0 +1,90 @@
+package prometheus
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/prometheus/common/model"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/internal/severity"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/workload"
+)
+
+// This file finds the highest severity of a workload's replicas. The most throttled replica can be an idle standby,
+// so the most severe replica needs a nomination of its own.
+
+// likelySevere filters the replicas' shares of throttled periods. The result only nominates a candidate, which package
+// severity then rates.
+func (s selection) likelySevere(percentages string, window time.Duration) string {
+	perPod := func(series string) string { return "max by (" + byPod + ") (" + series + ")" }
+	rate := func(counter string) string { return perPod("rate(" + s.metric(counter) + rangeSelector(window) + ")") }
+	phase := func(name string) string {
+		return perPod(s.metric("cpu_recommended_limit_by_phase_cores", fmt.Sprintf("phase=%q", name)))
+	}
+
+	shares := perPod(percentages)
+	limits := perPod(s.metric("cpu_limit_cores"))
+	used := rate("cpu_usage_seconds_total")
+	explained := perPod(s.metric("cpu_throttling_explained")) + " == 1"
+
+	// The threshold is lower if the usage looks healthy.
+	threshold := fmt.Sprintf("%d - %d * (100 * %s < bool %d * %s)", limit.WarningPercent, limit.WarningPercent-limit.NotablePercent, used, limit.HealthyUsagePercent, limits)
+	onlyStart := fmt.Sprintf("%s unless %s > %g * %s", phase("startup"), phase("running"), limit.TooLowFactor, limits)
+	almostNoTime := fmt.Sprintf("%s > 0 < %g <= %g * %s", rate("cpu_throttled_seconds_total"), limit.NegligibleThrottledShare, limit.NegligibleSlowdown, used)
+	onlyRequests := fmt.Sprintf("%s and %s < %g * %s", explained, used, limit.NearlyIdleShare, limits)
+
+	return fmt.Sprintf("%s >= (%s) unless (%s) unless (%s) unless (%s)", shares, threshold, onlyStart, almostNoTime, onlyRequests)
+}
+
+// excuseQueries returns the queries for the evidence that a candidate's throttling is harmless. The argument pods is a matcher.
+func (s selection) excuseQueries(window time.Duration, pods string) []query {
+	throttled := rateWhilePresent(s.metric("cpu_throttled_seconds_total", pods), window)
+
+	return []query{
+		s.queryCandidates("throttled time", throttled, func(c *candidate, v *model.Sample) { c.throttledCores = float64(v.Value) }),
+		s.queryCandidates("recommended limit", s.metric("cpu_recommended_limit_by_phase_cores"), func(c *candidate, v *model.Sample) {
+			if v.Metric["phase"] == "startup" {
+				c.StartupCPULimitCores = roundedInRange(v, workload.MaxCores)
+			} else {
+				c.RunningCPULimitCores = roundedInRange(v, workload.MaxCores)
+			}
+		}),
+	}
+}
+
+// rateReplicas returns the highest severity of the replicas. It must be called after judge.
+func (m *measurements) rateReplicas() (highest v1alpha1.Severity) {
+	for _, c := range m.finalists {
+		highest = severity.Max(highest, m.throttlingOf(c).Severity())
+	}
+
+	if m.batch || len(m.finalists) == 0 { // Only the totals include the runs that have ended.
+		highest = severity.Max(highest, m.throttlingOfAllRuns().Severity())
+	}
+	return highest
+}
+
+func (m *measurements) throttlingOf(c *candidate) severity.Throttling {
+	const stillWarning = false
+	e := c.WorkloadEvidence
+	e.CPULimitCores = m.CPULimitCores
+
+	t := severity.FromWorkload(e)
+	t.ThrottledCores = c.throttledCores
+	t.OnlyAtStart = m.StartupOnly || m.slowsOnlyStartup(e, t.LimitCores, stillWarning)
+
+	return t
+}
+
+// throttlingOfAllRuns has the usage in the periods in which a replica ran, because the time between runs does not count.
+func (m *measurements) throttlingOfAllRuns() severity.Throttling {
+	t := severity.FromWorkload(m.WorkloadEvidence)
+	t.Percent = value(m.ThrottlePercentage)
+	if c := m.counts; c.usedSeconds != nil && c.periods > 0 {
+		t.UsedCores = new(*c.usedSeconds / (c.periods * limit.Period.Seconds()))
+	}
+
+	return t
+}
