@@ -156,9 +156,7 @@ func (m *measurements) keepLongerHistory(e v1alpha1.WorkloadEvidence) {
 // in.
 func (m *measurements) evidence(finding v1alpha1.Finding) v1alpha1.WorkloadEvidence {
 	e := m.WorkloadEvidence
-	if finding != "" {
-		e.ReplicaSeverity = m.rateReplicas()
-	}
+	e.ReplicaSeverity = m.rateReplicas()
 	if m.podLevel {
 		e.PodLimit = advice.PodLimitOf(m.sharers, m.limitInheritors)
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/prometheus/common/model"
 
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/severity"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -15,16 +16,16 @@ import (
 // This file finds the highest severity of a workload's replicas. The most throttled replica can be an idle standby,
 // so the most severe replica needs a nomination of its own.
 
-// likelySevere filters the replicas' shares of throttled periods. The result only nominates a candidate, which package
-// severity then rates.
-func (s selection) likelySevere(percentages string, window time.Duration) string {
+// likelySevere returns the share of throttled periods of each replica that seems to deserve a warning. The result only
+// nominates a candidate, which package severity then rates.
+func (s selection) likelySevere(window time.Duration) string {
 	perPod := func(series string) string { return "max by (" + byPod + ") (" + series + ")" }
 	rate := func(counter string) string { return perPod("rate(" + s.metric(counter) + rangeSelector(window) + ")") }
 	phase := func(name string) string {
 		return perPod(s.metric("cpu_recommended_limit_by_phase_cores", fmt.Sprintf("phase=%q", name)))
 	}
 
-	shares := perPod(percentages)
+	shares := s.continuingPercentages(window)
 	limits := perPod(s.metric("cpu_limit_cores"))
 	used := rate("cpu_usage_seconds_total")
 	explained := perPod(s.metric("cpu_throttling_explained")) + " == 1"
@@ -36,6 +37,19 @@ func (s selection) likelySevere(percentages string, window time.Duration) string
 	onlyRequests := fmt.Sprintf("%s and %s < %g * %s", explained, used, limit.NearlyIdleShare, limits)
 
 	return fmt.Sprintf("%s >= (%s) unless (%s) unless (%s) unless (%s)", shares, threshold, onlyStart, almostNoTime, onlyRequests)
+}
+
+// continuingPercentages returns the share of throttled periods of each replica that is still throttled at a constant
+// limit. Unlike throttlePercentages, it ignores upgrades of the exporter, so that the query fits into a URL.
+func (s selection) continuingPercentages(window time.Duration) string {
+	increase := func(counter string, over time.Duration) string {
+		return fmt.Sprintf("max by (%s) (increase(%s%s) or increase(%s%[3]s))", byPod, s.metric("cpu_effective_"+counter), rangeSelector(over), s.metric("cpu_"+counter))
+	}
+
+	percentages := "100 * " + increase("throttled_periods_total", window) + " / " + increase("periods_total", window)
+	continues := fmt.Sprintf("%s >= %d", increase("throttled_periods_total", delay.Window), strayPeriods)
+
+	return "(" + percentages + " and " + continues + " unless on (" + byPod + ") " + s.resizedReplicas(window) + ")"
 }
 
 // excuseQueries returns the queries for the evidence that a candidate's throttling is harmless. The argument pods is a matcher.

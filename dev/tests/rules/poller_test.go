@@ -33,7 +33,7 @@ const workloadRules = "kernel-gossip-workload.rules.yml"
 // is absent.
 type state struct {
 	limit, recommended, startup, running float64
-	step, backlog                        bool
+	step, backlog, explained             bool
 	// These are rates per second.
 	periods, throttledPeriods, throttledSeconds, used float64
 }
@@ -116,6 +116,9 @@ func (s *story) run(pod string, from, to time.Duration, state func(age time.Dura
 			if cores > 0 {
 				gauge("cpu_recommended_limit_by_phase_cores", fmt.Sprintf(",phase=%q", phase), cores)
 			}
+		}
+		if now.explained {
+			gauge("cpu_throttling_explained", "", 1)
 		}
 		if now.step {
 			gauge("cpu_recommended_limit_is_step", "", 1)

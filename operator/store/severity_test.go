@@ -1,0 +1,136 @@
+package store
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/severity"
+	"github.com/kernel-gossip/kernel-gossip/internal/summary"
+	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/finding"
+	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
+)
+
+// clusterWithReplicas has a Deployment whose pods have a limit of 500m.
+func clusterWithReplicas(t *testing.T, replicas int) *bed {
+	objects := []string{web(app(burstable))}
+	for i := range replicas {
+		objects = append(objects, strings.Replace(podOfWeb(app(burstable), "phase: Running"), "web-0", fmt.Sprint("web-", i), 1))
+	}
+
+	b := clusterWith(t, objects, "", nil)
+	t.Cleanup(b.cluster.UseCache(b.cluster.client))
+	return b
+}
+
+func throttledReplica(i int, percent, usedCores float64) event.Signal {
+	s := reportOn(fmt.Sprint("web-", i), 1.1)
+	s.CPU.PeriodSeconds = 60
+	s.CPU.ThrottlePercentage = percent
+	s.CPU.ActualCPUUsage = &usedCores
+	return s
+}
+
+func randomReplica(random *rand.Rand, i int) event.Signal {
+	pick := func(values ...float64) float64 { return values[random.IntN(len(values))] }
+
+	s := throttledReplica(i, pick(10, 24, 26, 49, 51, 79, 81, 95), pick(0.01, 0.01, 0.2, 0.45))
+	s.CPU.ThrottleNs = new(uint64(1e9 * pick(0.05, 5, 20)))
+	s.CPU.ThrottlingExplained = random.IntN(2) == 0
+	s.CPU.Starting = i > 0 && random.IntN(3) == 0
+
+	switch random.IntN(4) {
+	case 0:
+		s.CPU.QueueSeconds = new(0.7)
+	case 1:
+		s.CPU.Requests = &event.Requests{PerSecond: 20, SlowestSeconds: new(0.6), SlowestThrottledSeconds: new(0.5)}
+	}
+	return s
+}
+
+func (b *bed) reconcileWorkloadOf(pod *v1alpha1.KernelWhisper) *v1alpha1.WorkloadWhisper {
+	b.pass(time.Minute)
+	_, err := b.ReconcileWorkload(b.t.Context(), finding.ContainerIn(pod), finding.Retention{})
+	require.NoError(b.t, err)
+
+	w := read[*v1alpha1.WorkloadWhisper](b, "deployment.web.app")
+	require.NotNil(b.t, w)
+	return w
+}
+
+// Replicas join one by one, and then change.
+func TestWorkloadIsAsSevereAsItsWorstPod(t *testing.T) {
+	const replicas = 3
+
+	for seed := range uint64(12) {
+		random := rand.New(rand.NewPCG(seed, 0))
+		b := clusterWithReplicas(t, replicas)
+
+		var ofPods [replicas]v1alpha1.Severity
+		for step := range 2 * replicas {
+			pod := b.send(randomReplica(random, step%replicas))
+			ofPods[step%replicas] = pod.Spec.Severity
+
+			want := severity.Max(ofPods[0], severity.Max(ofPods[1], ofPods[2]))
+			w := b.reconcileWorkloadOf(pod)
+			if w.Status.Impact.Type == v1alpha1.ImpactDelayedRequests { // The harm may be from an earlier step.
+				want = severity.Max(want, severity.Warning)
+			}
+			require.Equal(t, want, w.Spec.Severity, "seed %d, step %d, pods %v", seed, step, ofPods)
+		}
+	}
+}
+
+func TestSeverityOfAnAlert(t *testing.T) {
+	for name, c := range map[string]struct {
+		alert    string
+		percent  *float64
+		replicas int
+		want     v1alpha1.Severity
+	}{
+		"the only pod explains the alert":      {"KernelGossipCPULimitLow", new(85.0), 1, severity.Info},
+		"a standby excuses no other replica":   {"KernelGossipCPULimitLow", new(85.0), 2, severity.Critical},
+		"mild throttling":                      {"KernelGossipCPULimitLow", new(10.0), 2, severity.Info},
+		"a warning about harm lost its values": {verdict.HarmfulAlert, nil, 2, severity.Warning},
+	} {
+		b := clusterWithReplicas(t, c.replicas)
+		alert := needing(t, nil)
+		alert.Alert = c.alert
+		alert.Evidence = v1alpha1.WorkloadEvidence{ThrottlePercentage: c.percent, NeededCPULimitCores: new(1.1)}
+		b.sendWorkload(alert)
+
+		idle := throttledReplica(0, 85, 0.01)
+		idle.CPU.ThrottlingExplained = true
+		assert.Equal(t, c.want, b.reconcileWorkloadOf(b.send(idle)).Spec.Severity, name)
+	}
+}
+
+func TestThrottledPodIsNeverToldToLowerItsLimit(t *testing.T) {
+	for name, change := range map[string]func(*event.CPU){
+		"short bursts":     func(*event.CPU) {},
+		"harmless scrapes": func(c *event.CPU) { c.ThrottlingExplained = true },
+		"a slow start":     func(c *event.CPU) { c.Starting = true },
+		"mild throttling":  func(c *event.CPU) { c.ThrottlePercentage = 20 },
+	} {
+		b := clusterWithReplicas(t, 1)
+		calmWeek := needing(t, lowering(0))
+		calmWeek.Evidence.CPULimitCores = new(0.5)
+		calmWeek.Evidence.NeededCPULimitCores = new(0.2)
+		require.Equal(t, "200m", b.sendWorkload(calmWeek).Status.Columns.SetTo)
+
+		s := throttledReplica(0, 85, 0.04)
+		s.CPU.RecommendedCPULimit = new(0.2) // The bursts are still under 1% of the exporter's history.
+		change(s.CPU)
+		pod := b.send(s)
+
+		answers := summary.All([]*v1alpha1.KernelWhisper{pod}, []*v1alpha1.WorkloadWhisper{b.reconcileWorkloadOf(pod)})
+		assert.NotEqual(t, "200m", answers[0].SetTo, name)
+	}
+}
