@@ -28,7 +28,7 @@ func (s selection) likelySevere(window time.Duration) string {
 	shares := s.continuingPercentages(window)
 	limits := perPod(s.metric("cpu_limit_cores"))
 	used := rate("cpu_usage_seconds_total")
-	explained := perPod(s.metric("cpu_throttling_explained")) + " == 1"
+	explained := perPod(s.explainedReplicas())
 
 	// The threshold is lower if the usage looks healthy.
 	threshold := fmt.Sprintf("%d - %d * (100 * %s < bool %d * %s)", limit.WarningPercent, limit.WarningPercent-limit.NotablePercent, used, limit.HealthyUsagePercent, limits)
@@ -52,12 +52,15 @@ func (s selection) continuingPercentages(window time.Duration) string {
 	return "(" + percentages + " and " + continues + " unless on (" + byPod + ") " + s.resizedReplicas(window) + ")"
 }
 
+func (s selection) explainedReplicas() string { return s.metric("cpu_throttling_explained") + " == 1" }
+
 // excuseQueries returns the queries for the evidence that a candidate's throttling is harmless. The argument pods is a matcher.
 func (s selection) excuseQueries(window time.Duration, pods string) []query {
 	throttled := rateWhilePresent(s.metric("cpu_throttled_seconds_total", pods), window)
 
 	return []query{
 		s.queryCandidates("throttled time", throttled, func(c *candidate, v *model.Sample) { c.throttledCores = float64(v.Value) }),
+		s.queryCandidates("requests", s.explainedReplicas(), func(c *candidate, _ *model.Sample) { c.explained = true }),
 		s.queryCandidates("recommended limit", s.metric("cpu_recommended_limit_by_phase_cores"), func(c *candidate, v *model.Sample) {
 			if v.Metric["phase"] == "startup" {
 				c.StartupCPULimitCores = roundedInRange(v, workload.MaxCores)
@@ -70,12 +73,12 @@ func (s selection) excuseQueries(window time.Duration, pods string) []query {
 
 // rateReplicas returns the highest severity of the replicas. It must be called after judge.
 func (m *measurements) rateReplicas() (highest v1alpha1.Severity) {
-	for _, c := range m.finalists {
-		highest = severity.Max(highest, m.throttlingOf(c).Severity())
+	if m.WorstPod == "" { // No running replica speaks for the workload.
+		return m.throttlingOfAllRuns().Severity()
 	}
 
-	if m.batch || len(m.finalists) == 0 { // Only the totals include the runs that have ended.
-		highest = severity.Max(highest, m.throttlingOfAllRuns().Severity())
+	for _, c := range m.finalists {
+		highest = severity.Max(highest, m.throttlingOf(c).Severity())
 	}
 	return highest
 }
@@ -87,6 +90,7 @@ func (m *measurements) throttlingOf(c *candidate) severity.Throttling {
 
 	t := severity.FromWorkload(e)
 	t.ThrottledCores = c.throttledCores
+	t.ExplainedByRequests = c.explained
 	t.OnlyAtStart = m.StartupOnly || m.slowsOnlyStartup(e, t.LimitCores, stillWarning)
 
 	return t
@@ -95,7 +99,6 @@ func (m *measurements) throttlingOf(c *candidate) severity.Throttling {
 // throttlingOfAllRuns has the usage in the periods in which a replica ran, because the time between runs does not count.
 func (m *measurements) throttlingOfAllRuns() severity.Throttling {
 	t := severity.FromWorkload(m.WorkloadEvidence)
-	t.Percent = value(m.ThrottlePercentage)
 	if c := m.counts; c.usedSeconds != nil && c.periods > 0 {
 		t.UsedCores = new(*c.usedSeconds / (c.periods * limit.Period.Seconds()))
 	}
