@@ -20,7 +20,9 @@ import (
 // nominates a candidate, which package severity then rates.
 func (s selection) likelySevere(window time.Duration) string {
 	perPod := func(series string) string { return "max by (" + byPod + ") (" + series + ")" }
-	rate := func(counter string) string { return perPod("rate(" + s.metric(counter) + rangeSelector(window) + ")") }
+	rate := func(counter string) string { // A longer range would understate the rates of a new pod.
+		return perPod("rate(" + s.metric(counter) + rangeSelector(delay.Window) + ")")
+	}
 	phase := func(name string) string {
 		return perPod(s.metric("cpu_recommended_limit_by_phase_cores", fmt.Sprintf("phase=%q", name)))
 	}
