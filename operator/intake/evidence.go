@@ -11,6 +11,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/severity"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
@@ -106,6 +107,7 @@ func parseLimitEvidence(text string) (map[string]v1alpha1.WorkloadEvidence, erro
 
 // parseValues parses the values of one container, such as "recommended=1.1".
 func parseValues(assignments []string) (e v1alpha1.WorkloadEvidence, _ error) {
+	var reportedPercent *float64
 	for _, assignment := range assignments {
 		name, number, ok := strings.Cut(assignment, "=")
 		value, err := workload.Decimal(number)
@@ -119,6 +121,15 @@ func parseValues(assignments []string) (e v1alpha1.WorkloadEvidence, _ error) {
 		if err := setValue(&e, name, *value); err != nil {
 			return e, fmt.Errorf("%w, got %.80q", err, assignment)
 		}
+		if name == "reported" {
+			reportedPercent = new(100 * *value)
+		}
+	}
+
+	if reportedPercent != nil { // The evidence has no field for this share of the limit, but the severity depends on it.
+		throttling := severity.FromWorkload(e)
+		throttling.ReportedPercent = reportedPercent
+		e.ReplicaSeverity = throttling.Severity()
 	}
 
 	// After a change of the limit, an alert can still have the recommendation that the change followed.

@@ -15,7 +15,6 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/summary"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
-	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
 )
 
 // clusterWithReplicas has a Deployment whose pods have a limit of 500m.
@@ -98,7 +97,7 @@ func TestSeverityOfAnAlert(t *testing.T) {
 		"the only pod explains the alert":      {"KernelGossipCPULimitLow", new(85.0), 1, severity.Info},
 		"a standby excuses no other replica":   {"KernelGossipCPULimitLow", new(85.0), 2, severity.Critical},
 		"mild throttling":                      {"KernelGossipCPULimitLow", new(10.0), 2, severity.Info},
-		"a warning about harm lost its values": {verdict.HarmfulAlert, nil, 2, severity.Warning},
+		"a warning about harm lost its values": {"KernelGossipCPULimitHarmful", nil, 2, severity.Warning},
 	} {
 		b := clusterWithReplicas(t, c.replicas)
 		alert := needing(t, nil)
@@ -132,5 +131,8 @@ func TestThrottledPodIsNeverToldToLowerItsLimit(t *testing.T) {
 
 		answers := summary.All([]*v1alpha1.KernelWhisper{pod}, []*v1alpha1.WorkloadWhisper{b.reconcileWorkloadOf(pod)})
 		assert.NotEqual(t, "200m", answers[0].SetTo, name)
+		if !s.CPU.Starting {
+			assert.Equal(t, &s.CPU.ThrottlePercentage, answers[0].ThrottlePercentage, name)
+		}
 	}
 }

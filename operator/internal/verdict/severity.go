@@ -11,8 +11,8 @@ import (
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
-// HarmfulAlert is the alert that fires only for measured harm.
-const HarmfulAlert = "KernelGossipCPULimitHarmful"
+// lowLimitAlert is the only named alert that fires without measured harm.
+const lowLimitAlert = "KernelGossipCPULimitLow"
 
 // decideSeverity returns the highest severity that any source shows for any replica. The verdict must have its impact.
 func (s state) decideSeverity(v Verdict) v1alpha1.Severity {
@@ -59,10 +59,11 @@ func (s state) measuresAllReplicas(o v1alpha1.Observation) bool {
 	return allPodsReport || o.Source == v1alpha1.ObservedByPrometheus
 }
 
-// severityIn returns the highest severity of the replicas in an observation. Alerts and earlier releases rate no replicas.
+// severityIn returns the highest severity of the replicas in an observation. Not every source rates its replicas.
 func severityIn(o v1alpha1.Observation) v1alpha1.Severity {
-	if o.Alert == HarmfulAlert && o.Evidence.ThrottlePercentage == nil {
-		return severity.Warning // The alert has lost its values, but its name proves harm.
+	provesHarm := o.Alert != "" && o.Alert != lowLimitAlert
+	if provesHarm && o.Evidence.ThrottlePercentage == nil {
+		return severity.Warning // The alert has lost its values.
 	}
 	return cmp.Or(o.Evidence.ReplicaSeverity, severity.FromWorkload(o.Evidence).Severity())
 }

@@ -863,8 +863,10 @@ spec:
                 - stepSeconds
                 type: object
               severity:
-                description: Severity is the severity of the finding. The operator
-                  fills it in if it is omitted.
+                description: |-
+                  Severity is info if the finding is not urgent, warning if harm was measured or is likely, and
+                  critical if the problem is extreme, such as an OOM kill or throttling in 80% of periods.
+                  The operator fills it in if it is omitted.
                 enum:
                 - info
                 - warning

@@ -452,6 +452,15 @@ spec:
                       RecommendedIsStep is true if neededCPULimitCores or nextCPULimitCores is only an intermediate
                       step, which may be too low or too high. A step has no prediction of its throttling.
                     type: boolean
+                  replicaSeverity:
+                    description: |-
+                      ReplicaSeverity is the highest severity of the measured replicas. It can belong to another
+                      replica than worstPod.
+                    enum:
+                    - info
+                    - warning
+                    - critical
+                    type: string
                   replicas:
                     description: Replicas is the number of replicas.
                     format: int64
@@ -576,7 +585,9 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               severity:
-                description: Severity is the severity of the finding.
+                description: |-
+                  Severity is the highest severity of any replica. It is at least warning if harm was measured in the
+                  last day, or if the workload exceeds its own budget. A limit that is too high is info.
                 enum:
                 - info
                 - warning
@@ -1549,6 +1560,15 @@ spec:
                             RecommendedIsStep is true if neededCPULimitCores or nextCPULimitCores is only an intermediate
                             step, which may be too low or too high. A step has no prediction of its throttling.
                           type: boolean
+                        replicaSeverity:
+                          description: |-
+                            ReplicaSeverity is the highest severity of the measured replicas. It can belong to another
+                            replica than worstPod.
+                          enum:
+                          - info
+                          - warning
+                          - critical
+                          type: string
                         replicas:
                           description: Replicas is the number of replicas.
                           format: int64
