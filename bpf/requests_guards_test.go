@@ -37,6 +37,7 @@ type tracedServer struct {
 	tracer    *Tracer
 	transport string // "tcp", or one of the server's options "tls", "tickets" and "unix"
 	port      int
+	warmUp    Requests
 }
 
 func (p *sharedProbe) start(t *testing.T, transport string) *tracedServer {
@@ -54,6 +55,9 @@ func (p *sharedProbe) start(t *testing.T, transport string) *tracedServer {
 	k.send(t, "GET /0/20000 HTTP/1.0\r\n\r\n")
 	must(io.ReadAll(k)) // On a Unix socket, the client can see a response before the probe does.
 	p.follow(t, s.group)
+
+	// A parallel test may have started the measurement right after the TLS handshake.
+	s.warmUp = *s.requests(t)
 	return s
 }
 
@@ -77,9 +81,9 @@ func (s *tracedServer) dial(t *testing.T) *kept {
 
 func (s *tracedServer) requests(t *testing.T) *Requests {
 	if s.transport == "unix" {
-		return new(reading(t, s.tracer.NonTCPRequests)[s.id])
+		return new(reading(t, s.tracer.NonTCPRequests)[s.id].since(s.warmUp))
 	}
-	return new(requestsOf(t, s.tracer, s.group))
+	return new(requestsOf(t, s.tracer, s.group).since(s.warmUp))
 }
 
 // await waits until at least n requests are measured or skipped.

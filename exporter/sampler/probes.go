@@ -40,7 +40,7 @@ type probeTotals struct {
 	idleThrottling             *totals // throttled time in which the CPU was idle
 	reclaims, kills            *totals
 	network, security          *totals
-	requests                   *totals
+	requests, nonTCPRequests   *totals
 	totals                     []*totals // all of the totals above
 
 	postponedPeriods map[uint64]trace.Period    // by cgroup, the period that withNested keeps for the next read
@@ -62,6 +62,7 @@ func newProbeTotals() (all probeTotals) {
 	all.network = register(bpf.ProbeNetwork, asCounters(&bpf.Network{}))
 	all.security = register(bpf.ProbeSecurity, nil)
 	all.requests = register(bpf.ProbeRequests, nil) // a group that was never traced has no totals
+	all.nonTCPRequests = register(bpf.ProbeRequests, nil)
 	all.nestedLimits = map[uint64]cgroup.CPULimit{}
 
 	return all
@@ -98,6 +99,9 @@ func (s *Sampler) readProbes() (unowned int) {
 	addAll(s, s.network, s.splitNodeCounts)
 	s.readSecurity()
 	addAll(s, s.requests, s.Tracer.Requests)
+	if tracer, ok := s.Tracer.(nonTCPReader); ok {
+		addAll(s, s.nonTCPRequests, tracer.NonTCPRequests)
+	}
 	s.demandReadAt = time.Time{} // stays zero unless the demand probe can be read
 	s.readSignals()
 	if periods, err := s.Tracer.Demand(); s.checkProbeRead(readerOf(bpf.ProbeDemand), err) {
