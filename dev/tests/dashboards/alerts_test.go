@@ -22,7 +22,9 @@ func TestAlertsAreMarked(t *testing.T) {
   ALERTS{alertname="KernelGossipCPUThrottled",alertstate="firing",namespace="shop",pod="a",container="app",instance="n1"} 1x10
   ALERTS{alertname="KernelGossipCPULimitHarmful",alertstate="firing",namespace="shop",workload_kind="Deployment",workload="checkout"} 1x10
   ALERTS{alertname="KernelGossipWaitingForCPU",alertstate="firing",namespace="shop",workload_kind="Deployment",workload="search"} 1x10
-  ALERTS{alertname="KernelGossipDegraded",alertstate="firing",reason="MapFull"} 1x10`)
+  ALERTS{alertname="KernelGossipDegraded",alertstate="firing",reason="MapFull"} 1x10
+  ALERTS{alertname="KernelGossipFindingsStale",alertstate="firing",namespace="kernel-gossip"} 1x10
+  ALERTS{alertname="KernelGossipRestartedByCPULimit",alertstate="firing",namespace="shop"} 1x10`)
 	require.NoError(t, err)
 	player := openWith(t, r, nil)
 	const container, checkout, search = "shop a app", "shop Deployment checkout", "shop Deployment search"
@@ -36,7 +38,7 @@ func TestAlertsAreMarked(t *testing.T) {
 		{"kernel-gossip-node", map[string]string{"instance": "n1"}, []string{container, checkout}},
 		{"kernel-gossip-container", map[string]string{"pod": "b"}, []string{search}},
 		{"kernel-gossip-workload", nil, []string{checkout}},
-		{"kernel-gossip-self", map[string]string{"instance": "n2"}, []string{"MapFull"}},
+		{"kernel-gossip-self", map[string]string{"instance": "n2"}, []string{"MapFull", "kernel-gossip"}},
 	} {
 		d := dashboardOf(t, c.uid)
 		variables := everyValue(d)

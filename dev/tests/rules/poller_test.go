@@ -261,6 +261,7 @@ func serve(tb testing.TB, query func(ctx context.Context, expr string, at time.T
 			http.NotFound(w, r)
 			return
 		}
+		assertNoFragileJoin(tb, r.FormValue("query"))
 		found, err := query(r.Context(), r.FormValue("query"), time.UnixMilli(int64(math.Round(1000*seconds))))
 		if err != nil {
 			http.Error(w, err.Error(), http.StatusBadRequest)

@@ -1,0 +1,41 @@
+package dashboards_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/kernel-gossip/kernel-gossip/dev/testbed/labeled"
+	"github.com/kernel-gossip/kernel-gossip/dev/testbed/play"
+	"github.com/kernel-gossip/kernel-gossip/rules"
+)
+
+func TestAnAddedLabelChangesNoPanel(t *testing.T) {
+	incident, err := play.Read("../../../dashboards/testdata/incident/*.promql")
+	require.NoError(t, err)
+
+	for set, recording := range map[string]play.Recording{rules.Pattern: recorded(t), rules.ByWorkload: incident} {
+		files := ruleFiles(t, set)
+		plain := openWith(t, recording, files)
+		withLabel := openWith(t, recording, labeled.CopyRules(t, files))
+
+		for _, d := range all(t) {
+			want := numbers(scene(t, plain, d, nil))
+			got := numbers(scene(t, withLabel, d, nil))
+			assert.InDeltaMapValues(t, want, got, 1e-6, "%s with %s", d.UID, set)
+		}
+	}
+}
+
+func TestJoinsWithRecordsNameTheirLabels(t *testing.T) {
+	for _, d := range all(t) {
+		for _, p := range d.content() {
+			for _, q := range p.Targets {
+				joins, err := labeled.FindFragileJoins(d.parse(t, q.Expr).String())
+				require.NoError(t, err)
+				assert.Empty(t, joins, "%s %s", d.UID, p)
+			}
+		}
+	}
+}
