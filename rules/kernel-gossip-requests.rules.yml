@@ -220,7 +220,7 @@ groups:
               )
             )
               * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-            (container:kernel_gossip_server:info unless container:kernel_gossip_server_resized:info)
+            (container:kernel_gossip_server:info unless on (cluster, instance, namespace, pod, container) container:kernel_gossip_server_resized:info)
           )
       # Who is harmed, and by how much: the seconds that the CPU limit adds to the slowest 1% of the worst replica's requests.
       # The value is a measurement (evidence="requests_delayed") or a lower bound (work_delayed).
@@ -398,7 +398,7 @@ groups:
             )
           )
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-          (container:kernel_gossip_server:info unless container:kernel_gossip_server_resized:info) > 0.03
+          (container:kernel_gossip_server:info unless on (cluster, instance, namespace, pod, container) container:kernel_gossip_server_resized:info) > 0.03
             unless on (cluster, instance, namespace, pod, container)
           container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)

@@ -57,6 +57,12 @@ func storeScrapes(b *testing.B, db *tsdb.DB, needed history) {
 	b.Helper()
 	usage := regexp.MustCompile(`reported_(cores|bytes)|demand|working_set|usage_bytes`)
 	random := rand.New(rand.NewPCG(1, 1))
+	for _, node := range []string{"node-0", "node-1"} {
+		const cpus = "kernel_gossip_node_cpus"
+		series := labels.FromStrings(model.MetricNameLabel, cpus, "job", "kernel-gossip", "instance", node)
+		store(b, db, series, needed.since(cpus), end+scrape, scrape, func(int64) float64 { return 8 })
+	}
+
 	for i, container := range deployments() {
 		name := fmt.Sprint("web-", i)
 		exposed := func(age time.Duration) promql.Vector {

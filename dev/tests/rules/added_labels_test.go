@@ -1,7 +1,7 @@
 package rules_test
 
 import (
-	"encoding/json"
+	"bytes"
 	"fmt"
 	"os"
 	"os/exec"
@@ -12,7 +12,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-	"sigs.k8s.io/yaml"
+	"go.yaml.in/yaml/v3"
 
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/labeled"
 	"github.com/kernel-gossip/kernel-gossip/rules"
@@ -49,32 +49,35 @@ func TestFragileJoinsAreFound(t *testing.T) {
 
 // promtoolFile is a file of "promtool test rules".
 type promtoolFile struct {
-	RuleFiles          []string       `json:"rule_files"`
-	EvaluationInterval string         `json:"evaluation_interval,omitempty"`
-	GroupOrder         []string       `json:"group_eval_order,omitempty"`
-	Tests              []promtoolTest `json:"tests"`
+	RuleFiles          []string       `yaml:"rule_files"`
+	EvaluationInterval string         `yaml:"evaluation_interval,omitempty"`
+	GroupOrder         []string       `yaml:"group_eval_order,omitempty"`
+	Tests              []promtoolTest `yaml:"tests"`
 }
 
 type promtoolTest struct {
-	Name     string `json:"name,omitempty"`
-	Interval string `json:"interval,omitempty"`
+	Name     string `yaml:"name,omitempty"`
+	Interval string `yaml:"interval,omitempty"`
 	Input    []*struct {
-		Series string `json:"series"`
-		Values string `json:"values"`
-	} `json:"input_series"`
+		Series string `yaml:"series"`
+		Values string `yaml:"values"`
+	} `yaml:"input_series"`
 	Alerts []struct {
-		At       string `json:"eval_time"`
-		Name     string `json:"alertname"`
+		At       string `yaml:"eval_time"`
+		Name     string `yaml:"alertname"`
 		Expected []struct {
-			Labels      map[string]string `json:"exp_labels"`
-			Annotations json.RawMessage   `json:"exp_annotations,omitempty"`
-		} `json:"exp_alerts"`
-	} `json:"alert_rule_test"`
+			Labels      map[string]string `yaml:"exp_labels"`
+			Annotations map[string]string `yaml:"exp_annotations,omitempty"`
+		} `yaml:"exp_alerts"`
+	} `yaml:"alert_rule_test"`
 	Queries []*struct {
-		At       string          `json:"eval_time"`
-		Expr     string          `json:"expr"`
-		Expected json.RawMessage `json:"exp_samples,omitempty"`
-	} `json:"promql_expr_test"`
+		At       string `yaml:"eval_time"`
+		Expr     string `yaml:"expr"`
+		Expected []struct {
+			Labels string  `yaml:"labels"`
+			Value  float64 `yaml:"value"`
+		} `yaml:"exp_samples,omitempty"`
+	} `yaml:"promql_expr_test"`
 }
 
 // addLabel adds the label to the input and to the expected alerts, and removes it from the results of queries.
@@ -122,8 +125,11 @@ func copyWithLabel(t *testing.T, path string) string {
 	t.Helper()
 	text, err := os.ReadFile(path)
 	require.NoError(t, err)
+
 	var file promtoolFile
-	require.NoError(t, yaml.Unmarshal(text, &file, yaml.DisallowUnknownFields))
+	decoder := yaml.NewDecoder(bytes.NewReader(text)) // A detour through JSON would read the values 0x20 as 32.
+	decoder.KnownFields(true)
+	require.NoError(t, decoder.Decode(&file))
 
 	var originals []string
 	for _, pattern := range file.RuleFiles {
@@ -142,4 +148,30 @@ func copyWithLabel(t *testing.T, path string) string {
 	require.NoError(t, os.WriteFile(copied, text, 0o600))
 
 	return copied
+}
+
+// After a move to another evaluator, long ranges have each record both with and without the label.
+func TestALabelThatIsAddedLaterFailsNoRule(t *testing.T) {
+	t.Parallel()
+	const stopped, resumed, end = 62 * minute, 69 * minute, 123 * minute
+
+	for pattern, alert := range map[string]string{rules.Pattern: "KernelGossipWorkloadLimitTooLow", rules.ByWorkload: "KernelGossipCPULimitHarmful"} {
+		files, err := filepath.Glob("../../../rules/" + pattern)
+		require.NoError(t, err)
+		s := newSimulation(t, files, true)
+
+		for at := minute; at <= end; at += minute {
+			switch at {
+			case stopped:
+				s.groups = nil
+			case resumed:
+				s.files = labeled.CopyRules(t, files)
+				s.restart()
+			}
+			s.scrape(replica{kind: "Deployment", workload: "web", pod: "web-0", serves: true, harms: []harm{requestsDelayed}}, minute)
+			s.advance(at)
+		}
+
+		assert.Len(t, s.query(fmt.Sprintf(`ALERTS{alertname=%q,alertstate="firing"}`, alert), end), 1, alert)
+	}
 }

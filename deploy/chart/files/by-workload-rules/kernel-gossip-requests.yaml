@@ -188,7 +188,7 @@ spec:
             )
           )
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-          (container:kernel_gossip_server:info unless container:kernel_gossip_server_resized:info)
+          (container:kernel_gossip_server:info unless on (cluster, instance, namespace, pod, container) container:kernel_gossip_server_resized:info)
         )
       record: workload:kernel_gossip_server_delay_lower_bound_seconds:median5m
     - expr: |
@@ -297,7 +297,7 @@ spec:
           )
         )
           * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-        (container:kernel_gossip_server:info unless container:kernel_gossip_server_resized:info) > 0.03
+        (container:kernel_gossip_server:info unless on (cluster, instance, namespace, pod, container) container:kernel_gossip_server_resized:info) > 0.03
           unless on (cluster, instance, namespace, pod, container)
         container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
           * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
