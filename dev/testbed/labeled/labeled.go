@@ -46,8 +46,11 @@ func CopyRules(t *testing.T, paths []string) []string {
 		text, err := os.ReadFile(path)
 		require.NoError(t, err)
 
-		copied := filepath.Join(dir, filepath.Base(path))
-		require.NoFileExists(t, copied)
+		// The copies keep their directories, because the paths determine the order of evaluation.
+		absolute, err := filepath.Abs(path)
+		require.NoError(t, err)
+		copied := filepath.Join(dir, absolute)
+		require.NoError(t, os.MkdirAll(filepath.Dir(copied), 0o700))
 		require.NoError(t, os.WriteFile(copied, addLabel(t, text), 0o600))
 		copies = append(copies, copied)
 	}
