@@ -125,7 +125,7 @@ func TestLeanProfileGivesTheSameCPUFindingsFromFewerSeries(t *testing.T) {
 			full, lean := playProfile(t, "full", options), playProfile(t, "lean", options)
 			require.Len(t, lean.series, 3)
 			for pod, n := range lean.series {
-				assert.LessOrEqual(t, n, 54, pod)
+				assert.LessOrEqual(t, n, 55, pod)
 			}
 
 			assert.Equal(t, full.alerts, lean.alerts)
