@@ -41,7 +41,7 @@ type Report struct {
 	// FromPods is true if the report is based on the findings of the workload's pods. Measured is then
 	// false.
 	FromPods bool
-	// Alert is the name of an alert of the set "workload". Several such alerts can fire for a container,
+	// Alert is the name of a latency alert, or of an alert of the set "workload". Several such alerts can fire for a container,
 	// and their evidence may be empty. Alert is empty for the classic alerts, which replace each other.
 	Alert string
 	// UnknownContainer is true if such an alert does not say which container it is about.
@@ -188,8 +188,9 @@ func parseEvidence(annotations map[string]string) (v1alpha1.WorkloadEvidence, er
 		*f.to = v
 	}
 
-	if e.ThrottlePercentage == nil {
-		return e, fmt.Errorf("annotations.throttle_percentage: is required, as a number from 0 to 100")
+	hasLimit := e.CPULimitCores != nil || e.NeededCPULimitCores != nil || e.NextCPULimitCores != nil
+	if e.ThrottlePercentage == nil && !hasLimit {
+		return e, fmt.Errorf("annotations.throttle_percentage: is required unless the alert has a limit, as a number from 0 to 100")
 	}
 	if replicas != nil {
 		e.Replicas = new(int64(*replicas))

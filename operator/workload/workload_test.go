@@ -52,6 +52,17 @@ func TestDecodeRejectsInvalidAlerts(t *testing.T) {
 	}
 }
 
+// A CronJob between its runs has no throttle ratio.
+func TestAMissingThrottleRatioStaysUnknown(t *testing.T) {
+	r, _, err := Decode(about(AlertTooLow), map[string]string{"throttle_percentage": "", "limit_cores": "0.2", "needed_limit_cores": "1.1"}, true, noon())
+	require.NoError(t, err)
+
+	w, _ := Merge(nil, Template{}, r, noon())
+	assert.Nil(t, w.Spec.Evidence.ThrottlePercentage)
+	assert.NotRegexp(t, "0%", w.Spec.Insights)
+	assert.Equal(t, "1100m", w.Status.Columns.SetTo)
+}
+
 func TestALimitThatIsTooLow(t *testing.T) {
 	w, _ := Merge(nil, Template{Autoscalers: []Autoscaler{{"web", 80}}}, low(t), noon())
 	assert.Equal(t, "deployment.web.app", w.Name)
