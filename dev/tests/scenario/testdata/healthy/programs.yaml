@@ -236,7 +236,7 @@
     - args:
         - |
           while sleep 20; do
-            seq 8 | xargs -P 8 -I JOB sh -c 'head -c 700000 /usr/bin/python3 | xz >/tmp/JOB.xz'
+            seq 8 | xargs -P 8 -I JOB sh -c 'head -c 400000 /usr/bin/python3 | xz >/tmp/JOB.xz'
           done
       resources: *no_cpu_limit
 
