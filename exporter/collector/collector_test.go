@@ -25,6 +25,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/exporter/reported"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
 	"github.com/kernel-gossip/kernel-gossip/exporter/whatif"
+	"github.com/kernel-gossip/kernel-gossip/internal/shortage"
 )
 
 var updateGolden = flag.Bool("update", false, "write the golden files again")
@@ -90,6 +91,7 @@ func full(syscalls int) sampler.Container {
 	c.RareRequestDelaySeconds = new(0.45)
 	c.ThrottlingExplained = true
 	c.WaitIsHarmless = true
+	c.Memory.Shortage = shortage.Container
 	c.Security = &sampler.Security{}
 	c.ThrottledIdle = new(600 * time.Second)
 	for i, who := range []sampler.Neighbour{

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
+	"github.com/kernel-gossip/kernel-gossip/internal/shortage"
 )
 
 // profile is a value of --profile. A profile leaves out series of containers, and never series of the node. A collector
@@ -84,8 +85,10 @@ func (r registration) newCollectorFor(p profile, m *families) update {
 			f.keeps = func(*Subject, float64, []string) bool { return false }
 		case name == "memory_events_total":
 			f.keeps = keepsMemoryEvent
-		case name == "memory_refaults_total", name == "memory_usage_bytes":
-			f.keeps = hasStalledOnMemory
+		case name == "memory_refaults_total":
+			f.keeps = keepsRefaults
+		case name == "memory_usage_bytes":
+			f.keeps = keepsMemoryUsage
 		case name == "pressure_seconds_total":
 			// The labels are resource and kind.
 			f.keeps = func(_ *Subject, _ float64, labels []string) bool { return labels[0] == "memory" && labels[1] == "some" }
@@ -104,9 +107,9 @@ func (r registration) newCollectorFor(p profile, m *families) update {
 	}
 }
 
-// hasStalledOnMemory selects the containers that have stalled on memory, because the rules need the usage and
-// the refaults only to judge a stall.
-func hasStalledOnMemory(c *Subject, _ float64, _ []string) bool {
+// keepsRefaults selects the containers that have stalled on memory, because the rules need refaults only to
+// judge a stall.
+func keepsRefaults(c *Subject, _ float64, _ []string) bool {
 	const minStall = time.Second // An alert needs 30 seconds.
 
 	if p := c.Memory.Pressure; p != nil && p.Memory.HasSome {
@@ -114,6 +117,12 @@ func hasStalledOnMemory(c *Subject, _ float64, _ []string) bool {
 	}
 	r := c.Memory.Reclaim
 	return r != nil && r.Memcg.Sum+r.Direct.Sum >= minStall
+}
+
+// keepsMemoryUsage selects the stalled containers that were recently at their own limit, because only their usage
+// can excuse a stall.
+func keepsMemoryUsage(c *Subject, bytes float64, labels []string) bool {
+	return c.Memory.Shortage == shortage.Container && keepsRefaults(c, bytes, labels)
 }
 
 // keepsMemoryEvent selects the series of memory_events_total that the smaller profiles keep. The Prometheus rules
