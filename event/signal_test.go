@@ -168,6 +168,9 @@ func TestEveryFieldIsRead(t *testing.T) {
 		if birth, ok := made.(*PodCreation); ok {
 			*birth.Complete, birth.IptablesRules = false, nil
 		}
+		if restart, ok := made.(*ContainerRestart); ok {
+			restart.OOMNode = nil // It excludes AtParentMemoryLimit.
+		}
 		body, err := json.Marshal(made)
 		require.NoError(t, err)
 		signals, err := Decode(body, SourceEBPF, now, 0)
@@ -195,7 +198,7 @@ func TestEveryFieldIsRead(t *testing.T) {
 			assert.Equal(t, e.Contention, s.Contention)
 			assert.Equal(t, e.Process, s.Process)
 			assert.Equal(t, e.ThrottledSidecar, s.ThrottledSidecar)
-			assert.Len(t, s.Values, reflect.TypeOf(*e).NumField()-4, "Head, Contention, Process and ThrottledSidecar add no values")
+			assert.Len(t, s.Values, reflect.TypeOf(*e).NumField()-5, "Head, Contention, Process, ThrottledSidecar and OOMNode add no values")
 		}
 		assert.Equal(t, made.About(), s.Head)
 	}
