@@ -102,7 +102,7 @@ func TestMigrationLosesNoAlert(t *testing.T) {
 		withheld                               string
 		want                                   []string
 	}{
-		"unix-socket":     {throttleRatio: 0.4, queueSeconds: 0.6, want: []string{guides}},
+		"consumer":        {throttleRatio: 0.4, queueSeconds: 0.6, want: []string{guides}},
 		"batch":           {throttleRatio: 0.9, want: []string{guides}},
 		"long-polls":      {serves: true, throttleRatio: 0.4, withheld: "held", want: []string{guides}},
 		"behind-a-pool":   {serves: true, throttleRatio: 0.4, queueSeconds: 0.6, want: []string{guides}},
