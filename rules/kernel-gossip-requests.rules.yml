@@ -274,6 +274,7 @@ groups:
 
   # Mimir accepts at most 20 rules in a group. The rules above do not read these results.
   - name: kernel-gossip-requests-rest
+    interval: 1m # The annotations are expensive.
     rules:
       # The lower bound on the delay in the workload's most affected pod.
       - record: workload:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m

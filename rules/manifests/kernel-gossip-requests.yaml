@@ -237,7 +237,8 @@ spec:
           (container:kernel_gossip_server:info and on (cluster, instance, namespace, pod, container) container:kernel_gossip_is_server:bool unless on (cluster, instance, namespace, pod, container) last_over_time(kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""}[5m]))
         ))
       record: workload:kernel_gossip_harmful_delay_seconds:max5m
-  - name: kernel-gossip-requests-rest
+  - interval: 1m
+    name: kernel-gossip-requests-rest
     rules:
     - expr: |
         max by (cluster, namespace, workload, workload_kind, container) (

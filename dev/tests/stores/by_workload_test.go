@@ -1,9 +1,7 @@
 package stores_test
 
 import (
-	"bytes"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -164,11 +162,5 @@ func TestOneAlertForEachIncident(t *testing.T) {
 		assert.Nil(t, problem, name)
 		assert.Equal(t, map[string]finding{"web": {v1alpha1.LimitTooLow, "1100m", 3}}, found, name)
 	}
-	// vmalert delays a group's first evaluation by up to its interval.
-	hurried := make([]string, len(files))
-	for i, text := range read(t, files...) {
-		hurried[i] = filepath.Join(t.TempDir(), filepath.Base(files[i]))
-		require.NoError(t, os.WriteFile(hurried[i], bytes.ReplaceAll(text, []byte("interval: 1m"), []byte("interval: 1s")), 0o600))
-	}
-	checkLiveAlerter(t, server, hurried, `40% of its limit\. .*35% of CPU periods .*about 1100m\. For details, run: kubectl gossip show deployment/web -n shop`)
+	checkLiveAlerter(t, server, files, `40% of its limit\. .*35% of CPU periods .*about 1100m\. For details, run: kubectl gossip show deployment/web -n shop`)
 }

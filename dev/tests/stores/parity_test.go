@@ -1,10 +1,12 @@
 package stores_test
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"io/fs"
 	"net/url"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -99,7 +101,14 @@ func checkDashboards(t *testing.T, s store, r play.Recording) {
 // checkLiveAlerter starts vmalert with the rule files. Unlike a replay, a live vmalert
 // also expands the annotations. One alert's description must match the given expression.
 func checkLiveAlerter(t *testing.T, server *victoria.Server, files []string, description string) {
-	process, address, err := server.StartAlerter(t.Context(), files)
+	// vmalert delays a group's first evaluation by up to its interval.
+	hurried := make([]string, len(files))
+	for i, text := range read(t, files...) {
+		hurried[i] = filepath.Join(t.TempDir(), filepath.Base(files[i]))
+		require.NoError(t, os.WriteFile(hurried[i], bytes.ReplaceAll(text, []byte("interval: 1m"), []byte("interval: 1s")), 0o600))
+	}
+
+	process, address, err := server.StartAlerter(t.Context(), hurried)
 	require.NoError(t, err)
 	defer func() { require.NoError(t, process.Kill()) }()
 	require.EventuallyWithT(t, func(c *assert.CollectT) {

@@ -66,7 +66,8 @@ spec:
           sum by (cluster, namespace, pod, container, instance) (rate(kernel_gossip_cpu_wait_by_seconds_total{exported_container="",exported_pod=""}[5m]))
         )
       record: container:kernel_gossip_cpu_gap_cores:rate5m
-  - name: kernel-gossip-cpu-throttled
+  - interval: 1m
+    name: kernel-gossip-cpu-throttled
     rules:
     - expr: |
         group by (cluster, namespace, pod, container) (
@@ -135,7 +136,8 @@ spec:
       for: 15m
       labels:
         severity: info
-  - name: kernel-gossip-cpu-needless
+  - interval: 1m
+    name: kernel-gossip-cpu-needless
     rules:
     - alert: KernelGossipCPUThrottledNeedlessly
       annotations:
@@ -197,7 +199,8 @@ spec:
       for: 30m
       labels:
         severity: warning
-  - name: kernel-gossip-cpu-neighbours
+  - interval: 1m
+    name: kernel-gossip-cpu-neighbours
     rules:
     - expr: |
         topk by (cluster, namespace, pod, container, instance) (1,
@@ -258,7 +261,8 @@ spec:
       for: 10m
       labels:
         severity: warning
-  - name: kernel-gossip-cpu-hidden
+  - interval: 1m
+    name: kernel-gossip-cpu-hidden
     rules:
     - alert: KernelGossipMetricsLie
       annotations:
@@ -318,7 +322,8 @@ spec:
       for: 10m
       labels:
         severity: warning
-  - name: kernel-gossip-cpu-budget
+  - interval: 1m
+    name: kernel-gossip-cpu-budget
     rules:
     - alert: KernelGossipMetricsLieBurn
       annotations:
