@@ -10,7 +10,7 @@ import (
 type explanation struct {
 	requestDelaySeconds *float64 // see delay.Tally.TypicalDelay; nil unless requests explain the throttling
 	isServer            bool
-	byCommands          bool
+	byExecProbes          bool
 }
 
 // explainThrottling sets Container.RareRequestDelaySeconds and Container.ThrottlingExplained. An explanation stays
@@ -24,10 +24,10 @@ func (s *Sampler) explainThrottling() {
 			*e = explanation{}
 		case out.Trailing.wasThrottled() && s.isDueEvery(st, fullEvery):
 			s.explainByRequests(st)
-			e.byCommands = e.requestDelaySeconds == nil && st.queue != nil && s.runsOnlyCommands(st)
+			e.byExecProbes = len(st.quota.probes) > 0 && st.queue != nil && s.runsOnlyCommands(st)
 		}
 
-		isKnownWork := e.requestDelaySeconds != nil || e.byCommands
+		isKnownWork := e.requestDelaySeconds != nil || e.byExecProbes
 		out.ThrottlingExplained = isKnownWork && !out.RequestsHarmed && !out.KeepsQueuing
 
 		out.RareRequestDelaySeconds = nil

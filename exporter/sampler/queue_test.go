@@ -10,6 +10,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/bpf"
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
 	"github.com/kernel-gossip/kernel-gossip/exporter/internal/quotause"
+	"github.com/kernel-gossip/kernel-gossip/exporter/pods"
 	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 )
 
@@ -141,7 +142,12 @@ func TestAnExecProbeIsNotQueuedWork(t *testing.T) {
 		period.Add(history, &bpf.ThreadSample{At: s.m.elapsed, Entered: s.m.elapsed, CPU: time.Millisecond, Periods: i, ThrottledPeriods: i}, s.m.wall)
 		require.False(t, s.serve(t, 1, queuing(traffic{})).KeepsQueuing)
 	}
-	assert.True(t, s.serve(t, 1, queuing(traffic{})).ThrottlingExplained)
+	assert.False(t, s.serve(t, 1, queuing(traffic{})).ThrottlingExplained, "somebody may wait for other commands")
+
+	container := s.m.containers["c1"]
+	container.ExecProbes = []pods.ExecProbe{{Name: "readiness", Period: time.Second}}
+	s.m.containers["c1"] = container
+	assert.True(t, s.serve(t, 20, queuing(traffic{})).ThrottlingExplained)
 }
 
 func TestHarmByTheLowerBoundHasItsQueueTime(t *testing.T) {
