@@ -142,7 +142,7 @@ type CPU struct {
 	// RareRequestDelaySeconds is the typical throttled time of requests that explain the throttling, but are too
 	// rare for Requests. They may be probes or scrapes.
 	RareRequestDelaySeconds *float64 `json:"rare_request_delay_seconds,omitempty" max:"604800"`
-	// ThrottlingExplained reports that measured requests, or commands such as exec probes, explain the throttling.
+	// ThrottlingExplained reports that measured requests or exec probes explain the throttling.
 	// It is false while requests are harmed or work keeps queuing.
 	ThrottlingExplained bool `json:"throttling_explained,omitempty"`
 	// QueueSeconds is how long the slowest 1% of work queued behind the limit. The time can include background

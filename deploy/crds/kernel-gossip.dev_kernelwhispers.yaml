@@ -656,7 +656,7 @@ spec:
                     type: string
                   throttlingExplained:
                     description: |-
-                      ThrottlingExplained is true if measured requests, or commands such as exec probes, explain the throttling.
+                      ThrottlingExplained is true if measured requests or exec probes explain the throttling.
                       It is false while requests are harmed or work keeps queuing.
                     type: boolean
                   values:

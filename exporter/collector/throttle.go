@@ -18,7 +18,7 @@ func newThrottle(m *families) update {
 	saturated := m.perContainer(gauge, "cpu_saturated",
 		"1 while the container keeps using its whole CPU quota, so that a backlog may grow, and 0 otherwise (BPF). A single burst does not count. Present for up to an hour after throttling, except for batch work and during the container's start.")
 	explained := m.perContainer(gauge, "cpu_throttling_explained",
-		"1 if measured requests, or commands such as exec probes, explain the container's latest throttling (BPF). Present for up to an hour after such throttling, but not while requests are harmed or work keeps queuing.")
+		"1 if measured requests or exec probes explain the container's latest throttling (BPF). Present for up to an hour after such throttling, but not while requests are harmed or work keeps queuing.")
 
 	return func(out *Exposition) {
 		measuresDurations := slices.ContainsFunc(out.Snapshot.Probes, func(p bpf.Status) bool {

@@ -10,7 +10,7 @@ import (
 type explanation struct {
 	requestDelaySeconds *float64 // see delay.Tally.TypicalDelay; nil unless requests explain the throttling
 	isServer            bool
-	byExecProbes          bool
+	byExecProbes        bool
 }
 
 // explainThrottling sets Container.RareRequestDelaySeconds and Container.ThrottlingExplained. An explanation stays

@@ -149,3 +149,30 @@ func TestSamplingKeepsTheQueueTimeOfABurstyConsumer(t *testing.T) {
 		}
 	}
 }
+
+// The turns see about three requests in ten minutes. In one of 30 seeds, the delay needs twelve minutes to appear.
+func TestSamplingKeepsTheDelayOfRareRequests(t *testing.T) {
+	load := lumpyLoad{perSecond: 0.05, slowShare: 1, delay: 800 * time.Millisecond}
+	for seed := range uint64(3) {
+		random := rand.New(rand.NewPCG(seed, 0))
+		s := startServer("Deployment", 0, 0.2)
+		node := &busyMachine{machine: s.m}
+		s.Tracer = node
+		s.Tree = node
+
+		var wrongSeconds []int
+		for second := range 1200 {
+			if len(s.m.traced) > 0 {
+				node.runs += 1_000_000
+			}
+
+			c := s.serveLumpy(t, random, second, load)
+			_, delaySeconds := outcomeOf(&c)
+			isClose := delaySeconds > load.delay.Seconds()/2 && delaySeconds < 2*load.delay.Seconds()
+			if second >= 600 && second%60 == 0 && !isClose {
+				wrongSeconds = append(wrongSeconds, second)
+			}
+		}
+		assert.Empty(t, wrongSeconds, "seed %d", seed)
+	}
+}

@@ -31,6 +31,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/internal/summary"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	findings "github.com/kernel-gossip/kernel-gossip/operator/finding"
 	"github.com/kernel-gossip/kernel-gossip/operator/prometheus"
 	"github.com/kernel-gossip/kernel-gossip/operator/store"
 )
@@ -196,6 +197,12 @@ func (f *fleet) runOperator(minute int) map[string]*v1alpha1.Impact {
 		e := f.events[0].(event.CPUThrottle)
 		f.now = e.Timestamp
 		require.NoError(f.t, f.store.Accept(ctx, f.poller.OmitOutlier(ctx, event.Signal{Head: e.Head, Source: event.SourceEBPF, CPU: &e.CPU})))
+
+		if e.Resolved { // The controller reacts to the end of a pod's finding.
+			c := findings.Container{Workload: owner.NewRef(e.Namespace, e.WorkloadKind, e.WorkloadName), Name: e.ContainerName}
+			_, err := f.store.ReconcileWorkload(ctx, c, findings.Retention{Polled: true})
+			require.NoError(f.t, err)
+		}
 	}
 
 	f.now = atMinute(minute)

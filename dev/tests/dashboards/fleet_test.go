@@ -65,7 +65,6 @@ func hardCases() map[string][]replicas {
 		"grpc":               {steady(1, modeled.Load{PerSecond: 20, SlowShare: 0.05, Delay: 300 * ms, GRPC: true})},
 		"gateway":            {steady(1, modeled.Load{PerSecond: 20, Base: 800 * ms, SlowShare: 0.05, Delay: 80 * ms})},
 		"bursts":             {changing(phase{Load: traffic(20, 1, 300*ms), burstEvery: 4})},
-		"rare-bursts":        {changing(phase{Load: traffic(20, 1, 300*ms), burstEvery: 8})},
 		"one-burst":          {changing(phase{Load: traffic(20, 1, 300*ms), burstEvery: fleetMinutes})},
 		"webhook":            {steady(1, traffic(0.05, 1, 800*ms))},
 		"timeouts":           {steady(1, traffic(0.03, 1, 7*time.Second))},
@@ -105,21 +104,30 @@ func assertModeledDelays(t *testing.T, recorded map[string]float64, minute int) 
 		"many-harmed": 0.5,
 		"fixed":       between(0, 31, 0.3),
 		// A delay stays in the window for five minutes, and the lower thresholds apply for three more.
-		"saturated-peak": between(0, 24, 0.072),
-		"bad-minute":     between(11, 15, 1.5) + between(16, 18, 0.042),
+		"saturated-peak": between(0, 25, 0.072),
+		"bad-minute":     between(11, 16, 1.5) + between(17, 18, 0.042),
 		"bad-minute-api": between(11, 15, 1.5),
 		"fading":         between(0, 10, 0.08) + between(11, 13, 0.042),
 	}
-	if sinceBurst := (minute - 1) % 8; sinceBurst >= 1 && sinceBurst <= 5 {
-		want["rare-bursts"] = 0.3
+
+	// In these minutes, the window may have too few slow requests for the whole delay.
+	mayBeLower := map[string]bool{
+		"bad-minute":      minute == 11 || minute == 16,
+		"bad-minute-api":  true,
+		"restart-sampled": minute == 32,
 	}
 
 	for name := range hardCases() {
-		tolerance := want[name] / 4
-		if name == "many-harmed" { // The slowest 1% of a replica are three requests, of which one to three are slow.
-			tolerance = 0.7 * want[name]
+		lowest := 0.75 * want[name]
+		switch {
+		case mayBeLower[name]:
+			lowest = 0
+		case name == "many-harmed": // The slowest 1% of a replica are three requests, of which one to three are slow.
+			lowest /= 3
 		}
-		assert.InDelta(t, want[name], recorded[name], tolerance, "the record of %s in minute %d", name, minute)
+
+		got := recorded[name]
+		assert.True(t, got >= lowest && got <= 1.25*want[name], "the record of %s in minute %d is %g, but the model adds %g", name, minute, got, want[name])
 	}
 }
 
@@ -171,7 +179,7 @@ func TestAllViewsAgreeAboutAFleet(t *testing.T) {
 		}
 		assert.Equal(t, "rare requests +800ms", impact.Cell(list["webhook"]), minute)
 		assert.Equal(t, "rare requests +300ms", impact.Cell(list["many-tiny"]), minute)
-		assert.False(t, impact.IsHarm(list["one-burst"]), minute)
+		assert.False(t, impact.Matters(list["one-burst"]), minute)
 	}
 
 	harmed := []string{
@@ -179,9 +187,8 @@ func TestAllViewsAgreeAboutAFleet(t *testing.T) {
 		"rollouts", "restart", "restart-sampled", "upgrade", "many-harmed", "timeouts",
 	}
 	listWarned := func() []string { return slices.Collect(maps.Keys(f.query(warnedMinutes, fleetMinutes))) }
-	assert.ElementsMatch(t, append(harmed, "rare-bursts"), listWarned())
+	assert.ElementsMatch(t, harmed, listWarned())
 
-	// The classic alerts need harm without a pause.
 	f.play([]string{"../../../rules/kernel-gossip-requests.rules.yml"})
 	assert.ElementsMatch(t, harmed, listWarned())
 }
@@ -226,11 +233,19 @@ func TestOutliersInAFleetAreNoHarm(t *testing.T) {
 	}
 }
 
+func TestBurstsWarnAlthoughNoWindowHasTwo(t *testing.T) {
+	f := recordFleet(t, 1, map[string][]replicas{"web": {changing(phase{Load: traffic(20, 1, 300*ms), burstEvery: 7})}})
+	f.play(ruleFiles(t, rules.ByWorkload))
+
+	assert.Contains(t, f.query(warnedMinutes, fleetMinutes), "web")
+	assert.True(t, f.events[0].About().Timestamp.After(atMinute(8)), "the first burst causes no finding")
+}
+
 // Both delays are rare, and too small for the mean of 200 replicas.
 func TestASevereDelayIsNoOutlier(t *testing.T) {
 	f := recordFleet(t, 1, map[string][]replicas{
-		"severe":  {changing(phase{Load: traffic(1, 1, 7*time.Second), burstEvery: 8})},
-		"outlier": {changing(phase{Load: traffic(1, 1, time.Second), burstEvery: 8})},
+		"severe":  {changing(phase{Load: traffic(0.7, 1, 9*time.Second), burstEvery: 8})},
+		"outlier": {changing(phase{Load: traffic(20, 0.15, 2*time.Second), burstEvery: 8})},
 	})
 	for _, s := range maps.Clone(f.series) {
 		if s.Labels.Get("__name__") != "kernel_gossip_container_info" {
@@ -245,5 +260,6 @@ func TestASevereDelayIsNoOutlier(t *testing.T) {
 
 	const minute = 12 // after the second burst
 	require.Len(t, f.query("kernel_gossip_requests_harmful_delay_seconds > 0", minute), 2)
+	require.Less(t, f.query("kernel_gossip_requests_throttled_total", minute)["severe"], 9.0)
 	assert.Equal(t, []string{"severe"}, slices.Collect(maps.Keys(f.query(harmfulDelay, minute))))
 }

@@ -344,7 +344,7 @@ type Evidence struct {
 	Requests *Requests `json:"requests,omitempty"`
 	// RareRequestDelaySeconds is the typical throttled time of rare requests, which may be probes or scrapes.
 	RareRequestDelaySeconds *Seconds `json:"rareRequestDelaySeconds,omitempty"`
-	// ThrottlingExplained is true if measured requests, or commands such as exec probes, explain the throttling.
+	// ThrottlingExplained is true if measured requests or exec probes explain the throttling.
 	// It is false while requests are harmed or work keeps queuing.
 	ThrottlingExplained bool `json:"throttlingExplained,omitempty"`
 
