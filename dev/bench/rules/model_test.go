@@ -31,7 +31,7 @@ type container func(name string, age time.Duration) sampler.Container
 
 func deployments() []container {
 	return slices.Concat(slices.Repeat([]container{modeled.Healthy}, 15), slices.Repeat([]container{modeled.Starved}, 2),
-		slices.Repeat([]container{modeled.ThrottledServer}, 3))
+		slices.Repeat([]container{modeled.HarmedServer}, 3))
 }
 
 // store appends one series. If the series ends before the data, it gets a staleness marker.
