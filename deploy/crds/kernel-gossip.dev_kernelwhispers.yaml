@@ -572,7 +572,7 @@ spec:
                   requestsWithheld:
                     description: |-
                       RequestsWithheld is the reason why the request measurements are absent. It is set if more
-                      than 10% of the requests could not be measured. The reason is "multiplexed" (HTTP/2, gRPC) or
+                      than 10% of the requests could not be measured. The reason is "multiplexed" (HTTP/2, gRPC, UDP) or
                       "held" (long polls, long waits for a lock).
                     maxLength: 63
                     type: string

@@ -349,7 +349,7 @@ type Evidence struct {
 	ThrottlingExplained bool `json:"throttlingExplained,omitempty"`
 
 	// RequestsWithheld is the reason why the request measurements are absent. It is set if more
-	// than 10% of the requests could not be measured. The reason is "multiplexed" (HTTP/2, gRPC) or
+	// than 10% of the requests could not be measured. The reason is "multiplexed" (HTTP/2, gRPC, UDP) or
 	// "held" (long polls, long waits for a lock).
 	//
 	// +kubebuilder:validation:MaxLength=63
