@@ -1188,7 +1188,7 @@ spec:
                   properties:
                     alert:
                       description: Alert is the name of the alert, if it belongs to
-                        the set "workload".
+                        the set "workload" or is KernelGossipRequestsThrottled.
                       maxLength: 253
                       type: string
                     confidence:
