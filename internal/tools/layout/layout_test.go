@@ -82,7 +82,8 @@ func TestSharedPackagesHaveSeveralUsers(t *testing.T) {
 			users[path] = append(users[path], program)
 		}
 	}
-	delete(users, "internal/survey") // The accuracy benchmark in the module dev is its second user.
+	delete(users, "internal/survey")   // The accuracy benchmark in the module dev is its second user.
+	delete(users, "internal/probefix") // The package bpf could not import it from exporter/internal.
 
 	for _, path := range slices.Sorted(maps.Keys(users)) {
 		if strings.HasPrefix(path, "internal/") {
