@@ -31,14 +31,14 @@ func (s *Sampler) explainThrottling() {
 		out.ThrottlingExplained = isKnownWork && !out.RequestsHarmed && !out.KeepsQueuing
 
 		out.RareRequestDelaySeconds = nil
-		if !e.isServer && out.Latency == nil {
+		if !e.isServer && !out.IsServer() && !out.RequestsHarmed {
 			out.RareRequestDelaySeconds = e.requestDelaySeconds
 		}
 	}
 
 	for _, pod := range s.podStates {
 		if pod.out.PodLevel {
-			pod.adoptLongestRareDelay()
+			pod.adoptExplanations()
 		}
 	}
 }
@@ -57,18 +57,25 @@ func (s *Sampler) explainByRequests(st *state) {
 
 	e.isServer = st.out.IsServer()
 	switch typical := tally.TypicalDelay(); {
-	case typical >= delay.MinStatedSeconds && tally.ExplainsThrottling(throttledShare):
+	case typical >= delay.MinStatedSeconds && tally.ExplainsThrottling(throttledShare) && tally.MeetsThrottling(throttledShare):
 		e.requestDelaySeconds = &typical
 	case !s.mayHaveMissedRequests(st):
 		e.requestDelaySeconds = nil
 	}
 }
 
-// adoptLongestRareDelay is like adoptWorstLatency for rare requests.
-func (st *state) adoptLongestRareDelay() {
+// adoptExplanations is like adoptWorstLatency. The pod gets the longest delay of rare requests.
+func (st *state) adoptExplanations() {
 	pod := &st.out
 	for _, m := range st.members {
-		if m.out.isLimitedByPod() && ptr.Deref(m.out.RareRequestDelaySeconds, 0) > ptr.Deref(pod.RareRequestDelaySeconds, 0) {
+		if !m.out.isLimitedByPod() {
+			continue
+		}
+
+		if m.out.ThrottlingExplained && !pod.RequestsHarmed && !pod.KeepsQueuing {
+			pod.ThrottlingExplained = true
+		}
+		if ptr.Deref(m.out.RareRequestDelaySeconds, 0) > ptr.Deref(pod.RareRequestDelaySeconds, 0) {
 			pod.RareRequestDelaySeconds = m.out.RareRequestDelaySeconds
 		}
 	}

@@ -88,7 +88,8 @@ func (c client) addTo(total bpf.Requests) bpf.Requests {
 	}
 
 	took := 0.002 + c.waits + c.lost/0.9
-	bucket := &total.Buckets[int(math.Ceil(math.Ldexp(math.Log2(took)-bpf.RequestMinExp, bpf.RequestSchema)))]
+	index := int(math.Ceil(math.Ldexp(math.Log2(took)-bpf.RequestMinExp, bpf.RequestSchema)))
+	bucket := &total.Buckets[min(index, len(total.Buckets)-1)]
 	bucket.Count += count
 	bucket.Duration += seconds(float64(count) * took)
 	bucket.Throttled += seconds(float64(count) * c.lost)
@@ -192,6 +193,14 @@ func TestEveryGuardHasAHarmedTwin(t *testing.T) {
 			healthy: expect(rare, client{lost: 0.7, every: 15}),
 			twin:    expect(queued, background, client{lost: 0.3, every: 15}),
 		},
+		"scrapes that wait for a backend": {
+			healthy: expect(rare, client{lost: 0.3, waits: 2, every: 5}),
+			twin:    expect(queued, background, client{lost: 0.02, waits: 2, every: 5}),
+		},
+		"a severe delay that is a small share": {
+			healthy: expect(rare, client{lost: 6, waits: 25, every: 40}),
+			twin:    expect(measured, client{lost: 12, waits: 19, every: 40}),
+		},
 		"a few long polls": {
 			healthy: expect(nothing, client{lost: 0.02, count: 100}, polls),
 			twin:    expect(measured, client{lost: 0.3, count: 100}, polls),
@@ -266,4 +275,35 @@ func TestASevereDelayMakesNoServer(t *testing.T) {
 
 	assert.True(t, c.RequestsHarmed)
 	assert.False(t, c.IsServer())
+}
+
+func TestAThrottledScrapeIsNoEarlierBurst(t *testing.T) {
+	busy := client{count: 100}
+	s := startServer("Deployment", time.Hour, 0)
+	for second := range 90 {
+		s.serveClients(t, second, []client{busy, {lost: 0.08, every: 30}})
+	}
+
+	for second := range 90 {
+		c := s.serveClients(t, second, []client{busy, {lost: 3, count: 300, every: math.MaxInt}})
+		assert.False(t, c.RequestsHarmed, "second %d", second)
+	}
+}
+
+func TestScrapesExplainTheThrottlingOfAPodLevelLimit(t *testing.T) {
+	for name, c := range map[string]struct {
+		pod            Container
+		inherits, want bool
+	}{
+		"only scrapes":                    {inherits: true, want: true},
+		"the container has its own limit": {},
+		"another container is harmed":     {pod: Container{RequestsHarmed: true}, inherits: true},
+		"other work queues":               {pod: Container{KeepsQueuing: true}, inherits: true},
+	} {
+		pod := state{out: c.pod}
+		pod.members = []*state{{out: Container{Inherits: c.inherits, ThrottlingExplained: true}}}
+
+		pod.adoptExplanations()
+		assert.Equal(t, c.want, pod.out.ThrottlingExplained, name)
+	}
 }

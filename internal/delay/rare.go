@@ -16,10 +16,7 @@ const MinStatedSeconds = 0.001
 // TypicalDelay returns the median of the measured requests' throttled times in seconds, weighted by those times.
 // Fast probes therefore don't lower the result, and one slow request among many doesn't raise it.
 func (t *Tally) TypicalDelay() float64 {
-	var total float64
-	for _, g := range t.measured {
-		total += g.ThrottledSeconds
-	}
+	total := t.sumThrottledSeconds()
 
 	var sum float64
 	for _, g := range slices.Backward(t.measured[:]) {
@@ -29,6 +26,29 @@ func (t *Tally) TypicalDelay() float64 {
 		}
 	}
 	return 0
+}
+
+func (t *Tally) sumThrottledSeconds() (seconds float64) {
+	for _, g := range t.measured {
+		seconds += g.ThrottledSeconds
+	}
+	return seconds
+}
+
+// MeetsThrottling reports whether the requests were in progress for a quarter of the throttled time. A request that
+// waits for a backend can last long, but overlaps the throttling of other work only by chance.
+func (t *Tally) MeetsThrottling(throttledShare float64) bool {
+	return t.sumThrottledSeconds() > t.tracedSeconds*throttledShare/4
+}
+
+// SlowestDelay returns the mean throttled time of the slowest 1% of requests in seconds, or 0 if none was measured.
+func (t *Tally) SlowestDelay() float64 {
+	if t.countMeasured() == 0 {
+		return 0
+	}
+
+	_, throttledSeconds := t.averageSlowest()
+	return throttledSeconds
 }
 
 // LongestDelay returns the highest mean throttled time of requests with similar durations, in seconds.
