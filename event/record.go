@@ -136,6 +136,8 @@ type RecordedStep struct {
 	WaitedForGroups RecordedGroups `json:"waited_for_groups,omitzero"`
 	// WaitIsHarmless is defined in CPUStarvation.
 	WaitIsHarmless bool `json:"wait_is_harmless,omitempty"`
+	// ThrottlingExplained is defined in CPU.
+	ThrottlingExplained bool `json:"throttling_explained,omitempty"`
 
 	// MemoryStallSeconds is the time in which at least one thread stalled on memory ("some" in
 	// PSI). With cgroup v1, it is the time that threads spent in memory reclaim, summed over

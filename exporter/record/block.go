@@ -17,8 +17,9 @@ const (
 	blockLength = 2 * time.Minute
 	// blockOverheadBytes is the size of a block without its steps.
 	blockOverheadBytes = 128
-	// harmlessWaitBit shares a byte with the scope of a memory shortage.
+	// These bits share a byte with the scope of a memory shortage.
 	harmlessWaitBit = 1 << 6
+	explainedBit    = 1 << 5
 )
 
 // block holds consecutive steps. Each step takes about 15 to 40 bytes, because most counters are 0 and the
@@ -77,6 +78,9 @@ func (b *block) appendStep(s *step) {
 	if s.waitIsHarmless {
 		verdicts |= harmlessWaitBit
 	}
+	if s.throttlingExplained {
+		verdicts |= explainedBit
+	}
 	data = binary.AppendUvarint(data, verdicts)
 
 	data = appendRequests(data, s.requests)
@@ -117,8 +121,9 @@ func (b *block) decodeSteps() iter.Seq[step] {
 			}
 
 			verdicts := next()
-			s.shortage = shortage.Scope(verdicts &^ harmlessWaitBit)
+			s.shortage = shortage.Scope(verdicts &^ (harmlessWaitBit | explainedBit))
 			s.waitIsHarmless = verdicts&harmlessWaitBit != 0
+			s.throttlingExplained = verdicts&explainedBit != 0
 
 			s.requests = decodeRequests(next)
 			for range next() { // the number of neighbors

@@ -48,6 +48,7 @@ type counters struct {
 	// These are the sampler's latest verdicts.
 	stallShortage, killShortage shortage.Scope
 	waitIsHarmless              bool
+	throttlingExplained         bool
 }
 
 func (c *counters) set(field int, v float64) {
@@ -58,6 +59,7 @@ func (c *counters) set(field int, v float64) {
 func countersOf(s *sampler.Container) (c counters) {
 	c.stallShortage = s.Memory.Shortage
 	c.waitIsHarmless = s.WaitIsHarmless
+	c.throttlingExplained = s.ThrottlingExplained
 
 	if cpu := s.EffectiveCPU(); cpu != nil {
 		if cpu.HasUsage {
@@ -133,8 +135,9 @@ type step struct {
 	neighborWaits []sampler.Culprit // the neighbors that ran while the container waited
 	requests      *event.RecordedRequests
 
-	shortage       shortage.Scope // of the last OOM kill, or else of the stalls
-	waitIsHarmless bool
+	shortage            shortage.Scope // of the last OOM kill, or else of the stalls
+	waitIsHarmless      bool
+	throttlingExplained bool
 }
 
 func (s *step) end() time.Time { return s.start.Add(s.length) }
@@ -161,6 +164,7 @@ func (i *interval) stepUntil(at time.Time, last *counters) (step, bool) {
 	}
 
 	s.waitIsHarmless = last.waitIsHarmless
+	s.throttlingExplained = last.throttlingExplained
 	switch {
 	case s.values[oomKills] > 0:
 		s.shortage = last.killShortage
@@ -192,6 +196,7 @@ func (s *step) showsDelay() bool {
 // add merges a later step into s.
 func (s *step) add(next *step) {
 	s.waitIsHarmless = s.waitIsHarmless || next.waitIsHarmless
+	s.throttlingExplained = s.throttlingExplained || next.throttlingExplained
 	switch {
 	case next.values[oomKills] > 0:
 		s.shortage = next.shortage
@@ -256,6 +261,7 @@ func (s *step) toRecordedStep() event.RecordedStep {
 		RefaultedBytes:       number(refaulted),
 		MemoryShortage:       s.shortage.String(),
 		WaitIsHarmless:       s.waitIsHarmless,
+		ThrottlingExplained:  s.throttlingExplained,
 		SegmentsSent:         count(segments),
 		TCPRetransmits:       count(retransmits),
 		Connections:          count(connections),

@@ -16,6 +16,7 @@ func TestStepsKeepTheVerdicts(t *testing.T) {
 	record(r, 0, 21, func(s int) []sampler.Container {
 		c := limited(7, s)
 		c.WaitIsHarmless = s <= 10
+		c.ThrottlingExplained = s > 10
 		c.Memory.Shortage = shortage.Container
 		c.Memory.Reclaim = &bpf.ReclaimStalls{Memcg: bpf.Histogram{Sum: time.Duration(s) * time.Second}}
 		if s >= 15 {
@@ -27,6 +28,8 @@ func TestStepsKeepTheVerdicts(t *testing.T) {
 	steps := r.Record(Query{Namespace: "shop", Pod: "cart-1"}).Containers[0].Steps
 	assert.True(t, steps[0].WaitIsHarmless)
 	assert.False(t, steps[1].WaitIsHarmless)
+	assert.False(t, steps[0].ThrottlingExplained)
+	assert.True(t, steps[1].ThrottlingExplained)
 	assert.Equal(t, "container", steps[0].MemoryShortage)
 	assert.Equal(t, "node", steps[1].MemoryShortage, "an OOM kill outweighs later stalls")
 }

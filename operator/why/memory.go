@@ -67,7 +67,7 @@ func worstMemory(totals []*total) evidence.Memory {
 		kills = kills.Plus(t.memory.oomKills)
 	}
 
-	worst := slices.MaxFunc(all, func(a, b evidence.Memory) int {
+	worst := slices.MaxFunc(prefer(all, lacksMemory), func(a, b evidence.Memory) int {
 		return cmp.Or(
 			cmp.Compare(a.OOMKills.Or(0), b.OOMKills.Or(0)),
 			cmp.Compare(a.SomePressurePercent.Or(-1), b.SomePressurePercent.Or(-1)),
@@ -76,4 +76,11 @@ func worstMemory(totals []*total) evidence.Memory {
 	})
 	worst.OOMKills = kills
 	return worst
+}
+
+func lacksMemory(m evidence.Memory) bool {
+	const notablePercent = 1
+	isStalled := m.SomePressurePercent.Or(0) >= notablePercent && !m.EvictsOnlyUnusedCache()
+
+	return isStalled || m.OOMKills.Or(0) > 0
 }
