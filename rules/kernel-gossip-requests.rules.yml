@@ -367,7 +367,7 @@ groups:
           runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipRequestsThrottled.md
           summary: '{{ if .Labels.workload }}{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }}{{ end }} has a CPU limit that delays its slowest requests by {{ $value | humanizeDuration }}.'
           description: 'The slowest 1% of requests to {{ if .Labels.workload }}{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }}{{ end }} are throttled for {{ $value | humanizeDuration }} on average, not counting any wait in a client''s connection pool. A sufficient CPU limit is likely to make them that much faster.'
-          # The operator reads these values. For a workload, each is the highest value of its replicas.
+          # The operator reads these values. For a workload, they are the lowest limit and the highest other values of its replicas.
           evidence: >-
             {{ $own := printf "{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}" .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance }}{{ $filter := "" }}
             {{- if .Labels.workload }}
@@ -377,7 +377,7 @@ groups:
             requests_delayed={{ $value | printf "%.4f" }}{{ range printf `max by (evidence) ((
             label_replace(container:kernel_gossip_cpu_throttled_periods:ratio_rate5m%[1]s, "evidence", "throttled_5m", "", "")
             or label_replace(container:kernel_gossip_cpu_reported_cores:avg5m%[1]s, "evidence", "reported_cores", "", "")
-            or label_replace(kernel_gossip_cpu_limit_cores%[1]s, "evidence", "limit", "", "")
+            or label_replace(bottomk(1, kernel_gossip_cpu_limit_cores%[1]s %[2]s), "evidence", "limit", "", "")
             or label_replace(kernel_gossip_cpu_recommended_limit_cores%[1]s, "evidence", "recommended", "", "")
             or label_replace(kernel_gossip_cpu_recommended_limit_cores%[1]s and kernel_gossip_cpu_recommended_limit_is_step%[1]s, "evidence", "step", "", "")
             or label_replace(kernel_gossip_cpu_throttle_queue_seconds%[1]s > 0.05 <= 30, "evidence", "queued", "", "")
@@ -435,7 +435,7 @@ groups:
             work_delayed={{ $value | printf "%.4f" }}{{ range printf `max by (evidence) ((
             label_replace(container:kernel_gossip_cpu_throttled_periods:ratio_rate5m%[1]s, "evidence", "throttled_5m", "", "")
             or label_replace(container:kernel_gossip_cpu_reported_cores:avg5m%[1]s, "evidence", "reported_cores", "", "")
-            or label_replace(kernel_gossip_cpu_limit_cores%[1]s, "evidence", "limit", "", "")
+            or label_replace(bottomk(1, kernel_gossip_cpu_limit_cores%[1]s %[2]s), "evidence", "limit", "", "")
             or label_replace(kernel_gossip_cpu_recommended_limit_cores%[1]s, "evidence", "recommended", "", "")
             or label_replace(kernel_gossip_cpu_recommended_limit_cores%[1]s and kernel_gossip_cpu_recommended_limit_is_step%[1]s, "evidence", "step", "", "")
             or label_replace(kernel_gossip_cpu_throttle_queue_seconds%[1]s > 0.05 <= 30, "evidence", "queued", "", "")

@@ -208,6 +208,10 @@ func (c *Cause) Finding() string {
 // Explaining returns the signal type, such as cpu_throttle, of the most costly cause of delay in f. It skips
 // waiting for a disk, which has no signal type. It returns "" if no cause remains.
 func Explaining(f Finding) string {
+	if f.AlertName == tamperingAlert { // No delay explains this alert.
+		return event.TypeSecurityEvent
+	}
+
 	for _, c := range Causes(f) {
 		if signalType := c.Finding(); signalType != "" {
 			return signalType

@@ -50,3 +50,11 @@ func adviceOnSecurityEvent(head event.Head, name string) Advice {
 	head.Type = event.TypeSecurityEvent
 	return For(Of(event.Signal{Head: head, Values: map[string]float64{name: 1}}))
 }
+
+func TestThrottlingDoesNotExplainTampering(t *testing.T) {
+	var f Finding
+	f.AlertName = tamperingAlert
+	f.Evidence.ThrottlePercentage = new(90.0)
+
+	assert.Equal(t, event.TypeSecurityEvent, Explaining(f))
+}

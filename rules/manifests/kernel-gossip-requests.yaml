@@ -308,8 +308,8 @@ spec:
           }} {{- end -}} requests_delayed={{ $value | printf "%.4f" }}{{ range printf
           `max by (evidence) (( label_replace(container:kernel_gossip_cpu_throttled_periods:ratio_rate5m%[1]s,
           "evidence", "throttled_5m", "", "") or label_replace(container:kernel_gossip_cpu_reported_cores:avg5m%[1]s,
-          "evidence", "reported_cores", "", "") or label_replace(kernel_gossip_cpu_limit_cores%[1]s,
-          "evidence", "limit", "", "") or label_replace(kernel_gossip_cpu_recommended_limit_cores%[1]s,
+          "evidence", "reported_cores", "", "") or label_replace(bottomk(1, kernel_gossip_cpu_limit_cores%[1]s
+          %[2]s), "evidence", "limit", "", "") or label_replace(kernel_gossip_cpu_recommended_limit_cores%[1]s,
           "evidence", "recommended", "", "") or label_replace(kernel_gossip_cpu_recommended_limit_cores%[1]s
           and kernel_gossip_cpu_recommended_limit_is_step%[1]s, "evidence", "step",
           "", "") or label_replace(kernel_gossip_cpu_throttle_queue_seconds%[1]s >
@@ -401,8 +401,8 @@ spec:
           }}{{ $filter := "" -}} work_delayed={{ $value | printf "%.4f" }}{{ range
           printf `max by (evidence) (( label_replace(container:kernel_gossip_cpu_throttled_periods:ratio_rate5m%[1]s,
           "evidence", "throttled_5m", "", "") or label_replace(container:kernel_gossip_cpu_reported_cores:avg5m%[1]s,
-          "evidence", "reported_cores", "", "") or label_replace(kernel_gossip_cpu_limit_cores%[1]s,
-          "evidence", "limit", "", "") or label_replace(kernel_gossip_cpu_recommended_limit_cores%[1]s,
+          "evidence", "reported_cores", "", "") or label_replace(bottomk(1, kernel_gossip_cpu_limit_cores%[1]s
+          %[2]s), "evidence", "limit", "", "") or label_replace(kernel_gossip_cpu_recommended_limit_cores%[1]s,
           "evidence", "recommended", "", "") or label_replace(kernel_gossip_cpu_recommended_limit_cores%[1]s
           and kernel_gossip_cpu_recommended_limit_is_step%[1]s, "evidence", "step",
           "", "") or label_replace(kernel_gossip_cpu_throttle_queue_seconds%[1]s >

@@ -11,7 +11,7 @@ import (
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
-// lowLimitAlert is the only named alert that fires without measured harm.
+// lowLimitAlert is the only alert about a low limit that is no warning.
 const lowLimitAlert = "KernelGossipCPULimitLow"
 
 // decideSeverity returns the highest severity that any source shows for any replica. The verdict must have its impact.
@@ -61,8 +61,8 @@ func (s state) measuresAllReplicas(o v1alpha1.Observation) bool {
 
 // severityIn returns the highest severity of the replicas in an observation. Not every source rates its replicas.
 func severityIn(o v1alpha1.Observation) v1alpha1.Severity {
-	provesHarm := o.Alert != "" && o.Alert != lowLimitAlert
-	if provesHarm && o.Evidence.ThrottlePercentage == nil {
+	isWarning := o.Source == v1alpha1.ObservedByAlert && o.Alert != lowLimitAlert
+	if isWarning && o.Evidence.ThrottlePercentage == nil {
 		return severity.Warning // The alert has lost its values.
 	}
 	return cmp.Or(o.Evidence.ReplicaSeverity, severity.FromWorkload(o.Evidence).Severity())
