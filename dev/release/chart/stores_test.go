@@ -45,7 +45,7 @@ func TestLinksCanUseTheExternalClusterLabel(t *testing.T) {
 		require.NotEmpty(t, links, settings)
 		for _, link := range links {
 			assert.Contains(t, link, want, settings)
-			assert.LessOrEqual(t, strings.Count(link, ".ExternalLabels"), 1, "the link's other labels are the alert's own")
+			assert.NotContains(t, strings.ReplaceAll(link, want, ""), ".ExternalLabels", "the link's other labels are the alert's own")
 		}
 	}
 }
