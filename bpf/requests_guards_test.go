@@ -51,14 +51,31 @@ func (p *sharedProbe) start(t *testing.T, transport string) *tracedServer {
 	s.port = int(s.run(t, serverInGo(transport)).do(t, "go"))
 
 	p.follow(t, s.group)
-	k := s.dial(t)
-	k.send(t, "GET /0/20000 HTTP/1.0\r\n\r\n")
-	must(io.ReadAll(k)) // On a Unix socket, the client can see a response before the probe does.
+	s.sendWarmUp(t)
 	p.follow(t, s.group)
 
 	// A parallel test may have started the measurement right after the TLS handshake.
 	s.warmUp = *s.requests(t)
 	return s
+}
+
+// awaitFirstMeasurement extends the warm-up. On a Unix socket, the probe counts no response that precedes the
+// return of the client's write until it has measured a slower request.
+func (s *tracedServer) awaitFirstMeasurement(t *testing.T, p *sharedProbe) {
+	t.Helper()
+	for attempt := 0; s.warmUp.Slower(0).Count == 0; attempt++ {
+		require.Less(t, attempt, 50, "the probe does not measure the server")
+
+		s.sendWarmUp(t)
+		p.follow(t, s.group)
+		s.warmUp = reading(t, s.tracer.NonTCPRequests)[s.id]
+	}
+}
+
+func (s *tracedServer) sendWarmUp(t *testing.T) {
+	k := s.dial(t)
+	k.send(t, "GET /0/20000 HTTP/1.0\r\n\r\n")
+	must(io.ReadAll(k)) // On a Unix socket, the client can see a response before the probe does.
 }
 
 func (s *tracedServer) dial(t *testing.T) *kept {
@@ -117,6 +134,9 @@ func TestEveryAnsweredRequestIsCounted(t *testing.T) {
 			t.Run(transport+"/"+connections, func(t *testing.T) {
 				t.Parallel()
 				s := probe.start(t, transport)
+				if transport == "unix" {
+					s.awaitFirstMeasurement(t, probe)
+				}
 				s.limit(t, 30*time.Millisecond, 100*time.Millisecond)
 
 				var k *kept

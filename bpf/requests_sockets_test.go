@@ -128,7 +128,7 @@ func TestUnixTrafficWithoutClients(t *testing.T) {
 	assert.Zero(t, *s.requests(t), "a one-way log")
 	assert.Empty(t, reading(t, s.tracer.OpenRequests))
 
-	s.dial(t).get(t, 0, 5*time.Millisecond, "")
+	s.dial(t).get(t, 0, 100*time.Millisecond, "")
 	assert.EqualValues(t, 1, s.await(t, 1).Slower(0).Count, "a client of the same server")
 	assert.Contains(t, reading(t, s.tracer.OpenRequests), s.id, "the log now looks like an open request")
 	assert.Zero(t, requestsOf(t, s.tracer, s.group), "TCP requests")
