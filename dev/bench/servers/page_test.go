@@ -8,6 +8,7 @@ import (
 	"os"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -92,6 +93,23 @@ func TestReadmePictureShowsThePublishedRun(t *testing.T) {
 
 	require.NotEmpty(t, published)
 	assert.ElementsMatch(t, published, findAddedLatencies(picture))
+
+	listed := findListedLimits(readPublished(t).List)
+	assert.Equal(t, listed, findListedLimits(picture))
+	assert.Equal(t, readPublished(t).find(example).Recommended.Limit, listed[example])
+}
+
+// findListedLimits returns the column SET TO of the plugin's list, by Deployment.
+func findListedLimits(list string) map[string]millicores {
+	row := regexp.MustCompile(`(?m)deployment/(\S+) .* (\d+)m +\d+ *$`)
+
+	limits := map[string]millicores{}
+	for _, match := range row.FindAllStringSubmatch(list, -1) {
+		limit, _ := strconv.Atoi(match[2]) // The expression matches only digits.
+		limits[match[1]] = millicores(limit)
+	}
+
+	return limits
 }
 
 // findAddedLatencies returns texts such as "deployment/puma puma latency +365ms" from the plugin's list.

@@ -1,6 +1,7 @@
 package servers
 
 import (
+	"cmp"
 	"encoding/json"
 	"os"
 	"slices"
@@ -54,7 +55,7 @@ func TestReplayedLimitsAreEnoughAndDoNotGrow(t *testing.T) {
 		run.Trace = slices.DeleteFunc(run.Trace, func(p trace.Period) bool { return p.Start >= 5*time.Minute })
 		replayed := toMillicores(run.Recommended(traces.CPUs))
 		assert.GreaterOrEqual(t, replayed, enough, server.Name)
-		growth = append(growth, float64(replayed)/float64(server.Recommended.Limit))
+		growth = append(growth, float64(replayed)/float64(cmp.Or(server.ExporterLimit, server.Recommended.Limit)))
 	}
 	assert.LessOrEqual(t, growth.Mean(), 1.1)
 }

@@ -43,6 +43,7 @@ type result struct {
 	Initial, Recommended, Unlimited step   `json:",omitzero"`
 	Search                          []step `json:",omitzero"`
 
+	ExporterLimit         millicores         `json:",omitzero"` // the exporter's latest recommendation, which can be newer than the list's
 	With, Without         statement          // with and without Prometheus
 	QuotaUse              *v1alpha1.QuotaUse `json:",omitzero"`
 	AlertDelay            float64            `json:",omitzero"`

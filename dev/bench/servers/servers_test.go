@@ -4,6 +4,7 @@
 package servers
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -136,8 +137,10 @@ func (r *bench) applyRecommendations(ctx context.Context, b *testing.B) {
 	for _, p := range r.servers {
 		recommended := toMillicores(r.query(ctx, b, "kernel_gossip_cpu_recommended_limit_cores", p.name))
 		require.NotZero(b, recommended, "the exporter recommends no limit for %s", p.name)
+		p.result.ExporterLimit = max(recommended, p.limit)
 
-		limits[p] = max(recommended, p.limit)
+		// A server without a row keeps its limit.
+		limits[p] = cmp.Or(findListedLimits(r.results.List)[p.name], p.limit)
 		r.with.resize(ctx, b, p.app, limits[p])
 		r.without.resize(ctx, b, p.app, limits[p])
 	}
