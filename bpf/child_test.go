@@ -112,6 +112,8 @@ func execute(words []string) int {
 		pingpong(n(1))
 	case "fetch":
 		fetch(words[1], words[2], n(3))
+	case "reuse":
+		reuseConnection(words[1], n(2))
 	case "socketpair":
 		useSocketpair(n(1))
 	case "datagrams":

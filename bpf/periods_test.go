@@ -60,12 +60,8 @@ func TestShortPeriodsAreAllRead(t *testing.T) {
 	}
 }
 
-// A CPU limit does not apply to real-time threads, so their CPU time must not count as demand. Since
-// Linux 6.8, the tracepoint sched_stat_runtime also fires for real-time threads.
-func TestRealTimeThreadsNeedNoLimit(t *testing.T) {
-	tracer := attachAll(t, Config{}, ProbeDemand)
-	g := newGroup(t)
-	g.limit(t, 20*time.Millisecond, 100*time.Millisecond)
+func (g *group) startRealTime(t *testing.T) *process {
+	t.Helper()
 	if _, err := os.Stat(filepath.Join(g.dirs[0], "cpu.rt_runtime_us")); err == nil {
 		g.write(t, "cpu.rt_runtime_us", "400000")
 	}
@@ -81,6 +77,16 @@ func TestRealTimeThreadsNeedNoLimit(t *testing.T) {
 		}
 		require.NoError(t, err)
 	}
+	return p
+}
+
+// A CPU limit does not apply to real-time threads, so their CPU time must not count as demand. Since
+// Linux 6.8, the tracepoint sched_stat_runtime also fires for real-time threads.
+func TestRealTimeThreadsNeedNoLimit(t *testing.T) {
+	tracer := attachAll(t, Config{}, ProbeDemand)
+	g := newGroup(t)
+	g.limit(t, 20*time.Millisecond, 100*time.Millisecond)
+	p := g.startRealTime(t)
 	used := func() (sum time.Duration) {
 		demand := reading(t, tracer.Demand)
 		for _, period := range demand[g.id] {

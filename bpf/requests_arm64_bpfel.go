@@ -202,14 +202,15 @@ type requestsTotals struct {
 }
 
 type requestsUnixConn struct {
-	_      structs.HostLayout
-	Start  uint64
-	Group  uint64
-	Client uint32
-	Size   uint8
-	Origin uint8
-	Skip   uint8
-	Reused uint8
+	_        structs.HostLayout
+	Start    uint64
+	Replaced uint64
+	Group    uint64
+	Client   uint32
+	Size     uint8
+	Origin   uint8
+	Skip     uint8
+	Reused   uint8
 }
 
 // Names of all BPF objects in the ELF.

@@ -37,6 +37,7 @@ type tracedServer struct {
 	tracer    *Tracer
 	transport string // "tcp", or one of the server's options "tls", "tickets" and "unix"
 	port      int
+	process   *process
 	warmUp    Requests
 }
 
@@ -48,7 +49,8 @@ func (p *sharedProbe) start(t *testing.T, transport string) *tracedServer {
 	}
 	s.favour(t)
 	s.limit(t, time.Minute, 100*time.Millisecond)
-	s.port = int(s.run(t, serverInGo(transport)).do(t, "go"))
+	s.process = s.run(t, serverInGo(transport))
+	s.port = int(s.process.do(t, "go"))
 
 	p.follow(t, s.group)
 	s.sendWarmUp(t)
@@ -59,22 +61,17 @@ func (p *sharedProbe) start(t *testing.T, transport string) *tracedServer {
 	return s
 }
 
-// awaitFirstMeasurement extends the warm-up. On a Unix socket, the probe counts no response that precedes the
-// return of the client's write until it has measured a slower request.
-func (s *tracedServer) awaitFirstMeasurement(t *testing.T, p *sharedProbe) {
-	t.Helper()
-	for attempt := 0; s.warmUp.Slower(0).Count == 0; attempt++ {
-		require.Less(t, attempt, 50, "the probe does not measure the server")
-
-		s.sendWarmUp(t)
-		p.follow(t, s.group)
-		s.warmUp = reading(t, s.tracer.NonTCPRequests)[s.id]
-	}
-}
-
+// sendWarmUp lets the probe discover the server. On a Unix socket, that takes a response which follows the end of
+// the client's write.
 func (s *tracedServer) sendWarmUp(t *testing.T) {
 	k := s.dial(t)
-	k.send(t, "GET /0/20000 HTTP/1.0\r\n\r\n")
+	if s.transport == "unix" {
+		k.send(t, "GET /0/0?pause HTTP/1.0\r\n\r\n")
+		s.process.answer(t)
+		s.process.order(t, "respond")
+	} else {
+		k.send(t, "GET /0/20000 HTTP/1.0\r\n\r\n")
+	}
 	must(io.ReadAll(k)) // On a Unix socket, the client can see a response before the probe does.
 }
 
@@ -113,6 +110,17 @@ func (s *tracedServer) await(t *testing.T, n uint64) *Requests {
 	return s.requests(t)
 }
 
+// missedWrites returns how often the kernel skipped the program for Unix sockets, because another thread was
+// preempted inside it. That is common only in an emulator, where the program runs for long.
+func (s *tracedServer) missedWrites() (missed uint64) {
+	for _, p := range s.tracer.Programs() {
+		if s.transport == "unix" && p.Program == requestsProgSockSendLength {
+			missed += p.Missed
+		}
+	}
+	return missed
+}
+
 func (k *kept) ask(t *testing.T, cpu, sleep time.Duration, mode string) {
 	k.send(t, fmt.Sprintf("GET /%d/%d?%s HTTP/1.1\r\nHost: x\r\n\r\n", cpu.Microseconds(), sleep.Microseconds(), mode))
 }
@@ -134,9 +142,6 @@ func TestEveryAnsweredRequestIsCounted(t *testing.T) {
 			t.Run(transport+"/"+connections, func(t *testing.T) {
 				t.Parallel()
 				s := probe.start(t, transport)
-				if transport == "unix" {
-					s.awaitFirstMeasurement(t, probe)
-				}
 				s.limit(t, 30*time.Millisecond, 100*time.Millisecond)
 
 				var k *kept
@@ -150,8 +155,9 @@ func TestEveryAnsweredRequestIsCounted(t *testing.T) {
 					}
 				}
 
-				r := s.await(t, requests-requests/50)
-				assert.InEpsilon(t, requests, r.Slower(0).Count+r.Skipped, 0.02)
+				tolerance := requests/50 + min(s.missedWrites(), requests/2)
+				r := s.await(t, requests-tolerance)
+				assert.InDelta(t, requests, r.Slower(0).Count+r.Skipped, float64(tolerance))
 			})
 		}
 	}

@@ -40,6 +40,18 @@ func fetch(network, address string, n int) {
 	}
 }
 
+// reuseConnection runs in a child, and sends n requests on one Unix connection. It blocks in the kernel, so that
+// each response wakes it directly.
+func reuseConnection(address string, n int) {
+	socket := must(unix.Socket(unix.AF_UNIX, unix.SOCK_STREAM, 0))
+	check(unix.Connect(socket, &unix.SockaddrUnix{Name: address}))
+	response := make([]byte, 4096)
+	for range n {
+		must(unix.Write(socket, []byte("GET /0/5000 HTTP/1.1\r\nHost: x\r\n\r\n")))
+		must(unix.Read(socket, response))
+	}
+}
+
 // useSocketpair runs in a child, and passes a byte back and forth n times.
 func useSocketpair(n int) {
 	ends := must(unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM, 0))
@@ -132,6 +144,20 @@ func TestUnixTrafficWithoutClients(t *testing.T) {
 	assert.EqualValues(t, 1, s.await(t, 1).Slower(0).Count, "a client of the same server")
 	assert.Contains(t, reading(t, s.tracer.OpenRequests), s.id, "the log now looks like an open request")
 	assert.Zero(t, requestsOf(t, s.tracer, s.group), "TCP requests")
+}
+
+// The client sends its next request before the server's write has returned.
+func TestUnixClientThatPreemptsTheServer(t *testing.T) {
+	const n = 50
+	s := (&sharedProbe{Tracer: attachRequests(t)}).start(t, "unix")
+	s.process.pin(t)
+	client := newGroup(t).startRealTime(t)
+	client.pin(t)
+
+	client.do(t, "reuse %s %d", unixAddress(s.port), n)
+
+	r := s.await(t, n*8/10)
+	assert.InEpsilon(t, n, r.Slower(1).Count, 0.2, "requests that took over 1 ms")
 }
 
 func TestRequestsFromTheSamePod(t *testing.T) {

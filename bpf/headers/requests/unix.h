@@ -53,7 +53,8 @@ struct inode___number {
 static struct unix_sock *(*const bpf_skc_to_unix_sock)(void *sk) = (void *)178;
 
 struct unix_conn {
-	u64 start; /* when the current request arrived, or 0 if there is none */
+	u64 start;    /* when the current request arrived, or 0 if there is none */
+	u64 replaced; /* the start before the client's latest write; see end_unix_request */
 	u64 group;
 	u32 client; /* the inode number of the client's socket, because a new socket can reuse an address */
 	u8 size;    /* of the current request, up to 255 */
@@ -132,7 +133,8 @@ static __always_inline struct unix_conn *open_unix_conn(u64 server, struct sock 
 /* Counts a request that was answered before its client's write had returned. */
 static __always_inline int count_instant_response(struct unix_conn *c)
 {
-	struct totals *totals = bpf_map_lookup_elem(&non_tcp, &c->group);
+	bool is_server = bpf_map_lookup_elem(&requests, &c->group);
+	struct totals *totals = is_server ? entry(non_tcp, c->group, &no_totals) : 0;
 
 	c->start = 0;
 	if (totals)
@@ -157,6 +159,7 @@ static __always_inline int unix_client_sent(struct sock *server, struct sock *cl
 		return count_instant_response(c);
 
 	now = bpf_ktime_get_ns();
+	c->replaced = c->start;
 	c->start = now;
 	c->size = lesser(bytes, 255);
 	r = bpf_map_lookup_elem(&requests, &group);
@@ -181,6 +184,20 @@ static __always_inline void count_unix_response(struct requests *r, struct unix_
 		count_untimed(totals, &totals->held, c->origin);
 }
 
+/* Returns when the answered request arrived. A client that preempts the server can read the response and
+ * send its next request before the tracepoint fires. That request stays open. */
+static __always_inline u64 end_unix_request(struct unix_conn *c, struct sock *server, struct sock *client)
+{
+	bool next_has_arrived = c->replaced && queued_messages(server) && !queued_messages(client);
+	u64 start = next_has_arrived ? c->replaced : c->start;
+
+	if (!next_has_arrived)
+		c->start = 0;
+	c->replaced = 0;
+	c->reused = 1;
+	return start;
+}
+
 static __always_inline int unix_server_sent(struct cpu *cpu, struct sock *server, struct sock *client, s32 result)
 {
 	u64 key = address_of(server), start;
@@ -188,11 +205,9 @@ static __always_inline int unix_server_sent(struct cpu *cpu, struct sock *server
 	struct requests *r;
 	u32 inode;
 
-	start = c ? c->start : 0;
+	start = c && c->start ? end_unix_request(c, server, client) : 0;
 	if (!start)
 		return 0;
-	c->start = 0;
-	c->reused = 1;
 
 	inode = socket_inode(TYPED, client);
 	if ((inode && inode != c->client) || c->group != running_group())
