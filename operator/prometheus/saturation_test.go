@@ -42,3 +42,11 @@ func TestChangeOfSaturationIsReportedAtOnce(t *testing.T) {
 		assert.Equal(t, c.outdated, isOutdated(&v1alpha1.Observation{Evidence: c.reported}, m, time.Minute), name)
 	}
 }
+
+func TestARareDelayIsRefreshedQuickly(t *testing.T) {
+	week := v1alpha1.WorkloadEvidence{PeriodSeconds: new(7 * 24 * time.Hour.Seconds())}
+	assert.False(t, isOutdated(&v1alpha1.Observation{Evidence: week}, &measurements{}, quickRefresh))
+
+	week.RareRequestDelaySeconds = new(0.5)
+	assert.True(t, isOutdated(&v1alpha1.Observation{Evidence: week}, &measurements{}, quickRefresh))
+}

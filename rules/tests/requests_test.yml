@@ -10,6 +10,13 @@ tests:
   - name: the slowest requests of a workload
     interval: 1m
     input_series:
+      # The alert names the lowest limit among the workload's own replicas.
+      - series: kernel_gossip_cpu_limit_cores{cluster="a",instance="node-1",namespace="shop",pod="web-1",container="app"}
+        values: 0.5x60
+      - series: kernel_gossip_cpu_limit_cores{cluster="a",instance="node-2",namespace="shop",pod="web-2",container="app"}
+        values: 0.2x60
+      - series: kernel_gossip_cpu_limit_cores{cluster="a",instance="node-2",namespace="shop",pod="other-1",container="app"}
+        values: 0.1x60
       - series: kernel_gossip_container_info{cluster="a",instance="node-1",namespace="shop",pod="web-1",container="app",workload="web",workload_kind="Deployment"}
         values: 1x60
       - series: kernel_gossip_requests_throttled_total{cluster="a",instance="node-1",namespace="shop",pod="web-1",container="app"}
@@ -117,7 +124,7 @@ tests:
             exp_annotations:
               dashboard_url: /d/kernel-gossip-workload?var-cluster=a&var-namespace=shop&var-workload_kind=Deployment&var-workload=web&var-container=app&viewPanel=14
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipRequestsThrottled.md
-              evidence: requests_delayed=0.0817
+              evidence: requests_delayed=0.0817 limit=0.2000
               summary: Deployment shop/web (container app) has a CPU limit that delays its slowest requests by 81.67ms.
               description: The slowest 1% of requests to Deployment shop/web (container app) are throttled for 81.67ms on average, not counting any wait in a client's connection pool. A sufficient CPU limit is likely to make them that much faster.
 
