@@ -28,3 +28,15 @@ func TestMetricsAreNotJudgedAgain(t *testing.T) {
 		assert.Equal(t, c.shown, s.Impact, name)
 	}
 }
+
+func TestALimitIsNotCalledEnoughAfterAThrottledExit(t *testing.T) {
+	for throttledPercent, want := range map[float64]string{0: "The CPU limit of container app is enough", 88: "It is unknown whether"} {
+		exit := ofPod(Restart, "a", 0.15, nil)
+		exit.Spec.Evidence.Values["exit_code"] = 1
+		exit.Spec.Evidence.Values["final_throttled_percent"] = throttledPercent
+
+		s := All([]*v1alpha1.KernelWhisper{exit}, nil)[0]
+		s.TakeMetrics(v1alpha1.WorkloadEvidence{CPULimitCores: new(0.15)}, Judgment{LimitFits: true})
+		assert.Contains(t, s.LimitHeadline(), want)
+	}
+}
