@@ -101,7 +101,7 @@ func TestReadmePictureShowsThePublishedRun(t *testing.T) {
 
 // findListedLimits returns the column SET TO of the plugin's list, by Deployment.
 func findListedLimits(list string) map[string]millicores {
-	row := regexp.MustCompile(`(?m)deployment/(\S+) .* (\d+)m +\d+ *$`)
+	row := regexp.MustCompile(`(?m)deployment/(\S+) .* \d+m +(\d+)m(?: |$)`)
 
 	limits := map[string]millicores{}
 	for _, match := range row.FindAllStringSubmatch(list, -1) {

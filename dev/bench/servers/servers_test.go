@@ -133,6 +133,9 @@ func (r *bench) observeInitialLimits(ctx context.Context, b *testing.B) {
 
 func (r *bench) applyRecommendations(ctx context.Context, b *testing.B) {
 	log.Print("Measuring at the recommended limits")
+	listed := findListedLimits(r.results.List)
+	require.NotEmpty(b, listed, "the list recommends no limit:\n%s", r.results.List)
+
 	limits := map[*pod]millicores{}
 	for _, p := range r.servers {
 		recommended := toMillicores(r.query(ctx, b, "kernel_gossip_cpu_recommended_limit_cores", p.name))
@@ -140,7 +143,7 @@ func (r *bench) applyRecommendations(ctx context.Context, b *testing.B) {
 		p.result.ExporterLimit = max(recommended, p.limit)
 
 		// A server without a row keeps its limit.
-		limits[p] = cmp.Or(findListedLimits(r.results.List)[p.name], p.limit)
+		limits[p] = cmp.Or(listed[p.name], p.limit)
 		r.with.resize(ctx, b, p.app, limits[p])
 		r.without.resize(ctx, b, p.app, limits[p])
 	}
