@@ -39,6 +39,7 @@ func (w *recentWaits) isHarmlessAfter(minutes int, l waitLoad) bool {
 func TestThreadsThatWaitForEachOther(t *testing.T) {
 	for name, l := range map[string]waitLoad{
 		"a build on a busy node":                {ownPercent: 38, podsPercent: 42, systemPercent: 15, cores: 0.1},
+		"a browser with many short waits":       {ownPercent: 31, podsPercent: 35, systemPercent: 17, cores: 0.1},
 		"a build that never pauses":             {ownPercent: 95, cores: 2},
 		"a server that fans out":                {ownPercent: 47, podsPercent: 25, systemPercent: 20, cores: 0.1, isServer: true},
 		"waits that are too short to attribute": {ownPercent: 15, podsPercent: 5, cores: 0.1, isServer: true},
@@ -48,6 +49,7 @@ func TestThreadsThatWaitForEachOther(t *testing.T) {
 
 	for name, l := range map[string]waitLoad{
 		"many threads behind a neighbor":                 {ownPercent: 40, podsPercent: 60, cores: 0.1},
+		"that browser behind a neighbor":                 {ownPercent: 31, podsPercent: 47, systemPercent: 5, cores: 0.1},
 		"many threads behind a service":                  {ownPercent: 40, systemPercent: 45, cores: 0.1},
 		"a server that overloads its CPUs":               {ownPercent: 99, cores: 1.9, isServer: true},
 		"a server that overloads what a neighbor leaves": {ownPercent: 45, podsPercent: 45, cores: 0.9, isServer: true},

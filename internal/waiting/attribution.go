@@ -94,12 +94,26 @@ func (a Attribution) Main() Group {
 }
 
 // WaitsForItself reports whether the container's own threads are the cause of the waiting. They must determine
-// the remedy while other pods cause no majority, or else be the largest known cause.
+// the remedy while other pods cause no majority. Short waits have no known cause and are evidence for no group, so
+// it is enough if that holds for the remaining waits.
 func (a Attribution) WaitsForItself() bool {
-	needsFewerThreads := a.Remedy() == FewerThreads && a.Main() != Pods
-	isLargestKnownCause := a.percent[Own] > max(a.percent[Pods], a.percent[System])
+	return a.needsFewerThreads() || a.withoutUnknown().needsFewerThreads()
+}
 
-	return needsFewerThreads || isLargestKnownCause
+func (a Attribution) needsFewerThreads() bool { return a.Remedy() == FewerThreads && a.Main() != Pods }
+
+// withoutUnknown returns the shares of the waiting that has a known cause.
+func (a Attribution) withoutUnknown() Attribution {
+	known := a.percent[Own] + a.percent[Pods] + a.percent[System]
+	if known == 0 {
+		return a
+	}
+
+	shares := map[Group]float64{}
+	for _, g := range []Group{Own, Pods, System} {
+		shares[g] = 100 * a.percent[g] / known
+	}
+	return Attribution{percent: shares}
 }
 
 // Overloads reports whether a container that waits for itself has work on its CPUs for most of the time. New work
