@@ -20,7 +20,7 @@ func (s *Summary) describeMissingWarning(ofLimit *v1alpha1.Impact) string {
 	case impact.TypeOf(ofLimit) == v1alpha1.ImpactQueuedWork:
 		return "No latency warning covers queued work."
 	case impact.HasRareRequests(ofLimit):
-		return fmt.Sprintf("A warning needs a recurring delay above %d s.", delay.SevereSeconds)
+		return fmt.Sprintf("A latency alert needs a recurring delay above %d s.", delay.SevereSeconds)
 	case hasNoDelay && !s.hasMeasuredRequests():
 		return "Without measured requests, no latency warning covers this container."
 	}
