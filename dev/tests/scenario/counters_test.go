@@ -137,11 +137,16 @@ func readKernelCounters(t T, p corev1.Pod) (sum podCounters) {
 	return sum
 }
 
-// cgroupDir returns the cgroup of a container in a Burstable pod. The controller matters only with cgroup v1.
+// cgroupDir returns the cgroup of a container. The controller matters only with cgroup v1.
 func cgroupDir(p corev1.Pod, c corev1.ContainerStatus, controller string) string {
 	tree := strings.Replace(cluster.Group(), "cpuacct", controller, 1)
 	_, id, _ := strings.Cut(c.ContainerID, "://")
-	return filepath.Join(tree, "kubepods", "burstable", "pod"+string(p.UID), id)
+
+	class := strings.ToLower(string(p.Status.QOSClass))
+	if p.Status.QOSClass == corev1.PodQOSGuaranteed {
+		class = "" // These pods have no cgroup for their class.
+	}
+	return filepath.Join(tree, "kubepods", class, "pod"+string(p.UID), id)
 }
 
 func readCgroupFile(t T, dir, file string) map[string]float64 {
