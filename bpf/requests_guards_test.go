@@ -111,10 +111,10 @@ func (s *tracedServer) await(t *testing.T, n uint64) *Requests {
 }
 
 // missedWrites returns how often the kernel skipped the program for Unix sockets, because another thread was
-// preempted inside it. That is common only in an emulator, where the program runs for long.
+// preempted inside it. It returns 0 outside of an emulator, where such misses are too rare to excuse.
 func (s *tracedServer) missedWrites() (missed uint64) {
 	for _, p := range s.tracer.Programs() {
-		if s.transport == "unix" && p.Program == requestsProgSockSendLength {
+		if guest() && s.transport == "unix" && p.Program == requestsProgSockSendLength {
 			missed += p.Missed
 		}
 	}
