@@ -134,18 +134,18 @@ spec:
           $values }}{{ $e := .Labels.evidence }} {{- if eq $e "requests_delayed" }}{{
           with .Labels.container }}Container {{ . }}{{ else }}The pod{{ end }} was
           throttled for up to {{ .Value | humanizeDuration }} in the slowest 1% of
-          its requests, not counting any wait in a client''s connection pool. {{ end
-          }} {{- if eq $e "work_delayed" }}{{ with .Labels.container }}Container {{
-          . }}{{ else }}The pod{{ end }} was throttled for at least {{ .Value | humanizeDuration
-          }} in the slowest 1% of its incoming work. {{ end }} {{- if eq $e "restarted"
-          }}{{ with .Labels.container }}Container {{ . }}{{ else }}The pod{{ end }}
-          was restarted because a probe failed while the container was throttled.
-          {{ end }} {{- end }} {{- range $values }}{{ $e := .Labels.evidence }} {{-
-          if eq $e "queued" }}{{ with .Labels.container }}Container {{ . }}{{ else
-          }}The pod{{ end }} had work queued behind the CPU limit for about {{ .Value
-          | humanizeDuration }}, including any background work. {{ end }} {{- if eq
-          $e "reported" }}{{ with .Labels.container }}Container {{ . }}{{ else }}The
-          pod{{ end }} had a reported CPU usage of {{ .Value | humanizePercentage
+          its requests. Clients may wait longer, for example in a connection pool.
+          {{ end }} {{- if eq $e "work_delayed" }}{{ with .Labels.container }}Container
+          {{ . }}{{ else }}The pod{{ end }} was throttled for at least {{ .Value |
+          humanizeDuration }} in the slowest 1% of its incoming work. {{ end }} {{-
+          if eq $e "restarted" }}{{ with .Labels.container }}Container {{ . }}{{ else
+          }}The pod{{ end }} was restarted because a probe failed while the container
+          was throttled. {{ end }} {{- end }} {{- range $values }}{{ $e := .Labels.evidence
+          }} {{- if eq $e "queued" }}{{ with .Labels.container }}Container {{ . }}{{
+          else }}The pod{{ end }} had work queued behind the CPU limit for about {{
+          .Value | humanizeDuration }}, including any background work. {{ end }} {{-
+          if eq $e "reported" }}{{ with .Labels.container }}Container {{ . }}{{ else
+          }}The pod{{ end }} had a reported CPU usage of {{ .Value | humanizePercentage
           }} of its limit. {{ end }} {{- if eq $e "throttled" }}{{ with .Labels.container
           }}Container {{ . }}{{ else }}The pod{{ end }} was throttled in {{ .Value
           | humanizePercentage }} of CPU periods during the last 1h. {{ end }} {{-
@@ -203,18 +203,18 @@ spec:
           $values }}{{ $e := .Labels.evidence }} {{- if eq $e "requests_delayed" }}{{
           with .Labels.container }}Container {{ . }}{{ else }}The pod{{ end }} was
           throttled for up to {{ .Value | humanizeDuration }} in the slowest 1% of
-          its requests, not counting any wait in a client''s connection pool. {{ end
-          }} {{- if eq $e "work_delayed" }}{{ with .Labels.container }}Container {{
-          . }}{{ else }}The pod{{ end }} was throttled for at least {{ .Value | humanizeDuration
-          }} in the slowest 1% of its incoming work. {{ end }} {{- if eq $e "restarted"
-          }}{{ with .Labels.container }}Container {{ . }}{{ else }}The pod{{ end }}
-          was restarted because a probe failed while the container was throttled.
-          {{ end }} {{- end }} {{- range $values }}{{ $e := .Labels.evidence }} {{-
-          if eq $e "queued" }}{{ with .Labels.container }}Container {{ . }}{{ else
-          }}The pod{{ end }} had work queued behind the CPU limit for about {{ .Value
-          | humanizeDuration }}, including any background work. {{ end }} {{- if eq
-          $e "reported" }}{{ with .Labels.container }}Container {{ . }}{{ else }}The
-          pod{{ end }} had a reported CPU usage of {{ .Value | humanizePercentage
+          its requests. Clients may wait longer, for example in a connection pool.
+          {{ end }} {{- if eq $e "work_delayed" }}{{ with .Labels.container }}Container
+          {{ . }}{{ else }}The pod{{ end }} was throttled for at least {{ .Value |
+          humanizeDuration }} in the slowest 1% of its incoming work. {{ end }} {{-
+          if eq $e "restarted" }}{{ with .Labels.container }}Container {{ . }}{{ else
+          }}The pod{{ end }} was restarted because a probe failed while the container
+          was throttled. {{ end }} {{- end }} {{- range $values }}{{ $e := .Labels.evidence
+          }} {{- if eq $e "queued" }}{{ with .Labels.container }}Container {{ . }}{{
+          else }}The pod{{ end }} had work queued behind the CPU limit for about {{
+          .Value | humanizeDuration }}, including any background work. {{ end }} {{-
+          if eq $e "reported" }}{{ with .Labels.container }}Container {{ . }}{{ else
+          }}The pod{{ end }} had a reported CPU usage of {{ .Value | humanizePercentage
           }} of its limit. {{ end }} {{- if eq $e "throttled" }}{{ with .Labels.container
           }}Container {{ . }}{{ else }}The pod{{ end }} was throttled in {{ .Value
           | humanizePercentage }} of CPU periods during the last 1h. {{ end }} {{-
