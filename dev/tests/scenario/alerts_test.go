@@ -18,8 +18,7 @@ import (
 )
 
 // SlowAlert is the name of an alert that an application defines. This alert reaches the operator
-// only through Alertmanager, whereas CPUThrottlingHigh reaches the operator only through
-// Prometheus.
+// only through Alertmanager.
 const SlowAlert = "ShopSlow"
 
 const alerted v1alpha1.SignalType = "alert"
@@ -90,7 +89,7 @@ func testOtherAlerts(t *testing.T, e *env) {
 	})
 	note(t, "%s: %s", w.Name, strings.Join(w.Spec.Insights, ". "))
 	state := quiet.stateOf(t, "CPUThrottlingHigh", "pod", steady.Name)
-	note(t, "the operator read CPUThrottlingHigh from Prometheus; Alertmanager has no route for the alert and shows it as %s", state)
+	note(t, "Alertmanager shows CPUThrottlingHigh as %s", state)
 	must(e.Kubectl(ctx, shopMonitoring, "-n", e.Namespace, "delete", "-f", "-"))(t)
 }
 
