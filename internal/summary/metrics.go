@@ -8,8 +8,6 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/crashloop"
-	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
@@ -74,7 +72,6 @@ func (s *Summary) metricsHeadline() string {
 	exceedsBudget := ptr.Deref(s.ThrottlePercentage, 0) > 100*limit.Budget
 	// A step is only the next limit to try, and may be too low or too high.
 	isUnmeasuredStep := s.Step && s.ThrottlePercentage == nil
-	mayCauseExits := slices.ContainsFunc(s.activeFindings(Restart), exitedWhileThrottled)
 
 	switch {
 	case s.judgment.BudgetOff:
@@ -87,12 +84,8 @@ func (s *Summary) metricsHeadline() string {
 		return fmt.Sprintf("The %s causes throttling%s.", cpuLimit, now)
 	case exceedsBudget:
 		return fmt.Sprintf("%s is throttled in %s of periods by its CPU limit%s.", subject, Percent(*s.ThrottlePercentage), now)
-	case s.judgment.LimitFits && !isUnmeasuredStep && !mayCauseExits:
-		return fmt.Sprintf("The %s is enough%s.", cpuLimit, now)
+	case s.judgment.LimitFits && !isUnmeasuredStep:
+		return s.sufficientHeadline()
 	}
-	return fmt.Sprintf("It is unknown whether the %s is enough%s.", cpuLimit, now)
-}
-
-func exitedWhileThrottled(k *v1alpha1.KernelWhisper) bool {
-	return crashloop.Diagnose(evidence.DecodeRestart(k.Spec.Evidence.Values)).ExitedWhileThrottled
+	return s.unknownHeadline()
 }
