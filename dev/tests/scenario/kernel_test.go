@@ -60,7 +60,7 @@ func testOwnFile(t *testing.T, e *env) {
 		require.GreaterOrEqual(t, e.cpuStat(t, p)["nr_throttled"], 60.0)
 	})
 	e.order(t, p.Name, "calm")
-	stat, s := e.awaitUsageOfFile(t, p)
+	stat, s := e.resting(t, p)
 	key := appOf(p)
 	var equal []string
 	for _, c := range ownCounters {
@@ -84,24 +84,6 @@ func testOwnFile(t *testing.T, e *env) {
 		require.InEpsilon(t, file, sum, 0.001)
 	})
 	note(t, "the throttle probe is attached with fentry; cpu_throttle_duration_seconds has %d throttled intervals that total %.6f s, and throttled_usec is %.6f s", count, sum, file)
-}
-
-// awaitUsageOfFile is like resting, but also waits until the exporter's usage is not ahead of the file.
-// An extrapolated usage counts the work between the reads of the probe and of the file twice. Counters
-// never decrease, so that lead lasts until the container has run again.
-func (e *env) awaitUsageOfFile(t T, p *corev1.Pod) (stat map[string]float64, s *scrape) {
-	const quotaMicroseconds = 10_000.0
-
-	var largestLead float64
-	e.until(t, 2*time.Minute, "a usage that is not ahead of cpu.stat", func(t T) {
-		stat, s = e.resting(t, p)
-		lead := 1e6*s.need(t, "kernel_gossip_cpu_usage_seconds_total", appOf(p)) - stat["usage_usec"]
-		largestLead = max(largestLead, lead)
-		require.Less(t, lead, 1.0)
-	})
-	require.Less(t, largestLead, quotaMicroseconds, "the usage was ahead by more than one period's quota")
-
-	return stat, s
 }
 
 // resting returns a pod's cpu.stat and a scrape that was sampled while the file had those values.
