@@ -50,7 +50,7 @@ func (s *Sampler) readOrEstimateCPU(st *state, now time.Time, ran bool) (cgroup.
 	if hasBaseline && !fullReadDue && !s.mayHaveBeenThrottled(st) {
 		charge, hasCharge := s.chargeOf(g.ID)
 		_, limited := st.out.LimitCores()
-		ranSinceLastSample := hasCharge && last.hasCharge && charge.Used != last.latestProbeUsage
+		ranSinceLastSample := hasCharge && last.hasCharge && charge.Used > last.latestProbeUsage
 		hasRecentPeriods := s.ticks-st.lastPeriodTick <= 2
 
 		switch {
@@ -66,12 +66,32 @@ func (s *Sampler) readOrEstimateCPU(st *state, now time.Time, ran bool) (cgroup.
 
 	cpu, err := s.Tree.CPU(g)
 	if err == nil {
-		*last = cpuReading{cpu: cpu, waits: s.runqueueWaitOf(st), extrapolated: last.extrapolated}
+		previous := *last
+		*last = cpuReading{cpu: cpu, waits: s.runqueueWaitOf(st), extrapolated: previous.extrapolated}
 		last.charge, last.hasCharge = s.chargeOf(g.ID)
+		last.charge.Used += last.usedBetweenReads(&previous, now)
 		last.latestProbeUsage = last.charge.Used
 	}
 
 	return cpu, err
+}
+
+// usedBetweenReads estimates the CPU time that a group used after its probe was read and before its file
+// was read. The probe reports that time in the next sample, so an extrapolation would count it twice.
+// The result is 0 if the difference may instead be time that the probe never sees, such as that of
+// real-time threads.
+func (r *cpuReading) usedBetweenReads(previous *cpuReading, sampleStart time.Time) time.Duration {
+	fileIncrease := r.cpu.Usage - previous.cpu.Usage
+	probeIncrease := r.charge.Used - previous.charge.Used
+	excess := fileIncrease - probeIncrease
+
+	probeCaughtUp := previous.hasCharge && probeIncrease >= 0
+	fitsBetweenReads := excess > 0 && excess <= r.cpu.At.Sub(sampleStart)
+	if !probeCaughtUp || !fitsBetweenReads {
+		return 0
+	}
+
+	return excess
 }
 
 // mayHaveBeenThrottled reports whether the group may have been throttled since its files were read.

@@ -83,8 +83,56 @@ func TestFilesOfUnthrottledContainersAreReadLessOften(t *testing.T) {
 	assert.Equal(t, 1, m.reads[1])
 }
 
-// A container can run after the sampler has read the probes but before it reads the container's
-// files. Values that are extrapolated from these two readings are then higher than the next reading
+// A container can run after the sampler has read the probes but before it reads the container's files.
+// That work must be counted once. Work that the probe never sees must still be counted.
+func TestExtrapolatedUsageEqualsTheFile(t *testing.T) {
+	const perSecond = time.Millisecond
+	tests := []struct {
+		name         string
+		betweenReads time.Duration // CPU time that the probe reports one sample after the file
+		unseen       time.Duration // CPU time that only the file counts
+		wantReads    int
+	}{
+		{name: "the probe agrees with the file", wantReads: 6},
+		{name: "work between the two reads", betweenReads: 260 * time.Microsecond, wantReads: 6},
+		{name: "unseen work that is too long to fit between the reads", unseen: time.Second, wantReads: 6},
+		{name: "unseen work that would fit between the reads", unseen: 4 * perSecond, wantReads: 12},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			m := newMachine()
+			m.group(1, "/a")
+			m.fileDelay = 5 * time.Millisecond
+			s := m.sampler(Config{Tracer: m})
+
+			var charged, unseen time.Duration
+			second := func(betweenReads time.Duration) {
+				charged += perSecond
+				m.charges = map[uint64]trace.Charge{1: {Used: charged}}
+				m.cpu[1] = cgroup.CPUStat{Usage: charged + unseen + betweenReads}
+				m.waits[1] = bpf.RunqueueWait{Histogram: bpf.Histogram{Sum: charged}}
+				m.periods = map[uint64][]trace.Period{1: {{Start: m.elapsed, Quota: m.limit[1].Quota, Length: m.limit[1].Period}}}
+				require.Equal(t, m.cpu[1].Usage, find(t, s.next(), "/a").CPU.Usage)
+			}
+			for range 2*slowEvery - 1 { // The next sample reads the files.
+				second(0)
+			}
+
+			clear(m.reads)
+			for range 6 {
+				unseen += tt.unseen
+				second(tt.betweenReads)
+				for range slowEvery - 1 {
+					second(0)
+				}
+			}
+			assert.Equal(t, tt.wantReads, m.reads[1])
+		})
+	}
+}
+
+// A container on many CPUs can do more work between the two reads than the sampler corrects for.
+// Values that are extrapolated from these two readings are then higher than the next reading
 // of the files. The counters must still not decrease, because a decrease would restart the window.
 func TestCountersNeverDecrease(t *testing.T) {
 	m := newMachine()

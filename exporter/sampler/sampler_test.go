@@ -35,6 +35,7 @@ type machine struct {
 	timeReads  int           // number of calls to CPUTime
 	rested     bool          // no cgroup has used CPU lately
 	used, slow time.Duration // CPU time of the process, and the CPU time that each file read takes
+	fileDelay  time.Duration // time from the start of a sample until the files are read
 
 	detached       map[bpf.Probe]bool
 	syscalls       map[uint64][]uint64
@@ -104,7 +105,7 @@ func (m *machine) CPUTime(g cgroup.Group) (cgroup.CPUStat, error) {
 
 func (m *machine) Rested(g cgroup.Group) (cgroup.CPUStat, bool) {
 	s := m.cpu[g.ID]
-	s.At, s.HasUsage, s.HasBandwidth = m.wall, true, true
+	s.At, s.HasUsage, s.HasBandwidth = m.wall.Add(m.fileDelay), true, true
 	return s, m.rested
 }
 
