@@ -136,3 +136,31 @@ func TestThrottledPodIsNeverToldToLowerItsLimit(t *testing.T) {
 		}
 	}
 }
+
+func TestExitWhileThrottledEndsTheAdviceToLowerTheLimit(t *testing.T) {
+	for name, c := range map[string]struct {
+		container        string
+		throttledPercent float64
+		want             v1alpha1.Phase
+	}{
+		"a throttled exit":           {"app", 88, v1alpha1.Resolved},
+		"an unthrottled exit":        {"app", 0, v1alpha1.Active},
+		"a sidecar's throttled exit": {"proxy", 88, v1alpha1.Active},
+	} {
+		b := clusterWithReplicas(t, 1)
+		calmWeek := needing(t, lowering(0))
+		calmWeek.Evidence.CPULimitCores = new(0.5)
+		calmWeek.Evidence.NeededCPULimitCores = new(0.2)
+		require.Equal(t, "200m", b.sendWorkload(calmWeek).Status.Columns.SetTo)
+
+		exit := reportOn("web-0", 0.2)
+		exit.Type = event.TypeContainerRestart
+		exit.ContainerName = c.container
+		exit.CPU = nil
+		exit.Values = map[string]float64{"restarts": 1, "exit_code": 1, "final_throttled_percent": c.throttledPercent}
+		b.send(exit)
+
+		b.pass(time.Minute)
+		assert.Equal(t, c.want, b.sendWorkload(calmWeek).Status.Phase, name)
+	}
+}
