@@ -19,6 +19,7 @@ func (r *results) checkTable() string {
 	harmed := r.filter((*result).isHarmed)
 	traced := r.filter((*result).isTraced)
 	untraced := r.filter(func(p *result) bool { return p.isHarmed() && !p.isTraced() })
+	queued := r.filter((*result).isJudgedByQueue)
 	delayed := r.filter((*result).isCalledDelayed)
 	sampled := r.filter(func(p *result) bool { return p.QuotaUse != nil })
 	controls := r.filter(func(p *result) bool { return p.Control })
@@ -35,8 +36,8 @@ func (r *results) checkTable() string {
 		{"A control never gets a finding with delayed requests.", count(controls, (*result).isNeverCalledDelayed)},
 		{"A traced delay is within a factor of two of the client's.", count(traced, (*result).delayMatchesClient)},
 		{"So are the slowest 1% of requests before and after the change.", count(traced, (*result).changeMatchesClient)},
-		{"If requests are not traced, the queue time is within a factor of two of the client's delay.", count(untraced, (*result).queueMatchesClient)},
-		{"Such a server gets a queue time before and after the change.", count(untraced, (*result).hasQueueChange)},
+		{"A queue time is within a factor of two of the client's delay.", count(queued, (*result).queueMatchesClient)},
+		{"A server whose requests are not traced gets a queue time before and after the change.", count(untraced, (*result).hasQueueChange)},
 		{"The delays in the finding and in the alert differ by at most 25%.", count(delayed, (*result).delayMatchesAlert)},
 		{"A program whose finding shows what used its quota gets no advice about probes or garbage collection.", count(sampled, (*result).hasNoFalseAdvice)},
 		{"The recommended limit gives a harmed server at least 90% of the gain in p99 that removing the limit gives.", count(harmed, (*result).getsMostOfTheGain)},
@@ -69,6 +70,12 @@ func (r *result) inBoth(holds func(statement) bool) bool { return holds(r.With) 
 func (r *result) isCalledDelayed() bool { return r.With.Impact.Type == v1alpha1.ImpactDelayedRequests }
 
 func (r *result) isTraced() bool { return r.isCalledDelayed() && !r.With.Impact.LowerBound }
+
+// isJudgedByQueue reports whether a server has a queue time, or needs one because its harm is not traced.
+func (r *result) isJudgedByQueue() bool {
+	hasQueueTime := r.With.Impact.QueueSeconds > 0 || r.Without.Impact.QueueSeconds > 0
+	return hasQueueTime || (r.isHarmed() && !r.isTraced())
+}
 
 func (r *result) isFoundInTime() bool {
 	return r.inBoth(func(s statement) bool { return s.foundAfter() > 0 && s.foundAfter() <= 300 })

@@ -96,7 +96,9 @@ func TestReadmePictureShowsThePublishedRun(t *testing.T) {
 
 	listed := findListedLimits(readPublished(t).List)
 	assert.Equal(t, listed, findListedLimits(picture))
-	assert.Equal(t, readPublished(t).find(example).Recommended.Limit, listed[example])
+	for _, p := range readPublished(t).filter((*result).isHarmed) {
+		assert.Equal(t, p.Recommended.Limit, listed[p.Name], p.Name)
+	}
 }
 
 // findListedLimits returns the column SET TO of the plugin's list, by Deployment.
@@ -187,11 +189,15 @@ func (s statement) formatTime() string {
 }
 
 func (s statement) formatImpact() string {
+	isTraced := s.Impact.Type == v1alpha1.ImpactDelayedRequests && !s.Impact.LowerBound
+
 	switch {
 	case impact.IsSaturated(&s.Impact) && s.Impact.Type == v1alpha1.ImpactDelayedRequests:
 		return milliseconds(s.Impact.DelaySeconds) + ", saturated"
 	case impact.IsSaturated(&s.Impact):
 		return "saturated"
+	case s.Impact.QueueSeconds > 0 && isTraced:
+		return milliseconds(s.Impact.DelaySeconds) + ", queued " + milliseconds(s.Impact.QueueSeconds)
 	case s.Impact.QueueSeconds > 0:
 		return "queued " + milliseconds(s.Impact.QueueSeconds)
 	case s.Impact.Type != v1alpha1.ImpactDelayedRequests:

@@ -5,249 +5,84 @@ items:
   metadata:
     labels:
       app.kubernetes.io/managed-by: kernel-gossip
-      kernel-gossip.dev/workload-hash: 2303824a4e
-    name: daemonset.node-exporter.node-exporter
-    namespace: default
-  spec:
-    containerName: node-exporter
-    detectedAt: "2027-01-01T04:01:29Z"
-    evidence:
-      affectedReplicas: 1
-      budgetPercentage: 1
-      cpuLimitCores: 0.1
-      cpuRequestCores: 0.05
-      cpuUsageCores: 0.0011
-      measuredReplicas: 1
-      memoryLimitHits: 0
-      neededCPULimitCores: 0.3
-      neededCPULimitSource: replicas
-      nodeCPUs: 2
-      periodSeconds: 217
-      readyCPUs: 0.6571
-      recommendedIsStep: true
-      replicas: 1
-      throttlePercentage: 32.291
-      worstPod: node-exporter-x7k2p
-      worstThrottlePercentage: 32.291
-    finding: LimitTooLow
-    insights:
-    - Throttled in 32.3% of periods in the last 4 minutes at a CPU limit of 100m
-    severity: warning
-    workloadKind: DaemonSet
-    workloadName: node-exporter
-  status:
-    columns:
-      impact: none measured
-      limit: 100m
-      setTo: 300m
-      throttled: 32%
-      usage: 1m
-    conditions:
-    - lastTransitionTime: "2027-01-01T04:01:29Z"
-      message: the metrics in Prometheus show the problem
-      observedGeneration: 1
-      reason: Measured
-      status: "True"
-      type: Active
-    firstSeen: "2027-01-01T04:01:29Z"
-    impact:
-      type: NoMeasuredHarm
-    lastSeen: "2027-01-01T04:01:29Z"
-    limitCores: 0.1
-    observations:
-    - evidence:
-        affectedReplicas: 1
-        budgetPercentage: 1
-        cpuLimitCores: 0.1
-        cpuRequestCores: 0.05
-        cpuUsageCores: 0.0011
-        measuredReplicas: 1
-        memoryLimitHits: 0
-        neededCPULimitCores: 0.3
-        neededCPULimitSource: replicas
-        nodeCPUs: 2
-        periodSeconds: 217
-        readyCPUs: 0.6571
-        recommendedIsStep: true
-        replicas: 1
-        throttlePercentage: 32.291
-        worstPod: node-exporter-x7k2p
-        worstThrottlePercentage: 32.291
-      finding: LimitTooLow
-      observedAt: "2027-01-01T04:01:29Z"
-      reporter: kernel-gossip-operator
-      since: "2027-01-01T04:01:29Z"
-      source: Prometheus
-    observedGeneration: 1
-    patch: |
-      apiVersion: apps/v1
-      kind: DaemonSet
-      metadata:
-        name: node-exporter
-        namespace: default
-      spec:
-        template:
-          spec:
-            containers:
-            - name: node-exporter
-              resources:
-                limits:
-                  cpu: 300m
-    phase: Active
-    quotaUse:
-      groups:
-      - kind: threads
-        name: prometheus-node
-        percent: 100
-        threads: 3
-      samples: 69
-    recommendations:
-    - action: raise_and_remeasure
-      command: kubectl set resources daemonset/node-exporter -n default -c node-exporter
-        --limits=cpu=300m
-      confidence: medium
-      effect: Only the CPU limit changes, to 300m. A rolling update replaces the pods,
-        one at a time, and terminates each pod before its replacement starts.
-      explanation: This limit is a step that may be too low or too high, because throttling
-        hides the demand. The request stays, so no more CPU is reserved.
-      limitKind: Step
-      reason: 'This limit is a step that may be too low or too high, because throttling
-        hides the demand. The request stays, so no more CPU is reserved. Warning:
-        the rollout terminates the only pod before its replacement is ready, which
-        causes downtime.'
-      suggestedValue: 300m
-      warnings: 'Warning: the rollout terminates the only pod before its replacement
-        is ready, which causes downtime.'
-    reporter: kernel-gossip-operator
-    requestWithoutLimitCores: 0.05
-    templateLimitCores: 0.1
-    worstReplica:
-      affectedReplicas: 1
-      cpuUsageCores: 0.0011
-      impact:
-        type: NoMeasuredHarm
-      limitCores: 0.1
-      periodSeconds: 217
-      pod: node-exporter-x7k2p
-      replicas: 1
-      throttlePercentage: 32.291
-- apiVersion: kernel-gossip.dev/v1alpha1
-  kind: WorkloadWhisper
-  metadata:
-    labels:
-      app.kubernetes.io/managed-by: kernel-gossip
       kernel-gossip.dev/workload-hash: 7d8a0838ce
     name: deployment.django.django
     namespace: default
   spec:
     containerName: django
-    detectedAt: "2027-01-01T03:58:31Z"
+    detectedAt: "2027-01-02T13:55:43Z"
     evidence:
       affectedReplicas: 1
-      alertImpact:
-        delaySeconds: 0.3164
-        type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.25
       cpuRequestCores: 0.125
-      cpuUsageCores: 0.1001
-      measuredReplicas: 1
-      memoryLimitHits: 0
+      cpuUsageCores: 0.0928
       neededCPULimitCores: 1.1
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 217
-      readyCPUs: 1.0842
+      periodSeconds: 60.084
+      readyCPUs: 1.99
+      replicaSeverity: warning
       replicas: 1
       requests:
-        perSecond: 6.9095
-        slowestSeconds: 0.477
-        slowestThrottledSeconds: 0.3677
-      throttleDelayLowerBoundSeconds: 0.051
-      throttlePercentage: 27.2671
+        perSecond: 3.77
+        slowestSeconds: 0.655
+        slowestThrottledSeconds: 0.4857
+      throttleDelayLowerBoundSeconds: 0.0688
+      throttlePercentage: 35.43
       worstPod: django-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 27.2671
     finding: LimitTooLow
     insights:
-    - Throttled in 27.3% of periods in the last 4 minutes at a CPU limit of 250m
-    - The CPU limit delays the slowest 1% of requests by 368 ms
+    - Throttled in 35.4% of periods in the last 60 seconds at a CPU limit of 250m
+    - The CPU limit delays the slowest 1% of requests by 486 ms
     severity: warning
     workloadKind: Deployment
     workloadName: django
   status:
     columns:
-      impact: latency +368ms
+      impact: latency +486ms
       limit: 250m
       setTo: 1100m
-      throttled: 27%
-      usage: 100m
+      throttled: 35%
+      usage: 93m
     conditions:
-    - lastTransitionTime: "2027-01-01T03:58:31Z"
-      message: the metrics in Prometheus show the problem
-      observedGeneration: 2
-      reason: Measured
+    - lastTransitionTime: "2027-01-02T13:56:41Z"
+      message: the findings of the pods show the problem
+      observedGeneration: 3
+      reason: PodFindings
       status: "True"
       type: Active
-    firstSeen: "2027-01-01T03:58:31Z"
+    firstSeen: "2027-01-02T13:56:41Z"
     impact:
-      delaySeconds: 0.3677
+      delaySeconds: 0.4857
       type: DelayedRequests
-    lastSeen: "2027-01-01T04:01:30Z"
+    lastSeen: "2027-01-02T14:00:54Z"
     limitCores: 0.25
     observations:
-    - evidence:
-        affectedReplicas: 1
-        alertImpact:
-          delaySeconds: 0.3164
-          type: DelayedRequests
-        budgetPercentage: 1
-        cpuLimitCores: 0.25
-        cpuRequestCores: 0.125
-        cpuUsageCores: 0.1001
-        measuredReplicas: 1
-        memoryLimitHits: 0
-        neededCPULimitCores: 1.1
-        neededCPULimitSource: replicas
-        nodeCPUs: 2
-        periodSeconds: 217
-        readyCPUs: 1.0842
-        replicas: 1
-        requests:
-          perSecond: 6.9095
-          slowestSeconds: 0.477
-          slowestThrottledSeconds: 0.3677
-        throttleDelayLowerBoundSeconds: 0.051
-        throttlePercentage: 27.2671
-        worstPod: django-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 27.2671
-      finding: LimitTooLow
-      observedAt: "2027-01-01T04:01:30Z"
-      reporter: kernel-gossip-operator
-      since: "2027-01-01T04:01:29Z"
-      source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.25
-        cpuUsageCores: 0.1361
+        cpuUsageCores: 0.0928
         neededCPULimitCores: 1.1
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.106
-        readyCPUs: 1.98
+        periodSeconds: 60.084
+        readyCPUs: 1.99
+        replicaSeverity: warning
         requests:
-          perSecond: 6.96
-          slowestSeconds: 0.7135
-          slowestThrottledSeconds: 0.5603
-        throttleDelayLowerBoundSeconds: 0.0518
-        throttlePercentage: 43.07
+          perSecond: 3.77
+          slowestSeconds: 0.655
+          slowestThrottledSeconds: 0.4857
+        throttleDelayLowerBoundSeconds: 0.0688
+        throttlePercentage: 35.43
         worstPod: django-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2027-01-01T04:01:52Z"
-      since: "2027-01-01T03:58:31Z"
+      observedAt: "2027-01-02T14:00:54Z"
+      since: "2027-01-02T13:55:43Z"
       source: Pods
-    observedGeneration: 2
+    observedGeneration: 3
     patch: |
       apiVersion: apps/v1
       kind: Deployment
@@ -262,6 +97,21 @@ items:
               resources:
                 limits:
                   cpu: 1100m
+    peaks:
+    - affectedReplicas: 1
+      cpuUsageCores: 0.0863
+      delaySeconds: 0.9645
+      impact:
+        delaySeconds: 0.9645
+        lastSeen: "2027-01-02T13:57:42Z"
+        type: DelayedRequests
+      limitCores: 0.25
+      neededCPULimitCores: 1.1
+      pod: django-5d8f7c9b6d-x7k2p
+      replicas: 1
+      requestsPerSecond: 3.79
+      slowestRequestsSeconds: 1.1739
+      throttlePercentage: 34.13
     phase: Active
     quotaUse:
       groups:
@@ -269,7 +119,7 @@ items:
         name: python3
         percent: 100
         threads: 4
-      samples: 404
+      samples: 503
     recommendations:
     - action: increase_cpu_limits
       command: kubectl set resources deployment/django -n default -c django --limits=cpu=1100m
@@ -280,27 +130,27 @@ items:
       limitKind: Enough
       predicted:
         afterRatio: 0.01
-        beforeRatio: 0.272671
+        beforeRatio: 0.3543
       reason: This limit is expected to be enough for the load so far. The request
         stays, so no more CPU is reserved.
       suggestedValue: 1100m
-    reporter: kernel-gossip-operator
     requestWithoutLimitCores: 0.125
     templateLimitCores: 0.25
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.1001
+      cpuUsageCores: 0.0928
+      delaySeconds: 0.4857
       impact:
-        delaySeconds: 0.3677
+        delaySeconds: 0.4857
         type: DelayedRequests
       limitCores: 0.25
       neededCPULimitCores: 1.1
-      periodSeconds: 217
+      periodSeconds: 60.084
       pod: django-5d8f7c9b6d-x7k2p
       replicas: 1
-      requestsPerSecond: 6.9095
-      slowestRequestsSeconds: 0.477
-      throttlePercentage: 27.2671
+      requestsPerSecond: 3.77
+      slowestRequestsSeconds: 0.655
+      throttlePercentage: 35.43
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -311,116 +161,80 @@ items:
     namespace: default
   spec:
     containerName: etcd
-    detectedAt: "2027-01-01T03:58:31Z"
+    detectedAt: "2027-01-02T13:56:22Z"
     evidence:
       affectedReplicas: 1
-      alertImpact:
-        delaySeconds: 0.0492
-        lowerBound: true
-        type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
-      cpuUsageCores: 0.0404
-      measuredReplicas: 1
-      memoryLimitHits: 0
-      neededCPULimitCores: 0.3
+      cpuUsageCores: 0.0471
+      neededCPULimitCores: 0.45
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 217
-      queueSeconds: 0.127
-      readyCPUs: 0.9633
+      periodSeconds: 60.147
+      queueSeconds: 0.2123
+      readyCPUs: 1.99
       recommendedIsStep: true
+      replicaSeverity: warning
       replicas: 1
       requests:
-        perSecond: 64.3332
-      throttleDelayLowerBoundSeconds: 0.0475
-      throttlePercentage: 11.8293
+        perSecond: 46.86
+      throttleDelayLowerBoundSeconds: 0.0761
+      throttlePercentage: 18.94
       worstPod: etcd-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 11.8293
     finding: LimitTooLow
     insights:
-    - Throttled in 11.8% of periods in the last 4 minutes at a CPU limit of 100m
-    - The slowest 1% of requests lost at least 49 ms. Work queued behind the CPU limit
-      for about 100 ms, including any background work
+    - Throttled in 18.9% of periods in the last 60 seconds at a CPU limit of 100m
+    - The slowest 1% of requests lost at least 76 ms. Work queued behind the CPU limit
+      for about 200 ms, including any background work
     severity: warning
     workloadKind: Deployment
     workloadName: etcd
   status:
     columns:
-      impact: delayed, queued ~100ms
+      impact: delayed, queued ~200ms
       limit: 100m
-      setTo: 300m
-      throttled: 12%
-      usage: 40m
+      setTo: 450m
+      throttled: 19%
+      usage: 47m
     conditions:
-    - lastTransitionTime: "2027-01-01T03:58:31Z"
-      message: the metrics in Prometheus show the problem
+    - lastTransitionTime: "2027-01-02T13:56:41Z"
+      message: the findings of the pods show the problem
       observedGeneration: 3
-      reason: Measured
+      reason: PodFindings
       status: "True"
       type: Active
-    firstSeen: "2027-01-01T03:58:31Z"
+    firstSeen: "2027-01-02T13:56:41Z"
     impact:
-      delaySeconds: 0.0492
+      delaySeconds: 0.0761
       lowerBound: true
-      queueSeconds: 0.127
+      queueSeconds: 0.2123
       type: DelayedRequests
-    lastSeen: "2027-01-01T04:01:30Z"
+    lastSeen: "2027-01-02T14:00:41Z"
     limitCores: 0.1
     observations:
-    - evidence:
-        affectedReplicas: 1
-        alertImpact:
-          delaySeconds: 0.0492
-          lowerBound: true
-          type: DelayedRequests
-        budgetPercentage: 1
-        cpuLimitCores: 0.1
-        cpuRequestCores: 0.05
-        cpuUsageCores: 0.0404
-        measuredReplicas: 1
-        memoryLimitHits: 0
-        neededCPULimitCores: 0.3
-        neededCPULimitSource: replicas
-        nodeCPUs: 2
-        periodSeconds: 217
-        queueSeconds: 0.127
-        readyCPUs: 0.9633
-        recommendedIsStep: true
-        replicas: 1
-        requests:
-          perSecond: 64.3332
-        throttleDelayLowerBoundSeconds: 0.0475
-        throttlePercentage: 11.8293
-        worstPod: etcd-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 11.8293
-      finding: LimitTooLow
-      observedAt: "2027-01-01T04:01:30Z"
-      reporter: kernel-gossip-operator
-      since: "2027-01-01T04:01:29Z"
-      source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.1
-        cpuUsageCores: 0.0526
-        neededCPULimitCores: 0.35
+        cpuUsageCores: 0.0471
+        neededCPULimitCores: 0.45
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.167
-        queueSeconds: 0.1331
-        readyCPUs: 1.98
+        periodSeconds: 60.147
+        queueSeconds: 0.2123
+        readyCPUs: 1.99
         recommendedIsStep: true
+        replicaSeverity: warning
         requests:
-          perSecond: 63.67
-        throttleDelayLowerBoundSeconds: 0.0497
-        throttlePercentage: 22.63
+          perSecond: 46.86
+        throttleDelayLowerBoundSeconds: 0.0761
+        throttlePercentage: 18.94
         worstPod: etcd-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2027-01-01T04:02:31Z"
-      since: "2027-01-01T03:58:31Z"
+      observedAt: "2027-01-02T14:00:41Z"
+      since: "2027-01-02T13:56:22Z"
       source: Pods
     observedGeneration: 3
     patch: |
@@ -436,24 +250,26 @@ items:
             - name: etcd
               resources:
                 limits:
-                  cpu: 300m
+                  cpu: 450m
     peaks:
     - affectedReplicas: 1
-      cpuUsageCores: 0.0407
+      cpuUsageCores: 0.043
+      delayIsLowerBound: true
+      delaySeconds: 0.0749
       impact:
-        delaySeconds: 0.0492
-        lastSeen: "2027-01-01T04:01:30Z"
+        delaySeconds: 0.0749
+        lastSeen: "2027-01-02T14:00:41Z"
         lowerBound: true
-        queueSeconds: 0.1331
+        queueSeconds: 0.2406
         type: DelayedRequests
       limitCores: 0.1
-      neededCPULimitCores: 0.3
+      neededCPULimitCores: 0.4
       pod: etcd-5d8f7c9b6d-x7k2p
-      queueSeconds: 0.1331
+      queueSeconds: 0.2406
       recommendedIsStep: true
       replicas: 1
-      requestsPerSecond: 62.57
-      throttlePercentage: 11.98
+      requestsPerSecond: 45.41
+      throttlePercentage: 15.67
     phase: Active
     quotaUse:
       groups:
@@ -461,37 +277,38 @@ items:
         name: etcd
         percent: 100
         threads: 6
-      samples: 213
+      samples: 336
     recommendations:
     - action: raise_and_remeasure
-      command: kubectl set resources deployment/etcd -n default -c etcd --limits=cpu=300m
+      command: kubectl set resources deployment/etcd -n default -c etcd --limits=cpu=450m
       confidence: medium
-      effect: Only the CPU limit changes, to 300m. A rolling update replaces the pods,
+      effect: Only the CPU limit changes, to 450m. A rolling update replaces the pods,
         up to 1 at a time, and terminates each pod after its replacement is ready.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
         hides the demand. The request stays, so no more CPU is reserved.
-      suggestedValue: 300m
-    reporter: kernel-gossip-operator
+      suggestedValue: 450m
     requestWithoutLimitCores: 0.05
     templateLimitCores: 0.1
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0404
+      cpuUsageCores: 0.0471
+      delayIsLowerBound: true
+      delaySeconds: 0.0761
       impact:
-        delaySeconds: 0.0492
+        delaySeconds: 0.0761
         lowerBound: true
-        queueSeconds: 0.127
+        queueSeconds: 0.2123
         type: DelayedRequests
       limitCores: 0.1
-      neededCPULimitCores: 0.35
-      periodSeconds: 217
+      neededCPULimitCores: 0.45
+      periodSeconds: 60.147
       pod: etcd-5d8f7c9b6d-x7k2p
-      queueSeconds: 0.127
+      queueSeconds: 0.2123
       recommendedIsStep: true
       replicas: 1
-      requestsPerSecond: 64.3332
-      throttlePercentage: 11.8293
+      requestsPerSecond: 46.86
+      throttlePercentage: 18.94
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -502,53 +319,54 @@ items:
     namespace: default
   spec:
     containerName: haproxy
-    detectedAt: "2027-01-01T03:58:34Z"
+    detectedAt: "2027-01-02T13:56:22Z"
     evidence:
       affectedReplicas: 1
       budgetPercentage: 1
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
-      cpuUsageCores: 0.0755
-      neededCPULimitCores: 0.3
+      cpuUsageCores: 0.0642
+      neededCPULimitCores: 0.35
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 60.1
-      readyCPUs: 1.95
+      periodSeconds: 60.084
+      readyCPUs: 1.96
       recommendedIsStep: true
+      replicaSeverity: warning
       replicas: 1
       requests:
-        perSecond: 30.58
-        slowestSeconds: 0.2563
-        slowestThrottledSeconds: 0.2398
-      throttleDelayLowerBoundSeconds: 0.0545
-      throttlePercentage: 44
+        perSecond: 18.81
+        slowestSeconds: 0.3355
+        slowestThrottledSeconds: 0.3251
+      throttleDelayLowerBoundSeconds: 0.0648
+      throttlePercentage: 34.06
       worstPod: haproxy-5d8f7c9b6d-x7k2p
     finding: LimitTooLow
     insights:
-    - Throttled in 44.0% of periods in the last 60 seconds at a CPU limit of 100m
-    - The CPU limit delays the slowest 1% of requests by 240 ms
+    - Throttled in 34.1% of periods in the last 60 seconds at a CPU limit of 100m
+    - The CPU limit delays the slowest 1% of requests by 325 ms
     severity: warning
     workloadKind: Deployment
     workloadName: haproxy
   status:
     columns:
-      impact: latency +240ms
+      impact: latency +325ms
       limit: 100m
-      setTo: 300m
-      throttled: 44%
-      usage: 76m
+      setTo: 350m
+      throttled: 34%
+      usage: 64m
     conditions:
-    - lastTransitionTime: "2027-01-01T03:58:34Z"
+    - lastTransitionTime: "2027-01-02T13:56:42Z"
       message: the findings of the pods show the problem
-      observedGeneration: 3
+      observedGeneration: 2
       reason: PodFindings
       status: "True"
       type: Active
-    firstSeen: "2027-01-01T03:58:34Z"
+    firstSeen: "2027-01-02T13:56:42Z"
     impact:
-      delaySeconds: 0.2398
+      delaySeconds: 0.3251
       type: DelayedRequests
-    lastSeen: "2027-01-01T04:01:56Z"
+    lastSeen: "2027-01-02T13:58:13Z"
     limitCores: 0.1
     observations:
     - confidence: medium
@@ -556,25 +374,26 @@ items:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.1
-        cpuUsageCores: 0.0755
-        neededCPULimitCores: 0.3
+        cpuUsageCores: 0.0642
+        neededCPULimitCores: 0.35
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.1
-        readyCPUs: 1.95
+        periodSeconds: 60.084
+        readyCPUs: 1.96
         recommendedIsStep: true
+        replicaSeverity: warning
         requests:
-          perSecond: 30.58
-          slowestSeconds: 0.2563
-          slowestThrottledSeconds: 0.2398
-        throttleDelayLowerBoundSeconds: 0.0545
-        throttlePercentage: 44
+          perSecond: 18.81
+          slowestSeconds: 0.3355
+          slowestThrottledSeconds: 0.3251
+        throttleDelayLowerBoundSeconds: 0.0648
+        throttlePercentage: 34.06
         worstPod: haproxy-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2027-01-01T04:01:56Z"
-      since: "2027-01-01T03:58:34Z"
+      observedAt: "2027-01-02T13:58:13Z"
+      since: "2027-01-02T13:56:22Z"
       source: Pods
-    observedGeneration: 3
+    observedGeneration: 2
     patch: |
       apiVersion: apps/v1
       kind: Deployment
@@ -588,7 +407,7 @@ items:
             - name: haproxy
               resources:
                 limits:
-                  cpu: 300m
+                  cpu: 350m
     phase: Active
     quotaUse:
       groups:
@@ -596,34 +415,35 @@ items:
         name: haproxy
         percent: 100
         threads: 2
-      samples: 439
+      samples: 744
     recommendations:
     - action: raise_and_remeasure
-      command: kubectl set resources deployment/haproxy -n default -c haproxy --limits=cpu=300m
+      command: kubectl set resources deployment/haproxy -n default -c haproxy --limits=cpu=350m
       confidence: medium
-      effect: Only the CPU limit changes, to 300m. A rolling update replaces the pods,
+      effect: Only the CPU limit changes, to 350m. A rolling update replaces the pods,
         up to 1 at a time, and terminates each pod after its replacement is ready.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
         hides the demand. The request stays, so no more CPU is reserved.
-      suggestedValue: 300m
+      suggestedValue: 350m
     requestWithoutLimitCores: 0.05
     templateLimitCores: 0.1
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0755
+      cpuUsageCores: 0.0642
+      delaySeconds: 0.3251
       impact:
-        delaySeconds: 0.2398
+        delaySeconds: 0.3251
         type: DelayedRequests
       limitCores: 0.1
-      neededCPULimitCores: 0.3
-      periodSeconds: 60.1
+      neededCPULimitCores: 0.35
+      periodSeconds: 60.084
       pod: haproxy-5d8f7c9b6d-x7k2p
       recommendedIsStep: true
       replicas: 1
-      requestsPerSecond: 30.58
-      slowestRequestsSeconds: 0.2563
-      throttlePercentage: 44
+      requestsPerSecond: 18.81
+      slowestRequestsSeconds: 0.3355
+      throttlePercentage: 34.06
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -634,99 +454,74 @@ items:
     namespace: default
   spec:
     containerName: knot
-    detectedAt: "2027-01-01T03:58:31Z"
+    detectedAt: "2027-01-02T13:55:55Z"
     evidence:
       affectedReplicas: 1
       budgetPercentage: 1
       cpuLimitCores: 0.05
       cpuRequestCores: 0.025
-      cpuUsageCores: 0.0228
-      measuredReplicas: 1
-      memoryLimitHits: 0
-      neededCPULimitCores: 0.15
+      cpuUsageCores: 0.0242
+      neededCPULimitCores: 0.25
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 217
-      queueSeconds: 0.2966
-      readyCPUs: 0.6774
+      periodSeconds: 60.087
+      queueSeconds: 0.3723
+      readyCPUs: 1.96
       recommendedIsStep: true
+      replicaSeverity: info
       replicas: 1
-      throttlePercentage: 31.0212
+      throttlePercentage: 45.29
       worstPod: knot-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 31.0212
     finding: LimitTooLow
     insights:
-    - Throttled in 31.0% of periods in the last 4 minutes at a CPU limit of 50m
-    - Work queued behind the CPU limit for about 300 ms, including any background
+    - Throttled in 45.3% of periods in the last 60 seconds at a CPU limit of 50m
+    - Work queued behind the CPU limit for about 400 ms, including any background
       work
-    severity: warning
+    severity: info
     workloadKind: Deployment
     workloadName: knot
   status:
     columns:
-      impact: queued ~300ms
+      impact: queued ~400ms
       limit: 50m
-      setTo: 150m
-      throttled: 31%
-      usage: 23m
+      setTo: 250m
+      throttled: 45%
+      usage: 24m
     conditions:
-    - lastTransitionTime: "2027-01-01T03:58:31Z"
-      message: the metrics in Prometheus show the problem
-      observedGeneration: 4
-      reason: Measured
+    - lastTransitionTime: "2027-01-02T13:56:56Z"
+      message: the findings of the pods show the problem
+      observedGeneration: 1
+      reason: PodFindings
       status: "True"
       type: Active
-    firstSeen: "2027-01-01T03:58:31Z"
+    firstSeen: "2027-01-02T13:56:56Z"
     impact:
-      queueSeconds: 0.2966
+      queueSeconds: 0.3723
       type: QueuedWork
-    lastSeen: "2027-01-01T04:01:30Z"
+    lastSeen: "2027-01-02T13:56:56Z"
     limitCores: 0.05
     observations:
-    - evidence:
-        affectedReplicas: 1
-        budgetPercentage: 1
-        cpuLimitCores: 0.05
-        cpuRequestCores: 0.025
-        cpuUsageCores: 0.0228
-        measuredReplicas: 1
-        memoryLimitHits: 0
-        neededCPULimitCores: 0.15
-        neededCPULimitSource: replicas
-        nodeCPUs: 2
-        periodSeconds: 217
-        queueSeconds: 0.2966
-        readyCPUs: 0.6774
-        recommendedIsStep: true
-        replicas: 1
-        throttlePercentage: 31.0212
-        worstPod: knot-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 31.0212
-      finding: LimitTooLow
-      observedAt: "2027-01-01T04:01:30Z"
-      reporter: kernel-gossip-operator
-      since: "2027-01-01T04:01:29Z"
-      source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.05
-        cpuUsageCores: 0.0234
-        neededCPULimitCores: 0.15
+        cpuUsageCores: 0.0242
+        neededCPULimitCores: 0.25
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.084
-        queueSeconds: 0.2825
-        readyCPUs: 1.53
+        periodSeconds: 60.087
+        queueSeconds: 0.3723
+        readyCPUs: 1.96
         recommendedIsStep: true
-        throttlePercentage: 33.02
+        replicaSeverity: info
+        throttlePercentage: 45.29
         worstPod: knot-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2027-01-01T04:00:02Z"
-      since: "2027-01-01T03:58:31Z"
+      observedAt: "2027-01-02T13:56:56Z"
+      since: "2027-01-02T13:55:55Z"
       source: Pods
-    observedGeneration: 4
+    observedGeneration: 1
     patch: |
       apiVersion: apps/v1
       kind: Deployment
@@ -740,42 +535,41 @@ items:
             - name: knot
               resources:
                 limits:
-                  cpu: 150m
+                  cpu: 250m
     phase: Active
     quotaUse:
       groups:
       - kind: threads
         name: knotd
         percent: 100
-        threads: 5
-      samples: 320
+        threads: 6
+      samples: 729
     recommendations:
     - action: raise_and_remeasure
-      command: kubectl set resources deployment/knot -n default -c knot --limits=cpu=150m
+      command: kubectl set resources deployment/knot -n default -c knot --limits=cpu=250m
       confidence: medium
-      effect: Only the CPU limit changes, to 150m. A rolling update replaces the pods,
+      effect: Only the CPU limit changes, to 250m. A rolling update replaces the pods,
         up to 1 at a time, and terminates each pod after its replacement is ready.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
         hides the demand. The request stays, so no more CPU is reserved.
-      suggestedValue: 150m
-    reporter: kernel-gossip-operator
+      suggestedValue: 250m
     requestWithoutLimitCores: 0.025
     templateLimitCores: 0.05
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0228
+      cpuUsageCores: 0.0242
       impact:
-        queueSeconds: 0.2966
+        queueSeconds: 0.3723
         type: QueuedWork
       limitCores: 0.05
-      neededCPULimitCores: 0.15
-      periodSeconds: 217
+      neededCPULimitCores: 0.25
+      periodSeconds: 60.087
       pod: knot-5d8f7c9b6d-x7k2p
-      queueSeconds: 0.2966
+      queueSeconds: 0.3723
       recommendedIsStep: true
       replicas: 1
-      throttlePercentage: 31.0212
+      throttlePercentage: 45.29
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -786,120 +580,81 @@ items:
     namespace: default
   spec:
     containerName: php
-    detectedAt: "2027-01-01T03:58:20Z"
+    detectedAt: "2027-01-02T13:55:43Z"
     evidence:
       affectedReplicas: 1
-      alertImpact:
-        delaySeconds: 1.4678
-        type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
-      cpuUsageCores: 0.0813
-      measuredReplicas: 1
-      memoryLimitHits: 0
-      neededCPULimitCores: 1.5
+      cpuUsageCores: 0.0662
+      neededCPULimitCores: 1.4
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 277
-      readyCPUs: 1.4949
+      periodSeconds: 60.087
+      readyCPUs: 1.98
+      recommendedIsStep: true
+      replicaSeverity: warning
       replicas: 1
       requests:
-        perSecond: 11.7222
-        slowestSeconds: 5.5761
-        slowestThrottledSeconds: 4.6278
-      saturated: true
-      throttleDelayLowerBoundSeconds: 0.0929
-      throttlePercentage: 71.8825
+        perSecond: 5.74
+        slowestSeconds: 2.6514
+        slowestThrottledSeconds: 2.4311
+      throttleDelayLowerBoundSeconds: 0.0921
+      throttlePercentage: 64.79
       worstPod: php-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 71.8825
     finding: LimitTooLow
     insights:
-    - Throttled in 71.9% of periods in the last 5 minutes at a CPU limit of 100m
-    - The CPU limit delays the slowest 1% of requests by 4.6 s in the server. That
-      excludes any wait in a client's connection pool. The container is saturated,
-      so a backlog may grow
+    - Throttled in 64.8% of periods in the last 60 seconds at a CPU limit of 100m
+    - The CPU limit delays the slowest 1% of requests by 2.4 s
     severity: warning
     workloadKind: Deployment
     workloadName: php
   status:
     columns:
-      impact: latency +4.6s, saturated
+      impact: latency +2.4s
       limit: 100m
-      setTo: 1500m
-      throttled: 72%
-      usage: 81m
+      setTo: 1400m
+      throttled: 65%
+      usage: 66m
     conditions:
-    - lastTransitionTime: "2027-01-01T03:58:30Z"
-      message: the metrics in Prometheus show the problem
-      observedGeneration: 4
-      reason: Measured
+    - lastTransitionTime: "2027-01-02T13:56:40Z"
+      message: the findings of the pods show the problem
+      observedGeneration: 2
+      reason: PodFindings
       status: "True"
       type: Active
-    firstSeen: "2027-01-01T03:58:30Z"
+    firstSeen: "2027-01-02T13:56:40Z"
     impact:
-      delaySeconds: 4.6278
-      saturated: true
+      delaySeconds: 2.4311
       type: DelayedRequests
-    lastSeen: "2027-01-01T04:02:30Z"
+    lastSeen: "2027-01-02T13:56:44Z"
     limitCores: 0.1
     observations:
-    - evidence:
-        affectedReplicas: 1
-        alertImpact:
-          delaySeconds: 1.4678
-          type: DelayedRequests
-        budgetPercentage: 1
-        cpuLimitCores: 0.1
-        cpuRequestCores: 0.05
-        cpuUsageCores: 0.0813
-        measuredReplicas: 1
-        memoryLimitHits: 0
-        neededCPULimitCores: 1.5
-        neededCPULimitSource: replicas
-        nodeCPUs: 2
-        periodSeconds: 277
-        readyCPUs: 1.4949
-        replicas: 1
-        requests:
-          perSecond: 11.7222
-          slowestSeconds: 5.5761
-          slowestThrottledSeconds: 4.6278
-        saturated: true
-        throttleDelayLowerBoundSeconds: 0.0929
-        throttlePercentage: 71.8825
-        worstPod: php-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 71.8825
-      finding: LimitTooLow
-      observedAt: "2027-01-01T04:02:30Z"
-      reporter: kernel-gossip-operator
-      since: "2027-01-01T04:01:29Z"
-      source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.1
-        cpuUsageCores: 0.0973
-        neededCPULimitCores: 1.9
+        cpuUsageCores: 0.0662
+        neededCPULimitCores: 1.4
         neededCPULimitSource: replicas
         nodeCPUs: 2
         periodSeconds: 60.087
-        readyCPUs: 1.99
+        readyCPUs: 1.98
         recommendedIsStep: true
+        replicaSeverity: warning
         requests:
-          perSecond: 11.71
-          slowestSeconds: 5.4348
-          slowestThrottledSeconds: 4.4955
-        saturated: true
-        throttleDelayLowerBoundSeconds: 0.0932
-        throttlePercentage: 96.49
+          perSecond: 5.74
+          slowestSeconds: 2.6514
+          slowestThrottledSeconds: 2.4311
+        throttleDelayLowerBoundSeconds: 0.0921
+        throttlePercentage: 64.79
         worstPod: php-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2027-01-01T04:02:20Z"
-      since: "2027-01-01T03:58:20Z"
+      observedAt: "2027-01-02T13:56:44Z"
+      since: "2027-01-02T13:55:43Z"
       source: Pods
-    observedGeneration: 4
+    observedGeneration: 2
     patch: |
       apiVersion: apps/v1
       kind: Deployment
@@ -913,70 +668,49 @@ items:
             - name: php
               resources:
                 limits:
-                  cpu: 1500m
-    peaks:
-    - affectedReplicas: 1
-      cpuUsageCores: 0.0973
-      impact:
-        delaySeconds: 1.4932
-        lastSeen: "2027-01-01T04:02:30Z"
-        saturated: true
-        type: DelayedRequests
-      limitCores: 0.1
-      neededCPULimitCores: 1.9
-      pod: php-5d8f7c9b6d-x7k2p
-      recommendedIsStep: true
-      replicas: 1
-      requestsPerSecond: 11.8238
-      saturated: true
-      slowestRequestsSeconds: 1.6245
-      throttlePercentage: 96.49
+                  cpu: 1400m
     phase: Active
     quotaUse:
       groups:
       - kind: threads
         name: php-fpm8.2
         percent: 95
-        threads: 6
+        threads: 5
       - kind: threads
         name: nginx
         percent: 5
         threads: 2
-      samples: 1305
+      samples: 1236
     recommendations:
-    - action: increase_cpu_limits
-      command: kubectl set resources deployment/php -n default -c php --limits=cpu=1500m
+    - action: raise_and_remeasure
+      command: kubectl set resources deployment/php -n default -c php --limits=cpu=1400m
       confidence: medium
-      effect: Only the CPU limit changes, to 1500m. A rolling update replaces the
+      effect: Only the CPU limit changes, to 1400m. A rolling update replaces the
         pods, up to 1 at a time, and terminates each pod after its replacement is
         ready.
-      limitKind: Enough
-      predicted:
-        afterRatio: 0.01
-        beforeRatio: 0.7188249999999999
-      reason: This limit is expected to be enough for the load so far. The request
-        stays, so no more CPU is reserved.
-      suggestedValue: 1500m
-    reporter: kernel-gossip-operator
+      limitKind: Step
+      reason: This limit is a step that may be far higher than needed, because long
+        runs of throttled periods hide the demand. The request stays, so no more CPU
+        is reserved.
+      suggestedValue: 1400m
     requestWithoutLimitCores: 0.05
     templateLimitCores: 0.1
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0813
+      cpuUsageCores: 0.0662
+      delaySeconds: 2.4311
       impact:
-        delaySeconds: 4.6278
-        saturated: true
+        delaySeconds: 2.4311
         type: DelayedRequests
       limitCores: 0.1
-      neededCPULimitCores: 1.9
-      periodSeconds: 277
+      neededCPULimitCores: 1.4
+      periodSeconds: 60.087
       pod: php-5d8f7c9b6d-x7k2p
       recommendedIsStep: true
       replicas: 1
-      requestsPerSecond: 11.7222
-      saturated: true
-      slowestRequestsSeconds: 5.5761
-      throttlePercentage: 71.8825
+      requestsPerSecond: 5.74
+      slowestRequestsSeconds: 2.6514
+      throttlePercentage: 64.79
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -987,113 +721,79 @@ items:
     namespace: default
   spec:
     containerName: prometheus
-    detectedAt: "2027-01-01T03:58:33Z"
+    detectedAt: "2027-01-02T13:56:23Z"
     evidence:
       affectedReplicas: 1
-      alertImpact:
-        delaySeconds: 0.3085
-        type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.2
       cpuRequestCores: 0.1
-      cpuUsageCores: 0.0694
-      measuredReplicas: 1
-      memoryLimitHits: 0
-      neededCPULimitCores: 0.85
+      cpuUsageCores: 0.0807
+      neededCPULimitCores: 1.1
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 217
-      readyCPUs: 1.0527
+      periodSeconds: 60.088
+      readyCPUs: 1.99
+      replicaSeverity: warning
       replicas: 1
       requests:
-        perSecond: 12.9143
-        slowestSeconds: 0.4452
-        slowestThrottledSeconds: 0.3414
-      throttleDelayLowerBoundSeconds: 0.0547
-      throttlePercentage: 15.1802
+        perSecond: 8.15
+        slowestSeconds: 1.0575
+        slowestThrottledSeconds: 0.8705
+      throttleDelayLowerBoundSeconds: 0.0646
+      throttlePercentage: 30.12
       worstPod: prometheus-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 15.1802
     finding: LimitTooLow
     insights:
-    - Throttled in 15.2% of periods in the last 4 minutes at a CPU limit of 200m
-    - The CPU limit delays the slowest 1% of requests by 341 ms
+    - Throttled in 30.1% of periods in the last 60 seconds at a CPU limit of 200m
+    - The CPU limit delays the slowest 1% of requests by 870 ms
     severity: warning
     workloadKind: Deployment
     workloadName: prometheus
   status:
     columns:
-      impact: latency +341ms
+      impact: latency +870ms
       limit: 200m
-      setTo: 850m
-      throttled: 15%
-      usage: 69m
+      setTo: 1100m
+      throttled: 30%
+      usage: 81m
     conditions:
-    - lastTransitionTime: "2027-01-01T03:58:33Z"
-      message: the metrics in Prometheus show the problem
-      observedGeneration: 3
-      reason: Measured
+    - lastTransitionTime: "2027-01-02T13:56:43Z"
+      message: the findings of the pods show the problem
+      observedGeneration: 1
+      reason: PodFindings
       status: "True"
       type: Active
-    firstSeen: "2027-01-01T03:58:33Z"
+    firstSeen: "2027-01-02T13:56:43Z"
     impact:
-      delaySeconds: 0.3414
+      delaySeconds: 0.8705
       type: DelayedRequests
-    lastSeen: "2027-01-01T04:01:30Z"
+    lastSeen: "2027-01-02T13:56:43Z"
     limitCores: 0.2
     observations:
-    - evidence:
-        affectedReplicas: 1
-        alertImpact:
-          delaySeconds: 0.3085
-          type: DelayedRequests
-        budgetPercentage: 1
-        cpuLimitCores: 0.2
-        cpuRequestCores: 0.1
-        cpuUsageCores: 0.0694
-        measuredReplicas: 1
-        memoryLimitHits: 0
-        neededCPULimitCores: 0.85
-        neededCPULimitSource: replicas
-        nodeCPUs: 2
-        periodSeconds: 217
-        readyCPUs: 1.0527
-        replicas: 1
-        requests:
-          perSecond: 12.9143
-          slowestSeconds: 0.4452
-          slowestThrottledSeconds: 0.3414
-        throttleDelayLowerBoundSeconds: 0.0547
-        throttlePercentage: 15.1802
-        worstPod: prometheus-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 15.1802
-      finding: LimitTooLow
-      observedAt: "2027-01-01T04:01:30Z"
-      reporter: kernel-gossip-operator
-      since: "2027-01-01T04:01:29Z"
-      source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.2
-        cpuUsageCores: 0.0866
-        neededCPULimitCores: 0.85
+        cpuUsageCores: 0.0807
+        neededCPULimitCores: 1.1
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.085
-        readyCPUs: 1.97
+        periodSeconds: 60.088
+        readyCPUs: 1.99
+        replicaSeverity: warning
         requests:
-          perSecond: 12.77
-          slowestSeconds: 0.5321
-          slowestThrottledSeconds: 0.4004
-        throttleDelayLowerBoundSeconds: 0.0586
-        throttlePercentage: 23.24
+          perSecond: 8.15
+          slowestSeconds: 1.0575
+          slowestThrottledSeconds: 0.8705
+        throttleDelayLowerBoundSeconds: 0.0646
+        throttlePercentage: 30.12
         worstPod: prometheus-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2027-01-01T04:02:35Z"
-      since: "2027-01-01T03:58:33Z"
+      observedAt: "2027-01-02T13:56:43Z"
+      since: "2027-01-02T13:56:23Z"
       source: Pods
-    observedGeneration: 3
+    observedGeneration: 1
     patch: |
       apiVersion: apps/v1
       kind: Deployment
@@ -1107,7 +807,7 @@ items:
             - name: prometheus
               resources:
                 limits:
-                  cpu: 850m
+                  cpu: 1100m
     phase: Active
     quotaUse:
       groups:
@@ -1115,38 +815,39 @@ items:
         name: prometheus
         percent: 100
         threads: 5
-      samples: 281
+      samples: 586
     recommendations:
     - action: increase_cpu_limits
       command: kubectl set resources deployment/prometheus -n default -c prometheus
-        --limits=cpu=850m
+        --limits=cpu=1100m
       confidence: medium
-      effect: Only the CPU limit changes, to 850m. A rolling update replaces the pods,
-        up to 1 at a time, and terminates each pod after its replacement is ready.
+      effect: Only the CPU limit changes, to 1100m. A rolling update replaces the
+        pods, up to 1 at a time, and terminates each pod after its replacement is
+        ready.
       limitKind: Enough
       predicted:
         afterRatio: 0.01
-        beforeRatio: 0.151802
+        beforeRatio: 0.3012
       reason: This limit is expected to be enough for the load so far. The request
         stays, so no more CPU is reserved.
-      suggestedValue: 850m
-    reporter: kernel-gossip-operator
+      suggestedValue: 1100m
     requestWithoutLimitCores: 0.1
     templateLimitCores: 0.2
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0694
+      cpuUsageCores: 0.0807
+      delaySeconds: 0.8705
       impact:
-        delaySeconds: 0.3414
+        delaySeconds: 0.8705
         type: DelayedRequests
       limitCores: 0.2
-      neededCPULimitCores: 0.85
-      periodSeconds: 217
+      neededCPULimitCores: 1.1
+      periodSeconds: 60.088
       pod: prometheus-5d8f7c9b6d-x7k2p
       replicas: 1
-      requestsPerSecond: 12.9143
-      slowestRequestsSeconds: 0.4452
-      throttlePercentage: 15.1802
+      requestsPerSecond: 8.15
+      slowestRequestsSeconds: 1.0575
+      throttlePercentage: 30.12
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -1157,116 +858,81 @@ items:
     namespace: default
   spec:
     containerName: puma
-    detectedAt: "2027-01-01T03:58:32Z"
+    detectedAt: "2027-01-02T13:56:22Z"
     evidence:
       affectedReplicas: 1
-      alertImpact:
-        delaySeconds: 0.316
-        type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
-      cpuUsageCores: 0.0409
-      measuredReplicas: 1
-      memoryLimitHits: 0
-      neededCPULimitCores: 0.35
+      cpuUsageCores: 0.037
+      neededCPULimitCores: 0.5
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 217
-      readyCPUs: 0.6733
+      periodSeconds: 60.078
+      readyCPUs: 1
       recommendedIsStep: true
+      replicaSeverity: warning
       replicas: 1
       requests:
-        perSecond: 11.9381
-        slowestSeconds: 0.4274
-        slowestThrottledSeconds: 0.3467
-      throttleDelayLowerBoundSeconds: 0.0611
-      throttlePercentage: 16.6789
+        perSecond: 5.61
+        slowestSeconds: 0.7764
+        slowestThrottledSeconds: 0.6617
+      throttleDelayLowerBoundSeconds: 0.077
+      throttlePercentage: 26.39
       worstPod: puma-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 16.6789
     finding: LimitTooLow
     insights:
-    - Throttled in 16.7% of periods in the last 4 minutes at a CPU limit of 100m
-    - The CPU limit delays the slowest 1% of requests by 347 ms
+    - Throttled in 26.4% of periods in the last 60 seconds at a CPU limit of 100m
+    - The CPU limit delays the slowest 1% of requests by 662 ms
     severity: warning
     workloadKind: Deployment
     workloadName: puma
   status:
     columns:
-      impact: latency +347ms
+      impact: latency +662ms
       limit: 100m
-      setTo: 350m
-      throttled: 17%
-      usage: 41m
+      setTo: 500m
+      throttled: 26%
+      usage: 37m
     conditions:
-    - lastTransitionTime: "2027-01-01T03:58:32Z"
-      message: the metrics in Prometheus show the problem
-      observedGeneration: 2
-      reason: Measured
+    - lastTransitionTime: "2027-01-02T13:56:41Z"
+      message: the findings of the pods show the problem
+      observedGeneration: 3
+      reason: PodFindings
       status: "True"
       type: Active
-    firstSeen: "2027-01-01T03:58:32Z"
+    firstSeen: "2027-01-02T13:56:41Z"
     impact:
-      delaySeconds: 0.3467
+      delaySeconds: 0.6617
       type: DelayedRequests
-    lastSeen: "2027-01-01T04:01:30Z"
+    lastSeen: "2027-01-02T14:00:04Z"
     limitCores: 0.1
     observations:
-    - evidence:
-        affectedReplicas: 1
-        alertImpact:
-          delaySeconds: 0.316
-          type: DelayedRequests
-        budgetPercentage: 1
-        cpuLimitCores: 0.1
-        cpuRequestCores: 0.05
-        cpuUsageCores: 0.0409
-        measuredReplicas: 1
-        memoryLimitHits: 0
-        neededCPULimitCores: 0.35
-        neededCPULimitSource: replicas
-        nodeCPUs: 2
-        periodSeconds: 217
-        readyCPUs: 0.6733
-        recommendedIsStep: true
-        replicas: 1
-        requests:
-          perSecond: 11.9381
-          slowestSeconds: 0.4274
-          slowestThrottledSeconds: 0.3467
-        throttleDelayLowerBoundSeconds: 0.0611
-        throttlePercentage: 16.6789
-        worstPod: puma-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 16.6789
-      finding: LimitTooLow
-      observedAt: "2027-01-01T04:01:30Z"
-      reporter: kernel-gossip-operator
-      since: "2027-01-01T04:01:29Z"
-      source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.1
-        cpuUsageCores: 0.0374
-        neededCPULimitCores: 0.35
+        cpuUsageCores: 0.037
+        neededCPULimitCores: 0.5
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.084
+        periodSeconds: 60.078
         readyCPUs: 1
         recommendedIsStep: true
+        replicaSeverity: warning
         requests:
-          perSecond: 11.35
-          slowestSeconds: 0.415
-          slowestThrottledSeconds: 0.3209
-        throttleDelayLowerBoundSeconds: 0.0597
-        throttlePercentage: 13.08
+          perSecond: 5.61
+          slowestSeconds: 0.7764
+          slowestThrottledSeconds: 0.6617
+        throttleDelayLowerBoundSeconds: 0.077
+        throttlePercentage: 26.39
         worstPod: puma-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2027-01-01T03:58:32Z"
-      since: "2027-01-01T03:58:32Z"
+      observedAt: "2027-01-02T14:00:04Z"
+      since: "2027-01-02T13:56:22Z"
       source: Pods
-    observedGeneration: 2
+    observedGeneration: 3
     patch: |
       apiVersion: apps/v1
       kind: Deployment
@@ -1280,7 +946,23 @@ items:
             - name: puma
               resources:
                 limits:
-                  cpu: 350m
+                  cpu: 500m
+    peaks:
+    - affectedReplicas: 1
+      cpuUsageCores: 0.0382
+      delaySeconds: 0.9872
+      impact:
+        delaySeconds: 0.9872
+        lastSeen: "2027-01-02T14:00:04Z"
+        type: DelayedRequests
+      limitCores: 0.1
+      neededCPULimitCores: 0.5
+      pod: puma-5d8f7c9b6d-x7k2p
+      recommendedIsStep: true
+      replicas: 1
+      requestsPerSecond: 5.42
+      slowestRequestsSeconds: 1.1427
+      throttlePercentage: 26.69
     phase: Active
     quotaUse:
       groups:
@@ -1292,35 +974,35 @@ items:
         name: puma reactor
         percent: 2
         threads: 1
-      samples: 299
+      samples: 480
     recommendations:
     - action: raise_and_remeasure
-      command: kubectl set resources deployment/puma -n default -c puma --limits=cpu=350m
+      command: kubectl set resources deployment/puma -n default -c puma --limits=cpu=500m
       confidence: medium
-      effect: Only the CPU limit changes, to 350m. A rolling update replaces the pods,
+      effect: Only the CPU limit changes, to 500m. A rolling update replaces the pods,
         up to 1 at a time, and terminates each pod after its replacement is ready.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
         hides the demand. The request stays, so no more CPU is reserved.
-      suggestedValue: 350m
-    reporter: kernel-gossip-operator
+      suggestedValue: 500m
     requestWithoutLimitCores: 0.05
     templateLimitCores: 0.1
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0409
+      cpuUsageCores: 0.037
+      delaySeconds: 0.6617
       impact:
-        delaySeconds: 0.3467
+        delaySeconds: 0.6617
         type: DelayedRequests
       limitCores: 0.1
-      neededCPULimitCores: 0.35
-      periodSeconds: 217
+      neededCPULimitCores: 0.5
+      periodSeconds: 60.078
       pod: puma-5d8f7c9b6d-x7k2p
       recommendedIsStep: true
       replicas: 1
-      requestsPerSecond: 11.9381
-      slowestRequestsSeconds: 0.4274
-      throttlePercentage: 16.6789
+      requestsPerSecond: 5.61
+      slowestRequestsSeconds: 0.7764
+      throttlePercentage: 26.39
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -1331,97 +1013,72 @@ items:
     namespace: default
   spec:
     containerName: sidekiq
-    detectedAt: "2027-01-01T03:58:30Z"
+    detectedAt: "2027-01-02T13:55:43Z"
     evidence:
       affectedReplicas: 1
       budgetPercentage: 1
       cpuLimitCores: 0.15
       cpuRequestCores: 0.075
-      cpuUsageCores: 0.0843
-      measuredReplicas: 1
-      memoryLimitHits: 0
-      neededCPULimitCores: 0.7
+      cpuUsageCores: 0.0855
+      neededCPULimitCores: 0.95
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 217
-      queueSeconds: 0.7132
-      readyCPUs: 0.7947
+      periodSeconds: 60.097
+      queueSeconds: 0.6147
+      readyCPUs: 1.01
+      replicaSeverity: warning
       replicas: 1
-      throttlePercentage: 43.4405
+      throttlePercentage: 54.99
       worstPod: sidekiq-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 43.4405
     finding: LimitTooLow
     insights:
-    - Throttled in 43.4% of periods in the last 4 minutes at a CPU limit of 150m
-    - Work queued behind the CPU limit for about 700 ms, including any background
+    - Throttled in 55.0% of periods in the last 60 seconds at a CPU limit of 150m
+    - Work queued behind the CPU limit for about 600 ms, including any background
       work
     severity: warning
     workloadKind: Deployment
     workloadName: sidekiq
   status:
     columns:
-      impact: queued ~700ms
+      impact: queued ~600ms
       limit: 150m
-      setTo: 700m
-      throttled: 43%
-      usage: 84m
+      setTo: 950m
+      throttled: 55%
+      usage: 86m
     conditions:
-    - lastTransitionTime: "2027-01-01T03:58:30Z"
-      message: the metrics in Prometheus show the problem
-      observedGeneration: 3
-      reason: Measured
+    - lastTransitionTime: "2027-01-02T13:56:44Z"
+      message: the findings of the pods show the problem
+      observedGeneration: 2
+      reason: PodFindings
       status: "True"
       type: Active
-    firstSeen: "2027-01-01T03:58:30Z"
+    firstSeen: "2027-01-02T13:56:44Z"
     impact:
-      queueSeconds: 0.7132
+      queueSeconds: 0.6147
       type: QueuedWork
-    lastSeen: "2027-01-01T04:01:30Z"
+    lastSeen: "2027-01-02T13:58:41Z"
     limitCores: 0.15
     observations:
-    - evidence:
-        affectedReplicas: 1
-        budgetPercentage: 1
-        cpuLimitCores: 0.15
-        cpuRequestCores: 0.075
-        cpuUsageCores: 0.0843
-        measuredReplicas: 1
-        memoryLimitHits: 0
-        neededCPULimitCores: 0.7
-        neededCPULimitSource: replicas
-        nodeCPUs: 2
-        periodSeconds: 217
-        queueSeconds: 0.7132
-        readyCPUs: 0.7947
-        replicas: 1
-        throttlePercentage: 43.4405
-        worstPod: sidekiq-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 43.4405
-      finding: LimitTooLow
-      observedAt: "2027-01-01T04:01:30Z"
-      reporter: kernel-gossip-operator
-      since: "2027-01-01T04:01:29Z"
-      source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.15
-        cpuUsageCores: 0.121
-        neededCPULimitCores: 0.85
+        cpuUsageCores: 0.0855
+        neededCPULimitCores: 0.95
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.099
-        queueSeconds: 0.7441
-        readyCPUs: 1.85
-        recommendedIsStep: true
-        throttlePercentage: 75.13
+        periodSeconds: 60.097
+        queueSeconds: 0.6147
+        readyCPUs: 1.01
+        replicaSeverity: warning
+        throttlePercentage: 54.99
         worstPod: sidekiq-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2027-01-01T04:02:05Z"
-      since: "2027-01-01T03:58:30Z"
+      observedAt: "2027-01-02T13:58:41Z"
+      since: "2027-01-02T13:55:43Z"
       source: Pods
-    observedGeneration: 3
+    observedGeneration: 2
     patch: |
       apiVersion: apps/v1
       kind: Deployment
@@ -1435,7 +1092,7 @@ items:
             - name: sidekiq
               resources:
                 limits:
-                  cpu: 700m
+                  cpu: 950m
     phase: Active
     quotaUse:
       groups:
@@ -1443,37 +1100,35 @@ items:
         name: processor
         percent: 100
         threads: 5
-      samples: 690
+      samples: 3011
     recommendations:
     - action: increase_cpu_limits
-      command: kubectl set resources deployment/sidekiq -n default -c sidekiq --limits=cpu=700m
+      command: kubectl set resources deployment/sidekiq -n default -c sidekiq --limits=cpu=950m
       confidence: medium
-      effect: Only the CPU limit changes, to 700m. A rolling update replaces the pods,
+      effect: Only the CPU limit changes, to 950m. A rolling update replaces the pods,
         up to 1 at a time, and terminates each pod after its replacement is ready.
       limitKind: Enough
       predicted:
         afterRatio: 0.01
-        beforeRatio: 0.434405
+        beforeRatio: 0.5499
       reason: This limit is expected to be enough for the load so far. The request
         stays, so no more CPU is reserved.
-      suggestedValue: 700m
-    reporter: kernel-gossip-operator
+      suggestedValue: 950m
     requestWithoutLimitCores: 0.075
     templateLimitCores: 0.15
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0843
+      cpuUsageCores: 0.0855
       impact:
-        queueSeconds: 0.7132
+        queueSeconds: 0.6147
         type: QueuedWork
       limitCores: 0.15
-      neededCPULimitCores: 0.85
-      periodSeconds: 217
+      neededCPULimitCores: 0.95
+      periodSeconds: 60.097
       pod: sidekiq-5d8f7c9b6d-x7k2p
-      queueSeconds: 0.7132
-      recommendedIsStep: true
+      queueSeconds: 0.6147
       replicas: 1
-      throttlePercentage: 43.4405
+      throttlePercentage: 54.99
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -1484,52 +1139,58 @@ items:
     namespace: default
   spec:
     containerName: tomcat
-    detectedAt: "2027-01-01T03:58:41Z"
+    detectedAt: "2027-01-02T13:56:23Z"
     evidence:
       affectedReplicas: 1
       budgetPercentage: 1
       cpuLimitCores: 0.15
       cpuRequestCores: 0.075
-      cpuUsageCores: 0.0627
-      neededCPULimitCores: 0.65
+      cpuUsageCores: 0.0722
+      neededCPULimitCores: 1.3
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 60.086
-      readyCPUs: 1.89
+      periodSeconds: 60.107
+      queueSeconds: 1.8823
+      readyCPUs: 1.96
+      recommendedIsStep: true
+      replicaSeverity: warning
       replicas: 1
       requests:
-        perSecond: 34.65
-        slowestSeconds: 0.1462
-        slowestThrottledSeconds: 0.1284
-      throttleDelayLowerBoundSeconds: 0.0512
-      throttlePercentage: 8
+        perSecond: 15.6
+        slowestSeconds: 0.3696
+        slowestThrottledSeconds: 0.3269
+      throttleDelayLowerBoundSeconds: 0.0774
+      throttlePercentage: 23.84
       worstPod: tomcat-5d8f7c9b6d-x7k2p
     finding: LimitTooLow
     insights:
-    - Throttled in 8.0% of periods in the last 60 seconds at a CPU limit of 150m
-    - The CPU limit delays the slowest 1% of requests by 128 ms
+    - Throttled in 23.8% of periods in the last 60 seconds at a CPU limit of 150m
+    - The CPU limit delays the slowest 1% of requests by 327 ms in the server. That
+      excludes any wait in a client's connection pool. Work queued behind the CPU
+      limit for about 2 s, including any background work
     severity: warning
     workloadKind: Deployment
     workloadName: tomcat
   status:
     columns:
-      impact: latency +128ms
+      impact: delayed, queued ~2s
       limit: 150m
-      setTo: 650m
-      throttled: 8%
-      usage: 63m
+      setTo: 1300m
+      throttled: 24%
+      usage: 72m
     conditions:
-    - lastTransitionTime: "2027-01-01T03:58:41Z"
+    - lastTransitionTime: "2027-01-02T13:56:41Z"
       message: the findings of the pods show the problem
-      observedGeneration: 2
+      observedGeneration: 1
       reason: PodFindings
       status: "True"
       type: Active
-    firstSeen: "2027-01-01T03:58:41Z"
+    firstSeen: "2027-01-02T13:56:41Z"
     impact:
-      delaySeconds: 0.1284
+      delaySeconds: 0.3269
+      queueSeconds: 1.8823
       type: DelayedRequests
-    lastSeen: "2027-01-01T03:59:32Z"
+    lastSeen: "2027-01-02T13:56:41Z"
     limitCores: 0.15
     observations:
     - confidence: medium
@@ -1537,24 +1198,27 @@ items:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.15
-        cpuUsageCores: 0.0627
-        neededCPULimitCores: 0.65
+        cpuUsageCores: 0.0722
+        neededCPULimitCores: 1.3
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.086
-        readyCPUs: 1.89
+        periodSeconds: 60.107
+        queueSeconds: 1.8823
+        readyCPUs: 1.96
+        recommendedIsStep: true
+        replicaSeverity: warning
         requests:
-          perSecond: 34.65
-          slowestSeconds: 0.1462
-          slowestThrottledSeconds: 0.1284
-        throttleDelayLowerBoundSeconds: 0.0512
-        throttlePercentage: 8
+          perSecond: 15.6
+          slowestSeconds: 0.3696
+          slowestThrottledSeconds: 0.3269
+        throttleDelayLowerBoundSeconds: 0.0774
+        throttlePercentage: 23.84
         worstPod: tomcat-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2027-01-01T03:59:32Z"
-      since: "2027-01-01T03:58:41Z"
+      observedAt: "2027-01-02T13:56:41Z"
+      since: "2027-01-02T13:56:23Z"
       source: Pods
-    observedGeneration: 2
+    observedGeneration: 1
     patch: |
       apiVersion: apps/v1
       kind: Deployment
@@ -1568,65 +1232,53 @@ items:
             - name: tomcat
               resources:
                 limits:
-                  cpu: 650m
-    peaks:
-    - affectedReplicas: 1
-      cpuUsageCores: 0.0674
-      impact:
-        delaySeconds: 0.1723
-        lastSeen: "2027-01-01T03:59:32Z"
-        type: DelayedRequests
-      limitCores: 0.15
-      neededCPULimitCores: 0.65
-      pod: tomcat-5d8f7c9b6d-x7k2p
-      replicas: 1
-      requestsPerSecond: 34.42
-      slowestRequestsSeconds: 0.1961
-      throttlePercentage: 12.35
+                  cpu: 1300m
     phase: Active
     quotaUse:
       gcPercent: 1
       groups:
       - kind: threads
         name: http-nio-*.*.
-        percent: 69
+        percent: 72
         threads: 12
       - kind: jvm_compiler
-        percent: 28
+        percent: 26
         threads: 2
       - kind: jvm_gc
         percent: 1
         threads: 1
-      samples: 387
+      samples: 2245
     recommendations:
-    - action: increase_cpu_limits
-      command: kubectl set resources deployment/tomcat -n default -c tomcat --limits=cpu=650m
+    - action: raise_and_remeasure
+      command: kubectl set resources deployment/tomcat -n default -c tomcat --limits=cpu=1300m
       confidence: medium
-      effect: Only the CPU limit changes, to 650m. A rolling update replaces the pods,
-        up to 1 at a time, and terminates each pod after its replacement is ready.
-      limitKind: Enough
-      predicted:
-        afterRatio: 0.01
-        beforeRatio: 0.08
-      reason: This limit is expected to be enough for the load so far. The request
-        stays, so no more CPU is reserved.
-      suggestedValue: 650m
+      effect: Only the CPU limit changes, to 1300m. A rolling update replaces the
+        pods, up to 1 at a time, and terminates each pod after its replacement is
+        ready.
+      limitKind: Step
+      reason: This limit is a step that may be too low or too high, because throttling
+        hides the demand. The request stays, so no more CPU is reserved.
+      suggestedValue: 1300m
     requestWithoutLimitCores: 0.075
     templateLimitCores: 0.15
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0627
+      cpuUsageCores: 0.0722
+      delaySeconds: 0.3269
       impact:
-        delaySeconds: 0.1284
+        delaySeconds: 0.3269
+        queueSeconds: 1.8823
         type: DelayedRequests
       limitCores: 0.15
-      neededCPULimitCores: 0.65
-      periodSeconds: 60.086
+      neededCPULimitCores: 1.3
+      periodSeconds: 60.107
       pod: tomcat-5d8f7c9b6d-x7k2p
+      queueSeconds: 1.8823
+      recommendedIsStep: true
       replicas: 1
-      requestsPerSecond: 34.65
-      slowestRequestsSeconds: 0.1462
-      throttlePercentage: 8
+      requestsPerSecond: 15.6
+      slowestRequestsSeconds: 0.3696
+      throttlePercentage: 23.84
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -1638,21 +1290,21 @@ items:
     namespace: default
   spec:
     containerName: django
-    detectedAt: "2027-01-01T04:01:51Z"
+    detectedAt: "2027-01-02T14:00:52Z"
     evidence:
-      actualCPUCores: 0.1361
+      actualCPUCores: 0.0928
       cpuLimitCores: 0.25
       cpuRequestCores: 0.125
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.106
+      periodSeconds: 60.084
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 0.9102
-        periods: 994
-        readyCPUs: 1.98
-        throttleRatio: 0.2676
+        peakCores: 1.2912
+        periods: 821
+        readyCPUs: 1.99
+        throttleRatio: 0.3817
         windowSeconds: 120
       qosClass: Burstable
       quotaUse:
@@ -1661,74 +1313,66 @@ items:
           name: python3
           percent: 100
           threads: 4
-        samples: 2249
+        samples: 2827
       recommendedCPULimitCores: 1.1
-      reportedCPUCores: 0.1248
-      reportedPercent: 49.92
-      reportedPercentOfLimit: 49.92
+      reportedCPUCores: 0.0843
+      reportedPercent: 33.72
+      reportedPercentOfLimit: 33.72
       requests:
-        perSecond: 6.96
-        slowestSeconds: 0.7135
-        slowestThrottledSeconds: 0.5603
-      throttleDelayLowerBoundSeconds: 0.0518
-      throttlePercentage: 43.07
-      throttledIdlePercent: 47.06
-      throttledRequestSeconds: 0.1467
-      throttledRequestsPercent: 52.57
-      throttledSeconds: 21.687408
+        perSecond: 3.77
+        slowestSeconds: 0.655
+        slowestThrottledSeconds: 0.4857
+      throttleDelayLowerBoundSeconds: 0.0688
+      throttlePercentage: 35.43
+      throttledIdlePercent: 54.48
+      throttledRequestSeconds: 0.1284
+      throttledRequestsPercent: 50
+      throttledSeconds: 11.742303
       whatIf:
-      - high: 0.1846
-        limitCores: 0.375
-        low: 0.0011
-        throttleRatio: 0.0765
-      - high: 0.1095
-        limitCores: 0.5
-        low: 0
-        throttleRatio: 0.0317
-      - high: 0.0344
+      - high: 0.085
         limitCores: 1.1
         low: 0
-        throttleRatio: 0
+        throttleRatio: 0.0047
     insights:
-    - The CPU limit delayed 52.6% of requests, by 147 ms on average
-    - 'CPU throttling detected: 43.1% throttled'
-    - Metrics show 50% usage, kernel shows 43% throttled
-    - Threads were throttled for 21.7 s in 60 s, summed over CPUs
-    - Other workloads used the CPU for 53% of the throttled time
+    - The CPU limit delayed 50.0% of requests, by 128 ms on average
+    - 'CPU throttling detected: 35.4% throttled'
+    - Metrics show 34% usage, kernel shows 35% throttled
+    - Threads were throttled for 11.7 s in 60 s, summed over CPUs
+    - The CPU was idle for 54% of the throttled time
     nodeName: node
     podName: django-5d8f7c9b6d-x7k2p
-    podUID: 8c3d1eea-232d-4f4d-aef5-402352e206fe
+    podUID: 78c589e0-2d34-4b10-9c9e-db561d731efa
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/django
   status:
     columns:
-      impact: latency +560ms
+      impact: latency +486ms
       limit: 250m
       setTo: 1100m
-      throttled: 43%
-      usage: 136m
+      throttled: 35%
+      usage: 93m
     conditions:
-    - lastTransitionTime: "2027-01-01T03:58:31Z"
+    - lastTransitionTime: "2027-01-02T13:55:43Z"
       message: reported by at least one source and not resolved
-      observedGeneration: 3
+      observedGeneration: 7
       reason: Signalled
       status: "True"
       type: Active
-    - lastTransitionTime: "2027-01-01T03:58:31Z"
+    - lastTransitionTime: "2027-01-02T13:55:43Z"
       message: the recommendations match the current spec
-      observedGeneration: 3
+      observedGeneration: 7
       reason: AdviceGiven
       status: "True"
       type: Analysed
-    firstSeen: "2027-01-01T03:58:31Z"
+    firstSeen: "2027-01-02T13:55:43Z"
     impact:
-      delaySeconds: 0.5603
+      delaySeconds: 0.4857
       type: DelayedRequests
-    lastSeen: "2027-01-01T04:01:51Z"
-    observedGeneration: 3
-    occurrences: 3
+    lastSeen: "2027-01-02T14:00:52Z"
+    observedGeneration: 7
+    occurrences: 7
     phase: Active
     recommendations:
     - action: increase_cpu_limits
@@ -1739,28 +1383,27 @@ items:
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Enough
       predicted:
-        afterRatio: 0
-        beforeRatio: 0.2676
-        high: 0.0344
+        afterRatio: 0.0047
+        beforeRatio: 0.3817
+        high: 0.085
         low: 0
-      reason: The container is throttled in 26.8% of 994 periods at 250m. At 1100m,
-        the prediction is 0.0% (likely 0.0% to 3.4%). The request stays, so no more
+      reason: The container is throttled in 38.2% of 821 periods at 250m. At 1100m,
+        the prediction is 0.5% (likely 0.0% to 8.5%). The request stays, so no more
         CPU is reserved.
       suggestedValue: 1100m
-    - action: review_resource_requests
-      confidence: medium
-      reason: The CPU request determines where the pod is scheduled, and how much
-        CPU it gets on a busy node. Request at least 150m, because the container uses
-        136m while it is throttled.
-      suggestedValue: 150m
-    - action: spread_load
-      confidence: medium
-      reason: Other workloads on the node use the CPU. Spread the load with topology
-        spread constraints, pod anti-affinity, more replicas or more nodes.
+    - action: remove_cpu_limit
+      confidence: low
+      reason: Without a limit, bursts can use idle CPU. On a busy node, the CPU request
+        sets the container's share, but a small request can still mean long waits.
+        The container may then use about 1291m instead of 250m in its busiest period,
+        which can delay neighbors on a full node. A LimitRange or a ResourceQuota
+        may require a limit. A Guaranteed pod becomes Burstable. A limit can't be
+        removed in place, so change the pod template. kernel-gossip gives no CPU limit
+        advice for a container without a limit.
     sources:
     - active: true
       name: ebpf
-      observedAt: "2027-01-01T04:01:51.838497Z"
+      observedAt: "2027-01-02T14:00:52.948304Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -1772,124 +1415,118 @@ items:
     namespace: default
   spec:
     containerName: etcd
-    detectedAt: "2027-01-01T04:02:29Z"
+    detectedAt: "2027-01-02T14:00:39Z"
     evidence:
-      actualCPUCores: 0.0526
+      actualCPUCores: 0.0471
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.167
+      periodSeconds: 60.147
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 0.3276
+        peakCores: 0.4314
         periods: 1200
-        readyCPUs: 1.98
-        throttleRatio: 0.1975
+        readyCPUs: 1.99
+        throttleRatio: 0.1883
         windowSeconds: 120
       qosClass: Burstable
-      queueSeconds: 0.1331
+      queueSeconds: 0.2123
       quotaUse:
         groups:
         - kind: threads
           name: etcd
           percent: 100
           threads: 6
-        samples: 1556
-      recommendedCPULimitCores: 0.35
+        samples: 1926
+      recommendedCPULimitCores: 0.45
       recommendedIsStep: true
-      reportedCPUCores: 0.0494
-      reportedPercent: 49.4
-      reportedPercentOfLimit: 49.4
+      reportedCPUCores: 0.0451
+      reportedPercent: 45.1
+      reportedPercentOfLimit: 45.1
       requests:
-        perSecond: 63.67
+        perSecond: 46.86
       requestsWithheld: multiplexed
-      throttleDelayLowerBoundSeconds: 0.0497
-      throttlePercentage: 22.63
-      throttledIdlePercent: 36.87
-      throttledSeconds: 13.245822
-      whatIf:
-      - high: 0.1325
-        limitCores: 0.15
-        low: 0
-        throttleRatio: 0.0493
-      - high: 0.0851
-        limitCores: 0.2
-        low: 0
-        throttleRatio: 0.021
+      throttleDelayLowerBoundSeconds: 0.0761
+      throttlePercentage: 18.94
+      throttledIdlePercent: 53.48
+      throttledSeconds: 11.363362
     insights:
-    - 'CPU throttling detected: 22.6% throttled'
-    - Metrics show 49% usage, kernel shows 23% throttled
-    - Threads were throttled for 13.2 s in 60 s, summed over CPUs
-    - The CPU limit delays the slowest 1% of incoming work by at least 49 ms
-    - Request latency is not measured because more than 10% of requests overlap on
-      their connection (HTTP/2, gRPC) or arrive slowly
-    - Other workloads used the CPU for 63% of the throttled time
+    - 'CPU throttling detected: 18.9% throttled'
+    - Metrics show 45% usage, kernel shows 19% throttled
+    - Threads were throttled for 11.4 s in 60 s, summed over CPUs
+    - The CPU limit delays the slowest 1% of incoming work by at least 76 ms
+    - Request latency is not measured because more than 10% of requests use UDP, overlap
+      on their connection (HTTP/2, gRPC) or arrive slowly
+    - The CPU was idle for 53% of the throttled time
     nodeName: node
     podName: etcd-5d8f7c9b6d-x7k2p
-    podUID: ba4447d0-f026-4312-9fcb-27e90476228a
+    podUID: 79ba7eee-eefe-4364-bcba-683899293372
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/etcd
   status:
     columns:
-      impact: delayed, queued ~100ms
+      impact: delayed, queued ~200ms
       limit: 100m
-      setTo: 300m
-      throttled: 23%
-      usage: 53m
+      setTo: 450m
+      throttled: 19%
+      usage: 47m
     conditions:
-    - lastTransitionTime: "2027-01-01T03:58:31Z"
+    - lastTransitionTime: "2027-01-02T13:56:22Z"
       message: reported by at least one source and not resolved
-      observedGeneration: 4
+      observedGeneration: 5
       reason: Signalled
       status: "True"
       type: Active
-    - lastTransitionTime: "2027-01-01T03:58:31Z"
+    - lastTransitionTime: "2027-01-02T13:56:22Z"
       message: the recommendations match the current spec
-      observedGeneration: 4
+      observedGeneration: 5
       reason: AdviceGiven
       status: "True"
       type: Analysed
-    firstSeen: "2027-01-01T03:58:31Z"
+    firstSeen: "2027-01-02T13:56:22Z"
     impact:
-      delaySeconds: 0.0497
+      delaySeconds: 0.0761
       lowerBound: true
-      queueSeconds: 0.1331
+      queueSeconds: 0.2123
       type: DelayedRequests
-    lastSeen: "2027-01-01T04:02:30Z"
-    observedGeneration: 4
-    occurrences: 4
+    lastSeen: "2027-01-02T14:00:40Z"
+    observedGeneration: 5
+    occurrences: 5
     phase: Active
     recommendations:
     - action: raise_and_remeasure
       command: kubectl patch pod etcd-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"etcd","resources":{"limits":{"cpu":"300m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"etcd","resources":{"limits":{"cpu":"450m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 300m. The container is resized without
+      effect: Only the CPU limit changes, to 450m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Step
-      reason: This limit applies to all replicas of deployment/etcd. It is based on
-        the replica that needs the most. This limit is a step that may be too low
-        or too high, because throttling hides the demand. The request stays, so no
-        more CPU is reserved.
-      suggestedValue: 300m
+      reason: This limit is a step that may be too low or too high, because throttling
+        hides the demand. The request stays, so no more CPU is reserved.
+      suggestedValue: 450m
+    - action: remove_cpu_limit
+      confidence: low
+      reason: Without a limit, bursts can use idle CPU. On a busy node, the CPU request
+        sets the container's share, but a small request can still mean long waits.
+        The container may then use about 431m instead of 100m in its busiest period,
+        which can delay neighbors on a full node. A LimitRange or a ResourceQuota
+        may require a limit. A Guaranteed pod becomes Burstable. A limit can't be
+        removed in place, so change the pod template. kernel-gossip gives no CPU limit
+        advice for a container without a limit.
     - action: review_resource_requests
       confidence: medium
       reason: The CPU request determines where the pod is scheduled, and how much
-        CPU it gets on a busy node. Request at least 60m, because the container uses
-        53m while it is throttled.
-      suggestedValue: 60m
-    - action: spread_load
-      confidence: medium
-      reason: Other workloads on the node use the CPU. Spread the load with topology
-        spread constraints, pod anti-affinity, more replicas or more nodes.
+        CPU it gets on a busy node. Request at least 50m, because the container uses
+        47m while it is throttled.
+      suggestedValue: 50m
     sources:
     - active: true
       name: ebpf
-      observedAt: "2027-01-01T04:02:29.889619Z"
+      observedAt: "2027-01-02T14:00:39.929847Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -1901,22 +1538,22 @@ items:
     namespace: default
   spec:
     containerName: haproxy
-    detectedAt: "2027-01-01T04:01:54Z"
+    detectedAt: "2027-01-02T13:58:12Z"
     evidence:
-      actualCPUCores: 0.0755
+      actualCPUCores: 0.0642
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.1
+      periodSeconds: 60.084
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 0.2909
-        periods: 1198
-        readyCPUs: 1.95
-        throttleRatio: 0.2425
-        windowSeconds: 120
+        peakCores: 0.2584
+        periods: 571
+        readyCPUs: 1.96
+        throttleRatio: 0.3678
+        windowSeconds: 59.3
       qosClass: Burstable
       quotaUse:
         groups:
@@ -1924,96 +1561,97 @@ items:
           name: haproxy
           percent: 100
           threads: 2
-        samples: 2385
-      recommendedCPULimitCores: 0.3
+        samples: 1876
+      recommendedCPULimitCores: 0.35
       recommendedIsStep: true
-      reportedCPUCores: 0.0805
-      reportedPercent: 80.5
-      reportedPercentOfLimit: 80.5
+      reportedCPUCores: 0.0614
+      reportedPercent: 61.4
+      reportedPercentOfLimit: 61.4
       requests:
-        perSecond: 30.58
-        slowestSeconds: 0.2563
-        slowestThrottledSeconds: 0.2398
-      throttleDelayLowerBoundSeconds: 0.0545
-      throttlePercentage: 44
-      throttledIdlePercent: 44.69
-      throttledRequestSeconds: 0.07
-      throttledRequestsPercent: 37.43
-      throttledSeconds: 20.016464
+        perSecond: 18.81
+        slowestSeconds: 0.3355
+        slowestThrottledSeconds: 0.3251
+      throttleDelayLowerBoundSeconds: 0.0648
+      throttlePercentage: 34.06
+      throttledIdlePercent: 53.37
+      throttledRequestSeconds: 0.0686
+      throttledRequestsPercent: 34.76
+      throttledSeconds: 14.004754
       whatIf:
       - high: 1
         limitCores: 0.05
-        low: 0.9678
+        low: 0.9653
         throttleRatio: 1
-      - high: 0.1279
+      - high: 0.1989
         limitCores: 0.15
         low: 0
-        throttleRatio: 0.0346
+        throttleRatio: 0.0618
+      - high: 0.1002
+        limitCores: 0.2
+        low: 0
+        throttleRatio: 0.0198
     insights:
-    - The CPU limit delayed 37.4% of requests, by 70 ms on average
-    - 'CPU throttling detected: 44.0% throttled'
-    - Threads were throttled for 20.0 s in 60 s, summed over CPUs
-    - Other workloads used the CPU for 55% of the throttled time
+    - The CPU limit delayed 34.8% of requests, by 69 ms on average
+    - 'CPU throttling detected: 34.1% throttled'
+    - Metrics show 61% usage, kernel shows 34% throttled
+    - Threads were throttled for 14.0 s in 60 s, summed over CPUs
+    - The CPU was idle for 53% of the throttled time
     nodeName: node
     podName: haproxy-5d8f7c9b6d-x7k2p
-    podUID: 7f2a0e9a-cd0e-4bf2-a148-dad9e0ea2acd
+    podUID: 50c18a07-ec3e-451b-a966-687fe9e69da1
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/haproxy
   status:
     columns:
-      impact: latency +240ms
+      impact: latency +325ms
       limit: 100m
-      setTo: 300m
-      throttled: 44%
-      usage: 76m
+      setTo: 350m
+      throttled: 34%
+      usage: 64m
     conditions:
-    - lastTransitionTime: "2027-01-01T03:58:34Z"
+    - lastTransitionTime: "2027-01-02T13:56:22Z"
       message: reported by at least one source and not resolved
       observedGeneration: 4
       reason: Signalled
       status: "True"
       type: Active
-    - lastTransitionTime: "2027-01-01T03:58:34Z"
+    - lastTransitionTime: "2027-01-02T13:56:22Z"
       message: the recommendations match the current spec
       observedGeneration: 4
       reason: AdviceGiven
       status: "True"
       type: Analysed
-    firstSeen: "2027-01-01T03:58:34Z"
+    firstSeen: "2027-01-02T13:56:22Z"
     impact:
-      delaySeconds: 0.2398
+      delaySeconds: 0.3251
       type: DelayedRequests
-    lastSeen: "2027-01-01T04:01:54Z"
+    lastSeen: "2027-01-02T13:58:12Z"
     observedGeneration: 4
     occurrences: 4
     phase: Active
     recommendations:
     - action: raise_and_remeasure
       command: kubectl patch pod haproxy-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"haproxy","resources":{"limits":{"cpu":"300m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"haproxy","resources":{"limits":{"cpu":"350m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 300m. The container is resized without
+      effect: Only the CPU limit changes, to 350m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
         hides the demand. The request stays, so no more CPU is reserved.
-      suggestedValue: 300m
+      suggestedValue: 350m
     - action: review_resource_requests
       confidence: medium
       reason: The CPU request determines where the pod is scheduled, and how much
-        CPU it gets on a busy node. Request at least 80m, because the container uses
-        76m while it is throttled.
-      suggestedValue: 80m
-    - action: spread_load
-      confidence: medium
-      reason: Other workloads on the node use the CPU. Spread the load with topology
-        spread constraints, pod anti-affinity, more replicas or more nodes.
+        CPU it gets on a busy node. Request at least 70m, because the container uses
+        64m while it is throttled.
+      suggestedValue: 70m
     sources:
     - active: true
       name: ebpf
-      observedAt: "2027-01-01T04:01:54.843484Z"
+      observedAt: "2027-01-02T13:58:12.729485Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2025,118 +1663,104 @@ items:
     namespace: default
   spec:
     containerName: knot
-    detectedAt: "2027-01-01T04:00:01Z"
+    detectedAt: "2027-01-02T13:56:55Z"
     evidence:
-      actualCPUCores: 0.0234
+      actualCPUCores: 0.0242
       cpuLimitCores: 0.05
       cpuRequestCores: 0.025
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.084
+      periodSeconds: 60.087
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 0.1402
-        periods: 545
-        readyCPUs: 1.53
-        throttleRatio: 0.2716
-        windowSeconds: 60
+        peakCores: 0.2064
+        periods: 490
+        readyCPUs: 1.96
+        throttleRatio: 0.4074
+        windowSeconds: 59.2
       qosClass: Burstable
-      queueSeconds: 0.2825
+      queueSeconds: 0.3723
       quotaUse:
         groups:
         - kind: threads
           name: knotd
           percent: 100
-          threads: 5
-        samples: 890
-      recommendedCPULimitCores: 0.15
+          threads: 6
+        samples: 715
+      recommendedCPULimitCores: 0.25
       recommendedIsStep: true
-      reportedCPUCores: 0.0287
-      reportedPercent: 57.4
-      reportedPercentOfLimit: 57.4
-      throttlePercentage: 33.02
-      throttledIdlePercent: 52.26
-      throttledSeconds: 11.739371
-      whatIf:
-      - high: 0.1423
-        limitCores: 0.075
-        low: 0
-        throttleRatio: 0.0472
-      - high: 0.0738
-        limitCores: 0.1
-        low: 0
-        throttleRatio: 0.0105
+      reportedCPUCores: 0.0309
+      reportedPercent: 61.8
+      reportedPercentOfLimit: 61.8
+      throttlePercentage: 45.29
+      throttledIdlePercent: 42.26
+      throttledSeconds: 18.372034
     insights:
-    - 'CPU throttling detected: 33.0% throttled'
-    - Metrics show 57% usage, kernel shows 33% throttled
-    - Threads were throttled for 11.7 s in 60 s, summed over CPUs
-    - The CPU was idle for 52% of the throttled time
+    - 'CPU throttling detected: 45.3% throttled'
+    - Metrics show 62% usage, kernel shows 45% throttled
+    - Threads were throttled for 18.4 s in 60 s, summed over CPUs
+    - Other workloads used the CPU for 58% of the throttled time
     nodeName: node
     podName: knot-5d8f7c9b6d-x7k2p
-    podUID: 484bc5c8-40c2-487e-9cee-0af570d64470
+    podUID: 79c133d6-00f5-44ae-ad4c-60af4d7927f9
     severity: info
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/knot
   status:
     columns:
-      impact: queued ~300ms
+      impact: queued ~400ms
       limit: 50m
-      setTo: 150m
-      throttled: 33%
-      usage: 23m
+      setTo: 250m
+      throttled: 45%
+      usage: 24m
     conditions:
-    - lastTransitionTime: "2027-01-01T03:58:31Z"
+    - lastTransitionTime: "2027-01-02T13:55:55Z"
       message: reported by at least one source and not resolved
-      observedGeneration: 4
+      observedGeneration: 3
       reason: Signalled
       status: "True"
       type: Active
-    - lastTransitionTime: "2027-01-01T03:58:31Z"
+    - lastTransitionTime: "2027-01-02T13:55:55Z"
       message: the recommendations match the current spec
-      observedGeneration: 4
+      observedGeneration: 3
       reason: AdviceGiven
       status: "True"
       type: Analysed
-    firstSeen: "2027-01-01T03:58:31Z"
+    firstSeen: "2027-01-02T13:55:55Z"
     impact:
-      queueSeconds: 0.2825
+      queueSeconds: 0.3723
       type: QueuedWork
-    lastSeen: "2027-01-01T04:00:01Z"
-    observedGeneration: 4
-    occurrences: 4
+    lastSeen: "2027-01-02T13:56:55Z"
+    observedGeneration: 3
+    occurrences: 3
     phase: Active
     recommendations:
     - action: raise_and_remeasure
       command: kubectl patch pod knot-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"knot","resources":{"limits":{"cpu":"150m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"knot","resources":{"limits":{"cpu":"250m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 150m. The container is resized without
+      effect: Only the CPU limit changes, to 250m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
         hides the demand. The request stays, so no more CPU is reserved.
-      suggestedValue: 150m
-    - action: remove_cpu_limit
-      confidence: low
-      reason: Without a limit, bursts can use idle CPU. On a busy node, the CPU request
-        sets the container's share, but a small request can still mean long waits.
-        The container may then use about 140m instead of 50m in its busiest period,
-        which can delay neighbors on a full node. A LimitRange or a ResourceQuota
-        may require a limit. A Guaranteed pod becomes Burstable. A limit can't be
-        removed in place, so change the pod template. kernel-gossip gives no CPU limit
-        advice for a container without a limit.
+      suggestedValue: 250m
     - action: review_resource_requests
       confidence: medium
       reason: The CPU request determines where the pod is scheduled, and how much
         CPU it gets on a busy node. Request at least 30m, because the container uses
-        23m while it is throttled.
+        24m while it is throttled.
       suggestedValue: 30m
+    - action: spread_load
+      confidence: medium
+      reason: Other workloads on the node use the CPU. Spread the load with topology
+        spread constraints, pod anti-affinity, more replicas or more nodes.
     sources:
     - active: true
       name: ebpf
-      observedAt: "2027-01-01T04:00:01.679505Z"
+      observedAt: "2027-01-02T13:56:55.622076Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2148,122 +1772,112 @@ items:
     namespace: default
   spec:
     containerName: php
-    detectedAt: "2027-01-01T04:02:19Z"
+    detectedAt: "2027-01-02T14:00:56Z"
     evidence:
-      actualCPUCores: 0.0973
+      actualCPUCores: 0.0735
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.087
+      periodSeconds: 60.078
       prediction:
-        confidence: medium
-        outcome: predicted
-        peakCores: 1.9887
-        periods: 1159
+        nextCPULimitCores: 1.4
+        outcome: saturated
+        peakCores: 1
+        periods: 1071
         readyCPUs: 1.99
-        throttleRatio: 0.6615
+        throttleRatio: 0.7104
         windowSeconds: 120
       qosClass: Burstable
       quotaUse:
         groups:
         - kind: threads
           name: php-fpm8.2
-          percent: 94
+          percent: 96
           threads: 6
         - kind: threads
           name: nginx
-          percent: 6
+          percent: 4
           threads: 2
-        samples: 7681
-      recommendedCPULimitCores: 1.9
+        samples: 7100
+      recommendedCPULimitCores: 1.4
       recommendedIsStep: true
-      reportedCPUCores: 0.0994
-      reportedPercent: 99.4
-      reportedPercentOfLimit: 99.4
+      reportedCPUCores: 0.0757
+      reportedPercent: 75.7
+      reportedPercentOfLimit: 75.7
       requests:
-        perSecond: 11.71
-        slowestSeconds: 5.4348
-        slowestThrottledSeconds: 4.4955
-      saturated: true
-      throttleDelayLowerBoundSeconds: 0.0932
-      throttlePercentage: 96.49
-      throttledIdlePercent: 44.42
-      throttledRequestSeconds: 2.555
-      throttledRequestsPercent: 97.48
-      throttledSeconds: 94.858516
-      whatIf:
-      - high: 1
-        limitCores: 0.05
-        low: 0.9677
-        throttleRatio: 1
+        perSecond: 5.94
+        slowestSeconds: 2.7576
+        slowestThrottledSeconds: 2.4745
+      throttleDelayLowerBoundSeconds: 0.093
+      throttlePercentage: 72.85
+      throttledIdlePercent: 52.99
+      throttledRequestSeconds: 0.7512
+      throttledRequestsPercent: 77.45
+      throttledSeconds: 56.093952
     insights:
-    - The CPU limit delayed 97.5% of requests, by 2555 ms on average
-    - 'CPU throttling detected: 96.5% throttled'
-    - Application experiencing severe resource starvation
-    - Threads were throttled for 94.9 s in 60 s, summed over CPUs
-    - Other workloads used the CPU for 56% of the throttled time
+    - The CPU limit delayed 77.5% of requests, by 751 ms on average
+    - 'CPU throttling detected: 72.8% throttled'
+    - Metrics show 76% usage, kernel shows 73% throttled
+    - Threads were throttled for 56.1 s in 60 s, summed over CPUs
+    - The CPU was idle for 53% of the throttled time
     nodeName: node
     podName: php-5d8f7c9b6d-x7k2p
-    podUID: c62e7526-a650-4c79-8fd0-0cf1db03378b
-    severity: critical
+    podUID: 7ea632f7-c04c-483e-9741-daa6448182e7
+    severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/php
   status:
     columns:
-      impact: latency +4.5s, saturated
+      impact: latency +2.5s
       limit: 100m
-      setTo: 1500m
-      throttled: 96%
-      usage: 97m
+      setTo: 1400m
+      throttled: 73%
+      usage: 74m
     conditions:
-    - lastTransitionTime: "2027-01-01T03:58:20Z"
+    - lastTransitionTime: "2027-01-02T13:55:43Z"
       message: reported by at least one source and not resolved
-      observedGeneration: 8
+      observedGeneration: 7
       reason: Signalled
       status: "True"
       type: Active
-    - lastTransitionTime: "2027-01-01T03:58:20Z"
+    - lastTransitionTime: "2027-01-02T13:55:43Z"
       message: the recommendations match the current spec
-      observedGeneration: 8
+      observedGeneration: 7
       reason: AdviceGiven
       status: "True"
       type: Analysed
-    firstSeen: "2027-01-01T03:58:20Z"
+    firstSeen: "2027-01-02T13:55:43Z"
     impact:
-      delaySeconds: 4.4955
-      saturated: true
+      delaySeconds: 2.4745
       type: DelayedRequests
-    lastSeen: "2027-01-01T04:02:19Z"
-    observedGeneration: 8
-    occurrences: 8
+    lastSeen: "2027-01-02T14:00:57Z"
+    observedGeneration: 7
+    occurrences: 7
     phase: Active
     recommendations:
-    - action: increase_cpu_limits
+    - action: raise_and_remeasure
       command: kubectl patch pod php-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"php","resources":{"limits":{"cpu":"1500m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"php","resources":{"limits":{"cpu":"1400m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 1500m. The container is resized without
+      effect: Only the CPU limit changes, to 1400m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
-      limitKind: Enough
-      reason: This limit applies to all replicas of deployment/php. It is based on
-        the replica that needs the most. The request stays, so no more CPU is reserved.
-      suggestedValue: 1500m
+      limitKind: Step
+      reason: This limit is a step that may be far higher than needed, because long
+        runs of throttled periods hide the demand. The request stays, so no more CPU
+        is reserved.
+      suggestedValue: 1400m
     - action: review_resource_requests
       confidence: medium
       reason: The CPU request determines where the pod is scheduled, and how much
-        CPU it gets on a busy node. Request at least 100m, because the container uses
-        97m while it is throttled.
-      suggestedValue: 100m
-    - action: spread_load
-      confidence: medium
-      reason: Other workloads on the node use the CPU. Spread the load with topology
-        spread constraints, pod anti-affinity, more replicas or more nodes.
+        CPU it gets on a busy node. Request at least 80m, because the container uses
+        74m while it is throttled.
+      suggestedValue: 80m
     sources:
     - active: true
       name: ebpf
-      observedAt: "2027-01-01T04:02:19.877449Z"
+      observedAt: "2027-01-02T14:00:56.951072Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2275,22 +1889,22 @@ items:
     namespace: default
   spec:
     containerName: prometheus
-    detectedAt: "2027-01-01T04:02:33Z"
+    detectedAt: "2027-01-02T13:57:23Z"
     evidence:
-      actualCPUCores: 0.0866
+      actualCPUCores: 0.0873
       cpuLimitCores: 0.2
       cpuRequestCores: 0.1
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.085
+      periodSeconds: 60.086
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 0.8874
-        periods: 1136
-        readyCPUs: 1.97
-        throttleRatio: 0.2267
-        windowSeconds: 120.2
+        peakCores: 0.888
+        periods: 497
+        readyCPUs: 1.99
+        throttleRatio: 0.2897
+        windowSeconds: 60
       qosClass: Burstable
       quotaUse:
         groups:
@@ -2298,92 +1912,92 @@ items:
           name: prometheus
           percent: 100
           threads: 5
-        samples: 1803
-      recommendedCPULimitCores: 0.85
-      reportedCPUCores: 0.0806
-      reportedPercent: 40.3
-      reportedPercentOfLimit: 40.3
+        samples: 992
+      recommendedCPULimitCores: 1.1
+      reportedCPUCores: 0.0961
+      reportedPercent: 48.05
+      reportedPercentOfLimit: 48.05
       requests:
-        perSecond: 12.77
-        slowestSeconds: 0.5321
-        slowestThrottledSeconds: 0.4004
-      throttleDelayLowerBoundSeconds: 0.0586
-      throttlePercentage: 23.24
-      throttledIdlePercent: 41.92
-      throttledRequestSeconds: 0.0941
-      throttledRequestsPercent: 23.96
-      throttledSeconds: 11.207132
+        perSecond: 8.02
+        slowestSeconds: 1.1921
+        slowestThrottledSeconds: 0.9682
+      throttleDelayLowerBoundSeconds: 0.0743
+      throttlePercentage: 32.88
+      throttledIdlePercent: 47.36
+      throttledRequestSeconds: 0.1301
+      throttledRequestsPercent: 34.93
+      throttledSeconds: 17.459161
       whatIf:
-      - high: 0.1574
+      - high: 0.2143
         limitCores: 0.3
-        low: 0.0044
-        throttleRatio: 0.072
-      - high: 0.1022
+        low: 0.0104
+        throttleRatio: 0.0946
+      - high: 0.1402
         limitCores: 0.4
         low: 0
-        throttleRatio: 0.0384
-      - high: 0.0467
-        limitCores: 0.85
+        throttleRatio: 0.0481
+      - high: 0.0403
+        limitCores: 1.1
         low: 0
-        throttleRatio: 0.0008
+        throttleRatio: 0
     insights:
-    - The CPU limit delayed 24.0% of requests, by 94 ms on average
-    - 'CPU throttling detected: 23.2% throttled'
-    - Metrics show 40% usage, kernel shows 23% throttled
-    - Threads were throttled for 11.2 s in 60 s, summed over CPUs
-    - Other workloads used the CPU for 58% of the throttled time
+    - The CPU limit delayed 34.9% of requests, by 130 ms on average
+    - 'CPU throttling detected: 32.9% throttled'
+    - Metrics show 48% usage, kernel shows 33% throttled
+    - Threads were throttled for 17.5 s in 60 s, summed over CPUs
+    - Other workloads used the CPU for 53% of the throttled time
     nodeName: node
     podName: prometheus-5d8f7c9b6d-x7k2p
-    podUID: 8464ad0a-155b-4661-9ec7-d7367b338827
+    podUID: b2fdce65-62d2-4916-9fe9-8c1f403a7f66
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/prometheus
   status:
     columns:
-      impact: latency +400ms
+      impact: latency +968ms
       limit: 200m
-      setTo: 850m
-      throttled: 23%
+      setTo: 1100m
+      throttled: 33%
       usage: 87m
     conditions:
-    - lastTransitionTime: "2027-01-01T03:58:33Z"
+    - lastTransitionTime: "2027-01-02T13:56:23Z"
       message: reported by at least one source and not resolved
-      observedGeneration: 4
+      observedGeneration: 3
       reason: Signalled
       status: "True"
       type: Active
-    - lastTransitionTime: "2027-01-01T03:58:33Z"
+    - lastTransitionTime: "2027-01-02T13:56:23Z"
       message: the recommendations match the current spec
-      observedGeneration: 4
+      observedGeneration: 3
       reason: AdviceGiven
       status: "True"
       type: Analysed
-    firstSeen: "2027-01-01T03:58:33Z"
+    firstSeen: "2027-01-02T13:56:23Z"
     impact:
-      delaySeconds: 0.4004
+      delaySeconds: 0.9682
       type: DelayedRequests
-    lastSeen: "2027-01-01T04:02:33Z"
-    observedGeneration: 4
-    occurrences: 4
+    lastSeen: "2027-01-02T13:57:23Z"
+    observedGeneration: 3
+    occurrences: 3
     phase: Active
     recommendations:
     - action: increase_cpu_limits
       command: kubectl patch pod prometheus-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"prometheus","resources":{"limits":{"cpu":"850m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"prometheus","resources":{"limits":{"cpu":"1100m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 850m. The container is resized without
+      effect: Only the CPU limit changes, to 1100m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Enough
       predicted:
-        afterRatio: 0.0008
-        beforeRatio: 0.2267
-        high: 0.0467
+        afterRatio: 0
+        beforeRatio: 0.2897
+        high: 0.0403
         low: 0
-      reason: The container is throttled in 22.7% of 1136 periods at 200m. At 850m,
-        the prediction is 0.1% (likely 0.0% to 4.7%). The request stays, so no more
+      reason: The container is throttled in 29.0% of 497 periods at 200m. At 1100m,
+        the prediction is 0.0% (likely 0.0% to 4.0%). The request stays, so no more
         CPU is reserved.
-      suggestedValue: 850m
+      suggestedValue: 1100m
     - action: spread_load
       confidence: medium
       reason: Other workloads on the node use the CPU. Spread the load with topology
@@ -2391,7 +2005,7 @@ items:
     sources:
     - active: true
       name: ebpf
-      observedAt: "2027-01-01T04:02:33.895022Z"
+      observedAt: "2027-01-02T13:57:23.661526Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2403,124 +2017,123 @@ items:
     namespace: default
   spec:
     containerName: puma
-    detectedAt: "2027-01-01T04:01:22Z"
+    detectedAt: "2027-01-02T14:00:02Z"
     evidence:
-      actualCPUCores: 0.0472
+      actualCPUCores: 0.037
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.087
+      periodSeconds: 60.078
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 0.3716
-        periods: 1174
+        peakCores: 0.4374
+        periods: 1051
         readyCPUs: 1
-        throttleRatio: 0.1491
+        throttleRatio: 0.2245
         windowSeconds: 120
       qosClass: Burstable
       quotaUse:
         groups:
         - kind: threads
           name: puma srv tp *
-          percent: 98
+          percent: 99
           threads: 5
         - kind: threads
           name: puma reactor
-          percent: 2
+          percent: 1
           threads: 1
-        samples: 1391
-      recommendedCPULimitCores: 0.35
+        samples: 2070
+      recommendedCPULimitCores: 0.5
       recommendedIsStep: true
-      reportedCPUCores: 0.0522
-      reportedPercent: 52.2
-      reportedPercentOfLimit: 52.2
+      reportedCPUCores: 0.0375
+      reportedPercent: 37.5
+      reportedPercentOfLimit: 37.5
       requests:
-        perSecond: 11.91
-        slowestSeconds: 0.4361
-        slowestThrottledSeconds: 0.3583
-      throttleDelayLowerBoundSeconds: 0.0625
-      throttlePercentage: 23.98
-      throttledIdlePercent: 46.08
-      throttledRequestSeconds: 0.1171
-      throttledRequestsPercent: 23.76
-      throttledSeconds: 7.988528
+        perSecond: 5.61
+        slowestSeconds: 0.7764
+        slowestThrottledSeconds: 0.6617
+      throttleDelayLowerBoundSeconds: 0.077
+      throttlePercentage: 26.39
+      throttledIdlePercent: 55.81
+      throttledRequestSeconds: 0.1292
+      throttledRequestsPercent: 31.25
+      throttledSeconds: 7.249944
       whatIf:
-      - high: 0.1313
+      - high: 0.2012
         limitCores: 0.15
-        low: 0
-        throttleRatio: 0.0486
-      - high: 0.0807
+        low: 0.0074
+        throttleRatio: 0.0831
+      - high: 0.1136
         limitCores: 0.2
         low: 0
-        throttleRatio: 0.0198
+        throttleRatio: 0.0407
     insights:
-    - The CPU limit delayed 23.8% of requests, by 117 ms on average
-    - 'CPU throttling detected: 24.0% throttled'
-    - Metrics show 52% usage, kernel shows 24% throttled
-    - Threads were throttled for 8.0 s in 60 s, summed over CPUs
-    - Other workloads used the CPU for 54% of the throttled time
+    - The CPU limit delayed 31.2% of requests, by 129 ms on average
+    - 'CPU throttling detected: 26.4% throttled'
+    - Metrics show 38% usage, kernel shows 26% throttled
+    - Threads were throttled for 7.2 s in 60 s, summed over CPUs
+    - The CPU was idle for 56% of the throttled time
     nodeName: node
     podName: puma-5d8f7c9b6d-x7k2p
-    podUID: f2e56d92-aef0-42ab-a6af-03fa1e617be8
+    podUID: 19764660-e7e4-4cd3-aa8b-3bcc9208b32f
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/puma
   status:
     columns:
-      impact: latency +358ms
+      impact: latency +662ms
       limit: 100m
-      setTo: 350m
-      throttled: 24%
-      usage: 47m
+      setTo: 500m
+      throttled: 26%
+      usage: 37m
     conditions:
-    - lastTransitionTime: "2027-01-01T03:58:32Z"
+    - lastTransitionTime: "2027-01-02T13:56:22Z"
       message: reported by at least one source and not resolved
-      observedGeneration: 3
+      observedGeneration: 5
       reason: Signalled
       status: "True"
       type: Active
-    - lastTransitionTime: "2027-01-01T03:58:32Z"
+    - lastTransitionTime: "2027-01-02T13:56:22Z"
       message: the recommendations match the current spec
-      observedGeneration: 3
+      observedGeneration: 5
       reason: AdviceGiven
       status: "True"
       type: Analysed
-    firstSeen: "2027-01-01T03:58:32Z"
+    firstSeen: "2027-01-02T13:56:22Z"
     impact:
-      delaySeconds: 0.3583
+      delaySeconds: 0.6617
       type: DelayedRequests
-    lastSeen: "2027-01-01T04:01:22Z"
-    observedGeneration: 3
-    occurrences: 3
+    lastSeen: "2027-01-02T14:00:02Z"
+    observedGeneration: 5
+    occurrences: 5
     phase: Active
     recommendations:
     - action: raise_and_remeasure
       command: kubectl patch pod puma-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"puma","resources":{"limits":{"cpu":"350m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"puma","resources":{"limits":{"cpu":"500m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 350m. The container is resized without
+      effect: Only the CPU limit changes, to 500m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
         hides the demand. The request stays, so no more CPU is reserved.
-      suggestedValue: 350m
-    - action: review_resource_requests
-      confidence: medium
-      reason: The CPU request determines where the pod is scheduled, and how much
-        CPU it gets on a busy node. Request at least 50m, because the container uses
-        47m while it is throttled.
-      suggestedValue: 50m
-    - action: spread_load
-      confidence: medium
-      reason: Other workloads on the node use the CPU. Spread the load with topology
-        spread constraints, pod anti-affinity, more replicas or more nodes.
+      suggestedValue: 500m
+    - action: remove_cpu_limit
+      confidence: low
+      reason: Without a limit, bursts can use idle CPU. On a busy node, the CPU request
+        sets the container's share, but a small request can still mean long waits.
+        The container may then use about 437m instead of 100m in its busiest period,
+        which can delay neighbors on a full node. A LimitRange or a ResourceQuota
+        may require a limit. A Guaranteed pod becomes Burstable. A limit can't be
+        removed in place, so change the pod template. kernel-gossip gives no CPU limit
+        advice for a container without a limit.
     sources:
     - active: true
       name: ebpf
-      observedAt: "2027-01-01T04:01:22.791303Z"
+      observedAt: "2027-01-02T14:00:02.878490Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2532,112 +2145,119 @@ items:
     namespace: default
   spec:
     containerName: sidekiq
-    detectedAt: "2027-01-01T04:02:03Z"
+    detectedAt: "2027-01-02T13:58:40Z"
     evidence:
-      actualCPUCores: 0.121
+      actualCPUCores: 0.0855
       cpuLimitCores: 0.15
       cpuRequestCores: 0.075
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.099
+      periodSeconds: 60.097
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 0.9585
-        periods: 1088
-        readyCPUs: 1.85
-        throttleRatio: 0.4253
-        windowSeconds: 120
+        peakCores: 0.7282
+        periods: 985
+        readyCPUs: 1.01
+        throttleRatio: 0.5337
+        windowSeconds: 120.2
       qosClass: Burstable
-      queueSeconds: 0.7441
+      queueSeconds: 0.6147
       quotaUse:
         groups:
         - kind: threads
           name: processor
           percent: 100
           threads: 5
-        samples: 4567
-      recommendedCPULimitCores: 0.85
-      recommendedIsStep: true
-      reportedCPUCores: 0.1243
-      reportedPercent: 82.87
-      reportedPercentOfLimit: 82.87
-      throttlePercentage: 75.13
-      throttledIdlePercent: 48.98
-      throttledSeconds: 29.975691
+        samples: 3011
+      recommendedCPULimitCores: 0.95
+      reportedCPUCores: 0.0843
+      reportedPercent: 56.2
+      reportedPercentOfLimit: 56.2
+      throttlePercentage: 54.99
+      throttledIdlePercent: 57.43
+      throttledSeconds: 20.029796
       whatIf:
-      - high: 0.2745
-        limitCores: 0.225
-        low: 0.0263
-        throttleRatio: 0.1293
-      - high: 0.1542
-        limitCores: 0.3
+      - high: 0.0576
+        limitCores: 0.95
         low: 0
-        throttleRatio: 0.0552
+        throttleRatio: 0
     insights:
-    - 'CPU throttling detected: 75.1% throttled'
-    - Threads were throttled for 30.0 s in 60 s, summed over CPUs
-    - Other workloads used the CPU for 51% of the throttled time
+    - 'CPU throttling detected: 55.0% throttled'
+    - Metrics show 56% usage, kernel shows 55% throttled
+    - Threads were throttled for 20.0 s in 60 s, summed over CPUs
+    - The CPU was idle for 57% of the throttled time
     nodeName: node
     podName: sidekiq-5d8f7c9b6d-x7k2p
-    podUID: 4f52ae57-13af-46ca-8633-fbaa34bf5724
+    podUID: 9a4234be-855c-4204-ba91-168b1e89b847
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/sidekiq
   status:
     columns:
-      impact: queued ~700ms
+      impact: queued ~600ms
       limit: 150m
-      setTo: 700m
-      throttled: 75%
-      usage: 121m
+      setTo: 950m
+      throttled: 55%
+      usage: 86m
     conditions:
-    - lastTransitionTime: "2027-01-01T03:58:30Z"
+    - lastTransitionTime: "2027-01-02T13:55:43Z"
       message: reported by at least one source and not resolved
-      observedGeneration: 4
+      observedGeneration: 5
       reason: Signalled
       status: "True"
       type: Active
-    - lastTransitionTime: "2027-01-01T03:58:30Z"
+    - lastTransitionTime: "2027-01-02T13:55:43Z"
       message: the recommendations match the current spec
-      observedGeneration: 4
+      observedGeneration: 5
       reason: AdviceGiven
       status: "True"
       type: Analysed
-    firstSeen: "2027-01-01T03:58:30Z"
+    firstSeen: "2027-01-02T13:55:43Z"
     impact:
-      queueSeconds: 0.7441
+      queueSeconds: 0.6147
       type: QueuedWork
-    lastSeen: "2027-01-01T04:02:03Z"
-    observedGeneration: 4
-    occurrences: 4
+    lastSeen: "2027-01-02T13:58:40Z"
+    observedGeneration: 5
+    occurrences: 5
     phase: Active
     recommendations:
     - action: increase_cpu_limits
       command: kubectl patch pod sidekiq-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"sidekiq","resources":{"limits":{"cpu":"700m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"sidekiq","resources":{"limits":{"cpu":"950m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 700m. The container is resized without
+      effect: Only the CPU limit changes, to 950m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Enough
-      reason: This limit applies to all replicas of deployment/sidekiq. It is based
-        on the replica that needs the most. The request stays, so no more CPU is reserved.
-      suggestedValue: 700m
+      predicted:
+        afterRatio: 0
+        beforeRatio: 0.5337
+        high: 0.0576
+        low: 0
+      reason: The container is throttled in 53.4% of 985 periods at 150m. At 950m,
+        the prediction is 0.0% (likely 0.0% to 5.8%). The request stays, so no more
+        CPU is reserved.
+      suggestedValue: 950m
+    - action: remove_cpu_limit
+      confidence: low
+      reason: Without a limit, bursts can use idle CPU. On a busy node, the CPU request
+        sets the container's share, but a small request can still mean long waits.
+        The container may then use about 728m instead of 150m in its busiest period,
+        which can delay neighbors on a full node. A LimitRange or a ResourceQuota
+        may require a limit. A Guaranteed pod becomes Burstable. A limit can't be
+        removed in place, so change the pod template. kernel-gossip gives no CPU limit
+        advice for a container without a limit.
     - action: review_resource_requests
       confidence: medium
       reason: The CPU request determines where the pod is scheduled, and how much
-        CPU it gets on a busy node. Request at least 150m, because the container uses
-        121m while it is throttled.
-      suggestedValue: 150m
-    - action: spread_load
-      confidence: medium
-      reason: Other workloads on the node use the CPU. Spread the load with topology
-        spread constraints, pod anti-affinity, more replicas or more nodes.
+        CPU it gets on a busy node. Request at least 90m, because the container uses
+        86m while it is throttled.
+      suggestedValue: 90m
     sources:
     - active: true
       name: ebpf
-      observedAt: "2027-01-01T04:02:03.857367Z"
+      observedAt: "2027-01-02T13:58:40.771341Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2649,135 +2269,134 @@ items:
     namespace: default
   spec:
     containerName: tomcat
-    detectedAt: "2027-01-01T03:59:41Z"
+    detectedAt: "2027-01-02T13:57:23Z"
     evidence:
-      actualCPUCores: 0.0619
+      actualCPUCores: 0.0728
       cpuLimitCores: 0.15
       cpuRequestCores: 0.075
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.079
+      periodSeconds: 60.084
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 0.8381
+        peakCores: 1.3552
         periods: 591
-        readyCPUs: 1.89
-        throttleRatio: 0.11
+        readyCPUs: 1.96
+        throttleRatio: 0.2317
         windowSeconds: 59.1
       qosClass: Burstable
+      queueSeconds: 1.8443
       quotaUse:
         gcPercent: 1
         groups:
         - kind: threads
           name: http-nio-*.*.
-          percent: 70
+          percent: 64
           threads: 12
         - kind: jvm_compiler
-          percent: 28
+          percent: 35
           threads: 2
         - kind: jvm_gc
-          percent: 2
+          percent: 1
           threads: 1
-        samples: 440
-      recommendedCPULimitCores: 0.65
-      reportedCPUCores: 0.0629
-      reportedPercent: 41.93
-      reportedPercentOfLimit: 41.93
+        samples: 935
+      recommendedCPULimitCores: 1.3
+      recommendedIsStep: true
+      reportedCPUCores: 0.088
+      reportedPercent: 58.67
+      reportedPercentOfLimit: 58.67
       requests:
-        perSecond: 34.6
-        slowestSeconds: 0.1424
-        slowestThrottledSeconds: 0.1252
-      throttleDelayLowerBoundSeconds: 0.0512
-      throttlePercentage: 8.33
-      throttledIdlePercent: 56.3
-      throttledRequestSeconds: 0.0341
-      throttledRequestsPercent: 5.55
-      throttledSeconds: 3.069451
+        perSecond: 16.02
+        slowestSeconds: 0.3501
+        slowestThrottledSeconds: 0.3047
+      throttleDelayLowerBoundSeconds: 0.0756
+      throttlePercentage: 23.34
+      throttledIdlePercent: 53.18
+      throttledRequestSeconds: 0.0619
+      throttledRequestsPercent: 17.74
+      throttledSeconds: 12.636122
       whatIf:
-      - high: 0.0984
-        limitCores: 0.225
-        low: 0
-        throttleRatio: 0.0338
-      - high: 0.0734
+      - high: 0.3088
         limitCores: 0.3
         low: 0
-        throttleRatio: 0.0167
-      - high: 0.0404
-        limitCores: 0.65
+        throttleRatio: 0.0553
+      - high: 0.0477
+        limitCores: 1.3
         low: 0
-        throttleRatio: 0.0017
+        throttleRatio: 0.0034
     insights:
-    - The CPU limit delayed 5.5% of requests, by 34 ms on average
-    - 'CPU throttling detected: 8.3% throttled'
-    - Metrics show 42% usage, kernel shows 8% throttled
-    - Threads were throttled for 3.1 s in 60 s, summed over CPUs
-    - The CPU was idle for 56% of the throttled time
+    - The CPU limit delayed 17.7% of requests, by 62 ms on average
+    - 'CPU throttling detected: 23.3% throttled'
+    - Metrics show 59% usage, kernel shows 23% throttled
+    - Threads were throttled for 12.6 s in 60 s, summed over CPUs
+    - The CPU was idle for 53% of the throttled time
     nodeName: node
     podName: tomcat-5d8f7c9b6d-x7k2p
-    podUID: 4891b367-5072-44bf-8d77-7ba4966b4502
+    podUID: 63d3fd79-d132-4840-876b-0de55364abfc
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/tomcat
   status:
     columns:
-      impact: latency +125ms
+      impact: delayed, queued ~2s
       limit: 150m
-      setTo: 650m
-      throttled: 8%
-      usage: 62m
+      setTo: 1300m
+      throttled: 23%
+      usage: 73m
     conditions:
-    - lastTransitionTime: "2027-01-01T03:58:41Z"
+    - lastTransitionTime: "2027-01-02T13:56:23Z"
       message: reported by at least one source and not resolved
       observedGeneration: 3
       reason: Signalled
       status: "True"
       type: Active
-    - lastTransitionTime: "2027-01-01T03:58:41Z"
+    - lastTransitionTime: "2027-01-02T13:56:23Z"
       message: the recommendations match the current spec
       observedGeneration: 3
       reason: AdviceGiven
       status: "True"
       type: Analysed
-    firstSeen: "2027-01-01T03:58:41Z"
+    firstSeen: "2027-01-02T13:56:23Z"
     impact:
-      delaySeconds: 0.1252
+      delaySeconds: 0.3047
+      queueSeconds: 1.8443
       type: DelayedRequests
-    lastSeen: "2027-01-01T03:59:41Z"
+    lastSeen: "2027-01-02T13:57:23Z"
     observedGeneration: 3
     occurrences: 3
     phase: Active
     recommendations:
-    - action: increase_cpu_limits
+    - action: raise_and_remeasure
       command: kubectl patch pod tomcat-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"tomcat","resources":{"limits":{"cpu":"650m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"tomcat","resources":{"limits":{"cpu":"1300m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 650m. The container is resized without
+      effect: Only the CPU limit changes, to 1300m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
-      limitKind: Enough
-      predicted:
-        afterRatio: 0.0017
-        beforeRatio: 0.11
-        high: 0.0404
-        low: 0
-      reason: The container is throttled in 11.0% of 591 periods at 150m. At 650m,
-        the prediction is 0.2% (likely 0.0% to 4.0%). The request stays, so no more
-        CPU is reserved.
-      suggestedValue: 650m
+      limitKind: Step
+      reason: This limit is a step that may be too low or too high, because throttling
+        hides the demand. The request stays, so no more CPU is reserved.
+      suggestedValue: 1300m
     - action: remove_cpu_limit
       confidence: low
       reason: Without a limit, bursts can use idle CPU. On a busy node, the CPU request
         sets the container's share, but a small request can still mean long waits.
-        The container may then use about 838m instead of 150m in its busiest period,
+        The container may then use about 1355m instead of 150m in its busiest period,
         which can delay neighbors on a full node. A LimitRange or a ResourceQuota
         may require a limit. A Guaranteed pod becomes Burstable. A limit can't be
         removed in place, so change the pod template. kernel-gossip gives no CPU limit
         advice for a container without a limit.
+    - action: review_resource_requests
+      confidence: medium
+      reason: The CPU request determines where the pod is scheduled, and how much
+        CPU it gets on a busy node. Request at least 80m, because the container uses
+        72m while it is throttled.
+      suggestedValue: 80m
     sources:
     - active: true
       name: ebpf
-      observedAt: "2027-01-01T03:59:41.649492Z"
+      observedAt: "2027-01-02T13:57:23.661526Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2789,20 +2408,20 @@ items:
     namespace: default
   spec:
     containerName: xz
-    detectedAt: "2027-01-01T03:58:31Z"
+    detectedAt: "2027-01-02T13:56:42Z"
     evidence:
       actualCPUCores: 0.02
       cpuLimitCores: 0.02
       cpuRequestCores: 0.01
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.084
+      periodSeconds: 60.093
       prediction:
         nextCPULimitCores: 1.1
         outcome: saturated
         peakCores: 1
         periods: 600
-        readyCPUs: 1.18
+        readyCPUs: 1.28
         throttleRatio: 1
         windowSeconds: 60
       qosClass: Burstable
@@ -2812,14 +2431,14 @@ items:
           name: xz
           percent: 100
           threads: 1
-        samples: 574
+        samples: 623
       recommendedCPULimitCores: 1.1
-      reportedCPUCores: 0.0202
-      reportedPercent: 101
-      reportedPercentOfLimit: 101
+      reportedCPUCores: 0.02
+      reportedPercent: 100
+      reportedPercentOfLimit: 100
       throttlePercentage: 100
-      throttledIdlePercent: 58.71
-      throttledSeconds: 58.391399
+      throttledIdlePercent: 53.62
+      throttledSeconds: 58.317762
       whatIf:
       - high: 0.0345
         limitCores: 1.1
@@ -2828,11 +2447,11 @@ items:
     insights:
     - 'CPU throttling detected: 100.0% throttled'
     - Application experiencing severe resource starvation
-    - Threads were throttled for 58.4 s in 60 s, summed over CPUs
-    - The CPU was idle for 59% of the throttled time
+    - Threads were throttled for 58.3 s in 60 s, summed over CPUs
+    - The CPU was idle for 54% of the throttled time
     nodeName: node
     podName: xz-x7k2p
-    podUID: d0b66fb4-c87a-49ba-8c1f-40b503aa3009
+    podUID: bbf7a055-3a03-43e4-b6b1-4a955b7a5d7d
     severity: critical
     signalType: cpu_throttle
     source: ebpf
@@ -2845,22 +2464,22 @@ items:
       throttled: 100%
       usage: 20m
     conditions:
-    - lastTransitionTime: "2027-01-01T03:57:31Z"
+    - lastTransitionTime: "2027-01-02T13:55:42Z"
       message: reported by at least one source and not resolved
       observedGeneration: 4
       reason: Signalled
       status: "True"
       type: Active
-    - lastTransitionTime: "2027-01-01T03:57:31Z"
+    - lastTransitionTime: "2027-01-02T13:55:42Z"
       message: the recommendations match the current spec
       observedGeneration: 4
       reason: AdviceGiven
       status: "True"
       type: Analysed
-    firstSeen: "2027-01-01T03:57:31Z"
+    firstSeen: "2027-01-02T13:55:42Z"
     impact:
       type: SlowerBatch
-    lastSeen: "2027-01-01T03:58:31Z"
+    lastSeen: "2027-01-02T13:56:43Z"
     observedGeneration: 4
     occurrences: 4
     phase: Active
@@ -2878,13 +2497,13 @@ items:
     - action: review_resource_requests
       confidence: medium
       reason: The CPU request determines where the pod is scheduled, and how much
-        CPU it gets on a busy node. Request at least 20m, because the container uses
+        CPU it gets on a busy node. Request at least 30m, because the container uses
         20m while it is throttled.
-      suggestedValue: 20m
+      suggestedValue: 30m
     sources:
     - active: true
       name: ebpf
-      observedAt: "2027-01-01T03:58:31.549926Z"
+      observedAt: "2027-01-02T13:56:42.603043Z"
 kind: List
 metadata:
   resourceVersion: ""
