@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -30,6 +31,9 @@ const (
 	appsDir = "testdata/healthy"
 	// AppsImage contains BusyBox, configuration files and scripts. Its pods mount this machine's programs.
 	AppsImage = "bed.test/apps:1"
+	// secondUsr is a second mount of /usr, from which the pods start their daemons. AppArmor confines daemons such as
+	// /usr/sbin/rsyslogd by their path, even in a container, and would deny them our configuration files.
+	secondUsr = "/node/usr"
 )
 
 // An app is a workload of Debian's programs. The argument of each container is a shell script.
@@ -156,6 +160,9 @@ func (a app) podSpec(t T) corev1.PodSpec {
 		name := fmt.Sprint("host-", i)
 		spec.Volumes = append(spec.Volumes, corev1.Volume{Name: name, VolumeSource: corev1.VolumeSource{HostPath: &corev1.HostPathVolumeSource{Path: dir}}})
 		mounts = append(mounts, corev1.VolumeMount{Name: name, MountPath: dir, ReadOnly: true})
+		if dir == "/usr" {
+			mounts = append(mounts, corev1.VolumeMount{Name: name, MountPath: secondUsr, ReadOnly: true})
+		}
 	}
 
 	for _, containers := range [][]corev1.Container{spec.InitContainers, spec.Containers} {
@@ -183,7 +190,7 @@ func completeContainer(c *corev1.Container, mounts []corev1.VolumeMount) {
 	c.Image = AppsImage
 	c.ImagePullPolicy = corev1.PullNever
 	c.VolumeMounts = append(c.VolumeMounts, mounts...)
-	c.Env = append(c.Env, corev1.EnvVar{Name: "PATH", Value: "/usr/sbin:/usr/bin:/bin"})
+	c.Env = append(c.Env, corev1.EnvVar{Name: "PATH", Value: secondUsr + "/sbin:/usr/bin:/bin"})
 
 	if c.Resources.Limits == nil {
 		c.Resources.Requests = corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("25m"), corev1.ResourceMemory: resource.MustParse("64Mi")}
@@ -205,5 +212,22 @@ func TestAppsHaveOneScriptPerContainer(t *testing.T) {
 				assert.Len(t, c.Args, 1, a.Name)
 			}
 		}
+	}
+}
+
+// Without this test, only a machine with AppArmor would find a daemon that starts from its confined path.
+func TestAppsAvoidConfinedPaths(t *testing.T) {
+	for _, dir := range []string{appsDir, groupsDir} {
+		require.NoError(t, filepath.WalkDir(dir, func(file string, entry fs.DirEntry, err error) error {
+			if err != nil || entry.IsDir() {
+				return err
+			}
+
+			text := strings.ReplaceAll(string(must(os.ReadFile(file))(t)), secondUsr+"/sbin", "")
+			if strings.Contains(text, "/usr/sbin") {
+				t.Errorf("%s uses /usr/sbin; use the PATH or %s/sbin instead", file, secondUsr)
+			}
+			return nil
+		}))
 	}
 }

@@ -27,7 +27,7 @@
 - name: throttled-php
   port: 8000
   containers:
-    - args: &php [exec "$(ls /usr/sbin/php-fpm* | tail -n 1)" --no-php-ini --nodaemonize --fpm-config /config/php-fpm-unix.conf]
+    - args: &php [exec "$(ls /node/usr/sbin/php-fpm* | tail -n 1)" --no-php-ini --nodaemonize --fpm-config /config/php-fpm-unix.conf]
       resources: {requests: {cpu: 25m}, limits: {cpu: 50m, memory: 128Mi}}
     - &nginx {name: nginx, args: [exec nginx -e stderr -c /config/nginx-php-unix.conf]}
 

@@ -111,7 +111,7 @@
 - name: php-fpm
   port: 8086
   containers:
-    - args: [exec "$(ls /usr/sbin/php-fpm* | tail -n 1)" --nodaemonize --fpm-config /config/php-fpm.conf]
+    - args: [exec "$(ls /node/usr/sbin/php-fpm* | tail -n 1)" --nodaemonize --fpm-config /config/php-fpm.conf]
       securityContext: *root
       livenessProbe: {tcpSocket: {port: 9000}}
     - name: nginx
