@@ -202,19 +202,13 @@ func TestNetworkAgreesWithTheKernel(t *testing.T) {
 		g := newGroup(t)
 		p := g.startAlone(t)
 		p.do(t, "exchange 1") // On cgroup v1, this tells the probe which cgroup owns the namespace.
-		before := read(t, g)
 		p.do(t, "flood 500")
 		n := read(t, g)
 		lost := p.counted(t, "snmp", "Udp", "RcvbufErrors")
 		require.NotZero(t, lost)
-		if withReason {
-			assert.Equal(t, lost, dropsOf(t, n, "socket_rcvbuff"))
-			report(tracer, ProbeNetwork, "drops for socket_rcvbuff, RcvbufErrors", near(dropsOf(t, n, "socket_rcvbuff"), lost))
-		} else {
-			got := dropsOf(t, n, DropNotSpecified) - dropsOf(t, before, DropNotSpecified)
-			assert.GreaterOrEqual(t, got, lost)
-			report(tracer, ProbeNetwork, "drops for no reason given, at least RcvbufErrors", 100)
-		}
+		assert.Equal(t, lost, dropsOf(t, n, DropBufferFull))
+		assert.Less(t, dropsOf(t, n, DropNotSpecified), lost, "each datagram counts once")
+		report(tracer, ProbeNetwork, "drops for socket_rcvbuff, RcvbufErrors", near(dropsOf(t, n, DropBufferFull), lost))
 	})
 
 	t.Run("nobody listens", func(t *testing.T) {
@@ -386,7 +380,7 @@ func TestLossAndDropsBetweenNamespaces(t *testing.T) {
 	for reason, counter := range map[string]string{"no_socket": "NoPorts", "socket_rcvbuff": "RcvbufErrors"} {
 		want := q.counted(t, "snmp", "Udp", counter)
 		require.GreaterOrEqual(t, want, uint64(100))
-		if dropArguments(examine("/proc")) >= 3 {
+		if reason == DropBufferFull || dropArguments(examine("/proc")) >= 3 {
 			assert.Equal(t, want, dropsOf(t, n, reason)-dropsOf(t, before, reason))
 			assert.Zero(t, dropsOf(t, all[sender.id], reason), "the sender drops nothing")
 			report(tracer, ProbeNetwork, fmt.Sprintf("drops between namespaces for %s, %s", reason, counter), near(dropsOf(t, n, reason)-dropsOf(t, before, reason), want))
@@ -473,6 +467,8 @@ func TestDropPlaces(t *testing.T) {
 		assert.EqualValues(t, ignoredDrop, place(values, harmless), harmless)
 	}
 	assert.Equal(t, DropOther, names[len(names)-1])
+	assert.Equal(t, DropBufferFull, names[3], "BUFFER_FULL")
+	assert.Equal(t, "proto_mem", names[5], "NO_PROTOCOL_MEMORY")
 	sorted := slices.Sorted(slices.Values(names[:]))
 	assert.Len(t, slices.Compact(sorted), len(names), "each once")
 }

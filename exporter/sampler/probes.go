@@ -97,6 +97,7 @@ func (s *Sampler) readProbes() (unowned int) {
 	addAll(s, s.reclaims, s.Tracer.ReclaimStalls)
 	s.readKills()
 	addAll(s, s.network, s.splitNodeCounts)
+	s.readOverflows()
 	s.readSecurity()
 	addAll(s, s.requests, s.Tracer.Requests)
 	if tracer, ok := s.Tracer.(nonTCPReader); ok {
