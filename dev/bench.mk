@@ -123,11 +123,11 @@ record: ## record a cluster for the dashboards' tests
 	@$(MAKE) --no-print-directory e2e RECORD=$(CURDIR)/dashboards/testdata
 
 .PHONY: record-answers
-# Record the exporter's events about real programs, and update internal/tools/recorded/ANSWERS.md; takes 90 minutes on a quiet machine,
-# as root (RUN='harmed workloads' or RUN='healthy software' records one half). A failed scenario still leaves its recording.
-record-answers: ## record the events that make test replays
+# Record the kernel's data about real programs, and update internal/tools/recorded/ANSWERS.md; takes two hours on a quiet machine,
+# as root (RUN='unseen harmed workloads' selects one scenario). A failed scenario still leaves its recording.
+record-answers: ## record the kernel data that make test replays
 	@status=0; for run in $(if $(RUN),'$(RUN)','harmed workloads' 'healthy software'); do \
-		$(MAKE) --no-print-directory e2e RUN="$$run" EVENTS=internal/tools/recorded/testdata || status=1; \
+		$(MAKE) --no-print-directory e2e RUN="$$run" TAPES=internal/tools/recorded/testdata || status=1; \
 	done; \
 	go test -vet=off ./internal/tools/recorded -update; exit $$status
 

@@ -41,9 +41,8 @@ func (s *Sampler) readThreadSamples() {
 		return
 	}
 
-	var uptime unix.Timespec
-	_ = unix.ClockGettime(unix.CLOCK_MONOTONIC, &uptime) // fails only for an unknown clock
-	boot := s.Clock.Now().Add(-time.Duration(uptime.Nano()))
+	uptime := s.uptimeAtStart + s.Clock.Elapsed() - s.started
+	boot := s.Clock.Now().Add(-uptime)
 
 	for i := range samples {
 		sample := &samples[i]
@@ -52,6 +51,13 @@ func (s *Sampler) readThreadSamples() {
 			st.addThreadSample(sample, boot)
 		}
 	}
+}
+
+// readUptime returns the time on the probes' clock.
+func readUptime() time.Duration {
+	var uptime unix.Timespec
+	_ = unix.ClockGettime(unix.CLOCK_MONOTONIC, &uptime) // fails only for an unknown clock
+	return time.Duration(uptime.Nano())
 }
 
 // addThreadSample adds a sample to the container's QuotaUse. The sample's times are relative to boot.

@@ -44,6 +44,19 @@ type app struct {
 	Schedule string `json:"schedule"` // of a CronJob
 	Port     int32  `json:"port"`     // gets a Service and a startup probe
 	corev1.PodSpec
+
+	Annotations map[string]string `json:"annotations"`
+	// HasService gives an app of a group a Service for port 8080.
+	HasService bool `json:"hasService"`
+
+	// The remaining fields are model-labelled facts about the app.
+
+	HarmedBy string `json:"harmedBy"` // see recorded.Workload
+	Limited  string `json:"limited"`  // the container whose limit causes the harm; the default is "app"
+	// NeedsAnnotation reports that the kernel can't tell whether anybody waits for the app.
+	NeedsAnnotation bool `json:"needsAnnotation"`
+	Restarts        bool `json:"restarts"` // until it is fixed
+	IsHelper        bool `json:"isHelper"` // is neither harmed nor healthy, but serves another app
 }
 
 func readApps(t T, file string) (apps []app) {
@@ -72,7 +85,7 @@ func (e *env) startApps(t *testing.T, apps []app) {
 	for _, a := range apps {
 		meta := metav1.ObjectMeta{Name: a.Name, Namespace: e.Namespace}
 		if a.Port != 0 {
-			e.create(t, a.service(meta))
+			e.create(t, a.service(meta, a.Port))
 		}
 		e.create(t, a.workload(t, meta))
 		if a.Kind != "CronJob" {
@@ -122,16 +135,21 @@ func assertReady(t T, p corev1.Pod) {
 
 func (a app) labels() map[string]string { return map[string]string{"app": a.Name} }
 
+func (a app) ref() string { return strings.ToLower(cmp.Or(a.Kind, "Deployment")) + "/" + a.Name }
+
+func (a app) limitedContainer() string { return cmp.Or(a.Limited, "app") }
+
 func (a app) replicas() int32 { return cmp.Or(a.Replicas, 1) }
 
-func (a app) service(meta metav1.ObjectMeta) *corev1.Service {
+func (a app) service(meta metav1.ObjectMeta, port int32) *corev1.Service {
 	return &corev1.Service{ObjectMeta: meta, Spec: corev1.ServiceSpec{
 		Selector: a.labels(),
-		Ports:    []corev1.ServicePort{{Name: "tcp", Port: a.Port}, {Name: "udp", Port: a.Port, Protocol: corev1.ProtocolUDP}},
+		Ports:    []corev1.ServicePort{{Name: "tcp", Port: port}, {Name: "udp", Port: port, Protocol: corev1.ProtocolUDP}},
 	}}
 }
 
 func (a app) workload(t T, meta metav1.ObjectMeta) client.Object {
+	meta.Annotations = a.Annotations
 	selector := &metav1.LabelSelector{MatchLabels: a.labels()}
 	template := corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: a.labels()}, Spec: a.podSpec(t)}
 
@@ -198,7 +216,7 @@ func completeContainer(c *corev1.Container, mounts []corev1.VolumeMount) {
 	}
 	for _, probe := range []*corev1.Probe{c.LivenessProbe, c.ReadinessProbe} {
 		if probe != nil {
-			probe.TimeoutSeconds = 5
+			probe.TimeoutSeconds = cmp.Or(probe.TimeoutSeconds, 5)
 		}
 	}
 }

@@ -75,6 +75,17 @@ func (r responses) slowest() (mean float64) {
 	return mean
 }
 
+// gainOver returns how much faster the slowest 1% of later requests were. If there are too few for that, it compares the medians.
+func (r responses) gainOver(later responses) (seconds float64) {
+	switch {
+	case len(r.seconds) == 0, len(later.seconds) == 0:
+		return 0
+	case len(later.seconds) < 100:
+		return r.median() - later.median()
+	}
+	return r.slowest() - later.slowest()
+}
+
 func (r responses) String() string {
 	text := fmt.Sprintf("median %s, slowest 1%% %s", impact.FormatSeconds(r.median()), impact.FormatSeconds(r.slowest()))
 	if r.failed > 0 {
@@ -95,6 +106,10 @@ func (g group) describeClients(t T, all map[string]responses) map[string]string 
 			continue
 		}
 
+		if runningContainers(p)[0].State.Running == nil { // a crash loop
+			continue
+		}
+
 		network := readPodNetwork(t, p)
 		lost := network["Udp:RcvbufErrors"]
 		if sent := lost + network["Udp:InDatagrams"]; sent > ownLookups {
@@ -102,15 +117,4 @@ func (g group) describeClients(t T, all map[string]responses) map[string]string 
 		}
 	}
 	return saw
-}
-
-// recordGroup checks that a group runs, and saves its events together with what its clients saw between two minutes.
-func (r trial) recordGroup(t *testing.T, g group, from, to int) {
-	t.Run("the group "+g.Namespace+" runs", func(t *testing.T) {
-		g.checkRunning(t)
-
-		saw := g.describeClients(t, r.readResponses(t, from, to))
-		note(t, "the clients saw %q", saw)
-		g.saveEvents(t, g.Namespace, saw)
-	})
 }

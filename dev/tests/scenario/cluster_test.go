@@ -37,9 +37,6 @@ func TestCluster(t *testing.T) {
 			e.run(t, s)
 		}
 	}
-	if *eventsTo != "" {
-		startRecorder(t)
-	}
 	e.installAll(t)
 
 	for _, s := range chosenStages() {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -17,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/tools/recorded"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
@@ -46,12 +48,14 @@ func testHealthy(t *testing.T, e *env) {
 	e = e.in(t, "healthy")
 	faulty := e.in(t, faultyNamespace)
 	apps := readApps(t, appsDir+"/programs.yaml")
+	faults := readApps(t, appsDir+"/faults.yaml")
 	require.NoError(t, e.Import(ctx, appsImage(t)))
 
+	recorder := e.startTape(t, "healthy")
 	stopWatching := e.watchAlarms(t)
 	defer stopWatching()
 	slowWorkload := faulty.startSlowReplica(t)
-	faulty.startApps(t, readApps(t, appsDir+"/faults.yaml"))
+	faulty.startApps(t, faults)
 	e.startApps(t, apps)
 
 	end := time.Now().Add(*healthySpan)
@@ -72,8 +76,9 @@ func testHealthy(t *testing.T, e *env) {
 	t.Run("the delay behind a Unix socket matches the client's", func(t *testing.T) { delays = faulty.checkDelayOfPHP(t) })
 	t.Run("threads waited for each other", e.checkThreadsWaited)
 	note(t, "kubectl gossip -A prints:\n%s", e.kubectl(t, "gossip", "-A"))
-	e.saveEvents(t, "programs", served)
-	faulty.saveEvents(t, "faults", delays)
+
+	faults = append(faults, app{Name: slowWorkload, HarmedBy: recorded.ByLimit})
+	recorder.save(t, slices.Concat(describeApps(e.Namespace, apps, served), describeApps(faultyNamespace, faults, delays)))
 
 	seen := stopWatching()
 	for _, c := range controls {

@@ -61,9 +61,6 @@ func (i installation) command(t T, chart string) string {
 	if *profile != "" {
 		line += " --set exporter.profile=" + *profile
 	}
-	if *eventsTo != "" {
-		line += " --set exporter.whisperURL=http://" + recorderAddress
-	}
 	if i.values != "" {
 		line += " --set " + i.values
 	}

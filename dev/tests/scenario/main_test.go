@@ -28,7 +28,8 @@ var (
 	runs        = flag.Int("runs", 0, "how often the restart scenarios try each cause (default 2)")
 	healthySpan = flag.Duration("healthy-span", fullHealthySpan, "how long healthy software and harmed workloads run; a warning needs about 17 minutes")
 	recordTo    = flag.String("record", "", "instead of the scenarios, record both nodes' scrapes for the dashboards' tests into this `directory`")
-	eventsTo    = flag.String("record-events", "", "`directory` for the events of healthy software and harmed workloads, which internal/tools/recorded replays")
+	tapesTo     = flag.String("tapes", "", "`directory` for the kernel data of healthy software and harmed workloads, which internal/tools/recorded replays")
+	publishes   = flag.Bool("results", false, "write the results of the harmed workloads into "+harmedPage)
 	failedTo    = flag.String("failed", "", "`file` to write the failed scenarios to, as a make variable")
 
 	root, _  = filepath.Abs("../../..")
@@ -43,6 +44,7 @@ var prepared struct {
 	Bin      cluster.Binaries
 	Guest    *vmnode.Parts     // nil if no scenario needs the virtual machine
 	Releases map[string]string // directories of the earlier releases, by commit
+	SyslogNG string            // its directory, if the scenario unseenWorkloads runs
 }
 
 const preparedEnv = "KERNEL_GOSSIP_PREPARED"
@@ -93,6 +95,11 @@ func isolate() (err error) {
 		}
 		prepared.Guest = &parts
 	}
+	if *realSpeed && matchesRun(unseenWorkloads) {
+		if prepared.SyslogNG, err = program.BuildServers(ctx, os.Stderr, "syslog-ng"); err != nil {
+			return err
+		}
+	}
 	say("building the product and the workload")
 	prepared.Releases = map[string]string{}
 	for _, commit := range releases {
@@ -111,8 +118,10 @@ func isolate() (err error) {
 
 // selected reports whether the regular scenario with this name will run. It can be called before
 // the tests start.
-func selected(name string) bool {
+func selected(name string) bool { return matchesRun(name) && !*realSpeed && *recordTo == "" }
+
+func matchesRun(name string) bool {
 	_, pattern, _ := strings.Cut(flag.Lookup("test.run").Value.String(), "/")
 	matches, _ := regexp.MatchString(strings.ReplaceAll(pattern, "_", " "), name) // package testing reports a bad pattern
-	return matches && !*realSpeed && *recordTo == ""
+	return matches
 }

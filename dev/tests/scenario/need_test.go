@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/throttled"
 )
@@ -19,43 +19,55 @@ type cpuTrace struct {
 	millicores []float64 // used in each 100 ms
 }
 
-// traceCPU measures the first container of each workload until a minute of the trial.
-func (r trial) traceCPU(t T, g group, until int) map[string]*cpuTrace {
+// traceCPU measures the limited container of each fixed workload until a minute of the trial.
+func (r trial) traceCPU(t T, all appliedFixes, until int) {
 	type meter struct {
 		usageDir, statFile string
 		first              throttled.Stat
 		used               time.Duration
+		millicores         []float64
 	}
 
-	traces := map[string]*cpuTrace{}
-	meters := map[string]*meter{}
-	for _, p := range g.runningPods(t) {
-		c := p.Status.ContainerStatuses[0]
+	meters := map[*appliedFix]*meter{}
+	for _, f := range all {
+		p, exists := f.group.onlyPodOf(t, f.app)
+		if !exists {
+			continue
+		}
+
+		i := slices.IndexFunc(p.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool { return c.Name == f.app.limitedContainer() })
+		c := p.Status.ContainerStatuses[i]
+		if !assert.True(t, c.Ready, "container %s of %s is not ready", c.Name, p.Name) {
+			continue
+		}
+
 		m := &meter{usageDir: cgroupDir(p, c, "cpuacct"), statFile: filepath.Join(cgroupDir(p, c, "cpu"), "cpu.stat")}
 		m.first = must(throttled.ReadStat(m.statFile))(t)
 		m.used = must(throttled.CPUTime(m.usageDir))(t)
-
-		require.NotContains(t, meters, p.Labels["app"], "the rollout has not ended")
-		meters[p.Labels["app"]] = m
-		traces[p.Labels["app"]] = &cpuTrace{}
+		meters[f] = m
 	}
 
 	for next := time.Now().Add(throttled.Period); next.Before(r.timeOf(until)); next = next.Add(throttled.Period) {
 		time.Sleep(time.Until(next))
-		for name, m := range meters {
-			used := must(throttled.CPUTime(m.usageDir))(t)
-			traces[name].millicores = append(traces[name].millicores, 1000*float64(used-m.used)/float64(throttled.Period))
+		for f, m := range meters {
+			used, err := throttled.CPUTime(m.usageDir)
+			if !assert.NoError(t, err, "%s has ended", f.app.Name) {
+				delete(meters, f)
+				continue
+			}
+			m.millicores = append(m.millicores, 1000*float64(used-m.used)/float64(throttled.Period))
 			m.used = used
 		}
 	}
 
-	for name, m := range meters {
+	for f, m := range meters {
 		last := must(throttled.ReadStat(m.statFile))(t)
-		traces[name].Stat = throttled.Stat{Periods: last.Periods - m.first.Periods, Throttled: last.Throttled - m.first.Throttled}
-		r.save(t, "cpu-"+name+".txt", fmt.Sprintf("first %+v\nlast %+v\nmillicores %.1f\n", m.first, last, traces[name].millicores))
+		f.trace = &cpuTrace{throttled.Stat{Periods: last.Periods - m.first.Periods, Throttled: last.Throttled - m.first.Throttled}, m.millicores}
+		r.save(t, "cpu-"+f.app.Name+".txt", fmt.Sprintf("first %+v\nlast %+v\nmillicores %.1f\n", m.first, last, m.millicores))
 	}
-	return traces
 }
+
+func (c *cpuTrace) throttledPercent() float64 { return 100 * float64(c.Throttled) / float64(c.Periods) }
 
 // neededCores returns the lowest limit at which the traced work is throttled in at most 1% of the periods that the kernel counted.
 func (c *cpuTrace) neededCores() float64 {

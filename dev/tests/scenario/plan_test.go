@@ -33,11 +33,14 @@ var beforeInstallation = []scenario{
 	{"a viewer finds Prometheus without an installation", testWithoutKubelets},
 }
 
-// atRealSpeed lists the scenarios that run with -real-speed. Each of them needs a new cluster, except for the last one.
+const unseenWorkloads = "unseen harmed workloads get the warning despite a stall"
+
+// atRealSpeed lists the scenarios that run with -real-speed. Only those about harmed workloads can share a cluster.
 var atRealSpeed = []scenario{
 	{"findings as installed by the README", testInstalled},
 	{"healthy software gets no warning", testHealthy},
 	{"harmed workloads get the warning and a fitting limit", testHarmed},
+	{unseenWorkloads, testUnseen},
 	{"harmed workloads without a limit get a finding", testVictims},
 }
 

@@ -9,91 +9,87 @@ import (
 	"testing"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/severity"
 	"github.com/kernel-gossip/kernel-gossip/internal/summary"
 	"github.com/kernel-gossip/kernel-gossip/internal/tools/memoryapi"
-	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 	"github.com/kernel-gossip/kernel-gossip/operator/intake"
+	"github.com/kernel-gossip/kernel-gossip/operator/restart"
 	"github.com/kernel-gossip/kernel-gossip/operator/store"
 )
 
-// operator has the real intake and store, without Prometheus. The API server, the controllers' queues and the clock are modeled.
+// operator has the real intake and store, without Prometheus and the kubelet's Events. The API server and the controllers' queues are modeled.
 type operator struct {
 	t      *testing.T
-	now    time.Time
+	api    *memoryapi.Server
 	store  *store.Kubernetes
 	intake http.Handler
-	worst  map[string]v1alpha1.Severity // of each workload, at any time
 }
 
-// replay returns the operator at the end of a recording.
-func replay(t *testing.T, recording Tape) *operator {
-	o := &operator{t: t, worst: map[string]v1alpha1.Severity{}}
-	now := func() time.Time { return o.now }
-	logger := slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn}))
+func startOperator(t *testing.T, owners Owners, log *slog.Logger) *operator {
+	o := &operator{t: t, api: newAPIServer(owners)}
+	o.store = store.NewKubernetes(t.Context(), o.api, store.Options{Now: time.Now, Logger: log})
+	o.store.UseCache(o.api)
 
-	api := newAPIServer(recording)
-	o.store = store.NewKubernetes(t.Context(), api, store.Options{Now: now, Logger: logger})
-	o.store.UseCache(api)
-	o.intake = intake.New(o.store, intake.Options{Now: now, Logger: logger}).Handler()
-
-	for _, e := range recording.Events {
-		var head event.Head
-		require.NoError(t, json.Unmarshal(e.Body, &head))
-
-		o.now = e.Received
-		o.send(e.Body)
-		o.reconcile(head.PodName)
-	}
-
-	o.now = recording.Ended
-	for _, p := range recording.Pods {
-		o.reconcile(p.Name)
-	}
+	restarts := restart.New(o.store, nil, time.Now, prometheus.NewRegistry(), log)
+	o.intake = intake.New(restarts, intake.Options{Now: time.Now, Logger: log}).Handler()
 	return o
 }
 
-func newAPIServer(recording Tape) *memoryapi.Server {
+func newAPIServer(owners Owners) *memoryapi.Server {
 	api := memoryapi.New()
-	for _, d := range recording.Deployments {
+	for _, d := range owners.Deployments {
 		d.TypeMeta = metav1.TypeMeta{APIVersion: "apps/v1", Kind: "Deployment"}
 		api.Put(&d)
 	}
-	for _, s := range recording.StatefulSets {
+	for _, s := range owners.StatefulSets {
 		s.TypeMeta = metav1.TypeMeta{APIVersion: "apps/v1", Kind: "StatefulSet"}
 		api.Put(&s)
 	}
-	for _, p := range recording.Pods {
-		api.Put(&p)
+	for _, c := range owners.CronJobs {
+		c.TypeMeta = metav1.TypeMeta{APIVersion: "batch/v1", Kind: "CronJob"}
+		api.Put(&c)
+	}
+	for _, j := range owners.Jobs {
+		j.TypeMeta = metav1.TypeMeta{APIVersion: "batch/v1", Kind: "Job"}
+		api.Put(&j)
 	}
 	return api
 }
 
-func (o *operator) send(body []byte) {
+func (o *operator) updatePod(v PodVersion) {
+	if v.Deleted {
+		o.api.Remove(v.Pod)
+	} else {
+		o.api.Put(v.Pod)
+	}
+}
+
+// receive accepts an event, and updates the findings about its pod's workload.
+func (o *operator) receive(e event.Event) {
+	body, err := json.Marshal(e)
+	require.NoError(o.t, err)
 	request := httptest.NewRequest(http.MethodPost, intake.PathEBPF, bytes.NewReader(body))
 	request.Header.Set("Content-Type", "application/json")
 
 	response := httptest.NewRecorder()
 	o.intake.ServeHTTP(response, request)
 	require.Equal(o.t, http.StatusOK, response.Code, response.Body.String())
+
+	o.reconcile(func(pod string) bool { return pod == e.About().PodName })
 }
 
-// reconcile updates the findings about a pod's workload, as the controller does.
-func (o *operator) reconcile(pod string) {
+// reconcile updates the findings about the workloads of the selected pods, as the controller does.
+func (o *operator) reconcile(isSelected func(pod string) bool) {
 	for _, w := range o.findings().Whispers {
-		if w.Spec.PodName == pod && w.Spec.SignalType == event.TypeCPUThrottle {
+		if isSelected(w.Spec.PodName) && w.Spec.SignalType == event.TypeCPUThrottle {
 			_, err := o.store.ReconcileWorkload(o.t.Context(), finding.ContainerIn(w), finding.Retention{})
 			require.NoError(o.t, err)
 		}
-	}
-
-	for _, s := range o.list() {
-		o.worst[s.Name] = severity.Max(o.worst[s.Name], severityOf(s))
 	}
 }
 

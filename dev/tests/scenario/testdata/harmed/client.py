@@ -8,15 +8,21 @@ import json
 import os
 import queue
 import random
+import smtplib
 import socket
+import ssl
 import subprocess
 import sys
 import threading
 import time
+import uuid
 
+import grpc
 import h2.connection
 import h2.events
+import psycopg2
 import pymysql
+import redis
 
 PORT = 8080
 TIMEOUT = 10
@@ -46,20 +52,28 @@ def connect_tcp(ip):
     return socket.create_connection((ip, PORT), TIMEOUT)
 
 
-def draw_work():
-    return 40 if random.random() < 0.04 else 5
+def draw_work(heavy_share=0.04):
+    return 40 if random.random() < heavy_share else 5
 
 
-def get(path, reuse=True):
+def call(connection, path, body=None, status=200):
+    connection.request("POST" if body else "GET", path() if callable(path) else path, body)
+    response = connection.getresponse()
+    response.read()
+    assert response.status == status
+
+
+def get(path, reuse=True, **details):
     def use(connection):
-        connection.request("GET", path.format(work=draw_work()))
-        response = connection.getresponse()
-        response.read()
-        assert response.status == 200
+        call(connection, path, **details)
         if not reuse:
             connection.close()
 
     return pooled(lambda ip: http.client.HTTPConnection(ip, PORT, timeout=TIMEOUT), use)
+
+
+def get_https(ip):
+    call(http.client.HTTPSConnection(ip, PORT, timeout=TIMEOUT, context=unverified), "/")
 
 
 def get_http2(path):
@@ -109,11 +123,71 @@ def send_datagrams(count, text, answered=False, paced=False):
     return request
 
 
+def send_mail(ip):
+    with smtplib.SMTP(ip, PORT, "b.test", TIMEOUT) as connection:
+        connection.sendmail("a@b.test", "c@d.test", "Subject: a\n\nb")
+
+
+def ask_zookeeper(ip):
+    with connect_tcp(ip) as connection:
+        connection.sendall(b"srvr")
+        assert connection.recv(4096)
+
+
+def connect_postgres(ip):
+    connection = psycopg2.connect(host=ip, port=PORT, user="a", dbname="postgres")
+    connection.autocommit = True
+    return connection
+
+
+def query_postgres(connection):
+    report = "select customer, sum(price) from orders group by 1 order by 2 desc limit 5"
+    update = f"update orders set price = price + 1 where id = {random.randint(1, 100000)}"
+    connection.cursor().execute(report if random.random() < 0.06 else update)
+
+
+@functools.cache
+def connect_broker(ip):
+    return redis.Redis(ip, PORT)
+
+
+def await_job(_):
+    broker = connect_broker(addresses["broker"])
+    job = uuid.uuid4().hex
+    broker.lpush("jobs", job)
+    assert broker.brpop(job, 30)
+
+
+@functools.cache
+def connect_grpc(ip):
+    return grpc.insecure_channel(f"{ip}:{PORT}", [("grpc.enable_http_proxy", 0)]).unary_unary("/a/b")
+
+
+def call_grpc(ip):
+    connect_grpc(ip)(b"%d" % draw_work(0.05), TIMEOUT)
+
+
+def draw_chart():
+    return "/query?db=a&q=select+mean(v)+from+m" + ("+group+by+host" if random.random() < 0.2 else "+where+host='h1'")
+
+
+def unreported(request):
+    def send(ip):
+        request(ip)
+        return ONE_WAY
+
+    return send
+
+
+unverified = ssl._create_unverified_context()
 query_sql = pooled(
     lambda ip: pymysql.connect(unix_socket=f"{directory}/{ip}.sock", read_timeout=TIMEOUT),
     lambda connection: connection.cursor().execute(f"select benchmark({draw_work() * 450}, md5('a'))"),
 )
-get_mixed = get("/?{work}")
+get_mixed = get(lambda: f"/?{draw_work()}")
+get_heavier = get(lambda: f"/?{draw_work(0.05)}")
+get_route = get(lambda: f"/{draw_work(0.05)}", reuse=False)
+get_report = unreported(get("/1/3000", reuse=False))  # Its time would hide what the pages lose.
 get_page = exchange(b"GET /12 HTTP/1.1\r\n\r\n", at_once=8)
 send_logs = send_datagrams(1000, b"<14>Jan  2 10:00:00 web app: " + 300 * b"x", paced=True)
 
@@ -155,6 +229,36 @@ LOADS = {
         ("slow-server", every(1.03), get("/35", reuse=False)),
         ("lossy-syslog", every(2.11), send_logs),
         ("ample-syslog", every(2.11), send_logs),
+        ("slow-route", at_random(5), get_route),
+        ("slow-route", every(5), get_report),
+        ("ample-slow-route", at_random(5), get_route),
+        ("ample-slow-route", every(5), get_report),
+        ("sensitive-webhook", at_random(0.1), get_http2("/?120")),
+        ("ample-webhook", at_random(0.1), get_http2("/?120")),
+        ("sensitive-consumer", at_random(0.2), await_job, 8),
+    ],
+    "calm": [
+        ("postfix", at_random(0.5), send_mail),
+        ("chrony", at_random(5), send_datagrams(1, b"\x23" + bytes(39) + b"12345678", answered=True)),
+        ("sleepy-receiver", at_random(2), send_datagrams(100, b"hits:1|c")),
+        ("squid", at_random(4), get("/", status=403)),
+        ("blackbox", every(15), get("/probe?module=http&target=127.0.0.1:8080/metrics"), 3),
+        ("pushgateway", at_random(2), get("/metrics/job/a", body="b 1\n")),
+        ("zookeeper", at_random(2), ask_zookeeper),
+        ("registry", at_random(3), get("/v2/")),
+    ],
+    "slow": [
+        ("postgres", at_random(12), pooled(connect_postgres, query_postgres)),
+        ("login", at_random(0.5), get("/login")),
+        ("slow-boot", at_random(6), get_heavier),
+        ("crash-loop", at_random(3), get_heavier),
+        ("syslog-ng", at_random(1), send_datagrams(400, b"<13>app: a line")),
+        ("consumer", at_random(0.2), await_job, 8),
+        ("tls", at_random(2), get_https),
+        ("bind", at_random(1.5), send_datagrams(40, QUESTION, answered=True)),
+        ("grpc", at_random(5), call_grpc),
+        ("starman", at_random(5), get_heavier),
+        ("influxdb", at_random(4), get(draw_chart)),
     ],
     "prefork": [
         ("alone", in_slot(0.02), get_page),
@@ -193,12 +297,13 @@ def measure(name, request, ip):
     os.write(1, f"{began:.3f} {name} {time.time() - began:.4f} {result}\n".encode())
 
 
-def load(name, pause, request):
+def load(name, pause, request, at_once=1):
     time.sleep(random.random() * pause())
     while True:
         time.sleep(pause())
         if ip := addresses.get(name):
-            spawn(measure, name, request, ip)
+            for _ in range(at_once):
+                spawn(measure, name, request, ip)
 
 
 addresses = {}

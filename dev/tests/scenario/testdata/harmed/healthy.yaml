@@ -2,7 +2,7 @@
 
 - name: syslog
   containers:
-    - args: [exec rsyslogd -n -iNONE -f /code/rsyslog.conf]
+    - args: [exec /node/usr/sbin/rsyslogd -n -iNONE -f /code/rsyslog.conf]
       resources: {requests: {cpu: 10m, memory: 64Mi}, limits: {cpu: 10m, memory: 1Gi}}
 
 - name: statsd

@@ -7,12 +7,14 @@
 
 # The pod "small" and a service of the node take over half of the CPU.
 - name: beside-two
+  harmedBy: neighbors
   containers:
     - args: [exec python3 -S /code/prefork.py 8080 8]
       resources: {requests: {cpu: 100m, memory: 64Mi}, limits: {memory: 1Gi}}
 
 # The pod "hog" takes three quarters of the CPU.
 - name: beside-hog
+  harmedBy: neighbors
   containers:
     - args: [exec python3 -S /code/prefork.py 8080 8]
       resources: {requests: {cpu: 100m, memory: 64Mi}, limits: {memory: 1Gi}}

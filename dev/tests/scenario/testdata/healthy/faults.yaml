@@ -1,11 +1,13 @@
 # Real faults, which run beside the healthy workloads as controls. slow_replica_test.go has the throttled server.
 - name: full-queue
+  harmedBy: backlog
   port: 8000
   containers:
     - args: ["exec gunicorn --chdir /srv --bind :8000 --backlog 2 app:slow"]
 
 # uWSGI uses TCP_DEFER_ACCEPT.
 - name: full-deferred-queue
+  harmedBy: backlog
   port: 8000
   containers:
     - args: ["exec uwsgi-core --plugin python3 --http-socket :8000 --listen 2 --wsgi-file /srv/app.py --callable slow --die-on-term"]
@@ -16,6 +18,7 @@
 
 # Only a child is killed, so the container keeps its cgroup and the kernel's count.
 - name: out-of-memory
+  harmedBy: memory
   containers:
     - args:
         - |
@@ -25,6 +28,7 @@
 
 # PHP-FPM listens on a Unix socket. Its twin has no CPU limit, which shows what the client would gain.
 - name: throttled-php
+  harmedBy: limit
   port: 8000
   containers:
     - args: &php [exec "$(ls /node/usr/sbin/php-fpm* | tail -n 1)" --no-php-ini --nodaemonize --fpm-config /config/php-fpm-unix.conf]
@@ -39,6 +43,7 @@
     - *nginx
 
 - name: throttled-dns
+  harmedBy: limit
   port: 5353
   containers:
     - args: [exec dnsmasq --keep-in-foreground --port 5353 --no-resolv --pid-file=/tmp/pid --address=/shop.test/192.0.2.1 --log-queries --log-facility=/dev/null]

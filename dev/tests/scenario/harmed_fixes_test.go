@@ -1,0 +1,182 @@
+package scenario
+
+import (
+	"fmt"
+	"math"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/internal/tools/recorded"
+)
+
+// An appliedFix is what the list said about a harmed workload, and what the printed command achieved.
+type appliedFix struct {
+	group group
+	app   app
+
+	listed      listedRow
+	trace       *cpuTrace // nil if the new pod was not measured
+	gainSeconds float64   // 0 if the workload sends no responses
+}
+
+type appliedFixes []*appliedFix
+
+func (all appliedFixes) of(g group) appliedFixes {
+	return slices.DeleteFunc(slices.Clone(all), func(f *appliedFix) bool { return f.group.Namespace != g.Namespace })
+}
+
+// fixWorkloads runs the printed command for each harmed workload, and checks that the throttling ends.
+func (r trial) fixWorkloads(t *testing.T, minutes timeline, groups ...group) (all appliedFixes) {
+	for _, g := range groups {
+		for _, a := range g.harmedApps() {
+			all = append(all, &appliedFix{group: g, app: a})
+		}
+	}
+
+	t.Run("the commands work", func(t *testing.T) {
+		for _, f := range all {
+			f.listed = f.group.readRow(t, f.app)
+		}
+		r.applyCommands(t, all)
+	})
+
+	r.saveAnswers(t, minutes.fixed)
+	t.Run("the new pods run", func(t *testing.T) { r.traceCPU(t, all, minutes.last) })
+	r.saveAnswers(t, minutes.last, groups...)
+
+	before := r.readResponses(t, minutes.warm, minutes.advice)
+	after := r.readResponses(t, minutes.fixed, minutes.last)
+	for _, f := range all {
+		f.gainSeconds = before[f.app.Name].gainOver(after[f.app.Name])
+		t.Run("the command fixed "+f.app.Name, func(t *testing.T) {
+			assert.Zero(t, after[f.app.Name].failed, "failed requests after the fix")
+			assert.Regexp(t, `(?m)^Result +.*\bfrom\b`, must(r.Shell(ctx, r.dir, f.group.pluginCommand("show", f.app)))(t))
+
+			require.NotNil(t, f.trace, "the new pod was not measured")
+			assert.LessOrEqual(t, f.trace.throttledPercent(), 2.0, "the throttling at the new limit")
+		})
+	}
+	return all
+}
+
+// listedRow has cells of the plugin's list.
+type listedRow struct{ impact, limit, setTo string }
+
+func (g group) readRow(t T, a app) listedRow {
+	gap := regexp.MustCompile(`\s{2,}`)
+	list := g.kubectl(t, "gossip", "-n", g.Namespace)
+	head, body, _ := strings.Cut(list, "\n")
+	header := gap.Split(strings.TrimSpace(head), -1)
+	require.Subset(t, header, []string{"WORKLOAD", "CONTAINER", "IMPACT", "LIMIT", "SET TO"})
+
+	for line := range strings.Lines(body) {
+		cells := gap.Split(strings.TrimSpace(line), -1)
+		cell := func(column string) string { return cells[slices.Index(header, column)] }
+		if len(cells) == len(header) && cell("WORKLOAD") == a.ref() && cell("CONTAINER") == a.limitedContainer() {
+			return listedRow{cell("IMPACT"), cell("LIMIT"), cell("SET TO")}
+		}
+	}
+
+	t.Errorf("the list has no row for %s:\n%s", a.ref(), list)
+	return listedRow{}
+}
+
+// applyCommands runs the first command that show prints for each workload, and waits for the new pods.
+func (r trial) applyCommands(t T, all appliedFixes) {
+	var commands, waits []string
+	for _, f := range all {
+		show, err := r.Shell(ctx, r.dir, f.group.pluginCommand("show", f.app))
+		assert.NoError(t, err)
+
+		command := printedCommand.FindString(show)
+		if assert.NotEmpty(t, command, "show prints no command:\n%s", show) {
+			commands = append(commands, command)
+			waits = append(waits, fmt.Sprintf("kubectl rollout status %s -n %s", f.app.ref(), f.group.Namespace))
+		}
+	}
+	r.saveOutput(t, "commands.txt", slices.Concat(commands, waits)...)
+}
+
+// size returns the listed limit as a multiple of the need, or false if either is unknown.
+func (f *appliedFix) size() (float64, bool) {
+	setTo, err := resource.ParseQuantity(f.listed.setTo)
+	if err != nil || f.trace == nil {
+		return 0, false
+	}
+	return setTo.AsApproximateFloat64() / f.trace.neededCores(), true
+}
+
+// meanSize returns the geometric mean. It omits a crash loop, because the need does not cover a boot.
+func (all appliedFixes) meanSize() float64 {
+	var sum, count float64
+	for _, f := range all {
+		if size, isKnown := f.size(); isKnown && !f.app.Restarts {
+			sum += math.Log(size)
+			count++
+		}
+	}
+	return math.Exp(sum / count)
+}
+
+func (r trial) publishFixes(t *testing.T, all appliedFixes) {
+	var rows [][]string
+	for _, f := range all {
+		var gain, need, size, throttled string
+		if f.gainSeconds > 0 {
+			gain = impact.FormatSeconds(f.gainSeconds)
+		}
+		if times, isKnown := f.size(); isKnown {
+			need = limit.Format(f.trace.neededCores())
+			size = fmt.Sprintf("%.2f", times)
+			throttled = fmt.Sprintf("%.1f%%", f.trace.throttledPercent())
+		}
+		rows = append(rows, []string{f.app.Name, f.listed.impact, gain, f.listed.limit, f.listed.setTo, need, size, throttled})
+	}
+
+	rows = append(rows, []string{"geometric mean", "", "", "", "", "", fmt.Sprintf("%.2f", all.meanSize()), ""})
+	r.publishTable(t, "limits", []string{"workload", "listed impact", "client's gain", "limit", "`SET TO`", "need", "times the need", "throttled afterward"}, rows)
+}
+
+// checkTimesAndLimits compares each listed time with the client's gain, and each recommended limit with the need.
+func checkTimesAndLimits(t *testing.T, all appliedFixes) {
+	const maxError = 1.5
+
+	for _, f := range all {
+		t.Run(f.app.Name, func(t *testing.T) {
+			size, isKnown := f.size()
+			require.True(t, isKnown, "the limit or the need is unknown")
+			assert.LessOrEqual(t, size, 2.5, "the limit, as a multiple of the need")
+
+			stated := must(time.ParseDuration(regexp.MustCompile(`[\d.]+m?s`).FindString(f.listed.impact)))(t).Seconds()
+			comparison := fmt.Sprintf("the list says %q, and the client gained %.3f s", f.listed.impact, f.gainSeconds)
+			assert.LessOrEqual(t, stated, maxError*f.gainSeconds, comparison)
+
+			isLowerBound := strings.HasPrefix(f.listed.impact, "latency >")
+			if !isLowerBound {
+				assert.LessOrEqual(t, f.gainSeconds, maxError*stated, comparison)
+			}
+		})
+	}
+	assert.LessOrEqual(t, all.meanSize(), 1.6, "the mean limit, as a multiple of the need")
+}
+
+// withFixes adds what the fixes have shown to the rows of a tape.
+func withFixes(workloads []recorded.Workload, all appliedFixes) []recorded.Workload {
+	for _, f := range all {
+		i := slices.IndexFunc(workloads, func(w recorded.Workload) bool { return w.Namespace == f.group.Namespace && w.Name == f.app.Name })
+		workloads[i].GainSeconds = f.gainSeconds
+		if f.trace != nil {
+			workloads[i].NeedCores = f.trace.neededCores()
+		}
+	}
+	return workloads
+}

@@ -1,0 +1,107 @@
+package recorded
+
+import (
+	"log/slog"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
+	"github.com/kernel-gossip/kernel-gossip/internal/severity"
+	"github.com/kernel-gossip/kernel-gossip/internal/summary"
+	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+// answer is what both programs have said about a workload.
+type answer struct {
+	Workload
+
+	samples, harmedSamples int
+	isHarmed               bool // in the last sample
+
+	severities []v1alpha1.Severity // each change, beginning with the first finding
+	row        *summary.Summary    // the workload's first row in the last list, or nil
+}
+
+// replay plays a tape at the time of its recording, on a fake clock.
+func replay(t *testing.T, tape *Tape) (answers []*answer) {
+	for _, w := range tape.Workloads {
+		answers = append(answers, &answer{Workload: w})
+	}
+
+	synctest.Test(t, func(t *testing.T) {
+		time.Sleep(time.Until(tape.Began))
+		log := slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn}))
+		e := startExporter(t, tape, log)
+		o := startOperator(t, tape.Owners, log)
+
+		pods := tape.Pods
+		for _, clock := range tape.Clock {
+			time.Sleep(time.Until(tape.Began.Add(clock.Value.At)))
+			for ; len(pods) > 0 && pods[0].Sample <= clock.Sample; pods = pods[1:] {
+				e.updatePod(pods[0])
+				o.updatePod(pods[0])
+			}
+
+			snap, events := e.takeSample(clock.Sample)
+			for _, a := range answers {
+				a.noteVerdict(snap)
+			}
+
+			for _, event := range events {
+				o.receive(event)
+			}
+			if len(events) > 0 {
+				noteRows(answers, o.list())
+			}
+		}
+
+		o.reconcile(func(string) bool { return true })
+		noteRows(answers, o.list())
+	})
+	return answers
+}
+
+func (a *answer) noteVerdict(snap *sampler.Snapshot) {
+	a.isHarmed = false
+	for i := range snap.Containers {
+		if c := &snap.Containers[i]; c.Namespace == a.Namespace && c.Labels["app"] == a.Name {
+			a.isHarmed = a.isHarmed || c.RequestsHarmed || c.DroppedDatagramsPerSecond > 0
+		}
+	}
+
+	a.samples++
+	if a.isHarmed {
+		a.harmedSamples++
+	}
+}
+
+func noteRows(answers []*answer, list []*summary.Summary) {
+	for _, a := range answers {
+		a.row = nil
+		var worst v1alpha1.Severity
+		for _, s := range slices.Backward(list) {
+			if s.Namespace != a.Namespace || s.Name != a.Name || s.Main() == nil {
+				continue
+			}
+
+			a.row = s
+			for _, p := range s.Problems {
+				worst = severity.Max(worst, p.Severity)
+			}
+		}
+
+		if worst != a.severity() {
+			a.severities = append(a.severities, worst)
+		}
+	}
+}
+
+// severity returns "" if the workload has no finding.
+func (a *answer) severity() v1alpha1.Severity {
+	if len(a.severities) == 0 {
+		return ""
+	}
+	return a.severities[len(a.severities)-1]
+}
