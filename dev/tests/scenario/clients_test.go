@@ -106,7 +106,7 @@ func (g group) describeClients(t T, all map[string]responses) map[string]string 
 			continue
 		}
 
-		if runningContainers(p)[0].State.Running == nil { // a crash loop
+		if runningContainers(p)[0].RestartCount > 0 { // In a crash loop, the cgroup can vanish at any time.
 			continue
 		}
 

@@ -59,7 +59,7 @@ func (r trial) fixWorkloads(t *testing.T, minutes timeline, groups ...group) (al
 		f.gainSeconds = before[f.app.Name].gainOver(after[f.app.Name])
 		t.Run("the command fixed "+f.app.Name, func(t *testing.T) {
 			assert.Zero(t, after[f.app.Name].failed, "failed requests after the fix")
-			assert.Regexp(t, `(?m)^Result +.*\bfrom\b`, must(r.Shell(ctx, r.dir, f.group.pluginCommand("show", f.app)))(t))
+			assert.Regexp(t, `(?ms)^Result +.*Throttled periods went from`, must(r.Shell(ctx, r.dir, f.group.pluginCommand("show", f.app)))(t))
 
 			require.NotNil(t, f.trace, "the new pod was not measured")
 			assert.LessOrEqual(t, f.trace.throttledPercent(), 2.0, "the throttling at the new limit")
@@ -98,9 +98,16 @@ func (r trial) applyCommands(t T, all appliedFixes) {
 		assert.NoError(t, err)
 
 		command := printedCommand.FindString(show)
-		if assert.NotEmpty(t, command, "show prints no command:\n%s", show) {
+		if !assert.NotEmpty(t, command, "show prints no command:\n%s", show) {
+			continue
+		}
+
+		wait := fmt.Sprintf("kubectl rollout status %s -n %s", f.app.ref(), f.group.Namespace)
+		if f.app.Restarts { // Beside ten other boots on two CPUs, no limit lets this boot pass its liveness probe.
+			commands = slices.Insert(commands, 0, command, wait)
+		} else {
 			commands = append(commands, command)
-			waits = append(waits, fmt.Sprintf("kubectl rollout status %s -n %s", f.app.ref(), f.group.Namespace))
+			waits = append(waits, wait)
 		}
 	}
 	r.saveOutput(t, "commands.txt", slices.Concat(commands, waits)...)
