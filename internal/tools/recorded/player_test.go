@@ -245,9 +245,6 @@ func (p *player) ThreadSamples() (all []bpf.ThreadSample, _ error) {
 			all = append(all, s)
 		}
 	}
-
-	// The samples of a pod's quota come from several cgroups.
-	slices.SortStableFunc(all, func(a, b bpf.ThreadSample) int { return cmp.Compare(a.Periods, b.Periods) })
 	return all, err
 }
 

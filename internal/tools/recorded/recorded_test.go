@@ -35,10 +35,15 @@ var update = flag.Bool("update", false, "write the tables of "+page)
 func TestRecordedAnswers(t *testing.T) {
 	files, err := filepath.Glob("testdata/*" + Suffix)
 	require.NoError(t, err)
+	require.NotEmpty(t, files, "the recordings are missing; run make record-answers")
 
 	for _, file := range files {
 		section := strings.TrimSuffix(filepath.Base(file), Suffix)
 		t.Run(section, func(t *testing.T) {
+			if !*update {
+				t.Parallel()
+			}
+
 			tape, err := Read(file)
 			require.NoError(t, err)
 

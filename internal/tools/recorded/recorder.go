@@ -207,7 +207,8 @@ func (r *Recorder) readEvents() error {
 
 	threads, threadsErr := r.tracer.ThreadSamples()
 	for _, s := range threads {
-		r.cgroup(s.Cgroup).Threads.add(r.sample, s)
+		r.cgroup(s.Cgroup)
+		r.cgroup(s.Limited).Threads.add(r.sample, s)
 	}
 
 	return errors.Join(waitsErr, overflowsErr, periodsErr, threadsErr)

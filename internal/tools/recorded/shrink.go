@@ -54,7 +54,40 @@ func (c *Cgroup) dropDetails() {
 	for i := range c.Threads { // The replay uses the time of the sample.
 		c.Threads[i].Value.At = 0
 	}
+	for _, requests := range []Table[bpf.Requests]{c.Requests, c.NonTCPRequests} {
+		for i := range requests {
+			for bucket := range requests[i].Value.Buckets {
+				requests[i].Value.Buckets[bucket].Waited = 0
+			}
+		}
+	}
+
+	c.WaitedFor = sumNeighbors(c.WaitedFor)
 	slices.SortFunc(c.Overflows, func(a, b Row[bpf.Overflow]) int { return cmp.Compare(a.Value.At, b.Value.At) })
+}
+
+// sumNeighbors keeps one row for each neighbor in each ten samples, because the rules judge the waiting over minutes.
+func sumNeighbors(rows Table[Neighbor]) (sums Table[Neighbor]) {
+	const samples = 10
+
+	first := 0 // of the rows for the current samples
+	for _, r := range rows {
+		last := r.Sample/samples*samples + samples - 1
+		if first < len(sums) && sums[first].Sample != last {
+			first = len(sums)
+		}
+
+		if i := slices.IndexFunc(sums[first:], func(s Row[Neighbor]) bool { return s.Value.ID == r.Value.ID }); i >= 0 {
+			sums[first+i].Value.Ran += r.Value.Ran
+		} else {
+			sums.add(last, r.Value)
+		}
+	}
+
+	slices.SortFunc(sums, func(a, b Row[Neighbor]) int {
+		return cmp.Or(cmp.Compare(a.Sample, b.Sample), cmp.Compare(a.Value.ID, b.Value.ID))
+	})
+	return sums
 }
 
 func (c *Cgroup) round() {

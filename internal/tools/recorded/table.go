@@ -3,6 +3,7 @@ package recorded
 import (
 	"encoding/json"
 	"fmt"
+	"math"
 	"reflect"
 	"slices"
 	"time"
@@ -35,7 +36,7 @@ func (t *Table[T]) addIfChanged(sample int, value T) {
 // column is a stored column. At most one field is set. A column of zeros is not stored.
 type column struct {
 	Values []int64 `json:",omitempty"`
-	// Steps replaces values that never decrease with their differences.
+	// Steps replaces values that change slowly with their differences.
 	Steps []int64  `json:",omitempty"`
 	Texts []string `json:",omitempty"`
 	// Unit is the greatest common divisor of the numbers, by which they were divided.
@@ -154,15 +155,25 @@ func (f field) store() (c column, hasData bool) {
 		numbers[row] /= c.Unit
 	}
 
-	if !slices.IsSorted(numbers) {
+	steps := slices.Clone(numbers)
+	for row := 1; row < len(steps); row++ {
+		steps[row] -= numbers[row-1]
+	}
+
+	const clearGain = 8
+	if clearGain*sumOfSizes(steps[1:]) < sumOfSizes(numbers) {
+		c.Steps = steps
+	} else {
 		c.Values = numbers
-		return c, true
 	}
-	for row := len(numbers) - 1; row > 0; row-- {
-		numbers[row] -= numbers[row-1]
-	}
-	c.Steps = numbers
 	return c, true
+}
+
+func sumOfSizes(numbers []int64) (sum float64) {
+	for _, n := range numbers {
+		sum += math.Abs(float64(n))
+	}
+	return sum
 }
 
 func (f field) load(c column) {

@@ -69,7 +69,7 @@ type Cgroup struct {
 
 	// These tables get what has happened since the previous sample.
 	Periods   Table[trace.Period]     `json:",omitempty"`
-	Threads   Table[bpf.ThreadSample] `json:",omitempty"`
+	Threads   Table[bpf.ThreadSample] `json:",omitempty"` // of this cgroup's quota
 	Overflows Table[bpf.Overflow]     `json:",omitempty"`
 	WaitedFor Table[Neighbor]         `json:",omitempty"`
 }
