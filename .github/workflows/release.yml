@@ -55,7 +55,7 @@ jobs:
           check-latest: true # the newest patch release
           cache: false # nothing that another workflow wrote gets into a release
       - uses: sigstore/cosign-installer@d7543c93d881b35a8faa02e8e3605f69b7a1ce62 # v3.10.0
-      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
+      - uses: actions/download-artifact@37930b1c2abaa49bbe596cd826c3c89aef350131 # v7.0.0
         with:
           pattern: results-*
           path: bin/test-results

@@ -77,7 +77,7 @@ jobs:
       - run: .ci/run ${{ inputs.full && '--full' || '' }} ${{ matrix.part }}
       # A release publishes these logs, which have the result of each boot and scenario.
       - if: inputs.full && !cancelled()
-        uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+        uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
         with:
           name: results-${{ matrix.part }}-${{ strategy.job-index }}-attempt-${{ github.run_attempt }}
           path: |
