@@ -8,7 +8,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/proxytest"
 )
 
-func TestQueryUsesNoProxy(t *testing.T) {
-	_, err := queryExporter(t.Context(), proxytest.Serve(t, `{"at":"2026-03-01T12:00:00Z"}`))
+func TestQueryUsesTheProxy(t *testing.T) {
+	_, err := queryExporter(t.Context(), proxytest.ServeThroughProxy(t, `{"at":"2026-03-01T12:00:00Z"}`))
 	require.NoError(t, err)
 }

@@ -91,8 +91,7 @@ func queryExporter(ctx context.Context, address string) (*rank.Ranking, error) {
 	}
 
 	req.Header.Set("Accept", "application/json")
-	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true}} // a new Transport uses no proxy
-	resp, err := client.Do(req)
+	resp, err := http.DefaultClient.Do(req)
 	if err != nil {
 		return nil, fmt.Errorf("querying the exporter: %w", err) // err contains the URL, without its password
 	}

@@ -1,4 +1,4 @@
-// Package proxytest checks that an HTTP client ignores the proxy in its environment.
+// Package proxytest checks whether an HTTP client uses the proxy in its environment.
 package proxytest
 
 import (
@@ -9,17 +9,38 @@ import (
 	"testing"
 )
 
-// Serve starts a server that responds with body, and returns its URL. It also puts a proxy into the environment.
-// The test fails if that proxy gets a request.
+// Serve returns the URL of a server that responds with body. The test fails if a request goes to the proxy.
 func Serve(t *testing.T, body string) string {
 	t.Helper()
-	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		t.Errorf("the request for %s went to the proxy", r.URL)
+	setProxy(t, reject(t, "went to the proxy"))
+	return startServer(t, respond(body))
+}
+
+// ServeThroughProxy returns a URL for which the proxy responds with body. The test fails if a request bypasses the proxy.
+func ServeThroughProxy(t *testing.T, body string) string {
+	t.Helper()
+	setProxy(t, respond(body))
+	return startServer(t, reject(t, "bypassed the proxy"))
+}
+
+func respond(body string) http.HandlerFunc {
+	return func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte(body)) }
+}
+
+func reject(t *testing.T, mistake string) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		t.Errorf("the request for %s %s", r.URL, mistake)
 		w.WriteHeader(http.StatusForbidden)
-	}))
+	}
+}
+
+// setProxy starts a proxy, and puts it into the environment.
+func setProxy(t *testing.T, handler http.Handler) {
+	proxy := httptest.NewServer(handler)
 	t.Cleanup(proxy.Close)
 
 	t.Setenv("HTTP_PROXY", proxy.URL)
+	t.Setenv("http_proxy", proxy.URL)
 	t.Setenv("NO_PROXY", "")
 	t.Setenv("no_proxy", "")
 
@@ -28,8 +49,10 @@ func Serve(t *testing.T, body string) string {
 	original := transport.Proxy
 	transport.Proxy = func(*http.Request) (*url.URL, error) { return url.Parse(proxy.URL) }
 	t.Cleanup(func() { transport.Proxy = original })
+}
 
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte(body)) }))
+func startServer(t *testing.T, handler http.Handler) string {
+	server := httptest.NewServer(handler)
 	t.Cleanup(server.Close)
 
 	// Go never uses a proxy for a loopback address. The unspecified address reaches the same server.

@@ -40,7 +40,7 @@ func runBridge(ctx context.Context, o bridgeOptions, rows io.Reader, log *slog.L
 		}
 	}
 	client, err := promconfig.NewClientFromConfig(promconfig.HTTPClientConfig{
-		TLSConfig: promconfig.TLSConfig{CAFile: o.caFile}, FollowRedirects: true, EnableHTTP2: true,
+		TLSConfig: promconfig.TLSConfig{CAFile: o.caFile}, ProxyConfig: promconfig.ProxyConfig{ProxyFromEnvironment: true}, FollowRedirects: true, EnableHTTP2: true,
 	}, bridgeCommand)
 	if err != nil {
 		return fmt.Errorf("--ca-file: %w", err)

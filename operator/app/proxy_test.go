@@ -11,9 +11,9 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/proxytest"
 )
 
-func TestBridgeUsesNoProxy(t *testing.T) {
+func TestBridgeUsesTheProxy(t *testing.T) {
 	const row = `{"_tableName_":"network_issue","time_":"2026-03-01T12:00:01Z","pod":"shop/cache-0","tcp_retransmits":3}`
-	o := bridgeOptions{url: proxytest.Serve(t, `{"status":"accepted"}`), patience: time.Second}
+	o := bridgeOptions{url: proxytest.ServeThroughProxy(t, `{"status":"accepted"}`), patience: time.Second}
 
 	require.NoError(t, runBridge(t.Context(), o, strings.NewReader(row), slog.New(slog.DiscardHandler)))
 }

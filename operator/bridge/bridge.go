@@ -105,7 +105,7 @@ func New(c Config) (*Bridge, error) {
 	if u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
 		return nil, fmt.Errorf("the operator's URL %q: want http://host:port or https://host:port", u.Redacted())
 	}
-	c.Client = cmp.Or(c.Client, &http.Client{Timeout: 30 * time.Second, Transport: &http.Transport{}}) // a new Transport uses no proxy
+	c.Client = cmp.Or(c.Client, &http.Client{Timeout: 30 * time.Second})
 	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
 	if c.Wait == nil {
 		c.Wait = sleep

@@ -9,7 +9,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/why"
 )
 
-func TestQuestionUsesNoProxy(t *testing.T) {
-	_, err := Operator{URL: proxytest.Serve(t, "{}")}.ask(t.Context(), why.Question{}, 0)
+func TestQuestionUsesTheProxy(t *testing.T) {
+	_, err := Operator{URL: proxytest.ServeThroughProxy(t, "{}")}.ask(t.Context(), why.Question{}, 0)
 	require.NoError(t, err)
 }
