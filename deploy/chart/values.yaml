@@ -133,7 +133,7 @@ exporter:
 # The exporters' priority class.
 priorityClass:
   create: true
-  # Kubernetes cannot change a class, so the chart adds a suffix to the default name if you change
+  # Kubernetes cannot change a class, so the exporters get a second class with a suffix if you change
   # value or preemptionPolicy. If you chose your own name, change it together with those settings.
   name: kernel-gossip-exporter
   # The value is higher than the default priority, so that the exporter is not evicted first on a

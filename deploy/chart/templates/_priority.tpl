@@ -1,6 +1,6 @@
-{{- /* Returns the name of the chart's PriorityClass. Kubernetes cannot change the settings of a class, so the default
-name gets other settings as a suffix. The new name also replaces Pending pods. An installed class with the right
-settings keeps its name, and a name that the user chose is never changed. */ -}}
+{{- /* Returns the name of the PriorityClass that has the configured settings. Kubernetes cannot change the settings of a
+class, so the default name gets other settings as a suffix. The new name also replaces Pending pods. An installed class
+with the right settings keeps its name, and a name that the user chose is never changed. */ -}}
 {{- define "kernel-gossip.priority-class" -}}
 {{- $p := .Values.priorityClass }}
 {{- $settings := include "kernel-gossip.priority-settings" $p }}
@@ -10,18 +10,35 @@ settings keeps its name, and a name that the user chose is never changed. */ -}}
 {{- $installed = include "kernel-gossip.priority-settings" . }}
 {{- end }}
 
-{{- if eq $installed $settings }}
-{{- $p.name }}
-{{- else if ne $p.name "kernel-gossip-exporter" }}
-{{- if $installed }}
+{{- if ne $p.name "kernel-gossip-exporter" }}
+{{- if and $installed (ne $installed $settings) }}
 {{- fail (printf "priorityClass: Kubernetes cannot change the value or the preemptionPolicy of the existing class %s; also set another priorityClass.name" $p.name) }}
 {{- end }}
 {{- $p.name }}
-{{- else if or $installed (ne $settings "1000000-never") (lookup "scheduling.k8s.io/v1" "PriorityClass" "" $suffixed) }}
+{{- else if lookup "scheduling.k8s.io/v1" "PriorityClass" "" $suffixed }}
 {{- $suffixed }}
-{{- else }}
+{{- else if eq ($installed | default "1000000-never") $settings }}
 {{- $p.name }}
+{{- else }}
+{{- $suffixed }}
 {{- end }}
+{{- end }}
+
+{{- /* Returns the chart's classes as JSON, with the settings of each. Other pods may use priorityClass.name, so that class
+exists beside a class with a suffix. If it is already installed, it keeps its settings. */ -}}
+{{- define "kernel-gossip.priority-classes" -}}
+{{- $p := .Values.priorityClass }}
+{{- $classes := dict }}
+
+{{- $installed := lookup "scheduling.k8s.io/v1" "PriorityClass" "" $p.name }}
+{{- if not $installed }}
+{{- $_ := set $classes $p.name $p }}
+{{- else if include "kernel-gossip.owns" (list . $installed) }}
+{{- $_ := set $classes $p.name $installed }}
+{{- end }}
+
+{{- $_ := set $classes (include "kernel-gossip.priority-class" .) $p }}
+{{- toJson $classes }}
 {{- end }}
 
 {{- /* Returns the immutable settings of a class, such as 1000000-never. */ -}}

@@ -3,12 +3,15 @@ package chart
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"sigs.k8s.io/yaml"
 )
+
+const defaultClass = "kernel-gossip-exporter"
 
 // change sets values of the installed release, as the chart's notes advise.
 func (c cluster) change(settings string) error {
@@ -22,26 +25,70 @@ func (c cluster) readExporters(field string) string {
 	return c.kubectl("", "get", "daemonsets", "-A", "-o", "jsonpath={.items[*]."+field+"}")
 }
 
+// checkClassesAdmitPods checks that a pod may use each of the PriorityClasses.
+func (c cluster) checkClassesAdmitPods(classes ...string) {
+	c.t.Helper()
+	for _, class := range classes {
+		c.kubectl("", "run", "foreign", "--image=app", "--dry-run=server", `--overrides={"spec":{"priorityClassName":"`+class+`"}}`)
+	}
+}
+
+// With a custom value, one release kept the default name, and the next release added a suffix.
+func TestPriorityClassKeepsItsReleasedNames(t *testing.T) {
+	t.Parallel()
+	c := start(t)
+	const (
+		custom      = "--set=priorityClass.value=7"
+		suffixed    = defaultClass + "-7-never"
+		firstSuffix = "e7185f16"
+	)
+
+	for commit, names := range map[string][]string{unprotectedRelease: {defaultClass}, firstSuffix: {defaultClass, suffixed}} {
+		c.must("install", Release, released(t, commit), "--create-namespace", withoutCRDs, custom)
+		used := c.readExporters("spec.template.spec.priorityClassName")
+		for range 2 {
+			c.must("upgrade", Release, dir, "--reset-then-reuse-values")
+
+			c.checkClassesAdmitPods(names...)
+			assert.Equal(t, used, c.readExporters("spec.template.spec.priorityClassName"), commit)
+		}
+		c.must("uninstall", Release)
+	}
+
+	c.must("install", Release, dir, withoutCRDs, custom)
+	c.checkClassesAdmitPods(defaultClass, suffixed)
+	c.must("uninstall", Release)
+
+	c.kubectl(render(t, set(t, "priorityClass.value=7"))["priority-class.yaml"], "create", "-f", "-")
+	c.checkClassesAdmitPods(defaultClass, suffixed)
+
+	// The classes now belong to someone else, so the chart must neither adopt nor delete them.
+	c.must("install", Release, dir, withoutCRDs, "--set=priorityClass.value=8")
+	c.must("uninstall", Release)
+	c.checkClassesAdmitPods(defaultClass, suffixed)
+}
+
 func TestPriorityClassCanBeChanged(t *testing.T) {
 	t.Parallel()
 	c := start(t)
-	const class = "kernel-gossip-exporter"
+	const class = defaultClass
 	c.must("install", Release, released(t, unprotectedRelease), "--create-namespace", withoutCRDs, "--set=priorityClass.value=7,operator.priorityClassName="+class)
 
-	for _, step := range []struct{ set, name, settings string }{
-		{"image.tag=v2", class, "7 Never"},
-		{"priorityClass.value=1000000", class + "-1000000-never", "1000000 Never"},
-		{"image.tag=v3", class + "-1000000-never", "1000000 Never"},
-		{"priorityClass.preemptionPolicy=PreemptLowerPriority", class + "-1000000-preemptlowerpriority", "1000000 PreemptLowerPriority"},
-		{"priorityClass.value=-1,priorityClass.preemptionPolicy=Never", class + "--1-never", "-1 Never"},
-		{"priorityClass.value=1000000", class, "1000000 Never"},
-		{"priorityClass.value=0,priorityClass.name=own,operator.priorityClassName=own", "own", "0 Never"},
+	const original = class + " 7 Never"
+	for _, step := range []struct{ set, name, settings, otherClass string }{
+		{"image.tag=v2", class, "7 Never", ""},
+		{"priorityClass.value=1000000", class + "-1000000-never", "1000000 Never", original},
+		{"image.tag=v3", class + "-1000000-never", "1000000 Never", original},
+		{"priorityClass.preemptionPolicy=PreemptLowerPriority", class + "-1000000-preemptlowerpriority", "1000000 PreemptLowerPriority", original},
+		{"priorityClass.value=-1,priorityClass.preemptionPolicy=Never", class + "--1-never", "-1 Never", original},
+		{"priorityClass.value=7", class, "7 Never", ""},
+		{"priorityClass.value=0,priorityClass.name=own,operator.priorityClassName=own", "own", "0 Never", ""},
 	} {
 		require.NoError(t, c.change(step.set))
 
-		classes := c.kubectl("", "get", "priorityclasses", "-l", "app.kubernetes.io/part-of", "-o", "jsonpath={range .items[*]}{.metadata.name} {.value} {.preemptionPolicy}{end}")
+		classes := c.kubectl("", "get", "priorityclasses", "-l", "app.kubernetes.io/part-of", "-o", "jsonpath={range .items[*]}{.metadata.name} {.value} {.preemptionPolicy} {end}")
 		used := c.kubectl("", "get", "daemonsets,deployments", "-A", "-o", "jsonpath={.items[*].spec.template.spec.priorityClassName}")
-		assert.Equal(t, step.name+" "+step.settings, classes, step.set)
+		assert.Equal(t, strings.Fields(step.otherClass+" "+step.name+" "+step.settings), strings.Fields(classes), step.set)
 		assert.Equal(t, step.name+" "+step.name, used, step.set)
 	}
 
