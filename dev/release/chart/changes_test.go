@@ -68,6 +68,13 @@ func TestPriorityClassKeepsItsReleasedNames(t *testing.T) {
 	c.checkClassesAdmitPods(defaultClass, suffixed)
 }
 
+func TestOwnPriorityClassIsNeverRecreated(t *testing.T) {
+	out := render(t, set(t, "priorityClass.name=shared,priorityClass.value=7"))["priority-class.yaml"]
+
+	assert.Len(t, objects(t, out), 1)
+	assert.NotContains(t, strings.ToLower(out), "force")
+}
+
 func TestPriorityClassCanBeChanged(t *testing.T) {
 	t.Parallel()
 	c := start(t)
