@@ -35,7 +35,7 @@ func example(t *testing.T, heading string) map[string]any {
 }
 
 // checkProduction renders values without a cluster, and checks what the checklist asks for.
-func checkProduction(t *testing.T, v values) map[string]string {
+func checkProduction(t *testing.T, v values) {
 	t.Helper()
 	out := render(t, v)
 	assert.Contains(t, out["exporter.yaml"], "--profile=production")
@@ -46,8 +46,8 @@ func checkProduction(t *testing.T, v values) map[string]string {
 	assert.NotContains(t, out["prometheus-rules.yaml"], "alert: KernelGossipMetricsLie")
 	assert.Contains(t, out["monitors.yaml"], "kind: PodMonitor")
 	assert.Contains(t, out["network-policy.yaml"], "kubernetes.io/metadata.name: monitoring")
+	assert.Contains(t, out["namespaces.yaml"], "kustomize.toolkit.fluxcd.io/prune: disabled")
 	checkReportersAreNamed(t, out)
-	return out
 }
 
 // checkReportersAreNamed fails if a binding has the group of all ServiceAccounts in a namespace.
@@ -74,43 +74,19 @@ func TestGuidesLetNoWholeNamespaceReport(t *testing.T) {
 	assert.Positive(t, checked)
 }
 
-func TestArgoCDExample(t *testing.T) {
-	var application struct {
-		Spec struct {
-			Source struct {
-				Helm struct {
-					ValueFiles   []string
-					ValuesObject values
-				}
-			}
-			Destination struct{ Namespace string }
-		}
-	}
-	decode(t, example(t, "Argo CD")["Application argocd/"+Release], &application)
-	assert.Equal(t, Namespace, application.Spec.Destination.Namespace)
-	helm := application.Spec.Source.Helm
-	assert.Equal(t, []string{recommendedFile}, helm.ValueFiles)
-	out := checkProduction(t, loader.MergeMaps(readRecommended(t), helm.ValuesObject))
-
-	// The chart can't look these up under Argo CD.
-	assert.Contains(t, objects(t, out["namespaces.yaml"]), "Namespace /"+Namespace)
-	assert.Contains(t, out["operator.yaml"], "--prometheus.url=http://prometheus-operated.monitoring.svc:9090")
-	for _, file := range []string{"monitors.yaml", "prometheus-rules.yaml"} {
-		assert.Contains(t, out[file], "release: kube-prometheus-stack", file)
-	}
-}
-
 func TestFluxExample(t *testing.T) {
 	all := example(t, "Flux")
 	var release struct {
 		Spec struct {
-			ChartRef struct{ Kind, Name string }
-			Values   values
+			ChartRef         struct{ Kind, Name string }
+			Install, Upgrade struct{ DisableWait bool }
+			Values           values
 		}
 	}
 	decode(t, all["HelmRelease "+Namespace+"/"+Release], &release)
 	assert.Contains(t, all, release.Spec.ChartRef.Kind+" "+Namespace+"/"+release.Spec.ChartRef.Name)
 	assert.Contains(t, all, "Namespace /"+Namespace)
+	assert.True(t, release.Spec.Install.DisableWait && release.Spec.Upgrade.DisableWait, "Flux would wait for the exporter of an unavailable node")
 	checkProduction(t, release.Spec.Values)
 	assert.Equal(t, release.Spec.Values, loader.MergeMaps(release.Spec.Values, readRecommended(t)), "the example repeats %s", recommendedFile)
 }

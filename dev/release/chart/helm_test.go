@@ -18,20 +18,28 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/apiserver"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program"
+	"github.com/kernel-gossip/kernel-gossip/dev/testbed/releases"
 )
 
 // helmDirectory returns the directory of the Helm CLI.
 var helmDirectory = sync.OnceValues(func() (string, error) { return program.BuildServers(context.Background(), os.Stderr, "helm") })
 
 // helm runs the Helm CLI with a temporary home directory.
-type helm struct{ home, kubeconfig string }
+type helm struct {
+	home, kubeconfig string
+	binary           string // the default is Helm 4
+}
 
 func (h helm) run(ctx context.Context, args ...string) (string, error) {
-	dir, err := helmDirectory()
-	if err != nil {
-		return "", err
+	if h.binary == "" {
+		dir, err := helmDirectory()
+		if err != nil {
+			return "", err
+		}
+		h.binary = filepath.Join(dir, "helm")
 	}
-	cmd := exec.CommandContext(ctx, filepath.Join(dir, "helm"), args...)
+
+	cmd := exec.CommandContext(ctx, h.binary, args...)
 	cmd.Env = append(os.Environ(), "KUBECONFIG="+h.kubeconfig,
 		"HELM_CACHE_HOME="+h.home, "HELM_CONFIG_HOME="+h.home, "HELM_DATA_HOME="+h.home)
 	return program.Output(cmd)
@@ -61,6 +69,15 @@ func (c cluster) kubectl(in string, args ...string) string {
 	out, err := c.Kubectl(c.t.Context(), strings.NewReader(in), args...)
 	require.NoError(c.t, err)
 	return out
+}
+
+// addCRDs creates the CRDs in the given files of a directory, and waits until they can be used.
+func (c cluster) addCRDs(directory string, files ...string) {
+	c.t.Helper()
+	for _, file := range files {
+		c.kubectl("", "create", "-f", filepath.Join(directory, file))
+	}
+	c.kubectl("", "wait", "crd", "--all", "--for=condition=Established", "--timeout=1m")
 }
 
 // must runs helm in the chart's namespace.
@@ -108,7 +125,7 @@ func TestLife(t *testing.T) {
 		return c.kubectl("", "get", crd, "-o", "jsonpath={.spec.versions[0].additionalPrinterColumns[*].name}")
 	}
 
-	notes := c.must("install", Release, released(t, "3c5cdba"), "--create-namespace")
+	notes := c.must("install", Release, released(t, releases.Oldest), "--create-namespace")
 	assert.Contains(t, notes, "kubectl get kernelwhispers -A")
 	assert.Contains(t, notes, "kubectl -n kernel-gossip-node port-forward daemonset/kernel-gossip-exporter 9955")
 	require.NotContains(t, column(), "Summary", "the first release's CRD")
@@ -194,11 +211,17 @@ spec: {signalType: cpu_throttle, podName: web-0, severity: warning, source: manu
 // released extracts the chart of a released commit, and returns its directory.
 func released(t *testing.T, commit string) string {
 	t.Helper()
+	return filepath.Join(checkOut(t, commit), "deploy", "chart")
+}
+
+// checkOut extracts the files from which a commit's chart is published, and returns their root.
+func checkOut(t *testing.T, commit string) string {
+	t.Helper()
 	to := t.TempDir()
 	archive := filepath.Join(to, "chart.tar")
-	if err := program.Run(exec.Command("git", "-C", root, "archive", "-o", archive, commit, "deploy/chart")); err != nil {
+	if err := program.Run(exec.Command("git", "-C", root, "archive", "-o", archive, commit, "deploy/chart", "packaging")); err != nil {
 		t.Skipf("the chart of an earlier release needs the full Git history (run git fetch --unshallow): %v", err)
 	}
 	require.NoError(t, program.Run(exec.Command("tar", "-xf", archive, "-C", to)))
-	return filepath.Join(to, "deploy", "chart")
+	return to
 }

@@ -19,11 +19,24 @@ const operatorModule = "github.com/prometheus-operator/prometheus-operator@v0.93
 // operatorCRDs returns the directory with the CRDs of operatorModule.
 func operatorCRDs(t *testing.T) string {
 	t.Helper()
+	return filepath.Join(downloadModule(t, operatorModule), "example", "prometheus-operator-crd")
+}
+
+// downloadModule returns the directory of a Go module.
+func downloadModule(t *testing.T, pathAndVersion string) string {
+	t.Helper()
 	var module struct{ Dir string }
-	out, err := exec.CommandContext(t.Context(), "go", "mod", "download", "-json", operatorModule).Output()
+	out, err := exec.CommandContext(t.Context(), "go", "mod", "download", "-json", pathAndVersion).Output()
 	require.NoError(t, err)
 	require.NoError(t, json.Unmarshal(out, &module))
-	return filepath.Join(module.Dir, "example", "prometheus-operator-crd")
+	return module.Dir
+}
+
+// addMonitoringCRDs adds the Prometheus operator's kinds that the chart creates.
+func (c cluster) addMonitoringCRDs() {
+	c.t.Helper()
+	const prefix = "monitoring.coreos.com_"
+	c.addCRDs(operatorCRDs(c.t), prefix+"podmonitors.yaml", prefix+"servicemonitors.yaml", prefix+"prometheusrules.yaml")
 }
 
 // kubePrometheusStack is the Prometheus object that kube-prometheus-stack creates. It assumes the

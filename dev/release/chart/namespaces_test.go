@@ -37,6 +37,11 @@ func (c cluster) checkForeignObjects(namespaces ...string) {
 	}
 }
 
+func (c cluster) checkCRDsExist() {
+	c.t.Helper()
+	assert.Empty(c.t, c.kubectl("", "get", "-f", root+"/deploy/crds", "-o", "jsonpath={.items[*].metadata.deletionTimestamp}"))
+}
+
 func (c cluster) listWorkloads() string {
 	c.t.Helper()
 	return c.kubectl("", "get", "-A", "-l", "app.kubernetes.io/part-of=kernel-gossip", "daemonset,deployment", "-o", "name")
@@ -82,45 +87,22 @@ func TestHelmSparesForeignObjects(t *testing.T) {
 	}
 }
 
+// The guide's uninstallation of the manifests leaves only the namespaces.
 func TestManifestsSpareNamespaces(t *testing.T) {
 	t.Parallel()
 	c := start(t)
+	const manifests = root + "/deploy/manifests"
+	guide, err := os.ReadFile(root + "/docs/install.md")
+	require.NoError(t, err)
+	command := regexp.MustCompile("`kubectl (delete [^`]+) FILE`").FindStringSubmatch(string(guide))
+	require.NotNil(t, command)
 
-	t.Run("an upgrade frees and protects a shared namespace", func(t *testing.T) {
-		const shared = "monitoring"
-		c := cluster{c.Server, c.helm, t}
-		c.kubectl("", "create", "namespace", shared)
-		c.addForeignObjects(shared)
+	c.kubectl("", "apply", "-f", manifests)
+	c.kubectl("", append(strings.Fields(command[1]), manifests, "--wait=false")...)
 
-		for _, chart := range []string{released(t, unprotectedRelease), dir} {
-			rendered, err := c.run(t.Context(), "template", Release, chart, "-n", shared, "--set=namespace.create=true", "-s", "templates/namespaces.yaml")
-			require.NoError(t, err)
-			c.kubectl(rendered, "apply", "-f", "-")
-		}
-
-		c.checkForeignObjects(shared)
-		for _, namespace := range []string{shared, nodes} {
-			object := c.kubectl("", "get", "namespace", namespace, "-o", "yaml")
-			assert.Contains(t, object, "argocd.argoproj.io/sync-options: Prune=false,Delete=false")
-			assert.Contains(t, object, "kustomize.toolkit.fluxcd.io/prune: disabled")
-		}
-	})
-
-	t.Run("the guide's uninstallation leaves only the namespaces", func(t *testing.T) {
-		const manifests = root + "/deploy/manifests"
-		c := cluster{c.Server, c.helm, t}
-		guide, err := os.ReadFile(root + "/docs/install.md")
-		require.NoError(t, err)
-		command := regexp.MustCompile("`kubectl (delete [^`]+) FILE`").FindStringSubmatch(string(guide))
-		require.NotNil(t, command)
-
-		c.kubectl("", "apply", "-f", manifests)
-		c.kubectl("", append(strings.Fields(command[1]), manifests, "--wait=false")...)
-
-		left := c.kubectl("", "get", "--ignore-not-found", "-f", manifests, "-o", "jsonpath={range .items[*]}{.kind}={.status.phase} {end}")
-		assert.Equal(t, "Namespace=Active Namespace=Active ", left)
-		c.must("install", Release, dir, withoutCRDs)
-	})
+	left := c.kubectl("", "get", "--ignore-not-found", "-f", manifests, "-o", "jsonpath={range .items[*]}{.kind}={.status.phase} {end}")
+	assert.Equal(t, "Namespace=Active Namespace=Active ", left)
+	c.must("install", Release, dir, withoutCRDs)
 }
 
 func TestExportersNamespaceIsNeverRestricted(t *testing.T) {

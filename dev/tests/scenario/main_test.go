@@ -102,7 +102,7 @@ func isolate() (err error) {
 	}
 	say("building the product and the workload")
 	prepared.Releases = map[string]string{}
-	for _, commit := range releases {
+	for _, commit := range upgradedReleases {
 		if selected(upgradeFrom(commit)) {
 			if prepared.Releases[commit], err = program.BuildServers(ctx, os.Stderr, "release", commit); err != nil {
 				say("%v", err) // Only the upgrade scenario for this release fails.

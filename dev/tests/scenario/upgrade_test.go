@@ -15,16 +15,16 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/kernel-gossip/kernel-gossip/dev/testbed/releases"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
-// releases are the commits of the oldest and the latest release.
-var releases = []string{"3c5cdba", "5b761a8b"}
+var upgradedReleases = []string{releases.Oldest, releases.Latest}
 
 func upgradeFrom(commit string) string { return "an upgrade from " + commit + " loses no event" }
 
 func upgrades() (all []scenario) {
-	for _, commit := range releases {
+	for _, commit := range upgradedReleases {
 		all = append(all, scenario{upgradeFrom(commit), func(t *testing.T, e *env) { testUpgrade(t, e, commit) }})
 	}
 	return all
