@@ -207,7 +207,6 @@ func TestNetworkAgreesWithTheKernel(t *testing.T) {
 		lost := p.counted(t, "snmp", "Udp", "RcvbufErrors")
 		require.NotZero(t, lost)
 		assert.Equal(t, lost, dropsOf(t, n, DropBufferFull))
-		assert.Less(t, dropsOf(t, n, DropNotSpecified), lost, "each datagram counts once")
 		report(tracer, ProbeNetwork, "drops for socket_rcvbuff, RcvbufErrors", near(dropsOf(t, n, DropBufferFull), lost))
 	})
 

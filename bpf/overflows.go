@@ -10,14 +10,15 @@ import (
 )
 
 const (
-	sliceBits = 23 // SLICE_BITS in headers/overflows.h
+	sliceBits = 23     // SLICE_BITS in headers/overflows.h
+	dropsMask = 0xffff // DROPS_MASK
 	// keepOverflowsFor is how long a cgroup keeps its entry in the small map after its last drop.
 	keepOverflowsFor = 10 * time.Second
 )
 
 // Overflow is a slice of about 8 ms in which a full receive buffer dropped datagrams.
 type Overflow struct {
-	At    time.Duration // the first drop, on the clock of trace.Period
+	At    time.Duration // the first drop, on the clock of trace.Period; up to 66 µs early
 	Drops uint64        // stops growing at about 1,000
 }
 
@@ -56,10 +57,10 @@ func (r *overflowReader) read(coll *ebpf.Collection, now time.Duration) (map[uin
 	err := readMap(coll, networkMapOverflows, func(id uint64, rings []networkOverflowRing) {
 		var latest time.Duration
 		for _, slice := range &rings[0].Slices {
-			at := time.Duration(slice.At)
+			at := time.Duration(slice &^ dropsMask)
 			latest = max(latest, at)
-			if slice.Drops > 0 && from <= at && at < until {
-				all[id] = append(all[id], Overflow{At: at, Drops: slice.Drops})
+			if slice != 0 && from <= at && at < until {
+				all[id] = append(all[id], Overflow{At: at, Drops: slice & dropsMask})
 			}
 		}
 		if now-latest > keepOverflowsFor {

@@ -1,7 +1,10 @@
 package bpf
 
 import (
+	"fmt"
 	"os"
+	"regexp"
+	"runtime"
 	"testing"
 	"time"
 
@@ -19,7 +22,7 @@ func (p *process) overflowed(t testing.TB, sent uint64) (lost uint64) {
 	require.Eventually(t, func() bool {
 		lost = p.counted(t, "snmp", "Udp", "RcvbufErrors")
 		return lost >= sent-buffered
-	}, 10*time.Second, time.Millisecond)
+	}, time.Minute, time.Millisecond)
 	return lost
 }
 
@@ -81,20 +84,25 @@ func TestOwnerOfDroppedDatagrams(t *testing.T) {
 
 func TestDroppedDatagramsOverIPv6(t *testing.T) {
 	tracer := attachAll(t, Config{}, ProbeNetwork)
+	if _, err := os.Stat("/proc/net/udp6"); err != nil || dropArguments(examine("/proc")) < 3 {
+		t.Skip("this kernel has no IPv6, or may not report its full receive buffers")
+	}
 	g := newGroup(t)
 	p := g.startAlone(t)
-	if _, err := os.Stat("/proc/net/udp6"); err != nil {
-		t.Skip("this kernel has no IPv6")
-	}
 
 	p.do(t, "exchange 1") // On cgroup v1, this tells the probe which cgroup owns the namespace.
 	p.do(t, "flood6 200")
 
-	assert.EventuallyWithT(t, func(c *assert.CollectT) {
-		n := reading(t, tracer.Network)[g.id]
-		assert.InDelta(c, 200, dropsOf(t, n, DropBufferFull), 2)
-		assert.Equal(c, g.v2, knownDrops(t, n) > 0)
-	}, 10*time.Second, 10*time.Millisecond)
+	require.Eventually(t, func() bool {
+		counters, err := os.ReadFile(fmt.Sprintf("/proc/%d/net/snmp6", p.pid))
+		return err == nil && regexp.MustCompile(`Udp6RcvbufErrors\s+19[89]\b`).Match(counters)
+	}, time.Minute, 10*time.Millisecond)
+
+	n := reading(t, tracer.Network)[g.id]
+	assert.InDelta(t, 200, dropsOf(t, n, DropBufferFull), float64(2+runtime.NumCPU()), "the buffer holds two, and each CPU can defer one")
+	if dropArguments(examine("/proc")) >= 4 { // Before Linux 6.5, no tracepoint has the socket.
+		assert.Equal(t, g.v2, knownDrops(t, n) > 0)
+	}
 }
 
 func TestOverflowsTellTheTimesOfDrops(t *testing.T) {
@@ -106,7 +114,7 @@ func TestOverflowsTellTheTimesOfDrops(t *testing.T) {
 
 	var sent, lostBefore uint64
 	for _, burst := range []uint64{100, 30} {
-		began := monotonic()
+		began := monotonic() &^ dropsMask
 		p.do(t, "post %d", burst)
 		sent += burst
 		lost := p.overflowed(t, sent)

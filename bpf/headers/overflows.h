@@ -14,13 +14,11 @@
 /* A slice with this many drops is only read, so that the CPUs do not contend for it in a flood. */
 #define FULL_SLICE 1000
 
-struct slice {
-	u64 at; /* CLOCK_MONOTONIC at the first drop */
-	u64 drops;
-};
+/* A slice holds CLOCK_MONOTONIC at its first drop, but the lowest bits count its drops. */
+#define DROPS_MASK 0xffffULL /* must equal dropsMask in overflows.go */
 
 struct overflow_ring {
-	struct slice slices[SLICES];
+	u64 slices[SLICES];
 };
 
 const struct overflow_ring no_overflows = {};
@@ -40,16 +38,14 @@ static __always_inline void note_overflow(u64 id)
 {
 	struct overflow_ring *ring = entry(overflows, id, &no_overflows);
 	u64 now = bpf_ktime_get_ns();
-	struct slice *slice;
+	u64 *slice;
 
 	if (!ring)
 		return;
 
 	slice = &ring->slices[(now >> SLICE_BITS) % SLICES];
-	if (slice->at >> SLICE_BITS != now >> SLICE_BITS) {
-		slice->drops = 1;
-		slice->at = now;
-	} else if (slice->drops < FULL_SLICE) {
-		add(&slice->drops, 1);
-	}
+	if (*slice >> SLICE_BITS != now >> SLICE_BITS)
+		*slice = (now & ~DROPS_MASK) + 1;
+	else if ((*slice & DROPS_MASK) < FULL_SLICE)
+		add(slice, 1);
 }
