@@ -17,7 +17,7 @@ func newNetwork(m *families) update {
 	resets := m.perContainer(counter, "network_tcp_resets_total",
 		"TCP resets of the container's sockets (BPF). kind=received counts resets received on a connection, kind=sent counts resets that the container sent, and kind=refused counts its connection attempts that were refused, unless the server listens on the other address of localhost. Absent until the first reset.", "kind")
 	drops := m.perContainer(counter, "network_drops_total",
-		"Packets of the container that the kernel dropped, by the kernel's reason (BPF, kfree_skb; enum skb_drop_reason). Kernels before 5.17 report only not_specified, which is not always a loss. The reason other does not count as a loss either. Each reason is absent until its first drop.", "reason")
+		"Packets of the container that the kernel dropped, by the kernel's reason (BPF, kfree_skb; enum skb_drop_reason). Kernels before 5.17 report not_specified, which is not always a loss, unless a UDP socket rejects the packet. The reason other does not count as a loss either. Each reason is absent until its first drop.", "reason")
 	nodeEvents := m.perNode(counter, "node_network_events_total",
 		"Network events that can't be attributed to a container (BPF). Either the event's socket is in the root cgroup, or the event has no socket and several cgroups share its network namespace.", "event")
 	nodeDrops := m.perNode(counter, "node_network_drops_total",

@@ -18,7 +18,7 @@ func newThrottle(m *families) update {
 	saturated := m.perContainer(gauge, "cpu_saturated",
 		"1 while the container keeps using its whole CPU quota, so that a backlog may grow, and 0 otherwise (BPF). A single burst does not count. Present for up to an hour after throttling, except for batch work and during the container's start.")
 	dropped := m.perContainer(gauge, "cpu_throttle_dropped_datagrams_per_second",
-		"Datagrams per second that a full receive buffer dropped while the container was throttled, in up to five minutes at the current limit (BPF; needs the collector network and Linux 5.18). Present only while that loss is harmful, so not after a single burst, or if the container is hardly throttled.")
+		"Datagrams per second that a full receive buffer dropped in up to five minutes at the current limit (BPF; needs the collector network). Present only while that loss is harmful and throttling explains most of it, so not after a single burst, or if the container is hardly throttled.")
 	explained := m.perContainer(gauge, "cpu_throttling_explained",
 		"1 if measured requests or exec probes explain the container's latest throttling (BPF). Present for up to an hour after such throttling, but not while requests are harmed or work keeps queuing.")
 

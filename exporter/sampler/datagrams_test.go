@@ -1,93 +1,273 @@
 package sampler
 
 import (
-	"math"
+	"cmp"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/kernel-gossip/kernel-gossip/bpf"
+	"github.com/kernel-gossip/kernel-gossip/bpf/trace"
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
 )
 
-// pulse is an amount that recurs after some seconds.
-type pulse struct{ amount, every, offset uint64 }
+// receiver models a UDP socket, its reader and their CPU limit, in steps of 100 µs. Times begin at 0.
+type receiver struct {
+	// arriving returns the datagrams per second at a time.
+	arriving func(at time.Duration) float64
+	cost     time.Duration // CPU time for each datagram
+	// After each batch, the reader waits for its backend.
+	batch   int
+	backend time.Duration
+	// hasJob reports whether another thread wants the CPU.
+	hasJob func(at time.Duration) bool
+	// inCgroup has the socket, and limitedBy has the quota. Both default to the container.
+	inCgroup, limitedBy uint64
 
-func (p pulse) at(second uint64) uint64 {
-	if second%max(p.every, 1) == p.offset {
-		return p.amount
-	}
-	return 0
+	now, work, blockedUntil time.Duration
+	inFlight                float64
+	queued, unreleased      int
+	read, dropped           int
 }
 
-// receiver runs in all ten periods of each second.
-type receiver struct{ throttled, dropped, alsoDropped, filtered pulse }
+const (
+	modelStep      = 100 * time.Microsecond
+	modelPeriod    = 100 * time.Millisecond
+	bufferCapacity = 256
+)
 
-// receive returns the last and the highest harmful rate.
-func (s sampling) receive(t *testing.T, duration uint64, r receiver) (last, highest float64) {
+func steady(perSecond float64) func(time.Duration) float64 {
+	return func(time.Duration) float64 { return perSecond }
+}
+
+func bursts(count float64, length, every time.Duration) func(time.Duration) float64 {
+	return func(at time.Duration) float64 {
+		if at%every < length {
+			return count / length.Seconds()
+		}
+		return 0
+	}
+}
+
+// deliver returns the datagrams that find the buffer full in one step.
+func (r *receiver) deliver() (dropped int) {
+	for r.inFlight += r.arriving(r.now) * modelStep.Seconds(); r.inFlight >= 1; r.inFlight-- {
+		if r.queued+r.unreleased < bufferCapacity {
+			r.queued++
+		} else {
+			dropped++
+		}
+	}
+	r.dropped += dropped
+	return dropped
+}
+
+func (r *receiver) isReady() bool { return r.queued > 0 && r.now >= r.blockedUntil }
+
+// runReader uses one step of CPU time. Like the kernel, it frees the buffer in quarters.
+func (r *receiver) runReader() {
+	for r.work += modelStep; r.work >= r.cost && r.isReady(); r.work -= r.cost {
+		r.queued--
+		r.unreleased++
+		r.read++
+		if r.queued == 0 || r.unreleased == bufferCapacity/4 {
+			r.unreleased = 0
+		}
+		if r.batch > 0 && r.read%r.batch == 0 {
+			r.blockedUntil = r.now + r.backend
+		}
+	}
+}
+
+func (r *receiver) passPeriod(quota time.Duration) (p trace.Period, overflows []bpf.Overflow) {
+	p = trace.Period{Start: r.now, Length: modelPeriod, Quota: quota}
+	for end := r.now + modelPeriod; r.now < end; r.now += modelStep {
+		if dropped := uint64(r.deliver()); dropped > 0 {
+			if n := len(overflows); n == 0 || overflows[n-1].At>>23 != r.now>>23 {
+				overflows = append(overflows, bpf.Overflow{At: r.now})
+			}
+			overflows[len(overflows)-1].Drops += dropped
+		}
+
+		wantsCPU := r.isReady() || r.hasJob != nil && r.hasJob(r.now)
+		switch {
+		case !wantsCPU, p.Throttled:
+		case p.Used >= quota:
+			p.Throttled = true
+			p.ThrottledFor = end - r.now
+		default:
+			p.Used += modelStep
+			if r.isReady() {
+				r.runReader()
+			}
+		}
+	}
+	return p, overflows
+}
+
+// overflowingMachine also reports the times of drops.
+type overflowingMachine struct {
+	*machine
+	overflows map[uint64][]bpf.Overflow
+}
+
+func (m *overflowingMachine) Overflows() (map[uint64][]bpf.Overflow, error) { return m.overflows, nil }
+
+func (m *machine) drop(id uint64, reason string, count, guessed uint64) {
 	reasons := bpf.DropReasons()
-	for second := range duration {
-		n := s.m.network[serverID]
-		n.Drops[slices.Index(reasons[:], "socket_rcvbuff")] += r.dropped.at(second) + r.alsoDropped.at(second)
-		n.Drops[slices.Index(reasons[:], "netfilter_drop")] += r.filtered.at(second)
-		s.m.network = map[uint64]bpf.Network{serverID: n}
-		s.m.run(serverID, 0.1, 10, r.throttled.at(second))
+	i := slices.Index(reasons[:], reason)
+	if m.network == nil {
+		m.network = map[uint64]bpf.Network{}
+	}
 
-		last = find(t, s.next(), "web").DroppedDatagramsPerSecond
-		highest = max(highest, last)
+	n := m.network[id]
+	n.Drops[i] += count
+	n.GuessedDrops[i] += guessed
+	m.network[id] = n
+}
+
+// receive returns the container after some seconds, and the highest harmful rate. Periods arrive one sample late.
+func (s sampling) receive(t *testing.T, seconds int, r *receiver) (last Container, highest float64) {
+	node := &overflowingMachine{machine: s.m}
+	s.Tracer = node
+	socket := cmp.Or(r.inCgroup, serverID)
+	limited := cmp.Or(r.limitedBy, serverID)
+
+	var late []trace.Period
+	for range seconds {
+		s.m.periods = map[uint64][]trace.Period{}
+		if late != nil {
+			s.m.periods[limited] = late
+		}
+		late = nil
+		node.overflows = map[uint64][]bpf.Overflow{}
+
+		before := r.dropped
+		for range 10 {
+			p, overflows := r.passPeriod(s.m.limit[serverID].Quota)
+			late = append(late, p)
+			node.overflows[socket] = append(node.overflows[socket], overflows...)
+			s.m.run(serverID, p.Used.Seconds(), 1, min(uint64(p.ThrottledFor), 1))
+		}
+		s.m.drop(socket, bpf.DropBufferFull, uint64(r.dropped-before), 0)
+
+		last = find(t, s.next(), "web")
+		highest = max(highest, last.DroppedDatagramsPerSecond)
 	}
 	return last, highest
 }
 
+const (
+	receiverPodID    = 100
+	receiverNestedID = 101
+)
+
+func startReceiver(millicores time.Duration) sampling {
+	s := startServer("Deployment", time.Hour, 0)
+	s.m.inPod(receiverPodID, "uid-1", "")
+	s.m.owners[receiverNestedID] = serverID
+	s.resize(millicores)
+	s.after(int(idleEvery))
+	return s
+}
+
+func (s sampling) resize(millicores time.Duration) {
+	s.m.limit[serverID] = cgroup.CPULimit{Quota: millicores * modelPeriod / 1000, Period: modelPeriod}
+}
+
 func TestDroppedDatagrams(t *testing.T) {
-	often := pulse{amount: 4}
-	oneBurst := pulse{amount: 50000, every: math.MaxInt, offset: 20}
+	const µs, ms = time.Microsecond, time.Millisecond
+	oneBurst := func(at time.Duration) float64 { return 100 + bursts(50000, time.Second, time.Hour)(at) }
+	job := func(at time.Duration) bool { return at%(10*time.Second) < 2*time.Second }
 
 	for name, c := range map[string]struct {
+		millicores time.Duration
 		receiver
-		want float64
+		loses, blamed bool
 	}{
-		"every burst overflows":              {receiver{throttled: pulse{2, 2, 0}, dropped: pulse{300, 2, 0}}, 150},
-		"the period ends after the sample":   {receiver{throttled: pulse{4, 5, 1}, dropped: pulse{500, 5, 0}}, 100},
-		"a burst every minute":               {receiver{throttled: often, dropped: pulse{6000, 60, 5}}, 100},
-		"nothing is lost":                    {receiver{throttled: often}, 0},
-		"little is lost":                     {receiver{throttled: often, dropped: pulse{amount: 8}}, 0},
-		"one burst":                          {receiver{throttled: often, dropped: oneBurst}, 0},
-		"one burst beside a few drops":       {receiver{throttled: often, dropped: oneBurst, alsoDropped: pulse{amount: 1}}, 0},
-		"a filter drops the packets":         {receiver{throttled: often, filtered: pulse{amount: 500}}, 0},
-		"a slow reader":                      {receiver{dropped: pulse{amount: 500}}, 0},
-		"a slow reader with a throttled job": {receiver{throttled: pulse{10, 10, 0}, dropped: pulse{amount: 500}}, 0},
-		"hardly throttled":                   {receiver{throttled: pulse{1, 5, 0}, dropped: pulse{500, 5, 0}}, 0},
+		"a steady stream":                        {10, receiver{arriving: steady(330), cost: 50 * µs}, true, true},
+		"every burst overflows":                  {20, receiver{arriving: bursts(600, 150*ms, 2150*ms), cost: 100 * µs}, true, true},
+		"a burst every minute":                   {20, receiver{arriving: bursts(6000, 5*time.Second, time.Minute), cost: 200 * µs}, true, true},
+		"most drops follow the throttled time":   {600, receiver{arriving: steady(6400), cost: 100 * µs}, true, true},
+		"the socket is in a nested cgroup":       {10, receiver{arriving: steady(330), cost: 50 * µs, inCgroup: receiverNestedID}, true, true},
+		"crun's nested cgroup is throttled":      {10, receiver{arriving: steady(330), cost: 50 * µs, inCgroup: receiverNestedID, limitedBy: receiverNestedID}, true, true},
+		"the pod's quota throttles":              {10, receiver{arriving: steady(330), cost: 50 * µs, limitedBy: receiverPodID}, true, true},
+		"a relay waits for a fast backend":       {10, receiver{arriving: steady(330), cost: 50 * µs, batch: 200, backend: 50 * ms}, true, true},
+		"a relay waits for a slow backend":       {20, receiver{arriving: bursts(100, ms, 300*ms), cost: 50 * µs, batch: 200, backend: time.Second}, true, false},
+		"a steady stream to that relay":          {20, receiver{arriving: steady(330), cost: 50 * µs, batch: 200, backend: time.Second}, true, false},
+		"a collector reads once a second":        {50, receiver{arriving: steady(700), cost: 50 * µs, batch: 256, backend: time.Second}, true, false},
+		"a slow reader":                          {200, receiver{arriving: steady(600), cost: 50 * µs, batch: 1, backend: 10 * ms}, true, false},
+		"a slow reader with a throttled job":     {200, receiver{arriving: steady(600), cost: 50 * µs, batch: 1, backend: 10 * ms, hasJob: job}, true, false},
+		"one burst":                              {20, receiver{arriving: oneBurst, cost: 100 * µs}, true, false},
+		"little is lost":                         {10, receiver{arriving: steady(206), cost: 50 * µs}, true, false},
+		"the buffer bridges the throttled times": {20, receiver{arriving: bursts(200, ms, 2*time.Second), cost: 100 * µs}, false, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			last, highest := startServer("Deployment", time.Hour, 0).receive(t, 400, c.receiver)
-			assert.InDelta(t, c.want, last, c.want/20)
-			assert.Equal(t, c.want > 0, highest > 0)
+			const seconds = 300
+			last, highest := startReceiver(c.millicores).receive(t, seconds, &c.receiver)
+
+			require.Equal(t, c.loses, c.dropped > 0)
+			assert.Equal(t, c.blamed, highest > 0)
+			if c.blamed {
+				assert.InEpsilon(t, float64(c.dropped)/seconds, last.DroppedDatagramsPerSecond, 0.05, "the whole rate")
+			}
 		})
 	}
 }
 
+func overloaded() *receiver { return &receiver{arriving: steady(400), cost: 100 * time.Microsecond} }
+
+func TestDropsWithoutThrottledIntervalsAreNotBlamed(t *testing.T) {
+	s := startReceiver(20)
+	s.m.detached = map[bpf.Probe]bool{bpf.ProbeDemand: true}
+
+	last, highest := s.receive(t, 90, overloaded())
+	assert.Zero(t, highest)
+	assert.Positive(t, last.Network.DroppedDatagrams())
+}
+
 func TestDroppedDatagramsEnd(t *testing.T) {
-	overloaded := receiver{throttled: pulse{amount: 4}, dropped: pulse{amount: 100}}
-	s := startServer("Deployment", time.Hour, 0)
+	s := startReceiver(20)
+	r := overloaded()
+	s.receive(t, 60, r)
 
-	s.receive(t, 60, overloaded)
-	last, highest := s.receive(t, 300, receiver{throttled: overloaded.throttled})
+	r.arriving = bursts(200, time.Millisecond, 2*time.Second)
+	last, highest := s.receive(t, 300, r)
 	assert.Positive(t, highest)
-	assert.Zero(t, last, "five minutes after the peak")
+	assert.Zero(t, last.DroppedDatagramsPerSecond, "five minutes after the peak")
+}
 
-	last, _ = s.receive(t, 60, overloaded)
-	assert.Positive(t, last)
+func TestLossAfterAResize(t *testing.T) {
+	for name, c := range map[string]struct {
+		receiver *receiver
+		want     float64
+	}{
+		"the loss ends":            {overloaded(), 0},
+		"bursts exceed the buffer": {&receiver{arriving: bursts(456, modelStep, time.Second), cost: 150 * time.Microsecond}, 200},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := startReceiver(20)
+			last, _ := s.receive(t, 90, c.receiver)
+			require.Positive(t, last.DroppedDatagramsPerSecond)
 
-	s.m.limit[serverID] = cgroup.CPULimit{Quota: time.Second, Period: 100 * time.Millisecond}
-	last, _ = s.receive(t, 10, receiver{})
-	assert.Zero(t, last, "after a resize")
+			s.resize(1100)
+			last, _ = s.receive(t, 10, c.receiver)
+			assert.Zero(t, last.DroppedDatagramsPerSecond)
+			assert.Nil(t, last.LostDatagramsPerSecond, "too little was measured")
+
+			last, highest := s.receive(t, 60, c.receiver)
+			assert.Zero(t, highest)
+			require.NotNil(t, last.LostDatagramsPerSecond)
+			assert.InDelta(t, c.want, *last.LostDatagramsPerSecond, c.want/20)
+		})
+	}
 }
 
 func TestAPodLevelLimitGetsItsContainersDrops(t *testing.T) {
-	inherits := &state{out: Container{Inherits: true, DroppedDatagramsPerSecond: 40}}
+	inherits := &state{out: Container{Inherits: true, DroppedDatagramsPerSecond: 40, LostDatagramsPerSecond: new(40.0)}}
 	hasOwnLimit := &state{out: Container{DroppedDatagramsPerSecond: 70}}
 	pod := state{out: Container{PodLevel: true}}
 	pod.members = []*state{inherits, hasOwnLimit}
@@ -95,6 +275,7 @@ func TestAPodLevelLimitGetsItsContainersDrops(t *testing.T) {
 	pod.adoptDroppedDatagrams()
 
 	assert.Equal(t, 40.0, pod.out.DroppedDatagramsPerSecond)
+	assert.Equal(t, new(40.0), pod.out.LostDatagramsPerSecond)
 	assert.Zero(t, inherits.out.DroppedDatagramsPerSecond)
 	assert.Equal(t, 70.0, hasOwnLimit.out.DroppedDatagramsPerSecond)
 }

@@ -1,6 +1,8 @@
 package sampler
 
 import (
+	"slices"
+
 	"github.com/kernel-gossip/kernel-gossip/bpf"
 )
 
@@ -53,11 +55,15 @@ func (s *Sampler) readOverflows() {
 }
 
 func (s *Sampler) joinNetwork(st *state) {
-	if n := fromCounters[bpf.Network](s.totalOf(s.network, st.out.Group.ID)); n != nil {
-		st.out.Network = reuseIfEqual(st.out.Network, Network{*n, s.node.HasOverflows})
-	} else {
+	total := fromCounters[bpf.Network](s.totalOf(s.network, st.out.Group.ID))
+	if total == nil {
 		st.out.Network = nil
+		return
 	}
+
+	n := Network{*total, s.node.HasOverflows}
+	s.rejectGuesses(st, &n.Network)
+	st.out.Network = reuseIfEqual(st.out.Network, n)
 }
 
 // Since returns the growth of the counters since an earlier reading. It returns false if a counter has
@@ -95,6 +101,12 @@ func (n *Network) LossesByReason() map[string]uint64 {
 	}
 
 	return losses
+}
+
+// DroppedDatagrams returns the number of datagrams that a full receive buffer has dropped.
+func (n *Network) DroppedDatagrams() uint64 {
+	reasons := bpf.DropReasons()
+	return n.Drops[slices.Index(reasons[:], bpf.DropBufferFull)]
 }
 
 // Losses returns the number of drops that count as packet loss.
