@@ -151,8 +151,8 @@ type CPU struct {
 	QueueSeconds *float64 `json:"queue_seconds,omitempty" max:"604800"`
 	// Saturated reports that the container keeps using its whole quota, so that a backlog may grow.
 	Saturated bool `json:"saturated,omitempty"`
-	// DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams while the
-	// container is throttled. It is present only if that loss is harmful.
+	// DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams. It is present
+	// only if that loss is harmful, and throttling explains most of it.
 	DroppedDatagramsPerSecond float64 `json:"dropped_datagrams_per_second,omitempty" max:"1000000000"`
 
 	CPULimit *float64 `json:"cpu_limit,omitempty" above:"0" max:"8192"` // cores
@@ -267,6 +267,9 @@ type LimitCheck struct {
 	Predicted *float64 `json:"predicted_ratio,omitempty" max:"1"`
 	Low       *float64 `json:"low,omitempty" max:"1"`
 	High      *float64 `json:"high,omitempty" max:"1"`
+	// LostDatagramsPerSecond is the rate at which a full receive buffer drops datagrams at the new limit, whatever
+	// the cause. It is nil if it is unknown.
+	LostDatagramsPerSecond *float64 `json:"lost_datagrams_per_second,omitempty" max:"1000000000"`
 }
 
 // MemoryPressure reports a container that stalls on memory or was OOM-killed. This event and the

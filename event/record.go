@@ -159,6 +159,10 @@ type RecordedStep struct {
 	AcceptQueueOverflows *uint64 `json:"accept_queue_overflows,omitempty"`
 	ConnectionsRefused   *uint64 `json:"connections_refused,omitempty"`
 	Drops                *uint64 `json:"drops,omitempty"`
+	// DroppedDatagrams is the part of Drops that a full receive buffer caused. Earlier exporters omit it.
+	DroppedDatagrams *uint64 `json:"dropped_datagrams,omitempty"`
+	// MayMissDatagrams reports that the node has dropped datagrams of an unknown owner, which may be this container.
+	MayMissDatagrams bool `json:"may_miss_datagrams,omitempty"`
 
 	// Requests is nil if the container is not a server, or if its requests were not traced.
 	Requests *RecordedRequests `json:"requests,omitempty"`

@@ -130,8 +130,8 @@ spec:
                         type: number
                       droppedDatagramsPerSecond:
                         description: |-
-                          DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams while the
-                          container is throttled. It is present only if that loss is harmful.
+                          DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams. It is present
+                          only if that loss is harmful, and throttling explains most of it.
                         minimum: 0
                         type: number
                       lastSeen:
@@ -238,8 +238,8 @@ spec:
                     x-kubernetes-list-type: atomic
                   droppedDatagramsPerSecond:
                     description: |-
-                      DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams while the
-                      container is throttled. It is present only if that loss is harmful.
+                      DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams. It is present
+                      only if that loss is harmful, and throttling explains most of it.
                     minimum: 0
                     type: number
                   earlierCPUUsageCores:
@@ -359,8 +359,8 @@ spec:
                         type: number
                       droppedDatagramsPerSecond:
                         description: |-
-                          DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams while the
-                          container is throttled. It is present only if that loss is harmful.
+                          DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams. It is present
+                          only if that loss is harmful, and throttling explains most of it.
                         minimum: 0
                         type: number
                       lastSeen:
@@ -675,8 +675,13 @@ spec:
                           type: number
                         droppedDatagramsPerSecond:
                           description: |-
-                            DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams while the
-                            container is throttled. It is present only if that loss is harmful.
+                            DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams. It is present
+                            only if that loss is harmful, and throttling explains most of it.
+                          minimum: 0
+                          type: number
+                        lostDatagramsPerSecond:
+                          description: LostDatagramsPerSecond is that rate whatever
+                            its cause. It is measured only after a change of the limit.
                           minimum: 0
                           type: number
                         queueSeconds:
@@ -735,8 +740,13 @@ spec:
                           type: number
                         droppedDatagramsPerSecond:
                           description: |-
-                            DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams while the
-                            container is throttled. It is present only if that loss is harmful.
+                            DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams. It is present
+                            only if that loss is harmful, and throttling explains most of it.
+                          minimum: 0
+                          type: number
+                        lostDatagramsPerSecond:
+                          description: LostDatagramsPerSecond is that rate whatever
+                            its cause. It is measured only after a change of the limit.
                           minimum: 0
                           type: number
                         queueSeconds:
@@ -970,8 +980,8 @@ spec:
                     type: number
                   droppedDatagramsPerSecond:
                     description: |-
-                      DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams while the
-                      container is throttled. It is present only if that loss is harmful.
+                      DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams. It is present
+                      only if that loss is harmful, and throttling explains most of it.
                     minimum: 0
                     type: number
                   impact:
@@ -991,8 +1001,8 @@ spec:
                         type: number
                       droppedDatagramsPerSecond:
                         description: |-
-                          DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams while the
-                          container is throttled. It is present only if that loss is harmful.
+                          DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams. It is present
+                          only if that loss is harmful, and throttling explains most of it.
                         minimum: 0
                         type: number
                       lastSeen:
@@ -1046,6 +1056,11 @@ spec:
                   limitCores:
                     description: LimitCores is the CPU limit in cores.
                     maximum: 8192
+                    minimum: 0
+                    type: number
+                  lostDatagramsPerSecond:
+                    description: LostDatagramsPerSecond is that rate whatever its
+                      cause. It is measured only after a change of the limit.
                     minimum: 0
                     type: number
                   neededCPULimitCores:
@@ -1135,8 +1150,8 @@ spec:
                     type: number
                   droppedDatagramsPerSecond:
                     description: |-
-                      DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams while the
-                      container is throttled. It is present only if that loss is harmful.
+                      DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams. It is present
+                      only if that loss is harmful, and throttling explains most of it.
                     minimum: 0
                     type: number
                   lastSeen:
@@ -1281,8 +1296,8 @@ spec:
                               type: number
                             droppedDatagramsPerSecond:
                               description: |-
-                                DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams while the
-                                container is throttled. It is present only if that loss is harmful.
+                                DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams. It is present
+                                only if that loss is harmful, and throttling explains most of it.
                               minimum: 0
                               type: number
                             lastSeen:
@@ -1392,8 +1407,8 @@ spec:
                           x-kubernetes-list-type: atomic
                         droppedDatagramsPerSecond:
                           description: |-
-                            DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams while the
-                            container is throttled. It is present only if that loss is harmful.
+                            DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams. It is present
+                            only if that loss is harmful, and throttling explains most of it.
                           minimum: 0
                           type: number
                         earlierCPUUsageCores:
@@ -1515,8 +1530,8 @@ spec:
                               type: number
                             droppedDatagramsPerSecond:
                               description: |-
-                                DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams while the
-                                container is throttled. It is present only if that loss is harmful.
+                                DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams. It is present
+                                only if that loss is harmful, and throttling explains most of it.
                               minimum: 0
                               type: number
                             lastSeen:
@@ -1825,8 +1840,8 @@ spec:
                       type: number
                     droppedDatagramsPerSecond:
                       description: |-
-                        DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams while the
-                        container is throttled. It is present only if that loss is harmful.
+                        DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams. It is present
+                        only if that loss is harmful, and throttling explains most of it.
                       minimum: 0
                       type: number
                     impact:
@@ -1846,8 +1861,8 @@ spec:
                           type: number
                         droppedDatagramsPerSecond:
                           description: |-
-                            DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams while the
-                            container is throttled. It is present only if that loss is harmful.
+                            DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams. It is present
+                            only if that loss is harmful, and throttling explains most of it.
                           minimum: 0
                           type: number
                         lastSeen:
@@ -1901,6 +1916,11 @@ spec:
                     limitCores:
                       description: LimitCores is the CPU limit in cores.
                       maximum: 8192
+                      minimum: 0
+                      type: number
+                    lostDatagramsPerSecond:
+                      description: LostDatagramsPerSecond is that rate whatever its
+                        cause. It is measured only after a change of the limit.
                       minimum: 0
                       type: number
                     neededCPULimitCores:
@@ -2233,8 +2253,8 @@ spec:
                     type: number
                   droppedDatagramsPerSecond:
                     description: |-
-                      DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams while the
-                      container is throttled. It is present only if that loss is harmful.
+                      DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams. It is present
+                      only if that loss is harmful, and throttling explains most of it.
                     minimum: 0
                     type: number
                   impact:
@@ -2254,8 +2274,8 @@ spec:
                         type: number
                       droppedDatagramsPerSecond:
                         description: |-
-                          DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams while the
-                          container is throttled. It is present only if that loss is harmful.
+                          DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams. It is present
+                          only if that loss is harmful, and throttling explains most of it.
                         minimum: 0
                         type: number
                       lastSeen:
@@ -2309,6 +2329,11 @@ spec:
                   limitCores:
                     description: LimitCores is the CPU limit in cores.
                     maximum: 8192
+                    minimum: 0
+                    type: number
+                  lostDatagramsPerSecond:
+                    description: LostDatagramsPerSecond is that rate whatever its
+                      cause. It is measured only after a change of the limit.
                     minimum: 0
                     type: number
                   neededCPULimitCores:

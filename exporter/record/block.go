@@ -18,6 +18,7 @@ const (
 	// blockOverheadBytes is the size of a block without its steps.
 	blockOverheadBytes = 128
 	// These bits share a byte with the scope of a memory shortage.
+	mayMissBit      = 1 << 7
 	harmlessWaitBit = 1 << 6
 	explainedBit    = 1 << 5
 	serverBit       = 1 << 4
@@ -85,6 +86,9 @@ func (b *block) appendStep(s *step) {
 	if s.isServer {
 		verdicts |= serverBit
 	}
+	if s.mayMissDatagrams {
+		verdicts |= mayMissBit
+	}
 	data = binary.AppendUvarint(data, verdicts)
 
 	data = appendRequests(data, s.requests)
@@ -125,10 +129,11 @@ func (b *block) decodeSteps() iter.Seq[step] {
 			}
 
 			verdicts := next()
-			s.shortage = shortage.Scope(verdicts &^ (harmlessWaitBit | explainedBit | serverBit))
+			s.shortage = shortage.Scope(verdicts &^ (mayMissBit | harmlessWaitBit | explainedBit | serverBit))
 			s.waitIsHarmless = verdicts&harmlessWaitBit != 0
 			s.throttlingExplained = verdicts&explainedBit != 0
 			s.isServer = verdicts&serverBit != 0
+			s.mayMissDatagrams = verdicts&mayMissBit != 0
 
 			s.requests = decodeRequests(next)
 			for range next() { // the number of neighbors

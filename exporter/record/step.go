@@ -29,6 +29,7 @@ const (
 	overflows
 	refused
 	drops
+	droppedDatagrams
 	waitedForOwn
 	waitedForPods
 	waitedForSystem
@@ -50,6 +51,7 @@ type counters struct {
 	waitIsHarmless              bool
 	throttlingExplained         bool
 	isServer                    bool
+	mayMissDatagrams            bool
 }
 
 func (c *counters) set(field int, v float64) {
@@ -62,6 +64,7 @@ func countersOf(s *sampler.Container) (c counters) {
 	c.waitIsHarmless = s.WaitIsHarmless
 	c.throttlingExplained = s.ThrottlingExplained
 	c.isServer = s.IsServer()
+	c.mayMissDatagrams = s.MayMissDatagrams
 
 	if cpu := s.EffectiveCPU(); cpu != nil {
 		if cpu.HasUsage {
@@ -123,6 +126,7 @@ func countersOf(s *sampler.Container) (c counters) {
 			c.set(overflows, float64(n.AcceptOverflows))
 		}
 		c.set(drops, float64(n.Losses()))
+		c.set(droppedDatagrams, float64(n.DroppedDatagrams()))
 	}
 
 	return c
@@ -141,6 +145,7 @@ type step struct {
 	waitIsHarmless      bool
 	throttlingExplained bool
 	isServer            bool
+	mayMissDatagrams    bool
 }
 
 func (s *step) end() time.Time { return s.start.Add(s.length) }
@@ -169,6 +174,7 @@ func (i *interval) stepUntil(at time.Time, last *counters) (step, bool) {
 	s.waitIsHarmless = last.waitIsHarmless
 	s.throttlingExplained = last.throttlingExplained
 	s.isServer = last.isServer
+	s.mayMissDatagrams = last.mayMissDatagrams
 	switch {
 	case s.values[oomKills] > 0:
 		s.shortage = last.killShortage
@@ -202,6 +208,7 @@ func (s *step) add(next *step) {
 	s.waitIsHarmless = s.waitIsHarmless || next.waitIsHarmless
 	s.throttlingExplained = s.throttlingExplained || next.throttlingExplained
 	s.isServer = s.isServer || next.isServer
+	s.mayMissDatagrams = s.mayMissDatagrams || next.mayMissDatagrams
 	switch {
 	case next.values[oomKills] > 0:
 		s.shortage = next.shortage
@@ -274,6 +281,8 @@ func (s *step) toRecordedStep() event.RecordedStep {
 		AcceptQueueOverflows: count(overflows),
 		ConnectionsRefused:   count(refused),
 		Drops:                count(drops),
+		DroppedDatagrams:     count(droppedDatagrams),
+		MayMissDatagrams:     s.mayMissDatagrams,
 		Requests:             s.requests,
 		WaitedForGroups: event.RecordedGroups{
 			OwnSeconds:    s.values[waitedForOwn],

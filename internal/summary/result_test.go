@@ -77,7 +77,7 @@ func TestResultBeginsWithTheReportedHarm(t *testing.T) {
 		"The latency that the CPU limit adds went from at least 45 ms to 0 ms.": {
 			Before: values{DelaySeconds: new(0.045), DelayIsLowerBound: true, QueueSeconds: new(0.3)}, After: longPoll,
 		},
-		"The loss of datagrams during throttling was 150 per second before the change.": {
+		"The loss of datagrams was 150 per second before the change, and is unknown at the new limit.": {
 			Before: values{DroppedDatagramsPerSecond: 150, QueueSeconds: new(0.3)}, After: values{CPUUsageCores: new(0.01)},
 		},
 		"The latency that the CPU limit adds stayed at 450 ms.": {
@@ -93,5 +93,29 @@ func TestResultBeginsWithTheReportedHarm(t *testing.T) {
 	} {
 		s := Summary{Changes: []v1alpha1.WorkloadChange{{LimitCores: 1, MeasuredPercentage: new(0.5), Comparison: c}}}
 		assert.Equal(t, want, s.Result()[0])
+	}
+}
+
+func TestResultHasTheMeasuredLoss(t *testing.T) {
+	const check = " Check whether bursts exceed the receive buffer (SO_RCVBUF, net.core.rmem_max), and whether the reader waits for a backend."
+
+	for name, c := range map[string]struct {
+		throttledPercent, blamed float64
+		lost                     *float64
+		want                     string
+	}{
+		"the loss ends":          {0.1, 0, new(0.0), "went from 178 per second to 0 per second."},
+		"a stray drop":           {0.1, 0, new(0.2), "went from 178 per second to less than 1 per second."},
+		"the loss halves":        {0, 0, new(90.0), "went from 178 per second to 90 per second. The CPU limit is no longer the reason." + check},
+		"the verdict may follow": {40, 0, new(90.0), "went from 178 per second to 90 per second. So far, throttling does not explain that loss." + check},
+		"the limit is too low":   {40, 95, new(90.0), "went from 178 per second to 95 per second."},
+		"nothing was measured":   {0, 0, nil, "was 178 per second before the change, and is unknown at the new limit."},
+	} {
+		change := v1alpha1.WorkloadChange{LimitCores: 1.1, MeasuredPercentage: &c.throttledPercent}
+		change.Before.DroppedDatagramsPerSecond = 178
+		change.After = v1alpha1.Performance{CPUUsageCores: new(0.1), DroppedDatagramsPerSecond: c.blamed, LostDatagramsPerSecond: c.lost}
+
+		s := Summary{Changes: []v1alpha1.WorkloadChange{change}}
+		assert.Equal(t, "The loss of datagrams "+c.want, s.Result()[0], name)
 	}
 }

@@ -36,7 +36,12 @@ func recordLimitChange(w *v1alpha1.KernelWhisper, report advice.Finding) {
 
 	// Each report at the new limit refreshes the result of the last change.
 	if n := len(st.LimitChanges); n > 0 && event.SameLimit(st.LimitChanges[n-1].LimitCores, reportedLimit) {
-		st.LimitChanges[n-1].After = replica.PerformanceOfPod(&report.Evidence)
+		last := &st.LimitChanges[n-1]
+		after := replica.PerformanceOfPod(&report.Evidence)
+		if c := report.LimitChange; c != nil && last.Before.DroppedDatagramsPerSecond > 0 {
+			after.LostDatagramsPerSecond = c.After.LostDatagramsPerSecond
+		}
+		last.After = after
 	}
 }
 

@@ -363,8 +363,8 @@ type Evidence struct {
 	QueueSeconds *Seconds `json:"queueSeconds,omitempty"`
 	// Saturated is true if the container keeps using its whole CPU quota, so that a backlog may grow.
 	Saturated bool `json:"saturated,omitempty"`
-	// DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams while the
-	// container is throttled. It is present only if that loss is harmful.
+	// DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams. It is present
+	// only if that loss is harmful, and throttling explains most of it.
 	DroppedDatagramsPerSecond Amount `json:"droppedDatagramsPerSecond,omitempty"`
 
 	// ThrottledSidecar is another container of the pod that was throttled while the restarted

@@ -81,8 +81,8 @@ type WorkloadEvidence struct {
 	QueueSeconds *Seconds `json:"queueSeconds,omitempty"`
 	// Saturated is true if the container keeps using its whole CPU quota, so that a backlog may grow.
 	Saturated bool `json:"saturated,omitempty"`
-	// DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams while the
-	// container is throttled. It is present only if that loss is harmful.
+	// DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams. It is present
+	// only if that loss is harmful, and throttling explains most of it.
 	DroppedDatagramsPerSecond Amount `json:"droppedDatagramsPerSecond,omitempty"`
 	// Requests describes the recent requests at the current limit. It is present only for a server,
 	// or if requests keep losing over five seconds.

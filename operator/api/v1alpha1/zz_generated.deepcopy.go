@@ -686,6 +686,11 @@ func (in *Performance) DeepCopyInto(out *Performance) {
 		*out = new(Seconds)
 		**out = **in
 	}
+	if in.LostDatagramsPerSecond != nil {
+		in, out := &in.LostDatagramsPerSecond, &out.LostDatagramsPerSecond
+		*out = new(Amount)
+		**out = **in
+	}
 	if in.RequestsPerSecond != nil {
 		in, out := &in.RequestsPerSecond, &out.RequestsPerSecond
 		*out = new(Amount)

@@ -55,6 +55,9 @@ func (e *Effect) DropIncomparable(before v1alpha1.Performance) {
 	if before.RareRequestDelaySeconds == nil {
 		e.RareRequestDelaySeconds = nil
 	}
+	if before.DroppedDatagramsPerSecond == 0 {
+		e.LostDatagramsPerSecond = nil
+	}
 	if !replica.QueueOf(before).IsReported() && !replica.MissesQueue(e.Performance) {
 		e.QueueSeconds = nil
 		e.Saturated = false

@@ -208,8 +208,8 @@ spec:
                     type: object
                   droppedDatagramsPerSecond:
                     description: |-
-                      DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams while the
-                      container is throttled. It is present only if that loss is harmful.
+                      DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams. It is present
+                      only if that loss is harmful, and throttling explains most of it.
                     minimum: 0
                     type: number
                   kernelInstrumented:
@@ -1052,8 +1052,8 @@ spec:
                     type: number
                   droppedDatagramsPerSecond:
                     description: |-
-                      DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams while the
-                      container is throttled. It is present only if that loss is harmful.
+                      DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams. It is present
+                      only if that loss is harmful, and throttling explains most of it.
                     minimum: 0
                     type: number
                   lastSeen:
@@ -1138,8 +1138,13 @@ spec:
                           type: number
                         droppedDatagramsPerSecond:
                           description: |-
-                            DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams while the
-                            container is throttled. It is present only if that loss is harmful.
+                            DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams. It is present
+                            only if that loss is harmful, and throttling explains most of it.
+                          minimum: 0
+                          type: number
+                        lostDatagramsPerSecond:
+                          description: LostDatagramsPerSecond is that rate whatever
+                            its cause. It is measured only after a change of the limit.
                           minimum: 0
                           type: number
                         queueSeconds:
@@ -1198,8 +1203,13 @@ spec:
                           type: number
                         droppedDatagramsPerSecond:
                           description: |-
-                            DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams while the
-                            container is throttled. It is present only if that loss is harmful.
+                            DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams. It is present
+                            only if that loss is harmful, and throttling explains most of it.
+                          minimum: 0
+                          type: number
+                        lostDatagramsPerSecond:
+                          description: LostDatagramsPerSecond is that rate whatever
+                            its cause. It is measured only after a change of the limit.
                           minimum: 0
                           type: number
                         queueSeconds:
@@ -1317,13 +1327,18 @@ spec:
                     type: number
                   droppedDatagramsPerSecond:
                     description: |-
-                      DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams while the
-                      container is throttled. It is present only if that loss is harmful.
+                      DroppedDatagramsPerSecond is the rate at which a full receive buffer drops datagrams. It is present
+                      only if that loss is harmful, and throttling explains most of it.
                     minimum: 0
                     type: number
                   limitCores:
                     description: LimitCores is that CPU limit in cores.
                     maximum: 8192
+                    minimum: 0
+                    type: number
+                  lostDatagramsPerSecond:
+                    description: LostDatagramsPerSecond is that rate whatever its
+                      cause. It is measured only after a change of the limit.
                     minimum: 0
                     type: number
                   queueSeconds:
