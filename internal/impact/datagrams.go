@@ -14,6 +14,9 @@ const (
 	MaxDatagramsPerSecond = 1e9
 )
 
+// bufferCaveat follows every description of dropped datagrams, because the exporter can't see the size of a burst.
+const bufferCaveat = "If bursts exceed its receive buffer, some loss remains at any limit, so raise the buffer's size too (SO_RCVBUF)"
+
 // WithDroppedDatagrams adds a harmful rate of dropped datagrams, or 0, to an impact. i may be nil.
 func WithDroppedDatagrams(i *v1alpha1.Impact, perSecond float64) *v1alpha1.Impact {
 	if perSecond <= 0 {
@@ -31,7 +34,7 @@ func WithDroppedDatagrams(i *v1alpha1.Impact, perSecond float64) *v1alpha1.Impac
 
 func describeDrops(i *v1alpha1.Impact) string {
 	if IsPast(i) {
-		return fmt.Sprintf("The CPU limit made the container drop %.0f incoming datagrams per second", i.DroppedDatagramsPerSecond)
+		return fmt.Sprintf("The container dropped %.0f incoming datagrams per second, mostly while it was throttled", i.DroppedDatagramsPerSecond)
 	}
-	return fmt.Sprintf("The container drops %.0f incoming datagrams per second, because its receive buffer fills while it is throttled", i.DroppedDatagramsPerSecond)
+	return fmt.Sprintf("The container drops %.0f incoming datagrams per second, mostly while it is throttled", i.DroppedDatagramsPerSecond)
 }

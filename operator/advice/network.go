@@ -30,8 +30,10 @@ const (
 type networkIssue struct {
 	percent, count evidence.Number
 	format, detail string
-	fix            Recommendation
-	maxSeverity    Severity
+	// text replaces format if the percentage is only an upper bound.
+	text        string
+	fix         Recommendation
+	maxSeverity Severity
 }
 
 // adviseOnNetwork interprets the evidence of network_issue. The issue that affects the largest share of the
@@ -48,7 +50,10 @@ func adviseOnNetwork(f Finding) Advice {
 			continue
 		}
 
-		line := fmt.Sprintf(issue.format, percent)
+		line := issue.text
+		if line == "" {
+			line = fmt.Sprintf(issue.format, percent)
+		}
 		if count, ok := issue.count.Positive(); ok {
 			if period, ok := n.PeriodSeconds.Positive(); ok {
 				line += fmt.Sprintf(" (%.0f in %.0f s)", count, period)
@@ -128,15 +133,23 @@ func networkIssues(n evidence.Network) []networkIssue {
 	}, {
 		percent:     n.DropPercent.Else(percent(n.Drops, n.SegmentsSent, n.SegmentsReceived.Plus(n.Drops))),
 		count:       n.Drops,
-		format:      "The kernel drops up to %.1f%% of the packets",
+		text:        describeDropRate(n),
 		maxSeverity: maxDropSeverity(n),
 		detail:      listDropReasons(n.DropReasons),
 		fix:         recommendAgainstDrops(n.DropReasons),
 	}}
 }
 
-// maxDropSeverity limits the severity of drops, because their share is only an upper bound. Delivered UDP
-// datagrams are not counted, so a DNS server that drops ten of a million queries has a share of 100%.
+// describeDropRate states no share, because delivered UDP datagrams are not counted. A DNS server that drops ten
+// of a million queries would have a share of 100%.
+func describeDropRate(n evidence.Network) string {
+	if perSecond := n.Drops.Over(n.PeriodSeconds).Or(0); perSecond >= 2 {
+		return fmt.Sprintf("The kernel drops %.0f packets per second", perSecond)
+	}
+	return "The kernel drops packets"
+}
+
+// maxDropSeverity limits the severity of drops, because their share is only an upper bound.
 func maxDropSeverity(n evidence.Network) Severity {
 	perSecond, known := n.Drops.Over(n.PeriodSeconds).Get()
 	if known && perSecond < delay.HarmfulDropsPerSecond {

@@ -43,19 +43,19 @@ func TestNetwork(t *testing.T) {
 		{
 			name:     "a full receive buffer",
 			values:   map[string]float64{"drops": 100, "drops_socket_rcvbuff": 90, "drops_qdisc_drop": 10, "segments_sent": 50, "segments_received": 50},
-			insights: []string{"The kernel drops up to 50.0% of the packets (100 in total): socket_rcvbuff 90, qdisc_drop 10"},
+			insights: []string{"The kernel drops packets (100 in total): socket_rcvbuff 90, qdisc_drop 10"},
 			severity: Warning, actions: []string{RaiseReceiveBuffer},
 		},
 		{
 			name:     "a UDP server drops a few datagrams",
 			values:   map[string]float64{"drops": 10, "drops_socket_rcvbuff": 10, "segments_sent": 0, "period_seconds": 30},
-			insights: []string{"The kernel drops up to 100.0% of the packets (10 in 30 s): socket_rcvbuff 10"},
+			insights: []string{"The kernel drops packets (10 in 30 s): socket_rcvbuff 10"},
 			severity: Info, actions: []string{RaiseReceiveBuffer},
 		},
 		{
 			name:     "a UDP server is flooded",
 			values:   map[string]float64{"drops": 9000, "drops_socket_rcvbuff": 9000, "segments_sent": 0, "period_seconds": 30},
-			insights: []string{"The kernel drops up to 100.0% of the packets (9000 in 30 s): socket_rcvbuff 9000"},
+			insights: []string{"The kernel drops 300 packets per second (9000 in 30 s): socket_rcvbuff 9000"},
 			severity: Warning, actions: []string{RaiseReceiveBuffer},
 		},
 		{
@@ -67,17 +67,17 @@ func TestNetwork(t *testing.T) {
 		{
 			name: "a policy and a queue", severity: Warning,
 			values:   map[string]float64{"drop_percent": 6, "drops_netfilter_drop": 3},
-			insights: []string{"The kernel drops up to 6.0% of the packets: netfilter_drop 3"}, actions: []string{ReviewNetworkPolicy},
+			insights: []string{"The kernel drops packets: netfilter_drop 3"}, actions: []string{ReviewNetworkPolicy},
 		},
 		{
 			name: "a queue", severity: Warning,
 			values:   map[string]float64{"drop_percent": 6, "drops_qdisc_drop": 3},
-			insights: []string{"The kernel drops up to 6.0% of the packets: qdisc_drop 3"}, actions: []string{RaiseSendLimits},
+			insights: []string{"The kernel drops packets: qdisc_drop 3"}, actions: []string{RaiseSendLimits},
 		},
 		{
 			name: "a reason without advice of its own", severity: Warning,
 			values:   map[string]float64{"drop_percent": 6, "drops_tcp_csum": 3},
-			insights: []string{"The kernel drops up to 6.0% of the packets: tcp_csum 3"}, actions: []string{CheckNetworkPath},
+			insights: []string{"The kernel drops packets: tcp_csum 3"}, actions: []string{CheckNetworkPath},
 		},
 		{
 			name:     "a low share is reported without advice",

@@ -121,18 +121,22 @@ spec:
           urlquery }}&var-instance={{ .Labels.instance | urlquery }}&var-namespace={{
           .Labels.namespace | urlquery }}&var-pod={{ .Labels.pod | urlquery }}&var-container={{
           .Labels.container | urlquery }}&viewPanel=41
-        description: The kernel dropped {{ $value | humanizePercentage }} of the observed
-          packets of the container during the last 5m. To see why, group kernel_gossip_network_drops_total
+        description: The kernel dropped {{ with printf "container:kernel_gossip_network_drops:rate5m{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}"
+          .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
+          | query }}{{ . | first | value | humanize }} packets per second{{ else }}packets{{
+          end }} of the container during the last 5m. To see why, group kernel_gossip_network_drops_total
           by the label "reason".
         drop_percent: '{{ $value | humanizePercentage | reReplaceAll "%" "" }}'
+        drops: '{{ with printf "300 * container:kernel_gossip_network_drops:rate5m{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}"
+          .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
+          | query }}{{ . | first | value | printf "%.0f" }}{{ end }}'
         period_seconds: "300"
         retransmit_percent: ""
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipPacketsDropped.md
         signal_type: network_issue
         summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} (container
           {{ .Labels.container }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance
-          }}{{ end }} has {{ $value | humanizePercentage }} of its packets dropped
-          by the kernel.'
+          }}{{ end }} has packets dropped by the kernel.'
       expr: |
         container:kernel_gossip_network_drops:ratio_rate5m > 0.05
           and on (cluster, namespace, pod, container, instance)

@@ -73,7 +73,7 @@ var alertCases = map[string][]alertCase{
 		{"TCPRetransmits", "troubled", `KernelWhisper warning .*retransmits 20.0%`},
 		{"AcceptQueueFull", "troubled", `KernelWhisper warning "20% not accepted"`},
 		{"ConnectionsRefused", "troubled", `KernelWhisper info .*20.0% of the connection attempts`},
-		{"PacketsDropped", "troubled", `KernelWhisper warning .*drops up to 20.0%`},
+		{"PacketsDropped", "troubled", `KernelWhisper warning .*drops \d+ packets per second`},
 		{"SecurityEvent", "troubled", `KernelWhisper critical .*kernel module`},
 	},
 	rules.ByWorkload: {

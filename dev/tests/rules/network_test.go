@@ -49,6 +49,10 @@ func TestOperatorAcceptsNetworkAlerts(t *testing.T) {
 			assert.Equal(t, []string{"shop", "cart-1", "cart"}, []string{got.Namespace, got.PodName, got.ContainerName})
 			assert.InDelta(t, test.percent, got.Values[test.key], 0.1)
 			a := advice.For(advice.Of(got))
+			if test.key == "drop_percent" {
+				assert.Equal(t, []string{"The kernel drops 17 packets per second (5000 in 300 s)"}, a.Insights)
+				assert.Contains(t, firing[alert].Annotations.Get("description"), "dropped 16.67 packets per second")
+			}
 			require.Len(t, a.Recommendations, 1)
 			assert.Equal(t, test.action, a.Recommendations[0].Action)
 		})

@@ -216,6 +216,8 @@ spec:
             {{- if gt $recommended $limit }} {{ if $isStep }}Try{{ else }}Set{{ end }} a CPU limit of about {{ $recommended | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m
               {{- if $isStep }}, and raise it again if the throttling continues{{ end }}.
             {{- else if and $isHarmed $wasRaised }} The warning ends 30m after the last harm.
+            {{- end }}
+            {{- if $dropped }} If bursts exceed the receive buffer, raise its size too (SO_RCVBUF).
             {{- end }} {{ end -}}
           {{ $target := printf "%s/%s -n %s" (toLower .Labels.workload_kind) .Labels.workload .Labels.namespace }}{{ if match "^[a-z0-9]+/[a-z0-9.-]+ -n [a-z0-9-]+$" $target }}For details, run: kubectl gossip show {{ $target }}{{ end }}
         evidence: '{{ range $i, $v := printf "max by (container, evidence) (max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|datagrams_dropped|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m])
@@ -341,6 +343,8 @@ spec:
             {{- if gt $recommended $limit }} {{ if $isStep }}Try{{ else }}Set{{ end }} a CPU limit of about {{ $recommended | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m
               {{- if $isStep }}, and raise it again if the throttling continues{{ end }}.
             {{- else if and $isHarmed $wasRaised }} The warning ends 30m after the last harm.
+            {{- end }}
+            {{- if $dropped }} If bursts exceed the receive buffer, raise its size too (SO_RCVBUF).
             {{- end }} {{ end -}}
           {{ $target := printf "%s/%s -n %s" (toLower .Labels.workload_kind) .Labels.workload .Labels.namespace }}{{ if match "^[a-z0-9]+/[a-z0-9.-]+ -n [a-z0-9-]+$" $target }}For details, run: kubectl gossip show {{ $target }}{{ end }}
         evidence: '{{ range $i, $v := printf "max by (container, evidence) (max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|datagrams_dropped|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m])
