@@ -1,0 +1,168 @@
+// Package routes_test sends each kind of harm by a CPU limit along each route from the exporter to the operator.
+//
+// The exporter's collectors, event engine and records, the rules, Prometheus's engine, the operator's intake,
+// poller and store, and the summary are real. The sampler, the API server and the clock are modeled.
+package routes_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
+)
+
+// route is the only way by which the operator learns of the harm and of the fix.
+type route string
+
+const (
+	// events have a result only after a resize in place, and only in the pod's finding.
+	events route = "events"
+	polls  route = "polls"
+	// alerts never have a result, because they end without values.
+	alerts route = "alerts"
+	// records have no verdicts, so the row comes from the events.
+	records  route = "records"
+	together route = "together"
+)
+
+// answer is the list's impact before the fix, and the first sentence of the fix's result. Either can be empty.
+type answer struct{ row, result string }
+
+// gap is the answer on a route that can't carry the whole harm.
+type gap struct {
+	answer
+	reason string
+}
+
+// load is what the sampler measures in a container, besides its throttling.
+type load struct {
+	// requestDelay is the throttled time of each request of a server. It is nil for other containers.
+	requestDelay *time.Duration
+	// skipsRequests is true for a server whose requests can't be measured.
+	skipsRequests bool
+	// lostPerSecond is the rate of dropped datagrams, whatever their cause.
+	lostPerSecond float64
+	// judge sets the sampler's verdicts. It may be nil.
+	judge func(*sampler.Container)
+	// restartsEvery is the time between restarts after a failed probe, or 0.
+	restartsEvery time.Duration
+}
+
+type harm struct {
+	before, after load
+	want          answer
+	gaps          map[route]gap
+}
+
+func dropsDatagrams(c *sampler.Container) { c.DroppedDatagramsPerSecond = 180 }
+
+func queuesWork(c *sampler.Container) {
+	c.KeepsQueuing = true
+	c.QueueSeconds = new(2.0)
+	c.RawQueueSeconds = c.QueueSeconds
+	c.Saturated = new(false)
+}
+
+func isSaturated(c *sampler.Container) {
+	c.KeepsQueuing = true
+	c.Saturated = new(true)
+}
+
+func delaysRareRequests(c *sampler.Container) { c.RareRequestDelaySeconds = new(1.1) }
+
+func delaysUntracedRequests(c *sampler.Container) {
+	c.DelayLowerBound = new(80 * time.Millisecond)
+	c.Latency = &sampler.Latency{Requests: event.Requests{PerSecond: requestsPerSecond}, LowerBoundSeconds: new(0.08), Withheld: event.RequestsMultiplexed}
+	c.RequestsHarmed = true
+}
+
+func kindsOfHarm() map[string]harm {
+	const (
+		onlyThrottling = "Throttled periods went from 60% to 0%."
+		lossRow        = "drops 180 datagrams/s"
+	)
+	noAlert := gap{reason: "no warning fires without a harmed server"}
+	unknownLoss := gap{
+		answer{lossRow, "The loss of datagrams was 180 per second before the change, and is unknown at the new limit."},
+		"the counter of drops is absent until its first drop, so it can't prove a loss of 0",
+	}
+
+	return map[string]harm{
+		"delayed requests": {
+			before: load{requestDelay: new(400 * time.Millisecond)},
+			after:  load{requestDelay: new(time.Duration(0))},
+			want:   answer{"latency +400ms", "The latency that the CPU limit adds went from 400 ms to 0 ms."},
+		},
+		"a lower bound": {
+			before: load{skipsRequests: true, judge: delaysUntracedRequests},
+			want:   answer{"latency +80ms or more", "The latency that the CPU limit adds was at least 80 ms before the change."},
+		},
+		"rare requests": {
+			before: load{judge: delaysRareRequests},
+			want:   answer{"rare requests +1.1s", "The delay of rare requests was 1.1 s before the change."},
+			gaps:   map[route]gap{alerts: noAlert},
+		},
+		"queued work": {
+			before: load{judge: queuesWork},
+			want:   answer{"queued ~2s", "The queue time, including any background work, went from about 2 s to 0 ms."},
+			gaps:   map[route]gap{alerts: noAlert},
+		},
+		"saturation": {
+			before: load{judge: isSaturated},
+			want:   answer{"saturated", "The container was saturated before the change. The queue time, including any background work, averaged 0 ms after the change."},
+			gaps:   map[route]gap{alerts: noAlert},
+		},
+		"a loss that ends": {
+			before: load{lostPerSecond: 180, judge: dropsDatagrams},
+			want:   answer{lossRow, "The loss of datagrams went from 180 per second to 0 per second."},
+			gaps:   map[route]gap{polls: unknownLoss},
+		},
+		"a loss that halves": {
+			before: load{lostPerSecond: 180, judge: dropsDatagrams},
+			after:  load{lostPerSecond: 90},
+			want: answer{lossRow, "The loss of datagrams went from 180 per second to 90 per second. The CPU limit is no longer the reason. " +
+				"Check whether bursts exceed the receive buffer (SO_RCVBUF, net.core.rmem_max), and whether the reader waits for a backend."},
+			gaps: map[route]gap{polls: unknownLoss},
+		},
+		"restarts": {
+			before: load{restartsEvery: 5 * time.Minute},
+			want:   answer{"5 restarts", "Restarts went from 5 to 0."},
+			gaps: map[route]gap{
+				events: {answer{row: "5 restarts"}, "only the records count restarts after a change"},
+				polls:  {answer{"none measured", onlyThrottling}, "only the events tell the cause of a restart"},
+				alerts: {reason: "the alert reads the operator's metric, which needs the events"},
+			},
+		},
+	}
+}
+
+func (h harm) answerOn(r route) (want answer, why string) {
+	if g, ok := h.gaps[r]; ok {
+		return g.answer, "This route is listed with a gap: " + g.reason
+	}
+	if r == alerts {
+		return answer{row: h.want.row}, ""
+	}
+	return h.want, ""
+}
+
+func TestEachHarmOnEachRoute(t *testing.T) {
+	for name, h := range kindsOfHarm() {
+		for _, r := range []route{events, polls, alerts, records, together} {
+			t.Run(name+"/"+string(r), func(t *testing.T) {
+				c := newCluster(t, r)
+				c.run(h.before, 25*time.Minute)
+				row := c.row()
+
+				c.raiseLimit()
+				c.run(h.after, 13*time.Minute)
+
+				want, why := h.answerOn(r)
+				assert.Equal(t, want, answer{row, c.result()}, why)
+			})
+		}
+	}
+}
