@@ -142,6 +142,8 @@ type CPU struct {
 	// RareRequestDelaySeconds is the typical throttled time of requests that explain the throttling, but are too
 	// rare for Requests. They may be probes or scrapes.
 	RareRequestDelaySeconds *float64 `json:"rare_request_delay_seconds,omitempty" max:"604800"`
+	// RareDelayIsHarmless reports that this delay is too small, too brief or too old to harm even a waiting client.
+	RareDelayIsHarmless bool `json:"rare_delay_is_harmless,omitempty"`
 	// ThrottlingExplained reports that measured requests or exec probes explain the throttling.
 	// It is false while requests are harmed or work keeps queuing.
 	ThrottlingExplained bool `json:"throttling_explained,omitempty"`

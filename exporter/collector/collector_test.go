@@ -89,6 +89,7 @@ func full(syscalls int) sampler.Container {
 	c.QueueSeconds = new(0.33)
 	c.Saturated = new(false)
 	c.RareRequestDelaySeconds = new(0.45)
+	c.RareDelayIsHarmless = true
 	c.ThrottlingExplained = true
 	c.DroppedDatagramsPerSecond = 150
 	c.WaitIsHarmless = true
@@ -275,6 +276,7 @@ func TestSeriesPerContainer(t *testing.T) {
 	snap.Containers[0].QueueSeconds = nil
 	snap.Containers[0].Saturated = nil
 	snap.Containers[0].RareRequestDelaySeconds = nil
+	snap.Containers[0].RareDelayIsHarmless = false
 	snap.Containers[0].ThrottlingExplained = false
 	snap.Containers[0].DroppedDatagramsPerSecond = 0
 	snap.Containers[0].WaitIsHarmless = false // only while threads mostly wait for each other

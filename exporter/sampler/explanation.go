@@ -1,16 +1,13 @@
 package sampler
 
-import (
-	"k8s.io/utils/ptr"
-
-	"github.com/kernel-gossip/kernel-gossip/internal/delay"
-)
+import "github.com/kernel-gossip/kernel-gossip/internal/delay"
 
 // explanation says which work a container's latest throttling has hit. The zero value means unknown work.
 type explanation struct {
 	requestDelaySeconds *float64 // see delay.Tally.TypicalDelay; nil unless requests explain the throttling
 	isServer            bool
 	byExecProbes        bool
+	reachesThresholds   bool // see judgeRareDelay
 }
 
 // explainThrottling sets Container.RareRequestDelaySeconds and Container.ThrottlingExplained. An explanation stays
@@ -34,6 +31,7 @@ func (s *Sampler) explainThrottling() {
 		if !e.isServer && !out.IsServer() && !out.RequestsHarmed {
 			out.RareRequestDelaySeconds = e.requestDelaySeconds
 		}
+		s.judgeRareDelay(st)
 	}
 
 	for _, pod := range s.podStates {
@@ -64,7 +62,7 @@ func (s *Sampler) explainByRequests(st *state) {
 	}
 }
 
-// adoptExplanations is like adoptWorstLatency. The pod gets the longest delay of rare requests.
+// adoptExplanations is like adoptWorstLatency. The pod gets the worst delay of rare requests.
 func (st *state) adoptExplanations() {
 	pod := &st.out
 	for _, m := range st.members {
@@ -75,8 +73,9 @@ func (st *state) adoptExplanations() {
 		if m.out.ThrottlingExplained && !pod.RequestsHarmed && !pod.KeepsQueuing {
 			pod.ThrottlingExplained = true
 		}
-		if ptr.Deref(m.out.RareRequestDelaySeconds, 0) > ptr.Deref(pod.RareRequestDelaySeconds, 0) {
+		if m.out.hasWorseRareDelay(pod) {
 			pod.RareRequestDelaySeconds = m.out.RareRequestDelaySeconds
+			pod.RareDelayIsHarmless = m.out.RareDelayIsHarmless
 		}
 	}
 }

@@ -31,8 +31,8 @@ func TestAddDelay(t *testing.T) {
 		"a syslog receiver":  {sampler.Container{DroppedDatagramsPerSecond: 150}, event.CPU{DroppedDatagramsPerSecond: 150}},
 		"only health checks": {sampler.Container{ProbesPerSecond: 2, Delayed: &sampler.Delayed{Requests: 124}}, event.CPU{}},
 		"rare requests": {
-			sampler.Container{RareRequestDelaySeconds: new(1.1), ThrottlingExplained: true},
-			event.CPU{RareRequestDelaySeconds: new(1.1), ThrottlingExplained: true},
+			sampler.Container{RareRequestDelaySeconds: new(1.1), RareDelayIsHarmless: true, ThrottlingExplained: true},
+			event.CPU{RareRequestDelaySeconds: new(1.1), RareDelayIsHarmless: true, ThrottlingExplained: true},
 		},
 		"one burst": {
 			sampler.Container{Latency: &sampler.Latency{Requests: calls, LowerBoundSeconds: new(0.09)}},

@@ -16,16 +16,29 @@ const MinStatedSeconds = 0.001
 // TypicalDelay returns the median of the measured requests' throttled times in seconds, weighted by those times.
 // Fast probes therefore don't lower the result, and one slow request among many doesn't raise it.
 func (t *Tally) TypicalDelay() float64 {
+	_, throttledSeconds := t.averageTypical()
+	return throttledSeconds
+}
+
+// HarmsTypicalRequest applies the thresholds of a server to the TypicalDelay. Set active if they were already reached.
+func (t *Tally) HarmsTypicalRequest(active bool) bool {
+	seconds, throttledSeconds := t.averageTypical()
+	_, harmful := Evidence{SlowestSeconds: &seconds, ThrottledSeconds: &throttledSeconds}.Harm(active)
+
+	return harmful
+}
+
+func (t *Tally) averageTypical() (seconds, throttledSeconds float64) {
 	total := t.sumThrottledSeconds()
 
 	var sum float64
 	for _, g := range slices.Backward(t.measured[:]) {
 		sum += g.ThrottledSeconds
 		if sum > total/2 {
-			return g.ThrottledSeconds / float64(g.Count)
+			return g.Seconds / float64(g.Count), g.ThrottledSeconds / float64(g.Count)
 		}
 	}
-	return 0
+	return 0, 0
 }
 
 func (t *Tally) sumThrottledSeconds() (seconds float64) {

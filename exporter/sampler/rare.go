@@ -1,0 +1,48 @@
+package sampler
+
+import "github.com/kernel-gossip/kernel-gossip/internal/delay"
+
+// judgeRareDelay sets Container.RareDelayIsHarmless. The delay outlasts its throttling by an hour, but the verdict
+// covers only the current window, so that it ends as a server's harm does.
+func (s *Sampler) judgeRareDelay(st *state) {
+	e := &st.explanation
+	hasRareDelay := st.out.RareRequestDelaySeconds != nil
+
+	switch {
+	case !hasRareDelay, st.latency == nil:
+		e.reachesThresholds = false
+	case s.isDueEvery(st, fullEvery):
+		isUnknown := s.mayHaveMissedRequests(st) && s.elapsed-st.delay.lastThrottled < delay.Window
+		e.reachesThresholds = st.latency.keepsDelayingTypicalRequest(e.reachesThresholds) || (e.reachesThresholds && isUnknown)
+	}
+
+	st.out.RareDelayIsHarmless = hasRareDelay && !e.reachesThresholds
+}
+
+// keepsDelayingTypicalRequest reports whether the typical delay reaches the thresholds of a server, and is no single burst.
+func (w *latencyWindow) keepsDelayingTypicalRequest(continues bool) bool {
+	var delays recurrence
+	for _, slot := range w.slots {
+		if slot.longestDelaySeconds > delay.HarmfulSeconds {
+			delays.add(slot.began)
+		}
+	}
+
+	tally, _ := w.addUp()
+	recurs := continues || delays.outlasts(longestBurst)
+
+	return recurs && tally.HarmsTypicalRequest(continues)
+}
+
+// hasWorseRareDelay prefers a delay that reaches the thresholds to a longer delay that does not.
+func (c *Container) hasWorseRareDelay(other *Container) bool {
+	switch {
+	case c.RareRequestDelaySeconds == nil:
+		return false
+	case other.RareRequestDelaySeconds == nil:
+		return true
+	case c.RareDelayIsHarmless != other.RareDelayIsHarmless:
+		return other.RareDelayIsHarmless
+	}
+	return *c.RareRequestDelaySeconds > *other.RareRequestDelaySeconds
+}
