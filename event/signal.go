@@ -49,6 +49,10 @@ type Signal struct {
 	// EndsAt is when the signal expires if the sender does not repeat it. EndsAt is zero if that
 	// time is unknown.
 	EndsAt time.Time
+	// FromOwnRules reports that the signal is an alert of kernel-gossip, whose values the exporter has measured.
+	FromOwnRules bool
+	// LatencySensitive reports that the owner has said that somebody waits for the workload.
+	LatencySensitive bool
 }
 
 // Operator is the Reporter of signals that the operator has collected itself.

@@ -118,7 +118,7 @@ func TestShowAndPatch(t *testing.T) {
 	out := printed(t, "show", "deployment/web", "-o", "wide")
 	assert.Equal(t, `Set the CPU limit of container app to 1200m (now 500m).
 
-Impact      No harm was measured, but not every delay is visible. Without measured requests, no latency warning covers this container.
+Impact      No harm was measured, but not every delay is visible. Without measured requests, no latency alert covers this container.
 Problem     Throttled in 19% of CPU periods.
 Note        It keeps to the budget.
 Change      The pods are replaced according to the workload's update strategy.

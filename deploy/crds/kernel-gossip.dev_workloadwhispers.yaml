@@ -139,6 +139,11 @@ spec:
                           last measured. It is absent while the impact continues.
                         format: date-time
                         type: string
+                      latencySensitive:
+                        description: |-
+                          LatencySensitive is true if the impact is harm only because the workload is latency-sensitive. The type is
+                          then QueuedWork, or DelayedRequests with the typical delay of rare requests in delaySeconds.
+                        type: boolean
                       lowerBound:
                         description: |-
                           LowerBound is true if delaySeconds is computed from the throttled intervals, and not from traced
@@ -255,6 +260,10 @@ spec:
                       measured window ends at this time. LastRunAt is absent while a replica runs.
                     format: date-time
                     type: string
+                  latencySensitive:
+                    description: LatencySensitive is true if the annotation kernel-gossip.dev/latency-sensitive
+                      applies to the workload.
+                    type: boolean
                   measuredReplicas:
                     description: MeasuredReplicas is the number of running replicas
                       that were measured at cpuLimitCores.
@@ -368,6 +377,11 @@ spec:
                           last measured. It is absent while the impact continues.
                         format: date-time
                         type: string
+                      latencySensitive:
+                        description: |-
+                          LatencySensitive is true if the impact is harm only because the workload is latency-sensitive. The type is
+                          then QueuedWork, or DelayedRequests with the typical delay of rare requests in delaySeconds.
+                        type: boolean
                       lowerBound:
                         description: |-
                           LowerBound is true if delaySeconds is computed from the throttled intervals, and not from traced
@@ -446,6 +460,10 @@ spec:
                     maximum: 604800
                     minimum: 0
                     type: number
+                  rareDelayIsHarmless:
+                    description: RareDelayIsHarmless is true if that delay is too
+                      small, too brief or too old to harm even a waiting client.
+                    type: boolean
                   rareRequestDelaySeconds:
                     description: RareRequestDelaySeconds is the typical throttled
                       time of rare requests, which may be probes or scrapes.
@@ -605,7 +623,7 @@ spec:
                 x-kubernetes-list-type: atomic
               severity:
                 description: |-
-                  Severity is the highest severity of any replica. It is at least warning if harm was measured in the
+                  Severity is the highest severity of any replica. Only harm is critical. It is at least warning if harm was measured in the
                   last day, or if the workload exceeds its own budget. A limit that is too high is info.
                 enum:
                 - info
@@ -1010,6 +1028,11 @@ spec:
                           last measured. It is absent while the impact continues.
                         format: date-time
                         type: string
+                      latencySensitive:
+                        description: |-
+                          LatencySensitive is true if the impact is harm only because the workload is latency-sensitive. The type is
+                          then QueuedWork, or DelayedRequests with the typical delay of rare requests in delaySeconds.
+                        type: boolean
                       lowerBound:
                         description: |-
                           LowerBound is true if delaySeconds is computed from the throttled intervals, and not from traced
@@ -1159,6 +1182,11 @@ spec:
                       measured. It is absent while the impact continues.
                     format: date-time
                     type: string
+                  latencySensitive:
+                    description: |-
+                      LatencySensitive is true if the impact is harm only because the workload is latency-sensitive. The type is
+                      then QueuedWork, or DelayedRequests with the typical delay of rare requests in delaySeconds.
+                    type: boolean
                   lowerBound:
                     description: |-
                       LowerBound is true if delaySeconds is computed from the throttled intervals, and not from traced
@@ -1305,6 +1333,11 @@ spec:
                                 was last measured. It is absent while the impact continues.
                               format: date-time
                               type: string
+                            latencySensitive:
+                              description: |-
+                                LatencySensitive is true if the impact is harm only because the workload is latency-sensitive. The type is
+                                then QueuedWork, or DelayedRequests with the typical delay of rare requests in delaySeconds.
+                              type: boolean
                             lowerBound:
                               description: |-
                                 LowerBound is true if delaySeconds is computed from the throttled intervals, and not from traced
@@ -1424,6 +1457,10 @@ spec:
                             measured window ends at this time. LastRunAt is absent while a replica runs.
                           format: date-time
                           type: string
+                        latencySensitive:
+                          description: LatencySensitive is true if the annotation
+                            kernel-gossip.dev/latency-sensitive applies to the workload.
+                          type: boolean
                         measuredReplicas:
                           description: MeasuredReplicas is the number of running replicas
                             that were measured at cpuLimitCores.
@@ -1539,6 +1576,11 @@ spec:
                                 was last measured. It is absent while the impact continues.
                               format: date-time
                               type: string
+                            latencySensitive:
+                              description: |-
+                                LatencySensitive is true if the impact is harm only because the workload is latency-sensitive. The type is
+                                then QueuedWork, or DelayedRequests with the typical delay of rare requests in delaySeconds.
+                              type: boolean
                             lowerBound:
                               description: |-
                                 LowerBound is true if delaySeconds is computed from the throttled intervals, and not from traced
@@ -1618,6 +1660,11 @@ spec:
                           maximum: 604800
                           minimum: 0
                           type: number
+                        rareDelayIsHarmless:
+                          description: RareDelayIsHarmless is true if that delay is
+                            too small, too brief or too old to harm even a waiting
+                            client.
+                          type: boolean
                         rareRequestDelaySeconds:
                           description: RareRequestDelaySeconds is the typical throttled
                             time of rare requests, which may be probes or scrapes.
@@ -1870,6 +1917,11 @@ spec:
                             last measured. It is absent while the impact continues.
                           format: date-time
                           type: string
+                        latencySensitive:
+                          description: |-
+                            LatencySensitive is true if the impact is harm only because the workload is latency-sensitive. The type is
+                            then QueuedWork, or DelayedRequests with the typical delay of rare requests in delaySeconds.
+                          type: boolean
                         lowerBound:
                           description: |-
                             LowerBound is true if delaySeconds is computed from the throttled intervals, and not from traced
@@ -2113,7 +2165,7 @@ spec:
                     keepRequest:
                       description: |-
                         KeepRequest is a cheaper way to set the same CPU limit in a Guaranteed pod. It is present if
-                        the request would otherwise grow to several times the usage.
+                        the request would otherwise grow to several times the usage, or be rejected.
                       properties:
                         command:
                           description: |-
@@ -2132,6 +2184,11 @@ spec:
                           maxLength: 64
                           minLength: 1
                           type: string
+                        required:
+                          description: Required is true if the limit can be set only
+                            in this way, for example because a higher request would
+                            fit no node.
+                          type: boolean
                       required:
                       - request
                       type: object
@@ -2283,6 +2340,11 @@ spec:
                           last measured. It is absent while the impact continues.
                         format: date-time
                         type: string
+                      latencySensitive:
+                        description: |-
+                          LatencySensitive is true if the impact is harm only because the workload is latency-sensitive. The type is
+                          then QueuedWork, or DelayedRequests with the typical delay of rare requests in delaySeconds.
+                        type: boolean
                       lowerBound:
                         description: |-
                           LowerBound is true if delaySeconds is computed from the throttled intervals, and not from traced

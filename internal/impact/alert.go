@@ -9,10 +9,10 @@ const (
 	lowerBoundKey    = "harmful_delay_lower_bound_seconds"
 )
 
-// AlertValues returns the values in which a pod's finding keeps an alert's delay, or nil if the impact is no delay.
+// AlertValues returns the values in which a pod's finding keeps an alert's delay, or nil if the impact is no server's delay.
 func AlertValues(i *v1alpha1.Impact) map[string]float64 {
 	switch {
-	case TypeOf(i) != v1alpha1.ImpactDelayedRequests:
+	case TypeOf(i) != v1alpha1.ImpactDelayedRequests, IsSensitive(i):
 		return nil
 	case i.LowerBound:
 		return map[string]float64{lowerBoundKey: i.DelaySeconds}

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
@@ -19,8 +21,8 @@ import (
 type Answer struct {
 	// Impact says what harm the problem causes. It is empty if Problem says so.
 	Impact string
-	// MissingWarning says that no warning covers the impact. It is empty otherwise.
-	MissingWarning string
+	// MissingAlert is empty if an alert covers the impact.
+	MissingAlert MissingAlert
 	// Peak describes worse harm in the last day.
 	Peak    string
 	Problem []string
@@ -189,7 +191,7 @@ func (s *Summary) AnswerAboutLimit() Answer {
 	}
 	if s.Problem(LimitTooHigh) == nil && !s.IsResizedInPlace() {
 		a.Impact = s.describeImpact(worst)
-		a.MissingWarning = s.describeMissingWarning(worst)
+		a.MissingAlert = s.describeMissingAlert(worst)
 	}
 	if s.Peak != nil {
 		a.Peak = Sentence(impact.DescribePeak(s.Peak))
@@ -205,7 +207,8 @@ func (s *Summary) AnswerAboutLimit() Answer {
 func (s *Summary) addLimitActions(a *Answer) {
 	followsMainAction := false
 	for _, r := range s.Recommendations {
-		if s.isDecidedByCheaperFixes(r) {
+		followsDroppedRequest := r.Action == workload.ReviewAutoscaler && followsMainAction && mustKeepRequest(s.Advice())
+		if s.isDecidedByCheaperFixes(r) || followsDroppedRequest {
 			continue
 		}
 
@@ -218,12 +221,8 @@ func (s *Summary) addLimitActions(a *Answer) {
 			if s.AdvisesOnOnePod() && s.Patch == "" && r.Command != "" {
 				action.Warnings = append(action.Warnings, onePodWarning)
 			}
-			if k := r.KeepRequest; k != nil {
-				a.Cheaper = &Action{
-					Title:   action.Title + ", and keep the request at " + k.Request,
-					Reason:  k.Reason,
-					Command: k.Command,
-				}
+			if r.KeepRequest != nil {
+				s.addKeptRequest(a, r)
 			}
 		case r.Action == limit.RunningLimitAction:
 			action.Warnings = nil // The main action has the same warnings.
@@ -240,6 +239,32 @@ func (s *Summary) addLimitActions(a *Answer) {
 	for _, r := range s.fixesOfWorstPod() {
 		a.Others = append(a.Others, ActionOf(r))
 	}
+}
+
+// addKeptRequest adds the change that keeps the request of a Guaranteed pod. If only that change works, it replaces Action.
+func (s *Summary) addKeptRequest(a *Answer, r v1alpha1.Recommendation) {
+	k := r.KeepRequest
+	kept := Action{Title: a.Action.Title + ", and keep the request at " + k.Request, Reason: k.Reason, Command: k.Command}
+	if !mustKeepRequest(&r) {
+		a.Cheaper = &kept
+		return
+	}
+
+	// The reason of Action describes the higher request, so only the caveat of its limit applies.
+	decision, _ := r.Decision()
+	kept.Reason = strings.TrimSpace(limit.CaveatFrom(decision, ptr.Deref(s.LimitCores, 0)) + " " + k.Reason)
+	kept.Warnings = a.Action.Warnings // They say why the request can't follow the limit.
+	a.Action = &kept
+}
+
+// mustKeepRequest reports whether a recommended limit works only without a higher request. r may be nil.
+func mustKeepRequest(r *v1alpha1.Recommendation) bool {
+	if r == nil || r.KeepRequest == nil {
+		return false
+	}
+
+	hasOnlyCommand := r.Command == "" && r.KeepRequest.Command != "" // Earlier releases stored no Required.
+	return r.KeepRequest.Required || hasOnlyCommand
 }
 
 // fixesOfWorstPod returns the fixes that only the finding of the worst pod has, such as spreading the load.

@@ -74,3 +74,60 @@ func TestTheRunningLimitIsOfferedUntilTheLimitChanges(t *testing.T) {
 	s.NoteChangedLimit(0.8)
 	assert.Nil(t, s.ShortAnswer().Lower)
 }
+
+func TestNoAnswerDeniesAMeasuredDelay(t *testing.T) {
+	for name, measure := range map[string]func(*v1alpha1.Evidence){
+		"rare requests": func(e *v1alpha1.Evidence) { e.RareRequestDelaySeconds = new(1.1) },
+		"queued work":   func(e *v1alpha1.Evidence) { e.QueueSeconds = new(0.7) },
+		"saturation":    func(e *v1alpha1.Evidence) { e.Saturated = true },
+		"a small delay": func(e *v1alpha1.Evidence) {
+			e.Requests = &v1alpha1.Requests{SlowestSeconds: new(0.9), SlowestThrottledSeconds: new(0.02)}
+		},
+		"a few delayed requests": func(e *v1alpha1.Evidence) { e.ThrottledRequestSeconds = new(0.03) },
+	} {
+		pod := ofPod(Throttling, "a", 0.2, raise("1100m"))
+		pod.Spec.Severity = "info"
+		measure(&pod.Spec.Evidence)
+
+		s := All([]*v1alpha1.KernelWhisper{pod}, nil)[0]
+		assert.Regexp(t, "^You can set", s.Headline(), name)
+		assert.NotContains(t, s.Answer().Impact, "No harm", name)
+	}
+}
+
+func TestAJobBeginsWithTheOffer(t *testing.T) {
+	job := ofWorkload(v1alpha1.LimitTooLow, v1alpha1.Active, "1100m") // Its own budget makes it a warning.
+	job[0].Spec.WorkloadKind = "CronJob"
+
+	assert.Equal(t, "You can set the CPU limit of container app to 1100m (now 200m).", All(nil, job)[0].Headline())
+}
+
+func TestTheFirstLineHasTheChangeThatWorks(t *testing.T) {
+	const (
+		set  = "Set the CPU limit of container app to 2000m (now 200m)"
+		kept = set + ", and keep the request at 200m."
+	)
+
+	for name, c := range map[string]struct {
+		command        string
+		keep           v1alpha1.KeepRequest
+		headline, want string
+	}{
+		"both work":                   {"both", v1alpha1.KeepRequest{Command: "limit"}, set + ".", "both"},
+		"the request fits no node":    {"", v1alpha1.KeepRequest{Command: "limit", Required: true}, kept, "limit"},
+		"an earlier operator":         {"", v1alpha1.KeepRequest{Command: "limit"}, kept, "limit"},
+		"Helm":                        {"", v1alpha1.KeepRequest{}, set + ".", ""},
+		"Helm, and no node would fit": {"", v1alpha1.KeepRequest{Required: true}, kept, ""},
+	} {
+		workloads := ofWorkload(v1alpha1.LimitTooLow, v1alpha1.Active, "2000m")
+		r := &workloads[0].Status.Recommendations[0]
+		r.Command = c.command
+		r.KeepRequest = &c.keep
+		r.KeepRequest.Request = "200m"
+
+		s := All(nil, workloads)[0]
+		assert.Equal(t, c.headline, s.Headline(), name)
+		assert.Equal(t, c.want, s.Answer().Action.Command, name)
+		assert.Equal(t, c.headline == kept, s.Answer().Cheaper == nil, name)
+	}
+}

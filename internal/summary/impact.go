@@ -97,7 +97,12 @@ func (s *Summary) describeImpact(ofLimit *v1alpha1.Impact) string {
 	}
 
 	text := impact.Describe(ofLimit)
-	if repeatsHeadline := s.offersLimit() && text == impact.Describe(impact.None()); repeatsHeadline {
+	deniesHarm := text == impact.Describe(impact.None())
+
+	switch {
+	case deniesHarm && s.statesDelay():
+		return "The measured delays are too small or too rare for an alert."
+	case deniesHarm && s.offersLimit(): // The headline has the first half of the sentence.
 		return "Not every delay is visible."
 	}
 	return Sentence(text)

@@ -173,6 +173,7 @@ func (s *Summary) TakeEvidence(e v1alpha1.WorkloadEvidence) {
 	s.NeededLimitCores = cmp.Or(e.NeededCPULimitCores, s.NeededLimitCores)
 	s.RequestCores = cmp.Or(e.CPURequestCores, s.RequestCores)
 	s.Step = e.RecommendedIsStep
+	s.latencySensitive = e.LatencySensitive
 	s.resolved = false
 	s.window = e.PeriodSeconds
 	s.UsageCores = cmp.Or(e.CPUUsageCores, s.UsageCores)

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
@@ -66,7 +68,7 @@ func withoutCommands(all []v1alpha1.Recommendation, warning string) []v1alpha1.R
 	all = slices.Clone(all)
 	for i := range all {
 		r := &all[i]
-		if r.Command == "" {
+		if r.Command == "" && ptr.Deref(r.KeepRequest, v1alpha1.KeepRequest{}).Command == "" {
 			continue
 		}
 

@@ -225,6 +225,7 @@ func (s *Summary) problemOf(t Type, found []*v1alpha1.KernelWhisper) Problem {
 			p.Recommendations = nil // Only the Summary holds advice about the limit.
 			if !p.ByLimit || s.IsResizedInPlace() {
 				p.Impact = impact.None()
+				p.Severity = advice.Warning // The restart no longer counts as harm, so it is not critical.
 			}
 		}
 		all[i] = p

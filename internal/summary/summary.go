@@ -123,6 +123,8 @@ type Summary struct {
 	judgment   Judgment
 	severity   v1alpha1.Severity
 	whyNoLimit string // why the workload's finding recommends no limit
+
+	latencySensitive bool // according to the evidence about the workload
 }
 
 // Ref returns the workload's name for kubectl, such as deployment/web.

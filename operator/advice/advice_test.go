@@ -59,6 +59,31 @@ func TestTheTalksExample(t *testing.T) {
 	assert.Empty(t, find(a, IncreaseCPULimits).SuggestedValue, "no value is recommended without a known limit or usage")
 }
 
+func TestOnlyForeignReportsAreCriticalWithoutHarm(t *testing.T) {
+	for name, c := range map[string]struct {
+		source       event.Source
+		fromOwnRules bool
+		want         Severity
+	}{
+		"Pixie":           {event.SourcePixie, false, Critical},
+		"a foreign alert": {event.SourceAlertmanager, false, Critical},
+		"our own alert":   {event.SourceAlertmanager, true, Warning},
+		"the exporter":    {event.SourceEBPF, false, Warning},
+	} {
+		s := cpu(event.CPU{ThrottlePercentage: 92.3, ReportedCPUUsage: new(0.48)})
+		s.Source = c.source
+		s.FromOwnRules = c.fromOwnRules
+		assert.Equal(t, c.want, adviceOn(s).Severity, name)
+	}
+}
+
+func TestWaitingThatIsNoHarmIsNotCritical(t *testing.T) {
+	for kind, want := range map[string]Severity{"Deployment": Critical, "Pod": Warning, "Job": Info} {
+		head := event.Head{Type: event.TypeCPUStarvation, WorkloadKind: kind, WorkloadName: "web"}
+		assert.Equal(t, want, adviceOn(event.Signal{Head: head, Values: map[string]float64{"runqueue_wait_percent": 90}}).Severity, kind)
+	}
+}
+
 func TestTheTalksCurl(t *testing.T) {
 	a := adviceOn(cpu(event.CPU{ThrottlePercentage: 78.5, ActualCPUUsage: new(1.5), ReportedCPUUsage: new(0.6)}))
 	assert.Equal(t, []string{

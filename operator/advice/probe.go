@@ -6,12 +6,13 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/internal/crashloop"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
+	"github.com/kernel-gossip/kernel-gossip/internal/severity"
 )
 
 // explainProbeFailure explains a restart after a failed liveness or startup probe. It describes what the
 // kubelet did, what the kernel measured while the probe was failing, and what follows from that.
 func explainProbeFailure(f Finding, r evidence.Restart, d crashloop.Diagnosis) Advice {
-	a := Advice{Severity: Warning}
+	a := Advice{Severity: severity.OfRestart(d)}
 	sidecar := describeSidecar(f.Evidence.ThrottledSidecar, r.Failing)
 	var verdict, caveat string
 	switch {

@@ -6,6 +6,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/internal/waiting"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
@@ -28,6 +29,9 @@ func adviseOnStarvation(f Finding) Advice {
 		a.Insights = append(a.Insights, causes.Sentence())
 	}
 
+	workload, isKnown := owner.ParseRef(f.Namespace, f.Workload)
+	onlyRunsLonger := isKnown && workload.MayWait(w.Server == evidence.Yes)
+
 	switch {
 	case w.Harmless == evidence.Yes:
 		a.Insights[0] = fmt.Sprintf("Threads waited for a CPU %.1f%% of the time that they were runnable, largely for each other", wait)
@@ -36,7 +40,9 @@ func adviseOnStarvation(f Finding) Advice {
 			Confidence: Low,
 			Reason:     "The container runs more threads at once than there are CPUs. If its work finishes in time, no action is needed. Otherwise, run fewer threads, or use a node with more CPUs.",
 		}}
-	case wait >= criticalPercent:
+	case onlyRunsLonger && workload.IsBatch():
+		a.Severity = Info
+	case wait >= criticalPercent && !onlyRunsLonger:
 		a.Severity = Critical
 		a.Insights = append(a.Insights, starvationInsight)
 	case wait >= warningPercent:

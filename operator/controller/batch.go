@@ -9,10 +9,12 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+	"github.com/kernel-gossip/kernel-gossip/internal/sensitive"
 	"github.com/kernel-gossip/kernel-gossip/operator/intake"
 )
 
@@ -30,8 +32,8 @@ func budgetKinds() map[string]string {
 }
 
 // BatchFilter is a sink that marks a pod's throttling report as resolved if the workload's budget
-// is BudgetOff. It reads budgets on demand, because all replicas of the operator accept reports,
-// but only the leader lists workloads.
+// is BudgetOff, and marks the reports about latency-sensitive workloads. It reads annotations on demand,
+// because all replicas of the operator accept reports, but only the leader lists workloads.
 type BatchFilter struct {
 	Next intake.Sink
 	API  client.Reader
@@ -63,8 +65,23 @@ const (
 // objectName identifies a workload, or a namespace if the kind is empty.
 type objectName struct{ namespace, kind, name string }
 
+// policy is what the annotations of one object say. A missing or invalid annotation leaves its field empty.
+type policy struct {
+	budget      string
+	isSensitive *bool
+}
+
+// policyIn ignores invalid annotations, because the leader warns about them.
+func policyIn(annotations map[string]string) (p policy) {
+	p.budget, _ = ParseBudget(annotations[BudgetAnnotation])
+	if isSensitive, err := sensitive.Parse(annotations[sensitive.Annotation]); err == nil {
+		p.isSensitive = &isSensitive
+	}
+	return p
+}
+
 type knownBudget struct {
-	budget  string // empty without a valid annotation
+	policy
 	readAt  time.Time
 	readFor budgetReader
 }
@@ -73,6 +90,7 @@ type knownBudget struct {
 func (f *BatchFilter) Accept(ctx context.Context, s event.Signal) error {
 	if s.Type == event.TypeCPUThrottle && !s.Resolved && s.WorkloadName != "" {
 		s.Resolved = f.isOff(ctx, forEvent, s.Namespace, s.WorkloadKind, s.WorkloadName)
+		s.LatencySensitive = !s.Resolved && f.isSensitive(ctx, forEvent, s.Namespace, s.WorkloadKind, s.WorkloadName)
 	}
 	return f.Next.Accept(ctx, s)
 }
@@ -86,15 +104,34 @@ func (f *BatchFilter) IsOff(ctx context.Context, namespace, kind, name string) b
 func (f *BatchFilter) isOff(ctx context.Context, reader budgetReader, namespace, kind, name string) bool {
 	kind = owner.CanonicalKind(kind)
 	if budgetKinds()[kind] != "" {
-		if own := f.budgetOf(ctx, reader, objectName{namespace, kind, name}); own != "" {
+		if own := f.policyOf(ctx, reader, objectName{namespace, kind, name}).budget; own != "" {
 			return own == BudgetOff
 		}
 	}
-	return cmp.Or(f.budgetOf(ctx, reader, objectName{namespace: namespace}), f.Budget) == BudgetOff
+	return cmp.Or(f.policyOf(ctx, reader, objectName{namespace: namespace}).budget, f.Budget) == BudgetOff
 }
 
-// budgetOf returns the budget in an object's annotation, or "". After an error, the last result stays.
-func (f *BatchFilter) budgetOf(ctx context.Context, reader budgetReader, o objectName) string {
+// IsLatencySensitive reports whether somebody waits for a workload, according to its annotation or that of its namespace.
+func (f *BatchFilter) IsLatencySensitive(ctx context.Context, namespace, kind, name string) bool {
+	return f.isSensitive(ctx, forCheck, namespace, kind, name)
+}
+
+func (f *BatchFilter) isSensitive(ctx context.Context, reader budgetReader, namespace, kind, name string) bool {
+	workload := owner.NewRef(namespace, kind, name)
+	if workload.IsBatch() {
+		return false
+	}
+
+	if sensitive.HasOwnAnnotation(workload) {
+		if own := f.policyOf(ctx, reader, objectName{namespace, owner.CanonicalKind(kind), name}).isSensitive; own != nil {
+			return *own
+		}
+	}
+	return ptr.Deref(f.policyOf(ctx, reader, objectName{namespace: namespace}).isSensitive, false)
+}
+
+// policyOf returns what an object's annotations say. After an error, the last result stays.
+func (f *BatchFilter) policyOf(ctx context.Context, reader budgetReader, o objectName) policy {
 	now := f.Now()
 	f.mu.Lock()
 	last := f.known[o]
@@ -105,23 +142,23 @@ func (f *BatchFilter) budgetOf(ctx context.Context, reader budgetReader, o objec
 		ttl = checkedBudgetTTL
 	}
 	if now.Sub(last.readAt) < ttl {
-		return last.budget
+		return last.policy
 	}
 
-	text, err := f.readAnnotation(ctx, o)
-	budget, _ := ParseBudget(text) // The leader warns about invalid annotations.
+	annotations, err := f.readAnnotations(ctx, o)
+	current := policyIn(annotations)
 	if err != nil {
 		f.Logger.WarnContext(ctx, "Failed to read a throttle budget",
 			"namespace", o.namespace, "kind", o.kind, "workload", o.name, "err", err)
-		budget = last.budget
+		current = last.policy
 	}
-	f.cacheBudget(o, knownBudget{budget, now, reader})
+	f.cacheBudget(o, knownBudget{current, now, reader})
 
-	return budget
+	return current
 }
 
 // cacheBudget caches an object's budget. At most once per budgetCacheTTL, it also drops old entries. Entries
-// outlast budgetCacheTTL, because budgetOf falls back to them after an error.
+// outlast budgetCacheTTL, because policyOf falls back to them after an error.
 func (f *BatchFilter) cacheBudget(o objectName, b knownBudget) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -136,19 +173,19 @@ func (f *BatchFilter) cacheBudget(o objectName, b knownBudget) {
 	f.known[o] = b
 }
 
-func (f *BatchFilter) readAnnotation(ctx context.Context, o objectName) (string, error) {
+func (f *BatchFilter) readAnnotations(ctx context.Context, o objectName) (map[string]string, error) {
 	if o.kind != "" {
 		object := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: budgetKinds()[o.kind], Kind: o.kind}}
 		err := f.API.Get(ctx, client.ObjectKey{Namespace: o.namespace, Name: o.name}, object)
-		return object.Annotations[BudgetAnnotation], client.IgnoreNotFound(err)
+		return object.Annotations, client.IgnoreNotFound(err)
 	}
 
 	// Use List, because the operator's RBAC rules allow listing namespaces, but not getting them.
 	namespaces := &metav1.PartialObjectMetadataList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "NamespaceList"}}
 	err := f.API.List(ctx, namespaces, client.MatchingFields{"metadata.name": o.namespace})
 	if err != nil || len(namespaces.Items) == 0 {
-		return "", err
+		return nil, err
 	}
 
-	return namespaces.Items[0].Annotations[BudgetAnnotation], nil
+	return namespaces.Items[0].Annotations, nil
 }

@@ -20,6 +20,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/severity"
+	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/resize"
 )
@@ -109,6 +112,53 @@ func TestResizeFaults(t *testing.T) {
 				assert.Len(t, asked, 1)
 			}
 		})
+	}
+}
+
+// A Job or a scraped exporter is only info, but its owner has asked for resizing.
+func TestOnlyTheOptInDecidesWhoIsResized(t *testing.T) {
+	for name, c := range map[string]struct {
+		workload  string
+		change    func(*event.CPU)
+		annotated bool
+		want      v1alpha1.Severity
+	}{
+		"a Job":                 {"Job", func(*event.CPU) {}, false, severity.Info},
+		"a nearly idle sidecar": {"Deployment", func(c *event.CPU) { c.ActualCPUUsage = new(0.01) }, false, severity.Info},
+		"rare requests":         {"Deployment", func(c *event.CPU) { c.RareRequestDelaySeconds = new(1.1) }, false, severity.Info},
+		"a consumer":            {"Deployment", func(c *event.CPU) { c.QueueSeconds = new(0.7) }, false, severity.Warning},
+		"an annotated consumer": {"Deployment", func(c *event.CPU) { c.QueueSeconds = new(0.7) }, true, severity.Critical},
+	} {
+		for _, optsIn := range []bool{true, false} {
+			t.Run(fmt.Sprint(name, ", opt-in ", optsIn), func(t *testing.T) {
+				cpu := &event.CPU{
+					ThrottlePercentage: 92, PeriodSeconds: 60, CPULimit: new(0.2), ActualCPUUsage: new(0.15), RecommendedCPULimit: new(0.75),
+					Prediction: &event.Prediction{Outcome: event.OutcomePredicted, Confidence: "medium", ThrottleRatio: 0.92},
+				}
+				c.change(cpu)
+				head := event.Head{Type: event.TypeCPUThrottle, WorkloadKind: c.workload, WorkloadName: "web"}
+				f := advice.Of(event.Signal{Head: head, Source: event.SourceEBPF, CPU: cpu, LatencySensitive: c.annotated})
+				a := advice.For(f)
+				require.Equal(t, c.want, a.Severity)
+
+				w, p, ns := raisable()
+				w.Spec.Evidence = f.Evidence
+				w.Spec.Severity = a.Severity
+				w.Status.Recommendations = a.Recommendations
+				if !optsIn {
+					p.Annotations = nil
+				}
+
+				var wasResized bool
+				b := newBed(t, interceptor.Funcs{SubResourcePatch: func(_ context.Context, _ client.Client, _ string, o client.Object, patch client.Patch, _ ...client.SubResourcePatchOption) error {
+					wasResized = true
+					return respond(p, o, patch, nil)
+				}}, w, p, ns)
+				b.Resize = &resize.Config{MaxMilli: 4000, MaxFactor: 4, CoolDown: time.Minute, Verify: time.Minute}
+				b.look(w)
+				assert.Equal(t, optsIn, wasResized)
+			})
+		}
 	}
 }
 

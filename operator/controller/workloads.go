@@ -29,8 +29,8 @@ const (
 	warningRepeatInterval = 30 * time.Minute
 )
 
-// budgets exports the workloads' budgets as metrics. It lists metadata periodically, because a
-// watch would keep all workloads of the cluster in memory, and budgets rarely change.
+// budgets exports the workloads' budgets and latency sensitivity as metrics. It lists metadata periodically,
+// because a watch would keep all workloads of the cluster in memory, and annotations rarely change.
 type budgets struct {
 	Options
 	api client.Reader
@@ -44,14 +44,15 @@ func newBudgets(o Options, api client.Reader) *budgets {
 
 // annotated is an object and a warning about its annotation.
 type annotated struct {
-	object corev1.ObjectReference
-	text   string
+	object    corev1.ObjectReference
+	key, text string
 }
 
 // Start implements manager.Runnable. Only the leader runs it.
 func (b *budgets) Start(ctx context.Context) error {
 	defer b.Metrics.Budgets.Reset()
 	defer b.Metrics.NamespaceBudgets.Reset()
+	defer b.exportSensitivity(sensitivity{})
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
 		if err := b.read(ctx); err != nil && ctx.Err() == nil {
 			b.Logger.WarnContext(ctx, "Failed to read throttle budgets; keeping the previous budgets", "err", err)
@@ -63,10 +64,10 @@ func (b *budgets) Start(ctx context.Context) error {
 // budgetOf returns the budget in an object's annotation, or fallback if the annotation is missing or
 // invalid. It warns about an annotation that is misplaced or not applied as written.
 func (b *budgets) budgetOf(ctx context.Context, version, kind string, m *metav1.ObjectMeta, fallback string) string {
-	object := corev1.ObjectReference{APIVersion: version, Kind: kind, Namespace: m.Namespace, Name: m.Name, UID: m.UID}
+	object := referenceTo(version, kind, m)
 	text, ok := m.Annotations[BudgetAnnotation]
 	if !ok {
-		b.warn(ctx, object, b.findMisplaced(ctx, object, m))
+		b.warn(ctx, object, BudgetAnnotation, b.findMisplaced(ctx, budgetAnnotation(), object, m))
 		return fallback
 	}
 
@@ -75,52 +76,61 @@ func (b *budgets) budgetOf(ctx context.Context, version, kind string, m *metav1.
 		budget = fallback
 		warning = "the annotation is ignored because " + err.Error()
 	}
-	b.warn(ctx, object, warning)
+	b.warn(ctx, object, BudgetAnnotation, warning)
 
 	return budget
 }
 
+func referenceTo(version, kind string, m *metav1.ObjectMeta) corev1.ObjectReference {
+	return corev1.ObjectReference{APIVersion: version, Kind: kind, Namespace: m.Namespace, Name: m.Name, UID: m.UID}
+}
+
 // warn reports a problem with an object's annotation, unless the warning is empty or was given recently.
 // The method read removes old entries from b.warned.
-func (b *budgets) warn(ctx context.Context, object corev1.ObjectReference, warning string) {
-	key := annotated{object, warning}
+func (b *budgets) warn(ctx context.Context, object corev1.ObjectReference, annotationKey, warning string) {
+	key := annotated{object, annotationKey, warning}
 	if _, recently := b.warned[key]; warning != "" && !recently {
 		b.warned[key] = time.Now()
-		b.Recorder.BadAnnotation(ctx, object, BudgetAnnotation, warning)
+		b.Recorder.BadAnnotation(ctx, object, annotationKey, warning)
 	}
 }
 
 // workloadBudget has the labels of a workload's series.
 type workloadBudget struct{ namespace, name, kind, budget string }
 
-// read reads the budgets of all namespaces and workloads, and exports them. After an error, the
+// read reads the annotations of all namespaces and workloads, and exports them. After an error, the
 // metrics are unchanged.
 func (b *budgets) read(ctx context.Context) error {
 	maps.DeleteFunc(b.warned, func(_ annotated, at time.Time) bool { return time.Since(at) >= warningRepeatInterval })
 
 	namespaces := map[string]string{}
+	found := newSensitivity()
 	err := b.forEachObject(ctx, "v1", "Namespace", func(m *metav1.ObjectMeta) {
 		namespaces[m.Name] = b.budgetOf(ctx, "v1", "Namespace", m, b.Budget)
+		b.addNamespaceSensitivity(ctx, found, m)
 	})
 	if err != nil {
 		return err
 	}
 
-	workloads, err := b.readWorkloads(ctx, namespaces)
+	workloads, err := b.readWorkloads(ctx, namespaces, found)
 	if err != nil {
 		return err
 	}
 	b.setMetrics(namespaces, workloads)
+	b.exportSensitivity(found)
 
 	return nil
 }
 
 // readWorkloads returns the budgets of the workloads that need their own series. The argument
-// namespaces maps each namespace to its budget.
-func (b *budgets) readWorkloads(ctx context.Context, namespaces map[string]string) ([]workloadBudget, error) {
+// namespaces maps each namespace to its budget. It also adds the workloads to found.
+func (b *budgets) readWorkloads(ctx context.Context, namespaces map[string]string, found sensitivity) ([]workloadBudget, error) {
 	var all []workloadBudget
 	for kind, version := range budgetKinds() {
 		err := b.forEachObject(ctx, version, kind, func(m *metav1.ObjectMeta) {
+			b.addWorkloadSensitivity(ctx, found, referenceTo(version, kind, m), m)
+
 			inherited := cmp.Or(namespaces[m.Namespace], rulesDefaultBudget)
 			budget := b.budgetOf(ctx, version, kind, m, inherited)
 			// An inherited budget also gets a series, because the rules of earlier releases don't read the

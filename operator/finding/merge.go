@@ -12,6 +12,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
@@ -315,6 +316,10 @@ func takesEvidence(w *v1alpha1.KernelWhisper, s event.Signal) bool {
 func setEvidence(w *v1alpha1.KernelWhisper, s event.Signal, f advice.Finding) {
 	if s.CPU != nil {
 		f.Evidence.Reported = mergeReported(w.Spec.Evidence.Reported, f.Evidence.Reported...)
+	}
+	hasSameLimit := ptr.Equal(w.Spec.Evidence.CPULimitCores, f.Evidence.CPULimitCores)
+	if w.Status.Phase == v1alpha1.Active && hasSameLimit && w.Spec.Source == f.Source {
+		f.Severity = w.Spec.Severity
 	}
 	a := advice.For(f)
 

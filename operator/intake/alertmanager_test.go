@@ -23,10 +23,10 @@ func TestNotification(t *testing.T) {
 	assert.Equal(t, http.StatusOK, code)
 	assert.Equal(t, "6 alerts: 4 stored, 1 invalid, 0 over the cap, 1 ignored", answer.Message)
 	assert.Equal(t, []event.Signal{
-		{Head: event.Head{Type: event.TypeCPUStarvation, Namespace: "shop", PodName: "batch-1", ContainerName: "worker", Timestamp: time.Date(2026, 3, 1, 11, 30, 0, 0, time.UTC)}, Source: event.SourceAlertmanager, Values: map[string]float64{"runqueue_wait_percent": 63.5, "summary": 1}},
-		{Head: event.Head{Type: event.TypeCPUThrottle, Namespace: "shop", PodName: "cart-7d9f-x2x", ContainerName: "app", Timestamp: time.Date(2026, 3, 1, 11, 50, 0, 123e6, time.UTC)}, Source: event.SourceAlertmanager, CPU: &event.CPU{ThrottlePercentage: 92.3, ActualCPUUsage: new(0.512), ReportedCPUUsage: new(0.48), CPULimit: new(1.0),
+		{Head: event.Head{Type: event.TypeCPUStarvation, Namespace: "shop", PodName: "batch-1", ContainerName: "worker", Timestamp: time.Date(2026, 3, 1, 11, 30, 0, 0, time.UTC)}, Source: event.SourceAlertmanager, FromOwnRules: true, Values: map[string]float64{"runqueue_wait_percent": 63.5, "summary": 1}},
+		{Head: event.Head{Type: event.TypeCPUThrottle, Namespace: "shop", PodName: "cart-7d9f-x2x", ContainerName: "app", Timestamp: time.Date(2026, 3, 1, 11, 50, 0, 123e6, time.UTC)}, Source: event.SourceAlertmanager, FromOwnRules: true, CPU: &event.CPU{ThrottlePercentage: 92.3, ActualCPUUsage: new(0.512), ReportedCPUUsage: new(0.48), CPULimit: new(1.0),
 			ReportedPercentOfLimit: new(48.0), PeriodSeconds: 300}},
-		{Head: event.Head{Type: event.TypeCPUThrottle, Namespace: "shop", PodName: "web-0", Timestamp: time.Date(2026, 3, 1, 11, 58, 0, 0, time.UTC), Resolved: true}, Source: event.SourceAlertmanager},
+		{Head: event.Head{Type: event.TypeCPUThrottle, Namespace: "shop", PodName: "web-0", Timestamp: time.Date(2026, 3, 1, 11, 58, 0, 0, time.UTC), Resolved: true}, Source: event.SourceAlertmanager, FromOwnRules: true},
 	}, b.byPod())
 	for result, n := range map[string]int{"stored": 4, "invalid": 1, "ignored": 1, "failed": 0} {
 		assert.Equal(t, n, b.events("alertmanager", result), result)

@@ -74,8 +74,24 @@ func (a *alert) addEvidence(s *event.Signal) error {
 		QueueSeconds:        e.QueueSeconds,
 	}
 	s.CPU.DroppedDatagramsPerSecond = e.DroppedDatagramsPerSecond
+	addSensitiveHarm(s, e.AlertImpact)
 
 	return nil
+}
+
+// addSensitiveHarm turns an alert's harm to a latency-sensitive workload back into the exporter's values.
+func addSensitiveHarm(s *event.Signal, harm *v1alpha1.Impact) {
+	s.LatencySensitive = impact.IsSensitive(harm)
+
+	switch {
+	case !s.LatencySensitive:
+	case impact.IsAwaitedRareDelay(harm):
+		s.CPU.RareRequestDelaySeconds = &harm.DelaySeconds
+	case harm.Saturated:
+		s.CPU.Saturated = true
+	default:
+		s.CPU.QueueSeconds = &harm.QueueSeconds
+	}
 }
 
 // parseLimitEvidence parses a text such as "app/recommended=1.1 app/throttled=0.35", and returns the values by

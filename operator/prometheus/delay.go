@@ -28,12 +28,12 @@ func (s selection) currentDelays() string {
 
 // harmfulDelay returns the query for the harm that continues.
 func (s selection) harmfulDelay() query {
-	drops := s.record("impact:max", `harm!="past"`, fmt.Sprintf("evidence=%q", impact.DatagramsEvidence))
+	otherHarm := s.record("impact:max", `harm!="past"`, fmt.Sprintf("evidence=~%q", impact.DatagramsEvidence+"|"+impact.SensitiveEvidence))
 
 	return query{
 		about:    "harmful delay",
 		optional: true,
-		expr:     s.currentDelays() + " or max by (" + byContainer + ", evidence) (" + drops + ")",
+		expr:     s.currentDelays() + " or max by (" + byContainer + ", evidence) (" + otherHarm + ")",
 		take: func(m *measurements, v *model.Sample) {
 			m.AlertImpact = impact.Worst(m.AlertImpact, impact.OfRule(string(v.Metric["evidence"]), float64(v.Value)))
 		},
@@ -42,6 +42,12 @@ func (s selection) harmfulDelay() query {
 
 func (s selection) droppedDatagrams() string {
 	return s.metric("cpu_throttle_dropped_datagrams_per_second")
+}
+
+// rareDelaysByHarm ranks the replicas with rare requests. A harmless delay gets a negative value, which keeps its order.
+func (s selection) rareDelaysByHarm() string {
+	delays := s.metric("requests_rare_delay_seconds")
+	return "(" + delays + " unless on (" + byPod + ") " + s.metric("requests_rare_delay_harmless") + ") or on (" + byPod + ") -1 / " + delays
 }
 
 // longQueues returns the replicas' queue times that are worth a finding. It omits the value that stands for saturation.

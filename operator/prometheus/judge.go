@@ -29,7 +29,7 @@ type reading struct {
 // judge compares the measurements with the thresholds. The argument last is the problem that the poller last
 // reported, or nil. While that problem lasts and the limit has not been raised, lower thresholds apply. That
 // keeps the reports from flapping if a value is near a threshold. judge also changes m: it may set StartupOnly
-// and RecommendedIsStep, and restore the last report's recommended limit.
+// and RecommendedIsStep, and restore the last report's recommended limit and severity.
 func (m *measurements) judge(last *v1alpha1.Observation) reading {
 	v := reading{known: true}
 	current := value(m.CPULimitCores)
@@ -38,6 +38,9 @@ func (m *measurements) judge(last *v1alpha1.Observation) reading {
 		v.active = last.Finding
 		v.raised = before != nil && !covers(*before, current)
 		m.keepLongerHistory(last.Evidence)
+		if !v.raised {
+			m.lastSeverity = last.Evidence.ReplicaSeverity
+		}
 	}
 
 	if current == 0 || m.budgetOff || m.inherits { // The container has no limit of its own, or opted out.

@@ -16,7 +16,7 @@ import (
 // This file finds the highest severity of a workload's replicas. The most throttled replica can be an idle standby,
 // so the most severe replica needs a nomination of its own.
 
-// likelySevere returns the share of throttled periods of each replica that seems to deserve a warning. The result only
+// likelySevere returns the share of throttled periods of each replica that seems to deserve more than info. The result only
 // nominates a candidate, which package severity then rates.
 func (s selection) likelySevere(window time.Duration) string {
 	perPod := func(series string) string { return "max by (" + byPod + ") (" + series + ")" }
@@ -36,8 +36,9 @@ func (s selection) likelySevere(window time.Duration) string {
 	onlyStart := fmt.Sprintf("%s unless %s > %g * %s", phase("startup"), phase("running"), limit.TooLowFactor, limits)
 	almostNoTime := fmt.Sprintf("%s > 0 < %g <= %g * %s", rate("cpu_throttled_seconds_total"), limit.NegligibleThrottledShare, limit.NegligibleSlowdown, used)
 	nearlyIdle := fmt.Sprintf("%s < %g * %s", used, limit.NearlyIdleShare, limits)
+	rareRequests := perPod(s.metric("requests_rare_delay_seconds"))
 
-	return fmt.Sprintf("%s >= (%s) unless (%s) unless (%s) unless (%s)", shares, threshold, onlyStart, almostNoTime, nearlyIdle)
+	return fmt.Sprintf("%s >= (%s) unless (%s) unless (%s) unless (%s) unless (%s)", shares, threshold, onlyStart, almostNoTime, nearlyIdle, rareRequests)
 }
 
 // continuingPercentages returns the share of throttled periods of each replica that is still throttled at a constant
@@ -87,6 +88,8 @@ func (m *measurements) throttlingOf(c *candidate) severity.Throttling {
 	e.CPULimitCores = m.CPULimitCores
 
 	t := severity.FromWorkload(e)
+	t.Batch = m.batch
+	t.Last = m.lastSeverity
 	t.ThrottledCores = c.throttledCores
 	t.OnlyAtStart = m.StartupOnly || m.slowsOnlyStartup(e, t.LimitCores, stillWarning)
 
@@ -96,6 +99,8 @@ func (m *measurements) throttlingOf(c *candidate) severity.Throttling {
 // throttlingOfAllRuns has the usage in the periods in which a replica ran, because the time between runs does not count.
 func (m *measurements) throttlingOfAllRuns() severity.Throttling {
 	t := severity.FromWorkload(m.WorkloadEvidence)
+	t.Batch = m.batch
+	t.Last = m.lastSeverity
 	if c := m.counts; c.usedSeconds != nil && c.periods > 0 {
 		t.UsedCores = new(*c.usedSeconds / (c.periods * limit.Period.Seconds()))
 	}

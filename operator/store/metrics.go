@@ -33,6 +33,10 @@ type Metrics struct {
 	Budgets *prometheus.GaugeVec
 	// NamespaceBudgets apply to the workloads that are not in Budgets.
 	NamespaceBudgets *prometheus.GaugeVec
+	// SensitiveWorkloads has the workloads whose latency sensitivity differs from that of their namespace.
+	SensitiveWorkloads *prometheus.GaugeVec
+	// SensitiveNamespaces has the latency-sensitive namespaces.
+	SensitiveNamespaces *prometheus.GaugeVec
 }
 
 // NewMetrics registers the metrics.
@@ -77,6 +81,16 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 			Help: "1 for each namespace whose throttle budget differs from the default of 1%. It applies to all pods whose workload has no series in " +
 				"workload_throttle_budget. Only the replica that holds the lease exposes it.",
 		}, []string{"namespace", "budget"}),
+		SensitiveWorkloads: factory.NewGaugeVec(prometheus.GaugeOpts{
+			Name: metricPrefix + "workload_latency_sensitive",
+			Help: "1 for each workload that is annotated as latency-sensitive, and 0 for each workload that opts out. A workload that agrees with its " +
+				"namespace has no series. Only the replica that holds the lease exposes it.",
+		}, []string{"namespace", "workload", "workload_kind"}),
+		SensitiveNamespaces: factory.NewGaugeVec(prometheus.GaugeOpts{
+			Name: metricPrefix + "namespace_latency_sensitive",
+			Help: "1 for each namespace that is annotated as latency-sensitive. It applies to all pods whose workload has no series in " +
+				"workload_latency_sensitive, except for Jobs. Only the replica that holds the lease exposes it.",
+		}, []string{"namespace"}),
 	}
 
 	r.MustRegister(m.Active)

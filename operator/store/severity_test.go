@@ -1,6 +1,7 @@
 package store
 
 import (
+	"context"
 	"fmt"
 	"math/rand/v2"
 	"strings"
@@ -45,13 +46,17 @@ func randomReplica(random *rand.Rand, i int) event.Signal {
 	s.CPU.ThrottleNs = new(uint64(1e9 * pick(0.05, 5, 20)))
 	s.CPU.Starting = i > 0 && random.IntN(3) == 0
 
-	switch random.IntN(5) {
+	s.LatencySensitive = i == 1
+
+	switch random.IntN(6) {
 	case 0:
 		s.CPU.QueueSeconds = new(0.7)
 	case 1:
 		s.CPU.DroppedDatagramsPerSecond = 150
 	case 2:
 		s.CPU.Requests = &event.Requests{PerSecond: 20, SlowestSeconds: new(0.6), SlowestThrottledSeconds: new(0.5)}
+	case 3:
+		s.CPU.RareRequestDelaySeconds = new(1.1)
 	}
 	return s
 }
@@ -96,6 +101,56 @@ func TestWorkloadIsAsSevereAsItsWorstPod(t *testing.T) {
 	}
 }
 
+func TestARestartByTheLimitIsCriticalForPodAndWorkload(t *testing.T) {
+	for throttledPercent, want := range map[float64]v1alpha1.Severity{90: severity.Critical, 20: severity.Warning} {
+		b := clusterWithReplicas(t, 1)
+		restart := reportOn("web-0", 1.1)
+		restart.Type = event.TypeContainerRestart
+		restart.CPU = nil
+		restart.Values = map[string]float64{
+			"restarts": 66, "exit_code": 137, "cpu_limit": 0.5, "recommended_cpu_limit": 1.1, "period_seconds": 30,
+			"probe_killed": 1, "probe_failed": 3, "probe_timed_out": 3, "stopped_percent": throttledPercent,
+		}
+
+		pod := b.send(restart)
+		assert.Equal(t, want, pod.Spec.Severity, throttledPercent)
+		assert.Equal(t, want, b.reconcileWorkloadOf(pod).Spec.Severity, throttledPercent)
+	}
+}
+
+func TestASteadyLoadKeepsItsSeverity(t *testing.T) {
+	b := clusterWithReplicas(t, 1)
+	for _, percent := range []float64{26, 24, 20, 25, 22} {
+		pod := b.send(throttledReplica(0, percent, 0.075))
+		assert.Equal(t, severity.Warning, pod.Spec.Severity, percent)
+		assert.Equal(t, severity.Warning, b.reconcileWorkloadOf(pod).Spec.Severity, percent)
+	}
+}
+
+func TestHarmThatNeedsTheAnnotationEndsWithIt(t *testing.T) {
+	for name, staysAnnotated := range map[string]bool{"the load ends": true, "the annotation is removed": false} {
+		b := clusterWithReplicas(t, 1)
+		isAnnotated := true
+		b.cluster.UseLatencySensitivity(func(context.Context, string, string, string) bool { return isAnnotated })
+
+		webhook := throttledReplica(0, 70, 0.07)
+		webhook.CPU.RareRequestDelaySeconds = new(1.1)
+		webhook.LatencySensitive = true
+		pod := b.send(webhook)
+		require.True(t, impact.Continues(b.reconcileWorkloadOf(pod).Status.Impact), name)
+
+		// Unlike an API server, the fake client keeps the fields that a later apply omits.
+		require.NoError(t, b.cluster.client.Delete(t.Context(), pod))
+		isAnnotated = staysAnnotated
+		webhook.LatencySensitive = staysAnnotated
+		webhook.CPU.RareDelayIsHarmless = staysAnnotated
+
+		w := b.reconcileWorkloadOf(b.send(webhook))
+		assert.Equal(t, staysAnnotated, impact.IsPast(w.Status.Impact), name)
+		assert.Equal(t, staysAnnotated, w.Spec.Severity == severity.Warning, name)
+	}
+}
+
 func TestSeverityOfAnAlert(t *testing.T) {
 	for name, c := range map[string]struct {
 		alert    string
@@ -104,7 +159,7 @@ func TestSeverityOfAnAlert(t *testing.T) {
 		want     v1alpha1.Severity
 	}{
 		"the only pod explains the alert":      {"KernelGossipCPULimitLow", new(85.0), 1, severity.Info},
-		"a standby excuses no other replica":   {"KernelGossipCPULimitLow", new(85.0), 2, severity.Critical},
+		"a standby excuses no other replica":   {"KernelGossipCPULimitLow", new(85.0), 2, severity.Warning},
 		"mild throttling":                      {"KernelGossipCPULimitLow", new(10.0), 2, severity.Info},
 		"a warning about harm lost its values": {"KernelGossipCPULimitHarmful", nil, 2, severity.Warning},
 	} {

@@ -13,6 +13,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
+	"github.com/kernel-gossip/kernel-gossip/internal/severity"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
@@ -22,6 +23,11 @@ import (
 // UseBudgets before the first report.
 func (k *Kubernetes) UseBudgets(isOff func(ctx context.Context, namespace, kind, name string) bool) {
 	k.budgetIsOff = isOff
+}
+
+// UseLatencySensitivity is like UseBudgets for the function that reports whether a workload is latency-sensitive.
+func (k *Kubernetes) UseLatencySensitivity(isSensitive func(ctx context.Context, namespace, kind, name string) bool) {
+	k.isSensitive = isSensitive
 }
 
 // addRequestStep replaces the general advice with advice on the CPU request, for a container that waits
@@ -86,4 +92,7 @@ func (k *Kubernetes) exemptWaiting(ctx context.Context, w *v1alpha1.KernelWhispe
 func markAsBatch(w *v1alpha1.KernelWhisper) {
 	w.Status.Impact = &v1alpha1.Impact{Type: v1alpha1.ImpactSlowerBatch}
 	w.Status.Columns.Impact = impact.Column(w.Status.Impact)
+	if w.Spec.Severity == severity.Critical { // Only harm is critical.
+		w.Spec.Severity = severity.Warning
+	}
 }

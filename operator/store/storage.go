@@ -82,6 +82,7 @@ type storage struct {
 	// reconciling is held while a workload's finding is read and written.
 	reconciling keymutex.KeyMutex
 	budgetIsOff func(ctx context.Context, namespace, kind, name string) bool // may be nil
+	isSensitive func(ctx context.Context, namespace, kind, name string) bool // may be nil
 	readRecords atomic.Pointer[effect.Reader]
 	quotaUse    *quotaUseQueries
 	early       earlyEvidence

@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/summary"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
@@ -340,5 +341,30 @@ func TestNoLowerMemoryRequestIsRecommendedForAPod(t *testing.T) {
 		for _, r := range all {
 			assert.NotEqual(t, "review_resource_requests", r.Action, r)
 		}
+	}
+}
+
+func TestAGuaranteedPodThatWouldFitNoNodeKeepsItsRequest(t *testing.T) {
+	for name, c := range map[string]struct {
+		resources, nodeCPUs string
+		limit               float64
+		isRequired          bool
+	}{
+		"a large node": {guaranteed, "8", 0.5, false},
+		"a small node": {guaranteed, "1", 0.5, true},
+		"a small step": {"{limits: {cpu: 900m, memory: 1Gi}}", "1", 0.9, true},
+	} {
+		b := clusterWith(t, []string{web(app(c.resources)), podOfWeb(app(c.resources), "phase: Running"), node("small", c.nodeCPUs)}, "", nil)
+		w := b.sendWorkload(needing(t, func(r *workload.Report) {
+			r.Evidence.CPULimitCores = &c.limit
+			r.Evidence.CPUUsageCores = new(c.limit / 2)
+		}))
+
+		s := summary.All(nil, []*v1alpha1.WorkloadWhisper{w})[0]
+		require.NotNil(t, s.Advice().KeepRequest, name)
+		assert.Equal(t, c.isRequired, s.Advice().KeepRequest.Required, name)
+		assert.Equal(t, c.isRequired, strings.Contains(s.Headline(), "keep the request"), name)
+		assert.NotEmpty(t, s.Answer().Action.Command, name)
+		assert.Equal(t, !c.isRequired, strings.Contains(s.Answer().Action.Reason, "request grows"), name)
 	}
 }

@@ -103,7 +103,7 @@ func (x *recommender) addCPULimit(d limit.Decision, plan change.Plan, warning st
 	}
 
 	r.KeepRequest = x.keepRequest(plan)
-	if r.KeepRequest != nil && r.SourceCommand != "" {
+	if r.KeepRequest != nil && m.HasSource() && !plan.PodLevel() {
 		r.KeepRequest.Reason += " To choose this, run kubectl gossip fix with --keep-request."
 	}
 

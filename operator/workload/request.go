@@ -87,7 +87,7 @@ func (x *recommender) recommendCPURequest(forLimit change.Plan) change.Plan {
 }
 
 // keepRequest returns the cheap alternative to a plan that raises the request of a Guaranteed pod to
-// several times its usage. It returns nil for other plans.
+// several times its usage, or to more than the cluster accepts. It returns nil for other plans.
 func (x *recommender) keepRequest(plan change.Plan) *v1alpha1.KeepRequest {
 	presentLimit, request := x.planner.Present(cpu)
 	usage := presentLimit // The usage can't exceed the limit.
@@ -97,7 +97,8 @@ func (x *recommender) keepRequest(plan change.Plan) *v1alpha1.KeepRequest {
 
 	raisesRequest := plan.Request != nil && *plan.Request > request
 	costly := raisesRequest && *plan.Request >= limit.CostlyRequestFactor*usage
-	if !x.planner.Guaranteed() || !costly {
+	isRejected := raisesRequest && plan.Obstacle != ""
+	if !x.planner.Guaranteed() || (!costly && !isRejected) {
 		return nil
 	}
 
@@ -106,7 +107,7 @@ func (x *recommender) keepRequest(plan change.Plan) *v1alpha1.KeepRequest {
 		return nil
 	}
 
-	k := &v1alpha1.KeepRequest{Request: admission.Format(cpu, request)}
+	k := &v1alpha1.KeepRequest{Request: admission.Format(cpu, request), Required: isRejected}
 	k.Reason = fmt.Sprintf("To reserve no more CPU, keep the request at %s. The pod then becomes Burstable, so it gets only its request's share of a busy node, and can be evicted or OOM-killed earlier.", k.Request)
 	if limit.IsWhole(float64(presentLimit) / 1000) { // Only whole cores qualify for exclusive CPUs.
 		k.Reason += " It also loses any exclusive CPUs."

@@ -187,7 +187,7 @@ func TestUnknownDemand(t *testing.T) {
 	r, _, err := Decode(about(AlertUntold), map[string]string{"throttle_percentage": "97", "limit_cores": "0.2", "next_limit_cores": "0.4"}, true, noon())
 	require.NoError(t, err)
 	w, _ := Merge(nil, Template{}, r, noon())
-	assert.Equal(t, v1alpha1.Severity("critical"), w.Spec.Severity)
+	assert.Equal(t, v1alpha1.Severity("warning"), w.Spec.Severity)
 	assert.Equal(t, "raise_and_remeasure", w.Status.Recommendations[0].Action)
 	assert.Equal(t, "400m", w.Status.Recommendations[0].SuggestedValue)
 	assert.NotContains(t, w.Status.Recommendations[0].Reason, "enough", "an alert does not say whether the limit is a step")

@@ -192,7 +192,7 @@ type KernelWhisperSpec struct {
 	Insights []string `json:"insights,omitempty"`
 
 	// Severity is info if the finding is not urgent, warning if harm was measured or is likely, and
-	// critical if the problem is extreme, such as an OOM kill or throttling in 80% of periods.
+	// critical if the problem is extreme, such as an OOM kill or harmful throttling in 80% of periods.
 	// The operator fills it in if it is omitted.
 	Severity Severity `json:"severity,omitempty"`
 
@@ -344,6 +344,10 @@ type Evidence struct {
 	Requests *Requests `json:"requests,omitempty"`
 	// RareRequestDelaySeconds is the typical throttled time of rare requests, which may be probes or scrapes.
 	RareRequestDelaySeconds *Seconds `json:"rareRequestDelaySeconds,omitempty"`
+	// RareDelayIsHarmless is true if that delay is too small, too brief or too old to harm even a waiting client.
+	RareDelayIsHarmless bool `json:"rareDelayIsHarmless,omitempty"`
+	// LatencySensitive is true if the annotation kernel-gossip.dev/latency-sensitive applies to the workload.
+	LatencySensitive bool `json:"latencySensitive,omitempty"`
 	// ThrottlingExplained is true if measured requests or exec probes explain the throttling.
 	// It is false while requests are harmed or work keeps queuing.
 	ThrottlingExplained bool `json:"throttlingExplained,omitempty"`
@@ -690,7 +694,7 @@ type Recommendation struct {
 	// +kubebuilder:validation:MaxLength=4096
 	Warnings string `json:"warnings,omitempty"`
 	// KeepRequest is a cheaper way to set the same CPU limit in a Guaranteed pod. It is present if
-	// the request would otherwise grow to several times the usage.
+	// the request would otherwise grow to several times the usage, or be rejected.
 	KeepRequest *KeepRequest `json:"keepRequest,omitempty"`
 }
 
@@ -704,6 +708,8 @@ type KeepRequest struct {
 	// Command applies the change to the pod template. It is absent if the workload's source must be
 	// changed instead.
 	Command Text `json:"command,omitempty"`
+	// Required is true if the limit can be set only in this way, for example because a higher request would fit no node.
+	Required bool `json:"required,omitempty"`
 }
 
 // PredictedRatio is the share of throttled periods, 0 to 1, before and after a change.

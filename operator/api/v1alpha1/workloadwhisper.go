@@ -40,7 +40,7 @@ type WorkloadWhisperSpec struct {
 	// Finding is the problem with the CPU limit. LimitUntold means that the container is
 	// throttled too much to estimate its demand.
 	Finding Finding `json:"finding,omitempty"`
-	// Severity is the highest severity of any replica. It is at least warning if harm was measured in the
+	// Severity is the highest severity of any replica. Only harm is critical. It is at least warning if harm was measured in the
 	// last day, or if the workload exceeds its own budget. A limit that is too high is info.
 	Severity Severity `json:"severity,omitempty"`
 	// Insights explain the evidence.
@@ -89,6 +89,10 @@ type WorkloadEvidence struct {
 	Requests *Requests `json:"requests,omitempty"`
 	// RareRequestDelaySeconds is the typical throttled time of rare requests, which may be probes or scrapes.
 	RareRequestDelaySeconds *Seconds `json:"rareRequestDelaySeconds,omitempty"`
+	// RareDelayIsHarmless is true if that delay is too small, too brief or too old to harm even a waiting client.
+	RareDelayIsHarmless bool `json:"rareDelayIsHarmless,omitempty"`
+	// LatencySensitive is true if the annotation kernel-gossip.dev/latency-sensitive applies to the workload.
+	LatencySensitive bool `json:"latencySensitive,omitempty"`
 	// AlertImpact is the harm according to the alerting rules.
 	AlertImpact *Impact `json:"alertImpact,omitempty"`
 	// PastImpact is the worst harm of the last day at the current limit or a higher limit, according to the alerting rules.

@@ -54,7 +54,7 @@ func (s state) mergeSources(v Verdict) *v1alpha1.Replica {
 
 	worst := all[0]
 	for _, r := range all[1:] {
-		showsOtherProblem := r.Impact.Type != worst.Impact.Type || !event.SameLimit(r.LimitCores, worst.LimitCores)
+		showsOtherProblem := !impact.HaveSameKind(r.Impact, worst.Impact) || !event.SameLimit(r.LimitCores, worst.LimitCores)
 		if showsOtherProblem && impact.Compare(r.Impact, worst.Impact) < 0 {
 			worst = r
 		}
@@ -140,7 +140,7 @@ func (s state) isCurrent(o v1alpha1.Observation) bool {
 }
 
 // repeatsPeak reports whether an observation is an alert about harm that was also measured in a
-// pod. That measurement shows whether the harm continues, whereas a warning outlasts its harm.
+// pod. That measurement shows whether the harm continues, whereas an alert outlasts its harm.
 func (s state) repeatsPeak(o v1alpha1.Observation) bool {
 	return o.Source == v1alpha1.ObservedByAlert && slices.ContainsFunc(peak.Counting(s.peaks, s.limit), func(p v1alpha1.Replica) bool {
 		duringAlert := peak.Time(p).After(o.Since.Add(-alertWindow))

@@ -7,6 +7,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/crashloop"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
@@ -76,7 +77,11 @@ const FromReplicas = "replicas"
 func measurementsOf(w *v1alpha1.KernelWhisper) v1alpha1.WorkloadEvidence {
 	from := &w.Spec.Evidence
 	if w.Spec.SignalType == event.TypeContainerRestart {
-		return v1alpha1.WorkloadEvidence{Restarts: new(int64(evidence.DecodeRestart(from.Values).Count.Or(1)))}
+		restart := evidence.DecodeRestart(from.Values)
+		return v1alpha1.WorkloadEvidence{
+			Restarts:        new(int64(restart.Count.Or(1))),
+			ReplicaSeverity: severity.OfRestart(crashloop.Diagnose(restart)),
+		}
 	}
 
 	e := v1alpha1.WorkloadEvidence{
@@ -90,8 +95,10 @@ func measurementsOf(w *v1alpha1.KernelWhisper) v1alpha1.WorkloadEvidence {
 		Saturated:          from.Saturated,
 	}
 	e.RareRequestDelaySeconds = from.RareRequestDelaySeconds
+	e.RareDelayIsHarmless = from.RareDelayIsHarmless
+	e.LatencySensitive = from.LatencySensitive
 	e.DroppedDatagramsPerSecond = from.DroppedDatagramsPerSecond
-	e.ReplicaSeverity = severity.FromPod(*from).Severity()
+	e.ReplicaSeverity = severity.FromPod(w.Spec).Severity()
 	if from.Requests != nil { // Earlier exporters send the bound even for containers that serve nothing.
 		e.ThrottleDelayLowerBoundSeconds = impact.DelayEvidence(from).LowerBoundSeconds
 	}

@@ -6,12 +6,13 @@ import (
 
 	"k8s.io/utils/ptr"
 
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/severity"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
-// lowLimitAlert is the only alert about a low limit that is no warning.
+// lowLimitAlert is the only alert about a low limit that shows no harm.
 const lowLimitAlert = "KernelGossipCPULimitLow"
 
 // decideSeverity returns the highest severity that any source shows for any replica. The verdict must have its impact.
@@ -23,6 +24,9 @@ func (s state) decideSeverity(v Verdict) v1alpha1.Severity {
 	// Only the workload knows its budget, and the harm of the last day.
 	basis := v.Observations[0].Evidence
 	highest := severity.Throttling{Impact: v.Impact, ExceedsOwnBudget: HasOwnBudget(basis), OnlyAtStart: basis.StartupOnly}.Severity()
+	if s.Workload.IsBatch() && !impact.IsHarm(v.Impact) { // Not every source knows the workload's kind.
+		return highest
+	}
 
 	for _, o := range s.selectRated(v.Observations) {
 		highest = severity.Max(highest, severityIn(o))
@@ -61,11 +65,13 @@ func (s state) measuresAllReplicas(o v1alpha1.Observation) bool {
 
 // severityIn returns the highest severity of the replicas in an observation. Not every source rates its replicas.
 func severityIn(o v1alpha1.Observation) v1alpha1.Severity {
-	isWarning := o.Source == v1alpha1.ObservedByAlert && o.Alert != lowLimitAlert
-	if isWarning && o.Evidence.ThrottlePercentage == nil {
-		return severity.Warning // The alert has lost its values.
+	rated := cmp.Or(o.Evidence.ReplicaSeverity, severity.FromWorkload(o.Evidence).Severity())
+
+	isAboutHarm := o.Source == v1alpha1.ObservedByAlert && o.Alert != lowLimitAlert
+	if isAboutHarm && o.Evidence.ThrottlePercentage == nil { // The alert has lost its values.
+		return severity.Max(rated, severity.Warning)
 	}
-	return cmp.Or(o.Evidence.ReplicaSeverity, severity.FromWorkload(o.Evidence).Severity())
+	return rated
 }
 
 // HasOwnBudget reports whether the user has chosen a budget for the workload.

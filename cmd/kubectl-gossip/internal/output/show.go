@@ -84,7 +84,7 @@ func headline(w *source.Workload) string {
 // answerFacts returns the labeled lines that follow the headline.
 func (p Printer) answerFacts(w *source.Workload, a summary.Answer) []fact {
 	all := []fact{
-		{label: "Impact", lines: []string{a.Impact + prefixUnlessEmpty(" ", a.MissingWarning), a.Peak}},
+		impactFact(a),
 		{label: "Problem", lines: a.Problem},
 		{label: "Default", lines: []string{describeDefault(w)}},
 		quotaFact(a.QuotaUse),
@@ -99,10 +99,23 @@ func (p Printer) answerFacts(w *source.Workload, a summary.Answer) []fact {
 		all = append(all, tryFact(a.Try))
 	}
 
+	if missing := a.MissingAlert; missing.Command != "" {
+		all = append(all, fact{label: "Alert", lines: []string{missing.Text}, command: missing.Command})
+	}
+
 	all = append(all, fact{label: "Also", lines: slices.Concat(a.Also, w.OtherFindings)})
 	all = append(all, limitFacts(w, a)...)
 
 	return append(all, p.otherContainersFact(w), fact{label: "Missing", lines: []string{w.Coverage}})
+}
+
+// impactFact includes a missing alert, unless that alert has a command. The command for the limit must be the first.
+func impactFact(a summary.Answer) fact {
+	text := a.Impact
+	if a.MissingAlert.Command == "" {
+		text += prefixUnlessEmpty(" ", a.MissingAlert.Text)
+	}
+	return fact{label: "Impact", lines: []string{text, a.Peak}}
 }
 
 // describeDefault says where a CPU limit that is too low comes from, if the manifest has none.

@@ -217,6 +217,10 @@ spec:
                       KernelInstrumented is true if values were measured with eBPF, not only read from
                       cpu.stat.
                     type: boolean
+                  latencySensitive:
+                    description: LatencySensitive is true if the annotation kernel-gossip.dev/latency-sensitive
+                      applies to the workload.
+                    type: boolean
                   nodeCPUs:
                     description: NodeCPUs is the number of CPUs that the node's containers
                       can run on.
@@ -472,6 +476,10 @@ spec:
                     required:
                     - samples
                     type: object
+                  rareDelayIsHarmless:
+                    description: RareDelayIsHarmless is true if that delay is too
+                      small, too brief or too old to harm even a waiting client.
+                    type: boolean
                   rareRequestDelaySeconds:
                     description: RareRequestDelaySeconds is the typical throttled
                       time of rare requests, which may be probes or scrapes.
@@ -871,7 +879,7 @@ spec:
               severity:
                 description: |-
                   Severity is info if the finding is not urgent, warning if harm was measured or is likely, and
-                  critical if the problem is extreme, such as an OOM kill or throttling in 80% of periods.
+                  critical if the problem is extreme, such as an OOM kill or harmful throttling in 80% of periods.
                   The operator fills it in if it is omitted.
                 enum:
                 - info
@@ -1061,6 +1069,11 @@ spec:
                       measured. It is absent while the impact continues.
                     format: date-time
                     type: string
+                  latencySensitive:
+                    description: |-
+                      LatencySensitive is true if the impact is harm only because the workload is latency-sensitive. The type is
+                      then QueuedWork, or DelayedRequests with the typical delay of rare requests in delaySeconds.
+                    type: boolean
                   lowerBound:
                     description: |-
                       LowerBound is true if delaySeconds is computed from the throttled intervals, and not from traced
@@ -1422,7 +1435,7 @@ spec:
                     keepRequest:
                       description: |-
                         KeepRequest is a cheaper way to set the same CPU limit in a Guaranteed pod. It is present if
-                        the request would otherwise grow to several times the usage.
+                        the request would otherwise grow to several times the usage, or be rejected.
                       properties:
                         command:
                           description: |-
@@ -1441,6 +1454,11 @@ spec:
                           maxLength: 64
                           minLength: 1
                           type: string
+                        required:
+                          description: Required is true if the limit can be set only
+                            in this way, for example because a higher request would
+                            fit no node.
+                          type: boolean
                       required:
                       - request
                       type: object
