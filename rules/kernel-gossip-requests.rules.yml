@@ -287,7 +287,7 @@ groups:
           )
 
       # How long the slowest 1% of work queued behind the CPU limit in the workload's most affected pod, or the deprecated
-      # value 60 if an untraced pod is saturated. The time can include background work, so it fires no alert.
+      # value 60 if an untraced pod is saturated. The time can include background work, so it fires an alert only for a latency-sensitive workload.
       - record: workload:kernel_gossip_cpu_throttle_queue_seconds:max
         expr: |
           max by (cluster, namespace, workload, workload_kind, container) (
@@ -329,6 +329,33 @@ groups:
               last_over_time(kernel_gossip_cpu_throttled_by_pod{exported_container="",exported_pod=""}[5m])
             )
           )
+
+      # The worst harm to a latency-sensitive workload that has no harmful delay, by the label evidence. The value is in seconds
+      # (sensitive_rare_requests, sensitive_queued), or 1 (sensitive_saturated). The ranges end the harm soon after a fix,
+      # even in a store without staleness markers.
+      - record: workload:kernel_gossip_sensitive_harm:max
+        expr: |
+          max by (cluster, namespace, workload, workload_kind, container, evidence) (
+            label_replace(
+              last_over_time(kernel_gossip_requests_rare_delay_seconds{exported_container="",exported_pod=""}[2m]) > 0.05
+                unless on (cluster, instance, namespace, pod, container)
+              last_over_time(kernel_gossip_requests_rare_delay_harmless{exported_container="",exported_pod=""}[2m])
+                unless on (cluster, instance, namespace, pod, container)
+              (last_over_time(kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}[2m]) > 0.05 or last_over_time(kernel_gossip_cpu_saturated{exported_container="",exported_pod=""}[2m]) == 1 or sgn(last_over_time(kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}[2m]) > 30))
+            , "evidence", "sensitive_rare_requests", "", "")
+              * on (cluster, namespace, pod, container) group_left (workload, workload_kind)
+              topk by (cluster, namespace, pod, container) (1, container:kernel_gossip_latency_sensitive:info)
+              or on (cluster, namespace, workload, workload_kind, container)
+            label_replace(last_over_time(kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}[2m]) > 0.05 <= 30, "evidence", "sensitive_queued", "", "")
+              * on (cluster, namespace, pod, container) group_left (workload, workload_kind)
+              topk by (cluster, namespace, pod, container) (1, container:kernel_gossip_latency_sensitive:info)
+              or on (cluster, namespace, workload, workload_kind, container)
+            label_replace(last_over_time(kernel_gossip_cpu_saturated{exported_container="",exported_pod=""}[2m]) == 1 or sgn(last_over_time(kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}[2m]) > 30), "evidence", "sensitive_saturated", "", "")
+              * on (cluster, namespace, pod, container) group_left (workload, workload_kind)
+              topk by (cluster, namespace, pod, container) (1, container:kernel_gossip_latency_sensitive:info)
+          )
+            unless on (cluster, namespace, workload, workload_kind, container)
+          workload:kernel_gossip_harmful_delay_seconds:max5m
 
       - alert: KernelGossipRequestsThrottled
         expr: |

@@ -23,6 +23,7 @@ func leanRecords() []string {
 		of + "throttled_periods:ratio_rate5m", of + "usage_cores:rate5m", of + "limit_cores:max",
 		of + "reported_cores:avg5m", of + "reported:ratio_limit_avg5m", of + "runqueue_wait_seconds:rate5m",
 		of + "wait_by_most:ratio_rate5m", of + "throttle_budget_off:info", of + "gap_cores:rate5m",
+		"container:kernel_gossip_latency_sensitive:info",
 		of + "periods:rate1d", of + "periods:rate3d", // These two stay only because they were released.
 	}
 }

@@ -222,7 +222,7 @@ monitoring:
   enabled: false
   podMonitor:
     enabled: false
-    # With more than 60s, warnings fire late or never.
+    # With more than 60s, alerts fire late or never.
     interval: 15s
     # Scrape native histograms (Prometheus 3.8 or newer): true, false or auto. auto enables them if
     # the cluster's PodMonitor CRD has the field.
@@ -244,13 +244,13 @@ monitoring:
     nativeHistograms: auto
   # The alerts in the PrometheusRules. docs/alerts.md lists them.
   alerts:
-    # workload (recommended): one alert for each problem of a workload, and a warning only with evidence of harm.
+    # workload (recommended): one alert for each problem of a workload, whose severity is warning only with evidence of harm.
     # classic: alerts for each container, some of them critical. none: only the recording rules.
     set: classic
     # Alerts to leave out, e.g. {KernelGossipWaitingForCPU: true}.
     disabled: {}
     # Another severity or duration for an alert, e.g. {KernelGossipCPULimitHarmful: {severity: critical, for: 5m}}.
-    # In the set workload, an OOM kill or a restart fires its warning at once, whatever the duration is. In other
+    # In the set workload, an OOM kill or a restart fires its alert at once, whatever the duration is. In other
     # alerts, a single event counts for 10m, so with a longer duration the event must repeat.
     overrides: {}
     # Labels to add to every alert, e.g. {team: platform}. Prometheus expands the values as templates.

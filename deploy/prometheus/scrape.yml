@@ -3,7 +3,7 @@
 # in the namespaces kernel-gossip and kernel-gossip-node (rbac.yaml).
 scrape_configs:
   - job_name: kernel-gossip-exporter
-    scrape_interval: 15s # With more than 60s, warnings fire late or never.
+    scrape_interval: 15s # With more than 60s, alerts fire late or never.
     # The labels namespace, pod and container identify the measured container, not the exporter.
     honor_labels: true
     # Prometheus 3.8 or newer stores native histograms with these lines; older versions reject them. Without the

@@ -552,6 +552,13 @@ groups:
             )
               unless on (cluster, namespace, workload, workload_kind) workload:kernel_gossip_throttle_budget:info{budget="off"}
               or
+            (
+              workload:kernel_gossip_sensitive_harm:max unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
+                or
+              max without (container) (workload:kernel_gossip_sensitive_harm:max and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool)
+            )
+              unless on (cluster, namespace, workload, workload_kind) workload:kernel_gossip_throttle_budget:info{budget="off"}
+              or
             label_replace(kernel_gossip_cpu_throttle_dropped_datagrams_per_second{exported_container="",exported_pod=""} > 0, "evidence", "datagrams_dropped", "", "")
               * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
             topk by (cluster, instance, namespace, pod, container) (1, kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
@@ -649,11 +656,13 @@ groups:
             max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_costly_cores:max7d) >= max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_cores:recent)
               or last_over_time(workload:kernel_gossip_harmful_delay_seconds:max5m[30m])
               or workload:kernel_gossip_impact:max{evidence=~"restarted|datagrams_dropped|throttled"}
+              or last_over_time(workload:kernel_gossip_sensitive_harm:max[30m])
           )
         labels: {change: raise}
       # Only a sort key for the dashboards' rows, which is higher for a worse impact, and whose digits may change in any release.
       # Two digits are the rank, and seven are the amount. For a delay, the next two are 01 for saturation, 50 for dropped datagrams,
-      # or the unit and the value of a queue time. The last digit is 1 for a lower bound. VictoriaMetrics may round a longer number.
+      # or the unit and the value of a queue time. The last digit is 1 for a lower bound, and 2 for rare requests. The amount of queued
+      # work begins with 1 if that work is harm. VictoriaMetrics may round a longer number.
       - record: workload:kernel_gossip_impact:rank
         expr: |
           max by (cluster, namespace, workload, workload_kind, container) (
@@ -662,9 +671,12 @@ groups:
                 or 18e10 + 0 * workload:kernel_gossip_impact:max{evidence="restarted"}
                 or 17e10 + 1e3 * round(1000 * clamp_max(workload:kernel_gossip_impact:max{evidence="requests_delayed"}, 9999))
                 or 17e10 + 1e3 * round(1000 * workload:kernel_gossip_impact:max{evidence="work_delayed"}) + 1
+                or 17e10 + 1e3 * round(1000 * clamp_max(workload:kernel_gossip_impact:max{evidence="sensitive_rare_requests"}, 9999)) + 2
                 or 16e10 + 1e3 * round(clamp(workload:kernel_gossip_impact:max{evidence="datagrams_dropped"}, 1, 9999999))
                 or 15e10 + 1e3 * round(100 * workload:kernel_gossip_impact:max{evidence="accept_queue_full"})
                 or 14e10 + 1e3 * round(100 * workload:kernel_gossip_impact:max{evidence=~"starved|memory_stalled"})
+                or 13.1e10 + 1e3 * round(1000 * workload:kernel_gossip_impact:max{evidence="sensitive_queued"})
+                or 13.1e10 * workload:kernel_gossip_impact:max{evidence="sensitive_saturated"}
                 or 13e10 + 1e3 * round(1000 * workload:kernel_gossip_impact:max{evidence="queued"})
                 or 13e10 * workload:kernel_gossip_impact:max{evidence="saturated"}
                 or 12e10 * workload:kernel_gossip_impact:max{evidence="runs_longer"}
@@ -701,13 +713,13 @@ groups:
     interval: 3m
     rules:
       # Delays and dropped datagrams count for a day, unless the limit was raised since. A pod without an owner has no records
-      # about its limit, so they count for as long as its warning fires, like all other harm.
+      # about its limit, so they count for as long as its alert fires, like all other harm.
       - record: workload:kernel_gossip_impact:max
         expr: |
           max by (cluster, namespace, workload, workload_kind, container, evidence) (
             max_over_time((
               (
-                max_over_time(workload:kernel_gossip_impact:max{harm="now",evidence=~".*delayed.*|datagrams_dropped"}[5m])
+                max_over_time(workload:kernel_gossip_impact:max{harm="now",evidence=~".*delayed.*|datagrams_dropped|sensitive_.+"}[5m])
                   or
                 # This record also covers the time before an upgrade of the rules.
                 (
@@ -722,7 +734,14 @@ groups:
             )[1d:5m])
               or max_over_time(workload:kernel_gossip_harmful_delay_seconds:max5m{workload_kind=~"Pod|StaticPod"}[30m])
               or max_over_time(workload:kernel_gossip_harm:max{evidence=~"oom_killed|accept_queue_full|starved|memory_stalled"}[30m])
-              or max_over_time(workload:kernel_gossip_impact:max{harm="now",evidence="datagrams_dropped",workload_kind=~"Pod|StaticPod"}[30m])
+              or max_over_time(workload:kernel_gossip_impact:max{harm="now",evidence=~"datagrams_dropped|sensitive_.+",workload_kind=~"Pod|StaticPod"}[30m])
+          )
+            # Harm that needs the annotation ends with it.
+            unless on (cluster, namespace, workload, workload_kind, evidence)
+          (
+            group by (cluster, namespace, workload, workload_kind, container, evidence) (last_over_time(workload:kernel_gossip_sensitive_harm:max[1d]))
+              unless on (cluster, namespace, workload, workload_kind)
+            last_over_time(container:kernel_gossip_latency_sensitive:info[5m])
           )
         labels: {harm: past}
       - record: workload:kernel_gossip_cpu_limit_advice_cores:max

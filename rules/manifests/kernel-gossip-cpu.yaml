@@ -153,6 +153,21 @@ spec:
           kernel_gossip_operator_workload_throttle_budget
         )
       record: container:kernel_gossip_cpu_throttle_budget_off:info
+    - expr: |
+        group by (cluster, namespace, pod, container, workload, workload_kind) (
+          kernel_gossip_container_info{exported_container="",exported_pod=""}
+            and on (cluster, namespace, workload, workload_kind)
+          kernel_gossip_operator_workload_latency_sensitive == 1
+            or
+          kernel_gossip_container_info{workload_kind!~"|CronJob|EphemeralRunner|Job|TaskRun|Workflow",exported_container="",exported_pod=""}
+            and on (cluster, namespace)
+          kernel_gossip_operator_namespace_latency_sensitive
+            unless on (cluster, namespace, workload, workload_kind)
+          kernel_gossip_operator_workload_latency_sensitive
+        )
+          unless on (cluster, namespace, pod, container)
+        container:kernel_gossip_cpu_throttle_budget_off:info
+      record: container:kernel_gossip_latency_sensitive:info
     - alert: KernelGossipCPUThrottled
       annotations:
         dashboard_url: /d/kernel-gossip-container?var-cluster={{ .Labels.cluster |

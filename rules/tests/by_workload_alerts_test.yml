@@ -206,28 +206,28 @@ tests:
               dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=mesh&var-container=web
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPULimitHarmful.md
               summary: Deployment shop/mesh was harmed by its CPU limit.
-              description: 'Container web was delayed by up to 715ms in the slowest 1% of its requests. The cause was throttling by its CPU limit of 150m, and throttling also affects container proxy. Set a CPU limit of about 550m. For details, run: kubectl gossip show deployment/mesh -n shop'
+              description: 'Container web was delayed by about 715ms in the slowest 1% of its requests. The cause was throttling by its CPU limit of 150m, and throttling also affects container proxy. Set a CPU limit of about 550m. For details, run: kubectl gossip show deployment/mesh -n shop'
               evidence: proxy/recommended=2.000 proxy/requests_delayed=0.080 web/recommended=0.550 web/requests_delayed=0.715 web/work_delayed=0.090
           - exp_labels: {severity: warning, namespace: shop, workload: redis, workload_kind: Deployment}
             exp_annotations:
               dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=redis&var-container=app
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPULimitHarmful.md
               summary: Deployment shop/redis was harmed by its CPU limit.
-              description: 'Container app was delayed by up to 74ms in the slowest 1% of its requests (work queued for about 6s, including background work). The cause was throttling by its CPU limit of 100m. For details, run: kubectl gossip show deployment/redis -n shop'
+              description: 'Container app was delayed by about 74ms in the slowest 1% of its requests (work queued for about 6s, including background work). The cause was throttling by its CPU limit of 100m. For details, run: kubectl gossip show deployment/redis -n shop'
               evidence: app/queued=6.300 app/requests_delayed=0.074
           - exp_labels: {severity: warning, namespace: shop, workload: fixed, workload_kind: Deployment}
             exp_annotations:
               dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=fixed&var-container=app
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPULimitHarmful.md
               summary: Deployment shop/fixed was harmed by its CPU limit.
-              description: 'Container app was delayed by up to 1.2s in the slowest 1% of its requests. The cause was throttling by its CPU limit, which has been raised from 500m to 1100m. The warning ends 30m after the last harm. For details, run: kubectl gossip show deployment/fixed -n shop'
+              description: 'Container app was delayed by about 1.2s in the slowest 1% of its requests. The cause was throttling by its CPU limit, which has been raised from 500m to 1100m. The alert ends 30m after the last harm. For details, run: kubectl gossip show deployment/fixed -n shop'
               evidence: app/recommended=1.100 app/requests_delayed=1.234
           - exp_labels: {severity: warning, namespace: shop, workload: shared, workload_kind: Deployment}
             exp_annotations:
               dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=shared&var-container=
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPULimitHarmful.md
               summary: Deployment shop/shared was harmed by its CPU limit.
-              description: 'Container app was delayed by up to 200ms in the slowest 1% of its requests (work queued for over 10 seconds, including background work). The cause was throttling by the pod''s CPU limit of 1000m. Set a CPU limit of about 2000m. For details, run: kubectl gossip show deployment/shared -n shop'
+              description: 'Container app was delayed by about 200ms in the slowest 1% of its requests (work queued for over 10 seconds, including background work). The cause was throttling by the pod''s CPU limit of 1000m. Set a CPU limit of about 2000m. For details, run: kubectl gossip show deployment/shared -n shop'
               evidence: /recommended=2.000 app/requests_delayed=0.200
 
   # The throttle ratio covers only the current replicas.

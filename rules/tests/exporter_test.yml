@@ -63,7 +63,7 @@ tests:
               dashboard_url: /d/kernel-gossip-self?var-cluster=&viewPanel=11
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipDelaysNotMeasured.md
               summary: 'No kernel-gossip exporter can measure delays.'
-              description: 'The eBPF probes that measure delays run on no node, so warnings about delayed requests can''t fire. `kernel-gossip-exporter doctor` shows the reason.'
+              description: 'The eBPF probes that measure delays run on no node, so alerts about delayed requests can''t fire. `kernel-gossip-exporter doctor` shows the reason.'
 
   - name: one of two exporters goes down
     interval: 1m
@@ -335,4 +335,4 @@ tests:
               dashboard_url: /d/kernel-gossip-self?var-cluster=&viewPanel=1
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipScrapeIntervalTooLong.md
               summary: 'Job rarely scrapes the kernel-gossip exporters too rarely.'
-              description: 'Each exporter was scraped at most 5 times in 15m. With a scrape interval above 60s, warnings about delayed requests and waiting for a CPU fire late or never.'
+              description: 'Each exporter was scraped at most 5 times in 15m. With a scrape interval above 60s, alerts about delayed requests and waiting for a CPU fire late or never.'

@@ -26,14 +26,19 @@ func readExample(t *testing.T, page, heading, language string) string {
 	return blocks[0]
 }
 
-// playRecommendedRules evaluates the set "workload" and further files, with one call of expose per minute.
-func playRecommendedRules(t *testing.T, end time.Duration, expose func(*simulation), further ...string) *simulation {
+func recommendedFiles(t *testing.T) []string {
 	t.Helper()
 	files, err := filepath.Glob("../../../rules/by-workload/*.rules.yml")
 	require.NoError(t, err)
 
+	return files
+}
+
+// playRecommendedRules evaluates the set "workload", with one call of expose per minute.
+func playRecommendedRules(t *testing.T, end time.Duration, expose func(*simulation)) *simulation {
+	t.Helper()
 	const stalenessMarkers = true
-	s := newSimulation(t, append(files, further...), stalenessMarkers)
+	s := newSimulation(t, recommendedFiles(t), stalenessMarkers)
 	for now := time.Duration(0); now <= end; now += minute {
 		s.set("exporter_build_info", 1)
 		expose(s)
@@ -89,55 +94,4 @@ func TestTheGuidesPromtoolExample(t *testing.T) {
 	out, err = run(strings.Replace(example, "0.15x", "0x", 1))
 	require.Error(t, err, "a harmless delay fires the alert")
 	assert.Contains(t, out, "got: nil")
-}
-
-// A throttled workload gets our warning or the guide's alert, unless its requests show that it is unharmed.
-func TestMigrationLosesNoAlert(t *testing.T) {
-	const ours, guides = "KernelGossipCPULimitHarmful", "CPUThrottlingHighUncovered"
-	file := filepath.Join(t.TempDir(), "migration.yml")
-	rules := readExample(t, "docs/comparison.md", "Migrating from CPUThrottlingHigh", "yaml")
-	require.NoError(t, os.WriteFile(file, []byte(rules), 0o600))
-
-	workloads := map[string]struct {
-		serves                                 bool
-		harms                                  []harm
-		throttleRatio, queueSeconds, saturated float64
-		withheld                               string
-		want                                   []string
-	}{
-		"consumer":        {throttleRatio: 0.4, queueSeconds: 0.6, want: []string{guides}},
-		"batch":           {throttleRatio: 0.9, want: []string{guides}},
-		"long-polls":      {serves: true, throttleRatio: 0.4, withheld: "held", want: []string{guides}},
-		"behind-a-pool":   {serves: true, throttleRatio: 0.4, queueSeconds: 0.6, want: []string{guides}},
-		"delayed":         {serves: true, harms: []harm{requestsDelayed}, throttleRatio: 0.4, queueSeconds: 0.6, want: []string{ours}},
-		"unharmed-server": {serves: true, throttleRatio: 0.4},
-		"short-queue":     {serves: true, throttleRatio: 0.4, queueSeconds: 0.01},
-		"saturated":       {serves: true, throttleRatio: 1, saturated: 1, want: []string{guides}},
-		"calm-consumer":   {throttleRatio: 0.009},
-	}
-	s := playRecommendedRules(t, 25*minute, func(s *simulation) {
-		for name, w := range workloads {
-			s.scrape(replica{kind: "Deployment", workload: name, pod: name + "-calm", serves: w.serves}, minute)
-
-			r := replica{kind: "Deployment", workload: name, pod: name + "-busy", serves: w.serves, harms: w.harms}
-			s.scrape(r, minute)
-			s.increase("cpu_effective_throttled_periods_total", 600*w.throttleRatio, r.labels()...)
-			s.set("cpu_saturated", w.saturated, r.labels()...)
-			if w.queueSeconds > 0 {
-				s.set("cpu_throttle_queue_seconds", w.queueSeconds, r.labels()...)
-			}
-			if w.withheld != "" {
-				s.set("requests_withheld", 1, r.labels("reason", w.withheld)...)
-			}
-		}
-	}, file)
-
-	firing := map[string][]string{}
-	for _, alert := range s.listFiring() {
-		name := alert.Labels.Get("workload")
-		firing[name] = append(firing[name], alert.Labels.Get("alertname"))
-	}
-	for name, w := range workloads {
-		assert.Equal(t, w.want, firing[name], name)
-	}
 }

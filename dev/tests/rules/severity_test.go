@@ -54,7 +54,7 @@ func severityOfEvent(s state) v1alpha1.Severity {
 
 		DroppedDatagramsPerSecond: s.droppedDatagrams,
 	}
-	return advice.For(advice.Of(event.Signal{Head: event.Head{Type: event.TypeCPUThrottle}, CPU: &cpu})).Severity
+	return advice.For(advice.Of(event.Signal{Head: event.Head{Type: event.TypeCPUThrottle}, Source: event.SourceEBPF, CPU: &cpu})).Severity
 }
 
 // severityInPrometheus returns the severity of a workload that the operator polls.
@@ -79,7 +79,7 @@ func TestSeverityOfUnequalReplicas(t *testing.T) {
 		want     v1alpha1.Severity
 	}{
 		"a standby is throttled most":      {[]state{busiest, scrapedStandby(0.9)}, "info"},
-		"a standby hides another replica":  {[]state{busiest, scrapedStandby(0.9), replicaUsing(0.42, 0.82)}, "critical"},
+		"a standby hides another replica":  {[]state{busiest, scrapedStandby(0.9), replicaUsing(0.42, 0.82)}, "warning"},
 		"an idle replica drops datagrams":  {[]state{busiest, scrapedStandby(0.9), receiver}, "warning"},
 		"a new pod is throttled most":      {[]state{busiest, startingReplica(0.9)}, "info"},
 		"a new pod hides another replica":  {[]state{busiest, startingReplica(0.9), replicaUsing(0.42, 0.6)}, "warning"},

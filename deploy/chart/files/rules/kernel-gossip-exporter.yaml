@@ -26,7 +26,7 @@ spec:
       annotations:
         dashboard_url: /d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery
           }}&viewPanel=11
-        description: The eBPF probes that measure delays run on no node, so warnings
+        description: The eBPF probes that measure delays run on no node, so alerts
           about delayed requests can't fire. `kernel-gossip-exporter doctor` shows
           the reason.
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipDelaysNotMeasured.md
@@ -196,7 +196,7 @@ spec:
         dashboard_url: /d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery
           }}&viewPanel=1
         description: Each exporter was scraped at most {{ $value }} times in 15m.
-          With a scrape interval above 60s, warnings about delayed requests and waiting
+          With a scrape interval above 60s, alerts about delayed requests and waiting
           for a CPU fire late or never.
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipScrapeIntervalTooLong.md
         summary: Job {{ .Labels.job }} scrapes the kernel-gossip exporters too rarely.

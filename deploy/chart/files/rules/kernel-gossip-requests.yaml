@@ -284,6 +284,29 @@ spec:
           )
         )
       record: workload:kernel_gossip_cpu_limited_by_pod:bool
+    - expr: |
+        max by (cluster, namespace, workload, workload_kind, container, evidence) (
+          label_replace(
+            last_over_time(kernel_gossip_requests_rare_delay_seconds{exported_container="",exported_pod=""}[2m]) > 0.05
+              unless on (cluster, instance, namespace, pod, container)
+            last_over_time(kernel_gossip_requests_rare_delay_harmless{exported_container="",exported_pod=""}[2m])
+              unless on (cluster, instance, namespace, pod, container)
+            (last_over_time(kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}[2m]) > 0.05 or last_over_time(kernel_gossip_cpu_saturated{exported_container="",exported_pod=""}[2m]) == 1 or sgn(last_over_time(kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}[2m]) > 30))
+          , "evidence", "sensitive_rare_requests", "", "")
+            * on (cluster, namespace, pod, container) group_left (workload, workload_kind)
+            topk by (cluster, namespace, pod, container) (1, container:kernel_gossip_latency_sensitive:info)
+            or on (cluster, namespace, workload, workload_kind, container)
+          label_replace(last_over_time(kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}[2m]) > 0.05 <= 30, "evidence", "sensitive_queued", "", "")
+            * on (cluster, namespace, pod, container) group_left (workload, workload_kind)
+            topk by (cluster, namespace, pod, container) (1, container:kernel_gossip_latency_sensitive:info)
+            or on (cluster, namespace, workload, workload_kind, container)
+          label_replace(last_over_time(kernel_gossip_cpu_saturated{exported_container="",exported_pod=""}[2m]) == 1 or sgn(last_over_time(kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}[2m]) > 30), "evidence", "sensitive_saturated", "", "")
+            * on (cluster, namespace, pod, container) group_left (workload, workload_kind)
+            topk by (cluster, namespace, pod, container) (1, container:kernel_gossip_latency_sensitive:info)
+        )
+          unless on (cluster, namespace, workload, workload_kind, container)
+        workload:kernel_gossip_harmful_delay_seconds:max5m
+      record: workload:kernel_gossip_sensitive_harm:max
     - alert: KernelGossipRequestsThrottled
       annotations:
         dashboard_url: /d/kernel-gossip-{{ if .Labels.workload }}workload?var-cluster={{
