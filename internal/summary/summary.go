@@ -17,6 +17,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+	"github.com/kernel-gossip/kernel-gossip/internal/service"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/why"
 )
@@ -25,7 +26,7 @@ import (
 const PodsThrottled = "Throttled"
 
 // CgroupKind is the value of Summary.Kind for a cgroup outside of pods.
-const CgroupKind = "Cgroup"
+const CgroupKind = service.Kind
 
 // Summary describes one container of a workload. Its JSON form is the output of kubectl gossip. A
 // nil field means that the value is unknown.

@@ -26,3 +26,13 @@ func TestAnUnknownLimitIsNotRaised(t *testing.T) {
 	require.Len(t, raise, 1)
 	assert.Equal(t, "systemctl set-property web.service CPUQuota=20%", raise[0].Command)
 }
+
+func TestAnAlertAboutAServiceMentionsNoPod(t *testing.T) {
+	for name, want := range map[string]Severity{"KernelGossipShortOfMemory": Warning, "KernelGossipHostTampering": Warning, "HighLatency": Info} {
+		a := For(Of(event.Signal{Head: event.Head{Type: event.TypeAlert, CgroupPath: "/system.slice/web.service"}, Alert: &event.Alert{Name: name}}))
+		assert.Equal(t, want, a.Severity, name)
+		require.Len(t, a.Insights, 1)
+		assert.Contains(t, a.Insights[0], name+" is firing for /system.slice/web.service")
+		assert.NotContains(t, a.Insights[0], "pod")
+	}
+}

@@ -2,15 +2,13 @@ package advice
 
 import (
 	"fmt"
-	"path"
-	"regexp"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
-	"github.com/kernel-gossip/kernel-gossip/internal/printable"
+	"github.com/kernel-gossip/kernel-gossip/internal/service"
 )
 
 // Resources are the values that the API server checks when it validates a new CPU limit.
@@ -62,7 +60,7 @@ func ContainerPatch(container string, sidecar bool, limits, requests map[string]
 // sufficient to build a valid command.
 func resizeCommand(f Finding, milli int64) string {
 	if f.CgroupPath != "" {
-		return quotaCommand(f.CgroupPath, milli)
+		return service.LimitCommand(f.CgroupPath, milli)
 	}
 
 	e := &f.Evidence
@@ -85,21 +83,4 @@ func resizeCommand(f Finding, milli int64) string {
 	}
 
 	return r.withLimit(f.ContainerName, milli).ResizeCommand(f.Namespace, f.PodName)
-}
-
-// quotaCommand returns the command that sets the CPU quota of a systemd unit on the host. It
-// returns "" if the unit's name would need shell quoting, or if any parent cgroup is not a slice.
-// In the latter case, the unit belongs to a container or a user, and the host may have a different
-// unit with the same name.
-func quotaCommand(cgroup string, milli int64) string {
-	const (
-		parentSlices = `([A-Za-z0-9:_.@-]+\.slice/)*`
-		unit         = `[A-Za-z0-9:_.@][A-Za-z0-9:_.@-]*\.(service|slice|scope)`
-	)
-	if !regexp.MustCompile("^/" + parentSlices + unit + "$").MatchString(cgroup) {
-		return ""
-	}
-
-	percentRoundedUp := (milli + 9) / 10 // 100% is one CPU.
-	return printable.Command("systemctl", "set-property", path.Base(cgroup), fmt.Sprintf("CPUQuota=%d%%", percentRoundedUp))
 }

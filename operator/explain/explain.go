@@ -133,6 +133,8 @@ func (s *Sink) Accept(ctx context.Context, e event.Signal) error {
 		return s.acceptWorkload(ctx, e)
 	case e.Resolved:
 		return s.next.Accept(ctx, e)
+	case e.CgroupPath != "": // Records are found by pod.
+		return s.forwardIfRelevant(ctx, e)
 	case e.Alert.Polled:
 		return s.forwardIfRelevant(ctx, s.explainPodAlert(ctx, e))
 	default:

@@ -60,6 +60,12 @@ func (a *alert) addEvidence(s *event.Signal) error {
 		return nil
 	}
 
+	if a.isAboutService() { // The service has the harm, even if its parent has the limit.
+		harmed := all[a.Labels["workload"]]
+		e.AlertImpact = harmed.AlertImpact
+		e.DroppedDatagramsPerSecond = harmed.DroppedDatagramsPerSecond
+	}
+
 	if s.Alert != nil {
 		s.Alert.Container = container
 	}
@@ -95,16 +101,17 @@ func addSensitiveHarm(s *event.Signal, harm *v1alpha1.Impact) {
 }
 
 // parseLimitEvidence parses a text such as "app/recommended=1.1 app/throttled=0.35", and returns the values by
-// container. A pod-level limit has no container name.
+// container. A pod-level limit has no container name. Outside of pods, the container is a cgroup's path.
 func parseLimitEvidence(text string) (map[string]v1alpha1.WorkloadEvidence, error) {
 	assignments := map[string][]string{}
 	for field := range strings.FieldsSeq(text) {
-		container, assignment, ok := strings.Cut(field, "/")
-		if !ok {
+		slash := strings.LastIndexByte(field, '/')
+		if slash < 0 {
 			return nil, fmt.Errorf(`want values such as "app/recommended=1.1", got %.80q`, field)
 		}
 
-		assignments[container] = append(assignments[container], assignment)
+		container := field[:slash]
+		assignments[container] = append(assignments[container], field[slash+1:])
 		if len(assignments) > maxAlertContainers {
 			return nil, fmt.Errorf("want at most %d containers", maxAlertContainers)
 		}

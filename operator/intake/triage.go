@@ -202,7 +202,7 @@ func firingFirst(reports []workload.Report) []workload.Report {
 // convertAlert converts an alert to a signal. If the alert is about a workload's limit, it returns
 // reports instead, and the signal has only its namespace set.
 func (in *Intake) convertAlert(a *alert) (event.Signal, []workload.Report, error) {
-	if in.opts.Workloads != nil {
+	if in.opts.Workloads != nil && !a.isAboutService() {
 		inNamespace := event.Signal{Head: event.Head{Namespace: a.Labels["namespace"]}}
 		if a.isAboutLimit() && a.hasPodTemplate() {
 			reports, err := a.limitReports()

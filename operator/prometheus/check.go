@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/bounded"
+	"github.com/kernel-gossip/kernel-gossip/internal/service"
 )
 
 // limitRecord is the name of a recorded series. If the recording rules are loaded, the series
@@ -62,7 +63,7 @@ func (c *Client) Check(ctx context.Context) *Problem {
 // the operator's queries succeed but return nothing.
 func (c *Client) checkData(ctx context.Context, of cluster, at time.Time) error {
 	selector := "{" + of.matchers() + "}"
-	limits := "kernel_gossip_cpu_limit_cores" + selector + " and on (namespace, pod, container) kernel_gossip_container_info{" + of.matchers() + `,workload_kind!~"|Pod|StaticPod"}`
+	limits := "kernel_gossip_cpu_limit_cores" + selector + " and on (namespace, pod, container) kernel_gossip_container_info{" + of.matchers() + `,workload_kind!~"|Pod|StaticPod|` + service.Kind + `"}`
 	loadRules := "load the rules; the chart's notes, which helm upgrade prints, list the labels by which Prometheus selects them"
 	for name := range of.selector {
 		if name != defaultClusterLabel {

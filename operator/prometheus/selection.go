@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/common/model"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+	"github.com/kernel-gossip/kernel-gossip/internal/service"
 )
 
 const (
@@ -53,7 +54,7 @@ func selectSeries(of cluster, namespace string, window time.Duration) selection 
 func (s selection) narrowTo(some []container) selection {
 	namespaces, workloads := listPatterns(some)
 	s.own += oneOf("namespace", namespaces)
-	s.grouped = `workload_kind!~"(?i:|Pod|StaticPod)",` + s.own + oneOf("workload", workloads)
+	s.grouped = `workload_kind!~"(?i:|Pod|StaticPod|` + service.Kind + `)",` + s.own + oneOf("workload", workloads)
 	return s
 }
 
