@@ -20,6 +20,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/cli"
 )
 
 // The operator responds only after the probes are detached. If the exporter waited for the operator
@@ -71,7 +73,7 @@ func TestExitsIfTheAddressIsInUse(t *testing.T) {
 
 	var exit *exec.ExitError
 	require.ErrorAs(t, err, &exit)
-	assert.Equal(t, 1, exit.ExitCode())
+	assert.Equal(t, cli.ExitPortInUse, exit.ExitCode())
 	assert.Contains(t, string(out), "address already in use")
 }
 

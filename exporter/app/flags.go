@@ -120,7 +120,7 @@ func (o *options) addMeasurementFlags(app *kingpin.Application) {
 func (o *options) addKubernetesFlags(app *kingpin.Application) {
 	app.Flag("kubernetes", "Get the names of containers from the API server: on, off, or auto (on in a cluster).").Default("auto").EnumVar(&o.kubernetes, "auto", "on", "off")
 	app.Flag("kubeconfig", "Kubeconfig file or list of files, for running outside the cluster. Default: the service account, or else $KUBECONFIG if --node-name is set.").PlaceHolder("FILE").StringVar(&o.kubeconfig)
-	app.Flag("node-name", "Name of this node in Kubernetes.").PlaceHolder("NAME").Envar("NODE_NAME").StringVar(&o.node)
+	app.Flag("node-name", "Name of this node in Kubernetes, or of this machine in findings. Default outside Kubernetes: the host name, if the operator runs on another machine.").PlaceHolder("NAME").Envar("NODE_NAME").StringVar(&o.node)
 	app.Flag("kubelet.url", "URL of this node's kubelet. Default: from the Node object.").PlaceHolder("URL").StringVar(&o.kubelet.URL)
 	app.Flag("kubelet.token-file", "File with the bearer token for the kubelet. Default: the service account's.").PlaceHolder("FILE").StringVar(&o.kubelet.TokenFile)
 	app.Flag("kubelet.ca-file", "CA that signed the kubelet's serving certificate. Default: the service account's.").PlaceHolder("FILE").StringVar(&o.kubelet.CAFile)

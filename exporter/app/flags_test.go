@@ -6,10 +6,13 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/service"
 )
 
 func TestMaxGroupsFitIntoMemory(t *testing.T) {
@@ -53,5 +56,20 @@ func TestSyscallsOfProfiles(t *testing.T) {
 			assert.Subset(t, cfg.SyscallNames, c.counted)
 			assert.False(t, slices.ContainsFunc(cfg.SyscallNames, func(n string) bool { return slices.Contains(c.omitted, n) }), cfg.SyscallNames)
 		})
+	}
+}
+
+func TestOnlyARemoteOperatorGetsTheHostName(t *testing.T) {
+	host, err := os.Hostname()
+	require.NoError(t, err)
+	name := strings.ToLower(host)
+	if !service.IsNodeName(name) {
+		t.Skip("this machine's name is no valid node name")
+	}
+
+	for url, want := range map[string]string{"": "", "http://127.0.0.1:9956": "", "http://localhost:9956": "", "http://monitor:9956": name} {
+		var o options
+		o.operator.URL = url
+		assert.Equal(t, want, o.nameForRemoteOperator(), url)
 	}
 }

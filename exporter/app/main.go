@@ -66,5 +66,5 @@ func exitCode(err error) int {
 	if errors.Is(err, doctor.ErrChecksFailed) {
 		return 2
 	}
-	return 1
+	return cli.ExitCode(err)
 }

@@ -282,7 +282,7 @@ func whyPartial(dir string, mounts []Mount) string {
 // describePartial explains why dir shows only a subtree. The second argument is the mount's root
 // field in mountinfo.
 func describePartial(dir, root string) string {
-	const fix = "only the cgroups below it are visible; mount the host's /sys/fs/cgroup, or run in the host's cgroup namespace"
+	const fix = "only the cgroups below it are visible; mount the host's /sys/fs/cgroup (in Docker: --volume=/sys/fs/cgroup:/sys/fs/cgroup:ro)"
 	switch {
 	case root == "/":
 		return fmt.Sprintf("%s shows a private cgroup namespace: %s", dir, fix)

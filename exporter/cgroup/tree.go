@@ -174,6 +174,9 @@ func (t *Tree) Stats() Stats {
 	}
 
 	s.Tombstones = len(t.groups) - s.Groups
+	seesOthers := slices.ContainsFunc(t.groups, func(g Group) bool { return g.Path != "/" })
+	s.Isolated = t.mounts.Partial != "" && !seesOthers
+
 	return s
 }
 

@@ -278,3 +278,20 @@ func TestRootIsListedOnlyWithAQuota(t *testing.T) {
 		assert.Equal(t, want, slices.ContainsFunc(tree.Groups(), isRoot), "cpu.max is %q", limit)
 	}
 }
+
+func TestATreeIsIsolatedIfItShowsOnlyTheOwnContainer(t *testing.T) {
+	const hidden = "a private cgroup namespace"
+	for name, c := range map[string]struct {
+		partial string
+		groups  []Group
+		want    bool
+	}{
+		"a container":              {partial: hidden, want: true},
+		"a container with a limit": {partial: hidden, groups: []Group{{Path: "/"}}, want: true},
+		"a node in a container":    {partial: hidden, groups: []Group{{Path: "/"}, {Path: "/system.slice/kubelet.service"}}},
+		"an empty machine":         {},
+	} {
+		tree := &Tree{Reader: &Reader{mounts: Mounts{Partial: c.partial}}, groups: c.groups}
+		assert.Equal(t, c.want, tree.Stats().Isolated, name)
+	}
+}

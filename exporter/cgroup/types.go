@@ -103,4 +103,6 @@ type Stats struct {
 	Tombstones int
 	Walks      uint64
 	Overflows  uint64 // inotify queue overflows
+	// Isolated reports that the host's tree is hidden, and that the visible part has no group but its root.
+	Isolated bool
 }

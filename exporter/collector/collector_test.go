@@ -161,7 +161,7 @@ func fixture() *sampler.Snapshot {
 		NodeNetwork: &sampler.Network{HasOverflows: true, Network: bpf.Network{
 			SegmentsSent: 50, ResetsSent: 2, Drops: [bpf.DropReasonCount]uint64{1: 11},
 		}},
-		Tree:   &cgroup.Stats{Groups: 3, Tombstones: 1, Walks: 2},
+		Tree:   &cgroup.Stats{Groups: 3, Tombstones: 1, Walks: 2, Isolated: true},
 		Errors: map[string]uint64{"cpu.stat": 1, "cpu.max": 0},
 	}
 }

@@ -29,6 +29,8 @@ func newExporter(m *families) update {
 		"Failed reads, by reader. A removed cgroup is not an error.", "reader")
 	groups := m.perNode(gauge, "exporter_cgroups",
 		"Cgroups of containers, pods and services: alive, or gone (removed within the grace period).", "state")
+	hidden := m.perNode(gauge, "exporter_cgroups_hidden",
+		"1 if the exporter sees no cgroup but its own, as in a container without the host's /sys/fs/cgroup. Otherwise absent.")
 	unowned := m.perNode(gauge, "exporter_unowned_cgroups",
 		"Cgroups with kernel counters that belong to no container or service. They have no series.")
 	walks := m.perNode(counter, "exporter_cgroup_walks_total",
@@ -94,6 +96,9 @@ func newExporter(m *families) update {
 			out.addForNode(groups, float64(t.Tombstones), "gone")
 			out.addForNode(walks, float64(t.Walks))
 			out.addForNode(overflows, float64(t.Overflows))
+			if t.Isolated {
+				out.addForNode(hidden, 1)
+			}
 		}
 	}
 }

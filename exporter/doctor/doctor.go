@@ -230,7 +230,7 @@ func judgeVisibility(mounts cgroup.Mounts, groups []cgroup.Group) finding {
 		return strings.Contains(g.Path, "kubepods/") || strings.Contains(g.Path, "kubepods.slice/")
 	})
 
-	const mountWholeTree = "Mount the host's whole cgroup tree (hostPath /sys/fs/cgroup) and set --cgroup.root to its path."
+	const mountWholeTree = "Mount the host's whole cgroup tree (a hostPath or Docker volume for /sys/fs/cgroup) and set --cgroup.root to its path."
 	seesWholeTree := mounts.Partial == "" // Partial is the reason why a part of the tree is hidden
 
 	switch {

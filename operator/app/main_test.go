@@ -16,6 +16,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/cli"
 )
 
 func parse(t *testing.T, args ...string) *options {
@@ -80,7 +82,9 @@ func TestCannotStart(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 			defer cancel()
-			assert.ErrorContains(t, run(ctx, parse(t, c.args...), slog.New(slog.DiscardHandler)), c.says)
+			err := run(ctx, parse(t, c.args...), slog.New(slog.DiscardHandler))
+			require.ErrorContains(t, err, c.says)
+			assert.Equal(t, name == "a port that is in use", cli.ExitCode(err) == cli.ExitPortInUse)
 			assert.NoError(t, ctx.Err(), "the operator hangs instead of failing")
 		})
 	}
