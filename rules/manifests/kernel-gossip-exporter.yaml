@@ -40,6 +40,20 @@ spec:
       for: 15m
       labels:
         severity: warning
+    - alert: KernelGossipCgroupsHidden
+      annotations:
+        dashboard_url: /d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery
+          }}&var-instance={{ .Labels.instance | urlquery }}&viewPanel=18
+        description: No other container or service on {{ .Labels.instance }} is measured.
+          Mount the host's /sys/fs/cgroup into the exporter's container. In Docker,
+          add --volume=/sys/fs/cgroup:/sys/fs/cgroup:ro.
+        runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCgroupsHidden.md
+        summary: The kernel-gossip exporter at {{ .Labels.instance }} sees no cgroup
+          but its own.
+      expr: max by (cluster, instance) (kernel_gossip_exporter_cgroups_hidden)
+      for: 5m
+      labels:
+        severity: warning
     - alert: KernelGossipExporterDown
       annotations:
         dashboard_url: /d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery

@@ -65,6 +65,21 @@ tests:
               summary: 'No kernel-gossip exporter can measure delays.'
               description: 'The eBPF probes that measure delays run on no node, so alerts about delayed requests can''t fire. `kernel-gossip-exporter doctor` shows the reason.'
 
+  - name: one of two exporters sees only its own cgroup
+    interval: 1m
+    input_series:
+      - series: kernel_gossip_exporter_cgroups_hidden{instance="in-docker"}
+        values: 1x10
+      - series: kernel_gossip_exporter_cgroups_hidden{instance="before-its-first-pod"}
+        values: 1x3 stale
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="KernelGossipCgroupsHidden",alertstate="firing"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: count by (instance) (ALERTS{alertname="KernelGossipCgroupsHidden",alertstate="firing"})
+        eval_time: 6m
+        exp_samples: [{labels: '{instance="in-docker"}', value: 1}]
+
   - name: one of two exporters goes down
     interval: 1m
     input_series:

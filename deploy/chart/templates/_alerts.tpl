@@ -84,7 +84,7 @@ Usage: include "kernel-gossip.with-alert-values" (list $ $spec) */ -}}
 {{- end }}
 {{- /* These warnings are about the whole installation. An AlertmanagerConfig routes only the alerts of its own namespace.
 A rule's labels are added after its expression is evaluated, so excludeNamespaces does not match this namespace. */}}
-{{- $aboutInstallation := list "KernelGossipExporterAbsent" "KernelGossipDelaysNotMeasured" "KernelGossipLabelsOverwritten" "KernelGossipScrapeIntervalTooLong" "KernelGossipFindingsStale" }}
+{{- $aboutInstallation := list "KernelGossipExporterAbsent" "KernelGossipDelaysNotMeasured" "KernelGossipCgroupsHidden" "KernelGossipLabelsOverwritten" "KernelGossipScrapeIntervalTooLong" "KernelGossipFindingsStale" }}
 {{- $namespace := (index . 0).Release.Namespace }}
 {{- $groups := list }}{{ $seen := list }}
 {{- range $group := (index . 1).groups }}

@@ -25,7 +25,7 @@ import (
 const beforeAlertSets = "dde09d8e"
 
 // addedAlerts are the only alerts that the classic set has gained since then. They report faults of the installation.
-var addedAlerts = []string{"KernelGossipScrapeIntervalTooLong warning", "KernelGossipDelaysNotMeasured warning"}
+var addedAlerts = []string{"KernelGossipScrapeIntervalTooLong warning", "KernelGossipDelaysNotMeasured warning", "KernelGossipCgroupsHidden warning"}
 
 type rule struct {
 	Record        string            `json:"record,omitempty"`

@@ -87,3 +87,14 @@ func TestOverviewShowsADelayedServiceOfASingleMachine(t *testing.T) {
 		assert.Equal(t, "/slow", drawn[0].Labels["container"])
 	}
 }
+
+func TestOverviewListsAServiceWithItsWorkloadsLabels(t *testing.T) {
+	const path = "/system.slice/web.service"
+	ofPod := modelWorkload("Cgroup", path, "cpu_throttled_periods_total 0+120x40", "cpu_recommended_limit_cores 1.1x40",
+		`requests_harmful_delay_seconds{workload_kind="Cgroup",workload="`+path+`",evidence="requests_delayed"} 0.2x40`)
+	player := playModel(t, strings.ReplaceAll(ofPod, `namespace="shop",pod="`+path+`",container="app"`, `namespace="web1",container="`+path+`"`))
+
+	harmed, rows := readOverview(t, player, player.End())
+	assert.Equal(t, 1, harmed)
+	assert.Equal(t, []finding{{path, "latency +200ms", "1100m"}}, rows)
+}

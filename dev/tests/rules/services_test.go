@@ -1,0 +1,134 @@
+package rules_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/prometheus/common/model"
+	"github.com/prometheus/prometheus/model/labels"
+	"github.com/prometheus/prometheus/model/relabel"
+	"github.com/prometheus/prometheus/promql"
+	promrules "github.com/prometheus/prometheus/rules"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"go.yaml.in/yaml/v3"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/operator/advice"
+)
+
+// readGuidesRelabelings returns the relabelings of the scrape job for a single machine.
+func readGuidesRelabelings(t *testing.T) []*relabel.Config {
+	t.Helper()
+	var config struct {
+		Jobs []struct {
+			Relabelings []*relabel.Config `yaml:"metric_relabel_configs"`
+		} `yaml:"scrape_configs"`
+	}
+	require.NoError(t, yaml.Unmarshal([]byte(readExample(t, "docs/install.md", "A single machine", "yaml")), &config))
+	require.Len(t, config.Jobs, 1)
+
+	for _, r := range config.Jobs[0].Relabelings {
+		require.NoError(t, r.Validate(model.LegacyValidation))
+	}
+	return config.Jobs[0].Relabelings
+}
+
+// hostCgroup is a cgroup on a machine without Kubernetes.
+type hostCgroup struct {
+	machine, path string
+	serves        bool
+	harms         []harm
+	unlimited     bool
+}
+
+// scrapeCgroup adds the series of a replica, with the labels that the exporter and the relabelings give to a cgroup.
+func (s *simulation) scrapeCgroup(c hostCgroup, relabelings []*relabel.Config) {
+	oneMinute := simulation{current: map[string]promql.Sample{}}
+	oneMinute.scrape(replica{serves: c.serves, harms: c.harms}, minute)
+
+	for _, sample := range oneMinute.current {
+		name := strings.TrimPrefix(sample.Metric.Get(model.MetricNameLabel), "kernel_gossip_")
+		needsLimit := strings.Contains(name, "limit") || strings.Contains(name, "periods")
+		if c.unlimited && needsLimit {
+			continue
+		}
+
+		series := labels.NewBuilder(sample.Metric).Del(model.MetricNameLabel, "namespace")
+		series.Set("container", c.path).Set("instance", c.machine+":9955")
+		relabel.ProcessBuilder(series, relabelings...)
+		var pairs []string
+		series.Labels().Range(func(l labels.Label) { pairs = append(pairs, l.Name, l.Value) })
+
+		if isCounter := strings.HasSuffix(name, "_total") || strings.HasSuffix(name, "_sum"); isCounter {
+			s.increase(name, sample.F, pairs...)
+		} else {
+			s.set(name, sample.F, pairs...)
+		}
+	}
+}
+
+func TestServicesGetTheRecommendedAlerts(t *testing.T) {
+	delayed := []harm{requestsDelayed}
+	container := "/system.slice/docker-0123456789ab" + strings.Repeat("c", 52) + ".scope"
+	const tunnel = `/system.slice/system-openvpn\x2dserver.slice/openvpn-server@a.service`
+	cgroups := []hostCgroup{
+		{machine: "web1", path: "/system.slice/web.service", serves: true, harms: delayed},
+		{machine: "web1", path: container, serves: true, harms: delayed},
+		{machine: "web1", path: tunnel, serves: true, harms: delayed},
+		{machine: "web1", path: "/$(reboot).service", serves: true, harms: delayed},
+		{machine: "web1", path: "/apps.slice/apps-a.slice/api.service", serves: true, harms: delayed, unlimited: true},
+		{machine: "web1", path: "/system.slice/starved.service", serves: true, harms: []harm{starved}},
+		{machine: "web1", path: "/system.slice/leak.service", harms: []harm{memoryStalled}},
+
+		// Without clients, these are only throttled or wait.
+		{machine: "web1", path: "/apps.slice", harms: delayed},
+		{machine: "web1", path: "/system.slice/backup.service", harms: []harm{requestsDelayed, starved}},
+		{machine: "web2", path: "/system.slice/web.service", serves: true},
+	}
+	relabelings := readGuidesRelabelings(t)
+	s := playRecommendedRules(t, 25*minute, func(s *simulation) {
+		for _, c := range cgroups {
+			s.scrapeCgroup(c, relabelings)
+		}
+	})
+
+	bySummary := map[string]*promrules.Alert{}
+	for _, alert := range s.listFiring() {
+		bySummary[alert.Annotations.Get("summary")] = alert
+		assert.NotRegexp(t, `(?i)kubectl|\bpods?\b`, alert.Annotations.Get("description"))
+	}
+
+	const harmed = " on web1 was harmed by its CPU limit."
+	cases := map[string]struct{ says, limited, command string }{
+		"web.service" + harmed:              {"its CPU limit of 500m", "/system.slice/web.service", "systemctl set-property web.service CPUQuota=110%"},
+		"Container 0123456789ab" + harmed:   {"set cpus: 1.10 in the Compose file", container, "docker update --cpus=1.10 0123456789ab"},
+		"openvpn-server@a.service" + harmed: {"150ms", tunnel, "systemctl set-property openvpn-server@a.service CPUQuota=110%"},
+		"$(reboot).service" + harmed:        {"about 1100m", "/$(reboot).service", ""},
+		"api.service" + harmed:              {"apps.slice's CPU limit of 500m.", "/apps.slice", "systemctl set-property apps.slice CPUQuota=110%"},
+
+		"starved.service on web1 waited for a CPU.":                      {says: "CPU weight"},
+		"leak.service on web1 was stalled on memory or had an OOM kill.": {says: "leak.service waited for memory"},
+	}
+	assert.Len(t, s.listFiring(), len(cases))
+
+	for summary, want := range cases {
+		require.Contains(t, bySummary, summary)
+		alert := bySummary[summary]
+		description := alert.Annotations.Get("description")
+		t.Log(description)
+
+		_, command, _ := strings.Cut(description, "On web1, run: ")
+		assert.Equal(t, want.command, command, summary)
+		assert.Contains(t, description, want.says)
+		if want.limited == "" {
+			continue
+		}
+
+		signal := deliver(t, alert)
+		assert.Equal(t, event.HostPod("web1", want.limited), signal.PodName, summary)
+		recommendations := advice.For(advice.Of(signal)).Recommendations
+		require.NotEmpty(t, recommendations, summary)
+		assert.Equal(t, want.command, recommendations[0].Command, summary)
+	}
+}
