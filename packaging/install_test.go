@@ -43,9 +43,9 @@ func block(t *testing.T, heading string) []string {
 	return strings.Split(strings.TrimSpace(m[1]), "\n")
 }
 
-// The commands for a single machine must work exactly as the installation page shows them. Purging
-// the package must leave nothing behind.
-func TestCommandsForASingleMachine(t *testing.T) {
+// requireOverlay skips the test unless the script machine can run.
+func requireOverlay(t *testing.T) {
+	t.Helper()
 	if testing.Short() {
 		t.Skip("it installs a package in a copy of the file system")
 	}
@@ -56,6 +56,12 @@ func TestCommandsForASingleMachine(t *testing.T) {
 		mount -t overlay overlay -o "lowerdir=/,upperdir=$d/a,workdir=$d/b" "$d/c" && test -x "$d/c/usr/bin/apt"`).Run(); err != nil {
 		t.Skip("this machine has no apt, or lets no overlay be mounted:", err)
 	}
+}
+
+// The commands for a single machine must work exactly as the installation page shows them. Purging
+// the package must leave nothing behind.
+func TestCommandsForASingleMachine(t *testing.T) {
+	requireOverlay(t)
 	binaries, files := t.TempDir(), t.TempDir()
 	t.Setenv("CGO_ENABLED", "0")
 	for _, name := range []string{"kernel-gossip-exporter", "kernel-gossip-operator"} {
@@ -80,10 +86,11 @@ func TestCommandsForASingleMachine(t *testing.T) {
 		script = append(script, "echo \"+ "+command+"\"", command)
 	}
 	script = append(script,
-		"id kernel-gossip", "mkdir /var/lib/kernel-gossip", "echo 'ARGS=--log.level=debug' >/etc/default/kernel-gossip-exporter",
+		"id kernel-gossip", "grep -c ^ARGS.*127.0.0.1:9956 /etc/default/kernel-gossip-{exporter,operator} | grep -c :1 | grep -x 2",
+		"mkdir /var/lib/kernel-gossip", "echo 'ARGS=--log.level=debug' >/etc/default/kernel-gossip-exporter",
 		"sudo apt purge -y kernel-gossip",
 		"! find /usr/bin /etc/default /usr/lib/systemd/system /var/lib -maxdepth 1 -name 'kernel-gossip*' | grep .")
-	cmd := exec.CommandContext(t.Context(), "unshare", "--mount", "bash", "-c", machine, "machine", files, strings.Join(script, "\n"))
+	cmd := exec.CommandContext(t.Context(), "unshare", "--mount", "--net", "bash", "-c", machine, "machine", files, strings.Join(script, "\n"))
 	out, err := cmd.CombinedOutput()
 	require.NoError(t, err, string(out))
 	t.Log(string(out))

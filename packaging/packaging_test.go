@@ -27,6 +27,11 @@ func output(t *testing.T, name string, args ...string) string {
 // deb builds the Debian package with stub scripts instead of the programs, and returns its path.
 func deb(t *testing.T, version string) string {
 	t.Helper()
+	return debFor(t, version, "arm64")
+}
+
+func debFor(t *testing.T, version, architecture string) string {
+	t.Helper()
 	if _, err := exec.LookPath("dpkg-deb"); err != nil {
 		t.Skip("dpkg-deb is not installed")
 	}
@@ -34,7 +39,7 @@ func deb(t *testing.T, version string) string {
 	for _, name := range []string{"kernel-gossip-exporter", "kernel-gossip-operator"} {
 		require.NoError(t, os.WriteFile(filepath.Join(binaries, name), []byte("#!/bin/sh\necho \"${0##*/} $1\"\n"), 0o600))
 	}
-	return strings.TrimSpace(output(t, "./deb", version, "arm64", binaries, t.TempDir()))
+	return strings.TrimSpace(output(t, "./deb", version, architecture, binaries, t.TempDir()))
 }
 
 func TestContents(t *testing.T) {
@@ -50,8 +55,8 @@ func TestContents(t *testing.T) {
 		}
 	}
 	want := map[string]string{
-		"./etc/default/kernel-gossip-exporter":                           "-rw-r--r--",
-		"./etc/default/kernel-gossip-operator":                           "-rw-r--r--",
+		"./usr/share/kernel-gossip/default/kernel-gossip-exporter":       "-rw-r--r--",
+		"./usr/share/kernel-gossip/default/kernel-gossip-operator":       "-rw-r--r--",
 		"./usr/bin/kernel-gossip-exporter":                               "-rwxr-xr-x",
 		"./usr/bin/kernel-gossip-operator":                               "-rwxr-xr-x",
 		"./usr/lib/systemd/system/kernel-gossip-exporter.service":        "-rw-r--r--",
@@ -66,7 +71,7 @@ func TestContents(t *testing.T) {
 		"./usr/share/doc/kernel-gossip/changelog.gz":                     "-rw-r--r--",
 		"./usr/share/doc/kernel-gossip/copyright":                        "-rw-r--r--",
 	}
-	for _, pattern := range []string{"rules/*.rules.yml", "dashboards/*.json"} {
+	for _, pattern := range []string{"rules/*.rules.yml", "rules/by-workload/*.rules.yml", "dashboards/*.json"} {
 		names, err := fs.Glob(os.DirFS(".."), pattern)
 		require.NoError(t, err)
 		require.NotEmpty(t, names)
@@ -77,7 +82,7 @@ func TestContents(t *testing.T) {
 	assert.Equal(t, want, files)
 
 	info := output(t, "dpkg-deb", "--info", file)
-	for _, want := range []string{"Package: kernel-gossip\n", "Version: 1.2.3\n", "Architecture: arm64\n", " conffiles ", " postinst ", " prerm ", " postrm "} {
+	for _, want := range []string{"Package: kernel-gossip\n", "Version: 1.2.3\n", "Architecture: arm64\n", " postinst ", " prerm ", " postrm "} {
 		assert.Contains(t, info, want)
 	}
 	assert.NotRegexp(t, "@[A-Z]+@", info, "a placeholder is left")

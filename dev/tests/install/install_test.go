@@ -105,7 +105,7 @@ func steps() []step {
 			{"", "sudo apt install ./bin/kernel-gossip_*.deb", "dpkg-query -W kernel-gossip"},
 			{
 				"curl -fL https://github.com/kernel-gossip/kernel-gossip/releases/latest/download/kernel-gossip_linux_amd64.tar.gz | tar -xz",
-				"sudo ./kernel-gossip-exporter", "until curl -fs --fail-early http://127.0.0.1:9955/-/ready http://127.0.0.1:8080/-/ready; do sleep 1; done; ls -d whispers",
+				"sudo ./kernel-gossip-exporter", "until curl -fs --fail-early http://127.0.0.1:9955/-/ready http://127.0.0.1:9956/-/ready; do sleep 1; done; ls -d whispers",
 			},
 			{"", "sed -i -E", "grep -F '.Labels.NAME' rules/*.rules.yml && ! grep -F '.Labels.cluster' rules/*.rules.yml"},
 		},
@@ -128,6 +128,7 @@ func elsewhere() map[string]string {
 		"make run-exporter":                     readme,
 		"make run-sample":                       readme,
 		"curl -s localhost:9955":                readme,
+		"docker compose":                        "TestCompose in packaging runs it",
 		"make try":                              source,
 		"make test":                             ".ci/run runs it",
 		"cosign verify":                         signed,

@@ -18,6 +18,7 @@ import (
 func singleMachine() []step {
 	return []step{
 		{"", "echo KERNEL_GOSSIP_PROFILE", ""},
+		{"", "echo KERNEL_GOSSIP_OPERATOR_PORT", ""},
 		{"", "curl -fLO", ""},
 		{"", "sudo apt install ./kernel-gossip", "dpkg-query -W kernel-gossip | grep -F " + os.Getenv("RELEASE")},
 		// The services have no series until one of them has a CPU limit.
@@ -35,7 +36,7 @@ func singleMachine() []step {
 // working is a script that checks the installation page's claims about the services.
 const working = `
 systemctl is-enabled kernel-gossip-exporter kernel-gossip-operator
-until curl -fs --fail-early http://127.0.0.1:9955/-/ready http://127.0.0.1:8080/-/ready; do sleep 1; done
+until curl -fs --fail-early http://127.0.0.1:9955/-/ready http://127.0.0.1:9956/-/ready; do sleep 1; done
 for unit in kernel-gossip-exporter kernel-gossip-operator; do
 	grep -w "Uid:.$(id -u kernel-gossip)" "/proc/$(systemctl show -P MainPID $unit)/status"
 	[ "$(systemctl show -P NRestarts $unit)" = 0 ] # no start failed
@@ -50,7 +51,7 @@ until throttled | grep -x "$(sed -n 's/^nr_throttled //p' /sys/fs/cgroup/system.
 echo "A service that crashes starts again, and one that is restarted has its new flags."
 systemctl kill --signal=SEGV kernel-gossip-exporter
 until systemctl show -P NRestarts kernel-gossip-exporter | grep -x 1; do sleep 1; done
-sed -i s/:8080/:8081/ /etc/default/kernel-gossip-{exporter,operator}
+sed -i s/:9956/:8081/ /etc/default/kernel-gossip-{exporter,operator}
 systemctl restart kernel-gossip-exporter kernel-gossip-operator
 until curl -fs --fail-early http://127.0.0.1:9955/-/ready http://127.0.0.1:8081/-/ready; do sleep 1; done`
 

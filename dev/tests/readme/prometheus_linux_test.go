@@ -28,5 +28,5 @@ func TestPrometheusLoadsTheConfigurationOfASingleMachine(t *testing.T) {
 	require.NoError(t, err)
 	out, err := program.Output(exec.CommandContext(t.Context(), filepath.Join(tools, "promtool"), "check", "config", file))
 	require.NoError(t, err)
-	assert.Contains(t, out, "kernel-gossip-cpu.rules.yml")
+	assert.Contains(t, out, "kernel-gossip-alerts.rules.yml")
 }

@@ -1,0 +1,28 @@
+# The exporter, and Prometheus with the recommended rules, for one machine with Docker.
+services:
+  exporter:
+    image: ghcr.io/kernel-gossip/kernel-gossip-exporter:v0.1.0
+    build: {context: ../.., dockerfile: deploy/Dockerfile.exporter} # if the image can't be pulled
+    command: [--profile=production]
+    restart: unless-stopped
+    # CAP_BPF loads programs and creates maps. CAP_PERFMON attaches the programs and lets them read kernel memory.
+    # Docker 20 knows neither, and needs SYS_ADMIN instead.
+    cap_drop: [ALL]
+    cap_add: [BPF, PERFMON]
+    security_opt: ["no-new-privileges:true"]
+    read_only: true
+    volumes:
+      - /sys/fs/cgroup:/sys/fs/cgroup:ro # Without this volume, the exporter sees only its own cgroup.
+    ports: ["127.0.0.1:9955:9955"]
+
+  prometheus:
+    image: prom/prometheus:v3.5.0
+    restart: unless-stopped
+    volumes:
+      - ./prometheus.yml:/etc/prometheus/prometheus.yml:ro
+      - ../../rules/by-workload:/usr/share/kernel-gossip/rules/by-workload:ro
+      - metrics:/prometheus
+    ports: ["127.0.0.1:9090:9090"]
+
+volumes:
+  metrics:
