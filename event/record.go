@@ -140,6 +140,8 @@ type RecordedStep struct {
 	ThrottlingExplained bool `json:"throttling_explained,omitempty"`
 	// Server reports that the container got more requests than health checks, scrapes and polls explain.
 	Server bool `json:"server,omitempty"`
+	// RequestsHarmed is the exporter's verdict that the CPU limit harms the requests. Earlier exporters omit it.
+	RequestsHarmed bool `json:"requests_harmed,omitempty"`
 
 	// MemoryStallSeconds is the time in which at least one thread stalled on memory ("some" in
 	// PSI). With cgroup v1, it is the time that threads spent in memory reclaim, summed over

@@ -17,7 +17,8 @@ const (
 	blockLength = 2 * time.Minute
 	// blockOverheadBytes is the size of a block without its steps.
 	blockOverheadBytes = 128
-	// These bits share a byte with the scope of a memory shortage.
+	// These bits share a number with the scope of a memory shortage.
+	harmedBit       = 1 << 8
 	mayMissBit      = 1 << 7
 	harmlessWaitBit = 1 << 6
 	explainedBit    = 1 << 5
@@ -86,6 +87,9 @@ func (b *block) appendStep(s *step) {
 	if s.isServer {
 		verdicts |= serverBit
 	}
+	if s.requestsHarmed {
+		verdicts |= harmedBit
+	}
 	if s.mayMissDatagrams {
 		verdicts |= mayMissBit
 	}
@@ -129,10 +133,11 @@ func (b *block) decodeSteps() iter.Seq[step] {
 			}
 
 			verdicts := next()
-			s.shortage = shortage.Scope(verdicts &^ (mayMissBit | harmlessWaitBit | explainedBit | serverBit))
+			s.shortage = shortage.Scope(verdicts &^ (harmedBit | mayMissBit | harmlessWaitBit | explainedBit | serverBit))
 			s.waitIsHarmless = verdicts&harmlessWaitBit != 0
 			s.throttlingExplained = verdicts&explainedBit != 0
 			s.isServer = verdicts&serverBit != 0
+			s.requestsHarmed = verdicts&harmedBit != 0
 			s.mayMissDatagrams = verdicts&mayMissBit != 0
 
 			s.requests = decodeRequests(next)

@@ -51,6 +51,7 @@ type counters struct {
 	waitIsHarmless              bool
 	throttlingExplained         bool
 	isServer                    bool
+	requestsHarmed              bool
 	mayMissDatagrams            bool
 }
 
@@ -64,6 +65,7 @@ func countersOf(s *sampler.Container) (c counters) {
 	c.waitIsHarmless = s.WaitIsHarmless
 	c.throttlingExplained = s.ThrottlingExplained
 	c.isServer = s.IsServer()
+	c.requestsHarmed = s.RequestsHarmed
 	c.mayMissDatagrams = s.MayMissDatagrams
 
 	if cpu := s.EffectiveCPU(); cpu != nil {
@@ -145,6 +147,7 @@ type step struct {
 	waitIsHarmless      bool
 	throttlingExplained bool
 	isServer            bool
+	requestsHarmed      bool
 	mayMissDatagrams    bool
 }
 
@@ -174,6 +177,7 @@ func (i *interval) stepUntil(at time.Time, last *counters) (step, bool) {
 	s.waitIsHarmless = last.waitIsHarmless
 	s.throttlingExplained = last.throttlingExplained
 	s.isServer = last.isServer
+	s.requestsHarmed = last.requestsHarmed
 	s.mayMissDatagrams = last.mayMissDatagrams
 	switch {
 	case s.values[oomKills] > 0:
@@ -208,6 +212,7 @@ func (s *step) add(next *step) {
 	s.waitIsHarmless = s.waitIsHarmless || next.waitIsHarmless
 	s.throttlingExplained = s.throttlingExplained || next.throttlingExplained
 	s.isServer = s.isServer || next.isServer
+	s.requestsHarmed = s.requestsHarmed || next.requestsHarmed
 	s.mayMissDatagrams = s.mayMissDatagrams || next.mayMissDatagrams
 	switch {
 	case next.values[oomKills] > 0:
@@ -275,6 +280,7 @@ func (s *step) toRecordedStep() event.RecordedStep {
 		WaitIsHarmless:       s.waitIsHarmless,
 		ThrottlingExplained:  s.throttlingExplained,
 		Server:               s.isServer,
+		RequestsHarmed:       s.requestsHarmed,
 		SegmentsSent:         count(segments),
 		TCPRetransmits:       count(retransmits),
 		Connections:          count(connections),

@@ -69,7 +69,8 @@ func (p *Poller) OmitOutlier(ctx context.Context, s event.Signal) event.Signal {
 func restsOnFewRequests(c *event.CPU) bool {
 	hasHighBound := value(c.ThrottleDelayLowerBoundSeconds) > delay.HarmfulBoundSeconds
 	isSevere := delay.EvidenceOf(c).Delay().Seconds > delay.SevereSeconds
-	if hasHighBound || isSevere || !mayCountAsHarm(delay.EvidenceOf(c)) {
+	hasManyDelayed := delay.EvidenceOf(c).HiddenSeconds > 0
+	if hasHighBound || isSevere || hasManyDelayed || !mayCountAsHarm(delay.EvidenceOf(c)) {
 		return false
 	}
 

@@ -26,9 +26,25 @@ func sumRequests(steps []event.RecordedStep) *event.Requests {
 	}
 
 	if tally.LongestDelay() > delay.HarmfulSeconds {
-		return tally.Summarize()
+		r := tally.Summarize()
+		r.HiddenDelaySeconds = findHiddenDelay(steps)
+		return r
 	}
 	return tally.Requests()
+}
+
+// findHiddenDelay returns the delay that the slowest requests of the steps do not show. It returns 0 unless the exporter
+// has reported harm, because the delayed requests could be scrapes.
+func findHiddenDelay(steps []event.RecordedStep) float64 {
+	if !slices.ContainsFunc(steps, func(s event.RecordedStep) bool { return s.RequestsHarmed }) {
+		return 0
+	}
+
+	var requests delay.Steps
+	for i := range steps {
+		requests = append(requests, steps[i].Requests)
+	}
+	return requests.DelayBesideSlowest()
 }
 
 // hasOnlyTimedCauses reports whether the kernel's delays can be weighed against a latency. OOM kills and network
@@ -44,7 +60,7 @@ func hasOnlyTimedCauses(f advice.Finding) bool {
 // delaysExplainLittle reports whether the slow requests would have been slow without the kernel's delays. It
 // charges each request with all delays during that request, because an average would hide a single long stall.
 func (a *Answer) delaysExplainLittle() bool {
-	if a.Requests == nil || ptr.Deref(a.Requests.SlowestSeconds, 0) < delay.HarmfulSeconds {
+	if a.Requests == nil || a.Requests.HiddenDelaySeconds > 0 || ptr.Deref(a.Requests.SlowestSeconds, 0) < delay.HarmfulSeconds {
 		return false
 	}
 	slowSeconds := *a.Requests.SlowestSeconds / 2
@@ -146,7 +162,19 @@ func (q queueEvidence) caveat() string {
 
 // describeRequests returns sentences to append, or "" if the latency is unknown.
 func describeRequests(r *event.Requests, queue queueEvidence) string {
-	if r == nil || r.SlowestSeconds == nil {
+	if r == nil {
+		return ""
+	}
+
+	text := describeSlowest(r, queue)
+	if r.HiddenDelaySeconds > 0 {
+		text += " The most affected 1% of requests lost at least " + delay.Format(&r.HiddenDelaySeconds) + " to the CPU limit."
+	}
+	return text
+}
+
+func describeSlowest(r *event.Requests, queue queueEvidence) string {
+	if r.SlowestSeconds == nil {
 		return ""
 	}
 

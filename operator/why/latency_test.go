@@ -29,6 +29,25 @@ func TestAnswerIncludesTheRequests(t *testing.T) {
 	}
 }
 
+func TestASlowRouteHidesNoDelay(t *testing.T) {
+	for isHarmed, want := range map[bool]string{
+		true:  "the slowest 1% took 3000 ms. The most affected 1% of requests lost at least 400 ms to the CPU limit.",
+		false: "The time went elsewhere",
+	} {
+		r := recorded("web-0", 200, during(func(s *event.RecordedStep) {
+			s.ThrottledPeriods = new(uint64(4))
+			s.ThrottledSeconds = new(0.131)
+			s.RequestsHarmed = isHarmed
+			s.Requests = &event.RecordedRequests{TracedSeconds: 1, Measured: []event.RequestGroup{
+				{Count: 47, Seconds: 0.1},
+				{Count: 1, Seconds: 0.45, ThrottledSeconds: 0.4},
+				{Count: 2, Seconds: 6},
+			}}
+		}))
+		assert.Contains(t, Explain(r, nil, asked(), everywhere).Summary, want)
+	}
+}
+
 // One request in ten seconds takes 676 ms. The cases change the second in which that request ends.
 func TestDelaysAreWeighedAgainstTheLatency(t *testing.T) {
 	for name, c := range map[string]struct {

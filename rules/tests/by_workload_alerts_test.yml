@@ -170,7 +170,7 @@ tests:
               dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=dns&var-container=app
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPULimitHarmful.md
               summary: Deployment shop/dns was harmed by its CPU limit.
-              description: 'Container app was delayed by at least 60ms in the slowest 1% of its requests, and lost up to 1 incoming datagram per second. The cause was throttling by its CPU limit. If bursts exceed the receive buffer, raise its size too (SO_RCVBUF). For details, run: kubectl gossip show deployment/dns -n shop'
+              description: 'Container app was delayed by at least 60ms in the most affected 1% of its requests, and lost up to 1 incoming datagram per second. The cause was throttling by its CPU limit. If bursts exceed the receive buffer, raise its size too (SO_RCVBUF). For details, run: kubectl gossip show deployment/dns -n shop'
               evidence: app/datagrams_dropped=0.300 app/work_delayed=0.060
 
   - name: the description has the harm, its cause and the limit to set

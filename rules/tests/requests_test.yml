@@ -126,7 +126,7 @@ tests:
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipRequestsThrottled.md
               evidence: requests_delayed=0.0817 limit=0.2000
               summary: Deployment shop/web (container app) has a CPU limit that delays its slowest requests by 81.67ms.
-              description: The slowest 1% of requests to Deployment shop/web (container app) are throttled for 81.67ms on average, not counting any wait in a client's connection pool. A sufficient CPU limit is likely to make them that much faster.
+              description: The most affected 1% of requests to Deployment shop/web (container app) are throttled for 81.67ms on average, not counting any wait in a client's connection pool. A sufficient CPU limit is likely to make them that much faster.
 
   # In "slow", 2% of requests take over 8 s. In "brief", requests are throttled for 49 ms. In
   # "patient", they are throttled for 24% of their duration. "rare" gets 17 requests per minute.
@@ -318,8 +318,8 @@ tests:
               dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=mixed&var-container=app&viewPanel=14
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipIncomingWorkDelayed.md
               evidence: work_delayed=0.0700 queued=1.8040
-              summary: shop/mixed-2 (container app) has a CPU limit that delays the slowest 1% of incoming work by at least 70ms.
-              description: 'The requests to shop/mixed-2 (container app) cannot be measured completely, as with gRPC. The lengths of its throttled intervals show that the CPU limit delays the slowest 1% of incoming work by at least 70ms. This is a lower bound: queues can make the real delay several times as long. Work queued behind the CPU limit for about 1.8s, including any background work.'
+              summary: shop/mixed-2 (container app) has a CPU limit that delays the most affected 1% of incoming work by at least 70ms.
+              description: 'The CPU limit of shop/mixed-2 (container app) delays the most affected 1% of incoming work by at least 70ms. This is a lower bound, because the slowest requests cannot be measured, as with gRPC, or are slow for another reason. The real delay can be five times as long or more. Work queued behind the CPU limit for about 1.8s, including any background work.'
 
   - name: the higher of the measurement and the bound counts, for servers at their current limit
     interval: 1m
@@ -514,3 +514,23 @@ tests:
           - {labels: '{workload="mean"}', value: 0.125}
           - {labels: '{workload="several"}', value: 0.0625}
           - {labels: '{workload="many"}', value: 0.0625}
+
+  - name: the classic alerts follow the exporter's verdict
+    interval: 1m
+    input_series:
+      - {series: 'kernel_gossip_container_info{pod="route-0",workload="route",workload_kind="Deployment"}', values: 1x25}
+      - {series: 'kernel_gossip_requests_harmful_delay_seconds{pod="route-0",workload="route",workload_kind="Deployment",evidence="work_delayed"}', values: 0.625x25}
+      - {series: 'kernel_gossip_container_info{pod="stall-0",workload="stall",workload_kind="Deployment"}', values: 1x25}
+      - {series: 'kernel_gossip_requests_harmful_delay_seconds{pod="stall-0",workload="stall",workload_kind="Deployment",evidence="requests_delayed"}', values: 0.5x9 0x5 0.5x9}
+      - {series: 'kernel_gossip_requests_harmful_delay_seconds{pod="stall-0",workload="stall",workload_kind="Deployment",evidence="work_delayed"}', values: 0x9 0.25x5 0x9}
+      - {series: 'kernel_gossip_container_info{pod="calm-0",workload="calm",workload_kind="Deployment"}', values: 1x25}
+      - {series: 'kernel_gossip_requests_harmful_delay_seconds{pod="calm-0",workload="calm",workload_kind="Deployment",evidence="work_delayed"}', values: 0x25}
+      - {series: 'kernel_gossip_requests_is_server{pod="calm-0"}', values: 1x25}
+      - {series: 'kernel_gossip_requests_skipped_total{pod="calm-0"}', values: 0+600x25}
+      - {series: 'kernel_gossip_cpu_throttle_delay_lower_bound_seconds{pod="calm-0"}', values: 0.0625x25}
+    promql_expr_test:
+      - expr: count by (alertname, workload) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="KernelGossipIncomingWorkDelayed",workload="route"}', value: 1}
+          - {labels: '{alertname="KernelGossipRequestsThrottled",workload="stall"}', value: 1}

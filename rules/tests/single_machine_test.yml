@@ -45,5 +45,5 @@ tests:
               dashboard_url: /d/kernel-gossip-lying?var-cluster=&viewPanel=21
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipIncomingWorkDelayed.md
               evidence: work_delayed=0.0800
-              summary: /bounded.service on n1 has a CPU limit that delays the slowest 1% of incoming work by at least 80ms.
-              description: 'The requests to /bounded.service on n1 cannot be measured completely, as with gRPC. The lengths of its throttled intervals show that the CPU limit delays the slowest 1% of incoming work by at least 80ms. This is a lower bound: queues can make the real delay several times as long.'
+              summary: /bounded.service on n1 has a CPU limit that delays the most affected 1% of incoming work by at least 80ms.
+              description: 'The CPU limit of /bounded.service on n1 delays the most affected 1% of incoming work by at least 80ms. This is a lower bound, because the slowest requests cannot be measured, as with gRPC, or are slow for another reason. The real delay can be five times as long or more.'

@@ -79,6 +79,12 @@ func delaysUntracedRequests(c *sampler.Container) {
 	c.RequestsHarmed = true
 }
 
+// hidesDelay is the verdict for a server whose slowest requests show no delay.
+func hidesDelay(c *sampler.Container) {
+	c.Latency.Requests.HiddenDelaySeconds = 0.6
+	c.RequestsHarmed = true
+}
+
 func kindsOfHarm() map[string]harm {
 	const (
 		onlyThrottling = "Throttled periods went from 60% to 0%."
@@ -99,6 +105,11 @@ func kindsOfHarm() map[string]harm {
 		"a lower bound": {
 			before: load{skipsRequests: true, judge: delaysUntracedRequests},
 			want:   answer{"latency +80ms or more", "The latency that the CPU limit adds was at least 80 ms before the change."},
+		},
+		"a delay beside a slow route": {
+			before: load{requestDelay: new(time.Duration(0)), judge: hidesDelay},
+			after:  load{requestDelay: new(time.Duration(0))},
+			want:   answer{"latency +600ms or more", "The latency that the CPU limit adds went from at least 600 ms to 0 ms."},
 		},
 		"rare requests": {
 			before: load{judge: delaysRareRequests},

@@ -38,6 +38,19 @@ type Effect struct {
 	Seconds float64
 	// Before has values from the earlier limit, if they were read.
 	Before v1alpha1.Performance
+
+	hiddenDelaySeconds float64 // see delay.Steps.DelayBesideSlowest
+}
+
+// useHiddenDelay replaces the delay of the slowest requests if other requests have lost more, and reports whether they have.
+func (e *Effect) useHiddenDelay() bool {
+	if e.hiddenDelaySeconds <= ptr.Deref(e.DelaySeconds, 0) {
+		return false
+	}
+
+	e.DelaySeconds = new(e.hiddenDelaySeconds)
+	e.DelayIsLowerBound = true
+	return true
 }
 
 // IsFinal reports whether a change has been measured for long enough.
@@ -48,9 +61,13 @@ func (e *Effect) IsFinal(c *v1alpha1.WorkloadChange, now time.Time) bool {
 // DropIncomparable removes the values that say nothing about a change. The records have a queue time for
 // every throttled container, and the latency of health checks.
 func (e *Effect) DropIncomparable(before v1alpha1.Performance) {
+	if before.DelayIsLowerBound { // A new pod's verdict takes minutes, in which the delay must not seem to have ended.
+		e.useHiddenDelay()
+	}
 	if !replica.TracesWork(before, e.Performance) {
 		e.SlowestRequestsSeconds = nil
 		e.DelaySeconds = nil
+		e.DelayIsLowerBound = false
 	}
 	if before.RareRequestDelaySeconds == nil {
 		e.RareRequestDelaySeconds = nil

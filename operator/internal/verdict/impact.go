@@ -4,7 +4,10 @@ import (
 	"cmp"
 	"slices"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/internal/peak"
@@ -37,8 +40,36 @@ func (s state) chooseReplica(v Verdict, current *v1alpha1.Replica) (worst, besid
 		return current, nil
 	case current != nil && impact.Compare(current.Impact, past.Impact) < 0:
 		return current, nil
+	case current != nil && mayHideDelay(*current, *past):
+		return new(peak.SilentSince(*past, peak.Time(*past))), current
 	}
 	return s.pastHarm, current
+}
+
+// mayHideDelay reports whether nothing shows that a past delay has ended. The throttling continues, and the requests are
+// either no longer measured, or are too slow for another reason to show that delay.
+func mayHideDelay(current, past v1alpha1.Replica) bool {
+	wasMeasured := past.Impact.Type == v1alpha1.ImpactDelayedRequests && past.ThrottlePercentage != nil
+	if !wasMeasured || !event.SameLimit(current.LimitCores, past.LimitCores) {
+		return false
+	}
+
+	throttlingContinues := ptr.Deref(current.ThrottlePercentage, 0) >= *past.ThrottlePercentage/2
+	if !throttlingContinues {
+		return false
+	}
+
+	pastSeconds := past.Impact.DelaySeconds
+	switch {
+	case current.SlowestRequestsSeconds != nil:
+		hasOtherCause := ptr.Deref(current.DelaySeconds, 0) <= delay.HarmfulShare**current.SlowestRequestsSeconds
+		return hasOtherCause && *current.SlowestRequestsSeconds >= pastSeconds
+	case current.RareRequestDelaySeconds != nil:
+		return *current.RareRequestDelaySeconds >= pastSeconds/2
+	}
+
+	hasComparableBound := current.DelayIsLowerBound && past.Impact.LowerBound
+	return !hasComparableBound
 }
 
 // mergeSources returns the worst replica that any source shows now, or nil. If several sources show

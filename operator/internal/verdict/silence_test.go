@@ -7,8 +7,12 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/peak"
+	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
+	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
 )
 
 // silenceExporter passes time without reports, until the controller ends the pod's finding.
@@ -68,4 +72,32 @@ func TestHarmFromASilentAlertHasNotEnded(t *testing.T) {
 	require.Len(t, found.Status.Peaks, 1)
 	assert.True(t, found.Status.Peaks[0].Impact.SourceSilent)
 	assert.WithinDuration(t, reported, found.Status.Peaks[0].Impact.LastSeen.Time, 0)
+}
+
+func TestADelayIsPastOnlyIfItIsKnownToHaveEnded(t *testing.T) {
+	report := func(percent float64, requests *v1alpha1.Requests) verdict.Report {
+		e := v1alpha1.WorkloadEvidence{CPULimitCores: new(0.2), NeededCPULimitCores: new(needed), ThrottlePercentage: &percent, Requests: requests}
+		return verdict.Report{Firing: true, Observation: v1alpha1.Observation{Source: v1alpha1.ObservedByPods, Finding: v1alpha1.LimitTooLow, Evidence: e}}
+	}
+	slowest := func(seconds, throttled float64) *v1alpha1.Requests {
+		return &v1alpha1.Requests{PerSecond: 5, SlowestSeconds: &seconds, SlowestThrottledSeconds: &throttled}
+	}
+
+	now := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
+	harm := &v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.5}
+	previous := &v1alpha1.WorkloadWhisper{}
+	previous.Status.Peaks = []v1alpha1.Replica{peak.EndedAt(v1alpha1.Replica{LimitCores: 0.2, ThrottlePercentage: new(60.0), Impact: harm}, now.Add(-time.Minute))}
+
+	for name, c := range map[string]struct {
+		current verdict.Report
+		want    string
+	}{
+		"the slowest requests are fast":           {report(55, slowest(0.02, 0.01)), "latency +500ms (past)"},
+		"the throttling has fallen":               {report(10, nil), "latency +500ms (past)"},
+		"requests are no longer measured":         {report(55, nil), "latency +500ms (stale)"},
+		"the slowest requests wait for a backend": {report(55, slowest(3, 0.01)), "latency +500ms (stale)"},
+	} {
+		in := verdict.Input{Now: now, Previous: previous, Reports: []verdict.Report{c.current}, Replicas: verdict.ReplicasOf([]podtemplate.Pod{{LimitCores: 0.2}})}
+		assert.Equal(t, c.want, impact.Cell(verdict.Decide(in).Impact), name)
+	}
 }
