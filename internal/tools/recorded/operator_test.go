@@ -16,6 +16,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/summary"
 	"github.com/kernel-gossip/kernel-gossip/internal/tools/memoryapi"
+	"github.com/kernel-gossip/kernel-gossip/operator/controller"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 	"github.com/kernel-gossip/kernel-gossip/operator/intake"
 	"github.com/kernel-gossip/kernel-gossip/operator/restart"
@@ -35,7 +36,10 @@ func startOperator(t *testing.T, owners Owners, log *slog.Logger) *operator {
 	o.store = store.NewKubernetes(t.Context(), o.api, store.Options{Now: time.Now, Logger: log})
 	o.store.UseCache(o.api)
 
-	restarts := restart.New(o.store, nil, time.Now, prometheus.NewRegistry(), log)
+	annotations := &controller.BatchFilter{Next: o.store, API: o.api, Logger: log, Now: time.Now}
+	o.store.UseLatencySensitivity(annotations.IsLatencySensitive)
+
+	restarts := restart.New(annotations, nil, time.Now, prometheus.NewRegistry(), log)
 	o.intake = intake.New(restarts, intake.Options{Now: time.Now, Logger: log}).Handler()
 	return o
 }

@@ -140,7 +140,7 @@ func (a *answer) describeMisfits() string {
 
 	isHealthy := a.HarmedBy == ""
 	isAboveInfo := a.severity() == severity.Warning || a.severity() == severity.Critical
-	isFound := a.isHarmed || harm.Type == v1alpha1.ImpactRestarts
+	isFound := impact.Continues(&harm)
 	if a.HarmedBy != ByLimit {
 		isFound = isAboveInfo
 	}
