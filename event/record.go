@@ -93,6 +93,10 @@ type ContainerRecord struct {
 	QueueMeasuredAt time.Time `json:"queue_measured_at,omitzero"`
 	// SaturatedAt is when the container was last saturated at CPULimit, or zero; see CPU.Saturated.
 	SaturatedAt time.Time `json:"saturated_at,omitzero"`
+	// NeededCPULimit is the limit in cores that the running container has needed at CPULimit since NeedMeasuredSince. It is 0
+	// if that is unknown, as during the start.
+	NeededCPULimit    float64   `json:"needed_cpu_limit,omitempty"`
+	NeedMeasuredSince time.Time `json:"need_measured_since,omitzero"`
 	// Earlier lists the previous limits in chronological order.
 	Earlier []RecordedLimits `json:"earlier_limits,omitempty" max:"8"`
 	// Steps are in chronological order and do not overlap.

@@ -215,7 +215,7 @@ func (s *Summary) addLimitActions(a *Answer) {
 		action := ActionOf(r)
 		switch {
 		case r.SetsCPULimit() && a.Action == nil:
-			action.Reason = strings.TrimSpace(s.explainIncrease() + " " + action.Reason)
+			action.Reason = strings.TrimSpace(s.explainIncrease() + " " + action.Reason + s.describeNextStep(r))
 			a.Action = &action
 			followsMainAction = true
 			if s.AdvisesOnOnePod() && s.Patch == "" && r.Command != "" {
@@ -239,6 +239,15 @@ func (s *Summary) addLimitActions(a *Answer) {
 	for _, r := range s.fixesOfWorstPod() {
 		a.Others = append(a.Others, ActionOf(r))
 	}
+}
+
+// describeNextStep returns a sentence to append if the limit is only a step. Only a workload gets a result.
+func (s *Summary) describeNextStep(r v1alpha1.Recommendation) string {
+	isStep := r.LimitKind == string(limit.Step) || r.LimitKind == string(limit.Backlog)
+	if !isStep || s.CgroupPath != "" {
+		return ""
+	}
+	return " Apply it, and run show again in ten minutes."
 }
 
 // addKeptRequest adds the change that keeps the request of a Guaranteed pod. If only that change works, it replaces Action.

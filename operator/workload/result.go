@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -89,6 +90,10 @@ func recordEffect(w *v1alpha1.WorkloadWhisper, in verdict.Input) (measured *v1al
 	e = new(*e)
 	e.Unmeasured += in.Cluster.UnreadPods
 	replica.FillGaps(&last.Before, e.Before)
+	if e.Need.Cores > 0 && e.Unmeasured == 0 && effect.IsDue(last, in.Now) {
+		last.NeededCores = min(e.Need.Cores, MaxCores)
+		last.NeedMeasuredSeconds = math.Round(e.Need.Seconds)
+	}
 
 	if last.MeasuredPercentage != nil {
 		reviseResult(last, e, in.Now)

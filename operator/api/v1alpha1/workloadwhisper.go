@@ -295,6 +295,10 @@ type WorkloadChange struct {
 	MeasuredStopSeconds *float64 `json:"measuredStopSeconds,omitempty"`
 	// RecommendedCores is the limit in cores that the evidence supported before the change.
 	RecommendedCores Cores `json:"recommendedCores,omitempty"`
+	// NeededCores is the limit in cores that every replica has needed since the change, apart from its start.
+	NeededCores Cores `json:"neededCores,omitempty"`
+	// NeedMeasuredSeconds is the length of the measurement behind neededCores.
+	NeedMeasuredSeconds Seconds `json:"needMeasuredSeconds,omitempty"`
 	// PeakLoad is the load under which the problem was worst. The new limit must be measured under a
 	// comparable load before it counts as enough.
 	PeakLoad Load `json:"peakLoad,omitempty,omitzero"`

@@ -36,6 +36,8 @@ type Effect struct {
 	Unmeasured int64
 	// Seconds is the measured time, summed over replicas.
 	Seconds float64
+	// Need covers all measured replicas.
+	Need Need
 	// Before has values from the earlier limit, if they were read.
 	Before v1alpha1.Performance
 
