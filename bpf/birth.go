@@ -243,13 +243,17 @@ func (b *Births) Forget(gone func(image uint64) bool) error {
 
 // Losses returns how many events, processes and counts the probe has lost since it was attached.
 func (b *Births) Losses() (trace.Losses, error) {
+	const ringFull, processesFull, countsFull, unreadable = 0, 1, 2, 3 // enum loss in headers/birth.h
+
 	var l trace.Losses
-	for i, to := range []*uint64{&l.Events, &l.Processes, &l.Counts, &l.Unreadable} {
-		var err error
-		if *to, err = sumOfCPUs(b.lineage.Maps[birthMapLosses], uint32(i)); err != nil {
+	for key, count := range map[uint32]*uint64{ringFull: &l.Events, processesFull: &l.Processes, countsFull: &l.Counts, unreadable: &l.Unreadable} {
+		sum, err := sumOfCPUs(b.lineage.Maps[birthMapLosses], key)
+		if err != nil {
 			return l, fmt.Errorf("reading the lost events of pod starts: %w", err)
 		}
+		*count = sum
 	}
+
 	l.Processes += misses(b.lineage.Programs[birthProgProcessFork]) + misses(b.lineage.Programs[birthProgProcessExec])
 	l.Events += misses(b.calls.coll.Programs[b.calls.hooks[0]])
 	l.Counts += b.skipped()

@@ -20,7 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/source"
-	"github.com/kernel-gossip/kernel-gossip/internal/testport"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/testport"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 

@@ -27,7 +27,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
-	"github.com/kernel-gossip/kernel-gossip/internal/testport"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/testport"
 )
 
 // These tests run the real binary against this machine's kernel, with workloads in separate

@@ -15,7 +15,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/pipetest"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/pipetest"
 )
 
 // endless is a reader that never returns EOF. It counts the bytes that were read.

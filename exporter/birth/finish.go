@@ -90,7 +90,7 @@ func (a *Assembler) over(b *birth) (over bool, failure string) {
 			entered++
 		case c.entered > 0:
 		case c.guest && a.startedGuest(c):
-			b.lack(unseen)
+			b.markIncomplete(unseen)
 			if !c.sandbox {
 				entered++
 			}
@@ -111,26 +111,26 @@ func (a *Assembler) over(b *birth) (over bool, failure string) {
 	case b.truncated && failed == "" && quiet:
 		return true, ""
 	case b.pod != "" && entered == 0 && waiting == 0 && quiet && a.cfg.Started(b.pod):
-		b.lack(unseen)
+		b.markIncomplete(unseen)
 		return true, ""
 	case failed != "" && quiet:
 		return true, failed
 	case known && entered >= expected && waiting == 0 && settled:
 		return true, ""
 	case !known && entered > 0 && waiting == 0 && quiet:
-		b.lack("the number of containers in the pod was unknown, so the certificate was issued after the first container")
+		b.markIncomplete("the number of containers in the pod was unknown, so the certificate was issued after the first container")
 		return true, ""
 	case a.now-b.begin < maxAge:
 		return false, ""
 	case entered == 0 && b.machine:
-		b.lack(unseen)
+		b.markIncomplete(unseen)
 		return true, ""
 	case entered == 0 && len(b.containers) == 0:
 		return true, fmt.Sprintf("no container was created within %s", maxAge)
 	case entered == 0:
 		return true, fmt.Sprintf("no container reached its entrypoint within %s", maxAge)
 	}
-	b.lack(fmt.Sprintf("the pod has %d containers, but only %d had reached their entrypoints after %s", max(expected, entered+waiting), entered, maxAge))
+	b.markIncomplete(fmt.Sprintf("the pod has %d containers, but only %d had reached their entrypoints after %s", max(expected, entered+waiting), entered, maxAge))
 	return true, ""
 }
 
@@ -341,7 +341,7 @@ func (a *Assembler) describe(b *birth, members []*image, c *Certificate) {
 			namespaces[k].Entered += i.namespaces[k].entered
 		}
 		if c.Network.add(&i.network, networkOfAll) || i.moreNetwork {
-			b.lack(fmt.Sprintf("some interfaces, addresses or routes are not listed; the limits are %d of each kind and %d per process", networkOfAll, networkOfOne))
+			b.markIncomplete(fmt.Sprintf("some interfaces, addresses or routes are not listed; the limits are %d of each kind and %d per process", networkOfAll, networkOfOne))
 		}
 		rules += i.rules
 		unread = unread || i.unreadRules
@@ -352,7 +352,7 @@ func (a *Assembler) describe(b *birth, members []*image, c *Certificate) {
 		}
 	}
 	if unread {
-		b.lack("some firewall rules are not counted, because only 1,024 messages per system call are inspected")
+		b.markIncomplete("some firewall rules are not counted, because only 1,024 messages per system call are inspected")
 	} else {
 		c.Network.Rules = &rules
 	}

@@ -74,7 +74,7 @@ func (a *Assembler) timeline(b *birth, members []*image, c *Certificate) {
 	}
 	slices.SortStableFunc(steps, func(x, y Step) int { return cmp.Compare(x.Offset, y.Offset) })
 	if len(steps) > a.cfg.MaxSteps {
-		b.lack(fmt.Sprintf("the start had %d steps, and only the first %d are listed", len(steps), a.cfg.MaxSteps))
+		b.markIncomplete(fmt.Sprintf("the start had %d steps, and only the first %d are listed", len(steps), a.cfg.MaxSteps))
 		steps = steps[:a.cfg.MaxSteps]
 	}
 	for i := range steps {

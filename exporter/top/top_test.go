@@ -28,7 +28,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/exporter/rank"
 	"github.com/kernel-gossip/kernel-gossip/exporter/reported"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
-	"github.com/kernel-gossip/kernel-gossip/internal/testport"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/testport"
 )
 
 // ranked returns a Snapshot with three containers. One has delayed requests, one has no

@@ -328,10 +328,15 @@ func TestAChangedDefinitionExplainsOnlyALaterEnd(t *testing.T) {
 }
 
 func TestAContainerThatWasNeverSampledHasNoMeasurements(t *testing.T) {
-	got := reportOf(t, pods.Restart{ContainerID: "another", ExitCode: 1, Liveness: defaultProbe()}, always(0.9), unchanged)
+	// The exporter sampled a heavily throttled container, but the restart is about an instance with another ID.
+	const sampledThrottleRatio = 0.9
+	restart := pods.Restart{ContainerID: "another", ExitCode: 1, Liveness: defaultProbe()}
+
+	got := reportOf(t, restart, always(sampledThrottleRatio), unchanged)
+
 	assert.Nil(t, got.StoppedPercent)
 	assert.Nil(t, got.Signal)
-	assert.Equal(t, new(uint64(3)), got.ProbeFailures)
+	assert.Equal(t, new(uint64(restart.Liveness.Failures)), got.ProbeFailures, "the pod's spec is still known")
 }
 
 func TestAContainerWithoutALimitIsNotThrottled(t *testing.T) {

@@ -31,7 +31,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/pipetest"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/pipetest"
 )
 
 // reply is a response of the operator. With status 0 the connection is refused.

@@ -42,7 +42,7 @@ func (k Kind) Title() string {
 // Link returns the page that explains how to apply the fix, or "".
 func (k Kind) Link() string {
 	if k == Threads {
-		return "https://github.com/kernel-gossip/kernel-gossip/blob/main/docs/threads.md"
+		return "https://github.com/kernel-gossip/kernel-gossip/blob/main/docs/recommended-limit.md#run-fewer-threads"
 	}
 	return ""
 }

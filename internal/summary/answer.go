@@ -11,7 +11,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
-	"github.com/kernel-gossip/kernel-gossip/internal/quota"
+	"github.com/kernel-gossip/kernel-gossip/internal/threadshare"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
@@ -113,9 +113,9 @@ func (s *Summary) Answer() Answer {
 // ShortAnswer returns the parts of the answer that can change what the reader does.
 func (s *Summary) ShortAnswer() Answer {
 	a := s.Answer()
-	a.Try = a.Try.With(quota.Fixes(s.QuotaUse)...) // Wasted CPU time can also cause the other problems.
+	a.Try = a.Try.With(threadshare.Fixes(s.QuotaUse)...) // Wasted CPU time can also cause the other problems.
 	a.Try = a.Try[:min(len(a.Try), 1)]
-	if !quota.IsFromOutside(s.QuotaUse) { // Other notable results have a fix in Try.
+	if !threadshare.IsFromOutside(s.QuotaUse) { // Other notable results have a fix in Try.
 		a.QuotaUse = ""
 	}
 
@@ -197,7 +197,7 @@ func (s *Summary) AnswerAboutLimit() Answer {
 		a.Peak = Sentence(impact.DescribePeak(s.Peak))
 	}
 
-	a.QuotaUse = quota.Describe(s.QuotaUse)
+	a.QuotaUse = threadshare.Describe(s.QuotaUse)
 	a.Try = s.CheaperFixes
 	s.addLimitActions(&a)
 	return a

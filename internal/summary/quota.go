@@ -2,7 +2,7 @@ package summary
 
 import (
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/quota"
+	"github.com/kernel-gossip/kernel-gossip/internal/threadshare"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
@@ -20,11 +20,11 @@ func (s *Summary) takeQuotaUse() {
 		if use == nil || k.Spec.Unverified || !hasSameLimit {
 			continue
 		}
-		isBetter := quota.IsReliable(use) && !quota.IsReliable(s.QuotaUse)
+		isBetter := threadshare.IsReliable(use) && !threadshare.IsReliable(s.QuotaUse)
 		if s.QuotaUse == nil || isBetter {
 			s.QuotaUse = use
 		}
 	}
 
-	s.AddCheaperFix(quota.Fixes(s.QuotaUse)...)
+	s.AddCheaperFix(threadshare.Fixes(s.QuotaUse)...)
 }

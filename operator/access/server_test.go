@@ -16,7 +16,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/pipetest"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/pipetest"
 )
 
 const maxBody = 1 << 20

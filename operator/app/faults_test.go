@@ -29,7 +29,7 @@ import (
 	"golang.org/x/sys/unix"
 	"sigs.k8s.io/yaml"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/testport"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/testport"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 

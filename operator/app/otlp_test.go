@@ -28,7 +28,7 @@ import (
 	"google.golang.org/protobuf/types/known/emptypb"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/testport"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/testport"
 	"github.com/kernel-gossip/kernel-gossip/operator/access"
 	"github.com/kernel-gossip/kernel-gossip/operator/otlp"
 )

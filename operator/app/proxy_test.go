@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/proxytest"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/proxytest"
 )
 
 func TestBridgeUsesTheProxy(t *testing.T) {

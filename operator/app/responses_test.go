@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/testport"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/testport"
 )
 
 // fillResponse repeats an item, with a different number each time, until the response has almost the largest allowed size.

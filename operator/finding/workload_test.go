@@ -54,10 +54,15 @@ func TestPodFindingsThatSayNothingAboutTheWorkload(t *testing.T) {
 }
 
 func TestOnlyThrottlingWaitsForPrometheus(t *testing.T) {
-	throttled, now := limitsOf(throttledAt(0.2, 1.1)), reportedAt.Add(3*time.Minute)
-	assert.Equal(t, 7*time.Minute, Retention{Polled: true}.Wait(throttled, now))
-	assert.Zero(t, Retention{}.Wait(throttled, now))
-	assert.Zero(t, Retention{Polled: true}.Wait(limitsOf(throttledAt(0.2, 1.1), restartedAt(1.1, 85, 0)), now))
+	const limitCores, recommendedCores = 0.2, 1.1
+	const throttledPercent, waitedPercent = 85, 0
+	throttling := throttledAt(limitCores, recommendedCores)
+	restart := restartedAt(recommendedCores, throttledPercent, waitedPercent)
+	now := reportedAt.Add(3 * time.Minute)
+
+	assert.Equal(t, 7*time.Minute, Retention{Polled: true}.Wait(limitsOf(throttling), now))
+	assert.Zero(t, Retention{}.Wait(limitsOf(throttling), now), "there is no Prometheus to wait for")
+	assert.Zero(t, Retention{Polled: true}.Wait(limitsOf(throttling, restart), now), "a restart can't wait")
 }
 
 func TestAFindingOutlastsItsPods(t *testing.T) {

@@ -252,7 +252,7 @@ func TestCheaperFixesFollowTheLimit(t *testing.T) {
 	limit.Status.Phase = v1alpha1.Active
 	limit.Status.Recommendations = []v1alpha1.Recommendation{{Action: "increase_cpu_limits", SuggestedValue: "12000m"}, {Action: "reduce_parallelism", Reason: "Fewer <threads>."}}
 	_, body := get(t, Config{}, "", store.Findings{Workloads: []*v1alpha1.WorkloadWhisper{limit}})
-	assert.Regexp(t, `(?s)app to 12000m.*Or try:</b> Fewer &lt;threads&gt;\. <a href="[^"]+/docs/threads.md">`, body)
+	assert.Regexp(t, `(?s)app to 12000m.*Or try:</b> Fewer &lt;threads&gt;\. <a href="[^"]+/docs/recommended-limit.md#run-fewer-threads">`, body)
 	assert.NotContains(t, body, "Further changes")
 }
 

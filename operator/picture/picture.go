@@ -63,10 +63,10 @@ type drawing struct {
 func SVG(b *v1alpha1.PodBirthCertificate) []byte {
 	d := &drawing{spec: &b.Spec, length: axis(&b.Spec)}
 	d.y = margin + 20
-	d.head(b)
-	d.insights()
-	d.timeline()
-	d.bottom()
+	d.drawHeader(b)
+	d.drawInsights()
+	d.drawTimeline()
+	d.drawSyscallCharts()
 	height := math.Ceil(d.y + margin - 8)
 
 	var out canvas
@@ -119,7 +119,7 @@ func (d *drawing) at(t time.Duration) float64 {
 	return plotLeft + min(max(share, 0), 1)*(plotRight-plotLeft)
 }
 
-func (d *drawing) head(b *v1alpha1.PodBirthCertificate) {
+func (d *drawing) drawHeader(b *v1alpha1.PodBirthCertificate) {
 	name := "Start of " + b.Namespace + "/" + d.spec.PodName
 	d.text(margin, d.y, "h", cut(name, 64), name)
 	badge, kind := "", "good"
@@ -149,11 +149,11 @@ func (d *drawing) head(b *v1alpha1.PodBirthCertificate) {
 	d.y += 22
 	d.text(margin, d.y, "n d", cut(strings.Join(facts, " · "), 130), strings.Join(facts, " · "))
 	d.y += 16
-	d.tiles()
+	d.drawTiles()
 }
 
-// tiles draws the totals.
-func (d *drawing) tiles() {
+// drawTiles draws the totals.
+func (d *drawing) drawTiles() {
 	s := d.spec
 	type tile struct{ value, name string }
 	all := []tile{{span(s.Duration.Duration), "duration"}, {number(s.TotalSyscalls), "syscalls"}}
@@ -178,9 +178,9 @@ func (d *drawing) tiles() {
 	d.y += 54 + 24
 }
 
-// insights draws the insights. It omits the first insight, because the tiles already show its
+// drawInsights draws the insights. It omits the first insight, because the tiles already show its
 // values.
-func (d *drawing) insights() {
+func (d *drawing) drawInsights() {
 	if len(d.spec.Insights) < 2 {
 		return
 	}
@@ -196,33 +196,53 @@ func (d *drawing) insights() {
 	d.y += 8
 }
 
-func (d *drawing) timeline() {
+func (d *drawing) drawTimeline() {
+	const (
+		aboveAxis    = 14 // also below the timeline
+		aroundLanes  = 8
+		betweenLanes = 10
+	)
 	all, reported := lanes(d.spec)
-	top := d.y + 14
-	y := top + 8
-	body := canvas{}
+	top := d.y + aboveAxis
+
+	// The lanes go on their own canvas, because they must cover the ticks, whose length they determine.
+	var body canvas
+	y := top + aroundLanes
 	for i := range all {
 		l := &all[i]
 		l.pack(d.at, plotLeft, plotRight)
 		y = drawLane(&body, l, y, d.at)
 		body.line(margin, y+2, plotRight, y+2, "grid")
-		y += 10
+		y += betweenLanes
 	}
 	if len(all) == 0 {
 		body.text(plotLeft, y+14, "n d", "No stages were reported.", "")
 		y += 26
 	}
-	d.ticks(top, y-8)
-	if end := d.spec.Duration.Duration; end > 0 && len(all) > 0 {
-		kind := "end"
-		if d.spec.Failed {
-			kind = "end bad"
-		}
-		d.line(d.at(end), top-2, d.at(end), y-8, kind)
+
+	bottom := y - aroundLanes
+	d.drawTicks(top, bottom)
+	if len(all) > 0 {
+		d.drawEnd(top, bottom)
 	}
 	d.b.Write(body.b.Bytes())
-	d.y = y + 14
-	d.reported(reported)
+
+	d.y = y + aboveAxis
+	d.drawReportedStages(reported)
+}
+
+// drawEnd marks the end of the pod's start, if that is known.
+func (d *drawing) drawEnd(top, bottom float64) {
+	end := d.spec.Duration.Duration
+	if end <= 0 {
+		return
+	}
+
+	kind := "end"
+	if d.spec.Failed {
+		kind = "end bad"
+	}
+	d.line(d.at(end), top-2, d.at(end), bottom, kind)
 }
 
 func drawLane(c *canvas, l *lane, y float64, at func(time.Duration) float64) float64 {
@@ -271,8 +291,8 @@ func drawLane(c *canvas, l *lane, y float64, at func(time.Duration) float64) flo
 	return y + height
 }
 
-// ticks draws the axis above the lanes.
-func (d *drawing) ticks(top, bottom float64) {
+// drawTicks draws the axis above the lanes.
+func (d *drawing) drawTicks(top, bottom float64) {
 	step := math.Pow(10, math.Floor(math.Log10(d.length.Seconds())))
 	for _, n := range []float64{0.1, 0.2, 0.5, 1} {
 		if d.length.Seconds()/(step*n) <= 9 {
@@ -296,8 +316,8 @@ func (d *drawing) ticks(top, bottom float64) {
 	d.text(margin, top-6, "d", "since the first event", "")
 }
 
-// reported lists the stages reported by the API server, whose times are too coarse for the axis.
-func (d *drawing) reported(stages []v1alpha1.Stage) {
+// drawReportedStages lists the stages reported by the API server, whose times are too coarse for the axis.
+func (d *drawing) drawReportedStages(stages []v1alpha1.Stage) {
 	if len(stages) == 0 {
 		return
 	}
@@ -333,8 +353,8 @@ func (d *drawing) reported(stages []v1alpha1.Stage) {
 	}
 }
 
-// bottom draws the syscalls by program and by name, and then the pod's namespaces and network.
-func (d *drawing) bottom() {
+// drawSyscallCharts draws the syscalls by program and by name, and then the pod's namespaces and network.
+func (d *drawing) drawSyscallCharts() {
 	type bar struct {
 		name  string
 		count int64
@@ -386,10 +406,10 @@ func (d *drawing) bottom() {
 		deepest = max(deepest, y)
 	}
 	d.y = deepest + 10
-	d.facts()
+	d.drawFacts()
 }
 
-func (d *drawing) facts() {
+func (d *drawing) drawFacts() {
 	var lines [][2]string
 	var kinds []string
 	for _, n := range d.spec.Namespaces {

@@ -21,7 +21,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/testport"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/testport"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
-	cpuquota "github.com/kernel-gossip/kernel-gossip/internal/quota"
+	"github.com/kernel-gossip/kernel-gossip/internal/threadshare"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 	"github.com/kernel-gossip/kernel-gossip/operator/internal/effect"
@@ -70,7 +70,7 @@ func dropOutdatedQuotaUse(old, next *v1alpha1.WorkloadWhisper) {
 // awaitsQuotaUse reports whether a new finding may soon have enough samples for advice.
 func (s *storage) awaitsQuotaUse(w *v1alpha1.WorkloadWhisper) bool {
 	isNew := w.Status.FirstSeen != nil && s.opts.Now().Sub(w.Status.FirstSeen.Time) < quotaUseWait
-	return s.readRecords.Load() != nil && isNew && isThrottledContainer(w) && !cpuquota.IsReliable(w.Status.QuotaUse)
+	return s.readRecords.Load() != nil && isNew && isThrottledContainer(w) && !threadshare.IsReliable(w.Status.QuotaUse)
 }
 
 // updateQuotaUse records in w's status which threads or commands used the CPU quota. It asks the
@@ -90,7 +90,7 @@ func (s *storage) updateQuotaUse(ctx context.Context, w *v1alpha1.WorkloadWhispe
 		s.quotaUse.results.Add(key, latest, quotaUseInterval)
 	}
 
-	w.Status.QuotaUse = cpuquota.Update(w.Status.QuotaUse, latest.(*v1alpha1.QuotaUse).DeepCopy())
+	w.Status.QuotaUse = threadshare.Update(w.Status.QuotaUse, latest.(*v1alpha1.QuotaUse).DeepCopy())
 }
 
 // readQuotaUse returns what used the CPU quota of the most throttled replica. It returns nil while
@@ -125,7 +125,7 @@ func (s *storage) readQuotaUse(ctx context.Context, w *v1alpha1.WorkloadWhisper,
 
 	atCurrentLimit := slices.DeleteFunc(runs, func(c event.ContainerRecord) bool { return !isAtCPULimit(w, c.CPULimit) })
 
-	return cpuquota.OfMostThrottled(atCurrentLimit)
+	return threadshare.OfMostThrottled(atCurrentLimit)
 }
 
 // queryWorstReplica returns a query for the worst replica, or for a sample if that replica is unknown or gone.

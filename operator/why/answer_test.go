@@ -296,20 +296,35 @@ func TestAnAlertGetsTheWorkloadOfItsPod(t *testing.T) {
 	assert.Equal(t, "deployment/web", advice.Of(s).Workload)
 }
 
+// The pod waits for a neighbor for 400 ms of each second. The cause that costs more time comes first.
 func TestBothTheLimitAndTheNode(t *testing.T) {
-	for throttledSeconds, want := range map[float64][]string{
-		0.131: {"^web-0 was starved of CPU: .* In addition, its CPU limit throttled it for 131 ms", advice.ReviewResourceRequests, advice.IncreaseCPULimits},
-		0.5:   {"^web-0 was throttled: .* In addition, it waited for a CPU for 400 ms", advice.IncreaseCPULimits, advice.ReviewResourceRequests},
+	for name, c := range map[string]struct {
+		throttledSeconds float64
+		summary          string
+		actions          []string
+	}{
+		"the node costs more": {
+			throttledSeconds: 0.131,
+			summary:          "^web-0 was starved of CPU: .* In addition, its CPU limit throttled it for 131 ms",
+			actions:          []string{advice.ReviewResourceRequests, advice.IncreaseCPULimits},
+		},
+		"the limit costs more": {
+			throttledSeconds: 0.5,
+			summary:          "^web-0 was throttled: .* In addition, it waited for a CPU for 400 ms",
+			actions:          []string{advice.IncreaseCPULimits, advice.ReviewResourceRequests},
+		},
 	} {
-		a := Explain(recorded("web-0", 200, during(func(s *event.RecordedStep) {
-			taken(s, "shop/batch-0/etl")
+		record := recorded("web-0", 200, during(func(s *event.RecordedStep) {
+			s.RunqueueWaitSeconds = new(0.4)
+			s.WaitedFor = []event.RecordedNeighbour{{Name: "shop/batch-0/etl", Seconds: 0.3}}
 			s.ThrottledPeriods = new(uint64(6))
-			s.ThrottledSeconds = &throttledSeconds
-		})), nil, asked(), everywhere)
+			s.ThrottledSeconds = &c.throttledSeconds
+		}))
 
-		assert.Regexp(t, want[0], a.Summary)
-		actions := []string{a.Recommendations[0].Action, a.Recommendations[1].Action}
-		assert.Equal(t, want[1:], actions)
+		a := Explain(record, nil, asked(), everywhere)
+
+		assert.Regexp(t, c.summary, a.Summary, name)
+		assert.Equal(t, c.actions, []string{a.Recommendations[0].Action, a.Recommendations[1].Action}, name)
 		for _, r := range a.Recommendations {
 			assert.NotContains(t, r.Reason, "limit would not help")
 		}

@@ -8,7 +8,7 @@ import (
 
 	"k8s.io/utils/ptr"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/quota"
+	"github.com/kernel-gossip/kernel-gossip/internal/threadshare"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/markdown"
 )
@@ -106,7 +106,7 @@ func (r *result) delayMatchesAlert() bool {
 
 func (r *result) getsMostOfTheGain() bool { return r.gainShare() >= 0.9 }
 
-func (r *result) hasNoFalseAdvice() bool { return len(quota.Fixes(r.QuotaUse)) == 0 }
+func (r *result) hasNoFalseAdvice() bool { return len(threadshare.Fixes(r.QuotaUse)) == 0 }
 
 // slowestRequests returns the stated duration of the slowest 1% of requests, or 0 if it is absent.
 func (s statement) slowestRequests() (before, after float64) {

@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/testport"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/testport"
 )
 
 const giveUp = time.Minute

@@ -71,46 +71,61 @@ func TestLinksResolve(t *testing.T) {
 
 // Each alert links to a panel that shows the alert's metric.
 func TestAlertsLeadToPanels(t *testing.T) {
-	template := regexp.MustCompile(`{{.*?}}`)
-	ifWorkload := regexp.MustCompile(`{{ if .Labels.workload }}(.*){{ else }}.*{{ end }}`)
-	// These alerts read records that combine several metrics.
+	// These alerts read records that combine several metrics, so their panels are listed by title.
 	titles := map[string]string{
-		"KernelGossipWaitingForCPU": "Threads waiting for a CPU", "KernelGossipDroppingConnections": "Connections dropped by a full accept queue",
-		"KernelGossipShortOfMemory": "Memory stalls and OOM kills", "KernelGossipHostTampering": "Suspicious actions",
-		"KernelGossipScrapeIntervalTooLong": "Exporters", "KernelGossipDegraded": "Exporters", "KernelGossipFindingsStale": "Age of the findings about workloads", "KernelGossipIncomingWorkDelayed": "Slowest 1% of requests, over 5 minutes",
+		"KernelGossipWaitingForCPU":         "Threads waiting for a CPU",
+		"KernelGossipDroppingConnections":   "Connections dropped by a full accept queue",
+		"KernelGossipShortOfMemory":         "Memory stalls and OOM kills",
+		"KernelGossipHostTampering":         "Suspicious actions",
+		"KernelGossipScrapeIntervalTooLong": "Exporters",
+		"KernelGossipDegraded":              "Exporters",
+		"KernelGossipFindingsStale":         "Age of the findings about workloads",
+		"KernelGossipIncomingWorkDelayed":   "Slowest 1% of requests, over 5 minutes",
 	}
+
 	for _, r := range rulesOf(t, slices.Concat(ruleFiles(t, rules.Pattern), ruleFiles(t, rules.ByWorkload))) {
 		if r.Alert == "" {
 			continue
 		}
-		link := ifWorkload.ReplaceAllString(r.Annotations["dashboard_url"], "$1")
-		require.NotEmpty(t, link, "%s has no dashboard_url", r.Alert)
-		link, _, _ = strings.Cut(link, "\n") // Further lines only choose the container.
-		d, query := follow(t, template.ReplaceAllString(link, "x"))
-		if strings.HasPrefix(r.Alert, "KernelGossipCPULimit") {
-			assert.Equal(t, "kernel-gossip-workload", d.UID, "the whole dashboard is about the limit")
+
+		d, query := followAlert(t, r.Alert, r.Annotations["dashboard_url"])
+		if isAboutWholeDashboard := strings.HasPrefix(r.Alert, "KernelGossipCPULimit"); isAboutWholeDashboard {
+			assert.Equal(t, "kernel-gossip-workload", d.UID, r.Alert)
 			assert.True(t, query.Has("var-container"), r.Alert)
 			continue
 		}
 
 		id, err := strconv.Atoi(query.Get("viewPanel"))
-		require.NoError(t, err, "%s: %s", r.Alert, link)
+		require.NoError(t, err, r.Alert)
 		shown := panelOf(t, d.UID, id)
 
-		if title, ok := titles[r.Alert]; ok {
-			assert.Equal(t, title, shown.Title, r.Alert)
-			continue
-		}
-		if r.Alert == "KernelGossipLabelsOverwritten" {
-			continue // This alert is about labels, which no panel shows.
-		}
-		// The panel must query one of the alert's metrics, directly or through a recording rule.
-		stem := regexp.MustCompile(`kernel_gossip_(exporter_|cpu_)?[a-z]+`)
-		var asked []string
+		var queries []string
 		for _, q := range shown.Targets {
-			asked = append(asked, stem.FindAllString(q.Expr, -1)...)
+			queries = append(queries, q.Expr)
 		}
-		assert.True(t, slices.ContainsFunc(stem.FindAllString(r.Expr, -1), func(m string) bool { return slices.Contains(asked, m) }),
-			"%s queries %s, but panel %d of %s queries %v", r.Alert, r.Expr, id, d.UID, asked)
+
+		switch title, isListed := titles[r.Alert]; {
+		case isListed:
+			assert.Equal(t, title, shown.Title, r.Alert)
+		case r.Alert != "KernelGossipLabelsOverwritten": // That alert is about labels, which no panel shows.
+			assert.True(t, shareAMetric(r.Expr, strings.Join(queries, " ")), "%s queries %s, but panel %d of %s queries %q", r.Alert, r.Expr, id, d.UID, queries)
+		}
 	}
+}
+
+// followAlert follows the link of an alert about a workload.
+func followAlert(t *testing.T, alert, template string) (dashboard, url.Values) {
+	t.Helper()
+	link := regexp.MustCompile(`{{ if .Labels.workload }}(.*){{ else }}.*{{ end }}`).ReplaceAllString(template, "$1")
+	require.NotEmpty(t, link, "%s has no dashboard_url", alert)
+
+	link, _, _ = strings.Cut(link, "\n") // Further lines only choose the container.
+	return follow(t, regexp.MustCompile(`{{.*?}}`).ReplaceAllString(link, "x"))
+}
+
+// shareAMetric reports whether two queries read the same metric, directly or through a recording rule.
+func shareAMetric(a, b string) bool {
+	stem := regexp.MustCompile(`kernel_gossip_(exporter_|cpu_)?[a-z]+`)
+	inB := stem.FindAllString(b, -1)
+	return slices.ContainsFunc(stem.FindAllString(a, -1), func(metric string) bool { return slices.Contains(inB, metric) })
 }

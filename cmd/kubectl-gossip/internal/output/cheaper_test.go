@@ -45,6 +45,6 @@ func TestCheaperFixesFollowTheLimit(t *testing.T) {
 		require.NoError(t, Printer{Out: &out, Format: Wide}.Show(w))
 		t.Log("\n" + out.String())
 
-		assert.Regexp(t, `(?s)6300m.*about 8 CPUs.*docs/threads.md\n.*Remove the limit`, out.String())
+		assert.Regexp(t, `(?s)6300m.*about 8 CPUs.*docs/recommended-limit.md#run-fewer-threads\n.*Remove the limit`, out.String())
 	}
 }

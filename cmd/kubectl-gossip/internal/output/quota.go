@@ -4,22 +4,22 @@ import (
 	"slices"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
-	"github.com/kernel-gossip/kernel-gossip/internal/quota"
+	"github.com/kernel-gossip/kernel-gossip/internal/threadshare"
 )
 
 func quotaFact(line string) fact { return fact{label: "CPU time", lines: []string{line}} }
 
 // quotaFacts says what used the quota in the time range, without repeating the workload's short answer.
 func (p Printer) quotaFacts(a Why) (usedBy, try fact) {
-	line := quota.Describe(a.QuotaUse)
-	if quota.IsUniform(a.QuotaUse) && !p.isDetailed() {
+	line := threadshare.Describe(a.QuotaUse)
+	if threadshare.IsUniform(a.QuotaUse) && !p.isDetailed() {
 		line = ""
 	}
 
-	fixes := quota.Fixes(a.QuotaUse)
+	fixes := threadshare.Fixes(a.QuotaUse)
 	if w := a.Current; w != nil && w.Container == a.Container {
 		fixes = slices.DeleteFunc(fixes, func(f cheaper.Fix) bool { return w.CheaperFixes.Has(f.Kind) })
-		if quota.IsFromOutside(w.QuotaUse) && !a.Past {
+		if threadshare.IsFromOutside(w.QuotaUse) && !a.Past {
 			line = ""
 		}
 	}

@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/proxytest"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/proxytest"
 	"github.com/kernel-gossip/kernel-gossip/operator/why"
 )
 

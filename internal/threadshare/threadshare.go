@@ -1,6 +1,6 @@
-// Package quota describes what used a container's CPU time in throttled periods, and decides which
+// Package threadshare describes what used a container's CPU time in throttled periods, and decides which
 // cheaper fixes follow from that. The exporter's package quotause measures those shares.
-package quota
+package threadshare
 
 import (
 	"cmp"
