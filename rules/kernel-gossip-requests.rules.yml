@@ -223,8 +223,8 @@ groups:
               * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
             (container:kernel_gossip_server:info unless on (cluster, instance, namespace, pod, container) container:kernel_gossip_server_resized:info)
           )
-      # Who is harmed, and by how much: the seconds that the CPU limit adds to the slowest 1% of the worst replica's requests.
-      # The value is a measurement (evidence="requests_delayed") or a lower bound (work_delayed).
+      # Who is harmed, and by how much: the seconds that the CPU limit adds to 1% of the worst replica's requests.
+      # The value is measured for the slowest 1% (evidence="requests_delayed"), or is a lower bound for the most affected 1% (work_delayed).
       - record: workload:kernel_gossip_harmful_delay_seconds:max5m
         expr: |
           topk by (cluster, namespace, workload, workload_kind, container) (1, max by (cluster, namespace, workload, workload_kind, container, evidence) (
@@ -361,7 +361,8 @@ groups:
         expr: |
           max by (cluster, namespace, workload, workload_kind, container) (
             (
-              (max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_harmful_delay_seconds:max5m)
+              (max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_harmful_delay_seconds:max5m
+              or on (cluster, namespace, workload, workload_kind, container) max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_harmful_delay_seconds:max5m) and on (cluster, namespace, workload, workload_kind, container) max_over_time(workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}[15m]) > 0.05)
                 or on (cluster, namespace, workload, workload_kind, container)
               last_over_time(workload:kernel_gossip_requests_harmful_delay_seconds:mean5m[5m])
                 and on (cluster, namespace, workload, workload_kind, container)
@@ -372,7 +373,8 @@ groups:
               or
             max by (cluster, namespace, workload, workload_kind) (
               (
-                (max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_harmful_delay_seconds:max5m)
+                (max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_harmful_delay_seconds:max5m
+                or on (cluster, namespace, workload, workload_kind, container) max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_harmful_delay_seconds:max5m) and on (cluster, namespace, workload, workload_kind, container) max_over_time(workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}[15m]) > 0.05)
                   or on (cluster, namespace, workload, workload_kind, container)
                 last_over_time(workload:kernel_gossip_requests_harmful_delay_seconds:mean5m[5m])
                   and on (cluster, namespace, workload, workload_kind, container)
@@ -394,7 +396,7 @@ groups:
           dashboard_url: &dashboard '/d/kernel-gossip-{{ if .Labels.workload }}workload?var-cluster={{ .Labels.cluster | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{ .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery }}&var-container={{ .Labels.container | urlquery }}&viewPanel=14{{ else }}lying?var-cluster={{ .Labels.cluster | urlquery }}&viewPanel=21{{ end }}'
           runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipRequestsThrottled.md
           summary: '{{ if .Labels.workload }}{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }}{{ end }} has a CPU limit that delays its slowest requests by {{ $value | humanizeDuration }}.'
-          description: 'The slowest 1% of requests to {{ if .Labels.workload }}{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }}{{ end }} are throttled for {{ $value | humanizeDuration }} on average, not counting any wait in a client''s connection pool. A sufficient CPU limit is likely to make them that much faster.'
+          description: 'The most affected 1% of requests to {{ if .Labels.workload }}{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }}{{ end }} are throttled for {{ $value | humanizeDuration }} on average, not counting any wait in a client''s connection pool. A sufficient CPU limit is likely to make them that much faster.'
           # The operator reads these values. For a workload, they are the lowest limit and the highest other values of its replicas.
           evidence: >-
             {{ $own := printf "{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}" .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance }}{{ $filter := "" }}
@@ -438,12 +440,22 @@ groups:
       - alert: KernelGossipIncomingWorkDelayed
         expr: |
           max by (cluster, instance, namespace, pod, workload, workload_kind, container) (
-            container:kernel_gossip_work_harmful_delay_seconds:median5m unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
-              unless on (cluster, namespace, workload, workload_kind, container) (max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_harmful_delay_seconds:max5m)
+            (
+              kernel_gossip_requests_harmful_delay_seconds{evidence="work_delayed",workload_kind!="",exported_container="",exported_pod=""} > 0 and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_harmful_delay_seconds:max5m
+                or on (cluster, instance, namespace, pod, container)
+              container:kernel_gossip_work_harmful_delay_seconds:median5m unless on (cluster, instance, namespace, pod, container) max by (cluster, instance, namespace, pod, container) (kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""}) == 0
+            ) unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
+              unless on (cluster, namespace, workload, workload_kind, container) (max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_harmful_delay_seconds:max5m
+                or on (cluster, namespace, workload, workload_kind, container) max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_harmful_delay_seconds:max5m) and on (cluster, namespace, workload, workload_kind, container) max_over_time(workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}[15m]) > 0.05)
               or
             max by (cluster, instance, namespace, pod, workload, workload_kind) (
-              container:kernel_gossip_work_harmful_delay_seconds:median5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
-                unless on (cluster, namespace, workload, workload_kind, container) (max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_harmful_delay_seconds:max5m)
+              (
+                kernel_gossip_requests_harmful_delay_seconds{evidence="work_delayed",workload_kind!="",exported_container="",exported_pod=""} > 0 and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_harmful_delay_seconds:max5m
+                  or on (cluster, instance, namespace, pod, container)
+                container:kernel_gossip_work_harmful_delay_seconds:median5m unless on (cluster, instance, namespace, pod, container) max by (cluster, instance, namespace, pod, container) (kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""}) == 0
+              ) and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
+                unless on (cluster, namespace, workload, workload_kind, container) (max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_harmful_delay_seconds:max5m
+                  or on (cluster, namespace, workload, workload_kind, container) max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_harmful_delay_seconds:max5m) and on (cluster, namespace, workload, workload_kind, container) max_over_time(workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}[15m]) > 0.05)
             )
           )
             or
@@ -456,8 +468,8 @@ groups:
         annotations:
           dashboard_url: *dashboard
           runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipIncomingWorkDelayed.md
-          summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} has a CPU limit that delays the slowest 1% of incoming work by at least {{ $value | humanizeDuration }}.'
-          description: 'The requests to {{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} cannot be measured completely, as with gRPC. The lengths of its throttled intervals show that the CPU limit delays the slowest 1% of incoming work by at least {{ $value | humanizeDuration }}. This is a lower bound: queues can make the real delay several times as long.{{ with printf "round(kernel_gossip_cpu_throttle_queue_seconds%[1]s > 0.05 <= 30 > %[2]f, 0.01)" (printf "{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}" .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance) $value | query }} Work queued behind the CPU limit for about {{ . | first | value | humanizeDuration }}, including any background work.{{ end }}'
+          summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} has a CPU limit that delays the most affected 1% of incoming work by at least {{ $value | humanizeDuration }}.'
+          description: 'The CPU limit of {{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} delays the most affected 1% of incoming work by at least {{ $value | humanizeDuration }}. This is a lower bound, because the slowest requests cannot be measured, as with gRPC, or are slow for another reason. The real delay can be five times as long or more.{{ with printf "round(kernel_gossip_cpu_throttle_queue_seconds%[1]s > 0.05 <= 30 > %[2]f, 0.01)" (printf "{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}" .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance) $value | query }} Work queued behind the CPU limit for about {{ . | first | value | humanizeDuration }}, including any background work.{{ end }}'
           evidence: >-
             {{ $own := printf "{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}" .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance }}{{ $filter := "" -}}
             work_delayed={{ $value | printf "%.4f" }}{{ range printf `max by (evidence) ((

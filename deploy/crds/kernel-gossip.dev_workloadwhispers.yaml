@@ -124,7 +124,8 @@ spec:
                         type: integer
                       delaySeconds:
                         description: DelaySeconds is how long the CPU limit delays
-                          the slowest 1% of requests.
+                          the slowest 1% of requests. A lower bound applies to the
+                          most affected 1%.
                         maximum: 604800
                         minimum: 0
                         type: number
@@ -174,7 +175,7 @@ spec:
                         type: boolean
                       sourceSilent:
                         description: |-
-                          SourceSilent is true if the reports stopped at lastSeen. It is then unknown whether the impact
+                          SourceSilent is true if the reports of this impact stopped at lastSeen. It is then unknown whether the impact
                           has ended.
                         type: boolean
                       type:
@@ -362,7 +363,8 @@ spec:
                         type: integer
                       delaySeconds:
                         description: DelaySeconds is how long the CPU limit delays
-                          the slowest 1% of requests.
+                          the slowest 1% of requests. A lower bound applies to the
+                          most affected 1%.
                         maximum: 604800
                         minimum: 0
                         type: number
@@ -412,7 +414,7 @@ spec:
                         type: boolean
                       sourceSilent:
                         description: |-
-                          SourceSilent is true if the reports stopped at lastSeen. It is then unknown whether the impact
+                          SourceSilent is true if the reports of this impact stopped at lastSeen. It is then unknown whether the impact
                           has ended.
                         type: boolean
                       type:
@@ -511,6 +513,13 @@ spec:
                         description: BelowThreshold is true if the exporter measured
                           a delay that is too small or too brief to count as harm.
                         type: boolean
+                      hiddenDelaySeconds:
+                        description: |-
+                          HiddenDelaySeconds is a lower bound on the time that the CPU limit added to the most delayed 1% of requests. It is
+                          absent unless that time is harmful, and the slowest 1% do not show it.
+                        maximum: 604800
+                        minimum: 0
+                        type: number
                       perSecond:
                         description: PerSecond is the rate of requests to a replica.
                           It is absent if it is unknown.
@@ -828,6 +837,18 @@ spec:
                         MeasuredStopSeconds is the mean throttled time of a throttled period at the new limit,
                         summed over CPUs.
                       type: number
+                    needMeasuredSeconds:
+                      description: NeedMeasuredSeconds is the length of the measurement
+                        behind neededCores.
+                      maximum: 604800
+                      minimum: 0
+                      type: number
+                    neededCores:
+                      description: NeededCores is the limit in cores that every replica
+                        has needed since the change, apart from its start.
+                      maximum: 8192
+                      minimum: 0
+                      type: number
                     observedAt:
                       description: ObservedAt is the time at which the new limit was
                         first reported.
@@ -1013,7 +1034,8 @@ spec:
                         type: integer
                       delaySeconds:
                         description: DelaySeconds is how long the CPU limit delays
-                          the slowest 1% of requests.
+                          the slowest 1% of requests. A lower bound applies to the
+                          most affected 1%.
                         maximum: 604800
                         minimum: 0
                         type: number
@@ -1063,7 +1085,7 @@ spec:
                         type: boolean
                       sourceSilent:
                         description: |-
-                          SourceSilent is true if the reports stopped at lastSeen. It is then unknown whether the impact
+                          SourceSilent is true if the reports of this impact stopped at lastSeen. It is then unknown whether the impact
                           has ended.
                         type: boolean
                       type:
@@ -1167,7 +1189,8 @@ spec:
                     type: integer
                   delaySeconds:
                     description: DelaySeconds is how long the CPU limit delays the
-                      slowest 1% of requests.
+                      slowest 1% of requests. A lower bound applies to the most affected
+                      1%.
                     maximum: 604800
                     minimum: 0
                     type: number
@@ -1217,7 +1240,7 @@ spec:
                     type: boolean
                   sourceSilent:
                     description: |-
-                      SourceSilent is true if the reports stopped at lastSeen. It is then unknown whether the impact
+                      SourceSilent is true if the reports of this impact stopped at lastSeen. It is then unknown whether the impact
                       has ended.
                     type: boolean
                   type:
@@ -1318,7 +1341,8 @@ spec:
                               type: integer
                             delaySeconds:
                               description: DelaySeconds is how long the CPU limit
-                                delays the slowest 1% of requests.
+                                delays the slowest 1% of requests. A lower bound applies
+                                to the most affected 1%.
                               maximum: 604800
                               minimum: 0
                               type: number
@@ -1369,7 +1393,7 @@ spec:
                               type: boolean
                             sourceSilent:
                               description: |-
-                                SourceSilent is true if the reports stopped at lastSeen. It is then unknown whether the impact
+                                SourceSilent is true if the reports of this impact stopped at lastSeen. It is then unknown whether the impact
                                 has ended.
                               type: boolean
                             type:
@@ -1561,7 +1585,8 @@ spec:
                               type: integer
                             delaySeconds:
                               description: DelaySeconds is how long the CPU limit
-                                delays the slowest 1% of requests.
+                                delays the slowest 1% of requests. A lower bound applies
+                                to the most affected 1%.
                               maximum: 604800
                               minimum: 0
                               type: number
@@ -1612,7 +1637,7 @@ spec:
                               type: boolean
                             sourceSilent:
                               description: |-
-                                SourceSilent is true if the reports stopped at lastSeen. It is then unknown whether the impact
+                                SourceSilent is true if the reports of this impact stopped at lastSeen. It is then unknown whether the impact
                                 has ended.
                               type: boolean
                             type:
@@ -1713,6 +1738,13 @@ spec:
                                 measured a delay that is too small or too brief to
                                 count as harm.
                               type: boolean
+                            hiddenDelaySeconds:
+                              description: |-
+                                HiddenDelaySeconds is a lower bound on the time that the CPU limit added to the most delayed 1% of requests. It is
+                                absent unless that time is harmful, and the slowest 1% do not show it.
+                              maximum: 604800
+                              minimum: 0
+                              type: number
                             perSecond:
                               description: PerSecond is the rate of requests to a
                                 replica. It is absent if it is unknown.
@@ -1902,7 +1934,8 @@ spec:
                           type: integer
                         delaySeconds:
                           description: DelaySeconds is how long the CPU limit delays
-                            the slowest 1% of requests.
+                            the slowest 1% of requests. A lower bound applies to the
+                            most affected 1%.
                           maximum: 604800
                           minimum: 0
                           type: number
@@ -1952,7 +1985,7 @@ spec:
                           type: boolean
                         sourceSilent:
                           description: |-
-                            SourceSilent is true if the reports stopped at lastSeen. It is then unknown whether the impact
+                            SourceSilent is true if the reports of this impact stopped at lastSeen. It is then unknown whether the impact
                             has ended.
                           type: boolean
                         type:
@@ -2325,7 +2358,8 @@ spec:
                         type: integer
                       delaySeconds:
                         description: DelaySeconds is how long the CPU limit delays
-                          the slowest 1% of requests.
+                          the slowest 1% of requests. A lower bound applies to the
+                          most affected 1%.
                         maximum: 604800
                         minimum: 0
                         type: number
@@ -2375,7 +2409,7 @@ spec:
                         type: boolean
                       sourceSilent:
                         description: |-
-                          SourceSilent is true if the reports stopped at lastSeen. It is then unknown whether the impact
+                          SourceSilent is true if the reports of this impact stopped at lastSeen. It is then unknown whether the impact
                           has ended.
                         type: boolean
                       type:

@@ -210,8 +210,8 @@ groups:
               * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
             (container:kernel_gossip_server:info unless on (cluster, instance, namespace, pod, container) container:kernel_gossip_server_resized:info)
           )
-      # Who is harmed, and by how much: the seconds that the CPU limit adds to the slowest 1% of the worst replica's requests.
-      # The value is a measurement (evidence="requests_delayed") or a lower bound (work_delayed).
+      # Who is harmed, and by how much: the seconds that the CPU limit adds to 1% of the worst replica's requests.
+      # The value is measured for the slowest 1% (evidence="requests_delayed"), or is a lower bound for the most affected 1% (work_delayed).
       - record: workload:kernel_gossip_harmful_delay_seconds:max5m
         expr: |
           topk by (cluster, namespace, workload, workload_kind, container) (1, max by (cluster, namespace, workload, workload_kind, container, evidence) (

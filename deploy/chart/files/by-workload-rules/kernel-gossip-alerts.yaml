@@ -108,6 +108,10 @@ spec:
         max by (cluster, namespace, workload, workload_kind, container, evidence) (
           container:kernel_gossip_harm:max
             or
+          last_over_time(workload:kernel_gossip_sensitive_harm:max[90s])
+            unless on (cluster, namespace, workload, workload_kind, container)
+          workload:kernel_gossip_harmful_delay_seconds:max5m
+            or
           workload:kernel_gossip_harmful_delay_seconds:max5m
             and on (cluster, namespace, workload, workload_kind, container)
           (
@@ -135,12 +139,14 @@ spec:
     - alert: KernelGossipCPULimitHarmful
       annotations:
         dashboard_url: |-
-          /d/kernel-gossip-workload?var-cluster={{ .Labels.cluster | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{ .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery }}&var-container={{ $values := printf "max by (container, evidence) (max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|datagrams_dropped|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) or workload:kernel_gossip_cpu_limit_evidence:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q} or label_replace(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"limit\", \"\", \"\") or label_replace(min_over_time(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[1h]), \"evidence\", \"lowest_limit\", \"\", \"\") or label_replace(last_over_time(workload:kernel_gossip_cpu_limited_by_pod:bool{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]), \"evidence\", \"limited_by_pod\", \"\", \"\") or label_replace(workload:kernel_gossip_impact:max{harm=\"now\",evidence=\"delayed_and_queued\",container=\"\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"queued\", \"\", \"\"))" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
+          /d/kernel-gossip-workload?var-cluster={{ .Labels.cluster | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{ .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery }}&var-container={{ $values := printf "max by (container, evidence) (((quantile_over_time(0.5, workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) and topk by (container) (1, count_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]))) or on (container) (quantile_over_time(0.5, workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) and topk by (container) (1, count_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m])))) or max_over_time(workload:kernel_gossip_harm:max{evidence=~\"datagrams_dropped|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) or workload:kernel_gossip_cpu_limit_evidence:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q} or label_replace(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"limit\", \"\", \"\") or label_replace(min_over_time(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[1h]), \"evidence\", \"lowest_limit\", \"\", \"\") or label_replace(last_over_time(workload:kernel_gossip_cpu_limited_by_pod:bool{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]), \"evidence\", \"limited_by_pod\", \"\", \"\") or label_replace(workload:kernel_gossip_impact:max{harm=\"now\",evidence=\"delayed_and_queued\",container=\"\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"queued\", \"\", \"\"))" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
           {{- $name := "" }}{{ $worstRank := 1 }}{{ $worstValue := 0.0 }}{{ $hasPodLimit := false }}
           {{- range $values }}{{ $e := .Labels.evidence }}{{ $rank := 0 }}
-            {{- if eq $e "restarted" }}{{ $rank = 5 }}{{ end }}
-            {{- if eq $e "requests_delayed" "work_delayed" }}{{ $rank = 4 }}{{ end }}
-            {{- if eq $e "datagrams_dropped" }}{{ $rank = 3 }}{{ end }}
+            {{- if eq $e "restarted" }}{{ $rank = 7 }}{{ end }}
+            {{- if eq $e "requests_delayed" "work_delayed" "sensitive_rare_requests" }}{{ $rank = 6 }}{{ end }}
+            {{- if eq $e "datagrams_dropped" }}{{ $rank = 5 }}{{ end }}
+            {{- if eq $e "sensitive_queued" }}{{ $rank = 4 }}{{ end }}
+            {{- if eq $e "sensitive_saturated" }}{{ $rank = 3 }}{{ end }}
             {{- if and (eq $e "throttled") (gt .Value 0.0) }}{{ $rank = 2 }}{{ end }}
             {{- if eq $e "recommended" "step" }}{{ $rank = 1 }}{{ end }}
             {{- if or (gt $rank $worstRank) (and (eq $rank $worstRank) (gt .Value $worstValue)) }}
@@ -154,12 +160,14 @@ spec:
           {{- end -}}
           {{ $limited | urlquery }}
         description: |-
-          {{ $values := printf "max by (container, evidence) (max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|datagrams_dropped|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) or workload:kernel_gossip_cpu_limit_evidence:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q} or label_replace(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"limit\", \"\", \"\") or label_replace(min_over_time(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[1h]), \"evidence\", \"lowest_limit\", \"\", \"\") or label_replace(last_over_time(workload:kernel_gossip_cpu_limited_by_pod:bool{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]), \"evidence\", \"limited_by_pod\", \"\", \"\") or label_replace(workload:kernel_gossip_impact:max{harm=\"now\",evidence=\"delayed_and_queued\",container=\"\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"queued\", \"\", \"\"))" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
+          {{ $values := printf "max by (container, evidence) (((quantile_over_time(0.5, workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) and topk by (container) (1, count_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]))) or on (container) (quantile_over_time(0.5, workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) and topk by (container) (1, count_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m])))) or max_over_time(workload:kernel_gossip_harm:max{evidence=~\"datagrams_dropped|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) or workload:kernel_gossip_cpu_limit_evidence:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q} or label_replace(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"limit\", \"\", \"\") or label_replace(min_over_time(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[1h]), \"evidence\", \"lowest_limit\", \"\", \"\") or label_replace(last_over_time(workload:kernel_gossip_cpu_limited_by_pod:bool{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]), \"evidence\", \"limited_by_pod\", \"\", \"\") or label_replace(workload:kernel_gossip_impact:max{harm=\"now\",evidence=\"delayed_and_queued\",container=\"\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"queued\", \"\", \"\"))" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
           {{- $name := "" }}{{ $worstRank := 1 }}{{ $worstValue := 0.0 }}{{ $hasPodLimit := false }}
           {{- range $values }}{{ $e := .Labels.evidence }}{{ $rank := 0 }}
-            {{- if eq $e "restarted" }}{{ $rank = 5 }}{{ end }}
-            {{- if eq $e "requests_delayed" "work_delayed" }}{{ $rank = 4 }}{{ end }}
-            {{- if eq $e "datagrams_dropped" }}{{ $rank = 3 }}{{ end }}
+            {{- if eq $e "restarted" }}{{ $rank = 7 }}{{ end }}
+            {{- if eq $e "requests_delayed" "work_delayed" "sensitive_rare_requests" }}{{ $rank = 6 }}{{ end }}
+            {{- if eq $e "datagrams_dropped" }}{{ $rank = 5 }}{{ end }}
+            {{- if eq $e "sensitive_queued" }}{{ $rank = 4 }}{{ end }}
+            {{- if eq $e "sensitive_saturated" }}{{ $rank = 3 }}{{ end }}
             {{- if and (eq $e "throttled") (gt .Value 0.0) }}{{ $rank = 2 }}{{ end }}
             {{- if eq $e "recommended" "step" }}{{ $rank = 1 }}{{ end }}
             {{- if or (gt $rank $worstRank) (and (eq $rank $worstRank) (gt .Value $worstValue)) }}
@@ -172,11 +180,11 @@ spec:
             {{- if and $hasPodLimit (eq .Labels.container $name) (eq .Labels.evidence "limited_by_pod") }}{{ $limited = "" }}{{ end }}
           {{- end -}}
           {{- if (eq $.Labels.workload_kind "Cgroup") }}{{ range $values }}{{ if ne .Labels.container $name }}{{ $limited = .Labels.container }}{{ end }}{{ end }}{{ end }}
-          {{- $delay := 0.0 }}{{ $isLowerBound := false }}{{ $queued := 0.0 }}{{ $dropped := 0.0 }}{{ $restarted := false }}{{ $throttled := 0.0 }}
+          {{- $delay := 0.0 }}{{ $delayEvidence := "" }}{{ $queued := 0.0 }}{{ $dropped := 0.0 }}{{ $restarted := false }}{{ $throttled := 0.0 }}
           {{- $limit := 0.0 }}{{ $lowestLimit := 0.0 }}{{ $recommended := 0.0 }}{{ $isStep := false }}
           {{- range $values }}{{ $e := .Labels.evidence }}
             {{- if eq .Labels.container $name $limited }}
-              {{- if and (eq $e "requests_delayed" "work_delayed") (gt .Value $delay) }}{{ $delay = .Value }}{{ $isLowerBound = eq $e "work_delayed" }}{{ end }}
+              {{- if and (match "_delayed|^sensitive_" $e) (gt .Value $delay) }}{{ $delay = .Value }}{{ $delayEvidence = $e }}{{ end }}
               {{- if eq $e "queued" }}{{ $queued = .Value }}{{ end }}
               {{- if eq $e "datagrams_dropped" }}{{ $dropped = .Value }}{{ end }}
               {{- if eq $e "restarted" }}{{ $restarted = true }}{{ end }}
@@ -192,9 +200,15 @@ spec:
           {{- $wasRaised := and $lowestLimit (gt $limit $lowestLimit) }}
           {{- if $worstValue }}
             {{- if (eq $.Labels.workload_kind "Cgroup") }}{{ $name | reReplaceAll "^.*[/-]([0-9a-f]{12})[0-9a-f]{52}([.]scope)?$" "Container $1" | reReplaceAll "^.*/(.)" "$1" }}{{ else }}{{ with $name }}Container {{ . }}{{ else }}The pod{{ end }}{{ end }}
-            {{- if $delay }} was delayed by {{ if $isLowerBound }}at least {{ else }}up to {{ end }}
-              {{- if lt $delay 1.0 }}{{ printf "%.3f" $delay | humanizeDuration }}{{ else }}{{ printf "%.1fs" $delay }}{{ end }} in the slowest 1% of its requests
-              {{- if gt $queued $delay }} (work queued for {{ if gt $queued 10.0 }}over 10 seconds{{ else }}about {{ printf "%.1g" $queued | humanizeDuration }}{{ end }}, including background work){{ end }}
+            {{- if $delay }}
+              {{- if eq $delayEvidence "sensitive_saturated" }} kept using its whole CPU quota
+              {{- else if eq $delayEvidence "sensitive_queued" }} had work queued for {{ if gt $delay 10.0 }}over 10 seconds{{ else }}about {{ printf "%.1g" $delay | humanizeDuration }}{{ end }}
+              {{- else }} was delayed by {{ if eq $delayEvidence "work_delayed" }}at least {{ else }}about {{ end }}
+                {{- if lt $delay 1.0 }}{{ printf "%.3f" $delay | humanizeDuration }}{{ else }}{{ printf "%.1fs" $delay }}{{ end }}
+                {{- if eq $delayEvidence "sensitive_rare_requests" }} in its rare requests{{ else }} in the {{ if eq $delayEvidence "work_delayed" }}most affected{{ else }}slowest{{ end }} 1% of its requests
+                  {{- if gt $queued $delay }} (work queued for {{ if gt $queued 10.0 }}over 10 seconds{{ else }}about {{ printf "%.1g" $queued | humanizeDuration }}{{ end }}, including background work){{ end }}
+                {{- end }}
+              {{- end }}
               {{- if or $dropped $restarted }}, and{{ end }}
             {{- end }}
             {{- if $dropped }} lost up to {{ if lt $dropped 1.5 }}1 incoming datagram{{ else }}{{ printf "%.0f" $dropped }} incoming datagrams{{ end }} per second
@@ -208,7 +222,7 @@ spec:
             {{- end }}
             {{- $listed := "" }}
             {{- range $values }}
-              {{- $isAffected := match "_delayed|dropped|restarted|recommended|step" .Labels.evidence }}
+              {{- $isAffected := match "_delayed|^sensitive_|dropped|restarted|recommended|step" .Labels.evidence }}
               {{- if and $isAffected (not (eq .Labels.container "" $name $limited $listed)) }}
                 {{- if $listed }} and{{ else }}, and throttling also affects{{ end }} container {{ .Labels.container }}
                 {{- $listed = .Labels.container }}
@@ -216,7 +230,9 @@ spec:
             {{- end }}.
             {{- if gt $recommended $limit }} {{ if $isStep }}Try{{ else }}Set{{ end }} a CPU limit of about {{ $recommended | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m
               {{- if $isStep }}, and raise it again if the throttling continues{{ end }}.
-            {{- else if and $isHarmed $wasRaised }} The warning ends 30m after the last harm.
+            {{- else if and $isHarmed $wasRaised }} The alert ends 30m after the last harm.
+            {{- end }}
+            {{- if $dropped }} If bursts exceed the receive buffer, raise its size too (SO_RCVBUF).
             {{- end }} {{ end -}}
           {{ if (eq $.Labels.workload_kind "Cgroup") }}{{- if gt $recommended $limit }}
             {{- $cores := printf "%.2f" $recommended }}
@@ -226,7 +242,7 @@ spec:
             {{- else if match $unit $limited }}On {{ .Labels.namespace }}, run: systemctl set-property {{ reReplaceAll $unit "$1" $limited }} CPUQuota={{ reReplaceAll "^0[.]0*|[.]" "" $cores }}%
             {{- end }}
           {{- end }}{{ else }}{{ $target := printf "%s/%s -n %s" (toLower .Labels.workload_kind) .Labels.workload .Labels.namespace }}{{ if match "^[a-z0-9]+/[a-z0-9.-]+ -n [a-z0-9-]+$" $target }}For details, run: kubectl gossip show {{ $target }}{{ end }}{{ end }}
-        evidence: '{{ range $i, $v := printf "max by (container, evidence) (max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|datagrams_dropped|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m])
+        evidence: '{{ range $i, $v := printf "max by (container, evidence) (max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+|datagrams_dropped|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m])
           or workload:kernel_gossip_cpu_limit_evidence:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q})"
           .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind
           | query | sortByLabel "evidence" | sortByLabel "container" }}{{ if $i }}
@@ -241,19 +257,19 @@ spec:
       expr: |
         group by (cluster, namespace, workload, workload_kind) (
           sum without (evidence) (
-            # If a pause in the harm has ended the warning, only the minutes after that pause count.
-            count_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed"}[30m])
-              and count_over_time(last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed"}[30m])[30m:1m]) < 30
+            # If a pause in the harm has ended the alert, only the minutes after that pause count.
+            count_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|sensitive_.+"}[30m])
+              and count_over_time(last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|sensitive_.+"}[30m])[30m:1m]) < 30
               and on (cluster, namespace, workload, workload_kind) last_over_time(ALERTS{alertname="KernelGossipCPULimitHarmful",alertstate="firing"}[30m])
               or
-            0 * last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed"}[30m]) + count_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed"}[1h])) >= 15 # minutes to begin
+            0 * last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|sensitive_.+"}[30m]) + count_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|sensitive_.+"}[1h])) >= 15 # minutes to begin
             or
-          sum without (evidence) (count_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed"}[1h]) and last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed"}[30m])) >= 5 # minutes to continue
+          sum without (evidence) (count_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|sensitive_.+"}[1h]) and last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|sensitive_.+"}[30m])) >= 5 # minutes to continue
             and on (cluster, namespace, workload, workload_kind)
           ALERTS{alertname="KernelGossipCPULimitHarmful",alertstate="firing"}
             or
           sum without (evidence) (
-            # If a pause in the harm has ended the warning, only the minutes after that pause count.
+            # If a pause in the harm has ended the alert, only the minutes after that pause count.
             count_over_time(container:kernel_gossip_harm:max{evidence="datagrams_dropped"}[30m])
               and count_over_time(last_over_time(container:kernel_gossip_harm:max{evidence="datagrams_dropped"}[30m])[30m:1m]) < 30
               and on (cluster, namespace, workload, workload_kind) last_over_time(ALERTS{alertname="KernelGossipCPULimitHarmful",alertstate="firing"}[30m])
@@ -271,12 +287,14 @@ spec:
     - alert: KernelGossipCPULimitLow
       annotations:
         dashboard_url: |-
-          /d/kernel-gossip-workload?var-cluster={{ .Labels.cluster | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{ .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery }}&var-container={{ $values := printf "max by (container, evidence) (max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|datagrams_dropped|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) or workload:kernel_gossip_cpu_limit_evidence:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q} or label_replace(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"limit\", \"\", \"\") or label_replace(min_over_time(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[1h]), \"evidence\", \"lowest_limit\", \"\", \"\") or label_replace(last_over_time(workload:kernel_gossip_cpu_limited_by_pod:bool{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]), \"evidence\", \"limited_by_pod\", \"\", \"\") or label_replace(workload:kernel_gossip_impact:max{harm=\"now\",evidence=\"delayed_and_queued\",container=\"\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"queued\", \"\", \"\"))" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
+          /d/kernel-gossip-workload?var-cluster={{ .Labels.cluster | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{ .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery }}&var-container={{ $values := printf "max by (container, evidence) (((quantile_over_time(0.5, workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) and topk by (container) (1, count_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]))) or on (container) (quantile_over_time(0.5, workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) and topk by (container) (1, count_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m])))) or max_over_time(workload:kernel_gossip_harm:max{evidence=~\"datagrams_dropped|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) or workload:kernel_gossip_cpu_limit_evidence:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q} or label_replace(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"limit\", \"\", \"\") or label_replace(min_over_time(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[1h]), \"evidence\", \"lowest_limit\", \"\", \"\") or label_replace(last_over_time(workload:kernel_gossip_cpu_limited_by_pod:bool{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]), \"evidence\", \"limited_by_pod\", \"\", \"\") or label_replace(workload:kernel_gossip_impact:max{harm=\"now\",evidence=\"delayed_and_queued\",container=\"\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"queued\", \"\", \"\"))" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
           {{- $name := "" }}{{ $worstRank := 1 }}{{ $worstValue := 0.0 }}{{ $hasPodLimit := false }}
           {{- range $values }}{{ $e := .Labels.evidence }}{{ $rank := 0 }}
-            {{- if eq $e "restarted" }}{{ $rank = 5 }}{{ end }}
-            {{- if eq $e "requests_delayed" "work_delayed" }}{{ $rank = 4 }}{{ end }}
-            {{- if eq $e "datagrams_dropped" }}{{ $rank = 3 }}{{ end }}
+            {{- if eq $e "restarted" }}{{ $rank = 7 }}{{ end }}
+            {{- if eq $e "requests_delayed" "work_delayed" "sensitive_rare_requests" }}{{ $rank = 6 }}{{ end }}
+            {{- if eq $e "datagrams_dropped" }}{{ $rank = 5 }}{{ end }}
+            {{- if eq $e "sensitive_queued" }}{{ $rank = 4 }}{{ end }}
+            {{- if eq $e "sensitive_saturated" }}{{ $rank = 3 }}{{ end }}
             {{- if and (eq $e "throttled") (gt .Value 0.0) }}{{ $rank = 2 }}{{ end }}
             {{- if eq $e "recommended" "step" }}{{ $rank = 1 }}{{ end }}
             {{- if or (gt $rank $worstRank) (and (eq $rank $worstRank) (gt .Value $worstValue)) }}
@@ -290,12 +308,14 @@ spec:
           {{- end -}}
           {{ $limited | urlquery }}
         description: |-
-          {{ $values := printf "max by (container, evidence) (max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|datagrams_dropped|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) or workload:kernel_gossip_cpu_limit_evidence:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q} or label_replace(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"limit\", \"\", \"\") or label_replace(min_over_time(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[1h]), \"evidence\", \"lowest_limit\", \"\", \"\") or label_replace(last_over_time(workload:kernel_gossip_cpu_limited_by_pod:bool{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]), \"evidence\", \"limited_by_pod\", \"\", \"\") or label_replace(workload:kernel_gossip_impact:max{harm=\"now\",evidence=\"delayed_and_queued\",container=\"\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"queued\", \"\", \"\"))" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
+          {{ $values := printf "max by (container, evidence) (((quantile_over_time(0.5, workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) and topk by (container) (1, count_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]))) or on (container) (quantile_over_time(0.5, workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) and topk by (container) (1, count_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m])))) or max_over_time(workload:kernel_gossip_harm:max{evidence=~\"datagrams_dropped|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) or workload:kernel_gossip_cpu_limit_evidence:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q} or label_replace(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"limit\", \"\", \"\") or label_replace(min_over_time(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[1h]), \"evidence\", \"lowest_limit\", \"\", \"\") or label_replace(last_over_time(workload:kernel_gossip_cpu_limited_by_pod:bool{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]), \"evidence\", \"limited_by_pod\", \"\", \"\") or label_replace(workload:kernel_gossip_impact:max{harm=\"now\",evidence=\"delayed_and_queued\",container=\"\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"queued\", \"\", \"\"))" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
           {{- $name := "" }}{{ $worstRank := 1 }}{{ $worstValue := 0.0 }}{{ $hasPodLimit := false }}
           {{- range $values }}{{ $e := .Labels.evidence }}{{ $rank := 0 }}
-            {{- if eq $e "restarted" }}{{ $rank = 5 }}{{ end }}
-            {{- if eq $e "requests_delayed" "work_delayed" }}{{ $rank = 4 }}{{ end }}
-            {{- if eq $e "datagrams_dropped" }}{{ $rank = 3 }}{{ end }}
+            {{- if eq $e "restarted" }}{{ $rank = 7 }}{{ end }}
+            {{- if eq $e "requests_delayed" "work_delayed" "sensitive_rare_requests" }}{{ $rank = 6 }}{{ end }}
+            {{- if eq $e "datagrams_dropped" }}{{ $rank = 5 }}{{ end }}
+            {{- if eq $e "sensitive_queued" }}{{ $rank = 4 }}{{ end }}
+            {{- if eq $e "sensitive_saturated" }}{{ $rank = 3 }}{{ end }}
             {{- if and (eq $e "throttled") (gt .Value 0.0) }}{{ $rank = 2 }}{{ end }}
             {{- if eq $e "recommended" "step" }}{{ $rank = 1 }}{{ end }}
             {{- if or (gt $rank $worstRank) (and (eq $rank $worstRank) (gt .Value $worstValue)) }}
@@ -308,11 +328,11 @@ spec:
             {{- if and $hasPodLimit (eq .Labels.container $name) (eq .Labels.evidence "limited_by_pod") }}{{ $limited = "" }}{{ end }}
           {{- end -}}
           {{- if (eq $.Labels.workload_kind "Cgroup") }}{{ range $values }}{{ if ne .Labels.container $name }}{{ $limited = .Labels.container }}{{ end }}{{ end }}{{ end }}
-          {{- $delay := 0.0 }}{{ $isLowerBound := false }}{{ $queued := 0.0 }}{{ $dropped := 0.0 }}{{ $restarted := false }}{{ $throttled := 0.0 }}
+          {{- $delay := 0.0 }}{{ $delayEvidence := "" }}{{ $queued := 0.0 }}{{ $dropped := 0.0 }}{{ $restarted := false }}{{ $throttled := 0.0 }}
           {{- $limit := 0.0 }}{{ $lowestLimit := 0.0 }}{{ $recommended := 0.0 }}{{ $isStep := false }}
           {{- range $values }}{{ $e := .Labels.evidence }}
             {{- if eq .Labels.container $name $limited }}
-              {{- if and (eq $e "requests_delayed" "work_delayed") (gt .Value $delay) }}{{ $delay = .Value }}{{ $isLowerBound = eq $e "work_delayed" }}{{ end }}
+              {{- if and (match "_delayed|^sensitive_" $e) (gt .Value $delay) }}{{ $delay = .Value }}{{ $delayEvidence = $e }}{{ end }}
               {{- if eq $e "queued" }}{{ $queued = .Value }}{{ end }}
               {{- if eq $e "datagrams_dropped" }}{{ $dropped = .Value }}{{ end }}
               {{- if eq $e "restarted" }}{{ $restarted = true }}{{ end }}
@@ -328,9 +348,15 @@ spec:
           {{- $wasRaised := and $lowestLimit (gt $limit $lowestLimit) }}
           {{- if $worstValue }}
             {{- if (eq $.Labels.workload_kind "Cgroup") }}{{ $name | reReplaceAll "^.*[/-]([0-9a-f]{12})[0-9a-f]{52}([.]scope)?$" "Container $1" | reReplaceAll "^.*/(.)" "$1" }}{{ else }}{{ with $name }}Container {{ . }}{{ else }}The pod{{ end }}{{ end }}
-            {{- if $delay }} was delayed by {{ if $isLowerBound }}at least {{ else }}up to {{ end }}
-              {{- if lt $delay 1.0 }}{{ printf "%.3f" $delay | humanizeDuration }}{{ else }}{{ printf "%.1fs" $delay }}{{ end }} in the slowest 1% of its requests
-              {{- if gt $queued $delay }} (work queued for {{ if gt $queued 10.0 }}over 10 seconds{{ else }}about {{ printf "%.1g" $queued | humanizeDuration }}{{ end }}, including background work){{ end }}
+            {{- if $delay }}
+              {{- if eq $delayEvidence "sensitive_saturated" }} kept using its whole CPU quota
+              {{- else if eq $delayEvidence "sensitive_queued" }} had work queued for {{ if gt $delay 10.0 }}over 10 seconds{{ else }}about {{ printf "%.1g" $delay | humanizeDuration }}{{ end }}
+              {{- else }} was delayed by {{ if eq $delayEvidence "work_delayed" }}at least {{ else }}about {{ end }}
+                {{- if lt $delay 1.0 }}{{ printf "%.3f" $delay | humanizeDuration }}{{ else }}{{ printf "%.1fs" $delay }}{{ end }}
+                {{- if eq $delayEvidence "sensitive_rare_requests" }} in its rare requests{{ else }} in the {{ if eq $delayEvidence "work_delayed" }}most affected{{ else }}slowest{{ end }} 1% of its requests
+                  {{- if gt $queued $delay }} (work queued for {{ if gt $queued 10.0 }}over 10 seconds{{ else }}about {{ printf "%.1g" $queued | humanizeDuration }}{{ end }}, including background work){{ end }}
+                {{- end }}
+              {{- end }}
               {{- if or $dropped $restarted }}, and{{ end }}
             {{- end }}
             {{- if $dropped }} lost up to {{ if lt $dropped 1.5 }}1 incoming datagram{{ else }}{{ printf "%.0f" $dropped }} incoming datagrams{{ end }} per second
@@ -344,7 +370,7 @@ spec:
             {{- end }}
             {{- $listed := "" }}
             {{- range $values }}
-              {{- $isAffected := match "_delayed|dropped|restarted|recommended|step" .Labels.evidence }}
+              {{- $isAffected := match "_delayed|^sensitive_|dropped|restarted|recommended|step" .Labels.evidence }}
               {{- if and $isAffected (not (eq .Labels.container "" $name $limited $listed)) }}
                 {{- if $listed }} and{{ else }}, and throttling also affects{{ end }} container {{ .Labels.container }}
                 {{- $listed = .Labels.container }}
@@ -352,7 +378,9 @@ spec:
             {{- end }}.
             {{- if gt $recommended $limit }} {{ if $isStep }}Try{{ else }}Set{{ end }} a CPU limit of about {{ $recommended | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m
               {{- if $isStep }}, and raise it again if the throttling continues{{ end }}.
-            {{- else if and $isHarmed $wasRaised }} The warning ends 30m after the last harm.
+            {{- else if and $isHarmed $wasRaised }} The alert ends 30m after the last harm.
+            {{- end }}
+            {{- if $dropped }} If bursts exceed the receive buffer, raise its size too (SO_RCVBUF).
             {{- end }} {{ end -}}
           {{ if (eq $.Labels.workload_kind "Cgroup") }}{{- if gt $recommended $limit }}
             {{- $cores := printf "%.2f" $recommended }}
@@ -362,7 +390,7 @@ spec:
             {{- else if match $unit $limited }}On {{ .Labels.namespace }}, run: systemctl set-property {{ reReplaceAll $unit "$1" $limited }} CPUQuota={{ reReplaceAll "^0[.]0*|[.]" "" $cores }}%
             {{- end }}
           {{- end }}{{ else }}{{ $target := printf "%s/%s -n %s" (toLower .Labels.workload_kind) .Labels.workload .Labels.namespace }}{{ if match "^[a-z0-9]+/[a-z0-9.-]+ -n [a-z0-9-]+$" $target }}For details, run: kubectl gossip show {{ $target }}{{ end }}{{ end }}
-        evidence: '{{ range $i, $v := printf "max by (container, evidence) (max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|datagrams_dropped|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m])
+        evidence: '{{ range $i, $v := printf "max by (container, evidence) (max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+|datagrams_dropped|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m])
           or workload:kernel_gossip_cpu_limit_evidence:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q})"
           .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind
           | query | sortByLabel "evidence" | sortByLabel "container" }}{{ if $i }}
@@ -412,7 +440,7 @@ spec:
       expr: |
         group by (cluster, namespace, workload, workload_kind) (
           sum without (evidence) (
-            # If a pause in the harm has ended the warning, only the minutes after that pause count.
+            # If a pause in the harm has ended the alert, only the minutes after that pause count.
             count_over_time(container:kernel_gossip_harm:max{evidence="starved"}[30m])
               and count_over_time(last_over_time(container:kernel_gossip_harm:max{evidence="starved"}[30m])[30m:1m]) < 30
               and on (cluster, namespace, workload, workload_kind) last_over_time(ALERTS{alertname="KernelGossipWaitingForCPU",alertstate="firing"}[30m])
@@ -454,7 +482,7 @@ spec:
       expr: |
         group by (cluster, namespace, workload, workload_kind) (
           sum without (evidence) (
-            # If a pause in the harm has ended the warning, only the minutes after that pause count.
+            # If a pause in the harm has ended the alert, only the minutes after that pause count.
             count_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[30m])
               and count_over_time(last_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[30m])[30m:1m]) < 30
               and on (cluster, namespace, workload, workload_kind) last_over_time(ALERTS{alertname="KernelGossipDroppingConnections",alertstate="firing"}[30m])
@@ -501,7 +529,7 @@ spec:
       expr: |
         group by (cluster, namespace, workload, workload_kind) (
           sum without (evidence) (
-            # If a pause in the harm has ended the warning, only the minutes after that pause count.
+            # If a pause in the harm has ended the alert, only the minutes after that pause count.
             count_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[30m])
               and count_over_time(last_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[30m])[30m:1m]) < 30
               and on (cluster, namespace, workload, workload_kind) last_over_time(ALERTS{alertname="KernelGossipShortOfMemory",alertstate="firing"}[30m])
@@ -553,21 +581,21 @@ spec:
     - expr: |
         group by (cluster, namespace, workload, workload_kind, container) (topk by (cluster, namespace, workload, workload_kind) (1,
           (
-            group by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_harm:max{workload_kind="Cgroup",evidence=~"requests_delayed|work_delayed|datagrams_dropped|restarted"}[30m]))
+            group by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_harm:max{workload_kind="Cgroup",evidence=~"requests_delayed|work_delayed|sensitive_.+|datagrams_dropped|restarted"}[30m]))
               or
-            label_replace(group by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_harm:max{workload_kind="Cgroup",evidence=~"requests_delayed|work_delayed|datagrams_dropped|restarted"}[30m])), "container", "$1", "workload", "(.+)(?:/[^/]+){1}")
+            label_replace(group by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_harm:max{workload_kind="Cgroup",evidence=~"requests_delayed|work_delayed|sensitive_.+|datagrams_dropped|restarted"}[30m])), "container", "$1", "workload", "(.+)(?:/[^/]+){1}")
               or
-            label_replace(group by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_harm:max{workload_kind="Cgroup",evidence=~"requests_delayed|work_delayed|datagrams_dropped|restarted"}[30m])), "container", "$1", "workload", "(.+)(?:/[^/]+){2}")
+            label_replace(group by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_harm:max{workload_kind="Cgroup",evidence=~"requests_delayed|work_delayed|sensitive_.+|datagrams_dropped|restarted"}[30m])), "container", "$1", "workload", "(.+)(?:/[^/]+){2}")
               or
-            label_replace(group by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_harm:max{workload_kind="Cgroup",evidence=~"requests_delayed|work_delayed|datagrams_dropped|restarted"}[30m])), "container", "$1", "workload", "(.+)(?:/[^/]+){3}")
+            label_replace(group by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_harm:max{workload_kind="Cgroup",evidence=~"requests_delayed|work_delayed|sensitive_.+|datagrams_dropped|restarted"}[30m])), "container", "$1", "workload", "(.+)(?:/[^/]+){3}")
               or
-            label_replace(group by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_harm:max{workload_kind="Cgroup",evidence=~"requests_delayed|work_delayed|datagrams_dropped|restarted"}[30m])), "container", "$1", "workload", "(.+)(?:/[^/]+){4}")
+            label_replace(group by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_harm:max{workload_kind="Cgroup",evidence=~"requests_delayed|work_delayed|sensitive_.+|datagrams_dropped|restarted"}[30m])), "container", "$1", "workload", "(.+)(?:/[^/]+){4}")
           )
             * on (cluster, namespace, container) group_left ()
           max by (cluster, namespace, container) (workload:kernel_gossip_cpu_throttled_periods:ratio_rate1h{workload_kind="Cgroup"} > 0)
         ))
           unless on (cluster, namespace, workload, workload_kind, container)
-        group by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_harm:max{workload_kind="Cgroup",evidence=~"requests_delayed|work_delayed|datagrams_dropped|restarted"}[30m]))
+        group by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_harm:max{workload_kind="Cgroup",evidence=~"requests_delayed|work_delayed|sensitive_.+|datagrams_dropped|restarted"}[30m]))
       record: workload:kernel_gossip_cpu_limiting_parent:info
     - expr: |
         max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_enough_cores:max7d) > 1.1 * max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_cores:recent) + 0.000001
@@ -590,7 +618,7 @@ spec:
           )
         )
           and on (cluster, namespace, workload, workload_kind)
-        (last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|datagrams_dropped|restarted"}[30m]) or label_replace(workload:kernel_gossip_cpu_limiting_parent:info, "workload", "$1", "container", "(.+)"))
+        (last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|sensitive_.+|datagrams_dropped|restarted"}[30m]) or label_replace(workload:kernel_gossip_cpu_limiting_parent:info, "workload", "$1", "container", "(.+)"))
       record: workload:kernel_gossip_cpu_limit_to_raise_cores:max
     - expr: |
         max by (cluster, namespace, workload, workload_kind, container, evidence) (
@@ -705,7 +733,7 @@ spec:
       annotations:
         dashboard_url: /d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery
           }}&viewPanel=11
-        description: The eBPF probes that measure delays run on no node, so warnings
+        description: The eBPF probes that measure delays run on no node, so alerts
           about delayed requests can't fire. `kernel-gossip-exporter doctor` shows
           the reason.
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipDelaysNotMeasured.md
@@ -759,7 +787,7 @@ spec:
         dashboard_url: /d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery
           }}&viewPanel=1
         description: Each exporter was scraped at most {{ $value }} times in 15m.
-          With a scrape interval above 60s, warnings about delayed requests and waiting
+          With a scrape interval above 60s, alerts about delayed requests and waiting
           for a CPU fire late or never. Shorten the scrape interval of this job.
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipScrapeIntervalTooLong.md
         summary: Job {{ .Labels.job }} scrapes the kernel-gossip exporters too rarely.

@@ -565,6 +565,13 @@ spec:
                         description: BelowThreshold is true if the exporter measured
                           a delay that is too small or too brief to count as harm.
                         type: boolean
+                      hiddenDelaySeconds:
+                        description: |-
+                          HiddenDelaySeconds is a lower bound on the time that the CPU limit added to the most delayed 1% of requests. It is
+                          absent unless that time is harmful, and the slowest 1% do not show it.
+                        maximum: 604800
+                        minimum: 0
+                        type: number
                       perSecond:
                         description: PerSecond is the rate of requests to a replica.
                           It is absent if it is unknown.
@@ -1054,7 +1061,8 @@ spec:
                     type: integer
                   delaySeconds:
                     description: DelaySeconds is how long the CPU limit delays the
-                      slowest 1% of requests.
+                      slowest 1% of requests. A lower bound applies to the most affected
+                      1%.
                     maximum: 604800
                     minimum: 0
                     type: number
@@ -1104,7 +1112,7 @@ spec:
                     type: boolean
                   sourceSilent:
                     description: |-
-                      SourceSilent is true if the reports stopped at lastSeen. It is then unknown whether the impact
+                      SourceSilent is true if the reports of this impact stopped at lastSeen. It is then unknown whether the impact
                       has ended.
                     type: boolean
                   type:

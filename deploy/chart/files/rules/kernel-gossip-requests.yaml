@@ -315,14 +315,15 @@ spec:
           .Labels.workload | urlquery }}&var-container={{ .Labels.container | urlquery
           }}&viewPanel=14{{ else }}lying?var-cluster={{ .Labels.cluster | urlquery
           }}&viewPanel=21{{ end }}
-        description: The slowest 1% of requests to {{ if .Labels.workload }}{{ .Labels.workload_kind
-          }} {{ .Labels.namespace }}/{{ .Labels.workload }} ({{ with .Labels.container
-          }}container {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ if .Labels.pod
-          }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container
-          {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ .Labels.container }} on
-          {{ .Labels.instance }}{{ end }}{{ end }} are throttled for {{ $value | humanizeDuration
-          }} on average, not counting any wait in a client's connection pool. A sufficient
-          CPU limit is likely to make them that much faster.
+        description: The most affected 1% of requests to {{ if .Labels.workload }}{{
+          .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }}
+          ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end
+          }}){{ else }}{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod
+          }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end
+          }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }}{{
+          end }} are throttled for {{ $value | humanizeDuration }} on average, not
+          counting any wait in a client's connection pool. A sufficient CPU limit
+          is likely to make them that much faster.
         evidence: '{{ $own := printf "{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}"
           .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
           }}{{ $filter := "" }} {{- if .Labels.workload }} {{- $own = printf "{cluster=%q,namespace=%q,container=%q}"
@@ -351,7 +352,8 @@ spec:
       expr: |
         max by (cluster, namespace, workload, workload_kind, container) (
           (
-            (max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_harmful_delay_seconds:max5m)
+            (max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_harmful_delay_seconds:max5m
+            or on (cluster, namespace, workload, workload_kind, container) max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_harmful_delay_seconds:max5m) and on (cluster, namespace, workload, workload_kind, container) max_over_time(workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}[15m]) > 0.05)
               or on (cluster, namespace, workload, workload_kind, container)
             last_over_time(workload:kernel_gossip_requests_harmful_delay_seconds:mean5m[5m])
               and on (cluster, namespace, workload, workload_kind, container)
@@ -362,7 +364,8 @@ spec:
             or
           max by (cluster, namespace, workload, workload_kind) (
             (
-              (max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_harmful_delay_seconds:max5m)
+              (max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_harmful_delay_seconds:max5m
+              or on (cluster, namespace, workload, workload_kind, container) max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_harmful_delay_seconds:max5m) and on (cluster, namespace, workload, workload_kind, container) max_over_time(workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}[15m]) > 0.05)
                 or on (cluster, namespace, workload, workload_kind, container)
               last_over_time(workload:kernel_gossip_requests_harmful_delay_seconds:mean5m[5m])
                 and on (cluster, namespace, workload, workload_kind, container)
@@ -408,18 +411,17 @@ spec:
           .Labels.workload | urlquery }}&var-container={{ .Labels.container | urlquery
           }}&viewPanel=14{{ else }}lying?var-cluster={{ .Labels.cluster | urlquery
           }}&viewPanel=21{{ end }}
-        description: 'The requests to {{ if .Labels.pod }}{{ .Labels.namespace }}/{{
+        description: The CPU limit of {{ if .Labels.pod }}{{ .Labels.namespace }}/{{
           .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod
           level{{ end }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance
-          }}{{ end }} cannot be measured completely, as with gRPC. The lengths of
-          its throttled intervals show that the CPU limit delays the slowest 1% of
-          incoming work by at least {{ $value | humanizeDuration }}. This is a lower
-          bound: queues can make the real delay several times as long.{{ with printf
-          "round(kernel_gossip_cpu_throttle_queue_seconds%[1]s > 0.05 <= 30 > %[2]f,
-          0.01)" (printf "{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}"
+          }}{{ end }} delays the most affected 1% of incoming work by at least {{
+          $value | humanizeDuration }}. This is a lower bound, because the slowest
+          requests cannot be measured, as with gRPC, or are slow for another reason.
+          The real delay can be five times as long or more.{{ with printf "round(kernel_gossip_cpu_throttle_queue_seconds%[1]s
+          > 0.05 <= 30 > %[2]f, 0.01)" (printf "{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}"
           .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance)
           $value | query }} Work queued behind the CPU limit for about {{ . | first
-          | value | humanizeDuration }}, including any background work.{{ end }}'
+          | value | humanizeDuration }}, including any background work.{{ end }}
         evidence: '{{ $own := printf "{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}"
           .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
           }}{{ $filter := "" -}} work_delayed={{ $value | printf "%.4f" }}{{ range
@@ -437,16 +439,26 @@ spec:
         summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{
           with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{
           else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} has a
-          CPU limit that delays the slowest 1% of incoming work by at least {{ $value
-          | humanizeDuration }}.'
+          CPU limit that delays the most affected 1% of incoming work by at least
+          {{ $value | humanizeDuration }}.'
       expr: |
         max by (cluster, instance, namespace, pod, workload, workload_kind, container) (
-          container:kernel_gossip_work_harmful_delay_seconds:median5m unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
-            unless on (cluster, namespace, workload, workload_kind, container) (max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_harmful_delay_seconds:max5m)
+          (
+            kernel_gossip_requests_harmful_delay_seconds{evidence="work_delayed",workload_kind!="",exported_container="",exported_pod=""} > 0 and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_harmful_delay_seconds:max5m
+              or on (cluster, instance, namespace, pod, container)
+            container:kernel_gossip_work_harmful_delay_seconds:median5m unless on (cluster, instance, namespace, pod, container) max by (cluster, instance, namespace, pod, container) (kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""}) == 0
+          ) unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
+            unless on (cluster, namespace, workload, workload_kind, container) (max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_harmful_delay_seconds:max5m
+              or on (cluster, namespace, workload, workload_kind, container) max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_harmful_delay_seconds:max5m) and on (cluster, namespace, workload, workload_kind, container) max_over_time(workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}[15m]) > 0.05)
             or
           max by (cluster, instance, namespace, pod, workload, workload_kind) (
-            container:kernel_gossip_work_harmful_delay_seconds:median5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
-              unless on (cluster, namespace, workload, workload_kind, container) (max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_harmful_delay_seconds:max5m)
+            (
+              kernel_gossip_requests_harmful_delay_seconds{evidence="work_delayed",workload_kind!="",exported_container="",exported_pod=""} > 0 and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_harmful_delay_seconds:max5m
+                or on (cluster, instance, namespace, pod, container)
+              container:kernel_gossip_work_harmful_delay_seconds:median5m unless on (cluster, instance, namespace, pod, container) max by (cluster, instance, namespace, pod, container) (kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""}) == 0
+            ) and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limited_by_pod:bool
+              unless on (cluster, namespace, workload, workload_kind, container) (max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}) > 0.05 or on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_requests_harmful_delay_seconds:mean5m and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_harmful_delay_seconds:max5m
+                or on (cluster, namespace, workload, workload_kind, container) max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_harmful_delay_seconds:max5m) and on (cluster, namespace, workload, workload_kind, container) max_over_time(workload:kernel_gossip_harmful_delay_seconds:max5m{evidence="requests_delayed"}[15m]) > 0.05)
           )
         )
           or
