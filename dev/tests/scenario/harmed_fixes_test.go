@@ -103,7 +103,7 @@ func (r trial) applyCommands(t T, all appliedFixes) {
 		}
 
 		wait := fmt.Sprintf("kubectl rollout status %s -n %s", f.app.ref(), f.group.Namespace)
-		if f.app.Restarts { // Beside ten other boots on two CPUs, no limit lets this boot pass its liveness probe.
+		if f.app.Restarts { // Beside ten other boots on two CPUs, this boot can miss its liveness probe at the new limit too.
 			commands = slices.Insert(commands, 0, command, wait)
 		} else {
 			commands = append(commands, command)
