@@ -1,10 +1,12 @@
 package cheaper
 
 import (
+	"os"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 func TestFixes(t *testing.T) {
@@ -43,6 +45,10 @@ func TestAListKeepsTheFirstFixOfEachKind(t *testing.T) {
 }
 
 func TestTheLinkedPageExists(t *testing.T) {
-	_, path, _ := strings.Cut(Threads.Link(), "/blob/main/")
-	assert.FileExists(t, "../../"+path)
+	_, target, _ := strings.Cut(Threads.Link(), "/blob/main/")
+	path, anchor, _ := strings.Cut(target, "#")
+
+	page, err := os.ReadFile("../../" + path)
+	require.NoError(t, err)
+	assert.Contains(t, strings.ToLower(string(page)), "# "+strings.ReplaceAll(anchor, "-", " ")+"\n")
 }
