@@ -98,16 +98,9 @@ func (r trial) applyCommands(t T, all appliedFixes) {
 		assert.NoError(t, err)
 
 		command := printedCommand.FindString(show)
-		if !assert.NotEmpty(t, command, "show prints no command:\n%s", show) {
-			continue
-		}
-
-		wait := fmt.Sprintf("kubectl rollout status %s -n %s", f.app.ref(), f.group.Namespace)
-		if f.app.Restarts { // Beside ten other boots on two CPUs, this boot can miss its liveness probe at the new limit too.
-			commands = slices.Insert(commands, 0, command, wait)
-		} else {
+		if assert.NotEmpty(t, command, "show prints no command:\n%s", show) {
 			commands = append(commands, command)
-			waits = append(waits, wait)
+			waits = append(waits, fmt.Sprintf("kubectl rollout status %s -n %s", f.app.ref(), f.group.Namespace))
 		}
 	}
 	r.saveOutput(t, "commands.txt", slices.Concat(commands, waits)...)
