@@ -79,7 +79,7 @@ func delaysUntracedRequests(c *sampler.Container) {
 	c.RequestsHarmed = true
 }
 
-// hidesDelay is the verdict for a server whose slowest requests show no delay.
+// hidesDelay is the verdict for a server whose slowest requests show almost no delay.
 func hidesDelay(c *sampler.Container) {
 	c.Latency.Requests.HiddenDelaySeconds = 0.6
 	c.RequestsHarmed = true
@@ -107,7 +107,7 @@ func kindsOfHarm() map[string]harm {
 			want:   answer{"latency +80ms or more", "The latency that the CPU limit adds was at least 80 ms before the change."},
 		},
 		"a delay beside a slow route": {
-			before: load{requestDelay: new(time.Duration(0)), judge: hidesDelay},
+			before: load{requestDelay: new(10 * time.Millisecond), judge: hidesDelay},
 			after:  load{requestDelay: new(time.Duration(0))},
 			want:   answer{"latency +600ms or more", "The latency that the CPU limit adds went from at least 600 ms to 0 ms."},
 		},
