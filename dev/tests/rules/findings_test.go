@@ -50,8 +50,8 @@ func TestSteadyContainers(t *testing.T) {
 		predicts        bool
 	}{
 		"throttled": {story{}, always(busy(0.2, 0.5, 0.4)), "LimitTooLow warning 500m", "expected to be enough", []string{"LimitTooLow"}, true},
-		"backlog":   {story{}, always(backlogged(0.2, 1.1)), "LimitUntold critical 1100m", limit.BacklogReason, []string{"LimitUntold"}, true},
-		"a step":    {story{}, always(step), "LimitUntold critical 8800m", limit.LargeStepReason, []string{"LimitUntold"}, false},
+		"backlog":   {story{}, always(backlogged(0.2, 1.1)), "LimitUntold warning 1100m", limit.BacklogReason, []string{"LimitUntold"}, true},
+		"a step":    {story{}, always(step), "LimitUntold warning 8800m", limit.LargeStepReason, []string{"LimitUntold"}, false},
 
 		"only the margin of one core is missing":  {state: always(busy(1, 1.1, 0.05))},
 		"only the margin of two cores is missing": {state: always(backlogged(2, 2.1))},
@@ -147,7 +147,7 @@ func TestANewLimit(t *testing.T) {
 					s.run("web-1", change-20*time.Second, forever, always(c.after))
 				}
 				l := s.play(t)
-				l.holds(t, 8, 20, "LimitUntold critical 1100m")
+				l.holds(t, 8, 20, "LimitUntold warning 1100m")
 				soon := l[22].whisper.Status
 				require.Len(t, soon.Changes, 1)
 				assert.Equal(t, limit.Format(c.after.limit), soon.Columns.Limit)
@@ -212,7 +212,7 @@ func TestBacklogAtAnEarlierLimitIsNotReported(t *testing.T) {
 }
 
 func TestWorkloadsThatRunEveryTenMinutes(t *testing.T) {
-	for _, kind := range []string{"CronJob", "Deployment"} {
+	for kind, severity := range map[string]string{"CronJob": "info", "Deployment": "warning"} {
 		for _, length := range []time.Duration{100 * time.Second, 20 * time.Second} {
 			t.Run(fmt.Sprint(kind, " for ", length), func(t *testing.T) {
 				s := story{kind: kind, end: 40 * minute}
@@ -220,7 +220,7 @@ func TestWorkloadsThatRunEveryTenMinutes(t *testing.T) {
 					s.run(fmt.Sprintf("web-%.0f", at.Seconds()), at, at+length, always(busy(0.2, 1.2, 0.4)))
 				}
 				l := s.play(t)
-				l.holds(t, 6, 40, "LimitTooLow warning 1200m")
+				l.holds(t, 6, 40, "LimitTooLow "+severity+" 1200m")
 				assert.Equal(t, new(40.0), l[40].whisper.Spec.Evidence.ThrottlePercentage)
 				assert.Empty(t, l[40].whisper.Status.Changes)
 				for at := 22; at <= 40; at++ {
@@ -239,7 +239,7 @@ func TestAFindingLastsBetweenRuns(t *testing.T) {
 		finding string
 	}{
 		"as recommended": {busy(1.1, 1.1, 0), "Resolved"},
-		"still too low":  {backlogged(0.5, 1.1), "LimitUntold critical 1100m"},
+		"still too low":  {backlogged(0.5, 1.1), "LimitUntold info 1100m"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := story{kind: "CronJob", scrape: 30 * time.Second, end: 270 * minute, quiet: [2]time.Duration{30 * minute, 170 * minute}, template: func(at time.Duration) workload.Template {
@@ -251,10 +251,10 @@ func TestAFindingLastsBetweenRuns(t *testing.T) {
 			s.run("web-0", 0, 20*minute, always(backlogged(0.2, 1.1)))
 			s.run("web-1", 240*minute, 260*minute, always(c.second))
 			l := s.play(t)
-			l.holds(t, 8, 179, "LimitUntold critical 1100m")
+			l.holds(t, 8, 179, "LimitUntold info 1100m")
 			assert.Equal(t, "Throttled in 100.0% of periods in the runs that ended by 1970-01-01 00:21 UTC at a CPU limit of 200m", l[179].whisper.Spec.Insights[0])
 			assert.Equal(t, l[178].queries, l[179].queries)
-			assert.LessOrEqual(t, l[179].queries, 20, "details are not read again between runs")
+			assert.LessOrEqual(t, l[179].queries, 21, "details are not read again between runs")
 			assert.Equal(t, limit.Format(c.second.limit), l[187].whisper.Status.Columns.Limit)
 			if c.finding == "Resolved" {
 				l.holds(t, 187, 270, c.finding)

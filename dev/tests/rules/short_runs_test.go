@@ -35,7 +35,7 @@ func TestCronJobWithTheIntervalOfTheRules(t *testing.T) {
 			}
 			l := s.play(t)
 			require.Equal(t, []string{"LimitUntold"}, l.fired())
-			l.holds(t, 10, 30, "LimitUntold critical 1100m")
+			l.holds(t, 10, 30, "LimitUntold info 1100m")
 		})
 	}
 }

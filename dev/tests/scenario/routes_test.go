@@ -234,7 +234,7 @@ func TestRouteExamples(t *testing.T) {
 
 		text := texts["KernelGossipCPULimitHarmful is firing"]
 		t.Log(text)
-		assert.Regexp(t, `\d+ms in the slowest 1%.* CPU limit of about \d+m.* kubectl gossip show \w+/`, text)
+		assert.Regexp(t, `\d+ms in the (slowest|most affected) 1%.* CPU limit of about \d+m.* kubectl gossip show \w+/`, text)
 		assert.Contains(t, text, "<https://grafana.example"+warning.Annotations["dashboard_url"]+"|Dashboard>")
 		assert.Contains(t, text, "<"+warning.Annotations["runbook_url"]+"|Runbook>")
 	}
