@@ -324,7 +324,8 @@ func TestBothTheLimitAndTheNode(t *testing.T) {
 		a := Explain(record, nil, asked(), everywhere)
 
 		assert.Regexp(t, c.summary, a.Summary, name)
-		assert.Equal(t, c.actions, []string{a.Recommendations[0].Action, a.Recommendations[1].Action}, name)
+		firstTwo := []string{a.Recommendations[0].Action, a.Recommendations[1].Action}
+		assert.Equal(t, c.actions, firstTwo, name)
 		for _, r := range a.Recommendations {
 			assert.NotContains(t, r.Reason, "limit would not help")
 		}

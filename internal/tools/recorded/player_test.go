@@ -95,24 +95,24 @@ func (t Table[T]) in(sample int) (values []T) {
 	return values
 }
 
-func totalsIn[T comparable](p *player, table func(*Cgroup) Table[T]) (map[uint64]T, error) {
+func totalsIn[T comparable](p *player, table func(*Cgroup) Table[T]) map[uint64]T {
 	all := map[uint64]T{}
 	for id, c := range p.tape.Cgroups {
 		if value, exists := table(c).asOf(p.sample); exists && !p.forgotten[id] {
 			all[id] = value
 		}
 	}
-	return all, nil
+	return all
 }
 
-func eventsIn[T comparable](p *player, table func(*Cgroup) Table[T]) (map[uint64][]T, error) {
+func eventsIn[T comparable](p *player, table func(*Cgroup) Table[T]) map[uint64][]T {
 	all := map[uint64][]T{}
 	for id, c := range p.tape.Cgroups {
 		if values := table(c).in(p.sample); len(values) > 0 {
 			all[id] = values
 		}
 	}
-	return all, nil
+	return all
 }
 
 // The cgroup files.
@@ -196,31 +196,31 @@ func (p *player) Forget(ids ...uint64) {
 }
 
 func (p *player) RunqueueWait() (map[uint64]bpf.RunqueueWait, error) {
-	return totalsIn(p, func(c *Cgroup) Table[bpf.RunqueueWait] { return c.Waits })
+	return totalsIn(p, func(c *Cgroup) Table[bpf.RunqueueWait] { return c.Waits }), nil
 }
 
 func (p *player) ThrottledIdle() (map[uint64]time.Duration, error) {
-	return totalsIn(p, func(c *Cgroup) Table[time.Duration] { return c.ThrottledIdle })
+	return totalsIn(p, func(c *Cgroup) Table[time.Duration] { return c.ThrottledIdle }), nil
 }
 
 func (p *player) Network() (map[uint64]bpf.Network, error) {
-	return totalsIn(p, func(c *Cgroup) Table[bpf.Network] { return c.Network })
+	return totalsIn(p, func(c *Cgroup) Table[bpf.Network] { return c.Network }), nil
 }
 
 func (p *player) Kills() (map[uint64]bpf.Kill, error) {
-	return totalsIn(p, func(c *Cgroup) Table[bpf.Kill] { return c.Kill })
+	return totalsIn(p, func(c *Cgroup) Table[bpf.Kill] { return c.Kill }), nil
 }
 
 func (p *player) Demand() (map[uint64][]trace.Period, error) {
-	return eventsIn(p, func(c *Cgroup) Table[trace.Period] { return c.Periods })
+	return eventsIn(p, func(c *Cgroup) Table[trace.Period] { return c.Periods }), nil
 }
 
 func (p *player) Overflows() (map[uint64][]bpf.Overflow, error) {
-	return eventsIn(p, func(c *Cgroup) Table[bpf.Overflow] { return c.Overflows })
+	return eventsIn(p, func(c *Cgroup) Table[bpf.Overflow] { return c.Overflows }), nil
 }
 
 func (p *player) WaitedFor() (map[uint64]map[uint64]time.Duration, error) {
-	waiters, err := eventsIn(p, func(c *Cgroup) Table[Neighbor] { return c.WaitedFor })
+	waiters := eventsIn(p, func(c *Cgroup) Table[Neighbor] { return c.WaitedFor })
 
 	all := map[uint64]map[uint64]time.Duration{}
 	for id, neighbors := range waiters {
@@ -229,11 +229,11 @@ func (p *player) WaitedFor() (map[uint64]map[uint64]time.Duration, error) {
 			all[id][n.ID] = n.Ran
 		}
 	}
-	return all, err
+	return all, nil
 }
 
 func (p *player) ThreadSamples() (all []bpf.ThreadSample, _ error) {
-	byCgroup, err := eventsIn(p, func(c *Cgroup) Table[bpf.ThreadSample] { return c.Threads })
+	byCgroup := eventsIn(p, func(c *Cgroup) Table[bpf.ThreadSample] { return c.Threads })
 
 	now := p.tape.Uptime + time.Since(p.tape.Began)
 	for _, id := range slices.Sorted(maps.Keys(byCgroup)) {
@@ -245,7 +245,7 @@ func (p *player) ThreadSamples() (all []bpf.ThreadSample, _ error) {
 			all = append(all, s)
 		}
 	}
-	return all, err
+	return all, nil
 }
 
 // The sampler's shortcuts are unavailable, so it reads cpu.stat in every sample.
