@@ -85,7 +85,7 @@ func TestShowChangesTheDeploymentInItsFirstMinutes(t *testing.T) {
 
 Impact   The CPU limit delays the slowest 1% of requests by 68 ms.
 Problem  Throttled in 80% of CPU periods. The CPU usage was 47m.
-Note     A limit must cover bursts, not the average usage: 200m allows 20 ms of CPU time per 100 ms, and 1100m lets one thread run without a pause. This limit is a step that may be higher than needed, because throttling hides the demand. Apply it, and run show again in ten minutes. The request stays, so no more CPU is reserved.
+Note     A limit must cover bursts, not the average usage: 200m allows 20 ms of CPU time per 100 ms, and 1100m lets one thread run without a pause. This limit is a step that may be higher than needed, because throttling hides the demand. The request stays, so no more CPU is reserved. Apply it, and run show again in ten minutes.
 Run      kubectl set resources deployment/young -n shop -c app --limits=cpu=1100m
 Or try   Remove the limit if your policies allow it. Keep the 50m request.
 `, c.output(t, "show deploy/young"))
