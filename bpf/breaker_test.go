@@ -2,6 +2,7 @@ package bpf
 
 import (
 	"context"
+	"sync"
 	"testing"
 	"time"
 
@@ -36,6 +37,17 @@ func TestRunsAreCountedAndTimed(t *testing.T) {
 		assert.Positive(t, took)
 		return float64(took) / float64(kernelTook)
 	})
+}
+
+// A scrape and the breaker can make the first read at the same time. The race detector checks this test.
+func TestProgramsCanBeReadConcurrently(t *testing.T) {
+	tracer := attachAll(t, Config{}, ProbeThrottle)
+
+	var readers sync.WaitGroup
+	for range 4 {
+		readers.Go(func() { assert.NotEmpty(t, tracer.Programs()) })
+	}
+	readers.Wait()
 }
 
 // A program that is made slow on purpose must be paused within ten seconds, and must work again
