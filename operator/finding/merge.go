@@ -165,7 +165,7 @@ func mergeEvidence(w *v1alpha1.KernelWhisper, s event.Signal, crashLoop bool) {
 	}
 
 	recordLimitChange(w, f)
-	if !s.Resolved && (takesEvidence(w, s) || s.Unverified) {
+	if !s.Resolved && (takesEvidence(w, s) || s.Unverified) && !resumesAfterPause(w, s, f) {
 		setEvidence(w, s, f)
 	}
 	if s.Recorded != nil {
