@@ -71,6 +71,8 @@ type ContainerRecord struct {
 	// started. Ended is when the cgroup was removed, or nil if the container is still running.
 	Started *time.Time `json:"started,omitempty"`
 	Ended   *time.Time `json:"ended,omitempty"`
+	// UnreadyUntil is when the starting container was last seen to wait for its first readiness, or zero.
+	UnreadyUntil time.Time `json:"unready_until,omitzero"`
 	// CPULimit (in cores) and MemoryLimitBytes are the last known limits. Nil means no limit.
 	CPULimit         *float64 `json:"cpu_limit,omitempty"`
 	MemoryLimitBytes *float64 `json:"memory_limit_bytes,omitempty"`

@@ -27,6 +27,8 @@ type Container struct {
 	ExecProbes []ExecProbe
 	// Started is the container's start time, or zero if it is not running.
 	Started time.Time
+	// Unready reports that the current container has a readiness or startup probe, and is not ready.
+	Unready bool
 	// Workload is the workload that the pod belongs to.
 	Workload *Workload
 	// Running is set only for a pod. It reports whether any of the pod's containers is running.

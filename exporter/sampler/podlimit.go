@@ -93,6 +93,7 @@ func (st *state) assignLimits() {
 	if pod.PodLevel {
 		pod.Busiest = st.busiest.out.Container
 		st.started = st.busiest.started
+		pod.AwaitsReadiness = st.busiest.out.AwaitsReadiness
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 )
 
 // joinNames sets a group's Kubernetes names and resource requests. It reports whether the group should
@@ -56,6 +57,9 @@ func (s *Sampler) joinNames(st *state, now time.Time) bool {
 		if !c.Started.IsZero() {
 			st.started = c.Started
 		}
+
+		st.wasReady = st.wasReady || !c.Unready
+		out.AwaitsReadiness = !st.wasReady && now.Sub(st.started) < limit.Startup
 	}
 
 	if st.knownToKubernetes { // in this sample or in an earlier sample

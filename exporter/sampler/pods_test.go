@@ -90,3 +90,28 @@ func TestWithoutTheCPUControllerCountsAreAbsent(t *testing.T) {
 	assert.Nil(t, c.Memory.OOM)
 	assert.NotNil(t, c.Network, "network counters use the socket's cgroup, which needs no cpu controller")
 }
+
+func TestOnlyTheFirstReadinessEndsTheBoot(t *testing.T) {
+	for name, c := range map[string]struct {
+		age     time.Duration
+		unready []bool // in each sample
+		want    bool
+	}{
+		"not ready yet": {time.Minute, []bool{true, true}, true},
+		"ready":         {time.Minute, []bool{true, false}, false},
+		"unready again": {time.Minute, []bool{true, false, true}, false},
+		"never ready":   {time.Hour, []bool{true, true}, false},
+	} {
+		m := newMachine()
+		m.inPod(1, "uid-1", "c1")
+		s := m.sampler(Config{Pods: m})
+		web := pods.Container{Namespace: "shop", Pod: "web-0", PodUID: "uid-1", Container: "web", Started: m.wall.Add(-c.age)}
+
+		for _, web.Unready = range c.unready {
+			m.containers["c1"] = web
+			m.run(1, 0.2, 10, 10)
+			s.next()
+		}
+		assert.Equal(t, c.want, find(t, s.Snapshot(), "web").AwaitsReadiness, name)
+	}
+}
