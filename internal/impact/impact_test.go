@@ -119,6 +119,8 @@ func TestImpactOfOtherProblems(t *testing.T) {
 		{event.TypeMemoryPressure, values{"some_pressure_percent": 40}, "stalled 40%"},
 		{event.TypeMemoryPressure, values{"some_pressure_percent": 4, "oom_kills": -1}, "none measured"},
 		{event.TypeCPUStarvation, values{"runqueue_wait_percent": 180}, "stalled 100%"},
+		{event.TypeAlert, values{"runqueue_wait_percent": 72, "runqueue_wait_seconds": 800, "running_seconds": 1000}, "stalled 72%"},
+		{event.TypeAlert, values{"runqueue_wait_percent": 72, "runqueue_wait_seconds": 8, "running_seconds": 1000}, "none measured"},
 		{event.TypeNetworkIssue, values{"connections": 75, "accept_queue_overflows": 25}, "25% not accepted"},
 		{event.TypeSecurityEvent, nil, "none measured"},
 	} {
