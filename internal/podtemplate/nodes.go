@@ -62,9 +62,14 @@ func (r *Reader) nodesOf(ctx context.Context, kind string, spec *corev1.PodSpec,
 		}
 	}
 
+	allowed, err := r.listAllowedNodes(ctx, spec)
+	if err != nil {
+		return nil, err
+	}
+
 	// If a pod can move to another node, it competes only with pods that run on every node, such as
 	// DaemonSet pods.
-	boundToNode := kind == "DaemonSet" || kind == "Pod"
+	boundToNode := kind == "DaemonSet" || kind == "Pod" || len(allowed) == 1
 	var result []admission.Node
 	for i, n := range nodes {
 		node := admission.Node{Name: n.Name, Allocatable: n.Status.Allocatable, Reserved: corev1.ResourceList{}}
@@ -110,11 +115,16 @@ func (r *Reader) selectNodes(ctx context.Context, kind string, spec *corev1.PodS
 		return nodes, nil
 	}
 
-	allowed := slices.DeleteFunc(slices.Clone(all), func(n *corev1.Node) bool { return !allowsNode(spec, n) })
+	allowed, err := r.listAllowedNodes(ctx, spec)
 	if kind == "DaemonSet" || len(allowed) == 0 {
-		return allowed, nil
+		return allowed, err
 	}
 	return allowed[len(allowed)-1:], nil // the largest node
+}
+
+func (r *Reader) listAllowedNodes(ctx context.Context, spec *corev1.PodSpec) ([]*corev1.Node, error) {
+	all, err := r.listNodes(ctx)
+	return slices.DeleteFunc(slices.Clone(all), func(n *corev1.Node) bool { return !allowsNode(spec, n) }), err
 }
 
 func addResources(sum, list corev1.ResourceList) {

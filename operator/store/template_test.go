@@ -109,9 +109,10 @@ func flagsOf(r v1alpha1.Recommendation) string {
 
 func TestCommandForTheCPULimit(t *testing.T) {
 	const (
-		limit  = "--limits=cpu=1200m"
-		both   = limit + " --requests=cpu=1200m"
-		daemon = `{apiVersion: v1, kind: Pod, metadata: {name: agent, ownerReferences: [{kind: DaemonSet, name: agent, controller: true}]},
+		limit    = "--limits=cpu=1200m"
+		both     = limit + " --requests=cpu=1200m"
+		neighbor = "{apiVersion: v1, kind: Pod, metadata: {name: neighbor}, spec: {nodeName: small, containers: [{name: app, resources: {requests: {cpu: 900m}}}]}}"
+		daemon   = `{apiVersion: v1, kind: Pod, metadata: {name: agent, ownerReferences: [{kind: DaemonSet, name: agent, controller: true}]},
 			spec: {nodeName: small, containers: [{name: agent, resources: {requests: {cpu: 900m}}}]}}`
 	)
 	plain := web(app(burstable))
@@ -158,7 +159,9 @@ func TestCommandForTheCPULimit(t *testing.T) {
 
 		"a node with room":      {objects: []string{web(app(guaranteed)), podOfWeb(app(guaranteed), ""), node("small", "2")}, flags: both},
 		"a small node":          {objects: []string{web(app(guaranteed)), podOfWeb(app(guaranteed), ""), node("small", "1"), node("large", "8")}, says: "Node small has 1000m"},
-		"a node with a daemon":  {objects: []string{web(app(guaranteed)), podOfWeb(app(guaranteed), ""), node("small", "2"), daemon}, says: "other pods reserve 900m"},
+		"a node with a daemon":  {objects: []string{web(app(guaranteed)), podOfWeb(app(guaranteed), ""), node("small", "2"), node("large", "8"), daemon}, says: "other pods reserve 900m"},
+		"the only node is full": {objects: []string{web(app(guaranteed)), podOfWeb(app(guaranteed), ""), node("small", "2"), neighbor}, says: "other pods reserve 900m"},
+		"one of two is full":    {objects: []string{web(app(guaranteed)), podOfWeb(app(guaranteed), ""), node("small", "2"), node("large", "8"), neighbor}, flags: both},
 		"no pod, a large node":  {objects: []string{web(app(guaranteed)), node("small", "1"), node("large", "8")}, flags: both},
 		"no pod, no large node": {objects: []string{web(app(guaranteed)), node("small", "1")}, says: "Node small"},
 		"a limit above a node":  {objects: []string{plain, podOfWeb(app(burstable), ""), node("small", "1")}, flags: limit},
