@@ -41,7 +41,7 @@ func TestRunsAreCountedAndTimed(t *testing.T) {
 
 // A scrape and the breaker can make the first read at the same time. The race detector checks this test.
 func TestProgramsCanBeReadConcurrently(t *testing.T) {
-	tracer := attachAll(t, Config{}, ProbeThrottle)
+	tracer := attachAll(t, Config{}, ProbeSyscalls)
 
 	var readers sync.WaitGroup
 	for range 4 {
